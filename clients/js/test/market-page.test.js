@@ -54,6 +54,10 @@ async function newTrader ({ net, client, browser, faults }, name) {
       }
     },
   };
+  await page.route('**/network.json', async (route) => {
+    if (await page.locator('#no-wallet').isVisible()) faults.push('the page asks for a wallet while it loads');
+    await route.continue();
+  }, { times: 1 });
   await trader.go('/wallet');
   await trader.press('Ghost');
   return trader;
@@ -81,7 +85,20 @@ async function issueAndOffer ({ client, ann }) {
   await ann.sees('#notice', 'The old offer has ended');
 
   await ann.press('Sell', ann.row('#own li', 'Sword'));
+  await ann.page.fill('#sell [name=amount]', '7');
+  await ann.press('Offer');
+  await ann.sees('#own li', 'for sale for 7 TUSD');
+
+  // The list shows the lowest price, and its Cancel ends all.
+  const item = `${ann.signer.address}/Sword`;
+  await client.ask({ signer: ann.signer, item, mint: 'TUSD', amount: '9' });
+  await ann.sees('#intents li', '9 TUSD');
+  await ann.press('Cancel', ann.row('#own li', 'for sale for 7 TUSD'));
+  await ann.press('Sell', ann.row('#own li', 'Sword'));
+
+  await client.ask({ signer: ann.signer, item, mint: 'TUSD', amount: '1.5' });
   await ann.page.fill('#sell [name=amount]', '2');
+  await ann.sees('#sell', 'This replaces your offer for 1.5 TUSD');
   await ann.press('Offer');
   await ann.press('Change price', ann.row('#own li', 'for sale for 2 TUSD'));
   await ann.page.fill('#reprice input', '20');
@@ -178,8 +195,9 @@ async function bidOnItem ({ ann, bob, cat }) {
   const bidAndSend = async (amount) => {
     await cat.go(`/item/${ann.signer.address}/Sword`);
     await cat.follow(/^Bid$/);
+    await cat.sees('#deal-text', 'you must send them the link');
     const link = await cat.copy(await bid(cat, amount));
-    await bob.page.goto(link);
+    await bob.page.goto(`${link}.`);
     await bob.sees('#lots li', `${amount} TUSD for Sword`);
     return link;
   };
@@ -188,7 +206,9 @@ async function bidOnItem ({ ann, bob, cat }) {
   await cat.press('Withdraw', cat.row('#made-bids li', '30 TUSD'));
   await bob.sees('#lots li', /30 TUSD.*Over/);
 
+  await bidAndSend('28');
   await bidAndSend('25');
+  await bob.sees('#lots li', /28 TUSD.*Over/);
   await bob.page.reload();
   await bob.tab('Bids');
   await bob.sees('#lots li', /25 TUSD.*Open/);
@@ -222,12 +242,14 @@ async function auction (stage) {
   const { client, ann, bob, cat } = stage;
   const funds = async ({ signer }) => (await client.wallet(signer.address)).entries.map((e) => e.confirmed ?? e.spendable)[0];
   const before = [await funds(ann), await funds(bob)];
+  await client.ask({ signer: cat.signer, item: `${ann.signer.address}/Sword`, mint: 'TUSD', amount: '2' });
   await cat.page.selectOption('#lot [name=item]', `${ann.signer.address}/Sword`);
   await cat.page.fill('#lot [name=least]', '5');
   await cat.page.fill('#lot [name=step]', '1');
   await cat.page.selectOption('#lot [name=duration]', '1 min');
   await cat.press('Open the auction');
   await cat.sees('#lots li', 'Auction of Sword');
+  assert.deepEqual(await client.asks({ name: 'sword' }), [], 'the offers beside the auction');
   await cat.page.reload();
   await cat.tab('Bids');
   const lot = await cat.copy(cat.row('#lots li', 'Auction of Sword'));
@@ -240,7 +262,7 @@ async function auction (stage) {
   const [lower, higher] = await Promise.all([bid(ann, '6'), bid(bob, '8')]);
 
   const link = await ann.copy(lower);
-  await cat.page.fill('#take [name=links]', `${link.replace('6000000', '9000000')} ${link}`);
+  await cat.page.fill('#take [name=links]', `${link.replace('6000000', '9000000')} Ann wrote: my bid is ${link}.`);
   await cat.press('Add');
   await cat.sees('#notice', '1 of 2 bids were not added');
   const [download] = await Promise.all([bob.page.waitForEvent('download'), bob.press('Save file', higher)]);
@@ -254,6 +276,7 @@ async function auction (stage) {
   await cat.tab('Bids');
   await cat.sees('#lots', 'Close and sell');
   assert.equal(await cat.page.locator('#lots .on-lot').count(), 2, 'the bids after a reload');
+  await cat.sees('#lots', 'The best bid is 8 TUSD');
   await cat.fits('auction');
   await cat.press('Close and sell');
   await bob.sees('#made-bids li', /^8 TUSD.*Won/);

@@ -179,16 +179,20 @@ export const openOffers = () =>
  * Returns the button that cancels a pending intent of the account.
  * @param {string} id
  * @param {Intent} intent
+ * @param {{ id: string, ask: Intent }[]} [others] are further offers that it cancels too.
  */
-export function cancelButton(id, intent) {
-  const busy = cancelling(intent);
+export function cancelButton(id, intent, others = []) {
+  const left = () => [{ id, ask: intent }, ...others].filter(({ ask }) => !cancelling(ask));
+  const busy = left().length === 0;
   return button(
     busy ? "Cancelling…" : "Cancel",
     (pressed) =>
       attempt(pressed, async () => {
-        const sent = await signIntent((options) => client.cancel({ signer: connected(), intent }, options));
-        for (const row of rows) if (row.id === id) Object.assign(row, { announce: true, due: 0 });
-        track(sent);
+        for (const next of left()) {
+          const sent = await signIntent((options) => client.cancel({ signer: connected(), intent: next.ask }, options));
+          for (const row of rows) if (row.id === next.id) Object.assign(row, { announce: true, due: 0 });
+          track(sent);
+        }
       }),
     busy,
   );

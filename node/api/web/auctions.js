@@ -7,7 +7,11 @@ import { at } from "./dom.js";
 import { readAmount } from "./input.js";
 import { client, mintNamed } from "./network.js";
 import { explain, failed, onSubmit, quiet, report } from "./notice.js";
+import { findLinks } from "./paradox.js";
+import { replacePrices, watchStanding } from "./prices.js";
 import { readItem } from "./sell.js";
+
+/** @import { Price } from "./paradox.js" */
 
 /** The most bytes that are read from files, which is more than the most bids need. */
 const mostBytes = 1 << 20;
@@ -23,12 +27,23 @@ export function showBids() {
 }
 
 /**
- * Keeps the good bids of a text with one link per line, and then throws if there were others.
+ * Returns the links of bids in a text. A text without any counts as a damaged one.
+ * @param {string} text
+ */
+function bidsIn(text) {
+  const found = findLinks(text).filter((link) => !link.startsWith("#lot:"));
+  return found.length > 0 ? found : [text];
+}
+
+/**
+ * Keeps the good bids of a text, and then throws if there were others.
  * @param {string} text
  */
 export function takeBids(text) {
-  const links = [...new Set(text.match(/\S+/g))];
-  if (links.length === 0) throw new Error("Paste the link of a bid, or choose a file with one link per line.");
+  // In a plain list, which has one word per line, every line counts as a link.
+  const parts = /\S[^\S\n]+\S/.test(text) ? [text] : (text.match(/\S+/g) ?? []);
+  const links = [...new Set(parts.flatMap(bidsIn))];
+  if (links.length === 0) throw new Error("Paste the link of a bid, or choose a file with such links.");
   if (links.length > mostBids) throw new Error(`This page takes ${mostBids} bids. paradox auction close takes more.`);
 
   const reasons = [];
@@ -59,18 +74,28 @@ async function takeFiles() {
   takeBids(await all.text());
 }
 
-async function openLot() {
+/** @returns {Price} */
+function readLeast() {
   const mint = mintNamed(field(lotForm, "mint").value);
+  return { kind: "lot", item: readItem(lotForm), mint: mint.mint, amount: readAmount(lotForm, mint, "least") };
+}
+
+async function openLot() {
+  const price = readLeast();
+  const mint = mintNamed(price.mint);
   const lot = {
     signer: connected(),
-    item: readItem(lotForm),
+    item: price.item,
     mint: mint.mint,
-    least: readAmount(lotForm, mint, "least"),
+    least: price.amount,
     step: field(lotForm, "step").value.trim() === "" ? 1n : readAmount(lotForm, mint, "step"),
     duration: Number(field(lotForm, "duration").value),
     page: pageAddress,
   };
-  await signIntent((options) => client.openLot(lot, options));
+  await signIntent(async (options) => {
+    await replacePrices(price, options);
+    return client.openLot(lot, options);
+  });
 
   lotForm.reset();
   showBids();
@@ -80,6 +105,7 @@ async function openLot() {
 /** Wires the forms. */
 export function startAuctions() {
   onSubmit(lotForm, openLot);
+  watchStanding(lotForm, readLeast);
   onSubmit(takeForm, takeLinks);
   field(takeForm, "files").onchange = () => takeFiles().catch(failed);
 }

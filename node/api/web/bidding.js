@@ -10,11 +10,17 @@ import { client, mintNamed, money } from "./network.js";
 import { onSubmit, report } from "./notice.js";
 import { checkFunds } from "./offers.js";
 import { formatDecimal } from "./paradox.js";
+import { replacePrices, watchStanding } from "./prices.js";
 import { quote, showQuote } from "./quote.js";
 
 /** @import { Lot } from "./paradox.js" */
 
 const form = formAt("bid");
+
+/** What the form bids on. @type {{ item: string, lot?: Lot }} */
+let shown = { item: "" };
+
+watchStanding(form, () => ({ kind: "bid", item: shown.item, ...readPrice(shown.lot) }));
 
 /** @param {Lot} [lot] */
 function readPrice(lot) {
@@ -36,7 +42,10 @@ async function bid({ item, lot }) {
   await checkFunds(amount, mint);
 
   const terms = lot ? { lot, bids: keptBids().filter((kept) => kept.lot?.id === lot.id) } : { item, mint };
-  await signIntent((options) => client.bid({ signer, amount, page: pageAddress, ...terms }, options));
+  await signIntent(async (options) => {
+    await replacePrices({ kind: "bid", item, mint, amount }, options, keptBids());
+    return client.bid({ signer, amount, page: pageAddress, ...terms }, options);
+  });
   showBids();
   report("Your bid is signed. Now send its link or its file to the seller.");
 }
@@ -62,6 +71,7 @@ export function showBidForm(target) {
     return;
   }
 
+  shown = target;
   const { lot } = target;
   field(form, "mint").disabled = lot !== undefined;
   if (lot) field(form, "mint").value = mintNamed(lot.mint).symbol;

@@ -140,7 +140,11 @@ function stageOf(lot, bids) {
   const { slice_ms: slices, max_wait_ms: wait } = client.file.params;
   const last = lot.expires - BigInt(slices ? Math.ceil(wait / 1000) : 0); // the sale must settle in time
   if (secondsUntil(last) <= 0) return ["It can no longer be closed."];
-  return [`The time to close it ${endsIn(last)}.`, signButton("Close and sell", (options) => close(lot, options))];
+
+  const best = bids.find((bid) => !hasEnded(bid) && stateOf(bid) !== "uncovered");
+  const price = best ? `The best bid is ${money(best.amount, best.mint)}.` : "No bid in the list can pay now.";
+  const sell = signButton("Close and sell", (options) => close(lot, options));
+  return [`${price} The time to close it ${endsIn(last)}.`, sell];
 }
 
 /** @param {Lot} lot @param {Bid[]} received */

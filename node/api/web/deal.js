@@ -11,7 +11,7 @@ import { goodsName, itemName, tokenOf } from "./names.js";
 import { client, money } from "./network.js";
 import { explain } from "./notice.js";
 import { drawAsk, nameTokens } from "./offers.js";
-import { splitItem } from "./paradox.js";
+import { findLinks, splitItem } from "./paradox.js";
 import { poll } from "./poll.js";
 import { secondsUntil } from "./time.js";
 
@@ -32,8 +32,9 @@ const pause = 3000;
 /** @type {Deal | undefined} */
 let current;
 
-/** @param {string} id @returns {Promise<Deal>} */
-async function ofAsk(id) {
+/** @param {string} text @returns {Promise<Deal>} */
+async function ofAsk(text) {
+  const [id] = text.split(/\W/); // punctuation can follow a link
   const status = await client.status(id);
   const ask = status.intent;
   if (ask?.kind !== "ask") return { title: "This offer is not known", says: "It may have ended." };
@@ -50,12 +51,13 @@ async function ofAsk(id) {
 async function ofItem(text) {
   const item = decodeURIComponent(text);
   if (splitItem(item) === undefined) throw new Error("It does not name an item.");
-  return { title: `Bid on ${itemName(item)}`, item, target: { item } };
+  const says = ownItems().includes(item) ? "" : "The owner is not notified: you must send them the link of your bid yourself.";
+  return { title: `Bid on ${itemName(item)}`, item, says, target: { item } };
 }
 
 /** @param {string} text @returns {Promise<Deal>} */
 async function ofLot(text) {
-  const lot = client.readLot(`lot:${text}`);
+  const lot = client.readLot(findLinks(`#lot:${text}`)[0]);
   const { item } = lot;
   const target = secondsUntil(lot.ends) > 0 ? { item, lot } : undefined;
   return { title: `Auction of ${itemName(item)}`, item, says: `Sold by ${short(lot.seller)}, ${describeLot(lot)}.`, target };
@@ -63,7 +65,7 @@ async function ofLot(text) {
 
 /** @param {string} text @returns {Promise<Deal | undefined>} */
 async function ofBid(text) {
-  const { link, item, seller, bidder, amount, mint } = client.readBid(`bid:${text}`);
+  const { link, item, seller, bidder, amount, mint } = client.readBid(findLinks(`#bid:${text}`)[0]);
   if (signer?.address !== seller && signer?.address !== bidder) {
     const says = `${short(bidder)} bids ${money(amount, mint)}. To take the bid, connect the wallet ${short(seller)}.`;
     return { title: `A bid on ${itemName(item)}`, item, says };

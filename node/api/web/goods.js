@@ -46,13 +46,15 @@ function placeOf(item) {
 
   const where = (tokenOf(item) ? "in the vault" : "in this network only") + (settled ? "" : "; your purchase is confirmed");
   const withdraw = tokenOf(item) && settled ? [moveButton("Withdraw", "requestWithdrawal", { item })] : [];
-  for (const { id, ask } of openOffers()) {
-    if (ask.item !== item) continue;
-    const cancel = cancelButton(id, ask);
-    cancel.dataset.id = id;
-    return [`for sale for ${money(ask.amount, ask.mint)}, ${where}`, priceButton(id, ask), cancel, ...withdraw];
-  }
-  return [where, button("Sell", () => sell(item)), ...withdraw];
+  const offers = openOffers().filter(({ ask }) => ask.item === item).sort((a, b) => Number(a.ask.amount - b.ask.amount));
+  if (offers.length === 0) return [where, button("Sell", () => sell(item)), ...withdraw];
+
+  const [{ id, ask }] = offers;
+  const lowest = offers.filter((offer) => offer === offers.find((other) => other.ask.mint === offer.ask.mint));
+  const prices = lowest.map((offer) => money(offer.ask.amount, offer.ask.mint)).join(" or ");
+  const cancel = cancelButton(id, ask, offers.slice(1));
+  cancel.dataset.id = offers.map((offer) => offer.id).join(" ");
+  return [`for sale for ${prices}, ${where}`, priceButton(id, ask), cancel, ...withdraw];
 }
 
 /** @param {string} item */

@@ -42,10 +42,13 @@ export async function openNetwork() {
 }
 
 /**
- * Shows the one notice of the client that no other part of the page reports.
- * @param {{ error: Error }} notice
+ * Shows the notices of the client that no other part of the page reports.
+ * @param {import("./paradox.js").Notice} notice
  */
-function onNotice({ error }) {
+function onNotice({ error, displaced }) {
+  if (displaced && !displaced.successor) {
+    at("ended-offers").append(make("p", "empty", `To let this wallet go on paying, ${error.message}.`));
+  }
   if (error.message.startsWith("old asks"))
     warn("If you have offered this item before, that offer may still sell it. It could not be cancelled.");
 }

@@ -8,8 +8,9 @@ import { goodsName, itemName, originOf } from "./names.js";
 import { client, mintNamed, money } from "./network.js";
 import { onSubmit } from "./notice.js";
 import { PARADOX_ERROR__SIGNER__REFUSED, isParadoxError, splitItem } from "./paradox.js";
+import { endOffers, offersFor, replacePrices, watchStanding } from "./prices.js";
 
-/** @import { AskIntent } from "./paradox.js" */
+/** @import { AskIntent, Price } from "./paradox.js" */
 
 const [sellForm, priceForm, issueForm] = ["sell", "reprice", "issue"].map(formAt);
 
@@ -45,11 +46,20 @@ function drawChoices() {
   }
 }
 
-async function offer() {
+/** @returns {Price} */
+function readOffer() {
   const mint = mintNamed(field(sellForm, "mint").value);
-  const ask = { signer: connected(), item: readItem(sellForm), mint: mint.mint, amount: readAmount(sellForm, mint) };
-  await submit((options) => client.ask(ask, options));
+  return { kind: "ask", item: readItem(sellForm), mint: mint.mint, amount: readAmount(sellForm, mint) };
+}
+
+async function offer() {
+  const { item, mint, amount } = readOffer();
+  await submit(async (options) => {
+    await replacePrices({ kind: "ask", item, mint, amount }, options);
+    return client.ask({ signer: connected(), item, mint, amount }, options);
+  });
   field(sellForm, "item").value = field(sellForm, "amount").value = "";
+  sellForm.dispatchEvent(new Event("input"));
 }
 
 function closePriceForm() {
@@ -60,8 +70,16 @@ function closePriceForm() {
 /** @param {string} id @param {AskIntent} ask */
 async function changePrice(id, ask) {
   const wish = { signer: connected(), ask: id, amount: readAmount(priceForm, mintNamed(ask.mint)) };
+
+  /** @param {{ signal: AbortSignal }} options */
+  const replace = async (options) => {
+    const offers = ask.quantity === undefined ? await offersFor(ask, options) : [];
+    await endOffers(offers.filter((other) => other.id !== id && other.ask.amount < wish.amount), options);
+    return client.changePrice(wish, options);
+  };
+
   try {
-    await submit((options) => client.changePrice(wish, options), undefined, signSteps);
+    await submit(replace, undefined, signSteps);
   } catch (error) {
     if (!isParadoxError(error, PARADOX_ERROR__SIGNER__REFUSED)) throw error;
     if ((await client.asks({ from: ask.from, item: ask.item })).some((open) => open.id === id)) throw error;
@@ -107,6 +125,7 @@ async function issue() {
 /** Wires the forms. */
 export function startSell() {
   onSubmit(sellForm, offer);
+  watchStanding(sellForm, readOffer);
   onSubmit(issueForm, issue);
   at("reprice-keep").onclick = closePriceForm;
   onAccount(closePriceForm);
