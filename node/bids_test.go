@@ -375,3 +375,60 @@ func TestALotSellsOnceAlthoughItsSaleIsVoided(t *testing.T) {
 		s.wantBid(bids[1], client.BidOver)
 	})
 }
+
+func TestAnEarlierSellerCannotKnockOutABid(t *testing.T) {
+	inBothClients(t, func(s *sequence) {
+		first := s.lotWith(&bid{bidder: loner, price: 20}, &bid{bidder: 1, price: 30})
+		s.closeLot(first...)
+		s.nextSecond()
+
+		second := s.lotWith(&bid{bidder: loner, price: 50}, &bid{bidder: 0, price: 1})
+		if nonce := s.parsed(second[0]).Nonce; nonce == s.parsed(first[0]).Nonce {
+			s.t.Fatalf("bids to two sellers: got the nonce %d for both, want two nonces", nonce)
+		}
+
+		s.submitAsk(first[0], 1)
+		s.submit(1, s.parsed(first[0]).Buys[1])
+		s.wantBid(first[0], client.BidOver)
+		s.closeLot(second...)
+
+		withdrawn := &bid{bidder: 1, price: 9}
+
+		s.nextSecond()
+		s.place(withdrawn)
+		s.withdrawBid(withdrawn)
+		s.submitAsk(withdrawn, 0)
+		s.wantBid(withdrawn, client.BidOver)
+	})
+}
+
+func TestANewPriceNamesThoseThatStand(t *testing.T) {
+	inBothClients(t, func(s *sequence) {
+		s.lonerOwns()
+
+		want := func(user int, kind string, price uint64, standing string) {
+			s.t.Helper()
+
+			if got := s.must(s.devices[user][0](order{Do: "standing", Link: kind, Amount: price})).Link; got != standing {
+				s.t.Errorf("beside a new %s of %d: got %q, want %q", kind, price, got, standing)
+			}
+		}
+
+		ask := s.must(s.call(loner, order{Do: "ask", Amount: 20}))
+		want(loner, "ask", 20, "")
+		want(loner, "ask", 21, "ask 20;")
+		want(loner, "lot", 10, "ask 20;")
+		want(0, "bid", 19, "")
+		want(0, "bid", 20, "ask 20;")
+
+		lot := s.must(s.call(loner, order{Do: "lot", Amount: 10, Lifetime: 600})).Link
+		s.must(s.devices[0][0](order{Do: "bid", Link: lot, Amount: 15}))
+		want(loner, "ask", 30, "ask 20;lot 10;")
+		want(0, "bid", 14, "bid 15;")
+		want(0, "bid", 16, "")
+
+		s.buy(1, s.model.offered(ask.ID, loner, 20))
+		want(loner, "ask", 30, "")
+		want(0, "bid", 14, "")
+	})
+}

@@ -18,6 +18,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/memnet"
 	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
@@ -42,6 +43,9 @@ type cluster struct {
 	keys  []*keys.Keys
 	nodes []*running
 	peers []string // more addresses to dial
+
+	// memory carries the HTTP connections of a cluster in virtual time, whose node has no peers.
+	memory *memnet.Network
 
 	longWait time.Duration // lengthens the bound of each wait
 
@@ -126,7 +130,7 @@ func (c *cluster) startWith(i int, log bool) {
 }
 
 func (c *cluster) startConfig(i int, cfg Config) error {
-	ctx, cancel := context.WithCancel(context.Background())
+	ctx, cancel := context.WithCancel(memnet.With(context.Background(), c.memory))
 	n, err := New(ctx, cfg)
 	if err != nil {
 		cancel()
@@ -145,7 +149,9 @@ func (c *cluster) startConfig(i int, cfg Config) error {
 func (c *cluster) config(i int, log bool) Config {
 	c.t.Helper()
 	s := &config.Config{Home: filepath.Join(c.dir, fmt.Sprint(i))}
-	s.P2P.Listen = []string{"/ip4/127.0.0.1/tcp/0"}
+	if c.memory == nil {
+		s.P2P.Listen = []string{"/ip4/127.0.0.1/tcp/0"}
+	}
 	s.API.Listen, s.Admin.Listen = "127.0.0.1:0", "127.0.0.1:0"
 	s.P2P.Bootstrap = c.addresses()
 	if log {

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/phantom-paradox/paradox/internal/memnet"
 	"github.com/phantom-paradox/paradox/node/errorreport"
 )
 
@@ -57,7 +58,7 @@ func (l *lifecycle) listen(ctx context.Context, field, addr string) (net.Listene
 	if addr == "" {
 		return nil, nil
 	}
-	port, err := (&net.ListenConfig{}).Listen(ctx, "tcp", addr)
+	port, err := memnet.From(ctx).Listen(ctx, addr)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w; is another node running, or is the port taken? Choose another address", field, err)
 	}

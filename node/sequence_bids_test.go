@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -19,6 +20,8 @@ func (d *goDevice) trade(ctx context.Context, o order) (reply, error) {
 		t = d.node.Trader(d.File, d.dir, d.Key)
 		t.Wallet = publicOf(d.Wallet)
 	}
+
+	t.Quiet = true
 
 	r, err := d.tradeAs(ctx, t, o)
 	if _, ok := errors.AsType[*client.ObstacleError](err); ok || errors.Is(err, usererr.Input) {
@@ -50,6 +53,15 @@ func (d *goDevice) tradeAs(ctx context.Context, t *client.Trader, o order) (r re
 	case o.Do == "bid status":
 		s, err := t.Status(ctx, b)
 		return reply{Link: string(s.State)}, err
+	case o.Do == "standing":
+		price := client.Price{Kind: client.PriceKind(o.Link), Item: d.Item, Mint: n.Mints[0].Mint, Amount: o.Amount}
+
+		standing, err := t.StandingPrices(ctx, price)
+		for _, p := range standing {
+			r.Link += fmt.Sprint(p.Kind, " ", p.Amount, ";")
+		}
+
+		return r, err
 	case o.Do == "withdraw":
 		return r, t.Withdraw(ctx, b)
 	case o.Do == "accept":
@@ -186,7 +198,8 @@ func (s *sequence) lotWith(bids ...*bid) []*bid {
 	}
 }
 
-// auction closes a lot twice. Before that, a bidder may withdraw, or the seller may sell the item and buy it back.
+// auction closes a lot twice. Before that, a bidder may withdraw, the seller may sell the item and buy it back, or
+// former owners may submit the bids that they hold.
 func (s *sequence) auction() {
 	s.nextSecond()
 
@@ -199,6 +212,8 @@ func (s *sequence) auction() {
 		s.nextSecond()
 		s.buy(s.stranger(), s.offer())
 		s.buyBack()
+	default:
+		s.replay()
 	}
 
 	s.closeLot(bids...)

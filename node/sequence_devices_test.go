@@ -12,6 +12,7 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/memnet"
 	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -32,6 +33,8 @@ type deviceConfig struct {
 	Item   string             `json:"item"`
 	Wallet ed25519.PrivateKey `json:"wallet"`
 	Key    ed25519.PrivateKey `json:"key"`
+
+	memory *memnet.Network
 }
 
 // An order is one call of a client. Do names a call, or the state to wait for.
@@ -59,8 +62,16 @@ type reply struct {
 	Error string      `json:"error"`
 	// Link is the lot or the bid that was signed, or the bid that has won.
 	Link string `json:"link"`
+	// Displaced are the intents that the client has cancelled to free its nonces.
+	Displaced []displaced `json:"displaced"`
 
-	device device
+	device       device
+	deviceNumber int
+}
+
+type displaced struct {
+	ID        intent.ID  `json:"id"`
+	Successor *intent.ID `json:"successor"`
 }
 
 func (r reply) ok() bool { return r.Code == "" && r.Error == "" }
@@ -112,7 +123,7 @@ func newGoDevice(t *testing.T, cfg deviceConfig) device {
 	t.Cleanup(d.stop)
 
 	return func(o order) reply {
-		ctx, cancel := context.WithTimeout(t.Context(), orderTimeout)
+		ctx, cancel := context.WithTimeout(memnet.With(t.Context(), cfg.memory), orderTimeout)
 		defer cancel()
 
 		r, err := d.obey(ctx, o)
@@ -155,7 +166,7 @@ func (d *goDevice) obey(ctx context.Context, o order) (reply, error) {
 	switch o.Do {
 	case "restart":
 		return reply{}, d.restart(ctx)
-	case "lot", "bid", "withdraw", "accept", "close", "bid status":
+	case "lot", "bid", "withdraw", "accept", "close", "bid status", "standing":
 		return d.trade(ctx, o)
 	case "usable":
 		return replyOfWait(d.node.AwaitSession(ctx, d.File, o.ID, nil))
@@ -165,9 +176,14 @@ func (d *goDevice) obey(ctx context.Context, o order) (reply, error) {
 		return replyOfWait(d.node.AwaitProven(ctx, d.File, o.ID, client.Settled, nil))
 	}
 
-	sent := d.send(ctx, o)
+	var reports []displaced
 
-	return reply{ID: *cmp.Or(sent.ID, &intent.ID{}), Code: sent.Code}, sent.Err
+	box := d.box.WithUpkeep(client.Upkeep{Report: func(e client.Displaced) {
+		reports = append(reports, displaced{ID: e.ID, Successor: e.Successor})
+	}})
+	sent := d.send(ctx, box, o)
+
+	return reply{ID: *cmp.Or(sent.ID, &intent.ID{}), Code: sent.Code, Displaced: reports}, sent.Err
 }
 
 func replyOfWait(s *client.IntentStatus, err error) (reply, error) {
@@ -178,15 +194,18 @@ func replyOfWait(s *client.IntentStatus, err error) (reply, error) {
 	return reply{ID: s.ID, Code: cmp.Or(s.Dropped, &client.Reason{}).Code}, nil
 }
 
-func (d *goDevice) send(ctx context.Context, o order) client.Sent {
+func (d *goDevice) send(ctx context.Context, box *client.Outbox, o order) client.Sent {
 	if o.Key == nil {
 		o.Key = d.Key
 	}
 
 	as := func(key ed25519.PrivateKey) *client.Owner {
-		return d.box.Owner(d.File, func(i *intent.Intent) (*intent.Signed, error) {
+		owner := box.Owner(d.File, func(i *intent.Intent) (*intent.Signed, error) {
 			return intent.Sign(key, d.File.Intents(), *i)
 		})
+		owner.Warn = nil
+
+		return owner
 	}
 
 	i := d.draft(o)
@@ -223,6 +242,7 @@ func (d *goDevice) draft(o order) intent.Intent {
 		"open":    {Kind: intent.Session, To: key, Mint: mint, MaxVolume: o.Amount, Actions: actions},
 		"revoke":  {Kind: intent.Revoke, To: key},
 		"pay":     {Kind: intent.Pay, Signer: key, To: &d.Shop, Mint: mint, Amount: o.Amount},
+		"spend":   {Kind: intent.Pay, To: &d.Shop, Mint: mint, Amount: o.Amount},
 		"ask":     ask,
 		"reprice": ask,
 		"buy":     {Kind: intent.Buy, Ask: &o.ID, Mint: mint, Amount: o.Amount},

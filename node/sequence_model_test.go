@@ -28,6 +28,8 @@ type offer struct {
 	seller int
 	price  uint64
 	open   bool
+	// device is the number of the seller's device that has signed it.
+	device int
 }
 
 // approve grants a limit. While the key has something left, another approval only repeats the first.
@@ -72,6 +74,25 @@ func (m *consent) offered(id intent.ID, seller int, price uint64) *offer {
 }
 
 func (m *consent) withdraw(o *offer) { o.open = false }
+
+// displaced checks an intent that a device has cancelled to free its nonces. Just its own open offers come back.
+func (m *consent) displaced(d displaced, device int) error {
+	o := &offer{}
+	if at := slices.IndexFunc(m.offers, func(o *offer) bool { return o.id == d.ID }); at >= 0 {
+		o = m.offers[at]
+	}
+
+	o.open = o.open && o.device == device
+	if got := d.Successor != nil; got != o.open {
+		return fmt.Errorf("the offer for %d is made again: got %v, want %v", o.price, got, o.open)
+	}
+
+	if o.open {
+		o.id = *d.Successor
+	}
+
+	return nil
+}
 
 // bought checks the end of a buy.
 func (m *consent) bought(buyer int, o *offer, r reply) error {

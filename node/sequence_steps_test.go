@@ -28,7 +28,11 @@ func sequenceSteps() []sequenceStep {
 		{name: "bid", weight: 2, do: func(s *sequence) { s.bidDirectly() }},
 		{name: "withdraw a bid", weight: 1, do: func(s *sequence) { s.withdrawBid(s.anyBid()) }},
 		{name: "accept a bid", weight: 2, do: func(s *sequence) { s.accept(s.anyBid()) }},
-		{name: "auction", weight: 1, do: (*sequence).auction},
+		{name: "auction", weight: 2, do: (*sequence).auction},
+		{name: "force a bid", weight: 2, do: (*sequence).forceAny},
+		{name: "replay", weight: 1, do: (*sequence).replay},
+		{name: "buy back with a drawn date", weight: 1, do: (*sequence).buyBackBackdated},
+		{name: "outlive a session", weight: 1, do: (*sequence).outliveSession},
 		{name: "lose an answer", weight: 2, do: func(s *sequence) { s.losing.Store(true) }},
 		{name: "restart", weight: 1, do: (*sequence).restart},
 	}
@@ -139,7 +143,10 @@ func (s *sequence) offer() *offer {
 	price := s.price()
 	r := s.must(s.call(s.model.owner, order{Do: "ask", Amount: price}))
 
-	return s.model.offered(r.ID, s.model.owner, price)
+	o := s.model.offered(r.ID, s.model.owner, price)
+	o.device = r.deviceNumber
+
+	return o
 }
 
 func (s *sequence) changePrice() {
@@ -148,7 +155,7 @@ func (s *sequence) changePrice() {
 	r := s.must(s.call(old.seller, order{Do: "reprice", ID: old.id, Amount: price}))
 
 	s.model.withdraw(old)
-	s.model.offered(r.ID, old.seller, price)
+	s.model.offered(r.ID, old.seller, price).device = r.deviceNumber
 }
 
 func (s *sequence) cancel() {

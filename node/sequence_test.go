@@ -17,19 +17,21 @@ import (
 	"testing"
 	"time"
 
+	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
 	"github.com/phantom-paradox/paradox/node/mempool"
 	"github.com/phantom-paradox/paradox/node/outcome"
-	"github.com/phantom-paradox/paradox/wire"
 )
 
 // Users draw steps and take them through real clients at two members. Nothing may settle that the model has not agreed
 // to, and every wait must end. A new kind of step needs a line in sequenceSteps, its meaning in consent, and an order
 // in both devices.
 
-var sequenceSeed = flag.Uint64("sequence", 1, "the seed of TestOnlyWhatUsersAgreeToSettles")
+var sequenceSeed = flag.Uint64("sequence", 1, "the seed of the drawn sequences")
+
+var sequenceModes = []string{"plain", "window", "prompt"}
 
 const (
 	sequenceUsers  = 3
@@ -39,7 +41,7 @@ const (
 func TestOnlyWhatUsersAgreeToSettles(t *testing.T) {
 	t.Parallel()
 
-	for m, mode := range []string{"plain", "window", "prompt"} {
+	for m, mode := range sequenceModes {
 		for language, newDevice := range map[string]deviceMaker{"go": newGoDevice, "js": newJSDevice} {
 			t.Run(mode+"-"+language, func(t *testing.T) {
 				newSequence(t, mode, newDevice).run(rand.NewPCG(*sequenceSeed, uint64(m)))
@@ -54,6 +56,10 @@ type sequence struct {
 	*rand.Rand
 	model   consent
 	devices [sequenceUsers][]device
+	shop    intent.Key
+	item    string
+	// readers has a client of each node for the test's own queries.
+	readers []*client.Client
 
 	// apis has the current addresses of the nodes.
 	apis [2]atomic.Pointer[url.URL]
@@ -68,29 +74,46 @@ type sequence struct {
 func newSequence(t *testing.T, mode string, newDevice deviceMaker) *sequence {
 	t.Helper()
 
-	s := &sequence{Rand: rand.New(rand.NewPCG(0, 0)), model: consent{former: 1, moves: map[intent.ID]bool{}}}
-	s.cluster = newClusterWith(t, len(s.apis), func(f *network.File) {
+	return sequenceOn(t, newClusterWith(t, 2, paramsOf(mode, 2)), newDevice)
+}
+
+func paramsOf(mode string, members int) func(*network.File) {
+	return func(f *network.File) {
 		if mode != "plain" {
-			f.Params.SetWindow(2*time.Second, len(s.apis))
+			f.Params.SetWindow(2*time.Second, members)
 		}
 
 		if mode == "prompt" {
 			f.Params.PromptSessions = 1
 		}
-	})
+	}
+}
 
-	s.startNode(0)
-	s.startNode(1)
+func sequenceOn(t *testing.T, c *cluster, newDevice deviceMaker) *sequence {
+	t.Helper()
+
+	s := &sequence{cluster: c, Rand: rand.New(rand.NewPCG(0, 0)), model: consent{former: 1, moves: map[intent.ID]bool{}}}
+
+	for node := range s.nodes {
+		s.startNode(node)
+
+		reader, err := client.New(s.line(node))
+		s.check(err)
+		t.Cleanup(reader.Close)
+
+		s.readers = append(s.readers, reader)
+	}
 
 	shop := s.wallet(sequenceUsers, 0)
-	item := shop.Public.String() + "/axe"
+	s.shop = shop.Public
+	s.item = shop.Public.String() + "/axe"
 
 	for user, nodes := range [sequenceUsers][]int{{0, 1}, {1, 0}, {1}} {
 		wallet := s.wallet(user, 1_000_000)
 
 		for _, node := range nodes {
 			s.devices[user] = append(s.devices[user], newDevice(t, deviceConfig{
-				File: s.file, Node: s.line(node), Shop: shop.Public, Item: item,
+				File: s.file, Node: s.line(node % len(s.nodes)), Shop: s.shop, Item: s.item, memory: s.memory,
 				Wallet: wallet.Key, Key: seedKey("session", user),
 			}))
 		}
@@ -100,12 +123,14 @@ func newSequence(t *testing.T, mode string, newDevice deviceMaker) *sequence {
 
 	s.seen()
 	s.settled(s.take(0, s.signAs(shop.Key, intent.Intent{
-		Kind: intent.Issue, From: shop.Public, To: &consensustest.NewWallet(0).Public, Item: item,
+		Kind: intent.Issue, From: shop.Public, To: &consensustest.NewWallet(0).Public, Item: s.item,
 		Nonce: 1, Created: now, Expires: now + 1200,
 	})))
 
 	return s
 }
+
+func (s *sequence) lastNode() *running { return s.nodes[len(s.nodes)-1] }
 
 func (s *sequence) startNode(node int) {
 	s.start(node)
@@ -114,12 +139,16 @@ func (s *sequence) startNode(node int) {
 
 // line returns the address of a proxy to a node. It notes what is submitted, and can lose an answer.
 func (s *sequence) line(node int) string {
+	transport := &http.Transport{DialContext: s.memory.Dialer(0)}
+	s.t.Cleanup(transport.CloseIdleConnections)
+
 	forward := &httputil.ReverseProxy{
+		Transport:    transport,
 		Rewrite:      func(r *httputil.ProxyRequest) { r.SetURL(s.apis[node].Load()) },
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) },
 	}
 
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	handler := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)      // The node refuses a part of one.
 		list, _ := intent.DecodeList(body) // Only a submission has a list.
 		r.Body = io.NopCloser(bytes.NewReader(body))
@@ -138,7 +167,13 @@ func (s *sequence) line(node int) string {
 		}
 
 		forward.ServeHTTP(w, r)
-	}))
+	})
+
+	listener, err := s.memory.Listen(s.t.Context(), "127.0.0.1:0")
+	s.check(err)
+
+	server := &httptest.Server{Listener: listener, Config: &http.Server{Handler: handler}}
+	server.Start()
 	s.t.Cleanup(server.Close)
 
 	return server.URL
@@ -150,6 +185,10 @@ func (s *sequence) run(seed rand.Source) {
 	var deck []sequenceStep
 	for _, step := range sequenceSteps() {
 		deck = append(deck, slices.Repeat([]sequenceStep{step}, step.weight)...)
+	}
+
+	if s.memory == nil || s.IntN(2) == 0 {
+		s.crowd()
 	}
 
 	for n := range sequenceLength {
@@ -191,11 +230,12 @@ func (s *sequence) must(r reply) reply {
 
 // call gives an order to one of a user's devices, and repeats it if its answer is lost. The session key has one device.
 func (s *sequence) call(user int, o order) reply {
-	d := s.devices[user][s.IntN(len(s.devices[user]))]
+	number := s.IntN(len(s.devices[user]))
 	if o.Do == "pay" || o.ByKey {
-		d = s.devices[user][0]
+		number = 0
 	}
 
+	d := s.devices[user][number]
 	loses := s.losing.Load()
 
 	r := d(o)
@@ -204,10 +244,12 @@ func (s *sequence) call(user int, o order) reply {
 	}
 
 	r.device = d
+	r.deviceNumber = number
 	s.note(fmt.Sprintf("user %d, %s %d", user, o.Do, o.Amount), r)
+	s.followDisplaced(r)
 
 	if r.ok() && (o.Do == "ask" || o.Do == "reprice") {
-		s.wait("both nodes have the ask", func() bool { return s.nodes[0].pool.Known(r.ID) && s.nodes[1].pool.Known(r.ID) })
+		s.spread(r.ID)
 	}
 
 	return r
@@ -245,7 +287,7 @@ func (s *sequence) note(what string, r reply) {
 func (s *sequence) align() {
 	s.wait("the nodes agree", func() bool {
 		a := s.nodes[0].status.Status()
-		b := s.nodes[1].status.Status()
+		b := s.lastNode().status.Status()
 		same := a.Union == b.Union || (a.Union != nil && b.Union != nil && a.Union.Next() == b.Union.Next())
 
 		return a.Synced && b.Synced && a.Opening != nil && b.Opening != nil && a.Height == b.Height && same
@@ -255,7 +297,7 @@ func (s *sequence) align() {
 // settle waits until all that is confirmed has settled.
 func (s *sequence) settle() {
 	s.wait("no height is under way", func() bool {
-		all := append(s.nodes[0].pool.All(), s.nodes[1].pool.All()...)
+		all := append(s.nodes[0].pool.All(), s.lastNode().pool.All()...)
 		return !slices.ContainsFunc(all, func(e mempool.Entry) bool { return e.ReservedBy != 0 })
 	})
 	s.align()
@@ -269,8 +311,11 @@ func (s *sequence) checkMarket() {
 
 	s.align()
 
+	page, err := s.readers[s.IntN(len(s.nodes))].Asks(s.context(), nil, "")
+	s.check(err)
+
 	var got, want []string
-	for _, a := range read[wire.Asks](s.cluster, s.IntN(len(s.nodes)), "/api/asks").Asks {
+	for _, a := range page.Asks {
 		got = append(got, a.ID.String())
 	}
 
@@ -282,6 +327,6 @@ func (s *sequence) checkMarket() {
 	slices.Sort(want)
 
 	if !slices.Equal(got, want) {
-		s.t.Errorf("the market: got %v, want %v", got, want)
+		s.t.Fatalf("the market: got %v, want %v", got, want)
 	}
 }

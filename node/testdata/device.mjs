@@ -23,8 +23,11 @@ const store = {
   list: async () => [...records.values()],
 };
 
+const reports = [];
+const onNotice = ({ displaced }) => displaced && reports.push({ id: displaced.id, successor: displaced.successor });
+
 const trueTime = Date.now;
-const start = () => createParadoxClient({ network: JSON.stringify(config.file), nodes: [config.node], store, pollInterval: 100 });
+const start = () => createParadoxClient({ network: JSON.stringify(config.file), nodes: [config.node], store, onNotice, pollInterval: 100 });
 let client = start();
 
 function obey (order) {
@@ -46,6 +49,9 @@ function obey (order) {
     open: () => client.openSession({ signer, key: key.address, mint, maxVolume: amount, actions: ['buy', 'cancel', 'pay'], lifetime }, options),
     revoke: () => client.revokeSession({ signer, key: key.address }, options),
     pay: () => client.pay({ signer: key, from: signer.address, to: config.shop, mint, amount, reference }, options),
+    spend: () => client.pay({ signer, to: config.shop, mint, amount }, options),
+    standing: () => client.standingPrices({ wallet: signer.address, kind: link, item: config.item, mint, amount }, options)
+      .then((prices) => ({ link: prices.map((p) => `${p.kind} ${p.amount};`).join('') })),
     ask: () => client.ask({ signer, item: config.item, mint, amount }, options),
     reprice: () => client.changePrice({ signer, ask: id, amount }, options),
     buy: () => client.buy({ signer, ask: id, mint, amount }, options),
@@ -68,5 +74,5 @@ for await (const line of lines) {
       return reason ? { code: reason } : { error: message };
     },
   );
-  console.log(JSON.stringify(reply));
+  console.log(JSON.stringify({ ...reply, displaced: reports.splice(0) }));
 }

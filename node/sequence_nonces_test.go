@@ -1,0 +1,72 @@
+package node
+
+import (
+	"slices"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/ledger"
+)
+
+// lastEighth is how many nonces a key has left when its client begins to free some.
+const lastEighth = ledger.NonceWindow / 8
+
+// useNonces settles payments of a user, without a client, until only so many nonces of its window are free.
+func (s *sequence) useNonces(user, left int) {
+	s.settle()
+
+	key := walletKey(user)
+	_, free := s.nonces(user, key)
+
+	var ids []intent.ID
+
+	for group := range slices.Chunk(free[:max(0, len(free)-left)], intent.MaxListLen) {
+		var list []*intent.Signed
+		for _, nonce := range group {
+			list = append(list, s.signRaw(user, key, s.smallPayment(nonce)))
+		}
+
+		ids = append(ids, s.take(0, list...)...)
+	}
+
+	s.wait("the payments have left the pool", func() bool { return !slices.ContainsFunc(ids, s.nodes[0].pool.Known) })
+	s.settled(ids)
+}
+
+// spend makes a covered payment with a user's own key, which must always go through.
+func (s *sequence) spend(user int) {
+	s.model.moves[s.must(s.await(s.call(user, order{Do: "spend", Amount: 1}), "settled")).ID] = true
+}
+
+// crowd brings the item's owner near the end of its nonces while an offer rests. It then revokes its key, and pays.
+func (s *sequence) crowd() {
+	user := s.model.owner
+
+	s.open(user, 1)
+	s.offer()
+	s.useNonces(user, []int{0, 0, 1, s.IntN(lastEighth)}[s.IntN(4)])
+	s.losing.Store(false)
+
+	if s.IntN(2) == 0 {
+		s.revoke(user)
+	}
+
+	s.spend(user)
+}
+
+// followDisplaced tells the model what a device has cancelled to free its nonces.
+func (s *sequence) followDisplaced(r reply) {
+	for _, d := range r.Displaced {
+		s.check(s.model.displaced(d, r.deviceNumber))
+
+		if d.Successor != nil {
+			s.spread(*d.Successor)
+		}
+	}
+}
+
+// spread waits until all nodes have an ask.
+func (s *sequence) spread(ask intent.ID) {
+	for _, n := range s.nodes {
+		s.wait("the node has the ask", func() bool { return n == nil || n.pool.Known(ask) })
+	}
+}

@@ -1,0 +1,245 @@
+package node
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/needs"
+	"github.com/phantom-paradox/paradox/ledger"
+)
+
+// lonerOwns gives the item to the loner, and returns its device.
+func (s *sequence) lonerOwns() device {
+	s.buy(loner, s.offer())
+	s.settle()
+
+	return s.devices[loner][0]
+}
+
+func (s *sequence) rawAsk(user int, price, nonce uint64) *intent.Signed {
+	ask := intent.Intent{Kind: intent.Ask, Item: s.item, Mint: &s.file.Mints[0].Mint, Amount: price, Nonce: nonce}
+	return s.signRaw(user, walletKey(user), ask)
+}
+
+// wantAsks compares the prices of all of the loner's pooled asks, whether they can be bought or not.
+func (s *sequence) wantAsks(want ...uint64) {
+	s.t.Helper()
+	s.settle()
+
+	var got []uint64
+
+	for _, e := range s.lastNode().pool.OfWallet(publicOf(walletKey(loner))) {
+		if e.Signed.Kind == intent.Ask {
+			got = append(got, e.Signed.Amount)
+		}
+	}
+
+	slices.Sort(got)
+
+	if !slices.Equal(got, want) {
+		s.t.Fatalf("the prices on offer: got %v, want %v", got, want)
+	}
+}
+
+// crashInUpkeep has the loner pay while nothing can settle, and restarts it after the answer to its cancels is lost.
+// The rivals arrive before those.
+func (s *sequence) crashInUpkeep(meanwhile func(), rivals ...*intent.Signed) {
+	d := s.devices[loner][0]
+
+	s.halt(0)
+	s.meddle.Store(new(func(i *intent.Signed) {
+		s.submit(1, rivals...)
+		s.losing.Store(i.Kind == intent.Cancel)
+	}))
+	s.must(d(order{Do: "spend", Amount: 1}))
+	s.meddle.Store(nil)
+	s.must(d(order{Do: "restart"}))
+	meanwhile()
+	s.startNode(0)
+	s.wait("the cancels have settled", func() bool { return len(s.lastNode().pool.All()) == 0 })
+	s.align()
+}
+
+func TestAnUnsoldAskStopsNoPaymentAndNoRevoke(t *testing.T) {
+	inBothClients(t, func(s *sequence) {
+		d := s.lonerOwns()
+		s.open(loner, 1)
+
+		own := s.must(d(order{Do: "ask", Amount: 50})).ID
+		repriced := s.must(d(order{Do: "ask", Amount: 60})).ID
+		foreign := s.take(1, s.rawAsk(loner, 70, s.nextNonceAtTheLoner()))[0]
+		before, _ := s.lastNode().pool.Get(own)
+
+		s.spread(foreign)
+		s.useNonces(loner, 0)
+
+		r := s.must(d(order{Do: "revoke"}))
+		if len(r.Displaced) != 3 || r.Displaced[0].ID != own || r.Displaced[2] != (displaced{ID: foreign}) {
+			s.t.Fatalf("got the reports %v, want three, and the last without a successor", r.Displaced)
+		}
+
+		s.settled([]intent.ID{r.ID})
+		s.wantAsks(50, 60)
+
+		after, _ := s.lastNode().pool.Get(*r.Displaced[0].Successor)
+		terms := *after.Signed
+		terms.Nonce = before.Signed.Nonce
+		terms.Sig = before.Signed.Sig
+
+		if !bytes.Equal(terms.Encode(), before.Signed.Encode()) {
+			s.t.Fatalf("the successor: got %+v, want the terms and times of %+v", after.Signed, before.Signed)
+		}
+
+		// After a second upkeep, the first ids still stand for the offers.
+		s.useNonces(loner, lastEighth)
+
+		if got := s.must(d(order{Do: "spend", Amount: 1})).Displaced; len(got) != 2 {
+			s.t.Fatalf("a payment in the last eighth: got the reports %v, want two", got)
+		}
+
+		s.must(d(order{Do: "restart"}))
+		s.settles(loner, order{Do: "cancel", ID: own})
+		s.must(d(order{Do: "reprice", ID: repriced, Amount: 65}))
+		s.wantAsks(65)
+	})
+}
+
+// nextNonceAtTheLoner returns the loner's next nonce at its own node, which the other node may still lag behind.
+func (s *sequence) nextNonceAtTheLoner() uint64 {
+	wallet := publicOf(walletKey(loner))
+	w, err := s.readers[1].Nonce(s.context(), wallet, wallet)
+	s.check(err)
+
+	return w.Next
+}
+
+func TestOnlyAnAskThatStillStandsComesBackAfterACrash(t *testing.T) {
+	inBothClients(t, func(s *sequence) {
+		d := s.lonerOwns()
+
+		s.must(s.call(loner, order{Do: "ask", Amount: 50}))
+		regretted := s.must(s.call(loner, order{Do: "ask", Amount: 60})).ID
+		elsewhere := s.nextNonceAtTheLoner()
+
+		s.must(s.call(loner, order{Do: "ask", Amount: 70}))
+		s.useNonces(loner, lastEighth)
+
+		// Another device's cancel arrives just before those of the upkeep.
+		cancel := s.signRaw(loner, walletKey(loner), intent.Intent{Kind: intent.Cancel, Nonce: elsewhere})
+		s.crashInUpkeep(func() { s.wantCode(d(order{Do: "cancel", ID: regretted}), intent.Equivocation) }, cancel)
+
+		for range 2 {
+			s.must(d(order{Do: "spend", Amount: 1}))
+			s.wantAsks(50)
+			s.must(d(order{Do: "restart"}))
+		}
+
+		// While the device is down, the wallet sells the item and buys it back.
+		s.settles(loner, order{Do: "spend", Amount: 1})
+		s.useNonces(loner, lastEighth)
+		s.crashInUpkeep(func() {})
+
+		sale := s.take(0, s.rawAsk(loner, 9, 0))[0]
+		s.spread(sale)
+		s.buy(0, s.model.offered(sale, loner, 9))
+
+		back := s.offer()
+		buy := intent.Intent{Kind: intent.Buy, Ask: &back.id, Mint: &s.file.Mints[0].Mint, Amount: back.price}
+		s.settled(s.take(0, s.signRaw(loner, walletKey(loner), buy)))
+
+		if got := s.must(d(order{Do: "spend", Amount: 1})).Displaced; len(got) != 1 || got[0].Successor != nil {
+			s.t.Fatalf("got the reports %v, want one without a successor", got)
+		}
+
+		s.wantAsks()
+	})
+}
+
+func TestAnAskDoesNotComeBackBesideANewerPrice(t *testing.T) {
+	inBothClients(t, func(s *sequence) {
+		d := s.lonerOwns()
+
+		s.must(s.call(loner, order{Do: "ask", Amount: 50}))
+		s.useNonces(loner, lastEighth)
+		s.crashInUpkeep(s.nextSecond)
+		s.must(s.call(loner, order{Do: "ask", Amount: 90}))
+		s.wantAsks(90)
+
+		s.useNonces(loner, lastEighth)
+		s.crashInUpkeep(s.nextSecond)
+		s.must(d(order{Do: "lot", Amount: 100, Lifetime: 600}))
+		s.spend(loner)
+		s.wantAsks()
+	})
+}
+
+func TestOtherRestingIntentsYieldTheirNonces(t *testing.T) {
+	inBothClients(t, func(s *sequence) {
+		s.open(loner, 1)
+
+		b := &bid{bidder: loner, price: beyondMeans}
+		s.place(b)
+		s.submitBid(b)
+
+		// The floor rises to the nonce of the uncovered bid, and stays there.
+		s.useNonces(loner, 0)
+		s.useNonces(loner, 0)
+		s.spend(loner)
+
+		var unpaid []*intent.Signed
+
+		_, free := s.nonces(loner, walletKey(loner))
+		for _, nonce := range free {
+			unpaid = append(unpaid, s.lonerPays(nonce, beyondMeans))
+		}
+
+		for list := range slices.Chunk(unpaid, intent.MaxListLen) {
+			s.take(1, list...)
+		}
+
+		s.spend(0)
+		s.wait("the payment names what blocks it", func() bool {
+			return strings.Contains(s.devices[loner][0](order{Do: "spend", Amount: 1}).Error, "cover or cancel it")
+		})
+		s.settles(loner, order{Do: "revoke"})
+	})
+}
+
+func TestUpkeepMovesMoreAsksThanANodeTakesCancels(t *testing.T) {
+	needs.Time(t)
+	t.Parallel()
+
+	inVirtualTime(t, "window", func(s *sequence) {
+		d := s.lonerOwns()
+
+		for range 70 {
+			s.must(d(order{Do: "ask", Amount: 5}))
+		}
+
+		s.useNonces(loner, 0)
+		s.must(d(order{Do: "spend", Amount: 1}))
+		s.wantAsks(slices.Repeat([]uint64{5}, 70)...)
+	})
+}
+
+func TestAWindowOfAsksGivesUpOneForAPayment(t *testing.T) {
+	needs.Time(t)
+	t.Parallel()
+
+	inVirtualTime(t, "plain", func(s *sequence) {
+		d := s.lonerOwns()
+		s.must(d(order{Do: "ask", Amount: 4}))
+
+		_, free := s.nonces(loner, walletKey(loner))
+		for _, nonce := range free {
+			s.take(0, s.rawAsk(loner, 5, nonce))
+		}
+
+		s.wantRefusal(loner, order{Do: "ask", Amount: 3}, "open asks hold all of them")
+		s.must(d(order{Do: "spend", Amount: 1}))
+		s.wantAsks(slices.Repeat([]uint64{5}, ledger.NonceWindow-1)...)
+	})
+}
