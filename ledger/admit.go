@@ -124,7 +124,8 @@ func (c *checker) admitIssue(i *intent.Intent) *intent.Error {
 
 func (c *checker) checkIssueLimit(have uint64) *intent.Error {
 	if limit := uint64(c.o.file.Params.MaxItems); have >= limit {
-		return refuse(intent.TooLarge, "item", "the issuer has all of its %d items", limit)
+		return refuse(intent.TooLarge, "item",
+			"the issuer has all of its %d items (the network's max_items); issue further ones from another wallet", limit)
 	}
 	return nil
 }

@@ -5,6 +5,8 @@
 SCENARIOS = .ci/gotest -count 1 -run '^TestOneCallIsOnePayment$$' ./cli
 # make test-all alters every signed field for Go. This gives the same variants to another client.
 SIGNED = .ci/gotest -tags compat -count 1 -run '^TestNoClientBelieves' ./node/internal/signed
+# make test-all provokes a node's refusals with the Go client. This does so with another.
+REFUSALS = .ci/gotest -count 1 -run '^TestEveryRefusalLeaves' ./node
 
 NEXT = clients/js/test/x402/next
 
@@ -17,6 +19,7 @@ js-quick: js-checks clients/python/.venv/made $(CHROMIUM) $(CADDY) ## make js wi
 	QUICK=1 node --test --test-reporter=spec clients/js/test/x402/table.js
 	SCENARIO_CLIENTS=js $(SCENARIOS)
 	SIGNED_CLIENT=js $(SIGNED)
+	REFUSAL_CLIENT=js $(REFUSALS)
 
 game: build js-packages ## a testnet, a sponsor and the example game for two, with their data in dist/game (needs Node 20.19)
 	PATH="$$PWD/bin:$$PATH" DATA=dist/game node clients/js/examples/game/start.js
@@ -37,6 +40,7 @@ python: build clients/python/.venv/made ## the Python package in clients/python:
 	PYTHONPATH=clients/python PYTHONDONTWRITEBYTECODE=1 clients/python/.venv/bin/python -m unittest discover --start-directory clients/python/tests
 	PYTHONPATH="$$PWD/clients/python" PYTHONDONTWRITEBYTECODE=1 PATH="$$PWD/clients/python/.venv/bin:$$PATH" SCENARIO_CLIENTS=python $(SCENARIOS)
 	PYTHONPATH="$$PWD/clients/python" PYTHONDONTWRITEBYTECODE=1 PATH="$$PWD/clients/python/.venv/bin:$$PATH" SIGNED_CLIENT=python $(SIGNED)
+	PYTHONPATH="$$PWD/clients/python" PYTHONDONTWRITEBYTECODE=1 PATH="$$PWD/clients/python/.venv/bin:$$PATH" REFUSAL_CLIENT=python $(REFUSALS)
 
 x402: build js-build clients/python/.venv/made $(NEXT)/node_modules/.package-lock.json ## the table of x402 scenarios for all adapters, with a real Next server (PAIRS=pattern to choose)
 	NEXT_TELEMETRY_DISABLED=1 node $(NEXT)/node_modules/next/dist/bin/next build $(NEXT)

@@ -171,8 +171,12 @@ const wishName = (reference: string): string => reference && encodeHex(idDigest(
 /** The states of an intent that a node has. */
 export const states: readonly string[] = ['pending', 'accepted', 'settled', 'dropped'];
 
+// These are a node's own trouble, and another may take the intent. A node before 0.7.0 reports a state that it cannot
+// read as bad_encoding.
+const ofOneNode: readonly string[] = ['rate_limited', 'pool_full', 'bad_encoding'];
+
 // What the bytes and the network file decide was checked here: a node that finds such a fault lies.
-const decidedHere: readonly string[] = ['bad_encoding', 'too_large', 'wrong_network', 'unknown_mint', 'too_long_lived', 'bad_amount', 'bad_fee', 'bad_signature'];
+const decidedHere: readonly string[] = ['wrong_network', 'unknown_mint', 'too_long_lived', 'bad_amount', 'bad_fee', 'bad_signature'];
 
 /** Reads a result of a list: a refusal is a part of the answer there, and no error. */
 function readListed(result: Answer, id: IntentId): ListedIntent {
@@ -201,11 +205,11 @@ export function readOne(a: Answer, id: IntentId): Taken {
   }
   const code = a.text('code') as RefusalCode;
   const [field, detail] = [a.textOr('field', ''), a.textOr('detail', '')];
-  if (decidedHere.includes(code)) {
+  if (decidedHere.includes(code) || (code === 'too_large' && field !== 'item')) { // the state decides an issuer's limit
     throw lie(`it refuses it as ${code}, and it is not: ${detail}`);
   }
-  if (code === 'rate_limited' || code === 'pool_full') {
-    throw a.wrong(`${code}: ${detail}`); // the node's own bound: another may have room
+  if (ofOneNode.includes(code)) {
+    throw a.wrong(`${code}: ${detail}`);
   }
   throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: a.node, id, code, field, detail, closing: a.has('closing') && a.raw('closing') === true, unanimous: true });
 }

@@ -100,6 +100,14 @@ test('a payment moves on from a node that answers 503', async () => {
   assert.equal((await client.pay({ signer: ann, ...order })).node, 'http://b.test');
 });
 
+test('a node that cannot read its own state is passed over without a ban', async () => {
+  const { client, nodes, banned } = setup();
+  nodes.a.submit = () => json({ results: [{ code: 'bad_encoding', detail: 'input/output error' }] }, 400);
+
+  assert.equal((await client.pay({ signer: ann, ...order })).node, 'http://b.test');
+  assert.deepEqual(banned(), [false, false]);
+});
+
 test('a receipt from before the least committee is refused without a ban', async () => {
   const { client, nodes, pay, banned } = setup({ least: { epoch: 1 } });
   nodes.b.status = (asked) => nodes.a.status(asked);
