@@ -163,6 +163,10 @@ func (k *intentSubmitter) fetchIntent(ctx context.Context, id intent.ID) (*inten
 
 // verifyIntent returns the intent of a status after checking that it is the requested one.
 func (k *intentSubmitter) verifyIntent(s *client.IntentStatus, id intent.ID) (*intent.Signed, error) {
+	if err := s.CheckReadable(); err != nil {
+		return nil, err
+	}
+
 	i, err := k.parseSigned(s.Intent)
 	if err != nil {
 		return nil, fmt.Errorf("intent %[2]s from %[1]s: %[3]w", k.node.Address(), id, err)

@@ -161,7 +161,7 @@ func (k *keeper) pendingWith(ctx context.Context, nonce uint64) (shown, error) {
 
 	for n := 0; n < min(len(ids), maxPendingShown); n++ {
 		switch s, err := k.owner.show(ctx, ids[n]); {
-		case isNotFound(err):
+		case isNotFound(err), errors.Is(err, ErrUnreadable):
 		case err != nil:
 			return shown{}, err
 		case s.signed.From == k.key.wallet && s.signed.SigningKey() == k.key.signer && s.signed.Nonce == nonce:

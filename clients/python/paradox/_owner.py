@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from ._offers import Offers
+from ._unreadable import skipping_unreadable
 from .errors import IntentError, NodeError
 from .intent import Intent
 from .sessions import Session, has_prompt_sessions, read_session
@@ -101,7 +102,8 @@ class Owner:
         found = []
         for id in ids:
             try:
-                found.append(Shown(*self.client._proven(id)))
+                with skipping_unreadable():
+                    found.append(Shown(*self.client._proven(id)))
             except NodeError as error:
                 if error.status != 404:
                     raise

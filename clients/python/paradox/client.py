@@ -18,8 +18,10 @@ from ._committees import Committees
 from ._offers import Offers
 from ._owner import Owner, Shown
 from ._upkeep import Keeper
+from ._unreadable import check_readable, skipping_unreadable
 from .confirmation import Slice, verify_confirmation
 from .errors import EncodingError, IntentError, NodeError, ProofError, ReferenceConflictError, RefundError, UncertainError
+from .errors import UnreadableError
 from .network import NetworkFile
 from .outbox import Nonces, Outbox, Record, shared, window_full
 from .receipt import Committee, Header, verify_receipt
@@ -274,8 +276,8 @@ class Client:
         """Signs the purchase of what an ask offers, at its price, and sends nothing. The ask's id covers its terms, so the node cannot name another price; `wallet` is the
         buyer where the key is a session's."""
         ask = self._id(ask)
-        offer = intent.from_json(self.network, json.dumps(self._ask(f"/api/intents/{ask}")["intent"], ensure_ascii=False))
-        if intent.verify(self.network, offer) != ask or offer["kind"] != "ask":
+        offer = self._signed(ask, self._ask(f"/api/intents/{ask}"))
+        if offer["kind"] != "ask":
             raise ProofError(f"the node {self.node} gives something else than the ask {ask}")
         wish = {"kind": "buy", "ask": ask, "mint": offer["mint"], "amount": offer["amount"], "fee": self.network.fee(offer["amount"]) or None}
         return self.sign(key, {**wish, "from": wallet or key.address}, lifetime)
@@ -324,11 +326,17 @@ class Client:
     def pending_sessions(self, wallet: str) -> list[intent.Intent]:
         """Returns the sessions that a wallet has signed and that cannot sign yet."""
         listed = self._ask(f"/api/wallets/{wallet}?limit=1").get("pending_sessions", [])
-        return [i for s in listed if not s.get("signs") and (i := self._proven(s["id"])[1])]
+        found = []
+        for session in listed:
+            with skipping_unreadable():
+                if not session.get("signs") and (signed := self._proven(session["id"])[1]):
+                    found.append(signed)
+        return found
 
     def payments(self, to: str, *, memo: str | None = None, mint: str | None = None, since: int | None = None, least: int = 1) -> Iterator[Payment]:
         """Yields the settled payments to a wallet, the newest first, each checked by its signature and its receipt. `since` is in unix seconds, and
-        `least` in base units. If the node lacks heights that may have one, a NodeError with `first` follows the last payment."""
+        `least` in base units. If the node lacks heights that may have one, a NodeError with `first` follows the last payment. One of a later
+        format is left out, and UnreadableError then follows."""
         for payment in self._payments(to, memo, mint, since, least, unsettled=False):
             assert payment.header  # a settled one has it
             yield Payment(payment.id, payment.intent, payment.header)
@@ -336,17 +344,24 @@ class Client:
     def _payments(self, to: str, memo: str | None, mint: str | None, since: int | None, least: int, *, unsettled: bool) -> Iterator[ConfirmedPayment]:
         wanted = {"kind": "pay", "to": to} | ({"memo": memo} if memo else {}) | ({"mint": self.network.mint(mint).mint} if mint else {})
         seen: set[str] = set()
+        unreadable = None
         for listed in self._history(to, {"direction": "in", "memo": memo, "since": since}, unsettled, "further payments; ask an archive, or pass since"):
             if listed["id"] in seen or int(listed.get("amount", least)) < least:
                 continue
             seen.add(listed["id"])
-            status, signed = self._proven(listed["id"])
+            try:
+                status, signed = self._proven(listed["id"])
+            except UnreadableError as error:
+                unreadable = error
+                continue
             if status.header and status.header.time < (since or 0) and self._committees.has_ended(status.header.epoch):
                 continue  # a past committee can sign for any time within its epoch
             if status.state != "settled" and not (unsettled and listed.get("state") != "settled"):
                 raise ProofError(f"the node {self.node} lists {status.id} as a settled payment, and does not prove it")
             if (status.header or status.confirmed) and wanted.items() <= signed.items() and signed["amount"] >= least:
                 yield ConfirmedPayment(status.id, signed, status.state if status.header else "confirmed", status.header, status.confirmed)
+        if unreadable:
+            raise unreadable
 
     def _history(self, wallet: str, only: dict[str, Any], unsettled: bool, doubt: str) -> Iterator[dict[str, Any]]:
         """Yields the payments in a wallet's history as the node lists them, and then raises if it lacks heights that may have one."""
@@ -375,6 +390,7 @@ class Client:
 
     def _signed(self, id: str, answer: dict[str, Any]) -> intent.Intent:
         """Returns the verified intent of a status."""
+        check_readable(id, answer)
         signed = intent.from_json(self.network, json.dumps(answer.get("intent"), ensure_ascii=False))
         if intent.verify(self.network, signed) != id:
             raise ProofError(f"the node {self.node} shows another intent than {id}")
@@ -703,6 +719,7 @@ class Client:
         return status
 
     def _status(self, id: str, answer: dict[str, Any]) -> Status:
+        check_readable(id, answer)
         status, proof = self._state(id, answer), answer.get("confirmed")
         if isinstance(void := answer.get("voided"), dict):
             status = replace(status, voided=True, void=void)
@@ -761,6 +778,8 @@ class Client:
             held = state == "confirmed" and window and min(self.timeout, end - time.monotonic()) > _NODE_WAIT
             try:
                 status = self._status(id, self._ask(f"/api/intents/{id}?wait=confirmed")) if held else self.status(id)
+            except UnreadableError:
+                raise
             except (NodeError, KeyError, *_NO_ANSWER) as error:
                 if isinstance(error, NodeError) and (error.first or (error.status in (400, 404) and not known and not self.outbox.has_sent(id))):
                     raise

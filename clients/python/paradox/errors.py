@@ -11,6 +11,14 @@ class EncodingError(ParadoxError):
     """Bytes or a text are not in the one form that a format has."""
 
 
+class UnreadableError(EncodingError):
+    """The intent `id` has a later format than this release knows. The node need not be at fault; nothing is proven."""
+
+    def __init__(self, id: str, version: int):
+        super().__init__(f"the intent {id} has version {version}, which this client cannot read; upgrade the client")
+        self.id, self.version = id, version
+
+
 class IntentError(ParadoxError):
     """An intent is refused. `code` is a RefusalCode, `field` names the field at fault, if it is one."""
 

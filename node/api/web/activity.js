@@ -6,7 +6,7 @@ import { at, make } from "./dom.js";
 import { goodsName, itemName } from "./names.js";
 import { client, money, node, storageKey } from "./network.js";
 import { attempt, report, warn } from "./notice.js";
-import { describeStatus, voids } from "./paradox.js";
+import { PARADOX_ERROR__CLIENT__UNREADABLE, describeStatus, isParadoxError, voids } from "./paradox.js";
 import { poll } from "./poll.js";
 
 /** @import { Confirmed, Intent, IntentStatus, SentIntent } from "./paradox.js" */
@@ -303,7 +303,16 @@ const gist = (status) =>
 
 /** @param {Row} row */
 async function update(row) {
-  const status = await client.status(row.id, { members: true });
+  const status = await client.status(row.id, { members: true }).catch((error) => {
+    if (!isParadoxError(error, PARADOX_ERROR__CLIENT__UNREADABLE)) throw error;
+    return undefined;
+  });
+  if (status === undefined) {
+    row.what ??= "An intent that needs a newer wallet page";
+    row.due = Date.now() + restingPause;
+    return;
+  }
+
   const changed = gist(status) !== gist(row.status);
   if (changed) row.signs = await signsUnsettled(status);
   const voided = voids(status, row.confirmed);

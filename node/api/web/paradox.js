@@ -6718,7 +6718,10 @@ async function pendingWith(q, from, signer, nonce) {
   const listed = await q.nodes.ask({ path: `/api/wallets/${from}?limit=1`, signal: q.signal }, (a) => a.texts("pending").map(parseIntentId));
   const ids = new Set(listed.length < maxPendingShown ? listed : listed.slice(0, 1));
   for (const id of ids) {
-    const status = await q.status(id);
+    const status = await q.status(id).catch(keepUnreadable);
+    if (isUnreadable(status)) {
+      continue;
+    }
     if (status.intent?.from === from && signingKey(status.intent) === signer && status.intent.nonce === nonce) {
       return status;
     }
@@ -7138,7 +7141,8 @@ async function sendPatiently(settings, send, signal) {
 }
 var wishName = (reference) => reference && encodeHex(idDigest(textId(new TextEncoder().encode(reference)))).slice(0, 12);
 var states = ["pending", "accepted", "settled", "dropped"];
-var decidedHere = ["bad_encoding", "too_large", "wrong_network", "unknown_mint", "too_long_lived", "bad_amount", "bad_fee", "bad_signature"];
+var ofOneNode = ["rate_limited", "pool_full", "bad_encoding"];
+var decidedHere = ["wrong_network", "unknown_mint", "too_long_lived", "bad_amount", "bad_fee", "bad_signature"];
 function readListed2(result, id) {
   try {
     return { id, state: readOne(result, id).state };
@@ -7164,10 +7168,10 @@ function readOne(a, id) {
   }
   const code = a.text("code");
   const [field, detail] = [a.textOr("field", ""), a.textOr("detail", "")];
-  if (decidedHere.includes(code)) {
+  if (decidedHere.includes(code) || code === "too_large" && field !== "item") {
     throw lie2(`it refuses it as ${code}, and it is not: ${detail}`);
   }
-  if (code === "rate_limited" || code === "pool_full") {
+  if (ofOneNode.includes(code)) {
     throw a.wrong(`${code}: ${detail}`);
   }
   throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: a.node, id, code, field, detail, closing: a.has("closing") && a.raw("closing") === true, unanimous: true });
@@ -10805,6 +10809,7 @@ export {
   PARADOX_ERROR__CLIENT__REFUSED,
   PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED,
   PARADOX_ERROR__CLIENT__UNCERTAIN,
+  PARADOX_ERROR__CLIENT__UNREADABLE,
   PARADOX_ERROR__SIGNER__REFUSED,
   canSignIn,
   canSignIntents,

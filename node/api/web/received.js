@@ -4,7 +4,7 @@ import { button, link, short, showRows } from "./controls.js";
 import { at, make } from "./dom.js";
 import { client, money, node } from "./network.js";
 import { explain, report } from "./notice.js";
-import { PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, isParadoxError } from "./paradox.js";
+import { PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, PARADOX_ERROR__CLIENT__UNREADABLE, isParadoxError } from "./paradox.js";
 import { fillRefund } from "./pay.js";
 import { poll } from "./poll.js";
 
@@ -82,8 +82,13 @@ const list = poll(
         if (rows.push(await drawPayment(payment)) === listed) break;
       }
     } catch (error) {
-      if (!isParadoxError(error, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE)) throw error;
-      rows.push(drawMissing(error.context));
+      if (isParadoxError(error, PARADOX_ERROR__CLIENT__UNREADABLE)) {
+        rows.push(make("li", "empty", "Some payments are left out: they need a newer wallet page."));
+      } else if (isParadoxError(error, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE)) {
+        rows.push(drawMissing(error.context));
+      } else {
+        throw error;
+      }
     }
 
     if (signer?.address === to)
@@ -103,7 +108,8 @@ const announce = poll(async () => {
       if (payment.accepted.height <= before || fresh.push(payment) === listed) break;
     }
   } catch (error) {
-    if (!isParadoxError(error, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE)) throw error;
+    const isUnreadable = isParadoxError(error, PARADOX_ERROR__CLIENT__UNREADABLE);
+    if (!isUnreadable && !isParadoxError(error, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE)) throw error;
   }
   if (signer?.address !== to) return undefined;
 

@@ -6,6 +6,7 @@ import { fetchAsks } from './asks.js';
 import { isTaken, maxPendingShown, reach } from './bidstatus.js';
 import type { Inquiry } from './bidstatus.js';
 import type { IntentStatus } from './status.js';
+import { isUnreadable, keepUnreadable } from './unreadable.js';
 
 // How many nonces an upkeep frees at least, so that the next one is that far off.
 const gain = 256n;
@@ -40,7 +41,10 @@ export async function pendingWith(q: Inquiry, from: Key, signer: Key, nonce: big
   // A list that the node has cut is not worth a request per intent. One of them can name the head of its queue.
   const ids = new Set(listed.length < maxPendingShown ? listed : listed.slice(0, 1));
   for (const id of ids) {
-    const status = await q.status(id);
+    const status = await q.status(id).catch(keepUnreadable);
+    if (isUnreadable(status)) {
+      continue;
+    }
     if (status.intent?.from === from && signingKey(status.intent) === signer && status.intent.nonce === nonce) {
       return status;
     }
