@@ -36,7 +36,8 @@ func (s *Site) walletPage(ctx context.Context, r *http.Request, l *leaf) error {
 	if err != nil {
 		return err
 	}
-	l.Title, l.Raw, l.Unsettled, l.Next = "Wallet "+short(key), "/api/wallets/"+key.String(), history.Unsettled, history.Next
+	l.Title, l.Raw = "Wallet "+short(key), "/api/wallets/"+key.String()
+	l.Unsettled, l.Next = history.Unsettled, history.Next
 	l.History = counted.Sorted(history.History, func(x *wire.Happening) uint64 { return cmp.Or(x.Height, x.Due) })
 	l.Voided = history.Voided
 	l.Notice = history.Notice
