@@ -17,6 +17,8 @@ type listFlags struct {
 	Currency     []string `sep:"none" help:"Take a currency for a mint, one to one: USD=USDC." placeholder:"CODE=MINT"`
 	ExpectTotal  []string `sep:"none" help:"Stop unless a file's rows add up to this." placeholder:"[FILE=]AMOUNT"`
 	Sheet        []string `sep:"none" help:"The sheet to read of an .xlsx workbook." placeholder:"[FILE=]NAME"`
+	SkipHidden   bool     `help:"Leave out the rows that a workbook hides."`
+	RoundAsShown bool     `help:"Round a workbook's amounts as their cells show them."`
 	Mapping      string   `help:"A file with flags about columns and rows, one per line." placeholder:"FILE"`
 }
 
@@ -46,6 +48,7 @@ func (f debtFlags) options(files ...string) ([]openitems.Options, error) {
 	rules := openitems.Rules{Flags: openitems.Flags{
 		Column: f.Column, IgnoreColumn: f.IgnoreColumn, Where: f.Where, Currency: f.Currency,
 		Credit: f.Credit, Debtor: f.Debtor, Creditor: f.Creditor, ExpectTotal: f.ExpectTotal, Sheet: f.Sheet,
+		SkipHidden: f.SkipHidden, RoundAsShown: f.RoundAsShown,
 	}}
 
 	if f.Mapping != "" {

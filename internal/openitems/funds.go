@@ -17,16 +17,21 @@ type Fund struct {
 	Amount userfile.Amount
 	// Units are what the row says about its currency, the column mint included. They are valid during one call.
 	Units []userfile.Unit
+	// IsHidden reports whether a workbook hides the row or its amount.
+	IsHidden bool
 }
 
 // ReadFunds calls take for each row of a file with the columns party, amount and, optionally, mint.
-// Of the options, only the currencies and the kind of file apply.
+// Of the options, only the currencies and those about workbooks apply.
 func ReadFunds(in io.Reader, o Options, tokens []string, take func(Fund) error) error {
 	r, err := NewReader(userfile.Limit(in, maxFundsBytes), Form{Payments: true, Columns: []userfile.Column{
 		{Names: []string{"party"}, Others: []string{"company", "name", "wallet", "address", "debtor"}},
 		{Names: []string{"amount"}, Others: []string{"funds"}, Amount: true, Tokens: tokens},
 		{Names: []string{"mint", "currency", "asset", "token"}, Optional: true, ByTitle: true, Unit: true},
-	}}, Options{Mapping: userfile.Mapping{Currencies: o.Currencies, IsWorkbook: o.IsWorkbook}})
+	}}, Options{
+		Mapping: userfile.Mapping{Currencies: o.Currencies, IsWorkbook: o.IsWorkbook, Cells: o.Cells},
+		Hidden:  o.Hidden, SkipHidden: o.SkipHidden, RoundAsShown: o.RoundAsShown,
+	})
 
 	for err == nil {
 		err = takeFund(r, take)
@@ -61,8 +66,12 @@ func takeFund(r *Reader, take func(Fund) error) error {
 		return &userfile.Error{Line: item.Line, Problem: "it names no party"}
 	}
 
-	if err := take(Fund{item.Line, item.Cells[0], item.Amount, r.Units(item.Amount)}); err != nil {
-		return &userfile.Error{Line: item.Line, Problem: err.Error()}
+	fund := Fund{
+		Line: item.Line, Party: item.Cells[0], Amount: item.Amount, Units: r.Units(item.Amount),
+		IsHidden: r.options.Hidden[item.Line] || r.amountCell(&item).IsHidden,
+	}
+	if err := take(fund); err != nil {
+		return &userfile.Error{Line: item.Line, Problem: item.Explain(err).Error()}
 	}
 
 	return nil

@@ -32,6 +32,8 @@ func (r *Reader) object(item *Item, isProof bool, column int, remedy string) {
 
 // objection returns the text of an objection that a cell of the latest row causes.
 func (r *Reader) objection(column int, remedy string) string {
+	r.noteChecked(column)
+
 	return fmt.Sprintf("the column %s says %s; %s, and --ignore-column %[1]s passes over the column",
 		userfile.Quote(r.layout.titles[column]), userfile.Quote(r.cell(column)), remedy)
 }

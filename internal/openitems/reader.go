@@ -43,6 +43,13 @@ type Item struct {
 	// value is the amount, which is negative for a credit note.
 	value  figure
 	booked bookings
+	// In a workbook, amountCell names the amount's cell and stored is its number before any rounding. rounded is
+	// what --round-as-shown would change it to, or empty.
+	amountCell, rounded string
+	stored              figure
+	// ownName and ownCells lack the labels that are merged into the row, which a subtotal gets as well as a debt.
+	ownName  string
+	ownCells []string
 }
 
 // Name returns what the list calls the row, or "".
@@ -65,12 +72,15 @@ type Reader struct {
 	header        int
 	layout        *layout
 	where, credit []filter
+	uses          []use
 	// isMapped reports whether the user has chosen the amount's column, and negates whether with a minus.
 	isMapped, negates bool
 	sides             map[int]string
 
-	all, selected sums
-	noted         map[string]bool
+	// visible are the sums of the rows that a workbook does not hide, and hiddenLines has the others that count.
+	all, selected, visible sums
+	hiddenLines            []int
+	noted                  map[string]bool
 	// unknown has, by title, the states that are neither evidence nor known to mean an open debt.
 	unknown map[string]*unknownStates
 
@@ -84,8 +94,11 @@ type Reader struct {
 	group        group
 	groups       map[string]*group
 	hasSubtotals bool
-	policy       subtotalPolicy
-	survey       survey
+	first        firstRow
+	// merged has, by column, the sum of the rows so far that share a merged open amount.
+	merged map[int]mergedSum
+	policy subtotalPolicy
+	survey survey
 }
 
 // NewReader finds the header of a list. The caller bounds the size of in.
@@ -107,6 +120,7 @@ func newReader(in io.Reader, form Form, o Options, policy subtotalPolicy) (*Read
 		Reading: &Reading{Columns: Columns{Ignored: []string{}}, applied: map[string]bool{}},
 		form:    form, options: o, header: -1, noted: map[string]bool{}, unknown: map[string]*unknownStates{},
 		Late: map[int]Objections{}, groups: map[string]*group{}, contrasts: map[string]*contrast{}, policy: policy,
+		merged: map[int]mergedSum{},
 	}
 	r.amount = slices.IndexFunc(form.Columns, func(c userfile.Column) bool { return c.Amount })
 	r.reference = slices.IndexFunc(form.Columns, func(c userfile.Column) bool { return c.Names[0] == "reference" })
@@ -174,6 +188,13 @@ func (r *Reader) takeHeader() {
 	r.where = r.filters("--where", r.options.Where)
 	r.credit = r.filters("--credit", r.options.Credit)
 	r.takeChoices()
+	r.findUses()
+
+	for k, use := range r.uses {
+		if use != unused {
+			r.noteChecked(k)
+		}
+	}
 
 	if len(r.layout.numbers) == 0 || r.noted[""] {
 		return
@@ -235,10 +256,21 @@ func cellOf(cells []string, k int) string {
 
 // fill completes an item, and reports whether the caller gets it.
 func (r *Reader) fill(item *Item) bool {
-	r.name(item)
+	isWorkbook := r.options.Cells != nil
+	if isWorkbook {
+		r.takeDisplays(item)
+	}
 
-	if r.skipTotal(item) || r.skipHeading(item) {
+	r.name(item)
+	item.ownName = item.Name()
+	item.ownCells = r.Cells()
+
+	if r.skipTotal(item) || r.skipHeading(item) || (isWorkbook && r.isUnfilled(item)) {
 		return false
+	}
+
+	if isWorkbook && item.Err == nil {
+		r.spreadMerges(item)
 	}
 
 	if item.Err != nil {
@@ -248,6 +280,15 @@ func (r *Reader) fill(item *Item) bool {
 	r.readAmount(item)
 	r.survey.endsInTotal = false
 
+	if isWorkbook && r.skipMergedAmount(item) {
+		return false
+	}
+
+	return item.Err != nil || r.count(item)
+}
+
+// count adds a row with an amount to the sums and checks it, and reports whether the caller gets it.
+func (r *Reader) count(item *Item) bool {
 	if r.skipLine(item) || r.skipSubtotal(item) {
 		return false
 	}
@@ -255,7 +296,11 @@ func (r *Reader) fill(item *Item) bool {
 	r.all.add(item)
 	r.checkColumnSums(item)
 
-	item.Skipped = r.exclusion()
+	if !r.options.Hidden[item.Line] {
+		r.visible.add(item)
+	}
+
+	item.Skipped = r.exclusion(item)
 	if (r.layout.isOpen || r.isMapped) && item.BadAmount == nil && item.Amount.Digits == 0 {
 		item.Skipped = cmp.Or(item.Skipped, "nothing is open")
 	}
@@ -265,15 +310,18 @@ func (r *Reader) fill(item *Item) bool {
 		return r.options.WithSkipped && item.Name() != ""
 	}
 
+	r.checkHidden(item)
+
+	if r.options.Cells != nil {
+		r.checkCells(item)
+		r.checkMerges(item)
+	}
+
 	r.selected.add(item)
 	r.countSign(item)
 
 	if r.layout.line >= 0 {
 		r.bill.line = item.Line
-	}
-
-	if r.options.Hidden[item.Line] {
-		item.add(false, "the workbook hides this row, and it counts all the same; --where selects rows")
 	}
 
 	if !item.value.isZero() {
@@ -290,7 +338,7 @@ func (r *Reader) name(item *Item) {
 		item.Reference = item.Cells[r.reference]
 	}
 
-	item.Part.IsInvoice = r.layout.hasInvoices || isCalledInvoice(item.Reference)
+	item.Part = Part{IsInvoice: r.layout.hasInvoices || isCalledInvoice(item.Reference)}
 	item.Part.ReferenceIsInvoice = r.layout.referencesAreInvoices || isCalledInvoice(item.Reference)
 
 	for _, k := range r.layout.parts {
@@ -331,6 +379,10 @@ func (r *Reader) readAmount(item *Item) {
 		}
 	}
 
+	if r.options.Cells != nil {
+		r.checkAmountCell(item)
+	}
+
 	item.Credit = (item.Credit != r.negates || r.isMarkedAsCredit()) && item.Amount.Digits > 0
 	item.value = figureOf(item.Amount, item.Credit)
 
@@ -343,6 +395,10 @@ func (r *Reader) readAmount(item *Item) {
 // skipHeading reports whether a row of a report has only a text, such as "1 - 30 days past due".
 func (r *Reader) skipHeading(item *Item) bool {
 	if item.Cells[r.amount] != "" || (r.Side() == BothSides && !r.layout.isOpen) {
+		return false
+	}
+
+	if r.amountCell(item).Kind == userfile.UncalculatedCell || r.mergeFromAbove(item, r.Index(r.amount)) != nil {
 		return false
 	}
 

@@ -40,8 +40,9 @@ type Reading struct {
 // Columns tells how the columns of a file were taken.
 type Columns struct {
 	Read []Column `json:"read"`
-	// Ignored has the titles of the other columns.
+	// Ignored has the titles of all other columns. Checked has those among them that select, name or check rows.
 	Ignored []string `json:"ignored"`
+	Checked []string `json:"checked,omitempty"`
 }
 
 // A Column is a column that was read. Title is empty in a file without a header.
@@ -145,7 +146,7 @@ func (r *Reading) Print(w io.Writer) {
 		}
 	}
 
-	var read, ignored []string
+	var read, checked, ignored []string
 
 	for _, c := range r.Columns.Read {
 		if c.Title != "" && c.Title != c.Name {
@@ -156,11 +157,16 @@ func (r *Reading) Print(w io.Writer) {
 	}
 
 	for _, title := range r.Columns.Ignored {
-		ignored = append(ignored, userfile.Quote(title))
+		if slices.Contains(r.Columns.Checked, title) {
+			checked = append(checked, userfile.Quote(title))
+		} else {
+			ignored = append(ignored, userfile.Quote(title))
+		}
 	}
 
 	line("file", r.File)
 	line("columns", strings.Join(read, ", "))
+	line("checked", strings.Join(checked, ", "))
 	line("ignored", strings.Join(ignored, ", "))
 
 	for _, text := range r.First {

@@ -18,6 +18,7 @@ const MaxRulesBytes = 1 << 20
 type Flags struct {
 	Column, IgnoreColumn, Where, Credit, Currency, Debtor, Creditor []string
 	ExpectTotal, Sheet, Paid, PayAgain                              []string
+	SkipHidden, RoundAsShown                                        bool
 }
 
 // Rules are the flags for all files, and those for some.
@@ -52,7 +53,7 @@ func (r *Rules) Load(file []byte) error {
 		case !flags.add(line):
 			return &userfile.Error{Line: k + 1, Problem: userfile.Quote(line) + " is none of --column, --ignore-column, " +
 				"--where, --credit, --currency, --debtor, --creditor, --expect-total, --sheet, --paid and --pay-again " +
-				"with a value; write one flag per line"}
+				"with a value, nor --skip-hidden or --round-as-shown; write one flag per line"}
 		}
 	}
 
@@ -62,6 +63,11 @@ func (r *Rules) Load(file []byte) error {
 // add takes a line with one flag, and reports whether it is one.
 func (f *Flags) add(line string) bool {
 	line = strings.TrimLeft(line, "-–—")
+
+	if isSet := map[string]*bool{"skip-hidden": &f.SkipHidden, "round-as-shown": &f.RoundAsShown}[line]; isSet != nil {
+		*isSet = true
+		return true
+	}
 
 	end := strings.IndexAny(line, " \t=")
 	if end < 0 || strings.Contains(line, " --") {
@@ -103,6 +109,8 @@ type Options struct {
 	Sheet string
 	// Hidden has the lines that a workbook does not show.
 	Hidden map[int]bool
+	// SkipHidden leaves those lines out, and RoundAsShown rounds the figures of a workbook as their formats do.
+	SkipHidden, RoundAsShown bool
 	// Paid and PayAgain name the rows for which a mapping file answers whether an earlier payment was theirs.
 	Paid, PayAgain []string
 	// WithSkipped also returns the invoices that are not selected or have nothing open, as [Item.Skipped].
@@ -151,6 +159,8 @@ func (o *Options) apply(f Flags, files []string, index int) (err error) {
 	o.Ignore = append(o.Ignore, f.IgnoreColumn...)
 	o.Paid = append(o.Paid, f.Paid...)
 	o.PayAgain = append(o.PayAgain, f.PayAgain...)
+	o.SkipHidden = o.SkipHidden || f.SkipHidden
+	o.RoundAsShown = o.RoundAsShown || f.RoundAsShown
 
 	if err := o.applyPerFile(f, files, index); err != nil {
 		return err

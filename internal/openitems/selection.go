@@ -43,8 +43,16 @@ func (r *Reader) filters(flag string, conditions []Condition) (list []filter) {
 }
 
 // exclusion returns why the user has not selected the latest row, or "". Values of one column are alternatives.
-func (r *Reader) exclusion() string {
+func (r *Reader) exclusion(item *Item) string {
+	if r.options.SkipHidden && r.options.Hidden[item.Line] {
+		return "hidden in the workbook"
+	}
+
 	for _, f := range r.where {
+		if r.describe(item, f.column).Kind == userfile.UncalculatedCell { // checkCells objects to it.
+			continue
+		}
+
 		if value := fold(r.cell(f.column)); f.isNot[value] || (len(f.is) > 0 && !f.is[value]) {
 			return fmt.Sprintf("%s is %s", userfile.Quote(r.layout.titles[f.column]), userfile.Quote(r.cell(f.column)))
 		}

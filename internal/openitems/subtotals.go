@@ -142,7 +142,7 @@ func (r *Reader) isFigure(column int, cell string) bool {
 // row that looks like a sum is skipped. Any other that has the amount gets an objection.
 func (r *Reader) skipSubtotal(item *Item) bool {
 	g := r.groupOf(item)
-	mayBeSum := !item.value.isZero() && (!invoicename.IsNumber(item.Name()) || hasTotalLabel(item.Name()))
+	mayBeSum := !item.value.isZero() && (!invoicename.IsNumber(item.ownName) || hasTotalLabel(item.ownName))
 
 	if mayBeSum && len(g.last) > 0 && r.checkSubtotal(item, g) {
 		*g = group{whole: g.whole, last: g.last, subtotals: g.subtotals + 1}
@@ -153,7 +153,7 @@ func (r *Reader) skipSubtotal(item *Item) bool {
 	}
 
 	if mayBeSum && g.rows == 0 {
-		g.head = append(g.head, r.Cells()...)
+		g.head = append(g.head, item.ownCells...)
 		g.headLine = item.Line
 		g.headValue = item.value
 	}
@@ -165,7 +165,7 @@ func (r *Reader) skipSubtotal(item *Item) bool {
 	g.rows++
 	g.sum = g.sum.plus(item.value)
 	g.whole = g.whole.plus(item.value)
-	g.last = append(g.last[:0], r.Cells()...)
+	g.last = append(g.last[:0], item.ownCells...)
 
 	if g.headLine > 0 && g.sum.minus(g.headValue) == g.headValue {
 		r.checkHead(item, g)
@@ -198,11 +198,11 @@ func (r *Reader) checkSubtotal(item *Item, g *group) bool {
 		return false
 	}
 
-	like := r.likenessOf(item, r.Cells(), g.last)
+	like := r.likenessOf(item, item.ownCells, g.last)
 	isSuspect, isProof := r.weighSum(item, like, g.rows)
 
-	if isSum && isExport && like >= likeBare && !invoicename.IsNumber(item.Name()) {
-		grade := r.gradeOf(like, g)
+	if isSum && isExport && like >= likeBare && !invoicename.IsNumber(item.ownName) {
+		grade := r.gradeOf(item, like, g)
 		r.survey.found[grade] = true
 		r.survey.lacksDates = r.survey.lacksDates || r.lacksDate(g)
 
@@ -214,7 +214,7 @@ func (r *Reader) checkSubtotal(item *Item, g *group) bool {
 	text := "its amount is the sum of its parties' rows above it; " + sumRemedy
 	if !isSum {
 		isSuspect = like >= likeLabelled
-		isProof = like >= likeBare && (r.hasSubtotals || slices.ContainsFunc(r.Cells(), isLabel))
+		isProof = like >= likeBare && (r.hasSubtotals || slices.ContainsFunc(item.ownCells, isLabel))
 		text = fmt.Sprintf("it looks like a subtotal, but its party's rows above it add up to %s; %s", g.whole, sumRemedy)
 	}
 

@@ -43,13 +43,13 @@ type survey struct {
 }
 
 // gradeOf returns the grade of the latest row, which has the sum of a group.
-func (r *Reader) gradeOf(like likeness, g *group) grade {
+func (r *Reader) gradeOf(item *Item, like likeness, g *group) grade {
 	lacksType := slices.ContainsFunc(r.layout.states, func(k int) bool {
 		return r.layout.isType(k) && isBlank(r.cell(k)) && !isBlank(cellOf(g.last, k))
 	})
 
 	switch {
-	case like == likeSum, lacksType && r.layout.isOpen, g.rows > 1 && r.lacksDate(g):
+	case like == likeSum, r.amountCell(item).IsSum, lacksType && r.layout.isOpen, g.rows > 1 && r.lacksDate(g):
 		return certain
 	case g.rows > 1:
 		return sumsSeveral

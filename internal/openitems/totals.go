@@ -15,14 +15,34 @@ const totalLabels = "total totals grandtotal subtotal sum summe summen gesamt ge
 	" totale totaal totaux totales totalgénéral totalgeneral subtotaal suma summa somme ergebnis gesamtergebnis"
 
 // sums has the sum of the rows so far, and that of those since the last total.
-type sums struct{ whole, section figure }
+type sums struct {
+	whole, section figure
+	// storedWhole and storedSection are the same before --round-as-shown, as a workbook's formula adds them.
+	storedWhole, storedSection figure
+}
 
 func (s *sums) add(item *Item) {
 	s.whole = s.whole.plus(item.value)
 	s.section = s.section.plus(item.value)
+	s.storedWhole = s.storedWhole.plus(item.stored)
+	s.storedSection = s.storedSection.plus(item.stored)
 }
 
-func (s *sums) has(size figure) bool { return size == s.whole.abs() || size == s.section.abs() }
+// has reports whether a total with a size is one of the sums. stored is its number in a workbook, or zero.
+func (s *sums) has(size, stored figure) bool {
+	// A workbook keeps 15 digits of each number, so three thirds can differ from one in the last of them.
+	tolerance := figureOf(userfile.Amount{Digits: 1, Places: 6}, false)
+	isStored := func(sum figure) bool { return !stored.isZero() && tolerance.exceeds(stored.minus(sum).abs()) }
+
+	return size == s.whole.abs() || size == s.section.abs() || isStored(s.storedWhole) || isStored(s.storedSection)
+}
+
+// endSection starts the sums for the next total.
+func (r *Reader) endSection() {
+	for _, s := range []*sums{&r.all, &r.selected, &r.visible} {
+		*s = sums{whole: s.whole, storedWhole: s.storedWhole}
+	}
+}
 
 // checkExpected returns an error unless the selected rows, or all rows, add up to a total that the user has typed.
 func (r *Reader) checkExpected(text string) error {
@@ -60,6 +80,10 @@ func (r *Reader) skipTotal(item *Item) bool {
 		return false
 	}
 
+	if r.skipUncalculatedTotal(item, isTotal) {
+		return true
+	}
+
 	cell := item.Cells[r.amount]
 	if cells := r.Cells(); item.Err != nil && cell == "" { // A short row has its sum at the end.
 		cell = cells[len(cells)-1]
@@ -70,13 +94,32 @@ func (r *Reader) skipTotal(item *Item) bool {
 		return false
 	}
 
-	if value := figureOf(total, false); r.all.has(value) || r.selected.has(value) {
+	value := figureOf(total, false)
+	isSum := r.all.has(value, item.stored) || r.selected.has(value, item.stored)
+
+	switch {
+	case r.sharesParty(item) && !r.amountCell(item).IsSum && !r.isLabelledAsSum():
+		if isSum || isTotal {
+			r.suspect(item, true, cellName(item, r.Index(r.amount))+" may be a debt of its merged party, or a total; "+
+				`give the row a number, or the label "Total"`)
+		}
+
+		return false
+	case isSum:
 		r.survey.endsInTotal = value == r.all.whole.abs() || value == r.selected.whole.abs()
-		r.all.section = figure{}
-		r.selected.section = figure{}
+		r.endSection()
 		r.Reading.Skip(item.Line, "a total, which equals the sum of its rows")
 
 		return true
+	case !r.visible.has(value, item.stored):
+	case r.options.SkipHidden:
+		r.endSection()
+		r.Reading.Skip(item.Line, "a total, which equals the sum of the visible rows")
+
+		return true
+	default:
+		r.refuseFilteredTotal(item)
+		return false
 	}
 
 	problem := fmt.Sprintf("the total is %s, and the rows above it add up to %s; "+
@@ -100,6 +143,8 @@ func (r *Reader) looksLikeTotal(item *Item) (is, may bool) {
 
 	for _, i := range r.parties {
 		switch cell := item.Cells[i]; {
+		case r.describe(item, r.Index(i)).Kind == userfile.UncalculatedCell:
+			return false, false
 		case isBlank(cell) || item.Err != nil: // The cells of a short row are out of place.
 			lacksParty = true
 		case !hasTotalLabel(cell):

@@ -28,6 +28,14 @@ type Amount struct {
 // errTooMuch means that an amount has more than 64 bits.
 var errTooMuch = errors.New("is more than 18446744073709551615, or has too many digits")
 
+// A PlacesError means that an amount has more decimal places than this.
+type PlacesError int
+
+// Error implements error.
+func (e PlacesError) Error() string {
+	return fmt.Sprintf("the amount has more than %d decimal places", int(e))
+}
+
 // BaseUnits returns the amount in units of 10^-decimals. It never rounds.
 func (a Amount) BaseUnits(decimals int) (uint64, error) {
 	n := a.Digits
@@ -35,7 +43,7 @@ func (a Amount) BaseUnits(decimals int) (uint64, error) {
 		var lost uint64
 		if places > decimals {
 			if n, lost, places = n/10, n%10, places-1; lost != 0 {
-				return 0, fmt.Errorf("the amount has more than %d decimal places", decimals)
+				return 0, PlacesError(decimals)
 			}
 			continue
 		}
@@ -66,8 +74,13 @@ func (t *Table) SignedAmount(row Row, column int) (_ Amount, negative bool, _ er
 
 // Peek reads any cell as [Table.SignedAmount] would, but learns no decimal mark from it.
 func (t *Table) Peek(cell string) (_ Amount, negative bool, _ error) {
-	mark := t.mark
 	text, negative := cutSign(cell)
+	if t.mapping.IsWorkbook {
+		a, err := t.workbookAmount(text)
+		return a, negative, err
+	}
+
+	mark := t.mark
 	a, err := t.amount(text, t.markLine)
 	t.mark = mark
 	return a, negative, err
@@ -99,8 +112,12 @@ func cutSign(cell string) (string, bool) {
 }
 
 // amountIn reads the text of a row's amount.
-func (t *Table) amountIn(text string, row Row, column int) (Amount, error) {
-	a, err := t.amount(text, row.Line)
+func (t *Table) amountIn(text string, row Row, column int) (a Amount, err error) {
+	if t.isStoredNumber(row, column) {
+		a, err = t.workbookAmount(text)
+	} else {
+		a, err = t.amount(text, row.Line)
+	}
 	if err != nil {
 		problem := fmt.Sprintf("%s %s %v", t.columns[column].Names[0], Quote(row.Cells[column]), err)
 		return Amount{}, &Error{Line: row.Line, Problem: problem}
@@ -125,7 +142,6 @@ func (t *Table) amount(cell string, line int) (Amount, error) {
 
 	number, exponent, scientific := strings.Cut(strings.ToLower(number), "e")
 	mark, certain := decimalMark(number, scientific)
-	certain = certain || (mark == '.' && t.mapping.IsWorkbook)
 	switch {
 	case certain && t.mark != 0 && t.mark != mark:
 		return Amount{}, fmt.Errorf("does not have the decimal mark %q of line %d; use one notation", t.mark, t.markLine)

@@ -16,6 +16,8 @@ type Mapping struct {
 	Currencies [][2]string
 	// IsWorkbook means that the text was made of a workbook: tabs separate its cells, and numbers have a point.
 	IsWorkbook bool
+	// Cells describes the cells of that workbook, or is nil.
+	Cells Sheet
 }
 
 // A Choice gives the title of the column with a name. Negate means that its amounts have the opposite sign.

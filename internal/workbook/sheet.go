@@ -19,21 +19,28 @@ import (
 // A sheet is a table whose cells are separated by tabs.
 type sheet struct {
 	text bytes.Buffer
-	// hidden has the rows that a filter or the user has hidden.
-	hidden map[int]bool
+	*grid
+	// from1904 reports whether dates count their days from 1904.
+	from1904 bool
 	// width is the most cells of a row so far. A workbook leaves out the empty ones at the end.
 	width int
 }
 
 // readSheet reads each row twice, because the library gives either the stored values or the shown ones.
 func readSheet(f *excelize.File, name string) (*sheet, error) {
+	g, err := scan(f, name)
+	if err != nil {
+		return nil, damaged(err)
+	}
+
+	isVisible, _ := f.GetSheetVisible(name) // The sheet exists.
 	stored, badStored := f.Rows(name)
 	shown, badShown := f.Rows(name)
-	s := &sheet{hidden: map[int]bool{}}
+	s := &sheet{grid: g, from1904: f.WorkBook.WorkbookPr != nil && f.WorkBook.WorkbookPr.Date1904}
 
 	for line := 1; cmp.Or(badStored, badShown) == nil && stored.Next() && shown.Next(); line++ {
-		if stored.GetRowOpts().Hidden {
-			s.hidden[line] = true
+		if !isVisible {
+			s.hiddenRows[line] = true
 		}
 
 		var values, texts []string
@@ -41,7 +48,7 @@ func readSheet(f *excelize.File, name string) (*sheet, error) {
 		values, badStored = stored.Columns(excelize.Options{RawCellValue: true})
 		texts, badShown = shown.Columns()
 
-		if err := s.addRow(values, texts); err != nil {
+		if err := s.addRow(s.takeRow(line, values, texts)); err != nil {
 			return nil, err
 		}
 	}
@@ -57,12 +64,47 @@ func readSheet(f *excelize.File, name string) (*sheet, error) {
 	return s, nil
 }
 
-func (s *sheet) addRow(values, texts []string) error {
-	s.width = max(s.width, len(values))
-	texts = slices.Concat(texts, make([]string, max(len(values)-len(texts), 0)))
+// takeRow returns the texts of a row's cells, and adds to the grid how they are shown.
+func (s *sheet) takeRow(line int, values, shown []string) []string {
+	texts := make([]string, len(values))
+	shown = slices.Concat(shown, make([]string, max(len(values)-len(shown), 0)))
+	uncalculated := -1
 
-	for k, value := range values {
-		cell := strings.ReplaceAll(strings.ReplaceAll(cellText(value, texts[k]), "\r", ""), "\n", " ")
+	for i := range s.rows[line] {
+		c := &s.rows[line][i]
+		k := int(c.column)
+		m := s.mergeAt(line, k)
+
+		if k >= len(values) || (m != nil && (m.Top != line || m.Left != k)) { // A merge can cover an old value.
+			continue
+		}
+
+		texts[k] = strings.ReplaceAll(strings.ReplaceAll(cellText(values[k], shown[k]), "\r", ""), "\n", " ")
+		if m != nil {
+			m.Text = userfile.Trim(texts[k])
+		}
+
+		switch {
+		case c.kind == userfile.NumberCell && c.format == fixedFormat:
+			c.display = numberDisplay(texts[k], userfile.Trim(shown[k]))
+		case c.kind == userfile.DateCell:
+			c.display = dateDisplay(values[k], userfile.Trim(shown[k]), s.from1904)
+		case c.kind == userfile.UncalculatedCell:
+			uncalculated = k
+		}
+	}
+
+	if uncalculated >= 0 && strings.Join(texts, "") == "" {
+		texts[uncalculated] = "=…" // Otherwise a row of formulas would pass for an empty one.
+	}
+
+	return texts
+}
+
+func (s *sheet) addRow(values []string) error {
+	s.width = max(s.width, len(values))
+
+	for k, cell := range values {
 		if strings.ContainsAny(cell, "\"\t") {
 			cell = `"` + strings.ReplaceAll(cell, `"`, `""`) + `"`
 		}
@@ -125,14 +167,13 @@ func cellText(stored, shown string) string {
 	return strings.TrimSpace(decimal(stored, value) + " " + unit)
 }
 
+// noise is what a difference such as 1000.1-1000 may be off by. It is half of SOL's base unit.
+const noise = 5e-10
+
 // decimal returns a stored number without the error of binary fractions: 57.7 for 57.699999999999996.
 func decimal(stored string, value float64) string {
-	const (
-		// digits is how many a spreadsheet keeps. A longer whole number stays as it is stored.
-		digits = 15
-		// noise is what a difference such as 1000.1-1000 may be off by. It is half of SOL's base unit.
-		noise = 5e-10
-	)
+	// digits is how many a spreadsheet keeps. A longer whole number stays as it is stored.
+	const digits = 15
 
 	if math.Abs(value) >= math.Pow10(digits) {
 		return stored

@@ -1,4 +1,5 @@
-// Package workbook turns one sheet of an .xlsx file into the text that the readers of tables take.
+// Package workbook turns one sheet of an .xlsx file into the text that the readers of tables take, and describes
+// the type, format, formula, merge and visibility of its cells. Package openitems decides what those mean for a row.
 //
 // It is apart from those readers so that programs which import the clients do not link a spreadsheet library.
 package workbook
@@ -59,7 +60,8 @@ func Open(in io.Reader, o *openitems.Options) (io.Reader, error) {
 	}
 
 	o.IsWorkbook = true
-	o.Hidden = s.hidden
+	o.Hidden = s.hiddenRows
+	o.Cells = s.grid
 
 	return &s.text, nil
 }

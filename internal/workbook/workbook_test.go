@@ -54,7 +54,13 @@ func textOf(tb testing.TB, packed []byte, sheet string) string {
 func withSheet(tb testing.TB, xml string) []byte {
 	tb.Helper()
 
-	packed := pack(tb, excelize.NewFile())
+	return replaceSheet(tb, excelize.NewFile(), xml)
+}
+
+func replaceSheet(tb testing.TB, f *excelize.File, xml string) []byte {
+	tb.Helper()
+
+	packed := pack(tb, f)
 	in, err := zip.NewReader(bytes.NewReader(packed), int64(len(packed)))
 	must(tb, err)
 
@@ -171,9 +177,13 @@ func TestADamagedOrHugeWorkbookIsRefused(t *testing.T) {
 
 func FuzzOpen(f *testing.F) {
 	f.Add(oneCell)
+	f.Add(`<worksheet><cols><col min="2" max="2" hidden="1"/></cols><sheetData><row><c t="str"><v>to</v></c>` +
+		`<c t="str"><v>amount</v></c></row><row><c t="e"><v>#N/A</v></c><c><v>5</v></c></row><row hidden="1">` +
+		`<c r="B3"><f>SUM(B2:B2)</f></c></row></sheetData><mergeCells><mergeCell ref="A2:A3"/></mergeCells></worksheet>`)
 	f.Add(string(withSheet(f, oneCell)))
 	f.Fuzz(func(t *testing.T, text string) {
 		textOf(t, withSheet(t, text), "")
+		readBills(t, withSheet(t, text), "--round-as-shown")
 
 		if got := textOf(t, []byte(text), ""); !strings.HasPrefix(text, zipMagic) && got != text {
 			t.Errorf("got %q, want %q unchanged", got, text)

@@ -238,7 +238,7 @@ func (rd *reader) debt(list *openitems.Debts, item *openitems.Item) (_ *Debt, m 
 
 	base, err := item.Amount.BaseUnits(int(m.Decimals))
 	if err != nil {
-		return nil, m, err
+		return nil, m, item.Explain(err)
 	}
 
 	if base == 0 || debtor == creditor {

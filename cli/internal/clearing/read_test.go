@@ -258,7 +258,8 @@ func TestTheReadingNamesColumnsAndSkippedRows(t *testing.T) {
 	}
 
 	const want = `columns  debtor from "from", creditor, amount
-ignored  "Status", "Note"
+checked  "Status"
+ignored  "Note"
 read     line 2: A owes B 1 USD
 skipped  lines 3-4: "Status" is "Paid"
 skipped  line 5: a total, which equals the sum of its rows

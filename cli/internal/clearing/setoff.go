@@ -42,6 +42,11 @@ func (r *Round) ReadFunds(f File, o Options) (Funds, error) {
 			return nil
 		}
 
+		if row.IsHidden {
+			r.Warnings = append(r.Warnings, fmt.Sprintf("%s line %d counts although the workbook hides it; "+
+				"--skip-hidden leaves hidden rows out", f.Name, row.Line))
+		}
+
 		party, err := o.Contacts.Payee(row.Party)
 		if err != nil {
 			return err

@@ -220,7 +220,7 @@ func (rd *reader) read(r *Row, row *openitems.Item) error {
 		rd.guess = GuessedUnit(rd.net, r.Mint, rd.Units(amount), row.Line)
 	}
 	if r.Amount, err = amount.BaseUnits(int(r.Mint.Decimals)); err != nil {
-		return err
+		return row.Explain(err)
 	}
 
 	if id, err := intent.ParseID(row.Cells[intentColumn]); err == nil {

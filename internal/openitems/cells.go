@@ -1,0 +1,174 @@
+package openitems
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/phantom-paradox/paradox/internal/invoicename"
+	"github.com/phantom-paradox/paradox/internal/userfile"
+)
+
+// A workbook's cell counts as its user sees it, or an objection names the cell and the remedy. The text of a sheet
+// has the stored values; this file corrects and checks them by what each column is used for.
+
+// describe returns what the workbook says about a cell of a row. In CSV, every cell is a visible text.
+func (r *Reader) describe(item *Item, column int) userfile.Cell {
+	if r.options.Cells == nil {
+		return userfile.Cell{}
+	}
+
+	return r.options.Cells.Cell(item.Line, column)
+}
+
+func (r *Reader) amountCell(item *Item) userfile.Cell { return r.describe(item, r.Index(r.amount)) }
+
+func cellName(item *Item, column int) string { return "cell " + userfile.CellName(item.Line, column) }
+
+// takeDisplays gives the cells of the latest row the values that their user sees.
+func (r *Reader) takeDisplays(item *Item) {
+	item.stored, _ = r.figureIn(item.Cells[r.amount])
+
+	for k, text := range r.Cells() {
+		r.Cells()[k] = r.seenText(r.describe(item, k), k, text)
+	}
+
+	item.Row = r.Reread()
+}
+
+// seenText returns what a cell with a stored text counts as in a column.
+func (r *Reader) seenText(c userfile.Cell, column int, stored string) string {
+	switch use := r.useOf(column); {
+	case stored == "" || use == naming || use == labelling: // Earlier payments were made under the stored text.
+		return stored
+	case c.Kind == userfile.UncalculatedCell:
+		return ""
+	case c.Kind == userfile.DateCell && use == selecting && c.Shown != "":
+		return c.Shown
+	case c.Plain == "" || use == selecting:
+		return stored
+	case c.Kind == userfile.DateCell || r.options.RoundAsShown:
+		return c.Plain
+	}
+
+	return stored
+}
+
+// isUnfilled reports whether a row has only formulas without results and no party, as those of a template do.
+func (r *Reader) isUnfilled(item *Item) bool {
+	for k, text := range r.Cells() {
+		if text != "" && r.describe(item, k).Kind != userfile.UncalculatedCell {
+			return false
+		}
+	}
+
+	return len(r.parties) > 0 && !slices.ContainsFunc(r.parties, func(i int) bool {
+		c := r.describe(item, r.Index(i))
+		return c.Kind == userfile.UncalculatedCell || c.Merge != nil
+	})
+}
+
+// fault returns why a cell has no value that can count and what to do, or "".
+func (r *Reader) fault(item *Item, column int) string {
+	switch c := r.describe(item, column); {
+	case c.Kind == userfile.UncalculatedCell:
+		return cellName(item, column) + " has a formula that was never calculated; open the workbook in a spreadsheet, " +
+			"recalculate it (Ctrl+Shift+F9 in LibreOffice), and save it"
+	case c.Kind == userfile.ErrorCell && !r.isSelected(column):
+		return fmt.Sprintf("%s shows the error %s; correct its formula, or type its value",
+			cellName(item, column), userfile.Quote(r.cell(column)))
+	case c.Kind == userfile.DateCell && r.holdsMoney(column):
+		return fmt.Sprintf("%s shows %s, but holds a date or a time; format it as a number, and type the amount again",
+			cellName(item, column), userfile.Quote(c.Shown))
+	}
+
+	return ""
+}
+
+// holdsMoney reports whether a column can only have amounts. One that is called "Paid" or "Open" can have dates.
+func (r *Reader) holdsMoney(column int) bool {
+	title := cellOf(r.layout.unread, column)
+	isOpen := slices.Contains(r.layout.open, column) || slices.Contains(r.layout.rests, column)
+
+	return column == r.Index(r.amount) || moneyPattern.MatchString(title) || (isOpen && !isIn("open offen", title))
+}
+
+// checkAmountCell refuses an amount that is not a figure, and names the cell in any other error about it.
+func (r *Reader) checkAmountCell(item *Item) {
+	column := r.Index(r.amount)
+	item.amountCell = cellName(item, column)
+
+	if fault := r.fault(item, column); fault != "" {
+		item.Amount = userfile.Amount{}
+		item.BadAmount = &userfile.Error{Line: item.Line, Problem: fault}
+	} else if e, ok := errors.AsType[*userfile.Error](item.BadAmount); ok {
+		e.Problem = item.amountCell + ": " + e.Problem
+	}
+
+	if c := r.amountCell(item); !r.options.RoundAsShown {
+		item.rounded = c.Plain
+	}
+}
+
+// checkCells objects to the cells of a selected row that cannot count as they are seen.
+func (r *Reader) checkCells(item *Item) {
+	for k := range r.Cells() {
+		switch fault, use := r.fault(item, k), r.useOf(k); {
+		case fault == "" || use == unused || k == r.Index(r.amount):
+		case use == paying || (use == naming && r.form.Payments && !r.IsUnread(k)):
+			item.Err = &userfile.Error{Line: item.Line, Problem: fault}
+		case use == deciding || use == naming:
+			item.add(true, fault+"; --ignore-column "+userfile.Quote(cellOf(r.layout.titles, k))+" passes over the column")
+		default:
+			item.add(use == selecting, fault)
+		}
+	}
+
+	c := r.amountCell(item)
+	if c.IsSum && !invoicename.IsNumber(item.ownName) && !r.selected.whole.isZero() {
+		item.add(true, item.amountCell+" adds up other rows, which count already; leave its row out with --where")
+	}
+
+	switch stored := item.Cells[r.amount]; {
+	case c.Kind != userfile.NumberCell || c.Shown == "":
+	case c.Plain == "":
+		item.add(r.options.RoundAsShown, fmt.Sprintf("%s shows %s, but holds %s; give it a format such as 0.00",
+			item.amountCell, userfile.Quote(c.Shown), stored))
+	case !r.options.RoundAsShown:
+		item.add(false, fmt.Sprintf("%s shows %s, and counts as %s; --round-as-shown rounds it",
+			item.amountCell, c.Shown, stored))
+	}
+}
+
+// Explain adds the cell and the remedy to an error about the decimal places of a workbook's amount. It returns
+// any other error unchanged.
+func (i *Item) Explain(err error) error {
+	if _, ok := errors.AsType[userfile.PlacesError](err); !ok || i.amountCell == "" {
+		return err
+	}
+
+	if i.rounded == "" {
+		return fmt.Errorf("%w; give %s a number format such as 0.00, and pass --round-as-shown", err, i.amountCell)
+	}
+
+	return fmt.Errorf("%w; --round-as-shown counts %s as the %s that it shows", err, i.amountCell, i.rounded)
+}
+
+// skipUncalculatedTotal reports whether a total has a formula without a result, and decides nothing. Below hidden
+// rows it does, because it would show whether they are meant.
+func (r *Reader) skipUncalculatedTotal(item *Item, isLabelled bool) bool {
+	c := r.amountCell(item)
+	if c.Kind != userfile.UncalculatedCell || (!isLabelled && !c.IsSum) {
+		return false
+	}
+
+	if len(r.hiddenLines) > 0 {
+		item.Err = &userfile.Error{Line: item.Line, Problem: r.fault(item, r.Index(r.amount))}
+		return false
+	}
+
+	r.endSection()
+	r.Reading.Skip(item.Line, "a total, whose formula was never calculated")
+
+	return true
+}

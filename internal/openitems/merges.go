@@ -1,0 +1,165 @@
+package openitems
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/phantom-paradox/paradox/internal/userfile"
+)
+
+// mergeFromAbove returns the merged range that reaches into a row from an earlier row of the list, or nil.
+func (r *Reader) mergeFromAbove(item *Item, column int) *userfile.Merge {
+	if m := r.describe(item, column).Merge; m != nil && r.header < m.Top && m.Top < item.Line && m.Left == column {
+		return m
+	}
+
+	return nil
+}
+
+// sharesParty reports whether a row's party is merged with that of the row above it.
+func (r *Reader) sharesParty(item *Item) bool {
+	return slices.ContainsFunc(r.parties, func(i int) bool { return r.mergeFromAbove(item, r.Index(i)) != nil })
+}
+
+// isLabelledAsSum reports whether a row with merged parties has a label such as "Subtotal" or "Total for Acme".
+func (r *Reader) isLabelledAsSum() bool {
+	return slices.ContainsFunc(r.Cells(), func(text string) bool {
+		return hasTotalLabel(text) && r.namesOnlyASum(text, r.run.parties)
+	})
+}
+
+// spreadMerges gives the latest row the labels that are merged into it. A figure stays in its first row, unless
+// the amount is merged too, so that the row only continues that one.
+func (r *Reader) spreadMerges(item *Item) {
+	isContinuation := r.mergeFromAbove(item, r.Index(r.amount)) != nil
+	item.ownCells = slices.Clone(item.ownCells)
+
+	for k := range r.Cells() {
+		c := r.describe(item, k)
+		if c.Merge == nil || c.Merge.Top <= r.header {
+			continue
+		}
+
+		use := r.useOf(k)
+		isFigure := c.Kind == userfile.NumberCell && use <= confirming
+		spreadsDown := k == c.Merge.Left && (!isFigure || isContinuation)
+		spreadsAcross := c.Kind != userfile.NumberCell && (use == deciding || use == selecting)
+
+		if spreadsDown || spreadsAcross {
+			r.Cells()[k] = r.seenText(c, k, c.Merge.Text)
+		}
+
+		if use == paying {
+			item.ownCells[k] = r.cell(k)
+		}
+	}
+
+	item.Row = r.Reread()
+
+	if r.reference >= 0 && !isContinuation && r.mergeFromAbove(item, r.Index(r.reference)) != nil {
+		item.Cells[r.reference] = "" // A reference names one payment.
+	}
+
+	r.name(item)
+
+	if slices.ContainsFunc(r.layout.numbers, func(k int) bool { return r.mergeFromAbove(item, k) != nil }) {
+		item.Part.label += fmt.Sprint(item.Line) // It is a part of the invoice, and not a second entry.
+	}
+}
+
+// A firstRow is the first of the rows that share a merged amount.
+type firstRow struct {
+	cells []string
+	// isSelected reports whether it counts.
+	isSelected bool
+}
+
+// skipMergedAmount reports whether a row shares the amount of one above it, and says nothing else about it.
+// A row that does say something else gets an error.
+func (r *Reader) skipMergedAmount(item *Item) bool {
+	m := r.mergeFromAbove(item, r.Index(r.amount))
+	isSelected := r.exclusion(item) == ""
+
+	if m == nil {
+		r.first = firstRow{cells: append(r.first.cells[:0], r.Cells()...), isSelected: isSelected}
+		return false
+	}
+
+	agrees := !isSelected || r.first.isSelected
+
+	for k, text := range r.Cells() {
+		use := r.useOf(k)
+		matters := r.first.isSelected && (use == paying || use == deciding || use == selecting)
+		differs := (text != "" && text != cellOf(r.first.cells, k)) || r.fault(item, k) != ""
+		agrees = agrees && (!matters || !differs)
+	}
+
+	if !agrees {
+		problem := fmt.Sprintf("the amount in %s is merged over rows that differ in party, state or selection; "+
+			"unmerge it, and give each row its own", m)
+		item.Err = &userfile.Error{Line: item.Line, Problem: problem}
+		r.objectLate(m.Top, true, problem)
+
+		return false
+	}
+
+	if !r.skipLine(item) {
+		r.Reading.Skip(item.Line, "its amount is merged with the row above, and counts once")
+	}
+
+	return true
+}
+
+// checkMerges objects to a selected row that shares what each payment needs for itself.
+func (r *Reader) checkMerges(item *Item) {
+	own := r.amountCell(item).Merge
+	if own == nil {
+		own = &userfile.Merge{Top: item.Line, Bottom: item.Line}
+	}
+
+	for _, k := range r.layout.payments {
+		m := r.describe(item, k).Merge
+		if m != nil && (m.Top < own.Top || m.Bottom > own.Bottom) && r.useOf(k) == deciding && !r.size(k).isZero() {
+			item.add(true, fmt.Sprintf("the payment in %s is merged over several debts; unmerge it, "+
+				"and give each row its own", m))
+		}
+	}
+
+	for _, k := range slices.Concat(r.layout.open, r.layout.rests) {
+		r.checkMergedOpen(item, k)
+	}
+
+	if r.form.Payments && r.reference >= 0 {
+		if m := r.mergeFromAbove(item, r.Index(r.reference)); m != nil {
+			item.Err = &userfile.Error{Line: item.Line, Problem: fmt.Sprintf("the reference in %s is merged over several "+
+				"payments; unmerge it, and give each row its own", m)}
+		}
+	}
+}
+
+// A mergedSum is the sum of some rows that a merged range reaches into.
+type mergedSum struct {
+	merge *userfile.Merge
+	sum   figure
+}
+
+// checkMergedOpen objects once the rows that share a merged open amount add up to more than that.
+func (r *Reader) checkMergedOpen(item *Item, column int) {
+	m := r.describe(item, column).Merge
+	if m == nil || r.useOf(column) != deciding || r.isOpenFlag(column) {
+		return
+	}
+
+	if r.merged[column].merge != m { // checkOpen compares the first row.
+		r.merged[column] = mergedSum{merge: m, sum: item.value}
+		return
+	}
+
+	sum := r.merged[column].sum.plus(item.value)
+	r.merged[column] = mergedSum{merge: m, sum: sum}
+
+	if open, ok := r.figureIn(m.Text); ok && sum.exceeds(open.abs()) {
+		item.add(true, fmt.Sprintf("what is open in %s is merged over rows that add up to more; "+
+			"unmerge it, and give each row its own", m))
+	}
+}

@@ -1,0 +1,252 @@
+package workbook
+
+import (
+	"bytes"
+	"encoding/xml"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/xuri/excelize/v2"
+
+	"github.com/phantom-paradox/paradox/internal/userfile"
+)
+
+// A scanner builds a grid from a sheet's XML. The library streams only the values of cells, and loads the whole
+// sheet as a tree to tell anything else.
+type scanner struct {
+	*grid
+	decoder *xml.Decoder
+	// formats are by the index of a style.
+	formats map[int]formatKind
+	// line and column are those of the latest cell.
+	line, column int
+	// hasResults has the columns in which a formula has a result other than 0.
+	hasResults map[int]bool
+	// sharedSums has the indexes of the shared formulas that add up their own column.
+	sharedSums map[string]bool
+}
+
+// An xmlCell is the element c of a sheet.
+type xmlCell struct {
+	Name    string    `xml:"r,attr"`
+	Type    string    `xml:"t,attr"`
+	Style   int       `xml:"s,attr"`
+	Value   *string   `xml:"v"`
+	Inline  *struct{} `xml:"is"`
+	Formula *struct {
+		Text   string `xml:",chardata"`
+		Shared string `xml:"si,attr"`
+	} `xml:"f"`
+}
+
+// scan returns the grid of a sheet, without the displays of its cells and the texts of its merged ranges.
+func scan(f *excelize.File, name string) (*grid, error) {
+	content, err := sheetXML(f, name)
+	if err != nil {
+		return nil, err
+	}
+
+	s := &scanner{
+		grid:    &grid{rows: map[int][]cell{}, hiddenRows: map[int]bool{}, merges: map[int][]*userfile.Merge{}},
+		decoder: xml.NewDecoder(bytes.NewReader(content)), formats: formatKinds(f),
+		hasResults: map[int]bool{}, sharedSums: map[string]bool{},
+	}
+
+	for err == nil {
+		err = s.next()
+	}
+
+	if !errors.Is(err, io.EOF) {
+		return nil, err
+	}
+
+	if calc := f.WorkBook.CalcPr; calc != nil && calc.FullCalcOnLoad != nil && *calc.FullCalcOnLoad {
+		s.distrustZeros()
+	}
+
+	s.sortMerges()
+
+	return s.grid, nil
+}
+
+// next takes one token, or one whole cell.
+func (s *scanner) next() error {
+	token, err := s.decoder.Token()
+	if err != nil {
+		return err
+	}
+
+	switch e, _ := token.(xml.StartElement); e.Name.Local {
+	case "", "worksheet", "cols", "sheetData", "mergeCells":
+		return nil
+	case "col":
+		s.takeColumns(e)
+		return nil
+	case "row":
+		return s.takeRow(e)
+	case "c":
+		return s.takeCell(e)
+	case "mergeCell":
+		return s.addMerge(attribute(e, "ref"))
+	}
+
+	return s.decoder.Skip() // The anchor of a check box, for example, also has elements called row and col.
+}
+
+// attribute returns the value of an element's attribute, or "".
+func attribute(e xml.StartElement, name string) string {
+	if at := slices.IndexFunc(e.Attr, func(a xml.Attr) bool { return a.Name.Local == name }); at >= 0 {
+		return e.Attr[at].Value
+	}
+
+	return ""
+}
+
+// isHidden reports whether a row or a column is marked as hidden, or has a size below the least that can be read.
+func isHidden(e xml.StartElement, sizeAttribute string, least float64) bool {
+	isMarked, _ := strconv.ParseBool(attribute(e, "hidden"))
+	size, err := strconv.ParseFloat(attribute(e, sizeAttribute), 64)
+
+	return isMarked || (err == nil && size < least)
+}
+
+func (s *scanner) takeColumns(e xml.StartElement) {
+	const leastWidth = 0.5 // in characters
+
+	if !isHidden(e, "width", leastWidth) {
+		return
+	}
+
+	first, _ := strconv.Atoi(attribute(e, "min"))
+	last, _ := strconv.Atoi(attribute(e, "max"))
+
+	// Ranges do not overlap, so the work is bounded by the number of columns.
+	for k := max(first, 1) - 1; k < min(last, len(s.hiddenColumns)) && !s.hiddenColumns[k]; k++ {
+		s.hiddenColumns[k] = true
+	}
+}
+
+func (s *scanner) takeRow(e xml.StartElement) error {
+	const leastHeight = 2 // in points
+
+	line, _ := strconv.Atoi(attribute(e, "r"))
+	if line == 0 {
+		line = s.line + 1
+	}
+
+	if line < s.line || line > excelize.TotalRows {
+		return fmt.Errorf("row %d is out of place", line)
+	}
+
+	s.line = line
+	s.column = -1
+
+	if isHidden(e, "ht", leastHeight) {
+		s.hiddenRows[line] = true
+	}
+
+	return nil
+}
+
+func (s *scanner) takeCell(e xml.StartElement) error {
+	var x xmlCell
+	if err := s.decoder.DecodeElement(&x, &e); err != nil {
+		return err
+	}
+
+	s.column++
+
+	if number, _, err := excelize.CellNameToCoordinates(x.Name); err == nil {
+		s.column = number - 1
+	}
+
+	if x.value() == "" && x.Inline == nil && x.Formula == nil {
+		return nil
+	}
+
+	row := s.rows[s.line]
+	if s.column >= excelize.MaxColumns || (len(row) > 0 && int(row[len(row)-1].column) >= s.column) {
+		return fmt.Errorf("cell %s is out of place", userfile.CellName(s.line, s.column))
+	}
+
+	c := cell{column: int32(s.column), kind: s.kindOf(&x), format: s.formats[x.Style]}
+	if x.Formula != nil {
+		c.isSum = s.isSum(x.Formula.Text, x.Formula.Shared)
+		c.hasZeroResult = x.Inline == nil && (x.value() == "" || (x.value() == "0" && x.Type != "b" && x.Type != "s"))
+		s.hasResults[s.column] = s.hasResults[s.column] || (!c.hasZeroResult && !c.isSum)
+	}
+
+	s.rows[s.line] = append(row, c)
+
+	return nil
+}
+
+func (x *xmlCell) value() string {
+	if x.Value == nil {
+		return ""
+	}
+
+	return strings.TrimSpace(*x.Value)
+}
+
+// kindOf returns the kind of a cell that has a value or a formula.
+func (s *scanner) kindOf(x *xmlCell) userfile.CellKind {
+	isNumeric := x.Type == "" || x.Type == "n"
+
+	switch {
+	case x.Inline != nil, x.Type == "str" && x.Value != nil: // A formula's result can be an empty text.
+		return userfile.TextCell
+	case x.value() == "":
+		return userfile.UncalculatedCell
+	case x.Type == "e":
+		return userfile.ErrorCell
+	case x.Type == "d", isNumeric && s.formats[x.Style] == dateFormat:
+		return userfile.DateCell
+	case isNumeric:
+		return userfile.NumberCell
+	}
+
+	return userfile.TextCell
+}
+
+// sumFormula matches a formula that adds up one range, and captures its first and last cell.
+var sumFormula = regexp.MustCompile(`^=?(?:SUM\(|SUBTOTAL\((?:10)?9, ?)([$A-Z]+\d+):([$A-Z]+\d+)\)$`)
+
+// isSum reports whether the latest cell's formula adds up its own column. Only the first of the cells that share
+// a formula has its text.
+func (s *scanner) isSum(formula, shared string) bool {
+	if formula == "" {
+		return s.sharedSums[shared]
+	}
+
+	isInColumn := func(name string) bool {
+		number, _, err := excelize.CellNameToCoordinates(name)
+		return err == nil && number-1 == s.column
+	}
+
+	m := sumFormula.FindStringSubmatch(formula)
+	if m == nil || !isInColumn(m[1]) || !isInColumn(m[2]) {
+		return false
+	}
+
+	s.sharedSums[shared] = shared != ""
+
+	return true
+}
+
+// distrustZeros is for a workbook that asks to be recalculated. XlsxWriter saves 0 for each formula whose result
+// it is not given, so a 0 counts only in a column in which another formula has a real result.
+func (s *scanner) distrustZeros() {
+	for _, row := range s.rows {
+		for k, c := range row {
+			if c.hasZeroResult && (c.isSum || !s.hasResults[int(c.column)]) {
+				row[k].kind = userfile.UncalculatedCell
+			}
+		}
+	}
+}
