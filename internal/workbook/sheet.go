@@ -22,6 +22,8 @@ type sheet struct {
 	*grid
 	// from1904 reports whether dates count their days from 1904.
 	from1904 bool
+	// dates has the display of each stored and shown date so far, because most dates recur.
+	dates map[[2]string]*userfile.Display
 	// width is the most cells of a row so far. A workbook leaves out the empty ones at the end.
 	width int
 }
@@ -36,7 +38,10 @@ func readSheet(f *excelize.File, name string) (*sheet, error) {
 	isVisible, _ := f.GetSheetVisible(name) // The sheet exists.
 	stored, badStored := f.Rows(name)
 	shown, badShown := f.Rows(name)
-	s := &sheet{grid: g, from1904: f.WorkBook.WorkbookPr != nil && f.WorkBook.WorkbookPr.Date1904}
+	s := &sheet{
+		grid: g, dates: map[[2]string]*userfile.Display{},
+		from1904: f.WorkBook.WorkbookPr != nil && f.WorkBook.WorkbookPr.Date1904,
+	}
 
 	for line := 1; cmp.Or(badStored, badShown) == nil && stored.Next() && shown.Next(); line++ {
 		if !isVisible {
@@ -88,7 +93,7 @@ func (s *sheet) takeRow(line int, values, shown []string) []string {
 		case c.kind == userfile.NumberCell && c.format == fixedFormat:
 			c.display = numberDisplay(texts[k], userfile.Trim(shown[k]))
 		case c.kind == userfile.DateCell:
-			c.display = dateDisplay(values[k], userfile.Trim(shown[k]), s.from1904)
+			c.display = s.date(values[k], userfile.Trim(shown[k]))
 		case c.kind == userfile.UncalculatedCell:
 			uncalculated = k
 		}
@@ -99,6 +104,15 @@ func (s *sheet) takeRow(line int, values, shown []string) []string {
 	}
 
 	return texts
+}
+
+func (s *sheet) date(stored, shown string) *userfile.Display {
+	key := [2]string{stored, shown}
+	if s.dates[key] == nil {
+		s.dates[key] = dateDisplay(stored, shown, s.from1904)
+	}
+
+	return s.dates[key]
 }
 
 func (s *sheet) addRow(values []string) error {
