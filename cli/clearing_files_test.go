@@ -24,6 +24,7 @@ func TestOrdinaryFiles(t *testing.T) {
 
 	run("debts, funds and payments are sheets of a workbook", n.testWorkbook)
 	run("a guess asks at a terminal, and warns a script", n.testGuess)
+	run("a filtered workbook pays what it shows", n.testFilteredWorkbook)
 	run("credit notes can cover a whole round", n.testRoundOfCredits)
 }
 
@@ -95,6 +96,43 @@ func (n *payingNetwork) testGuess(t *testing.T) {
 	sums := n.write("sums.csv", "to,amount,invoice\n%s,3,Total\n%[1]s,1,N1\n%[1]s,2,N2", to)
 	n.says(t, 2, []string{"line 2: its amount is the sum"}, "payout", sums, "--mint=TUSD", "--yes")
 	n.wantBalance(to, 17e6)
+}
+
+func (n *payingNetwork) testFilteredWorkbook(t *testing.T) {
+	to := payeeOf("filtered")
+	path := filepath.Join(n.dir, "week.xlsx")
+	f := excelize.NewFile()
+
+	cents, err := f.NewStyle(&excelize.Style{CustomNumFmt: new("0.00")})
+	n.good(err)
+	n.good(f.SetSheetRow("Sheet1", "A1", &[]any{"from", "to", "amount", "reference"}))
+	n.good(f.SetSheetRow("Sheet1", "A2", &[]any{n.treasury.String(), to.String(), 10.0 / 3, "this week"}))
+	n.good(f.SetSheetRow("Sheet1", "A3", &[]any{n.treasury.String(), to.String(), 20, "next week"}))
+	n.good(f.SetCellStyle("Sheet1", "C2", "C3", cents))
+	n.good(f.SetRowVisible("Sheet1", 3, false))
+	n.good(f.SaveAs(path))
+
+	pay := []string{"payout", path, "--mint=TUSD"}
+
+	for _, command := range [][]string{pay, {"clearing", "plan", path, "--mint=TUSD", "--out", t.TempDir()}} {
+		n.says(t, 2, []string{"--round-as-shown counts cell C2"}, command...)
+
+		screen, tty := terminal(t)
+		_, err = screen.WriteString("n\n")
+		n.good(err)
+
+		cmd := n.command(append(command, "--round-as-shown")...)
+		cmd.Stdin = tty
+		out, err := cmd.CombinedOutput()
+
+		shown, _, asks := strings.Cut(string(out), "Go on?")
+		if err == nil || !asks || !strings.Contains(shown, "line 3: the workbook hides this row") {
+			t.Errorf("%s: got %v and\n%s\nwant a question about the hidden row", command[0], err, out)
+		}
+	}
+
+	n.must(append(pay, "--round-as-shown", "--skip-hidden", "--yes")...)
+	n.wantBalance(to, 3.33e6)
 }
 
 func (n *payingNetwork) testRoundOfCredits(t *testing.T) {

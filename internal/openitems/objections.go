@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
@@ -74,14 +75,17 @@ const maxWarnings = 20
 type Warnings struct {
 	first []string
 	more  int
+	// namesHidden reports whether one of the first is about something that a workbook hides.
+	namesHidden bool
 }
 
 // Add adds a warning, unless it is empty or is listed already.
 func (w *Warnings) Add(text string) {
-	switch {
+	switch isHidden := strings.Contains(text, hides); {
 	case text == "" || slices.Contains(w.first, text):
-	case len(w.first) < maxWarnings:
+	case len(w.first) < maxWarnings, isHidden && !w.namesHidden: // The user cannot find that one in the file.
 		w.first = append(w.first, text)
+		w.namesHidden = w.namesHidden || isHidden
 	default:
 		w.more++
 	}

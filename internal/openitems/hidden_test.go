@@ -1,0 +1,21 @@
+package openitems
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestOtherWarningsDoNotDrownAHiddenRow(t *testing.T) {
+	var w Warnings
+
+	for line := range 2 * maxWarnings {
+		w.AddAt(line, "a guess")
+	}
+
+	w.AddAt(98, hides+"this row")
+	w.AddAt(99, hides+"this row")
+
+	if got := strings.Join(w.List(), "\n"); strings.Count(got, hides) != 1 {
+		t.Errorf("got\n%s\nwant the first hidden row among them", got)
+	}
+}
