@@ -75,7 +75,10 @@ func (r *Reader) balanceOf(item *Item) balance {
 // checkCarried objects to either of two neighbouring rows whose excess is the other's amount, and so not a charge.
 func (r *Reader) checkCarried(a, b balance) {
 	for _, pair := range [][2]balance{{a, b}, {b, a}} {
-		if row, other := pair[0], pair[1]; !row.excess.isNear(figure{}) && row.excess == other.open {
+		row := pair[0]
+		other := pair[1]
+
+		if !row.excess.isNear(figure{}) && row.excess == other.open {
 			r.suspectLate(row.line, true, fmt.Sprintf("its amount includes that of line %d, so it is a running balance; "+
 				"--column amount=TITLE reads the row's own", other.line))
 		}

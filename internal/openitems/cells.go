@@ -113,7 +113,9 @@ func (r *Reader) checkAmountCell(item *Item) {
 // checkCells objects to the cells of a selected row that cannot count as they are seen.
 func (r *Reader) checkCells(item *Item) {
 	for k := range r.Cells() {
-		switch fault, use := r.fault(item, k), r.useOf(k); {
+		fault := r.fault(item, k)
+
+		switch use := r.useOf(k); {
 		case fault == "" || use == unused || k == r.Index(r.amount):
 		case use == paying || (use == naming && r.form.Payments && !r.IsUnread(k)):
 			item.Err = &userfile.Error{Line: item.Line, Problem: fault}

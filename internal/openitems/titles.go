@@ -31,7 +31,8 @@ const (
 	flagTitles   = "disputed isdisputed indispute dispute void voided cancelled canceled storniert onhold " +
 		creditFlagTitles
 	creditFlagTitles = "iscreditnote creditnote isreturn"
-	signTitles       = "sh sollhaben sollhabenkennzeichen sollhabenkz shkz shsaldo dc drcr crdr debitcredit creditdebit sign" +
+
+	signTitles = "sh sollhaben sollhabenkennzeichen sollhabenkz shkz shsaldo dc drcr crdr debitcredit creditdebit sign" +
 		" vorzeichen cdtdbtind"
 
 	numberTitles = "invoiceno invoicenumber invoicenum invoicenr invno invnumber invoice invoiceref invoicereference" +
