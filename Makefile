@@ -35,7 +35,7 @@ lint: formatted lint-new ## formatting, linters and types of every language but 
 	.ci/dense
 	.ci/wsl
 	$(LINT) run --config .golangci.new.yml
-	$(LINT) run --build-tags compat,hostile,image,large,soak,upgrade,validator
+	$(LINT) run --build-tags compat,hostile,image,large,soak,upgrade,validator,workbooks
 
 fmt: ## gofmt -w, and the blank lines that wsl wants in new Go files
 	git ls-files '*.go' | xargs gofmt -w

@@ -18,7 +18,7 @@ updates:
         update-types: [minor, patch]
 
   - package-ecosystem: pip
-    directories: [/.ci, /clients/python, /tools/python]
+    directories: [/.ci, /clients/python, /tools/python, /tools/workbooks]
     schedule:
       interval: weekly
     groups:

@@ -1,5 +1,5 @@
 ##@ More checks of the code
-.PHONY: nightly test-window test-compute test-processes test-nodes test-rest test-single race race-all flakes fuzz fuzz-api lint-new formatted
+.PHONY: nightly test-window test-compute test-processes test-nodes test-rest test-single race race-all flakes fuzz fuzz-api workbooks lint-new formatted
 
 nightly: ## the slow checks that CI runs each night
 	.ci/run --nightly
@@ -24,6 +24,10 @@ fuzz: ## every fuzz target for FUZZTIME=20s each, or for an equal share of FUZZM
 
 fuzz-api: build ## the HTTP API of a running node under schemathesis, from PyPI (CASES=40 an operation)
 	node .ci/fuzz-api.mjs $(or $(CASES),40)
+
+workbooks: $(SOFFICE) tools/workbooks/.venv/made ## drawn workbooks against what LibreOffice shows (LISTS=100, SEED; BENCH=. measures 50,000 rows)
+	$(GO) test -tags workbooks -count 1 -v -run LibreOffice -bench '$(BENCH)' ./internal/workbook -args \
+		-python $(CURDIR)/tools/workbooks/.venv/bin/python -lists $(or $(LISTS),100) -seed $(or $(SEED),$$(date +%s))
 
 lint-new: tools js-build ## the part of make lint that is not for Go
 	.ci/lint-new

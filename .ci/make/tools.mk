@@ -3,6 +3,7 @@
 
 CHROMIUM ?= /usr/bin/chromium
 CADDY   ?= /usr/bin/caddy
+SOFFICE ?= /usr/bin/soffice
 PROMTOOL ?= /usr/bin/promtool
 
 tools: tools/js/node_modules/.package-lock.json tools/python/.venv/made
@@ -18,6 +19,9 @@ tools/python/.venv/made: clients/python/requirements.txt
 
 $(CHROMIUM):
 	.ci/apt chromium fonts-dejavu-core
+
+$(SOFFICE):
+	.ci/apt 'libreoffice-calc-nogui | libreoffice-calc'
 
 $(CADDY):
 	.ci/apt caddy
