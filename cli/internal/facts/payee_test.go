@@ -186,3 +186,18 @@ func BenchmarkCheckOfASinglePayment(b *testing.B) {
 		})
 	}
 }
+
+// A payout that is killed does not see its payment settle. After pruning, only the memory can show that it has.
+func TestTheMemoryKeepsWhatTheOutboxHasNotSeenSettled(t *testing.T) {
+	for state, want := range map[client.State]int{"": 1, client.Settled: 0} {
+		m := new(memory)
+		m.exchange(&Facts{
+			listed: map[intent.ID]*paid.Payment{{}: {State: client.Settled}},
+			own:    map[intent.ID]*paid.Payment{{}: {State: state}},
+		})
+
+		if got := len(m.Payments); got != want {
+			t.Errorf("with the state %q in the outbox: got %d remembered, want %d", state, got, want)
+		}
+	}
+}
