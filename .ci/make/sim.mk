@@ -1,5 +1,5 @@
 ##@ Simulators
-.PHONY: sim sim-chain sim-agreement mutants
+.PHONY: sim sim-debts sim-chain sim-agreement mutants
 
 SEEDS ?= 1000
 
@@ -27,6 +27,16 @@ sim-chain: ## watchers and settlers alone, among endpoints and peers that fail a
 
 sim-agreement: ## the agreement alone among many kinds of liars: SEEDS=1000 committees for each size, N and SEED as in make sim
 	$(GO) test ./agreement/sim -run 'TestSeeds' -v -count=1 -timeout 0 -seeds $(SEEDS) $(if $(N),-members $(N)) $(if $(SEED),-seed $(SEED))
+
+DEBT_COVERS = -coverpkg ./cli/internal/paid,./cli/internal/facts
+sim-debts: ## companies that clear their debts: SEEDS and FIRST as in make sim, and all stories of up to STEPS=5 steps
+	@mkdir -p bin
+	STORY_STEPS=$(or $(STEPS),5) $(GO) test ./cli/internal/clearing -run '^TestEveryStoryOfOneInvoice$$'
+	$(GO) test ./cli/internal/paid ./cli/internal/facts $(DEBT_COVERS) -coverprofile bin/$@-tables.cover
+	$(GO) test ./cli/internal/clearing -run '^TestSeeds$$' -timeout 0 $(DEBT_COVERS) -coverprofile bin/$@.cover \
+		-seeds $(SEEDS) $(if $(FIRST),-first $(FIRST))
+	$(GO) run ./node/consensus/internal/sim/unreached -list cli/internal/clearing/testdata/unreached.txt $(SIM_LENIENT) \
+		bin/$@.cover bin/$@-tables.cover
 
 mutants: ## each check of the agreement and each rule of a window weakened once: a test or a simulator must find it (PART=1/4)
 	$(GO) run ./agreement/internal/mutants -part $(or $(PART),1/1)

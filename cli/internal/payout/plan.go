@@ -24,13 +24,25 @@ import (
 // lookups is the number of requests for the states of rows that are on their way at once.
 const lookups = 8
 
+// A Vault is what a payout needs of a [wallet.Client].
+type Vault interface {
+	Entries(ctx context.Context, mint intent.Key) ([]vault.Entry, error)
+	CheckOwners(ctx context.Context, owners []intent.Key) (map[intent.Key]error, error)
+	CheckPayees(ctx context.Context, owners []intent.Key, mints []intent.Mint) (map[intent.Key]error, error)
+	Lamports(ctx context.Context, owner solana.PublicKey) (uint64, error)
+	OpenEntriesCost(ctx context.Context, n int) (rent, fees uint64, err error)
+	OpenEntries(
+		ctx context.Context, payer solana.PrivateKey, mint intent.Key, owners []intent.Key,
+	) (map[intent.Key]uint32, error)
+}
+
 // A Payout pays the rows of a sheet from one wallet. The fields from RetryFailed to Wait are optional.
 type Payout struct {
 	Sheet   *Sheet
 	Network *intent.Network
 	Node    *client.Client
 	Outbox  *client.Outbox
-	Chain   *wallet.Client
+	Chain   Vault
 	// Dir is the outbox's directory, in which the home also keeps what else it knows of the wallet.
 	Dir    string
 	Rounds *facts.Rounds

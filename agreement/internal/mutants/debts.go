@@ -1,0 +1,28 @@
+package main
+
+// debtMutants weaken the rules by which an invoice is paid once.
+func debtMutants() []trial {
+	const (
+		rest    = "cli/internal/paid/rest.go"
+		verdict = "cli/internal/paid/verdict.go"
+		memory  = "cli/internal/facts/memory.go"
+	)
+
+	seeds := witness{pkg: "cli/internal/clearing", test: "TestSeeds"}
+	tables := witness{pkg: "cli/internal/paid", test: "TestTheTablesHold"}
+
+	weaken := func(name, file, old, weaker string, by witness) trial {
+		return trial{mutant: mutant{name: name, file: file, old: old, new: weaker}, find: by.find}
+	}
+
+	return []trial{
+		weaken("debt-pending-is-paid", verdict, "case unsettled >= 0:", "case false:", seeds),
+		weaken("debt-memo-ignored", verdict, "case l < numbered,", "case l <= numbered,", seeds),
+		weaken("debt-last-gap-forgotten", memory, "x.Height <= f.lastMissing", "x.Height < f.lastMissing", seeds),
+		weaken("debt-unseen-forgotten", memory, " && f.own[id].State == client.Settled", "", seeds),
+		weaken("debt-booked-credit-ignored", rest, "openNow + d.creditsGone(last)", "openNow", seeds),
+		weaken("debt-stale-list-trusted", rest, " && d.Listed <= last.Open", "", tables),
+		weaken("debt-booking-undone", rest, "d.Listed <= last.Open", "false", tables),
+		weaken("debt-rest-exceeded", rest, "last.Credited+Sum(last.unbooked(payments))", "0", tables),
+	}
+}
