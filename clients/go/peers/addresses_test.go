@@ -35,9 +35,8 @@ func TestAWalletOutlivesItsBootstrapPeer(t *testing.T) {
 		p, err := Connect(ctx, fileWith(t, first.address), cache)
 		check(t, err)
 
-		_, err = p.Client().Network(ctx)
-		if got := p.nodes[0].info.ID; err != nil || got != want.ID() || len(p.nodes) > 2 {
-			t.Errorf("got %v from %s of %d nodes, want %s and no stranger", err, got, len(p.nodes), want.ID())
+		if got := p.nodes[0].info.ID; got != want.ID() || len(p.nodes) > 2 {
+			t.Errorf("got %s first of %d nodes, want %s and no stranger", got, len(p.nodes), want.ID())
 		}
 
 		p.Close()

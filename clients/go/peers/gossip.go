@@ -38,7 +38,6 @@ type bundle struct {
 // A gossip publishes submitted intents to other nodes, so that one node cannot lose or withhold them.
 type gossip struct {
 	topic string
-	net   *intent.Network
 	nodes []*node
 	queue chan bundle
 
@@ -52,21 +51,13 @@ func newGossip(file *network.File, nodes []*node) *gossip {
 	finishing := make(chan struct{})
 
 	return &gossip{
-		topic: file.Prefix() + "/intents/1", net: file.Intents(), nodes: nodes, queue: make(chan bundle, maxQueued),
+		topic: file.Prefix() + "/intents/1", nodes: nodes, queue: make(chan bundle, maxQueued),
 		finish: sync.OnceFunc(func() { close(finishing) }), finishing: finishing, finished: make(chan struct{}),
 	}
 }
 
-// submitted queues the intents of a request that the node has taken, or all of them if its answer was lost.
-//
-// A refused intent must never be gossiped. The outbox takes a first refusal as final, so the payer's next attempt
-// would be a second payment.
-func (g *gossip) submitted(to *node, request, answer []byte, lost bool) {
-	list := decodeIntents(request, g.net)
-	if !lost {
-		list = taken(list, answer)
-	}
-
+// spread queues intents that were submitted to a node.
+func (g *gossip) spread(to *node, list []*intent.Signed) {
 	if len(list) == 0 {
 		return
 	}

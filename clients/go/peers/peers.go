@@ -55,12 +55,14 @@ func WithCache(path string) Option { return func(b *addressBook) { b.path = path
 
 // Peers is a [client.PeerTransport] that reaches the nodes of one network. It is safe for concurrent use.
 type Peers struct {
-	file   *network.File
-	api    protocol.ID
-	host   host.Host
-	nodes  []*node // nodes has the preferred one first.
-	book   *addressBook
-	gossip *gossip
+	file    *network.File
+	net     *intent.Network
+	api     protocol.ID
+	host    host.Host
+	nodes   []*node // nodes has the preferred one first.
+	book    *addressBook
+	gossip  *gossip
+	holders holders
 
 	stop  context.CancelFunc
 	tasks sync.WaitGroup
@@ -84,7 +86,10 @@ func Connect(ctx context.Context, file *network.File, options ...Option) (*Peers
 		return nil, fmt.Errorf("starting libp2p: %w", err)
 	}
 
-	p := &Peers{file: file, api: protocol.ID(file.Prefix() + "/api/1"), host: h, book: book}
+	p := &Peers{
+		file: file, net: file.Intents(), api: protocol.ID(file.Prefix() + "/api/1"),
+		host: h, book: book, holders: newHolders(),
+	}
 	for _, target := range targets {
 		p.nodes = append(p.nodes, newNode(h, target))
 	}
@@ -96,6 +101,10 @@ func Connect(ctx context.Context, file *network.File, options ...Option) (*Peers
 
 	p.nodes = slices.Concat(p.nodes[first:first+1], p.nodes[:first], p.nodes[first+1:])
 	p.gossip = newGossip(file, p.nodes)
+
+	if book.path != "" {
+		_, _ = p.Client().WithRetryWait(0).Network(ctx) // RoundTrip learns from the answer, if there is one.
+	}
 
 	ctx, p.stop = context.WithCancel(context.WithoutCancel(ctx))
 	p.tasks.Go(func() { p.gossip.run(ctx) })

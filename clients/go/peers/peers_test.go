@@ -211,3 +211,27 @@ func TestTheNextTryReplacesADeadConnection(t *testing.T) {
 		t.Errorf("the next try: got %v, want an answer", err)
 	}
 }
+
+func TestAWaitOutlastsTheNodeThatTookThePayment(t *testing.T) {
+	var asked atomic.Bool
+
+	ctx := testContext(t)
+	first := startNode(t, 1, answering(202, `{"results":[{"state":"pending"}]}`))
+	behind := startNode(t, 2, func(w http.ResponseWriter, r *http.Request) {
+		if asked.Swap(true) {
+			io.WriteString(w, `{"state":"settled"}`)
+		} else {
+			http.NotFound(w, r)
+		}
+	})
+
+	p := connectTo(t, first.address, behind.address)
+	submission := bytes.NewReader(intent.EncodeList([]*intent.Signed{payment(t, 1)}))
+	_, err := (&http.Client{Transport: p}).Post("http://"+first.ID().String()+".invalid/api/intents", "", submission)
+	check(t, errors.Join(err, first.Close()))
+
+	id, _ := payment(t, 1).ID(p.file.Intents())
+	if got, err := p.Client().Await(ctx, id, client.Settled); err != nil {
+		t.Errorf("got %+v, %v, want it settled", got, err)
+	}
+}

@@ -3,6 +3,7 @@ package peers
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"sync"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
 )
 
 const (
@@ -59,24 +61,53 @@ func (p *Peers) RoundTrip(r *http.Request) (*http.Response, error) {
 
 	switch {
 	case r.Method == http.MethodPost && r.URL.Path == "/api/intents":
-		var results []byte
-		if err == nil {
-			results, err = buffer(&answer.Body)
-		}
-
-		p.gossip.submitted(n, body, results, err != nil)
-	case r.URL.Path == "/api/network" && err == nil:
-		var told []byte
-		if told, err = buffer(&answer.Body); err == nil {
-			p.book.learn(n.info.ID, told)
-		}
+		err = p.afterSubmission(n, decodeIntents(body, p.net), answer, err)
+	case err != nil:
+	case r.URL.Path == "/api/network":
+		err = p.learnFrom(n, answer)
+	case p.holders.isBehind(n, answer):
+		err = errors.Join(errNotYetSpread, answer.Body.Close())
 	}
 
 	if err != nil {
-		return nil, errors.Join(r.Context().Err(), err)
+		return nil, cmp.Or(r.Context().Err(), err)
 	}
 
 	return usable(answer)
+}
+
+// afterSubmission gossips the intents that a node has taken. If the answer is lost, it gossips all and returns why.
+//
+// A refused intent must never be gossiped. The outbox takes a first refusal as final, so the payer's next attempt
+// would be a second payment.
+func (p *Peers) afterSubmission(n *node, list []*intent.Signed, answer *http.Response, lost error) error {
+	var results []byte
+	if lost == nil {
+		results, lost = buffer(&answer.Body)
+	}
+
+	if lost != nil {
+		p.gossip.spread(n, list)
+
+		return lost
+	}
+
+	pending := taken(list, results)
+	p.holders.add(n, p.net, pending)
+	p.gossip.spread(n, pending)
+
+	return nil
+}
+
+func (p *Peers) learnFrom(n *node, answer *http.Response) error {
+	told, err := buffer(&answer.Body)
+	if err != nil {
+		return err
+	}
+
+	p.book.learn(n.info.ID, told)
+
+	return nil
 }
 
 // reserve takes one of the node's request slots. If too many requests wait already, it removes the parameter with
