@@ -16,7 +16,7 @@ import (
 // nodeAddress are the flags that name a running node.
 type nodeAddress struct {
 	Home string `help:"The node's home, whose configuration has the address that it listens on." placeholder:"DIR"`
-	Node string `help:"The node's address, instead of --home." placeholder:"URL"`
+	Node string `help:"The node's address, instead of --home; wallets can give the word peers." placeholder:"URL"`
 }
 
 // nodeFlags are the flags of commands that ask a running node, and of which each request has a bound.
@@ -51,6 +51,10 @@ func (q nodeFlags) limit(c *client.Client, err error) (*client.Client, error) {
 // connect returns a client for a command that any node can answer. It is that of connectOwn, unless
 // the home has a remote node and its own is not running.
 func (q nodeAddress) connect(ctx context.Context, a *app) (*client.Client, error) {
+	if q.Node == viaPeers {
+		return a.connectPeers(ctx)
+	}
+
 	own, err := q.connectOwn(a)
 	if err != nil || q.Node != "" {
 		return own, err
@@ -91,6 +95,10 @@ func servesNetwork(ctx context.Context, node *client.Client, file string) bool {
 // connectOwn returns a client of the node of --node, or else of the home's own node. It is for
 // commands whose answer depends on the node.
 func (q nodeAddress) connectOwn(a *app) (*client.Client, error) {
+	if q.Node == viaPeers {
+		return nil, badInput("--node peers: this command is about one node; name its address, or its home with --home")
+	}
+
 	address := q.Node
 	if address == "" {
 		c, err := a.load()
@@ -131,10 +139,13 @@ func (q nodeAddress) explainUnreachable(err error) error {
 		return fmt.Errorf("%w; --node URL names the address at which a node serves its API", err)
 	case !errors.Is(err, client.ErrUnreachable):
 		return err
+	case q.Node == viaPeers:
+		return fmt.Errorf("%w; %s", err, peersRemedy)
 	case q.Node != "":
 		return fmt.Errorf("%w; is a node running there, and is --node its API?", err)
 	default:
 		return fmt.Errorf("%w; `paradox run` starts the home's own node, --home or --node names another, "+
-			"and so does the line `%s` that paradox testnet up prints", err, platform.Here.Export("PARADOX_HOME", "…"))
+			"and so does the line `%s` that paradox testnet up prints; a wallet can also use --node peers",
+			err, platform.Here.Export("PARADOX_HOME", "…"))
 	}
 }

@@ -20,8 +20,8 @@ func TestTheReadmesPayment(t *testing.T) {
 	must(t, err)
 
 	list := blocks(string(readme))
-	if len(list) != 2 {
-		t.Fatalf("got %d blocks of commands in README.md, want the start and the payment", len(list))
+	if len(list) != 3 {
+		t.Fatalf("got %d blocks of commands in README.md, want the start and the two ways to pay", len(list))
 	}
 
 	temporary := filepath.Join(t.TempDir(), "it's here")
@@ -38,10 +38,10 @@ func TestTheReadmesPayment(t *testing.T) {
 	}
 
 	export := regexp.MustCompile(`export PARADOX_HOME=.*`)
-	typed := export.ReplaceAllLiteralString(list[1].commands, export.FindString(said))
+	typed := export.ReplaceAllLiteralString(list[1].commands+list[2].commands, export.FindString(said))
 
 	out, err = r.shell(t.Context(), "set -eu\n"+typed+"paradox withdraw all TUSD --yes").CombinedOutput()
-	for _, want := range []string{"deposited 50 TUSD", "is pending", "is settled", "-30.1 TUSD", "withdrew 19.9 TUSD"} {
+	for _, want := range []string{"deposited 50 TUSD", "is pending", "is settled", "-30.1 TUSD", "withdrew 24.9 TUSD"} {
 		if err != nil || !strings.Contains(string(out), want) {
 			t.Fatalf("got %v after\n%s\nwant %q in it", err, out, want)
 		}

@@ -41,6 +41,7 @@ type payingNetwork struct {
 	file      *network.File
 	node      *client.Client
 	treasury  intent.Key
+	peers     http.RoundTripper // peers is the proxies' way to the node, or nil for HTTP.
 }
 
 func newPayingNetwork(t *testing.T, flags ...string) *payingNetwork {
@@ -147,6 +148,7 @@ func (n *payingNetwork) proxyOf(
 ) string {
 	target, _ := url.Parse(n.node.Address()) // the client has parsed it
 	forward := httputil.NewSingleHostReverseProxy(target)
+	forward.Transport = n.peers
 	forward.ErrorHandler = func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) }
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if chosen(r) {
@@ -266,7 +268,7 @@ type trial struct {
 }
 
 // TestOneCallIsOnePayment runs the table against the clients that SCENARIO_CLIENTS names. make js-quick
-// and make python name theirs, which they have built.
+// and make python name theirs, which they have built. A name with /peers runs over libp2p.
 func TestOneCallIsOnePayment(t *testing.T) {
 	t.Parallel()
 
@@ -277,13 +279,19 @@ func TestOneCallIsOnePayment(t *testing.T) {
 
 	var trials []*trial
 	var rows []string
-	for name := range strings.SplitSeq(cmp.Or(os.Getenv("SCENARIO_CLIENTS"), "go,cli"), ",") {
+	for label := range strings.SplitSeq(cmp.Or(os.Getenv("SCENARIO_CLIENTS"), "go,cli,go/peers,cli/peers"), ",") {
+		way := n
+		name, overPeers := strings.CutSuffix(label, "/peers")
+		if overPeers {
+			way = n.throughPeers()
+		}
+
 		for _, s := range table.Scenarios {
 			if name == "cli" && s.Order > 0 || s.Only != nil && !slices.Contains(s.Only, name) {
 				continue
 			}
 
-			r := &trial{payingNetwork: n, scenario: s, client: name, name: name + ": " + s.Name, own: t.TempDir()}
+			r := &trial{payingNetwork: way, scenario: s, client: name, name: label + ": " + s.Name, own: t.TempDir()}
 			r.key, r.payee = keyOfName(r.name), publicOf(keyOfName("payee of "+r.name))
 			trials = append(trials, r)
 			rows = append(rows, fmt.Sprintf("%s,7,payer %d", publicOf(r.key), len(trials)),
@@ -345,7 +353,12 @@ func (r *trial) run() {
 			machine.own = filepath.Join(r.own, "other")
 		}
 
-		got := machine.step(node, step.Pay)
+		pay := machine.step
+		if r.peers != nil {
+			pay = machine.stepThroughPeers
+		}
+
+		got := pay(node, step.Pay)
 		if step.Unordered {
 			slices.Sort(got)
 		}
@@ -424,7 +437,10 @@ func (r *trial) step(node string, payments []scenarioPayment) []string {
 		return r.drive("python3", "../clients/python/tests/scenario_driver.py", node, payments)
 
 	case "go":
-		c, _ := client.New(node) // it is the address of a server
+		c, err := clientOf(r.t.Context(), node)
+		if err != nil {
+			return []string{err.Error()}
+		}
 		defer c.Close()
 		box, err := c.WithTimeout(patience).OpenOutbox(filepath.Join(r.own, "outbox"))
 		if err != nil {
@@ -504,9 +520,9 @@ func goEnd(ctx context.Context, c *client.Client, result *client.Result, err err
 func (r *trial) cli(node string, to intent.Key, p scenarioPayment, more ...string) string {
 	args := []string{
 		"intent", "pay", strconv.Itoa(p.Amount), "TUSD", to.String(), "--memo=" + p.Memo, "--reference=" + p.reference(),
-		"--node", node, "--key", filepath.Join(r.own, "key.json"), "--wait=settled", "--yes",
+		"--key", filepath.Join(r.own, "key.json"), "--wait=settled", "--yes",
 	}
-	out, err := r.command(append(args, more...)...).CombinedOutput()
+	out, err := r.command(slices.Concat(args, nodeArgs(node), more)...).CombinedOutput()
 
 	switch said := string(out); {
 	case err == nil:

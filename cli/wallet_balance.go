@@ -19,7 +19,7 @@ import (
 
 type walletBalanceCmd struct {
 	Address    string `arg:"" optional:"" help:"The wallet's address; default: your own."`
-	Node       string `help:"A node to ask whether a successor of the network is announced; default: that of the home." placeholder:"URL"`
+	Node       string `help:"A node to ask for a successor; peers asks them for the balance." placeholder:"URL"`
 	vaultFlags `embed:""`
 	keyFlags   `embed:""`
 }
@@ -68,6 +68,10 @@ type balances struct {
 }
 
 func (b walletBalanceCmd) Run(ctx context.Context, a *app) error {
+	if b.Node == viaPeers {
+		return b.askPeers(ctx, a)
+	}
+
 	return b.vaultFlags.withVault(ctx, a, func(ctx context.Context, t *vaultClient) error {
 		who, err := b.address(ctx, a, t.config, b.Address)
 		if err != nil {

@@ -50,6 +50,9 @@ func (l *Links) Add(text, url string) {
 	if l == nil || text == "" || url == "" || slices.Contains(l.list, link{text, url}) {
 		return
 	}
+	if strings.Contains(url, ".invalid/") { // A node that is reached through the peers has no pages.
+		return
+	}
 	l.list = append(l.list, link{text, url})
 	slices.SortStableFunc(l.list, func(a, b link) int { return cmp.Compare(len(b.text), len(a.text)) }) // an address before its beginning
 }

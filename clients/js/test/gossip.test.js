@@ -103,7 +103,7 @@ test('Node publishes a bundle to the nodes of the network file', bounded, async 
 });
 
 test('the lines in the README gossip a payment', bounded, async () => {
-  const [, lines] = /```js\n([^]*?)```/.exec(await readFile(new URL('../../../README.md', import.meta.url), 'utf8'));
+  const [, lines] = /### Publishing alone[^]*?```js\n([^]*?)```/.exec(await readFile(new URL('../README.md', import.meta.url), 'utf8'));
   const { network, file } = client;
   const frame = { from: payer.address, nonce: ++nonce, created: BigInt(Math.floor(Date.now() / 1000)) };
   const intent = core.createPayIntent(network, { ...frame, to: file.feeOwner, mint: 'TUSD', amount: '0.001' });

@@ -285,7 +285,7 @@ func (hm *Monitor) limits() string {
 // peersCheck counts the peers and the members among them. If there are none, it gives the reason.
 func (hm *Monitor) peersCheck() wire.Check {
 	const name = "peers"
-	peers, members, committee := hm.Host.Peers(), 0, hm.Members()
+	peers, members, committee := hm.Host.Nodes(), 0, hm.Members()
 	relayed := len(hm.Host.Reachability().RelayedPeers)
 	weight, others := uint32(0), len(committee)
 	if i := network.IndexOf(committee, hm.Self); i >= 0 {
