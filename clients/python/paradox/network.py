@@ -83,6 +83,15 @@ def rest(f: dict[str, Any]) -> bytes:
     })
 
 
+def _fill_zeros(f: dict[str, Any]) -> None:
+    """Adds the numbers that a node reads as 0 if they are left out, and that the hash covers even then."""
+    f.setdefault("fee_bps", 0)
+    f["params"].setdefault("bundle_age_ms", 0)
+    f["params"].setdefault("cut_margin_slots", 0)
+    for mint in f["mints"]:
+        mint.setdefault("decimals", 0)
+
+
 def parse_network(source: str | bytes) -> NetworkFile:
     """Reads a network file. It checks the form and that the hash can be computed; the caller must trust the source of the file."""
     if len(source) > _MAX_BYTES:
@@ -91,6 +100,7 @@ def parse_network(source: str | bytes) -> NetworkFile:
     try:
         if f["version"] != 2:
             raise EncodingError(f"network file: version {f['version']} is unknown; use a newer release")
+        _fill_zeros(f)
         members = tuple(Member(m["name"], m["key"], m["vrf"], index(m["weight"])) for m in f["members"])
         parts = [b"paradox/network/2", enc.unbase58(f["program_id"], 32), bytes([len(members)])]
         parts += [enc.unbase58(m.key, 32) + m.weight.to_bytes(2, "little") for m in members]

@@ -103,8 +103,12 @@ class Section {
     return value;
   }
 
+  /** Takes a whole number. As in a node, one that may be 0 may be left out. */
   integer(member: string, least: number, most: number): number {
     const value = this.take(member);
+    if (least === 0 && (value === undefined || (value instanceof JsonNumber && value.text === '-0'))) {
+      return 0;
+    }
     const n = value instanceof JsonNumber && /^(0|-?[1-9][0-9]{0,15})$/.test(value.text) ? Number(value.text) : NaN;
     if (!(n >= least && n <= most)) {
       throw invalid(this.name(member), value instanceof JsonNumber ? `is ${value.text}` : 'is not a number', `set it to ${least} to ${most}`);
@@ -163,7 +167,7 @@ export function parseNetworkFile(source: string | Uint8Array): NetworkFile {
 
 function readFile(s: Section): NetworkFile {
   for (const mark of ['template', 'draft']) {
-    if (s.has(mark)) {
+    if (s.has(mark) && s.take(mark) !== '') {
       throw invalid(mark, 'is there: this file founds no network yet', 'use the file that the founders signed');
     }
   }
@@ -184,7 +188,7 @@ function readFile(s: Section): NetworkFile {
     time: s.integer('time', 1, 253_402_300_799),
     mints: readMints(s.list('mints', 1, 64)),
     params: readParams(new Section(s.take('params'), 'params')),
-    bootstrap: readAddresses(s, 'bootstrap', /^\/[\x21-\x7e]*\/p2p\/[\x21-\x7e]*$/),
+    bootstrap: readAddresses(s, 'bootstrap', /^(?=\/[\x21-\x7e]*$)(.*\/p2p\/|\/dnsaddr\/[^/]+$)/),
     rpc: readAddresses(s, 'rpc', /^https?:\/\/[\x21-\x7e]*$/),
   };
   checkWindow(file);
@@ -300,9 +304,9 @@ function readMints(list: readonly JsonValue[]): Mint[] {
 
 function readParams(s: Section): NetworkParams {
   const params = Object.fromEntries(Object.entries(paramBounds).map(([name, [least, most]]) => [name, s.integer(name, least, most)])) as NetworkParams;
-  const settlers = s.has('settler_bps') ? s.integer('settler_bps', 0, 10_000) : 0;
-  const slice = s.has('slice_ms') ? s.integer('slice_ms', 0, params.max_wait_ms) : 0;
-  const prompt = s.has('prompt_sessions') ? s.integer('prompt_sessions', 0, Math.min(slice, 1)) : 0;
+  const settlers = s.integer('settler_bps', 0, 10_000);
+  const slice = s.integer('slice_ms', 0, params.max_wait_ms);
+  const prompt = s.integer('prompt_sessions', 0, Math.min(slice, 1));
   s.end();
   const atLeast = [['max_intents', 'min_intents'], ['max_wait_ms', 'tick_ms'], ['view_timeout_max_ms', 'view_timeout_ms']] as const;
   for (const [larger, smaller] of atLeast) {
