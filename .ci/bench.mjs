@@ -131,10 +131,10 @@ async function crowded (home, count, maxWallets) {
   return { ...r, rate: r.settled_rate, seconds: crowd / r.settled_rate / r.heights }
 }
 
-// populated returns the metrics of BenchmarkPopulation, by their units.
-async function populated (count) {
-  const { stdout } = await run('go', ['-C', join(dirname(generator), '..'), 'test', '-vet=off', './node', '-run', '^$',
-    '-bench', 'Population', '-benchtime', `${crowd}x`, '-args', '-population', count])
+// goBenchmark returns the metrics of a Go benchmark, by their units.
+async function goBenchmark (path, name, times, ...args) {
+  const { stdout } = await run('go', ['-C', join(dirname(generator), '..'), 'test', '-vet=off', path, '-run', '^$',
+    '-bench', name, '-benchtime', `${times}x`, '-args', ...args])
   return Object.fromEntries([...stdout.matchAll(/\t *([\d.]+) (\S+)/g)].map(([, value, unit]) => [unit, Number(value)]))
 }
 
@@ -313,7 +313,7 @@ const mixedRow = (title, newHome, load) => ({
 
 const populationRow = (count) => ({
   title: `one member, ${number(count)} wallets`,
-  measure: () => populated(count),
+  measure: () => goBenchmark('./node', 'Population', crowd, '-population', count),
   text: (m) => [
     `${number(m((r) => r['cpu-µs/intent']))} µs of processor time each`,
     `it votes ${number(m((r) => r['s-to-vote']), 1)} s after its start`,
@@ -428,6 +428,13 @@ const rows = {
   'pause-towerbft': pauseRow('at 13 s of finality', 'towerbft'),
   'pause-sessions': pauseRow('at 13 s of finality, while a session opens every 15 s', 'towerbft', openSessions),
   ...sessionRows(generator, whileUp, founding('solana')),
+  peers: {
+    title: 'with a window: a lone payment through the peers, from its nonce to its confirmation (medians)',
+    measure: (home) => paced(home, true, () => goBenchmark('./testnet', 'Confirmation', 40, '-running', home)),
+    text: (m) => [['ms', 'on an open connection'], ['ms-cold', 'from a cold start']].map(([unit, when]) =>
+      `${number(m((r) => r[`${unit}-peers`]))} ms ${when}, ` +
+      `${number(m((r) => r[`${unit}-peers`] / r[`${unit}-http`]), 2)} times that over HTTP`)
+  },
   down: {
     title: 'with a window: 20 payments a second while one member of four is down',
     measure: oneDown,

@@ -10,6 +10,7 @@ import (
 	"context"
 	"crypto/ed25519"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -24,15 +25,17 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
+	"github.com/phantom-paradox/paradox/clients/go/peers"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/p2p"
 	"github.com/phantom-paradox/paradox/testnet/hostile"
 	"github.com/phantom-paradox/paradox/testnet/traffic"
 )
 
 const (
 	hostileTime  = 15 * time.Minute
-	eachHostile  = 5  // peers of each kind: 40 in all
+	eachHostile  = 5  // peers of each kind: 45 in all
 	honestPays   = 20 // payments, one after the other, in peace and under attack
 	payTime      = time.Minute
 	allActive    = time.Minute // until peers of each kind have done something
@@ -124,7 +127,7 @@ func blocks(ctx context.Context, node *client.Client) (list []cid.Cid) {
 	return list
 }
 
-// Four members are attacked by forty peers, five of every kind that a stranger can be. Honest payments settle, no member is lost, and memory has a
+// Four members are attacked by 45 peers, five of every kind that a stranger can be. Honest payments settle, no member is lost, and memory has a
 // bound. With -v it prints the figures of docs/performance.md; HOSTILE_KINDS=1 adds each kind alone.
 func TestHonestPaymentsSettleAmongHostilePeers(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), hostileTime)
@@ -199,6 +202,7 @@ func (s *siege) among(ctx context.Context, kinds ...hostile.Kind) *measure {
 	}
 
 	under := s.pay(ctx)
+	s.admitsNewcomers(ctx)
 	_ = in.Close()
 	var done []hostile.Deeds
 	if err := json.NewDecoder(out).Decode(&done); err != nil {
@@ -216,6 +220,27 @@ func (s *siege) among(ctx context.Context, kinds ...hostile.Kind) *measure {
 		}
 	}
 	return under
+}
+
+// admitsNewcomers checks that a new node completes its handshake with each member, and that a new wallet is served.
+func (s *siege) admitsNewcomers(ctx context.Context) {
+	s.t.Helper()
+	probes, err := p2p.Probe(ctx, s.file.Prefix(), "newcomer", s.file.Bootstrap)
+	for _, p := range probes {
+		err = errors.Join(err, p.Err)
+	}
+	if err != nil {
+		s.t.Errorf("a new node: got %v, want it connected", err)
+	}
+
+	wallet, err := peers.Connect(ctx, s.file)
+	if err != nil {
+		s.t.Fatalf("a new wallet: got %v, want it connected", err)
+	}
+	defer wallet.Close()
+	if _, err := wallet.Client().Wallet(ctx, s.from.Public()); err != nil {
+		s.t.Errorf("a new wallet: got %v, want its balance", err)
+	}
 }
 
 // A measure is what honest wallets and operators see.

@@ -4,7 +4,7 @@
 netns: ## networks of hosts in Linux network namespaces; needs iproute2, nftables, and root or user namespaces
 	.ci/gotest -timeout 15m ./testnet/netns -args -hosts
 
-hostile: ## a network that forty hostile peers attack, and what its wallets notice (KINDS=1: each kind of them alone as well)
+hostile: ## a network that 45 hostile peers attack, and what its wallets notice (KINDS=1: each kind of them alone as well)
 	HOSTILE_KINDS=$(KINDS) $(GO) test -tags hostile -count 1 -timeout 15m -run AmongHostilePeers -v ./testnet
 
 large: svm-deps ## four members drop and settle one large height on the Solana VM (BALANCES=20000)

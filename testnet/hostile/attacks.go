@@ -44,6 +44,7 @@ func attacks() map[Kind]func(*Peer) attack {
 	return map[Kind]func(*Peer) attack{
 		FalseBundles: falseBundles, DustBundles: dustBundles, SlowReaders: slowReaders, SilentStreams: silentStreams,
 		MeshStorms: meshStorms, FalseRecords: falseRecords, FakeProviders: fakeProviders, SilentBitswap: silentBitswap,
+		WalletCrowds: walletCrowds,
 	}
 }
 

@@ -35,11 +35,15 @@ const (
 	FalseRecords  Kind = "false records"  // fills the DHT with records of blocks that do not exist
 	FakeProviders Kind = "fake providers" // announces the network's own blocks, and ends each request for them
 	SilentBitswap Kind = "silent bitswap" // announces them too, and takes requests that it never answers
+	WalletCrowds  Kind = "wallet crowds"  // connects dozens of wallets, which keep asking
 )
 
 // Kinds returns all kinds.
 func Kinds() []Kind {
-	return []Kind{FalseBundles, DustBundles, SlowReaders, SilentStreams, MeshStorms, FalseRecords, FakeProviders, SilentBitswap}
+	return []Kind{
+		FalseBundles, DustBundles, SlowReaders, SilentStreams, MeshStorms, FalseRecords, FakeProviders, SilentBitswap,
+		WalletCrowds,
+	}
 }
 
 // Config has an attacker's knowledge of a network.
