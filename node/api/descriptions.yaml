@@ -468,7 +468,7 @@ schemas:
     symbol: The name by which intents show the mint.
     token_2022: Whether the mint belongs to Token-2022 instead of the classic Token program.
   Network:
-    bootstrap: The multiaddrs of the peers to dial first, including this node's.
+    bootstrap: The multiaddrs of the peers to dial first, including this node's and, with `p2p.wallets`, its connected members'.
     chain: The network's vault on Solana.
     changes: &changes The changes of members that operators have approved and the committee has not decided.
     epoch: The number of changes of members so far.
@@ -541,7 +541,7 @@ schemas:
   PeerEvent:
     detail: The reason for the state, if there is one.
     id: The peer's libp2p id.
-    peers: The number of peers now connected.
+    peers: The number of peers now connected, without wallets.
     state: What has happened. `ready` means that the peer has shown itself to be a node of this network.
   PeerLimits:
     connections: The number of connections above which those of non-members are trimmed.
@@ -554,7 +554,7 @@ schemas:
     incompatible: The nodes of this network that are refused because they share no protocol version with this one.
     limits: The limits on inbound connections, and how many were refused.
     next: The cursor of the next page of peers, omitted on the last.
-    peers: The directly connected peers.
+    peers: The directly connected peers, without wallets.
     reachability: How others can connect to this node.
     versions: The protocol versions that this node speaks.
   PoolStats:
@@ -752,7 +752,7 @@ schemas:
     member: This node's name, if it is a member.
     network: The network's name.
     network_hash: The network's hash, in base58.
-    peers: The number of directly connected peers.
+    peers: The number of directly connected peers, without wallets.
     phase: "How far the view has come here: `waiting`, `building`, `proposed`, `prepared`, `committed` or `decided`."
     pool: The number of pooled intents.
     quorum: Whether the connected members, with this node if it is one, form a quorum.

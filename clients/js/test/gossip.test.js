@@ -72,7 +72,7 @@ async function startObserver (name, listen, ...more) {
   const api = `127.0.0.1:${await freePort()}`;
   const home = ['--init', '--home', join(net.directory, name), '--network', join(net.home, 'network.json')];
   const args = ['run', ...home, '--no-p2p-public', '--api-listen', api, '--p2p-listen', listen.join(','), ...more];
-  const { stop } = await launch(binary, 'the HTTP API and the status page', {}, ...args);
+  const { stop } = await launch(binary, 'the HTTP API and the status page', { env: { ...process.env, PARADOX_CLOCK_NTP: ',' } }, ...args);
   const get = async (path) => (await fetch(`http://${api}${path}`, { signal: until() })).json();
   while (!(await get('/api/status')).synced);
   const { addresses } = await get('/api/peers');
@@ -126,7 +126,7 @@ test('a bundle may be published again', bounded, async (t) => {
 });
 
 test('Node publishes by a transport of its choice', bounded, async (t) => {
-  const gossip = await connectGossip({ network: net.file, addresses: door.over(/\/webrtc-direct\//), transports: [webRTCDirect()], ...patient });
+  const gossip = await connectGossip({ network: net.file, addresses: door.over(/\/webrtc-direct\//), transports: [webRTCDirect({ rtcConfiguration: { iceServers: [] } })], ...patient });
   t.after(gossip.close);
   const { ids, sent, taken } = await gossip.publish([await payment()], { signal: until() });
   assert.deepEqual({ sent, taken }, { sent: 1, taken: 1 });

@@ -1,13 +1,16 @@
 // Makes one step of clients/testdata/scenarios.json, and prints how each payment ended.
 //
 //   node scenario-driver.js NODE NETWORK KEY OUTBOX PAYEE PAYMENTS
+//
+// NODE is a URL, or a network file whose peers are asked.
 import { createParadoxClient } from '@phantom-paradox/client';
 import { createFileStore, readKeypairFile, readNetworkFile } from '@phantom-paradox/client/node';
 import * as core from '@phantom-paradox/core';
 
 const [node, network, key, outbox, to, payments] = process.argv.slice(2);
 const bound = 120_000; // a busy machine is slow
-const client = createParadoxClient({ nodes: [node], network: await readNetworkFile(network), store: createFileStore(outbox), answerTimeout: bound });
+const gossip = node.startsWith('http') ? undefined : await connectPeers();
+const client = createParadoxClient({ nodes: [node], ...gossip?.transport, network: await readNetworkFile(network), store: createFileStore(outbox), answerTimeout: bound });
 const signer = await readKeypairFile(key);
 const ends = {
   [core.PARADOX_ERROR__CLIENT__UNCERTAIN]: 'uncertain',
@@ -15,6 +18,12 @@ const ends = {
   [core.PARADOX_ERROR__CLIENT__NOT_REFUNDABLE]: 'not refundable',
   [core.PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE]: 'incomplete',
 };
+
+async function connectPeers () {
+  await import('../packages/gossip/test/node20.js');
+  const { connectGossip } = await import('@phantom-paradox/gossip/node');
+  return connectGossip({ network: await readNetworkFile(node), dialTimeout: bound });
+}
 
 async function pay ({ amount, order, ...rest }) {
   try {
@@ -29,3 +38,4 @@ async function pay ({ amount, order, ...rest }) {
 }
 
 console.log(JSON.stringify(await Promise.all(JSON.parse(payments).map(pay))));
+await gossip?.close();

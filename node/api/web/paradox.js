@@ -2976,8 +2976,12 @@ var Section = class {
     this.members.delete(member);
     return value;
   }
+  /** Takes a whole number. As in a node, one that may be 0 may be left out. */
   integer(member, least, most) {
     const value = this.take(member);
+    if (least === 0 && (value === void 0 || value instanceof JsonNumber && value.text === "-0")) {
+      return 0;
+    }
     const n = value instanceof JsonNumber && /^(0|-?[1-9][0-9]{0,15})$/.test(value.text) ? Number(value.text) : NaN;
     if (!(n >= least && n <= most)) {
       throw invalid(this.name(member), value instanceof JsonNumber ? `is ${value.text}` : "is not a number", `set it to ${least} to ${most}`);
@@ -3029,7 +3033,7 @@ function parseNetworkFile(source) {
 }
 function readFile(s) {
   for (const mark of ["template", "draft"]) {
-    if (s.has(mark)) {
+    if (s.has(mark) && s.take(mark) !== "") {
       throw invalid(mark, "is there: this file founds no network yet", "use the file that the founders signed");
     }
   }
@@ -3050,7 +3054,7 @@ function readFile(s) {
     time: s.integer("time", 1, 253402300799),
     mints: readMints(s.list("mints", 1, 64)),
     params: readParams(new Section(s.take("params"), "params")),
-    bootstrap: readAddresses(s, "bootstrap", /^\/[\x21-\x7e]*\/p2p\/[\x21-\x7e]*$/),
+    bootstrap: readAddresses(s, "bootstrap", /^(?=\/[\x21-\x7e]*$)(.*\/p2p\/|\/dnsaddr\/[^/]+$)/),
     rpc: readAddresses(s, "rpc", /^https?:\/\/[\x21-\x7e]*$/)
   };
   checkWindow(file);
@@ -3156,9 +3160,9 @@ function readMints(list2) {
 }
 function readParams(s) {
   const params = Object.fromEntries(Object.entries(paramBounds).map(([name, [least, most]]) => [name, s.integer(name, least, most)]));
-  const settlers = s.has("settler_bps") ? s.integer("settler_bps", 0, 1e4) : 0;
-  const slice = s.has("slice_ms") ? s.integer("slice_ms", 0, params.max_wait_ms) : 0;
-  const prompt = s.has("prompt_sessions") ? s.integer("prompt_sessions", 0, Math.min(slice, 1)) : 0;
+  const settlers = s.integer("settler_bps", 0, 1e4);
+  const slice = s.integer("slice_ms", 0, params.max_wait_ms);
+  const prompt = s.integer("prompt_sessions", 0, Math.min(slice, 1));
   s.end();
   const atLeast = [["max_intents", "min_intents"], ["max_wait_ms", "tick_ms"], ["view_timeout_max_ms", "view_timeout_ms"]];
   for (const [larger, smaller] of atLeast) {
@@ -6762,6 +6766,16 @@ var Nodes = class {
     this.known.checkAgreed();
     return this.known;
   }
+  /** Returns the answers that count towards an agreement. Through the peers, that is one of each member. */
+  async witnessed(answers, signal) {
+    const { keyOfNode, least } = this.settings;
+    if (keyOfNode === void 0) {
+      return answers;
+    }
+    const { epoch, members } = (await this.committees(signal)).newest();
+    const unheard = new Set(epoch < (least?.epoch ?? 0) ? [] : members.map((m) => m.key));
+    return answers.filter(({ node }) => unheard.delete(keyOfNode(node)));
+  }
   /** Checks that a node is of the network, and takes in what it proves of the committee. */
   async askNetwork(node, signal) {
     const path2 = "/api/network";
@@ -7924,6 +7938,7 @@ function settle(config) {
     least: config.least,
     store: config.store ?? createMemoryStore(),
     fetch: config.fetch ?? ((input, init) => globalThis.fetch(input, init)),
+    keyOfNode: config.keyOfNode,
     clock: config.clock ?? systemClock,
     answerTimeout: milliseconds("answerTimeout", config.answerTimeout, 1e4),
     streamTimeout: milliseconds("streamTimeout", config.streamTimeout, 45e3),
@@ -9636,7 +9651,7 @@ async function agreed(settings, nodes, key, agreement, signal) {
   const balances = (s) => s.entries.map((e) => `${e.symbol} ${e.balance}, requested ${e.requested}`).concat(s.items).sort().join("; ");
   let answers = [];
   for (let k = 0; k < alignments; k++) {
-    const all = await nodes.askAll({ path: `/api/wallets/${key}?limit=200`, signal }, (a) => readWallet(settings, a, key));
+    const all = await nodes.askAll({ path: `/api/wallets/${key}?limit=200`, signal }, (a) => readWallet(settings, a, key)).then((told) => nodes.witnessed(told, signal));
     answers = all.map(({ node, answer }) => ({ node, answer: `height ${answer.height}: ${balances(answer)}` }));
     const differs = (a, b) => a.height === b.height && balances(a) !== balances(b);
     const disagree = all.some((a) => all.some((b) => differs(a.answer, b.answer)));

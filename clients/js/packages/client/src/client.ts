@@ -330,7 +330,8 @@ async function agreed(settings: Settings, nodes: Nodes, key: Key, agreement: num
   const balances = (s: WalletState): string => s.entries.map((e) => `${e.symbol} ${e.balance}, requested ${e.requested}`).concat(s.items).sort().join('; ');
   let answers: { node: string; answer: string }[] = [];
   for (let k = 0; k < alignments; k++) {
-    const all = await nodes.askAll({ path: `/api/wallets/${key}?limit=200`, signal }, (a) => readWallet(settings, a, key));
+    const all = await nodes.askAll({ path: `/api/wallets/${key}?limit=200`, signal }, (a) => readWallet(settings, a, key))
+      .then((told) => nodes.witnessed(told, signal));
     answers = all.map(({ node, answer }) => ({ node, answer: `height ${answer.height}: ${balances(answer)}` }));
     const differs = (a: WalletState, b: WalletState): boolean => a.height === b.height && balances(a) !== balances(b);
     const disagree = all.some((a) => all.some((b) => differs(a.answer, b.answer)));

@@ -33,6 +33,8 @@ export interface ParadoxClientConfig {
   /** Keeps what is signed until its fate is known. By default in memory: give a lasting one where a restart must not forget. */
   readonly store?: OutboxStore;
   readonly fetch?: typeof globalThis.fetch;
+  /** Set by the gossip package's transport. Anyone can run many peers, so `agreement` then counts only members. */
+  readonly keyOfNode?: (node: string) => string | undefined;
   readonly clock?: Clock;
   /** How long a node may take for an answer, in milliseconds; 10,000 by default. */
   readonly answerTimeout?: number;
@@ -58,6 +60,7 @@ export interface Settings {
   readonly exchange?: Exchange;
   readonly store: OutboxStore;
   readonly fetch: typeof globalThis.fetch;
+  readonly keyOfNode?: ParadoxClientConfig['keyOfNode'];
   readonly clock: Clock;
   readonly answerTimeout: number;
   readonly streamTimeout: number;
@@ -112,6 +115,7 @@ export function settle(config: ParadoxClientConfig): Settings {
     least: config.least,
     store: config.store ?? createMemoryStore(),
     fetch: config.fetch ?? ((input, init) => globalThis.fetch(input, init)),
+    keyOfNode: config.keyOfNode,
     clock: config.clock ?? systemClock,
     answerTimeout: milliseconds('answerTimeout', config.answerTimeout, 10_000),
     streamTimeout: milliseconds('streamTimeout', config.streamTimeout, 45_000),

@@ -85,6 +85,18 @@ export class Nodes {
     return this.known;
   }
 
+  /** Returns the answers that count towards an agreement. Through the peers, that is one of each member. */
+  async witnessed<T extends { readonly node: string }>(answers: T[], signal?: AbortSignal): Promise<T[]> {
+    const { keyOfNode, least } = this.settings;
+    if (keyOfNode === undefined) {
+      return answers;
+    }
+
+    const { epoch, members } = (await this.committees(signal)).newest();
+    const unheard = new Set<string | undefined>(epoch < (least?.epoch ?? 0) ? [] : members.map((m) => m.key));
+    return answers.filter(({ node }) => unheard.delete(keyOfNode(node)));
+  }
+
   /** Checks that a node is of the network, and takes in what it proves of the committee. */
   private async askNetwork(node: Node, signal?: AbortSignal): Promise<void> {
     const path = '/api/network';

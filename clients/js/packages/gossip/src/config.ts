@@ -1,9 +1,12 @@
 import { PARADOX_ERROR__GOSSIP__INVALID_CONFIG, ParadoxError, encodeHex, keyBytes, networkOf, parseNetworkFile } from '@phantom-paradox/core';
-import type { Network, NetworkFile } from '@phantom-paradox/core';
+import type { Key, Network, NetworkFile } from '@phantom-paradox/core';
 import { multiaddr } from '@multiformats/multiaddr';
 import type { Multiaddr } from '@multiformats/multiaddr';
 
+import { keyAt } from './address.js';
 import type { Transports } from './host.js';
+import { Members, pageStorage } from './members.js';
+import type { AddressStorage } from './members.js';
 
 /** The configuration of a connection to the gossip. */
 export interface GossipConfig {
@@ -17,11 +20,14 @@ export interface GossipConfig {
   readonly dialTimeout?: number;
   /** How long `publish` waits until the nodes say that they have the intents, in milliseconds; 3,000 by default. */
   readonly answerTimeout?: number;
+  /** Keeps the members' addresses that `transport` learns, unless `addresses` is set. A page uses `localStorage`. */
+  readonly storage?: AddressStorage;
 }
 
 /** A node's peer ID with all its addresses. */
 export interface Target {
   readonly peer: string;
+  readonly key: Key | undefined;
   readonly addresses: readonly Multiaddr[];
 }
 
@@ -31,6 +37,7 @@ export interface Settings {
   /** The start of the names of all topics and protocols of the network. */
   readonly prefix: string;
   readonly targets: readonly Target[];
+  readonly members: Members | undefined;
   readonly transports: Transports;
   readonly dialTimeout: number;
   readonly answerTimeout: number;
@@ -71,7 +78,15 @@ function parseTargets(field: string, list: readonly string[]): Target[] {
     const { peer, address } = parseAddress(text, `${field}[${place}]`);
     byPeer.set(peer, [...(byPeer.get(peer) ?? []), address]);
   });
-  return [...byPeer].map(([peer, addresses]) => ({ peer, addresses }));
+  return [...byPeer].map(([peer, addresses]) => ({ peer, key: keyAt(`/p2p/${peer}`), addresses }));
+}
+
+/** Returns the nodes of a file and those learned before, members first. It skips what it cannot dial, such as a domain. */
+function targetsOf(file: NetworkFile, learned: readonly string[]): Target[] {
+  const members = learned.length > 0 ? learned.map(keyAt) : file.members.map((m) => m.key);
+  const rank = ({ key }: Target): number => (members.includes(key) ? 0 : 1);
+  const list = [...new Set([...file.bootstrap, ...learned])].filter((address) => keyAt(address) !== undefined);
+  return parseTargets('network.bootstrap', list).sort((a, b) => rank(a) - rank(b)).slice(0, mostNodes);
 }
 
 /** Checks a config and fills in what it leaves out. */
@@ -82,9 +97,11 @@ export function settle(config: GossipConfig): Settings {
   const file = typeof config.network === 'string' ? parseNetworkFile(config.network) : config.network;
   const network = networkOf(file);
   const named = config.addresses !== undefined;
-  const targets = named ? parseTargets('addresses', config.addresses) : parseTargets('network.bootstrap', file.bootstrap).slice(0, mostNodes);
+  const storage = named ? undefined : config.storage ?? pageStorage();
+  const members = storage && new Members(file, storage);
+  const targets = named ? parseTargets('addresses', config.addresses) : targetsOf(file, members?.addresses ?? []);
   if (targets.length < 1 || targets.length > mostNodes) {
-    throw wrong('addresses', named ? `name 1 to ${mostNodes} nodes` : 'the network file has no bootstrap list: name addresses of nodes');
+    throw wrong('addresses', named ? `name 1 to ${mostNodes} nodes` : 'the network file lists no address of a node: name some');
   }
 
   const transports = config.transports ?? [];
@@ -96,6 +113,7 @@ export function settle(config: GossipConfig): Settings {
     network,
     prefix: `/paradox/${network.name}/${encodeHex(keyBytes(network.hash)).slice(0, 16)}`,
     targets,
+    members,
     transports,
     dialTimeout: milliseconds('dialTimeout', config.dialTimeout, 10_000),
     answerTimeout: milliseconds('answerTimeout', config.answerTimeout, 3_000),

@@ -3,10 +3,12 @@ import type { IntentId, SignedIntent } from '@phantom-paradox/core';
 import { createBundle } from './bundle.js';
 import { settle } from './config.js';
 import type { GossipConfig } from './config.js';
-import { createHost, stopHost } from './host.js';
+import { createHost } from './host.js';
 import type { Transports } from './host.js';
 import { Nodes } from './nodes.js';
 import type { GossipNode } from './nodes.js';
+import { createTransport } from './transport.js';
+import type { PeerTransport } from './transport.js';
 
 /** Ends a call. */
 export interface Abortable {
@@ -36,17 +38,23 @@ export interface Gossip {
   readonly close: () => Promise<void>;
 }
 
+/** A connection to the peers, over which a client can also run. */
+export interface Peers extends Gossip {
+  /** Sends a client's requests to these nodes: `createParadoxClient({ network, ...gossip.transport })`. */
+  readonly transport: PeerTransport;
+}
+
 // How long connecting waits for other nodes once it has one, in milliseconds.
 const patience = 1_000;
 
 /** Connects by the given transports. */
-export async function openGossip(transports: Transports, config: GossipConfig, options?: Abortable): Promise<Gossip> {
+export async function openGossip(transports: Transports, config: GossipConfig, options?: Abortable): Promise<Peers> {
   const settings = settle(config);
   options?.signal?.throwIfAborted();
   const host = await createHost([...transports, ...settings.transports]);
   const nodes = new Nodes(settings, host);
   let closing: Promise<void> | undefined;
-  const close = (): Promise<void> => (closing ??= nodes.close().then(() => stopHost(host)));
+  const close = (): Promise<void> => (closing ??= nodes.close().then(() => host.stop()));
 
   try {
     await nodes.connect(patience, options?.signal);
@@ -60,5 +68,5 @@ export async function openGossip(transports: Transports, config: GossipConfig, o
     const sent = await nodes.send(bytes, signal);
     return { ids, sent, taken: await nodes.countHolders(ids, signal) };
   };
-  return Object.freeze<Gossip>({ publish, nodes: () => nodes.states(), close });
+  return Object.freeze<Peers>({ publish, transport: createTransport(settings, nodes), nodes: () => nodes.states(), close });
 }

@@ -1,9 +1,7 @@
 import { idDigest } from '@phantom-paradox/core';
 import type { IntentId } from '@phantom-paradox/core';
 
-import type { Host } from './host.js';
-
-type Connection = ReturnType<Host['getConnections']>[number];
+import type { Stream } from './host.js';
 
 /** The name of the protocol that asks a node for an intent. Every node has it, so it also tells a network's nodes from others. */
 export const hasProtocol = (prefix: string): string => `${prefix}/has/1`;
@@ -18,10 +16,7 @@ function ascii(text: string): number[] {
 }
 
 /** Asks a node whether it has an intent. An answer of any other form counts as no. */
-export async function askHas(connection: Connection, prefix: string, id: IntentId, signal: AbortSignal): Promise<boolean> {
-  const stream = await connection.newStream(hasProtocol(prefix), { signal });
-  const stop = (): void => stream.abort(signal.reason as Error);
-  signal.addEventListener('abort', stop, { once: true });
+export async function askHas(stream: Stream, id: IntentId, signal: AbortSignal): Promise<boolean> {
   try {
     stream.send(Uint8Array.of(...question, ...idDigest(id)));
     await stream.close({ signal });
@@ -34,10 +29,7 @@ export async function askHas(connection: Connection, prefix: string, id: IntentI
       }
     }
     return answer.length === yes.length && yes.every((b, k) => answer[k] === b);
-  } catch (error) {
-    stream.abort(error as Error);
-    throw error;
   } finally {
-    signal.removeEventListener('abort', stop);
+    stream.abort(new Error('the question has ended'));
   }
 }

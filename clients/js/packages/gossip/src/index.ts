@@ -3,16 +3,18 @@ import { webTransport } from '@libp2p/webtransport';
 
 import type { GossipConfig } from './config.js';
 import { openGossip } from './gossip.js';
-import type { Abortable, Gossip } from './gossip.js';
+import type { Abortable, Peers } from './gossip.js';
 
 export type { GossipConfig } from './config.js';
-export type { Abortable, Gossip, Published } from './gossip.js';
+export type { Abortable, Gossip, Peers, Published } from './gossip.js';
+export type { AddressStorage } from './members.js';
 export type { GossipNode } from './nodes.js';
+export type { PeerTransport } from './transport.js';
 
 /**
  * Connects a page to the gossip of a network, by WebSocket or WebTransport, and returns once a node takes bundles. Throws
  * PARADOX_ERROR__GOSSIP__NO_NODE, with the reason of each node, where none does.
  */
-export function connectGossip(config: GossipConfig, options?: Abortable): Promise<Gossip> {
+export function connectGossip(config: GossipConfig, options?: Abortable): Promise<Peers> {
   return openGossip([webSockets(), webTransport()], config, options);
 }

@@ -1,10 +1,12 @@
 import { PARADOX_ERROR__GOSSIP__CLOSED, PARADOX_ERROR__GOSSIP__NO_NODE, ParadoxError } from '@phantom-paradox/core';
 import type { IntentId } from '@phantom-paradox/core';
 
-import type { Settings, Target } from './config.js';
+import type { Settings } from './config.js';
 import { askHas, hasProtocol } from './has.js';
 import type { Host } from './host.js';
-import { anySignal, sleep, until } from './time.js';
+import { Link } from './link.js';
+import { encodeMessage } from './message.js';
+import { anySignal, sleep, until, within } from './time.js';
 
 /** What is known of a node. */
 export interface GossipNode {
@@ -16,34 +18,27 @@ export interface GossipNode {
   readonly reason?: string;
 }
 
-// The library tells neither when a stream is open nor that the peer at its end has subscribed, so this polls. Milliseconds.
-const pollInterval = 20;
 // The pause before a node is asked again, in milliseconds.
 const questionPause = 50;
-// The library sends the same bytes again only after its next heartbeat, which comes every second. Milliseconds.
-const heartbeat = 1_100;
-const mostSendings = 3;
+// How long closing waits for bundles that are being spread, in milliseconds.
+const flushTime = 1_000;
 
 /** The Nodes of a config: dials them, sends them messages, and asks them what they have. */
 export class Nodes {
-  private readonly closed = new AbortController();
-  private readonly dials = new Map<string, Promise<void>>();
-  private readonly reasons = new Map<string, string>();
+  readonly links: readonly Link[];
+  private readonly closing = new AbortController();
+  readonly closed = this.closing.signal;
+  private readonly spreading = new Set<Promise<unknown>>();
   private readonly topic: string;
 
-  constructor(
-    private readonly settings: Settings,
-    private readonly host: Host,
-  ) {
+  constructor(private readonly settings: Settings, host: Host) {
+    this.links = settings.targets.map((target) => new Link(target, settings, host, this.closed));
     this.topic = `${settings.prefix}/intents/1`;
   }
 
   states(): GossipNode[] {
-    return this.settings.targets.map(({ peer }) => {
-      const connected = this.takesGossip(peer);
-      const reason = this.reasons.get(peer);
-      return connected || reason === undefined ? { peer, connected } : { peer, connected, reason };
-    });
+    return this.links.map(({ target: { peer }, connected, reason }) =>
+      (connected || reason === undefined ? { peer, connected } : { peer, connected, reason }));
   }
 
   /**
@@ -51,116 +46,70 @@ export class Nodes {
    * PARADOX_ERROR__GOSSIP__NO_NODE where all fail.
    */
   async connect(patience: number, signal?: AbortSignal): Promise<void> {
-    const ends = anySignal(this.closed.signal, signal);
-    ends.throwIfAborted();
-    let pending = true;
-    const dials = Promise.all(this.settings.targets.filter(({ peer }) => !this.takesGossip(peer)).map((target) => this.dial(target)))
-      .then(() => { pending = false; });
-    while (pending && !this.settings.targets.some(({ peer }) => this.takesGossip(peer))) {
-      await sleep(pollInterval, ends);
-    }
-    await until(dials, anySignal(ends, AbortSignal.timeout(patience))).catch(() => ends.throwIfAborted());
-
-    if (!this.states().some((s) => s.connected)) {
-      throw this.noNode();
-    }
+    const dials = this.links.map((link) => link.connect());
+    await this.awaitFirst(dials, dials, patience, signal);
   }
 
-  /** Sends a message to all nodes that are connected, and gives their number. Nodes that left are dialled again, and waited for if none is left. */
-  async send(message: Uint8Array, signal?: AbortSignal): Promise<number> {
-    for (let k = 0; k < mostSendings; k++) {
-      await this.connect(0, signal);
-      const { recipients } = await this.host.services.pubsub.publish(this.topic, message);
-      if (recipients.length > 0) {
-        return recipients.length;
-      }
-      await sleep(heartbeat, anySignal(this.closed.signal, signal));
-    }
-    throw this.noNode();
+  /** Sends a bundle to all nodes, and returns how many have read it. It waits for a dial only if no node has. */
+  async send(bundle: Uint8Array, signal?: AbortSignal): Promise<number> {
+    anySignal(this.closed, signal).throwIfAborted();
+    const message = encodeMessage(this.topic, bundle);
+    let sent = 0;
+    const all = this.links.map((link) => link.publish(message).then(() => sent++));
+    await this.awaitFirst(all, all.filter((_, k) => this.links[k]!.connected), this.settings.answerTimeout, signal);
+    return sent;
+  }
+
+  /** Sends a bundle to so many nodes besides one that has it, in the background. */
+  spread(bundle: Uint8Array, count: number, holder: Link): void {
+    const message = encodeMessage(this.topic, bundle);
+    const others = this.links.filter((link) => link !== holder).sort((a, b) => Number(b.connected) - Number(a.connected));
+    const sendToNext = async (): Promise<void> => others.shift()?.publish(message).catch(sendToNext);
+
+    const done = Promise.all(Array.from({ length: count }, sendToNext)).finally(() => this.spreading.delete(done));
+    this.spreading.add(done);
   }
 
   /** How many connected nodes say that they have one of the intents. It asks again until all do, or the time for answers is over. */
   async countHolders(ids: readonly IntentId[], signal?: AbortSignal): Promise<number> {
-    const ends = anySignal(this.closed.signal, signal);
-    const late = anySignal(ends, AbortSignal.timeout(this.settings.answerTimeout));
-    const ask = async (peer: string, own: AbortSignal): Promise<boolean> => {
-      for (let k = 0; this.takesGossip(peer); k++) {
+    const ends = anySignal(this.closed, signal);
+    const ask = async (link: Link, late: AbortSignal): Promise<boolean> => {
+      for (let k = 0; link.connected; k++) {
+        const stream = link.open(hasProtocol(this.settings.prefix), late);
         // A question that fails is asked again: the node may be busy.
-        if (await this.has(peer, ids[k % ids.length]!, own).catch(() => false)) {
+        if (await stream.then((s) => askHas(s, ids[k % ids.length]!, late)).catch(() => false)) {
           return true;
         }
-        await sleep(questionPause, own);
+        await sleep(questionPause, late);
       }
       return false;
     };
 
-    const asked = await Promise.allSettled(this.states().filter((s) => s.connected).map(({ peer }) => ask(peer, anySignal(late))));
+    const asked = await Promise.allSettled(this.links.map((link) =>
+      within(this.settings.answerTimeout, ends, (late) => ask(link, late))));
     ends.throwIfAborted();
     return asked.filter((a) => a.status === 'fulfilled' && a.value).length;
   }
 
-  /** Ends all dials and questions. */
+  /** Waits a moment for the bundles of `spread`, and ends all dials and questions. */
   async close(): Promise<void> {
-    this.closed.abort(new ParadoxError(PARADOX_ERROR__GOSSIP__CLOSED, {}));
-    await Promise.all(this.dials.values());
+    if (this.spreading.size > 0) {
+      await within(flushTime, this.closed, (late) => until(Promise.all(this.spreading), late)).catch(() => undefined);
+    }
+    this.closing.abort(new ParadoxError(PARADOX_ERROR__GOSSIP__CLOSED, {}));
+  }
+
+  /** Waits until one of all tasks succeeds, and then for the expected ones at most so many milliseconds. */
+  private async awaitFirst(
+    all: readonly Promise<unknown>[], expected: readonly Promise<unknown>[], patience: number, signal?: AbortSignal,
+  ): Promise<void> {
+    const ends = anySignal(this.closed, signal);
+    await until(Promise.any(all).catch(() => { throw this.noNode(); }), ends);
+    await within(patience, ends, (late) => until(Promise.allSettled(expected), late)).catch(() => ends.throwIfAborted());
   }
 
   private noNode(): Error {
     const attempts = this.states().map(({ peer, reason }) => ({ node: peer, reason: reason ?? 'it hung up' }));
     return new ParadoxError(PARADOX_ERROR__GOSSIP__NO_NODE, { attempts });
   }
-
-  /** Reports whether a node has subscribed to the bundles and can be written to. */
-  private takesGossip(peer: string): boolean {
-    const subscribed = this.host.services.pubsub.getSubscribers(this.topic).find((id) => id.toString() === peer);
-    return subscribed !== undefined && this.host.getConnections(subscribed).some((c) =>
-      c.streams.some((s) => s.direction === 'outbound' && s.protocol.startsWith('/meshsub/') && s.writeStatus === 'writable'));
-  }
-
-  private dial(target: Target): Promise<void> {
-    const running = this.dials.get(target.peer);
-    if (running !== undefined) {
-      return running;
-    }
-    const late = AbortSignal.timeout(this.settings.dialTimeout);
-    const dial = this.greet(target, anySignal(this.closed.signal, late))
-      .then(
-        () => { this.reasons.delete(target.peer); },
-        (error: Error) => { this.reasons.set(target.peer, late.aborted ? `it did not take gossip within ${this.settings.dialTimeout} ms` : describe(error)); },
-      )
-      .finally(() => this.dials.delete(target.peer));
-    this.dials.set(target.peer, dial);
-    return dial;
-  }
-
-  /** Connects to a node, and waits until it takes bundles. */
-  private async greet({ peer, addresses }: Target, signal: AbortSignal): Promise<void> {
-    const connection = await this.host.dial([...addresses], { signal });
-    const { protocols } = await this.host.services.identify.identify(connection, { signal });
-    if (!protocols.includes(hasProtocol(this.settings.prefix))) {
-      await connection.close({ signal });
-      throw new Error(`it is not a node of the network ${this.settings.prefix}`);
-    }
-
-    while (!this.takesGossip(peer)) {
-      if (connection.status !== 'open') {
-        throw new Error('it hung up');
-      }
-      await sleep(pollInterval, signal);
-    }
-  }
-
-  private async has(peer: string, id: IntentId, signal: AbortSignal): Promise<boolean> {
-    const connection = this.host.getConnections().find((c) => c.remotePeer.toString() === peer);
-    if (connection === undefined) {
-      throw new Error('it hung up');
-    }
-    return askHas(connection, this.settings.prefix, id, signal);
-  }
-}
-
-/** The reason why a dial failed, in a line. */
-function describe(error: Error): string {
-  const causes = error instanceof AggregateError ? (error.errors as Error[]) : [error];
-  return causes.map((e) => (e.name === 'NoValidAddressesError' ? 'it has no address that can be dialled from here' : e.message || e.name)).join(', ');
 }

@@ -21,3 +21,16 @@ export function until<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
 export function anySignal(...signals: readonly (AbortSignal | undefined)[]): AbortSignal {
   return AbortSignal.any(signals.filter((s) => s !== undefined));
 }
+
+/** Runs a task with a signal that ends with the given one, or after so many milliseconds while the task runs. */
+export async function within<T>(
+  milliseconds: number, signal: AbortSignal, task: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const late = new AbortController();
+  const timer = setTimeout(() => late.abort(new Error(`there was no answer within ${milliseconds} ms`)), milliseconds);
+  try {
+    return await task(anySignal(signal, late.signal));
+  } finally {
+    clearTimeout(timer);
+  }
+}
