@@ -345,8 +345,9 @@ func (e *economy) isRight(r *Round) bool {
 	for _, d := range r.Rows() {
 		b := e.bills[d.Name()]
 		isWarned := d.decision.Warns(paid.MayBeBooked) || strings.Contains(fmt.Sprint(r.Warnings), d.Place()+" is paid")
+		want := b.Total - b.Credited - b.received - int(d.Credited/unit)
 
-		switch got, want := int(d.Rest/unit), b.Total-b.Credited-b.received-int(d.Credited/unit); {
+		switch got := int(d.Rest / unit); {
 		case got < want && (isWarned || e.hasStray):
 			return false
 		case d.decision.Warns(paid.MayBeUnbooked) && len(d.pairNotes) == 0 && recordedCredit(d) == b.Credited:

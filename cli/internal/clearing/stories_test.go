@@ -165,7 +165,10 @@ var storyLayouts = []storyLayout{
 	{name: "open amount", bills: "reference,amount\nB,F-1,OPEN"},
 	{name: "total", bills: "reference,Open Balance,Total\nB,F-1,OPEN,100.00", note: ","},
 	{name: "paid amount", bills: "Invoice No,Open Balance,Total,Amount Paid\nB,F-1,OPEN,100.00,PAID", note: ",,"},
-	{name: "instalments", bills: "Invoice No,Open Balance,Due Date\nB,F-1,FIRST,2026-11-03\nB,F-1,LAST,2026-12-03", note: ","},
+	{
+		name: "instalments", note: ",",
+		bills: "Invoice No,Open Balance,Due Date\nB,F-1,FIRST,2026-11-03\nB,F-1,LAST,2026-12-03",
+	},
 	{name: "two books", bills: "Invoice No,Open Balance\nB,F-1,OPEN", sales: "Invoice No,Open Balance\nA,F-1,OWED"},
 }
 

@@ -64,7 +64,8 @@ type cachedPayment struct {
 }
 
 // ReadPayee reads the wallet's payments to one payee. It caches them in the home, so that the node is asked only for
-// the new ones. If only the node fails, the result is not nil, and has what the home knows. The caller holds the outbox.
+// the new ones. If only the node fails, the result is not nil, and has what the home knows.
+// The caller holds the outbox.
 func (s Sources) ReadPayee(ctx context.Context, payee intent.Key) (*Facts, error) {
 	f, err := s.open()
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -246,8 +247,8 @@ func readTable(t *testing.T, path string) (rows []tableRow) {
 func TestTheTablesHold(t *testing.T) {
 	for _, path := range []string{"testdata/names.txt", "testdata/bookings.txt", "testdata/decisions.txt"} {
 		for _, r := range readTable(t, path) {
-			if got, want := strings.Join(r.decide(), "; "), strings.Join(r.want, "; "); got != want {
-				t.Errorf("%s:%d: got %q, want %q", path, r.line, got, want)
+			if got := r.decide(); !slices.Equal(got, r.want) {
+				t.Errorf("%s:%d: got %q, want %q", path, r.line, got, r.want)
 			}
 		}
 	}
