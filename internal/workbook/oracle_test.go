@@ -134,7 +134,7 @@ func TestWeReadWhatLibreOfficeShowsOrNameTheCell(t *testing.T) {
 	}
 }
 
-// BenchmarkFiftyThousandRows also reports all the memory that the process has taken from the system.
+// BenchmarkFiftyThousandRows also reports all the memory that the Go runtime has taken from the system.
 func BenchmarkFiftyThousandRows(b *testing.B) {
 	dir := b.TempDir()
 	run(b, *python, "testdata/draw.py", dir, "1", "1", "50000")

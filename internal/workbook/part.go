@@ -1,11 +1,9 @@
 package workbook
 
 import (
-	"bytes"
 	"encoding/xml"
 	"errors"
 	"path"
-	"runtime"
 	"strings"
 
 	"github.com/xuri/excelize/v2"
@@ -18,8 +16,7 @@ type relationship struct {
 	Target string `xml:"Target,attr"`
 }
 
-// sheetXML returns the part that holds a sheet, which the library does not reveal. No other sheet can be
-// read afterwards.
+// sheetXML returns the part that holds a sheet, which the library does not reveal.
 func sheetXML(f *excelize.File, name string) ([]byte, error) {
 	book, err := follow(f, "", func(r relationship) bool { return strings.HasSuffix(r.Type, "/officeDocument") })
 	if err != nil {
@@ -39,24 +36,7 @@ func sheetXML(f *excelize.File, name string) ([]byte, error) {
 		return nil, err
 	}
 
-	return keepOnly(f, part), nil
-}
-
-// keepOnly frees the other sheets and returns the bytes of one. The library's buffer for it can be twice as large.
-func keepOnly(f *excelize.File, sheet string) []byte {
-	content := bytes.Clone(contentOf(f, sheet))
-	f.CalcChain = nil
-
-	for key := range f.Pkg.Range {
-		if name, _ := key.(string); strings.HasPrefix(name, "xl/worksheets/") || name == "xl/calcChain.xml" {
-			f.Pkg.Delete(name)
-		}
-	}
-
-	f.Pkg.Store(sheet, content)
-	runtime.GC() // Otherwise the heap first grows to twice what was just freed.
-
-	return content
+	return contentOf(f, part), nil
 }
 
 // follow returns the name of the part to which a matching relationship of another leads. The root has no name.

@@ -54,6 +54,8 @@ func Open(in io.Reader, o *openitems.Options) (io.Reader, error) {
 		return nil, err
 	}
 
+	defer collectSooner()()
+
 	s, err := read(packed, o.Sheet)
 	if err != nil {
 		return nil, usererr.Input.Wrap(err)
