@@ -42,7 +42,8 @@ func TestTheHTTPPortTakesPeersUnderTheirOwnAddresses(t *testing.T) {
 	ctx := testContext(t)
 	server, address := hostBehindHTTP(t, oneClient, Limits{ConnsPerAddress: 1})
 
-	if got, want := server.Addrs(), []string{strings.Replace(address, "/tls", "", 1)}; !slices.Equal(got, want) {
+	want := []string{strings.Replace(address, "/tls", "", 1)}
+	if got := server.Addrs(); !slices.Equal(got, want) {
 		t.Errorf("the host announces %q, want %q", got, want)
 	}
 
@@ -69,6 +70,28 @@ func TestAProxyCannotAnswerForAnotherPeer(t *testing.T) {
 	err := newHost(t, "dialler", nil).Dial(testContext(t), other)
 	if err == nil || !strings.Contains(err.Error(), "peer id mismatch") {
 		t.Errorf("got %v, want a mismatch of peer IDs", err)
+	}
+}
+
+func TestSecureWebSocketsStillShareTheTCPPort(t *testing.T) {
+	service := httptest.NewServer(http.NotFoundHandler())
+	t.Cleanup(service.Close)
+
+	free := httptest.NewServer(nil)
+	free.Close()
+
+	api := netip.MustParseAddrPort(service.Listener.Addr().String())
+	h := newHost(t, "host", func(c *Config) {
+		c.AutoTLS = &AutoTLS{Dir: t.TempDir(), Domain: "forge.invalid", Registration: service.URL, CA: service.URL}
+		c.HTTP = api
+		c.Listen = []string{
+			fmt.Sprintf("/ip4/127.0.0.1/tcp/%d", netip.MustParseAddrPort(free.Listener.Addr().String()).Port()),
+			fmt.Sprintf("/ip4/127.0.0.1/tcp/%d/ws", api.Port()),
+		}
+	})
+
+	if got := h.host.Network().ListenAddresses(); len(got) != 3 {
+		t.Errorf("the host listens on %s, want TCP, a secure WebSocket on its port, and the HTTP port", got)
 	}
 }
 

@@ -127,8 +127,9 @@ func blocks(ctx context.Context, node *client.Client) (list []cid.Cid) {
 	return list
 }
 
-// Four members are attacked by 45 peers, five of every kind that a stranger can be. Honest payments settle, no member is lost, and memory has a
-// bound. With -v it prints the figures of docs/performance.md; HOSTILE_KINDS=1 adds each kind alone.
+// Four members are attacked by 45 peers, five of every kind that a stranger can be. Honest payments settle, no member
+// is lost, and memory has a bound.
+// With -v it prints the figures of docs/performance.md; HOSTILE_KINDS=1 adds each kind alone.
 func TestHonestPaymentsSettleAmongHostilePeers(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), hostileTime)
 	defer cancel()
