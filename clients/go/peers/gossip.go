@@ -23,6 +23,10 @@ const (
 	// maxQueued bounds the bundles that wait to be gossiped. Further ones are dropped: the outbox still has them.
 	maxQueued = 64
 
+	// takenDelay lets a node pass on what it has taken first. A second copy at the same moment would be verified and
+	// stored while the members confirm the first.
+	takenDelay = 100 * time.Millisecond
+
 	gossipTimeout = 5 * time.Second
 	flushTimeout  = time.Second
 	// restTime is how long a node gets no gossip after it has failed to take some.
@@ -33,6 +37,7 @@ const (
 type bundle struct {
 	data        []byte
 	submittedTo *node
+	due         time.Time
 }
 
 // A gossip publishes submitted intents to other nodes, so that one node cannot lose or withhold them.
@@ -56,14 +61,14 @@ func newGossip(file *network.File, nodes []*node) *gossip {
 	}
 }
 
-// spread queues intents that were submitted to a node.
-func (g *gossip) spread(to *node, list []*intent.Signed) {
+// spread queues intents that were submitted to a node. They leave after a delay, which flush cuts short.
+func (g *gossip) spread(to *node, list []*intent.Signed, delay time.Duration) {
 	if len(list) == 0 {
 		return
 	}
 
 	select {
-	case g.queue <- bundle{data: intent.EncodeList(list), submittedTo: to}:
+	case g.queue <- bundle{data: intent.EncodeList(list), submittedTo: to, due: time.Now().Add(delay)}:
 	default:
 	}
 }
@@ -121,6 +126,11 @@ func (g *gossip) run(ctx context.Context) {
 	for ctx.Err() == nil {
 		select {
 		case b := <-g.queue:
+			select {
+			case <-time.After(time.Until(b.due)):
+			case <-g.finishing:
+			}
+
 			g.publish(ctx, b)
 		case <-g.finishing:
 			if len(g.queue) == 0 {

@@ -87,14 +87,14 @@ func (p *Peers) afterSubmission(n *node, list []*intent.Signed, answer *http.Res
 	}
 
 	if lost != nil {
-		p.gossip.spread(n, list)
+		p.gossip.spread(n, list, 0)
 
 		return lost
 	}
 
 	pending := taken(list, results)
 	p.holders.add(n, p.net, pending)
-	p.gossip.spread(n, pending)
+	p.gossip.spread(n, pending, takenDelay)
 
 	return nil
 }
