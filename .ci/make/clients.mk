@@ -10,14 +10,15 @@ REFUSALS = .ci/gotest -count 1 -run '^TestEveryRefusalLeaves' ./node
 
 NEXT = clients/js/test/x402/next
 
-js: js-checks clients/python/.venv/made $(CHROMIUM) $(CADDY) ## the JavaScript packages in clients/js: types, vectors, sizes, packing, and the examples on a real network
-	CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) npm run test:live --prefix clients/js
+js: js-checks clients/python/.venv/made $(CHROMIUM) $(CADDY) $(NGINX) ## the JavaScript packages in clients/js: types, vectors, sizes, packing, and the examples on a real network
+	CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) NGINX=$(NGINX) npm run test:live --prefix clients/js
 
-js-quick: js-checks clients/python/.venv/made $(CHROMIUM) $(CADDY) ## make js with only sessions, the wallet page, the game's server, x402 and the payment scenarios on a real network
+js-quick: js-checks clients/python/.venv/made $(CHROMIUM) $(CADDY) $(NGINX) ## make js with only sessions, the peers, the wallet page, the game's server, x402 and the payment scenarios on a real network
 	cd clients/js && CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) node --test --test-reporter=spec --test-concurrency=1 test/sessions.test.js test/wallet-page.test.js test/x402.test.js
 	node --test --test-reporter=spec --test-concurrency=1 clients/js/test/payable.test.js clients/js/test/game-server.test.js
+	QUICK=1 CHROMIUM=$(CHROMIUM) NGINX=$(NGINX) node --test --test-reporter=spec clients/js/test/peers.test.js
 	QUICK=1 node --test --test-reporter=spec clients/js/test/x402/table.js
-	SCENARIO_CLIENTS=js $(SCENARIOS)
+	SCENARIO_CLIENTS=js,js/peers $(SCENARIOS)
 	SIGNED_CLIENT=js $(SIGNED)
 	REFUSAL_CLIENT=js $(REFUSALS)
 

@@ -4,6 +4,7 @@
 CHROMIUM ?= /usr/bin/chromium
 CADDY   ?= /usr/bin/caddy
 SOFFICE ?= /usr/bin/soffice
+NGINX   ?= /usr/sbin/nginx
 PROMTOOL ?= /usr/bin/promtool
 
 tools: tools/js/node_modules/.package-lock.json tools/python/.venv/made
@@ -22,6 +23,9 @@ $(CHROMIUM):
 
 $(SOFFICE):
 	.ci/apt 'libreoffice-calc-nogui | libreoffice-calc'
+
+$(NGINX):
+	.ci/apt nginx openssl procps
 
 $(CADDY):
 	.ci/apt caddy
