@@ -176,6 +176,29 @@ func TestAnAskDoesNotComeBackBesideANewerPrice(t *testing.T) {
 	})
 }
 
+func TestAnOfferThatFindsNoNonceStopsNoPayment(t *testing.T) {
+	inBothClients(t, func(s *sequence) {
+		d := s.lonerOwns()
+
+		s.must(s.call(loner, order{Do: "ask", Amount: 50}))
+		foreign := s.rawAsk(loner, 70, 0).Intent
+
+		s.useNonces(loner, lastEighth)
+		s.crashInUpkeep(func() {})
+
+		// Another device pins and fills the window again before this one returns.
+		foreign.Nonce = 0
+		s.spread(s.take(0, s.signRaw(loner, walletKey(loner), foreign))[0])
+		s.useNonces(loner, 0)
+
+		for range 2 {
+			s.must(d(order{Do: "spend", Amount: 1}))
+		}
+
+		s.wantAsks(50)
+	})
+}
+
 func TestOtherRestingIntentsYieldTheirNonces(t *testing.T) {
 	inBothClients(t, func(s *sequence) {
 		s.open(loner, 1)

@@ -166,7 +166,11 @@ class Keeper:
             self._offers.note(old, ended=CANCELLED_BY_USER)
             self._owner._settles(self._id(old))
         elif not code and self._owner._settles(answer["id"]):
-            report = self._offer_again(old, cancel)
+            try:
+                report = self._offer_again(old, cancel)
+            except (NodeError, IntentError) as error:  # It must not keep the other cancels from freeing nonces.
+                warnings.warn(f"renewing the ask {self._id(old)} is left to a later call: {error}", stacklevel=2)
+                return
 
         try:
             if report:

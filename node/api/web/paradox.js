@@ -7347,15 +7347,12 @@ var Keeper = class {
     const records = await this.offers.of(this.from, this.signer.address);
     const moves = records.flatMap(({ reference, offer: { move } }) => move ? [{ reference, ...move }] : []);
     const answers = await this.send(moves.map(({ cancel }) => cancel));
-    let finished = true;
     for (const [k, { reference, text: text3, cancel }] of moves.entries()) {
       if (wait || answers[k] !== "pending" && answers[k] !== "accepted") {
         await this.finish(reference, parseIntentText(network, text3), cancel, answers[k]);
-      } else {
-        finished = false;
       }
     }
-    this.state.finished = finished;
+    this.state.finished = moves.length === 0;
   }
   /** Returns the state of each submitted intent, or the code of its refusal. */
   async send(attempts) {
@@ -7372,8 +7369,12 @@ var Keeper = class {
       await this.offers.change(reference, { ended: cancelledByUser, move: void 0 });
       await this.settles(id);
     } else if (isKnown && await this.settles(cancel.id)) {
-      await this.endIfOutdated(reference, old, this.wishes.signedOf(cancel).created);
-      this.report({ id, intent: old, ...await this.offerAgain(reference, old) });
+      try {
+        await this.endIfOutdated(reference, old, this.wishes.signedOf(cancel).created);
+        this.report({ id, intent: old, ...await this.offerAgain(reference, old) });
+      } catch (cause) {
+        return this.notePostponed(cause);
+      }
     }
     await this.offers.change(reference, { move: void 0 });
     if (!isKnown && !["pruned", "equivocation", "nonce_used", "expired"].includes(answer)) {

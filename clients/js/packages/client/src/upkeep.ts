@@ -201,15 +201,12 @@ export class Keeper {
     const moves = records.flatMap(({ reference, offer: { move } }) => (move ? [{ reference, ...move }] : []));
     const answers = await this.send(moves.map(({ cancel }) => cancel));
 
-    let finished = true;
     for (const [k, { reference, text, cancel }] of moves.entries()) {
       if (wait || (answers[k] !== 'pending' && answers[k] !== 'accepted')) {
         await this.finish(reference, parseIntentText(network, text), cancel, answers[k]!);
-      } else {
-        finished = false;
       }
     }
-    this.state.finished = finished;
+    this.state.finished = moves.length === 0;
   }
 
   /** Returns the state of each submitted intent, or the code of its refusal. */
@@ -229,8 +226,12 @@ export class Keeper {
       await this.offers.change(reference, { ended: cancelledByUser, move: undefined });
       await this.settles(id);
     } else if (isKnown && (await this.settles(cancel.id))) {
-      await this.endIfOutdated(reference, old, this.wishes.signedOf(cancel).created);
-      this.report({ id, intent: old, ...(await this.offerAgain(reference, old)) });
+      try {
+        await this.endIfOutdated(reference, old, this.wishes.signedOf(cancel).created);
+        this.report({ id, intent: old, ...(await this.offerAgain(reference, old)) });
+      } catch (cause) { // an offer that cannot be made now must not keep the other cancels from freeing nonces
+        return this.notePostponed(cause);
+      }
     }
 
     await this.offers.change(reference, { move: undefined });
