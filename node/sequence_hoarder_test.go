@@ -99,6 +99,7 @@ func (s *sequence) forceAny() {
 
 	b := &bid{bidder: s.stranger(), price: beyondMeans}
 
+	s.open(b.bidder, 1)
 	s.nextSecond()
 	s.place(b)
 	s.force(b)
@@ -125,6 +126,22 @@ func (s *sequence) replay() {
 		if b.seller != s.model.owner {
 			s.submitBid(b)
 		}
+	}
+}
+
+// resell auctions the item twice. The first seller bids on the second lot, and submits the bids that it still holds.
+func (s *sequence) resell() {
+	for range 2 {
+		s.nextSecond()
+
+		var bids []*bid
+		for other := 1; other < sequenceUsers; other++ {
+			bids = append(bids, &bid{bidder: (s.model.owner + other) % sequenceUsers, price: s.price()})
+		}
+
+		s.lotWith(bids...)
+		s.replay()
+		s.closeLot(bids...)
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
-var sequenceCount = flag.Uint64("sequences", 12, "how many seeds TestSequencesInVirtualTime runs, from -sequence on")
+var sequenceCount = flag.Uint64("sequences", 30, "how many seeds TestSequencesInVirtualTime runs, from -sequence on")
 
 // TestSequencesInVirtualTime runs the drawn sequences with the Go client and a whole node that is the only member.
 // Connections are in memory and waiting is free, so sessions can also expire.
