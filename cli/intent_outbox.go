@@ -221,6 +221,11 @@ func (s signFlags) submitWithoutOutbox(ctx context.Context, k *intentSubmitter, 
 		return k.explainUnreachable(fmt.Errorf("asking for the next nonce: %w", err))
 	}
 
+	if n.Next == 0 {
+		return usererr.Remedy(client.ErrNonceWindowFull,
+			"if an unsold ask holds the oldest one, free it: paradox intent cancel --nonce %d --wait settled", n.Floor+1)
+	}
+
 	i.Nonce = n.Next
 	signed, err := k.confirmAndSign(ctx, s.Yes, &i)
 	if err != nil {

@@ -30,4 +30,16 @@ func TestAPriceIsChangedOnce(t *testing.T) {
 	if len(listed) != 2 || listed[0].Price != "5000000" || listed[1].Price != "5000000" {
 		t.Errorf("got %+v, want two asks for 5 TUSD", listed)
 	}
+
+	n.must("intent", "ask", "axe", "9", "TUSD", "--life=3d", "-y")
+	n.says(t, 0, []string{"Nothing is offered"}, "asks", "--name=sword")
+	n.says(t, 0, []string{"Nothing is offered"}, "asks", "--goods=tokens")
+
+	for order, dearest := range map[string]int{"price": 2, "price_desc": 0} {
+		n.good(json.Unmarshal([]byte(n.must("asks", "--name=AX", "--order", order, "--json")), &listed))
+
+		if len(listed) != 3 || listed[dearest].Price != "9000000" {
+			t.Errorf("by %s: got %+v, want three asks, with that for 9 TUSD at index %d", order, listed, dearest)
+		}
+	}
 }

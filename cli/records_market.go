@@ -28,12 +28,16 @@ type asksCmd struct {
 	Issuer    string `help:"Only items of this issuer." placeholder:"KEY"`
 	Seller    string `help:"Only asks of this seller." placeholder:"KEY"`
 	Mint      string `help:"Only prices in this mint: its symbol or key." placeholder:"MINT"`
+	Name      string `help:"Only items whose name contains this, in upper or lower case." placeholder:"TEXT"`
+	Goods     string `enum:"all,items,tokens" default:"all" help:"The goods to list: all, items or tokens."`
+	Order     string `enum:"id,price,price_desc" default:"id" help:"The order: id, price or price_desc."`
 	nodeFlags `embed:""`
 }
 
 func (asksCmd) Help() string {
 	return `The list has all asks that can still sell. One that cannot be bought now, for example because its seller lacks
-the goods, is marked, and has "buyable": false in JSON.`
+the goods, is marked, and has "buyable": false in JSON. An order by price compares the prices per unit within
+each mint, and lists items before tokens.`
 }
 
 const (
@@ -98,11 +102,30 @@ func (c asksCmd) Run(ctx context.Context, a *app, loaded *config.Loaded) error {
 		filter.Set("mint", m.Mint.String())
 	}
 
-	list, err := listAsks(ctx, a, node, filter)
-	if err != nil {
-		return c.explainUnreachable(err)
+	filter.Set("name", c.Name)
+	filter.Set("order", c.Order)
+
+	list := []openAsk{}
+	for _, goods := range c.goods() {
+		filter.Set("goods", goods)
+		part, err := listAsks(ctx, a, node, filter)
+		if err != nil {
+			return c.explainUnreachable(err)
+		}
+		list = append(list, part...)
 	}
 	return a.print(list, func(w io.Writer) { asksTable(w, list, n.Mints, book) })
+}
+
+// goods returns the API's parameter for each list to read. A node sorts items and tokens by price separately.
+func (c asksCmd) goods() []string {
+	switch {
+	case c.Goods != "all":
+		return []string{c.Goods}
+	case c.Order != "id":
+		return []string{"items", "tokens"}
+	}
+	return []string{""}
 }
 
 // listAsks returns the asks that can still sell, and warns if it leaves any out.
