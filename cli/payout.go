@@ -122,7 +122,9 @@ func (c payoutCmd) Run(ctx context.Context, a *app) error {
 	}
 	defer p.Outbox.Close()
 
-	p.Outbox = p.Outbox.WithUpkeep(a.upkeep(ctx, t.file, []byte(p.Key), c.Yes))
+	upkeep := a.upkeep(ctx, t.file, []byte(p.Key), c.Yes)
+	upkeep.NoRetry = true // Before a payout signs with new nonces, it looks for rows that were paid elsewhere.
+	p.Outbox = p.Outbox.WithUpkeep(upkeep)
 	return c.explainUnreachable(c.pay(ctx, a, p, book))
 }
 

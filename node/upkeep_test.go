@@ -2,10 +2,12 @@ package node
 
 import (
 	"bytes"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
 
+	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -269,6 +271,41 @@ func TestUpkeepMovesMoreAsksThanANodeTakesCancels(t *testing.T) {
 		s.useNonces(loner, 0)
 		s.must(d(order{Do: "spend", Amount: 1}))
 		s.wantAsks(slices.Repeat([]uint64{5}, 70)...)
+	})
+}
+
+func TestAnOutboxSignsOnlyWhatItsCallerHasAllowed(t *testing.T) {
+	needs.Time(t)
+	t.Parallel()
+
+	inVirtualTime(t, "plain", func(s *sequence) {
+		box, err := s.readers[0].OpenOutbox(s.t.TempDir())
+		s.check(err)
+
+		defer box.Close()
+
+		key := walletKey(0)
+		pay := func(nonce uint64) (*intent.Signed, error) { return s.signRaw(0, key, s.smallPayment(nonce)), nil }
+		ask := func(nonce uint64) (*intent.Signed, error) { return s.rawAsk(0, 5, nonce), nil }
+		sign := func(i *intent.Intent) (*intent.Signed, error) { return intent.Sign(key, s.net, *i) }
+		submit := func(box *client.Outbox, draw func(uint64) (*intent.Signed, error)) error {
+			_, err := box.Submit(s.context(), "", publicOf(key), publicOf(key), draw)
+			return err
+		}
+
+		s.check(submit(box, ask))
+		s.useNonces(0, 0)
+
+		if err := submit(box, pay); !errors.Is(err, client.ErrNonceWindowFull) || !strings.Contains(err.Error(), s.item) {
+			s.t.Fatalf("without upkeep: got %v, want a full window and the name of the ask", err)
+		}
+
+		view := box.WithUpkeep(client.Upkeep{File: s.file, Sign: sign, NoRetry: true})
+		if err := submit(view, pay); !errors.Is(err, client.ErrNonceWindowFull) {
+			s.t.Fatalf("without a retry: got %v, want %v", err, client.ErrNonceWindowFull)
+		}
+
+		s.check(submit(box, pay))
 	})
 }
 

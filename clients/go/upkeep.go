@@ -26,6 +26,9 @@ type Upkeep struct {
 	Sign func(*intent.Intent) (*intent.Signed, error)
 	// Report receives each intent that was cancelled. By default it is logged with [slog.Warn].
 	Report func(Displaced)
+	// NoRetry leaves it to the caller to repeat the wishes that have found no nonce. Set it if a check must follow each
+	// request for nonces, and runs only once per call.
+	NoRetry bool
 }
 
 // Displaced reports an intent that an outbox has cancelled to free its key's nonces.
@@ -87,11 +90,13 @@ func (o *Outbox) upkeepAfter(ctx context.Context, n *intent.Network, key nonceKe
 	case len(blocked) > 0:
 		cause := o.makeRoomFor(ctx, key, blocked[0])
 
-		for _, j := range blocked {
-			j.Err = nil
-		}
+		if o.upkeep != nil && !o.upkeep.NoRetry {
+			for _, j := range blocked {
+				j.Err = nil
+			}
 
-		o.runJobs(ctx, n, blocked)
+			o.runJobs(ctx, n, blocked)
+		}
 
 		for _, j := range blocked {
 			if cause != nil && errors.Is(j.Err, ErrNonceWindowFull) {
