@@ -48,6 +48,10 @@ func (o *Owner) verifiedAsks(ctx context.Context, filter url.Values) (asks []*in
 		}
 
 		for _, listed := range page.Asks {
+			if status := (IntentStatus{ID: listed.ID, Intent: listed.Intent}); status.CheckReadable() != nil {
+				continue
+			}
+
 			ask, err := intent.ParseJSON(listed.Intent, n)
 			if err != nil || ask.Kind != intent.Ask || ask.Verify(n) != nil {
 				return nil, fmt.Errorf("%w: %s is not a signed ask", ErrUnproven, listed.ID)

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 from . import intent
 from ._offers import CANCELLED_BY_USER, Offers
 from ._owner import Owner, Shown
+from ._unreadable import skipping_unreadable
 from .errors import DisplacedWarning, IntentError, NodeError
 from .intent import Intent
 from .outbox import _WINDOW, Nonces, window_full
@@ -121,7 +122,9 @@ class Keeper:
         query = {"from": self._wallet, "show": "all", "limit": "200", **only}
         for _ in range(_MAX_ASK_PAGES):
             page = self._client._ask(f"/api/asks?{urllib.parse.urlencode(query)}")
-            asks += [self._client._signed(listed["id"], listed) for listed in page["asks"]]
+            for listed in page["asks"]:
+                with skipping_unreadable():
+                    asks.append(self._client._signed(listed["id"], listed))
             if not page.get("next"):
                 break
             query["after"] = page["next"]
