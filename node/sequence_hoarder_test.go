@@ -193,7 +193,8 @@ func (s *sequence) checkOwner() {
 	item, err := s.readers[0].Item(s.context(), s.item, "")
 	s.check(err)
 
-	if got, want := *cmp.Or(item.ConfirmedOwner, &item.Owner), publicOf(walletKey(s.model.owner)); got != want {
+	want := publicOf(walletKey(s.model.owner))
+	if got := *cmp.Or(item.ConfirmedOwner, &item.Owner); got != want {
 		s.t.Fatalf("the item's owner: got %s, want %s", got, want)
 	}
 }

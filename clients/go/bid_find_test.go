@@ -16,14 +16,15 @@ func TestLinksAreFoundInAnyText(t *testing.T) {
 
 	for _, link := range []string{v.Valid[0].Link, v.Valid[0].Lot, v.Valid[2].Link} {
 		data := link[strings.IndexByte(link, '#'):]
+		want := []string{data, data}
 		quoted, _ := json.Marshal(link)
 
 		for _, text := range []string{
-			link, data[1:] + "\n", "My bid: " + link + ".", link + ".Thanks", link + "...", "(" + link + "),", "„" + link + "“。",
+			link, data[1:] + "\n", "My bid: " + link + ".", link + ".Thanks", link + "...", "(" + link + "),",
 			"_" + link + "_", "[here](" + link + ")", `<a href="` + html.EscapeString(link) + `">`, string(quoted),
-			"https://mail.example/?url=" + url.QueryEscape(link) + "&source=mail",
+			"https://mail.example/?url=" + url.QueryEscape(link) + "&source=mail", "„" + link + "“。",
 		} {
-			if got, want := FindLinks(text+" or "+text), []string{data, data}; !slices.Equal(got, want) {
+			if got := FindLinks(text + " or " + text); !slices.Equal(got, want) {
 				t.Errorf("%s: got %q, want %q", text, got, want)
 			}
 		}

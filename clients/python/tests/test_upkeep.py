@@ -5,7 +5,6 @@ from collections.abc import Callable
 from unittest import mock
 
 import test_live
-
 from paradox import Client, DisplacedWarning, Keypair, Outbox, intent
 from paradox.intent import Intent
 

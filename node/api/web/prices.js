@@ -7,7 +7,7 @@ import { PARADOX_ERROR__CLIENT__REFUSED, isParadoxError } from "./paradox.js";
 
 /**
  * Cancels offers, and waits until none of them can be bought. It throws if one is sold first.
- * @param {readonly OpenAsk[]} offers
+ * @param {readonly Pick<OpenAsk, "ask">[]} offers
  * @param {{ signal: AbortSignal }} options
  */
 export async function endOffers(offers, options) {
@@ -42,7 +42,7 @@ export async function replacePrices(price, options, bids) {
   const signer = connected();
   const standing = await client.standingPrices({ ...price, wallet: signer.address, bids }, options);
 
-  await endOffers(standing.flatMap(({ id, ask }) => (ask?.from === signer.address ? [{ id, ask }] : [])), options);
+  await endOffers(standing.flatMap(({ ask }) => (ask?.from === signer.address ? [{ ask }] : [])), options);
   for (const { kind, link } of standing) {
     if (kind === "bid" && link) await client.withdrawBid({ signer, bid: link }, options);
   }
