@@ -385,3 +385,23 @@ func TestTheCancelOfARevokedKeyProlongsNoWait(t *testing.T) {
 	k.wantStalled(nil, over, intent.UnknownSession)
 	k.wantStalled(nil, cancel, intent.UnknownSession)
 }
+
+// A revoke that waits for the next height must stay in each selection, because it keeps its key's payments out.
+func TestASessionRestsUntilTheNextHeightAndARevokeDoesNot(t *testing.T) {
+	k := newKeeper(t)
+	k.settles(k.session(k.ann, k.key, 10, "pay"))
+
+	g := k.grow()
+	g.takes(k.session(k.ann, k.ben, 10, "pay"), k.payBy(k.ann, k.key, k.ben, 1))
+
+	top := k.top(g)
+	pool := []BatchIntent{k.session(k.ann, k.cat, 10, "pay"), k.revoke(k.ann, k.key)}
+	s, err := top.Select(candidates(pool), SelectParams{Time: top.MinTime()})
+	k.must(err)
+
+	for n, want := range []bool{true, false} {
+		if p := s.Pending[n]; !p.NextHeight || (p.RestsFrom != 0) != want {
+			t.Errorf("the %s: got %+v, want it to wait for the next height and to rest: %t", pool[n].Signed.Kind, p, want)
+		}
+	}
+}

@@ -87,7 +87,8 @@ func (w *waits) describe(p *Skipped, refusal intent.Code) {
 	i := w.intents[n]
 
 	switch {
-	case i.Kind == intent.Ask, p.NextHeight, refusal == intent.NonceOutOfWindow:
+	case i.Kind == intent.Ask, refusal == intent.NonceOutOfWindow:
+	case p.NextHeight && i.Kind != intent.Session: // A waiting revoke keeps its key out of each selection.
 	case p.Permanent && refusal != intent.Expired: // It is dropped at once.
 	case w.isApart(n):
 		if awaits, ok := w.otherParty(n); ok {

@@ -50,7 +50,8 @@ func ownSubject(s *intent.Signed) ledger.Subject {
 
 // mayRest reports whether a verdict lets an entry rest, and still holds. The caller holds p.mu.
 func (p *Pool) mayRest(e *Entry, s *ledger.Skipped, since Version) bool {
-	if s.RestsFrom == 0 || e.rest != nil || !isRejection(e.Code) || e.wallet.revised > since {
+	hasReason := e.Code == s.Code || e.Code == intent.Expired
+	if s.RestsFrom == 0 || e.rest != nil || !hasReason || e.wallet.revised > since {
 		return false
 	}
 
