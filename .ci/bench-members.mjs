@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 
-/** @typedef {{ name: string, api: string }} Node */
+/** @typedef {{ name: string, api: string, pid?: number }} Node */
 
 const waitMs = 120_000
 
@@ -13,7 +13,7 @@ const waitMs = 120_000
  * @param {string} what
  * @param {() => Promise<unknown>} holds
  */
-async function waitUntil (what, holds) {
+export async function waitUntil (what, holds) {
   for (const end = Date.now() + waitMs; !await holds().catch(() => false); await setTimeout(100)) {
     if (Date.now() > end) throw new Error(`waited in vain until ${what}`)
   }
@@ -30,7 +30,7 @@ export const statusOf = async (node) => (await fetch(`http://${node.api}/api/sta
  * @param {string} name of a metric without labels
  * @returns {Promise<number>}
  */
-async function metricOf (node, name) {
+export async function metricOf (node, name) {
   const metrics = await (await fetch(`http://${node.api}/metrics`)).text()
   return Number(metrics.match(new RegExp(`^${name} (\\S+)`, 'm'))?.[1])
 }
@@ -71,7 +71,8 @@ export async function withMembers (home, binaries, use) {
     await waitUntil('the members are connected', async () =>
       (await Promise.all(nodes.map(statusOf))).every((s) => s.synced && s.leader_name && s.peers === nodes.length - 1))
 
-    return await use(nodes, (name) => started.get(name).child.kill('SIGKILL'))
+    const running = nodes.map((node) => ({ ...node, pid: started.get(node.name).child.pid }))
+    return await use(running, (name) => started.get(name).child.kill('SIGKILL'))
   } finally {
     for (const { child, ended } of [...started.values()].reverse()) {
       child.kill('SIGINT')

@@ -12,6 +12,7 @@ import { promisify } from 'node:util'
 import { heightsDuring, sustained } from './bench-heights.mjs'
 import { mixedRatio, processorSeconds, statusOf, withMembers } from './bench-members.mjs'
 import { sessionRows } from './bench-sessions.mjs'
+import { trafficRows } from './bench-traffic.mjs'
 
 const generator = join(dirname(fileURLToPath(import.meta.url)), '..', 'bin', 'paradox')
 const paradox = resolve(process.env.PARADOX || generator)
@@ -435,6 +436,7 @@ const rows = {
       `${number(m((r) => r[`${unit}-peers`]))} ms ${when}, ` +
       `${number(m((r) => r[`${unit}-peers`] / r[`${unit}-http`]), 2)} times that over HTTP`)
   },
+  ...trafficRows({ generator, paradox }, whileUp, load),
   down: {
     title: 'with a window: 20 payments a second while one member of four is down',
     measure: oneDown,

@@ -143,6 +143,10 @@ func TestHonestPaymentsSettleAmongHostilePeers(t *testing.T) {
 		quiet := s.pay(ctx)
 		quiet.log("in peace")
 
+		hoarders := s.rich[eachHostile:]
+		s.hoard(ctx, hoarders)
+		s.pay(ctx).log(fmt.Sprintf("beside %d wallets whose intents rest", len(hoarders)))
+
 		if os.Getenv("HOSTILE_KINDS") != "" {
 			for _, k := range hostile.Kinds() {
 				s.among(ctx, k)
