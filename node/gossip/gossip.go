@@ -6,6 +6,7 @@ import (
 	"errors"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/phantom-paradox/paradox/agreement"
@@ -15,6 +16,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/admission"
 	"github.com/phantom-paradox/paradox/node/blocks"
 	"github.com/phantom-paradox/paradox/node/consensus"
+	"github.com/phantom-paradox/paradox/node/internal/relay"
 	"github.com/phantom-paradox/paradox/node/mempool"
 	"github.com/phantom-paradox/paradox/node/metrics"
 	"github.com/phantom-paradox/paradox/node/records"
@@ -77,6 +79,10 @@ type Gossip struct {
 	out     chan []byte
 	unused  unusedBundles
 
+	relay relay.Policy
+	// neighboursHearAll is true while every peer on the round's topic announces that it needs no relayed votes.
+	neighboursHearAll atomic.Bool
+
 	mu       sync.Mutex // guards the fields below
 	seq      agreement.Sequence
 	signed   uint64         // the latest slot in which seq was used
@@ -120,6 +126,9 @@ func (g *Gossip) Tasks() []func(ctx context.Context) error {
 	for range bundlesAtOnce {
 		tasks = append(tasks, g.runIntents)
 	}
+	if g.hasWindow() {
+		tasks = append(tasks, g.runRelay)
+	}
 	return tasks
 }
 
@@ -152,6 +161,9 @@ func (g *Gossip) validateRound(_ context.Context, m *p2p.Message) p2p.Validation
 		return verdict
 	}
 	m.Value = value
+	if g.takeWithoutRelay(m) {
+		return p2p.Ignore
+	}
 	return p2p.Accept
 }
 
@@ -233,7 +245,10 @@ func (g *Gossip) runOutbox(ctx context.Context) error {
 }
 
 // Broadcast queues a round message of this node's own.
-func (g *Gossip) Broadcast(m *agreement.Message) { g.queue(g.SignEnvelope(m)) }
+func (g *Gossip) Broadcast(m *agreement.Message) {
+	g.observe(m, g.Self)
+	g.queue(g.SignEnvelope(m))
+}
 
 // SignEnvelope returns an envelope for a message, with the next sequence number.
 func (g *Gossip) SignEnvelope(m *agreement.Message) []byte {

@@ -74,7 +74,7 @@ func newCluster(w *world) *cluster {
 	c.setClock(vault.Clock{Slot: 1 + w.file.Params.CutMargin, Time: c.clock.Time})
 	c.EndBlock(0)
 
-	if !w.scenario.Calm && w.oneIn(10) {
+	if !w.scenario.isTimed() && w.oneIn(10) {
 		w.reach(chainsim.SharedProvider)
 
 		c.provider = c.newLiar("provider")

@@ -106,7 +106,7 @@ func (l *liar) hear(m *agreement.Message) {
 	case agreement.Propose:
 		for _, kind := range []agreement.Kind{agreement.Prepare, agreement.Commit} {
 			vote.Kind, vote.Digest = kind, m.Digest
-			l.say(&agreement.Message{Vote: vote}, everyone)
+			l.vote(vote)
 		}
 	case agreement.RoundChange:
 		if at := (turn{m.Instance, m.View}); !m.Locked && !slices.Contains(l.changes[at], m.Vote) {

@@ -63,9 +63,15 @@ func (l *links) broadcast(from *process, m *agreement.Message, chosen func(*node
 
 	data := l.envelope(from, m)
 	l.w.strangers.overhear(data)
+	l.w.noteProposal(m)
+
+	mesh := l.w.scenario.Mesh
+	if mesh != nil {
+		from.relay.Observe(m, true, from.status().Leader)
+	}
 
 	for _, to := range l.w.nodes {
-		if isSelf := to == from.node; (isSelf && !from.honest()) || (!isSelf && chosen(to)) {
+		if isSelf := to == from.node; (isSelf && !from.honest()) || (!isSelf && chosen(to) && mesh.carries(from.node, to)) {
 			l.send(from.node, to, func(to *process) { to.takeFrom(from.node, data) })
 		}
 	}
@@ -85,13 +91,13 @@ func (l *links) envelope(from *process, m *agreement.Message) []byte {
 
 // takeFrom takes a node's round message. Gossip would lower the score of a sender whose message is rejected.
 func (p *process) takeFrom(sender *node, data []byte) {
-	if verdict := p.takeRound(data); verdict != p2p.Accept && verdict != p2p.Ignore && sender.honest() {
+	if verdict := p.takeRound(sender, data); verdict != p2p.Accept && verdict != p2p.Ignore && sender.honest() {
 		p.w.fail("%v rejects a round message of %v", p.node, sender)
 	}
 }
 
-// takeRound gives a round message to the engine if the filter accepts it.
-func (p *process) takeRound(data []byte) p2p.ValidationResult {
+// takeRound gives a round message to the engine if the filter accepts it. A stranger is a nil sender.
+func (p *process) takeRound(sender *node, data []byte) p2p.ValidationResult {
 	value, verdict := p.filter.Admit(data)
 	if verdict != p2p.Accept {
 		return verdict
@@ -101,6 +107,7 @@ func (p *process) takeRound(data []byte) p2p.ValidationResult {
 	case *agreement.Evidence:
 		p.engine.Receive(consensus.Arrival{Evidence: m})
 	case *agreement.Message:
+		p.passOn(sender, m, data)
 		p.engine.Receive(consensus.Arrival{Message: m, At: p.clock().UnixMilli()})
 
 		if p.liar != nil {

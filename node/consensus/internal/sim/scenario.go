@@ -42,6 +42,8 @@ type Scenario struct {
 
 	// Latency is the longest time that a message takes while the network is sound.
 	Latency time.Duration
+	// Mesh has the links of round messages, or is nil.
+	Mesh *Mesh
 	// Finality is the number of slots after which a slot is final while the cluster is sound.
 	Finality int
 	// ClusterLag is how far the cluster's clock is behind for the whole run. It is not a fault that ends.
@@ -137,6 +139,9 @@ const (
 	Crowd        ActKind = "crowd that keeps chunks out"
 	Unpaid       ActKind = "settlers without funds"
 )
+
+// isTimed reports whether a run measures times, so that workers and the chain must not be slow by chance.
+func (s *Scenario) isTimed() bool { return s.Calm || s.Mesh != nil }
 
 // End returns when the faults end.
 func (s *Scenario) End() (end time.Duration) {

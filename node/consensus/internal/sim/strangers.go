@@ -82,7 +82,7 @@ func (s *strangers) publish(data []byte, altered bool) {
 		}
 
 		p.later(s.w.links.delay(), func() {
-			if p.takeRound(data) == p2p.Accept && altered {
+			if p.takeRound(nil, data) == p2p.Accept && altered {
 				s.w.fail("%v accepts an envelope that a stranger has altered", n)
 			}
 		})

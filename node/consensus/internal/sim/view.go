@@ -43,7 +43,7 @@ func newView(n *node) *view {
 	v := &view{node: n, feePayer: newKeyPair(n.String() + " fees"), wake: notify.New()}
 
 	liar := w.cluster.provider
-	if liar == nil && !w.scenario.Calm && w.oneIn(8) {
+	if liar == nil && !w.scenario.isTimed() && w.oneIn(8) {
 		liar = w.cluster.newLiar("e0." + n.String())
 	}
 

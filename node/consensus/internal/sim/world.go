@@ -19,6 +19,7 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus"
+	"github.com/phantom-paradox/paradox/node/internal/relay"
 	"github.com/phantom-paradox/paradox/node/metrics"
 )
 
@@ -65,6 +66,8 @@ type Result struct {
 	Recovery time.Duration
 	// Reached counts the kinds of acts and lies, and the situations, that the run had.
 	Reached map[string]int
+	// SliceTimes has, by node of a mesh, the times from the first proposal of a slice to its confirmation.
+	SliceTimes map[int][]time.Duration
 }
 
 // A world is one run.
@@ -99,14 +102,16 @@ type world struct {
 	overloaded period
 	// cued has the acts that wait for their cues.
 	cued []*Act
+	// proposed has the time of each instance's first proposal.
+	proposed map[ledger.Instance]time.Duration
 }
 
 // Run runs a scenario until its covered payments have settled or an invariant is broken.
 func Run(ctx context.Context, s Scenario, cfg Config) Result {
 	w := &world{
 		Config: cfg, dice: dice{rand.New(rand.NewPCG(s.Seed, 2))}, ctx: ctx, scenario: &s, end: s.End(),
-		trace: sha256.New(), result: Result{Reached: map[string]int{}},
-		metrics: metrics.New(), verifier: intent.NewVerifier(0, 1024),
+		trace: sha256.New(), result: Result{Reached: map[string]int{}, SliceTimes: map[int][]time.Duration{}},
+		metrics: metrics.New(), verifier: intent.NewVerifier(0, 1024), proposed: map[ledger.Instance]time.Duration{},
 	}
 	w.run()
 
@@ -170,6 +175,10 @@ func (w *world) found() {
 	w.every(slotTime, w.oracle.checkExecutions)
 	w.every(syncEvery, w.links.sync)
 	w.every(retryEvery, w.wallets.retry)
+
+	if w.scenario.Mesh != nil {
+		w.every(relay.ReviewEvery, w.reviewRelays)
+	}
 }
 
 func (w *world) networkFile() *network.File {

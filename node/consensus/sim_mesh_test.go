@@ -1,0 +1,80 @@
+package consensus_test
+
+import (
+	"flag"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/phantom-paradox/paradox/internal/needs"
+	"github.com/phantom-paradox/paradox/node/consensus/internal/sim"
+)
+
+var meshes = flag.Uint64("meshes", 30, "the number of seeds with drawn links")
+
+// slowestMedian returns the median time from a proposal to its confirmation, at the node where that is longest.
+func slowestMedian(r sim.Result) (slowest time.Duration) {
+	for _, waits := range r.SliceTimes {
+		slowest = max(slowest, slices.Sorted(slices.Values(waits))[len(waits)/2])
+	}
+
+	return slowest
+}
+
+// slowSlices returns the most slices that one node has confirmed later than a limit after their proposals.
+func slowSlices(r sim.Result, limit time.Duration) (most int) {
+	for _, waits := range r.SliceTimes {
+		most = max(most, len(slices.DeleteFunc(slices.Clone(waits), func(d time.Duration) bool { return d <= limit })))
+	}
+
+	return most
+}
+
+// Each seed runs twice: with the product's policy, and with nodes that relay everything.
+func TestRelayingAsAFallbackKeepsPaceAndEvidence(t *testing.T) {
+	needs.Time(t)
+
+	var relayed, relayedBefore int
+
+	for seed := range *meshes {
+		s := sim.GenerateMesh(seed)
+		mesh := *s.Mesh
+		got := simulate(t.Context(), s, nil)
+
+		s.Mesh.Old = -1
+		want := simulate(t.Context(), s, nil)
+
+		t.Logf("seed %d, %d nodes, %+v: %v against %v, %d relays against %d", seed, len(s.Nodes), mesh,
+			slowestMedian(got), slowestMedian(want), got.Reached[sim.RelayedVote], want.Reached[sim.RelayedVote])
+
+		if got.Err != nil || want.Err != nil {
+			t.Fatalf("seed %d: got %v, and %v if all relay; want no failure", seed, got.Err, want.Err)
+		}
+
+		if mesh.TwoFaced && got.Reached[sim.Evidence] == 0 {
+			t.Errorf("seed %d: got no evidence of contradicting votes, want some", seed)
+		}
+
+		// A slice takes three steps of a few hops each. One may wait for a member that has just caught up, or for a
+		// commit that a liar has withheld. A node needs a few more to notice a link that fails silently.
+		limit := 10*s.Latency + 10*time.Millisecond
+		most := slowSlices(want, limit) + 1
+
+		if len(mesh.OneWay) > 0 && mesh.OneWayFrom > 0 {
+			most += 4
+		}
+
+		if slow := slowSlices(got, limit); slow > most || len(got.SliceTimes) == 0 {
+			t.Errorf("seed %d: got %d slices later than %v, want at most %d: %v", seed, slow, limit, most, got.SliceTimes)
+		}
+
+		if len(mesh.Missing)+len(mesh.OneWay) == 0 && mesh.Old == 0 && !mesh.TwoFaced {
+			relayed += got.Reached[sim.RelayedVote]
+			relayedBefore += want.Reached[sim.RelayedVote]
+		}
+	}
+
+	if 3*relayed >= relayedBefore {
+		t.Errorf("with sound links: got %d relayed votes, want less than a third of %d", relayed, relayedBefore)
+	}
+}
