@@ -431,7 +431,7 @@ const rows = {
   ...sessionRows(generator, whileUp, founding('solana')),
   peers: {
     title: 'with a window: a lone payment through the peers, from its nonce to its confirmation (medians)',
-    measure: (home) => paced(home, true, () => goBenchmark('./testnet', 'Confirmation', 40, '-running', home)),
+    measure: (home) => paced(home, true, () => goBenchmark('./cli', 'Confirmation', 40, '-running', home)),
     text: (m) => [['ms', 'on an open connection'], ['ms-cold', 'from a cold start']].map(([unit, when]) =>
       `${number(m((r) => r[`${unit}-peers`]))} ms ${when}, ` +
       `${number(m((r) => r[`${unit}-peers`] / r[`${unit}-http`]), 2)} times that over HTTP`)

@@ -1,4 +1,4 @@
-package testnet
+package cli
 
 import (
 	"context"
@@ -13,6 +13,7 @@ import (
 	"github.com/phantom-paradox/paradox/clients/go/peers"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/testnet"
 )
 
 var runningHome = flag.String("running", "", "the home of a running testnet with a window")
@@ -27,7 +28,7 @@ func BenchmarkConfirmation(b *testing.B) {
 		b.Skip("make bench ROWS=peers runs it")
 	}
 
-	target, err := PrepareLoad(b.Context(), *runningHome, 2)
+	target, err := testnet.PrepareLoad(b.Context(), *runningHome, 2)
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -62,7 +63,7 @@ func BenchmarkConfirmation(b *testing.B) {
 			begun := <-time.After(lonePause)
 			c, end := connect()
 
-			if err := payConfirmed(b.Context(), c, target.Network, target.Wallets[0], keyOf(target.Wallets[1])); err != nil {
+			if err := payConfirmed(b.Context(), c, target.Network, target.Wallets[0], publicOf(target.Wallets[1])); err != nil {
 				b.Fatalf("%s: %v", unit, err)
 			}
 
@@ -84,12 +85,12 @@ func payConfirmed(ctx context.Context, c *client.Client, f *network.File, key ed
 
 	net := f.Intents()
 
-	nonce, err := c.Nonce(ctx, keyOf(key), keyOf(key))
+	nonce, err := c.Nonce(ctx, publicOf(key), publicOf(key))
 	if err != nil {
 		return err
 	}
 
-	builder := draft.Builder{From: keyOf(key), Signer: keyOf(key), Nonce: nonce.Next, Now: time.Now()}
+	builder := draft.Builder{From: publicOf(key), Signer: publicOf(key), Nonce: nonce.Next, Now: time.Now()}
 	made, _ := builder.Pay(net, "0.01", net.Mints[0].Symbol, to.String()) // These are valid.
 	signed, _ := intent.Sign(key, net, *made)
 	id, _ := signed.ID(net)
