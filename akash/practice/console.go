@@ -130,6 +130,8 @@ type Console struct {
 	expiredKeys int
 	dice        *mathrand.Rand // dice is nil without a seed.
 	fault       fault          // fault is the latest one that was drawn.
+	lastRequest string
+	repeats     int // repeats counts how often lastRequest has come again.
 
 	signing []byte // The key of the tokens.
 	pods    sync.WaitGroup

@@ -14,6 +14,8 @@ const (
 	// An outage lasts longer than a client repeats a request. outageOdds counts faults, not requests.
 	outageOdds     = 4
 	outageRequests = 5
+	// drawnRepeats bounds the equal requests in a row that draw anything. Otherwise no long wait would come to its end.
+	drawnRepeats = 3
 )
 
 // A fault is the way in which a request fails.
@@ -53,7 +55,13 @@ func (c *Console) draw(r *http.Request) (f fault, fails bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	if c.dice == nil {
+	c.repeats++
+	if request := r.Method + " " + r.URL.Path; request != c.lastRequest {
+		c.lastRequest = request
+		c.repeats = 0
+	}
+
+	if c.dice == nil || (c.repeats >= drawnRepeats && c.fault.left == 0) {
 		return fault{}, false
 	}
 	if c.oneIn(eventOdds) {

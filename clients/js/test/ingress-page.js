@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import { build } from 'esbuild';
 import { chromium } from 'playwright-core';
 
-const network = JSON.parse(await readFile(process.argv[2], 'utf8'));
+const network = await readFile(process.argv[2], 'utf8');
 const stdin = { contents: "export * from '@phantom-paradox/gossip';", resolveDir: import.meta.dirname };
 const { outputFiles } = await build({ stdin, bundle: true, globalName: 'paradox', write: false, logLevel: 'error' });
 
