@@ -103,6 +103,8 @@ func (d *drawnTenant) insist(command string, more ...string) {
 			more = []string{"--dseq", d.billed()[0].DSeq}
 		case says("close --forget") && len(d.billed()) == 0: // The tenant has looked at the Console's website.
 			d.insist("close", "--forget")
+		case says("`paradox akash close` forgets it here"):
+			d.insist("close")
 		case says("add credits"):
 			d.server.Change(func(all []*akashtest.Deployment) { all[len(all)-1].Runway = 0 })
 		case says("narrow the choice"):
