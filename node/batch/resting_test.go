@@ -461,3 +461,20 @@ func TestAWalletsPendingSessionsAreBounded(t *testing.T) {
 	c.pool.Forget([]intent.ID{c.pool.Waiting(walletKey(c.first))[0].ID})
 	c.take(c.first, c.session(otherKey))
 }
+
+// A dry run's verdicts can reach the pool after the session that outdates them.
+func TestARevokeDoesNotRestOnAnOutdatedVerdict(t *testing.T) {
+	c, revokes := newCrowd(t, reasonsOfOtherKinds()["revokes without a session"], 10)
+	version := c.pool.Version()
+	run, err := c.x.DryRun(c.op)
+	c.must(err)
+
+	c.emit(c.delegation(c.first, otherKey, 7, 1))
+	c.explain(run.Pending, nil)
+	c.pool.Park(run.Pending, version)
+	c.height()
+
+	if len(c.settled) != len(revokes) {
+		t.Errorf("got %d settled revokes, want %d", len(c.settled), len(revokes))
+	}
+}

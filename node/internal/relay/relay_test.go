@@ -41,7 +41,8 @@ func TestOnlyAFirstVoteForTheLeadersOnlyProposalIsRoutine(t *testing.T) {
 		p.Observe(m.proposal, true, leader)
 		p.Observe(m.again, true, leader)
 
-		if got, want := p.Observe(m.vote, true, leader), name == "routine"; got != want {
+		want := name == "routine"
+		if got := p.Observe(m.vote, true, leader); got != want {
 			t.Errorf("%s: got %t, want %t", name, got, want)
 		}
 	}
