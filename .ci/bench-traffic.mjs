@@ -64,13 +64,13 @@ async function usageDuring (nodes, work = () => setTimeout(1000 * seconds)) {
 }
 
 /**
- * Funds a new seller, and submits its asks to a member.
+ * Funds a new seller, and submits its asks to all members at once. Each then has them in another order, and makes other bundles.
  * @param {string} binary
  * @param {string} home
- * @param {Node} node
+ * @param {Node[]} nodes
  * @param {string} key is the path of the seller's new key.
  */
-async function offer (binary, home, node, key) {
+async function offer (binary, home, nodes, key) {
   await run(binary, 'wallet', 'new', '--key', key)
   const signer = await readKeypairFile(key)
   const asSeller = ['--home', join(home, 'you'), '--key', key, '--yes']
@@ -78,18 +78,23 @@ async function offer (binary, home, node, key) {
 
   await run(binary, 'testnet', 'fund', signer.address, '--home', home)
   await run(binary, 'wallet', 'deposit', '1', 'TUSD', ...asSeller)
-  await waitUntil('the deposit counts', async () => (await ask(node, `wallets/${signer.address}`)).entries.length > 0)
+  await waitUntil('the deposit counts', async () => (await ask(nodes[0], `wallets/${signer.address}`)).entries.length > 0)
   await run(binary, 'intent', 'issue', 'sword', '--wait=settled', ...asSeller)
+  for (const node of nodes) await waitUntil('all know the item', async () => (await ask(node, `items/${item}`)).owner)
 
   const network = networkOf(await readNetworkFile(join(home, 'network.json')))
   const created = BigInt(Math.floor(Date.now() / 1000))
   const terms = { network: network.hash, from: signer.address, mint: network.mints[0].mint, item, created, expires: created + 3600n }
 
+  const bodies = []
   for (let first = 0; first < asksPerSeller; first += asksPerList) {
     const list = await Promise.all(Array.from({ length: asksPerList }, async (_, k) =>
       intentToJson(network, await signIntent(network, signer, { ...terms, kind: 'ask', amount: 1000n, nonce: BigInt(2 + first + k) }))))
-    await ask(node, 'intents', { method: 'POST', headers: { 'content-type': 'application/json' }, body: `{"intents":[${list.join()}]}` })
+    bodies.push(`{"intents":[${list.join()}]}`)
   }
+
+  const headers = { 'content-type': 'application/json' }
+  await Promise.all(bodies.map((body, k) => ask(nodes[k % nodes.length], 'intents', { method: 'POST', headers, body })))
 }
 
 /**
@@ -137,7 +142,7 @@ export function trafficRows ({ generator, paradox }, whileUp, load) {
       measure: async (/** @type {string} */ home, binary = paradox) => {
         await whileUp(home, ['--observers', 0], () => {}, binary)
         await withMembers(home, [binary], async (nodes) => {
-          for (let k = 0; k < sellers; k++) await offer(generator, home, nodes[0], join(home, `seller-${k}.json`))
+          for (let k = 0; k < sellers; k++) await offer(generator, home, nodes, join(home, `seller-${k}.json`))
           for (const node of nodes) {
             await waitUntil('all have the asks', async () => await metricOf(node, 'paradox_pool_intents') === sellers * asksPerSeller)
           }
