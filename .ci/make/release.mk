@@ -1,5 +1,5 @@
 ##@ Releases and deployment
-.PHONY: image push release cross wine qemu install-test compat-x402 compat-add sdl alerts
+.PHONY: image push release cross wine qemu install-test compat-x402 stories compat-add sdl alerts
 
 # A release depends only on these values and the source: the version, the commit and its date. dist/ lists the results.
 VERSION           ?= 0.7.0-dev
@@ -41,6 +41,11 @@ install-test: js-packages ## the last commit installs outside the checkout by go
 
 compat-x402: js-build clients/python/.venv/made ## the releases' own x402 tests against the checkout, on real networks
 	.ci/gotest -tags compat -count 1 -timeout 30m -run 'TestWhatReleasesTestedStillHolds/./x402' ./internal/compat -args -x402
+
+stories: SEEDS = 20
+stories: js-build clients/python/.venv/made ## fresh stories on the two newest releases and the checkout (SEEDS=20; FIRST and KIND replay a failure)
+	$(GO) test -tags compat -count 1 -timeout 60m -v -run TestStories ./internal/compat \
+	  -args -seeds $(SEEDS) -first $(or $(FIRST),$(shell date +%s)) -kind '$(KIND)'
 
 compat-add: ## add COMMIT to the releases that make compat checks
 	git rev-parse --verify '$(or $(COMMIT),$(error name the release: make compat-add COMMIT=…))^{commit}' >> internal/compat/releases.txt

@@ -3,6 +3,7 @@
 package compat
 
 import (
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -66,7 +67,13 @@ func (s suite) check(t *testing.T, cmd *exec.Cmd, accepted []string) {
 }
 
 // acceptedDifferences returns the names of a release's tests that differences.txt lets fail.
-func acceptedDifferences(t *testing.T, release tree) (names []string) {
+func acceptedDifferences(t *testing.T, release tree) []string {
+	return slices.Sorted(maps.Keys(listedReasons(t, release.name)))
+}
+
+// listedReasons returns the reasons that differences.txt gives for a release, by test or topic.
+func listedReasons(t *testing.T, release string) map[string]string {
+	reasons := map[string]string{}
 	list, err := os.ReadFile("differences.txt")
 	must(t, err)
 
@@ -75,11 +82,11 @@ func acceptedDifferences(t *testing.T, release tree) (names []string) {
 		case line[0] == '#':
 		case len(parts) != 3:
 			t.Fatalf("differences.txt: got %q, want releases | test | reason", line)
-		case slices.Contains(strings.Fields(parts[0]), release.name):
-			names = append(names, parts[1])
+		case slices.Contains(strings.Fields(parts[0]), release):
+			reasons[parts[1]] = parts[2]
 		}
 	}
-	return names
+	return reasons
 }
 
 // usesPrivate matches a test in Python or JavaScript that reaches past the names of a package.

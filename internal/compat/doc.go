@@ -17,4 +17,19 @@
 //   - behaviour. The release's own client tests, as far as they use only exported names, and its guides in docs/build
 //     run against the tree. differences.txt lists those that may fail, each with its reason. `make compat-x402` runs
 //     the live x402 tests each night.
+//
+// # Stories
+//
+// The two newest releases and the tree also run the same drawn stories, each with its own commands, nodes and clients:
+// right and wrong exports, payout sheets, invoices that are paid in parts, a market, a reader that polls a history,
+// and wishes with fields of the caller's own. Each step records what a script can see: the exit code, what was paid or
+// planned, and the members and order of JSON lists. It also knows its true outcome.
+//
+// The tree must be right wherever a release was right, and must not pay wrongly where a release stopped. The only
+// exception is an input that can have two true outcomes, at which the tree may stop. That stop, and any other
+// difference, needs a line in differences.txt. Once two versions have paid different amounts for an invoice, the rest
+// of that story is not compared.
+//
+// `make compat` runs three seeds, and checks that they find the known breaks of 0.6.0 if that release takes the tree's
+// place. `make stories` runs fresh seeds each night. A failure prints the options that replay it.
 package compat

@@ -37,10 +37,26 @@ func (tr tree) build(t *testing.T) tree {
 
 // eachRelease runs a check once per release, with the checkout to compare it to.
 func eachRelease(t *testing.T, check func(t *testing.T, release, current tree)) {
+	current := buildCheckout(t)
+
+	for _, commit := range releasedCommits(t) {
+		t.Run(commit[:7], func(t *testing.T) { check(t, buildRelease(t, commit), current) })
+	}
+}
+
+func buildCheckout(t *testing.T) tree {
 	root, err := filepath.Abs("../..")
 	must(t, err)
-	current := tree{"the checkout", root}.build(t)
 
+	return tree{"the checkout", root}.build(t)
+}
+
+func buildRelease(t *testing.T, commit string) tree {
+	return tree{commit[:7], unpack(t, "../..", commit)}.build(t)
+}
+
+// releasedCommits returns the commits of releases.txt, the oldest first.
+func releasedCommits(t *testing.T) []string {
 	list, err := os.ReadFile("releases.txt")
 	must(t, err)
 	commits := slices.DeleteFunc(lines(string(list)), func(line string) bool { return line[0] == '#' })
@@ -48,10 +64,7 @@ func eachRelease(t *testing.T, check func(t *testing.T, release, current tree)) 
 		t.Fatal("releases.txt names no release, want at least one")
 	}
 
-	for _, commit := range commits {
-		name := fmt.Sprintf("%.7s", commit)
-		t.Run(name, func(t *testing.T) { check(t, tree{name, unpack(t, root, commit)}.build(t), current) })
-	}
+	return commits
 }
 
 // unpack returns a directory with the files of a commit. It is in the user's cache directory, because
