@@ -244,14 +244,16 @@ func wrongCanceller(id intent.ID, old *intent.Signed) error {
 	return badInput("%s was signed by %s for %s; %s", id, old.SigningKey(), old.From, remedy)
 }
 
-// checkCancellable rejects the cancellation of an intent that has ended. It warns if the intent is decided: only if the chain
-// undoes that height does the intent become pending again, and only then does the cancel take effect.
+// checkCancellable rejects the cancellation of an intent that has ended. It warns if the intent is decided: only if
+// the chain undoes that height does the intent become pending again, and only then does the cancel take effect.
 func (k *intentSubmitter) checkCancellable(s *client.IntentStatus, id intent.ID) error {
 	switch s.State {
 	case client.Settled, client.Dropped:
-		return fmt.Errorf("%w: %s is %s: there is nothing left to withdraw; see paradox intent show %s", errRefused, id, s.State, id)
+		return fmt.Errorf("%w: %s is %s: there is nothing left to withdraw; see paradox intent show %s",
+			errRefused, id, s.State, id)
 	case client.Accepted:
-		k.a.note("%s is accepted: the committee has decided it, and this cancel counts only if the chain undoes that height.\n\n", id)
+		k.a.note("%s is accepted: the committee has decided it, "+
+			"and this cancel counts only if the chain undoes that height.\n\n", id)
 	case client.Pending:
 		if len(s.Confirmed) > 0 {
 			k.a.note("%s is confirmed and will settle: this cancel counts only if that confirmation becomes void.\n\n", id)

@@ -167,7 +167,12 @@ func newOpenAsk(o *client.OpenAsk) openAsk {
 		Expires                            int64
 	}
 	if json.Unmarshal(o.Intent, &f) == nil { // without its fields, an ask still has its id
-		out.Item, out.Quantity, out.Price, out.Mint, out.Seller, out.Expires = f.Item, f.Quantity, f.Amount, f.Mint, f.From, f.Expires
+		out.Item = f.Item
+		out.Quantity = f.Quantity
+		out.Price = f.Amount
+		out.Mint = f.Mint
+		out.Seller = f.From
+		out.Expires = f.Expires
 	}
 	return out
 }
@@ -200,7 +205,10 @@ func asksTable(w io.Writer, list []openAsk, mints []intent.Mint, book contacts) 
 		if key, err := intent.ParseKey(x.Seller); err == nil {
 			seller = book.Label(&key)
 		}
-		rows[i] = row{[]string{sanitize.Line(item), sanitize.Line(price), time.Unix(x.Expires, 0).UTC().Format("2006-01-02 15:04")}, [][2]string{{"seller", seller}, {"ask", x.ID.String()}}}
+		rows[i] = row{
+			[]string{sanitize.Line(item), sanitize.Line(price), time.Unix(x.Expires, 0).UTC().Format("2006-01-02 15:04")},
+			[][2]string{{"seller", seller}, {"ask", x.ID.String()}},
+		}
 	}
 	printRows(w, []string{"item", "price", "until (UTC)"}, rows)
 	fmt.Fprintln(w, "\nparadox intent buy ASK buys one.")

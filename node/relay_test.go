@@ -92,6 +92,7 @@ func BenchmarkObserverWithOneLink(b *testing.B) {
 
 		for k, node := range []int{0, members} {
 			c.confirmedAt(node, id)
+
 			waits[k] = append(waits[k], time.Since(began))
 		}
 	}

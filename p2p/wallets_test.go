@@ -38,6 +38,7 @@ func TestANodeGetsInAmongWallets(t *testing.T) {
 
 	for i := range 4 {
 		server.noteUse(busy)
+
 		idle = append(idle, dialAsWallet(t, address))
 		await(t, ctx, events, PeerDisconnected, idle[i])
 	}

@@ -184,6 +184,7 @@ func (r *running) publicFile() (http.HandlerFunc, error) {
 	for n := range r.settings.members() {
 		file.Bootstrap = append(file.Bootstrap, r.gateway.announce[n]+"/p2p/"+r.settings.Nodes[n].Peer)
 	}
+
 	file.Bootstrap = append(file.Bootstrap, r.gateway.webSocket+"/p2p/"+r.settings.Nodes[0].Peer)
 	if err := file.Validate(); err != nil {
 		return nil, fmt.Errorf("--public: %w", err)

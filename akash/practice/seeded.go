@@ -11,7 +11,7 @@ import (
 const (
 	eventOdds = 12
 	faultOdds = 10
-	// An outage lasts longer than a client repeats a request. outageOdds counts faults, not requests.
+	// outageOdds counts faults, not requests. An outage lasts longer than a client repeats a request.
 	outageOdds     = 4
 	outageRequests = 5
 	// drawnRepeats bounds the equal requests in a row that draw anything. Otherwise no long wait would come to its end.

@@ -31,7 +31,7 @@ const (
 	maxAddressLength = 512
 	maxCacheBytes    = 128 << 10
 
-	// A domain has the bounds that it has in a node (docs/spec/network.md).
+	// domainDepth and the next two bounds are the same as in a node (docs/spec/network.md).
 	domainDepth     = 2
 	domainAddresses = 32
 	domainTimeout   = 5 * time.Second
