@@ -84,9 +84,11 @@ func (r *Reader) checkOpen(item *Item) (isOpen bool) {
 		case !ok:
 		case open.abs() == item.value.abs() && hasSameSign:
 			item.Objections = before
+			r.contrastOf(k).hasOwed = true
+
 			return true
 		case isRest || (isOpenColumn && (isLess || !hasSameSign)):
-			r.object(item, r.isAboutRow(item), k, remedy())
+			r.objectToAmount(item, k, remedy())
 		case isOpenColumn && !r.form.Payments: // Outside an export, the row may be an instalment.
 			r.object(item, r.Side() != BothSides, k, remedy())
 		default:
@@ -134,6 +136,11 @@ func (r *Reader) objectToCredit(item *Item, column int) {
 		remedy = "a payout cannot pay a credit, so take it off an invoice's amount"
 	}
 
+	r.objectToAmount(item, column, remedy)
+}
+
+// objectToAmount has proof against a debt. Beside another payment, the column may describe its cause, such as a loan.
+func (r *Reader) objectToAmount(item *Item, column int, remedy string) {
 	if r.isDebt(item) {
 		r.object(item, true, column, remedy)
 	} else {

@@ -21,7 +21,7 @@ func (r *Reader) isRefund() bool {
 	return slices.ContainsFunc(slices.Concat(r.Cells(), r.layout.titles), refundPattern.MatchString)
 }
 
-// isAboutRow reports whether a paid or an open amount in another column is a part of the row's own amount.
+// isAboutRow reports whether a payment or a credit in another column applies to the row's own amount.
 func (r *Reader) isAboutRow(item *Item) bool { return r.isDebt(item) || !r.isRefund() }
 
 // A contrast has what one column says about different rows. "Rejected" may describe the cause of a payment,

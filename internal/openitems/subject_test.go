@@ -63,6 +63,7 @@ func TestAPaymentThatItsSheetCallsPaidIsStopped(t *testing.T) {
 		{"order", "Status", "Cancelled", "Rejected", "100 20"},
 		{"refund", "Status", "Cancelled", "Open", "100 20"},
 		{"refund", "Amount Paid", "100", "20", "100 20"},
+		{"loan", "Outstanding", "0", "900", "100 20"},
 		{"bounty", "Status", "Closed", "Open", "100 20"},
 		{"leave", "Type", "Paid", "Unpaid", "100 20"},
 		{"card", "Type", "Debit", "Credit", "100 20"},
