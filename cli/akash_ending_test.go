@@ -82,7 +82,7 @@ func TestAkashStatusFailsBeforeALeaseEnds(t *testing.T) {
 	s.expect(0, "runs", deployArgs("--yes")...)
 
 	for _, c := range []struct {
-		runway, unsettled, limit time.Duration // in hours
+		runway, unsettled, limit int // in hours
 		trial                    bool
 		code                     int
 		says                     string
@@ -95,9 +95,9 @@ func TestAkashStatusFailsBeforeALeaseEnds(t *testing.T) {
 	} {
 		server.SetTrial(c.trial)
 		server.Change(func(all []*akashtest.Deployment) {
-			all[0].Runway = c.runway * time.Hour
-			all[0].Unsettled = c.unsettled * time.Hour
-			all[0].RuntimeEnds = s.clock().Add(c.limit * time.Hour)
+			all[0].Runway = time.Duration(c.runway) * time.Hour
+			all[0].Unsettled = time.Duration(c.unsettled) * time.Hour
+			all[0].RuntimeEnds = s.clock().Add(time.Duration(c.limit) * time.Hour)
 		})
 		s.expect(c.code, c.says, "akash", "status")
 	}
