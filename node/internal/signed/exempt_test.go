@@ -6,6 +6,7 @@ var exempt = map[string]string{
 	`chain/internal/settling\.(kept\w+|sent)`:         ownDisk,
 	`chain/vault\.(followState|kept\w+)`:              ownDisk,
 	`chain/internal/watching\.kept\w+`:                ownDisk,
+	`cli/internal/facts\.cache`:                       ownDisk,
 	`node/archive\.Published`:                         ownDisk,
 	`node/(mempool|records|internal/unsettled)\.\w+`:  ownDisk,
 	`storage/pinning\.remotePin`:                      ownDisk,
