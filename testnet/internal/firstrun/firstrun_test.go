@@ -222,13 +222,16 @@ func TestTheReadmesNetworkPaysAndSurvivesKills(t *testing.T) {
 	u.expect(up, "testnet up")
 
 	network := u.launch(up + " " + *upFlags)
-	last := ""
+	printed := map[string]string{}
 
 	for _, line := range lines[1:] {
-		last = u.types(line)
+		printed[line] = u.types(line)
 	}
 
-	u.expect(last, "-30.1 TUSD")
+	throughPeers := lines[len(lines)-1]
+	u.expect(throughPeers, "--node peers")
+	u.expect(printed[throughPeers], "is settled")
+	u.expect(printed["paradox wallet history"], "-30.1 TUSD")
 	u.expect(string(readme), "`-30.1 TUSD`")
 	u.expect(u.types("paradox withdraw 10 TUSD --yes"), "withdrew 10 TUSD")
 
@@ -247,7 +250,7 @@ func TestTheReadmesNetworkPaysAndSurvivesKills(t *testing.T) {
 
 	network = u.launch(up + " --intents 0")
 	u.types("paradox pay 4 TUSD $bob --wait settled --yes")
-	u.expect(u.types("paradox balance --key bob.json"), "35.93 TUSD")
+	u.expect(u.types("paradox balance --key bob.json"), "30.925 TUSD")
 
 	if runtime.GOOS != "windows" { // There, Ctrl-C takes a console.
 		u.check(network.Process.Signal(os.Interrupt))
