@@ -4940,104 +4940,6 @@ async function* pages(nodes, path2, query, signal, most = mostPages) {
   }
 }
 
-// packages/client/dist/committees.js
-var createdAhead = 30n;
-function isBeforeLeast({ least }, proof) {
-  return proof !== void 0 && proof.epochs.length < (least?.epoch ?? 0);
-}
-var Committees = class {
-  settings;
-  /** The longest verified chain. It only grows. */
-  changes = [];
-  /** By node, the committee that a node of an earlier release names without a proof. */
-  claims = /* @__PURE__ */ new Map();
-  /** Set for good once a node's chain contradicts `changes`, because either may be the true one. */
-  fork;
-  constructor(settings) {
-    this.settings = settings;
-  }
-  /** Takes in an answer of /api/network. One that is malformed or does not verify is ignored. */
-  hear(a) {
-    const { file, least } = this.settings;
-    let epochs;
-    try {
-      if (!a.has("epochs")) {
-        const members = a.objects("members").map((m) => ({ key: m.key("key"), weight: m.number("weight") }));
-        this.claims.set(a.node, { epoch: a.number("epoch"), members });
-        return;
-      }
-      this.claims.delete(a.node);
-      epochs = parseEpochs(a.raw("epochs"));
-      verifyEpochs(file, epochs);
-      checkLeast(file, epochs, least);
-    } catch {
-      return;
-    }
-    try {
-      this.learn(epochs);
-    } catch (cause) {
-      const what = "the committee; keep only nodes whose members are those of `paradox vault status`";
-      const answers = [{ node: a.node, answer: cause.message }];
-      this.fork = new ParadoxError(PARADOX_ERROR__CLIENT__NODES_DISAGREE, { what, answers });
-    }
-  }
-  /** Throws if nodes have proved different members for one epoch. */
-  checkAgreed() {
-    if (this.fork !== void 0) {
-      throw this.fork;
-    }
-  }
-  newest() {
-    return verifyEpochs(this.settings.file, this.changes);
-  }
-  /** Reports whether an epoch is known to have ended. */
-  hasEnded(epoch) {
-    return epoch < this.changes.length;
-  }
-  /** Takes in a verified receipt. It throws for one that lies after the end of its epoch, or is of an ended one and older than its intent. */
-  admitReceipt(epochs, header2, created = 0n) {
-    const end = this.admit(epochs, header2.height);
-    if (end !== void 0 && header2.time > end.time) {
-      throw new Error(`it is signed by a past committee: its time is after the end of epoch ${end.epoch}`);
-    }
-    if (end !== void 0 && created > header2.time + createdAhead) {
-      throw new Error("it is signed by a past committee: the intent is newer than its receipt");
-    }
-  }
-  /** Takes in a verified confirmation, and reports whether its committee may still confirm. */
-  admitConfirmation(epochs, height) {
-    if (this.admit(epochs, height) !== void 0) {
-      return false;
-    }
-    try {
-      this.claims.forEach((claim) => checkLeast(this.settings.file, epochs, claim));
-      return true;
-    } catch {
-      return false;
-    }
-  }
-  /** Returns the header that ended the epoch of a proof, if one has. It throws for a height after that one. */
-  admit(epochs, height) {
-    this.learn(epochs);
-    const change = this.changes[epochs.length];
-    const end = change && decodeHeader(change.body);
-    if (end !== void 0 && height > end.height) {
-      throw new Error(`it is signed by a past committee: it is of height ${height}, and epoch ${end.epoch} ended with height ${end.height}`);
-    }
-    return end;
-  }
-  /** Keeps a verified chain if it continues the known one, and throws if it departs from it. */
-  learn(epochs) {
-    const at = epochs.findIndex((c, k) => encodeHex(c.body) !== encodeHex((this.changes[k] ?? c).body));
-    if (at >= 0) {
-      throw new Error(`its change to epoch ${at + 1} is not the one that was verified before`);
-    }
-    if (epochs.length > this.changes.length) {
-      this.changes = epochs;
-    }
-  }
-};
-
 // packages/client/dist/confirmed.js
 function readVoid(a) {
   if (!a.has("voided")) {
@@ -5067,7 +4969,7 @@ async function readConfirmed(settings, nodes, a, id, signal) {
     return counts ? { confirmed: { ...slice, confirmation } } : {};
   } catch (cause) {
     const detail = cause instanceof Error ? cause.message : String(cause);
-    if (isBeforeLeast(settings, confirmation)) {
+    if (committees.isOutdated(confirmation)) {
       throw a.wrong(`the confirmation of ${id}: ${detail}`);
     }
     throw new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `the confirmation of ${id}`, detail }, { cause });
@@ -5360,7 +5262,7 @@ function proven(settings, committees, a, value, id, created) {
     committees.admitReceipt(receipt.epochs, header2, committees.hasEnded(header2.epoch) ? created() : void 0);
   } catch (cause) {
     const detail = cause instanceof Error ? cause.message : String(cause);
-    throw isBeforeLeast(settings, receipt) ? a.wrong(`${claim}: ${detail}`) : lie(a, claim, detail, cause);
+    throw committees.isOutdated(receipt) ? a.wrong(`${claim}: ${detail}`) : lie(a, claim, detail, cause);
   }
   if (receipt.id !== id) {
     throw lie(a, claim, `its proof is that of ${receipt.id}`);
@@ -6735,6 +6637,109 @@ async function pendingWith(q, from, signer, nonce) {
   }
   return void 0;
 }
+
+// packages/client/dist/committees.js
+var createdAhead = 30n;
+var Committees = class {
+  settings;
+  /** The longest verified chain. It only grows. */
+  changes = [];
+  /** By node, the committee that a node of an earlier release names without a proof. */
+  claims = /* @__PURE__ */ new Map();
+  /** Set for good once a node's chain contradicts `changes`, because either may be the true one. */
+  fork;
+  constructor(settings) {
+    this.settings = settings;
+  }
+  /** Takes in an answer of /api/network. One that is malformed or does not verify is ignored. */
+  hear(a) {
+    const { file, least } = this.settings;
+    let epochs;
+    try {
+      if (!a.has("epochs")) {
+        const members = a.objects("members").map((m) => ({ key: m.key("key"), weight: m.number("weight") }));
+        this.claims.set(a.node, { epoch: a.number("epoch"), members });
+        return;
+      }
+      this.claims.delete(a.node);
+      epochs = parseEpochs(a.raw("epochs"));
+      verifyEpochs(file, epochs);
+      checkLeast(file, epochs, least);
+    } catch {
+      return;
+    }
+    try {
+      this.learn(epochs);
+    } catch (cause) {
+      const what = "the committee; keep only nodes whose members are those of `paradox vault status`";
+      const answers = [{ node: a.node, answer: cause.message }];
+      this.fork = new ParadoxError(PARADOX_ERROR__CLIENT__NODES_DISAGREE, { what, answers });
+    }
+  }
+  /** Throws if nodes have proved different members for one epoch. */
+  checkAgreed() {
+    if (this.fork !== void 0) {
+      throw this.fork;
+    }
+  }
+  newest() {
+    return verifyEpochs(this.settings.file, this.changes);
+  }
+  /** Reports whether an epoch is known to have ended. */
+  hasEnded(epoch) {
+    return epoch < this.changes.length;
+  }
+  /** Reports whether a proof is of an ended epoch before `least`. It is refused, but honest nodes have such proofs. */
+  isOutdated(proof) {
+    if (proof === void 0) {
+      return false;
+    }
+    const epoch = proof.epochs.length;
+    return this.hasEnded(epoch) && epoch < (this.settings.least?.epoch ?? 0);
+  }
+  /** Takes in a verified receipt. It throws for one that lies after the end of its epoch, or is of an ended one and older than its intent. */
+  admitReceipt(epochs, header2, created = 0n) {
+    const end = this.admit(epochs, header2.height);
+    if (end !== void 0 && header2.time > end.time) {
+      throw new Error(`it is signed by a past committee: its time is after the end of epoch ${end.epoch}`);
+    }
+    if (end !== void 0 && created > header2.time + createdAhead) {
+      throw new Error("it is signed by a past committee: the intent is newer than its receipt");
+    }
+  }
+  /** Takes in a verified confirmation, and reports whether its committee may still confirm. */
+  admitConfirmation(epochs, height) {
+    if (this.admit(epochs, height) !== void 0) {
+      return false;
+    }
+    try {
+      this.claims.forEach((claim) => checkLeast(this.settings.file, epochs, claim));
+      return true;
+    } catch {
+      return false;
+    }
+  }
+  /** Returns the header that ended the epoch of a proof, if one has. It throws for a height after that one. */
+  admit(epochs, height) {
+    this.learn(epochs);
+    const change = this.changes[epochs.length];
+    const end = change && decodeHeader(change.body);
+    if (end !== void 0 && height > end.height) {
+      throw new Error(`it is signed by a past committee: it is of height ${height}, and epoch ${end.epoch} ended with height ${end.height}`);
+    }
+    return end;
+  }
+  /** Keeps a verified chain if it continues the known one, and throws if it departs from it. */
+  learn(epochs) {
+    const at = epochs.findIndex((c, k) => encodeHex(c.body) !== encodeHex((this.changes[k] ?? c).body));
+    if (at >= 0) {
+      throw new Error(`its change to epoch ${at + 1} is not the one that was verified before`);
+    }
+    if (epochs.length > this.changes.length) {
+      this.changes = epochs;
+    }
+  }
+};
 
 // packages/client/dist/nodes.js
 var longestAnswer = 16 << 20;

@@ -9,11 +9,6 @@ import type { Answer } from './json.js';
 // How far an intent's time may be after that of its height, in seconds.
 const createdAhead = 30n;
 
-/** Reports whether a proof is of an epoch before `least`. It is refused, but an honest node has such proofs too. */
-export function isBeforeLeast({ least }: Settings, proof?: { readonly epochs: readonly Certificate[] }): boolean {
-  return proof !== undefined && proof.epochs.length < (least?.epoch ?? 0);
-}
-
 /** Committees keeps what a client has verified about the changes of a network's members (docs/spec/answers.md). */
 export class Committees {
   /** The longest verified chain. It only grows. */
@@ -66,6 +61,16 @@ export class Committees {
   /** Reports whether an epoch is known to have ended. */
   hasEnded(epoch: number): boolean {
     return epoch < this.changes.length;
+  }
+
+  /** Reports whether a proof is of an ended epoch before `least`. It is refused, but honest nodes have such proofs. */
+  isOutdated(proof?: { readonly epochs: readonly Certificate[] }): boolean {
+    if (proof === undefined) {
+      return false;
+    }
+
+    const epoch = proof.epochs.length;
+    return this.hasEnded(epoch) && epoch < (this.settings.least?.epoch ?? 0);
   }
 
   /** Takes in a verified receipt. It throws for one that lies after the end of its epoch, or is of an ended one and older than its intent. */

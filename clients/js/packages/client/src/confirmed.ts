@@ -1,7 +1,6 @@
 import { PARADOX_ERROR__CLIENT__NODE_LIED, ParadoxError, isAhead, parseConfirmation, verifyConfirmation } from '@phantom-paradox/core';
 import type { Confirmation, IntentId, Slice } from '@phantom-paradox/core';
 
-import { isBeforeLeast } from './committees.js';
 import type { Settings } from './config.js';
 import type { Answer } from './json.js';
 import type { Nodes } from './nodes.js';
@@ -55,7 +54,7 @@ export async function readConfirmed(settings: Settings, nodes: Nodes, a: Answer,
     return counts ? { confirmed: { ...slice, confirmation } } : {};
   } catch (cause) {
     const detail = cause instanceof Error ? cause.message : String(cause);
-    if (isBeforeLeast(settings, confirmation)) {
+    if (committees.isOutdated(confirmation)) {
       throw a.wrong(`the confirmation of ${id}: ${detail}`);
     }
     throw new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `the confirmation of ${id}`, detail }, { cause });

@@ -3,7 +3,6 @@ import {
 } from '@phantom-paradox/core';
 import type { Header, IntentId, Network, Receipt, RefusalCode, SignedIntent } from '@phantom-paradox/core';
 
-import { isBeforeLeast } from './committees.js';
 import type { Committees } from './committees.js';
 import type { Settings } from './config.js';
 import { readConfirmed, readVoid } from './confirmed.js';
@@ -228,7 +227,7 @@ function proven(
     committees.admitReceipt(receipt.epochs, header, committees.hasEnded(header.epoch) ? created() : undefined);
   } catch (cause) {
     const detail = cause instanceof Error ? cause.message : String(cause);
-    throw isBeforeLeast(settings, receipt) ? a.wrong(`${claim}: ${detail}`) : lie(a, claim, detail, cause);
+    throw committees.isOutdated(receipt) ? a.wrong(`${claim}: ${detail}`) : lie(a, claim, detail, cause);
   }
   if (receipt.id !== id) {
     throw lie(a, claim, `its proof is that of ${receipt.id}`);

@@ -72,6 +72,18 @@ test('no past committee proves what came after it', async () => {
   }
 });
 
+test('a proof from before the least committee bans its node only if the change is hidden', async () => {
+  const early = v.cases.filter((/** @type {any} */ c) => !(c.receipt ?? c.confirmation).epochs?.length);
+  assert.notEqual(early.length, 0);
+
+  for (const { name } of early) {
+    for (const [epochs, banned] of [[v.epochs, false], [[], true]]) {
+      const { client, verdict } = clientOf([{ epochs }], { least: newest });
+      assert.deepEqual([await verdict(name), client.nodes()[0]?.banned], ['refused', banned], name);
+    }
+  }
+});
+
 test('what nodes tell of the committee', async () => {
   const unsigned = v.fork.map((/** @type {object} */ e) => ({ ...e, certificate: { view: 0, signatures: [] } }));
   assert.equal(await clientOf([{ epochs: v.fork }, { epochs: v.epochs }]).verdict('a confirmation on a fork'), 'disagree');

@@ -108,14 +108,6 @@ test('a node that cannot read its own state is passed over without a ban', async
   assert.deepEqual(banned(), [false, false]);
 });
 
-test('a receipt from before the least committee is refused without a ban', async () => {
-  const { client, nodes, pay, banned } = setup({ least: { epoch: 1 } });
-  nodes.b.status = (asked) => nodes.a.status(asked);
-
-  await assert.rejects(client.status(await pay()), /past committee/);
-  assert.deepEqual(banned(), [false, false]);
-});
-
 test('a false proof counts against the node that sent it', async () => {
   const { client, nodes, pay, banned } = setup();
   const id = await pay();
