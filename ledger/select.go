@@ -85,6 +85,7 @@ func (o *Opening) Select(pool []Candidate, sp SelectParams) (*Selection, error) 
 	ev.apart = make([]bool, len(pool))
 	set = ev.withoutConflicts(set)
 	set = ev.withoutSuperseded(set, sp.Cutoffs)
+	set = ev.withoutExcessSales(set)
 	if err := ev.evaluate(set); err != nil {
 		return nil, err
 	}
