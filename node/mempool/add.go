@@ -184,7 +184,7 @@ func (p *Pool) refuse(s *intent.Signed, t *reservation, f funds) (victim *Entry,
 	if !ok {
 		other, ok = t.wallets.noncesOf(s.From, s.SigningKey())[nonceOf(s)]
 	}
-	if ok && (other.yieldsTo(s) || p.isDeadBid(other)) {
+	if ok && (other.yieldsTo(s) || p.isFailedBid(other)) {
 		return other, nil
 	}
 	if ok {

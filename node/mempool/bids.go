@@ -14,8 +14,11 @@ func (p *Pool) isBid(e *Entry) bool {
 	return ask != nil && ledger.AcceptsBid(&ask.Signed.Intent)
 }
 
-// isDeadBid reports whether a selection has found that a sale or the end of a session has ended a bid. Its nonce then
-// counts as free, and the next intent with that nonce takes its place. The caller holds p.mu.
-func (p *Pool) isDeadBid(e *Entry) bool {
-	return (e.Code == intent.AskTaken || e.Code == intent.NotTheOwner || e.outlivesSession()) && p.isBid(e)
+// isFailedBid reports whether a selection has found that a bid has ended or is not covered. Its nonce then counts as
+// free, as before its submission, and the next intent with that nonce takes its place. The caller holds p.mu.
+func (p *Pool) isFailedBid(e *Entry) bool {
+	hasEnded := e.Code == intent.AskTaken || e.Code == intent.NotTheOwner || e.outlivesSession()
+	isUncovered := e.Code == intent.Uncovered || e.Code == intent.SessionVolume
+
+	return (hasEnded || isUncovered) && e.ReservedBy == 0 && p.isBid(e)
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
-func TestOnlyADeadBidGivesUpItsNonce(t *testing.T) {
+func TestOnlyAFailedBidGivesUpItsNonce(t *testing.T) {
 	const bid = ledger.BidMemo + "1000 lot"
 
 	for name, c := range map[string]struct {
@@ -18,7 +18,7 @@ func TestOnlyADeadBidGivesUpItsNonce(t *testing.T) {
 	}{
 		"a superseded bid": {bid, intent.AskTaken, true},
 		"a new bid":        {bid, "", false},
-		"an uncovered bid": {bid, intent.Uncovered, false},
+		"an uncovered bid": {bid, intent.Uncovered, true},
 		"an ordinary buy":  {"", intent.AskTaken, false},
 	} {
 		p := open(t, newDisk(), openGate{})

@@ -202,6 +202,16 @@ func (p *Pool) ByNonce(from, signer intent.Key, nonce uint64) (Entry, bool) {
 	return Entry{}, false
 }
 
+// CancelOf returns the pooled cancel of a nonce of a signing key.
+func (p *Pool) CancelOf(from, signer intent.Key, nonce uint64) (Entry, bool) {
+	p.mu.RLock()
+	defer p.mu.RUnlock()
+	if e := p.wallets.noncesOf(from, signer)[nonceUse(nonce)|cancelBit]; e != nil && p.entries[e.ID] == e {
+		return *e, true
+	}
+	return Entry{}, false
+}
+
 // First returns the free intent with the lowest nonce among those of a wallet and mint for which match returns true.
 // It leaves out bids, since nothing waits behind one.
 func (p *Pool) First(wallet, mint intent.Key, match func(*Entry) bool) (Entry, bool) {
@@ -237,13 +247,13 @@ func (p *Pool) Covered(wallet, mint intent.Key, amount uint64) bool {
 
 // WalletNonces returns the nonces that the pool's intents of a signing key use. An intent that is being written does
 // not count: Get does not have it yet, so its wallet would conclude that another intent has taken the nonce.
-// Nor does a dead bid count.
+// Nor does a failed bid count.
 func (p *Pool) WalletNonces(from, signer intent.Key) map[uint64]bool {
 	out := map[uint64]bool{}
 	p.mu.RLock()
 	defer p.mu.RUnlock()
 	for use, e := range p.wallets.noncesOf(from, signer) {
-		if _, pooled := p.entries[e.ID]; pooled && !p.isDeadBid(e) {
+		if _, pooled := p.entries[e.ID]; pooled && !p.isFailedBid(e) {
 			out[uint64(use&^cancelBit)] = true
 		}
 	}
