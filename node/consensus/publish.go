@@ -70,6 +70,8 @@ func (e *Engine) publish() {
 		s.Why = "the vault has not been read yet"
 	case f.gate.Cut().Number == head.Number && f.gate.Cut() != head:
 		s.Why = errUnprovedCut.Error()
+	case m.Replays:
+		s.Why = "restoring the slices that it had confirmed before its start"
 	default:
 		s.Synced = true
 	}

@@ -104,3 +104,20 @@ func TestADepositCountsOnceItIsOldEnoughWithoutOtherTraffic(t *testing.T) {
 	s.vault.Pass(network.MaxCutMargin)
 	s.confirmed(id)
 }
+
+func TestAMemberIsNotSyncedBeforeItHasRestoredItsSlices(t *testing.T) {
+	s := newSlicer(t, 4)
+	id := s.confirm(1)
+
+	var restoring *Status
+	s.whileOff(func() {
+		s.follow()
+		s.publish()
+		restoring = s.Status.Status()
+	})
+	s.want("it has the slice at once", restoring.Union.Has(id), false)
+	s.want("it is synced without the slice", restoring.Synced, false)
+
+	s.wait("it is synced", func() bool { return s.Status.Status().Synced })
+	s.want("it has the slice then", s.union().Has(id), true)
+}
