@@ -13,7 +13,7 @@ const request = { ...order, reference: 'order 7' };
 const unreadable = { code: core.PARADOX_ERROR__CLIENT__UNREADABLE };
 
 /** Returns a client of two nodes, of which the second knows no intent. It shows those in `later` in version 4. */
-function setup (config = {}) {
+function setup () {
   const clock = fakeClock();
   const nodes = fakeNodes(['a', 'b'], clock);
   const later = new Set();
@@ -25,7 +25,7 @@ function setup (config = {}) {
     return url.includes('a.test') ? json(JSON.parse(await response.text(), upgrade), response.status) : response;
   };
   const onNotice = ({ error }) => notices.push(error.code);
-  const client = createParadoxClient({ nodes: nodes.addresses, network: file, fetch, clock, onNotice, ...config });
+  const client = createParadoxClient({ nodes: nodes.addresses, network: file, fetch, clock, onNotice });
 
   const history = [];
   const pay = async () => {
