@@ -140,7 +140,7 @@ func markAsk(
 		return "", buyable, err
 	}
 
-	canSell, err := outlook.CanStillSell(e.ID, &e.Signed.Intent, now)
+	canSell, err := outlook.CanStillSell(&e.Signed.Intent, now)
 	if canSell {
 		return wire.UnbuyableForNow, true, err
 	}
