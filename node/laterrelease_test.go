@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/phantom-paradox/paradox/chain/settle"
 	client "github.com/phantom-paradox/paradox/clients/go"
@@ -94,6 +95,51 @@ func TestAnIntentOfALaterFormatIsUnreadable(t *testing.T) {
 	page, err := c.dialLater(asks[0]).Asks(t.Context(), nil, "")
 	if err != nil || len(page.Asks) != 1 || !slices.Equal(page.Unreadable, asks[:1]) {
 		t.Errorf("the asks: got %+v, %v, want one listed and %s unreadable", page, err, asks[0])
+	}
+}
+
+func TestAnUnreadableSessionStopsNoOther(t *testing.T) {
+	c := newCluster(t, 1)
+	c.start(0)
+	w := c.wallet(0, 1_000_000)
+	key := c.wallet(1, 0)
+	c.seen()
+
+	// The sessions stay pending behind a payment that lacks funds.
+	c.take(0, c.pay(w, key, 9_000_000))
+
+	now := time.Now().Unix()
+	revoke := intent.Intent{
+		Network: c.net.Hash, Kind: intent.Revoke, From: w.Public, To: &key.Public, Created: now, Expires: now + 500,
+	}
+	session := revoke
+	session.Kind = intent.Session
+	session.Mint = &c.file.Mints[0].Mint
+	session.MaxVolume = 5
+	session.Actions = []intent.Action{"pay"}
+
+	box, err := c.dialLater(c.take(0, c.sign(w, session))...).OpenOutbox(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer box.Close()
+
+	var signed []intent.Kind
+
+	owner := box.Owner(c.file, func(i *intent.Intent) (*intent.Signed, error) {
+		signed = append(signed, i.Kind)
+		return c.signAs(w.Key, *i), nil
+	})
+	if sent := owner.Send(t.Context(), session); sent.Err != nil || sent.Code != "" {
+		t.Fatalf("another session: got %+v, want it admitted", sent)
+	}
+
+	if sent := owner.Send(t.Context(), revoke); sent.Err == nil && sent.Code == "" {
+		t.Errorf("the revoke: got %+v, want a failure, since the unreadable session is left", sent)
+	}
+
+	if want := []intent.Kind{intent.Session, intent.Cancel, intent.Revoke}; !slices.Equal(signed, want) {
+		t.Errorf("got the signatures %v, want %v", signed, want)
 	}
 }
 

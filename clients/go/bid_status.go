@@ -134,16 +134,20 @@ func isNotFound(err error) bool {
 }
 
 // holder returns the unsettled intent that has the nonce of another, a cancel before others, or nil. sure is false if
-// the node's list was cut.
+// the node's list was cut, or has an unreadable intent.
 func (t *Trader) holder(ctx context.Context, of *intent.Intent) (holder *intent.Intent, sure bool, err error) {
 	w, err := t.Node.Wallet(ctx, of.From)
 	if err != nil {
 		return nil, false, err
 	}
 
+	sure = len(w.Pending) < maxPendingShown
+
 	for _, id := range w.Pending[:min(len(w.Pending), maxPendingShown)] {
 		switch s, err := t.owner().show(ctx, id); {
 		case isNotFound(err):
+		case errors.Is(err, ErrUnreadable):
+			sure = false
 		case err != nil:
 			return nil, false, err
 		case s.signed.From != of.From || s.signed.Nonce != of.Nonce || s.signed.SigningKey() != of.SigningKey():
@@ -152,7 +156,7 @@ func (t *Trader) holder(ctx context.Context, of *intent.Intent) (holder *intent.
 		}
 	}
 
-	return holder, len(w.Pending) < maxPendingShown, nil
+	return holder, sure, nil
 }
 
 // freeForBids returns how many of count nonces from first on a lot or a bid can use.

@@ -203,11 +203,16 @@ func (o *Owner) show(ctx context.Context, id intent.ID) (shown, error) {
 	return shown{IntentStatus: s, signed: signed}, nil
 }
 
-// showOwn returns those of some intents that a wallet has signed itself and that are not dropped.
+// showOwn returns those of some intents that a wallet has signed itself and that are not dropped. If one is
+// unreadable, it returns the others with ErrUnreadable.
 func (o *Owner) showOwn(ctx context.Context, wallet intent.Key, ids []intent.ID) (list []shown, err error) {
+	var unreadable error
+
 	for _, id := range ids {
 		switch s, err := o.show(ctx, id); {
 		case errors.Is(err, ErrUnknown): // It was evicted meanwhile.
+		case errors.Is(err, ErrUnreadable):
+			unreadable = err
 		case err != nil:
 			return nil, err
 		case s.State != Dropped && s.signed.From == wallet && s.signed.Signer == nil:
@@ -215,5 +220,5 @@ func (o *Owner) showOwn(ctx context.Context, wallet intent.Key, ids []intent.ID)
 		}
 	}
 
-	return list, nil
+	return list, unreadable
 }

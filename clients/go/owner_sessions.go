@@ -14,6 +14,8 @@ import (
 type keyState struct {
 	listed         []Session
 	opens, revokes []shown
+	// unreadable is set if an intent of a later format may be missing from opens or revokes.
+	unreadable error
 }
 
 func (k *keyState) lists(key intent.Key) bool {
@@ -39,11 +41,17 @@ func (o *Owner) readKey(ctx context.Context, draft *intent.Intent) (*keyState, e
 	}
 
 	list, err := o.showOwn(ctx, draft.From, ids)
+	if err != nil && !errors.Is(err, ErrUnreadable) {
+		return nil, err
+	}
+
 	ofKind := func(kind intent.Kind) []shown {
 		return only(list, func(s shown) bool { return s.signed.Kind == kind && *s.signed.To == *draft.To })
 	}
 
-	return &keyState{listed: w.Sessions, opens: ofKind(intent.Session), revokes: ofKind(intent.Revoke)}, err
+	return &keyState{
+		listed: w.Sessions, opens: ofKind(intent.Session), revokes: ofKind(intent.Revoke), unreadable: err,
+	}, nil
 }
 
 func only[T any](list []T, keep func(T) bool) []T {
@@ -198,8 +206,12 @@ func (o *Owner) cancelSessions(ctx context.Context, revoke *intent.Intent) (*Sen
 	}
 
 	last, err := o.cancel(ctx, revoke, free...)
-	if err != nil || revocable {
+	if err != nil {
 		return nil, err
+	}
+
+	if revocable || k.unreadable != nil {
+		return nil, k.unreadable
 	}
 
 	for _, s := range k.opens {

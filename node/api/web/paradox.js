@@ -5726,17 +5726,23 @@ var Inquiry = class {
     const { floor, next, taken } = await askNonces(this.nodes, wallet2, signer, this.signal);
     return { floor, isFree: (n) => next !== 0n && n >= next && n <= floor + reach && !taken.has(n) };
   }
-  /** Returns the unsettled intent that has the nonce of another, a cancel before others. `sure` is false if the node's list was cut. */
+  /** Returns the unsettled intent that has the nonce of another, a cancel before others. `sure` is false if one may be missed. */
   async holder(of) {
     const ids = await this.nodes.ask({ path: `/api/wallets/${of.from}?limit=1`, signal: this.signal }, (a) => a.texts("pending"));
     let holder;
+    let sure = ids.length < maxPendingShown;
     for (const id of ids.slice(0, maxPendingShown)) {
-      const { intent: i } = await this.status(parseIntentId(id));
+      const status = await this.status(parseIntentId(id)).catch(keepUnreadable);
+      if (isUnreadable(status)) {
+        sure = false;
+        continue;
+      }
+      const i = status.intent;
       if (i?.from === of.from && i.nonce === of.nonce && signingKey(i) === signingKey(of) && holder?.kind !== "cancel") {
         holder = i;
       }
     }
-    return { holder, sure: ids.length < maxPendingShown };
+    return { holder, sure };
   }
   /** Returns an item's owner after all that is confirmed, and the time of the height in which that wallet last parted with it, or 0. */
   async item(item) {
@@ -6509,11 +6515,14 @@ var Owner = class {
   }
   /** Cancels the pending sessions of a key. If that leaves nothing to revoke, it returns the last cancel. */
   async beforeRevoke(key) {
-    const { listed, opens } = await this.changes(key);
+    const { listed, opens, unreadable: unreadable3 } = await this.changes(key);
     const isListed = listed.some((s) => s.key === key);
     const prompt = this.parts.settings.file.params.prompt_sessions !== void 0;
     const kept = prompt && !isListed ? opens.find(isHeld) ?? opens.find((s) => s.state === "pending" && s.why === void 0) : void 0;
     const cancel = await this.cancelAll(opens.filter((s) => (s !== kept || opens.length > 1) && !isHeld(s)));
+    if (unreadable3 !== void 0) {
+      throw unreadable3;
+    }
     if (isListed || kept !== void 0) {
       return void 0;
     }
@@ -6566,14 +6575,19 @@ var Owner = class {
       // a node before version 0.6.0
     }));
     const found = { session: [], revoke: [] };
+    let unreadable3;
     for (const id of ids) {
-      const status = await this.status(parseIntentId(id));
+      const status = await this.status(parseIntentId(id)).catch(keepUnreadable);
+      if (isUnreadable(status)) {
+        unreadable3 = status;
+        continue;
+      }
       const { intent: i, state } = status;
       if ((i?.kind === "session" || i?.kind === "revoke") && i.from === this.signer.address && i.to === key && state !== "dropped") {
         found[i.kind].push(state === "settled" ? { ...status, state: "accepted" } : status);
       }
     }
-    return { listed, opens: found.session, revokes: found.revoke };
+    return { listed, opens: found.session, revokes: found.revoke, unreadable: unreadable3 };
   }
   /** Cancels intents, and returns the last cancel. It skips those that have ended or are being cancelled. */
   async cancelAll(list2) {

@@ -12,6 +12,7 @@ import type { Session } from './sessions.js';
 import { fetchStatus, isStalled } from './status.js';
 import type { IntentStatus } from './status.js';
 import type { NetworkTime } from './time.js';
+import { isUnreadable, keepUnreadable } from './unreadable.js';
 
 /** What has become of a bid. One that is `over` cannot be accepted now; only a withdrawal or its expiry makes that final. */
 export interface BidStatus {
@@ -73,17 +74,24 @@ export class Inquiry {
     return { floor, isFree: (n) => next !== 0n && n >= next && n <= floor + reach && !taken.has(n) };
   }
 
-  /** Returns the unsettled intent that has the nonce of another, a cancel before others. `sure` is false if the node's list was cut. */
+  /** Returns the unsettled intent that has the nonce of another, a cancel before others. `sure` is false if one may be missed. */
   async holder(of: Intent): Promise<{ holder: Intent | undefined; sure: boolean }> {
     const ids = await this.nodes.ask({ path: `/api/wallets/${of.from}?limit=1`, signal: this.signal }, (a) => a.texts('pending'));
     let holder: Intent | undefined;
+    let sure = ids.length < maxPendingShown;
     for (const id of ids.slice(0, maxPendingShown)) {
-      const { intent: i } = await this.status(parseIntentId(id));
+      const status = await this.status(parseIntentId(id)).catch(keepUnreadable);
+      if (isUnreadable(status)) {
+        sure = false;
+        continue;
+      }
+
+      const i = status.intent;
       if (i?.from === of.from && i.nonce === of.nonce && signingKey(i) === signingKey(of) && holder?.kind !== 'cancel') {
         holder = i;
       }
     }
-    return { holder, sure: ids.length < maxPendingShown };
+    return { holder, sure };
   }
 
   /** Returns an item's owner after all that is confirmed, and the time of the height in which that wallet last parted with it, or 0. */

@@ -11,6 +11,7 @@ import { readSession } from './sessions.js';
 import type { Session } from './sessions.js';
 import { fetchStatus, isStalled } from './status.js';
 import type { IntentStatus } from './status.js';
+import { isUnreadable, keepUnreadable } from './unreadable.js';
 import type { SentIntent } from './wishes.js';
 
 // The live sessions that a wallet can have (docs/spec/batch.md).
@@ -27,6 +28,15 @@ export interface OwnerParts {
 
 /** The status of a session or a revoke that has not ended. */
 type Change = IntentStatus & { readonly state: 'pending' | 'accepted'; readonly intent: SignedIntent<SessionIntent | RevokeIntent> };
+
+/** The sessions of a wallet, and its unsettled sessions and revokes of one key. */
+interface Changes {
+  readonly listed: Session[];
+  readonly opens: Change[];
+  readonly revokes: Change[];
+  /** Set if an intent of a later format is left out. */
+  readonly unreadable: Error | undefined;
+}
 
 const isHeld = (s: IntentStatus): boolean => s.state === 'accepted' || s.confirmed !== undefined;
 
@@ -65,7 +75,7 @@ export class Owner {
 
   /** Cancels the pending sessions of a key. If that leaves nothing to revoke, it returns the last cancel. */
   async beforeRevoke(key: Key): Promise<SentIntent | undefined> {
-    const { listed, opens } = await this.changes(key);
+    const { listed, opens, unreadable } = await this.changes(key);
     const isListed = listed.some((s) => s.key === key);
 
     // With prompt_sessions a node takes the revoke of a pending session, which must then open for the revoke to settle.
@@ -73,6 +83,9 @@ export class Owner {
     const kept = prompt && !isListed ? (opens.find(isHeld) ?? opens.find((s) => s.state === 'pending' && s.why === undefined)) : undefined;
     // Of several, a leader may have taken any, so none is spared.
     const cancel = await this.cancelAll(opens.filter((s) => (s !== kept || opens.length > 1) && !isHeld(s)));
+    if (unreadable !== undefined) {
+      throw unreadable;
+    }
     if (isListed || kept !== undefined) {
       return undefined;
     }
@@ -125,7 +138,7 @@ export class Owner {
   }
 
   /** Returns the wallet's sessions, and its unsettled sessions and revokes of a key. */
-  private async changes(key: Key): Promise<{ listed: Session[]; opens: Change[]; revokes: Change[] }> {
+  private async changes(key: Key): Promise<Changes> {
     const { listed, ids } = await this.parts.nodes.ask({ path: `/api/wallets/${this.signer.address}?limit=1`, signal: this.signal }, (a) => ({
       listed: a.objects('sessions').map(readSession),
       ids: a.has('pending_sessions')
@@ -134,14 +147,20 @@ export class Owner {
     }));
 
     const found = { session: [] as Change[], revoke: [] as Change[] };
+    let unreadable: Error | undefined;
     for (const id of ids) {
-      const status = await this.status(parseIntentId(id));
+      const status = await this.status(parseIntentId(id)).catch(keepUnreadable);
+      if (isUnreadable(status)) {
+        unreadable = status;
+        continue;
+      }
+
       const { intent: i, state } = status;
       if ((i?.kind === 'session' || i?.kind === 'revoke') && i.from === this.signer.address && i.to === key && state !== 'dropped') {
         found[i.kind].push((state === 'settled' ? { ...status, state: 'accepted' } : status) as Change); // the list is from before its height
       }
     }
-    return { listed, opens: found.session, revokes: found.revoke };
+    return { listed, opens: found.session, revokes: found.revoke, unreadable };
   }
 
   /** Cancels intents, and returns the last cancel. It skips those that have ended or are being cancelled. */

@@ -119,3 +119,16 @@ test('a false proof counts against the node that sent it', async () => {
   assert.equal((await client.status(id)).state, 'accepted');
   assert.deepEqual(banned(), [true, false]);
 });
+
+test('an unreadable pending session stops neither a new one nor its cancel', async () => {
+  const { client, nodes, later } = setup();
+  const wish = { signer: ann, key: ben.address, mint: mint.symbol, maxVolume: '1', actions: ['pay'] };
+  const ids = [(await client.openSession(wish)).id];
+  later.add(ids[0]);
+  nodes.a.wallet = () => json({ sessions: [], pending_sessions: ids.map((id) => ({ id, key: ben.address })) });
+
+  ids.push((await client.openSession({ ...wish, maxVolume: '2' })).id);
+  await client.revokeSession({ signer: ann, key: ben.address });
+
+  assert.deepEqual([...nodes.a.intents.values()].map((i) => i.kind).slice(-2), ['cancel', 'revoke']);
+});
