@@ -120,13 +120,22 @@ func addCreditNote(s *story, e *export) bool {
 	return true
 }
 
-// addUnnumberedDebt adds a row that has only a party and an amount. It could be a subtotal if it equals a sum.
+// addUnnumberedDebt adds a row without a number. It could be a subtotal if it equals a sum.
 func addUnnumberedDebt(s *story, e *export) bool {
 	amount := pick(s, 46, e.truth["Acme"], e.truth["Acme"])
 	e.isAmbiguous = amount == e.truth["Acme"]
 	e.truth["Acme"] += amount
 
-	return addBareRow(e, "Acme", amount)
+	if !addBareRow(e, "Acme", amount) {
+		return false
+	}
+
+	// A sum of several rows that also lacks their descriptions is a subtotal to any reader, and addTotal draws it.
+	if e.isAmbiguous && len(e.items["Acme"]) > 1 {
+		e.trailer = truebooks.Item{Total: int(amount)}.Fill(e.layout.Row, "Acme")
+	}
+
+	return true
 }
 
 func addTotal(s *story, e *export) bool {
@@ -181,6 +190,7 @@ func splitIntoInstalments(_ *story, e *export) bool {
 
 func repeatRow(s *story, e *export) bool {
 	e.trailer = pick(s, e.items["Acme"]...).Fill(e.layout.Row, "Acme")
+	e.isAmbiguous = len(e.trailer) > 1 // Its lines then add up to more than the invoice, and either may be wrong.
 
 	return true
 }

@@ -17,8 +17,10 @@ type invoice struct {
 	// booked is the invoice in the firm's books, and rest is what is truly open.
 	booked truebooks.Item
 	rest   int
-	// unbooked says how the latest payment that the books lack was made, or is empty.
+	// unbooked is the kind of the latest payment that the books lack, or empty.
 	unbooked string
+	// paidDirectly is the sum of the payments outside rounds, whose records do not have the invoice's total.
+	paidDirectly float64
 }
 
 // payInvoices draws the life of an invoice. It ends early if the invoice is overpaid.
@@ -81,6 +83,7 @@ func (i *invoice) payDirectly() {
 		seen.truth = amounts{"Acme": float64(amount)}
 	}
 
+	i.paidDirectly += seen.got["Acme"]
 	i.enter(seen, topic, "a payment with a "+how)
 }
 
@@ -90,6 +93,9 @@ func (i *invoice) payByRound() {
 	if i.booked.Open() > 0 {
 		e.items["Acme"] = []truebooks.Item{i.booked}
 	}
+
+	// Without totals, a list does not show whether a part that was paid directly is booked.
+	e.isAmbiguous = i.layout.LacksTotal && i.paidDirectly > 0 && i.paidDirectly < float64(i.booked.Total)
 
 	flags := fmt.Sprint("--round month-", len(i.steps), pick(i.story, "", "", " --yes"))
 	if funds := pick(i.story, 20, 60, 100); funds < i.rest {
