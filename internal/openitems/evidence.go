@@ -52,6 +52,8 @@ func (r *Reader) objectToState(item *Item, column int, state string) {
 	switch {
 	case item.Part.IsInvoice:
 		r.object(item, true, column, remedy)
+	case isIn(cancelled, state) && r.isRefund():
+		r.object(item, false, column, remedy)
 	case isIn(withdrawn, state) || (r.layout.isType(column) && isIn(notOwed, state)):
 		r.objectByContrast(item, column, remedy)
 	case isIn(creditFlagTitles, state):
@@ -141,9 +143,12 @@ func (r *Reader) objectToCredit(item *Item, column int) {
 
 // objectToAmount has proof against a debt. Beside another payment, the column may describe its cause, such as a loan.
 func (r *Reader) objectToAmount(item *Item, column int, remedy string) {
-	if r.isDebt(item) {
+	switch {
+	case r.isDebt(item):
 		r.object(item, true, column, remedy)
-	} else {
+	case r.isRefund():
+		r.object(item, false, column, remedy)
+	default:
 		r.objectByContrast(item, column, remedy)
 	}
 }
@@ -183,7 +188,8 @@ func (r *Reader) checkPaid(item *Item) {
 		case isYes(cell) || (isDate && !r.form.Payments):
 			r.object(item, true, k, "--where "+userfile.Quote(r.layout.titles[k]+"=")+" keeps the rows where it is empty")
 		case isNumber && !paid.abs().exceeds(item.value.abs()):
-			r.object(item, r.isAboutRow(item), k, "--column amount=TITLE reads what is open")
+			meansYes := cell == "1"
+			r.object(item, meansYes || r.isAboutRow(item), k, "--column amount=TITLE reads what is open")
 		case isDate || isNumber:
 			r.noteOnce(item, k, "is not taken for a payment of the row")
 		}

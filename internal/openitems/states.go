@@ -16,10 +16,11 @@ const (
 		" paidearly paidoff fullysettled credited fullycredited uncollectible baddebt beglichen paye payee réglé réglée" +
 		" soldé soldée lettré litige enlitige pagada pagato pagata betaald voldaan betwist betald zapłacona" +
 		" onhold hold blocked gesperrt"
-	// withdrawn and inactive are also the states of orders, tickets and contracts, for which something can be owed.
-	withdrawn = "cancel cancelled canceled deleted reversed rejected refunded duplicate" +
-		" storniert storno annulé annulée anulado anulada cancelado cancelada annullato annullata geannuleerd"
-	inactive = withdrawn + " closed draft awaitingapproval pendingapproval needsapproval toapprove unapproved" +
+	// The next three are also the states of orders, tickets and contracts, for which something can be owed.
+	cancelled = "cancel cancelled canceled storniert storno annulé annulée anulado anulada cancelado cancelada" +
+		" annullato annullata geannuleerd"
+	withdrawn = cancelled + " deleted reversed rejected refunded duplicate"
+	inactive  = withdrawn + " closed draft awaitingapproval pendingapproval needsapproval toapprove unapproved" +
 		" notapproved unposted proforma entwurf brouillon borrador bozza concept"
 	partlyOwed = "partial partiallypaid partlypaid partpaid paidinpart teilbezahlt teilweisebezahlt creditnoteissued" +
 		" debitnoteissued"

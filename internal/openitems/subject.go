@@ -45,13 +45,21 @@ func (r *Reader) contrastOf(column int) *contrast {
 // noteOwed records the columns that call the latest row owed.
 func (r *Reader) noteOwed() {
 	for _, k := range slices.Concat(r.layout.states, r.layout.signs, r.layout.flags) {
-		cell := strings.ToLower(r.cell(k))
-		isUnmarked := slices.Contains(r.layout.flags, k) && !isYes(cell) && cell != "1"
-		isLeave := r.layout.isType(k) && cell == "unpaid"
-
 		if c := r.contrastOf(k); !c.hasOwed {
-			c.hasOwed = isUnmarked || cell == "+" || (isIn(owed, stateOf(cell)) && !isLeave)
+			c.hasOwed = r.callsOwed(k)
 		}
+	}
+}
+
+// callsOwed reports whether a state, a sign or a flag calls the latest row owed.
+func (r *Reader) callsOwed(column int) bool {
+	switch cell := strings.ToLower(r.cell(column)); {
+	case slices.Contains(r.layout.flags, column):
+		return !isYes(cell) && cell != "1"
+	case r.layout.isType(column) && (cell == "" || cell == "unpaid"): // The latter is a type of leave.
+		return false
+	default: // Many sheets mark only the exceptions.
+		return cell == "" || cell == "+" || isIn(owed, stateOf(cell))
 	}
 }
 
@@ -60,7 +68,7 @@ func (r *Reader) objectByContrast(item *Item, column int, remedy string) {
 	text := r.objection(column, remedy)
 	item.add(false, text)
 
-	if c := r.contrastOf(column); !r.isRefund() && len(c.objections) < maxSeen {
+	if c := r.contrastOf(column); len(c.objections) < maxSeen {
 		c.objections[item.Line] = text
 	}
 }

@@ -59,6 +59,10 @@ func TestAPaymentThatItsSheetCallsPaidIsStopped(t *testing.T) {
 		{"part", "Sign", "+", "-", "100 stop"},
 		{"part", "Dr/Cr", "Cr", "Dr", "100 stop"},
 		{"refund", "Status", "Paid", "Cancelled", "stop 20"},
+		{"wage", "Status", "Cancelled", "", "stop 20"},
+		{"refund", "Paid", "1", "0", "stop 20"},
+		{"refund", "Status", "Refunded", "Pending", "stop 20"},
+		{"reimbursement", "Status", "Rejected", "Approved", "stop 20"},
 
 		{"order", "Status", "Cancelled", "Rejected", "100 20"},
 		{"refund", "Status", "Cancelled", "Open", "100 20"},
