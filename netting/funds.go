@@ -9,6 +9,9 @@ import (
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
+// maxFundWarnings bounds the warnings about funds. Further ones would only repeat them.
+const maxFundWarnings = 100
+
 // ReadFunds reads a CSV of party and amount for [Flows.SetOff]. If an amount has more decimal places than
 // the list, the list's sums get them too. Rows in another currency are skipped with a warning.
 func (d *Debts) ReadFunds(r io.Reader, o ListOptions) (map[string]Int128, error) {
@@ -72,13 +75,15 @@ func (d *Debts) addFund(amounts map[string]userfile.Amount, f openitems.Fund) er
 
 	amounts[party] = f.Amount
 
+	if f.Hidden != "" && len(d.Warnings) < maxFundWarnings {
+		d.Warnings = append(d.Warnings, fmt.Sprintf("line %d of the funds: %s", f.Line, f.Hidden))
+	}
+
 	return nil
 }
 
 func (d *Debts) warnOfFunds(f openitems.Fund, why string) {
-	const most = 100 // The rest would only repeat them.
-
-	if len(d.Warnings) < most {
+	if len(d.Warnings) < maxFundWarnings {
 		d.Warnings = append(d.Warnings, fmt.Sprintf("line %d of the funds does not count: it %s", f.Line, why))
 	}
 }

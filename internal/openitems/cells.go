@@ -1,11 +1,12 @@
 package openitems
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
-	"github.com/phantom-paradox/paradox/internal/invoicename"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
@@ -27,7 +28,8 @@ func cellName(item *Item, column int) string { return "cell " + userfile.CellNam
 
 // takeDisplays gives the cells of the latest row the values that their user sees.
 func (r *Reader) takeDisplays(item *Item) {
-	item.stored, _ = r.figureIn(item.Cells[r.amount])
+	item.stored, _ = r.figureIn(r.figureText(r.amountCell(item), item.Cells[r.amount]))
+	r.setAside(item)
 
 	for k, text := range r.Cells() {
 		r.Cells()[k] = r.seenText(r.describe(item, k), k, text)
@@ -45,39 +47,63 @@ func (r *Reader) seenText(c userfile.Cell, column int, stored string) string {
 		return ""
 	case c.Kind == userfile.DateCell && use == selecting && c.Shown != "":
 		return c.Shown
-	case c.Plain == "" || use == selecting:
-		return stored
-	case c.Kind == userfile.DateCell || r.options.RoundAsShown:
+	case c.Kind == userfile.DateCell:
+		return cmp.Or(c.Plain, stored)
+	case r.options.RoundAsShown && c.Plain != "" && use != selecting:
 		return c.Plain
+	case c.Kind == userfile.TextCell && column == r.Index(r.amount):
+		return r.WithoutGrouping(stored)
+	case use == confirming, use == deciding && !slices.Contains(r.layout.states, column):
+		return r.figureText(c, stored)
 	}
 
 	return stored
 }
 
-// isUnfilled reports whether a row has only formulas without results and no party, as those of a template do.
-func (r *Reader) isUnfilled(item *Item) bool {
+// figureText returns the text of a cell in the form in which figureIn reads its number, if it has one.
+func (r *Reader) figureText(c userfile.Cell, text string) string {
+	if c.Kind != userfile.NumberCell {
+		return r.WithoutGrouping(text)
+	}
+
+	number, _, _ := strings.Cut(text, " ") // A format can add a word, as in "1 Yes".
+
+	return number
+}
+
+// skipUnfilled reports whether a row has no party and no value, as the spare rows of a template do.
+func (r *Reader) skipUnfilled(item *Item) bool {
+	mayNameParty := func(i int) bool {
+		c := r.describe(item, r.Index(i))
+		return item.Cells[i] != "" || c.Kind == userfile.UncalculatedCell || c.Merge != nil
+	}
+
+	if len(r.parties) == 0 || slices.ContainsFunc(r.parties, mayNameParty) {
+		return false
+	}
+
 	for k, text := range r.Cells() {
-		if text != "" && r.describe(item, k).Kind != userfile.UncalculatedCell {
+		if c := r.describe(item, k); text != "" && c.HasValue() && r.figureText(c, text) != "0" {
 			return false
 		}
 	}
 
-	return len(r.parties) > 0 && !slices.ContainsFunc(r.parties, func(i int) bool {
-		c := r.describe(item, r.Index(i))
-		return c.Kind == userfile.UncalculatedCell || c.Merge != nil
-	})
+	r.Reading.Skip(item.Line, "no party and no amount")
+
+	return true
 }
+
+const recalculate = "open the workbook in a spreadsheet, recalculate it (Ctrl+Shift+F9 in LibreOffice), and save it"
 
 // fault returns why a cell has no value that can count and what to do, or "".
 func (r *Reader) fault(item *Item, column int) string {
 	switch c := r.describe(item, column); {
 	case c.Kind == userfile.UncalculatedCell:
-		return cellName(item, column) + " has a formula that was never calculated; open the workbook in a spreadsheet, " +
-			"recalculate it (Ctrl+Shift+F9 in LibreOffice), and save it"
+		return cellName(item, column) + " has a formula that was never calculated; " + recalculate
 	case c.Kind == userfile.ErrorCell && !r.isSelected(column):
 		return fmt.Sprintf("%s shows the error %s; correct its formula, or type its value",
 			cellName(item, column), userfile.Quote(r.cell(column)))
-	case c.Kind == userfile.DateCell && r.holdsMoney(column):
+	case c.Kind == userfile.DateCell && r.expectsAmount(column, c.Shown):
 		return fmt.Sprintf("%s shows %s, but holds a date or a time; format it as a number, and type the amount again",
 			cellName(item, column), userfile.Quote(c.Shown))
 	}
@@ -85,12 +111,20 @@ func (r *Reader) fault(item *Item, column int) string {
 	return ""
 }
 
-// holdsMoney reports whether a column can only have amounts. One that is called "Paid" or "Open" can have dates.
-func (r *Reader) holdsMoney(column int) bool {
+// expectsAmount reports whether a date stands in the place of an amount. A column such as "Paid" or "Open" can have
+// real dates, so there it must also be shown like an amount.
+func (r *Reader) expectsAmount(column int, shown string) bool {
 	title := cellOf(r.layout.unread, column)
-	isOpen := slices.Contains(r.layout.open, column) || slices.Contains(r.layout.rests, column)
+	_, looksLikeAmount := r.figureIn(shown)
 
-	return column == r.Index(r.amount) || moneyPattern.MatchString(title) || (isOpen && !isIn("open offen", title))
+	switch {
+	case column == r.Index(r.amount) || moneyPattern.MatchString(title):
+		return true
+	case slices.Contains(r.layout.payments, column) || isIn("open offen", title):
+		return looksLikeAmount
+	}
+
+	return slices.Contains(r.layout.open, column) || slices.Contains(r.layout.rests, column)
 }
 
 // checkAmountCell refuses an amount that is not a figure, and names the cell in any other error about it.
@@ -102,12 +136,24 @@ func (r *Reader) checkAmountCell(item *Item) {
 		item.Amount = userfile.Amount{}
 		item.BadAmount = &userfile.Error{Line: item.Line, Problem: fault}
 	} else if e, ok := errors.AsType[*userfile.Error](item.BadAmount); ok {
-		e.Problem = item.amountCell + ": " + e.Problem
+		e.Problem = item.amountCell + ": " + e.Problem + r.amountRemedy(item)
 	}
 
 	if c := r.amountCell(item); !r.options.RoundAsShown {
 		item.rounded = c.Plain
 	}
+}
+
+// amountRemedy returns the end of an error about an amount that cannot be read, or "".
+func (r *Reader) amountRemedy(item *Item) string {
+	switch c := r.amountCell(item); {
+	case c.Merge != nil && item.Cells[r.amount] == "":
+		return fmt.Sprintf("; it is merged over %s, so unmerge it, and keep the header in one row", c.Merge)
+	case c.Plain != "" && !r.options.RoundAsShown:
+		return "; --round-as-shown counts it as " + c.Plain
+	}
+
+	return ""
 }
 
 // checkCells objects to the cells of a selected row that cannot count as they are seen.
@@ -126,10 +172,12 @@ func (r *Reader) checkCells(item *Item) {
 		}
 	}
 
-	c := r.amountCell(item)
-	if c.IsSum && !invoicename.IsNumber(item.ownName) && !r.selected.whole.isZero() {
-		item.add(true, item.amountCell+" adds up other rows, which count already; leave its row out with --where")
+	if r.isSumFormula(item) && !r.selected.whole.isZero() {
+		item.add(true, item.amountCell+` adds up other rows, which count already; write "Total" in place of its party, `+
+			"or type the amount if it is a debt")
 	}
+
+	c := r.amountCell(item)
 
 	switch stored := item.Cells[r.amount]; {
 	case c.Kind != userfile.NumberCell || c.Shown == "":

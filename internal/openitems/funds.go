@@ -3,6 +3,7 @@ package openitems
 import (
 	"errors"
 	"io"
+	"strings"
 
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
@@ -17,12 +18,12 @@ type Fund struct {
 	Amount userfile.Amount
 	// Units are what the row says about its currency, the column mint included. They are valid during one call.
 	Units []userfile.Unit
-	// IsHidden reports whether a workbook hides the row or its amount.
-	IsHidden bool
+	// Hidden is a warning if a workbook hides the row or a part of it, and else empty.
+	Hidden string
 }
 
 // ReadFunds calls take for each row of a file with the columns party, amount and, optionally, mint.
-// Of the options, only the currencies and those about workbooks apply.
+// Of the options, only the currencies, the contacts and those about workbooks apply.
 func ReadFunds(in io.Reader, o Options, tokens []string, take func(Fund) error) error {
 	r, err := NewReader(userfile.Limit(in, maxFundsBytes), Form{Payments: true, Columns: []userfile.Column{
 		{Names: []string{"party"}, Others: []string{"company", "name", "wallet", "address", "debtor"}},
@@ -30,7 +31,7 @@ func ReadFunds(in io.Reader, o Options, tokens []string, take func(Fund) error) 
 		{Names: []string{"mint", "currency", "asset", "token"}, Optional: true, ByTitle: true, Unit: true},
 	}}, Options{
 		Mapping: userfile.Mapping{Currencies: o.Currencies, IsWorkbook: o.IsWorkbook, Cells: o.Cells},
-		Hidden:  o.Hidden, SkipHidden: o.SkipHidden, RoundAsShown: o.RoundAsShown,
+		Hidden:  o.Hidden, SkipHidden: o.SkipHidden, RoundAsShown: o.RoundAsShown, IsContact: o.IsContact,
 	})
 
 	for err == nil {
@@ -64,12 +65,15 @@ func takeFund(r *Reader, take func(Fund) error) error {
 		return item.BadAmount
 	case item.Cells[0] == "":
 		return &userfile.Error{Line: item.Line, Problem: "it names no party"}
+	case strings.HasPrefix(item.Doubt, hides):
+		return &userfile.Error{Line: item.Line, Problem: item.Doubt}
 	}
 
-	fund := Fund{
-		Line: item.Line, Party: item.Cells[0], Amount: item.Amount, Units: r.Units(item.Amount),
-		IsHidden: r.options.Hidden[item.Line] || r.amountCell(&item).IsHidden,
+	fund := Fund{Line: item.Line, Party: item.Cells[0], Amount: item.Amount, Units: r.Units(item.Amount)}
+	if strings.HasPrefix(item.Guess, hides) {
+		fund.Hidden = item.Guess
 	}
+
 	if err := take(fund); err != nil {
 		return &userfile.Error{Line: item.Line, Problem: item.Explain(err).Error()}
 	}

@@ -4,11 +4,19 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/phantom-paradox/paradox/internal/invoicename"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
 // hides begins each objection to something hidden.
 const hides = "the workbook hides "
+
+// hiddenReason is why --skip-hidden skips a row.
+const hiddenReason = "hidden in the workbook"
+
+func (r *Reader) skipsAsHidden(item *Item) bool {
+	return r.options.SkipHidden && r.options.Hidden[item.Line]
+}
 
 // checkHidden objects to a selected row that the workbook hides in whole or in part.
 func (r *Reader) checkHidden(item *Item) {
@@ -25,12 +33,37 @@ func (r *Reader) checkHidden(item *Item) {
 			"or read another column with --column amount=TITLE", item.amountCell))
 	}
 
-	for _, i := range r.parties {
-		if r.describe(item, r.Index(i)).IsHidden {
+	for i, c := range r.form.Columns {
+		if (i < r.amount || c.Unit) && r.describe(item, r.Index(i)).IsHidden {
 			item.add(false, fmt.Sprintf(hides+"its %s in %s; unhide that to check it",
-				r.form.Columns[i].Names[0], cellName(item, r.Index(i))))
+				c.Names[0], cellName(item, r.Index(i))))
 		}
 	}
+}
+
+// checkHiddenLine objects to an invoice of which the workbook hides only some lines. item is one of its later lines.
+func (r *Reader) checkHiddenLine(item *Item) {
+	if r.options.Hidden[item.Line] == r.bill.isHidden {
+		return
+	}
+
+	const problem = hides + "some lines of this invoice, whose amount includes them; hide all of its lines or none"
+
+	r.objectLate(r.bill.line, r.options.SkipHidden, problem)
+
+	if r.options.SkipHidden && r.exclusion(item) == "" { // Otherwise a visible debt would be left out.
+		item.Err = &userfile.Error{Line: item.Line, Problem: problem}
+	}
+}
+
+// isSumFormula reports whether a row has no number of its own, and an amount whose formula adds up other rows.
+func (r *Reader) isSumFormula(item *Item) bool {
+	return r.amountCell(item).IsSum && !invoicename.IsNumber(item.ownName)
+}
+
+// sumsVisibleRows reports whether a row's formula adds up the rows that a filter shows, whatever its label is.
+func (r *Reader) sumsVisibleRows(item *Item) bool {
+	return r.isSumFormula(item) && r.visible.hasStored(item.stored) && !r.all.hasStored(item.stored)
 }
 
 // refuseFilteredTotal objects to a total of the visible rows, and to the hidden rows that it shows are not meant.

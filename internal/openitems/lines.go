@@ -13,6 +13,8 @@ type bill struct {
 	// key is what all its rows have in common, and line is that of the first, or 0 if that does not count.
 	key  string
 	line int
+	// isHidden reports whether a workbook hides its first row.
+	isHidden bool
 	// title is that of the column of the lines' own amounts.
 	title string
 	// sum is that of the lines, and charges has those of their taxes by column.
@@ -40,6 +42,7 @@ func (r *Reader) skipLine(item *Item) bool {
 		r.closeBill()
 		r.bill = bill{
 			key: key, title: r.layout.titles[r.layout.line], total: r.whole(item), charges: map[int]figure{},
+			isHidden: r.options.Hidden[item.Line],
 		}
 	}
 

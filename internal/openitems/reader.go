@@ -50,6 +50,8 @@ type Item struct {
 	// ownName and ownCells lack the labels that are merged into the row, which a subtotal gets as well as a debt.
 	ownName  string
 	ownCells []string
+	// aside has, by column, the texts that a workbook has to the right of its table.
+	aside map[int]string
 }
 
 // Name returns what the list calls the row, or "".
@@ -67,6 +69,9 @@ type Reader struct {
 	// amount and reference are indexes of columns; the latter may be -1. parties are those that the file has.
 	amount, reference int
 	parties           []int
+
+	// line is that of the latest row.
+	line int
 
 	// These belong to the latest header.
 	header        int
@@ -147,6 +152,8 @@ func (r *Reader) Next() (Item, error) {
 		if r.header != r.HeaderLine() {
 			r.takeHeader()
 		}
+
+		r.line = row.Line
 
 		item := Item{Row: row}
 		if r.fill(&item) {
@@ -265,12 +272,17 @@ func (r *Reader) fill(item *Item) bool {
 	item.ownName = item.Name()
 	item.ownCells = r.Cells()
 
-	if r.skipTotal(item) || r.skipHeading(item) || (isWorkbook && r.isUnfilled(item)) {
+	if r.skipTotal(item) || r.skipHeading(item) || (isWorkbook && r.skipUnfilled(item)) {
 		return false
 	}
 
 	if isWorkbook && item.Err == nil {
 		r.spreadMerges(item)
+	}
+
+	if item.Err != nil && r.skipsAsHidden(item) {
+		r.Reading.Skip(item.Line, hiddenReason)
+		return false
 	}
 
 	if item.Err != nil {
@@ -289,7 +301,12 @@ func (r *Reader) fill(item *Item) bool {
 
 // count adds a row with an amount to the sums and checks it, and reports whether the caller gets it.
 func (r *Reader) count(item *Item) bool {
-	if r.skipLine(item) || r.skipSubtotal(item) {
+	if r.skipLine(item) {
+		r.checkHiddenLine(item)
+		return item.Err != nil
+	}
+
+	if r.skipSubtotal(item) {
 		return false
 	}
 
@@ -315,6 +332,7 @@ func (r *Reader) count(item *Item) bool {
 	if r.options.Cells != nil {
 		r.checkCells(item)
 		r.checkMerges(item)
+		r.checkUntitled(item)
 	}
 
 	r.selected.add(item)
@@ -403,7 +421,7 @@ func (r *Reader) skipHeading(item *Item) bool {
 	}
 
 	texts := slices.DeleteFunc(slices.Clone(r.Cells()), func(cell string) bool { return cell == "" })
-	if len(texts) != 1 || !strings.ContainsFunc(texts[0], unicode.IsLetter) {
+	if len(texts) != 1 || len(item.aside) > 0 || !strings.ContainsFunc(texts[0], unicode.IsLetter) {
 		return false
 	}
 

@@ -113,6 +113,8 @@ type Options struct {
 	SkipHidden, RoundAsShown bool
 	// Paid and PayAgain name the rows for which a mapping file answers whether an earlier payment was theirs.
 	Paid, PayAgain []string
+	// IsContact reports whether a name is in the user's contacts. It may be nil.
+	IsContact func(name string) bool
 	// WithSkipped also returns the invoices that are not selected or have nothing open, as [Item.Skipped].
 	WithSkipped bool
 }

@@ -42,10 +42,24 @@ func (r *Reader) filters(flag string, conditions []Condition) (list []filter) {
 	return list
 }
 
+// valueFor returns the folded cell of the latest row that a filter tests. A workbook's number or date has several
+// spellings, and the filter can name any of them.
+func (r *Reader) valueFor(f filter) string {
+	if r.options.Cells != nil {
+		for _, spelling := range r.options.Cells.Cell(r.line, f.column).Spellings {
+			if value := fold(spelling); f.is[value] || f.isNot[value] {
+				return value
+			}
+		}
+	}
+
+	return fold(r.cell(f.column))
+}
+
 // exclusion returns why the user has not selected the latest row, or "". Values of one column are alternatives.
 func (r *Reader) exclusion(item *Item) string {
-	if r.options.SkipHidden && r.options.Hidden[item.Line] {
-		return "hidden in the workbook"
+	if r.skipsAsHidden(item) {
+		return hiddenReason
 	}
 
 	for _, f := range r.where {
@@ -53,7 +67,7 @@ func (r *Reader) exclusion(item *Item) string {
 			continue
 		}
 
-		if value := fold(r.cell(f.column)); f.isNot[value] || (len(f.is) > 0 && !f.is[value]) {
+		if value := r.valueFor(f); f.isNot[value] || (len(f.is) > 0 && !f.is[value]) {
 			return fmt.Sprintf("%s is %s", userfile.Quote(r.layout.titles[f.column]), userfile.Quote(r.cell(f.column)))
 		}
 	}
@@ -63,13 +77,13 @@ func (r *Reader) exclusion(item *Item) string {
 
 // isSelected reports whether the user has asked for the value that a column has in the latest row.
 func (r *Reader) isSelected(column int) bool {
-	return slices.ContainsFunc(r.where, func(f filter) bool { return f.column == column && f.is[fold(r.cell(column))] })
+	return slices.ContainsFunc(r.where, func(f filter) bool { return f.column == column && f.is[r.valueFor(f)] })
 }
 
 // isMarkedAsCredit reports whether any condition of --credit holds for the latest row.
 func (r *Reader) isMarkedAsCredit() bool {
 	return slices.ContainsFunc(r.credit, func(f filter) bool {
-		value := fold(r.cell(f.column))
+		value := r.valueFor(f)
 
 		return f.is[value] || len(f.isNot) > 1 || (len(f.isNot) == 1 && !f.isNot[value])
 	})

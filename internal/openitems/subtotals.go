@@ -15,13 +15,14 @@ const maxGroups = 100_000
 // A group has the rows between the same parties since their last subtotal.
 type group struct {
 	rows int
-	// whole also has the rows before that subtotal.
-	sum, whole figure
+	// all has the sums of its rows, and visible of those that a workbook does not hide.
+	all, visible sums
 	// last has the cells of the latest row.
 	last    []string
 	balance balance
-	// subtotals counts those of the same parties so far.
+	// subtotals counts those of the same parties so far, and hasLabel reports whether one is labelled.
 	subtotals int
+	hasLabel  bool
 
 	// head has the cells of the first row, if that has no number and so may be the sum of the others.
 	head      []string
@@ -144,8 +145,16 @@ func (r *Reader) skipSubtotal(item *Item) bool {
 	g := r.groupOf(item)
 	mayBeSum := !item.value.isZero() && (!invoicename.IsNumber(item.ownName) || hasTotalLabel(item.ownName))
 
-	if mayBeSum && len(g.last) > 0 && r.checkSubtotal(item, g) {
-		*g = group{whole: g.whole, last: g.last, subtotals: g.subtotals + 1}
+	grade := notSubtotal
+	if mayBeSum && len(g.last) > 0 {
+		grade = r.checkSubtotal(item, g)
+	}
+
+	if r.policy.skips(grade) {
+		*g = group{
+			all: g.all.nextSection(), visible: g.visible.nextSection(), last: g.last,
+			subtotals: g.subtotals + 1, hasLabel: g.hasLabel || grade == labelled,
+		}
 		r.hasSubtotals = true
 		r.Reading.Skip(item.Line, "a total, which equals the sum of its rows")
 
@@ -163,11 +172,17 @@ func (r *Reader) skipSubtotal(item *Item) bool {
 	g.balance = latest
 
 	g.rows++
-	g.sum = g.sum.plus(item.value)
-	g.whole = g.whole.plus(item.value)
-	g.last = append(g.last[:0], item.ownCells...)
+	g.all.add(item)
 
-	if g.headLine > 0 && g.sum.minus(g.headValue) == g.headValue {
+	if !r.options.Hidden[item.Line] {
+		g.visible.add(item)
+	}
+
+	if grade == notSubtotal { // The next subtotal must be compared with a row that is clearly a debt.
+		g.last = append(g.last[:0], item.ownCells...)
+	}
+
+	if g.headLine > 0 && g.all.section.minus(g.headValue) == g.headValue {
 		r.checkHead(item, g)
 	}
 
@@ -189,42 +204,63 @@ func (r *Reader) checkHead(item *Item, g *group) {
 	}
 }
 
-// checkSubtotal reports whether a row is certainly the sum of its group, and objects if it may be.
-func (r *Reader) checkSubtotal(item *Item, g *group) bool {
-	isSum := (g.rows > 0 && item.value.isNear(g.sum)) || item.value.isNear(g.whole)
+// checkSubtotal returns the grade of a row, and objects if it may be the sum of its group but is not skipped.
+func (r *Reader) checkSubtotal(item *Item, g *group) grade {
+	isSum := g.all.isNear(item) || (r.options.SkipHidden && g.visible.isNear(item))
 	isExport := r.Side() != BothSides
 
 	if !isSum && !isExport {
-		return false
+		return notSubtotal
 	}
 
 	like := r.likenessOf(item, item.ownCells, g.last)
-	isSuspect, isProof := r.weighSum(item, like, g.rows)
-
-	if isSum && isExport && like >= likeBare && !invoicename.IsNumber(item.ownName) {
-		grade := r.gradeOf(item, like, g)
-		r.survey.found[grade] = true
-		r.survey.lacksDates = r.survey.lacksDates || r.lacksDate(g)
-
-		if grade >= r.policy.skipFrom {
-			return true
-		}
-	}
-
-	text := "its amount is the sum of its parties' rows above it; " + sumRemedy
 	if !isSum {
-		isSuspect = like >= likeLabelled
-		isProof = like >= likeBare && (r.hasSubtotals || slices.ContainsFunc(item.ownCells, isLabel))
-		text = fmt.Sprintf("it looks like a subtotal, but its party's rows above it add up to %s; %s", g.whole, sumRemedy)
+		r.checkUnequalSubtotal(item, g, like)
+		return notSubtotal
 	}
 
-	if like == likeSum {
+	looksLikeSum := like >= likeBare || (like > likeDebt && r.amountCell(item).IsSum)
+
+	grade := notSubtotal
+	if isExport && looksLikeSum && !invoicename.IsNumber(item.ownName) {
+		grade = r.gradeOf(item, like, g)
+		r.noteSubtotal(grade, g)
+	}
+
+	const text = "its amount is the sum of its parties' rows above it; " + sumRemedy
+
+	// The file's own total can clear a second rent. It cannot clear more, because it may include subtotals by mistake.
+	isCleared := r.policy.isConfirmed && g.rows <= 1 && grade <= repeatsOne
+
+	switch isSuspect, isProof := r.weighSum(item, like, g.rows); {
+	case r.policy.skips(grade):
+	case like == likeSum:
 		item.add(isProof, text)
-	} else if isSuspect {
-		r.suspect(item, isProof && (!r.policy.isConfirmed || g.rows > 1), text)
+	case isSuspect:
+		r.suspect(item, isProof && !isCleared, text)
 	}
 
-	return false
+	return grade
+}
+
+// checkUnequalSubtotal objects to a row that looks like a subtotal, but does not have the sum of its group.
+func (r *Reader) checkUnequalSubtotal(item *Item, g *group, like likeness) {
+	if g.visible.isNear(item) && (like == likeSum || r.amountCell(item).IsSum) {
+		r.refuseFilteredTotal(item)
+		return
+	}
+
+	text := fmt.Sprintf("it looks like a subtotal, but its party's rows above it add up to %s; "+
+		"look for a missing row, or give it a number if it is a debt", g.all.whole)
+
+	switch like {
+	case likeSum:
+		item.add(r.hasSubtotals || slices.ContainsFunc(item.ownCells, isLabel), text)
+	case likeBare:
+		r.suspect(item, r.hasSubtotals, text)
+	case likeLabelled:
+		r.suspect(item, false, text)
+	}
 }
 
 // weighSum tells what follows if a row has the sum of some others. Two equal amounts are common.

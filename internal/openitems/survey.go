@@ -18,11 +18,15 @@ const maxSurveyed = 16 << 20
 type grade int
 
 const (
+	notSubtotal grade = iota
 	// repeatsOne means that it has the amount of a single row, and sumsSeveral that it has the sum of several.
-	repeatsOne grade = iota
+	repeatsOne
 	sumsSeveral
-	// certain means that it has a label, or lacks what each document in the books has.
-	certain
+	// lacksDetails means that it also lacks the type or the date that each document in the books has.
+	lacksDetails
+	// calculated means that its formula adds up rows, and labelled that it is called a total. Both are certain.
+	calculated
+	labelled
 )
 
 // A subtotalPolicy says which rows with the sum of others are skipped. The zero value skips all of them.
@@ -33,13 +37,36 @@ type subtotalPolicy struct {
 	isConfirmed bool
 }
 
+func (p subtotalPolicy) skips(g grade) bool { return g != notSubtotal && g >= p.skipFrom }
+
 // A survey has what one pass over an export has shown about its subtotals.
 type survey struct {
-	// found tells which grades occur, and lacksDates whether such a row lacks the date of the rows above it.
-	found      [certain + 1]bool
+	// found counts the rows of each grade.
+	found [labelled + 1]int
+	// lacksDates reports whether such a row lacks the date of the rows above it.
 	lacksDates bool
+	// hasThirdCopy reports whether a party's first subtotal is repeated at once, as a third rent would be.
+	hasThirdCopy bool
 	// endsInTotal reports whether the last row is a total of all rows that count.
 	endsInTotal bool
+}
+
+// hasAny reports whether a row has one of some grades.
+func (s *survey) hasAny(grades ...grade) bool {
+	return slices.ContainsFunc(grades, func(g grade) bool { return s.found[g] > 0 })
+}
+
+// noteSubtotal adds the latest row to the survey.
+func (r *Reader) noteSubtotal(grade grade, g *group) {
+	r.survey.found[grade]++
+
+	switch {
+	case grade == labelled:
+	case r.lacksDate(g):
+		r.survey.lacksDates = true
+	case grade == repeatsOne && g.rows == 0 && g.subtotals == 1:
+		r.survey.hasThirdCopy = true
+	}
 }
 
 // gradeOf returns the grade of the latest row, which has the sum of a group.
@@ -49,8 +76,12 @@ func (r *Reader) gradeOf(item *Item, like likeness, g *group) grade {
 	})
 
 	switch {
-	case like == likeSum, r.amountCell(item).IsSum, lacksType && r.layout.isOpen, g.rows > 1 && r.lacksDate(g):
-		return certain
+	case like == likeSum:
+		return labelled
+	case r.amountCell(item).IsSum:
+		return calculated
+	case lacksType && r.layout.isOpen, g.rows > 1 && r.lacksDate(g):
+		return lacksDetails
 	case g.rows > 1:
 		return sumsSeveral
 	}
@@ -75,17 +106,28 @@ func (r *Reader) lacksDate(g *group) bool {
 // choosePolicy returns the policy that a total confirms, or else the one that the export's other parties suggest.
 func choosePolicy(export []byte, form Form, o Options) subtotalPolicy {
 	r, isConfirmed := rehearse(export, form, o, repeatsOne)
-	if isConfirmed || (!r.survey.found[repeatsOne] && !r.survey.found[sumsSeveral] && len(export) < maxSurveyed) {
+	isCut := len(export) == maxSurveyed
+	hasDoubt := isCut || r.survey.hasAny(repeatsOne, sumsSeveral, lacksDetails)
+
+	if isConfirmed || !hasDoubt {
 		return subtotalPolicy{}
 	}
 
-	for _, skipFrom := range []grade{sumsSeveral, certain} {
+	plausible := r.lowestPlausibleGrade(isCut)
+
+	// Several rows without details are no coincidence, so no total can turn them into debts.
+	highest := calculated
+	if r.survey.found[lacksDetails] > 1 {
+		highest = max(plausible, lacksDetails)
+	}
+
+	for skipFrom := sumsSeveral; skipFrom <= highest; skipFrom++ {
 		if _, isConfirmed := rehearse(export, form, o, skipFrom); isConfirmed {
 			return subtotalPolicy{skipFrom: skipFrom, isConfirmed: true}
 		}
 	}
 
-	return subtotalPolicy{skipFrom: r.lowestPlausibleGrade(len(export) == maxSurveyed)}
+	return subtotalPolicy{skipFrom: plausible}
 }
 
 // rehearse reads an export to its end, and reports whether --expect-total or its own total confirms that reading.
@@ -99,21 +141,32 @@ func rehearse(export []byte, form Form, o Options, skipFrom grade) (_ *Reader, i
 	return r, errors.Is(err, io.EOF) && (r.hasExpectedTotal() || r.survey.endsInTotal)
 }
 
-// lowestPlausibleGrade judges a finished survey: a report that has subtotals has one for every party. isCut means
-// that the survey has ended early, so that the last party may lack its subtotal.
+// lowestPlausibleGrade judges a finished survey: a report that has subtotals ends every party's rows with one, and
+// labels all of them or none. isCut means that the survey has ended early, so that a party may lack its subtotal.
 func (r *Reader) lowestPlausibleGrade(isCut bool) grade {
+	s := &r.survey
+	showsSubtotals := s.hasAny(sumsSeveral, lacksDetails, calculated) || (s.lacksDates && len(r.groups) > 1)
+
 	lowest := sumsSeveral
-	if r.survey.found[sumsSeveral] || r.survey.found[certain] || (r.survey.lacksDates && len(r.groups) > 1) {
+	if showsSubtotals && !s.hasThirdCopy {
 		lowest = repeatsOne
+	}
+
+	if isCut {
+		return lowest
 	}
 
 	for _, g := range r.groups {
 		switch {
-		case isCut || g.sum.isZero():
-		case g.rows > 1 && g.subtotals == 0:
-			return certain
-		default:
-			lowest = sumsSeveral
+		case g.subtotals > 0 && !g.hasLabel && s.hasAny(labelled):
+			lowest = max(lowest, lacksDetails)
+		case g.all.section.isZero(): // The party's rows end with a subtotal.
+		case g.subtotals > 0:
+			lowest = max(lowest, lacksDetails)
+		case g.rows > 1:
+			return calculated
+		default: // Some reports have no subtotal for a single row.
+			lowest = max(lowest, sumsSeveral)
 		}
 	}
 

@@ -49,6 +49,8 @@ func TestTheWholeFileTellsASubtotalFromADebt(t *testing.T) {
 	const (
 		rent  = "PO,Amount\nB,N1,P1,500\nB,,,500\n"
 		parts = "PO,Amount\nB,N1,P1,2\nB,N2,P2,3\nB,,,5\n"
+		dated = "Date,Amount\nB,N1,2026-11-03,2\nB,N2,2026-11-04,3\nB,,,5\n"
+		other = "C,N3,2026-11-03,7\nC,N4,2026-11-04,1\n"
 	)
 
 	for _, c := range [][3]string{
@@ -62,7 +64,19 @@ func TestTheWholeFileTellsASubtotalFromADebt(t *testing.T) {
 		{rent + "C,N2,P2,7\nC,,,7", "", "500 stop 7 stop"},
 		{rent + "C,N2,P2,7\nC,N3,P3,1\nC,,,8", "", "500 7 1"},
 		{"PO,Amount\nB,,,500\nB,N1,P1,500", "1000", "500 500"},
+		{rent + "C,N2,P2,7\nC,Total,,7", "", "500 stop 7"},
+		{rent + "B,,,500\nC,N2,P2,7\nC,N3,P3,1\nC,,,8", "", "500 stop 500 7 1"},
+		{rent + "B,,,1000", "1000", "500 500"},
 
+		{dated, "", "2 3"},
+		{dated, "10", "2 3 5"},
+		{dated + other, "", "2 3 stop 7 1"},
+		{dated + other, "13", "2 3 7 1"},
+		{dated + other + "C,,,8", "", "2 3 7 1"},
+		{dated + other + "C,,,8", "26", "differs"},
+
+		{parts + "B,N3,P3,7", "", "2 3 stop 7"},
+		{parts + "C,N3,P3,7\nC,Total,,7", "", "2 3 stop 7"},
 		{parts, "", "2 3"},
 		{parts, "10", "2 3 5"},
 		{parts + "Total,,,10", "", "2 3 stop"},

@@ -30,18 +30,32 @@ func (s *sums) add(item *Item) {
 
 // has reports whether a total with a size is one of the sums. stored is its number in a workbook, or zero.
 func (s *sums) has(size, stored figure) bool {
+	return size == s.whole.abs() || size == s.section.abs() || s.hasStored(stored)
+}
+
+// isNear reports whether a row's amount is one of the sums, apart from rounding.
+func (s *sums) isNear(item *Item) bool {
+	isNear := func(sum figure) bool { return !sum.isZero() && item.value.isNear(sum) }
+
+	return isNear(s.section) || isNear(s.whole) || (!item.Credit && s.hasStored(item.stored))
+}
+
+func (s *sums) hasStored(stored figure) bool {
 	// A workbook keeps 15 digits of each number, so three thirds can differ from one in the last of them.
 	tolerance := figureOf(userfile.Amount{Digits: 1, Places: 6}, false)
-	isStored := func(sum figure) bool { return !stored.isZero() && tolerance.exceeds(stored.minus(sum).abs()) }
+	equals := func(sum figure) bool { return tolerance.exceeds(stored.minus(sum).abs()) }
 
-	return size == s.whole.abs() || size == s.section.abs() || isStored(s.storedWhole) || isStored(s.storedSection)
+	return !stored.isZero() && (equals(s.storedWhole) || equals(s.storedSection))
 }
+
+// nextSection returns the sums that follow a total.
+func (s *sums) nextSection() sums { return sums{whole: s.whole, storedWhole: s.storedWhole} }
 
 // endSection starts the sums for the next total.
 func (r *Reader) endSection() {
-	for _, s := range []*sums{&r.all, &r.selected, &r.visible} {
-		*s = sums{whole: s.whole, storedWhole: s.storedWhole}
-	}
+	r.all = r.all.nextSection()
+	r.selected = r.selected.nextSection()
+	r.visible = r.visible.nextSection()
 }
 
 // checkExpected returns an error unless the selected rows, or all rows, add up to a total that the user has typed.
@@ -63,6 +77,9 @@ func (r *Reader) checkExpected(text string) error {
 		r.Reading.Notef("the rows add up to %s, as expected", got)
 	case matches(r.all.whole):
 		r.Reading.Notef("all rows add up to %s, as expected, and those that --where selects to %s", r.all.whole, got)
+	case matches(r.visible.whole) && !r.options.SkipHidden:
+		return usererr.Input.Errorf("--expect-total is %s, which is the sum of the visible rows; "+
+			"pass --skip-hidden to count only those", want)
 	default:
 		return usererr.Input.Errorf("--expect-total is %s, and the rows add up to %s, a difference of %s; "+
 			"check the amount's column, and look for missing rows, subtotals and credit notes",
@@ -76,7 +93,7 @@ func (r *Reader) checkExpected(text string) error {
 // A total with another amount gets an error, because rows may be missing.
 func (r *Reader) skipTotal(item *Item) bool {
 	isTotal, mayBeTotal := r.looksLikeTotal(item)
-	if !isTotal && !mayBeTotal {
+	if !isTotal && !mayBeTotal && !r.sumsVisibleRows(item) {
 		return false
 	}
 
@@ -147,7 +164,7 @@ func (r *Reader) looksLikeTotal(item *Item) (is, may bool) {
 			return false, false
 		case isBlank(cell) || item.Err != nil: // The cells of a short row are out of place.
 			lacksParty = true
-		case !hasTotalLabel(cell):
+		case !hasTotalLabel(cell), r.isContact(cell):
 			return false, false
 		}
 	}
@@ -171,6 +188,11 @@ func (r *Reader) looksLikeTotal(item *Item) (is, may bool) {
 	hasOnlyLabels := !slices.ContainsFunc(texts, func(text string) bool { return !isLabel(text) })
 
 	return len(r.parties) == 1 && isLabel(label), hasOnlyLabels || len(r.parties) == 1
+}
+
+// isContact reports whether the user knows a party by a name such as "Dim Sum". A bare "Total" is a label all the same.
+func (r *Reader) isContact(name string) bool {
+	return r.options.IsContact != nil && !isLabel(name) && r.options.IsContact(name)
 }
 
 // isBlank reports whether a cell is empty, or has a dash for that.

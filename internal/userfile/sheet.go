@@ -1,6 +1,7 @@
 package userfile
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -36,9 +37,15 @@ type Cell struct {
 	IsHidden bool
 	// Merge is nil unless the cell is merged with others.
 	Merge *Merge
+	// Spellings has the ways to write a number or a date: as stored, as shown and in plain notation. To save memory,
+	// it is nil unless the user's conditions name one of them.
+	Spellings []string
 
 	Display
 }
+
+// HasValue reports whether the cell is neither an error nor a formula without a result.
+func (c Cell) HasValue() bool { return c.Kind != ErrorCell && c.Kind != UncalculatedCell }
 
 // A Display tells how a format changes a number. It is empty if the number is shown as it is stored.
 type Display struct {
@@ -81,6 +88,38 @@ func (t *Table) Reread() Row {
 	return Row{Line: t.rows.start, Cells: t.cells, Err: t.pick(t.rows.cells)}
 }
 
+// withMergedTitles returns a header with the titles that are merged into it from above, so that their columns are
+// checked.
+func (t *Table) withMergedTitles(cells []string) []string {
+	if t.mapping.Cells == nil {
+		return cells
+	}
+
+	cells = slices.Clone(cells)
+	for k := range cells {
+		if m := t.mapping.Cells.Cell(t.rows.start, k).Merge; m != nil && m.Left == k {
+			cells[k] = m.Text
+		}
+	}
+
+	return cells
+}
+
+// WithoutGrouping returns 1234 for the text 1.234 if the file's amounts have a decimal comma, so that it cannot be
+// mistaken for a stored number. It returns any other text unchanged.
+func (t *Table) WithoutGrouping(text string) string {
+	if t.mark != ',' {
+		return text
+	}
+
+	unsigned, _ := cutSign(text)
+	if _, err := t.amount(unsigned, t.markLine); err != nil {
+		return text
+	}
+
+	return strings.ReplaceAll(text, ".", "")
+}
+
 // isStoredNumber reports whether a row has a workbook's number in a column, and not a text that someone has typed.
 func (t *Table) isStoredNumber(row Row, column int) bool {
 	if t.mapping.Cells == nil {
@@ -92,17 +131,24 @@ func (t *Table) isStoredNumber(row Row, column int) bool {
 
 // workbookAmount reads a cell that may be a stored number. Those have a decimal point in every locale, so they
 // neither follow nor show the notation of the texts beside them.
-func (t *Table) workbookAmount(text string) (Amount, error) {
+func (t *Table) workbookAmount(text string) (a Amount, err error) {
 	defer func(mark byte) { t.mark = mark }(t.mark)
 
-	if t.mark != ',' || !strings.Contains(text, ",") {
-		t.mark = '.'
-		if a, err := t.amount(text, t.markLine); err == nil || !strings.Contains(text, ",") {
-			return a, err
+	marks := []byte{'.', ','}
+
+	switch {
+	case !strings.Contains(text, ","):
+		marks = []byte{'.'}
+	case t.mark == ',':
+		marks = []byte{','}
+	}
+
+	for _, mark := range marks {
+		t.mark = mark
+		if a, err = t.amount(text, t.markLine); err == nil {
+			break
 		}
 	}
 
-	t.mark = ','
-
-	return t.amount(text, t.markLine)
+	return a, err
 }

@@ -360,6 +360,7 @@ func (t *Table) readHeader(cells []string) (bool, error) {
 		return false, nil
 	}
 
+	cells = t.withMergedTitles(cells)
 	t.at, t.width, t.titled = at, len(cells), len(withoutEmptyEnd(cells))
 	t.takeTitles(cells)
 	return true, twice

@@ -76,7 +76,8 @@ func drain(list *openitems.Debts) (r result) {
 
 // sketch returns a workbook. Its rows are separated by " / ", and its cells by "|". A row that begins with "~" is
 // hidden. A cell is a number, an error, a text (after an apostrophe if need be) or =FORMULA→RESULT, and may end with
-// @FORMAT. Each extra is a merged range, the letter of a hidden column, or "recalculate".
+// @FORMAT. Each extra is a merged range, the letter of a hidden column, or "recalculate". An array formula is
+// written as in "=X1:X2 fills C2:C3".
 func sketch(tb testing.TB, rows, extras string) []byte {
 	tb.Helper()
 
@@ -120,7 +121,14 @@ func sketchCell(tb testing.TB, f *excelize.File, text string) string {
 	formula := ""
 	if strings.HasPrefix(text, "=") {
 		formula, text, _ = strings.Cut(text[1:], "→")
-		formula = "<f>" + formula + "</f>"
+		attributes := ""
+
+		if array, cells, isArray := strings.Cut(formula, " fills "); isArray {
+			formula = array
+			attributes = ` t="array" ref="` + cells + `"`
+		}
+
+		formula = "<f" + attributes + ">" + formula + "</f>"
 	}
 
 	kind := "str"
@@ -160,7 +168,10 @@ func TestADateIsNotAFigure(t *testing.T) {
 		{"Amount / A|46154@yyyy", "", "--round-as-shown", "stop: cell B2"},
 		{"Amount / A|0.5@[h]", "", "", "stop: cell B2"},
 		{"Amount|Outstanding / A|50|46154@d.m", "", "", "stop: cell C2"},
-		{"Amount|Paid / A|50|46154@d.m", "", "", `stop: says "2026-05-12"`},
+		{"Amount|Paid / A|50|46154@d.m", "", "", `stop: cell C2 shows "12.5"`},
+		{"Amount|Paid / A|50|46154@d-mmm", "", "", `stop: says "2026-05-12"`},
+		{"Amount / A|46154@e", "", "", "stop: cell B2"},
+		{"Amount / A|46154@[<1]0.00;d.m", "", "", "stop: cell B2"},
 		{"Amount|Due / A|5|46154@d.m / B|6|46155@d.m", "", "--where Due!=12.5", "B 6"},
 		{`Amount / A|5@[Red]0.00\ "USD"`, "", "", "A 5"},
 		{"Amount|reference / A|5|46154@d.m", "", "", "A 5 46154"}, // Version 0.6.0 has paid under this reference.
@@ -236,7 +247,8 @@ func TestWhatIsHiddenWarnsOrIsLeftOut(t *testing.T) {
 		{week, "", "", "A 100, B 200, C 50 warns: --skip-hidden"},
 		{week + " / Total|=SUBTOTAL(109,B2:B4)→150", "", "", "stop: pass --skip-hidden"},
 		{week + " / Total|=SUBTOTAL(109,B2:B4)", "", "", "stop: cell B5"},
-		{week + " / C|=SUBTOTAL(109,B2:B4)→150", "", "", "stop: cell B5 adds up other rows"},
+		{week + " / C|=SUBTOTAL(109,B2:B4)→150", "", "", "stop: pass --skip-hidden"},
+		{week + " / C|=SUM(B2:B4)→350", "", "", "stop: cell B5 adds up other rows"},
 		{week + " / Total|=SUBTOTAL(109,B2:B4)→150", "", "--skip-hidden", "A 100, C 50"},
 		{week + " / Total|=SUM(B2:B4)→350", "", "--skip-hidden", "A 100, C 50"},
 		{"Amount / A|5", "B", "", "A 5 warns: hides its amount in cell B2"},
@@ -254,10 +266,99 @@ func TestAnAmountCanBeRoundedAsShown(t *testing.T) {
 		{"Amount" + third, "", "", "stop: --round-as-shown counts cell B2 as the 33.33"},
 		{"Amount" + third + third + third + " / Total|100@0.00", "", "--round-as-shown", "A 33.33, A 33.33, A 33.33"},
 		{"Amount" + third + " / Total|33.34@0.00", "", "--round-as-shown", "stop: the total is"},
+		{"Amount / A|0.0000333333333333333@0.000000", "", "", "stop: --round-as-shown counts it as 0.000033"},
 		{"Amount / A|23.7881@0.00", "", "", "A 23.7881 warns: cell B2 shows 23.79"},
 		{"Amount / A|1.005@0.00 / B|1234.5@#,##0", "", "--round-as-shown", "A 1.01, B 1235"},
 		{"Amount / A|33.333333333333336", "", "", "stop: give cell B2 a number format"},
 		{"Amount / A|12345@#,##0,", "", "--round-as-shown", "stop: but holds 12345"},
 		{"Amount|reference / A|5|7.25@0", "", "--round-as-shown", "A 5 7.25"},
+	})
+}
+
+func TestAPlaceholderIsNotAResult(t *testing.T) {
+	wantSketches(t, [][4]string{
+		{"Amount|Paid / A|100|=60+40→0 / B|70|=B3→70", "recalculate", "--where Paid!=70", "stop: cell C2"},
+		{"Amount|Status / A|100|=X2→0 / B|70|=X3→Open", "recalculate", "", "stop: cell C2"},
+		{"Amount|Status / A|100|=X2→' / B|70|=X3→Open", "recalculate", "", "A 100, B 70"},
+		{"Amount|Paid / ~A|100|=X2:X3 fills C2:C3→0 / B|70|0", "recalculate", "--skip-hidden", "stop: cell C3"},
+		{"Amount|Paid / ~A|100|=X2:X3 fills C2:C3→9 / B|70|0", "recalculate", "--skip-hidden", "B 70"},
+	})
+}
+
+func TestATitleCountsAsItIsSeen(t *testing.T) {
+	wantSketches(t, [][4]string{
+		{"Money|Status / Vendor|Amount / A|100|Paid / B|50|Open", "C1:C2", "--where Status!=Paid", "B 50"},
+		{"Money|Status / Vendor|Amount / A|100|Paid", "C1:C2", "", `stop: "Status" says "Paid"`},
+		{"Amount|Payment / ||Status|Date / A|100|Paid", "A1:A2 B1:B2 C1:D1", "", "stop: merged over B1:B2"},
+		{"Amount|Status||Note / A|100||Paid", "C1:D1", "", "stop: its title is merged over C1:D1"},
+		{"Amount|=X1 / A|100|Paid", "", "", "stop: its title is a formula"},
+		{"Amount|=X1→0 / A|100|40", "recalculate", "", "stop: its title is a formula"},
+		{"Amount|=X1 / A|100|bolts", "", "", "A 100 warns: its title is a formula"},
+	})
+}
+
+func TestACellOutsideTheDebtsStopsOnlyIfItMayDenyOne(t *testing.T) {
+	wantSketches(t, [][4]string{
+		{"Amount / A|100||#N/A / |||=B2→100 / Total|100|checked", "", "", "A 100"},
+		{"Amount / A|100||call Bob", "", "", "A 100 warns: type one into D1"},
+		{"Amount / A|100||paid on 3 May", "", "", "stop: type one into D1"},
+		{"Amount|Town|Zip / A|100 / |=X3*Y3→0|#N/A|#N/A", "", "", "A 100"},
+		{"Amount / A|100 / #REF!|#REF!", "", "", "stop: cell A3"},
+	})
+}
+
+func TestAFormatCanShowAWordOrASign(t *testing.T) {
+	wantSketches(t, [][4]string{
+		{`Amount|Paid / A|100|1@"Yes";;"No"`, "", "", `stop: "Paid" says`},
+		{`Amount|Paid / A|100|0@"Yes";;"No"`, "", "", "A 100"},
+		{`Amount|Outstanding / A|100|0@0.00" left"`, "", "", `stop: "Outstanding" says`},
+		{`Amount / A|30@\-0.00`, "", "", `A 30 warns: cell B2 shows "-30.00"`},
+		{`Amount / A|30@0".-"`, "", "", "A 30"},
+	})
+}
+
+func TestAConditionMatchesAnySpellingOfACell(t *testing.T) {
+	wantSketches(t, [][4]string{
+		{"Amount|Run / A|1|2.1@0.00 / B|2|3", "", "--where Run!=2.10", "B 2"},
+		{"Amount|Run / A|1|2.1@0.00 / B|2|3", "", "--where Run!=2.1", "B 2"},
+		{"Amount|Run / A|1|46154@d.m / B|2|3", "", "--where Run!=46154", "B 2"},
+		{"Amount|Run / A|1|46154@d.m / B|2|3", "", "--where Run=2026-05-12", "A 1"},
+		{`Amount|Run / A|1|2@"Week "0 / A|4 / B|2|3`, "C2:C3", "--where Run!=week 2", "B 2"},
+	})
+}
+
+func TestAllTextsOfASheetHaveOneDecimalMark(t *testing.T) {
+	wantSketches(t, [][4]string{
+		{"Amount|Outstanding / A|'1.234|'1.234 / B|'2,5|2.5", "", "", "A 1234, B 2.5"},
+		{"Amount / A|'997,5 / B|'2,5 / Total|'1.000", "", "", "A 997.5, B 2.5"},
+		{"Total|Paid|Amount Due / A|'1.500|'1.000|'500,00", "", "", "A 500"},
+	})
+}
+
+func TestAnySumOfTheVisibleRowsLeadsToTheFlag(t *testing.T) {
+	const week = "Bill No|Amount / B|N0|7 / A|N1|100 / ~A|N2|200 / A|N3|50"
+
+	for _, c := range [][2]string{
+		{" / A|Total|150", ""},
+		{" / A||=SUBTOTAL(109,C3:C5)→150", ""},
+		{" / This week||=SUBTOTAL(109,C2:C5)→157", ""},
+		{" / A||=SUBTOTAL(109,Bills[Amount])→157", ""},
+		{"", "--expect-total 157"},
+	} {
+		wantSketches(t, [][4]string{
+			{week + c[0], "", c[1], "stop: pass --skip-hidden"},
+			{week + c[0], "", c[1] + "\n--skip-hidden", "B 7, A 100, A 50"},
+		})
+	}
+}
+
+func TestSkippingHiddenRowsKeepsEachVisibleDebt(t *testing.T) {
+	const lines = "Bill No|Total|Line Amount"
+
+	wantSketches(t, [][4]string{
+		{"Amount / A|100 / ~Total|70 / B|50", "", "--skip-hidden", "A 100, B 50"},
+		{lines + " / ~A|N1|9|5 / A|N1|9|4", "", "--skip-hidden", "stop: hides some lines"},
+		{lines + " / A|N1|9|5 / ~A|N1|9|4", "", "--skip-hidden", "stop: hides some lines"},
+		{lines + " / ~A|N1|9|5 / ~A|N1|9|4 / B|N2|1|1", "", "--skip-hidden", "B 1"},
 	})
 }

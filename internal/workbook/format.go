@@ -4,6 +4,7 @@ import (
 	"math"
 	"math/big"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -16,6 +17,10 @@ import (
 var (
 	// literals matches the parts of a format that stand for no digit and no part of a date. [h] is a duration.
 	literals = regexp.MustCompile(`"[^"]*"|[\\_*].|\[[^\]]*[^\]hms][^\]]*\]`)
+	// condition matches the start of a condition in a format, such as [<100].
+	condition = regexp.MustCompile(`\[[<>=]`)
+	// shownNegative matches a number that is shown with a minus or in brackets. 12.- is twelve.
+	shownNegative = regexp.MustCompile(`^[\p{Sc} ]*[-−(]|\d-$`)
 	// shownNumber matches the digits of a formatted number, and captures its decimal places.
 	shownNumber = regexp.MustCompile(`\d[\d, ']*(?:\.(\d+))?|\.(\d+)`)
 )
@@ -67,18 +72,33 @@ func formatKinds(f *excelize.File) map[int]formatKind {
 	return byStyle
 }
 
-// kindOfFormat returns how a format shows a positive number. The letters of 0.00 USD are not those of a date.
+// kindOfFormat returns how a format shows a positive number. That is its first section, unless it has conditions.
 func kindOfFormat(code string) formatKind {
-	code, _, _ = strings.Cut(literals.ReplaceAllString(strings.ToLower(code), ""), ";")
+	sections := strings.Split(literals.ReplaceAllString(strings.ToLower(code), ""), ";")
+	first := sections[0]
 
 	switch {
-	case strings.Contains(code, "general"), code == "standard", code == "@":
-		return generalFormat
-	case strings.Contains(code, "ss.0"), strings.ContainsAny(code, "dmyhs") && !strings.ContainsAny(code, "0#?"):
+	case isDateSection(first), condition.MatchString(code) && slices.ContainsFunc(sections, isDateSection):
 		return dateFormat
+	case strings.Contains(first, "general"), first == "standard", first == "@":
+		return generalFormat
 	}
 
 	return fixedFormat
+}
+
+// isDateSection reports whether a section of a format, without its literals, shows a date or a time.
+func isDateSection(code string) bool {
+	switch {
+	case code == "", code == "standard", strings.Contains(code, "general"):
+		return false
+	case strings.ContainsAny(code, "0#?"): // The letters of 0.00 USD are not those of a date.
+		return strings.Contains(code, "ss.0")
+	}
+
+	isEraYear := strings.Trim(code, "eb") == ""
+
+	return isEraYear || strings.ContainsAny(code, "dmyhs")
 }
 
 // dateDisplay returns the display of a date. A time of day has no plain form.
@@ -106,7 +126,7 @@ func numberDisplay(text, shown string) *userfile.Display {
 	}
 
 	m := shownNumber.FindStringSubmatch(shown)
-	if m == nil {
+	if m == nil || (value > 0 && shownNegative.MatchString(shown)) {
 		return &userfile.Display{Shown: shown}
 	}
 

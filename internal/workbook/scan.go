@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -25,10 +24,10 @@ type scanner struct {
 	formats map[int]formatKind
 	// line and column are those of the latest cell.
 	line, column int
-	// hasResults has the columns in which a formula has a result other than 0.
-	hasResults map[int]bool
 	// sharedSums has the indexes of the shared formulas that add up their own column.
 	sharedSums map[string]bool
+	// results is nil unless the workbook asks to be recalculated.
+	results *results
 }
 
 // An xmlCell is the element c of a sheet.
@@ -41,6 +40,8 @@ type xmlCell struct {
 	Formula *struct {
 		Text   string `xml:",chardata"`
 		Shared string `xml:"si,attr"`
+		Type   string `xml:"t,attr"`
+		Range  string `xml:"ref,attr"`
 	} `xml:"f"`
 }
 
@@ -52,9 +53,13 @@ func scan(f *excelize.File, name string) (*grid, error) {
 	}
 
 	s := &scanner{
-		grid:    &grid{rows: map[int][]cell{}, hiddenRows: map[int]bool{}, merges: map[int][]*userfile.Merge{}},
+		grid:    &grid{rows: map[int][]cell{}, hiddenRows: map[int]bool{}, spellings: map[[2]int][]string{}},
 		decoder: xml.NewDecoder(bytes.NewReader(content)), formats: formatKinds(f),
-		hasResults: map[int]bool{}, sharedSums: map[string]bool{},
+		sharedSums: map[string]bool{},
+	}
+
+	if calc := f.WorkBook.CalcPr; calc != nil && calc.FullCalcOnLoad != nil && *calc.FullCalcOnLoad {
+		s.results = &results{hasReal: map[family]bool{}, zeros: map[family][]int{}}
 	}
 
 	for err == nil {
@@ -65,11 +70,12 @@ func scan(f *excelize.File, name string) (*grid, error) {
 		return nil, err
 	}
 
-	if calc := f.WorkBook.CalcPr; calc != nil && calc.FullCalcOnLoad != nil && *calc.FullCalcOnLoad {
-		s.distrustZeros()
+	if s.results != nil {
+		s.results.distrustZeros(s.grid)
 	}
 
-	s.sortMerges()
+	s.merges.sort()
+	s.arrays.sort()
 
 	return s.grid, nil
 }
@@ -92,7 +98,7 @@ func (s *scanner) next() error {
 	case "c":
 		return s.takeCell(e)
 	case "mergeCell":
-		return s.addMerge(attribute(e, "ref"))
+		return s.merges.add(attribute(e, "ref"))
 	}
 
 	return s.decoder.Skip() // The anchor of a check box, for example, also has elements called row and col.
@@ -176,9 +182,9 @@ func (s *scanner) takeCell(e xml.StartElement) error {
 
 	c := cell{column: int32(s.column), kind: s.kindOf(&x), format: s.formats[x.Style]}
 	if x.Formula != nil {
-		c.isSum = s.isSum(x.Formula.Text, x.Formula.Shared)
-		c.hasZeroResult = x.Inline == nil && (x.value() == "" || (x.value() == "0" && x.Type != "b" && x.Type != "s"))
-		s.hasResults[s.column] = s.hasResults[s.column] || (!c.hasZeroResult && !c.isSum)
+		if err := s.takeFormula(&c, &x); err != nil {
+			return err
+		}
 	}
 
 	s.rows[s.line] = append(row, c)
@@ -194,10 +200,10 @@ func (x *xmlCell) value() string {
 	return strings.TrimSpace(*x.Value)
 }
 
+func (x *xmlCell) isNumeric() bool { return x.Type == "" || x.Type == "n" }
+
 // kindOf returns the kind of a cell that has a value or a formula.
 func (s *scanner) kindOf(x *xmlCell) userfile.CellKind {
-	isNumeric := x.Type == "" || x.Type == "n"
-
 	switch {
 	case x.Inline != nil, x.Type == "str" && x.Value != nil: // A formula's result can be an empty text.
 		return userfile.TextCell
@@ -205,48 +211,11 @@ func (s *scanner) kindOf(x *xmlCell) userfile.CellKind {
 		return userfile.UncalculatedCell
 	case x.Type == "e":
 		return userfile.ErrorCell
-	case x.Type == "d", isNumeric && s.formats[x.Style] == dateFormat:
+	case x.Type == "d", x.isNumeric() && s.formats[x.Style] == dateFormat:
 		return userfile.DateCell
-	case isNumeric:
+	case x.isNumeric():
 		return userfile.NumberCell
 	}
 
 	return userfile.TextCell
-}
-
-// sumFormula matches a formula that adds up one range, and captures its first and last cell.
-var sumFormula = regexp.MustCompile(`^=?(?:SUM\(|SUBTOTAL\((?:10)?9, ?)([$A-Z]+\d+):([$A-Z]+\d+)\)$`)
-
-// isSum reports whether the latest cell's formula adds up its own column. Only the first of the cells that share
-// a formula has its text.
-func (s *scanner) isSum(formula, shared string) bool {
-	if formula == "" {
-		return s.sharedSums[shared]
-	}
-
-	isInColumn := func(name string) bool {
-		number, _, err := excelize.CellNameToCoordinates(name)
-		return err == nil && number-1 == s.column
-	}
-
-	m := sumFormula.FindStringSubmatch(formula)
-	if m == nil || !isInColumn(m[1]) || !isInColumn(m[2]) {
-		return false
-	}
-
-	s.sharedSums[shared] = shared != ""
-
-	return true
-}
-
-// distrustZeros is for a workbook that asks to be recalculated. XlsxWriter saves 0 for each formula whose result
-// it is not given, so a 0 counts only in a column in which another formula has a real result.
-func (s *scanner) distrustZeros() {
-	for _, row := range s.rows {
-		for k, c := range row {
-			if c.hasZeroResult && (c.isSum || !s.hasResults[int(c.column)]) {
-				row[k].kind = userfile.UncalculatedCell
-			}
-		}
-	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/xuri/excelize/v2"
 
+	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
@@ -24,12 +25,14 @@ type sheet struct {
 	from1904 bool
 	// dates has the display of each stored and shown date so far, because most dates recur.
 	dates map[[2]string]*userfile.Display
+	// conditions are those by which the user selects rows.
+	conditions []openitems.Condition
 	// width is the most cells of a row so far. A workbook leaves out the empty ones at the end.
 	width int
 }
 
 // readSheet reads each row twice, because the library gives either the stored values or the shown ones.
-func readSheet(f *excelize.File, name string) (*sheet, error) {
+func readSheet(f *excelize.File, name string, conditions []openitems.Condition) (*sheet, error) {
 	g, err := scan(f, name)
 	if err != nil {
 		return nil, damaged(err)
@@ -39,7 +42,7 @@ func readSheet(f *excelize.File, name string) (*sheet, error) {
 	stored, badStored := f.Rows(name)
 	shown, badShown := f.Rows(name)
 	s := &sheet{
-		grid: g, dates: map[[2]string]*userfile.Display{},
+		grid: g, conditions: conditions, dates: map[[2]string]*userfile.Display{},
 		from1904: f.WorkBook.WorkbookPr != nil && f.WorkBook.WorkbookPr.Date1904,
 	}
 
@@ -78,7 +81,7 @@ func (s *sheet) takeRow(line int, values, shown []string) []string {
 	for i := range s.rows[line] {
 		c := &s.rows[line][i]
 		k := int(c.column)
-		m := s.mergeAt(line, k)
+		m := s.merges.at(line, k)
 
 		if k >= len(values) || (m != nil && (m.Top != line || m.Left != k)) { // A merge can cover an old value.
 			continue
@@ -92,8 +95,10 @@ func (s *sheet) takeRow(line int, values, shown []string) []string {
 		switch {
 		case c.kind == userfile.NumberCell && c.format == fixedFormat:
 			c.display = numberDisplay(texts[k], userfile.Trim(shown[k]))
+			s.keepSpellings(line, k, texts[k], userfile.Trim(shown[k]))
 		case c.kind == userfile.DateCell:
 			c.display = s.date(values[k], userfile.Trim(shown[k]))
+			s.keepSpellings(line, k, texts[k], c.display.Shown, c.display.Plain)
 		case c.kind == userfile.UncalculatedCell:
 			uncalculated = k
 		}
@@ -104,6 +109,17 @@ func (s *sheet) takeRow(line int, values, shown []string) []string {
 	}
 
 	return texts
+}
+
+// keepSpellings records the spellings of a cell if a condition names one of them.
+func (s *sheet) keepSpellings(line, column int, spellings ...string) {
+	spellings = slices.DeleteFunc(spellings, func(text string) bool { return text == "" })
+
+	for _, c := range s.conditions {
+		if slices.ContainsFunc(spellings, func(text string) bool { return strings.EqualFold(text, c.Value) }) {
+			s.spellings[[2]int{line, column}] = slices.Clone(spellings)
+		}
+	}
 }
 
 func (s *sheet) date(stored, shown string) *userfile.Display {

@@ -56,7 +56,7 @@ func Open(in io.Reader, o *openitems.Options) (io.Reader, error) {
 
 	defer collectSooner()()
 
-	s, err := read(packed, o.Sheet)
+	s, err := read(packed, o)
 	if err != nil {
 		return nil, usererr.Input.Wrap(err)
 	}
@@ -72,7 +72,7 @@ func damaged(cause error) error {
 	return fmt.Errorf("it is not a readable .xlsx workbook (%w); save it again, or save it as CSV", cause)
 }
 
-func read(packed []byte, name string) (_ *sheet, err error) {
+func read(packed []byte, o *openitems.Options) (_ *sheet, err error) {
 	defer func() {
 		if cause := recover(); cause != nil { // The library trusts some indexes in the file.
 			err = damaged(fmt.Errorf("%v", cause))
@@ -91,12 +91,12 @@ func read(packed []byte, name string) (_ *sheet, err error) {
 	}
 	defer f.Close()
 
-	name, err = chooseSheet(f, name)
+	name, err := chooseSheet(f, o.Sheet)
 	if err != nil {
 		return nil, err
 	}
 
-	return readSheet(f, name)
+	return readSheet(f, name, slices.Concat(o.Where, o.Credit))
 }
 
 // checkArchive bounds the unpacked size, and checks each part's checksum and XML. The library does neither of

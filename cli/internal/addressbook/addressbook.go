@@ -184,6 +184,13 @@ func (b Book) Key(text string) (intent.Key, error) {
 	return key, usererr.Input.Wrap(err)
 }
 
+// Knows reports whether a text is a contact or a key.
+func (b Book) Knows(text string) bool {
+	_, err := b.Key(text)
+
+	return err == nil
+}
+
 // Lacks reports whether a text is neither a contact nor a key, not even a damaged one.
 func (b Book) Lacks(text string) bool {
 	_, err := b.Key(text)

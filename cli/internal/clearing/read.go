@@ -136,6 +136,8 @@ func (r *Round) withSkipped(err error) error {
 
 // readFile adds the rows of a file. label is its name in messages, or empty.
 func (rd *reader) readFile(f File, label string) error {
+	f.Options.IsContact = rd.Contacts.Knows
+
 	in, err := workbook.Open(f, &f.Options)
 	if err != nil {
 		return err

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/phantom-paradox/paradox/cli/internal/payout"
 	client "github.com/phantom-paradox/paradox/clients/go"
@@ -29,6 +30,9 @@ func (r *Round) ReadFunds(f File, o Options) (Funds, error) {
 		parties[[2]intent.Key{d.Creditor, d.Mint}] = true
 	}
 
+	f.Options.IsContact = o.Contacts.Knows
+	hidden := map[intent.Key]string{}
+
 	in, err := workbook.Open(f, &f.Options)
 	if err != nil {
 		return nil, err
@@ -42,14 +46,13 @@ func (r *Round) ReadFunds(f File, o Options) (Funds, error) {
 			return nil
 		}
 
-		if row.IsHidden {
-			r.Warnings = append(r.Warnings, fmt.Sprintf("%s line %d counts although the workbook hides it; "+
-				"--skip-hidden leaves hidden rows out", f.Name, row.Line))
-		}
-
 		party, err := o.Contacts.Payee(row.Party)
 		if err != nil {
 			return err
+		}
+
+		if row.Hidden != "" {
+			hidden[party] = fmt.Sprintf("%s line %d: %s", f.Name, row.Line, row.Hidden)
 		}
 
 		name := ""
@@ -69,6 +72,13 @@ func (r *Round) ReadFunds(f File, o Options) (Funds, error) {
 
 		return funds.add(party, m, row)
 	})
+
+	// Hidden funds would pay their party's debts, so a terminal asks about those.
+	for _, d := range r.Debts {
+		if warning := hidden[d.Debtor]; warning != "" {
+			d.guess = strings.TrimSuffix(warning+"; "+d.guess, "; ")
+		}
+	}
 
 	return funds, err
 }
