@@ -41,8 +41,9 @@ func (p subtotalPolicy) skips(g grade) bool { return g != notSubtotal && g >= p.
 
 // A survey has what one pass over an export has shown about its subtotals.
 type survey struct {
-	// found counts the rows of each grade.
-	found [labelled + 1]int
+	// found counts the rows of each grade, and subtotals all of them.
+	found     [labelled + 1]int
+	subtotals int
 	// lacksDates reports whether such a row lacks the date of the rows above it.
 	lacksDates bool
 	// hasThirdCopy reports whether a party's first subtotal is repeated at once, as a third rent would be.
@@ -59,6 +60,7 @@ func (s *survey) hasAny(grades ...grade) bool {
 // noteSubtotal adds the latest row to the survey.
 func (r *Reader) noteSubtotal(grade grade, g *group) {
 	r.survey.found[grade]++
+	r.survey.subtotals++
 
 	switch {
 	case grade == labelled:
@@ -148,7 +150,11 @@ func (r *Reader) lowestPlausibleGrade(isCut bool) grade {
 	showsSubtotals := s.hasAny(sumsSeveral, lacksDetails, calculated) || (s.lacksDates && len(r.groups) > 1)
 
 	lowest := sumsSeveral
-	if showsSubtotals && !s.hasThirdCopy {
+
+	switch {
+	case s.subtotals == 1: // One row with the sum of others can be a coincidence.
+		lowest = lacksDetails
+	case showsSubtotals && !s.hasThirdCopy:
 		lowest = repeatsOne
 	}
 

@@ -77,7 +77,11 @@ func TestTheWholeFileTellsASubtotalFromADebt(t *testing.T) {
 
 		{parts + "B,N3,P3,7", "", "2 3 stop 7"},
 		{parts + "C,N3,P3,7\nC,Total,,7", "", "2 3 stop 7"},
-		{parts, "", "2 3"},
+		{parts, "", "2 3 stop"},
+		{parts, "5", "2 3"},
+		{parts + "Total,,,5", "", "2 3"},
+		{parts + "C,N3,P3,7", "", "2 3 stop 7"},
+		{parts + "C,N3,P3,7\nC,N4,P4,1\nC,,,8\nD,N5,P5,9", "", "2 3 7 1 9"},
 		{parts, "10", "2 3 5"},
 		{parts + "Total,,,10", "", "2 3 stop"},
 		{parts + "C,N3,P3,7\nC,N4,P4,1", "", "2 3 stop 7 1"},
