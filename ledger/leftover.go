@@ -6,19 +6,26 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 )
 
-// A volumeWatcher is a Pooled that can tell, without reading a wallet's intents, that a key need not be examined.
-type volumeWatcher interface {
+// An indexedPool is a Pooled that can tell, without reading a wallet's intents, that they need not be examined.
+type indexedPool interface {
 	// RunsShort reports whether a key may have a pooled move above the volume that is left in a mint, or a pooled
 	// session, for which no earlier call has returned true.
 	RunsShort(wallet, key, mint intent.Key, left uint64) bool
+	// MayHaveAskAfter reports whether a wallet may have a pooled ask that was created after a time, in unix seconds.
+	MayHaveAskAfter(wallet intent.Key, time int64) bool
+}
+
+func mayHaveAskAfter(pool Pooled, wallet intent.Key, time int64) bool {
+	index, isIndexed := pool.(indexedPool)
+	return !isIndexed || index.MayHaveAskAfter(wallet, time)
 }
 
 // shortKeys returns the session keys whose spending in the height may have left pooled intents without room.
 func (r *Result) shortKeys(pool Pooled) (keys []Subject) {
-	watcher, watches := pool.(volumeWatcher)
+	index, isIndexed := pool.(indexedPool)
 
 	for s, left := range r.volumeLeft {
-		if !watches || watcher.RunsShort(s.Wallet, s.Key, s.Mint, left) {
+		if !isIndexed || index.RunsShort(s.Wallet, s.Key, s.Mint, left) {
 			keys = append(keys, Subject{Wallet: s.Wallet, Key: s.Key})
 		}
 	}
@@ -79,7 +86,9 @@ func (r *keyReview) leftOver(known []intent.ID, ends bool) (ids []intent.ID) {
 		}
 
 		_, isKnown := slices.BinarySearchFunc(known, b.ID, compareIDs)
-		if isKnown || (isMove(i) && (ends || r.isOld(i))) || r.hasNoRoom(r.after, i) || r.cameTooEarly(k) {
+		outlivesSession := isMove(i) && (ends || r.isOld(i))
+
+		if isKnown || outlivesSession || r.hasNoRoom(r.after, i) || r.cameTooEarly(k) {
 			ids = append(ids, b.ID)
 		}
 	}

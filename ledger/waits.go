@@ -38,13 +38,16 @@ func (s *selector) newWaits() *waits {
 		i := s.intents[n]
 		f := &s.lookups[n]
 
-		switch {
-		case s.isApart(n):
-		case s.firstRefusals[n] == nil:
-			if needsRoom(i) {
-				w.growing[f.from] = true
-			}
-		case isMove(i) && s.blocks(n):
+		if s.isApart(n) {
+			continue
+		}
+
+		stands := s.firstRefusals[n] == nil
+		if stands && needsRoom(i) {
+			w.growing[f.from] = true
+		}
+
+		if !stands && isMove(i) && s.blocks(n) {
 			if first, ok := w.blockers[f.payer]; !ok || i.Nonce < s.intents[first].Nonce {
 				w.blockers[f.payer] = n
 			}
@@ -86,10 +89,14 @@ func (w *waits) describe(p *Skipped, refusal intent.Code) {
 	n := int32(p.Place)
 	i := w.intents[n]
 
+	isDropped := p.Permanent && refusal != intent.Expired
+	affectsOthers := p.NextHeight && i.Kind != intent.Session // A waiting revoke keeps its key out of each selection.
+
+	if i.Kind == intent.Ask || refusal == intent.NonceOutOfWindow || isDropped || affectsOthers {
+		return
+	}
+
 	switch {
-	case i.Kind == intent.Ask, refusal == intent.NonceOutOfWindow:
-	case p.NextHeight && i.Kind != intent.Session: // A waiting revoke keeps its key out of each selection.
-	case p.Permanent && refusal != intent.Expired: // It is dropped at once.
 	case w.isApart(n):
 		if awaits, ok := w.otherParty(n); ok {
 			p.RestsFrom = w.now

@@ -1,10 +1,10 @@
 package batch_test
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"sort"
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -27,7 +27,9 @@ const historyWallets = 6
 
 func (m *history) everything() (list []ledger.Candidate) {
 	all := m.pool.All()
-	sort.Slice(all, func(a, b int) bool { return all[a].Bundles[0].Index < all[b].Bundles[0].Index })
+	slices.SortFunc(all, func(a, b mempool.Entry) int {
+		return cmp.Or(a.Bundles[0].Index-b.Bundles[0].Index, cmp.Compare(a.Bundles[0].Bundle, b.Bundles[0].Bundle))
+	})
 	for _, e := range all {
 		if e.ReservedBy == 0 {
 			list = append(list, ledger.Candidate{ID: e.ID, Signed: e.Signed, Size: e.Size,
@@ -125,7 +127,7 @@ func (m *history) step() {
 		}
 	}
 
-	if i.Kind != "" && m.added < 255 {
+	if i.Kind != "" {
 		if id, err := m.add(from, i); err == nil && i.Kind == intent.Ask {
 			m.asks = append(m.asks, id)
 		}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/batch"
 	"github.com/phantom-paradox/paradox/node/mempool"
 )
 
@@ -26,10 +27,13 @@ type meter struct {
 	stored  map[ledger.Subject]ledger.Cutoff
 	work    work
 	settled []intent.ID
+	union   *ledger.Union
 }
 
-func newMeter(t testing.TB) *meter {
-	m := &meter{rig: newRig(t, nil), stored: map[ledger.Subject]ledger.Cutoff{}}
+func newMeter(t testing.TB) *meter { return meterOf(newRig(t, nil)) }
+
+func meterOf(r *rig) *meter {
+	m := &meter{rig: r, stored: map[ledger.Subject]ledger.Cutoff{}}
 	m.Pool = m.pool
 	m.x.Cutoffs = m
 
@@ -64,6 +68,34 @@ func (m *meter) height() {
 		m.settle(sel, res)
 		m.settled = append(m.settled, res.Accepted...)
 	}
+}
+
+// slice selects and confirms a slice. No height can follow before void.
+func (m *meter) slice() {
+	if m.union == nil {
+		m.union = m.op.NewUnion("")
+	}
+
+	top, err := m.union.Top(m.op, m.now/1000)
+	m.must(err)
+
+	version := m.pool.Version()
+	p, pending, err := m.x.BuildSlice(batch.SliceRequest{Union: m.union, Top: top, Selects: true})
+	m.must(err)
+
+	m.work.netted += len(p.Intents) + len(pending)
+	m.union = p.Union
+
+	m.explain(pending, p.Intents)
+	m.pool.Park(pending, version)
+	m.pool.Confirm(p.IDs(), m.op.Instance().Height, m.now)
+	m.pool.UnparkAfter(p.Intents, append(batch.Parties(p.Intents), m.file.FeeOwner))
+}
+
+// void returns the intents of the slices to the pool.
+func (m *meter) void() {
+	m.union = nil
+	m.pool.Release(m.op.Instance().Height)
 }
 
 // laxGate admits everything, as an earlier state may have.
@@ -307,8 +339,8 @@ func newCrowd(t testing.TB, r reason, size int) (*crowd, map[intent.ID]bool) {
 	return c, ids
 }
 
-// busyHeight settles an honest payment and, if the reason allows it, one of a stranger's key. It returns the work.
-func (c *crowd) busyHeight(r reason) work {
+// busyRound takes an honest payment and, if the reason allows it, one of a stranger's key. It returns the work.
+func (c *crowd) busyRound(r reason, round func()) work {
 	c.work = work{}
 	c.take(c.payer, c.payment(c.seller, 1))
 
@@ -316,7 +348,7 @@ func (c *crowd) busyHeight(r reason) work {
 		c.take(c.first, c.byKey(gameKey, 1))
 	}
 
-	c.height()
+	round()
 
 	return c.work
 }
@@ -346,7 +378,7 @@ func checkRest(t *testing.T, r reason, size int) {
 
 	c, ids := newCrowd(t, r, size)
 	for range warmUp {
-		c.busyHeight(r)
+		c.busyRound(r, c.height)
 	}
 
 	pooled := c.pool.All()
@@ -360,9 +392,17 @@ func checkRest(t *testing.T, r reason, size int) {
 	}
 
 	want.netted += min(c.pool.Stats().Asks, checkedAsks)
-	if got := c.busyHeight(r); got != want {
-		t.Errorf("got the work %+v, want %+v", got, want)
+	if got := c.busyRound(r, c.height); got != want {
+		t.Errorf("a height: got the work %+v, want %+v", got, want)
 	}
+
+	for range 3 {
+		if got := c.busyRound(r, c.slice); got != want {
+			t.Errorf("a slice: got the work %+v, want %+v", got, want)
+		}
+	}
+
+	c.void()
 
 	if r.cure == nil {
 		return
@@ -408,7 +448,7 @@ func TestAMoveThatItsSessionHasOutgrownIsSuperseded(t *testing.T) {
 				id = c.take(c.first, large)
 			}
 
-			c.busyHeight(r)
+			c.busyRound(r, c.height)
 		}
 
 		if got := c.stored[ledger.Subject{Wallet: walletKey(c.first), Key: gameKey}].Intents; !slices.Contains(got, id) {

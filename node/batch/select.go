@@ -27,11 +27,21 @@ type request struct {
 	leads bool
 }
 
-// selectBatch nets the pool, or the first turns of a backlog. It nets all of a backlog for a proposal at a full height, and if the first turns
-// make no batch and a full selection is due.
+// selectBatch selects, and does so again if that shows that postponed intents can settle.
 func (x *Executor) selectBatch(op *ledger.Opening, params request) (*ledger.Selection, error) {
 	defer x.took("select", time.Now())
 	x.Pool.WakeFor(params.Time)
+
+	sel, err := x.selectOnce(op, params)
+	if err != nil || !x.Pool.Resume(sel) {
+		return sel, err
+	}
+	return x.selectOnce(op, params)
+}
+
+// selectOnce nets the pool, or the first turns of a backlog. It nets all of a backlog for a proposal at a full height,
+// and if the first turns make no batch and a full selection is due.
+func (x *Executor) selectOnce(op *ledger.Opening, params request) (*ledger.Selection, error) {
 	if all, ok := x.Pool.ProposableUpTo(x.heldBefore(), x.backlogFrom()); ok {
 		return x.selectFrom(op, all, params)
 	}

@@ -228,3 +228,10 @@ func byPrice(a, b *Entry) int {
 func issuerOf(s *intent.Signed) string {
 	return s.Item[:max(0, strings.IndexByte(s.Item, '/'))]
 }
+
+// MayHaveAskAfter reports whether a wallet may have a pooled ask that was created after a time, in unix seconds.
+func (p *Pool) MayHaveAskAfter(wallet intent.Key, time int64) bool {
+	p.mu.RLock()
+	defer p.mu.RUnlock()
+	return p.wallets.of(wallet).newestAsk > time
+}

@@ -77,6 +77,7 @@ type Entry struct {
 	wireHash   uint64
 	backoff    int64 // the age at which it is gossiped again, in milliseconds; 0 after a start
 	stuck      bool  // it counts in its wallet's stuck; see evict.go
+	refusals   uint8 // counts the selections that have refused it, up to maxRefusals
 	rest       *rest // nil unless it rests
 	wallet     *wallet
 	prev, next *Entry // of the wallet, by arrival
@@ -129,6 +130,8 @@ type Pool struct {
 	replaced []Location            // records that no entry has any more; the next Forget returns them
 	arrivals uint64                // entries that were pooled so far
 	waits    recentWaits
+
+	postponed postponement
 }
 
 // New makes a pool with the records on disk. A record that does not decode is an error, since the pool has written it.
@@ -137,7 +140,7 @@ func New(n *intent.Network, disk Disk, gate Gate) (*Pool, error) {
 		net: n, disk: disk, most: MaxIntents, seed: maphash.MakeSeed(),
 		entries: map[intent.ID]*Entry{}, wires: map[uint64]*Entry{}, wallets: wallets{},
 		indexes: newIndexes(), parked: newParking(), resting: newResting(), waiters: waiters{}, outlived: entrySet{},
-		bundles: map[ledger.CID]int{}, pending: map[intent.ID]writing{},
+		bundles: map[ledger.CID]int{}, pending: map[intent.ID]writing{}, postponed: newPostponement(),
 	}
 	p.SetGate(gate)
 
@@ -252,6 +255,7 @@ func (p *Pool) MarkSelected(taken []ledger.BatchIntent) {
 		}
 		p.wake(e)
 		p.setStuck(e, false)
+		e.refusals = 0
 		if e.Code != intent.Undone && e.Code != intent.Expired {
 			e.Code, e.Detail = "", ""
 		}

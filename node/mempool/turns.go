@@ -23,9 +23,14 @@ func (p *Pool) Proposable(heldBefore int64) []ledger.Candidate {
 }
 
 // ProposableUpTo is Proposable at a cost that limit bounds. ok is false if it would have to visit more than limit entries, not counting asks.
+// A review of postponed entries lifts the limit, because only the whole pool shows every loop.
 func (p *Pool) ProposableUpTo(heldBefore int64, limit int) (all []ledger.Candidate, ok bool) {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
+	if p.postponed.fullSelections > 0 {
+		limit = math.MaxInt
+	}
+
 	entries, ok := p.unparkedAndPayees(limit)
 	if !ok {
 		return nil, false

@@ -30,13 +30,15 @@ type wallet struct {
 
 	// funded and revised are the versions of the last change of its balances, and of the rest of its state.
 	funded, revised Version
-	// awaited has the goods of others that unpark it.
-	awaited []awaitedGoods
+	// awaited has the parts of other wallets that unpark it.
+	awaited []dependency
 	// doubts counts the selections since its last change that found it unfunded and did not park it.
 	doubts int32
 
 	// openings counts its intents that open a session.
 	openings int32
+	// newestAsk is at least the latest time at which one of its asks was created, in unix seconds.
+	newestAsk int64
 	// largest has, for the sessions that RunsShort has seen, at least the cost of each move that it has not found short.
 	largest map[sessionID]uint64
 	// held counts its reserved entries, and heldBy is the height that reserved the last.
@@ -137,6 +139,9 @@ func (all wallets) take(e *Entry) {
 	w.places[l]++
 	if s.Kind == intent.Session {
 		w.openings++
+	}
+	if s.Kind == intent.Ask {
+		w.newestAsk = max(w.newestAsk, s.Created)
 	}
 	if spends(s) {
 		w.count(s, total.plus)
