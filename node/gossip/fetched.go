@@ -1,11 +1,13 @@
 package gossip
 
 import (
+	"errors"
 	"time"
 
 	lru "github.com/hashicorp/golang-lru/v2"
 
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/admission"
 )
 
 // Nodes bundle resting intents again, each in its own way, so peers keep naming bundles that this node has no use for.
@@ -45,6 +47,17 @@ func (u unusedBundles) isDue(c ledger.CID, now time.Time, evictions uint64) bool
 	}
 
 	return !ok || now.Sub(last.at).Abs() >= last.pause // The clock can be set back.
+}
+
+// addRefused remembers a fetch whose bundle CheckBundle has refused, unless the peer is at fault or this node was not
+// ready.
+func (u unusedBundles) addRefused(c ledger.CID, f lastFetch, refusal error) {
+	if errors.Is(refusal, admission.ErrRejected) || errors.Is(refusal, admission.ErrNotReady) {
+		return
+	}
+
+	f.allKnown = refusal == admission.ErrIgnored //nolint:errorlint // CheckBundle wraps it in every other case.
+	u.add(c, f)
 }
 
 // add remembers a fetch, and sets its pause.

@@ -1,9 +1,12 @@
 package gossip
 
 import (
+	"errors"
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/phantom-paradox/paradox/node/admission"
 )
 
 func TestWhenAnUnusedBundleIsFetchedAgain(t *testing.T) {
@@ -33,6 +36,24 @@ func TestWhenAnUnusedBundleIsFetchedAgain(t *testing.T) {
 
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s: got fetches in the exchanges %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestABundleOfALaterFormatIsFetchedEverMoreRarely(t *testing.T) {
+	now := time.Unix(1000, 0)
+
+	for refusal, want := range map[error]bool{
+		admission.ErrUnknown: false,
+		errors.Join(admission.ErrIgnored, admission.ErrNotReady): true,
+	} {
+		u := newUnusedBundles()
+		for range 3 {
+			u.addRefused("bundle", lastFetch{at: now}, refusal)
+		}
+
+		if got := u.isDue("bundle", now.Add(poolEvery), 0); got != want {
+			t.Errorf("%v: got a fetch at the next exchange: %t, want %t", refusal, got, want)
 		}
 	}
 }

@@ -84,11 +84,8 @@ func (g *Gossip) getBundle(ctx context.Context, who peer.ID, c ledger.CID) bool 
 
 	evictions := g.Pool.Evictions()
 	list, err := g.Admitter.CheckBundle(ctx, data)
-	if errors.Is(err, admission.ErrIgnored) && !errors.Is(err, admission.ErrNotReady) {
-		allKnown := err == admission.ErrIgnored //nolint:errorlint // CheckBundle wraps it in every other case.
-		g.unused.add(c, lastFetch{at: g.Clock(), allKnown: allKnown, evictions: evictions})
-	}
 	if err != nil {
+		g.unused.addRefused(c, lastFetch{at: g.Clock(), evictions: evictions}, err)
 		return !errors.Is(err, admission.ErrRejected)
 	}
 	g.takeBundle(ctx, data, list)
