@@ -531,6 +531,7 @@ func startEngine(v chainLayer) (*consensus.Engine, error) {
 		PinRemotely: (&blocks.Remote{Pinner: v.pinner, Logger: v.log, Jobs: v.store.Jobs()}).Pin,
 		Status:      v.status, HeightEvents: v.heights, Wake: v.wake, Standings: v.peers.Standings,
 		Slices: v.peers.Slices, Verify: v.votes.Verify, StateMemory: v.cfg.Settings.State.Bytes(),
+		Unrelayed: v.gossip.Unrelayed,
 	}
 
 	if v.states != nil {

@@ -74,6 +74,8 @@ type Config struct {
 	Standings func(context.Context, ledger.Instance, []network.Member) map[intent.Key]agreement.Standing
 	// Slices asks peers for the certificates of slices from one on, until take accepts an answer. nil: none answers.
 	Slices func(ctx context.Context, from ledger.Instance, take func([]*ledger.Certificate) bool) error
+	// Unrelayed reports whether neighbours may spare this node the copies of votes. nil: they relay all.
+	Unrelayed func() bool
 
 	// What others see, and what wakes the engine: something that a round can take is new.
 	Status       *LatestStatus

@@ -15,6 +15,7 @@ func (e *Engine) facts() height.Facts {
 		Now: e.Clock(), Pool: e.upkeep.describe(),
 		Gate: f.gate, Proposable: f.proposable(), Objection: f.objection, Behind: f.behind,
 		VaultErr: cannotJudge(e.Vault, e.Guard), ClusterTime: e.Vault.Time(),
+		Unrelayed: e.Unrelayed != nil && e.Unrelayed(),
 	}
 	if s := e.machine.Status(); s.InRound {
 		committee := membership.Committee{Epoch: s.Round.Epoch, Members: s.Members}

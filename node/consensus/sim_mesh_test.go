@@ -10,7 +10,19 @@ import (
 	"github.com/phantom-paradox/paradox/node/consensus/internal/sim"
 )
 
-var meshes = flag.Uint64("meshes", 30, "the number of seeds with drawn links")
+var meshes = flag.Uint64("meshes", 0, "the number of seeds with drawn links; 0 runs a few with each kind of fault")
+
+func meshSeeds() (seeds []uint64) {
+	if *meshes == 0 {
+		return []uint64{2, 5, 6, 7, 8, 9, 11, 12}
+	}
+
+	for seed := range *meshes {
+		seeds = append(seeds, seed)
+	}
+
+	return seeds
+}
 
 // slowestMedian returns the median time from a proposal to its confirmation, at the node where that is longest.
 func slowestMedian(r sim.Result) (slowest time.Duration) {
@@ -19,6 +31,15 @@ func slowestMedian(r sim.Result) (slowest time.Duration) {
 	}
 
 	return slowest
+}
+
+// longestWait returns the longest time from a proposal to its confirmation at any node.
+func longestWait(r sim.Result) (longest time.Duration) {
+	for _, waits := range r.SliceTimes {
+		longest = max(longest, slices.Max(waits))
+	}
+
+	return longest
 }
 
 // slowSlices returns the most slices that one node has confirmed later than a limit after their proposals.
@@ -36,7 +57,7 @@ func TestRelayingAsAFallbackKeepsPaceAndEvidence(t *testing.T) {
 
 	var relayed, relayedBefore int
 
-	for seed := range *meshes {
+	for _, seed := range meshSeeds() {
 		s := sim.GenerateMesh(seed)
 		mesh := *s.Mesh
 		got := simulate(t.Context(), s, nil)
@@ -55,8 +76,8 @@ func TestRelayingAsAFallbackKeepsPaceAndEvidence(t *testing.T) {
 			t.Errorf("seed %d: got no evidence of contradicting votes, want some", seed)
 		}
 
-		// A slice takes three steps of a few hops each. One may wait for a member that has just caught up, or for a
-		// commit that a liar has withheld. A node needs a few more to notice a link that fails silently.
+		// A slice takes three steps of a few hops each. In either run, one may wait for a member that has just
+		// caught up. A node needs a few more to notice a link that fails silently.
 		limit := 10*s.Latency + 10*time.Millisecond
 		most := slowSlices(want, limit) + 1
 
@@ -66,6 +87,10 @@ func TestRelayingAsAFallbackKeepsPaceAndEvidence(t *testing.T) {
 
 		if slow := slowSlices(got, limit); slow > most || len(got.SliceTimes) == 0 {
 			t.Errorf("seed %d: got %d slices later than %v, want at most %d: %v", seed, slow, limit, most, got.SliceTimes)
+		}
+
+		if wait := longestWait(got); wait > longestWait(want)+time.Second {
+			t.Errorf("seed %d: got a wait of %v, want at most a second more than %v", seed, wait, longestWait(want))
 		}
 
 		if len(mesh.Missing)+len(mesh.OneWay) == 0 && mesh.Old == 0 && !mesh.TwoFaced {

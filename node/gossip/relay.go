@@ -54,6 +54,9 @@ func (g *Gossip) runRelay(ctx context.Context) error {
 	}
 }
 
+// Unrelayed reports whether neighbours may spare this node the copies of routine votes.
+func (g *Gossip) Unrelayed() bool { return g.relay.Unrelayed() }
+
 // neighbours returns the keys of the peers on the round's topic, and whether all of them list a protocol.
 func (g *Gossip) neighbours(name protocol.ID) (keys map[intent.Key]bool, allAnnounce bool) {
 	keys = map[intent.Key]bool{}
@@ -92,7 +95,12 @@ func (g *Gossip) observe(m *agreement.Message, sender intent.Key) bool {
 // takeWithoutRelay gives the engine a valid vote that no neighbour needs, and reports whether it has done so.
 func (g *Gossip) takeWithoutRelay(in *p2p.Message) bool {
 	m, ok := in.Value.(*agreement.Message)
-	if !ok || !g.observe(m, keyOfPeer(in.From)) || !g.neighboursHearAll.Load() {
+	if !ok {
+		return false
+	}
+
+	isRoutine := g.observe(m, keyOfPeer(in.From))
+	if !isRoutine || !g.neighboursHearAll.Load() {
 		return false
 	}
 

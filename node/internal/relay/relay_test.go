@@ -83,7 +83,7 @@ func TestANodeWantsRelaysWhileItMissesAMemberThatIsUp(t *testing.T) {
 			slice++
 			p.Observe(message(agreement.Propose, 1, slice), true, leader)
 
-			for direct, authors := range map[bool][]byte{true: phase.direct, false: phase.relayed} {
+			for direct, authors := range map[bool][]byte{true: append(phase.direct, 1, 4), false: phase.relayed} {
 				for _, from := range authors {
 					p.Observe(message(agreement.Commit, from, slice), direct, leader)
 				}
@@ -94,6 +94,37 @@ func TestANodeWantsRelaysWhileItMissesAMemberThatIsUp(t *testing.T) {
 
 		if got != phase.want {
 			t.Errorf("%s: got %t, want %t", phase.name, got, phase.want)
+		}
+	}
+}
+
+// Member 3 always prepares, and member 2 decides before it commits.
+func TestANodeWantsRelaysAfterAWithheldCommit(t *testing.T) {
+	var members []network.Member
+	for n := range byte(4) {
+		members = append(members, network.Member{Key: intent.Key{n + 1}, Weight: 1})
+	}
+
+	const withheldAt = 10
+
+	wants := map[uint32]bool{withheldAt: true, withheldAt + 2: false, waryReviews: false, 2 * waryReviews: true}
+
+	var p Policy
+
+	for slice := uint32(1); slice <= 2*waryReviews; slice++ {
+		if slice != withheldAt {
+			p.Observe(message(agreement.Commit, 3, slice), true, leader) // It overtakes the proposal.
+		}
+
+		p.Observe(message(agreement.Propose, 1, slice), true, leader)
+		p.Observe(message(agreement.Prepare, 2, slice), true, leader)
+		p.Observe(message(agreement.Prepare, 3, slice), true, leader)
+		p.Observe(message(agreement.Commit, 1, slice), true, leader)
+		p.Observe(message(agreement.Commit, 4, slice), true, leader)
+
+		got := p.HearsAll(intent.Key{4}, members, func(intent.Key) bool { return true })
+		if want, ok := wants[slice]; ok && got != want {
+			t.Errorf("after slice %d: got %t, want %t", slice, got, want)
 		}
 	}
 }

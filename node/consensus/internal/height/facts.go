@@ -23,6 +23,8 @@ type Facts struct {
 	Objection error
 	// Behind is set while the vault shows a height settled that this node has not executed.
 	Behind bool
+	// Unrelayed is set while the votes of slices may reach this node only from their authors.
+	Unrelayed bool
 
 	// ChangeWaits is set if the operators of a quorum want a change of the members, and ProposesChange if
 	// this node's operator is among them.

@@ -11,6 +11,9 @@ import (
 // decision asks its peers for the certificate. Without that, the members that are left could wait for
 // each other for ever.
 
+// commitSlices is how many slice_ms the commits of a quorum can be apart when its members are on several continents.
+const commitSlices = 2
+
 // fetching is the state of a window's requests for slices. At most one runs, in the current round.
 type fetching struct {
 	// askAt is when the node asks next.
@@ -66,12 +69,15 @@ func (s *slice) planFetchAt(f *Facts) time.Time {
 
 func (s *slice) planFetch(*Facts) { s.askWithin(s.Timing.Rebroadcast) }
 
-func (s *slice) fetchAt(*Facts) time.Time {
-	return onlyIf(s.decision == nil && !s.asking, s.window.askAt)
+// fetchAt is early for a node that gets no relays and still lacks commits, since those may have reached only others.
+func (s *slice) fetchAt(f *Facts) time.Time {
+	overdue := onlyIf(f.Unrelayed && !s.commitAt.IsZero(), s.commitAt.Add(commitSlices*ms(s.params.Slice)))
+	return onlyIf(s.decision == nil && !s.asking, earliest(s.window.askAt, overdue))
 }
 
 func (s *slice) fetch(*Facts) {
 	s.asking = true
+	s.commitAt = time.Time{}
 	s.window.askAt = Never()
 	s.emit(FetchSlices{From: s.inst})
 }
