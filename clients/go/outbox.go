@@ -86,6 +86,9 @@ type Wish struct {
 	Sign func(*intent.Intent) (*intent.Signed, error)
 	// Renew signs a wish anew, under the same nonce, also if it has expired while it waited at a node.
 	Renew bool
+	// Contested means that another outbox may sign the same wish at the same moment. The wish then does not skip the
+	// nonces of this outbox's expired or dropped intents, so that both compete for one nonce.
+	Contested bool
 }
 
 // Sent is what became of a wish. It is paid only once its state is [Settled].

@@ -173,6 +173,10 @@ func (c *call) resume(j *job) error {
 func (c *call) begin(ctx context.Context) {
 	for key, jobs := range byKey(where(c.jobs, func(j *job) bool { return j.record == nil })) {
 		w, err := c.node.Nonce(ctx, key.wallet, key.signer)
+		if err == nil && slices.ContainsFunc(jobs, func(j *job) bool { return j.Contested }) {
+			c.releaseDead(ctx, key, w)
+		}
+
 		c.each(jobs, func(j *job) error {
 			if err != nil {
 				return c.withoutNonce(j, fmt.Errorf("asking for the next nonce: %w", err))

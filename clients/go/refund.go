@@ -117,6 +117,7 @@ func (o *Outbox) submitRefund(ctx context.Context, r refund, key ed25519.Private
 	}
 
 	// It looks again once the nonce is chosen: a refund elsewhere is then either seen, or competes for that nonce.
+	w.Contested = true
 	var earlier *Sent
 	w.Sign = func(i *intent.Intent) (*intent.Signed, error) {
 		if err := o.checkOtherRefunds(ctx, r); err != nil {
