@@ -49,17 +49,14 @@ func (s signFlags) checkPaid(ctx context.Context, k *intentSubmitter, i *intent.
 	}
 
 	_, invoice := paid.Split(name)
-	debts := []paid.Debt{{
+
+	v, err := known.JudgeOne(ctx, paid.Debt{
 		Transfer: paid.Transfer{To: *i.To, Mint: *i.Mint, Amount: i.Amount}, Reference: s.reference,
 		Memo: i.Memo, Invoice: invoice,
-	}}
-
-	payments, err := known.Payments(ctx, debts)
+	})
 	if err != nil {
 		return k.explainUnreachable(err)
 	}
-
-	v := paid.JudgeOne(debts[0], payments)
 
 	switch d := paid.Decide(v, paid.Situation{Command: paid.SinglePayment}); {
 	case d.Action == paid.Stop:

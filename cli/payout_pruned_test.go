@@ -126,3 +126,11 @@ func (n *payingNetwork) testHomeWithoutJournal(t *testing.T) {
 
 	n.says(t, 0, []string{"history  incomplete"}, e.payroll(n, "February", n.prunedNow(), "--dry-run")...)
 }
+
+func (n *payingNetwork) testCancelledRowPruned(t *testing.T) {
+	e := n.employer("employer who is short")
+	file := n.sheet("short.csv", e.employee.String()+",1000,bonus")
+
+	n.says(t, 1, []string{"1 failed"}, "payout", file, "--yes", "--key", e.key, "--wait-for-funds", "--deadline=2s")
+	n.says(t, 0, []string{"1 paid"}, e.payroll(n, "January", n.prunedNow())...)
+}

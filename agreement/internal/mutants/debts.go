@@ -4,11 +4,14 @@ package main
 func debtMutants() []trial {
 	const (
 		rest    = "cli/internal/paid/rest.go"
+		part    = "cli/internal/paid/instalment.go"
+		unseen  = "cli/internal/facts/unseen.go"
 		verdict = "cli/internal/paid/verdict.go"
 		memory  = "cli/internal/facts/memory.go"
 	)
 
 	seeds := witness{pkg: "cli/internal/clearing", test: "TestSeeds"}
+	killed := witness{pkg: "cli/internal/clearing", test: "TestAPrunedPaymentOfAKilledPayoutIsNotRepeated"}
 	tables := witness{pkg: "cli/internal/paid", test: "TestTheTablesHold"}
 
 	weaken := func(name, file, old, weaker string, by witness) trial {
@@ -23,6 +26,8 @@ func debtMutants() []trial {
 		weaken("debt-booked-credit-ignored", rest, "openNow + d.creditsGone(last)", "openNow", seeds),
 		weaken("debt-stale-list-trusted", rest, " && d.Listed <= last.Open", "", tables),
 		weaken("debt-booking-undone", rest, "d.Listed <= last.Open", "false", tables),
-		weaken("debt-rest-exceeded", rest, "last.Credited+Sum(last.unbooked(payments))", "0", tables),
+		weaken("debt-rest-exceeded", part, "r.Credited+Sum(r.unbooked(payments))", "0", tables),
+		weaken("debt-later-record-ignored", rest, "d.Listed < r.Open", "false", tables),
+		weaken("debt-pruned-is-unpaid", unseen, "return e.mayBeHidden(p.ID)", "return false", killed),
 	}
 }

@@ -159,3 +159,28 @@ func TestABookedPaymentStaysBooked(t *testing.T) {
 		t.Errorf("got %d base units paid, want none", got)
 	}
 }
+
+func TestABookingCountsAlthoughItsRoundPaysNothing(t *testing.T) {
+	const ledger = "debtor,creditor,Invoice No,Open Balance\nA,B,F-1,"
+
+	b := newBooks()
+	b.settle(setOff(t, b.follow(t, ledger+"100", "march"), "A,20"))
+	b.settle(setOff(t, b.follow(t, ledger+"100", "april"), "A,50"))
+	b.settle(setOff(t, b.follow(t, ledger+"80", "may"), "A,0"))
+
+	if r := b.follow(t, ledger+"50", "june"); !stops(r) {
+		t.Errorf("after 30 by bank: got %s, want a stop", outcome(r, nil))
+	}
+}
+
+func TestALongPlanNamesItsBookedPayments(t *testing.T) {
+	b := newBooks()
+	b.settle(setOff(t, b.follow(t, header+"A,B,100,F-1", "march"), "A,20"))
+
+	r := mustRead(t, header+"A,B,80,F-1", "april")
+	r.Readings[0].Notes = make([]string, 5000)
+
+	if got := strings.Join(b.match(r).Readings[0].Notes, ""); !strings.Contains(got, "1970-01-02") {
+		t.Errorf("got %q, want the payment's date", got)
+	}
+}

@@ -20,7 +20,7 @@ func (d *Debt) asked() paid.Debt {
 		Reference: d.Reference, Memo: d.Reference, Invoice: d.Invoice, Number: d.Number,
 		Listed: d.whole.listed, Credited: d.whole.credited, Ahead: d.ahead, Total: d.whole.total,
 		Unpaid: d.whole.unpaid, Gap: d.other.gap, Notes: d.pairNotes,
-		OnTopOf: d.onTopOf, Aliases: d.aliases, Rounds: d.rounds,
+		OnTopOf: d.onTopOf, Aliases: d.aliases, Rounds: d.rounds, Records: d.records,
 	}
 }
 
@@ -88,17 +88,23 @@ func (r *Round) explainBookings(d *Debt) {
 		d.doubt = ""
 	}
 
-	if booked := d.Verdict.Booked; len(booked) > len(d.onTopOf) && d.Verdict.Own == nil && d.Rest > 0 {
-		if d.other.credited > 0 && len(d.onTopOf) == 0 && d.whole.total > 0 &&
-			d.whole.listed+paid.Sum(booked)+d.other.credited > d.whole.total {
-			d.conflict = "it lacks a credit note or a payment, since the other party has booked credit notes of " +
-				r.Format(d.other.credited, d.Mint) + "; make the books agree"
-		}
+	booked := d.Verdict.Booked
 
-		d.source.Notef("line %d counts as the rest after the %s paid for it (%s); if a bank payment or a credit note "+
-			"has lowered it instead, book what is missing and plan again",
-			d.Line, r.Format(paid.Sum(booked), d.Mint), r.nameAll(booked))
+	isInferred := func(p paid.Payment) bool { return !slices.Contains(d.onTopOf, p.Mark()) }
+	if !slices.ContainsFunc(booked, isInferred) || d.Verdict.Own != nil || d.Rest == 0 {
+		return
 	}
+
+	exceedsTotal := d.whole.total > 0 && d.whole.listed+paid.Sum(booked)+d.other.credited > d.whole.total
+	if d.other.credited > 0 && len(d.onTopOf) == 0 && exceedsTotal {
+		d.conflict = "it lacks a credit note or a payment, since the other party has booked credit notes of " +
+			r.Format(d.other.credited, d.Mint) + "; make the books agree"
+	}
+
+	// Notef would drop the note on a long list. There is at most one per row.
+	d.source.Notes = append(d.source.Notes, fmt.Sprintf("line %d counts as the rest after the %s paid for it (%s); "+
+		"if a bank payment or a credit note has lowered it instead, book what is missing and plan again",
+		d.Line, r.Format(paid.Sum(booked), d.Mint), r.nameAll(booked)))
 }
 
 // nameAll returns the amount, the date and the reference or the id of each payment.

@@ -64,13 +64,15 @@ func public(reference string) string {
 	return reference
 }
 
-// findAliases gives each debt the serials under which other rounds have planned it, and what their plans counted.
+// findAliases gives each debt the serials under which other rounds have planned it, their records, and what
+// their plans counted.
 func (r *Round) findAliases() {
 	key := func(debtor, creditor intent.Key, reference, number string) invoice {
 		return invoice{debtor: debtor, creditor: creditor, text: public(reference) + "\n" + invoicename.Key(number)}
 	}
 	aliases := map[invoice][]string{}
 	rounds := map[invoice][]string{}
+	records := map[invoice][]paid.Record{}
 
 	for serial, d := range r.records {
 		k := key(d.Debtor, d.Creditor, d.Invoice, d.Number)
@@ -80,6 +82,7 @@ func (r *Round) findAliases() {
 
 		if d.Number != "" || invoicename.IsUnique(public(d.Invoice)) {
 			aliases[k] = append(aliases[k], d.PaidBy...)
+			records[k] = append(records[k], d.Record)
 		}
 
 		if d.Number != "" && d.Pays > 0 && paid.RoundOf(serial) != r.ID {
@@ -90,6 +93,7 @@ func (r *Round) findAliases() {
 	for _, d := range r.Rows() {
 		k := key(d.Debtor, d.Creditor, d.Invoice, d.Number)
 		d.rounds = rounds[k]
+		d.records = records[k]
 		d.aliases = slices.Concat(d.aliases, aliases[k], r.records[d.serial()].PaidBy)
 		slices.Sort(d.aliases)
 		d.aliases = slices.Compact(d.aliases)

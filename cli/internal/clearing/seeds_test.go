@@ -43,7 +43,7 @@ const (
 )
 
 // TestSeeds lets three companies bill, book, plan and pay in a drawn order, in memory and in virtual time. No invoice
-// is ever overpaid, each plan finds just what is owed, and a plan stops only while a payment may still settle.
+// is ever overpaid, each plan finds just what is owed, and a plan stops only if it cannot know that.
 func TestSeeds(t *testing.T) {
 	needs.Time(t)
 
@@ -110,13 +110,16 @@ type economy struct {
 	// bills has the invoices by their numbers, and by the references that plans have given them.
 	bills  map[string]*bill
 	rounds int
-	// hasStray reports whether an outbox has a payment that the node has never admitted.
-	hasStray bool
+	// strays are the payments that an outbox has, and the node has never admitted.
+	strays []*intent.Signed
+	// hasMissedHeights has the homes that did not see some heights before they were deleted.
+	hasMissedHeights map[string]bool
 }
 
 func newEconomy(t *testing.T, seed uint64) *economy {
 	e := &economy{
 		t: t, random: rand.New(rand.NewPCG(seed, 1)), homes: []string{t.TempDir(), t.TempDir()}, bills: map[string]*bill{},
+		hasMissedHeights: map[string]bool{},
 	}
 
 	for k := range 3 {
@@ -168,9 +171,12 @@ func (e *economy) run() {
 	}
 }
 
-// mayBeUncertain reports whether an outbox has a payment of which nothing shows that it has paid nothing.
-func (e *economy) mayBeUncertain() bool {
-	return e.hasStray || (e.node.pruned > 0 && len(e.node.in(client.Dropped)) > 0)
+// mayBeUncertain reports whether a home may be unable to tell what has been paid, or what still will be.
+func (e *economy) mayBeUncertain() bool { return e.hasLiveStray() || len(e.hasMissedHeights) > 0 }
+
+// hasLiveStray reports whether an outbox has a payment that the node does not know, and that has not expired.
+func (e *economy) hasLiveStray() bool {
+	return slices.ContainsFunc(e.strays, func(s *intent.Signed) bool { return time.Now().Unix() <= s.Expires })
 }
 
 // enterPayments brings the true books up to date, and checks that no invoice is overpaid.
@@ -229,9 +235,14 @@ func (e *economy) book(f *firm) {
 
 func (e *economy) deposit(f *firm) { e.node.deposit(f.address, 20*unit) }
 
-// prune deletes old heights, after both homes have seen them as a dry run of a payout does.
+// prune deletes old heights, usually after both homes have seen them as a dry run of a payout does.
 func (e *economy) prune(*firm) {
 	for _, home := range e.homes {
+		if e.random.IntN(8) == 0 {
+			e.hasMissedHeights[home] = true
+			continue
+		}
+
 		for _, f := range e.firms {
 			s := e.sources(home, f.address, func(*http.Request) {})
 			outbox := must(s.Node.OpenOutbox(s.Dir))
@@ -316,14 +327,15 @@ func (e *economy) plan(funds Funds) bool {
 	r.MoveCredits()
 
 	if stops(r) {
-		if len(e.node.in(client.Pending)) == 0 && !e.mayBeUncertain() {
+		if len(e.node.in(client.Pending)) == 0 && !e.mayBeUncertain() && !slices.ContainsFunc(r.Questions(), e.isFair) {
 			e.t.Fatalf("got a stop with %q and %d questions, want a plan", r.Problems(), len(r.Questions()))
 		}
 
 		return false
 	}
 
-	if !e.isRight(r) {
+	// A home that has missed heights can plan too much. The payouts must then stop.
+	if !e.hasMissedHeights[home] && !e.isRight(r) {
 		return false
 	}
 
@@ -340,6 +352,12 @@ func (e *economy) plan(funds Funds) bool {
 	return true
 }
 
+// isFair reports whether a list leaves a question open: credit notes are booked on the invoice, and what is left
+// happens to be the amount of its latest payments.
+func (e *economy) isFair(q Question) bool {
+	return q.MustAsk && q.Rest == 0 && e.bills[q.Name()].Credited > 0
+}
+
 // isRight compares a plan with the true books. It may find less open only where it cannot know better.
 func (e *economy) isRight(r *Round) bool {
 	for _, d := range r.Rows() {
@@ -348,7 +366,7 @@ func (e *economy) isRight(r *Round) bool {
 		want := b.Total - b.Credited - b.received - int(d.Credited/unit)
 
 		switch got := int(d.Rest / unit); {
-		case got < want && (isWarned || e.hasStray):
+		case got < want && (isWarned || e.hasLiveStray()):
 			return false
 		case d.decision.Warns(paid.MayBeUnbooked) && len(d.pairNotes) == 0 && recordedCredit(d) == b.Credited:
 			e.t.Fatalf("got a doubt about %+v, want its record to explain the credit notes", *b)
@@ -411,17 +429,10 @@ func (e *economy) payWithMishaps(f *firm) {
 			return
 		}
 
-		if readsBeforeOther--; readsBeforeOther == 0 && !e.mayHoldNonce() {
+		// A home keeps the nonce of a payment that may yet arrive, so the two would not compete for one.
+		if readsBeforeOther--; readsBeforeOther == 0 && !e.hasLiveStray() {
 			e.pay(e.t.Context(), f, e.homes[1-home], func(*http.Request) {})
 		}
-	})
-}
-
-// mayHoldNonce reports whether a home may keep a nonce for a payment that the node does not have pending. Two homes
-// then take different nonces, so they must not sign at the same moment.
-func (e *economy) mayHoldNonce() bool {
-	return e.hasStray || slices.ContainsFunc(e.node.in(client.Dropped), func(a *admitted) bool {
-		return time.Since(time.Unix(a.Signed.Expires, 0)) < 2*time.Minute
 	})
 }
 
@@ -462,7 +473,9 @@ func (e *economy) pay(ctx context.Context, f *firm, home string, between func(*h
 	synctest.Wait()
 	backdate(s.Dir)
 	must(p, p.Outbox.Each(func(signed *intent.Signed, _ bool) {
-		e.hasStray = e.hasStray || e.node.find(must(signed.ID(s.Network))) == nil
+		if e.node.find(must(signed.ID(s.Network))) == nil {
+			e.strays = append(e.strays, signed)
+		}
 	}))
 
 	for _, r := range sheet.Rows {
@@ -472,6 +485,12 @@ func (e *economy) pay(ctx context.Context, f *firm, home string, between func(*h
 
 // trySinglePayment checks that pay --reference would not pay all of an invoice of which a round has paid something.
 func (e *economy) trySinglePayment(f *firm) {
+	if home := pick(e, e.homes...); !e.hasMissedHeights[home] {
+		e.wantSinglePaymentsStopped(f, home)
+	}
+}
+
+func (e *economy) wantSinglePaymentsStopped(f *firm, home string) {
 	for _, a := range e.node.in(client.Settled) {
 		if a.Signed.From != f.address || !paid.IsOfRound(a.Signed.Memo) {
 			continue
@@ -481,8 +500,8 @@ func (e *economy) trySinglePayment(f *firm) {
 		whole := paid.Transfer{To: f.supplier, Mint: *a.Signed.Mint, Amount: uint64(b.Total) * unit}
 		d := paid.Debt{Transfer: whole, Reference: b.Number, Invoice: b.Number}
 
-		known := must(e.sources(pick(e, e.homes...), f.address, func(*http.Request) {}).ReadPayee(e.t.Context(), d.To))
-		v := paid.JudgeOne(d, must(known.Payments(e.t.Context(), []paid.Debt{d})))
+		known := must(e.sources(home, f.address, func(*http.Request) {}).ReadPayee(e.t.Context(), d.To))
+		v := must(known.JudgeOne(e.t.Context(), d))
 
 		if got := paid.Decide(v, paid.Situation{Command: paid.SinglePayment}).Action; got != paid.Stop {
 			e.t.Fatalf("got %s for all of %+v, want a stop", got, *b)

@@ -110,8 +110,10 @@ func (s story) afterMishaps() (list []story) {
 
 // afterPayments returns the stories in which A pays a part of a plan, or pays with the number as the memo.
 func (s story) afterPayments(r *Round) (list []story) {
-	for _, amount := range []int{20, 50} {
-		if stops(r) || amount > planned(r) {
+	for _, amount := range []int{0, 20, 50} {
+		// A round that pays nothing matters only if its record books a payment.
+		isIdle := amount == 0 && len(r.Rows()[0].Verdict.Booked) <= len(s.booked)
+		if stops(r) || isIdle || planned(r) < max(amount, 1) {
 			continue
 		}
 

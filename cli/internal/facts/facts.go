@@ -47,6 +47,10 @@ type Facts struct {
 	// listed has the settled and unsettled payments that the node lists, or that a node has listed for
 	// heights which this one lacks. own has those of the outbox.
 	listed, own map[intent.ID]*paid.Payment
+	// intents has what was signed for each of own.
+	intents map[intent.ID]*intent.Signed
+	// cachedUnseen has the memos of the payments that were unseen when a payee's cache was written.
+	cachedUnseen map[entry]bool
 
 	// filter and maxPages say what is read of the node's list, and height is the newest settled one that has been.
 	filter   url.Values
@@ -66,6 +70,7 @@ func (s Sources) open() (*Facts, error) {
 	return &Facts{
 		Sources: s, outbox: client.ReadOutbox(s.Dir), numbers: numbers, maxPages: maxHistoryPages,
 		listed: map[intent.ID]*paid.Payment{}, own: map[intent.ID]*paid.Payment{}, gaps: gaps{},
+		intents: map[intent.ID]*intent.Signed{}, cachedUnseen: map[entry]bool{},
 		filter: url.Values{"kind": {string(intent.Pay)}, "direction": {client.Outward}},
 	}, err
 }
@@ -115,6 +120,7 @@ func (f *Facts) Add(s *intent.Signed, settled bool, reference string) *paid.Paym
 
 	p.Number = f.numbers[entry{payee: p.To, text: reference}]
 	f.own[id] = p
+	f.intents[id] = s
 
 	return p
 }
@@ -184,12 +190,18 @@ func (f *Facts) Payments(ctx context.Context, debts []paid.Debt) ([]*paid.Paymen
 
 // lookUp adds what the outbox has under the names of debts. It returns those payments that the node does
 // not list, and that may settle or may have.
-func (f *Facts) lookUp(ctx context.Context, debts []paid.Debt) (unlisted []*paid.Payment, _ error) {
+func (f *Facts) lookUp(ctx context.Context, debts []paid.Debt) ([]*paid.Payment, error) {
 	if _, err := os.Stat(f.Dir); errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
 
-	for reference := range f.references(debts) {
+	named := f.references(debts)
+	all := f.hiddenReferences(debts)
+	maps.Copy(all, named)
+
+	var unseen []*paid.Payment
+
+	for reference := range all {
 		signed, settled, err := f.outbox.Lookup(reference)
 		if err != nil {
 			return nil, err
@@ -197,29 +209,36 @@ func (f *Facts) lookUp(ctx context.Context, debts []paid.Debt) (unlisted []*paid
 			continue
 		}
 
-		p := f.Add(signed, settled, reference)
-		if err := f.AskState(ctx, p); err != nil {
-			return nil, err
-		}
-
-		isOver := p.State == client.Dropped || (signed.Expires < f.Now().Unix() && !f.mayHaveSettled(p))
-		if f.listed[p.ID] == nil && p.State != client.Settled && !isOver {
-			unlisted = append(unlisted, p)
+		if p := f.Add(signed, settled, reference); f.isUnseen(p.ID) {
+			unseen = append(unseen, p)
 		}
 	}
 
-	return unlisted, nil
+	return f.unresolved(ctx, unseen, named)
 }
 
-// mayHaveSettled reports whether an expired payment may have settled unseen, or in an earlier attempt.
-func (f *Facts) mayHaveSettled(p *paid.Payment) bool {
-	for _, other := range f.listed {
-		if other.Transfer == p.Transfer && other.Memo == p.Memo {
-			return true
+// hiddenReferences returns those of other rows to the payees of some debts, whose payments the history may lack.
+func (f *Facts) hiddenReferences(debts []paid.Debt) map[string]bool {
+	references := map[string]bool{}
+	if f.Incomplete == "" {
+		return references
+	}
+
+	payees := map[intent.Key]bool{}
+	own := map[string]bool{}
+
+	for _, d := range debts {
+		payees[d.To] = true
+		own[d.Reference] = true
+	}
+
+	for memo := range f.unseenMemos() {
+		if payees[memo.payee] && !own[memo.text] {
+			references[memo.text] = true
 		}
 	}
 
-	return f.Incomplete != ""
+	return references
 }
 
 // references returns those under which the outbox may have other payments of some debts. It stores only their

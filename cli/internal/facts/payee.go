@@ -54,6 +54,8 @@ type cache struct {
 	// Accounted is the result of [Facts.lastAccounted] when the cache was written.
 	Accounted int64
 	Payments  []cachedPayment
+	// Unseen has the memos of the outbox's payments that may be missing from Payments.
+	Unseen []string
 }
 
 // A cachedPayment has the part of a [paid.Payment] that a cache stores.
@@ -102,6 +104,29 @@ func (s Sources) ReadPayee(ctx context.Context, payee intent.Key) (*Facts, error
 	return f, unread
 }
 
+// JudgeOne returns the verdict on a single payment.
+func (f *Facts) JudgeOne(ctx context.Context, d paid.Debt) (paid.Verdict, error) {
+	payments, err := f.Payments(ctx, []paid.Debt{d})
+	if err != nil {
+		return paid.Verdict{}, err
+	}
+
+	// Reading all records is slow, and they matter only for an invoice of which something is paid.
+	if v := paid.JudgeOne(d, payments); len(v.Earlier) == 0 && len(v.Booked) == 0 {
+		return v, nil
+	}
+
+	all, _ := f.Rounds.All() // Payments has reported a damaged record if it concerns a payment to this payee.
+	for _, planned := range all {
+		if planned.Debtor == f.Wallet && planned.Creditor == d.To && planned.isFor(d.Invoice) {
+			d.Records = append(d.Records, planned.Record)
+			d.Aliases = append(d.Aliases, planned.PaidBy...)
+		}
+	}
+
+	return paid.JudgeOne(d, payments), nil
+}
+
 // updateSince reads what the node lists beyond a cache. It empties one that may lack what this node has.
 func (f *Facts) updateSince(ctx context.Context, c *cache) error {
 	f.height = c.Height
@@ -143,6 +168,13 @@ func (f *Facts) cacheOf(payee intent.Key) *cache {
 	c := &cache{
 		Node: f.Node.Address(), Gaps: f.gaps, Height: f.height, Incomplete: f.Incomplete, Accounted: f.lastAccounted(),
 	}
+
+	for memo := range f.unseenMemos() {
+		if memo.payee == payee {
+			c.Unseen = append(c.Unseen, memo.text)
+		}
+	}
+
 	all := maps.Clone(f.own)
 	maps.Copy(all, f.listed)
 
@@ -165,6 +197,10 @@ func (f *Facts) cacheOf(payee intent.Key) *cache {
 
 func (c *cache) addTo(f *Facts, payee intent.Key) {
 	f.Incomplete = cmp.Or(f.Incomplete, c.Incomplete)
+
+	for _, memo := range c.Unseen {
+		f.cachedUnseen[entry{payee: payee, text: memo}] = true
+	}
 
 	for _, cached := range c.Payments {
 		p := &paid.Payment{

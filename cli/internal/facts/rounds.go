@@ -14,6 +14,7 @@ import (
 	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/bounded"
+	"github.com/phantom-paradox/paradox/internal/invoicename"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
@@ -43,6 +44,11 @@ type Planned struct {
 	Pays uint64 `json:"pays,string"`
 	// PaidBy has the aliases of the payments outside the round that the plan has counted.
 	PaidBy []string `json:"paid_by,omitempty"`
+}
+
+// isFor reports whether a name stands for the debt's invoice alone.
+func (p Planned) isFor(name string) bool {
+	return invoicename.IsUnique(name) && name == cmp.Or(p.Number, p.Invoice)
 }
 
 // Rounds are the records that a home has of one network's rounds. They are not safe for concurrent use.

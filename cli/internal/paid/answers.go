@@ -52,6 +52,7 @@ func (v *Verdict) answered(answer Answer) *Verdict {
 
 func (v *Verdict) asSameDebt() *Verdict {
 	d := *v.Debt
+	d.trustsUncertain = true
 	d.Aliases = slices.Clone(d.Aliases)
 
 	for _, p := range v.suspects {

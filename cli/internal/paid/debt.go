@@ -36,6 +36,8 @@ type Payment struct {
 	Height uint64       `json:"height"` // Height is 0 until one has accepted the payment.
 	Time   int64        `json:"time"`   // Time is in Unix seconds.
 
+	// IsUncertain reports whether the payment may have settled, although neither the node nor the home shows that.
+	IsUncertain bool `json:"-"`
 	// IsLocal reports whether the home's outbox has the payment. Reference is its name there, if that is known.
 	IsLocal   bool   `json:"-"`
 	Reference string `json:"-"`
@@ -79,6 +81,8 @@ type Debt struct {
 	OnTopOf []string
 	// Aliases has the serials and ids under which the debt was planned or paid before.
 	Aliases []string
+	// Records has those of all rounds that have listed the invoice, in no order, even if they have paid nothing.
+	Records []Record
 	// Rounds has the ids of those that listed the debt by its name. Their payments without one were for others.
 	Rounds []string
 	// Checked is the height up to which a plan has found that the unmarked payments of rounds were for other debts.
@@ -88,6 +92,8 @@ type Debt struct {
 
 	// distrustsMemos reports whether the user has called the debt a new one, so that no memo counts for it.
 	distrustsMemos bool
+	// trustsUncertain reports whether the user has said that the uncertain payments have settled.
+	trustsUncertain bool
 }
 
 // isPublic reports whether the debt's reference is also its memo.
@@ -168,12 +174,25 @@ func WithMarks(marks []string, payments []Payment) []string {
 	return marks
 }
 
+// compareAge sorts older payments first.
+func compareAge(a, b *Payment) int {
+	return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Height, b.Height), slices.Compare(a.ID[:], b.ID[:]))
+}
+
+func (p Payment) isAfter(other Payment) bool { return compareAge(&p, &other) > 0 }
+
+// maySettle reports whether the payment is still on its way.
+func (p Payment) maySettle() bool { return p.State != client.Settled && !p.IsUncertain }
+
 // Date returns the day of the payment in UTC.
 func (p Payment) Date() string { return time.Unix(p.Time, 0).UTC().Format(time.DateOnly) }
 
 // Describe returns the payment's amount, payee, memo and state.
 func (p Payment) Describe(n *intent.Network) string {
 	state := "is signed and may settle, or may have"
+	if p.IsUncertain {
+		state = "may have settled, although this node does not show it"
+	}
 
 	switch p.State {
 	case client.Settled:

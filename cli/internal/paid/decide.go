@@ -115,11 +115,13 @@ func (v *Verdict) decision(action Action, reason Reason, cause *Payment) Decisio
 
 // decidePayment stops only on proof, and only a payment with a reference. The outbox itself knows that reference.
 func (v *Verdict) decidePayment(s Situation) Decision {
+	isOnRecord := len(v.Earlier) > 0 || v.Kind == Conflicting || v.isUncertain
+
 	switch {
 	case s.Answer == OtherDebt:
 	case v.fitsRest:
 		return v.decision(Pay, OnTop, &v.cause)
-	case len(v.Earlier) > 0 && v.Debt.Reference != "":
+	case isOnRecord && v.Debt.Reference != "":
 		return v.decision(Stop, PaidBefore, &v.cause)
 	case v.Own != nil:
 		return v.decision(Pay, Resembles, v.Own)
@@ -185,11 +187,12 @@ func (v *Verdict) decideDoubtfulRow(s Situation) Decision {
 // decidePlan decides on a debt of a round. In a script, a guess leaves the debt on the plan.
 func (v *Verdict) decidePlan(s Situation) Decision {
 	doubt := v.doubt()
+	hasExactName := doubt == MayBePaid || doubt == MayRecur || (doubt == Resembles && v.isQuoted)
 
 	switch {
 	case s.Answer != Unanswered:
 		doubt = ""
-	case s.Yes && (doubt == MayBePaid || doubt == MayRecur || (doubt == Resembles && v.isQuoted)):
+	case s.Yes && hasExactName && !v.isUncertain:
 		s.Answer = SameDebt
 		doubt = ""
 	}
@@ -231,7 +234,7 @@ func (v *Verdict) planWith(doubt Reason, s Situation) Decision {
 	switch {
 	case doubt != "" && s.CanAsk:
 		return v.decision(Ask, doubt, &v.cause)
-	case doubt == MayBePaid, doubt != "" && (v.isInOtherMint || isNewPhrase):
+	case doubt == MayBePaid, doubt != "" && (v.isInOtherMint || v.isUncertain || isNewPhrase):
 		return v.decision(Stop, doubt, &v.cause)
 	case v.Kind == Pending && v.Own == nil:
 		return v.decision(Stop, MaySettle, &v.cause)

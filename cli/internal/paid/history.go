@@ -98,7 +98,7 @@ func (h *History) index(p *Payment) {
 
 	t.rounds = append(t.rounds, p)
 
-	if invoice+p.Number == "" {
+	if invoice == "" && p.Number == "" {
 		t.nameless = append(t.nameless, p)
 	}
 
@@ -169,9 +169,7 @@ func (h *History) named(d *Debt) (found []*Payment) {
 		found = append(found, h.byName[name{to: d.To, text: invoicename.Key(text)}]...)
 	}
 
-	slices.SortFunc(found, func(a, b *Payment) int {
-		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(a.Height, b.Height), slices.Compare(a.ID[:], b.ID[:]))
-	})
+	slices.SortFunc(found, compareAge)
 
 	return slices.Compact(found)
 }
@@ -198,7 +196,7 @@ func (h *History) twin(d *Debt) *Payment {
 	}
 
 	alike := t.nameless
-	if d.Invoice+d.Number == "" {
+	if d.Invoice == "" && d.Number == "" {
 		alike = t.rounds
 	}
 
@@ -231,6 +229,7 @@ func (t *twins) withMemo(d *Debt) *Payment {
 
 // Checked returns the value of [Debt.Checked] with which a home that has no records judges a debt alike.
 func (h *History) Checked(d Debt) uint64 {
+	// Comparing the height first only saves the time of a verdict.
 	if height := h.recordedTo[d.To]; height > 0 && slices.Contains([]Kind{New, Unknown}, h.Judge(d).Kind) {
 		return height
 	}

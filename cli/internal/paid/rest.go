@@ -25,6 +25,28 @@ func lastRecord(payments []Payment) (last Record) {
 	return last
 }
 
+// laterRecords returns those of rounds that have paid nothing of a debt, and have listed less as open than the
+// round of its latest payment. Records have no date, so that is the sign of a later one.
+func (d *Debt) laterRecords(payments []Payment) (later []Record) {
+	last := lastRecord(payments)
+
+	for _, r := range d.Records {
+		hasPaid := slices.ContainsFunc(payments, func(p Payment) bool { return p.Record == r })
+		if r.Open < last.Open && !hasPaid {
+			later = append(later, r)
+		}
+	}
+
+	return later
+}
+
+// undoesBooking reports whether a later record has booked one of those payments that now seem to be unbooked.
+func (d *Debt) undoesBooking(payments, unbooked []Payment) bool {
+	return slices.ContainsFunc(d.laterRecords(payments), func(r Record) bool {
+		return d.Listed < r.Open && slices.ContainsFunc(unbooked, r.reflects)
+	})
+}
+
 // unbooked returns the payments that a debt's amount does not reflect yet, and reports whether the figures prove
 // that. marked are the payments that it is known to reflect.
 //
@@ -214,24 +236,4 @@ func (d *Debt) isAmountOf(payments []Payment) bool {
 
 	return !slices.ContainsFunc(payments, func(p Payment) bool { return p.Open > p.Amount+p.Credited }) &&
 		(isWhole(Sum(payments)) || slices.ContainsFunc(payments, func(p Payment) bool { return isWhole(p.Amount) }))
-}
-
-// fitsRest reports whether payments have left room for a debt's amount, as one more instalment of its invoice.
-// proven are those of them that are more than a guess.
-func (d *Debt) fitsRest(payments, proven []Payment) bool {
-	last := lastRecord(payments)
-	if last.Open == 0 { // The rest is not known, so only an amount that cannot be the whole invoice fits.
-		return d.Amount < Sum(proven) && !slices.ContainsFunc(payments, d.hasAmountOf)
-	}
-
-	return d.Amount <= saturatingSub(last.Open, last.Credited+Sum(last.unbooked(payments)))
-}
-
-func (d *Debt) hasAmountOf(p Payment) bool { return p.Amount == d.Amount }
-
-// mayBeInstalment reports whether a sheet's row can be read like a single payment. A row with a public reference, a
-// number or a total comes from the books, and shows what they have as open.
-func (d *Debt) mayBeInstalment(earlier []Payment) bool {
-	return !d.isPublic() && d.Number == "" && d.Total == 0 &&
-		!slices.ContainsFunc(earlier, func(p Payment) bool { return p.Number != "" || d.hasAmountOf(p) })
 }

@@ -80,6 +80,11 @@ func (c cell) payment(earlier []*Payment) *Payment {
 		p.Reference = c.text("ref")
 	}
 
+	if c.has("uncertain") {
+		p.State = ""
+		p.IsUncertain = true
+	}
+
 	if p.NotesOpen = c.amount("CN-1"); p.NotesOpen > 0 {
 		p.Notes = "CN-1"
 	}
@@ -136,7 +141,7 @@ func (c cell) debt(payments []*Payment) (Debt, Command) {
 	return d, SinglePayment
 }
 
-func (c cell) situation(command Command) Situation {
+func (c cell) situation(d Debt, command Command) Situation {
 	s := Situation{
 		Command: command, CanAsk: c.has("terminal"), Yes: c.has("--yes"), IsNamedRound: c.has("--round"),
 		AllowSimilar: c.has("--allow-similar"), Taken: map[intent.ID]bool{{byte(c.amount("taken"))}: true},
@@ -146,6 +151,10 @@ func (c cell) situation(command Command) Situation {
 		s.Answer = SameDebt
 	} else if c.has("--pay-again") {
 		s.Answer = OtherDebt
+	} else if name := c.text("answer-for"); name != "" {
+		answers := Answers{}
+		answers.Add(OtherDebt, []string{strings.Trim(name, `"`)})
+		s.Answer = answers.For(d.Number, d.Invoice)
 	}
 
 	return s
@@ -175,7 +184,17 @@ func (r tableRow) decide() []string {
 
 	c := parseCell(r.debt)
 	d, command := c.debt(payments)
-	s := c.situation(command)
+	s := c.situation(d, command)
+	debts := []Debt{d, {Reference: c.text("beside")}}
+	showsChecked := c.has("--out")
+
+	for _, p := range payments {
+		if p.Open > 0 {
+			d.Records = append(d.Records, p.Record)
+		}
+	}
+
+	payments = slices.DeleteFunc(payments, func(p *Payment) bool { return p.Amount == 0 })
 
 	if len(c) > 0 {
 		return []string{fmt.Sprint("unknown properties: ", c)}
@@ -185,7 +204,14 @@ func (r tableRow) decide() []string {
 		return linesOf(Decide(JudgeOne(d, payments), s))
 	}
 
-	return linesOf(Decide(NewHistory(payments, []Debt{d}).Judge(d), s))
+	h := NewHistory(payments, debts)
+
+	lines := linesOf(Decide(h.Judge(d), s))
+	if showsChecked {
+		lines = append(lines, fmt.Sprint("checked ", h.Checked(d)))
+	}
+
+	return lines
 }
 
 func linesOf(d Decision) []string {

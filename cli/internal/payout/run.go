@@ -31,6 +31,8 @@ type run struct {
 	signed, queued []*Row
 	// watched are the pending rows that were signed elsewhere, and can only be waited for or cancelled.
 	watched []*Row
+	// cancelled are the payments that the deadline has ended in the current step.
+	cancelled []intent.ID
 	// sawForeign reports whether others have made payments for the wallet since the plan.
 	sawForeign bool
 	// retry has the rows that may be signed as a new payment if they have failed.
@@ -216,7 +218,7 @@ func (r *run) submit(ctx context.Context, rows []*Row) error {
 	from, wishes := r.Wallet(), make([]client.Wish, len(rows))
 	for k, row := range rows {
 		wishes[k] = client.Wish{
-			Reference: row.Reference, Wallet: from, Signer: from, Renew: r.isWaiting(),
+			Reference: row.Reference, Wallet: from, Signer: from, Renew: r.isWaiting(), Contested: true,
 			Draft: func(nonce uint64) (*intent.Intent, error) { return r.draft(row, nonce) },
 			Sign: func(i *intent.Intent) (*intent.Signed, error) {
 				if err := catchUp(); err != nil {
@@ -235,7 +237,10 @@ func (r *run) submit(ctx context.Context, rows []*Row) error {
 	for k, sent := range r.Outbox.SubmitAll(ctx, r.Network, wishes) {
 		first = cmp.Or(first, r.note(rows[k], sent))
 	}
-	return cmp.Or(ctx.Err(), first)
+
+	unstored := r.past.StoreCancelled(r.cancelled)
+	r.cancelled = nil
+	return cmp.Or(ctx.Err(), first, unstored)
 }
 
 // sign signs an intent, and notes it as one of this home's.
@@ -268,6 +273,7 @@ func (r *run) note(row *Row, sent client.Sent) error {
 		r.ended++
 
 	case r.isOverdue() && (sent.State == client.Dropped || sent.Code == intent.NonceUsed):
+		r.cancelled = append(r.cancelled, *row.ID)
 		return r.fail(row, "it was not covered before the deadline, and is cancelled")
 	case sent.State == client.Dropped && r.isWaiting() && r.Now().Unix() >= sent.Signed.Expires-expiryLead:
 		r.postpone(row, errors.New("rows have expired, and are signed anew"))
