@@ -221,7 +221,7 @@ func (v *interview) parameters() []question {
 	}}
 }
 
-// capacities returns the questions for what older releases refuse. They depend on the window.
+// capacities returns the questions for prompt sessions, which depend on the window, and for the limits.
 func (v *interview) capacities() []question {
 	p := v.template.Params
 	return []question{{
@@ -245,6 +245,17 @@ func (v *interview) capacities() []question {
 			n.MaxWallets, err = strconv.Atoi(cmp.Or(answer, "0"))
 			if err != nil {
 				return fmt.Errorf("the number of balances is %q; it must be a whole number, such as 20000", answer)
+			}
+			return nil
+		},
+	}, {
+		open: v.flags.MaxItems == 0,
+		text: fmt.Sprintf("The items that one issuer can ever make, at most %d; this cannot be raised later [%d]",
+			network.MaxItems, cmp.Or(p.MaxItems, network.DefaultParams().MaxItems)),
+		take: func(n *networkFoundCmd, answer string) (err error) {
+			n.MaxItems, err = strconv.Atoi(cmp.Or(answer, "0"))
+			if err != nil {
+				return fmt.Errorf("the number of items is %q; it must be a whole number, such as 100000", answer)
 			}
 			return nil
 		},

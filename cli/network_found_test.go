@@ -132,6 +132,7 @@ func TestFourFoundersRunAfterTenCommands(t *testing.T) {
 		{"network's name", "My Garden"}, {"use 3-32 of", "garden"}, {"The token", "T-USD"}, {"use 1-10 of", "TUSD"},
 		{"number of founders", ""}, {"The window", "30m"}, {"can last at most", "2s"},
 		{"The fee", "25"}, {"Sessions that sign", "yes"}, {"The balances", "20000"},
+		{"The items", "many"}, {"whole number", "2000000"}, {"1048576", "50000"},
 		{"Your name", "a lice"}, {`"a lice"`, "alice"}, {"others reach your node", ""}, {"needs an answer", freeAddress(t)},
 	} {
 		alice.answers(step[0], step[1])
@@ -155,7 +156,7 @@ func TestFourFoundersRunAfterTenCommands(t *testing.T) {
 			t.Errorf("%s: got\n%s\nwant the fee, and the code %s", name, shown, want)
 		}
 
-		for _, line := range []string{"20000 entries", "sign as soon as they are confirmed", "0.5.0 or later"} {
+		for _, line := range []string{"20000 entries; 50000 items", "sign as soon as they are confirmed", "0.5.0 or later"} {
 			if !strings.Contains(shown, line) {
 				t.Errorf("%s: got\n%s\nwant %q", name, shown, line)
 			}
