@@ -181,9 +181,11 @@ func (b *sessionQuota) add(i *intent.Intent) *intent.Error {
 	case there && !spent:
 		return refuse(intent.SessionExists, "to", "key %s has a session in this mint; revoke it first", *i.To)
 	case !there && b.live >= MaxSessions:
-		return refuse(intent.TooManySessions, "from", "the wallet has all of its %d live sessions", MaxSessions)
+		return refuse(intent.TooManySessions, "from",
+			"the wallet has all of its %d live sessions; revoke one, or wait until one expires", MaxSessions)
 	case !b.keys[*i.To] && len(b.keys) >= MaxWindows:
-		return refuse(intent.TooManySessions, "to", "the wallet has windows of %d session keys; they are forgotten when their last intents have expired", MaxWindows)
+		return refuse(intent.TooManySessions, "to", "the wallet has windows of %d session keys; "+
+			"they are forgotten when their last intents have expired, so until then use one of those keys", MaxWindows)
 	}
 
 	b.sessions[name] = false
