@@ -215,13 +215,14 @@ async function exampleOf (t, settings) {
     await server?.stop();
     server = await launch(process.execPath, 'port: ', { env }, pathOf('clients/js/examples/sponsor/sponsor.js'));
   };
-  const ask = async (body) => {
-    const response = await fetch(`http://127.0.0.1:${/port: (\d+)/.exec(server.said)[1]}`, { method: 'POST', body });
+  const url = () => `http://127.0.0.1:${/port: (\d+)/.exec(server.said)[1]}`;
+  const ask = async (body, { headers } = {}) => {
+    const response = await fetch(url(), { method: 'POST', body, headers });
     return response.ok ? 'signed' : response.text();
   };
   await restart();
   t.after(() => server.stop());
-  return { ask, restart };
+  return { ask, restart, url, env };
 }
 
 let units = 100_000;
@@ -252,6 +253,58 @@ test('the example charges what has landed or still can, also against replays and
   assert.match(await ask(await signedBy(ann, anns)), /wallet's budget is used up/);
   assert.equal(await ask(await signedBy(ben, bens)), 'signed');
   assert.match(await ask(await signedBy(ben, bens)), /sponsor's budget is used up/);
+});
+
+test('the example grants one token account to a wallet for which its game vouches', bounded, async (t) => {
+  const { ask, restart, url, env } = await exampleOf(t, { GRANT_SECRET: 'secret', PER_WALLET: '100000000' });
+  const keypair = web3.Keypair.fromSeed(new Uint8Array(32).fill(9));
+  const player = { keypair, signer: core.createKeypairSigner(keypair.secretKey) };
+  const wallet = player.signer.address;
+  await client.openEntry({ signer: player.signer, mint, feePayer: sponsor.signer });
+
+  const account = token.getAssociatedTokenAddressSync(new web3.PublicKey(mint), keypair.publicKey);
+  const payer = new web3.PublicKey(sponsor.signer.address);
+  await client.ensureCanPay({ signer: sponsor.signer, mint, amount: 5n });
+  await client.waitFor(await client.pay({ signer: sponsor.signer, to: wallet, mint, amount: 5n }), 'settled');
+  async function withdrawal (amount) {
+    await client.requestWithdrawal({ signer: player.signer, mint, amount, feePayer: sponsor.signer });
+    await until(() => fundsOf(player.signer).then(({ withdrawal: w }) => w?.ready && w.amount === amount));
+    return instructionsOf(player, 'withdraw');
+  }
+  const vouched = { headers: { 'x-grant': `${wallet} secret` } };
+  const quote = async (options) => (await fetch(`${url()}?wallet=${wallet}&mint=${mint}`, options)).text();
+
+  const first = await withdrawal(2n);
+  for (const grant of ['', `${wallet} guess`, `${payer} secret`]) {
+    const options = { headers: { 'x-grant': grant } };
+    assert.match(await ask(await signedBy(player, first), options), /at most 0 are allowed|another wallet/, grant);
+    assert.match(await quote(options), /only players/, grant);
+  }
+  assert.equal(await quote(vouched), '');
+
+  // Of two at once, one is signed. It is never sent, so the grant comes back.
+  const answers = await Promise.all([1, 2].map(async () => ask(await signedBy(player, first), vouched)));
+  assert.match(answers.sort().join(), /^signed,the wallet has had its one token account/);
+  await untilAllExpired();
+  const granted = await signedBy(player, first);
+  assert.equal(await ask(granted, vouched), 'signed');
+  assert.equal(await land(await sponsor.signer.signTransaction(granted)), null);
+
+  // The player keeps the rent, and asks again: at once, and when the charge has left the day's budget.
+  const closing = await signedBy(player, [
+    token.createBurnInstruction(account, new web3.PublicKey(mint), keypair.publicKey, 2),
+    token.createCloseAccountInstruction(account, keypair.publicKey, keypair.publicKey),
+  ]);
+  assert.equal(await land(await sponsor.signer.signTransaction(closing)), null);
+  const second = await withdrawal(1n);
+  assert.match(await ask(await signedBy(player, second), vouched), /one token account/);
+
+  writeFileSync(env.SPENT, readFileSync(env.SPENT, 'utf8').replace(/"time":\d+/g, '"time":1'));
+  await restart();
+  assert.equal(await ask(await signedBy(player, await instructionsOf(player, 'cancel'))), 'signed');
+  await restart();
+  assert.match(await ask(await signedBy(player, second), vouched), /one token account/);
+  assert.match(await quote(vouched), /one token account/);
 });
 
 test('the example does not pay what a page lacks after rent has fallen and risen', bounded, async (t) => {
