@@ -25,8 +25,6 @@ services:
       - PARADOX_ADMIN_LISTEN=127.0.0.1:6060 # not open to others: for paradox move out, and snapshots
       - PARADOX_LOG_FORMAT=json
       - PARADOX_STAY_UP=true # the shell and updates need a running container, also if the node fails
-      - PARADOX_PROXY_TRUSTED=10.0.0.0/8,172.16.0.0/12,192.168.0.0/16 # the ingress, which names its clients
-      - PARADOX_P2P_WALLETS=true
     expose:
       - port: 8080
         as: 80

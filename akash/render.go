@@ -85,11 +85,9 @@ func (n Node) environment() []string {
 		"PARADOX_ADMIN_LISTEN=127.0.0.1:6060", // for `paradox move out` beside the running node
 		"PARADOX_LOG_FORMAT=json",
 		"PARADOX_STAY_UP=true",
-		"PARADOX_PROXY_TRUSTED=" + clusterRanges,
-		"PARADOX_P2P_WALLETS=true",
 	}
-	if !n.IP {
-		env = append(env, onePortEnv+"=true")
+	if !n.IP { // Peers and wallets come through the ingress, and must not share the limits of its address.
+		env = append(env, "PARADOX_PROXY_TRUSTED="+clusterRanges, "PARADOX_P2P_WALLETS=true", onePortEnv+"=true")
 	}
 
 	env = slices.DeleteFunc(env, func(usual string) bool {

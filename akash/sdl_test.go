@@ -66,7 +66,7 @@ func TestTheVariantWithoutAnAddress(t *testing.T) {
 	whole.Services["node"].Expose[2].As = 4002 // UDP cannot share TCP's number
 
 	svc := whole.Services["node"]
-	svc.Env = append(svc.Env, onePortEnv+"=true")
+	svc.Env = append(svc.Env, "PARADOX_PROXY_TRUSTED="+clusterRanges, "PARADOX_P2P_WALLETS=true", onePortEnv+"=true")
 	whole.Services["node"] = svc
 
 	for where, limits := range whole.Profiles.Placement {
