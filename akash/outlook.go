@@ -16,6 +16,9 @@ import (
 // 24 hours (console: AUTO_TOP_UP_LOOK_AHEAD_WINDOW_IN_H), so below this the refill has failed.
 const leastHours = 20
 
+// withdrawalHours is how long a provider usually leaves what it has earned in the deployment's funds.
+const withdrawalHours = 24
+
 // ErrEnding means that the account is about to end a lease, and the volume with it.
 var ErrEnding = usererr.Check.Errorf("the lease ends soon, and the node's keys are deleted with it")
 
@@ -24,7 +27,8 @@ type Outlook struct {
 	// Owed is what the provider has earned and not withdrawn, in the unit of the lease's price. The deployment's
 	// funds still include it, and a provider's default is to withdraw once a day.
 	Owed float64
-	// Threats has an ErrEnding or ErrReclaiming for each cause, with its remedy.
+	// Threats has an ErrEnding or ErrReclaiming for each cause, with its remedy, or an ErrUnreachable if an outage
+	// of the Console may hide that the funds are low.
 	Threats []error
 	// Unchecked names what the Console has failed to answer.
 	Unchecked []string
@@ -46,14 +50,21 @@ func (c *Console) Outlook(ctx context.Context, lot *DeploymentInfo, now time.Tim
 	}
 
 	price, _ := lease.Price.Value() // Parsing has checked it.
+	funds := lot.funds(lease.Price.Denom)
 	blocks, err := c.unpaidBlocks(ctx, lot)
 	o.Owed = price * float64(blocks)
 
 	o.add("what the provider has yet to withdraw", err)
 	o.add("the provider's notice", lot.CheckReclaiming())
-	o.add("the funds", checkFunds(lot.funds(lease.Price.Denom)-o.Owed, price))
+	o.add("the funds", checkFunds(funds-o.Owed, price))
 	o.add("the runtime limit", c.checkRuntimeLimit(ctx, lease.ID.DSeq, now))
 	o.add("whether the account is on trial", c.checkTrial(ctx))
+
+	mayBeLow := checkFunds(funds-withdrawalHours*hourlyCost(price), price) != nil
+	if len(o.Threats) == 0 && mayBeLow && errors.Is(err, ErrUnreachable) {
+		o.Threats = append(o.Threats, fmt.Errorf("cannot tell whether the funds last %d more hours: %w; "+
+			"run `paradox akash status` again", leastHours, err))
+	}
 
 	return o
 }
@@ -85,9 +96,12 @@ func (l *DeploymentInfo) funds(denom string) (sum float64) {
 	return sum
 }
 
+// hourlyCost returns what a price per block adds up to in an hour.
+func hourlyCost(price float64) float64 { return price * time.Hour.Seconds() / secondsPerBlock }
+
 // checkFunds returns ErrEnding if the funds that are left do not pay a price per block for leastHours.
 func checkFunds(left, price float64) error {
-	hourly := price * time.Hour.Seconds() / secondsPerBlock
+	hourly := hourlyCost(price)
 	if hourly == 0 || left >= leastHours*hourly {
 		return nil
 	}

@@ -126,3 +126,17 @@ func TestAkashNamesWhatKeepsProvidersFromBidding(t *testing.T) {
 		s.expect(1, flag, "akash", "deploy", file, "--wait=1ns", "--yes")
 	}
 }
+
+func TestAkashStatusDoesNotPassFundsThatItCouldNotCheck(t *testing.T) {
+	s, server := quickTenant(t)
+	s.expect(0, "runs", deployArgs("--yes")...)
+
+	for hours, code := range map[time.Duration]int{2: exitUnreachable, 48: 0} {
+		server.Change(func(all []*akashtest.Deployment) {
+			all[0].Runway = hours * time.Hour
+			all[0].Unsettled = 23 * time.Hour
+		})
+		server.On(http.MethodGet, "/v1/blocks", outage()...)
+		s.expect(code, "502", "akash", "status")
+	}
+}
