@@ -78,7 +78,9 @@ func (d *Deployer) closeRecorded(ctx context.Context, s *State) error {
 		if closed {
 			return nil
 		}
-		if failure = cmp.Or(failure, err); failure != nil {
+
+		failure = cmp.Or(failure, err)
+		if failure != nil {
 			break
 		}
 		if err := backoff.Sleep(ctx, d.Poll); err != nil {

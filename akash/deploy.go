@@ -269,10 +269,6 @@ func (d *Deployer) findCreated(ctx context.Context, s *State) error {
 			}
 		}
 
-		if s.AskedWith != "" && s.AskedWith != digest(d.Console.key) && d.AdoptDSeq == "" {
-			return askedWithAnotherKey(found)
-		}
-
 		if len(found) > 1 {
 			return fmt.Errorf("an earlier run asked for a deployment and lost the answer, and the account has several that it could be: %s; name it with --dseq", strings.Join(found, ", "))
 		}
@@ -288,7 +284,7 @@ func (d *Deployer) findCreated(ctx context.Context, s *State) error {
 			if d.AdoptDSeq != "" { // not another one in its place, which would be paid for too
 				return fmt.Errorf("the account has no deployment %s that could be this home's; leave --dseq out to have a new one made", d.AdoptDSeq)
 			}
-			return nil
+			return d.checkSameProject(s, lots)
 		}
 
 		if err := backoff.Sleep(ctx, d.Poll); err != nil {
@@ -297,15 +293,15 @@ func (d *Deployer) findCreated(ctx context.Context, s *State) error {
 	}
 }
 
-// askedWithAnotherKey returns the error for a lost creation that is looked for with a new key. That key may be of
-// another project, so neither what it finds nor what it misses proves anything.
-func askedWithAnotherKey(found []string) error {
-	const lost = "an earlier run asked for a deployment with another key, and lost the answer"
-	if len(found) == 0 {
-		return notVisible(errors.New(lost))
+// checkSameProject returns ErrNotVisible if a lost creation may be missing from a list only because the key is now that
+// of another project. A new key that shows one of the earlier deployments belongs to the same project.
+func (d *Deployer) checkSameProject(s *State, lots []DeploymentInfo) error {
+	wasThere := func(l DeploymentInfo) bool { return slices.Contains(s.Before, l.Deployment.ID.DSeq) }
+	if s.AskedWith == "" || s.AskedWith == digest(d.Console.key) || slices.ContainsFunc(lots, wasThere) {
+		return nil
 	}
 
-	return notVisible(fmt.Errorf("%s; if it is %s, name it with --dseq", lost, strings.Join(found, " or ")))
+	return notVisible(errors.New("an earlier run asked for a deployment with another key, and lost the answer"))
 }
 
 // lease accepts a bid, unless there is a lease.
