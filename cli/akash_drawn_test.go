@@ -39,7 +39,13 @@ func TestDrawnCoursesOnAkash(t *testing.T) {
 	for seed := range *akashSeeds {
 		t.Run(fmt.Sprint("seed ", seed+1), func(t *testing.T) {
 			s, server := quickTenant(t)
-			(&drawnTenant{shell: s, server: server, wait: "1ns"}).live(seed+1, 12)
+
+			d := &drawnTenant{shell: s, server: server, wait: "1ns"}
+			if seed%3 == 2 {
+				d.flags = []string{"--testnet"}
+			}
+
+			d.live(seed+1, 12)
 		})
 	}
 }
@@ -99,8 +105,6 @@ func (d *drawnTenant) insist(command string, more ...string) {
 			return
 		case says("may have expired"), says("Use a key of the project") && !d.hasCurrentKey():
 			d.useKey(d.server.CurrentKey())
-		case says("name it with --dseq"):
-			more = []string{"--dseq", d.billed()[0].DSeq}
 		case says("close --forget") && len(d.billed()) == 0: // The tenant has looked at the Console's website.
 			d.insist("close", "--forget")
 		case says("`paradox akash close` forgets it here"):
@@ -108,8 +112,6 @@ func (d *drawnTenant) insist(command string, more ...string) {
 		case says("add credits"):
 			d.server.Change(func(all []*akashtest.Deployment) { all[len(all)-1].Runway = 0 })
 		case says("narrow the choice"):
-			more = nil
-
 			d.insist("close")
 			d.askForLess(said)
 		case code == exitUnreachable:
@@ -173,7 +175,7 @@ func (d *drawnTenant) types(command string, more ...string) (code int, said stri
 // checkSuccess checks a command that has succeeded, as far as the deployment did not change while it ran.
 func (d *drawnTenant) checkSuccess(command, said string, before, after *akashtest.Deployment) {
 	lowFunds := before.Runway > 0 && before.Runway == after.Runway
-	if lowFunds && command == "status" && !strings.Contains(said, "could not check what the provider") {
+	if lowFunds && command == "status" {
 		d.t.Fatalf("got exit 0 with funds for %s, want 4", after.Runway)
 	}
 	if before.PortChanges != after.PortChanges || !strings.Contains(said, " healthy, height") {

@@ -156,10 +156,7 @@ func New(cfg Config) *Console {
 		if d.pod != nil {
 			return d.pod.status()
 		}
-		if len(endpoints(d.SDL)) > 0 && !c.traits[d.Lease].WithholdsAddress {
-			return Status("198.51.100.7", 4001, 4001, cfg.Node)
-		}
-		return Status("", 31234+2*d.PortChanges, 31235+2*d.PortChanges, cfg.Node)
+		return c.inventedStatus(d)
 	}
 
 	for pattern, answer := range map[string]http.HandlerFunc{
@@ -318,6 +315,45 @@ func Status(ip string, tcp, udp int, uris ...string) any {
 		map[string]any{"host": "provider.example.com", "port": 4001, "externalPort": tcp, "proto": "TCP", "available": 1, "name": "node"},
 		map[string]any{"host": "provider.example.com", "port": 4001, "externalPort": udp, "proto": "UDP", "available": 1, "name": "node"},
 	}}}
+}
+
+// inventedStatus returns the status of a lease without a process.
+func (c *Console) inventedStatus(d *Deployment) any {
+	hasAddress := len(endpoints(d.SDL)) > 0 && !c.traits[d.Lease].WithholdsAddress
+	firstForwarded := 31234 + 2*d.PortChanges
+
+	if running := containerOf(d); slices.Contains(running.Args, "testnet") {
+		return c.testnetStatus(running, hasAddress, firstForwarded)
+	}
+	if hasAddress {
+		return Status(inventedIP, 4001, 4001, c.cfg.Node)
+	}
+
+	return Status("", firstForwarded, firstForwarded+1, c.cfg.Node)
+}
+
+// inventedIP is from a range that is reserved for documentation.
+const inventedIP = "198.51.100.7"
+
+// testnetStatus is Status for a container with one TCP port per node.
+func (c *Console) testnetStatus(running container, hasAddress bool, firstForwarded int) any {
+	var ips, forwarded []any
+
+	for k, e := range slices.DeleteFunc(running.Expose, expose.behindIngress) {
+		ips = append(ips, map[string]any{"IP": inventedIP, "Port": e.Port, "ExternalPort": e.Port, "Protocol": "TCP"})
+		forwarded = append(forwarded, map[string]any{
+			"host": "provider.example.com", "port": e.Port, "externalPort": firstForwarded + k, "proto": "TCP",
+		})
+	}
+
+	status, _ := Status("", 0, 0, c.cfg.Node).(map[string]any)
+	status["forwarded_ports"] = map[string]any{"node": forwarded}
+
+	if hasAddress {
+		status["ips"] = map[string]any{"node": ips}
+	}
+
+	return status
 }
 
 // reported returns the provider's status of a deployment's lease. An invented one follows the updates.
