@@ -85,16 +85,7 @@ func (r *Reader) skipMergedAmount(item *Item) bool {
 		return false
 	}
 
-	agrees := !isSelected || r.first.isSelected
-
-	for k, text := range r.Cells() {
-		use := r.useOf(k)
-		matters := r.first.isSelected && (use == paying || use == deciding || use == selecting)
-		differs := (text != "" && text != cellOf(r.first.cells, k)) || r.fault(item, k) != ""
-		agrees = agrees && (!matters || !differs)
-	}
-
-	if !agrees {
+	if r.differsFromFirst(item, isSelected) {
 		problem := fmt.Sprintf("the amount in %s is merged over rows that differ in party, state or selection; "+
 			"unmerge it, and give each row its own", m)
 		item.Err = &userfile.Error{Line: item.Line, Problem: problem}
@@ -108,6 +99,26 @@ func (r *Reader) skipMergedAmount(item *Item) bool {
 	}
 
 	return true
+}
+
+// differsFromFirst reports whether a row would be paid otherwise than the first one that has its merged amount.
+func (r *Reader) differsFromFirst(item *Item, isSelected bool) bool {
+	if !r.first.isSelected {
+		return isSelected
+	}
+
+	for k, text := range r.Cells() {
+		if use := r.useOf(k); use != paying && use != deciding && use != selecting {
+			continue
+		}
+
+		saysOtherwise := text != "" && text != cellOf(r.first.cells, k)
+		if saysOtherwise || r.fault(item, k) != "" {
+			return true
+		}
+	}
+
+	return false
 }
 
 // checkMerges objects to a selected row that shares what each payment needs for itself.

@@ -113,6 +113,7 @@ func (r *Reader) skipTotal(item *Item) bool {
 
 	value := figureOf(total, false)
 	isSum := r.all.has(value, item.stored) || r.selected.has(value, item.stored)
+	isVisibleSum := r.visible.has(value, item.stored)
 
 	switch {
 	case r.sharesParty(item) && !r.amountCell(item).IsSum && !r.isLabelledAsSum():
@@ -128,13 +129,12 @@ func (r *Reader) skipTotal(item *Item) bool {
 		r.Reading.Skip(item.Line, "a total, which equals the sum of its rows")
 
 		return true
-	case !r.visible.has(value, item.stored):
-	case r.options.SkipHidden:
+	case isVisibleSum && r.options.SkipHidden:
 		r.endSection()
 		r.Reading.Skip(item.Line, "a total, which equals the sum of the visible rows")
 
 		return true
-	default:
+	case isVisibleSum:
 		r.refuseFilteredTotal(item)
 		return false
 	}

@@ -2,7 +2,6 @@ package workbook
 
 import (
 	"bytes"
-	"cmp"
 	"fmt"
 	"math"
 	"regexp"
@@ -38,31 +37,40 @@ func readSheet(f *excelize.File, name string, conditions []openitems.Condition) 
 		return nil, damaged(err)
 	}
 
+	stored, err := f.Rows(name)
+	if err != nil {
+		return nil, damaged(err)
+	}
+
+	shown, err := f.Rows(name)
+	if err != nil {
+		return nil, damaged(err)
+	}
+
 	isVisible, _ := f.GetSheetVisible(name) // The sheet exists.
-	stored, badStored := f.Rows(name)
-	shown, badShown := f.Rows(name)
 	s := &sheet{
 		grid: g, conditions: conditions, dates: map[[2]string]*userfile.Display{},
 		from1904: f.WorkBook.WorkbookPr != nil && f.WorkBook.WorkbookPr.Date1904,
 	}
 
-	for line := 1; cmp.Or(badStored, badShown) == nil && stored.Next() && shown.Next(); line++ {
+	for line := 1; stored.Next() && shown.Next(); line++ {
 		if !isVisible {
 			s.hiddenRows[line] = true
 		}
 
-		var values, texts []string
+		values, err := stored.Columns(excelize.Options{RawCellValue: true})
+		if err != nil {
+			return nil, damaged(err)
+		}
 
-		values, badStored = stored.Columns(excelize.Options{RawCellValue: true})
-		texts, badShown = shown.Columns()
+		texts, err := shown.Columns()
+		if err != nil {
+			return nil, damaged(err)
+		}
 
 		if err := s.addRow(s.takeRow(line, values, texts)); err != nil {
 			return nil, err
 		}
-	}
-
-	if err := cmp.Or(badStored, badShown); err != nil {
-		return nil, damaged(err)
 	}
 
 	if err := stored.Error(); err != nil {
