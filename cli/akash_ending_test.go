@@ -73,7 +73,7 @@ func TestAkashKeepsALostCreationUnderAnotherKey(t *testing.T) {
 	s.expect(4, "with another key", deployArgs("--yes")...)
 	s.expect(4, "with another key", "akash", "close", "--yes")
 
-	s.useKey(practice.Key)
+	s.useKey(server.RenewKey())
 	s.expect(0, "Deployment 1001 is closed", "akash", "close", "--yes")
 }
 

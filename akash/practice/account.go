@@ -26,10 +26,20 @@ func (c *Console) withKey(answer http.HandlerFunc) http.HandlerFunc {
 
 func ofOtherProject(r *http.Request) bool { return r.Header.Get("x-api-key") == OtherKey }
 
-// CurrentKey returns the account's API key. It is Key, unless a seed has replaced that.
+// CurrentKey returns the account's API key. It is Key, unless a seed or RenewKey has replaced that.
 func (c *Console) CurrentKey() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
+	return keyAfter(c.expiredKeys)
+}
+
+// RenewKey lets the account's API key expire, and returns the new one.
+func (c *Console) RenewKey() string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	c.expiredKeys++
 
 	return keyAfter(c.expiredKeys)
 }
