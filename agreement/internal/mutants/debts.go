@@ -27,7 +27,7 @@ func debtMutants() []trial {
 		weaken("debt-stale-list-trusted", rest, " && d.Listed <= last.Open", "", tables),
 		weaken("debt-booking-undone", rest, "d.Listed <= last.Open", "false", tables),
 		weaken("debt-rest-exceeded", part, "r.Credited+Sum(r.unbooked(payments))", "0", tables),
-		weaken("debt-later-record-ignored", rest, "d.Listed < r.Open", "false", tables),
+		weaken("debt-later-record-ignored", rest, "d.Listed <= r.Open", "false", tables),
 		weaken("debt-pruned-is-unpaid", unseen, "return e.mayBeHidden(p.ID)", "return false", killed),
 	}
 }

@@ -100,8 +100,8 @@ func wantFirstInvoice(t testing.TB, s Sources, want paid.Kind) {
 		t.Fatal(err)
 	}
 
-	payments, err := f.Payments(t.Context(), []paid.Debt{d})
-	if got := paid.JudgeOne(d, payments).Kind; err != nil || got != want {
+	v, err := f.JudgeOne(t.Context(), d)
+	if got := v.Kind; err != nil || got != want {
 		t.Fatalf("got %s, %v, want %s", got, err, want)
 	}
 }

@@ -26,13 +26,15 @@ func lastRecord(payments []Payment) (last Record) {
 }
 
 // laterRecords returns those of rounds that have paid nothing of a debt, and have listed less as open than the
-// round of its latest payment. Records have no date, so that is the sign of a later one.
+// record of its latest payment, if any. Records have no date, so that is the sign of a later one.
 func (d *Debt) laterRecords(payments []Payment) (later []Record) {
 	last := lastRecord(payments)
 
 	for _, r := range d.Records {
 		hasPaid := slices.ContainsFunc(payments, func(p Payment) bool { return p.Record == r })
-		if r.Open < last.Open && !hasPaid {
+		isLater := last.Open == 0 || r.Open < last.Open
+
+		if isLater && !hasPaid {
 			later = append(later, r)
 		}
 	}
@@ -43,7 +45,7 @@ func (d *Debt) laterRecords(payments []Payment) (later []Record) {
 // undoesBooking reports whether a later record has booked one of those payments that now seem to be unbooked.
 func (d *Debt) undoesBooking(payments, unbooked []Payment) bool {
 	return slices.ContainsFunc(d.laterRecords(payments), func(r Record) bool {
-		return d.Listed < r.Open && slices.ContainsFunc(unbooked, r.reflects)
+		return d.Listed <= r.Open && slices.ContainsFunc(unbooked, r.reflects)
 	})
 }
 
