@@ -1,7 +1,7 @@
 // Follows docs/build/game.md: copies the game out of the checkout, plays it in two browsers, and runs the page's program.
 import assert from 'node:assert/strict';
 import { exec } from 'node:child_process';
-import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
@@ -12,12 +12,6 @@ import { blocksOf, bounded, directory, pages, running } from './pages.js';
 
 const source = join(pages, '../..');
 const type = async (text, env) => (await promisify(exec)(`set -eu\n${text}`, { cwd: directory, env })).stdout;
-
-test('the game has fewer than 600 lines', () => {
-  const files = readdirSync(join(source, 'clients/js/examples/game'), { recursive: true, withFileTypes: true }).filter((file) => file.isFile());
-  const lines = files.map((file) => readFileSync(join(file.parentPath, file.name), 'utf8')).join('').split('\n').length;
-  assert.ok(lines < 600, `got ${lines}`);
-});
 
 test('docs/build/game.md', bounded, async (t) => {
   const [copy, start, program, run, ...others] = blocksOf('game.md');

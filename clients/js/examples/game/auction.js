@@ -1,58 +1,205 @@
-// Auctions of cups. The server keeps the lots and bids, which nodes do not carry. Only the seller's wallet can open and close one.
-import { feeOf, mintOf } from '@phantom-paradox/core';
+// Auctions of cups. The server keeps the lots and bids, which nodes do not carry. Only the seller's
+// wallet can open and close one.
+import { parseAmount } from '@phantom-paradox/core';
 
-import { client, mint, sessionKey, studio, units } from './bank.js';
-import { save, state, tell } from './state.js';
+import { cannotAfford } from './bank.js';
+import { news } from './history.js';
+import { accountOf, client, formatMoney, studio, token, withFee } from './network.js';
+import { checkBidCapacity } from './outbox.js';
+import { signerFor } from './sessions.js';
+import { save, state } from './state.js';
+import { startTask } from './tasks.js';
 
-const [maxAuctions, maxBids, maxDuration] = [50, 20, 600_000];
+/** @import { Abortable } from '@phantom-paradox/client' */
+/** @import { Auction, Bid } from './state.js' */
 
-/** Lists a lot that a player has signed. */
-export async function list (/** @type {string} */ wallet, /** @type {{ link: string }} */ { link }) {
+// These bound the size of the state, and the requests that keep the bids up to date.
+const maxAuctions = 50;
+const maxBidders = 20;
+const maxMinutes = 10;
+const minStep = parseAmount('0.5', token);
+
+// The best bid is checked in every review, and the ones below it only this often.
+const recheckMs = 15_000;
+
+/** @type {WeakMap<Bid, number>} */
+const checkedAt = new WeakMap();
+
+/**
+ * The wallet and the auction of each bid that is being signed.
+ * @type {Set<string>}
+ */
+const bidding = new Set();
+
+/** @param {Bid} bid */
+function canWin(bid) {
+  return !bid.obstacle;
+}
+
+/** Returns the auctions as players see them: with only the bids that can win. */
+export function auctionsView() {
+  return state.auctions.map((auction) => ({ ...auction, bids: auction.bids.filter(canWin) }));
+}
+
+/**
+ * Lists a lot that a player has signed.
+ * @param {string} wallet
+ * @param {{ link: string }} request
+ */
+export async function list(wallet, { link }) {
   const lot = client.readLot(link);
   const { id, seller, item } = lot;
   const ends = 1000 * Number(lot.ends);
+
   const { items, confirmedItems = items } = await client.wallet(wallet);
-  const isOwn = seller === wallet && item.startsWith(`${studio.address}/`) && confirmedItems.includes(item);
-  if (!isOwn || lot.mint !== mintOf(client.network, mint).mint) throw new Error(`You can sell only your own cups, for ${mint}.`);
-  if (ends > Date.now() + maxDuration) throw new Error('The auction is too long.');
-  if (lot.step < units('0.5')) throw new Error('The step is too small.');
-  if (state.auctions.length >= maxAuctions || state.auctions.some((a) => a.item === item)) throw new Error('An auction must end first.');
+  const isCup = item.startsWith(`${studio.address}/`);
+  const isOwn = seller === wallet && confirmedItems.includes(item);
+  if (!isCup || !isOwn || lot.mint !== token.mint) {
+    throw new Error(`You can sell only your own cups, for ${token.symbol}.`);
+  }
+  if (ends > Date.now() + maxMinutes * 60_000) {
+    throw new Error(`The auction is too long. The limit is ${maxMinutes} minutes.`);
+  }
+  if (lot.step < minStep) {
+    throw new Error(`The step is too small. It must be at least ${formatMoney(minStep)}.`);
+  }
+  if (state.auctions.some((auction) => auction.item === item)) {
+    throw new Error('This cup is on offer already. Its auction must end first.');
+  }
+  if (state.auctions.length >= maxAuctions) {
+    throw new Error(`The game runs ${maxAuctions} auctions at once. An auction must end first.`);
+  }
+
   state.auctions.push({ id, link, seller, item, ends, next: `${lot.least}`, bids: [] });
   save();
 }
 
-/** Bids with the player's session, and only the amount that the player has seen. */
-export async function bid (/** @type {string} */ wallet, /** @type {{ id: string, amount: string }} */ { id, amount }) {
-  const current = () => {
-    const auction = state.auctions.find((a) => a.id === id && a.next === amount && Date.now() < a.ends);
-    if (!auction) throw new Error('The auction has ended, or someone was faster.');
-    return auction;
-  };
-  const lot = client.readLot(current().link);
+/**
+ * Bids with the player's session, and only the amount that the player has seen.
+ * @param {string} wallet
+ * @param {{ id: string, amount: string }} request
+ */
+export async function bid(wallet, { id, amount }) {
+  // Many requests at once would all pass the limits, and all be signed.
+  const attempt = `${wallet} ${id}`;
+  if (bidding.has(attempt)) throw new Error('Your last bid is still being signed.');
+  bidding.add(attempt);
 
-  // The outbox keeps every signed bid for a day, so the balance and the step must bound their number.
-  const entry = (await client.wallet(wallet)).entries.find((e) => e.mint === lot.mint);
-  const cost = BigInt(amount) + feeOf(client.network, BigInt(amount));
-  if ((entry?.confirmed ?? entry?.spendable ?? 0n) < cost) throw new Error('You cannot afford this.');
-  const signed = await client.bid({ signer: sessionKey, from: wallet, lot, amount: BigInt(amount) });
-  const status = await client.bidStatus(signed);
-  if (status.state !== 'open') throw new Error(`The bid does not count: ${status.detail}.`);
+  try {
+    const { link, signer } = await signBid(wallet, auctionAt(id, amount));
 
-  const auction = current();
-  auction.bids = [{ link: signed.link, bidder: wallet, amount }, ...auction.bids.filter((b) => b.bidder !== wallet)].slice(0, maxBids);
-  auction.next = `${signed.amount + lot.step}`;
-  save();
+    const auction = auctionAt(id, amount); // Another bid may have come meanwhile.
+    const others = auction.bids.filter((other) => other.bidder !== wallet);
+    rankBids(auction, [...others, { link, bidder: wallet, amount, key: signer }]);
+    save();
+  } finally {
+    bidding.delete(attempt);
+  }
 }
 
-/** Follows an auction that has ended. It drops the bids that cannot pay, and the auction once it has sold or has no bid left. */
-export async function conclude (/** @type {import('./state.js').Auction} */ auction, /** @type {{ signal: AbortSignal }} */ options) {
-  const states = await Promise.all(auction.bids.map(async ({ link }) => (await client.bidStatus(link, options)).state));
-  const winner = auction.bids[states.indexOf('won')]?.bidder;
-  auction.bids = auction.bids.filter((_, k) => states[k] === 'open' || states[k] === 'closing');
-  if (!winner && auction.bids.length > 0) return;
+/**
+ * Returns a running auction whose next bid is of an amount, or throws.
+ * @param {string} id
+ * @param {string} amount
+ */
+function auctionAt(id, amount) {
+  const auction = state.auctions.find((candidate) => candidate.id === id);
+  if (!auction || auction.next !== amount || Date.now() >= auction.ends) {
+    throw new Error('The auction has ended, or someone was faster.');
+  }
+  return auction;
+}
 
-  if (winner) tell(winner, 'You bought a cup.');
-  tell(auction.seller, winner ? 'You sold your cup.' : 'Your cup was not sold.');
+/**
+ * Signs the next bid of an auction, and checks that it can win.
+ * @param {string} wallet
+ * @param {Auction} auction
+ */
+async function signBid(wallet, auction) {
+  const amount = BigInt(auction.next);
+
+  // The seller can still use a bid that lacks only funds, so a lower one would not replace it.
+  const earlier = auction.bids.find(({ bidder }) => bidder === wallet);
+  if (earlier?.obstacle === 'uncovered' && BigInt(earlier.amount) > amount) {
+    const price = formatMoney(BigInt(earlier.amount));
+    throw new Error(`Your bid of ${price} still stands. ${cannotAfford(wallet)}`);
+  }
+
+  const { funds } = await accountOf(wallet);
+  if (funds < withFee(amount)) throw new Error(cannotAfford(wallet));
+  await checkBidCapacity(wallet);
+
+  const signer = await signerFor(wallet, amount);
+  const signed = await client.bid({ signer, from: wallet, lot: auction.link, amount });
+  const status = await client.bidStatus(signed);
+  if (status.state !== 'open') throw new Error(`The bid does not count: ${status.detail}.`);
+  return signed;
+}
+
+/**
+ * Sets the bids of an auction, and its next amount. Bids that cannot win do not raise the price,
+ * and are the first to go when there are too many.
+ * @param {Auction} auction
+ * @param {Bid[]} bids
+ */
+function rankBids(auction, bids) {
+  auction.bids = bids.toSorted((a, b) => Number(BigInt(b.amount) - BigInt(a.amount)));
+  if (auction.bids.length > maxBidders) {
+    const weakest = auction.bids.findLast((bid) => !canWin(bid)) ?? auction.bids.at(-1);
+    auction.bids = auction.bids.filter((bid) => bid !== weakest);
+  }
+
+  const { least, step } = client.readLot(auction.link);
+  const best = auction.bids.find(canWin);
+  auction.next = `${best ? BigInt(best.amount) + step : least}`;
+}
+
+export function advanceAuctions() {
+  for (const auction of state.auctions) {
+    startTask(auction.id, (options) => review(auction, options));
+  }
+}
+
+/**
+ * Asks the network which bids can win. It removes an auction that has sold, or that has ended
+ * without such a bid.
+ * @param {Auction} auction
+ * @param {Abortable} options
+ */
+async function review(auction, options) {
+  const hasEnded = Date.now() > auction.ends;
+  let hasBest = false;
+
+  for (const bid of auction.bids) {
+    if (hasBest && Date.now() < (checkedAt.get(bid) ?? 0) + recheckMs) continue;
+
+    const status = await client.bidStatus(bid.link, options);
+    checkedAt.set(bid, Date.now());
+    if (status.state === 'won') {
+      news.set(bid.bidder, 'You bought a cup.');
+      remove(auction, 'You sold your cup.');
+      return;
+    }
+
+    const obstacle = ['open', 'closing'].includes(status.state) ? undefined : status.state;
+    if (obstacle !== bid.obstacle) {
+      if (obstacle && !hasEnded) news.set(bid.bidder, `Your bid cannot win now: ${status.detail}.`);
+      bid.obstacle = obstacle;
+      rankBids(auction, auction.bids);
+      save();
+    }
+    if (canWin(bid)) hasBest = true;
+  }
+
+  if (hasEnded && !hasBest) remove(auction, 'Your cup was not sold.');
+}
+
+/**
+ * @param {Auction} auction
+ * @param {string} message for the seller
+ */
+function remove(auction, message) {
+  news.set(auction.seller, message);
   state.auctions = state.auctions.filter((other) => other !== auction);
   save();
 }

@@ -1,70 +1,127 @@
-// The game's keys, and what the studio pays out.
-import { createParadoxClient } from '@phantom-paradox/client';
-import { createFileStore, readKeypairFile, readNetworkFile } from '@phantom-paradox/client/node';
-import { PARADOX_ERROR__CLIENT__REFUSED, feeOf, isParadoxError, mintOf, parseAmount } from '@phantom-paradox/core';
+// What the studio owes, and whether it can pay.
+import { feeOf, parseAmount } from '@phantom-paradox/core';
 
+import { accountOf, client, formatMoney, stake, studio, token, withFee } from './network.js';
+import { payoutObstacle, payouts } from './payouts.js';
+import { giftAmount, maxGifts, studioShareBps, topUpAdvice } from './settings.js';
 import { save, state } from './state.js';
 
-export const { NETWORK = 'network.json', NODES = '', MINT: mint = 'TUSD', GIFTS = '0' } = process.env;
-const network = await readNetworkFile(NETWORK);
-export const client = createParadoxClient({ nodes: NODES.split(','), network, store: createFileStore('outbox') });
-export const studio = await readKeypairFile('studio.json'); // holds the stakes
-export const sessionKey = await readKeypairFile('session.json'); // signs for each player, within that player's limit
-export const units = (/** @type {string} */ amount) => parseAmount(amount, mintOf(client.network, mint));
+/** @import { Abortable } from '@phantom-paradox/client' */
+/** @import { Debt } from './state.js' */
 
-/** Owes a player money. The network's fee comes out of it, so no number of matches or refunds costs the studio anything. */
-export function owe (/** @type {string} */ id, /** @type {string} */ to, /** @type {bigint} */ amount, item = '') {
-  state.debts.push({ id, to, item, amount: `${amount - feeOf(client.network, amount)}` });
+// The studio's own pending intents that are inspected before a stake. Each takes a request.
+const maxInspected = 16;
+
+const pot = 2n * stake;
+const studioShare = (pot * BigInt(studioShareBps)) / 10_000n;
+
+/** What the winner of a match receives. */
+export const prize = lessFee(pot - studioShare);
+
+/**
+ * Takes the network's fee out of a payout, so that no match or refund costs the studio anything.
+ * @param {bigint} amount
+ */
+function lessFee(amount) {
+  return amount - feeOf(client.network, amount);
 }
 
-/** Gives a wallet its starting balance. New wallets are free, so only the number of gifts bounds their cost. */
-export function gift (/** @type {string} */ wallet) {
-  if (state.debts.some((debt) => debt.id === `gift ${wallet}`)) return;
-  if (state.gifted.includes(wallet) || !(state.gifted.length < Number(GIFTS))) throw new Error('You cannot afford this.');
+export function hasCupsLeft() {
+  return !state.outOfCups && state.cups < client.file.params.max_items;
+}
+
+/**
+ * @param {string} id of the match
+ * @param {string} winner
+ */
+export function owePot(id, winner) {
+  let item = '';
+  if (hasCupsLeft()) {
+    state.cups += 1;
+    item = `cup-${state.cups}`;
+  }
+  state.debts.push({ id: `pot ${id}`, to: winner, amount: `${prize}`, item });
+}
+
+/**
+ * @param {string} id of the stake
+ * @param {string} player
+ */
+export function oweRefund(id, player) {
+  state.debts.push({ id: `refund ${id}`, to: player, amount: `${lessFee(stake)}` });
+}
+
+/** @param {string} wallet */
+export function cannotAfford(wallet) {
+  return `You cannot afford this. ${topUpAdvice.replaceAll('{wallet}', wallet)}`;
+}
+
+/**
+ * Gives a wallet its starting balance, but never out of other players' money. New wallets are free,
+ * so only the number of gifts bounds their cost.
+ * @param {string} wallet
+ */
+export async function gift(wallet) {
+  // Only a payout that was confirmed before the balance is read is sure to be missing from it.
+  const paid = state.debts.filter((debt) => payouts.get(debt.id)?.confirmed);
+  const { funds } = await accountOf(studio.address);
+  const unpaid = state.debts.filter((debt) => !paid.includes(debt));
+
+  const id = `gift ${wallet}`;
+  if (state.debts.some((debt) => debt.id === id)) return;
+
+  const amount = parseAmount(giftAmount, token);
+  const isEligible = !state.gifted.includes(wallet) && state.gifted.length < maxGifts;
+  const ownMoney = funds - stakesHeld() - costOf(unpaid);
+  if (!isEligible || ownMoney < withFee(amount)) throw new Error(cannotAfford(wallet));
+
   state.gifted.push(wallet);
-  state.debts.push({ id: `gift ${wallet}`, to: wallet, amount: `${units('10')}` });
+  state.debts.push({ id, to: wallet, amount: `${amount}` });
   save();
 }
 
-/** Frees a reference whose nonce another intent has used. It can never settle, so the next try signs a new one. */
-const freeIfLost = (/** @type {string} */ reference) => async (/** @type {unknown} */ error) => {
-  const refusal = isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) ? error.context : undefined;
-  if (refusal?.unanimous && refusal.code === 'nonce_used') await client.forget(reference);
-  throw error;
-};
-
-/** Pays a debt once, however often it is called: its id is the reference. It stays in the state until it has settled. */
-export async function payDebt (/** @type {import('./state.js').Debt} */ debt, /** @type {{ signal: AbortSignal }} */ options) {
-  const { id, to, amount, item } = debt;
-  if (!(await client.hasEntry(to, mint, options))) return; // The player's next stake opens one.
-
-  const wish = { signer: studio, to, renew: true };
-  const payment = await client.pay({ ...wish, mint, amount: BigInt(amount), reference: id }, options).catch(freeIfLost(id));
-  if (item) {
-    await client.waitFor(payment, 'confirmed', options); // A new item closes the window, in which the pot is to net with the stakes.
-    await client.waitFor(await client.issue({ ...wish, item, reference: item }, options).catch(freeIfLost(item)), 'settled', options);
-  }
-  const { accepted } = await client.waitFor(payment, 'settled', options);
-
-  if (!id.startsWith('gift')) record({ from: studio.address, to, amount, height: accepted.height });
-  state.debts = state.debts.filter((other) => other !== debt);
-  save();
-  await client.forget(id);
-  if (item) await client.forget(item);
+function stakesHeld() {
+  const waiting = state.seats.filter((seat) => seat.paidAt);
+  return BigInt(waiting.length) * stake + BigInt(state.matches.length) * pot;
 }
 
-export function record (/** @type {import('./state.js').Payment} */ payment) {
-  state.book = [...state.book, payment].slice(-300);
+/** @param {Debt[]} debts */
+function costOf(debts) {
+  return debts.reduce((sum, debt) => sum + withFee(BigInt(debt.amount)), 0n);
 }
 
-/** Compares the latest payments with what they leave to settle: one net change per wallet and height. Fees are not counted. */
-export function netting () {
-  const changes = new Map();
-  for (const { from, to, amount, height } of state.book) {
-    changes.set(`${height} ${from}`, (changes.get(`${height} ${from}`) ?? 0n) - BigInt(amount));
-    changes.set(`${height} ${to}`, (changes.get(`${height} ${to}`) ?? 0n) + BigInt(amount));
+/**
+ * Returns the reason why the studio could not pay another pot, if there is one.
+ * @param {Abortable} options
+ */
+export async function potObstacle(options) {
+  const { entry, funds, pending } = await accountOf(studio.address, options);
+  if (!entry) {
+    return 'it has no entry in the vault, and must open one';
   }
-  const gross = state.book.reduce((sum, { amount }) => sum + BigInt(amount), 0n);
-  const net = [...changes.values()].reduce((sum, change) => (change > 0n ? sum + change : sum), 0n);
-  return { gross: `${gross}`, net: `${net}` };
+  if (entry.requested > entry.balance) {
+    return 'its withdrawal request would take the stakes, and must be cancelled';
+  }
+
+  // The balance may already be without the payouts that are under way. Those report for themselves.
+  const unsent = state.debts.filter((debt) => !payouts.has(debt.id));
+  const missing = stakesHeld() + costOf(unsent) - funds;
+  if (missing > 0n) {
+    return `it must first deposit ${formatMoney(missing)}`;
+  }
+
+  const obstacle = payoutObstacle();
+  if (obstacle) return obstacle;
+
+  // A payment that the studio has made elsewhere, and cannot cover, would take the stakes.
+  const known = [...payouts.values()].flatMap((payout) => payout.intents);
+  const others = pending.filter((id) => !known.includes(id));
+  for (const id of others.slice(0, maxInspected)) {
+    const status = await client.status(id, options);
+    const isUncovered = status.state === 'pending' && status.why?.code === 'uncovered';
+    if (isUncovered && status.intent?.kind === 'pay' && status.intent.mint === token.mint) {
+      return `it must first cover or cancel its payment ${id}`;
+    }
+  }
+  return undefined;
 }

@@ -1,73 +1,117 @@
-// The game's server. It runs in the directory that has its keys and its state, and only one may run there.
+// The game's server. It runs in the directory that has its keys and its state, and only one may run
+// there.
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 
-import { decodeHex, parseKey, verifySignature } from '@phantom-paradox/core';
+import { advanceAuctions, auctionsView, bid, list } from './auction.js';
+import { cannotAfford, gift, hasCupsLeft, prize } from './bank.js';
+import { importHistory, netting, news } from './history.js';
+import { advanceMatches, matchView, move } from './match.js';
+import { stake, studio } from './network.js';
+import { pruneOutbox } from './outbox.js';
+import { signInText, walletOf } from './passes.js';
+import { advancePayouts, payoutObstacle } from './payouts.js';
+import { advanceSeats, play, seatOf } from './seats.js';
+import { firstKey, planSession } from './sessions.js';
+import * as settings from './settings.js';
+import { checkCashOut, sponsor } from './sponsoring.js';
+import { state } from './state.js';
+import { startTask } from './tasks.js';
 
-import { bid, conclude, list } from './auction.js';
-import { NETWORK, NODES, client, gift, mint, netting, payDebt, sessionKey, studio } from './bank.js';
-import { advanceMatches, move, play, stake, tableOf } from './match.js';
-import { pursue, state } from './state.js';
+const maxBodyBytes = 8192;
+const tickMs = 200;
 
-const { PORT = '4040', ORIGIN = `http://127.0.0.1:${PORT}`, SPONSOR = '', SPONSOR_URL = '', LIMIT = '10', AUCTION = '30' } = process.env;
+/** What the page needs to know before a player signs in. */
 export const config = {
-  nodes: NODES.split(','), network: await readFile(NETWORK, 'utf8'), sponsor: SPONSOR, key: sessionKey.address, studio: studio.address,
-  mint, stake: `${stake}`, limit: LIMIT, duration: Number(AUCTION), signIn: `Sign in to ${ORIGIN} on ${client.network.hash} until `,
+  nodes: settings.nodes,
+  network: await readFile(settings.networkFile, 'utf8'),
+  sponsor: settings.sponsorAddress,
+  key: firstKey.address,
+  studio: studio.address,
+  mint: settings.mint,
+  stake: `${stake}`,
+  prize: `${prize}`,
+  limit: settings.sessionLimit,
+  duration: settings.auctionSeconds,
+  signIn: signInText,
+  cannotAfford: cannotAfford('{wallet}'),
 };
 
-/** Returns the wallet that has signed a pass. A pass names this site and lasts at most a day, so the server stores none. */
-function walletOf (pass = '') {
-  const [wallet, until, signature] = pass.split(' ');
-  const left = Date.parse(until) - Date.now();
-  const text = Buffer.from(config.signIn + until);
-  if (left > 0 && left < 86_400_000 && verifySignature(parseKey(wallet), text, decodeHex(signature))) return wallet;
-  throw new Error('Reload the page to sign in.');
+/**
+ * Returns all that the page shows to a player.
+ * @param {string} wallet
+ */
+export function view(wallet) {
+  return {
+    seat: seatOf(wallet),
+    match: matchView(wallet),
+    news: news.get(wallet) ?? '',
+    owed: state.debts.filter((debt) => debt.to === wallet && debt.item).length,
+    delay: payoutObstacle(),
+    hasCupsLeft: hasCupsLeft(),
+    auctions: auctionsView(),
+    netting: netting(),
+  };
 }
 
-export function view (/** @type {string} */ wallet) {
-  const news = state.news.find((n) => n.wallet === wallet)?.text ?? '';
-  const owed = state.debts.filter((debt) => debt.to === wallet && debt.item).length;
-  return { ...tableOf(wallet), news, owed, auctions: state.auctions, netting: netting() };
-}
+/**
+ * What a player who has signed in can post, by path.
+ * @type {Record<string, (wallet: string, body: any) => unknown>}
+ */
+const actions = { view, planSession, sponsor, checkCashOut, gift, play, move, list, bid };
 
-async function sponsor (/** @type {string} */ _wallet, /** @type {number[]} */ transaction) {
-  const body = Uint8Array.of(...transaction);
-  const response = await fetch(SPONSOR_URL, { method: 'POST', body, signal: AbortSignal.timeout(10_000) });
-  if (!response.ok) throw new Error(await response.text());
-  return [...new Uint8Array(await response.arrayBuffer())];
-}
+/** @type {Record<string, string>} */
+const contentTypes = { html: 'text/html', css: 'text/css', js: 'text/javascript' };
 
-/** @type {Map<string, (wallet: string, body: any) => unknown>} */
-const actions = new Map(Object.entries({ view, sponsor, gift, play, move, list, bid }));
-const types = new Map([['html', 'text/html'], ['css', 'text/css'], ['js', 'text/javascript']]);
+// A file of the page, or of a package in its import map. No such path can leave its directory.
+const filePath =
+  /^((?<module>@(phantom-paradox|noble)\/\w+)\/)?(?<file>\w[\w/-]*\.(?<extension>html|css|js))$/;
 
-/** Returns the type and the body of an answer. */
-async function answer (/** @type {import('node:http').IncomingMessage} */ request) {
-  const path = new URL(request.url ?? '', ORIGIN).pathname.slice(1) || 'index.html';
-  if (path === 'config') return ['application/json', JSON.stringify(config)];
-
-  const action = actions.get(path);
-  if (action) {
-    if (!(Number(request.headers['content-length']) <= 8192)) throw new Error('Send at most 8,192 bytes.');
-    return ['application/json', JSON.stringify(await action(walletOf(request.headers.authorization), await json(request)) ?? null)];
+/** @param {string} path */
+async function serveFile(path) {
+  const { module = './page/', file, extension } = filePath.exec(path)?.groups ?? {};
+  if (file) {
+    const body = await readFile(new URL(file, import.meta.resolve(module))).catch(() => undefined);
+    if (body) return { type: contentTypes[extension], body };
   }
-
-  // The page, and the packages of its import map. No path can leave their directories.
-  const [, module, file, type] = /^(?:(@(?:phantom-paradox|noble)\/\w+)\/)?(\w[\w/-]*\.(html|css|js))$/.exec(path) ?? [];
-  const content = file && await readFile(new URL(file, import.meta.resolve(module ?? './page/'))).catch(() => undefined);
-  if (!content) throw new Error('There is no such page.');
-  return [types.get(type), content];
+  throw new Error('There is no such page.');
 }
 
-createServer({ requestTimeout: 10_000 }, (request, response) => answer(request).then(
-  ([type, body]) => response.writeHead(200, { 'content-type': `${type}`, 'x-frame-options': 'deny' }).end(body),
-  (error) => response.writeHead(400, { 'content-type': 'text/plain' }).end(error.message),
-)).listen(Number(PORT), '127.0.0.1', () => {
-  console.log(ORIGIN);
-  setInterval(() => {
-    advanceMatches();
-    for (const debt of state.debts) pursue(debt.id, (options) => payDebt(debt, options));
-    for (const auction of state.auctions.filter((a) => Date.now() > a.ends)) pursue(auction.id, (options) => conclude(auction, options));
-  }, 200);
+/** @param {import('node:http').IncomingMessage} request */
+async function answer(request) {
+  const path = new URL(request.url ?? '', settings.origin).pathname.slice(1) || 'index.html';
+  if (path === 'config') return { type: 'application/json', body: JSON.stringify(config) };
+  if (!Object.hasOwn(actions, path)) return serveFile(path);
+
+  const length = Number(request.headers['content-length'] ?? Infinity);
+  if (length > maxBodyBytes) throw new Error(`Send at most ${maxBodyBytes} bytes.`);
+
+  const wallet = walletOf(request.headers.authorization);
+  const result = await actions[path](wallet, await json(request));
+  return { type: 'application/json', body: JSON.stringify(result ?? null) };
+}
+
+function tick() {
+  advanceSeats();
+  advanceMatches();
+  advancePayouts();
+  advanceAuctions();
+  startTask('outbox', pruneOutbox);
+}
+
+const server = createServer({ requestTimeout: 10_000 }, async (request, response) => {
+  try {
+    const { type, body } = await answer(request);
+    response.writeHead(200, { 'content-type': type, 'x-frame-options': 'deny' }).end(body);
+  } catch (error) {
+    const { message } = /** @type {Error} */ (error);
+    response.writeHead(400, { 'content-type': 'text/plain' }).end(message);
+  }
+});
+
+server.listen(settings.port, '127.0.0.1', () => {
+  importHistory();
+  setInterval(tick, tickMs);
+  console.log(settings.origin);
 });

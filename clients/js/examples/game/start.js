@@ -1,5 +1,7 @@
-// Starts a testnet, a sponsor and the game's server, with their keys and data in one directory. Run it again to continue.
+// Starts a testnet, a sponsor and the game's server, with their keys and data in one directory. Run
+// it again to continue. Its arguments go to `paradox testnet up`.
 import { execFileSync, spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
@@ -8,45 +10,108 @@ import { createParadoxClient } from '@phantom-paradox/client';
 import { readKeypairFile, readNetworkFile } from '@phantom-paradox/client/node';
 
 const { DATA = 'game-data', WINDOW = '90s', GIFTS = '20' } = process.env;
-const script = (/** @type {string} */ path) => [fileURLToPath(new URL(path, import.meta.url))];
-const children = /** @type {import('node:child_process').ChildProcess[]} */ ([]);
+const networkFile = 'testnet/network.json';
 
-function stop (/** @type {number | null} */ code) {
+// Each cup is an item, and a network keeps its limit of items for ever. This is the highest.
+const maxItems = 1_048_576;
+
+/** @type {import('node:child_process').ChildProcess[]} */
+const children = [];
+
+/** @param {number | null} code */
+function stop(code) {
   process.exitCode ??= code ?? 0;
   for (const child of children) child.kill();
 }
 
 /**
- * Runs a program until this one ends, and again if it is killed. It resolves with the first line of output that matches.
- * @type {(command: string, args: string[], ready: RegExp, env?: object) => Promise<string[]>}
+ * Runs a program until this one ends, and again if it is killed.
+ * @param {string} command
+ * @param {string[]} args
+ * @param {RegExp} ready the line of output that the program prints when it is ready
+ * @param {object} [env]
+ * @returns {Promise<string[]>} the match of that line
  */
-const run = (command, args, ready, env) => new Promise((resolve) => {
+function run(command, args, ready, env) {
   const child = spawn(command, args, { env: { ...process.env, ...env } });
   children.push(child);
-  child.once('exit', (code, signal) => (signal === 'SIGKILL' ? resolve(run(command, args, ready, env)) : stop(code)));
   child.stderr.pipe(process.stderr);
-  for (const output of [child.stdout, child.stderr]) {
-    createInterface(output).on('line', (line) => ready.test(line) && resolve(ready.exec(line) ?? []));
-  }
-});
 
-for (const event of ['SIGINT', 'SIGTERM', 'exit']) process.once(event, () => stop(0));
+  return new Promise((resolve) => {
+    child.once('exit', (code, signal) => {
+      if (signal === 'SIGKILL') {
+        resolve(run(command, args, ready, env));
+      } else {
+        stop(code);
+      }
+    });
+
+    for (const output of [child.stdout, child.stderr]) {
+      createInterface(output).on('line', (line) => {
+        const match = ready.exec(line);
+        if (match) resolve(match);
+      });
+    }
+  });
+}
+
+/**
+ * @param {string} path relative to this file
+ * @param {RegExp} ready
+ * @param {object} env
+ */
+function runScript(path, ready, env) {
+  return run(process.execPath, [fileURLToPath(new URL(path, import.meta.url))], ready, env);
+}
+
+/** Founds or continues the testnet, and returns the URL of a node. */
+async function startTestnet() {
+  const flags = ['--home=testnet', '--intents=0', `--window=${WINDOW}`, '--prompt-sessions'];
+  if (!existsSync(networkFile)) flags.push(`--max-items=${maxItems}`);
+  await run('paradox', ['testnet', 'up', ...flags, ...process.argv.slice(2)], /nodes are ready/);
+
+  const config = readFileSync('testnet/you/config.toml', 'utf8');
+  return `http://${/listen = "(.*)"/.exec(config)?.[1]}`;
+}
+
+/** @param {string} file */
+function readOrCreateKey(file) {
+  if (!existsSync(file)) {
+    execFileSync('paradox', ['wallet', 'new', '--key', file, '--home=testnet/you']);
+  }
+  return readKeypairFile(file);
+}
+
+for (const event of ['SIGINT', 'SIGTERM', 'exit']) {
+  process.once(event, () => stop(0));
+}
 mkdirSync(DATA, { recursive: true, mode: 0o700 });
 process.chdir(DATA);
 
-await run('paradox', ['testnet', 'up', '--home=testnet', '--intents=0', `--window=${WINDOW}`, '--prompt-sessions'], /nodes are ready/);
-const NETWORK = 'testnet/network.json';
-const NODES = `http://${/listen = "(.*)"/.exec(readFileSync('testnet/you/config.toml', 'utf8'))?.[1]}`;
+const node = await startTestnet();
+const studio = await readOrCreateKey('studio.json');
+const sponsor = await readOrCreateKey('sponsor.json');
+await readOrCreateKey('session.json');
 
-for (const file of ['studio.json', 'sponsor.json', 'session.json']) {
-  if (!existsSync(file)) execFileSync('paradox', ['wallet', 'new', '--key', file, '--home=testnet/you']);
+// The sponsor needs SOL, and the studio a balance for the gifts.
+for (const { address } of [studio, sponsor]) {
+  execFileSync('paradox', ['testnet', 'fund', address, '--home=testnet']);
 }
-const [studio, sponsor] = [await readKeypairFile('studio.json'), await readKeypairFile('sponsor.json')];
-for (const { address } of [studio, sponsor]) execFileSync('paradox', ['testnet', 'fund', address, '--home=testnet']);
-const client = createParadoxClient({ nodes: [NODES], network: await readNetworkFile(NETWORK) });
+const client = createParadoxClient({ nodes: [node], network: await readNetworkFile(networkFile) });
 await client.ensureCanPay({ signer: studio, mint: 'TUSD', amount: '250', topUp: '500' });
 
-const [, port] = await run(process.execPath, script('../sponsor/sponsor.js'), /port: (\d+)/, { NETWORK, KEY: 'sponsor.json', PORT: '0' });
-const env = { NETWORK, NODES, GIFTS, SPONSOR: sponsor.address, SPONSOR_URL: `http://127.0.0.1:${port}` };
-const [origin] = await run(process.execPath, script('server.js'), /^http\S+/, env);
+const shared = { NETWORK: networkFile, GRANT_SECRET: randomUUID() };
+const [, sponsorPort] = await runScript('../sponsor/sponsor.js', /port: (\d+)/, {
+  ...shared,
+  KEY: 'sponsor.json',
+  PORT: '0',
+});
+const [origin] = await runScript('server.js', /^http\S+/, {
+  ...shared,
+  GIFTS,
+  NODES: node,
+  SPONSOR: sponsor.address,
+  SPONSOR_URL: `http://127.0.0.1:${sponsorPort}`,
+  TOP_UP: `To top up, run: paradox testnet fund {wallet} --home "${process.cwd()}/testnet"`,
+});
 console.log(`\nPlay at ${origin} and stop with Ctrl-C.\n`);

@@ -1,45 +1,97 @@
-// The server's memory. A decision is saved before anything is signed for it, so a restart finishes what a crash has left.
+// The server's unfinished business. A decision is saved before anything is signed for it, so a
+// restart finishes what a crash has left.
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { setTimeout } from 'node:timers/promises';
 
 /**
- * @typedef {{ id: string, wallet: string, paidAt?: number }} Seat A player who stakes, and then waits for an opponent.
- * @typedef {{ id: string, players: string[], rounds: string[][], moves: string[], since: number }} Match
- * @typedef {{ id: string, to: string, amount: string, item?: string }} Debt Money in base units, and perhaps a new item.
+ * @typedef {object} Seat A player who stakes, and then waits for an opponent.
+ * @property {string} id
+ * @property {string} wallet
+ * @property {number} [paidAt] when the stake was confirmed; all times are Unix milliseconds
+ *
+ * @typedef {object} Match
+ * @property {string} id
+ * @property {string[]} players
+ * @property {string[][]} rounds both players' hands in each finished round
+ * @property {string[]} moves their hands in this round, or '' before a move
+ * @property {number} since when this round began
+ *
+ * @typedef {object} Debt What the studio has to pay.
+ * @property {string} id the payment's reference in the outbox
+ * @property {string} to
+ * @property {string} amount in base units, like all amounts here
+ * @property {string} [item] the name of a cup that comes with it
+ * @property {boolean} [parked] set while the player has no entry in the vault
+ *
+ * @typedef {object} Auction
+ * @property {string} id
+ * @property {string} link the signed lot
+ * @property {string} seller
+ * @property {string} item
+ * @property {number} ends
+ * @property {string} next the amount of the next bid
+ * @property {Bid[]} bids one per bidder, the highest first
+ *
+ * @typedef {object} Bid
+ * @property {string} link
+ * @property {string} bidder
+ * @property {string} amount
+ * @property {string} [key] the session key that has signed it; by default the first
+ * @property {string} [obstacle] 'uncovered' or 'over' while it cannot win
+ *
  * @typedef {{ from: string, to: string, amount: string, height: number }} Payment
- * @typedef {{ id: string, link: string, seller: string, item: string, ends: number, next: string, bids: Bid[] }} Auction
- * @typedef {{ link: string, bidder: string, amount: string }} Bid
- * @typedef {{ gifted: string[], cups: number, book: Payment[], news: { wallet: string, text: string }[] }} Past
+ *
+ * @typedef {object} State
+ * @property {Seat[]} seats
+ * @property {Match[]} matches
+ * @property {Debt[]} debts
+ * @property {Auction[]} auctions
+ * @property {string[]} gifted the wallets that have had a starting balance
+ * @property {number} cups the number of the last cup
+ * @property {boolean} [outOfCups] set once the network has refused a cup for its limit of items
+ * @property {string[]} finished the references that the outbox can forget
+ * @property {Payment[]} [book] only in a file of release 0.6.0, like `news`
+ * @property {{ wallet: string, text: string }[]} [news]
  */
 
-/** @type {{ seats: Seat[], matches: Match[], debts: Debt[], auctions: Auction[] } & Past} */
-export const state = existsSync('game.json')
-  ? JSON.parse(readFileSync('game.json', 'utf8'))
-  : { seats: [], matches: [], debts: [], auctions: [], gifted: [], cups: 0, book: [], news: [] };
+const file = 'game.json';
+const stored = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
+
+/** @type {State} */
+export const state = {
+  seats: [],
+  matches: [],
+  debts: [],
+  auctions: [],
+  gifted: [],
+  cups: 0,
+  finished: [],
+  ...stored,
+};
 
 /** Writes the whole state or nothing. Call it after each change, before the next `await`. */
-export function save () {
+export function save() {
+  writeOrExit(() => replaceFile(file, JSON.stringify(state)));
+}
+
+/**
+ * @param {string} path
+ * @param {string} text
+ */
+export function replaceFile(path, text) {
+  writeFileSync(`${path}.new`, text, { flush: true });
+  renameSync(`${path}.new`, path);
+}
+
+/**
+ * Ends the server if a write fails. Going on would pay for decisions that a restart does not know.
+ * @param {() => void} write
+ */
+export function writeOrExit(write) {
   try {
-    writeFileSync('game.json.new', JSON.stringify(state), { flush: true });
-    renameSync('game.json.new', 'game.json');
+    write();
   } catch (error) {
-    console.error(error);
-    process.exit(1); // Going on would pay for decisions that a restart does not know.
+    console.error(`The game cannot write to ${process.cwd()}: ${error}`);
+    console.error('Free some space or repair the directory, and start it again. Nothing is lost.');
+    process.exit(1);
   }
-}
-
-export function tell (/** @type {string} */ wallet, /** @type {string} */ text) {
-  state.news = [{ wallet, text }, ...state.news].slice(0, 500);
-}
-
-const running = new Set();
-
-/** Starts a task unless it is running. The server asks again until the task has changed the state, so each must be repeatable. */
-export function pursue (/** @type {string} */ id, /** @type {(options: { signal: AbortSignal }) => Promise<void>} */ task) {
-  if (running.has(id)) return;
-  running.add(id);
-  task({ signal: AbortSignal.timeout(300_000) })
-    .catch((error) => console.error(`${id}: ${error.message}`))
-    .then(() => setTimeout(2000))
-    .then(() => running.delete(id));
 }

@@ -87,8 +87,8 @@ export async function playInBrowsers (t, game) {
 
   // The sessions have run out.
   await stake();
-  assert.deepEqual(prompts.splice(0), ['text', 'text'], 'the revoke and the new session');
   await win(ann, ben, 'cup-3');
+  assert.deepEqual(prompts.splice(0), ['text', 'text'], 'the new session and the revoke');
 
   // Ben auctions his cup, and the bid outlasts a crash.
   await press(ben, 'Auction');

@@ -1,113 +1,204 @@
-// Draws what the server and the network know. The page keeps nothing of a match, so a reload loses nothing.
+// Draws what the server and the network know. The page keeps nothing of a match, so a reload loses
+// nothing.
 import { canSignIntents, watchWallets } from '@phantom-paradox/client';
 import { formatDecimal } from '@phantom-paradox/core';
 
-import { client, config, mint, prefix, signIn } from './wallet.js';
+import { button, byId, element, show } from './dom.js';
+import { config, signIn, storagePrefix } from './wallet.js';
 
-/** @typedef {ReturnType<typeof import('../server.js').view>} View */
-/** @type {Awaited<ReturnType<typeof signIn>>} */
+/** @import { Auction, Player, Step, View } from './player.js' */
+
+const pollMs = 500;
+
+// Cups and tokens are costly to read, so they are read when the balance changes, or after this time.
+const holdingsMaxAgeMs = 10_000;
+
+/** @type {Record<Step, string>} */
+const stepTexts = {
+  openEntry: 'Opening your account…',
+  fund: 'Fetching your starting balance…',
+  deposit: 'Depositing…',
+  cancelWithdrawal: 'Cancelling your withdrawal…',
+  revokeSession: 'Your session has run out. It ends with the next settlement…',
+  openSession: 'Opening a session…',
+  requestWithdrawal: 'Setting your money aside…',
+  awaitWithdrawal: 'Your money is released with the next settlement…',
+  withdraw: 'Sending your money to your own account…',
+};
+
+/** @type {Player} */
 let player;
 
-const $ = (/** @type {string} */ id) => /** @type {HTMLElement} */ (document.getElementById(id));
-const money = (/** @type {bigint | string} */ amount) => `${formatDecimal(BigInt(amount), mint.decimals)} ${mint.symbol}`;
-const secondsTo = (/** @type {number} */ time) => Math.max(0, Math.round((time - Date.now()) / 1000));
-const steps = new Map(Object.entries({
-  openEntry: 'Opening your account. The sponsor pays…', fund: 'Fetching your starting balance…', deposit: 'Depositing…',
-  revokeSession: 'Your session has run out. It ends with the next settlement…', openSession: 'Opening a session…',
-}));
+/** @type {{ cups: string[], version: string, readAt: number }} */
+let holdings = { cups: [], version: '', readAt: 0 };
 
-function onStep (/** @type {string} */ step) {
-  if (step === 'cancelWithdrawal' && !confirm('Your money is set aside for withdrawal. Play with it?')) throw new Error('Nothing was paid.');
-  show('status', steps.get(step) ?? '');
+/** @param {bigint | string} amount in base units */
+function money(amount) {
+  return `${formatDecimal(BigInt(amount), player.token.decimals)} ${player.token.symbol}`;
 }
 
-/** Makes an element. Strings stay text. @type {(tag: string, props: object, ...children: (Node | string)[]) => HTMLElement} */
-function el (tag, props, ...children) {
-  const element = Object.assign(document.createElement(tag), props);
-  element.append(...children);
-  return element;
+/** @param {Step} step */
+function onStep(step) {
+  const question = 'Your money is set aside for withdrawal. Play with it?';
+  if (step === 'cancelWithdrawal' && !confirm(question)) throw new Error('Nothing was paid.');
+  show('status', stepTexts[step]);
 }
 
-/** Replaces an element's content if it differs, so that a poll takes away no focus or click. */
-function show (/** @type {string} */ id, /** @type {(Node | string)[]} */ ...children) {
-  if ($(id).innerHTML !== el('div', {}, ...children).innerHTML) $(id).replaceChildren(...children);
+/** @param {View} view */
+function lobby({ hasCupsLeft, delay }) {
+  const { max_items: maxItems } = player.client.file.params;
+  const noCups = `There are no more cups: this network allows the studio ${maxItems} items.`;
+  return [
+    element('h2', hasCupsLeft ? 'Two wins take the pot and a cup' : 'Two wins take the pot'),
+    button(`Play for ${money(config.stake)}`, () => player.play()),
+    element('p', `The winner gets ${money(config.prize)}. `, hasCupsLeft ? '' : noCups),
+    delay ? element('p', `Payouts wait for the studio: ${delay}.`) : '',
+  ];
 }
 
-/** @type {(label: string, act: () => Promise<unknown>, props?: object) => HTMLElement} */
-function button (label, act, props) {
-  const element = el('button', { ...props }, label);
-  element.onclick = async () => {
-    const panel = element.closest('fieldset');
-    panel?.toggleAttribute('disabled', true);
-    show('status', await act().then(() => '', (error) => error.message));
-    panel?.toggleAttribute('disabled', false);
-  };
-  return element;
+/** @param {NonNullable<View['match']>} match */
+function board({ turn, hand: chosen, score, rounds }) {
+  const hands = ['rock', 'paper', 'scissors'].map((hand) =>
+    button(hand, () => player.post('move', { turn, hand }), {
+      className: `hand ${hand}`,
+      value: turn,
+      disabled: chosen !== '',
+      ariaPressed: `${chosen === hand}`,
+    }),
+  );
+  const history = rounds.map(([own, other]) => element('p', `Your ${own} met ${other}.`));
+  return [element('h2', `You ${score.join(' : ')} Opponent`), ...hands, ...history];
 }
 
-function table (/** @type {View} */ { seat, match }) {
-  if (seat) return [el('h2', {}, seat.paidAt ? 'Waiting for an opponent…' : 'Taking your stake…')];
-  const play = () => player.prepare(BigInt(config.stake), onStep).then(() => player.post('play'));
-  if (!match) return [el('h2', {}, 'Two wins take the pot and a cup'), button(`Play for ${money(config.stake)}`, play)];
-
-  const hands = ['rock', 'paper', 'scissors'].map((hand) => button(hand, () => player.post('move', { turn: match.turn, hand }), {
-    className: `hand ${hand}`, value: match.turn, disabled: match.hand !== '', ariaPressed: match.hand === hand,
-  }));
-  const rounds = match.rounds.map(([own, other]) => el('p', {}, `Your ${own} met ${other}.`));
-  return [el('h2', {}, `You ${match.score.join(' : ')} Opponent`), ...hands, ...rounds];
-}
-
-function cup (/** @type {string} */ item, /** @type {View['auctions'][0] | undefined} */ auction) {
-  const { signer, post, prepare } = player;
-  const row = (/** @type {string} */ text, /** @type {Node | string} */ action = '') =>
-    el('li', {}, el('span', {}, el('b', {}, item.split('/')[1]), text), action);
-  const terms = { signer, item, mint: mint.mint, least: '0.5', step: '0.5', duration: config.duration };
-  if (!auction) return row('Yours', button('Auction', async () => post('list', { link: (await client.openLot(terms)).link })));
-
-  const { id, link, seller, next, ends, bids: [best] } = auction;
-  const price = best ? `${best.bidder === signer.address ? 'Your' : 'Best'} bid: ${money(best.amount)}` : 'No bids';
-  if (Date.now() > ends) {
-    // Only the bid that the seller sees: a high one that is withdrawn at the last moment must not hand the cup to a low one.
-    const sell = button('Sell', async () => {
-      const { sale, skipped } = await client.closeLot({ signer, lot: link, bids: [best.link] });
-      if (!sale) throw new Error(`The bid has failed: ${skipped[0].reason}.`);
-    }, { id: best?.link });
-    return row(`${price}, ended`, best && seller === signer.address ? sell : '');
-  }
-  const raise = button(`Bid ${money(next)}`, () => prepare(BigInt(next), onStep).then(() => post('bid', { id, amount: next })), { id });
-  return row(`${price}, until ${new Date(ends).toLocaleTimeString()}`, [seller, best?.bidder].includes(signer.address) ? '' : raise);
-}
-
-async function refresh () {
-  const view = /** @type {View} */ (await player.post('view'));
-  const { seat, match, auctions, news, owed, netting } = view;
-  show('table', ...table(view));
-  show('clock', match ? `${match.hand ? 'Your opponent has' : 'You have'} ${secondsTo(match.ends)} s to choose.` : '');
+/** @param {View} view */
+function drawTable(view) {
+  const { seat, match, news } = view;
   show('news', seat || match ? '' : news);
-  show('gross', money(netting.gross));
-  show('net', money(netting.net));
-  Object.assign($('bar'), { value: Number(netting.net) / Number(netting.gross) || 0 });
 
-  // A node that is down must not keep a player from moving.
-  const { entries, items, confirmedItems = items } = await client.wallet(player.signer.address, { signal: AbortSignal.timeout(3000) });
-  const entry = entries.find((e) => e.mint === mint.mint);
-  const cups = new Set([...auctions.map((a) => a.item), ...confirmedItems.filter((item) => item.startsWith(`${config.studio}/`))]);
-  show('balance', money(entry?.confirmed ?? entry?.spendable ?? 0n));
-  const coming = owed > 0 ? el('li', {}, el('span', {}, 'Your new cup comes with the next settlement…')) : '';
-  show('cups', ...[...cups].map((item) => cup(item, auctions.find((a) => a.item === item))), coming);
+  if (match) {
+    const seconds = Math.max(0, Math.round((match.ends - Date.now()) / 1000));
+    show('clock', `${match.hand ? 'Your opponent has' : 'You have'} ${seconds} s to choose.`);
+    show('table', ...board(match));
+    return;
+  }
+
+  show('clock', '');
+  if (seat) {
+    show('table', element('h2', seat.paidAt ? 'Waiting for an opponent…' : 'Taking your stake…'));
+  } else {
+    show('table', ...lobby(view));
+  }
 }
 
-const poll = () => void refresh().catch((error) => show('clock', `Reconnecting: ${error.message}`)).then(() => setTimeout(poll, 500));
-
-function offer (/** @type {string} */ name, /** @type {Parameters<typeof signIn>[0]} */ app) {
-  const join = $('table').appendChild(button(`Join with ${name}`, async () => {
-    player = await signIn(app);
-    localStorage[`${prefix}wallet`] = name;
-    poll();
-  }));
-  if (localStorage[`${prefix}wallet`] === name) join.click();
+/**
+ * @param {string} item
+ * @param {string} text
+ * @param {Node | string} action
+ */
+function cupRow(item, text, action) {
+  const name = item.split('/')[1];
+  return element('li', element('span', element('b', name), text), action);
 }
 
-$('network').setAttribute('href', config.nodes[0]);
-offer('a practice wallet', undefined);
-watchWallets((app) => canSignIntents(app) && offer(app.name, app));
+/** @param {Auction} auction */
+function auctionRow(auction) {
+  const [best] = auction.bids;
+  const isSeller = auction.seller === player.address;
+  const isLeading = best?.bidder === player.address;
+  const whose = isLeading ? 'Your' : 'Best';
+  const price = best ? `${whose} bid: ${money(best.amount)}` : 'No bids';
+
+  if (Date.now() > auction.ends) {
+    const sell = button('Sell', () => player.sell(auction), { value: best?.link });
+    return cupRow(auction.item, `${price}, ended`, isSeller && best ? sell : '');
+  }
+
+  const end = new Date(auction.ends).toLocaleTimeString();
+  const raise = button(`Bid ${money(auction.next)}`, () => player.bid(auction), {
+    value: auction.id,
+  });
+  return cupRow(auction.item, `${price}, until ${end}`, isSeller || isLeading ? '' : raise);
+}
+
+/** @param {View} view */
+function drawCups({ auctions, owed }) {
+  const rows = auctions.map(auctionRow);
+
+  for (const item of holdings.cups) {
+    if (auctions.some((auction) => auction.item === item)) continue;
+    const offer = button('Auction', () => player.auction(item));
+    rows.push(cupRow(item, 'Yours', offer));
+  }
+  if (owed > 0) {
+    rows.push(element('li', element('span', 'Your new cup comes with the next settlement…')));
+  }
+  show('cups', ...rows);
+}
+
+/** @param {View} view */
+function drawNetting({ netting: { gross, net } }) {
+  show('gross', money(gross));
+  show('net', money(net));
+  byId('bar').setAttribute('value', `${Number(net) / Number(gross) || 0}`);
+}
+
+async function refreshGame() {
+  const view = await player.view();
+  drawTable(view);
+  drawCups(view);
+  drawNetting(view);
+}
+
+async function refreshWallet() {
+  const { height, funds, requested } = await player.balance();
+  const label = requested > 0n ? 'Finish cashing out' : 'Cash out';
+  const disabled = funds === 0n && requested === 0n;
+  show('balance', money(funds));
+  show(
+    'cash',
+    button(label, () => player.cashOut(), { disabled }),
+  );
+
+  const version = `${height} ${funds} ${requested}`;
+  if (version !== holdings.version || Date.now() > holdings.readAt + holdingsMaxAgeMs) {
+    holdings = { cups: await player.cups(), version, readAt: Date.now() };
+    const { tokens = 0n } = await player.onChain();
+    show('tokens', money(tokens));
+  }
+}
+
+/**
+ * @param {() => Promise<void>} refresh
+ * @param {string} errorId the element that shows a failure until the next success
+ */
+async function poll(refresh, errorId) {
+  await refresh().catch((error) => show(errorId, `Reconnecting: ${error.message}`));
+  setTimeout(poll, pollMs, refresh, errorId);
+}
+
+/**
+ * Adds a button that joins with a wallet, and presses it if the player chose that one last time.
+ * @param {string} name
+ * @param {import('@phantom-paradox/client').StandardWallet} [app]
+ */
+function offerWallet(name, app) {
+  const lastChoice = `${storagePrefix}wallet`;
+  const join = button(`Join with ${name}`, async () => {
+    player = await signIn(app, onStep);
+    localStorage[lastChoice] = name;
+    show('address', player.address);
+
+    // The polls are separate, so that a node which is down does not keep a player from moving.
+    poll(refreshGame, 'clock');
+    poll(refreshWallet, 'cash');
+  });
+
+  byId('table').append(join);
+  if (localStorage[lastChoice] === name) join.click();
+}
+
+byId('network').setAttribute('href', config.nodes[0]);
+offerWallet('a practice wallet');
+watchWallets((app) => {
+  if (canSignIntents(app)) offerWallet(app.name, app);
+});

@@ -1,0 +1,49 @@
+// Keeps the outbox small. The client reads all of it for each payment, and keeps a reference until
+// it is told to forget it.
+import { parseIntentText } from '@phantom-paradox/core';
+
+import { client, outbox } from './network.js';
+import { state } from './state.js';
+
+// A signed bid reserves its nonce, so it stays until it has expired, an hour after its auction.
+const maxBids = 1000;
+const maxBidsPerWallet = 100;
+
+// The nodes' clocks may be this far behind.
+const clockMarginSeconds = 60;
+
+/** Deletes the records of finished payments and of expired bids. */
+export async function pruneOutbox() {
+  while (state.finished.length > 0) {
+    await client.forget(state.finished[0]);
+    state.finished.shift();
+  }
+
+  for (const { reference, intent } of await storedBids()) {
+    if (intent.expires < Date.now() / 1000 - clockMarginSeconds) await client.forget(reference);
+  }
+}
+
+/**
+ * Throws if the outbox has no capacity for another bid of a wallet.
+ * @param {string} wallet
+ */
+export async function checkBidCapacity(wallet) {
+  const bids = await storedBids();
+  const own = bids.filter(({ intent }) => intent.from === wallet);
+  const advice = 'Bid again when some have expired, within about an hour.';
+
+  if (own.length >= maxBidsPerWallet) {
+    throw new Error(`You have reached the limit of ${maxBidsPerWallet} signed bids. ${advice}`);
+  }
+  if (bids.length >= maxBids) {
+    throw new Error(`The game has reached its limit of ${maxBids} signed bids. ${advice}`);
+  }
+}
+
+async function storedBids() {
+  const records = await outbox.list();
+  return records
+    .filter((record) => record.wish === 'bid')
+    .map(({ reference, text }) => ({ reference, intent: parseIntentText(client.network, text) }));
+}

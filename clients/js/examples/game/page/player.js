@@ -1,0 +1,250 @@
+// What a player does with money: stake, bid, sell and cash out. It needs no browser.
+import {
+  PARADOX_ERROR__CLIENT__CANNOT_PAY,
+  PARADOX_ERROR__CLIENT__REFUSED,
+  PARADOX_ERROR__SIGNER__NOT_SPONSORED,
+  feeOf,
+  isParadoxError,
+  mintOf,
+  parseAmount,
+} from '@phantom-paradox/core';
+
+/** @import { CanPayStep, CanPayWish, FeePayer, ParadoxClient } from '@phantom-paradox/client' */
+/** @typedef {ReturnType<typeof import('../server.js').view>} View */
+/** @typedef {View['auctions'][number]} Auction */
+/** @typedef {CanPayStep | 'requestWithdrawal' | 'awaitWithdrawal' | 'withdraw'} Step */
+
+const sessionSeconds = 86_400;
+const prepareTimeoutMs = 300_000;
+const withdrawalTimeoutMs = 900_000;
+
+// With this many lamports, a wallet can pay for any of its transactions without the sponsor.
+const selfPayingLamports = 4_000_000n;
+
+export class Player {
+  /** Set from the opening of a session until the older ones are revoked. */
+  #hasRenewed = false;
+  #revoking = Promise.resolve();
+
+  /**
+   * @param {object} parts
+   * @param {ParadoxClient} parts.client
+   * @param {typeof import('../server.js').config} parts.config
+   * @param {import('@phantom-paradox/core').Signer} parts.signer
+   * @param {(action: string, body?: object) => Promise<any>} parts.post calls the game's server
+   * @param {(step: Step) => void} parts.onStep is called before each step, and can throw to refuse
+   */
+  constructor({ client, config, signer, post, onStep }) {
+    this.client = client;
+    this.config = config;
+    this.signer = signer;
+    this.post = post;
+    this.onStep = onStep;
+    this.address = signer.address;
+    this.token = mintOf(client.network, config.mint);
+  }
+
+  /** @returns {Promise<View>} */
+  async view() {
+    const view = await this.post('view');
+
+    // A revoke makes the network settle, which would delay the stakes. So it waits for the match.
+    if (this.#hasRenewed && view.match) {
+      this.#hasRenewed = false;
+      this.#revoking = this.#revokeSpareSessions().catch(console.warn);
+    }
+    return view;
+  }
+
+  /** Returns what the player can spend in the game, and what is set aside for a withdrawal. */
+  async balance() {
+    const options = { signal: AbortSignal.timeout(10_000) };
+    const { entries, height } = await this.client.wallet(this.address, options);
+    const entry = entries.find(({ mint }) => mint === this.token.mint);
+    return {
+      height,
+      funds: entry?.confirmed ?? entry?.spendable ?? 0n,
+      requested: entry?.requested ?? 0n,
+    };
+  }
+
+  /** Returns the player's SOL, own tokens and withdrawal on Solana. */
+  async onChain() {
+    const { lamports, mints } = await this.client.vaultWallet(this.address);
+    return { lamports, ...mints.find(({ mint }) => mint === this.token.mint) };
+  }
+
+  async cups() {
+    const { items, confirmedItems = items } = await this.client.wallet(this.address);
+    return confirmedItems.filter((item) => item.startsWith(`${this.config.studio}/`));
+  }
+
+  async play() {
+    await this.#prepare(BigInt(this.config.stake));
+    await this.post('play');
+  }
+
+  /** @param {Auction} auction */
+  async bid({ id, next }) {
+    await this.#prepare(BigInt(next));
+    await this.post('bid', { id, amount: next });
+  }
+
+  /** @param {string} item */
+  async auction(item) {
+    const { mint, duration } = this.config;
+    const terms = { item, mint, duration, least: '0.5', step: '0.5' };
+    const { link } = await this.client.openLot({ signer: this.signer, ...terms });
+    await this.post('list', { link });
+  }
+
+  /**
+   * Sells only to the bid that the seller sees. A high one that is withdrawn at the last moment
+   * must not hand the cup to a low one.
+   * @param {Auction} auction
+   */
+  async sell({ link, bids }) {
+    const wish = { signer: this.signer, lot: link, bids: [bids[0].link] };
+    const { sale, skipped } = await this.client.closeLot(wish);
+    if (!sale) throw new Error(`The bid has failed: ${skipped[0].reason}.`);
+  }
+
+  /** Moves the balance to the player's own token account, or finishes an earlier withdrawal. */
+  async cashOut() {
+    // The sponsor is asked first, so that no money is set aside which the player cannot take.
+    const feePayer = await this.post('checkCashOut').then(
+      () => this.#sponsor(),
+      (refusal) => this.#requireOwnSol(refusal.message),
+    );
+    const wish = { signer: this.signer, mint: this.config.mint, feePayer };
+
+    const { withdrawal } = await this.onChain();
+    if (!withdrawal) {
+      const { funds } = await this.balance();
+      if (funds === 0n) throw new Error('You have nothing to cash out.');
+
+      this.onStep('requestWithdrawal');
+      await this.client.requestWithdrawal({ ...wish, amount: funds });
+    }
+
+    this.onStep('awaitWithdrawal');
+    await this.#awaitWithdrawal();
+
+    this.onStep('withdraw');
+    await this.client.withdraw(wish);
+  }
+
+  async #awaitWithdrawal() {
+    const deadline = Date.now() + withdrawalTimeoutMs;
+    let wasSeen = false;
+
+    while (Date.now() < deadline) {
+      const { withdrawal } = await this.onChain();
+      if (withdrawal?.ready) return;
+      if (wasSeen && !withdrawal) throw new Error('The withdrawal was cancelled or taken already.');
+
+      wasSeen = withdrawal !== undefined;
+      await new Promise((resolve) => setTimeout(resolve, 1000));
+    }
+    throw new Error('Your money is set aside, but not released yet. Finish cashing out later.');
+  }
+
+  /**
+   * Runs before each stake and bid. It asks the wallet only if something is missing.
+   * @param {bigint} amount
+   */
+  async #prepare(amount) {
+    await this.#revoking;
+    const { key, spare } = await this.post('planSession', { amount: `${amount}` });
+
+    try {
+      await this.#ensureCanPay(amount, key, this.#sponsor());
+    } catch (error) {
+      if (isParadoxError(error, PARADOX_ERROR__SIGNER__NOT_SPONSORED)) {
+        await this.#requireOwnSol(error.context.detail);
+        await this.#ensureCanPay(amount, key, undefined);
+      } else if (isSessionLimit(error) && spare.length > 0) {
+        // The wallet can have no further key, so it renews an old one, which takes a settlement.
+        await this.#ensureCanPay(amount, spare[0], this.#sponsor());
+      } else if (
+        isParadoxError(error, PARADOX_ERROR__CLIENT__CANNOT_PAY) &&
+        error.context.missing
+      ) {
+        throw new Error(this.config.cannotAfford.replaceAll('{wallet}', this.address));
+      } else {
+        throw error;
+      }
+    }
+  }
+
+  /**
+   * @param {bigint} amount
+   * @param {string} key
+   * @param {FeePayer | undefined} feePayer
+   */
+  async #ensureCanPay(amount, key, feePayer) {
+    const { mint, limit, stake } = this.config;
+
+    /** @type {CanPayWish} */
+    const wish = {
+      signer: this.signer,
+      mint,
+      amount,
+      feePayer,
+      topUp: limit,
+      fund: amount <= BigInt(stake) ? () => this.post('gift') : undefined,
+      onStep: this.onStep,
+      session: {
+        key,
+        maxVolume: amount + feeOf(this.client.network, amount) + parseAmount(limit, this.token),
+        actions: ['pay', 'buy', 'cancel'],
+        lifetime: sessionSeconds,
+      },
+    };
+
+    const signal = AbortSignal.timeout(prepareTimeoutMs);
+    const steps = await this.client.ensureCanPay(wish, { signal });
+    if (steps.includes('openSession')) this.#hasRenewed = true;
+  }
+
+  /** Frees keys for later renewals. The newest session stays, and so do those with a bid. */
+  async #revokeSpareSessions() {
+    const { spare } = await this.post('planSession', { amount: '0' });
+    for (const key of spare) {
+      const signal = AbortSignal.timeout(prepareTimeoutMs);
+      await this.client.revokeSession({ signer: this.signer, key }, { signal });
+    }
+  }
+
+  /** @returns {FeePayer | undefined} */
+  #sponsor() {
+    if (!this.config.sponsor) return undefined;
+    return {
+      address: this.config.sponsor,
+      signTransaction: async (bytes) => Uint8Array.from(await this.post('sponsor', [...bytes])),
+    };
+  }
+
+  /**
+   * Throws unless the wallet can pay for what the sponsor has refused.
+   * @param {string} refusal
+   * @returns {Promise<undefined>}
+   */
+  async #requireOwnSol(refusal) {
+    const { lamports } = await this.onChain();
+    if (lamports < selfPayingLamports) {
+      throw new Error(
+        `The sponsor does not pay for this: ${refusal}. ` +
+          `To go on without it, send 0.005 SOL to ${this.address}.`,
+      );
+    }
+  }
+}
+
+/** @param {unknown} error */
+function isSessionLimit(error) {
+  return (
+    isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) &&
+    error.context.code === 'too_many_sessions'
+  );
+}

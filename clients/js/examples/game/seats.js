@@ -1,0 +1,144 @@
+// From "Play" to a match: takes the stakes, and pairs the players who have paid.
+import { randomUUID } from 'node:crypto';
+import { setTimeout } from 'node:timers/promises';
+
+import { signingKey } from '@phantom-paradox/core';
+
+import { cannotAfford, oweRefund, potObstacle } from './bank.js';
+import { book, news, players } from './history.js';
+import { deadlineOf, matchOf, startMatch } from './match.js';
+import { client, stake, storedIntent, studio } from './network.js';
+import { signerFor, signerOf } from './sessions.js';
+import { mint } from './settings.js';
+import { save, state } from './state.js';
+import { startTask } from './tasks.js';
+
+/** @import { Abortable } from '@phantom-paradox/client' */
+/** @import { Seat } from './state.js' */
+
+// Each seat, match and payout can need two of the studio's 1,024 nonces, and they poll the nodes.
+const maxActive = 200;
+
+// Every save writes the debts to closed accounts, at about 150 bytes each.
+const maxParked = 5000;
+
+// How often the studio's balance is checked, once a second, before a stake is refused. It can lag
+// behind the stakes for a moment, and on a network without a window until they have settled.
+const balanceChecks = client.file.params.slice_ms ? 3 : 60;
+
+/** @param {string} wallet */
+export function seatOf(wallet) {
+  return state.seats.find((seat) => seat.wallet === wallet);
+}
+
+/**
+ * Seats a player. A second click or tab changes nothing.
+ * @param {string} wallet
+ */
+export function play(wallet) {
+  if (seatOf(wallet) || matchOf(wallet)) return;
+
+  const parked = state.debts.filter((debt) => debt.parked).length;
+  const active = state.seats.length + state.matches.length + state.debts.length - parked;
+  if (active >= maxActive) {
+    throw new Error(
+      `The game is full. It runs ${maxActive} matches and payouts at once. Try again in a minute.`,
+    );
+  }
+  if (parked >= maxParked) {
+    throw new Error(
+      `The game is full. It owes ${maxParked} payouts to closed accounts. ` +
+        'The studio must open entries for them, or raise maxParked.',
+    );
+  }
+
+  state.seats.push({ id: randomUUID(), wallet });
+  save();
+}
+
+/** Takes stakes, pairs the players who have paid, and refunds one who has waited too long. */
+export function advanceSeats() {
+  for (const seat of state.seats.filter(({ paidAt }) => !paidAt)) {
+    startTask(seat.id, (options) => takeStake(seat, options));
+  }
+
+  const waiting = state.seats.filter(({ paidAt }) => paidAt);
+  while (waiting.length >= 2) {
+    const [first, second] = waiting.splice(0, 2);
+    removeSeat(first);
+    removeSeat(second);
+    startMatch(first.id, [first.wallet, second.wallet]);
+    save();
+  }
+
+  const [alone] = waiting;
+  if (alone?.paidAt && Date.now() > deadlineOf(alone.paidAt)) {
+    removeSeat(alone);
+    oweRefund(alone.id, alone.wallet);
+    news.set(alone.wallet, 'Nobody came, so your stake comes back.');
+    save();
+  }
+}
+
+/** @param {Seat} seat */
+function removeSeat(seat) {
+  state.seats = state.seats.filter((other) => other !== seat);
+}
+
+/**
+ * @param {Seat} seat
+ * @param {Abortable} options
+ */
+async function takeStake(seat, options) {
+  // A stake from before a crash may be paid already, so it is followed to its end, with its key.
+  const earlier = await storedIntent(`${seat.wallet}: ${seat.id}`);
+  if (earlier) {
+    await chargeStake(seat, signerOf(signingKey(earlier)), options);
+    return;
+  }
+
+  const obstacle = await lastingPotObstacle(options);
+  if (obstacle) {
+    const message = `No stake was taken, because the studio cannot pay a pot: ${obstacle}.`;
+    console.error(message);
+    news.set(seat.wallet, message);
+    removeSeat(seat);
+    save();
+    return;
+  }
+
+  await chargeStake(seat, await signerFor(seat.wallet, stake), options);
+}
+
+/** @param {Abortable} options */
+async function lastingPotObstacle(options) {
+  for (let check = 1; ; check++) {
+    const obstacle = await potObstacle(options);
+    if (!obstacle || check === balanceChecks) return obstacle;
+    await setTimeout(1000);
+  }
+}
+
+/**
+ * @param {Seat} seat
+ * @param {import('@phantom-paradox/core').Signer} signer
+ * @param {Abortable} options
+ */
+async function chargeStake(seat, signer, options) {
+  const parties = { from: seat.wallet, to: studio.address };
+  const wish = { ...parties, signer, mint, amount: stake, reference: seat.id };
+  const charge = await client.charge(wish, options);
+
+  if (charge.paid) {
+    seat.paidAt = Date.now();
+    players.set(seat.wallet, true);
+    book.set(seat.id, { ...parties, amount: `${stake}`, height: charge.height });
+  } else {
+    const advice = charge.why.code === 'uncovered' ? cannotAfford(seat.wallet) : 'Try again.';
+    news.set(seat.wallet, `No stake was taken: ${charge.why.detail}. ${advice}`);
+    removeSeat(seat);
+  }
+
+  state.finished.push(charge.reference);
+  save();
+}
