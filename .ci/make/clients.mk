@@ -1,5 +1,5 @@
 ##@ Clients and pages
-.PHONY: js js-quick game js-checks js-packages js-build python x402 web screenshot openapi solana
+.PHONY: js js-quick game game-life js-checks js-packages js-build python x402 web screenshot openapi solana
 
 # make test-all runs clients/testdata/scenarios.json against the Go client and the command line.
 SCENARIOS = .ci/gotest -count 1 -run '^TestOneCallIsOnePayment$$' ./cli
@@ -24,6 +24,10 @@ js-quick: js-checks clients/python/.venv/made $(CHROMIUM) $(CADDY) $(NGINX) ## m
 
 game: build js-packages ## a testnet, a sponsor and the example game for two, with their data in dist/game (needs Node 20.19)
 	PATH="$$PWD/bin:$$PATH" DATA=dist/game node clients/js/examples/game/start.js
+
+game-life: build js-build svm-deps tools/js/node_modules/.package-lock.json $(CHROMIUM) ## the game at its limits, after an upgrade, cashing out on the Solana VM, and over MATCHES=2000 matches (SEED=1)
+	tools/js/node_modules/.bin/prettier --check clients/js/examples/game clients/js/examples/sponsor
+	CHROMIUM=$(CHROMIUM) node --test --test-reporter=spec --test-concurrency=1 clients/js/test/game/*.test.js
 
 js-checks: build js-packages
 	npm run types --prefix clients/js

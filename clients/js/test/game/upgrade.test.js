@@ -1,0 +1,85 @@
+// The game continues in a directory that the game of release 0.6.0 has left. It needs the history.
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+
+import { createFileStore, readKeypairFile } from '@phantom-paradox/client/node';
+
+import { binary, deadline } from '../network.js';
+import { afterSeat, beat, botOf, playMatch, startScript } from './bots.js';
+import { startGame, until } from './stage.js';
+
+const release = '393c42eb';
+const workspace = fileURLToPath(new URL('../..', import.meta.url));
+const settings = { WINDOW: '1s', AUCTION: '500' };
+const mint = 'TUSD';
+
+/** Unpacks the release's examples, and founds a small testnet with the default limit of items. */
+function install(directory) {
+  const input = execFileSync('git', ['archive', release, 'examples'], { cwd: workspace });
+  execFileSync('tar', ['-x'], { cwd: directory, input });
+  symlinkSync(join(workspace, 'node_modules'), join(directory, 'node_modules'));
+  writeFileSync(join(directory, 'package.json'), '{ "type": "module" }');
+
+  const flags = '--members=1 --observers=0 --intents=0 --once --window=1s --prompt-sessions';
+  const args = ['testnet', 'up', '--home=game-data/testnet', ...flags.split(' ')];
+  execFileSync(binary, args, { cwd: directory, stdio: 'pipe' });
+}
+
+/** Stakes as the release's page does. */
+async function stakeAsReleased(game, players) {
+  const feePayer = await readKeypairFile(join(game.data, 'sponsor.json'));
+  const session = { key: game.config.key, maxVolume: '11', actions: ['pay', 'buy', 'cancel'], lifetime: 86_400 };
+  for (const { signer, post } of players) {
+    await game.client.ensureCanPay({ signer, mint, amount: '1', feePayer, session, fund: () => post('gift') });
+    await post('play');
+  }
+  await Promise.all(players.map(afterSeat));
+}
+
+test(
+  'a signed pot, a match, a bid and the history of release 0.6.0 carry over',
+  { timeout: 2 * deadline },
+  async (t) => {
+    const directory = mkdtempSync(join(tmpdir(), 'paradox-game-'));
+    install(directory);
+    let game = await startGame('node examples/game/start.js', directory, settings);
+    t.after(async () => {
+      await game.stop();
+      rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
+    });
+    const [ann, ben, cat, dan] = await Promise.all([1, 2, 3, 4].map((seed) => botOf(game, seed)));
+
+    await stakeAsReleased(game, [ann, ben]);
+    await beat(ann, ben);
+    await ann.auction(await until(async () => (await ann.cups())[0]));
+    await ben.post('bid', { id: game.state().auctions[0].id, amount: '500000' });
+    await stakeAsReleased(game, [cat, dan]);
+    await stakeAsReleased(game, [ann, ben]);
+    await beat(ann, ben);
+
+    const pot = game.state().debts.at(-1);
+    await until(async () => (await createFileStore(join(game.data, 'outbox')).get(pot.id))?.sig);
+    const before = await ann.view();
+    await game.stop();
+    game = await startGame(`node "${startScript}"`, directory, { ...settings, PORT: game.env.PORT });
+
+    await beat(cat, dan);
+    const balances = await game.balances(ann.address, ben.address, cat.address, dan.address);
+    assert.deepEqual(balances, [11_994_000n, 7_998_000n, 10_997_000n, 8_999_000n]);
+
+    const after = await ann.view();
+    assert.deepEqual(after.auctions, before.auctions);
+    assert.equal(after.news, before.news);
+    assert.equal(after.netting.gross, '11994000');
+
+    await playMatch(ann, ben);
+    assert.deepEqual(ben.steps, [], 'the old session still signs');
+    await cat.cashOut();
+    await until(async () => (await cat.onChain()).tokens === 10_997_000n);
+  },
+);
