@@ -173,6 +173,16 @@ test('a pot for a closed account holds no nonce, and is paid once when that open
   assert.deepEqual(await game.balances(ann.address), [10_997_000n]);
 });
 
+test('cashing out waits for money that is confirmed and not settled', bounded, async (t) => {
+  const { game, client, ann, ben } = await gameFor(t, { WINDOW: '8s' });
+  await playMatch(ann, ben);
+  await game.balances();
+
+  await client.waitFor(await client.pay({ signer: game.studio, to: ann.address, mint, amount: '1' }), 'confirmed');
+  await ann.cashOut();
+  await until(async () => (await ann.onChain()).tokens === 11_997_000n);
+});
+
 test('a renewal waits for no settlement', bounded, async (t) => {
   const { game, client, ann, ben } = await gameFor(t, { WINDOW: '300s', LIMIT: '0.1' });
   await stake(ann, ben);

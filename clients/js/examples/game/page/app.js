@@ -21,6 +21,7 @@ const stepTexts = {
   cancelWithdrawal: 'Cancelling your withdrawal…',
   revokeSession: 'Your session has run out. It ends with the next settlement…',
   openSession: 'Opening a session…',
+  awaitSettlement: 'Waiting for your winnings to settle…',
   requestWithdrawal: 'Setting your money aside…',
   awaitWithdrawal: 'Your money is released with the next settlement…',
   withdraw: 'Sending your money to your own account…',

@@ -12,7 +12,8 @@ import {
 /** @import { CanPayStep, CanPayWish, FeePayer, ParadoxClient } from '@phantom-paradox/client' */
 /** @typedef {ReturnType<typeof import('../server.js').view>} View */
 /** @typedef {View['auctions'][number]} Auction */
-/** @typedef {CanPayStep | 'requestWithdrawal' | 'awaitWithdrawal' | 'withdraw'} Step */
+/** @typedef {'awaitSettlement' | 'requestWithdrawal' | 'awaitWithdrawal' | 'withdraw'} CashStep */
+/** @typedef {CanPayStep | CashStep} Step */
 
 const sessionSeconds = 86_400;
 const prepareTimeoutMs = 300_000;
@@ -120,11 +121,11 @@ export class Player {
 
     const { withdrawal } = await this.onChain();
     if (!withdrawal) {
-      const { funds } = await this.balance();
-      if (funds === 0n) throw new Error('You have nothing to cash out.');
+      this.onStep('awaitSettlement');
+      const amount = await this.#settledFunds();
 
       this.onStep('requestWithdrawal');
-      await this.client.requestWithdrawal({ ...wish, amount: funds });
+      await this.client.requestWithdrawal({ ...wish, amount });
     }
 
     this.onStep('awaitWithdrawal');
@@ -134,19 +135,26 @@ export class Player {
     await this.client.withdraw(wish);
   }
 
-  async #awaitWithdrawal() {
-    const deadline = Date.now() + withdrawalTimeoutMs;
-    let wasSeen = false;
+  /** Returns the balance once the vault holds it. Fresh winnings cannot be requested before. */
+  #settledFunds() {
+    return waitFor('Your winnings have not settled yet. Cash out later.', async () => {
+      const { funds } = await this.balance();
+      if (funds === 0n) throw new Error('You have nothing to cash out.');
 
-    while (Date.now() < deadline) {
+      const { entry } = await this.onChain();
+      return entry && entry.holds >= funds ? funds : undefined;
+    });
+  }
+
+  #awaitWithdrawal() {
+    let wasSeen = false;
+    return waitFor('Your money is not released yet. Finish cashing out later.', async () => {
       const { withdrawal } = await this.onChain();
-      if (withdrawal?.ready) return;
       if (wasSeen && !withdrawal) throw new Error('The withdrawal was cancelled or taken already.');
 
       wasSeen = withdrawal !== undefined;
-      await new Promise((resolve) => setTimeout(resolve, 1000));
-    }
-    throw new Error('Your money is set aside, but not released yet. Finish cashing out later.');
+      return withdrawal?.ready;
+    });
   }
 
   /**
@@ -247,4 +255,20 @@ function isSessionLimit(error) {
     isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) &&
     error.context.code === 'too_many_sessions'
   );
+}
+
+/**
+ * Polls once a second until there is a result.
+ * @template Result
+ * @param {string} timeoutMessage
+ * @param {() => Promise<Result | undefined>} poll
+ */
+async function waitFor(timeoutMessage, poll) {
+  const deadline = Date.now() + withdrawalTimeoutMs;
+  while (Date.now() < deadline) {
+    const result = await poll();
+    if (result) return result;
+    await new Promise((resolve) => setTimeout(resolve, 1000));
+  }
+  throw new Error(timeoutMessage);
 }
