@@ -3,14 +3,22 @@ package node
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"os"
 	"os/exec"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"go.yaml.in/yaml/v3"
 
+	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
@@ -50,9 +58,86 @@ func TestEveryRefusalLeavesTheNodeInUse(t *testing.T) {
 	p.provokeByBytes()
 	p.expect("", c.pay(p.ann, p.ben, 10))
 	p.checkComplete()
+	p.checkCodesAt(c.dial(0).Address())
+}
 
-	if got := p.submitWith(os.Getenv("REFUSAL_CLIENT")); !slices.Equal(got, p.want) {
-		t.Errorf("got  %q,\nwant %q", got, p.want)
+func TestEveryRefusalLeavesABusyAndPrunedNodeInUse(t *testing.T) {
+	c := newCluster(t, 1)
+	ann := c.wallet(0, 1e6)
+	ben := c.wallet(1, 0)
+	old := c.pay(ann, ben, 10)
+	h := c.past(0, ann, ben)
+	h.grow(old)
+
+	for range prunedHistory - 1 {
+		h.grow(c.pay(ann, ben, 10))
+	}
+
+	h.archive(0, true, h.honest)
+	c.exits()
+
+	cfg := c.config(0, true)
+	cfg.Settings.API.Rate = 1
+	h.must(c.startConfig(0, cfg))
+	c.agreed(prunedHistory)
+	c.pruneMember()
+
+	limiter := &rateExhauster{}
+	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: c.nodes[0].api.Addr().String()})
+	proxy.Transport = limiter
+	front := httptest.NewServer(proxy)
+	t.Cleanup(front.Close)
+
+	p := &provocation{cluster: c}
+	p.expect(intent.Pruned, old)
+	p.expect("", c.pay(ann, ben, 10))
+	p.checkCodesAt(front.URL)
+
+	if !limiter.reached.Load() {
+		t.Errorf("got no answer %s, want one", intent.RateLimited)
+	}
+}
+
+// A rateExhauster repeats the first submission until the node's rate limit refuses it, and returns that answer.
+type rateExhauster struct {
+	reached atomic.Bool
+}
+
+func (e *rateExhauster) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.Method != http.MethodPost || e.reached.Load() {
+		return http.DefaultTransport.RoundTrip(r)
+	}
+
+	body, err := io.ReadAll(r.Body)
+	if err != nil {
+		return nil, err
+	}
+
+	for range 10 * intent.MaxListLen {
+		again := r.Clone(r.Context())
+		again.Body = io.NopCloser(bytes.NewReader(body))
+
+		answer, err := http.DefaultTransport.RoundTrip(again)
+		if err != nil {
+			return nil, err
+		}
+
+		if answer.StatusCode == http.StatusTooManyRequests {
+			e.reached.Store(true)
+
+			return answer, nil
+		}
+
+		answer.Body.Close()
+	}
+
+	return nil, errors.New("the node has no rate limit")
+}
+
+// checkCodesAt submits the intents to a node, and compares the codes.
+func (p *provocation) checkCodesAt(node string) {
+	if got := p.submitWith(os.Getenv("REFUSAL_CLIENT"), node); !slices.Equal(got, p.want) {
+		p.t.Errorf("got  %q,\nwant %q", got, p.want)
 	}
 }
 
@@ -196,7 +281,7 @@ func (p *provocation) checkComplete() {
 		p.t.Fatalf("api/codes.yaml: got %+v, %v, want its codes", api, err)
 	}
 
-	// Clients report neither as a refusal: they wait for a rate limit, and take a pruned intent for uncertain.
+	// TestEveryRefusalLeavesABusyAndPrunedNodeInUse provokes these two.
 	covered := append([]intent.Code{intent.RateLimited, intent.Pruned}, p.want...)
 	for _, c := range api.Intents.Codes {
 		if c.Status != 0 && !slices.Contains(covered, c.Code) {
@@ -206,11 +291,16 @@ func (p *provocation) checkComplete() {
 }
 
 // submitWith submits the intents one by one with a single client, and returns their codes.
-func (p *provocation) submitWith(name string) (codes []intent.Code) {
-	cl := p.dial(0)
+func (p *provocation) submitWith(name, node string) (codes []intent.Code) {
 	if name != "" {
-		return p.runDriver(refusalDrivers[name], cl.Address())
+		return p.runDriver(refusalDrivers[name], node)
 	}
+
+	cl, err := client.New(node)
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	defer cl.Close()
 
 	for n := range p.intents {
 		results, err := cl.Submit(p.t.Context(), p.intents[n:n+1])

@@ -16,6 +16,11 @@ function codeOf (error) {
     return error.context.code;
   }
 
+  // A pruned height may have settled the intent, so that refusal is only the cause of the error.
+  if (core.isParadoxError(error, core.PARADOX_ERROR__CLIENT__UNCERTAIN) && codeOf(error.cause) === 'pruned') {
+    return 'pruned';
+  }
+
   // A full pool is one node's own limit, so the client keeps the intent for another attempt.
   return String(error).includes('pool_full') ? 'pool_full' : String(error);
 }
