@@ -7,10 +7,14 @@ import { giftAmount, maxGifts, studioShareBps, topUpAdvice } from './settings.js
 import { save, state } from './state.js';
 
 /** @import { Abortable } from '@phantom-paradox/client' */
-/** @import { Debt } from './state.js' */
+/** @import { Debt, Match, Seat } from './state.js' */
 
-// The studio's own pending intents that are inspected before a stake. Each takes a request.
-const maxInspected = 16;
+/**
+ * The studio's pending intents that spend none of the game's mint, such as its offers. Each costs
+ * one request, and not one per stake. A node lists at most 200.
+ * @type {Set<string>}
+ */
+let harmless = new Set();
 
 const pot = 2n * stake;
 const studioShare = (pot * BigInt(studioShareBps)) / 10_000n;
@@ -26,29 +30,38 @@ function lessFee(amount) {
   return amount - feeOf(client.network, amount);
 }
 
+/**
+ * Returns the stake that a player has agreed to. The setting may have changed since.
+ * @param {Seat | Match} table
+ */
+export function stakeOf(table) {
+  return BigInt(table.stake ?? stake);
+}
+
 export function hasCupsLeft() {
   return !state.outOfCups && state.cups < client.file.params.max_items;
 }
 
 /**
- * @param {string} id of the match
+ * @param {Match} match
  * @param {string} winner
  */
-export function owePot(id, winner) {
+export function owePot(match, winner) {
   let item = '';
   if (hasCupsLeft()) {
     state.cups += 1;
     item = `cup-${state.cups}`;
   }
-  state.debts.push({ id: `pot ${id}`, to: winner, amount: `${prize}`, item });
+  state.debts.push({ id: `pot ${match.id}`, to: winner, amount: match.prize ?? `${prize}`, item });
 }
 
 /**
  * @param {string} id of the stake
  * @param {string} player
+ * @param {bigint} amount
  */
-export function oweRefund(id, player) {
-  state.debts.push({ id: `refund ${id}`, to: player, amount: `${lessFee(stake)}` });
+export function oweRefund(id, player, amount) {
+  state.debts.push({ id: `refund ${id}`, to: player, amount: `${lessFee(amount)}` });
 }
 
 /** @param {string} wallet */
@@ -62,10 +75,14 @@ export function cannotAfford(wallet) {
  * @param {string} wallet
  */
 export async function gift(wallet) {
-  // Only a payout that was confirmed before the balance is read is sure to be missing from it.
-  const paid = state.debts.filter((debt) => payouts.get(debt.id)?.confirmed);
-  const { funds } = await accountOf(studio.address);
-  const unpaid = state.debts.filter((debt) => !paid.includes(debt));
+  const earlier = [...state.debts];
+  const confirmed = earlier.filter((debt) => payouts.get(debt.id)?.confirmed);
+  const { entry, funds } = await accountOf(studio.address);
+
+  // Only a payout that was confirmed before the balance was read is sure to be missing from it.
+  // Without a window, the balance includes even those until they have settled.
+  const paid = entry?.confirmed === undefined ? [] : confirmed;
+  const unpaid = [...new Set([...earlier, ...state.debts])].filter((debt) => !paid.includes(debt));
 
   const id = `gift ${wallet}`;
   if (state.debts.some((debt) => debt.id === id)) return;
@@ -81,8 +98,9 @@ export async function gift(wallet) {
 }
 
 function stakesHeld() {
-  const waiting = state.seats.filter((seat) => seat.paidAt);
-  return BigInt(waiting.length) * stake + BigInt(state.matches.length) * pot;
+  const waiting = state.seats.filter((seat) => seat.paidAt).map(stakeOf);
+  const playing = state.matches.map((match) => 2n * stakeOf(match));
+  return [...waiting, ...playing].reduce((sum, amount) => sum + amount, 0n);
 }
 
 /** @param {Debt[]} debts */
@@ -113,15 +131,30 @@ export async function potObstacle(options) {
   const obstacle = payoutObstacle();
   if (obstacle) return obstacle;
 
-  // A payment that the studio has made elsewhere, and cannot cover, would take the stakes.
-  const known = [...payouts.values()].flatMap((payout) => payout.intents);
-  const others = pending.filter((id) => !known.includes(id));
-  for (const id of others.slice(0, maxInspected)) {
+  const uncovered = await findUncovered(pending, options);
+  return uncovered && `it must first cover or cancel its payment ${uncovered}`;
+}
+
+/**
+ * Returns a payment or purchase that the studio has made elsewhere and cannot cover, if there is
+ * one. It would take the stakes.
+ * @param {readonly import('@phantom-paradox/core').IntentId[]} pending
+ * @param {Abortable} options
+ */
+async function findUncovered(pending, options) {
+  const ofPayouts = [...payouts.values()].flatMap((payout) => payout.intents);
+  harmless = new Set(pending.filter((id) => harmless.has(id)));
+
+  for (const id of pending) {
+    if (ofPayouts.includes(id) || harmless.has(id)) continue;
+
     const status = await client.status(id, options);
-    const isUncovered = status.state === 'pending' && status.why?.code === 'uncovered';
-    if (isUncovered && status.intent?.kind === 'pay' && status.intent.mint === token.mint) {
-      return `it must first cover or cancel its payment ${id}`;
-    }
+    if (status.state !== 'pending' || !status.intent) continue;
+
+    const { intent, why } = status;
+    const spends = (intent.kind === 'pay' || intent.kind === 'buy') && intent.mint === token.mint;
+    if (spends && why?.code === 'uncovered') return id;
+    if (!spends) harmless.add(id);
   }
   return undefined;
 }

@@ -1,7 +1,8 @@
 // The rules: rock, paper, scissors, to two wins. The server is the referee, and shows a move only
 // once both are made.
-import { owePot, oweRefund } from './bank.js';
+import { owePot, oweRefund, prize, stakeOf } from './bank.js';
 import { news } from './history.js';
+import { stake } from './network.js';
 import { turnSeconds } from './settings.js';
 import { save, state } from './state.js';
 
@@ -36,7 +37,8 @@ export function matchOf(wallet) {
  * @param {string[]} players
  */
 export function startMatch(id, players) {
-  state.matches.push({ id, players, rounds: [], moves: ['', ''], since: Date.now() });
+  const terms = { stake: `${stake}`, prize: `${prize}` };
+  state.matches.push({ id, players, ...terms, rounds: [], moves: ['', ''], since: Date.now() });
 }
 
 /**
@@ -128,10 +130,10 @@ function finishMatch(match, winner) {
 
   for (const [side, player] of match.players.entries()) {
     if (!winner) {
-      oweRefund(`${match.id} ${side}`, player);
+      oweRefund(`${match.id} ${side}`, player, stakeOf(match));
       news.set(player, 'Nobody won, so your stake comes back.');
     } else if (player === winner) {
-      owePot(match.id, player);
+      owePot(match, player);
       news.set(player, 'You won the match!');
     } else {
       news.set(player, 'You lost the match.');

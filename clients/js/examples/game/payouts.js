@@ -18,7 +18,7 @@ import { startTask } from './tasks.js';
 /**
  * @typedef {object} Payout The progress of a debt that is being paid.
  * @property {string[]} intents the ids of its payment and its cup
- * @property {boolean} [confirmed] set once the money has left the studio's balance
+ * @property {boolean} [confirmed] set once the payment is confirmed or accepted
  * @property {string} [obstacle] what the studio must do before it can go on
  */
 

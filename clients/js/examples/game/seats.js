@@ -4,7 +4,7 @@ import { setTimeout } from 'node:timers/promises';
 
 import { signingKey } from '@phantom-paradox/core';
 
-import { cannotAfford, oweRefund, potObstacle } from './bank.js';
+import { cannotAfford, oweRefund, potObstacle, stakeOf } from './bank.js';
 import { book, news, players } from './history.js';
 import { deadlineOf, matchOf, startMatch } from './match.js';
 import { client, stake, storedIntent, studio } from './network.js';
@@ -34,9 +34,13 @@ export function seatOf(wallet) {
 /**
  * Seats a player. A second click or tab changes nothing.
  * @param {string} wallet
+ * @param {{ amount?: string } | null} request the stake that the player has seen
  */
-export function play(wallet) {
+export function play(wallet, request) {
   if (seatOf(wallet) || matchOf(wallet)) return;
+  if (request?.amount && request.amount !== `${stake}`) {
+    throw new Error('The stake has changed. Reload the page.');
+  }
 
   const parked = state.debts.filter((debt) => debt.parked).length;
   const active = state.seats.length + state.matches.length + state.debts.length - parked;
@@ -52,14 +56,18 @@ export function play(wallet) {
     );
   }
 
-  state.seats.push({ id: randomUUID(), wallet });
+  state.seats.push({ id: randomUUID(), wallet, stake: `${stake}` });
   save();
 }
 
 /** Takes stakes, pairs the players who have paid, and refunds one who has waited too long. */
 export function advanceSeats() {
-  for (const seat of state.seats.filter(({ paidAt }) => !paidAt)) {
-    startTask(seat.id, (options) => takeStake(seat, options));
+  for (const seat of state.seats) {
+    if (!seat.paidAt) {
+      startTask(seat.id, (options) => takeStake(seat, options));
+    } else if (stakeOf(seat) !== stake) {
+      refundSeat(seat, 'The stake has changed, so yours comes back.');
+    }
   }
 
   const waiting = state.seats.filter(({ paidAt }) => paidAt);
@@ -73,11 +81,19 @@ export function advanceSeats() {
 
   const [alone] = waiting;
   if (alone?.paidAt && Date.now() > deadlineOf(alone.paidAt)) {
-    removeSeat(alone);
-    oweRefund(alone.id, alone.wallet);
-    news.set(alone.wallet, 'Nobody came, so your stake comes back.');
-    save();
+    refundSeat(alone, 'Nobody came, so your stake comes back.');
   }
+}
+
+/**
+ * @param {Seat} seat
+ * @param {string} message
+ */
+function refundSeat(seat, message) {
+  removeSeat(seat);
+  oweRefund(seat.id, seat.wallet, stakeOf(seat));
+  news.set(seat.wallet, message);
+  save();
 }
 
 /** @param {Seat} seat */
@@ -107,7 +123,7 @@ async function takeStake(seat, options) {
     return;
   }
 
-  await chargeStake(seat, await signerFor(seat.wallet, stake), options);
+  await chargeStake(seat, await signerFor(seat.wallet, stakeOf(seat)), options);
 }
 
 /** @param {Abortable} options */
@@ -126,13 +142,13 @@ async function lastingPotObstacle(options) {
  */
 async function chargeStake(seat, signer, options) {
   const parties = { from: seat.wallet, to: studio.address };
-  const wish = { ...parties, signer, mint, amount: stake, reference: seat.id };
+  const wish = { ...parties, signer, mint, amount: stakeOf(seat), reference: seat.id };
   const charge = await client.charge(wish, options);
 
   if (charge.paid) {
     seat.paidAt = Date.now();
     players.set(seat.wallet, true);
-    book.set(seat.id, { ...parties, amount: `${stake}`, height: charge.height });
+    book.set(seat.id, { ...parties, amount: `${wish.amount}`, height: charge.height });
   } else {
     const advice = charge.why.code === 'uncovered' ? cannotAfford(seat.wallet) : 'Try again.';
     news.set(seat.wallet, `No stake was taken: ${charge.why.detail}. ${advice}`);

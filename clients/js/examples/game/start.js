@@ -66,7 +66,9 @@ function runScript(path, ready, env) {
 
 /** Founds or continues the testnet, and returns the URL of a node. */
 async function startTestnet() {
-  const flags = ['--home=testnet', '--intents=0', `--window=${WINDOW}`, '--prompt-sessions'];
+  const flags = ['--home=testnet', '--intents=0'];
+  const hasWindow = !/^0s?$/.test(WINDOW);
+  if (hasWindow) flags.push(`--window=${WINDOW}`, '--prompt-sessions');
   if (!existsSync(networkFile)) flags.push(`--max-items=${maxItems}`);
   await run('paradox', ['testnet', 'up', ...flags, ...process.argv.slice(2)], /nodes are ready/);
 

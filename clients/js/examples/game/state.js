@@ -6,11 +6,14 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
  * @typedef {object} Seat A player who stakes, and then waits for an opponent.
  * @property {string} id
  * @property {string} wallet
+ * @property {string} [stake] in base units, like all amounts here; release 0.6.0 stored none
  * @property {number} [paidAt] when the stake was confirmed; all times are Unix milliseconds
  *
  * @typedef {object} Match
  * @property {string} id
  * @property {string[]} players
+ * @property {string} [stake] what each of them has paid
+ * @property {string} [prize] what the winner gets
  * @property {string[][]} rounds both players' hands in each finished round
  * @property {string[]} moves their hands in this round, or '' before a move
  * @property {number} since when this round began
@@ -18,7 +21,7 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
  * @typedef {object} Debt What the studio has to pay.
  * @property {string} id the payment's reference in the outbox
  * @property {string} to
- * @property {string} amount in base units, like all amounts here
+ * @property {string} amount
  * @property {string} [item] the name of a cup that comes with it
  * @property {boolean} [parked] set while the player has no entry in the vault
  *

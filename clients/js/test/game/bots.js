@@ -1,6 +1,6 @@
 // Players without a browser, who run the page's own logic against the real server.
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -14,10 +14,21 @@ import { startGame, until } from './stage.js';
 
 export const startScript = fileURLToPath(new URL('../../examples/game/start.js', import.meta.url));
 
-/** Starts the game on a testnet of one member, for the length of a test. */
-export async function openGame(t, settings, flags = '') {
+/** Copies the game and the sponsor into a new directory, as a studio does. */
+function copyGame() {
   const directory = mkdtempSync(join(tmpdir(), 'paradox-game-'));
-  const command = `node "${startScript}" --members=1 --observers=0 ${flags}`;
+  for (const name of ['game', 'sponsor']) {
+    cpSync(new URL(`../../examples/${name}`, import.meta.url), join(directory, name), { recursive: true });
+  }
+  symlinkSync(new URL('../../node_modules', import.meta.url), join(directory, 'node_modules'));
+  writeFileSync(join(directory, 'package.json'), '{ "type": "module" }');
+  return directory;
+}
+
+/** Starts a copy of the game on a testnet of one member, for the length of a test. */
+export async function openGame(t, settings, flags = '') {
+  const directory = copyGame();
+  const command = `node game/start.js --members=1 --observers=0 ${flags}`;
   const game = await startGame(command, directory, settings);
   t.after(async () => {
     await game.stop();

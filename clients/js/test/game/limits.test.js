@@ -96,6 +96,15 @@ test('no stake is taken whose pot the studio cannot pay', bounded, async (t) => 
     await client.waitFor(await client.cancel({ ...till, intent }), 'settled');
   });
 
+  await t.test('a purchase that waits for funds', async () => {
+    const ask = await client.ask({ signer: ann.signer, item: (await ann.cups())[0], mint, amount: '900' });
+    const intent = await client.buy({ signer: game.studio, ask });
+    await until(async () => (await client.status(intent)).why?.code === 'uncovered');
+    await refusesStake(cat, new RegExp(`cover or cancel its payment ${intent.id}`));
+    await client.waitFor(await client.cancel({ ...till, intent }), 'settled');
+    await client.waitFor(await client.cancel({ signer: ann.signer, intent: ask }), 'settled');
+  });
+
   await t.test("a balance that lacks other players' stakes", async () => {
     await stake(ann, ben);
     const [balance, anns] = await game.balances(game.config.studio, ann.address, ben.address);
@@ -125,6 +134,71 @@ test('no stake is taken whose pot the studio cannot pay', bounded, async (t) => 
     await playMatch(cat, ben);
     assert.deepEqual(await game.balances(cat.address), [10_993_000n]);
   });
+});
+
+test("the studio's open offers do not hide its payment that waits for funds", bounded, async (t) => {
+  const { game, client, ann, ben } = await gameFor(t);
+  const till = { signer: game.studio, mint };
+  const item = await client.issue({ signer: game.studio, item: 'sword' });
+  await client.waitFor(item, 'settled');
+  await Promise.all(Array.from({ length: 40 }, () => client.ask({ ...till, item, amount: '1000' })));
+  await playMatch(ann, ben);
+  await until(() => game.state().debts.length === 0);
+
+  // A node lists pending intents by id, and the payment is to be in the second half.
+  const intent = await until(async () => {
+    const sent = await client.pay({ ...till, to: ann.address, amount: '900' });
+    if ((await client.wallet(game.config.studio)).pending.indexOf(sent.id) >= 20) return sent;
+    await client.waitFor(await client.cancel({ ...till, intent: sent }), 'settled');
+  });
+  await until(async () => (await client.status(intent)).why?.code === 'uncovered');
+  await refusesStake(ben, new RegExp(`cover or cancel its payment ${intent.id}`));
+});
+
+test('without a window, a gift does not come out of the stakes', bounded, async (t) => {
+  const { game, client, ann, ben } = await gameFor(t, { WINDOW: '0s', TURN: '600' });
+  const [cat, dan] = [await botOf(game, 3), await botOf(game, 4)];
+  const till = { signer: game.studio, mint };
+  await client.openEntry({ ...till, owner: cat.address });
+  await stake(ann, ben);
+
+  // This covers two gifts, but only with the stakes.
+  const left = 21_000_000n;
+  const [balance] = await game.balances(game.config.studio, ann.address, ben.address);
+  await client.requestWithdrawal({ ...till, amount: balance - left });
+  await until(async () => (await client.wallet(game.config.studio)).entries[0].spendable === left);
+
+  await cat.post('gift');
+  await until(async () => {
+    await assert.rejects(dan.post('gift'), /cannot afford/);
+    return game.state().debts.length === 0;
+  });
+  await beat(ann, ben);
+  assert.deepEqual(await game.balances(ann.address), [10_997_000n]);
+});
+
+test('a new stake leaves the pots and refunds of earlier stakes as they were', bounded, async (t) => {
+  const { game, ann, ben } = await gameFor(t, { TURN: '600' });
+  const [cat, dan, eve] = await Promise.all([3, 4, 5].map((seed) => botOf(game, seed)));
+  await stake(ann, ben);
+  await stake(cat, dan);
+  await eve.play();
+  await until(() => game.state().seats[0].paidAt);
+
+  const file = join(game.data, '../game/settings.js');
+  writeFileSync(file, readFileSync(file, 'utf8').replace("stakeAmount = '1'", "stakeAmount = '5'"));
+  await game.crash();
+
+  await beat(ann, ben);
+  assert.deepEqual(await game.balances(ann.address), [10_997_000n]);
+  await assert.rejects(ann.play(), /stake has changed. Reload/, 'a page that shows the old stake');
+
+  for (let round = 0; round < 9; round++) {
+    const { turn } = (await cat.view()).match;
+    await Promise.all([cat, dan].map((player) => player.post('move', { turn, hand: 'rock' })));
+  }
+  assert.match((await afterSeat(eve)).news, /stake has changed/);
+  assert.deepEqual(await game.balances(cat.address, dan.address, eve.address), [9_998_000n, 9_998_000n, 9_998_000n]);
 });
 
 test('no stake is taken while a pot finds no nonce', bounded, async (t) => {

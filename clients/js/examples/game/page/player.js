@@ -57,13 +57,14 @@ export class Player {
     return view;
   }
 
-  /** Returns what the player can spend in the game, and what is set aside for a withdrawal. */
+  /** Returns what the player can spend, what is set aside for a withdrawal, and the cups. */
   async balance() {
     const options = { signal: AbortSignal.timeout(10_000) };
-    const { entries, height } = await this.client.wallet(this.address, options);
+    const wallet = await this.client.wallet(this.address, options);
+    const { entries, items, confirmedItems = items } = wallet;
     const entry = entries.find(({ mint }) => mint === this.token.mint);
     return {
-      height,
+      items: confirmedItems.filter((item) => item.startsWith(`${this.config.studio}/`)),
       funds: entry?.confirmed ?? entry?.spendable ?? 0n,
       requested: entry?.requested ?? 0n,
     };
@@ -76,13 +77,12 @@ export class Player {
   }
 
   async cups() {
-    const { items, confirmedItems = items } = await this.client.wallet(this.address);
-    return confirmedItems.filter((item) => item.startsWith(`${this.config.studio}/`));
+    return (await this.balance()).items;
   }
 
   async play() {
     await this.#prepare(BigInt(this.config.stake));
-    await this.post('play');
+    await this.post('play', { amount: this.config.stake });
   }
 
   /** @param {Auction} auction */
