@@ -56,6 +56,18 @@ test('a player who never had SOL wins, cashes out, and plays again', { timeout: 
   assert.equal(await solana(game, 'getBalance', wallet), 0);
   assert.equal(await solana(game, 'getBalance', account), 0, 'the token account does not exist yet');
 
+  // A node limits the reads of Solana for all pages together, so a new height must not cause one.
+  await game.balances(wallet);
+  await page.clock.setFixedTime(Date.now());
+  const nextPoll = () => page.waitForRequest((request) => request.url().includes(`/api/wallets/${wallet}`));
+  await nextPoll().then(nextPoll);
+  const reads = [];
+  page.on('request', (request) => request.url().includes('/api/vault/') && reads.push(request.url()));
+  await game.client.waitFor(await game.client.issue({ signer: game.studio, item: 'sword' }), 'settled');
+  await nextPoll().then(nextPoll).then(nextPoll);
+  assert.deepEqual(reads, []);
+  await page.clock.setSystemTime(Date.now());
+
   // A reload between the request and the withdrawal loses nothing.
   await press('Cash out');
   await sees('Your money is released');

@@ -10,8 +10,9 @@ import { config, signIn, storagePrefix } from './wallet.js';
 
 const pollMs = 500;
 
-// Cups and tokens are costly to read, so they are read when the balance changes, or after this time.
-const holdingsMaxAgeMs = 10_000;
+// A node reads Solana ten times a second for all its clients, and cashing out needs some of that.
+// So a player's own tokens are read only when the balance changes, or after this time.
+const tokensMaxAgeMs = 60_000;
 
 /** @type {Record<Step, string>} */
 const stepTexts = {
@@ -30,8 +31,10 @@ const stepTexts = {
 /** @type {Player} */
 let player;
 
-/** @type {{ cups: string[], version: string, readAt: number }} */
-let holdings = { cups: [], version: '', readAt: 0 };
+/** @type {string[]} */
+let cups = [];
+
+let lastTokensRead = { balance: '', time: 0 };
 
 /** @param {bigint | string} amount in base units */
 function money(amount) {
@@ -125,7 +128,7 @@ function auctionRow(auction) {
 function drawCups({ auctions, owed }) {
   const rows = auctions.map(auctionRow);
 
-  for (const item of holdings.cups) {
+  for (const item of cups) {
     if (auctions.some((auction) => auction.item === item)) continue;
     const offer = button('Auction', () => player.auction(item));
     rows.push(cupRow(item, 'Yours', offer));
@@ -151,7 +154,9 @@ async function refreshGame() {
 }
 
 async function refreshWallet() {
-  const { height, funds, requested } = await player.balance();
+  const { funds, requested, items } = await player.balance();
+  cups = items;
+
   const label = requested > 0n ? 'Finish cashing out' : 'Cash out';
   const disabled = funds === 0n && requested === 0n;
   show('balance', money(funds));
@@ -160,9 +165,9 @@ async function refreshWallet() {
     button(label, () => player.cashOut(), { disabled }),
   );
 
-  const version = `${height} ${funds} ${requested}`;
-  if (version !== holdings.version || Date.now() > holdings.readAt + holdingsMaxAgeMs) {
-    holdings = { cups: await player.cups(), version, readAt: Date.now() };
+  const balance = `${funds} ${requested}`;
+  if (balance !== lastTokensRead.balance || Date.now() > lastTokensRead.time + tokensMaxAgeMs) {
+    lastTokensRead = { balance, time: Date.now() };
     const { tokens = 0n } = await player.onChain();
     show('tokens', money(tokens));
   }
