@@ -115,6 +115,7 @@ test('a move is secret and final, a player who leaves loses, and a pot waits for
 });
 
 test('a stake and a pot that were paid and not recorded are not paid again', bounded, async () => {
+  game.env.TURN = '600'; // Nodes that have just restarted can take longer than a short turn to confirm a stake.
   assert.deepEqual(await gains(async () => {
     await failToRecord(() => post(ann, 'play'));
     await post(ben, 'play');
