@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { after, afterEach, before, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import * as kit from '@solana/kit';
 import * as token from '@solana/spl-token';
@@ -33,6 +33,7 @@ before(async () => {
   sponsor = await net.fundedWallet('sponsor');
   ({ mint } = core.mintOf(client.network, 'TUSD'));
 }, bounded);
+afterEach(() => { late = 0; });
 after(() => net?.stop(), bounded);
 after(() => rmSync(vm, { recursive: true }));
 
