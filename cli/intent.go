@@ -89,6 +89,8 @@ type intentSubmitter struct {
 	askIsOver bool
 	// askHasSold is set if its sale is confirmed or accepted. A node would keep a further buy pending.
 	askHasSold bool
+	// cancelledAsk is the ask that a cancel names, or nil.
+	cancelledAsk *intent.ID
 	// warning names an earlier payment that the one to be signed may repeat, or is empty.
 	warning string
 	// brief is set if the output leaves out what only programs and auditors need.
@@ -181,6 +183,9 @@ func (s signFlags) signAndSubmit(ctx context.Context, a *app, memo string, draw 
 	i, err := draw(ctx, k)
 	if err != nil {
 		return k.explainUnreachable(err)
+	}
+	if k.cancelledAsk != nil {
+		return s.cancelAsk(ctx, k, *k.cancelledAsk, *i)
 	}
 	if s.Nonce == 0 && i.Kind != intent.Cancel {
 		return s.submitOnce(ctx, k, *i)

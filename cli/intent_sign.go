@@ -227,12 +227,15 @@ func (c intentCancelCmd) nonce(ctx context.Context, k *intentSubmitter) (uint64,
 		return 0, cmp.Or(k.checkCancellable(s, id), wrongCanceller(id, old))
 	}
 
-	nonce, err := k.nonceToCancel(old.Nonce)
-	if err != nil || nonce != old.Nonce {
-		return nonce, err
+	if old.Kind == intent.Ask {
+		k.cancelledAsk = &id
+
+		if s.State == client.Dropped { // Upkeep may have moved it.
+			return old.Nonce, nil
+		}
 	}
 
-	return nonce, k.checkCancellable(s, id)
+	return old.Nonce, k.checkCancellable(s, id)
 }
 
 // wrongCanceller returns the error for a cancel by another key than the one that signed the intent.

@@ -8,6 +8,7 @@ import (
 	"io"
 	"io/fs"
 	"sync"
+	"time"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
@@ -41,16 +42,19 @@ func (a *app) upkeep(ctx context.Context, f *network.File, key ed25519.PrivateKe
 
 // endOffer is [client.EndOffer] for the home's outbox. A home that cannot be written offers nothing again.
 func (k *intentSubmitter) endOffer(wallet intent.Key, nonce uint64) (*intent.Signed, error) {
-	successor, err := client.EndOffer(outboxDir(k.config.Home, k.net, wallet), wallet, nonce)
+	latest, err := client.EndOffer(outboxDir(k.config.Home, k.net, wallet), wallet, nonce)
 	if errors.Is(err, fs.ErrPermission) || errors.Is(err, platform.ErrReadOnlyVolume) {
 		return nil, nil
 	}
 
-	if successor != nil {
-		k.a.note("The ask was offered again with the nonce %d, so that one is cancelled.\n\n", successor.Nonce)
-	}
+	return latest, err
+}
 
-	return successor, err
+// noteMoved tells the user if a cancel has another nonce than the one that was named.
+func (k *intentSubmitter) noteMoved(named, nonce uint64) {
+	if nonce != named {
+		k.a.note("The offer moves on to the nonce %d, so that one is cancelled.\n\n", nonce)
+	}
 }
 
 // nonceToCancel ends the offer that the signing key has made with a nonce, if any, and returns its present nonce.
@@ -59,10 +63,43 @@ func (k *intentSubmitter) nonceToCancel(nonce uint64) (uint64, error) {
 		return nonce, nil
 	}
 
-	successor, err := k.endOffer(k.frame.From, nonce)
-	if successor != nil {
-		nonce = successor.Nonce
+	latest, err := k.endOffer(k.frame.From, nonce)
+	if latest == nil {
+		return nonce, err
 	}
 
-	return nonce, err
+	k.noteMoved(nonce, latest.Nonce)
+
+	return latest.Nonce, err
+}
+
+// cancelAsk ends the offer of an ask, wherever upkeep has moved it. Each question restarts the time limit.
+func (s signFlags) cancelAsk(ctx context.Context, k *intentSubmitter, ask intent.ID, cancel intent.Intent) error {
+	limited, stop := context.WithCancel(ctx)
+	defer stop()
+
+	timeout := withWindow(s.Timeout, k.file)
+	limit := time.AfterFunc(timeout, stop)
+
+	defer limit.Stop()
+
+	owner := &client.Owner{Node: k.node, File: k.file, EndOffer: k.endOffer}
+	owner.Sign = func(i *intent.Intent) (*intent.Signed, error) {
+		limit.Stop()
+		defer limit.Reset(timeout)
+
+		k.noteMoved(cancel.Nonce, i.Nonce)
+
+		return k.confirmAndSign(ctx, s.Yes, i)
+	}
+
+	switch sent := owner.CancelAsk(limited, ask, cancel); {
+	case sent.Signed != nil: // A second submission changes nothing, and waits and prints as for any cancel.
+		return s.submitAndWait(ctx, k, []*intent.Signed{sent.Signed})
+	case sent.Err != nil:
+		return k.explainUnreachable(sent.Err)
+	default:
+		return fmt.Errorf("%w: %s: there is nothing left to withdraw; see paradox intent show %s",
+			errRefused, sent.Detail, ask)
+	}
 }

@@ -141,6 +141,7 @@ func TestOnlyAnAskThatStillStandsComesBackAfterACrash(t *testing.T) {
 
 		// While the device is down, the wallet sells the item and buys it back.
 		s.settles(loner, order{Do: "spend", Amount: 1})
+		s.useNonces(loner, lastEighth) // This raises the floor to the successor.
 		s.useNonces(loner, lastEighth)
 		s.crashInUpkeep(func() {})
 
@@ -193,11 +194,11 @@ func TestAnOfferThatFindsNoNonceStopsNoPayment(t *testing.T) {
 		s.spread(s.take(0, s.signRaw(loner, walletKey(loner), foreign))[0])
 		s.useNonces(loner, 0)
 
-		for range 2 {
-			s.must(d(order{Do: "spend", Amount: 1}))
+		if got := s.must(d(order{Do: "spend", Amount: 1})).Displaced; len(got) != 2 || got[0].Successor != nil {
+			s.t.Fatalf("got the reports %v, want two without successors", got)
 		}
 
-		s.wantAsks(50)
+		s.wantAsks()
 	})
 }
 

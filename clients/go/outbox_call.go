@@ -126,6 +126,11 @@ func (c *call) tryClaim() (<-chan struct{}, error) {
 			c.busy[name] = c.done
 		}
 	}
+
+	if c.offers == nil {
+		_ = c.loadOffers() // A damaged offer stops no payment, and upkeep reports it.
+	}
+
 	return nil, c.refresh()
 }
 

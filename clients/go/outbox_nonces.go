@@ -94,8 +94,14 @@ func (o *Outbox) freeNonce(w *Nonce) (uint64, error) {
 
 	weak := uint64(0)
 	for n := w.Next; n-w.Floor <= ledger.NonceWindow; n++ {
-		switch h, held := o.held[nonceKey{w.Wallet, w.Signer, n}]; {
+		key := nonceKey{w.Wallet, w.Signer, n}
+
+		switch h, held := o.held[key]; {
 		case isTaken(w, n):
+		case !held && o.awaitsSuccessor(key):
+			if o.upkeep == nil && weak == 0 { // This caller may never finish the move.
+				weak = n
+			}
 		case !held:
 			return n, nil
 		case h.weak && weak == 0:

@@ -15,6 +15,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/ledger"
 )
 
 // offerSuffix is the ending of a file that holds an offer as JSON.
@@ -193,9 +194,9 @@ func (o *Outbox) unfinishedOffers(key nonceKey) (list []offer, err error) {
 	return list, err
 }
 
-// EndOffer keeps [Upkeep] from offering the wallet's ask with a nonce again. If it already has, EndOffer returns the
-// latest successor, which the caller must cancel in the ask's place. An [Owner] calls it for each cancel.
-func (o *Outbox) EndOffer(wallet intent.Key, nonce uint64) (successor *intent.Signed, err error) {
+// EndOffer keeps [Upkeep] from offering the wallet's ask with a nonce again. It returns the ask or its latest
+// successor, which the caller must cancel, or nil if the ask is not the outbox's. An [Owner] calls it for each cancel.
+func (o *Outbox) EndOffer(wallet intent.Key, nonce uint64) (latest *intent.Signed, err error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 
@@ -204,7 +205,8 @@ func (o *Outbox) EndOffer(wallet intent.Key, nonce uint64) (successor *intent.Si
 		return nil, err
 	}
 
-	if name, _ := o.findOffer(key); name == "" && o.heldAsk(key) == nil {
+	latest = o.heldAsk(key)
+	if latest == nil {
 		return nil, nil
 	}
 
@@ -218,19 +220,19 @@ func (o *Outbox) EndOffer(wallet intent.Key, nonce uint64) (successor *intent.Si
 		err = o.loadOffers()
 	}
 
-	if name, f := o.findOffer(key); name != "" && f.current().Nonce != nonce {
-		successor = f.current()
+	if name, f := o.findOffer(key); name != "" {
+		latest = f.current()
 	}
 
-	return successor, err
+	return latest, err
 }
 
 // EndOffer is [Outbox.EndOffer] for the outbox in a directory, which another process may have open.
-func EndOffer(dir string, wallet intent.Key, nonce uint64) (successor *intent.Signed, err error) {
+func EndOffer(dir string, wallet intent.Key, nonce uint64) (latest *intent.Signed, err error) {
 	unlocked := &Outbox{dir: dir, outboxState: &outboxState{swept: time.Now()}}
-	successor, err = unlocked.EndOffer(wallet, nonce)
+	latest, err = unlocked.EndOffer(wallet, nonce)
 
-	return successor, unlessMissing(err)
+	return latest, unlessMissing(err)
 }
 
 // withdrawalPath returns the empty file which shows that the user has cancelled the ask with a nonce.
@@ -260,6 +262,19 @@ func (o *Outbox) heldAsk(key nonceKey) *intent.Signed {
 	}
 
 	return nil
+}
+
+// awaitsSuccessor reports whether an ask that is being moved needs a nonce. The caller holds o.mu.
+func (o *Outbox) awaitsSuccessor(key nonceKey) bool {
+	key.nonce -= ledger.NonceWindow
+
+	for _, f := range o.offers {
+		if f.Cancel != nil && f.Ended == "" && nonceKeyOf(f.Cancel.Signed) == key {
+			return true
+		}
+	}
+
+	return false
 }
 
 // hasSigned reports whether an ask is the outbox's own. The caller holds o.mu.

@@ -55,7 +55,7 @@ func (o *Outbox) Owner(f *network.File, sign func(*intent.Intent) (*intent.Signe
 //     a key that has spent everything, and waits for that.
 //   - A revoke cancels the key's pending sessions. If the key has no others, Send can wait for their end, and return
 //     the last cancel in place of a revoke.
-//   - A cancel of an ask that [Upkeep] has offered again cancels its successor.
+//   - A cancel of an ask that this outbox has moved cancels its successor. [Owner.CancelAsk] serves any device.
 //   - A buy cancels the wallet's asks from before it last parted with the item, and an ask is dated after that.
 func (o *Owner) Send(ctx context.Context, draft intent.Intent) Sent {
 	switch {
@@ -78,19 +78,19 @@ func (o *Owner) Send(ctx context.Context, draft intent.Intent) Sent {
 }
 
 func (o *Owner) sendCancel(ctx context.Context, cancel intent.Intent) Sent {
-	successor, err := o.endOffer(&cancel)
+	latest, err := o.endOffer(&cancel)
 	if err != nil {
 		return Sent{Err: err}
 	}
 
-	if successor != nil {
-		cancel.Nonce = successor.Nonce
+	if latest != nil {
+		cancel.Nonce = latest.Nonce
 	}
 
 	return o.sendAsItIs(ctx, &cancel)
 }
 
-// endOffer ends the offer that has the nonce of an intent. It returns the ask's latest successor, or nil.
+// endOffer ends the offer that has the nonce of an intent. It returns its latest ask, if the outbox has one.
 func (o *Owner) endOffer(i *intent.Intent) (*intent.Signed, error) {
 	if o.EndOffer == nil || i.Signer != nil {
 		return nil, nil
@@ -141,7 +141,7 @@ func (o *Owner) cancel(ctx context.Context, draft *intent.Intent, list ...shown)
 		i.Nonce = old.signed.Nonce
 
 		sent := o.sendCancel(ctx, i)
-		if sent.Code == intent.NonceUsed || sent.Code == intent.Equivocation {
+		if sent.isTooLate() {
 			continue
 		}
 

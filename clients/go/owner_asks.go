@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/url"
 	"time"
@@ -149,7 +150,7 @@ func (o *Owner) ChangePrice(ctx context.Context, ask intent.ID, draft intent.Int
 		return Sent{Err: usererr.Input.Errorf("%s is not an ask of %s for the same goods", ask, draft.From)}
 	}
 
-	switch sold, err := o.withdrawAsk(ctx, old, &draft); {
+	switch sold, err := o.withdrawAsk(ctx, &old.signed.Intent, &draft); {
 	case err != nil:
 		return Sent{Err: fmt.Errorf("withdrawing the old ask, so no new one was made: %w", err)}
 	case sold:
@@ -160,32 +161,51 @@ func (o *Owner) ChangePrice(ctx context.Context, ask intent.ID, draft intent.Int
 }
 
 // withdrawAsk cancels an ask, and waits until it cannot sell beside a new one.
-func (o *Owner) withdrawAsk(ctx context.Context, old shown, draft *intent.Intent) (sold bool, err error) {
-	successor, err := o.endOffer(&old.signed.Intent)
-	if err != nil {
-		return false, err
-	}
+func (o *Owner) withdrawAsk(ctx context.Context, old, draft *intent.Intent) (sold bool, err error) {
+	// A cancel can lose to a sale, or to the cancel of an upkeep. The next round shows which.
+	for range maxCancelRounds {
+		latest, cancel := o.cancelOffer(ctx, old, o.beside(draft, intent.Cancel))
+		if cancel.isTooLate() {
+			return o.isSold(ctx, latest.status)
+		}
 
-	if successor != nil {
-		id, _ := successor.ID(o.File.Intents()) // It was signed over its text.
-		old = shown{IntentStatus: &IntentStatus{ID: id}, signed: successor}
-	}
+		if err := cancel.failure(); err != nil {
+			return false, err
+		}
 
-	if old.State == Settled || old.State == Dropped {
-		return old.State == Settled, nil
-	}
-
-	cancel, err := o.cancel(ctx, draft, old)
-	if err != nil {
-		return false, err
-	}
-
-	// Of two asks for tokens both can sell, so there a confirmation, which can become void, is not enough.
-	if cancel != nil && old.signed.Quantity == 0 {
-		if s, err := o.Node.AwaitConfirmed(ctx, o.File, *cancel.ID, nil); err != nil || s.State != Dropped {
+		if taken, err := o.awaitCancel(ctx, *cancel.ID, old); taken || err != nil {
 			return false, err
 		}
 	}
 
-	return o.settles(ctx, old.ID)
+	return false, errors.New("other intents have kept taking the place of its cancel; try again")
+}
+
+// maxCancelRounds allows for a move and a sale of an ask while it is being withdrawn.
+const maxCancelRounds = 3
+
+// awaitCancel waits until the cancel of an ask is taken or dropped.
+func (o *Owner) awaitCancel(ctx context.Context, cancel intent.ID, ask *intent.Intent) (taken bool, err error) {
+	// Of two asks for tokens both can sell, so there a confirmation, which can become void, is not enough.
+	if ask.Quantity != 0 {
+		return o.settles(ctx, cancel)
+	}
+
+	s, err := o.Node.AwaitConfirmed(ctx, o.File, cancel, nil)
+
+	return err == nil && s.State != Dropped, err
+}
+
+// isSold waits for the end of an ask that can no longer be cancelled.
+func (o *Owner) isSold(ctx context.Context, ask *IntentStatus) (bool, error) {
+	if ask.State == Settled || ask.State == Dropped {
+		return ask.State == Settled, nil
+	}
+
+	sold, err := o.settles(ctx, ask.ID)
+	if ask.State == "" && isNotFound(err) { // Another intent has taken the successor's nonce.
+		return false, nil
+	}
+
+	return sold, err
 }

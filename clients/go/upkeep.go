@@ -140,10 +140,13 @@ type keeper struct {
 	owner *Owner
 	// key has the nonce 0.
 	key nonceKey
+	// floorLag is zero once an unused nonce is known to hold the floor back.
+	floorLag time.Duration
 }
 
 func (o *Outbox) keeperOf(key nonceKey) *keeper {
-	return &keeper{Outbox: o, key: key, owner: &Owner{Node: o.node, File: o.upkeep.File, Sign: o.upkeep.Sign}}
+	owner := &Owner{Node: o.node, File: o.upkeep.File, Sign: o.upkeep.Sign}
+	return &keeper{Outbox: o, key: key, owner: owner, floorLag: floorLag}
 }
 
 // keepRoom runs after a key has used a nonce. It continues an interrupted upkeep, and begins one if the nonce is in

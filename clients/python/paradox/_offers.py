@@ -6,6 +6,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 from . import intent
+from ._moved import has_room_for_successor, successor_of
 from .intent import Intent, Network
 from .outbox import _MARGIN, Nonces, Outbox, _key
 
@@ -65,14 +66,16 @@ class Offers:
             return [(json.loads(old), json.loads(cancel)) for old, cancel in db.execute(query, (self._key,))]
 
     def successor(self, old: Intent, nonces: Nonces, sign: Callable[[Intent], Intent]) -> Intent | str:
-        """Returns the one successor of a cancelled ask, or the reason why it gets none. The successor differs only
-        in its nonce. It keeps the time of creation, so any sale that supersedes the old ask supersedes both."""
+        """Returns the one successor of a cancelled ask, or the reason why it gets none."""
         with self.outbox._transaction() as db:
             ask, ended = self._read(old["nonce"])
             if known := ended or ask:
                 return known
 
-            ask = sign({**old, "nonce": self.outbox._free(self._key, nonces, int(time.time()) - _MARGIN)})
+            if not has_room_for_successor(nonces, old):
+                return "its new nonce is not free, for example because another device has cancelled it"
+
+            ask = sign(successor_of(old))
             self.outbox._insert(self.network, intent.intent_id(self.network, ask), False, ask)
             query = "UPDATE offers SET successor = ? WHERE key = ? AND nonce = ?"
             db.execute(query, (json.dumps(ask), self._key, old["nonce"]))

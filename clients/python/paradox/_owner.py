@@ -5,9 +5,10 @@ docs/decisions/0053-superseded-intents.md has the reasons."""
 import urllib.parse
 import warnings
 from collections.abc import Iterable
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from ._moved import follow_moves, state_of
 from ._offers import Offers
 from ._unreadable import skipping_unreadable
 from .errors import IntentError, NodeError
@@ -18,6 +19,8 @@ from .signature import Keypair
 if TYPE_CHECKING:
     from .client import Client, Status
 
+_TOO_LATE = ("nonce_used", "equivocation")  # the refusals of a cancel whose intent has ended or is being cancelled
+_MAX_CANCEL_ROUNDS = 3  # it allows for a move and a sale of an ask while it is being withdrawn
 _MAX_SESSIONS = 16  # the live sessions that a wallet can have
 _MAX_ASK_DELAY = 30  # seconds by which a node's word can date an ask ahead; a later one could outlast the next sale
 
@@ -45,6 +48,7 @@ class Owner:
 
     client: "Client"
     key: Keypair
+    movable: Intent | None = None  # the ask of a cancel, if another device may be moving it
 
     def repeated(self, draft: Intent) -> Intent | None:
         """Returns the unsettled opening that a draft repeats."""
@@ -57,7 +61,9 @@ class Owner:
         return None
 
     def make_way(self, i: Intent) -> str | None:
-        """Submits what must precede an intent. For a revoke that has nothing left to end, it returns a cancel's id."""
+        """Submits what must precede an intent. It returns the id of a cancel that takes the intent's place."""
+        if self.movable:
+            return self._follow_cancel(i, self.movable)
         if i["kind"] == "revoke":
             return self._cancel_sessions(i["to"])
         if i["kind"] == "session":
@@ -86,16 +92,41 @@ class Owner:
 
     def withdraw(self, old: Shown) -> None:
         """Cancels an ask, and waits until it cannot sell beside a new one. It raises if the ask is sold."""
-        address = self.key.address
-        if successor := Offers(self.client.outbox, self.client.network, address, address).end(old.signed["nonce"]):
-            old = Shown(replace(old.status, id=self.client._id(successor)), successor)
-        cancel = self._cancel([old])
+        # A cancel can lose to a sale, or to the cancel of an upkeep. The next round shows which.
+        for _ in range(_MAX_CANCEL_ROUNDS):
+            cancel = self._cancel([old])
+            if cancel is None:
+                latest, _ = self.find_latest(old.signed)
+                if state_of(self.client, latest) and self._settles(self.client._id(latest)):
+                    raise IntentError("ask_taken", "ask", "was sold at the old price")
+                return
 
-        # Of two asks for tokens both can sell, so there a confirmation, which can become void, is not enough.
-        if cancel and "quantity" not in old.signed and self.client.wait(cancel, "confirmed").state != "dropped":
-            return
-        if self._settles(old.status.id):
-            raise IntentError("ask_taken", "ask", "was sold at the old price")
+            # Of two asks for tokens both can sell, so there a confirmation, which can become void, is not enough.
+            if self.client.wait(cancel, "settled" if "quantity" in old.signed else "confirmed").state != "dropped":
+                return
+        raise IntentError("nonce_used", "ask", "other intents have kept taking the place of its cancel; try again")
+
+    def find_latest(self, ask: Intent) -> tuple[Intent, bool]:
+        """Keeps the outbox from moving an offer. Returns its latest ask, and whether another device may move that."""
+        offers = Offers(self.client.outbox, self.client.network, self.key.address, self.key.address)
+        if (own := offers.own(ask["nonce"])) and own["sig"] == ask["sig"]:
+            return offers.end(ask["nonce"]) or ask, False
+
+        # A new price is signed before the old one is cancelled, so it can have the nonce of the missing successor.
+        latest, movable = follow_moves(self.client, ask)
+        if latest != ask and offers.own(latest["nonce"]) and not state_of(self.client, latest):
+            return ask, False
+        return latest, movable
+
+    def _follow_cancel(self, cancel: Intent, ask: Intent) -> str | None:
+        """Submits the cancel of an ask. If an upkeep was first, it cancels the successor, and returns that id."""
+        if self.client._submit([cancel])[0].get("code") not in _TOO_LATE:
+            return None
+
+        self._settles(self.client._id(ask))
+        if self.find_latest(ask)[0] == ask:
+            return None
+        return self.client.submit(self.client.cancel(self.key, ask))[0]
 
     def show(self, ids: Iterable[str]) -> list[Shown]:
         """Returns those of some intents that the node has and has not dropped."""
@@ -180,7 +211,7 @@ class Owner:
             try:
                 (last,) = self.client.submit(self.client.cancel(self.key, target.signed))
             except IntentError as error:
-                if error.code not in ("nonce_used", "equivocation"):
+                if error.code not in _TOO_LATE:
                     raise
         return last
 

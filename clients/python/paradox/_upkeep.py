@@ -7,6 +7,7 @@ import warnings
 from typing import TYPE_CHECKING, Any
 
 from . import intent
+from ._moved import FLOOR_LAG, await_floor, is_far_behind, state_of, successor_of
 from ._offers import CANCELLED_BY_USER, Offers
 from ._owner import Owner, Shown
 from ._unreadable import skipping_unreadable
@@ -42,6 +43,7 @@ class Keeper:
         self._key = key
         self._wallet = wallet
         self._floor = floor
+        self._floor_lag = FLOOR_LAG  # zero once an unused nonce is known to hold the floor back
         self._owner = Owner(client, key)
         self._offers = Offers(client.outbox, client.network, wallet, key.address)
 
@@ -133,7 +135,12 @@ class Keeper:
     def _displace(self, intents: list[Intent], reason: str | None = None) -> None:
         """Cancels intents, and waits for that. Without a reason to end them, it offers the outbox's asks again."""
         for first in range(0, len(intents), _CANCELS_AT_ONCE):
-            for old in intents[first : first + _CANCELS_AT_ONCE]:
+            group = intents[first : first + _CANCELS_AT_ONCE]
+            if first:
+                nonces = self._client._nonces(self._wallet, self._key.address)
+                group = [ask for ask in group if is_far_behind(nonces, ask["nonce"])]
+
+            for old in group:
                 wish = {"kind": "cancel", "from": self._wallet, "nonce": old["nonce"]}
                 cancel = self._client._draft(self._key, wish, None)
                 cancel["expires"] -= 1  # A cancel that the user signs in the same second must have another id.
@@ -185,13 +192,20 @@ class Keeper:
 
     def _offer_again(self, old: Intent, cancel: Intent) -> DisplacedWarning:
         """Submits the successor of an intent whose cancel has settled, unless its offer has ended."""
+        if state_of(self._client, successor_of(old)) not in ("", "dropped"):  # It was sent before a crash.
+            return DisplacedWarning(self._id(old), old, successor=self._id(successor_of(old)))
+
         rivals = self._resting_asks(item=old["item"]) if old["kind"] == "ask" else []
         if any(rival["created"] > cancel["created"] for rival in rivals):
             self._offers.note(old, ended="the wallet has named a new price since")
         elif self._has_parted(old):
             self._offers.note(old, ended="the item has changed hands")
 
-        ask = self._offers.successor(old, self._client._nonces(self._wallet, self._key.address), self._sign)
+        nonces = await_floor(self._client, old, self._floor_lag)
+        if nonces.floor < old["nonce"]:
+            self._floor_lag = 0
+
+        ask = self._offers.successor(old, nonces, self._sign)
         if isinstance(ask, str):
             return DisplacedWarning(self._id(old), old, reason=ask)
 

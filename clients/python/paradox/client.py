@@ -288,7 +288,12 @@ class Client:
         i = target if isinstance(target, dict) and "sig" in target else self._signed(id, self._ask(f"/api/intents/{id}"))
         if (signer := i.get("signer", i["from"])) != key.address:
             raise IntentError("bad_signature", "sig", f"only {signer}, which has signed {id}, can cancel it")
-        return self.sign(key, {"kind": "cancel", "from": i["from"], "nonce": i["nonce"]}, lifetime)
+
+        i, movable = Owner(self, key).find_latest(i) if i["kind"] == "ask" else (i, False)
+        signed = self.sign(key, {"kind": "cancel", "from": i["from"], "nonce": i["nonce"]}, lifetime)
+        if movable:
+            self._keep_owner(signed, Owner(self, key, i))
+        return signed
 
     def _id(self, given: Identified) -> str:
         if isinstance(given, dict) and "sig" in given:
@@ -542,10 +547,13 @@ class Client:
 
         signed = self._begin(key, draft, named(reference)).attempts[-1]
         if signed["kind"] in ("ask", "buy", "session", "revoke") and "signer" not in signed:
-            self._owners[signed["sig"]] = owner
-            if len(self._owners) > _MAX_UNSENT:
-                self._owners.pop(next(iter(self._owners)), None)
+            self._keep_owner(signed, owner)
         return signed
+
+    def _keep_owner(self, signed: intent.Intent, owner: Owner) -> None:
+        self._owners[signed["sig"]] = owner
+        if len(self._owners) > _MAX_UNSENT:
+            self._owners.pop(next(iter(self._owners)), None)
 
     def _make_way(self, signed: intent.Intent) -> str | None:
         """Does for an intent of `sign` what `Owner.make_way` does, and warns of cheaper asks."""
@@ -649,7 +657,8 @@ class Client:
         A refusal says nothing of an earlier sending: with `expired` or `pruned` the intent may be settled, or may still settle.
 
         For what this client has signed with a wallet's own key, it first cancels the old asks for the item of a buy and the pending sessions of a
-        revoked key, and revokes a spent key if a session needs its place. A revoke that has nothing left to end gets the id of the cancel."""
+        revoked key, and revokes a spent key if a session needs its place. A revoke that has nothing left to end gets the id of the cancel.
+        The cancel of an ask that another device is moving gets the id of its successor's cancel."""
         given = [signed] if isinstance(signed, dict) else list(signed)
         try:
             cancels = [self._make_way(s) for s in given]

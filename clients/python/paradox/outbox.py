@@ -312,6 +312,8 @@ class Outbox:
         )
         held = self._db.execute(query, (key, nonces.next, ended)).fetchall()
         used = {nonces.next + k for k, c in enumerate(nonces.taken) if c == "1"}
+        moving = "SELECT nonce FROM offers WHERE key = ? AND cancel IS NOT NULL AND ended IS NULL"
+        used |= {nonce + _WINDOW for (nonce,) in self._db.execute(moving, (key,))}  # their successors need these
         window = range(nonces.next, nonces.floor + _WINDOW + 1) if nonces.next else range(0)
         for taken in (used | {n for n, _ in held}, used | {n for n, state in held if state != "refused"}):
             if free := next((n for n in window if n not in taken), 0):

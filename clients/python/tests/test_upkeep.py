@@ -27,10 +27,11 @@ class Upkeep(test_live.OnANetwork):
     def use_nonces(self, key: Keypair, to: str, left: int) -> None:
         """Settles payments that no outbox has signed, until so many nonces are free."""
         c = self.client
-        nonces = c._nonces(key.address, key.address)
         draft = c._draft(key, c._payment(key.address, to, "TUSD", "0.000001", None), None)
-        free = range(nonces.next, nonces.floor + 1025 - left)
-        c.wait(c.submit([intent.sign(c.network, key, {**draft, "nonce": n}) for n in free])[-1])
+        for _ in range(2):  # The first round can raise the floor to a successor.
+            nonces = c._nonces(key.address, key.address)
+            if free := [n for n in range(nonces.floor + 1, nonces.floor + 1025 - left) if nonces.is_free(n)]:
+                c.wait(c.submit([intent.sign(c.network, key, {**draft, "nonce": n}) for n in free])[-1])
 
     def offers(self, key: Keypair) -> list[Intent]:
         listed = self.client._ask(f"/api/asks?from={key.address}&show=all")["asks"]
@@ -44,6 +45,25 @@ class Upkeep(test_live.OnANetwork):
             c.send(key, to, "TUSD", "1")
         self.assertEqual({c.wait(ask).code for ask in asks}, {"cancelled"})
         return self.restart()
+
+    def test_another_device_ends_an_ask_that_is_moved(self) -> None:
+        cat, dan = self.wallet("cat", 100), self.wallet("dan", 100)
+        axe = f"{cat.address}/axe"
+        c, other = self.restart(), self.client
+        c.wait(c.submit(c.sign(cat, {"kind": "issue", "from": cat.address, "to": cat.address, "item": axe})))
+        asks = [c.ask(cat, axe, "TUSD", price) for price in ("50", "40", "30", "20", "10")]
+        c.submit(asks)
+        self.use_nonces(cat, dan.address, 128)
+
+        signed_before = other.cancel(cat, asks[4])
+        c = self.crash(c, cat, dan.address)
+        other.wait(other.submit([signed_before, other.cancel(cat, asks[3])])[-1])
+        reports_of(lambda: c.send(cat, dan.address, "TUSD", "2"))
+
+        other.wait(other.submit(other.cancel(cat, asks[2])))
+        other.change_price(cat, asks[1], "45")
+        c.wait(c.send(cat, dan.address, "TUSD", "3"))
+        self.assertEqual([ask["amount"] for ask in self.offers(cat)], [45_000_000, 50_000_000])
 
     def test_only_the_outboxs_standing_asks_come_back(self) -> None:
         ann, ben = self.wallet("ann", 100), self.wallet("ben", 100)

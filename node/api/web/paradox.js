@@ -5627,7 +5627,7 @@ var Nonces = class {
       const intent = parseIntentText(network, record.text);
       if (intent.expires + margin >= now) {
         if (intent.from === from && signingKey(intent) === signer && (record.link ?? record.asks ?? record.offer?.ended) === void 0) {
-          taken.add(intent.nonce);
+          taken.add(record.offer?.move?.text === record.text ? intent.nonce + nonceWindow : intent.nonce);
         }
       } else if (record.wish === "upkeep" && record.offer?.move === void 0) {
         await store.delete(record.reference);
@@ -5836,8 +5836,8 @@ var Inquiry = class {
     return buy.state !== "unknown" && buy.state !== "dropped" && !isStalled(buy);
   }
   async hasTryLeft(t) {
-    const { isFree } = await this.nonces(t.seller);
-    return Array.from({ length: t.tries }, (_, k) => t.nonce + BigInt(k)).some(isFree);
+    const { isFree: isFree2 } = await this.nonces(t.seller);
+    return Array.from({ length: t.tries }, (_, k) => t.nonce + BigInt(k)).some(isFree2);
   }
   async bidStatus(bid) {
     const why = await this.sellerObstacle(bid.terms) ?? (await this.hasTryLeft(bid.terms) ? void 0 : "the seller has no try left");
@@ -5888,9 +5888,9 @@ var Closing = class {
   async sell(ranked) {
     const { inquiry, terms } = this;
     for (let attempt = 0; attempt < terms.tries; attempt++) {
-      const isFree = async () => (await inquiry.nonces(terms.seller)).isFree(terms.nonce + BigInt(attempt));
-      let bid = await isFree() ? await this.best(ranked) : void 0;
-      if (!await isFree()) {
+      const isFree2 = async () => (await inquiry.nonces(terms.seller)).isFree(terms.nonce + BigInt(attempt));
+      let bid = await isFree2() ? await this.best(ranked) : void 0;
+      if (!await isFree2()) {
         bid = await this.submitted(ranked, attempt);
       } else if (bid === void 0) {
         return void 0;
@@ -6102,11 +6102,11 @@ var day = 86400n;
 var maxBids = 1e3;
 var band = 256n;
 var localAddress = /^https?:\/\/(localhost|\[::1\]|(127|10|192\.168|172\.(1[6-9]|2\d|3[01]))(\.\d+)+)([:/]|$)/;
-function pickNonce({ floor, isFree }, top, count, reserved = /* @__PURE__ */ new Set()) {
+function pickNonce({ floor, isFree: isFree2 }, top, count, reserved = /* @__PURE__ */ new Set()) {
   const shuffle = BigInt(crypto.getRandomValues(new Uint8Array(1))[0]);
   for (let k = 0n; k < nonceWindow; k++) {
     const first = floor + (top + nonceWindow - (k ^ shuffle)) % nonceWindow;
-    if (Array.from({ length: count }, (_, n) => first + BigInt(n)).every((n) => isFree(n) && !reserved.has(n))) {
+    if (Array.from({ length: count }, (_, n) => first + BigInt(n)).every((n) => isFree2(n) && !reserved.has(n))) {
       return first;
     }
   }
@@ -6199,8 +6199,8 @@ var Bids = class {
   }
   /** Cancels the lowest free nonces if no lot fits into the top bands. Unused tries leave gaps, and without payments the floor would stay for good. */
   async makeRoom(signer, count, q) {
-    const { floor, isFree } = await q.nonces(signer.address);
-    const free = Array.from({ length: Number(reach) }, (_, k) => floor + 1n + BigInt(k)).filter(isFree);
+    const { floor, isFree: isFree2 } = await q.nonces(signer.address);
+    const free = Array.from({ length: Number(reach) }, (_, k) => floor + 1n + BigInt(k)).filter(isFree2);
     if (!free.some((n, k) => n > floor + reach - 2n * band && free[k + count - 1] === n + BigInt(count - 1))) {
       for (let k = 0; k < count; k++) {
         await this.intents.skipNonce(signer, { signal: q.signal });
@@ -6271,8 +6271,8 @@ var Bids = class {
   /** Cancels the nonce of a bid and waits until it is used. It spares a payment that has taken the nonce. */
   async useNonce(signer, bid, q) {
     const buy = bid.buys[0];
-    const { floor, isFree } = await q.nonces(bid.bidder, bid.signer);
-    const { holder, sure } = isFree(bid.nonce) || bid.nonce > floor + reach ? { holder: buy, sure: true } : await q.holder(buy);
+    const { floor, isFree: isFree2 } = await q.nonces(bid.bidder, bid.signer);
+    const { holder, sure } = isFree2(bid.nonce) || bid.nonce > floor + reach ? { holder: buy, sure: true } : await q.holder(buy);
     if (holder === void 0 || isTaken(await q.status(holder))) {
       demand(holder !== void 0 || sure || bid.nonce <= floor, "the wallet has too many pending intents to tell; try again later");
       return;
@@ -6375,6 +6375,33 @@ var Bids = class {
   }
 };
 
+// packages/client/dist/moved.js
+var successorOf = (ask) => ({ ...ask, nonce: ask.nonce + nonceWindow });
+var isFarBehind = ({ floor, next, taken }, nonce) => [next === 0n ? floor + nonceWindow : next - 1n, ...taken].some((used) => used > nonce + nonceWindow / 2n);
+var isFree = ({ floor, next, taken }, nonce) => next !== 0n && nonce >= next && nonce <= floor + nonceWindow && !taken.has(nonce);
+var floorLag = 5e3;
+async function awaitFloor(q, ask, timeout2) {
+  const { clock } = q.settings;
+  for (const deadline = clock.now() + timeout2; ; await q.pause()) {
+    const nonces = await askNonces(q.nodes, ask.from, ask.from, q.signal);
+    if (nonces.floor >= ask.nonce || clock.now() >= deadline) {
+      return nonces;
+    }
+  }
+}
+async function followMoves(q, ask) {
+  if (!isFarBehind(await askNonces(q.nodes, ask.from, ask.from, q.signal), ask.nonce)) {
+    return { latest: ask };
+  }
+  const next = successorOf(ask);
+  const { state } = await q.status(ask);
+  const canReturn = state === "dropped" && ask.expires + margin >= await q.now() && isFree(await awaitFloor(q, ask, floorLag), next.nonce);
+  if ((await q.status(next)).intent !== void 0) {
+    return followMoves(q, next);
+  }
+  return canReturn ? { latest: next } : { latest: ask, movable: state === "pending" };
+}
+
 // packages/client/dist/offers.js
 var cancelledByUser = "its user has cancelled it";
 var Offers = class {
@@ -6400,21 +6427,21 @@ var Offers = class {
     const text3 = (await this.settings.store.get(this.asksOf(wallet2)))?.asks?.[`${nonce}`];
     return text3 === void 0 ? void 0 : parseIntentText(this.settings.network, text3);
   }
-  /** Keeps the wallet's ask with a nonce from being offered again. If it already has been, it returns the latest successor. */
+  /** Keeps the wallet's ask with a nonce from being offered again. If it is this client's, it returns it or its latest successor. */
   end(wallet2, nonce) {
     const { network, store } = this.settings;
     return this.lock.run("", async () => {
       const own = await store.get(this.asksOf(wallet2));
-      if (own?.asks?.[`${nonce}`] !== void 0) {
+      const ask = await this.ownAsk(wallet2, nonce);
+      if (own?.asks !== void 0 && ask !== void 0) {
         await store.set({ ...own, asks: Object.fromEntries(Object.entries(own.asks).filter(([other]) => other !== `${nonce}`)) });
       }
       const record = await this.find(wallet2, wallet2, nonce);
       if (record === void 0) {
-        return void 0;
+        return ask;
       }
       await store.set({ ...record, offer: { ...record.offer, ended: cancelledByUser } });
-      const latest = parseIntentText(network, record.text);
-      return latest.nonce === nonce ? void 0 : latest;
+      return record.offer.nonces.length > 1 ? parseIntentText(network, record.text) : ask;
     });
   }
   /** Stores the cancel of an intent. `ended` is the reason why it must not come back, if the caller knows one. */
@@ -6485,6 +6512,7 @@ var Offers = class {
 // packages/client/dist/owner.js
 var maxSessions = 16;
 var isHeld = (s) => s.state === "accepted" || s.confirmed !== void 0;
+var isTooLate = (error) => isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && ["nonce_used", "equivocation"].includes(error.context.code);
 var termsOf = (i) => [i.mint, i.maxVolume, i.expires - i.created, ...i.actions].join();
 var Owner = class {
   parts;
@@ -6596,7 +6624,7 @@ var Owner = class {
       try {
         last = await this.parts.cancel(intent);
       } catch (error) {
-        if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || !["nonce_used", "equivocation"].includes(error.context.code)) {
+        if (!isTooLate(error)) {
           throw error;
         }
       }
@@ -7236,6 +7264,8 @@ var Keeper = class {
   state;
   from;
   signer;
+  // It is zero once an unused nonce is known to hold the floor back.
+  floorLag = floorLag;
   constructor(inquiry, wishes, offers, state, from, signer) {
     this.inquiry = inquiry;
     this.wishes = wishes;
@@ -7310,7 +7340,7 @@ var Keeper = class {
   /** Removes what holds the oldest nonce of a full window. */
   async unblock(kind) {
     const { inquiry, from, signer } = this;
-    const { floor, next, taken } = await askNonces(inquiry.nodes, from, signer.address, inquiry.signal);
+    const { floor, next, taken } = await this.nonces();
     const lost = from === signer.address && next === floor + 1n && taken.size >= reach ? await this.offers.ownAsk(from, next) : void 0;
     const oldest = lost === void 0 ? oldestAsks(await restingAsks(inquiry, from, signer.address), floor) : [lost];
     if (oldest.length === 0) {
@@ -7341,8 +7371,10 @@ var Keeper = class {
   /** Cancels intents, and waits for that. Without a reason to end them, it offers the client's own asks again. */
   async displace(list2, reason) {
     for (let k = 0; k < list2.length; k += cancelsAtOnce) {
+      const nonces = k > 0 ? await this.nonces() : void 0;
+      const group = list2.slice(k, k + cancelsAtOnce).filter((ask) => nonces === void 0 || isFarBehind(nonces, ask.nonce));
       try {
-        for (const old of list2.slice(k, k + cancelsAtOnce)) {
+        for (const old of group) {
           await this.signCancel(old, reason);
         }
       } finally {
@@ -7364,6 +7396,7 @@ var Keeper = class {
     const { network } = this.inquiry.settings;
     this.state.finished = false;
     const records = await this.offers.of(this.from, this.signer.address);
+    records.sort((a, b) => Number(a.offer.nonces.at(-1)) - Number(b.offer.nonces.at(-1)));
     const moves = records.flatMap(({ reference, offer: { move } }) => move ? [{ reference, ...move }] : []);
     const answers = await this.send(moves.map(({ cancel }) => cancel));
     for (const [k, { reference, text: text3, cancel }] of moves.entries()) {
@@ -7389,8 +7422,7 @@ var Keeper = class {
       await this.settles(id);
     } else if (isKnown && await this.settles(cancel.id)) {
       try {
-        await this.endIfOutdated(reference, old, this.wishes.signedOf(cancel).created);
-        this.report({ id, intent: old, ...await this.offerAgain(reference, old) });
+        this.report({ id, intent: old, ...await this.offerAgain(reference, old, this.wishes.signedOf(cancel).created) });
       } catch (cause) {
         return this.notePostponed(cause);
       }
@@ -7414,8 +7446,13 @@ var Keeper = class {
     throw new Error(`${id} has not settled in time`);
   }
   /** Submits the successor of an intent whose cancel has settled, unless its offer has ended. */
-  async offerAgain(reference, old) {
+  async offerAgain(reference, old, cancelled) {
     const read = async () => (await this.inquiry.settings.store.get(reference))?.offer ?? {};
+    const next = await this.inquiry.status(successorOf(old));
+    if (next.state !== "unknown" && next.state !== "dropped") {
+      return { successor: next.id };
+    }
+    await this.endIfOutdated(reference, old, cancelled);
     const before = await read();
     if (before.ended === void 0 && before.move !== void 0 && before.move.successor === void 0) {
       await this.signSuccessor(reference, old);
@@ -7454,13 +7491,26 @@ var Keeper = class {
       return true;
     }
   }
-  /** Signs and stores an ask that differs only in its nonce. It keeps the time of creation, so any sale that supersedes the old ask supersedes both. */
-  signSuccessor(reference, old) {
+  /** Signs and stores the successor of a cancelled ask. */
+  async signSuccessor(reference, old) {
     const { settings: { network }, signal } = this.inquiry;
-    return this.wishes.nonces.take(this.from, this.signer.address, (nonce) => signIntent(network, this.signer, { ...old, nonce }, { signal }).then((ask) => this.offers.succeed(reference, old, ask), (error) => {
+    const draft = successorOf(old);
+    const nonces = await awaitFloor(this.inquiry, old, this.floorLag);
+    if (old.nonce > nonces.floor) {
+      this.floorLag = 0;
+    }
+    if (!isFree(nonces, draft.nonce)) {
+      const byOtherTab = (await this.inquiry.settings.store.get(reference))?.offer?.nonces.includes(`${draft.nonce}`);
+      const ended = "its new nonce is not free, for example because another device has cancelled it";
+      return byOtherTab ? void 0 : this.offers.change(reference, { ended });
+    }
+    return signIntent(network, this.signer, draft, { signal }).then((ask) => this.offers.succeed(reference, old, ask), (error) => {
       signal?.throwIfAborted();
       return this.offers.change(reference, { ended: `the new ask was not signed: ${String(error)}` });
-    }), signal);
+    });
+  }
+  nonces() {
+    return askNonces(this.inquiry.nodes, this.from, this.signer.address, this.inquiry.signal);
   }
   report(displaced) {
     const { id, intent, successor, reason } = displaced;
@@ -7540,10 +7590,37 @@ var Intents = class {
     return this.submit("buy", createBuyIntent, wish, options, { prepare: (owner, draft) => owner.beforeBuy(draft) });
   };
   cancel = async ({ intent, ...w }, options) => {
-    const { from, nonce } = await this.own("intent", intent, w.signer, options);
-    const successor = from === w.signer?.address ? await this.offers.end(from, nonce) : void 0;
-    return this.submit("cancel", createCancelIntent, { ...w, from, nonce: successor?.nonce ?? nonce }, options);
+    const old = await this.own("intent", intent, w.signer, options);
+    const cancel = ({ from, nonce }) => this.submit("cancel", createCancelIntent, { ...w, from, nonce }, options);
+    if (old.from !== w.signer?.address) {
+      return cancel(old);
+    }
+    const kept = w.reference ? await this.settings.store.get(w.reference) : void 0;
+    const earlier = kept && parseIntentText(this.settings.network, kept.text);
+    if (earlier !== void 0 && (earlier.nonce - old.nonce) % nonceWindow === 0n && earlier.nonce >= old.nonce && old.kind === "ask") {
+      return cancel({ ...old, nonce: earlier.nonce });
+    }
+    const { latest, movable } = await this.findLatest(old, options);
+    return cancel(latest).catch(async (error) => {
+      if (!movable || !isTooLate(error)) {
+        throw error;
+      }
+      await this.owner(w.signer, options).settles(intentId(this.settings.network, latest));
+      const { latest: next } = await this.findLatest(latest, options);
+      if (next.nonce === latest.nonce) {
+        throw error;
+      }
+      if (w.reference) {
+        await this.settings.store.delete(w.reference);
+      }
+      return cancel(next);
+    });
   };
+  /** Keeps this client from moving an offer, and returns its latest ask. Any other intent stands for itself. */
+  async findLatest(old, options) {
+    const own = await this.offers.end(old.from, old.nonce);
+    return own === void 0 && old.kind === "ask" ? followMoves(this.inquiry(options), old) : { latest: own ?? old };
+  }
   /** Cancels the nonce that the key's next payment would get. */
   skipNonce = (signer, options) => this.submit("cancel", createCancelIntent, { signer }, options);
   changePrice = async ({ ask, ...w }, options) => {
@@ -7561,16 +7638,20 @@ var Intents = class {
     }
     createAskIntent(network, { ...terms, from: old.from, nonce: old.nonce, created: old.created });
     const owner = this.owner(w.signer, options);
-    const successor = await this.offers.end(old.from, old.nonce);
-    const latest = successor === void 0 ? id : intentId(network, successor);
     const cancel = await owner.cancelAll([{ intent: old }]);
     if (cancel !== void 0) {
       await this.follower.waitFor(cancel.id, quantity === void 0 ? "confirmed" : "settled", options?.signal);
-    } else if ((await owner.status(latest)).state === "unknown" || await owner.settles(latest)) {
+    } else if (await this.mayBeSold(old, owner, options)) {
       throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: "", id, code: "ask_taken", field: "ask", detail: "it was sold", closing: false, unanimous: true });
     }
     return this.ask({ ...terms, signer: w.signer, reference: `new price of ${id}` }, options);
   };
+  /** Waits for the end of an offer that can no longer be cancelled. */
+  async mayBeSold(old, owner, options) {
+    const { latest } = await this.findLatest(old, options);
+    const { id, state } = await owner.status(intentId(this.settings.network, latest));
+    return state === "unknown" ? latest.nonce === old.nonce : owner.settles(id);
+  }
   openSession = (w, options) => {
     const key = sessionKeyIn(w.key);
     return this.keys.run(`${w.signer?.address} ${key}`, () => this.submit("session", createSessionIntent, { ...w, key }, options, { prepare: (owner, draft) => owner.beforeSession(draft) }));

@@ -1,7 +1,7 @@
 // The calls of a client that sign intents.
 import {
   PARADOX_ERROR__CLIENT__REFUSED, ParadoxError, createAskIntent, createBuyIntent, createCancelIntent, createIssueIntent, createPayIntent,
-  createRevokeIntent, createSessionIntent, intentId, parseKey, signingKey,
+  createRevokeIntent, createSessionIntent, intentId, parseIntentText, parseKey, signingKey,
 } from '@phantom-paradox/core';
 import type { AskIntent, CancelInput, Intent, IntentFrame, IntentId, Key, Network, Signer } from '@phantom-paradox/core';
 
@@ -13,9 +13,12 @@ import type { Abortable, ParadoxClient, Wish } from './client.js';
 import type { Settings } from './config.js';
 import type { Follower } from './follow.js';
 import { Lock } from './lock.js';
+import { followMoves } from './moved.js';
+import type { LatestAsk } from './moved.js';
 import type { Nodes } from './nodes.js';
+import { nonceWindow } from './nonces.js';
 import { Offers } from './offers.js';
-import { Owner } from './owner.js';
+import { Owner, isTooLate } from './owner.js';
 import { hasSession } from './sessions.js';
 import { warnOfStanding } from './standing.js';
 import { fetchStatus } from './status.js';
@@ -119,10 +122,44 @@ export class Intents {
   };
 
   readonly cancel: ParadoxClient['cancel'] = async ({ intent, ...w }, options) => {
-    const { from, nonce } = await this.own('intent', intent, w.signer, options);
-    const successor = from === w.signer?.address ? await this.offers.end(from, nonce) : undefined;
-    return this.submit<CancelInput, Intent>('cancel', createCancelIntent, { ...w, from, nonce: successor?.nonce ?? nonce }, options);
+    const old = await this.own('intent', intent, w.signer, options);
+    const cancel = ({ from, nonce }: Intent): Promise<SentIntent> =>
+      this.submit<CancelInput, Intent>('cancel', createCancelIntent, { ...w, from, nonce }, options);
+    if (old.from !== w.signer?.address) {
+      return cancel(old);
+    }
+
+    // A reference stays with the nonce that it has cancelled.
+    const kept = w.reference ? await this.settings.store.get(w.reference) : undefined;
+    const earlier = kept && parseIntentText(this.settings.network, kept.text);
+    if (earlier !== undefined && (earlier.nonce - old.nonce) % nonceWindow === 0n && earlier.nonce >= old.nonce && old.kind === 'ask') {
+      return cancel({ ...old, nonce: earlier.nonce });
+    }
+
+    const { latest, movable } = await this.findLatest(old, options);
+    return cancel(latest).catch(async (error: unknown) => {
+      if (!movable || !isTooLate(error)) {
+        throw error;
+      }
+
+      // The cancel that came first may be that of another device's upkeep.
+      await this.owner(w.signer, options).settles(intentId(this.settings.network, latest));
+      const { latest: next } = await this.findLatest(latest, options);
+      if (next.nonce === latest.nonce) {
+        throw error;
+      }
+      if (w.reference) {
+        await this.settings.store.delete(w.reference); // its cancel was refused
+      }
+      return cancel(next);
+    });
   };
+
+  /** Keeps this client from moving an offer, and returns its latest ask. Any other intent stands for itself. */
+  private async findLatest(old: Intent, options: Abortable | undefined): Promise<LatestAsk> {
+    const own = await this.offers.end(old.from, old.nonce);
+    return own === undefined && old.kind === 'ask' ? followMoves(this.inquiry(options), old) : { latest: own ?? old };
+  }
 
   /** Cancels the nonce that the key's next payment would get. */
   readonly skipNonce = (signer: Signer, options: Abortable): Promise<SentIntent> => this.submit<CancelInput, Intent>('cancel', createCancelIntent, { signer }, options);
@@ -144,16 +181,21 @@ export class Intents {
 
     // Of two asks for tokens both can sell, so there a confirmation, which can become void, is not enough.
     const owner = this.owner(w.signer, options);
-    const successor = await this.offers.end(old.from, old.nonce);
-    const latest = successor === undefined ? id : intentId(network, successor);
     const cancel = await owner.cancelAll([{ intent: old }]);
     if (cancel !== undefined) {
       await this.follower.waitFor(cancel.id, quantity === undefined ? 'confirmed' : 'settled', options?.signal);
-    } else if ((await owner.status(latest)).state === 'unknown' || (await owner.settles(latest))) {
+    } else if (await this.mayBeSold(old, owner, options)) {
       throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: '', id, code: 'ask_taken', field: 'ask', detail: 'it was sold', closing: false, unanimous: true });
     }
     return this.ask({ ...terms, signer: w.signer, reference: `new price of ${id}` }, options);
   };
+
+  /** Waits for the end of an offer that can no longer be cancelled. */
+  private async mayBeSold(old: Intent, owner: Owner, options: Abortable | undefined): Promise<boolean> {
+    const { latest } = await this.findLatest(old, options);
+    const { id, state } = await owner.status(intentId(this.settings.network, latest));
+    return state === 'unknown' ? latest.nonce === old.nonce : owner.settles(id);
+  }
 
   readonly openSession: ParadoxClient['openSession'] = (w, options) => {
     const key = sessionKeyIn(w.key);

@@ -112,7 +112,8 @@ export class Nonces {
       const intent = parseIntentText(network, record.text);
       if (intent.expires + margin >= now) {
         if (intent.from === from && signingKey(intent) === signer && (record.link ?? record.asks ?? record.offer?.ended) === undefined) {
-          taken.add(intent.nonce);
+          // An ask that is being moved holds the nonce of its successor.
+          taken.add(record.offer?.move?.text === record.text ? intent.nonce + nonceWindow : intent.nonce);
         }
       } else if (record.wish === 'upkeep' && record.offer?.move === undefined) {
         await store.delete(record.reference);

@@ -37,22 +37,22 @@ export class Offers {
     return text === undefined ? undefined : parseIntentText(this.settings.network, text);
   }
 
-  /** Keeps the wallet's ask with a nonce from being offered again. If it already has been, it returns the latest successor. */
+  /** Keeps the wallet's ask with a nonce from being offered again. If it is this client's, it returns it or its latest successor. */
   end(wallet: Key, nonce: bigint): Promise<Intent | undefined> {
     const { network, store } = this.settings;
     return this.lock.run('', async () => {
       const own = await store.get(this.asksOf(wallet));
-      if (own?.asks?.[`${nonce}`] !== undefined) {
+      const ask = await this.ownAsk(wallet, nonce);
+      if (own?.asks !== undefined && ask !== undefined) {
         await store.set({ ...own, asks: Object.fromEntries(Object.entries(own.asks).filter(([other]) => other !== `${nonce}`)) });
       }
 
       const record = await this.find(wallet, wallet, nonce);
       if (record === undefined) {
-        return undefined;
+        return ask;
       }
       await store.set({ ...record, offer: { ...record.offer, ended: cancelledByUser } });
-      const latest = parseIntentText(network, record.text);
-      return latest.nonce === nonce ? undefined : latest;
+      return record.offer.nonces.length > 1 ? parseIntentText(network, record.text) : ask;
     });
   }
 

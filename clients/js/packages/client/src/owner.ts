@@ -40,6 +40,10 @@ interface Changes {
 
 const isHeld = (s: IntentStatus): boolean => s.state === 'accepted' || s.confirmed !== undefined;
 
+/** Reports whether a cancel is refused because its intent has ended or is being cancelled. */
+export const isTooLate = (error: unknown): boolean =>
+  isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && ['nonce_used', 'equivocation'].includes(error.context.code);
+
 const termsOf = (i: SessionIntent): string => [i.mint, i.maxVolume, i.expires - i.created, ...i.actions].join();
 
 /** An Owner acts for one call of a wallet's own key. */
@@ -170,7 +174,7 @@ export class Owner {
       try {
         last = await this.parts.cancel(intent);
       } catch (error) {
-        if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || !['nonce_used', 'equivocation'].includes(error.context.code)) {
+        if (!isTooLate(error)) {
           throw error;
         }
       }

@@ -10,6 +10,7 @@ import { readLot } from './bidlinks.js';
 import { reach } from './bidstatus.js';
 import type { Inquiry } from './bidstatus.js';
 import { describeResting, maxAsksMovedEarly, oldestAsks, pendingWith, restingAsks, rests } from './blockers.js';
+import { awaitFloor, floorLag, isFarBehind, isFree, successorOf } from './moved.js';
 import { abortable } from './nodes.js';
 import { askNonces, nonceWindow } from './nonces.js';
 import { cancelledByUser } from './offers.js';
@@ -47,6 +48,9 @@ export interface KeyState {
 
 /** A Keeper performs the upkeep of one key during one call. */
 export class Keeper {
+  // It is zero once an unused nonce is known to hold the floor back.
+  private floorLag = floorLag;
+
   constructor(
     private readonly inquiry: Inquiry,
     private readonly wishes: Wishes,
@@ -135,7 +139,7 @@ export class Keeper {
   /** Removes what holds the oldest nonce of a full window. */
   private async unblock(kind: Intent['kind']): Promise<void> {
     const { inquiry, from, signer } = this;
-    const { floor, next, taken } = await askNonces(inquiry.nodes, from, signer.address, inquiry.signal);
+    const { floor, next, taken } = await this.nonces();
 
     // The node has the later intents, but lacks the ask for which the client holds the oldest nonce.
     const lost = from === signer.address && next === floor + 1n && taken.size >= reach ? await this.offers.ownAsk(from, next) : undefined;
@@ -171,8 +175,10 @@ export class Keeper {
   /** Cancels intents, and waits for that. Without a reason to end them, it offers the client's own asks again. */
   private async displace(list: readonly Intent[], reason?: string): Promise<void> {
     for (let k = 0; k < list.length; k += cancelsAtOnce) {
+      const nonces = k > 0 ? await this.nonces() : undefined;
+      const group = list.slice(k, k + cancelsAtOnce).filter((ask) => nonces === undefined || isFarBehind(nonces, ask.nonce));
       try {
-        for (const old of list.slice(k, k + cancelsAtOnce)) {
+        for (const old of group) {
           await this.signCancel(old, reason);
         }
       } finally {
@@ -198,6 +204,7 @@ export class Keeper {
     const { network } = this.inquiry.settings;
     this.state.finished = false;
     const records = await this.offers.of(this.from, this.signer.address);
+    records.sort((a, b) => Number(a.offer.nonces.at(-1)) - Number(b.offer.nonces.at(-1)));
     const moves = records.flatMap(({ reference, offer: { move } }) => (move ? [{ reference, ...move }] : []));
     const answers = await this.send(moves.map(({ cancel }) => cancel));
 
@@ -227,8 +234,7 @@ export class Keeper {
       await this.settles(id);
     } else if (isKnown && (await this.settles(cancel.id))) {
       try {
-        await this.endIfOutdated(reference, old, this.wishes.signedOf(cancel).created);
-        this.report({ id, intent: old, ...(await this.offerAgain(reference, old)) });
+        this.report({ id, intent: old, ...(await this.offerAgain(reference, old, this.wishes.signedOf(cancel).created)) });
       } catch (cause) { // an offer that cannot be made now must not keep the other cancels from freeing nonces
         return this.notePostponed(cause);
       }
@@ -255,8 +261,14 @@ export class Keeper {
   }
 
   /** Submits the successor of an intent whose cancel has settled, unless its offer has ended. */
-  private async offerAgain(reference: string, old: Intent): Promise<Pick<Displaced, 'successor' | 'reason'>> {
+  private async offerAgain(reference: string, old: Intent, cancelled: bigint): Promise<Pick<Displaced, 'successor' | 'reason'>> {
     const read = async (): Promise<Partial<OfferHistory>> => (await this.inquiry.settings.store.get(reference))?.offer ?? {};
+    const next = await this.inquiry.status(successorOf(old));
+    if (next.state !== 'unknown' && next.state !== 'dropped') { // it was sent before a crash
+      return { successor: next.id };
+    }
+
+    await this.endIfOutdated(reference, old, cancelled);
     const before = await read();
     if (before.ended === undefined && before.move !== undefined && before.move.successor === undefined) {
       await this.signSuccessor(reference, old);
@@ -300,16 +312,31 @@ export class Keeper {
     }
   }
 
-  /** Signs and stores an ask that differs only in its nonce. It keeps the time of creation, so any sale that supersedes the old ask supersedes both. */
-  private signSuccessor(reference: string, old: Intent): Promise<void> {
+  /** Signs and stores the successor of a cancelled ask. */
+  private async signSuccessor(reference: string, old: Intent): Promise<void> {
     const { settings: { network }, signal } = this.inquiry;
-    return this.wishes.nonces.take(this.from, this.signer.address, (nonce) => signIntent(network, this.signer, { ...old, nonce }, { signal }).then(
+    const draft = successorOf(old);
+    const nonces = await awaitFloor(this.inquiry, old, this.floorLag);
+    if (old.nonce > nonces.floor) {
+      this.floorLag = 0;
+    }
+    if (!isFree(nonces, draft.nonce)) {
+      const byOtherTab = (await this.inquiry.settings.store.get(reference))?.offer?.nonces.includes(`${draft.nonce}`);
+      const ended = 'its new nonce is not free, for example because another device has cancelled it';
+      return byOtherTab ? undefined : this.offers.change(reference, { ended });
+    }
+
+    return signIntent(network, this.signer, draft, { signal }).then(
       (ask) => this.offers.succeed(reference, old, ask),
       (error: unknown) => {
         signal?.throwIfAborted();
         return this.offers.change(reference, { ended: `the new ask was not signed: ${String(error)}` });
       },
-    ), signal);
+    );
+  }
+
+  private nonces(): ReturnType<typeof askNonces> {
+    return askNonces(this.inquiry.nodes, this.from, this.signer.address, this.inquiry.signal);
   }
 
   private report(displaced: Displaced): void {

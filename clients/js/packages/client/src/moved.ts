@@ -1,0 +1,55 @@
+// Finds an offer that the upkeep of another device has moved, or is moving (docs/spec/resting.md).
+import type { Intent } from '@phantom-paradox/core';
+
+import type { Inquiry } from './bidstatus.js';
+import { askNonces, margin, nonceWindow } from './nonces.js';
+
+type KeyNonces = Awaited<ReturnType<typeof askNonces>>;
+
+/** Returns the only ask that upkeep can sign in the place of another. It keeps `created`, so a sale supersedes both. */
+export const successorOf = (ask: Intent): Intent => ({ ...ask, nonce: ask.nonce + nonceWindow });
+
+/** Reports whether a key uses a nonce more than half a window above an ask's. Upkeep moves no other ask. */
+export const isFarBehind = ({ floor, next, taken }: KeyNonces, nonce: bigint): boolean =>
+  [next === 0n ? floor + nonceWindow : next - 1n, ...taken].some((used) => used > nonce + nonceWindow / 2n);
+
+/** Reports whether a nonce is in the window, and the node knows no intent with it. */
+export const isFree = ({ floor, next, taken }: KeyNonces, nonce: bigint): boolean =>
+  next !== 0n && nonce >= next && nonce <= floor + nonceWindow && !taken.has(nonce);
+
+/** How long a node's nonces may lag behind the end of an intent that it, or another node, has shown, in milliseconds. */
+export const floorLag = 5000;
+
+/** Returns the nonces of a cancelled ask's key once their floor has reached it, or after a timeout. */
+export async function awaitFloor(q: Inquiry, ask: Intent, timeout: number): Promise<KeyNonces> {
+  const { clock } = q.settings;
+  for (const deadline = clock.now() + timeout; ; await q.pause()) {
+    const nonces = await askNonces(q.nodes, ask.from, ask.from, q.signal);
+    if (nonces.floor >= ask.nonce || clock.now() >= deadline) {
+      return nonces;
+    }
+  }
+}
+
+/** The ask that stands for an offer now. It can be a successor that is not signed yet. */
+export interface LatestAsk {
+  readonly latest: Intent;
+  /** Set if another device may be moving it. */
+  readonly movable?: boolean;
+}
+
+/** Follows the successors of an ask. Their signatures bound its depth. */
+export async function followMoves(q: Inquiry, ask: Intent): Promise<LatestAsk> {
+  if (!isFarBehind(await askNonces(q.nodes, ask.from, ask.from, q.signal), ask.nonce)) {
+    return { latest: ask };
+  }
+
+  // The nonces are read before the successor, so that one which arrives meanwhile is not taken for another intent.
+  const next = successorOf(ask);
+  const { state } = await q.status(ask);
+  const canReturn = state === 'dropped' && ask.expires + margin >= (await q.now()) && isFree(await awaitFloor(q, ask, floorLag), next.nonce);
+  if ((await q.status(next)).intent !== undefined) {
+    return followMoves(q, next);
+  }
+  return canReturn ? { latest: next } : { latest: ask, movable: state === 'pending' };
+}
