@@ -2,6 +2,7 @@ package client
 
 import (
 	"regexp"
+	"strconv"
 	"strings"
 )
 
@@ -13,14 +14,43 @@ var linkPattern = regexp.MustCompile(`(?:#(?:lot|bid):|(?:lot|bid):network=|&bid
 // after a full stop is not taken for one.
 var linkEnd = regexp.MustCompile(`^(?:lot:.*?&sig=[[:alnum:]]+|bid:.*?&buys=[[:alnum:]]+(?:\.[[:alnum:]]{64,})*)`)
 
+// escapePattern matches an ASCII character as URLs, JSON and HTML escape it: in hexadecimal, or else in decimal.
+var escapePattern = regexp.MustCompile(`(?i)(?:%|\\u00|&#x0*)([2-5][\da-f]);?|&#0*(\d\d);`)
+
+// escapeDepth allows for a link in a redirect, in another redirect, on a web page.
+const escapeDepth = 3
+
+// unescape undoes the escapes of a link's punctuation.
+func unescape(text string) string {
+	named := strings.NewReplacer("&amp;", "&", `\/`, "/", `\_`, "_", `\&`, "&")
+
+	for range escapeDepth {
+		text = escapePattern.ReplaceAllStringFunc(named.Replace(text), punctuationOf)
+	}
+
+	return text
+}
+
+// punctuationOf returns the character of an escape if that can be part of a link's syntax, and else the escape.
+func punctuationOf(escape string) string {
+	digits := escapePattern.FindStringSubmatch(escape)
+
+	code, err := strconv.ParseInt(digits[1], 16, 8)
+	if err != nil {
+		code, _ = strconv.ParseInt(digits[2], 10, 8) // The pattern has matched two digits.
+	}
+
+	if !strings.ContainsRune("#%&-./:;=_", rune(code)) {
+		return escape
+	}
+
+	return string(rune(code))
+}
+
 // FindLinks returns the links of lots and bids in a text, such as a message or a web page, in their order and without
 // their pages. It includes damaged ones, which [ParseLot] and [ParseBid] then refuse.
 func FindLinks(text string) (links []string) {
-	unescape := strings.NewReplacer(
-		"&amp;", "&", `\u0026`, "&", `\/`, "/", `\_`, "_", "%23", "#", "%26", "&", "%2F", "/", "%3A", ":", "%3D", "=",
-	)
-
-	for _, data := range linkPattern.FindAllString(unescape.Replace(text), -1) {
+	for _, data := range linkPattern.FindAllString(unescape(text), -1) {
 		data = strings.TrimPrefix(data, "#")
 		if whole := linkEnd.FindString(data); whole != "" {
 			data = whole

@@ -23,6 +23,10 @@ func TestLinksAreFoundInAnyText(t *testing.T) {
 			link, data[1:] + "\n", "My bid: " + link + ".", link + ".Thanks", link + "...", "(" + link + "),",
 			"_" + link + "_", "[here](" + link + ")", `<a href="` + html.EscapeString(link) + `">`, string(quoted),
 			"https://mail.example/?url=" + url.QueryEscape(link) + "&source=mail", "„" + link + "“。",
+			strings.NewReplacer("#", "%23", ":", "%3a", "=", "%3d", "&", "%26", "/", "%2f").Replace(link),
+			strings.NewReplacer("=", "&#x3D;", "&", "&#38;", "/", "&#x2f;").Replace(link),
+			strings.ReplaceAll(link, "=", `\u003d`), url.QueryEscape(url.QueryEscape(link)),
+			html.EscapeString(html.EscapeString(link)),
 		} {
 			if got := FindLinks(text + " or " + text); !slices.Equal(got, want) {
 				t.Errorf("%s: got %q, want %q", text, got, want)

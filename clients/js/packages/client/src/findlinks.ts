@@ -6,10 +6,21 @@ const linkPattern = /(?:#(?:lot|bid):|(?:lot|bid):network=|&bid_nonce=)[\w=&./:-
 // The data up to the last signature. A signature has at least 64 characters, so a word after a full stop is not taken for one.
 const linkEnd = /^(?:lot:.*?&sig=[A-Za-z\d]+|bid:.*?&buys=[A-Za-z\d]+(?:\.[A-Za-z\d]{64,})*)/;
 
+// An ASCII character as URLs, JSON and HTML escape it: in hexadecimal, or else in decimal.
+const escapePattern = /(?:%|\\u00|&#x0*)([2-5][\da-f]);?|&#0*(\d\d);/gi;
+
+/** Undoes the escapes of a link's punctuation. The depth allows for a redirect in another one, on a web page. */
+function unescaped(text: string, depth = 3): string {
+  const plain = text.replace(/&amp;/g, '&').replace(/\\([/_&])/g, '$1').replace(escapePattern, (escape, hex?: string, decimal?: string) => {
+    const character = String.fromCharCode(Number(decimal ?? `0x${hex}`));
+    return '#%&-./:;=_'.includes(character) ? character : escape;
+  });
+  return depth > 1 ? unescaped(plain, depth - 1) : plain;
+}
+
 /** Returns the links of lots and bids in a text, in their order and without their pages. It includes damaged ones, which `readLot` and `readBid` refuse. */
 export function findLinks(text: string): string[] {
-  const plain = text.replace(/&amp;|\\u0026/g, '&').replace(/\\([/_])/g, '$1').replace(/%(?:23|26|2F|3A|3D)/g, decodeURIComponent);
-  return (plain.match(linkPattern) ?? []).map((match) => {
+  return (unescaped(text).match(linkPattern) ?? []).map((match) => {
     const data = match.replace(/^#/, '');
     return `#${linkEnd.exec(data)?.[0] ?? data}`;
   });

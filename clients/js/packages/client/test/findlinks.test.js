@@ -14,6 +14,8 @@ test('links are found in any text', () => {
     const texts = [
       ...marks.flatMap((before) => marks.map((after) => `My bid:${before}${link}${after}Thanks`)),
       data.slice(1), link.replaceAll('&', '&amp;'), link.replaceAll('&', '\\u0026'), `https://mail.example/?url=${encodeURIComponent(link)}&source=mail`,
+      encodeURIComponent(link).replace(/%../g, (escape) => escape.toLowerCase()), encodeURIComponent(encodeURIComponent(link)),
+      link.replaceAll('&', '&#38;').replaceAll('=', '&#x3D;'), link.replaceAll('=', '\\u003d'), link.replaceAll('&', '&amp;amp;'),
     ];
     for (const text of texts) assert.deepEqual(findLinks(`${text} or ${text}`), [data, data], text);
   }
