@@ -106,6 +106,7 @@ func (t *Trader) askPrices(ctx context.Context, p Price) (list []StandingPrice, 
 
 	if p.Kind != BidPrice {
 		filter.Set("from", t.Wallet.String())
+		filter.Del("show") // An ask can become buyable, as when the item's issue or purchase settles.
 
 		counts = func(ask *intent.Signed) bool { return ask.From == t.Wallet }
 	}

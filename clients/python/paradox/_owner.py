@@ -75,7 +75,7 @@ class Owner:
     def before_deposit(self, item: str) -> None:
         """Cancels the asks for an item that is outside the vault. A failure only warns: a deposit needs no intent."""
         try:
-            self._cancel(self._asks_for({"kind": "ask", "item": item}, "all"))
+            self._cancel(self._asks_for({"kind": "ask", "item": item}, show="all"))
         except Exception as error:
             warnings.warn(f"old asks for the item may not be cancelled: {error}", stacklevel=4)
 
@@ -86,7 +86,7 @@ class Owner:
 
     def warn_of_cheaper(self, ask: Intent, stacklevel: int) -> None:
         """Warns of the wallet's open asks for the same item at a lower price in the same mint."""
-        same_mint = (s for s in self._asks_for(ask, "buyable") if s.signed["mint"] == ask["mint"])
+        same_mint = (s for s in self._asks_for(ask) if s.signed["mint"] == ask["mint"])
         if cheaper := ", ".join(s.status.id for s in same_mint if s.signed["amount"] < ask["amount"]):
             warnings.warn(f"a cheaper ask for the item stays open: {cheaper}; see change_price", stacklevel=stacklevel)
 
@@ -177,15 +177,15 @@ class Owner:
         cancel = self._cancel(s for s in opens if (s is not kept or len(opens) > 1) and not s.held)
         return None if revocable or kept or any(self._settles(s.status.id) for s in opens) else cancel
 
-    def _asks_for(self, ask: Intent, show: str) -> list[Shown]:
+    def _asks_for(self, ask: Intent, **only: str) -> list[Shown]:
         if ask["kind"] != "ask" or "quantity" in ask:
             return []
-        query = urllib.parse.urlencode({"from": self.key.address, "item": ask["item"], "show": show, "limit": 200})
+        query = urllib.parse.urlencode({"from": self.key.address, "item": ask["item"], "limit": 200, **only})
         own = self._own(a["id"] for a in self.client._ask(f"/api/asks?{query}")["asks"])
         return [s for s in own if s.signed["kind"] == "ask" and s.signed["item"] == ask["item"]]
 
     def _cancel_old_asks(self, buy: Intent) -> None:
-        own = [s for ask in self.show([buy["ask"]]) for s in self._asks_for(ask.signed, "all")]
+        own = [s for ask in self.show([buy["ask"]]) for s in self._asks_for(ask.signed, show="all")]
         if not own:
             return
 

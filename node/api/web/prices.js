@@ -30,7 +30,7 @@ export async function endOffers(offers, options) {
  * @param {{ signal: AbortSignal }} options
  */
 export const offersFor = ({ item, mint }, options) =>
-  client.asks({ from: connected().address, item, mint, show: "buyable" }, options);
+  client.asks({ from: connected().address, item, mint }, options);
 
 /**
  * Ends the account's offers and bids that would defeat a new price.

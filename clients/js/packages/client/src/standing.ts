@@ -59,7 +59,8 @@ export async function standingPrices(q: Inquiry, wallet: Key, next: Price, known
     }
   };
 
-  const asks = await fetchAsks(q.settings, q.nodes, { item, show: 'buyable', ...(next.kind !== 'bid' && { from: wallet }) }, q.signal);
+  // A seller's list includes the asks that can become buyable, as when the item's issue or purchase settles.
+  const asks = await fetchAsks(q.settings, q.nodes, { item, ...(next.kind !== 'bid' && { from: wallet }) }, q.signal);
   for (const { id, ask } of asks.filter((open) => next.kind !== 'bid' || (open.ask.to ?? wallet) === wallet)) {
     await add({ kind: 'ask', id, ask, item, mint: ask.mint, amount: ask.amount });
   }
