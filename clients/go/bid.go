@@ -103,7 +103,12 @@ func (t *Trader) Bid(ctx context.Context, l *Lot, amount uint64, known ...*Bid) 
 		return nil, err
 	}
 
-	return t.place(ctx, &Bid{Lot: *l, Bidder: t.Wallet, Signer: t.Key, Amount: amount, Placed: time.Now().Unix()}, known)
+	now := time.Now().Unix()
+	if now < l.Opened { // The clock may also be behind the seller's last sale.
+		now = t.openingTime(ctx, l.Item)
+	}
+
+	return t.place(ctx, &Bid{Lot: *l, Bidder: t.Wallet, Signer: t.Key, Amount: amount, Placed: now}, known)
 }
 
 // BidOnItem signs a direct bid. With a lifetime of zero it lasts as long as the network allows, and at most a day.

@@ -201,11 +201,11 @@ func (t *Trader) itemOwner(ctx context.Context, name string) (owner intent.Key, 
 	return owner, max(parted, item.ConfirmedParted), err
 }
 
-// openingTime returns the time for new terms. It waits if the owner's last sale of the item is dated slightly ahead,
-// since that would supersede them.
+// openingTime returns the time for new terms. It waits if the owner's last sale of the item is dated ahead, at the
+// end of its window, since that would supersede them.
 func (t *Trader) openingTime(ctx context.Context, item string) int64 {
 	_, parted, err := t.itemOwner(ctx, item) // The checks of the terms report an error.
-	for err == nil && time.Now().Unix() <= parted && parted-time.Now().Unix() < clockTolerance {
+	for err == nil && time.Now().Unix() <= parted && parted-time.Now().Unix() < t.window()+clockTolerance {
 		err = pauseBids(ctx)
 	}
 

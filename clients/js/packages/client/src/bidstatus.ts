@@ -115,13 +115,13 @@ export class Inquiry {
     return found;
   }
 
-  /** Returns the time for new terms. It waits if the owner's last sale of the item is dated slightly ahead, since that would supersede them. */
+  /** Returns the time for new terms. It waits if the owner's last sale of the item is dated at its window's end, since that would supersede them. */
   async openingTime(item: string): Promise<bigint> {
     demand(splitItem(item) !== undefined, 'the item must be ISSUER/NAME');
     const { parted } = await this.item(item);
     for (;;) {
       const now = await this.now();
-      if (now > parted || now + tolerance <= parted) {
+      if (now > parted || now + this.window + tolerance <= parted) {
         return now;
       }
       await this.pause();
