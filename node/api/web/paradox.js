@@ -5764,13 +5764,13 @@ var Inquiry = class {
     demand(found !== void 0, `there is no item ${item}; a new one must settle first`);
     return found;
   }
-  /** Returns the time for new terms. It waits if the owner's last sale of the item is dated slightly ahead, since that would supersede them. */
+  /** Returns the time for new terms. It waits if the owner's last sale of the item is dated at its window's end, since that would supersede them. */
   async openingTime(item) {
     demand(splitItem(item) !== void 0, "the item must be ISSUER/NAME");
     const { parted } = await this.item(item);
     for (; ; ) {
       const now = await this.now();
-      if (now > parted || now + tolerance <= parted) {
+      if (now > parted || now + this.window + tolerance <= parted) {
         return now;
       }
       await this.pause();
@@ -6002,9 +6002,16 @@ var Closing = class {
 // packages/client/dist/findlinks.js
 var linkPattern = /(?:#(?:lot|bid):|(?:lot|bid):network=|&bid_nonce=)[\w=&./:-]*/g;
 var linkEnd = /^(?:lot:.*?&sig=[A-Za-z\d]+|bid:.*?&buys=[A-Za-z\d]+(?:\.[A-Za-z\d]{64,})*)/;
+var escapePattern = /(?:%|\\u00|&#x0*)([2-5][\da-f]);?|&#0*(\d\d);/gi;
+function unescaped(text3, depth = 3) {
+  const plain = text3.replace(/&amp;/g, "&").replace(/\\([/_&])/g, "$1").replace(escapePattern, (escape, hex2, decimal3) => {
+    const character = String.fromCharCode(Number(decimal3 ?? `0x${hex2}`));
+    return "#%&-./:;=_".includes(character) ? character : escape;
+  });
+  return depth > 1 ? unescaped(plain, depth - 1) : plain;
+}
 function findLinks(text3) {
-  const plain = text3.replace(/&amp;|\\u0026/g, "&").replace(/\\([/_])/g, "$1").replace(/%(?:23|26|2F|3A|3D)/g, decodeURIComponent);
-  return (plain.match(linkPattern) ?? []).map((match) => {
+  return (unescaped(text3).match(linkPattern) ?? []).map((match) => {
     const data = match.replace(/^#/, "");
     return `#${linkEnd.exec(data)?.[0] ?? data}`;
   });
@@ -6074,7 +6081,7 @@ async function standingPrices(q, wallet2, next, known = []) {
       found.set(old.id, { ...old, warning });
     }
   };
-  const asks = await fetchAsks(q.settings, q.nodes, { item, show: "buyable", ...next.kind !== "bid" && { from: wallet2 } }, q.signal);
+  const asks = await fetchAsks(q.settings, q.nodes, { item, ...next.kind !== "bid" && { from: wallet2 } }, q.signal);
   for (const { id, ask } of asks.filter((open) => next.kind !== "bid" || (open.ask.to ?? wallet2) === wallet2)) {
     await add2({ kind: "ask", id, ask, item, mint: ask.mint, amount: ask.amount });
   }
@@ -7331,6 +7338,7 @@ var Keeper = class {
   notePostponed(cause) {
     this.inquiry.settings.onNotice({ node: "", error: new Error(`freeing the key's nonces is left to a later call: ${String(cause)}`) });
   }
+  /** Frees a nonce for an intent of a kind. Its error names what holds the oldest one. */
   async makeRoom(kind) {
     await this.finishAll(true);
     for (let pass = 0; pass < 2 && !await this.wishes.nonces.hasFree(this.from, this.signer.address, this.inquiry.signal); pass++) {

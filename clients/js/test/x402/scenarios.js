@@ -67,9 +67,8 @@ async function altered (stage, changes) {
   return JSON.parse(intentToJson(network, await signIntent(network, signer, draft, { verify: () => true })));
 }
 
-/** Uses the 1,023 nonces after that of the first payment, which fills the key's window. */
-async function fillNonces (stage) {
-  const { from, nonce } = stage.intentOf();
+/** Uses the 1,023 nonces after that of an intent, by default the first payment, which fills the key's window. */
+async function fillNonces (stage, { from, nonce } = stage.intentOf()) {
   const ask = async (path, init) => (await fetch(stage.net.nodes[0] + path, init)).json();
   while (BigInt((await ask(`/api/user/nonce?wallet=${from}`)).floor) + 1n < nonce) await stage.client.clocks();
 
@@ -211,6 +210,19 @@ export const scenarios = [
       await buy(stage, '/json');
       gate.emit('open');
       assert.equal((await slow).status, 402);
+    },
+  },
+  {
+    name: 'an unsold ask is cancelled if it holds up the window of nonces', runs: 2, charges: 2, slow: true, only: 'express',
+    play: async (stage) => {
+      const { client, wallet: { signer } } = stage;
+      await buy(stage, '/json');
+      const item = await client.issue({ signer, item: 'axe' });
+      await client.waitFor(item, 'settled');
+      const ask = await client.ask({ signer, item, mint: 'TUSD', amount: '1' });
+      await fillNonces(stage, ask.signed);
+      await buy(stage, '/json');
+      assert.equal((await client.status(ask.id)).why.code, 'cancelled');
     },
   },
   {

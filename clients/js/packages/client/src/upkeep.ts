@@ -127,7 +127,8 @@ export class Keeper {
     this.inquiry.settings.onNotice({ node: '', error: new Error(`freeing the key's nonces is left to a later call: ${String(cause)}`) });
   }
 
-  private async makeRoom(kind: Intent['kind']): Promise<void> {
+  /** Frees a nonce for an intent of a kind. Its error names what holds the oldest one. */
+  async makeRoom(kind: Intent['kind']): Promise<void> {
     await this.finishAll(true);
 
     // Asks that are offered again can take all nonces that their cancels have freed, so a second pass may be needed.

@@ -2,7 +2,8 @@
 import { randomBytes } from 'node:crypto';
 
 import type { OutboxRecord } from '@phantom-paradox/client';
-import { Nonces, margin } from '@phantom-paradox/client/internal';
+import { Inquiry, Keeper, Offers, Wishes, margin } from '@phantom-paradox/client/internal';
+import type { Nonces } from '@phantom-paradox/client/internal';
 import {
   PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL, createCancelIntent, createPayIntent, intentId, intentText, intentToJson, isParadoxError, parseIntentText,
   signIntent, signingKey,
@@ -63,6 +64,9 @@ const wish = 'x402';
 export class Calls {
   private readonly funds: Funds;
   private readonly nonces: Nonces;
+  private readonly wishes: Wishes;
+  /** When `freeNonces` may next look for a resting intent, in milliseconds. */
+  private nextUpkeep = 0;
   /** By their secret, the oldest first. */
   private readonly undecided = new Map<unknown, OpenCall>();
   /** The outbox records that this process is working on. */
@@ -76,7 +80,8 @@ export class Calls {
     private readonly from: Key,
   ) {
     this.funds = new Funds(link, ['pay', 'cancel'], (charge) => this.freeFunds(charge));
-    this.nonces = new Nonces(link.settings, link.nodes, link.time);
+    this.wishes = new Wishes(link.settings, link.nodes, link.time);
+    this.nonces = this.wishes.nonces;
   }
 
   /** Reserves funds and a nonce for an offer, and signs its payment. */
@@ -210,8 +215,22 @@ export class Calls {
   private freeNonces(): Promise<void> {
     return this.freeing ??= (async () => {
       const { floor } = await this.link.nonces(this.from, this.signer.address);
+      const isOfCall = [...this.undecided.values()].some((c) => c.intent.nonce === floor + 1n);
       await Promise.all(this.overdue().filter((c) => c.timer !== undefined || c.intent.nonce === floor + 1n).map((c) => this.cancel(c)));
+      if (!isOfCall) {
+        await this.removeResting();
+      }
     })().catch((error: unknown) => this.link.notice(error)).finally(() => (this.freeing = undefined));
+  }
+
+  /** Performs the client's upkeep, in case an unsold ask or another resting intent has the lowest nonce. */
+  private async removeResting(): Promise<void> {
+    const { settings, nodes, time } = this.link;
+    if (settings.clock.now() >= this.nextUpkeep) {
+      this.nextUpkeep = settings.clock.now() + grace;
+      const inquiry = new Inquiry(settings, nodes, time, undefined);
+      await new Keeper(inquiry, this.wishes, new Offers(settings), {}, this.from, this.signer).makeRoom('pay');
+    }
   }
 
   /** Cancels the oldest forgotten call that holds funds of a mint. One that the payer's fetch has sent needs its funds. */
