@@ -92,6 +92,7 @@ func TestAConfirmedSessionIsUsedAndRevoked(t *testing.T) {
 	}
 
 	n.says(t, 0, []string{"3.003 TUSD", "confirmed, not settled yet"}, "session", "list")
+	n.says(t, 0, []string{`"signer"`}, "history", "--kind", "pay", "--json")
 	n.says(t, 1, []string{"session_volume"}, game.pays("5")...)
 
 	n.must("session", "revoke", game.address, "-y")

@@ -216,6 +216,9 @@ type Happening struct {
 	Transaction string `json:"transaction,omitempty"`
 	// Unverified is set if this node has not read the transaction on Solana, and only a peer has named it.
 	Unverified bool `json:"unverified,omitempty"`
+
+	// Signer is the session key that has signed an intent, or nil if the wallet's key has.
+	Signer *intent.Key `json:"signer,omitempty"`
 }
 
 // RequestsReceiveOnly reports whether a happening is the standing request that makes an entry

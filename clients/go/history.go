@@ -72,6 +72,9 @@ type Happening struct {
 	Transaction string `json:"transaction,omitempty"`
 	// Unverified is set if the node has not read the transaction on Solana, and only a peer has named it.
 	Unverified bool `json:"unverified,omitempty"`
+
+	// Signer is the session key that has signed an intent, or nil if the wallet's key has.
+	Signer *intent.Key `json:"signer,omitempty"`
 }
 
 // History returns a page of a wallet's history. filter has the query parameters of the API that select a part; after is the Next of

@@ -317,6 +317,7 @@ func (c *call) deliver(ctx context.Context, jobs []*job) {
 	var records []*record
 	jobs = where(jobs, func(*job) bool { return true })
 	for _, j := range jobs {
+		j.record.warnOfRival = j.WarnOfRival
 		records, j.unwritten = append(records, j.record), false
 	}
 	for k, answer := range c.send(ctx, records) {

@@ -12,7 +12,7 @@ parameters: # by name, unless an operation describes its own
 operations:
   submitIntents: &submit
     summary: Submit signed intents
-    description: The status is 202 if at least one intent is admitted to the pool or known, and otherwise that of the first refusal. The results are in the order of the intents. The content type can have the parameter `wishes`, with one name per intent and dots between them; see `foreign` of Result.
+    description: The status is 202 if at least one intent is admitted to the pool or known, and otherwise that of the first refusal. The results are in the order of the intents. The content type can have the parameter `wishes`, with one name per intent and dots between them; see `foreign` of Result. A payment whose name ends with `!` is refused once, as `equivocation` with the field `wishes`, if the node recently admitted an equal payment with that name under another nonce.
   createSessionKey:
     <<: *submit
     summary: Submit signed session intents
@@ -341,6 +341,7 @@ schemas:
     time: A time in unix seconds. For an intent, the header's time, or when this node received it. For an event, the time of its block, which never changes. If the node's endpoints lack the block, it is an estimate, or the time of the height that counted the event.
     transaction: The signature of the event's transaction, or of one that settled the intent.
     type: Whether this is an intent or an event of the vault.
+    signer: The session key that signed the intent. It is absent if the wallet's own key did.
     unverified: Whether only a peer has named the transaction, and this node has not read it on Solana.
     voided: The latest void of the intent's confirmation, until the intent is settled.
     waits: Why a height has passed over the pending intent.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/rivals"
 	"github.com/phantom-paradox/paradox/node/api/internal/problem"
 )
 
@@ -201,21 +202,9 @@ func (s *Server) submit(ctx context.Context, r *http.Request, body []byte, only 
 	}
 
 	all := s.read(list, cbor, only)
-	good := make([]*intent.Signed, 0, len(all))
-	for _, p := range all {
-		if p.err == nil {
-			good = append(good, p.signed)
-		}
-	}
-
-	verdicts := []Verdict(nil)
-	if len(good) > 0 {
-		if verdicts, err = s.backend.Submit(ctx, good); err == nil && len(verdicts) != len(good) {
-			err = fmt.Errorf("%d verdicts on %d intents", len(verdicts), len(good))
-		}
-		if err != nil {
-			return 0, nil, s.asProblem(err, "")
-		}
+	verdicts, err := s.admit(ctx, r.Header.Get("Content-Type"), all)
+	if err != nil {
+		return 0, nil, s.asProblem(err, "")
 	}
 
 	status, results := s.answer(all, verdicts)
@@ -224,6 +213,56 @@ func (s *Server) submit(ctx context.Context, r *http.Request, body []byte, only 
 		s.confirm(ctx, r, all, results.Results)
 	}
 	return status, results, nil
+}
+
+// admit refuses the intents that have a rival, and returns the backend's verdicts on those that are not refused.
+func (s *Server) admit(ctx context.Context, contentType string, all []parsed) ([]Verdict, error) {
+	list := make([]*intent.Signed, len(all))
+	for i, p := range all {
+		if p.err == nil {
+			list[i] = p.signed
+		}
+	}
+
+	turn := s.wishes.rivals.Begin(contentType, list)
+	defer turn.End()
+
+	good := make([]*intent.Signed, 0, len(all))
+	for i, signed := range list {
+		if turn.HasRival(signed) {
+			all[i].err = rivals.Refusal()
+		} else if signed != nil {
+			good = append(good, signed)
+		}
+	}
+
+	verdicts, err := s.verdicts(ctx, good)
+	if err != nil {
+		return nil, err
+	}
+
+	turn.Warned()
+	for i, v := range verdicts {
+		if v.Err == nil && v.State != Dropped {
+			turn.Admitted(good[i])
+		}
+	}
+
+	return verdicts, nil
+}
+
+// verdicts submits a list to the backend, and returns one verdict per intent.
+func (s *Server) verdicts(ctx context.Context, list []*intent.Signed) ([]Verdict, error) {
+	if len(list) == 0 {
+		return nil, nil
+	}
+
+	verdicts, err := s.backend.Submit(ctx, list)
+	if err == nil && len(verdicts) != len(list) {
+		return nil, fmt.Errorf("%d verdicts on %d intents", len(verdicts), len(list))
+	}
+
+	return verdicts, err
 }
 
 // answer returns the refusals of this package and the backend's verdicts in the order of the body. The status is 202 if any intent was

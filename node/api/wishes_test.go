@@ -20,6 +20,41 @@ func TestAnIntentBelongsToItsFirstWish(t *testing.T) {
 	}
 }
 
+func TestAMarkedWishIsWarnedOnceOfEachRival(t *testing.T) {
+	f := newFake(t)
+	f.check = func(s *intent.Signed) *intent.Error {
+		if s.Nonce == 9 {
+			return &intent.Error{Code: intent.BadSignature}
+		}
+		return nil
+	}
+	_, h := serve(t, f, 0)
+
+	for step, c := range []struct {
+		name  string
+		nonce uint64
+		want  intent.Code
+	}{
+		{"a!", 9, intent.BadSignature}, // A stranger's forgery is not a rival.
+		{"a!", 1, ""},
+		{"a!", 1, ""},
+		{"a", 3, ""},
+		{"b!", 4, ""},
+		{"a!", 2, intent.Equivocation},
+		{"a!", 2, ""},
+		{"a!", 1, intent.Equivocation},
+	} {
+		_, answer := post(t, h.URL+"/api/intents", typeJSON+"; wishes="+c.name, jsonOf(t, pay(t, c.nonce)))
+		if got := resultsOf(t, answer)[0]; got.Code != c.want {
+			t.Errorf("step %d: got %+v, want the code %q", step, got, c.want)
+		}
+	}
+
+	if got := len(f.submitted); got != 6 {
+		t.Errorf("got %d submissions to the pool, want 6", got)
+	}
+}
+
 func FuzzWishes(f *testing.F) {
 	for _, names := range []string{"", "; wishes=a", "; wishes=a.b", `; wishes="."`, "; wishes=a; wishes=b"} {
 		f.Add(typeJSON + names)

@@ -18,6 +18,7 @@ import (
 	"github.com/phantom-paradox/paradox/cli/internal/payout"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/rivals"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -25,8 +26,9 @@ import (
 // A memoryNode admits, selects and executes payments with the real ledger, and settles each height at once. It
 // serves what payers ask of node/api/openapi.json, without sockets, so that time can be virtual.
 type memoryNode struct {
-	t   *testing.T
-	net *intent.Network
+	t      *testing.T
+	net    *intent.Network
+	rivals *rivals.Watch
 
 	mu      sync.Mutex
 	opening *ledger.Opening
@@ -54,7 +56,7 @@ func must[T any](value T, err error) T {
 }
 
 func newMemoryNode(t *testing.T, f *network.File, owners []intent.Key) *memoryNode {
-	n := &memoryNode{t: t, net: f.Intents(), opening: must(must(ledger.Genesis(f)).Open(nil))}
+	n := &memoryNode{t: t, net: f.Intents(), rivals: rivals.NewWatch(), opening: must(must(ledger.Genesis(f)).Open(nil))}
 
 	for k, owner := range append([]intent.Key{f.FeeOwner}, owners...) {
 		n.emit(ledger.Event{Tag: ledger.EventOpen, Mint: f.Mints[0].Mint, Entry: uint32(k), Owner: owner})
@@ -155,13 +157,28 @@ func (n *memoryNode) submit(s *intent.Signed) client.Result {
 	return client.Result{ID: &id, State: client.Pending}
 }
 
-func (n *memoryNode) submitAll(body []byte) any {
+func (n *memoryNode) submitAll(contentType string, body []byte) any {
 	var results []client.Result
 
-	for _, s := range must(intent.DecodeList(body)) {
-		results = append(results, n.submit(s))
+	list := must(intent.DecodeList(body))
+
+	turn := n.rivals.Begin(contentType, list)
+	defer turn.End()
+
+	for _, s := range list {
+		result := client.Result{Code: rivals.Refusal().Code, Field: rivals.Field}
+		if !turn.HasRival(s) {
+			result = n.submit(s)
+		}
+
+		if result.Code == "" && result.State != client.Dropped {
+			turn.Admitted(s)
+		}
+
+		results = append(results, result)
 	}
 
+	turn.Warned()
 	n.settle()
 
 	return map[string]any{"results": results}
@@ -215,7 +232,7 @@ func (n *memoryNode) history(wallet intent.Key, r *http.Request) (page client.Hi
 		s := a.Signed
 		x := client.Happening{
 			ID: &a.ID, State: a.state, Height: a.height, Time: s.Created,
-			Counterparty: s.To, Mint: s.Mint, Amount: &s.Amount, Memo: s.Memo,
+			Counterparty: s.To, Mint: s.Mint, Amount: &s.Amount, Memo: s.Memo, Signer: s.Signer,
 		}
 
 		switch with := r.FormValue("with"); {
@@ -248,7 +265,7 @@ func (n *memoryNode) answer(r *http.Request) any {
 
 	switch path := strings.Split(strings.TrimPrefix(r.URL.Path, "/api/"), "/"); {
 	case r.Method == http.MethodPost:
-		return n.submitAll(must(io.ReadAll(r.Body)))
+		return n.submitAll(r.Header.Get("Content-Type"), must(io.ReadAll(r.Body)))
 	case path[0] == "status":
 		return map[string]bool{"synced": true}
 	case path[0] == "user":

@@ -122,6 +122,65 @@ func TestTwoHomesCompeteForTheNonceOfADeadPayment(t *testing.T) {
 	}
 }
 
+func TestTwoHomesWithDifferentNoncesPayOnce(t *testing.T) {
+	for first := range 2 {
+		withMishap(t, func(m mishap) {
+			m.bill(uncovered)
+			m.payIn(0)
+			m.node.intents = nil // The node has never received it, so only the first home skips its nonce.
+
+			b := m.bill(10)
+			if first == 1 {
+				m.homes[0], m.homes[1] = m.homes[1], m.homes[0]
+			}
+
+			m.payAround(readsBeforeSigning, func() { m.payIn(1) })
+			m.wantPaidOnce(b)
+
+			m.payIn(0)
+			m.wantPaidOnce(b)
+		})
+	}
+}
+
+func TestARenewalDoesNotRepeatAnotherHomesPayment(t *testing.T) {
+	for reads := 1; reads <= readsBeforeSigning; reads++ {
+		withMishap(t, func(m mishap) {
+			m.bill(uncovered)
+			m.payIn(0)
+
+			b := m.bill(uncovered + 1) // Its nonce is the second, and the other home will take the first.
+			m.payIn(0)
+			m.awaitExpiry(7200)
+			m.node.deposit(m.firm.address, 3*uncovered*unit)
+
+			m.payAround(reads, func() { m.payIn(1) })
+			m.wantPaidOnce(b)
+		})
+	}
+}
+
+func TestASessionKeysPaymentDoesNotExplainAPrunedOne(t *testing.T) {
+	withMishap(t, func(m mishap) {
+		b := m.payNew(1)
+		m.pruneAll()
+
+		bySession := *m.node.intents[0].Signed
+		bySession.Signer = &intent.Key{1}
+		bySession.To = &intent.Key{2}
+		bySession.Memo = ""
+
+		listed := &admitted{state: client.Settled, height: m.node.pruned + 1}
+		listed.Signed = &bySession
+		m.node.intents = append(m.node.intents, listed)
+
+		m.payIn(0)
+		listed.state = client.Dropped // The firm's books do not have it.
+
+		m.wantPaidOnce(b)
+	})
+}
+
 func TestAPrunedPaymentOfAKilledPayoutIsNotRepeated(t *testing.T) {
 	withMishap(t, func(m mishap) {
 		b := m.bill(10)

@@ -429,8 +429,7 @@ func (e *economy) payWithMishaps(f *firm) {
 			return
 		}
 
-		// A home keeps the nonce of a payment that may yet arrive, so the two would not compete for one.
-		if readsBeforeOther--; readsBeforeOther == 0 && !e.hasLiveStray() {
+		if readsBeforeOther--; readsBeforeOther == 0 {
 			e.pay(e.t.Context(), f, e.homes[1-home], func(*http.Request) {})
 		}
 	})

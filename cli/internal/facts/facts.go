@@ -41,6 +41,8 @@ type Facts struct {
 	Incomplete string
 	// Blind reports whether there may be payments that the home does not know either. [Sources.Account] sets it.
 	Blind bool
+	// Foreign are the payments that were unknown when the node listed them, in the order of their discovery.
+	Foreign []*paid.Payment
 
 	outbox  client.OutboxReader
 	numbers numbers

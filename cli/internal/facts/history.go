@@ -107,13 +107,18 @@ func (f *Facts) list(entries []client.Happening) (isForeign bool) {
 			continue
 		}
 
-		isForeign = isForeign || f.Payment(*x.ID) == nil
+		isNew := f.Payment(*x.ID) == nil
 
 		if known := f.listed[*x.ID]; known == nil || known.State != client.Settled {
 			f.listed[*x.ID] = &paid.Payment{
 				ID: *x.ID, Transfer: paid.Transfer{To: *x.Counterparty, Mint: *x.Mint, Amount: *x.Amount},
-				Memo: x.Memo, State: x.State, Time: x.Time, Height: x.Height,
+				Memo: x.Memo, State: x.State, Time: x.Time, Height: x.Height, IsBySession: x.Signer != nil,
 			}
+		}
+
+		if isNew {
+			isForeign = true
+			f.Foreign = append(f.Foreign, f.listed[*x.ID])
 		}
 	}
 	return isForeign

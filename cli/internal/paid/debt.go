@@ -35,6 +35,8 @@ type Payment struct {
 	State  client.State `json:"state"`
 	Height uint64       `json:"height"` // Height is 0 until one has accepted the payment.
 	Time   int64        `json:"time"`   // Time is in Unix seconds.
+	// IsBySession reports whether the node has listed the payment as a session key's, which has nonces of its own.
+	IsBySession bool `json:"by_session,omitempty"`
 
 	// IsUncertain reports whether the payment may have settled, although neither the node nor the home shows that.
 	IsUncertain bool `json:"-"`

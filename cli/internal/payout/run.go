@@ -10,8 +10,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/rivals"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
@@ -35,6 +37,10 @@ type run struct {
 	cancelled []intent.ID
 	// sawForeign reports whether others have made payments for the wallet since the plan.
 	sawForeign bool
+	// rivalled are the rows that the node has refused for an equal payment under another nonce.
+	rivalled []*Row
+	// foreignAtPlan is the number of payments from elsewhere that the plan has judged.
+	foreignAtPlan int
 	// retry has the rows that may be signed as a new payment if they have failed.
 	retry map[*Row]bool
 
@@ -59,7 +65,7 @@ func (p *Payout) Run(ctx context.Context, plan *Plan) error {
 		return err
 	}
 
-	r := &run{Payout: p, queued: p.Sheet.In(Unpaid), retry: map[*Row]bool{}}
+	r := &run{Payout: p, queued: p.Sheet.In(Unpaid), retry: map[*Row]bool{}, foreignAtPlan: len(p.past.Foreign)}
 	for _, row := range append(p.Sheet.In(Pending), p.Sheet.In(Failed)...) {
 		switch {
 		case !p.isDue(row):
@@ -211,14 +217,15 @@ func (r *run) catchUp(ctx context.Context) error {
 // submit sends rows through the outbox, and puts back those that have not ended.
 //
 // It looks at the history once more after the outbox has asked for free nonces, and before the first
-// signature. A run elsewhere has then either been seen, or competes for the same nonces.
+// signature. A run elsewhere has then been seen, competes for the same nonces, or is reported by the node.
 func (r *run) submit(ctx context.Context, rows []*Row) error {
 	catchUp := sync.OnceValue(func() error { return r.catchUp(ctx) })
 
 	from, wishes := r.Wallet(), make([]client.Wish, len(rows))
 	for k, row := range rows {
 		wishes[k] = client.Wish{
-			Reference: row.Reference, Wallet: from, Signer: from, Renew: r.isWaiting(), Contested: true,
+			Reference: row.Reference, Wallet: from, Signer: from, Renew: r.isWaiting(),
+			Contested: true, WarnOfRival: true,
 			Draft: func(nonce uint64) (*intent.Intent, error) { return r.draft(row, nonce) },
 			Sign: func(i *intent.Intent) (*intent.Signed, error) {
 				if err := catchUp(); err != nil {
@@ -240,7 +247,36 @@ func (r *run) submit(ctx context.Context, rows []*Row) error {
 
 	unstored := r.past.StoreCancelled(r.cancelled)
 	r.cancelled = nil
-	return cmp.Or(ctx.Err(), first, unstored)
+	if err := cmp.Or(ctx.Err(), first, unstored); err != nil {
+		return err
+	}
+
+	return r.checkRivals(ctx)
+}
+
+// checkRivals ends the run if a rivalled row has been paid from elsewhere since the plan. Otherwise the rival
+// has failed or the plan has judged it, and the node takes the row in the next step.
+func (r *run) checkRivals(ctx context.Context) error {
+	rows := r.rivalled
+	if len(rows) == 0 {
+		return nil
+	}
+
+	r.rivalled = nil
+	if err := r.catchUp(ctx); err != nil {
+		return err
+	}
+
+	for _, row := range rows {
+		transfer := row.debt().Transfer
+		isEqual := func(p *paid.Payment) bool { return p.Transfer == transfer && p.Memo == row.Memo }
+
+		if slices.ContainsFunc(r.past.Foreign[r.foreignAtPlan:], isEqual) {
+			return errOtherRun
+		}
+	}
+
+	return nil
 }
 
 // sign signs an intent, and notes it as one of this home's.
@@ -257,6 +293,9 @@ func (r *run) note(row *Row, sent client.Sent) error {
 	if sent.Signed != nil {
 		id, _ := sent.Signed.ID(r.Network) // it was signed over its text
 		row.State, row.ID, row.Detail, row.nonce = Pending, &id, "", sent.Signed.Nonce
+	}
+	if sent.Field == rivals.Field {
+		r.rivalled = append(r.rivalled, row)
 	}
 
 	switch {

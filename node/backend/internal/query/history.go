@@ -565,6 +565,7 @@ func (h *history) askOf(ctx context.Context, id intent.ID) *intent.Intent {
 // goods, the money first.
 func (h *history) describe(ctx context.Context, x wire.Happening, i *intent.Intent) []wire.Happening {
 	x.Kind, x.Direction, x.Item, x.Memo = i.Kind, wire.Neither, i.Item, i.Memo
+	x.Signer = i.Signer
 	quantity, asks := i.Quantity, map[intent.ID]*intent.Intent{}
 	if i.Kind == intent.Buy {
 		if ask := h.askOf(ctx, *i.Ask); ask != nil {
