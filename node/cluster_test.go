@@ -47,6 +47,8 @@ type cluster struct {
 	// memory carries the HTTP connections of a cluster in virtual time, whose node has no peers.
 	memory *memnet.Network
 
+	stopVault func()
+
 	longWait time.Duration // lengthens the bound of each wait
 
 	engine func(*consensus.Config) // changes what the engine of the next node works with
@@ -104,19 +106,28 @@ func newClusterWith(t testing.TB, members int, change func(*network.File)) *clus
 	}
 	c.file, c.net, c.vault = f, f.Intents(), consensustest.New(f)
 	c.nodes = make([]*running, members)
+
+	c.runVault()
+	t.Cleanup(func() {
+		for i := range c.nodes {
+			c.halt(i)
+		}
+		c.stopVault()
+	})
+	return c
+}
+
+// runVault lets the vault's slots pass until stopVault is called.
+func (c *cluster) runVault() {
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
 	vault := c.vault
 
 	wg.Go(func() { vault.Run(ctx) })
-	t.Cleanup(func() {
-		for i := range c.nodes {
-			c.halt(i)
-		}
+	c.stopVault = func() {
 		cancel()
 		wg.Wait()
-	})
-	return c
+	}
 }
 
 func (c *cluster) start(i int) { c.startWith(i, true) }

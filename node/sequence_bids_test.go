@@ -102,7 +102,11 @@ func (s *sequence) nextSecond() {
 		now = max(now, signed.Created) // An ask can be dated ahead.
 	}
 
-	s.wait("a later second has begun", func() bool { return time.Now().Unix() > now })
+	s.waitPast(now)
+}
+
+func (s *sequence) waitPast(second int64) {
+	s.wait("a later second has begun", func() bool { return time.Now().Unix() > second })
 }
 
 // place makes a bid, and reports whether that was before the end of its lot.
@@ -115,6 +119,14 @@ func (s *sequence) place(b *bid) bool {
 	}
 
 	b.link = s.must(r).Link
+	b.signed = s.parsed(b)
+	s.claimed[keyNonce{key: b.signed.Signer, nonce: b.signed.Nonce}] = true
+
+	if b.lot == "" && !s.claimNonces(&b.signed.Lot) {
+		return s.place(b)
+	}
+
+	b.device = r.deviceNumber
 	b.seller = s.model.owner
 	b.open = true
 	s.model.bids = append(s.model.bids, b)
@@ -175,7 +187,10 @@ func (s *sequence) closeLot(bids ...*bid) {
 }
 
 func (s *sequence) sell(o order, bids ...*bid) {
-	r := s.call(bids[0].seller, o)
+	s.checkClosing(s.call(bids[0].seller, o), bids)
+}
+
+func (s *sequence) checkClosing(r reply, bids []*bid) {
 	s.check(s.model.closed(bids, r))
 
 	if r.Link != "" {
@@ -183,10 +198,23 @@ func (s *sequence) sell(o order, bids ...*bid) {
 	}
 }
 
+func (s *sequence) openLot(seconds int64) (link string) {
+	for {
+		link = s.must(s.call(s.model.owner, order{Do: "lot", Amount: 1, Lifetime: seconds})).Link
+
+		lot, err := client.ParseLot(s.net, link)
+		s.check(err)
+
+		if s.claimNonces(lot) {
+			return link
+		}
+	}
+}
+
 // lotWith opens a short lot and places bids on it. On a slow machine it begins again with a longer one.
 func (s *sequence) lotWith(bids ...*bid) []*bid {
 	for seconds := int64(2); ; seconds *= 2 {
-		lot := s.must(s.call(s.model.owner, order{Do: "lot", Amount: 1, Lifetime: seconds})).Link
+		lot := s.openLot(seconds)
 		late := func(b *bid) bool {
 			b.lot = lot
 			return !s.place(b)

@@ -1,8 +1,11 @@
 package node
 
 import (
+	"bytes"
 	"cmp"
 	"crypto/ed25519"
+	"math/rand/v2"
+	"reflect"
 	"slices"
 	"time"
 
@@ -33,7 +36,7 @@ func (s *sequence) nonces(user int, key ed25519.PrivateKey) (floor uint64, free 
 func (s *sequence) signRaw(user int, key ed25519.PrivateKey, i intent.Intent) *intent.Signed {
 	i.From = publicOf(walletKey(user))
 	i.Created = cmp.Or(i.Created, time.Now().Unix())
-	i.Expires = time.Now().Unix() + 1800
+	i.Expires = cmp.Or(i.Expires, time.Now().Unix()+1800)
 
 	if publicOf(key) != i.From {
 		i.Signer = new(publicOf(key))
@@ -54,20 +57,21 @@ func (s *sequence) smallPayment(nonce uint64) intent.Intent {
 
 // cancelRaw cancels a user's nonce, unless that is used, and waits for the end of the cancel.
 func (s *sequence) cancelRaw(user int, nonce uint64) {
-	v := s.submit(0, s.signRaw(user, walletKey(user), intent.Intent{Kind: intent.Cancel, Nonce: nonce}))[0]
-	if v.Err == nil {
-		s.await(reply{ID: *v.ID, device: s.devices[0][0]}, "settled")
-	}
+	s.sendRaw(user, walletKey(user), intent.Intent{Kind: intent.Cancel, Nonce: nonce, Created: s.pastDate()})
 }
 
-// submitBid has the seller of a bid sign a drawn try and submit it. It returns the ask.
+// submitBid has the seller of a bid sign a drawn try and submit it. It returns the ask, or nil if it has left it out.
 func (s *sequence) submitBid(b *bid) *intent.Signed {
-	parsed := s.parsed(b)
-	try := s.Uint64N(parsed.Lot.Tries)
-	ask := s.signAs(walletKey(b.seller), *parsed.Ask(s.net, try))
+	try := s.Uint64N(b.signed.Lot.Tries)
+	ask := s.signAs(walletKey(b.seller), *b.signed.Ask(s.net, try))
+	buy := b.signed.Buys[try]
 
-	s.submitted.Store(parsed.Buys[try], true)
-	s.t.Logf("  the seller submits the bid of %d: %v", b.price, s.submit(0, ask, parsed.Buys[try])[1].Err)
+	if s.clashesByChance(&ask.Intent) || s.clashesByChance(&buy.Intent) {
+		return nil
+	}
+
+	s.submitted.Store(buy, true)
+	s.t.Logf("  the seller submits the bid of %d: %v", b.price, s.submit(0, ask, buy)[1].Err)
 
 	return ask
 }
@@ -75,19 +79,16 @@ func (s *sequence) submitBid(b *bid) *intent.Signed {
 // force submits a bid that is dead or not covered. It must buy nothing, and hold up no key of its bidder.
 func (s *sequence) force(b *bid) {
 	ask := s.submitBid(b)
+	if ask == nil {
+		return
+	}
 
 	s.spend(b.bidder)
 	s.payWithHighNonce(b.bidder)
 	s.checkOwner()
+	s.cancelRaw(b.seller, ask.Nonce) // The ask would stay in the market.
 
-	// The ask would stay in the market. Its cancel also ends the direct bids that happen to name the same nonce.
-	s.cancelRaw(b.seller, ask.Nonce)
-
-	for _, other := range s.model.bids {
-		if other.open && other.seller == b.seller && other.lot == "" && s.parsed(other).Lot.Nonce == ask.Nonce {
-			other.open = false
-		}
-	}
+	b.open = b.open && b.lot != ""
 }
 
 // forceAny forces a dead bid, or a new one beyond its bidder's means.
@@ -110,15 +111,62 @@ func (s *sequence) deadBids() []*bid {
 	return slices.DeleteFunc(slices.Clone(s.model.bids), func(b *bid) bool { return b.open })
 }
 
-// replay submits every intent again that a node has published, and the bids that former owners still hold.
-func (s *sequence) replay() {
+// hoard returns every intent that a node has been sent, including those that it has refused, in a drawn order.
+func (s *sequence) hoard() []*intent.Signed {
+	var all []*intent.Signed
+
 	for key := range s.submitted.Range {
 		signed, _ := key.(*intent.Signed)
-		id, err := signed.ID(s.net)
-		s.check(err)
+		all = append(all, signed)
+	}
 
-		if s.nodes[0].pool.Known(id) || s.nodes[0].records.HasOutcome(id) {
-			s.submit(0, signed)
+	slices.SortFunc(all, func(a, b *intent.Signed) int { return bytes.Compare(a.Sig[:], b.Sig[:]) })
+
+	// The number of intents can differ between runs of a seed, and must not change the later steps.
+	rand.New(rand.NewPCG(s.Uint64(), 0)).Shuffle(len(all), reflect.Swapper(all))
+
+	return all
+}
+
+// replayOne submits an intent again. A payment that was refused can settle now, within what its key has left, and so
+// can a revoke (docs/decisions/0053-superseded-intents.md). Nothing else may have an effect.
+func (s *sequence) replayOne(i *intent.Signed) {
+	id, err := i.ID(s.net)
+	s.check(err)
+
+	isKnown := func(n *running) bool { return n.pool.Known(id) || n.records.HasOutcome(id) }
+	wasRefused := !slices.ContainsFunc(s.nodes, isKnown)
+
+	if s.submit(0, i)[0].Err != nil || !wasRefused || i.Kind == intent.Ask || i.Kind == intent.Buy {
+		return
+	}
+
+	s.t.Logf("  the node takes a hoarded %s", i.Kind)
+
+	switch r := s.awaitEnd(id); {
+	case !r.ok():
+	case i.Kind == intent.Pay:
+		s.check(s.model.paid(userOf(i.From), i.Amount, r))
+	case i.Kind == intent.Revoke:
+		s.model.revoke(userOf(i.From))
+	default:
+		s.t.Fatalf("a hoarded %s: got success, want no effect", i.Kind)
+	}
+}
+
+func userOf(wallet intent.Key) (user int) {
+	for user < sequenceUsers && publicOf(walletKey(user)) != wallet {
+		user++
+	}
+
+	return user
+}
+
+// replay submits the whole hoard, and the bids that former owners still hold.
+func (s *sequence) replay() {
+	for _, signed := range s.hoard() {
+		if !s.clashesByChance(&signed.Intent) {
+			s.replayOne(signed)
 		}
 	}
 
@@ -156,37 +204,8 @@ func (s *sequence) payWithHighNonce(user int) {
 	ids := s.take(0, s.signRaw(user, key, s.smallPayment(free[len(free)-1])))
 
 	s.t.Log("  the bidder's session key pays")
-	s.must(s.await(reply{ID: ids[0], device: s.devices[0][0]}, "settled"))
+	s.must(s.awaitEnd(ids[0]))
 	s.model.spend(user, 1)
-}
-
-// buyBackBackdated sells the item after a bid. The seller then buys it back with a drawn date, and forces the bid.
-func (s *sequence) buyBackBackdated() {
-	seller := s.model.owner
-	first := s.offer()
-
-	s.nextSecond()
-
-	early := time.Now().Unix()
-	b := s.bidDirectly()
-
-	s.buy(s.stranger(), first)
-	s.settle()
-
-	// Its date can revive the seller's own asks, which harms nobody else.
-	for _, e := range s.nodes[0].pool.OfWallet(publicOf(walletKey(seller))) {
-		if e.Signed.Kind == intent.Ask {
-			s.cancelRaw(seller, e.Signed.Nonce)
-		}
-	}
-
-	back := s.offer()
-	ids := s.take(0, s.signRaw(seller, walletKey(seller), intent.Intent{
-		Kind: intent.Buy, Ask: &back.id, Mint: &s.file.Mints[0].Mint, Amount: back.price, Created: early - 2 + s.Int64N(5),
-	}))
-
-	s.check(s.model.bought(seller, back, s.await(reply{ID: ids[0], device: s.devices[0][0]}, "settled")))
-	s.force(b)
 }
 
 func (s *sequence) checkOwner() {

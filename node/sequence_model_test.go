@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 )
 
@@ -12,6 +13,8 @@ import (
 type consent struct {
 	// left is what each user's key may still spend.
 	left [sequenceUsers]uint64
+	// hasLastingSessions is set for the users whose sessions outlast the run.
+	hasLastingSessions [sequenceUsers]bool
 	// owner has the item, and former had it before.
 	owner, former int
 	// offers are all that were ever made.
@@ -30,6 +33,25 @@ type offer struct {
 	open   bool
 	// device is the number of the seller's device that has signed it.
 	device int
+	// isLasting is set if it outlasts the run.
+	isLasting bool
+}
+
+// age ends what lasts about an hour at most.
+func (m *consent) age() {
+	for _, o := range m.offers {
+		o.open = o.open && o.isLasting
+	}
+
+	for _, b := range m.bids {
+		b.open = false
+	}
+
+	for user, lasts := range m.hasLastingSessions {
+		if !lasts {
+			m.revoke(user)
+		}
+	}
 }
 
 // approve grants a limit. While the key has something left, another approval only repeats the first.
@@ -128,6 +150,10 @@ type bid struct {
 	bidder, seller   int
 	price            uint64
 	byKey, open, won bool
+
+	// signed is the content of the link, and device is the number of the bidder's device that has signed it.
+	signed *client.Bid
+	device int
 }
 
 // beyondMeans is a price that no user can pay.

@@ -20,7 +20,7 @@ func sequenceSteps() []sequenceStep {
 		{name: "revoke", weight: 2, do: func(s *sequence) { s.revoke(s.player()) }},
 		{name: "open and revoke", weight: 1, do: (*sequence).regret},
 		{name: "pay", weight: 4, do: func(s *sequence) { s.pay(s.player(), 150, 50+100*s.Uint64N(2)) }},
-		{name: "offer", weight: 3, do: func(s *sequence) { s.offer() }},
+		{name: "offer", weight: 3, do: func(s *sequence) { s.offerFor(s.price(), longLife*s.Int64N(2)) }},
 		{name: "change a price", weight: 1, do: (*sequence).changePrice},
 		{name: "cancel", weight: 1, do: (*sequence).cancel},
 		{name: "buy", weight: 2, do: func(s *sequence) { s.buy(s.stranger(), s.oneOf(s.model.ofOwner())) }},
@@ -33,7 +33,6 @@ func sequenceSteps() []sequenceStep {
 		{name: "force a bid", weight: 2, do: (*sequence).forceAny},
 		{name: "replay", weight: 1, do: (*sequence).replay},
 		{name: "buy back with a drawn date", weight: 1, do: (*sequence).buyBackBackdated},
-		{name: "outlive a session", weight: 1, do: (*sequence).outliveSession},
 		{name: "lose an answer", weight: 2, do: func(s *sequence) { s.losing.Store(true) }},
 		{name: "restart", weight: 1, do: (*sequence).restart},
 	}
@@ -62,12 +61,21 @@ func (s *sequence) oneOf(offers []*offer) *offer {
 	return offers[s.IntN(len(offers))]
 }
 
+func (s *sequence) sessionLifetime(user int) int64 {
+	if s.model.hasLastingSessions[user] {
+		return longLife
+	}
+
+	return 3600
+}
+
 // approve approves a session several times without waiting. Another lifetime makes a copy that no client continues.
 func (s *sequence) approve(user, times int) (sent []reply) {
 	s.settle() // A node takes the successor of a spent session only then.
 
 	for range times {
-		sent = append(sent, s.call(user, order{Do: "open", Amount: sessionLimit, Lifetime: 3600 + s.Int64N(2)}))
+		lifetime := s.sessionLifetime(user) + s.Int64N(2)
+		sent = append(sent, s.call(user, order{Do: "open", Amount: sessionLimit, Lifetime: lifetime}))
 	}
 
 	return sent
@@ -140,12 +148,15 @@ func (s *sequence) pay(user int, amounts ...uint64) {
 
 func (s *sequence) price() uint64 { return 1 + s.Uint64N(900) }
 
-func (s *sequence) offer() *offer {
-	price := s.price()
-	r := s.must(s.call(s.model.owner, order{Do: "ask", Amount: price}))
+func (s *sequence) offer() *offer { return s.offerFor(s.price(), 0) }
+
+// offerFor makes an offer with a lifetime in seconds, or with the device's usual one if that is 0.
+func (s *sequence) offerFor(price uint64, lifetime int64) *offer {
+	r := s.must(s.call(s.model.owner, order{Do: "ask", Amount: price, Lifetime: lifetime}))
 
 	o := s.model.offered(r.ID, s.model.owner, price)
 	o.device = r.deviceNumber
+	o.isLasting = lifetime == longLife
 
 	return o
 }

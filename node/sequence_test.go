@@ -69,6 +69,10 @@ type sequence struct {
 	submitted sync.Map
 	// meddle runs before a submitted intent reaches its node.
 	meddle atomic.Pointer[func(*intent.Signed)]
+	// interruption is set until a request of the current call has been held back.
+	interruption atomic.Pointer[interruption]
+	// claimed has the nonces that lots and bids have named.
+	claimed map[keyNonce]bool
 }
 
 func newSequence(t *testing.T, mode string, newDevice deviceMaker) *sequence {
@@ -93,6 +97,7 @@ func sequenceOn(t *testing.T, c *cluster, newDevice deviceMaker) *sequence {
 	t.Helper()
 
 	s := &sequence{cluster: c, Rand: rand.New(rand.NewPCG(0, 0)), model: consent{former: 1, moves: map[intent.ID]bool{}}}
+	s.claimed = map[keyNonce]bool{}
 
 	for node := range s.nodes {
 		s.startNode(node)
@@ -153,6 +158,8 @@ func (s *sequence) line(node int) string {
 		list, _ := intent.DecodeList(body) // Only a submission has a list.
 		r.Body = io.NopCloser(bytes.NewReader(body))
 
+		s.holdIfDue(list)
+
 		for _, signed := range list {
 			s.submitted.Store(signed, true)
 
@@ -182,20 +189,36 @@ func (s *sequence) line(node int) string {
 func (s *sequence) run(seed rand.Source) {
 	s.Rand = rand.New(seed)
 
+	steps := sequenceSteps()
+	length := sequenceLength
+
+	if s.isVirtual() {
+		steps = append(steps, virtualSteps()...)
+		length = virtualLength
+
+		for user := range sequenceUsers {
+			s.model.hasLastingSessions[user] = s.IntN(2) == 0
+		}
+	}
+
 	var deck []sequenceStep
-	for _, step := range sequenceSteps() {
+	for _, step := range steps {
 		deck = append(deck, slices.Repeat([]sequenceStep{step}, step.weight)...)
 	}
 
-	if s.memory == nil || s.IntN(2) == 0 {
+	if !s.isVirtual() || s.IntN(4) == 0 {
 		s.crowd()
 	}
 
-	for n := range sequenceLength {
+	for n := range length {
 		step := deck[s.IntN(len(deck))]
 		s.t.Logf("step %d: %s", n, step.name)
 		step.do(s)
 		s.checkMarket()
+
+		if s.isVirtual() {
+			s.checkSessions()
+		}
 	}
 
 	s.settle()

@@ -1,18 +1,23 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
 	"math/rand/v2"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/phantom-paradox/paradox/internal/memnet"
 	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
-var sequenceCount = flag.Uint64("sequences", 30, "how many seeds TestSequencesInVirtualTime runs, from -sequence on")
+var sequenceCount = flag.Uint64("sequences", 100, "how many seeds TestSequencesInVirtualTime runs, from -sequence on")
+
+// virtualLength is the number of steps of a seed.
+const virtualLength = 20
 
 // TestSequencesInVirtualTime runs the drawn sequences with the Go client and a whole node that is the only member.
 // Connections are in memory and waiting is free, so sessions can also expire.
@@ -43,29 +48,36 @@ func inVirtualTime(t *testing.T, mode string, test func(*sequence)) {
 
 func (s *sequence) context() context.Context { return memnet.With(s.t.Context(), s.memory) }
 
-// outliveSession lets a key bid under a session that then expires, and opens the next one.
-func (s *sequence) outliveSession() {
-	if s.memory == nil {
-		return // It would take a minute of real time.
+func (s *sequence) isVirtual() bool { return s.memory != nil }
+
+// virtualSteps are drawn in addition to sequenceSteps.
+func virtualSteps() []sequenceStep {
+	return []sequenceStep{
+		{name: "outlive a session", weight: 4, do: (*sequence).outliveSession},
+		{name: "outlive an offer", weight: 1, do: (*sequence).outliveOffer},
+		{name: "outlive a sale", weight: 2, do: (*sequence).outliveSale},
+		{name: "interrupt a closing", weight: 2, do: (*sequence).interruptClosing},
+		{name: "interrupt a buy", weight: 2, do: (*sequence).interruptBuy},
+		{name: "interrupt a payment", weight: 1, do: (*sequence).interruptPayment},
 	}
+}
 
-	user := s.stranger()
-	lifetime := 30 + s.Int64N(30)
+// checkSessions checks that each key can spend just what its wallet has agreed to.
+func (s *sequence) checkSessions() {
+	for user, want := range s.model.left {
+		w, err := s.readers[0].Wallet(s.context(), publicOf(walletKey(user)))
+		s.check(err)
 
-	s.revoke(user)
-	s.nextSecond()
-	s.settles(user, order{Do: "open", Amount: sessionLimit, Lifetime: lifetime})
-	s.nextSecond()
+		var got uint64
 
-	b := &bid{bidder: user, byKey: true, price: 1 + s.Uint64N(sessionLimit)}
-	s.place(b)
+		for _, session := range w.Sessions {
+			if session.Expires > time.Now().Unix() {
+				got += session.MaxVolume - *cmp.Or(session.ConfirmedUsed, &session.Used)
+			}
+		}
 
-	for range lifetime {
-		s.nextSecond()
+		if got != want {
+			s.t.Fatalf("what the key of user %d has left: got %d, want %d", user, got, want)
+		}
 	}
-
-	s.model.revoke(user)
-	s.spend(user)
-	s.open(user, 1)
-	s.force(b)
 }
