@@ -162,3 +162,18 @@ func (c *oracle) checkPool(p *process, s *consensus.Status) {
 		}
 	}
 }
+
+// checkReserved checks that the pool holds the intents of the slices that a process has just confirmed or replayed.
+// A free one could be cancelled or evicted, and would not be reported as confirmed.
+func (c *oracle) checkReserved(p *process, union *ledger.Union) {
+	for _, b := range union.Intents() {
+		// An intent that reaches the pool after its slice is free until the next selection.
+		if p.seen.union != nil && p.seen.union.Has(b.ID) {
+			continue
+		}
+
+		if e, ok := p.Pool.Get(b.ID); ok && e.ReservedBy == 0 && p.engine.Err() == nil {
+			c.w.fail("%v has confirmed %v, which its pool shows as free", p.node, c.w.wallets.byID[b.ID])
+		}
+	}
+}
