@@ -129,6 +129,10 @@ func describe(err error) error {
 		return answer
 	}
 
+	if said, ok := errors.AsType[*jsonrpc.RPCError](err); ok {
+		return &answerError{said: said}
+	}
+
 	if status, ok := errors.AsType[*jsonrpc.HTTPError](err); ok {
 		return statusError(status.Code)
 	}
