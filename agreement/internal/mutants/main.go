@@ -161,7 +161,7 @@ func trials() (all []trial) {
 	for _, m := range windowMutants() {
 		all = append(all, trial{mutant: m.mutant, find: m.by.find})
 	}
-	return slices.Concat(all, strangerMutants(), pageMutants(), debtMutants())
+	return slices.Concat(all, strangerMutants(), pageMutants(), debtMutants(), permissionMutants(), endpointMutants())
 }
 
 // try returns what finds the mutant, "" if nothing does.

@@ -15,6 +15,11 @@ func aSeed() witness { return inEngine("TestSeeds") }
 
 func inEngine(test string) witness { return witness{"node/consensus", test} }
 
+// mustFind returns the trial of a mutant that replaces one text of a file.
+func (w witness) mustFind(name, file, old, weaker string) trial {
+	return trial{mutant: mutant{name: name, file: file, old: old, new: weaker}, find: w.find}
+}
+
 // find implements finder.
 func (w witness) find(ctx context.Context, dir, overlay string, seeds uint64) (string, error) {
 	tests := filepath.Join(dir, "tests")
@@ -23,7 +28,7 @@ func (w witness) find(ctx context.Context, dir, overlay string, seeds uint64) (s
 		return "", fmt.Errorf("it does not compile: %w\n%s", err, out)
 	}
 
-	args, failure := []string{"-test.run", "^" + w.test + "$"}, `--- FAIL: (\S+)`
+	args, failure := []string{"-test.run", "^" + w.test + "$", "-test.failfast"}, `--- FAIL: (\S+)`
 	if w == aSeed() || w == aChainSeed() {
 		args, failure = append(args, "-seeds", fmt.Sprint(seeds)), `(seed \d+: at .*)`
 	}
