@@ -4,6 +4,9 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/libp2p/go-libp2p"
+	"github.com/libp2p/go-libp2p/core/peer"
+
 	"github.com/phantom-paradox/paradox/clients/go/peers"
 	"github.com/phantom-paradox/paradox/wire"
 )
@@ -39,5 +42,37 @@ func TestByDefaultANodeNeitherServesNorRevealsAWallet(t *testing.T) {
 
 	if got.State != "connected" || got.Detail != "" || got.Peers != 0 {
 		t.Errorf("got %+v, want a connection without an address that does not count", got)
+	}
+}
+
+// The alert for a node without peers reads this gauge.
+func TestAWalletDoesNotHideThatANodeHasNoPeers(t *testing.T) {
+	c := newCluster(t, 1)
+	c.start(0)
+
+	wallet, err := libp2p.New(libp2p.NoListenAddrs, libp2p.DisableMetrics())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer wallet.Close()
+
+	node, _ := peer.AddrInfoFromString(c.addresses()[0])
+	if err := wallet.Connect(t.Context(), *node); err != nil {
+		t.Fatal(err)
+	}
+
+	c.wait("the wallet is connected", func() bool { return len(c.nodes[0].host.Peers()) == 1 })
+
+	families, err := c.nodes[0].metrics.Registry.Gather()
+	got := -1.0
+
+	for _, f := range families {
+		if f.GetName() == "paradox_peers" {
+			got = f.GetMetric()[0].GetGauge().GetValue()
+		}
+	}
+
+	if err != nil || got != 0 {
+		t.Errorf("got paradox_peers %v, %v, want 0", got, err)
 	}
 }

@@ -56,7 +56,7 @@ func Register(in *Config) {
 	gauge("pool_intents", "Intents pooled.", func() float64 { return float64(in.Engine.Status().Pool.Intents) })
 	gauge("pool_free_intents", "Intents pooled that no height has taken.",
 		func() float64 { return float64(in.Engine.Status().Pool.Free) })
-	gauge("peers", "Peers with a direct connection.", func() float64 { return float64(len(in.Host.Peers())) })
+	gauge("peers", "Nodes with a direct connection.", func() float64 { return float64(len(in.Host.Nodes())) })
 	gauge("chain_slot", "The finalised slot up to which the vault's events are known.",
 		func() float64 { return float64(in.Engine.Status().Slot) })
 	gauge("chain_transactions_backlog", "Transactions that name the vault and are still to be read.",
