@@ -53,6 +53,7 @@ type addressBook struct {
 // cache is the content of the file of WithCache.
 type cache struct {
 	Network   intent.Hash `json:"network"`
+	Epoch     uint32      `json:"epoch"` // Epoch keeps a former member from restoring its committee.
 	Addresses []string    `json:"addresses"`
 }
 
@@ -63,6 +64,7 @@ func (b *addressBook) open(ctx context.Context) ([]peer.AddrInfo, error) {
 	text, err := bounded.ReadFile(b.path, maxCacheBytes)
 	if err == nil && json.Unmarshal(text, &kept) == nil && kept.Network == b.file.Hash() {
 		b.learned = kept.Addresses
+		b.epoch = kept.Epoch
 	}
 
 	bootstrap, lookups := b.resolve(ctx)
@@ -134,16 +136,15 @@ func (b *addressBook) learn(from peer.ID, answer []byte) {
 		return
 	}
 
-	b.epoch = epoch
-
 	learned := b.merge(members, from, told.Bootstrap)
-	if slices.Equal(learned, b.learned) {
+	if epoch == b.epoch && slices.Equal(learned, b.learned) {
 		return
 	}
 
+	b.epoch = epoch
 	b.learned = learned
 
-	if text, err := json.Marshal(cache{Network: b.file.Hash(), Addresses: learned}); err == nil {
+	if text, err := json.Marshal(cache{Network: b.file.Hash(), Epoch: epoch, Addresses: learned}); err == nil {
 		_ = atomicfile.Write(b.path, text, 0o600) // A wallet works without the cache.
 	}
 }

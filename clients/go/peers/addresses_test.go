@@ -3,6 +3,7 @@ package peers
 import (
 	"encoding/json"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -63,6 +64,38 @@ func TestALiarCannotDisplaceAMembersAddress(t *testing.T) {
 
 	if got := book.learned[0]; got != moved {
 		t.Errorf("after the member's own word: got %s first, want %s", got, moved)
+	}
+}
+
+func TestAFormerMemberCannotBringItsCommitteeBack(t *testing.T) {
+	var vector struct {
+		Network *network.File
+		Epochs  json.RawMessage
+		Members []network.Member
+	}
+
+	text, err := os.ReadFile("../../../docs/spec/vectors/committees.json")
+	check(t, err)
+	check(t, json.Unmarshal(text, &vector))
+
+	path := filepath.Join(t.TempDir(), "peers.json")
+	start := func() *addressBook {
+		book := &addressBook{file: vector.Network, path: path}
+		_, _ = book.open(t.Context()) // The first start knows no peer.
+
+		return book
+	}
+
+	at := func(m network.Member) string { return "/ip4/203.0.113.1/tcp/1/p2p/" + peerOf(m.Key).String() }
+	want := []string{at(vector.Members[0])}
+	current, err := json.Marshal(map[string]any{"epochs": vector.Epochs, "bootstrap": want})
+	check(t, err)
+
+	start().learn("", current)
+	start().learn("", telling(at(vector.Network.Members[0])))
+
+	if got := start().learned; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

@@ -22,13 +22,15 @@ const mostTold = 512;
 export class Members {
   addresses: readonly string[] = [];
   private readonly name: string;
-  /** The newest epoch that a node has proven. */
+  /** The newest epoch that a node has proven. It is stored, so that a former member cannot restore its committee. */
   private epoch = 0;
 
   constructor(private readonly file: NetworkFile, private readonly storage: AddressStorage) {
     this.name = `paradox-peers-${networkHash(file)}`;
     try {
-      this.addresses = lasting(JSON.parse(storage.getItem(this.name) ?? '[]') as unknown[]);
+      const kept = JSON.parse(storage.getItem(this.name) ?? '') as { epoch: unknown; addresses: unknown[] };
+      this.addresses = lasting(kept.addresses);
+      this.epoch = typeof kept.epoch === 'number' ? kept.epoch : 0;
     } catch {
       // A wallet works without what it has learned.
     }
@@ -42,7 +44,7 @@ export class Members {
       if (epoch >= this.epoch) {
         this.epoch = epoch;
         this.addresses = this.merge(members.map((m) => m.key), from, lasting(told.bootstrap));
-        this.storage.setItem(this.name, JSON.stringify(this.addresses));
+        this.storage.setItem(this.name, JSON.stringify({ epoch, addresses: this.addresses }));
       }
     } catch {
       // The client reports a malformed answer, and the storage may be full.
