@@ -7,12 +7,14 @@ import (
 	"io"
 	"path/filepath"
 	"slices"
+	"strings"
 	"text/tabwriter"
 
 	"github.com/phantom-paradox/paradox/cli/internal/holder"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/peers"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/config"
 )
 
 const (
@@ -49,6 +51,21 @@ type ownedPeers struct{ *peers.Peers }
 
 // CloseIdleConnections is called by the client's Close.
 func (p ownedPeers) CloseIdleConnections() { _ = p.Close() }
+
+// linkedNode returns the URL of the node that links lead to, or "" if there is none. A peer has no URL, and must not
+// choose a page on which others sign. So the home's remote node stands in, unless its URL has a secret.
+func (k *intentSubmitter) linkedNode() string {
+	if k.flags.Node != viaPeers {
+		return k.node.Address()
+	}
+
+	remote := k.config.RemoteNode
+	if !config.IsURL(remote) || config.RedactNetwork(remote) != remote {
+		return ""
+	}
+
+	return strings.TrimRight(remote, "/")
+}
 
 // askPeers prints a wallet's balances as a node reports them, without reading Solana.
 func (b walletBalanceCmd) askPeers(ctx context.Context, a *app) error {

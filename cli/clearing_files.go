@@ -124,7 +124,7 @@ func (r *followedRound) writePlan(dir string) (roundFiles, error) {
 func (r *followedRound) writeWithStatements(dir string, files map[string][]byte, next []byte) (roundFiles, error) {
 	written := roundFiles{Sheets: slices.Sorted(maps.Keys(files))}
 
-	for party, s := range r.Statements(r.positions, r.node.Address(), r.contact) {
+	for party, s := range r.Statements(r.positions, r.linkedNode(), r.contact) {
 		page, err := s.HTML()
 		if err != nil {
 			return roundFiles{}, err

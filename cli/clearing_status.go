@@ -47,7 +47,7 @@ func (c clearingStatusCmd) Run(ctx context.Context, a *app) error {
 
 		if c.CSV == "-" {
 			r.showHead(a.err)
-			_, err := a.out.Write(r.Report(r.node.Address(), r.contact))
+			_, err := a.out.Write(r.Report(r.linkedNode(), r.contact))
 
 			return cmp.Or(err, lacking)
 		}
@@ -69,7 +69,7 @@ func (c clearingStatusCmd) save(r *followedRound) (roundFiles, error) {
 	if c.CSV != "" && c.CSV != "-" {
 		err := r.checkOutput(c.CSV)
 		if err == nil {
-			err = atomicfile.Write(c.CSV, r.Report(r.node.Address(), r.contact), 0o600)
+			err = atomicfile.Write(c.CSV, r.Report(r.linkedNode(), r.contact), 0o600)
 		}
 
 		if err != nil {

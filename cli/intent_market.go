@@ -85,10 +85,15 @@ func remedyForStanding(next, standing client.PriceKind) string {
 // walletPage returns the page that links lead to. Other people cannot open a local address, so a node that is reached
 // by one is asked for its public page.
 func (k *intentSubmitter) walletPage(ctx context.Context) string {
-	own := k.node.Address() + "/wallet"
+	node := k.linkedNode()
+	if node == "" {
+		return ""
+	}
+
+	own := node + "/wallet"
 
 	address, err := url.Parse(own)
-	if err != nil {
+	if err != nil || k.flags.Node == viaPeers {
 		return own
 	}
 

@@ -182,7 +182,7 @@ func (r *Round) Report(node string, name Names) []byte {
 			id = d.ID.String()
 		}
 		if list := d.Payments(); len(list) > 0 && list[0].State == client.Settled {
-			height, receipt = strconv.FormatUint(d.Height, 10), node+"/api/intents/"+id
+			height, receipt = strconv.FormatUint(d.Height, 10), receiptLink(node, id)
 		}
 
 		amount, symbol := r.cells(d.Amount, d.Mint)

@@ -70,6 +70,15 @@ type Line struct {
 // A Receipt names a settled payment. Link is where a node proves it.
 type Receipt struct{ ID, Date, Height, Link string }
 
+// receiptLink returns the URL of an intent's receipt at a node, or only its ID if no node has a URL.
+func receiptLink(node, id string) string {
+	if node == "" {
+		return id
+	}
+
+	return node + "/api/intents/" + id
+}
+
 // Statements returns that of each party. node is the address of the node that has the receipts.
 func (r *Round) Statements(positions []*Position, node string, name Names) map[intent.Key]*Statement {
 	page := template.Must(template.New("").Parse(statementPage))
@@ -169,7 +178,7 @@ func (r *Round) addLine(s *Section, d *Debt, other intent.Key, node string, name
 	for _, p := range slices.Backward(d.Payments()) {
 		if id := p.ID.String(); p.State == client.Settled {
 			line.Receipts = append(line.Receipts,
-				Receipt{ID: id, Date: p.Date(), Height: strconv.FormatUint(p.Height, 10), Link: node + "/api/intents/" + id})
+				Receipt{ID: id, Date: p.Date(), Height: strconv.FormatUint(p.Height, 10), Link: receiptLink(node, id)})
 		}
 	}
 

@@ -5999,32 +5999,25 @@ var Closing = class {
   }
 };
 
-// packages/client/dist/findlinks.js
-var linkPattern = /(?:#(?:lot|bid):|(?:lot|bid):network=|&bid_nonce=)[\w=&./:-]*/g;
-var linkEnd = /^(?:lot:.*?&sig=[A-Za-z\d]+|bid:.*?&buys=[A-Za-z\d]+(?:\.[A-Za-z\d]{64,})*)/;
-var escapePattern = /(?:%|\\u00|&#x0*)([2-5][\da-f]);?|&#0*(\d\d);/gi;
-function unescaped(text3, depth = 3) {
-  const plain = text3.replace(/&amp;/g, "&").replace(/\\([/_&])/g, "$1").replace(escapePattern, (escape, hex2, decimal3) => {
-    const character = String.fromCharCode(Number(decimal3 ?? `0x${hex2}`));
-    return "#%&-./:;=_".includes(character) ? character : escape;
-  });
-  return depth > 1 ? unescaped(plain, depth - 1) : plain;
-}
-function findLinks(text3) {
-  return (unescaped(text3).match(linkPattern) ?? []).map((match) => {
-    const data = match.replace(/^#/, "");
-    return `#${linkEnd.exec(data)?.[0] ?? data}`;
-  });
-}
-function linksIn(text3) {
-  const found = findLinks(text3);
-  const isBare = found.length === 1 && text3.endsWith(found[0].slice(1)) && !/\s|#.*#/.test(text3);
-  return found.length === 0 || isBare ? [text3] : found;
-}
-function onlyLink(text3, kind) {
-  const [first, second] = new Set(linksIn(text3).filter((link) => link.includes(`#${kind}:`)));
-  return first === void 0 || second !== void 0 ? text3 : first;
-}
+// packages/client/dist/clock.js
+var systemClock = {
+  now: () => Date.now(),
+  sleep: (milliseconds2, signal) => new Promise((resolve, reject) => {
+    if (signal?.aborted) {
+      reject(signal.reason);
+      return;
+    }
+    const stop = () => {
+      clearTimeout(timer);
+      reject(signal.reason);
+    };
+    const timer = setTimeout(() => {
+      signal?.removeEventListener("abort", stop);
+      resolve();
+    }, milliseconds2);
+    signal?.addEventListener("abort", stop, { once: true });
+  })
+};
 
 // packages/client/dist/outbox.js
 async function storedLinks({ store }, prefix2) {
@@ -6050,6 +6043,87 @@ function createWebStore(storage, prefix2 = "paradox:outbox:") {
     delete: async (reference) => storage.removeItem(prefix2 + reference),
     list: async () => Array.from({ length: storage.length }, (_, k) => storage.key(k)).filter((name) => name?.startsWith(prefix2) ?? false).map((name) => read(name)).filter((r) => r !== void 0)
   };
+}
+
+// packages/client/dist/config.js
+var mostNodes = 16;
+function wrong2(field, detail) {
+  return new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field, detail });
+}
+function address(text3, place) {
+  let url;
+  try {
+    url = new URL(text3);
+  } catch {
+    throw wrong2(`nodes[${place}]`, `"${text3}" is not an address of a node; use a URL such as http://127.0.0.1:8080`);
+  }
+  if (url.protocol !== "http:" && url.protocol !== "https:" || url.username !== "" || url.search !== "" || url.hash !== "") {
+    throw wrong2(`nodes[${place}]`, `"${text3}" must be http or https, without user, query and fragment`);
+  }
+  return url.href.replace(/\/+$/, "");
+}
+function milliseconds(field, value, otherwise) {
+  const n = value ?? otherwise;
+  if (!(n > 0 && Number.isFinite(n))) {
+    throw wrong2(field, `${n} must be a number of milliseconds above zero`);
+  }
+  return n;
+}
+function walletPage({ nodes, keyOfNode }) {
+  return keyOfNode === void 0 ? `${nodes[0]}/wallet` : "";
+}
+function settle(config) {
+  const nodes = [...new Set(config.nodes.map(address))];
+  if (nodes.length < 1 || nodes.length > mostNodes) {
+    throw wrong2("nodes", `name 1 to ${mostNodes} nodes`);
+  }
+  if (config.least !== void 0 && !(Number.isSafeInteger(config.least.epoch) && config.least.epoch >= 0)) {
+    throw wrong2("least", "its epoch must be a whole number from 0");
+  }
+  const file = typeof config.network === "string" ? parseNetworkFile(config.network) : config.network;
+  return {
+    nodes,
+    file,
+    network: networkOf(file),
+    least: config.least,
+    store: config.store ?? createMemoryStore(),
+    fetch: config.fetch ?? ((input, init) => globalThis.fetch(input, init)),
+    keyOfNode: config.keyOfNode,
+    clock: config.clock ?? systemClock,
+    answerTimeout: milliseconds("answerTimeout", config.answerTimeout, 1e4),
+    streamTimeout: milliseconds("streamTimeout", config.streamTimeout, 45e3),
+    pollInterval: milliseconds("pollInterval", config.pollInterval, 500),
+    retryWait: milliseconds("retryWait", config.retryWait, 3e5),
+    correctClock: config.correctClock ?? false,
+    onNotice: config.onNotice ?? (() => void 0)
+  };
+}
+
+// packages/client/dist/findlinks.js
+var linkPattern = /(?:#(?:lot|bid):|(?:lot|bid):network=|&bid_nonce=)[\w=&./:-]*/g;
+var linkEnd = /^(?:lot:.*?&sig=[A-Za-z\d]+|bid:.*?&buys=[A-Za-z\d]+(?:\.[A-Za-z\d]{64,})*)/;
+var escapePattern = /(?:%|\\u00|&#x0*)([2-5][\da-f]);?|&#0*(\d\d);/gi;
+function unescaped(text3, depth = 3) {
+  const plain = text3.replace(/&amp;/g, "&").replace(/\\([/_&])/g, "$1").replace(escapePattern, (escape, hex2, decimal3) => {
+    const character = String.fromCharCode(Number(decimal3 ?? `0x${hex2}`));
+    return "#%&-./:;=_".includes(character) ? character : escape;
+  });
+  return depth > 1 ? unescaped(plain, depth - 1) : plain;
+}
+function findLinks(text3) {
+  return (unescaped(text3).match(linkPattern) ?? []).map((match) => {
+    const data = match.replace(/^#/, "");
+    return `#${linkEnd.exec(data)?.[0] ?? data}`;
+  });
+}
+function linksIn(text3) {
+  const found = findLinks(text3);
+  const isBare = found.length === 1 && text3.endsWith(found[0].slice(1)) && !/\s|#.*#/.test(text3);
+  return found.length === 0 || isBare ? [text3] : found;
+}
+function onlyLink(text3, kind) {
+  const [first, second] = new Set(linksIn(text3).filter((link) => link.includes(`#${kind}:`)));
+  return first === void 0 || second !== void 0 ? text3 : first;
 }
 
 // packages/client/dist/standing.js
@@ -6373,7 +6447,7 @@ var Bids = class {
     return BigInt(Math.min(Number(maxAge.default), Math.ceil(Number(maxAge.ask) / 2), Number(day)));
   }
   async page({ page }, q) {
-    const own = `${this.settings.nodes[0]}/wallet`;
+    const own = walletPage(this.settings);
     if (page !== void 0 || !localAddress.test(own)) {
       return (page ?? own).split("#")[0];
     }
@@ -7985,77 +8059,6 @@ function checkCancel(error, id, why) {
     const detail = `${why.detail}; it stays pending until it expires, since its cancel was refused: ${error.context.detail}`;
     throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...error.context, id, code: why.code, field: "", detail, unanimous: false });
   }
-}
-
-// packages/client/dist/clock.js
-var systemClock = {
-  now: () => Date.now(),
-  sleep: (milliseconds2, signal) => new Promise((resolve, reject) => {
-    if (signal?.aborted) {
-      reject(signal.reason);
-      return;
-    }
-    const stop = () => {
-      clearTimeout(timer);
-      reject(signal.reason);
-    };
-    const timer = setTimeout(() => {
-      signal?.removeEventListener("abort", stop);
-      resolve();
-    }, milliseconds2);
-    signal?.addEventListener("abort", stop, { once: true });
-  })
-};
-
-// packages/client/dist/config.js
-var mostNodes = 16;
-function wrong2(field, detail) {
-  return new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field, detail });
-}
-function address(text3, place) {
-  let url;
-  try {
-    url = new URL(text3);
-  } catch {
-    throw wrong2(`nodes[${place}]`, `"${text3}" is not an address of a node; use a URL such as http://127.0.0.1:8080`);
-  }
-  if (url.protocol !== "http:" && url.protocol !== "https:" || url.username !== "" || url.search !== "" || url.hash !== "") {
-    throw wrong2(`nodes[${place}]`, `"${text3}" must be http or https, without user, query and fragment`);
-  }
-  return url.href.replace(/\/+$/, "");
-}
-function milliseconds(field, value, otherwise) {
-  const n = value ?? otherwise;
-  if (!(n > 0 && Number.isFinite(n))) {
-    throw wrong2(field, `${n} must be a number of milliseconds above zero`);
-  }
-  return n;
-}
-function settle(config) {
-  const nodes = [...new Set(config.nodes.map(address))];
-  if (nodes.length < 1 || nodes.length > mostNodes) {
-    throw wrong2("nodes", `name 1 to ${mostNodes} nodes`);
-  }
-  if (config.least !== void 0 && !(Number.isSafeInteger(config.least.epoch) && config.least.epoch >= 0)) {
-    throw wrong2("least", "its epoch must be a whole number from 0");
-  }
-  const file = typeof config.network === "string" ? parseNetworkFile(config.network) : config.network;
-  return {
-    nodes,
-    file,
-    network: networkOf(file),
-    least: config.least,
-    store: config.store ?? createMemoryStore(),
-    fetch: config.fetch ?? ((input, init) => globalThis.fetch(input, init)),
-    keyOfNode: config.keyOfNode,
-    clock: config.clock ?? systemClock,
-    answerTimeout: milliseconds("answerTimeout", config.answerTimeout, 1e4),
-    streamTimeout: milliseconds("streamTimeout", config.streamTimeout, 45e3),
-    pollInterval: milliseconds("pollInterval", config.pollInterval, 500),
-    retryWait: milliseconds("retryWait", config.retryWait, 3e5),
-    correctClock: config.correctClock ?? false,
-    onNotice: config.onNotice ?? (() => void 0)
-  };
 }
 
 // packages/client/dist/events.js
@@ -9703,7 +9706,7 @@ function createParadoxClient(config) {
     events: (options) => readEvents(settings, nodes, options?.signal),
     wallet: (key, options) => wallet(settings, nodes, parseKey(key), options ?? {}),
     payments: (filter, options) => findPayments(settings, nodes, { ...filter, to: parseKey(filter.to) }, options?.signal),
-    requestPayment: ({ page = `${settings.nodes[0]}/wallet`, ...input }) => {
+    requestPayment: ({ page = walletPage(settings), ...input }) => {
       const request = checkRequest(network, input);
       return { ...request, link: formatRequestLink(network, page, request), paid: (options) => waitForPayment(settings, nodes, request, options) };
     },

@@ -13,6 +13,7 @@ import type { BidStatus, NonceView } from './bidstatus.js';
 import type { Abortable } from './client.js';
 import { Closing } from './closing.js';
 import type { Closed, Sale } from './closing.js';
+import { walletPage } from './config.js';
 import type { Settings } from './config.js';
 import { linksIn, onlyLink } from './findlinks.js';
 import type { Intents } from './intents.js';
@@ -371,7 +372,7 @@ export class Bids {
   }
 
   private async page({ page }: { readonly page?: string }, q: Inquiry): Promise<string> {
-    const own = `${this.settings.nodes[0]}/wallet`;
+    const own = walletPage(this.settings);
     if (page !== undefined || !localAddress.test(own)) {
       return (page ?? own).split('#')[0]!;
     }

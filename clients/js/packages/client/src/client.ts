@@ -11,7 +11,7 @@ import { Bids } from './bids.js';
 import type { BidCalls } from './bids.js';
 import { charge } from './charge.js';
 import type { Charge, ChargeWish } from './charge.js';
-import { settle } from './config.js';
+import { settle, walletPage } from './config.js';
 import type { ParadoxClientConfig, Settings } from './config.js';
 import { readEvents } from './events.js';
 import type { NetworkEvent } from './events.js';
@@ -264,7 +264,7 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
     events: (options) => readEvents(settings, nodes, options?.signal),
     wallet: (key, options) => wallet(settings, nodes, parseKey(key), options ?? {}),
     payments: (filter, options) => findPayments(settings, nodes, { ...filter, to: parseKey(filter.to) }, options?.signal),
-    requestPayment: ({ page = `${settings.nodes[0]}/wallet`, ...input }) => {
+    requestPayment: ({ page = walletPage(settings), ...input }) => {
       const request = checkRequest(network, input);
       return { ...request, link: formatRequestLink(network, page, request), paid: <S extends PaidState>(options?: PaidOptions<S>) => waitForPayment(settings, nodes, request, options) };
     },

@@ -98,6 +98,11 @@ function milliseconds(field: string, value: number | undefined, otherwise: numbe
   return n;
 }
 
+/** Returns the default page of links. Through the peers there is none, and a node that nobody chose must not name one. */
+export function walletPage({ nodes, keyOfNode }: Settings): string {
+  return keyOfNode === undefined ? `${nodes[0]}/wallet` : '';
+}
+
 /** Checks a config and fills in what it leaves out. */
 export function settle(config: ParadoxClientConfig): Settings {
   const nodes = [...new Set(config.nodes.map(address))];
