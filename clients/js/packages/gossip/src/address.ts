@@ -23,3 +23,13 @@ export function keyAt(address: string): Key | undefined {
 export function isPrivate(address: string): boolean {
   return privateAddress.test(address);
 }
+
+/** Reports whether an address stands for those in a domain's TXT records. */
+export function isDomain(address: string): boolean {
+  return address.startsWith('/dnsaddr/');
+}
+
+/** Reports whether an address has one of the transports of browsers. */
+export function isForPages(address: string): boolean {
+  return /\/(wss?|webtransport|webrtc-direct)\//.test(address);
+}

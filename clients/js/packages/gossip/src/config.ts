@@ -3,7 +3,7 @@ import type { Key, Network, NetworkFile } from '@phantom-paradox/core';
 import { multiaddr } from '@multiformats/multiaddr';
 import type { Multiaddr } from '@multiformats/multiaddr';
 
-import { keyAt } from './address.js';
+import { isDomain, isForPages, keyAt } from './address.js';
 import type { Transports } from './host.js';
 import { Members, pageStorage } from './members.js';
 import type { AddressStorage } from './members.js';
@@ -37,6 +37,8 @@ export interface Settings {
   /** The start of the names of all topics and protocols of the network. */
   readonly prefix: string;
   readonly targets: readonly Target[];
+  /** The file's domains, which are skipped. */
+  readonly domains: readonly string[];
   readonly members: Members | undefined;
   readonly transports: Transports;
   readonly dialTimeout: number;
@@ -45,6 +47,11 @@ export interface Settings {
 
 // One node is enough to reach all. More only cost connections, which nodes limit.
 const mostNodes = 16;
+// How many of them stay free for the file's other peers, which may be the only ones that serve wallets.
+const reservedForOthers = 4;
+
+/** Why a domain in the bootstrap list gives no node. A page cannot read TXT records. */
+export const domainSkipped = 'JavaScript does not look up the peers of a domain';
 
 function wrong(field: string, detail: string): Error {
   return new ParadoxError(PARADOX_ERROR__GOSSIP__INVALID_CONFIG, { field, detail });
@@ -83,10 +90,17 @@ function parseTargets(field: string, list: readonly string[]): Target[] {
 
 /** Returns the nodes of a file and those learned before, members first. It skips what it cannot dial, such as a domain. */
 function targetsOf(file: NetworkFile, learned: readonly string[]): Target[] {
-  const members = learned.length > 0 ? learned.map(keyAt) : file.members.map((m) => m.key);
-  const rank = ({ key }: Target): number => (members.includes(key) ? 0 : 1);
+  const keys = learned.length > 0 ? learned.map(keyAt) : file.members.map((m) => m.key);
   const list = [...new Set([...file.bootstrap, ...learned])].filter((address) => keyAt(address) !== undefined);
-  return parseTargets('network.bootstrap', list).sort((a, b) => rank(a) - rank(b)).slice(0, mostNodes);
+  const all = parseTargets('network.bootstrap', list);
+  if (all.length > mostNodes) {
+    const rank = ({ addresses }: Target): number => (addresses.map(String).some(isForPages) ? 0 : 1);
+    all.sort((a, b) => rank(a) - rank(b));
+  }
+
+  const members = all.filter(({ key }) => keys.includes(key));
+  const others = all.filter(({ key }) => !keys.includes(key));
+  return [...members.slice(0, mostNodes - Math.min(others.length, reservedForOthers)), ...others].slice(0, mostNodes);
 }
 
 /** Checks a config and fills in what it leaves out. */
@@ -100,6 +114,10 @@ export function settle(config: GossipConfig): Settings {
   const storage = named ? undefined : config.storage ?? pageStorage();
   const members = storage && new Members(file, storage);
   const targets = named ? parseTargets('addresses', config.addresses) : targetsOf(file, members?.addresses ?? []);
+  const domains = named ? [] : file.bootstrap.filter((address) => isDomain(address) && keyAt(address) === undefined);
+  if (targets.length < 1 && domains.length > 0) {
+    throw wrong('addresses', `the network file lists only ${domains.join(', ')}, and ${domainSkipped}: name some nodes`);
+  }
   if (targets.length < 1 || targets.length > mostNodes) {
     throw wrong('addresses', named ? `name 1 to ${mostNodes} nodes` : 'the network file lists no address of a node: name some');
   }
@@ -113,6 +131,7 @@ export function settle(config: GossipConfig): Settings {
     network,
     prefix: `/paradox/${network.name}/${encodeHex(keyBytes(network.hash)).slice(0, 16)}`,
     targets,
+    domains,
     members,
     transports,
     dialTimeout: milliseconds('dialTimeout', config.dialTimeout, 10_000),

@@ -2,17 +2,24 @@ import { identify } from '@libp2p/identify';
 import type { Identify } from '@libp2p/identify';
 import { noise } from '@libp2p/noise';
 import { yamux } from '@libp2p/yamux';
+import type { Multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
 import type { Libp2p, Libp2pOptions } from 'libp2p';
 
 /** The ways in which this runtime can reach nodes. */
 export type Transports = NonNullable<Libp2pOptions['transports']>;
 
+/** The part of libp2p's transport manager that dials one address, without the queue that joins all dials of a peer. */
+interface TransportManager {
+  dial: (address: Multiaddr, options: { signal: AbortSignal }) => Promise<Connection>;
+  dialTransportForMultiaddr: (address: Multiaddr) => unknown;
+}
+
 /** A libp2p host that publishes. It listens nowhere, subscribes to nothing and relays nothing. */
-export type Host = Libp2p<{ identify: Identify }>;
+export type Host = Libp2p<{ identify: Identify; direct: { transports: TransportManager } }>;
 
 /** A connection to a node. */
-export type Connection = ReturnType<Host['getConnections']>[number];
+export type Connection = ReturnType<Libp2p['getConnections']>[number];
 
 /** A stream on a connection. */
 export type Stream = Awaited<ReturnType<Connection['newStream']>>;
@@ -27,6 +34,7 @@ export function createHost(transports: Transports): Promise<Host> {
     connectionGater: { denyDialMultiaddr: () => false },
     services: {
       identify: identify({ runOnConnectionOpen: false }), // Link does it, and needs the result
+      direct: ({ transportManager }: { transportManager: TransportManager }) => ({ transports: transportManager }),
     },
   });
 }

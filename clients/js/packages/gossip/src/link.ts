@@ -1,6 +1,7 @@
 import { keyFromBytes } from '@phantom-paradox/core';
 
 import type { Settings, Target } from './config.js';
+import { dialFirst, undialable } from './dial.js';
 import { hasProtocol } from './has.js';
 import type { Connection, Host, Stream } from './host.js';
 import { gossipProtocol, writeMessages } from './message.js';
@@ -8,9 +9,6 @@ import { until, within } from './time.js';
 
 // The part of `dialTimeout` in which an open connection must accept a stream. After that, it counts as dead.
 const livenessShare = 0.3;
-
-/** The reason of a node whose transports this runtime lacks. */
-export const undialable = 'it has no address that can be dialled from here';
 
 /** A Link is the connection to one node. It dials when it is used, and replaces a connection that has died. */
 export class Link {
@@ -126,7 +124,7 @@ export class Link {
     const { prefix, dialTimeout } = this.settings;
     let connection: Connection | undefined;
     try {
-      connection = await this.host.dial([...addresses], { signal });
+      connection = await until(dialFirst(this.host, addresses, signal), signal);
       const { protocols } = await this.host.services.identify.identify(connection, { signal });
       const proven = connection.remotePeer.publicKey?.raw;
       if (!protocols.includes(hasProtocol(prefix)) || proven === undefined || keyFromBytes(proven) !== key) {

@@ -1,6 +1,7 @@
 import { PARADOX_ERROR__GOSSIP__CLOSED, PARADOX_ERROR__GOSSIP__NO_NODE, ParadoxError } from '@phantom-paradox/core';
 import type { IntentId } from '@phantom-paradox/core';
 
+import { domainSkipped } from './config.js';
 import type { Settings } from './config.js';
 import { askHas, hasProtocol } from './has.js';
 import type { Host } from './host.js';
@@ -110,6 +111,7 @@ export class Nodes {
 
   private noNode(): Error {
     const attempts = this.states().map(({ peer, reason }) => ({ node: peer, reason: reason ?? 'it hung up' }));
+    attempts.push(...this.settings.domains.map((node) => ({ node, reason: domainSkipped })));
     return new ParadoxError(PARADOX_ERROR__GOSSIP__NO_NODE, { attempts });
   }
 }

@@ -2,10 +2,10 @@ import { decodeIntentList, encodeIntentList } from '@phantom-paradox/core';
 import type { Key } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
+import { undialable } from './dial.js';
 import type { Stream } from './host.js';
 import { exchange } from './http.js';
 import type { Outgoing } from './http.js';
-import { undialable } from './link.js';
 import type { Link } from './link.js';
 import type { Nodes } from './nodes.js';
 import { Slots } from './slots.js';

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { test } from 'node:test';
 
-import { generateKeyPairFromSeed } from '@libp2p/crypto/keys';
+import { generateKeyPairFromSeed, publicKeyFromRaw } from '@libp2p/crypto/keys';
 import { identify } from '@libp2p/identify';
 import { noise } from '@libp2p/noise';
 import { tcp } from '@libp2p/tcp';
@@ -16,7 +16,9 @@ import { connectGossip } from '@phantom-paradox/gossip/node';
 import { createLibp2p } from 'libp2p';
 
 import { load } from '../../core/test/vectors.js';
+import { settle } from '../dist/config.js';
 import { exchange } from '../dist/http.js';
+import { Members } from '../dist/members.js';
 import { encodeMessage } from '../dist/message.js';
 
 const { file, prefix } = load('docs/spec/vectors/network.json');
@@ -25,6 +27,14 @@ const wallet = core.createKeypairSigner(new Uint8Array(32).fill(7));
 const stranger = 9; // The seeds 1 to 4 are the members'.
 const list = await Promise.all([1n, 2n].map((nonce) => core.signIntent(network, wallet, core.createPayIntent(network,
   { from: wallet.address, nonce, created: 1_800_000_000n, to: file.fee_owner, mint: 'USDC', amount: 1n }))));
+
+/** Returns the peer ID of a member's key. */
+const peerOf = (key) => publicKeyFromRaw(core.keyBytes(key)).toString();
+
+function memoryStorage () {
+  const kept = new Map();
+  return { getItem: (name) => kept.get(name) ?? null, setItem: (name, text) => kept.set(name, text) };
+}
 
 const http = (body, status = 200) => `HTTP/1.0 ${status} X\r\n\r\n${JSON.stringify(body)}`;
 const told = (bootstrap = []) => http({
@@ -98,11 +108,59 @@ test('only different members agree', async (t) => {
 test('a wallet learns members, and no stranger', async (t) => {
   const [member, other] = await Promise.all([2, stranger].map((seed) => startNode(t, seed, () => told())));
   const first = await startNode(t, 1, () => told([other.address, member.address, 7, 'junk']));
-  const kept = new Map();
-  const storage = { getItem: (name) => kept.get(name) ?? null, setItem: (name, text) => kept.set(name, text) };
+  const storage = memoryStorage();
 
   await (await connectTo(t, [first], { storage })).ask('/api/network');
   assert.deepEqual((await connectTo(t, [], { storage })).nodes(), [{ peer: member.host.peerId.toString(), connected: true }]);
+});
+
+test('after a restart, a former member cannot bring its committee back', () => {
+  const { network: founded, epochs, members } = load('docs/spec/vectors/committees.json');
+  const storage = memoryStorage();
+  // The vector's code hash and cluster are zero, which no file may have.
+  const parsed = core.parseNetworkFile(JSON.stringify({ ...founded, code_hash: file.code_hash, cluster: file.cluster }));
+  const start = () => new Members({ ...parsed, codeHash: founded.code_hash, cluster: founded.cluster }, storage);
+  const [current, former] = [members[0], founded.members[0]].map(({ key }) => `/dns4/a.invalid/tcp/1/p2p/${peerOf(key)}`);
+
+  start().learn(undefined, JSON.stringify({ epochs, bootstrap: [current] }));
+  start().learn(undefined, JSON.stringify({ epochs: [], bootstrap: [former] }));
+  assert.deepEqual(start().addresses, [current]);
+});
+
+test('a large committee displaces neither the other peers nor the addresses for pages', () => {
+  const keys = Array.from({ length: 21 }, (_, k) => core.createKeypairSigner(new Uint8Array(32).fill(k + 1)).address);
+  const members = keys.slice(0, 20).map((key, k) => ({ ...file.members[0], name: `m${k}`, key }));
+  const bootstrap = keys.map((key, k) => `/dns4/a.invalid/tcp/1${k === 19 ? '/tls/ws' : ''}/p2p/${peerOf(key)}`);
+
+  const { targets } = settle({ network: { ...core.parseNetworkFile(JSON.stringify(file)), members, bootstrap } });
+  assert.deepEqual([targets.length, targets[0].key, targets.at(-1).key], [16, keys[19], keys[20]]);
+});
+
+test('silent addresses of a node do not hide the one that answers', async (t) => {
+  const node = await startNode(t, 1, http);
+  const former = await Promise.all([1, 2].map(async () => {
+    const silent = createServer((socket) => socket.on('error', () => {}).resume()).listen(0, '127.0.0.1');
+    t.after(() => silent.close());
+    await once(silent, 'listening');
+    return { address: node.address.replace(/tcp\/\d+/, `tcp/${silent.address().port}`) };
+  }));
+
+  assert.equal(await (await connectTo(t, [...former, node])).ask('/moved'), '/moved');
+});
+
+test('a skipped domain is named if no node is reached', async (t) => {
+  const gone = await startNode(t, 1);
+  await gone.host.stop();
+  for (const nodes of [[], [gone]]) {
+    await assert.rejects(connectTo(t, nodes), /seeds\.invalid.*does not look up/);
+  }
+});
+
+test('a link names no peer as its page', async (t) => {
+  const { client } = await connectTo(t, [await startNode(t, 1)]);
+  const request = { to: wallet.address, mint: 'USDC', amount: 1n, reference: 'order 7' };
+  assert.match(client.requestPayment(request).link, /^#pay:/);
+  assert.match(client.requestPayment({ ...request, page: 'https://a.example/' }).link, /^https:..a.example.#pay:/);
 });
 
 test('of many requests at once, three wait and all are answered', async (t) => {
