@@ -3,7 +3,7 @@ import type { IntentId, SignedIntent } from '@phantom-paradox/core';
 import { createBundle } from './bundle.js';
 import { settle } from './config.js';
 import type { GossipConfig } from './config.js';
-import { createHost } from './host.js';
+import { createHost, stopHost } from './host.js';
 import type { Transports } from './host.js';
 import { Nodes } from './nodes.js';
 import type { GossipNode } from './nodes.js';
@@ -54,7 +54,7 @@ export async function openGossip(transports: Transports, config: GossipConfig, o
   const host = await createHost([...transports, ...settings.transports]);
   const nodes = new Nodes(settings, host);
   let closing: Promise<void> | undefined;
-  const close = (): Promise<void> => (closing ??= nodes.close().then(() => host.stop()));
+  const close = (): Promise<void> => (closing ??= nodes.close().then(() => stopHost(host)));
 
   try {
     await nodes.connect(patience, options?.signal);

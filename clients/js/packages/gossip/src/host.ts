@@ -6,6 +6,9 @@ import type { Multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
 import type { Libp2p, Libp2pOptions } from 'libp2p';
 
+// How long a host may take to close its connections, in milliseconds.
+const stopTime = 2_000;
+
 /** The ways in which this runtime can reach nodes. */
 export type Transports = NonNullable<Libp2pOptions['transports']>;
 
@@ -37,4 +40,14 @@ export function createHost(transports: Transports): Promise<Host> {
       direct: ({ transportManager }: { transportManager: TransportManager }) => ({ transports: transportManager }),
     },
   });
+}
+
+/**
+ * Stops a host. libp2p waits with timers that do not keep Node running, so without this one a program could end with
+ * exit code 13 after its payment has settled.
+ */
+export async function stopHost(host: Host): Promise<void> {
+  let timer: ReturnType<typeof setTimeout>;
+  const late = new Promise((resolve) => { timer = setTimeout(resolve, stopTime); });
+  await Promise.race([host.stop(), late]).finally(() => clearTimeout(timer));
 }

@@ -1,9 +1,11 @@
 // The transport against libp2p hosts with scripted answers. test/peers.test.js of the workspace has real nodes.
 import './node20.js';
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { test } from 'node:test';
+import { promisify } from 'node:util';
 
 import { generateKeyPairFromSeed, publicKeyFromRaw } from '@libp2p/crypto/keys';
 import { identify } from '@libp2p/identify';
@@ -211,4 +213,21 @@ test('an answer reads the same however it is cut, and a damaged one ends its str
     assert.ok(ended, `the stream of ${bytes.toString('hex')} is open`);
     if (!damaged) assert.deepEqual(got, [429, '7', 'b\r\n\r\nody']);
   }
+});
+
+test('a program outlasts a close during which libp2p has no socket left', async (t) => {
+  const { address } = await startNode(t, 1);
+  // This transport waits as libp2p does for a connection: with a timer that does not keep Node running.
+  const program = `import './node20.js';
+    const { once } = await import('node:events');
+    const { connectGossip } = await import('@phantom-paradox/gossip/node');
+    const slow = () => ({
+      [Symbol.toStringTag]: 'slow', dialFilter: () => [], start () {}, stop: () => once(AbortSignal.timeout(300), 'abort'),
+    });
+    await (await connectGossip({ network: process.argv[1], transports: [slow] })).close();
+    console.log('closed');`;
+
+  const args = ['--input-type=module', '--eval', program, JSON.stringify({ ...file, bootstrap: [address] })];
+  const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: new URL('.', import.meta.url) });
+  assert.equal(stdout, 'closed\n');
 });
