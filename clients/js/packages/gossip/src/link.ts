@@ -106,7 +106,7 @@ export class Link {
         if (!late.aborted && connection.status === 'open') {
           throw error;
         }
-        connection.abort(error as Error);
+        this.giveUp(connection, error as Error);
         return undefined;
       }
     });
@@ -117,6 +117,14 @@ export class Link {
       opening.then((stream) => stream?.abort(error as Error), () => undefined);
       throw error;
     }
+  }
+
+  /** Ends a connection after the microtasks in which yamux announces new streams. An error in those ends the process. */
+  private giveUp(connection: Connection, cause: Error): void {
+    if (this.connection === connection) {
+      this.connection = undefined;
+    }
+    Promise.resolve().then(() => connection.abort(cause)).catch(() => undefined); // It may have ended meanwhile.
   }
 
   private async dial(signal: AbortSignal): Promise<Connection> {

@@ -19,7 +19,9 @@ import { createLibp2p } from 'libp2p';
 
 import { load } from '../../core/test/vectors.js';
 import { settle } from '../dist/config.js';
+import { createHost, stopHost } from '../dist/host.js';
 import { exchange } from '../dist/http.js';
+import { Link } from '../dist/link.js';
 import { Members } from '../dist/members.js';
 import { encodeMessage } from '../dist/message.js';
 
@@ -230,4 +232,24 @@ test('a program outlasts a close during which libp2p has no socket left', async 
   const args = ['--input-type=module', '--eval', program, JSON.stringify({ ...file, bootstrap: [address] })];
   const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: new URL('.', import.meta.url) });
   assert.equal(stdout, 'closed\n');
+});
+
+// yamux announces a new stream in a microtask, where an error ends the process.
+test('no stream is opened on a connection that is being given up', async (t) => {
+  const { address } = await startNode(t, 1, http);
+  const settings = settle({ network: JSON.stringify({ ...file, bootstrap: [address] }) });
+  const host = await createHost([tcp()]);
+  t.after(() => stopHost(host));
+
+  for (let delay = 0; delay < 5; delay++) {
+    const closing = new AbortController();
+    const link = new Link(settings.targets[0], settings, host, closing.signal);
+    const open = () => assert.rejects(link.open(`${prefix}/api/1`, closing.signal), { name: 'AbortError' });
+    await link.connect();
+
+    const first = open();
+    closing.abort();
+    for (let k = 0; k < delay; k++) await undefined;
+    await Promise.all([first, open()]);
+  }
 });
