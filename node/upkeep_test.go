@@ -307,6 +307,11 @@ func TestAnOutboxSignsOnlyWhatItsCallerHasAllowed(t *testing.T) {
 		}
 
 		s.check(submit(box, pay))
+
+		// An owner's signing function then serves the plain calls of its key.
+		s.check(box.Owner(s.file, sign).Send(s.context(), s.rawAsk(0, 4, 1).Intent).Err)
+		s.useNonces(0, 0)
+		s.check(submit(box, pay))
 	})
 }
 

@@ -42,7 +42,12 @@ func Example() {
 		return intent.Sign(key, net, *payment)
 	}
 
-	result, err := outbox.Submit(ctx, "invoice 17", wallet, wallet, sign)
+	// With upkeep, an unsold ask of the wallet cannot use up its nonces.
+	upkeep := client.Upkeep{File: file, Sign: func(i *intent.Intent) (*intent.Signed, error) {
+		return intent.Sign(key, net, *i)
+	}}
+
+	result, err := outbox.WithUpkeep(upkeep).Submit(ctx, "invoice 17", wallet, wallet, sign)
 	if err != nil {
 		log.Fatal(err)
 	}

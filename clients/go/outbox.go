@@ -56,6 +56,9 @@ type outboxState struct {
 	// inspected has, by key, the oldest unused nonce at the time of its last early upkeep.
 	inspected map[nonceKey]uint64
 
+	// owners has, by nonceKey, the view of the Owner that has last submitted with a key.
+	owners sync.Map
+
 	// mu guards the fields below, and is held while a wish is drafted or signed.
 	mu sync.Mutex
 	// busy has the names of the records that a call works on. The channel is closed when it returns.
@@ -158,6 +161,8 @@ func (o *Outbox) Close() error {
 // It is also called for a known reference: other content is [ErrReferenceConflict], and of equal
 // content the first intent is sent. With [ErrUncertain], the result has the node's answer, if any.
 // Its field Resumed reports whether it is the result of an earlier call.
+//
+// sign cannot sign a cancel, so a key that also has asks needs [Outbox.WithUpkeep] or an [Outbox.Owner].
 func (o *Outbox) Submit(
 	ctx context.Context, reference string, wallet, signer intent.Key, sign func(nonce uint64) (*intent.Signed, error),
 ) (*Result, error) {
@@ -195,7 +200,7 @@ func (o *Outbox) SubmitAll(ctx context.Context, n *intent.Network, wishes []Wish
 	o.runJobs(ctx, n, jobs)
 
 	for key, own := range byKey(jobs) {
-		o.upkeepAfter(ctx, n, key, own)
+		o.viewForUpkeep(key, own).upkeepAfter(ctx, n, key, own)
 	}
 
 	out := make([]Sent, len(wishes))

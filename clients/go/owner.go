@@ -28,6 +28,7 @@ type Owner struct {
 }
 
 // Owner returns an owner that submits through the outbox, with [Upkeep]. It logs standing prices with [log/slog.Warn].
+// Once it has submitted an intent, sign also serves the upkeep for a plain [Outbox.Submit] that an ask blocks.
 func (o *Outbox) Owner(f *network.File, sign func(*intent.Intent) (*intent.Signed, error)) *Owner {
 	o = o.signingWith(f, sign)
 	warn := func(ctx context.Context, seller intent.Key, p Price) {
@@ -35,6 +36,8 @@ func (o *Outbox) Owner(f *network.File, sign func(*intent.Intent) (*intent.Signe
 	}
 
 	submit := func(ctx context.Context, reference string, i intent.Intent) Sent {
+		o.owners.Store(nonceKey{wallet: i.From, signer: i.SigningKey()}, o)
+
 		w := Wish{Reference: reference, Wallet: i.From, Signer: i.SigningKey(), Sign: sign}
 		w.Draft = func(nonce uint64) (*intent.Intent, error) {
 			i.Nonce = nonce

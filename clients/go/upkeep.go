@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -80,6 +81,33 @@ func (o *Outbox) signingWith(f *network.File, sign func(*intent.Intent) (*intent
 	return o.WithUpkeep(u)
 }
 
+// viewForUpkeep returns the view of a key's [Owner] if an ask may have blocked jobs without upkeep, and otherwise o.
+func (o *Outbox) viewForUpkeep(key nonceKey, jobs []*job) *Outbox {
+	stored, _ := o.owners.Load(key)
+	view, ok := stored.(*Outbox)
+	blockedByAsk := func(j *job) bool {
+		return j.window != nil && errors.Is(j.Err, ErrNonceWindowFull) && o.askInTheWay(j.window) != nil
+	}
+
+	if ok && o.upkeep == nil && slices.ContainsFunc(jobs, blockedByAsk) {
+		return view
+	}
+
+	return o
+}
+
+// askInTheWay returns an error if an ask holds the oldest nonce of a window, or may hold it.
+func (o *Outbox) askInTheWay(w *Nonce) error {
+	switch i := o.heldIntent(nonceKey{wallet: w.Wallet, signer: w.Signer, nonce: w.Floor + 1}); {
+	case i == nil && w.Wallet == w.Signer:
+		return fmt.Errorf("if an unsold ask holds the nonce %d, cancel it, or use Outbox.WithUpkeep", w.Floor+1)
+	case i != nil && i.Kind == intent.Ask:
+		return fmt.Errorf("the ask for %s holds the nonce %d; cancel it, or use Outbox.WithUpkeep", i.Item, i.Nonce)
+	}
+
+	return nil
+}
+
 // upkeepAfter performs the upkeep that the jobs of a key call for, and repeats those that have found no nonce.
 func (o *Outbox) upkeepAfter(ctx context.Context, n *intent.Network, key nonceKey, jobs []*job) {
 	jobs = only(jobs, func(j *job) bool { return j.window != nil })
@@ -111,20 +139,14 @@ func (o *Outbox) upkeepAfter(ctx context.Context, n *intent.Network, key nonceKe
 	}
 }
 
-// makeRoomFor frees a nonce for a job. Without upkeep, it only returns an error if an ask of the outbox is the cause.
+// makeRoomFor frees a nonce for a job. Without upkeep, it only returns an error if an ask may be the cause.
 func (o *Outbox) makeRoomFor(ctx context.Context, key nonceKey, j *job) error {
-	oldest := nonceKey{wallet: key.wallet, signer: key.signer, nonce: j.window.Floor + 1}
-
 	if o.upkeep == nil {
-		if i := o.heldIntent(oldest); i != nil && i.Kind == intent.Ask {
-			return fmt.Errorf("the ask for %s holds the nonce %d; cancel it, or use Outbox.WithUpkeep", i.Item, i.Nonce)
-		}
-
-		return nil
+		return o.askInTheWay(j.window)
 	}
 
 	o.mu.Lock()
-	draft, err := j.Draft(oldest.nonce)
+	draft, err := j.Draft(j.window.Floor + 1)
 	o.mu.Unlock()
 
 	if err != nil {
