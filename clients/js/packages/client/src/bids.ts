@@ -204,7 +204,11 @@ export class Bids {
     if (w.lot !== undefined && (w.item ?? w.mint ?? w.lifetime) !== undefined) {
       throw wrongArgument('lot', 'it sets the item, the mint and the lifetime');
     }
-    const placed = await (w.lot === undefined ? q.openingTime(String(w.item)) : q.now());
+
+    // A clock that is behind the lot's opening may also be behind the seller's last sale.
+    const lot = w.lot === undefined ? undefined : this.lotIn(w.lot);
+    const now = await q.now();
+    const placed = lot !== undefined && now >= lot.opened ? now : await q.openingTime(lot?.item ?? String(w.item));
     const terms = w.lot === undefined ? await this.directTerms(w, placed, q) : this.lotIn(w.lot);
     const draft = { bidder: parseKey(w.from ?? w.signer.address), signer: w.signer.address, amount: parseAmount(w.amount, mintOf(network, terms.mint)), placed };
     checkOffer(network, terms, draft);
