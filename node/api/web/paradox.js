@@ -4911,7 +4911,7 @@ function checkWish(settings, wish, optional2, options) {
     if (stops) {
       throw error;
     }
-    settings.onNotice({ node: "", error });
+    settings.onWarning({ node: "", error });
   };
   for (const meant of optional2.filter((name) => given[name] === void 0)) {
     const guards = guardsMoney.includes(meant);
@@ -6095,6 +6095,7 @@ function settle(config) {
     pollInterval: milliseconds("pollInterval", config.pollInterval, 500),
     retryWait: milliseconds("retryWait", config.retryWait, 3e5),
     correctClock: config.correctClock ?? false,
+    onWarning: config.onNotice ?? (({ error }) => console.warn(`paradox: ${error.message}`)),
     onNotice: config.onNotice ?? (() => void 0)
   };
 }
@@ -6173,7 +6174,7 @@ async function standingPrices(q, wallet2, next, known = []) {
 async function warnOfStanding(q, wallet2, next, known) {
   const standing2 = await standingPrices(q, wallet2, next, known).catch(() => []);
   if (standing2.length > 0) {
-    q.settings.onNotice({ node: "", error: new Error(standing2.map((s) => s.warning).join("; ")), standing: standing2 });
+    q.settings.onWarning({ node: "", error: new Error(standing2.map((s) => s.warning).join("; ")), standing: standing2 });
   }
   return standing2;
 }
@@ -6293,7 +6294,9 @@ var Bids = class {
     if (w.lot !== void 0 && (w.item ?? w.mint ?? w.lifetime) !== void 0) {
       throw wrongArgument("lot", "it sets the item, the mint and the lifetime");
     }
-    const placed = await (w.lot === void 0 ? q.openingTime(String(w.item)) : q.now());
+    const lot = w.lot === void 0 ? void 0 : this.lotIn(w.lot);
+    const now = await q.now();
+    const placed = lot !== void 0 && now >= lot.opened ? now : await q.openingTime(lot?.item ?? String(w.item));
     const terms = w.lot === void 0 ? await this.directTerms(w, placed, q) : this.lotIn(w.lot);
     const draft = { bidder: parseKey(w.from ?? w.signer.address), signer: w.signer.address, amount: parseAmount(w.amount, mintOf(network, terms.mint)), placed };
     checkOffer(network, terms, draft);
@@ -7598,7 +7601,7 @@ var Keeper = class {
     const { id, intent, successor, reason } = displaced;
     const end = successor === void 0 ? `has ended: ${reason}` : `is on offer again as ${successor}`;
     const error = new Error(`${describeResting(id, intent)} was cancelled to free the key's nonces, and ${end}`);
-    this.inquiry.settings.onNotice({ node: "", error, displaced });
+    this.inquiry.settings.onWarning({ node: "", error, displaced });
   }
 };
 

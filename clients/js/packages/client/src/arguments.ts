@@ -95,7 +95,7 @@ export function checkWish(settings: Settings, wish: object, optional: readonly s
     if (stops) {
       throw error;
     }
-    settings.onNotice({ node: '', error });
+    settings.onWarning({ node: '', error });
   };
 
   for (const meant of optional.filter((name) => given[name] === undefined)) {

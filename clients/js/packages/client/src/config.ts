@@ -46,6 +46,7 @@ export interface ParadoxClientConfig {
   readonly retryWait?: number;
   /** Fills in times by the nodes' clocks where this machine's is wrong. By default a wrong clock is an error. */
   readonly correctClock?: boolean;
+  /** Without it, only standing prices, displaced offers and ignored fields are reported, to `console.warn`. */
   readonly onNotice?: (notice: Notice) => void;
 }
 
@@ -68,6 +69,7 @@ export interface Settings {
   readonly retryWait: number;
   readonly correctClock: boolean;
   readonly onNotice: (notice: Notice) => void;
+  readonly onWarning: (notice: Notice) => void;
 }
 
 // More would only make a failure slower to report.
@@ -127,6 +129,7 @@ export function settle(config: ParadoxClientConfig): Settings {
     pollInterval: milliseconds('pollInterval', config.pollInterval, 500),
     retryWait: milliseconds('retryWait', config.retryWait, 300_000),
     correctClock: config.correctClock ?? false,
+    onWarning: config.onNotice ?? (({ error }) => console.warn(`paradox: ${error.message}`)),
     onNotice: config.onNotice ?? (() => undefined),
   };
 }

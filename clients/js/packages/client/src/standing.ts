@@ -81,7 +81,7 @@ export async function standingPrices(q: Inquiry, wallet: Key, next: Price, known
 export async function warnOfStanding(q: Inquiry, wallet: Key, next: Price, known?: readonly Bid[]): Promise<StandingPrice[]> {
   const standing = await standingPrices(q, wallet, next, known).catch(() => []);
   if (standing.length > 0) {
-    q.settings.onNotice({ node: '', error: new Error(standing.map((s) => s.warning).join('; ')), standing });
+    q.settings.onWarning({ node: '', error: new Error(standing.map((s) => s.warning).join('; ')), standing });
   }
   return standing;
 }

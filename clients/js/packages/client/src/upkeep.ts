@@ -344,6 +344,6 @@ export class Keeper {
     const { id, intent, successor, reason } = displaced;
     const end = successor === undefined ? `has ended: ${reason}` : `is on offer again as ${successor}`;
     const error = new Error(`${describeResting(id, intent)} was cancelled to free the key's nonces, and ${end}`);
-    this.inquiry.settings.onNotice({ node: '', error, displaced });
+    this.inquiry.settings.onWarning({ node: '', error, displaced });
   }
 }

@@ -92,6 +92,17 @@ test('a member that resembles an optional one is ignored with a notice', async (
   }
 });
 
+test('warnings go to the console if there is no onNotice', async (t) => {
+  const { mock } = t.mock.method(console, 'warn', () => {});
+  const clock = fakeClock();
+  const nodes = fakeNodes(['a'], clock);
+  const client = createParadoxClient({ nodes: nodes.addresses, network: file, fetch: nodes.fetch, clock });
+
+  await client.ask({ ...price, item: 'axe', amount: '1', buyer: ben.address });
+  await client.ask({ ...price, item: 'axe' });
+  assert.match(mock.calls.map((call) => call.arguments[0]).join(), /use to.*a cheaper ask/s);
+});
+
 test('an ask warns of a cheaper one that stays open', async () => {
   const { client, notices } = setup();
   await client.ask({ ...price, item: 'axe', amount: '9' });
