@@ -92,9 +92,11 @@ type Wish struct {
 	// Contested means that another outbox may sign the same wish at the same moment. The wish then does not skip the
 	// nonces of this outbox's expired or dropped intents, so that both compete for one nonce.
 	Contested bool
-	// WarnOfRival asks the node to refuse the wish once, with the field "wishes", if it has an equal payment with this
+	// WarnOfRival asks the node to refuse the wish, with the field "wishes", if it has an equal payment with this
 	// reference under another nonce. The caller then reads the history before it submits the wish again.
 	WarnOfRival bool
+	// JudgedRival is the detail of such a refusal. It tells the node that the wish is meant in spite of that payment.
+	JudgedRival string
 }
 
 // Sent is what became of a wish. It is paid only once its state is [Settled].

@@ -318,6 +318,7 @@ func (c *call) deliver(ctx context.Context, jobs []*job) {
 	jobs = where(jobs, func(*job) bool { return true })
 	for _, j := range jobs {
 		j.record.warnOfRival = j.WarnOfRival
+		j.record.judgedRival = j.JudgedRival
 		records, j.unwritten = append(records, j.record), false
 	}
 	for k, answer := range c.send(ctx, records) {

@@ -2,10 +2,12 @@
 //
 // Two homes that pay one sheet at the same moment both find it unpaid. They usually choose the same nonces, so only
 // one of them pays. If their nonces differ, the node is the first to see both payments. It then refuses the later
-// one once, and its client reads the history again. A client asks for that by marking the name of its wish.
+// one with a tag for the rival, until the client has read the history again and repeats that tag. A lost answer
+// therefore does not use the warning up. A client asks for all this by marking the name of its wish.
 package rivals
 
 import (
+	"fmt"
 	"hash/maphash"
 	"mime"
 	"strings"
@@ -17,16 +19,18 @@ import (
 )
 
 const (
-	// Mark ends the name of a wish that asks for the warning.
+	// Mark follows the name of a wish that asks for the warning. The tag of a judged rival can follow it.
 	Mark = "!"
 	// Field is the field of the refusal that is the warning.
 	Field = "wishes"
 
-	// maxRemembered bounds the payments and the warnings. It needs to cover only the time between a client's
+	// maxRemembered bounds the wishes and the attempts. It needs to cover only the time between a client's
 	// reading of the history and its submission.
 	maxRemembered = 1 << 15
 	// walletLocks is the number of locks that all wallets share.
 	walletLocks = 256
+	// tagBits keeps the names of a full list within the header that common proxies allow.
+	tagBits = 24
 )
 
 // Names returns the names of the wishes for a list of count intents. They are a parameter of the content type, which
@@ -40,12 +44,11 @@ func Names(contentType string, count int) []string {
 	return make([]string, count)
 }
 
-// Refusal returns the warning.
-func Refusal() *intent.Error {
-	return &intent.Error{
-		Code: intent.Equivocation, Field: Field,
-		Detail: "an equal payment was submitted for this wish under another nonce; submit it again if both are meant",
-	}
+// TagOf returns the rival's tag from the detail of a warning.
+func TagOf(detail string) string {
+	_, tag, _ := strings.Cut(detail, Mark)
+
+	return tag
 }
 
 // A wish is what two rival payments have in common.
@@ -57,14 +60,8 @@ type wish struct {
 
 // An attempt identifies one of the payments for a wish.
 type attempt struct {
-	nonce   uint64
-	created int64
-}
-
-// A warning tells the client that uses a nonce for a wish about one rival.
-type warning struct {
 	wishHash, nonce uint64
-	rival           attempt
+	created         int64
 }
 
 // A Watch remembers the latest payment for each marked wish. It is safe for concurrent use.
@@ -72,36 +69,37 @@ type Watch struct {
 	seed   maphash.Seed
 	locks  [walletLocks]sync.Mutex
 	latest *lru.Cache[uint64, attempt]
-	warned *lru.Cache[warning, struct{}]
+	// seen keeps a stranger from changing the latest payment again and again by replaying older ones.
+	seen *lru.Cache[attempt, struct{}]
 }
 
 // NewWatch returns a watch that has seen no payments.
 func NewWatch() *Watch {
 	latest, _ := lru.New[uint64, attempt](maxRemembered) // It fails only for a size below 1.
-	warned, _ := lru.New[warning, struct{}](maxRemembered)
+	seen, _ := lru.New[attempt, struct{}](maxRemembered)
 
-	return &Watch{seed: maphash.MakeSeed(), latest: latest, warned: warned}
+	return &Watch{seed: maphash.MakeSeed(), latest: latest, seen: seen}
 }
 
 // A Turn is one submission. Those of a wallet follow each other, so a warned client finds its rival in the history.
 type Turn struct {
 	watch *Watch
 	lock  *sync.Mutex
-	// wishHashes has the marked payments of the list, and warnings those that are to be refused.
+	// wishHashes has the marked payments of the list, and warnings the refusals among them.
 	wishHashes map[*intent.Signed]uint64
-	warnings   map[*intent.Signed]warning
+	warnings   map[*intent.Signed]*intent.Error
 }
 
 // Begin starts the turn of a list, in which an unreadable intent is nil. Only the wallet of the first marked payment
 // is watched. The caller must end the turn.
 func (w *Watch) Begin(contentType string, list []*intent.Signed) *Turn {
-	t := &Turn{watch: w, wishHashes: map[*intent.Signed]uint64{}, warnings: map[*intent.Signed]warning{}}
+	t := &Turn{watch: w, wishHashes: map[*intent.Signed]uint64{}, warnings: map[*intent.Signed]*intent.Error{}}
 
 	var wallet intent.Key
 
 	for k, name := range Names(contentType, len(list)) {
 		s := list[k]
-		if !strings.HasSuffix(name, Mark) || !isPayment(s) {
+		if !strings.Contains(name, Mark) || !isPayment(s) {
 			continue
 		}
 
@@ -123,7 +121,8 @@ func isPayment(s *intent.Signed) bool {
 	return s != nil && s.Kind == intent.Pay && s.To != nil && s.Mint != nil
 }
 
-func (t *Turn) examine(name string, s *intent.Signed) {
+func (t *Turn) examine(marked string, s *intent.Signed) {
+	name, judged, _ := strings.Cut(marked, Mark)
 	wanted := wish{name: name, memo: s.Memo, from: s.From, to: *s.To, mint: *s.Mint, amount: s.Amount}
 	hash := maphash.Comparable(t.watch.seed, wanted)
 	t.wishHashes[s] = hash
@@ -133,29 +132,27 @@ func (t *Turn) examine(name string, s *intent.Signed) {
 		return
 	}
 
-	if due := (warning{wishHash: hash, nonce: s.Nonce, rival: rival}); !t.watch.warned.Contains(due) {
-		t.warnings[s] = due
+	if tag := fmt.Sprintf("%x", maphash.Comparable(t.watch.seed, rival)%(1<<tagBits)); tag != judged {
+		t.warnings[s] = &intent.Error{
+			Code: intent.Equivocation, Field: Field,
+			Detail: "this wish has an equal payment under another nonce; if both are meant, end its name with " + Mark + tag,
+		}
 	}
 }
 
-// HasRival reports whether an intent of the list must get the [Refusal] instead of being submitted.
-func (t *Turn) HasRival(s *intent.Signed) bool {
-	_, found := t.warnings[s]
-
-	return found
-}
+// Refusal returns the warning that an intent of the list gets instead of being submitted, or nil.
+func (t *Turn) Refusal(s *intent.Signed) *intent.Error { return t.warnings[s] }
 
 // Admitted notes that an intent of the list is valid, and has settled or may settle.
 func (t *Turn) Admitted(s *intent.Signed) {
-	if hash, isMarked := t.wishHashes[s]; isMarked {
-		t.watch.latest.Add(hash, attempt{nonce: s.Nonce, created: s.Created})
+	hash, isMarked := t.wishHashes[s]
+	if !isMarked {
+		return
 	}
-}
 
-// Warned notes that the client gets the refusals, so that it can submit those intents again.
-func (t *Turn) Warned() {
-	for _, given := range t.warnings {
-		t.watch.warned.Add(given, struct{}{})
+	admitted := attempt{wishHash: hash, nonce: s.Nonce, created: s.Created}
+	if isReplay, _ := t.watch.seen.ContainsOrAdd(admitted, struct{}{}); !isReplay {
+		t.watch.latest.Add(hash, admitted)
 	}
 }
 

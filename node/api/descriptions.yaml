@@ -12,7 +12,7 @@ parameters: # by name, unless an operation describes its own
 operations:
   submitIntents: &submit
     summary: Submit signed intents
-    description: The status is 202 if at least one intent is admitted to the pool or known, and otherwise that of the first refusal. The results are in the order of the intents. The content type can have the parameter `wishes`, with one name per intent and dots between them; see `foreign` of Result. A payment whose name ends with `!` is refused once, as `equivocation` with the field `wishes`, if the node recently admitted an equal payment with that name under another nonce.
+    description: The status is 202 if at least one intent is admitted to the pool or known, and otherwise that of the first refusal. The results are in the order of the intents. The content type can have the parameter `wishes`, with one name per intent and dots between them; see `foreign` of Result. A payment whose name ends with `!` is refused, as `equivocation` with the field `wishes`, if the node recently admitted an equal payment with that name under another nonce. To pay all the same, append the tag that follows `!` in the detail.
   createSessionKey:
     <<: *submit
     summary: Submit signed session intents

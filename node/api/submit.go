@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/rivals"
 	"github.com/phantom-paradox/paradox/node/api/internal/problem"
 )
 
@@ -229,8 +228,8 @@ func (s *Server) admit(ctx context.Context, contentType string, all []parsed) ([
 
 	good := make([]*intent.Signed, 0, len(all))
 	for i, signed := range list {
-		if turn.HasRival(signed) {
-			all[i].err = rivals.Refusal()
+		if refusal := turn.Refusal(signed); refusal != nil {
+			all[i].err = refusal
 		} else if signed != nil {
 			good = append(good, signed)
 		}
@@ -241,7 +240,6 @@ func (s *Server) admit(ctx context.Context, contentType string, all []parsed) ([
 		return nil, err
 	}
 
-	turn.Warned()
 	for i, v := range verdicts {
 		if v.Err == nil && v.State != Dropped {
 			turn.Admitted(good[i])

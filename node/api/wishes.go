@@ -31,7 +31,8 @@ func newWishes() wishes {
 func (w wishes) markForeign(contentType string, results []Result) {
 	for i, name := range rivals.Names(contentType, len(results)) {
 		if r := &results[i]; name != "" && r.Code == "" && r.ID != nil {
-			own := maphash.String(w.seed, strings.TrimSuffix(name, rivals.Mark))
+			unmarked, _, _ := strings.Cut(name, rivals.Mark)
+			own := maphash.String(w.seed, unmarked)
 			first, known, _ := w.first.PeekOrAdd(*r.ID, own)
 			r.Foreign = known && first != own
 		}

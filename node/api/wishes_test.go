@@ -1,9 +1,11 @@
 package api
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/rivals"
 )
 
 func TestAnIntentBelongsToItsFirstWish(t *testing.T) {
@@ -20,7 +22,7 @@ func TestAnIntentBelongsToItsFirstWish(t *testing.T) {
 	}
 }
 
-func TestAMarkedWishIsWarnedOnceOfEachRival(t *testing.T) {
+func TestAMarkedWishIsRefusedUntilItNamesItsRival(t *testing.T) {
 	f := newFake(t)
 	f.check = func(s *intent.Signed) *intent.Error {
 		if s.Nonce == 9 {
@@ -29,6 +31,8 @@ func TestAMarkedWishIsWarnedOnceOfEachRival(t *testing.T) {
 		return nil
 	}
 	_, h := serve(t, f, 0)
+
+	tag := "" // It is that of the latest warning.
 
 	for step, c := range []struct {
 		name  string
@@ -41,17 +45,27 @@ func TestAMarkedWishIsWarnedOnceOfEachRival(t *testing.T) {
 		{"a", 3, ""},
 		{"b!", 4, ""},
 		{"a!", 2, intent.Equivocation},
-		{"a!", 2, ""},
-		{"a!", 1, intent.Equivocation},
+		{"a!", 2, intent.Equivocation},
+		{"a!TAG", 2, ""},
+		{"a!TAG", 1, intent.Equivocation},
+		{"a!TAG", 1, ""},
+		{"a!", 2, ""}, // A replay is not a new rival.
 	} {
-		_, answer := post(t, h.URL+"/api/intents", typeJSON+"; wishes="+c.name, jsonOf(t, pay(t, c.nonce)))
-		if got := resultsOf(t, answer)[0]; got.Code != c.want {
+		name := strings.Replace(c.name, "TAG", tag, 1)
+		_, answer := post(t, h.URL+"/api/intents", typeJSON+"; wishes="+name, jsonOf(t, pay(t, c.nonce)))
+
+		got := resultsOf(t, answer)[0]
+		if got.Code != c.want {
 			t.Errorf("step %d: got %+v, want the code %q", step, got, c.want)
+		}
+
+		if got.Field == rivals.Field {
+			tag = rivals.TagOf(got.Detail)
 		}
 	}
 
-	if got := len(f.submitted); got != 6 {
-		t.Errorf("got %d submissions to the pool, want 6", got)
+	if got := len(f.submitted); got != 8 {
+		t.Errorf("got %d submissions to the pool, want 8", got)
 	}
 }
 

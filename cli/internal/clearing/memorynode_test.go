@@ -36,6 +36,8 @@ type memoryNode struct {
 	intents []*admitted
 	// pruned is the newest height that is deleted.
 	pruned uint64
+	// losesFirstAnswers makes each submission arrive twice, as when a client retries it.
+	losesFirstAnswers bool
 }
 
 type admitted struct {
@@ -166,11 +168,13 @@ func (n *memoryNode) submitAll(contentType string, body []byte) any {
 	defer turn.End()
 
 	for _, s := range list {
-		result := client.Result{Code: rivals.Refusal().Code, Field: rivals.Field}
-		if !turn.HasRival(s) {
-			result = n.submit(s)
+		if refusal := turn.Refusal(s); refusal != nil {
+			results = append(results, client.Result{Code: refusal.Code, Field: refusal.Field, Detail: refusal.Detail})
+
+			continue
 		}
 
+		result := n.submit(s)
 		if result.Code == "" && result.State != client.Dropped {
 			turn.Admitted(s)
 		}
@@ -178,7 +182,6 @@ func (n *memoryNode) submitAll(contentType string, body []byte) any {
 		results = append(results, result)
 	}
 
-	turn.Warned()
 	n.settle()
 
 	return map[string]any{"results": results}
@@ -265,7 +268,12 @@ func (n *memoryNode) answer(r *http.Request) any {
 
 	switch path := strings.Split(strings.TrimPrefix(r.URL.Path, "/api/"), "/"); {
 	case r.Method == http.MethodPost:
-		return n.submitAll(r.Header.Get("Content-Type"), must(io.ReadAll(r.Body)))
+		body := must(io.ReadAll(r.Body))
+		if n.losesFirstAnswers {
+			n.submitAll(r.Header.Get("Content-Type"), body)
+		}
+
+		return n.submitAll(r.Header.Get("Content-Type"), body)
 	case path[0] == "status":
 		return map[string]bool{"synced": true}
 	case path[0] == "user":

@@ -143,6 +143,51 @@ func TestTwoHomesWithDifferentNoncesPayOnce(t *testing.T) {
 	}
 }
 
+// billWithDifferentNonces returns an invoice for which the first home will skip the nonce that the second takes.
+func (m mishap) billWithDifferentNonces() *bill {
+	m.bill(uncovered)
+	m.payIn(0)
+	m.node.intents = nil
+
+	return m.bill(10)
+}
+
+func TestALostWarningOfARivalIsRepeated(t *testing.T) {
+	withMishap(t, func(m mishap) {
+		b := m.billWithDifferentNonces()
+		m.node.losesFirstAnswers = true
+
+		m.payAround(readsBeforeSigning, func() { m.payIn(1) })
+		m.wantPaidOnce(b)
+	})
+}
+
+func TestAPrunedRivalIsNotRepeated(t *testing.T) {
+	withMishap(t, func(m mishap) {
+		b := m.billWithDifferentNonces()
+		m.payAround(readsBeforeSigning, func() { m.payIn(1) })
+		m.awaitExpiry(7200)
+		m.pruneAll()
+
+		m.payIn(0)
+		m.wantPaidOnce(b)
+	})
+}
+
+func TestADeadRivalDoesNotStopAPayout(t *testing.T) {
+	withMishap(t, func(m mishap) {
+		m.billWithDifferentNonces()
+
+		b := m.bill(uncovered + 1)
+		m.payIn(0)
+		m.awaitExpiry(7200)
+		m.node.deposit(m.firm.address, 3*uncovered*unit)
+
+		m.payIn(1)
+		m.wantPaidOnce(b)
+	})
+}
+
 func TestARenewalDoesNotRepeatAnotherHomesPayment(t *testing.T) {
 	for reads := 1; reads <= readsBeforeSigning; reads++ {
 		withMishap(t, func(m mishap) {

@@ -170,7 +170,7 @@ func (p *Payout) Plan(ctx context.Context) (*Plan, error) {
 
 	slices.SortFunc(plan.Due, func(a, b *Row) int { return a.Line - b.Line })
 	plan.blind = p.past.Blind && !p.Allow.Incomplete &&
-		slices.ContainsFunc(plan.Due, func(r *Row) bool { return r.State != Pending })
+		slices.ContainsFunc(plan.Due, func(r *Row) bool { return r.State != Pending || p.past.MayRepeatHidden(*r.ID) })
 
 	if plan.Entries > 0 {
 		plan.Lamports, err = p.Chain.Lamports(ctx, p.RentPayer.PublicKey())

@@ -39,6 +39,8 @@ type run struct {
 	sawForeign bool
 	// rivalled are the rows that the node has refused for an equal payment under another nonce.
 	rivalled []*Row
+	// warnings has the detail of each row's latest such refusal. [run.checkRivals] judges it before it is sent back.
+	warnings map[*Row]string
 	// foreignAtPlan is the number of payments from elsewhere that the plan has judged.
 	foreignAtPlan int
 	// retry has the rows that may be signed as a new payment if they have failed.
@@ -65,7 +67,10 @@ func (p *Payout) Run(ctx context.Context, plan *Plan) error {
 		return err
 	}
 
-	r := &run{Payout: p, queued: p.Sheet.In(Unpaid), retry: map[*Row]bool{}, foreignAtPlan: len(p.past.Foreign)}
+	r := &run{
+		Payout: p, queued: p.Sheet.In(Unpaid), retry: map[*Row]bool{},
+		warnings: map[*Row]string{}, foreignAtPlan: len(p.past.Foreign),
+	}
 	for _, row := range append(p.Sheet.In(Pending), p.Sheet.In(Failed)...) {
 		switch {
 		case !p.isDue(row):
@@ -225,7 +230,7 @@ func (r *run) submit(ctx context.Context, rows []*Row) error {
 	for k, row := range rows {
 		wishes[k] = client.Wish{
 			Reference: row.Reference, Wallet: from, Signer: from, Renew: r.isWaiting(),
-			Contested: true, WarnOfRival: true,
+			Contested: true, WarnOfRival: true, JudgedRival: r.warnings[row],
 			Draft: func(nonce uint64) (*intent.Intent, error) { return r.draft(row, nonce) },
 			Sign: func(i *intent.Intent) (*intent.Signed, error) {
 				if err := catchUp(); err != nil {
@@ -294,11 +299,12 @@ func (r *run) note(row *Row, sent client.Sent) error {
 		id, _ := sent.Signed.ID(r.Network) // it was signed over its text
 		row.State, row.ID, row.Detail, row.nonce = Pending, &id, "", sent.Signed.Nonce
 	}
-	if sent.Field == rivals.Field {
-		r.rivalled = append(r.rivalled, row)
-	}
 
 	switch {
+	case sent.Field == rivals.Field:
+		r.rivalled = append(r.rivalled, row)
+		r.warnings[row] = sent.Detail
+		r.postpone(row, errors.New("the node has seen an equal payment under another nonce"))
 	case errors.Is(sent.Err, client.ErrNonceWindowFull), client.IsTemporary(sent.Err):
 		r.postpone(row, sent.Err)
 	case errors.Is(sent.Err, client.ErrUncertain):
