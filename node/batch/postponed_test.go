@@ -187,6 +187,67 @@ func TestPostponedPaymentsKeepTheirClaimToNewMoney(t *testing.T) {
 	}
 }
 
+// Each debtor gets money only from the postponed payments of the one before, and has a later payment of its own.
+func TestNoPaymentOvertakesPostponedOnesAlongAChain(t *testing.T) {
+	const debtors, debts, toOthers = 6, 200, 20
+
+	m := meterOf(newRig(t, func(f *network.File) { f.FeeBps = 0 }))
+	rich := m.wallet(1 << 20)
+	first := m.wallets(debtors+1, 1)
+
+	for w := first; w < first+debtors; w++ {
+		for range toOthers {
+			m.take(w, m.payment(rich, 10))
+		}
+
+		for range debts - toOthers {
+			m.take(w, m.payment(w+1, 10))
+		}
+	}
+
+	m.height()
+	m.postponeAll()
+
+	var later []intent.ID
+	for w := first; w < first+debtors; w++ {
+		later = append(later, m.take(w, m.payment(rich, 1)))
+	}
+
+	m.take(rich, m.payment(first, 10*(debts-1)))
+
+	want := 1
+
+	for k := range debtors {
+		m.height()
+
+		want += debts - 1 - k*toOthers
+	}
+
+	if k := slices.IndexFunc(later, func(id intent.ID) bool { return slices.Contains(m.settled, id) }); k >= 0 {
+		t.Errorf("debtor %d: got its last payment settled, want it behind the uncovered ones", k)
+	}
+
+	if len(m.settled) != want {
+		t.Errorf("got %d settled payments, want %d", len(m.settled), want)
+	}
+}
+
+func TestRestingAsksDoNotDelayAReview(t *testing.T) {
+	c, _ := newCrowd(t, reasonsOfOtherKinds()["asks"], 3000)
+	debtor := c.wallet(1)
+
+	for range 600 {
+		c.take(debtor, c.payment(c.seller, beyondMeans))
+	}
+
+	c.pool.UnparkDue(c.now / 1000)
+	c.postponeAll()
+
+	if !c.pool.UnparkDue(c.now/1000 + 1) {
+		t.Error("got no review after a second, want one as without the asks")
+	}
+}
+
 // The loop needs the last payments of one wallet, and the pool can be a backlog.
 func TestAReviewFindsALoopAmongPostponedPayments(t *testing.T) {
 	for _, room := range []int{100, 10_000} {

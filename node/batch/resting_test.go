@@ -268,6 +268,30 @@ func reasonsOfBuys() map[string]reason {
 	}
 }
 
+func reasonsOfBids() map[string]reason {
+	// bids returns the drafts of buys that share one ask per bidder.
+	bids := func(price uint64) func(*crowd, int) intent.Intent {
+		return func(c *crowd, n int) intent.Intent {
+			if n == 0 {
+				c.ask = c.take(c.seller, intent.Intent{
+					Kind: intent.Ask, Mint: c.mint(0), Item: c.sword, Amount: price,
+					To: new(walletKey(c.first + c.pool.Stats().Asks)), Memo: fmt.Sprint(ledger.BidMemo, c.now/1000, " lot"),
+				})
+			}
+
+			return c.buy(price)
+		}
+	}
+
+	return map[string]reason{
+		"uncovered bids": {
+			code: intent.Uncovered, queued: true, draft: bids(strangersFunds + 1),
+			cure: func(c *crowd) { c.deposit(c.first, 0) },
+		},
+		"ended bids": {code: intent.AskTaken, prepare: (*crowd).sellSword, draft: bids(1)},
+	}
+}
+
 func reasonsOfOtherKinds() map[string]reason {
 	always := func(i intent.Intent) func(*crowd, int) intent.Intent {
 		return func(*crowd, int) intent.Intent { return i }
@@ -359,7 +383,8 @@ func TestWorkDoesNotGrowWithWhatRests(t *testing.T) {
 		sizes = sizes[:1]
 	}
 
-	for _, reasons := range []map[string]reason{reasonsOfPayments(), reasonsOfBuys(), reasonsOfOtherKinds()} {
+	all := []map[string]reason{reasonsOfPayments(), reasonsOfBuys(), reasonsOfBids(), reasonsOfOtherKinds()}
+	for _, reasons := range all {
 		for name, r := range reasons {
 			for _, size := range sizes {
 				t.Run(fmt.Sprint(size, " ", name), func(t *testing.T) { checkRest(t, r, size) })

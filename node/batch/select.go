@@ -25,18 +25,31 @@ func (x *Executor) Select(op *ledger.Opening, at int64, seed intent.Hash, previo
 type request struct {
 	ledger.SelectParams
 	leads bool
+	// isLast is true if no further selection follows, so that nothing may overtake a postponed intent.
+	isLast bool
 }
+
+// maxResumptions bounds how often a selection is repeated. A longer chain of postponed payments continues in the next.
+const maxResumptions = 2
 
 // selectBatch selects, and does so again if that shows that postponed intents can settle.
 func (x *Executor) selectBatch(op *ledger.Opening, params request) (*ledger.Selection, error) {
 	defer x.took("select", time.Now())
 	x.Pool.WakeFor(params.Time)
 
-	sel, err := x.selectOnce(op, params)
-	if err != nil || !x.Pool.Resume(sel) {
-		return sel, err
+	for range maxResumptions {
+		sel, err := x.selectOnce(op, params)
+		if err != nil || !x.Pool.Resume(sel) {
+			return sel, err
+		}
 	}
-	return x.selectOnce(op, params)
+
+	params.isLast = true
+	sel, err := x.selectOnce(op, params)
+	if err == nil {
+		x.Pool.Resume(sel) // Nothing else would wake the rest of an account whose first intents settle.
+	}
+	return sel, err
 }
 
 // selectOnce nets the pool, or the first turns of a backlog. It nets all of a backlog for a proposal at a full height,
@@ -117,6 +130,10 @@ func (x *Executor) waiting() int {
 // selectFrom nets candidates, and tells the pool which wallets are blocked. A dry run that finds a batch does not: the leader's first turns would
 // then be others, perhaps without that batch.
 func (x *Executor) selectFrom(op *ledger.Opening, candidates []ledger.Candidate, params request) (*ledger.Selection, error) {
+	if params.isLast {
+		candidates = x.Pool.WithoutOvertakers(candidates)
+	}
+
 	params.Cutoffs = x.Cutoffs
 	sel, err := op.Select(candidates, params.SelectParams)
 	if err != nil {

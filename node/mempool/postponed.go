@@ -181,6 +181,27 @@ func (p *Pool) Resume(sel *ledger.Selection) bool {
 	return len(woken) > 0
 }
 
+// WithoutOvertakers removes the moves that come after postponed intents of their account, which are not candidates and
+// have the first claim to its money.
+func (p *Pool) WithoutOvertakers(candidates []ledger.Candidate) []ledger.Candidate {
+	p.mu.RLock()
+	defer p.mu.RUnlock()
+
+	return slices.DeleteFunc(candidates, func(c ledger.Candidate) bool {
+		if !spends(c.Signed) {
+			return false
+		}
+
+		for _, t := range p.postponed.tails[accountOf(c.Signed)] {
+			if c.Signed.Nonce > t.from {
+				return true
+			}
+		}
+
+		return false
+	})
+}
+
 // blockedTails returns the tails before which a selection has refused an entry. The caller holds p.mu.
 func (p *Pool) blockedTails(pending []ledger.Skipped) map[*tail]bool {
 	blocked := map[*tail]bool{}
@@ -203,8 +224,10 @@ func (p *Pool) blockedTails(pending []ledger.Skipped) map[*tail]bool {
 // reviewIfDue wakes all postponed entries at each multiple of an interval, and reports whether there were any. The
 // interval is a power of two, so members with different pools share most reviews. The caller holds p.mu.
 func (p *Pool) reviewIfDue(now int64) bool {
+	nettable := p.indexes.waiting.Len() + p.parked.entries.Len()
+
 	seconds := int64(1)
-	for seconds*reviewedPerSecond < int64(len(p.entries)) {
+	for seconds*reviewedPerSecond < int64(nettable) {
 		seconds *= 2
 	}
 
