@@ -103,3 +103,32 @@ func TestRelayingAsAFallbackKeepsPaceAndEvidence(t *testing.T) {
 		t.Errorf("with sound links: got %d relayed votes, want less than a third of %d", relayed, relayedBefore)
 	}
 }
+
+// Only a chain of links is left, so no member hears a quorum until the votes are repeated.
+func TestLinksThatFailSilentlyCostOneRepetitionAndNoView(t *testing.T) {
+	needs.Time(t)
+
+	const (
+		members = 7
+		// secondRepetition is when the simulator's members would repeat a vote for the second time.
+		secondRepetition = 1500 * time.Millisecond
+	)
+
+	for _, seed := range []uint64{1, 3} {
+		s := sim.GenerateMesh(seed)
+		s.Nodes = slices.Repeat([]sim.Role{{Weight: 1}}, members)
+		s.Mesh = &sim.Mesh{OneWayFrom: 5*time.Second + time.Duration(seed)*130*time.Millisecond}
+
+		for a := range members {
+			for b := range a - 1 {
+				s.Mesh.OneWay = append(s.Mesh.OneWay, [2]int{a, b}, [2]int{b, a})
+			}
+		}
+
+		got := simulate(t.Context(), s, nil)
+		if got.Err != nil || got.Reached[sim.LateSlice] > 0 || longestWait(got) >= secondRepetition {
+			t.Errorf("seed %d: got %v, %d slices of later views and a wait of %v; want no failure, none, and less than %v",
+				seed, got.Err, got.Reached[sim.LateSlice], longestWait(got), secondRepetition)
+		}
+	}
+}

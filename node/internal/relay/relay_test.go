@@ -48,6 +48,24 @@ func TestOnlyAFirstVoteForTheLeadersOnlyProposalIsRoutine(t *testing.T) {
 	}
 }
 
+func TestNoVoteIsRoutineForAWhileAfterARepeatedOne(t *testing.T) {
+	var p Policy
+
+	repeated := message(agreement.Prepare, 2, 1)
+	repeated.Attempt = 1
+
+	p.Observe(message(agreement.Propose, 1, 1), true, leader)
+	p.Observe(repeated, true, leader)
+
+	for reviews, want := range []bool{false, false, false, true} {
+		if got := p.Observe(message(agreement.Commit, 2, 1), true, leader); got != want {
+			t.Errorf("after %d reviews: got %t, want %t", reviews, got, want)
+		}
+
+		p.HearsAll(leader, nil, nil)
+	}
+}
+
 func TestANodeWantsRelaysWhileItMissesAMemberThatIsUp(t *testing.T) {
 	var (
 		p       Policy

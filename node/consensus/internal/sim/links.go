@@ -144,6 +144,10 @@ func (p *process) connectedToQuorum(members []network.Member) bool {
 
 func (p *process) slices(_ context.Context, from ledger.Instance, take func([]*ledger.Certificate) bool) error {
 	for _, peer := range p.peers() {
+		if !p.w.scenario.Mesh.answers(peer, p.node) {
+			continue
+		}
+
 		var list []*ledger.Certificate
 		for inst := from; ; inst.Slice++ {
 			c := sure(peer.process.Records.Slice(inst))

@@ -13,6 +13,9 @@ import (
 // RelayedVote is the situation in which a node passes on a prepare or a commit of a slice.
 const RelayedVote = "relayed vote of a slice"
 
+// LateSlice is the situation in which a node of a mesh confirms a slice that was proposed in a later view.
+const LateSlice = "slice of a later view"
+
 // A Mesh has the links on which round messages travel. Nodes relay over them by the product's policy.
 // In a scenario without one, all nodes are neighbours and none relays.
 type Mesh struct {
@@ -101,6 +104,11 @@ func (m *Mesh) carries(from, to *node) bool {
 	return m.areNeighbours(from, to) && !failed
 }
 
+// answers reports whether a peer answers a node's request for slices. The mesh can be nil.
+func (m *Mesh) answers(peer, asker *node) bool {
+	return m == nil || (peer.honest() && m.carries(asker, peer) && m.carries(peer, asker))
+}
+
 // reviewRelays does for each node what gossip's runRelay does. A node learns of an announcement one review later.
 func (w *world) reviewRelays() {
 	mesh := w.scenario.Mesh
@@ -175,6 +183,10 @@ func (w *world) noteProposal(m *agreement.Message) {
 
 // timeSlice notes how long a node has taken to confirm a slice. A last one also waits for the clock.
 func (w *world) timeSlice(n *node, s *ledger.Slice) {
+	if w.scenario.Mesh != nil && s.View > 0 {
+		w.reach(LateSlice)
+	}
+
 	if at, ok := w.proposed[s.Instance]; ok && !s.Last {
 		w.result.SliceTimes[n.index] = append(w.result.SliceTimes[n.index], w.now-at)
 	}
