@@ -28,6 +28,7 @@ const (
 	thirdRelease  = "e5b45966f89361d6adbec88da362b77fca28ab4b"
 	fourthRelease = "d1757d8a082cc4160adda670ce091e87cf3ddb76"
 	fifthRelease  = "c3f66b5b25c5f58e886af321266236c3c115d3c0"
+	sixthRelease  = "393c42eb3c62e6c57bb33fb8ffa223f7022b8ed4"
 )
 
 // The releases of the test, by the version that they report.
@@ -231,6 +232,7 @@ func TestUpgrade(t *testing.T) {
 	t.Run("the third release, with a window", func(t *testing.T) { upgradeFrom(t, thirdRelease, "--window=2s") })
 	t.Run("the fourth release, with a window", func(t *testing.T) { upgradeFrom(t, fourthRelease, "--window=2s") })
 	t.Run("the fifth release, with a window", func(t *testing.T) { upgradeFrom(t, fifthRelease, "--window=2s") })
+	t.Run("the sixth release, with a window", func(t *testing.T) { upgradeFrom(t, sixthRelease, "--window=2s") })
 }
 
 func upgradeFrom(t *testing.T, commit string, flags ...string) {
