@@ -129,9 +129,12 @@ export function trafficRows ({ generator, paradox }, whileUp, load) {
     text: (/** @type {Median} */ m) => [
       usageText(m, 'idle'),
       usageText(m, 'busy'),
-      `${rounded(m((r) => r.busy.slices))} slices a second, of ${rounded(m((r) => r.busy.sent / r.busy.slices) / 1000)} kB each`
+      `${rounded(m((r) => r.busy.slices))} slices a second, of ${rounded(m((r) => r.busy.sent / r.busy.slices) / 1000)} kB each`,
+      `a slice takes ${rounded(1000 * m((r) => r.busy.processor / r.busy.slices))} ms of processor time`
     ],
-    ratios: (/** @type {Ratio} */ ratio) => `${ratio((r) => r.busy.sent)} of its bytes at ${ratio((r) => r.busy.processor)} of its processor time`
+    // Members that lack processor time put several payments into a slice, so the rates of slices can differ.
+    ratios: (/** @type {Ratio} */ ratio) => `${ratio((r) => r.busy.sent)} of its bytes at ${ratio((r) => r.busy.processor)} of its processor time, ` +
+      `and per slice ${ratio((r) => r.busy.sent / r.busy.slices)} at ${ratio((r) => r.busy.processor / r.busy.slices)}`
   })
 
   return {

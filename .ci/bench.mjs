@@ -1,5 +1,5 @@
 // Measures the figures of docs/performance.md and prints its table.
-//   [ROWS=lists,idle] [TURNS=1] [PARADOX=FILE] [AGAINST=FILE] [FUNDED=DIR] node .ci/bench.mjs
+//   [ROWS=lists,idle] [TURNS=1] [PARADOX=FILE] [AGAINST=FILE] [FUNDED=DIR] [ALONE=1] node .ci/bench.mjs
 // PARADOX and AGAINST run the nodes and their chain; the load always comes from bin/paradox, and the peer is bin/peer.
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -436,6 +436,11 @@ const rows = {
       `${number(m((r) => r[`${unit}-peers`]))} ms ${when}, ` +
       `${number(m((r) => r[`${unit}-peers`] / r[`${unit}-http`]), 2)} times that over HTTP`)
   },
+  observer: {
+    title: 'with a window: payments in a row, confirmed at a member and at an observer with a single link (medians)',
+    measure: () => goBenchmark('./node', 'ObserverWithOneLink', 60),
+    text: (m) => [`the observer confirms ${number(m((r) => r['observer-ms'] - r['member-ms']))} ms after the member`]
+  },
   ...trafficRows({ generator, paradox }, whileUp, load),
   down: {
     title: 'with a window: 20 payments a second while one member of four is down',
@@ -480,7 +485,8 @@ const ratioOf = (ours, theirs) => (figure) => {
 // contendersOf returns what a turn of a row measures, one after the other. The first is Paradox.
 function contendersOf (row) {
   const other = { title: `the binary ${against}`, measure: (home) => row.measure(home, against), text: row.text }
-  return [row, ...(against && row.ratios ? [other] : []), ...(row.peers ?? [])].map((c) => ({ ...c, results: [] }))
+  const peers = process.env.ALONE ? [] : row.peers ?? []
+  return [row, ...(against && row.ratios ? [other] : []), ...peers].map((c) => ({ ...c, results: [] }))
 }
 
 // measure returns the lines of a row. It reports the figures of each turn as they come.
