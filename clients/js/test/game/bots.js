@@ -37,6 +37,7 @@ export async function openGame(t, settings, flags = '') {
 
   return {
     ...game,
+    signal: t.signal,
     studio: await readKeypairFile(join(game.data, 'studio.json')),
     sponsor: await readKeypairFile(join(game.data, 'sponsor.json')),
     outbox: createFileStore(join(game.data, 'outbox')),
@@ -56,9 +57,9 @@ export async function botOf(game, seed) {
     return { ok: response.ok, text: await response.text() };
   }
 
-  /** Repeats a request until a server has answered it. */
+  /** Repeats a request until a server has answered it, or the test has ended. */
   async function post(action, body = {}) {
-    const { ok, text } = await until(() => send(action, body).catch(() => undefined));
+    const { ok, text } = await until(() => send(action, body).catch(() => game.signal?.throwIfAborted()));
     if (!ok) throw new Error(text);
     return JSON.parse(text);
   }

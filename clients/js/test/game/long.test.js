@@ -144,6 +144,8 @@ async function openAuction(players, books) {
   await buyer.bid(await auction());
 
   return async () => {
+    const { ends } = await auction();
+    await until(() => Date.now() > ends);
     await seller.sell(await auction());
     await until(async () => !(await auction()));
     books.sale(seller.address, buyer.address, 1_000_000n);
