@@ -187,7 +187,7 @@ test('a page pays by each transport of a browser', bounded, async (t) => {
   const payee = (await counted('payee', 1)).signer.address;
   const open = async (query) => {
     await page.goto(`${url}?${new URLSearchParams(query)}`);
-    await page.getByText('HTTP is the better way').waitFor();
+    await page.getByText('A wallet should use a client instead').waitFor();
     await page.getByRole('button', { name: 'Connect Ghost' }).click();
   };
   const fill = async (amount) => {
