@@ -35,7 +35,7 @@ def await_floor(client: "Client", ask: Intent, timeout: float) -> Nonces:
     """Returns the nonces of a cancelled ask's key once their floor has reached it, or after a timeout."""
     deadline = time.monotonic() + timeout
     while True:
-        nonces = client._nonces(ask["from"], ask.get("signer", ask["from"]))
+        nonces = client._nonces(ask["from"], ask.get("signer") or ask["from"])
         if nonces.floor >= ask["nonce"] or time.monotonic() >= deadline:
             return nonces
         time.sleep(_POLL)
