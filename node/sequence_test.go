@@ -266,6 +266,11 @@ func (s *sequence) call(user int, o order) reply {
 		r = d(o)
 	}
 
+	// An equal wish first reports the end of an earlier one whose answer was lost. Only the next one is new.
+	if o.Do == "open" && r.Code == intent.NonceUsed {
+		r = d(o)
+	}
+
 	r.device = d
 	r.deviceNumber = number
 	s.note(fmt.Sprintf("user %d, %s %d", user, o.Do, o.Amount), r)
