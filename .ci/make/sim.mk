@@ -1,5 +1,5 @@
 ##@ Simulators
-.PHONY: sim sim-debts sim-chain sim-agreement mutants
+.PHONY: sim sim-debts sim-permissions sim-rpc sim-chain sim-agreement mutants
 
 SEEDS ?= 1000
 
@@ -38,5 +38,20 @@ sim-debts: ## companies that clear their debts: SEEDS and FIRST as in make sim, 
 	$(GO) run ./node/consensus/internal/sim/unreached -list cli/internal/clearing/testdata/unreached.txt $(SIM_LENIENT) \
 		bin/$@.cover bin/$@-tables.cover
 
-mutants: ## each check of the agreement and each rule of a window weakened once: a test or a simulator must find it (PART=1/4)
+# A seed runs a whole node, so there are fewer. The report is on the files of cutoffs and bids.
+PERMISSION_SEEDS = $(if $(filter file,$(origin SEEDS)),300,$(SEEDS))
+PERMISSION_FILES = /(ledger/(bids|bids_queue|cutoff|leftover|superseded)|clients/go/bid_(closing|withdraw))\.go:
+sim-permissions: ## users who open sessions, offer and bid: SEEDS=300 of them from FIRST=1 on
+	@mkdir -p bin
+	$(GO) test ./node -run '^TestSequencesInVirtualTime$$' -timeout 0 -coverpkg ./ledger,./clients/go -coverprofile bin/$@-all.cover \
+		-sequences $(PERMISSION_SEEDS) $(if $(FIRST),-sequence $(FIRST))
+	grep -E '$(PERMISSION_FILES)' bin/$@-all.cover > bin/$@.cover
+	$(GO) run ./node/consensus/internal/sim/unreached -list node/testdata/unreached.txt $(SIM_LENIENT) bin/$@.cover
+
+sim-rpc: ## a pool of RPC endpoints that fail: SEEDS and FIRST as in make sim
+	@mkdir -p bin
+	$(GO) test ./chain/rpc -timeout 0 -coverprofile bin/$@.cover -seeds $(SEEDS) $(if $(FIRST),-first $(FIRST))
+	$(GO) run ./node/consensus/internal/sim/unreached -list chain/rpc/testdata/unreached.txt $(SIM_LENIENT) bin/$@.cover
+
+mutants: ## each listed check weakened once: a test or a simulator must find it (PART=1/4)
 	$(GO) run ./agreement/internal/mutants -part $(or $(PART),1/1)

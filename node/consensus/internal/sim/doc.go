@@ -25,7 +25,8 @@
 //   - A vote is durable, contradicts no earlier one, and is of no earlier round or view. A standing accounts for all
 //     votes, a member knows of those that it has lost, and it rejoins only as the others' testimony allows (votes.go).
 //   - What a node prepares, acknowledges or announces is durable, with the pins of its blocks. In a new height or
-//     generation, its pool has nothing that has settled or that an earlier round holds (promises.go).
+//     generation, its pool has nothing that has settled or that an earlier round holds. The pool reserves the
+//     intents of each slice that the node confirms or replays (promises.go).
 //   - It executes a decision within about two seconds of having the events and the blocks (recovery.go), and offers
 //     each covered payment to its selections (progress.go).
 //   - A key's intents keep the volume, time and actions of its session (sessions.go). A node admits the revoke of any
