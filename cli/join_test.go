@@ -194,34 +194,6 @@ func TestAHomeKeepsTheFileThatItFetched(t *testing.T) {
 	s.expect(2, started, "run", "--init", "--network", server.URL)
 }
 
-func TestOnlyANewHomeThatJoinsServesWallets(t *testing.T) {
-	f := newShell(t).someNetwork()
-	server := serveTexts(t, map[string]string{"/network.json": string(f.JSON())})
-	mounted := filepath.Join(t.TempDir(), "network.json")
-	must(t, os.WriteFile(mounted, f.JSON(), 0o600))
-
-	for name, c := range map[string]struct {
-		starts [][]string
-		want   bool
-	}{
-		"new":            {[][]string{{server.URL}}, true},
-		"declined":       {[][]string{{server.URL, "--no-p2p-wallets"}}, false},
-		"a mounted file": {[][]string{{mounted}}, false},
-		"used before":    {[][]string{{mounted}, {server.URL}}, false},
-	} {
-		t.Run(name, func(t *testing.T) {
-			s := newShell(t)
-			run := []string{"run", "--init", "--hash", f.Hash().String(), "--network"}
-
-			for _, flags := range c.starts {
-				s.expect(2, "names no RPC endpoint", append(run, flags...)...)
-			}
-
-			s.expect(0, fmt.Sprintf("p2p.wallets = %t", c.want), "config")
-		})
-	}
-}
-
 // A container that has used a mounted network file has data, but no file in its home.
 func TestAHomeDoesNotKeepTheFileOfAnotherNetwork(t *testing.T) {
 	s, home := newShell(t), releasedHome(t, "5306189/settled.zip")

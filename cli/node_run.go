@@ -37,7 +37,6 @@ func (r runCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 	}
 
 	wasOpen := r.tighten(&c.Config)
-	unconfigured := joinsUnconfigured(c)
 	accept := func(f *network.File) error { return a.acceptNetwork(ctx, f) }
 	if err := setup.Join(ctx, &c.Config, accept); err != nil {
 		return err
@@ -49,14 +48,6 @@ func (r runCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 		if made, err = setup.Ensure(&c.Config); err != nil {
 			return err
 		}
-	}
-
-	if made && unconfigured { // The home is as new as one of paradox init.
-		if err := setup.Remember(c.Home, map[string][]string{"p2p.wallets": {"true"}}); err != nil {
-			return err
-		}
-
-		c.P2P.Wallets = true
 	}
 
 	if r.AwaitKeys {
@@ -100,14 +91,6 @@ func (r runCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 
 	run := func(ctx context.Context, parts node.Config) error { return runNode(ctx, c, parts) }
 	return stopInTime(ctx, func() error { return setup.Follow(ctx, parts, run) })
-}
-
-// joinsUnconfigured reports whether a node joins by a URL, without a config.toml and without a choice of p2p.wallets.
-// A container with a mounted network file may get a new home at each start, and its upgrade must expose nothing.
-func joinsUnconfigured(c *config.Loaded) bool {
-	_, err := os.Lstat(c.File())
-
-	return errors.Is(err, fs.ErrNotExist) && config.IsURL(c.Network) && c.Origin["p2p.wallets"] == config.FromDefault
 }
 
 // tighten closes the home to other users, and reports whether it was open. With a flag for an empty
