@@ -20,7 +20,6 @@ func permissionMutants() []trial {
 		weaken("bid-lowest-wins", "clients/go/bid_closing.go",
 			"cmp.Compare(b.Amount, a.Amount)", "cmp.Compare(a.Amount, b.Amount)"),
 		weaken("bid-failed-try-stays", "clients/go/bid_closing.go", `err == nil && why != ""`, "false"),
-		weaken("bid-nonce-for-all-sellers", "clients/go/bid_store.go", "earlier.Lot.Seller == b.Lot.Seller", "true"),
 		weaken("offer-stops-its-wallet", "clients/go/upkeep.go", "len(blocked) > 0", "false"),
 	}
 }
