@@ -277,6 +277,7 @@ async function auction (stage) {
   await cat.sees('#lots', 'Close and sell');
   assert.equal(await cat.page.locator('#lots .on-lot').count(), 2, 'the bids after a reload');
   await cat.sees('#lots', 'The best bid is 8 TUSD');
+  await cat.sees('#lots', 'was damaged');
   await cat.fits('auction');
   await cat.press('Close and sell');
   await bob.sees('#made-bids li', /^8 TUSD.*Won/);

@@ -1,6 +1,6 @@
 // The lists of the account's bids, of its lots, and of the bids that it has received.
 import { connected, onAccount, refresh, signSteps, signer } from "./account.js";
-import { keptBids, removeBid, signedBy } from "./bidstore.js";
+import { keptBids, lastDamaged, removeBid, signedBy } from "./bidstore.js";
 import { button, copies, link, short, showRows } from "./controls.js";
 import { at, make } from "./dom.js";
 import { itemLink, itemName, originOf } from "./names.js";
@@ -127,6 +127,16 @@ async function close(lot, options) {
 }
 
 /**
+ * Returns a reminder of a damaged link that has arrived since a lot was opened, or "".
+ * @param {Lot} lot
+ */
+function describeDamaged(lot) {
+  const time = lastDamaged();
+  if (time < Number(lot.opened) * 1000) return "";
+  return ` A link that you added at ${new Date(time).toLocaleTimeString()} was damaged, so check that no bid is missing.`;
+}
+
+/**
  * Returns how far a lot is, followed by its buttons.
  * @param {Lot} lot
  * @param {Bid[]} bids
@@ -144,7 +154,7 @@ function stageOf(lot, bids) {
   const best = bids.find((bid) => !hasEnded(bid) && stateOf(bid) !== "uncovered");
   const price = best ? `The best bid is ${money(best.amount, best.mint)}.` : "No bid in the list can pay now.";
   const sell = signButton("Close and sell", (options) => close(lot, options));
-  return [`${price} The time to close it ${endsIn(last)}.`, sell];
+  return [`${price}${describeDamaged(lot)} The time to close it ${endsIn(last)}.`, sell];
 }
 
 /** @param {Lot} lot @param {Bid[]} received */

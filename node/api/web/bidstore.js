@@ -42,12 +42,30 @@ export function keptBids() {
   return [...verified.values()].filter((bid) => secondsUntil(bid.expires) > -keptFor);
 }
 
+const damagedKey = () => `${storageKey("damaged-bid")}:${connected().address}`;
+
+/** Returns when the account last tried to add a link that could not be read, in Unix milliseconds, or 0. */
+export const lastDamaged = () => Number(localStorage.getItem(damagedKey()));
+
+/**
+ * Reads a bid. It notes a failure, because the damaged link may have been an auction's best bid.
+ * @param {string} link
+ */
+function readBid(link) {
+  try {
+    return client.readBid(link);
+  } catch (error) {
+    localStorage.setItem(damagedKey(), String(Date.now()));
+    throw error;
+  }
+}
+
 /**
  * Keeps a bid that is for the account or by it, and throws the reason why it cannot.
  * @param {string} link
  */
 export function keepBid(link) {
-  const bid = client.readBid(link);
+  const bid = readBid(link);
   const { address } = connected();
   if (address !== bid.seller && address !== bid.bidder) throw new Error(`It is for the wallet ${short(bid.seller)}.`);
 
