@@ -131,9 +131,9 @@ func TestAkashStatusDoesNotPassFundsThatItCouldNotCheck(t *testing.T) {
 	s, server := quickTenant(t)
 	s.expect(0, "runs", deployArgs("--yes")...)
 
-	for hours, code := range map[time.Duration]int{2: exitUnreachable, 48: 0} {
+	for runway, code := range map[time.Duration]int{2 * time.Hour: exitUnreachable, 48 * time.Hour: 0} {
 		server.Change(func(all []*akashtest.Deployment) {
-			all[0].Runway = hours * time.Hour
+			all[0].Runway = runway
 			all[0].Unsettled = 23 * time.Hour
 		})
 		server.On(http.MethodGet, "/v1/blocks", outage()...)

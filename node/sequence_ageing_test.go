@@ -12,7 +12,8 @@ import (
 // longLife outlasts every run, in seconds. All other lifetimes are about an hour at most, and end when hours pass.
 const longLife = 6 * 86400
 
-// passHours stops the network for longer than a payment or a bid can live. A sale then makes the node sweep its cutoffs.
+// passHours stops the network for longer than a payment or a bid can live. A sale then makes the node sweep
+// its cutoffs.
 func (s *sequence) passHours() {
 	s.t.Log("  hours pass")
 	s.settle()

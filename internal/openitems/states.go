@@ -16,7 +16,7 @@ const (
 		" paidearly paidoff fullysettled credited fullycredited uncollectible baddebt beglichen paye payee réglé réglée" +
 		" soldé soldée lettré litige enlitige pagada pagato pagata betaald voldaan betwist betald zapłacona" +
 		" onhold hold blocked gesperrt"
-	// The next three are also the states of orders, tickets and contracts, for which something can be owed.
+	// cancelled and the next two are also states of orders, tickets and contracts, for which something can be owed.
 	cancelled = "cancel cancelled canceled storniert storno annulé annulée anulado anulada cancelado cancelada" +
 		" annullato annullata geannuleerd"
 	withdrawn = cancelled + " deleted reversed rejected refunded duplicate"

@@ -220,6 +220,7 @@ func TestASessionKeysPaymentDoesNotExplainAPrunedOne(t *testing.T) {
 		m.node.intents = append(m.node.intents, listed)
 
 		m.payIn(0)
+
 		listed.state = client.Dropped // The firm's books do not have it.
 
 		m.wantPaidOnce(b)
