@@ -14,8 +14,6 @@ import (
 	"sync"
 
 	lru "github.com/hashicorp/golang-lru/v2"
-
-	"github.com/phantom-paradox/paradox/intent"
 )
 
 const (
@@ -51,11 +49,24 @@ func TagOf(detail string) string {
 	return tag
 }
 
-// A wish is what two rival payments have in common.
+// Terms are what two rival payments have in common, beside the name of their wish.
+type Terms struct {
+	From, To, Mint [32]byte
+	Amount         uint64
+	Memo           string
+}
+
+// A Payment is what the watch needs to know of an intent.
+type Payment struct {
+	Terms
+
+	Nonce   uint64
+	Created int64
+}
+
 type wish struct {
-	name, memo     string
-	from, to, mint intent.Key
-	amount         uint64
+	name  string
+	terms Terms
 }
 
 // An attempt identifies one of the payments for a wish.
@@ -85,74 +96,67 @@ func NewWatch() *Watch {
 type Turn struct {
 	watch *Watch
 	lock  *sync.Mutex
-	// wishHashes has the marked payments of the list, and warnings the refusals among them.
-	wishHashes map[*intent.Signed]uint64
-	warnings   map[*intent.Signed]*intent.Error
+	// attempts has the marked payments, and warnings the refusals among them, by their index in the list.
+	attempts map[int]attempt
+	warnings map[int]string
 }
 
-// Begin starts the turn of a list, in which an unreadable intent is nil. Only the wallet of the first marked payment
+// Begin starts the turn of a list, in which anything but a payment is nil. Only the wallet of the first marked payment
 // is watched. The caller must end the turn.
-func (w *Watch) Begin(contentType string, list []*intent.Signed) *Turn {
-	t := &Turn{watch: w, wishHashes: map[*intent.Signed]uint64{}, warnings: map[*intent.Signed]*intent.Error{}}
+func (w *Watch) Begin(contentType string, list []*Payment) *Turn {
+	t := &Turn{watch: w, attempts: map[int]attempt{}, warnings: map[int]string{}}
 
-	var wallet intent.Key
+	var wallet [32]byte
 
 	for k, name := range Names(contentType, len(list)) {
-		s := list[k]
-		if !strings.Contains(name, Mark) || !isPayment(s) {
+		p := list[k]
+		if p == nil || !strings.Contains(name, Mark) {
 			continue
 		}
 
 		if t.lock == nil {
-			wallet = s.From
+			wallet = p.From
 			t.lock = &w.locks[maphash.Comparable(w.seed, wallet)%walletLocks]
 			t.lock.Lock()
 		}
 
-		if s.From == wallet {
-			t.examine(name, s)
+		if p.From == wallet {
+			t.examine(k, name, p)
 		}
 	}
 
 	return t
 }
 
-func isPayment(s *intent.Signed) bool {
-	return s != nil && s.Kind == intent.Pay && s.To != nil && s.Mint != nil
-}
-
-func (t *Turn) examine(marked string, s *intent.Signed) {
+func (t *Turn) examine(index int, marked string, p *Payment) {
 	name, judged, _ := strings.Cut(marked, Mark)
-	wanted := wish{name: name, memo: s.Memo, from: s.From, to: *s.To, mint: *s.Mint, amount: s.Amount}
-	hash := maphash.Comparable(t.watch.seed, wanted)
-	t.wishHashes[s] = hash
+	hash := maphash.Comparable(t.watch.seed, wish{name: name, terms: p.Terms})
+	t.attempts[index] = attempt{wishHash: hash, nonce: p.Nonce, created: p.Created}
 
 	rival, found := t.watch.latest.Get(hash)
-	if !found || rival.nonce == s.Nonce {
+	if !found || rival.nonce == p.Nonce {
 		return
 	}
 
+	const warning = "this wish has an equal payment under another nonce; if both are meant, end its name with "
+
 	if tag := fmt.Sprintf("%x", maphash.Comparable(t.watch.seed, rival)%(1<<tagBits)); tag != judged {
-		t.warnings[s] = &intent.Error{
-			Code: intent.Equivocation, Field: Field,
-			Detail: "this wish has an equal payment under another nonce; if both are meant, end its name with " + Mark + tag,
-		}
+		t.warnings[index] = warning + Mark + tag
 	}
 }
 
-// Refusal returns the warning that an intent of the list gets instead of being submitted, or nil.
-func (t *Turn) Refusal(s *intent.Signed) *intent.Error { return t.warnings[s] }
+// Warning returns the detail of the refusal that an intent of the list gets instead of being submitted, or "".
+func (t *Turn) Warning(index int) string { return t.warnings[index] }
 
 // Admitted notes that an intent of the list is valid, and has settled or may settle.
-func (t *Turn) Admitted(s *intent.Signed) {
-	hash, isMarked := t.wishHashes[s]
+func (t *Turn) Admitted(index int) {
+	admitted, isMarked := t.attempts[index]
 	if !isMarked {
 		return
 	}
 
-	admitted := attempt{wishHash: hash, nonce: s.Nonce, created: s.Created}
 	if isReplay, _ := t.watch.seen.ContainsOrAdd(admitted, struct{}{}); !isReplay {
-		t.watch.latest.Add(hash, admitted)
+		t.watch.latest.Add(admitted.wishHash, admitted)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/rivals"
 	"github.com/phantom-paradox/paradox/node/api/internal/problem"
 )
 
@@ -216,22 +217,17 @@ func (s *Server) submit(ctx context.Context, r *http.Request, body []byte, only 
 
 // admit refuses the intents that have a rival, and returns the backend's verdicts on those that are not refused.
 func (s *Server) admit(ctx context.Context, contentType string, all []parsed) ([]Verdict, error) {
-	list := make([]*intent.Signed, len(all))
-	for i, p := range all {
-		if p.err == nil {
-			list[i] = p.signed
-		}
-	}
-
-	turn := s.wishes.rivals.Begin(contentType, list)
+	turn := s.wishes.rivals.Begin(contentType, paymentsOf(all))
 	defer turn.End()
 
-	good := make([]*intent.Signed, 0, len(all))
-	for i, signed := range list {
-		if refusal := turn.Refusal(signed); refusal != nil {
-			all[i].err = refusal
-		} else if signed != nil {
-			good = append(good, signed)
+	var good []*intent.Signed
+	var indexes []int
+	for i, p := range all {
+		if warning := turn.Warning(i); warning != "" {
+			all[i].err = &intent.Error{Code: intent.Equivocation, Field: rivals.Field, Detail: warning}
+		} else if p.err == nil {
+			good = append(good, p.signed)
+			indexes = append(indexes, i)
 		}
 	}
 
@@ -242,7 +238,7 @@ func (s *Server) admit(ctx context.Context, contentType string, all []parsed) ([
 
 	for i, v := range verdicts {
 		if v.Err == nil && v.State != Dropped {
-			turn.Admitted(good[i])
+			turn.Admitted(indexes[i])
 		}
 	}
 

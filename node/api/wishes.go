@@ -38,3 +38,20 @@ func (w wishes) markForeign(contentType string, results []Result) {
 		}
 	}
 }
+
+// paymentsOf returns the payments of a list, with nil in the place of anything else.
+func paymentsOf(all []parsed) []*rivals.Payment {
+	payments := make([]*rivals.Payment, len(all))
+
+	for i, p := range all {
+		s := p.signed
+		if p.err != nil || s.Kind != intent.Pay || s.To == nil || s.Mint == nil {
+			continue
+		}
+
+		terms := rivals.Terms{From: s.From, To: *s.To, Mint: *s.Mint, Amount: s.Amount, Memo: s.Memo}
+		payments[i] = &rivals.Payment{Terms: terms, Nonce: s.Nonce, Created: s.Created}
+	}
+
+	return payments
+}

@@ -164,19 +164,26 @@ func (n *memoryNode) submitAll(contentType string, body []byte) any {
 
 	list := must(intent.DecodeList(body))
 
-	turn := n.rivals.Begin(contentType, list)
+	payments := make([]*rivals.Payment, len(list))
+
+	for k, s := range list {
+		if s.Kind == intent.Pay {
+			terms := rivals.Terms{From: s.From, To: *s.To, Mint: *s.Mint, Amount: s.Amount, Memo: s.Memo}
+			payments[k] = &rivals.Payment{Terms: terms, Nonce: s.Nonce, Created: s.Created}
+		}
+	}
+
+	turn := n.rivals.Begin(contentType, payments)
 	defer turn.End()
 
-	for _, s := range list {
-		if refusal := turn.Refusal(s); refusal != nil {
-			results = append(results, client.Result{Code: refusal.Code, Field: refusal.Field, Detail: refusal.Detail})
-
-			continue
+	for k, s := range list {
+		result := client.Result{Code: intent.Equivocation, Field: rivals.Field, Detail: turn.Warning(k)}
+		if result.Detail == "" {
+			result = n.submit(s)
 		}
 
-		result := n.submit(s)
 		if result.Code == "" && result.State != client.Dropped {
-			turn.Admitted(s)
+			turn.Admitted(k)
 		}
 
 		results = append(results, result)
