@@ -105,8 +105,10 @@ func TestAnUnreadableSessionStopsNoOther(t *testing.T) {
 	key := c.wallet(1, 0)
 	c.seen()
 
-	// The sessions stay pending behind a payment that lacks funds.
-	c.take(0, c.pay(w, key, 9_000_000))
+	// The sessions stay pending behind a height that does not settle.
+	c.vault.Refuse(true)
+	c.take(0, c.pay(w, key, 1_000))
+	c.wait("a height is decided", func() bool { return c.nodes[0].status.Status().Provisional })
 
 	now := time.Now().Unix()
 	revoke := intent.Intent{
