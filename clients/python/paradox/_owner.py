@@ -75,7 +75,7 @@ class Owner:
     def before_deposit(self, item: str) -> None:
         """Cancels the asks for an item that is outside the vault. A failure only warns: a deposit needs no intent."""
         try:
-            self._cancel(self._asks_for({"kind": "ask", "item": item}, show="all"))
+            self._cancel(self._asks_for({"kind": "ask", "item": item}, "all"))
         except Exception as error:
             warnings.warn(f"old asks for the item may not be cancelled: {error}", stacklevel=4)
 
@@ -177,15 +177,16 @@ class Owner:
         cancel = self._cancel(s for s in opens if (s is not kept or len(opens) > 1) and not s.held)
         return None if revocable or kept or any(self._settles(s.status.id) for s in opens) else cancel
 
-    def _asks_for(self, ask: Intent, **only: str) -> list[Shown]:
+    def _asks_for(self, ask: Intent, show: str | None = None) -> list[Shown]:
         if ask["kind"] != "ask" or "quantity" in ask:
             return []
+        only = {"show": show} if show else {}
         query = urllib.parse.urlencode({"from": self.key.address, "item": ask["item"], "limit": 200, **only})
         own = self._own(a["id"] for a in self.client._ask(f"/api/asks?{query}")["asks"])
         return [s for s in own if s.signed["kind"] == "ask" and s.signed["item"] == ask["item"]]
 
     def _cancel_old_asks(self, buy: Intent) -> None:
-        own = [s for ask in self.show([buy["ask"]]) for s in self._asks_for(ask.signed, show="all")]
+        own = [s for ask in self.show([buy["ask"]]) for s in self._asks_for(ask.signed, "all")]
         if not own:
             return
 
