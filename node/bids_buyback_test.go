@@ -43,7 +43,7 @@ func TestABidIsDatedAfterASaleThatTheBiddersClockHasNotReached(t *testing.T) {
 		item, err := s.readers[0].Item(s.context(), s.item, "")
 		s.check(err)
 
-		// By the seller's clock, the window of the sale is over.
+		// By the seller's clock, the sale's window has ended.
 		lot.Opened = cmp.Or(item.ConfirmedParted, item.Parted, item.History[0].Time) + 1
 		lot.Sig = intent.Signature(ed25519.Sign(walletKey(0), []byte(lot.Text(s.net))))
 

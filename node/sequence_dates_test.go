@@ -31,7 +31,7 @@ func (s *sequence) draftBuy(o *offer, created int64) intent.Intent {
 	return intent.Intent{Kind: intent.Buy, Ask: &o.id, Mint: &s.file.Mints[0].Mint, Amount: o.price, Created: created}
 }
 
-// buyRaw buys with a wallet's own key. The date 0 stands for now.
+// buyRaw buys with a wallet's own key. A date of 0 means the current time.
 func (s *sequence) buyRaw(buyer int, o *offer, created int64) {
 	s.t.Logf("  user %d buys without a client", buyer)
 	s.check(s.model.bought(buyer, o, s.sendRaw(buyer, walletKey(buyer), s.draftBuy(o, created))))
@@ -102,7 +102,7 @@ func (s *sequence) buyBackBackdated() {
 	s.buy(s.stranger(), first)
 	s.settle()
 
-	// Its date can revive the seller's own asks, which harms nobody else.
+	// Its date can revive the seller's own asks, which does not affect other wallets.
 	for _, e := range s.nodes[0].pool.OfWallet(publicOf(walletKey(seller))) {
 		if e.Signed.Kind == intent.Ask {
 			s.cancelRaw(seller, e.Signed.Nonce)

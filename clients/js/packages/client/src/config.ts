@@ -100,7 +100,7 @@ function milliseconds(field: string, value: number | undefined, otherwise: numbe
   return n;
 }
 
-/** Returns the default page of links. Through the peers there is none, and a node that nobody chose must not name one. */
+/** Returns the default page of links. Through the peers there is none, and a discovered node is not trusted to name one. */
 export function walletPage({ nodes, keyOfNode }: Settings): string {
   return keyOfNode === undefined ? `${nodes[0]}/wallet` : '';
 }
