@@ -182,8 +182,8 @@ func (m trial) try(ctx context.Context, seeds uint64) (by string, err error) {
 func (m mutant) findInAgreement(ctx context.Context, dir, overlay string, seeds uint64) (string, error) {
 	tests, search := filepath.Join(dir, "tests"), filepath.Join(dir, "search")
 	pkg := filepath.Dir(m.file)
-	if out, err := command(ctx, ".", "go", "test", "-c", "-overlay", overlay, "-o", tests, "./"+pkg); err != nil {
-		return "", fmt.Errorf("it does not compile: %w\n%s", err, out)
+	if err := compileTests(ctx, pkg, overlay, tests); err != nil {
+		return "", err
 	}
 	if out, err := command(ctx, pkg, tests, "-test.timeout=1m"); err != nil {
 		return "found by " + firstFailure(out), ctx.Err()
@@ -196,6 +196,15 @@ func (m mutant) findInAgreement(ctx context.Context, dir, overlay string, seeds 
 		return "found by the simulator: " + strings.TrimSpace(string(out)), ctx.Err()
 	}
 	return "", nil
+}
+
+// compileTests writes the test binary of a package. It has no debug information, which is slow to link.
+func compileTests(ctx context.Context, pkg, overlay, binary string) error {
+	out, err := command(ctx, ".", "go", "test", "-c", "-vet=off", "-ldflags=-s -w", "-overlay", overlay, "-o", binary, "./"+pkg)
+	if err != nil {
+		return fmt.Errorf("it does not compile: %w\n%s", err, out)
+	}
+	return nil
 }
 
 // command runs a program in a directory: tests expect that of their package.

@@ -23,9 +23,8 @@ func (w witness) mustFind(name, file, old, weaker string) trial {
 // find implements finder.
 func (w witness) find(ctx context.Context, dir, overlay string, seeds uint64) (string, error) {
 	tests := filepath.Join(dir, "tests")
-	out, err := command(ctx, ".", "go", "test", "-c", "-vet=off", "-overlay", overlay, "-o", tests, "./"+w.pkg)
-	if err != nil {
-		return "", fmt.Errorf("it does not compile: %w\n%s", err, out)
+	if err := compileTests(ctx, w.pkg, overlay, tests); err != nil {
+		return "", err
 	}
 
 	args, failure := []string{"-test.run", "^" + w.test + "$", "-test.failfast"}, `--- FAIL: (\S+)`
@@ -33,7 +32,7 @@ func (w witness) find(ctx context.Context, dir, overlay string, seeds uint64) (s
 		args, failure = append(args, "-seeds", fmt.Sprint(seeds)), `(seed \d+: at .*)`
 	}
 
-	out, _ = command(ctx, w.pkg, tests, args...) // the output shows why it has failed
+	out, _ := command(ctx, w.pkg, tests, args...) // the output shows why it has failed
 	if found := regexp.MustCompile(failure).FindSubmatch(out); found != nil {
 		return "found by " + string(found[1]), ctx.Err()
 	}
