@@ -185,7 +185,10 @@ func (m mutant) findInAgreement(ctx context.Context, dir, overlay string, seeds 
 	if err := compileTests(ctx, pkg, overlay, tests); err != nil {
 		return "", err
 	}
-	if out, err := command(ctx, pkg, tests, "-test.timeout=1m"); err != nil {
+	if out, err := command(ctx, pkg, tests, "-test.timeout=10m", "-test.failfast"); err != nil {
+		if bytes.Contains(out, []byte("panic: test timed out")) {
+			return "", errors.New("its tests timed out, which does not show that they find it")
+		}
 		return "found by " + firstFailure(out), ctx.Err()
 	}
 
