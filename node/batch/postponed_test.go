@@ -96,8 +96,8 @@ func (c *crowd) disturb(d disturbance, rounds int, round func()) (netted int) {
 }
 
 func TestStrangersCannotKeepThePoolAwake(t *testing.T) {
-	// mostPerRound has the new intents, and the first few of the wallets that those concern.
-	const warmUp, mostPerRound = 8, 40
+	// mostPerRound has the new intents, and the nearest of the wallets that those concern.
+	const warmUp, mostPerRound = 8, 200
 
 	sizes := []int{1000, 20_000}
 	if testing.Short() {
@@ -250,22 +250,22 @@ func TestRestingAsksDoNotDelayAReview(t *testing.T) {
 
 // The loop needs the last payments of one wallet, and the pool can be a backlog.
 func TestAReviewFindsALoopAmongPostponedPayments(t *testing.T) {
-	for _, room := range []int{100, 10_000} {
-		m := meterOf(newRig(t, func(f *network.File) { f.Params.MaxIntents = room }))
+	for _, room := range []int{250, 10_000} {
+		m := meterOf(newRig(t, func(f *network.File) { f.Params.MaxIntents, f.FeeBps = room, 0 }))
 		first := m.wallets(12, 1)
 
 		for n := range 600 {
 			m.take(first+2+n%10, m.payment(0, beyondMeans))
 		}
 
-		for range 90 {
+		for range 200 {
 			m.take(first, m.payment(first+1, 10))
 		}
 
 		m.pool.UnparkDue(m.now / 1000)
 		m.postponeAll()
 
-		closing := m.take(first+1, m.payment(first, 900))
+		closing := m.take(first+1, m.payment(first, 2000))
 		m.height()
 		m.now += 1000
 		m.height()

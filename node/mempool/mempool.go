@@ -77,7 +77,7 @@ type Entry struct {
 	wireHash   uint64
 	backoff    int64 // the age at which it is gossiped again, in milliseconds; 0 after a start
 	stuck      bool  // it counts in its wallet's stuck; see evict.go
-	refusals   uint8 // counts the selections that have refused it, up to maxRefusals
+	refusals   refusals
 	rest       *rest // nil unless it rests
 	wallet     *wallet
 	prev, next *Entry // of the wallet, by arrival
@@ -255,7 +255,7 @@ func (p *Pool) MarkSelected(taken []ledger.BatchIntent) {
 		}
 		p.wake(e)
 		p.setStuck(e, false)
-		e.refusals = 0
+		e.refusals = refusals{}
 		if e.Code != intent.Undone && e.Code != intent.Expired {
 			e.Code, e.Detail = "", ""
 		}
@@ -295,6 +295,7 @@ func (p *Pool) hold(ids []intent.ID, height uint64, now int64, confirmed bool) {
 		e.ReservedBy, e.Confirmed, e.Code, e.Detail = height, confirmed, "", ""
 		p.indexes.add(e)
 		p.indexes.lines.serve(e.wallet, now)
+		p.wakeTailsBehind(e)
 	}
 }
 
@@ -339,6 +340,7 @@ func (p *Pool) remove(e *Entry, empty []ledger.CID) []ledger.CID {
 	p.touchParties(e)
 	p.setStuck(e, false)
 	p.indexes.remove(e)
+	p.wakeTailsBehind(e)
 	e.wallet.unlink(e)
 	p.wallets.release(e)
 	p.bytes -= int64(e.Size)

@@ -35,7 +35,7 @@ func (p *Pool) ProposableUpTo(heldBefore int64, limit int) (all []ledger.Candida
 	if !ok {
 		return nil, false
 	}
-	return p.inTurns(entries, heldBefore), true
+	return p.inTurns(p.withNearby(entries, limit), heldBefore), true
 }
 
 // inTurns returns the proposable ones of entries, each once, in the order of Proposable, with their asks and the next resting ones. The caller holds p.mu.
