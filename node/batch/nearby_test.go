@@ -161,3 +161,24 @@ func TestPostponedPaymentsSettleOnceThoseBeforeThemAreCancelled(t *testing.T) {
 	m.height()
 	m.wantSettled(last)
 }
+
+func TestBuysThatHaveLeftDoNotCountAsWaiters(t *testing.T) {
+	const others = 16
+
+	m, seller := newCrowdedMeter(t, 2+others)
+
+	tokens := m.mint(1).String()
+	ask := m.take(seller, intent.Intent{Kind: intent.Ask, Mint: m.mint(0), Amount: 1, Item: tokens, Quantity: 5})
+
+	var buys []intent.ID
+	for k := range 1 + others {
+		buys = append(buys, m.take(seller+1+k, intent.Intent{Kind: intent.Buy, Mint: m.mint(0), Amount: 1, Ask: &ask}))
+	}
+
+	m.postponeAll()
+	m.pool.Forget(buys[1:])
+
+	m.emit(ledger.Event{Tag: ledger.EventDeposit, Mint: *m.mint(1), Entry: uint32(seller), Amount: 5})
+	m.height()
+	m.wantSettled(buys[0])
+}

@@ -36,8 +36,10 @@ const (
 type postponement struct {
 	// entries bring only nearby payees into a selection.
 	entries entrySet
-	// waiters has those of them that wait for a part of another wallet. Like tails, it can keep some that have left.
+	// waiters has those of them that wait for a part of another wallet.
 	waiters waiters
+	// awaited has the subject of each entry in waiters.
+	awaited map[*Entry]ledger.Subject
 	// tails has those of them that are out of their queues although funds or goods could help them.
 	tails map[account]map[obstacle]*tail
 
@@ -65,7 +67,31 @@ type tail struct {
 }
 
 func newPostponement() postponement {
-	return postponement{entries: entrySet{}, waiters: waiters{}, tails: map[account]map[obstacle]*tail{}, intervals: 1}
+	return postponement{
+		entries: entrySet{}, waiters: waiters{}, awaited: map[*Entry]ledger.Subject{},
+		tails: map[account]map[obstacle]*tail{}, intervals: 1,
+	}
+}
+
+// add postpones an entry that waits for a subject, which can be the zero value.
+func (x *postponement) add(e *Entry, s ledger.Subject) {
+	x.remove(e)
+	x.entries[e] = struct{}{}
+
+	if s != (ledger.Subject{}) {
+		x.awaited[e] = s
+		x.waiters.add(s, e)
+	}
+}
+
+// remove undoes add. The entry can stay in a tail.
+func (x *postponement) remove(e *Entry) {
+	delete(x.entries, e)
+
+	if s, ok := x.awaited[e]; ok {
+		delete(x.awaited, e)
+		x.waiters.remove(s, e)
+	}
 }
 
 func (x *postponement) has(e *Entry) bool {
@@ -78,15 +104,12 @@ func (x *postponement) prune(entries entrySet) {
 	maps.DeleteFunc(entries, func(e *Entry, _ struct{}) bool { return !x.has(e) })
 }
 
-// takeFewWaiters removes and returns the postponed entries that wait for a subject, unless they are many.
-func (x *postponement) takeFewWaiters(s ledger.Subject) entrySet {
+// fewWaitersOf returns the postponed entries that wait for a subject, unless they are many.
+func (x *postponement) fewWaitersOf(s ledger.Subject) entrySet {
 	entries := x.waiters.of(s)
 	if len(entries) > fewWaiters {
 		return nil
 	}
-
-	delete(x.waiters[s.Wallet], s)
-	x.prune(entries)
 
 	return entries
 }
@@ -155,8 +178,7 @@ func (p *Pool) postponeStale(pending []ledger.Skipped, since Version) {
 	kept := map[*tail]int{}
 
 	for _, e := range stale {
-		p.postponed.entries[e.Entry] = struct{}{}
-		p.postponed.waiters.add(e.verdict.Awaits, e.Entry)
+		p.postponed.add(e.Entry, e.verdict.Awaits)
 
 		if e.verdict.RestsFrom == 0 {
 			t := p.postponed.tailOf(e.Entry)
@@ -212,7 +234,6 @@ func (p *Pool) reviewIfDue(now int64) bool {
 
 	p.postponed.intervals++
 	clear(p.postponed.tails)
-	clear(p.postponed.waiters)
 
 	if len(p.postponed.entries) == 0 {
 		return false
