@@ -1,6 +1,7 @@
 package batch_test
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -181,4 +182,28 @@ func TestBuysThatHaveLeftDoNotCountAsWaiters(t *testing.T) {
 	m.emit(ledger.Event{Tag: ledger.EventDeposit, Mint: *m.mint(1), Entry: uint32(seller), Amount: 5})
 	m.height()
 	m.wantSettled(buys[0])
+}
+
+// Each item is a subject of its own, with few waiters.
+func TestADepositWakesFewBuysOfManyMissingItems(t *testing.T) {
+	const items, buyers, most = 100, 10, 200
+
+	m, seller := newCrowdedMeter(t, 1+buyers)
+
+	for n := range items {
+		item := fmt.Sprint(walletKey(seller), "/", n)
+		m.pool.SetGate(laxGate{fundsGate{m.op}})
+		ask := m.take(seller, intent.Intent{Kind: intent.Ask, Mint: m.mint(0), Amount: 1, Item: item})
+
+		for k := range buyers {
+			m.take(seller+1+k, intent.Intent{Kind: intent.Buy, Mint: m.mint(0), Amount: 1, Ask: &ask})
+		}
+	}
+
+	m.postponeAll()
+	m.emit(ledger.Event{Tag: ledger.EventDeposit, Mint: *m.mint(0), Entry: uint32(seller), Amount: 1})
+
+	if got := len(m.pool.Proposable(m.now)); got > most {
+		t.Errorf("got %d candidates, want at most %d", got, most)
+	}
 }

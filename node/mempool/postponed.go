@@ -21,6 +21,8 @@ const (
 	spareRefusals = 12
 	// fewWaiters is the most postponed entries that the change of one subject wakes.
 	fewWaiters = 16
+	// fewSubjects is the most awaited subjects of a wallet whose waiters a change of the whole wallet wakes.
+	fewSubjects = 16
 	// maxStale is how many stale entries a pool nets without postponing any. They cost less than half a slice.
 	maxStale = 512
 	// keptInQueue is how many stale entries of an account with one obstacle stay in the queue. All of them have to leave
@@ -112,6 +114,17 @@ func (x *postponement) fewWaitersOf(s ledger.Subject) entrySet {
 	}
 
 	return entries
+}
+
+// collectFewWaiters adds the few waiters of each subject of a wallet to a set, unless the subjects are many.
+func (x *postponement) collectFewWaiters(into entrySet, wallet intent.Key) {
+	if len(x.waiters[wallet]) > fewSubjects {
+		return
+	}
+
+	for s := range x.waiters[wallet] {
+		maps.Copy(into, x.fewWaitersOf(s))
+	}
 }
 
 // tailOf returns the tail of an entry's account and obstacle, which can be empty.
