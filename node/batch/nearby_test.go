@@ -207,3 +207,21 @@ func TestADepositWakesFewBuysOfManyMissingItems(t *testing.T) {
 		t.Errorf("got %d candidates, want at most %d", got, most)
 	}
 }
+
+func TestABuySettlesIfTheGoodsComeWhileASelectionPostponesIt(t *testing.T) {
+	m, seller := newCrowdedMeter(t, 2)
+	deposit := ledger.Event{Tag: ledger.EventDeposit, Mint: *m.mint(1), Entry: uint32(seller), Amount: 3}
+
+	tokens := m.mint(1).String()
+	ask := m.take(seller, intent.Intent{Kind: intent.Ask, Mint: m.mint(0), Amount: 1, Item: tokens, Quantity: 5})
+	buy := m.take(seller+1, intent.Intent{Kind: intent.Buy, Mint: m.mint(0), Amount: 1, Ask: &ask})
+	m.postponeAll()
+	m.emit(deposit)
+
+	_, finish := (&history{rig: m.rig}).dryRun()
+	m.emit(deposit)
+	finish()
+
+	m.height()
+	m.wantSettled(buy)
+}

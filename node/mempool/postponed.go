@@ -206,6 +206,25 @@ func (p *Pool) postponeStale(pending []ledger.Skipped, since Version) {
 
 		p.putToRest(e.Entry, &ledger.Skipped{RestsFrom: e.verdict.RestsFrom, RecheckAt: e.verdict.RecheckAt})
 	}
+
+	p.wakeOutdated(stale, since)
+}
+
+// wakeOutdated wakes the few waiters of the wallets that have changed during a selection, because those changes came
+// before the entries waited for them. The caller holds p.mu.
+func (p *Pool) wakeOutdated(stale []refusedEntry, since Version) {
+	changed := map[intent.Key]bool{}
+	woken := entrySet{}
+
+	for _, e := range stale {
+		key := e.verdict.Awaits.Wallet
+		if w := p.wallets[key]; w != nil && max(w.revised, w.funded) > since && !changed[key] {
+			changed[key] = true
+			p.postponed.collectFewWaiters(woken, key)
+		}
+	}
+
+	p.wakeAll(woken)
 }
 
 // countRefusals counts a selection against the entries that it has refused, and returns the stale ones. The caller
