@@ -225,3 +225,29 @@ func TestABuySettlesIfTheGoodsComeWhileASelectionPostponesIt(t *testing.T) {
 	m.height()
 	m.wantSettled(buy)
 }
+
+func TestStrangersWhoFillASelectionDelayNoSmallLoop(t *testing.T) {
+	const room, chain, payers = 200, 600, 4
+
+	m := meterOf(newRig(t, func(f *network.File) { f.Params.MaxIntents, f.FeeBps = room, 0 }))
+	first := m.wallets(3, 1)
+	payer := m.wallets(payers, 1)
+	stranger := m.wallets(chain+1, 1)
+
+	for k := range chain {
+		m.take(stranger+k, m.payment(stranger+k+1, 1000))
+	}
+
+	m.take(first, m.payment(first+1, 10))
+	m.take(first+1, m.payment(first+2, 10))
+	m.height()
+	m.postponeAll()
+
+	for k := range payers {
+		m.take(payer+k, m.payment(stranger+k*chain/payers, 10))
+	}
+
+	closing := m.take(first+2, m.payment(first, 10))
+	m.height()
+	m.wantSettled(closing)
+}

@@ -15,10 +15,12 @@ const (
 	nearbyPerWallet = 128
 	// nearbyPerIntent is what each of its intents adds to that, unless it is postponed itself.
 	nearbyPerIntent = 16
+	// minNearby is what a wallet can still bring into a selection that others have filled.
+	minNearby = 16
 )
 
-// withNearby adds the entries near the wallets that are not parked to a list, until it has limit entries. The caller
-// holds p.mu.
+// withNearby adds the entries near the wallets that are not parked to a list. Once that has limit entries, each
+// further wallet adds at most minNearby. The caller holds p.mu.
 func (p *Pool) withNearby(list []*Entry, limit int) []*Entry {
 	if len(p.postponed.entries) == 0 {
 		return list
@@ -38,14 +40,14 @@ func (p *Pool) withNearby(list []*Entry, limit int) []*Entry {
 
 		searched[waiting.wallet] = true
 
-		for _, e := range p.nearby(waiting.wallet, limit-len(list)) {
+		for _, e := range p.nearby(waiting.wallet, max(limit-len(list), minNearby)) {
 			if !listed[e] {
 				listed[e] = true
 				list = append(list, e)
 			}
 		}
 
-		return len(list) < limit
+		return true
 	})
 
 	return list

@@ -23,6 +23,7 @@ func (p *Pool) Proposable(heldBefore int64) []ledger.Candidate {
 }
 
 // ProposableUpTo is Proposable at a cost that limit bounds. ok is false if it would have to visit more than limit entries, not counting asks.
+// Nearby entries can exceed the limit by minNearby for each wallet that is not parked.
 // A review of postponed entries lifts the limit, because only the whole pool shows every loop.
 func (p *Pool) ProposableUpTo(heldBefore int64, limit int) (all []ledger.Candidate, ok bool) {
 	p.mu.RLock()
