@@ -251,3 +251,22 @@ func TestStrangersWhoFillASelectionDelayNoSmallLoop(t *testing.T) {
 	m.height()
 	m.wantSettled(closing)
 }
+
+func TestPostponedPaymentsSettleOnceThePayeeBeforeThemCloses(t *testing.T) {
+	for _, ahead := range []int{1, 16} {
+		m, _ := newCrowdedMeter(t, 1)
+		payer := m.wallet(10)
+		leaver := m.wallet(0)
+
+		for range ahead {
+			m.take(payer, m.payment(leaver, 100))
+		}
+
+		behind := m.take(payer, m.payment(0, 1))
+		m.postponeAll()
+
+		m.emit(ledger.Event{Tag: ledger.EventRequest, Mint: *m.mint(0), Entry: uint32(leaver), Amount: ledger.Everything})
+		m.height()
+		m.wantSettled(behind)
+	}
+}

@@ -19,10 +19,6 @@ const (
 	maxRefusals = 4
 	// spareRefusals is how many more an entry can save up while it is left alone.
 	spareRefusals = 12
-	// fewWaiters is the most postponed entries that the change of one subject wakes.
-	fewWaiters = 16
-	// fewSubjects is the most awaited subjects of a wallet whose waiters a change of the whole wallet wakes.
-	fewSubjects = 16
 	// maxStale is how many stale entries a pool nets without postponing any. They cost less than half a slice.
 	maxStale = 512
 	// keptInQueue is how many stale entries of an account with one obstacle stay in the queue. All of them have to leave
@@ -106,27 +102,6 @@ func (x *postponement) prune(entries entrySet) {
 	maps.DeleteFunc(entries, func(e *Entry, _ struct{}) bool { return !x.has(e) })
 }
 
-// fewWaitersOf returns the postponed entries that wait for a subject, unless they are many.
-func (x *postponement) fewWaitersOf(s ledger.Subject) entrySet {
-	entries := x.waiters.of(s)
-	if len(entries) > fewWaiters {
-		return nil
-	}
-
-	return entries
-}
-
-// collectFewWaiters adds the few waiters of each subject of a wallet to a set, unless the subjects are many.
-func (x *postponement) collectFewWaiters(into entrySet, wallet intent.Key) {
-	if len(x.waiters[wallet]) > fewSubjects {
-		return
-	}
-
-	for s := range x.waiters[wallet] {
-		maps.Copy(into, x.fewWaitersOf(s))
-	}
-}
-
 // tailOf returns the tail of an entry's account and obstacle, which can be empty.
 func (x *postponement) tailOf(e *Entry) *tail {
 	a := accountOf(e.Signed)
@@ -208,23 +183,6 @@ func (p *Pool) postponeStale(pending []ledger.Skipped, since Version) {
 	}
 
 	p.wakeOutdated(stale, since)
-}
-
-// wakeOutdated wakes the few waiters of the wallets that have changed during a selection, because those changes came
-// before the entries waited for them. The caller holds p.mu.
-func (p *Pool) wakeOutdated(stale []refusedEntry, since Version) {
-	changed := map[intent.Key]bool{}
-	woken := entrySet{}
-
-	for _, e := range stale {
-		key := e.verdict.Awaits.Wallet
-		if w := p.wallets[key]; w != nil && max(w.revised, w.funded) > since && !changed[key] {
-			changed[key] = true
-			p.postponed.collectFewWaiters(woken, key)
-		}
-	}
-
-	p.wakeAll(woken)
 }
 
 // countRefusals counts a selection against the entries that it has refused, and returns the stale ones. The caller
