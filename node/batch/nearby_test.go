@@ -113,7 +113,8 @@ func TestALoopThatWasLeftAloneIsNotPostponed(t *testing.T) {
 func TestAPostponedBuySettlesWhenItsSellerGetsTheGoods(t *testing.T) {
 	for _, byDeposit := range []bool{true, false} {
 		m, seller := newCrowdedMeter(t, 3)
-		buyer, supplier := seller+1, seller+2
+		buyer := seller + 1
+		supplier := seller + 2
 
 		deposit := func(wallet int) {
 			m.emit(ledger.Event{Tag: ledger.EventDeposit, Mint: *m.mint(1), Entry: uint32(wallet), Amount: 5})
@@ -229,7 +230,10 @@ func TestABuySettlesIfTheGoodsComeWhileASelectionPostponesIt(t *testing.T) {
 func TestStrangersWhoFillASelectionDelayNoSmallLoop(t *testing.T) {
 	const room, chain, payers = 200, 600, 4
 
-	m := meterOf(newRig(t, func(f *network.File) { f.Params.MaxIntents, f.FeeBps = room, 0 }))
+	m := meterOf(newRig(t, func(f *network.File) {
+		f.Params.MaxIntents = room
+		f.FeeBps = 0
+	}))
 	first := m.wallets(3, 1)
 	payer := m.wallets(payers, 1)
 	stranger := m.wallets(chain+1, 1)

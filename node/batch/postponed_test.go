@@ -251,7 +251,10 @@ func TestRestingAsksDoNotDelayAReview(t *testing.T) {
 // The loop needs the last payments of one wallet, and the pool can be a backlog.
 func TestAReviewFindsALoopAmongPostponedPayments(t *testing.T) {
 	for _, room := range []int{250, 10_000} {
-		m := meterOf(newRig(t, func(f *network.File) { f.Params.MaxIntents, f.FeeBps = room, 0 }))
+		m := meterOf(newRig(t, func(f *network.File) {
+			f.Params.MaxIntents = room
+			f.FeeBps = 0
+		}))
 		first := m.wallets(12, 1)
 
 		for n := range 600 {

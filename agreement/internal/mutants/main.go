@@ -203,7 +203,8 @@ func (m mutant) findInAgreement(ctx context.Context, dir, overlay string, seeds 
 
 // compileTests writes the test binary of a package. It has no debug information, which is slow to link.
 func compileTests(ctx context.Context, pkg, overlay, binary string) error {
-	out, err := command(ctx, ".", "go", "test", "-c", "-vet=off", "-ldflags=-s -w", "-overlay", overlay, "-o", binary, "./"+pkg)
+	out, err := command(ctx, ".", "go", "test", "-c", "-vet=off", "-ldflags=-s -w",
+		"-overlay", overlay, "-o", binary, "./"+pkg)
 	if err != nil {
 		return fmt.Errorf("it does not compile: %w\n%s", err, out)
 	}
