@@ -12,7 +12,6 @@ import (
 	"os"
 	"os/exec"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -99,7 +98,7 @@ func TestEveryRefusalLeavesABusyAndPrunedNodeInUse(t *testing.T) {
 	}
 }
 
-// A rateExhauster uses up the node's rate limit, and answers the first submission with the refusal that follows.
+// A rateExhauster repeats the first submission until the node's rate limit refuses it, and returns that answer.
 type rateExhauster struct {
 	reached atomic.Bool
 }
@@ -109,17 +108,14 @@ func (e *rateExhauster) RoundTrip(r *http.Request) (*http.Response, error) {
 		return http.DefaultTransport.RoundTrip(r)
 	}
 
-	defer r.Body.Close()
-
-	list := "[{}" + strings.Repeat(",{}", intent.MaxListLen-1) + "]"
+	body, err := io.ReadAll(r.Body)
+	if err != nil {
+		return nil, err
+	}
 
 	for range 10 * intent.MaxListLen {
 		again := r.Clone(r.Context())
-		again.Header.Set("Content-Type", "application/json")
-		again.Body = io.NopCloser(strings.NewReader(list))
-		again.ContentLength = int64(len(list))
-
-		list = "[{}]" // The answer then asks for a short pause.
+		again.Body = io.NopCloser(bytes.NewReader(body))
 
 		answer, err := http.DefaultTransport.RoundTrip(again)
 		if err != nil {
