@@ -31,7 +31,7 @@ sim-agreement: ## the agreement alone among many kinds of liars: SEEDS=1000 comm
 DEBT_COVERS = -coverpkg ./cli/internal/paid,./cli/internal/facts
 sim-debts: ## companies that clear their debts: SEEDS and FIRST as in make sim, and all stories of up to STEPS=5 steps
 	@mkdir -p bin
-	STORY_STEPS=$(or $(STEPS),5) $(GO) test ./cli/internal/clearing -run '^TestEveryStoryOfOneInvoice$$' -timeout 0
+	STORY_STEPS=$(or $(STEPS),5) $(GO) test ./cli/internal/clearing -run '^TestEveryStoryOfOneInvoice$$'
 	$(GO) test ./cli/internal/paid ./cli/internal/facts $(DEBT_COVERS) -coverprofile bin/$@-tables.cover
 	$(GO) test ./cli/internal/clearing -run '^TestSeeds$$' -timeout 0 $(DEBT_COVERS) -coverprofile bin/$@.cover \
 		-seeds $(SEEDS) $(if $(FIRST),-first $(FIRST))
