@@ -293,7 +293,9 @@ func openIntake(ctx context.Context, l links) (i intake, err error) {
 	if err != nil {
 		return i, fmt.Errorf("pool: %w", err)
 	}
-	if i.pool, err = mempool.New(l.cfg.File.Intents(), i.poolDisk, admission.ClosedGate{}); err != nil {
+
+	options := mempool.Options{Postpone: l.cfg.Settings.Pool.Postpone}
+	if i.pool, err = mempool.NewWith(l.cfg.File.Intents(), i.poolDisk, admission.ClosedGate{}, options); err != nil {
 		return i, fmt.Errorf("pool: %w", err)
 	}
 	if i.pins, err = admission.NewBundlePins(ctx, i.pool, l.blocks); err != nil {

@@ -10,9 +10,14 @@ import (
 	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/mempool"
 )
 
 const beyondMeans = 1 << 50
+
+func newPostponingRig(t testing.TB, change func(*network.File)) *rig {
+	return newRigWith(t, mempool.Options{Postpone: true}, change)
+}
 
 // A disturbance is a way in which strangers keep intents from being parked.
 type disturbance struct {
@@ -96,8 +101,8 @@ func (c *crowd) disturb(d disturbance, rounds int, round func()) (netted int) {
 }
 
 func TestStrangersCannotKeepThePoolAwake(t *testing.T) {
-	// mostPerRound has the new intents, and the nearest of the wallets that those concern.
-	const warmUp, mostPerRound = 8, 200
+	// mostPerRound has the new intents, and the first few of the wallets that those concern.
+	const warmUp, mostPerRound = 8, 40
 
 	sizes := []int{1000, 20_000}
 	if testing.Short() {
@@ -107,7 +112,7 @@ func TestStrangersCannotKeepThePoolAwake(t *testing.T) {
 	for name, d := range disturbances() {
 		for _, size := range sizes {
 			t.Run(fmt.Sprint(size, " ", name), func(t *testing.T) {
-				c, _ := newCrowd(t, d.reason, size)
+				c, _ := crowdOn(newPostponingRig(t, nil), d.reason, size)
 				c.disturb(d, warmUp, c.height)
 
 				if got := c.disturb(d, 1, c.height); got > mostPerRound {
@@ -132,7 +137,7 @@ func TestReviewsHaveABoundedRateAndEndWithTheDisturbance(t *testing.T) {
 	const seconds, roundsPerSecond, mostPerSecond = 8, 5, 5000
 
 	d := disturbances()["a chain that is paid"]
-	c, _ := newCrowd(t, d.reason, 6000)
+	c, _ := crowdOn(newPostponingRig(t, nil), d.reason, 6000)
 	c.disturb(d, 8, c.height)
 
 	later := func() {
@@ -151,8 +156,8 @@ func TestReviewsHaveABoundedRateAndEndWithTheDisturbance(t *testing.T) {
 	}
 }
 
-// postponeAll lets selections refuse the whole pool until it is stale.
-func (m *meter) postponeAll() {
+// refuseUntilStale lets selections refuse the whole pool until it is stale.
+func (m *meter) refuseUntilStale() {
 	for range 4 {
 		m.pool.UnparkAll()
 
@@ -165,7 +170,7 @@ func (m *meter) postponeAll() {
 
 func TestPostponedPaymentsKeepTheirClaimToNewMoney(t *testing.T) {
 	for _, covered := range []int{1, 15, 16, 17, 300} {
-		m := newMeter(t)
+		m := meterOf(newPostponingRig(t, nil))
 		rich := m.wallet(1 << 20)
 		debtor := m.wallet(1)
 
@@ -175,7 +180,7 @@ func TestPostponedPaymentsKeepTheirClaimToNewMoney(t *testing.T) {
 		}
 
 		m.height()
-		m.postponeAll()
+		m.refuseUntilStale()
 
 		later := m.take(debtor, m.payment(0, 1))
 		m.take(rich, m.payment(debtor, uint64(10*covered)))
@@ -191,7 +196,7 @@ func TestPostponedPaymentsKeepTheirClaimToNewMoney(t *testing.T) {
 func TestNoPaymentOvertakesPostponedOnesAlongAChain(t *testing.T) {
 	const debtors, debts, toOthers = 6, 200, 20
 
-	m := meterOf(newRig(t, func(f *network.File) { f.FeeBps = 0 }))
+	m := meterOf(newPostponingRig(t, func(f *network.File) { f.FeeBps = 0 }))
 	rich := m.wallet(1 << 20)
 	first := m.wallets(debtors+1, 1)
 
@@ -206,7 +211,7 @@ func TestNoPaymentOvertakesPostponedOnesAlongAChain(t *testing.T) {
 	}
 
 	m.height()
-	m.postponeAll()
+	m.refuseUntilStale()
 
 	var later []intent.ID
 	for w := first; w < first+debtors; w++ {
@@ -233,7 +238,7 @@ func TestNoPaymentOvertakesPostponedOnesAlongAChain(t *testing.T) {
 }
 
 func TestRestingAsksDoNotDelayAReview(t *testing.T) {
-	c, _ := newCrowd(t, reasonsOfOtherKinds()["asks"], 3000)
+	c, _ := crowdOn(newPostponingRig(t, nil), reasonsOfOtherKinds()["asks"], 3000)
 	debtor := c.wallet(1)
 
 	for range 600 {
@@ -241,7 +246,7 @@ func TestRestingAsksDoNotDelayAReview(t *testing.T) {
 	}
 
 	c.pool.UnparkDue(c.now / 1000)
-	c.postponeAll()
+	c.refuseUntilStale()
 
 	if !c.pool.UnparkDue(c.now/1000 + 1) {
 		t.Error("got no review after a second, want one as without the asks")
@@ -250,25 +255,22 @@ func TestRestingAsksDoNotDelayAReview(t *testing.T) {
 
 // The loop needs the last payments of one wallet, and the pool can be a backlog.
 func TestAReviewFindsALoopAmongPostponedPayments(t *testing.T) {
-	for _, room := range []int{250, 10_000} {
-		m := meterOf(newRig(t, func(f *network.File) {
-			f.Params.MaxIntents = room
-			f.FeeBps = 0
-		}))
+	for _, room := range []int{100, 10_000} {
+		m := meterOf(newPostponingRig(t, func(f *network.File) { f.Params.MaxIntents = room }))
 		first := m.wallets(12, 1)
 
 		for n := range 600 {
 			m.take(first+2+n%10, m.payment(0, beyondMeans))
 		}
 
-		for range 200 {
+		for range 90 {
 			m.take(first, m.payment(first+1, 10))
 		}
 
 		m.pool.UnparkDue(m.now / 1000)
-		m.postponeAll()
+		m.refuseUntilStale()
 
-		closing := m.take(first+1, m.payment(first, 2000))
+		closing := m.take(first+1, m.payment(first, 900))
 		m.height()
 		m.now += 1000
 		m.height()
@@ -284,7 +286,7 @@ func TestPostponingHidesNoBatchForGood(t *testing.T) {
 	needs.Time(t)
 
 	for seed := range uint64(6) {
-		w := newRig(t, func(f *network.File) { f.FeeBps = 0 })
+		w := newPostponingRig(t, func(f *network.File) { f.FeeBps = 0 })
 		w.wallets(historyWallets-1, 3)
 
 		hoarder := w.wallet(1)
@@ -296,7 +298,7 @@ func TestPostponingHidesNoBatchForGood(t *testing.T) {
 
 		for step := range 150 {
 			if step%50 == 30 {
-				(&meter{rig: w}).postponeAll()
+				(&meter{rig: w}).refuseUntilStale()
 			}
 
 			m.step()

@@ -334,9 +334,13 @@ func reasonsOfOtherKinds() map[string]reason {
 
 // newCrowd pools a number of intents that wait for a reason, and returns their ids.
 func newCrowd(t testing.TB, r reason, size int) (*crowd, map[intent.ID]bool) {
+	return crowdOn(newRig(t, nil), r, size)
+}
+
+func crowdOn(w *rig, r reason, size int) (*crowd, map[intent.ID]bool) {
 	each := cmp.Or(r.each, 100)
 
-	c := &crowd{meter: newMeter(t)}
+	c := &crowd{meter: meterOf(w)}
 	c.seller = c.wallet(1)
 	c.payer = c.wallet(1 << 40)
 	c.first = c.wallets(size/each, strangersFunds)

@@ -52,6 +52,10 @@ type rig struct {
 func walletKey(n int) intent.Key { return sha256.Sum256(fmt.Appendf(nil, "wallet %d", n)) }
 
 func newRig(t testing.TB, change func(*network.File)) *rig {
+	return newRigWith(t, mempool.Options{}, change)
+}
+
+func newRigWith(t testing.TB, options mempool.Options, change func(*network.File)) *rig {
 	w := &rig{t: t, now: 1_000_000, nonces: map[[2]intent.Key]uint64{}, store: &ledger.MemStore{}}
 	w.file = &network.File{Version: network.Version, Name: "rig", Time: 1000, Params: network.DefaultParams(),
 		FeeOwner: walletKey(0), FeeBps: 10,
@@ -67,7 +71,7 @@ func newRig(t testing.TB, change func(*network.File)) *rig {
 	w.must(err)
 	w.state, err = ledger.Load(w.file, w.cache)
 	w.must(err)
-	w.pool, err = mempool.New(w.file.Intents(), noDisk{}, nil)
+	w.pool, err = mempool.NewWith(w.file.Intents(), noDisk{}, nil, options)
 	w.must(err)
 	w.x = batch.New(batch.Config{File: w.file, Pool: w.pool, Metrics: rigMetrics,
 		Clock: func() time.Time { return time.UnixMilli(w.now) }})

@@ -40,6 +40,8 @@ type Config struct {
 
 	State State `koanf:"state" embed:"" prefix:"state-"`
 
+	Pool Pool `koanf:"pool" embed:"" prefix:"pool-"`
+
 	Webhook Webhook `koanf:"webhook" embed:"" prefix:"webhook-"`
 
 	Join Join `koanf:"join" kong:"-"`

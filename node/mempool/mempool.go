@@ -77,7 +77,7 @@ type Entry struct {
 	wireHash   uint64
 	backoff    int64 // the age at which it is gossiped again, in milliseconds; 0 after a start
 	stuck      bool  // it counts in its wallet's stuck; see evict.go
-	refusals   refusals
+	refusals   uint8 // counts the selections that have refused it, up to maxRefusals
 	rest       *rest // nil unless it rests
 	wallet     *wallet
 	prev, next *Entry // of the wallet, by arrival
@@ -107,6 +107,7 @@ type Pool struct {
 	seed maphash.Seed // of wire hashes; random, so that a stranger cannot make them collide
 
 	gate    atomic.Pointer[cachingGate]
+	options Options
 	lastAsk atomic.Pointer[Entry] // the last resting ask that a selection checked
 
 	mu       sync.RWMutex
@@ -136,8 +137,19 @@ type Pool struct {
 
 // New makes a pool with the records on disk. A record that does not decode is an error, since the pool has written it.
 func New(n *intent.Network, disk Disk, gate Gate) (*Pool, error) {
+	return NewWith(n, disk, gate, Options{})
+}
+
+// Options are an operator's choices for a pool.
+type Options struct {
+	// Postpone leaves intents that keep being refused out of selections until the next review.
+	Postpone bool
+}
+
+// NewWith is New with options.
+func NewWith(n *intent.Network, disk Disk, gate Gate, options Options) (*Pool, error) {
 	p := &Pool{
-		net: n, disk: disk, most: MaxIntents, seed: maphash.MakeSeed(),
+		net: n, disk: disk, most: MaxIntents, seed: maphash.MakeSeed(), options: options,
 		entries: map[intent.ID]*Entry{}, wires: map[uint64]*Entry{}, wallets: wallets{},
 		indexes: newIndexes(), parked: newParking(), resting: newResting(), waiters: waiters{}, outlived: entrySet{},
 		bundles: map[ledger.CID]int{}, pending: map[intent.ID]writing{}, postponed: newPostponement(),
@@ -255,7 +267,7 @@ func (p *Pool) MarkSelected(taken []ledger.BatchIntent) {
 		}
 		p.wake(e)
 		p.setStuck(e, false)
-		e.refusals = refusals{}
+		e.refusals = 0
 		if e.Code != intent.Undone && e.Code != intent.Expired {
 			e.Code, e.Detail = "", ""
 		}
@@ -295,7 +307,6 @@ func (p *Pool) hold(ids []intent.ID, height uint64, now int64, confirmed bool) {
 		e.ReservedBy, e.Confirmed, e.Code, e.Detail = height, confirmed, "", ""
 		p.indexes.add(e)
 		p.indexes.lines.serve(e.wallet, now)
-		p.wakeTailsBehind(e)
 	}
 }
 
@@ -340,7 +351,6 @@ func (p *Pool) remove(e *Entry, empty []ledger.CID) []ledger.CID {
 	p.touchParties(e)
 	p.setStuck(e, false)
 	p.indexes.remove(e)
-	p.wakeTailsBehind(e)
 	e.wallet.unlink(e)
 	p.wallets.release(e)
 	p.bytes -= int64(e.Size)

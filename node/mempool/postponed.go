@@ -13,12 +13,11 @@ import (
 // Parking is exact, so one small payment can wake thousands of intents that it does not help. When selections keep
 // refusing many of the same entries, the pool postpones them until its next review, whatever they wait for. The first
 // few of each account stay in its queue and show when money has come (docs/decisions/0029-parked-wallets.md).
+// That can delay a loop, so it needs Options.Postpone.
 
 const (
 	// maxRefusals is how many selections refuse an entry before it is stale. That costs less than its signature has.
 	maxRefusals = 4
-	// spareRefusals is how many more an entry can save up while it is left alone.
-	spareRefusals = 12
 	// maxStale is how many stale entries a pool nets without postponing any. They cost less than half a slice.
 	maxStale = 512
 	// keptInQueue is how many stale entries of an account with one obstacle stay in the queue. All of them have to leave
@@ -32,17 +31,11 @@ const (
 
 // postponement has the entries that the next review wakes.
 type postponement struct {
-	// entries bring only nearby payees into a selection.
+	// entries bring no parked payees into a selection, and no change of another wallet wakes them.
 	entries entrySet
-	// waiters has those of them that wait for a part of another wallet.
-	waiters waiters
-	// awaited has the subject of each entry in waiters.
-	awaited map[*Entry]ledger.Subject
 	// tails has those of them that are out of their queues although funds or goods could help them.
 	tails map[account]map[obstacle]*tail
 
-	// intervals counts the times at which a review was due, from 1.
-	intervals uint32
 	// checkedAt is the time of the last call of reviewIfDue, in unix seconds.
 	checkedAt int64
 	// reviewed is the pool's version after the last review, and fullSelections is how many that still needs.
@@ -56,8 +49,6 @@ type obstacle struct {
 	code intent.Code
 }
 
-func obstacleOf(e *Entry) obstacle { return obstacle{kind: e.Signed.Kind, code: e.Code} }
-
 // A tail has the entries that wait behind the kept ones. None has a nonce below from.
 type tail struct {
 	from    uint64
@@ -65,41 +56,12 @@ type tail struct {
 }
 
 func newPostponement() postponement {
-	return postponement{
-		entries: entrySet{}, waiters: waiters{}, awaited: map[*Entry]ledger.Subject{},
-		tails: map[account]map[obstacle]*tail{}, intervals: 1,
-	}
-}
-
-// add postpones an entry that waits for a subject, which can be the zero value.
-func (x *postponement) add(e *Entry, s ledger.Subject) {
-	x.remove(e)
-	x.entries[e] = struct{}{}
-
-	if s != (ledger.Subject{}) {
-		x.awaited[e] = s
-		x.waiters.add(s, e)
-	}
-}
-
-// remove undoes add. The entry can stay in a tail.
-func (x *postponement) remove(e *Entry) {
-	delete(x.entries, e)
-
-	if s, ok := x.awaited[e]; ok {
-		delete(x.awaited, e)
-		x.waiters.remove(s, e)
-	}
+	return postponement{entries: entrySet{}, tails: map[account]map[obstacle]*tail{}}
 }
 
 func (x *postponement) has(e *Entry) bool {
 	_, ok := x.entries[e]
 	return ok
-}
-
-// prune deletes the entries of a set that are no longer postponed.
-func (x *postponement) prune(entries entrySet) {
-	maps.DeleteFunc(entries, func(e *Entry, _ struct{}) bool { return !x.has(e) })
 }
 
 // tailOf returns the tail of an entry's account and obstacle, which can be empty.
@@ -109,7 +71,7 @@ func (x *postponement) tailOf(e *Entry) *tail {
 		x.tails[a] = map[obstacle]*tail{}
 	}
 
-	o := obstacleOf(e)
+	o := obstacle{kind: e.Signed.Kind, code: e.Code}
 	if x.tails[a][o] == nil {
 		x.tails[a][o] = &tail{from: math.MaxUint64, entries: entrySet{}}
 	}
@@ -123,23 +85,6 @@ func canBePostponed(s *intent.Signed) bool { return spends(s) || s.Kind == inten
 // accountOf returns the account of an intent that can be postponed.
 func accountOf(s *intent.Signed) account { return account{wallet: s.From, mint: *s.Mint} }
 
-// refusals is a leaky bucket of the selections that have refused an entry. Each interval between reviews forgives as
-// many as a review makes, so an entry that is parked and then left alone needs no further review.
-type refusals struct {
-	// interval is that of the last refusal, or 0.
-	interval uint32
-	// count is between -spareRefusals and maxRefusals.
-	count int8
-}
-
-func (r *refusals) add(interval uint32) {
-	forgiven := reviewSelections * int64(interval-cmp.Or(r.interval, interval))
-	count := max(int64(r.count)-forgiven, -spareRefusals)
-
-	r.count = int8(min(count+1, maxRefusals))
-	r.interval = interval
-}
-
 // A refusedEntry is an entry with the verdict of a selection.
 type refusedEntry struct {
 	*Entry
@@ -150,7 +95,7 @@ type refusedEntry struct {
 // postponeStale counts the refusals of a selection, and postpones the stale entries if there are too many. The caller
 // holds p.mu.
 func (p *Pool) postponeStale(pending []ledger.Skipped, since Version) {
-	if len(pending) == 0 || since < p.postponed.reviewed {
+	if !p.options.Postpone || len(pending) == 0 || since < p.postponed.reviewed {
 		return
 	}
 
@@ -166,7 +111,7 @@ func (p *Pool) postponeStale(pending []ledger.Skipped, since Version) {
 	kept := map[*tail]int{}
 
 	for _, e := range stale {
-		p.postponed.add(e.Entry, e.verdict.Awaits)
+		p.postponed.entries[e.Entry] = struct{}{}
 
 		if e.verdict.RestsFrom == 0 {
 			t := p.postponed.tailOf(e.Entry)
@@ -181,8 +126,6 @@ func (p *Pool) postponeStale(pending []ledger.Skipped, since Version) {
 
 		p.putToRest(e.Entry, &ledger.Skipped{RestsFrom: e.verdict.RestsFrom, RecheckAt: e.verdict.RecheckAt})
 	}
-
-	p.wakeOutdated(stale, since)
 }
 
 // countRefusals counts a selection against the entries that it has refused, and returns the stale ones. The caller
@@ -194,15 +137,89 @@ func (p *Pool) countRefusals(pending []ledger.Skipped, since Version) (stale []r
 			continue
 		}
 
-		e.refusals.add(p.postponed.intervals)
+		e.refusals = min(e.refusals+1, maxRefusals)
 
 		isCurrent := e.Code == pending[i].Code && e.wallet.revised <= since
-		if e.refusals.count == maxRefusals && isCurrent {
+		if e.refusals == maxRefusals && isCurrent {
 			stale = append(stale, refusedEntry{Entry: e, verdict: &pending[i]})
 		}
 	}
 
 	return stale
+}
+
+// Resume wakes the postponed intents of the accounts from which a selection pays, unless it has refused one before
+// them. It reports whether there were any. The caller should then select again, because they may have the first claim
+// to the money.
+func (p *Pool) Resume(sel *ledger.Selection) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	if len(p.postponed.entries) == 0 {
+		return false
+	}
+
+	blocked := p.blockedTails(sel.Pending)
+	woken := entrySet{}
+
+	for _, b := range sel.Intents {
+		if !spends(b.Signed) {
+			continue
+		}
+
+		tails := p.postponed.tails[accountOf(b.Signed)]
+		for o, t := range tails {
+			if !blocked[t] {
+				maps.Copy(woken, t.entries)
+				delete(tails, o)
+			}
+		}
+	}
+
+	maps.DeleteFunc(woken, func(e *Entry, _ struct{}) bool { return !p.postponed.has(e) }) // Some may have left.
+	p.wakeAll(woken)
+
+	return len(woken) > 0
+}
+
+// WithoutOvertakers removes the moves that come after postponed intents of their account, which are not candidates and
+// have the first claim to its money.
+func (p *Pool) WithoutOvertakers(candidates []ledger.Candidate) []ledger.Candidate {
+	p.mu.RLock()
+	defer p.mu.RUnlock()
+
+	return slices.DeleteFunc(candidates, func(c ledger.Candidate) bool {
+		if !spends(c.Signed) {
+			return false
+		}
+
+		for _, t := range p.postponed.tails[accountOf(c.Signed)] {
+			if c.Signed.Nonce > t.from {
+				return true
+			}
+		}
+
+		return false
+	})
+}
+
+// blockedTails returns the tails before which a selection has refused an entry. The caller holds p.mu.
+func (p *Pool) blockedTails(pending []ledger.Skipped) map[*tail]bool {
+	blocked := map[*tail]bool{}
+
+	for _, s := range pending {
+		e := p.entries[s.ID]
+		if e == nil || !canBePostponed(e.Signed) {
+			continue
+		}
+
+		t := p.postponed.tails[accountOf(e.Signed)][obstacle{kind: e.Signed.Kind, code: s.Code}]
+		if t != nil && e.Signed.Nonce <= t.from {
+			blocked[t] = true
+		}
+	}
+
+	return blocked
 }
 
 // reviewIfDue wakes all postponed entries at each multiple of an interval, and reports whether there were any. The
@@ -222,11 +239,15 @@ func (p *Pool) reviewIfDue(now int64) bool {
 		return false
 	}
 
-	p.postponed.intervals++
 	clear(p.postponed.tails)
 
 	if len(p.postponed.entries) == 0 {
 		return false
+	}
+
+	// If the first selection parks them and nothing wakes them again, they need no further review.
+	for e := range p.postponed.entries {
+		e.refusals = maxRefusals - reviewSelections
 	}
 
 	p.wakeAll(p.postponed.entries)

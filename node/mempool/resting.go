@@ -93,7 +93,7 @@ func (p *Pool) putToRest(e *Entry, s *ledger.Skipped) {
 // wake makes an entry a candidate again, whether it rests or its wallet is parked. The caller holds p.mu.
 func (p *Pool) wake(e *Entry) {
 	p.touch(e.wallet)
-	p.postponed.remove(e)
+	delete(p.postponed.entries, e)
 
 	if e.rest == nil {
 		return

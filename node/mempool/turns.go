@@ -23,7 +23,6 @@ func (p *Pool) Proposable(heldBefore int64) []ledger.Candidate {
 }
 
 // ProposableUpTo is Proposable at a cost that limit bounds. ok is false if it would have to visit more than limit entries, not counting asks.
-// Nearby entries can exceed the limit by minNearby for each wallet that is not parked.
 // A review of postponed entries lifts the limit, because only the whole pool shows every loop.
 func (p *Pool) ProposableUpTo(heldBefore int64, limit int) (all []ledger.Candidate, ok bool) {
 	p.mu.RLock()
@@ -36,7 +35,7 @@ func (p *Pool) ProposableUpTo(heldBefore int64, limit int) (all []ledger.Candida
 	if !ok {
 		return nil, false
 	}
-	return p.inTurns(p.withNearby(entries, limit), heldBefore), true
+	return p.inTurns(entries, heldBefore), true
 }
 
 // inTurns returns the proposable ones of entries, each once, in the order of Proposable, with their asks and the next resting ones. The caller holds p.mu.
