@@ -53,6 +53,7 @@ func TestARestartedProcessIsNoDuplicate(t *testing.T) {
 	killed := newHost(t, "a", func(c *Config) { c.Listen = nil })
 	connect(t, ctx, killed, b)
 	killed.host.RemoveStreamHandler(HandshakeProtocol)
+	killed.gater.ban(b.ID(), time.Hour, "a killed process does not dial again")
 
 	again := newHost(t, "a", func(c *Config) { c.Listen = nil })
 	check(t, again.Connect(ctx, b.Info()))
