@@ -82,6 +82,10 @@ func TestEveryRefusalLeavesABusyAndPrunedNodeInUse(t *testing.T) {
 	c.agreed(prunedHistory)
 	c.pruneMember()
 
+	// One list takes most of the burst, since single requests for all of it can outlast the client's timeout.
+	_, err := c.dial(0).Submit(t.Context(), slices.Repeat([]*intent.Signed{old}, intent.MaxListLen-1))
+	h.must(err)
+
 	limiter := &rateExhauster{}
 	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: c.nodes[0].api.Addr().String()})
 	proxy.Transport = limiter
