@@ -58,13 +58,13 @@ func (d *Debt) hasAmountOf(p Payment) bool { return p.Amount == d.Amount }
 // mayBeInstalment reports whether a payout's row can be read like a single payment.
 func (d *Debt) mayBeInstalment(earlier []Payment) bool {
 	hasNumber := func(p Payment) bool { return p.Number != "" }
-	if IsOfRound(d.Reference) || d.Number != "" || slices.ContainsFunc(earlier, hasNumber) {
+	if d.isPublic() || IsOfRound(d.Reference) || d.Number != "" || slices.ContainsFunc(earlier, hasNumber) {
 		return false
 	}
 
-	// A row with a public reference or a total may show what the books have as open. That can include an unbooked
-	// payment, unless each payment is larger.
-	if d.isPublic() || d.Total > 0 {
+	// A row with a total may show what the books have as open. That can include an unbooked payment, unless each
+	// payment is larger.
+	if d.Total > 0 {
 		mayBeIncluded := func(p Payment) bool { return p.Amount <= d.Amount }
 
 		return lastRecord(earlier).Open > 0 && !slices.ContainsFunc(earlier, mayBeIncluded)
