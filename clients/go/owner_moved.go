@@ -111,7 +111,8 @@ func (o *Owner) findLatest(ctx context.Context, ask *intent.Intent) (latestAsk, 
 		return latestAsk{}, err
 	}
 
-	if own != nil {
+	// An ask of this outbox can have expired, and left its nonce to the ask of another device.
+	if own != nil && own.Created == ask.Created && own.Expires == ask.Expires && sameWish(own.Intent, *ask) {
 		return o.lookUpAsk(ctx, &own.Intent)
 	}
 
