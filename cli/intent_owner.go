@@ -85,7 +85,9 @@ func (s signFlags) sendAsOwner(ctx context.Context, k *intentSubmitter, i intent
 		limit.Stop()
 		defer limit.Reset(timeout)
 
-		k.a.note("%s\n\n", whyCancel(i.Kind))
+		if side.Kind == intent.Cancel {
+			k.a.note("%s\n\n", whyCancel(i.Kind))
+		}
 
 		return k.confirmAndSign(ctx, s.Yes, side)
 	}

@@ -15,7 +15,10 @@ func (s *sequence) pastDate() int64 { return time.Now().Unix() - s.Int64N(20) }
 
 // sendRaw signs and submits an intent, and waits for its end.
 func (s *sequence) sendRaw(user int, key ed25519.PrivateKey, i intent.Intent) reply {
-	v := s.submit(0, s.signRaw(user, key, i))[0]
+	signed := s.signRaw(user, key, i)
+	s.t.Logf("    sent: %s", describe(signed))
+
+	v := s.submit(0, signed)[0]
 	if v.Err != nil {
 		return reply{Code: v.Err.Code}
 	}

@@ -141,12 +141,12 @@ func (s *sequence) replayOne(i *intent.Signed) {
 		return
 	}
 
-	s.t.Logf("  the node takes a hoarded %s", i.Kind)
+	s.t.Logf("  the node takes from the hoard: %s", describe(i))
 
 	switch r := s.awaitEnd(id); {
 	case !r.ok():
 	case i.Kind == intent.Pay:
-		s.check(s.model.paid(userOf(i.From), i.Amount, r))
+		s.check(s.model.charge(userOf(i.From), i.Amount, r))
 	case i.Kind == intent.Revoke:
 		s.model.revoke(userOf(i.From))
 	default:

@@ -23,6 +23,8 @@ type consent struct {
 	bids []*bid
 	// moves are the payments and buys that may settle, and the asks of the bids that may.
 	moves map[intent.ID]bool
+	// lost are the payments whose answers were lost, and whose success no device has reported yet.
+	lost map[intent.ID]bool
 }
 
 // An offer is open until its seller withdraws it or parts with the item.
@@ -76,6 +78,19 @@ func (m *consent) spend(user int, amount uint64) {
 
 // paid checks the end of a payment by a user's key.
 func (m *consent) paid(user int, amount uint64, r reply) error {
+	if r.ok() && m.lost[r.ID] {
+		delete(m.lost, r.ID)
+
+		if m.moves[r.ID] { // The call is its retry, and the hoarder was faster.
+			return nil
+		}
+	}
+
+	return m.charge(user, amount, r)
+}
+
+// charge checks the end of a payment that has not been counted yet.
+func (m *consent) charge(user int, amount uint64, r reply) error {
 	if allowed := amount <= m.left[user]; r.ok() != allowed {
 		return fmt.Errorf("a key with %d left pays %d: got %v, want success: %v", m.left[user], amount, r, allowed)
 	}

@@ -97,6 +97,7 @@ func sequenceOn(t *testing.T, c *cluster, newDevice deviceMaker) *sequence {
 	t.Helper()
 
 	s := &sequence{cluster: c, Rand: rand.New(rand.NewPCG(0, 0)), model: consent{former: 1, moves: map[intent.ID]bool{}}}
+	s.model.lost = map[intent.ID]bool{}
 	s.claimed = map[keyNonce]bool{}
 
 	for node := range s.nodes {
@@ -162,6 +163,7 @@ func (s *sequence) line(node int) string {
 
 		for _, signed := range list {
 			s.submitted.Store(signed, true)
+			s.t.Logf("    sent: %s", describe(signed))
 
 			if meddle := s.meddle.Load(); meddle != nil {
 				(*meddle)(signed)
@@ -264,6 +266,7 @@ func (s *sequence) call(user int, o order) reply {
 	r := d(o)
 	if loses && r.Error != "" {
 		r = d(o)
+		s.model.lost[r.ID] = true
 	}
 
 	// An equal wish first reports the end of an earlier one whose answer was lost. Only the next one is new.
@@ -309,6 +312,12 @@ func (s *sequence) note(what string, r reply) {
 	}
 
 	s.t.Logf("  %s: %v", what, r)
+}
+
+// describe returns what decides the order of an intent, for the log of a failed seed.
+func describe(i *intent.Signed) string {
+	return fmt.Sprintf("user %d, %s with nonce %d, created %s", userOf(i.From), i.Kind, i.Nonce,
+		time.Unix(i.Created, 0).UTC().Format(time.TimeOnly))
 }
 
 // align waits until both nodes have the same heights and slices.

@@ -55,7 +55,8 @@ func (o *Outbox) Owner(f *network.File, sign func(*intent.Intent) (*intent.Signe
 // Send submits a draft as a wish without a reference. Only a cancel keeps its nonce.
 //
 //   - A session continues an equal one that has not settled. If the wallet has all of its sessions, Send first revokes
-//     a key that has spent everything, and waits for that.
+//     a key that has spent everything, and waits for that. A session that a node would refuse as
+//     [intent.SessionExists] gets that refusal without being submitted.
 //   - A revoke cancels the key's pending sessions. If the key has no others, Send can wait for their end, and return
 //     the last cancel in place of a revoke.
 //   - A cancel of an ask that this outbox has moved cancels its successor. [Owner.CancelAsk] serves any device.

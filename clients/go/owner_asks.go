@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"strings"
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -107,17 +108,21 @@ func (o *Owner) partedAt(ctx context.Context, wallet intent.Key, name string) (i
 		return 0, err
 	}
 
+	return item.partedBy(wallet), nil
+}
+
+func (item *Item) partedBy(wallet intent.Key) int64 {
 	if item.Owner == wallet && item.Parted != 0 { // The history omits a sale and a return within one height.
-		return item.Parted, nil
+		return item.Parted
 	}
 
 	for k := 1; k < len(item.History); k++ {
 		if item.History[k].Owner == wallet {
-			return item.History[k-1].Time, nil
+			return item.History[k-1].Time
 		}
 	}
 
-	return 0, nil
+	return 0
 }
 
 // maxAskDelay is how far a node's word can date an ask ahead, in seconds. A later one could outlast the next sale.
@@ -129,13 +134,41 @@ func (o *Owner) afterLastSale(ctx context.Context, ask intent.Intent) intent.Int
 		return ask
 	}
 
-	parted, _ := o.partedAt(ctx, ask.From, ask.Item) // The submission reports a node that does not answer.
-	if delay := parted + 1 - ask.Created; delay > 0 && delay <= maxAskDelay {
+	item, err := o.Node.Item(ctx, ask.Item, "")
+	if err != nil {
+		return ask // The submission reports a node that does not answer.
+	}
+
+	earliest := item.partedBy(ask.From) + 1
+	if item.ConfirmedParted >= ask.Created && o.hasNonceGap(ctx, ask.From) {
+		// The ask must follow the buy that has brought the item back, and within one second their nonces decide.
+		earliest = max(earliest, awaitNextSecond(ctx))
+	}
+
+	if delay := earliest - ask.Created; delay > 0 && delay <= maxAskDelay {
 		ask.Created += delay
 		ask.Expires += delay
 	}
 
 	return ask
+}
+
+// hasNonceGap reports whether a wallet uses a nonce above its next free one.
+func (o *Owner) hasNonceGap(ctx context.Context, wallet intent.Key) bool {
+	nonces, err := o.Node.Nonce(ctx, wallet, wallet)
+	return err == nil && strings.Contains(nonces.Taken, "1")
+}
+
+// awaitNextSecond waits until the next second begins, and returns it in Unix time.
+func awaitNextSecond(ctx context.Context) int64 {
+	next := time.Now().Unix() + 1
+
+	select {
+	case <-time.After(time.Until(time.Unix(next, 0))):
+	case <-ctx.Done():
+	}
+
+	return next
 }
 
 // ChangePrice cancels an ask, waits for that, and submits draft, which offers the same goods. If the ask was sold

@@ -73,6 +73,10 @@ func (o *Owner) open(ctx context.Context, draft intent.Intent) Sent {
 		return o.adopt(k.opens[at])
 	}
 
+	if k.hasLiveSession(&draft) && !o.isRetry(&draft) {
+		return o.withhold(ctx, draft)
+	}
+
 	if key, ok := k.spentKey(&draft); ok {
 		revoke := o.beside(&draft, intent.Revoke)
 		revoke.To = &key
@@ -88,6 +92,48 @@ func (o *Owner) open(ctx context.Context, draft intent.Intent) Sent {
 	}
 
 	return o.Submit(ctx, "", draft)
+}
+
+// hasLiveSession reports whether a node is sure to refuse a session, because its key has one with volume left.
+func (k *keyState) hasLiveSession(draft *intent.Intent) bool {
+	return slices.ContainsFunc(k.listed, func(s Session) bool {
+		isEnding := s.isSpent() || s.Revoke != "" || s.Expires <= draft.Created+clockTolerance
+		return s.Key == *draft.To && s.Mint == *draft.Mint && !s.Confirmed && !isEnding
+	})
+}
+
+// isRetry reports whether a draft may repeat a wish whose answer was lost.
+func (o *Owner) isRetry(draft *intent.Intent) bool {
+	isRepeated := false
+
+	err := o.Conclude(func(s *intent.Signed) State {
+		isRepeated = isRepeated || sameWish(s.Intent, *draft)
+		return ""
+	})
+
+	return isRepeated || err != nil
+}
+
+// withhold returns a node's refusal of a second session without submitting it. A node could keep the signature, and
+// renew the key with it later. The draft is still signed, because callers expect a refusal to have its intent.
+func (o *Owner) withhold(ctx context.Context, draft intent.Intent) Sent {
+	nonces, err := o.Node.Nonce(ctx, draft.From, draft.From)
+	if err != nil {
+		return Sent{Err: fmt.Errorf("asking for the next nonce: %w", err)}
+	}
+
+	draft.Nonce = max(nonces.Next, nonces.Floor+1)
+
+	signed, err := o.Sign(&draft)
+	if err != nil {
+		return Sent{Err: err}
+	}
+
+	id, err := signed.ID(o.File.Intents())
+	detail := fmt.Sprintf("key %s has a session in this mint; revoke it first", draft.To)
+	refusal := Result{ID: &id, Code: intent.SessionExists, Field: "to", Detail: detail}
+
+	return Sent{Result: refusal, Signed: signed, Err: err}
 }
 
 // adopt returns an intent that the node has as the result of a wish. If its answer was lost, this is the retry.

@@ -2,11 +2,12 @@
 
 docs/decisions/0053-superseded-intents.md has the reasons."""
 
+import time
 import urllib.parse
 import warnings
 from collections.abc import Iterable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from ._moved import follow_moves, state_of
 from ._offers import Offers
@@ -21,6 +22,7 @@ if TYPE_CHECKING:
 
 _TOO_LATE = ("nonce_used", "equivocation")  # the refusals of a cancel whose intent has ended or is being cancelled
 _MAX_CANCEL_ROUNDS = 3  # it allows for a move and a sale of an ask while it is being withdrawn
+_CLOCK_TOLERANCE = 30  # seconds
 _MAX_SESSIONS = 16  # the live sessions that a wallet can have
 _MAX_ASK_DELAY = 30  # seconds by which a node's word can date an ask ahead; a later one could outlast the next sale
 
@@ -36,6 +38,16 @@ class Shown:
     def held(self) -> bool:
         """Reports whether a cancel comes too late, unless the intent's height becomes void."""
         return self.status.state != "pending" or self.status.confirmed is not None
+
+
+class WithheldError(Exception):
+    """A node is sure to refuse a second session. It could keep the signature, and renew the key with it later."""
+
+
+def _excludes(s: Session, i: Intent) -> bool:
+    """Reports whether a listed session makes its node refuse another, even if the clocks differ."""
+    is_ending = s.used == s.max_volume or s.revoke or s.expires <= time.time() + _CLOCK_TOLERANCE
+    return (s.key, s.mint) == (i["to"], i["mint"]) and not s.confirmed and not is_ending
 
 
 def _terms(i: Intent) -> tuple[object, ...]:
@@ -81,7 +93,12 @@ class Owner:
 
     def after_last_sale(self, ask: Intent) -> Intent:
         """Dates a new ask after the wallet's last sale of the item, which a slow clock has not reached."""
-        least = self._parted_at(ask["item"]) + 1
+        item = self._item(ask["item"])
+        least = self._parted_in(item) + 1
+        if "confirmed_parted" in item and "1" in self.client._nonces(self.key.address, self.key.address).taken:
+            # The ask must follow the buy that has brought the item back, and within one second their nonces decide.
+            least = max(least, int(time.time()) + 1)
+            time.sleep(1 - time.time() % 1)
         return {**ask, "created": least} if 0 < least - ask["created"] <= _MAX_ASK_DELAY else ask
 
     def warn_of_cheaper(self, ask: Intent, stacklevel: int) -> None:
@@ -158,6 +175,9 @@ class Owner:
         listed, _, revokes = self._changes(i["to"])
         self._cancel(r for r in revokes if r.status.stalled)  # one that has found no session would end the new one
 
+        if any(_excludes(s, i) for s in listed) and not state_of(self.client, i):
+            raise WithheldError(f"key {i['to']} has a session in this mint; revoke it first")
+
         others = [s for s in listed if s.expires > i["created"] and (s.key, s.mint) != (i["to"], i["mint"])]
         spent = {s.key for s in others} - {s.key for s in others if s.used < s.max_volume} - {i["to"]}
         if len(others) >= _MAX_SESSIONS and spent:
@@ -197,7 +217,12 @@ class Owner:
 
     def _parted_at(self, item: str) -> int:
         """Returns the time of the wallet's last sale of an item, or 0. It covers sales without a cutoff at the node."""
-        answer = self.client._ask(f"/api/items/{urllib.parse.quote(item, safe='/:')}?limit=200")
+        return self._parted_in(self._item(item))
+
+    def _item(self, item: str) -> dict[str, Any]:
+        return dict(self.client._ask(f"/api/items/{urllib.parse.quote(item, safe='/:')}?limit=200"))
+
+    def _parted_in(self, answer: dict[str, Any]) -> int:
         if "parted" in answer and answer["owner"] == self.key.address:
             return int(answer["parted"])  # The history omits a sale and a return within one height.
 

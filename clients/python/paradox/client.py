@@ -16,7 +16,7 @@ from . import intent
 from ._arguments import checked_wish, expiry, named
 from ._committees import Committees
 from ._offers import Offers
-from ._owner import Owner, Shown
+from ._owner import Owner, Shown, WithheldError
 from ._upkeep import Keeper
 from ._unreadable import check_readable, skipping_unreadable
 from .confirmation import Slice, verify_confirmation
@@ -555,13 +555,19 @@ class Client:
         if len(self._owners) > _MAX_UNSENT:
             self._owners.pop(next(iter(self._owners)), None)
 
-    def _make_way(self, signed: intent.Intent) -> str | None:
-        """Does for an intent of `sign` what `Owner.make_way` does, and warns of cheaper asks."""
+    def _make_way(self, signed: intent.Intent) -> dict[str, Any] | None:
+        """Does for an intent of `sign` what `Owner.make_way` does, and warns of cheaper asks. It returns a result if
+        the intent is not to be sent."""
         if (owner := self._owners.get(signed.get("sig", ""))) is None:
             return None
         try:
             owner.warn_of_cheaper(signed, stacklevel=5)
             cancel = owner.make_way(signed)
+        except WithheldError as error:
+            id = self._id(signed)
+            if not self.outbox.has_sent(id):
+                self.outbox.refused(id)
+            return {"id": id, "code": "session_exists", "field": "to", "detail": str(error)}
         except (NodeError, IntentError, *_NO_ANSWER) as error:
             if isinstance(error, NodeError) and error.status == 404:  # a proxy may pass only some routes
                 return None
@@ -570,7 +576,7 @@ class Client:
             warnings.warn(f"the wallet's pending intents could not be checked: {error}", stacklevel=4)
             return None
         self._owners.pop(signed["sig"], None)
-        return cancel
+        return {"id": cancel} if cancel else None
 
     def _draft(self, key: Keypair, wish: intent.Intent, lifetime: int | None) -> intent.Intent:
         now = int(time.time())
@@ -661,8 +667,9 @@ class Client:
         The cancel of an ask that another device is moving gets the id of its successor's cancel."""
         given = [signed] if isinstance(signed, dict) else list(signed)
         try:
-            cancels = [self._make_way(s) for s in given]
-            results = self._submit([s for s, cancel in zip(given, cancels) if cancel is None])
+            early = [self._make_way(s) for s in given]
+            answers = iter(self._submit([s for s, result in zip(given, early) if result is None]))
+            results = [result or next(answers) for result in early]
         except (NodeError, *_NO_ANSWER) as error:
             error.add_note("The intents may have arrived all the same: submit the same ones again, and sign no others.")
             raise
@@ -672,8 +679,7 @@ class Client:
             if result.get("code"):
                 raise IntentError(result["code"], result.get("field", ""), result.get("detail", ""))
         self._keep_room(given)
-        ids = (result["id"] for result in results)
-        return [cancel or next(ids) for cancel in cancels]
+        return [result["id"] for result in results]
 
     def _submit(self, signed: list[intent.Intent]) -> list[dict[str, Any]]:
         """Returns the node's result for each intent, with its id, and with `again` for whether it may have left before."""

@@ -12,6 +12,7 @@ from pathlib import Path
 from unittest import mock
 
 from paradox import Client, FeePayer, IntentError, Keypair, NodeError, ReferenceConflictError, Vault, deposited_item, read_network
+from paradox.intent import sign
 
 BINARY = Path(os.environ.get("PARADOX", Path(__file__).resolve().parents[3] / "bin" / "paradox"))
 DEADLINE = 180  # seconds; a bound, not an expectation
@@ -109,9 +110,24 @@ class TakingBack(OnANetwork):
         self.until("confirmed", c.buy(ben, dear))
         self.assertEqual([c.items(w.address, confirmed=True) for w in (ann, ben)], [[], [axe]])
         back = c.change_price(ben, c.submit(c.ask(ben, axe, "TUSD", "9")), "15")
+        bow = f"{ann.address}/bow"
+        issued = c.submit(c.sign(ann, {"kind": "issue", "from": ann.address, "to": ann.address, "item": bow}))
         self.assertEqual(self.until("settled", c.buy(ann, back)).state, "settled")
         self.assertEqual(c.wait(cheap).code, "cancelled")
         self.assertRaisesRegex(IntentError, "ask_taken", c.change_price, ann, dear, "7")
+
+        with mock.patch.object(c, "_post", wraps=c._post) as post:
+            second = session(other, 1)
+            self.assertRaisesRegex(IntentError, "session_exists", c.submit, second)
+            self.assertEqual([i for call in post.call_args_list for i in call.args[0]], [])
+        self.assertEqual(c.ask(ann, axe, "TUSD", "90")["nonce"], second["nonce"])
+
+        # The item comes back through a buy whose nonce is above that of the next ask.
+        c.wait(issued)
+        self.until("confirmed", c.buy(ben, c.submit(c.ask(ann, bow, "TUSD", "1"))))
+        buy = c.buy(ann, c.submit(c.ask(ben, bow, "TUSD", "1")))
+        self.until("confirmed", sign(c.network, ann, {k: v for k, v in buy.items() if k != "sig"} | {"nonce": 500}))
+        self.assertTrue(self.until("confirmed", c.buy(ben, c.submit(c.ask(ann, bow, "TUSD", "2")))).confirmed)
 
 
 class PromptSessions(OnANetwork):

@@ -6595,9 +6595,11 @@ var Offers = class {
 
 // packages/client/dist/owner.js
 var maxSessions = 16;
+var clockTolerance2 = 30n;
 var isHeld = (s) => s.state === "accepted" || s.confirmed !== void 0;
 var isTooLate = (error) => isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && ["nonce_used", "equivocation"].includes(error.context.code);
 var termsOf = (i) => [i.mint, i.maxVolume, i.expires - i.created, ...i.actions].join();
+var excludes = (s, draft) => s.key === draft.to && s.mint === draft.mint && !s.confirmed && !s.revoke && s.used < s.maxVolume && s.expires > draft.created + clockTolerance2;
 var Owner = class {
   parts;
   signer;
@@ -6619,11 +6621,23 @@ var Owner = class {
     if (first !== void 0) {
       return { id: first.id, signed: first.intent, reference: "", node: first.node, state: first.state, resumed: true };
     }
+    if (listed.some((s) => excludes(s, draft))) {
+      await this.withhold(draft);
+    }
     const spent = live.find(({ key }) => key !== draft.to && live.every((s) => s.key !== key || s.used === s.maxVolume));
     if (current === void 0 && live.length >= maxSessions && spent !== void 0) {
       await this.settles((await this.parts.revoke(spent.key)).id);
     }
     return void 0;
+  }
+  /** Throws the refusal of a second session if every node would. A node could keep its signature, and renew the key with it later. */
+  async withhold(draft) {
+    const answers = await this.parts.nodes.askAll({ path: `/api/wallets/${this.signer.address}?limit=1`, signal: this.signal }, (a) => a.objects("sessions").map(readSession));
+    if (answers.every(({ answer }) => answer.some((s) => excludes(s, draft)))) {
+      const id = intentId(this.parts.settings.network, draft);
+      const detail = `key ${draft.to} has a session in this mint; revoke it first`;
+      throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: answers[0].node, id, code: "session_exists", field: "to", detail, closing: false, unanimous: true });
+    }
   }
   /** Cancels the pending sessions of a key. If that leaves nothing to revoke, it returns the last cancel. */
   async beforeRevoke(key) {
@@ -6650,7 +6664,7 @@ var Owner = class {
   async cancelOldAsks(ask) {
     const own = await this.asksFor(ask);
     if (own[0] !== void 0) {
-      const parted = await this.partedAt(own[0].ask.item);
+      const { parted } = await this.lastSale(own[0].ask.item);
       const all = await Promise.all(own.map(async ({ id, ask: intent }) => ({ intent, status: await this.status(id) })));
       await this.cancelAll(all.filter(({ intent, status }) => isStalled(status) || intent.created <= parted));
     }
@@ -6668,15 +6682,27 @@ var Owner = class {
   async asksFor({ item, quantity }) {
     return quantity === void 0 ? fetchAsks(this.parts.settings, this.parts.nodes, { from: this.signer.address, item, show: "all" }, this.signal) : [];
   }
-  /** Returns the time of the height in which the wallet last sold an item, or 0. It covers the sales for which a node has no cutoff. */
-  partedAt(item) {
+  /** Returns the time of the wallet's last settled sale of an item, or 0, once a new ask can follow the buy that has brought it back. */
+  async beforeAsk(item) {
+    const { parted, regained } = await this.lastSale(item);
+    if (regained && (await askNonces(this.parts.nodes, this.signer.address, this.signer.address, this.signal)).taken.size > 0) {
+      await this.parts.settings.clock.sleep(1e3, this.signal);
+    }
+    return parted;
+  }
+  /**
+   * Returns the time of the height in which the wallet last sold an item, or 0. It covers the sales for which a node has no cutoff.
+   * `regained` is true if the item's owner has sold it and bought it back in the open height.
+   */
+  lastSale(item) {
     return this.parts.nodes.ask({ path: `/api/items/${item}?limit=200`, signal: this.signal, accept: [404] }, (a) => {
+      const regained = a.has("confirmed_parted");
       if (a.has("parted") && a.key("owner") === this.signer.address) {
-        return a.number("parted");
+        return { parted: a.number("parted"), regained };
       }
       const owners = a.has("history") ? a.objects("history") : [];
       const next = owners[owners.findIndex((o, k) => k > 0 && o.key("owner") === this.signer.address) - 1];
-      return next?.has("time") === true ? next.number("time") : 0;
+      return { parted: next?.has("time") === true ? next.number("time") : 0, regained };
     });
   }
   /** Returns the wallet's sessions, and its unsettled sessions and revokes of a key. */
@@ -7657,7 +7683,7 @@ var Intents = class {
     const prepare = async (owner, draft) => {
       const { item, quantity, created } = draft;
       cheaper ??= await findCheaper(draft);
-      const parted = BigInt(quantity === void 0 ? await owner.partedAt(item).catch(() => 0) : 0);
+      const parted = BigInt(quantity === void 0 ? await owner.beforeAsk(item).catch(() => 0) : 0);
       least = parted < created + maxAskDelay ? parted + 1n : 0n;
     };
     const create = (network, input) => createAskIntent(network, least > (input.created ?? least) ? { ...input, created: least } : input);
@@ -7703,8 +7729,10 @@ var Intents = class {
   };
   /** Keeps this client from moving an offer, and returns its latest ask. Any other intent stands for itself. */
   async findLatest(old, options) {
+    const { network } = this.settings;
     const own = await this.offers.end(old.from, old.nonce);
-    return own === void 0 && old.kind === "ask" ? followMoves(this.inquiry(options), old) : { latest: own ?? old };
+    const isForeign = old.kind === "ask" && (own === void 0 || intentId(network, { ...own, nonce: old.nonce }) !== intentId(network, old));
+    return isForeign ? followMoves(this.inquiry(options), old) : { latest: own ?? old };
   }
   /** Cancels the nonce that the key's next payment would get. */
   skipNonce = (signer, options) => this.submit("cancel", createCancelIntent, { signer }, options);

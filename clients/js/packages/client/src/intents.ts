@@ -101,7 +101,7 @@ export class Intents {
     const prepare = async (owner: Owner, draft: AskIntent): Promise<undefined> => {
       const { item, quantity, created } = draft;
       cheaper ??= await findCheaper(draft);
-      const parted = BigInt(quantity === undefined ? await owner.partedAt(item).catch(() => 0) : 0);
+      const parted = BigInt(quantity === undefined ? await owner.beforeAsk(item).catch(() => 0) : 0);
       least = parted < created + maxAskDelay ? parted + 1n : 0n;
     };
     const create: typeof createAskIntent = (network, input) => createAskIntent(network, least > (input.created ?? least) ? { ...input, created: least } : input);
@@ -157,8 +157,12 @@ export class Intents {
 
   /** Keeps this client from moving an offer, and returns its latest ask. Any other intent stands for itself. */
   private async findLatest(old: Intent, options: Abortable | undefined): Promise<LatestAsk> {
+    const { network } = this.settings;
     const own = await this.offers.end(old.from, old.nonce);
-    return own === undefined && old.kind === 'ask' ? followMoves(this.inquiry(options), old) : { latest: own ?? old };
+
+    // An ask of this client can have expired, and left its nonce to the ask of another device.
+    const isForeign = old.kind === 'ask' && (own === undefined || intentId(network, { ...own, nonce: old.nonce }) !== intentId(network, old));
+    return isForeign ? followMoves(this.inquiry(options), old) : { latest: own ?? old };
   }
 
   /** Cancels the nonce that the key's next payment would get. */

@@ -1,5 +1,5 @@
 // The steps that keep a wallet's older signatures from undoing its newer ones (docs/decisions/0053-superseded-intents.md).
-import { PARADOX_ERROR__CLIENT__DROPPED, PARADOX_ERROR__CLIENT__REFUSED, isParadoxError, parseIntentId } from '@phantom-paradox/core';
+import { PARADOX_ERROR__CLIENT__DROPPED, PARADOX_ERROR__CLIENT__REFUSED, ParadoxError, intentId, isParadoxError, parseIntentId } from '@phantom-paradox/core';
 import type { AskIntent, BuyIntent, Intent, IntentId, Key, RevokeIntent, SessionIntent, SignedIntent, Signer } from '@phantom-paradox/core';
 
 import { fetchAsks } from './asks.js';
@@ -7,6 +7,7 @@ import type { OpenAsk } from './asks.js';
 import type { Settings } from './config.js';
 import type { Follower } from './follow.js';
 import type { Nodes } from './nodes.js';
+import { askNonces } from './nonces.js';
 import { readSession } from './sessions.js';
 import type { Session } from './sessions.js';
 import { fetchStatus, isStalled } from './status.js';
@@ -16,6 +17,9 @@ import type { SentIntent } from './wishes.js';
 
 // The live sessions that a wallet can have (docs/spec/batch.md).
 const maxSessions = 16;
+
+// In seconds.
+const clockTolerance = 30n;
 
 /** The parts of a client that an owner uses. */
 export interface OwnerParts {
@@ -46,6 +50,10 @@ export const isTooLate = (error: unknown): boolean =>
 
 const termsOf = (i: SessionIntent): string => [i.mint, i.maxVolume, i.expires - i.created, ...i.actions].join();
 
+/** Reports whether a listed session makes its node refuse another, even if the clocks differ. */
+const excludes = (s: Session, draft: SessionIntent): boolean =>
+  s.key === draft.to && s.mint === draft.mint && !s.confirmed && !s.revoke && s.used < s.maxVolume && s.expires > draft.created + clockTolerance;
+
 /** An Owner acts for one call of a wallet's own key. */
 export class Owner {
   constructor(
@@ -70,11 +78,25 @@ export class Owner {
       return { id: first.id, signed: first.intent, reference: '', node: first.node, state: first.state, resumed: true };
     }
 
+    if (listed.some((s) => excludes(s, draft))) {
+      await this.withhold(draft);
+    }
+
     const spent = live.find(({ key }) => key !== draft.to && live.every((s) => s.key !== key || s.used === s.maxVolume));
     if (current === undefined && live.length >= maxSessions && spent !== undefined) {
       await this.settles((await this.parts.revoke(spent.key)).id);
     }
     return undefined;
+  }
+
+  /** Throws the refusal of a second session if every node would. A node could keep its signature, and renew the key with it later. */
+  private async withhold(draft: SessionIntent): Promise<void> {
+    const answers = await this.parts.nodes.askAll({ path: `/api/wallets/${this.signer.address}?limit=1`, signal: this.signal }, (a) => a.objects('sessions').map(readSession));
+    if (answers.every(({ answer }) => answer.some((s) => excludes(s, draft)))) {
+      const id = intentId(this.parts.settings.network, draft);
+      const detail = `key ${draft.to} has a session in this mint; revoke it first`;
+      throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: answers[0]!.node, id, code: 'session_exists', field: 'to', detail, closing: false, unanimous: true });
+    }
   }
 
   /** Cancels the pending sessions of a key. If that leaves nothing to revoke, it returns the last cancel. */
@@ -108,7 +130,7 @@ export class Owner {
   async cancelOldAsks(ask: AskIntent): Promise<undefined> {
     const own = await this.asksFor(ask);
     if (own[0] !== undefined) {
-      const parted = await this.partedAt(own[0].ask.item);
+      const { parted } = await this.lastSale(own[0].ask.item);
       const all = await Promise.all(own.map(async ({ id, ask: intent }) => ({ intent, status: await this.status(id) })));
       await this.cancelAll(all.filter(({ intent, status }) => isStalled(status) || intent.created <= parted));
     }
@@ -129,15 +151,28 @@ export class Owner {
     return quantity === undefined ? fetchAsks(this.parts.settings, this.parts.nodes, { from: this.signer.address, item, show: 'all' }, this.signal) : [];
   }
 
-  /** Returns the time of the height in which the wallet last sold an item, or 0. It covers the sales for which a node has no cutoff. */
-  partedAt(item: string): Promise<number> {
+  /** Returns the time of the wallet's last settled sale of an item, or 0, once a new ask can follow the buy that has brought it back. */
+  async beforeAsk(item: string): Promise<number> {
+    const { parted, regained } = await this.lastSale(item);
+    if (regained && (await askNonces(this.parts.nodes, this.signer.address, this.signer.address, this.signal)).taken.size > 0) {
+      await this.parts.settings.clock.sleep(1000, this.signal); // within one second the nonces decide, and the buy's may be higher
+    }
+    return parted;
+  }
+
+  /**
+   * Returns the time of the height in which the wallet last sold an item, or 0. It covers the sales for which a node has no cutoff.
+   * `regained` is true if the item's owner has sold it and bought it back in the open height.
+   */
+  private lastSale(item: string): Promise<{ parted: number; regained: boolean }> {
     return this.parts.nodes.ask({ path: `/api/items/${item}?limit=200`, signal: this.signal, accept: [404] }, (a) => {
+      const regained = a.has('confirmed_parted');
       if (a.has('parted') && a.key('owner') === this.signer.address) { // the history omits a sale and a return within one height
-        return a.number('parted');
+        return { parted: a.number('parted'), regained };
       }
       const owners = a.has('history') ? a.objects('history') : [];
       const next = owners[owners.findIndex((o, k) => k > 0 && o.key('owner') === this.signer.address) - 1];
-      return next?.has('time') === true ? next.number('time') : 0;
+      return { parted: next?.has('time') === true ? next.number('time') : 0, regained };
     });
   }
 
