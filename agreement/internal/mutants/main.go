@@ -186,10 +186,7 @@ func (m mutant) findInAgreement(ctx context.Context, dir, overlay string, seeds 
 		return "", err
 	}
 	if out, err := command(ctx, pkg, tests, "-test.timeout=10m", "-test.failfast"); err != nil {
-		if bytes.Contains(out, []byte("panic: test timed out")) {
-			return "", errors.New("its tests timed out, which does not show that they find it")
-		}
-		return "found by " + firstFailure(out), ctx.Err()
+		return judgeFailure(ctx, out)
 	}
 
 	if out, err := command(ctx, ".", "go", "build", "-overlay", overlay, "-o", search, "./agreement/internal/mutants"); err != nil {
@@ -216,6 +213,14 @@ func command(ctx context.Context, dir, name string, args ...string) ([]byte, err
 	c := exec.CommandContext(ctx, name, args...)
 	c.Dir = dir
 	return c.CombinedOutput()
+}
+
+// judgeFailure returns what has found a mutant, given the output of tests that have failed.
+func judgeFailure(ctx context.Context, out []byte) (string, error) {
+	if bytes.Contains(out, []byte("panic: test timed out")) {
+		return "", errors.New("its tests timed out, which does not show that they find it")
+	}
+	return "found by " + firstFailure(out), ctx.Err()
 }
 
 // firstFailure names the first test that failed.

@@ -39,6 +39,12 @@ func TestAMutantIsFound(t *testing.T) {
 	}
 }
 
+func TestATimeoutFindsNoMutant(t *testing.T) {
+	if by, err := judgeFailure(t.Context(), []byte("panic: test timed out after 10m0s\n")); by != "" || err == nil {
+		t.Errorf("got %q, %v, want an error", by, err)
+	}
+}
+
 func TestTheTestsThatMustFindMutantsExist(t *testing.T) {
 	t.Chdir("../../..")
 	for _, m := range windowMutants() {
