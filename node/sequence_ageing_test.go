@@ -1,10 +1,12 @@
 package node
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/retention"
 )
 
 // In these steps a permission ends, time passes, and its conditions return. They need virtual time.
@@ -27,8 +29,34 @@ func (s *sequence) passHours() {
 	s.align()
 	s.model.age()
 
+	old := s.nodes[0].status.Status().Height
+
 	s.buy(s.stranger(), s.offer())
 	s.settle()
+
+	if s.prunes {
+		s.pruneThrough(old)
+	}
+}
+
+// sparedHeights is how many heights a node keeps whatever its limits.
+const sparedHeights = 8
+
+// pruneThrough makes the node delete a height and all before it.
+func (s *sequence) pruneThrough(height uint64) {
+	s.t.Log("  the node deletes its history")
+	s.checkEnds()
+
+	n := s.nodes[0]
+	for n.status.Status().Height < height+sparedHeights {
+		s.must(s.sendRaw(sequenceUsers, walletKey(sequenceUsers), intent.Intent{
+			Kind: intent.Issue, To: &s.shop, Item: fmt.Sprint(s.item, n.status.Status().Height),
+		}))
+	}
+
+	n.pruner.SetLimits(retention.Limits{Heights: sparedHeights})
+	s.wait("old heights are deleted", func() bool { return n.pruner.Report().First > height })
+	n.pruner.SetLimits(retention.Limits{})
 }
 
 // interlude draws what happens between the end of a permission and the attempt to use it.

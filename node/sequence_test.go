@@ -2,7 +2,6 @@ package node
 
 import (
 	"bytes"
-	"cmp"
 	"flag"
 	"fmt"
 	"io"
@@ -73,6 +72,9 @@ type sequence struct {
 	interruption atomic.Pointer[interruption]
 	// claimed has the nonces that lots and bids have named.
 	claimed map[keyNonce]bool
+	// prunes is set if the node deletes its history when hours pass. hasSettled outlasts that.
+	prunes     bool
+	hasSettled map[intent.ID]bool
 }
 
 func newSequence(t *testing.T, mode string, newDevice deviceMaker) *sequence {
@@ -98,6 +100,7 @@ func sequenceOn(t *testing.T, c *cluster, newDevice deviceMaker) *sequence {
 
 	s := &sequence{cluster: c, Rand: rand.New(rand.NewPCG(0, 0)), model: consent{former: 1, moves: map[intent.ID]bool{}}}
 	s.model.lost = map[intent.ID]bool{}
+	s.hasSettled = map[intent.ID]bool{}
 	s.claimed = map[keyNonce]bool{}
 
 	for node := range s.nodes {
@@ -223,6 +226,11 @@ func (s *sequence) run(seed rand.Source) {
 		}
 	}
 
+	s.checkEnds()
+}
+
+// checkEnds checks that just those payments and buys have settled that the model has agreed to.
+func (s *sequence) checkEnds() {
 	s.settle()
 
 	for key := range s.submitted.Range {
@@ -231,7 +239,10 @@ func (s *sequence) run(seed rand.Source) {
 		s.check(err)
 
 		end, _, err := s.nodes[0].records.Outcome(id)
-		s.check(cmp.Or(err, s.model.ended(id, signed, end.State == outcome.Settled)))
+		s.check(err)
+
+		s.hasSettled[id] = s.hasSettled[id] || end.State == outcome.Settled
+		s.check(s.model.ended(id, signed, s.hasSettled[id]))
 	}
 }
 

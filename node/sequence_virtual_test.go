@@ -29,7 +29,10 @@ func TestSequencesInVirtualTime(t *testing.T) {
 		mode := sequenceModes[seed%uint64(len(sequenceModes))]
 
 		t.Run(fmt.Sprint(seed, "-", mode), func(t *testing.T) {
-			inVirtualTime(t, mode, func(s *sequence) { s.run(rand.NewPCG(seed, 0)) })
+			inVirtualTime(t, mode, func(s *sequence) {
+				s.prunes = seed%2 == 0
+				s.run(rand.NewPCG(seed, 0))
+			})
 		})
 	}
 }
