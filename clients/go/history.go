@@ -111,7 +111,7 @@ type Item struct {
 	ConfirmedOwner *intent.Key `json:"confirmed_owner,omitempty"`
 	// Parted is when the owner last parted with the item, in Unix seconds, or 0.
 	Parted int64 `json:"parted,omitempty"`
-	// ConfirmedParted is the time of the open height if the owner after it has sold and regained the item in it, or 0.
+	// ConfirmedParted is the same for a wallet that has bought the item back in the open height, or 0.
 	ConfirmedParted int64 `json:"confirmed_parted,omitempty"`
 }
 

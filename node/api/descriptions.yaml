@@ -436,7 +436,7 @@ schemas:
     issuer: The key of the item's issuer.
     item: The item as `<issuer key>/<name>`.
     parted: When the owner last parted with the item, in Unix seconds, if that still supersedes asks. Date a new ask later.
-    confirmed_parted: The time of the open height, in Unix seconds, if a wallet has sold the item and bought it back in that height. Date a new lot or bid later.
+    confirmed_parted: If a wallet has bought the item back in the open height, when it last parted with it, in Unix seconds. Date a new lot or bid later.
     leaving: Whether the owner has asked to withdraw the item, which stops its sale.
     next: The cursor of the next page of owners.
     on_chain: Whether the item's token is in the vault, so that the owner can withdraw it. Any other item is lost if the network stops.

@@ -49,8 +49,8 @@ func (rd *Reader) Item(ctx context.Context, item string, p wire.Page) (*wire.Ite
 		out := &wire.Item{Item: item, Issuer: issuer, Owner: owner, OnChain: onChain, Leaving: leaving,
 			Parted: max(cutoff.Parted, cutoff.Ended.Created), History: []wire.ItemOwner{},
 			ConfirmedOwner: confirmedOwner(s.Union, item, owner)}
-		if s.Union != nil {
-			out.ConfirmedParted = s.Union.Parted(*cmp.Or(out.ConfirmedOwner, &owner), item)
+		if out.ConfirmedParted, err = rd.confirmedParted(s.Union, out); err != nil {
+			return nil, fmt.Errorf("reading item %s: %w", item, err)
 		}
 
 		err = rd.Records.ItemOwners(item, func(height uint64, owner intent.Key) bool {
@@ -123,4 +123,20 @@ func (rd *Reader) describeSale(ctx context.Context, item string, o *wire.ItemOwn
 	if err != nil {
 		rd.Logger.Debug("the sale of an item could not be read", "item", item, "height", o.Height, "err", err)
 	}
+}
+
+// confirmedParted returns when the wallet that gets an item in a union last parted with it, or 0. The union can be nil.
+func (rd *Reader) confirmedParted(u *ledger.Union, item *wire.Item) (int64, error) {
+	if u == nil {
+		return 0, nil
+	}
+
+	owner := *cmp.Or(item.ConfirmedOwner, &item.Owner)
+	if parted := u.Parted(owner, item.Item); parted != 0 || owner == item.Owner {
+		return parted, nil
+	}
+
+	cutoff, err := rd.Records.Cutoff(ledger.Subject{Wallet: owner, Item: item.Item})
+
+	return max(cutoff.Parted, cutoff.Ended.Created), err
 }
