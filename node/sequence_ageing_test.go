@@ -57,6 +57,10 @@ func (s *sequence) pruneThrough(height uint64) {
 	n.pruner.SetLimits(retention.Limits{Heights: sparedHeights})
 	s.wait("old heights are deleted", func() bool { return n.pruner.Report().First > height })
 	n.pruner.SetLimits(retention.Limits{})
+
+	for _, b := range s.model.bids {
+		b.won = false // A repeated closing cannot report a deleted sale, and must sell nothing.
+	}
 }
 
 // interlude draws what happens between the end of a permission and the attempt to use it.

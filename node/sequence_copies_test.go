@@ -1,6 +1,7 @@
 package node
 
 import (
+	"net/http"
 	"testing"
 	"time"
 
@@ -36,6 +37,47 @@ func TestTheRetryOfALostOpeningReportsItsSession(t *testing.T) {
 
 		s.spend(loner)
 		s.settles(loner, open)
+	})
+}
+
+// The first opening never reaches the node, and another device opens the session before the retry.
+func TestARetrySendsNoApprovalBesideAnotherSession(t *testing.T) {
+	open := order{Do: "open", Amount: sessionLimit}
+
+	inBothClients(t, func(s *sequence) {
+		s.meddle.Store(new(func(*intent.Signed) { panic(http.ErrAbortHandler) }))
+		s.devices[0][0](order{Do: "spend", Amount: 1}) // It is lost too, so the openings get different nonces.
+		s.devices[0][0](open)
+		s.meddle.Store(nil)
+
+		other := s.devices[0][1]
+		s.must(s.await(reply{ID: other(open).ID, device: other}, "settled"))
+		s.submitted.Clear()
+		s.wantCode(s.devices[0][0](open), intent.SessionExists)
+
+		if got := len(s.hoard()); got != 0 {
+			s.t.Fatalf("got %d submitted approvals, want 0", got)
+		}
+	})
+}
+
+// The history omits a wallet that has bought and sold an item within one height.
+func TestAnItemShowsTheSettledSaleOfItsConfirmedOwner(t *testing.T) {
+	inVirtualTime(t, "window", func(s *sequence) {
+		s.buy(loner, s.offer())
+		s.buy(1, s.offer())
+
+		sold := time.Now().Unix()
+
+		s.settle()
+		s.buy(loner, s.offer())
+
+		item, err := s.readers[0].Item(s.context(), s.item, "")
+		s.check(err)
+
+		if item.ConfirmedParted < sold {
+			s.t.Errorf("got the last sale at %d, want at least %d", item.ConfirmedParted, sold)
+		}
 	})
 }
 

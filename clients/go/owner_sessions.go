@@ -73,7 +73,7 @@ func (o *Owner) open(ctx context.Context, draft intent.Intent) Sent {
 		return o.adopt(k.opens[at])
 	}
 
-	if k.hasLiveSession(&draft) && !o.isRetry(&draft) {
+	if k.hasLiveSession(&draft) && !o.isRetry(ctx, &draft) {
 		return o.withhold(ctx, draft)
 	}
 
@@ -102,12 +102,12 @@ func (k *keyState) hasLiveSession(draft *intent.Intent) bool {
 	})
 }
 
-// isRetry reports whether a draft may repeat a wish whose answer was lost.
-func (o *Owner) isRetry(draft *intent.Intent) bool {
+// isRetry reports whether a draft may repeat a wish that has reached the node, but whose answer was lost.
+func (o *Owner) isRetry(ctx context.Context, draft *intent.Intent) bool {
 	isRepeated := false
 
 	err := o.Conclude(func(s *intent.Signed) State {
-		isRepeated = isRepeated || sameWish(s.Intent, *draft)
+		isRepeated = isRepeated || (sameWish(s.Intent, *draft) && !o.isUnknown(ctx, s))
 		return ""
 	})
 
@@ -217,17 +217,24 @@ func (o *Owner) dropLostRevokes(ctx context.Context, draft *intent.Intent) error
 			return ""
 		}
 
-		id, err := s.ID(o.File.Intents())
-		if err == nil {
-			_, err = o.Node.Intent(ctx, id)
-		}
-
-		if isNotFound(err) {
+		if o.isUnknown(ctx, s) {
 			return Dropped
 		}
 
 		return ""
 	})
+}
+
+// isUnknown reports whether the node says that it does not have an intent.
+func (o *Owner) isUnknown(ctx context.Context, s *intent.Signed) bool {
+	id, err := s.ID(o.File.Intents())
+	if err != nil {
+		return false
+	}
+
+	_, err = o.Node.Intent(ctx, id)
+
+	return isNotFound(err)
 }
 
 // cancelSessions cancels the pending sessions of a key. If that leaves nothing to revoke, it returns the last cancel.

@@ -95,7 +95,8 @@ class Owner:
         """Dates a new ask after the wallet's last sale of the item, which a slow clock has not reached."""
         item = self._item(ask["item"])
         least = self._parted_in(item) + 1
-        if "confirmed_parted" in item and "1" in self.client._nonces(self.key.address, self.key.address).taken:
+        is_just_back = item.get("confirmed_parted", 0) >= ask["created"]
+        if is_just_back and "1" in self.client._nonces(self.key.address, self.key.address).taken:
             # The ask must follow the buy that has brought the item back, and within one second their nonces decide.
             least = max(least, int(time.time()) + 1)
             time.sleep(1 - time.time() % 1)

@@ -6683,26 +6683,26 @@ var Owner = class {
     return quantity === void 0 ? fetchAsks(this.parts.settings, this.parts.nodes, { from: this.signer.address, item, show: "all" }, this.signal) : [];
   }
   /** Returns the time of the wallet's last settled sale of an item, or 0, once a new ask can follow the buy that has brought it back. */
-  async beforeAsk(item) {
-    const { parted, regained } = await this.lastSale(item);
-    if (regained && (await askNonces(this.parts.nodes, this.signer.address, this.signer.address, this.signal)).taken.size > 0) {
+  async beforeAsk({ item, created }) {
+    const { parted, confirmed } = await this.lastSale(item);
+    if (confirmed >= created && (await askNonces(this.parts.nodes, this.signer.address, this.signer.address, this.signal)).taken.size > 0) {
       await this.parts.settings.clock.sleep(1e3, this.signal);
     }
     return parted;
   }
   /**
    * Returns the time of the height in which the wallet last sold an item, or 0. It covers the sales for which a node has no cutoff.
-   * `regained` is true if the item's owner has sold it and bought it back in the open height.
+   * `confirmed` is the same for a wallet that has bought the item back in the open height.
    */
   lastSale(item) {
     return this.parts.nodes.ask({ path: `/api/items/${item}?limit=200`, signal: this.signal, accept: [404] }, (a) => {
-      const regained = a.has("confirmed_parted");
+      const confirmed = a.has("confirmed_parted") ? a.number("confirmed_parted") : 0;
       if (a.has("parted") && a.key("owner") === this.signer.address) {
-        return { parted: a.number("parted"), regained };
+        return { parted: a.number("parted"), confirmed };
       }
       const owners = a.has("history") ? a.objects("history") : [];
       const next = owners[owners.findIndex((o, k) => k > 0 && o.key("owner") === this.signer.address) - 1];
-      return { parted: next?.has("time") === true ? next.number("time") : 0, regained };
+      return { parted: next?.has("time") === true ? next.number("time") : 0, confirmed };
     });
   }
   /** Returns the wallet's sessions, and its unsettled sessions and revokes of a key. */
@@ -7681,9 +7681,9 @@ var Intents = class {
     };
     let least = 0n;
     const prepare = async (owner, draft) => {
-      const { item, quantity, created } = draft;
+      const { quantity, created } = draft;
       cheaper ??= await findCheaper(draft);
-      const parted = BigInt(quantity === void 0 ? await owner.beforeAsk(item).catch(() => 0) : 0);
+      const parted = BigInt(quantity === void 0 ? await owner.beforeAsk(draft).catch(() => 0) : 0);
       least = parted < created + maxAskDelay ? parted + 1n : 0n;
     };
     const create = (network, input) => createAskIntent(network, least > (input.created ?? least) ? { ...input, created: least } : input);
@@ -9543,7 +9543,8 @@ var Wishes = class {
     const now = await this.time.now(signal);
     const over2 = intent.expires <= now;
     const isRevoke = intent.kind === "revoke";
-    const statuses = record.known || record.stalled || over2 || isRevoke || record.earlier !== void 0 ? await this.statuses(record, signal) : [];
+    const isOpening = intent.kind === "session";
+    const statuses = record.known || record.stalled || over2 || isRevoke || isOpening || record.earlier !== void 0 ? await this.statuses(record, signal) : [];
     const paidNothing = record.stalled === true && statuses.every((s) => s.state === "dropped");
     const outdated = isRevoke && statuses.every((s) => s.state === "unknown");
     if (plan.reference === void 0 && (paidNothing || outdated || hasLapsed(record, intent, now) && statuses.some((s) => "accepted" in s))) {
@@ -9558,6 +9559,9 @@ var Wishes = class {
     const found = await this.found(record, statuses, (s) => s.state === "pending" || !over2 && s.id === record.id);
     if (found !== void 0) {
       return found;
+    }
+    if (isOpening && !statuses.some(lacksHeights)) {
+      await plan.prepare?.(plan.build(intent.nonce, now));
     }
     if (!over2) {
       return { ...await this.deliver(await this.sign(record, plan.signer, signal), maybeSent(record), signal), resumed: true };

@@ -99,9 +99,9 @@ export class Intents {
     // A slow clock would date the ask before the wallet's last sale of the item.
     let least = 0n;
     const prepare = async (owner: Owner, draft: AskIntent): Promise<undefined> => {
-      const { item, quantity, created } = draft;
+      const { quantity, created } = draft;
       cheaper ??= await findCheaper(draft);
-      const parted = BigInt(quantity === undefined ? await owner.beforeAsk(item).catch(() => 0) : 0);
+      const parted = BigInt(quantity === undefined ? await owner.beforeAsk(draft).catch(() => 0) : 0);
       least = parted < created + maxAskDelay ? parted + 1n : 0n;
     };
     const create: typeof createAskIntent = (network, input) => createAskIntent(network, least > (input.created ?? least) ? { ...input, created: least } : input);

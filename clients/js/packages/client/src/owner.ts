@@ -152,9 +152,9 @@ export class Owner {
   }
 
   /** Returns the time of the wallet's last settled sale of an item, or 0, once a new ask can follow the buy that has brought it back. */
-  async beforeAsk(item: string): Promise<number> {
-    const { parted, regained } = await this.lastSale(item);
-    if (regained && (await askNonces(this.parts.nodes, this.signer.address, this.signer.address, this.signal)).taken.size > 0) {
+  async beforeAsk({ item, created }: AskIntent): Promise<number> {
+    const { parted, confirmed } = await this.lastSale(item);
+    if (confirmed >= created && (await askNonces(this.parts.nodes, this.signer.address, this.signer.address, this.signal)).taken.size > 0) {
       await this.parts.settings.clock.sleep(1000, this.signal); // within one second the nonces decide, and the buy's may be higher
     }
     return parted;
@@ -162,17 +162,17 @@ export class Owner {
 
   /**
    * Returns the time of the height in which the wallet last sold an item, or 0. It covers the sales for which a node has no cutoff.
-   * `regained` is true if the item's owner has sold it and bought it back in the open height.
+   * `confirmed` is the same for a wallet that has bought the item back in the open height.
    */
-  private lastSale(item: string): Promise<{ parted: number; regained: boolean }> {
+  private lastSale(item: string): Promise<{ parted: number; confirmed: number }> {
     return this.parts.nodes.ask({ path: `/api/items/${item}?limit=200`, signal: this.signal, accept: [404] }, (a) => {
-      const regained = a.has('confirmed_parted');
+      const confirmed = a.has('confirmed_parted') ? a.number('confirmed_parted') : 0;
       if (a.has('parted') && a.key('owner') === this.signer.address) { // the history omits a sale and a return within one height
-        return { parted: a.number('parted'), regained };
+        return { parted: a.number('parted'), confirmed };
       }
       const owners = a.has('history') ? a.objects('history') : [];
       const next = owners[owners.findIndex((o, k) => k > 0 && o.key('owner') === this.signer.address) - 1];
-      return { parted: next?.has('time') === true ? next.number('time') : 0, regained };
+      return { parted: next?.has('time') === true ? next.number('time') : 0, confirmed };
     });
   }
 

@@ -299,7 +299,8 @@ export class Wishes {
     const now = await this.time.now(signal);
     const over = intent.expires <= now;
     const isRevoke = intent.kind === 'revoke';
-    const statuses = record.known || record.stalled || over || isRevoke || record.earlier !== undefined ? await this.statuses(record, signal) : [];
+    const isOpening = intent.kind === 'session';
+    const statuses = record.known || record.stalled || over || isRevoke || isOpening || record.earlier !== undefined ? await this.statuses(record, signal) : [];
 
     const paidNothing = record.stalled === true && statuses.every((s) => s.state === 'dropped');
     // A revoke supersedes only what was signed before it, so one that no node has is signed anew.
@@ -320,6 +321,9 @@ export class Wishes {
     const found = await this.found(record, statuses, (s) => s.state === 'pending' || (!over && s.id === record.id));
     if (found !== undefined) {
       return found;
+    }
+    if (isOpening && !statuses.some(lacksHeights)) {
+      await plan.prepare?.(plan.build(intent.nonce, now)); // it throws if another approval has given the key a session
     }
     if (!over) {
       return { ...(await this.deliver(await this.sign(record, plan.signer, signal), maybeSent(record), signal)), resumed: true };
