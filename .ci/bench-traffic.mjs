@@ -111,19 +111,19 @@ const usageText = (m, state) => `${state}, it sends ${rounded(m((r) => r[state].
  * @param {(home: string, flags: object) => Promise<any>} load runs `paradox bench load`.
  */
 export function trafficRows ({ generator, paradox }, whileUp, load) {
-  const payments = { wallets: 100, weights: 'uniform', list: 1, rate: 10 }
+  const payments = { wallets: 100, weights: 'uniform', list: 1 }
 
   /** @param {number} members */
-  const trafficRow = (members) => ({
-    title: `one of ${members} members with a window, idle and at ten payments a second`,
+  const trafficRow = (members, rate = 10) => ({
+    title: `one of ${members} members with a window, idle and at ${rate} payments a second`,
     measure: async (/** @type {string} */ home, binary = paradox) => {
       await whileUp(home, ['--members', members, '--observers', 0, '--founding-params', '--pace', 'solana', '--window', '30s'], () => {}, binary)
 
       return withMembers(home, [binary], async (nodes) => {
-        await load(home, { ...payments, duration: '2s', settle: '2m' }) // funds the wallets
+        await load(home, { ...payments, rate, duration: '2s', settle: '2m' }) // funds the wallets
         await setTimeout(5000) // for what follows the last height
         const idle = await usageDuring(nodes)
-        return { idle, busy: await usageDuring(nodes, () => load(home, { ...payments, duration: `${seconds}s`, settle: '2m' })) }
+        return { idle, busy: await usageDuring(nodes, () => load(home, { ...payments, rate, duration: `${seconds}s`, settle: '2m' })) }
       })
     },
     text: (/** @type {Median} */ m) => [
@@ -140,6 +140,8 @@ export function trafficRows ({ generator, paradox }, whileUp, load) {
   return {
     'traffic-4': trafficRow(4),
     'traffic-10': trafficRow(10),
+    // Ten members at ten payments a second fill two cores with any binary, which hides a difference in processor time.
+    'traffic-10-light': trafficRow(10, 3),
     'aged-asks': {
       title: 'one of four idle members with 5,000 asks that were bundled again',
       measure: async (/** @type {string} */ home, binary = paradox) => {
