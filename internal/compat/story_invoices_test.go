@@ -123,7 +123,12 @@ func (i *invoice) payByRound() {
 		topic = "round after " + i.unbooked
 	}
 
-	i.enter(i.planAndPay(e, flags), topic, "another round")
+	seen := i.planAndPay(e, flags)
+	if seen.isAmbiguous && seen.isStopped() {
+		topic = "stop at a list without totals"
+	}
+
+	i.enter(seen, topic, "another round")
 }
 
 // payRecurringDebt pays one month directly, and the next one by a round, both under the same phrase.
