@@ -9,6 +9,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -82,8 +83,7 @@ func claim(ctx context.Context, port int) bool {
 		return false
 	}
 
-	udp, err := lc.ListenPacket(ctx, "udp", loopback(port))
-	if err != nil || udp.Close() != nil || !isFree(ctx, port) || !isFree(ctx, port+1) {
+	if !isFreeForUDP(ctx, port) || !isFree(ctx, port) || !isFree(ctx, port+1) {
 		held.Close()
 		return false
 	}
@@ -136,7 +136,8 @@ func (s *settings) leaveTakenPorts(ctx context.Context, home string, say func(fo
 	defer cancel()
 	var moved []string // pairs of texts, for a replacer
 	for _, p := range s.places() {
-		if becomesTrue(ending, func() bool { return isFree(ctx, p.port) }) {
+		hasQUIC := slices.ContainsFunc(s.Nodes, func(n nodeRecord) bool { return n.P2P == p.port })
+		if becomesTrue(ending, func() bool { return isFree(ctx, p.port) && (!hasQUIC || isFreeForUDP(ctx, p.port)) }) {
 			continue
 		}
 
@@ -183,6 +184,13 @@ func isFree(ctx context.Context, port int) bool {
 		return false
 	}
 	return l.Close() == nil
+}
+
+// isFreeForUDP is isFree for UDP.
+func isFreeForUDP(ctx context.Context, port int) bool {
+	var lc net.ListenConfig
+	l, err := lc.ListenPacket(ctx, "udp", loopback(port))
+	return err == nil && l.Close() == nil
 }
 
 // replaceInFiles changes the files of a home that name ports: the network file and the configurations. The ports all have five digits, so
