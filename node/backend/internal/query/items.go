@@ -49,7 +49,9 @@ func (rd *Reader) Item(ctx context.Context, item string, p wire.Page) (*wire.Ite
 		out := &wire.Item{Item: item, Issuer: issuer, Owner: owner, OnChain: onChain, Leaving: leaving,
 			Parted: max(cutoff.Parted, cutoff.Ended.Created), History: []wire.ItemOwner{},
 			ConfirmedOwner: confirmedOwner(s.Union, item, owner)}
-		if out.ConfirmedParted, err = rd.confirmedParted(s.Union, out); err != nil {
+
+		out.ConfirmedParted, err = rd.confirmedParted(s.Union, out)
+		if err != nil {
 			return nil, fmt.Errorf("reading item %s: %w", item, err)
 		}
 
