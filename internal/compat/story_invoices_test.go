@@ -21,8 +21,6 @@ type invoice struct {
 	unbooked string
 	// paidDirectly is the sum of the payments outside rounds, whose records do not have the invoice's total.
 	paidDirectly float64
-	// hasBookedDirect reports whether the books have one of those payments.
-	hasBookedDirect bool
 }
 
 // payInvoices draws the life of an invoice. It ends early if the invoice is overpaid.
@@ -50,7 +48,6 @@ func payInvoices(s *story) {
 		if s.oneIn(4) {
 			i.booked.Paid = i.booked.Total - i.rest
 			i.unbooked = ""
-			i.hasBookedDirect = i.paidDirectly > 0
 		}
 	}
 }
@@ -100,13 +97,7 @@ func (i *invoice) payByRound() {
 	// Without totals, a list does not show whether a part that was paid directly is booked.
 	e.isAmbiguous = i.layout.LacksTotal && i.paidDirectly > 0 && i.paidDirectly < float64(i.booked.Total)
 
-	// With such a list, --yes answers that the part is not booked. The firm gives no false answer.
-	answer := pick(i.story, "", "", " --yes")
-	if e.isAmbiguous && i.hasBookedDirect {
-		answer = ""
-	}
-
-	flags := fmt.Sprint("--round month-", len(i.steps), answer)
+	flags := fmt.Sprint("--round month-", len(i.steps), pick(i.story, "", "", " --yes"))
 	if funds := pick(i.story, 20, 60, 100); funds < i.rest {
 		i.write("funds.csv", "party,amount", fmt.Sprint("Firm,", funds))
 
