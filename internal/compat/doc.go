@@ -20,7 +20,7 @@
 //
 // # Stories
 //
-// The two newest releases and the tree also run the same drawn stories, each with its own commands, nodes and clients:
+// The releases since 0.5.0 and the tree run the same drawn stories, each with its own commands, nodes and clients:
 // right and wrong exports, payout sheets, invoices that are paid in parts, a market, a reader that polls a history,
 // and wishes with fields of the caller's own. Each step records what a script can see: the exit code, what was paid or
 // planned, and the members and order of JSON lists. It also knows its true outcome.

@@ -15,6 +15,9 @@ import (
 // usualSeeds is how many stories of each kind `make compat` runs.
 const usualSeeds = 3
 
+// oldestInStories is release 0.5.0. It and all later releases run the stories.
+const oldestInStories = "c3f66b5"
+
 var (
 	seeds     = flag.Uint64("seeds", usualSeeds, "how many stories of each kind to run")
 	firstSeed = flag.Uint64("first", 0, "the seed of the first story")
@@ -146,10 +149,15 @@ func TestStoriesEndAsWithTheReleases(t *testing.T) {
 	t.Logf("FIRST=%d SEEDS=%d", *firstSeed, *seeds)
 
 	commits := releasedCommits(t)
-	newest := commits[len(commits)-2:]
+	oldest := slices.IndexFunc(commits, func(commit string) bool { return strings.HasPrefix(commit, oldestInStories) })
 	current := buildCheckout(t)
 
-	releases := playSideBySide(t, buildRelease(t, newest[0]), buildRelease(t, newest[1]), current)
+	versions := []tree{current}
+	for _, commit := range commits[oldest:] {
+		versions = append(versions, buildRelease(t, commit))
+	}
+
+	releases := playSideBySide(t, versions...)
 	played := releases[current.name]
 	delete(releases, current.name)
 
@@ -165,13 +173,7 @@ func TestStoriesEndAsWithTheReleases(t *testing.T) {
 
 // wantKnownBreaks puts 0.6.0 in the tree's place, where the stories must find what it breaks of 0.5.0.
 func wantKnownBreaks(t *testing.T, played map[string]transcript) {
-	const right, broken = "c3f66b5", "393c42e"
-
-	for _, commit := range releasedCommits(t) {
-		if name := commit[:7]; played[name] == nil && (name == right || name == broken) {
-			played[name] = playStories(t, buildRelease(t, commit))
-		}
-	}
+	const right, broken = oldestInStories, "393c42e"
 
 	found := map[string]int{}
 
