@@ -2,7 +2,7 @@
 .PHONY: image push release cross wine qemu install-test compat-x402 stories compat-add sdl alerts
 
 # A release depends only on these values and the source: the version, the commit and its date. dist/ lists the results.
-VERSION           ?= 0.7.0-dev
+VERSION           ?= 0.8.0-dev
 REVISION          := $(shell git rev-parse HEAD 2>/dev/null)
 SOURCE_DATE_EPOCH ?= $(or $(shell git log -1 --format=%ct 2>/dev/null),0)
 IMAGE_ARCH        ?= amd64 arm64
@@ -43,7 +43,7 @@ compat-x402: js-build clients/python/.venv/made ## the releases' own x402 tests 
 	.ci/gotest -tags compat -count 1 -timeout 30m -run 'TestWhatReleasesTestedStillHolds/./x402' ./internal/compat -args -x402
 
 stories: SEEDS = 20
-stories: js-build clients/python/.venv/made ## fresh stories on the two newest releases and the checkout (SEEDS=20; FIRST and KIND replay a failure)
+stories: js-build clients/python/.venv/made ## fresh stories on the releases since 0.5.0 and the checkout (SEEDS=20; FIRST and KIND replay a failure)
 	$(GO) test -tags compat -count 1 -timeout 60m -v -run TestStories ./internal/compat \
 	  -args -seeds $(SEEDS) -first $(or $(FIRST),$(shell date +%s)) -kind '$(KIND)'
 

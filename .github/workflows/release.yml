@@ -1,4 +1,4 @@
-# A tag such as v0.7.0 publishes the image ghcr.io/phantom-paradox/paradox:0.7.0, and a release with the archives.
+# A tag such as v0.8.0 publishes the image ghcr.io/phantom-paradox/paradox:0.8.0, and a release with the archives.
 name: release
 on:
   push:

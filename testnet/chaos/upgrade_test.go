@@ -24,19 +24,20 @@ import (
 // The commits that the networks are founded with. When a change makes an upgrade from one impossible,
 // docs/upgrade.md has to say so.
 const (
-	secondRelease = "5306189ae5eac5593fa3b0e3551abf14738dbc93"
-	thirdRelease  = "e5b45966f89361d6adbec88da362b77fca28ab4b"
-	fourthRelease = "d1757d8a082cc4160adda670ce091e87cf3ddb76"
-	fifthRelease  = "c3f66b5b25c5f58e886af321266236c3c115d3c0"
-	sixthRelease  = "393c42eb3c62e6c57bb33fb8ffa223f7022b8ed4"
+	secondRelease  = "5306189ae5eac5593fa3b0e3551abf14738dbc93"
+	thirdRelease   = "e5b45966f89361d6adbec88da362b77fca28ab4b"
+	fourthRelease  = "d1757d8a082cc4160adda670ce091e87cf3ddb76"
+	fifthRelease   = "c3f66b5b25c5f58e886af321266236c3c115d3c0"
+	sixthRelease   = "393c42eb3c62e6c57bb33fb8ffa223f7022b8ed4"
+	seventhRelease = "e7fdcc5ad4bbe63c5ff5ac3d642a984915dee05a"
 )
 
 // The releases of the test, by the version that they report.
 const (
-	releaseOld   = "0.1.0-old"   // one of the commits above
-	releaseNew   = "0.7.0-dev"   // this tree
-	releaseNext  = "0.8.0-next"  // this tree, speaking protocol versions 1 to 2
-	releaseLater = "0.9.0-later" // this tree, speaking version 2 only
+	releaseOld   = "0.1.0-old"    // one of the commits above
+	releaseNew   = "0.8.0-dev"    // this tree
+	releaseNext  = "0.9.0-next"   // this tree, speaking protocol versions 1 to 2
+	releaseLater = "0.10.0-later" // this tree, speaking version 2 only
 )
 
 // releaseWait is how long a release may take to build with nothing cached, while the machine does other things.
@@ -233,6 +234,7 @@ func TestUpgrade(t *testing.T) {
 	t.Run("the fourth release, with a window", func(t *testing.T) { upgradeFrom(t, fourthRelease, "--window=2s") })
 	t.Run("the fifth release, with a window", func(t *testing.T) { upgradeFrom(t, fifthRelease, "--window=2s") })
 	t.Run("the sixth release, with a window", func(t *testing.T) { upgradeFrom(t, sixthRelease, "--window=2s") })
+	t.Run("the seventh release, with a window", func(t *testing.T) { upgradeFrom(t, seventhRelease, "--window=2s") })
 }
 
 func upgradeFrom(t *testing.T, commit string, flags ...string) {
