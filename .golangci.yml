@@ -177,7 +177,7 @@ linters:
       - path: ^testnet/hostile_test\.go$
         linters: [gochecknoinits]
       # Only the pure packages do without a clock; their commands and simulators may measure.
-      - path-except: ^(intent|network|netting|ledger|leader|agreement|node/consensus/internal/height|node/internal/verdict|chain/internal/\w+|internal/routine|cli/internal/paid)/[^/]+\.go$
+      - path-except: ^(intent|network|netting|ledger|leader|agreement|node/consensus/internal/height|node/internal/verdict|chain/internal/\w+|internal/routine|internal/wish|cli/internal/paid)/[^/]+\.go$
         linters: [forbidigo]
       - path: _test\.go
         linters: [forbidigo]

@@ -1,0 +1,120 @@
+// Package wish decides the fate of a wish: an intent that a caller wants, apart from its nonce and times.
+//
+// It has one rule: a wish keeps its nonce until a receipt shows who used it. [Step] is pure. An outbox gives it each
+// call, each [Hint] of a node and each verified [Proof], stores the next record, and performs the actions.
+//
+// docs/spec/wishes.md explains the values, and the rows of docs/spec/vectors/wishes.json define the function.
+package wish
+
+// A Record is what is known of a wish that has been signed.
+type Record struct {
+	// Named reports whether the wish has a reference.
+	Named  bool
+	Stage  Stage
+	Renews Renewals
+}
+
+// Renewals are the ends of a signature after which the running call may sign again.
+type Renewals struct {
+	// Expired and Dropped allow one more signature under the same nonce.
+	Expired, Dropped bool
+	// Lost allows one under a new nonce, after a proof.
+	Lost bool
+}
+
+// A Stage is how far a wish has come.
+type Stage string
+
+// These are the stages. Only Paid and Lost rest on proofs.
+const (
+	New       Stage = "new"       // The running call has signed it, and nothing has left before.
+	Uncertain Stage = "uncertain" // It may have left, and no node is known to have it.
+	Refused   Stage = "refused"   // Its caller was told of a refusal or a drop.
+	Stalled   Stage = "stalled"   // It may have left, and a node says that waiting does not help.
+	Barred    Stage = "barred"    // It is named, and every sending was refused because its session was over.
+	Taken     Stage = "taken"     // A node says that it has it.
+	Foreign   Stage = "foreign"   // A node says that another outbox has signed the same bytes.
+	Paid      Stage = "paid"      // It has settled.
+	Lost      Stage = "lost"      // Another intent has its nonce.
+)
+
+// IsOpen reports whether an equal call without a reference continues a wish in this stage.
+func (s Stage) IsOpen() bool { return s == Uncertain || s == Refused || s == Stalled }
+
+// An Event is a [Repeat], a [Restart], an [OtherKey], a [Hint] or a [Proof].
+type Event interface {
+	apply(Record) (Record, []Action)
+}
+
+// Repeat means that the caller makes the call again.
+type Repeat struct {
+	// Late reports whether the retry period is over, and the nonce is not free.
+	Late bool
+	// Stale reports whether the last signature no longer serves the call.
+	Stale  bool
+	Renews Renewals
+}
+
+// Restart means that the program sends what its earlier runs have left.
+type Restart struct{}
+
+// OtherKey means that another key asks for the reference of a session key's wish. Its value is what the nodes say of
+// the signatures.
+type OtherKey string
+
+// These are the values of OtherKey.
+const (
+	AllDropped OtherKey = "dropped"
+	AllUnknown OtherKey = "unknown"
+	SomeLive   OtherKey = "live"
+)
+
+// A Hint is a node's answer, which may be false.
+type Hint string
+
+// These are the hints.
+const (
+	Unsent           Hint = "unsent"
+	Silence          Hint = "silence"
+	SaysHeld         Hint = "held"
+	SaysSettled      Hint = "settled"
+	SaysRefused      Hint = "refusal"
+	SaysSessionOver  Hint = "session_over"
+	SaysExpired      Hint = "expired"
+	SaysNonceUsed    Hint = "nonce_used"
+	SaysEquivocation Hint = "equivocation"
+	SaysDropped      Hint = "dropped"
+	SaysStalled      Hint = "stalled"
+	SaysLeftOver     Hint = "left_over"
+	SaysForeign      Hint = "foreign"
+)
+
+// A Proof is what a client has verified about the nonce of a wish.
+type Proof string
+
+// These are the proofs.
+const (
+	OwnReceipt   Proof = "own"
+	OtherReceipt Proof = "other"
+	Rival        Proof = "rival"
+)
+
+// An Action is something that the outbox has to do.
+type Action string
+
+// These are the actions.
+const (
+	Send    Action = "send"
+	Seek    Action = "seek"     // If the proof that is found has actions, they replace the remaining ones.
+	Renew   Action = "renew"    // Sign under the same nonce, store, and send.
+	SignNew Action = "sign_new" // Sign under a free nonce, store, and send.
+	Discard Action = "discard"
+
+	Report          Action = "report" // Pass on the node's word as its word.
+	ReportPending   Action = "report_pending"
+	ReportUncertain Action = "report_uncertain"
+	ReportForeign   Action = "report_foreign"
+	ReportConflict  Action = "report_conflict"
+	ReportPaid      Action = "report_paid"
+	ReportUnpaid    Action = "report_unpaid"
+)
