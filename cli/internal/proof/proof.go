@@ -125,6 +125,10 @@ func (p *Report) addIntent(n *intent.Network, raw json.RawMessage) error {
 		p.LeaveOpen("what the intent says: a receipt has only its hash; `paradox intent show` prints its text")
 		return nil
 	}
+	if err := (&client.IntentStatus{ID: *p.ID, Intent: raw}).CheckReadable(); err != nil {
+		return err
+	}
+
 	s, err := intent.ParseJSON(raw, n)
 	if err == nil {
 		err = s.Verify(n)
@@ -158,6 +162,9 @@ func verifyCAR(f *network.File, data []byte) (*Report, error) {
 
 	archive.Root = ledger.CID(roots[0].KeyString())
 	height, intents, err := archive.Intents(f)
+	if intent.IsLaterVersion(err) {
+		return nil, unreadable(f, &archive)
+	}
 	if err != nil {
 		return nil, invalid("batch", err)
 	}
@@ -183,6 +190,18 @@ func verifyCAR(f *network.File, data []byte) (*Report, error) {
 	report.prove("the committee accepted all of them in height %d", report.Height)
 	report.LeaveOpen("that the balances after it are right: `paradox batch verify` computes them from the first height on")
 	return report, nil
+}
+
+// unreadable returns the error for a batch with an intent of a later format. Such a format keeps that of the
+// certificate, so a forged one is still recognised.
+func unreadable(f *network.File, archive *ledger.BatchExport) error {
+	if d := archive.Decision(); d != nil {
+		if _, _, err := d.Epochs.VerifyLast(f, &d.Certificate); err != nil {
+			return invalid("certificate", err)
+		}
+	}
+
+	return fmt.Errorf("reading an intent of batch %s: %w", archive.Root, client.ErrUnreadable)
 }
 
 // decided checks a certificate and adds its header and signers.
