@@ -219,6 +219,8 @@ type Happening struct {
 
 	// Signer is the session key that has signed an intent, or nil if the wallet's key has.
 	Signer *intent.Key `json:"signer,omitempty"`
+	// Nonce is set for the wallet's own intents. It belongs to the key that has signed.
+	Nonce Decimal `json:"nonce,omitempty"`
 }
 
 // RequestsReceiveOnly reports whether a happening is the standing request that makes an entry

@@ -75,6 +75,8 @@ type Happening struct {
 
 	// Signer is the session key that has signed an intent, or nil if the wallet's key has.
 	Signer *intent.Key `json:"signer,omitempty"`
+	// Nonce belongs to the key that has signed. It is 0 for another wallet's intent, and at nodes up to 0.7.0.
+	Nonce uint64 `json:"nonce,omitempty,string"`
 }
 
 // History returns a page of a wallet's history. filter has the query parameters of the API that select a part; after is the Next of

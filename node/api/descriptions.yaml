@@ -334,6 +334,7 @@ schemas:
     leg: A sale of fungible goods has two entries with one id. `money` has the price, with the goods as item and quantity. `goods` has their mint and amount, in the other direction.
     memo: The intent's memo.
     mint: The mint of the event or payment.
+    nonce: The nonce of one of the wallet's own intents. It belongs to `signer`, or else to the wallet's key.
     number: The event's number.
     quantity: &quantity The quantity of fungible goods, in base units of their mint.
     slot: The slot of the event, or of the intent's settlement.

@@ -566,6 +566,10 @@ func (h *history) askOf(ctx context.Context, id intent.ID) *intent.Intent {
 func (h *history) describe(ctx context.Context, x wire.Happening, i *intent.Intent) []wire.Happening {
 	x.Kind, x.Direction, x.Item, x.Memo = i.Kind, wire.Neither, i.Item, i.Memo
 	x.Signer = i.Signer
+	if i.From == h.key {
+		x.Nonce = wire.Decimal(i.Nonce)
+	}
+
 	quantity, asks := i.Quantity, map[intent.ID]*intent.Intent{}
 	if i.Kind == intent.Buy {
 		if ask := h.askOf(ctx, *i.Ask); ask != nil {
