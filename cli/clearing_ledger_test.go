@@ -105,7 +105,8 @@ func (n *payingNetwork) testSheetWithStates(t *testing.T) {
 
 	// The treasurer marks the row that is paid.
 	n.write("states.csv", rows, to, "Paid")
-	n.says(t, 0, []string{"3 paid"}, "payout", sheet, "--mint=TUSD", "--yes", "--where=Status!=Void", "--allow-similar")
+	n.says(t, 0, []string{"3 paid (2 paid now, 1 paid before on 20", "to pay a new month"},
+		"payout", sheet, "--mint=TUSD", "--yes", "--where=Status!=Void", "--allow-similar")
 	n.wantBalance(to, 9e6)
 }
 

@@ -287,15 +287,9 @@ func showReading(w io.Writer, s *payout.Sheet) {
 
 // report prints how the rows have ended, and returns an error unless all are paid.
 func (c payoutCmd) report(a *app, s *payout.Sheet, result string, stopped error) error {
-	var counts []string
-	for _, state := range []payout.State{payout.Paid, payout.Pending, payout.Unpaid, payout.Failed, payout.Invalid} {
-		if n := len(s.In(state)); n > 0 {
-			counts = append(counts, fmt.Sprintf("%d %s", n, state))
-		}
-	}
 	answer := map[string]any{"result": result, "rows": s.Rows, "reading": s.Reading}
 	printed := a.print(answer, func(w io.Writer) {
-		fmt.Fprintf(w, "%s; the result is in %s\n", strings.Join(counts, ", "), result)
+		fmt.Fprintf(w, "%s; the result is in %s\n", s.Summary(), result)
 	})
 
 	switch {

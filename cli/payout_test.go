@@ -119,7 +119,7 @@ func (n *payingNetwork) testKilledPayout(t *testing.T) {
 		t.Errorf("after the kill: got %d pending rows in the result, %v, want %d", got, err, ledger.NonceWindow)
 	}
 
-	n.says(t, 0, []string{"paid: 1100 of 1100", "1100 paid;"}, "payout", file, "--yes")
+	n.says(t, 0, []string{"paid: 1100 of 1100", "1100 paid ("}, "payout", file, "--yes")
 	n.says(t, 0, []string{"1100 were paid before"}, "payout", file)
 	n.awaitQuiet(n.treasury)
 	for k := range payees {

@@ -136,16 +136,3 @@ func (r *Row) adopt(e *paid.Payment) {
 		r.State, r.Detail = Pending, "it was signed elsewhere, and is not settled yet"
 	}
 }
-
-// notePaid lists the rows that earlier payments have paid, with their dates, and the rows' notes.
-func (p *Payout) notePaid() {
-	for _, r := range p.Sheet.Rows {
-		if r.Note != "" {
-			p.Sheet.Reading.Notef("line %d %s", r.Line, r.Note)
-		}
-	}
-
-	for _, r := range p.Sheet.In(Paid) {
-		p.Sheet.Reading.Skip(r.Line, "paid on "+p.past.Payment(*r.ID).Date())
-	}
-}

@@ -155,8 +155,8 @@ func (p *Payout) Plan(ctx context.Context) (*Plan, error) {
 	}
 	p.Ask = nil // A run does not stop to ask.
 	p.checkRows()
-	p.notePaid()
 	covered = p.taken(covered)
+	p.notePaid(covered)
 
 	plan := &Plan{Totals: []*Total{}, Taken: len(covered), Incomplete: p.past.Incomplete, waits: p.Wait != nil}
 	for _, m := range p.Network.Mints {

@@ -69,6 +69,8 @@ type Row struct {
 	Detail string `json:"detail,omitempty"`
 	// Note continues a sentence about the row with what an earlier payment means for it, or is empty.
 	Note string `json:"note,omitempty"`
+	// PaidBefore is the date of the row's payment if that was made before this run, and otherwise empty.
+	PaidBefore string `json:"paid_before,omitempty"`
 
 	// debtor is the wallet that the file expects to pay the row, or nil.
 	debtor *intent.Key
