@@ -48,12 +48,13 @@ func addresses() func(intent.Key) string {
 func (r *Round) Sheets(name Names) map[intent.Key][]byte {
 	rows := map[intent.Key][][]string{}
 	text := addresses()
+	owed := r.owedCells()
 	for _, d := range r.Debts {
 		if amount, symbol := r.cells(d.Pays, d.Mint); d.Pays > 0 {
 			rows[d.Debtor] = append(rows[d.Debtor], []string{
 				text(d.Creditor), amount, symbol, d.Reference, text(d.Debtor), spreadsheet.Cell(name(d.Creditor)),
 				spreadsheet.Cell(name(d.Debtor)), spreadsheet.Cell(d.privateName()), d.marks(0), wordsCell(d.aliases),
-				r.checked(d), r.takenOff(d),
+				r.checked(d), r.takenOff(d), owed(d),
 			})
 		}
 	}
@@ -61,7 +62,7 @@ func (r *Round) Sheets(name Names) map[intent.Key][]byte {
 	const required = 5
 	header := []string{
 		"address", "amount", "mint", "reference", "debtor", payout.CreditorNameTitle, payout.DebtorNameTitle,
-		numberTitle, payout.OnTopOfTitle, payout.AliasesTitle, payout.CheckedTitle, payout.TakenOffTitle,
+		numberTitle, payout.OnTopOfTitle, payout.AliasesTitle, payout.CheckedTitle, payout.TakenOffTitle, payout.OwedTitle,
 	}
 	sheets := map[intent.Key][]byte{}
 	for debtor, list := range rows {
@@ -109,6 +110,22 @@ func (r *Round) takenOff(d *Debt) (amount string) {
 		amount, _ = r.cells(d.whole.total-unpaid+d.covered, d.Mint)
 	}
 	return amount
+}
+
+// owedCells returns a function that gives the cell from which the payer learns what the round leaves of an invoice.
+// An invoice can have several rows. A debt without a name cannot be paid again by one, and needs no cell.
+func (r *Round) owedCells() func(*Debt) string {
+	owed := map[*whole]uint64{}
+	for _, d := range r.Debts {
+		owed[d.whole] += d.due()
+	}
+
+	return func(d *Debt) (amount string) {
+		if d.Name() != "" {
+			amount, _ = r.cells(owed[d.whole], d.Mint)
+		}
+		return amount
+	}
 }
 
 // wordsCell returns a cell with as many of the last words as fit.

@@ -1,8 +1,8 @@
 // Package facts gathers what a node and a home know of a wallet's payments, for package paid to judge.
 //
 // The node has the payments and their memos. The home adds what is private or what nodes have deleted: the
-// outbox, the numbers of invoices, the records of rounds, and the payments that it has seen. Reading takes no
-// lock and changes nothing; only [Sources.Account] and the methods that say so write.
+// outbox, the numbers of invoices, the records and sheets of rounds, and the payments that it has seen. Reading
+// takes no lock and changes nothing; only [Sources.Account] and the methods that say so write.
 package facts
 
 import (
@@ -46,6 +46,8 @@ type Facts struct {
 
 	outbox  client.OutboxReader
 	numbers numbers
+	// sheets has those that were read, by the ids of their rounds.
+	sheets map[string]sheet
 	// listed has the settled and unsettled payments that the node lists, or that a node has listed for
 	// heights which this one lacks. own has those of the outbox.
 	listed, own map[intent.ID]*paid.Payment
@@ -72,7 +74,7 @@ func (s Sources) open() (*Facts, error) {
 	return &Facts{
 		Sources: s, outbox: client.ReadOutbox(s.Dir), numbers: numbers, maxPages: maxHistoryPages,
 		listed: map[intent.ID]*paid.Payment{}, own: map[intent.ID]*paid.Payment{}, gaps: gaps{},
-		intents: map[intent.ID]*intent.Signed{}, cachedUnseen: map[entry]bool{},
+		intents: map[intent.ID]*intent.Signed{}, cachedUnseen: map[entry]bool{}, sheets: map[string]sheet{},
 		filter: url.Values{"kind": {string(intent.Pay)}, "direction": {client.Outward}},
 	}, err
 }
@@ -177,6 +179,12 @@ func (f *Facts) Payments(ctx context.Context, debts []paid.Debt) ([]*paid.Paymen
 			return nil, err
 		}
 
+		owed, err := f.sheetOf(paid.RoundOf(p.Memo))
+		if err != nil {
+			return nil, err
+		}
+
+		p.Owed = owed[paid.Serial(p.Memo)]
 		p.Record = planned.Record
 		p.Number = cmp.Or(f.numbers[entry{payee: p.To, text: cmp.Or(p.Reference, p.Memo)}], p.Number)
 	}

@@ -44,6 +44,9 @@ type Payment struct {
 	IsLocal   bool   `json:"-"`
 	Reference string `json:"-"`
 	Record    `json:"-"`
+	// Owed is what a round's sheet said was owed before the payment, or empty. Unlike the Record, it does not show
+	// what the books had, so it only limits later instalments.
+	Owed Record `json:"-"`
 }
 
 // A Record is what was written down about a payment's debt when the payment was planned.

@@ -7,9 +7,18 @@ func (r Record) rest(payments []Payment) uint64 {
 	return saturatingSub(r.Open, r.Credited+Sum(r.unbooked(payments)))
 }
 
-// recordedRest returns what is open after some payments, and reports whether any of them has a record.
+// recordedRest returns what is open after some payments, and reports whether any of them has a record or a sheet.
 func (d *Debt) recordedRest(payments []Payment) (rest uint64, isKnown bool) {
-	last := lastRecord(payments)
+	var last Record
+
+	for _, p := range payments {
+		if p.Open > 0 {
+			last = p.Record
+		} else if p.Owed.Open > 0 {
+			last = p.Owed
+		}
+	}
+
 	rest = last.rest(payments)
 
 	for _, r := range d.laterRecords(payments) {
@@ -26,7 +35,7 @@ func (d *Debt) fitsRest(payments, proven []Payment) bool {
 		return d.Amount <= rest
 	}
 
-	// Without a record, only an amount that cannot be the whole invoice fits.
+	// Without a record or a sheet, only an amount that cannot be the whole invoice fits.
 	return d.Amount < Sum(proven) && !slices.ContainsFunc(payments, d.hasAmountOf)
 }
 
@@ -34,7 +43,7 @@ func (d *Debt) fitsRest(payments, proven []Payment) bool {
 // on record for its invoice, and byMemo have its reference as their memo. One of these counts only if a plan has
 // counted it or if it is newer than the proven ones, because a record's open amount may reflect it otherwise.
 func (d *Debt) excessOver(proven, byMemo []Payment) *Payment {
-	if lastRecord(proven).Open == 0 {
+	if _, isKnown := d.recordedRest(proven); !isKnown {
 		return nil
 	}
 

@@ -80,6 +80,10 @@ func (c cell) payment(earlier []*Payment) *Payment {
 		p.Reference = c.text("ref")
 	}
 
+	if owed := c.amount("owed"); owed > 0 {
+		p.Owed = Record{Open: owed, OnTopOf: p.OnTopOf}
+	}
+
 	if c.has("uncertain") {
 		p.State = ""
 		p.IsUncertain = true

@@ -39,6 +39,7 @@ const (
 	aliasesColumn
 	checkedColumn
 	takenOffColumn
+	owedColumn
 )
 
 // A reader reads the rows of one file.
@@ -79,6 +80,7 @@ func ReadMapped(
 		{Names: []string{AliasesTitle}, Optional: true, ByTitle: true},
 		{Names: []string{CheckedTitle}, Optional: true, ByTitle: true},
 		{Names: []string{TakenOffTitle}, Optional: true, ByTitle: true},
+		{Names: []string{OwedTitle}, Optional: true, ByTitle: true},
 	}}
 	if r, err = workbook.Open(r, &o); err != nil {
 		return nil, err
@@ -256,6 +258,9 @@ func (rd *reader) readEarlier(r *Row, row *openitems.Item) {
 	}
 	if _, base, err := draft.Price(rd.net, row.Cells[takenOffColumn], r.Mint.Symbol); err == nil {
 		r.total = r.Amount + base
+	}
+	if owed, isNegative, err := rd.Peek(row.Cells[owedColumn]); err == nil && !isNegative {
+		r.owed, _ = owed.BaseUnits(int(r.Mint.Decimals))
 	}
 }
 

@@ -60,7 +60,7 @@ func (p *Payout) Run(ctx context.Context, plan *Plan) error {
 			return err
 		}
 	}
-	if err := p.past.StoreNumbers(debtsOf(plan.Due)); err != nil {
+	if err := p.storeDebts(plan.Due); err != nil {
 		return err
 	}
 	if err := p.openEntries(ctx, plan); err != nil {

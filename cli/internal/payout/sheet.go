@@ -31,6 +31,9 @@ const (
 	CheckedTitle = "checked to height"
 	// TakenOffTitle names the column with what was paid of an invoice before the round.
 	TakenOffTitle = "taken off"
+	// OwedTitle names the column with what was owed of an invoice before the round. Releases that do not know
+	// the column must pass over it, so its title must not be one that they take for an open amount.
+	OwedTitle = "owed before"
 )
 
 // A State is how far a row has come.
@@ -84,6 +87,9 @@ type Row struct {
 	// onTopOf, aliases, checked, total and unpaid are those of the row's [paid.Debt].
 	onTopOf, aliases       []string
 	checked, total, unpaid uint64
+	// owed is what a round's sheet says was owed of the invoice, or 0. It reflects the payments onTopOf and booked.
+	owed   uint64
+	booked []paid.Payment
 	// answer is what the user has said about the row when asked.
 	answer paid.Answer
 	// replaces reports whether the outbox has a failed payment of another part of the row's debt.

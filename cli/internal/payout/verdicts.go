@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	"github.com/phantom-paradox/paradox/intent"
@@ -28,6 +29,20 @@ func debtsOf(rows []*Row) (debts []paid.Debt) {
 	}
 
 	return debts
+}
+
+// storeDebts writes down what only the sheet knows: the invoice numbers of the due rows, and what a round has found
+// owed. Paid rows have the latter too, so that any home can learn it.
+func (p *Payout) storeDebts(due []*Row) error {
+	owed := map[string]paid.Record{}
+
+	for _, r := range p.Sheet.Rows {
+		if serial := paid.Serial(r.Reference); serial != "" && r.owed > 0 && r.State != Invalid {
+			owed[serial] = paid.Record{Open: r.owed, OnTopOf: strings.Join(paid.WithMarks(r.onTopOf, r.booked), " ")}
+		}
+	}
+
+	return cmp.Or(p.past.StoreNumbers(debtsOf(due)), p.past.StoreOwed(owed))
 }
 
 // Names returns those by which an answer can name the row, the most specific first.
@@ -71,6 +86,8 @@ func (p *Payout) apply(h *paid.History, rows []*Row) error {
 		if err != nil {
 			return err
 		}
+
+		r.booked = d.Verdict.Booked
 
 		switch {
 		case d.Action == paid.Pay:

@@ -1,0 +1,61 @@
+package clearing
+
+import (
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
+)
+
+// decideInstalment returns what pay --reference would do in a home.
+func (m mishap) decideInstalment(home int, b *bill, amount uint64) (paid.Action, error) {
+	s := m.sources(m.homes[home], m.firm.address, func(*http.Request) {})
+	part := paid.Transfer{To: m.firm.supplier, Mint: s.Network.Mints[0].Mint, Amount: amount * unit}
+	known := must(s.ReadPayee(m.t.Context(), part.To))
+
+	v, err := known.JudgeOne(m.t.Context(), paid.Debt{Transfer: part, Reference: b.Number, Invoice: b.Number})
+	if err != nil {
+		return "", err
+	}
+
+	return paid.Decide(v, paid.Situation{Command: paid.SinglePayment}).Action, nil
+}
+
+func TestAHomeWithoutTheRecordLearnsTheRestFromItsSheet(t *testing.T) {
+	for _, pays := range []uint64{20, 60, 100} {
+		withMishap(t, func(m mishap) {
+			b := m.bill(100)
+			r := m.planFor(b, 0)
+			r.Debts[0].Pays = pays * unit
+			m.takePlan(r)
+
+			for home := range m.homes { // The second home finds the row paid.
+				m.payIn(home)
+
+				for amount, want := range map[uint64]paid.Action{100 - pays: paid.Pay, 101 - pays: paid.Stop} {
+					if got := must(m.decideInstalment(home, b, amount)); got != want {
+						m.t.Errorf("%d after %d in home %d: got %s, want %s", amount, pays, home, got, want)
+					}
+				}
+			}
+
+			path := filepath.Join(m.homes[0], m.firm.address.String(), "sheets", r.ID+".json")
+			must(path, os.WriteFile(path, []byte("{"), 0o600))
+
+			if _, err := m.decideInstalment(0, b, 1); err == nil || !strings.Contains(err.Error(), path) {
+				m.t.Errorf("got %v, want an error that names the damaged file", err)
+			}
+		})
+	}
+}
+
+func TestEachRowOfASheetHasWhatIsOwedOfItsWholeInvoice(t *testing.T) {
+	r := must(readMapped("--debtor A", "Vendor,Invoice No,Due Date,Amount\nB,N1,May,30\nB,N1,June,70\nB,CN1,,-5"))
+
+	if got := string(r.Sheets(noNames)[r.Debts[0].Debtor]); strings.Count(got, ",N1,95\n") != 2 {
+		t.Errorf("got\n%s\nwant two rows that end with 95", got)
+	}
+}
