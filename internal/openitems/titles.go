@@ -111,7 +111,7 @@ func AmountTitles() []string { return strings.Fields(openTitles + " due saldo " 
 
 // A layout has the places of the columns that can say something about a row although they are not read.
 type layout struct {
-	// unread has the squeezed titles of the columns that are neither read nor ignored, and "" for the others.
+	// unread has the squeezed titles of the columns that are checked, and "" for the others.
 	titles, unread []string
 	amountTitle    string
 	// open, balance, paid, flags, states, signs and numbers are indexes into a row. So are gross and
@@ -147,13 +147,13 @@ func newLayout(t *userfile.Table, amountTitle string, isExport, isPayments bool)
 	for k, title := range l.titles {
 		l.hasInvoices = l.hasInvoices || invoicePattern.MatchString(userfile.Squeeze(title))
 
-		if t.IsUnread(k) {
+		if t.IsChecked(k) {
 			unread[k] = userfile.Squeeze(title)
 		}
 
 		if statePattern.MatchString(unread[k]) {
 			l.states = append(l.states, k)
-		} else if t.IsUnread(k) && (title == "+/-" || title == "±") {
+		} else if t.IsChecked(k) && (title == "+/-" || title == "±") {
 			l.signs = append(l.signs, k)
 		}
 	}
@@ -183,6 +183,9 @@ func newLayout(t *userfile.Table, amountTitle string, isExport, isPayments bool)
 	l.isXero = amount == "invoiceamountdue"
 	l.hasInvoices = l.hasInvoices || (!isPayments && len(l.numbers) > 0)
 	l.findFigures()
+
+	// A number that is read as the reference is not a private one.
+	l.numbers = slices.DeleteFunc(l.numbers, func(k int) bool { return !t.IsUnread(k) })
 
 	return l
 }

@@ -136,3 +136,14 @@ func (t *Table) Cells() []string { return t.rows.cells }
 func (t *Table) IsUnread(k int) bool {
 	return k < len(t.roles) && t.roles[k] != hidden && !slices.Contains(t.at, k)
 }
+
+// IsChecked reports whether the cell of a row with an index can say something about the amount. Beside the unread
+// cells, that is one after the amount which is read only for its position, because its title means something else.
+func (t *Table) IsChecked(k int) bool {
+	column := slices.Index(t.at, k)
+	if column < 0 || t.latest != t.positional || t.latest == 0 {
+		return t.IsUnread(k)
+	}
+
+	return k > t.amountAt() && t.roles[k] != hidden && !slices.Contains(t.columns[column].Names, title(t.titles[k]))
+}

@@ -66,6 +66,8 @@ type Table struct {
 	width  int   // width is the most cells of a row.
 	titled int   // titled counts the cells up to the last one with a title.
 
+	positional int // positional is the line of a header whose columns are taken by position, or 0.
+
 	titles []string // titles are the cells of the latest header.
 	roles  []role   // roles has one entry per title.
 	unit   Unit     // unit is that in the amount's title.
@@ -226,6 +228,7 @@ func (t *Table) readUnknownHeader(cells []string) bool {
 	if found {
 		t.byPosition()
 		t.header = t.rows.start
+		t.positional = t.header
 		t.takeTitles(cells)
 		t.warning = t.rows.errorf("the header's titles are not known, so the columns are read as %s", t.names()).Error()
 	}

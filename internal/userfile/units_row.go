@@ -173,7 +173,7 @@ func (t *Table) mayBeUnitIn(r role, cell string) bool {
 // addUnread adds the cells of the latest row that are not read, and count as its unit.
 func (t *Table) addUnread(guess bool, counts func(r role, cell string) bool) {
 	for k, cell := range t.rows.cells {
-		if cell != "" && t.IsUnread(k) && counts(t.roles[k], cell) {
+		if cell != "" && t.IsChecked(k) && counts(t.roles[k], cell) {
 			title := cmp.Or(t.titles[k], "without a title")
 			t.units = append(t.units, Unit{Name: t.currency(cell), Column: title, Guess: guess})
 		}
