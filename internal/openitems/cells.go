@@ -71,26 +71,40 @@ func (r *Reader) figureText(c userfile.Cell, text string) string {
 	return number
 }
 
-// skipUnfilled reports whether a row has no party and no value, as the spare rows of a template do.
+// skipUnfilled reports whether a row lacks a party and has no amount, as the spare rows of a template do.
 func (r *Reader) skipUnfilled(item *Item) bool {
-	mayNameParty := func(i int) bool {
-		c := r.describe(item, r.Index(i))
-		return item.Cells[i] != "" || c.Kind == userfile.UncalculatedCell || c.Merge != nil
+	isMissing := func(party int) bool {
+		c := r.describe(item, r.Index(party))
+		return isBlank(item.Cells[party]) && c.Kind != userfile.UncalculatedCell && c.Merge == nil
 	}
 
-	if len(r.parties) == 0 || slices.ContainsFunc(r.parties, mayNameParty) {
+	if item.Err != nil || !slices.ContainsFunc(r.parties, isMissing) || r.hasAmount(item) || r.hasNoteOnUnit() {
 		return false
-	}
-
-	for k, text := range r.Cells() {
-		if c := r.describe(item, k); text != "" && c.HasValue() && r.figureText(c, text) != "0" {
-			return false
-		}
 	}
 
 	r.Reading.Skip(item.Line, "no party and no amount")
 
 	return true
+}
+
+// hasAmount reports whether a row has an amount other than zero, or a text in its place.
+func (r *Reader) hasAmount(item *Item) bool {
+	c := r.amountCell(item)
+
+	text := item.Cells[r.amount]
+	if c.Merge != nil {
+		text = c.Merge.Text
+	}
+
+	value, isNumber := r.figureIn(r.figureText(c, text))
+	isZero := isNumber && value.isZero()
+
+	return text != "" && c.HasValue() && !isZero
+}
+
+// hasNoteOnUnit reports whether the latest row has a text such as "Amounts in cents", which concerns other rows.
+func (r *Reader) hasNoteOnUnit() bool {
+	return slices.ContainsFunc(r.Cells(), func(text string) bool { return !r.IsCode(text) && len(r.UnitsIn(text)) > 0 })
 }
 
 const recalculate = "open the workbook in a spreadsheet, recalculate it (Ctrl+Shift+F9 in LibreOffice), and save it"

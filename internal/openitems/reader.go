@@ -272,7 +272,7 @@ func (r *Reader) fill(item *Item) bool {
 	item.ownName = item.Name()
 	item.ownCells = r.Cells()
 
-	if r.skipTotal(item) || r.skipHeading(item) || (isWorkbook && r.skipUnfilled(item)) {
+	if r.skipTotal(item) || r.skipHeading(item) || r.skipUnfilled(item) {
 		return false
 	}
 
