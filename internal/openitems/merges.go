@@ -3,6 +3,8 @@ package openitems
 import (
 	"fmt"
 	"slices"
+	"strings"
+	"unicode"
 
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
@@ -65,6 +67,53 @@ func (r *Reader) spreadMerges(item *Item) {
 	if slices.ContainsFunc(r.layout.numbers, func(k int) bool { return r.mergeFromAbove(item, k) != nil }) {
 		item.Part.label += fmt.Sprint(item.Line) // It is a part of the invoice, and not a second entry.
 	}
+}
+
+// A block has the latest rows that have the same parties and share a merged cell.
+type block struct {
+	parties []string
+	rows    []mergedRow
+	// bottom is the last line that their merged cells reach.
+	bottom int
+}
+
+// addToBlock adds a row to the block above it, or begins another.
+func (r *Reader) addToBlock(item *Item) {
+	b := &r.block
+	if item.Line > b.bottom || !slices.Equal(b.parties, item.Cells[:r.amount]) {
+		r.closeBlock()
+		b.parties = append(b.parties, item.Cells[:r.amount]...)
+	}
+
+	for k := range r.Cells() {
+		if m := r.describe(item, k).Merge; m != nil {
+			b.bottom = max(b.bottom, m.Bottom)
+		}
+	}
+
+	name := item.Name()
+	if r.reference >= 0 && r.describe(item, r.Index(r.reference)).Merge != nil {
+		name = item.Number // The reference stays with its first row, but does not tell that from the others.
+	}
+
+	digits := strings.FieldsFunc(name, func(c rune) bool { return !unicode.IsDigit(c) })
+	b.rows = append(b.rows, mergedRow{
+		line: item.Line, value: item.value, cell: item.amountCell, number: strings.Join(digits, " "),
+		isSelected: item.Skipped == "", hasReference: item.Reference != "",
+	})
+}
+
+// closeBlock objects to the rows of the latest block that may be sums.
+func (r *Reader) closeBlock() {
+	for _, row := range possibleSums(r.block.rows) {
+		r.suspectLate(row.line, true, row.cell+" has the sum of other rows with which it shares a merged cell; "+sumRemedy)
+
+		if !row.hasReference {
+			r.survey.mergedSums[row.line] = true
+		}
+	}
+
+	r.block = block{parties: r.block.parties[:0], rows: r.block.rows[:0]}
 }
 
 // A firstRow is the first of the rows that share a merged amount.

@@ -100,16 +100,17 @@ type Reader struct {
 	groups       map[string]*group
 	hasSubtotals bool
 	first        firstRow
+	block        block
 	// merged has, by column, the sum of the rows so far that share a merged open amount.
 	merged map[int]mergedSum
-	policy subtotalPolicy
+	policy policy
 	survey survey
 }
 
 // NewReader finds the header of a list. The caller bounds the size of in.
 func NewReader(in io.Reader, form Form, o Options) (*Reader, error) {
-	if o.Debtor == "" && o.Creditor == "" { // Only an export has subtotals that are skipped.
-		return newReader(in, form, o, subtotalPolicy{})
+	if !o.needsSurvey() && !o.IsWorkbook {
+		return newReader(in, form, o, policy{})
 	}
 
 	head, err := io.ReadAll(io.LimitReader(in, maxSurveyed))
@@ -120,15 +121,20 @@ func NewReader(in io.Reader, form Form, o Options) (*Reader, error) {
 	return newReader(io.MultiReader(bytes.NewReader(head), in), form, o, choosePolicy(head, form, o))
 }
 
-func newReader(in io.Reader, form Form, o Options, policy subtotalPolicy) (*Reader, error) {
+func newReader(in io.Reader, form Form, o Options, p policy) (*Reader, error) {
 	r := &Reader{
 		Reading: &Reading{Columns: Columns{Ignored: []string{}}, applied: map[string]bool{}},
 		form:    form, options: o, header: -1, noted: map[string]bool{}, unknown: map[string]*unknownStates{},
-		Late: map[int]Objections{}, groups: map[string]*group{}, contrasts: map[string]*contrast{}, policy: policy,
-		merged: map[int]mergedSum{},
+		Late: map[int]Objections{}, groups: map[string]*group{}, contrasts: map[string]*contrast{}, policy: p,
+		merged: map[int]mergedSum{}, survey: survey{mergedSums: map[int]bool{}},
 	}
 	r.amount = slices.IndexFunc(form.Columns, func(c userfile.Column) bool { return c.Amount })
 	r.reference = slices.IndexFunc(form.Columns, func(c userfile.Column) bool { return c.Names[0] == "reference" })
+
+	o.DecimalMark = p.decimalMark
+	if p.decimalMark != 0 {
+		r.Reading.Notef("the total shows that the amounts have the decimal mark %q", p.decimalMark)
+	}
 
 	var err error
 
@@ -165,6 +171,7 @@ func (r *Reader) Next() (Item, error) {
 // finish makes the checks that need the whole list.
 func (r *Reader) finish() error {
 	r.closeBill()
+	r.closeBlock()
 	r.checkSigns()
 	r.checkContrasts()
 
@@ -320,6 +327,10 @@ func (r *Reader) count(item *Item) bool {
 	item.Skipped = r.exclusion(item)
 	if (r.layout.isOpen || r.isMapped) && item.BadAmount == nil && item.Amount.Digits == 0 {
 		item.Skipped = cmp.Or(item.Skipped, "nothing is open")
+	}
+
+	if r.options.Cells != nil {
+		r.addToBlock(item)
 	}
 
 	if item.Skipped != "" {

@@ -142,6 +142,11 @@ func (r *Reader) isFigure(column int, cell string) bool {
 // skipSubtotal reports whether a row that names its parties is the sum of their other rows. Only an export's
 // row that looks like a sum is skipped. Any other that has the amount gets an objection.
 func (r *Reader) skipSubtotal(item *Item) bool {
+	if r.policy.mergedSums[item.Line] {
+		r.Reading.Skip(item.Line, totalReason)
+		return true
+	}
+
 	g := r.groupOf(item)
 	mayBeSum := !item.value.isZero() && (!invoicename.IsNumber(item.ownName) || hasTotalLabel(item.ownName))
 
@@ -156,7 +161,7 @@ func (r *Reader) skipSubtotal(item *Item) bool {
 			subtotals: g.subtotals + 1, hasLabel: g.hasLabel || grade == labelled,
 		}
 		r.hasSubtotals = true
-		r.Reading.Skip(item.Line, "a total, which equals the sum of its rows")
+		r.Reading.Skip(item.Line, totalReason)
 
 		return true
 	}

@@ -8,7 +8,8 @@ import (
 )
 
 // A row without a number or a label that has the sum of its party's rows can be a subtotal, or one more debt such
-// as a second rent. Only the rest of the file can tell, so an export is surveyed before it is read.
+// as a second rent. Only the rest of the file can tell, so an export is surveyed before it is read. So is any list
+// whose total can decide between two readings.
 
 // maxSurveyed bounds the bytes that are held in memory for a survey. That is some 200,000 rows. A longer export
 // is judged by its start.
@@ -29,15 +30,19 @@ const (
 	labelled
 )
 
-// A subtotalPolicy says which rows with the sum of others are skipped. The zero value skips all of them.
-type subtotalPolicy struct {
+// A policy says how to read what a row alone leaves open. The zero value skips the subtotals of all grades.
+type policy struct {
 	// skipFrom is the lowest grade that is skipped. The other rows count, with an objection.
 	skipFrom grade
-	// isConfirmed reports whether a total agrees with this reading.
+	// isConfirmed reports whether a total shows that those rows are debts.
 	isConfirmed bool
+	// mergedSums has the lines of the [possibleSums] that are skipped.
+	mergedSums map[int]bool
+	// decimalMark is that of amounts such as 1.125, or 0.
+	decimalMark byte
 }
 
-func (p subtotalPolicy) skips(g grade) bool { return g != notSubtotal && g >= p.skipFrom }
+func (p policy) skips(g grade) bool { return g != notSubtotal && g >= p.skipFrom }
 
 // A survey has what one pass over an export has shown about its subtotals.
 type survey struct {
@@ -50,6 +55,8 @@ type survey struct {
 	hasThirdCopy bool
 	// endsInTotal reports whether the last row is a total of all rows that count.
 	endsInTotal bool
+	// mergedSums has the lines of the [possibleSums] that can be skipped without losing a reference.
+	mergedSums map[int]bool
 }
 
 // hasAny reports whether a row has one of some grades.
@@ -105,42 +112,95 @@ func (r *Reader) lacksDate(g *group) bool {
 	return false
 }
 
-// choosePolicy returns the policy that a total confirms, or else the one that the export's other parties suggest.
-func choosePolicy(export []byte, form Form, o Options) subtotalPolicy {
-	r, isConfirmed := rehearse(export, form, o, repeatsOne)
-	isCut := len(export) == maxSurveyed
-	hasDoubt := isCut || r.survey.hasAny(repeatsOne, sumsSeveral, lacksDetails)
-
-	if isConfirmed || !hasDoubt {
-		return subtotalPolicy{}
-	}
-
-	plausible := r.lowestPlausibleGrade(isCut)
-
-	// Several rows without details are no coincidence, so no total can turn them into debts.
-	highest := calculated
-	if r.survey.found[lacksDetails] > 1 {
-		highest = max(plausible, lacksDetails)
-	}
-
-	for skipFrom := sumsSeveral; skipFrom <= highest; skipFrom++ {
-		if _, isConfirmed := rehearse(export, form, o, skipFrom); isConfirmed {
-			return subtotalPolicy{skipFrom: skipFrom, isConfirmed: true}
-		}
-	}
-
-	return subtotalPolicy{skipFrom: plausible}
+// needsSurvey reports whether the list may be an export, or has a total that the user has given.
+func (o *Options) needsSurvey() bool {
+	return o.Debtor != "" || o.Creditor != "" || len(o.ExpectTotal) > 0
 }
 
-// rehearse reads an export to its end, and reports whether --expect-total or its own total confirms that reading.
-// The real reading reports any error.
-func rehearse(export []byte, form Form, o Options, skipFrom grade) (_ *Reader, isConfirmed bool) {
-	r, err := newReader(bytes.NewReader(export), form, o, subtotalPolicy{skipFrom: skipFrom})
+// A rehearsal reads a list under different policies. The real reading reports any error.
+type rehearsal struct {
+	text    []byte
+	form    Form
+	options Options
+}
+
+// A trial is a finished reading. matchesTotal reports whether --expect-total or the list's own total confirms it.
+type trial struct {
+	*Reader
+
+	matchesTotal bool
+}
+
+func (h rehearsal) try(p policy) trial {
+	r, err := newReader(bytes.NewReader(h.text), h.form, h.options, p)
 	for err == nil {
 		_, err = r.Next()
 	}
 
-	return r, errors.Is(err, io.EOF) && (r.hasExpectedTotal() || r.survey.endsInTotal)
+	return trial{Reader: r, matchesTotal: errors.Is(err, io.EOF) && (r.hasExpectedTotal() || r.survey.endsInTotal)}
+}
+
+// choosePolicy returns the policy for a list. It has a decimal mark only if a total matches with just one of them.
+func choosePolicy(text []byte, form Form, o Options) policy {
+	start, err := o.NewTable(bytes.NewReader(text), form.Columns...)
+	if err != nil || (!o.needsSurvey() && !start.HasAmbiguousAmounts()) {
+		return policy{}
+	}
+
+	h := rehearsal{text: text, form: form, options: o}
+	first := h.try(policy{})
+
+	if first.HasAmbiguousAmounts() {
+		point, pointMatches := h.chooseSubtotals(h.try(policy{decimalMark: '.'}))
+		comma, commaMatches := h.chooseSubtotals(h.try(policy{decimalMark: ','}))
+
+		switch {
+		case pointMatches && !commaMatches:
+			return point
+		case commaMatches && !pointMatches:
+			return comma
+		}
+	}
+
+	p, _ := h.chooseSubtotals(first)
+
+	return p
+}
+
+// chooseSubtotals returns the policy that a total confirms, or else the one that the export's other parties suggest.
+// first has skipped the subtotals of all grades.
+func (h rehearsal) chooseSubtotals(first trial) (_ policy, matchesTotal bool) {
+	if first.matchesTotal {
+		return first.policy, true
+	}
+
+	mark := first.policy.decimalMark
+
+	withoutSums := policy{decimalMark: mark, mergedSums: first.survey.mergedSums}
+	if len(withoutSums.mergedSums) > 0 && h.try(withoutSums).matchesTotal {
+		return withoutSums, true
+	}
+
+	isCut := len(h.text) == maxSurveyed
+	if !isCut && !first.survey.hasAny(repeatsOne, sumsSeveral, lacksDetails) {
+		return first.policy, false
+	}
+
+	plausible := first.lowestPlausibleGrade(isCut)
+
+	// Several rows without details are no coincidence, so no total can turn them into debts.
+	highest := calculated
+	if first.survey.found[lacksDetails] > 1 {
+		highest = max(plausible, lacksDetails)
+	}
+
+	for skipFrom := sumsSeveral; skipFrom <= highest; skipFrom++ {
+		if p := (policy{decimalMark: mark, skipFrom: skipFrom, isConfirmed: true}); h.try(p).matchesTotal {
+			return p, true
+		}
+	}
+
+	return policy{decimalMark: mark, skipFrom: plausible}, false
 }
 
 // lowestPlausibleGrade judges a finished survey: a report that has subtotals ends every party's rows with one, and

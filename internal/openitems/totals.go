@@ -14,6 +14,9 @@ import (
 const totalLabels = "total totals grandtotal subtotal sum summe summen gesamt gesamtsumme gesamtbetrag zwischensumme" +
 	" totale totaal totaux totales totalgénéral totalgeneral subtotaal suma summa somme ergebnis gesamtergebnis"
 
+// totalReason is why a total or a subtotal is skipped.
+const totalReason = "a total, which equals the sum of its rows"
+
 // sums has the sum of the rows so far, and that of those since the last total.
 type sums struct {
 	whole, section figure
@@ -126,7 +129,7 @@ func (r *Reader) skipTotal(item *Item) bool {
 	case isSum:
 		r.survey.endsInTotal = value == r.all.whole.abs() || value == r.selected.whole.abs()
 		r.endSection()
-		r.Reading.Skip(item.Line, "a total, which equals the sum of its rows")
+		r.Reading.Skip(item.Line, totalReason)
 
 		return true
 	case isVisibleSum && r.options.SkipHidden:

@@ -119,11 +119,19 @@ func (t *Table) amountIn(text string, row Row, column int) (a Amount, err error)
 		a, err = t.amount(text, row.Line)
 	}
 	if err != nil {
+		t.ambiguous = t.ambiguous || errors.Is(err, errAmbiguous)
 		problem := fmt.Sprintf("%s %s %v", t.columns[column].Names[0], Quote(row.Cells[column]), err)
 		return Amount{}, &Error{Line: row.Line, Problem: problem}
 	}
 	return a, nil
 }
+
+// errAmbiguous means that the mark in an amount can be a decimal one, or can group thousands.
+var errAmbiguous = errors.New("can mean two things")
+
+// HasAmbiguousAmounts reports whether the start of the file or a row so far has an amount such as 1,234 that the
+// others do not explain.
+func (t *Table) HasAmbiguousAmounts() bool { return t.ambiguous }
 
 // errNotAmount means that a cell is not a number in any notation.
 var errNotAmount = errors.New("is not a number such as 1200 or 12.50")
@@ -150,7 +158,7 @@ func (t *Table) amount(cell string, line int) (Amount, error) {
 		mark = t.mark
 	case mark == ',' || mark == '.' && t.rows.separator != ',':
 		whole, rest, _ := strings.Cut(number, string(mark))
-		return Amount{}, fmt.Errorf("can mean two things; write %s or %s0", whole+rest, number)
+		return Amount{}, fmt.Errorf("%w; write %s or %s0", errAmbiguous, whole+rest, number)
 	default:
 		mark = '.'
 	}

@@ -14,6 +14,8 @@ type Mapping struct {
 	Columns []Choice
 	// Currencies has pairs of a currency and the unit that it stands for.
 	Currencies [][2]string
+	// DecimalMark is that of the amounts if those at the start of the file do not show one, or 0.
+	DecimalMark byte
 	// IsWorkbook means that the text was made of a workbook: tabs separate its cells, and numbers have a point.
 	IsWorkbook bool
 	// Cells describes the cells of that workbook, or is nil.

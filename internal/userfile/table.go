@@ -84,6 +84,8 @@ type Table struct {
 
 	mark     byte // mark is the decimal mark of the amounts, once one of them has shown it.
 	markLine int
+
+	ambiguous bool // ambiguous reports whether an amount was refused because the mark is not known.
 }
 
 const (
@@ -143,7 +145,8 @@ func (t *Table) learn(whole bool, head []byte) {
 			}
 		}
 	}
-	t.mark, t.markLine = probe.mark, probe.markLine
+	t.mark, t.markLine = cmp.Or(probe.mark, t.mapping.DecimalMark), probe.markLine
+	t.ambiguous = probe.ambiguous && t.mark == 0
 }
 
 // layout returns a table with the separator and the columns of a file that begins with head.

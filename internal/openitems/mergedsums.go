@@ -1,0 +1,125 @@
+package openitems
+
+import (
+	"math/bits"
+	"slices"
+
+	"github.com/phantom-paradox/paradox/internal/userfile"
+)
+
+// Rows that share a merged cell can be the lines of one invoice, such as Net, VAT and Gross. Their labels can be
+// any words, so only the figures show which row sums up others. This file judges those, and reads no cell.
+
+// maxNeighbours bounds the rows around one whose combinations are tried. Beyond them, only consecutive rows are
+// added up, so that the work stays linear.
+const maxNeighbours = 8
+
+// A mergedRow is one of the consecutive rows that have the same parties and share a merged cell.
+type mergedRow struct {
+	line  int
+	value figure
+	// cell names that of the amount.
+	cell string
+	// number has the digits of the row's invoice number or reference.
+	number string
+	// isSelected reports whether the row counts, and hasReference whether a payment would be named after it.
+	isSelected, hasReference bool
+}
+
+// possibleSums returns the selected rows that have the sum of two or more others, and no number of their own.
+func possibleSums(rows []mergedRow) (found []mergedRow) {
+	const fewest = 3
+
+	if len(rows) < fewest {
+		return nil
+	}
+
+	rowsWith := map[string]int{}
+	for _, row := range rows {
+		rowsWith[row.number]++
+	}
+
+	sumsRun := sumsOfRuns(rows)
+	isSum := map[int]bool{}
+
+	for k, row := range slices.Backward(rows) { // Of 100, 0 and 100, only the last is the sum.
+		// The only number among the rows is that of their invoice.
+		isOnlyNumber := rowsWith[""] == len(rows)-1
+		hasOwnNumber := row.number != "" && rowsWith[row.number] == 1 && !isOnlyNumber
+
+		if hasOwnNumber || !row.isSelected || row.value.isZero() {
+			continue
+		}
+
+		from := max(min(k-maxNeighbours/2, len(rows)-maxNeighbours-1), 0)
+		around := slices.Clone(rows[from:min(from+maxNeighbours+1, len(rows))])
+		others := slices.DeleteFunc(around, func(other mergedRow) bool { return other == row || isSum[other.line] })
+
+		if sumsRun[row.line] || isSumOfSome(row.value, others) {
+			isSum[row.line] = true
+			found = append(found, row)
+		}
+	}
+
+	return found
+}
+
+// isSumOfSome reports whether two or more of a few rows add up to a value. One of them must be selected, because
+// nothing would be paid twice otherwise.
+func isSumOfSome(value figure, rows []mergedRow) bool {
+	var (
+		// sums has the sum of each set of rows. A set has one bit per row.
+		sums     [1 << maxNeighbours]figure
+		selected uint
+	)
+
+	for k, row := range rows {
+		if row.isSelected {
+			selected |= 1 << k
+		}
+	}
+
+	mayBeRounded := value.abs().exceeds(figureOf(userfile.Amount{Digits: 1}, false))
+
+	for set := uint(1); set < 1<<len(rows); set++ {
+		first := bits.TrailingZeros(set)
+		rest := set &^ (1 << first)
+		sums[set] = sums[rest].plus(rows[first].value)
+		matches := sums[set] == value || (mayBeRounded && sums[set].isNear(value))
+
+		if matches && rest != 0 && set&selected != 0 {
+			return true
+		}
+	}
+
+	return false
+}
+
+// sumsOfRuns returns the lines whose value is the sum of a longer run of selected rows right above or below them.
+func sumsOfRuns(rows []mergedRow) map[int]bool {
+	lines := map[int]bool{}
+	rows = slices.DeleteFunc(slices.Clone(rows), func(row mergedRow) bool { return !row.isSelected })
+
+	for range 2 {
+		var sum figure
+
+		// starts has, for each sum so far, the index of the first row that has it above itself.
+		starts := map[figure]int{}
+
+		for k, row := range rows {
+			if start, found := starts[sum.minus(row.value)]; found && k-start > maxNeighbours/2 {
+				lines[row.line] = true
+			}
+
+			if _, found := starts[sum]; !found {
+				starts[sum] = k
+			}
+
+			sum = sum.plus(row.value)
+		}
+
+		slices.Reverse(rows)
+	}
+
+	return lines
+}
