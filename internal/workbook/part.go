@@ -16,13 +16,13 @@ type relationship struct {
 	Target string `xml:"Target,attr"`
 }
 
-// sheetXML returns the part that holds a sheet, which the library does not reveal.
-func sheetXML(f *excelize.File, name string) ([]byte, error) {
-	book, err := follow(f, "", func(r relationship) bool { return strings.HasSuffix(r.Type, "/officeDocument") })
-	if err != nil {
-		return nil, err
-	}
+// mainPart returns the name of the part that lists the sheets.
+func mainPart(f *excelize.File) (string, error) {
+	return follow(f, "", func(r relationship) bool { return strings.HasSuffix(r.Type, "/officeDocument") })
+}
 
+// sheetXML returns the part that holds a sheet, which the library does not reveal. book is the main part.
+func sheetXML(f *excelize.File, book, name string) ([]byte, error) {
 	id := ""
 
 	for _, s := range f.WorkBook.Sheets.Sheet {

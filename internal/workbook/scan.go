@@ -2,6 +2,7 @@ package workbook
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/xml"
 	"errors"
 	"fmt"
@@ -26,8 +27,7 @@ type scanner struct {
 	line, column int
 	// sharedSums has the indexes of the shared formulas that add up their own column.
 	sharedSums map[string]bool
-	// results is nil unless the workbook asks to be recalculated.
-	results *results
+	results    *results
 }
 
 // An xmlCell is the element c of a sheet.
@@ -38,16 +38,22 @@ type xmlCell struct {
 	Value   *string   `xml:"v"`
 	Inline  *struct{} `xml:"is"`
 	Formula *struct {
-		Text   string `xml:",chardata"`
-		Shared string `xml:"si,attr"`
-		Type   string `xml:"t,attr"`
-		Range  string `xml:"ref,attr"`
+		Text      string `xml:",chardata"`
+		Shared    string `xml:"si,attr"`
+		Type      string `xml:"t,attr"`
+		Range     string `xml:"ref,attr"`
+		EveryTime string `xml:"ca,attr"`
 	} `xml:"f"`
 }
 
 // scan returns the grid of a sheet, without the displays of its cells and the texts of its merged ranges.
 func scan(f *excelize.File, name string) (*grid, error) {
-	content, err := sheetXML(f, name)
+	book, err := mainPart(f)
+	if err != nil {
+		return nil, err
+	}
+
+	content, err := sheetXML(f, book, name)
 	if err != nil {
 		return nil, err
 	}
@@ -58,10 +64,7 @@ func scan(f *excelize.File, name string) (*grid, error) {
 		sharedSums: map[string]bool{},
 	}
 
-	if calc := f.WorkBook.CalcPr; calc != nil && calc.FullCalcOnLoad != nil && *calc.FullCalcOnLoad {
-		s.results = &results{hasReal: map[family]bool{}, zeros: map[family][]int{}}
-	}
-
+	s.results, err = newResults(f, book)
 	for err == nil {
 		err = s.next()
 	}
@@ -70,10 +73,7 @@ func scan(f *excelize.File, name string) (*grid, error) {
 		return nil, err
 	}
 
-	if s.results != nil {
-		s.results.distrustZeros(s.grid)
-	}
-
+	s.results.markPlaceholders(s.grid)
 	s.merges.sort()
 	s.arrays.sort()
 
@@ -99,6 +99,8 @@ func (s *scanner) next() error {
 		return s.takeCell(e)
 	case "mergeCell":
 		return s.merges.add(attribute(e, "ref"))
+	case "sheetCalcPr":
+		s.results.isRequested = s.results.isRequested || isTrue(attribute(e, "fullCalcOnLoad"))
 	}
 
 	return s.decoder.Skip() // The anchor of a check box, for example, also has elements called row and col.
@@ -113,12 +115,17 @@ func attribute(e xml.StartElement, name string) string {
 	return ""
 }
 
+func isTrue(text string) bool {
+	is, _ := strconv.ParseBool(strings.TrimSpace(cmp.Or(text, "false")))
+
+	return is
+}
+
 // isHidden reports whether a row or a column is marked as hidden, or has a size below the least that can be read.
 func isHidden(e xml.StartElement, sizeAttribute string, least float64) bool {
-	isMarked, _ := strconv.ParseBool(attribute(e, "hidden"))
 	size, err := strconv.ParseFloat(attribute(e, sizeAttribute), 64)
 
-	return isMarked || (err == nil && size < least)
+	return isTrue(attribute(e, "hidden")) || (err == nil && size < least)
 }
 
 func (s *scanner) takeColumns(e xml.StartElement) {
