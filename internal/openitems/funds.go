@@ -18,7 +18,7 @@ type Fund struct {
 	Amount userfile.Amount
 	// Units are what the row says about its currency, the column mint included. They are valid during one call.
 	Units []userfile.Unit
-	// Hidden is a warning if a workbook hides the row or a part of it, and else empty.
+	// Hidden is a warning if a workbook hides the row or a part of it or strikes it through, and else empty.
 	Hidden string
 }
 
@@ -70,7 +70,7 @@ func takeFund(r *Reader, take func(Fund) error) error {
 	}
 
 	fund := Fund{Line: item.Line, Party: item.Cells[0], Amount: item.Amount, Units: r.Units(item.Amount)}
-	if strings.HasPrefix(item.Guess, hides) {
+	if strings.HasPrefix(item.Guess, hides) || strings.HasPrefix(item.Guess, struck) {
 		fund.Hidden = item.Guess
 	}
 

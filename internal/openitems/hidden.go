@@ -11,6 +11,9 @@ import (
 // hides begins each objection to something hidden.
 const hides = "the workbook hides "
 
+// struck begins the warning about a row that is struck through.
+const struck = "this row is struck through"
+
 // hiddenReason is why --skip-hidden skips a row.
 const hiddenReason = "hidden in the workbook"
 
@@ -18,13 +21,17 @@ func (r *Reader) skipsAsHidden(item *Item) bool {
 	return r.options.SkipHidden && r.options.Hidden[item.Line]
 }
 
-// checkHidden objects to a selected row that the workbook hides in whole or in part.
+// checkHidden objects to a selected row that the workbook hides in whole or in part, or strikes through.
 func (r *Reader) checkHidden(item *Item) {
 	if r.options.Hidden[item.Line] {
 		const warning = hides + "this row, and it counts all the same; --skip-hidden leaves it out"
 
 		item.Guess = strings.TrimSuffix(warning+"; "+item.Guess, "; ")
 		r.hiddenLines = append(r.hiddenLines, item.Line)
+	} else if r.isStruck(item) {
+		const warning = struck + ", and it counts all the same; delete it, or hide it and pass --skip-hidden"
+
+		item.Guess = strings.TrimSuffix(warning+"; "+item.Guess, "; ")
 	}
 
 	// The row itself is visible, so --skip-hidden must neither drop it nor pay a figure that nobody has seen.
@@ -39,6 +46,17 @@ func (r *Reader) checkHidden(item *Item) {
 				c.Names[0], cellName(item, r.Index(i))))
 		}
 	}
+}
+
+// isStruck reports whether a row's party, amount or name is struck through. An old due date that is says nothing.
+func (r *Reader) isStruck(item *Item) bool {
+	for k, use := range r.uses {
+		if (use == paying || use == naming) && r.describe(item, k).IsStruck {
+			return true
+		}
+	}
+
+	return false
 }
 
 // checkHiddenLine objects to an invoice of which the workbook hides only some lines. item is one of its later lines.

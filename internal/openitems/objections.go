@@ -75,17 +75,22 @@ const maxWarnings = 20
 type Warnings struct {
 	first []string
 	more  int
-	// namesHidden reports whether one of the first is about something that a workbook hides.
-	namesHidden bool
+	// namesHidden and namesStruck report whether one of the first is about something hidden or struck through.
+	namesHidden, namesStruck bool
 }
 
-// Add adds a warning, unless it is empty or is listed already.
+// Add adds a warning, unless it is empty or is listed already. The first about something hidden or struck through
+// is always listed, because the user takes that for removed.
 func (w *Warnings) Add(text string) {
-	switch isHidden := strings.Contains(text, hides); {
+	isHidden := strings.Contains(text, hides)
+	isStruck := strings.Contains(text, struck)
+
+	switch {
 	case text == "" || slices.Contains(w.first, text):
-	case len(w.first) < maxWarnings, isHidden && !w.namesHidden: // The user cannot find that one in the file.
+	case len(w.first) < maxWarnings, isHidden && !w.namesHidden, isStruck && !w.namesStruck:
 		w.first = append(w.first, text)
 		w.namesHidden = w.namesHidden || isHidden
+		w.namesStruck = w.namesStruck || isStruck
 	default:
 		w.more++
 	}

@@ -35,6 +35,8 @@ type Cell struct {
 	IsSum bool
 	// IsHidden reports whether its column or its format hides it.
 	IsHidden bool
+	// IsStruck reports whether its font strikes it through.
+	IsStruck bool
 	// Merge is nil unless the cell is merged with others.
 	Merge *Merge
 	// Spellings has the ways to write a number or a date: as stored, as shown and in plain notation. To save memory,

@@ -72,6 +72,25 @@ func formatKinds(f *excelize.File) map[int]formatKind {
 	return byStyle
 }
 
+// struckStyles has the indexes of the styles whose font strikes a cell through.
+func struckStyles(f *excelize.File) map[int]bool {
+	if f.Styles.CellXfs == nil || f.Styles.Fonts == nil {
+		return nil
+	}
+
+	byFont := map[int]bool{}
+	for k, font := range f.Styles.Fonts.Font {
+		byFont[k] = font.Strike != nil && (font.Strike.Val == nil || *font.Strike.Val)
+	}
+
+	byStyle := map[int]bool{}
+	for k, style := range f.Styles.CellXfs.Xf {
+		byStyle[k] = style.FontID != nil && byFont[*style.FontID]
+	}
+
+	return byStyle
+}
+
 // kindOfFormat returns how a format shows a positive number. That is its first section, unless it has conditions.
 func kindOfFormat(code string) formatKind {
 	sections := strings.Split(literals.ReplaceAllString(strings.ToLower(code), ""), ";")

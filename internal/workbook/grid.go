@@ -24,11 +24,12 @@ type grid struct {
 // A cell is what a grid keeps of one. It is small, because a sheet has up to millions.
 type cell struct {
 	// display is nil if the value is shown as it is stored.
-	display *userfile.Display
-	column  int32
-	kind    userfile.CellKind
-	format  formatKind
-	isSum   bool
+	display  *userfile.Display
+	column   int32
+	kind     userfile.CellKind
+	format   formatKind
+	isSum    bool
+	isStruck bool
 }
 
 // Cell implements [userfile.Sheet].
@@ -46,6 +47,7 @@ func (g *grid) Cell(line, column int) userfile.Cell {
 	c := g.find(line, column)
 	described.Kind = c.kind
 	described.IsSum = c.isSum
+	described.IsStruck = c.isStruck
 	described.Spellings = g.spellings[[2]int{line, column}]
 
 	// Only the first cell of an array has its formula.

@@ -21,8 +21,9 @@ import (
 type scanner struct {
 	*grid
 	decoder *xml.Decoder
-	// formats are by the index of a style.
+	// formats and struck are by the index of a style.
 	formats map[int]formatKind
+	struck  map[int]bool
 	// line and column are those of the latest cell.
 	line, column int
 	// sharedSums has the indexes of the shared formulas that add up their own column.
@@ -60,7 +61,7 @@ func scan(f *excelize.File, name string) (*grid, error) {
 
 	s := &scanner{
 		grid:    &grid{rows: map[int][]cell{}, hiddenRows: map[int]bool{}, spellings: map[[2]int][]string{}},
-		decoder: xml.NewDecoder(bytes.NewReader(content)), formats: formatKinds(f),
+		decoder: xml.NewDecoder(bytes.NewReader(content)), formats: formatKinds(f), struck: struckStyles(f),
 		sharedSums: map[string]bool{},
 	}
 
@@ -187,7 +188,7 @@ func (s *scanner) takeCell(e xml.StartElement) error {
 		return fmt.Errorf("cell %s is out of place", userfile.CellName(s.line, s.column))
 	}
 
-	c := cell{column: int32(s.column), kind: s.kindOf(&x), format: s.formats[x.Style]}
+	c := cell{column: int32(s.column), kind: s.kindOf(&x), format: s.formats[x.Style], isStruck: s.struck[x.Style]}
 	if x.Formula != nil {
 		if err := s.takeFormula(&c, &x); err != nil {
 			return err
