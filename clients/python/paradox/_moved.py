@@ -1,14 +1,11 @@
 """Finds an offer that the upkeep of another device has moved, or is moving (docs/spec/resting.md)."""
 
 import time
-from typing import TYPE_CHECKING
 
+from ._node import Node
+from ._nonces import MARGIN, WINDOW, Nonces, is_far_behind
 from .errors import NodeError
 from .intent import Intent, intent_id
-from .outbox import _MARGIN, _WINDOW, Nonces
-
-if TYPE_CHECKING:
-    from .client import Client
 
 FLOOR_LAG = 5.0  # seconds for which a node's nonces may lag behind the end of an intent that it has shown
 _POLL = 0.25
@@ -17,21 +14,15 @@ _POLL = 0.25
 def successor_of(ask: Intent) -> Intent:
     """Returns the only ask that upkeep can sign in the place of another. It keeps the time of creation, so any sale
     that supersedes the old ask supersedes both."""
-    return {**ask, "nonce": ask["nonce"] + _WINDOW}
-
-
-def is_far_behind(nonces: Nonces, nonce: int) -> bool:
-    """Reports whether a key uses a nonce more than half a window above an ask's. Upkeep moves no other ask."""
-    highest = nonces.next + len(nonces.taken) - 1 if nonces.next else nonces.floor + _WINDOW
-    return highest > nonce + _WINDOW // 2
+    return {**ask, "nonce": ask["nonce"] + WINDOW}
 
 
 def has_room_for_successor(nonces: Nonces, ask: Intent) -> bool:
     """Reports whether the nonce of an ask's successor is in the window, and the node knows no intent with it."""
-    return nonces.floor >= ask["nonce"] and nonces.is_free(ask["nonce"] + _WINDOW)
+    return nonces.floor >= ask["nonce"] and nonces.is_free(ask["nonce"] + WINDOW)
 
 
-def await_floor(client: "Client", ask: Intent, timeout: float) -> Nonces:
+def await_floor(client: Node, ask: Intent, timeout: float) -> Nonces:
     """Returns the nonces of a cancelled ask's key once their floor has reached it, or after a timeout."""
     deadline = time.monotonic() + timeout
     while True:
@@ -41,7 +32,7 @@ def await_floor(client: "Client", ask: Intent, timeout: float) -> Nonces:
         time.sleep(_POLL)
 
 
-def state_of(client: "Client", ask: Intent) -> str:
+def state_of(client: Node, ask: Intent) -> str:
     """Returns the state of an ask whose signature the node has, or else an empty text."""
     id = intent_id(client.network, ask)
     try:
@@ -54,13 +45,13 @@ def state_of(client: "Client", ask: Intent) -> str:
     return client._status(id, answer).state
 
 
-def follow_moves(client: "Client", ask: Intent) -> tuple[Intent, bool]:
+def follow_moves(client: Node, ask: Intent) -> tuple[Intent, bool]:
     """Returns the ask that stands for an offer now, which can be a successor that is not signed yet, and whether
     another device may be moving it. The signatures of the successors bound the search."""
     while is_far_behind(client._nonces(ask["from"], ask["from"]), ask["nonce"]):
         # The nonces are read before the successor, so that one which arrives meanwhile is not taken for another intent.
         state = state_of(client, ask)
-        cancelled = state == "dropped" and ask["expires"] + _MARGIN >= time.time()
+        cancelled = state == "dropped" and ask["expires"] + MARGIN >= time.time()
         can_return = cancelled and has_room_for_successor(await_floor(client, ask, FLOOR_LAG), ask)
         if not state_of(client, successor_of(ask)):
             return (successor_of(ask), False) if can_return else (ask, state == "pending")

@@ -7,8 +7,9 @@ from dataclasses import dataclass
 
 from . import intent
 from ._moved import has_room_for_successor, successor_of
+from ._nonces import MARGIN, Nonces
 from .intent import Intent, Network
-from .outbox import _MARGIN, Nonces, Outbox, _key
+from .outbox import Outbox, _key
 
 CANCELLED_BY_USER = "its user has cancelled it"
 
@@ -27,21 +28,24 @@ class Offers:
         return _key({"network": self.network.hash, "from": self.wallet, "signer": self.signer})
 
     def own(self, nonce: int) -> Intent | None:
-        """Returns the outbox's latest intent with a nonce, apart from cancels."""
+        """Returns the outbox's latest intent with a nonce, apart from cancels. Failed wishes come last."""
         with self.outbox._transaction() as db:
-            query = "SELECT signed FROM intents WHERE key = ? AND nonce = ? ORDER BY rowid DESC"
+            query = (
+                "SELECT signed FROM intents WHERE key = ? AND nonce = ?"
+                " ORDER BY state IN ('failed', 'lost'), rowid DESC"
+            )
             signed: list[Intent] = [json.loads(text) for (text,) in db.execute(query, (self._key, nonce))]
         return next((i for i in signed if i["kind"] != "cancel"), None)
 
-    def has_room(self, nonces: Nonces) -> bool:
-        """Reports whether the outbox finds a free nonce."""
+    def has_room(self, nonces: Nonces, kind: str = "pay") -> bool:
+        """Reports whether the outbox finds a nonce for an intent of a kind."""
         with self.outbox._transaction():
-            return self.outbox._lowest_free(self._key, nonces, int(time.time()) - _MARGIN) != 0
+            return self.outbox._lowest_free(self._key, nonces, kind) != 0
 
     def note(self, old: Intent, *, cancel: Intent | None = None, ended: str | None = None) -> None:
         """Stores the cancel of an intent, or the reason why it must not come back. An earlier one of either stays."""
         with self.outbox._transaction() as db:
-            db.execute("DELETE FROM offers WHERE cancel IS NULL AND expires < ?", (int(time.time()) - _MARGIN,))
+            db.execute("DELETE FROM offers WHERE cancel IS NULL AND expires < ?", (int(time.time()) - MARGIN,))
             db.execute(
                 "INSERT INTO offers VALUES (?, ?, ?, ?, ?, NULL, ?) ON CONFLICT (key, nonce) DO UPDATE"
                 " SET cancel = COALESCE(cancel, excluded.cancel), ended = COALESCE(ended, excluded.ended)",

@@ -5,20 +5,22 @@ docs/decisions/0053-superseded-intents.md has the reasons."""
 import time
 import urllib.parse
 import warnings
+from abc import ABC, abstractmethod
 from collections.abc import Iterable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from ._moved import follow_moves, state_of
+from ._nonces import slot_of
 from ._offers import Offers
+from ._proofs import fate_of, is_reused
+from ._sender import Sender
+from ._status import Identified, Status
 from ._unreadable import skipping_unreadable
 from .errors import IntentError, NodeError
 from .intent import Intent
 from .sessions import Session, has_prompt_sessions, read_session
 from .signature import Keypair
-
-if TYPE_CHECKING:
-    from .client import Client, Status
 
 _TOO_LATE = ("nonce_used", "equivocation")  # the refusals of a cancel whose intent has ended or is being cancelled
 _MAX_CANCEL_ROUNDS = 3  # it allows for a move and a sale of an ask while it is being withdrawn
@@ -31,7 +33,7 @@ _MAX_ASK_DELAY = 30  # seconds by which a node's word can date an ask ahead; a l
 class Shown:
     """A status with its verified intent."""
 
-    status: "Status"
+    status: Status
     signed: Intent
 
     @property
@@ -40,8 +42,21 @@ class Shown:
         return self.status.state != "pending" or self.status.confirmed is not None
 
 
-class WithheldError(Exception):
-    """A node is sure to refuse a second session. It could keep the signature, and renew the key with it later."""
+class Signer(Sender, ABC):
+    """The calls of a client with which one intent makes way for another."""
+
+    @abstractmethod
+    def sign(self, key: Keypair, wish: Intent) -> Intent: ...
+
+    @abstractmethod
+    def cancel(self, key: Keypair, target: Identified) -> Intent: ...
+
+    @abstractmethod
+    def submit(self, signed: Intent) -> list[str]: ...
+
+
+class WithheldError(IntentError):
+    """The client itself refuses an intent, because its signature could do harm at a node."""
 
 
 def _excludes(s: Session, i: Intent) -> bool:
@@ -58,9 +73,10 @@ def _terms(i: Intent) -> tuple[object, ...]:
 class Owner:
     """Acts with a wallet's own key."""
 
-    client: "Client"
+    client: Signer
     key: Keypair
-    movable: Intent | None = None  # the ask of a cancel, if another device may be moving it
+    target: Intent | None = None  # what a cancel names
+    movable: bool = False  # whether another device may be moving that ask
 
     def repeated(self, draft: Intent) -> Intent | None:
         """Returns the unsettled opening that a draft repeats."""
@@ -74,8 +90,10 @@ class Owner:
 
     def make_way(self, i: Intent) -> str | None:
         """Submits what must precede an intent. It returns the id of a cancel that takes the intent's place."""
-        if self.movable:
-            return self._follow_cancel(i, self.movable)
+        if self.target and self.movable and self.target["expires"] > time.time():
+            return self._follow_cancel(i, self.target)
+        if self.target and self._would_hit_another(i, self.target):
+            raise WithheldError("nonce_used", "nonce", f"of {self.client._id(self.target)} belongs to another intent")
         if i["kind"] == "revoke":
             return self._cancel_sessions(i["to"])
         if i["kind"] == "session":
@@ -114,15 +132,30 @@ class Owner:
         for _ in range(_MAX_CANCEL_ROUNDS):
             cancel = self._cancel([old])
             if cancel is None:
-                latest, _ = self.find_latest(old.signed)
-                if state_of(self.client, latest) and self._settles(self.client._id(latest)):
-                    raise IntentError("ask_taken", "ask", "was sold at the old price")
+                self._check_unsold(self.find_latest(old.signed)[0])
                 return
 
             # Of two asks for tokens both can sell, so there a confirmation, which can become void, is not enough.
             if self.client.wait(cancel, "settled" if "quantity" in old.signed else "confirmed").state != "dropped":
                 return
         raise IntentError("nonce_used", "ask", "other intents have kept taking the place of its cancel; try again")
+
+    def _check_unsold(self, ask: Intent) -> None:
+        """Raises unless an ask that cannot be cancelled has ended unsold. An item sells once, so it needs no proof."""
+        id = self.client._id(ask)
+        if state_of(self.client, ask) and self._settles(id):
+            raise IntentError("ask_taken", "ask", "was sold at the old price")
+        if "quantity" in ask and not is_reused(self.client, ask) and fate_of(self.client, ask) != "lost":
+            doubt = f"may be sold, since no receipt shows who has used the nonce of {id}; repeat the same call later"
+            raise IntentError("nonce_used", "ask", doubt)
+
+    def _would_hit_another(self, cancel: Intent, target: Intent) -> bool:
+        """Reports whether the nonce of a cancel has passed from its target to another intent."""
+        if any(state_of(self.client, i) not in ("", "dropped") for i in (*self.client._attempts_of(target), cancel)):
+            return False
+        wallet, signer, nonce = slot_of(cancel)
+        is_promised = self.client.outbox._is_promised(self.client._id(target), target)
+        return is_promised or not self.client._nonces(wallet, signer).is_free(nonce)
 
     def find_latest(self, ask: Intent) -> tuple[Intent, bool]:
         """Keeps the outbox from moving an offer. Returns its latest ask, and whether another device may move that."""
@@ -176,8 +209,9 @@ class Owner:
         listed, _, revokes = self._changes(i["to"])
         self._cancel(r for r in revokes if r.status.stalled)  # one that has found no session would end the new one
 
+        # A node that refuses a second session could keep the signature, and renew the key with it later.
         if any(_excludes(s, i) for s in listed) and not state_of(self.client, i):
-            raise WithheldError(f"key {i['to']} has a session in this mint; revoke it first")
+            raise WithheldError("session_exists", "to", f"key {i['to']} has a session in this mint; revoke it first")
 
         others = [s for s in listed if s.expires > i["created"] and (s.key, s.mint) != (i["to"], i["mint"])]
         spent = {s.key for s in others} - {s.key for s in others if s.used < s.max_volume} - {i["to"]}

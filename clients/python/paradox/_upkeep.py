@@ -4,22 +4,20 @@ docs/spec/resting.md has the rules."""
 
 import urllib.parse
 import warnings
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from . import intent
-from ._moved import FLOOR_LAG, await_floor, is_far_behind, state_of, successor_of
+from ._moved import FLOOR_LAG, await_floor, state_of, successor_of
+from ._nonces import WINDOW, Nonces, is_far_behind
 from ._offers import CANCELLED_BY_USER, Offers
-from ._owner import Owner, Shown
+from ._owner import Owner, Shown, Signer
 from ._unreadable import skipping_unreadable
 from .errors import DisplacedWarning, IntentError, NodeError
 from .intent import Intent
-from .outbox import _WINDOW, Nonces, window_full
+from .outbox import window_full
 from .signature import Keypair
 
-if TYPE_CHECKING:
-    from .client import Client
-
-_REACH = _WINDOW * 7 // 8  # upkeep begins with a nonce that is further above the floor
+_REACH = WINDOW * 7 // 8  # upkeep begins with a nonce that is further above the floor
 _GAIN = 256  # the nonces that an upkeep frees at least, so that the next one is that far off
 _CANCELS_AT_ONCE = 48  # it leaves the user some of the 64 cancels that a node pools for a wallet
 _MAX_ASK_PAGES = 32  # a wallet can have 1,024 asks, and a page of 200 can be short
@@ -38,7 +36,7 @@ def _oldest(asks: list[Intent], floor: int) -> list[Intent]:
 class Keeper:
     """Performs the upkeep of one key, given the floor of its nonces."""
 
-    def __init__(self, client: "Client", key: Keypair, wallet: str, floor: int) -> None:
+    def __init__(self, client: Signer, key: Keypair, wallet: str, floor: int) -> None:
         self._client = client
         self._key = key
         self._wallet = wallet
@@ -67,7 +65,7 @@ class Keeper:
         # Asks that are offered again can take all nonces that their cancels have freed, so it may need a second pass.
         for _ in range(2):
             nonces = self._client._nonces(self._wallet, self._key.address)
-            if self._offers.has_room(nonces):
+            if self._offers.has_room(nonces, kind):
                 return
             self._unblock(nonces, kind)
 
@@ -82,7 +80,7 @@ class Keeper:
         oldest = _oldest(self._resting_asks(), nonces.floor)
         if not oldest:
             self._unblock_other(self._pending_with(nonces.floor + 1, own), kind)
-        elif len(oldest) < _WINDOW:
+        elif len(oldest) < WINDOW:
             self._displace(oldest)
         elif kind == "ask":
             raise window_full("open asks hold all of them, so cancel the oldest")

@@ -51,6 +51,15 @@ class UncertainError(ParadoxError):
         self.id, self.detail, self.code = id, detail, code
 
 
+class _UnprovenRefusalError(UncertainError, IntentError):
+    """A node says that another intent has the nonce, and shows no receipt. That is a refusal with an uncertain outcome."""
+
+    def __init__(self, id: str, code: str, field: str, detail: str):
+        advice = "repeat the same call, also at another node, and make no other payment in its place"
+        ParadoxError.__init__(self, f"{code}: {detail}; no receipt shows who has used the nonce, so {id} may have gone through; {advice}")
+        self.id, self.code, self.field, self.detail = id, code, field, detail
+
+
 class ReferenceConflictError(ParadoxError):
     """A reference was used for an intent with other content, `id`. `earlier` is that intent, and `state` its state or "unknown"."""
 
@@ -58,7 +67,8 @@ class ReferenceConflictError(ParadoxError):
         self, reference: str, id: str, earlier: dict[str, Any] | None = None, state: str = "unknown", what: str = ""
     ):
         advice = "another reference would pay in addition to it, so pay only what is still owed"
-        end = {"unknown": f"may be settled; {advice}", "dropped": "was dropped and paid nothing; use another reference"}
+        dropped = "was dropped, as the node says; repeat its call, and pay in addition only if you have seen its cancel settle"
+        end = {"unknown": f"may be settled; {advice}", "dropped": dropped}
         super().__init__(
             f"the reference {reference!r} belongs to another intent, {id}{what and ': '}{what}, "
             f"which {end.get(state, f'is {state}; {advice}')}"

@@ -14,19 +14,37 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 
 from . import intent
+from ._nonces import MARGIN, WINDOW, Holder, Nonces, choose
+from ._wish import Hint, OtherKey, Proof, Stage, Wish, step
 from .errors import NodeError, ReferenceConflictError
 from .intent import Intent, Network
 
-_WINDOW = 1024  # the nonces of a key above its floor
-_MARGIN = 60  # seconds for which a nonce is held after its intent's expiry, because leaders' clocks differ
+__all__ = ["Nonces", "Outbox", "Record", "shared", "window_full"]
+
 _LATE_SHARE = 10  # in the last tenth of a lifetime, a caller may have no time left to repeat a call
 _REFUND_WAIT = 600  # seconds for which a refund waits for those of other processes, each of which makes a few requests
 
-# A row is one signed intent. The rows of a wish share its name and one nonce. The state is one of:
-# signed (it has not left), sent, refused (when it first left), open (it has no reference, and its answer was lost
-# or its wait has stalled),
-# claimed (it was open, and a call sends it again), foreign (another outbox signed the same bytes for another wish).
-# Retries of an open wish move `expires` beyond the intent's own expiry.
+# The stored states, with the stages of docs/spec/wishes.md that they stand for.
+_STAGES: dict[str, Stage] = {
+    "signed": "new",
+    "sent": "taken",  # also while its first call sends it, so that an equal call at that time is another payment
+    "open": "uncertain",
+    "claimed": "uncertain",  # a call has taken it over
+    "stalled": "stalled",
+    "failed": "refused",
+    "reissued": "refused",  # `sign` has returned it again
+    "refused": "barred",  # without a reference: no call continues it, and it holds no nonce
+    "foreign": "foreign",
+    "paid": "paid",
+    "lost": "lost",
+}
+_KIND = "json_extract(signed, '$.kind')"
+_SAME_WISH = "name = (SELECT name FROM intents WHERE id = ?)"
+_CONTINUED = "state IN ('open', 'stalled', 'failed')"
+_NOT_TAKEN = "state IN ('signed', 'refused', 'failed', 'reissued')"
+
+# A row is one signed intent. The rows of a wish share its name and one nonce.
+# Retries of a wish without a reference move `expires` beyond the intent's own expiry.
 # A row of `offers` is a resting intent that upkeep or its user has cancelled (_offers.py).
 _SCHEMA = """
 CREATE TABLE IF NOT EXISTS intents (
@@ -48,19 +66,6 @@ def window_full(cause: str = "") -> NodeError:
 
 
 @dataclass(frozen=True)
-class Nonces:
-    """A node's view of the nonces of a key. `taken` has a 1 for each nonce from `next` on that is in use."""
-
-    floor: int
-    next: int
-    taken: str
-
-    def is_free(self, nonce: int) -> bool:
-        """Reports whether the node knows no intent with a nonce."""
-        return 0 < self.next <= nonce and not self.taken.startswith("1", nonce - self.next)
-
-
-@dataclass(frozen=True)
 class Record:
     """Everything that was signed for a wish, the newest last. `resumed` tells that an earlier call signed it,
     and `lapsed` that this call comes too late to be its retry."""
@@ -69,6 +74,26 @@ class Record:
     attempts: tuple[Intent, ...]
     resumed: bool
     lapsed: bool = False
+    stage: Stage = "new"
+
+    @property
+    def named(self) -> bool:
+        """Reports whether the wish has a reference."""
+        return self.name.startswith("reference ")
+
+
+def _can_double(i: Intent) -> bool:
+    """Reports whether an equal intent under another nonce could move money a second time."""
+    return i["kind"] in ("pay", "session") or "quantity" in i
+
+
+def _state_of(record: Record, stage: Stage) -> str:
+    """Returns the state that stores a stage. The next call with a reference learns most stages again."""
+    if record.named:
+        return {"barred": "refused", "refused": "failed", "lost": "failed", "foreign": "foreign"}.get(stage, "sent")
+    if stage == "refused":
+        return "failed" if _can_double(record.attempts[-1]) else "refused"
+    return {"uncertain": "open", "taken": "sent"}.get(stage, stage)
 
 
 def _wish(i: Intent) -> str:
@@ -126,7 +151,7 @@ class Outbox:
 
     def unexpired(self, prefix: str) -> list[Intent]:
         """Returns the intents that a height may still take, of the references that begin with a prefix."""
-        name, ended = f"reference {prefix}", int(time.time()) - _MARGIN
+        name, ended = f"reference {prefix}", int(time.time()) - MARGIN
         with self._transaction() as db:
             query = "SELECT signed FROM intents WHERE name >= ? AND name < ? AND expires >= ?"
             return [json.loads(signed) for (signed,) in db.execute(query, (name, name + "\U0010ffff", ended))]
@@ -147,7 +172,7 @@ class Outbox:
         return [_wish_name(*row) if row else "" for row in rows]
 
     def forget(self, reference: str) -> None:
-        """Lets a reference make a new payment. Forget only what is settled or dropped."""
+        """Lets a reference make a new payment. Forget only what has settled, or whose cancel has."""
         with self._transaction() as db:
             query = "UPDATE intents SET named = 0, name = id, state = 'sent' WHERE name = ?"  # it still holds its nonce
             db.execute(query, (f"reference {reference}",))
@@ -164,13 +189,16 @@ class Outbox:
         `id` is the attempt that has come furthest, and `state` its state at the node."""
         name = f"reference {reference}"
         with self._transaction() as db:
-            rows = db.execute("SELECT id, state, signed FROM intents WHERE name = ?", (name,)).fetchall()
-            old: Intent = next((json.loads(row[2]) for row in rows if row[0] == id), {})
-            ended = state == "dropped" or (state == "unknown" and all(row[1] == "refused" for row in rows))
-            if not ended or "signer" not in old or _wish({**draft, "signer": old["signer"]}) != _wish(old):
+            record = self._record_of(id)
+            old = record.attempts[-1] if record and record.name == name else {}
+            if not record or "signer" not in old or _wish({**draft, "signer": old["signer"]}) != _wish(old):
                 return False
-            db.execute("UPDATE intents SET named = 0, name = id WHERE name = ?", (name,))
-            return True
+
+            told = OtherKey("dropped" if state == "dropped" else "unknown" if state == "unknown" else "live")
+            _, actions = step(Wish(record.stage, named=True), told)
+            if "sign_new" in actions:
+                db.execute("UPDATE intents SET named = 0, name = id, state = 'refused' WHERE name = ?", (name,))
+            return "sign_new" in actions
 
     def find(self, draft: Intent, reference: str) -> Record | None:
         """Returns the record of a reference, or raises ReferenceConflictError if the draft has other content."""
@@ -178,7 +206,8 @@ class Outbox:
             return self._record(f"reference {reference}", draft)
 
     def begin(
-        self, network: Network, draft: Intent, reference: str | None, nonces: Nonces, sign: Callable[[Intent], Intent]
+        self, network: Network, draft: Intent, reference: str | None, nonces: Nonces, sign: Callable[[Intent], Intent],
+        *, for_list: bool = False,
     ) -> Record:
         """Signs a draft under a free nonce and keeps it, unless another call has just done so for the reference."""
         name = str(uuid.uuid4()) if reference is None else f"reference {reference}"
@@ -186,94 +215,158 @@ class Outbox:
             if record := self._record(name, draft):
                 return record
 
-            ended = int(time.time()) - _MARGIN
+            ended = int(time.time()) - MARGIN
             query = "DELETE FROM intents WHERE named = 0 AND state NOT IN ('open', 'claimed') AND expires < ?"
             db.execute(query, (ended,))
-            signed = sign(draft if "nonce" in draft else {**draft, "nonce": self._free(_key(draft), nonces, ended)})
+            nonce = draft.get("nonce")
+            if nonce is None and not (nonce := self._lowest_free(_key(draft), nonces, draft["kind"], for_list)):
+                raise window_full()
+            signed = sign({**draft, "nonce": nonce})
             self._insert(network, name, reference is not None, signed)
             return Record(name, (signed,), False)
 
     def claim(self, draft: Intent) -> Record | None:
-        """Takes over an equal wish without a reference whose answer was lost. A retry that comes within the wish's
+        """Takes over an equal wish without a reference whose call has failed. A retry that comes within the wish's
         lifetime begins that time anew, so that retries outlast an outage."""
+        return self._claim(draft, _CONTINUED)
+
+    def _claim_refused(self, draft: Intent) -> Record | None:
+        """Takes over a refused wish for a call that only signs, unless a later intent has got its nonce."""
+        later = "SELECT 1 FROM intents o WHERE o.key = i.key AND o.nonce = i.nonce AND o.rowid > i.rowid"
+        return self._claim(draft, f"state = 'failed' AND NOT EXISTS ({later} AND {_KIND} != 'cancel')")
+
+    def _claim(self, draft: Intent, condition: str) -> Record | None:
         with self._transaction() as db:
-            query = (
-                "SELECT name, expires FROM intents WHERE named = 0 AND state = 'open' AND wish = ?"
-                " ORDER BY expires DESC"
-            )
+            query = f"SELECT name, expires FROM intents i WHERE named = 0 AND wish = ? AND {condition}"
+            query += " ORDER BY expires DESC"
             if (row := db.execute(query, (_wish(draft),)).fetchone()) is None:
                 return None
 
             name, lapsed = row[0], draft["created"] >= row[1]
+            record = self._load(name)
             query = "UPDATE intents SET state = 'claimed', expires = MAX(expires, ?) WHERE name = ?"
             db.execute(query, (0 if lapsed else draft["expires"], name))
-            record = self._record(name, draft)
             return record and replace(record, lapsed=lapsed)
 
     def prolong(self, id: str, draft: Intent) -> None:
-        """Keeps an open wish for another lifetime if the call that drafted it has taken nearly all of the first."""
+        """Keeps a failed wish for another lifetime if the call that drafted it has taken nearly all of the first."""
         now = int(time.time())
         lifetime = draft["expires"] - draft["created"]
         if now < draft["expires"] - lifetime // _LATE_SHARE:
             return
-        with self._transaction() as db:
-            query = "UPDATE intents SET expires = MAX(expires, ?) WHERE id = ? AND state = 'open'"
-            db.execute(query, (now + lifetime, id))
+        with self._transaction():
+            self._extend(id, now + lifetime)
 
     def conclude(self, id: str, state: str) -> None:
-        """Makes the next equal wish a new one if the caller has seen the end of an intent whose answer was lost. A
-        dropped intent ends its wish only if nothing else was signed for that."""
-        if state not in ("settled", "dropped"):
-            return
-        with contextlib.suppress(sqlite3.Error), self._transaction() as db:  # a closed outbox must not fail a query
-            query = "SELECT name FROM intents WHERE name = (SELECT name FROM intents WHERE id = ? AND state = 'open')"
-            rows = db.execute(query, (id,)).fetchall()
-            if len(rows) == 1 or (rows and state == "settled"):
-                db.execute("UPDATE intents SET state = 'sent' WHERE name = ?", rows[0])
+        """Makes the next equal wish a new one if the caller has verified that an intent has settled."""
+        if state in ("settled", "dropped"):
+            self._observe(id, Hint("settled" if state == "settled" else "dropped"))
 
     def delegated(self, id: str) -> list[str]:
         """Returns the ids of all attempts of a session key's payment without a reference, given one of them."""
-        with contextlib.suppress(sqlite3.Error), self._transaction() as db:  # a closed outbox must not fail a query
-            query = (
-                "SELECT id, wish FROM intents WHERE name ="
-                " (SELECT name FROM intents WHERE id = ? AND named = 0 AND state IN ('sent', 'open')) ORDER BY rowid"
-            )
-            rows = [(attempt, json.loads(wish)) for attempt, wish in db.execute(query, (id,))]
-            return [attempt for attempt, wish in rows if wish["kind"] == "pay" and "signer" in wish]
+        with contextlib.suppress(sqlite3.Error), self._transaction():  # a closed outbox must not fail a query
+            record = self._record_of(id)
+            if record and not record.named and record.attempts[0]["kind"] == "pay" and "signer" in record.attempts[0]:
+                return list(self._states(record.name))
         return []
 
     def renew(self, network: Network, record: Record, signed: Intent) -> Record:
-        """Adds an attempt to an expired record, unless another call has just done so."""
+        """Adds an attempt to a record, unless another call has just done so."""
         with self._transaction():
             now = self._record(record.name, signed) or record
             if len(now.attempts) > len(record.attempts):
                 return now
-            self._insert(network, record.name, record.name.startswith("reference "), signed)
-            return Record(record.name, (*record.attempts, signed), True)
+            self._insert(network, record.name, record.named, signed)
+            if not record.named:  # No attempt may be deleted before the others, or its receipt would free the wish.
+                query = "UPDATE intents SET expires = (SELECT MAX(expires) FROM intents WHERE name = ?) WHERE name = ?"
+                self._db.execute(query, (record.name, record.name))
+            return replace(record, attempts=(*record.attempts, signed), resumed=True)
 
     def sending(self, ids: list[str]) -> set[str]:
         """Notes that intents are about to leave, and returns those of them that may have left before."""
         with self._transaction() as db:
-            query = "SELECT 1 FROM intents WHERE id = ? AND state NOT IN ('signed', 'refused')"
+            query = f"SELECT 1 FROM intents WHERE id = ? AND NOT {_NOT_TAKEN}"
             before = {id for id in ids if db.execute(query, (id,)).fetchone()}
-            db.executemany("UPDATE intents SET state = 'sent' WHERE id = ?", [(id,) for id in set(ids) - before])
+            query = f"UPDATE intents SET state = 'sent' WHERE {_SAME_WISH} AND {_NOT_TAKEN}"
+            db.executemany(query, [(id,) for id in set(ids) - before])
             return before
 
     def has_sent(self, id: str) -> bool:
         """Reports whether an intent has left through this outbox, and was not refused."""
         with self._transaction() as db:
-            query = "SELECT 1 FROM intents WHERE id = ? AND state NOT IN ('signed', 'refused')"
+            query = f"SELECT 1 FROM intents WHERE id = ? AND NOT {_NOT_TAKEN}"
             return db.execute(query, (id,)).fetchone() is not None
 
     def refused(self, id: str) -> None:
-        """Notes that a node refused an intent when it first left."""
+        """Notes that an intent is refused before it has left."""
         with self._transaction() as db:
-            db.execute("UPDATE intents SET state = 'refused' WHERE id = ?", (id,))
+            db.execute("UPDATE intents SET state = 'refused' WHERE id = ? AND state = 'signed'", (id,))
+            db.execute(f"UPDATE intents SET state = 'failed' WHERE {_SAME_WISH} AND state = 'reissued'", (id,))
 
     def mark(self, id: str, state: str) -> None:
         """Sets the state of the wish that an intent belongs to."""
         with self._transaction() as db:
             db.execute("UPDATE intents SET state = ? WHERE name = (SELECT name FROM intents WHERE id = ?)", (state, id))
+
+    def _records(self, ids: list[str]) -> list[Record | None]:
+        """Returns for each intent the record of its wish, or None if it was signed elsewhere."""
+        with self._transaction():
+            return [self._record_of(id) for id in ids]
+
+    def _with_prefix(self, prefix: str) -> list[Record]:
+        """Returns the records of the references that begin with a prefix."""
+        first = f"reference {prefix}"
+        with self._transaction() as db:
+            query = "SELECT DISTINCT name FROM intents WHERE name >= ? AND name < ?"
+            names = db.execute(query, (first, first + "\U0010ffff")).fetchall()
+            return [record for (name,) in names if (record := self._load(name))]
+
+    def _sharing(self, signed: Intent) -> list[str]:
+        """Returns the ids of all stored intents with the key and nonce of one."""
+        with self._transaction() as db:
+            query = "SELECT id FROM intents WHERE key = ? AND nonce = ? ORDER BY rowid"
+            return [id for (id,) in db.execute(query, (_key(signed), signed["nonce"]))]
+
+    def _is_promised(self, id: str, signed: Intent) -> bool:
+        """Reports whether the nonce of an intent belongs to another wish that may be on its way to a node."""
+        with self._transaction() as db:
+            query = (
+                f"SELECT 1 FROM intents WHERE key = ? AND nonce = ? AND expires > ? AND {_KIND} != 'cancel'"
+                " AND state NOT IN ('refused', 'failed') AND name IS NOT (SELECT name FROM intents WHERE id = ?)"
+            )
+            return db.execute(query, (_key(signed), signed["nonce"], int(time.time()), id)).fetchone() is not None
+
+    def _store(self, stages: list[tuple[Record, Stage]]) -> None:
+        """Stores the stages that `step` has returned for some records."""
+        with self._transaction():
+            for record, stage in stages:
+                self._write(record, stage)
+
+    def _retire(self, id: str) -> None:
+        """Ends the record of an intent whose wish is to be signed under a new nonce, and frees its reference."""
+        with self._transaction() as db:
+            if record := self._record_of(id):
+                db.execute("UPDATE intents SET named = 0, name = id, state = 'lost' WHERE name = ?", (record.name,))
+
+    def _observe(self, id: str, event: Hint | Proof) -> None:
+        """Stores what a status means for the next equal call without a reference."""
+        with contextlib.suppress(sqlite3.Error), self._transaction():  # a closed outbox must not fail a query
+            record = self._record_of(id)
+            if record is None or record.named or not _can_double(last := record.attempts[-1]):
+                return
+            states = self._states(record.name)
+            is_replaced = event in (Hint("dropped"), Hint("stalled")) and id != list(states)[-1]
+            if is_replaced or {"claimed", "reissued"} & set(states.values()):  # It has had its retry.
+                return
+            if event == Hint("held") and record.stage == "uncertain" and "signer" not in last:
+                return  # Its caller was told to repeat the call, and has not seen the end yet.
+
+            wish, _ = step(Wish(record.stage, named=False), event)
+            self._write(record, wish.stage)
+
+            # A node can hide a payment until it expires, so the retry period begins again when it reports the failure.
+            if wish.stage != record.stage:
+                self._extend(id, int(time.time()) + last["expires"] - last["created"])
 
     @contextlib.contextmanager
     def _transaction(self) -> Iterator[sqlite3.Connection]:
@@ -285,11 +378,34 @@ class Outbox:
                 yield self._db
 
     def _record(self, name: str, draft: Intent) -> Record | None:
-        query = "SELECT id, wish, signed FROM intents WHERE name = ? ORDER BY rowid"
-        rows = self._db.execute(query, (name,)).fetchall()
-        if rows and rows[-1][1] != _wish(draft):
-            raise ReferenceConflictError(name.removeprefix("reference "), rows[-1][0])
-        return Record(name, tuple(json.loads(row[2]) for row in rows), True) if rows else None
+        record = self._load(name)
+        if record and _wish(record.attempts[-1]) != _wish(draft):
+            raise ReferenceConflictError(name.removeprefix("reference "), list(self._states(name))[-1])
+        return record
+
+    def _record_of(self, id: str) -> Record | None:
+        row = self._db.execute("SELECT name FROM intents WHERE id = ?", (id,)).fetchone()
+        return self._load(row[0]) if row else None
+
+    def _load(self, name: str) -> Record | None:
+        rows = self._db.execute("SELECT signed, state FROM intents WHERE name = ? ORDER BY rowid", (name,)).fetchall()
+        if not rows:
+            return None
+        stages = {_STAGES.get(state, "uncertain") for _, state in rows}
+        stage = stages.pop() if len(stages) == 1 else "uncertain"  # They differ while a call renews the wish.
+        return Record(name, tuple(json.loads(signed) for signed, _ in rows), True, stage=stage)
+
+    def _states(self, name: str) -> dict[str, str]:
+        """Returns the state of each attempt by its id, the newest last."""
+        return dict(self._db.execute("SELECT id, state FROM intents WHERE name = ? ORDER BY rowid", (name,)))
+
+    def _write(self, record: Record, stage: Stage) -> None:
+        state = _state_of(record, stage)
+        self._db.execute("UPDATE intents SET state = ? WHERE name = ? AND state != ?", (state, record.name, state))
+
+    def _extend(self, id: str, until: int) -> None:
+        query = f"UPDATE intents SET expires = MAX(expires, ?) WHERE {_SAME_WISH} AND NOT named AND {_CONTINUED}"
+        self._db.execute(query, (until, id))
 
     def _insert(self, network: Network, name: str, named: bool, signed: Intent) -> None:
         row = (intent.intent_id(network, signed), name, named, _wish(signed), _key(signed), signed["nonce"])
@@ -298,27 +414,17 @@ class Outbox:
             (*row, signed["expires"], json.dumps(signed)),
         )
 
-    def _free(self, key: str, nonces: Nonces, ended: int) -> int:
-        if nonce := self._lowest_free(key, nonces, ended):
-            return nonce
-        raise window_full()
-
-    def _lowest_free(self, key: str, nonces: Nonces, ended: int) -> int:
-        """Returns the lowest nonce that is neither in use nor held, or 0. An unused nonce stops the key's window, so a
-        refused intent holds its own only if it has a reference, and only while another is free."""
+    def _lowest_free(self, key: str, nonces: Nonces, kind: str, for_list: bool = False) -> int:
+        """Returns the nonce for an intent of a kind, or 0."""
+        now = int(time.time())
         query = (
-            "SELECT nonce, state FROM intents WHERE key = ? AND nonce >= ? AND expires >= ?"
-            " AND (named OR state != 'refused')"
+            f"SELECT nonce, {_KIND}, ? - json_extract(signed, '$.created'), named, state IN ('refused', 'failed')"
+            " FROM intents WHERE key = ? AND nonce >= ? AND expires >= ? AND (named OR state != 'refused')"
         )
-        held = self._db.execute(query, (key, nonces.next, ended)).fetchall()
-        used = {nonces.next + k for k, c in enumerate(nonces.taken) if c == "1"}
+        holders = list(map(Holder._make, self._db.execute(query, (now, key, nonces.next, now - MARGIN))))
         moving = "SELECT nonce FROM offers WHERE key = ? AND cancel IS NOT NULL AND ended IS NULL"
-        used |= {nonce + _WINDOW for (nonce,) in self._db.execute(moving, (key,))}  # their successors need these
-        window = range(nonces.next, nonces.floor + _WINDOW + 1) if nonces.next else range(0)
-        for taken in (used | {n for n, _ in held}, used | {n for n, state in held if state != "refused"}):
-            if free := next((n for n in window if n not in taken), 0):
-                return free
-        return 0
+        successors = {nonce + WINDOW for (nonce,) in self._db.execute(moving, (key,))}
+        return choose(nonces, holders, successors, kind, for_list=for_list)
 
 
 # SQLite's connections to a file must not cross a fork, and no lock may be held during one.

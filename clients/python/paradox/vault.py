@@ -8,8 +8,9 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ._drafts import Move, check_draft
+from ._node import NO_ANSWER
 from ._owner import Owner
-from .client import _NO_ANSWER, Client
+from .client import Client
 from .encoding import base58, unbase58
 from .errors import EncodingError, NodeError, TransactionError, TransactionUncertainError
 from .intent import base_units, deposited_item
@@ -159,7 +160,7 @@ class Vault:
         for _ in range(_POLLS):
             try:
                 self._client._ask("/api/vault/transactions", body)
-            except (NodeError, *_NO_ANSWER) as error:
+            except (NodeError, *NO_ANSWER) as error:
                 if not out and isinstance(error, NodeError) and error.status == 422:
                     raise TransactionError(error.detail) from error
             out = True
@@ -167,7 +168,7 @@ class Vault:
             time.sleep(_PAUSE)
             try:
                 told = self._client._ask(f"/api/vault/transactions/{name}")
-            except (NodeError, *_NO_ANSWER):
+            except (NodeError, *NO_ANSWER):
                 continue
             if told.get("state") in ("confirmed", "finalized"):
                 return name

@@ -27,7 +27,7 @@ def pay(payment):
     except paradox.ReferenceConflictError as error:
         return str(error)
     except tuple(ENDS) as error:
-        return ENDS[type(error)]
+        return next(end for kind, end in ENDS.items() if isinstance(error, kind))
     state = client.wait(sent.id).state
     return "paid" if state == "settled" else state
 

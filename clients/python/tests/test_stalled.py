@@ -17,6 +17,7 @@ class Stalled(unittest.TestCase):
     def setUp(self):
         self.client, self.answers = Scripted(), {}
         self.addCleanup(self.client.outbox.close)
+        self.enterContext(mock.patch("time.time", return_value=time.time()))
         usual = self.client._ask_once
 
         def answer(path, body):
@@ -45,11 +46,11 @@ class Stalled(unittest.TestCase):
         self.client.wait(second)
         self.pay([1, 1])
 
-    def test_a_payment_is_new_once_all_attempts_are_dropped(self):
+    def test_a_payment_keeps_its_nonce_although_all_attempts_are_called_dropped(self):
         first, second = self.retry()
         self.answers |= {first: DROPPED, second: DROPPED}
         self.client.wait(second)
-        self.pay([2])
+        self.pay([1, 1])
 
     def test_an_ask_is_dated_after_the_last_sale_unless_that_lies_far_ahead(self):
         for ahead, want in ((20, True), (3600, False)):

@@ -10,7 +10,8 @@ from dataclasses import asdict, dataclass
 from typing import Any, TypeVar
 
 from .. import intent
-from ..errors import NodeError
+from .._proofs import seek
+from ..errors import IntentError, NodeError
 from ..signature import Keypair
 from ._funds import Funds, Hold
 from ._link import MARGIN, Link, is_proven, log, signing_key
@@ -144,13 +145,13 @@ class Calls:
         link, i = self._link, payment.intent
         refusal: PaymentError | None = None
 
-        async def step() -> bool | None:
+        async def step() -> bool | PaymentError | None:
             nonlocal refusal
             before = await link.status(payment.id, wait=expected)
             if is_proven(before):
                 return True
             if before.state != "pending" and i["expires"] + MARGIN < time.time():
-                return False  # No clock ends a pending intent, because a height that is under way may hold it.
+                return await link.run(self._close_expired, payment)
 
             # With the payment's time, every run signs the same cancel, and so finds the proof of an earlier run's.
             draft = {name: v for name, v in i.items() if name in ("network", "from", "signer", "nonce", "created")}
@@ -164,3 +165,15 @@ class Calls:
 
         paid = await link.persist(seconds, step)
         return refusal if paid is None else paid
+
+    def _close_expired(self, payment: Payment) -> bool | PaymentError | None:
+        """Does one step of `_use_nonce` for a payment that the node does not show. It may have settled in its time."""
+        client = self._link.client
+        try:
+            cancel = client.submit(client.cancel(self._key, payment.intent))
+            return False if is_proven(client.wait(cancel, "confirmed", self._link.proof_wait)) else None
+        except IntentError as error:
+            proof = seek(client, payment.intent, error.detail, client.timeout / 2)
+            if proof and is_proven(proof.status):
+                return proof.shows == "own"
+            return PaymentError(error.code[:40], error.detail[:300], payment.id)

@@ -1,0 +1,200 @@
+"""Carries out what `_wish.step` decides for one call: it turns answers into events, and reports into results."""
+
+from collections.abc import Callable, Sequence
+from typing import Any
+
+from . import intent
+from ._node import BAD_ANSWER
+from ._nonces import slot_of
+from ._proofs import PATIENCE, seek
+from ._sender import FOREIGN, Sender, hint_of
+from ._status import Status
+from ._wish import Action, Event, Hint, Proof, Renews, Repeat, Wish, step
+from .errors import IntentError, NodeError, UncertainError, _UnprovenRefusalError
+from .intent import MAX_LIST, Intent
+from .outbox import Record
+from .signature import Keypair
+
+# The results that stand for a wish before that of its last attempt, the best first.
+_RANKS = ("settled", "accepted", "pending", "pruned")
+# The repeats of a refused call that get a fresh signature. Later ones get one per half of a lifetime.
+_MAX_FRESH = 16
+_SAME_CALL = "; the node has the signature and it may still settle, so repeat only the same call"
+
+
+class Call:
+    """One call's work on a record. `draft` has the wish with the times that the caller asks for now."""
+
+    def __init__(self, sender: Sender, key: Keypair, draft: Intent, record: Record) -> None:
+        self._sender = sender
+        self._key = key
+        self._draft = draft
+        self._found = record  # as the call has found it
+        self._record = record  # with the call's own signature
+        self._wish = Wish(record.stage, record.named)
+        self._id = sender._id(record.attempts[0])
+        self._result: dict[str, Any] = {}  # the node's latest answer to a submission
+        self._status: Status | None = None  # None after a refusal
+
+    def deliver(self, renews: Renews, upkeep: Callable[[Sequence[Intent]], None] | None = None) -> Status | None:
+        """Submits the wish. It returns None if the record is over, and the wish is to be signed under a new nonce."""
+        try:
+            end = self._run(self._apply(self._repeat(renews)) if self._found.resumed else ["send"])
+            if upkeep and self._wish.stage in ("taken", "paid") and self._status:
+                upkeep(self._record.attempts)
+        except BaseException as error:  # The caller learns nothing of what this call has heard.
+            self._wish, _ = step(Wish(self._found.stage, self._found.named), Hint("silence"))
+            self._store()
+            if isinstance(error, BAD_ANSWER):
+                raise UncertainError(self._id, str(error)) from error
+            raise
+
+        if end == "sign_new":
+            self._sender.outbox._retire(self._id)
+            return None
+        self._store()
+        return self._report(end)
+
+    def reissue(self) -> Intent | None:
+        """Returns the signature with which a refused wish goes on, and sends nothing. None is as in `deliver`."""
+        try:
+            actions = self._apply(self._repeat(()))
+            if actions != ["sign_new"]:
+                actions = self._seek() or actions
+            if actions == ["renew"]:
+                self._renew()
+        except BaseException:
+            self._store()
+            raise
+
+        if actions == ["sign_new"]:
+            self._sender.outbox._retire(self._id)
+            return None
+        self._sender.outbox.mark(self._id, "reissued")
+        paid = (a for a in self._record.attempts if self._status and self._sender._id(a) == self._status.id)
+        return next(paid, self._record.attempts[-1])
+
+    def is_resumed(self, status: Status) -> bool:
+        """Reports whether a result is an earlier call's payment. What was refused and is taken now is this call's."""
+        is_revived = self._found.stage == "refused" and not self._found.named and status.header is None
+        return self._found.resumed and not is_revived and status.id in map(self._sender._id, self._found.attempts)
+
+    def _run(self, actions: list[Action]) -> Action:
+        """Performs actions until one ends the call, and returns that."""
+        while True:
+            match actions[0]:
+                case "send":
+                    actions = self._apply(self._send())
+                case "renew":
+                    self._renew()
+                    actions = ["send"]
+                case "seek":
+                    actions = self._seek() or actions[1:]
+                case end:
+                    return end
+
+    def _apply(self, event: Event) -> list[Action]:
+        self._wish, actions = step(self._wish, event)
+        return actions
+
+    def _store(self) -> None:
+        self._sender.outbox._store([(self._record, self._wish.stage)])
+        self._sender.outbox.prolong(self._id, self._draft)
+
+    def _repeat(self, renews: Renews) -> Repeat:
+        attempts, draft = self._record.attempts, self._draft
+        tolerance = 0 if len(attempts) < _MAX_FRESH else (draft["expires"] - draft["created"]) // 2
+        is_stale = abs(draft["expires"] - attempts[-1]["expires"]) > tolerance
+        return Repeat(renews, late=self._record.lapsed and not self._is_nonce_free(), stale=is_stale)
+
+    def _is_nonce_free(self) -> bool:
+        """Reports whether the node calls the nonce of an expired wish unused. It forgets those of session keys."""
+        wallet, signer, nonce = slot_of(self._record.attempts[0])
+        if signer != wallet:
+            return False
+        if self._wish.stage == "refused":
+            return self._sender._nonces(wallet, signer).is_free(nonce)
+        return all(result.get("code") == "expired" for result in self._post())
+
+    def _renew(self) -> None:
+        attempts, network = self._record.attempts, self._sender.network
+        created = self._draft["created"]
+        while any(attempt["created"] == created for attempt in attempts):  # A node lets only a later one replace it.
+            created += 1
+
+        times = {"created": created, "expires": max(self._draft["expires"], created + 1)}
+        signed = intent.sign(network, self._key, {**self._draft, **times, "nonce": attempts[-1]["nonce"]})
+        self._record = self._sender.outbox.renew(network, self._record, signed)
+
+    def _seek(self) -> list[Action]:
+        patience = PATIENCE if "lost" in self._wish.renews else 0
+        proof = seek(self._sender, self._record.attempts[-1], str(self._result.get("detail", "")), patience)
+        if proof and proof.shows == "own":
+            self._status = proof.status
+        return self._apply(proof) if proof else []
+
+    def _send(self) -> Hint | Proof:
+        self._status = None
+        results = self._post()
+        ranked = (r for rank in _RANKS for r in reversed(results) if (r.get("code") or r["state"]) == rank)
+        self._result = next(ranked, results[-1])
+        return self._event_of(self._result)
+
+    def _post(self) -> list[dict[str, Any]]:
+        """Submits the attempts, and returns their results, the newest last."""
+        attempts = list(self._record.attempts[-MAX_LIST:])
+        if self._wish.stage == "refused":  # An older signature must not take the nonce ahead of the newest.
+            return self._sender._transmit(attempts[::-1])[::-1]
+
+        results = self._sender._transmit(attempts)
+        if self._wish.stage in ("new", "barred") and results[-1]["again"]:  # Another call has sent it meanwhile.
+            self._apply(Hint("silence"))
+        return results
+
+    def _event_of(self, result: dict[str, Any]) -> Hint | Proof:
+        id, hint = result["id"], hint_of(result, self._record)
+        is_delegated = "signer" in self._draft
+        if result.get("code"):
+            # The network may have forgotten that a session key has used the nonce.
+            may_be_forgotten = hint.says == "expired" and is_delegated and self._found.resumed
+            return Hint("silence") if may_be_forgotten and self._may_hide(id) else hint
+
+        if result["state"] == "pending":
+            why = result.get("pending") or {}
+            self._status = Status(id, "pending", why.get("code", ""), why.get("detail", ""))
+            may_be_left_over = hint.says == "held" and is_delegated and "expired" in self._wish.renews
+            return Hint("left_over") if may_be_left_over and self._is_left_over(id) else hint
+
+        self._status = self._sender._fetch(id)
+        if hint.says == "foreign" and self._status.state != "dropped":
+            return hint
+        if self._status.state == "settled":
+            return Proof("own", self._status)
+        return hint_of({"state": self._status.state}, self._record)
+
+    def _is_left_over(self, id: str) -> bool:
+        status = self._sender._fetch(id)
+        return status.stalled and status.code == "session_expired"
+
+    def _may_hide(self, id: str) -> bool:
+        """Reports whether the node itself leaves open that a refused intent has settled."""
+        try:
+            self._sender._ask(f"/api/intents/{id}")
+        except BAD_ANSWER as error:
+            return not isinstance(error, NodeError) or error.status != 404 or error.first > 0
+        return True
+
+    def _report(self, report: Action) -> Status:
+        if report == "report_foreign":
+            raise IntentError("equivocation", "", FOREIGN)
+        if self._status:
+            return self._status
+
+        id, code, field, detail = (str(self._result.get(name, "")) for name in ("id", "code", "field", "detail"))
+        if report == "report_unpaid":
+            raise IntentError(code, field, detail)
+        if report == "report":
+            raise IntentError(code, field, detail + _SAME_CALL)
+        if code == "nonce_used" and not self._may_hide(id):
+            raise _UnprovenRefusalError(id, code, field, detail)
+        raise UncertainError(id, f"the node refuses it as {code}: {detail}", code)

@@ -1,0 +1,207 @@
+"""Asks one node, and verifies what its answers prove (docs/spec/answers.md)."""
+
+import http.client
+import json
+import time
+import urllib.error
+import urllib.parse
+import urllib.request
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import Any
+
+from . import intent
+from ._committees import Committees
+from ._nonces import Nonces
+from ._status import Identified, Status
+from ._unreadable import check_readable
+from .confirmation import verify_confirmation
+from .errors import EncodingError, IntentError, NodeError, ParadoxError, ProofError
+from .network import NetworkFile
+from .receipt import Committee, verify_receipt
+
+# What a request raises if its answer is missing or is not a node's.
+NO_ANSWER = (OSError, http.client.HTTPException, EncodingError)
+# The same, and what reading an answer raises if it is an error, is false or has another form.
+BAD_ANSWER = (*NO_ANSWER, ParadoxError, KeyError, TypeError, ValueError, AttributeError)
+# The seconds before a given time from which a history is read, because the caller's clock may be ahead.
+CLOCK_MARGIN = 300
+# The seconds between two requests of a wait.
+POLL = 0.5
+# The longest answer in bytes: a status has a receipt, and a receipt the changes of members before it.
+_LONGEST = 16 << 20
+# Proxies such as Cloudflare's refuse the default agent of urllib.
+_AGENT = "paradox-python/0.1"
+
+
+class _Body(bytes):
+    """The JSON of a submission, with the names of its intents' wishes."""
+
+    wishes = ""
+
+
+def _kept(problem: dict[str, Any]) -> tuple[int, tuple[str, ...]]:
+    """Returns the first height that a node keeps and the archives that it names, as far as a problem has them."""
+    first, archives = problem.get("first"), problem.get("archives")
+    listed = archives if isinstance(archives, list) else []
+    urls = [url for url in listed if isinstance(url, str) and url.startswith(("http://", "https://"))]
+    return first if isinstance(first, int) else 0, tuple(urls[:8])
+
+
+class Node:
+    """The part of a client that needs neither a key nor an outbox."""
+
+    def __init__(
+        self, node: str, file: NetworkFile, timeout: float, retry_wait: float, least: Committee | None
+    ) -> None:
+        self.node = node.rstrip("/")
+        self.file = file
+        self.network = file.network
+        self.timeout = timeout
+        self.retry_wait = retry_wait
+        self._least = least
+        self._committees = Committees(file, least, self._ask_network)
+
+    def committee(self) -> Committee:
+        """Returns the newest committee that the client has verified, in a proof or in the node's answers."""
+        return self._committees.newest()
+
+    def _id(self, given: Identified) -> str:
+        if isinstance(given, dict) and "sig" in given:
+            return intent.intent_id(self.network, given)
+        id = given[0] if isinstance(given, list) and len(given) == 1 else getattr(given, "id", given)
+        if not isinstance(id, str):
+            detail = f"must be one id, signed intent, status or payment, not this {type(given).__name__}"
+            raise IntentError("bad_encoding", "id", detail)
+        return id
+
+    def _fetch(self, id: str) -> Status:
+        return self._status(id, self._ask(f"/api/intents/{id}"))
+
+    def _proven(self, id: str) -> tuple[Status, intent.Intent]:
+        """Returns the status of an intent and what was signed."""
+        answer = self._ask(f"/api/intents/{id}")
+        status = self._status(id, answer)
+        if status.state == "dropped":
+            return status, {}
+        return status, self._signed(id, answer)
+
+    def _signed(self, id: str, answer: dict[str, Any]) -> intent.Intent:
+        """Returns the verified intent of a status."""
+        check_readable(id, answer)
+        signed = intent.from_json(self.network, json.dumps(answer.get("intent"), ensure_ascii=False))
+        if intent.verify(self.network, signed) != id:
+            raise ProofError(f"the node {self.node} shows another intent than {id}")
+        return signed
+
+    def _status(self, id: str, answer: dict[str, Any]) -> Status:
+        check_readable(id, answer)
+        status, proof = self._state(id, answer), answer.get("confirmed")
+        if isinstance(void := answer.get("voided"), dict):
+            status = replace(status, voided=True, void=void)
+        if not proof:
+            return status
+        confirmed = verify_confirmation(self.file, proof, least=self._least)
+        if proof["id"] != id:
+            raise ProofError(f"the node {self.node} proves another intent than {id}")
+        now = time.time()
+        if confirmed.is_ahead(now) or not self._committees.admit_confirmation(proof, confirmed.height):
+            return status
+        return replace(status, confirmed=confirmed, confirmation=proof) if now < confirmed.until else status
+
+    def _state(self, id: str, answer: dict[str, Any]) -> Status:
+        state, why = answer["state"], answer.get("pending") or answer.get("dropped") or {}
+        if state not in ("accepted", "settled"):
+            state = "dropped" if state == "dropped" else "pending"  # No other word may end a wait.
+            return Status(id, state, why.get("code", ""), why.get("detail", ""), stalled=why.get("stalled") is True)
+        proof = answer["accepted"].get("proof") or self._ask(f"/api/rounds/{answer['accepted']['height']}/proof/{id}")
+        header = verify_receipt(self.file, proof, least=self._least)
+        if proof["id"] != id:
+            raise ProofError(f"the node {self.node} proves another intent than {id}")
+        self._committees.admit_receipt(
+            proof, header, lambda: self._signed(id, answer)["created"] if answer.get("intent") else 0
+        )
+        return Status(id, state, header=header, receipt=proof)
+
+    def _nonces(self, wallet: str, signer: str) -> Nonces:
+        n = self._ask(f"/api/user/nonce?wallet={wallet}&signer={signer}")
+        return Nonces(int(n.get("floor", int(n["next"]) - 1)), int(n["next"]), n.get("taken", ""))
+
+    def _history(self, wallet: str, only: dict[str, Any], unsettled: bool, doubt: str) -> Iterator[dict[str, Any]]:
+        """Yields the payments in a wallet's history, and then raises if the node lacks heights that may have one."""
+        query = {k: v for k, v in {"kind": "pay", "limit": 200, **only}.items() if v}
+        cursors, lacking = set(), None
+        while query.get("after") not in cursors:
+            cursors.add(query.get("after"))
+            page = self._ask(f"/api/wallets/{wallet}/history?{urllib.parse.urlencode(query)}")
+            lacking = page if page.get("first") else lacking
+            yield from (h for h in (page.get("unsettled", []) if unsettled else []) + page["history"] if "id" in h)
+            if not page.get("next"):
+                break
+            query["after"] = page["next"]
+        else:
+            raise EncodingError(f"{self.node}: the pages of the history do not end")
+        if lacking:
+            raise NodeError(200, "pruned", f"it lacks heights that may have {doubt}", 0, *_kept(lacking))
+
+    def _post(self, signed: list[intent.Intent], wishes: list[str | None]) -> list[dict[str, Any]]:
+        """Sends intents in full lists, and returns the node's result for each."""
+        results: list[dict[str, Any]] = []
+        for k in range(0, len(signed), intent.MAX_LIST):
+            part = signed[k : k + intent.MAX_LIST]
+            body = _Body(f'{{"intents":[{",".join(intent.to_json(self.network, s) for s in part)}]}}'.encode())
+            body.wishes = ".".join(wish or "" for wish in wishes[k : k + intent.MAX_LIST])
+            answer = self._ask("/api/intents", body).get("results")
+            is_whole = isinstance(answer, list) and len(answer) == len(part)
+            if not is_whole or not all(r.get("state") or r.get("code") for r in answer):
+                raise EncodingError(f"{self.node}/api/intents: the answer does not have one result for each intent")
+            results += answer
+        return results
+
+    def _ask_network(self) -> dict[str, Any]:
+        try:
+            return dict(self._ask_once("/api/network", None))
+        except (NodeError, *NO_ANSWER):
+            return {}
+
+    def _ask(self, path: str, body: bytes | None = None) -> Any:
+        """Sends a request, and repeats it for as long as the client waits for a rate limit."""
+        left = self.retry_wait
+        while True:
+            try:
+                return self._ask_once(path, body)
+            except NodeError as error:
+                if error.status != 429 or not 0 < error.retry_after <= left:
+                    raise
+                left -= error.retry_after
+                time.sleep(error.retry_after)
+
+    def _ask_once(self, path: str, body: bytes | None) -> Any:
+        headers = {"User-Agent": _AGENT}
+        if body:
+            wishes = body.wishes if isinstance(body, _Body) else ""
+            headers["Content-Type"] = "application/json" + (f"; wishes={wishes}" if wishes.strip(".") else "")
+        request = urllib.request.Request(self.node + path, data=body, headers=headers)
+        try:
+            with urllib.request.urlopen(request, timeout=self.timeout) as response:
+                return self._read(response.read(_LONGEST + 1), path)
+        except urllib.error.HTTPError as error:
+            with error:
+                data = error.read(_LONGEST + 1)
+            is_proxy_limit = error.code == 429 and not data.startswith(b"{")
+            answer = {} if is_proxy_limit else self._read(data, path)
+            if "results" in answer:
+                return answer  # refused intents have a code each
+            wait = error.headers.get("Retry-After", "0")
+            text = " ".join(filter(None, (answer.get("detail"), answer.get("remedy"))))
+            seconds = int(wait) if wait.isdecimal() else 0
+            raise NodeError(error.code, answer.get("code", ""), text, seconds, *_kept(answer)) from None
+
+    def _read(self, data: bytes, path: str) -> Any:
+        try:
+            answer = json.loads(data)
+        except ValueError:
+            answer = None
+        if len(data) > _LONGEST or not isinstance(answer, dict):
+            raise EncodingError(f"{self.node}{path}: the answer is not the JSON of a node")
+        return answer

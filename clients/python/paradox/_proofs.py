@@ -1,0 +1,133 @@
+"""Looks for the proof of who has used the nonce of a wish (docs/spec/wishes.md)."""
+
+import contextlib
+import re
+import time
+import urllib.parse
+from collections.abc import Iterator
+from typing import Any
+
+from ._node import BAD_ANSWER, POLL
+from ._nonces import WINDOW, slot_of
+from ._sender import Sender
+from ._status import Status
+from ._wish import Proof, Stage, Wish, step
+from .intent import MAX_LIST, Intent
+
+PATIENCE = 10  # seconds for which a repeated call waits for the end of a pending intent that has its nonce
+_SEARCH_TIME = 30  # seconds after which a search asks for no further page or status
+_MAX_PAGES = 50  # of 200 rows each, in one pass through a history
+_REUSE_TIME = 600  # seconds after an intent's expiry within which a busy key has used its nonce again
+_RIVAL_AGE = 60  # seconds by which the ask of a device that has chosen the same nonce can be older than the wish
+_INTENT_ID = re.compile("bafkrei[a-z2-7]{52}")
+
+
+def seek(sender: Sender, attempt: Intent, refusal: str = "", patience: float = 0) -> Proof | None:
+    """Returns a proof about the nonce of a wish, given one of its signatures, or None. `refusal` is the
+    node's text, which may name an intent. It waits for `patience` seconds while another intent is about to settle."""
+    search = _Search(sender, attempt)
+    found = search.find_user(refusal)
+
+    end = time.monotonic() + patience
+    while found:
+        status, signed = found
+        proof = search.judge(status, signed)
+        is_decided = status.id in search.own or status.state == "settled" or (proof and status.state == "pending")
+        if is_decided or time.monotonic() >= end:
+            return proof
+        time.sleep(POLL)
+        found = search.inspect(status.id)
+    return None
+
+
+def fate_of(sender: Sender, attempt: Intent) -> Stage:
+    """Returns whether the wish of a signature that has left is paid, lost or still uncertain."""
+    wish = Wish("uncertain", named=True)
+    if proof := seek(sender, attempt, patience=PATIENCE):
+        wish, _ = step(wish, proof)
+    return wish.stage
+
+
+def is_reused(sender: Sender, old: Intent) -> bool:
+    """Reports whether an intent has expired, and the key has since signed a pending one with its nonce."""
+    found = _Search(sender, old).find_user("") if old["expires"] < time.time() else None
+    return found is not None and found[1]["created"] >= old["expires"]
+
+
+class _Search:
+    """A node that fails or lies can only make a search find nothing."""
+
+    def __init__(self, sender: Sender, attempt: Intent) -> None:
+        self._sender = sender
+        self._attempts = sender._attempts_of(attempt)
+        self._slot = slot_of(attempt)
+        self._end = time.monotonic() + _SEARCH_TIME
+        self._stored = sender.outbox._sharing(attempt)
+        self.own = [sender._id(own) for own in self._attempts]
+
+    def find_user(self, refusal: str) -> tuple[Status, Intent] | None:
+        """Returns the intent that has the nonce at the node."""
+        with contextlib.suppress(*BAD_ANSWER):
+            for id in self._candidates(refusal):
+                if time.monotonic() > self._end:
+                    break
+                if found := self.inspect(id):
+                    return found
+        return None
+
+    def inspect(self, id: str) -> tuple[Status, Intent] | None:
+        """Returns a verified intent with its status, if it has the nonce and is not dropped."""
+        with contextlib.suppress(*BAD_ANSWER):
+            answer = self._sender._ask(f"/api/intents/{id}")
+            signed = self._sender._signed(id, answer)
+            if slot_of(signed) == self._slot and answer["state"] != "dropped":
+                return self._sender._status(id, answer), signed
+        return None
+
+    def judge(self, status: Status, signed: Intent) -> Proof | None:
+        """Returns what an intent with the nonce proves."""
+        if status.id in self.own:
+            return Proof("own", status) if status.state == "settled" else None
+        if decided := status.header or status.confirmed:
+            if not self._is_remembered(decided.time):
+                return None
+            return Proof("other" if status.state == "settled" else "rival", status)
+
+        is_current = signed["created"] >= self._attempts[0]["created"] - _RIVAL_AGE and signed["expires"] > time.time()
+        is_rival = signed["kind"] == "ask" and is_current and status.id not in self._stored
+        return Proof("rival", status) if is_rival else None
+
+    def _is_remembered(self, used: int) -> bool:
+        """Reports whether a use of the nonce at some time excludes each signature. The network forgets the nonces of
+        a session key, but not within its longest lifetime."""
+        longest = max(self._sender.network.max_age.values())
+        delegated = (attempt for attempt in self._attempts if "signer" in attempt)
+        return all(attempt["expires"] - longest <= used <= attempt["created"] + longest for attempt in delegated)
+
+    def _candidates(self, refusal: str) -> Iterator[str]:
+        yield from dict.fromkeys([*_INTENT_ID.findall(refusal)[:1], *self.own[-MAX_LIST:], *self._stored[-MAX_LIST:]])
+
+        wallet, signer, nonce = self._slot
+        if self._sender._nonces(wallet, signer).is_free(nonce):
+            return
+        if (until := self._attempts[0]["expires"] + _REUSE_TIME) < time.time():
+            yield from self._listed({"until": until})
+        yield from self._listed({})
+
+    def _listed(self, query: dict[str, Any]) -> Iterator[str]:
+        """Yields the intents in the wallet's history that may have the nonce. Older nodes list no nonces."""
+        wallet, signer, nonce = self._slot
+        for _ in range(_MAX_PAGES):
+            page = self._sender._ask(f"/api/wallets/{wallet}/history?limit=200&{urllib.parse.urlencode(query)}")
+            for row in page.get("unsettled", []) + page["history"]:
+                if "id" not in row or row.get("direction") == "in" or row.get("signer", wallet) != signer:
+                    continue
+                listed = int(row.get("nonce", nonce))
+                if listed == nonce:
+                    yield row["id"]
+                elif listed < nonce - WINDOW:  # The nonce was not in the window yet.
+                    return
+
+            if not page.get("next") or time.monotonic() > self._end:
+                return
+            query = {**query, "after": page["next"]}

@@ -1,0 +1,121 @@
+"""Keeps the refunds of a payment within its amount (docs/spec/request.md)."""
+
+import contextlib
+import time
+from collections.abc import Iterator
+
+from . import intent
+from ._node import CLOCK_MARGIN
+from ._nonces import MARGIN, Nonces, slot_of
+from ._owner import Signer
+from ._proofs import fate_of
+from ._status import Status
+from .errors import IntentError, RefundError
+from .intent import Intent
+from .request import REFUND_STEM, refund_memo
+from .signature import Keypair
+
+
+class Refund:
+    """One refund of a settled payment. `paid` is that payment, and `amount` the refund's in the mint's own unit."""
+
+    def __init__(self, client: Signer, key: Keypair, payment: str, amount: str | None, reference: str | None) -> None:
+        self._client = client
+        self._key = key
+        self._payment = payment
+        status, self.paid = client._proven(payment)
+        if status.state != "settled" or status.header is None or self.paid["kind"] != "pay":
+            raise RefundError(f"{payment} cannot be refunded: it is {status.state}, and must be a settled payment")
+
+        self._paid_at: int = status.header.time
+        self._mint = client.network.mint(self.paid["mint"])
+        self.memo = refund_memo(payment, reference)
+        self.amount = intent.units(self.paid["amount"], self._mint.decimals) if amount is None else amount
+        self._base = intent.base_units(self.amount, self._mint.decimals)
+        self._check_within(self.paid["amount"], "that it paid")
+
+    def survey(self) -> Status | list[Intent]:
+        """Returns this refund if the history has it, and otherwise the payment's other refunds there."""
+        others = []
+        for status, signed in self._listed():
+            if signed["memo"] != self.memo:
+                others.append(signed)
+            elif signed["amount"] != self._base:
+                raise self._client._conflict(self.memo, [signed])
+            else:
+                return status
+        return others
+
+    def fit(self, listed: list[Intent], nonces: Nonces) -> int | None:
+        """Raises RefundError unless the refund fits beside those of the history and the outbox. If it fits only in
+        the place of an expired one, it returns that one's nonce, so that at most one of the two settles."""
+        left = self.paid["amount"] - sum(signed["amount"] for signed in listed)
+        self._check_within(left, "that its other refunds leave")
+
+        own = self._client.outbox.attempts(self.memo)
+        shown = {self.memo, *(signed["memo"] for signed in listed)}
+        stored = [record.attempts[-1] for record in self._client.outbox._with_prefix(self.memo[:REFUND_STEM])]
+        hidden = [other for other in stored if other.get("memo") not in shown and self._may_count(other)]
+        hidden = [other for other in hidden if not own or slot_of(other) != slot_of(own[-1])]
+
+        def rest() -> int:
+            return int(left - sum(other["amount"] for other in hidden))
+
+        nonce = None
+        unused = {slot_of(i): i for i in hidden if slot_of(i)[1] == self._key.address and nonces.is_free(i["nonce"])}
+        for slot, other in unused.items():
+            if self._base <= rest():
+                break
+            if not own and nonce is None:
+                nonce = other["nonce"]
+            elif not self._cancel(other):
+                continue
+            hidden = [i for i in hidden if slot_of(i) != slot]
+
+        self._check_within(rest(), "that its other refunds leave if all have settled; repeat their calls first")
+        return nonce
+
+    def _may_count(self, last: Intent) -> bool:
+        """Reports whether a stored refund that the history lacks may be paid. It raises if that can still arrive."""
+        if last["kind"] != "pay" or last["network"] != self._client.network.hash:
+            return False
+
+        wallet, signer, nonce = slot_of(last)
+        if not self._client._nonces(wallet, signer).is_free(nonce):
+            return fate_of(self._client, last) != "lost"
+        if last["expires"] + MARGIN >= time.time():
+            other = f"its refund of {self._units(last['amount'])} may still arrive; repeat that call first"
+            raise RefundError(f"{self._payment} cannot be refunded yet: {other}, or let it expire")
+        return signer == self._key.address  # Nothing can prove that another key has left its nonce unused.
+
+    def _cancel(self, other: Intent) -> bool:
+        """Reports whether the cancel of an expired refund has a receipt."""
+        with contextlib.suppress(IntentError, TimeoutError):
+            (cancel,) = self._client.submit(self._client.cancel(self._key, other))
+            return self._client.wait(cancel).state == "settled"
+        return False
+
+    def _listed(self) -> Iterator[tuple[Status, Intent]]:
+        """Yields the refunds of the payment that the node shows as settled or pending."""
+        payer, payee = self.paid["from"], self.paid["to"]
+        stem = self.memo[:REFUND_STEM]
+        window = self._client.file.fields["params"]["max_wait_ms"] // 1000  # a height's time can be so far ahead
+        only = {"direction": "out", "with": payer, "since": max(1, self._paid_at - window - CLOCK_MARGIN)}
+
+        seen = set()
+        for row in self._client._history(payee, only, True, f"a refund of {self._payment}; ask an archive"):
+            if row["id"] in seen or not row.get("memo", "").startswith(stem):
+                continue
+            seen.add(row["id"])
+            status, signed = self._client._proven(row["id"])
+            is_back = {"kind": "pay", "from": payee, "to": payer}.items() <= signed.items()
+            if is_back and signed.get("memo", "").startswith(stem):
+                yield status, signed
+
+    def _check_within(self, most: int, source: str) -> None:
+        if self._base > most:
+            excess = f"{self.amount} {self._mint.symbol} is more than the {self._units(max(0, most))} {source}"
+            raise RefundError(f"{self._payment} cannot be refunded: {excess}")
+
+    def _units(self, base: int) -> str:
+        return f"{intent.units(base, self._mint.decimals)} {self._mint.symbol}"

@@ -1,0 +1,176 @@
+"""Submits intents and waits for them, and notes in the outbox what the answers mean for their wishes."""
+
+import contextlib
+import time
+from collections.abc import Callable
+from dataclasses import replace
+from typing import Any
+
+from . import intent
+from ._arguments import checked_wish, expiry
+from ._node import NO_ANSWER, POLL, Node
+from ._status import Identified, Status
+from ._wish import Hint, Proof, Stage, Wish, step
+from .errors import IntentError, NodeError, ProofError, ReferenceConflictError, UnreadableError
+from .outbox import Outbox, Record
+from .sessions import lag_pauses, may_lack_session
+from .signature import Keypair
+
+FOREIGN = (
+    "the node says that another process with this key has signed the same intent for another payment; it may settle, "
+    "so pay in addition only if you made an equal payment elsewhere, and let the processes share an Outbox in a file"
+)
+# The seconds for which a node may hold a request that waits for a confirmation.
+_NODE_WAIT = 5
+
+
+def hint_of(result: dict[str, Any], record: Record) -> Hint:
+    """Returns what the result of a submission says about a wish."""
+    match result.get("code") or None:
+        case None if result.get("foreign") is True:
+            return Hint("foreign")
+        case None if result["state"] in ("accepted", "settled"):
+            return Hint("settled")
+        case None:
+            return Hint("dropped" if result["state"] == "dropped" else "held")
+        case "pruned":
+            return Hint("silence")
+        case "expired" | "nonce_used" | "equivocation" as code:
+            return Hint(code)
+        case _:  # After any refusal, another key may take over the reference of a session key.
+            return Hint("session_over" if record.named and "signer" in record.attempts[-1] else "refusal")
+
+
+class Sender(Node):
+    """The part of a client that has an outbox, and signs nothing."""
+
+    outbox: Outbox
+
+    def status(self, id: Identified) -> Status:
+        """Returns what became of an intent. An acceptance is checked by its receipt, and a drop is the node's word."""
+        status = self._fetch(self._id(id))
+        self._note_end(status)
+        return status
+
+    def wait(self, id: Identified, state: str = "settled", timeout: float | None = None) -> Status:
+        """Waits until an intent is in the state, settled or dropped. "confirmed" ends with `confirmed` set, or with a
+        later state; without a window it means accepted. The timeout is two minutes by default, plus the network's
+        window. It outlasts a node or a proxy that fails. TimeoutError names the state that it was in last, and is no
+        failure: the intent may still settle. A stalled intent raises IntentError."""
+        def reached(status: Status) -> bool:
+            return status.state == state or (state == "confirmed" and bool(status.confirmed or status.header))
+
+        return self._wait(self._id(id), state, timeout, reached)
+
+    def _wait(self, id: str, state: str, timeout: float | None, reached: Callable[[Status], bool]) -> Status:
+        params = self.file.fields["params"]
+        window = params["max_wait_ms"] / 1000 if params.get("slice_ms") else 0
+        timeout = 120 + window if timeout is None else timeout
+        end, confirmed, voided = time.monotonic() + timeout, None, False
+        known = False
+        while True:
+            held = state == "confirmed" and window and min(self.timeout, end - time.monotonic()) > _NODE_WAIT
+            try:
+                status = self._status(id, self._ask(f"/api/intents/{id}{'?wait=confirmed' if held else ''}"))
+            except UnreadableError:
+                raise
+            except (NodeError, KeyError, *NO_ANSWER) as error:
+                is_unknown = isinstance(error, NodeError) and error.status in (400, 404) and not known
+                if getattr(error, "first", 0) or (is_unknown and not self.outbox.has_sent(id)):
+                    raise
+                if time.monotonic() > end:
+                    text = f"the state of {id} is not known after {timeout} s: {error}"
+                    raise TimeoutError(f"{text}; it may still settle, ask for its status later") from error
+                time.sleep(POLL)
+                continue
+
+            known = True
+            voided, confirmed = voided or status.voided or status.voids(confirmed), status.confirmed or confirmed
+            if status.state in ("settled", "dropped") or reached(status):
+                self._note_end(status)
+                if status.state == "accepted" or (status.state == "pending" and status.confirmed):
+                    self.outbox._observe(id, Hint("held"))
+                return replace(status, voided=voided)
+            if status.stalled:
+                self.outbox._observe(id, Hint("stalled"))
+                text = f"{status.detail}; {id} stays pending until it is cancelled or expires"
+                raise IntentError(status.code, "", text)
+            if time.monotonic() > end:
+                text = f"{id} is {status.state} after {timeout} s: {status.code} {status.detail}"
+                raise TimeoutError(f"{text}; it goes on by itself, ask for its status later")
+            time.sleep(POLL)
+
+    def _attempts_of(self, signed: intent.Intent) -> tuple[intent.Intent, ...]:
+        """Returns all known signatures of a wish, given one of them."""
+        (record,) = self.outbox._records([self._id(signed)])
+        return record.attempts if record else (signed,)
+
+    def _note_end(self, status: Status) -> None:
+        if status.state == "settled":
+            self.outbox._observe(status.id, Proof("own", status))
+        elif status.state == "dropped":
+            self.outbox._observe(status.id, Hint("dropped"))
+
+    def _submit(self, signed: list[intent.Intent]) -> list[dict[str, Any]]:
+        """Does what `_transmit` does, and stores the next stage of each wish. The actions are left to its next call."""
+        records = self.outbox._records([intent.intent_id(self.network, s) for s in signed])
+        results = self._transmit(signed)
+
+        stages: list[tuple[Record, Stage]] = []
+        for record, result in zip(records, results, strict=True):
+            is_foreign = result.get("foreign") is True
+            if record:
+                wish = Wish("taken" if record.stage == "new" and result["again"] else record.stage, record.named)
+                wish, _ = step(wish, hint_of(result, record))
+                is_foreign = wish.stage == "foreign"
+                # After an uncertain outcome the caller submits the same intent again, so no other call continues it.
+                if wish.stage != "uncertain" and result["id"] == self._id(record.attempts[-1]):
+                    stages.append((record, wish.stage))
+            if is_foreign:
+                result.update(state=None, code="equivocation", detail=FOREIGN)
+        self.outbox._store(stages)
+        return results
+
+    def _transmit(self, signed: list[intent.Intent]) -> list[dict[str, Any]]:
+        """Returns the node's result for each intent, with its id, and with `again` if it may have left before."""
+        ids = [intent.verify(self.network, s) for s in signed]
+        before, wishes = self.outbox.sending(ids), self.outbox.wishes(ids)
+        answers = self._post(signed, wishes)
+        for pause in lag_pauses(self.file):  # another node may have confirmed a session a moment ago
+            if not (lacking := [k for k, r in enumerate(answers) if may_lack_session(r)]):
+                break
+            time.sleep(pause)
+            later = self._post([signed[k] for k in lacking], [wishes[k] for k in lacking])
+            for k, answer in zip(lacking, later, strict=True):
+                answers[k] = answer
+
+        return [{**r, "id": id, "again": id in before} for r, id in zip(answers, ids, strict=True)]
+
+    def _draft(self, key: Keypair, wish: intent.Intent, lifetime: int | None) -> intent.Intent:
+        now = int(time.time())
+        i = checked_wish(wish, self.network.hash, key.address)
+        longest = self.network.max_age.get(i["kind"], self.network.max_age["default"])
+        end = expiry(i, lifetime, self.file.lifetime, longest, now)
+        i |= {"network": self.network.hash, "created": now, "expires": end}
+        if i["from"] != key.address:
+            i["signer"] = key.address
+        if i["kind"] != "cancel":
+            i.pop("nonce", None)
+        return i
+
+    def _conflict(self, reference: str, attempts: list[intent.Intent]) -> ReferenceConflictError:
+        """Returns the error that names the attempt which has come furthest."""
+        found = []
+        for signed in attempts:
+            id, state = intent.intent_id(self.network, signed), "unknown"
+            with contextlib.suppress(NodeError, ProofError, KeyError, *NO_ANSWER):
+                state = self.status(id).state
+            found.append((id, signed, state))
+        order = {"dropped": -1, "pending": 1, "accepted": 2, "settled": 3}
+        id, earlier, state = max(reversed(found), key=lambda f: order.get(f[2], 0))
+
+        what = f"of the kind {earlier['kind']}"
+        if earlier["kind"] == "pay":
+            m = self.network.mint(earlier["mint"])
+            what = f"a payment of {intent.units(earlier['amount'], m.decimals)} {m.symbol} to {earlier['to']}"
+        return ReferenceConflictError(reference, id, earlier, state, what)
