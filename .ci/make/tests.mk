@@ -30,6 +30,7 @@ workbooks: $(SOFFICE) tools/workbooks/.venv/made ## drawn workbooks against what
 		-python $(CURDIR)/tools/workbooks/.venv/bin/python -lists $(or $(LISTS),100) -seed $(or $(SEED),$$(date +%s))
 
 lint-new: tools js-build ## the part of make lint that is not for Go
+	python3 tools/python/cycles.py clients/python/paradox
 	.ci/lint-new
 
 formatted:
