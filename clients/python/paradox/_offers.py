@@ -9,7 +9,7 @@ from . import intent
 from ._moved import has_room_for_successor, successor_of
 from ._nonces import MARGIN, Nonces
 from .intent import Intent, Network
-from .outbox import Outbox, _key
+from .outbox import _KIND, Outbox, _key
 
 CANCELLED_BY_USER = "its user has cancelled it"
 
@@ -28,11 +28,11 @@ class Offers:
         return _key({"network": self.network.hash, "from": self.wallet, "signer": self.signer})
 
     def own(self, nonce: int) -> Intent | None:
-        """Returns the outbox's latest intent with a nonce, apart from cancels. Failed wishes come last."""
+        """Returns the outbox's latest intent with a nonce, apart from cancels. A failed repeat does not hide an ask."""
         with self.outbox._transaction() as db:
             query = (
                 "SELECT signed FROM intents WHERE key = ? AND nonce = ?"
-                " ORDER BY state IN ('failed', 'lost'), rowid DESC"
+                f" ORDER BY state IN ('failed', 'lost') AND {_KIND} != 'ask', rowid DESC"
             )
             signed: list[Intent] = [json.loads(text) for (text,) in db.execute(query, (self._key, nonce))]
         return next((i for i in signed if i["kind"] != "cancel"), None)

@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ._moved import follow_moves, state_of
+from ._node import NO_ANSWER
 from ._nonces import slot_of
 from ._offers import Offers
 from ._proofs import fate_of, is_reused
@@ -93,7 +94,7 @@ class Owner:
         if self.target and self.movable and self.target["expires"] > time.time():
             return self._follow_cancel(i, self.target)
         if self.target and self._would_hit_another(i, self.target):
-            raise WithheldError("nonce_used", "nonce", f"of {self.client._id(self.target)} belongs to another intent")
+            raise WithheldError("nonce_used", "nonce", f"{i['nonce']} belongs to another intent by now")
         if i["kind"] == "revoke":
             return self._cancel_sessions(i["to"])
         if i["kind"] == "session":
@@ -151,11 +152,17 @@ class Owner:
 
     def _would_hit_another(self, cancel: Intent, target: Intent) -> bool:
         """Reports whether the nonce of a cancel has passed from its target to another intent."""
-        if any(state_of(self.client, i) not in ("", "dropped") for i in (*self.client._attempts_of(target), cancel)):
-            return False
+        client = self.client
         wallet, signer, nonce = slot_of(cancel)
-        is_promised = self.client.outbox._is_promised(self.client._id(target), target)
-        return is_promised or not self.client._nonces(wallet, signer).is_free(nonce)
+        try:
+            if any(self.show([client._id(i)]) for i in (*client._attempts_of(target), cancel)):
+                return False
+            is_free = client._nonces(wallet, signer).is_free(nonce)
+        except (NodeError, *NO_ANSWER):
+            if target["expires"] <= time.time():
+                raise
+            return False  # A failed query must not keep a wallet from stopping what can still settle.
+        return not is_free or client.outbox._is_promised(client._id(target), target)
 
     def find_latest(self, ask: Intent) -> tuple[Intent, bool]:
         """Keeps the outbox from moving an offer. Returns its latest ask, and whether another device may move that."""

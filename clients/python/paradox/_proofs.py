@@ -49,9 +49,12 @@ def fate_of(sender: Sender, attempt: Intent) -> Stage:
 
 
 def is_reused(sender: Sender, old: Intent) -> bool:
-    """Reports whether an intent has expired, and the key has since signed a pending one with its nonce."""
-    found = _Search(sender, old).find_user("") if old["expires"] < time.time() else None
-    return found is not None and found[1]["created"] >= old["expires"]
+    """Reports whether an intent has expired, and the key has since signed another wish with its nonce."""
+    search = _Search(sender, old)
+    if old["expires"] >= time.time() or not (found := search.find_user("")):
+        return False
+    status, signed = found
+    return status.id not in search.own and signed["created"] >= old["expires"]
 
 
 class _Search:

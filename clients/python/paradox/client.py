@@ -394,7 +394,7 @@ class Client(Signer):
 
     def submit(self, signed: Iterable[intent.Intent] | intent.Intent) -> list[str]:
         """Submits signed intents, 256 with each request, and returns their ids. The first refused one is an IntentError; the others may have been taken.
-        A refusal says nothing of an earlier sending: with `expired` or `pruned` the intent may be settled, or may still settle.
+        A refusal is the node's word: the intent may be settled, or may still settle, so submit the same one again.
 
         For what this client has signed with a wallet's own key, it first cancels the old asks for the item of a buy and the pending sessions of a
         revoked key, and revokes a spent key if a session needs its place. A revoke that has nothing left to end gets the id of the cancel.

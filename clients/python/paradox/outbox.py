@@ -93,7 +93,7 @@ def _state_of(record: Record, stage: Stage) -> str:
         return {"barred": "refused", "refused": "failed", "lost": "failed", "foreign": "foreign"}.get(stage, "sent")
     if stage == "refused":
         return "failed" if _can_double(record.attempts[-1]) else "refused"
-    return {"uncertain": "open", "taken": "sent"}.get(stage, stage)
+    return {"uncertain": "open", "taken": "sent", "barred": "refused"}.get(stage, stage)
 
 
 def _wish(i: Intent) -> str:
