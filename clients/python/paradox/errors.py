@@ -55,7 +55,7 @@ class _UnprovenRefusalError(UncertainError, IntentError):
     """A node says that another intent has the nonce, and shows no receipt. That is a refusal with an uncertain outcome."""
 
     def __init__(self, id: str, code: str, field: str, detail: str):
-        advice = "repeat the same call, also at another node, and make no other payment in its place"
+        advice = "repeat the same call with the same Outbox, also at another node, and make no other payment in its place"
         ParadoxError.__init__(self, f"{code}: {detail}; no receipt shows who has used the nonce, so {id} may have gone through; {advice}")
         self.id, self.code, self.field, self.detail = id, code, field, detail
 
