@@ -95,6 +95,8 @@ type Network struct {
 
 	// Lifetime is the default lifetime of a payment in seconds, or 0 for half an hour. No check uses it.
 	Lifetime int64 `json:"-"`
+	// File is the *network.File that these values were taken from, or nil. A client checks receipts with it.
+	File any `json:"-"`
 }
 
 // A Code is a stable code: the reason why an intent is refused or pending, or its end.
