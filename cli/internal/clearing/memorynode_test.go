@@ -1,7 +1,9 @@
 package clearing
 
 import (
+	"cmp"
 	"context"
+	"crypto/ed25519"
 	"encoding/json"
 	"errors"
 	"io"
@@ -18,9 +20,11 @@ import (
 	"github.com/phantom-paradox/paradox/cli/internal/payout"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/receipttest"
 	"github.com/phantom-paradox/paradox/internal/rivals"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
 )
 
 // A memoryNode admits, selects and executes payments with the real ledger, and settles each height at once. It
@@ -28,6 +32,7 @@ import (
 type memoryNode struct {
 	t      *testing.T
 	net    *intent.Network
+	member ed25519.PrivateKey
 	rivals *rivals.Watch
 
 	mu      sync.Mutex
@@ -59,6 +64,7 @@ func must[T any](value T, err error) T {
 
 func newMemoryNode(t *testing.T, f *network.File, owners []intent.Key) *memoryNode {
 	n := &memoryNode{t: t, net: f.Intents(), rivals: rivals.NewWatch(), opening: must(must(ledger.Genesis(f)).Open(nil))}
+	n.member = consensustest.NewMember(t, "member", 0).Key
 
 	for k, owner := range append([]intent.Key{f.FeeOwner}, owners...) {
 		n.emit(ledger.Event{Tag: ledger.EventOpen, Mint: f.Mints[0].Mint, Entry: uint32(k), Owner: owner})
@@ -201,9 +207,12 @@ func (n *memoryNode) status(id intent.ID) any {
 	case a.state == client.Dropped:
 		return client.IntentStatus{ID: id, State: a.state, Dropped: a.why}
 	case a.state == client.Pending:
-		return client.IntentStatus{ID: id, State: a.state, Pending: a.why}
+		return client.IntentStatus{ID: id, State: a.state, Pending: a.why, Intent: must(a.Signed.JSON(n.net))}
 	default:
-		return client.IntentStatus{ID: id, State: a.state}
+		h := ledger.Header{Network: n.net.Hash, Instance: ledger.Instance{Height: a.height}, Batch: a.Bundle}
+		accepted := &client.Acceptance{Height: a.height, Proof: receipttest.Receipt(n.member, h, id)}
+
+		return client.IntentStatus{ID: id, State: a.state, Intent: must(a.Signed.JSON(n.net)), Accepted: accepted}
 	}
 }
 
@@ -242,11 +251,12 @@ func (n *memoryNode) history(wallet intent.Key, r *http.Request) (page client.Hi
 		s := a.Signed
 		x := client.Happening{
 			ID: &a.ID, State: a.state, Height: a.height, Time: s.Created,
-			Counterparty: s.To, Mint: s.Mint, Amount: &s.Amount, Memo: s.Memo, Signer: s.Signer,
+			Counterparty: s.To, Mint: s.Mint, Amount: &s.Amount, Memo: s.Memo, Signer: s.Signer, Nonce: s.Nonce,
 		}
+		kind := cmp.Or(intent.Kind(r.FormValue("kind")), s.Kind)
 
 		switch with := r.FormValue("with"); {
-		case s.From != wallet, n.isPruned(a), r.FormValue("kind") != string(s.Kind), with != "" && with != s.To.String():
+		case s.From != wallet, n.isPruned(a), kind != s.Kind, with != "" && with != s.To.String():
 		case a.state == client.Settled:
 			page.History = append(page.History, x)
 		case a.state == client.Pending:
@@ -283,6 +293,8 @@ func (n *memoryNode) answer(r *http.Request) any {
 		return n.submitAll(r.Header.Get("Content-Type"), body)
 	case path[0] == "status":
 		return map[string]bool{"synced": true}
+	case path[0] == "network":
+		return map[string]any{"hash": n.net.Hash, "epochs": []any{}}
 	case path[0] == "user":
 		return n.nonce(must(intent.ParseKey(r.FormValue("wallet"))))
 	case path[0] == "intents":
