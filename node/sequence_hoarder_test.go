@@ -147,6 +147,7 @@ func (s *sequence) replayOne(i *intent.Signed) {
 	case !r.ok():
 	case i.Kind == intent.Pay:
 		s.check(s.model.charge(userOf(i.From), i.Amount, r))
+		s.model.lost[id] = true
 	case i.Kind == intent.Revoke:
 		s.model.revoke(userOf(i.From))
 	default:

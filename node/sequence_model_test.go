@@ -23,7 +23,7 @@ type consent struct {
 	bids []*bid
 	// moves are the payments and buys that may settle, and the asks of the bids that may.
 	moves map[intent.ID]bool
-	// lost are the payments whose answers were lost, and whose success no device has reported yet.
+	// lost are the payments that were refused or got no answer, and whose success no device has reported yet.
 	lost map[intent.ID]bool
 }
 

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -84,9 +83,4 @@ func confirmedByAll(told []*Wallet) []string {
 
 	slices.Sort(items)
 	return slices.Compact(items)
-}
-
-// only returns a client of one of the nodes.
-func (c *Client) only(n int) *Client {
-	return &Client{nodes: c.nodes[n : n+1], current: new(atomic.Int32), http: c.http, wait: c.wait}
 }

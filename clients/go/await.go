@@ -7,11 +7,16 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/wish"
 	"github.com/phantom-paradox/paradox/network"
 )
 
-// awaitEvery is the interval at which Await asks the node.
-const awaitEvery = 250 * time.Millisecond
+const (
+	// awaitEvery is the interval at which Await asks the node.
+	awaitEvery = 250 * time.Millisecond
+	// secondSightEvery is the interval at which it also asks another, since the first may lag or withhold a proof.
+	secondSightEvery = 2 * time.Second
+)
 
 // ErrStalled means that waiting does not help a pending intent, as when its session has run out. The intent is not
 // dropped, and may still settle. The error also wraps the reason as an *intent.Error.
@@ -35,9 +40,8 @@ func (c *Client) Await(ctx context.Context, id intent.ID, state State) (*IntentS
 
 // AwaitWith waits like Await, and calls seen with every status on the way.
 func (c *Client) AwaitWith(ctx context.Context, id intent.ID, state State, seen func(*IntentStatus)) (*IntentStatus, error) {
-	return c.await(ctx, id, string(state), "", func(s *IntentStatus) (bool, error) {
-		seen(s)
-		return s.State == state || s.State == Settled || s.State == Dropped, nil
+	return c.await(ctx, id, string(state), "", seen, func(s *IntentStatus) (bool, error) {
+		return s.State == state || s.State == Settled, nil
 	})
 }
 
@@ -46,48 +50,41 @@ func (c *Client) AwaitWith(ctx context.Context, id intent.ID, state State, seen 
 func (c *Client) AwaitProven(
 	ctx context.Context, f *network.File, id intent.ID, state State, seen func(*IntentStatus),
 ) (*IntentStatus, error) {
-	return c.await(ctx, id, string(state), "", func(s *IntentStatus) (bool, error) {
-		if s.State == Accepted || s.State == Settled {
-			if _, err := c.VerifyReceipt(ctx, f, s); err != nil {
-				return false, err
-			}
-		}
-		if seen != nil {
-			seen(s)
-		}
-		return s.State == state || s.State == Settled || s.State == Dropped, nil
-	})
+	return c.await(ctx, id, string(state), "", seen, c.provenState(ctx, f, state))
 }
 
-// await asks for the status of an intent, with a query, until reached reports true or an error.
+// await asks for the status of an intent, with a query, until it passes a check or is over. seen may be nil.
 func (c *Client) await(
-	ctx context.Context, id intent.ID, goal, query string, reached func(*IntentStatus) (bool, error),
+	ctx context.Context, id intent.ID, goal, query string, seen func(*IntentStatus), check goalCheck,
 ) (*IntentStatus, error) {
 	t := time.NewTicker(awaitEvery)
 	defer t.Stop()
 	var last *IntentStatus
 	var cause error
 
-	for {
-		s, err := c.status(ctx, id, query)
-		if err == nil {
-			if done, err := reached(s); err != nil {
-				return last, err
-			} else if done {
-				_ = c.noteWait(ctx, s, false) // The status holds all the same.
-				return s, nil
-			}
-			if s.Stalled() {
-				why := &intent.Error{Code: s.Pending.Code, Detail: s.Pending.Detail}
-				return s, errors.Join(fmt.Errorf("%s: %w; %w", id, why, ErrStalled), c.noteWait(ctx, s, true))
-			}
-			last = s
-		} else if !outlasts(err, last != nil) && ctx.Err() == nil {
-			return last, err
+	for compared := time.Now(); ; {
+		s := c.sight(ctx, id, query, check)
+		if !s.isLive() || time.Since(compared) >= secondSightEvery {
+			s = c.secondSight(ctx, id, check, s)
+			compared = time.Now()
+		}
+
+		if s.err == nil && seen != nil {
+			seen(s.status)
+		}
+
+		switch {
+		case s.isGoal || s.isOver():
+			return s.status, c.endWait(ctx, s)
+		case s.err == nil:
+			last = s.status
+		case s.status != nil || (!outlasts(s.err, last != nil) && ctx.Err() == nil):
+			_ = c.noteWait(ctx, id, wish.SaysStalled) // The caller needs the first error.
+			return last, s.err
 		}
 
 		if ctx.Err() == nil || last == nil && cause == nil { // a request that ctx has cut says nothing of the node
-			cause = err
+			cause = s.err
 		}
 		select {
 		case <-ctx.Done():
@@ -95,6 +92,23 @@ func (c *Client) await(
 		case <-t.C:
 		}
 	}
+}
+
+// endWait tells the open outboxes how a wait has ended, and returns its error.
+func (c *Client) endWait(ctx context.Context, last sighting) error {
+	s := last.status
+
+	switch {
+	case s.State == Dropped:
+		_ = c.noteWait(ctx, s.ID, wish.SaysDropped) // The status holds all the same.
+	case last.isGoal:
+		_ = c.noteWait(ctx, s.ID, wish.SaysHeld)
+	default:
+		why := &intent.Error{Code: s.Pending.Code, Detail: s.Pending.Detail}
+		return errors.Join(fmt.Errorf("%s: %w; %w", s.ID, why, ErrStalled), c.noteWait(ctx, s.ID, wish.SaysStalled))
+	}
+
+	return nil
 }
 
 // outlasts reports whether a wait for an intent continues after an error. Once a node has shown the

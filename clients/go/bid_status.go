@@ -111,7 +111,7 @@ func (t *Trader) lookUp(ctx context.Context, i *intent.Intent) (s *IntentStatus,
 		return nil, false, err
 	}
 
-	switch s, err = t.Node.Intent(ctx, id); {
+	switch s, err = t.Node.AgreedIntent(ctx, t.File, id); {
 	case isNotFound(err):
 		return &IntentStatus{ID: id}, false, nil
 	case err != nil:

@@ -21,10 +21,15 @@ func (t *Trader) Withdraw(ctx context.Context, b *Bid) error {
 		return err
 	}
 
+	isBought := false
+
 	for _, other := range live {
-		if err := t.useNonce(ctx, other); err != nil {
+		bought, err := t.endBid(ctx, other)
+		if err != nil {
 			return fmt.Errorf("the bid may still be open: %w", err)
 		}
+
+		isBought = isBought || (bought && (other.Nonce == b.Nonce || other.Lot == b.Lot))
 	}
 
 	for _, other := range append(live, b) {
@@ -32,7 +37,7 @@ func (t *Trader) Withdraw(ctx context.Context, b *Bid) error {
 			continue
 		}
 
-		if s, err := t.submission(ctx, other); err != nil || s.State == BidWon {
+		if s, err := t.submission(ctx, other); err != nil || isBought || s.State == BidWon {
 			return cmp.Or(err, obstacle("it is too late: the wallet has bought the item"))
 		}
 	}
@@ -40,11 +45,25 @@ func (t *Trader) Withdraw(ctx context.Context, b *Bid) error {
 	return nil
 }
 
+// endBid returns once a quorum has certified an intent with the nonce of a bid, and reports whether that is its buy.
+func (t *Trader) endBid(ctx context.Context, b *Bid) (bought bool, err error) {
+	if err := t.useNonce(ctx, b); err != nil {
+		return false, err
+	}
+
+	u := t.Node.newProver(t.File).userOf(ctx, "", intentsOf(b.Buys)...)
+	if u == nil || !u.isCertified {
+		return false, fmt.Errorf("%w: no receipt shows that its nonce is used", ErrUnproven)
+	}
+
+	return u.isOwn, nil
+}
+
 // useNonce cancels the nonce of a bid and waits until it is used. It spares a payment that has taken the nonce.
 func (t *Trader) useNonce(ctx context.Context, b *Bid) error {
 	buy := &b.Buys[0].Intent
 
-	w, err := t.Node.Nonce(ctx, b.Bidder, b.Signer)
+	w, err := t.Node.agreedNonce(ctx, b.Bidder, b.Signer)
 	if err != nil || b.Nonce <= w.Floor {
 		return err
 	}

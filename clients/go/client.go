@@ -53,7 +53,8 @@ const answerWait = 10 * time.Second
 // defaultRetryWait is the default bound on waiting for a node's rate limit.
 const defaultRetryWait = 30 * time.Second
 
-// A Client sends requests to a node, and to the next one where it does not answer.
+// A Client sends requests to a node, and to the next one where it does not answer. It gives each intent to a second
+// node, and asks others after a refusal, a drop, a stall or a false proof.
 type Client struct {
 	nodes   []string // base URLs
 	current *atomic.Int32
@@ -70,6 +71,10 @@ type Client struct {
 	committees *sync.Map
 	// outboxes has the open outboxes of the client and its copies, by their states.
 	outboxes *sync.Map
+	// files has the known network files by their hashes.
+	files *sync.Map
+	// silentUntil has, per node, the time in Unix nanoseconds up to which it is not asked for a second opinion.
+	silentUntil []atomic.Int64
 }
 
 // New returns a client for a node's address: a URL, or host:port. Others are asked where it does not answer.
@@ -78,6 +83,8 @@ func New(address string, others ...string) (*Client, error) {
 	c.retryWait, c.joiner = defaultRetryWait, new(joiner)
 	c.committees = new(sync.Map)
 	c.outboxes = new(sync.Map)
+	c.files = new(sync.Map)
+	c.silentUntil = make([]atomic.Int64, 1+len(others))
 	for _, a := range append([]string{address}, others...) {
 		node, err := parseNode(a)
 		if err != nil {

@@ -62,7 +62,9 @@ func (c *Client) Committee(ctx context.Context, f *network.File) (ledger.Committ
 
 // withCommittees calls fn with the up-to-date committees of a network, under their lock.
 func (c *Client) withCommittees(ctx context.Context, f *network.File, fn func(*committees) error) error {
-	kept, _ := c.committees.LoadOrStore(f.Hash(), &committees{claims: map[string]ledger.Committee{}})
+	hash := f.Hash()
+	c.files.LoadOrStore(hash, f)
+	kept, _ := c.committees.LoadOrStore(hash, &committees{claims: map[string]ledger.Committee{}})
 	k := kept.(*committees)
 	k.mu.Lock()
 	defer k.mu.Unlock()

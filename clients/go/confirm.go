@@ -102,17 +102,13 @@ func (s *IntentStatus) Voids(earlier *IntentStatus) bool {
 func (c *Client) AwaitConfirmed(
 	ctx context.Context, f *network.File, id intent.ID, seen func(*IntentStatus),
 ) (*IntentStatus, error) {
-	return c.await(ctx, id, "confirmed", "?wait=confirmed", func(s *IntentStatus) (bool, error) {
-		if seen != nil {
-			seen(s)
-		}
-
+	return c.await(ctx, id, "confirmed", "?wait=confirmed", seen, func(s *IntentStatus) (bool, error) {
 		switch {
 		case s.State == Accepted || s.State == Settled:
 			_, err := c.VerifyReceipt(ctx, f, s)
 			return true, err
 		case s.State == Dropped || len(s.Confirmed) == 0:
-			return s.State == Dropped, nil
+			return false, nil
 		}
 		_, err := c.VerifyConfirmed(ctx, f, s, time.Now())
 		if errors.Is(err, ErrLapsed) {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/wish"
 )
 
 // A ConflictError is an [ErrReferenceConflict] that names what the reference stands for.
@@ -21,6 +22,8 @@ type ConflictError struct {
 	record *record
 	// otherKey reports whether the wishes differ only in their signing keys.
 	otherKey bool
+	// isLost reports whether a receipt shows that another intent has used the nonce of Earlier.
+	isLost bool
 }
 
 // Unwrap returns ErrReferenceConflict.
@@ -44,7 +47,11 @@ func (e *ConflictError) Error() string {
 	case "":
 		return fmt.Sprintf("%v: %s, which may be settled; %s", ErrReferenceConflict, what, advice)
 	case Dropped:
-		return fmt.Sprintf("%v: %s, which was dropped and paid nothing; use another reference", ErrReferenceConflict, what)
+		if e.isLost {
+			return fmt.Sprintf("%v: %s, which was dropped and paid nothing; use another reference", ErrReferenceConflict, what)
+		}
+		return fmt.Sprintf("%v: %s, which a node reports as dropped; pay in addition only if you trust that node",
+			ErrReferenceConflict, what)
 	}
 	return fmt.Sprintf("%v: %s, which is %s; %s", ErrReferenceConflict, what, e.State, advice)
 }
@@ -66,7 +73,7 @@ func (r *record) conflict(n *intent.Network, draft *intent.Intent) error {
 	}
 
 	e := &ConflictError{Earlier: r.last(), net: n, record: r, otherKey: r.differsInKey(*draft)}
-	if r.settled {
+	if r.stage == wish.Paid {
 		e.State = Settled
 	}
 	return e
@@ -80,38 +87,40 @@ func (c *call) explainConflicts(ctx context.Context) {
 			continue
 		}
 		if e.net == nil {
-			e.net = c.networkOf(ctx, e.Earlier)
+			e.net = c.node.networkOf(ctx, e.Earlier)
 		}
 		if e.net != nil && e.State == "" {
 			c.askState(ctx, e)
 		}
 		j.Err = fmt.Errorf("%q: %w", j.Reference, e)
-		if e.passesOn() {
-			j.Err = c.Forget(j.Reference)
+		if e.otherKey {
+			j.passOn(e)
 		}
 	}
-}
-
-// networkOf returns the node's network if an intent was signed for it, and otherwise nil.
-func (c *call) networkOf(ctx context.Context, s *intent.Signed) *intent.Network {
-	n, err := get[intent.Network](ctx, c.node, "/api/network")
-	if err != nil || s.Verify(n) != nil {
-		return nil
-	}
-	return n
 }
 
 // askState sets a conflict's state to that of the attempt which has come furthest.
 func (c *call) askState(ctx context.Context, e *ConflictError) {
+	check := func(*IntentStatus) (bool, error) { return false, nil }
+	f := c.node.fileOf(ctx, e.Earlier.Network)
+	if f != nil {
+		check = c.node.provenState(ctx, f, Settled)
+	}
+
 	order := []State{Dropped, "", Pending, Accepted, Settled}
 	for k, s := range e.record.attempts {
 		var state State
-		id, _ := s.ID(e.net) // it was signed for this network
-		if status, err := c.node.Intent(ctx, id); err == nil && slices.Contains(order, status.State) {
-			state = status.State
+		id := idOf(e.net, &s.Intent)
+		told := c.node.secondSight(ctx, id, check, c.node.sight(ctx, id, "", check))
+		if told.err == nil && slices.Contains(order, told.status.State) {
+			state = told.status.State
 		}
 		if k == 0 || slices.Index(order, state) >= slices.Index(order, e.State) {
 			e.Earlier, e.State = s, state
 		}
+	}
+
+	if f != nil && e.State == Dropped {
+		e.isLost = e.record.isLost(ctx, c.node.newProver(f))
 	}
 }

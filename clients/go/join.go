@@ -145,8 +145,8 @@ func isUnreadable(err error) bool {
 	return ok && (p.StatusCode == http.StatusBadRequest || p.StatusCode == http.StatusRequestEntityTooLarge)
 }
 
-// submitList submits a list in a request of its own.
-func (c *Client) submitList(ctx context.Context, list []*intent.Signed, wishes []string) submitted {
+// post submits a list in a request of its own.
+func (c *Client) post(ctx context.Context, list []*intent.Signed, wishes []string) submitted {
 	kind := "application/cbor"
 	if cmp.Or(wishes...) != "" {
 		kind += "; wishes=" + strings.Join(wishes, ".")

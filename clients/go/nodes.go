@@ -66,27 +66,29 @@ func (c *Client) exchange(req *http.Request) (a answer, lost bool, err error) {
 // errUnavailable makes try go on to the next node.
 var errUnavailable = errors.New("the node is unavailable")
 
-// firstAnswer sends a request to one node after the other. A 503 to a request for nonces or about intents is the
-// answer only if no node has a better one. Other requests, such as that for its health, can be meant for that node.
+// firstAnswer sends a request to one node after the other. A 503 or 429 to a request for nonces or about intents is
+// the answer only if no node has a better one. Other requests, such as that for its health, can be meant for that node.
 func (c *Client) firstAnswer(req *http.Request) (a answer, lost bool, err error) {
 	anyNode := strings.HasSuffix(req.URL.Path, "/api/user/nonce") || strings.Contains(req.URL.Path, "/api/intents")
 
 	var unavailable *answer
+	saw503 := false
 	a, err = try(c, req, func(req *http.Request) (answer, error) {
 		a, err := c.roundTrip(req)
 		lost = lost || err != nil && !isDialError(err)
-		if anyNode && a.status == http.StatusServiceUnavailable {
+		if anyNode && (a.status == http.StatusServiceUnavailable || a.status == http.StatusTooManyRequests) {
 			unavailable = &a
+			saw503 = saw503 || a.status == http.StatusServiceUnavailable
 			return a, errUnavailable
 		}
 		return a, err
 	})
 	if err != nil && unavailable != nil {
-		return *unavailable, lost, nil
+		return *unavailable, lost || (saw503 && unavailable.status == http.StatusTooManyRequests), nil
 	}
 
 	// A 503 can come from a proxy whose node has taken the intent, so the next node's refusal is not final.
-	return a, lost || unavailable != nil, err
+	return a, lost || saw503, err
 }
 
 // retryAfter returns how long an answer of 429 asks to wait, and 0 for any other answer.
@@ -136,7 +138,9 @@ func try[T any](c *Client, req *http.Request, ask func(*http.Request) (T, error)
 
 		got, err := ask(to)
 		if err == nil {
-			c.current.Store(int32(n)) //nolint:gosec // an index of a short list
+			if n != first { // A concurrent call may have turned away from the first.
+				c.prefer(n)
+			}
 			return got, nil
 		}
 		errs = append(errs, err)

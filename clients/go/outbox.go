@@ -11,13 +11,14 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/internal/filelock"
-	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/internal/wish"
 )
 
 var (
@@ -35,7 +36,8 @@ var (
 // An Outbox makes one payment of one wish, whatever is lost on the way. It gives each intent a nonce
 // of its own, and writes it to disk before any node sees it. A retry sends the same bytes. If those
 // have expired and the node does not know them, the wish is signed anew under the same nonce, so the
-// network takes at most one of the two.
+// network takes at most one of the two. Whatever a node says, a wish keeps its nonce until a receipt
+// shows who used it (docs/spec/wishes.md).
 //
 // Use one outbox per signing key: two that sign equal payments in the same second make one intent,
 // and a node that gets both refuses the second.
@@ -58,6 +60,8 @@ type outboxState struct {
 
 	// owners has, by nonceKey, the view of the Owner that has last submitted with a key.
 	owners sync.Map
+	// noneOpen reports whether open is known to be empty. A successful wait then takes no lock.
+	noneOpen atomic.Bool
 
 	// mu guards the fields below, and is held while a wish is drafted or signed.
 	mu sync.Mutex
@@ -67,6 +71,10 @@ type outboxState struct {
 	open map[string]*record
 	// held has the nonces of the intents that may still settle. It is nil until the files are read.
 	held map[nonceKey]hold
+	// network is that of the records. It is nil until a call or a wait has learned it.
+	network *intent.Network
+	// refunds has the names of the records of refunds, by the prefix that the memos of a payment's refunds share.
+	refunds map[string][]string
 	// offers has the offers by the names of their files. It is nil until they are read.
 	offers map[string]offer
 	// swept is the time at which ended holds were last removed.
@@ -76,8 +84,8 @@ type outboxState struct {
 // A Wish is one intent that the caller wants, apart from its nonce and times.
 type Wish struct {
 	// Reference names the wish, such as by the number of an invoice. All calls with it are one payment.
-	// Without one, each call is a payment, unless it repeats a wish that ended in [ErrUncertain] or [ErrStalled]
-	// before [RetryUntil]. A retry that is also uncertain begins that time anew.
+	// Without one, each call is a payment, unless it repeats a wish that was refused or dropped, or ended in
+	// [ErrUncertain] or [ErrStalled], before [RetryUntil]. A retry that also fails begins that time anew.
 	// A reference that is empty or only white space is none.
 	Reference string
 	// Wallet pays, and Signer is the key that signs: the wallet's own or a session key.
@@ -89,6 +97,9 @@ type Wish struct {
 	Sign func(*intent.Intent) (*intent.Signed, error)
 	// Renew signs a wish anew, under the same nonce, also if it has expired while it waited at a node.
 	Renew bool
+	// Corrects signs the wish under the nonce of its reference although that has other content, unless a receipt shows
+	// that the nonce is used. If the other content is taken instead, the error is a [*ConflictError].
+	Corrects bool
 	// Contested means that another outbox may sign the same wish at the same moment. The wish then does not skip the
 	// nonces of this outbox's expired or dropped intents, so that both compete for one nonce.
 	Contested bool
@@ -99,7 +110,8 @@ type Wish struct {
 	JudgedRival string
 }
 
-// Sent is what became of a wish. It is paid only once its state is [Settled].
+// Sent is what became of a wish. It is paid only once its state is [Settled], which rests on a receipt. A refusal or a
+// drop is a node's word unless Lost is set: submit the same wish again, and no other in its place.
 type Sent struct {
 	// Result is the node's answer, if there was one: a state, or the code of a refusal.
 	Result
@@ -110,6 +122,9 @@ type Sent struct {
 	// Renewed reports whether several intents were signed for the wish. If Signed is dropped, another
 	// may have settled in its place: submit the wish again.
 	Renewed bool
+	// Lost reports whether a receipt shows that another intent has used the nonce. The wish has then paid nothing, and
+	// its reference can be forgotten.
+	Lost bool
 	// Err is the reason why there is no answer to rely on, such as [ErrUncertain].
 	Err error
 }
@@ -199,16 +214,20 @@ func (o *Outbox) SubmitAll(ctx context.Context, n *intent.Network, wishes []Wish
 		}
 		jobs = append(jobs, &job{Wish: w})
 	}
+	return o.submitJobs(ctx, n, jobs...)
+}
+
+func (o *Outbox) submitJobs(ctx context.Context, n *intent.Network, jobs ...*job) []Sent {
+	o.node.rememberFile(n)
 	o.runJobs(ctx, n, jobs)
 
 	for key, own := range byKey(jobs) {
 		o.viewForUpkeep(key, own).upkeepAfter(ctx, n, key, own)
 	}
 
-	out := make([]Sent, len(wishes))
+	out := make([]Sent, len(jobs))
 	for k, j := range jobs {
 		out[k] = j.Sent
-		out[k].Resumed = j.Resumed && (!j.lapsed || !j.renewed)
 		out[k].Result.Resumed = out[k].Resumed
 	}
 	return out
@@ -224,11 +243,11 @@ func (o *Outbox) Lookup(reference string, draft *intent.Intent) (signed *intent.
 	if draft != nil {
 		err = r.conflict(nil, draft)
 	}
-	return r.last(), r.settled, err
+	return r.last(), r.stage == wish.Paid, err
 }
 
 // Resume submits everything that the outbox keeps again, in the order of nonces, and returns the results. Call it at the start of a process.
-// It leaves out what was refused because its session had run out or ended.
+// It leaves out what was refused because its session had run out or ended, and a refused wish without a reference.
 // It signs nothing, and a refusal among its results is not final: submit that wish again.
 func (o *Outbox) Resume(ctx context.Context) ([]Result, error) {
 	o.mu.Lock()
@@ -238,7 +257,10 @@ func (o *Outbox) Resume(ctx context.Context) ([]Result, error) {
 		return nil, err
 	}
 
-	records = slices.DeleteFunc(records, func(r *record) bool { return r.suffix == sentSuffix || r.foreign || r.refused })
+	records = slices.DeleteFunc(records, func(r *record) bool {
+		_, actions := wish.Step(r.state(), wish.Restart{})
+		return !slices.Contains(actions, wish.Send)
+	})
 	slices.SortStableFunc(records, func(a, b *record) int { return cmp.Compare(a.last().Nonce, b.last().Nonce) })
 	var out []Result
 	for k, answer := range o.send(ctx, records) {
@@ -257,40 +279,32 @@ func (o *Outbox) Resume(ctx context.Context) ([]Result, error) {
 func (o *Outbox) Reopen(s *intent.Signed) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+
+	if err := o.load(); err != nil {
+		return err
+	}
 	records, err := o.readAll()
 	if err != nil {
 		return err
 	}
 
-	r := &record{name: rand.Text(), attempts: []*intent.Signed{s}} // a sent record goes when its nonce is free
+	r := &record{name: rand.Text(), attempts: []*intent.Signed{s}, written: time.Now()} // if the sent one has gone
 	for _, kept := range records {
-		if slices.ContainsFunc(kept.attempts, func(a *intent.Signed) bool { return a.Sig == s.Sig }) {
+		if kept.has(s) {
 			r = kept
 		}
 	}
 
-	o.held = nil // the next call reads the files again
-	return o.reopenRecord(r)
-}
+	if r.suffix == keptSuffix {
+		return nil
+	}
 
-// reopenRecord stores a record without a reference as open. The caller holds o.mu.
-func (o *Outbox) reopenRecord(r *record) error {
-	if r.suffix != keptSuffix {
-		o.prolong(r, 0)
-	}
-	switch path := filepath.Join(o.dir, r.name); r.suffix {
-	case "":
-		r.suffix = openSuffix
-		return o.write(r)
-	case sentSuffix:
-		r.suffix = openSuffix
-		return errors.Join(platform.Rename(path+sentSuffix, path+openSuffix), atomicfile.SyncDir(o.dir))
-	}
-	return nil
+	o.hold(r, true)
+	return errors.Join(o.note(r, wish.Silence), atomicfile.SyncDir(o.dir))
 }
 
 // Forget removes what was signed for a reference. The next Submit with it signs a new intent, so
-// forget only what is settled or dropped: a height that is under way may hold an expired one.
+// forget only what is settled or [Sent.Lost]. That it is refused or dropped is only a node's word.
 // An intent that is refused as [intent.Pruned] may be settled: ask an archive first.
 func (o *Outbox) Forget(reference string) error {
 	o.mu.Lock()

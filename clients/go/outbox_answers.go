@@ -5,22 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
 	"strings"
 
 	"github.com/phantom-paradox/paradox/intent"
-)
-
-// A fate is what an answer shows of a record.
-type fate int
-
-const (
-	// mayArrive means that no node is known to have the record, and that one may.
-	mayArrive fate = iota
-	// known means that a node has told its state.
-	known
-	// failed means that nothing of it has left, or that it is refused for good.
-	failed
+	"github.com/phantom-paradox/paradox/internal/rivals"
+	"github.com/phantom-paradox/paradox/internal/wish"
 )
 
 func uncertain(cause error) error { return fmt.Errorf("%w; %w", cause, ErrUncertain) }
@@ -28,8 +17,8 @@ func uncertain(cause error) error { return fmt.Errorf("%w; %w", cause, ErrUncert
 // foreignResult is the refusal of a wish whose intent another outbox has submitted for another wish.
 func foreignResult(id *intent.ID) Result {
 	return Result{ID: id, Code: intent.Equivocation, Foreign: true,
-		Detail: "another process with this key has signed the same intent for another payment, so this one is not made",
-		Remedy: "Pay again, under another reference if it has one, and give each process a session key of its own."}
+		Detail: "a node says that another process with this key has signed the same intent, which can settle only once",
+		Remedy: "Pay in addition only if you made an equal payment elsewhere, and give each process its own session key."}
 }
 
 // notFinal adds to a refusal that it does not end an intent which was sent before.
@@ -42,79 +31,76 @@ func notFinal(r Result) Result {
 
 // best returns the result that stands for a record, of the results of its attempts, and that attempt.
 func (r *record) best(results []Result) (Result, *intent.Signed) {
-	rank := func(r Result) int {
-		if r.Code == intent.Pruned {
-			return 1
-		}
-		return 2 * (1 + slices.Index([]State{Pending, Accepted, Settled}, r.State))
-	}
-
-	best := len(results) - 1
-	for k := best - 1; k >= 0; k-- {
-		if rank(results[k]) > rank(results[best]) {
+	best := 0
+	for k := range results {
+		if rankOf(results[k]) > rankOf(results[best]) {
 			best = k
 		}
 	}
-	return results[best], r.attempts[best]
+	return results[best], r.newestFirst()[best]
 }
 
-// judge sets a job's result by the answer to its record.
-func (c *call) judge(ctx context.Context, j *job, answer submitted) fate {
-	first := !j.Resumed && !answer.doubt
-	j.Renewed = len(j.record.attempts) > 1
-	if answer.err != nil {
-		if j.Err = answer.err; first && isUndelivered(answer.err) {
-			return failed
-		}
-		j.Err = uncertain(answer.err)
-		return mayArrive
+// hear applies the answer to a job's record.
+func (c *call) hear(ctx context.Context, j *job, answer submitted) {
+	if answer.err == nil && c.net == nil {
+		answer.err = fmt.Errorf("%w: it does not show the network of the intent", ErrNoNode)
+	}
+	if answer.err == nil {
+		j.Result, j.Signed = j.record.best(answer.results)
+		j.ID = new(idOf(c.net, &j.Signed.Intent)) // callers wait for this id, so the node must not choose it
 	}
 
-	j.Result, j.Signed = j.record.best(answer.results)
-	if c.net != nil && j.ID != nil { // callers wait for this id, so the node must not choose it
-		if id, err := j.Signed.ID(c.net); err == nil {
-			j.ID = &id
-		}
+	j.failure = answer.err
+	j.isDoubtful = answer.doubt
+	if answer.doubt {
+		j.apply(wish.Silence)
 	}
 
-	// Without a reference, the note only keeps Resume from sending the intent under the key's next session.
-	always := first || (j.record.refused && !answer.doubt)
-	j.record.refused = isSessionOver(j.Code) && (always || j.record.suffix == openSuffix)
-	if j.record.refused && j.Signed.Signer != nil {
-		c.markRefused(j.record)
+	// The network forgets the nonces of a session key, so there a second signature could settle too.
+	if j.Code == intent.Expired && j.state.Renews.Expired && j.Signed.Signer != nil {
+		j.failure = c.hiddenByPruning(ctx, *j.ID)
 	}
 
-	refusal := fmt.Errorf("the node refuses it as %s: %s", j.Code, j.Detail)
+	j.apply(hintOf(j.Result, j.failure))
+	if j.Foreign && j.state.Stage == wish.Taken { // The mark does not count, and the state still needs its receipt.
+		j.Foreign = false
+		j.apply(hintOf(j.Result, nil))
+	}
+	if j.Code != "" {
+		j.State = ""
+	}
+}
+
+// hintOf returns what a result says, or the error in its place.
+func hintOf(r Result, err error) wish.Hint {
 	switch {
-	case j.Foreign && first:
-		j.Result = foreignResult(j.ID)
-		j.Err = c.markForeign(j.record)
-		return failed
-	case j.Code == "":
-		return known
-	case j.Code == intent.Pruned:
-		j.Err = uncertain(refusal)
-	case first:
-		return failed
-
-	case j.Code == intent.NonceUsed:
-		if j.Err = c.hiddenByPruning(ctx, j.ID); j.Err == nil {
-			return failed // another intent has the nonce, and the node knows none of the attempts as settled
-		}
-	case j.Code == intent.Expired && j.Resumed && !j.renew:
-		if j.renew = true; j.Signed.Signer != nil { // the network forgets the nonces of a session key
-			j.Err = c.hiddenByPruning(ctx, j.ID)
-		}
-
-	case j.Code == intent.Expired, answer.doubt:
-		j.Err = uncertain(refusal)
-	default:
-		j.Result = notFinal(j.Result)
+	case errors.Is(err, ErrUncertain), err != nil && !isUndelivered(err), r.Code == intent.Pruned:
+		return wish.Silence
+	case isDialError(err):
+		return wish.Unsent
+	case isSessionOver(r.Code):
+		return wish.SaysSessionOver
+	case r.Code == intent.Expired:
+		return wish.SaysExpired
+	case r.Code == intent.NonceUsed:
+		return wish.SaysNonceUsed
+	case r.Code == intent.Equivocation && r.Field != rivals.Field:
+		return wish.SaysEquivocation
+	case r.Code != "" || err != nil:
+		return wish.SaysRefused
+	case r.State == Dropped:
+		return wish.SaysDropped
+	case r.Foreign:
+		return wish.SaysForeign
+	case r.State == Accepted || r.State == Settled:
+		return wish.SaysSettled
+	case r.State == Pending:
+		return wish.SaysHeld
 	}
-	return mayArrive
+	return wish.Silence
 }
 
-// isUndelivered reports whether an error without a lost answer shows that no node took the intents. A
+// isUndelivered reports whether an error without a lost answer says that no node took the intents. A
 // status of 500 and above does not: it may be that of a proxy which gave up on the node.
 func isUndelivered(err error) bool {
 	if p, ok := errors.AsType[*Problem](err); ok {
@@ -126,12 +112,8 @@ func isUndelivered(err error) bool {
 // hiddenByPruning returns ErrUncertain if a refused intent may have settled in a height that the node
 // lacks. A node that lists its missing heights would have refused it as [intent.Pruned]; an older one
 // only names its first height.
-func (o *Outbox) hiddenByPruning(ctx context.Context, id *intent.ID) error {
-	if id == nil {
-		return uncertain(ErrNoNode)
-	}
-
-	s, err := o.node.Intent(ctx, *id)
+func (o *Outbox) hiddenByPruning(ctx context.Context, id intent.ID) error {
+	s, err := o.node.Intent(ctx, id)
 	p, _ := errors.AsType[*Problem](err)
 	switch {
 	case err == nil:
@@ -142,36 +124,63 @@ func (o *Outbox) hiddenByPruning(ctx context.Context, id *intent.ID) error {
 	return nil
 }
 
-// keep updates the files and holds of a job's record by its fate.
-func (c *call) keep(j *job, f fate) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	r := j.record
-	if f != known || j.State == Dropped {
-		c.weaken(r)
-	}
-
-	var err error
-	switch {
-	case r.suffix == keptSuffix:
-		if j.State == Settled && c.net != nil {
-			_ = c.markSettled(r, j.Signed) // without the mark, a node is asked again
+// report sets the outcome of a job by its last action.
+func (c *call) report(j *job) {
+	switch j.actions[len(j.actions)-1] {
+	case wish.ReportPaid:
+		j.Result = Result{ID: new(idOf(c.net, &j.Signed.Intent)), State: Settled, Confirmed: j.Confirmed, Voided: j.Voided}
+	case wish.ReportUnpaid, wish.ReportPending: // The result is as the search for a proof has left it.
+	case wish.ReportForeign:
+		j.Result = foreignResult(j.ID)
+	case wish.ReportUncertain:
+		if !j.isExplained {
+			j.Err = j.doubt()
 		}
-	case f == mayArrive, j.lapsed && j.hasOutlived():
-		c.open[r.name] = r
-		if !j.lapsed || j.renewed {
-			c.prolong(r, j.retriedAt)
-		}
-
-	case f == known, j.Code == intent.NonceUsed, j.Code == intent.Equivocation:
-		err = c.closeRecord(r)
 	default:
-		// The next wish gets the nonce, so the network can take at most one of the two.
-		err = c.remove(r.name)
-		delete(c.held, keyOf(r))
+		j.passOnWord()
 	}
 
-	if err != nil { // the record is still open, so an equal wish will continue it
-		c.open[r.name], j.Err = r, uncertain(fmt.Errorf("writing to the outbox: %w", err))
+	mayDiffer := j.Corrects || !sameWish(j.Signed.Intent, j.record.last().Intent)
+	if mayDiffer && j.Err == nil && isLive(j.Result) {
+		j.Err = c.checkCorrected(j)
 	}
+}
+
+// passOnWord reports a node's word. A refusal is uncertain if the answer of another node was lost.
+func (j *job) passOnWord() {
+	hasLeftBefore := j.Resumed && !j.isFresh
+
+	switch {
+	case j.failure == nil && j.Code == "":
+	case j.isDoubtful || (j.failure != nil && hasLeftBefore):
+		j.Err = j.doubt()
+	case hasLeftBefore:
+		j.Result = notFinal(j.Result)
+	default:
+		j.Err = j.failure
+	}
+}
+
+// doubt returns the error of a job whose intent may have arrived, whatever the last answer says.
+func (j *job) doubt() error {
+	switch {
+	case errors.Is(j.failure, ErrUncertain):
+		return j.failure
+	case j.failure != nil:
+		return uncertain(j.failure)
+	case j.Code == "":
+		return uncertain(ErrNoNode)
+	case j.Code == intent.NonceUsed:
+		return uncertain(fmt.Errorf("the node refuses it as %s, but shows no receipt of another intent", j.Code))
+	}
+	return uncertain(fmt.Errorf("the node refuses it as %s: %s", j.Code, j.Detail))
+}
+
+// checkCorrected returns a conflict if the intent that stands for a corrected wish has the earlier content.
+func (c *call) checkCorrected(j *job) error {
+	draft, err := j.Draft(j.Signed.Nonce)
+	if err != nil || sameWish(j.Signed.Intent, *draft) {
+		return err
+	}
+	return fmt.Errorf("%q: %w", j.Reference, &ConflictError{Earlier: j.Signed, State: j.State, net: c.net})
 }

@@ -12,10 +12,14 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/internal/platform"
+	"github.com/phantom-paradox/paradox/internal/wish"
 )
 
 // lateShare is the last part of a lifetime, a tenth, in which a caller may have no time left to repeat a call.
 const lateShare = 10
+
+// fewAttempts bounds the signatures that quick retries of a session key's refused payment make.
+const fewAttempts = 8
 
 // RetryUntil returns the time up to which an equal wish without a reference continues an intent, after a
 // call that has ended without a result at now. That is its expiry, or one more lifetime if the call has
@@ -34,26 +38,69 @@ func (r *record) hasLapsed(draft *intent.Intent) bool {
 	return draft.Created >= max(r.last().Expires, r.retryUntil)
 }
 
-// repeated returns the open record that a draft without a reference repeats, or nil. It prefers one that
-// has not lapsed, and closes the lapsed ones that cannot be signed anew. The caller holds o.mu.
-func (c *call) repeated(draft *intent.Intent, w *Nonce) (*record, error) {
-	var lapsed *record
+// repeatOf returns the event of a draft without a reference that equals an open record.
+func (r *record) repeatOf(draft *intent.Intent, w *Nonce) wish.Repeat {
+	last := r.last()
+	isUnused := isFree(w, last.Nonce)
+
+	// The network forgets the nonces of a session key, so there a free nonce does not show that nothing was paid.
+	isLate := r.hasLapsed(draft) && (!isUnused || last.Signer != nil)
+	// A second revoke does no harm, and nothing may hold one up.
+	isBlockedRevoke := last.Kind == intent.Revoke && r.stage == wish.Refused && !isUnused
+
+	return wish.Repeat{
+		Late: isLate || isBlockedRevoke, Stale: isUnused && r.isStale(draft),
+		Renews: wish.Renewals{Expired: true, Dropped: r.hasLapsed(draft)},
+	}
+}
+
+// isStale reports whether a draft would serve its caller better than a record's last signature. The time of a wallet's
+// own payment matters only for its expiry. That of other intents also orders them among sessions, revokes and sales.
+func (r *record) isStale(draft *intent.Intent) bool {
+	last := r.last()
+	age := draft.Created - last.Created
+	lifetime := last.Expires - last.Created
+
+	if draft.Expires-draft.Created != lifetime || age < 0 || age > lifetime/lateShare {
+		return true
+	}
+
+	return age > 0 && (last.Kind != intent.Pay || (last.Signer != nil && len(r.attempts) < fewAttempts))
+}
+
+// continueOpen gives a job the open record that its draft repeats, if there is one. It prefers one that has not
+// lapsed, and closes those for which the call is late. The caller holds o.mu.
+func (c *call) continueOpen(j *job, draft *intent.Intent) error {
+	var found *record
 
 	for name, r := range c.open {
-		switch last := r.last(); {
-		case c.busy[name] != nil || !sameWish(last.Intent, *draft):
-		case !r.hasLapsed(draft):
-			return r, nil
-		case last.Signer == nil && last.Nonce >= w.Next && !isTaken(w, last.Nonce):
-			lapsed = r // its nonce is free, so it has paid nothing
-		default:
+		if c.busy[name] != nil || !sameWish(r.last().Intent, *draft) {
+			continue
+		}
+
+		if _, actions := wish.Step(r.state(), r.repeatOf(draft, j.window)); slices.Contains(actions, wish.SignNew) {
 			if err := c.closeRecord(r); err != nil {
-				return nil, fmt.Errorf("writing to the outbox: %w", err)
+				return fmt.Errorf("writing to the outbox: %w", err)
 			}
+		} else if found == nil || found.hasLapsed(draft) {
+			found = r
 		}
 	}
 
-	return lapsed, nil
+	if found == nil {
+		return nil
+	}
+
+	j.isFresh = found.stage == wish.Refused
+	j.lapsed = found.hasLapsed(draft)
+
+	if !j.lapsed {
+		j.retriedAt = draft.Created
+	}
+
+	c.adopt(j, found, found.repeatOf(draft, j.window))
+
+	return nil
 }
 
 // prolong keeps an open record after a call that has had no answer: as [RetryUntil] says, and for another
@@ -92,16 +139,21 @@ func (o *Outbox) closeRecord(r *record) error {
 	}
 
 	r.suffix = sentSuffix
+	r.stage = wish.Taken
 	delete(o.open, r.name)
+	o.noneOpen.Store(len(o.open) == 0)
 
 	_ = os.Remove(path + retrySuffix) // it is also removed with the record
+	_ = o.setNote(r, "")
 
 	return nil
 }
 
-// Conclude ends the wishes without a reference that an equal wish would continue, if the caller has
-// learned their end elsewhere, such as from [Client.Await]. state returns what is known of an intent,
-// and must not call the outbox. A wish has ended if one of its intents is [Settled], or all are [Dropped].
+// Conclude tells the wishes without a reference that an equal wish would continue what the caller has learned of
+// them elsewhere, such as from [Client.Await]. state returns what is known of an intent, and must not call the outbox.
+//
+// If one of a wish's intents is [Settled], or all are [Dropped], the next equal wish is a payment of its own. A drop
+// is only a node's word, so that payment takes the same nonce unless a receipt shows that another intent has used it.
 func (o *Outbox) Conclude(state func(*intent.Signed) State) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -116,9 +168,12 @@ func (o *Outbox) Conclude(state func(*intent.Signed) State) error {
 	var errs []error
 
 	for name, r := range o.open {
-		ended := slices.ContainsFunc(r.attempts, settled) || !slices.ContainsFunc(r.attempts, live)
-		if ended && o.busy[name] == nil {
-			errs = append(errs, o.closeRecord(r))
+		switch {
+		case o.busy[name] != nil:
+		case slices.ContainsFunc(r.attempts, settled):
+			errs = append(errs, o.note(r, wish.SaysSettled))
+		case !slices.ContainsFunc(r.attempts, live):
+			errs = append(errs, o.note(r, wish.SaysDropped))
 		}
 	}
 

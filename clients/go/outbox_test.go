@@ -7,19 +7,25 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"path"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"testing"
 	"time"
 
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/receipttest"
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/network"
 )
 
 // A payer has an outbox and a node of its own. The node keeps the intents of one key, and refuses in
 // the order of docs/spec/intent.md.
 type payer struct {
 	t    *testing.T
+	file *network.File
 	net  *intent.Network
 	key  ed25519.PrivateKey
 	dir  string
@@ -27,7 +33,9 @@ type payer struct {
 	now  time.Time
 	lose bool // the next list gets 502, and is put into lost
 
-	lost   []*intent.Signed
+	lost []*intent.Signed
+	// known has every intent that has had a state.
+	known  map[intent.ID]*intent.Signed
 	states map[intent.ID]State
 	nonces map[uint64]State
 	refuse intent.Code
@@ -37,9 +45,14 @@ type payer struct {
 
 func newPayer(t *testing.T) *payer {
 	p := &payer{
-		t: t, net: vectorNetwork(t).Intents(), key: ed25519.NewKeyFromSeed(make([]byte, 32)), now: time.Now(),
+		t: t, file: vectorNetwork(t), key: ed25519.NewKeyFromSeed(make([]byte, 32)), now: time.Now(),
 		dir: filepath.Join(t.TempDir(), "[outbox]"), states: map[intent.ID]State{}, nonces: map[uint64]State{},
 	}
+	p.known = map[intent.ID]*intent.Signed{}
+	p.file.Members = p.file.Members[:1]
+	p.file.Members[0].Key = intent.Key(p.key[32:]) // so that the node can make receipts
+	p.net = p.file.Intents()
+
 	p.restart()
 	t.Cleanup(func() { p.box.Close() })
 	return p
@@ -79,10 +92,43 @@ func (p *payer) serve(w http.ResponseWriter, r *http.Request) {
 			results = append(results, p.admit(s))
 		}
 		json.NewEncoder(w).Encode(map[string]any{"results": results})
+	case "/network.json":
+		w.Write(p.file.JSON())
 	default:
-		w.WriteHeader(http.StatusNotFound)
-		json.NewEncoder(w).Encode(p.absent)
+		id, _ := intent.ParseID(path.Base(r.URL.Path))
+		switch {
+		case path.Base(r.URL.Path) == "history":
+			json.NewEncoder(w).Encode(p.history())
+		case p.states[id] != "":
+			json.NewEncoder(w).Encode(p.status(id))
+		default:
+			w.WriteHeader(http.StatusNotFound)
+			json.NewEncoder(w).Encode(p.absent)
+		}
 	}
+}
+
+// history lists the intents without their nonces, as a node of 0.7.0 does.
+func (p *payer) history() (page History) {
+	for id, state := range p.states {
+		if state != Dropped {
+			page.History = append(page.History, Happening{ID: &id, State: state})
+		}
+	}
+	slices.SortFunc(page.History, func(a, b Happening) int { return slices.Compare(a.ID[:], b.ID[:]) })
+	return page
+}
+
+func (p *payer) status(id intent.ID) *IntentStatus {
+	s := &IntentStatus{ID: id, State: p.states[id]}
+	s.Intent, _ = p.known[id].JSON(p.net)
+
+	if s.State == Accepted || s.State == Settled {
+		h := ledger.Header{Network: p.net.Hash, Time: p.known[id].Created, Batch: ledger.BlockCID(nil)}
+		h.Height = 1
+		s.Accepted = &Acceptance{Height: 1, Proof: receipttest.Receipt(p.key, h, id)}
+	}
+	return s
 }
 
 func (p *payer) admit(s *intent.Signed) Result {
@@ -112,6 +158,7 @@ func (p *payer) admit(s *intent.Signed) Result {
 func (p *payer) set(s *intent.Signed, state State) {
 	id, _ := s.ID(p.net)
 	p.states[id], p.nonces[s.Nonce] = state, state
+	p.known[id] = s
 }
 
 func (p *payer) wish(reference, amount string) Wish {
@@ -201,24 +248,23 @@ func TestAnEarlierAttemptThatSettlesIsThePayment(t *testing.T) {
 	}
 }
 
-func TestARefusalOfAResentIntentIsFinalOnlyWithTheWholeHistory(t *testing.T) {
+func TestARefusalOfAResentIntentIsUncertainWithoutAReceipt(t *testing.T) {
 	for name, c := range map[string]struct {
-		refuse    intent.Code
-		absent    Problem
-		uncertain bool
+		refuse intent.Code
+		absent Problem
 	}{
-		"pruned":                       {intent.Pruned, Problem{}, true},
-		"expired whatever is signed":   {intent.Expired, Problem{}, true},
-		"an older node that pruned":    {intent.NonceUsed, Problem{First: 9}, true},
-		"a node that lacks other ones": {intent.NonceUsed, Problem{First: 9, Missing: []Gap{{Last: 8}}}, false},
-		"an archive":                   {intent.NonceUsed, Problem{}, false},
+		"pruned":                       {intent.Pruned, Problem{}},
+		"expired whatever is signed":   {intent.Expired, Problem{}},
+		"an older node that pruned":    {intent.NonceUsed, Problem{First: 9}},
+		"a node that lacks other ones": {intent.NonceUsed, Problem{First: 9, Missing: []Gap{{Last: 8}}}},
+		"an archive":                   {intent.NonceUsed, Problem{}},
 	} {
 		p := newPayer(t)
 		p.payAndLose("order 7")
 
 		p.refuse, p.absent = c.refuse, c.absent
-		if got := p.pay("order 7"); errors.Is(got.Err, ErrUncertain) != c.uncertain || got.Code != c.refuse {
-			t.Errorf("%s: got %+v, want code %s, uncertain: %t", name, got, c.refuse, c.uncertain)
+		if got := p.pay("order 7"); !errors.Is(got.Err, ErrUncertain) || got.Code != c.refuse {
+			t.Errorf("%s: got %+v, want code %s and %v", name, got, c.refuse, ErrUncertain)
 		}
 	}
 }

@@ -1,97 +1,75 @@
 package client
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
+	"maps"
 	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/internal/wish"
 )
 
-// A caller repeats a payment whose wait has failed, but a stalled one can still settle. So a client tells its open
-// outboxes how each wait for a session key's payment has ended.
+// A caller repeats a payment whose wait has failed, but that payment can still settle, or may have. So a client tells
+// its open outboxes how each wait has ended.
 
-// noteWait passes the last status of a wait to the open outboxes.
-func (c *Client) noteWait(ctx context.Context, s *IntentStatus, failed bool) (err error) {
-	var i struct {
-		Kind   intent.Kind
-		From   intent.Key
-		Signer *intent.Key
-		Nonce  uint64 `json:",string"`
-		Sig    string
-	}
-
-	isRead := c.outboxes != nil && json.Unmarshal(s.Intent, &i) == nil
-	if !isRead || i.Kind != intent.Pay || i.Signer == nil {
-		return nil
-	}
-
+// noteWait passes the end of a wait to the open outboxes.
+func (c *Client) noteWait(ctx context.Context, id intent.ID, end wish.Hint) (err error) {
 	for _, open := range c.outboxes.Range {
-		if o, ok := open.(*Outbox); ok {
-			key := nonceKey{wallet: i.From, signer: *i.Signer, nonce: i.Nonce}
-			err = errors.Join(err, o.noteWait(ctx, key, i.Sig, s.State, failed))
+		if o, ok := open.(*Outbox); ok && (end != wish.SaysHeld || !o.noneOpen.Load()) {
+			err = errors.Join(err, o.noteWait(ctx, id, end))
 		}
 	}
 
 	return err
 }
 
-// noteWait makes the next equal wish continue a payment whose wait has failed although it may be paid, and ends
-// that once a wait has shown its outcome.
-func (o *Outbox) noteWait(ctx context.Context, key nonceKey, sig string, state State, failed bool) error {
-	var attempts []*intent.Signed
-
-	err := o.withUnnamed(key, sig, func(r *record) error {
-		attempts = slices.Clone(r.attempts)
-		return nil
-	})
-	if err != nil || attempts == nil {
-		return err
-	}
-
-	repeats := failed || (state == Dropped && len(attempts) > 1 && o.mayHavePaid(ctx, attempts))
-
-	return o.withUnnamed(key, sig, func(r *record) error {
-		switch {
-		case state == Dropped && r.suffix == sentSuffix && r.last().Sig.String() != sig: // It has had its retry.
-		case repeats:
-			r.refused = true
-			o.markRefused(r)
-			o.open[r.name] = r
-
-			return o.reopenRecord(r)
-		case r.suffix == openSuffix && r.refused:
-			return errors.Join(o.closeRecord(r), atomicfile.SyncDir(o.dir))
-		}
-
-		return nil
-	})
-}
-
-// withUnnamed calls use, under the lock, with the record of a signature if it has no reference and no call works on it.
-func (o *Outbox) withUnnamed(key nonceKey, sig string, use func(*record) error) error {
+// noteWait makes the next equal wish continue one whose wait has failed, and ends that once a wait has succeeded.
+func (o *Outbox) noteWait(ctx context.Context, id intent.ID, end wish.Hint) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 
-	if err := o.refresh(); err != nil {
+	if err := o.load(); err != nil {
 		return err
 	}
 
-	r := o.held[key].record
-	isSigned := func(a *intent.Signed) bool { return a.Sig.String() == sig }
-
-	if r == nil || o.busy[r.name] != nil || r.suffix == keptSuffix || !slices.ContainsFunc(r.attempts, isSigned) {
-		return nil
+	records := slices.Collect(maps.Values(o.open))
+	if end != wish.SaysHeld {
+		for _, h := range o.held {
+			records = append(records, h.record)
+		}
 	}
 
-	return use(r)
+	switch r := o.findUnnamed(ctx, records, id); {
+	case r == nil:
+	case end == wish.SaysHeld && r.stage == wish.Uncertain: // The call that has failed is still to be repeated.
+	case end == wish.SaysStalled && r.last().Kind != intent.Pay:
+	case r.suffix == sentSuffix && id != *cmp.Or(r.reported, &r.ids[len(r.ids)-1]): // It has had its retry.
+	default:
+		return errors.Join(o.note(r, end), atomicfile.SyncDir(o.dir))
+	}
+
+	return nil
 }
 
-// mayHavePaid reports whether one of a wish's attempts may settle in the place of another that is dropped.
-func (o *Outbox) mayHavePaid(ctx context.Context, attempts []*intent.Signed) bool {
-	results, err := o.node.Submit(ctx, attempts)
+// findUnnamed returns the record of an intent if it has no reference and no call works on it. The caller holds o.mu.
+func (o *Outbox) findUnnamed(ctx context.Context, records []*record, id intent.ID) *record {
+	records = only(records, func(r *record) bool { return r.suffix != keptSuffix && o.busy[r.name] == nil })
+	if len(records) > 0 && o.network == nil {
+		o.network = o.node.networkOf(ctx, records[0].last())
+	}
 
-	return err != nil || slices.ContainsFunc(results, func(r Result) bool { return r.Code == "" && r.State != Dropped })
+	for _, r := range records {
+		for o.network != nil && len(r.ids) < len(r.attempts) {
+			r.ids = append(r.ids, idOf(o.network, &r.attempts[len(r.ids)].Intent))
+		}
+
+		if slices.Contains(r.ids, id) {
+			return r
+		}
+	}
+
+	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"path"
 	"testing"
+	"time"
 
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
@@ -34,11 +35,9 @@ func newStalledPayer(t *testing.T) (*sessionPayer, Sent) {
 func (p *sessionPayer) serve(w http.ResponseWriter, r *http.Request) {
 	for k, s := range p.signed {
 		if id, _ := s.ID(p.net); id.String() == path.Base(r.URL.Path) {
-			text, _ := s.JSON(p.net)
-			status := map[string]any{"id": id, "state": p.states[id], "intent": json.RawMessage(text)}
-
-			if k == 0 && p.states[id] == Pending {
-				status["pending"] = map[string]any{"code": intent.SessionExpired, "stalled": true}
+			status := p.status(id)
+			if k == 0 && status.State == Pending {
+				status.Pending = &Reason{Code: intent.SessionExpired, Stalled: true}
 			}
 
 			json.NewEncoder(w).Encode(status)
@@ -97,6 +96,11 @@ func TestADroppedRetryIsContinuedIfTheStalledPaymentHasSettled(t *testing.T) {
 		p.set(retry.Signed, Dropped)
 		p.set(first.Signed, end)
 		p.await(retry)
+
+		if end == Dropped { // Both have expired.
+			p.now = p.now.Add(time.Hour)
+			clear(p.nonces)
+		}
 
 		if got := p.pay().State; got != want || !retry.Renewed {
 			t.Errorf("the first is %s: got %s after %+v, want %s after a new signature", end, got, retry, want)

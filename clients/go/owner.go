@@ -188,23 +188,14 @@ type shown struct {
 func (s shown) isHeld() bool { return s.State != Pending || len(s.Confirmed) > 0 }
 
 func (o *Owner) show(ctx context.Context, id intent.ID) (shown, error) {
-	s, err := o.Node.Intent(ctx, id)
+	s, err := o.Node.AgreedIntent(ctx, o.File, id)
 	if err != nil {
 		return shown{}, err
 	}
 
-	n := o.File.Intents()
+	signed, err := s.signedIntent(o.File.Intents())
 
-	signed, err := intent.ParseJSON(s.Intent, n)
-	if err != nil {
-		return shown{}, s.unproven(err)
-	}
-
-	if got, err := signed.ID(n); err != nil || got != id || signed.Verify(n) != nil {
-		return shown{}, s.unproven(errors.New("the answer has another intent, or a false signature"))
-	}
-
-	return shown{IntentStatus: s, signed: signed}, nil
+	return shown{IntentStatus: s, signed: signed}, err
 }
 
 // showOwn returns those of some intents that a wallet has signed itself and that are not dropped. If one is

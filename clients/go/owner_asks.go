@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -199,19 +200,77 @@ func (o *Owner) withdrawAsk(ctx context.Context, old, draft *intent.Intent) (sol
 	for range maxCancelRounds {
 		latest, cancel := o.cancelOffer(ctx, old, o.beside(draft, intent.Cancel))
 		if cancel.isTooLate() {
-			return o.isSold(ctx, latest.status)
+			// A unique item sells once, but of two asks for tokens both can sell.
+			if sold, err := o.isSold(ctx, latest.status); sold || err != nil || old.Quantity == 0 {
+				return sold, err
+			}
+
+			return o.proveEnded(ctx, cmp.Or(latest.predecessor, latest.Intent), draft)
 		}
 
 		if err := cancel.failure(); err != nil {
 			return false, err
 		}
 
-		if taken, err := o.awaitCancel(ctx, *cancel.ID, old); taken || err != nil {
+		switch taken, err := o.awaitCancel(ctx, *cancel.ID, old); {
+		case taken && latest.predecessor != nil && old.Quantity != 0:
+			return o.proveEnded(ctx, latest.predecessor, draft)
+		case taken || err != nil:
 			return false, err
 		}
 	}
 
 	return false, errors.New("other intents have kept taking the place of its cancel; try again")
+}
+
+// proveEnded finds the receipt for the nonce of an ask that a node calls dropped. An expired ask has none, so its nonce
+// is cancelled, unless a later intent is waiting to use it.
+func (o *Owner) proveEnded(ctx context.Context, ask, draft *intent.Intent) (sold bool, err error) {
+	for range maxCancelRounds {
+		u := o.Node.newProver(o.File).userOf(ctx, "", ask)
+
+		switch {
+		case u.receipt() != "":
+			return u.isOwn, nil
+		case u != nil && u.signed.Kind != intent.Cancel && u.signed.Created >= ask.Expires:
+			return false, nil
+		case u != nil && (u.isCertified || !u.isOwn):
+			_, err = o.settles(ctx, u.ID)
+		default:
+			var isTaken bool
+			if isTaken, err = o.cancelNonce(ctx, ask, draft); isTaken {
+				return false, nil
+			}
+		}
+
+		if err != nil {
+			return false, err
+		}
+	}
+
+	return false, fmt.Errorf("%w: no receipt shows that the ask has ended; repeat the call", ErrUnproven)
+}
+
+// cancelNonce cancels the nonce of an ask if no other intent has it, and reports whether that cancel has settled.
+func (o *Owner) cancelNonce(ctx context.Context, ask, draft *intent.Intent) (bool, error) {
+	w, err := o.Node.agreedNonce(ctx, ask.From, ask.From)
+	if err != nil || !isFree(w, ask.Nonce) {
+		return false, err
+	}
+
+	cancel := o.beside(draft, intent.Cancel)
+	cancel.Nonce = ask.Nonce
+
+	sent := o.sendAsItIs(ctx, &cancel)
+	if sent.isTooLate() {
+		return false, nil
+	}
+
+	if err := sent.failure(); err != nil {
+		return false, err
+	}
+
+	return o.settles(ctx, *sent.ID)
 }
 
 // maxCancelRounds allows for a move and a sale of an ask while it is being withdrawn.
@@ -231,8 +290,8 @@ func (o *Owner) awaitCancel(ctx context.Context, cancel intent.ID, ask *intent.I
 
 // isSold waits for the end of an ask that can no longer be cancelled.
 func (o *Owner) isSold(ctx context.Context, ask *IntentStatus) (bool, error) {
-	if ask.State == Settled || ask.State == Dropped {
-		return ask.State == Settled, nil
+	if ask.State == Dropped {
+		return false, nil
 	}
 
 	sold, err := o.settles(ctx, ask.ID)

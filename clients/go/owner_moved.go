@@ -74,6 +74,8 @@ type latestAsk struct {
 	status *IntentStatus
 	// movable reports whether another device may be moving the ask.
 	movable bool
+	// predecessor is the last ask that is known to be signed, if this one is not.
+	predecessor *intent.Intent
 }
 
 // cancelOffer cancels the latest ask of an offer. If that has ended, it signs nothing and reports [intent.NonceUsed].
@@ -145,6 +147,7 @@ func (o *Owner) followMoves(ctx context.Context, ask latestAsk) (latestAsk, erro
 	case next.status.State != "":
 		return o.followMoves(ctx, next)
 	case canReturn && isFree(w, next.Nonce):
+		next.predecessor = ask.Intent
 		return next, nil
 	}
 

@@ -6,8 +6,6 @@ import (
 	"crypto/ed25519"
 	"crypto/sha256"
 	"fmt"
-	"net/url"
-	"strconv"
 	"strings"
 	"time"
 
@@ -77,7 +75,7 @@ func (o *Outbox) RefundPart(
 	}
 	defer release()
 
-	if earlier := o.node.earlierRefund(ctx, r); earlier != nil {
+	if earlier := r.among(o.node.findRefunds(ctx, f, p)); earlier != nil {
 		return *earlier
 	}
 
@@ -120,25 +118,14 @@ func (o *Outbox) submitRefund(ctx context.Context, r refund, key ed25519.Private
 	w.Contested = true
 	var earlier *Sent
 	w.Sign = func(i *intent.Intent) (*intent.Signed, error) {
-		if err := o.checkOtherRefunds(ctx, r); err != nil {
-			earlier = &Sent{Err: err}
-			return nil, err
-		}
-
-		if earlier = o.node.earlierRefund(ctx, r); earlier != nil {
+		if earlier = o.checkRefunds(ctx, r, i); earlier != nil {
 			return nil, ErrRefund
 		}
 		return intent.Sign(key, n, *i)
 	}
 
 	o = o.signingWith(r.file, func(i *intent.Intent) (*intent.Signed, error) { return intent.Sign(key, n, *i) })
-	sent := o.SubmitAll(ctx, n, []Wish{w})[0]
-	if sent.Resumed && sent.Err == nil && sent.Code == intent.NonceUsed { // no attempt can settle any more
-		if err := o.forgetNonce(w.Reference, sent.Signed); err != nil {
-			return Sent{Err: err}
-		}
-		sent = o.SubmitAll(ctx, n, []Wish{w})[0]
-	}
+	sent := o.submitJobs(ctx, n, &job{Wish: w, isRefund: true})[0]
 	return *cmp.Or(earlier, &sent)
 }
 
@@ -155,46 +142,9 @@ func (o *Outbox) claimRefunds(ctx context.Context, payment intent.ID) (release f
 	return c.release, nil
 }
 
-// checkOtherRefunds returns an error if the outbox has another refund of the payment that may still arrive,
-// which no history shows. The node then offers its nonce. The caller holds o.mu.
-func (o *Outbox) checkOtherRefunds(ctx context.Context, r refund) error {
-	for key, h := range o.held {
-		other := h.record.last()
-		if other.Memo == r.memo || !isRefundMemo(other.Memo, r.payment.ID) || time.Now().After(h.until) {
-			continue
-		}
-
-		w, err := o.node.Nonce(ctx, key.wallet, key.signer)
-		if err != nil {
-			return fmt.Errorf("looking for another refund of %s: %w", r.payment.ID, err)
-		}
-
-		if w.Next != 0 && key.nonce >= w.Next && !isTaken(w, key.nonce) {
-			return fmt.Errorf("%w yet: its refund of %s may still arrive; repeat that call first, or let it expire",
-				ErrRefund, formatAmount(r.file.Intents(), other.Amount, *r.payment.Intent.Mint))
-		}
-	}
-
-	return nil
-}
-
-// forgetNonce is [Outbox.Forget], unless another call has meanwhile signed the reference under another
-// nonce than that of lost.
-func (o *Outbox) forgetNonce(reference string, lost *intent.Signed) error {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	r, err := o.read(nameOf(reference))
-	if r == nil || r.last().Nonce != lost.Nonce || r.last().SigningKey() != lost.SigningKey() {
-		return err
-	}
-
-	o.weaken(r)
-	return o.remove(r.name)
-}
-
-// earlierRefund returns the answer to a refund that must not be signed, or nil.
-func (c *Client) earlierRefund(ctx context.Context, r refund) *Sent {
-	refunds, err := c.findRefunds(ctx, r.file, r.payment)
+// among returns the answer to a refund that must not be signed beside some others, or nil. err is the reason why
+// there may be more.
+func (r refund) among(refunds []*Sent, err error) *Sent {
 	left := r.payment.Intent.Amount
 
 	for _, earlier := range refunds {
@@ -220,7 +170,7 @@ func (c *Client) earlierRefund(ctx context.Context, r refund) *Sent {
 
 // refundable returns a payment if its receipt holds and it is settled.
 func (c *Client) refundable(ctx context.Context, f *network.File, id intent.ID) (*Payment, error) {
-	status, err := c.Intent(ctx, id)
+	status, err := c.ProvenIntent(ctx, f, id)
 	if err != nil {
 		return nil, fmt.Errorf("asking for the payment %s: %w", id, err)
 	}
@@ -234,59 +184,4 @@ func (c *Client) refundable(ctx context.Context, f *network.File, id intent.ID) 
 	}
 	p.Intent, err = status.payment(f.Intents(), id)
 	return p, err
-}
-
-// findRefunds returns the refunds of a payment that are settled or may settle. With an error, it returns
-// those that it has found so far.
-func (c *Client) findRefunds(ctx context.Context, f *network.File, p *Payment) (found []*Sent, incomplete error) {
-	// A height's time can be a window ahead of the clocks.
-	since := max(1, p.Header.Time-f.Params.MaxWait/1000-int64(clockMargin/time.Second))
-	filter := url.Values{"kind": {string(intent.Pay)}, "direction": {Outward},
-		"with": {p.Intent.From.String()}, "since": {strconv.FormatInt(since, 10)}}
-
-	seen := map[intent.ID]bool{}
-	for after := ""; ; {
-		page, err := c.History(ctx, *p.Intent.To, filter, 100, after)
-		if err != nil {
-			return found, err
-		}
-
-		for _, h := range append(page.History, page.Unsettled...) {
-			if h.ID == nil || seen[*h.ID] || !isRefundMemo(h.Memo, p.ID) {
-				continue
-			}
-
-			seen[*h.ID] = true
-			refund, err := c.refundOf(ctx, f, p, h.ID)
-			if err != nil {
-				return found, err
-			}
-			if refund != nil {
-				found = append(found, refund)
-			}
-		}
-		incomplete = cmp.Or(page.Incomplete(), incomplete)
-		if after = page.Next; after == "" {
-			return found, incomplete
-		}
-	}
-}
-
-// refundOf returns an intent if it is a refund of the payment and not dropped, and otherwise nil.
-func (c *Client) refundOf(ctx context.Context, f *network.File, p *Payment, id *intent.ID) (*Sent, error) {
-	status, err := c.Intent(ctx, *id)
-	if err != nil || status.State == Dropped {
-		return nil, err
-	}
-
-	s, err := status.payment(f.Intents(), *id)
-	if err != nil || s.From != *p.Intent.To || *s.To != p.Intent.From || !isRefundMemo(s.Memo, p.ID) {
-		return nil, err
-	}
-	if status.State != Pending {
-		if _, err := c.VerifyReceipt(ctx, f, status); err != nil {
-			return nil, err
-		}
-	}
-	return &Sent{Result: Result{ID: id, State: status.State, Resumed: true}, Signed: s, Resumed: true}, nil
 }

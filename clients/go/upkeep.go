@@ -65,6 +65,10 @@ func (o *Outbox) WithUpkeep(u Upkeep) *Outbox {
 		u.Report = func(d Displaced) { slog.Warn("paradox: " + d.String()) }
 	}
 
+	if u.File != nil {
+		o.node.rememberFile(u.File.Intents())
+	}
+
 	view := *o
 	view.upkeep = &u
 
@@ -230,7 +234,7 @@ func (o *Outbox) makeRoom(ctx context.Context, key nonceKey, kind intent.Kind) e
 }
 
 func (k *keeper) window(ctx context.Context) (*Nonce, error) {
-	w, err := k.node.Nonce(ctx, k.key.wallet, k.key.signer)
+	w, err := k.node.agreedNonce(ctx, k.key.wallet, k.key.signer)
 	if err != nil {
 		return nil, err
 	}

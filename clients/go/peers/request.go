@@ -78,8 +78,7 @@ func (p *Peers) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // afterSubmission gossips the intents that a node has taken. If the answer is lost, it gossips all and returns why.
 //
-// A refused intent must never be gossiped. The outbox takes a first refusal as final, so the payer's next attempt
-// would be a second payment.
+// A refused intent must never be gossiped, because its caller may have given it up.
 func (p *Peers) afterSubmission(n *node, list []*intent.Signed, answer *http.Response, lost error) error {
 	var results []byte
 	if lost == nil {

@@ -1,0 +1,60 @@
+package client
+
+import (
+	"context"
+	"encoding/json"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/network"
+)
+
+// rememberFile keeps the file that a network was taken from. n may be nil.
+func (c *Client) rememberFile(n *intent.Network) {
+	if n == nil {
+		return
+	}
+
+	if f, ok := n.File.(*network.File); ok {
+		c.files.LoadOrStore(n.Hash, f)
+	}
+}
+
+// fileOf returns the network file with a hash, or nil. Any node can supply it, since the hash covers all of it.
+func (c *Client) fileOf(ctx context.Context, hash intent.Hash) *network.File {
+	if known, ok := c.files.Load(hash); ok {
+		return known.(*network.File)
+	}
+
+	if peers, ok := c.http.Transport.(PeerTransport); ok && peers.Network().Hash() == hash {
+		c.files.Store(hash, peers.Network())
+		return peers.Network()
+	}
+
+	for _, node := range c.inTurn() {
+		text, err := get[json.RawMessage](ctx, node, "/network.json")
+		if err != nil {
+			continue
+		}
+
+		if f, err := network.Parse(*text); err == nil && f.Hash() == hash {
+			c.files.Store(hash, f)
+			return f
+		}
+	}
+
+	return nil
+}
+
+// networkOf returns the network for which an intent was signed, or nil if no node shows it.
+func (c *Client) networkOf(ctx context.Context, s *intent.Signed) *intent.Network {
+	if f := c.fileOf(ctx, s.Network); f != nil {
+		return f.Intents()
+	}
+
+	n, err := get[intent.Network](ctx, c, "/api/network")
+	if err != nil || s.Verify(n) != nil {
+		return nil
+	}
+
+	return n
+}

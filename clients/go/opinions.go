@@ -1,0 +1,155 @@
+package client
+
+import (
+	"context"
+	"iter"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+// With several nodes, the word of one is never enough (docs/spec/wishes.md).
+
+const (
+	// maxOpinions bounds the further nodes that get one question. Six outvote the faulty members of a committee of ten.
+	maxOpinions = 6
+	// hedgeDelay is the time after which the next node is asked beside one that has not answered.
+	hedgeDelay = 250 * time.Millisecond
+	// opinionWait bounds the wait for the further nodes.
+	opinionWait = 5 * time.Second
+	// silenceRest is how long a node that has used up opinionWait is spared, so that it does not delay every call.
+	silenceRest = 30 * time.Second
+)
+
+// HasOthers reports whether the client has more than one node.
+func (c *Client) HasOthers() bool { return len(c.nodes) > 1 }
+
+// PreferNext makes the client, and its copies, ask the next node first.
+func (c *Client) PreferNext() { c.prefer((int(c.current.Load()) + 1) % len(c.nodes)) }
+
+func (c *Client) prefer(node int) { c.current.Store(int32(node)) } //nolint:gosec // It is an index of a short list.
+
+// only returns a client of one of the nodes. It cannot verify proofs.
+func (c *Client) only(n int) *Client {
+	return &Client{nodes: c.nodes[n : n+1], current: new(atomic.Int32), http: c.http, wait: c.wait}
+}
+
+// others returns the indices of the nodes after the preferred one that have not been silent of late.
+func (c *Client) others() (list []int) {
+	first := int(c.current.Load())
+
+	for k := 1; k < len(c.nodes) && len(list) < maxOpinions; k++ {
+		if n := (first + k) % len(c.nodes); c.silentUntil[n].Load() < time.Now().UnixNano() {
+			list = append(list, n)
+		}
+	}
+
+	return list
+}
+
+// inTurn returns a client for the preferred node, and one for each of the others.
+func (c *Client) inTurn() []*Client {
+	list := []*Client{c}
+
+	for _, n := range c.others() {
+		node := c.only(n)
+		node.retryWait = c.retryWait
+		list = append(list, node)
+	}
+
+	return list
+}
+
+// askOthers yields the indices and answers of the other nodes. It asks one more whenever the loop continues, or
+// hedgeDelay passes without an answer.
+func askOthers[T any](ctx context.Context, c *Client, ask func(context.Context, *Client) T) iter.Seq2[int, T] {
+	type opinion struct {
+		node   int
+		answer T
+	}
+
+	return func(yield func(int, T) bool) {
+		limited, cancel := context.WithTimeout(ctx, opinionWait)
+		defer cancel()
+
+		nodes := c.others()
+		opinions := make(chan opinion, len(nodes))
+
+		for asked, heard := 0, 0; heard < len(nodes); {
+			if asked < len(nodes) {
+				go func(n int) { opinions <- opinion{node: n, answer: ask(limited, c.only(n))} }(nodes[asked])
+
+				asked++
+			}
+
+			select {
+			case <-time.After(hedgeDelay):
+			case o := <-opinions:
+				heard++
+
+				if limited.Err() != nil && ctx.Err() == nil {
+					c.silentUntil[o.node].Store(time.Now().Add(silenceRest).UnixNano())
+				}
+
+				if !yield(o.node, o.answer) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// agreedNonce is [Client.Nonce] for a wish, which stays bound to its nonce. It returns the first view whose next nonce
+// a second node confirms. Without one, it prefers a view with a free nonce, and then the lower floor.
+func (c *Client) agreedNonce(ctx context.Context, wallet, signer intent.Key) (*Nonce, error) {
+	var views []*Nonce
+
+	first, err := c.Nonce(ctx, wallet, signer)
+	if err == nil {
+		views = append(views, first)
+	}
+
+	ask := func(ctx context.Context, node *Client) *Nonce {
+		w, _ := node.Nonce(ctx, wallet, signer) // A node that fails has no view.
+		return w
+	}
+
+	for _, w := range askOthers(ctx, c, ask) {
+		if w == nil {
+			continue
+		}
+
+		views = append(views, w)
+		if isConfirmed(views[0], views) {
+			break
+		}
+	}
+
+	if len(views) == 0 {
+		return nil, err
+	}
+
+	best := views[0]
+
+	for _, w := range views {
+		if isConfirmed(w, views) {
+			return w, nil
+		}
+
+		if w.Next != 0 && (best.Next == 0 || w.Floor < best.Floor) {
+			best = w
+		}
+	}
+
+	return best, nil
+}
+
+// isConfirmed reports whether another view also shows the next nonce of w as free, or also shows none.
+func isConfirmed(w *Nonce, views []*Nonce) bool {
+	return slices.ContainsFunc(views, func(other *Nonce) bool {
+		areFull := w.Next == 0 && other.Next == 0
+		return other != w && (areFull || (isFree(w, w.Next) && isFree(other, w.Next)))
+	})
+}

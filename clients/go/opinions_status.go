@@ -1,0 +1,134 @@
+package client
+
+import (
+	"context"
+	"errors"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/network"
+)
+
+// A goalCheck reports whether a status is what its caller waits for. It returns an error for a false proof.
+type goalCheck func(*IntentStatus) (bool, error)
+
+// A sighting is one node's status of an intent, after its check.
+type sighting struct {
+	status *IntentStatus
+	isGoal bool
+	// err is that of the request if status is nil, and otherwise that of the check.
+	err error
+}
+
+// isOver reports whether the node says that waiting does not help.
+func (s sighting) isOver() bool {
+	return s.err == nil && !s.isGoal && (s.status.State == Dropped || s.status.Stalled())
+}
+
+func (s sighting) isLive() bool { return s.err == nil && !s.isOver() }
+
+func (c *Client) sight(ctx context.Context, id intent.ID, query string, check goalCheck) (s sighting) {
+	s.status, s.err = c.status(ctx, id, query)
+	if s.err == nil {
+		s.isGoal, s.err = check(s.status)
+	}
+
+	s.isGoal = s.isGoal && s.err == nil
+
+	return s
+}
+
+// secondSight returns the sighting that counts, of the preferred node's and those of the others. That is one which
+// reaches the goal, whose node is preferred from then on. Otherwise it takes two nodes that call the intent over to
+// outweigh one that has it.
+func (c *Client) secondSight(ctx context.Context, id intent.ID, check goalCheck, first sighting) sighting {
+	if first.isGoal {
+		return first
+	}
+
+	all := []sighting{first}
+	ask := func(ctx context.Context, node *Client) sighting { return node.sight(ctx, id, "", check) }
+
+	for node, s := range askOthers(ctx, c, ask) {
+		if s.isGoal {
+			c.prefer(node)
+			return s
+		}
+
+		all = append(all, s)
+
+		for _, says := range []func(sighting) bool{sighting.isOver, sighting.isLive} {
+			if agreeing := only(all, says); len(agreeing) > 1 {
+				return agreeing[0]
+			}
+		}
+	}
+
+	usable := append(only(all, sighting.isLive), only(all, sighting.isOver)...)
+
+	return append(usable, first)[0]
+}
+
+// AgreedIntent is [Client.Intent], but asks other nodes if the first fails, calls the intent dropped or stalled, or
+// shows a false intent or receipt. The result is still a claim, which the caller verifies.
+func (c *Client) AgreedIntent(ctx context.Context, f *network.File, id intent.ID) (*IntentStatus, error) {
+	if !c.HasOthers() {
+		return c.Intent(ctx, id)
+	}
+
+	check := func(s *IntentStatus) (bool, error) {
+		if _, err := s.signedIntent(f.Intents()); err != nil {
+			return false, err
+		}
+
+		return c.provenState(ctx, f, Settled)(s)
+	}
+
+	s := c.sight(ctx, id, "", check)
+	if !s.isLive() {
+		s = c.secondSight(ctx, id, check, s)
+	}
+
+	if s.status == nil {
+		return nil, s.err
+	}
+
+	return s.status, nil
+}
+
+// ProvenIntent is [Client.IntentAtMembers], and returns [ErrUnproven] for an accepted or settled intent without a
+// receipt. Unless the first node proves that the intent has settled, it also asks others.
+func (c *Client) ProvenIntent(ctx context.Context, f *network.File, id intent.ID) (*IntentStatus, error) {
+	check := c.provenState(ctx, f, Settled)
+
+	s := c.secondSight(ctx, id, check, c.sight(ctx, id, "?members=true", check))
+	if s.err != nil {
+		return nil, s.err
+	}
+
+	return s.status, nil
+}
+
+// provenState returns the check for a state, which must have its receipt if it is accepted or settled.
+func (c *Client) provenState(ctx context.Context, f *network.File, state State) goalCheck {
+	return func(s *IntentStatus) (_ bool, err error) {
+		if s.State == Accepted || s.State == Settled {
+			_, err = c.VerifyReceipt(ctx, f, s)
+		}
+
+		return s.State == state || s.State == Settled, err
+	}
+}
+
+// signedIntent returns the intent of a status, if it has the status's id and a valid signature.
+func (s *IntentStatus) signedIntent(n *intent.Network) (*intent.Signed, error) {
+	signed, err := intent.ParseJSON(s.Intent, n)
+	if err != nil {
+		return nil, s.unproven(err)
+	}
+
+	if got, err := signed.ID(n); err != nil || got != s.ID || signed.Verify(n) != nil {
+		return nil, s.unproven(errors.New("the answer has another intent, or a false signature"))
+	}
+
+	return signed, nil
+}

@@ -1,0 +1,125 @@
+package client
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/wish"
+)
+
+const (
+	// rivalWait is how long a call that may sign anew waits for the proof of a pending intent with its nonce.
+	rivalWait = 10 * time.Second
+	// rivalAge is by how many seconds an ask can be older than a wish with which it has raced for a nonce.
+	rivalAge = 60
+)
+
+// seek looks for proofs of what the nodes say about some jobs, and applies them.
+func (c *call) seek(ctx context.Context, jobs []*job) {
+	for _, j := range jobs {
+		j.actions = j.actions[1:]
+	}
+
+	open := only(jobs, func(j *job) bool { return !isLive(j.Result) })
+	c.proveOwn(ctx, only(jobs, func(j *job) bool { return isLive(j.Result) }))
+
+	for deadline := time.Now().Add(rivalWait); len(open) > 0; {
+		f := c.node.fileOf(ctx, open[0].Signed.Network)
+		if f == nil {
+			return
+		}
+
+		p := c.node.newProver(f)
+
+		open = only(open, func(j *job) bool { return !c.proveNonce(ctx, p, j) })
+		if len(open) == 0 || time.Now().After(deadline) || !pause(ctx, awaitEvery) {
+			return
+		}
+	}
+}
+
+// proveOwn checks the receipts of jobs that a node calls accepted or settled. Without one, a job is pending.
+func (c *call) proveOwn(ctx context.Context, jobs []*job) {
+	ids := make([]intent.ID, len(jobs))
+	for k, j := range jobs {
+		ids[k] = *j.ID
+	}
+
+	proven := c.node.Prove(ctx, c.net, ids)
+
+	for _, j := range jobs {
+		switch proven[*j.ID].State {
+		case Settled:
+			j.apply(wish.OwnReceipt)
+		case Accepted:
+			j.State = Accepted
+		default:
+			j.State = Pending
+		}
+	}
+}
+
+// proveNonce applies what is proven about the nonce of a job. It returns false if a proof is worth waiting for.
+func (c *call) proveNonce(ctx context.Context, p *prover, j *job) (isDone bool) {
+	u, receipt := j.record.findUser(ctx, p, j.Detail)
+
+	switch {
+	case receipt == wish.OtherReceipt:
+		j.Lost = true
+		j.apply(receipt)
+	case u == nil:
+	case receipt == wish.OwnReceipt:
+		j.Signed = u.signed
+		j.apply(receipt)
+	case u.isOwn:
+		j.Signed = u.signed
+		j.Result = Result{ID: &u.ID, State: u.State}
+		j.apply(wish.SaysHeld)
+	default:
+		j.isExplained = u.isCertified
+		if u.isCertified || c.isRivalAsk(u.signed, j.record) {
+			j.apply(wish.Rival)
+		}
+
+		return !j.state.Renews.Lost
+	}
+
+	return true
+}
+
+// isRivalAsk reports whether an intent is an unexpired ask that another outbox has signed at the time of a wish.
+func (c *call) isRivalAsk(other *intent.Signed, r *record) bool {
+	isRecent := other.Created >= r.attempts[0].Created-rivalAge && time.Now().Unix() < other.Expires
+	if other.Kind != intent.Ask || !isRecent {
+		return false
+	}
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	records, err := c.readAll()
+
+	return err == nil && !slices.ContainsFunc(records, func(own *record) bool { return own.has(other) })
+}
+
+// findUser returns the intent that has the nonce of a record, or nil, and what a receipt proves, or "".
+func (r *record) findUser(ctx context.Context, p *prover, lead string) (*nonceUser, wish.Proof) {
+	if r.note == lostSuffix {
+		return nil, wish.OtherReceipt
+	}
+
+	u := p.userOf(ctx, lead, intentsOf(r.attempts)...)
+	if u != nil && r.isFull() && sameWish(u.signed.Intent, r.last().Intent) {
+		u.isOwn = true
+	}
+
+	return u, u.receipt()
+}
+
+// isLost reports whether a receipt shows that another intent has used the nonce of a record.
+func (r *record) isLost(ctx context.Context, p *prover) bool {
+	_, receipt := r.findUser(ctx, p, "")
+	return receipt == wish.OtherReceipt
+}

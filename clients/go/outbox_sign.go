@@ -1,0 +1,197 @@
+package client
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/wish"
+)
+
+// signNew signs wishes under free nonces. It asks for the nonces of each key once.
+func (c *call) signNew(ctx context.Context, jobs []*job) {
+	c.each(where(jobs, func(j *job) bool { return j.record != nil }), c.retire)
+
+	for key, jobs := range byKey(jobs) {
+		w, err := c.node.agreedNonce(ctx, key.wallet, key.signer)
+		if err == nil && slices.ContainsFunc(jobs, func(j *job) bool { return j.Contested }) {
+			c.releaseDead(ctx, key, w)
+		}
+
+		c.each(jobs, func(j *job) error {
+			if err != nil {
+				return c.withoutNonce(j, fmt.Errorf("asking for the next nonce: %w", err))
+			}
+
+			w.Wallet = key.wallet
+			w.Signer = key.signer
+			j.window = w
+
+			return c.signFirst(j)
+		})
+	}
+}
+
+// retire separates a job from a record that has lost its nonce.
+func (c *call) retire(j *job) error {
+	lost := j.record
+	*j = job{Wish: j.Wish, isRefund: j.isRefund, actions: j.actions, replaced: lost}
+
+	c.weaken(lost)
+
+	if lost.suffix == keptSuffix {
+		return nil
+	}
+
+	return c.storeUnnamed(lost, wish.Lost, 0)
+}
+
+// withoutNonce returns the error of a job that got no nonce. It is uncertain if it repeats an open record.
+func (c *call) withoutNonce(j *job, cause error) error {
+	if j.Reference != "" {
+		return cause
+	}
+
+	for _, open := range c.open {
+		draft, err := j.Draft(open.last().Nonce)
+		if err != nil || !sameWish(open.last().Intent, *draft) || open.hasLapsed(draft) {
+			continue
+		}
+
+		if c.busy[open.name] == nil {
+			c.prolong(open, draft.Created)
+		}
+
+		if _, actions := wish.Step(open.state(), wish.Unsent); slices.Contains(actions, wish.ReportUncertain) {
+			j.Signed = open.last()
+			j.Resumed = true
+
+			return uncertain(cause)
+		}
+	}
+	return cause
+}
+
+// signFirst gives a job a new record, or the open one that it repeats.
+func (c *call) signFirst(j *job) error {
+	nonce, err := c.freeNonce(j.window)
+	if err != nil {
+		return err
+	}
+
+	draft, err := j.Draft(nonce)
+	if err != nil {
+		return err
+	}
+
+	if j.Reference == "" && j.replaced == nil {
+		if err := c.continueOpen(j, draft); err != nil || j.record != nil {
+			return err
+		}
+	}
+
+	signed, err := j.sign(draft, nonce)
+	if err != nil {
+		return err
+	}
+
+	if old := j.replaced; old != nil && old.suffix == keptSuffix {
+		c.weaken(old)
+
+		if err := c.remove(old.name); err != nil {
+			return fmt.Errorf("writing to the outbox: %w", err)
+		}
+	}
+
+	j.record = &record{name: nameOf(j.Reference), suffix: keptSuffix, stage: wish.New}
+	if j.Reference == "" {
+		j.record = &record{name: rand.Text(), suffix: openSuffix, stage: wish.New}
+	}
+
+	j.state = j.record.state()
+	c.addAttempt(j, signed)
+
+	return nil
+}
+
+// renew adds an attempt to a job's record. That is safe under the same nonce alone.
+func (c *call) renew(j *job) error {
+	old := j.record.last()
+
+	draft, err := j.Draft(old.Nonce)
+	if err != nil {
+		return j.unrenewed(err)
+	}
+
+	switch {
+	case j.Code == intent.Expired && draft.Created < old.Expires && !j.isFresh:
+		return uncertain(errors.New("the node refuses it as expired; are both clocks right?"))
+	case j.State == Pending: // Only a later signature takes the place of one that is left over.
+		later := *draft
+		later.Created = max(draft.Created, old.Created+1)
+		draft = &later
+	}
+
+	signed, err := j.sign(draft, old.Nonce)
+	if err != nil {
+		return j.unrenewed(err)
+	}
+
+	if j.lapsed {
+		j.lapsed = false
+		j.isFresh = true
+	}
+
+	c.addAttempt(j, signed)
+
+	return nil
+}
+
+// unrenewed returns the error of a job that could not be signed again.
+func (j *job) unrenewed(cause error) error {
+	if j.isFresh || j.lapsed {
+		return cause
+	}
+
+	return uncertain(cause)
+}
+
+func (j *job) sign(draft *intent.Intent, nonce uint64) (*intent.Signed, error) {
+	s, err := j.Sign(draft)
+	if err == nil && (s.From != j.Wallet || s.SigningKey() != j.Signer || s.Nonce != nonce) {
+		return nil, fmt.Errorf("it is of wallet %s, signed by %s under nonce %d, not of %s, signed by %s under nonce %d",
+			s.From, s.SigningKey(), s.Nonce, j.Wallet, j.Signer, nonce)
+	}
+
+	return s, err
+}
+
+// addAttempt makes an intent the last attempt of a job's record, to be stored and sent.
+func (c *call) addAttempt(j *job, s *intent.Signed) {
+	r := j.record
+	j.unwritten = !r.has(s)
+
+	if j.unwritten {
+		if r.isFull() { // The first attempt stays, because it dates the wish.
+			r.attempts = slices.Delete(r.attempts, 1, 2)
+		}
+
+		r.attempts = append(r.attempts, s)
+		r.ids = nil
+		r.written = time.Now()
+	}
+
+	j.Signed = s
+	j.Result = Result{}
+	j.actions = []wish.Action{wish.Send}
+
+	c.busy[r.name] = c.done
+	c.hold(r, false)
+}
+
+// isFull reports whether a record has as many attempts as one list holds, so that it may have lost some.
+func (r *record) isFull() bool { return len(r.attempts) >= intent.MaxListLen }

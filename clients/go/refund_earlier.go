@@ -1,0 +1,156 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/network"
+)
+
+// indexRefund notes a record if it is that of a refund. The caller holds o.mu.
+func (o *Outbox) indexRefund(r *record) {
+	memo := r.last().Memo
+	if r.suffix != keptSuffix || len(memo) < refundStem || !strings.HasPrefix(memo, "refund ") {
+		return
+	}
+
+	if stem := memo[:refundStem]; !slices.Contains(o.refunds[stem], r.name) {
+		o.refunds[stem] = append(o.refunds[stem], r.name)
+	}
+}
+
+// checkRefunds returns the answer to a refund whose draft must not be signed, or nil. Beside those that the nodes
+// list, it counts each of the outbox's until a receipt shows that it has lost its nonce. The caller holds o.mu.
+func (o *Outbox) checkRefunds(ctx context.Context, r refund, draft *intent.Intent) *Sent {
+	refunds, err := o.node.findRefunds(ctx, r.file, r.payment)
+	if earlier := r.among(refunds, err); earlier != nil {
+		return earlier
+	}
+
+	p := o.node.newProver(r.file)
+
+	for _, name := range o.refunds[r.memo[:refundStem]] {
+		stored, err := o.read(name)
+		if err != nil {
+			return &Sent{Err: err}
+		} else if stored == nil {
+			continue
+		}
+
+		other := stored.last()
+		isListed := slices.ContainsFunc(refunds, func(s *Sent) bool { return s.Signed.Memo == other.Memo })
+		sharesNonce := isOfKey(other, draft) && other.Nonce == draft.Nonce
+
+		if other.Memo == r.memo || isListed || sharesNonce || stored.isLost(ctx, p) {
+			continue
+		}
+
+		refunds = append(refunds, &Sent{Signed: other})
+		isUnsent := time.Now().Unix() < other.Expires && p.userOf(ctx, "", &other.Intent) == nil
+
+		if isUnsent || r.among(refunds, nil) != nil {
+			return &Sent{Err: fmt.Errorf("%w yet: its refund of %s may still arrive, or may have; repeat that call first",
+				ErrRefund, formatAmount(p.net, other.Amount, *other.Mint))}
+		}
+	}
+
+	return nil
+}
+
+// findRefunds returns the refunds of a payment that are settled or may settle, as two nodes list them. With an error,
+// it returns those that it has found so far.
+func (c *Client) findRefunds(ctx context.Context, f *network.File, p *Payment) (found []*Sent, first error) {
+	complete := 0
+
+	for _, node := range c.inTurn() {
+		list, err := c.refundsAt(ctx, node, f, p)
+
+		for _, refund := range list {
+			if !slices.ContainsFunc(found, func(s *Sent) bool { return *s.ID == *refund.ID }) {
+				found = append(found, refund)
+			}
+		}
+
+		switch {
+		case err == nil && complete == 1:
+			return found, nil
+		case err == nil:
+			complete++
+		case node == c:
+			first = err
+		}
+	}
+
+	return found, first
+}
+
+// refundsAt is findRefunds for one node.
+func (c *Client) refundsAt(
+	ctx context.Context, node *Client, f *network.File, p *Payment,
+) (found []*Sent, incomplete error) {
+	// A height's time can be a window ahead of the clocks.
+	since := max(1, p.Header.Time-f.Params.MaxWait/1000-int64(clockMargin/time.Second))
+	filter := url.Values{"kind": {string(intent.Pay)}, "direction": {Outward},
+		"with": {p.Intent.From.String()}, "since": {strconv.FormatInt(since, 10)}}
+
+	seen := map[intent.ID]bool{}
+	cursors := map[string]bool{}
+
+	for after := ""; !cursors[after]; {
+		cursors[after] = true
+
+		page, err := node.History(ctx, *p.Intent.To, filter, 100, after)
+		if err != nil {
+			return found, err
+		}
+
+		for _, h := range append(page.History, page.Unsettled...) {
+			if h.ID == nil || seen[*h.ID] || !isRefundMemo(h.Memo, p.ID) {
+				continue
+			}
+
+			seen[*h.ID] = true
+			refund, err := c.refundOf(ctx, node, f, p, h.ID)
+			if err != nil {
+				return found, err
+			}
+			if refund != nil {
+				found = append(found, refund)
+			}
+		}
+		incomplete = cmp.Or(page.Incomplete(), incomplete)
+		if after = page.Next; after == "" {
+			return found, incomplete
+		}
+	}
+
+	return found, fmt.Errorf("%w: its history runs in a circle", ErrUnproven)
+}
+
+// refundOf returns an intent if it is a refund of the payment and not dropped, and otherwise nil.
+func (c *Client) refundOf(
+	ctx context.Context, node *Client, f *network.File, p *Payment, id *intent.ID,
+) (*Sent, error) {
+	status, err := node.Intent(ctx, *id)
+	if err != nil || status.State == Dropped {
+		return nil, err
+	}
+
+	s, err := status.payment(f.Intents(), *id)
+	if err != nil || s.From != *p.Intent.To || *s.To != p.Intent.From || !isRefundMemo(s.Memo, p.ID) {
+		return nil, err
+	}
+	if status.State != Pending {
+		if _, err := c.VerifyReceipt(ctx, f, status); err != nil {
+			return nil, err
+		}
+	}
+	return &Sent{Result: Result{ID: id, State: status.State, Resumed: true}, Signed: s, Resumed: true}, nil
+}
