@@ -298,7 +298,7 @@ func (c payoutCmd) report(a *app, s *payout.Sheet, result string, stopped error)
 	case len(s.In(payout.Pending)) > 0:
 		return errors.New("the pending rows may have been paid, or may still be; do not pay them another way")
 	case len(s.In(payout.Failed)) > 0:
-		return errors.New("the failed rows are not paid; --retry-failed pays them anew")
+		return errors.New("the node reports rows as failed; run again with --retry-failed, and do not pay them another way")
 	case len(s.In(payout.Unpaid)) > 0:
 		return errors.New("the unpaid rows were not signed before the deadline")
 	case len(s.In(payout.Invalid)) > 0:

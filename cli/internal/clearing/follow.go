@@ -59,7 +59,30 @@ func (r *Round) Follow(ctx context.Context, sources Sources, rounds *facts.Round
 	r.isIncomplete = v.Incomplete != ""
 	records, err := rounds.All()
 	r.match(payments, records)
-	return v, err
+	if err != nil {
+		return v, err
+	}
+	return v, v.prove(ctx, owed)
+}
+
+// prove checks the receipts of the payments that count as settled for some debts.
+func (v *View) prove(ctx context.Context, owed map[intent.Key][]*Debt) error {
+	g, proving := errgroup.WithContext(ctx)
+	g.SetLimit(readers)
+
+	for debtor, known := range v.debtors {
+		var settled []*paid.Payment
+		for _, d := range owed[debtor] {
+			for _, p := range d.Payments() {
+				if p.State == client.Settled && known.Listed(p.ID) != nil {
+					settled = append(settled, &p)
+				}
+			}
+		}
+
+		g.Go(func() error { return known.Prove(proving, settled) })
+	}
+	return g.Wait()
 }
 
 // byParty returns what each party owes, which may be nothing.

@@ -51,6 +51,8 @@ type Facts struct {
 	// listed has the settled and unsettled payments that the node lists, or that a node has listed for
 	// heights which this one lacks. own has those of the outbox.
 	listed, own map[intent.ID]*paid.Payment
+	// remembered has those of listed that come from the home's memory, and are not in doubt.
+	remembered map[intent.ID]bool
 	// intents has what was signed for each of own.
 	intents map[intent.ID]*intent.Signed
 	// cachedUnseen has the memos of the payments that were unseen when a payee's cache was written.
@@ -75,7 +77,8 @@ func (s Sources) open() (*Facts, error) {
 		Sources: s, outbox: client.ReadOutbox(s.Dir), numbers: numbers, maxPages: maxHistoryPages,
 		listed: map[intent.ID]*paid.Payment{}, own: map[intent.ID]*paid.Payment{}, gaps: gaps{},
 		intents: map[intent.ID]*intent.Signed{}, cachedUnseen: map[entry]bool{}, sheets: map[string]sheet{},
-		filter: url.Values{"kind": {string(intent.Pay)}, "direction": {client.Outward}},
+		remembered: map[intent.ID]bool{},
+		filter:     url.Values{"kind": {string(intent.Pay)}, "direction": {client.Outward}},
 	}, err
 }
 

@@ -203,7 +203,7 @@ func (p Payment) Describe(n *intent.Network) string {
 	case client.Settled:
 		state = "is settled"
 	case client.Dropped:
-		state = "was dropped and has paid nothing"
+		state = "the node reports as dropped"
 	case client.Pending, client.Accepted:
 		state = fmt.Sprintf("is %s and may still settle", p.State)
 	}

@@ -93,7 +93,7 @@ func (p *Payout) checkReplaced(ctx context.Context, r *Row, e *paid.Payment, exp
 	if r.replaces {
 		r.State = Failed
 		r.ID = &e.ID
-		r.Detail = "an attempt with another amount has paid nothing; --retry-failed pays this one"
+		r.Detail = "the node reports that an attempt with another amount has failed; --retry-failed pays this one"
 	}
 
 	return nil
@@ -109,7 +109,7 @@ func (p *Payout) conflict(r *Row, e *paid.Payment) {
 
 	remedy := "restore the row, and pay only what is still owed in a row with a new reference"
 	if e.State == client.Dropped {
-		remedy = "give the row a new reference"
+		remedy = "give the row a new reference only if you trust that node"
 	} else if paid.OtherNumber(r.number, e.Number) {
 		remedy = fmt.Sprintf("that was for the invoice %q, so give the row a new reference, or its round a name", e.Number)
 	}

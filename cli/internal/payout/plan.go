@@ -49,8 +49,8 @@ type Payout struct {
 	// Key is the wallet's. RentPayer pays for the entries that are opened.
 	Key, RentPayer solana.PrivateKey
 
-	// RetryFailed signs a new payment for each row that an earlier run left [Failed]. That a row has
-	// failed is the node's word, so only the user can decide this.
+	// RetryFailed signs each row again that an earlier run left [Failed]: under its nonce, or under a new one if a
+	// receipt shows that another intent has used that.
 	RetryFailed bool
 	Allow       Allow
 	// Answers has the user's word on single rows. Ask gets it for a doubt that has none, if there is a terminal.
@@ -127,8 +127,8 @@ func (p *Payout) OnlyMint(ctx context.Context) (string, error) {
 	return m.Symbol, nil
 }
 
-// Plan sets the state of each row, and returns what is left to do. It signs and sends nothing.
-func (p *Payout) Plan(ctx context.Context) (*Plan, error) {
+// plan is [Payout.Plan] by the word of the preferred node.
+func (p *Payout) plan(ctx context.Context) (*Plan, error) {
 	// The funds are read first: a row that settles meanwhile must not count as both paid for and due.
 	funds, err := p.Node.Wallet(ctx, p.Wallet())
 	if err != nil {
@@ -153,7 +153,6 @@ func (p *Payout) Plan(ctx context.Context) (*Plan, error) {
 	if err := p.judge(ctx, p.Sheet.Rows); err != nil {
 		return nil, err
 	}
-	p.Ask = nil // A run does not stop to ask.
 	p.checkRows()
 	covered = p.taken(covered)
 	p.notePaid(covered)
@@ -200,11 +199,11 @@ func (p *Payout) isDue(r *Row) bool {
 func (p *Payout) lookUp(ctx context.Context, rows []*Row) (map[*Row]bool, error) {
 	states := make([]client.IntentStatus, len(rows))
 
-	g, ctx := errgroup.WithContext(ctx)
+	g, asking := errgroup.WithContext(ctx)
 	g.SetLimit(lookups)
 	for k, r := range rows {
 		g.Go(func() error {
-			s, err := p.Node.Intent(ctx, *r.ID)
+			s, err := p.Node.Intent(asking, *r.ID)
 			if err == nil {
 				states[k].State, states[k].Dropped = s.State, s.Dropped
 				r.uncovered = s.Pending != nil && s.Pending.Code == intent.Uncovered
@@ -232,7 +231,7 @@ func (p *Payout) lookUp(ctx context.Context, rows []*Row) (map[*Row]bool, error)
 			r.State, r.Detail = Failed, "it was dropped as "+string(s.Dropped.Code)
 		}
 	}
-	return taken, nil
+	return taken, p.proveAdopted(ctx, rows)
 }
 
 // planMint adds the due rows of one mint to a plan.

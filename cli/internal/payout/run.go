@@ -41,10 +41,16 @@ type run struct {
 	rivalled []*Row
 	// warnings has the detail of each row's latest such refusal. [run.checkRivals] judges it before it is sent back.
 	warnings map[*Row]string
+	// isWarnedAgain reports whether one of rivalled has had such a refusal before.
+	isWarnedAgain bool
 	// foreignAtPlan is the number of payments from elsewhere that the plan has judged.
 	foreignAtPlan int
-	// retry has the rows that may be signed as a new payment if they have failed.
-	retry map[*Row]bool
+	// retry has the rows that may be signed again if they have failed, and renewed those that this run has signed.
+	retry, renewed map[*Row]bool
+	// failedBefore has the rows that the plan has found failed.
+	failedBefore map[*Row]bool
+	// awaited is the intent whose end the node has last reported.
+	awaited intent.ID
 
 	// obstacle is the reason why the node has not taken all that was last sent, or nil.
 	obstacle error
@@ -68,20 +74,17 @@ func (p *Payout) Run(ctx context.Context, plan *Plan) error {
 	}
 
 	r := &run{
-		Payout: p, queued: p.Sheet.In(Unpaid), retry: map[*Row]bool{},
-		warnings: map[*Row]string{}, foreignAtPlan: len(p.past.Foreign),
+		Payout: p, queued: p.Sheet.In(Unpaid), retry: map[*Row]bool{}, renewed: map[*Row]bool{},
+		failedBefore: map[*Row]bool{}, warnings: map[*Row]string{}, foreignAtPlan: len(p.past.Foreign),
 	}
 	for _, row := range append(p.Sheet.In(Pending), p.Sheet.In(Failed)...) {
 		switch {
 		case !p.isDue(row):
-		case row.replaces:
-			if err := r.signAnew(row); err != nil {
-				return err
-			}
 		case row.adopted:
 			r.watched = append(r.watched, row)
 		default:
 			r.signed, r.retry[row] = append(r.signed, row), p.RetryFailed
+			r.failedBefore[row] = row.State == Failed
 		}
 	}
 
@@ -229,7 +232,8 @@ func (r *run) submit(ctx context.Context, rows []*Row) error {
 	from, wishes := r.Wallet(), make([]client.Wish, len(rows))
 	for k, row := range rows {
 		wishes[k] = client.Wish{
-			Reference: row.Reference, Wallet: from, Signer: from, Renew: r.isWaiting(),
+			Reference: row.Reference, Wallet: from, Signer: from, Corrects: row.replaces,
+			Renew:     r.isWaiting() || (r.retry[row] && !r.renewed[row] && !r.isBlind() && !r.isOverdue()),
 			Contested: true, WarnOfRival: true, JudgedRival: r.warnings[row],
 			Draft: func(nonce uint64) (*intent.Intent, error) { return r.draft(row, nonce) },
 			Sign: func(i *intent.Intent) (*intent.Signed, error) {
@@ -281,6 +285,11 @@ func (r *run) checkRivals(ctx context.Context) error {
 		}
 	}
 
+	if r.isWarnedAgain { // The node's own history has nothing that explains its warnings.
+		r.isWarnedAgain = false
+		r.Node.PreferNext()
+	}
+
 	return nil
 }
 
@@ -289,6 +298,7 @@ func (r *run) sign(row *Row, i *intent.Intent) (*intent.Signed, error) {
 	s, err := intent.Sign(ed25519.PrivateKey(r.Key), r.Network, *i)
 	if err == nil {
 		r.past.Add(s, false, row.Reference)
+		r.renewed[row] = true
 	}
 	return s, err
 }
@@ -303,12 +313,15 @@ func (r *run) note(row *Row, sent client.Sent) error {
 	switch {
 	case sent.Field == rivals.Field:
 		r.rivalled = append(r.rivalled, row)
+		r.isWarnedAgain = r.isWarnedAgain || r.warnings[row] != ""
 		r.warnings[row] = sent.Detail
 		r.postpone(row, errors.New("the node has seen an equal payment under another nonce"))
 	case errors.Is(sent.Err, client.ErrNonceWindowFull), client.IsTemporary(sent.Err):
 		r.postpone(row, sent.Err)
+	case r.isPaidAgain(row, sent):
+		return r.signAnew(row)
 	case errors.Is(sent.Err, client.ErrUncertain):
-		row.Detail = sent.Err.Error()
+		row.Detail = sent.Err.Error() + r.wayOut(row)
 		r.ended++
 	case sent.Err != nil:
 		return sent.Err
@@ -317,22 +330,23 @@ func (r *run) note(row *Row, sent client.Sent) error {
 		row.State = Paid
 		r.ended++
 
-	case r.isOverdue() && (sent.State == client.Dropped || sent.Code == intent.NonceUsed):
+	case sent.Lost && r.isOverdue():
 		r.cancelled = append(r.cancelled, *row.ID)
-		return r.fail(row, "it was not covered before the deadline, and is cancelled")
+		r.fail(row, "it was not covered before the deadline, and is cancelled")
+	case sent.Lost:
+		return r.noteLost(row)
+	case sent.State == client.Dropped && r.isOverdue():
+		r.fail(row, "it was not covered before the deadline, and the node reports it as dropped")
 	case sent.State == client.Dropped && r.isWaiting() && r.Now().Unix() >= sent.Signed.Expires-expiryLead:
 		r.postpone(row, errors.New("rows have expired, and are signed anew"))
 	case sent.State == client.Dropped:
-		return r.fail(row, "it was dropped; paradox intent show has the reason")
-
-	case sent.Code == intent.NonceUsed:
-		return r.fail(row, "another intent of the wallet has used its nonce")
-
+		r.fail(row, "the node reports it as dropped; paradox intent show has the reason"+r.wayOut(row))
 	case sent.Foreign && sent.Code != "":
-		return r.fail(row, sent.Detail)
+		r.fail(row, fmt.Sprintf("%s; pass --pay-again %q only if you made an equal payment elsewhere",
+			sent.Detail, row.Reference))
 
 	case sent.Code != "":
-		refusal := fmt.Errorf("the node refuses it as %s: %s", sent.Code, sent.Detail)
+		refusal := fmt.Errorf("the node refuses it as %s: %s%s", sent.Code, sent.Detail, r.wayOut(row))
 		if sent.Closing && sent.Field == "to" { // it does not pass, and must not hold up the other rows
 			row.Detail = refusal.Error()
 			r.ended++
@@ -356,29 +370,6 @@ func (r *run) postpone(row *Row, cause error) {
 	row.Detail, r.signed = cause.Error(), append(r.signed, row)
 }
 
-// fail ends a row that can never settle, or queues it as a new payment if the user has asked for that.
-func (r *run) fail(row *Row, detail string) error {
-	row.State, row.Detail = Failed, detail
-	if r.ended++; !r.retry[row] || r.isOverdue() {
-		return nil
-	}
-	if r.past.Blind && !r.Allow.Incomplete {
-		row.Detail += "; the history is incomplete, so paying it anew also needs --allow-incomplete"
-		return nil
-	}
-	return r.signAnew(row)
-}
-
-// signAnew queues a failed row as a new payment.
-func (r *run) signAnew(row *Row) error {
-	if err := r.Outbox.Forget(row.Reference); err != nil {
-		return err
-	}
-	row.State, row.ID, row.Detail = Unpaid, nil, ""
-	r.queued, r.retry[row] = append(r.queued, row), false
-	return nil
-}
-
 // wait returns when another step is worth its requests. A wallet's payments settle in the order of
 // their nonces, so it watches the last one alone.
 func (r *run) wait(ctx context.Context) {
@@ -391,7 +382,9 @@ func (r *run) wait(ctx context.Context) {
 
 	rows := slices.Concat(r.watched, r.signed)
 	if len(rows) > 0 && (r.obstacle == nil || errors.Is(r.obstacle, client.ErrNonceWindowFull)) {
-		if _, err := r.Node.Await(ctx, *rows[len(rows)-1].ID, client.Settled); err == nil {
+		last := *rows[len(rows)-1].ID
+		if _, err := r.Node.Await(ctx, last, client.Settled); err == nil && last != r.awaited {
+			r.awaited = last // If the row has not ended all the same, the next wait pauses.
 			return
 		}
 	}

@@ -66,7 +66,11 @@ func (p *Payout) judge(ctx context.Context, rows []*Row) error {
 		return err
 	}
 
-	return p.apply(paid.NewHistory(payments, debts), rows)
+	if err := p.apply(paid.NewHistory(payments, debts), rows); err != nil {
+		return err
+	}
+
+	return p.proveAdopted(ctx, rows)
 }
 
 // apply gives each of some rows the state that follows from its verdict.

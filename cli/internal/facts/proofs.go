@@ -1,0 +1,96 @@
+package facts
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+// Prove returns an error unless each of some payments has a receipt, and is what the node has listed. It spares those
+// that the outbox has seen settled, and those that the home remembers of deleted heights.
+func (f *Facts) Prove(ctx context.Context, payments []*paid.Payment) error {
+	_, err := f.prove(ctx, payments)
+	return err
+}
+
+// ProveAndStore is Prove, and keeps the home from relying on a payment that has failed. The caller holds the outbox.
+func (f *Facts) ProveAndStore(ctx context.Context, payments []*paid.Payment) error {
+	holds, err := f.prove(ctx, payments)
+	if len(holds) == 0 {
+		return err
+	}
+
+	return errors.Join(err, f.storeProven(holds))
+}
+
+// prove also returns, by id, whether each payment that it has checked holds.
+func (f *Facts) prove(ctx context.Context, payments []*paid.Payment) (holds map[string]bool, first error) {
+	var ids []intent.ID
+
+	for _, p := range payments {
+		own := f.own[p.ID]
+		isOwn := own != nil && own.State == client.Settled && own.Transfer == p.Transfer && own.Memo == p.Memo
+
+		if !isOwn && !f.remembered[p.ID] {
+			ids = append(ids, p.ID)
+		}
+	}
+
+	proven := f.Node.Prove(ctx, f.Network, ids)
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+
+	holds = map[string]bool{}
+
+	for _, id := range ids {
+		holds[id.String()] = f.isAsListed(id, proven[id])
+		if !holds[id.String()] && first == nil {
+			first = fmt.Errorf("%s is listed as a settled payment, but %w; run again, or ask another node with --node",
+				id, client.ErrUnproven)
+		}
+	}
+
+	return holds, first
+}
+
+func (f *Facts) isAsListed(id intent.ID, proven client.Proven) bool {
+	s := proven.Intent
+	if proven.State != client.Settled || s.Kind != intent.Pay || s.From != f.Wallet {
+		return false
+	}
+
+	listed := f.Payment(id)
+
+	return listed.Transfer == paid.Transfer{To: *s.To, Mint: *s.Mint, Amount: s.Amount} && listed.Memo == s.Memo
+}
+
+// storeProven notes in the memory which payments have had no receipt. They stay there, since they may be true.
+func (f *Facts) storeProven(holds map[string]bool) error {
+	m, err := readMemory(f.Dir)
+	if err != nil || m.absent {
+		return err
+	}
+
+	unproven := map[string]bool{}
+	maps.Copy(unproven, m.Unproven)
+
+	for id, isProven := range holds {
+		unproven[id] = !isProven
+	}
+
+	maps.DeleteFunc(unproven, func(_ string, is bool) bool { return !is })
+
+	if maps.Equal(unproven, m.Unproven) {
+		return nil
+	}
+
+	m.Unproven = unproven
+
+	return m.write(f.Dir)
+}

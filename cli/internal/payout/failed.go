@@ -1,0 +1,75 @@
+package payout
+
+import (
+	"fmt"
+
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+// A row gets a new nonce only after the receipt of another intent, or on the user's word for that row.
+
+// fail ends a row that the node says can never settle.
+func (r *run) fail(row *Row, detail string) {
+	row.State = Failed
+	row.Detail = detail
+	r.ended++
+}
+
+// noteLost ends a row whose nonce another intent has used, or queues it as a new payment if the user has asked for that.
+func (r *run) noteLost(row *Row) error {
+	r.fail(row, "another intent of the wallet has used its nonce")
+
+	switch {
+	case !r.retry[row]:
+	case r.isBlind():
+		row.Detail += "; the history is incomplete, so paying it anew also needs --allow-incomplete"
+	default:
+		return r.signAnew(row)
+	}
+
+	return nil
+}
+
+// isBlind reports whether another home may have paid rows in heights that the node lacks.
+func (r *run) isBlind() bool { return r.past.Blind && !r.Allow.Incomplete }
+
+// isPaidAgain reports whether the user has decided to pay a row anew, for whose failure there is no receipt.
+func (r *run) isPaidAgain(row *Row, sent client.Sent) bool {
+	if r.Answers.For(row.Names()...) != paid.OtherDebt || r.isBlind() || r.isOverdue() {
+		return false
+	}
+
+	if sent.Foreign {
+		return !r.renewed[row]
+	}
+
+	isTaken := sent.Code == intent.NonceUsed || sent.Code == intent.Equivocation || sent.Code == intent.Pruned
+
+	return r.retry[row] && r.failedBefore[row] && (isTaken || sent.State == client.Dropped)
+}
+
+// wayOut returns the advice for a failed row that --retry-failed could not pay, or "".
+func (r *run) wayOut(row *Row) string {
+	if !r.retry[row] || !r.failedBefore[row] {
+		return ""
+	}
+
+	return fmt.Sprintf("; add --pay-again %q only if you know that the row is not paid", row.Reference)
+}
+
+// signAnew queues a failed row as a new payment.
+func (r *run) signAnew(row *Row) error {
+	if err := r.Outbox.Forget(row.Reference); err != nil {
+		return err
+	}
+
+	row.State = Unpaid
+	row.ID = nil
+	row.Detail = ""
+	r.queued = append(r.queued, row)
+	r.retry[row] = false
+
+	return nil
+}
