@@ -8,7 +8,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
+	"slices"
 	"strings"
 	"time"
 
@@ -281,7 +283,24 @@ func (h submitFlags) submitAndWait(ctx context.Context, k *intentSubmitter, list
 	if err != nil {
 		return k.explainLostAnswer(err, list)
 	}
+
+	k.checkStates(ctx, list, results)
 	return h.waitAndPrint(ctx, k, list, results)
+}
+
+// checkStates turns the results into pending ones that call their intents accepted or settled without a receipt.
+func (k *intentSubmitter) checkStates(ctx context.Context, list []*intent.Signed, results []client.Result) {
+	claims := map[int]intent.ID{}
+	for n, r := range results {
+		if r.State == client.Accepted || r.State == client.Settled {
+			claims[n], _ = list[n].ID(k.net) // it was signed over its text
+		}
+	}
+
+	proven := k.node.Prove(ctx, k.net, slices.Collect(maps.Values(claims)))
+	for n, id := range claims {
+		results[n].State = cmp.Or(proven[id].State, client.Pending)
+	}
 }
 
 // waitAndPrint is the part of submitAndWait that follows the node's answer.
@@ -316,7 +335,7 @@ func (h submitFlags) waitAndPrint(
 		k.noteIfDropped(list[n].From, &out[n])
 		shown[id] = out[n].State
 		if list[n].Kind == intent.Cancel && out[n].State != client.Dropped {
-			k.concludeCancelled(ctx, list[n])
+			k.concludeCancelled(ctx, id, list[n])
 		}
 	}
 
@@ -397,7 +416,8 @@ func (k *intentSubmitter) await(ctx context.Context, h *submitResult, state clie
 			"settled; see paradox wallet history", errMismatch, h.ID, h.Code)
 	case s.State == client.Dropped:
 		next := cmp.Or(remedyFor(h.Code), "paradox intent show "+h.ID.String()+" has what is known of it")
-		return fmt.Errorf("%w: %s was dropped as %s, and no money moved; %s", errMismatch, h.ID, h.Code, next)
+		return usererr.Mark(errDropped,
+			fmt.Errorf("%w: the node reports that %s was dropped as %s; %s", errMismatch, h.ID, h.Code, next))
 	}
 	return nil
 }
@@ -527,16 +547,17 @@ func (k *intentSubmitter) refusalError(r client.Result, i *intent.Intent) error 
 	remedy := remedyFor(r.Code)
 	switch {
 	case r.Foreign:
-		remedy = "pay again, with another --reference if it has one, and give each home a session key of its own"
+		remedy = "pay in addition only if you made an equal payment elsewhere, and give each home a session key of its own"
 	case r.Closing && r.Field == "from":
-		remedy = fmt.Sprintf("keep the entry with paradox wallet cancel %s, and pay again some seconds later", mint)
+		remedy = fmt.Sprintf("keep the entry with paradox wallet cancel %s, and repeat the command some seconds later", mint)
 	case r.Closing:
-		remedy = "nothing was paid; pay again once the payee has done one of the two"
+		remedy = "repeat the command once the payee has done one of the two"
 
 	case r.Code == intent.NoEntry && k.entries[lackingEntry(r, i)]:
 		remedy = "the vault has the entry, and the node has not counted it yet; repeat the command later"
 	case r.Code == intent.NoEntry && r.Field == "to" && i.To != nil:
-		remedy = fmt.Sprintf("nothing was paid; open one with paradox wallet open %s %s, or let the payee deposit, and pay again", i.To, mint)
+		remedy = fmt.Sprintf("open one with paradox wallet open %s %s, or let the payee deposit, and repeat the command",
+			i.To, mint)
 	case r.Code == intent.NoEntry:
 		remedy = fmt.Sprintf("deposit first: paradox wallet deposit AMOUNT %s; the network counts it some seconds later", mint)
 	case r.Code == intent.Expired:

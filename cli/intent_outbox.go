@@ -66,12 +66,12 @@ func (s signFlags) submitOnce(ctx context.Context, k *intentSubmitter, i intent.
 	defer cancel()
 	err := s.waitAndPrint(ctx, k, []*intent.Signed{sent.Signed}, []client.Result{sent.Result})
 
-	// A stalled payment can still settle, and so can an earlier signature in the place of a dropped one.
-	replaced := sent.Renewed && sent.State == client.Pending && errors.Is(err, errMismatch)
-	if errors.Is(err, errUnfinished) || replaced || (i.Kind == intent.Pay && errors.Is(err, client.ErrStalled)) {
+	// A stalled payment can still settle, and that one is dropped is only the node's word.
+	isDropped := errors.Is(err, errDropped) && !sent.Lost
+	if errors.Is(err, errUnfinished) || isDropped || (i.Kind == intent.Pay && errors.Is(err, client.ErrStalled)) {
 		return s.reopen(ctx, k, sent.Signed, err)
 	}
-	if err != nil && !sent.Foreign && (sent.Renewed || sent.Resumed && sent.Code != "" && sent.Code != intent.NonceUsed) {
+	if err != nil && !sent.Foreign && !sent.Lost && sent.Resumed && (sent.Renewed || sent.Code != "") {
 		return usererr.Remedy(err, "it was also sent earlier, so repeat this very command, and make no other")
 	}
 	return err
@@ -79,6 +79,9 @@ func (s signFlags) submitOnce(ctx context.Context, k *intentSubmitter, i intent.
 
 // errUnfinished marks a wait that has ended while its intent may still settle.
 var errUnfinished = errors.New("the wait has ended before the intent")
+
+// errDropped marks a wait that has ended because the node reports its intent as dropped.
+var errDropped = errors.New("the intent is reported as dropped")
 
 // unfinishedWait returns the error of a wait that the node's answers, or their absence, have ended.
 func unfinishedWait(id intent.ID, cause error) error {
@@ -101,6 +104,10 @@ func (s signFlags) reopen(ctx context.Context, k *intentSubmitter, signed *inten
 		if err != nil {
 			return usererr.Remedy(cause, "do not repeat the command, which would make a second intent (%v)", err)
 		}
+	}
+	if errors.Is(cause, errDropped) {
+		k.concludeNonce(ctx, signed, client.Dropped)
+		return usererr.Remedy(cause, "repeating this very command cannot make it count twice")
 	}
 	return usererr.Remedy(cause, "repeating this very command continues it, and makes no second intent%s",
 		s.retryLimit(signed))

@@ -113,15 +113,9 @@ func (s intentShowCmd) Run(ctx context.Context, a *app) error {
 	defer k.close()
 	k.brief = false // this command is the request for details
 
-	st, err := k.node.IntentAtMembers(ctx, id)
+	st, err := k.node.ProvenIntent(ctx, k.file, id)
 	if err != nil {
-		return k.explainUnreachable(err)
-	}
-
-	if st.State == client.Accepted || st.State == client.Settled {
-		if _, err := k.node.VerifyReceipt(ctx, k.file, st); err != nil {
-			return explainUnproven(err)
-		}
+		return k.explainUnreachable(explainUnproven(err))
 	}
 
 	h := submitResult{ID: id}

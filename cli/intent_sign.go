@@ -120,7 +120,7 @@ func (b intentBuyCmd) Run(ctx context.Context, a *app) error {
 			return k.frame.Buy(k.net, id, mint, price)
 		}
 
-		status, err := k.node.Intent(ctx, id)
+		status, err := k.node.AgreedIntent(ctx, k.file, id)
 		if err != nil {
 			return nil, err
 		}
@@ -154,7 +154,7 @@ func checkBuyable(ask *intent.Signed, id intent.ID, buyer intent.Key) error {
 
 // fetchIntent asks the node for an intent and verifies its id and signature.
 func (k *intentSubmitter) fetchIntent(ctx context.Context, id intent.ID) (*intent.Signed, error) {
-	s, err := k.node.Intent(ctx, id)
+	s, err := k.node.AgreedIntent(ctx, k.file, id)
 	if err != nil {
 		return nil, err
 	}
@@ -213,7 +213,7 @@ func (c intentCancelCmd) nonce(ctx context.Context, k *intentSubmitter) (uint64,
 		return 0, errInput.Wrap(err)
 	}
 
-	s, err := k.node.Intent(ctx, id)
+	s, err := k.node.AgreedIntent(ctx, k.file, id)
 	if err != nil {
 		return 0, err
 	}

@@ -410,11 +410,16 @@ func TestRefusalsNameTheRemedy(t *testing.T) {
 		answer, says string
 		args         []string
 	}{
-		{`"code":"no_entry","field":"to","detail":"W has no entry for mint ` + d.net.Mints[0].Mint.String() + ` in the vault"`, "no entry for USD in the vault; nothing was paid; open one with paradox wallet open " + intent.Key{8}.String() + " USD,", pay},
+		{`"code":"no_entry","field":"to","detail":"W has no entry for mint ` + d.net.Mints[0].Mint.String() + ` in the vault"`,
+			"no entry for USD in the vault; open one with paradox wallet open " +
+				intent.Key{8}.String() + " USD,", pay},
 		{`"code":"no_entry","field":"from","detail":"W has no entry"`, "paradox wallet deposit AMOUNT USD;", pay},
-		{`"code":"no_entry","field":"to","detail":"W is closing its entry","closing":true`, "is closing its entry; nothing was paid; pay again once the payee has done one of the two", pay},
+		{`"code":"no_entry","field":"to","detail":"W is closing its entry","closing":true`,
+			"is closing its entry; repeat the command once the payee has done one of the two", pay},
 		{`"code":"no_entry","field":"from","detail":"W is closing its entry","closing":true`, "keep the entry with paradox wallet cancel USD,", pay},
-		{`"code":"nonce_used","field":"nonce","detail":"nonce 1 is used"`, "leave --nonce out", pay},
+		{`"code":"nonce_used","field":"nonce","detail":"nonce 1 is used"`,
+			"shows no receipt of another intent", pay},
+		{`"code":"nonce_used","field":"nonce"`, "leave --nonce out", append(pay[:len(pay):len(pay)], "--nonce=1")},
 
 		{`"code":"nonce_out_of_window","field":"nonce"`, "leave --nonce out", pay},
 		{`"code":"nonce_used","field":"nonce","detail":"nonce 1 is used"`, "nothing is left to withdraw", []string{"intent", "cancel", "--nonce", "1", "-y"}},
