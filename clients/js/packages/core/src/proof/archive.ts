@@ -1,4 +1,5 @@
 import { compareBytes } from '../bytes.js';
+import { CborReader } from '../cbor.js';
 import { decodeCertificate } from '../certificate.js';
 import type { Certificate } from '../certificate.js';
 import { parseCid } from '../cid.js';
@@ -6,7 +7,7 @@ import { decodeHeader } from '../header.js';
 import type { Header } from '../header.js';
 import { intentId } from '../intent/text.js';
 import { verifyIntent } from '../intent/verify.js';
-import { decodeIntentList, encodeIntent } from '../intent/wire.js';
+import { decodeIntentList, encodeIntent, maxListBytes } from '../intent/wire.js';
 import { decodeBatchRoot } from '../ledger/batch.js';
 import type { TakenBundle } from '../ledger/batch.js';
 import { networkOf } from '../network.js';
@@ -22,13 +23,47 @@ export interface ProofProgress {
 
 export const reading: ProofProgress = { checked: 0, intents: 0 };
 
+// The highest `v` of an intent that this release reads.
+const newestVersion = 3;
+
+/** A LaterFormat is the error for an intent that only a later release can read. */
+export class LaterFormat extends Error {}
+
+/** Reports whether the `v` of an intent is that of a later format. */
+export const isLaterVersion = (v: unknown): boolean => (typeof v === 'bigint' || Number.isInteger(v)) && Number(v) > newestVersion;
+
+/** Reports whether a bundle has an intent of a later format. Only `v`, the first field, counts, since any other can change. */
+function hasLaterFormat(bundle: Uint8Array): boolean {
+  const reader = new CborReader(bundle);
+  try {
+    for (reader.head(); !reader.done; reader.value()) {
+      const intent = new CborReader(bundle.subarray(reader.at));
+      intent.head();
+      if (intent.value() === 'v' && isLaterVersion(intent.value())) {
+        return true;
+      }
+    }
+  } catch {
+    // The caller has the error of a malformed bundle.
+  }
+  return false;
+}
+
+function readBundle(block: Uint8Array): SignedIntent[] {
+  try {
+    return decodeIntentList(block);
+  } catch (error) {
+    throw block.length <= maxListBytes && hasLaterFormat(block) ? new LaterFormat() : error;
+  }
+}
+
 /** Reads a bundle and gives the intents that the batch takes from it, by their ids. */
 function takeIntents(network: Network, car: Car, { bundle, taken }: TakenBundle): [IntentId, SignedIntent][] {
   const block = car.blocks.get(bundle);
   if (block === undefined) {
     throw new Error(`bundle ${bundle}: the block is missing`);
   }
-  const list = decodeIntentList(block).map((signed): [IntentId, SignedIntent] => [intentId(network, signed), signed]);
+  const list = readBundle(block).map((signed): [IntentId, SignedIntent] => [intentId(network, signed), signed]);
   return taken.map((place) => {
     const found = list[place];
     if (found === undefined) {

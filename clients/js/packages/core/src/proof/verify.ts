@@ -13,7 +13,7 @@ import type { NetworkFile } from '../network.js';
 import { parseReceipt, verifyReceipt } from '../receipt.js';
 import type { Receipt } from '../receipt.js';
 import type { Hash, IntentId, Member } from '../types.js';
-import { findDecision, reading, verifyBatch } from './archive.js';
+import { LaterFormat, findDecision, isLaterVersion, reading, verifyBatch } from './archive.js';
 import type { Decision, ProofProgress } from './archive.js';
 import { readCar } from './car.js';
 
@@ -51,6 +51,8 @@ export interface ProofReport {
 function unreadable(detail: string): Error {
   return new ParadoxError(PARADOX_ERROR__PROOF__UNREADABLE, { detail });
 }
+
+const laterFormat = 'it has an intent of a later format, which only an upgrade can read';
 
 /** What an error tells, without its number: for a message that quotes it. */
 function reasonOf(error: unknown): string {
@@ -116,6 +118,10 @@ function readReceipt(data: Uint8Array): { receipt: Receipt; intent: unknown } {
 
 /** Gives the text of the intent beside a receipt, which must be signed and be the receipt's. */
 function provenText(file: NetworkFile, id: IntentId, value: unknown): string {
+  if (isLaterVersion((Object(value) as { v?: unknown }).v)) {
+    throw unreadable(laterFormat);
+  }
+
   const network = networkOf(file);
   let actual: IntentId;
   let text: string;
@@ -160,7 +166,16 @@ function* verifyArchive(file: NetworkFile, data: Uint8Array): Generator<ProofPro
   try {
     batch = yield* verifyBatch(file, car);
   } catch (cause) {
-    throw invalid('the batch does not hold', cause);
+    if (!(cause instanceof LaterFormat)) {
+      throw invalid('the batch does not hold', cause);
+    }
+
+    // A later format keeps that of the certificate, so a forged one is still recognised.
+    const decision = yield* findDecision(car);
+    if (decision !== undefined) {
+      decided(file, decision);
+    }
+    throw unreadable(laterFormat);
   }
 
   const whole = `the batch is whole: ${batch.intents} ${batch.intents === 1 ? 'intent' : 'intents'}, with valid signatures`;
