@@ -1,16 +1,18 @@
 // The calls for bids and auctions (docs/spec/bids.md).
 import {
-  PARADOX_ERROR__CLIENT__BID, createCancelIntent, intentId, intentText, isParadoxError, itemOf, mintOf, parseAmount, parseIntentText, parseKey,
-  signIntent, signText, signingKey,
+  PARADOX_ERROR__CLIENT__BID, createCancelIntent, intentId, intentText, isParadoxError, itemOf, mintOf, parseAmount, parseIntentText,
+  parseKey, signIntent, signText, signingKey,
 } from '@phantom-paradox/core';
-import type { Amount, Intent, Key, Signer } from '@phantom-paradox/core';
+import type { Intent, Key, Signer } from '@phantom-paradox/core';
 
+import type { Abortable, BidCalls, BidWish, LotWish, PriceWish } from './api.js';
 import { checkWish, wrongArgument } from './arguments.js';
-import { Link, askOf, bidError, buyOf, checkOffer, checkTerms, demand, linkOf, lotData, lotText, memoPrefix, offerData, readBid, readLot } from './bidlinks.js';
+import {
+  Link, askOf, bidError, buyOf, checkOffer, checkTerms, demand, linkOf, lotData, lotText, memoPrefix, offerData, readBid, readLot,
+} from './bidlinks.js';
 import type { Bid, Linked, Lot, Terms } from './bidlinks.js';
 import { Inquiry, isTaken, reach, tolerance } from './bidstatus.js';
-import type { BidStatus, NonceView } from './bidstatus.js';
-import type { Abortable } from './client.js';
+import type { NonceView } from './bidstatus.js';
 import { Closing } from './closing.js';
 import type { Closed, Sale } from './closing.js';
 import { walletPage } from './config.js';
@@ -20,68 +22,17 @@ import type { Intents } from './intents.js';
 import { Lock } from './lock.js';
 import type { Nodes } from './nodes.js';
 import { margin, nonceWindow } from './nonces.js';
+import type { StandingPrice } from './notices.js';
 import { storedLinks } from './outbox.js';
+import { Search } from './proofs.js';
+import type { Finding } from './proofs.js';
+import { isAmong } from './records.js';
 import type { Sender } from './sender.js';
 import { standingPrices, warnOfStanding } from './standing.js';
-import type { Price, StandingPrice } from './standing.js';
 import { isStalled } from './status.js';
 import type { NetworkTime } from './time.js';
 
-/** What a lot needs. */
-export interface LotWish {
-  readonly signer: Signer;
-  readonly item: string;
-  readonly mint: string;
-  readonly least: Amount;
-  /** One base unit by default. */
-  readonly step?: Amount;
-  /** Seconds until bidding ends. */
-  readonly duration: number;
-  /** 1 to 8, and 3 by default. */
-  readonly tries?: number;
-  /** The page of the link; by default the first node's wallet page, at its public address if it is reached by a local one. */
-  readonly page?: string;
-}
-
-/** What a bid needs. `from` is the wallet of a session key. With `bids`, a raise shares the nonce of a bid from another device. */
-export type BidWish = { readonly signer: Signer; readonly from?: string; readonly amount: Amount; readonly bids?: readonly Linked[]; readonly page?: string } & (
-  | { readonly lot: Linked; readonly item?: undefined; readonly mint?: undefined; readonly lifetime?: undefined }
-  | { readonly lot?: undefined; readonly item: string; readonly mint: string; readonly lifetime?: number }
-);
-
-/** A price that a wallet is about to sign. `bids` are its bids from other devices. */
-export interface PriceWish extends Pick<Price, 'kind' | 'item'> {
-  readonly wallet: string;
-  readonly mint: string;
-  readonly amount: Amount;
-  readonly bids?: readonly Linked[] | undefined;
-}
-
-/** The calls of a client for bids and auctions. Nodes carry neither lots nor bids, so the caller passes their links on. */
-export interface BidCalls {
-  /** Signs the notice of an auction. */
-  readonly openLot: (wish: LotWish, options?: Abortable) => Promise<Lot>;
-  /** Signs a bid on a lot or on any item. It locks no money. */
-  readonly bid: (wish: BidWish, options?: Abortable) => Promise<Bid>;
-  /** Reads a link, and verifies its signature. */
-  readonly readLot: (lot: Linked) => Lot;
-  /** Reads a link, and verifies its signatures. */
-  readonly readBid: (bid: Linked) => Bid;
-  readonly bidStatus: (bid: Linked, options?: Abortable) => Promise<BidStatus>;
-  /** Withdraws a bid, and the key's stored bids on the same item. It waits for the confirmation, and throws if one has won. */
-  readonly withdrawBid: (wish: { readonly signer: Signer; readonly bid: Linked }, options?: Abortable) => Promise<void>;
-  /** Sells an item for a direct bid, or throws the reason. The bidder has chosen item, mint and amount, so check them first. */
-  readonly acceptBid: (wish: { readonly signer: Signer; readonly bid: Linked }, options?: Abortable) => Promise<Sale>;
-  /** Sells to the best covered bid, of equal ones to the first. A repeated call continues, or returns the same sale. */
-  readonly closeLot: (wish: { readonly signer: Signer; readonly lot: Linked; readonly bids: readonly Linked[] }, options?: Abortable) => Promise<Closed>;
-  /** The open asks, and a wallet's open lots and bids, that conflict with a price which it is about to sign. */
-  readonly standingPrices: (price: PriceWish, options?: Abortable) => Promise<StandingPrice[]>;
-  /** A wallet's lots in the store, which keeps them until a day after they expire. */
-  readonly ownLots: (wallet: string) => Promise<Lot[]>;
-  /** The same for bids. */
-  readonly ownBids: (wallet: string) => Promise<Bid[]>;
-}
-
+const tooLate = 'it is too late: the wallet has bought the item';
 const day = 86_400n;
 // A closing can ask the nodes about each bid.
 const maxBids = 1000;
@@ -259,11 +210,20 @@ export class Bids {
     const live = await this.siblings(bid, [bid], q);
     for (const last of new Map(live.map((b) => [b.nonce, b])).values()) {
       await this.useNonce(signer, last, q);
+      const { intent } = await this.userOfNonce(last, q);
+      demand(!isAmong(this.settings.network, bid.buys, intent), tooLate);
     }
 
     for (const b of [bid, ...live.filter((other) => other.nonce === bid.nonce || (bid.lot !== undefined && other.lot?.id === bid.lot.id))]) {
-      demand((await q.submission(b))?.state !== 'won', 'it is too late: the wallet has bought the item');
+      demand((await q.submission(b))?.state !== 'won', tooLate);
     }
+  }
+
+  /** Returns the intent that a quorum has taken with the nonce of a bid. Without that proof, the bid could still buy. */
+  private async userOfNonce(bid: Bid, q: Inquiry): Promise<Finding> {
+    const found = await new Search(q, bid.buys).decisive({ stage: 'refused', named: false, renews: [] });
+    demand(found !== undefined && isTaken(found.status), 'no proof shows that the bid is withdrawn; try again later');
+    return found;
   }
 
   /** Cancels the nonce of a bid and waits until it is used. It spares a payment that has taken the nonce. */
@@ -280,7 +240,7 @@ export class Bids {
     const isBid = (holder.kind === 'buy' && ask === undefined) || (ask?.kind === 'ask' && ask.item === bid.item && ask.memo?.startsWith(memoPrefix) === true);
     demand(isBid || holder.kind === 'cancel', `a pending ${holder.kind} has the nonce of the bid, and ends it by settling; try again later`);
 
-    const cancel = isBid ? (await this.intents.cancel({ signer, intent: buy }, { signal: q.signal })).signed : holder;
+    const cancel = isBid ? (await this.intents.cancel({ signer, intent: holder }, { signal: q.signal })).signed : holder;
     for (let s = await q.status(cancel); !isTaken(s); s = await q.status(cancel)) {
       if (s.state === 'dropped' && s.why.code !== 'expired') {
         return;

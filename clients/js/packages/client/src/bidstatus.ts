@@ -69,8 +69,8 @@ export class Inquiry {
     return fetchStatus(this.settings, this.nodes, typeof of === 'string' ? of : intentId(this.settings.network, of), this.signal);
   }
 
-  async nonces(wallet: Key, signer = wallet): Promise<NonceView> {
-    const { floor, next, taken } = await askNonces(this.nodes, wallet, signer, this.signal);
+  async nonces(wallet: Key, signer = wallet, node?: string): Promise<NonceView> {
+    const { floor, next, taken } = await askNonces(this.nodes, wallet, signer, this.signal, node);
     return { floor, isFree: (n) => next !== 0n && n >= next && n <= floor + reach && !taken.has(n) };
   }
 

@@ -1,25 +1,18 @@
 // A payment that ends as paid or as unpaid. A plain one that its wallet cannot afford stays pending, and holds up the wallet's later ones.
 import {
-  PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED, PARADOX_ERROR__CLIENT__REFUSED, ParadoxError, feeOf, isParadoxError, mintOf, parseAmount, parseKey,
+  PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED, PARADOX_ERROR__CLIENT__REFUSED, ParadoxError, feeOf, isParadoxError, mintOf, parseAmount,
+  parseKey,
 } from '@phantom-paradox/core';
-import type { IntentId, PayInput } from '@phantom-paradox/core';
+import type { IntentId, Key, Mint } from '@phantom-paradox/core';
 
+import type { Abortable, Charge, ChargeOutcome, ChargeWish } from './api.js';
 import { checkWish, wrongArgument } from './arguments.js';
-import type { Abortable, Wish } from './client.js';
 import { margin } from './nonces.js';
 import { amountText, entryOf, fundsOf } from './payable.js';
 import type { PayerParts } from './payable.js';
-import { isStalled } from './status.js';
-import type { Why } from './status.js';
-import type { SentIntent } from './wishes.js';
-
-/** A payment whose reference needs to be unique only for its wallet. */
-export type ChargeWish = Omit<Wish<PayInput>, 'renew'> & { readonly reference: string };
-
-type Outcome = { readonly paid: true; readonly id: IntentId; readonly height: number } | { readonly paid: false; readonly why: Why };
-
-/** The end of a charge: confirmed (without a window: accepted) in a height, or not pending at any node. `reference` is its name in the outbox. */
-export type Charge = Outcome & { readonly reference: string };
+import type { SentIntent } from './plan.js';
+import { fetchStatus, isStalled } from './status.js';
+import type { IntentStatus, Why } from './status.js';
 
 /** Makes at most one payment per wallet and reference, and waits for its outcome. */
 export async function charge(parts: PayerParts, wish: ChargeWish, options?: Abortable): Promise<Charge> {
@@ -36,25 +29,45 @@ export async function charge(parts: PayerParts, wish: ChargeWish, options?: Abor
   return parts.lock.run(reference, async () => {
     // Once something is signed, the balance says nothing: this very payment may have lowered it.
     if ((await store.get(reference)) === undefined) {
-      const missing = amount + feeOf(network, amount) - fundsOf(await entryOf(parts.client, from, mint, options));
+      const missing = await shortfall(parts, from, mint, amount + feeOf(network, amount), options);
       if (missing > 0n) {
         return { reference, paid: false, why: { code: 'uncovered', detail: `the balance lacks ${amountText(missing, mint)}` } };
       }
     }
-    return { reference, ...(await conclude(parts, { ...wish, reference }, options)) };
+
+    const outcome = await conclude(parts, { ...wish, reference }, options);
+    const record = outcome.paid ? undefined : await store.get(reference);
+    const isFinal = record === undefined || (await parts.wishes.isVoid(record, options?.signal));
+    return { reference, ...outcome, ...(!isFinal && { final: false }) };
   });
 }
 
+/** Returns what a wallet lacks for a cost. The first node's word stands unless at least half of the nodes show enough. */
+async function shortfall({ client, nodes }: PayerParts, wallet: Key, mint: Mint, cost: bigint, options?: Abortable): Promise<bigint> {
+  const missing = cost - fundsOf(await entryOf(client, wallet, mint, options));
+  if (missing <= 0n || nodes.order().length < 2) {
+    return missing;
+  }
+
+  const told = await nodes.askAll({ path: `/api/wallets/${wallet}?limit=1`, signal: options?.signal }, (a) =>
+    a.objects('entries').some((e) => e.key('mint') === mint.mint && e.amount(e.has('confirmed') ? 'confirmed' : 'spendable') >= cost));
+  return 2 * told.filter(({ answer }) => answer).length >= told.length ? 0n : missing;
+}
+
+const obstacleIn = (s: IntentStatus): Why | undefined =>
+  (s.state === 'pending' && (isStalled(s) || s.why?.code === 'uncovered' || s.why?.code === 'no_entry') ? s.why : undefined);
+
 /** Sends a payment and follows it to its end. It cancels one that cannot go on. */
-async function conclude({ client, settings, time }: PayerParts, wish: ChargeWish, options?: Abortable): Promise<Outcome> {
+async function conclude({ client, settings, nodes, time }: PayerParts, wish: ChargeWish, options?: Abortable): Promise<ChargeOutcome> {
   const { store, clock, pollInterval } = settings;
   let obstacle: Why | undefined;
 
-  for (; ; await clock.sleep(pollInterval, options?.signal)) {
+  for (let round = 0; ; round++, await clock.sleep(pollInterval, options?.signal)) {
+    const before = await store.get(wish.reference);
     const now = await time.now(options?.signal);
     let sent: SentIntent;
     try {
-      sent = await client.pay({ ...wish, renew: false }, options);
+      sent = await client.pay({ ...wish, renew: round === 0 && wish.renew === 'unpaid' && wish.renew }, options);
     } catch (error) {
       if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED)) {
         if (now < error.context.expires + margin) {
@@ -64,14 +77,18 @@ async function conclude({ client, settings, time }: PayerParts, wish: ChargeWish
       }
 
       const record = await store.get(wish.reference);
-      if (record === undefined || !isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || !(error.context.unanimous || record.sessionOver)) {
+      const wasUnpaid = before?.refused === true && before.known && !before.stalled;
+      if (record === undefined || !isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || !(error.context.unanimous || record.sessionOver || wasUnpaid)) {
         throw error;
       }
-      await store.set({ ...record, refused: true, known: true }); // so that `resume` does not send it
+      await store.set({ ...record, refused: true, stalled: false, known: true }); // so that `resume` does not send it
       return { paid: false, why: { code: error.context.code, detail: error.context.detail } };
     }
 
-    for await (const status of client.follow(sent, options)) {
+    for await (const seen of client.follow(sent, options)) {
+      // One node's word must not get the payment cancelled.
+      const isDoubted: boolean = obstacle === undefined && obstacleIn(seen) !== undefined;
+      const status: IntentStatus = isDoubted ? await fetchStatus(settings, nodes, sent.id, options?.signal, { share: sent.signed }) : seen;
       const height = 'accepted' in status ? status.accepted.height : status.confirmed?.height;
       if (height !== undefined) {
         return { paid: true, id: sent.id, height: Number(height) };
@@ -83,9 +100,9 @@ async function conclude({ client, settings, time }: PayerParts, wish: ChargeWish
       if (status.state !== 'pending') {
         break;
       }
-      if (obstacle === undefined && (isStalled(status) || status.why?.code === 'uncovered' || status.why?.code === 'no_entry')) {
+      if (obstacle === undefined && obstacleIn(status) !== undefined) {
         obstacle = status.why;
-        await client.cancel({ signer: wish.signer, intent: sent }, options).catch((error: unknown) => checkCancel(error, sent.id, status.why!));
+        await client.cancel({ signer: wish.signer, intent: sent }, options).catch((error: unknown) => checkCancel(error, sent.id, obstacle!));
       }
     }
   }

@@ -1,220 +1,35 @@
 import { PARADOX_ERROR__CLIENT__NODES_DISAGREE, ParadoxError, parseIntentId, parseKey } from '@phantom-paradox/core';
-import type {
-  Amount, AskInput, BuyInput, CancelInput, Committee, IntentFrame, IntentId, IssueInput, Key, Network, NetworkFile, PayInput, RevokeInput, SessionInput, SignedIntent, Signer,
-} from '@phantom-paradox/core';
+import type { Key, SignedIntent } from '@phantom-paradox/core';
 
+import type { ParadoxClient, WalletOptions, WalletState } from './api.js';
 import { idOf } from './arguments.js';
-import type { Identified } from './arguments.js';
 import { fetchAskPage, fetchAsks } from './asks.js';
-import type { AskFilter, AskPage, OpenAsk } from './asks.js';
 import { Bids } from './bids.js';
-import type { BidCalls } from './bids.js';
 import { charge } from './charge.js';
-import type { Charge, ChargeWish } from './charge.js';
 import { settle, walletPage } from './config.js';
 import type { ParadoxClientConfig, Settings } from './config.js';
 import { readEvents } from './events.js';
-import type { NetworkEvent } from './events.js';
 import { Follower } from './follow.js';
-import type { Awaitable, Reached } from './follow.js';
 import { Intents } from './intents.js';
 import type { Answer } from './json.js';
 import { Lock } from './lock.js';
 import { Nodes } from './nodes.js';
-import type { NodeState } from './nodes.js';
-import type { OutboxRecord } from './outbox.js';
 import { pages } from './pages.js';
 import { ensureCanPay } from './payable.js';
-import type { CanPayStep, CanPayWish, PayerParts } from './payable.js';
+import type { PayerParts } from './payable.js';
 import { findPayments } from './payments.js';
-import type { Payment, PaymentFilter } from './payments.js';
+import type { SentIntent } from './plan.js';
+import { isListed } from './records.js';
 import { findRefund, findRefunds, refund } from './refund.js';
-import type { Refund, RefundOptions } from './refund.js';
 import { checkRequest, findPayment, formatRequestLink, waitForPayment } from './request.js';
-import type { OpenRequest, PaidOptions, PaidState, PaymentIn, RequestInput } from './request.js';
-import type { ListedIntent } from './sender.js';
+import type { PaidOptions, PaidState, RequestInput } from './request.js';
 import { fetchPendingSessions, fetchSessions, waitForSession } from './sessions.js';
-import type { PendingSession, Session } from './sessions.js';
 import { fetchStatus } from './status.js';
 import type { IntentStatus } from './status.js';
 import { NetworkTime } from './time.js';
-import type { ClockReading } from './time.js';
 import { Vault, everything, fetchVaultItems, fetchVaultWallet, standing } from './vault.js';
-import type { EntryWish, VaultAmountWish, VaultItem, VaultItemWish, VaultWallet, VaultWish } from './vault.js';
 import { readWebhook } from './webhook.js';
-import type { WebhookCall, WebhookEvent } from './webhook.js';
 import { Wishes } from './wishes.js';
-import type { SentIntent } from './wishes.js';
-
-/** Ends a call, or an iteration. */
-export interface Abortable {
-  readonly signal?: AbortSignal | undefined;
-}
-
-/** How an intent is looked at. */
-export interface StatusOptions extends Abortable {
-  /** Has the node ask the members whether they have the intent while it waits: `progress.members` counts them. */
-  readonly members?: boolean;
-}
-
-/** A wish, and who signs it. Nonce and times are the client's affair. */
-export type Wish<Input extends IntentFrame> = Omit<Input, 'from' | 'nonce' | 'created' | 'signer'> & {
-  readonly signer: Signer;
-  /** The wallet whose funds or items move; by default the signer's. Another one means that the signer holds a session key of it. */
-  readonly from?: string;
-  /** A name for this wish. Called again with it, also after a restart with a lasting store, the client never makes a second payment. A blank one is none. */
-  readonly reference?: string;
-  /** Signs the reference anew if its intent has expired and no node knows it as taken. At most one of the two can settle. */
-  readonly renew?: boolean;
-};
-
-export type { OpenAsk };
-
-/** A session key, its signer, a listed session, or what `openSession` has returned. */
-export type SessionKey = string | Signer | { readonly key: string } | SentIntent;
-
-/** A wallet's balance of a mint, in base units. */
-export interface Entry {
-  readonly mint: Key;
-  readonly symbol: string;
-  readonly balance: bigint;
-  readonly spendable: bigint;
-  /** What is spendable after all confirmed intents. Only a network with a window has it. */
-  readonly confirmed?: bigint;
-  /** Asked for on chain. */
-  readonly requested: bigint;
-}
-
-/** What nodes tell of a wallet. It is not proven: with `agreement`, so many nodes must tell the same. */
-export interface WalletState {
-  readonly wallet: Key;
-  readonly height: number;
-  readonly entries: readonly Entry[];
-  readonly items: readonly string[];
-  /** The items after all confirmed sales and purchases. Only a network with a window has it. */
-  readonly confirmedItems?: readonly string[];
-  readonly pending: readonly IntentId[];
-}
-
-/** How a wallet is looked at. */
-export interface WalletOptions extends Abortable {
-  /** How many nodes must tell the same of the same height; 1 by default. */
-  readonly agreement?: number;
-}
-
-/** Speaks with the nodes of one network. All functions stand alone: take them off the object as you like. */
-export interface ParadoxClient extends BidCalls {
-  readonly network: Network;
-  readonly file: NetworkFile;
-
-  readonly pay: (wish: Wish<PayInput>, options?: Abortable) => Promise<SentIntent>;
-  /** Takes a wallet from any state to one in which it can pay an amount, and returns the steps that it needed. It can be repeated at any time. */
-  readonly ensureCanPay: (wish: CanPayWish, options?: Abortable) => Promise<readonly CanPayStep[]>;
-  /** Pays at most once per wallet and reference, and waits for the outcome. What the wallet cannot afford does not stay pending. After an error, call again. */
-  readonly charge: (wish: ChargeWish, options?: Abortable) => Promise<Charge>;
-  /** Offers goods. If the wallet has cheaper asks for the item, they stay open: `cheaper` lists them, and `onNotice` is told before the signing. */
-  readonly ask: (wish: Omit<Wish<AskInput>, 'item'> & { readonly item: string | SentIntent }, options?: Abortable) => Promise<SentIntent & { readonly cheaper?: readonly OpenAsk[] }>;
-  /** Cancels an ask, waits for that, and offers the same at another price. It throws if the ask was sold first. A repeated call makes no further ask. */
-  readonly changePrice: (wish: { readonly signer: Signer; readonly ask: Identified; readonly amount: Amount; readonly lifetime?: number }, options?: Abortable) => ReturnType<ParadoxClient['ask']>;
-  /** Buys an ask. Its id needs `mint` and `amount`. A wallet's own key first cancels its asks from before it last parted with the item. */
-  readonly buy: (wish: Wish<BuyInput> | (Omit<Wish<BuyInput>, 'ask' | 'mint' | 'amount'> & Partial<Pick<BuyInput, 'mint' | 'amount'>> & { readonly ask: Exclude<Identified, string> }), options?: Abortable) => Promise<SentIntent>;
-  /** Withdraws an intent that the signer signed. */
-  readonly cancel: (wish: Wish<CancelInput> & { readonly intent: Identified }, options?: Abortable) => Promise<SentIntent>;
-  readonly issue: (wish: Wish<IssueInput>, options?: Abortable) => Promise<SentIntent>;
-  /** Opens a session, or continues an equal opening that has not settled. With 16 sessions, it first revokes a key that has spent all, and waits for that. */
-  readonly openSession: (wish: Omit<Wish<SessionInput>, 'key'> & { readonly key: SessionKey }, options?: Abortable) => Promise<SentIntent>;
-  /** Ends a key's sessions, and cancels its pending ones. If it has only those, the call can wait for their end, and return a cancel. */
-  readonly revokeSession: (wish: Omit<Wish<RevokeInput>, 'key'> & { readonly key: SessionKey }, options?: Abortable) => Promise<SentIntent>;
-  /**
-   * Waits until the key of a session intent can sign under it. With `prompt_sessions` that is once it is confirmed, unless it replaces a session of
-   * the same key and mint. Otherwise it is once it is settled. Throws PARADOX_ERROR__CLIENT__DROPPED where it is dropped.
-   */
-  readonly waitForSession: (id: Identified, options?: Abortable) => Promise<Reached<'confirmed'>>;
-  /** The sessions of a wallet, as one node lists them. */
-  readonly sessions: (wallet: string, options?: Abortable) => Promise<readonly Session[]>;
-  /** The sessions that a wallet has signed and that cannot sign yet. */
-  readonly pendingSessions: (wallet: string, options?: Abortable) => Promise<readonly PendingSession[]>;
-
-  /** Hands in an intent that was signed elsewhere. */
-  readonly send: (signed: SignedIntent | SentIntent, options?: Abortable) => Promise<SentIntent>;
-  /** Hands in many intents that were signed elsewhere, 256 with each request; each has its own result, in their order. */
-  readonly sendAll: (list: readonly (SignedIntent | SentIntent)[], options?: Abortable) => Promise<readonly ListedIntent[]>;
-  /** Sends what earlier runs signed and no node is known to have. Call it at the start where the store is lasting. */
-  readonly resume: (options?: Abortable) => Promise<readonly SentIntent[]>;
-  /** What is kept of wishes whose fate is not known, or that have a reference. */
-  readonly outbox: () => Promise<readonly OutboxRecord[]>;
-  /** Forgets a reference. The next call with it signs a new intent. */
-  readonly forget: (reference: string | { readonly reference: string }) => Promise<void>;
-
-  /** Moves funds or an item of the wallet into the vault. The network counts them once the chain has finalised the transaction, whose signature this gives. */
-  readonly deposit: (wish: VaultAmountWish | VaultItemWish, options?: Abortable) => Promise<string>;
-  /**
-   * Asks for a withdrawal, in place of an earlier one. What is asked for can no longer be spent in the network. If an acknowledged request for less
-   * stands, the transaction withdraws that and asks for the rest; one for more loses its protection. If the same request stands, this gives ''.
-   */
-  readonly requestWithdrawal: (wish: VaultAmountWish | VaultItemWish, options?: Abortable) => Promise<string>;
-  readonly cancelWithdrawal: (wish: VaultWish | VaultItemWish, options?: Abortable) => Promise<string>;
-  /** Takes what was asked for, once it is ready: `vaultWallet` tells, and `vaultItems` of an item. A receive-only entry stays so. */
-  readonly withdraw: (wish: VaultWish | VaultItemWish, options?: Abortable) => Promise<string>;
-  /** Asks for the end of an entry. From then on it can neither pay nor be paid; `cancelWithdrawal` takes that back. */
-  readonly requestClosing: (wish: VaultWish, options?: Abortable) => Promise<string>;
-  /**
-   * Makes an entry receive-only: it can be paid and withdrawn from, and cannot pay. Once `vaultWallet` shows the request as acknowledged, no quorum
-   * can debit it. `cancelWithdrawal` takes that back.
-   */
-  readonly receiveOnly: (wish: VaultWish, options?: Abortable) => Promise<string>;
-  /** Closes an empty entry once it is ready after `requestClosing`: `vaultWallet` tells. Its rent goes back to the wallet that paid it. */
-  readonly close: (wish: VaultWish, options?: Abortable) => Promise<string>;
-  /** Tells whether a wallet has an entry of a mint in the vault, and is not closing it: only then can it be paid. */
-  readonly hasEntry: (key: string, mint: string, options?: Abortable) => Promise<boolean>;
-  /** Opens an entry in the vault for any wallet, so that it can be paid; the signer pays the rent. It is done once the nodes know the entry. */
-  readonly openEntry: (wish: EntryWish, options?: Abortable) => Promise<string>;
-  /** What `openEntry` costs the signer at most, in lamports. Throws where the entry cannot be opened. */
-  readonly openEntryCost: (wish: EntryWish, options?: Abortable) => Promise<bigint>;
-  /** What a wallet has outside the vault, and how far its withdrawals are. */
-  readonly vaultWallet: (key: string, options?: Abortable) => Promise<VaultWallet>;
-  /** The items that a wallet can deposit, and those that it has in the vault. */
-  readonly vaultItems: (key: string, options?: Abortable) => Promise<readonly VaultItem[]>;
-
-  /** What became of an intent; accepted and settled are proven by the network file. */
-  readonly status: (id: Identified, options?: StatusOptions) => Promise<IntentStatus>;
-  /** Yields what became of an intent whenever that or its progress changes, until it is settled or dropped or the signal ends it. */
-  readonly follow: (id: Identified, options?: StatusOptions) => AsyncIterable<IntentStatus>;
-  /** Waits until an intent is confirmed (without a window: accepted), accepted or settled. Throws PARADOX_ERROR__CLIENT__DROPPED where it is dropped, and PARADOX_ERROR__CLIENT__REFUSED where it is stalled. */
-  readonly waitFor: <S extends Awaitable>(id: Identified, state: S, options?: Abortable) => Promise<Reached<S>>;
-  /** Yields what happens, until the signal ends it. */
-  readonly events: (options?: Abortable) => AsyncIterable<NetworkEvent>;
-
-  readonly wallet: (key: string, options?: WalletOptions) => Promise<WalletState>;
-  /** Yields settled payments to a wallet, the newest first, each with its proof: a merchant finds them by the reference of a request. */
-  readonly payments: (filter: PaymentFilter, options?: Abortable) => AsyncIterable<Payment>;
-  /** Makes a request: its link, for the payer, and a wait for its payment. `page` is by default the first node's wallet page. */
-  readonly requestPayment: (request: RequestInput & { readonly amount: Amount; readonly reference: string; readonly page?: string }) => OpenRequest;
-  /** The settled payment that has a request's payee, mint and reference, and at least its amount. With `state: 'confirmed'`, a confirmed one counts too. */
-  readonly findPayment: (<S extends PaidState>(request: RequestInput, options: PaidOptions<S> & { readonly state: S }) => Promise<PaymentIn<S> | undefined>) &
-    ((request: RequestInput, options?: PaidOptions<'settled'>) => Promise<Payment | undefined>);
-  /** Waits until `findPayment` finds one. */
-  readonly waitForPayment: (<S extends PaidState>(request: RequestInput, options: PaidOptions<S> & { readonly state: S }) => Promise<PaymentIn<S>>) &
-    ((request: RequestInput, options?: PaidOptions<'settled'>) => Promise<Payment>);
-  /** Checks the signature and the time of a call of a node's webhook, and returns its payments. */
-  readonly readWebhook: (call: WebhookCall) => Promise<WebhookEvent>;
-  /** Pays a settled payment back to its payer, once for each reference: an earlier refund from any machine is returned as `resumed`. The fee comes on top. */
-  readonly refund: (payment: string | { readonly id: string }, options: RefundOptions) => Promise<Refund>;
-  /** The refund without a reference, if it is settled or may settle. */
-  readonly findRefund: (payment: Payment, options?: Abortable) => Promise<Refund | undefined>;
-  /** All refunds of a payment that are settled or may settle. */
-  readonly refunds: (payment: Payment, options?: Abortable) => AsyncGenerator<Refund, void, void>;
-  /** The asks that a filter selects, at most 10,000. */
-  readonly asks: (filter?: AskFilter, options?: Abortable) => Promise<readonly OpenAsk[]>;
-  /** One page of `asks`. `after` is the `next` of the page before. */
-  readonly askPage: (filter?: AskFilter & { readonly limit?: number; readonly after?: string | undefined }, options?: Abortable) => Promise<AskPage>;
-  /** The newest committee that the client has verified, in a proof or in the answers of its nodes. */
-  readonly committee: (options?: Abortable) => Promise<Committee>;
-  /** How far nodes' clocks are ahead of this machine's. */
-  readonly clocks: (options?: Abortable) => Promise<readonly ClockReading[]>;
-  /** What is known of the nodes, in the order of the config. */
-  readonly nodes: () => readonly NodeState[];
-}
 
 /** Makes a client of a network's nodes. It opens no connection before it is asked for something. */
 export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient {
@@ -224,12 +39,12 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
   const wishes = new Wishes(settings, nodes, time);
   const { network, file, store } = settings;
 
-  const show = (status: IntentStatus): Promise<IntentStatus> => wishes.conclude(status.id, status.state).then(() => status);
-  const follower = new Follower(settings, nodes, show, (status, failed) => wishes.noteWait(status, failed));
+  const show = (status: IntentStatus): Promise<IntentStatus> => wishes.observe(status).then(() => status);
+  const follower = new Follower(settings, nodes, (status, waited) => wishes.observe(status, waited));
   const intents = new Intents(settings, nodes, time, wishes, follower);
   const vault = new Vault(settings, nodes, (signer, item, signal) => intents.owner(signer, signal && { signal }).beforeDeposit(item));
   const { pay, payAfter, ask, changePrice, buy, cancel, issue, openSession, revokeSession } = intents;
-  const refunder = { settings, nodes, time, lock: new Lock(), payAfter };
+  const refunder = { settings, nodes, time, wishes, lock: new Lock(), payAfter };
   const signedIn = (given: SignedIntent | SentIntent): SignedIntent => ('signed' in given ? given.signed : given);
   const client = Object.freeze<ParadoxClient>({
     network,
@@ -241,10 +56,10 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
     pendingSessions: (key, options) => fetchPendingSessions(nodes, parseKey(key), options?.signal),
     ensureCanPay: (w, options) => ensureCanPay(payer, w, options),
     charge: (w, options) => charge(payer, w, options),
-    send: (signed, options) => wishes.send(signedIn(signed), '', options?.signal),
+    send: (signed, options) => wishes.send(signedIn(signed), options?.signal),
     sendAll: (list, options) => wishes.sender.sendAll(list.map(signedIn), options?.signal),
     resume: intents.resume,
-    outbox: async () => (await store.list()).filter((r) => r.link === undefined && r.wish !== 'upkeep'),
+    outbox: async () => (await store.list()).filter(isListed),
     forget: (reference) => store.delete(typeof reference === 'object' ? reference.reference : reference),
     deposit: (w, options) => vault.make('deposit', w, options?.signal),
     requestWithdrawal: (w, options) => vault.make('request', w, options?.signal),
@@ -280,7 +95,7 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
     clocks: (options) => time.readings(options?.signal),
     nodes: () => nodes.states(),
   });
-  const payer: PayerParts = { client, settings, time, lock: new Lock() };
+  const payer: PayerParts = { client, settings, nodes, time, wishes, lock: new Lock() };
   return client;
 }
 

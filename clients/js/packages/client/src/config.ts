@@ -1,26 +1,12 @@
 import { PARADOX_ERROR__CLIENT__INVALID_CONFIG, ParadoxError, networkOf, parseNetworkFile } from '@phantom-paradox/core';
-import type { ConfirmationOptions, LeastCommittee, Network, NetworkFile, ParadoxErrorCode } from '@phantom-paradox/core';
+import type { ConfirmationOptions, LeastCommittee, Network, NetworkFile } from '@phantom-paradox/core';
 
 import { systemClock } from './clock.js';
 import type { Clock } from './clock.js';
-import type { Exchange } from './nodes.js';
+import type { Exchange } from './exchange.js';
+import type { Notice } from './notices.js';
 import { createMemoryStore } from './outbox.js';
 import type { OutboxStore } from './outbox.js';
-import type { StandingPrice } from './standing.js';
-import type { Displaced } from './upkeep.js';
-
-/**
- * A Notice reports a problem that did not stop a call: a node that failed, lied, or has a wrong clock, or a member of a
- * wish that looks like a mistake. `node` is empty if the problem is not a node's.
- */
-export interface Notice {
-  readonly node: string;
-  readonly error: ParadoxError<ParadoxErrorCode> | Error;
-  /** Set if the client has cancelled a resting intent to free its key's nonces. */
-  readonly displaced?: Displaced;
-  /** Set if prices stay in force that conflict with one which is about to be signed. */
-  readonly standing?: readonly StandingPrice[];
-}
 
 /** The configuration of a client. */
 export interface ParadoxClientConfig {
@@ -35,6 +21,8 @@ export interface ParadoxClientConfig {
   readonly fetch?: typeof globalThis.fetch;
   /** Set by the gossip package's transport. Anyone can run many peers, so `agreement` then counts only members. */
   readonly keyOfNode?: (node: string) => string | undefined;
+  /** Set by the gossip package's transport. It returns the nodes in the order in which a wallet prefers them. */
+  readonly nodesFor?: (wallet: string) => readonly string[];
   readonly clock?: Clock;
   /** How long a node may take for an answer, in milliseconds; 10,000 by default. */
   readonly answerTimeout?: number;
@@ -62,6 +50,7 @@ export interface Settings {
   readonly store: OutboxStore;
   readonly fetch: typeof globalThis.fetch;
   readonly keyOfNode?: ParadoxClientConfig['keyOfNode'];
+  readonly nodesFor?: ParadoxClientConfig['nodesFor'];
   readonly clock: Clock;
   readonly answerTimeout: number;
   readonly streamTimeout: number;
@@ -123,6 +112,7 @@ export function settle(config: ParadoxClientConfig): Settings {
     store: config.store ?? createMemoryStore(),
     fetch: config.fetch ?? ((input, init) => globalThis.fetch(input, init)),
     keyOfNode: config.keyOfNode,
+    nodesFor: config.nodesFor,
     clock: config.clock ?? systemClock,
     answerTimeout: milliseconds('answerTimeout', config.answerTimeout, 10_000),
     streamTimeout: milliseconds('streamTimeout', config.streamTimeout, 45_000),

@@ -4,7 +4,6 @@ import type { Confirmation, IntentId, Slice } from '@phantom-paradox/core';
 import type { Settings } from './config.js';
 import type { Answer } from './json.js';
 import type { Nodes } from './nodes.js';
-import type { IntentStatus } from './status.js';
 
 /** A confirmation that was checked with the network file, and that counted by the client's clock when it was read. */
 export interface Confirmed extends Slice {
@@ -59,24 +58,4 @@ export async function readConfirmed(settings: Settings, nodes: Nodes, a: Answer,
     }
     throw new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `the confirmation of ${id}`, detail }, { cause });
   }
-}
-
-/**
- * Reports whether a status shows that an earlier confirmation is void. The intent may still settle, or be confirmed again. A node
- * that is only behind voids nothing.
- */
-export function voids(status: IntentStatus, earlier: Slice | undefined): boolean {
-  if (earlier === undefined) {
-    return false;
-  }
-  if (status.confirmed !== undefined) {
-    return status.confirmed.digest !== earlier.digest;
-  }
-  if (status.void?.height === Number(earlier.height) && status.void.generation === earlier.generation) {
-    return true;
-  }
-  if ('accepted' in status) {
-    return status.accepted.header.height !== earlier.height;
-  }
-  return status.state === 'dropped' || (status.state === 'pending' && status.why?.code === 'undone');
 }

@@ -11,7 +11,7 @@ export function conflictError(
 ): Error {
   const end =
     state === 'dropped'
-      ? 'was dropped and paid nothing; use another reference'
+      ? 'a node reports as dropped; pay in addition only if you have cancelled it, and the cancel has settled'
       : `${state === 'unknown' ? 'may be settled' : `is ${state}`}; ${advice}`;
   const context = { reference, id, state, detail: `of the kind ${earlier.kind}, which ${end}` };
   if (earlier.kind !== 'pay') {

@@ -1,8 +1,7 @@
 import { PARADOX_ERROR__CLIENT__DROPPED, PARADOX_ERROR__CLIENT__REFUSED, ParadoxError } from '@phantom-paradox/core';
-import type { IntentId } from '@phantom-paradox/core';
+import type { IntentId, SignedIntent, Slice } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
-import { voids } from './confirmed.js';
 import type { Confirmed, Void } from './confirmed.js';
 import { readData, readMessages } from './events.js';
 import type { Nodes } from './nodes.js';
@@ -32,6 +31,26 @@ interface FollowOptions {
   readonly wait?: boolean;
 }
 
+/**
+ * Reports whether a status shows that an earlier confirmation is void. The intent may still settle, or be confirmed again. A node
+ * that is only behind voids nothing.
+ */
+export function voids(status: IntentStatus, earlier: Slice | undefined): boolean {
+  if (earlier === undefined) {
+    return false;
+  }
+  if (status.confirmed !== undefined) {
+    return status.confirmed.digest !== earlier.digest;
+  }
+  if (status.void?.height === Number(earlier.height) && status.void.generation === earlier.generation) {
+    return true;
+  }
+  if ('accepted' in status) {
+    return status.accepted.header.height !== earlier.height;
+  }
+  return status.state === 'dropped' || (status.state === 'pending' && status.why?.code === 'undone');
+}
+
 /** What a follower must hear of: two statuses with the same text tell the same. */
 function gist(status: IntentStatus): string {
   const { step, next, applied, members } = status.progress ?? {};
@@ -46,8 +65,7 @@ export class Follower {
   constructor(
     private readonly settings: Settings,
     private readonly nodes: Nodes,
-    private readonly onEnd: (status: IntentStatus) => Promise<unknown>,
-    private readonly onWaited: (status: IntentStatus, failed: boolean) => Promise<void>,
+    private readonly observe: (status: IntentStatus, waited: boolean) => Promise<void>,
   ) {}
 
   /** Yields what became of an intent whenever that or its progress changes, until it is settled or dropped or the signal ends it. */
@@ -62,7 +80,7 @@ export class Follower {
       confirmed = status.confirmed ?? (voided ? undefined : confirmed);
       const ended = status.state === 'settled' || status.state === 'dropped';
       if (ended) {
-        await this.onEnd(status);
+        await this.observe(status, false);
       }
       if (now !== last) {
         last = now;
@@ -81,7 +99,7 @@ export class Follower {
     for await (const status of this.follow(id, { signal, wait: confirms && this.settings.file.params.slice_ms !== undefined })) {
       voided ||= status.voided === true;
       if (status.state === 'dropped' || isStalled(status)) {
-        await this.onWaited(status, true);
+        await this.observe(status, true);
       }
       if (status.state === 'dropped') {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__DROPPED, { id, ...status.why });
@@ -91,7 +109,7 @@ export class Follower {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: status.node, id, code: status.why.code, field: '', detail, closing: false, unanimous: false });
       }
       if (status.state === 'settled' || status.state === state || (confirms && (status.confirmed !== undefined || status.state === 'accepted'))) {
-        await this.onWaited(status, false);
+        await this.observe(status, true);
         return (voided ? { ...status, voided } : status) as Reached<S>;
       }
     }
@@ -102,10 +120,12 @@ export class Follower {
   /** Yields each look at an intent. A signal ends it; that is no failure. */
   private async *looks(id: IntentId, members: boolean, wait: boolean, signal?: AbortSignal): AsyncGenerator<IntentStatus, void, void> {
     let streamFrom = 1;
+    let share: SignedIntent | undefined;
     for (let polls = 1; !signal?.aborted; polls++) {
       let status: IntentStatus | undefined;
       try {
-        status = await fetchStatus(this.settings, this.nodes, id, signal, { all: polls % everyNode === 0, members, wait });
+        status = await fetchStatus(this.settings, this.nodes, id, signal, { ...(polls % everyNode === 0 && { final: true, share }), members, wait });
+        share = status.state === 'pending' ? status.intent : undefined;
       } catch (error) {
         if (signal?.aborted) {
           return;
@@ -125,7 +145,7 @@ export class Follower {
       }
 
       if (!wait && polls >= streamFrom && (status?.state === 'pending' || status?.state === 'accepted') && this.streams < mostStreams) {
-        yield* this.listen(id, members, signal);
+        yield* this.listen(id, members, share, signal);
         streamFrom = polls + patience;
       }
       try {
@@ -137,7 +157,7 @@ export class Follower {
   }
 
   /** Yields what a node tells of an intent over its event stream, until that ends or breaks, or another node knows more. Then the nodes are asked again. */
-  private async *listen(id: IntentId, members: boolean, signal?: AbortSignal): AsyncGenerator<IntentStatus, void, void> {
+  private async *listen(id: IntentId, members: boolean, share: SignedIntent | undefined, signal?: AbortSignal): AsyncGenerator<IntentStatus, void, void> {
     const path = `/api/intents/${id}/events`;
     const left = new AbortController(); // closes the connection, however this ends
     const ends = signal === undefined ? left.signal : AbortSignal.any([signal, left.signal]);
@@ -152,12 +172,16 @@ export class Follower {
         next.catch(() => undefined); // it is not waited for when this ends
         return next;
       };
+      const { clock, pollInterval } = this.settings;
       let told = '';
+      let checked = clock.now();
       for (let next = read(); ; ) {
-        const news = await this.orPause(next, ends);
+        // A node that keeps talking must not keep the others from being asked.
+        const news = clock.now() < checked + patience * pollInterval ? await this.orPause(next, ends) : undefined;
         if (news === undefined) {
-          const status = await fetchStatus(this.settings, this.nodes, id, signal, { all: true, members });
-          if (status.state !== told || isStalled(status)) {
+          const status = await fetchStatus(this.settings, this.nodes, id, signal, { final: true, share, members });
+          checked = clock.now();
+          if (status.state !== told || status.node !== node || isStalled(status)) {
             yield status;
             return;
           }

@@ -3,7 +3,7 @@ import { request as plain } from 'node:http';
 import type { ClientRequest } from 'node:http';
 import { request as secure } from 'node:https';
 
-import type { Exchange, Reply } from './nodes.js';
+import type { Exchange, Reply } from './exchange.js';
 
 /** Sends a question, and reads its reply. It follows no redirect. */
 export const exchangeNatively: Exchange = (url, question, limits) => {

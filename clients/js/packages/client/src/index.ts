@@ -1,17 +1,16 @@
 export { createParadoxClient } from './client.js';
-export type { Abortable, Entry, OpenAsk, ParadoxClient, StatusOptions, WalletOptions, WalletState, Wish } from './client.js';
+export type {
+  Abortable, BidWish, CanPayStep, CanPayWish, Charge, ChargeWish, Entry, LotWish, ParadoxClient,
+  Refund, RefundOptions, SessionKey, StatusOptions, WalletOptions, WalletState, Wish,
+} from './api.js';
 export type { Bid, Linked, Lot } from './bidlinks.js';
-export type { BidWish, LotWish } from './bids.js';
 export type { BidStatus } from './bidstatus.js';
 export type { Closed, Sale } from './closing.js';
 export { findLinks } from './findlinks.js';
-export type { Price, StandingPrice } from './standing.js';
-export type { Displaced } from './upkeep.js';
-export type { Charge, ChargeWish } from './charge.js';
-export type { CanPayStep, CanPayWish } from './payable.js';
-export { voids } from './confirmed.js';
+export type { Displaced, Notice, Price, StandingPrice } from './notices.js';
+export { voids } from './follow.js';
 export type { Confirmed, Void } from './confirmed.js';
-export type { Notice, ParadoxClientConfig } from './config.js';
+export type { ParadoxClientConfig } from './config.js';
 export { systemClock } from './clock.js';
 export type { Clock } from './clock.js';
 export type { NetworkEvent } from './events.js';
@@ -19,13 +18,13 @@ export type { ConfirmedPayment, Payment, PaymentFilter } from './payments.js';
 export type { NodeState } from './nodes.js';
 export { createMemoryStore, createWebStore } from './outbox.js';
 export type { OutboxRecord, OutboxStore, WebStorage } from './outbox.js';
-export type { AskFilter, AskPage } from './asks.js';
-export { progressLine } from './progress.js';
-export type { NextStep, Progress, ProgressStep, Step } from './progress.js';
+export type { AskFilter, AskPage, OpenAsk } from './asks.js';
+export { progressLine } from './progressline.js';
+export type { ProgressStep } from './progressline.js';
+export type { NextStep, Progress, Step } from './progress.js';
 export { describeMissingEntry, entryRent } from './refusals.js';
 export { formatRequestLink, parseCheckoutLink, parseRequestLink } from './request.js';
 export type { OpenRequest, PaidOptions, PaidState, PaymentIn, PaymentRequest, RequestInput } from './request.js';
-export type { Refund, RefundOptions } from './refund.js';
 export type { WebhookCall, WebhookEvent, WebhookPayment } from './webhook.js';
 export { describeStatus } from './status.js';
 export type { Acceptance, IntentState, IntentStatus, SettledOnChain, Why } from './status.js';
@@ -37,6 +36,5 @@ export { canSignIn, canSignIntents, connectWallet, createWalletSigner, signInWit
 export type { SignInRequest, SignedIn, StandardWallet, WalletAccount } from './wallets.js';
 export type { ListedIntent } from './sender.js';
 export type { Identified } from './arguments.js';
-export type { SessionKey } from './client.js';
 export type { PendingSession, Session } from './sessions.js';
-export type { SentIntent } from './wishes.js';
+export type { SentIntent } from './plan.js';

@@ -1,31 +1,36 @@
 // The calls of a client that sign intents.
 import {
-  PARADOX_ERROR__CLIENT__REFUSED, ParadoxError, createAskIntent, createBuyIntent, createCancelIntent, createIssueIntent, createPayIntent,
-  createRevokeIntent, createSessionIntent, intentId, parseIntentText, parseKey, signingKey,
+  createAskIntent, createBuyIntent, createCancelIntent, createIssueIntent, createPayIntent, createRevokeIntent, createSessionIntent,
+  intentId, parseIntentText, parseKey, signingKey,
 } from '@phantom-paradox/core';
 import type { AskIntent, CancelInput, Intent, IntentFrame, IntentId, Key, Network, Signer } from '@phantom-paradox/core';
 
+import type { Abortable, ParadoxClient, Wish } from './api.js';
 import { checkWish, idOf, intentIn, wrongArgument } from './arguments.js';
 import type { Identified } from './arguments.js';
 import type { OpenAsk } from './asks.js';
 import { Inquiry } from './bidstatus.js';
-import type { Abortable, ParadoxClient, Wish } from './client.js';
 import type { Settings } from './config.js';
+import { decide } from './fate.js';
 import type { Follower } from './follow.js';
 import { Lock } from './lock.js';
 import { followMoves } from './moved.js';
 import type { LatestAsk } from './moved.js';
 import type { Nodes } from './nodes.js';
-import { nonceWindow } from './nonces.js';
+import { askNonces, isFree, nonceWindow } from './nonces.js';
 import { Offers } from './offers.js';
 import { Owner, isTooLate } from './owner.js';
+import type { SentIntent } from './plan.js';
+import { Search } from './proofs.js';
+import { attemptsOf } from './records.js';
+import { refusedError, uncertainError } from './reports.js';
 import { hasSession } from './sessions.js';
 import { warnOfStanding } from './standing.js';
 import { fetchStatus } from './status.js';
 import type { NetworkTime } from './time.js';
 import { Keeper } from './upkeep.js';
 import type { KeyState } from './upkeep.js';
-import type { SentIntent, Wishes } from './wishes.js';
+import type { Wishes } from './wishes.js';
 
 // The optional members of each kind, besides the reference and the lifetime.
 const optional = { pay: ['from', 'memo'], ask: ['to', 'memo', 'quantity'], buy: ['from'], cancel: [], issue: ['to'], session: [], revoke: [] };
@@ -37,8 +42,10 @@ const maxAskDelay = 30n;
 interface Steps<I> {
   /** Runs for a wallet's own key. An intent that it returns stands for the wish. */
   readonly prepare?: (owner: Owner, draft: I) => Promise<SentIntent | undefined>;
-  readonly check?: () => Promise<void>;
+  readonly check?: (draft: Intent) => Promise<void>;
 }
+
+const soldError = (id: IntentId): Error => refusedError(id, 'ask_taken', 'it was sold', '', 'ask');
 
 /** A wish as text, the same for the same wish. */
 function describe(kind: string, from: Key, signer: Key, nonce: bigint | undefined, rest: object): string {
@@ -83,7 +90,7 @@ export class Intents {
   readonly pay: ParadoxClient['pay'] = (w, options) => this.submit('pay', createPayIntent, w, options);
 
   /** Returns a `pay` that runs a check once the nonce is chosen. */
-  readonly payAfter = (check: () => Promise<void>): ParadoxClient['pay'] => (w, options) => this.submit('pay', createPayIntent, w, options, { check });
+  readonly payAfter = (check: (draft: Intent) => Promise<void>): ParadoxClient['pay'] => (w, options) => this.submit('pay', createPayIntent, w, options, { check });
 
   readonly issue: ParadoxClient['issue'] = (w, options) => this.submit('issue', createIssueIntent, w, options);
 
@@ -126,6 +133,7 @@ export class Intents {
     const cancel = ({ from, nonce }: Intent): Promise<SentIntent> =>
       this.submit<CancelInput, Intent>('cancel', createCancelIntent, { ...w, from, nonce }, options);
     if (old.from !== w.signer?.address) {
+      await this.spareOthers(old, options);
       return cancel(old);
     }
 
@@ -137,6 +145,7 @@ export class Intents {
     }
 
     const { latest, movable } = await this.findLatest(old, options);
+    await this.spareOthers(latest, options);
     return cancel(latest).catch(async (error: unknown) => {
       if (!movable || !isTooLate(error)) {
         throw error;
@@ -155,14 +164,33 @@ export class Intents {
     });
   };
 
+  /** Throws if an intent has left its nonce to another wish. A cancel has only the nonce, so it would end that one. */
+  private async spareOthers(named: Intent, options: Abortable | undefined): Promise<void> {
+    const { network, store } = this.settings;
+    const inquiry = this.inquiry(options);
+    if (!('kind' in named)) {
+      return;
+    }
+
+    const id = intentId(network, named);
+    const state = await inquiry.status(id).then((s) => s.state, () => undefined);
+    const mayHaveEnded = state === undefined ? named.expires <= (await inquiry.now()) : state === 'dropped' || state === 'unknown';
+    const nonces = mayHaveEnded ? await askNonces(this.nodes, named.from, signingKey(named), inquiry.signal) : undefined;
+    if (nonces === undefined || named.nonce <= nonces.floor || isFree(nonces, named.nonce)) {
+      return;
+    }
+
+    const { holder, sure } = await inquiry.holder(named);
+    const ofWish = (await store.list()).map((r) => attemptsOf(r).map((a) => a.id)).find((ids) => ids.includes(id)) ?? [id];
+    if (holder === undefined ? !sure : holder.kind !== 'cancel' && !ofWish.includes(intentId(network, holder))) {
+      throw refusedError(id, 'equivocation', 'now belongs to another intent, which the cancel would end', '', 'nonce');
+    }
+  }
+
   /** Keeps this client from moving an offer, and returns its latest ask. Any other intent stands for itself. */
   private async findLatest(old: Intent, options: Abortable | undefined): Promise<LatestAsk> {
-    const { network } = this.settings;
-    const own = await this.offers.end(old.from, old.nonce);
-
-    // An ask of this client can have expired, and left its nonce to the ask of another device.
-    const isForeign = old.kind === 'ask' && (own === undefined || intentId(network, { ...own, nonce: old.nonce }) !== intentId(network, old));
-    return isForeign ? followMoves(this.inquiry(options), old) : { latest: own ?? old };
+    const own = await this.offers.end(old);
+    return old.kind === 'ask' && own === undefined ? followMoves(this.inquiry(options), old) : { latest: own ?? old };
   }
 
   /** Cancels the nonce that the key's next payment would get. */
@@ -189,10 +217,32 @@ export class Intents {
     if (cancel !== undefined) {
       await this.follower.waitFor(cancel.id, quantity === undefined ? 'confirmed' : 'settled', options?.signal);
     } else if (await this.mayBeSold(old, owner, options)) {
-      throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: '', id, code: 'ask_taken', field: 'ask', detail: 'it was sold', closing: false, unanimous: true });
+      throw soldError(id);
     }
-    return this.ask({ ...terms, signer: w.signer, reference: `new price of ${id}` }, options);
+
+    const reference = `new price of ${id}`;
+    if (quantity !== undefined && cancel?.signed.nonce !== old.nonce && (await this.settings.store.get(reference)) === undefined) {
+      await this.proveUnsold(old, reference, options);
+    }
+    return this.ask({ ...terms, signer: w.signer, reference }, options);
   };
+
+  /** Throws unless another intent is proven to have the nonce of an offer's last ask. */
+  private async proveUnsold(old: Intent, reference: string, options: Abortable | undefined): Promise<void> {
+    const inquiry = this.inquiry(options);
+    const { latest, previous: ask = latest } = await this.findLatest(old, options);
+    const id = intentId(this.settings.network, ask);
+
+    const fate = { stage: 'taken', named: true, renews: [] } as const;
+    const found = await new Search(inquiry, [ask]).decisive(fate);
+    const { stage } = found?.proof === undefined ? fate : decide(fate, found.proof);
+
+    // The wallet has found the nonce free after the ask had expired. What it signed then may rest for days.
+    const isSucceeded = found !== undefined && found.intent.kind !== 'cancel' && found.intent.created >= ask.expires;
+    if (stage !== 'lost' && !isSucceeded) {
+      throw stage === 'paid' ? soldError(id) : uncertainError({ id, reference }, new Error('no receipt shows that the ask has ended unsold'));
+    }
+  }
 
   /** Waits for the end of an offer that can no longer be cancelled. */
   private async mayBeSold(old: Intent, owner: Owner, options: Abortable | undefined): Promise<boolean> {
@@ -255,7 +305,7 @@ export class Intents {
     const { prepare, check } = steps;
 
     const send = (): Promise<SentIntent> => this.wishes.submit({
-      signer, from, renew, nonce, check,
+      kind, signer, from, renew, nonce, check,
       reference: String(reference ?? '').trim() === '' ? undefined : reference,
       wish: describe(kind, from, signer.address, nonce, rest),
       build: (chosen, created, key = signer.address) => create(this.settings.network, { ...rest, from, signer: key, nonce: chosen, created } as unknown as Input),

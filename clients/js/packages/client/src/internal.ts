@@ -9,6 +9,7 @@ export type { Answer } from './json.js';
 export { Nodes } from './nodes.js';
 export { Nonces, margin } from './nonces.js';
 export { Offers } from './offers.js';
+export { Search } from './proofs.js';
 export { readOne as readResult, sendPatiently, sendingError } from './sender.js';
 export { outlastLag, readSession } from './sessions.js';
 export type { Session } from './sessions.js';

@@ -2,9 +2,8 @@
 import type { Intent } from '@phantom-paradox/core';
 
 import type { Inquiry } from './bidstatus.js';
-import { askNonces, margin, nonceWindow } from './nonces.js';
-
-type KeyNonces = Awaited<ReturnType<typeof askNonces>>;
+import { askNonces, isFree, margin, nonceWindow } from './nonces.js';
+import type { KeyNonces } from './nonces.js';
 
 /** Returns the only ask that upkeep can sign in the place of another. It keeps `created`, so a sale supersedes both. */
 export const successorOf = (ask: Intent): Intent => ({ ...ask, nonce: ask.nonce + nonceWindow });
@@ -12,10 +11,6 @@ export const successorOf = (ask: Intent): Intent => ({ ...ask, nonce: ask.nonce 
 /** Reports whether a key uses a nonce more than half a window above an ask's. Upkeep moves no other ask. */
 export const isFarBehind = ({ floor, next, taken }: KeyNonces, nonce: bigint): boolean =>
   [next === 0n ? floor + nonceWindow : next - 1n, ...taken].some((used) => used > nonce + nonceWindow / 2n);
-
-/** Reports whether a nonce is in the window, and the node knows no intent with it. */
-export const isFree = ({ floor, next, taken }: KeyNonces, nonce: bigint): boolean =>
-  next !== 0n && nonce >= next && nonce <= floor + nonceWindow && !taken.has(nonce);
 
 /** How long a node's nonces may lag behind the end of an intent that it, or another node, has shown, in milliseconds. */
 export const floorLag = 5000;
@@ -36,6 +31,8 @@ export interface LatestAsk {
   readonly latest: Intent;
   /** Set if another device may be moving it. */
   readonly movable?: boolean;
+  /** Set if `latest` is not signed. It is the ask before it, which a node calls dropped. */
+  readonly previous?: Intent;
 }
 
 /** Follows the successors of an ask. Their signatures bound its depth. */
@@ -51,5 +48,5 @@ export async function followMoves(q: Inquiry, ask: Intent): Promise<LatestAsk> {
   if ((await q.status(next)).intent !== undefined) {
     return followMoves(q, next);
   }
-  return canReturn ? { latest: next } : { latest: ask, movable: state === 'pending' };
+  return canReturn ? { latest: next, previous: ask } : { latest: ask, movable: state === 'pending' };
 }

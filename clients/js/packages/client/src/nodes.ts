@@ -1,12 +1,14 @@
 import {
   PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, PARADOX_ERROR__CLIENT__NODE_LIED, PARADOX_ERROR__CLIENT__NODE_PROBLEM, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED, PARADOX_ERROR__CLIENT__REFUSED,
-  PARADOX_ERROR__CLIENT__WRONG_NETWORK, ParadoxError, isParadoxError,
+  PARADOX_ERROR__CLIENT__WRONG_NETWORK, ParadoxError, encodeIntentList, isParadoxError,
 } from '@phantom-paradox/core';
-import type { NodeAttempt } from '@phantom-paradox/core';
+import type { IntentId, Key, NodeAttempt, SignedIntent } from '@phantom-paradox/core';
 
 import { Committees } from './committees.js';
 import type { Settings } from './config.js';
+import type { Question, Reply } from './exchange.js';
 import { Answer } from './json.js';
+import { Recent } from './recent.js';
 import { isUnreadable } from './unreadable.js';
 
 // The longest answer, in bytes: the largest is a page of 200 rounds.
@@ -17,28 +19,10 @@ const longestRest = 60_000;
 // How long a client can miss a change of members that a node knows, and how long a node that hangs delays a proof; in milliseconds.
 const surveyEvery = 60_000;
 const surveyWait = 3_000;
-
-/** What a node is asked. */
-export interface Question {
-  readonly path: string;
-  readonly body?: Uint8Array;
-  readonly contentType?: string;
-  /** Statuses besides 200 and 202 whose body is an answer too. */
-  readonly accept?: readonly number[];
-  /** The address of the node that `ask` tries first. */
-  readonly first?: string;
-  readonly signal?: AbortSignal | undefined;
-}
-
-/** What a node has answered, before it is parsed. */
-export interface Reply {
-  readonly status: number;
-  readonly retryAfter: string | null | undefined;
-  readonly text: string;
-}
-
-/** An Exchange sends a question to a URL. It fails if the reply takes longer or has more bytes than the limits allow. */
-export type Exchange = (url: string, question: Question, limits: { readonly milliseconds: number; readonly bytes: number }) => Promise<Reply>;
+// How long a second opinion may take, in milliseconds.
+const opinionWait = 3_000;
+// For so many polls the first node alone is asked about an intent of this client that has no proof.
+const quietPolls = 4;
 
 /** What is known of a node. */
 export interface NodeState {
@@ -53,6 +37,8 @@ interface Node {
   readonly address: string;
   banned: Error | undefined;
   restsUntil: number;
+  /** Until when it is not asked for second opinions, because it has let one wait. */
+  slowUntil?: number;
   checked: Promise<void> | undefined;
   /** When it was last asked for the committee, and the end of that request. */
   surveyed?: { readonly at: number; readonly done: Promise<void> };
@@ -62,8 +48,11 @@ interface Node {
 export class Nodes {
   private readonly nodes: Node[];
   private readonly known: Committees;
+  private preference: readonly string[] | undefined;
   /** The seconds that `correctClock` adds to this machine's clock. */
   clockOffset = 0;
+  /** The intents that a node has taken from this client. One with `since` is unproven, and was sent or last checked then. */
+  readonly given = new Recent<IntentId, { readonly signed: SignedIntent; since: number | undefined }>();
 
   constructor(private readonly settings: Settings) {
     this.nodes = settings.nodes.map((address) => ({ address, banned: undefined, restsUntil: 0, checked: undefined }));
@@ -115,51 +104,96 @@ export class Nodes {
     return this.usable().map((n) => n.address);
   }
 
+  /** Takes the transport's order for the first wallet that signs, so that all devices of a wallet meet at one node. */
+  turnTo(wallet: Key): void {
+    const order = this.preference ?? this.settings.nodesFor?.(wallet);
+    this.preference = this.nodes.every((n) => order?.includes(n.address)) ? order : [];
+  }
+
+  /** Reports whether an intent of this client has gone unproven for so long that all nodes should be asked. */
+  isOverdue(id: IntentId): boolean {
+    const { clock, pollInterval } = this.settings;
+    return clock.now() >= (this.given.get(id)?.since ?? Infinity) + quietPolls * pollInterval;
+  }
+
   private usable(): Node[] {
     const now = this.settings.clock.now();
     const rests = (n: Node): number => (n.restsUntil > now ? 1 : 0);
-    return this.nodes.filter((n) => n.banned === undefined).sort((a, b) => rests(a) - rests(b));
+    const place = (n: Node): number => this.preference?.indexOf(n.address) ?? 0;
+    return this.nodes.filter((n) => n.banned === undefined).sort((a, b) => rests(a) - rests(b) || place(a) - place(b));
   }
 
   /**
    * Asks node after node until one gives an answer that `read` takes. What `read` throws is the node's fault, a lie included: the
-   * next node is asked. An error that says nothing against the node (a refusal, a 404) is thrown at once.
+   * next node is asked. A status such as 404 says nothing against the node, and is thrown if no other node knows better.
    */
   async ask<T>(question: Question, read: (answer: Answer) => T | Promise<T>): Promise<T> {
     const later = (n: Node): number => (n.address === question.first ? 0 : 1);
     return this.withinLimits(this.usable().sort((a, b) => later(a) - later(b)), question, async (nodes, failed) => {
+      let denial: Error | undefined;
       for (const node of nodes) {
         question.signal?.throwIfAborted();
         try {
           return { value: await this.askNode(node, question, read) };
         } catch (error) {
           question.signal?.throwIfAborted();
-          if (!this.blame(node, error)) {
+          if (this.blame(node, error)) {
+            failed.set(node, error);
+          } else if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && !question.deniable) {
+            failed.set(node, error);
+            denial ??= error;
+          } else {
             throw error;
           }
-          failed.set(node, error);
         }
+      }
+      if (denial !== undefined && ![...failed.values()].some((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__REFUSED))) {
+        throw denial;
       }
       return undefined;
     });
   }
 
-  /** Asks all usable nodes at once and gives what each answered. */
-  async askAll<T>(question: Question, read: (answer: Answer) => T | Promise<T>): Promise<{ node: string; answer: T }[]> {
+  /** Returns the answer of a node other than the one that `ask` tries first, if one answers soon. */
+  async secondOpinion<T>(question: Question, read: (answer: Answer) => T): Promise<T | undefined> {
+    const now = this.settings.clock.now();
+    const first = question.first ?? this.order()[0];
+    for (const node of this.usable().filter((n) => n.address !== first && Math.max(n.restsUntil, n.slowUntil ?? 0) <= now)) {
+      const late = AbortSignal.timeout(opinionWait);
+      try {
+        return await abortable(this.askNode(node, question, read), late);
+      } catch {
+        question.signal?.throwIfAborted();
+        node.slowUntil = now + (late.aborted ? longestRest : restAfterFailure);
+      }
+    }
+    return undefined;
+  }
+
+  /** Gives an intent to some nodes, whatever they answer. */
+  async share(signed: SignedIntent, addresses: readonly string[], signal?: AbortSignal): Promise<void> {
+    const question = { path: '/api/intents', body: encodeIntentList([signed]), signal };
+    await Promise.allSettled(this.usable().filter((n) => addresses.includes(n.address)).map((n) => this.askNode(n, question, () => undefined)));
+  }
+
+  /** Asks all usable nodes at once and gives what each answered. An answer for which `suffices` holds is given alone, at once. */
+  async askAll<T>(
+    question: Question, read: (answer: Answer) => T | Promise<T>, suffices: (answer: T) => boolean = () => false,
+  ): Promise<{ node: string; answer: T }[]> {
     return this.withinLimits(this.usable(), question, async (nodes, failed) => {
-      const answers = await Promise.all(
-        nodes.map(async (node) => {
-          try {
-            return [{ node: node.address, answer: await this.askNode(node, question, read) }];
-          } catch (error) {
-            question.signal?.throwIfAborted();
-            this.blame(node, error);
-            failed.set(node, error);
-            return [];
-          }
-        }),
-      );
-      return answers.some((a) => a.length > 0) ? { value: answers.flat() } : undefined;
+      const asked = nodes.map(async (node) => {
+        try {
+          return [{ node: node.address, answer: await this.askNode(node, question, read) }];
+        } catch (error) {
+          question.signal?.throwIfAborted();
+          this.blame(node, error);
+          failed.set(node, error);
+          return [];
+        }
+      });
+      const all = Promise.all(asked).then((answers) => answers.flat());
+      const value = await Promise.race([all, ...asked.map(async (one) => ((await one).some((a) => suffices(a.answer)) ? one : all))]);
+      return value.length > 0 ? { value } : undefined;
     });
   }
 

@@ -1,9 +1,15 @@
-import { PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL, ParadoxError, parseIntentText, signingKey } from '@phantom-paradox/core';
+import { PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL, ParadoxError, intentId, parseIntentText, signingKey } from '@phantom-paradox/core';
 import type { Intent, Key } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
+import type { Answer } from './json.js';
 import { Lock } from './lock.js';
 import type { Nodes } from './nodes.js';
+import type { OutboxRecord } from './outbox.js';
+import { isOf } from './plan.js';
+import type { WishPlan } from './plan.js';
+import { hasLapsed, isTransient, retire } from './records.js';
+import { fetchStatus } from './status.js';
 import type { NetworkTime } from './time.js';
 
 /** The nonces of a key that lie above its floor; the network refuses more. */
@@ -12,46 +18,113 @@ export const nonceWindow = 1024n;
 /** How long after its end an intent counts as over, in seconds: leaders' clocks differ. */
 export const margin = 60n;
 
-/** The nonces of one signing key, as a node and the store had them. */
+// How far a key gets ahead of a stored wish before that yields its nonce. The rest of the window lasts until the floor has moved.
+const maxLead = 768n;
+
+// How many intents that a second node lacks are looked after per request for nonces.
+const maxChecked = 8;
+
+/** What a node says of a key's nonces: `next` is the lowest free one, or 0, and `taken` has those above it that are in use. */
+export interface KeyNonces {
+  readonly floor: bigint;
+  readonly next: bigint;
+  readonly taken: ReadonlySet<bigint>;
+}
+
+/**
+ * A stored record that needs a nonce. An `offer` never yields it, and a `live` wish only when few others are left. A `refused` one also
+ * yields to another payment, whose receipt soon frees it. An `expired` one only keeps off asks, whose receipts may never come.
+ */
+interface Claim {
+  readonly record: OutboxRecord;
+  readonly hold: 'offer' | 'live' | 'refused' | 'expired';
+}
+
+/** The nonces of one signing key, as the nodes and the store had them. */
 interface Window {
   /** It serves the calls up to this one, which had begun before it was read. */
   readonly calls: number;
-  readonly last: bigint;
-  readonly taken: ReadonlySet<bigint>;
-  next: bigint;
+  readonly floor: bigint;
+  /** The nonces that the nodes offer and that no call has taken since, in ascending order. */
+  readonly free: bigint[];
+  readonly claims: ReadonlyMap<bigint, readonly Claim[]>;
 }
 
-/** Asks a node for the nonces of a key: `next` is the lowest free one, or 0, and `taken` has those above it that are in use. */
-export function askNonces(nodes: Nodes, from: Key, signer: Key, signal?: AbortSignal): Promise<{ floor: bigint; next: bigint; taken: Set<bigint> }> {
-  const path = `/api/user/nonce?wallet=${from}${signer === from ? '' : `&signer=${signer}`}`;
-  return nodes.ask({ path, signal }, (a) => {
-    const [floor, next, above] = [a.amount('floor'), a.amount('next'), a.textOr('taken', '')];
-    const fits = next === 0n || (next > floor && next <= floor + nonceWindow);
-    if (a.key('wallet') !== from || !fits || !/^[01]{0,1024}$/.test(above)) {
-      throw a.wrong(`next ${next} does not fit floor ${floor}, or it is of another wallet`);
+const pathOf = (from: Key, signer: Key): string => `/api/user/nonce?wallet=${from}${signer === from ? '' : `&signer=${signer}`}`;
+
+function readNonces(a: Answer, from: Key): KeyNonces {
+  const [floor, next, above] = [a.amount('floor'), a.amount('next'), a.textOr('taken', '')];
+  const fits = next === 0n || (next > floor && next <= floor + nonceWindow);
+  if (a.key('wallet') !== from || !fits || !/^[01]{0,1024}$/.test(above)) {
+    throw a.wrong(`next ${next} does not fit floor ${floor}, or it is of another wallet`);
+  }
+  return { floor, next, taken: new Set([...above].flatMap((c, k) => (c === '1' ? [next + BigInt(k)] : []))) };
+}
+
+/** Asks a node for the nonces of a key. */
+export function askNonces(nodes: Nodes, from: Key, signer: Key, signal?: AbortSignal, first = ''): Promise<KeyNonces> {
+  return nodes.ask({ path: pathOf(from, signer), first, signal }, (a) => readNonces(a, from));
+}
+
+/** Reports whether a nonce is in the window, and the node knows no intent with it. */
+export const isFree = ({ floor, next, taken }: KeyNonces, nonce: bigint): boolean =>
+  next !== 0n && nonce >= next && nonce <= floor + nonceWindow && !taken.has(nonce);
+
+/** Returns the nonces that a number of views show as free, from the view with the lowest floor that has any. */
+function freeIn(views: readonly KeyNonces[], votes: number): Pick<Window, 'floor' | 'free'> | undefined {
+  for (const { floor, next } of [...views].sort((a, b) => Number(a.floor - b.floor))) {
+    const free: bigint[] = [];
+    for (let nonce = next; next !== 0n && nonce <= floor + nonceWindow; nonce++) {
+      if (views.reduce((sum, view) => sum + Number(isFree(view, nonce)), 0) >= votes) {
+        free.push(nonce);
+      }
     }
-    return { floor, next, taken: new Set([...above].flatMap((c, k) => (c === '1' ? [next + BigInt(k)] : []))) };
-  });
+    if (free.length > 0) {
+      return { floor, free };
+    }
+  }
+  return undefined;
+}
+
+/** Returns the nonces that two nodes show as free. If there are none, it asks all nodes, and most of them decide. */
+async function agreedNonces(
+  nodes: Nodes, from: Key, signer: Key, signal?: AbortSignal,
+): Promise<Pick<Window, 'floor' | 'free'> & { readonly second: KeyNonces | undefined }> {
+  const question = { path: pathOf(from, signer), signal };
+  const read = (a: Answer): KeyNonces => readNonces(a, from);
+  const [first, second] = await Promise.all([nodes.ask(question, read), nodes.secondOpinion(question, read)]);
+  let agreed = second === undefined ? freeIn([first], 1) : freeIn([first, second], 2);
+
+  if (agreed === undefined && second !== undefined) {
+    const views = (await nodes.askAll(question, read)).map(({ answer }) => answer);
+    for (let votes = views.length; agreed === undefined && 2 * votes >= views.length; votes--) {
+      agreed = freeIn(views, votes);
+    }
+  }
+  return { floor: first.floor, free: [], ...agreed, second };
 }
 
 /** Nonces gives each intent a nonce of its own. Concurrent calls share one request to a node. */
 export class Nonces {
   private readonly lock = new Lock();
   private readonly windows = new Map<string, Window>();
-  // The nonces that this client has sent, with their intents' expiry: a node that is behind would offer them again.
-  private readonly sent = new Map<string, Map<bigint, bigint>>();
+  // The intents that this client has sent, by their nonces: a node that is behind would offer them again.
+  private readonly sent = new Map<string, Map<bigint, Intent>>();
   private calls = 0;
 
+  /** `active` has the references that a call is working on. */
   constructor(
     private readonly settings: Settings,
     private readonly nodes: Nodes,
     private readonly time: NetworkTime,
+    private readonly active: ReadonlySet<string> = new Set(),
   ) {}
 
   /** Calls `keep` with the lowest free nonce. `keep` must store or note the draft that holds it. */
-  take<T>(from: Key, signer: Key, keep: (nonce: bigint) => Promise<T>, signal?: AbortSignal): Promise<T> {
+  take<T>(from: Key, signer: Key, keep: (nonce: bigint) => Promise<T>, signal?: AbortSignal, plan?: WishPlan): Promise<T> {
     const name = `${from} ${signer}`;
     const call = ++this.calls;
+    this.nodes.turnTo(from);
     return this.lock.run(name, async () => {
       signal?.throwIfAborted();
       let window = this.windows.get(name);
@@ -60,67 +133,117 @@ export class Nonces {
         this.windows.set(name, window);
       }
 
-      if (!this.advance(name, window)) {
+      const nonce = this.choose(name, window, plan);
+      if (nonce === undefined) {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL, { wallet: from, signer });
       }
-      const kept = await keep(window.next);
-      window.next++;
+      await this.markYielded(window.claims.get(nonce) ?? []);
+      const kept = await keep(nonce);
+      window.free.splice(window.free.indexOf(nonce), 1);
       return kept;
     });
   }
 
   /** Reports whether a key has a free nonce. */
   async hasFree(from: Key, signer: Key, signal?: AbortSignal): Promise<boolean> {
-    return this.advance(`${from} ${signer}`, await this.read(from, signer, signal));
+    return this.choose(`${from} ${signer}`, await this.read(from, signer, signal)) !== undefined;
   }
 
   /** Returns the floor of a key's nonces when it last took one. */
   floorOf(from: Key, signer: Key): bigint | undefined {
-    const window = this.windows.get(`${from} ${signer}`);
-    return window && window.last - nonceWindow;
+    return this.windows.get(`${from} ${signer}`)?.floor;
   }
 
-  /** Moves a window to its lowest free nonce, and reports whether there is one. */
-  private advance(name: string, window: Window): boolean {
-    while (window.taken.has(window.next) || this.sent.get(name)?.has(window.next)) {
-      window.next++;
+  /** Returns the lowest nonce that no stored wish needs, or else the lowest that one can yield. */
+  private choose(name: string, { floor, free, claims }: Window, plan?: WishPlan): bigint | undefined {
+    const lowest = (yields: (claim: Claim) => boolean): bigint | undefined => free.find((nonce) =>
+      !this.sent.get(name)?.has(nonce) && (claims.get(nonce) ?? []).every(yields));
+    const isOwn = ({ record }: Claim): boolean => record.reference === plan?.reference && record.sig === undefined;
+    const canYield = (claim: Claim): boolean => claim.hold !== 'offer' && (isOwn(claim) || !this.active.has(claim.record.reference));
+
+    // An equal payment could get the bytes of the refused one, and the two would become one.
+    const isOtherPayment = ({ record }: Claim): boolean => plan?.kind === 'pay' && !isOf(this.settings.network, record, plan);
+    const isSpare = (claim: Claim): boolean => claim.hold === 'expired' || (claim.hold === 'refused' && isOtherPayment(claim));
+
+    const unclaimed = plan?.kind === 'ask' ? lowest(() => false) : undefined;
+    if (unclaimed !== undefined && unclaimed <= floor + nonceWindow / 2n) {
+      return unclaimed;
     }
-    return window.next !== 0n && window.next <= window.last;
+    const spare = lowest((claim) => canYield(claim) && isSpare(claim));
+    const claimed = lowest(canYield);
+    return spare === undefined || spare > claimed! + maxLead ? claimed : spare;
+  }
+
+  /** Lets the repeat of a wish sign anew, once a receipt shows that the wish to which it yields has used its nonce. */
+  private async markYielded(claims: readonly Claim[]): Promise<void> {
+    for (const claim of claims.filter(({ hold }) => hold === 'live')) {
+      const record = await this.settings.store.get(claim.record.reference);
+      if (record !== undefined && !this.active.has(record.reference)) {
+        await this.settings.store.set({ ...record, yielded: true });
+      }
+    }
+  }
+
+  /** Asks about the sent intents that a second node lacks, which passes them on. Their callers may never wait for them. */
+  private checkArrival(sent: Iterable<Intent>, second: KeyNonces): void {
+    const { settings, nodes } = this;
+    const lacking = [...sent].filter(({ nonce }) => isFree(second, nonce)).slice(0, maxChecked);
+    for (const id of lacking.map((intent) => intentId(settings.network, intent))) {
+      if (nodes.isOverdue(id)) {
+        fetchStatus(settings, nodes, id).catch(() => undefined);
+      }
+    }
   }
 
   /** Notes that a node has an intent. */
   note(intent: Intent): void {
     const name = `${intent.from} ${signingKey(intent)}`;
-    this.sent.set(name, (this.sent.get(name) ?? new Map<bigint, bigint>()).set(intent.nonce, intent.expires));
+    this.sent.set(name, (this.sent.get(name) ?? new Map<bigint, Intent>()).set(intent.nonce, intent));
   }
 
-  /** Frees the nonce of a noted intent that has never left. */
+  /** Frees the nonce of a noted intent that has never left, or that is dropped. */
   forget(intent: Intent): void {
-    this.sent.get(`${intent.from} ${signingKey(intent)}`)?.delete(intent.nonce);
+    const sent = this.sent.get(`${intent.from} ${signingKey(intent)}`);
+    const held = sent?.get(intent.nonce);
+    if (held !== undefined && intentId(this.settings.network, held) === intentId(this.settings.network, intent)) {
+      sent?.delete(intent.nonce);
+    }
   }
 
   private async read(from: Key, signer: Key, signal?: AbortSignal): Promise<Window> {
     const { network, store } = this.settings;
     const { calls } = this;
-    const now = await this.time.now(signal);
-    const { floor, next, taken } = await askNonces(this.nodes, from, signer, signal);
+    const past = (await this.time.now(signal)) - margin;
+    const { floor, free, second } = await agreedNonces(this.nodes, from, signer, signal);
 
     // Once no header can hold an intent, its nonce is free, unless the network has used it and does not offer it.
     const sent = this.sent.get(`${from} ${signer}`);
-    sent?.forEach((expires, nonce) => (nonce <= floor || expires + margin < now) && sent.delete(nonce));
+    sent?.forEach(({ expires }, nonce) => (nonce <= floor || expires < past) && sent.delete(nonce));
+    if (sent !== undefined && second !== undefined) {
+      this.checkArrival(sent.values(), second);
+    }
+
+    const claims = new Map<bigint, Claim[]>();
     for (const record of await store.list()) {
       const intent = parseIntentText(network, record.text);
-      if (intent.expires + margin >= now) {
-        if (intent.from === from && signingKey(intent) === signer && (record.link ?? record.asks ?? record.offer?.ended) === undefined) {
-          // An ask that is being moved holds the nonce of its successor.
-          taken.add(record.offer?.move?.text === record.text ? intent.nonce + nonceWindow : intent.nonce);
-        }
-      } else if (record.wish === 'upkeep' && record.offer?.move === undefined) {
+      if (record.wish === 'upkeep' && record.offer?.move === undefined && intent.expires < past) {
         await store.delete(record.reference);
-      } else if (!record.named && (record.stalled ? record.known || record.retryUntil === undefined : record.sig === undefined && record.earlier === undefined)) {
-        await store.delete(record.reference);
+      } else if (isTransient(record) && hasLapsed(record, intent, past) && !this.active.has(record.reference)) {
+        await retire(store, record);
+      } else if (intent.from === from && signingKey(intent) === signer && (record.link ?? record.asks ?? record.offer?.ended) === undefined) {
+        // An ask that is being moved holds the nonce of its successor.
+        const nonce = record.offer?.move?.text === record.text ? intent.nonce + nonceWindow : intent.nonce;
+        const hold = intent.expires < past ? 'expired' : holdOf(record, intent);
+        claims.set(nonce, [...(claims.get(nonce) ?? []), { record, hold }]);
       }
     }
-    return { calls, next, taken, last: floor + nonceWindow };
+    return { calls, floor, free, claims };
   }
+}
+
+function holdOf(record: OutboxRecord, intent: Intent): Claim['hold'] {
+  if (record.known && (record.sig === undefined || intent.kind === 'ask')) {
+    return 'offer'; // upkeep looks after these
+  }
+  return record.failed && !record.named ? 'refused' : 'live';
 }

@@ -4,7 +4,8 @@ import type { Intent, Key, SignedIntent } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
 import { Lock } from './lock.js';
-import type { Attempt, OfferHistory, OutboxRecord } from './outbox.js';
+import type { OfferHistory, OutboxRecord } from './outbox.js';
+import { attemptOf } from './records.js';
 
 /** The reason why an offer has ended that its user has withdrawn. */
 export const cancelledByUser = 'its user has cancelled it';
@@ -37,18 +38,22 @@ export class Offers {
     return text === undefined ? undefined : parseIntentText(this.settings.network, text);
   }
 
-  /** Keeps the wallet's ask with a nonce from being offered again. If it is this client's, it returns it or its latest successor. */
-  end(wallet: Key, nonce: bigint): Promise<Intent | undefined> {
+  /** Keeps an ask from being offered again. If it is this client's, it returns it or its latest successor. */
+  end(named: Intent): Promise<Intent | undefined> {
     const { network, store } = this.settings;
+    const { from: wallet, nonce } = named;
+
+    // An expired intent leaves its nonce to another. A bare wallet and nonce name whatever has it.
+    const isNamed = (i: Intent): boolean => !('kind' in named) || intentId(network, { ...i, nonce }) === intentId(network, named);
     return this.lock.run('', async () => {
       const own = await store.get(this.asksOf(wallet));
-      const ask = await this.ownAsk(wallet, nonce);
+      const ask = await this.ownAsk(wallet, nonce).then((held) => (held && isNamed(held) ? held : undefined));
       if (own?.asks !== undefined && ask !== undefined) {
         await store.set({ ...own, asks: Object.fromEntries(Object.entries(own.asks).filter(([other]) => other !== `${nonce}`)) });
       }
 
       const record = await this.find(wallet, wallet, nonce);
-      if (record === undefined) {
+      if (record === undefined || !isNamed(parseIntentText(network, record.text))) {
         return ask;
       }
       await store.set({ ...record, offer: { ...record.offer, ended: cancelledByUser } });
@@ -71,7 +76,7 @@ export class Offers {
         ...record,
         offer: {
           ...offer,
-          move: offer.move ?? { text, cancel: this.attemptOf(cancel) },
+          move: offer.move ?? { text, cancel: attemptOf(network, cancel) },
           ended: offer.ended ?? ended ?? (isOwn ? undefined : 'it is not an open ask of this outbox'),
         },
       });
@@ -85,7 +90,7 @@ export class Offers {
       if (ended !== undefined || move === undefined || nonces.at(-1) !== `${old.nonce}`) {
         return record;
       }
-      return { ...this.frame(reference, ask), offer: { nonces: [...nonces, `${ask.nonce}`], move: { ...move, successor: this.attemptOf(ask) } } };
+      return { ...this.frame(reference, ask), offer: { nonces: [...nonces, `${ask.nonce}`], move: { ...move, successor: attemptOf(this.settings.network, ask) } } };
     });
   }
 
@@ -123,10 +128,5 @@ export class Offers {
   private frame(reference: string, intent: Intent): OutboxRecord {
     const { network } = this.settings;
     return { reference, wish: 'upkeep', named: true, known: true, id: intentId(network, intent), text: intentText(network, intent) };
-  }
-
-  private attemptOf(signed: SignedIntent): Attempt {
-    const { id, text } = this.frame('', signed);
-    return { id, text, sig: signed.sig, ...(signed.form && { form: signed.form }) };
   }
 }

@@ -23,13 +23,19 @@ export interface OutboxRecord {
   readonly refused?: boolean;
   /** Each time it was sent, all nodes refused it because its session had run out or ended. */
   readonly sessionOver?: boolean;
-  /** It has no reference of the caller, and a wait for it has ended as stalled. */
+  /** Its caller was told of a refusal by all nodes, or of a drop. That is their word, so the wish keeps its nonce. */
+  readonly failed?: boolean;
+  /** It has no reference of the caller, and an error has named the one that it was given. */
+  readonly cited?: boolean;
+  /** Its key had few nonces left, so the outbox has given its nonce to another wish. */
+  readonly yielded?: boolean;
+  /** It may have left, and a node says that waiting does not help. */
   readonly stalled?: boolean;
   /** A node said that another outbox signed the same intent for another wish. */
   readonly foreign?: boolean;
   /** Until when, in Unix seconds, retries have kept a wish without a reference open. */
   readonly retryUntil?: number;
-  /** What was signed for the wish before, under the same nonce, and has expired. */
+  /** What was signed for the wish before, under the same nonce. */
   readonly earlier?: readonly Attempt[];
   /** The lot or the bid that the record keeps in place of a wish. It holds no nonce against payments. */
   readonly link?: string;

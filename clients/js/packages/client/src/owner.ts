@@ -13,7 +13,7 @@ import type { Session } from './sessions.js';
 import { fetchStatus, isStalled } from './status.js';
 import type { IntentStatus } from './status.js';
 import { isUnreadable, keepUnreadable } from './unreadable.js';
-import type { SentIntent } from './wishes.js';
+import type { SentIntent } from './plan.js';
 
 // The live sessions that a wallet can have (docs/spec/batch.md).
 const maxSessions = 16;

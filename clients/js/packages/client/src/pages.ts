@@ -4,11 +4,13 @@ import type { Nodes } from './nodes.js';
 // The most pages of a list that are read: a node that leads in circles is not followed for ever.
 const mostPages = 50;
 
-/** Yields the pages of a list, at most `most`. */
-export async function* pages(nodes: Nodes, path: string, query: URLSearchParams, signal?: AbortSignal, most = mostPages): AsyncGenerator<Answer, void, void> {
+/** Yields the pages of a list, at most `most`. `first` is the node that is asked first. */
+export async function* pages(
+  nodes: Nodes, path: string, query: URLSearchParams, signal?: AbortSignal, { most = mostPages, first = '' } = {},
+): AsyncGenerator<Answer, void, void> {
   query.set('limit', '200');
   for (let k = 0; k < most; k++) {
-    const page = await nodes.ask({ path: `${path}?${query}`, signal }, (a) => a);
+    const page = await nodes.ask({ path: `${path}?${query}`, first, signal }, (a) => a);
     yield page;
     const next = page.textOr('next', '');
     if (next === '') {

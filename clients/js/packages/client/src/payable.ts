@@ -1,48 +1,28 @@
 // Takes a wallet from any state to one in which it can pay. Each step follows from what the network shows, so a repeated call continues an earlier one.
 import {
-  PARADOX_ERROR__CLIENT__CANNOT_PAY, PARADOX_ERROR__CLIENT__DROPPED, PARADOX_ERROR__CLIENT__REFUSED, ParadoxError, createSessionIntent, feeOf,
-  formatDecimal, isParadoxError, mintOf, parseAmount, signingKey,
+  PARADOX_ERROR__CLIENT__CANNOT_PAY, PARADOX_ERROR__CLIENT__DROPPED, PARADOX_ERROR__CLIENT__REFUSED, ParadoxError, createSessionIntent,
+  feeOf, formatDecimal, isParadoxError, mintOf, parseAmount, signingKey,
 } from '@phantom-paradox/core';
-import type { Action, Amount, IntentId, Key, Mint, SessionIntent } from '@phantom-paradox/core';
+import type { IntentId, Key, Mint, SessionIntent } from '@phantom-paradox/core';
 
+import type { Abortable, CanPayStep, CanPayWish, Entry, ParadoxClient } from './api.js';
 import { checkWish, wrongArgument } from './arguments.js';
-import type { Abortable, Entry, ParadoxClient, SessionKey } from './client.js';
 import type { Settings } from './config.js';
 import { sessionKeyIn } from './intents.js';
 import type { Lock } from './lock.js';
+import type { Nodes } from './nodes.js';
 import type { Session } from './sessions.js';
 import type { NetworkTime } from './time.js';
 import { isUnreadable, keepUnreadable } from './unreadable.js';
-import type { VaultWish } from './vault.js';
-
-/** A step towards paying. `fund` is the wish's function, and the others are calls of the client, which the wallet signs. */
-export type CanPayStep = 'openEntry' | 'cancelWithdrawal' | 'deposit' | 'fund' | 'revokeSession' | 'openSession';
-
-/** What a wallet must be able to pay, and how it may get there. */
-export interface CanPayWish extends Omit<VaultWish, 'wrap'> {
-  /** The next payment, without its fee. */
-  readonly amount: Amount;
-  /** The session to open unless the key has one that allows the payment. Without it, the wallet pays with its own key. */
-  readonly session?: {
-    readonly key: SessionKey;
-    readonly maxVolume: Amount;
-    /** By default `pay` and `cancel`, which `charge` needs. */
-    readonly actions?: readonly Action[];
-    readonly lifetime?: number;
-  };
-  /** The amount to deposit from the wallet's tokens if its balance is too low. By default it is only what is missing. */
-  readonly topUp?: Amount;
-  /** Is called with the missing base units if the wallet lacks the tokens too. The call then waits for a payment to the wallet. */
-  readonly fund?: (missing: bigint) => unknown;
-  /** Is awaited before each step. What it throws ends the call. */
-  readonly onStep?: (step: CanPayStep) => unknown;
-}
+import type { Wishes } from './wishes.js';
 
 /** The parts of a client that `ensureCanPay` and `charge` use. */
 export interface PayerParts {
   readonly client: ParadoxClient;
   readonly settings: Settings;
+  readonly nodes: Nodes;
   readonly time: NetworkTime;
+  readonly wishes: Wishes;
   readonly lock: Lock;
 }
 

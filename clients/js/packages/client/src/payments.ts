@@ -101,6 +101,8 @@ interface Search {
   readonly unsettled: boolean;
   readonly wanted: (entry: Answer) => boolean;
   readonly doubt: string;
+  /** The node that is asked first. */
+  readonly node?: string | undefined;
 }
 
 /** Yields the status of each wanted entry of a history, and then throws if one was unreadable or may be missing. */
@@ -108,7 +110,7 @@ export async function* searchHistory(settings: Settings, nodes: Nodes, search: S
   const cursors = new Set<string>();
   let incomplete: Error | undefined;
   let unreadable: Error | undefined;
-  for await (const page of pages(nodes, `/api/wallets/${search.wallet}/history`, search.query, signal, Infinity)) {
+  for await (const page of pages(nodes, `/api/wallets/${search.wallet}/history`, search.query, signal, { most: Infinity, first: search.node ?? '' })) {
     const next = page.textOr('next', '');
     if (cursors.has(next) || cursors.size === mostHistoryPages) {
       throw page.wrong('the pages of the history do not end');

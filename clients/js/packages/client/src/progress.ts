@@ -2,10 +2,9 @@ import { findMint, formatDecimal } from '@phantom-paradox/core';
 import type { Key, Network } from '@phantom-paradox/core';
 
 import type { Answer } from './json.js';
-import type { IntentStatus } from './status.js';
 
 /** The steps of an intent at a node, in order. */
-const steps = ['held', 'proposed', 'decided', 'on_chain', 'final'] as const;
+export const steps = ['held', 'proposed', 'decided', 'on_chain', 'final'] as const;
 
 /** The last step that is done. A dropped intent takes no further one. */
 export type Step = (typeof steps)[number] | 'dropped';
@@ -51,36 +50,6 @@ export function readProgress(status: Answer): Progress | undefined {
     applied: numberOr(a, 'applied') ?? 0,
     members: members && { held: members.number('held'), answered: members.number('answered') },
   };
-}
-
-/** One step of a progress line. */
-export interface ProgressStep {
-  readonly name: 'signed' | Exclude<Step, 'dropped'>;
-  /** For a person, such as `held by 3 of 4 members`. */
-  readonly text: string;
-  /** `now` is the step that it waits for, `lost` the one that it did not reach. */
-  readonly state: 'done' | 'now' | 'open' | 'lost';
-}
-
-// Where an intent is by its state alone, at a node that tells no progress.
-const stepOfState = { unknown: undefined, pending: 'held', accepted: 'decided', settled: 'final', dropped: 'dropped' } as const;
-
-/** Makes the progress line of an intent: signed, held by n members, in height h, decided, on chain, final. */
-export function progressLine(status: IntentStatus): readonly ProgressStep[] {
-  const { progress } = status;
-  const step = progress?.step ?? stepOfState[status.state];
-  const lost = step === 'dropped' || step === undefined;
-  const done = lost ? (step === 'dropped' ? 1 : 0) : steps.indexOf(step) + 1;
-  const height = 'accepted' in status ? status.accepted.height : progress?.height;
-  const texts = {
-    held: progress?.members ? `held by ${progress.members.held} of ${progress.members.answered} members` : 'held',
-    proposed: status.confirmed ? `confirmed in height ${status.confirmed.height}` : height === undefined ? 'in a height' : `in height ${height}`,
-    decided: 'decided',
-    on_chain: progress !== undefined && progress.applied > 0 && progress.applied < progress.chunks ? `on chain, ${progress.applied} of ${progress.chunks}` : 'on chain',
-    final: 'final',
-  };
-  const line = steps.map((name, k): ProgressStep => ({ name, text: texts[name], state: k < done ? 'done' : k > done ? 'open' : lost ? 'lost' : 'now' }));
-  return [{ name: 'signed', text: 'signed', state: 'done' }, ...line];
 }
 
 /** Tells with numbers what a pending intent waits for, where the node has told them. */

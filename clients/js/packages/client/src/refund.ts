@@ -1,51 +1,37 @@
 // Refunds (docs/spec/request.md).
 import {
-  PARADOX_ERROR__CLIENT__NOT_REFUNDABLE, PARADOX_ERROR__CLIENT__REFUSED, ParadoxError, encodeHex, formatDecimal, idDigest, isParadoxError,
-  mintOf, parseAmount, parseIntentText, signingKey, textId,
+  PARADOX_ERROR__CLIENT__NOT_REFUNDABLE, ParadoxError, encodeHex, formatDecimal, idDigest, mintOf, parseAmount, parseIntentText, signingKey,
+  textId,
 } from '@phantom-paradox/core';
-import type { Amount, IntentId, PayIntent, SignedIntent, Signer } from '@phantom-paradox/core';
+import type { Intent, IntentId, PayIntent } from '@phantom-paradox/core';
 
+import type { ParadoxClient, Refund, RefundOptions } from './api.js';
 import { checkWish, idOf } from './arguments.js';
-import type { ParadoxClient } from './client.js';
 import type { Settings } from './config.js';
 import { conflictError } from './conflict.js';
 import type { Answer } from './json.js';
 import type { Lock } from './lock.js';
 import type { Nodes } from './nodes.js';
-import { askNonces, margin } from './nonces.js';
+import { askNonces, isFree, margin } from './nonces.js';
 import { searchHistory } from './payments.js';
 import type { Payment } from './payments.js';
+import { isSigned } from './records.js';
 import { fetchStatus } from './status.js';
 import type { NetworkTime } from './time.js';
-import type { SentIntent } from './wishes.js';
+import type { Wishes } from './wishes.js';
 
 // How far the clocks of nodes may differ, in seconds.
 const clockMargin = 300;
-
-/** Who signs a refund, and how much it pays. */
-export interface RefundOptions {
-  /** The payee's key, or one of its session keys. */
-  readonly signer: Signer;
-  /** By default, all that was received. The refunds of a payment add up to at most that. */
-  readonly amount?: Amount | undefined;
-  /** Names one of several refunds of the payment. All calls with one reference pay once, and so do all without one. */
-  readonly reference?: string | undefined;
-  readonly signal?: AbortSignal | undefined;
-}
-
-/** A refund that a node has. */
-export interface Refund extends SentIntent {
-  readonly signed: SignedIntent<PayIntent>;
-}
 
 /** The parts of a client that a refund uses. */
 export interface Refunder {
   readonly settings: Settings;
   readonly nodes: Nodes;
   readonly time: NetworkTime;
+  readonly wishes: Wishes;
   /** Lets one call at a time refund a payment. */
   readonly lock: Lock;
-  readonly payAfter: (check: () => Promise<void>) => ParadoxClient['pay'];
+  readonly payAfter: (check: (draft: Intent) => Promise<void>) => ParadoxClient['pay'];
 }
 
 const wholeMemo = (id: IntentId): string => `refund ${id.slice('bafkrei'.length)}`;
@@ -66,14 +52,14 @@ function money({ network }: Settings, { intent }: Payment, base: bigint): string
 }
 
 /** Yields the refunds of a payment that are settled or may settle, whichever machine has made them. */
-export async function* findRefunds(settings: Settings, nodes: Nodes, payment: Payment, signal?: AbortSignal): AsyncGenerator<Refund, void, void> {
+export async function* findRefunds(settings: Settings, nodes: Nodes, payment: Payment, signal?: AbortSignal, first?: string): AsyncGenerator<Refund, void, void> {
   const [wallet, stem, seen] = [payment.intent.to, stemOf(payment.id), new Set<IntentId>()];
   const window = Math.ceil(Number(settings.file.params.max_wait_ms) / 1000); // a height's time can be so far ahead
   const since = `${Math.max(1, Number(payment.accepted.header.time) - window - clockMargin)}`;
   const query = new URLSearchParams({ kind: 'pay', direction: 'out', with: payment.from, since });
   const doubt = `they may have a refund of ${payment.id}: ask an archive.`;
 
-  const search = { wallet, query, unsettled: true, wanted: (h: Answer) => h.textOr('memo', '').startsWith(stem), doubt };
+  const search = { wallet, query, unsettled: true, wanted: (h: Answer) => h.textOr('memo', '').startsWith(stem), doubt, node: first };
   for await (const { id, node, state, intent } of searchHistory(settings, nodes, search, signal)) {
     const alive = state !== 'dropped' && state !== 'unknown' && !seen.has(id);
     if (alive && intent?.kind === 'pay' && intent.from === wallet && intent.to === payment.from && intent.memo?.startsWith(stem)) {
@@ -93,40 +79,68 @@ export async function findRefund(settings: Settings, nodes: Nodes, payment: Paym
   return undefined;
 }
 
-/** Returns the amount of another refund in the store that may still arrive, which no history shows. The node then offers its nonce. */
-async function underWay({ settings, nodes, time }: Refunder, id: IntentId, memo: string, signal?: AbortSignal): Promise<bigint | undefined> {
-  for (const { reference, text } of await settings.store.list()) {
-    const other = reference !== memo && reference.startsWith(stemOf(id)) ? parseIntentText(settings.network, text) : undefined;
-    if (other?.kind === 'pay' && other.expires + margin >= (await time.now(signal))) {
-      const { next, taken } = await askNonces(nodes, other.from, signingKey(other), signal);
-      if (next !== 0n && other.nonce >= next && !taken.has(other.nonce)) {
-        return other.amount;
+/** Returns the refunds that the histories of two nodes show, since one may hide some. It stops at the one that has the memo. */
+async function listedRefunds({ settings, nodes }: Refunder, paid: Payment, memo: string, signal?: AbortSignal): Promise<Refund[]> {
+  const listed = new Map<IntentId, Refund>();
+  const doubts: unknown[] = [];
+  let complete = 0;
+  for (const [k, node] of nodes.order().entries()) {
+    try {
+      for await (const found of findRefunds(settings, nodes, paid, signal, node)) {
+        if (found.reference === memo) {
+          return [found];
+        }
+        listed.set(found.id, found);
       }
+      if (++complete === 2) {
+        return [...listed.values()];
+      }
+    } catch (error) {
+      doubts[k] = error;
     }
   }
-  return undefined;
+
+  if (complete === 0 || doubts[0] !== undefined) {
+    throw doubts[0] ?? refusal(paid.id, 'no node is left to show its other refunds');
+  }
+  return [...listed.values()];
 }
 
-/** Returns the refund that has the memo. Without one, it throws unless the amount may be signed. */
-async function earlierRefund(r: Refunder, paid: Payment, memo: string, amount: bigint, signal?: AbortSignal): Promise<Refund | undefined> {
-  const { settings, nodes } = r;
-  const unseen = await underWay(r, paid.id, memo, signal); // first, so that the history has all others
-  let left = paid.intent.amount;
-  for await (const earlier of findRefunds(settings, nodes, paid, signal)) {
-    if (earlier.reference !== memo) {
-      left -= earlier.signed.amount < left ? earlier.signed.amount : left;
-    } else if (earlier.signed.amount !== amount) {
-      throw conflictError(settings.network, memo, earlier.id, earlier.signed, earlier.state);
-    } else {
-      return earlier;
-    }
+/** Reports whether a stored refund may still arrive, which no history shows. The node then offers its nonce. */
+async function isUnderWay({ nodes, time }: Refunder, other: Intent, signal?: AbortSignal): Promise<boolean> {
+  return other.expires + margin >= (await time.now(signal)) && isFree(await askNonces(nodes, other.from, signingKey(other), signal), other.nonce);
+}
+
+/** Returns the refund that has the memo. Without one, it throws unless the amount may be signed, as `draft` if that is given. */
+async function earlierRefund(r: Refunder, paid: Payment, memo: string, amount: bigint, signal?: AbortSignal, draft?: Intent): Promise<Refund | undefined> {
+  const { settings } = r;
+  const listed = await listedRefunds(r, paid, memo, signal);
+  const same = listed.find((earlier) => earlier.reference === memo);
+  if (same !== undefined && same.signed.amount !== amount) {
+    throw conflictError(settings.network, memo, same.id, same.signed, same.state);
+  }
+  if (same !== undefined) {
+    return same;
   }
 
+  let left = listed.reduce((rest, earlier) => rest - earlier.signed.amount, paid.intent.amount);
   if (amount > left) {
-    throw refusal(paid.id, `${money(settings, paid, amount)} is more than the ${money(settings, paid, left)} that its other refunds leave`);
+    throw refusal(paid.id, `${money(settings, paid, amount)} is more than the ${money(settings, paid, left > 0n ? left : 0n)} that its other refunds leave`);
   }
-  if (unseen !== undefined) {
-    throw refusal(paid.id, `its refund of ${money(settings, paid, unseen)} may still arrive; repeat that call first, or let it expire`);
+
+  // A stored refund that no history shows counts until it is proven to pay nothing.
+  const counted = [memo, ...listed.map((earlier) => earlier.reference)];
+  const stored = (await settings.store.list()).filter(({ reference }) => reference.startsWith(stemOf(paid.id)) && !counted.includes(reference));
+  for (const record of stored) {
+    const other = parseIntentText(settings.network, record.text) as PayIntent;
+    const its = `its refund of ${money(settings, paid, other.amount)}`;
+    if (await isUnderWay(r, other, signal)) {
+      throw refusal(paid.id, `${its} may still arrive; repeat that call first, or let it expire`);
+    }
+    left -= draft === undefined || (await r.wishes.isVoid(record, signal, draft)) ? 0n : other.amount;
+    if (amount > left) {
+      throw refusal(paid.id, `${its} may have settled; repeat that call first`);
+    }
   }
   return undefined;
 }
@@ -135,8 +149,8 @@ async function earlierRefund(r: Refunder, paid: Payment, memo: string, amount: b
 async function submit(r: Refunder, paid: Payment, memo: string, amount: bigint, { signer, signal }: RefundOptions): Promise<Refund> {
   const found = new Error('the payment has this refund');
   let earlier: Refund | undefined;
-  const check = async (): Promise<void> => {
-    earlier = await earlierRefund(r, paid, memo, amount, signal);
+  const check = async (draft?: Intent): Promise<void> => {
+    earlier = await earlierRefund(r, paid, memo, amount, signal, draft);
     if (earlier !== undefined) {
       throw found;
     }
@@ -144,7 +158,7 @@ async function submit(r: Refunder, paid: Payment, memo: string, amount: bigint, 
 
   // It looks again once the nonce is chosen: a refund elsewhere is then either seen, or competes for that nonce.
   const { intent } = paid;
-  const wish = { signer, from: intent.to, to: intent.from, mint: intent.mint, amount, memo, reference: memo, renew: true };
+  const wish = { signer, from: intent.to, to: intent.from, mint: intent.mint, amount, memo, reference: memo, renew: 'unpaid' as const };
   try {
     await check();
     return (await r.payAfter(check)(wish, { signal })) as Refund;
@@ -153,24 +167,21 @@ async function submit(r: Refunder, paid: Payment, memo: string, amount: bigint, 
       return earlier!;
     }
 
-    // What was never signed, or has lost its nonce, cannot settle. It would hold up the next call.
-    const { sig, earlier: attempts } = (await r.settings.store.get(memo)) ?? {};
-    if (hasLostNonce(error) || (sig === undefined && attempts === undefined)) {
+    // What was never signed would hold up the next call.
+    const record = await r.settings.store.get(memo);
+    if (record !== undefined && !isSigned(record)) {
       await r.settings.store.delete(memo);
     }
     throw error;
   }
 }
 
-const hasLostNonce = (error: unknown): boolean =>
-  isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && error.context.code === 'nonce_used' && error.context.unanimous;
-
 /** Pays a settled payment back, once for each reference. Of `payment` only the id is believed. */
 export async function refund(r: Refunder, payment: string | { readonly id: string }, options: RefundOptions): Promise<Refund> {
   const { settings, nodes } = r;
   checkWish(settings, options, ['amount', 'reference']);
   const id = idOf(settings.network, payment);
-  const status = await fetchStatus(settings, nodes, id, options.signal, { all: true });
+  const status = await fetchStatus(settings, nodes, id, options.signal, { final: true });
   const { intent } = status;
   if (status.state !== 'settled' || intent?.kind !== 'pay') {
     throw refusal(id, status.state === 'settled' ? 'it is not a payment' : `it is ${status.state}, not settled`);
@@ -182,6 +193,5 @@ export async function refund(r: Refunder, payment: string | { readonly id: strin
     throw refusal(id, `${money(settings, paid, amount)} is more than the ${money(settings, paid, intent.amount)} that it paid`);
   }
 
-  const attempt = (): Promise<Refund> => submit(r, paid, refundMemo(id, `${options.reference ?? ''}`), amount, options);
-  return r.lock.run(id, () => attempt().catch((error: unknown) => (hasLostNonce(error) ? attempt() : Promise.reject(error))));
+  return r.lock.run(id, () => submit(r, paid, refundMemo(id, `${options.reference ?? ''}`), amount, options));
 }

@@ -4,15 +4,16 @@ import {
 } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
+import type { Question } from './exchange.js';
 import type { Answer } from './json.js';
-import type { Nodes, Question } from './nodes.js';
+import type { Nodes } from './nodes.js';
 
 // How long a transaction is followed, in milliseconds: a blockhash lives for 30 s on Solana and up to a minute
 // on a testnet, and its end has to be finalised.
 const patience = 90_000;
 // How often the same bytes are sent again while the chain does not show them, in milliseconds.
 const resendEvery = 2_000;
-// How many of several nodes must report a failure or a refusal.
+// How many of several nodes must report a success, a failure or a refusal.
 const witnesses = 2;
 
 /** How far a node says that a transaction has come. */
@@ -25,6 +26,8 @@ interface Progress {
 const unseen: Progress = { state: 'unseen', detail: '', expired: false };
 
 const readProgress = (a: Answer): Progress => ({ state: a.text('state'), detail: a.textOr('detail', ''), expired: a.raw('expired') === true });
+
+const hasLanded = ({ state }: Progress): boolean => state === 'confirmed' || state === 'finalized';
 
 const readSignature = (a: Answer): string => a.text('signature');
 
@@ -106,7 +109,7 @@ export class Relay {
   /** Sends the transaction, and reports whether it was refused for good. */
   private async send(transaction: Uint8Array): Promise<boolean> {
     const body = new TextEncoder().encode(JSON.stringify({ transaction: btoa(String.fromCharCode(...transaction)) }));
-    const question = { path: '/api/vault/transactions', body, contentType: 'application/json', first: this.builder, signal: this.signal };
+    const question = { path: '/api/vault/transactions', body, contentType: 'application/json', first: this.builder, deniable: true, signal: this.signal };
     try {
       // A node, or its only endpoint, can accept a transaction and drop it.
       await (this.out ? this.nodes.askAll(question, readSignature) : this.nodes.ask(question, readSignature));
@@ -142,19 +145,27 @@ export class Relay {
 
   /**
    * Asks how far the transaction has come. People sign again after a failure, so of several nodes two must report it,
-   * and none may show the transaction succeeding.
+   * and none may show the transaction succeeding. A success needs a second node too, if one answers besides a builder that denies it.
    */
   private async progress(): Promise<Progress> {
     const question = { path: `/api/vault/transactions/${this.signature}`, first: this.builder, signal: this.signal };
     try {
-      const told = await this.nodes.ask(question, readProgress);
+      const [told, second = told] = await Promise.all([this.nodes.ask(question, readProgress), this.nodes.secondOpinion(question, readProgress)]);
       this.overdue = told.expired;
-      if (told.state !== 'failed' || this.settings.nodes.length < witnesses) {
+      if ((told.state !== 'failed' && hasLanded(told) === hasLanded(second)) || this.settings.nodes.length < witnesses) {
         return told;
       }
+
       const all = (await this.nodes.askAll(question, readProgress)).map(({ answer }) => answer);
-      const agreed = all.filter(({ state, expired }) => state === 'failed' && expired === told.expired).length >= witnesses;
-      return all.find(({ state }) => state !== 'failed' && state !== 'unseen') ?? (agreed ? told : unseen);
+      const landed = all.filter(hasLanded);
+      const failed = all.filter(({ state, expired }) => state === 'failed' && expired === told.expired);
+      const onlyBuilderDenies = told.state === 'failed' && all.length <= witnesses;
+      if (landed.length >= (onlyBuilderDenies ? 1 : witnesses)) {
+        return landed[0]!;
+      }
+      const isShown = all.some(({ state }) => state !== 'failed' && state !== 'unseen');
+      this.out ||= isShown;
+      return !isShown && failed.length >= witnesses ? failed[0]! : unseen;
     } catch {
       this.signal?.throwIfAborted();
       return unseen;

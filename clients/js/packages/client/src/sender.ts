@@ -9,6 +9,7 @@ import type { Settings } from './config.js';
 import type { Answer } from './json.js';
 import { abortable } from './nodes.js';
 import type { Nodes } from './nodes.js';
+import { refusedError } from './reports.js';
 import { mayLackSession, outlastLag } from './sessions.js';
 
 type State = 'pending' | 'accepted' | 'settled' | 'dropped';
@@ -68,11 +69,23 @@ export class Sender {
     }
 
     try {
-      return { id, ...(await abortable(taken, signal)) };
+      const answer = await abortable(taken, signal);
+      this.noteGiven({ id, signed });
+
+      // The caller does not wait after these answers, and the node may keep the intent to itself.
+      if (answer.foreign || answer.state === 'accepted' || answer.state === 'settled') {
+        const others = this.nodes.order().filter((node) => node !== answer.node);
+        await this.nodes.share(signed, others.slice(0, 1), signal);
+      }
+      return { id, ...answer };
     } catch (error) {
       signal?.throwIfAborted();
       throw sendingError(error, id, reference);
     }
+  }
+
+  private noteGiven({ id, signed }: Outgoing): void {
+    this.nodes.given.set(id, { signed, since: this.settings.clock.now() });
   }
 
   /** Sends intents as full lists. A refused one keeps no other back. */
@@ -91,6 +104,7 @@ export class Sender {
     for (let k = 0; k < all.length; k += maxListLength) {
       out.push(...(await this.post(all.slice(k, k + maxListLength), readListed, signal)));
     }
+    all.filter((_, n) => out[n]!.state !== undefined).forEach((taken) => this.noteGiven(taken));
     return out;
   }
 
@@ -116,7 +130,7 @@ export class Sender {
     const leave = (): void => void (group.every((w) => w.signal?.aborted) && stop.abort());
     group.forEach((w) => w.signal?.addEventListener('abort', leave));
     try {
-      const read = (a: Answer, id: IntentId): Taken | undefined => (a.has('state') ? readOne(a, id) : undefined);
+      const read = (a: Answer, id: IntentId): Taken | undefined => (a.has('state') && a.raw('state') !== 'dropped' ? readOne(a, id) : undefined);
       const taken = await this.post(group, read, stop.signal);
       group.forEach((w, n) => w.resolve(taken[n] ?? this.sendAlone(w)));
     } finally {
@@ -124,9 +138,18 @@ export class Sender {
     }
   }
 
-  /** Asks the other nodes about a refusal too: a node that is behind does not know a deposit or a session yet. */
+  /** Asks the other nodes about a refusal or a drop too: a node that is behind does not know a deposit or a session yet. */
   private async sendAlone(w: Waiting): Promise<Taken> {
-    return (await this.post([w], readOne, w.signal))[0]!;
+    let dropped: Taken | undefined;
+    const read = (a: Answer, id: IntentId): Taken => {
+      const taken = readOne(a, id);
+      if (taken.state !== 'dropped') {
+        return taken;
+      }
+      dropped ??= taken;
+      throw refusedError(id, 'undone', 'it is dropped', a.node);
+    };
+    return this.post([w], read, w.signal).then(([taken]) => taken!, (error: unknown) => dropped ?? Promise.reject(error));
   }
 
   private post<T>(list: readonly Outgoing[], read: (a: Answer, id: IntentId) => T, signal?: AbortSignal): Promise<T[]> {
@@ -222,7 +245,8 @@ export function sendingError(error: unknown, id: IntentId, reference: string): E
   if (doubts.length > 0) {
     return new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts: doubts }, { cause: error }); // it may be settled
   }
-  const [refusal] = refusals;
+  const support = (code: string): number => refusals.filter((e) => e.context.code === code).length;
+  const [refusal] = [...refusals].sort((a, b) => support(b.context.code) - support(a.context.code));
   if (refusal !== undefined) {
     const unanimous = all.every((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__REFUSED));
     return new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...refusal.context, unanimous }, { cause: error });

@@ -3,27 +3,11 @@ import { formatDecimal, mintOf } from '@phantom-paradox/core';
 import type { Key } from '@phantom-paradox/core';
 
 import { fetchAsks } from './asks.js';
-import type { OpenAsk } from './asks.js';
 import { readBid, readLot } from './bidlinks.js';
 import type { Bid } from './bidlinks.js';
 import type { Inquiry } from './bidstatus.js';
+import type { Price, StandingPrice } from './notices.js';
 import { storedLinks } from './outbox.js';
-
-/** What an ask, a lot or a bid names for a unique item. The amount of a lot is its least price. */
-export interface Price {
-  readonly kind: 'ask' | 'lot' | 'bid';
-  readonly item: string;
-  readonly mint: Key;
-  readonly amount: bigint;
-}
-
-/** A signed price that conflicts with a new one. It has `ask` or `link`, by its kind. */
-export interface StandingPrice extends Price {
-  readonly id: string;
-  readonly warning: string;
-  readonly ask?: OpenAsk['ask'];
-  readonly link?: string;
-}
 
 type Signed = Omit<StandingPrice, 'warning'>;
 

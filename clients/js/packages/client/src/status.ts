@@ -7,9 +7,10 @@ import type { Committees } from './committees.js';
 import type { Settings } from './config.js';
 import { readConfirmed, readVoid } from './confirmed.js';
 import type { Confirmed, Void } from './confirmed.js';
+import type { Question } from './exchange.js';
 import { readIncomplete } from './incomplete.js';
 import { Answer } from './json.js';
-import type { Nodes, Question } from './nodes.js';
+import type { Nodes } from './nodes.js';
 import { describeWait, readProgress } from './progress.js';
 import type { Progress } from './progress.js';
 import { unreadableIn } from './unreadable.js';
@@ -71,15 +72,24 @@ function lie(a: Answer, claim: string, detail: string, cause?: unknown): Error {
   return new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim, detail }, { cause });
 }
 
-// A dropped intent comes after one that waits: that it was dropped is not proven, and a wallet that believed it would sign another.
-const ranks: readonly IntentState[] = ['settled', 'accepted', 'pending', 'dropped', 'unknown'];
+/** How the nodes are asked about an intent. */
+export interface LookOptions {
+  /** Asks all nodes unless the first has a proof: a node can be behind, or keep a decision to itself. */
+  readonly all?: boolean;
+  /** Asks all nodes unless the first shows it as settled: a node can lose sight of the chain. */
+  readonly final?: boolean;
+  /** The intent, which the caller wants settled. If any node knows it, those that do not get it. */
+  readonly share?: SignedIntent | undefined;
+  readonly members?: boolean;
+  readonly wait?: boolean;
+}
 
 /**
- * Asks the nodes about an intent. The first answer counts where it is proven; that an intent is unknown or dropped counts only when no
- * other node tells otherwise, and with `all` the same holds of one that waits: a node can be behind, or keep a decision to itself.
+ * Asks the nodes about an intent. The first answer counts if it has a proof, or if the intent just waits. Otherwise all nodes are asked.
  * It throws UNREADABLE if a node shows the intent in a later format, and none shows it in a known one.
  */
-export async function fetchStatus(settings: Settings, nodes: Nodes, id: IntentId, signal?: AbortSignal, { all = false, members = false, wait = false } = {}): Promise<IntentStatus> {
+export async function fetchStatus(settings: Settings, nodes: Nodes, id: IntentId, signal?: AbortSignal, options: LookOptions = {}): Promise<IntentStatus> {
+  const { wait, members } = options;
   const question = { path: `/api/intents/${id}${wait ? '?wait=confirmed' : members ? '?members=true' : ''}`, signal, accept: [404] };
   let unreadable: Unreadable | undefined;
   const read = (a: Answer): Promise<IntentStatus> => {
@@ -87,30 +97,79 @@ export async function fetchStatus(settings: Settings, nodes: Nodes, id: IntentId
     return readStatus(settings, nodes, a, id, signal);
   };
 
-  const status = await bestStatus(nodes, question, read, all).catch((error: unknown) => {
+  const status = await bestStatus(settings, nodes, question, read, options).catch((error: unknown) => {
     signal?.throwIfAborted();
     throw unreadable ?? error;
   });
   if (unreadable !== undefined && status.intent === undefined) {
     throw unreadable; // a node of an earlier release does not know such an intent
   }
+
+  const given = nodes.given.get(id);
+  if (given !== undefined && (status.state === 'settled' || status.state === 'dropped')) {
+    given.since = undefined;
+  }
   return status;
 }
 
 async function bestStatus(
-  nodes: Nodes, question: Question, read: (a: Answer) => Promise<IntentStatus>, all: boolean,
+  { clock }: Settings, nodes: Nodes, question: Question, read: (a: Answer) => Promise<IntentStatus>, options: LookOptions,
 ): Promise<IntentStatus> {
-  const status = await nodes.ask(question, read);
-  if (status.state === 'settled' || status.state === 'accepted' || status.confirmed !== undefined || (status.state === 'pending' && !all && !isStalled(status)) || nodes.order().length < 2) {
-    return status;
+  const first = await nodes.ask(question, read);
+  const given = nodes.given.get(first.id);
+  const isOverdue = given !== undefined && first.confirmed === undefined && nodes.isOverdue(first.id);
+  const justWaits = first.state === 'pending' && !isStalled(first) && !options.all && options.share === undefined;
+  const suffices = (isProven(first) || justWaits) && !options.final && !isOverdue;
+  if (first.state === 'settled' || suffices || nodes.order().length < 2) {
+    return first;
   }
-  const others = (await nodes.askAll(question, read)).map((s) => s.answer);
-  return [status, ...others].reduce((best, s) => (rank(s) < rank(best) ? s : best));
+
+  if (isOverdue) {
+    given.since = clock.now();
+  }
+
+  const askAll = async (): Promise<IntentStatus[]> => {
+    const answers = await nodes.askAll(question, read, (s) => s.state === 'settled').catch(() => []);
+    question.signal?.throwIfAborted();
+    return [...new Map([first, ...answers.map((a) => a.answer)].map((s) => [s.node, s])).values(), ...(isProven(first) ? [first] : [])];
+  };
+  const all = await askAll();
+  const best = bestOf(all);
+
+  // The node that has taken the intent may keep it to itself. A drop stands against one other node, until the call is repeated.
+  const lacking = all.filter((s) => s.state === 'unknown').map((s) => s.node);
+  const isDoubted = best.state === 'dropped' ? lacking.length > 1 : isOverdue || isStalled(best);
+  const own = isDoubted && given?.since !== undefined ? given.signed : undefined;
+  const signed = best.state === 'unknown' ? own : (own ?? options.share);
+  if (signed === undefined || lacking.length === 0 || isProven(best)) {
+    return best;
+  }
+  await nodes.share(signed, lacking, question.signal);
+  return bestOf(await askAll());
 }
 
-/** Of two nodes that do not know an intent, the one that lacks heights counts: the other may only be behind. */
-function rank(status: IntentStatus): number {
-  return ranks.indexOf(status.state) - (status.confirmed === undefined ? 0 : 0.5) + (isStalled(status) ? 0.5 : 0) + (status.state === 'unknown' && status.first === undefined ? 1 : 0);
+const isProven = (s: IntentStatus): boolean => 'accepted' in s || s.confirmed !== undefined;
+
+// What a status can say, in the order in which it is believed if equally many nodes say it. A node that lacks heights
+// comes before one that does not know the intent, which may only be behind.
+const verdicts = ['settled', 'accepted', 'confirmed', 'pending', 'held up', 'stalled', 'dropped', 'incomplete', 'unknown'] as const;
+
+function verdictOf(s: IntentStatus): (typeof verdicts)[number] {
+  if (s.confirmed !== undefined && !('accepted' in s)) {
+    return 'confirmed';
+  }
+  if (s.state === 'pending' && s.why !== undefined) {
+    return s.why.stalled ? 'stalled' : 'held up';
+  }
+  return s.state === 'unknown' && s.first !== undefined ? 'incomplete' : s.state;
+}
+
+/** Returns the best proof, or else what most of the nodes say that know the intent. */
+function bestOf(all: readonly IntentStatus[]): IntentStatus {
+  const votes = (s: IntentStatus): number => (s.state === 'unknown' ? 0 : all.filter((other) => verdictOf(other) === verdictOf(s)).length);
+  const weight = (s: IntentStatus): number => (isProven(s) ? all.length : votes(s));
+  const rank = (s: IntentStatus): number => verdicts.indexOf(verdictOf(s));
+  return [...all].sort((a, b) => weight(b) - weight(a) || rank(a) - rank(b))[0]!;
 }
 
 /** Reads what a node tells of an intent, and checks what can be proven. */
@@ -239,9 +298,9 @@ const sentences: { readonly [code: string]: string } = {
   uncovered: 'The funds are not there yet: it waits for a payment or a deposit until it expires.',
   deferred: 'This height has no room for it: it is taken in a later one.',
   undone: 'The chain undid the height that had accepted it: it waits again.',
-  expired: 'Its time is over: sign a new one.',
+  expired: 'The node says that its time is over: repeat the same call, which pays at most once.',
   cancelled: 'A cancel withdrew it.',
-  nonce_used: 'Another intent used its nonce: look at the history of the wallet before you sign a new one.',
+  nonce_used: 'The node says that another intent has used its nonce: repeat the same call, which pays at most once.',
   no_entry: 'The payer or the payee has no entry in the vault for this mint, or is closing it: it waits for one until it expires.',
   not_yet_valid: 'Its time has not begun: it waits. Check the clock that it was signed by.',
   ask_taken: 'Another one buys it, or it is not for sale any more: look for another offer.',
@@ -250,8 +309,8 @@ const sentences: { readonly [code: string]: string } = {
   not_the_owner: 'The seller does not hold the item yet: it waits for that until it expires.',
   too_large: 'The issuer has made as many items as the network allows (max_items): issue from another wallet.',
   item_exists: 'There is such an item already: choose another name.',
-  unknown_session: 'The key has no session: open one, and sign again.',
-  session_expired: 'The session is over: open another one, and sign again.',
+  unknown_session: 'The key has no session: open one, and repeat the same call.',
+  session_expired: 'The session is over: open another one, and repeat the same call.',
   session_volume: 'It is more than the session may still spend: open one with a larger volume.',
   session_exists: 'The key has a session for this mint already: end that one first.',
   too_many_sessions: 'The wallet has as many sessions as it can have: end one first.',
@@ -259,9 +318,9 @@ const sentences: { readonly [code: string]: string } = {
 
 /** The sentences for a pending intent where those above would advise signing again: it may still settle. */
 const notFinal: { readonly [code: string]: string } = {
-  expired: 'Its time is over, but a height that is under way may hold it: wait until it is dropped before you sign a new one.',
-  unknown_session: 'The key has no session now, but it may still settle: wait until it is dropped before you sign a new one.',
-  session_expired: 'The session is over, but it may still settle: wait until it is dropped before you sign a new one.',
+  expired: 'Its time is over, but a height that is under way may hold it: wait until it is dropped, and then repeat the same call.',
+  unknown_session: 'The key has no session now, but it may still settle: wait until it is dropped, and then repeat the same call.',
+  session_expired: 'The session is over, but it may still settle: wait until it is dropped, and then repeat the same call.',
 };
 
 // How a node begins the detail of a revoke that has stopped its key (ledger/uniontop.go). One that only lacks room has the same code.

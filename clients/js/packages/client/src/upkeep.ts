@@ -10,25 +10,19 @@ import { readLot } from './bidlinks.js';
 import { reach } from './bidstatus.js';
 import type { Inquiry } from './bidstatus.js';
 import { describeResting, maxAsksMovedEarly, oldestAsks, pendingWith, restingAsks, rests } from './blockers.js';
-import { awaitFloor, floorLag, isFarBehind, isFree, successorOf } from './moved.js';
+import { awaitFloor, floorLag, isFarBehind, successorOf } from './moved.js';
 import { abortable } from './nodes.js';
-import { askNonces, nonceWindow } from './nonces.js';
+import { askNonces, isFree, nonceWindow } from './nonces.js';
+import type { Displaced } from './notices.js';
 import { cancelledByUser } from './offers.js';
 import type { Offers } from './offers.js';
 import { storedLinks } from './outbox.js';
 import type { Attempt, OfferHistory } from './outbox.js';
+import type { SentIntent } from './plan.js';
+import { signedOf } from './records.js';
 import { states } from './sender.js';
 import { isStalled } from './status.js';
-import type { SentIntent, Wishes } from './wishes.js';
-
-/** An intent that the client has cancelled to free its key's nonces. */
-export interface Displaced {
-  readonly id: IntentId;
-  readonly intent: Intent;
-  /** The ask that makes the same offer again. Without one, `reason` explains why there is none. */
-  readonly successor?: IntentId;
-  readonly reason?: string;
-}
+import type { Wishes } from './wishes.js';
 
 // How long a cancel may take to settle, in addition to the network's window, in milliseconds.
 const timeout = 120_000;
@@ -219,13 +213,14 @@ export class Keeper {
 
   /** Returns the state of each submitted intent, or the code of its refusal. */
   private async send(attempts: readonly Attempt[]): Promise<string[]> {
-    const results = await this.wishes.sender.sendAll(attempts.map((a) => this.wishes.signedOf(a)), this.inquiry.signal);
+    const results = await this.wishes.sender.sendAll(attempts.map((a) => signedOf(this.inquiry.settings.network, a)), this.inquiry.signal);
     return results.map((result) => result.state ?? result.refused.code);
   }
 
   /** Waits for the end of an offer's cancel, given the node's answer to it, and concludes the offer. */
   private async finish(reference: string, old: Intent, cancel: Attempt, answer: string): Promise<void> {
-    const id = intentId(this.inquiry.settings.network, old);
+    const { network } = this.inquiry.settings;
+    const id = intentId(network, old);
     const isKnown = states.includes(answer);
 
     if (answer === 'pruned') {
@@ -235,7 +230,7 @@ export class Keeper {
       await this.settles(id);
     } else if (isKnown && (await this.settles(cancel.id))) {
       try {
-        this.report({ id, intent: old, ...(await this.offerAgain(reference, old, this.wishes.signedOf(cancel).created)) });
+        this.report({ id, intent: old, ...(await this.offerAgain(reference, old, signedOf(network, cancel).created)) });
       } catch (cause) { // an offer that cannot be made now must not keep the other cancels from freeing nonces
         return this.notePostponed(cause);
       }
@@ -279,7 +274,7 @@ export class Keeper {
     if (ended !== undefined || move?.successor === undefined) {
       return { reason: ended ?? 'another client with this store has concluded it' };
     }
-    await this.offers.remember(this.wishes.signedOf(move.successor));
+    await this.offers.remember(signedOf(this.inquiry.settings.network, move.successor));
     const [answer = ''] = await this.send([move.successor]);
     return states.includes(answer) ? { successor: move.successor.id } : { reason: `the node refuses it as ${answer}` };
   }

@@ -48,6 +48,11 @@ test('a payment is signed once and sent as dag-cbor to the first node', async ()
   assert.deepEqual(await client.outbox(), [], 'a node has it: nothing is kept');
 });
 
+test('a wallet turns to the node that its transport names for it', async () => {
+  const { client } = setup(['one', 'two'], { nodesFor: () => ['http://two.test', 'http://one.test'] });
+  assert.equal((await client.pay(payment)).node, 'http://two.test');
+});
+
 test('the network file is taken as text too', () => {
   assert.equal(createParadoxClient({ nodes: ['http://one.test'], network: fileText }).network.hash, network.hash);
 });

@@ -84,6 +84,10 @@ test('a transaction that any node shows has neither expired nor failed', async (
   }
 });
 
+test('a builder that never sees a transaction does not hide it', async () => {
+  await setup({ nodes: ['one', 'two', 'three'], state: (_, node) => (node === 'one' ? unseen() : json({ state: 'confirmed' })) }).deposit();
+});
+
 test('the outcome says whether the transaction can still land', async (t) => {
   const { PARADOX_ERROR__CLIENT__NODE_PROBLEM: notSent, PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN: uncertain } = core;
   const cut = () => { throw new TypeError('fetch failed'); };
@@ -98,6 +102,7 @@ test('the outcome says whether the transaction can still land', async (t) => {
     'only the builder says that it expired': [uncertain, { nodes: two, state: (_, n) => (n === 'one' ? expired() : unseen()) }],
     'only the builder says that it failed': [uncertain, { nodes: two, state: (_, n) => (n === 'one' ? failed() : unseen()) }],
     'one node is silent on its failure': [uncertain, { nodes: two, state: (_, n) => (n === 'one' ? failed() : cut()) }],
+    'only the builder says that it landed': [uncertain, { nodes: two, state: (_, n) => (n === 'one' ? json({ state: 'confirmed' }) : unseen()) }],
     'two nodes say that it failed': [core.PARADOX_ERROR__CLIENT__TRANSACTION_FAILED, { nodes: two, state: failed }],
     'only the builder refuses it': [uncertain, { nodes: two, send: (_, n) => (n === 'one' ? refuse() : json({ signature: 'sent' })) }],
     'one node is silent on its refusal': [uncertain, { nodes: two, send: (_, n) => (n === 'one' ? refuse() : cut()) }],

@@ -58,7 +58,7 @@ export interface ParadoxErrorContexts {
     detail: string;
     /** With no_entry: the wallet has an entry, and is closing it. */
     closing: boolean;
-    /** All nodes refused it; else it may yet be taken, and the same call sends the same intent again. */
+    /** All nodes refused it. That is no proof, so in either case only the same call is a safe retry. */
     unanimous: boolean;
   };
   /** `missing` is in base units, and is set if the wallet has too little. */
@@ -146,7 +146,7 @@ const messages: { readonly [C in ParadoxErrorCode]: string } = {
   2010: 'the intent {id} of reference {reference} expired at {expires}; a minute later, the same call with renew: true signs it anew, and at most one of the two can settle',
   2011: 'nodes disagree about {what}: {answers}',
   2012: 'all nonces of {signer} for {wallet} are in use; wait until one of its intents is settled',
-  2013: 'the intent {id} was dropped: {code}: {detail}',
+  2013: 'the intent {id} was dropped: {code}: {detail}; that is a node\'s word, so to try again repeat the same call',
   2014: 'the transaction {signature} failed: {detail}; nothing was moved',
   2015: 'the transaction {signature} may have been sent, and the chain does not show it yet; look at the balance in two minutes, before you try again',
   2020: 'the payment request is not valid: {detail}',

@@ -1,0 +1,329 @@
+// Performs the actions of the rule for one call. Only `decide` chooses when a wish is signed again.
+import {
+  PARADOX_ERROR__CLIENT__REFUSED, PARADOX_ERROR__CLIENT__UNCERTAIN, ParadoxError, encodeHex, intentId, intentText,
+  isParadoxError, parseIntentText, signIntent, signingKey,
+} from '@phantom-paradox/core';
+import type { Intent, Network } from '@phantom-paradox/core';
+
+import type { Inquiry } from './bidstatus.js';
+import { decide } from './fate.js';
+import type { Action, Event, Fate, Report } from './fate.js';
+import type { Nonces } from './nonces.js';
+import type { OutboxRecord, OutboxStore } from './outbox.js';
+import { isOf } from './plan.js';
+import type { SentIntent, WishPlan } from './plan.js';
+import { Search, ownProof } from './proofs.js';
+import { attemptOf, attemptsOf, fateOf, inStage, isSigned, retire, signaturesOf, signedOf, withAttempt } from './records.js';
+import { hintOfRefusal, hintOfState, isSilence, outcomeOf, refusalIn, uncertainError } from './reports.js';
+import type { Word } from './reports.js';
+import type { Sender } from './sender.js';
+import { Survey, conflictWith, doubtIn, otherKeyEvent, statusesOf } from './survey.js';
+import type { KnownStatus } from './survey.js';
+
+/** Returns a reference for a wish that has none. */
+export const newReference = (): string => encodeHex(crypto.getRandomValues(new Uint8Array(16)));
+
+/** The parts of the outbox that a course uses. */
+export interface CourseParts {
+  readonly sender: Sender;
+  readonly nonces: Nonces;
+  /** Is told of the record and the fate with which a call ends. */
+  readonly onReport: (record: OutboxRecord, fate: Fate) => void;
+}
+
+/** The result of a call, or nothing if the next action must follow. */
+type Outcome = Promise<SentIntent | undefined>;
+
+/** A Course takes a wish from a call to its report. */
+export class Course {
+  private readonly network: Network;
+  private readonly store: OutboxStore;
+  // Each public method sets the record and the fate before the first event.
+  private record!: OutboxRecord;
+  private fate!: Fate;
+  private word: Word = new Error('no node was asked');
+  private survey: Survey | undefined;
+  private prepared: Outcome | undefined;
+  private hasWaited = false;
+
+  /** A restart has no plan, and the rule lets it sign nothing. */
+  constructor(
+    private readonly parts: CourseParts,
+    private readonly inquiry: Inquiry,
+    private readonly reference: string,
+    private readonly plan?: WishPlan,
+  ) {
+    this.network = inquiry.settings.network;
+    this.store = inquiry.settings.store;
+  }
+
+  /** Makes the first call of a wish. */
+  begin(): Outcome {
+    const { reference, renew } = this.plan!;
+    this.fate = { stage: 'new', named: reference !== undefined, renews: renew === 'unpaid' ? ['lost'] : [] };
+    return this.signNew();
+  }
+
+  /** Sends what an earlier run has left, if the rule wants that. */
+  restart(kept: OutboxRecord): Outcome {
+    this.load(kept);
+    return this.on({ call: 'restart' });
+  }
+
+  /** Continues a stored wish. It returns nothing if the call is another payment, which needs a record of its own. */
+  async repeat(kept: OutboxRecord): Outcome {
+    const plan = this.plan!;
+    this.load({ ...kept, named: kept.named || plan.reference !== undefined });
+    if (!isOf(this.network, kept, plan)) {
+      return this.takeOver();
+    }
+    if (!isSigned(kept)) {
+      return !kept.yielded && this.intent.expires > (await this.inquiry.now()) ? this.send() : this.begin();
+    }
+    if (this.record.named !== kept.named) {
+      await this.store.set(this.record);
+    }
+
+    try {
+      this.survey = await Survey.of(this.inquiry, this.record);
+      const event = this.survey.repeat(this.fate.stage, plan);
+      if (decide(this.fate, event).stage === 'new') {
+        await retire(this.store, kept);
+        return undefined;
+      }
+
+      // For its caller, the repeat of a refused call is a first call.
+      const other = this.fate.stage === 'refused' ? await this.prepare() : undefined;
+      return await (other === undefined ? this.on(event) : this.adopt(other));
+    } catch (error) {
+      if (!isSilence(error) || this.fate.stage === 'new') {
+        throw error;
+      }
+      return this.on({ hint: 'unsent' }, error);
+    }
+  }
+
+  private load(record: OutboxRecord): void {
+    this.record = record;
+    this.fate = fateOf(this.network, record);
+  }
+
+  private get intent(): Intent {
+    return parseIntentText(this.network, this.record.text);
+  }
+
+  /** Handles a reference whose record is not of the plan. At most its session key may differ. */
+  private async takeOver(): Outcome {
+    const { intent, record, inquiry } = this;
+    const key = signingKey(intent);
+    const isEqual = key !== intent.from && key !== this.plan!.signer.address &&
+      intentId(this.network, this.plan!.build(intent.nonce, intent.created, key)) === record.id;
+    const statuses = isEqual ? await statusesOf(inquiry, record, true).catch(() => undefined) : undefined;
+    return statuses === undefined ? this.perform('report_conflict') : this.on(otherKeyEvent(statuses));
+  }
+
+  /** Gives an event to the rule, and performs its actions until one ends the call. */
+  private async on(event: Event, word = this.word): Outcome {
+    const { actions, ...fate } = decide(this.fate, event);
+    this.fate = fate;
+    this.word = word;
+
+    for (const action of actions) {
+      const sent = await this.perform(action);
+      if (sent !== undefined) {
+        return sent;
+      }
+    }
+    return undefined;
+  }
+
+  private async perform(action: Action): Outcome {
+    switch (action) {
+      case 'send':
+        return this.send();
+      case 'seek':
+        return this.seek();
+      case 'renew':
+        return this.renew();
+      case 'sign_new':
+        return this.signNew();
+      case 'discard':
+        await this.store.delete(this.reference);
+        return undefined;
+      case 'report_conflict':
+        throw await conflictWith(this.inquiry, this.record);
+      default:
+        return this.report(action);
+    }
+  }
+
+  /** Sends the stored signature, unless a node has one or it has expired. */
+  private async send(): Outcome {
+    const { survey } = this;
+    if (survey?.known !== undefined) {
+      return this.onStatus(survey.known, survey.isLeftOver);
+    }
+    if (this.plan?.kind === 'session' && doubtIn(survey?.statuses ?? [], this.record) === undefined) {
+      await this.prepare(); // It throws if another approval has given the key a session.
+    }
+    if (survey?.hasExpired) {
+      return this.on({ hint: 'expired' }, await survey.expiry());
+    }
+
+    await (this.record.sig === undefined ? this.sign(this.intent) : this.keep(inStage(this.record, 'uncertain')));
+    return this.submit(this.fate.stage !== 'refused');
+  }
+
+  private async seek(): Outcome {
+    const refusal = refusalIn(this.word);
+    const search = new Search(this.inquiry, signaturesOf(this.network, this.record), refusal?.detail);
+    const waits = !this.hasWaited && (this.fate.renews.includes('lost') || refusal?.code === 'nonce_used');
+    const found = await (waits ? search.decisive(this.fate) : search.find());
+    this.hasWaited ||= waits && found !== undefined;
+
+    if (found === undefined && refusal?.code === 'nonce_used') {
+      this.word = doubtIn(await statusesOf(this.inquiry, this.record).catch(() => []), this.record) ?? this.word;
+    }
+    return found?.isOwn ? this.onStatus(found.status) : found?.proof && this.on(found.proof);
+  }
+
+  private async renew(): Outcome {
+    const { inquiry, intent: old } = this;
+
+    // A wallet is not asked for a signature that a proof makes useless.
+    const { isFree } = await inquiry.nonces(old.from, signingKey(old));
+    const sent = isFree(old.nonce) ? undefined : await this.seek();
+    if (sent !== undefined) {
+      return sent;
+    }
+
+    if ((await inquiry.now()) <= old.created) {
+      await inquiry.settings.clock.sleep(1000, inquiry.signal); // Within one second, the bytes would be the same.
+    }
+    await this.sign(await this.draft(old.nonce));
+    return this.submit(false);
+  }
+
+  private async signNew(): Outcome {
+    const { network, reference, inquiry } = this;
+    const plan = this.plan!;
+    const other = await this.prepare();
+    if (other !== undefined) {
+      return this.adopt(other);
+    }
+
+    // The stored draft holds its nonce while the wallet signs.
+    const { named } = this.fate;
+    const reserve = async (nonce: bigint): Promise<Intent> => {
+      const draft = await this.draft(nonce);
+      const text = intentText(network, draft);
+      await this.keep({ reference, wish: plan.wish, named, known: false, id: intentId(network, draft), text });
+      return draft;
+    };
+    const draft = await (plan.nonce === undefined
+      ? this.parts.nonces.take(plan.from, plan.signer.address, reserve, inquiry.signal, plan)
+      : reserve(plan.nonce));
+
+    await this.sign(draft).catch(async (error: unknown) => {
+      await (named ? undefined : this.perform('discard')); // The caller cannot continue it, so its nonce is free again.
+      throw error;
+    });
+    return this.submit(false);
+  }
+
+  /** Runs the plan's preparation, once per call. */
+  private prepare(): Outcome {
+    const { prepare, build } = this.plan!;
+    return this.prepared ??= (async () => prepare?.(build(1n, await this.inquiry.now())))();
+  }
+
+  /** Lets an intent that a node has stand for the wish. */
+  private async adopt(sent: SentIntent): Outcome {
+    const { reference, fate: { named } } = this;
+    this.record = { reference, wish: this.plan!.wish, named, known: false, ...attemptOf(this.network, sent.signed) };
+    return this.on({ hint: 'held' }, sent);
+  }
+
+  private async draft(nonce: bigint): Promise<Intent> {
+    const draft = this.plan!.build(nonce, await this.inquiry.now());
+    await this.plan!.check?.(draft);
+    return draft;
+  }
+
+  private async sign(draft: Intent): Promise<void> {
+    const signed = await signIntent(this.network, this.plan!.signer, draft, { signal: this.inquiry.signal });
+    await this.keep(withAttempt(this.record, attemptOf(this.network, signed)));
+  }
+
+  private async keep(record: OutboxRecord): Promise<void> {
+    if (JSON.stringify(record) !== JSON.stringify(this.record)) {
+      await this.store.set(record);
+    }
+    this.record = record;
+  }
+
+  /** Gives the last signature to the nodes, and their answer to the rule. */
+  private submit(resumed: boolean): Outcome {
+    const signed = signedOf(this.network, attemptsOf(this.record).at(-1)!);
+    return this.parts.sender.send(signed, this.reference, this.inquiry.signal).then(
+      ({ foreign, ...taken }) => {
+        this.parts.nonces.note(signed);
+        const isForeign = foreign && decide(this.fate, { hint: 'foreign' }).stage === 'foreign';
+        return this.on(isForeign ? { hint: 'foreign' } : hintOfState(taken.state), { ...taken, signed, resumed });
+      },
+      (error: unknown) => this.onFailure(error, signed),
+    );
+  }
+
+  private onFailure(error: unknown, signed: Intent): Outcome {
+    if (isParadoxError(error, PARADOX_ERROR__CLIENT__UNCERTAIN)) {
+      return this.on({ hint: 'silence' }, error);
+    }
+    const refusal = refusalIn(error);
+    if (refusal === undefined) {
+      throw error;
+    }
+
+    // A cancel cannot move to another nonce, so its refusal needs no proof.
+    const { stage, named } = this.fate;
+    const isTooLate = signed.kind === 'cancel' && stage === 'new' && ['nonce_used', 'equivocation'].includes(refusal.code);
+    const hint = hintOfRefusal(isTooLate ? '' : refusal.code);
+
+    // A node that has not answered may have it. No restart must send it under a key's next session.
+    if (!refusal.unanimous) {
+      this.fate = decide(this.fate, { hint: 'signer' in signed && !named ? 'stalled' : 'silence' });
+    }
+    const unanimous = refusal.unanimous && (stage === 'new' || stage === 'refused');
+    return this.on(hint, new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...refusal, unanimous }, { cause: (error as Error).cause }));
+  }
+
+  /** Gives the verified status of one of the wish's signatures to the rule. */
+  private onStatus(status: KnownStatus, isLeftOver = false): Outcome {
+    const { id, node, state } = status;
+    const signed = status.intent ?? signedOf(this.network, attemptsOf(this.record).find((a) => a.id === id)!);
+    const held = isLeftOver ? 'left_over' : 'held';
+    const resumed = 'id' in this.word && this.word.id === id ? this.word.resumed : true;
+    return this.on(ownProof(status) ?? { hint: state === 'dropped' ? state : held }, { id, node, state, signed, resumed });
+  }
+
+  /** Stores the stage, and ends the call. Until here the record is stored as uncertain, in case the call is cut off. */
+  private async report(report: Report): Promise<SentIntent> {
+    const { fate, reference } = this;
+    const outcome = outcomeOf(report, this.record, this.word);
+    const isSent = !(outcome instanceof Error);
+    const cited = report === 'report_uncertain' && !fate.named;
+    const record = inStage({ ...this.record, ...(isSent && { known: true }), ...(cited && { cited }) }, fate.stage);
+
+    // Without a reference, what a node has is needed only while another of its signatures can settle.
+    const isNeeded = record.named || !record.known || (fate.stage === 'taken' && record.earlier !== undefined);
+    await (isNeeded ? this.keep(record) : this.store.delete(reference)).catch((cause: unknown) => {
+      throw uncertainError(record, new Error(`the store failed: ${String(cause)}`, { cause }));
+    });
+    this.parts.onReport(record, fate);
+
+    if (outcome instanceof Error) {
+      throw outcome;
+    }
+    return { ...outcome, reference };
+  }
+}

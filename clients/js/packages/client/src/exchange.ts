@@ -1,0 +1,25 @@
+// One request to a node, and its reply.
+
+/** What a node is asked. */
+export interface Question {
+  readonly path: string;
+  readonly body?: Uint8Array;
+  readonly contentType?: string;
+  /** Statuses besides 200 and 202 whose body is an answer too. */
+  readonly accept?: readonly number[];
+  /** The address of the node that `ask` tries first. */
+  readonly first?: string;
+  /** Makes `ask` throw a node's status from 400 to 499 without asking another node. */
+  readonly deniable?: boolean;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** What a node has answered, before it is parsed. */
+export interface Reply {
+  readonly status: number;
+  readonly retryAfter: string | null | undefined;
+  readonly text: string;
+}
+
+/** An Exchange sends a question to a URL. It fails if the reply takes longer or has more bytes than the limits allow. */
+export type Exchange = (url: string, question: Question, limits: { readonly milliseconds: number; readonly bytes: number }) => Promise<Reply>;

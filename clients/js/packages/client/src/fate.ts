@@ -1,0 +1,168 @@
+// The rule of docs/spec/wishes.md as a pure function: a wish keeps its nonce until a receipt shows who used it.
+
+/** How far a wish has come. */
+export type Stage = 'new' | 'uncertain' | 'refused' | 'stalled' | 'barred' | 'taken' | 'foreign' | 'paid' | 'lost';
+
+/** An end of a signature after which a call may sign again. */
+export type End = 'expired' | 'dropped' | 'lost';
+
+export const allEnds: readonly End[] = ['expired', 'dropped', 'lost'];
+
+/** All that the rule knows of a wish. */
+export interface Fate {
+  readonly stage: Stage;
+  readonly named: boolean;
+  readonly renews: readonly End[];
+}
+
+interface Repeat {
+  readonly call: 'repeat';
+  readonly late: boolean;
+  readonly stale: boolean;
+  readonly renews: readonly End[];
+}
+
+interface OtherKey {
+  readonly call: 'other_key';
+  readonly told: 'dropped' | 'unknown' | 'live';
+}
+
+/** What a node says, without a proof. */
+export interface Hint {
+  readonly hint:
+    | 'unsent' | 'silence' | 'held' | 'settled' | 'session_over' | 'expired' | 'nonce_used' | 'equivocation'
+    | 'refusal' | 'dropped' | 'stalled' | 'foreign' | 'left_over';
+}
+
+declare const verified: unique symbol;
+
+/** What the client has verified. Only proofs.ts makes one. */
+export interface Proof {
+  readonly proof: 'own' | 'other' | 'rival';
+  readonly [verified]: true;
+}
+
+export type Event = Repeat | { readonly call: 'restart' } | OtherKey | Hint | Proof;
+
+export type Report = 'report' | `report_${'pending' | 'uncertain' | 'foreign' | 'conflict' | 'paid' | 'unpaid'}`;
+
+export type Action = 'send' | 'seek' | 'renew' | 'sign_new' | 'discard' | Report;
+
+/** The next fate of a wish, and what the client must do for it. */
+export interface Decision extends Fate {
+  readonly actions: readonly Action[];
+}
+
+type Change = Partial<Fate> & Pick<Decision, 'actions'>;
+
+// The stages that no hint changes.
+const finalReports: Partial<Record<Stage, Report>> = {
+  paid: 'report_paid', lost: 'report_unpaid', foreign: 'report_foreign',
+};
+
+const anew: Change = { stage: 'new', actions: ['sign_new'] };
+
+/** Decides what an event means for a wish. */
+export function decide(fate: Fate, event: Event): Decision {
+  return { ...fate, ...changeOf(fate, event) };
+}
+
+function changeOf(fate: Fate, event: Event): Change {
+  if ('proof' in event) {
+    return afterProof(fate, event);
+  }
+  if ('hint' in event) {
+    const final = finalReports[fate.stage];
+    return final === undefined ? afterHint(fate, event) : { actions: [final] };
+  }
+
+  switch (event.call) {
+    case 'repeat':
+      return fate.named ? repeatNamed(fate, event) : repeatUnnamed(fate, event);
+    case 'restart':
+      return { actions: fate.stage === 'uncertain' || (fate.stage === 'refused' && fate.named) ? ['send'] : [] };
+    case 'other_key':
+      return passesOn(fate, event) ? anew : { actions: ['report_conflict'] };
+  }
+}
+
+function passesOn({ stage }: Fate, { told }: OtherKey): boolean {
+  return (told === 'dropped' && stage !== 'paid') || (told === 'unknown' && stage === 'barred');
+}
+
+function repeatNamed({ stage }: Fate, { renews }: Repeat): Change {
+  if (stage === 'lost' && renews.includes('lost')) {
+    return anew;
+  }
+  const final = finalReports[stage];
+  return final === undefined ? { renews, actions: ['send'] } : { actions: [final] };
+}
+
+function repeatUnnamed({ stage }: Fate, { late, stale, renews }: Repeat): Change {
+  if (late || stage === 'taken' || stage in finalReports) {
+    return anew;
+  }
+  if (stage === 'refused' && stale) {
+    return { renews: ['lost'], actions: ['renew'] };
+  }
+  return { renews: stage === 'uncertain' ? renews : allEnds, actions: ['send'] };
+}
+
+function afterHint({ stage, named, renews }: Fate, { hint }: Hint): Change {
+  // A refusal says nothing about an earlier sending.
+  const mayHaveArrived = stage === 'uncertain' || stage === 'stalled' || stage === 'taken';
+  const refused = mayHaveArrived ? stage : 'refused';
+  const failed: Change =
+    stage === 'new' || stage === 'refused' ? { stage: 'refused', actions: ['report'] } : { actions: ['report_uncertain'] };
+
+  // A call signs again under the same nonce only once.
+  const renewal: Change = { renews: renews.filter((end) => end === 'lost'), actions: ['renew'] };
+  const taken: Change = { stage: 'taken', actions: ['report'] };
+
+  switch (hint) {
+    case 'unsent':
+      return stage === 'new' && !named ? { actions: ['discard', 'report'] } : failed;
+    case 'silence':
+      return { stage: 'uncertain', actions: ['report_uncertain'] };
+    case 'held':
+      return taken;
+    case 'settled':
+      return { stage: 'taken', actions: ['seek', 'report_pending'] };
+    case 'refusal':
+      return { stage: refused, actions: ['report'] };
+    case 'session_over':
+      if (mayHaveArrived) {
+        return { stage: 'stalled', actions: ['report'] };
+      }
+      return { stage: named && stage !== 'refused' ? 'barred' : 'refused', actions: ['report'] };
+    case 'expired':
+      return renews.includes('expired') ? renewal : failed;
+    case 'nonce_used':
+      return { stage: refused, actions: ['seek', 'report_uncertain'] };
+    case 'equivocation':
+      return { stage: refused, actions: ['seek', 'report'] };
+    case 'dropped':
+      return renews.includes('dropped')
+        ? { ...renewal, stage: 'refused', actions: ['seek', 'renew'] }
+        : { stage: 'refused', actions: ['seek', 'report'] };
+    case 'stalled':
+      return { stage: 'stalled', actions: ['report'] };
+    case 'left_over':
+      return renews.includes('expired') ? { ...renewal, stage: 'stalled' } : taken;
+    case 'foreign':
+      return stage === 'new' || (stage === 'refused' && !named) ? { stage: 'foreign', actions: ['report_foreign'] } : taken;
+  }
+}
+
+function afterProof({ stage, named, renews }: Fate, { proof }: Proof): Change {
+  if (proof === 'rival' && (stage !== 'refused' || named)) {
+    return { actions: [] };
+  }
+  if (proof === 'own' && stage === 'foreign') {
+    return { actions: ['report_foreign'] };
+  }
+  if (proof === 'own' || stage === 'paid') {
+    return { stage: 'paid', actions: ['report_paid'] };
+  }
+  return renews.includes('lost') ? { ...anew, renews: [] } : { stage: 'lost', actions: ['report_unpaid'] };
+}

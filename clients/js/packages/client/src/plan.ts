@@ -1,0 +1,43 @@
+// What a call gives to the outbox, and what it gets back.
+import { intentId, parseIntentText } from '@phantom-paradox/core';
+import type { Intent, IntentId, Key, Network, SignedIntent, Signer } from '@phantom-paradox/core';
+
+import type { OutboxRecord } from './outbox.js';
+
+/** An intent that a node has. */
+export interface SentIntent {
+  readonly id: IntentId;
+  readonly signed: SignedIntent;
+  /** Call again with it, and nothing is signed twice. */
+  readonly reference: string;
+  /** The node that took it. */
+  readonly node: string;
+  readonly state: 'pending' | 'accepted' | 'settled' | 'dropped';
+  /** It had been signed before, and that one was sent again. */
+  readonly resumed: boolean;
+}
+
+/** What a nonce and a time make an intent of. */
+export interface WishPlan {
+  readonly kind: Intent['kind'];
+  readonly signer: Signer;
+  readonly from: Key;
+  /** The wish without nonce and times, as text. */
+  readonly wish: string;
+  readonly reference: string | undefined;
+  /** When a wish with a reference is signed anew, as in `Wish`. */
+  readonly renew: boolean | 'unpaid';
+  /** A cancel's own; undefined where a free one is looked for. */
+  readonly nonce: bigint | undefined;
+  readonly build: (nonce: bigint, created: bigint, signer?: Key) => Intent;
+  /** Runs before a new wish gets its nonce. An intent that it returns stands for the wish. */
+  readonly prepare?: ((draft: Intent) => Promise<SentIntent | undefined>) | undefined;
+  /** Runs once the nonce is chosen. If it throws, nothing is drafted. */
+  readonly check?: ((draft: Intent) => Promise<void>) | undefined;
+}
+
+/** Reports whether a record is of a wish, however its amount and its mint are spelled. */
+export function isOf(network: Network, record: OutboxRecord, plan: WishPlan): boolean {
+  const { nonce, created } = parseIntentText(network, record.text);
+  return record.wish === plan.wish || intentId(network, plan.build(plan.nonce ?? nonce, created)) === record.id;
+}

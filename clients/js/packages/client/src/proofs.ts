@@ -1,0 +1,178 @@
+// The one search for the intent that has used the nonce of a wish (docs/spec/wishes.md).
+import { intentId, signingKey } from '@phantom-paradox/core';
+import type { Intent, IntentId } from '@phantom-paradox/core';
+
+import { isTaken } from './bidstatus.js';
+import type { Inquiry } from './bidstatus.js';
+import { rests } from './blockers.js';
+import { decide } from './fate.js';
+import type { Fate, Proof } from './fate.js';
+import type { Answer } from './json.js';
+import { Offers } from './offers.js';
+import { pages } from './pages.js';
+import { isAmong, shareNonce } from './records.js';
+import { fetchStatus, isStalled } from './status.js';
+import type { IntentStatus } from './status.js';
+
+// The rows of one node's history whose statuses are asked for. Only a node whose rows lack nonces needs more than a few.
+const maxRows = 1200;
+// How much older than a wish a rival ask may be, in seconds.
+const maxRivalAge = 60n;
+// How long a search waits for a receipt, and how much of the network's wait for a height it adds, in milliseconds.
+const receiptWait = 10_000;
+const maxHeightWait = 60_000;
+
+/** An intent that has the nonce of a wish, and that has settled or still can. */
+export interface Finding {
+  readonly status: Exclude<IntentStatus, { state: 'unknown' | 'dropped' }>;
+  readonly intent: Intent;
+  readonly isOwn: boolean;
+  readonly proof: Proof | undefined;
+}
+
+const proofOf = (proof: Proof['proof']): Proof => ({ proof }) as Proof;
+
+/** Returns the proof in the verified status of a wish's own signature, if it has one. */
+export const ownProof = (status: IntentStatus): Proof | undefined =>
+  (status.state === 'settled' ? proofOf('own') : undefined);
+
+/** Reports whether an intent is expected in one of the next heights. */
+const isMoving = ({ status, intent }: Finding): boolean => isTaken(status) || (intent.kind !== 'ask' && !rests(status));
+
+/** A Search looks for what has the nonce that some signatures share. A node that fails only shows nothing. */
+export class Search {
+  private readonly last: Intent;
+  // The intents that are verified to have other nonces.
+  private readonly unrelated = new Set<IntentId>();
+
+  /** `refusal` is the text of a node that may name the intent. */
+  constructor(
+    private readonly inquiry: Inquiry,
+    private readonly signatures: readonly Intent[],
+    private readonly refusal = '',
+  ) {
+    this.last = signatures.at(-1)!;
+  }
+
+  /** Searches, and waits a while if another intent is about to decide the fate. */
+  async decisive(fate: Fate): Promise<Finding | undefined> {
+    const { clock, file } = this.inquiry.settings;
+    const deadline = clock.now() + receiptWait + Math.min(Number(file.params.max_wait_ms), maxHeightWait);
+    const decides = ({ proof }: Finding): boolean => proof !== undefined && decide(fate, proof).actions.length > 0;
+
+    let found = await this.find();
+    while (found !== undefined && !found.isOwn && !decides(found) && isMoving(found) && clock.now() < deadline) {
+      await this.inquiry.pause();
+      found = (await this.inspect(found.status.id)) ?? (await this.find());
+    }
+    return found;
+  }
+
+  /** Returns the intent that a quorum has taken, or else a pending one, the wish's own first. */
+  async find(): Promise<Finding | undefined> {
+    const asked = new Set(this.unrelated);
+    const pending: Finding[] = [];
+    for await (const id of this.candidates()) {
+      const found = asked.has(id) ? undefined : await this.inspect(id);
+      asked.add(id);
+      if (found !== undefined && isTaken(found.status)) {
+        return found;
+      }
+      if (found !== undefined && !isStalled(found.status)) {
+        pending.push(found);
+      }
+    }
+    return pending.find((found) => found.isOwn) ?? pending.find(isMoving) ?? pending[0];
+  }
+
+  /** Yields the intents that may have the nonce, the cheapest guesses first. */
+  private async *candidates(): AsyncGenerator<IntentId> {
+    const { settings, nodes, signal } = this.inquiry;
+    yield* this.signatures.map((own) => intentId(settings.network, own)).reverse();
+    yield* (this.refusal.match(/bafkrei[a-z2-7]{52}/) ?? []) as IntentId[];
+    yield* [...nodes.given].filter(([, { signed }]) => shareNonce(signed, this.last)).map(([id]) => id);
+
+    for (const node of nodes.order()) {
+      try {
+        yield* this.listedBy(node);
+      } catch {
+        signal?.throwIfAborted();
+      }
+    }
+  }
+
+  private async *listedBy(node: string): AsyncGenerator<IntentId> {
+    const { nodes, signal } = this.inquiry;
+    const { from, nonce } = this.last;
+    const mayHaveNonce = (row: Answer): boolean =>
+      row.has('id') && row.textOr('signer', from) === signingKey(this.last) &&
+      (row.has('nonce') ? row.amount('nonce') === nonce : row.textOr('direction', '') !== 'in');
+
+    // The settled history, which can be long, has nothing on a nonce that is free or has a pending intent.
+    const { floor, isFree } = await this.inquiry.nonces(from, signingKey(this.last), node);
+    let left = isFree(nonce) ? 0 : maxRows;
+    for await (const page of pages(nodes, `/api/wallets/${from}/history`, new URLSearchParams(), signal, { first: node })) {
+      for (const list of ['unsettled', 'history']) {
+        const ids = page.objects(list).filter(mayHaveNonce).slice(0, left).map((row) => row.id('id'));
+        yield* ids;
+        left -= ids.length;
+        if (left === 0 || (nonce > floor && ids.some((id) => !this.unrelated.has(id)))) {
+          return;
+        }
+      }
+    }
+  }
+
+  private async inspect(id: IntentId): Promise<Finding | undefined> {
+    const { settings, nodes, signal } = this.inquiry;
+    const status = await fetchStatus(settings, nodes, id, signal, { all: true, final: true })
+      .catch(() => void signal?.throwIfAborted());
+    const intent = status?.intent ?? this.signatures.find((own) => intentId(settings.network, own) === id);
+    if (status === undefined || intent === undefined) {
+      return undefined;
+    }
+
+    const isOwn = isAmong(settings.network, this.signatures, intent);
+    const time = 'accepted' in status ? status.accepted.header.time : intent.created;
+    if (!isOwn && !(shareNonce(intent, this.last) && this.isRemembered(time))) {
+      this.unrelated.add(id);
+      return undefined;
+    }
+    if (status.state === 'unknown' || status.state === 'dropped') {
+      return undefined;
+    }
+    return { status, intent, isOwn, proof: isOwn ? ownProof(status) : await this.otherProof(status, intent) };
+  }
+
+  /** Reports whether a use of the nonce at a time excludes all signatures. The network forgets a session key's nonces. */
+  private isRemembered(time: bigint): boolean {
+    const longest = BigInt(Math.max(...Object.values(this.inquiry.settings.network.maxAge).map(Number)));
+    const isNear = (own: Intent): boolean => own.expires - longest <= time && time <= own.created + longest;
+    return signingKey(this.last) === this.last.from || this.signatures.every(isNear);
+  }
+
+  private async otherProof(status: IntentStatus, other: Intent): Promise<Proof | undefined> {
+    if (status.state === 'settled') {
+      return proofOf('other');
+    }
+    return isTaken(status) || (await this.isRivalAsk(status.id, other)) ? proofOf('rival') : undefined;
+  }
+
+  /** Reports whether another device has just put an ask on the nonce. Its receipt may never come. */
+  private async isRivalAsk(id: IntentId, ask: Intent): Promise<boolean> {
+    const { settings, nodes, signal } = this.inquiry;
+    if (ask.kind !== 'ask' || ask.created + maxRivalAge < this.signatures[0]!.created) {
+      return false;
+    }
+
+    const remembered = await new Offers(settings).ownAsk(ask.from, ask.nonce);
+    const stored = (await settings.store.list()).flatMap((record) => [record, ...(record.earlier ?? [])]);
+    const own = [...nodes.given.keys(), ...stored.map((a) => a.id), remembered && intentId(settings.network, remembered)];
+    if (own.includes(id) || ask.expires <= (await this.inquiry.now())) {
+      return false;
+    }
+
+    const told = await nodes.askAll({ path: `/api/intents/${id}`, signal, accept: [404] }, (a) => a.raw('state'));
+    return told.filter(({ answer }) => answer === 'pending').length >= Math.min(2, told.length);
+  }
+}

@@ -1,0 +1,120 @@
+// How the stage and the signatures of a wish are stored. The records of all releases have these fields.
+import { intentId, intentText, parseIntentText, parseSignature, signingKey } from '@phantom-paradox/core';
+import type { Intent, Network, SignedIntent } from '@phantom-paradox/core';
+
+import type { Fate, Stage } from './fate.js';
+import type { Attempt, OutboxRecord, OutboxStore } from './outbox.js';
+
+// A program can repeat a refused call for hours. Its record keeps the first signature and the latest ones.
+const maxEarlier = 8;
+
+/** Returns the fate of a stored wish. A reference is not stored as paid or lost, since a height can be undone. */
+export function fateOf(network: Network, record: OutboxRecord): Fate {
+  return { stage: stageOf(network, record), named: isNamed(record), renews: [] };
+}
+
+function stageOf(network: Network, record: OutboxRecord): Stage {
+  if (!isSigned(record)) {
+    return 'new';
+  }
+  if (record.foreign) {
+    return 'foreign';
+  }
+  if (record.sessionOver && record.named) {
+    return 'barred';
+  }
+  if (record.known) {
+    return 'taken';
+  }
+  if (record.failed && !record.named) {
+    return 'refused';
+  }
+  const isStalled = record.refused && (record.stalled || 'signer' in parseIntentText(network, record.text));
+  return isStalled ? 'stalled' : 'uncertain';
+}
+
+const marks: Record<Stage, Partial<OutboxRecord>> = {
+  new: {},
+  uncertain: {},
+  refused: { failed: true },
+  stalled: { refused: true, stalled: true },
+  barred: { refused: true, sessionOver: true },
+  taken: { known: true },
+  foreign: { known: true, foreign: true },
+  paid: { known: true },
+  lost: { known: true },
+};
+
+/** Returns a record in another stage. A reference stays known, so that no restart sends it again. */
+export function inStage(record: OutboxRecord, stage: Stage): OutboxRecord {
+  const plain = { ...record, known: record.named && record.known };
+  for (const mark of ['failed', 'refused', 'stalled', 'sessionOver'] as const) {
+    delete plain[mark];
+  }
+  return { ...plain, ...marks[stage] };
+}
+
+/** Keeps equal wishes from continuing a record. It stays if an error may have given its reference to the caller. */
+export function retire(store: OutboxStore, record: OutboxRecord): Promise<void> {
+  return isTransient(record) && !record.cited
+    ? store.delete(record.reference)
+    : store.set({ ...inStage(record, 'taken'), named: true });
+}
+
+/** Reports whether a record serves only until its retry period is over. */
+export const isTransient = (r: OutboxRecord): boolean =>
+  !r.named && (r.known || r.failed === true || r.stalled === true || !isSigned(r));
+
+/** Reports whether `client.outbox` shows a record. */
+export const isListed = (r: OutboxRecord): boolean =>
+  r.link === undefined && r.wish !== 'upkeep' && (r.named || (!r.known && (!r.failed || r.cited === true)));
+
+// Early releases have stored blank references as names.
+const isNamed = (r: OutboxRecord): boolean => r.named && r.reference.trim() !== '';
+
+export const isSigned = (r: OutboxRecord): boolean => r.sig !== undefined || r.earlier !== undefined;
+
+/** Reports whether an equal wish without a reference may be the repeat of a record. */
+export const isOpen = (r: OutboxRecord): boolean => !isNamed(r) && !r.known && isSigned(r);
+
+/** Reports whether the retry period of a record is over. */
+export const hasLapsed = (record: OutboxRecord, intent: Intent, now: bigint): boolean =>
+  now >= intent.expires && now >= (record.retryUntil ?? 0);
+
+/** Reports whether at most one of two intents can settle. */
+export const shareNonce = (a: Intent, b: Intent): boolean =>
+  a.nonce === b.nonce && a.from === b.from && signingKey(a) === signingKey(b);
+
+/** Returns the stored signatures of a record, the oldest first. */
+export function attemptsOf({ earlier = [], id, text, sig, form }: OutboxRecord): readonly Attempt[] {
+  return sig === undefined ? earlier : [...earlier, { id, text, sig, ...(form && { form }) }];
+}
+
+/** Returns a record with a further signature. */
+export function withAttempt(record: OutboxRecord, attempt: Attempt): OutboxRecord {
+  const { reference, wish, named, cited } = record;
+  const [first, ...later] = attemptsOf(record);
+  const earlier = first && [first, ...later.slice(1 - maxEarlier)];
+  return { reference, wish, named, known: false, ...attempt, ...(earlier && { earlier }), ...(cited && { cited }) };
+}
+
+/** Reports whether an intent is among the signatures of a wish, or is one that `withAttempt` may have left out. */
+export function isAmong(network: Network, signatures: readonly Intent[], intent: Intent): boolean {
+  const [first, second] = signatures;
+  const { created, expires } = intent;
+  const isInGap = signatures.length > maxEarlier && created > first!.created && created < second!.created;
+  const id = intentId(network, intent);
+  return (isInGap ? [{ ...first!, created, expires }] : signatures).some((own) => intentId(network, own) === id);
+}
+
+export function attemptOf(network: Network, signed: SignedIntent): Attempt {
+  const { sig, form } = signed;
+  return { id: intentId(network, signed), text: intentText(network, signed), sig, ...(form && { form }) };
+}
+
+export function signedOf(network: Network, { text, sig, form }: Attempt): SignedIntent {
+  return { ...parseIntentText(network, text), sig: parseSignature(sig), ...(form && { form }) };
+}
+
+export const signaturesOf = (network: Network, record: OutboxRecord): SignedIntent[] =>
+  attemptsOf(record).map((attempt) => signedOf(network, attempt));

@@ -1,0 +1,133 @@
+// What the clock and the nodes say of a stored wish when it is called again, as events of the rule.
+import { PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED, ParadoxError, intentId, parseIntentText, signingKey } from '@phantom-paradox/core';
+import type { Intent } from '@phantom-paradox/core';
+
+import { isTaken } from './bidstatus.js';
+import type { Inquiry } from './bidstatus.js';
+import { conflictError } from './conflict.js';
+import { allEnds } from './fate.js';
+import type { End, Event, Stage } from './fate.js';
+import { incompleteError } from './incomplete.js';
+import { askNonces, margin } from './nonces.js';
+import type { OutboxRecord } from './outbox.js';
+import type { WishPlan } from './plan.js';
+import { attemptsOf, hasLapsed, signedOf } from './records.js';
+import { fetchStatus } from './status.js';
+import type { IntentStatus } from './status.js';
+
+export type KnownStatus = Exclude<IntentStatus, { state: 'unknown' }>;
+
+/** Asks for the status of each signature. With `share`, the nodes that lack the last one get it if another knows it. */
+export function statusesOf({ settings, nodes, signal }: Inquiry, record: OutboxRecord, share = false): Promise<IntentStatus[]> {
+  return Promise.all(attemptsOf(record).map((attempt) => {
+    const options = share && attempt.id === record.id ? { share: signedOf(settings.network, attempt) } : {};
+    return fetchStatus(settings, nodes, attempt.id, signal, options);
+  }));
+}
+
+/** Returns the event of another key that asks for a wish with these statuses. */
+export function otherKeyEvent(statuses: readonly IntentStatus[]): Event {
+  const open = statuses.filter((s) => s.state !== 'dropped');
+  const unended = open.every((s) => s.state === 'unknown') ? 'unknown' : 'live';
+  return { call: 'other_key', told: open.length === 0 ? 'dropped' : unended };
+}
+
+/** Returns the error that names the signature of a record which has come furthest. */
+export async function conflictWith(inquiry: Inquiry, record: OutboxRecord): Promise<Error> {
+  const { network } = inquiry.settings;
+  const statuses = await statusesOf(inquiry, record).catch(() => []);
+  const [status] = ['settled', 'accepted', 'pending', 'unknown', 'dropped']
+    .flatMap((state) => statuses.filter((s) => s.state === state));
+  const intent = status?.intent ?? parseIntentText(network, record.text);
+  return conflictError(network, record.reference, intentId(network, intent), intent, status?.state ?? 'unknown');
+}
+
+/** Returns the error of a wish that may have settled in a height which its node has deleted. */
+export function doubtIn(statuses: readonly IntentStatus[], { reference }: OutboxRecord): Error | undefined {
+  for (const status of statuses) {
+    if (status.state === 'unknown' && status.first !== undefined) {
+      const doubt = `they may have settled ${status.id}: ask an archive, and forget the reference "${reference}" only if they have not.`;
+      return incompleteError(status.node, status, doubt);
+    }
+  }
+  return undefined;
+}
+
+/** A Survey is one look at a stored wish. */
+export class Survey {
+  private constructor(
+    private readonly inquiry: Inquiry,
+    private readonly record: OutboxRecord,
+    private readonly intent: Intent,
+    private readonly now: bigint,
+    readonly statuses: readonly IntentStatus[],
+  ) {}
+
+  /** Asks for the statuses, unless the answer to sending the only signature again says as much. */
+  static async of(inquiry: Inquiry, record: OutboxRecord): Promise<Survey> {
+    const intent = parseIntentText(inquiry.settings.network, record.text);
+    const now = await inquiry.now();
+    const isLive = intent.expires > now;
+    const hasPast = record.known || record.stalled || record.earlier !== undefined || !isLive;
+    const asks = hasPast || intent.kind === 'revoke' || intent.kind === 'session';
+    return new Survey(inquiry, record, intent, now, asks ? await statusesOf(inquiry, record, isLive) : []);
+  }
+
+  get hasExpired(): boolean {
+    return this.intent.expires <= this.now;
+  }
+
+  /** The status that has come furthest. No clock ends a pending intent, because a height under way may hold it. */
+  get known(): KnownStatus | undefined {
+    const known = this.statuses.filter((s) => s.state !== 'unknown').reverse();
+    return known.find(isTaken) ?? known.find((s) => s.state === 'pending' || (s.id === this.record.id && !this.hasExpired));
+  }
+
+  /** Whether leaders leave the wish out because an earlier session of its key had no room for it. */
+  get isLeftOver(): boolean {
+    const { known, intent } = this;
+    const why = known?.state === 'pending' ? known.why : undefined;
+    return why?.stalled === true && why.code === 'session_expired' && signingKey(intent) !== intent.from;
+  }
+
+  /** Returns the event of the repeated call. */
+  repeat(stage: Stage, plan: WishPlan): Event {
+    return { call: 'repeat', late: this.isLate(stage), stale: this.now > this.intent.created, renews: this.renews(plan) };
+  }
+
+  /** Returns the error of an expired wish. It throws if a deleted height may have settled it. */
+  async expiry(): Promise<Error> {
+    const { record, intent, inquiry } = this;
+    const doubt = doubtIn(this.statuses, record);
+
+    // A free nonce removes the doubt, but not a session key's, which the network forgets.
+    const isUnspent = async (): Promise<boolean> =>
+      signingKey(intent) === intent.from && (await askNonces(inquiry.nodes, intent.from, intent.from, inquiry.signal)).next === intent.nonce;
+    if (doubt !== undefined && !(await isUnspent())) {
+      throw doubt;
+    }
+    return new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED, { reference: record.reference, id: record.id, expires: intent.expires });
+  }
+
+  private isLate(stage: Stage): boolean {
+    const { record, intent, now, statuses } = this;
+
+    // A second revoke or cancel costs nothing, and a revoke supersedes only what was signed before it.
+    if (stage === 'refused') {
+      return intent.kind === 'revoke' || intent.kind === 'cancel' || hasLapsed(record, intent, now - margin);
+    }
+    const isOutdated = intent.kind === 'revoke' && statuses.every((s) => s.state === 'unknown');
+    return isOutdated || (hasLapsed(record, intent, now) && statuses.some((s) => 'accepted' in s));
+  }
+
+  private renews({ renew }: WishPlan): readonly End[] {
+    const isOver = this.intent.expires + margin <= this.now;
+    if (renew === 'unpaid' || (isOver && (renew || !this.record.named))) {
+      return allEnds;
+    }
+    if (this.record.yielded) {
+      return ['lost'];
+    }
+    return this.isLeftOver ? ['expired'] : [];
+  }
+}

@@ -1,0 +1,226 @@
+// No word of a node makes a wish pay twice, and one faulty node of four stops none.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { createMemoryStore } from '@phantom-paradox/client';
+import * as core from '@phantom-paradox/core';
+
+import { file, json, mint, network, signerOf } from './fake.js';
+import { world } from './ledger.js';
+
+const alice = signerOf('alice');
+const bob = signerOf('bob');
+const payment = { signer: alice, to: bob.address, mint: mint.mint, amount: 5n };
+const sword = { signer: alice, item: 'sword', mint: mint.mint, amount: 9n };
+const tokens = { ...sword, item: file.mints[1].mint, quantity: 5n };
+const uncertain = { code: core.PARADOX_ERROR__CLIENT__UNCERTAIN };
+
+const pending = { state: 'pending' };
+const dropped = { state: 'dropped', dropped: { code: 'expired' } };
+const failures = {
+  no_entry: { says: { code: 'no_entry' } },
+  nonce_used: { says: { code: 'nonce_used' } },
+  'HTTP 403': { status: 403 },
+  dropped: { says: pending, shows: dropped, omitsIntent: true },
+  'dropped at once': { says: { state: 'dropped' }, shows: dropped },
+  stalled: { says: pending, shows: { ...pending, pending: { code: 'session_volume', stalled: true } } },
+};
+const delays = {
+  pending: { says: pending, shows: pending },
+  unknown: { says: pending },
+  settled: { says: { state: 'settled' }, shows: pending },
+};
+
+const settles = async (client, sending) => client.waitFor(await sending, 'settled', { signal: AbortSignal.timeout(60_000) });
+
+/** Returns a world in which bob has paid 5 to alice before the lie. */
+async function afterOrder (honest, lie) {
+  const w = world(honest);
+  const order = await w.device().pay({ ...payment, signer: bob, to: alice.address });
+  w.liar.lie = lie;
+  return { ...w, refund: (more, by = w.client) => by.refund(order, { signer: alice, ...more }) };
+}
+
+for (const [name, lie] of Object.entries(failures)) {
+  test(`repeated calls pay once if the only node says ${name}`, async () => {
+    const { client, clock, moved, refund } = await afterOrder(0, { ...lie, forwards: true });
+    for (const call of [() => client.pay(payment), refund]) {
+      await assert.rejects(settles(client, call()));
+      clock.time += 2000;
+      await assert.rejects(settles(client, call()));
+    }
+    assert.equal(moved(alice), 10n);
+  });
+}
+
+for (const [name, lie] of Object.entries({ ...failures, ...delays })) {
+  test(`one call pays if one node of four says ${name} and keeps the intent`, async () => {
+    const { client, paid, moved } = world(3, lie);
+    await settles(client, client.pay(payment));
+    assert.deepEqual([paid(alice), moved(alice)], [5n, 5n]);
+  });
+}
+
+test('a payment that nobody waits for reaches the other nodes with a later one', async () => {
+  const { client, clock, paid } = world(3, delays.pending);
+  await client.pay(payment);
+  clock.time += 5000;
+  await settles(client, client.pay({ ...payment, amount: 1n }));
+  assert.equal(paid(alice), 6n);
+});
+
+test('a node that never sees the chain, or offers a far nonce, stops no payment', async () => {
+  const { client, liar, ledger } = world(3, { ...delays.pending, forwards: true });
+  liar.floor = 1024n;
+  const sent = await client.pay(payment);
+  liar.lie.shows = { ...ledger.states.get(sent.id), state: 'accepted' };
+  assert.deepEqual([sent.signed.nonce, (await settles(client, sent)).state], [1n, 'settled']);
+});
+
+test('settled without a receipt is pending', async () => {
+  const { client } = world(0, delays.settled);
+  const sent = await client.pay(payment);
+  assert.deepEqual([sent.state, (await client.send(sent)).state], ['pending', 'pending']);
+});
+
+test('a payment that is called dropped after its expiry keeps its nonce', async () => {
+  for (const wish of [payment, { ...payment, reference: 'lunch', renew: true }]) {
+    const { client, clock, moved } = world(0, { ...failures.dropped, forwards: true });
+    const sent = await client.pay(wish);
+    clock.time += 1_900_000;
+    await assert.rejects(settles(client, sent), /repeat the same call/);
+    await client.pay(wish);
+    assert.equal(moved(alice), 5n);
+  }
+});
+
+test('a record stays small however often its call is refused, and still knows its own receipt', async () => {
+  const { device, clock, liar, ledger, moved } = world(0, failures.no_entry);
+  const store = createMemoryStore();
+  for (let k = 0; k < 11; k++, clock.time += 1000) await assert.rejects(device(store).pay(payment), /no_entry/);
+  assert.equal((await store.list())[0].earlier.length, 8);
+
+  ledger.admit([...liar.intents.values()][1]);
+  liar.lie = undefined;
+  assert.deepEqual([(await device(store).pay(payment)).state, moved(alice)], ['settled', 5n]);
+});
+
+test('after a refusal, a restart pays nothing, and further calls are payments of their own', async () => {
+  for (const [next, want] of [[payment, 10n], [{ ...payment, reference: 'equal' }, 10n], [{ ...payment, amount: 1n }, 6n], [sword, 5n]]) {
+    const { client, liar, moved } = world(0, failures.no_entry);
+    await assert.rejects(client.pay(payment), /no_entry/);
+    liar.lie = undefined;
+    assert.deepEqual([await client.resume(), await client.outbox()], [[], []]);
+
+    await (next === sword ? client.ask(next) : client.pay(next));
+    assert.deepEqual([(await client.pay(payment)).resumed, moved(alice)], [false, want]);
+  }
+});
+
+test('the fresh ask of another device frees a refused payment, but an old one does not, and none frees a reference', async () => {
+  for (const [wish, age, want] of [[payment, 0n, 5n], [payment, 61n, 0n], [{ ...payment, reference: 'lunch', renew: 'unpaid' }, 0n, 0n]]) {
+    const { client, liar, ledger, moved } = world(0, failures.no_entry);
+    await assert.rejects(client.pay(wish));
+    const ask = core.createAskIntent(network, { ...sword, signer: undefined, from: alice.address, nonce: 1n, created: 1_800_000_000n - age });
+    ledger.admit(await core.signIntent(network, alice, ask));
+    liar.lie = undefined;
+    await client.pay(wish).catch((error) => assert.equal(error.context.code, 'equivocation'));
+    assert.equal(moved(alice), want);
+  }
+});
+
+test('the receipt of another key, or of an earlier life of a session key, frees nothing', async () => {
+  const key = signerOf('key');
+  for (const [signer, later] of [[alice, 0], [key, 400 * 86_400_000]]) {
+    const { client, device, clock, liar } = world(0);
+    const { id } = await device().pay({ ...payment, signer, from: alice.address });
+    clock.time += later;
+    liar.lie = { says: { code: 'nonce_used', detail: id } };
+    await assert.rejects(client.pay({ ...payment, signer: key, from: alice.address }), uncertain);
+  }
+});
+
+test('a stored wish yields its nonce before its key runs out, and is paid when it is repeated', async () => {
+  for (const lie of [failures.no_entry, failures['HTTP 403']]) {
+    const { client, liar, ledger, moved } = world(0, lie);
+    const prize = { ...payment, reference: 'prize' };
+    await assert.rejects(client.pay(prize));
+    liar.lie = undefined;
+    for (let nonce = 2; nonce < 1000; nonce++) ledger.holders.set(`${alice.address} ${alice.address} ${nonce}`, 'used');
+
+    assert.equal((await client.revokeSession({ signer: alice, key: bob })).signed.nonce, 1n);
+    await client.pay(prize);
+    assert.equal(moved(alice), 5n);
+  }
+});
+
+test('a hidden part of a refund counts, also after its expiry and from another machine', async () => {
+  for (const honest of [0, 3]) {
+    const { refund, client, device, clock, moved } = await afterOrder(honest, { ...delays.pending, forwards: true });
+    await refund({ reference: 'first' });
+    clock.time += 3_600_000;
+    await assert.rejects(refund({ reference: 'second' }, honest ? device() : client), /cannot be refunded/);
+    assert.equal(moved(alice), 5n);
+  }
+});
+
+test('a part that has expired unsent leaves its nonce and its amount to the next', async () => {
+  const { refund, clock, liar, moved } = await afterOrder(0, failures.no_entry);
+  await assert.rejects(refund({ reference: 'first' }));
+  liar.lie = undefined;
+  clock.time += 3_600_000;
+  await refund({ reference: 'second' });
+  assert.equal(moved(alice), 5n);
+});
+
+test('an unpaid charge is final only with a receipt, and can be tried again under its reference', async () => {
+  const { client, liar, moved } = world(0, failures.no_entry);
+  const charge = (more) => client.charge({ ...payment, reference: 'match', ...more }).then(({ paid, final }) => [paid, final]);
+  assert.deepEqual([await charge(), await charge()], [[false, false], [false, false]]);
+
+  liar.lie = undefined;
+  await client.cancel({ signer: alice, intent: [...liar.intents.values()][0] });
+  assert.deepEqual([await charge(), await charge({ renew: 'unpaid' }), moved(alice)], [[false, undefined], [true, undefined], 5n]);
+});
+
+test('one node of four cannot make a charge uncovered', async () => {
+  const { client, liar } = world(3, { says: pending, shows: { ...pending, pending: { code: 'uncovered' } } });
+  liar.wallet = (wallet) => json({ wallet, height: 7 });
+  assert.equal((await client.charge({ ...payment, reference: 'match' }, { signal: AbortSignal.timeout(60_000) })).paid, true);
+});
+
+test('a bid is withdrawn only with a proof', async () => {
+  const { client, liar, ledger } = world(0);
+  const { handle } = ledger;
+  ledger.handle = (path, init) => (path.startsWith('/api/items/') ? json({ owner: bob.address }) : handle.call(ledger, path, init));
+  const bid = await client.bid({ ...sword, item: `${bob.address}/sword` });
+
+  liar.lie = { says: pending, shows: { state: 'dropped', dropped: { code: 'nonce_used' } } };
+  await assert.rejects(client.withdrawBid({ signer: alice, bid }), /no proof/);
+  liar.lie = undefined;
+  await client.withdrawBid({ signer: alice, bid });
+});
+
+test('tokens get no new price while their ask is only said to have ended', async () => {
+  const { client, liar } = world(0, delays.pending);
+  const ask = await client.ask(tokens);
+  liar.lie = { ...failures.nonce_used, shows: dropped };
+  await assert.rejects(client.changePrice({ signer: alice, ask, amount: 2n }), uncertain);
+  assert.deepEqual([...liar.intents.values()].map(({ kind }) => kind), ['ask', 'cancel']);
+});
+
+test('neither the cancel nor the new price of an expired ask ends the intent that has its nonce', async () => {
+  for (const [kind, wish] of [['pay', payment], ['ask', sword]]) {
+    const { client, ledger, clock } = world(0);
+    const ask = await client.ask({ ...tokens, lifetime: 20 });
+    clock.time += 100_000;
+    ledger.drop(ask.id, 'expired');
+    ledger.rests = (intent) => intent.kind !== 'cancel';
+    const heir = await client[kind](wish);
+    ledger.states.set(heir.id, { ...pending, pending: { code: 'uncovered' } });
+
+    await assert.rejects(client.cancel({ signer: alice, intent: ask }), /belongs to another intent/);
+    await client.changePrice({ signer: alice, ask, amount: 2n });
+    assert.deepEqual([heir.signed.nonce, ledger.states.get(heir.id).state], [ask.signed.nonce, 'pending']);
+  }
+});
