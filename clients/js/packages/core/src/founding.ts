@@ -1,7 +1,7 @@
 import { sha256 } from '@noble/hashes/sha2.js';
 
 import { concatBytes, encodeHex, hashBytes, signatureBytes, utf8Bytes } from './bytes.js';
-import type { NetworkFile } from './network.js';
+import type { NetworkFile } from './networkfile.js';
 import { verifySignature } from './signature.js';
 import type { Hash, Key } from './types.js';
 
