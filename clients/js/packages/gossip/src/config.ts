@@ -37,6 +37,8 @@ export interface Settings {
   /** The start of the names of all topics and protocols of the network. */
   readonly prefix: string;
   readonly targets: readonly Target[];
+  /** The keys of the members over which wallets spread. Named addresses keep their order, so there are none then. */
+  readonly spread: readonly (Key | undefined)[];
   /** The file's domains, which are skipped. */
   readonly domains: readonly string[];
   readonly members: Members | undefined;
@@ -88,9 +90,12 @@ function parseTargets(field: string, list: readonly string[]): Target[] {
   return [...byPeer].map(([peer, addresses]) => ({ peer, key: keyAt(`/p2p/${peer}`), addresses }));
 }
 
+const memberKeys = (file: NetworkFile, learned: readonly string[]): (Key | undefined)[] =>
+  (learned.length > 0 ? learned.map(keyAt) : file.members.map((m) => m.key));
+
 /** Returns the nodes of a file and those learned before, members first. It skips what it cannot dial, such as a domain. */
 function targetsOf(file: NetworkFile, learned: readonly string[]): Target[] {
-  const keys = learned.length > 0 ? learned.map(keyAt) : file.members.map((m) => m.key);
+  const keys = memberKeys(file, learned);
   const list = [...new Set([...file.bootstrap, ...learned])].filter((address) => keyAt(address) !== undefined);
   const all = parseTargets('network.bootstrap', list);
   if (all.length > mostNodes) {
@@ -131,6 +136,7 @@ export function settle(config: GossipConfig): Settings {
     network,
     prefix: `/paradox/${network.name}/${encodeHex(keyBytes(network.hash)).slice(0, 16)}`,
     targets,
+    spread: named ? [] : memberKeys(file, members?.addresses ?? []),
     domains,
     members,
     transports,

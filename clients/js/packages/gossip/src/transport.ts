@@ -1,4 +1,4 @@
-import { decodeIntentList, encodeIntentList } from '@phantom-paradox/core';
+import { decodeIntentList, encodeHex, encodeIntentList, idDigest, keyBytes, parseKey, textId } from '@phantom-paradox/core';
 import type { Key } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
@@ -19,6 +19,8 @@ export interface PeerTransport {
   readonly fetch: typeof globalThis.fetch;
   /** Returns the key that the connection to a node proves. */
   readonly keyOfNode: (node: string) => Key | undefined;
+  /** Returns the nodes in a wallet's order. Wallets spread over the members, and the devices of one wallet meet at one. */
+  readonly nodesFor?: (wallet: string) => readonly string[];
 }
 
 interface Route {
@@ -40,13 +42,24 @@ const sweepEvery = 5_000;
 
 const notServed = 'it does not serve wallets, which needs version 0.7.0 and p2p.wallets; use a node\'s HTTP address';
 
-/** Returns the transport over the nodes, with those that are known to serve wallets first. */
+const addressOf = (link: Link): string => `http://${link.target.peer.toLowerCase()}.invalid`;
+
+/** Returns the SHA-256 by which members are ordered, in hexadecimal. */
+const digestOf = (seed: Uint8Array, member: Key): string => encodeHex(idDigest(textId(Uint8Array.of(...seed, ...keyBytes(member)))));
+
+/** Returns the transport over the nodes: first those that are known to serve wallets, and among them the members in a random order. */
 export function createTransport(settings: Settings, nodes: Nodes): PeerTransport {
   const protocol = `${settings.prefix}/api/1`;
-  const rank = (link: Link): number => (link.protocols.includes(protocol) ? 0 : 1);
-  const links = nodes.links.filter((link) => link.reason !== undialable).sort((a, b) => rank(a) - rank(b));
-  const routes = new Map<string, Route>(links.map((link) => [
-    `http://${link.target.peer.toLowerCase()}.invalid`,
+  const links = nodes.links.filter((link) => link.reason !== undialable);
+  const arrange = (seed: Uint8Array): Link[] => {
+    const rank = ({ protocols, target: { key } }: Link): string => {
+      const place = key !== undefined && settings.spread.includes(key) ? digestOf(seed, key) : 'other';
+      return `${protocols.includes(protocol) ? 0 : 1} ${place}`;
+    };
+    return links.sort((a, b) => Number(rank(a) > rank(b)) - Number(rank(a) < rank(b)));
+  };
+  const routes = new Map<string, Route>(arrange(crypto.getRandomValues(new Uint8Array(32))).map((link) => [
+    addressOf(link),
     { link, requests: new Slots(mostRequests), waits: new Slots(mostWaits) },
   ]));
 
@@ -80,7 +93,12 @@ export function createTransport(settings: Settings, nodes: Nodes): PeerTransport
     return answer;
   };
 
-  return { nodes: [...routes.keys()], fetch, keyOfNode: (node) => routes.get(node)?.link.target.key };
+  return {
+    nodes: [...routes.keys()],
+    fetch,
+    keyOfNode: (node) => routes.get(node)?.link.target.key,
+    nodesFor: (wallet) => arrange(keyBytes(parseKey(wallet))).map(addressOf),
+  };
 }
 
 async function readRequest(request: Request): Promise<Outgoing> {

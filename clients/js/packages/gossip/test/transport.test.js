@@ -2,6 +2,7 @@
 import './node20.js';
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { test } from 'node:test';
@@ -100,6 +101,21 @@ test('an older node is passed over, and alone it is named as the cause', async (
   await assert.rejects((await connectTo(t, [old])).client.wallet(wallet.address), /0\.7\.0 and p2p\.wallets/);
   const { client } = await connectTo(t, [old, await startNode(t, 2, () => told())]);
   assert.equal((await client.wallet(wallet.address)).height, 1);
+});
+
+test('wallets spread over the members, and named addresses keep their order', async (t) => {
+  const nodes = await Promise.all([stranger, 1, 2, 3].map((seed) => startNode(t, seed)));
+  const { transport } = await connectTo(t, nodes);
+  const named = (await connectTo(t, [], { addresses: nodes.map((node) => node.address) })).transport;
+  const [other, ...members] = nodes.map(({ host }) => core.keyFromBytes(host.peerId.publicKey.raw));
+
+  for (let k = 0; k < 8; k++) {
+    const bytes = new Uint8Array(32).fill(k);
+    const digest = (key) => createHash('sha256').update(bytes).update(core.keyBytes(key)).digest();
+    const orderOf = ({ nodesFor, keyOfNode }) => nodesFor(core.keyFromBytes(bytes)).map(keyOfNode);
+    assert.deepEqual(orderOf(transport), [...members.toSorted((a, b) => digest(a).compare(digest(b))), other]);
+    assert.deepEqual(orderOf(named), [other, ...members]);
+  }
 });
 
 test('only different members agree', async (t) => {
