@@ -542,6 +542,25 @@ describe('the payer', () => {
     assert.deepEqual(await paying(carol, { store, clock, fetch: node }).payer.resume(), [idOf(p)]);
   });
 
+  test('ends an expired payment that no node shows only with a proof', async () => {
+    const { url } = await shop();
+    const store = createMemoryStore();
+    const { accepted } = await payment(url);
+    const { scheme } = paying(carol, { store }).payer;
+    const p = { ...await scheme.createPaymentPayload(2, accepted), accepted };
+    await scheme.createPaymentPayload(2, accepted); // This one is never sent.
+    await present(url, p);
+    await client.waitFor(idOf(p), 'settled');
+
+    const clock = { ...systemClock, now: () => Date.now() + (Number(intentOf(p).expires - intentOf(p).created) + 70) * 1000 };
+    const node = spoiling(async (path) => {
+      if (path === '/api/status') return Response.json({ time: Math.floor(clock.now() / 1000) });
+      return path === `/api/intents/${idOf(p)}` ? Response.json({ code: 'not_found' }, { status: 404 }) : undefined;
+    });
+    await paying(carol, { store, clock, fetch: node }).payer.resume();
+    assert.deepEqual((await store.list()).map(({ id }) => id), [idOf(p)]);
+  });
+
   test("asks for a paid answer until the seller's record ends, and then names the intent", async () => {
     const { url } = await shop();
     const [store, clock] = [createMemoryStore(), shiftedClock()];

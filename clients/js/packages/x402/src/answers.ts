@@ -97,9 +97,16 @@ export class Answers {
       return [call.id];
     };
 
-    // A record whose cancel every node refuses stays until it has expired, and does not keep the payer from starting.
-    const refused = (error: Error): Promise<never> | undefined => (error.cause instanceof PaymentError ? this.link.notice(error) : Promise.reject(error));
-    return (await Promise.all((await this.calls.left()).map((call) => close(call).catch(refused)))).flatMap((ids) => ids ?? []);
+    // A record whose cancel every node refuses stays as long as its answer, and does not keep the payer from starting.
+    const refused = async (call: Call, error: Error): Promise<IntentId[]> => {
+      if (!(error.cause instanceof PaymentError)) {
+        throw error;
+      }
+      this.link.notice(error);
+      await (this.isOver(call) ? this.calls.forget(call) : undefined);
+      return [];
+    };
+    return (await Promise.all((await this.calls.left()).map((call) => close(call).catch((error: Error) => refused(call, error))))).flat();
   }
 
   unanswered(): UnansweredCall[] {

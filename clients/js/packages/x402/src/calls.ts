@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 
 import type { OutboxRecord } from '@phantom-paradox/client';
-import { Inquiry, Keeper, Offers, Wishes, margin } from '@phantom-paradox/client/internal';
+import { Inquiry, Keeper, Offers, Search, Wishes, margin } from '@phantom-paradox/client/internal';
 import type { Nonces } from '@phantom-paradox/client/internal';
 import {
   PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL, createCancelIntent, createPayIntent, intentId, intentText, intentToJson, isParadoxError, parseIntentText,
@@ -258,7 +258,7 @@ export class Calls {
   }
 
   /** Reports whether the payment or its cancel has used a call's nonce, and gives undefined if no proof shows either in time. */
-  private useNonce({ id, intent }: Call, seconds: number, expected: boolean): Promise<boolean | undefined> {
+  private useNonce({ id, intent, release }: Call, seconds: number, expected: boolean): Promise<boolean | undefined> {
     const { link, from, signer } = this;
     const { network } = link.settings;
     let cancel: SignedIntent | undefined;
@@ -270,12 +270,21 @@ export class Calls {
       if (provenBy(before) !== undefined) {
         return true;
       }
-      if (before.state !== 'pending' && intent.expires + margin < (await link.time.now(signal))) {
-        return false; // no clock ends a pending intent, because a height that is under way may hold it
+
+      // The nonce of an expired call, or of an earlier run's, can have gone to another intent. No cancel must end that one.
+      const now = await link.time.now(signal);
+      if (before.state !== 'pending' && (release === undefined || intent.expires + margin < now)) {
+        const paid = await this.seek(id, intent, signal);
+        if (paid !== undefined) {
+          return paid;
+        }
       }
 
       // With the payment's time, every run signs the same cancel, and so finds the proof of an earlier run's.
-      cancel ??= await this.sign(createCancelIntent(network, { from, signer: signer.address, nonce: intent.nonce, created: intent.created }));
+      const isTooOld = intent.created + BigInt(network.maxAge.default) <= now + BigInt(2 * link.window);
+      const terms = { from, signer: signer.address, nonce: intent.nonce, created: isTooOld ? now : intent.created };
+      cancel ??= await this.sign(createCancelIntent(network, terms));
+      this.nonces.note({ ...cancel, expires: intent.expires > now ? intent.expires : now });
       try {
         return (await link.submit(intentId(network, cancel), cancel, attempt, signal)) && false;
       } catch (error) {
@@ -284,9 +293,27 @@ export class Calls {
         if (provenBy(status) !== undefined) {
           return true;
         }
+        if (status.state === 'unknown' && status.first !== undefined && intent.expires + margin < now && attempt > 0) {
+          throw new PaymentError('pruned', 'the nodes have deleted heights that may have the payment', id);
+        }
         return attempt === 0 || status.state === 'pending' ? link.notice(error) : Promise.reject(error as Error);
       }
     });
+  }
+
+  /** Reports whether a proof shows the payment or another intent on its nonce. It throws if another one only waits there. */
+  private async seek(id: IntentId, intent: Intent, signal: AbortSignal): Promise<boolean | undefined> {
+    const { settings, nodes, time } = this.link;
+    const found = await new Search(new Inquiry(settings, nodes, time, signal), [intent]).find();
+    if (found !== undefined && provenBy(found.status) !== undefined) {
+      return found.isOwn;
+    }
+
+    const hasHeir = [...this.undecided.values()].some((call) => call.id !== id && call.intent.nonce === intent.nonce);
+    if (hasHeir || (found?.isOwn === false && found.intent.kind !== 'cancel')) {
+      throw new PaymentError('equivocation', 'another pending intent has its nonce', id);
+    }
+    return undefined;
   }
 
   private sign(intent: Intent): Promise<SignedIntent> {
