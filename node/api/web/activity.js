@@ -105,7 +105,7 @@ function describe(intent) {
  */
 export function explainStatus(status) {
   if (status.state === "dropped" && status.why.code === "cancelled" && !status.voided) {
-    return "It is cancelled. No money moved.";
+    return "It is cancelled. No money moved, as far as this node shows.";
   }
   if (status.state === "pending" && status.why?.blockedBy !== undefined && !status.voided) {
     return "It waits behind an earlier payment that your balance does not cover. Cancel that one, or deposit more.";

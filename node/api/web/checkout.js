@@ -72,14 +72,15 @@ const ownRecords = async ({ name }) =>
  * @returns {Promise<IntentStatus | undefined>}
  */
 async function ownPayment(checkout) {
-  for (const { id, reference, earlier = [] } of await ownRecords(checkout)) {
+  for (const { id, earlier = [] } of await ownRecords(checkout)) {
     const statuses = await Promise.all([{ id }, ...earlier].map((attempt) => client.status(attempt.id)));
     const alive = statuses.find((status) => "accepted" in status) ?? statuses.find(({ state }) => state === "pending");
     if (alive) return alive;
-    if (statuses[0].state !== "dropped") continue; // no node has it, and pressing Pay sends it again
 
-    await client.forget(reference);
-    if (checkout.stage === "paying") warn(`The payment did not go through. ${explainStatus(statuses[0])}`);
+    // The record stays, because a drop is only the node's word. Pressing Pay continues it under its nonce.
+    if (statuses[0].state === "dropped" && checkout.stage === "paying") {
+      warn(`The node says that the payment did not go through. ${explainStatus(statuses[0])}`);
+    }
   }
 
   const { to, mint, amount = 0n, reference } = checkout.request;
@@ -256,7 +257,7 @@ async function send(checkout, payment) {
       new Promise((resolve, reject) => {
         closed.addEventListener("abort", () => reject(closed.reason)); // the wallet may never answer
         const options = { signal: AbortSignal.any([signal, closed]) };
-        client.pay({ ...payment, reference, renew: true }, options).then(resolve, reject);
+        client.pay({ ...payment, reference, renew: "unpaid" }, options).then(resolve, reject);
       }),
   );
   track(sent);

@@ -73,7 +73,7 @@ export function explain(error) {
 
   if (isParadoxError(error, PARADOX_ERROR__CLIENT__UNCERTAIN)) {
     return (
-      "You signed it, but the connection failed, so the node may not have it. Press the button again and " +
+      "You signed it, but the node has not shown what became of it. Press the button again and " +
       "change nothing: the page then sends what you already signed, and you do not pay twice."
     );
   }

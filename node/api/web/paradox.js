@@ -93,7 +93,7 @@ var messages = {
   2010: "the intent {id} of reference {reference} expired at {expires}; a minute later, the same call with renew: true signs it anew, and at most one of the two can settle",
   2011: "nodes disagree about {what}: {answers}",
   2012: "all nonces of {signer} for {wallet} are in use; wait until one of its intents is settled",
-  2013: "the intent {id} was dropped: {code}: {detail}",
+  2013: "the intent {id} was dropped: {code}: {detail}; that is a node's word, so to try again repeat the same call",
   2014: "the transaction {signature} failed: {detail}; nothing was moved",
   2015: "the transaction {signature} may have been sent, and the chain does not show it yet; look at the balance in two minutes, before you try again",
   2020: "the payment request is not valid: {detail}",
@@ -2783,19 +2783,19 @@ function foundingMarks(f) {
   ];
   return concatBytes(...fields.map((value) => sha256(utf8Bytes(JSON.stringify(value))).subarray(0, 8)));
 }
-function foundingMessage(hash, marks) {
-  return concatBytes(utf8Bytes("paradox/founding/2"), hashBytes(hash), marks);
+function foundingMessage(hash, marks2) {
+  return concatBytes(utf8Bytes("paradox/founding/2"), hashBytes(hash), marks2);
 }
 function foundingFault(file, hash, signatures) {
-  const marks = foundingMarks(file);
-  const message = foundingMessage(hash, marks);
+  const marks2 = foundingMarks(file);
+  const message = foundingMessage(hash, marks2);
   const signed = /* @__PURE__ */ new Set();
   for (const s of signatures) {
     const name = file.members.find((m) => m.key === s.key)?.name;
     if (name === void 0 || signed.has(name)) {
       return `has one of ${s.key}, who is not a member, or signed twice`;
     }
-    if (s.network !== hash || s.marks !== encodeHex(marks) || !verifySignature(s.key, message, signatureBytes(s.sig))) {
+    if (s.network !== hash || s.marks !== encodeHex(marks2) || !verifySignature(s.key, message, signatureBytes(s.sig))) {
       return `has one of ${name} that is not of this file`;
     }
     signed.add(name);
@@ -2932,9 +2932,7 @@ function sticky(pattern, text3, at) {
   return pattern.exec(text3)?.[0];
 }
 
-// packages/core/dist/network.js
-var maxNetworkFileBytes = 256 << 10;
-var maxMembers = 21;
+// packages/core/dist/networkfile.js
 var paramBounds = {
   min_intents: [1, 1e5],
   max_intents: [1, 1e5],
@@ -2949,6 +2947,10 @@ var paramBounds = {
   max_wallets: [2, 6e4],
   max_items: [1, 1 << 20]
 };
+
+// packages/core/dist/network.js
+var maxNetworkFileBytes = 256 << 10;
+var maxMembers = 21;
 function invalid(field, problem2, remedy) {
   return new ParadoxError(PARADOX_ERROR__NETWORK__INVALID_FILE, { field, problem: problem2, remedy });
 }
@@ -4927,10 +4929,10 @@ function checkWish(settings, wish, optional2, options) {
 
 // packages/client/dist/pages.js
 var mostPages = 50;
-async function* pages(nodes, path2, query, signal, most = mostPages) {
+async function* pages(nodes, path2, query, signal, { most = mostPages, first = "" } = {}) {
   query.set("limit", "200");
   for (let k = 0; k < most; k++) {
-    const page = await nodes.ask({ path: `${path2}?${query}`, signal }, (a) => a);
+    const page = await nodes.ask({ path: `${path2}?${query}`, first, signal }, (a) => a);
     yield page;
     const next = page.textOr("next", "");
     if (next === "") {
@@ -4974,21 +4976,6 @@ async function readConfirmed(settings, nodes, a, id, signal) {
     }
     throw new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `the confirmation of ${id}`, detail }, { cause });
   }
-}
-function voids(status, earlier) {
-  if (earlier === void 0) {
-    return false;
-  }
-  if (status.confirmed !== void 0) {
-    return status.confirmed.digest !== earlier.digest;
-  }
-  if (status.void?.height === Number(earlier.height) && status.void.generation === earlier.generation) {
-    return true;
-  }
-  if ("accepted" in status) {
-    return status.accepted.header.height !== earlier.height;
-  }
-  return status.state === "dropped" || status.state === "pending" && status.why?.code === "undone";
 }
 
 // packages/client/dist/incomplete.js
@@ -5145,33 +5132,72 @@ var isStalled = (s) => s.state === "pending" && s.why?.stalled === true;
 function lie(a, claim, detail, cause) {
   return new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim, detail }, { cause });
 }
-var ranks = ["settled", "accepted", "pending", "dropped", "unknown"];
-async function fetchStatus(settings, nodes, id, signal, { all = false, members = false, wait = false } = {}) {
+async function fetchStatus(settings, nodes, id, signal, options = {}) {
+  const { wait, members } = options;
   const question = { path: `/api/intents/${id}${wait ? "?wait=confirmed" : members ? "?members=true" : ""}`, signal, accept: [404] };
   let unreadable3;
   const read = (a) => {
     unreadable3 ??= unreadableIn(a, id);
     return readStatus(settings, nodes, a, id, signal);
   };
-  const status = await bestStatus(nodes, question, read, all).catch((error) => {
+  const status = await bestStatus(settings, nodes, question, read, options).catch((error) => {
     signal?.throwIfAborted();
     throw unreadable3 ?? error;
   });
   if (unreadable3 !== void 0 && status.intent === void 0) {
     throw unreadable3;
   }
+  const given = nodes.given.get(id);
+  if (given !== void 0 && (status.state === "settled" || status.state === "dropped")) {
+    given.since = void 0;
+  }
   return status;
 }
-async function bestStatus(nodes, question, read, all) {
-  const status = await nodes.ask(question, read);
-  if (status.state === "settled" || status.state === "accepted" || status.confirmed !== void 0 || status.state === "pending" && !all && !isStalled(status) || nodes.order().length < 2) {
-    return status;
+async function bestStatus({ clock }, nodes, question, read, options) {
+  const first = await nodes.ask(question, read);
+  const given = nodes.given.get(first.id);
+  const isOverdue = given !== void 0 && first.confirmed === void 0 && nodes.isOverdue(first.id);
+  const justWaits = first.state === "pending" && !isStalled(first) && !options.all && options.share === void 0;
+  const suffices = (isProven(first) || justWaits) && !options.final && !isOverdue;
+  if (first.state === "settled" || suffices || nodes.order().length < 2) {
+    return first;
   }
-  const others = (await nodes.askAll(question, read)).map((s) => s.answer);
-  return [status, ...others].reduce((best, s) => rank(s) < rank(best) ? s : best);
+  if (isOverdue) {
+    given.since = clock.now();
+  }
+  const askAll = async () => {
+    const answers = await nodes.askAll(question, read, (s) => s.state === "settled").catch(() => []);
+    question.signal?.throwIfAborted();
+    return [...new Map([first, ...answers.map((a) => a.answer)].map((s) => [s.node, s])).values(), ...isProven(first) ? [first] : []];
+  };
+  const all = await askAll();
+  const best = bestOf(all);
+  const lacking = all.filter((s) => s.state === "unknown").map((s) => s.node);
+  const isDoubted = best.state === "dropped" ? lacking.length > 1 : isOverdue || isStalled(best);
+  const own = isDoubted && given?.since !== void 0 ? given.signed : void 0;
+  const signed = best.state === "unknown" ? own : own ?? options.share;
+  if (signed === void 0 || lacking.length === 0 || isProven(best)) {
+    return best;
+  }
+  await nodes.share(signed, lacking, question.signal);
+  return bestOf(await askAll());
 }
-function rank(status) {
-  return ranks.indexOf(status.state) - (status.confirmed === void 0 ? 0 : 0.5) + (isStalled(status) ? 0.5 : 0) + (status.state === "unknown" && status.first === void 0 ? 1 : 0);
+var isProven = (s) => "accepted" in s || s.confirmed !== void 0;
+var verdicts = ["settled", "accepted", "confirmed", "pending", "held up", "stalled", "dropped", "incomplete", "unknown"];
+function verdictOf(s) {
+  if (s.confirmed !== void 0 && !("accepted" in s)) {
+    return "confirmed";
+  }
+  if (s.state === "pending" && s.why !== void 0) {
+    return s.why.stalled ? "stalled" : "held up";
+  }
+  return s.state === "unknown" && s.first !== void 0 ? "incomplete" : s.state;
+}
+function bestOf(all) {
+  const votes = (s) => s.state === "unknown" ? 0 : all.filter((other) => verdictOf(other) === verdictOf(s)).length;
+  const weight = (s) => isProven(s) ? all.length : votes(s);
+  const rank = (s) => verdicts.indexOf(verdictOf(s));
+  return [...all].sort((a, b) => weight(b) - weight(a) || rank(a) - rank(b))[0];
 }
 async function readStatus(settings, nodes, a, id, signal) {
   if (a.has("code") && !a.has("state")) {
@@ -5273,9 +5299,9 @@ var sentences = {
   uncovered: "The funds are not there yet: it waits for a payment or a deposit until it expires.",
   deferred: "This height has no room for it: it is taken in a later one.",
   undone: "The chain undid the height that had accepted it: it waits again.",
-  expired: "Its time is over: sign a new one.",
+  expired: "The node says that its time is over: repeat the same call, which pays at most once.",
   cancelled: "A cancel withdrew it.",
-  nonce_used: "Another intent used its nonce: look at the history of the wallet before you sign a new one.",
+  nonce_used: "The node says that another intent has used its nonce: repeat the same call, which pays at most once.",
   no_entry: "The payer or the payee has no entry in the vault for this mint, or is closing it: it waits for one until it expires.",
   not_yet_valid: "Its time has not begun: it waits. Check the clock that it was signed by.",
   ask_taken: "Another one buys it, or it is not for sale any more: look for another offer.",
@@ -5284,16 +5310,16 @@ var sentences = {
   not_the_owner: "The seller does not hold the item yet: it waits for that until it expires.",
   too_large: "The issuer has made as many items as the network allows (max_items): issue from another wallet.",
   item_exists: "There is such an item already: choose another name.",
-  unknown_session: "The key has no session: open one, and sign again.",
-  session_expired: "The session is over: open another one, and sign again.",
+  unknown_session: "The key has no session: open one, and repeat the same call.",
+  session_expired: "The session is over: open another one, and repeat the same call.",
   session_volume: "It is more than the session may still spend: open one with a larger volume.",
   session_exists: "The key has a session for this mint already: end that one first.",
   too_many_sessions: "The wallet has as many sessions as it can have: end one first."
 };
 var notFinal = {
-  expired: "Its time is over, but a height that is under way may hold it: wait until it is dropped before you sign a new one.",
-  unknown_session: "The key has no session now, but it may still settle: wait until it is dropped before you sign a new one.",
-  session_expired: "The session is over, but it may still settle: wait until it is dropped before you sign a new one."
+  expired: "Its time is over, but a height that is under way may hold it: wait until it is dropped, and then repeat the same call.",
+  unknown_session: "The key has no session now, but it may still settle: wait until it is dropped, and then repeat the same call.",
+  session_expired: "The session is over, but it may still settle: wait until it is dropped, and then repeat the same call."
 };
 var keyIsStopped = "the key has a part in this height";
 function describeStatus(status, network) {
@@ -5544,38 +5570,156 @@ var Lock = class {
   }
 };
 
+// packages/client/dist/plan.js
+function isOf(network, record, plan) {
+  const { nonce, created } = parseIntentText(network, record.text);
+  return record.wish === plan.wish || intentId(network, plan.build(plan.nonce ?? nonce, created)) === record.id;
+}
+
+// packages/client/dist/records.js
+var maxEarlier = 8;
+function fateOf(network, record) {
+  return { stage: stageOf(network, record), named: isNamed(record), renews: [] };
+}
+function stageOf(network, record) {
+  if (!isSigned(record)) {
+    return "new";
+  }
+  if (record.foreign) {
+    return "foreign";
+  }
+  if (record.sessionOver && record.named) {
+    return "barred";
+  }
+  if (record.known) {
+    return "taken";
+  }
+  if (record.failed && !record.named) {
+    return "refused";
+  }
+  const isStalled2 = record.refused && (record.stalled || "signer" in parseIntentText(network, record.text));
+  return isStalled2 ? "stalled" : "uncertain";
+}
+var marks = {
+  new: {},
+  uncertain: {},
+  refused: { failed: true },
+  stalled: { refused: true, stalled: true },
+  barred: { refused: true, sessionOver: true },
+  taken: { known: true },
+  foreign: { known: true, foreign: true },
+  paid: { known: true },
+  lost: { known: true }
+};
+function inStage(record, stage) {
+  const plain = { ...record, known: record.named && record.known };
+  for (const mark of ["failed", "refused", "stalled", "sessionOver"]) {
+    delete plain[mark];
+  }
+  return { ...plain, ...marks[stage] };
+}
+function retire(store, record) {
+  return isTransient(record) && !record.cited ? store.delete(record.reference) : store.set({ ...inStage(record, "taken"), named: true });
+}
+var isTransient = (r) => !r.named && (r.known || r.failed === true || r.stalled === true || !isSigned(r));
+var isListed = (r) => r.link === void 0 && r.wish !== "upkeep" && (r.named || !r.known && (!r.failed || r.cited === true));
+var isNamed = (r) => r.named && r.reference.trim() !== "";
+var isSigned = (r) => r.sig !== void 0 || r.earlier !== void 0;
+var isOpen = (r) => !isNamed(r) && !r.known && isSigned(r);
+var hasLapsed = (record, intent, now) => now >= intent.expires && now >= (record.retryUntil ?? 0);
+var shareNonce = (a, b) => a.nonce === b.nonce && a.from === b.from && signingKey(a) === signingKey(b);
+function attemptsOf({ earlier = [], id, text: text3, sig, form }) {
+  return sig === void 0 ? earlier : [...earlier, { id, text: text3, sig, ...form && { form } }];
+}
+function withAttempt(record, attempt) {
+  const { reference, wish, named, cited } = record;
+  const [first, ...later] = attemptsOf(record);
+  const earlier = first && [first, ...later.slice(1 - maxEarlier)];
+  return { reference, wish, named, known: false, ...attempt, ...earlier && { earlier }, ...cited && { cited } };
+}
+function isAmong(network, signatures, intent) {
+  const [first, second] = signatures;
+  const { created, expires } = intent;
+  const isInGap = signatures.length > maxEarlier && created > first.created && created < second.created;
+  const id = intentId(network, intent);
+  return (isInGap ? [{ ...first, created, expires }] : signatures).some((own) => intentId(network, own) === id);
+}
+function attemptOf(network, signed) {
+  const { sig, form } = signed;
+  return { id: intentId(network, signed), text: intentText(network, signed), sig, ...form && { form } };
+}
+function signedOf(network, { text: text3, sig, form }) {
+  return { ...parseIntentText(network, text3), sig: parseSignature(sig), ...form && { form } };
+}
+var signaturesOf = (network, record) => attemptsOf(record).map((attempt) => signedOf(network, attempt));
+
 // packages/client/dist/nonces.js
 var nonceWindow = 1024n;
 var margin = 60n;
-function askNonces(nodes, from, signer, signal) {
-  const path2 = `/api/user/nonce?wallet=${from}${signer === from ? "" : `&signer=${signer}`}`;
-  return nodes.ask({ path: path2, signal }, (a) => {
-    const [floor, next, above] = [a.amount("floor"), a.amount("next"), a.textOr("taken", "")];
-    const fits2 = next === 0n || next > floor && next <= floor + nonceWindow;
-    if (a.key("wallet") !== from || !fits2 || !/^[01]{0,1024}$/.test(above)) {
-      throw a.wrong(`next ${next} does not fit floor ${floor}, or it is of another wallet`);
+var maxLead = 768n;
+var maxChecked = 8;
+var pathOf = (from, signer) => `/api/user/nonce?wallet=${from}${signer === from ? "" : `&signer=${signer}`}`;
+function readNonces(a, from) {
+  const [floor, next, above] = [a.amount("floor"), a.amount("next"), a.textOr("taken", "")];
+  const fits2 = next === 0n || next > floor && next <= floor + nonceWindow;
+  if (a.key("wallet") !== from || !fits2 || !/^[01]{0,1024}$/.test(above)) {
+    throw a.wrong(`next ${next} does not fit floor ${floor}, or it is of another wallet`);
+  }
+  return { floor, next, taken: new Set([...above].flatMap((c, k) => c === "1" ? [next + BigInt(k)] : [])) };
+}
+function askNonces(nodes, from, signer, signal, first = "") {
+  return nodes.ask({ path: pathOf(from, signer), first, signal }, (a) => readNonces(a, from));
+}
+var isFree = ({ floor, next, taken }, nonce) => next !== 0n && nonce >= next && nonce <= floor + nonceWindow && !taken.has(nonce);
+function freeIn(views, votes) {
+  for (const { floor, next } of [...views].sort((a, b) => Number(a.floor - b.floor))) {
+    const free = [];
+    for (let nonce = next; next !== 0n && nonce <= floor + nonceWindow; nonce++) {
+      if (views.reduce((sum, view) => sum + Number(isFree(view, nonce)), 0) >= votes) {
+        free.push(nonce);
+      }
     }
-    return { floor, next, taken: new Set([...above].flatMap((c, k) => c === "1" ? [next + BigInt(k)] : [])) };
-  });
+    if (free.length > 0) {
+      return { floor, free };
+    }
+  }
+  return void 0;
+}
+async function agreedNonces(nodes, from, signer, signal) {
+  const question = { path: pathOf(from, signer), signal };
+  const read = (a) => readNonces(a, from);
+  const [first, second] = await Promise.all([nodes.ask(question, read), nodes.secondOpinion(question, read)]);
+  let agreed2 = second === void 0 ? freeIn([first], 1) : freeIn([first, second], 2);
+  if (agreed2 === void 0 && second !== void 0) {
+    const views = (await nodes.askAll(question, read)).map(({ answer }) => answer);
+    for (let votes = views.length; agreed2 === void 0 && 2 * votes >= views.length; votes--) {
+      agreed2 = freeIn(views, votes);
+    }
+  }
+  return { floor: first.floor, free: [], ...agreed2, second };
 }
 var Nonces = class {
   settings;
   nodes;
   time;
+  active;
   lock = new Lock();
   windows = /* @__PURE__ */ new Map();
-  // The nonces that this client has sent, with their intents' expiry: a node that is behind would offer them again.
+  // The intents that this client has sent, by their nonces: a node that is behind would offer them again.
   sent = /* @__PURE__ */ new Map();
   calls = 0;
-  constructor(settings, nodes, time) {
+  /** `active` has the references that a call is working on. */
+  constructor(settings, nodes, time, active = /* @__PURE__ */ new Set()) {
     this.settings = settings;
     this.nodes = nodes;
     this.time = time;
+    this.active = active;
   }
   /** Calls `keep` with the lowest free nonce. `keep` must store or note the draft that holds it. */
-  take(from, signer, keep, signal) {
+  take(from, signer, keep, signal, plan) {
     const name = `${from} ${signer}`;
     const call = ++this.calls;
+    this.nodes.turnTo(from);
     return this.lock.run(name, async () => {
       signal?.throwIfAborted();
       let window = this.windows.get(name);
@@ -5583,61 +5727,103 @@ var Nonces = class {
         window = await this.read(from, signer, signal);
         this.windows.set(name, window);
       }
-      if (!this.advance(name, window)) {
+      const nonce = this.choose(name, window, plan);
+      if (nonce === void 0) {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL, { wallet: from, signer });
       }
-      const kept = await keep(window.next);
-      window.next++;
+      await this.markYielded(window.claims.get(nonce) ?? []);
+      const kept = await keep(nonce);
+      window.free.splice(window.free.indexOf(nonce), 1);
       return kept;
     });
   }
   /** Reports whether a key has a free nonce. */
   async hasFree(from, signer, signal) {
-    return this.advance(`${from} ${signer}`, await this.read(from, signer, signal));
+    return this.choose(`${from} ${signer}`, await this.read(from, signer, signal)) !== void 0;
   }
   /** Returns the floor of a key's nonces when it last took one. */
   floorOf(from, signer) {
-    const window = this.windows.get(`${from} ${signer}`);
-    return window && window.last - nonceWindow;
+    return this.windows.get(`${from} ${signer}`)?.floor;
   }
-  /** Moves a window to its lowest free nonce, and reports whether there is one. */
-  advance(name, window) {
-    while (window.taken.has(window.next) || this.sent.get(name)?.has(window.next)) {
-      window.next++;
+  /** Returns the lowest nonce that no stored wish needs, or else the lowest that one can yield. */
+  choose(name, { floor, free, claims }, plan) {
+    const lowest = (yields) => free.find((nonce) => !this.sent.get(name)?.has(nonce) && (claims.get(nonce) ?? []).every(yields));
+    const isOwn = ({ record }) => record.reference === plan?.reference && record.sig === void 0;
+    const canYield = (claim) => claim.hold !== "offer" && (isOwn(claim) || !this.active.has(claim.record.reference));
+    const isOtherPayment = ({ record }) => plan?.kind === "pay" && !isOf(this.settings.network, record, plan);
+    const isSpare = (claim) => claim.hold === "expired" || claim.hold === "refused" && isOtherPayment(claim);
+    const unclaimed = plan?.kind === "ask" ? lowest(() => false) : void 0;
+    if (unclaimed !== void 0 && unclaimed <= floor + nonceWindow / 2n) {
+      return unclaimed;
     }
-    return window.next !== 0n && window.next <= window.last;
+    const spare = lowest((claim) => canYield(claim) && isSpare(claim));
+    const claimed = lowest(canYield);
+    return spare === void 0 || spare > claimed + maxLead ? claimed : spare;
+  }
+  /** Lets the repeat of a wish sign anew, once a receipt shows that the wish to which it yields has used its nonce. */
+  async markYielded(claims) {
+    for (const claim of claims.filter(({ hold }) => hold === "live")) {
+      const record = await this.settings.store.get(claim.record.reference);
+      if (record !== void 0 && !this.active.has(record.reference)) {
+        await this.settings.store.set({ ...record, yielded: true });
+      }
+    }
+  }
+  /** Asks about the sent intents that a second node lacks, which passes them on. Their callers may never wait for them. */
+  checkArrival(sent, second) {
+    const { settings, nodes } = this;
+    const lacking = [...sent].filter(({ nonce }) => isFree(second, nonce)).slice(0, maxChecked);
+    for (const id of lacking.map((intent) => intentId(settings.network, intent))) {
+      if (nodes.isOverdue(id)) {
+        fetchStatus(settings, nodes, id).catch(() => void 0);
+      }
+    }
   }
   /** Notes that a node has an intent. */
   note(intent) {
     const name = `${intent.from} ${signingKey(intent)}`;
-    this.sent.set(name, (this.sent.get(name) ?? /* @__PURE__ */ new Map()).set(intent.nonce, intent.expires));
+    this.sent.set(name, (this.sent.get(name) ?? /* @__PURE__ */ new Map()).set(intent.nonce, intent));
   }
-  /** Frees the nonce of a noted intent that has never left. */
+  /** Frees the nonce of a noted intent that has never left, or that is dropped. */
   forget(intent) {
-    this.sent.get(`${intent.from} ${signingKey(intent)}`)?.delete(intent.nonce);
+    const sent = this.sent.get(`${intent.from} ${signingKey(intent)}`);
+    const held = sent?.get(intent.nonce);
+    if (held !== void 0 && intentId(this.settings.network, held) === intentId(this.settings.network, intent)) {
+      sent?.delete(intent.nonce);
+    }
   }
   async read(from, signer, signal) {
     const { network, store } = this.settings;
     const { calls } = this;
-    const now = await this.time.now(signal);
-    const { floor, next, taken } = await askNonces(this.nodes, from, signer, signal);
+    const past = await this.time.now(signal) - margin;
+    const { floor, free, second } = await agreedNonces(this.nodes, from, signer, signal);
     const sent = this.sent.get(`${from} ${signer}`);
-    sent?.forEach((expires, nonce) => (nonce <= floor || expires + margin < now) && sent.delete(nonce));
+    sent?.forEach(({ expires }, nonce) => (nonce <= floor || expires < past) && sent.delete(nonce));
+    if (sent !== void 0 && second !== void 0) {
+      this.checkArrival(sent.values(), second);
+    }
+    const claims = /* @__PURE__ */ new Map();
     for (const record of await store.list()) {
       const intent = parseIntentText(network, record.text);
-      if (intent.expires + margin >= now) {
-        if (intent.from === from && signingKey(intent) === signer && (record.link ?? record.asks ?? record.offer?.ended) === void 0) {
-          taken.add(record.offer?.move?.text === record.text ? intent.nonce + nonceWindow : intent.nonce);
-        }
-      } else if (record.wish === "upkeep" && record.offer?.move === void 0) {
+      if (record.wish === "upkeep" && record.offer?.move === void 0 && intent.expires < past) {
         await store.delete(record.reference);
-      } else if (!record.named && (record.stalled ? record.known || record.retryUntil === void 0 : record.sig === void 0 && record.earlier === void 0)) {
-        await store.delete(record.reference);
+      } else if (isTransient(record) && hasLapsed(record, intent, past) && !this.active.has(record.reference)) {
+        await retire(store, record);
+      } else if (intent.from === from && signingKey(intent) === signer && (record.link ?? record.asks ?? record.offer?.ended) === void 0) {
+        const nonce = record.offer?.move?.text === record.text ? intent.nonce + nonceWindow : intent.nonce;
+        const hold = intent.expires < past ? "expired" : holdOf(record, intent);
+        claims.set(nonce, [...claims.get(nonce) ?? [], { record, hold }]);
       }
     }
-    return { calls, next, taken, last: floor + nonceWindow };
+    return { calls, floor, free, claims };
   }
 };
+function holdOf(record, intent) {
+  if (record.known && (record.sig === void 0 || intent.kind === "ask")) {
+    return "offer";
+  }
+  return record.failed && !record.named ? "refused" : "live";
+}
 
 // packages/client/dist/sessions.js
 function readSession(a) {
@@ -5722,8 +5908,8 @@ var Inquiry = class {
   status(of) {
     return fetchStatus(this.settings, this.nodes, typeof of === "string" ? of : intentId(this.settings.network, of), this.signal);
   }
-  async nonces(wallet2, signer = wallet2) {
-    const { floor, next, taken } = await askNonces(this.nodes, wallet2, signer, this.signal);
+  async nonces(wallet2, signer = wallet2, node) {
+    const { floor, next, taken } = await askNonces(this.nodes, wallet2, signer, this.signal, node);
     return { floor, isFree: (n) => next !== 0n && n >= next && n <= floor + reach && !taken.has(n) };
   }
   /** Returns the unsettled intent that has the nonce of another, a cancel before others. `sure` is false if one may be missed. */
@@ -6089,6 +6275,7 @@ function settle(config) {
     store: config.store ?? createMemoryStore(),
     fetch: config.fetch ?? ((input, init) => globalThis.fetch(input, init)),
     keyOfNode: config.keyOfNode,
+    nodesFor: config.nodesFor,
     clock: config.clock ?? systemClock,
     answerTimeout: milliseconds("answerTimeout", config.answerTimeout, 1e4),
     streamTimeout: milliseconds("streamTimeout", config.streamTimeout, 45e3),
@@ -6126,6 +6313,368 @@ function onlyLink(text3, kind) {
   const [first, second] = new Set(linksIn(text3).filter((link) => link.includes(`#${kind}:`)));
   return first === void 0 || second !== void 0 ? text3 : first;
 }
+
+// packages/client/dist/blockers.js
+var gain = 256n;
+var maxAsksMovedEarly = reach - gain;
+var passing2 = ["deferred", "undone", "not_yet_valid"];
+var describeResting = (id, i) => `the ${i.kind} ${id}${i.kind === "ask" ? ` for ${i.item}` : ""}`;
+var rests = (s) => s.state === "pending" && !isTaken(s) && s.why !== void 0 && !passing2.includes(s.why.code);
+async function restingAsks(q, from, signer) {
+  const open = from === signer ? await fetchAsks(q.settings, q.nodes, { from, show: "all" }, q.signal) : [];
+  return open.map(({ ask }) => ask).sort((a, b) => Number(a.nonce - b.nonce));
+}
+function oldestAsks(asks, floor) {
+  return asks[0]?.nonce === floor + 1n ? asks.filter((ask, k) => ask.nonce <= floor + BigInt(k) + gain) : [];
+}
+async function pendingWith(q, from, signer, nonce) {
+  const listed = await q.nodes.ask({ path: `/api/wallets/${from}?limit=1`, signal: q.signal }, (a) => a.texts("pending").map(parseIntentId));
+  const ids = new Set(listed.length < maxPendingShown ? listed : listed.slice(0, 1));
+  for (const id of ids) {
+    const status = await q.status(id).catch(keepUnreadable);
+    if (isUnreadable(status)) {
+      continue;
+    }
+    if (status.intent?.from === from && signingKey(status.intent) === signer && status.intent.nonce === nonce) {
+      return status;
+    }
+    if (status.state === "pending" && status.why?.blockedBy !== void 0 && ids.size < maxPendingShown) {
+      ids.add(status.why.blockedBy);
+    }
+  }
+  return void 0;
+}
+
+// packages/client/dist/fate.js
+var allEnds = ["expired", "dropped", "lost"];
+var finalReports = {
+  paid: "report_paid",
+  lost: "report_unpaid",
+  foreign: "report_foreign"
+};
+var anew = { stage: "new", actions: ["sign_new"] };
+function decide(fate, event) {
+  return { ...fate, ...changeOf(fate, event) };
+}
+function changeOf(fate, event) {
+  if ("proof" in event) {
+    return afterProof(fate, event);
+  }
+  if ("hint" in event) {
+    const final = finalReports[fate.stage];
+    return final === void 0 ? afterHint(fate, event) : { actions: [final] };
+  }
+  switch (event.call) {
+    case "repeat":
+      return fate.named ? repeatNamed(fate, event) : repeatUnnamed(fate, event);
+    case "restart":
+      return { actions: fate.stage === "uncertain" || fate.stage === "refused" && fate.named ? ["send"] : [] };
+    case "other_key":
+      return passesOn(fate, event) ? anew : { actions: ["report_conflict"] };
+  }
+}
+function passesOn({ stage }, { told }) {
+  return told === "dropped" && stage !== "paid" || told === "unknown" && stage === "barred";
+}
+function repeatNamed({ stage }, { renews }) {
+  if (stage === "lost" && renews.includes("lost")) {
+    return anew;
+  }
+  const final = finalReports[stage];
+  return final === void 0 ? { renews, actions: ["send"] } : { actions: [final] };
+}
+function repeatUnnamed({ stage }, { late, stale, renews }) {
+  if (late || stage === "taken" || stage in finalReports) {
+    return anew;
+  }
+  if (stage === "refused" && stale) {
+    return { renews: ["lost"], actions: ["renew"] };
+  }
+  return { renews: stage === "uncertain" ? renews : allEnds, actions: ["send"] };
+}
+function afterHint({ stage, named, renews }, { hint }) {
+  const mayHaveArrived = stage === "uncertain" || stage === "stalled" || stage === "taken";
+  const refused2 = mayHaveArrived ? stage : "refused";
+  const failed = stage === "new" || stage === "refused" ? { stage: "refused", actions: ["report"] } : { actions: ["report_uncertain"] };
+  const renewal = { renews: renews.filter((end) => end === "lost"), actions: ["renew"] };
+  const taken = { stage: "taken", actions: ["report"] };
+  switch (hint) {
+    case "unsent":
+      return stage === "new" && !named ? { actions: ["discard", "report"] } : failed;
+    case "silence":
+      return { stage: "uncertain", actions: ["report_uncertain"] };
+    case "held":
+      return taken;
+    case "settled":
+      return { stage: "taken", actions: ["seek", "report_pending"] };
+    case "refusal":
+      return { stage: refused2, actions: ["report"] };
+    case "session_over":
+      if (mayHaveArrived) {
+        return { stage: "stalled", actions: ["report"] };
+      }
+      return { stage: named && stage !== "refused" ? "barred" : "refused", actions: ["report"] };
+    case "expired":
+      return renews.includes("expired") ? renewal : failed;
+    case "nonce_used":
+      return { stage: refused2, actions: ["seek", "report_uncertain"] };
+    case "equivocation":
+      return { stage: refused2, actions: ["seek", "report"] };
+    case "dropped":
+      return renews.includes("dropped") ? { ...renewal, stage: "refused", actions: ["seek", "renew"] } : { stage: "refused", actions: ["seek", "report"] };
+    case "stalled":
+      return { stage: "stalled", actions: ["report"] };
+    case "left_over":
+      return renews.includes("expired") ? { ...renewal, stage: "stalled" } : taken;
+    case "foreign":
+      return stage === "new" || stage === "refused" && !named ? { stage: "foreign", actions: ["report_foreign"] } : taken;
+  }
+}
+function afterProof({ stage, named, renews }, { proof }) {
+  if (proof === "rival" && (stage !== "refused" || named)) {
+    return { actions: [] };
+  }
+  if (proof === "own" && stage === "foreign") {
+    return { actions: ["report_foreign"] };
+  }
+  if (proof === "own" || stage === "paid") {
+    return { stage: "paid", actions: ["report_paid"] };
+  }
+  return renews.includes("lost") ? { ...anew, renews: [] } : { stage: "lost", actions: ["report_unpaid"] };
+}
+
+// packages/client/dist/offers.js
+var cancelledByUser = "its user has cancelled it";
+var Offers = class {
+  settings;
+  lock = new Lock();
+  constructor(settings) {
+    this.settings = settings;
+  }
+  /** Notes that an ask is this client's own. A wallet's asks share one record, because every call lists the store. */
+  remember(ask, floor = 0n) {
+    const { network, store } = this.settings;
+    return this.lock.run("", async () => {
+      const reference = this.asksOf(ask.from);
+      const old = await store.get(reference);
+      const text3 = intentText(network, ask);
+      const open = Object.entries(old?.asks ?? {}).filter(([nonce]) => BigInt(nonce) > floor);
+      const longest = old !== void 0 && parseIntentText(network, old.text).expires > ask.expires ? old : this.frame(reference, ask);
+      await store.set({ ...longest, asks: { ...Object.fromEntries(open), [`${ask.nonce}`]: text3 } });
+    });
+  }
+  /** Returns this client's ask with a nonce, unless its user has cancelled it. */
+  async ownAsk(wallet2, nonce) {
+    const text3 = (await this.settings.store.get(this.asksOf(wallet2)))?.asks?.[`${nonce}`];
+    return text3 === void 0 ? void 0 : parseIntentText(this.settings.network, text3);
+  }
+  /** Keeps an ask from being offered again. If it is this client's, it returns it or its latest successor. */
+  end(named) {
+    const { network, store } = this.settings;
+    const { from: wallet2, nonce } = named;
+    const isNamed2 = (i) => !("kind" in named) || intentId(network, { ...i, nonce }) === intentId(network, named);
+    return this.lock.run("", async () => {
+      const own = await store.get(this.asksOf(wallet2));
+      const ask = await this.ownAsk(wallet2, nonce).then((held) => held && isNamed2(held) ? held : void 0);
+      if (own?.asks !== void 0 && ask !== void 0) {
+        await store.set({ ...own, asks: Object.fromEntries(Object.entries(own.asks).filter(([other]) => other !== `${nonce}`)) });
+      }
+      const record = await this.find(wallet2, wallet2, nonce);
+      if (record === void 0 || !isNamed2(parseIntentText(network, record.text))) {
+        return ask;
+      }
+      await store.set({ ...record, offer: { ...record.offer, ended: cancelledByUser } });
+      return record.offer.nonces.length > 1 ? parseIntentText(network, record.text) : ask;
+    });
+  }
+  /** Stores the cancel of an intent. `ended` is the reason why it must not come back, if the caller knows one. */
+  begin(old, cancel, ended) {
+    const { network, store } = this.settings;
+    return this.lock.run("", async () => {
+      const text3 = intentText(network, old);
+      const record = await this.find(old.from, signingKey(old), old.nonce) ?? { ...this.frame(`paradox offer ${intentId(network, old)}`, old), offer: { nonces: [`${old.nonce}`] } };
+      const own = await this.ownAsk(old.from, old.nonce);
+      const isOwn = own !== void 0 && intentText(network, own) === text3;
+      const { offer } = record;
+      await store.set({
+        ...record,
+        offer: {
+          ...offer,
+          move: offer.move ?? { text: text3, cancel: attemptOf(network, cancel) },
+          ended: offer.ended ?? ended ?? (isOwn ? void 0 : "it is not an open ask of this outbox")
+        }
+      });
+    });
+  }
+  /** Stores the successor of a cancelled ask, unless the offer has ended or another tab has stored one. */
+  succeed(reference, old, ask) {
+    return this.update(reference, (record) => {
+      const { nonces, move, ended } = record.offer;
+      if (ended !== void 0 || move === void 0 || nonces.at(-1) !== `${old.nonce}`) {
+        return record;
+      }
+      return { ...this.frame(reference, ask), offer: { nonces: [...nonces, `${ask.nonce}`], move: { ...move, successor: attemptOf(this.settings.network, ask) } } };
+    });
+  }
+  /** Changes members of an offer's history. */
+  change(reference, members) {
+    return this.update(reference, (record) => ({ ...record, offer: { ...record.offer, ...members } }));
+  }
+  /** Returns the offers of a key. */
+  async of(wallet2, signer) {
+    return (await this.settings.store.list()).filter((record) => {
+      const intent = record.offer && parseIntentText(this.settings.network, record.text);
+      return intent?.from === wallet2 && signingKey(intent) === signer;
+    });
+  }
+  async find(wallet2, signer, nonce) {
+    return (await this.of(wallet2, signer)).find(({ offer }) => offer.nonces.includes(`${nonce}`));
+  }
+  update(reference, change) {
+    return this.lock.run("", async () => {
+      const record = await this.settings.store.get(reference);
+      if (record?.offer !== void 0) {
+        await this.settings.store.set(change({ ...record, offer: record.offer }));
+      }
+    });
+  }
+  asksOf(wallet2) {
+    return `paradox asks ${this.settings.network.hash} ${wallet2}`;
+  }
+  /** Returns a record that no release sends or continues. */
+  frame(reference, intent) {
+    const { network } = this.settings;
+    return { reference, wish: "upkeep", named: true, known: true, id: intentId(network, intent), text: intentText(network, intent) };
+  }
+};
+
+// packages/client/dist/proofs.js
+var maxRows = 1200;
+var maxRivalAge = 60n;
+var receiptWait = 1e4;
+var maxHeightWait = 6e4;
+var proofOf = (proof) => ({ proof });
+var ownProof = (status) => status.state === "settled" ? proofOf("own") : void 0;
+var isMoving = ({ status, intent }) => isTaken(status) || intent.kind !== "ask" && !rests(status);
+var Search = class {
+  inquiry;
+  signatures;
+  refusal;
+  last;
+  // The intents that are verified to have other nonces.
+  unrelated = /* @__PURE__ */ new Set();
+  /** `refusal` is the text of a node that may name the intent. */
+  constructor(inquiry, signatures, refusal2 = "") {
+    this.inquiry = inquiry;
+    this.signatures = signatures;
+    this.refusal = refusal2;
+    this.last = signatures.at(-1);
+  }
+  /** Searches, and waits a while if another intent is about to decide the fate. */
+  async decisive(fate) {
+    const { clock, file } = this.inquiry.settings;
+    const deadline = clock.now() + receiptWait + Math.min(Number(file.params.max_wait_ms), maxHeightWait);
+    const decides = ({ proof }) => proof !== void 0 && decide(fate, proof).actions.length > 0;
+    let found = await this.find();
+    while (found !== void 0 && !found.isOwn && !decides(found) && isMoving(found) && clock.now() < deadline) {
+      await this.inquiry.pause();
+      found = await this.inspect(found.status.id) ?? await this.find();
+    }
+    return found;
+  }
+  /** Returns the intent that a quorum has taken, or else a pending one, the wish's own first. */
+  async find() {
+    const asked = new Set(this.unrelated);
+    const pending = [];
+    for await (const id of this.candidates()) {
+      const found = asked.has(id) ? void 0 : await this.inspect(id);
+      asked.add(id);
+      if (found !== void 0 && isTaken(found.status)) {
+        return found;
+      }
+      if (found !== void 0 && !isStalled(found.status)) {
+        pending.push(found);
+      }
+    }
+    return pending.find((found) => found.isOwn) ?? pending.find(isMoving) ?? pending[0];
+  }
+  /** Yields the intents that may have the nonce, the cheapest guesses first. */
+  async *candidates() {
+    const { settings, nodes, signal } = this.inquiry;
+    yield* this.signatures.map((own) => intentId(settings.network, own)).reverse();
+    yield* this.refusal.match(/bafkrei[a-z2-7]{52}/) ?? [];
+    yield* [...nodes.given].filter(([, { signed }]) => shareNonce(signed, this.last)).map(([id]) => id);
+    for (const node of nodes.order()) {
+      try {
+        yield* this.listedBy(node);
+      } catch {
+        signal?.throwIfAborted();
+      }
+    }
+  }
+  async *listedBy(node) {
+    const { nodes, signal } = this.inquiry;
+    const { from, nonce } = this.last;
+    const mayHaveNonce = (row) => row.has("id") && row.textOr("signer", from) === signingKey(this.last) && (row.has("nonce") ? row.amount("nonce") === nonce : row.textOr("direction", "") !== "in");
+    const { floor, isFree: isFree2 } = await this.inquiry.nonces(from, signingKey(this.last), node);
+    let left = isFree2(nonce) ? 0 : maxRows;
+    for await (const page of pages(nodes, `/api/wallets/${from}/history`, new URLSearchParams(), signal, { first: node })) {
+      for (const list2 of ["unsettled", "history"]) {
+        const ids = page.objects(list2).filter(mayHaveNonce).slice(0, left).map((row) => row.id("id"));
+        yield* ids;
+        left -= ids.length;
+        if (left === 0 || nonce > floor && ids.some((id) => !this.unrelated.has(id))) {
+          return;
+        }
+      }
+    }
+  }
+  async inspect(id) {
+    const { settings, nodes, signal } = this.inquiry;
+    const status = await fetchStatus(settings, nodes, id, signal, { all: true, final: true }).catch(() => void signal?.throwIfAborted());
+    const intent = status?.intent ?? this.signatures.find((own) => intentId(settings.network, own) === id);
+    if (status === void 0 || intent === void 0) {
+      return void 0;
+    }
+    const isOwn = isAmong(settings.network, this.signatures, intent);
+    const time = "accepted" in status ? status.accepted.header.time : intent.created;
+    if (!isOwn && !(shareNonce(intent, this.last) && this.isRemembered(time))) {
+      this.unrelated.add(id);
+      return void 0;
+    }
+    if (status.state === "unknown" || status.state === "dropped") {
+      return void 0;
+    }
+    return { status, intent, isOwn, proof: isOwn ? ownProof(status) : await this.otherProof(status, intent) };
+  }
+  /** Reports whether a use of the nonce at a time excludes all signatures. The network forgets a session key's nonces. */
+  isRemembered(time) {
+    const longest = BigInt(Math.max(...Object.values(this.inquiry.settings.network.maxAge).map(Number)));
+    const isNear = (own) => own.expires - longest <= time && time <= own.created + longest;
+    return signingKey(this.last) === this.last.from || this.signatures.every(isNear);
+  }
+  async otherProof(status, other) {
+    if (status.state === "settled") {
+      return proofOf("other");
+    }
+    return isTaken(status) || await this.isRivalAsk(status.id, other) ? proofOf("rival") : void 0;
+  }
+  /** Reports whether another device has just put an ask on the nonce. Its receipt may never come. */
+  async isRivalAsk(id, ask) {
+    const { settings, nodes, signal } = this.inquiry;
+    if (ask.kind !== "ask" || ask.created + maxRivalAge < this.signatures[0].created) {
+      return false;
+    }
+    const remembered = await new Offers(settings).ownAsk(ask.from, ask.nonce);
+    const stored = (await settings.store.list()).flatMap((record) => [record, ...record.earlier ?? []]);
+    const own = [...nodes.given.keys(), ...stored.map((a) => a.id), remembered && intentId(settings.network, remembered)];
+    if (own.includes(id) || ask.expires <= await this.inquiry.now()) {
+      return false;
+    }
+    const told = await nodes.askAll({ path: `/api/intents/${id}`, signal, accept: [404] }, (a) => a.raw("state"));
+    return told.filter(({ answer }) => answer === "pending").length >= Math.min(2, told.length);
+  }
+};
 
 // packages/client/dist/standing.js
 function conflict(next, old, shown) {
@@ -6180,6 +6729,7 @@ async function warnOfStanding(q, wallet2, next, known) {
 }
 
 // packages/client/dist/bids.js
+var tooLate = "it is too late: the wallet has bought the item";
 var day = 86400n;
 var maxBids = 1e3;
 var band = 256n;
@@ -6347,10 +6897,18 @@ var Bids = class {
     const live = await this.siblings(bid, [bid], q);
     for (const last of new Map(live.map((b) => [b.nonce, b])).values()) {
       await this.useNonce(signer, last, q);
+      const { intent } = await this.userOfNonce(last, q);
+      demand(!isAmong(this.settings.network, bid.buys, intent), tooLate);
     }
     for (const b of [bid, ...live.filter((other) => other.nonce === bid.nonce || bid.lot !== void 0 && other.lot?.id === bid.lot.id)]) {
-      demand((await q.submission(b))?.state !== "won", "it is too late: the wallet has bought the item");
+      demand((await q.submission(b))?.state !== "won", tooLate);
     }
+  }
+  /** Returns the intent that a quorum has taken with the nonce of a bid. Without that proof, the bid could still buy. */
+  async userOfNonce(bid, q) {
+    const found = await new Search(q, bid.buys).decisive({ stage: "refused", named: false, renews: [] });
+    demand(found !== void 0 && isTaken(found.status), "no proof shows that the bid is withdrawn; try again later");
+    return found;
   }
   /** Cancels the nonce of a bid and waits until it is used. It spares a payment that has taken the nonce. */
   async useNonce(signer, bid, q) {
@@ -6364,7 +6922,7 @@ var Bids = class {
     const ask = holder.kind === "buy" ? (await q.status(holder.ask)).intent : void 0;
     const isBid = holder.kind === "buy" && ask === void 0 || ask?.kind === "ask" && ask.item === bid.item && ask.memo?.startsWith(memoPrefix) === true;
     demand(isBid || holder.kind === "cancel", `a pending ${holder.kind} has the nonce of the bid, and ends it by settling; try again later`);
-    const cancel = isBid ? (await this.intents.cancel({ signer, intent: buy }, { signal: q.signal })).signed : holder;
+    const cancel = isBid ? (await this.intents.cancel({ signer, intent: holder }, { signal: q.signal })).signed : holder;
     for (let s = await q.status(cancel); !isTaken(s); s = await q.status(cancel)) {
       if (s.state === "dropped" && s.why.code !== "expired") {
         return;
@@ -6462,7 +7020,6 @@ var Bids = class {
 // packages/client/dist/moved.js
 var successorOf = (ask) => ({ ...ask, nonce: ask.nonce + nonceWindow });
 var isFarBehind = ({ floor, next, taken }, nonce) => [next === 0n ? floor + nonceWindow : next - 1n, ...taken].some((used) => used > nonce + nonceWindow / 2n);
-var isFree = ({ floor, next, taken }, nonce) => next !== 0n && nonce >= next && nonce <= floor + nonceWindow && !taken.has(nonce);
 var floorLag = 5e3;
 async function awaitFloor(q, ask, timeout2) {
   const { clock } = q.settings;
@@ -6483,115 +7040,8 @@ async function followMoves(q, ask) {
   if ((await q.status(next)).intent !== void 0) {
     return followMoves(q, next);
   }
-  return canReturn ? { latest: next } : { latest: ask, movable: state === "pending" };
+  return canReturn ? { latest: next, previous: ask } : { latest: ask, movable: state === "pending" };
 }
-
-// packages/client/dist/offers.js
-var cancelledByUser = "its user has cancelled it";
-var Offers = class {
-  settings;
-  lock = new Lock();
-  constructor(settings) {
-    this.settings = settings;
-  }
-  /** Notes that an ask is this client's own. A wallet's asks share one record, because every call lists the store. */
-  remember(ask, floor = 0n) {
-    const { network, store } = this.settings;
-    return this.lock.run("", async () => {
-      const reference = this.asksOf(ask.from);
-      const old = await store.get(reference);
-      const text3 = intentText(network, ask);
-      const open = Object.entries(old?.asks ?? {}).filter(([nonce]) => BigInt(nonce) > floor);
-      const longest = old !== void 0 && parseIntentText(network, old.text).expires > ask.expires ? old : this.frame(reference, ask);
-      await store.set({ ...longest, asks: { ...Object.fromEntries(open), [`${ask.nonce}`]: text3 } });
-    });
-  }
-  /** Returns this client's ask with a nonce, unless its user has cancelled it. */
-  async ownAsk(wallet2, nonce) {
-    const text3 = (await this.settings.store.get(this.asksOf(wallet2)))?.asks?.[`${nonce}`];
-    return text3 === void 0 ? void 0 : parseIntentText(this.settings.network, text3);
-  }
-  /** Keeps the wallet's ask with a nonce from being offered again. If it is this client's, it returns it or its latest successor. */
-  end(wallet2, nonce) {
-    const { network, store } = this.settings;
-    return this.lock.run("", async () => {
-      const own = await store.get(this.asksOf(wallet2));
-      const ask = await this.ownAsk(wallet2, nonce);
-      if (own?.asks !== void 0 && ask !== void 0) {
-        await store.set({ ...own, asks: Object.fromEntries(Object.entries(own.asks).filter(([other]) => other !== `${nonce}`)) });
-      }
-      const record = await this.find(wallet2, wallet2, nonce);
-      if (record === void 0) {
-        return ask;
-      }
-      await store.set({ ...record, offer: { ...record.offer, ended: cancelledByUser } });
-      return record.offer.nonces.length > 1 ? parseIntentText(network, record.text) : ask;
-    });
-  }
-  /** Stores the cancel of an intent. `ended` is the reason why it must not come back, if the caller knows one. */
-  begin(old, cancel, ended) {
-    const { network, store } = this.settings;
-    return this.lock.run("", async () => {
-      const text3 = intentText(network, old);
-      const record = await this.find(old.from, signingKey(old), old.nonce) ?? { ...this.frame(`paradox offer ${intentId(network, old)}`, old), offer: { nonces: [`${old.nonce}`] } };
-      const own = await this.ownAsk(old.from, old.nonce);
-      const isOwn = own !== void 0 && intentText(network, own) === text3;
-      const { offer } = record;
-      await store.set({
-        ...record,
-        offer: {
-          ...offer,
-          move: offer.move ?? { text: text3, cancel: this.attemptOf(cancel) },
-          ended: offer.ended ?? ended ?? (isOwn ? void 0 : "it is not an open ask of this outbox")
-        }
-      });
-    });
-  }
-  /** Stores the successor of a cancelled ask, unless the offer has ended or another tab has stored one. */
-  succeed(reference, old, ask) {
-    return this.update(reference, (record) => {
-      const { nonces, move, ended } = record.offer;
-      if (ended !== void 0 || move === void 0 || nonces.at(-1) !== `${old.nonce}`) {
-        return record;
-      }
-      return { ...this.frame(reference, ask), offer: { nonces: [...nonces, `${ask.nonce}`], move: { ...move, successor: this.attemptOf(ask) } } };
-    });
-  }
-  /** Changes members of an offer's history. */
-  change(reference, members) {
-    return this.update(reference, (record) => ({ ...record, offer: { ...record.offer, ...members } }));
-  }
-  /** Returns the offers of a key. */
-  async of(wallet2, signer) {
-    return (await this.settings.store.list()).filter((record) => {
-      const intent = record.offer && parseIntentText(this.settings.network, record.text);
-      return intent?.from === wallet2 && signingKey(intent) === signer;
-    });
-  }
-  async find(wallet2, signer, nonce) {
-    return (await this.of(wallet2, signer)).find(({ offer }) => offer.nonces.includes(`${nonce}`));
-  }
-  update(reference, change) {
-    return this.lock.run("", async () => {
-      const record = await this.settings.store.get(reference);
-      if (record?.offer !== void 0) {
-        await this.settings.store.set(change({ ...record, offer: record.offer }));
-      }
-    });
-  }
-  asksOf(wallet2) {
-    return `paradox asks ${this.settings.network.hash} ${wallet2}`;
-  }
-  /** Returns a record that no release sends or continues. */
-  frame(reference, intent) {
-    const { network } = this.settings;
-    return { reference, wish: "upkeep", named: true, known: true, id: intentId(network, intent), text: intentText(network, intent) };
-  }
-  attemptOf(signed) {
-    const { id, text: text3 } = this.frame("", signed);
-    return { id, text: text3, sig: signed.sig, ...signed.form && { form: signed.form } };
-  }
-};
 
 // packages/client/dist/owner.js
 var maxSessions = 16;
@@ -6642,14 +7092,14 @@ var Owner = class {
   /** Cancels the pending sessions of a key. If that leaves nothing to revoke, it returns the last cancel. */
   async beforeRevoke(key) {
     const { listed, opens, unreadable: unreadable3 } = await this.changes(key);
-    const isListed = listed.some((s) => s.key === key);
+    const isListed2 = listed.some((s) => s.key === key);
     const prompt = this.parts.settings.file.params.prompt_sessions !== void 0;
-    const kept = prompt && !isListed ? opens.find(isHeld) ?? opens.find((s) => s.state === "pending" && s.why === void 0) : void 0;
+    const kept = prompt && !isListed2 ? opens.find(isHeld) ?? opens.find((s) => s.state === "pending" && s.why === void 0) : void 0;
     const cancel = await this.cancelAll(opens.filter((s) => (s !== kept || opens.length > 1) && !isHeld(s)));
     if (unreadable3 !== void 0) {
       throw unreadable3;
     }
-    if (isListed || kept !== void 0) {
+    if (isListed2 || kept !== void 0) {
       return void 0;
     }
     const opened = await Promise.all(opens.map((s) => this.settles(s.id)));
@@ -6759,35 +7209,51 @@ var Owner = class {
   }
 };
 
-// packages/client/dist/blockers.js
-var gain = 256n;
-var maxAsksMovedEarly = reach - gain;
-var passing2 = ["deferred", "undone", "not_yet_valid"];
-var describeResting = (id, i) => `the ${i.kind} ${id}${i.kind === "ask" ? ` for ${i.item}` : ""}`;
-var rests = (s) => s.state === "pending" && !isTaken(s) && s.why !== void 0 && !passing2.includes(s.why.code);
-async function restingAsks(q, from, signer) {
-  const open = from === signer ? await fetchAsks(q.settings, q.nodes, { from, show: "all" }, q.signal) : [];
-  return open.map(({ ask }) => ask).sort((a, b) => Number(a.nonce - b.nonce));
+// packages/client/dist/reports.js
+var hints = /* @__PURE__ */ new Map([
+  ["session_volume", "session_over"],
+  ["session_expired", "session_over"],
+  ["unknown_session", "session_over"],
+  ["expired", "expired"],
+  ["nonce_used", "nonce_used"],
+  ["equivocation", "equivocation"]
+]);
+var hintOfRefusal = (code) => ({ hint: hints.get(code) ?? "refusal" });
+var hintOfState = (state) => ({ hint: { pending: "held", accepted: "settled", settled: "settled", dropped: "dropped" }[state] });
+var silences = [
+  PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED,
+  PARADOX_ERROR__CLIENT__NODE_PROBLEM,
+  PARADOX_ERROR__CLIENT__MALFORMED_ANSWER
+];
+var isSilence = (error) => isParadoxError(error) && silences.includes(error.code);
+var refusalIn = (value) => isParadoxError(value, PARADOX_ERROR__CLIENT__REFUSED) ? value.context : void 0;
+var refusedError = (id, code, detail, node = "", field = "") => new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node, id, code, field, detail, closing: false, unanimous: true });
+function uncertainError({ id, reference }, cause) {
+  const refusal2 = refusalIn(cause);
+  const reason = refusal2 ? `it answers ${refusal2.code}, and no receipt shows what has used the nonce` : cause.message;
+  const attempts = [{ node: refusal2?.node ?? "", reason }];
+  return new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts }, { cause });
 }
-function oldestAsks(asks, floor) {
-  return asks[0]?.nonce === floor + 1n ? asks.filter((ask, k) => ask.nonce <= floor + BigInt(k) + gain) : [];
-}
-async function pendingWith(q, from, signer, nonce) {
-  const listed = await q.nodes.ask({ path: `/api/wallets/${from}?limit=1`, signal: q.signal }, (a) => a.texts("pending").map(parseIntentId));
-  const ids = new Set(listed.length < maxPendingShown ? listed : listed.slice(0, 1));
-  for (const id of ids) {
-    const status = await q.status(id).catch(keepUnreadable);
-    if (isUnreadable(status)) {
-      continue;
+var foreignDetail = "a node says that another process with this key has signed the same intent, which can settle; pay in addition only if you have made an equal payment elsewhere, and give each process a session key of its own";
+function outcomeOf(report, record, word) {
+  const refusal2 = refusalIn(word);
+  const node = word instanceof Error ? refusal2?.node : word.node;
+  switch (report) {
+    case "report_foreign":
+      return refusedError(record.id, "equivocation", foreignDetail, node);
+    case "report_pending":
+      return word instanceof Error ? word : { ...word, state: "pending" };
+    case "report_uncertain":
+      return refusal2 !== void 0 || isSilence(word) ? uncertainError(record, word) : word;
+    case "report_unpaid": {
+      const advice2 = record.named ? "call again with renew: 'unpaid'" : "call again";
+      const detail = `is that of another intent, so this one is not paid; to sign it anew, ${advice2}`;
+      const isDropped = !(word instanceof Error) && word.state === "dropped";
+      return isDropped ? word : refusedError(record.id, refusal2?.code ?? "nonce_used", detail, node, "nonce");
     }
-    if (status.intent?.from === from && signingKey(status.intent) === signer && status.intent.nonce === nonce) {
-      return status;
-    }
-    if (status.state === "pending" && status.why?.blockedBy !== void 0 && ids.size < maxPendingShown) {
-      ids.add(status.why.blockedBy);
-    }
+    default:
+      return word;
   }
-  return void 0;
 }
 
 // packages/client/dist/committees.js
@@ -6893,18 +7359,35 @@ var Committees = class {
   }
 };
 
+// packages/client/dist/recent.js
+var capacity = 4096;
+var Recent = class extends Map {
+  set(key, value) {
+    super.set(key, value);
+    if (this.size > capacity) {
+      this.delete(this.keys().next().value);
+    }
+    return this;
+  }
+};
+
 // packages/client/dist/nodes.js
 var longestAnswer = 16 << 20;
 var restAfterFailure = 5e3;
 var longestRest = 6e4;
 var surveyEvery = 6e4;
 var surveyWait = 3e3;
+var opinionWait = 3e3;
+var quietPolls = 4;
 var Nodes = class {
   settings;
   nodes;
   known;
+  preference;
   /** The seconds that `correctClock` adds to this machine's clock. */
   clockOffset = 0;
+  /** The intents that a node has taken from this client. One with `since` is unproven, and was sent or last checked then. */
+  given = new Recent();
   constructor(settings) {
     this.settings = settings;
     this.nodes = settings.nodes.map((address2) => ({ address: address2, banned: void 0, restsUntil: 0, checked: void 0 }));
@@ -6948,37 +7431,76 @@ var Nodes = class {
   order() {
     return this.usable().map((n) => n.address);
   }
+  /** Takes the transport's order for the first wallet that signs, so that all devices of a wallet meet at one node. */
+  turnTo(wallet2) {
+    const order2 = this.preference ?? this.settings.nodesFor?.(wallet2);
+    this.preference = this.nodes.every((n) => order2?.includes(n.address)) ? order2 : [];
+  }
+  /** Reports whether an intent of this client has gone unproven for so long that all nodes should be asked. */
+  isOverdue(id) {
+    const { clock, pollInterval } = this.settings;
+    return clock.now() >= (this.given.get(id)?.since ?? Infinity) + quietPolls * pollInterval;
+  }
   usable() {
     const now = this.settings.clock.now();
     const rests2 = (n) => n.restsUntil > now ? 1 : 0;
-    return this.nodes.filter((n) => n.banned === void 0).sort((a, b) => rests2(a) - rests2(b));
+    const place = (n) => this.preference?.indexOf(n.address) ?? 0;
+    return this.nodes.filter((n) => n.banned === void 0).sort((a, b) => rests2(a) - rests2(b) || place(a) - place(b));
   }
   /**
    * Asks node after node until one gives an answer that `read` takes. What `read` throws is the node's fault, a lie included: the
-   * next node is asked. An error that says nothing against the node (a refusal, a 404) is thrown at once.
+   * next node is asked. A status such as 404 says nothing against the node, and is thrown if no other node knows better.
    */
   async ask(question, read) {
     const later = (n) => n.address === question.first ? 0 : 1;
     return this.withinLimits(this.usable().sort((a, b) => later(a) - later(b)), question, async (nodes, failed) => {
+      let denial;
       for (const node of nodes) {
         question.signal?.throwIfAborted();
         try {
           return { value: await this.askNode(node, question, read) };
         } catch (error) {
           question.signal?.throwIfAborted();
-          if (!this.blame(node, error)) {
+          if (this.blame(node, error)) {
+            failed.set(node, error);
+          } else if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && !question.deniable) {
+            failed.set(node, error);
+            denial ??= error;
+          } else {
             throw error;
           }
-          failed.set(node, error);
         }
+      }
+      if (denial !== void 0 && ![...failed.values()].some((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__REFUSED))) {
+        throw denial;
       }
       return void 0;
     });
   }
-  /** Asks all usable nodes at once and gives what each answered. */
-  async askAll(question, read) {
+  /** Returns the answer of a node other than the one that `ask` tries first, if one answers soon. */
+  async secondOpinion(question, read) {
+    const now = this.settings.clock.now();
+    const first = question.first ?? this.order()[0];
+    for (const node of this.usable().filter((n) => n.address !== first && Math.max(n.restsUntil, n.slowUntil ?? 0) <= now)) {
+      const late = AbortSignal.timeout(opinionWait);
+      try {
+        return await abortable(this.askNode(node, question, read), late);
+      } catch {
+        question.signal?.throwIfAborted();
+        node.slowUntil = now + (late.aborted ? longestRest : restAfterFailure);
+      }
+    }
+    return void 0;
+  }
+  /** Gives an intent to some nodes, whatever they answer. */
+  async share(signed, addresses, signal) {
+    const question = { path: "/api/intents", body: encodeIntentList([signed]), signal };
+    await Promise.allSettled(this.usable().filter((n) => addresses.includes(n.address)).map((n) => this.askNode(n, question, () => void 0)));
+  }
+  /** Asks all usable nodes at once and gives what each answered. An answer for which `suffices` holds is given alone, at once. */
+  async askAll(question, read, suffices = () => false) {
     return this.withinLimits(this.usable(), question, async (nodes, failed) => {
-      const answers = await Promise.all(nodes.map(async (node) => {
+      const asked = nodes.map(async (node) => {
         try {
           return [{ node: node.address, answer: await this.askNode(node, question, read) }];
         } catch (error) {
@@ -6987,8 +7509,10 @@ var Nodes = class {
           failed.set(node, error);
           return [];
         }
-      }));
-      return answers.some((a) => a.length > 0) ? { value: answers.flat() } : void 0;
+      });
+      const all = Promise.all(asked).then((answers) => answers.flat());
+      const value = await Promise.race([all, ...asked.map(async (one) => (await one).some((a) => suffices(a.answer)) ? one : all)]);
+      return value.length > 0 ? { value } : void 0;
     });
   }
   /** Runs a round of requests. While it brings no value, it waits for the nodes that sent Retry-After and asks those again. */
@@ -7225,11 +7749,20 @@ var Sender = class {
       void this.runLane();
     }
     try {
-      return { id, ...await abortable(taken, signal) };
+      const answer = await abortable(taken, signal);
+      this.noteGiven({ id, signed });
+      if (answer.foreign || answer.state === "accepted" || answer.state === "settled") {
+        const others = this.nodes.order().filter((node) => node !== answer.node);
+        await this.nodes.share(signed, others.slice(0, 1), signal);
+      }
+      return { id, ...answer };
     } catch (error) {
       signal?.throwIfAborted();
       throw sendingError(error, id, reference);
     }
+  }
+  noteGiven({ id, signed }) {
+    this.nodes.given.set(id, { signed, since: this.settings.clock.now() });
   }
   /** Sends intents as full lists. A refused one keeps no other back. */
   async sendAll(list2, signal) {
@@ -7246,6 +7779,7 @@ var Sender = class {
     for (let k = 0; k < all.length; k += maxListLength) {
       out.push(...await this.post(all.slice(k, k + maxListLength), readListed2, signal));
     }
+    all.filter((_, n) => out[n].state !== void 0).forEach((taken) => this.noteGiven(taken));
     return out;
   }
   async runLane() {
@@ -7267,16 +7801,25 @@ var Sender = class {
     const leave = () => void (group.every((w) => w.signal?.aborted) && stop.abort());
     group.forEach((w) => w.signal?.addEventListener("abort", leave));
     try {
-      const read = (a, id) => a.has("state") ? readOne(a, id) : void 0;
+      const read = (a, id) => a.has("state") && a.raw("state") !== "dropped" ? readOne(a, id) : void 0;
       const taken = await this.post(group, read, stop.signal);
       group.forEach((w, n) => w.resolve(taken[n] ?? this.sendAlone(w)));
     } finally {
       group.forEach((w) => w.signal?.removeEventListener("abort", leave));
     }
   }
-  /** Asks the other nodes about a refusal too: a node that is behind does not know a deposit or a session yet. */
+  /** Asks the other nodes about a refusal or a drop too: a node that is behind does not know a deposit or a session yet. */
   async sendAlone(w) {
-    return (await this.post([w], readOne, w.signal))[0];
+    let dropped;
+    const read = (a, id) => {
+      const taken = readOne(a, id);
+      if (taken.state !== "dropped") {
+        return taken;
+      }
+      dropped ??= taken;
+      throw refusedError(id, "undone", "it is dropped", a.node);
+    };
+    return this.post([w], read, w.signal).then(([taken]) => taken, (error) => dropped ?? Promise.reject(error));
   }
   post(list2, read, signal) {
     const body = encodeIntentList(list2.map((o) => o.signed));
@@ -7354,7 +7897,8 @@ function sendingError(error, id, reference) {
   if (doubts.length > 0) {
     return new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts: doubts }, { cause: error });
   }
-  const [refusal2] = refusals;
+  const support = (code) => refusals.filter((e) => e.context.code === code).length;
+  const [refusal2] = [...refusals].sort((a, b) => support(b.context.code) - support(a.context.code));
   if (refusal2 !== void 0) {
     const unanimous = all.every((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__REFUSED));
     return new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...refusal2.context, unanimous }, { cause: error });
@@ -7519,12 +8063,13 @@ var Keeper = class {
   }
   /** Returns the state of each submitted intent, or the code of its refusal. */
   async send(attempts) {
-    const results = await this.wishes.sender.sendAll(attempts.map((a) => this.wishes.signedOf(a)), this.inquiry.signal);
+    const results = await this.wishes.sender.sendAll(attempts.map((a) => signedOf(this.inquiry.settings.network, a)), this.inquiry.signal);
     return results.map((result) => result.state ?? result.refused.code);
   }
   /** Waits for the end of an offer's cancel, given the node's answer to it, and concludes the offer. */
   async finish(reference, old, cancel, answer) {
-    const id = intentId(this.inquiry.settings.network, old);
+    const { network } = this.inquiry.settings;
+    const id = intentId(network, old);
     const isKnown = states.includes(answer);
     if (answer === "pruned") {
       this.report({ id, intent: old, reason: "the node cannot prove that the cancel has settled" });
@@ -7533,7 +8078,7 @@ var Keeper = class {
       await this.settles(id);
     } else if (isKnown && await this.settles(cancel.id)) {
       try {
-        this.report({ id, intent: old, ...await this.offerAgain(reference, old, this.wishes.signedOf(cancel).created) });
+        this.report({ id, intent: old, ...await this.offerAgain(reference, old, signedOf(network, cancel).created) });
       } catch (cause) {
         return this.notePostponed(cause);
       }
@@ -7572,7 +8117,7 @@ var Keeper = class {
     if (ended !== void 0 || move?.successor === void 0) {
       return { reason: ended ?? "another client with this store has concluded it" };
     }
-    await this.offers.remember(this.wishes.signedOf(move.successor));
+    await this.offers.remember(signedOf(this.inquiry.settings.network, move.successor));
     const [answer = ""] = await this.send([move.successor]);
     return states.includes(answer) ? { successor: move.successor.id } : { reason: `the node refuses it as ${answer}` };
   }
@@ -7634,6 +8179,7 @@ var Keeper = class {
 // packages/client/dist/intents.js
 var optional = { pay: ["from", "memo"], ask: ["to", "memo", "quantity"], buy: ["from"], cancel: [], issue: ["to"], session: [], revoke: [] };
 var maxAskDelay = 30n;
+var soldError = (id) => refusedError(id, "ask_taken", "it was sold", "", "ask");
 function describe(kind, from, signer, nonce, rest) {
   const members = Object.entries({ ...rest, from, signer, nonce }).filter(([, v]) => v !== void 0).sort(([a], [b]) => a < b ? -1 : 1);
   return `${kind} ${JSON.stringify(members, (_, v) => typeof v === "bigint" ? { bigint: `${v}` } : v)}`;
@@ -7704,6 +8250,7 @@ var Intents = class {
     const old = await this.own("intent", intent, w.signer, options);
     const cancel = ({ from, nonce }) => this.submit("cancel", createCancelIntent, { ...w, from, nonce }, options);
     if (old.from !== w.signer?.address) {
+      await this.spareOthers(old, options);
       return cancel(old);
     }
     const kept = w.reference ? await this.settings.store.get(w.reference) : void 0;
@@ -7712,6 +8259,7 @@ var Intents = class {
       return cancel({ ...old, nonce: earlier.nonce });
     }
     const { latest, movable } = await this.findLatest(old, options);
+    await this.spareOthers(latest, options);
     return cancel(latest).catch(async (error) => {
       if (!movable || !isTooLate(error)) {
         throw error;
@@ -7727,12 +8275,30 @@ var Intents = class {
       return cancel(next);
     });
   };
+  /** Throws if an intent has left its nonce to another wish. A cancel has only the nonce, so it would end that one. */
+  async spareOthers(named, options) {
+    const { network, store } = this.settings;
+    const inquiry = this.inquiry(options);
+    if (!("kind" in named)) {
+      return;
+    }
+    const id = intentId(network, named);
+    const state = await inquiry.status(id).then((s) => s.state, () => void 0);
+    const mayHaveEnded = state === void 0 ? named.expires <= await inquiry.now() : state === "dropped" || state === "unknown";
+    const nonces = mayHaveEnded ? await askNonces(this.nodes, named.from, signingKey(named), inquiry.signal) : void 0;
+    if (nonces === void 0 || named.nonce <= nonces.floor || isFree(nonces, named.nonce)) {
+      return;
+    }
+    const { holder, sure } = await inquiry.holder(named);
+    const ofWish = (await store.list()).map((r) => attemptsOf(r).map((a) => a.id)).find((ids) => ids.includes(id)) ?? [id];
+    if (holder === void 0 ? !sure : holder.kind !== "cancel" && !ofWish.includes(intentId(network, holder))) {
+      throw refusedError(id, "equivocation", "now belongs to another intent, which the cancel would end", "", "nonce");
+    }
+  }
   /** Keeps this client from moving an offer, and returns its latest ask. Any other intent stands for itself. */
   async findLatest(old, options) {
-    const { network } = this.settings;
-    const own = await this.offers.end(old.from, old.nonce);
-    const isForeign = old.kind === "ask" && (own === void 0 || intentId(network, { ...own, nonce: old.nonce }) !== intentId(network, old));
-    return isForeign ? followMoves(this.inquiry(options), old) : { latest: own ?? old };
+    const own = await this.offers.end(old);
+    return old.kind === "ask" && own === void 0 ? followMoves(this.inquiry(options), old) : { latest: own ?? old };
   }
   /** Cancels the nonce that the key's next payment would get. */
   skipNonce = (signer, options) => this.submit("cancel", createCancelIntent, { signer }, options);
@@ -7755,10 +8321,27 @@ var Intents = class {
     if (cancel !== void 0) {
       await this.follower.waitFor(cancel.id, quantity === void 0 ? "confirmed" : "settled", options?.signal);
     } else if (await this.mayBeSold(old, owner, options)) {
-      throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: "", id, code: "ask_taken", field: "ask", detail: "it was sold", closing: false, unanimous: true });
+      throw soldError(id);
     }
-    return this.ask({ ...terms, signer: w.signer, reference: `new price of ${id}` }, options);
+    const reference = `new price of ${id}`;
+    if (quantity !== void 0 && cancel?.signed.nonce !== old.nonce && await this.settings.store.get(reference) === void 0) {
+      await this.proveUnsold(old, reference, options);
+    }
+    return this.ask({ ...terms, signer: w.signer, reference }, options);
   };
+  /** Throws unless another intent is proven to have the nonce of an offer's last ask. */
+  async proveUnsold(old, reference, options) {
+    const inquiry = this.inquiry(options);
+    const { latest, previous: ask = latest } = await this.findLatest(old, options);
+    const id = intentId(this.settings.network, ask);
+    const fate = { stage: "taken", named: true, renews: [] };
+    const found = await new Search(inquiry, [ask]).decisive(fate);
+    const { stage } = found?.proof === void 0 ? fate : decide(fate, found.proof);
+    const isSucceeded = found !== void 0 && found.intent.kind !== "cancel" && found.intent.created >= ask.expires;
+    if (stage !== "lost" && !isSucceeded) {
+      throw stage === "paid" ? soldError(id) : uncertainError({ id, reference }, new Error("no receipt shows that the ask has ended unsold"));
+    }
+  }
   /** Waits for the end of an offer that can no longer be cancelled. */
   async mayBeSold(old, owner, options) {
     const { latest } = await this.findLatest(old, options);
@@ -7809,6 +8392,7 @@ var Intents = class {
     const from = parseKey(wallet2 ?? signer.address);
     const { prepare, check } = steps;
     const send = () => this.wishes.submit({
+      kind,
       signer,
       from,
       renew,
@@ -8034,22 +8618,35 @@ async function charge(parts, wish, options) {
   const amount = parseAmount(wish.amount, mint);
   return parts.lock.run(reference, async () => {
     if (await store.get(reference) === void 0) {
-      const missing = amount + feeOf(network, amount) - fundsOf(await entryOf(parts.client, from, mint, options));
+      const missing = await shortfall(parts, from, mint, amount + feeOf(network, amount), options);
       if (missing > 0n) {
         return { reference, paid: false, why: { code: "uncovered", detail: `the balance lacks ${amountText(missing, mint)}` } };
       }
     }
-    return { reference, ...await conclude(parts, { ...wish, reference }, options) };
+    const outcome = await conclude(parts, { ...wish, reference }, options);
+    const record = outcome.paid ? void 0 : await store.get(reference);
+    const isFinal = record === void 0 || await parts.wishes.isVoid(record, options?.signal);
+    return { reference, ...outcome, ...!isFinal && { final: false } };
   });
 }
-async function conclude({ client, settings, time }, wish, options) {
+async function shortfall({ client, nodes }, wallet2, mint, cost, options) {
+  const missing = cost - fundsOf(await entryOf(client, wallet2, mint, options));
+  if (missing <= 0n || nodes.order().length < 2) {
+    return missing;
+  }
+  const told = await nodes.askAll({ path: `/api/wallets/${wallet2}?limit=1`, signal: options?.signal }, (a) => a.objects("entries").some((e) => e.key("mint") === mint.mint && e.amount(e.has("confirmed") ? "confirmed" : "spendable") >= cost));
+  return 2 * told.filter(({ answer }) => answer).length >= told.length ? 0n : missing;
+}
+var obstacleIn = (s) => s.state === "pending" && (isStalled(s) || s.why?.code === "uncovered" || s.why?.code === "no_entry") ? s.why : void 0;
+async function conclude({ client, settings, nodes, time }, wish, options) {
   const { store, clock, pollInterval } = settings;
   let obstacle;
-  for (; ; await clock.sleep(pollInterval, options?.signal)) {
+  for (let round = 0; ; round++, await clock.sleep(pollInterval, options?.signal)) {
+    const before = await store.get(wish.reference);
     const now = await time.now(options?.signal);
     let sent;
     try {
-      sent = await client.pay({ ...wish, renew: false }, options);
+      sent = await client.pay({ ...wish, renew: round === 0 && wish.renew === "unpaid" && wish.renew }, options);
     } catch (error) {
       if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED)) {
         if (now < error.context.expires + margin) {
@@ -8058,13 +8655,16 @@ async function conclude({ client, settings, time }, wish, options) {
         return { paid: false, why: obstacle ?? { code: "expired", detail: "no height took it in time" } };
       }
       const record = await store.get(wish.reference);
-      if (record === void 0 || !isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || !(error.context.unanimous || record.sessionOver)) {
+      const wasUnpaid = before?.refused === true && before.known && !before.stalled;
+      if (record === void 0 || !isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || !(error.context.unanimous || record.sessionOver || wasUnpaid)) {
         throw error;
       }
-      await store.set({ ...record, refused: true, known: true });
+      await store.set({ ...record, refused: true, stalled: false, known: true });
       return { paid: false, why: { code: error.context.code, detail: error.context.detail } };
     }
-    for await (const status of client.follow(sent, options)) {
+    for await (const seen of client.follow(sent, options)) {
+      const isDoubted = obstacle === void 0 && obstacleIn(seen) !== void 0;
+      const status = isDoubted ? await fetchStatus(settings, nodes, sent.id, options?.signal, { share: sent.signed }) : seen;
       const height = "accepted" in status ? status.accepted.height : status.confirmed?.height;
       if (height !== void 0) {
         return { paid: true, id: sent.id, height: Number(height) };
@@ -8075,9 +8675,9 @@ async function conclude({ client, settings, time }, wish, options) {
       if (status.state !== "pending") {
         break;
       }
-      if (obstacle === void 0 && (isStalled(status) || status.why?.code === "uncovered" || status.why?.code === "no_entry")) {
+      if (obstacle === void 0 && obstacleIn(status) !== void 0) {
         obstacle = status.why;
-        await client.cancel({ signer: wish.signer, intent: sent }, options).catch((error) => checkCancel(error, sent.id, status.why));
+        await client.cancel({ signer: wish.signer, intent: sent }, options).catch((error) => checkCancel(error, sent.id, obstacle));
       }
     }
   }
@@ -8212,6 +8812,21 @@ function readEvent(node, name, data) {
 var everyNode = 4;
 var patience = 20;
 var mostStreams = 1;
+function voids(status, earlier) {
+  if (earlier === void 0) {
+    return false;
+  }
+  if (status.confirmed !== void 0) {
+    return status.confirmed.digest !== earlier.digest;
+  }
+  if (status.void?.height === Number(earlier.height) && status.void.generation === earlier.generation) {
+    return true;
+  }
+  if ("accepted" in status) {
+    return status.accepted.header.height !== earlier.height;
+  }
+  return status.state === "dropped" || status.state === "pending" && status.why?.code === "undone";
+}
 function gist(status) {
   const { step, next, applied, members } = status.progress ?? {};
   const why = status.state === "pending" ? status.why?.code : void 0;
@@ -8220,14 +8835,12 @@ function gist(status) {
 var Follower = class {
   settings;
   nodes;
-  onEnd;
-  onWaited;
+  observe;
   streams = 0;
-  constructor(settings, nodes, onEnd, onWaited) {
+  constructor(settings, nodes, observe) {
     this.settings = settings;
     this.nodes = nodes;
-    this.onEnd = onEnd;
-    this.onWaited = onWaited;
+    this.observe = observe;
   }
   /** Yields what became of an intent whenever that or its progress changes, until it is settled or dropped or the signal ends it. */
   async *follow(id, { signal, members = false, wait = false }) {
@@ -8241,7 +8854,7 @@ var Follower = class {
       confirmed = status.confirmed ?? (voided ? void 0 : confirmed);
       const ended = status.state === "settled" || status.state === "dropped";
       if (ended) {
-        await this.onEnd(status);
+        await this.observe(status, false);
       }
       if (now !== last) {
         last = now;
@@ -8259,7 +8872,7 @@ var Follower = class {
     for await (const status of this.follow(id, { signal, wait: confirms && this.settings.file.params.slice_ms !== void 0 })) {
       voided ||= status.voided === true;
       if (status.state === "dropped" || isStalled(status)) {
-        await this.onWaited(status, true);
+        await this.observe(status, true);
       }
       if (status.state === "dropped") {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__DROPPED, { id, ...status.why });
@@ -8269,7 +8882,7 @@ var Follower = class {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: status.node, id, code: status.why.code, field: "", detail, closing: false, unanimous: false });
       }
       if (status.state === "settled" || status.state === state || confirms && (status.confirmed !== void 0 || status.state === "accepted")) {
-        await this.onWaited(status, false);
+        await this.observe(status, true);
         return voided ? { ...status, voided } : status;
       }
     }
@@ -8279,10 +8892,12 @@ var Follower = class {
   /** Yields each look at an intent. A signal ends it; that is no failure. */
   async *looks(id, members, wait, signal) {
     let streamFrom = 1;
+    let share;
     for (let polls = 1; !signal?.aborted; polls++) {
       let status;
       try {
-        status = await fetchStatus(this.settings, this.nodes, id, signal, { all: polls % everyNode === 0, members, wait });
+        status = await fetchStatus(this.settings, this.nodes, id, signal, { ...polls % everyNode === 0 && { final: true, share }, members, wait });
+        share = status.state === "pending" ? status.intent : void 0;
       } catch (error) {
         if (signal?.aborted) {
           return;
@@ -8300,7 +8915,7 @@ var Follower = class {
         yield status;
       }
       if (!wait && polls >= streamFrom && (status?.state === "pending" || status?.state === "accepted") && this.streams < mostStreams) {
-        yield* this.listen(id, members, signal);
+        yield* this.listen(id, members, share, signal);
         streamFrom = polls + patience;
       }
       try {
@@ -8311,7 +8926,7 @@ var Follower = class {
     }
   }
   /** Yields what a node tells of an intent over its event stream, until that ends or breaks, or another node knows more. Then the nodes are asked again. */
-  async *listen(id, members, signal) {
+  async *listen(id, members, share, signal) {
     const path2 = `/api/intents/${id}/events`;
     const left = new AbortController();
     const ends = signal === void 0 ? left.signal : AbortSignal.any([signal, left.signal]);
@@ -8326,12 +8941,15 @@ var Follower = class {
         next.catch(() => void 0);
         return next;
       };
+      const { clock, pollInterval } = this.settings;
       let told = "";
+      let checked2 = clock.now();
       for (let next = read(); ; ) {
-        const news = await this.orPause(next, ends);
+        const news = clock.now() < checked2 + patience * pollInterval ? await this.orPause(next, ends) : void 0;
         if (news === void 0) {
-          const status2 = await fetchStatus(this.settings, this.nodes, id, signal, { all: true, members });
-          if (status2.state !== told || isStalled(status2)) {
+          const status2 = await fetchStatus(this.settings, this.nodes, id, signal, { final: true, share, members });
+          checked2 = clock.now();
+          if (status2.state !== told || status2.node !== node || isStalled(status2)) {
             yield status2;
             return;
           }
@@ -8414,7 +9032,7 @@ async function* searchHistory(settings, nodes, search, signal) {
   const cursors = /* @__PURE__ */ new Set();
   let incomplete;
   let unreadable3;
-  for await (const page of pages(nodes, `/api/wallets/${search.wallet}/history`, search.query, signal, Infinity)) {
+  for await (const page of pages(nodes, `/api/wallets/${search.wallet}/history`, search.query, signal, { most: Infinity, first: search.node ?? "" })) {
     const next = page.textOr("next", "");
     if (cursors.has(next) || cursors.size === mostHistoryPages) {
       throw page.wrong("the pages of the history do not end");
@@ -8444,7 +9062,7 @@ async function* searchHistory(settings, nodes, search, signal) {
 // packages/client/dist/conflict.js
 var advice = "another reference would pay in addition to it, so pay only what is still owed";
 function conflictError(network, reference, id, earlier, state) {
-  const end = state === "dropped" ? "was dropped and paid nothing; use another reference" : `${state === "unknown" ? "may be settled" : `is ${state}`}; ${advice}`;
+  const end = state === "dropped" ? "a node reports as dropped; pay in addition only if you have cancelled it, and the cancel has settled" : `${state === "unknown" ? "may be settled" : `is ${state}`}; ${advice}`;
   const context = { reference, id, state, detail: `of the kind ${earlier.kind}, which ${end}` };
   if (earlier.kind !== "pay") {
     return new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, context);
@@ -8468,13 +9086,13 @@ function money({ network }, { intent }, base) {
   const { decimals, symbol } = mintOf(network, intent.mint);
   return `${formatDecimal(base, decimals)} ${symbol}`;
 }
-async function* findRefunds(settings, nodes, payment, signal) {
+async function* findRefunds(settings, nodes, payment, signal, first) {
   const [wallet2, stem, seen] = [payment.intent.to, stemOf(payment.id), /* @__PURE__ */ new Set()];
   const window = Math.ceil(Number(settings.file.params.max_wait_ms) / 1e3);
   const since = `${Math.max(1, Number(payment.accepted.header.time) - window - clockMargin)}`;
   const query = new URLSearchParams({ kind: "pay", direction: "out", with: payment.from, since });
   const doubt = `they may have a refund of ${payment.id}: ask an archive.`;
-  const search = { wallet: wallet2, query, unsettled: true, wanted: (h) => h.textOr("memo", "").startsWith(stem), doubt };
+  const search = { wallet: wallet2, query, unsettled: true, wanted: (h) => h.textOr("memo", "").startsWith(stem), doubt, node: first };
   for await (const { id, node, state, intent } of searchHistory(settings, nodes, search, signal)) {
     const alive = state !== "dropped" && state !== "unknown" && !seen.has(id);
     if (alive && intent?.kind === "pay" && intent.from === wallet2 && intent.to === payment.from && intent.memo?.startsWith(stem)) {
@@ -8491,50 +9109,73 @@ async function findRefund(settings, nodes, payment, signal) {
   }
   return void 0;
 }
-async function underWay({ settings, nodes, time }, id, memo, signal) {
-  for (const { reference, text: text3 } of await settings.store.list()) {
-    const other = reference !== memo && reference.startsWith(stemOf(id)) ? parseIntentText(settings.network, text3) : void 0;
-    if (other?.kind === "pay" && other.expires + margin >= await time.now(signal)) {
-      const { next, taken } = await askNonces(nodes, other.from, signingKey(other), signal);
-      if (next !== 0n && other.nonce >= next && !taken.has(other.nonce)) {
-        return other.amount;
+async function listedRefunds({ settings, nodes }, paid, memo, signal) {
+  const listed = /* @__PURE__ */ new Map();
+  const doubts = [];
+  let complete = 0;
+  for (const [k, node] of nodes.order().entries()) {
+    try {
+      for await (const found of findRefunds(settings, nodes, paid, signal, node)) {
+        if (found.reference === memo) {
+          return [found];
+        }
+        listed.set(found.id, found);
       }
+      if (++complete === 2) {
+        return [...listed.values()];
+      }
+    } catch (error) {
+      doubts[k] = error;
     }
   }
-  return void 0;
+  if (complete === 0 || doubts[0] !== void 0) {
+    throw doubts[0] ?? refusal(paid.id, "no node is left to show its other refunds");
+  }
+  return [...listed.values()];
 }
-async function earlierRefund(r, paid, memo, amount, signal) {
-  const { settings, nodes } = r;
-  const unseen2 = await underWay(r, paid.id, memo, signal);
-  let left = paid.intent.amount;
-  for await (const earlier of findRefunds(settings, nodes, paid, signal)) {
-    if (earlier.reference !== memo) {
-      left -= earlier.signed.amount < left ? earlier.signed.amount : left;
-    } else if (earlier.signed.amount !== amount) {
-      throw conflictError(settings.network, memo, earlier.id, earlier.signed, earlier.state);
-    } else {
-      return earlier;
-    }
+async function isUnderWay({ nodes, time }, other, signal) {
+  return other.expires + margin >= await time.now(signal) && isFree(await askNonces(nodes, other.from, signingKey(other), signal), other.nonce);
+}
+async function earlierRefund(r, paid, memo, amount, signal, draft) {
+  const { settings } = r;
+  const listed = await listedRefunds(r, paid, memo, signal);
+  const same = listed.find((earlier) => earlier.reference === memo);
+  if (same !== void 0 && same.signed.amount !== amount) {
+    throw conflictError(settings.network, memo, same.id, same.signed, same.state);
   }
+  if (same !== void 0) {
+    return same;
+  }
+  let left = listed.reduce((rest, earlier) => rest - earlier.signed.amount, paid.intent.amount);
   if (amount > left) {
-    throw refusal(paid.id, `${money(settings, paid, amount)} is more than the ${money(settings, paid, left)} that its other refunds leave`);
+    throw refusal(paid.id, `${money(settings, paid, amount)} is more than the ${money(settings, paid, left > 0n ? left : 0n)} that its other refunds leave`);
   }
-  if (unseen2 !== void 0) {
-    throw refusal(paid.id, `its refund of ${money(settings, paid, unseen2)} may still arrive; repeat that call first, or let it expire`);
+  const counted = [memo, ...listed.map((earlier) => earlier.reference)];
+  const stored = (await settings.store.list()).filter(({ reference }) => reference.startsWith(stemOf(paid.id)) && !counted.includes(reference));
+  for (const record of stored) {
+    const other = parseIntentText(settings.network, record.text);
+    const its = `its refund of ${money(settings, paid, other.amount)}`;
+    if (await isUnderWay(r, other, signal)) {
+      throw refusal(paid.id, `${its} may still arrive; repeat that call first, or let it expire`);
+    }
+    left -= draft === void 0 || await r.wishes.isVoid(record, signal, draft) ? 0n : other.amount;
+    if (amount > left) {
+      throw refusal(paid.id, `${its} may have settled; repeat that call first`);
+    }
   }
   return void 0;
 }
 async function submit(r, paid, memo, amount, { signer, signal }) {
   const found = new Error("the payment has this refund");
   let earlier;
-  const check = async () => {
-    earlier = await earlierRefund(r, paid, memo, amount, signal);
+  const check = async (draft) => {
+    earlier = await earlierRefund(r, paid, memo, amount, signal, draft);
     if (earlier !== void 0) {
       throw found;
     }
   };
   const { intent } = paid;
-  const wish = { signer, from: intent.to, to: intent.from, mint: intent.mint, amount, memo, reference: memo, renew: true };
+  const wish = { signer, from: intent.to, to: intent.from, mint: intent.mint, amount, memo, reference: memo, renew: "unpaid" };
   try {
     await check();
     return await r.payAfter(check)(wish, { signal });
@@ -8542,19 +9183,18 @@ async function submit(r, paid, memo, amount, { signer, signal }) {
     if (error === found) {
       return earlier;
     }
-    const { sig, earlier: attempts } = await r.settings.store.get(memo) ?? {};
-    if (hasLostNonce(error) || sig === void 0 && attempts === void 0) {
+    const record = await r.settings.store.get(memo);
+    if (record !== void 0 && !isSigned(record)) {
       await r.settings.store.delete(memo);
     }
     throw error;
   }
 }
-var hasLostNonce = (error) => isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && error.context.code === "nonce_used" && error.context.unanimous;
 async function refund(r, payment, options) {
   const { settings, nodes } = r;
   checkWish(settings, options, ["amount", "reference"]);
   const id = idOf(settings.network, payment);
-  const status = await fetchStatus(settings, nodes, id, options.signal, { all: true });
+  const status = await fetchStatus(settings, nodes, id, options.signal, { final: true });
   const { intent } = status;
   if (status.state !== "settled" || intent?.kind !== "pay") {
     throw refusal(id, status.state === "settled" ? "it is not a payment" : `it is ${status.state}, not settled`);
@@ -8564,8 +9204,7 @@ async function refund(r, payment, options) {
   if (amount > intent.amount) {
     throw refusal(id, `${money(settings, paid, amount)} is more than the ${money(settings, paid, intent.amount)} that it paid`);
   }
-  const attempt = () => submit(r, paid, refundMemo(id, `${options.reference ?? ""}`), amount, options);
-  return r.lock.run(id, () => attempt().catch((error) => hasLostNonce(error) ? attempt() : Promise.reject(error)));
+  return r.lock.run(id, () => submit(r, paid, refundMemo(id, `${options.reference ?? ""}`), amount, options));
 }
 
 // packages/client/dist/request.js
@@ -8746,6 +9385,7 @@ var resendEvery = 2e3;
 var witnesses = 2;
 var unseen = { state: "unseen", detail: "", expired: false };
 var readProgress2 = (a) => ({ state: a.text("state"), detail: a.textOr("detail", ""), expired: a.raw("expired") === true });
+var hasLanded = ({ state }) => state === "confirmed" || state === "finalized";
 var readSignature = (a) => a.text("signature");
 function causesOf(error) {
   const cause = error instanceof Error ? error.cause : void 0;
@@ -8815,7 +9455,7 @@ var Relay = class {
   /** Sends the transaction, and reports whether it was refused for good. */
   async send(transaction) {
     const body = new TextEncoder().encode(JSON.stringify({ transaction: btoa(String.fromCharCode(...transaction)) }));
-    const question = { path: "/api/vault/transactions", body, contentType: "application/json", first: this.builder, signal: this.signal };
+    const question = { path: "/api/vault/transactions", body, contentType: "application/json", first: this.builder, deniable: true, signal: this.signal };
     try {
       await (this.out ? this.nodes.askAll(question, readSignature) : this.nodes.ask(question, readSignature));
       this.out = true;
@@ -8847,19 +9487,26 @@ var Relay = class {
   }
   /**
    * Asks how far the transaction has come. People sign again after a failure, so of several nodes two must report it,
-   * and none may show the transaction succeeding.
+   * and none may show the transaction succeeding. A success needs a second node too, if one answers besides a builder that denies it.
    */
   async progress() {
     const question = { path: `/api/vault/transactions/${this.signature}`, first: this.builder, signal: this.signal };
     try {
-      const told = await this.nodes.ask(question, readProgress2);
+      const [told, second = told] = await Promise.all([this.nodes.ask(question, readProgress2), this.nodes.secondOpinion(question, readProgress2)]);
       this.overdue = told.expired;
-      if (told.state !== "failed" || this.settings.nodes.length < witnesses) {
+      if (told.state !== "failed" && hasLanded(told) === hasLanded(second) || this.settings.nodes.length < witnesses) {
         return told;
       }
       const all = (await this.nodes.askAll(question, readProgress2)).map(({ answer }) => answer);
-      const agreed2 = all.filter(({ state, expired }) => state === "failed" && expired === told.expired).length >= witnesses;
-      return all.find(({ state }) => state !== "failed" && state !== "unseen") ?? (agreed2 ? told : unseen);
+      const landed = all.filter(hasLanded);
+      const failed = all.filter(({ state, expired }) => state === "failed" && expired === told.expired);
+      const onlyBuilderDenies = told.state === "failed" && all.length <= witnesses;
+      if (landed.length >= (onlyBuilderDenies ? 1 : witnesses)) {
+        return landed[0];
+      }
+      const isShown = all.some(({ state }) => state !== "failed" && state !== "unseen");
+      this.out ||= isShown;
+      return !isShown && failed.length >= witnesses ? failed[0] : unseen;
     } catch {
       this.signal?.throwIfAborted();
       return unseen;
@@ -9324,10 +9971,357 @@ async function readWebhook(network, call, now) {
   }
 }
 
+// packages/client/dist/survey.js
+function statusesOf({ settings, nodes, signal }, record, share = false) {
+  return Promise.all(attemptsOf(record).map((attempt) => {
+    const options = share && attempt.id === record.id ? { share: signedOf(settings.network, attempt) } : {};
+    return fetchStatus(settings, nodes, attempt.id, signal, options);
+  }));
+}
+function otherKeyEvent(statuses) {
+  const open = statuses.filter((s) => s.state !== "dropped");
+  const unended = open.every((s) => s.state === "unknown") ? "unknown" : "live";
+  return { call: "other_key", told: open.length === 0 ? "dropped" : unended };
+}
+async function conflictWith(inquiry, record) {
+  const { network } = inquiry.settings;
+  const statuses = await statusesOf(inquiry, record).catch(() => []);
+  const [status] = ["settled", "accepted", "pending", "unknown", "dropped"].flatMap((state) => statuses.filter((s) => s.state === state));
+  const intent = status?.intent ?? parseIntentText(network, record.text);
+  return conflictError(network, record.reference, intentId(network, intent), intent, status?.state ?? "unknown");
+}
+function doubtIn(statuses, { reference }) {
+  for (const status of statuses) {
+    if (status.state === "unknown" && status.first !== void 0) {
+      const doubt = `they may have settled ${status.id}: ask an archive, and forget the reference "${reference}" only if they have not.`;
+      return incompleteError(status.node, status, doubt);
+    }
+  }
+  return void 0;
+}
+var Survey = class _Survey {
+  inquiry;
+  record;
+  intent;
+  now;
+  statuses;
+  constructor(inquiry, record, intent, now, statuses) {
+    this.inquiry = inquiry;
+    this.record = record;
+    this.intent = intent;
+    this.now = now;
+    this.statuses = statuses;
+  }
+  /** Asks for the statuses, unless the answer to sending the only signature again says as much. */
+  static async of(inquiry, record) {
+    const intent = parseIntentText(inquiry.settings.network, record.text);
+    const now = await inquiry.now();
+    const isLive = intent.expires > now;
+    const hasPast = record.known || record.stalled || record.earlier !== void 0 || !isLive;
+    const asks = hasPast || intent.kind === "revoke" || intent.kind === "session";
+    return new _Survey(inquiry, record, intent, now, asks ? await statusesOf(inquiry, record, isLive) : []);
+  }
+  get hasExpired() {
+    return this.intent.expires <= this.now;
+  }
+  /** The status that has come furthest. No clock ends a pending intent, because a height under way may hold it. */
+  get known() {
+    const known = this.statuses.filter((s) => s.state !== "unknown").reverse();
+    return known.find(isTaken) ?? known.find((s) => s.state === "pending" || s.id === this.record.id && !this.hasExpired);
+  }
+  /** Whether leaders leave the wish out because an earlier session of its key had no room for it. */
+  get isLeftOver() {
+    const { known, intent } = this;
+    const why = known?.state === "pending" ? known.why : void 0;
+    return why?.stalled === true && why.code === "session_expired" && signingKey(intent) !== intent.from;
+  }
+  /** Returns the event of the repeated call. */
+  repeat(stage, plan) {
+    return { call: "repeat", late: this.isLate(stage), stale: this.now > this.intent.created, renews: this.renews(plan) };
+  }
+  /** Returns the error of an expired wish. It throws if a deleted height may have settled it. */
+  async expiry() {
+    const { record, intent, inquiry } = this;
+    const doubt = doubtIn(this.statuses, record);
+    const isUnspent = async () => signingKey(intent) === intent.from && (await askNonces(inquiry.nodes, intent.from, intent.from, inquiry.signal)).next === intent.nonce;
+    if (doubt !== void 0 && !await isUnspent()) {
+      throw doubt;
+    }
+    return new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED, { reference: record.reference, id: record.id, expires: intent.expires });
+  }
+  isLate(stage) {
+    const { record, intent, now, statuses } = this;
+    if (stage === "refused") {
+      return intent.kind === "revoke" || intent.kind === "cancel" || hasLapsed(record, intent, now - margin);
+    }
+    const isOutdated = intent.kind === "revoke" && statuses.every((s) => s.state === "unknown");
+    return isOutdated || hasLapsed(record, intent, now) && statuses.some((s) => "accepted" in s);
+  }
+  renews({ renew }) {
+    const isOver = this.intent.expires + margin <= this.now;
+    if (renew === "unpaid" || isOver && (renew || !this.record.named)) {
+      return allEnds;
+    }
+    if (this.record.yielded) {
+      return ["lost"];
+    }
+    return this.isLeftOver ? ["expired"] : [];
+  }
+};
+
+// packages/client/dist/course.js
+var newReference = () => encodeHex(crypto.getRandomValues(new Uint8Array(16)));
+var Course = class {
+  parts;
+  inquiry;
+  reference;
+  plan;
+  network;
+  store;
+  // Each public method sets the record and the fate before the first event.
+  record;
+  fate;
+  word = new Error("no node was asked");
+  survey;
+  prepared;
+  hasWaited = false;
+  /** A restart has no plan, and the rule lets it sign nothing. */
+  constructor(parts, inquiry, reference, plan) {
+    this.parts = parts;
+    this.inquiry = inquiry;
+    this.reference = reference;
+    this.plan = plan;
+    this.network = inquiry.settings.network;
+    this.store = inquiry.settings.store;
+  }
+  /** Makes the first call of a wish. */
+  begin() {
+    const { reference, renew } = this.plan;
+    this.fate = { stage: "new", named: reference !== void 0, renews: renew === "unpaid" ? ["lost"] : [] };
+    return this.signNew();
+  }
+  /** Sends what an earlier run has left, if the rule wants that. */
+  restart(kept) {
+    this.load(kept);
+    return this.on({ call: "restart" });
+  }
+  /** Continues a stored wish. It returns nothing if the call is another payment, which needs a record of its own. */
+  async repeat(kept) {
+    const plan = this.plan;
+    this.load({ ...kept, named: kept.named || plan.reference !== void 0 });
+    if (!isOf(this.network, kept, plan)) {
+      return this.takeOver();
+    }
+    if (!isSigned(kept)) {
+      return !kept.yielded && this.intent.expires > await this.inquiry.now() ? this.send() : this.begin();
+    }
+    if (this.record.named !== kept.named) {
+      await this.store.set(this.record);
+    }
+    try {
+      this.survey = await Survey.of(this.inquiry, this.record);
+      const event = this.survey.repeat(this.fate.stage, plan);
+      if (decide(this.fate, event).stage === "new") {
+        await retire(this.store, kept);
+        return void 0;
+      }
+      const other = this.fate.stage === "refused" ? await this.prepare() : void 0;
+      return await (other === void 0 ? this.on(event) : this.adopt(other));
+    } catch (error) {
+      if (!isSilence(error) || this.fate.stage === "new") {
+        throw error;
+      }
+      return this.on({ hint: "unsent" }, error);
+    }
+  }
+  load(record) {
+    this.record = record;
+    this.fate = fateOf(this.network, record);
+  }
+  get intent() {
+    return parseIntentText(this.network, this.record.text);
+  }
+  /** Handles a reference whose record is not of the plan. At most its session key may differ. */
+  async takeOver() {
+    const { intent, record, inquiry } = this;
+    const key = signingKey(intent);
+    const isEqual = key !== intent.from && key !== this.plan.signer.address && intentId(this.network, this.plan.build(intent.nonce, intent.created, key)) === record.id;
+    const statuses = isEqual ? await statusesOf(inquiry, record, true).catch(() => void 0) : void 0;
+    return statuses === void 0 ? this.perform("report_conflict") : this.on(otherKeyEvent(statuses));
+  }
+  /** Gives an event to the rule, and performs its actions until one ends the call. */
+  async on(event, word = this.word) {
+    const { actions: actions2, ...fate } = decide(this.fate, event);
+    this.fate = fate;
+    this.word = word;
+    for (const action of actions2) {
+      const sent = await this.perform(action);
+      if (sent !== void 0) {
+        return sent;
+      }
+    }
+    return void 0;
+  }
+  async perform(action) {
+    switch (action) {
+      case "send":
+        return this.send();
+      case "seek":
+        return this.seek();
+      case "renew":
+        return this.renew();
+      case "sign_new":
+        return this.signNew();
+      case "discard":
+        await this.store.delete(this.reference);
+        return void 0;
+      case "report_conflict":
+        throw await conflictWith(this.inquiry, this.record);
+      default:
+        return this.report(action);
+    }
+  }
+  /** Sends the stored signature, unless a node has one or it has expired. */
+  async send() {
+    const { survey } = this;
+    if (survey?.known !== void 0) {
+      return this.onStatus(survey.known, survey.isLeftOver);
+    }
+    if (this.plan?.kind === "session" && doubtIn(survey?.statuses ?? [], this.record) === void 0) {
+      await this.prepare();
+    }
+    if (survey?.hasExpired) {
+      return this.on({ hint: "expired" }, await survey.expiry());
+    }
+    await (this.record.sig === void 0 ? this.sign(this.intent) : this.keep(inStage(this.record, "uncertain")));
+    return this.submit(this.fate.stage !== "refused");
+  }
+  async seek() {
+    const refusal2 = refusalIn(this.word);
+    const search = new Search(this.inquiry, signaturesOf(this.network, this.record), refusal2?.detail);
+    const waits = !this.hasWaited && (this.fate.renews.includes("lost") || refusal2?.code === "nonce_used");
+    const found = await (waits ? search.decisive(this.fate) : search.find());
+    this.hasWaited ||= waits && found !== void 0;
+    if (found === void 0 && refusal2?.code === "nonce_used") {
+      this.word = doubtIn(await statusesOf(this.inquiry, this.record).catch(() => []), this.record) ?? this.word;
+    }
+    return found?.isOwn ? this.onStatus(found.status) : found?.proof && this.on(found.proof);
+  }
+  async renew() {
+    const { inquiry, intent: old } = this;
+    const { isFree: isFree2 } = await inquiry.nonces(old.from, signingKey(old));
+    const sent = isFree2(old.nonce) ? void 0 : await this.seek();
+    if (sent !== void 0) {
+      return sent;
+    }
+    if (await inquiry.now() <= old.created) {
+      await inquiry.settings.clock.sleep(1e3, inquiry.signal);
+    }
+    await this.sign(await this.draft(old.nonce));
+    return this.submit(false);
+  }
+  async signNew() {
+    const { network, reference, inquiry } = this;
+    const plan = this.plan;
+    const other = await this.prepare();
+    if (other !== void 0) {
+      return this.adopt(other);
+    }
+    const { named } = this.fate;
+    const reserve = async (nonce) => {
+      const draft2 = await this.draft(nonce);
+      const text3 = intentText(network, draft2);
+      await this.keep({ reference, wish: plan.wish, named, known: false, id: intentId(network, draft2), text: text3 });
+      return draft2;
+    };
+    const draft = await (plan.nonce === void 0 ? this.parts.nonces.take(plan.from, plan.signer.address, reserve, inquiry.signal, plan) : reserve(plan.nonce));
+    await this.sign(draft).catch(async (error) => {
+      await (named ? void 0 : this.perform("discard"));
+      throw error;
+    });
+    return this.submit(false);
+  }
+  /** Runs the plan's preparation, once per call. */
+  prepare() {
+    const { prepare, build } = this.plan;
+    return this.prepared ??= (async () => prepare?.(build(1n, await this.inquiry.now())))();
+  }
+  /** Lets an intent that a node has stand for the wish. */
+  async adopt(sent) {
+    const { reference, fate: { named } } = this;
+    this.record = { reference, wish: this.plan.wish, named, known: false, ...attemptOf(this.network, sent.signed) };
+    return this.on({ hint: "held" }, sent);
+  }
+  async draft(nonce) {
+    const draft = this.plan.build(nonce, await this.inquiry.now());
+    await this.plan.check?.(draft);
+    return draft;
+  }
+  async sign(draft) {
+    const signed = await signIntent(this.network, this.plan.signer, draft, { signal: this.inquiry.signal });
+    await this.keep(withAttempt(this.record, attemptOf(this.network, signed)));
+  }
+  async keep(record) {
+    if (JSON.stringify(record) !== JSON.stringify(this.record)) {
+      await this.store.set(record);
+    }
+    this.record = record;
+  }
+  /** Gives the last signature to the nodes, and their answer to the rule. */
+  submit(resumed) {
+    const signed = signedOf(this.network, attemptsOf(this.record).at(-1));
+    return this.parts.sender.send(signed, this.reference, this.inquiry.signal).then(({ foreign, ...taken }) => {
+      this.parts.nonces.note(signed);
+      const isForeign = foreign && decide(this.fate, { hint: "foreign" }).stage === "foreign";
+      return this.on(isForeign ? { hint: "foreign" } : hintOfState(taken.state), { ...taken, signed, resumed });
+    }, (error) => this.onFailure(error, signed));
+  }
+  onFailure(error, signed) {
+    if (isParadoxError(error, PARADOX_ERROR__CLIENT__UNCERTAIN)) {
+      return this.on({ hint: "silence" }, error);
+    }
+    const refusal2 = refusalIn(error);
+    if (refusal2 === void 0) {
+      throw error;
+    }
+    const { stage, named } = this.fate;
+    const isTooLate2 = signed.kind === "cancel" && stage === "new" && ["nonce_used", "equivocation"].includes(refusal2.code);
+    const hint = hintOfRefusal(isTooLate2 ? "" : refusal2.code);
+    if (!refusal2.unanimous) {
+      this.fate = decide(this.fate, { hint: "signer" in signed && !named ? "stalled" : "silence" });
+    }
+    const unanimous = refusal2.unanimous && (stage === "new" || stage === "refused");
+    return this.on(hint, new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...refusal2, unanimous }, { cause: error.cause }));
+  }
+  /** Gives the verified status of one of the wish's signatures to the rule. */
+  onStatus(status, isLeftOver = false) {
+    const { id, node, state } = status;
+    const signed = status.intent ?? signedOf(this.network, attemptsOf(this.record).find((a) => a.id === id));
+    const held = isLeftOver ? "left_over" : "held";
+    const resumed = "id" in this.word && this.word.id === id ? this.word.resumed : true;
+    return this.on(ownProof(status) ?? { hint: state === "dropped" ? state : held }, { id, node, state, signed, resumed });
+  }
+  /** Stores the stage, and ends the call. Until here the record is stored as uncertain, in case the call is cut off. */
+  async report(report) {
+    const { fate, reference } = this;
+    const outcome = outcomeOf(report, this.record, this.word);
+    const isSent = !(outcome instanceof Error);
+    const cited = report === "report_uncertain" && !fate.named;
+    const record = inStage({ ...this.record, ...isSent && { known: true }, ...cited && { cited } }, fate.stage);
+    const isNeeded = record.named || !record.known || fate.stage === "taken" && record.earlier !== void 0;
+    await (isNeeded ? this.keep(record) : this.store.delete(reference)).catch((cause) => {
+      throw uncertainError(record, new Error(`the store failed: ${String(cause)}`, { cause }));
+    });
+    this.parts.onReport(record, fate);
+    if (outcome instanceof Error) {
+      throw outcome;
+    }
+    return { ...outcome, reference };
+  }
+};
+
 // packages/client/dist/wishes.js
 var lateShare = 10n;
-var silences = [PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED, PARADOX_ERROR__CLIENT__NODE_PROBLEM, PARADOX_ERROR__CLIENT__MALFORMED_ANSWER];
-var sessionEnds = ["session_volume", "session_expired", "unknown_session"];
 var Wishes = class {
   settings;
   nodes;
@@ -9335,9 +10329,11 @@ var Wishes = class {
   sender;
   nonces;
   lock = new Lock();
-  // The references that a call is working on. An equal wish is not a retry of those.
+  // The references that a call is working on. An equal wish is not a repeat of those.
   active = /* @__PURE__ */ new Set();
-  // Only a failed call leaves an open record, so the store is not read for a status until the count has changed.
+  // The store drops a wish without a reference once a node has it. It comes back from here if it is said to have failed.
+  reported = new Recent();
+  // Only a failure leaves an open record, so the store is not read for a success until the count has changed.
   failures = 0;
   noneOpenAt;
   constructor(settings, nodes, time) {
@@ -9345,113 +10341,145 @@ var Wishes = class {
     this.nodes = nodes;
     this.time = time;
     this.sender = new Sender(settings, nodes);
-    this.nonces = new Nonces(settings, nodes, time);
+    this.nonces = new Nonces(settings, nodes, time, this.active);
   }
   /** Turns a wish into an intent that a node has. */
   async submit(plan, signal) {
     signal?.throwIfAborted();
-    const { store, clock } = this.settings;
+    const { store, clock, network } = this.settings;
     const started = clock.now();
-    const open = (r) => isOpen(r) && !this.active.has(r.reference) && this.isOf(r, plan);
-    const reference = plan.reference ?? (await store.list()).find(open)?.reference ?? encodeHex(crypto.getRandomValues(new Uint8Array(16)));
+    this.nodes.turnTo(plan.from);
+    const records = plan.reference === void 0 ? await store.list() : [];
+    const equal2 = records.filter((r) => isOpen(r) && !this.active.has(r.reference) && isOf(network, r, plan));
+    const open = equal2.find((r) => !r.failed) ?? equal2[0];
+    const reference = plan.reference ?? open?.reference ?? newReference();
+    const heirs = open?.failed ? this.callsOnNonce(open, records) : [];
     const sent = await this.exclusive(reference, async () => {
-      signal?.throwIfAborted();
+      await abortable(Promise.all(heirs), signal);
       const kept = await store.get(reference);
-      if (kept === void 0 || await this.passesOn(kept, plan, signal)) {
-        const other = await plan.prepare?.(plan.build(1n, await this.time.now(signal)));
-        if (other !== void 0) {
-          return this.adopt(other, plan, reference);
-        }
-        return this.begin(plan, reference, void 0, signal).catch(async (error) => {
-          await this.prolong(reference, started, false).catch(() => void 0);
-          throw error;
-        });
+      const course = new Course(this, this.inquiry(signal), reference, plan);
+      try {
+        return await (kept === void 0 ? course.begin() : course.repeat(kept));
+      } catch (error) {
+        this.failures++;
+        await this.prolong(reference, started, kept !== void 0, signal).catch(() => void 0);
+        throw error;
       }
-      if (!this.isOf(kept, plan)) {
-        throw await this.conflict(kept, signal);
-      }
-      if (kept.foreign) {
-        throw foreignError("", kept.id);
-      }
-      return this.resume({ ...kept, named: kept.named || plan.reference !== void 0 }, plan, signal).catch(async (error) => {
-        await this.prolong(reference, started, true, signal).catch(() => void 0);
-        const silent = isParadoxError(error) && silences.includes(error.code);
-        throw silent && maybeSent(kept) ? uncertainError(kept, [{ node: "", reason: error.message }], error) : error;
-      });
-    }).catch((error) => {
-      this.failures++;
-      throw error;
     });
     return sent ?? this.submit(plan, signal);
   }
-  /** Reports whether another key may sign the wish of a record, because all that a session key has signed for it was refused or dropped. */
-  async passesOn(record, plan, signal) {
+  /** Sends what earlier runs of the program signed and no node is known to have. */
+  async resumeAll(signal) {
+    const { store } = this.settings;
+    const sent = [];
+    for (const { reference } of await store.list()) {
+      await this.exclusive(reference, async () => {
+        const record = await store.get(reference);
+        if (record?.sig !== void 0 && !record.known && this.intentOf(record).expires > await this.time.now(signal)) {
+          sent.push(await new Course(this, this.inquiry(signal), reference).restart(record));
+        }
+      });
+    }
+    return sent.filter((s) => s !== void 0);
+  }
+  /** Sends an intent that was signed elsewhere until a node has it. */
+  async send(signed, signal) {
+    const { id, node, state } = await this.sender.send(signed, "", signal);
+    this.nonces.note(signed);
+    const sent = { id, node, state, signed, reference: "", resumed: false };
+    if (state === "pending" || state === "dropped") {
+      return sent;
+    }
+    const status = await this.inquiry(signal).status(id).catch(() => void 0);
+    return { ...sent, state: status !== void 0 && "accepted" in status ? status.state : "pending" };
+  }
+  /** Reports whether a stored wish is proven to pay nothing, or leaves its place to a draft. */
+  async isVoid(record, signal, draft) {
     const { network } = this.settings;
-    const old = parseIntentText(network, record.text);
-    const key = signingKey(old);
-    if (key === old.from || key === plan.signer.address || intentId(network, plan.build(old.nonce, old.created, key)) !== record.id) {
-      return false;
+    const old = this.intentOf(record);
+    if (!isSigned(record) || draft !== void 0 && shareNonce(old, draft)) {
+      return true;
     }
-    const statuses = await this.statuses(record, signal).catch(() => void 0);
-    return statuses?.every((s) => s.state === "dropped" || s.state === "unknown" && record.sessionOver === true) ?? false;
+    const inquiry = this.inquiry(signal);
+    const fate = fateOf(network, record);
+    const isOtherKey = draft !== void 0 && ![old.from, signingKey(draft)].includes(signingKey(old));
+    if (isOtherKey && decide(fate, otherKeyEvent(await statusesOf(inquiry, record))).stage === "new") {
+      return true;
+    }
+    const found = await new Search(inquiry, signaturesOf(network, record)).decisive(fate);
+    return found?.proof !== void 0 && decide(fate, found.proof).stage === "lost";
   }
-  /** Lets an intent that a node has stand for a wish. */
-  async adopt(sent, plan, reference) {
-    const { sig, form } = sent.signed;
-    const text3 = intentText(this.settings.network, sent.signed);
-    await this.acknowledge({ reference, wish: plan.wish, named: plan.reference !== void 0, known: true, id: sent.id, text: text3, sig, ...form && { form } });
-    return { ...sent, reference };
+  /** Remembers how a call has ended. */
+  onReport(record, { stage }) {
+    const entry = { record, stage };
+    attemptsOf(record).forEach(({ id }) => this.reported.set(id, entry));
+    this.failures += Number(isOpen(record));
   }
-  /** A caller repeats a payment whose wait has failed. If it may be paid all the same, the next equal wish continues it. */
-  async noteWait({ id, intent, state }, failed) {
-    const { network, store } = this.settings;
-    if (intent?.kind !== "pay" || signingKey(intent) === intent.from) {
-      return;
-    }
-    if (!failed) {
-      return this.conclude(id, "settled", (r) => r.stalled === true);
-    }
-    const { sig, form } = intent;
-    const record = (await store.list()).find((r) => attemptsOf(r).some((a) => a.id === id)) ?? { reference: id, wish: "", named: false, known: true, id, text: intentText(network, intent), sig, ...form && { form } };
-    const mayBePaid = state === "pending" || record.id === id && record.earlier !== void 0 && await this.statuses(record).then((all) => all.some((s) => "accepted" in s), () => true);
-    if (mayBePaid && !record.named && !this.active.has(record.reference)) {
-      await store.set({ ...record, known: false, refused: true, stalled: true });
-      this.failures++;
+  /** Stores what a status that the caller is shown means for the next equal call. `waited` is set if it ends a wait. */
+  async observe(status, waited = false) {
+    if (status.state === "settled" || waited && isTaken(status)) {
+      await this.noteSuccess(status).catch(() => void 0);
+    } else if (status.state === "dropped" || waited && isStalled(status)) {
+      await this.noteFailure(status, { hint: status.state === "dropped" ? "dropped" : "stalled" });
     }
   }
-  /** Makes the next equal wish a new one if the caller is shown the end of an intent whose answer was lost. */
-  async conclude(id, state, counts = () => true) {
-    if (this.noneOpenAt === this.failures || state !== "settled" && state !== "dropped") {
-      return;
+  /** Makes the next equal call another payment. After an uncertain call, that takes a receipt. */
+  async noteSuccess(status) {
+    const { store, network } = this.settings;
+    const proof = ownProof(status);
+    const entry = this.reported.get(status.id);
+    if (entry !== void 0 && proof !== void 0) {
+      entry.stage = decide({ ...fateOf(network, entry.record), stage: entry.stage }, proof).stage;
     }
-    const failures = this.failures;
-    const records = (await this.settings.store.list().catch(() => void 0))?.filter(isOpen);
-    if (records?.length === 0) {
+    const { failures } = this;
+    const open = this.noneOpenAt === failures ? [] : (await store.list()).filter(isOpen);
+    if (open.length === 0) {
       this.noneOpenAt = failures;
     }
-    for (const record of records ?? []) {
-      const attempts = attemptsOf(record);
-      const ended = attempts.some((a) => a.id === id) && (state === "settled" || attempts.length === 1);
-      if (ended && counts(record) && !this.active.has(record.reference)) {
-        await this.close(record).catch(() => void 0);
+    for (const record of open.filter((r) => hasAttempt(r, status.id) && !this.active.has(r.reference))) {
+      if (proof !== void 0 || fateOf(network, record).stage !== "uncertain") {
+        await retire(store, record);
       }
     }
   }
-  /** Stops equal wishes from continuing a record. It stays, because an error has given its reference to the caller. */
-  close(record) {
-    return this.settings.store.set({ ...record, named: true, known: true });
+  /** Binds the next equal call to the nonce of an intent that is only said to have failed. */
+  async noteFailure({ id, intent: shown }, hint) {
+    const { store, network, clock } = this.settings;
+    const entry = this.reported.get(id);
+    const ofEarlierRun = shown?.kind === "pay" ? { reference: id, wish: "", named: false, known: true, ...attemptOf(network, shown) } : void 0;
+    const stored = (await store.list()).find((r) => hasAttempt(r, id));
+    const record = stored ?? (entry === void 0 ? ofEarlierRun : entry.record);
+    if (record === void 0 || record.id !== id || this.active.has(record.reference)) {
+      return;
+    }
+    const intent = this.intentOf(record);
+    if (hint.hint === "dropped" && this.nodes.given.has(id)) {
+      this.nonces.forget(intent);
+    }
+    const isReplaced = hint.hint === "stalled" && intent.kind !== "pay";
+    const now = Math.floor(clock.now() / 1e3 + this.nodes.clockOffset);
+    const lifetime = Number(intent.expires - intent.created);
+    const isPast = stored === void 0 && ((entry?.stage ?? "taken") !== "taken" || now > Number(intent.expires + margin) + lifetime);
+    const before = { ...fateOf(network, record), ...entry && { stage: entry.stage } };
+    const { stage } = decide(before, hint);
+    if (record.named || isReplaced || isPast || stage === before.stage) {
+      return;
+    }
+    const failed = { ...inStage(record, stage), retryUntil: now + lifetime };
+    await this.lock.run(record.reference, () => store.set(failed));
+    this.onReport(failed, { ...before, stage });
   }
   /**
    * Keeps an open record for another lifetime after a failed call that began at `started`: a retry that was in time, so that retries
    * outlast an outage, or a first call that has taken nearly all of the lifetime.
    */
   async prolong(reference, started, isRetry, signal) {
-    const { store, network, clock } = this.settings;
+    const { store, clock } = this.settings;
     const record = await store.get(reference);
     if (record === void 0 || !isOpen(record)) {
       return;
     }
-    const intent = parseIntentText(network, record.text);
+    const intent = this.intentOf(record);
     const lifetime = intent.expires - intent.created;
     const took = BigInt(Math.floor((clock.now() - started) / 1e3));
     const now = isRetry ? await this.time.now(signal).catch(() => BigInt(Math.floor(clock.now() / 1e3))) : intent.created + took;
@@ -9459,40 +10487,9 @@ var Wishes = class {
       await store.set({ ...record, retryUntil: Number(now + lifetime) });
     }
   }
-  /** Returns the error that names the attempt of a record which has come furthest. */
-  async conflict(record, signal) {
-    const { network } = this.settings;
-    const statuses = await this.statuses(record, signal).catch(() => []);
-    const status = ["settled", "accepted", "pending", "unknown", "dropped"].map((state) => statuses.find((s) => s.state === state)).find((s) => s !== void 0);
-    const intent = status?.intent ?? parseIntentText(network, record.text);
-    return conflictError(network, record.reference, intentId(network, intent), intent, status?.state ?? "unknown");
-  }
-  /** Sends what earlier runs of the program signed and no node is known to have. */
-  async resumeAll(signal) {
-    const { network, store } = this.settings;
-    const sent = [];
-    for (const { reference } of await store.list()) {
-      await this.exclusive(reference, async () => {
-        const record = await store.get(reference);
-        if (record?.sig !== void 0 && !record.known && !this.awaitsRenewal(record) && parseIntentText(network, record.text).expires > await this.time.now(signal)) {
-          sent.push(await this.deliver(record, true, signal));
-        }
-      });
-    }
-    return sent;
-  }
-  /** Reports whether the caller was told that a session key's intent is refused. Only a new call may send it under the key's next session. */
-  awaitsRenewal(record) {
-    return record.refused === true && "signer" in parseIntentText(this.settings.network, record.text);
-  }
-  /** Sends a signed intent until a node has it. */
-  async send(signed, reference, signal) {
-    return (await this.hand(signed, reference, signal)).sent;
-  }
-  async hand(signed, reference, signal) {
-    const { foreign, ...taken } = await this.sender.send(signed, reference, signal);
-    this.nonces.note(signed);
-    return { sent: { ...taken, signed, reference, resumed: false }, foreign };
+  /** Returns the ends of the running calls to which a refused wish has left its nonce. It must not overtake them. */
+  callsOnNonce(refused2, records) {
+    return records.filter((r) => this.active.has(r.reference) && shareNonce(this.intentOf(r), this.intentOf(refused2))).map((r) => this.lock.run(r.reference, async () => void 0));
   }
   exclusive(reference, task) {
     this.active.add(reference);
@@ -9501,191 +10498,14 @@ var Wishes = class {
       return task().finally(() => this.active.delete(reference));
     });
   }
-  /** Reports whether a record is of a wish, however its amount and its mint are spelled. */
-  isOf(record, plan) {
-    const { network } = this.settings;
-    const { nonce, created } = parseIntentText(network, record.text);
-    return record.wish === plan.wish || intentId(network, plan.build(plan.nonce ?? nonce, created)) === record.id;
+  intentOf(record) {
+    return parseIntentText(this.settings.network, record.text);
   }
-  /** Drafts, signs and sends an intent. With `expired`, it takes the place and the nonce of that one. */
-  async begin(plan, reference, expired, signal) {
-    const { store, network } = this.settings;
-    const keep = async (nonce) => {
-      await plan.check?.();
-      const draft2 = plan.build(nonce, await this.time.now(signal));
-      const record2 = {
-        reference,
-        wish: plan.wish,
-        named: plan.reference !== void 0,
-        known: false,
-        id: intentId(network, draft2),
-        text: intentText(network, draft2),
-        ...expired && { earlier: attemptsOf(expired) },
-        ...expired?.stalled && { stalled: true }
-      };
-      await store.set(record2);
-      return record2;
-    };
-    const fixed2 = expired === void 0 ? plan.nonce : parseIntentText(network, expired.text).nonce;
-    const draft = await (fixed2 === void 0 ? this.nonces.take(plan.from, plan.signer.address, keep, signal) : keep(fixed2));
-    const record = await this.sign(draft, plan.signer, signal).catch(async (error) => {
-      if (!draft.named && expired === void 0) {
-        await store.delete(reference);
-      }
-      throw error;
-    });
-    const sent = await this.deliver(record, expired !== void 0, signal);
-    return { ...sent, resumed: sent.id !== record.id };
-  }
-  /** Continues a record. It returns nothing if the wish comes too late to be the retry of what that has paid. */
-  async resume(record, plan, signal) {
-    const intent = parseIntentText(this.settings.network, record.text);
-    const now = await this.time.now(signal);
-    const over2 = intent.expires <= now;
-    const isRevoke = intent.kind === "revoke";
-    const isOpening = intent.kind === "session";
-    const statuses = record.known || record.stalled || over2 || isRevoke || isOpening || record.earlier !== void 0 ? await this.statuses(record, signal) : [];
-    const paidNothing = record.stalled === true && statuses.every((s) => s.state === "dropped");
-    const outdated = isRevoke && statuses.every((s) => s.state === "unknown");
-    if (plan.reference === void 0 && (paidNothing || outdated || hasLapsed(record, intent, now) && statuses.some((s) => "accepted" in s))) {
-      await this.close(record);
-      return void 0;
-    }
-    const last = statuses.filter((s) => s.state !== "unknown").at(-1);
-    if (last?.state === "pending" && last.why?.stalled && last.why.code === "session_expired" && signingKey(intent) !== intent.from) {
-      await this.settings.clock.sleep(now > intent.created ? 0 : 1e3, signal);
-      return this.begin(plan, record.reference, record, signal);
-    }
-    const found = await this.found(record, statuses, (s) => s.state === "pending" || !over2 && s.id === record.id);
-    if (found !== void 0) {
-      return found;
-    }
-    if (isOpening && !statuses.some(lacksHeights)) {
-      await plan.prepare?.(plan.build(intent.nonce, now));
-    }
-    if (!over2) {
-      return { ...await this.deliver(await this.sign(record, plan.signer, signal), maybeSent(record), signal), resumed: true };
-    }
-    const lacking = statuses.find(lacksHeights);
-    if (lacking !== void 0 && !await this.unspent(intent, signal)) {
-      throw doubtError(lacking, record);
-    }
-    if (intent.expires + margin > now || record.named && maybeSent(record) && !plan.renew) {
-      throw new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED, { reference: record.reference, id: record.id, expires: intent.expires });
-    }
-    const gone = statuses.every((s) => s.state === "dropped") && record.earlier === void 0;
-    return this.begin(plan, record.reference, gone ? void 0 : record, signal);
-  }
-  /** Asks what became of everything that was signed for a record. */
-  statuses(record, signal) {
-    return Promise.all(attemptsOf(record).map((a) => fetchStatus(this.settings, this.nodes, a.id, signal)));
-  }
-  /** Acknowledges and returns the attempt that a height has taken, or else a known one for which `counts` holds. */
-  async found(record, statuses, counts) {
-    const known = statuses.filter((s) => s.state !== "unknown").reverse();
-    const status = known.find((s) => "accepted" in s) ?? known.find(counts);
-    if (status === void 0) {
-      return void 0;
-    }
-    await this.acknowledge(record);
-    const signed = this.signedOf(attemptsOf(record).find((a) => a.id === status.id));
-    return { id: status.id, signed, reference: record.reference, node: status.node, state: status.state, resumed: true };
-  }
-  /** Reports whether the nonce of an expired intent shows that no height took it. That of a session key cannot: the network forgets it. */
-  async unspent(intent, signal) {
-    const path2 = `/api/user/nonce?wallet=${intent.from}`;
-    return signingKey(intent) === intent.from && await this.nodes.ask({ path: path2, signal }, (a) => a.amount("next")) === intent.nonce;
-  }
-  /** Notes that a node has an intent. A record without the caller's reference is needed only while two of its signatures can settle. */
-  async acknowledge(record) {
-    await (record.named || record.stalled && record.earlier ? this.settings.store.set({ ...record, known: true }) : this.settings.store.delete(record.reference));
-  }
-  /** Signs a draft and keeps the signature. A record that is signed stays as it is. */
-  async sign(draft, signer, signal) {
-    const { network, store } = this.settings;
-    if (draft.sig !== void 0) {
-      return draft;
-    }
-    const { sig, form } = await signIntent(network, signer, parseIntentText(network, draft.text), { signal });
-    const record = { ...draft, sig, ...form && { form } };
-    await store.set(record);
-    return record;
-  }
-  /** Sends a signed record. `again` tells that something of it may have left before, which no refusal now takes back. */
-  async deliver({ sessionOver, ...record }, again, signal) {
-    if (sessionOver) {
-      await this.settings.store.set(record);
-    }
-    try {
-      const { sent, foreign } = await this.hand(this.signedOf(record), record.reference, signal);
-      if (foreign && !again) {
-        await this.acknowledge({ ...record, foreign });
-        throw foreignError(sent.node, sent.id);
-      }
-      await this.acknowledge(record).catch((error) => {
-        throw uncertainError(record, [{ node: sent.node, reason: `it has the intent, but the store failed: ${String(error)}` }], error);
-      });
-      return { ...sent, resumed: again };
-    } catch (error) {
-      if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
-        throw error;
-      }
-      if (sessionEnds.includes(error.context.code)) {
-        await this.settings.store.set({ ...record, refused: true, sessionOver: (sessionOver === true || !again) && error.context.unanimous });
-      }
-      if (again) {
-        return this.refusedAgain(record, error, signal);
-      }
-      if (!record.named) {
-        await (error.context.unanimous ? this.settings.store.delete(record.reference) : this.settings.store.set({ ...record, refused: true }));
-      }
-      throw error;
-    }
-  }
-  /** Judges the refusal of a record that may have left before. It is final only if another intent has used the nonce. */
-  async refusedAgain(record, error, signal) {
-    const { code, node, detail, unanimous } = error.context;
-    if (code === "expired") {
-      throw uncertainError(record, [{ node, reason: `${code}: ${detail}` }], error);
-    }
-    if (code !== "nonce_used" || !unanimous) {
-      throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...error.context, unanimous: false }, { cause: error });
-    }
-    const statuses = await this.statuses(record, signal);
-    const found = await this.found(record, statuses, (s) => s.state === "pending");
-    if (found !== void 0) {
-      return found;
-    }
-    const lacking = statuses.find(lacksHeights);
-    if (lacking !== void 0) {
-      throw doubtError(lacking, record);
-    }
-    if (!record.named) {
-      await this.settings.store.delete(record.reference);
-    }
-    throw error;
-  }
-  /** Returns a stored attempt as a signed intent. */
-  signedOf({ text: text3, sig, form }) {
-    return { ...parseIntentText(this.settings.network, text3), sig: parseSignature(sig), ...form && { form } };
+  inquiry(signal) {
+    return new Inquiry(this.settings, this.nodes, this.time, signal);
   }
 };
-function attemptsOf({ earlier = [], id, text: text3, sig, form }) {
-  return sig === void 0 ? earlier : [...earlier, { id, text: text3, sig, ...form && { form } }];
-}
-var maybeSent = (record) => attemptsOf(record).length > 0;
-var isOpen = (r) => (!r.named || r.reference.trim() === "") && !r.known && maybeSent(r);
-var hasLapsed = (record, intent, now) => now >= intent.expires && now >= (record.retryUntil ?? 0);
-var lacksHeights = (s) => s.state === "unknown" && s.first !== void 0;
-var uncertainError = ({ id, reference }, attempts, cause) => new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts }, { cause });
-function foreignError(node, id) {
-  const detail = "another process with this key has signed the same intent for another payment, so this one is not made; pay again, under another reference if it has one, and give each process a session key of its own";
-  return new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node, id, code: "equivocation", field: "", detail, closing: false, unanimous: true });
-}
-function doubtError(status, { reference }) {
-  const doubt = `they may have settled ${status.id}: ask an archive, and forget the reference "${reference}" only if they have not.`;
-  return incompleteError(status.node, status, doubt);
-}
+var hasAttempt = (record, id) => attemptsOf(record).some((a) => a.id === id);
 
 // packages/client/dist/client.js
 function createParadoxClient(config) {
@@ -9694,12 +10514,12 @@ function createParadoxClient(config) {
   const time = new NetworkTime(settings, nodes);
   const wishes = new Wishes(settings, nodes, time);
   const { network, file, store } = settings;
-  const show2 = (status) => wishes.conclude(status.id, status.state).then(() => status);
-  const follower = new Follower(settings, nodes, show2, (status, failed) => wishes.noteWait(status, failed));
+  const show2 = (status) => wishes.observe(status).then(() => status);
+  const follower = new Follower(settings, nodes, (status, waited) => wishes.observe(status, waited));
   const intents = new Intents(settings, nodes, time, wishes, follower);
   const vault = new Vault(settings, nodes, (signer, item, signal) => intents.owner(signer, signal && { signal }).beforeDeposit(item));
   const { pay, payAfter, ask, changePrice, buy, cancel, issue, openSession, revokeSession } = intents;
-  const refunder = { settings, nodes, time, lock: new Lock(), payAfter };
+  const refunder = { settings, nodes, time, wishes, lock: new Lock(), payAfter };
   const signedIn = (given) => "signed" in given ? given.signed : given;
   const client = Object.freeze({
     network,
@@ -9718,10 +10538,10 @@ function createParadoxClient(config) {
     pendingSessions: (key, options) => fetchPendingSessions(nodes, parseKey(key), options?.signal),
     ensureCanPay: (w, options) => ensureCanPay(payer, w, options),
     charge: (w, options) => charge(payer, w, options),
-    send: (signed, options) => wishes.send(signedIn(signed), "", options?.signal),
+    send: (signed, options) => wishes.send(signedIn(signed), options?.signal),
     sendAll: (list2, options) => wishes.sender.sendAll(list2.map(signedIn), options?.signal),
     resume: intents.resume,
-    outbox: async () => (await store.list()).filter((r) => r.link === void 0 && r.wish !== "upkeep"),
+    outbox: async () => (await store.list()).filter(isListed),
     forget: (reference) => store.delete(typeof reference === "object" ? reference.reference : reference),
     deposit: (w, options) => vault.make("deposit", w, options?.signal),
     requestWithdrawal: (w, options) => vault.make("request", w, options?.signal),
@@ -9757,7 +10577,7 @@ function createParadoxClient(config) {
     clocks: (options) => time.readings(options?.signal),
     nodes: () => nodes.states()
   });
-  const payer = { client, settings, time, lock: new Lock() };
+  const payer = { client, settings, nodes, time, wishes, lock: new Lock() };
   return client;
 }
 function readWallet(settings, a, key) {
@@ -10033,12 +10853,37 @@ function places(bits) {
 
 // packages/core/dist/proof/archive.js
 var reading2 = { checked: 0, intents: 0 };
+var newestVersion2 = 3;
+var LaterFormat = class extends Error {
+};
+var isLaterVersion = (v) => (typeof v === "bigint" || Number.isInteger(v)) && Number(v) > newestVersion2;
+function hasLaterFormat(bundle) {
+  const reader = new CborReader(bundle);
+  try {
+    for (reader.head(); !reader.done; reader.value()) {
+      const intent = new CborReader(bundle.subarray(reader.at));
+      intent.head();
+      if (intent.value() === "v" && isLaterVersion(intent.value())) {
+        return true;
+      }
+    }
+  } catch {
+  }
+  return false;
+}
+function readBundle(block) {
+  try {
+    return decodeIntentList(block);
+  } catch (error) {
+    throw block.length <= maxListBytes && hasLaterFormat(block) ? new LaterFormat() : error;
+  }
+}
 function takeIntents(network, car, { bundle, taken }) {
   const block = car.blocks.get(bundle);
   if (block === void 0) {
     throw new Error(`bundle ${bundle}: the block is missing`);
   }
-  const list2 = decodeIntentList(block).map((signed) => [intentId(network, signed), signed]);
+  const list2 = readBundle(block).map((signed) => [intentId(network, signed), signed]);
   return taken.map((place) => {
     const found = list2[place];
     if (found === void 0) {
@@ -10186,6 +11031,7 @@ var maxReceiptBytes = 16 << 20;
 function unreadable2(detail) {
   return new ParadoxError(PARADOX_ERROR__PROOF__UNREADABLE, { detail });
 }
+var laterFormat = "it has an intent of a later format, which only an upgrade can read";
 function reasonOf(error) {
   if (isParadoxError(error)) {
     return getErrorMessage(error.code, error.context);
@@ -10239,6 +11085,9 @@ function readReceipt(data) {
   }
 }
 function provenText(file, id, value) {
+  if (isLaterVersion(Object(value).v)) {
+    throw unreadable2(laterFormat);
+  }
   const network = networkOf(file);
   let actual;
   let text3;
@@ -10281,7 +11130,14 @@ function* verifyArchive(file, data) {
   try {
     batch = yield* verifyBatch(file, car);
   } catch (cause) {
-    throw invalid5("the batch does not hold", cause);
+    if (!(cause instanceof LaterFormat)) {
+      throw invalid5("the batch does not hold", cause);
+    }
+    const decision2 = yield* findDecision(car);
+    if (decision2 !== void 0) {
+      decided(file, decision2);
+    }
+    throw unreadable2(laterFormat);
   }
   const whole2 = `the batch is whole: ${batch.intents} ${batch.intents === 1 ? "intent" : "intents"}, with valid signatures`;
   const decision = yield* findDecision(car);

@@ -8,7 +8,6 @@ import { client, mintNamed, money, sol } from "./network.js";
 import { attempt, onSubmit } from "./notice.js";
 import {
   PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT,
-  PARADOX_ERROR__CLIENT__REFUSED,
   PARADOX_ERROR__CLIENT__UNCERTAIN,
   formatDecimal,
   isOnCurve,
@@ -149,12 +148,11 @@ async function payOnce(payment, options) {
   const content = [payment.signer.address, payment.to, payment.mint, payment.amount, payment.memo].join(" ");
   const reference = uncertain.get(content);
   try {
-    const sent = await client.pay(reference === undefined ? payment : { ...payment, reference, renew: true }, options);
+    const sent = await client.pay(reference === undefined ? payment : { ...payment, reference, renew: "unpaid" }, options);
     uncertain.delete(content);
     return sent;
   } catch (error) {
     if (isParadoxError(error, PARADOX_ERROR__CLIENT__UNCERTAIN)) uncertain.set(content, error.context.reference);
-    if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && error.context.unanimous) uncertain.delete(content);
     throw error;
   }
 }

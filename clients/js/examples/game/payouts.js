@@ -134,7 +134,7 @@ async function confirm(payout, sending, reference, options) {
     const { code, detail, unanimous } = error.context;
     if (lastingReasons.includes(code)) return { why: { code, detail } };
 
-    // Another intent has used the nonce, so this one can never settle. The next try signs anew.
+    // The client reports this only with the other intent's receipt. The next try signs anew.
     if (code === 'nonce_used' && unanimous) await client.forget(reference);
     throw error;
   }

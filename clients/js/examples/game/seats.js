@@ -2,7 +2,11 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
 
-import { signingKey } from '@phantom-paradox/core';
+import {
+  PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT,
+  isParadoxError,
+  signingKey,
+} from '@phantom-paradox/core';
 
 import { cannotAfford, oweRefund, potObstacle, stakeOf } from './bank.js';
 import { book, news, players } from './history.js';
@@ -21,6 +25,9 @@ const maxActive = 200;
 
 // Every save writes the debts to closed accounts, at about 150 bytes each.
 const maxParked = 5000;
+
+// Each doubtful seat keeps a record in the outbox, which every payment reads.
+const maxDoubtful = 200;
 
 // How often the studio's balance is checked, once a second, before a stake is refused. It can lag
 // behind the stakes for a moment, and on a network without a window until they have settled.
@@ -56,7 +63,10 @@ export function play(wallet, request) {
     );
   }
 
-  state.seats.push({ id: randomUUID(), wallet, stake: `${stake}` });
+  // A node may have lied about the last stake. Under the same reference, it is taken at most once.
+  const doubtful = state.doubtful.find((seat) => seat.wallet === wallet);
+  const seat = { id: randomUUID(), wallet, stake: `${stake}` };
+  state.seats.push(doubtful?.stake === seat.stake ? { ...doubtful, again: true } : seat);
   save();
 }
 
@@ -107,8 +117,8 @@ function removeSeat(seat) {
  */
 async function takeStake(seat, options) {
   // A stake from before a crash may be paid already, so it is followed to its end, with its key.
-  const earlier = await storedIntent(`${seat.wallet}: ${seat.id}`);
-  if (earlier) {
+  const earlier = await storedIntent(referenceOf(seat));
+  if (earlier && !seat.again) {
     await chargeStake(seat, signerOf(signingKey(earlier)), options);
     return;
   }
@@ -123,7 +133,42 @@ async function takeStake(seat, options) {
     return;
   }
 
-  await chargeStake(seat, await signerFor(seat.wallet, stakeOf(seat)), options);
+  const signer = await signerFor(seat.wallet, stakeOf(seat));
+  if (seat.again) {
+    delete seat.again;
+    save();
+  }
+
+  try {
+    await chargeStake(seat, signer, options, 'unpaid');
+  } catch (error) {
+    if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT)) throw error;
+    if (error.context.state !== 'unknown') throw error; // The next try follows it with its key.
+
+    // No node has the stake of the player's former key, and the new key cannot share its nonce.
+    setDoubtful(seat, false);
+    seat.id = randomUUID();
+    save();
+  }
+}
+
+/** @param {Seat} seat */
+function referenceOf({ wallet, id }) {
+  return `${wallet}: ${id}`;
+}
+
+/**
+ * Keeps the reference of a stake for the player's next one, or lets the outbox forget it.
+ * @param {Seat} seat
+ * @param {boolean} isDoubtful
+ */
+function setDoubtful(seat, isDoubtful) {
+  const others = state.doubtful.filter(({ id }) => id !== seat.id);
+  state.doubtful = isDoubtful ? [seat, ...others] : others;
+
+  // A seat that is being tried again still needs its record.
+  const surplus = state.doubtful.splice(maxDoubtful).filter(({ wallet }) => !seatOf(wallet));
+  state.finished.push(...(isDoubtful ? surplus : [seat]).map(referenceOf));
 }
 
 /** @param {Abortable} options */
@@ -139,11 +184,12 @@ async function lastingPotObstacle(options) {
  * @param {Seat} seat
  * @param {import('@phantom-paradox/core').Signer} signer
  * @param {Abortable} options
+ * @param {'unpaid'} [renew]
  */
-async function chargeStake(seat, signer, options) {
+async function chargeStake(seat, signer, options, renew) {
   const parties = { from: seat.wallet, to: studio.address };
   const wish = { ...parties, signer, mint, amount: stakeOf(seat), reference: seat.id };
-  const charge = await client.charge(wish, options);
+  const charge = await client.charge({ ...wish, renew }, options);
 
   if (charge.paid) {
     seat.paidAt = Date.now();
@@ -151,10 +197,11 @@ async function chargeStake(seat, signer, options) {
     book.set(seat.id, { ...parties, amount: `${wish.amount}`, height: charge.height });
   } else {
     const advice = charge.why.code === 'uncovered' ? cannotAfford(seat.wallet) : 'Try again.';
-    news.set(seat.wallet, `No stake was taken: ${charge.why.detail}. ${advice}`);
+    const doubt = charge.final === false ? ' If it settles after all, it is your next stake.' : '';
+    news.set(seat.wallet, `No stake was taken: ${charge.why.detail}. ${advice}${doubt}`);
     removeSeat(seat);
   }
 
-  state.finished.push(charge.reference);
+  setDoubtful(seat, charge.final === false);
   save();
 }

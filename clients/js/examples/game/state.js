@@ -8,6 +8,7 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
  * @property {string} wallet
  * @property {string} [stake] in base units, like all amounts here; release 0.6.0 stored none
  * @property {number} [paidAt] when the stake was confirmed; all times are Unix milliseconds
+ * @property {boolean} [again] set until the stake of a doubtful seat is tried again
  *
  * @typedef {object} Match
  * @property {string} id
@@ -45,6 +46,7 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
  *
  * @typedef {object} State
  * @property {Seat[]} seats
+ * @property {Seat[]} doubtful the seats whose stakes are unpaid only by a node's word
  * @property {Match[]} matches
  * @property {Debt[]} debts
  * @property {Auction[]} auctions
@@ -62,6 +64,7 @@ const stored = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
 /** @type {State} */
 export const state = {
   seats: [],
+  doubtful: [],
   matches: [],
   debts: [],
   auctions: [],

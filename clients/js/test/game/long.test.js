@@ -200,7 +200,8 @@ test(`${matches} matches pay each pot once, and the last cost no more than twice
 
   assert.deepEqual(await readAccounts(game, players), books.accounts);
   assert.deepEqual(new Set(players.flatMap(({ steps }) => steps)), new Set(['openSession']), 'no renewal waits');
-  await until(async () => (await game.outbox.list()).every(({ wish }) => ['bid', 'upkeep'].includes(wish)));
+  const isDoubtful = (reference) => game.state().doubtful.some(({ id }) => reference.endsWith(id));
+  await until(async () => (await game.outbox.list()).every(({ wish, reference }) => ['bid', 'upkeep'].includes(wish) || isDoubtful(reference)));
 
   for (const measure of ['requests', 'bytes']) {
     const first = costs[0][measure];
