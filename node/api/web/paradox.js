@@ -5750,8 +5750,8 @@ var Nonces = class {
     const lowest = (yields) => free.find((nonce) => !this.sent.get(name)?.has(nonce) && (claims.get(nonce) ?? []).every(yields));
     const isOwn = ({ record }) => record.reference === plan?.reference && record.sig === void 0;
     const canYield = (claim) => claim.hold !== "offer" && (isOwn(claim) || !this.active.has(claim.record.reference));
-    const isOtherPayment = ({ record }) => plan?.kind === "pay" && !isOf(this.settings.network, record, plan);
-    const isSpare = (claim) => claim.hold === "expired" || claim.hold === "refused" && isOtherPayment(claim);
+    const mayInherit = ({ record }) => plan === void 0 || plan.kind !== "ask" && !isOf(this.settings.network, record, plan);
+    const isSpare = (claim) => claim.hold === "expired" || claim.hold === "refused" && mayInherit(claim);
     const unclaimed = plan?.kind === "ask" ? lowest(() => false) : void 0;
     if (unclaimed !== void 0 && unclaimed <= floor + nonceWindow / 2n) {
       return unclaimed;

@@ -33,7 +33,7 @@ export interface KeyNonces {
 
 /**
  * A stored record that needs a nonce. An `offer` never yields it, and a `live` wish only when few others are left. A `refused` one also
- * yields to another payment, whose receipt soon frees it. An `expired` one only keeps off asks, whose receipts may never come.
+ * yields to the next wish, whose receipt frees it. That of an ask may never come, so asks avoid even an `expired` one.
  */
 interface Claim {
   readonly record: OutboxRecord;
@@ -161,9 +161,9 @@ export class Nonces {
     const isOwn = ({ record }: Claim): boolean => record.reference === plan?.reference && record.sig === undefined;
     const canYield = (claim: Claim): boolean => claim.hold !== 'offer' && (isOwn(claim) || !this.active.has(claim.record.reference));
 
-    // An equal payment could get the bytes of the refused one, and the two would become one.
-    const isOtherPayment = ({ record }: Claim): boolean => plan?.kind === 'pay' && !isOf(this.settings.network, record, plan);
-    const isSpare = (claim: Claim): boolean => claim.hold === 'expired' || (claim.hold === 'refused' && isOtherPayment(claim));
+    // An equal wish could get the bytes of the refused one, and the two would become one.
+    const mayInherit = ({ record }: Claim): boolean => plan === undefined || (plan.kind !== 'ask' && !isOf(this.settings.network, record, plan));
+    const isSpare = (claim: Claim): boolean => claim.hold === 'expired' || (claim.hold === 'refused' && mayInherit(claim));
 
     const unclaimed = plan?.kind === 'ask' ? lowest(() => false) : undefined;
     if (unclaimed !== undefined && unclaimed <= floor + nonceWindow / 2n) {
