@@ -1,6 +1,7 @@
 package clearing
 
 import (
+	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -50,6 +51,30 @@ func TestAHomeWithoutTheRecordLearnsTheRestFromItsSheet(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestASheetThatIsReadLateDoesNotReopenItsRest(t *testing.T) {
+	withMishap(t, func(m mishap) {
+		b := m.bill(100)
+		r := m.planFor(b, 0)
+		r.Debts[0].Pays = 60 * unit
+		m.takePlan(r)
+		m.payIn(0)
+
+		first := m.firm.sheet
+		m.firm.sheet = fmt.Sprintf("to,amount,reference,on top of\n%s,40,clr-0123456789abcdef-1 %s,%s",
+			m.firm.supplier, b.Number, r.Debts[0].marks(60*unit))
+		m.bills["clr-0123456789abcdef-1 "+b.Number] = b
+		b.expected = b.Total
+		m.payIn(0)
+
+		m.firm.sheet = first
+		m.payIn(1)
+
+		if got := must(m.decideInstalment(1, b, 40)); got != paid.Stop {
+			m.t.Errorf("40 after rounds of 60 and 40: got %s, want stop", got)
+		}
+	})
 }
 
 func TestEachRowOfASheetHasWhatIsOwedOfItsWholeInvoice(t *testing.T) {

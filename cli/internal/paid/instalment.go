@@ -1,10 +1,23 @@
 package paid
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // rest returns what a record leaves open after the payments for its invoice.
 func (r Record) rest(payments []Payment) uint64 {
 	return saturatingSub(r.Open, r.Credited+Sum(r.unbooked(payments)))
+}
+
+// owedAmong returns Owed without the marks of later payments. A sheet that is read or written again after its row
+// was paid can have them, but what was owed before cannot reflect them.
+func (p Payment) owedAmong(payments []Payment) Record {
+	booked := slices.DeleteFunc(slices.Clone(payments), func(other Payment) bool {
+		return !p.Owed.reflects(other) || other.isAfter(p)
+	})
+
+	return Record{Open: p.Owed.Open, OnTopOf: strings.Join(WithMarks(nil, booked), " ")}
 }
 
 // recordedRest returns what is open after some payments, and reports whether any of them has a record or a sheet.
@@ -15,7 +28,7 @@ func (d *Debt) recordedRest(payments []Payment) (rest uint64, isKnown bool) {
 		if p.Open > 0 {
 			last = p.Record
 		} else if p.Owed.Open > 0 {
-			last = p.Owed
+			last = p.owedAmong(payments)
 		}
 	}
 
