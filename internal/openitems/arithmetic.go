@@ -125,17 +125,6 @@ func (r *Reader) hasCharge(difference figure) bool {
 	return false
 }
 
-// grossColumn returns that of a row's amount before any payment, or -1. Where the open amount is the difference
-// between the row's debit and credit, it is the larger of them.
-func (r *Reader) grossColumn(item *Item) int {
-	if l := r.layout; l.gross < 0 && min(l.debit, l.credit) >= 0 &&
-		r.size(l.debit).minus(r.size(l.credit)).abs() == figureOf(item.Amount, false) {
-		return r.largest([]int{l.debit, l.credit})
-	}
-
-	return r.layout.gross
-}
-
 // A run has consecutive rows between the same parties.
 type run struct {
 	// cells, parties, name and value are those of its latest row.
@@ -207,17 +196,6 @@ func (r *Reader) checkRunningBalance(item *Item) {
 	}
 }
 
-// sumOfBuckets returns the sum of the row's ageing buckets, which is its own amount.
-func (r *Reader) sumOfBuckets() (sum figure) {
-	for k, title := range r.layout.unread {
-		if f, ok := r.figureIn(r.cell(k)); ok && bucketPattern.MatchString(title) {
-			sum = sum.plus(f)
-		}
-	}
-
-	return sum
-}
-
 // checkRepeatedSum objects to rows that all have the same amount, to which another column adds up.
 func (r *Reader) checkRepeatedSum(item *Item) {
 	if r.run.repeated == nil {
@@ -273,18 +251,6 @@ func (r *Reader) seemsRepeatedSum(item *Item, column int) bool {
 	varies := r.cell(column) != cellOf(r.run.cells, column)
 
 	return varies && (own.Places == 2 || own.Unit != "" || moneyPattern.MatchString(r.layout.unread[column]))
-}
-
-// whole returns the amount of a row's invoice before any payment, as far as the row shows it.
-func (r *Reader) whole(item *Item) figure {
-	switch total := r.size(r.largest(r.layout.totals)); {
-	case !r.layout.isOpen:
-		return item.value.abs()
-	case !total.isZero():
-		return total
-	}
-
-	return item.value.abs().plus(r.size(r.largest(r.layout.payments)))
 }
 
 // signs counts a file's debts and credit notes.

@@ -13,20 +13,20 @@ type bookings struct {
 }
 
 // readBookings returns those of the latest row.
-func (r *Reader) readBookings() (b bookings) {
-	b.paid, b.hasPaid = r.amountAmong(r.layout.payments)
-	b.credited, b.hasCredited = r.amountAmong(r.layout.credited)
+func (v *view) readBookings() (b bookings) {
+	b.paid, b.hasPaid = v.amountAmong(v.layout.payments)
+	b.credited, b.hasCredited = v.amountAmong(v.layout.credited)
 
 	return b
 }
 
 // amountAmong returns the largest amount in some columns. Under a title such as "Paid", 0 and 1 may mean no and yes.
-func (r *Reader) amountAmong(columns []int) (largest userfile.Amount, found bool) {
+func (v *view) amountAmong(columns []int) (largest userfile.Amount, found bool) {
 	const flags = "paid ispaid alreadypaid settled issettled credited bezahlt gezahlt ausgeglichen payé pagado betaald"
 
 	for _, k := range columns {
-		a, _, ok := r.number(r.cell(k))
-		isFlag := slices.Contains([]string{"0", "1"}, r.cell(k)) && isIn(flags, r.layout.unread[k])
+		a, _, ok := v.number(v.cell(k))
+		isFlag := slices.Contains([]string{"0", "1"}, v.cell(k)) && isIn(flags, v.layout.unread[k])
 
 		if ok && !isFlag && !figureOf(largest, false).exceeds(figureOf(a, false)) {
 			largest = a

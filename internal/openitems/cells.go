@@ -2,45 +2,45 @@ package openitems
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/phantom-paradox/paradox/internal/invoicename"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
-// A workbook's cell counts as its user sees it, or an objection names the cell and the remedy. The text of a sheet
-// has the stored values; this file corrects and checks them by what each column is used for.
+// A workbook's cell counts as its user sees it. The text of a sheet has the stored values, and this file corrects
+// them by what each column is used for.
 
 // describe returns what the workbook says about a cell of a row. In CSV, every cell is a visible text.
-func (r *Reader) describe(item *Item, column int) userfile.Cell {
-	if r.options.Cells == nil {
+func (v *view) describe(item *Item, column int) userfile.Cell {
+	if v.options.Cells == nil {
 		return userfile.Cell{}
 	}
 
-	return r.options.Cells.Cell(item.Line, column)
+	return v.options.Cells.Cell(item.Line, column)
 }
 
-func (r *Reader) amountCell(item *Item) userfile.Cell { return r.describe(item, r.Index(r.amount)) }
+func (v *view) amountCell(item *Item) userfile.Cell { return v.describe(item, v.Index(v.amount)) }
 
 func cellName(item *Item, column int) string { return "cell " + userfile.CellName(item.Line, column) }
 
 // takeDisplays gives the cells of the latest row the values that their user sees.
-func (r *Reader) takeDisplays(item *Item) {
-	item.stored, _ = r.figureIn(r.figureText(r.amountCell(item), item.Cells[r.amount]))
-	r.setAside(item)
+func (v *view) takeDisplays(item *Item) {
+	item.stored, _ = v.figureIn(v.figureText(v.amountCell(item), item.Cells[v.amount]))
+	v.setAside(item)
 
-	for k, text := range r.Cells() {
-		r.Cells()[k] = r.seenText(r.describe(item, k), k, text)
+	for k, text := range v.Cells() {
+		v.Cells()[k] = v.seenText(v.describe(item, k), k, text)
 	}
 
-	item.Row = r.Reread()
+	item.Row = v.Reread()
 }
 
 // seenText returns what a cell with a stored text counts as in a column.
-func (r *Reader) seenText(c userfile.Cell, column int, stored string) string {
-	switch use := r.useOf(column); {
+func (v *view) seenText(c userfile.Cell, column int, stored string) string {
+	switch use := v.useOf(column); {
 	case stored == "" || use == naming || use == labelling: // Earlier payments were made under the stored text.
 		return stored
 	case c.Kind == userfile.UncalculatedCell:
@@ -49,21 +49,21 @@ func (r *Reader) seenText(c userfile.Cell, column int, stored string) string {
 		return c.Shown
 	case c.Kind == userfile.DateCell:
 		return cmp.Or(c.Plain, stored)
-	case r.options.RoundAsShown && c.Plain != "" && use != selecting:
+	case v.options.RoundAsShown && c.Plain != "" && use != selecting:
 		return c.Plain
-	case c.Kind == userfile.TextCell && column == r.Index(r.amount):
-		return r.WithoutGrouping(stored)
-	case use == confirming, use == deciding && !slices.Contains(r.layout.states, column):
-		return r.figureText(c, stored)
+	case c.Kind == userfile.TextCell && column == v.Index(v.amount):
+		return v.WithoutGrouping(stored)
+	case use == confirming, use == deciding && !slices.Contains(v.layout.states, column):
+		return v.figureText(c, stored)
 	}
 
 	return stored
 }
 
 // figureText returns the text of a cell in the form in which figureIn reads its number, if it has one.
-func (r *Reader) figureText(c userfile.Cell, text string) string {
+func (v *view) figureText(c userfile.Cell, text string) string {
 	if c.Kind != userfile.NumberCell {
-		return r.WithoutGrouping(text)
+		return v.WithoutGrouping(text)
 	}
 
 	number, _, _ := strings.Cut(text, " ") // A format can add a word, as in "1 Yes".
@@ -71,168 +71,90 @@ func (r *Reader) figureText(c userfile.Cell, text string) string {
 	return number
 }
 
-// skipUnfilled reports whether a row lacks a party and has no amount, as the spare rows of a template do.
-func (r *Reader) skipUnfilled(item *Item) bool {
-	isMissing := func(party int) bool {
-		c := r.describe(item, r.Index(party))
-		return isBlank(item.Cells[party]) && c.Kind != userfile.UncalculatedCell && c.Merge == nil
+// setAside takes the cells to the right of the last title out of a row that does not fit its header. In CSV they
+// would suggest a stray separator, but a workbook's cells cannot slip.
+func (v *view) setAside(item *Item) {
+	if item.Err == nil || v.header == 0 {
+		return
 	}
 
-	if item.Err != nil || !slices.ContainsFunc(r.parties, isMissing) || r.hasAmount(item) || r.hasNoteOnUnit() {
-		return false
-	}
+	item.aside = map[int]string{}
 
-	r.Reading.Skip(item.Line, "no party and no amount")
+	for k, text := range slices.Backward(v.Cells()) {
+		if cellOf(v.layout.titles, k) != "" {
+			return
+		}
 
-	return true
-}
-
-// hasAmount reports whether a row has an amount other than zero, or a text in its place.
-func (r *Reader) hasAmount(item *Item) bool {
-	c := r.amountCell(item)
-
-	text := item.Cells[r.amount]
-	if c.Merge != nil {
-		text = c.Merge.Text
-	}
-
-	value, isNumber := r.figureIn(r.figureText(c, text))
-	isZero := isNumber && value.isZero()
-
-	return text != "" && c.HasValue() && !isZero
-}
-
-// hasNoteOnUnit reports whether the latest row has a text such as "Amounts in cents", which concerns other rows.
-func (r *Reader) hasNoteOnUnit() bool {
-	return slices.ContainsFunc(r.Cells(), func(text string) bool { return !r.IsCode(text) && len(r.UnitsIn(text)) > 0 })
-}
-
-const recalculate = "open the workbook in a spreadsheet, recalculate it (Ctrl+Shift+F9 in LibreOffice), and save it"
-
-// fault returns why a cell has no value that can count and what to do, or "".
-func (r *Reader) fault(item *Item, column int) string {
-	switch c := r.describe(item, column); {
-	case c.Kind == userfile.UncalculatedCell:
-		return cellName(item, column) + " has a formula that was never calculated; " + recalculate
-	case c.Kind == userfile.ErrorCell && !r.isSelected(column):
-		return fmt.Sprintf("%s shows the error %s; correct its formula, or type its value",
-			cellName(item, column), userfile.Quote(r.cell(column)))
-	case c.Kind == userfile.DateCell && r.expectsAmount(column, c.Shown):
-		return fmt.Sprintf("%s shows %s, but holds a date or a time; format it as a number, and type the amount again",
-			cellName(item, column), userfile.Quote(c.Shown))
-	}
-
-	return ""
-}
-
-// expectsAmount reports whether a date stands in the place of an amount. A column such as "Paid" or "Open" can have
-// real dates, so there it must also be shown like an amount.
-func (r *Reader) expectsAmount(column int, shown string) bool {
-	title := cellOf(r.layout.unread, column)
-	_, looksLikeAmount := r.figureIn(shown)
-
-	switch {
-	case column == r.Index(r.amount) || moneyPattern.MatchString(title):
-		return true
-	case slices.Contains(r.layout.payments, column) || isIn("open offen", title):
-		return looksLikeAmount
-	}
-
-	return slices.Contains(r.layout.open, column) || slices.Contains(r.layout.rests, column)
-}
-
-// checkAmountCell refuses an amount that is not a figure, and names the cell in any other error about it.
-func (r *Reader) checkAmountCell(item *Item) {
-	column := r.Index(r.amount)
-	item.amountCell = cellName(item, column)
-
-	if fault := r.fault(item, column); fault != "" {
-		item.Amount = userfile.Amount{}
-		item.BadAmount = &userfile.Error{Line: item.Line, Problem: fault}
-	} else if e, ok := errors.AsType[*userfile.Error](item.BadAmount); ok {
-		e.Problem = item.amountCell + ": " + e.Problem + r.amountRemedy(item)
-	}
-
-	if c := r.amountCell(item); !r.options.RoundAsShown {
-		item.rounded = c.Plain
+		item.aside[k] = text
+		v.Cells()[k] = ""
 	}
 }
 
-// amountRemedy returns the end of an error about an amount that cannot be read, or "".
-func (r *Reader) amountRemedy(item *Item) string {
-	switch c := r.amountCell(item); {
-	case c.Merge != nil && item.Cells[r.amount] == "":
-		return fmt.Sprintf("; it is merged over %s, so unmerge it, and keep the header in one row", c.Merge)
-	case c.Plain != "" && !r.options.RoundAsShown:
-		return "; --round-as-shown counts it as " + c.Plain
+// mergeFromAbove returns the merged range that reaches into a row from an earlier row of the list, or nil.
+func (v *view) mergeFromAbove(item *Item, column int) *userfile.Merge {
+	if m := v.describe(item, column).Merge; m != nil && v.header < m.Top && m.Top < item.Line && m.Left == column {
+		return m
 	}
 
-	return ""
+	return nil
 }
 
-// checkCells objects to the cells of a selected row that cannot count as they are seen.
-func (r *Reader) checkCells(item *Item) {
-	for k := range r.Cells() {
-		fault := r.fault(item, k)
+// sharesParty reports whether a row's party is merged with that of the row above it.
+func (v *view) sharesParty(item *Item) bool {
+	return slices.ContainsFunc(v.parties, func(i int) bool { return v.mergeFromAbove(item, v.Index(i)) != nil })
+}
 
-		switch use := r.useOf(k); {
-		case fault == "" || use == unused || k == r.Index(r.amount):
-		case use == paying || (use == naming && r.form.Payments && !r.IsUnread(k)):
-			item.Err = &userfile.Error{Line: item.Line, Problem: fault}
-		case use == deciding || use == naming:
-			item.add(true, fault+"; --ignore-column "+userfile.Quote(cellOf(r.layout.titles, k))+" passes over the column")
-		default:
-			item.add(use == selecting, fault)
+// spreadMerges gives the latest row the labels that are merged into it. A figure stays in its first row, unless
+// the amount is merged too, so that the row only continues that one.
+func (v *view) spreadMerges(item *Item) {
+	isContinuation := v.mergeFromAbove(item, v.Index(v.amount)) != nil
+	item.ownCells = slices.Clone(item.ownCells)
+
+	for k := range v.Cells() {
+		c := v.describe(item, k)
+		if c.Merge == nil || c.Merge.Top <= v.header {
+			continue
+		}
+
+		use := v.useOf(k)
+		isFigure := c.Kind == userfile.NumberCell && (use == unused || use == confirming)
+		spreadsDown := k == c.Merge.Left && (!isFigure || isContinuation)
+		spreadsAcross := c.Kind != userfile.NumberCell && (use == deciding || use == selecting)
+
+		if spreadsDown || spreadsAcross {
+			v.Cells()[k] = v.seenText(c, k, c.Merge.Text)
+		}
+
+		if use == paying {
+			item.ownCells[k] = v.cell(k)
 		}
 	}
 
-	if r.isSumFormula(item) && !r.selected.whole.isZero() {
-		item.add(true, item.amountCell+` adds up other rows, which count already; write "Total" in place of its party, `+
-			"or type the amount if it is a debt")
+	item.Row = v.Reread()
+
+	if v.reference >= 0 && !isContinuation && v.mergeFromAbove(item, v.Index(v.reference)) != nil {
+		item.Cells[v.reference] = "" // A reference names one payment.
 	}
 
-	c := r.amountCell(item)
+	v.name(item)
 
-	switch stored := item.Cells[r.amount]; {
-	case c.Kind != userfile.NumberCell || c.Shown == "":
-	case c.Plain == "":
-		item.add(r.options.RoundAsShown, fmt.Sprintf("%s shows %s, but holds %s; give it a format such as 0.00",
-			item.amountCell, userfile.Quote(c.Shown), stored))
-	case !r.options.RoundAsShown:
-		item.add(false, fmt.Sprintf("%s shows %s, and counts as %s; --round-as-shown rounds it",
-			item.amountCell, c.Shown, stored))
+	if slices.ContainsFunc(v.layout.numbers, func(k int) bool { return v.mergeFromAbove(item, k) != nil }) {
+		item.Part.label += fmt.Sprint(item.Line) // It is a part of the invoice, and not a second entry.
 	}
 }
 
-// Explain adds the cell and the remedy to an error about the decimal places of a workbook's amount. It returns
-// any other error unchanged.
-func (i *Item) Explain(err error) error {
-	if _, ok := errors.AsType[userfile.PlacesError](err); !ok || i.amountCell == "" {
-		return err
+// isStruck reports whether a row's party, amount or name is struck through. An old due date that is says nothing.
+func (v *view) isStruck(item *Item) bool {
+	for k, use := range v.uses {
+		if (use == paying || use == naming) && v.describe(item, k).IsStruck {
+			return true
+		}
 	}
 
-	if i.rounded == "" {
-		return fmt.Errorf("%w; give %s a number format such as 0.00, and pass --round-as-shown", err, i.amountCell)
-	}
-
-	return fmt.Errorf("%w; --round-as-shown counts %s as the %s that it shows", err, i.amountCell, i.rounded)
+	return false
 }
 
-// skipUncalculatedTotal reports whether a total has a formula without a result, and decides nothing. Below hidden
-// rows it does, because it would show whether they are meant.
-func (r *Reader) skipUncalculatedTotal(item *Item, isLabelled bool) bool {
-	c := r.amountCell(item)
-	if c.Kind != userfile.UncalculatedCell || (!isLabelled && !c.IsSum) {
-		return false
-	}
-
-	if len(r.hiddenLines) > 0 {
-		item.Err = &userfile.Error{Line: item.Line, Problem: r.fault(item, r.Index(r.amount))}
-		return false
-	}
-
-	r.endSection()
-	r.Reading.Skip(item.Line, "a total, whose formula was never calculated")
-
-	return true
+// isSumFormula reports whether a row has no number of its own, and an amount whose formula adds up other rows.
+func (v *view) isSumFormula(item *Item) bool {
+	return v.amountCell(item).IsSum && !invoicename.IsNumber(item.ownName)
 }

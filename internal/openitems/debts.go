@@ -71,11 +71,11 @@ func NewDebts(in io.Reader, o Options, tokens []string, more ...userfile.Column)
 }
 
 // Side returns whose books the latest row is from.
-func (r *Reader) Side() Side {
+func (v *view) Side() Side {
 	switch {
-	case r.form.Payments || r.Has(Debtor) == r.Has(Creditor):
+	case v.form.Payments || v.Has(Debtor) == v.Has(Creditor):
 		return BothSides
-	case r.Has(Creditor):
+	case v.Has(Creditor):
 		return DebtorSide
 	}
 

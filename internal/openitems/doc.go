@@ -6,5 +6,8 @@
 // the caller decides what they stop. [Seen] finds rows that repeat each other, and [Rules] are what the
 // user says about the files.
 //
+// Reading is apart from judging: the type view tells what the cells of a row say, and the Reader decides what follows
+// from that. The tables in testdata have examples of its rules.
+//
 // Like package userfile it opens no file.
 package openitems

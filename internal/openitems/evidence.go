@@ -208,21 +208,3 @@ func (r *Reader) noteOnce(item *Item, column int, text string) {
 			userfile.Quote(title), text)
 	}
 }
-
-// number reads a cell of a column that is not read. A dash is zero, as in accounting formats.
-func (r *Reader) number(cell string) (_ userfile.Amount, negative, ok bool) {
-	if cell == "" {
-		return userfile.Amount{}, false, false
-	}
-
-	if strings.Trim(cell, "$€£ -–") == "" {
-		return userfile.Amount{}, false, true
-	}
-
-	a, negative, err := r.Peek(cell)
-	if err != nil && strings.Count(cell, ",")+strings.Count(cell, ".") == 1 { // The amounts do not show the mark.
-		a, negative, err = r.Peek(strings.NewReplacer(",", "", ".", "").Replace(cell))
-	}
-
-	return a, negative, err == nil
-}

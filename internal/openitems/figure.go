@@ -76,30 +76,3 @@ func (f figure) String() string {
 
 	return strings.TrimSuffix(strings.TrimRight(text, "0"), ".")
 }
-
-// figureIn reads a cell of a column that is not read, and reports whether it has a number.
-func (r *Reader) figureIn(cell string) (figure, bool) {
-	a, negative, ok := r.number(cell)
-
-	return figureOf(a, negative), ok
-}
-
-// size returns the number in a column of the latest row without its sign, or zero.
-func (r *Reader) size(column int) figure {
-	f, _ := r.figureIn(r.cell(column))
-
-	return f.abs()
-}
-
-// largest returns the column with the greatest size in the latest row, or -1 if none has one.
-func (r *Reader) largest(columns []int) int {
-	best := -1
-
-	for _, k := range columns {
-		if r.size(k).exceeds(r.size(best)) {
-			best = k
-		}
-	}
-
-	return best
-}

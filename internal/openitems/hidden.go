@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/phantom-paradox/paradox/internal/invoicename"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
@@ -16,10 +15,6 @@ const struck = "this row is struck through"
 
 // hiddenReason is why --skip-hidden skips a row.
 const hiddenReason = "hidden in the workbook"
-
-func (r *Reader) skipsAsHidden(item *Item) bool {
-	return r.options.SkipHidden && r.options.Hidden[item.Line]
-}
 
 // checkHidden objects to a selected row that the workbook hides in whole or in part, or strikes through.
 func (r *Reader) checkHidden(item *Item) {
@@ -48,17 +43,6 @@ func (r *Reader) checkHidden(item *Item) {
 	}
 }
 
-// isStruck reports whether a row's party, amount or name is struck through. An old due date that is says nothing.
-func (r *Reader) isStruck(item *Item) bool {
-	for k, use := range r.uses {
-		if (use == paying || use == naming) && r.describe(item, k).IsStruck {
-			return true
-		}
-	}
-
-	return false
-}
-
 // checkHiddenLine objects to an invoice of which the workbook hides only some lines. item is one of its later lines.
 func (r *Reader) checkHiddenLine(item *Item) {
 	if r.options.Hidden[item.Line] == r.bill.isHidden {
@@ -72,11 +56,6 @@ func (r *Reader) checkHiddenLine(item *Item) {
 	if r.options.SkipHidden && r.exclusion(item) == "" { // Otherwise a visible debt would be left out.
 		item.Err = &userfile.Error{Line: item.Line, Problem: problem}
 	}
-}
-
-// isSumFormula reports whether a row has no number of its own, and an amount whose formula adds up other rows.
-func (r *Reader) isSumFormula(item *Item) bool {
-	return r.amountCell(item).IsSum && !invoicename.IsNumber(item.ownName)
 }
 
 // sumsVisibleRows reports whether a row's formula adds up the rows that a filter shows, whatever its label is.

@@ -9,64 +9,11 @@ import (
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
-// mergeFromAbove returns the merged range that reaches into a row from an earlier row of the list, or nil.
-func (r *Reader) mergeFromAbove(item *Item, column int) *userfile.Merge {
-	if m := r.describe(item, column).Merge; m != nil && r.header < m.Top && m.Top < item.Line && m.Left == column {
-		return m
-	}
-
-	return nil
-}
-
-// sharesParty reports whether a row's party is merged with that of the row above it.
-func (r *Reader) sharesParty(item *Item) bool {
-	return slices.ContainsFunc(r.parties, func(i int) bool { return r.mergeFromAbove(item, r.Index(i)) != nil })
-}
-
 // isLabelledAsSum reports whether a row with merged parties has a label such as "Subtotal" or "Total for Acme".
 func (r *Reader) isLabelledAsSum() bool {
 	return slices.ContainsFunc(r.Cells(), func(text string) bool {
 		return hasTotalLabel(text) && r.namesOnlyASum(text, r.run.parties)
 	})
-}
-
-// spreadMerges gives the latest row the labels that are merged into it. A figure stays in its first row, unless
-// the amount is merged too, so that the row only continues that one.
-func (r *Reader) spreadMerges(item *Item) {
-	isContinuation := r.mergeFromAbove(item, r.Index(r.amount)) != nil
-	item.ownCells = slices.Clone(item.ownCells)
-
-	for k := range r.Cells() {
-		c := r.describe(item, k)
-		if c.Merge == nil || c.Merge.Top <= r.header {
-			continue
-		}
-
-		use := r.useOf(k)
-		isFigure := c.Kind == userfile.NumberCell && use <= confirming
-		spreadsDown := k == c.Merge.Left && (!isFigure || isContinuation)
-		spreadsAcross := c.Kind != userfile.NumberCell && (use == deciding || use == selecting)
-
-		if spreadsDown || spreadsAcross {
-			r.Cells()[k] = r.seenText(c, k, c.Merge.Text)
-		}
-
-		if use == paying {
-			item.ownCells[k] = r.cell(k)
-		}
-	}
-
-	item.Row = r.Reread()
-
-	if r.reference >= 0 && !isContinuation && r.mergeFromAbove(item, r.Index(r.reference)) != nil {
-		item.Cells[r.reference] = "" // A reference names one payment.
-	}
-
-	r.name(item)
-
-	if slices.ContainsFunc(r.layout.numbers, func(k int) bool { return r.mergeFromAbove(item, k) != nil }) {
-		item.Part.label += fmt.Sprint(item.Line) // It is a part of the invoice, and not a second entry.
-	}
 }
 
 // A block has the latest rows that have the same parties and share a merged cell.

@@ -17,9 +17,9 @@ type Objections struct {
 	Guess string
 }
 
-// add keeps the first objection of each kind.
-func (o *Objections) add(isProof bool, text string) {
-	if isProof {
+// add keeps the first objection that stops a payment, and the first that does not.
+func (o *Objections) add(stops bool, text string) {
+	if stops {
 		o.Doubt = cmp.Or(o.Doubt, text)
 	} else {
 		o.Guess = cmp.Or(o.Guess, text)
@@ -61,9 +61,9 @@ func (r *Reader) suspectLate(line int, stops bool, text string) {
 }
 
 // objectLate adds an objection to a row that the caller has already.
-func (r *Reader) objectLate(line int, isProof bool, text string) {
+func (r *Reader) objectLate(line int, stops bool, text string) {
 	if o := r.Late[line]; line > 0 && len(r.Late) < maxSeen {
-		o.add(isProof, text)
+		o.add(stops, text)
 		r.Late[line] = o
 	}
 }
@@ -110,4 +110,14 @@ func (w *Warnings) List() []string {
 	}
 
 	return append(slices.Clone(w.first), fmt.Sprintf("and %d more warnings about rows", w.more))
+}
+
+// noteChecked records that a column has a bearing on the result, unless it is read anyway.
+func (r *Reader) noteChecked(column int) {
+	c := &r.Reading.Columns
+
+	title := cellOf(r.layout.titles, column)
+	if slices.Contains(c.Ignored, title) && !slices.Contains(c.Checked, title) {
+		c.Checked = append(c.Checked, title)
+	}
 }

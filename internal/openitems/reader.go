@@ -7,9 +7,7 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"unicode"
 
-	"github.com/phantom-paradox/paradox/internal/invoicename"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
@@ -57,30 +55,16 @@ type Item struct {
 // Name returns what the list calls the row, or "".
 func (i *Item) Name() string { return cmp.Or(i.Number, i.Reference) }
 
-// A Reader reads the items of one file.
+// A Reader judges the rows that its view shows, and gives the items of one file.
 type Reader struct {
-	*userfile.Table
+	view
+
 	Reading *Reading
 	// Late has, by line, the objections that only later rows have shown. It is complete at the end of the list.
 	Late map[int]Objections
 
-	form    Form
-	options Options
-	// amount and reference are indexes of columns; the latter may be -1. parties are those that the file has.
-	amount, reference int
-	parties           []int
-
-	// line is that of the latest row.
-	line int
-
-	// These belong to the latest header.
-	header        int
-	layout        *layout
-	where, credit []filter
-	uses          []use
-	// isMapped reports whether the user has chosen the amount's column, and negates whether with a minus.
-	isMapped, negates bool
-	sides             map[int]string
+	// sides has, by column, the first side of an account that a row below the latest header has named.
+	sides map[int]string
 
 	// visible are the sums of the rows that a workbook does not hide, and hiddenLines has the others that count.
 	all, selected, visible sums
@@ -124,7 +108,8 @@ func NewReader(in io.Reader, form Form, o Options) (*Reader, error) {
 func newReader(in io.Reader, form Form, o Options, p policy) (*Reader, error) {
 	r := &Reader{
 		Reading: &Reading{Columns: Columns{Ignored: []string{}}, applied: map[string]bool{}},
-		form:    form, options: o, header: -1, noted: map[string]bool{}, unknown: map[string]*unknownStates{},
+		view:    view{form: form, options: o, header: -1},
+		noted:   map[string]bool{}, unknown: map[string]*unknownStates{},
 		Late: map[int]Objections{}, groups: map[string]*group{}, contrasts: map[string]*contrast{}, policy: p,
 		merged: map[int]mergedSum{}, survey: survey{mergedSums: map[int]bool{}},
 	}
@@ -223,15 +208,6 @@ func (r *Reader) takeHeader() {
 	}
 }
 
-// title returns that of a column in the latest header, or "".
-func (r *Reader) title(column int) string {
-	if titles, _ := r.Titles(); titles != nil {
-		return titles[column]
-	}
-
-	return ""
-}
-
 // takeChoices applies the choices of columns that the table does not read itself, and notes which fit.
 func (r *Reader) takeChoices() {
 	r.isMapped = false
@@ -255,17 +231,6 @@ func (r *Reader) takeChoices() {
 			r.layout.reference = at
 		}
 	}
-}
-
-// cell returns one of the latest row, or "".
-func (r *Reader) cell(k int) string { return cellOf(r.Cells(), k) }
-
-func cellOf(cells []string, k int) string {
-	if k >= 0 && k < len(cells) {
-		return cells[k]
-	}
-
-	return ""
 }
 
 // fill completes an item, and reports whether the caller gets it.
@@ -360,38 +325,6 @@ func (r *Reader) count(item *Item) bool {
 	return true
 }
 
-// name sets an item's reference and number. A number without a digit, such as n/a, is none.
-func (r *Reader) name(item *Item) {
-	item.Reference = r.cell(r.layout.reference)
-	if r.reference >= 0 {
-		item.Reference = item.Cells[r.reference]
-	}
-
-	item.Part = Part{IsInvoice: r.layout.hasInvoices || isCalledInvoice(item.Reference)}
-	item.Part.ReferenceIsInvoice = r.layout.referencesAreInvoices || isCalledInvoice(item.Reference)
-
-	for _, k := range r.layout.parts {
-		item.Part.label += r.cell(k) + "\n"
-	}
-
-	for _, k := range r.layout.numbers {
-		cell := r.cell(k)
-		if invoicename.IsNumber(cell) && len(cell) <= userfile.MaxCell && (r.layout.hasInvoices || isCalledInvoice(cell)) {
-			item.Number = cell
-			item.Part.IsInvoice = true
-
-			return
-		}
-	}
-}
-
-// isCalledInvoice reports whether a name begins with a word for an invoice, as INV-7 does.
-func isCalledInvoice(name string) bool {
-	word := name[:len(name)-len(strings.TrimLeftFunc(name, unicode.IsLetter))]
-
-	return isIn(invoices+" re rg", strings.ToLower(word))
-}
-
 func (r *Reader) readAmount(item *Item) {
 	if r.form.Payments && !r.negates {
 		item.Amount, item.BadAmount = r.Amount(item.Row, r.amount)
@@ -421,22 +354,28 @@ func (r *Reader) readAmount(item *Item) {
 	}
 }
 
-// skipHeading reports whether a row of a report has only a text, such as "1 - 30 days past due".
-func (r *Reader) skipHeading(item *Item) bool {
-	if item.Cells[r.amount] != "" || (r.Side() == BothSides && !r.layout.isOpen) {
-		return false
+// filters returns the conditions of a flag that fit the latest header, and notes which do.
+func (r *Reader) filters(flag string, conditions []Condition) (list []filter) {
+	for _, c := range conditions {
+		column := r.layout.index(c.Title)
+		r.Reading.noteFlag(flag+" "+userfile.Quote(c.Title), column >= 0)
+
+		if column < 0 {
+			continue
+		}
+
+		at := slices.IndexFunc(list, func(f filter) bool { return f.column == column })
+		if at < 0 {
+			at = len(list)
+			list = append(list, filter{column: column, is: map[string]bool{}, isNot: map[string]bool{}})
+		}
+
+		if c.Not {
+			list[at].isNot[fold(c.Value)] = true
+		} else {
+			list[at].is[fold(c.Value)] = true
+		}
 	}
 
-	if r.amountCell(item).Kind == userfile.UncalculatedCell || r.mergeFromAbove(item, r.Index(r.amount)) != nil {
-		return false
-	}
-
-	texts := slices.DeleteFunc(slices.Clone(r.Cells()), func(cell string) bool { return cell == "" })
-	if len(texts) != 1 || len(item.aside) > 0 || !strings.ContainsFunc(texts[0], unicode.IsLetter) {
-		return false
-	}
-
-	r.Reading.Skip(item.Line, "only the text "+userfile.Quote(texts[0]))
-
-	return true
+	return list
 }

@@ -132,13 +132,6 @@ func (r *Reader) namesOnlyASum(text string, parties []string) bool {
 	return true
 }
 
-// isFigure reports whether a cell of a column has a number that does not name its row.
-func (r *Reader) isFigure(column int, cell string) bool {
-	_, isNumber := r.figureIn(cell)
-
-	return isNumber && r.IsUnread(column) && column != r.layout.reference && !slices.Contains(r.layout.numbers, column)
-}
-
 // skipSubtotal reports whether a row that names its parties is the sum of their other rows. Only an export's
 // row that looks like a sum is skipped. Any other that has the amount gets an objection.
 func (r *Reader) skipSubtotal(item *Item) bool {

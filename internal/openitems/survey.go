@@ -186,7 +186,7 @@ func (h rehearsal) chooseSubtotals(first trial) (_ policy, matchesTotal bool) {
 		return first.policy, false
 	}
 
-	plausible := first.lowestPlausibleGrade(isCut)
+	plausible := first.survey.lowestPlausibleGrade(first.groups, isCut)
 
 	// Several rows without details are no coincidence, so no total can turn them into debts.
 	highest := calculated
@@ -203,38 +203,50 @@ func (h rehearsal) chooseSubtotals(first trial) (_ policy, matchesTotal bool) {
 	return policy{decimalMark: mark, skipFrom: plausible}, false
 }
 
-// lowestPlausibleGrade judges a finished survey: a report that has subtotals ends every party's rows with one, and
-// labels all of them or none. isCut means that the survey has ended early, so that a party may lack its subtotal.
-func (r *Reader) lowestPlausibleGrade(isCut bool) grade {
-	s := &r.survey
-	showsSubtotals := s.hasAny(sumsSeveral, lacksDetails, calculated) || (s.lacksDates && len(r.groups) > 1)
+// endings tells how the parties of an export end their rows. A report that has subtotals ends each party's rows with
+// one, and labels all of them or none.
+type endings struct {
+	// isIrregular reports whether rows follow a party's last subtotal, or only other parties label theirs.
+	isIrregular bool
+	// lacksAfterOne and lacksAfterSeveral report whether a party with so many rows has no subtotal.
+	lacksAfterOne, lacksAfterSeveral bool
+}
 
-	lowest := sumsSeveral
+func endingsOf(groups map[string]*group, hasLabels bool) (e endings) {
+	for _, g := range groups {
+		endsInDebt := !g.all.section.isZero()
 
-	switch {
-	case s.subtotals == 1: // One row with the sum of others can be a coincidence.
-		lowest = lacksDetails
-	case showsSubtotals && !s.hasThirdCopy:
-		lowest = repeatsOne
-	}
-
-	if isCut {
-		return lowest
-	}
-
-	for _, g := range r.groups {
 		switch {
-		case g.subtotals > 0 && !g.hasLabel && s.hasAny(labelled):
-			lowest = max(lowest, lacksDetails)
-		case g.all.section.isZero(): // The party's rows end with a subtotal.
 		case g.subtotals > 0:
-			lowest = max(lowest, lacksDetails)
-		case g.rows > 1:
-			return calculated
-		default: // Some reports have no subtotal for a single row.
-			lowest = max(lowest, sumsSeveral)
+			e.isIrregular = e.isIrregular || endsInDebt || (hasLabels && !g.hasLabel)
+		case endsInDebt && g.rows > 1:
+			e.lacksAfterSeveral = true
+		case endsInDebt:
+			e.lacksAfterOne = true
 		}
 	}
 
-	return lowest
+	return e
+}
+
+// lowestPlausibleGrade judges a finished survey. isCut means that it has ended early, so that the endings of the
+// parties are not known.
+func (s *survey) lowestPlausibleGrade(groups map[string]*group, isCut bool) grade {
+	var e endings
+	if !isCut {
+		e = endingsOf(groups, s.hasAny(labelled))
+	}
+
+	showsSubtotals := s.hasAny(sumsSeveral, lacksDetails, calculated) || (s.lacksDates && len(groups) > 1)
+
+	switch {
+	case e.lacksAfterSeveral:
+		return calculated
+	case e.isIrregular, s.subtotals == 1: // One row with the sum of others can be a coincidence.
+		return lacksDetails
+	case e.lacksAfterOne, s.hasThirdCopy, !showsSubtotals: // Some reports have no subtotal for a single row.
+		return sumsSeveral
+	}
+
+	return repeatsOne
 }

@@ -3,32 +3,12 @@ package openitems
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
 // A workbook can have cells whose title is not known: a note beside the table, or a column whose title is a formula
 // without a result. Such a cell stops a command only if it could mean that its row is not owed.
-
-// setAside takes the cells to the right of the last title out of a row that does not fit its header. In CSV they
-// would suggest a stray separator, but a workbook's cells cannot slip.
-func (r *Reader) setAside(item *Item) {
-	if item.Err == nil || r.header == 0 {
-		return
-	}
-
-	item.aside = map[int]string{}
-
-	for k, text := range slices.Backward(r.Cells()) {
-		if cellOf(r.layout.titles, k) != "" {
-			return
-		}
-
-		item.aside[k] = text
-		r.Cells()[k] = ""
-	}
-}
 
 // checkUntitled objects to the cells of a selected row whose title is not known.
 func (r *Reader) checkUntitled(item *Item) {
