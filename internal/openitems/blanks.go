@@ -35,7 +35,11 @@ func (r *Reader) skipUnfilled(item *Item) bool {
 		return isBlank(item.Cells[party]) && c.Kind != userfile.UncalculatedCell && c.Merge == nil
 	}
 
-	if item.Err != nil || !slices.ContainsFunc(r.parties, isMissing) || r.hasAmount(item) || r.hasNoteOnUnit() {
+	if item.Err != nil || !slices.ContainsFunc(r.parties, isMissing) || r.hasAmount(item) {
+		return false
+	}
+
+	if r.hasNoteOnUnit() || r.continuesHeader() { // The other rows would be misread without it.
 		return false
 	}
 

@@ -124,6 +124,16 @@ func (v *view) hasNoteOnUnit() bool {
 	return slices.ContainsFunc(v.Cells(), func(text string) bool { return !v.IsCode(text) && len(v.UnitsIn(text)) > 0 })
 }
 
+// continuesHeader reports whether the latest row follows the header, and has the title of a column that can show
+// that a row is not owed.
+func (v *view) continuesHeader() bool {
+	return v.line == v.header+1 && slices.ContainsFunc(v.Cells(), func(cell string) bool {
+		title := userfile.Squeeze(cell)
+
+		return statePattern.MatchString(title) || isIn(paidTitles+" "+openTitles+" "+flagTitles, title)
+	})
+}
+
 // name sets an item's reference and number. A number without a digit, such as n/a, is none.
 func (v *view) name(item *Item) {
 	item.Reference = v.cell(v.layout.reference)
