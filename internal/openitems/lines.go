@@ -51,7 +51,7 @@ func (r *Reader) skipLine(item *Item) bool {
 	b.mustAddUp = b.mustAddUp || (repeats && item.Name() == "")
 	missing := b.total.minus(b.sum.abs()).abs()
 	lacksLines := !hasOwn && !repeats && item.Number != ""
-	b.addsUp = lacksLines || missing.isNear(figure{}) || r.hasCharge(missing)
+	b.addsUp = lacksLines || r.hasCharge(missing)
 
 	for _, k := range r.layout.charges {
 		charge, isNumber := r.figureIn(r.cell(k))
@@ -103,7 +103,7 @@ func (r *Reader) closeBill() {
 	b := r.bill
 	r.bill = bill{}
 
-	if b.addsUp || b.line == 0 {
+	if b.addsUp {
 		return
 	}
 

@@ -231,7 +231,6 @@ func (r *Reader) checkSubtotal(item *Item, g *group) grade {
 	isCleared := r.policy.isConfirmed && g.rows <= 1 && grade <= repeatsOne
 
 	switch isSuspect, isProof := r.weighSum(item, like, g.rows); {
-	case r.policy.skips(grade):
 	case like == likeSum:
 		item.add(isProof, text)
 	case isSuspect:
