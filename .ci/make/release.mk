@@ -1,5 +1,5 @@
 ##@ Releases and deployment
-.PHONY: image push release cross wine qemu install-test compat-x402 stories compat-add sdl alerts
+.PHONY: image push release cross wine qemu install-test compat-build compat-x402 stories compat-add sdl alerts
 
 # A release depends only on these values and the source: the version, the commit and its date. dist/ lists the results.
 VERSION           ?= 0.8.0-dev
@@ -38,6 +38,9 @@ qemu: ## that network for Linux on arm64, under qemu-user
 
 install-test: js-packages ## the last commit installs outside the checkout by go, pip and npm, and works there
 	.ci/install
+
+compat-build: ## only build the releases, which make compat otherwise does on its way
+	$(GO) test -vet=off -tags compat -count 1 -timeout 60m -run '^TestReleasesBuild$$' ./internal/compat
 
 compat-x402: js-build clients/python/.venv/made ## the releases' own x402 tests against the checkout, on real networks
 	.ci/gotest -tags compat -count 1 -timeout 30m -run 'TestWhatReleasesTestedStillHolds/./x402' ./internal/compat -args -x402

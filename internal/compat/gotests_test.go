@@ -36,7 +36,8 @@ func goTests(t *testing.T, release, current tree) (commands []*exec.Cmd) {
 			continue
 		}
 		binary := filepath.Join(t.TempDir(), "tests")
-		run(t, current.dir, "go", append([]string{"test", "-c", "-vet=off", "-o", binary}, writeOutside(t, p)...)...)
+		compile := []string{"test", "-c", "-vet=off", "-ldflags=-s -w", "-o", binary}
+		run(t, current.dir, "go", append(compile, writeOutside(t, p)...)...)
 		commands = append(commands, command(t.Context(), p.Dir, binary, "-test.v", "-test.timeout", timeout.String()))
 	}
 

@@ -18,14 +18,16 @@ import (
 type surface func(t *testing.T, tr tree) []string
 
 func TestWhatWasOfferedStays(t *testing.T) {
+	surfaces := map[string]surface{
+		"commands": commands, "settings": settings, "variables": variables, "routes": routes, "metrics": metrics,
+		"fields": oncePerTree(jsonFields), "JavaScript": oncePerTree(javaScript), "Python": oncePerTree(python),
+	}
+
 	eachRelease(t, func(t *testing.T, release, current tree) {
-		for name, facts := range map[string]surface{
-			"commands": commands, "settings": settings, "variables": variables, "routes": routes,
-			"fields": jsonFields, "metrics": metrics, "JavaScript": javaScript, "Python": python,
-		} {
+		for name, facts := range surfaces {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
-				want, got := facts(t, release), facts(t, current)
+				want, got := slices.Clone(facts(t, release)), slices.Clone(facts(t, current))
 				if len(want) == 0 {
 					t.Fatalf("got no facts of release %s, want some", release.name)
 				}
@@ -48,8 +50,10 @@ var (
 	helpRequired = regexp.MustCompile(` --([\w-]+)=`)
 )
 
-// commands walks the help of the binary.
-func commands(t *testing.T, tr tree) []string {
+// commands returns the facts of a tree's help, which take a process per command.
+var commands = oncePerTree(walkHelp)
+
+func walkHelp(t *testing.T, tr tree) []string {
 	var facts []string
 	for queue := []string{""}; len(queue) > 0; queue = queue[1:] {
 		name := strings.TrimSpace("paradox " + queue[0])

@@ -29,10 +29,16 @@ func (tr tree) path(parts ...string) string {
 func (tr tree) binary() string { return tr.path("bin", "compat", "paradox") }
 
 // build compiles the binary. It uses the flags of `go test`, so that the two share Go's cache.
-func (tr tree) build(t *testing.T) tree {
-	t.Helper()
+var build = oncePerTree(func(t *testing.T, tr tree) tree {
 	run(t, tr.dir, "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", tr.binary(), ".")
 	return tr
+})
+
+// TestReleasesBuild fills the caches for the other tests, so that .ci/run can compile while it waits for networks.
+func TestReleasesBuild(t *testing.T) {
+	for _, commit := range releasedCommits(t) {
+		t.Run(commit[:7], func(t *testing.T) { importable(t, buildRelease(t, commit)) })
+	}
 }
 
 // eachRelease runs a check once per release, with the checkout to compare it to.
@@ -48,11 +54,11 @@ func buildCheckout(t *testing.T) tree {
 	root, err := filepath.Abs("../..")
 	must(t, err)
 
-	return tree{"the checkout", root}.build(t)
+	return build(t, tree{"the checkout", root})
 }
 
 func buildRelease(t *testing.T, commit string) tree {
-	return tree{commit[:7], unpack(t, "../..", commit)}.build(t)
+	return build(t, tree{commit[:7], unpack(t, "../..", commit)})
 }
 
 // releasedCommits returns the commits of releases.txt, the oldest first.
@@ -89,7 +95,7 @@ func unpack(t *testing.T, repository, commit string) string {
 	archive := filepath.Join(t.TempDir(), "release.tar")
 	run(t, repository, "git", "archive", "--output", archive, commit)
 	run(t, draft, "tar", "-xf", archive)
-	run(t, filepath.Join(draft, "clients", "js"), "npm", "ci", "--no-fund", "--no-audit")
+	run(t, filepath.Join(draft, "clients", "js"), "npm", "ci", "--prefer-offline", "--no-fund", "--no-audit")
 	run(t, filepath.Join(draft, "clients", "js"), "npm", "run", "build")
 	must(t, os.Rename(draft, dir))
 	return dir

@@ -41,7 +41,8 @@ func run(m *testing.M) int {
 	binary := filepath.Join(dir, "paradox")
 	ctx, cancel := context.WithTimeout(context.Background(), buildWait)
 	defer cancel()
-	if out, err := exec.CommandContext(ctx, "go", "build", "-o", binary, "../..").CombinedOutput(); err != nil {
+	build := exec.CommandContext(ctx, "go", "build", "-ldflags=-s -w", "-o", binary, "../..")
+	if out, err := build.CombinedOutput(); err != nil {
 		fmt.Fprintf(os.Stderr, "building the binary: %v\n%s", err, out)
 		return 1
 	}
