@@ -2,7 +2,7 @@
 version: "2"
 
 run:
-  timeout: 15m
+  timeout: 60m # in .ci/run, it gets only the time that tests leave
   modules-download-mode: readonly
   build-tags: [compat, hostile, image, large, soak, upgrade, validator]
 

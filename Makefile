@@ -2,9 +2,10 @@
 # Everything here works with GNU Make 3.81, which macOS has.
 GO      ?= go
 LINT    := $(GO) tool -modfile=tools/go.mod golangci-lint
+TAGS    := compat,hostile,image,large,soak,upgrade,validator,workbooks
 LDFLAGS := -s -w
 
-.PHONY: help all build testnet test test-all lint fmt compat clean FORCE
+.PHONY: help all build testnet check test test-all lint fmt compat clean FORCE
 
 help:
 	@awk -F':.*## ' '/^##@ /{print gap substr($$0, 5); gap = "\n"} /^[a-z0-9-]+:.*## /{printf "  make %-15s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -19,10 +20,13 @@ build: ## bin/paradox, static
 testnet: $(if $(filter svm,$(CHAIN)),svm-deps) ## a network of five nodes on this machine (CHAIN=svm: on a Solana VM)
 	$(GO) run ./cmd/paradox testnet up $(if $(CHAIN),--chain $(CHAIN))
 
+check: ## linters and short tests of the Go packages that differ from BASE=origin/main; needs Go alone
+	@.ci/check $(TAGS)
+
 test: ## the short Go tests, which need Go alone (PKG=./netting RUN=TestX chooses from all tests)
 ifeq ($(PKG)$(RUN)$(RACE),)
 	@echo "Each package prints a line when it is done. The first run compiles for a few minutes."
-	$(GO) test -short -vet=off ./...
+	$(GO) test -short -vet=off $(TESTFLAGS) ./...
 else
 	@$(MAKE) --no-print-directory test-all
 endif
@@ -35,7 +39,7 @@ lint: formatted lint-new ## formatting, linters and types of every language but 
 	.ci/dense
 	.ci/wsl
 	$(LINT) run --config .golangci.new.yml
-	$(LINT) run --build-tags compat,hostile,image,large,soak,upgrade,validator,workbooks
+	$(LINT) run --build-tags $(TAGS)
 
 fmt: ## gofmt -w, and the blank lines that wsl wants in new Go files
 	git ls-files '*.go' | xargs gofmt -w
@@ -44,7 +48,7 @@ fmt: ## gofmt -w, and the blank lines that wsl wants in new Go files
 # Routes and metrics are read from generated pages, so the tests that compare those with the code come first.
 compat: tools js-packages clients/python/.venv/made ## programs and data of the releases still work (needs Python 3.11 and the git history)
 	.ci/gotest -run '^(TestMetricsPage|TestOpenAPIFile)$$' ./node ./node/api
-	.ci/gotest -tags compat -count 1 -timeout 30m -run '$(or $(RUN),.)' ./internal/compat
+	.ci/gotest -tags compat -count 1 -timeout 45m -run '$(or $(RUN),.)' ./internal/compat
 
 clean: ## remove what the build left
 	rm -rf bin dist

@@ -223,3 +223,8 @@ require (
 	golang.org/x/xerrors v0.0.0-20240903120638-7835f813f4da // indirect
 	gonum.org/v1/gonum v0.17.0 // indirect
 )
+
+ignore (
+	./program/target
+	node_modules
+)
