@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/cryptotest"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/node/keys"
@@ -67,6 +68,8 @@ func memberHome(t *testing.T, s *shell) (home, api string, handed chan []byte) {
 }
 
 func TestOperatorsApproveChanges(t *testing.T) {
+	cryptotest.SetGlobalRandom(t, 1)
+
 	s := newShell(t)
 	home, api, handed := memberHome(t, s)
 	candidate := filepath.Join(s.home, "candidate")
@@ -107,7 +110,7 @@ func TestOperatorsApproveChanges(t *testing.T) {
 	s.expect(0, "epoch 3: 2 members", "network", "members", "--node", api)
 	s.expect(2, "is not a member", "network", "remove", "stranger", "--home", home, "--node", api)
 	s.expect(2, "at most", "network", "remove", "mine", "--home", home, "--node", api, "--for", "9999h")
-	s.in = strings.Replace(request, "m9", "m8", 1)
+	s.in = strings.Replace(request, `"name":"m9"`, `"name":"m8"`, 1)
 	s.expect(2, "has not signed", "network", "admit", "-", "--home", home, "--node", api)
 	s.expect(2, "1 to 21", "bench", "rounds", "--members", "22")
 	s.expect(2, `--name is "a b"; use 1-32 of`, "network", "join", "--home", candidate, "--name", "a b")

@@ -1,5 +1,5 @@
 ##@ More checks of the code
-.PHONY: nightly test-window test-compute test-processes test-nodes test-rest test-single race race-all flakes fuzz fuzz-api workbooks lint-new formatted
+.PHONY: nightly test-window test-compute test-processes test-nodes test-rest test-single race race-all flakes shuffle fuzz fuzz-api workbooks lint-new formatted
 
 nightly: ## the slow checks that CI runs each night
 	.ci/run --nightly
@@ -18,6 +18,9 @@ race-all: svm-deps ## make race with the tests of .ci/norace too, which takes tw
 
 flakes: ## all tests RUNS=50 times, every second time on one processor, and a list of those that fail (PKG and RUN as in make test; RACE=-race as in make race)
 	.ci/flakes $(or $(RUNS),50)
+
+shuffle: ## the short tests in RUNS=20 orders, every second time on one processor (make test TESTFLAGS='-shuffle N' repeats order N)
+	SHORT=1 .ci/flakes $(or $(RUNS),20)
 
 fuzz: ## every fuzz target for FUZZTIME=20s each, or for an equal share of FUZZMINUTES
 	.ci/fuzz $(or $(FUZZTIME),20s) $(or $(PKG),./...)

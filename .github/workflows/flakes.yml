@@ -20,6 +20,14 @@ jobs:
       - uses: ./.github/actions/tools
       - run: make flakes RUNS=5 RACE=${{ matrix.race }}
 
+  shuffle:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/actions/tools
+      - run: make shuffle
+
   # Under the race detector, also the tests that make race leaves out.
   race:
     runs-on: ubuntu-24.04

@@ -54,11 +54,12 @@ func TestRecentEventsAreReadOnce(t *testing.T) {
 // Any range is right, also one that memory does not hold, or holds in part.
 func TestRecentEventsAreTheVaults(t *testing.T) {
 	v := newCountedVault(t, maxRecentEvents+500)
+	random := rand.New(rand.NewPCG(1, 1))
 	var r recentEvents
 	for range 200 {
-		after := rand.Uint64N(maxRecentEvents + 500)
-		checkEvents(t, &r, v, after, after+1+rand.Uint64N(maxRecentEvents+500-after))
-		if rand.IntN(10) == 0 {
+		after := random.Uint64N(maxRecentEvents + 500)
+		checkEvents(t, &r, v, after, after+1+random.Uint64N(maxRecentEvents+500-after))
+		if random.IntN(10) == 0 {
 			r.forget(after)
 		}
 		if len(r.list) > maxRecentEvents {
