@@ -60,7 +60,7 @@ type account struct {
 	wallet uint32
 	mint   intent.Key // also of an account that there is not
 	ok     bool
-	// counted is true if a union under the opening changes the account.
+	// counted is true if the slices confirmed so far change the account.
 	counted bool
 }
 

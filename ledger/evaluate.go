@@ -30,7 +30,7 @@ type batchEvaluation struct {
 	wantedOnce  []uint64 // per window, the nonces that a candidate wants: bit i is floor+1+i
 	wantedTwice []uint64 // those that more than one candidate wants
 
-	// nextHeight has the candidates that the union under the opening keeps out of this height.
+	// nextHeight has the candidates that the slices confirmed so far keep out of this height.
 	nextHeight map[int32]bool
 	// apart is true for the candidates of a selection that the union or a cutoff refuses, whatever moves are pooled.
 	apart []bool

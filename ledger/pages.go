@@ -65,7 +65,7 @@ func (ev *batchEvaluation) footprint() footprint {
 	return f
 }
 
-// footprintLimit returns how many pages and items a batch may change, beside those of a union under the opening.
+// footprintLimit returns how many pages and items a batch may change, beside those of the slices confirmed so far.
 func (o *Opening) footprintLimit() int { return o.geometry().Accounts - o.under.footprint.size() }
 
 // checkFootprint checks that the vault can apply all chunks of the outcome.

@@ -61,7 +61,7 @@ func sessionOf(i *intent.Intent) Session {
 	return Session{Key: *i.To, Mint: *i.Mint, Max: i.MaxVolume, Expires: i.Expires, Actions: i.Actions}
 }
 
-// quotaOnTop returns a wallet's quota after the union under the opening, if there is one.
+// quotaOnTop returns a wallet's quota after the slices confirmed so far, if there are any.
 func (c *checker) quotaOnTop(wallet intent.Key) (*sessionQuota, error) {
 	quota, err := c.sessionQuota(wallet)
 	if err != nil || !c.o.isPrompt() {
@@ -81,7 +81,7 @@ func (c *checker) quotaOnTop(wallet intent.Key) (*sessionQuota, error) {
 	return quota, nil
 }
 
-// sessionWaits reports whether the union under the opening keeps a session out of its height.
+// sessionWaits reports whether the slices confirmed so far keep a session out of its height.
 func (c *checker) sessionWaits(i *intent.Intent) bool {
 	if !c.o.isPrompt() {
 		return c.o.under.opening[i.From]
@@ -127,7 +127,7 @@ func (c *conflicts) followsSession(revoke *intent.Intent) bool {
 	})
 }
 
-// signsPromptly reports whether the union under the opening opens a session for the key that has signed an intent.
+// signsPromptly reports whether the slices confirmed so far open a session for the key that has signed an intent.
 func (c *checker) signsPromptly(i *intent.Intent) bool {
 	return i.Signer != nil && c.o.under.prompt.has(i.From, *i.Signer)
 }

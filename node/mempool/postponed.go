@@ -139,7 +139,7 @@ func (p *Pool) countRefusals(pending []ledger.Skipped, since Version) (stale []r
 
 		e.refusals = min(e.refusals+1, maxRefusals)
 
-		isCurrent := e.Code == pending[i].Code && e.wallet.revised <= since
+		isCurrent := e.Code == pending[i].Code && e.wallet.stateVersion <= since
 		if e.refusals == maxRefusals && isCurrent {
 			stale = append(stale, refusedEntry{Entry: e, verdict: &pending[i]})
 		}

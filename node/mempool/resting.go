@@ -51,7 +51,7 @@ func ownSubject(s *intent.Signed) ledger.Subject {
 // mayRest reports whether a verdict lets an entry rest, and still holds. The caller holds p.mu.
 func (p *Pool) mayRest(e *Entry, s *ledger.Skipped, since Version) bool {
 	hasReason := e.Code == s.Code || e.Code == intent.Expired
-	if s.RestsFrom == 0 || e.rest != nil || !hasReason || e.wallet.revised > since {
+	if s.RestsFrom == 0 || e.rest != nil || !hasReason || e.wallet.stateVersion > since {
 		return false
 	}
 
@@ -71,7 +71,7 @@ func (p *Pool) mayRest(e *Entry, s *ledger.Skipped, since Version) bool {
 
 	other := p.wallets[s.Awaits.Wallet]
 
-	return p.unparked <= since && (other == nil || other.revised <= since)
+	return p.unparked <= since && (other == nil || other.stateVersion <= since)
 }
 
 // putToRest takes an entry out of its wallet's queue. The caller holds p.mu.

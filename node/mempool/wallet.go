@@ -28,8 +28,10 @@ type wallet struct {
 	changed     Version // of its last change; no two wallets with a stored intent have the same
 	parkedUntil int64   // unix seconds; 0: it is not parked
 
-	// funded and revised are the versions of the last change of its balances, and of the rest of its state.
-	funded, revised Version
+	// fundsVersion is the pool's version at the last change of the wallet's balances.
+	fundsVersion Version
+	// stateVersion is the pool's version at the last change of the rest of the wallet's state.
+	stateVersion Version
 	// awaited has the parts of other wallets that unpark it.
 	awaited []dependency
 	// doubts counts the selections since its last change that found it unfunded and did not park it.
