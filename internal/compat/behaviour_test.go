@@ -28,7 +28,7 @@ func TestWhatReleasesTestedStillHolds(t *testing.T) {
 		"Go":         {goTests, regexp.MustCompile(`(?m)^--- PASS`), regexp.MustCompile(`(?m)^--- FAIL: (\S+)`)},
 		"Python":     {pythonTests, regexp.MustCompile(`(?m) ok$`), regexp.MustCompile(`(?m)^(?:FAIL|ERROR): (\S+)`)},
 		"JavaScript": tap(javaScriptTests),
-		"guides":     tap(guides),
+		"guides":     tap(followedGuides{}.commands),
 	}
 	if *liveX402 {
 		suites["x402"] = tap(x402Tests)
@@ -149,9 +149,4 @@ func nodeTest(t *testing.T, current tree, files ...string) []*exec.Cmd {
 func javaScriptTests(t *testing.T, release, current tree) []*exec.Cmd {
 	packages := graft(t, release, current).path("clients", "js", "packages")
 	return nodeTest(t, current, publicTests(t, packages, "*/test/*.test.js")...)
-}
-
-// guides types the commands and programs of a release's docs/build, with the checkout's binary and packages.
-func guides(t *testing.T, release, current tree) []*exec.Cmd {
-	return nodeTest(t, current, graft(t, release, current).path("clients", "js", "test", "build-pages.test.js"))
 }
