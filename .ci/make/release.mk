@@ -1,5 +1,5 @@
 ##@ Releases and deployment
-.PHONY: image push release cross wine qemu install-test compat-build compat-x402 stories compat-add sdl alerts
+.PHONY: image push release packages publish-test cross wine qemu install-test compat-build compat-x402 stories compat-add sdl alerts
 
 # A release depends only on these values and the source: the version, the commit and its date. dist/ lists the results.
 VERSION           ?= 0.8.0-dev
@@ -26,6 +26,12 @@ push: ## build the image for amd64, or for IMAGE_ARCH, and push it as IMAGE=REGI
 
 release: $(PLATFORMS:%=dist/bin/%/paradox) ## dist/release: an archive for each of PLATFORMS, and SHA256SUMS
 	$(RELEASE) archives --out dist/release $(SAID) $(foreach p,$(PLATFORMS),$(p)=dist/bin/$(p)/paradox)
+
+packages: js-packages tools/publish/.venv/made ## dist/packages: the JavaScript and Python packages with VERSION, as a tag publishes them
+	.ci/packages $(VERSION)
+
+publish-test: build packages ## publish those to registries on the loopback, install them from there, and pay
+	.ci/publish-test $(VERSION)
 
 cross: ## type-check all packages and tests for Windows, macOS and Linux on Arm; make release compiles for them
 	$(GO) run ./internal/typecheck windows/amd64 darwin/arm64 linux/arm64

@@ -1,4 +1,5 @@
-# A tag such as v0.8.0 publishes the image ghcr.io/phantom-paradox/paradox:0.8.0, and a release with the archives.
+# A tag such as v0.8.0 publishes the image ghcr.io/phantom-paradox/paradox:0.8.0, a release with the archives,
+# and the clients on npm and PyPI. docs/publishing.md lists what must be set up first.
 name: release
 on:
   push:
@@ -17,8 +18,24 @@ jobs:
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run
 
+  # The build installs other people's packages, so it runs in a job that cannot publish.
+  packages:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/actions/tools
+        with:
+          cache: "false"
+      - run: make packages VERSION="${GITHUB_REF_NAME#v}"
+      - uses: actions/upload-artifact@v6 # before the rehearsal, whose registries have dependencies without a lock file
+        with:
+          name: packages
+          path: dist/packages
+      - run: make build && .ci/publish-test "${GITHUB_REF_NAME#v}"
+
   publish:
-    needs: check
+    needs: [check, packages]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     permissions:
@@ -50,6 +67,26 @@ jobs:
           gh release create "$GITHUB_REF_NAME" dist/release/* dist/image.digest "${flags[@]}" \
             --notes "Image: ghcr.io/${GITHUB_REPOSITORY,,}:$VERSION@$(cat dist/image.digest), built with $(go env GOVERSION).
           Before you upgrade, read $GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs/upgrade.md."
+
+  clients:
+    needs: publish
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    environment: release
+    permissions:
+      contents: read
+      id-token: write # for trusted publishing
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/actions/tools
+        with:
+          cache: "false"
+      - uses: actions/download-artifact@v6
+        with:
+          name: packages
+          path: dist/packages
+      - run: make tools/publish/.venv/made
+      - run: .ci/publish "${GITHUB_REF_NAME#v}"
 
   # A new package on ghcr.io is private, and a provider that cannot pull an upgrade closes the lease.
   pull:
