@@ -5616,6 +5616,9 @@ function inStage(record, stage) {
   for (const mark of ["failed", "refused", "stalled", "sessionOver"]) {
     delete plain[mark];
   }
+  if (stage === "taken") {
+    delete plain.yielded;
+  }
   return { ...plain, ...marks[stage] };
 }
 function retire(store, record) {
@@ -6617,7 +6620,10 @@ var Search = class {
     const { from, nonce } = this.last;
     const mayHaveNonce = (row) => row.has("id") && row.textOr("signer", from) === signingKey(this.last) && (row.has("nonce") ? row.amount("nonce") === nonce : row.textOr("direction", "") !== "in");
     const { floor, isFree: isFree2 } = await this.inquiry.nonces(from, signingKey(this.last), node);
-    let left = isFree2(nonce) ? 0 : maxRows;
+    if (isFree2(nonce)) {
+      return;
+    }
+    let left = maxRows;
     for await (const page of pages(nodes, `/api/wallets/${from}/history`, new URLSearchParams(), signal, { first: node })) {
       for (const list2 of ["unsettled", "history"]) {
         const ids = page.objects(list2).filter(mayHaveNonce).slice(0, left).map((row) => row.id("id"));
@@ -7894,10 +7900,10 @@ function sendingError(error, id, reference) {
   const all = error instanceof Error && error.cause instanceof AggregateError ? error.cause.errors : [error];
   const refusals = all.filter((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__REFUSED));
   const doubts = refusals.filter((e) => e.context.code === "pruned").map((e) => ({ node: e.context.node, reason: e.context.detail }));
-  if (doubts.length > 0) {
+  const support = (code) => refusals.filter((e) => e.context.code === code).length;
+  if (doubts.length > 0 && doubts.length >= support("nonce_used")) {
     return new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts: doubts }, { cause: error });
   }
-  const support = (code) => refusals.filter((e) => e.context.code === code).length;
   const [refusal2] = [...refusals].sort((a, b) => support(b.context.code) - support(a.context.code));
   if (refusal2 !== void 0) {
     const unanimous = all.every((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__REFUSED));
@@ -8892,11 +8898,13 @@ var Follower = class {
   /** Yields each look at an intent. A signal ends it; that is no failure. */
   async *looks(id, members, wait, signal) {
     let streamFrom = 1;
+    let final = false;
     let share;
     for (let polls = 1; !signal?.aborted; polls++) {
       let status;
       try {
-        status = await fetchStatus(this.settings, this.nodes, id, signal, { ...polls % everyNode === 0 && { final: true, share }, members, wait });
+        status = await fetchStatus(this.settings, this.nodes, id, signal, { ...polls % everyNode === 0 && { all: true, final, share }, members, wait });
+        final ||= "accepted" in status || status.confirmed !== void 0;
         share = status.state === "pending" ? status.intent : void 0;
       } catch (error) {
         if (signal?.aborted) {
@@ -10057,9 +10065,9 @@ var Survey = class _Survey {
     const isOutdated = intent.kind === "revoke" && statuses.every((s) => s.state === "unknown");
     return isOutdated || hasLapsed(record, intent, now) && statuses.some((s) => "accepted" in s);
   }
-  renews({ renew }) {
+  renews({ kind, renew }) {
     const isOver = this.intent.expires + margin <= this.now;
-    if (renew === "unpaid" || isOver && (renew || !this.record.named)) {
+    if (renew === "unpaid" && kind !== "ask" || isOver && (renew || !this.record.named)) {
       return allEnds;
     }
     if (this.record.yielded) {

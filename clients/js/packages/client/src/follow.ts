@@ -120,11 +120,13 @@ export class Follower {
   /** Yields each look at an intent. A signal ends it; that is no failure. */
   private async *looks(id: IntentId, members: boolean, wait: boolean, signal?: AbortSignal): AsyncGenerator<IntentStatus, void, void> {
     let streamFrom = 1;
+    let final = false;
     let share: SignedIntent | undefined;
     for (let polls = 1; !signal?.aborted; polls++) {
       let status: IntentStatus | undefined;
       try {
-        status = await fetchStatus(this.settings, this.nodes, id, signal, { ...(polls % everyNode === 0 && { final: true, share }), members, wait });
+        status = await fetchStatus(this.settings, this.nodes, id, signal, { ...(polls % everyNode === 0 && { all: true, final, share }), members, wait });
+        final ||= 'accepted' in status || status.confirmed !== undefined;
         share = status.state === 'pending' ? status.intent : undefined;
       } catch (error) {
         if (signal?.aborted) {

@@ -110,7 +110,11 @@ export class Search {
 
     // The settled history, which can be long, has nothing on a nonce that is free or has a pending intent.
     const { floor, isFree } = await this.inquiry.nonces(from, signingKey(this.last), node);
-    let left = isFree(nonce) ? 0 : maxRows;
+    if (isFree(nonce)) {
+      return;
+    }
+
+    let left = maxRows;
     for await (const page of pages(nodes, `/api/wallets/${from}/history`, new URLSearchParams(), signal, { first: node })) {
       for (const list of ['unsettled', 'history']) {
         const ids = page.objects(list).filter(mayHaveNonce).slice(0, left).map((row) => row.id('id'));

@@ -51,6 +51,9 @@ export function inStage(record: OutboxRecord, stage: Stage): OutboxRecord {
   for (const mark of ['failed', 'refused', 'stalled', 'sessionOver'] as const) {
     delete plain[mark];
   }
+  if (stage === 'taken') {
+    delete plain.yielded; // It has got its nonce after all, so a later cancel ends it.
+  }
   return { ...plain, ...marks[stage] };
 }
 

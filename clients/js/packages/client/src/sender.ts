@@ -242,10 +242,10 @@ export function sendingError(error: unknown, id: IntentId, reference: string): E
   const all = error instanceof Error && error.cause instanceof AggregateError ? error.cause.errors : [error];
   const refusals = all.filter((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__REFUSED));
   const doubts = refusals.filter((e) => e.context.code === 'pruned').map((e) => ({ node: e.context.node, reason: e.context.detail }));
-  if (doubts.length > 0) {
+  const support = (code: string): number => refusals.filter((e) => e.context.code === code).length;
+  if (doubts.length > 0 && doubts.length >= support('nonce_used')) {
     return new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts: doubts }, { cause: error }); // it may be settled
   }
-  const support = (code: string): number => refusals.filter((e) => e.context.code === code).length;
   const [refusal] = [...refusals].sort((a, b) => support(b.context.code) - support(a.context.code));
   if (refusal !== undefined) {
     const unanimous = all.every((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__REFUSED));

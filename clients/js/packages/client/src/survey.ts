@@ -120,9 +120,11 @@ export class Survey {
     return isOutdated || (hasLapsed(record, intent, now) && statuses.some((s) => 'accepted' in s));
   }
 
-  private renews({ renew }: WishPlan): readonly End[] {
+  private renews({ kind, renew }: WishPlan): readonly End[] {
     const isOver = this.intent.expires + margin <= this.now;
-    if (renew === 'unpaid' || (isOver && (renew || !this.record.named))) {
+
+    // Upkeep cancels the nonce of an ask whose offer goes on.
+    if ((renew === 'unpaid' && kind !== 'ask') || (isOver && (renew || !this.record.named))) {
       return allEnds;
     }
     if (this.record.yielded) {
