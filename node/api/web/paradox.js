@@ -6472,10 +6472,9 @@ var Offers = class {
     return text3 === void 0 ? void 0 : parseIntentText(this.settings.network, text3);
   }
   /** Keeps an ask from being offered again. If it is this client's, it returns it or its latest successor. */
-  end(named) {
+  end(wallet2, nonce, named) {
     const { network, store } = this.settings;
-    const { from: wallet2, nonce } = named;
-    const isNamed2 = (i) => !("kind" in named) || intentId(network, { ...i, nonce }) === intentId(network, named);
+    const isNamed2 = (i) => named?.kind === void 0 || intentId(network, { ...i, nonce }) === intentId(network, named);
     return this.lock.run("", async () => {
       const own = await store.get(this.asksOf(wallet2));
       const ask = await this.ownAsk(wallet2, nonce).then((held) => held && isNamed2(held) ? held : void 0);
@@ -8069,13 +8068,12 @@ var Keeper = class {
   }
   /** Returns the state of each submitted intent, or the code of its refusal. */
   async send(attempts) {
-    const results = await this.wishes.sender.sendAll(attempts.map((a) => signedOf(this.inquiry.settings.network, a)), this.inquiry.signal);
+    const results = await this.wishes.sender.sendAll(attempts.map((a) => this.wishes.signedOf(a)), this.inquiry.signal);
     return results.map((result) => result.state ?? result.refused.code);
   }
   /** Waits for the end of an offer's cancel, given the node's answer to it, and concludes the offer. */
   async finish(reference, old, cancel, answer) {
-    const { network } = this.inquiry.settings;
-    const id = intentId(network, old);
+    const id = intentId(this.inquiry.settings.network, old);
     const isKnown = states.includes(answer);
     if (answer === "pruned") {
       this.report({ id, intent: old, reason: "the node cannot prove that the cancel has settled" });
@@ -8084,7 +8082,7 @@ var Keeper = class {
       await this.settles(id);
     } else if (isKnown && await this.settles(cancel.id)) {
       try {
-        this.report({ id, intent: old, ...await this.offerAgain(reference, old, signedOf(network, cancel).created) });
+        this.report({ id, intent: old, ...await this.offerAgain(reference, old, this.wishes.signedOf(cancel).created) });
       } catch (cause) {
         return this.notePostponed(cause);
       }
@@ -8123,7 +8121,7 @@ var Keeper = class {
     if (ended !== void 0 || move?.successor === void 0) {
       return { reason: ended ?? "another client with this store has concluded it" };
     }
-    await this.offers.remember(signedOf(this.inquiry.settings.network, move.successor));
+    await this.offers.remember(this.wishes.signedOf(move.successor));
     const [answer = ""] = await this.send([move.successor]);
     return states.includes(answer) ? { successor: move.successor.id } : { reason: `the node refuses it as ${answer}` };
   }
@@ -8303,7 +8301,7 @@ var Intents = class {
   }
   /** Keeps this client from moving an offer, and returns its latest ask. Any other intent stands for itself. */
   async findLatest(old, options) {
-    const own = await this.offers.end(old);
+    const own = await this.offers.end(old.from, old.nonce, old);
     return old.kind === "ask" && own === void 0 ? followMoves(this.inquiry(options), old) : { latest: own ?? old };
   }
   /** Cancels the nonce that the key's next payment would get. */
@@ -10391,10 +10389,10 @@ var Wishes = class {
     return sent.filter((s) => s !== void 0);
   }
   /** Sends an intent that was signed elsewhere until a node has it. */
-  async send(signed, signal) {
-    const { id, node, state } = await this.sender.send(signed, "", signal);
+  async send(signed, reference, signal) {
+    const { id, node, state } = await this.sender.send(signed, reference, signal);
     this.nonces.note(signed);
-    const sent = { id, node, state, signed, reference: "", resumed: false };
+    const sent = { id, node, state, signed, reference, resumed: false };
     if (state === "pending" || state === "dropped") {
       return sent;
     }
@@ -10430,6 +10428,18 @@ var Wishes = class {
     } else if (status.state === "dropped" || waited && isStalled(status)) {
       await this.noteFailure(status, { hint: status.state === "dropped" ? "dropped" : "stalled" });
     }
+  }
+  /** @deprecated Use `observe`. */
+  noteWait = (status) => this.observe(status, true);
+  /** @deprecated Use `observe`, which takes a verified status. */
+  async conclude(id, state, counts = () => true) {
+    if (["settled", "dropped"].includes(state) && (await this.settings.store.list()).some((r) => hasAttempt(r, id) && counts(r))) {
+      await this.observe(await this.inquiry(void 0).status(id));
+    }
+  }
+  /** Returns a stored attempt as a signed intent. */
+  signedOf(attempt) {
+    return signedOf(this.settings.network, attempt);
   }
   /** Makes the next equal call another payment. After an uncertain call, that takes a receipt. */
   async noteSuccess(status) {
@@ -10546,7 +10556,7 @@ function createParadoxClient(config) {
     pendingSessions: (key, options) => fetchPendingSessions(nodes, parseKey(key), options?.signal),
     ensureCanPay: (w, options) => ensureCanPay(payer, w, options),
     charge: (w, options) => charge(payer, w, options),
-    send: (signed, options) => wishes.send(signedIn(signed), options?.signal),
+    send: (signed, options) => wishes.send(signedIn(signed), "", options?.signal),
     sendAll: (list2, options) => wishes.sender.sendAll(list2.map(signedIn), options?.signal),
     resume: intents.resume,
     outbox: async () => (await store.list()).filter(isListed),

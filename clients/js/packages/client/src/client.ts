@@ -56,7 +56,7 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
     pendingSessions: (key, options) => fetchPendingSessions(nodes, parseKey(key), options?.signal),
     ensureCanPay: (w, options) => ensureCanPay(payer, w, options),
     charge: (w, options) => charge(payer, w, options),
-    send: (signed, options) => wishes.send(signedIn(signed), options?.signal),
+    send: (signed, options) => wishes.send(signedIn(signed), '', options?.signal),
     sendAll: (list, options) => wishes.sender.sendAll(list.map(signedIn), options?.signal),
     resume: intents.resume,
     outbox: async () => (await store.list()).filter(isListed),

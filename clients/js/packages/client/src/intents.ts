@@ -189,7 +189,7 @@ export class Intents {
 
   /** Keeps this client from moving an offer, and returns its latest ask. Any other intent stands for itself. */
   private async findLatest(old: Intent, options: Abortable | undefined): Promise<LatestAsk> {
-    const own = await this.offers.end(old);
+    const own = await this.offers.end(old.from, old.nonce, old);
     return old.kind === 'ask' && own === undefined ? followMoves(this.inquiry(options), old) : { latest: own ?? old };
   }
 

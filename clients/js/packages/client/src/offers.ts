@@ -39,12 +39,11 @@ export class Offers {
   }
 
   /** Keeps an ask from being offered again. If it is this client's, it returns it or its latest successor. */
-  end(named: Intent): Promise<Intent | undefined> {
+  end(wallet: Key, nonce: bigint, named?: Intent): Promise<Intent | undefined> {
     const { network, store } = this.settings;
-    const { from: wallet, nonce } = named;
 
     // An expired intent leaves its nonce to another. A bare wallet and nonce name whatever has it.
-    const isNamed = (i: Intent): boolean => !('kind' in named) || intentId(network, { ...i, nonce }) === intentId(network, named);
+    const isNamed = (i: Intent): boolean => named?.kind === undefined || intentId(network, { ...i, nonce }) === intentId(network, named);
     return this.lock.run('', async () => {
       const own = await store.get(this.asksOf(wallet));
       const ask = await this.ownAsk(wallet, nonce).then((held) => (held && isNamed(held) ? held : undefined));

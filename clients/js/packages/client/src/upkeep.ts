@@ -19,7 +19,6 @@ import type { Offers } from './offers.js';
 import { storedLinks } from './outbox.js';
 import type { Attempt, OfferHistory } from './outbox.js';
 import type { SentIntent } from './plan.js';
-import { signedOf } from './records.js';
 import { states } from './sender.js';
 import { isStalled } from './status.js';
 import type { Wishes } from './wishes.js';
@@ -213,14 +212,13 @@ export class Keeper {
 
   /** Returns the state of each submitted intent, or the code of its refusal. */
   private async send(attempts: readonly Attempt[]): Promise<string[]> {
-    const results = await this.wishes.sender.sendAll(attempts.map((a) => signedOf(this.inquiry.settings.network, a)), this.inquiry.signal);
+    const results = await this.wishes.sender.sendAll(attempts.map((a) => this.wishes.signedOf(a)), this.inquiry.signal);
     return results.map((result) => result.state ?? result.refused.code);
   }
 
   /** Waits for the end of an offer's cancel, given the node's answer to it, and concludes the offer. */
   private async finish(reference: string, old: Intent, cancel: Attempt, answer: string): Promise<void> {
-    const { network } = this.inquiry.settings;
-    const id = intentId(network, old);
+    const id = intentId(this.inquiry.settings.network, old);
     const isKnown = states.includes(answer);
 
     if (answer === 'pruned') {
@@ -230,7 +228,7 @@ export class Keeper {
       await this.settles(id);
     } else if (isKnown && (await this.settles(cancel.id))) {
       try {
-        this.report({ id, intent: old, ...(await this.offerAgain(reference, old, signedOf(network, cancel).created)) });
+        this.report({ id, intent: old, ...(await this.offerAgain(reference, old, this.wishes.signedOf(cancel).created)) });
       } catch (cause) { // an offer that cannot be made now must not keep the other cancels from freeing nonces
         return this.notePostponed(cause);
       }
@@ -274,7 +272,7 @@ export class Keeper {
     if (ended !== undefined || move?.successor === undefined) {
       return { reason: ended ?? 'another client with this store has concluded it' };
     }
-    await this.offers.remember(signedOf(this.inquiry.settings.network, move.successor));
+    await this.offers.remember(this.wishes.signedOf(move.successor));
     const [answer = ''] = await this.send([move.successor]);
     return states.includes(answer) ? { successor: move.successor.id } : { reason: `the node refuses it as ${answer}` };
   }

@@ -11,12 +11,12 @@ import { Lock } from './lock.js';
 import { abortable } from './nodes.js';
 import type { Nodes } from './nodes.js';
 import { Nonces, margin } from './nonces.js';
-import type { OutboxRecord } from './outbox.js';
+import type { Attempt, OutboxRecord } from './outbox.js';
 import { isOf } from './plan.js';
 import type { SentIntent, WishPlan } from './plan.js';
 import { Search, ownProof } from './proofs.js';
 import { Recent } from './recent.js';
-import { attemptOf, attemptsOf, fateOf, hasLapsed, inStage, isOpen, isSigned, retire, shareNonce, signaturesOf } from './records.js';
+import { attemptOf, attemptsOf, fateOf, hasLapsed, inStage, isOpen, isSigned, retire, shareNonce, signaturesOf, signedOf } from './records.js';
 import { Sender } from './sender.js';
 import { isStalled } from './status.js';
 import type { IntentStatus } from './status.js';
@@ -93,11 +93,11 @@ export class Wishes {
   }
 
   /** Sends an intent that was signed elsewhere until a node has it. */
-  async send(signed: SignedIntent, signal?: AbortSignal): Promise<SentIntent> {
-    const { id, node, state } = await this.sender.send(signed, '', signal);
+  async send(signed: SignedIntent, reference: string, signal?: AbortSignal): Promise<SentIntent> {
+    const { id, node, state } = await this.sender.send(signed, reference, signal);
     this.nonces.note(signed);
 
-    const sent = { id, node, state, signed, reference: '', resumed: false };
+    const sent = { id, node, state, signed, reference, resumed: false };
     if (state === 'pending' || state === 'dropped') {
       return sent;
     }
@@ -137,6 +137,21 @@ export class Wishes {
     } else if (status.state === 'dropped' || (waited && isStalled(status))) {
       await this.noteFailure(status, { hint: status.state === 'dropped' ? 'dropped' : 'stalled' });
     }
+  }
+
+  /** @deprecated Use `observe`. */
+  readonly noteWait: (status: IntentStatus, failed: boolean) => Promise<void> = (status) => this.observe(status, true);
+
+  /** @deprecated Use `observe`, which takes a verified status. */
+  async conclude(id: IntentId, state: string, counts: (r: OutboxRecord) => boolean = () => true): Promise<void> {
+    if (['settled', 'dropped'].includes(state) && (await this.settings.store.list()).some((r) => hasAttempt(r, id) && counts(r))) {
+      await this.observe(await this.inquiry(undefined).status(id));
+    }
+  }
+
+  /** Returns a stored attempt as a signed intent. */
+  signedOf(attempt: Attempt): SignedIntent {
+    return signedOf(this.settings.network, attempt);
   }
 
   /** Makes the next equal call another payment. After an uncertain call, that takes a receipt. */
