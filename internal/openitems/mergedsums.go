@@ -20,13 +20,35 @@ type mergedRow struct {
 	value figure
 	// cell names that of the amount.
 	cell string
-	// number has the digits of the row's invoice number or reference.
-	number string
+	// name is the row's invoice number or reference, and number has its digits.
+	name, number string
+	// hasOwnNumber reports whether no other name has these digits, as 41-net has those of 41-gross.
+	hasOwnNumber bool
 	// isSelected reports whether the row counts, and hasReference whether a payment would be named after it.
 	isSelected, hasReference bool
 }
 
-// possibleSums returns the selected rows that have the sum of two or more others, and no number of their own.
+// mayInclude reports whether a row can be a sum of which another is a part.
+func (m mergedRow) mayInclude(other mergedRow) bool {
+	return other.line != m.line && (!m.hasOwnNumber || other.number == "" || other.number == m.number)
+}
+
+// compareNames completes each row with what the names of the others show.
+func compareNames(rows []mergedRow) {
+	withName := map[string]int{}
+	withNumber := map[string]int{}
+
+	for _, row := range rows {
+		withName[row.name]++
+		withNumber[row.number]++
+	}
+
+	for k, row := range rows {
+		rows[k].hasOwnNumber = row.number != "" && withNumber[row.number] == withName[row.name]
+	}
+}
+
+// possibleSums returns the selected rows that have the sum of two or more others which they may include.
 func possibleSums(rows []mergedRow) (found []mergedRow) {
 	const fewest = 3
 
@@ -34,26 +56,19 @@ func possibleSums(rows []mergedRow) (found []mergedRow) {
 		return nil
 	}
 
-	rowsWith := map[string]int{}
-	for _, row := range rows {
-		rowsWith[row.number]++
-	}
+	compareNames(rows)
 
 	sumsRun := sumsOfRuns(rows)
 	isSum := map[int]bool{}
 
 	for k, row := range slices.Backward(rows) { // Of 100, 0 and 100, only the last is the sum.
-		// The only number among the rows is that of their invoice.
-		isOnlyNumber := rowsWith[""] == len(rows)-1
-		hasOwnNumber := row.number != "" && rowsWith[row.number] == 1 && !isOnlyNumber
-
-		if hasOwnNumber || !row.isSelected || row.value.isZero() {
+		if !row.isSelected || row.value.isZero() {
 			continue
 		}
 
 		from := max(min(k-maxNeighbours/2, len(rows)-maxNeighbours-1), 0)
 		around := slices.Clone(rows[from:min(from+maxNeighbours+1, len(rows))])
-		others := slices.DeleteFunc(around, func(other mergedRow) bool { return other == row || isSum[other.line] })
+		others := slices.DeleteFunc(around, func(other mergedRow) bool { return !row.mayInclude(other) || isSum[other.line] })
 
 		if sumsRun[row.line] || isSumOfSome(row.value, others) {
 			isSum[row.line] = true
@@ -101,13 +116,26 @@ func sumsOfRuns(rows []mergedRow) map[int]bool {
 	rows = slices.DeleteFunc(slices.Clone(rows), func(row mergedRow) bool { return !row.isSelected })
 
 	for range 2 {
-		var sum figure
+		var (
+			sum figure
+			// latest is the index of the latest row with a number, and from follows the last row with another.
+			latest, from int
+		)
 
 		// starts has, for each sum so far, the index of the first row that has it above itself.
 		starts := map[figure]int{}
 
 		for k, row := range rows {
-			if start, found := starts[sum.minus(row.value)]; found && k-start > maxNeighbours/2 {
+			if row.number != "" {
+				if before := rows[latest].number; before != "" && before != row.number {
+					from = latest + 1
+				}
+
+				latest = k
+			}
+
+			start, found := starts[sum.minus(row.value)]
+			if found && k-start > maxNeighbours/2 && (!row.hasOwnNumber || start >= from) {
 				lines[row.line] = true
 			}
 

@@ -39,13 +39,16 @@ func (r *Reader) addToBlock(item *Item) {
 	}
 
 	name := item.Name()
-	if r.reference >= 0 && r.describe(item, r.Index(r.reference)).Merge != nil {
-		name = item.Number // The reference stays with its first row, but does not tell that from the others.
+
+	if r.reference >= 0 {
+		if m := r.describe(item, r.Index(r.reference)).Merge; m != nil && m.Top < m.Bottom {
+			name = item.Number // The reference stays with its first row, but does not tell that from the others.
+		}
 	}
 
 	digits := strings.FieldsFunc(name, func(c rune) bool { return !unicode.IsDigit(c) })
 	b.rows = append(b.rows, mergedRow{
-		line: item.Line, value: item.value, cell: item.amountCell, number: strings.Join(digits, " "),
+		line: item.Line, value: item.value, cell: item.amountCell, name: name, number: strings.Join(digits, " "),
 		isSelected: item.Skipped == "", hasReference: item.Reference != "",
 	})
 }
