@@ -24,8 +24,8 @@ type mergedRow struct {
 	name, number string
 	// hasOwnNumber reports whether no other name has these digits, as 41-net has those of 41-gross.
 	hasOwnNumber bool
-	// isSelected reports whether the row counts, and hasReference whether a payment would be named after it.
-	isSelected, hasReference bool
+	// isSelected reports whether the row counts, and holdsName whether a reference or a number would be lost without it.
+	isSelected, holdsName bool
 }
 
 // mayInclude reports whether a row can be a sum of which another is a part.
@@ -45,6 +45,7 @@ func compareNames(rows []mergedRow) {
 
 	for k, row := range rows {
 		rows[k].hasOwnNumber = row.number != "" && withNumber[row.number] == withName[row.name]
+		rows[k].holdsName = row.holdsName || (row.name != "" && withName[row.name] == 1)
 	}
 }
 

@@ -49,7 +49,7 @@ func (r *Reader) addToBlock(item *Item) {
 	digits := strings.FieldsFunc(name, func(c rune) bool { return !unicode.IsDigit(c) })
 	b.rows = append(b.rows, mergedRow{
 		line: item.Line, value: item.value, cell: item.amountCell, name: name, number: strings.Join(digits, " "),
-		isSelected: item.Skipped == "", hasReference: item.Reference != "",
+		isSelected: item.Skipped == "", holdsName: item.Reference != "",
 	})
 }
 
@@ -58,7 +58,7 @@ func (r *Reader) closeBlock() {
 	for _, row := range possibleSums(r.block.rows) {
 		r.suspectLate(row.line, true, row.cell+" has the sum of other rows with which it shares a merged cell; "+sumRemedy)
 
-		if !row.hasReference {
+		if !row.holdsName {
 			r.survey.mergedSums[row.line] = true
 		}
 	}
