@@ -14,7 +14,7 @@ import (
 // added up, so that the work stays linear.
 const maxNeighbours = 8
 
-// A mergedRow is one of the consecutive rows that have the same parties and share a merged cell.
+// A mergedRow is one of the rows that have the same parties and share a merged cell.
 type mergedRow struct {
 	line  int
 	value figure
@@ -95,7 +95,7 @@ func isSumOfSome(value figure, rows []mergedRow) bool {
 		}
 	}
 
-	mayBeRounded := value.abs().exceeds(figureOf(userfile.Amount{Digits: 1}, false))
+	mayBeRounded := toleratesRounding(value)
 
 	for set := uint(1); set < 1<<len(rows); set++ {
 		first := bits.TrailingZeros(set)
@@ -109,6 +109,25 @@ func isSumOfSome(value figure, rows []mergedRow) bool {
 	}
 
 	return false
+}
+
+// toleratesRounding reports whether a value is large enough to differ from its parts by rounded cents.
+func toleratesRounding(value figure) bool {
+	return value.abs().exceeds(figureOf(userfile.Amount{Digits: 1}, false))
+}
+
+// startOfRun returns the index since which a sum has grown by a value, apart from rounding.
+func startOfRun(starts map[figure]int, sum, value figure) (start int, found bool) {
+	cent := figureOf(userfile.Amount{Digits: 1, Places: 2}, false)
+	twoCents := cent.plus(cent)
+
+	for _, rounding := range []figure{{}, cent, cent.negated(), twoCents, twoCents.negated()} {
+		if start, found = starts[sum.minus(value).plus(rounding)]; found || !toleratesRounding(value) {
+			break
+		}
+	}
+
+	return start, found
 }
 
 // sumsOfRuns returns the lines whose value is the sum of a longer run of selected rows right above or below them.
@@ -135,7 +154,7 @@ func sumsOfRuns(rows []mergedRow) map[int]bool {
 				latest = k
 			}
 
-			start, found := starts[sum.minus(row.value)]
+			start, found := startOfRun(starts, sum, row.value)
 			if found && k-start > maxNeighbours/2 && (!row.hasOwnNumber || start >= from) {
 				lines[row.line] = true
 			}

@@ -16,10 +16,10 @@ func (r *Reader) isLabelledAsSum() bool {
 	})
 }
 
-// A block has the latest rows that have the same parties and share a merged cell.
+// A block has the latest rows that share a merged cell.
 type block struct {
-	parties []string
-	rows    []mergedRow
+	// rows are by their parties.
+	rows map[string][]mergedRow
 	// bottom is the last line that their merged cells reach.
 	bottom int
 }
@@ -27,9 +27,8 @@ type block struct {
 // addToBlock adds a row to the block above it, or begins another.
 func (r *Reader) addToBlock(item *Item) {
 	b := &r.block
-	if item.Line > b.bottom || !slices.Equal(b.parties, item.Cells[:r.amount]) {
+	if item.Line > b.bottom {
 		r.closeBlock()
-		b.parties = append(b.parties, item.Cells[:r.amount]...)
 	}
 
 	for k := range r.Cells() {
@@ -38,6 +37,15 @@ func (r *Reader) addToBlock(item *Item) {
 		}
 	}
 
+	if item.Line > b.bottom {
+		return
+	}
+
+	if b.rows == nil {
+		b.rows = map[string][]mergedRow{}
+	}
+
+	parties := strings.Join(item.Cells[:r.amount], "\n")
 	name := item.Name()
 
 	if r.reference >= 0 {
@@ -47,7 +55,7 @@ func (r *Reader) addToBlock(item *Item) {
 	}
 
 	digits := strings.FieldsFunc(name, func(c rune) bool { return !unicode.IsDigit(c) })
-	b.rows = append(b.rows, mergedRow{
+	b.rows[parties] = append(b.rows[parties], mergedRow{
 		line: item.Line, value: item.value, cell: item.amountCell, name: name, number: strings.Join(digits, " "),
 		isSelected: item.Skipped == "", holdsName: item.Reference != "",
 	})
@@ -55,7 +63,12 @@ func (r *Reader) addToBlock(item *Item) {
 
 // closeBlock objects to the rows of the latest block that may be sums.
 func (r *Reader) closeBlock() {
-	for _, row := range possibleSums(r.block.rows) {
+	var found []mergedRow
+	for _, rows := range r.block.rows {
+		found = append(found, possibleSums(rows)...)
+	}
+
+	for _, row := range found {
 		r.suspectLate(row.line, true, row.cell+" has the sum of other rows with which it shares a merged cell; "+sumRemedy)
 
 		if !row.holdsName {
@@ -63,7 +76,7 @@ func (r *Reader) closeBlock() {
 		}
 	}
 
-	r.block = block{parties: r.block.parties[:0], rows: r.block.rows[:0]}
+	r.block = block{}
 }
 
 // A firstRow is the first of the rows that share a merged amount.
