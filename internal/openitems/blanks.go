@@ -32,14 +32,16 @@ func (r *Reader) skipHeading(item *Item) bool {
 func (r *Reader) skipUnfilled(item *Item) bool {
 	isMissing := func(party int) bool {
 		c := r.describe(item, r.Index(party))
-		return isBlank(item.Cells[party]) && c.Kind != userfile.UncalculatedCell && c.Merge == nil
+		hasMergedName := c.Merge != nil && !isBlank(c.Merge.Text)
+
+		return isBlank(item.Cells[party]) && c.Kind != userfile.UncalculatedCell && !hasMergedName
 	}
 
 	if item.Err != nil || !slices.ContainsFunc(r.parties, isMissing) || r.hasAmount(item) {
 		return false
 	}
 
-	if r.hasNoteOnUnit() || r.continuesHeader() { // The other rows would be misread without it.
+	if r.hasBooking() || r.hasNoteOnUnit() || r.continuesHeader() { // The other rows would be misread without it.
 		return false
 	}
 

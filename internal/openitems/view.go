@@ -119,9 +119,21 @@ func (v *view) hasAmount(item *Item) bool {
 	return text != "" && c.HasValue() && !isZero
 }
 
+// hasBooking reports whether the latest row has a payment or a credit, which may lower the debt above it.
+func (v *view) hasBooking() bool {
+	l := v.layout
+
+	return v.largest(slices.Concat(l.payments, l.credited, []int{l.debit, l.credit})) >= 0
+}
+
 // hasNoteOnUnit reports whether the latest row has a text such as "Amounts in cents", which concerns other rows.
 func (v *view) hasNoteOnUnit() bool {
-	return slices.ContainsFunc(v.Cells(), func(text string) bool { return !v.IsCode(text) && len(v.UnitsIn(text)) > 0 })
+	return slices.ContainsFunc(v.Cells(), func(text string) bool {
+		a, _, isNumber := v.number(text)
+		isPrice := isNumber && (a.Digits == 0 || v.IsCode(a.Unit))
+
+		return !isPrice && !v.IsCode(text) && len(v.UnitsIn(text)) > 0
+	})
 }
 
 // continuesHeader reports whether the latest row follows the header, and has the title of a column that can show
