@@ -71,6 +71,13 @@ func isZero(text string) bool {
 	return err == nil && value == 0
 }
 
+// isNonzeroFigure reports whether a text has a number other than zero, with any decimal mark and grouping.
+func isNonzeroFigure(text string) bool {
+	digits := strings.TrimPrefix(text, "-")
+
+	return strings.Trim(digits, ".,0123456789") == "" && strings.ContainsAny(digits, "123456789")
+}
+
 func (r *results) add(line, column int, x *xmlCell) {
 	key := familyKey{column: column, formula: cmp.Or(x.Formula.Shared, withoutRowNumbers(x.Formula.Text))}
 
@@ -87,7 +94,7 @@ func (r *results) add(line, column int, x *xmlCell) {
 		f.zeros = append(f.zeros, line)
 	case x.Inline == nil && x.value() == "":
 		f.blanks = append(f.blanks, line)
-	case x.isNumeric(), x.Type == "str" && strings.Trim(x.value(), "-.,0123456789") == "":
+	case x.isNumeric(), x.Type == "str" && isNonzeroFigure(x.value()):
 		f.hasNumber = true
 	default:
 		f.hasText = true
