@@ -179,6 +179,10 @@ func (r *Reader) checkSide(item *Item, column int) {
 func (r *Reader) checkPaid(item *Item) {
 	for _, k := range r.layout.paid {
 		cell := r.cell(k)
+		if r.useOf(k) == naming { // Its cells have kept their stored text.
+			cell = r.figureText(r.describe(item, k), cell)
+		}
+
 		paid, isNumber := r.figureIn(cell)
 		isDate := !isNumber && datePattern.MatchString(cell)
 		isTakenOff := item.value.abs().plus(paid.abs()) == r.size(r.largest(r.layout.totals))
