@@ -9117,26 +9117,28 @@ async function findRefund(settings, nodes, payment, signal) {
 }
 async function listedRefunds({ settings, nodes }, paid, memo, signal) {
   const listed = /* @__PURE__ */ new Map();
-  const doubts = [];
+  const enough = new AbortController();
+  const ends = AbortSignal.any([enough.signal, ...signal ? [signal] : []]);
   let complete = 0;
-  for (const [k, node] of nodes.order().entries()) {
-    try {
-      for await (const found of findRefunds(settings, nodes, paid, signal, node)) {
-        if (found.reference === memo) {
-          return [found];
-        }
-        listed.set(found.id, found);
+  const search = async (node) => {
+    for await (const found of findRefunds(settings, nodes, paid, ends, node)) {
+      listed.set(found.id, found);
+      if (found.reference === memo) {
+        return enough.abort();
       }
-      if (++complete === 2) {
-        return [...listed.values()];
-      }
-    } catch (error) {
-      doubts[k] = error;
     }
+    if (++complete === 2) {
+      enough.abort();
+    }
+  };
+  const turn = (searching) => abortable(searching, AbortSignal.timeout(Math.ceil(settings.answerTimeout))).catch(() => void 0);
+  const [preferred, ...others] = nodes.order();
+  const first = search(preferred);
+  await turn(first);
+  for (const node of others) {
+    await (ends.aborted ? void 0 : turn(search(node)));
   }
-  if (complete === 0 || doubts[0] !== void 0) {
-    throw doubts[0] ?? refusal(paid.id, "no node is left to show its other refunds");
-  }
+  await first.catch((doubt) => enough.signal.aborted ? void 0 : Promise.reject(doubt)).finally(() => enough.abort());
   return [...listed.values()];
 }
 async function isUnderWay({ nodes, time }, other, signal) {

@@ -11,6 +11,7 @@ import type { Settings } from './config.js';
 import { conflictError } from './conflict.js';
 import type { Answer } from './json.js';
 import type { Lock } from './lock.js';
+import { abortable } from './nodes.js';
 import type { Nodes } from './nodes.js';
 import { askNonces, isFree, margin } from './nonces.js';
 import { searchHistory } from './payments.js';
@@ -82,27 +83,33 @@ export async function findRefund(settings: Settings, nodes: Nodes, payment: Paym
 /** Returns the refunds that the histories of two nodes show, since one may hide some. It stops at the one that has the memo. */
 async function listedRefunds({ settings, nodes }: Refunder, paid: Payment, memo: string, signal?: AbortSignal): Promise<Refund[]> {
   const listed = new Map<IntentId, Refund>();
-  const doubts: unknown[] = [];
+  const enough = new AbortController();
+  const ends = AbortSignal.any([enough.signal, ...(signal ? [signal] : [])]);
   let complete = 0;
-  for (const [k, node] of nodes.order().entries()) {
-    try {
-      for await (const found of findRefunds(settings, nodes, paid, signal, node)) {
-        if (found.reference === memo) {
-          return [found];
-        }
-        listed.set(found.id, found);
+  const search = async (node: string | undefined): Promise<void> => {
+    for await (const found of findRefunds(settings, nodes, paid, ends, node)) {
+      listed.set(found.id, found);
+      if (found.reference === memo) {
+        return enough.abort();
       }
-      if (++complete === 2) {
-        return [...listed.values()];
-      }
-    } catch (error) {
-      doubts[k] = error;
     }
+    if (++complete === 2) {
+      enough.abort();
+    }
+  };
+
+  // A history may never end, so the next node does not wait long for its turn.
+  const turn = (searching: Promise<void>): Promise<void> =>
+    abortable(searching, AbortSignal.timeout(Math.ceil(settings.answerTimeout))).catch(() => undefined);
+  const [preferred, ...others] = nodes.order();
+  const first = search(preferred);
+  await turn(first);
+  for (const node of others) {
+    await (ends.aborted ? undefined : turn(search(node)));
   }
 
-  if (complete === 0 || doubts[0] !== undefined) {
-    throw doubts[0] ?? refusal(paid.id, 'no node is left to show its other refunds');
-  }
+  // Only two other nodes outweigh a doubt of the first.
+  await first.catch((doubt: unknown) => (enough.signal.aborted ? undefined : Promise.reject(doubt))).finally(() => enough.abort());
   return [...listed.values()];
 }
 

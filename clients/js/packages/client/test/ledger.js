@@ -89,7 +89,8 @@ export function world (honest, lie) {
     const { origin, pathname, search } = new URL(input);
     return (origin === nodes[0] ? liar : ledger).handle(pathname + search, init);
   };
-  const device = (store = createMemoryStore()) => createParadoxClient({ nodes, network: file, fetch, clock, store, onNotice () {} });
+  const device = (store = createMemoryStore(), more = {}) =>
+    createParadoxClient({ nodes, network: file, fetch, clock, store, onNotice () {}, ...more });
 
   const paid = ({ address }) => [...ledger.intents]
     .filter(([id, { kind, from }]) => kind === 'pay' && from === address && ledger.states.get(id).state === 'settled')

@@ -164,6 +164,14 @@ test('a hidden part of a refund counts, also after its expiry and from another m
   }
 });
 
+test('a history that never ends at one node of four stops no refund', async () => {
+  const { refund, device, liar, moved } = await afterOrder(3, { ...delays.pending, forwards: true });
+  let page = 0;
+  liar.wallet = () => new Promise(setImmediate).then(() => json({ next: `${++page}` }));
+  await refund({}, device(undefined, { answerTimeout: 20 }));
+  assert.deepEqual([moved(alice), page < 100_000], [5n, true]);
+});
+
 test('a part that has expired unsent leaves its nonce and its amount to the next', async () => {
   const { refund, clock, liar, moved } = await afterOrder(0, failures.no_entry);
   await assert.rejects(refund({ reference: 'first' }));
