@@ -71,13 +71,12 @@ func (c *call) hear(ctx context.Context, j *job, answer submitted) {
 	}
 }
 
-// hintOf returns what a result says, or the error in its place.
+// hintOf returns what a result says, or the error in its place. A failed dial counts as a refusal, since a node that
+// has the intent can bring one about: with a redirect, or by closing its port before a retry.
 func hintOf(r Result, err error) wish.Hint {
 	switch {
 	case errors.Is(err, ErrUncertain), err != nil && !isUndelivered(err), r.Code == intent.Pruned:
 		return wish.Silence
-	case isDialError(err):
-		return wish.Unsent
 	case isSessionOver(r.Code):
 		return wish.SaysSessionOver
 	case r.Code == intent.Expired:

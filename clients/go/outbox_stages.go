@@ -109,9 +109,6 @@ func (c *call) store(j *job) error {
 	}
 
 	switch {
-	case j.next() == wish.Discard:
-		delete(c.held, keyOf(r))
-		return c.remove(r.name)
 	case r.suffix != keptSuffix && j.lapsed && stage.IsOpen(): // A late call does not begin the retry period anew.
 		return c.setNote(r, notesOf(r.suffix)[r.stage])
 	case r.suffix != keptSuffix:

@@ -1,0 +1,45 @@
+package client
+
+import (
+	"errors"
+	"net"
+	"net/http"
+	"testing"
+	"testing/synctest"
+)
+
+// A closingPort fails each dial after the first submission.
+type closingPort struct {
+	node     inMemory
+	isClosed bool
+}
+
+func (p *closingPort) RoundTrip(r *http.Request) (*http.Response, error) {
+	if p.isClosed {
+		return nil, &net.OpError{Op: "dial", Err: errors.New("connection refused")}
+	}
+
+	p.isClosed = r.Method == http.MethodPost
+
+	return p.node.RoundTrip(r)
+}
+
+func TestAFailedDialAfterAnAnswerFreesNothing(t *testing.T) {
+	for _, status := range []int{http.StatusTooManyRequests, http.StatusTemporaryRedirect} {
+		synctest.Test(t, func(t *testing.T) {
+			p := newPayer(t)
+			l := liar{httpStatus: status, forwards: true}
+			l.inFrontOf(p)
+			p.box.node.http.Transport = &closingPort{node: func(w http.ResponseWriter, r *http.Request) {
+				w.Header().Set("Retry-After", "1")
+				w.Header().Set("Location", "/elsewhere")
+				l.serve(w, r)
+			}}
+			p.pay("")
+
+			if p.restart(); !p.payAndWait("") || len(p.nonces) != 1 {
+				t.Errorf("HTTP %d: got the nonces %v, want one payment", status, p.nonces)
+			}
+		})
+	}
+}
