@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/rivals"
@@ -18,6 +19,10 @@ func (c *Client) submitList(ctx context.Context, list []*intent.Signed, wishes [
 
 	ballots := make([]ballot, len(list))
 	for k, r := range first.results {
+		if r.Field == rivals.Field && !strings.Contains(wishes[k], rivals.Mark) { // Its caller cannot judge a warning.
+			r.Field = ""
+		}
+
 		ballots[k] = ballot{r}
 	}
 
@@ -93,7 +98,7 @@ func (b ballot) isSeconded(r Result) bool {
 // result returns the one that counts. A node that has the intent outweighs those that refuse it, since they may lag,
 // unless two say that it is over.
 func (b ballot) result() Result {
-	if b.isWarning() || b[0].Foreign {
+	if b.isWarning() || (b[0].Foreign && isLive(b[0])) {
 		return b[0]
 	}
 
