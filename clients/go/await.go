@@ -40,9 +40,8 @@ func (c *Client) Await(ctx context.Context, id intent.ID, state State) (*IntentS
 
 // AwaitWith waits like Await, and calls seen with every status on the way.
 func (c *Client) AwaitWith(ctx context.Context, id intent.ID, state State, seen func(*IntentStatus)) (*IntentStatus, error) {
-	return c.await(ctx, id, string(state), "", seen, func(s *IntentStatus) (bool, error) {
-		return s.State == state || s.State == Settled, nil
-	})
+	check := func(s *IntentStatus) (bool, error) { return s.State == state || s.State == Settled, nil }
+	return c.await(ctx, id, string(state), "", seen, check, c.withReceipt(ctx, check))
 }
 
 // AwaitProven waits like AwaitWith, and returns ErrUnproven for an accepted or settled intent whose
@@ -50,12 +49,13 @@ func (c *Client) AwaitWith(ctx context.Context, id intent.ID, state State, seen 
 func (c *Client) AwaitProven(
 	ctx context.Context, f *network.File, id intent.ID, state State, seen func(*IntentStatus),
 ) (*IntentStatus, error) {
-	return c.await(ctx, id, string(state), "", seen, c.provenState(ctx, f, state))
+	check := c.provenState(ctx, f, state)
+	return c.await(ctx, id, string(state), "", seen, check, check)
 }
 
 // await asks for the status of an intent, with a query, until it passes a check or is over. seen may be nil.
 func (c *Client) await(
-	ctx context.Context, id intent.ID, goal, query string, seen func(*IntentStatus), check goalCheck,
+	ctx context.Context, id intent.ID, goal, query string, seen func(*IntentStatus), check, checkOthers goalCheck,
 ) (*IntentStatus, error) {
 	t := time.NewTicker(awaitEvery)
 	defer t.Stop()
@@ -65,7 +65,7 @@ func (c *Client) await(
 	for compared := time.Now(); ; {
 		s := c.sight(ctx, id, query, check)
 		if !s.isLive() || time.Since(compared) >= secondSightEvery {
-			s = c.secondSight(ctx, id, check, s)
+			s = c.secondSight(ctx, id, checkOthers, s)
 			compared = time.Now()
 		}
 

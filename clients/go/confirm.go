@@ -102,7 +102,7 @@ func (s *IntentStatus) Voids(earlier *IntentStatus) bool {
 func (c *Client) AwaitConfirmed(
 	ctx context.Context, f *network.File, id intent.ID, seen func(*IntentStatus),
 ) (*IntentStatus, error) {
-	return c.await(ctx, id, "confirmed", "?wait=confirmed", seen, func(s *IntentStatus) (bool, error) {
+	check := func(s *IntentStatus) (bool, error) {
 		switch {
 		case s.State == Accepted || s.State == Settled:
 			_, err := c.VerifyReceipt(ctx, f, s)
@@ -115,5 +115,7 @@ func (c *Client) AwaitConfirmed(
 			return false, nil
 		}
 		return true, err
-	})
+	}
+
+	return c.await(ctx, id, "confirmed", "?wait=confirmed", seen, check, check)
 }

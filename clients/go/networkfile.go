@@ -30,14 +30,35 @@ func (c *Client) fileOf(ctx context.Context, hash intent.Hash) *network.File {
 		return peers.Network()
 	}
 
+	return c.fetchFile(ctx, func(f *network.File) bool { return f.Hash() == hash })
+}
+
+// fileOfStatus returns the network file that the id of a status covers, or nil.
+func (c *Client) fileOfStatus(ctx context.Context, s *IntentStatus) *network.File {
+	fits := func(f *network.File) bool {
+		_, err := s.signedIntent(f.Intents())
+		return err == nil
+	}
+
+	for _, known := range c.files.Range {
+		if f, ok := known.(*network.File); ok && fits(f) {
+			return f
+		}
+	}
+
+	return c.fetchFile(ctx, fits)
+}
+
+// fetchFile returns the first of the nodes' network files that fits, or nil.
+func (c *Client) fetchFile(ctx context.Context, fits func(*network.File) bool) *network.File {
 	for _, node := range c.inTurn() {
 		text, err := get[json.RawMessage](ctx, node, "/network.json")
 		if err != nil {
 			continue
 		}
 
-		if f, err := network.Parse(*text); err == nil && f.Hash() == hash {
-			c.files.Store(hash, f)
+		if f, err := network.Parse(*text); err == nil && fits(f) {
+			c.files.Store(f.Hash(), f)
 			return f
 		}
 	}

@@ -119,6 +119,26 @@ func (c *Client) provenState(ctx context.Context, f *network.File, state State) 
 	}
 }
 
+// withReceipt returns a check that also needs the receipt of an accepted or settled intent. A caller may trust its
+// first node, but not for that reason the others.
+func (c *Client) withReceipt(ctx context.Context, check goalCheck) goalCheck {
+	return func(s *IntentStatus) (bool, error) {
+		isGoal, err := check(s)
+		if err != nil || (s.State != Accepted && s.State != Settled) {
+			return isGoal, err
+		}
+
+		f := c.fileOfStatus(ctx, s)
+		if f == nil {
+			return false, s.unproven(errors.New("no node shows the file of its network"))
+		}
+
+		_, err = c.VerifyReceipt(ctx, f, s)
+
+		return isGoal, err
+	}
+}
+
 // signedIntent returns the intent of a status, if it has the status's id and a valid signature.
 func (s *IntentStatus) signedIntent(n *intent.Network) (*intent.Signed, error) {
 	signed, err := intent.ParseJSON(s.Intent, n)
