@@ -263,14 +263,18 @@ func (o *Outbox) Resume(ctx context.Context) ([]Result, error) {
 	})
 	slices.SortStableFunc(records, func(a, b *record) int { return cmp.Compare(a.last().Nonce, b.last().Nonce) })
 	var out []Result
+	var list []*intent.Signed
 	for k, answer := range o.send(ctx, records) {
-		if answer.err != nil {
-			return out, answer.err
+		if err = answer.err; err != nil {
+			break
 		}
-		result, _ := records[k].best(answer.results)
+		result, signed := records[k].best(answer.results)
 		out = append(out, notFinal(result))
+		list = append(list, signed)
 	}
-	return out, nil
+
+	o.node.proveResults(ctx, list, out)
+	return out, err
 }
 
 // Reopen makes the next equal wish continue an intent without a reference, as after [ErrUncertain],

@@ -6,6 +6,8 @@ import (
 	"net/http"
 	"testing"
 	"testing/synctest"
+
+	"github.com/phantom-paradox/paradox/intent"
 )
 
 // A closingPort fails each dial after the first submission.
@@ -41,5 +43,21 @@ func TestAFailedDialAfterAnAnswerFreesNothing(t *testing.T) {
 				t.Errorf("HTTP %d: got the nonces %v, want one payment", status, p.nonces)
 			}
 		})
+	}
+}
+
+func TestResumeCallsNothingSettledWithoutAReceipt(t *testing.T) {
+	p := newPayer(t)
+	sent := p.pay("order 7")
+	l := liar{says: Result{ID: &intent.ID{1}, State: Settled}, shows: Settled}
+	l.inFrontOf(p)
+
+	for _, want := range []State{Pending, Settled} {
+		if got, err := p.box.Resume(t.Context()); err != nil || got[0].State != want || *got[0].ID != *sent.ID {
+			t.Errorf("got %+v, %v, want %s as %s", got, err, sent.ID, want)
+		}
+
+		p.set(sent.Signed, Settled)
+		p.restart()
 	}
 }

@@ -1,9 +1,12 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
+	"maps"
+	"slices"
 
 	"github.com/ipld/go-car/v2"
 
@@ -47,6 +50,38 @@ func (c *Client) Prove(ctx context.Context, n *intent.Network, ids []intent.ID) 
 	}
 
 	return proven
+}
+
+// proveResults gives the results of a list their true ids, and makes those pending whose states lack a receipt.
+func (c *Client) proveResults(ctx context.Context, list []*intent.Signed, results []Result) {
+	var n *intent.Network
+
+	claims := map[int]intent.ID{}
+
+	if k := slices.IndexFunc(results, isLive); k >= 0 {
+		n = c.networkOf(ctx, list[k])
+	}
+
+	for k, r := range results {
+		isClaim := r.State == Accepted || r.State == Settled
+		if isClaim {
+			results[k].State = Pending
+		}
+
+		if n == nil || n.Hash != list[k].Network {
+			continue
+		}
+
+		results[k].ID = new(idOf(n, &list[k].Intent))
+		if isClaim {
+			claims[k] = *results[k].ID
+		}
+	}
+
+	proven := c.Prove(ctx, n, slices.Collect(maps.Values(claims)))
+	for k, id := range claims {
+		results[k].State = cmp.Or(proven[id].State, Pending)
+	}
 }
 
 // proveAt adds what one node proves of some intents.
