@@ -61,3 +61,36 @@ func TestResumeCallsNothingSettledWithoutAReceipt(t *testing.T) {
 		p.restart()
 	}
 }
+
+func TestAnotherKeyCorrectsNothing(t *testing.T) {
+	p := newPayer(t)
+	l := liar{says: Result{State: Dropped}, forwards: true}
+	l.inFrontOf(p)
+	p.pay("order 7")
+
+	w := p.wish("order 7", "2")
+	w.Corrects = true
+	w.Wallet = intent.Key{9}
+	w.Draft = func(uint64) (*intent.Intent, error) { return &p.signedElsewhere(asSessionKey).Intent, nil }
+
+	if got := p.box.SubmitAll(t.Context(), p.net, []Wish{w})[0]; !errors.Is(got.Err, ErrReferenceConflict) {
+		t.Errorf("got %v after %d signatures, want a conflict", got.Err, len(l.seen))
+	}
+}
+
+func asSessionKey(i *intent.Intent) {
+	i.Signer = new(i.From)
+	i.From = intent.Key{9}
+}
+
+func TestACorrectionNeedsNoNetwork(t *testing.T) {
+	p := newPayer(t)
+	p.set(p.pay("order 7").Signed, Settled)
+
+	w := p.wish("order 7", "2")
+	w.Corrects = true
+
+	if got := p.box.SubmitAll(t.Context(), nil, []Wish{w})[0]; !errors.Is(got.Err, ErrReferenceConflict) {
+		t.Errorf("got %+v, want a conflict", got)
+	}
+}

@@ -195,7 +195,7 @@ func (c *call) resume(j *job) error {
 	}
 
 	conflict := r.conflict(c.net, draft)
-	if conflict != nil && (!j.Corrects || r.stage == wish.Paid) {
+	if conflict != nil && (!j.Corrects || r.stage == wish.Paid || !isOfKey(r.last(), draft)) {
 		return fmt.Errorf("%q: %w", j.Reference, conflict)
 	}
 	if r.stage == wish.Paid && !c.remembers {

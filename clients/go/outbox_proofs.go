@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -32,6 +33,7 @@ func (c *call) seek(ctx context.Context, jobs []*job) {
 		}
 
 		p := c.node.newProver(f)
+		c.net = cmp.Or(c.net, p.net)
 
 		open = only(open, func(j *job) bool { return !c.proveNonce(ctx, p, j) })
 		if len(open) == 0 || time.Now().After(deadline) || !pause(ctx, awaitEvery) {
