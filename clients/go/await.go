@@ -57,6 +57,9 @@ func (c *Client) AwaitProven(
 func (c *Client) await(
 	ctx context.Context, id intent.ID, goal, query string, seen func(*IntentStatus), check, checkOthers goalCheck,
 ) (*IntentStatus, error) {
+	c.waits.Store(&id, id)
+	defer c.waits.Delete(&id)
+
 	t := time.NewTicker(awaitEvery)
 	defer t.Stop()
 	var last *IntentStatus

@@ -71,6 +71,8 @@ type Client struct {
 	committees *sync.Map
 	// outboxes has the open outboxes of the client and its copies, by their states.
 	outboxes *sync.Map
+	// waits has an entry for each running wait, whose value is the id of its intent.
+	waits *sync.Map
 	// files has the known network files by their hashes.
 	files *sync.Map
 	// silentUntil has, per node, the time in Unix nanoseconds up to which it is not asked for a second opinion.
@@ -83,6 +85,7 @@ func New(address string, others ...string) (*Client, error) {
 	c.retryWait, c.joiner = defaultRetryWait, new(joiner)
 	c.committees = new(sync.Map)
 	c.outboxes = new(sync.Map)
+	c.waits = new(sync.Map)
 	c.files = new(sync.Map)
 	c.silentUntil = make([]atomic.Int64, 1+len(others))
 	for _, a := range append([]string{address}, others...) {

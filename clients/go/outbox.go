@@ -69,6 +69,8 @@ type outboxState struct {
 	busy map[string]chan struct{}
 	// open has, by name, the records without a reference that no node is known to have.
 	open map[string]*record
+	// sent has the other records without a reference, which a failed wait opens again.
+	sent map[string]*record
 	// held has the nonces of the intents that may still settle. It is nil until the files are read.
 	held map[nonceKey]hold
 	// network is that of the records. It is nil until a call or a wait has learned it.

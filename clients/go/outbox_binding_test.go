@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
 )
@@ -92,5 +93,47 @@ func TestACorrectionNeedsNoNetwork(t *testing.T) {
 
 	if got := p.box.SubmitAll(t.Context(), nil, []Wish{w})[0]; !errors.Is(got.Err, ErrReferenceConflict) {
 		t.Errorf("got %+v, want a conflict", got)
+	}
+}
+
+func TestAWishStaysBoundThroughALongWait(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newPayer(t)
+		l := liar{says: Result{State: Pending}, shows: Pending, forwards: true}
+		l.inFrontOf(p)
+
+		p.box.node.AwaitWith(t.Context(), *p.pay("").ID, Settled, func(s *IntentStatus) {
+			if s.State == Pending {
+				pause(t.Context(), time.Hour)
+
+				p.now = time.Now()
+				p.pay("another order")
+
+				l.shows = Dropped
+			}
+		})
+
+		if got := p.pay("").Signed.Nonce; got != 1 {
+			t.Errorf("got the nonce %d, want 1", got)
+		}
+	})
+}
+
+func TestAWishStaysBoundIfAnotherHoldsItsNonce(t *testing.T) {
+	p := newPayer(t)
+	l := liar{says: Result{Code: intent.PoolFull}}
+	l.inFrontOf(p)
+	p.pay("")
+
+	l.top = 0
+	l.says = Result{State: Pending}
+	l.shows = Dropped
+	other := p.wish("another order", "2")
+	other.Contested = true
+	p.box.SubmitAll(t.Context(), p.net, []Wish{other})
+	p.payAndWait("")
+
+	if got := p.pay("").Signed.Nonce; got != 1 {
+		t.Errorf("got the nonce %d, want 1", got)
 	}
 }

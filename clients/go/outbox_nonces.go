@@ -97,9 +97,13 @@ func (o *Outbox) load() error {
 	}
 
 	o.held, o.open, o.refunds = map[nonceKey]hold{}, map[string]*record{}, map[string][]string{}
+	o.sent = map[string]*record{}
 	for _, r := range records {
-		if o.hold(r, true); r.suffix == openSuffix {
+		switch o.hold(r, true); r.suffix {
+		case openSuffix:
 			o.open[r.name] = r
+		case sentSuffix:
+			o.sent[r.name] = r
 		}
 	}
 	o.noneOpen.Store(len(o.open) == 0)
@@ -129,11 +133,10 @@ func (o *Outbox) refresh() error {
 			if h.record.last().Kind == intent.Ask {
 				_ = os.Remove(o.withdrawalPath(key)) // most asks have none
 			}
-			if h.record.suffix == sentSuffix {
-				_ = o.remove(h.record.name) // a file that stays holds nothing, and is tried again by the next process
-			}
 		}
 	}
+
+	o.sweepSent(now)
 	return nil
 }
 

@@ -140,6 +140,7 @@ func (o *Outbox) closeRecord(r *record) error {
 
 	r.suffix = sentSuffix
 	r.stage = wish.Taken
+	o.sent[r.name] = r
 	delete(o.open, r.name)
 	o.noneOpen.Store(len(o.open) == 0)
 

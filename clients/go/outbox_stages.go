@@ -155,6 +155,7 @@ func (o *Outbox) reopen(r *record, stage wish.Stage, retriedAt int64) (err error
 	r.suffix = openSuffix
 	r.stage = stage
 	o.open[r.name] = r
+	delete(o.sent, r.name)
 	o.noneOpen.Store(false)
 	o.prolong(r, retriedAt)
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
@@ -37,9 +38,7 @@ func (o *Outbox) noteWait(ctx context.Context, id intent.ID, end wish.Hint) erro
 
 	records := slices.Collect(maps.Values(o.open))
 	if end != wish.SaysHeld {
-		for _, h := range o.held {
-			records = append(records, h.record)
-		}
+		records = slices.AppendSeq(records, maps.Values(o.sent))
 	}
 
 	switch r := o.findUnnamed(ctx, records, id); {
@@ -56,7 +55,7 @@ func (o *Outbox) noteWait(ctx context.Context, id intent.ID, end wish.Hint) erro
 
 // findUnnamed returns the record of an intent if it has no reference and no call works on it. The caller holds o.mu.
 func (o *Outbox) findUnnamed(ctx context.Context, records []*record, id intent.ID) *record {
-	records = only(records, func(r *record) bool { return r.suffix != keptSuffix && o.busy[r.name] == nil })
+	records = only(records, func(r *record) bool { return o.busy[r.name] == nil })
 	if len(records) > 0 && o.network == nil {
 		o.network = o.node.networkOf(ctx, records[0].last())
 	}
@@ -72,4 +71,19 @@ func (o *Outbox) findUnnamed(ctx context.Context, records []*record, id intent.I
 	}
 
 	return nil
+}
+
+// sweepSent removes the sent records whose holds have ended, unless a wait may still open them. The caller holds o.mu.
+func (o *Outbox) sweepSent(now time.Time) {
+	isAwaited := map[any]bool{}
+	for _, id := range o.node.waits.Range {
+		isAwaited[id] = true
+	}
+
+	for name, r := range o.sent {
+		if now.After(r.heldUntil()) && (r.reported == nil || !isAwaited[*r.reported]) {
+			delete(o.sent, name)
+			_ = o.remove(name) // A file that stays holds nothing, and the next process tries again.
+		}
+	}
 }
