@@ -64,7 +64,7 @@ type outboxState struct {
 	noneOpen atomic.Bool
 
 	// mu guards the fields below, and is held while a wish is drafted or signed.
-	mu sync.Mutex
+	mu signingLock
 	// busy has the names of the records that a call works on. The channel is closed when it returns.
 	busy map[string]chan struct{}
 	// open has, by name, the records without a reference that no node is known to have.

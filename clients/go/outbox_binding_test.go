@@ -137,3 +137,22 @@ func TestAWishStaysBoundIfAnotherHoldsItsNonce(t *testing.T) {
 		t.Errorf("got the nonce %d, want 1", got)
 	}
 }
+
+func TestAWaitEndsWhileAWishIsBeingSigned(t *testing.T) {
+	p := newPayer(t)
+	l := liar{says: Result{State: Pending}, shows: Dropped}
+	l.inFrontOf(p)
+	first := p.pay("")
+
+	w := p.wish("another order", "2")
+	w.Sign = func(i *intent.Intent) (*intent.Signed, error) {
+		p.box.node.Await(t.Context(), *first.ID, Settled)
+		return intent.Sign(p.key, p.net, *i)
+	}
+	p.box.SubmitAll(t.Context(), p.net, []Wish{w})
+	l.inFrontOf(p)
+
+	if got := p.pay("").Signed.Nonce; got != 1 {
+		t.Errorf("got the nonce %d, want 1", got)
+	}
+}

@@ -20,7 +20,7 @@ import (
 func (c *Client) noteWait(ctx context.Context, id intent.ID, end wish.Hint) (err error) {
 	for _, open := range c.outboxes.Range {
 		if o, ok := open.(*Outbox); ok && (end != wish.SaysHeld || !o.noneOpen.Load()) {
-			err = errors.Join(err, o.noteWait(ctx, id, end))
+			err = errors.Join(err, o.mu.runSoon(func() error { return o.noteWait(ctx, id, end) }))
 		}
 	}
 
@@ -28,10 +28,8 @@ func (c *Client) noteWait(ctx context.Context, id intent.ID, end wish.Hint) (err
 }
 
 // noteWait makes the next equal wish continue one whose wait has failed, and ends that once a wait has succeeded.
+// The caller holds o.mu.
 func (o *Outbox) noteWait(ctx context.Context, id intent.ID, end wish.Hint) error {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-
 	if err := o.load(); err != nil {
 		return err
 	}
