@@ -156,3 +156,44 @@ func TestAWaitEndsWhileAWishIsBeingSigned(t *testing.T) {
 		t.Errorf("got the nonce %d, want 1", got)
 	}
 }
+
+// asAsk turns a payment into an ask for a unique item.
+func asAsk(i *intent.Intent) {
+	*i = intent.Intent{
+		Network: i.Network, Kind: intent.Ask, From: i.From, Item: i.From.String() + "/cup", Mint: i.Mint, Amount: 1,
+		Nonce: i.Nonce, Created: i.Created, Expires: i.Expires,
+	}
+}
+
+func (p *payer) askWish() Wish {
+	w := p.wish("", "1")
+	payment := w.Draft
+	w.Draft = func(nonce uint64) (*intent.Intent, error) {
+		i, err := payment(nonce)
+		asAsk(i)
+
+		return i, err
+	}
+
+	return w
+}
+
+func TestNoAskRestsOnTheNonceOfARefusedCall(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newPayer(t)
+		p.refuse = intent.NoEntry
+		p.pay("")
+		p.refuse = ""
+
+		var asks []Wish
+		for range refusedReach + 1 {
+			asks = append(asks, p.askWish())
+		}
+
+		p.box.SubmitAll(t.Context(), p.net, asks)
+
+		if got := p.pay(""); got.State != Pending {
+			t.Errorf("got %+v, want a pending payment", got)
+		}
+	})
+}

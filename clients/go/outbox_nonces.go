@@ -140,8 +140,9 @@ func (o *Outbox) refresh() error {
 	return nil
 }
 
-// freeNonce returns the lowest nonce of a window that is neither in use nor held. The caller holds o.mu.
-func (o *Outbox) freeNonce(w *Nonce) (uint64, error) {
+// freeNonce returns the lowest nonce of a window that is neither in use nor held, or that of a refused wish which is
+// more than reach below it. The caller holds o.mu.
+func (o *Outbox) freeNonce(w *Nonce, reach uint64) (uint64, error) {
 	if w.Next == 0 {
 		return 0, ErrNonceWindowFull
 	}
@@ -149,7 +150,7 @@ func (o *Outbox) freeNonce(w *Nonce) (uint64, error) {
 	var weak, refused uint64
 	for n := w.Next; n-w.Floor <= ledger.NonceWindow; n++ {
 		key := nonceKey{w.Wallet, w.Signer, n}
-		if refused != 0 && n-refused > refusedReach {
+		if refused != 0 && n-refused > reach {
 			return refused, nil
 		}
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/wish"
+	"github.com/phantom-paradox/paradox/ledger"
 )
 
 // signNew signs wishes under free nonces. It asks for the nonces of each key once.
@@ -78,12 +79,7 @@ func (c *call) withoutNonce(j *job, cause error) error {
 
 // signFirst gives a job a new record, or the open one that it repeats.
 func (c *call) signFirst(j *job) error {
-	nonce, err := c.freeNonce(j.window)
-	if err != nil {
-		return err
-	}
-
-	draft, err := j.Draft(nonce)
+	draft, nonce, err := c.draftFirst(j)
 	if err != nil {
 		return err
 	}
@@ -116,6 +112,25 @@ func (c *call) signFirst(j *job) error {
 	c.addAttempt(j, signed)
 
 	return nil
+}
+
+// draftFirst drafts a wish under a free nonce. An ask spares that of a refused wish, whose repeat would otherwise have
+// to wait for the sale.
+func (c *call) draftFirst(j *job) (draft *intent.Intent, nonce uint64, err error) {
+	if nonce, err = c.freeNonce(j.window, refusedReach); err != nil {
+		return nil, 0, err
+	}
+
+	if draft, err = j.Draft(nonce); err != nil || draft.Kind != intent.Ask {
+		return draft, nonce, err
+	}
+
+	if other, _ := c.freeNonce(j.window, ledger.NonceWindow); other != nonce { // It finds at least that nonce.
+		nonce = other
+		draft, err = j.Draft(nonce)
+	}
+
+	return draft, nonce, err
 }
 
 // renew adds an attempt to a job's record. That is safe under the same nonce alone.

@@ -249,7 +249,7 @@ func (k *keeper) hasFreeNonce(w *Nonce) bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 
-	_, err := k.freeNonce(w)
+	_, err := k.freeNonce(w, refusedReach)
 
 	return err == nil
 }
