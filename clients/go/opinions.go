@@ -3,11 +3,8 @@ package client
 import (
 	"context"
 	"iter"
-	"slices"
 	"sync/atomic"
 	"time"
-
-	"github.com/phantom-paradox/paradox/intent"
 )
 
 // With several nodes, the word of one is never enough (docs/spec/wishes.md).
@@ -99,57 +96,4 @@ func askOthers[T any](ctx context.Context, c *Client, ask func(context.Context, 
 			}
 		}
 	}
-}
-
-// agreedNonce is [Client.Nonce] for a wish, which stays bound to its nonce. It returns the first view whose next nonce
-// a second node confirms. Without one, it prefers a view with a free nonce, and then the lower floor.
-func (c *Client) agreedNonce(ctx context.Context, wallet, signer intent.Key) (*Nonce, error) {
-	var views []*Nonce
-
-	first, err := c.Nonce(ctx, wallet, signer)
-	if err == nil {
-		views = append(views, first)
-	}
-
-	ask := func(ctx context.Context, node *Client) *Nonce {
-		w, _ := node.Nonce(ctx, wallet, signer) // A node that fails has no view.
-		return w
-	}
-
-	for _, w := range askOthers(ctx, c, ask) {
-		if w == nil {
-			continue
-		}
-
-		views = append(views, w)
-		if isConfirmed(views[0], views) {
-			break
-		}
-	}
-
-	if len(views) == 0 {
-		return nil, err
-	}
-
-	best := views[0]
-
-	for _, w := range views {
-		if isConfirmed(w, views) {
-			return w, nil
-		}
-
-		if w.Next != 0 && (best.Next == 0 || w.Floor < best.Floor) {
-			best = w
-		}
-	}
-
-	return best, nil
-}
-
-// isConfirmed reports whether another view also shows the next nonce of w as free, or also shows none.
-func isConfirmed(w *Nonce, views []*Nonce) bool {
-	return slices.ContainsFunc(views, func(other *Nonce) bool {
-		areFull := w.Next == 0 && other.Next == 0
-		return other != w && (areFull || (isFree(w, w.Next) && isFree(other, w.Next)))
-	})
 }

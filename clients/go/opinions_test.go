@@ -5,12 +5,14 @@ import (
 	"encoding/json"
 	"net/http"
 	"path"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/rivals"
+	"github.com/phantom-paradox/paradox/ledger"
 )
 
 func TestAMarkOnARefusalStopsNoPayment(t *testing.T) {
@@ -58,6 +60,67 @@ func TestASecondNodeEndsAWaitOnlyWithAReceipt(t *testing.T) {
 
 			if s, err := c.Await(ctx, *sent.ID, Settled); (err == nil) != hasReceipt {
 				t.Errorf("got %s, %v, want settled: %t", s.State, err, hasReceipt)
+			}
+		})
+	}
+}
+
+// offerNonces gives a payer several nodes, of which the one named "odd" has its own view of the nonces.
+func (p *payer) offerNonces(view Nonce, nodes ...string) {
+	p.box.Close()
+
+	c, _ := New(nodes[0], nodes[1:]...)
+	p.box, _ = c.WithTransport(inMemory(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Host == "odd" && r.URL.Path == "/api/user/nonce" {
+			json.NewEncoder(w).Encode(view)
+		} else {
+			p.serve(w, r)
+		}
+	})).OpenOutbox(p.dir)
+}
+
+func TestEachNonceOfAListNeedsASecondNode(t *testing.T) {
+	for name, view := range map[string]Nonce{
+		"the end of the window": {Floor: ledger.NonceWindow - 1, Next: ledger.NonceWindow},
+		"one free nonce":        {Next: 1, Taken: "0" + strings.Repeat("1", ledger.NonceWindow)},
+	} {
+		for _, nodes := range [][]string{{"odd", "b", "c", "d"}, {"a", "odd", "c", "d"}} {
+			synctest.Test(t, func(t *testing.T) {
+				p := newPayer(t)
+				p.offerNonces(view, nodes...)
+				p.box.SubmitAll(t.Context(), p.net, []Wish{p.wish("a", "1"), p.wish("b", "1")})
+
+				if p.nonces[1] != Pending || p.nonces[2] != Pending {
+					t.Errorf("%s, %v: got the nonces %v, want 1 and 2", name, nodes, p.nonces)
+				}
+			})
+		}
+	}
+}
+
+func TestANonceThatOnlyTheSecondNodeShowsInUseIsSkipped(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newPayer(t)
+		p.offerNonces(Nonce{Next: 1, Taken: "01"}, "a", "odd")
+		p.box.SubmitAll(t.Context(), p.net, []Wish{p.wish("a", "1"), p.wish("b", "1")})
+
+		if p.nonces[1] != Pending || p.nonces[3] != Pending {
+			t.Errorf("got the nonces %v, want 1 and 3", p.nonces)
+		}
+	})
+}
+
+func TestOfTwoFloorsTheHigherCountsOnlyWithAReceipt(t *testing.T) {
+	const floor = 5000
+
+	for state, want := range map[State]uint64{Settled: floor + 1, Pending: 1} {
+		synctest.Test(t, func(t *testing.T) {
+			p := newPayer(t)
+			p.set(p.signedElsewhere(func(i *intent.Intent) { i.Nonce = floor }), state)
+			p.offerNonces(Nonce{Floor: floor, Next: floor + 1}, "odd", "behind")
+
+			if got := p.pay("order 7").Signed.Nonce; got != want {
+				t.Errorf("%s: got the nonce %d, want %d", state, got, want)
 			}
 		})
 	}

@@ -18,7 +18,7 @@ func (c *call) signNew(ctx context.Context, jobs []*job) {
 	c.each(where(jobs, func(j *job) bool { return j.record != nil }), c.retire)
 
 	for key, jobs := range byKey(jobs) {
-		w, err := c.node.agreedNonce(ctx, key.wallet, key.signer)
+		_, w, err := c.node.agreedNonces(ctx, key, len(jobs))
 		if err == nil && slices.ContainsFunc(jobs, func(j *job) bool { return j.Contested }) {
 			c.releaseDead(ctx, key, w)
 		}
