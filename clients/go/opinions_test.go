@@ -125,3 +125,45 @@ func TestOfTwoFloorsTheHigherCountsOnlyWithAReceipt(t *testing.T) {
 		})
 	}
 }
+
+// receive returns the id of a settled payment of 2 to the payer.
+func (p *payer) receive() intent.ID {
+	order := p.signedElsewhere(func(i *intent.Intent) {
+		i.To = new(i.From)
+		i.Nonce = 99
+		asSessionKey(i)
+	})
+	p.set(order, Settled)
+
+	return idOf(p.net, &order.Intent)
+}
+
+func TestOneNodeDoesNotKeepAnExpiredRefundPending(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newPayer(t)
+		order := p.receive()
+		l := liar{says: Result{State: Pending}, shows: Pending}
+		l.inFrontOf(p, "b", "c", "d")
+		first := p.box.Refund(t.Context(), p.file, p.key, order, 0)
+
+		pause(t.Context(), time.Hour)
+		p.set(first.Signed, Dropped)
+		delete(p.nonces, 1)
+		l.listAt("liar", first)
+
+		if got := p.box.Refund(t.Context(), p.file, p.key, order, 0); p.nonces[1] != Pending {
+			t.Errorf("got %+v, want a new signature under its nonce", got)
+		}
+	})
+}
+
+// listAt makes the history of one node consist of a payment, with its memo.
+func (l *liar) listAt(node string, s Sent) {
+	l.box.node.http.Transport = inMemory(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Host == node && path.Base(r.URL.Path) == "history" {
+			json.NewEncoder(w).Encode(History{History: []Happening{{ID: s.ID, Memo: s.Signed.Memo}}})
+		} else {
+			l.serve(w, r)
+		}
+	})
+}

@@ -147,6 +147,13 @@ func (c *Client) refundOf(
 	if err != nil || s.From != *p.Intent.To || *s.To != p.Intent.From || !isRefundMemo(s.Memo, p.ID) {
 		return nil, err
 	}
+
+	if status.State == Pending && c.HasOthers() && s.Expires < time.Now().Unix() { // One node must not keep it pending.
+		if agreed, err := c.ProvenIntent(ctx, f, *id); err != nil || agreed.State == Dropped {
+			return nil, err
+		}
+	}
+
 	if status.State != Pending {
 		if _, err := c.VerifyReceipt(ctx, f, status); err != nil {
 			return nil, err
