@@ -53,6 +53,8 @@ class Call:
             self._sender.outbox._retire(self._id)
             return None
         self._store()
+        if self._status and self._status.id in map(self._sender._id, self._record.attempts[:-1]):
+            self._sender.outbox._note_reported(self._status.id)
         return self._report(end)
 
     def reissue(self) -> Intent | None:

@@ -1,6 +1,7 @@
 """Submits intents and waits for them, and notes in the outbox what the answers mean for their wishes."""
 
 import contextlib
+import sqlite3
 import time
 from collections.abc import Callable
 from dataclasses import replace
@@ -8,7 +9,7 @@ from typing import Any
 
 from . import intent
 from ._arguments import checked_wish, expiry
-from ._node import NO_ANSWER, POLL, Node
+from ._node import BAD_ANSWER, NO_ANSWER, POLL, Node
 from ._status import Identified, Status
 from ._wish import Hint, Proof, Stage, Wish, step
 from .errors import IntentError, NodeError, ProofError, ReferenceConflictError, UnreadableError
@@ -63,6 +64,30 @@ class Sender(Node):
         return self._wait(self._id(id), state, timeout, reached)
 
     def _wait(self, id: str, state: str, timeout: float | None, reached: Callable[[Status], bool]) -> Status:
+        """Waits, and makes the next equal call continue a wish whose wait a node has made fail."""
+        record = None
+        with contextlib.suppress(sqlite3.Error):  # a closed outbox must not fail a query
+            (record,) = self.outbox._records([id])
+
+        def note_failure(hint: Hint) -> None:
+            if record:
+                self.outbox._restore(self.network, record)
+            self.outbox._observe(id, hint)
+
+        try:
+            status = self._poll(id, state, timeout, reached)
+        except TimeoutError:
+            raise
+        except BAD_ANSWER:
+            if record and record.stage in ("taken", "stalled"):
+                note_failure(Hint("stalled"))
+            raise
+
+        if status.state == "dropped":
+            note_failure(Hint("dropped"))
+        return status
+
+    def _poll(self, id: str, state: str, timeout: float | None, reached: Callable[[Status], bool]) -> Status:
         params = self.file.fields["params"]
         window = params["max_wait_ms"] / 1000 if params.get("slice_ms") else 0
         timeout = 120 + window if timeout is None else timeout

@@ -28,6 +28,7 @@ _REFUND_WAIT = 600  # seconds for which a refund waits for those of other proces
 _STAGES: dict[str, Stage] = {
     "signed": "new",
     "sent": "taken",  # also while its first call sends it, so that an equal call at that time is another payment
+    "reported": "taken",  # an earlier attempt, which the last call has returned in the place of the newest
     "open": "uncertain",
     "claimed": "uncertain",  # a call has taken it over
     "stalled": "stalled",
@@ -342,6 +343,20 @@ class Outbox:
             for record, stage in stages:
                 self._write(record, stage)
 
+    def _note_reported(self, id: str) -> None:
+        """Notes that a call has returned an earlier attempt, so that its caller waits for that one."""
+        with self._transaction() as db:
+            db.execute("UPDATE intents SET state = 'reported' WHERE id = ? AND state = 'sent' AND NOT named", (id,))
+
+    def _restore(self, network: Network, record: Record) -> None:
+        """Stores a record without a reference again if it has been deleted for its age."""
+        with contextlib.suppress(sqlite3.Error), self._transaction():  # a closed outbox must not fail a query
+            if record.named or self._record_of(intent.intent_id(network, record.attempts[-1])):
+                return
+            for attempt in record.attempts:
+                self._insert(network, record.name, False, attempt)
+            self._write(record, record.stage)
+
     def _retire(self, id: str) -> None:
         """Ends the record of an intent whose wish is to be signed under a new nonce, and frees its reference."""
         with self._transaction() as db:
@@ -355,7 +370,8 @@ class Outbox:
             if record is None or record.named or not _can_double(last := record.attempts[-1]):
                 return
             states = self._states(record.name)
-            is_replaced = event in (Hint("dropped"), Hint("stalled")) and id != list(states)[-1]
+            is_current = id == list(states)[-1] or states[id] == "reported"
+            is_replaced = event in (Hint("dropped"), Hint("stalled")) and not is_current
             if is_replaced or {"claimed", "reissued"} & set(states.values()):  # It has had its retry.
                 return
             if event == Hint("held") and record.stage == "uncertain" and "signer" not in last:

@@ -8,7 +8,7 @@ import unittest
 from typing import Any
 from unittest import mock
 
-from paradox import IntentError, Keypair, NodeError, ParadoxError, RefusalCode, UncertainError, intent
+from paradox import IntentError, Keypair, NodeError, ParadoxError, ProofError, RefusalCode, UncertainError, intent
 from paradox.intent import Intent
 from test_arguments import ASK, MINT, SESSION
 from test_payments import FILE, KEY, PAYEE, Scripted, reset
@@ -68,6 +68,38 @@ class Hints(unittest.TestCase):
         self.client.wait(sent)
         self.send()
         self.assertEqual(self.client.nonces, {1})
+
+    def test_a_drop_of_an_earlier_attempt_that_was_reported_keeps_its_nonce(self) -> None:
+        self.refuse("pool_full")
+        self.assertRaises(IntentError, self.send)
+        newest_first = iter([{"code": "equivocation"}])
+        self.client.result = lambda _: next(newest_first, {"state": "pending"})
+        sent = self.send()
+        self.client.answers[sent.id] = {"state": "dropped"}
+        self.client.wait(sent)
+        self.send()
+        self.assertEqual(self.client.nonces, {1})
+
+    def test_a_wait_that_a_false_answer_ends_keeps_the_nonce(self) -> None:
+        sent = self.send()
+        self.client.answers[sent.id] = {"state": "settled", "accepted": {"proof": {"id": sent.id}}}
+        self.assertRaises(ProofError, self.client.wait, sent, timeout=-1)
+        self.send()
+        self.assertEqual(self.client.nonces, {1})
+
+    def test_a_wish_stays_bound_through_a_long_wait(self) -> None:
+        sent = self.send()
+        self.client.answers[sent.id] = {"state": "pending"}
+
+        def pay_another_much_later(_: float) -> None:
+            self.clock.return_value += FILE.lifetime + 90
+            self.send(reference="another order")
+            self.client.answers[sent.id] = {"state": "dropped"}
+
+        with mock.patch("time.sleep", pay_another_much_later):
+            self.client.wait(sent, timeout=2 * FILE.lifetime)
+        self.send()
+        self.assertEqual(self.client.nonces, {1, 2})
 
     def test_what_is_signed_again_after_a_refusal_keeps_its_nonce(self) -> None:
         for wish, want in (PAY, {1}), (SESSION, {1}), (REVOKE, {1, 2, 3}):
