@@ -191,10 +191,6 @@ func TestWhatFreesARefusedWish(t *testing.T) {
 			}
 		}
 	}
-	ofSessionKey := func(i *intent.Intent) {
-		i.Signer = new(i.From)
-		i.From = intent.Key{9}
-	}
 
 	for name, c := range map[string]struct {
 		other          func(*intent.Intent)
@@ -208,7 +204,7 @@ func TestWhatFreesARefusedWish(t *testing.T) {
 		"an expired ask":               {ask(-30, 0), Pending, false, false},
 		"a pending payment":            {payment, Pending, false, false},
 		"the receipt of another nonce": {func(i *intent.Intent) { i.Nonce = 7 }, Settled, false, false},
-		"the receipt of another key":   {ofSessionKey, Settled, false, false},
+		"the receipt of another key":   {asSessionKey, Settled, false, false},
 	} {
 		for reference, want := range map[string]bool{"": c.unnamed, "order 7": c.named} {
 			synctest.Test(t, func(t *testing.T) {

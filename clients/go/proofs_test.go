@@ -79,6 +79,49 @@ func TestABatchProvesJustWhatItTakes(t *testing.T) {
 	}
 }
 
+func TestABatchProvesNothingThatIsNewerThanItsHeight(t *testing.T) {
+	p := newPayer(t)
+	bundle := intent.EncodeList([]*intent.Signed{p.pay("").Signed})
+	root := rootOf(bundle, 1)
+	c := clientOf(t, func(w http.ResponseWriter, _ *http.Request) { w.Write(archiveOf(root.Encode(), bundle)) })
+
+	for age, want := range map[int64]int{createdAhead: 1, createdAhead + 1: 0} {
+		h := &ledger.Header{Time: p.now.Unix() - age, Batch: root.CID()}
+		if got := c.takenBy(t.Context(), p.file, h); len(got) != want {
+			t.Errorf("%d s after the height: got %d intents, want %d", age, len(got), want)
+		}
+	}
+}
+
+func TestTheCancelOfAnUnsignedSuccessorDoesNotEndAnAsk(t *testing.T) {
+	p := newPayer(t)
+	old := p.signedElsewhere(func(i *intent.Intent) {
+		asAsk(i)
+		i.Item = p.net.Mints[1].Mint.String()
+		i.Quantity = 5
+	})
+	p.set(old, Dropped)
+
+	for nonce := range uint64(ledger.NonceWindow) {
+		p.nonces[nonce] = Settled
+	}
+
+	p.box.node.http.Transport = inMemory(func(w http.ResponseWriter, r *http.Request) {
+		p.serve(w, r)
+
+		for _, s := range p.known {
+			if s.Kind == intent.Cancel {
+				p.set(s, Settled)
+			}
+		}
+	})
+
+	got := p.box.Owner(p.file, p.wish("", "").Sign).ChangePrice(t.Context(), idOf(p.net, &old.Intent), old.Intent)
+	if !errors.Is(got.Err, ErrUnproven) {
+		t.Errorf("got %+v, want %v", got, ErrUnproven)
+	}
+}
+
 func FuzzReadBatch(f *testing.F) {
 	n := vectorNetwork(f).Intents()
 	root := rootOf([]byte("a bundle that no archive has"), 1)

@@ -125,6 +125,7 @@ func (c *Client) refundsAt(
 				found = append(found, refund)
 			}
 		}
+
 		incomplete = cmp.Or(page.Incomplete(), incomplete)
 		if after = page.Next; after == "" {
 			return found, incomplete
