@@ -58,10 +58,10 @@ type Facts struct {
 	// cachedUnseen has the memos of the payments that were unseen when a payee's cache was written.
 	cachedUnseen map[entry]bool
 
-	// filter and maxPages say what is read of the node's list, and height is the newest settled one that has been.
-	filter   url.Values
-	maxPages int
-	height   uint64
+	// filter and maxRows say what is read of the node's list, and height is the newest settled one that has been.
+	filter  url.Values
+	maxRows int
+	height  uint64
 	// lastMissing is the newest height whose payments the node may not have listed, or 0.
 	lastMissing uint64
 	// gaps are the heights that the node says it lacks.
@@ -74,7 +74,7 @@ func (s Sources) open() (*Facts, error) {
 	numbers, err := readNumbers(s.Dir)
 
 	return &Facts{
-		Sources: s, outbox: client.ReadOutbox(s.Dir), numbers: numbers, maxPages: maxHistoryPages,
+		Sources: s, outbox: client.ReadOutbox(s.Dir), numbers: numbers, maxRows: maxHistoryRows,
 		listed: map[intent.ID]*paid.Payment{}, own: map[intent.ID]*paid.Payment{}, gaps: gaps{},
 		intents: map[intent.ID]*intent.Signed{}, cachedUnseen: map[entry]bool{}, sheets: map[string]sheet{},
 		remembered: map[intent.ID]bool{},

@@ -18,14 +18,36 @@ const (
 	historyPage = 200
 	// newsPage is the size of the first page after an earlier reading, since which few payments are usually new.
 	newsPage = 2 * maxUncached
-	// maxHistoryPages bounds one reading of a history, and so its memory, to a million payments.
-	maxHistoryPages = 5000
+	// maxHistoryRows bounds one reading of a history, and so its memory.
+	maxHistoryRows = 1_000_000
+	// maxHistoryPages only ends the pages of a faulty node. An honest one can give an empty page for each 4,096 events
+	// of other wallets, and these cover hundreds of millions.
+	maxHistoryPages = 100_000
 	// unsettledOfOlderNodes is the number of unsettled payments after which older nodes cut their list.
 	unsettledOfOlderNodes = 200
 	// syncWait is how long a plan waits for a node that is catching up, and syncPoll how often it asks.
 	syncWait = 10 * time.Second
 	syncPoll = 500 * time.Millisecond
 )
+
+// A position is how far a reading of a history has come.
+type position struct {
+	after                string
+	pages, rows, maxRows int
+	// isStuck is set if the node has repeated a cursor.
+	isStuck bool
+}
+
+func (p *position) advance(page *client.History) {
+	p.isStuck = page.Next == p.after
+	p.after = page.Next
+	p.pages++
+	p.rows += len(page.History)
+}
+
+func (p *position) isAtBound() bool {
+	return p.isStuck || p.rows >= p.maxRows || p.pages == maxHistoryPages
+}
 
 // awaitSynced gives the node time to catch up. It returns the reason if the node has not.
 func (f *Facts) awaitSynced(ctx context.Context, timeout time.Duration) (string, error) {
@@ -62,15 +84,15 @@ func (f *Facts) Update(ctx context.Context) (isForeign bool, _ error) {
 	}
 
 	top := f.height
-	after := ""
+	at := position{maxRows: f.maxRows}
 
-	for k := range f.maxPages {
+	for !at.isAtBound() {
 		limit := historyPage
-		if k == 0 && f.height > 0 {
+		if at.pages == 0 && f.height > 0 {
 			limit = newsPage
 		}
 
-		if page, err = f.Node.History(ctx, f.Wallet, f.filter, limit, after); err != nil {
+		if page, err = f.Node.History(ctx, f.Wallet, f.filter, limit, at.after); err != nil {
 			return isForeign, fmt.Errorf("reading the wallet's payments: %w", err)
 		}
 		if err := page.Incomplete(); err != nil {
@@ -88,14 +110,14 @@ func (f *Facts) Update(ctx context.Context) (isForeign bool, _ error) {
 			top = max(top, x.Height)
 			seen = x.Height <= f.height
 		}
-		if after = page.Next; after == "" || seen {
+		if at.advance(page); at.after == "" || seen {
 			f.height = top
 			return isForeign, nil
 		}
 	}
 
 	f.height = top
-	f.Incomplete = fmt.Sprintf("only its newest %d pages are read", f.maxPages)
+	f.Incomplete = fmt.Sprintf("only its newest %d payments are read", at.rows)
 	f.lastMissing = math.MaxUint64
 	return isForeign, nil
 }

@@ -20,8 +20,8 @@ import (
 )
 
 const (
-	// recentPages bounds the pages that are read before a single payment, so that it stays quick. Ten are full ones.
-	recentPages = 11
+	// recentRows bounds the payments to the payee that are read before a single payment, so that it stays quick.
+	recentRows = 11 * historyPage
 	// cacheDir has one cache per payee, in the directory of the wallet's outbox. A new format needs a new name.
 	cacheDir = "payees"
 	// maxUncached is the number of new payments from which writing the cache costs less than reading them again.
@@ -53,7 +53,9 @@ type cache struct {
 	Incomplete string
 	// Accounted is the result of [Facts.lastAccounted] when the cache was written.
 	Accounted int64
-	Payments  []cachedPayment
+	// CountsRows is unset in a cache of release 0.7.0, whose reading other wallets' events could end early.
+	CountsRows bool
+	Payments   []cachedPayment
 	// Unseen has the memos of the outbox's payments that may be missing from Payments.
 	Unseen []string
 }
@@ -78,7 +80,7 @@ func (s Sources) ReadPayee(ctx context.Context, payee intent.Key) (*Facts, error
 	c := readCache(path)
 
 	f.filter.Set("with", payee.String())
-	f.maxPages = recentPages
+	f.maxRows = recentRows
 
 	unread := f.updateSince(ctx, c)
 	if unread != nil {
@@ -129,6 +131,10 @@ func (f *Facts) JudgeOne(ctx context.Context, d paid.Debt) (paid.Verdict, error)
 
 // updateSince reads what the node lists beyond a cache. It empties one that may lack what this node has.
 func (f *Facts) updateSince(ctx context.Context, c *cache) error {
+	if c.Incomplete != "" && !c.CountsRows {
+		*c = cache{Payments: c.Payments, Unseen: c.Unseen} // The node may have deleted these since.
+	}
+
 	f.height = c.Height
 
 	if _, err := f.Update(ctx); err != nil {
@@ -167,6 +173,7 @@ func (f *Facts) countAbove(height uint64) (count int) {
 func (f *Facts) cacheOf(payee intent.Key) *cache {
 	c := &cache{
 		Node: f.Node.Address(), Gaps: f.gaps, Height: f.height, Incomplete: f.Incomplete, Accounted: f.lastAccounted(),
+		CountsRows: true,
 	}
 
 	for memo := range f.unseenMemos() {

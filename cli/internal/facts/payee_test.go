@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -26,6 +27,8 @@ type listingNode struct {
 	height, pruned uint64
 	// served counts the payments on all pages so far.
 	served int
+	// emptyPages is the number of pages that other wallets' events fill before the first payment.
+	emptyPages int
 }
 
 func (n *listingNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -35,6 +38,11 @@ func (n *listingNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var page client.History
 	if n.pruned > 0 {
 		page = client.History{Missing: []client.Gap{{First: 1, Last: n.pruned}}, Notice: "Heights are missing."}
+	}
+
+	if after := r.FormValue("after"); strings.Trim(after, "e") == "" && len(after) < n.emptyPages {
+		json.NewEncoder(w).Encode(client.History{Next: after + "e"})
+		return
 	}
 
 	height, err := strconv.ParseUint(r.FormValue("after"), 10, 64)
@@ -122,6 +130,21 @@ func TestASinglePaymentReadsOnlyWhatIsNew(t *testing.T) {
 			t.Errorf("after %d payments: got %d read, want at most %d", height, got, newsPage+1)
 		}
 	}
+}
+
+func TestOtherWalletsEventsHideNoPaidInvoice(t *testing.T) {
+	wantFirstInvoice(t, (&listingNode{height: 3, emptyPages: 100}).sources(t, t.TempDir()), paid.Paid)
+}
+
+func TestACacheThatEmptyPagesCutShortIsReadAgain(t *testing.T) {
+	s := (&listingNode{height: 50}).sources(t, t.TempDir())
+
+	released := &cache{Node: s.Node.Address(), Height: 50, Incomplete: "only its newest 11 pages are read"}
+	if err := released.write(filepath.Join(s.Dir, cacheDir, fmt.Sprintf("%064d", 0))); err != nil {
+		t.Fatal(err)
+	}
+
+	wantFirstInvoice(t, s, paid.Paid)
 }
 
 func TestACacheHidesNothingThatANodeLists(t *testing.T) {
