@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 
@@ -49,6 +50,11 @@ func (b *Bucket) Has(key []byte) (bool, error) {
 // call; fn may keep the slices and may write.
 func (b *Bucket) Iterate(prefix []byte, fn func(key, value []byte) bool) error {
 	return b.Scan(Range{Prefix: prefix}, fn)
+}
+
+// IterateFrom is Iterate without the keys below from, which has the prefix too.
+func (b *Bucket) IterateFrom(prefix, from []byte, fn func(key, value []byte) bool) error {
+	return b.Scan(Range{Prefix: prefix, From: from}, fn)
 }
 
 // Scan is Iterate with a start key and a direction.
@@ -144,26 +150,47 @@ func (n *Snapshot) Scan(b *Bucket, r Range, fn func(key, value []byte) bool) err
 	prefix := b.key(r.Prefix)
 	opt := badger.DefaultIteratorOptions
 	opt.Prefix, opt.Reverse, opt.PrefetchValues = prefix, r.Reverse, false
+	opt.AllVersions = r.Reverse // see newest
 	it := n.txn.NewIterator(opt)
 	defer it.Close()
 	n.store.traffic.read(nil)
+
+	var previous []byte
 	for it.Seek(seekKey(b, r, prefix)); it.ValidForPrefix(prefix); it.Next() {
-		key := it.Item().KeyCopy(nil)[len(b.prefix):]
+		if bytes.Equal(it.Item().Key(), previous) {
+			continue
+		}
+		previous = append(previous[:0], it.Item().Key()...)
+
+		item, err := n.newest(it.Item(), r)
+		if errors.Is(err, badger.ErrKeyNotFound) {
+			continue
+		}
+
 		var value []byte
-		if !r.KeysOnly {
-			var err error
-			if value, err = valueOf(it.Item()); err != nil {
-				return fmt.Errorf("read %s: %w", b.name, err)
-			}
+		if err == nil && !r.KeysOnly {
+			value, err = valueOf(item)
+		}
+		if err != nil {
+			return fmt.Errorf("read %s: %w", b.name, err)
 		}
 
 		n.store.traffic.read(value)
-		if !fn(key, value) {
+		if !fn(bytes.Clone(previous[len(b.prefix):]), value) {
 			return nil
 		}
 	}
 
 	return nil
+}
+
+// newest returns the version of a scanned key that counts. In reverse, Badger would choose versions beyond the prefix
+// too, and pass every deleted key and old version there until it has two live keys. So such a scan takes all versions.
+func (n *Snapshot) newest(scanned *badger.Item, r Range) (*badger.Item, error) {
+	if !r.Reverse {
+		return scanned, nil
+	}
+	return n.txn.Get(scanned.Key())
 }
 
 // seekKey returns the key where a scan begins. In reverse and without From it lies past every key with the prefix.
