@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/phantom-paradox/paradox/internal/seek"
 	"github.com/phantom-paradox/paradox/ledger/internal/rows"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -127,6 +128,15 @@ func (c *Cache) Iterate(prefix []byte, fn func(key, value []byte) bool) error {
 	}
 
 	return nil
+}
+
+// IterateFrom is Iterate without the keys below from, which has the prefix too.
+func (c *Cache) IterateFrom(prefix, from []byte, fn func(key, value []byte) bool) error {
+	if listPrefix(prefix) == nil {
+		return seek.From(c.below, prefix, from, fn)
+	}
+
+	return c.Iterate(prefix, seek.Skipping(from, fn))
 }
 
 // visitRow passes the row of a key to visit, which must not keep it. It reads the row if memory lacks it.

@@ -6,6 +6,8 @@ import (
 	"sort"
 	"strings"
 	"sync"
+
+	"github.com/phantom-paradox/paradox/internal/seek"
 )
 
 // A MemStore is a Store in memory. The zero value is empty. It is safe for concurrent use.
@@ -96,9 +98,15 @@ func (l *layer) Get(key []byte) ([]byte, error) {
 
 // Iterate merges the writes with what lies below. Only a frozen layer may be iterated.
 func (l *layer) Iterate(prefix []byte, fn func(key, value []byte) bool) error {
+	return l.IterateFrom(prefix, nil, fn)
+}
+
+// IterateFrom implements seek.Seeker.
+func (l *layer) IterateFrom(prefix, from []byte, fn func(key, value []byte) bool) error {
 	own := l.keysOf(prefix)
+	own = own[sort.SearchStrings(own, string(from)):]
 	if len(own) == 0 {
-		return l.below.Iterate(prefix, fn)
+		return seek.From(l.below, prefix, from, fn)
 	}
 
 	more := true
@@ -108,7 +116,7 @@ func (l *layer) Iterate(prefix []byte, fn func(key, value []byte) bool) error {
 		}
 	}
 
-	err := l.below.Iterate(prefix, func(key, value []byte) bool {
+	err := seek.From(l.below, prefix, from, func(key, value []byte) bool {
 		for more && len(own) > 0 && own[0] < string(key) {
 			emit(own[0])
 			own = own[1:]

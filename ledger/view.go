@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/seek"
 	"github.com/phantom-paradox/paradox/network"
 )
 
@@ -182,7 +183,7 @@ func (v *StateReader) ItemRequested(item string) (bool, error) {
 func (v *StateReader) ItemsOf(wallet intent.Key, after string, limit int) ([]string, error) {
 	prefix := holdingKey(wallet, "")
 	var out []string
-	err := v.table.Iterate(prefix, func(key, _ []byte) bool {
+	err := seek.From(v.table, prefix, holdingKey(wallet, after), func(key, _ []byte) bool {
 		if item := string(key[len(prefix):]); item > after && len(out) < limit {
 			out = append(out, item)
 		}

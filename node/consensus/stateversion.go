@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"weak"
 
+	"github.com/phantom-paradox/paradox/internal/seek"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/admission"
 )
@@ -61,8 +62,15 @@ func (v *stateVersion) Get(key []byte) ([]byte, error) {
 
 // Iterate implements ledger.Store.
 func (v *stateVersion) Iterate(prefix []byte, fn func(key, value []byte) bool) error {
+	return v.IterateFrom(prefix, nil, fn)
+}
+
+// IterateFrom implements seek.Seeker.
+func (v *stateVersion) IterateFrom(prefix, from []byte, fn func(key, value []byte) bool) error {
+	fn = seek.Skipping(from, fn) // The undone values are those of the whole prefix.
+
 	scan := undoneScan{version: v, prefix: prefix, fn: fn, more: true}
-	if err := v.live.Iterate(prefix, scan.visit); err != nil {
+	if err := seek.From(v.live, prefix, from, scan.visit); err != nil {
 		return err
 	}
 
