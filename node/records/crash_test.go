@@ -69,6 +69,10 @@ func settleNext(s *Store, acknowledge func(height uint64)) error {
 
 	acknowledge(h.height)
 
+	if err := s.IndexWallets(context.Background(), func(uint64) {}); err != nil {
+		return err
+	}
+
 	for {
 		lowest, _, err := s.LowestRound()
 		if err != nil || lowest+keptInCrashes > h.height {
@@ -99,6 +103,7 @@ func wantRecovered(t *testing.T, dir string, acknowledged uint64) {
 				wantAbsent(t, h.Store, crashSample(n))
 			} else {
 				wantWhole(t, h.Store, crashSample(n))
+				h.wantFound(crashSample(n))
 			}
 		}
 	}

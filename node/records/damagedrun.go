@@ -25,7 +25,7 @@ func (x *index) condemn(r run) error {
 	}
 
 	batch := x.store.store.FreeingBatch()
-	batch.Delete(x.store.bucket, heightKey(runPrefix, r.number))
+	batch.Delete(x.store.bucket, heightKey(x.runPrefix, r.number))
 	return batch.Commit(storage.Durable)
 }
 

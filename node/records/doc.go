@@ -23,4 +23,5 @@
 //
 // A row of the index (index.go) is a subject and a height of 48 bits each. A run (run.go) has pages of 1,366 rows, and
 // a descriptor with its first height, last height and number of rows, each u64. merge.go says when runs are merged.
+// The index of wallets (walletindex.go) has runs of the same form.
 package records

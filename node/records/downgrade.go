@@ -153,7 +153,7 @@ func (s *Store) joinRound(batch *storage.Batch, height uint64) error {
 // deleteLeftovers deletes the index, pages without a head, and the balances of pruned heights. The second release would
 // take such a balance for the last one before the heights that are kept.
 func (s *Store) deleteLeftovers() error {
-	for _, prefix := range []byte{runPrefix, runPagePrefix, pagePrefix} {
+	for _, prefix := range []byte{runPrefix, runPagePrefix, walletRunPrefix, walletRunPagePrefix, pagePrefix} {
 		if err := s.deleteAll([]byte{prefix}, func([]byte) bool { return true }); err != nil {
 			return err
 		}

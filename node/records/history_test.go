@@ -171,6 +171,7 @@ func openSmall(dir string) (*Store, error) {
 	}
 
 	s.index.runRows = smallRuns
+	s.index.wallets.runRows = smallRuns
 	return s, nil
 }
 

@@ -84,13 +84,34 @@ type indexState struct {
 	forgotten uint64          // forgotten is at most covered.
 }
 
+// last returns the newest height that is indexed, in a run or in memory.
+func (st *indexState) last() uint64 {
+	if n := len(st.recent); n > 0 {
+		return max(st.covered, st.recent[n-1].height)
+	}
+	return st.covered
+}
+
+// An indexLayout says where an index is stored, and which subjects it has.
+type indexLayout struct {
+	runPrefix, pagePrefix byte
+	// subjectsOf gets a height's rows of table, and those of its balances.
+	table      tableKind
+	subjectsOf func(rows, balances []byte) []uint64
+	// restore returns the state at a start, given the stored runs.
+	restore func(x *index, stored []run) (indexState, error)
+}
+
 // An index is shared by all Stores of a data directory.
 type index struct {
+	indexLayout
+	wallets *index // wallets is the second index (walletindex.go). It is nil in that one.
+
 	store   *Store
 	pages   *lru.Cache[pageID, []byte]
-	runRows int           // runRows is the constant, which tests lower.
-	spare   func() uint64 // spare is the store's Spare, except in tests.
-	floor   atomic.Uint64 // floor is the first height that is not pruned.
+	runRows int            // runRows is the constant, which tests lower.
+	spare   func() uint64  // spare is the store's Spare, except in tests.
+	floor   *atomic.Uint64 // floor is the first height that is not pruned.
 
 	appending sync.Mutex // appending is held while the index is loaded, and while a height is written.
 	newest    uint64     // newest is the last height with tables; appending guards it.
@@ -114,7 +135,14 @@ type indexKey struct{}
 
 func sharedIndex(s *Store) *index {
 	pages, _ := lru.New[pageID, []byte](cachedPages) // it refuses only sizes below one
-	x, _ := s.store.Shared(indexKey{}, &index{store: s, pages: pages, runRows: runRows, spare: s.store.Spare}).(*index)
+	x := &index{store: s, pages: pages, runRows: runRows, spare: s.store.Spare, floor: new(atomic.Uint64)}
+	x.indexLayout = indexLayout{
+		runPrefix: runPrefix, pagePrefix: runPagePrefix,
+		table: outcomeTable, subjectsOf: subjectsOf, restore: (*index).fillHoles,
+	}
+	x.wallets = newWalletIndex(x)
+
+	x, _ = s.store.Shared(indexKey{}, x).(*index)
 	return x
 }
 

@@ -187,7 +187,7 @@ func TestAStartRebuildsTheIndex(t *testing.T) {
 			return h.bucket.Set(heightKey(runPrefix, 4), []byte{1}, storage.Buffered)
 		}},
 		"no last page": {noticed: true, damage: func(h *home) error {
-			return h.bucket.Delete(lastPageKey(4), storage.Buffered)
+			return h.bucket.Delete(h.index.lastPageKey(4), storage.Buffered)
 		}},
 		"no first page": {noticed: true, damage: func(h *home) error {
 			return h.deleteAll(heightKey(runPagePrefix, 4), func(k []byte) bool { return k[9] != 0xff })

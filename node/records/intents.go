@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -108,11 +109,16 @@ func (s *Store) AddItemOwner(batch *storage.Batch, item string, height uint64, o
 
 // ItemOwners visits the owners of an item, the newest first, until fn returns false.
 func (s *Store) ItemOwners(item string, fn func(height uint64, owner intent.Key) bool) error {
-	prefix := itemKey(item, 0)
-	prefix = prefix[:len(prefix)-8]
+	return s.ItemOwnersUpTo(item, math.MaxUint64, fn)
+}
+
+// ItemOwnersUpTo is ItemOwners for the heights up to last.
+func (s *Store) ItemOwnersUpTo(item string, last uint64, fn func(height uint64, owner intent.Key) bool) error {
+	from := itemKey(item, last)
+	prefix := from[:len(from)-8]
 
 	var bad error
-	err := s.bucket.Scan(storage.Range{Prefix: prefix, Reverse: true}, func(k, v []byte) bool {
+	err := s.bucket.Scan(storage.Range{Prefix: prefix, From: from, Reverse: true}, func(k, v []byte) bool {
 		var owner intent.Key
 		if len(v) != len(owner) || len(k) != len(prefix)+8 {
 			bad = errDecode

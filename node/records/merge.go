@@ -25,12 +25,14 @@ const (
 	mergePages = 64
 )
 
-// MergeIndex merges the runs of the index until a look-up reads few of them, rebuilds damaged ones, and deletes those
+// MergeIndex merges the runs of each index until a look-up reads few of them, rebuilds damaged ones, and deletes those
 // of pruned heights. It reads and writes nothing if no merge is due. Other calls go on meanwhile, and a crash or the
 // end of ctx loses only the work of one merge. With little disk space to spare, it merges only small runs.
 func (s *Store) MergeIndex(ctx context.Context) error {
-	x := s.index
+	return errors.Join(s.index.mergeDue(ctx), s.index.wallets.mergeDue(ctx))
+}
 
+func (x *index) mergeDue(ctx context.Context) error {
 	x.merging.Lock()
 	defer x.merging.Unlock()
 
@@ -98,7 +100,7 @@ func (x *index) merge(ctx context.Context, runs []run) error {
 
 	merged := w.finish()
 	for _, r := range runs {
-		w.batch.Delete(w.bucket, heightKey(runPrefix, r.number))
+		w.batch.Delete(w.bucket, heightKey(x.runPrefix, r.number))
 	}
 	if err == nil {
 		err = w.batch.Commit(storage.Durable)
@@ -222,7 +224,7 @@ func (x *index) deleteGarbage() error {
 	x.mu.RUnlock()
 
 	for _, number := range garbage {
-		for _, prefix := range []byte{runPrefix, runPagePrefix} { // the descriptor first
+		for _, prefix := range []byte{x.runPrefix, x.pagePrefix} { // the descriptor first
 			if err := x.store.deleteAll(heightKey(prefix, number), func([]byte) bool { return true }); err != nil {
 				return err
 			}

@@ -9,8 +9,7 @@ import (
 	"github.com/phantom-paradox/paradox/storage"
 )
 
-// load reads the descriptors of the runs at the first use, and indexes the tables that no run covers. Those are the
-// newest heights, and the heights of a run that was found damaged.
+// load reads the descriptors of the runs at the first use, and restores the state from them.
 func (x *index) load() error {
 	if x.loaded.Load() {
 		return nil
@@ -45,33 +44,36 @@ func (x *index) read() error {
 		return err
 	}
 
-	var st indexState
+	st, err := x.restore(x, stored)
+	if err != nil {
+		return err
+	}
 
+	st.forgotten, x.newest = st.covered, st.last()
+
+	x.mu.Lock()
+	defer x.mu.Unlock()
+
+	x.state, x.garbage = st, append(x.garbage, garbage...)
+	return nil
+}
+
+// fillHoles indexes the tables that no run covers. Those are the newest heights, and the heights of a run that was
+// found damaged.
+func (x *index) fillHoles(stored []run) (st indexState, err error) {
 	for _, r := range stored {
 		if err := x.rebuild(&st, r.first-1); err != nil {
-			return err
+			return st, err
 		}
 		if err := x.flush(&st); err != nil {
-			return err
+			return st, err
 		}
 
 		st.runs, st.covered = append(st.runs, r), r.last
 	}
 
-	if err := x.rebuild(&st, maxHeight); err != nil {
-		return err
-	}
-
-	st.forgotten, x.newest = st.covered, st.covered
-	if n := len(st.recent); n > 0 {
-		x.newest = st.recent[n-1].height
-	}
-
-	x.mu.Lock()
-	defer x.mu.Unlock()
-
-	x.state, x.garbage = st, garbage
-	return nil
+	err = x.rebuild(&st, maxHeight)
+	return st, err
 }
 
 // storedRuns returns the runs in the order of their heights, and the numbers of the pages that belong to none. A crash
@@ -79,7 +81,7 @@ func (x *index) read() error {
 func (x *index) storedRuns() (runs []run, garbage []uint64, err error) {
 	for number := uint64(0); ; {
 		found := false
-		next := storage.Range{Prefix: []byte{runPagePrefix}, From: heightKey(runPagePrefix, number+1), KeysOnly: true}
+		next := storage.Range{Prefix: []byte{x.pagePrefix}, From: heightKey(x.pagePrefix, number+1), KeysOnly: true}
 
 		err := x.store.bucket.Scan(next, func(key, _ []byte) bool {
 			number, found = binary.BigEndian.Uint64(key[1:]), true
@@ -97,7 +99,7 @@ func (x *index) storedRuns() (runs []run, garbage []uint64, err error) {
 
 	var described []run
 
-	err = x.store.bucket.Iterate([]byte{runPrefix}, func(key, value []byte) bool {
+	err = x.store.bucket.Iterate([]byte{x.runPrefix}, func(key, value []byte) bool {
 		number := binary.BigEndian.Uint64(key[1:])
 		if r, ok := parseRun(number, value); ok && slices.Contains(garbage, number) {
 			described = append(described, r)
@@ -124,23 +126,23 @@ func (x *index) storedRuns() (runs []run, garbage []uint64, err error) {
 	return runs, garbage, nil
 }
 
-// rebuild indexes the tables above the covered heights, up to last. Less than a run of them stays in memory.
+// rebuild indexes the tables above those of a state, up to last. Less than a run of them stays in memory.
 func (x *index) rebuild(st *indexState, last uint64) error {
 	var bad error
 
-	heads := storage.Range{Prefix: []byte{headPrefix}, From: heightKey(headPrefix, st.covered+1), KeysOnly: true}
+	heads := storage.Range{Prefix: []byte{headPrefix}, From: heightKey(headPrefix, st.last()+1), KeysOnly: true}
 	err := x.store.bucket.Scan(heads, func(key, _ []byte) bool {
 		height := binary.BigEndian.Uint64(key[1:])
 		if height > last {
 			return false
 		}
 
-		rows, err := x.store.rowsOf(height, outcomeTable, balanceTable)
+		rows, err := x.store.rowsOf(height, x.table, balanceTable)
 		if bad = x.store.orGap(height, err); bad != nil {
 			return false
 		}
 
-		st.recent = append(st.recent, indexedHeight{height, subjectsOf(rows[outcomeTable], rows[balanceTable])})
+		st.recent = append(st.recent, indexedHeight{height, x.subjectsOf(rows[x.table], rows[balanceTable])})
 		if x.fillsRun(st.recent) {
 			bad = x.flush(st)
 		}

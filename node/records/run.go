@@ -71,16 +71,19 @@ func parseRunRow(data []byte) runRow {
 }
 
 // runPageKey returns the key of the page that ends with a row.
-func runPageKey(number uint64, last runRow) []byte {
-	return last.appendTo(heightKey(runPagePrefix, number))
+func (l *indexLayout) runPageKey(number uint64, last runRow) []byte {
+	return last.appendTo(heightKey(l.pagePrefix, number))
 }
 
 // lastPageKey returns the key of a run's last page, which follows every row.
-func lastPageKey(number uint64) []byte { return runPageKey(number, runRow{max48, max48}) }
+func (l *indexLayout) lastPageKey(number uint64) []byte {
+	return l.runPageKey(number, runRow{max48, max48})
+}
 
 // A runWriter cuts ascending rows into pages.
 type runWriter struct {
 	run
+	*indexLayout
 	bucket *storage.Bucket
 	batch  *storage.Batch // batch gets the pages, and may be replaced between rows.
 	page   []byte
@@ -89,6 +92,7 @@ type runWriter struct {
 
 func (x *index) newRun(batch *storage.Batch, first, last uint64) *runWriter {
 	w := &runWriter{run: run{number: x.numbers.Add(1), first: first, last: last}, bucket: x.store.bucket, batch: batch}
+	w.indexLayout = &x.indexLayout
 	w.beginPage()
 	return w
 }
@@ -97,7 +101,7 @@ func (w *runWriter) beginPage() { w.page = w.latest.appendTo(make([]byte, 0, run
 
 func (w *runWriter) add(row runRow) {
 	if len(w.page) == runPageRows*runRowSize {
-		w.batch.SetAhead(w.bucket, runPageKey(w.number, w.latest), w.page)
+		w.batch.SetAhead(w.bucket, w.runPageKey(w.number, w.latest), w.page)
 		w.beginPage()
 	}
 
@@ -107,8 +111,8 @@ func (w *runWriter) add(row runRow) {
 
 // finish adds the last page and the descriptor to the batch.
 func (w *runWriter) finish() run {
-	w.batch.SetAhead(w.bucket, lastPageKey(w.number), w.page)
-	w.batch.Set(w.bucket, heightKey(runPrefix, w.number), w.encode())
+	w.batch.SetAhead(w.bucket, w.lastPageKey(w.number), w.page)
+	w.batch.Set(w.bucket, heightKey(w.runPrefix, w.number), w.encode())
 	return w.run
 }
 
@@ -152,9 +156,9 @@ func (x *index) reader(snap *storage.Snapshot, r run) runReader {
 func (r runReader) seek(target runRow) (lower, upper []byte, last bool, err error) {
 	var page []byte
 
-	pages := storage.Range{Prefix: heightKey(runPagePrefix, r.number), From: runPageKey(r.number, target)}
+	pages := storage.Range{Prefix: heightKey(r.index.pagePrefix, r.number), From: r.index.runPageKey(r.number, target)}
 	err = r.snap.Scan(r.index.store.bucket, pages, func(key, value []byte) bool {
-		page, last = value, bytes.Equal(key, lastPageKey(r.number))
+		page, last = value, bytes.Equal(key, r.index.lastPageKey(r.number))
 		return false
 	})
 

@@ -40,6 +40,9 @@ const (
 	runPrefix     = 'J' // number -> the descriptor of a run of the index
 	runPagePrefix = 'I' // number, last row -> rows of that run
 
+	walletRunPrefix     = 'M' // as runPrefix, for the index of wallets
+	walletRunPagePrefix = 'N' // as runPagePrefix
+
 	damagedPrefix = 'L' // height -> nothing: a record of it cannot be read, so it is a gap
 
 	voidPrefix         = 'v' // height, generation -> Void
@@ -61,7 +64,8 @@ type Store struct {
 	filter func() *outcomeFilter // loaded at the first use: most users of a Store need none
 	index  *index
 
-	partBytes int // partBytes bounds a part of a round's body.
+	partBytes int  // partBytes bounds a part of a round's body.
+	uncached  bool // uncached keeps the pages that this Store reads out of the cache.
 }
 
 // Open opens the records of a data directory.

@@ -130,7 +130,7 @@ func (s *Store) page(id pageID) ([]byte, error) {
 	}
 
 	data, err := s.bucket.Get(id.key())
-	if data != nil {
+	if data != nil && !s.uncached {
 		s.index.pages.Add(id, data)
 	}
 	return data, err
