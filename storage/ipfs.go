@@ -55,6 +55,9 @@ type IPFSConfig struct {
 	Gateways []string               // base URLs of trustless gateways, asked in order when no peer has a block
 	HTTP     *http.Client           // for the gateways; nil: a client of its own
 	Logger   *slog.Logger
+
+	// ListedOwner is the owner whose pins PinsOf finds without reading those of others. It may be empty.
+	ListedOwner string
 }
 
 // IPFS stores blocks, serves them over bitswap to any peer, and fetches those it lacks. It must be closed before the host.

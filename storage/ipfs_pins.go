@@ -36,6 +36,9 @@ func (f *IPFS) addPins(batch *Batch, owner string, ids []cid.Cid) error {
 			return fmt.Errorf("pin %s: %w", id, err)
 		}
 		batch.Set(f.pins, key, id.Bytes())
+		if owner == f.cfg.ListedOwner {
+			batch.Set(f.pins, listedKey(owner, id.Hash()), nil)
+		}
 	}
 	return nil
 }
@@ -49,7 +52,12 @@ func (f *IPFS) Unpin(owner string, ids ...cid.Cid) error {
 			return fmt.Errorf("unpin %s: %w", id, err)
 		}
 		batch.Delete(f.pins, key)
+		if owner == f.cfg.ListedOwner {
+			batch.Delete(f.pins, listedKey(owner, id.Hash()))
+		}
 	}
+
+	defer f.blocks.changed.add(ids...)
 	if err := batch.Commit(Buffered); err != nil {
 		return fmt.Errorf("unpin %d blocks: %w", len(ids), err)
 	}
@@ -171,7 +179,12 @@ func (f *IPFS) collect(ctx context.Context, chunk []cid.Cid, res *GCResult) erro
 			return fmt.Errorf("collect blocks: %w", err)
 		}
 
-		if pinned || f.blocks.isRecent(id) {
+		if pinned {
+			res.Kept++
+			continue
+		}
+		if f.blocks.isRecent(id) {
+			f.blocks.changed.add(id)
 			res.Kept++
 			continue
 		}
@@ -193,6 +206,7 @@ type trackedBlocks struct {
 	store   *Store
 	repair  sync.Mutex   // one damaged block is deleted at a time
 	damaged chan cid.Cid // blocks to fetch again
+	changed changedBlocks
 
 	mu               sync.Mutex
 	recent, previous map[string]struct{}
@@ -226,6 +240,7 @@ func (g *trackedBlocks) commitWith(ctx context.Context, batch *Batch, list []blo
 	}
 	g.mu.Unlock()
 
+	var added []cid.Cid
 	for _, b := range list {
 		stored, err := g.Has(ctx, b.Cid()) // a damaged copy does not count
 		if err != nil {
@@ -233,8 +248,11 @@ func (g *trackedBlocks) commitWith(ctx context.Context, batch *Batch, list []blo
 		}
 		if !stored {
 			batch.setKey(blockKey(b.Cid()), b.RawData())
+			added = append(added, b.Cid())
 		}
 	}
+
+	defer g.changed.add(added...)
 	return batch.Commit(Buffered)
 }
 

@@ -147,5 +147,5 @@ func (s *Store) Unpin(owner string, list ...ledger.CID) error {
 
 // Pins visits the blocks that an owner pins, until fn returns false.
 func (s *Store) Pins(owner string, fn func(ledger.CID) bool) error {
-	return s.ipfs.Pins(func(id cid.Cid, by string) bool { return by != owner || fn(ledger.CID(id.Bytes())) })
+	return s.ipfs.PinsOf(owner, func(id cid.Cid) bool { return fn(ledger.CID(id.Bytes())) })
 }

@@ -29,7 +29,7 @@ func (c *Collector) Run(ctx context.Context) error {
 		if _, err := c.Records.PruneDropped(records.MaxDropped); c.Jobs.Report("forgetting dropped intents", err) != nil {
 			c.Logger.Warn("the oldest dropped intents could not be forgotten", "err", err)
 		}
-		got, err := c.IPFS.GC(ctx)
+		got, err := c.IPFS.CollectChanged(ctx)
 		if c.Jobs.Report("collecting unpinned blocks", err) != nil && ctx.Err() == nil {
 			c.Logger.Warn("unpinned blocks could not be collected", "err", err)
 		}
