@@ -204,7 +204,7 @@ func openLinks(ctx context.Context, g resources) (l links, err error) {
 	l.peers = gossip.NewPeers(gossip.PeersConfig{Host: l.host, Self: g.self, File: g.cfg.File, Status: g.status, Logger: g.log.With("part", "sync")})
 
 	l.ipfs, err = storage.NewIPFS(storage.IPFSConfig{Store: g.store, Host: l.host.LibP2P(), Routing: l.host.Routing(), Gateways: g.cfg.Settings.IPFS.Gateways,
-		Logger: g.log.With("part", "ipfs")})
+		ListedOwner: admission.PinOwner, Logger: g.log.With("part", "ipfs")})
 	if err != nil {
 		return l, fmt.Errorf("ipfs: %w", err)
 	}
@@ -601,7 +601,7 @@ func serve(r rounds) (*backend.Backend, error) {
 		Pool: r.pool, Admitter: r.admitter, Exchange: r.exchange, SuccessionSyncer: r.successionSyncer, Host: r.host, ConnectedToQuorum: r.peers.ConnectedToQuorum, PeerHolders: r.peers.Holders,
 		Webhook: r.webhook, PingEngine: r.engine.Ping, DroppedLogLines: r.cfg.DroppedLogLines,
 	})
-	r.life.task(b.PublishEvents, b.WatchFees, b.WatchPayers, b.WatchPace, b.WatchClock, b.WatchEngine)
+	r.life.task(b.PublishEvents, b.IndexHistories, b.WatchFees, b.WatchPayers, b.WatchPace, b.WatchClock, b.WatchEngine)
 	if err := callWebhook(r, b); err != nil {
 		return nil, err
 	}

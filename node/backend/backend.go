@@ -15,7 +15,9 @@ import (
 	"github.com/phantom-paradox/paradox/node/archive"
 	"github.com/phantom-paradox/paradox/node/backend/internal/admin"
 	"github.com/phantom-paradox/paradox/node/backend/internal/draft"
+	"github.com/phantom-paradox/paradox/node/backend/internal/eventindex"
 	"github.com/phantom-paradox/paradox/node/backend/internal/health"
+	"github.com/phantom-paradox/paradox/node/backend/internal/indexer"
 	"github.com/phantom-paradox/paradox/node/backend/internal/overview"
 	"github.com/phantom-paradox/paradox/node/backend/internal/query"
 	"github.com/phantom-paradox/paradox/node/backend/internal/samples"
@@ -103,7 +105,7 @@ type (
 
 // A Backend answers the requests of the HTTP API. It has the methods of [api.Backend],
 // [api.VaultBackend] and [api.AdminBackend], AdminHandler for the operator's listener, and
-// FetchMovements for the webhook. PublishEvents and the Watch methods run beside it.
+// FetchMovements for the webhook. PublishEvents, IndexHistories and the Watch methods run beside it.
 type Backend struct {
 	Config
 	*queries
@@ -111,6 +113,7 @@ type Backend struct {
 	*drafts
 	*operator
 	monitor *health.Monitor
+	indexer *indexer.Indexer
 }
 
 var (
@@ -124,10 +127,11 @@ var (
 func New(c Config) *Backend {
 	n := &view.Node{File: c.File, Net: c.File.Intents(), Self: c.Self, Engine: c.Engine, Records: c.Records,
 		Changes: changes.New(changes.Config{File: c.File, Store: c.Store, Records: c.Records, Vault: c.Vault})}
+	indexes := &indexer.Indexer{Node: n, Vault: c.Vault, Events: eventindex.New(c.Store, c.Vault), Logger: c.Logger}
 	monitor := health.New(health.Config{Node: n, Settings: c.Settings, Keys: c.Keys, Version: c.Version, Clock: c.Clock,
 		Logger: c.Logger, Vault: c.Vault, Settler: c.Settler, Watcher: c.Watcher, RPC: c.RPC, Host: c.Host, Store: c.Store,
 		Pinner: c.Pinner, Pruner: c.Pruner, Webhook: c.Webhook, Guard: c.Guard,
-		PingEngine: c.PingEngine, DroppedLogLines: c.DroppedLogLines})
+		PingEngine: c.PingEngine, DroppedLogLines: c.DroppedLogLines, IndexProgress: indexes.Progress})
 	samples.Register(&samples.Config{Node: n, Started: c.Started, Clock: c.Clock, Metrics: c.Metrics, Watcher: c.Watcher,
 		RPC: c.RPC, Host: c.Host, Store: c.Store, IPFS: c.IPFS, Pinner: c.Pinner, Pruner: c.Pruner, Webhook: c.Webhook,
 		Monitor: monitor})
@@ -143,10 +147,10 @@ func New(c Config) *Backend {
 	}
 
 	return &Backend{
-		Config: c, monitor: monitor,
+		Config: c, monitor: monitor, indexer: indexes,
 		queries: query.New(query.Config{Node: n, Clock: c.Clock, Logger: c.Logger, Vault: c.Vault, Settler: c.Settler,
 			Pool: c.Pool, Admitter: c.Admitter, IPFS: c.IPFS, Blocks: c.Blocks, Archives: c.Archives,
-			PeerHolders: c.PeerHolders, Cluster: cluster}),
+			PeerHolders: c.PeerHolders, Cluster: cluster, EventIndex: indexes.Events}),
 		overviews: overview.New(overview.Config{Node: n, Settings: c.Settings, Version: c.Version, Started: c.Started,
 			Clock: wall, Metrics: c.Metrics, Vault: c.Vault, Exchange: c.Exchange, SuccessionSyncer: c.SuccessionSyncer,
 			Host: c.Host, Store: c.Store, IPFS: c.IPFS, Pruner: c.Pruner, Snapshots: c.Snapshots,
@@ -167,6 +171,11 @@ func (be *Backend) Ready() error {
 		return fmt.Errorf("%w: %w", wire.ErrNotReady, err)
 	}
 	return be.queries.Ready()
+}
+
+// IndexHistories keeps the indexes of histories up to date, until ctx ends. Without it, a history walks all events.
+func (be *Backend) IndexHistories(ctx context.Context) error {
+	return be.indexer.Run(ctx, be.Store.Jobs())
 }
 
 // WatchEngine checks every five seconds that the engine is not stuck, until ctx ends.

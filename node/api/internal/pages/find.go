@@ -29,7 +29,8 @@ func (s *Site) find(w http.ResponseWriter, r *http.Request) {
 	l.Remedy = "A height is a number; an intent begins with bafkrei, a batch with bafyrei; an item is ISSUER/NAME."
 	if _, err := intent.ParseSignature(q); err == nil {
 		status = http.StatusNotFound
-		l.Problem, l.Remedy = "this node knows no settlement with that transaction", "It may be older than what the node searches, or not be final yet."
+		l.Problem = "this node knows no settlement with that transaction"
+		l.Remedy = "It may not be final yet, or the node may still be indexing."
 		l.Link = l.Explorer(q)
 	}
 	s.writePage(w, r, status, "problem", l)

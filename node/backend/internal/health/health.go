@@ -70,6 +70,7 @@ type Config struct {
 
 	PingEngine      func(context.Context) error // PingEngine returns when the engine is free. It can be nil.
 	DroppedLogLines func() uint64               // DroppedLogLines is nil if the log drops none.
+	IndexProgress   func() string               // IndexProgress is empty unless a home is being indexed. It can be nil.
 }
 
 // A Monitor rates the node's health. WatchFees, WatchPace and WatchClock take the slow measurements.
@@ -160,6 +161,7 @@ func (hm *Monitor) Health(context.Context) (*wire.Health, error) {
 		checks = append(checks, hm.logChecks(now)...)
 		checks = append(checks, hm.damageChecks()...)
 		checks = append(checks, hm.jobChecks(now)...)
+		checks = append(checks, hm.indexChecks()...)
 		checks = append(checks, hm.payersChecks()...)
 		checks = append(checks, endpointChecks(hm.Settings, hm.File, s.Member)...)
 		hm.last = wire.NewHealth(append(checks, hm.pace.checks(hm.File)...)...)

@@ -28,3 +28,17 @@ func (hm *Monitor) jobChecks(now time.Time) []wire.Check {
 	return []wire.Check{check("jobs", wire.Degraded, strings.Join(words, "; "),
 		"Fix the cause that the error names. This check ends when each job has succeeded again, or with a restart.")}
 }
+
+// indexChecks reports the progress while an old home is indexed. Its answers are complete meanwhile.
+func (hm *Monitor) indexChecks() []wire.Check {
+	if hm.IndexProgress == nil {
+		return nil
+	}
+
+	progress := hm.IndexProgress()
+	if progress == "" {
+		return nil
+	}
+
+	return []wire.Check{check("index", wire.Healthy, progress+"; histories take longer until all are", "")}
+}

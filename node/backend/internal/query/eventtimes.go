@@ -43,6 +43,8 @@ type dating struct {
 	spent time.Duration
 	// failed reports whether the cluster has not answered, so that it is not asked again.
 	failed bool
+	// work is the meter of the page, whose slot is not kept while the cluster answers. It may be nil.
+	work *meter
 }
 
 // An eventDate is what a node knows of the time of an event without asking.
@@ -83,6 +85,10 @@ func (t *eventTimes) ask(ctx context.Context, d *dating, slot uint64) int64 {
 	if t.cluster == nil || d.failed {
 		return 0
 	}
+	if d.work != nil {
+		d.work.release()
+	}
+
 	began := time.Now()
 	defer func() { d.spent += time.Since(began) }()
 	ctx, cancel := context.WithTimeout(ctx, blockTimeWait)

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sort"
 	"strconv"
 	"strings"
 
@@ -13,6 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/admission"
+	"github.com/phantom-paradox/paradox/node/backend/internal/eventindex"
 	"github.com/phantom-paradox/paradox/node/batch"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/records"
@@ -101,11 +101,12 @@ func (rd *Reader) History(
 	h, err := steady(rd, func(v *ledger.StateReader, s *consensus.Status) (*history, error) {
 		h := &history{rd: rd, key: key, filter: f, limit: p.Limit, status: s, out: &wire.History{History: []wire.Happening{}}}
 		h.intents = rd.recorded()
+		h.index = rd.EventIndex.View()
 
 		return h, h.begin(ctx, v, p.After)
 	})
 	if err == nil {
-		err = h.walk(ctx, h.from)
+		err = h.collect(ctx)
 	}
 	if errors.Is(err, admission.ErrNotReady) {
 		return nil, fmt.Errorf("%w: it is catching up with settled heights", wire.ErrNotReady)
@@ -171,41 +172,10 @@ type history struct {
 	gaps       records.Gaps // gaps are those at the start of the page.
 	unreadable []uint64     // unreadable are held heights with an intent whose bytes are gone.
 	tooOld     uint64       // tooOld is an event up to which everything is older than the filter allows.
-}
 
-func (h *history) walk(ctx context.Context, at moment) error {
-	for scanned := 0; at.event > 0; scanned += historyStep {
-		if scanned == maxHistoryScan {
-			h.out.Next = strconv.FormatUint(at.event+1, 10)
-			return nil
-		}
-		from := uint64(0)
-		if at.event > historyStep {
-			from = at.event - historyStep
-		}
-		list, err := h.rd.Vault.Events(from, at.event)
-		if err != nil {
-			return fmt.Errorf("reading events after %d up to %d: %w", from, at.event, err)
-		}
-
-		for i := len(list) - 1; i >= 0; i-- {
-			e := &list[i]
-			if e.Number <= h.tooOld {
-				return nil
-			}
-
-			here := moment{event: e.Number, whole: true}
-			if e.Number == at.event {
-				here = at
-			}
-			full, err := h.take(ctx, e, here)
-			if full || err != nil {
-				return err
-			}
-		}
-		at = moment{event: from, whole: true}
-	}
-	return nil
+	index   eventindex.View
+	scanned int // scanned counts the events that were read.
+	work    meter
 }
 
 // take adds the effects of an event on the wallet. It reports whether the page is full, in which case it has set Next.
@@ -318,20 +288,12 @@ func (h *history) balanceNow(mint intent.Key) uint64 {
 // countEvent adds the height that counted an event of the vault, with its time and the balance at which it opened. An event that no
 // height has counted yet has the chain's time, the balance of now, and the height that is due to count it.
 func (h *history) countEvent(x *wire.Happening, e *ledger.Event) error {
-	top := h.status.Height
-	var bad error
-	n := uint64(sort.Search(int(top), func(k int) bool {
-		header := h.balances.header(uint64(k) + 1)
-		if header == nil && bad == nil {
-			header, bad = h.rd.Records.HeaderFrom(uint64(k) + 1)
-		}
-		return header != nil && header.Cut.Number >= e.Number
-	})) + 1
-	if bad != nil {
-		return bad
+	n, err := h.countingHeight(e.Number)
+	if err != nil {
+		return err
 	}
 
-	if n > top {
+	if n > h.status.Height {
 		if x.Mint != nil {
 			balance := wire.Decimal(h.balanceNow(*x.Mint))
 			x.Balance = &balance
@@ -437,6 +399,10 @@ func (h *history) takeHeight(ctx context.Context, e *ledger.Event, at moment) (f
 
 		if len(h.out.History) == h.limit || h.read == maxHistoryIntents {
 			h.out.Next, full = moment{event: e.Number, index: index + 1}.String(), true
+			return false
+		}
+
+		if failed = h.work.spend(ctx, 1); failed != nil {
 			return false
 		}
 

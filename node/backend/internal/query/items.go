@@ -55,10 +55,8 @@ func (rd *Reader) Item(ctx context.Context, item string, p wire.Page) (*wire.Ite
 			return nil, fmt.Errorf("reading item %s: %w", item, err)
 		}
 
-		err = rd.Records.ItemOwners(item, func(height uint64, owner intent.Key) bool {
-			if height >= below || height > s.Height { // the records have a height before the status
-				return true
-			}
+		last := min(max(below, 1)-1, s.Height) // the records have a height before the status
+		err = rd.Records.ItemOwnersUpTo(item, last, func(height uint64, owner intent.Key) bool {
 			if n := len(out.History); n == p.Limit {
 				out.Next = strconv.FormatUint(out.History[n-1].Height, 10)
 				return false

@@ -3,7 +3,6 @@ package query
 import (
 	"context"
 	"fmt"
-	"sync"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -24,6 +23,13 @@ func (rd *Reader) Picture(
 	if err != nil {
 		return nil, err
 	}
+
+	work := meter{slots: rd.costly}
+	defer work.release()
+	if err := work.spend(ctx, int(k.header.Count)); err != nil {
+		return nil, err
+	}
+
 	list, err := rd.batchIntents(ctx, k.header)
 	if err != nil {
 		return nil, err
@@ -37,27 +43,10 @@ func (rd *Reader) Picture(
 	return picture.SVG(flows, labels), nil
 }
 
-// batchCache keeps the intents of the batch that was asked for last: many clients ask about the newest height at once.
-type batchCache struct {
-	mu   sync.Mutex // held while a batch is read, so that it is read once
-	of   ledger.CID
-	list []ledger.BatchIntent
-}
-
 // batchIntents returns a round's intents, from the blocks that this node stores. The caller does not change them.
 func (rd *Reader) batchIntents(ctx context.Context, h *ledger.Header) ([]ledger.BatchIntent, error) {
-	c := &rd.batch
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.of == h.Batch {
-		return c.list, nil
-	}
-	list, err := rd.readBatch(ctx, h)
-	if err != nil {
-		return nil, rd.explainLostBlock(h.Height, err)
-	}
-	c.of, c.list = h.Batch, list
-	return list, nil
+	list, err := rd.batches.get(ctx, h.Batch, func() ([]ledger.BatchIntent, error) { return rd.readBatch(ctx, h) })
+	return list, rd.explainLostBlock(h.Height, err)
 }
 
 func (rd *Reader) readBatch(ctx context.Context, h *ledger.Header) ([]ledger.BatchIntent, error) {
@@ -72,6 +61,9 @@ func (rd *Reader) readBatch(ctx context.Context, h *ledger.Header) ([]ledger.Bat
 	}
 
 	read := func(c ledger.CID) ([]ledger.BundleIntent, error) {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
 		block, err := blocks.Get(ctx, c)
 		if err != nil {
 			return nil, fmt.Errorf("%w: %w", wire.ErrNotFound, err)

@@ -19,6 +19,7 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/admission"
 	"github.com/phantom-paradox/paradox/node/archive"
+	"github.com/phantom-paradox/paradox/node/backend/internal/eventindex"
 	"github.com/phantom-paradox/paradox/node/backend/internal/view"
 	"github.com/phantom-paradox/paradox/node/blocks"
 	"github.com/phantom-paradox/paradox/node/consensus"
@@ -34,6 +35,7 @@ type Config struct {
 	Clock       func() time.Time
 	Logger      *slog.Logger
 	Vault       view.Vault
+	EventIndex  *eventindex.Index
 	Cluster     Cluster      // nil: the times of events are estimated
 	Settler     view.Settler // nil: this node does not submit
 	Pool        *mempool.Pool
@@ -51,7 +53,8 @@ type Reader struct {
 	briefs *lru.Cache[uint64, *wire.Round] // of settled rounds
 
 	times        *eventTimes
-	batch        batchCache
+	batches      *batchCache
+	costly       slots // costly is shared by the reads that take long.
 	trail        batchTrail
 	activity     activityCache
 	holdersLimit *rate.Limiter // questions to the members
@@ -74,6 +77,7 @@ func New(c Config) *Reader {
 	}
 	return &Reader{
 		Config: c, rounds: rounds, briefs: briefs, times: times, holdersLimit: rate.NewLimiter(holdersRate, holdersBurst),
+		batches: newBatchCache(), costly: newCostlySlots(),
 	}
 }
 

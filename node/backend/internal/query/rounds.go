@@ -148,11 +148,24 @@ func (rd *Reader) Rounds(ctx context.Context, p wire.Page) (*wire.Rounds, error)
 	return out, nil
 }
 
-// HeightOf returns the height that a transaction settled, in whole or in part, among the newest events of the vault.
-func (rd *Reader) HeightOf(_ context.Context, signature string) (uint64, error) {
+// HeightOf returns the height that a transaction settled, in whole or in part. Of the events that are not indexed yet,
+// it searches only the newest.
+func (rd *Reader) HeightOf(ctx context.Context, signature string) (uint64, error) {
+	index := rd.EventIndex.View()
+	if height, err := index.HeightOf(signature); height != 0 || err != nil {
+		return height, err
+	}
+
+	work := meter{slots: rd.costly}
+	defer work.release()
+
 	top := rd.Engine.Status().Events
-	for scanned := 0; top > 0 && scanned < maxHistoryScan; scanned += historyStep {
-		from := top - min(top, historyStep)
+	for top > index.Covered() && work.spent < maxHistoryScan {
+		from := max(top-min(top, historyStep), index.Covered())
+		if err := work.spend(ctx, int(top-from)); err != nil {
+			return 0, err
+		}
+
 		list, err := rd.Vault.Events(from, top)
 		if err != nil {
 			return 0, fmt.Errorf("reading events after %d up to %d: %w", from, top, notYet(err))

@@ -28,6 +28,13 @@ func (rd *Reader) Statement(ctx context.Context, height uint64, key intent.Key, 
 	if err != nil {
 		return nil, err
 	}
+
+	work := meter{slots: rd.costly}
+	defer work.release()
+	if err := work.spend(ctx, int(k.header.Count)); err != nil {
+		return nil, err
+	}
+
 	list, err := rd.batchIntents(ctx, k.header)
 	if err != nil {
 		return nil, err
