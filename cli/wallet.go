@@ -3,10 +3,13 @@ package cli
 import (
 	"context"
 	"crypto/ed25519"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
 	"net/url"
+	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"time"
@@ -71,6 +74,7 @@ type vaultClient struct {
 	pool   *chainrpc.Pool
 	wallet *wallet.Client
 	site   explorer.Site
+	notes  string // notes is the result of notesDir.
 
 	key, payer     ed25519.PrivateKey // of commands that sign
 	maxPriorityFee *uint64            // maxPriorityFee is nil for commands that do not sign.
@@ -137,8 +141,17 @@ func (v vaultFlags) open(ctx context.Context, a *app) (*vaultClient, error) {
 	}
 
 	a.noteLeftOut(t.pool.LeftOut())
+	t.notes = notesDir(c.Home, endpoints)
 	t.wallet = t.client(t.file)
 	return t, nil
+}
+
+// notesDir returns the directory for what some endpoints have shown of the vault, or "" if there is no home.
+func notesDir(home string, endpoints []string) string {
+	if _, err := os.Stat(home); err != nil {
+		return ""
+	}
+	return filepath.Join(home, "cache", fmt.Sprintf("%.8x", sha256.Sum256(fmt.Append(nil, endpoints))))
 }
 
 // noteLeftOut names the endpoints of another cluster.
@@ -156,7 +169,7 @@ func (t *vaultClient) client(f *network.File) *wallet.Client {
 		Landed: func(s solana.Signature) {
 			t.landed = append(t.landed, t.a.transaction(t.site, s))
 		},
-	})
+	}).Remembering(t.notes)
 }
 
 // checkEndpoints rejects what cannot be asked at all. It does not repeat the address: a part of it may be a provider's key.

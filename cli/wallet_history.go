@@ -26,7 +26,8 @@ type walletHistoryCmd struct {
 func (walletHistoryCmd) Help() string {
 	return `Everything that happened to the wallet in the vault, the oldest first. It is read from the cluster alone: the vault's transactions are
 followed from the first on and checked against the vault's account, so that nothing can be missing or invented. It reads every
-transaction that the vault ever had, and needs an RPC endpoint that keeps them.`
+transaction that the vault ever had, and needs an RPC endpoint that keeps them. It shows its progress, and the next run
+continues from a checkpoint in the home. The first run on an old network needs a longer --timeout.`
 }
 
 // historyEvent is one line of a history.
@@ -73,14 +74,37 @@ func (h walletHistoryCmd) Run(ctx context.Context, a *app) error {
 // finality is how long what is newest may take until it is finalised, and the history with it.
 const finality = 20 * time.Second
 
-// history reads it, again while the cluster finalises what is newest.
+// progressEvery is the time between two lines about the progress of a history.
+const progressEvery = 5 * time.Second
+
+// history reads it from the home's checkpoint on, and from the beginning if that does not lead to the vault.
 func (t *vaultClient) history(ctx context.Context, who intent.Key) ([]wallet.HistoryEvent, error) {
+	shown := t.a.now()
+	r := t.wallet.HistoryReader(chain.Founding(t.file), who, func(read, listed int) {
+		if now := t.a.now(); now.Sub(shown) >= progressEvery {
+			shown = now
+			t.a.note("read %d of %s; a later run continues from there\n", read, count(listed, "transaction"))
+		}
+	})
+
+	list, err := t.finalHistory(ctx, r)
+	if !errors.Is(err, wallet.ErrPruned) || !r.IsResumed() || ctx.Err() != nil {
+		return list, err
+	}
+
+	r.Rewind()
+	return r.Read(ctx)
+}
+
+// finalHistory reads on while the cluster finalises what is newest.
+func (t *vaultClient) finalHistory(ctx context.Context, r *wallet.HistoryReader) ([]wallet.HistoryEvent, error) {
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
 	late := t.a.now().Add(finality)
 	for {
-		list, err := t.wallet.History(ctx, chain.Founding(t.file), who)
-		if !errors.Is(err, wallet.ErrPruned) || t.a.now().After(late) {
+		isLast := t.a.now().After(late) // A read that began earlier has listed the transactions too early.
+		list, err := r.Read(ctx)
+		if !errors.Is(err, wallet.ErrPruned) || isLast {
 			return list, err
 		}
 		select {

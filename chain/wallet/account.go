@@ -28,7 +28,7 @@ type Account struct {
 	Others []vault.Entry // entries of the same wallet with higher numbers: their funds can only be withdrawn
 }
 
-// Account returns a wallet's account of a mint.
+// Account returns a wallet's account of a mint. It reads all entries, unless the client is [Client.Remembering].
 func (c *Client) Account(ctx context.Context, owner, mint intent.Key) (*Account, error) {
 	purse, _ := c.cfg.Addresses.Purse(mint)
 	if there, err := c.exists(ctx, purse); err != nil {
@@ -37,20 +37,15 @@ func (c *Client) Account(ctx context.Context, owner, mint intent.Key) (*Account,
 		return nil, fmt.Errorf("%w: there is no purse of mint %s", ErrNoVault, mint)
 	}
 
-	entries, err := c.Entries(ctx, mint)
+	entries, err := c.entriesOf(ctx, owner, mint)
 	if err != nil {
 		return nil, err
 	}
 
 	a := &Account{Mint: mint}
-	for _, e := range entries {
-		switch {
-		case e.Owner != owner:
-		case !a.Open:
-			a.Open, a.Number, a.Entry = true, e.Number, e
-		default:
-			a.Others = append(a.Others, e)
-		}
+	if len(entries) > 0 {
+		a.Open, a.Number, a.Entry = true, entries[0].Number, entries[0]
+		a.Others = append(a.Others, entries[1:]...)
 	}
 	a.Tokens, err = c.TokenBalance(ctx, solana.PublicKey(owner), mint)
 

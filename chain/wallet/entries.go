@@ -19,10 +19,20 @@ const openAttempts = 8
 // OpenEntries opens an entry for each owner that has none, and returns the entry number of each owner (the lowest).
 func (c *Client) OpenEntries(ctx context.Context, payer solana.PrivateKey, mint intent.Key, owners []intent.Key) (map[intent.Key]uint32, error) {
 	raced := 0
-	for {
-		entries, count, err := c.countedEntries(ctx, mint)
+	var entries []vault.Entry
+	for first := uint32(0); ; { // Only the pages that were not full are read again.
+		count, err := c.countEntries(ctx, mint)
 		if err != nil {
 			return nil, err
+		}
+		newer, err := c.entriesFrom(ctx, mint, first, count)
+		if err != nil {
+			return nil, err
+		}
+
+		entries = append(slices.DeleteFunc(entries, func(e vault.Entry) bool { return e.Number >= first }), newer...)
+		if n := len(entries); n > 0 {
+			first = entries[n-1].Number / vault.PageEntries * vault.PageEntries
 		}
 
 		of, missing := missingOwners(entries, owners)
@@ -78,42 +88,55 @@ func (c *Client) openUnits(payer solana.PrivateKey, mint intent.Key, owners []in
 
 // Entries returns all entries of a purse, ascending by number. Those that were closed are missing.
 func (c *Client) Entries(ctx context.Context, mint intent.Key) ([]vault.Entry, error) {
-	entries, _, err := c.countedEntries(ctx, mint)
-	return entries, err
+	count, err := c.countEntries(ctx, mint)
+	if err != nil {
+		return nil, err
+	}
+
+	return c.entriesFrom(ctx, mint, 0, count)
 }
 
-// countedEntries returns the entries of a purse, and how many were ever opened: the number of the next one.
-func (c *Client) countedEntries(ctx context.Context, mint intent.Key) ([]vault.Entry, uint32, error) {
+// countEntries returns how many entries a purse has ever opened: the number of the next one.
+func (c *Client) countEntries(ctx context.Context, mint intent.Key) (uint32, error) {
 	key, _ := c.cfg.Addresses.Purse(mint)
 
 	d, err := c.data(ctx, key)
 	if err != nil {
-		return nil, 0, err
+		return 0, err
 	}
 
 	purse, err := vault.DecodePurse(d)
 	if err != nil {
-		return nil, 0, fmt.Errorf("purse of mint %s: %w", solana.PublicKey(mint), err)
+		return 0, fmt.Errorf("purse of mint %s: %w", solana.PublicKey(mint), err)
 	}
 
+	return purse.Entries, nil
+}
+
+// entriesFrom returns the entries from a number on, of a purse that has opened count.
+func (c *Client) entriesFrom(ctx context.Context, mint intent.Key, first, count uint32) ([]vault.Entry, error) {
+	if first >= count {
+		return nil, nil
+	}
+
+	purse, _ := c.cfg.Addresses.Purse(mint)
+
 	var keys []solana.PublicKey
-	for i := uint32(0); i*vault.PageEntries < purse.Entries; i++ {
-		k, _ := c.cfg.Addresses.Page(key, i)
+	for i := first / vault.PageEntries; i <= (count-1)/vault.PageEntries; i++ {
+		k, _ := c.cfg.Addresses.Page(purse, i)
 		keys = append(keys, k)
 	}
 
 	var out []vault.Entry
-	for len(keys) > 0 {
-		n := min(len(keys), pagesPerRead)
-
-		es, err := c.readPages(ctx, keys[:n])
+	for some := range slices.Chunk(keys, pagesPerRead) {
+		entries, err := c.readPages(ctx, some)
 		if err != nil {
-			return nil, 0, err
+			return nil, err
 		}
-		out, keys = append(out, es...), keys[n:]
+		out = append(out, entries...)
 	}
 
-	return out, purse.Entries, nil
+	return slices.DeleteFunc(out, func(e vault.Entry) bool { return e.Number < first }), nil
 }
 
 // pagesPerRead keeps an answer of full pages (110 kB each) within what RPC nodes give.

@@ -3,7 +3,6 @@ package wallet
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
@@ -43,28 +42,7 @@ type HistoryEvent struct {
 // History returns all changes of a wallet in the vault, the oldest first. It follows the vault's transactions from
 // the first on and checks them against the account, so it is complete and true, or ErrPruned.
 func (c *Client) History(ctx context.Context, f *vault.Founding, owner intent.Key) ([]HistoryEvent, error) {
-	v, _, err := c.Vault(ctx)
-	if err != nil {
-		return nil, err
-	}
-	h := history{client: c, owner: owner, follower: vault.NewFollower(c.cfg.Addresses, f), entries: map[entryKey]bool{}, pending: map[entryKey]int64{}}
-	met := v.EventNumber == 0
-
-	err = c.eachTransaction(ctx, 0, func(tx *vault.Transaction, when int64) error {
-		h.time = when
-		if err := h.take(tx); err != nil {
-			return fmt.Errorf("%w: %w", ErrPruned, err)
-		}
-		cut := h.follower.Cut()
-		met = met || cut.Number == v.EventNumber && cut.Hash == v.EventHash
-
-		return nil
-	})
-	if err == nil && !met {
-		err = fmt.Errorf("%w: it does not lead to event %d", ErrPruned, v.EventNumber)
-	}
-
-	return h.out, err
+	return c.Remembering("").HistoryReader(f, owner, func(int, int) {}).Read(ctx)
 }
 
 // entryKey is an entry of a mint, or an item.
@@ -165,7 +143,9 @@ func (h *history) event(e *ledger.Event) {
 
 		return
 	case ledger.EventOpen:
-		h.entries[at] = h.entries[at] || e.Owner == h.owner
+		if e.Owner == h.owner {
+			h.entries[at] = true
+		}
 	case ledger.EventItemDeposited, ledger.EventItemRequested, ledger.EventItemCancelled, ledger.EventItemWithdrawn:
 		if e.Owner == h.owner {
 			h.out = append(h.out, HistoryEvent{What: what, Number: e.Number, Slot: e.Slot, Time: h.time, Mint: e.Mint, Item: true, Amount: 1, Signatures: []string{e.Signature}})

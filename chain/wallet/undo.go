@@ -159,8 +159,27 @@ type dated struct {
 
 // eachTransaction calls fn for the vault's successful transactions since a slot, with their times, the oldest first.
 func (c *Client) eachTransaction(ctx context.Context, since uint64, fn func(*vault.Transaction, int64) error) error {
+	sigs, err := c.listTransactions(ctx, since, solana.Signature{}, func(int) {})
+	if err != nil {
+		return err
+	}
+
+	return c.fetchAll(ctx, sigs, fn)
+}
+
+// firstNewsPage is the size of the first page of the transactions that follow a known one.
+const firstNewsPage = 16
+
+// listTransactions lists the vault's successful transactions since a slot and after one, which may be zero, the oldest
+// first. It calls progress with their number after each page.
+func (c *Client) listTransactions(
+	ctx context.Context, since uint64, after solana.Signature, progress func(listed int),
+) ([]dated, error) {
 	var sigs []dated
 	limit := signaturePage
+	if !after.IsZero() { // Few are usually new. The option "until" fails on endpoints that do not know the transaction.
+		limit = firstNewsPage
+	}
 
 	opts := &rpc.GetSignaturesForAddressOpts{Limit: &limit, Commitment: rpc.CommitmentFinalized}
 	for more := true; more; {
@@ -169,11 +188,11 @@ func (c *Client) eachTransaction(ctx context.Context, since uint64, fn func(*vau
 			return list, err
 		})
 		if err != nil {
-			return err
+			return nil, err
 		}
 
 		for _, s := range page {
-			if s.Slot < since {
+			if s.Slot < since || s.Signature == after {
 				more = false
 				break
 			}
@@ -187,10 +206,13 @@ func (c *Client) eachTransaction(ctx context.Context, since uint64, fn func(*vau
 			}
 			opts.Before = s.Signature
 		}
+
+		limit = signaturePage
+		progress(len(sigs))
 	}
 	slices.Reverse(sigs)
 
-	return c.fetchAll(ctx, sigs, fn)
+	return sigs, nil
 }
 
 // fetchAll reads transactions, several at once, and passes them to fn in order. It leaves out unreadable ones, because anyone can mention the

@@ -239,18 +239,6 @@ func (c *Client) purse(ctx context.Context, mint intent.Key) (*vault.Purse, erro
 // ErrNoEntry is returned for an entry that is not open: it is closed, or was never opened.
 var ErrNoEntry = errors.New("the entry is not open")
 
-// EntryAt returns an entry by its number. It reads one page.
-func (c *Client) EntryAt(ctx context.Context, mint intent.Key, number uint32) (*vault.Entry, error) {
-	entries, err := c.pageOf(ctx, mint, number/vault.PageEntries)
-	if err != nil {
-		return nil, err
-	}
-	if e := vault.FindEntry(entries, number); e != nil {
-		return e, nil
-	}
-	return nil, fmt.Errorf("%w: entry %d of mint %s", ErrNoEntry, number, mint)
-}
-
 // FindNewest looks for an owner's entry on the newest page of a mint. It finds one that was opened a moment ago, without reading all pages.
 func (c *Client) FindNewest(ctx context.Context, owner, mint intent.Key) (number uint32, found bool, err error) {
 	purse, err := c.purse(ctx, mint)

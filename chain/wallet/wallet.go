@@ -55,6 +55,10 @@ type Client struct {
 	draftSlots *lru.Cache[solana.Hash, uint64]
 
 	drops *drops
+
+	// places has the positions in their pages of the entries that were read last.
+	places *lru.Cache[entryKey, uint32]
+	notes  notes // see Remembering
 }
 
 // recentDrafts bounds the drafts whose expiry a client can report. A node relays that many in seven
@@ -80,6 +84,7 @@ func New(cfg Config) *Client {
 	c.drafted, _ = lru.New[solana.Hash, uint64](recentDrafts) // it fails only for a size of 0
 	c.relayed, _ = lru.New[solana.Signature, followed](recentDrafts)
 	c.draftSlots, _ = lru.New[solana.Hash, uint64](recentDrafts)
+	c.places, _ = lru.New[entryKey, uint32](recentPlaces)
 	return c
 }
 

@@ -347,7 +347,9 @@ type openVault struct {
 	owners []intent.Key
 }
 
-func (v openVault) Entries(context.Context, intent.Key) (entries []vault.Entry, _ error) {
+func (v openVault) EntriesFor(
+	context.Context, intent.Key, []intent.Key, func(intent.Key) (uint32, bool),
+) (entries []vault.Entry, _ error) {
 	for _, owner := range v.owners {
 		entries = append(entries, vault.Entry{Owner: owner})
 	}

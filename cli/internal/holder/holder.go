@@ -51,7 +51,22 @@ func (h *Holder) Address() intent.Key { return intent.Key(h.Key.PublicKey()) }
 
 // Entry returns the wallet's entry of a mint with the given number, or its first if number is nil.
 func (h *Holder) Entry(ctx context.Context, m intent.Mint, number *uint32) (*vault.Entry, error) {
-	acc, err := h.Vault.Account(ctx, h.Address(), m.Mint)
+	if number != nil {
+		if e := h.Vault.KnownEntry(ctx, h.Address(), m.Mint, *number); e != nil {
+			return e, nil
+		}
+	} else if acc, err := h.Vault.Account(ctx, h.Address(), m.Mint); err != nil {
+		return nil, err
+	} else if acc.Open {
+		return &acc.Entry, nil
+	}
+
+	return h.searchEntry(ctx, m, number)
+}
+
+// searchEntry is Entry by a reading of all entries, so that no note can keep a wallet from its money.
+func (h *Holder) searchEntry(ctx context.Context, m intent.Mint, number *uint32) (*vault.Entry, error) {
+	acc, err := h.Vault.Remembering("").Account(ctx, h.Address(), m.Mint)
 	switch {
 	case err != nil:
 		return nil, err

@@ -26,7 +26,9 @@ const lookups = 8
 
 // A Vault is what a payout needs of a [wallet.Client].
 type Vault interface {
-	Entries(ctx context.Context, mint intent.Key) ([]vault.Entry, error)
+	EntriesFor(
+		ctx context.Context, mint intent.Key, owners []intent.Key, hint func(intent.Key) (uint32, bool),
+	) ([]vault.Entry, error)
 	CheckOwners(ctx context.Context, owners []intent.Key) (map[intent.Key]error, error)
 	CheckPayees(ctx context.Context, owners []intent.Key, mints []intent.Mint) (map[intent.Key]error, error)
 	Lamports(ctx context.Context, owner solana.PublicKey) (uint64, error)
@@ -266,7 +268,7 @@ func (p *Payout) planMint(ctx context.Context, plan *Plan, m intent.Mint, rows [
 
 // checkPayees returns the payees that need an entry, and marks the unsigned rows that cannot be paid.
 func (p *Payout) checkPayees(ctx context.Context, m intent.Mint, rows []*Row) ([]intent.Key, error) {
-	entries, err := p.Chain.Entries(ctx, m.Mint)
+	entries, err := p.entries(ctx, m.Mint, rows)
 	if err != nil {
 		return nil, err
 	}
