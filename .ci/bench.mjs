@@ -135,7 +135,7 @@ async function crowded (home, count, maxWallets) {
 // goBenchmark returns the metrics of a Go benchmark, by their units.
 async function goBenchmark (path, name, times, ...args) {
   const { stdout } = await run('go', ['-C', join(dirname(generator), '..'), 'test', '-vet=off', path, '-run', '^$',
-    '-bench', name, '-benchtime', `${times}x`, '-args', ...args])
+    '-bench', name, '-benchtime', `${times}x`, '-timeout', '30m', '-args', ...args])
   return Object.fromEntries([...stdout.matchAll(/\t *([\d.]+) (\S+)/g)].map(([, value, unit]) => [unit, Number(value)]))
 }
 
@@ -364,6 +364,16 @@ const rows = {
   'mixed-singles': mixedRow('singles', localHome, (home) => flood(home, payments, { list: 1, 'in-flight': 64, join: false })),
   'mixed-100k': mixedRow('100,000 wallets', (home) => crowdedHome(home, 100_000, largeHeight), (home) => crowdedLoad(home, 100_000)),
   million: { ...populationRow(1_000_000), peers: [smallerPopulation(100_000), smallerPopulation(10_000)] },
+  reads: {
+    title: 'reads among 100,000 wallets after 100,000 heights, against 1,000 and 100',
+    measure: () => goBenchmark('./node', 'OldHome', 1, '-old', 100_000, '-paradox', paradox),
+    text: (m) => [
+      ...Object.entries({ history: 'a short history', search: "a shop's search", payout: 'the plan of a payout' }).map(([read, name]) =>
+        `${name} takes ${number(m((r) => r[`${read}-cpu-ms`]), 1)} ms of processor time, ${number(m((r) => r[`${read}-ratio`]), 2)} times as much`),
+      `a start takes ${number(m((r) => r['start-cpu-s']), 1)} s, and indexing the home ${number(m((r) => r['migration-cpu-s']))} s`,
+      `the indexes have ${number(m((r) => r['B/payment']))} bytes per payment and ${number(m((r) => r['B/event']))} per event`
+    ]
+  },
   'towerbft-10k': limitedRow(10_000),
   'towerbft-100k': limitedRow(100_000),
   founder: {

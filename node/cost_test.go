@@ -41,6 +41,7 @@ func TestTheCostOfAPayment(t *testing.T) {
 
 	c.seen()
 	c.settled(c.take(0, c.pay(wallets[0], wallets[1], 1))) // this height records the wallets
+	c.awaitIndexed(c.vault.Cut().Number)
 
 	freeze := func(on bool) {
 		for _, n := range c.nodes {

@@ -49,10 +49,16 @@ func (m *Meter) Resume(b *testing.B) {
 	b.StartTimer()
 }
 
+// Used returns the processor time of the measured parts so far. The meter is not paused.
+func (m *Meter) Used(b *testing.B) time.Duration {
+	b.Helper()
+	return m.used + processorTime(b) - m.resumed
+}
+
 // Report reports the processor time of each of the intents in the measured parts, and how many verifications that is.
 func (m *Meter) Report(b *testing.B, intents int) {
 	b.Helper()
-	each := (m.used + processorTime(b) - m.resumed) / time.Duration(intents)
+	each := m.Used(b) / time.Duration(intents)
 	b.ReportMetric(float64(each.Nanoseconds())/1000, "cpu-µs/intent")
 	b.ReportMetric(float64(each)/float64(m.verification), "verifications/intent")
 }
