@@ -3,7 +3,7 @@ import {
   PARADOX_ERROR__CLIENT__REFUSED, PARADOX_ERROR__CLIENT__UNCERTAIN, ParadoxError, encodeHex, intentId, intentText,
   isParadoxError, parseIntentText, signIntent, signingKey,
 } from '@phantom-paradox/core';
-import type { Intent, Network } from '@phantom-paradox/core';
+import type { Intent, IntentId, Network } from '@phantom-paradox/core';
 
 import type { Inquiry } from './bidstatus.js';
 import { decide } from './fate.js';
@@ -27,8 +27,8 @@ export const newReference = (): string => encodeHex(crypto.getRandomValues(new U
 export interface CourseParts {
   readonly sender: Sender;
   readonly nonces: Nonces;
-  /** Is told of the record and the fate with which a call ends. */
-  readonly onReport: (record: OutboxRecord, fate: Fate) => void;
+  /** Is told of the record and the fate with which a call ends, and of the signature that it returns. */
+  readonly onReport: (record: OutboxRecord, fate: Fate, shown?: IntentId) => void;
 }
 
 /** The result of a call, or nothing if the next action must follow. */
@@ -245,7 +245,12 @@ export class Course {
   }
 
   private async draft(nonce: bigint): Promise<Intent> {
-    const draft = this.plan!.build(nonce, await this.inquiry.now());
+    let draft = this.plan!.build(nonce, await this.inquiry.now());
+    while (!this.parts.nonces.claimBytes(draft, this.reference)) {
+      await this.inquiry.settings.clock.sleep(1000, this.inquiry.signal);
+      draft = this.plan!.build(nonce, draft.created + 1n);
+    }
+
     await this.plan!.check?.(draft);
     return draft;
   }
@@ -319,7 +324,7 @@ export class Course {
     await (isNeeded ? this.keep(record) : this.store.delete(reference)).catch((cause: unknown) => {
       throw uncertainError(record, new Error(`the store failed: ${String(cause)}`, { cause }));
     });
-    this.parts.onReport(record, fate);
+    this.parts.onReport(record, fate, isSent ? outcome.id : undefined);
 
     if (outcome instanceof Error) {
       throw outcome;

@@ -1,5 +1,5 @@
 import { PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL, ParadoxError, intentId, parseIntentText, signingKey } from '@phantom-paradox/core';
-import type { Intent, Key } from '@phantom-paradox/core';
+import type { Intent, IntentId, Key } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
 import type { Answer } from './json.js';
@@ -8,8 +8,9 @@ import type { Nodes } from './nodes.js';
 import type { OutboxRecord } from './outbox.js';
 import { isOf } from './plan.js';
 import type { WishPlan } from './plan.js';
+import { Recent } from './recent.js';
 import { hasLapsed, isTransient, retire } from './records.js';
-import { fetchStatus } from './status.js';
+import { fetchStatus, outvoting } from './status.js';
 import type { NetworkTime } from './time.js';
 
 /** The nonces of a key that lie above its floor; the network refuses more. */
@@ -44,6 +45,8 @@ interface Claim {
 interface Window {
   /** It serves the calls up to this one, which had begun before it was read. */
   readonly calls: number;
+  /** All nodes were asked, because one can offer only nonces that the client cannot use. */
+  readonly doubted: boolean;
   readonly floor: bigint;
   /** The nonces that the nodes offer and that no call has taken since, in ascending order. */
   readonly free: bigint[];
@@ -86,17 +89,25 @@ function freeIn(views: readonly KeyNonces[], votes: number): Pick<Window, 'floor
   return undefined;
 }
 
-/** Returns the nonces that two nodes show as free. If there are none, it asks all nodes, and most of them decide. */
+/** Returns the most nonces on which all views but one agree. */
+function freeWithoutOne(views: readonly KeyNonces[]): Pick<Window, 'floor' | 'free'> | undefined {
+  return views
+    .flatMap((left) => freeIn(views.filter((view) => view !== left), views.length - 1) ?? [])
+    .sort((a, b) => b.free.length - a.free.length)[0];
+}
+
+/** Returns the nonces that two nodes show as free. If there are none, or they are `doubted`, it asks all nodes, and most of them decide. */
 async function agreedNonces(
-  nodes: Nodes, from: Key, signer: Key, signal?: AbortSignal,
+  nodes: Nodes, from: Key, signer: Key, signal: AbortSignal | undefined, doubted: boolean,
 ): Promise<Pick<Window, 'floor' | 'free'> & { readonly second: KeyNonces | undefined }> {
   const question = { path: pathOf(from, signer), signal };
   const read = (a: Answer): KeyNonces => readNonces(a, from);
   const [first, second] = await Promise.all([nodes.ask(question, read), nodes.secondOpinion(question, read)]);
   let agreed = second === undefined ? freeIn([first], 1) : freeIn([first, second], 2);
 
-  if (agreed === undefined && second !== undefined) {
+  if (doubted || (agreed === undefined && second !== undefined)) {
     const views = (await nodes.askAll(question, read)).map(({ answer }) => answer);
+    agreed = doubted && views.length >= outvoting ? freeWithoutOne(views) : agreed;
     for (let votes = views.length; agreed === undefined && 2 * votes >= views.length; votes--) {
       agreed = freeIn(views, votes);
     }
@@ -110,6 +121,8 @@ export class Nonces {
   private readonly windows = new Map<string, Window>();
   // The intents that this client has sent, by their nonces: a node that is behind would offer them again.
   private readonly sent = new Map<string, Map<bigint, Intent>>();
+  // The references for which payments were drafted.
+  private readonly drafted = new Recent<IntentId, string>();
   private calls = 0;
 
   /** `active` has the references that a call is working on. */
@@ -133,7 +146,12 @@ export class Nonces {
         this.windows.set(name, window);
       }
 
-      const nonce = this.choose(name, window, plan);
+      let nonce = this.choose(name, window, plan);
+      if (nonce === undefined && !window.doubted && this.nodes.order().length > outvoting) {
+        window = await this.read(from, signer, signal, true);
+        this.windows.set(name, window);
+        nonce = this.choose(name, window, plan);
+      }
       if (nonce === undefined) {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL, { wallet: from, signer });
       }
@@ -142,6 +160,16 @@ export class Nonces {
       window.free.splice(window.free.indexOf(nonce), 1);
       return kept;
     });
+  }
+
+  /** Reserves the bytes of a payment for a wish, unless another has them. One receipt would count for both. */
+  claimBytes(draft: Intent, reference: string): boolean {
+    const id = intentId(this.settings.network, draft);
+    if (draft.kind === 'pay' && (this.drafted.get(id) ?? reference) !== reference) {
+      return false;
+    }
+    this.drafted.set(id, reference);
+    return true;
   }
 
   /** Reports whether a key has a free nonce. */
@@ -156,7 +184,7 @@ export class Nonces {
 
   /** Returns the lowest nonce that no stored wish needs, or else the lowest that one can yield. */
   private choose(name: string, { floor, free, claims }: Window, plan?: WishPlan): bigint | undefined {
-    const lowest = (yields: (claim: Claim) => boolean): bigint | undefined => free.find((nonce) =>
+    const lowest = (yields: (claim: Claim) => boolean, among = free): bigint | undefined => among.find((nonce) =>
       !this.sent.get(name)?.has(nonce) && (claims.get(nonce) ?? []).every(yields));
     const isOwn = ({ record }: Claim): boolean => record.reference === plan?.reference && record.sig === undefined;
     const canYield = (claim: Claim): boolean => claim.hold !== 'offer' && (isOwn(claim) || !this.active.has(claim.record.reference));
@@ -165,13 +193,21 @@ export class Nonces {
     const mayInherit = ({ record }: Claim): boolean => plan === undefined || (plan.kind !== 'ask' && !isOf(this.settings.network, record, plan));
     const isSpare = (claim: Claim): boolean => claim.hold === 'expired' || (claim.hold === 'refused' && mayInherit(claim));
 
-    const unclaimed = plan?.kind === 'ask' ? lowest(() => false) : undefined;
+    const unclaimed = plan?.kind === 'ask' ? lowest(() => false, this.withoutPayments(name, free)) : undefined;
     if (unclaimed !== undefined && unclaimed <= floor + nonceWindow / 2n) {
       return unclaimed;
     }
     const spare = lowest((claim) => canYield(claim) && isSpare(claim));
     const claimed = lowest(canYield);
     return spare === undefined || spare > claimed! + maxLead ? claimed : spare;
+  }
+
+  /** Leaves out the nonces of sent payments. One that has no record needs its nonce again once its drop is seen. */
+  private withoutPayments(name: string, free: readonly bigint[]): bigint[] {
+    const needed = new Set([...this.nodes.given.values()]
+      .filter(({ signed }) => signed.kind === 'pay' && `${signed.from} ${signingKey(signed)}` === name)
+      .map(({ signed }) => signed.nonce));
+    return free.filter((nonce) => !needed.has(nonce));
   }
 
   /** Lets the repeat of a wish sign anew, once a receipt shows that the wish to which it yields has used its nonce. */
@@ -210,11 +246,11 @@ export class Nonces {
     }
   }
 
-  private async read(from: Key, signer: Key, signal?: AbortSignal): Promise<Window> {
+  private async read(from: Key, signer: Key, signal?: AbortSignal, doubted = false): Promise<Window> {
     const { network, store } = this.settings;
     const { calls } = this;
     const past = (await this.time.now(signal)) - margin;
-    const { floor, free, second } = await agreedNonces(this.nodes, from, signer, signal);
+    const { floor, free, second } = await agreedNonces(this.nodes, from, signer, signal, doubted);
 
     // Once no header can hold an intent, its nonce is free, unless the network has used it and does not offer it.
     const sent = this.sent.get(`${from} ${signer}`);
@@ -235,9 +271,12 @@ export class Nonces {
         const nonce = record.offer?.move?.text === record.text ? intent.nonce + nonceWindow : intent.nonce;
         const hold = intent.expires < past ? 'expired' : holdOf(record, intent);
         claims.set(nonce, [...(claims.get(nonce) ?? []), { record, hold }]);
+        if (intent.created >= past) {
+          this.drafted.set(record.id, record.reference);
+        }
       }
     }
-    return { calls, floor, free, claims };
+    return { calls, doubted, floor, free, claims };
   }
 }
 

@@ -72,6 +72,9 @@ function lie(a: Answer, claim: string, detail: string, cause?: unknown): Error {
   return new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim, detail }, { cause });
 }
 
+/** How many nodes that agree outweigh the word of a single one. */
+export const outvoting = 3;
+
 /** How the nodes are asked about an intent. */
 export interface LookOptions {
   /** Asks all nodes unless the first has a proof: a node can be behind, or keep a decision to itself. */
@@ -80,6 +83,8 @@ export interface LookOptions {
   readonly final?: boolean;
   /** The intent, which the caller wants settled. If any node knows it, those that do not get it. */
   readonly share?: SignedIntent | undefined;
+  /** When the intent expires, in case a node does not show it. */
+  readonly expires?: bigint;
   readonly members?: boolean;
   readonly wait?: boolean;
 }
@@ -118,7 +123,9 @@ async function bestStatus(
   const first = await nodes.ask(question, read);
   const given = nodes.given.get(first.id);
   const isOverdue = given !== undefined && first.confirmed === undefined && nodes.isOverdue(first.id);
-  const justWaits = first.state === 'pending' && !isStalled(first) && !options.all && options.share === undefined;
+  const hasExpired = (s: IntentStatus): boolean =>
+    (s.intent?.expires ?? options.expires ?? Infinity) < clock.now() / 1000 + nodes.clockOffset;
+  const justWaits = first.state === 'pending' && !isStalled(first) && !hasExpired(first) && !options.all && options.share === undefined;
   const suffices = (isProven(first) || justWaits) && !options.final && !isOverdue;
   if (first.state === 'settled' || suffices || nodes.order().length < 2) {
     return first;
@@ -135,6 +142,13 @@ async function bestStatus(
   };
   const all = await askAll();
   const best = bestOf(all);
+
+  // No other node takes an expired intent, so a single one could keep its wish from being renewed for good.
+  const unaware = all.filter((s) => verdictOf(s) === 'unknown');
+  const isOutvoted = unaware.length >= Math.max(outvoting, all.length - 1);
+  if (isOutvoted && hasExpired(best) && !isProven(best) && best.state !== 'dropped') {
+    return unaware[0]!;
+  }
 
   // The node that has taken the intent may keep it to itself. A drop stands against one other node, until the call is repeated.
   const lacking = all.filter((s) => s.state === 'unknown').map((s) => s.node);

@@ -20,7 +20,8 @@ export type KnownStatus = Exclude<IntentStatus, { state: 'unknown' }>;
 /** Asks for the status of each signature. With `share`, the nodes that lack the last one get it if another knows it. */
 export function statusesOf({ settings, nodes, signal }: Inquiry, record: OutboxRecord, share = false): Promise<IntentStatus[]> {
   return Promise.all(attemptsOf(record).map((attempt) => {
-    const options = share && attempt.id === record.id ? { share: signedOf(settings.network, attempt) } : {};
+    const signed = signedOf(settings.network, attempt);
+    const options = { expires: signed.expires, share: share && attempt.id === record.id ? signed : undefined };
     return fetchStatus(settings, nodes, attempt.id, signal, options);
   }));
 }

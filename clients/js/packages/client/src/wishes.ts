@@ -34,7 +34,7 @@ export class Wishes {
   // The references that a call is working on. An equal wish is not a repeat of those.
   private readonly active = new Set<string>();
   // The store drops a wish without a reference once a node has it. It comes back from here if it is said to have failed.
-  private readonly reported = new Recent<IntentId, { readonly record: OutboxRecord; stage: Stage }>();
+  private readonly reported = new Recent<IntentId, { readonly record: OutboxRecord; readonly shown: IntentId; stage: Stage }>();
   // Only a failure leaves an open record, so the store is not read for a success until the count has changed.
   private failures = 0;
   private noneOpenAt: number | undefined;
@@ -124,8 +124,8 @@ export class Wishes {
   }
 
   /** Remembers how a call has ended. */
-  onReport(record: OutboxRecord, { stage }: Fate): void {
-    const entry = { record, stage };
+  onReport(record: OutboxRecord, { stage }: Fate, shown = record.id): void {
+    const entry = { record, shown, stage };
     attemptsOf(record).forEach(({ id }) => this.reported.set(id, entry));
     this.failures += Number(isOpen(record));
   }
@@ -184,7 +184,7 @@ export class Wishes {
       : undefined;
     const stored = (await store.list()).find((r) => hasAttempt(r, id));
     const record = stored ?? (entry === undefined ? ofEarlierRun : entry.record);
-    if (record === undefined || record.id !== id || this.active.has(record.reference)) {
+    if (record === undefined || (record.id !== id && entry?.shown !== id) || this.active.has(record.reference)) {
       return;
     }
 
@@ -197,7 +197,7 @@ export class Wishes {
     const isReplaced = hint.hint === 'stalled' && intent.kind !== 'pay';
     const now = Math.floor(clock.now() / 1000 + this.nodes.clockOffset);
     const lifetime = Number(intent.expires - intent.created);
-    const isPast = stored === undefined && ((entry?.stage ?? 'taken') !== 'taken' || now > Number(intent.expires + margin) + lifetime);
+    const isPast = stored === undefined && (entry ? entry.stage !== 'taken' : now > Number(intent.expires + margin) + lifetime);
     const before = { ...fateOf(network, record), ...(entry && { stage: entry.stage }) };
     const { stage } = decide(before, hint);
     if (record.named || isReplaced || isPast || stage === before.stage) {
@@ -206,7 +206,7 @@ export class Wishes {
 
     const failed = { ...inStage(record, stage), retryUntil: now + lifetime };
     await this.lock.run(record.reference, () => store.set(failed));
-    this.onReport(failed, { ...before, stage });
+    this.onReport(failed, { ...before, stage }, id);
   }
 
   /**
