@@ -52,6 +52,12 @@ const stored = (wallet) => JSON.parse(localStorage.getItem(keyOf(wallet)) ?? "[]
 /** @param {Row} row */
 const ended = ({ status }) => status?.state === "settled" || status?.state === "dropped";
 
+/**
+ * Reports whether Activity shows an intent as dropped.
+ * @param {string} id
+ */
+export const isShownDropped = (id) => rows.some((row) => row.id === id && row.status?.state === "dropped");
+
 /** @param {IntentStatus} status */
 const resting = (status) =>
   status.state === "unknown" ||

@@ -1,6 +1,6 @@
 // The form that pays an address, and the opening of a payee's entry.
 import { canTransact, connected, onAccount, onState, readState, showFee, signTransaction, signer } from "./account.js";
-import { onActivity, submit } from "./activity.js";
+import { isShownDropped, onActivity, submit } from "./activity.js";
 import { buttonAt, field, formAt, short } from "./controls.js";
 import { at } from "./dom.js";
 import { readAddress, readAmount, readNote } from "./input.js";
@@ -133,8 +133,9 @@ export function fillRefund({ id, from, intent }, earlier, left) {
 }
 
 /**
- * The references of the payments whose answers were lost, by their content.
- * @type {Map<string, string>}
+ * The references of the payments whose answers were lost, by their content. One with an id has since been taken by
+ * the node, and is continued only if the node then calls it dropped.
+ * @type {Map<string, { reference: string, id?: string }>}
  */
 const uncertain = new Map();
 
@@ -146,13 +147,17 @@ const uncertain = new Map();
  */
 async function payOnce(payment, options) {
   const content = [payment.signer.address, payment.to, payment.mint, payment.amount, payment.memo].join(" ");
-  const reference = uncertain.get(content);
+  const earlier = uncertain.get(content);
+  const reference = earlier?.id === undefined || isShownDropped(earlier.id) ? earlier?.reference : undefined;
   try {
     const sent = await client.pay(reference === undefined ? payment : { ...payment, reference, renew: "unpaid" }, options);
-    uncertain.delete(content);
+    if (reference === undefined || sent.state === "settled") uncertain.delete(content);
+    else uncertain.set(content, { reference, id: sent.id });
     return sent;
   } catch (error) {
-    if (isParadoxError(error, PARADOX_ERROR__CLIENT__UNCERTAIN)) uncertain.set(content, error.context.reference);
+    if (isParadoxError(error, PARADOX_ERROR__CLIENT__UNCERTAIN)) {
+      uncertain.set(content, { reference: error.context.reference });
+    }
     throw error;
   }
 }
