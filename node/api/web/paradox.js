@@ -5132,6 +5132,7 @@ var isStalled = (s) => s.state === "pending" && s.why?.stalled === true;
 function lie(a, claim, detail, cause) {
   return new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim, detail }, { cause });
 }
+var outvoting = 3;
 async function fetchStatus(settings, nodes, id, signal, options = {}) {
   const { wait, members } = options;
   const question = { path: `/api/intents/${id}${wait ? "?wait=confirmed" : members ? "?members=true" : ""}`, signal, accept: [404] };
@@ -5157,7 +5158,8 @@ async function bestStatus({ clock }, nodes, question, read, options) {
   const first = await nodes.ask(question, read);
   const given = nodes.given.get(first.id);
   const isOverdue = given !== void 0 && first.confirmed === void 0 && nodes.isOverdue(first.id);
-  const justWaits = first.state === "pending" && !isStalled(first) && !options.all && options.share === void 0;
+  const hasExpired = (s) => (s.intent?.expires ?? options.expires ?? Infinity) < clock.now() / 1e3 + nodes.clockOffset;
+  const justWaits = first.state === "pending" && !isStalled(first) && !hasExpired(first) && !options.all && options.share === void 0;
   const suffices = (isProven(first) || justWaits) && !options.final && !isOverdue;
   if (first.state === "settled" || suffices || nodes.order().length < 2) {
     return first;
@@ -5172,6 +5174,11 @@ async function bestStatus({ clock }, nodes, question, read, options) {
   };
   const all = await askAll();
   const best = bestOf(all);
+  const unaware = all.filter((s) => verdictOf(s) === "unknown");
+  const isOutvoted = unaware.length >= Math.max(outvoting, all.length - 1);
+  if (isOutvoted && hasExpired(best) && !isProven(best) && best.state !== "dropped") {
+    return unaware[0];
+  }
   const lacking = all.filter((s) => s.state === "unknown").map((s) => s.node);
   const isDoubted = best.state === "dropped" ? lacking.length > 1 : isOverdue || isStalled(best);
   const own = isDoubted && given?.since !== void 0 ? given.signed : void 0;
@@ -5576,6 +5583,18 @@ function isOf(network, record, plan) {
   return record.wish === plan.wish || intentId(network, plan.build(plan.nonce ?? nonce, created)) === record.id;
 }
 
+// packages/client/dist/recent.js
+var capacity = 4096;
+var Recent = class extends Map {
+  set(key, value) {
+    super.set(key, value);
+    if (this.size > capacity) {
+      this.delete(this.keys().next().value);
+    }
+    return this;
+  }
+};
+
 // packages/client/dist/records.js
 var maxEarlier = 8;
 function fateOf(network, record) {
@@ -5688,13 +5707,17 @@ function freeIn(views, votes) {
   }
   return void 0;
 }
-async function agreedNonces(nodes, from, signer, signal) {
+function freeWithoutOne(views) {
+  return views.flatMap((left) => freeIn(views.filter((view) => view !== left), views.length - 1) ?? []).sort((a, b) => b.free.length - a.free.length)[0];
+}
+async function agreedNonces(nodes, from, signer, signal, doubted) {
   const question = { path: pathOf(from, signer), signal };
   const read = (a) => readNonces(a, from);
   const [first, second] = await Promise.all([nodes.ask(question, read), nodes.secondOpinion(question, read)]);
   let agreed2 = second === void 0 ? freeIn([first], 1) : freeIn([first, second], 2);
-  if (agreed2 === void 0 && second !== void 0) {
+  if (doubted || agreed2 === void 0 && second !== void 0) {
     const views = (await nodes.askAll(question, read)).map(({ answer }) => answer);
+    agreed2 = doubted && views.length >= outvoting ? freeWithoutOne(views) : agreed2;
     for (let votes = views.length; agreed2 === void 0 && 2 * votes >= views.length; votes--) {
       agreed2 = freeIn(views, votes);
     }
@@ -5710,6 +5733,8 @@ var Nonces = class {
   windows = /* @__PURE__ */ new Map();
   // The intents that this client has sent, by their nonces: a node that is behind would offer them again.
   sent = /* @__PURE__ */ new Map();
+  // The references for which payments were drafted.
+  drafted = new Recent();
   calls = 0;
   /** `active` has the references that a call is working on. */
   constructor(settings, nodes, time, active = /* @__PURE__ */ new Set()) {
@@ -5730,7 +5755,12 @@ var Nonces = class {
         window = await this.read(from, signer, signal);
         this.windows.set(name, window);
       }
-      const nonce = this.choose(name, window, plan);
+      let nonce = this.choose(name, window, plan);
+      if (nonce === void 0 && !window.doubted && this.nodes.order().length > outvoting) {
+        window = await this.read(from, signer, signal, true);
+        this.windows.set(name, window);
+        nonce = this.choose(name, window, plan);
+      }
       if (nonce === void 0) {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL, { wallet: from, signer });
       }
@@ -5739,6 +5769,15 @@ var Nonces = class {
       window.free.splice(window.free.indexOf(nonce), 1);
       return kept;
     });
+  }
+  /** Reserves the bytes of a payment for a wish, unless another has them. One receipt would count for both. */
+  claimBytes(draft, reference) {
+    const id = intentId(this.settings.network, draft);
+    if (draft.kind === "pay" && (this.drafted.get(id) ?? reference) !== reference) {
+      return false;
+    }
+    this.drafted.set(id, reference);
+    return true;
   }
   /** Reports whether a key has a free nonce. */
   async hasFree(from, signer, signal) {
@@ -5750,18 +5789,23 @@ var Nonces = class {
   }
   /** Returns the lowest nonce that no stored wish needs, or else the lowest that one can yield. */
   choose(name, { floor, free, claims }, plan) {
-    const lowest = (yields) => free.find((nonce) => !this.sent.get(name)?.has(nonce) && (claims.get(nonce) ?? []).every(yields));
+    const lowest = (yields, among = free) => among.find((nonce) => !this.sent.get(name)?.has(nonce) && (claims.get(nonce) ?? []).every(yields));
     const isOwn = ({ record }) => record.reference === plan?.reference && record.sig === void 0;
     const canYield = (claim) => claim.hold !== "offer" && (isOwn(claim) || !this.active.has(claim.record.reference));
     const mayInherit = ({ record }) => plan === void 0 || plan.kind !== "ask" && !isOf(this.settings.network, record, plan);
     const isSpare = (claim) => claim.hold === "expired" || claim.hold === "refused" && mayInherit(claim);
-    const unclaimed = plan?.kind === "ask" ? lowest(() => false) : void 0;
+    const unclaimed = plan?.kind === "ask" ? lowest(() => false, this.withoutPayments(name, free)) : void 0;
     if (unclaimed !== void 0 && unclaimed <= floor + nonceWindow / 2n) {
       return unclaimed;
     }
     const spare = lowest((claim) => canYield(claim) && isSpare(claim));
     const claimed = lowest(canYield);
     return spare === void 0 || spare > claimed + maxLead ? claimed : spare;
+  }
+  /** Leaves out the nonces of sent payments. One that has no record needs its nonce again once its drop is seen. */
+  withoutPayments(name, free) {
+    const needed = new Set([...this.nodes.given.values()].filter(({ signed }) => signed.kind === "pay" && `${signed.from} ${signingKey(signed)}` === name).map(({ signed }) => signed.nonce));
+    return free.filter((nonce) => !needed.has(nonce));
   }
   /** Lets the repeat of a wish sign anew, once a receipt shows that the wish to which it yields has used its nonce. */
   async markYielded(claims) {
@@ -5795,11 +5839,11 @@ var Nonces = class {
       sent?.delete(intent.nonce);
     }
   }
-  async read(from, signer, signal) {
+  async read(from, signer, signal, doubted = false) {
     const { network, store } = this.settings;
     const { calls } = this;
     const past = await this.time.now(signal) - margin;
-    const { floor, free, second } = await agreedNonces(this.nodes, from, signer, signal);
+    const { floor, free, second } = await agreedNonces(this.nodes, from, signer, signal, doubted);
     const sent = this.sent.get(`${from} ${signer}`);
     sent?.forEach(({ expires }, nonce) => (nonce <= floor || expires < past) && sent.delete(nonce));
     if (sent !== void 0 && second !== void 0) {
@@ -5816,9 +5860,12 @@ var Nonces = class {
         const nonce = record.offer?.move?.text === record.text ? intent.nonce + nonceWindow : intent.nonce;
         const hold = intent.expires < past ? "expired" : holdOf(record, intent);
         claims.set(nonce, [...claims.get(nonce) ?? [], { record, hold }]);
+        if (intent.created >= past) {
+          this.drafted.set(record.id, record.reference);
+        }
       }
     }
-    return { calls, floor, free, claims };
+    return { calls, doubted, floor, free, claims };
   }
 };
 function holdOf(record, intent) {
@@ -6636,8 +6683,9 @@ var Search = class {
   }
   async inspect(id) {
     const { settings, nodes, signal } = this.inquiry;
-    const status = await fetchStatus(settings, nodes, id, signal, { all: true, final: true }).catch(() => void signal?.throwIfAborted());
-    const intent = status?.intent ?? this.signatures.find((own) => intentId(settings.network, own) === id);
+    const signed = this.signatures.find((own) => intentId(settings.network, own) === id);
+    const status = await fetchStatus(settings, nodes, id, signal, { all: true, final: true, expires: signed?.expires }).catch(() => void signal?.throwIfAborted());
+    const intent = status?.intent ?? signed;
     if (status === void 0 || intent === void 0) {
       return void 0;
     }
@@ -7361,18 +7409,6 @@ var Committees = class {
     if (epochs.length > this.changes.length) {
       this.changes = epochs;
     }
-  }
-};
-
-// packages/client/dist/recent.js
-var capacity = 4096;
-var Recent = class extends Map {
-  set(key, value) {
-    super.set(key, value);
-    if (this.size > capacity) {
-      this.delete(this.keys().next().value);
-    }
-    return this;
   }
 };
 
@@ -9982,7 +10018,8 @@ async function readWebhook(network, call, now) {
 // packages/client/dist/survey.js
 function statusesOf({ settings, nodes, signal }, record, share = false) {
   return Promise.all(attemptsOf(record).map((attempt) => {
-    const options = share && attempt.id === record.id ? { share: signedOf(settings.network, attempt) } : {};
+    const signed = signedOf(settings.network, attempt);
+    const options = { expires: signed.expires, share: share && attempt.id === record.id ? signed : void 0 };
     return fetchStatus(settings, nodes, attempt.id, signal, options);
   }));
 }
@@ -10261,7 +10298,11 @@ var Course = class {
     return this.on({ hint: "held" }, sent);
   }
   async draft(nonce) {
-    const draft = this.plan.build(nonce, await this.inquiry.now());
+    let draft = this.plan.build(nonce, await this.inquiry.now());
+    while (!this.parts.nonces.claimBytes(draft, this.reference)) {
+      await this.inquiry.settings.clock.sleep(1e3, this.inquiry.signal);
+      draft = this.plan.build(nonce, draft.created + 1n);
+    }
     await this.plan.check?.(draft);
     return draft;
   }
@@ -10320,7 +10361,7 @@ var Course = class {
     await (isNeeded ? this.keep(record) : this.store.delete(reference)).catch((cause) => {
       throw uncertainError(record, new Error(`the store failed: ${String(cause)}`, { cause }));
     });
-    this.parts.onReport(record, fate);
+    this.parts.onReport(record, fate, isSent ? outcome.id : void 0);
     if (outcome instanceof Error) {
       throw outcome;
     }
@@ -10418,8 +10459,8 @@ var Wishes = class {
     return found?.proof !== void 0 && decide(fate, found.proof).stage === "lost";
   }
   /** Remembers how a call has ended. */
-  onReport(record, { stage }) {
-    const entry = { record, stage };
+  onReport(record, { stage }, shown = record.id) {
+    const entry = { record, shown, stage };
     attemptsOf(record).forEach(({ id }) => this.reported.set(id, entry));
     this.failures += Number(isOpen(record));
   }
@@ -10469,7 +10510,7 @@ var Wishes = class {
     const ofEarlierRun = shown?.kind === "pay" ? { reference: id, wish: "", named: false, known: true, ...attemptOf(network, shown) } : void 0;
     const stored = (await store.list()).find((r) => hasAttempt(r, id));
     const record = stored ?? (entry === void 0 ? ofEarlierRun : entry.record);
-    if (record === void 0 || record.id !== id || this.active.has(record.reference)) {
+    if (record === void 0 || record.id !== id && entry?.shown !== id || this.active.has(record.reference)) {
       return;
     }
     const intent = this.intentOf(record);
@@ -10479,7 +10520,7 @@ var Wishes = class {
     const isReplaced = hint.hint === "stalled" && intent.kind !== "pay";
     const now = Math.floor(clock.now() / 1e3 + this.nodes.clockOffset);
     const lifetime = Number(intent.expires - intent.created);
-    const isPast = stored === void 0 && ((entry?.stage ?? "taken") !== "taken" || now > Number(intent.expires + margin) + lifetime);
+    const isPast = stored === void 0 && (entry ? entry.stage !== "taken" : now > Number(intent.expires + margin) + lifetime);
     const before = { ...fateOf(network, record), ...entry && { stage: entry.stage } };
     const { stage } = decide(before, hint);
     if (record.named || isReplaced || isPast || stage === before.stage) {
@@ -10487,7 +10528,7 @@ var Wishes = class {
     }
     const failed = { ...inStage(record, stage), retryUntil: now + lifetime };
     await this.lock.run(record.reference, () => store.set(failed));
-    this.onReport(failed, { ...before, stage });
+    this.onReport(failed, { ...before, stage }, id);
   }
   /**
    * Keeps an open record for another lifetime after a failed call that began at `started`: a retry that was in time, so that retries

@@ -129,9 +129,10 @@ export class Search {
 
   private async inspect(id: IntentId): Promise<Finding | undefined> {
     const { settings, nodes, signal } = this.inquiry;
-    const status = await fetchStatus(settings, nodes, id, signal, { all: true, final: true })
+    const signed = this.signatures.find((own) => intentId(settings.network, own) === id);
+    const status = await fetchStatus(settings, nodes, id, signal, { all: true, final: true, expires: signed?.expires })
       .catch(() => void signal?.throwIfAborted());
-    const intent = status?.intent ?? this.signatures.find((own) => intentId(settings.network, own) === id);
+    const intent = status?.intent ?? signed;
     if (status === undefined || intent === undefined) {
       return undefined;
     }

@@ -84,7 +84,7 @@ export interface LookOptions {
   /** The intent, which the caller wants settled. If any node knows it, those that do not get it. */
   readonly share?: SignedIntent | undefined;
   /** When the intent expires, in case a node does not show it. */
-  readonly expires?: bigint;
+  readonly expires?: bigint | undefined;
   readonly members?: boolean;
   readonly wait?: boolean;
 }
