@@ -21,15 +21,16 @@
 // # Stories
 //
 // The releases since 0.5.0 and the tree run the same drawn stories, each with its own commands, nodes and clients:
-// right and wrong exports, payout sheets, invoices that are paid in parts, a market, a reader that polls a history,
-// and wishes with fields of the caller's own. Each step records what a script can see: the exit code, what was paid or
-// planned, and the members and order of JSON lists. It also knows its true outcome.
+// right and wrong exports, payout sheets, workbooks, invoices that are paid in parts, rounds that another home has
+// planned, a market, a reader that polls a history, and wishes with fields of the caller's own. Each step records what
+// a script can see: the exit code, what was paid or planned, and the members and order of JSON lists. It also knows its
+// true outcome.
 //
 // The tree must be right wherever a release was right, and must not pay wrongly where a release stopped. The only
 // exception is an input that can have two true outcomes, at which the tree may stop. That stop, and any other
 // difference, needs a line in differences.txt. Once two versions have paid different amounts for an invoice, the rest
 // of that story is not compared.
 //
-// `make compat` runs three seeds, and checks that they find the known breaks of 0.6.0 if that release takes the tree's
-// place. `make stories` runs fresh seeds each night. A failure prints the options that replay it.
+// `make compat` runs three seeds, and checks that they find the known breaks of 0.6.0 and 0.7.0 if those take the
+// tree's place. `make stories` runs fresh seeds each night. A failure prints the options that replay it.
 package compat

@@ -96,6 +96,25 @@ func TestRightFilesAreTaken(t *testing.T) {
 			}
 		}
 
+		wantSheetIsRead(t, f, release, current, names)
 		net.stop(t)
 	})
+}
+
+// wantSheetIsRead checks that a release which has the command payout takes a sheet that the checkout has planned.
+func wantSheetIsRead(t *testing.T, f *fixture, release, current tree, names *strings.Replacer) {
+	if release.name == "5306189" {
+		return
+	}
+
+	f.write(t, "list.csv", names.Replace("debtor,creditor,amount,reference\n{a},{b},6,INV-1\n{a},{b},12,INV-2\n"))
+	f.write(t, "funds.csv", names.Replace("party,amount\n{a},12\n"))
+	f.paradox(t, current, planList+" --funds funds.csv")
+
+	line := names.Replace("payout round/{a}.csv --dry-run" + wallet)
+
+	got := run(t, f.dir, release.binary(), strings.Fields(line)...)
+	if !strings.Contains(got, "12 TUSD in 2 rows") || strings.Contains(got, "warning") {
+		t.Errorf("got\n%s\nwant 12 TUSD in 2 rows, and no warning", got)
+	}
 }

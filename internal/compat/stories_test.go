@@ -39,6 +39,8 @@ func storyKinds() []storyKind {
 		{name: "exports", play: planExports, perSeed: 1},
 		{name: "sheets", play: paySheets, perSeed: 1},
 		{name: "invoices", play: payInvoices, perSeed: 6},
+		{name: "foreign", play: payForeignRound, perSeed: 2},
+		{name: "workbooks", play: readWorkbooks, perSeed: 1},
 		{name: "recurring", play: payRecurringDebt, perSeed: 1},
 		{name: "market", play: trade, perSeed: 1},
 		{name: "wishes", play: signWishes, perSeed: 1},
@@ -171,10 +173,24 @@ func TestStoriesEndAsWithTheReleases(t *testing.T) {
 	}
 }
 
-// wantKnownBreaks puts 0.6.0 in the tree's place, where the stories must find what it breaks of 0.5.0.
+// wantKnownBreaks checks that the stories find what 0.6.0 and 0.7.0 have broken.
 func wantKnownBreaks(t *testing.T, played map[string]transcript) {
-	const right, broken = oldestInStories, "393c42e"
+	wantBreaks(t, played, oldestInStories, "393c42e", `sheet with rows that are not owed
+		round after a payment with a memo
+		asks of the command
+		polled history
+		export with interest
+		export with a debt without a number
+		wish in JavaScript
+		wish in Python
+		instalment with a reference`)
+	wantBreaks(t, played, "393c42e", "e7fdcc5", `workbook with a merged sum
+		workbook with amounts as text
+		excess after a foreign round`)
+}
 
+// wantBreaks puts a broken release in the tree's place. Each line of topics must have a break of the right release.
+func wantBreaks(t *testing.T, played map[string]transcript, right, broken, topics string) {
 	found := map[string]int{}
 
 	for _, f := range findBreaks(t, played[broken], map[string]transcript{right: played[right]}) {
@@ -185,15 +201,7 @@ func wantKnownBreaks(t *testing.T, played map[string]transcript) {
 
 	t.Logf("breaks by topic: %v", found)
 
-	for topic := range strings.Lines(`sheet with rows that are not owed
-		round after a payment with a memo
-		asks of the command
-		polled history
-		export with interest
-		export with a debt without a number
-		wish in JavaScript
-		wish in Python
-		instalment with a reference`) {
+	for topic := range strings.Lines(topics) {
 		if topic = strings.TrimSpace(topic); found[topic] == 0 {
 			t.Errorf("%s: got no break, want one", topic)
 		}

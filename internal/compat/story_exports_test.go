@@ -251,18 +251,28 @@ func planExports(s *story) {
 
 // plan returns what a plan asks the firm to pay, and the path of the firm's sheet.
 func (s *story) plan(e *export, flags string) (seen step, sheet string) {
+	s.write("bills.csv", e.lines()...)
+
+	return s.planFile("bills.csv", e, flags)
+}
+
+// planFile is plan for an export that is saved already.
+func (s *story) planFile(file string, e *export, flags string) (seen step, sheet string) {
 	var answer struct {
 		Parties []struct{ Party, Owes, Owed string }
 	}
 
-	s.write("bills.csv", e.lines()...)
+	if s.planner != "" {
+		flags += " --home " + s.planner
+	}
+
 	s.write("mapping.txt", "--debtor Firm", e.layout.Mapping)
 
 	out := fmt.Sprint("round-", len(s.steps))
 	sheet = filepath.Join(out, "Firm.csv")
 	seen = step{truth: e.truth, got: amounts{}, isAmbiguous: e.isAmbiguous}
 
-	seen.exit = s.try(&answer, "clearing plan bills.csv --mapping mapping.txt --mint TUSD --out "+out+" "+flags)
+	seen.exit = s.try(&answer, "clearing plan "+file+" --mapping mapping.txt --mint TUSD --out "+out+" "+flags)
 	if seen.exit == 0 {
 		seen.list = []string{fmt.Sprint(answer.Parties)}
 	}

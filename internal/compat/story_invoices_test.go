@@ -4,6 +4,8 @@ package compat
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/phantom-paradox/paradox/internal/truebooks"
@@ -23,14 +25,20 @@ type invoice struct {
 	paidDirectly float64
 }
 
-// payInvoices draws the life of an invoice. It ends early if the invoice is overpaid.
-func payInvoices(s *story) {
+func drawInvoice(s *story) *invoice {
 	s.join("Firm", 900)
 	s.join("Acme", 1)
 
 	layouts := truebooks.BillLayouts()
 	i := &invoice{story: s, layout: pick(s, layouts[0], layouts[0], pick(s, layouts[1:5]...)), rest: 100}
 	i.booked = truebooks.Item{Number: pick(s, "INV-7", "F-1001", "2026/0412"), Total: i.rest}
+
+	return i
+}
+
+// payInvoices draws the life of an invoice. It ends early if the invoice is overpaid.
+func payInvoices(s *story) {
+	i := drawInvoice(s)
 
 	// Versions differ most where a round meets another way to pay, so every story begins with such a pair.
 	turns := []func(){i.payDirectly, i.payByRound}
@@ -49,6 +57,33 @@ func payInvoices(s *story) {
 			i.booked.Paid = i.booked.Total - i.rest
 			i.unbooked = ""
 		}
+	}
+}
+
+// payForeignRound pays the sheet of a round that another company has planned, so that the firm's home has no record.
+// The firm's script then tries to pay too much of the invoice, and pays a true instalment.
+func payForeignRound(s *story) {
+	config, err := os.ReadFile(filepath.Join(s.net.home, "you", "config.toml"))
+	must(s.t, err)
+
+	s.planner = "planner"
+	must(s.t, os.Mkdir(filepath.Join(s.dir, s.planner), 0o700))
+	must(s.t, os.WriteFile(filepath.Join(s.dir, s.planner, "config.toml"), config, 0o600))
+
+	i := drawInvoice(s)
+	i.payByRound()
+
+	pay := func(amount int) step {
+		return s.pay(fmt.Sprintf("intent pay %d TUSD Acme --wait settled --reference %s", amount, i.booked.Number))
+	}
+
+	i.enter(pay(i.rest+pick(s, 1, 18)), "excess after a foreign round", "")
+
+	if i.rest > 0 {
+		amount := pick(s, 5, 25, i.rest)
+		seen := pay(amount)
+		seen.truth = amounts{"Acme": float64(amount)}
+		i.enter(seen, "instalment after a foreign round", "")
 	}
 }
 

@@ -49,6 +49,8 @@ type story struct {
 	net    storyNetwork
 	dir    string
 	random *rand.Rand
+	// planner is the home in which rounds are planned, or empty for the firm's own.
+	planner string
 
 	toAddresses, toNames *strings.Replacer
 
