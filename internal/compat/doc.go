@@ -24,7 +24,7 @@
 // right and wrong exports, payout sheets, workbooks, invoices that are paid in parts, rounds that another home has
 // planned, a market, a reader that polls a history, and wishes with fields of the caller's own. Each step records what
 // a script can see: the exit code, what was paid or planned, and the members and order of JSON lists. It also knows its
-// true outcome.
+// true outcome. If the script has confirmed something untrue, what follows from that is right too.
 //
 // The tree must be right wherever a release was right, and must not pay wrongly where a release stopped. The only
 // exception is an input that can have two true outcomes, at which the tree may stop. That stop, and any other

@@ -4,6 +4,7 @@ package compat
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -23,6 +24,8 @@ type invoice struct {
 	unbooked string
 	// paidDirectly is the sum of the payments outside rounds, whose records do not have the invoice's total.
 	paidDirectly float64
+	// bookedDirectly is the part of that sum which the books have.
+	bookedDirectly float64
 }
 
 func drawInvoice(s *story) *invoice {
@@ -56,6 +59,7 @@ func payInvoices(s *story) {
 		if s.oneIn(4) {
 			i.booked.Paid = i.booked.Total - i.rest
 			i.unbooked = ""
+			i.bookedDirectly = i.paidDirectly
 		}
 	}
 }
@@ -132,7 +136,9 @@ func (i *invoice) payByRound() {
 	// Without totals, a list does not show whether a part that was paid directly is booked.
 	e.isAmbiguous = i.layout.LacksTotal && i.paidDirectly > 0 && i.paidDirectly < float64(i.booked.Total)
 
-	flags := fmt.Sprint("--round month-", len(i.steps), pick(i.story, "", "", " --yes"))
+	answer := pick(i.story, "", "", " --yes")
+
+	flags := fmt.Sprint("--round month-", len(i.steps), answer)
 	if funds := pick(i.story, 20, 60, 100); funds < i.rest {
 		i.write("funds.csv", "party,amount", fmt.Sprint("Firm,", funds))
 
@@ -150,8 +156,15 @@ func (i *invoice) payByRound() {
 	}
 
 	seen := i.planAndPay(e, flags)
-	if seen.isAmbiguous && seen.isStopped() {
+
+	switch {
+	case seen.isAmbiguous && seen.isStopped():
 		topic = "stop at a list without totals"
+	case e.isAmbiguous && answer != "" && i.bookedDirectly > 0:
+		// With such a list, --yes confirms that the direct payments are not booked. A plan is right to believe that.
+		topic = "round with an untrue confirmation"
+		seen.confirmed = maps.Clone(e.truth)
+		seen.confirmed["Acme"] = min(e.truth["Acme"], max(float64(i.rest)-i.bookedDirectly, 0))
 	}
 
 	i.enter(seen, topic, "another round")

@@ -41,6 +41,8 @@ type step struct {
 	exit  int
 	// got is what was paid, planned or listed, and truth is what should have been.
 	got, truth amounts
+	// confirmed is what follows from an untrue answer of the script, or nil.
+	confirmed amounts
 	// list has the members of a JSON list in their order.
 	list []string
 	// isAmbiguous reports whether the same input can have another truth, so that a stop is justified.
@@ -51,7 +53,9 @@ type step struct {
 	log string
 }
 
-func (s step) isRight() bool { return s.got.equals(s.truth) }
+func (s step) isRight() bool {
+	return s.got.equals(s.truth) || (s.confirmed != nil && s.exit == 0 && s.got.equals(s.confirmed))
+}
 
 func (s step) isStopped() bool { return s.exit != 0 && !s.got.exceeds(s.truth) }
 
@@ -112,6 +116,13 @@ func TestStepsAreJudged(t *testing.T) {
 	doubtful := pays(2, 0)
 	doubtful.isAmbiguous = true
 
+	misled := func(amount float64) step {
+		s := pays(0, amount)
+		s.confirmed = amounts{"Acme": 5}
+
+		return s
+	}
+
 	const both = "Corrected: a reason. Conflict: another."
 
 	for name, c := range map[string]struct {
@@ -126,6 +137,8 @@ func TestStepsAreJudged(t *testing.T) {
 		"too much after a stop":     {pays(2, 0), pays(0, 20), both, true, lostSafeguard},
 		"too much with an error":    {pays(2, 0), pays(2, 20), both, true, lostSafeguard},
 		"too little after a stop":   {pays(2, 0), pays(0, 5), both, true, lostSafeguard},
+		"what the script confirmed": {pays(2, 0), misled(5), both, false, ""},
+		"less than it confirmed":    {pays(2, 0), misled(4), both, true, lostSafeguard},
 		"an unlisted correction":    {pays(0, 20), pays(0, 10), "", true, unlisted},
 		"a listed correction":       {pays(0, 20), pays(0, 10), both, false, ""},
 		"wrong in another way":      {pays(0, 20), pays(0, 30), both, false, unlisted},
