@@ -351,7 +351,7 @@ func (k *intentSubmitter) explainLostAnswer(err error, list []*intent.Signed) er
 	}
 	err = usererr.Unreachable.Wrap(err)
 	if op, ok := errors.AsType[*net.OpError](err); ok && op.Op == "dial" {
-		return k.explainUnreachable(fmt.Errorf("%w; nothing was sent", err))
+		return k.explainUnreachable(fmt.Errorf("%w; nothing was sent in the last attempt, so submit the same again", err))
 	}
 
 	k.noteSubmitted(list...)

@@ -115,6 +115,9 @@ func (c *call) askState(ctx context.Context, e *ConflictError) {
 		if told.err == nil && slices.Contains(order, told.status.State) {
 			state = told.status.State
 		}
+		if state == Dropped && told.isDisputed {
+			state = ""
+		}
 		if k == 0 || slices.Index(order, state) >= slices.Index(order, e.State) {
 			e.Earlier, e.State = s, state
 		}

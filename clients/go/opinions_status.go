@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
@@ -15,6 +16,8 @@ type goalCheck func(*IntentStatus) (bool, error)
 type sighting struct {
 	status *IntentStatus
 	isGoal bool
+	// isDisputed reports whether no second node says the same, and one does not know the intent.
+	isDisputed bool
 	// err is that of the request if status is nil, and otherwise that of the check.
 	err error
 }
@@ -65,7 +68,10 @@ func (c *Client) secondSight(ctx context.Context, id intent.ID, check goalCheck,
 
 	usable := append(only(all, sighting.isLive), only(all, sighting.isOver)...)
 
-	return append(usable, first)[0]
+	lone := append(usable, first)[0]
+	lone.isDisputed = slices.ContainsFunc(all, func(s sighting) bool { return isNotFound(s.err) })
+
+	return lone
 }
 
 // AgreedIntent is [Client.Intent], but asks other nodes if the first fails, calls the intent dropped or stalled, or

@@ -20,6 +20,8 @@ type call struct {
 	remembers bool
 	jobs      []*job
 	done      chan struct{}
+	// stored has the records on disk. It is nil until a job signs under a nonce that another wish may share.
+	stored []*record
 }
 
 // A job is one wish of a call.

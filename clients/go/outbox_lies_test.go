@@ -1,6 +1,8 @@
 package client
 
 import (
+	"bytes"
+	"crypto/ed25519"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -12,6 +14,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
 )
 
@@ -285,4 +288,48 @@ func TestACorrectionSharesTheNonceOfWhatItCorrects(t *testing.T) {
 	if !errors.Is(got.Err, ErrReferenceConflict) || len(l.seen) != 2 || l.top != 1 {
 		t.Errorf("got %v after %d signatures up to nonce %d, want a conflict after 2 under 1", got.Err, len(l.seen), l.top)
 	}
+}
+
+func TestTwoReferencesNeverShareAnIntent(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newPayer(t)
+
+		for _, reference := range []string{"a", "b"} { // Each expires unseen, and leaves its nonce free.
+			p.lose = true
+			p.pay(reference)
+			pause(t.Context(), time.Hour)
+			p.now = time.Now()
+		}
+
+		if a, b := p.pay("a"), p.pay("b"); a.State != Pending || b.State == Pending {
+			t.Errorf("got %+v and %+v, want only the first pending", a, b)
+		}
+	})
+}
+
+func TestOneNodeOfFourPassesNoReferenceToAnotherKey(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newPayer(t)
+		l := liar{says: Result{State: Pending}, shows: Dropped}
+
+		payWith := func(seed byte) Sent {
+			p.key = ed25519.NewKeyFromSeed(bytes.Repeat([]byte{seed}, ed25519.SeedSize))
+			w := p.wish("order 7", "1")
+			w.Wallet = intent.Key{9}
+			w.Draft = func(nonce uint64) (*intent.Intent, error) {
+				b := draft.Builder{From: w.Wallet, Signer: w.Signer, Nonce: nonce, Now: p.now}
+				return b.Pay(p.net, "1", p.net.Mints[0].Symbol, intent.Key{7}.String())
+			}
+
+			return p.box.SubmitAll(t.Context(), p.net, []Wish{w})[0]
+		}
+
+		l.inFrontOf(p)
+		payWith(1)
+		l.inFrontOf(p, "b", "c", "d")
+
+		if got := payWith(2); !errors.Is(got.Err, ErrReferenceConflict) {
+			t.Errorf("got %+v, want %v", got, ErrReferenceConflict)
+		}
+	})
 }

@@ -71,7 +71,8 @@ func (o *Outbox) hold(r *record, weak bool) {
 	h := hold{record: r, until: r.heldUntil(), weak: weak}
 	old, ok := o.held[keyOf(r)]
 	isLater := !old.until.After(h.until)
-	if !ok || old.record.name == r.name || (r.stage != wish.Refused && (isLater || old.isRefused())) {
+	hasYielded := r.stage == wish.New || old.isRefused()
+	if !ok || old.record.name == r.name || (r.stage != wish.Refused && (isLater || hasYielded)) {
 		o.held[keyOf(r)] = h
 	}
 	o.indexRefund(r)

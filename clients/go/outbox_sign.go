@@ -90,7 +90,7 @@ func (c *call) signFirst(j *job) error {
 		}
 	}
 
-	signed, err := j.sign(draft, nonce)
+	signed, err := c.sign(j, draft, nonce)
 	if err != nil {
 		return err
 	}
@@ -151,7 +151,7 @@ func (c *call) renew(j *job) error {
 		draft = &later
 	}
 
-	signed, err := j.sign(draft, old.Nonce)
+	signed, err := c.sign(j, draft, old.Nonce)
 	if err != nil {
 		return j.unrenewed(err)
 	}
@@ -175,14 +175,44 @@ func (j *job) unrenewed(cause error) error {
 	return uncertain(cause)
 }
 
-func (j *job) sign(draft *intent.Intent, nonce uint64) (*intent.Signed, error) {
+func (c *call) sign(j *job, draft *intent.Intent, nonce uint64) (*intent.Signed, error) {
 	s, err := j.Sign(draft)
+	if err == nil && c.isOfAnotherWish(j, s) {
+		shorter := *draft
+		shorter.Expires--
+		s, err = j.Sign(&shorter)
+	}
+
 	if err == nil && (s.From != j.Wallet || s.SigningKey() != j.Signer || s.Nonce != nonce) {
 		return nil, fmt.Errorf("it is of wallet %s, signed by %s under nonce %d, not of %s, signed by %s under nonce %d",
 			s.From, s.SigningKey(), s.Nonce, j.Wallet, j.Signer, nonce)
 	}
 
+	if err == nil && c.isOfAnotherWish(j, s) {
+		return nil, errors.New("an equal wish has just been signed under the same nonce; repeat the call in a second")
+	}
+
 	return s, err
+}
+
+// isOfAnotherWish reports whether another record has the same bytes, whose receipt would pass for that of both.
+func (c *call) isOfAnotherWish(j *job, s *intent.Signed) bool {
+	holder := c.held[nonceKeyOf(s)].record
+	if holder == nil && j.record == nil {
+		return false
+	}
+
+	if c.stored == nil {
+		c.stored, _ = c.readAll() // The outbox has read them before, and the holder is checked in any case.
+	}
+
+	isOther := func(r *record) bool {
+		isOwn := r == nil || (j.record != nil && r.name == j.record.name)
+		return !isOwn && r.has(s) && r.name != nameOf(j.Reference)
+	}
+
+	return isOther(holder) || slices.ContainsFunc(c.stored, isOther) ||
+		slices.ContainsFunc(c.jobs, func(other *job) bool { return isOther(other.record) })
 }
 
 // addAttempt makes an intent the last attempt of a job's record, to be stored and sent.

@@ -45,7 +45,7 @@ func (c *Client) Prove(ctx context.Context, n *intent.Network, ids []intent.ID) 
 	}
 
 	p := c.newProver(f)
-	for _, node := range c.inTurn() {
+	for _, node := range p.nodes {
 		p.proveAt(ctx, node, only(ids, func(id intent.ID) bool { return proven[id].State != Settled }), proven)
 	}
 
@@ -86,6 +86,13 @@ func (c *Client) proveResults(ctx context.Context, list []*intent.Signed, result
 
 // proveAt adds what one node proves of some intents.
 func (p *prover) proveAt(ctx context.Context, node *Client, ids []intent.ID, proven map[intent.ID]Proven) {
+	if node != p.nodes[len(p.nodes)-1] { // A slow node leaves the rest to the next one.
+		var cancel context.CancelFunc
+
+		ctx, cancel = context.WithTimeout(ctx, searchWait)
+		defer cancel()
+	}
+
 	missing := map[intent.ID]bool{}
 	for _, id := range ids {
 		missing[id] = true
