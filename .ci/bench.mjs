@@ -1,6 +1,7 @@
 // Measures the figures of docs/performance.md and prints its table.
 //   [ROWS=lists,idle] [TURNS=1] [PARADOX=FILE] [AGAINST=FILE] [FUNDED=DIR] [ALONE=1] node .ci/bench.mjs
-// PARADOX and AGAINST run the nodes and their chain; the load always comes from bin/paradox, and the peer is bin/peer.
+// PARADOX and AGAINST run the nodes and their chain; the load comes from bin/paradox, and the peer is bin/peer.
+// In the rows of bench-wallets.mjs, each binary is also the client.
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { accessSync, appendFileSync, constants, cpSync, existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
@@ -13,6 +14,7 @@ import { heightsDuring, sustained } from './bench-heights.mjs'
 import { mixedRatio, processorSeconds, statusOf, withMembers } from './bench-members.mjs'
 import { sessionRows } from './bench-sessions.mjs'
 import { trafficRows } from './bench-traffic.mjs'
+import { walletRows } from './bench-wallets.mjs'
 
 const generator = join(dirname(fileURLToPath(import.meta.url)), '..', 'bin', 'paradox')
 const paradox = resolve(process.env.PARADOX || generator)
@@ -438,6 +440,7 @@ const rows = {
   'pause-solana': pauseRow("at Solana's pace", 'solana'),
   'pause-towerbft': pauseRow('at 13 s of finality', 'towerbft'),
   'pause-sessions': pauseRow('at 13 s of finality, while a session opens every 15 s', 'towerbft', openSessions),
+  ...walletRows(paradox, paced),
   ...sessionRows(generator, whileUp, founding('solana')),
   peers: {
     title: 'with a window: a lone payment through the peers, from its nonce to its confirmation (medians)',
