@@ -1,0 +1,106 @@
+package liars
+
+import (
+	"fmt"
+	"hash/crc32"
+	"math/rand/v2"
+	"strings"
+)
+
+// A plot is everything that a seed draws for a client.
+type plot struct {
+	seed   uint64
+	client string
+	wish   string
+
+	hasWindow  bool
+	overPeers  bool
+	isAlone    bool // isAlone means that the liar is the wallet's only node.
+	isHasty    bool // isHasty means that the user's first repeat does not wait for the network.
+	sellsEarly bool // sellsEarly means that open asks are bought between the calls, and not only after them.
+
+	lies lies
+}
+
+// lies names what the liar says on each route. The functions of the liar define the names.
+type lies struct {
+	results []string // results has one for each submission. The last one repeats.
+	status  string
+	nonce   string
+	history string
+	submits string // submits says when the liar passes signatures on.
+	garbles int    // garbles is the percentage of answers in which it also falsifies a drawn field.
+	hangsAt string // hangsAt is a part of the path of the one request that it never answers.
+	lags    bool   // lags means that its first true answer to a request stays its answer.
+}
+
+const truth = "truth"
+
+func wishesOf(client string) []string {
+	own := map[string][]string{"go": {"refund"}, "python": {"refund"}, "js": {"refund", "charge"}, "cli": {"payout"}}
+
+	return append([]string{"pay", "reference", "reprice"}, own[client]...)
+}
+
+func pick[T any](r *rand.Rand, choices ...T) T { return choices[r.IntN(len(choices))] }
+
+func oneIn(r *rand.Rand, n int) bool { return r.IntN(n) == 0 }
+
+// drawPlot lets the wishes take turns, so that a few seeds have all of them.
+func drawPlot(seed uint64, client string) plot {
+	r := rand.New(rand.NewPCG(seed, uint64(crc32.ChecksumIEEE([]byte(client)))))
+	wishes := wishesOf(client)
+
+	return plot{
+		seed: seed, client: client, wish: wishes[seed%uint64(len(wishes))],
+		hasWindow: oneIn(r, 2), overPeers: oneIn(r, 2) && client != "python", isAlone: oneIn(r, 2), isHasty: oneIn(r, 2),
+		lies: drawLies(r), sellsEarly: oneIn(r, 3),
+	}
+}
+
+func drawLies(r *rand.Rand) lies {
+	l := lies{
+		status: pick(r, truth, "unknown", "unknown", "pruned", "pending", "stalled", "dropped", "dropped", "voided",
+			"settled", "borrowed proof", "relabelled proof", "another intent"),
+		nonce:   pick(r, truth, "fresh", "fresh", "fresh", "fresh", "fresh", "high floor", "high floor", "low", "far"),
+		history: pick(r, truth, "hidden", "hidden", "empty", "decoys", "decoys", "settled", "incomplete", "endless"),
+		submits: pick(r, "at once", "at once", "at any request", "between calls", "at the end", "at the end"),
+		garbles: pick(r, 0, 0, 0, 20, 60),
+		lags:    oneIn(r, 6),
+	}
+
+	for range 1 + r.IntN(3) {
+		l.results = append(l.results, drawResult(r))
+	}
+
+	if oneIn(r, 16) {
+		l.hangsAt = pick(r, "/nonce", "/intents", "/intents/", "/history")
+	}
+
+	return l
+}
+
+// drawResult prefers the answers that tempt a client to sign again.
+func drawResult(r *rand.Rand) string {
+	const otherRefusals = `bad_encoding bad_signature wrong_network not_yet_valid too_long_lived nonce_out_of_window
+		no_entry unknown_session session_expired session_volume action_not_allowed too_many_sessions session_exists
+		self_trade bad_amount bad_fee unknown_mint unknown_ask ask_taken ask_mismatch unknown_item item_exists
+		not_the_owner rate_limited too_large pruned`
+
+	return pick(r,
+		"nonce_used", "nonce_used", "pending", "pending", "dropped", "settled",
+		pick(r, "equivocation", "expired", "pool_full"),
+		pick(r, "foreign", "rival", "another id", "silence"),
+		pick(r, "400", "404", "429", "500", "503"),
+		pick(r, strings.Fields(otherRefusals)...),
+	)
+}
+
+// takesOneNode reports whether the client has a single URL, which only its user can change.
+func (p plot) takesOneNode() bool {
+	return p.client == "python" || (p.client == "cli" && !p.overPeers)
+}
+
+func (p plot) replay() string {
+	return fmt.Sprintf("make sim-liars CLIENTS=%s FIRST=%d SEEDS=1", p.client, p.seed)
+}

@@ -1,0 +1,105 @@
+package liars
+
+import (
+	"regexp"
+	"strings"
+)
+
+const (
+	// callsAtLiar is how often a user tries at the liar alone, and maxCalls how often in all.
+	callsAtLiar = 3
+	maxCalls    = 5
+
+	// secondsAtLiar is the time limit of a call that need not succeed, and secondsWithHelp that of the others.
+	secondsAtLiar   = 2
+	secondsWithHelp = 45
+)
+
+// The advice in an error that a user follows. After any other error, the user repeats the call.
+var (
+	asksAboutTwin    = regexp.MustCompile(`only if (you|another)`)
+	advisesToStop    = regexp.MustCompile(`do not repeat|pay only what is still owed|stays pending until`)
+	advisesRenewal   = regexp.MustCompile(`--retry-failed|renew: true`)
+	advisesReference = regexp.MustCompile(`(with|under|use) (another|a new) (--)?reference`)
+)
+
+// act makes the user's calls, and returns the outcome of the last.
+func (s *story) act(c call) (last outcome) {
+	for k := range maxCalls {
+		// A user with a single URL changes it after two calls.
+		isAtLiar := s.isAlone || (s.takesOneNode() && k < callsAtLiar-1)
+		if isAtLiar && k == callsAtLiar {
+			break
+		}
+
+		if k > 0 {
+			s.pause(k)
+		}
+
+		last = s.place(s.addressed(c, isAtLiar))
+		s.note("%s %s: %s %s", c.Wish, c.Reference, last.End, strings.TrimSpace(last.Text))
+
+		// Nothing proves that an ask is open, so a seller makes sure at another node.
+		if last.End == paid || (last.End == offered && !isAtLiar) || !c.follow(last) {
+			break
+		}
+	}
+
+	return last
+}
+
+// pause is the time after so many calls.
+func (s *story) pause(calls int) {
+	if s.lies.submits == "between calls" {
+		s.liar.submit(s.liar.signatures()...)
+	}
+
+	if s.sellsEarly {
+		s.buyAsks()
+	}
+
+	if calls > 1 || !s.isHasty {
+		s.awaitQuiet(s.t, s.address)
+	}
+}
+
+// addressed returns a call with its nodes and its time limit.
+func (s *story) addressed(c call, isAtLiar bool) call {
+	c.Seconds = secondsWithHelp
+	if isAtLiar {
+		c.Seconds = secondsAtLiar
+	}
+
+	if !s.overPeers {
+		c.Nodes = s.fronts
+	}
+
+	if s.takesOneNode() && !isAtLiar {
+		c.Nodes = s.fronts[1:]
+	}
+
+	return c
+}
+
+// follow changes a call as its outcome advises, and reports whether the user goes on.
+func (c *call) follow(got outcome) bool {
+	isUnnamed := c.Wish == "pay" || c.Wish == "wait"
+
+	switch {
+	case isUnnamed && got.End == waiting: // A second call would be a second payment.
+		c.Wish = "wait"
+		c.ID = got.ID
+	case asksAboutTwin.MatchString(got.Text): // The user has made no equal payment.
+		return !isUnnamed
+	case isUnnamed:
+		c.Wish = "pay"
+
+		return !advisesToStop.MatchString(got.Text) || strings.Contains(got.Text, "epeating this")
+	case advisesRenewal.MatchString(got.Text):
+		c.Renew = true
+	case c.Reference != "" && (got.End == unpaid || advisesReference.MatchString(got.Text)):
+		c.Reference += " anew"
+	}
+
+	return true
+}

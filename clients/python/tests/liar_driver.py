@@ -1,0 +1,58 @@
+"""Makes one call of a story of cli/internal/liars, and prints its outcome. clients_test.go there defines both.
+
+python liar_driver.py CALL
+"""
+
+import json
+import os
+import sys
+import threading
+
+import paradox
+
+call = json.loads(sys.argv[1])
+key = paradox.Keypair.read(f"{call['home']}/wallet.json")
+network = paradox.read_network(f"{call['home']}/network.json")
+client = paradox.Client(call["nodes"][0], network, timeout=10, outbox=paradox.Outbox(f"{call['home']}/outbox"))
+ending = threading.Lock()
+
+
+def end(how: str, text: object = "", sent: str = "") -> None:
+    with ending:
+        print(json.dumps({"end": how, "text": str(text), "id": sent}), flush=True)
+        os._exit(0)
+
+
+def wait(sent: str) -> None:
+    try:
+        state = client.wait(sent, timeout=call["seconds"]).state
+    except paradox.IntentError as error:
+        end("failed", error)
+    except (paradox.ParadoxError, OSError) as error:
+        end("waiting", error, sent)
+    else:
+        end("paid" if state == "settled" else "failed", state)
+
+
+def main() -> None:
+    if call["wish"] in ("refund", "reprice"):  # These take no time limit, so the user kills the program.
+        killer = threading.Timer(call["seconds"] + 1, end, ["failed", "killed"])
+        killer.daemon = True
+        killer.start()
+
+    match call["wish"]:
+        case "wait":
+            wait(call["id"])
+        case "refund":
+            wait(client.refund(key, call["id"]).id)
+        case "reprice":
+            client.change_price(key, call["id"], "2")
+            end("offered")
+        case _:
+            wait(client.send(key, call["to"], "TUSD", call["amount"], reference=call.get("reference")).id)
+
+
+try:
+    main()
+except (paradox.ParadoxError, OSError) as failure:
+    end("failed", failure)
