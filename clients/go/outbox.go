@@ -62,6 +62,8 @@ type outboxState struct {
 	owners sync.Map
 	// noneOpen reports whether open is known to be empty. A successful wait then takes no lock.
 	noneOpen atomic.Bool
+	// choosing lets the first wish choose among the peers. Later ones stay with the node that has proved to work.
+	choosing sync.Once
 
 	// mu guards the fields below, and is held while a wish is drafted or signed.
 	mu signingLock
@@ -220,6 +222,10 @@ func (o *Outbox) SubmitAll(ctx context.Context, n *intent.Network, wishes []Wish
 }
 
 func (o *Outbox) submitJobs(ctx context.Context, n *intent.Network, jobs ...*job) []Sent {
+	if len(jobs) > 0 {
+		o.choosing.Do(func() { o.node.preferMemberOf(ctx, jobs[0].Wallet) })
+	}
+
 	o.node.rememberFile(n)
 	o.runJobs(ctx, n, jobs)
 

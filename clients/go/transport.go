@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -29,6 +30,23 @@ func (c *Client) WithTransport(t http.RoundTripper) *Client {
 	other.joiner = new(joiner)
 
 	return &other
+}
+
+// preferMemberOf turns to the peer at which the devices of a wallet meet. A list of URLs keeps its order.
+func (c *Client) preferMemberOf(ctx context.Context, wallet intent.Key) {
+	peers, ok := c.http.Transport.(interface {
+		MemberOf(ctx context.Context, wallet intent.Key) string
+	})
+	if !ok || !c.HasOthers() {
+		return
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, opinionWait)
+	defer cancel()
+
+	if at := slices.Index(c.nodes, peers.MemberOf(ctx, wallet)); at >= 0 {
+		c.prefer(at)
+	}
 }
 
 // witnesses returns the indices of the nodes that count when so many must agree.

@@ -57,7 +57,7 @@ type cache struct {
 	Addresses []string    `json:"addresses"`
 }
 
-// open reads the cache and returns the nodes to dial, with the members first.
+// open reads the cache and returns the nodes to dial: the members in a random order, and then the others.
 func (b *addressBook) open(ctx context.Context) ([]peer.AddrInfo, error) {
 	var kept cache
 
@@ -72,8 +72,7 @@ func (b *addressBook) open(ctx context.Context) ([]peer.AddrInfo, error) {
 	var members, others []peer.AddrInfo
 
 	for _, info := range group(slices.Concat(bootstrap, b.learned)) {
-		isFounder := network.IndexOf(b.file.Members, keyOf(info.ID)) >= 0
-		if len(addressesOf(info.ID, b.learned)) > 0 || (isFounder && len(b.learned) == 0) {
+		if b.isMember(info.ID) {
 			members = append(members, info)
 		} else if len(others) < maxPeers {
 			others = append(others, info)
@@ -84,7 +83,21 @@ func (b *addressBook) open(ctx context.Context) ([]peer.AddrInfo, error) {
 		return nil, errors.Join(ErrNoPeers, lookups)
 	}
 
+	shuffle(members)
+
 	return append(members, others...), nil
+}
+
+// isMember reports whether a peer is in the last committee that was learned, or else among the founders.
+func (b *addressBook) isMember(id peer.ID) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
+	if len(b.learned) == 0 {
+		return network.IndexOf(b.file.Members, keyOf(id)) >= 0
+	}
+
+	return len(addressesOf(id, b.learned)) > 0
 }
 
 // resolve returns the bootstrap list with each domain replaced by its addresses, and the errors of the lookups.

@@ -60,6 +60,7 @@ type Peers struct {
 	api     protocol.ID
 	host    host.Host
 	nodes   []*node // nodes has the preferred one first.
+	members []*node // members are those of the nodes that are known to be in the committee.
 	book    *addressBook
 	gossip  *gossip
 	holders holders
@@ -91,10 +92,15 @@ func Connect(ctx context.Context, file *network.File, options ...Option) (*Peers
 		host: h, book: book, holders: newHolders(),
 	}
 	for _, target := range targets {
-		p.nodes = append(p.nodes, newNode(h, target))
+		n := newNode(h, target)
+		p.nodes = append(p.nodes, n)
+
+		if book.isMember(target.ID) {
+			p.members = append(p.members, n)
+		}
 	}
 
-	first, err := p.firstServing(ctx)
+	first, err := p.firstServing(ctx, p.nodes)
 	if err != nil {
 		return nil, errors.Join(err, h.Close())
 	}
@@ -124,20 +130,20 @@ func newHost() (host.Host, error) {
 }
 
 // firstServing dials the nodes in order, and returns the index of the first that turns out to serve wallets.
-func (p *Peers) firstServing(ctx context.Context) (int, error) {
+func (p *Peers) firstServing(ctx context.Context, nodes []*node) (int, error) {
 	var dials sync.WaitGroup
 	defer dials.Wait()
 
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
-	errs := make([]error, len(p.nodes))
-	ended := make(chan int, len(p.nodes))
+	errs := make([]error, len(nodes))
+	ended := make(chan int, len(nodes))
 
-	for i, failed := 0, 0; failed < len(p.nodes); i++ {
-		if i < len(p.nodes) {
+	for i, failed := 0, 0; failed < len(nodes); i++ {
+		if i < len(nodes) {
 			dials.Go(func() {
-				errs[i] = p.probe(ctx, p.nodes[i])
+				errs[i] = p.probe(ctx, nodes[i])
 				ended <- i
 			})
 		}

@@ -87,7 +87,7 @@ func TestNodesThatCannotServeArePassedOver(t *testing.T) {
 	}
 
 	starting := startNode(t, 2, answering(503, `{"code":"not_ready"}`))
-	ready := startNode(t, 3, answering(200, `{"height":7}`))
+	ready := startNode(t, stranger, answering(200, `{"height":7}`))
 
 	got, err := connectTo(t, "/future/p2p/x", old.address, starting.address, ready.address).Client().Status(ctx)
 	if err != nil || got.Height != 7 {
@@ -217,7 +217,7 @@ func TestAWaitOutlastsTheNodeThatTookThePayment(t *testing.T) {
 
 	ctx := testContext(t)
 	first := startNode(t, 1, answering(202, `{"results":[{"state":"pending"}]}`))
-	behind := startNode(t, 2, func(w http.ResponseWriter, r *http.Request) {
+	behind := startNode(t, stranger, func(w http.ResponseWriter, r *http.Request) {
 		if asked.Swap(true) {
 			io.WriteString(w, `{"state":"settled"}`)
 		} else {
