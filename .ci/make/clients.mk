@@ -7,6 +7,8 @@ SCENARIOS = .ci/gotest -count 1 -run '^TestOneCallIsOnePayment$$' ./cli
 SIGNED = .ci/gotest -tags compat -count 1 -run '^TestNoClientBelieves' ./node/internal/signed
 # make test-all provokes a node's refusals with the Go client. This does so with another.
 REFUSALS = .ci/gotest -count 1 -run '^TestEveryRefusalLeaves' ./node
+# make test-all lets a node lie to the Go client and the command line. This can also run the other clients.
+LIARS = PYTHONPATH="$$PWD/clients/python" PYTHONDONTWRITEBYTECODE=1 PATH="$$PWD/clients/python/.venv/bin:$$PATH" .ci/gotest -count 1 ./cli/internal/liars
 
 NEXT = clients/js/test/x402/next
 
@@ -21,6 +23,7 @@ js-quick: js-checks clients/python/.venv/made $(CHROMIUM) $(CADDY) $(NGINX) ## m
 	SCENARIO_CLIENTS=js,js/peers $(SCENARIOS)
 	SIGNED_CLIENT=js $(SIGNED)
 	REFUSAL_CLIENT=js $(REFUSALS)
+	$(LIARS) -clients js,python
 
 game: build js-packages ## a testnet, a sponsor and the example game for two, with their data in dist/game (needs Node 20.19)
 	PATH="$$PWD/bin:$$PATH" DATA=dist/game node clients/js/examples/game/start.js

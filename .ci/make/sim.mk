@@ -1,5 +1,5 @@
 ##@ Simulators
-.PHONY: sim sim-debts sim-permissions sim-rpc sim-chain sim-agreement mutants
+.PHONY: sim sim-debts sim-permissions sim-liars sim-rpc sim-chain sim-agreement mutants
 
 SEEDS ?= 1000
 
@@ -47,6 +47,12 @@ sim-permissions: ## users who open sessions, offer and bid: SEEDS=300 of them fr
 		-sequences $(PERMISSION_SEEDS) $(if $(FIRST),-sequence $(FIRST))
 	grep -E '$(PERMISSION_FILES)' bin/$@-all.cover > bin/$@.cover
 	$(GO) run ./node/consensus/internal/sim/unreached -list node/testdata/unreached.txt $(SIM_LENIENT) bin/$@.cover
+
+# These seeds run real networks in real time.
+LIAR_SEEDS = $(if $(filter file,$(origin SEEDS)),100,$(SEEDS))
+CLIENTS   ?= go,cli,js,python
+sim-liars: js-build clients/python/.venv/made ## wallets at a node that lies: SEEDS=100 from FIRST=1 on, for each of CLIENTS=go,cli,js,python
+	$(LIARS) -timeout 0 -parallel 2 -clients $(CLIENTS) -seeds $(LIAR_SEEDS) $(if $(FIRST),-first $(FIRST))
 
 sim-rpc: ## a pool of RPC endpoints that fail: SEEDS and FIRST as in make sim
 	@mkdir -p bin

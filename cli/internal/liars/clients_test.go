@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"time"
 
@@ -144,6 +145,10 @@ func (s *story) callGo(c call) outcome {
 	defer cancel()
 
 	sent := s.sendWithGo(ctx, box, c)
+	if lost := reflect.ValueOf(sent).FieldByName("Lost"); lost.IsValid() && lost.Bool() { // Release 0.7.0 lacks it.
+		return outcome{End: unpaid}
+	}
+
 	if sent.Err != nil || sent.Code != "" || sent.State == client.Dropped {
 		return outcome{End: failed, Text: fmt.Sprintln(sent.Err, sent.State, sent.Code, sent.Detail, sent.Remedy)}
 	}

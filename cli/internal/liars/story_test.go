@@ -104,7 +104,8 @@ type story struct {
 	began        time.Time
 	liar         *liar
 	fronts       []string
-	fileOfWallet *network.File // fileOfWallet names no peers but the fronts.
+	fileOfWallet *network.File  // fileOfWallet names no peers but the fronts.
+	oldAsk       *intent.Signed // oldAsk is the one that a story reprices.
 
 	noting sync.Mutex
 	notes  []string
@@ -171,10 +172,15 @@ func (s *story) mustSucceed(last outcome) bool {
 		return false
 	}
 
-	isFar := slices.ContainsFunc(s.liar.signatures(), func(i *intent.Signed) bool { return i.Nonce > nonceWindow })
-	isLeftWithLiar := s.wish == "pay" && last.End == waiting
+	hasFalseNonce := func(i *intent.Signed) bool {
+		isNewPrice := i.Kind == intent.Ask && i != s.oldAsk
 
-	return !s.takesOneNode() || (!isFar && !isLeftWithLiar)
+		return i.Nonce > nonceWindow || (isNewPrice && i.Nonce <= s.oldAsk.Nonce)
+	}
+	isLeftWithLiar := s.wish == "pay" && last.End == waiting
+	isStranded := isLeftWithLiar || slices.ContainsFunc(s.liar.signatures(), hasFalseNonce)
+
+	return !s.takesOneNode() || !isStranded
 }
 
 // firstCall prepares the user's home, and the ask that a new price needs.
@@ -192,13 +198,13 @@ func (s *story) firstCall() call {
 	case "refund":
 		c.ID = s.idOf(s.order).String()
 	case "reprice":
-		ask := s.sign(s.t, s.address, s.key, 2, func(b *draft.Builder) (*intent.Intent, error) {
+		s.oldAsk = s.sign(s.t, s.address, s.key, 2, func(b *draft.Builder) (*intent.Intent, error) {
 			return b.Ask(s.net, "TUSD", amount, "1", "GEM", "")
 		})
 
-		s.bring(s.t, client.Pending, ask)
-		s.liar.hear([]*intent.Signed{ask})
-		c.ID = s.idOf(ask).String()
+		s.bring(s.t, client.Pending, s.oldAsk)
+		s.liar.hear([]*intent.Signed{s.oldAsk})
+		c.ID = s.idOf(s.oldAsk).String()
 	default:
 		c.Reference = "wages"
 	}

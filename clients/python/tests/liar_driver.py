@@ -10,6 +10,9 @@ import threading
 
 import paradox
 
+# An answer of the wrong form raises one of the last three.
+FAILURES = (paradox.ParadoxError, OSError, KeyError, TypeError, ValueError)
+
 call = json.loads(sys.argv[1])
 key = paradox.Keypair.read(f"{call['home']}/wallet.json")
 network = paradox.read_network(f"{call['home']}/network.json")
@@ -28,7 +31,7 @@ def wait(sent: str) -> None:
         state = client.wait(sent, timeout=call["seconds"]).state
     except paradox.IntentError as error:
         end("failed", error)
-    except (paradox.ParadoxError, OSError) as error:
+    except FAILURES as error:
         end("waiting", error, sent)
     else:
         end("paid" if state == "settled" else "failed", state)
@@ -54,5 +57,6 @@ def main() -> None:
 
 try:
     main()
-except (paradox.ParadoxError, OSError) as failure:
-    end("failed", failure)
+except FAILURES as failure:
+    is_final = getattr(failure, "code", "") == "nonce_used" and not isinstance(failure, paradox.UncertainError)
+    end("unpaid" if is_final else "failed", failure)
