@@ -8,11 +8,15 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
 )
+
+// maxRefundPages only ends the pages of a faulty node. An honest one has ten million payments on so many.
+const maxRefundPages = 100_000
 
 // indexRefund notes a record if it is that of a refund. The caller holds o.mu.
 func (o *Outbox) indexRefund(r *record) {
@@ -67,24 +71,51 @@ func (o *Outbox) checkRefunds(ctx context.Context, r refund, draft *intent.Inten
 // findRefunds returns the refunds of a payment that are settled or may settle, as two nodes list them. With an error,
 // it returns those that it has found so far.
 func (c *Client) findRefunds(ctx context.Context, f *network.File, p *Payment) (found []*Sent, first error) {
-	complete := 0
+	type listing struct {
+		node    *Client
+		refunds []*Sent
+		err     error
+	}
 
-	for _, node := range c.inTurn() {
-		list, err := c.refundsAt(ctx, node, f, p)
+	var readers sync.WaitGroup
+	defer readers.Wait()
 
-		for _, refund := range list {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+
+	nodes := c.inTurn()
+	listings := make(chan listing, len(nodes))
+
+	for asked, heard, complete := 0, 0, 0; heard < len(nodes); asked++ {
+		if asked < len(nodes) {
+			readers.Go(func() {
+				refunds, err := c.refundsAt(ctx, nodes[asked], f, p)
+				listings <- listing{node: nodes[asked], refunds: refunds, err: err}
+			})
+		}
+
+		var got listing
+
+		select {
+		case <-time.After(opinionWait): // A faulty node's pages need not end, so the next one is asked beside it.
+			continue
+		case got = <-listings:
+			heard++
+		}
+
+		for _, refund := range got.refunds {
 			if !slices.ContainsFunc(found, func(s *Sent) bool { return *s.ID == *refund.ID }) {
 				found = append(found, refund)
 			}
 		}
 
 		switch {
-		case err == nil && complete == 1:
+		case got.err == nil && complete == 1:
 			return found, nil
-		case err == nil:
+		case got.err == nil:
 			complete++
-		case node == c:
-			first = err
+		case got.node == c:
+			first = got.err
 		}
 	}
 
@@ -103,7 +134,7 @@ func (c *Client) refundsAt(
 	seen := map[intent.ID]bool{}
 	cursors := map[string]bool{}
 
-	for after := ""; !cursors[after]; {
+	for after := ""; !cursors[after] && len(cursors) < maxRefundPages; {
 		cursors[after] = true
 
 		page, err := node.History(ctx, *p.Intent.To, filter, 100, after)
