@@ -81,7 +81,12 @@ func (s *story) drive(program, driver string, c call) (got outcome) {
 }
 
 func (s *story) command(c call) outcome {
-	ctx, cancel := context.WithTimeout(s.t.Context(), timeout)
+	limit := timeout
+	if s.readsEndlessly() {
+		limit = time.Duration(c.Seconds)*time.Second + requestTimeout
+	}
+
+	ctx, cancel := context.WithTimeout(s.t.Context(), limit)
 	defer cancel()
 
 	success := paid
@@ -109,6 +114,10 @@ func (s *story) command(c call) outcome {
 	output, err := paradox(ctx, c.Home, args...).CombinedOutput()
 	if err == nil {
 		return outcome{End: success}
+	}
+
+	if ctx.Err() != nil && s.readsEndlessly() {
+		return outcome{End: failed, Text: "killed"}
 	}
 
 	at := strings.LastIndex(string(output), "paradox: ")

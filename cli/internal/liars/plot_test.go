@@ -101,6 +101,9 @@ func (p plot) takesOneNode() bool {
 	return p.client == "python" || (p.client == "cli" && !p.overPeers)
 }
 
+// readsEndlessly reports whether the liar can keep a command busy for minutes, so that its user kills it.
+func (p plot) readsEndlessly() bool { return p.wish == "payout" && p.lies.history == "endless" }
+
 func (p plot) replay() string {
 	return fmt.Sprintf("make sim-liars CLIENTS=%s FIRST=%d SEEDS=1", p.client, p.seed)
 }

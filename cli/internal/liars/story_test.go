@@ -168,7 +168,7 @@ func (s *story) run() {
 
 // mustSucceed reports whether the third promise applies. docs/simulation.md gives the reasons for the exceptions.
 func (s *story) mustSucceed(last outcome) bool {
-	if s.isAlone || s.liar.claimedTwin.Load() {
+	if s.isAlone || s.liar.claimedTwin.Load() || (s.readsEndlessly() && s.overPeers) {
 		return false
 	}
 
