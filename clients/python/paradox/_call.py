@@ -121,12 +121,12 @@ class Call:
     def _renew(self) -> None:
         attempts, network = self._record.attempts, self._sender.network
         created = self._draft["created"]
-        while any(attempt["created"] == created for attempt in attempts):  # A node lets only a later one replace it.
+        while self._record.attempts == attempts:  # The outbox declines the bytes of another payment.
+            if all(attempt["created"] != created for attempt in attempts):  # A node lets only a later one replace it.
+                times = {"created": created, "expires": max(self._draft["expires"], created + 1)}
+                signed = intent.sign(network, self._key, {**self._draft, **times, "nonce": attempts[-1]["nonce"]})
+                self._record = self._sender.outbox.renew(network, self._record, signed)
             created += 1
-
-        times = {"created": created, "expires": max(self._draft["expires"], created + 1)}
-        signed = intent.sign(network, self._key, {**self._draft, **times, "nonce": attempts[-1]["nonce"]})
-        self._record = self._sender.outbox.renew(network, self._record, signed)
 
     def _seek(self) -> list[Action]:
         patience = PATIENCE if "lost" in self._wish.renews else 0

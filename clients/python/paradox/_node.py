@@ -1,5 +1,6 @@
 """Asks one node, and verifies what its answers prove (docs/spec/answers.md)."""
 
+import contextlib
 import http.client
 import json
 import time
@@ -38,6 +39,15 @@ class _Body(bytes):
     """The JSON of a submission, with the names of its intents' wishes."""
 
     wishes = ""
+
+
+@contextlib.contextmanager
+def reading_answer() -> Iterator[None]:
+    """Turns the failure to read the fields of an answer into a NodeError."""
+    try:
+        yield
+    except (LookupError, TypeError, ValueError, AttributeError, OverflowError) as error:
+        raise NodeError(200, "bad_encoding", f"a field of its answer is missing or mistyped: {error!r}") from error
 
 
 def _kept(problem: dict[str, Any]) -> tuple[int, tuple[str, ...]]:
@@ -94,6 +104,7 @@ class Node:
             raise ProofError(f"the node {self.node} shows another intent than {id}")
         return signed
 
+    @reading_answer()
     def _status(self, id: str, answer: dict[str, Any]) -> Status:
         check_readable(id, answer)
         status, proof = self._state(id, answer), answer.get("confirmed")
@@ -125,7 +136,10 @@ class Node:
 
     def _nonces(self, wallet: str, signer: str) -> Nonces:
         n = self._ask(f"/api/user/nonce?wallet={wallet}&signer={signer}")
-        return Nonces(int(n.get("floor", int(n["next"]) - 1)), int(n["next"]), n.get("taken", ""))
+        with reading_answer():
+            if not isinstance(taken := n.get("taken", ""), str):
+                raise TypeError("taken is not a string")
+            return Nonces(int(n.get("floor", int(n["next"]) - 1)), int(n["next"]), taken)
 
     def _history(self, wallet: str, only: dict[str, Any], unsettled: bool, doubt: str) -> Iterator[dict[str, Any]]:
         """Yields the payments in a wallet's history, and then raises if the node lacks heights that may have one."""
@@ -135,10 +149,12 @@ class Node:
             cursors.add(query.get("after"))
             page = self._ask(f"/api/wallets/{wallet}/history?{urllib.parse.urlencode(query)}")
             lacking = page if page.get("first") else lacking
-            yield from (h for h in (page.get("unsettled", []) if unsettled else []) + page["history"] if "id" in h)
+            with reading_answer():
+                rows = [h for h in (page.get("unsettled", []) if unsettled else []) + page["history"] if "id" in h]
+            yield from rows
             if not page.get("next"):
                 break
-            query["after"] = page["next"]
+            query["after"] = str(page["next"])
         else:
             raise EncodingError(f"{self.node}: the pages of the history do not end")
         if lacking:
@@ -153,7 +169,7 @@ class Node:
             body.wishes = ".".join(wish or "" for wish in wishes[k : k + intent.MAX_LIST])
             answer = self._ask("/api/intents", body).get("results")
             is_whole = isinstance(answer, list) and len(answer) == len(part)
-            if not is_whole or not all(r.get("state") or r.get("code") for r in answer):
+            if not is_whole or not all(isinstance(r, dict) and (r.get("state") or r.get("code")) for r in answer):
                 raise EncodingError(f"{self.node}/api/intents: the answer does not have one result for each intent")
             results += answer
         return results

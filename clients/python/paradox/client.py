@@ -11,7 +11,7 @@ from typing import Any, Literal, overload
 from . import intent
 from ._arguments import named
 from ._call import Call
-from ._node import CLOCK_MARGIN, NO_ANSWER
+from ._node import CLOCK_MARGIN, NO_ANSWER, reading_answer
 from ._offers import Offers
 from ._owner import Owner, Shown, Signer, WithheldError
 from ._refunds import Refund
@@ -152,32 +152,38 @@ class Client(Signer):
         after: str | None = ""
         while after is not None:
             page = self._ask(f"/api/wallets/{wallet}?limit=200&after={urllib.parse.quote(after, safe='')}")
-            names += page.get("confirmed_items", page["items"]) if confirmed else page["items"]
-            following = page.get("next")
-            after = following if following and following > after else None
+            with reading_answer():
+                names += page.get("confirmed_items", page["items"]) if confirmed else page["items"]
+                following = page.get("next")
+                after = following if following and following > after else None
         return names
 
     def balances(self, wallet: str) -> dict[str, Balance]:
         """Returns a wallet's funds by the symbols of their mints, as the node tells them."""
-        entries = self._ask(f"/api/wallets/{wallet}?limit=1")["entries"]
-        return {
-            self.network.mint(e["mint"]).symbol: Balance(
-                e["mint"], int(e["balance"]), int(e["spendable"]), int(e["requested"]), int(e["confirmed"]) if "confirmed" in e else None
-            )
-            for e in entries
-        }
+        told = self._ask(f"/api/wallets/{wallet}?limit=1")
+        with reading_answer():
+            return {
+                self.network.mint(e["mint"]).symbol: Balance(
+                    e["mint"], int(e["balance"]), int(e["spendable"]), int(e["requested"]), int(e["confirmed"]) if "confirmed" in e else None
+                )
+                for e in told["entries"]
+            }
 
     def sessions(self, wallet: str) -> list[Session]:
         """Returns a wallet's sessions, as the node tells them."""
-        return [read_session(s) for s in self._ask(f"/api/wallets/{wallet}?limit=1")["sessions"]]
+        told = self._ask(f"/api/wallets/{wallet}?limit=1")
+        with reading_answer():
+            return [read_session(s) for s in told["sessions"]]
 
     def pending_sessions(self, wallet: str) -> list[intent.Intent]:
         """Returns the sessions that a wallet has signed and that cannot sign yet."""
         listed = self._ask(f"/api/wallets/{wallet}?limit=1").get("pending_sessions", [])
+        with reading_answer():
+            ids = [session["id"] for session in listed if not session.get("signs")]
         found = []
-        for session in listed:
+        for id in ids:
             with skipping_unreadable():
-                if not session.get("signs") and (signed := self._proven(session["id"])[1]):
+                if signed := self._proven(id)[1]:
                     found.append(signed)
         return found
 
@@ -194,8 +200,9 @@ class Client(Signer):
         seen: set[str] = set()
         unreadable = None
         for listed in self._history(to, {"direction": "in", "memo": memo, "since": since}, unsettled, "further payments; ask an archive, or pass since"):
-            if listed["id"] in seen or int(listed.get("amount", least)) < least:
-                continue
+            with reading_answer():
+                if listed["id"] in seen or int(listed.get("amount", least)) < least:
+                    continue
             seen.add(listed["id"])
             try:
                 status, signed = self._proven(listed["id"])
@@ -329,8 +336,9 @@ class Client(Signer):
         if (owner := self._owners.get(signed.get("sig", ""))) is None:
             return None
         try:
-            owner.warn_of_cheaper(signed, stacklevel=5)
-            cancel = owner.make_way(signed)
+            with reading_answer():
+                owner.warn_of_cheaper(signed, stacklevel=5)
+                cancel = owner.make_way(signed)
         except WithheldError as error:
             id = self._id(signed)
             self.outbox.refused(id)

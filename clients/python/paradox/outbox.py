@@ -223,6 +223,10 @@ class Outbox:
             if nonce is None and not (nonce := self._lowest_free(_key(draft), nonces, draft["kind"], for_list)):
                 raise window_full()
             signed = sign({**draft, "nonce": nonce})
+            while self._has_payment(network, signed):
+                created = signed["created"] + 1
+                expires = max(draft["expires"], created + 1)
+                signed = sign({**draft, "nonce": nonce, "created": created, "expires": expires})
             self._insert(network, name, reference is not None, signed)
             return Record(name, (signed,), False)
 
@@ -232,9 +236,13 @@ class Outbox:
         return self._claim(draft, _CONTINUED)
 
     def _claim_refused(self, draft: Intent) -> Record | None:
-        """Takes over a refused wish for a call that only signs, unless a later intent has got its nonce."""
-        later = "SELECT 1 FROM intents o WHERE o.key = i.key AND o.nonce = i.nonce AND o.rowid > i.rowid"
-        return self._claim(draft, f"state = 'failed' AND NOT EXISTS ({later} AND {_KIND} != 'cancel')")
+        """Takes over a refused wish for a call that only signs, unless an intent that is not submitted yet has
+        got its nonce. The two may be for one list, so no receipt can come in between."""
+        unsent = (
+            f"SELECT 1 FROM intents o WHERE o.key = i.key AND o.nonce = i.nonce AND {_KIND} != 'cancel'"
+            " AND (o.state = 'reissued' OR (o.state = 'signed' AND o.rowid > i.rowid))"
+        )
+        return self._claim(draft, f"state = 'failed' AND NOT EXISTS ({unsent})")
 
     def _claim(self, draft: Intent, condition: str) -> Record | None:
         with self._transaction() as db:
@@ -272,11 +280,13 @@ class Outbox:
         return []
 
     def renew(self, network: Network, record: Record, signed: Intent) -> Record:
-        """Adds an attempt to a record, unless another call has just done so."""
+        """Adds an attempt to a record, unless another call has just done so, or a stored payment has its bytes."""
         with self._transaction():
             now = self._record(record.name, signed) or record
             if len(now.attempts) > len(record.attempts):
                 return now
+            if self._has_payment(network, signed):
+                return record
             self._insert(network, record.name, record.named, signed)
             if not record.named:  # No attempt may be deleted before the others, or its receipt would free the wish.
                 query = "UPDATE intents SET expires = (SELECT MAX(expires) FROM intents WHERE name = ?) WHERE name = ?"
@@ -402,6 +412,10 @@ class Outbox:
     def _record_of(self, id: str) -> Record | None:
         row = self._db.execute("SELECT name FROM intents WHERE id = ?", (id,)).fetchone()
         return self._load(row[0]) if row else None
+
+    def _has_payment(self, network: Network, signed: Intent) -> bool:
+        """Reports whether a stored payment has the bytes of an intent. One receipt would count for both wishes."""
+        return signed["kind"] == "pay" and self._record_of(intent.intent_id(network, signed)) is not None
 
     def _load(self, name: str) -> Record | None:
         rows = self._db.execute("SELECT signed, state FROM intents WHERE name = ? ORDER BY rowid", (name,)).fetchall()

@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ._drafts import Move, check_draft
-from ._node import NO_ANSWER
+from ._node import NO_ANSWER, reading_answer
 from ._owner import Owner
 from .client import Client
 from .encoding import base58, unbase58
@@ -67,8 +67,9 @@ class Vault:
         """Reports whether the node says that what was requested can be withdrawn, or the entry closed."""
         told = self._client._ask(f"/api/vault/wallets/{self._key.address}{'/items' if item else ''}")
         key = mint.removeprefix(_DEPOSITED) if item else self._client.network.mint(mint).mint
-        own = [held for held in told["items" if item else "mints"] if held["mint"] == key]
-        return any(held.get(part, {}).get("ready") for held in own for part in ("withdrawal", "entry"))
+        with reading_answer():
+            own = [held for held in told["items" if item else "mints"] if held["mint"] == key]
+            return any(held.get(part, {}).get("ready") for held in own for part in ("withdrawal", "entry"))
 
     def withdraw(self, mint: str, *, item: bool = False) -> str:
         """Takes what was requested, once it is `ready`. It refuses a receive-only entry, whose protection would end."""

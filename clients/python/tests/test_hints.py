@@ -116,6 +116,49 @@ class Hints(unittest.TestCase):
         self.client.next = 1
         self.assertEqual(sorted(self.client.pay(KEY, PAYEE, "USDC", a)["nonce"] for a in "3211"), [1, 2, 3, 4])
 
+    def test_what_is_signed_again_keeps_a_nonce_that_another_intent_has_without_a_receipt(self) -> None:
+        for answer in {"state": "pending"}, {"code": "pool_full"}:
+            self.setUp()
+            self.refuse("pool_full")
+            self.assertRaises(IntentError, self.client.submit, self.client.sign(KEY, PAY))
+            self.client.next = 1
+            self.client.result = mock.Mock(return_value=answer)
+            with contextlib.suppress(IntentError):
+                self.client.submit(self.client.sign(KEY, PAY | {"amount": 2}))
+            again = [self.client.sign(KEY, PAY | {"amount": amount})["nonce"] for amount in (1, 2)]
+            self.assertEqual((self.client.nonces, again), ({1}, [1, 2]), answer)
+
+    def test_two_references_that_have_expired_on_one_nonce_are_renewed_as_two(self) -> None:
+        self.client.result = lambda i: {"code": "expired"} if int(i["expires"]) < time.time() else {"state": "pending"}
+        for reference in "ab":
+            self.client.next = 1
+            self.send(reference=reference)
+            self.clock.return_value += FILE.lifetime + 90
+        ids = {self.client.send(KEY, PAYEE, "USDC", "1", reference=reference).id for reference in "ab"}
+        self.assertEqual((len(ids), self.client.nonces), (2, {1}))
+
+    def test_a_payment_that_inherits_a_nonce_gets_bytes_of_its_own(self) -> None:
+        self.refuse("pool_full")
+        self.assertRaises(IntentError, self.client.submit, refused := self.client.sign(KEY, PAY))
+        self.client.next = 1
+        heir = self.client.sign(KEY, PAY, reference="a")
+        self.assertEqual((heir["nonce"], heir["created"]), (1, refused["created"] + 1))
+
+    def test_an_answer_of_another_form_is_an_error_of_the_node(self) -> None:
+        client = self.client
+        for call, answers in [
+            (lambda _: self.send(), [{"next": None}, {"next": "x"}, {"next": 1e999}, {"next": "1", "taken": 1}]),
+            (client.status, [{"state": "settled"}, {"state": "pending", "pending": 1}]),
+            (client.balances, [{"entries": [{}]}]),
+            (client.sessions, [{"sessions": [1]}]),
+            (client.items, [{"items": 1}]),
+            (lambda to: list(client.payments(to)), [{"history": [1]}, {"history": [{"id": "a", "amount": "x"}]}]),
+        ]:
+            for answer in [{"floor": "0"}, *answers]:
+                with self.subTest(answer):
+                    client.answers = dict.fromkeys(["nonce", "history", PAYEE], answer)
+                    self.assertRaisesRegex(NodeError, "missing or mistyped", call, PAYEE)
+
     def test_no_state_counts_without_its_proof(self) -> None:
         self.client.result = lambda _: {"state": "settled"}
         with self.assertRaises(UncertainError) as caught:
