@@ -5597,6 +5597,7 @@ var Recent = class extends Map {
 
 // packages/client/dist/records.js
 var maxEarlier = 8;
+var maxOmitted = 4096;
 function fateOf(network, record) {
   return { stage: stageOf(network, record), named: isNamed(record), renews: [] };
 }
@@ -5653,18 +5654,22 @@ var shareNonce = (a, b) => a.nonce === b.nonce && a.from === b.from && signingKe
 function attemptsOf({ earlier = [], id, text: text3, sig, form }) {
   return sig === void 0 ? earlier : [...earlier, { id, text: text3, sig, ...form && { form } }];
 }
-function withAttempt(record, attempt) {
+function withAttempt(network, record, attempt) {
   const { reference, wish, named, cited } = record;
   const [first, ...later] = attemptsOf(record);
   const earlier = first && [first, ...later.slice(1 - maxEarlier)];
-  return { reference, wish, named, known: false, ...attempt, ...earlier && { earlier }, ...cited && { cited } };
+  const times = later.slice(0, 1 - maxEarlier).map(({ text: text3 }) => Number(parseIntentText(network, text3).created));
+  const omitted = [...record.omitted ?? [], ...times].slice(-maxOmitted);
+  const past = { ...earlier && { earlier }, ...omitted.length > 0 && { omitted }, ...cited && { cited } };
+  return { reference, wish, named, known: false, ...attempt, ...past };
 }
-function isAmong(network, signatures, intent) {
-  const [first, second] = signatures;
+function isAmong(network, signatures, intent, omitted = []) {
+  const first = signatures[0];
   const { created, expires } = intent;
-  const isInGap = signatures.length > maxEarlier && created > first.created && created < second.created;
+  const mayBeForgotten = omitted.length === maxOmitted && created > first.created && created < omitted[0];
+  const leftOut = mayBeForgotten || omitted.includes(Number(created)) ? [{ ...first, created, expires }] : [];
   const id = intentId(network, intent);
-  return (isInGap ? [{ ...first, created, expires }] : signatures).some((own) => intentId(network, own) === id);
+  return [...signatures, ...leftOut].some((own) => intentId(network, own) === id);
 }
 function attemptOf(network, signed) {
   const { sig, form } = signed;
@@ -6608,14 +6613,16 @@ var isMoving = ({ status, intent }) => isTaken(status) || intent.kind !== "ask" 
 var Search = class {
   inquiry;
   signatures;
+  omitted;
   refusal;
   last;
   // The intents that are verified to have other nonces.
   unrelated = /* @__PURE__ */ new Set();
-  /** `refusal` is the text of a node that may name the intent. */
-  constructor(inquiry, signatures, refusal2 = "") {
+  /** `omitted` is that of the record, and `refusal` is the text of a node that may name the intent. */
+  constructor(inquiry, signatures, omitted = [], refusal2 = "") {
     this.inquiry = inquiry;
     this.signatures = signatures;
+    this.omitted = omitted;
     this.refusal = refusal2;
     this.last = signatures.at(-1);
   }
@@ -6689,7 +6696,7 @@ var Search = class {
     if (status === void 0 || intent === void 0) {
       return void 0;
     }
-    const isOwn = isAmong(settings.network, this.signatures, intent);
+    const isOwn = isAmong(settings.network, this.signatures, intent, this.omitted);
     const time = "accepted" in status ? status.accepted.header.time : intent.created;
     if (!isOwn && !(shareNonce(intent, this.last) && this.isRemembered(time))) {
       this.unrelated.add(id);
@@ -7919,7 +7926,7 @@ function readOne(a, id) {
     if (!states.includes(state)) {
       throw a.wrong(`state is "${state.slice(0, 40)}"`);
     }
-    return { node: a.node, state, foreign: a.raw("foreign") === true };
+    return { node: a.node, state, foreign: state !== "dropped" && a.raw("foreign") === true };
   }
   const code = a.text("code");
   const [field, detail] = [a.textOr("field", ""), a.textOr("detail", "")];
@@ -8678,7 +8685,8 @@ async function shortfall({ client, nodes }, wallet2, mint, cost, options) {
   return 2 * told.filter(({ answer }) => answer).length >= told.length ? 0n : missing;
 }
 var obstacleIn = (s) => s.state === "pending" && (isStalled(s) || s.why?.code === "uncovered" || s.why?.code === "no_entry") ? s.why : void 0;
-async function conclude({ client, settings, nodes, time }, wish, options) {
+async function conclude(parts, { soleOutbox, ...wish }, options) {
+  const { client, settings, nodes, time } = parts;
   const { store, clock, pollInterval } = settings;
   let obstacle;
   for (let round = 0; ; round++, await clock.sleep(pollInterval, options?.signal)) {
@@ -8695,6 +8703,10 @@ async function conclude({ client, settings, nodes, time }, wish, options) {
         return { paid: false, why: obstacle ?? { code: "expired", detail: "no height took it in time" } };
       }
       const record = await store.get(wish.reference);
+      if (record?.foreign && soleOutbox) {
+        await store.set({ ...record, foreign: false });
+        continue;
+      }
       const wasUnpaid = before?.refused === true && before.known && !before.stalled;
       if (record === void 0 || !isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || !(error.context.unanimous || record.sessionOver || wasUnpaid)) {
         throw error;
@@ -10243,7 +10255,7 @@ var Course = class {
   }
   async seek() {
     const refusal2 = refusalIn(this.word);
-    const search = new Search(this.inquiry, signaturesOf(this.network, this.record), refusal2?.detail);
+    const search = new Search(this.inquiry, signaturesOf(this.network, this.record), this.record.omitted, refusal2?.detail);
     const waits = !this.hasWaited && (this.fate.renews.includes("lost") || refusal2?.code === "nonce_used");
     const found = await (waits ? search.decisive(this.fate) : search.find());
     this.hasWaited ||= waits && found !== void 0;
@@ -10308,7 +10320,7 @@ var Course = class {
   }
   async sign(draft) {
     const signed = await signIntent(this.network, this.plan.signer, draft, { signal: this.inquiry.signal });
-    await this.keep(withAttempt(this.record, attemptOf(this.network, signed)));
+    await this.keep(withAttempt(this.network, this.record, attemptOf(this.network, signed)));
   }
   async keep(record) {
     if (JSON.stringify(record) !== JSON.stringify(this.record)) {
@@ -10377,6 +10389,8 @@ var Wishes = class {
   time;
   sender;
   nonces;
+  /** The unverified intents by which callers have asked for statuses. A node can leave the intent out of its answer. */
+  asked = new Recent();
   lock = new Lock();
   // The references that a call is working on. An equal wish is not a repeat of those.
   active = /* @__PURE__ */ new Set();
@@ -10455,7 +10469,7 @@ var Wishes = class {
     if (isOtherKey && decide(fate, otherKeyEvent(await statusesOf(inquiry, record))).stage === "new") {
       return true;
     }
-    const found = await new Search(inquiry, signaturesOf(network, record)).decisive(fate);
+    const found = await new Search(inquiry, signaturesOf(network, record), record.omitted).decisive(fate);
     return found?.proof !== void 0 && decide(fate, found.proof).stage === "lost";
   }
   /** Remembers how a call has ended. */
@@ -10504,11 +10518,12 @@ var Wishes = class {
     }
   }
   /** Binds the next equal call to the nonce of an intent that is only said to have failed. */
-  async noteFailure({ id, intent: shown }, hint) {
+  async noteFailure({ id, intent: shown = this.askedFor(id) }, hint) {
     const { store, network, clock } = this.settings;
     const entry = this.reported.get(id);
     const ofEarlierRun = shown?.kind === "pay" ? { reference: id, wish: "", named: false, known: true, ...attemptOf(network, shown) } : void 0;
-    const stored = (await store.list()).find((r) => hasAttempt(r, id));
+    const records = await store.list();
+    const stored = records.find((r) => hasAttempt(r, id));
     const record = stored ?? (entry === void 0 ? ofEarlierRun : entry.record);
     if (record === void 0 || record.id !== id && entry?.shown !== id || this.active.has(record.reference)) {
       return;
@@ -10517,7 +10532,7 @@ var Wishes = class {
     if (hint.hint === "dropped" && this.nodes.given.has(id)) {
       this.nonces.forget(intent);
     }
-    const isReplaced = hint.hint === "stalled" && intent.kind !== "pay";
+    const isReplaced = hint.hint === "stalled" && !canDouble(intent);
     const now = Math.floor(clock.now() / 1e3 + this.nodes.clockOffset);
     const lifetime = Number(intent.expires - intent.created);
     const isPast = stored === void 0 && (entry ? entry.stage !== "taken" : now > Number(intent.expires + margin) + lifetime);
@@ -10529,6 +10544,27 @@ var Wishes = class {
     const failed = { ...inStage(record, stage), retryUntil: now + lifetime };
     await this.lock.run(record.reference, () => store.set(failed));
     this.onReport(failed, { ...before, stage }, id);
+    await this.prune(records, BigInt(now) - margin);
+  }
+  /** Removes those of some records that served only until a time. */
+  async prune(records, past) {
+    const { store } = this.settings;
+    const isOver = (r) => isTransient(r) && hasLapsed(r, this.intentOf(r), past) && !this.active.has(r.reference);
+    for (const { reference } of records.filter(isOver)) {
+      const current = await store.get(reference);
+      if (current !== void 0 && isOver(current)) {
+        await retire(store, current);
+      }
+    }
+  }
+  /** Returns the signed intent that a caller has given for an id, if it is valid. */
+  askedFor(id) {
+    const signed = this.asked.get(id);
+    try {
+      return signed !== void 0 && verifyIntent(this.settings.network, signed) === id ? signed : void 0;
+    } catch {
+      return void 0;
+    }
   }
   /**
    * Keeps an open record for another lifetime after a failed call that began at `started`: a retry that was in time, so that retries
@@ -10566,6 +10602,7 @@ var Wishes = class {
     return new Inquiry(this.settings, this.nodes, this.time, signal);
   }
 };
+var canDouble = (intent) => intent.kind === "pay" || intent.kind === "ask" && intent.quantity !== void 0;
 var hasAttempt = (record, id) => attemptsOf(record).some((a) => a.id === id);
 
 // packages/client/dist/client.js
@@ -10576,6 +10613,13 @@ function createParadoxClient(config) {
   const wishes = new Wishes(settings, nodes, time);
   const { network, file, store } = settings;
   const show2 = (status) => wishes.observe(status).then(() => status);
+  const watch = (given) => {
+    const [id, intent] = [idOf(network, given), intentIn(given)];
+    if (intent !== void 0) {
+      wishes.asked.set(id, intent);
+    }
+    return id;
+  };
   const follower = new Follower(settings, nodes, (status, waited) => wishes.observe(status, waited));
   const intents = new Intents(settings, nodes, time, wishes, follower);
   const vault = new Vault(settings, nodes, (signer, item, signal) => intents.owner(signer, signal && { signal }).beforeDeposit(item));
@@ -10616,9 +10660,9 @@ function createParadoxClient(config) {
     openEntryCost: (w, options) => vault.openingCost(w, options?.signal),
     vaultWallet: (key, options) => fetchVaultWallet(nodes, parseKey(key), options?.signal),
     vaultItems: (key, options) => fetchVaultItems(nodes, parseKey(key), options?.signal),
-    status: (id, options) => fetchStatus(settings, nodes, idOf(network, id), options?.signal, { members: options?.members ?? false }).then(show2),
-    follow: (id, options) => follower.follow(idOf(network, id), options ?? {}),
-    waitFor: (id, state, options) => follower.waitFor(idOf(network, id), state, options?.signal),
+    status: (id, options) => fetchStatus(settings, nodes, watch(id), options?.signal, { members: options?.members ?? false }).then(show2),
+    follow: (id, options) => follower.follow(watch(id), options ?? {}),
+    waitFor: (id, state, options) => follower.waitFor(watch(id), state, options?.signal),
     events: (options) => readEvents(settings, nodes, options?.signal),
     wallet: (key, options) => wallet(settings, nodes, parseKey(key), options ?? {}),
     payments: (filter, options) => findPayments(settings, nodes, { ...filter, to: parseKey(filter.to) }, options?.signal),

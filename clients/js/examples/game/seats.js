@@ -189,7 +189,7 @@ async function lastingPotObstacle(options) {
 async function chargeStake(seat, signer, options, renew) {
   const parties = { from: seat.wallet, to: studio.address };
   const wish = { ...parties, signer, mint, amount: stakeOf(seat), reference: seat.id };
-  const charge = await client.charge({ ...wish, renew }, options);
+  const charge = await client.charge({ ...wish, renew, soleOutbox: true }, options);
 
   if (charge.paid) {
     seat.paidAt = Date.now();

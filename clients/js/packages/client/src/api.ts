@@ -86,6 +86,8 @@ export type ChargeWish = Omit<Wish<PayInput>, 'renew'> & {
   readonly reference: string;
   /** Signs a charge anew that has ended as unpaid. At most one of its signatures can settle. */
   readonly renew?: 'unpaid' | undefined;
+  /** Promises that no other outbox signs with this key, so a node that calls the payment `foreign` is not believed. */
+  readonly soleOutbox?: boolean | undefined;
 };
 
 export type ChargeOutcome = { readonly paid: true; readonly id: IntentId; readonly height: number } | { readonly paid: false; readonly why: Why };

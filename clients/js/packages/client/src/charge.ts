@@ -58,7 +58,8 @@ const obstacleIn = (s: IntentStatus): Why | undefined =>
   (s.state === 'pending' && (isStalled(s) || s.why?.code === 'uncovered' || s.why?.code === 'no_entry') ? s.why : undefined);
 
 /** Sends a payment and follows it to its end. It cancels one that cannot go on. */
-async function conclude({ client, settings, nodes, time }: PayerParts, wish: ChargeWish, options?: Abortable): Promise<ChargeOutcome> {
+async function conclude(parts: PayerParts, { soleOutbox, ...wish }: ChargeWish, options?: Abortable): Promise<ChargeOutcome> {
+  const { client, settings, nodes, time } = parts;
   const { store, clock, pollInterval } = settings;
   let obstacle: Why | undefined;
 
@@ -77,6 +78,11 @@ async function conclude({ client, settings, nodes, time }: PayerParts, wish: Cha
       }
 
       const record = await store.get(wish.reference);
+      if (record?.foreign && soleOutbox) {
+        await store.set({ ...record, foreign: false });
+        continue;
+      }
+
       const wasUnpaid = before?.refused === true && before.known && !before.stalled;
       if (record === undefined || !isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || !(error.context.unanimous || record.sessionOver || wasUnpaid)) {
         throw error;

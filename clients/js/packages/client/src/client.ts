@@ -2,7 +2,7 @@ import { PARADOX_ERROR__CLIENT__NODES_DISAGREE, ParadoxError, parseIntentId, par
 import type { Key, SignedIntent } from '@phantom-paradox/core';
 
 import type { ParadoxClient, WalletOptions, WalletState } from './api.js';
-import { idOf } from './arguments.js';
+import { idOf, intentIn } from './arguments.js';
 import { fetchAskPage, fetchAsks } from './asks.js';
 import { Bids } from './bids.js';
 import { charge } from './charge.js';
@@ -40,6 +40,13 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
   const { network, file, store } = settings;
 
   const show = (status: IntentStatus): Promise<IntentStatus> => wishes.observe(status).then(() => status);
+  const watch = (given: Parameters<ParadoxClient['status']>[0]): IntentStatus['id'] => {
+    const [id, intent] = [idOf(network, given), intentIn(given)];
+    if (intent !== undefined) {
+      wishes.asked.set(id, intent);
+    }
+    return id;
+  };
   const follower = new Follower(settings, nodes, (status, waited) => wishes.observe(status, waited));
   const intents = new Intents(settings, nodes, time, wishes, follower);
   const vault = new Vault(settings, nodes, (signer, item, signal) => intents.owner(signer, signal && { signal }).beforeDeposit(item));
@@ -73,9 +80,9 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
     openEntryCost: (w, options) => vault.openingCost(w, options?.signal),
     vaultWallet: (key, options) => fetchVaultWallet(nodes, parseKey(key), options?.signal),
     vaultItems: (key, options) => fetchVaultItems(nodes, parseKey(key), options?.signal),
-    status: (id, options) => fetchStatus(settings, nodes, idOf(network, id), options?.signal, { members: options?.members ?? false }).then(show),
-    follow: (id, options) => follower.follow(idOf(network, id), options ?? {}),
-    waitFor: (id, state, options) => follower.waitFor(idOf(network, id), state, options?.signal),
+    status: (id, options) => fetchStatus(settings, nodes, watch(id), options?.signal, { members: options?.members ?? false }).then(show),
+    follow: (id, options) => follower.follow(watch(id), options ?? {}),
+    waitFor: (id, state, options) => follower.waitFor(watch(id), state, options?.signal),
     events: (options) => readEvents(settings, nodes, options?.signal),
     wallet: (key, options) => wallet(settings, nodes, parseKey(key), options ?? {}),
     payments: (filter, options) => findPayments(settings, nodes, { ...filter, to: parseKey(filter.to) }, options?.signal),

@@ -176,7 +176,7 @@ export class Course {
 
   private async seek(): Outcome {
     const refusal = refusalIn(this.word);
-    const search = new Search(this.inquiry, signaturesOf(this.network, this.record), refusal?.detail);
+    const search = new Search(this.inquiry, signaturesOf(this.network, this.record), this.record.omitted, refusal?.detail);
     const waits = !this.hasWaited && (this.fate.renews.includes('lost') || refusal?.code === 'nonce_used');
     const found = await (waits ? search.decisive(this.fate) : search.find());
     this.hasWaited ||= waits && found !== undefined;
@@ -257,7 +257,7 @@ export class Course {
 
   private async sign(draft: Intent): Promise<void> {
     const signed = await signIntent(this.network, this.plan!.signer, draft, { signal: this.inquiry.signal });
-    await this.keep(withAttempt(this.record, attemptOf(this.network, signed)));
+    await this.keep(withAttempt(this.network, this.record, attemptOf(this.network, signed)));
   }
 
   private async keep(record: OutboxRecord): Promise<void> {

@@ -37,6 +37,8 @@ export interface OutboxRecord {
   readonly retryUntil?: number;
   /** What was signed for the wish before, under the same nonce. */
   readonly earlier?: readonly Attempt[];
+  /** When, in Unix seconds, the signatures were created for which `earlier` has no room. */
+  readonly omitted?: readonly number[];
   /** The lot or the bid that the record keeps in place of a wish. It holds no nonce against payments. */
   readonly link?: string;
   /** The texts of a wallet's open asks by their nonces, which the record keeps in place of a wish. */

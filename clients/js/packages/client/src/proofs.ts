@@ -45,10 +45,11 @@ export class Search {
   // The intents that are verified to have other nonces.
   private readonly unrelated = new Set<IntentId>();
 
-  /** `refusal` is the text of a node that may name the intent. */
+  /** `omitted` is that of the record, and `refusal` is the text of a node that may name the intent. */
   constructor(
     private readonly inquiry: Inquiry,
     private readonly signatures: readonly Intent[],
+    private readonly omitted: readonly number[] = [],
     private readonly refusal = '',
   ) {
     this.last = signatures.at(-1)!;
@@ -137,7 +138,7 @@ export class Search {
       return undefined;
     }
 
-    const isOwn = isAmong(settings.network, this.signatures, intent);
+    const isOwn = isAmong(settings.network, this.signatures, intent, this.omitted);
     const time = 'accepted' in status ? status.accepted.header.time : intent.created;
     if (!isOwn && !(shareNonce(intent, this.last) && this.isRemembered(time))) {
       this.unrelated.add(id);

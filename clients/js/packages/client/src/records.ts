@@ -7,6 +7,8 @@ import type { Attempt, OutboxRecord, OutboxStore } from './outbox.js';
 
 // A program can repeat a refused call for hours. Its record keeps the first signature and the latest ones.
 const maxEarlier = 8;
+// Of so many others it keeps the times, which tell them from the equal payment of another wish.
+const maxOmitted = 4096;
 
 /** Returns the fate of a stored wish. A reference is not stored as paid or lost, since a height can be undone. */
 export function fateOf(network: Network, record: OutboxRecord): Fate {
@@ -94,20 +96,24 @@ export function attemptsOf({ earlier = [], id, text, sig, form }: OutboxRecord):
 }
 
 /** Returns a record with a further signature. */
-export function withAttempt(record: OutboxRecord, attempt: Attempt): OutboxRecord {
+export function withAttempt(network: Network, record: OutboxRecord, attempt: Attempt): OutboxRecord {
   const { reference, wish, named, cited } = record;
   const [first, ...later] = attemptsOf(record);
   const earlier = first && [first, ...later.slice(1 - maxEarlier)];
-  return { reference, wish, named, known: false, ...attempt, ...(earlier && { earlier }), ...(cited && { cited }) };
+  const times = later.slice(0, 1 - maxEarlier).map(({ text }) => Number(parseIntentText(network, text).created));
+  const omitted = [...(record.omitted ?? []), ...times].slice(-maxOmitted);
+  const past = { ...(earlier && { earlier }), ...(omitted.length > 0 && { omitted }), ...(cited && { cited }) };
+  return { reference, wish, named, known: false, ...attempt, ...past };
 }
 
-/** Reports whether an intent is among the signatures of a wish, or is one that `withAttempt` may have left out. */
-export function isAmong(network: Network, signatures: readonly Intent[], intent: Intent): boolean {
-  const [first, second] = signatures;
+/** Reports whether an intent is among the signatures of a wish, or is one that `withAttempt` has left out. */
+export function isAmong(network: Network, signatures: readonly Intent[], intent: Intent, omitted: readonly number[] = []): boolean {
+  const first = signatures[0]!;
   const { created, expires } = intent;
-  const isInGap = signatures.length > maxEarlier && created > first!.created && created < second!.created;
+  const mayBeForgotten = omitted.length === maxOmitted && created > first.created && created < omitted[0]!;
+  const leftOut = mayBeForgotten || omitted.includes(Number(created)) ? [{ ...first, created, expires }] : [];
   const id = intentId(network, intent);
-  return (isInGap ? [{ ...first!, created, expires }] : signatures).some((own) => intentId(network, own) === id);
+  return [...signatures, ...leftOut].some((own) => intentId(network, own) === id);
 }
 
 export function attemptOf(network: Network, signed: SignedIntent): Attempt {

@@ -224,7 +224,7 @@ export function readOne(a: Answer, id: IntentId): Taken {
     if (!states.includes(state)) {
       throw a.wrong(`state is "${state.slice(0, 40)}"`);
     }
-    return { node: a.node, state: state as State, foreign: a.raw('foreign') === true };
+    return { node: a.node, state: state as State, foreign: state !== 'dropped' && a.raw('foreign') === true };
   }
   const code = a.text('code') as RefusalCode;
   const [field, detail] = [a.textOr('field', ''), a.textOr('detail', '')];

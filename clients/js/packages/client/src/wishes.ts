@@ -1,5 +1,5 @@
 // The outbox of a client. fate.ts decides what becomes of a wish, course.ts acts on that, and records.ts stores it.
-import { parseIntentText, signingKey } from '@phantom-paradox/core';
+import { parseIntentText, signingKey, verifyIntent } from '@phantom-paradox/core';
 import type { Intent, IntentId, SignedIntent } from '@phantom-paradox/core';
 
 import { Inquiry, isTaken } from './bidstatus.js';
@@ -16,7 +16,9 @@ import { isOf } from './plan.js';
 import type { SentIntent, WishPlan } from './plan.js';
 import { Search, ownProof } from './proofs.js';
 import { Recent } from './recent.js';
-import { attemptOf, attemptsOf, fateOf, hasLapsed, inStage, isOpen, isSigned, retire, shareNonce, signaturesOf, signedOf } from './records.js';
+import {
+  attemptOf, attemptsOf, fateOf, hasLapsed, inStage, isOpen, isSigned, isTransient, retire, shareNonce, signaturesOf, signedOf,
+} from './records.js';
 import { Sender } from './sender.js';
 import { isStalled } from './status.js';
 import type { IntentStatus } from './status.js';
@@ -30,6 +32,8 @@ const lateShare = 10n;
 export class Wishes {
   readonly sender: Sender;
   readonly nonces: Nonces;
+  /** The unverified intents by which callers have asked for statuses. A node can leave the intent out of its answer. */
+  readonly asked = new Recent<IntentId, Intent>();
   private readonly lock = new Lock();
   // The references that a call is working on. An equal wish is not a repeat of those.
   private readonly active = new Set<string>();
@@ -119,7 +123,7 @@ export class Wishes {
     if (isOtherKey && decide(fate, otherKeyEvent(await statusesOf(inquiry, record))).stage === 'new') {
       return true;
     }
-    const found = await new Search(inquiry, signaturesOf(network, record)).decisive(fate);
+    const found = await new Search(inquiry, signaturesOf(network, record), record.omitted).decisive(fate);
     return found?.proof !== undefined && decide(fate, found.proof).stage === 'lost';
   }
 
@@ -176,13 +180,14 @@ export class Wishes {
   }
 
   /** Binds the next equal call to the nonce of an intent that is only said to have failed. */
-  private async noteFailure({ id, intent: shown }: IntentStatus, hint: Hint): Promise<void> {
+  private async noteFailure({ id, intent: shown = this.askedFor(id) }: IntentStatus, hint: Hint): Promise<void> {
     const { store, network, clock } = this.settings;
     const entry = this.reported.get(id);
     const ofEarlierRun = shown?.kind === 'pay'
       ? { reference: id, wish: '', named: false, known: true, ...attemptOf(network, shown) }
       : undefined;
-    const stored = (await store.list()).find((r) => hasAttempt(r, id));
+    const records = await store.list();
+    const stored = records.find((r) => hasAttempt(r, id));
     const record = stored ?? (entry === undefined ? ofEarlierRun : entry.record);
     if (record === undefined || (record.id !== id && entry?.shown !== id) || this.active.has(record.reference)) {
       return;
@@ -193,8 +198,8 @@ export class Wishes {
       this.nonces.forget(intent);
     }
 
-    // A stalled ask or opening is superseded, and keeps its nonce from any replacement.
-    const isReplaced = hint.hint === 'stalled' && intent.kind !== 'pay';
+    // A stalled opening or ask for an item is superseded, and can keep its nonce from any replacement.
+    const isReplaced = hint.hint === 'stalled' && !canDouble(intent);
     const now = Math.floor(clock.now() / 1000 + this.nodes.clockOffset);
     const lifetime = Number(intent.expires - intent.created);
     const isPast = stored === undefined && (entry ? entry.stage !== 'taken' : now > Number(intent.expires + margin) + lifetime);
@@ -207,6 +212,31 @@ export class Wishes {
     const failed = { ...inStage(record, stage), retryUntil: now + lifetime };
     await this.lock.run(record.reference, () => store.set(failed));
     this.onReport(failed, { ...before, stage }, id);
+
+    // A client that only reads takes no nonce, which is when old records go otherwise.
+    await this.prune(records, BigInt(now) - margin);
+  }
+
+  /** Removes those of some records that served only until a time. */
+  private async prune(records: readonly OutboxRecord[], past: bigint): Promise<void> {
+    const { store } = this.settings;
+    const isOver = (r: OutboxRecord): boolean => isTransient(r) && hasLapsed(r, this.intentOf(r), past) && !this.active.has(r.reference);
+    for (const { reference } of records.filter(isOver)) {
+      const current = await store.get(reference);
+      if (current !== undefined && isOver(current)) {
+        await retire(store, current);
+      }
+    }
+  }
+
+  /** Returns the signed intent that a caller has given for an id, if it is valid. */
+  private askedFor(id: IntentId): SignedIntent | undefined {
+    const signed = this.asked.get(id) as SignedIntent | undefined;
+    try {
+      return signed !== undefined && verifyIntent(this.settings.network, signed) === id ? signed : undefined;
+    } catch {
+      return undefined;
+    }
   }
 
   /**
@@ -251,5 +281,8 @@ export class Wishes {
     return new Inquiry(this.settings, this.nodes, this.time, signal);
   }
 }
+
+/** Reports whether an equal intent under another nonce would move tokens a second time. */
+const canDouble = (intent: Intent): boolean => intent.kind === 'pay' || (intent.kind === 'ask' && intent.quantity !== undefined);
 
 const hasAttempt = (record: OutboxRecord, id: IntentId): boolean => attemptsOf(record).some((a) => a.id === id);

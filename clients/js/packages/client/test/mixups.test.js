@@ -111,3 +111,85 @@ test('one node of four that offers only a nonce which is in use stops no payment
   await client.pay({ ...payment, amount: 1n }, { signal: AbortSignal.timeout(60_000) });
   assert.equal(paid(alice) % payment.amount, 1n);
 });
+
+test('a call that was refused many times does not take an equal payment for its own', async () => {
+  const { client, device, liar, ledger, clock, paid } = world(0, { says: { code: 'no_entry' } });
+  await assert.rejects(client.pay(payment), /no_entry/);
+  clock.time += 1000;
+  liar.nonce = () => onlyFree(1);
+  await assert.rejects(device().pay(payment), /no_entry/);
+  const other = [...liar.intents.values()].at(-1);
+  for (let k = 0; k < 10; k++) {
+    clock.time += 1000;
+    await assert.rejects(client.pay(payment), /no_entry/);
+  }
+
+  ledger.admit(other);
+  liar.lie = undefined;
+  await client.pay(payment);
+  assert.equal(paid(alice), 10n);
+});
+
+test('a client that only reads keeps no dropped payment beyond its retry period', async () => {
+  const { client, device, clock } = world(0, { says: pending, shows: dropped });
+  const store = createMemoryStore();
+  const reader = device(store);
+  for (let k = 0; k < 3; k++, clock.time += pastExpiry) await reader.status((await client.pay(payment)).id);
+  assert.equal((await store.list()).length, 1);
+});
+
+test('a charge that is called foreign is paid if its key has no other outbox', async () => {
+  const { client, liar, ledger, moved } = world(0, { says: { ...pending, foreign: true }, forwards: true });
+  liar.status = (id) => ledger.status(id);
+  const charge = async (reference, soleOutbox) => (await client.charge({ ...payment, reference, soleOutbox })).paid;
+  const got = [await charge('first'), await charge('first'), await charge('first', true), await charge('second', true)];
+  assert.deepEqual([got, moved(alice)], [[false, false, true, true], 10n]);
+});
+
+test('an ask for tokens that is called stalled keeps its nonce', async () => {
+  const { client } = world(0, { says: pending, shows: { ...pending, pending: { code: 'ask_taken', stalled: true } } });
+  const tokens = { signer: alice, item: network.mints[1].mint, quantity: 5n, mint: mint.mint, amount: 9n };
+  const sent = await client.ask(tokens);
+  await assert.rejects(client.waitFor(sent, 'settled'), /stays pending/);
+  assert.equal((await client.ask(tokens)).signed.nonce, sent.signed.nonce);
+});
+
+test('after a restart, a drop that omits the intent binds the payment that the caller has kept', async () => {
+  const { client, device, liar, moved } = world(0, { says: pending, shows: dropped, omitsIntent: true, forwards: true });
+  const sent = await client.pay(payment);
+  const restarted = device();
+  await assert.rejects(restarted.waitFor(sent, 'settled'), /repeat the same call/);
+  liar.lie = undefined;
+  await restarted.pay(payment);
+  assert.equal(moved(alice), 5n);
+});
+
+test('a payment keeps its nonce if the dial fails after a rate limit or a redirect', async () => {
+  for (const status of [429, 307]) {
+    const { client, liar, ledger, moved } = world(0, {});
+    liar.submit = (list) => {
+      ledger.submit(list);
+      liar.submit = () => { throw new TypeError('fetch failed', { cause: { code: 'ECONNREFUSED' } }); };
+      return new Response('{}', { status, headers: { 'retry-after': '1' } });
+    };
+    await assert.rejects(client.pay(payment));
+    await assert.rejects(client.pay(payment));
+    liar.lie = undefined;
+    await client.pay(payment);
+    assert.equal(moved(alice), 5n);
+  }
+});
+
+test('a refusal or a drop that is marked foreign decides nothing', async () => {
+  for (const says of [{ code: 'equivocation' }, { state: 'dropped' }]) {
+    for (const honest of [3, 0]) {
+      const { client, liar, paid } = world(honest, { says: { ...says, foreign: true } });
+      const prize = { ...payment, reference: 'prize' };
+      await client.pay(prize).catch(() => undefined);
+      assert.equal(paid(alice), honest ? 5n : 0n);
+      liar.lie = undefined;
+      await client.pay(prize);
+      assert.equal(paid(alice), 5n);
+    }
+  }
+});
