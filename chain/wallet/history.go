@@ -3,6 +3,7 @@ package wallet
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
@@ -61,6 +62,7 @@ type history struct {
 	pending  map[entryKey]int64 // of the pending height: what its chunks so far change
 	time     int64              // of the transaction at hand
 	order    []entryKey         // of pending, so that the outcome has one order
+	nextHead intent.Hash        // nextHead is the head that the next chunk of the pending height must have.
 	out      []HistoryEvent
 }
 
@@ -71,6 +73,9 @@ func (h *history) take(tx *vault.Transaction) error {
 	}
 	for i, top := range tx.Top {
 		for _, ix := range append([]vault.Instruction{top}, tx.Inner[i]...) {
+			if !h.link(ix) {
+				return fmt.Errorf("transaction %s: %w: a chunk is missing", tx.Signature, vault.ErrFollow)
+			}
 			h.chunk(ix)
 		}
 	}
@@ -78,6 +83,27 @@ func (h *history) take(tx *vault.Transaction) error {
 		h.event(&events[i])
 	}
 	return nil
+}
+
+// link follows the heads of a settlement, and returns false for a chunk that is not the next one. Most chunks make no
+// event, so the vault's account would not show that one is missing. The follower has checked the instruction's form.
+func (h *history) link(ix vault.Instruction) bool {
+	switch tag, args, mine := h.client.own(ix); {
+	case mine && tag == vault.TagCertify:
+		c, err := vault.ParseCertificate(args)
+		if err != nil {
+			return false
+		}
+		h.nextHead = c.Head
+	case mine && tag == vault.TagApply:
+		next := intent.Hash(args)
+		if ledger.SettlementHead(args[len(next):], next) != h.nextHead {
+			return false
+		}
+		h.nextHead = next
+	}
+
+	return true
 }
 
 // chunk notes what an apply or unapply changes of the wallet's.

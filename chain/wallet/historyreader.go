@@ -40,6 +40,7 @@ type checkpoint struct {
 	Slot     uint64
 	Events   []HistoryEvent
 	Pending  []pendingChange
+	NextHead intent.Hash
 }
 
 // A pendingChange is what the chunks of the pending height have done to an entry or an item so far.
@@ -136,7 +137,7 @@ func (r *HistoryReader) follow(ctx context.Context, list []dated) (hasMet bool, 
 
 func (r *HistoryReader) save() {
 	h := &r.history
-	saved := checkpoint{Follower: h.follower.Encode(), Last: r.last, Slot: r.slot, Events: h.out}
+	saved := checkpoint{Follower: h.follower.Encode(), Last: r.last, Slot: r.slot, Events: h.out, NextHead: h.nextHead}
 
 	for _, at := range h.order {
 		change := pendingChange{Mint: at.mint, Entry: at.entry, Item: at.item, By: h.pending[at]}
@@ -163,6 +164,7 @@ func (r *HistoryReader) load() {
 	h := &r.history
 	h.follower = follower
 	h.out = saved.Events
+	h.nextHead = saved.NextHead
 
 	for _, e := range saved.Events {
 		if e.What == HistoryOpen {
