@@ -37,6 +37,7 @@ func (c *Client) OpenEntries(ctx context.Context, payer solana.PrivateKey, mint 
 
 		of, missing := missingOwners(entries, owners)
 		if len(missing) == 0 {
+			c.correctNotes(mint, of)
 			return of, nil
 		}
 		// One page at a time: transactions may run in any order, and each names the page of its entries.

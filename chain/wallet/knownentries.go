@@ -169,3 +169,15 @@ func (c *Client) notedEntries(
 
 	return own, note.Next
 }
+
+// correctNotes empties the notes that lack the given entries. No read by number can show that an entry is missing.
+func (c *Client) correctNotes(mint intent.Key, numbers map[intent.Key]uint32) {
+	for owner, number := range numbers {
+		var note entriesNote
+
+		name := c.noteName("entries", owner, mint)
+		if c.notes.read(name, &note) && number < note.Next && !slices.Contains(note.Numbers, number) {
+			c.notes.write(name, entriesNote{})
+		}
+	}
+}
