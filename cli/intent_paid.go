@@ -28,10 +28,16 @@ func (s signFlags) checkPaid(ctx context.Context, k *intentSubmitter, i *intent.
 		return nil
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, s.Timeout/4) // The rest of the time is for the payment.
-	defer cancel()
-
 	sources := k.sources(i.From, facts.NewRounds(k.config.Home, k.net))
+
+	limit := s.Timeout / 4 // The rest of the time is for the payment.
+	if s.reference != "" { // Strangers decide how long the reading takes, so it gets most of the time.
+		sources.Patience = limit
+		limit = s.Timeout - limit
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
 
 	known, err := sources.ReadPayee(ctx, *i.To)
 	if known == nil {

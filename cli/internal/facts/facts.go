@@ -32,6 +32,9 @@ type Sources struct {
 	Dir    string
 	Rounds *Rounds
 	Now    func() time.Time
+	// Patience, unless it is 0, limits each request for a page of the history. A busy node is then asked again until
+	// the context ends.
+	Patience time.Duration
 }
 
 // Facts are what the sources know.

@@ -2,6 +2,7 @@ package facts
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 )
 
@@ -28,6 +30,8 @@ const (
 	// syncWait is how long a plan waits for a node that is catching up, and syncPoll how often it asks.
 	syncWait = 10 * time.Second
 	syncPoll = 500 * time.Millisecond
+	// busyDetail ends the answer of a node in which a request has waited too long behind those of others.
+	busyDetail = "it is busy with other long reads"
 )
 
 // A position is how far a reading of a history has come.
@@ -72,7 +76,7 @@ func (f *Facts) awaitSynced(ctx context.Context, timeout time.Duration) (string,
 func (f *Facts) Update(ctx context.Context) (isForeign bool, _ error) {
 	// A payment that settles while a page is made can be in neither of its lists. So the unsettled
 	// ones come first, in a request of their own.
-	page, err := f.Node.History(ctx, f.Wallet, f.filter, 1, "")
+	page, err := f.page(ctx, 1, "")
 	if err != nil {
 		return false, fmt.Errorf("reading the wallet's payments: %w", err)
 	}
@@ -92,7 +96,7 @@ func (f *Facts) Update(ctx context.Context) (isForeign bool, _ error) {
 			limit = newsPage
 		}
 
-		if page, err = f.Node.History(ctx, f.Wallet, f.filter, limit, at.after); err != nil {
+		if page, err = f.page(ctx, limit, at.after); err != nil {
 			return isForeign, fmt.Errorf("reading the wallet's payments: %w", err)
 		}
 		if err := page.Incomplete(); err != nil {
@@ -120,6 +124,25 @@ func (f *Facts) Update(ctx context.Context) (isForeign bool, _ error) {
 	f.Incomplete = fmt.Sprintf("only its newest %d payments are read", at.rows)
 	f.lastMissing = math.MaxUint64
 	return isForeign, nil
+}
+
+// page reads a page of the history, with the patience of the sources.
+func (f *Facts) page(ctx context.Context, limit int, after string) (*client.History, error) {
+	if f.Patience == 0 {
+		return f.Node.History(ctx, f.Wallet, f.filter, limit, after)
+	}
+
+	for {
+		limited, cancel := context.WithTimeout(ctx, f.Patience)
+		page, err := f.Node.History(limited, f.Wallet, f.filter, limit, after)
+
+		cancel()
+
+		p, isProblem := errors.AsType[*client.Problem](err)
+		if !isProblem || !strings.HasSuffix(p.Detail, busyDetail) || backoff.Sleep(ctx, syncPoll) != nil {
+			return page, err
+		}
+	}
 }
 
 // list notes the payments among entries of the history, and reports whether a new one is from elsewhere.

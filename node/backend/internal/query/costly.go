@@ -29,7 +29,7 @@ func (s slots) acquire(ctx context.Context) error {
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
-	case <-time.After(slotWait):
+	case <-time.After(slotWait): // The command line asks again on these words.
 		return fmt.Errorf("%w: it is busy with other long reads", wire.ErrNotReady)
 	}
 }
