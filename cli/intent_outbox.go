@@ -68,7 +68,8 @@ func (s signFlags) submitOnce(ctx context.Context, k *intentSubmitter, i intent.
 
 	// A stalled payment can still settle, and that one is dropped is only the node's word.
 	isDropped := errors.Is(err, errDropped) && !sent.Lost
-	if errors.Is(err, errUnfinished) || isDropped || (i.Kind == intent.Pay && errors.Is(err, client.ErrStalled)) {
+	isStalled := errors.Is(err, client.ErrStalled) && (i.Kind == intent.Pay || i.Quantity != 0)
+	if errors.Is(err, errUnfinished) || isDropped || isStalled {
 		return s.reopen(ctx, k, sent.Signed, err)
 	}
 	if err != nil && !sent.Foreign && !sent.Lost && sent.Resumed && (sent.Renewed || sent.Code != "") {

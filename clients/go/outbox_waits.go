@@ -42,7 +42,7 @@ func (o *Outbox) noteWait(ctx context.Context, id intent.ID, end wish.Hint) erro
 	switch r := o.findUnnamed(ctx, records, id); {
 	case r == nil:
 	case end == wish.SaysHeld && r.stage == wish.Uncertain: // The call that has failed is still to be repeated.
-	case end == wish.SaysStalled && r.last().Kind != intent.Pay:
+	case end == wish.SaysStalled && r.last().Kind != intent.Pay && r.last().Quantity == 0: // It is superseded.
 	case r.suffix == sentSuffix && id != *cmp.Or(r.reported, &r.ids[len(r.ids)-1]): // It has had its retry.
 	default:
 		return errors.Join(o.note(r, end), atomicfile.SyncDir(o.dir))

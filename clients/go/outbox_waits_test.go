@@ -122,3 +122,24 @@ func TestAWaitForAReplacedAttemptDoesNotSwallowTheNextPayment(t *testing.T) {
 		t.Errorf("got the %s retry again, want a new payment", got.State)
 	}
 }
+
+func TestAStalledAskForTokensKeepsItsNonce(t *testing.T) {
+	p := &sessionPayer{payer: newPayer(t)}
+	p.box.node.http.Transport = inMemory(p.serve)
+
+	w := p.wish("", "1")
+	w.Draft = func(nonce uint64) (*intent.Intent, error) {
+		return &intent.Intent{
+			Network: p.net.Hash, Kind: intent.Ask, From: w.Wallet, Item: p.net.Mints[1].Mint.String(), Quantity: 5,
+			Mint: &p.net.Mints[0].Mint, Amount: 1, Nonce: nonce, Created: p.now.Unix(), Expires: p.now.Unix() + 600,
+		}, nil
+	}
+
+	first := p.box.SubmitAll(t.Context(), p.net, []Wish{w})[0]
+	p.signed = append(p.signed, first.Signed)
+	p.await(first)
+
+	if got := p.box.SubmitAll(t.Context(), p.net, []Wish{w})[0].Signed.Nonce; got != first.Signed.Nonce {
+		t.Errorf("got the nonce %d, want %d", got, first.Signed.Nonce)
+	}
+}
