@@ -189,7 +189,8 @@ func (p *Pool) refuse(s *intent.Signed, t *reservation, f funds) (victim *Entry,
 	}
 	if ok {
 		return nil, &intent.Error{Code: intent.Equivocation, Field: "nonce",
-			Detail: fmt.Sprintf("nonce %d of this signing key is already used by the pending intent %s; repeat the call when that one has ended", s.Nonce, other.ID)}
+			Detail: fmt.Sprintf("nonce %d of this signing key is already used by the pending intent %s; "+
+				"repeat the call when that one has ended", s.Nonce, other.ID)}
 	}
 	return p.room(s, t, f)
 }
