@@ -16,9 +16,9 @@ import (
 
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/receipttest"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
 )
 
 // A payer has an outbox and a node of its own. The node keeps the intents of one key, and refuses in
@@ -126,7 +126,7 @@ func (p *payer) status(id intent.ID) *IntentStatus {
 	if s.State == Accepted || s.State == Settled {
 		h := ledger.Header{Network: p.net.Hash, Time: p.known[id].Created, Batch: ledger.BlockCID(nil)}
 		h.Height = 1
-		s.Accepted = &Acceptance{Height: 1, Proof: receipttest.Receipt(p.key, h, id)}
+		s.Accepted = &Acceptance{Height: 1, Proof: consensustest.Receipt(p.key, h, id)}
 	}
 	return s
 }

@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/receipttest"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
 )
 
 // archiveOf returns a CARv1 whose root is the first block.
@@ -67,7 +67,7 @@ func TestABatchProvesJustWhatItTakes(t *testing.T) {
 
 				s := p.status(id)
 				s.State = Settled
-				s.Accepted = &Acceptance{Height: 1, Proof: receipttest.Receipt(p.key, h, ids[slices.Index(ids, id)%taken])}
+				s.Accepted = &Acceptance{Height: 1, Proof: consensustest.Receipt(p.key, h, ids[slices.Index(ids, id)%taken])}
 				json.NewEncoder(w).Encode(s)
 			}
 		})

@@ -20,7 +20,6 @@ import (
 	"github.com/phantom-paradox/paradox/cli/internal/payout"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/receipttest"
 	"github.com/phantom-paradox/paradox/internal/rivals"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
@@ -210,7 +209,7 @@ func (n *memoryNode) status(id intent.ID) any {
 		return client.IntentStatus{ID: id, State: a.state, Pending: a.why, Intent: must(a.Signed.JSON(n.net))}
 	default:
 		h := ledger.Header{Network: n.net.Hash, Instance: ledger.Instance{Height: a.height}, Batch: a.Bundle}
-		accepted := &client.Acceptance{Height: a.height, Proof: receipttest.Receipt(n.member, h, id)}
+		accepted := &client.Acceptance{Height: a.height, Proof: consensustest.Receipt(n.member, h, id)}
 
 		return client.IntentStatus{ID: id, State: a.state, Intent: must(a.Signed.JSON(n.net)), Accepted: accepted}
 	}

@@ -1,5 +1,4 @@
-// Package receipttest certifies heights for the tests' stand-ins of a node, on a network with one member.
-package receipttest
+package consensustest
 
 import (
 	"crypto/ed25519"
@@ -9,7 +8,8 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
-// Receipt returns the JSON of an intent's receipt. The header needs its network, height and batch.
+// Receipt returns the JSON of an intent's receipt on a network with one member. The header needs its network, height
+// and batch.
 func Receipt(member ed25519.PrivateKey, h ledger.Header, id intent.ID) json.RawMessage {
 	tree := (&ledger.Outcome{Accepted: []intent.ID{id}}).Tree()
 	h.OutcomeRoot = tree.Root()
@@ -22,7 +22,7 @@ func Receipt(member ed25519.PrivateKey, h ledger.Header, id intent.ID) json.RawM
 
 	text, err := json.Marshal(&ledger.Receipt{ID: id, Proof: *tree.Proof(0), Certificate: certificate})
 	if err != nil {
-		panic("receipttest: the header is not valid: " + err.Error())
+		panic("consensustest: the header is not valid: " + err.Error())
 	}
 
 	return text
