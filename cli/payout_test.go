@@ -43,7 +43,6 @@ func TestPayingAndBeingPaid(t *testing.T) {
 	run("a payout says that the history is incomplete", n.testIncompleteHistory)
 	run("a home that made all payouts is not asked", n.testOwnHistoryPruned)
 	run("a row that the deadline has cancelled leaves no doubt", n.testCancelledRowPruned)
-	run("a listed payment needs its receipt", n.testOwnHistoryPruned)
 	run("a listed payment needs its receipt", n.testFalselyListedPayment)
 	run("a home is asked once about what it has not seen", n.testAskedOnce)
 	run("a home remembers the payouts of another", n.testRememberedPayments)
