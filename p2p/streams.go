@@ -113,6 +113,9 @@ func (h *Host) serve(s network.Stream, p Protocol, fn Handler) error {
 	ctx, cancel := context.WithTimeout(h.ctx, p.Timeout)
 	defer cancel()
 	response, err := fn(ctx, from, request)
+	if err == nil && len(response) > p.MaxResponse {
+		err = fmt.Errorf("a response of %d bytes: %w", len(response), ErrTooLarge)
+	}
 	if errors.Is(err, ErrUndecodable) {
 		err = &Refusal{fmt.Sprintf("%v here; this is %q, which speaks protocol %s", ErrUndecodable, h.cfg.Agent, h.cfg.Versions)}
 	}
@@ -121,10 +124,9 @@ func (h *Host) serve(s network.Stream, p Protocol, fn Handler) error {
 	switch {
 	case errors.As(err, &refusal):
 		return answer(s, statusRefused, []byte(refusal.Text[:min(len(refusal.Text), maxErrorText)]), maxErrorText)
-	case err != nil:
-		return errors.Join(err, answer(s, statusFailed, nil, maxErrorText))
-	case len(response) > p.MaxResponse:
-		return errors.Join(fmt.Errorf("a response of %d bytes: %w", len(response), ErrTooLarge), answer(s, statusFailed, nil, maxErrorText))
+	case err != nil: // An error would reset the stream, and that can overtake the answer.
+		h.log.Debug("cannot serve a request", "protocol", p.Name, "peer", from, "error", err)
+		return answer(s, statusFailed, nil, maxErrorText)
 	}
 
 	return answer(s, statusOK, response, p.MaxResponse)
