@@ -410,7 +410,8 @@ func TestRefusalsNameTheRemedy(t *testing.T) {
 		answer, says string
 		args         []string
 	}{
-		{`"code":"no_entry","field":"to","detail":"W has no entry for mint ` + d.net.Mints[0].Mint.String() + ` in the vault"`,
+		{`"code":"no_entry","field":"to","detail":"W has no entry for mint ` + d.net.Mints[0].Mint.String() +
+			` in the vault"`,
 			"no entry for USD in the vault; open one with paradox wallet open " +
 				intent.Key{8}.String() + " USD,", pay},
 		{`"code":"no_entry","field":"from","detail":"W has no entry"`, "paradox wallet deposit AMOUNT USD;", pay},

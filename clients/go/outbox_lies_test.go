@@ -298,10 +298,12 @@ func TestTwoReferencesNeverShareAnIntent(t *testing.T) {
 			p.lose = true
 			p.pay(reference)
 			pause(t.Context(), time.Hour)
+
 			p.now = time.Now()
 		}
 
-		if a, b := p.pay("a"), p.pay("b"); a.State != Pending || b.State == Pending {
+		a := p.pay("a")
+		if b := p.pay("b"); a.State != Pending || b.State == Pending {
 			t.Errorf("got %+v and %+v, want only the first pending", a, b)
 		}
 	})

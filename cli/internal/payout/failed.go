@@ -17,7 +17,7 @@ func (r *run) fail(row *Row, detail string) {
 	r.ended++
 }
 
-// noteLost ends a row whose nonce another intent has used, or queues it as a new payment if the user has asked for that.
+// noteLost ends a row whose nonce another intent has used, or queues it anew if the user has asked for that.
 func (r *run) noteLost(row *Row) error {
 	r.fail(row, "another intent of the wallet has used its nonce")
 

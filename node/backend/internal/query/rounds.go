@@ -171,7 +171,8 @@ func (rd *Reader) HeightOf(ctx context.Context, signature string) (uint64, error
 			return 0, fmt.Errorf("reading events after %d up to %d: %w", from, top, notYet(err))
 		}
 		for i := range list {
-			if e := &list[i]; e.Tag == ledger.EventSettled && (e.Signature == signature || slices.Contains(e.Signatures, signature)) {
+			e := &list[i]
+			if e.Tag == ledger.EventSettled && (e.Signature == signature || slices.Contains(e.Signatures, signature)) {
 				return e.Height, nil
 			}
 		}
@@ -197,7 +198,8 @@ func (rd *Reader) roundView(h *ledger.Header, rec *records.Round) *wire.Round {
 func (rd *Reader) settlementView(h *ledger.Header, rec *records.Round) wire.Settlement {
 	t := wire.Settlement{State: settle.StageWaiting, Chunks: len(rec.Chunks), Transactions: []string{}}
 	if s := rec.Settlement; s.Settled {
-		t.State, t.Slot, t.Time, t.Applied, t.Milliseconds = settle.StageSettled, s.Slot, s.At/1000, t.Chunks, max(s.At-rec.Decided, 0)
+		t.State, t.Slot, t.Time = settle.StageSettled, s.Slot, s.At/1000
+		t.Applied, t.Milliseconds = t.Chunks, max(s.At-rec.Decided, 0)
 		t.Transactions = append(t.Transactions, s.Transactions...)
 		t.Unverified = s.Unverified
 		return t
@@ -357,8 +359,8 @@ func (rd *Reader) bundleIntents(
 	return to, nil
 }
 
-// BatchCAR writes the root and its bundles as a CAR, and after them the certificate of the height with those of the changes of the
-// members before it. It checks that all blocks are stored here before it writes the first byte.
+// BatchCAR writes the root and its bundles as a CAR, and after them the certificate of the height with those of
+// the changes of the members before it. It checks that all blocks are stored here before it writes the first byte.
 func (rd *Reader) BatchCAR(ctx context.Context, text string, w io.Writer) error {
 	root, id, err := rd.root(ctx, text)
 	if err != nil {
@@ -398,8 +400,8 @@ func (rd *Reader) BatchCAR(ctx context.Context, text string, w io.Writer) error 
 	return nil
 }
 
-// certificatesOf returns what proves that the committee decided a batch: the certificates that changed the members before, and the
-// batch's own. It returns none for a batch that this node has not decided.
+// certificatesOf returns what proves that the committee decided a batch: the certificates that changed the members
+// before, and the batch's own. It returns none for a batch that this node has not decided.
 func (rd *Reader) certificatesOf(root *ledger.BatchRoot) ([]ledger.Certificate, error) {
 	k, err := rd.round(root.Height)
 	switch {
