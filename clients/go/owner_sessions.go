@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -91,7 +92,22 @@ func (o *Owner) open(ctx context.Context, draft intent.Intent) Sent {
 		}
 	}
 
-	return o.Submit(ctx, "", draft)
+	return o.Submit(ctx, "", o.afterThisSecond(ctx, draft))
+}
+
+// afterThisSecond moves a session of this second to the next one if it may get a lower nonce than a revoke before it.
+// Within one second the nonces decide, so that revoke would supersede it.
+func (o *Owner) afterThisSecond(ctx context.Context, draft intent.Intent) intent.Intent {
+	now := time.Now().Unix()
+	if draft.Created > now || draft.Created < now-1 || !o.hasNonceGap(ctx, draft.From) {
+		return draft
+	}
+
+	draft.Created++
+	draft.Expires++
+	pause(ctx, time.Until(time.Unix(draft.Created, 0)))
+
+	return draft
 }
 
 // hasLiveSession reports whether a node is sure to refuse a session, because its key has one with volume left.
