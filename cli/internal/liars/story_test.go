@@ -15,7 +15,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/phantom-paradox/paradox/cli"
+	"github.com/phantom-paradox/paradox/cli" //nolint:depguard // The test binary is also the program.
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
