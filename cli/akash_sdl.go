@@ -257,9 +257,6 @@ func (c akashCostCmd) Run(a *app) error {
 		if view.Most > 0 {
 			fmt.Fprintf(w, "The file pays at most $%.2f a month.\n", view.Most)
 		}
-
-		fmt.Fprintf(w, "The service that this replaces planned 0.5 CPU, 1 GiB and 10 GiB for $%.2f a day; "+
-			"at these prices they are $%.2f.\n", planned, then.Day)
 	})
 }
 

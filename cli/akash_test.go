@@ -100,7 +100,7 @@ func TestAkashCost(t *testing.T) {
 		t.Errorf("the replaced service is %v a day, want %v", c.Then.Day, want)
 	}
 	s.expect(0, "The file pays at most $16.34 a month", "akash", "cost", file)
-	bare := s.expect(0, "planned 0.5 CPU, 1 GiB and 10 GiB for $0.50 a day; at these prices they are $0.06", "akash", "cost", "../ops/deploy/no-ip.sdl.yaml")
+	bare := s.expect(0, "at the prices given", "akash", "cost", "../ops/deploy/no-ip.sdl.yaml")
 
 	for _, figure := range []string{"$2.96", "$0.10 a day"} {
 		if !strings.Contains(bare, figure) || !strings.Contains(string(page), figure) {

@@ -65,7 +65,7 @@ type cli struct {
 	Contacts contactsCmd `cmd:"" group:"Money:" help:"Give names to wallets."`
 
 	Statement statementCmd `cmd:"" group:"Records:" help:"Show what one height did to a wallet."`
-	History   historyCmd   `cmd:"" group:"Records:" help:"List what moved a wallet's money and items."`
+	History   historyCmd   `cmd:"" group:"Records:" help:"List a wallet's payments and trades, from a node."`
 	Asks      asksCmd      `cmd:"" group:"Records:" help:"List what is offered, with prices."`
 	Items     itemsCmd     `cmd:"" group:"Records:" help:"List a wallet's items, or one item's owners."`
 	Receipt   receiptCmd   `cmd:"" group:"Records:" help:"Verify receipts."`

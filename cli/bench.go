@@ -135,7 +135,7 @@ type benchSettlementCmd struct {
 
 func (benchSettlementCmd) Help() string {
 	return `Shows what settling costs per wallet, height and day at the given rates and rents, with the arithmetic. It
-compares that with one transfer per wallet, and with the program that this one replaces. It asks no cluster without
+compares that with one transfer per wallet, and with transactions of 22 wallets each. It asks no cluster without
 --rpc, and sends nothing.`
 }
 

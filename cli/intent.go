@@ -559,7 +559,7 @@ func (k *intentSubmitter) refusalError(r client.Result, i *intent.Intent) error 
 		remedy = fmt.Sprintf("open one with paradox wallet open %s %s, or let the payee deposit, and repeat the command",
 			i.To, mint)
 	case r.Code == intent.NoEntry:
-		remedy = fmt.Sprintf("deposit first: paradox wallet deposit AMOUNT %s; the network counts it some seconds later", mint)
+		remedy = fmt.Sprintf("deposit first: paradox deposit AMOUNT %s; the network counts it some seconds later", mint)
 	case r.Code == intent.Expired:
 		remedy += fmt.Sprintf("; if it was sent before it may still settle, so sign it only with --nonce %d", i.Nonce)
 	case r.Code == intent.NonceUsed && i.Kind == intent.Cancel:

@@ -25,7 +25,7 @@ type sessionOpenCmd struct {
 }
 
 func (sessionOpenCmd) Help() string {
-	return `The key signs for the wallet: paradox intent pay … --from WALLET --key FILE. It can never withdraw, offer,
+	return `The key signs for the wallet: paradox pay … --from WALLET --key FILE. It can never withdraw, offer,
 issue or open sessions, and spends no more than the volume until the session expires (--life) or is revoked.
 
 The key can sign once the session is settled. On a network with prompt_sessions, --wait confirmed is enough: it ends

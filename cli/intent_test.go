@@ -189,7 +189,7 @@ func TestWhatANodeSaysOfAnIntent(t *testing.T) {
 	d := newScriptedNode(t)
 	pay := []string{"intent", "pay", "1", "USD", intent.Key{8}.String(), "-y"}
 	d.submit = `{"results":[{"id":null,"code":"no_entry","detail":"no entry","field":"from"}]}`
-	d.says(1, "paradox wallet deposit", pay...)
+	d.says(1, "paradox deposit", pay...)
 	d.says(1, `"code":"no_entry"`, append(pay, "--json")...)
 	refused := d.submit // with --wait it is handed in until the node has seen the deposit
 	d.answer = func(n int32) string {
@@ -414,7 +414,7 @@ func TestRefusalsNameTheRemedy(t *testing.T) {
 			` in the vault"`,
 			"no entry for USD in the vault; open one with paradox wallet open " +
 				intent.Key{8}.String() + " USD,", pay},
-		{`"code":"no_entry","field":"from","detail":"W has no entry"`, "paradox wallet deposit AMOUNT USD;", pay},
+		{`"code":"no_entry","field":"from","detail":"W has no entry"`, "paradox deposit AMOUNT USD;", pay},
 		{`"code":"no_entry","field":"to","detail":"W is closing its entry","closing":true`,
 			"is closing its entry; repeat the command once the payee has done one of the two", pay},
 		{`"code":"no_entry","field":"from","detail":"W is closing its entry","closing":true`, "keep the entry with paradox wallet cancel USD,", pay},

@@ -62,7 +62,7 @@ func TestTheOperatorsQuickStart(t *testing.T) {
 
 	// Other programs may have the usual ports.
 	env := []string{
-		"NET=" + m[1], "NODE=" + m[2], "HASH=" + m[3], "PARADOX_CLOCK_NTP=,", "PARADOX_P2P_PUBLIC=false",
+		"NODE=" + m[2], "HASH=" + m[3], "PARADOX_CLOCK_NTP=,", "PARADOX_P2P_PUBLIC=false",
 		"PARADOX_API_LISTEN=" + freeAddress(t), "PARADOX_P2P_LISTEN=/ip4/127.0.0.1/tcp/0",
 	}
 	node := page{"operator.md", "mine", env, 5, []string{

@@ -45,7 +45,8 @@ a height take effect at once. What is not settled yet comes first; paradox inten
 goods has a line for the money and one for the goods. A deposit counts in the next height, which begins when there is an intent to settle.
 The table is sorted by height. JSON and CSV have the API's order, in which settled entries are added only at the top.
 A node answers from what it kept, and names the heights that it lacks and the archives that have them.
-paradox wallet history reads deposits, withdrawals and settlements from the chain alone.`
+
+paradox wallet history needs no node. It reads Solana, which has only the net change of each height, and no payments.`
 }
 
 // AfterApply makes a table for a spreadsheet whole, unless --limit is given.

@@ -186,7 +186,7 @@ func (t testnetFundCmd) Run(ctx context.Context, a *app) error {
 	return a.print(g, func(w io.Writer) {
 		fmt.Fprintf(w, "%s has %s more%s", g.Wallet, formatSOL(g.Lamports), tokensText(g.Tokens))
 		if g.Item != nil {
-			fmt.Fprintf(w, ", and item %s\nNext: paradox wallet deposit --item %s", g.Item, g.Item)
+			fmt.Fprintf(w, ", and item %s\nNext: paradox deposit --item %s", g.Item, g.Item)
 		}
 
 		fmt.Fprintln(w)

@@ -44,7 +44,7 @@ type walletCmd struct {
 	ReceiveOnly walletReceiveOnlyCmd `cmd:"" help:"Let an entry only be paid, so that no quorum can debit it."`
 	Move        walletMoveCmd        `cmd:"" help:"Move everything to the network that succeeds this one."`
 	Delegate    walletDelegateCmd    `cmd:"" help:"Let another key pay for a wallet or a multisig, by a transaction."`
-	History     walletHistoryCmd     `cmd:"" help:"List the deposits, withdrawals and settlements of a wallet."`
+	History     walletHistoryCmd     `cmd:"" help:"List a wallet's deposits, withdrawals and net changes, from Solana."`
 }
 
 // vaultFlags are the flags of commands that use the vault: a network file and an RPC endpoint.

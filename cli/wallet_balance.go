@@ -193,7 +193,7 @@ func (b *balances) text(w io.Writer, t *vaultClient) {
 
 		switch h.Withdrawal {
 		case readyWithdrawal:
-			fmt.Fprintf(w, "\n%s can be taken now: paradox wallet withdraw %s\n", formatAmount(h.ready.Amount, h.mint), h.Symbol)
+			fmt.Fprintf(w, "\n%s can be taken now: paradox withdraw %s\n", formatAmount(h.ready.Amount, h.mint), h.Symbol)
 		case waitingWithdrawal:
 			fmt.Fprintf(w, "\n%s can be taken later: %s\n", formatAmount(h.ready.Amount, h.mint), h.ready.When())
 		}

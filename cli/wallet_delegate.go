@@ -30,7 +30,7 @@ type walletDelegateCmd struct {
 func (walletDelegateCmd) Help() string {
 	return `It does what paradox session open does, by a transaction with the vault instead of a signed text. So a wallet that is an address of a program
 and cannot sign a text (a multisig, a passkey wallet, a treasury) can let a key pay for it. The key signs for the wallet as with a session:
-paradox intent pay … --from WALLET --key FILE. It replaces what the key was permitted before in this mint.`
+paradox pay … --from WALLET --key FILE. It replaces what the key was permitted before in this mint.`
 }
 
 func (d walletDelegateCmd) Run(ctx context.Context, a *app) error {

@@ -27,7 +27,9 @@ func (walletHistoryCmd) Help() string {
 	return `Everything that happened to the wallet in the vault, the oldest first. It is read from the cluster alone: the vault's transactions are
 followed from the first on and checked against the vault's account, so that nothing can be missing or invented. It reads every
 transaction that the vault ever had, and needs an RPC endpoint that keeps them. It shows its progress, and the next run
-continues from a checkpoint in the home. The first run on an old network needs a longer --timeout.`
+continues from a checkpoint in the home. The first run on an old network needs a longer --timeout.
+
+Solana has only the net change of each height. paradox history asks a node for each payment, with its payee and memo.`
 }
 
 // historyEvent is one line of a history.

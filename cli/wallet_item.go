@@ -164,7 +164,7 @@ func (r walletRequestCmd) item(ctx context.Context, t *vaultClient) error {
 	return t.a.print(view, func(w io.Writer) {
 		fmt.Fprintf(w, "requested item %s\n", itemLabel(i))
 		t.printTransactions(w)
-		fmt.Fprintf(w, "It can be taken %s\nNext: paradox wallet withdraw --item %s --wait\n", s.When(), mint)
+		fmt.Fprintf(w, "It can be taken %s\nNext: paradox withdraw --item %s --wait\n", s.When(), mint)
 	})
 }
 

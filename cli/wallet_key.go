@@ -118,7 +118,7 @@ func (n walletNewCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 	return a.print(view, func(w io.Writer) {
 		fmt.Fprintf(w, "wallet %s\nkey    %s\n\n", publicOf(key), path)
 		fmt.Fprintln(w, "Back the key up: it is the only way to the money. Next: "+
-			"get SOL for fees and some tokens, then paradox wallet deposit.")
+			"get SOL for fees and some tokens, then paradox deposit.")
 	})
 }
 

@@ -55,7 +55,7 @@ func (c walletReceiveOnlyCmd) Run(ctx context.Context, a *app) error {
 			printTaken(w, m, taken)
 			fmt.Fprintf(w, "entry %d of %s is receive-only\n", e.Number, m.Symbol)
 			t.printTransactions(w)
-			fmt.Fprintln(w, "It is protected once a height has been settled after the request; paradox wallet balance tells.")
+			fmt.Fprintln(w, "It is protected once a height has been settled after the request; paradox balance tells.")
 		})
 	})
 }

@@ -64,7 +64,7 @@ func (r walletRequestCmd) Run(ctx context.Context, a *app) error {
 // requestable returns an amount, or all, in base units if it can be requested of an entry.
 func requestable(amount string, m intent.Mint, e *vault.Entry) (base uint64, err error) {
 	if e.Requested == vault.ReceiveOnly {
-		return 0, fmt.Errorf("entry %d is receive-only, so all of it is requested; paradox wallet withdraw %s takes it, "+
+		return 0, fmt.Errorf("entry %d is receive-only, so all of it is requested; paradox withdraw %s takes it, "+
 			"and paradox wallet receive-only %[2]s --off ends that", e.Number, m.Symbol)
 	}
 
@@ -151,7 +151,7 @@ func (r walletRequestCmd) answer(ctx context.Context, t *vaultClient, m intent.M
 		printTaken(w, m, taken)
 		fmt.Fprintf(w, "requested %s\n", holder.FormatRequest(e.Requested, m))
 		t.printTransactions(w)
-		fmt.Fprintf(w, "It can be taken %s\nNext: paradox wallet withdraw %s --wait\n", s.When(), m.Symbol)
+		fmt.Fprintf(w, "It can be taken %s\nNext: paradox withdraw %s --wait\n", s.When(), m.Symbol)
 	})
 }
 

@@ -6,11 +6,8 @@ import (
 	"text/tabwriter"
 )
 
-// The program that this one replaces moves so many wallets a transaction.
-const (
-	replacedLeast = 12
-	replacedMost  = 22
-)
+// replacedMost is the most wallets that a transaction of the program in docs/replaced.md moves.
+const replacedMost = 22
 
 // Text writes the report as tables for people.
 func (f *Report) Text(out io.Writer) {
@@ -21,7 +18,7 @@ func (f *Report) Text(out io.Writer) {
 	for _, p := range f.Packing {
 		line("%d\t%d\t%d\t%d", p.Pages, p.Wallets, p.Bytes, p.Units)
 	}
-	fmt.Fprintf(w, "The program that this one replaces moves %d to %d wallets a transaction.\n\n", replacedLeast, replacedMost)
+	fmt.Fprintln(w)
 	fmt.Fprintln(w, "Settling a height, lamports, priority fees aside; beside it one transfer a wallet")
 	line("members\twallets\ttransactions\tcompute units\tlamports\ta wallet\tone by one")
 	for _, h := range f.Heights {

@@ -71,7 +71,7 @@ func (h *Holder) searchEntry(ctx context.Context, m intent.Mint, number *uint32)
 	case err != nil:
 		return nil, err
 	case !acc.Open:
-		return nil, fmt.Errorf("%w: %s has no entry of %s in the vault of %s; paradox wallet deposit opens one",
+		return nil, fmt.Errorf("%w: %s has no entry of %s in the vault of %s; paradox deposit opens one",
 			ErrInsufficient, h.Address(), m.Symbol, h.Network.Name)
 	case number == nil || *number == acc.Number:
 		return &acc.Entry, nil
@@ -90,7 +90,7 @@ func (h *Holder) Item(ctx context.Context, mint intent.Key) (*wallet.Item, error
 	case err != nil:
 		return nil, err
 	case i.Vault == nil:
-		return nil, fmt.Errorf("%w: item %s is not in the vault of %s; paradox wallet deposit --item %s puts it there",
+		return nil, fmt.Errorf("%w: item %s is not in the vault of %s; paradox deposit --item %s puts it there",
 			ErrInsufficient, mint, h.Network.Name, mint)
 	case i.Vault.Owner != h.Address():
 		return nil, fmt.Errorf("item %s is %s's: %w", mint, i.Vault.Owner, vault.NotOwner)

@@ -113,7 +113,7 @@ class Vault:
         if move.name == "request" and requested != "0":
             raise TransactionError("another request stands, whose protection this would end; withdraw or cancel first")
         if move.name == "withdraw" and requested == str(_RECEIVE_ONLY):
-            raise TransactionError("the entry is receive-only; `paradox wallet withdraw` keeps it so")
+            raise TransactionError("the entry is receive-only; `paradox withdraw` keeps it so")
         return self._send(move, draft)
 
     def _draft(self, move: Move) -> Any:
