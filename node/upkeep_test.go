@@ -202,21 +202,39 @@ func TestAnOfferThatFindsNoNonceStopsNoPayment(t *testing.T) {
 	})
 }
 
+// sellBeforeNextIntent holds the next submission back until a sale is confirmed. A node still takes a cancel then.
+func (s *sequence) sellBeforeNextIntent(ask intent.ID, price uint64) {
+	buy := intent.Intent{Kind: intent.Buy, Ask: &ask, Mint: &s.file.Mints[0].Mint, Amount: price}
+	signed := s.signRaw(0, walletKey(0), buy)
+
+	s.meddle.Store(new(func(*intent.Signed) {
+		s.meddle.Store(nil)
+		s.take(1, signed)
+		s.wait("the sale is confirmed", func() bool {
+			e, pooled := s.lastNode().pool.Get(ask)
+			return !pooled || e.ReservedBy != 0
+		})
+	}))
+}
+
+func TestANewPriceWhoseCancelLosesToASaleReportsTheSale(t *testing.T) {
+	inBothClients(t, func(s *sequence) {
+		d := s.lonerOwns()
+		ask := s.must(s.call(loner, order{Do: "ask", Amount: 50})).ID
+
+		s.sellBeforeNextIntent(ask, 50)
+		s.wantCode(d(order{Do: "reprice", ID: ask, Amount: 60}), intent.AskTaken)
+		s.wantAsks()
+	})
+}
+
 func TestAnAskThatSellsBeforeItsCancelIsNotDisplaced(t *testing.T) {
 	inBothClients(t, func(s *sequence) {
 		d := s.lonerOwns()
 		ask := s.must(s.call(loner, order{Do: "ask", Amount: 50})).ID
-		buy := s.signRaw(0, walletKey(0), intent.Intent{Kind: intent.Buy, Ask: &ask, Mint: &s.file.Mints[0].Mint, Amount: 50})
 
 		s.useNonces(loner, 0)
-		s.meddle.Store(new(func(*intent.Signed) {
-			s.meddle.Store(nil)
-			s.take(1, buy)
-			s.wait("the sale is confirmed", func() bool {
-				e, pooled := s.lastNode().pool.Get(ask)
-				return !pooled || e.ReservedBy != 0
-			})
-		}))
+		s.sellBeforeNextIntent(ask, 50)
 
 		if got := s.must(d(order{Do: "spend", Amount: 1})).Displaced; len(got) != 0 {
 			s.t.Fatalf("got the reports %v, want none", got)

@@ -8226,6 +8226,7 @@ var Keeper = class {
 // packages/client/dist/intents.js
 var optional = { pay: ["from", "memo"], ask: ["to", "memo", "quantity"], buy: ["from"], cancel: [], issue: ["to"], session: [], revoke: [] };
 var maxAskDelay = 30n;
+var maxCancelRounds = 3;
 var soldError = (id) => refusedError(id, "ask_taken", "it was sold", "", "ask");
 function describe(kind, from, signer, nonce, rest) {
   const members = Object.entries({ ...rest, from, signer, nonce }).filter(([, v]) => v !== void 0).sort(([a], [b]) => a < b ? -1 : 1);
@@ -8363,19 +8364,35 @@ var Intents = class {
       throw wrongArgument("amount", "changePrice takes only signer, ask, amount and lifetime");
     }
     createAskIntent(network, { ...terms, from: old.from, nonce: old.nonce, created: old.created });
-    const owner = this.owner(w.signer, options);
-    const cancel = await owner.cancelAll([{ intent: old }]);
-    if (cancel !== void 0) {
-      await this.follower.waitFor(cancel.id, quantity === void 0 ? "confirmed" : "settled", options?.signal);
-    } else if (await this.mayBeSold(old, owner, options)) {
-      throw soldError(id);
-    }
+    const cancel = await this.withdraw(old, w.signer, options);
     const reference = `new price of ${id}`;
     if (quantity !== void 0 && cancel?.signed.nonce !== old.nonce && await this.settings.store.get(reference) === void 0) {
       await this.proveUnsold(old, reference, options);
     }
     return this.ask({ ...terms, signer: w.signer, reference }, options);
   };
+  /** Cancels an offer, and waits until it cannot sell. It returns the cancel if one was needed, and throws if the offer is sold. */
+  async withdraw(old, signer, options) {
+    const owner = this.owner(signer, options);
+    for (let round = 1; ; round++) {
+      const cancel = await owner.cancelAll([{ intent: old }]);
+      if (cancel === void 0 || cancel.state === "dropped") {
+        break;
+      }
+      try {
+        await this.follower.waitFor(cancel.id, old.quantity === void 0 ? "confirmed" : "settled", options?.signal);
+        return cancel;
+      } catch (error) {
+        if (round === maxCancelRounds || !isParadoxError(error, PARADOX_ERROR__CLIENT__DROPPED)) {
+          throw error;
+        }
+      }
+    }
+    if (await this.mayBeSold(old, owner, options)) {
+      throw soldError(intentId(this.settings.network, old));
+    }
+    return void 0;
+  }
   /** Throws unless another intent is proven to have the nonce of an offer's last ask. */
   async proveUnsold(old, reference, options) {
     const inquiry = this.inquiry(options);

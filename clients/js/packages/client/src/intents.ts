@@ -1,7 +1,7 @@
 // The calls of a client that sign intents.
 import {
   createAskIntent, createBuyIntent, createCancelIntent, createIssueIntent, createPayIntent, createRevokeIntent, createSessionIntent,
-  intentId, parseIntentText, parseKey, signingKey,
+  PARADOX_ERROR__CLIENT__DROPPED, intentId, isParadoxError, parseIntentText, parseKey, signingKey,
 } from '@phantom-paradox/core';
 import type { AskIntent, CancelInput, Intent, IntentFrame, IntentId, Key, Network, Signer } from '@phantom-paradox/core';
 
@@ -37,6 +37,9 @@ const optional = { pay: ['from', 'memo'], ask: ['to', 'memo', 'quantity'], buy: 
 
 // How far a node's word can date an ask ahead, in seconds. A later one could outlast the next sale.
 const maxAskDelay = 30n;
+
+// It allows for a move and a sale of an ask while it is being withdrawn.
+const maxCancelRounds = 3;
 
 /** What runs before a new intent is drafted. */
 interface Steps<I> {
@@ -211,21 +214,41 @@ export class Intents {
     }
     createAskIntent(network, { ...terms, from: old.from, nonce: old.nonce, created: old.created }); // a wrong price must not cost the old ask
 
-    // Of two asks for tokens both can sell, so there a confirmation, which can become void, is not enough.
-    const owner = this.owner(w.signer, options);
-    const cancel = await owner.cancelAll([{ intent: old }]);
-    if (cancel !== undefined) {
-      await this.follower.waitFor(cancel.id, quantity === undefined ? 'confirmed' : 'settled', options?.signal);
-    } else if (await this.mayBeSold(old, owner, options)) {
-      throw soldError(id);
-    }
-
+    const cancel = await this.withdraw(old, w.signer, options);
     const reference = `new price of ${id}`;
     if (quantity !== undefined && cancel?.signed.nonce !== old.nonce && (await this.settings.store.get(reference)) === undefined) {
       await this.proveUnsold(old, reference, options);
     }
     return this.ask({ ...terms, signer: w.signer, reference }, options);
   };
+
+  /** Cancels an offer, and waits until it cannot sell. It returns the cancel if one was needed, and throws if the offer is sold. */
+  private async withdraw(old: AskIntent, signer: Signer, options: Abortable | undefined): Promise<SentIntent | undefined> {
+    const owner = this.owner(signer, options);
+
+    // A cancel that a node has taken can still lose to a sale, or to the cancel of an upkeep. The next round shows which.
+    for (let round = 1; ; round++) {
+      const cancel = await owner.cancelAll([{ intent: old }]);
+      if (cancel === undefined || cancel.state === 'dropped') {
+        break;
+      }
+
+      try {
+        // Of two asks for tokens both can sell, so there a confirmation, which can become void, is not enough.
+        await this.follower.waitFor(cancel.id, old.quantity === undefined ? 'confirmed' : 'settled', options?.signal);
+        return cancel;
+      } catch (error) {
+        if (round === maxCancelRounds || !isParadoxError(error, PARADOX_ERROR__CLIENT__DROPPED)) {
+          throw error;
+        }
+      }
+    }
+
+    if (await this.mayBeSold(old, owner, options)) {
+      throw soldError(intentId(this.settings.network, old));
+    }
+    return undefined;
+  }
 
   /** Throws unless another intent is proven to have the nonce of an offer's last ask. */
   private async proveUnsold(old: Intent, reference: string, options: Abortable | undefined): Promise<void> {
