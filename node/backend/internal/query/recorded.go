@@ -9,14 +9,16 @@ import (
 	"github.com/phantom-paradox/paradox/node/records"
 )
 
-// recordedIntents reads intents that have left the pool, for one request. It keeps the last bundle, because a payout's
-// intents follow each other in one, and each read of a block hashes all of it.
+// keptBundles bounds the memory of a request to 4.5 MiB. A key's full window of payments fits into five bundles.
+const keptBundles = 16
+
+// recordedIntents reads intents that have left the pool, for one request. It keeps their bundles, because a payout's
+// intents alternate among a few, and each read of a block hashes all of it.
 type recordedIntents struct {
 	outcome func(intent.ID) (records.IntentOutcome, bool, error)
 	block   func(context.Context, ledger.CID) ([]byte, error)
 
-	bundle ledger.CID
-	parts  [][]byte
+	bundles map[ledger.CID][][]byte
 }
 
 func (rd *Reader) recorded() *recordedIntents {
@@ -29,26 +31,36 @@ func (r *recordedIntents) read(ctx context.Context, s *records.IntentOutcome) (*
 		return intent.Decode(s.Wire)
 	}
 
-	if bundle := ledger.CID(s.Bundle); r.parts == nil || bundle != r.bundle {
-		block, err := r.block(ctx, bundle)
-		if err != nil {
-			return nil, err
-		}
-
-		parts, err := intent.SplitList(block)
-		if err != nil {
-			return nil, err
-		}
-
-		r.bundle = bundle
-		r.parts = parts
+	parts, err := r.partsOf(ctx, ledger.CID(s.Bundle))
+	if err != nil {
+		return nil, err
 	}
 
-	if int(s.Place) >= len(r.parts) {
+	if int(s.Place) >= len(parts) {
 		return nil, fmt.Errorf("its bundle has no place %d", s.Place)
 	}
 
-	return intent.Decode(r.parts[s.Place])
+	return intent.Decode(parts[s.Place])
+}
+
+// partsOf returns the encoded intents of a bundle.
+func (r *recordedIntents) partsOf(ctx context.Context, bundle ledger.CID) ([][]byte, error) {
+	if parts := r.bundles[bundle]; parts != nil {
+		return parts, nil
+	}
+
+	block, err := r.block(ctx, bundle)
+	if err != nil {
+		return nil, err
+	}
+
+	if r.bundles == nil || len(r.bundles) == keptBundles {
+		r.bundles = map[ledger.CID][][]byte{}
+	}
+
+	r.bundles[bundle], err = intent.SplitList(block)
+
+	return r.bundles[bundle], err
 }
 
 // find returns an intent by its id. It returns nil if the node started from a snapshot, or has deleted the block.

@@ -34,7 +34,7 @@ func TestIntentsOfOneBundleCostOneRead(t *testing.T) {
 		}
 	}
 
-	if want := []ledger.CID{"a", "b", "a"}; !slices.Equal(reads, want) {
+	if want := []ledger.CID{"a", "b"}; !slices.Equal(reads, want) {
 		t.Errorf("got %d reads, want %d", len(reads), len(want))
 	}
 }
