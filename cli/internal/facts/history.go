@@ -72,8 +72,8 @@ func (f *Facts) awaitSynced(ctx context.Context, timeout time.Duration) (string,
 	}
 }
 
-// Update reads what the node lists beyond the last reading, and reports whether that has a payment from elsewhere.
-func (f *Facts) Update(ctx context.Context) (isForeign bool, _ error) {
+// update is [Facts.Update] at the preferred node.
+func (f *Facts) update(ctx context.Context) (isForeign bool, _ error) {
 	// A payment that settles while a page is made can be in neither of its lists. So the unsettled
 	// ones come first, in a request of their own.
 	page, err := f.page(ctx, 1, "")

@@ -1,15 +1,20 @@
 package facts
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 
 	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 )
+
+// maxVouched bounds the receipts that one plan checks for payments which no row needs yet.
+const maxVouched = 256
 
 // Prove returns an error unless each of some payments has a receipt, and is what the node has listed. It spares those
 // that the outbox has seen settled, and those that the home remembers of deleted heights.
@@ -77,6 +82,37 @@ func (f *Facts) storeProven(holds map[string]bool) error {
 		return err
 	}
 
+	if !m.noteProven(holds) {
+		return nil
+	}
+
+	return m.write(f.Dir)
+}
+
+// vouchFor checks the receipts of payments that enter the memory, since nodes delete them. The oldest of a long list
+// are believed if all others hold.
+func (f *Facts) vouchFor(ctx context.Context, m *memory, added []*paid.Payment) error {
+	added = slices.DeleteFunc(added, func(p *paid.Payment) bool { return p.Memo == "" }) // No reference matches those.
+	slices.SortFunc(added, func(a, b *paid.Payment) int { return cmp.Compare(b.Height, a.Height) })
+
+	checked := min(len(added), maxVouched)
+
+	holds, unproven := f.prove(ctx, added[:checked])
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+
+	for _, p := range added[checked:] {
+		holds[p.ID.String()] = unproven == nil
+	}
+
+	m.noteProven(holds)
+
+	return nil
+}
+
+// noteProven notes whether some payments hold, and reports whether that has changed the memory.
+func (m *memory) noteProven(holds map[string]bool) (isChanged bool) {
 	unproven := map[string]bool{}
 	maps.Copy(unproven, m.Unproven)
 
@@ -86,11 +122,8 @@ func (f *Facts) storeProven(holds map[string]bool) error {
 
 	maps.DeleteFunc(unproven, func(_ string, is bool) bool { return !is })
 
-	if maps.Equal(unproven, m.Unproven) {
-		return nil
-	}
-
+	isChanged = !maps.Equal(unproven, m.Unproven)
 	m.Unproven = unproven
 
-	return m.write(f.Dir)
+	return isChanged
 }
