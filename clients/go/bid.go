@@ -63,7 +63,7 @@ func (t *Trader) OpenLot(ctx context.Context, l Lot, duration time.Duration) (*L
 		return nil, err
 	}
 
-	if err := t.checkSeller(ctx, &l); err != nil {
+	if err := t.seconded(ctx, sellerCan(&l)); err != nil {
 		return nil, err
 	}
 
@@ -160,7 +160,7 @@ func (t *Trader) place(ctx context.Context, b *Bid, known []*Bid) (*Bid, error) 
 		return nil, err
 	}
 
-	err = t.checkBid(ctx, b)
+	err = t.seconded(ctx, func(ctx context.Context, t *Trader) error { return t.checkBid(ctx, b) })
 	if why, ok := errors.AsType[*ObstacleError](err); err != nil && (!ok || why.State != BidUncovered) {
 		return nil, err
 	}

@@ -111,21 +111,30 @@ func (t *Trader) lookUp(ctx context.Context, i *intent.Intent) (s *IntentStatus,
 		return nil, false, err
 	}
 
-	switch s, err = t.Node.AgreedIntent(ctx, t.File, id); {
-	case isNotFound(err):
+	check := func(s *IntentStatus) (bool, error) { return t.isCertified(ctx, s) }
+
+	seen := t.Node.secondSight(ctx, id, check, t.Node.sight(ctx, id, "", check))
+	if seen.err != nil && seen.isDisputed {
 		return &IntentStatus{ID: id}, false, nil
-	case err != nil:
+	}
+
+	return seen.status, seen.isGoal, seen.err
+}
+
+// isCertified reports whether a status proves its intent to be confirmed, accepted or settled.
+func (t *Trader) isCertified(ctx context.Context, s *IntentStatus) (_ bool, err error) {
+	switch {
 	case s.State == Accepted || s.State == Settled:
 		_, err = t.Node.VerifyReceipt(ctx, t.File, s)
 	case s.State == Pending && len(s.Confirmed) > 0:
 		if _, err = t.Node.VerifyConfirmed(ctx, t.File, s, time.Now()); errors.Is(err, ErrLapsed) {
-			return s, false, nil
+			return false, nil
 		}
 	default:
-		return s, false, nil
+		return false, nil
 	}
 
-	return s, err == nil, err
+	return err == nil, err
 }
 
 func isNotFound(err error) bool {

@@ -28,9 +28,11 @@ func (c *Client) PreferNext() { c.prefer((int(c.current.Load()) + 1) % len(c.nod
 
 func (c *Client) prefer(node int) { c.current.Store(int32(node)) } //nolint:gosec // It is an index of a short list.
 
-// only returns a client of one of the nodes. It cannot verify proofs.
+// only returns a client of one of the nodes, which does not wait for a rate limit. It cannot verify proofs.
 func (c *Client) only(n int) *Client {
-	return &Client{nodes: c.nodes[n : n+1], current: new(atomic.Int32), http: c.http, wait: c.wait}
+	return &Client{
+		nodes: c.nodes[n : n+1], current: new(atomic.Int32), http: c.http, wait: c.wait, joiner: new(joiner), files: c.files,
+	}
 }
 
 // others returns the indices of the nodes after the preferred one that have not been silent of late.

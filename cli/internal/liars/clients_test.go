@@ -27,6 +27,8 @@ type call struct {
 	Amount    string   `json:"amount"`
 	Reference string   `json:"reference,omitempty"`
 	ID        string   `json:"id,omitempty"` // ID is the order to refund, the ask to reprice, or the intent to await.
+	Lot       string   `json:"lot,omitempty"`
+	Bids      []string `json:"bids,omitempty"`
 	Renew     bool     `json:"renew,omitempty"`
 	Seconds   int      `json:"seconds"`
 }
@@ -152,6 +154,10 @@ func (s *story) callGo(c call) outcome {
 
 	ctx, cancel := context.WithTimeout(s.t.Context(), time.Duration(c.Seconds)*time.Second)
 	defer cancel()
+
+	if c.Wish == "lot" {
+		return s.closeWithGo(ctx, node, c)
+	}
 
 	sent := s.sendWithGo(ctx, box, c)
 	if lost := reflect.ValueOf(sent).FieldByName("Lost"); lost.IsValid() && lost.Bool() { // Release 0.7.0 lacks it.

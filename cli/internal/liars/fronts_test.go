@@ -49,7 +49,7 @@ func (s *story) front(m *member) http.Handler {
 	target, _ := url.Parse(m.Address()) // The client has parsed it.
 	honest := httputil.NewSingleHostReverseProxy(target)
 	honest.ErrorLog = log.New(io.Discard, "", 0)
-	beginsAtNonce := s.lies.nonce == "low" || s.lies.nonce == "far"
+	beginsAtNonce := s.lies.nonce == "low" || s.lies.nonce == "far" || s.wish == "lot"
 
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body) // A part of a body has no intents.

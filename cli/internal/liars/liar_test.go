@@ -36,6 +36,8 @@ type liar struct {
 	member  atomic.Pointer[member] // member is nil until the wallet has chosen a peer.
 	hasHung atomic.Bool
 
+	bestBidder intent.Key
+
 	// claimedTwin reports whether it has said that another device has made the same payment.
 	claimedTwin atomic.Bool
 
@@ -139,6 +141,8 @@ func (l *liar) makeUp(path string, query url.Values, submitted []*intent.Signed)
 	default:
 		a = l.hide(l.ask(target))
 	}
+
+	l.slander(target, a.body)
 
 	if l.random.IntN(100) < l.lies.garbles {
 		l.note("the liar garbles %s of %s", garble(l.random, a.body), path)

@@ -28,6 +28,7 @@ type lies struct {
 	status  string
 	nonce   string
 	history string
+	slander string // slander is what it says against the best bid on a lot.
 	submits string // submits says when the liar passes signatures on.
 	garbles int    // garbles is the percentage of answers in which it also falsifies a drawn field.
 	hangsAt string // hangsAt is a part of the path of the one request that it never answers.
@@ -37,7 +38,9 @@ type lies struct {
 const truth = "truth"
 
 func wishesOf(client string) []string {
-	own := map[string][]string{"go": {"refund"}, "python": {"refund"}, "js": {"refund", "charge"}, "cli": {"payout"}}
+	own := map[string][]string{
+		"go": {"refund", "lot"}, "python": {"refund"}, "js": {"refund", "charge", "lot"}, "cli": {"payout"},
+	}
 
 	return append([]string{"pay", "reference", "reprice"}, own[client]...)
 }
@@ -51,11 +54,19 @@ func drawPlot(seed uint64, client string) plot {
 	r := rand.New(rand.NewPCG(seed, uint64(crc32.ChecksumIEEE([]byte(client)))))
 	wishes := wishesOf(client)
 
-	return plot{
+	p := plot{
 		seed: seed, client: client, wish: wishes[seed%uint64(len(wishes))],
 		hasWindow: oneIn(r, 2), overPeers: oneIn(r, 2) && client != "python", isAlone: oneIn(r, 2), isHasty: oneIn(r, 2),
 		lies: drawLies(r), sellsEarly: oneIn(r, 3),
 	}
+
+	if p.wish == "lot" {
+		p.isAlone = false
+		p.sellsEarly = false
+		p.lies.slander = pick(r, "no funds", "no funds", "withdrawn", "uncovered", "sold")
+	}
+
+	return p
 }
 
 func drawLies(r *rand.Rand) lies {
@@ -101,8 +112,10 @@ func (p plot) takesOneNode() bool {
 	return p.client == "python" || (p.client == "cli" && !p.overPeers)
 }
 
-// readsEndlessly reports whether the liar can keep a command busy for minutes, so that its user kills it.
-func (p plot) readsEndlessly() bool { return p.wish == "payout" && p.lies.history == "endless" }
+// readsEndlessly reports whether a sole liar can keep a command busy for minutes, so that its user kills it.
+func (p plot) readsEndlessly() bool {
+	return p.wish == "payout" && p.lies.history == "endless" && (p.isAlone || p.takesOneNode())
+}
 
 func (p plot) replay() string {
 	return fmt.Sprintf("make sim-liars CLIENTS=%s FIRST=%d SEEDS=1", p.client, p.seed)

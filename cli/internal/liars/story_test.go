@@ -26,7 +26,7 @@ import (
 
 var (
 	firstSeed = flag.Uint64("first", 1, "the first seed")
-	seeds     = flag.Uint64("seeds", 5, "the number of seeds for each client")
+	seeds     = flag.Uint64("seeds", 6, "the number of seeds for each client")
 	clients   = flag.String("clients", "go,cli", "some of go, cli, js and python")
 )
 
@@ -114,7 +114,7 @@ type story struct {
 func newStory(t *testing.T, w *world, p plot, payer *wallet) *story {
 	s := &story{world: w, wallet: payer, plot: p, t: t, began: time.Now(), fileOfWallet: new(*w.file)}
 	s.liar = &liar{
-		world: w, lies: p.lies, decoys: payer.decoys, note: s.note,
+		world: w, lies: p.lies, decoys: payer.decoys, note: s.note, bestBidder: publicOf(p.bidders()[0]),
 		random: rand.New(rand.NewPCG(p.seed, 0)), frozen: map[string][]byte{},
 	}
 
@@ -144,6 +144,11 @@ func (s *story) note(format string, args ...any) {
 
 func (s *story) run() {
 	last := s.act(s.firstCall())
+	if s.wish == "lot" {
+		s.checkSale(last)
+
+		return
+	}
 
 	isTold := last.End == paid || last.End == offered || strings.Contains(last.Text, "sold")
 
@@ -168,7 +173,7 @@ func (s *story) run() {
 
 // mustSucceed reports whether the third promise applies. docs/simulation.md gives the reasons for the exceptions.
 func (s *story) mustSucceed(last outcome) bool {
-	if s.isAlone || s.liar.claimedTwin.Load() || (s.readsEndlessly() && s.overPeers) {
+	if s.isAlone || s.liar.claimedTwin.Load() {
 		return false
 	}
 
@@ -195,6 +200,8 @@ func (s *story) firstCall() call {
 
 	switch s.wish {
 	case "pay":
+	case "lot":
+		c.Lot, c.Bids = s.openLot(c.Home)
 	case "refund":
 		c.ID = s.idOf(s.order).String()
 	case "reprice":

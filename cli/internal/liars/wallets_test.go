@@ -51,6 +51,12 @@ func (w *world) newWallets(t *testing.T, plots []plot) []*wallet {
 		if p.wish == "reprice" {
 			sheet = append(sheet, fmt.Sprintf("%s,1,GEM,gems %d", publicOf(key), k))
 		}
+
+		for _, bidder := range p.bidders() {
+			if p.wish == "lot" {
+				sheet = append(sheet, fmt.Sprintf("%s,3,TUSD,bid %d", publicOf(bidder), len(sheet)))
+			}
+		}
 	}
 
 	w.payOut(t, sheet)

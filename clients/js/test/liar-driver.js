@@ -6,7 +6,7 @@ import { createParadoxClient } from '@phantom-paradox/client';
 import { createFileStore, readKeypairFile, readNetworkFile } from '@phantom-paradox/client/node';
 import { PARADOX_ERROR__CLIENT__DROPPED, PARADOX_ERROR__CLIENT__REFUSED } from '@phantom-paradox/core';
 
-const { wish, home, nodes, to, amount, reference, id, renew, seconds } = JSON.parse(process.argv[2]);
+const { wish, home, nodes, to, amount, reference, id, lot, bids, renew, seconds } = JSON.parse(process.argv[2]);
 const network = await readNetworkFile(join(home, 'network.json'));
 const signer = await readKeypairFile(join(home, 'wallet.json'));
 const gossip = nodes ? undefined : await connectPeers();
@@ -49,6 +49,10 @@ async function call () {
       return charge();
     case 'refund':
       return wait(await client.refund(id, { signer, signal }));
+    case 'lot': {
+      const { sale, skipped } = await client.closeLot({ signer, lot, bids }, { signal });
+      return sale ? { end: 'paid' } : { end: 'failed', text: skipped.map(({ reason }) => reason).join() };
+    }
     case 'reprice':
       await client.changePrice({ signer, ask: id, amount: '2' }, { signal });
       return { end: 'offered' };

@@ -125,7 +125,7 @@ export class Bids {
       opened, ends, expires: ends + this.usualLifetime(), nonce: 1n, tries: w.tries ?? 3,
     };
     checkTerms(network, terms);
-    const obstacle = await q.sellerObstacle(terms);
+    const obstacle = await q.seconded((at) => at.sellerObstacle(terms));
     demand(obstacle === undefined, obstacle ?? '');
 
     await warnOfStanding(q, seller, { kind: 'lot', item, mint: mint.mint, amount: terms.least });
@@ -173,8 +173,8 @@ export class Bids {
     // Any seller who holds a bid can occupy its nonce, so two sellers must not share one.
     const earlier = siblings.find((b) => b.seller === terms.seller && nonces.isFree(b.nonce));
     const offer = { ...draft, nonce: earlier?.nonce ?? pickNonce(nonces, reach, 1, reserved) };
-    const standing = await q.bidderObstacle(terms, offer);
-    const obstacle = standing?.state === 'over' ? standing.detail : await q.sellerObstacle(terms);
+    const standing = await q.seconded((at) => at.bidderObstacle(terms, offer));
+    const obstacle = standing?.state === 'over' ? standing.detail : await q.seconded((at) => at.sellerObstacle(terms));
     demand(obstacle === undefined, obstacle ?? '');
 
     await warnOfStanding(q, offer.bidder, { kind: 'bid', item: terms.item, mint: terms.mint, amount: offer.amount }, siblings);

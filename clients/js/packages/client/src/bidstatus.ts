@@ -10,7 +10,7 @@ import { askNonces } from './nonces.js';
 import { readSession } from './sessions.js';
 import type { Session } from './sessions.js';
 import { fetchStatus, isStalled } from './status.js';
-import type { IntentStatus } from './status.js';
+import type { IntentStatus, LookOptions } from './status.js';
 import type { NetworkTime } from './time.js';
 import { isUnreadable, keepUnreadable } from './unreadable.js';
 
@@ -52,6 +52,8 @@ export class Inquiry {
     readonly nodes: Nodes,
     private readonly time: NetworkTime,
     readonly signal: AbortSignal | undefined,
+    /** The only node that is asked about items, accounts and nonces, if it is not empty. */
+    private readonly witness = '',
   ) {
     const { params } = settings.file;
     this.window = params.slice_ms === undefined ? 0n : (BigInt(params.max_wait_ms) + 999n) / 1000n;
@@ -65,12 +67,30 @@ export class Inquiry {
     return this.settings.clock.sleep(this.settings.pollInterval, this.signal);
   }
 
-  status(of: Intent | IntentId): Promise<IntentStatus> {
-    return fetchStatus(this.settings, this.nodes, typeof of === 'string' ? of : intentId(this.settings.network, of), this.signal);
+  /** Returns the objection that a check finds, unless another node denies it and none repeats it. */
+  async seconded<T>(check: (q: Inquiry) => Promise<T | undefined>): Promise<T | undefined> {
+    const [preferred, ...others] = this.nodes.order();
+    if (others.length === 0) {
+      return check(this);
+    }
+
+    const at = (node: string | undefined): Promise<T | undefined> => check(new Inquiry(this.settings, this.nodes, this.time, this.signal, node));
+    const first = at(preferred);
+    if (await first.then((why) => why === undefined, () => false)) {
+      return undefined;
+    }
+
+    const answers = (await Promise.allSettled([first, ...others.map(at)])).flatMap((a) => (a.status === 'fulfilled' ? [a.value] : []));
+    const objections = answers.filter((why) => why !== undefined);
+    return objections.length < 2 && answers.length > objections.length ? undefined : (objections[0] ?? first);
+  }
+
+  status(of: Intent | IntentId, options?: LookOptions): Promise<IntentStatus> {
+    return fetchStatus(this.settings, this.nodes, typeof of === 'string' ? of : intentId(this.settings.network, of), this.signal, options);
   }
 
   async nonces(wallet: Key, signer = wallet, node?: string): Promise<NonceView> {
-    const { floor, next, taken } = await askNonces(this.nodes, wallet, signer, this.signal, node);
+    const { floor, next, taken } = await askNonces(this.nodes, wallet, signer, this.signal, node, this.witness);
     return { floor, isFree: (n) => next !== 0n && n >= next && n <= floor + reach && !taken.has(n) };
   }
 
@@ -96,7 +116,7 @@ export class Inquiry {
 
   /** Returns an item's owner after all that is confirmed, and the time of the height in which that wallet last parted with it, or 0. */
   async item(item: string): Promise<{ owner: Key; parted: number }> {
-    const found = await this.nodes.ask({ path: `/api/items/${item}?limit=200`, signal: this.signal, accept: [404] }, (a) => {
+    const found = await this.nodes.ask({ path: `/api/items/${item}?limit=200`, only: this.witness, signal: this.signal, accept: [404] }, (a) => {
       if (!a.has('owner')) {
         return undefined;
       }
@@ -207,7 +227,7 @@ export class Inquiry {
   }
 
   private account(wallet: Key, mint: Key): Promise<{ funds: bigint | undefined; sessions: (Session & { bidsAfter: number })[] }> {
-    return this.nodes.ask({ path: `/api/wallets/${wallet}?limit=1`, signal: this.signal }, (a) => {
+    return this.nodes.ask({ path: `/api/wallets/${wallet}?limit=1`, only: this.witness, signal: this.signal }, (a) => {
       const entry = a.objects('entries').find((e) => e.key('mint') === mint);
       const sessions = a.objects('sessions').map((s) => ({ ...readSession(s), bidsAfter: s.has('bids_after') ? s.number('bids_after') : 0 }));
       return { funds: entry?.amount(entry.has('confirmed') ? 'confirmed' : 'spendable'), sessions };

@@ -5,7 +5,7 @@ import type { AskIntent, IntentId, Key, SignedIntent, Signer } from '@phantom-pa
 import { askOf, demand } from './bidlinks.js';
 import type { Bid, Terms } from './bidlinks.js';
 import { isTaken, tolerance } from './bidstatus.js';
-import type { Inquiry } from './bidstatus.js';
+import type { BidStatus, Inquiry } from './bidstatus.js';
 import type { Owner } from './owner.js';
 import type { Sender } from './sender.js';
 import { isStalled } from './status.js';
@@ -63,7 +63,8 @@ export class Closing {
   private async sell(ranked: readonly Bid[]): Promise<Sale | undefined> {
     const { inquiry, terms } = this;
     for (let attempt = 0; attempt < terms.tries; attempt++) {
-      const isFree = async (): Promise<boolean> => (await inquiry.nonces(terms.seller)).isFree(terms.nonce + BigInt(attempt));
+      const isUsed = async (q: Inquiry): Promise<true | undefined> => !(await q.nonces(terms.seller)).isFree(terms.nonce + BigInt(attempt)) || undefined;
+      const isFree = async (): Promise<boolean> => !(await inquiry.seconded(isUsed));
       let bid = (await isFree()) ? await this.best(ranked) : undefined;
 
       // If another device has submitted the best bid meanwhile, that one has looked withdrawn.
@@ -73,7 +74,8 @@ export class Closing {
         return undefined;
       } else {
         const ask = await signIntent(inquiry.settings.network, this.signer, this.ask(bid, attempt), { signal: inquiry.signal });
-        await this.sender.send(ask, '', inquiry.signal);
+        const { node } = await this.sender.send(ask, '', inquiry.signal);
+        await inquiry.nodes.share(ask, inquiry.nodes.order().filter((other) => other !== node), inquiry.signal); // Each needs it to judge the buy.
       }
 
       if (bid !== undefined && (await this.completes(bid, attempt))) {
@@ -87,15 +89,19 @@ export class Closing {
     return askOf(this.inquiry.settings.network, this.terms, bid, attempt);
   }
 
+  private bidderObstacle(bid: Bid): Promise<BidStatus | undefined> {
+    return this.inquiry.seconded((q) => q.bidderObstacle(this.terms, bid));
+  }
+
   /** Returns the best bid that is covered. */
   private async best(ranked: readonly Bid[]): Promise<Bid | undefined> {
-    const obstacle = await this.inquiry.sellerObstacle(this.terms);
+    const obstacle = await this.inquiry.seconded((q) => q.sellerObstacle(this.terms));
     demand(obstacle === undefined, obstacle ?? '');
 
     for (const bid of ranked) {
       const why = this.failed.has(bid.bidder)
         ? (this.skipped.get(bid) ?? 'a bid of the wallet has failed')
-        : (await this.inquiry.bidderObstacle(this.terms, bid))?.detail;
+        : (await this.bidderObstacle(bid))?.detail;
       if (why === undefined) {
         return bid;
       }
@@ -124,7 +130,7 @@ export class Closing {
   private async payer(bids: readonly Bid[], attempt: number): Promise<Bid | undefined> {
     for (const bid of bids) {
       const { state } = await this.inquiry.status(bid.buys[attempt]!);
-      if ((state !== 'unknown' && state !== 'dropped') || (await this.inquiry.bidderObstacle(this.terms, bid)) === undefined) {
+      if ((state !== 'unknown' && state !== 'dropped') || (await this.bidderObstacle(bid)) === undefined) {
         return bid;
       }
     }
@@ -162,8 +168,8 @@ export class Closing {
     const { clock, file } = inquiry.settings;
     const deadline = clock.now() + buyTimeout + Number(file.params.max_wait_ms);
 
-    while (!isTaken(await inquiry.status(ask))) {
-      const status = await inquiry.status(buy);
+    while (!isTaken(await inquiry.status(ask, { all: true }))) {
+      const status = await inquiry.status(buy, { share: buy });
       if ('why' in status && status.why !== undefined && (status.state === 'dropped' || isStalled(status) || !passing.includes(status.why.code))) {
         return `${status.why.code}: ${status.why.detail}`;
       }

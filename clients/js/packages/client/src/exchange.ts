@@ -9,6 +9,8 @@ export interface Question {
   readonly accept?: readonly number[];
   /** The address of the node that `ask` tries first. */
   readonly first?: string;
+  /** The only node that is asked, if it is not empty. */
+  readonly only?: string;
   /** Makes `ask` throw a node's status from 400 to 499 without asking another node. */
   readonly deniable?: boolean;
   readonly signal?: AbortSignal | undefined;

@@ -129,7 +129,8 @@ export class Nodes {
    */
   async ask<T>(question: Question, read: (answer: Answer) => T | Promise<T>): Promise<T> {
     const later = (n: Node): number => (n.address === question.first ? 0 : 1);
-    return this.withinLimits(this.usable().sort((a, b) => later(a) - later(b)), question, async (nodes, failed) => {
+    const asked = this.usable().filter((n) => !question.only || n.address === question.only);
+    return this.withinLimits(asked.sort((a, b) => later(a) - later(b)), question, async (nodes, failed) => {
       let denial: Error | undefined;
       for (const node of nodes) {
         question.signal?.throwIfAborted();

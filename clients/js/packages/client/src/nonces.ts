@@ -65,8 +65,8 @@ function readNonces(a: Answer, from: Key): KeyNonces {
 }
 
 /** Asks a node for the nonces of a key. */
-export function askNonces(nodes: Nodes, from: Key, signer: Key, signal?: AbortSignal, first = ''): Promise<KeyNonces> {
-  return nodes.ask({ path: pathOf(from, signer), first, signal }, (a) => readNonces(a, from));
+export function askNonces(nodes: Nodes, from: Key, signer: Key, signal?: AbortSignal, first = '', only = ''): Promise<KeyNonces> {
+  return nodes.ask({ path: pathOf(from, signer), first, only, signal }, (a) => readNonces(a, from));
 }
 
 /** Reports whether a nonce is in the window, and the node knows no intent with it. */
