@@ -66,7 +66,9 @@ func newMemoryNode(t *testing.T, f *network.File, owners []intent.Key) *memoryNo
 	n.member = consensustest.NewMember(t, "member", 0).Key
 
 	for k, owner := range append([]intent.Key{f.FeeOwner}, owners...) {
-		n.emit(ledger.Event{Tag: ledger.EventOpen, Mint: f.Mints[0].Mint, Entry: uint32(k), Owner: owner})
+		for _, m := range f.Mints {
+			n.emit(ledger.Event{Tag: ledger.EventOpen, Mint: m.Mint, Entry: uint32(k), Owner: owner})
+		}
 	}
 
 	return n
@@ -77,7 +79,12 @@ func (n *memoryNode) emit(e ledger.Event) {
 	n.opening = must(n.opening.Extend([]ledger.Event{e}))
 }
 
-func (n *memoryNode) entry(owner intent.Key) ledger.Entry { return must(n.opening.Accounts(owner))[0] }
+// entry returns a wallet's entry in the first mint. It has the same number in each.
+func (n *memoryNode) entry(owner intent.Key) ledger.Entry {
+	entries := must(n.opening.Accounts(owner))
+
+	return entries[slices.IndexFunc(entries, func(e ledger.Entry) bool { return e.Mint == n.net.Mints[0].Mint })]
+}
 
 func (n *memoryNode) deposit(owner intent.Key, amount uint64) {
 	e := n.entry(owner)

@@ -357,3 +357,15 @@ func TestASinglePaymentHeedsARoundThatPaidNothing(t *testing.T) {
 		}
 	})
 }
+
+func TestAnAccountedPaymentDoesNotExplainTheNonceOfAPrunedOne(t *testing.T) {
+	withMishap(t, func(m mishap) {
+		m.payNew(1)
+		m.payNew(0)
+
+		b := m.payNew(1)
+		m.pruneAll()
+		m.payIn(0)
+		m.wantPaidOnce(b)
+	})
+}
