@@ -104,6 +104,16 @@ func TestRelayingAsAFallbackKeepsPaceAndEvidence(t *testing.T) {
 	}
 }
 
+func TestAMeshKeepsItsPromisesThroughCrashes(t *testing.T) {
+	needs.Time(t)
+
+	for _, seed := range meshSeeds() {
+		if got := simulate(t.Context(), sim.GenerateMeshWithCrashes(seed), nil); got.Err != nil {
+			t.Errorf("seed %d: got %v, want no failure", seed, got.Err)
+		}
+	}
+}
+
 // Only a chain of links is left, so no member hears a quorum until the votes are repeated.
 func TestLinksThatFailSilentlyCostOneRepetitionAndNoView(t *testing.T) {
 	needs.Time(t)

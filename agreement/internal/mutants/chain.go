@@ -36,6 +36,7 @@ func chainMutants() []mutant {
 		// A settler sends to its first endpoint alone.
 		{"dropped-sends", settling + "endpoints.go",
 			"sources > 1" + also + "if len(sources) < 2 {", "sources < 0" + also + "if true {"},
+		{"expiry-keeps-price", settling + "track.go", "max(2*j.price, basePrice)", "j.price"},
 		{"no-quota", settling + "quota.go", "earned-q.signed", "earned"},
 	}
 }

@@ -7,6 +7,7 @@ func debtMutants() []trial {
 		part    = "cli/internal/paid/instalment.go"
 		unseen  = "cli/internal/facts/unseen.go"
 		verdict = "cli/internal/paid/verdict.go"
+		account = "cli/internal/facts/account.go"
 		memory  = "cli/internal/facts/memory.go"
 	)
 
@@ -23,6 +24,8 @@ func debtMutants() []trial {
 		weaken("debt-memo-ignored", verdict, "case l < numbered,", "case l <= numbered,", seeds),
 		weaken("debt-last-gap-forgotten", memory, "x.Height <= f.lastMissing", "x.Height < f.lastMissing", seeds),
 		weaken("debt-unseen-forgotten", memory, " && f.own[id].State == client.Settled", "", seeds),
+		weaken("debt-other-mint-counts", verdict, "case p.Mint != d.Mint:", "case false:", seeds),
+		weaken("debt-old-payment-explains-nonce", account, "|| height > a.memory.Height", "|| height > 0", seeds),
 		weaken("debt-booked-credit-ignored", rest, "openNow + d.creditsGone(last)", "openNow", seeds),
 		weaken("debt-stale-list-trusted", rest, " && d.Listed <= last.Open", "", tables),
 		weaken("debt-booking-undone", rest, "d.Listed <= last.Open", "false", tables),

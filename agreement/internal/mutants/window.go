@@ -35,6 +35,7 @@ func weakerMembers() []windowMutant {
 		{mutant{"rule-8-early-last", sliceRules, "onlyIf(u.HalfFull(), always())", "always()"},
 			inEngine("TestALeaderCannotCloseAHeightEarly")},
 		{mutant{"rule-9-old-view", objection, "case shown <= tooOld:", "case shown == 0:"}, aSeed()},
+		{mutant{"rule-9-unheeded", sliceRules, "errors.Join(f.Objection, ", "errors.Join("}, aSeed()},
 		{mutant{"rule-9-old-request", objection, "c.notBefore(request) <= tooOld", "c.notBefore(request) < 0"}, aSeed()},
 		{mutant{"rule-10-any-header", height + "header.go", "case h.sealed != nil && v.Fresh:", "case false:"}, aSeed()},
 		{mutant{"rule-11-needs-vault", sliceRules,

@@ -20,6 +20,7 @@ const (
 	Flood        = "flood of wake-ups"
 	Strangers    = "strangers that name the vault"
 	Crowd        = "crowd that outbids the usual cap"
+	LastingCrowd = "crowd that stays"
 	Dissent      = "endpoint that is named as contradicted"
 	SetAside     = "transaction that was set aside"
 	WatcherError = "watcher that reports an error"
@@ -32,7 +33,7 @@ const (
 func Situations() []string {
 	all := []string{
 		Backfill, SettledLong, Undone, RaisedBid, Crash, LostDisk, DamagedLog, FailingDisk, Flood, Strangers,
-		Crowd, Dissent, SetAside, WatcherError, Obscured, SharedProvider,
+		Crowd, LastingCrowd, Dissent, SetAside, WatcherError, Obscured, SharedProvider,
 	}
 	for _, f := range slices.Concat(mishaps(), liesToWatchers(), liesToSettlers()) {
 		all = append(all, string(f))

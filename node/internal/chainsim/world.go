@@ -14,6 +14,7 @@ import (
 	"github.com/gagliardetto/solana-go"
 
 	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/localnet/bank"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/vault/model"
 	"github.com/phantom-paradox/paradox/intent"
@@ -55,6 +56,8 @@ type world struct {
 	span, busy time.Duration
 	// crowd is until when only transactions with raised bids get into blocks, or none if preyed is set.
 	crowd time.Duration
+	// leastPrice is the bid of a crowd that stays for the whole run, or 0.
+	leastPrice uint64
 	// obscures is set if no endpoint can show some transactions of settlers until the faults end.
 	obscures bool
 
@@ -88,6 +91,11 @@ func Run(ctx context.Context, seed uint64, story io.Writer) Result {
 	w := &world{ctx: ctx, story: story, result: Result{Reached: map[string]int{}}}
 	w.Env = &Env{Rand: rand.New(rand.NewPCG(seed, 3)), After: w.after}
 	w.Reach = func(what string) { w.result.Reached[what]++ }
+
+	if seed%8 == 7 {
+		w.Reach(LastingCrowd)
+		w.leastPrice = lastingBid
+	}
 
 	w.found()
 	w.drawActs()
@@ -188,7 +196,7 @@ func (w *world) tick() {
 
 	c.Include(func(t *Transaction, run func()) {
 		// The others wait for a later leader, and can come out of order.
-		if !w.oneIn(8) && (w.now >= w.crowd || (t.isRaised() && !w.preyed)) {
+		if !w.oneIn(8) && w.outbidsCrowd(t) {
 			run()
 			w.obscure(t)
 		}
@@ -206,6 +214,15 @@ func (w *world) tick() {
 	if w.now > w.span {
 		w.checkProgress()
 	}
+}
+
+// lastingBid is met by one doubling of a settler's lowest price.
+const lastingBid = 1_500
+
+func (w *world) outbidsCrowd(t *Transaction) bool {
+	price, _ := bank.Price(&t.tx.Message)
+
+	return price >= w.leastPrice && (w.now >= w.crowd || (t.isRaised() && !w.preyed))
 }
 
 func (w *world) time() time.Time { return time.Unix(startTime, 0).Add(w.now) }

@@ -75,6 +75,22 @@ func GenerateMesh(seed uint64) Scenario {
 	return s
 }
 
+// GenerateMeshWithCrashes is [GenerateMesh] with two nodes that crash during the payments, one after the other.
+func GenerateMeshWithCrashes(seed uint64) Scenario {
+	s := GenerateMesh(seed)
+	d := dice{Rand: rand.New(rand.NewPCG(seed, 4))}
+	s.SubmitsOnce = false // A payment can meet a node that is down.
+
+	for _, from := range []time.Duration{3 * time.Second, 7 * time.Second} {
+		s.Acts = append(s.Acts, Act{
+			Kind: pick(d, Crash, PowerCut), Who: d.IntN(len(s.Nodes)),
+			At: d.between(from, from+time.Second), For: d.between(100*time.Millisecond, 3*time.Second),
+		})
+	}
+
+	return s
+}
+
 // drawFaults breaks links among the first nodes, except those from one to the next.
 func (m *Mesh) drawFaults(d dice, nodes int) {
 	faults := pick(d, nil, &m.Missing, &m.OneWay)
@@ -173,7 +189,12 @@ func (w *world) noteProposal(m *agreement.Message) {
 	}
 
 	lags := func(n *node) bool {
+		if n.process == nil {
+			return true
+		}
+
 		op := n.process.status().Opening
+
 		return op == nil || op.Cut().Number != w.cluster.events[len(w.cluster.events)-1].Number
 	}
 	if !slices.ContainsFunc(w.honestNodes(), lags) {

@@ -57,6 +57,10 @@ func (c *oracle) voted(p *process, m *agreement.Message) {
 		c.checkRejoin(p, m.Instance)
 	}
 
+	if isNew && m.Kind == agreement.Prepare {
+		c.checkObjectionIsHeeded(p, m)
+	}
+
 	for i := range p.casts {
 		c.compare(p, &p.casts[i], &m.Vote)
 	}
@@ -69,6 +73,44 @@ func (c *oracle) voted(p *process, m *agreement.Message) {
 	case m.Kind == agreement.RoundChange && r.inst == m.Instance && r.locked > lockOf(&m.Vote):
 		c.w.fail("%v has rejoined %s without the lock of a witness", p.node, describe(m.Instance))
 	}
+}
+
+// checkObjectionIsHeeded checks that a member who objects to confirmations prepares no new intents of another. Later
+// views can repeat a slice that an honest member has prepared.
+func (c *oracle) checkObjectionIsHeeded(p *process, m *agreement.Message) {
+	if p.status().Objection == nil || m.Instance.Slice == 0 || m.View > 0 || c.mayBeVouchedFor(p, m) {
+		return
+	}
+
+	if s, err := ledger.ParseSlice(c.bodies[m.Digest]); err != nil || len(s.Bundles) == 0 || s.Leader == p.Self {
+		return
+	}
+
+	c.w.after(0, func() { // The step that votes may have ended the objection, and publishes its status last.
+		if objection := p.status().Objection; objection != nil && p.node.process == p {
+			c.w.fail("%v prepares the intents of %s despite its objection: %v", p.node, describe(m.Instance), objection)
+		}
+	})
+}
+
+// mayBeVouchedFor reports whether more than a third of the weight may have sent the same vote. A member then relies on
+// the honest one among them.
+func (c *oracle) mayBeVouchedFor(p *process, m *agreement.Message) bool {
+	var vouching, total int
+
+	isSame := func(x cast) bool { return x.Kind == m.Kind && x.Digest == m.Digest }
+
+	for _, member := range p.status().Members(p.File) {
+		total += int(member.Weight)
+
+		for _, n := range c.w.nodes {
+			if n.key.public == member.Key && (!n.honest() || slices.ContainsFunc(n.casts, isSame)) {
+				vouching += int(member.Weight)
+			}
+		}
+	}
+
+	return 3*vouching > total
 }
 
 // lockOf returns one more than the view of a round change's lock, and 0 if it has none.
