@@ -5694,8 +5694,8 @@ function readNonces(a, from) {
   }
   return { floor, next, taken: new Set([...above].flatMap((c, k) => c === "1" ? [next + BigInt(k)] : [])) };
 }
-function askNonces(nodes, from, signer, signal, first = "") {
-  return nodes.ask({ path: pathOf(from, signer), first, signal }, (a) => readNonces(a, from));
+function askNonces(nodes, from, signer, signal, first = "", only = "") {
+  return nodes.ask({ path: pathOf(from, signer), first, only, signal }, (a) => readNonces(a, from));
 }
 var isFree = ({ floor, next, taken }, nonce) => next !== 0n && nonce >= next && nonce <= floor + nonceWindow && !taken.has(nonce);
 function freeIn(views, votes) {
@@ -5939,18 +5939,20 @@ var tolerance = 30n;
 var maxPendingShown = 200;
 var isTaken = (s) => "accepted" in s || s.confirmed !== void 0;
 var over = (detail) => ({ state: "over", detail });
-var Inquiry = class {
+var Inquiry = class _Inquiry {
   settings;
   nodes;
   time;
   signal;
+  witness;
   /** The window in seconds, or 0. A height's time is that far ahead. */
   window;
-  constructor(settings, nodes, time, signal) {
+  constructor(settings, nodes, time, signal, witness = "") {
     this.settings = settings;
     this.nodes = nodes;
     this.time = time;
     this.signal = signal;
+    this.witness = witness;
     const { params } = settings.file;
     this.window = params.slice_ms === void 0 ? 0n : (BigInt(params.max_wait_ms) + 999n) / 1000n;
   }
@@ -5960,11 +5962,26 @@ var Inquiry = class {
   pause() {
     return this.settings.clock.sleep(this.settings.pollInterval, this.signal);
   }
-  status(of) {
-    return fetchStatus(this.settings, this.nodes, typeof of === "string" ? of : intentId(this.settings.network, of), this.signal);
+  /** Returns the objection that a check finds, unless another node denies it and none repeats it. */
+  async seconded(check) {
+    const [preferred, ...others] = this.nodes.order();
+    if (others.length === 0) {
+      return check(this);
+    }
+    const at = (node) => check(new _Inquiry(this.settings, this.nodes, this.time, this.signal, node));
+    const first = at(preferred);
+    if (await first.then((why) => why === void 0, () => false)) {
+      return void 0;
+    }
+    const answers = (await Promise.allSettled([first, ...others.map(at)])).flatMap((a) => a.status === "fulfilled" ? [a.value] : []);
+    const objections = answers.filter((why) => why !== void 0);
+    return objections.length < 2 && answers.length > objections.length ? void 0 : objections[0] ?? first;
+  }
+  status(of, options) {
+    return fetchStatus(this.settings, this.nodes, typeof of === "string" ? of : intentId(this.settings.network, of), this.signal, options);
   }
   async nonces(wallet2, signer = wallet2, node) {
-    const { floor, next, taken } = await askNonces(this.nodes, wallet2, signer, this.signal, node);
+    const { floor, next, taken } = await askNonces(this.nodes, wallet2, signer, this.signal, node, this.witness);
     return { floor, isFree: (n) => next !== 0n && n >= next && n <= floor + reach && !taken.has(n) };
   }
   /** Returns the unsettled intent that has the nonce of another, a cancel before others. `sure` is false if one may be missed. */
@@ -5987,7 +6004,7 @@ var Inquiry = class {
   }
   /** Returns an item's owner after all that is confirmed, and the time of the height in which that wallet last parted with it, or 0. */
   async item(item) {
-    const found = await this.nodes.ask({ path: `/api/items/${item}?limit=200`, signal: this.signal, accept: [404] }, (a) => {
+    const found = await this.nodes.ask({ path: `/api/items/${item}?limit=200`, only: this.witness, signal: this.signal, accept: [404] }, (a) => {
       if (!a.has("owner")) {
         return void 0;
       }
@@ -6086,7 +6103,7 @@ var Inquiry = class {
     return await this.submission(bid) ?? obstacle ?? { state: "open", detail: "it waits for the seller" };
   }
   account(wallet2, mint) {
-    return this.nodes.ask({ path: `/api/wallets/${wallet2}?limit=1`, signal: this.signal }, (a) => {
+    return this.nodes.ask({ path: `/api/wallets/${wallet2}?limit=1`, only: this.witness, signal: this.signal }, (a) => {
       const entry = a.objects("entries").find((e) => e.key("mint") === mint);
       const sessions = a.objects("sessions").map((s) => ({ ...readSession(s), bidsAfter: s.has("bids_after") ? s.number("bids_after") : 0 }));
       return { funds: entry?.amount(entry.has("confirmed") ? "confirmed" : "spendable"), sessions };
@@ -6129,7 +6146,8 @@ var Closing = class {
   async sell(ranked) {
     const { inquiry, terms } = this;
     for (let attempt = 0; attempt < terms.tries; attempt++) {
-      const isFree2 = async () => (await inquiry.nonces(terms.seller)).isFree(terms.nonce + BigInt(attempt));
+      const isUsed = async (q) => !(await q.nonces(terms.seller)).isFree(terms.nonce + BigInt(attempt)) || void 0;
+      const isFree2 = async () => !await inquiry.seconded(isUsed);
       let bid = await isFree2() ? await this.best(ranked) : void 0;
       if (!await isFree2()) {
         bid = await this.submitted(ranked, attempt);
@@ -6137,7 +6155,8 @@ var Closing = class {
         return void 0;
       } else {
         const ask = await signIntent(inquiry.settings.network, this.signer, this.ask(bid, attempt), { signal: inquiry.signal });
-        await this.sender.send(ask, "", inquiry.signal);
+        const { node } = await this.sender.send(ask, "", inquiry.signal);
+        await inquiry.nodes.share(ask, inquiry.nodes.order().filter((other) => other !== node), inquiry.signal);
       }
       if (bid !== void 0 && await this.completes(bid, attempt)) {
         return { id: bid.buys[attempt].ask, bid };
@@ -6148,12 +6167,15 @@ var Closing = class {
   ask(bid, attempt) {
     return askOf(this.inquiry.settings.network, this.terms, bid, attempt);
   }
+  bidderObstacle(bid) {
+    return this.inquiry.seconded((q) => q.bidderObstacle(this.terms, bid));
+  }
   /** Returns the best bid that is covered. */
   async best(ranked) {
-    const obstacle = await this.inquiry.sellerObstacle(this.terms);
+    const obstacle = await this.inquiry.seconded((q) => q.sellerObstacle(this.terms));
     demand(obstacle === void 0, obstacle ?? "");
     for (const bid of ranked) {
-      const why = this.failed.has(bid.bidder) ? this.skipped.get(bid) ?? "a bid of the wallet has failed" : (await this.inquiry.bidderObstacle(this.terms, bid))?.detail;
+      const why = this.failed.has(bid.bidder) ? this.skipped.get(bid) ?? "a bid of the wallet has failed" : (await this.bidderObstacle(bid))?.detail;
       if (why === void 0) {
         return bid;
       }
@@ -6179,7 +6201,7 @@ var Closing = class {
   async payer(bids, attempt) {
     for (const bid of bids) {
       const { state } = await this.inquiry.status(bid.buys[attempt]);
-      if (state !== "unknown" && state !== "dropped" || await this.inquiry.bidderObstacle(this.terms, bid) === void 0) {
+      if (state !== "unknown" && state !== "dropped" || await this.bidderObstacle(bid) === void 0) {
         return bid;
       }
     }
@@ -6213,8 +6235,8 @@ var Closing = class {
     const { inquiry } = this;
     const { clock, file } = inquiry.settings;
     const deadline = clock.now() + buyTimeout + Number(file.params.max_wait_ms);
-    while (!isTaken(await inquiry.status(ask))) {
-      const status = await inquiry.status(buy);
+    while (!isTaken(await inquiry.status(ask, { all: true }))) {
+      const status = await inquiry.status(buy, { share: buy });
       if ("why" in status && status.why !== void 0 && (status.state === "dropped" || isStalled(status) || !passing.includes(status.why.code))) {
         return `${status.why.code}: ${status.why.detail}`;
       }
@@ -6878,7 +6900,7 @@ var Bids = class {
       tries: w.tries ?? 3
     };
     checkTerms(network, terms);
-    const obstacle = await q.sellerObstacle(terms);
+    const obstacle = await q.seconded((at) => at.sellerObstacle(terms));
     demand(obstacle === void 0, obstacle ?? "");
     await warnOfStanding(q, seller, { kind: "lot", item, mint: mint.mint, amount: terms.least });
     await this.makeRoom(w.signer, terms.tries, q);
@@ -6917,8 +6939,8 @@ var Bids = class {
     const reserved = /* @__PURE__ */ new Set([...await this.reserved(draft.bidder, draft.signer, q), ...siblings.map((b) => b.nonce)]);
     const earlier = siblings.find((b) => b.seller === terms.seller && nonces.isFree(b.nonce));
     const offer = { ...draft, nonce: earlier?.nonce ?? pickNonce(nonces, reach, 1, reserved) };
-    const standing2 = await q.bidderObstacle(terms, offer);
-    const obstacle = standing2?.state === "over" ? standing2.detail : await q.sellerObstacle(terms);
+    const standing2 = await q.seconded((at) => at.bidderObstacle(terms, offer));
+    const obstacle = standing2?.state === "over" ? standing2.detail : await q.seconded((at) => at.sellerObstacle(terms));
     demand(obstacle === void 0, obstacle ?? "");
     await warnOfStanding(q, offer.bidder, { kind: "bid", item: terms.item, mint: terms.mint, amount: offer.amount }, siblings);
     if (offer.signer === offer.bidder) {
@@ -7501,7 +7523,8 @@ var Nodes = class {
    */
   async ask(question, read) {
     const later = (n) => n.address === question.first ? 0 : 1;
-    return this.withinLimits(this.usable().sort((a, b) => later(a) - later(b)), question, async (nodes, failed) => {
+    const asked = this.usable().filter((n) => !question.only || n.address === question.only);
+    return this.withinLimits(asked.sort((a, b) => later(a) - later(b)), question, async (nodes, failed) => {
       let denial;
       for (const node of nodes) {
         question.signal?.throwIfAborted();
