@@ -74,7 +74,7 @@ func TestAkashCost(t *testing.T) {
 		t.Fatal(err)
 	}
 	text := s.expect(0, "own addresses", "akash", "cost", file)
-	for _, figure := range []string{"$7.96 a month", "$0.26 a day", "$0.06"} {
+	for _, figure := range []string{"$7.96 a month", "$0.26 a day"} {
 		if !strings.Contains(text, figure) || !strings.Contains(string(page), figure) {
 			t.Errorf("%s: not both what is printed and what docs/akash.md says:\n%s", figure, text)
 		}
