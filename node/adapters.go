@@ -100,6 +100,7 @@ func servicesOf(cfg Config) ([]pinning.Service, error) {
 
 // explorerOf returns the function that links to the page of a transaction. It is nil if the node invites
 // visitors to a cluster that the explorer does not know, because the link would name their own machines.
+// It is also nil if no link can name the cluster.
 func explorerOf(cfg Config) func(signature string) string {
 	if cfg.Settings.Join.Wallet != "" && !explorer.Public(cfg.File.Cluster) {
 		return nil
@@ -109,7 +110,10 @@ func explorerOf(cfg Config) func(signature string) string {
 	if urls := endpointsOf(cfg); len(urls) > 0 {
 		endpoint = urls[0]
 	}
-	return explorer.New(cfg.File.Cluster, endpoint).Link
+	if site := explorer.New(cfg.File.Cluster, endpoint); site.ReachesCluster() {
+		return site.Link
+	}
+	return nil
 }
 
 // chainPoll is how often the vault is read while something is expected: more often where heights are faster.

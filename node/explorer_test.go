@@ -32,3 +32,12 @@ func TestVisitorsGetNoLinkToTheHostsLoopback(t *testing.T) {
 		}
 	}
 }
+
+func TestAFriendsNodeLinksToNoExplorer(t *testing.T) {
+	t.Parallel()
+
+	file := &network.File{Cluster: intent.Hash{9}, RPC: []string{"http://example.org:8900/rpc"}}
+	if explorerOf(Config{Settings: &config.Config{}, File: file}) != nil {
+		t.Error("got links, want none, since they would name no endpoint")
+	}
+}

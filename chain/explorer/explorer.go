@@ -38,8 +38,14 @@ func New(cluster intent.Hash, endpoint string) Site {
 	if local(endpoint) {
 		return Site{"?cluster=custom&customUrl=" + url.QueryEscape(endpoint)}
 	}
-	return Site{"?cluster=custom"}
+	return Site{unknownCluster}
 }
+
+// unknownCluster is the query of a link that names no endpoint.
+const unknownCluster = "?cluster=custom"
+
+// ReachesCluster reports whether the links tell the explorer where the cluster is. Otherwise they show nothing.
+func (s Site) ReachesCluster() bool { return s.query != unknownCluster }
 
 // Public reports whether the genesis hash is that of a public cluster.
 func Public(cluster intent.Hash) bool {
