@@ -94,7 +94,7 @@ before(async () => {
   // The first member's own port is closed, as by a firewall, so that only nginx leads to it.
   net = await startNetwork(['--public', url, '--api-listen', `127.0.0.1:${gateway}`, '--pace', 'quick',
     '--p2p-listen', addresses(ports), '--p2p-announce', addresses(ports.with(0, closed))]);
-  await run(here('.'), 'go', 'build', '-o', join(net.directory, 'pay'), '../../go/peers/testdata/pay');
+  await run(here('.'), 'go', 'build', '-o', join(net.directory, 'pay'), '../../go/examples/pay');
   proxy = await startNginx(net.directory, front, gateway);
   await openPage(url);
 
