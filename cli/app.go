@@ -21,6 +21,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
+	"github.com/phantom-paradox/paradox/node/setup"
 )
 
 const description = `Paradox is a payment network on Solana that sets payments off against each other.
@@ -120,6 +121,9 @@ type app struct {
 	set             map[string]any // configuration flags on the command line, by config.Field.Key
 	sealWork        int            // scrypt work factor of the key files and backups that it seals; keys.SealWork outside tests
 
+	// fetch downloads the network file once. It is nil if the file is on disk.
+	fetch func() (setup.Source, error)
+
 	akashPause time.Duration // akashPause replaces the pauses between requests to Akash. It is 0 outside tests.
 
 	logQueue *logqueue.Writer // logQueue is err in the process of a node, and otherwise nil.
@@ -152,7 +156,8 @@ type exited int
 
 // newParser returns kong's parser of the command line.
 func newParser(c *cli, options ...kong.Option) (*kong.Kong, error) {
-	options = append(options, kong.Vars{"help_wait": waitHelp}, kong.PostBuild(nameDefaults))
+	options = append(options, kong.Vars{"help_wait": waitHelp}, kong.PostBuild(nameDefaults),
+		kong.IgnoreFields(`^walletMoveCmd\.NetworkHash$`)) // Its --hash is the successor's.
 	return kong.New(c, append(options, kong.Name("paradox"), kong.Description(description), kong.OptionFunc(explainValues),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true, NoExpandSubcommands: true}))...)
 }
@@ -222,6 +227,11 @@ func execute(ctx context.Context, a *app, args []string) (code int) {
 	}
 	if a.set, err = flagValues(parsed); err != nil {
 		return a.fail(err)
+	}
+	if hasNetworkFlags(parsed.Flags()) {
+		if err := a.selectNetwork(ctx); err != nil {
+			return a.fail(err)
+		}
 	}
 	if err := parsed.Run(a); err != nil {
 		return a.fail(err)

@@ -10,6 +10,7 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/internal/platform"
+	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 )
 
@@ -49,10 +50,14 @@ func (q nodeFlags) limit(c *client.Client, err error) (*client.Client, error) {
 }
 
 // connect returns a client for a command that any node can answer. It is that of connectOwn, unless
-// the home has a remote node and its own is not running.
+// --network is a node's address, or the home has a remote node and its own is not running.
 func (q nodeAddress) connect(ctx context.Context, a *app) (*client.Client, error) {
 	if q.Node == viaPeers {
 		return a.connectPeers(ctx)
+	}
+
+	if q.Node == "" && a.servingNode() != "" {
+		return a.connectRemote(a.servingNode())
 	}
 
 	own, err := q.connectOwn(a)
@@ -63,15 +68,23 @@ func (q nodeAddress) connect(ctx context.Context, a *app) (*client.Client, error
 	if err != nil {
 		return nil, err
 	}
-	if c.RemoteNode == "" || servesNetwork(ctx, own, c.NetworkFile()) {
+	if c.RemoteNode == "" {
+		return own, nil
+	}
+	if f, err := a.network(c); err == nil && servesNetwork(ctx, own, f) {
 		return own, nil
 	}
 
 	own.Close()
-	if config.RedactNetwork(c.RemoteNode) != c.RemoteNode {
-		a.hidden = append(a.hidden, strings.TrimRight(c.RemoteNode, "/"))
+	return a.connectRemote(c.RemoteNode)
+}
+
+// connectRemote returns a client of a node whose address may contain a secret.
+func (a *app) connectRemote(address string) (*client.Client, error) {
+	if config.RedactNetwork(address) != address {
+		a.hidden = append(a.hidden, strings.TrimRight(address, "/"))
 	}
-	remote, err := client.New(c.RemoteNode)
+	remote, err := client.New(address)
 	if err != nil {
 		return nil, badInput("remote_node: %w", err)
 	}
@@ -80,15 +93,10 @@ func (q nodeAddress) connect(ctx context.Context, a *app) (*client.Client, error
 
 // servesNetwork reports whether a node of the network in a file answers. Another program, or a node
 // of another network, may have the port of a home that runs no node.
-func servesNetwork(ctx context.Context, node *client.Client, file string) bool {
+func servesNetwork(ctx context.Context, node *client.Client, f *network.File) bool {
 	ctx, cancel := context.WithTimeout(ctx, ownNodeWait)
 	defer cancel()
 	served, err := node.Network(ctx)
-	if err != nil {
-		return false
-	}
-
-	f, err := readNetwork(file)
 	return err == nil && f.Hash() == served.Hash
 }
 

@@ -33,7 +33,7 @@ func (a *app) connectPeers(ctx context.Context) (*client.Client, error) {
 		return nil, err
 	}
 
-	file, err := readNetwork(c.NetworkFile())
+	file, err := a.network(c)
 	if err != nil {
 		return nil, err
 	}

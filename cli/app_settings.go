@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"strconv"
 	"time"
 
@@ -24,17 +23,12 @@ type settingFlags struct {
 	AutoTLS bool `setting:"p2p.autotls" name:"p2p-auto-tls" negatable:"" help:"Another spelling of --p2p-autotls."`
 }
 
-// flagValues returns the settings on the command line, by their keys.
+// flagValues returns the settings on the command line, by their keys. A flag with the tag setting:"-" only shares the
+// name of one.
 func flagValues(k *kong.Context) (map[string]any, error) {
 	keys := map[string]string{}
 	for _, f := range config.Fields() {
 		keys[f.Flag] = f.Key
-	}
-
-	// The other commands read a network file from the disk, and their --hash is not this home's.
-	joins := slices.ContainsFunc(k.Flags(), func(f *kong.Flag) bool { return f.PlaceHolder == "FILE|URL" })
-	if !joins {
-		delete(keys, "--hash")
 	}
 
 	set, by := map[string]any{}, map[string]string{}
@@ -43,7 +37,7 @@ func flagValues(k *kong.Context) (map[string]any, error) {
 			continue
 		}
 		key := cmp.Or(p.Flag.Tag.Get("setting"), keys["--"+p.Flag.Name])
-		if key == "" {
+		if key == "" || key == "-" {
 			continue
 		}
 		if first := cmp.Or(by[key], p.Flag.Name); first != p.Flag.Name {
@@ -52,10 +46,6 @@ func flagValues(k *kong.Context) (map[string]any, error) {
 		set[key], by[key] = p.Flag.Target.Interface(), p.Flag.Name
 	}
 
-	if value, _ := set["network"].(string); config.IsURL(value) && !joins {
-		return nil, badInput("--network: this command reads a file; " +
-			"`paradox init --network URL --hash HASH` fetches one into a home")
-	}
 	return set, nil
 }
 

@@ -26,8 +26,9 @@ type bidCmd struct {
 type tradeFlags struct {
 	nodeAddress `embed:""`
 	keyFlags    `embed:""`
-	Network     string        `help:"The network file; default: network.json in the home." placeholder:"FILE"`
 	Timeout     time.Duration `default:"2m" help:"Time limit for submitting and waiting; a window adds to the default."`
+
+	networkFlags `embed:""`
 }
 
 // dealFlags are those of the ones that sign.

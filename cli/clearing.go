@@ -40,8 +40,9 @@ type roundFlags struct {
 	debtFlags   `embed:""`
 	answerFlags `embed:""`
 	nodeAddress `embed:""`
-	Network     string        `help:"The network file; default: network.json in the home." placeholder:"FILE"`
 	Timeout     time.Duration `default:"10m" help:"Time limit for the command."`
+
+	networkFlags `embed:""`
 }
 
 // A followedRound is a round with what the node knows of it.

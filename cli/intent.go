@@ -48,13 +48,14 @@ type sessionCmd struct {
 // submitFlags are the flags of commands that submit intents to a node.
 type submitFlags struct {
 	nodeAddress `embed:""`
-	Network     string        `help:"The network file; default: network.json in the home." placeholder:"FILE"`
 	Yes         bool          `short:"y" help:"Do not ask for confirmation."`
 	Timeout     time.Duration `default:"2m" help:"Time limit for submitting and waiting; a window adds to the default."`
 
 	Wait string `enum:",confirmed,accepted,settled" default:"" help:"${help_wait}" placeholder:"STATE"`
 
 	verboseFlag `embed:""`
+
+	networkFlags `embed:""`
 }
 
 // signFlags are the flags of commands that sign an intent.
@@ -139,7 +140,7 @@ func (h submitFlags) open(ctx context.Context, a *app, offline bool) (*intentSub
 		return nil, err
 	}
 
-	file, err := readNetwork(c.NetworkFile())
+	file, err := a.network(c)
 	if err != nil {
 		return nil, err
 	}
@@ -374,9 +375,9 @@ func (h submitFlags) submit(ctx context.Context, k *intentSubmitter, list []*int
 		return k.submitCounted(ctx, list)
 	}
 	return k.node.SubmitRetrying(ctx, list, func(results []client.Result) {
-		for _, r := range results {
+		for n, r := range results {
 			if r.Code != "" {
-				k.a.note("%s: %s; submitting it again for up to %s\n", r.Code, k.inSymbols(r.Detail), timetext.Duration(h.Timeout))
+				k.noteRetry(ctx, r, &list[n].Intent, timetext.Duration(h.Timeout))
 			}
 		}
 	})
@@ -519,7 +520,7 @@ func (k *intentSubmitter) printResult(w io.Writer, h *submitResult) {
 		fmt.Fprintf(w, "height %d, batch %s\n", h.Height, h.Batch)
 	}
 	for _, t := range h.Transactions {
-		fmt.Fprintf(w, "transaction %s\n  %s\n", t.Signature, t.Explorer)
+		t.write(w)
 	}
 	if h.Unverified {
 		fmt.Fprintln(w, "The transactions are unverified: the node has their signatures from another node.")

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/phantom-paradox/paradox/chain/vault"
@@ -51,6 +52,29 @@ func (k *intentSubmitter) awaitsEntry(ctx context.Context, r client.Result, i *i
 	k.a.note("waiting some seconds until the network has counted the deposit or the new entry of %s\n", owner)
 
 	return true
+}
+
+// noteRetry reports that --wait submits a refused intent again. If only a new entry can end the wait, it names the
+// command that opens one. It must not advise to repeat the payment, which this command still makes.
+func (k *intentSubmitter) noteRetry(ctx context.Context, r client.Result, i *intent.Intent, limit string) {
+	isUnderWay := k.awaitsEntry(ctx, r, i)
+	if !isUnderWay || !k.brief {
+		k.a.note("%s: %s; submitting it again for up to %s\n", r.Code, k.inSymbols(r.Detail), limit)
+	}
+
+	if isUnderWay || r.Code != intent.NoEntry || r.Closing || i.Mint == nil {
+		return
+	}
+
+	mint, _ := k.net.MintOf(*i.Mint) // The intent's text has named it.
+
+	remedy := "deposit AMOUNT " + mint.Symbol
+	if owner := lackingEntry(r, i); owner != i.From {
+		remedy = fmt.Sprintf("wallet open %s %s", owner, mint.Symbol)
+	}
+
+	k.a.note("It goes on by itself once you run this in another terminal, with the same wallet and network:\n"+
+		"  paradox %s\n", remedy)
 }
 
 // submitCounted submits intents, and again while one of them awaits an entry.

@@ -16,7 +16,8 @@ type intentListCmd struct {
 	Address   string `arg:"" optional:"" help:"The wallet's address; default: your own."`
 	nodeFlags `embed:""`
 	keyFlags  `embed:""`
-	Network   string `help:"The network file; default: network.json in the home." placeholder:"FILE"`
+
+	networkFlags `embed:""`
 }
 
 // pendingIntent is an intent that waits, and why.

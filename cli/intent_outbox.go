@@ -162,9 +162,9 @@ func (s signFlags) sendRetrying(ctx context.Context, k *intentSubmitter, i inten
 			return sent, nil
 		case s.Wait == "" && !k.awaitsEntry(limited, sent.Result, &i):
 			return sent, nil
-		case s.Wait == "" || last.Code != "": // the user has been told
-		case !k.brief || !k.awaitsEntry(limited, sent.Result, &i):
-			k.a.note("%s: %s; submitting it again for up to %s\n", sent.Code, k.inSymbols(sent.Detail), s.Timeout)
+		case s.Wait == "" || (last.Code == sent.Code && last.Field == sent.Field): // the user has been told
+		default:
+			k.noteRetry(limited, sent.Result, &i, s.Timeout.String())
 		}
 
 		last = sent

@@ -88,7 +88,8 @@ type sessionListCmd struct {
 	Address   string `arg:"" optional:"" help:"The wallet's address; default: your own."`
 	nodeFlags `embed:""`
 	keyFlags  `embed:""`
-	Network   string `help:"The network file; default: network.json in the home." placeholder:"FILE"`
+
+	networkFlags `embed:""`
 }
 
 func (s sessionListCmd) Run(ctx context.Context, a *app) error {

@@ -127,7 +127,7 @@ func TestAnAddressWithoutANetworkFileIsExplained(t *testing.T) {
 	s.expect(2, "at most", "init", "--network", server.URL+"/large.json")
 	s.expect(2, "not an http or https address", "init", "--network", "ftp://127.0.0.1/network.json")
 	s.expect(2, "begins with http://", "init", "--network", "127.0.0.1:8080")
-	s.expect(2, "this command reads a file", "wallet", "balance", "--network", server.URL)
+	s.expect(2, "HTTP status 404", "wallet", "balance", "--network", server.URL)
 
 	server.Close()
 	if code, _, said := s.run("init", "--network", server.URL+"/?token=abc123"); code != 3 ||

@@ -62,7 +62,22 @@ Founders who are offline exchange files instead:
 After the first height, members change by approvals: join, admit, remove (docs/committee.md).`
 }
 
-func readNetwork(path string) (*network.File, error) { return readFounded(path, network.Parse) }
+// readNetwork reads the file of a founded network that an argument names, so its errors advise no flag.
+func readNetwork(path string) (*network.File, error) {
+	b, err := bounded.ReadFile(path, network.MaxFileBytes)
+	if err != nil {
+		return nil, errInput.Wrap(err)
+	}
+
+	f, err := network.Parse(b)
+	if err == nil {
+		err = f.CheckFounders()
+	}
+	if err != nil {
+		return nil, badInput("%s: %w", path, err)
+	}
+	return f, nil
+}
 
 // readFounded reads the file of a founded network with parse, and checks the founders' signatures.
 func readFounded(path string, parse func([]byte) (*network.File, error)) (*network.File, error) {
@@ -175,7 +190,7 @@ func printDelays(w io.Writer, f *network.File) {
 
 type networkVerifyCmd struct {
 	File    string        `arg:"" help:"The network file, or a draft."`
-	Hash    string        `help:"The hash that the file must have, from a trusted source." placeholder:"HASH"`
+	Hash    string        `setting:"-" help:"The file's hash, from a trusted source." placeholder:"HASH"`
 	Signed  bool          `help:"Require all founders' signatures; by default, all or none."`
 	RPC     []string      `name:"rpc" help:"Solana RPC endpoints: also check the cluster, the program's code, that it cannot be replaced, and the mints." placeholder:"URL"`
 	Timeout time.Duration `default:"1m" help:"Time limit for the command."`

@@ -38,7 +38,7 @@ type networkSignCmd struct {
 	Draft          string `arg:"" help:"The draft, with all founders in it."`
 	Home           string `help:"The founder's home." placeholder:"DIR"`
 	PassphraseFile string `help:"File with the keys' passphrase; default: ask at the terminal." placeholder:"FILE"`
-	Hash           string `help:"The hash that the draft must have, as the other founders see it." placeholder:"HASH"`
+	Hash           string `setting:"-" help:"The draft's hash, as the other founders see it." placeholder:"HASH"`
 	Yes            bool   `short:"y" help:"Do not ask for confirmation."`
 }
 

@@ -19,7 +19,7 @@ import (
 )
 
 type networkMembersCmd struct {
-	nodeFlags `embed:""`
+	recordFlags `embed:""`
 }
 
 func (n networkMembersCmd) Run(ctx context.Context, a *app) error {
@@ -66,11 +66,13 @@ type networkJoinCmd struct {
 	Home           string `help:"The candidate's home." placeholder:"DIR"`
 	PassphraseFile string `help:"File with the keys' passphrase; default: ask at the terminal." placeholder:"FILE"`
 	Name           string `required:"" help:"The member's name: 1 to 32 of a-z A-Z 0-9 - _ ."`
+
+	networkFlags `embed:""`
 }
 
 // Run prints a request; it is JSON either way, to be handed on as it is.
 func (n networkJoinCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
-	f, err := readNetwork(c.NetworkFile())
+	f, err := a.network(c)
 	if err != nil {
 		return err
 	}

@@ -53,13 +53,14 @@ type payoutCmd struct {
 
 	nodeAddress `embed:""`
 	keyFlags    `embed:""`
-	Network     string        `help:"The network file; default: network.json in the home." placeholder:"FILE"`
 	RPC         []string      `name:"rpc" help:"Solana RPC endpoints instead of the configured ones." placeholder:"URL"`
 	Payer       string        `help:"Key that pays the rent of new entries instead of the wallet." placeholder:"FILE"`
 	Yes         bool          `short:"y" help:"Do not ask for confirmation."`
 	Timeout     time.Duration `default:"2m" help:"Time limit for settling the next row."`
 
 	MaxPriorityFee string `default:"0.0001" help:"Cap on each transaction's priority fee." placeholder:"SOL"`
+
+	networkFlags `embed:""`
 }
 
 // Help returns the text that --help adds.

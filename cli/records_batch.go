@@ -34,12 +34,12 @@ func batchCID(text string) (ledger.CID, error) {
 }
 
 type batchShowCmd struct {
-	nodeFlags `embed:""`
-	CID       string `arg:"" help:"The batch's CID."`
+	recordFlags `embed:""`
+	CID         string `arg:"" help:"The batch's CID."`
 }
 
 // withBatch calls read with a batch that the node streams, as JSON or as a CAR file.
-func (q nodeFlags) withBatch(ctx context.Context, a *app, cid string, car bool, read func(io.Reader) error) error {
+func (q recordFlags) withBatch(ctx context.Context, a *app, cid string, car bool, read func(io.Reader) error) error {
 	if _, err := batchCID(cid); err != nil {
 		return err
 	}
@@ -66,9 +66,9 @@ func (b batchShowCmd) Run(ctx context.Context, a *app) error {
 }
 
 type batchExportCmd struct {
-	nodeFlags `embed:""`
-	CID       string `arg:"" help:"The batch's CID."`
-	Out       string `required:"" short:"o" help:"The CAR file to write; it must not exist." placeholder:"FILE"`
+	recordFlags `embed:""`
+	CID         string `arg:"" help:"The batch's CID."`
+	Out         string `required:"" short:"o" help:"The CAR file to write; it must not exist." placeholder:"FILE"`
 }
 
 func (b batchExportCmd) Run(ctx context.Context, a *app) error {
@@ -91,12 +91,35 @@ func (b batchExportCmd) Run(ctx context.Context, a *app) error {
 
 type batchVerifyCmd struct {
 	CID       string   `arg:"" help:"The batch's CID."`
-	Network   string   `required:"" help:"The network file." placeholder:"FILE"`
+	Home      string   `help:"The home that has the network file." placeholder:"DIR"`
 	Bootstrap []string `help:"Peers to ask, besides those of the network file." placeholder:"MULTIADDR"`
 	RPC       []string `name:"rpc" help:"Solana endpoints to read the vault from, instead of those of the network file." placeholder:"URL"`
 	Gateway   []string `help:"Trustless IPFS gateways to ask for batches that no peer has, such as that of a pinning service." placeholder:"URL"`
 
 	Timeout time.Duration `default:"2m" help:"Time limit for re-executing the next height."`
+
+	networkFlags `embed:""`
+}
+
+// file returns the network file. One that the flag names on disk needs none of the home's settings.
+func (b batchVerifyCmd) file(a *app) ([]byte, error) {
+	if b.Network != "" && !config.IsURL(b.Network) {
+		file, err := bounded.ReadFile(b.Network, network.MaxFileBytes)
+		if err != nil {
+			return nil, fmt.Errorf("--network: %w", err)
+		}
+		return file, nil
+	}
+
+	c, err := a.load()
+	if err != nil {
+		return nil, err
+	}
+	f, err := a.network(c)
+	if err != nil {
+		return nil, err
+	}
+	return f.JSON(), nil
 }
 
 func (b batchVerifyCmd) Run(ctx context.Context, a *app) error {
@@ -112,9 +135,10 @@ func (b batchVerifyCmd) Run(ctx context.Context, a *app) error {
 	if err := errors.Join(checkEndpoints(b.RPC), checkGateways(b.Gateway), config.CheckPeers("--bootstrap", b.Bootstrap)); err != nil {
 		return err
 	}
-	file, err := bounded.ReadFile(b.Network, network.MaxFileBytes)
+
+	file, err := b.file(a)
 	if err != nil {
-		return fmt.Errorf("--network: %w", err)
+		return err
 	}
 
 	log := a.err
@@ -159,7 +183,7 @@ func (a *app) printProgress() func(uint64) {
 }
 
 type evidenceCmd struct {
-	nodeFlags `embed:""`
+	recordFlags `embed:""`
 }
 
 // Run lists what the node keeps; that there is some is an answer, and no failure of the command.

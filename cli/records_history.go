@@ -35,8 +35,9 @@ type historyCmd struct {
 	Until     string `help:"Up to this day, exclusive." placeholder:"DATE"`
 	Limit     int    `default:"50" help:"Number of newest rows; 0 is all, the default with --csv."`
 	CSV       string `name:"csv" help:"Write a table for a spreadsheet instead; - is standard output." placeholder:"FILE"`
-	nodeFlags `embed:""`
-	keyFlags  `embed:""`
+
+	recordFlags `embed:""`
+	keyFlags    `embed:""`
 }
 
 func (historyCmd) Help() string {
@@ -310,9 +311,14 @@ func historyTable(w io.Writer, who intent.Key, list []client.Happening, mints []
 			balance = formatAmount(*x.Balance, m)
 		}
 
+		fee := ""
+		if x.Fee != nil {
+			fee = formatAmount(*x.Fee, m)
+		}
+
 		rows[i] = row{[]string{when, height, sanitize.Line(what), amount, balance},
 			[][2]string{{"with", book.Label(x.Counterparty)}, {"item", sanitize.Line(goodsText(x, mints))},
-				{"memo", sanitize.Line(x.Memo)}}}
+				{"memo", sanitize.Line(x.Memo)}, {"fee", fee}}}
 	}
 	printRows(w, []string{"time (UTC)", "height", "what", "amount", "balance"}, rows)
 }

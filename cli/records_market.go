@@ -24,14 +24,14 @@ import (
 )
 
 type asksCmd struct {
-	Item      string `help:"Only this item: ISSUER/NAME." placeholder:"ITEM"`
-	Issuer    string `help:"Only items of this issuer." placeholder:"KEY"`
-	Seller    string `help:"Only asks of this seller." placeholder:"KEY"`
-	Mint      string `help:"Only prices in this mint: its symbol or key." placeholder:"MINT"`
-	Name      string `help:"Only items whose name contains this, in upper or lower case." placeholder:"TEXT"`
-	Goods     string `enum:"all,items,tokens" default:"all" help:"The goods to list: all, items or tokens."`
-	Order     string `enum:"id,price,price_desc" default:"id" help:"The order: id, price or price_desc."`
-	nodeFlags `embed:""`
+	Item        string `help:"Only this item: ISSUER/NAME." placeholder:"ITEM"`
+	Issuer      string `help:"Only items of this issuer." placeholder:"KEY"`
+	Seller      string `help:"Only asks of this seller." placeholder:"KEY"`
+	Mint        string `help:"Only prices in this mint: its symbol or key." placeholder:"MINT"`
+	Name        string `help:"Only items whose name contains this, in upper or lower case." placeholder:"TEXT"`
+	Goods       string `enum:"all,items,tokens" default:"all" help:"The goods to list: all, items or tokens."`
+	Order       string `enum:"id,price,price_desc" default:"id" help:"The order: id, price or price_desc."`
+	recordFlags `embed:""`
 }
 
 func (asksCmd) Help() string {
@@ -215,9 +215,9 @@ func asksTable(w io.Writer, list []openAsk, mints []intent.Mint, book contacts) 
 }
 
 type itemsCmd struct {
-	Of        string `arg:"" optional:"" help:"A wallet (default: your own), or an item as ISSUER/NAME."`
-	nodeFlags `embed:""`
-	keyFlags  `embed:""`
+	Of          string `arg:"" optional:"" help:"A wallet (default: your own), or an item as ISSUER/NAME."`
+	recordFlags `embed:""`
+	keyFlags    `embed:""`
 }
 
 func (c itemsCmd) Run(ctx context.Context, a *app, loaded *config.Loaded) error {

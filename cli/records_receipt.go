@@ -27,10 +27,11 @@ type receiptCmd struct {
 type receiptVerifyCmd struct {
 	Receipt   string `arg:"" help:"A file with a receipt or a batch, or an intent's id or a batch's CID to fetch."`
 	nodeFlags `embed:""`
-	Network   string   `help:"The network file; default: network.json in the home." placeholder:"FILE"`
 	RPC       []string `name:"rpc" help:"Solana endpoints, to check that the height is final." placeholder:"URL"`
 
 	LeastEpoch uint32 `help:"Refuse a proof by the members of an earlier epoch." placeholder:"N"`
+
+	networkFlags `embed:""`
 }
 
 func (receiptVerifyCmd) Help() string {
@@ -47,7 +48,7 @@ or --rpc shows that the height is not final.`
 }
 
 func (r receiptVerifyCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
-	f, err := readFounded(c.NetworkFile(), network.ParseAny)
+	f, err := a.networkBy(c, network.ParseAny)
 	if err != nil {
 		return err
 	}

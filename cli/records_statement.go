@@ -19,10 +19,10 @@ import (
 )
 
 type statementCmd struct {
-	Height    *uint64 `arg:"" optional:"" help:"A settled height; default: the newest."`
-	Wallet    string  `arg:"" optional:"" help:"The wallet's address; default: your own."`
-	nodeFlags `embed:""`
-	keyFlags  `embed:""`
+	Height      *uint64 `arg:"" optional:"" help:"A settled height; default: the newest."`
+	Wallet      string  `arg:"" optional:"" help:"The wallet's address; default: your own."`
+	recordFlags `embed:""`
+	keyFlags    `embed:""`
 }
 
 func (statementCmd) Help() string {

@@ -49,7 +49,7 @@ What was given is on disk before it is sent: a restart gives nothing twice. docs
 
 func (t testnetFaucetCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 	// Mainnet is refused before any request. Opening the vault reports a bad file.
-	if f, err := readNetwork(c.NetworkFile()); err == nil && explorer.Mainnet(f.Cluster) {
+	if f, err := a.network(c); err == nil && explorer.Mainnet(f.Cluster) {
 		return badInput("%s: cluster: %w", c.NetworkFile(), faucet.ErrMainnet)
 	}
 

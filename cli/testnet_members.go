@@ -4,9 +4,12 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"slices"
 	"time"
 
+	"github.com/phantom-paradox/paradox/akash"
 	"github.com/phantom-paradox/paradox/cli/internal/hosting"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
@@ -20,6 +23,8 @@ type testnetAskCmd struct {
 	PassphraseFile string `help:"File with the keys' passphrase; default: ask at the terminal." placeholder:"FILE"`
 
 	Timeout time.Duration `default:"1m" help:"Time limit for the command."`
+
+	networkFlags `embed:""`
 }
 
 func (testnetAskCmd) Help() string {
@@ -54,11 +59,32 @@ func (t testnetAskCmd) Run(ctx context.Context, a *app, c *config.Loaded) error 
 
 // hostFlags are the flags of the commands that change a testnet's committee.
 type hostFlags struct {
-	Home    string        `required:"" help:"Directory of the testnet." placeholder:"DIR"`
+	Home    string        `help:"Directory of the testnet, or the home that has deployed it on Akash." placeholder:"DIR"`
 	Timeout time.Duration `default:"2m" help:"Time limit for the command."`
 }
 
+// onAkash returns the flags for the provider's shell if the home has deployed its testnet, and nil if it runs it.
+func (f hostFlags) onAkash(a *app) *akashShellFlags {
+	c, err := a.load()
+	if err != nil {
+		return nil
+	}
+
+	_, noDeployment := os.Stat(filepath.Join(c.Home, akash.StateFile))
+	_, noTestnet := os.Stat(filepath.Join(c.Home, "testnet.json"))
+
+	if noDeployment != nil || noTestnet == nil {
+		return nil
+	}
+
+	return &akashShellFlags{akashFlags: akashFlags{Timeout: f.Timeout}, Wait: f.Timeout}
+}
+
 func (f hostFlags) withHost(ctx context.Context, a *app, do func(context.Context, *hosting.Host) error) error {
+	if f.Home == "" {
+		return badInput("--home is missing: name the directory of the testnet, or the home that has deployed it")
+	}
+
 	ctx, cancel := context.WithTimeout(ctx, f.Timeout)
 	defer cancel()
 
@@ -89,6 +115,10 @@ take the key from your friend.`
 }
 
 func (t testnetAdmitCmd) Run(ctx context.Context, a *app) error {
+	if shell := t.onAkash(a); shell != nil {
+		return akashAdmitCmd{akashShellFlags: *shell, Key: t.Key, weightsFlag: t.weightsFlag}.Run(ctx, a)
+	}
+
 	return t.withHost(ctx, a, func(ctx context.Context, h *hosting.Host) error {
 		if t.Key == "" {
 			return printRequests(a, h)
@@ -134,6 +164,10 @@ type testnetRemoveCmd struct {
 }
 
 func (t testnetRemoveCmd) Run(ctx context.Context, a *app) error {
+	if shell := t.onAkash(a); shell != nil {
+		return akashRemoveCmd{akashShellFlags: *shell, Member: t.Member}.Run(ctx, a)
+	}
+
 	return t.withHost(ctx, a, func(ctx context.Context, h *hosting.Host) error {
 		if err := h.Remove(ctx, t.Member); err != nil {
 			return err

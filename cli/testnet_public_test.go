@@ -180,7 +180,7 @@ paradox akash deploy testnet.yaml --window 1ns --yes`)
 	friend.hasSaid("Deployment 1002 runs.")
 	friend.types("until paradox akash status | grep '4 peers'; do sleep 1; done")
 
-	host.types("paradox akash admit " + friend.asks("akash") + "\nparadox akash deploy testnet.yaml --yes")
+	host.types("paradox testnet admit " + friend.asks("akash") + "\nparadox akash deploy testnet.yaml --yes")
 	host.types(`paradox akash remove bob
 paradox akash sdl --testnet --window 7s > window.yaml
 paradox akash deploy window.yaml --dry-run || echo dry run $?

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"crypto/sha256"
@@ -50,9 +51,10 @@ type walletCmd struct {
 // vaultFlags are the flags of commands that use the vault: a network file and an RPC endpoint.
 type vaultFlags struct {
 	Home    string        `help:"Directory of the key, the network file and the configuration; default: ~/.paradox." placeholder:"DIR"`
-	Network string        `help:"The network file; default: network.json in the home." placeholder:"FILE"`
 	RPC     []string      `name:"rpc" help:"Solana RPC endpoints instead of those of the configuration or the network file." placeholder:"URL"`
 	Timeout time.Duration `default:"2m" help:"Time limit for the command."`
+
+	networkFlags `embed:""`
 }
 
 // transactionFlags are the flags of commands that sign a transaction.
@@ -86,13 +88,28 @@ type vaultClient struct {
 type transactionView struct {
 	Signature string `json:"signature"`
 	Explorer  string `json:"explorer"`
+
+	link string // link is Explorer if that can show the transaction, and otherwise empty.
+}
+
+// place returns the link, or else the signature.
+func (v transactionView) place() string { return cmp.Or(v.link, v.Signature) }
+
+func (v transactionView) write(w io.Writer) {
+	fmt.Fprintf(w, "transaction %s\n", v.Signature)
+	if v.link != "" {
+		fmt.Fprintf(w, "  %s\n", v.link)
+	}
 }
 
 // transaction returns a transaction as commands show it. In the answer its signature and its address lead to its page.
 func (a *app) transaction(site explorer.Site, sig solana.Signature) transactionView {
-	v := transactionView{sig.String(), site.Transaction(sig)}
-	a.links.Add(v.Signature, v.Explorer)
-	a.links.Add(v.Explorer, v.Explorer)
+	v := transactionView{Signature: sig.String(), Explorer: site.Transaction(sig)}
+	if site.ReachesCluster() {
+		v.link = v.Explorer
+		a.links.Add(v.Signature, v.link)
+		a.links.Add(v.link, v.link)
+	}
 	return v
 }
 
@@ -107,7 +124,7 @@ func (v vaultFlags) open(ctx context.Context, a *app) (*vaultClient, error) {
 	}
 
 	t := &vaultClient{a: a, config: c}
-	if t.file, err = readNetwork(c.NetworkFile()); err != nil {
+	if t.file, err = a.network(c); err != nil {
 		return nil, err
 	}
 
@@ -120,7 +137,7 @@ func (v vaultFlags) open(ctx context.Context, a *app) (*vaultClient, error) {
 		endpoints = v.RPC
 	}
 	if len(endpoints) == 0 {
-		return nil, badInput("%s names no RPC endpoint; pass --rpc URL", c.NetworkFile())
+		return nil, badInput("the network file of %s names no RPC endpoint; pass --rpc URL", t.file.Name)
 	}
 
 	if err := checkEndpoints(v.RPC); err != nil {
@@ -231,10 +248,10 @@ func (v vaultFlags) withVault(ctx context.Context, a *app, fn func(ctx context.C
 	underWay := t.last != (solana.Signature{}) && !t.has(t.last) && !errors.Is(err, wallet.ErrNotSent)
 	if err != nil && ctx.Err() != nil && underWay {
 		return fmt.Errorf("%w; a transaction may have gone out and may still arrive: look at %s before you try again",
-			err, t.site.Transaction(t.last))
+			err, a.transaction(t.site, t.last).place())
 	}
 	if errors.Is(err, wallet.ErrUncertain) {
-		return fmt.Errorf("%w, or look at %s", err, t.site.Transaction(t.last))
+		return fmt.Errorf("%w, or look at %s", err, a.transaction(t.site, t.last).place())
 	}
 	if errors.Is(err, wallet.ErrNoVault) {
 		return fmt.Errorf("%w; --network names another network file, and paradox vault init founds the vault of this one", err)
@@ -292,7 +309,8 @@ func (t *vaultClient) canPay(ctx context.Context, cost uint64) error {
 		return err
 	}
 	if has < cost {
-		return fmt.Errorf("%w: %s has %s and needs about %s; send it some%s", errNoSOL, payer, formatSOL(has), formatSOL(cost), t.faucetHint(payer))
+		return fmt.Errorf("%w: %s has %s and needs about %s; send it some%s",
+			errNoSOL, payer, formatSOL(has), formatSOL(cost), t.faucetHint())
 	}
 	return nil
 }
@@ -309,21 +327,20 @@ func (t *vaultClient) approve(ctx context.Context, yes bool, cost uint64, show f
 }
 
 // faucetHint tells where test money can be had.
-func (t *vaultClient) faucetHint(to intent.Key) string {
+func (t *vaultClient) faucetHint() string {
 	switch {
 	case explorer.Mainnet(t.file.Cluster):
 		return ""
 	case explorer.Public(t.file.Cluster):
 		return fmt.Sprintf(" (SOL: https://faucet.solana.com; both, where %s has a faucet: paradox wallet fund URL)", t.file.Name)
 	}
-	return fmt.Sprintf(" (paradox wallet fund asks the node's faucet, and paradox wallet fund URL another; "+
-		"on a network of paradox testnet up, paradox testnet fund %s --home DIR pays any wallet)", to)
+	return " (paradox wallet fund asks the network's faucet, and paradox wallet fund URL another)"
 }
 
 // printTransactions prints the transactions that landed.
 func (t *vaultClient) printTransactions(w io.Writer) {
 	for _, s := range t.landed {
-		fmt.Fprintf(w, "transaction %s\n  %s\n", s.Signature, s.Explorer)
+		s.write(w)
 	}
 }
 

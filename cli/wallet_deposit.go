@@ -55,7 +55,7 @@ func (d walletDepositCmd) Run(ctx context.Context, a *app) error {
 		if acc.Tokens < base && !wallet.IsWrappedSOL(m.Mint) {
 			return fmt.Errorf("%w: %s has %s outside the vault, not %s; send %s to %s (token account %s)%s",
 				holder.ErrInsufficient, t.address(), formatAmount(acc.Tokens, m), formatAmount(base, m),
-				m.Symbol, t.address(), ata, t.faucetHint(t.address()))
+				m.Symbol, t.address(), ata, t.faucetHint())
 		}
 
 		cost, err := t.wallet.DepositCost(ctx, acc.Open)

@@ -21,10 +21,13 @@ import (
 const faucetRoute = "/api/faucet"
 
 type walletFundCmd struct {
-	Faucet   string `arg:"" optional:"" help:"Address of a faucet, or of any page of a node; default: the home's node."`
+	Faucet   string `arg:"" optional:"" help:"Address of a faucet, or of any page of a node; default: the network's."`
 	Home     string `help:"Directory of the key; default: ~/.paradox." placeholder:"DIR"`
 	keyFlags `embed:""`
+	To       string        `help:"The wallet that gets the money; default: your own." placeholder:"KEY|CONTACT"`
 	Timeout  time.Duration `default:"5m" help:"Time limit for the command."`
+
+	networkFlags `embed:""`
 }
 
 func (walletFundCmd) Help() string {
@@ -41,7 +44,7 @@ func (w walletFundCmd) Run(ctx context.Context, a *app, c *config.Loaded) error 
 		return badInput("%q is not the address of a faucet or a node, which looks like http://HOST:PORT", w.Faucet)
 	}
 
-	to, err := w.address(ctx, a, c, "")
+	to, err := w.address(ctx, a, c, w.To)
 	if err != nil {
 		return err
 	}
@@ -51,7 +54,7 @@ func (w walletFundCmd) Run(ctx context.Context, a *app, c *config.Loaded) error 
 
 	var g *faucet.Gift
 	if w.Faucet == "" {
-		g, err = fundAtHome(ctx, a, c, to)
+		g, err = w.fundAtNetwork(ctx, a, c, to)
 	} else {
 		g, err = fundAt(ctx, w.Faucet, to)
 	}
@@ -63,17 +66,45 @@ func (w walletFundCmd) Run(ctx context.Context, a *app, c *config.Loaded) error 
 	return a.print(g, func(out io.Writer) { printGift(out, g) })
 }
 
-// fundAtHome asks the faucet of the node that the home uses, or that of its remote node if its own has none.
-func fundAtHome(ctx context.Context, a *app, c *config.Loaded, to intent.Key) (*faucet.Gift, error) {
-	if _, err := readNetwork(c.NetworkFile()); err != nil {
+// fundAtNetwork asks the nodes of the home and of the network file. A file that the user has named comes first.
+func (w walletFundCmd) fundAtNetwork(
+	ctx context.Context, a *app, c *config.Loaded, to intent.Key,
+) (*faucet.Gift, error) {
+	f, err := a.network(c)
+	if err != nil {
 		return nil, err
 	}
 
+	isNamed := c.Network != "" && c.Origin["network"] != config.FromFile
+	if isNamed {
+		if g, err := fundByFile(ctx, f, to); !errors.Is(err, errNoFaucet) {
+			return g, err
+		}
+	}
+
+	g, atHome := w.fundAtHome(ctx, a, c, to)
+	if _, refused := errors.AsType[*faucet.Refusal](atHome); atHome == nil || refused || isNamed {
+		return g, atHome
+	}
+
+	if g, err := fundByFile(ctx, f, to); !errors.Is(err, errNoFaucet) {
+		return g, err
+	}
+
+	return nil, atHome
+}
+
+// fundAtHome asks the faucet of the node that the home uses, or that of its remote node if its own has none.
+func (w walletFundCmd) fundAtHome(ctx context.Context, a *app, c *config.Loaded, to intent.Key) (*faucet.Gift, error) {
 	node, err := (nodeAddress{}).connect(ctx, a)
 	if err != nil {
 		return nil, err
 	}
 	defer node.Close()
+
+	if err := w.checkNode(ctx, a, node); err != nil {
+		return nil, fmt.Errorf("the network file leads to no faucet, so name one with paradox wallet fund URL: %w", err)
+	}
 
 	g, err := fundAtNode(ctx, node.Address(), to)
 	if errors.Is(err, errNoFaucet) && c.RemoteNode != "" {

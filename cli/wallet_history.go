@@ -168,7 +168,7 @@ func historyText(w io.Writer, who intent.Key, list []historyEvent) {
 		}
 
 		if n := len(h.Transactions); n > 0 {
-			last = h.Transactions[n-1].Explorer
+			last = h.Transactions[n-1].place()
 		}
 
 		item := ""

@@ -16,7 +16,7 @@ import (
 
 type walletMoveCmd struct {
 	To               string   `help:"The successor's network file, or an address that serves it; default: the one that the committee has announced." placeholder:"FILE-OR-URL"`
-	Hash             string   `help:"The successor's hash, from a trusted source." placeholder:"HASH"`
+	Hash             string   `setting:"-" help:"The successor's hash, from a trusted source." placeholder:"HASH"`
 	Session          []string `help:"A key or contact whose session continues; repeat for several." placeholder:"KEY"`
 	Node             string   `help:"A node of the network that you leave, which lists sessions; default: that of the home." placeholder:"URL"`
 	transactionFlags `embed:""`
@@ -30,7 +30,9 @@ the money is in one of the two vaults. The command can be stopped and repeated a
 free slot does the money pass through the wallet's token account, where a stop can leave it.
 
 With --to it needs an RPC endpoint and the two network files, but no node. Only nodes know sessions. Because a node
-could name a stranger's key, no session continues without --session.`
+could name a stranger's key, no session continues without --session.
+
+Here --hash is the successor's. If --network is an address, PARADOX_HASH gives the hash of that network.`
 }
 
 // moveView is the answer of wallet move.

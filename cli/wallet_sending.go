@@ -72,7 +72,7 @@ func (t *vaultClient) wrapCost(ctx context.Context, base, fees uint64) (wrapped,
 	}
 	if has < needs {
 		return 0, 0, fmt.Errorf("%w: %s has %s, and the deposit needs %s with fees and rent%s",
-			holder.ErrInsufficient, t.address(), formatSOL(has), formatSOL(needs), t.faucetHint(t.address()))
+			holder.ErrInsufficient, t.address(), formatSOL(has), formatSOL(needs), t.faucetHint())
 	}
 	return wrapped, rent, nil
 }

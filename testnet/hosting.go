@@ -73,7 +73,7 @@ const StandIn = "host-stand-in"
 func (r *running) warnOfStandIn() {
 	if _, err := os.Stat(filepath.Join(r.home, nodeDir, StandIn)); err == nil {
 		r.screen.say("warning: `paradox testnet admit` was interrupted, and the testnet may stand still until you run " +
-			"it again with the same key; on Akash, run `paradox akash admit`")
+			"it again with the same key")
 	}
 }
 

@@ -29,8 +29,8 @@ func withAdmission(c wire.Check, f *network.File, committee []network.Member) wi
 	}
 
 	c.Detail += "; the admission of a member is not finished"
-	c.Remedy = "If `paradox testnet admit` was interrupted, the host must run it again with the same key " +
-		"(on Akash, `paradox akash admit`). The testnet may stand still until then."
+	c.Remedy = "If `paradox testnet admit` was interrupted, the host must run it again with the same key. " +
+		"The testnet may stand still until then."
 
 	return c
 }
