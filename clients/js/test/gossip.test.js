@@ -38,7 +38,7 @@ before(async () => {
   makeCertificate(net.directory);
   door = await startObserver('door', [
     `/ip4/127.0.0.1/tcp/${await freePort()}`, '/ip4/127.0.0.1/tcp/0/tls/ws', '/ip4/127.0.0.1/udp/0/quic-v1/webtransport', '/ip4/127.0.0.1/udp/0/webrtc-direct',
-  ], '--p2p-tls-cert', join(net.directory, 'cert.pem'), '--p2p-tls-key', join(net.directory, 'key.pem'));
+  ], '--p2p-wallets', '--p2p-tls-cert', join(net.directory, 'cert.pem'), '--p2p-tls-key', join(net.directory, 'key.pem'));
 }, bounded);
 after(async () => {
   await door?.stop();
@@ -179,18 +179,20 @@ async function openExample (t, wallet) {
   const page = await context.newPage();
   page.setDefaultTimeout(deadline);
   await addWallet(page, wallet);
-  return { page, url: `https://127.0.0.1:${server.address().port}/` };
+  return { page, files, url: `https://127.0.0.1:${server.address().port}/` };
 }
 
 test('a page pays by each transport of a browser', bounded, async (t) => {
-  const { page, url } = await openExample(t, (await counted('visitor', 5)).file); // a wallet whose nonces only the page uses
+  const { page, files, url } = await openExample(t, (await counted('visitor', 5)).file); // a wallet whose nonces only the page uses
   const payee = (await counted('payee', 1)).signer.address;
-  const open = async (query) => {
-    await page.goto(`${url}?${new URLSearchParams(query)}`);
-    await page.getByText('A wallet should use a client instead').waitFor();
+  const file = JSON.parse(files['/network.json'][1]);
+  const open = async (bootstrap) => {
+    files['/network.json'][1] = JSON.stringify({ ...file, bootstrap });
+    await page.goto(url);
     await page.getByRole('button', { name: 'Connect Ghost' }).click();
   };
-  const fill = async (amount) => {
+  const fill = async (amount, reference) => {
+    await page.getByLabel('Reference').fill(reference);
     await page.getByLabel('To').fill(payee);
     await page.getByLabel('Amount').fill(amount);
   };
@@ -200,28 +202,26 @@ test('a page pays by each transport of a browser', bounded, async (t) => {
     return ended.jsonValue();
   };
 
-  // By WebSocket to a node of the local test network, which needs no address.
-  await open({ node: net.nodes[0] });
-  await fill('0.5');
+  // By WebSocket to a node of the local test network.
+  await open(file.bootstrap);
+  await fill('0.5', 'WebSocket');
   assert.match(await pay(), /^It is settled/, 'WebSocket');
 
   for (const transport of [/\/tls\/ws\//, /\/webtransport\//, /\/webrtc-direct\//]) {
     const [address, ...more] = door.over(transport);
     assert.deepEqual([typeof address, more], ['string', []], `${transport} in ${door.addresses}`);
-    await open({ node: door.api, address });
-    await fill('0.5');
+    await page.evaluate(() => localStorage.clear()); // It has the members' addresses.
+    await open([address]);
+    await fill('0.5', `${transport}`);
     assert.match(await pay(), /^It is settled/, `${transport}`);
   }
 
-  // A payment that reached no node is published after the page was loaded again, and not signed anew.
-  const [address] = door.over(/\/tls\/ws\//);
-  await open({ node: door.api, address: address.replace(/\/tcp\/\d+\//, `/tcp/${await freePort()}/`) });
-  await fill('0.25');
-  assert.match(await pay(), /^no node takes gossip/);
-  await open({ node: door.api, address });
-  await page.getByText('Pay publishes it again').waitFor();
-  assert.equal(await page.getByLabel('Amount').inputValue(), '0.25');
-  assert.match(await pay(), /^It is settled/);
+  // A reference is paid once, also after the page was loaded again.
+  for (const want of [/^It is settled/, /^It is settled.*the earlier payment/]) {
+    await open(file.bootstrap);
+    await fill('0.25', 'repeated');
+    assert.match(await pay(), want);
+  }
 
   const { entries } = await client.wallet(payee, { signal: until() });
   assert.equal(entries[0].balance, 3_250_000n, 'each payment came once');
