@@ -101,7 +101,7 @@ test('a move is secret and final, a player who leaves loses, and a pot waits for
     const { turn } = await matchOf(ann);
     await move(ann, 'rock');
     await move(ann, 'scissors');
-    assert.doesNotMatch(JSON.stringify(await post(ben, 'view')), /rock/);
+    assert.doesNotMatch(JSON.stringify(await post(ben, 'view')), /\brock\b/);
     await assert.rejects(move(ben, 'well'), /not possible/);
     await assert.rejects(post(stranger, 'move', { turn, hand: 'rock' }), /not possible/);
     await move(ben, 'paper');
@@ -143,4 +143,21 @@ test('an auction takes only the lot of its sender, and keeps only covered bids o
   await game.client.revokeSession({ signer: ben, key: game.config.key });
   await hears(ann, 'not sold');
   await assert.rejects(post(ann, 'list', { link: (await game.client.openLot({ ...terms, step: 1n })).link }), /step/);
+});
+
+test('a stake that is unpaid only by the word of nodes keeps its reference', bounded, async () => {
+  await until(async () => (await game.client.sessions(ben.address)).length === 0);
+  await post(ben, 'play');
+  await hears(ben, 'If it settles after all, it is your next stake');
+  const { id } = game.state().doubtful.find(({ wallet }) => wallet === ben.address);
+  await game.crash();
+
+  assert.deepEqual(await gains(async () => {
+    await prepare(ben);
+    assert.ok(await createFileStore(join(game.data, 'outbox')).get(`${ben.address}: ${id}`), 'want its record, got none');
+    await post(ben, 'play');
+    assert.equal((await post(ben, 'view')).seat.id, id);
+    await until(async () => (await post(ben, 'view')).seat.paidAt);
+  }), [0n, -1_001_000n, 1_000_000n]);
+  assert.deepEqual(game.state().doubtful, []);
 });

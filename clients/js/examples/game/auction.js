@@ -5,8 +5,8 @@ import { parseAmount } from '@phantom-paradox/core';
 import { cannotAfford } from './bank.js';
 import { news } from './history.js';
 import { accountOf, client, formatMoney, studio, token, withFee } from './network.js';
-import { checkBidCapacity } from './outbox.js';
-import { signerFor } from './sessions.js';
+import { checkBidCapacity, signedBidsOn } from './outbox.js';
+import { signerFor, signerOf } from './sessions.js';
 import { save, state } from './state.js';
 import { startTask } from './tasks.js';
 
@@ -176,8 +176,7 @@ async function review(auction, options) {
     const status = await client.bidStatus(bid.link, options);
     checkedAt.set(bid, Date.now());
     if (status.state === 'won') {
-      news.set(bid.bidder, 'You bought a cup.');
-      remove(auction, 'You sold your cup.');
+      removeSold(auction, bid.bidder);
       return;
     }
 
@@ -191,7 +190,43 @@ async function review(auction, options) {
     if (canWin(bid)) hasBest = true;
   }
 
-  if (hasEnded && !hasBest) remove(auction, 'Your cup was not sold.');
+  if (hasEnded && !hasBest) await closeUnsold(auction, options);
+}
+
+/**
+ * Withdraws an auction's bids, and only then calls it unsold. The seller has their links, and could
+ * otherwise take one as soon as it is covered again.
+ * @param {Auction} auction
+ * @param {Abortable} options
+ */
+async function closeUnsold(auction, options) {
+  const bids = (await signedBidsOn(auction.item)).filter(({ lot }) => lot?.id === auction.id);
+
+  for (const bid of bids) {
+    if ((await client.bidStatus(bid, options)).state === 'won') {
+      removeSold(auction, bid.bidder);
+      return;
+    }
+  }
+
+  for (const bid of bids) {
+    // A bid ends with its session. A player who forbids cancels must not hold up the seller.
+    const sessions = await client.sessions(bid.bidder, options);
+    const session = sessions.find(({ key, mint }) => key === bid.signer && mint === token.mint);
+    if (session?.actions.includes('cancel')) {
+      await client.withdrawBid({ signer: signerOf(bid.signer), bid }, options);
+    }
+  }
+  remove(auction, 'Your cup was not sold.');
+}
+
+/**
+ * @param {Auction} auction
+ * @param {string} buyer
+ */
+function removeSold(auction, buyer) {
+  news.set(buyer, 'You bought a cup.');
+  remove(auction, 'You sold your cup.');
 }
 
 /**

@@ -41,9 +41,18 @@ export async function checkBidCapacity(wallet) {
   }
 }
 
+/**
+ * Returns all bids that the server has signed on an item, also those that others have replaced.
+ * @param {string} item
+ */
+export async function signedBidsOn(item) {
+  const records = (await storedBids()).filter(({ reference }) => reference.includes(` ${item} `));
+  return records.flatMap(({ link }) => (link ? [client.readBid(link)] : []));
+}
+
 async function storedBids() {
   const records = await outbox.list();
   return records
     .filter((record) => record.wish === 'bid')
-    .map(({ reference, text }) => ({ reference, intent: parseIntentText(client.network, text) }));
+    .map((record) => ({ ...record, intent: parseIntentText(client.network, record.text) }));
 }

@@ -1,6 +1,7 @@
 // Passes players' requests on to the sponsor, which pays Solana's fees and rent for them.
 import { players } from './history.js';
 import { token } from './network.js';
+import { refusalPrefix } from './page/player.js';
 import { grantSecret, sponsorUrl } from './settings.js';
 
 const timeoutMs = 10_000;
@@ -23,7 +24,7 @@ export async function sponsor(wallet, transaction) {
  * @param {string} wallet
  */
 export async function checkCashOut(wallet) {
-  if (!sponsorUrl) throw new Error('this game has no sponsor');
+  if (!sponsorUrl) throw new Error(`${refusalPrefix}this game has no sponsor`);
 
   const url = new URL(sponsorUrl);
   url.searchParams.set('wallet', wallet);
@@ -43,8 +44,10 @@ async function askSponsor(wallet, url, request) {
 
   const signal = AbortSignal.timeout(timeoutMs);
   const response = await fetch(url, { ...request, headers, signal }).catch((cause) => {
-    throw new Error('the sponsor does not answer; try again later', { cause });
+    throw new Error('it does not answer', { cause });
   });
-  if (!response.ok) throw new Error(await response.text());
-  return response;
+  if (response.ok) return response;
+
+  const isRefusal = response.status < 500 && response.status !== 429;
+  throw new Error((isRefusal ? refusalPrefix : '') + (await response.text()));
 }

@@ -114,6 +114,6 @@ const [origin] = await runScript('server.js', /^http\S+/, {
   NODES: node,
   SPONSOR: sponsor.address,
   SPONSOR_URL: `http://127.0.0.1:${sponsorPort}`,
-  TOP_UP: `To top up, run: paradox testnet fund {wallet} --home "${process.cwd()}/testnet"`,
+  TOP_UP: `To top up, run: paradox wallet fund ${node} --to {wallet}`,
 });
 console.log(`\nPlay at ${origin} and stop with Ctrl-C.\n`);

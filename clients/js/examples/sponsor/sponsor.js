@@ -164,6 +164,9 @@ function addCharge(charge) {
   save([...spent, charge]);
 }
 
+/** A failure that is not a refusal, so the same request may succeed later. */
+class Outage extends Error {}
+
 /**
  * @param {string} method
  * @param {unknown[]} params
@@ -178,7 +181,7 @@ async function solana(method, ...params) {
   const answer = await fetch(RPC ?? network.rpc[0], request)
     .then((response) => response.json())
     .catch(() => undefined);
-  if (answer?.result === undefined) throw new Error('Solana does not answer the sponsor');
+  if (answer?.result === undefined) throw new Outage('Solana does not answer the sponsor');
   return answer.result;
 }
 
@@ -357,7 +360,8 @@ const server = createServer({ requestTimeout: 10_000 }, async (request, response
     response.end(await answer(request));
   } catch (error) {
     const message = error instanceof Error ? error.message : 'refused';
-    response.writeHead(403, { 'content-type': 'text/plain' }).end(message);
+    const status = error instanceof Outage ? 503 : 403;
+    response.writeHead(status, { 'content-type': 'text/plain' }).end(message);
   }
 });
 server.listen(Number(PORT), '127.0.0.1', () => {

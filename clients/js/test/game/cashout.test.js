@@ -71,6 +71,7 @@ test('a player who never had SOL wins, cashes out, and plays again', { timeout: 
   // A reload between the request and the withdrawal loses nothing.
   await press('Cash out');
   await sees('Your money is released');
+  await sees('Being cashed out 10.997 TUSD');
   await page.reload();
   await press('Finish cashing out');
   await sees('In your own account 10.997 TUSD');
@@ -82,7 +83,7 @@ test('a player who never had SOL wins, cashes out, and plays again', { timeout: 
   }
 
   // The next stake deposits 10 of those tokens, and a second withdrawal needs no grant.
-  await press('Play for');
+  await press('Deposit 10 TUSD and play for 1 TUSD');
   await sees('8.999 TUSD');
   await press('Cash out');
   await sees('In your own account 9.996 TUSD');

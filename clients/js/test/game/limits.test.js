@@ -396,3 +396,28 @@ test('the store and the outbox are bounded', bounded, async (t) => {
     assert.equal(readFileSync(file, 'utf8').trim().split('\n').length, 500);
   });
 });
+
+test('a slow sponsor is no reason to send SOL', bounded, async (t) => {
+  const { game, ann, ben } = await gameFor(t);
+  const advice = /not available right now.*Try again in a moment\.$/;
+
+  await game.withoutSponsor(() => Promise.all([ann.play(), ben.cashOut()].map((call) => assert.rejects(call, advice))));
+  await stake(ann, ben);
+});
+
+test('no bid can be taken once its cup is called unsold', bounded, async (t) => {
+  const { game, client, ann, ben } = await gameFor(t, { AUCTION: '30' });
+  const move = { signer: ben.signer, mint, feePayer: game.sponsor };
+  await playMatch(ann, ben);
+  const [amount] = await game.balances(ben.address);
+  await ann.auction(await until(async () => (await ann.cups())[0]));
+  await ben.bid((await ann.view()).auctions[0]);
+  const [auction] = (await ann.view()).auctions;
+
+  await client.requestWithdrawal({ ...move, amount });
+  await until(async () => (await ann.view()).news === 'Your cup was not sold.');
+  await client.cancelWithdrawal(move);
+  await until(async () => (await ben.balance()).funds === amount);
+
+  await assert.rejects(ann.sell(auction), /withdrawn/);
+});

@@ -92,6 +92,7 @@ export async function playInBrowsers (t, game) {
 
   // Ben auctions his cup, and the bid outlasts a crash.
   await press(ben, 'Auction');
+  await sees(ben, 'Then press Sell here.');
   await press(ann, 'Bid 0.5');
   await sees(ann, 'Your bid: 0.5');
   await Promise.all([shoot(ann, 'auction'), shoot(ben, 'auction-phone')]);

@@ -67,6 +67,13 @@ export async function startGame (command, cwd, settings) {
       await steps().finally(() => nodes.forEach(({ pid }) => process.kill(pid, 'SIGCONT')));
     },
 
+    /** Takes some steps while the sponsor is frozen. */
+    async withoutSponsor (steps) {
+      const pid = pidOf('sponsor.js');
+      process.kill(pid, 'SIGSTOP');
+      await steps().finally(() => process.kill(pid, 'SIGCONT'));
+    },
+
     /** Returns the balances of wallets once the server owes nothing and their payments have settled. */
     async balances (...wallets) {
       const read = () => Promise.all([config.studio, ...wallets].map((wallet) => client.wallet(wallet)));

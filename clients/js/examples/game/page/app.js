@@ -13,6 +13,7 @@ const pollMs = 500;
 // A node reads Solana ten times a second for all its clients, and cashing out needs some of that.
 // So a player's own tokens are read only when the balance changes, or after this time.
 const tokensMaxAgeMs = 60_000;
+const tokensRetryMs = 5000;
 
 /** @type {Record<Step, string>} */
 const stepTexts = {
@@ -34,7 +35,12 @@ let player;
 /** @type {string[]} */
 let cups = [];
 
-let lastTokensRead = { balance: '', time: 0 };
+let lastTokensRead = { balance: '', next: 0 };
+
+const holdings = { funds: 0n, tokens: 0n };
+
+/** Whether the last button that the player pressed has named a deposit. */
+let hasSeenDeposit = false;
 
 /** @param {bigint | string} amount in base units */
 function money(amount) {
@@ -45,7 +51,31 @@ function money(amount) {
 function onStep(step) {
   const question = 'Your money is set aside for withdrawal. Play with it?';
   if (step === 'cancelWithdrawal' && !confirm(question)) throw new Error('Nothing was paid.');
+
+  if (step === 'deposit' && !hasSeenDeposit) {
+    lastTokensRead.next = 0;
+    throw new Error(
+      'This needs a deposit from your own account. Check the button, and press again.',
+    );
+  }
   show('status', stepTexts[step]);
+}
+
+/**
+ * Makes a button that spends an amount, and names the deposit that it needs.
+ * @param {string} verb
+ * @param {string} amount in base units
+ * @param {(deposit: bigint) => Promise<void>} spend
+ */
+function spendButton(verb, amount, spend, value = '') {
+  const deposit = player.depositFor(BigInt(amount), holdings);
+  const label = deposit > 0n ? `Deposit ${money(deposit)} and ${verb.toLowerCase()}` : verb;
+
+  function press() {
+    hasSeenDeposit = deposit > 0n;
+    return spend(deposit);
+  }
+  return button(`${label} ${money(amount)}`, press, { value });
 }
 
 /** @param {View} view */
@@ -54,7 +84,7 @@ function lobby({ hasCupsLeft, delay }) {
   const noCups = `There are no more cups: this network allows the studio ${maxItems} items.`;
   return [
     element('h2', hasCupsLeft ? 'Two wins take the pot and a cup' : 'Two wins take the pot'),
-    button(`Play for ${money(config.stake)}`, () => player.play()),
+    spendButton('Play for', config.stake, (deposit) => player.play(deposit)),
     element('p', `The winner gets ${money(config.prize)}. `, hasCupsLeft ? '' : noCups),
     delay ? element('p', `Payouts wait for the studio: ${delay}.`) : '',
   ];
@@ -113,15 +143,18 @@ function auctionRow(auction) {
   const price = best ? `${whose} bid: ${money(best.amount)}` : 'No bids';
 
   if (Date.now() > auction.ends) {
-    const sell = button('Sell', () => player.sell(auction), { value: best?.link });
-    return cupRow(auction.item, `${price}, ended`, isSeller && best ? sell : '');
+    if (!best) return cupRow(auction.item, 'Ended without a bid that can win. Closing…', '');
+    if (!isSeller) return cupRow(auction.item, `${price}, ended. It waits for the seller.`, '');
+
+    const sell = button('Sell', () => player.sell(auction), { value: best.link });
+    return cupRow(auction.item, `${price}, ended. Press Sell to take it.`, sell);
   }
 
   const end = new Date(auction.ends).toLocaleTimeString();
-  const raise = button(`Bid ${money(auction.next)}`, () => player.bid(auction), {
-    value: auction.id,
-  });
-  return cupRow(auction.item, `${price}, until ${end}`, isSeller || isLeading ? '' : raise);
+  if (isSeller) return cupRow(auction.item, `${price}, until ${end}. Then press Sell here.`, '');
+
+  const raise = spendButton('Bid', auction.next, (seen) => player.bid(auction, seen), auction.id);
+  return cupRow(auction.item, `${price}, until ${end}`, isLeading ? '' : raise);
 }
 
 /** @param {View} view */
@@ -156,6 +189,8 @@ async function refreshGame() {
 async function refreshWallet() {
   const { funds, requested, items } = await player.balance();
   cups = items;
+  holdings.funds = funds;
+  await refreshTokens(`${funds} ${requested}`);
 
   const label = requested > 0n ? 'Finish cashing out' : 'Cash out';
   const disabled = funds === 0n && requested === 0n;
@@ -164,13 +199,25 @@ async function refreshWallet() {
     'cash',
     button(label, () => player.cashOut(), { disabled }),
   );
+}
 
-  const balance = `${funds} ${requested}`;
-  if (balance !== lastTokensRead.balance || Date.now() > lastTokensRead.time + tokensMaxAgeMs) {
-    lastTokensRead = { balance, time: Date.now() };
-    const { tokens = 0n } = await player.onChain();
-    show('tokens', money(tokens));
-  }
+/**
+ * Shows the player's money on Solana. Both amounts come from one read, so none is missed or doubled.
+ * @param {string} balance changes whenever they may have
+ */
+async function refreshTokens(balance) {
+  if (balance === lastTokensRead.balance && Date.now() < lastTokensRead.next) return;
+
+  lastTokensRead = { balance, next: Date.now() + tokensRetryMs };
+  const { tokens = 0n, withdrawal } = await player.onChain();
+  lastTokensRead.next = Date.now() + tokensMaxAgeMs;
+
+  holdings.tokens = tokens;
+  show('tokens', money(tokens));
+  show(
+    'leaving',
+    ...(withdrawal ? ['Being cashed out ', element('b', money(withdrawal.amount))] : []),
+  );
 }
 
 /**

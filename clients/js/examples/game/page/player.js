@@ -22,6 +22,9 @@ const withdrawalTimeoutMs = 900_000;
 // With this many lamports, a wallet can pay for any of its transactions without the sponsor.
 const selfPayingLamports = 4_000_000n;
 
+/** Begins the server's answer if the sponsor has refused, and has not just been slow or down. */
+export const refusalPrefix = 'The sponsor does not pay for this: ';
+
 export class Player {
   /** Set from the opening of a session until the older ones are revoked. */
   #hasRenewed = false;
@@ -80,14 +83,32 @@ export class Player {
     return (await this.balance()).items;
   }
 
-  async play() {
-    await this.#prepare(BigInt(this.config.stake));
+  /**
+   * Returns what a stake or a bid first deposits from the player's own tokens.
+   * @param {bigint} amount
+   * @param {{ funds: bigint, tokens: bigint }} holdings
+   */
+  depositFor(amount, { funds, tokens }) {
+    const missing = amount + feeOf(this.client.network, amount) - funds;
+    if (missing <= 0n || tokens < missing) return 0n;
+
+    const topUp = parseAmount(this.config.limit, this.token);
+    const wanted = topUp > missing ? topUp : missing;
+    return wanted < tokens ? wanted : tokens;
+  }
+
+  /** @param {bigint} [deposit] the deposit that the player has seen */
+  async play(deposit) {
+    await this.#prepare(BigInt(this.config.stake), deposit);
     await this.post('play', { amount: this.config.stake });
   }
 
-  /** @param {Auction} auction */
-  async bid({ id, next }) {
-    await this.#prepare(BigInt(next));
+  /**
+   * @param {Auction} auction
+   * @param {bigint} [deposit] the deposit that the player has seen
+   */
+  async bid({ id, next }, deposit) {
+    await this.#prepare(BigInt(next), deposit);
     await this.post('bid', { id, amount: next });
   }
 
@@ -160,20 +181,22 @@ export class Player {
   /**
    * Runs before each stake and bid. It asks the wallet only if something is missing.
    * @param {bigint} amount
+   * @param {bigint} [deposit]
    */
-  async #prepare(amount) {
+  async #prepare(amount, deposit) {
+    const cost = { amount, topUp: deposit || this.config.limit };
     await this.#revoking;
     const { key, spare } = await this.post('planSession', { amount: `${amount}` });
 
     try {
-      await this.#ensureCanPay(amount, key, this.#sponsor());
+      await this.#ensureCanPay(cost, key, this.#sponsor());
     } catch (error) {
       if (isParadoxError(error, PARADOX_ERROR__SIGNER__NOT_SPONSORED)) {
         await this.#requireOwnSol(error.context.detail);
-        await this.#ensureCanPay(amount, key, undefined);
+        await this.#ensureCanPay(cost, key, undefined);
       } else if (isSessionLimit(error) && spare.length > 0) {
         // The wallet can have no further key, so it renews an old one, which takes a settlement.
-        await this.#ensureCanPay(amount, spare[0], this.#sponsor());
+        await this.#ensureCanPay(cost, spare[0], this.#sponsor());
       } else if (
         isParadoxError(error, PARADOX_ERROR__CLIENT__CANNOT_PAY) &&
         error.context.missing
@@ -186,11 +209,11 @@ export class Player {
   }
 
   /**
-   * @param {bigint} amount
+   * @param {{ amount: bigint, topUp: bigint | string }} cost
    * @param {string} key
    * @param {FeePayer | undefined} feePayer
    */
-  async #ensureCanPay(amount, key, feePayer) {
+  async #ensureCanPay({ amount, topUp }, key, feePayer) {
     const { mint, limit, stake } = this.config;
 
     /** @type {CanPayWish} */
@@ -199,7 +222,7 @@ export class Player {
       mint,
       amount,
       feePayer,
-      topUp: limit,
+      topUp,
       fund: amount <= BigInt(stake) ? () => this.post('gift') : undefined,
       onStep: this.onStep,
       session: {
@@ -234,18 +257,18 @@ export class Player {
   }
 
   /**
-   * Throws unless the wallet can pay for what the sponsor has refused.
-   * @param {string} refusal
+   * Throws unless the wallet can pay for what the sponsor has not.
+   * @param {string} reason
    * @returns {Promise<undefined>}
    */
-  async #requireOwnSol(refusal) {
+  async #requireOwnSol(reason) {
     const { lamports } = await this.onChain();
-    if (lamports < selfPayingLamports) {
-      throw new Error(
-        `The sponsor does not pay for this: ${refusal}. ` +
-          `To go on without it, send 0.005 SOL to ${this.address}.`,
-      );
+    if (lamports >= selfPayingLamports) return;
+
+    if (reason.startsWith(refusalPrefix)) {
+      throw new Error(`${reason}. To go on without it, send 0.005 SOL to ${this.address}.`);
     }
+    throw new Error(`The sponsor is not available right now (${reason}). Try again in a moment.`);
   }
 }
 
