@@ -1,6 +1,7 @@
 package akash
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -58,6 +59,12 @@ func (d *Deployer) await(ctx context.Context, r *Result, deploying bool) (err er
 			}
 		}
 
+		if deploying {
+			if err := r.State.remember(d.Home, r.Deployment.ActiveLease()); err != nil {
+				return err
+			}
+		}
+
 		h := d.health(ctx, r.State, r.Deployment)
 		if r.Health = h; h.Works() && worked.IsZero() {
 			worked = d.Now()
@@ -88,10 +95,14 @@ func (d *Deployer) await(ctx context.Context, r *Result, deploying bool) (err er
 // health is the Console's Health, except that the container from before the last update does not
 // count: it goes on answering until the provider replaces it.
 func (d *Deployer) health(ctx context.Context, s *State, lot *DeploymentInfo) *Health {
-	if lease := lot.ActiveLease(); lease != nil {
+	switch lease := lot.ActiveLease(); {
+	case lease == nil:
+	case !lease.Status.isSilent():
 		if why := lease.Status.waiting(s.Generation); why != "" {
 			return &Health{Condition: NotStarted, Findings: []string{why}}
 		}
+	case s.Unconfirmed:
+		return unseen("it has not confirmed that the node runs the current file")
 	}
 
 	return d.Console.Health(ctx, s, lot)
@@ -119,11 +130,13 @@ func (d *Deployer) update(ctx context.Context, s *State, lot *DeploymentInfo) (s
 	// What the provider runs now is noted first. An earlier attempt without an answer keeps its note,
 	// unless the provider has acted on it.
 	before := s.Sent
-	if now := lease.Status.generation(); before != "" || now > s.Generation {
+	if now := cmp.Or(lease.Status.generation(), s.Reported); before != "" || now > s.Generation {
 		s.Generation, s.Replaces = now, lot.storedVersion()
 	}
 
 	s.Sent = ""
+	s.Unconfirmed = true
+	s.Hosts = s.ingress(lease.Status)
 	if err := s.save(d.Home); err != nil {
 		return false, err
 	}

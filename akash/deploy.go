@@ -210,6 +210,7 @@ func (d *Deployer) create(ctx context.Context, s *State) error {
 
 	s.Stage, s.Asked, s.Before, s.Suffix = stageCreating, d.Now().Unix(), nil, ""
 	s.AskedWith = digest(d.Console.key)
+	s.Unconfirmed = true
 	for _, l := range others {
 		if l.Deployment.State == stateActive {
 			s.Before = append(s.Before, l.Deployment.ID.DSeq)

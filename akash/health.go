@@ -30,7 +30,7 @@ const (
 	Healthy      Condition = "healthy"
 	Degraded     Condition = "degraded" // It works, and a check has a reservation.
 	Unhealthy    Condition = "unhealthy"
-	Unreachable  Condition = "unreachable"   // Its container runs, and it does not answer.
+	Unreachable  Condition = "unreachable"   // It does not answer, though its container may run.
 	NotStarted   Condition = "not_started"   // The provider has no ready container of the current file.
 	AwaitingKeys Condition = "awaiting_keys" // It starts when a move or a backup brings keys.
 )
@@ -45,6 +45,8 @@ type Health struct {
 
 	// refused is set if the node has refused its own settings, so that waiting cannot help.
 	refused bool
+	// unknown is set if nothing shows whether the node works.
+	unknown bool
 }
 
 // Works reports whether the node does its job.
@@ -59,7 +61,7 @@ func (c *Console) Health(ctx context.Context, s *State, lot *DeploymentInfo) *He
 	}
 
 	_, svc, _ := s.service() // Without it, no domain counts as the operator's own.
-	urls := c.apiURLs(ctx, svc, lease.Status)
+	urls := c.apiURLs(ctx, svc, s.ingress(lease.Status))
 	h := c.condition(ctx, svc, lease, urls)
 	h.URLs = urls
 
@@ -67,8 +69,12 @@ func (c *Console) Health(ctx context.Context, s *State, lot *DeploymentInfo) *He
 }
 
 func (c *Console) condition(ctx context.Context, svc Service, lease *Lease, urls []string) *Health {
-	if why := lease.Status.waiting(0); why != "" {
+	silent := lease.Status.isSilent()
+	if why := lease.Status.waiting(0); why != "" && !silent {
 		return &Health{Condition: NotStarted, Findings: []string{why}}
+	}
+	if silent && len(urls) == 0 {
+		return unseen("this home does not know the address of the node's ingress")
 	}
 
 	h, err := c.askNode(ctx, urls)
@@ -88,15 +94,24 @@ func (c *Console) condition(ctx context.Context, svc Service, lease *Lease, urls
 		}
 	}
 
+	if silent {
+		return unseen(printable(err.Error()))
+	}
+
 	return &Health{Condition: Unreachable, Findings: []string{printable(err.Error())}}
+}
+
+// unseen returns the health of a node about which neither it nor its provider says enough.
+func unseen(why string) *Health {
+	return &Health{Condition: Unreachable, Findings: []string{silentProvider, why}, unknown: true}
 }
 
 // waiting returns why the provider does not yet run ready containers of a generation later than
 // after, or "" if it does. The field Available is of no use here: for a service with a volume it counts
 // the pods of the first or the last ready generation, also those that crash.
 func (l *LeaseStatus) waiting(after int64) string {
-	if l == nil || len(l.Services) == 0 {
-		return "the provider reports nothing about the lease"
+	if l.isSilent() {
+		return silentProvider
 	}
 
 	for _, name := range sortedKeys(l.Services) {
@@ -201,6 +216,8 @@ type NodeError struct {
 	Log    []string // Log has the last lines of the node's log.
 	NoLog  error    // NoLog is why the log could not be read, if it could not.
 	Price  Coin     // Price is what the lease goes on costing per block.
+
+	silent bool // silent is set if the provider is, so that no backup can be made.
 }
 
 // Explain returns the error for a node that does not work, with the end of its log.
@@ -210,17 +227,22 @@ func (c *Console) Explain(ctx context.Context, lot *DeploymentInfo, h *Health) e
 		return fmt.Errorf("%w: there is no lease; `paradox akash deploy` goes on", ErrNotReady)
 	}
 
-	e := &NodeError{Health: h, Price: lease.Price}
+	e := &NodeError{Health: h, Price: lease.Price, silent: lease.Status.isSilent()}
 	e.Log, e.NoLog = c.lastLog(ctx, lease.ID, lastLines)
 
 	return e
 }
 
 func (e *NodeError) Error() string {
-	var b strings.Builder
-	b.WriteString(cmp.Or(map[Condition]string{
+	headline := map[Condition]string{
 		Unhealthy: "the node is unhealthy", Unreachable: "the node does not answer", AwaitingKeys: "the node waits for keys",
-	}[e.Health.Condition], ErrNotReady.Error()))
+	}[e.Health.Condition]
+	if e.Health.unknown {
+		headline = "the node's state is not known"
+	}
+
+	var b strings.Builder
+	b.WriteString(cmp.Or(headline, ErrNotReady.Error()))
 	for _, f := range e.Health.Findings {
 		b.WriteString("\n  " + f)
 	}
@@ -236,11 +258,16 @@ func (e *NodeError) Error() string {
 		fmt.Fprintf(&b, ", $%.2f a month", price/1e6*BlocksPerMonth)
 	}
 
-	if e.Health.Condition == NotStarted {
-		b.WriteString(". `paradox akash deploy` waits again; `paradox akash close` ends the lease.\n" + stuckAdvice)
-	} else {
-		b.WriteString(". `paradox akash deploy` waits again or sends a corrected file; " +
-			"`paradox akash close` ends the lease")
+	const closing = "`paradox akash close` ends the lease and deletes the node's keys"
+
+	switch {
+	case e.Health.Condition == NotStarted:
+		b.WriteString(". `paradox akash deploy` waits again; " + closing + ".\n" + stuckAdvice)
+	case e.Health.Condition == Unreachable, e.silent:
+		b.WriteString(". Keep it, because the node may still run and have its keys. Try again later or from another " +
+			"network, or ask the provider; `paradox akash deploy` waits again or sends a corrected file")
+	default:
+		b.WriteString(". `paradox akash deploy` waits again or sends a corrected file; " + closing)
 	}
 
 	return b.String()

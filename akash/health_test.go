@@ -66,7 +66,12 @@ func TestANodeThatDoesNotWorkFailsTheDeployment(t *testing.T) {
 			}
 
 			_, err := w.impatient(w.file())
-			wantError(t, err, ErrNotReady, c.says, "the last words", "still costs money, $7.95 a month", "akash close")
+			wantError(t, err, ErrNotReady, c.says, "the last words", "still costs money, $7.95 a month")
+
+			seen := !strings.Contains(c.says, "not as a node")
+			if got := strings.Contains(err.Error(), "akash close"); got != seen {
+				t.Errorf("got %v, want an offer to close the lease: %t", err, seen)
+			}
 		})
 	}
 }

@@ -17,15 +17,7 @@ const probeTimeout = 5 * time.Second
 
 // apiURLs returns the addresses of a node's API, with https where the ingress has a valid certificate.
 // The provider's own names come first, since the operator's domain may still point to another node.
-func (c *Console) apiURLs(ctx context.Context, svc Service, at *LeaseStatus) []string {
-	if at == nil {
-		return nil
-	}
-
-	var hosts []string
-	for _, name := range sortedKeys(at.Services) {
-		hosts = append(hosts, at.Services[name].URIs...)
-	}
+func (c *Console) apiURLs(ctx context.Context, svc Service, hosts []string) []string {
 	slices.SortStableFunc(hosts, func(a, b string) int {
 		return cmp.Compare(boolToInt(svc.accepts(a)), boolToInt(svc.accepts(b)))
 	})

@@ -56,8 +56,12 @@ func webSockets(hosts []string) (out []string) {
 	return out
 }
 
-// AddressWarnings describes the addresses for peers that a running lease lacks.
+// AddressWarnings describes the addresses for peers that a running lease lacks, or says that they are not known.
 func (s *State) AddressWarnings(at *LeaseStatus) (warnings []string) {
+	if at.isSilent() {
+		return []string{silentProvider}
+	}
+
 	name, svc, err := s.service()
 	if err != nil || at.waiting(0) != "" {
 		return nil
@@ -69,7 +73,7 @@ func (s *State) AddressWarnings(at *LeaseStatus) (warnings []string) {
 	}
 	if len(s.Announce) == 0 && len(s.Unannounced(at)) == 0 {
 		warnings = append(warnings, "the provider reports no address for peers; `paradox akash deploy` asks again, "+
-			"and after `paradox akash close`, its --provider chooses another")
+			"and docs/akash.md shows how to move the node to another provider")
 	}
 
 	return warnings

@@ -67,6 +67,12 @@ type State struct {
 	// Replaces is the version of the manifest that Generation runs. It is set, and Sent is empty, from
 	// before an update is sent until its answer arrives.
 	Replaces string `json:"replaces,omitempty"`
+
+	// Hosts are those of the ingress, and Reported is the containers' generation, in the provider's last report.
+	Hosts    []string `json:"hosts,omitempty"`
+	Reported int64    `json:"reported,omitempty"`
+	// Unconfirmed is set from when a file is sent until the provider reports that its containers are ready.
+	Unconfirmed bool `json:"unconfirmed,omitempty"`
 }
 
 // service returns the service of the deployment's file that runs the node: the first by name.

@@ -84,7 +84,8 @@ func (d *Deployer) publishing(ctx context.Context, s *State, file string, at *Le
 
 	if svc.argument(publicFlag) == unknownHost {
 		svc.setArgument(publicFlag, sent.argument(publicFlag))
-		if urls := d.Console.apiURLs(ctx, svc, at); len(urls) > 0 && !downgrades(sent.argument(publicFlag), urls[0]) {
+		urls := d.Console.apiURLs(ctx, svc, at.hosts())
+		if len(urls) > 0 && !downgrades(sent.argument(publicFlag), urls[0]) {
 			svc.setArgument(publicFlag, urls[0])
 		}
 	}

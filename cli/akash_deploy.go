@@ -388,7 +388,12 @@ func (v *akashView) write(w io.Writer) {
 		line("set aside", "$%.2f, which is %.1f days; the account adds to it while it can", v.Left, v.Days)
 	}
 
-	line("running", "%d of %d", v.Running, v.Wanted)
+	if v.Wanted == 0 {
+		line("running", "not reported")
+	} else {
+		line("running", "%d of %d", v.Running, v.Wanted)
+	}
+
 	for _, u := range v.URLs {
 		line("api", "%s", u)
 	}

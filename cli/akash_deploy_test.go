@@ -172,8 +172,8 @@ func TestAkashExitCodes(t *testing.T) {
 	server.Bidding(akashtest.Bid{Provider: akashtest.Cheap, State: "open", Denom: "uact", Amount: "1"})
 	server.Running(nil)
 
-	s.expect(4, "has not started", deployArgs("--yes")...)
-	s.expect(4, "has not started", "akash", "status")
+	s.expect(4, "the provider is silent", deployArgs("--yes")...)
+	s.expect(4, "the provider is silent", "akash", "status")
 	server.Change(func(all []*akashtest.Deployment) { all[0].LeaseState = "closed" })
 	s.expect(4, "lease_closed_provider", "akash", "status")
 	s.env = []string{"PARADOX_AKASH_API=" + server.URL, "PARADOX_AKASH_KEY=another"}

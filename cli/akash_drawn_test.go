@@ -152,6 +152,10 @@ func (d *drawnTenant) types(command string, more ...string) (code int, said stri
 	said = out + notes
 	d.t.Logf("akash %s %s: exit %d\n%s", command, more, code, said)
 
+	if strings.Contains(said, "provider is silent") && strings.Contains(said, "akash close` ends") {
+		d.t.Fatal("got an offer to close a lease whose provider is silent, want none")
+	}
+
 	after := d.billed()
 	if len(after) == 0 {
 		return code, said
@@ -179,6 +183,10 @@ func (d *drawnTenant) checkSuccess(command, said string, before, after *akashtes
 		d.t.Fatalf("got exit 0 with funds for %s, want 4", after.Runway)
 	}
 	if before.PortChanges != after.PortChanges || !strings.Contains(said, " healthy, height") {
+		return
+	}
+
+	if strings.Contains(said, "warning: the provider is silent") { // Its ports are not known.
 		return
 	}
 

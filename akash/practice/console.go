@@ -70,6 +70,7 @@ type Deployment struct {
 	reason string // reason is why the lease was closed (chain-sdk: LeaseClosedReason), unless Change has closed it.
 
 	failedChecks int // failedChecks counts the monitor's checks in a row without an available pod.
+	silentFor    int // silentFor is the number of further requests for its status that the provider does not answer.
 }
 
 // A Bid is a provider's.
@@ -464,7 +465,7 @@ func (c *Console) shape(d *Deployment, detail bool) map[string]any {
 		}
 		if detail {
 			l["status"] = nil
-			if d.Sent && d.LeaseState != "closed" {
+			if d.Sent && d.LeaseState != "closed" && c.reaches(d) {
 				l["status"] = c.reported(d)
 			}
 		}
@@ -500,6 +501,17 @@ func (c *Console) shape(d *Deployment, detail bool) map[string]any {
 			"funds": []any{map[string]any{"denom": "uact", "amount": left}},
 		}},
 	}
+}
+
+// reaches reports whether a provider answers one request for a lease's status. If not, the status is null, although the
+// node runs (console: deployment/services/deployment-reader/deployment-reader.service.ts:88).
+func (c *Console) reaches(d *Deployment) bool {
+	if d.silentFor > 0 {
+		d.silentFor--
+		return false
+	}
+
+	return !slices.Contains(c.silent, d.Lease)
 }
 
 // spent returns how much of a deployment's deposit its lease has used, in US dollars.

@@ -87,7 +87,7 @@ func (c *Console) draw(r *http.Request) (f fault, fails bool) {
 	return c.fault, true
 }
 
-// drawEvent changes the key, or the ports or the funds of each lease. The caller holds c.mu.
+// drawEvent changes the key, or the ports, the funds or the visibility of each lease. The caller holds c.mu.
 func (c *Console) drawEvent() {
 	if c.oneIn(4) {
 		c.expiredKeys++
@@ -99,6 +99,9 @@ func (c *Console) drawEvent() {
 	for _, d := range c.all {
 		switch {
 		case d.LeaseState != "active":
+		case c.oneIn(3):
+			d.silentFor = 1 + c.dice.IntN(outageRequests)
+			c.note("Deployment %s: the provider's API is silent for a while, and the node runs on.", d.DSeq)
 		case c.oneIn(2):
 			d.PortChanges++
 			d.pod.changePorts()
