@@ -136,6 +136,7 @@ func (d *Deployer) update(ctx context.Context, s *State, lot *DeploymentInfo) (s
 
 	s.Sent = ""
 	s.Unconfirmed = true
+	s.recordBuilds(d.builds)
 	s.Hosts = s.ingress(lease.Status)
 	if err := s.save(d.Home); err != nil {
 		return false, err

@@ -78,6 +78,8 @@ type Deployer struct {
 	Now        func() time.Time
 
 	backupDue bool // backupDue is set while this run has yet to call Backup.
+
+	builds map[string]string // builds has the digests that the last check of the images found, by name.
 }
 
 func (d *Deployer) defaults() {
@@ -225,6 +227,7 @@ func (d *Deployer) create(ctx context.Context, s *State) error {
 		return err
 	}
 
+	s.Builds = d.builds
 	s.SDL, s.Sent, s.Digests = storable(d.SDL), storable(text), d.digests(s)
 	if err := s.save(d.Home); err != nil {
 		return err

@@ -25,7 +25,8 @@ func (d *Deployer) checkImages(ctx context.Context) error {
 		return err
 	}
 
-	return d.Console.checkImages(ctx, sdl, d.Secrets)
+	d.builds, err = d.Console.builds(ctx, sdl, d.Secrets)
+	return err
 }
 
 // checkUpdate returns an error unless the provider can start the containers of the operator's file in the place of
@@ -67,32 +68,40 @@ func (svc Service) program() string {
 // replaces a pod that is not ready; the provider then closes the lease, and the keys go with its volume
 // (provider: cluster/monitor.go). Practice asks no registry outside this machine.
 func (c *Console) checkImages(ctx context.Context, sdl *SDL, secrets map[string]string) error {
+	_, err := c.builds(ctx, sdl, secrets)
+	return err
+}
+
+// builds is checkImages, and also returns the digests of the images by their names.
+func (c *Console) builds(ctx context.Context, sdl *SDL, secrets map[string]string) (map[string]string, error) {
+	digests := map[string]string{}
 	for _, name := range sortedKeys(sdl.Services) {
 		svc := sdl.Services[name]
 		switch local := registry.OnLoopback(svc.Image); {
 		case c.Practice() && !local:
 			continue
 		case !c.Practice() && local:
-			return fmt.Errorf("%w %q: its registry is on this machine", ErrImage, svc.Image)
+			return nil, fmt.Errorf("%w %q: its registry is on this machine", ErrImage, svc.Image)
 		}
 
 		login, err := svc.Credentials.login(secrets)
 		if err != nil {
-			return err
+			return nil, err
 		}
 
-		switch err := registry.Check(ctx, svc.Image, sdl.architecture(name), login); {
+		digests[svc.Image], err = registry.Digest(ctx, svc.Image, sdl.architecture(name), login)
+		switch {
 		case ctx.Err() != nil:
-			return ctx.Err()
+			return nil, ctx.Err()
 		case errors.Is(err, registry.ErrUnreachable):
-			return fmt.Errorf("checking the image %q: %w; the file was not sent: try again", svc.Image, err)
+			return nil, fmt.Errorf("checking the image %q: %w; the file was not sent: try again", svc.Image, err)
 		case err != nil:
-			return fmt.Errorf("%w %q: %w; the file was not sent: correct the name, or push the image with `make push`",
-				ErrImage, svc.Image, err)
+			return nil, fmt.Errorf("%w %q: %w; the file was not sent: correct the name, "+
+				"or push the image with `make push`", ErrImage, svc.Image, err)
 		}
 	}
 
-	return nil
+	return digests, nil
 }
 
 // architecture returns the processor that a service runs on: amd64, unless its profile asks for another.

@@ -13,7 +13,7 @@ type Plan struct {
 
 	// Candidates is the number of providers with the capacity for a new deployment; nil if it is not known.
 	Candidates *int
-	// Warnings name the checks that did not run, and why no bid may come.
+	// Warnings name the checks that did not run, why no bid may come, and a tag that has moved.
 	Warnings []string
 }
 
@@ -57,7 +57,7 @@ func (d *Deployer) Plan(ctx context.Context) (*Plan, error) {
 		}
 	}
 	if lease := lot.ActiveLease(); lease != nil {
-		return &Plan{DSeq: s.DSeq, Provider: lease.ID.Provider, Update: changed}, nil
+		return &Plan{DSeq: s.DSeq, Provider: lease.ID.Provider, Update: changed, Warnings: d.ImageWarnings(ctx)}, nil
 	}
 
 	offers, err := d.offers(ctx, s)

@@ -62,6 +62,9 @@ type State struct {
 	// Digests are those of the secrets' values that the Console was last sent, by name.
 	Digests map[string]string `json:"digests,omitempty"`
 
+	// Builds has the digest that each name of an image had when the provider was first given that name.
+	Builds map[string]string `json:"builds,omitempty"`
+
 	// Generation is the provider's last generation of containers that lacks Sent; 0 if any will do.
 	Generation int64 `json:"generation,omitempty"`
 	// Replaces is the version of the manifest that Generation runs. It is set, and Sent is empty, from

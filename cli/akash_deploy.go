@@ -90,12 +90,20 @@ func (c akashDeployCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) err
 		return c.plan(ctx, prompter, d, sdl)
 	}
 
+	// These come last, also after a failure: the new build may be the fix.
+	moved := d.ImageWarnings(ctx)
+	defer func() {
+		for _, text := range moved {
+			a.note("warning: %s\n", text)
+		}
+	}()
+
 	r, err := d.Deploy(ctx)
 	if err != nil {
 		return err
 	}
 
-	return a.printDeployed(ctx, d.Console, r, usd, prompter.warnings...)
+	return a.printDeployed(ctx, d.Console, r, usd, slices.Concat(prompter.warnings, moved)...)
 }
 
 // printDeployed prints a deployment whose node works or waits for keys.

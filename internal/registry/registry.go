@@ -82,9 +82,15 @@ func (l Login) option(ref name.Reference) remote.Option {
 // no layers. A registry on this machine may use plain HTTP, and cannot direct a request elsewhere. Errors
 // quote neither the login nor the registry's answers, which might repeat it.
 func Check(ctx context.Context, image, arch string, login Login) error {
+	_, err := Digest(ctx, image, arch, login)
+	return err
+}
+
+// Digest is Check, and also returns the digest that the image's name stands for now.
+func Digest(ctx context.Context, image, arch string, login Login) (string, error) {
 	ref, err := Parse(image)
 	if err != nil {
-		return err
+		return "", err
 	}
 
 	denied := "is private, and no credentials name " + ref.Context().RegistryStr() + " as their host"
@@ -99,25 +105,36 @@ func Check(ctx context.Context, image, arch string, login Login) error {
 	puller, err := remote.NewPuller(
 		login.option(ref), remote.WithTransport(guard{network, OnLoopback(image), maxDocument}))
 	if err != nil {
-		return err
+		return "", err
 	}
 
-	found, err := platforms(ctx, puller, ref, arch)
+	digest, found, err := inspect(ctx, puller, ref, arch)
 	answer, answered := errors.AsType[*transport.Error](err)
 	switch {
 	case err == nil && slices.Contains(found, "linux/"+arch):
-		return nil
+		return digest, nil
 	case err == nil:
-		return fmt.Errorf("it is built for %.200q, and not for linux/%s", found, arch)
+		return "", fmt.Errorf("it is built for %.200q, and not for linux/%s", found, arch)
 	case !answered:
-		return fmt.Errorf("%w as one: %s", ErrUnreachable, sanitize.Text(cause(err)))
+		return "", fmt.Errorf("%w as one: %s", ErrUnreachable, sanitize.Text(cause(err)))
 	case answer.StatusCode == http.StatusNotFound:
-		return errors.New("its registry does not have it")
+		return "", errors.New("its registry does not have it")
 	case answer.StatusCode == http.StatusUnauthorized, answer.StatusCode == http.StatusForbidden:
-		return errors.New("it does not exist, or " + denied)
+		return "", errors.New("it does not exist, or " + denied)
 	}
 
-	return fmt.Errorf("%w: it says %d %s", ErrUnreachable, answer.StatusCode, http.StatusText(answer.StatusCode))
+	return "", fmt.Errorf("%w: it says %d %s", ErrUnreachable, answer.StatusCode, http.StatusText(answer.StatusCode))
+}
+
+// inspect returns the digest and the platforms of an image.
+func inspect(ctx context.Context, puller *remote.Puller, ref name.Reference, arch string) (string, []string, error) {
+	top, err := puller.Get(ctx, ref)
+	if err != nil {
+		return "", nil, err
+	}
+
+	found, err := platforms(ctx, puller, ref, top, arch)
+	return top.Digest.String(), found, err
 }
 
 // cause describes a failure without the text of an answer.
@@ -137,11 +154,9 @@ func cause(err error) string {
 
 // platforms returns the platforms of an image, as OS/ARCH. The entry of an index for arch counts only if
 // its manifest is there too: cleaning up untagged versions deletes it, and leaves the index.
-func platforms(ctx context.Context, puller *remote.Puller, ref name.Reference, arch string) ([]string, error) {
-	top, err := puller.Get(ctx, ref)
-	if err != nil {
-		return nil, err
-	}
+func platforms(
+	ctx context.Context, puller *remote.Puller, ref name.Reference, top *remote.Descriptor, arch string,
+) ([]string, error) {
 	index, err := v1.ParseIndexManifest(bytes.NewReader(top.Manifest))
 	if err != nil {
 		return nil, err

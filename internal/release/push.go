@@ -121,7 +121,8 @@ func explainPush(ref name.Reference, err error) error {
 	answer, answered := errors.AsType[*transport.Error](err)
 	if answered && (answer.StatusCode == http.StatusUnauthorized || answer.StatusCode == http.StatusForbidden) {
 		return fmt.Errorf("pushing %s: the registry denies access (%d); run `docker login %s`, or export REGISTRY_USER and "+
-			"a REGISTRY_TOKEN that can write to the repository", ref, answer.StatusCode, ref.Context().RegistryStr())
+			"a REGISTRY_TOKEN that can write to the repository%s",
+			ref, answer.StatusCode, ref.Context().RegistryStr(), whichToken(ref.Context()))
 	}
 
 	return fmt.Errorf("pushing %s: %w", ref, err)
@@ -129,8 +130,17 @@ func explainPush(ref name.Reference, err error) error {
 
 // checkPull returns an error unless each architecture of a pushed image can be pulled without an account.
 func (c pushCmd) checkPull(ctx context.Context, out io.Writer, ref name.Reference, index v1.ImageIndex) error {
+	digest, err := index.Digest()
+	if err != nil {
+		return err
+	}
+
+	// A provider does not pull a tag that it has, so only the digest makes it run this build.
+	next := fmt.Sprintf("Next:\n  paradox akash sdl --no-ip --image %s@%s --network URL --hash HASH > node.yaml\n"+
+		"  paradox akash deploy node.yaml", c.Image, digest)
+
 	if c.Private {
-		fmt.Fprintln(out, "The image is pushed. Add `credentials` for it to the deployment file (docs/akash.md).")
+		fmt.Fprintln(out, "The image is pushed. Add `credentials` for it to the deployment file (docs/akash.md).", next)
 		return nil
 	}
 
@@ -150,9 +160,7 @@ func (c pushCmd) checkPull(ctx context.Context, out io.Writer, ref name.Referenc
 		}
 	}
 
-	fmt.Fprintf(out, "The image is pushed, and can be pulled without an account. Next:\n"+
-		"  paradox akash sdl --no-ip --image %s --network URL --hash HASH > node.yaml\n"+
-		"  paradox akash deploy node.yaml\n", c.Image)
+	fmt.Fprintln(out, "The image is pushed, and can be pulled without an account.", next)
 
 	if registry.OnLoopback(c.Image) {
 		fmt.Fprintln(out, "Its registry is on this machine, so only `paradox akash practice` can reach it.")
@@ -167,4 +175,13 @@ func howToPublish(repository name.Repository) string {
 	}
 
 	return "change the visibility in the registry's settings for " + repository.RepositoryStr()
+}
+
+// whichToken follows GitHub's page "Working with the Container registry".
+func whichToken(repository name.Repository) string {
+	if repository.RegistryStr() == "ghcr.io" {
+		return ". GitHub needs a personal access token (classic) with the scope write:packages, not a fine-grained one"
+	}
+
+	return ""
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/empty"
 	"github.com/google/go-containerregistry/pkg/v1/layout"
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
+	"github.com/google/go-containerregistry/pkg/v1/remote/transport"
 
 	"github.com/phantom-paradox/paradox/internal/registry"
 	"github.com/phantom-paradox/paradox/internal/registry/registrytest"
@@ -48,7 +49,12 @@ func TestAPushedImageCanBePulled(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for _, text := range []string{"4 of 4 MB", "--no-ip --image " + c.Image} {
+	digest, err := registry.Digest(t.Context(), c.Image, "amd64", registry.Login{})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, text := range []string{"4 of 4 MB", "--no-ip --image " + c.Image + "@" + digest} {
 		if !strings.Contains(out.String(), text) {
 			t.Errorf("got\n%s\nwant %q in it", &out, text)
 		}
@@ -94,5 +100,13 @@ func TestPushNamesTheRemedy(t *testing.T) {
 		if !strings.Contains(got, c.want) || strings.Contains(got, wrong.token) {
 			t.Errorf("%s: got %s, want %q and no token in it", name, got, c.want)
 		}
+	}
+}
+
+func TestGitHubsRefusalNamesTheKindOfToken(t *testing.T) {
+	ref, _ := registry.Parse("ghcr.io/you/paradox:1")
+
+	if got := explainPush(ref, &transport.Error{StatusCode: 403}); !strings.Contains(got.Error(), "write:packages") {
+		t.Errorf("got %v, want the token's scope in it", got)
 	}
 }
