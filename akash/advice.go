@@ -19,7 +19,7 @@ const (
 
 // Advice returns what a valid SDL leaves to be desired. Nothing of it stops a node; a member's has more to lose than an observer's.
 func (s *SDL) Advice() []string {
-	out := s.windowAdvice()
+	out := append(s.windowAdvice(), s.auditorWarnings()...)
 	for _, name := range sortedKeys(s.Services) {
 		at := "services." + name + ".params.tee"
 		if s.Services[name].Params.TEE == "" {

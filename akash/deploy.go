@@ -201,6 +201,9 @@ func (d *Deployer) create(ctx context.Context, s *State) error {
 	if err := d.checkImages(ctx); err != nil {
 		return err
 	}
+	for _, text := range sdl.auditorWarnings() {
+		d.Operator.Note("warning: " + text)
+	}
 	if err := d.Operator.Create(ctx, sdl, d.Deposit); err != nil {
 		return err
 	}

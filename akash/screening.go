@@ -20,6 +20,24 @@ import (
 // This file has what can be known of a file's chances before it is deployed. Neither request creates anything
 // (console: deployment-definition-check.service.ts at 7714e9e, and bid-screening.service.ts at d84c9e9).
 
+// consoleAuditor vouches for the providers that the Console leases from. The Console adds it to every signedBy.anyOf,
+// and hides the bids of providers that it has not signed (console at d84c9e9: provider.config.ts:3, sdl.service.ts:94
+// and bid.service.ts:43). So in effect it replaces that list.
+const consoleAuditor = "akash1365yvmc4s7awdyj3n2sav7xfx76adc6dnmlx63"
+
+// auditorWarnings names the lists of auditors that the Console makes void.
+func (s *SDL) auditorWarnings() (warnings []string) {
+	for _, name := range sortedKeys(s.Profiles.Placement) {
+		anyOf := s.Profiles.Placement[name].SignedBy["anyOf"]
+		if len(anyOf) > 0 && !slices.Contains(anyOf, consoleAuditor) {
+			warnings = append(warnings, "profiles.placement."+name+".signedBy.anyOf excludes no provider, because "+
+				"Akash's Console adds its own auditor to it; use allOf to require an auditor")
+		}
+	}
+
+	return warnings
+}
+
 // errInvalid means that the Console would refuse a file.
 var errInvalid = usererr.Input.Errorf("Akash's Console would refuse the file")
 
@@ -29,6 +47,8 @@ func (d *Deployer) screen(ctx context.Context, p *Plan) error {
 	if err != nil {
 		return err
 	}
+
+	p.Warnings = append(p.Warnings, sdl.auditorWarnings()...)
 
 	switch err := d.Console.validate(ctx, d.SDL); {
 	case errors.Is(err, errInvalid):
@@ -88,8 +108,8 @@ func parseValidation(b []byte) error {
 	return fmt.Errorf("%w: %s", errInvalid, strings.Join(faults, "; "))
 }
 
-// countProviders returns how many providers have the capacity for the scarcest service of a valid file. They need not
-// bid: the Console does not know their prices.
+// countProviders returns how many audited providers have the capacity for the scarcest service of a valid file. They
+// need not bid: the Console does not know their prices.
 func (c *Console) countProviders(ctx context.Context, s *SDL) (int, error) {
 	least := maxBids
 
@@ -130,10 +150,7 @@ func (s *SDL) screeningRequest(service, place string) object {
 		required["tee/type"] = tee
 	}
 
-	signedBy := object{}
-	for kind, auditors := range placement.SignedBy {
-		signedBy[kind] = append([]string{}, auditors...)
-	}
+	signedBy := object{"allOf": append([]string{}, placement.SignedBy["allOf"]...), "anyOf": []string{consoleAuditor}}
 
 	body := object{
 		"timezone":     "UTC",
@@ -234,7 +251,7 @@ func (s *SDL) narrowing() string {
 		p := s.Profiles.Placement[name]
 		add(len(p.Attributes) > 0, "a provider with %s: remove attributes from the file",
 			strings.Join(sortedKeys(p.Attributes), ", "))
-		add(len(p.SignedBy) > 0, "a provider that others vouch for: remove signedBy from the file")
+		add(len(p.SignedBy["allOf"]) > 0, "a provider that others vouch for: remove signedBy from the file")
 
 		for _, profile := range sortedKeys(p.Pricing) {
 			add(true, "a price of at most %g a block: raise --price", p.Pricing[profile].Amount)

@@ -15,7 +15,11 @@ type Traits struct {
 	WithholdsAddress bool   // WithholdsAddress makes it take such a lease, and never assign the address.
 	LacksClass       string // LacksClass is a storage class for which it does not bid.
 	SelfSigned       bool   // SelfSigned gives its ingress a name, and a certificate that no browser accepts.
+	Unaudited        bool   // Unaudited makes the Console hide its bids (console: bid/services/bid/bid.service.ts:43).
 }
+
+// auditor has signed the other providers (console: deployment/config/provider.config.ts).
+const auditor = "akash1365yvmc4s7awdyj3n2sav7xfx76adc6dnmlx63"
 
 // SetTraits sets a provider's traits.
 func (c *Console) SetTraits(provider string, t Traits) {
@@ -71,8 +75,9 @@ func classesIn(value any) (classes []string) {
 
 // A screeningRequest follows console: bid-screening/http-schemas/bid-screening.schema.ts.
 type screeningRequest struct {
-	Timezone  string
-	Resources []struct {
+	Timezone     string
+	Requirements struct{ SignedBy struct{ AnyOf []string } }
+	Resources    []struct {
 		Resource struct {
 			Storage   []struct{ Attributes []struct{ Key, Value string } }
 			Endpoints []struct{ Kind string }
@@ -111,9 +116,17 @@ func (c *Console) screen(w http.ResponseWriter, r *http.Request) {
 
 	providers := []any{}
 
+	// Only the request's auditors count (console's provider-inventory: bid-screening.repository.ts:144).
+	anyOf := in.Requirements.SignedBy.AnyOf
+
 	for _, b := range c.bids {
-		if c.traits[b.Provider].serves(in.order()) {
-			providers = append(providers, map[string]any{"owner": b.Provider, "hostUri": c.cfg.Provider})
+		t := c.traits[b.Provider]
+		signed := len(anyOf) == 0 || (!t.Unaudited && slices.Contains(anyOf, auditor))
+
+		if signed && t.serves(in.order()) {
+			providers = append(providers, map[string]any{
+				"owner": b.Provider, "hostUri": c.cfg.Provider, "isAudited": !t.Unaudited,
+			})
 		}
 	}
 
@@ -150,7 +163,7 @@ func (c *Console) bidsFor(d *Deployment) (bids []Bid) {
 		if !c.fixedPrices && !o.address {
 			b.Amount = strconv.FormatFloat(b.perBlock()*withoutAddress, 'f', 1, 64)
 		}
-		if c.traits[b.Provider].serves(o) {
+		if t := c.traits[b.Provider]; t.serves(o) && !t.Unaudited {
 			bids = append(bids, b)
 		}
 	}
