@@ -246,7 +246,7 @@ func (l *addressLimiter) admit(p peer.ID, from multiaddr.Multiaddr) (refused Ref
 	defer l.mu.Unlock()
 	var found tally
 	for _, c := range l.conns() {
-		delete(l.pending, c.RemoteMultiaddr().String())
+		delete(l.pending, socketOf(c.RemoteMultiaddr()))
 		of, ok := subnetOf(c.RemoteMultiaddr())
 		if !ok || c.Stat().Direction != network.DirInbound || l.member(c.RemotePeer()) {
 			continue
@@ -269,8 +269,16 @@ func (l *addressLimiter) admit(p peer.ID, from multiaddr.Multiaddr) (refused Ref
 	case found.all >= l.mostInAll:
 		return RefusedFull
 	}
-	l.pending[from.String()] = pendingConn{subnet, now().Add(pendingTimeout)}
+	l.pending[socketOf(from)] = pendingConn{subnet, now().Add(pendingTimeout)}
 	return ""
+}
+
+// release frees the slot of a connection that has ended before admit saw it open.
+func (l *addressLimiter) release(from multiaddr.Multiaddr) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	delete(l.pending, socketOf(from))
 }
 
 // siteConns returns the limit of a site, from those of an address and of the host.

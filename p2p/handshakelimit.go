@@ -1,6 +1,7 @@
 package p2p
 
 import (
+	"context"
 	"errors"
 	"net"
 	"net/netip"
@@ -9,6 +10,9 @@ import (
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/multiformats/go-multiaddr"
+	manet "github.com/multiformats/go-multiaddr/net"
+
+	"github.com/phantom-paradox/paradox/internal/overload"
 )
 
 // The inbound connections of an address that are in their handshake are at most maxHandshakes, or more where Limits.ConnsPerAddress says that many nodes
@@ -28,10 +32,49 @@ type handshakeLimiter struct {
 
 	mu    sync.Mutex
 	count map[netip.Prefix]int
+
+	// queue holds back the connections that can wait, and watchers has a context.CancelFunc for each one's socket.
+	queue    *overload.Queue[netip.Prefix]
+	watchers sync.Map
 }
 
 func newHandshakeLimiter(l Limits) *handshakeLimiter {
-	return &handshakeLimiter{most: max(maxHandshakes, l.ConnsPerAddress/handshakeShare), count: map[netip.Prefix]int{}}
+	most := max(maxHandshakes, l.ConnsPerAddress/handshakeShare)
+	queue := overload.NewQueue[netip.Prefix](most, l.ConnsPerAddress)
+
+	return &handshakeLimiter{most: most, count: map[netip.Prefix]int{}, queue: queue}
+}
+
+// inTurn calls accept once begin has room for a connection, and keeps that room until its handshake is over or it has
+// ended, which accept reports by calling ended. It returns false if there was no room in time.
+func (l *handshakeLimiter) inTurn(ctx context.Context, from netip.AddrPort, accept func(ended func())) bool {
+	endpoint, _ := manet.FromNetAddr(net.TCPAddrFromAddrPort(from)) // An invalid address has no limit.
+
+	subnet, limited := subnetOf(endpoint)
+	if !limited {
+		accept(func() {})
+		return true
+	}
+
+	waiting, cancel := context.WithTimeout(ctx, handshakeTimeout)
+	defer cancel()
+
+	leave, ok := l.queue.Enter(waiting, subnet)
+	if !ok {
+		return false
+	}
+	defer leave()
+
+	handshake, over := context.WithTimeout(ctx, pendingTimeout)
+	defer over()
+
+	l.watchers.Store(socketOf(endpoint), over)
+	defer l.watchers.Delete(socketOf(endpoint))
+
+	accept(over)
+	<-handshake.Done()
+
+	return true
 }
 
 // begin counts a connection, unless its address has too many. The caller calls end when the handshake is over.
@@ -56,6 +99,10 @@ func (l *handshakeLimiter) begin(from multiaddr.Multiaddr) (end func(), ok bool)
 			if l.count[p]--; l.count[p] == 0 {
 				delete(l.count, p)
 			}
+		}
+
+		if over, ok := l.watchers.Load(socketOf(from)); ok {
+			over.(context.CancelFunc)()
 		}
 	}), true
 }

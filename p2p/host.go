@@ -56,6 +56,8 @@ type Host struct {
 	requests      *requestSlots
 	hijacked      chan manet.Conn // hijacked carries the connections of serveWebSocket to their listener.
 
+	handshakeSlots *handshakeLimiter
+
 	ctx             context.Context
 	cancel          context.CancelFunc
 	tasks           tasks
@@ -120,14 +122,18 @@ func (h *Host) startHost() error {
 	}
 	h.members = memberAddresses{allowed: rcmgr.GetAllowlist(limiter), known: map[peer.ID][]multiaddr.Multiaddr{}}
 
+	gater := h.inboundGater()
+	counting := newCountingManager(newStreamLimiter(limiter, h.reconnect.contains), h.cfg.Limits, h.refusals)
+	h.handshakeSlots = counting.handshakes
+
 	options := []libp2p.Option{
 		libp2p.Identity(h.cfg.key),
 		libp2p.NoListenAddrs, // listen opens them: libp2p leaks what it started when listening fails
 		libp2p.UserAgent(h.cfg.Agent),
-		libp2p.ResourceManager(newCountingManager(newStreamLimiter(limiter, h.reconnect.contains), h.cfg.Limits, h.refusals)),
+		libp2p.ResourceManager(departureManager{ResourceManager: counting, limiter: gater.limiter}),
 		libp2p.ConnectionManager(manager),
-		libp2p.ConnectionGater(h.inboundGater()),
-		libp2p.BandwidthReporter(h.bandwidth),
+		libp2p.ConnectionGater(gater),
+		libp2p.BandwidthReporter(trafficTotals{BandwidthCounter: h.bandwidth}),
 		libp2p.MultiaddrResolver(h.resolver),
 		libp2p.Transport(tcp.NewTCPTransport, tcp.DisableReuseport()), // a port in use must fail, not get a second listener
 		libp2p.Transport(quic.NewTransport),

@@ -96,17 +96,31 @@ func (h *Host) serveWebSocket(w http.ResponseWriter, r *http.Request, client net
 		return
 	}
 
+	// The wallets of a classroom dial at the same moment, and a page cannot tell a refusal from a dead node.
+	remote := netip.AddrPortFrom(client, hop.Port())
+	if !h.handshakeSlots.inTurn(h.ctx, remote, func(ended func()) { h.takeOver(w, &request, remote, ended) }) {
+		endpoint, _ := manet.FromIP(client.AsSlice()) // It is only logged.
+		h.refusals.add(RefusedRate, endpoint)
+
+		w.Header().Set("Retry-After", "1")
+		http.Error(w, errHandshakes.Error(), http.StatusTooManyRequests)
+	}
+}
+
+// takeOver passes the connection of a request to the listener, and calls ended when it closes.
+func (h *Host) takeOver(w http.ResponseWriter, request io.Reader, remote netip.AddrPort, ended func()) {
 	raw, _, err := http.NewResponseController(w).Hijack()
 	if err != nil {
 		http.Error(w, "a WebSocket needs HTTP/1.1", http.StatusHTTPVersionNotSupported)
+		ended()
 
 		return
 	}
 
+	raw = &watchedConn{Conn: raw, closed: ended}
+
 	// The library reads the request again, and answers it.
-	conn, err := manet.WrapNetConn(&clientConn{
-		Conn: raw, in: io.MultiReader(&request, raw), remote: netip.AddrPortFrom(client, hop.Port()),
-	})
+	conn, err := manet.WrapNetConn(&clientConn{Conn: raw, in: io.MultiReader(request, raw), remote: remote})
 	if err != nil {
 		_ = raw.Close()
 
@@ -120,6 +134,19 @@ func (h *Host) serveWebSocket(w http.ResponseWriter, r *http.Request, client net
 	case <-h.ctx.Done():
 		_ = conn.Close()
 	}
+}
+
+// A watchedConn reports when it is closed.
+type watchedConn struct {
+	net.Conn
+
+	closed func()
+}
+
+func (c *watchedConn) Close() error {
+	defer c.closed()
+
+	return c.Conn.Close()
 }
 
 // A clientConn is a connection whose remote address is that of the actual client.
