@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/internal/forwarded"
+	"github.com/phantom-paradox/paradox/internal/overload"
 )
 
 // The paths that the gateway serves itself. All others lead to the first node.
@@ -27,6 +28,8 @@ const (
 	// proxy's. A browser opens six, and a node that catches up some dozens.
 	gatewayConns = 1024
 	addressConns = 64
+	// refusedConns bounds the further connections that are being answered 429.
+	refusedConns = 128
 	// gatewayHeader bounds the header of a request.
 	gatewayHeader = 16 << 10
 )
@@ -86,10 +89,41 @@ func (g *gateway) serve(node string, file, rpc, requests http.Handler) {
 	mux.Handle("/", &httputil.ReverseProxy{Transport: g.transport, ErrorLog: g.server.ErrorLog, Rewrite: rewrite})
 
 	g.server.Handler = mux
-	g.serving.Go(func() { _ = g.server.Serve(g.listener) }) // It ends with close.
+	door := gatewayListener{Listener: g.listener, gateway: g, refuser: overload.NewRefuser(refusedConns)}
+	g.serving.Go(func() { _ = g.server.Serve(door) }) // It ends with close.
 }
 
-// count counts connections, and closes those beyond the bounds at once.
+// A gatewayListener refuses the connections beyond a gateway's bounds.
+type gatewayListener struct {
+	net.Listener
+
+	gateway *gateway
+	refuser *overload.Refuser
+}
+
+// Accept implements net.Listener. The server counts each connection before it accepts the next.
+func (l gatewayListener) Accept() (net.Conn, error) {
+	for {
+		c, err := l.Listener.Accept()
+		if err != nil || l.gateway.hasRoomFor(c) {
+			return c, err
+		}
+
+		l.refuser.Refuse(c)
+	}
+}
+
+func (g *gateway) hasRoomFor(c net.Conn) bool {
+	remote, _ := netip.ParseAddrPort(c.RemoteAddr().String())
+	who := forwarded.Household(remote.Addr().Unmap())
+
+	g.mu.Lock()
+	defer g.mu.Unlock()
+
+	return g.all < gatewayConns && (g.conns[who] < addressConns || g.proxies.Has(remote.Addr()))
+}
+
+// count counts connections.
 func (g *gateway) count(c net.Conn, state http.ConnState) {
 	remote, _ := netip.ParseAddrPort(c.RemoteAddr().String())
 	who := forwarded.Household(remote.Addr().Unmap())
@@ -101,9 +135,6 @@ func (g *gateway) count(c net.Conn, state http.ConnState) {
 	case http.StateNew:
 		g.all++
 		g.conns[who]++
-		if g.all > gatewayConns || (g.conns[who] > addressConns && !g.proxies.Has(remote.Addr())) {
-			_ = c.Close() // The server then reports it as closed.
-		}
 	case http.StateClosed, http.StateHijacked:
 		g.all--
 		if g.conns[who]--; g.conns[who] == 0 {

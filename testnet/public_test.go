@@ -133,6 +133,9 @@ func TestTheGatewayLimitsEachAddressAndBelievesNoHeader(t *testing.T) {
 		if err != nil {
 			return "closed"
 		}
+		if answer.StatusCode == http.StatusTooManyRequests {
+			return "refused"
+		}
 		return answer.Header.Get("Client")
 	}
 
@@ -142,8 +145,8 @@ func TestTheGatewayLimitsEachAddressAndBelievesNoHeader(t *testing.T) {
 		}
 	}
 
-	if got := clientSeen("127.0.0.2") + " " + clientSeen("127.0.0.3"); got != "closed 127.0.0.3" {
-		t.Errorf("one more of that address, and one of another: got %q, want only the first closed", got)
+	if got := clientSeen("127.0.0.2") + " " + clientSeen("127.0.0.3"); got != "refused 127.0.0.3" {
+		t.Errorf("one more of that address, and one of another: got %q, want only the first refused", got)
 	}
 }
 

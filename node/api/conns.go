@@ -8,6 +8,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/internal/descriptors"
 	"github.com/phantom-paradox/paradox/internal/forwarded"
+	"github.com/phantom-paradox/paradox/internal/overload"
 )
 
 const (
@@ -23,6 +24,8 @@ const (
 	maxClientConns = 128
 	// maxAdminConns bounds those of the operator's listener: profiles, a scraper and a snapshot at once.
 	maxAdminConns = 32
+	// refusalShare bounds the connections that are being answered 429: one for every so many that are served.
+	refusalShare = 8
 )
 
 // connsWithin returns how many connections the HTTP API may hold where the process may open limit descriptors.
@@ -39,11 +42,13 @@ func apiConns() int {
 	return connsWithin(limit)
 }
 
-// A boundedListener closes connections beyond its bounds at once. It does not make them wait: honest clients would wait with them.
+// A boundedListener refuses connections beyond its bounds. If they waited, honest clients would wait with them.
 type boundedListener struct {
 	net.Listener
 	count counter
 	log   *slog.Logger
+
+	refuser *overload.Refuser
 
 	exhausted bool // the last Accept found no descriptor left; Accept alone uses it
 }
@@ -98,7 +103,9 @@ func (c *counter) leave(who netip.Prefix, known bool) {
 }
 
 func bounded(l net.Listener, most, mostEach int, log *slog.Logger) *boundedListener {
-	return &boundedListener{Listener: l, count: newCounter(most, mostEach), log: log}
+	refuser := overload.NewRefuser(most / refusalShare)
+
+	return &boundedListener{Listener: l, count: newCounter(most, mostEach), log: log, refuser: refuser}
 }
 
 // Accept implements net.Listener. It returns errors as they are: net/http waits and tries again where one is temporary, which it
@@ -113,7 +120,7 @@ func (b *boundedListener) Accept() (net.Conn, error) {
 
 		leave, ok := b.count.enter(c.RemoteAddr().String())
 		if !ok {
-			_ = c.Close() // a stranger's connection that was never used
+			b.refuser.Refuse(c)
 			continue
 		}
 		return &countedConn{c, leave}, nil

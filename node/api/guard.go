@@ -49,7 +49,7 @@ func (s *Server) guard(next http.Handler) http.Handler {
 			h.Set("Access-Control-Expose-Headers", "Retry-After, Link")
 		}
 		h.Set("Cache-Control", "no-store")
-		if wait := s.limits.request(r); wait > 0 && !probe(r.URL.Path) {
+		if wait := s.limits.request(r); wait > 0 && !probe(r.URL.Path) && !s.isPeersDial(r) {
 			problem.Write(w, limited(wait))
 			return
 		}

@@ -4,19 +4,25 @@ import (
 	"context"
 	"net"
 	"net/http"
+	"net/netip"
 	"strings"
+	"time"
 
 	"github.com/phantom-paradox/paradox/internal/forwarded"
+	"github.com/phantom-paradox/paradox/internal/overload"
 	"github.com/phantom-paradox/paradox/node/api/internal/problem"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
 const (
-	// maxPeerRequests bounds the open requests of all peers. It is half of the streams that strangers share, so that
-	// observers keep the other half.
+	// maxPeerRequests bounds the requests of all peers that are served at once.
 	maxPeerRequests = 128
 	// maxAddressRequests bounds those of one address. A wallet opens at most six.
 	maxAddressRequests = 16
+	// maxAddressWaiters bounds the further requests of an address that wait, for at most peerQueueTime. It is enough
+	// for the 48 wallets that an address can connect, and the time is half of what a client allows for an answer.
+	maxAddressWaiters = 48 * 6
+	peerQueueTime     = 5 * time.Second
 	// peerHost replaces the host that a peer names, so that it cannot claim to be on this machine.
 	peerHost = "peer.invalid"
 )
@@ -41,11 +47,42 @@ func fromPeer(ctx context.Context) bool { return ctx.Value(peerKey{}) != nil }
 // ServePeers serves the wallets' routes until ctx ends. The listener's connections are libp2p streams, and each
 // carries one request.
 func (s *Server) ServePeers(ctx context.Context, l net.Listener) error {
-	h := newHTTPServer(s.peerHandler(), writeTime, s.log)
+	h := newHTTPServer(s.queued(s.peerHandler()), writeTime, s.log)
 	h.SetKeepAlivesEnabled(false)
 	h.RegisterOnShutdown(s.CloseStreams)
 
-	return runServer(ctx, h, bounded(l, maxPeerRequests, maxAddressRequests, s.log))
+	return runServer(ctx, h, bounded(l, maxConns, maxAddressRequests+maxAddressWaiters, s.log))
+}
+
+// queued makes a request wait until its address and the node have a slot for it, or else answers 429.
+func (s *Server) queued(next http.Handler) http.Handler {
+	addresses := overload.NewQueue[netip.Prefix](maxAddressRequests, maxAddressWaiters)
+	node := overload.NewQueue[struct{}](maxPeerRequests, maxConns)
+
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		ctx, cancel := context.WithTimeout(r.Context(), peerQueueTime)
+		defer cancel()
+
+		if from := peerAt(r.RemoteAddr, s.limits.proxies); from.alone() {
+			leave, ok := addresses.Enter(ctx, from.who)
+			if !ok {
+				problem.Write(w, limited(time.Second))
+
+				return
+			}
+			defer leave()
+		}
+
+		leave, ok := node.Enter(ctx, struct{}{})
+		if !ok {
+			problem.Write(w, limited(time.Second))
+
+			return
+		}
+		defer leave()
+
+		next.ServeHTTP(w, r)
+	})
 }
 
 // peerHandler passes on the wallets' routes, without anything by which a request could claim privileges.
@@ -97,7 +134,7 @@ func isOperatorEvent(kind EventKind) bool { return kind == wire.EventPeer || kin
 
 // routeOrUpgrade passes a request for a WebSocket at the root path to libp2p, and routes any other.
 func (s *Server) routeOrUpgrade(w http.ResponseWriter, r *http.Request) {
-	if s.webSocket == nil || r.URL.Path != "/" || !strings.EqualFold(r.Header.Get("Upgrade"), "websocket") {
+	if !s.isPeersDial(r) {
 		s.route(w, r)
 
 		return
@@ -105,4 +142,11 @@ func (s *Server) routeOrUpgrade(w http.ResponseWriter, r *http.Request) {
 
 	client, _ := s.limits.proxies.Client(r)
 	s.webSocket(w, r, client)
+}
+
+// isPeersDial reports whether a request asks for libp2p's WebSocket. The host limits the rate of those itself.
+func (s *Server) isPeersDial(r *http.Request) bool {
+	upgrades := r.URL.Path == "/" && strings.EqualFold(r.Header.Get("Upgrade"), "websocket")
+
+	return upgrades && s.webSocket != nil && !fromPeer(r.Context())
 }

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/phantom-paradox/paradox/wire"
 )
@@ -147,8 +149,37 @@ func TestAWebSocketsClientIsNamedOnlyByATrustedProxy(t *testing.T) {
 	})
 
 	for from, want := range map[string]string{"203.0.113.1": "198.51.100.1", "192.0.2.1": "192.0.2.1"} {
+		for range clientRequestBurst { // The requests of an address do not keep it from dialling.
+			askAsPeer(s, http.MethodOptions, "/", from)
+		}
+
 		if got := askAsPeer(upgrading, http.MethodGet, "/", from).Body.String(); got != want {
 			t.Errorf("from %s: got the client %.40q, want %s", from, got, want)
 		}
+	}
+}
+
+func TestRequestsBeyondTheLimitsWaitOrGetA429(t *testing.T) {
+	s := behindProxy(t, "")
+	slow := http.HandlerFunc(func(http.ResponseWriter, *http.Request) { <-time.After(peerQueueTime * 2 / 3) })
+
+	for from, slots := range map[string]int{"192.0.2.1": maxAddressRequests, "10.0.0.1": maxPeerRequests} {
+		synctest.Test(t, func(t *testing.T) {
+			h := s.queued(slow)
+			codes := make(chan int)
+
+			for range 3 * slots {
+				go func() { codes <- askAsPeer(h, http.MethodGet, "/", from).Code }()
+			}
+
+			got := map[int]int{}
+			for range 3 * slots {
+				got[<-codes]++
+			}
+
+			if got[http.StatusOK] != 2*slots || got[http.StatusTooManyRequests] != slots {
+				t.Errorf("%s: got %v, want %d times 200 and %d times 429", from, got, 2*slots, slots)
+			}
+		})
 	}
 }
