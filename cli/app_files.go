@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/internal/bounded"
+	"github.com/phantom-paradox/paradox/internal/outward"
 	"github.com/phantom-paradox/paradox/internal/platform"
 )
 
@@ -89,7 +90,7 @@ func openFileOrURL(ctx context.Context, name string) (*source, error) {
 	req.Close = true
 	req.Header.Set("Accept-Encoding", "identity") // The length must be that of the file.
 
-	res, err := http.DefaultClient.Do(req)
+	res, err := outward.Do(req)
 	if err != nil {
 		return nil, err
 	}

@@ -13,6 +13,8 @@ import (
 	blocks "github.com/ipfs/go-block-format"
 	"github.com/ipfs/go-cid"
 	"golang.org/x/sync/errgroup"
+
+	"github.com/phantom-paradox/paradox/internal/outward"
 )
 
 const (
@@ -46,7 +48,8 @@ func newGateways(bases []string, client *http.Client) (*gateways, error) {
 
 	g := &gateways{client: client, timeout: gatewayTimeout, headStart: peersHeadStart, pause: gatewayPause}
 	if client == nil {
-		g.client, g.ownsClient = &http.Client{Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: gatewayRequests}}, true
+		g.client = &http.Client{Transport: &http.Transport{Proxy: outward.Proxy(), MaxIdleConnsPerHost: gatewayRequests}}
+		g.ownsClient = true
 	}
 
 	for _, base := range bases {

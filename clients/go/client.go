@@ -30,6 +30,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/memnet"
+	"github.com/phantom-paradox/paradox/internal/outward"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/ledger"
 )
@@ -80,6 +81,7 @@ type Client struct {
 }
 
 // New returns a client for a node's address: a URL, or host:port. Others are asked where it does not answer.
+// It heeds HTTPS_PROXY, HTTP_PROXY and NO_PROXY (docs/proxies.md).
 func New(address string, others ...string) (*Client, error) {
 	c := &Client{current: new(atomic.Int32), http: &http.Client{Transport: transport()}, wait: answerWait}
 	c.retryWait, c.joiner = defaultRetryWait, new(joiner)
@@ -114,12 +116,14 @@ func (c *Client) WithRetryWait(total time.Duration) *Client {
 }
 
 // transport keeps as many idle connections to the node as a launcher uses in parallel.
-func transport() *http.Transport {
+func transport() http.RoundTripper {
 	dial := func(ctx context.Context, kind, address string) (net.Conn, error) {
 		return memnet.From(ctx).Dialer(0)(ctx, kind, address)
 	}
-	return &http.Transport{DialContext: dial, ForceAttemptHTTP2: true,
+	direct := &http.Transport{DialContext: dial, ForceAttemptHTTP2: true,
 		MaxIdleConns: 32, MaxIdleConnsPerHost: 32, IdleConnTimeout: time.Minute}
+
+	return outward.NewNodeTransport(direct, http.ProxyFromEnvironment)
 }
 
 // Close closes idle connections.

@@ -18,6 +18,7 @@ import (
 	manet "github.com/multiformats/go-multiaddr/net"
 
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
+	"github.com/phantom-paradox/paradox/internal/outward"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
@@ -163,7 +164,7 @@ func download(ctx context.Context, at *url.URL) ([]byte, *origin, error) {
 	}
 	req.Close = true
 
-	answer, err := http.DefaultClient.Do(req)
+	answer, err := outward.Do(req)
 	if err != nil {
 		return nil, nil, fmt.Errorf("%w: %w", ErrUnreachable, withoutURL(err))
 	}

@@ -26,6 +26,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/grace"
+	"github.com/phantom-paradox/paradox/internal/outward"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
@@ -108,7 +109,8 @@ func New(cfg Config) (*Caller, error) {
 		cfg.Progress = OpenProgress(cfg.File, cfg.Logger)
 	}
 
-	client := &http.Client{Timeout: callTime, Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, MaxIdleConns: 1, IdleConnTimeout: time.Minute},
+	transport := &http.Transport{Proxy: outward.Proxy(), MaxIdleConns: 1, IdleConnTimeout: time.Minute}
+	client := &http.Client{Timeout: callTime, Transport: transport,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	c := &Caller{cfg: cfg, signer: signer, client: client}
 	if cfg.Window != nil {

@@ -16,6 +16,8 @@ import (
 	"github.com/ipfs/go-cid"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/multiformats/go-multiaddr"
+
+	"github.com/phantom-paradox/paradox/internal/outward"
 )
 
 // Bounds of a service's responses.
@@ -71,7 +73,7 @@ type client struct {
 
 // newClient wraps boxo's generated client in bounds: by itself it reads any length and follows redirects.
 func newClient(s Service, name string, inner http.RoundTripper, timeout time.Duration, now func() time.Time) *client {
-	own := &http.Transport{Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: 1, ForceAttemptHTTP2: true}
+	own := &http.Transport{Proxy: outward.Proxy(), MaxIdleConnsPerHost: 1, ForceAttemptHTTP2: true}
 	if inner == nil {
 		inner = own
 	}

@@ -1,0 +1,87 @@
+// Package outward decides whether a request goes through the proxy of HTTPS_PROXY, HTTP_PROXY and NO_PROXY.
+package outward
+
+import (
+	"context"
+	"net"
+	"net/http"
+	"net/url"
+	"regexp"
+	"time"
+
+	lru "github.com/hashicorp/golang-lru/v2"
+)
+
+const (
+	// proxyTimeout and directTimeout bound the trials of the two routes. Together they are half of the time that a
+	// client allows for an answer.
+	proxyTimeout  = 3 * time.Second
+	directTimeout = 2 * time.Second
+	// maxHosts bounds the hosts whose routes are remembered. Redirects can name any number.
+	maxHosts = 64
+)
+
+// A ProxyFunc is the field Proxy of an http.Transport.
+type ProxyFunc = func(*http.Request) (*url.URL, error)
+
+// secretParameter matches the query with which RPC providers and webhooks take a key.
+var secretParameter = regexp.MustCompile(`(?i)(api.?key|token|secret|password)=`)
+
+// exposesCredentials reports whether a proxy could read credentials in a request.
+func exposesCredentials(r *http.Request) bool {
+	has := r.URL.User != nil || r.Header.Get("Authorization") != "" || secretParameter.MatchString(r.URL.RawQuery)
+
+	return has && r.URL.Scheme == "http"
+}
+
+// isDirectlyReachable reports whether the host of a URL accepts a connection from this machine.
+func isDirectlyReachable(ctx context.Context, u *url.URL) bool {
+	port := u.Port()
+	if port == "" {
+		port = u.Scheme // The resolver knows the ports of http and https.
+	}
+
+	c, err := (&net.Dialer{Timeout: directTimeout}).DialContext(ctx, "tcp", net.JoinHostPort(u.Hostname(), port))
+	if err != nil {
+		return false
+	}
+	defer c.Close()
+
+	return true
+}
+
+// Proxy returns http.ProxyFromEnvironment, except that a request with credentials in clear bypasses the proxy if its
+// host can be reached directly.
+func Proxy() ProxyFunc { return discreet(http.ProxyFromEnvironment) }
+
+func discreet(choose ProxyFunc) ProxyFunc {
+	reachable, _ := lru.New[string, bool](maxHosts) // It fails only for a size below 1.
+
+	return func(r *http.Request) (*url.URL, error) {
+		proxy, err := choose(r)
+		if proxy == nil || !exposesCredentials(r) {
+			return proxy, err
+		}
+
+		direct, known := reachable.Get(r.URL.Host)
+		if !known {
+			direct = isDirectlyReachable(context.WithoutCancel(r.Context()), r.URL)
+			reachable.Add(r.URL.Host, direct)
+		}
+
+		if direct {
+			proxy = nil
+		}
+
+		return proxy, nil
+	}
+}
+
+// Do is http.DefaultClient.Do with the routes of [Proxy], for a request that is made once.
+func Do(r *http.Request) (*http.Response, error) {
+	if !exposesCredentials(r) {
+		return http.DefaultClient.Do(r)
+	}
+
+	return (&http.Client{Transport: &http.Transport{Proxy: Proxy(), DisableKeepAlives: true}}).Do(r)
+}
