@@ -163,7 +163,7 @@ func (r *running) publicEnvironment(n int) []string {
 	announce := r.gateway.announce[n]
 	if n == 0 { // The gateway leads to this node's API.
 		listen = slices.Compact(append(listen, record.apiWebSocket()))
-		announce += "," + r.gateway.webSocket
+		announce += "," + strings.Join(r.gateway.webSockets(), ",")
 	}
 
 	node, akash, wallet := r.joinLines()
@@ -185,7 +185,10 @@ func (r *running) publicFile() (http.HandlerFunc, error) {
 		file.Bootstrap = append(file.Bootstrap, r.gateway.announce[n]+"/p2p/"+r.settings.Nodes[n].Peer)
 	}
 
-	file.Bootstrap = append(file.Bootstrap, r.gateway.webSocket+"/p2p/"+r.settings.Nodes[0].Peer)
+	for _, address := range r.gateway.webSockets() {
+		file.Bootstrap = append(file.Bootstrap, address+"/p2p/"+r.settings.Nodes[0].Peer)
+	}
+
 	if err := file.Validate(); err != nil {
 		return nil, fmt.Errorf("--public: %w", err)
 	}

@@ -49,6 +49,17 @@ func webSocketAt(root *url.URL) string {
 	return tcpAddress(root.Hostname(), port) + protocol
 }
 
+// webSockets returns the multiaddrs at which others reach the first node through the gateway. A name at port 80 is an
+// ingress without a valid certificate. It routes by the name, which nodes send only with TLS.
+func (a *publicAddresses) webSockets() []string {
+	host, isPlain := strings.CutSuffix(a.webSocket, "/tcp/80/ws")
+	if isPlain && strings.HasPrefix(host, "/dns") {
+		return []string{a.webSocket, host + "/tcp/443/tls/ws"}
+	}
+
+	return []string{a.webSocket}
+}
+
 // missingWebSockets returns the members' WebSockets that a network file does not list.
 func (s *settings) missingWebSockets(f *network.File) []string {
 	var missing []string

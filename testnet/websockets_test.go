@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -15,11 +16,11 @@ func TestAPublicTestnetsWebSocketIsAtItsURL(t *testing.T) {
 	for host, want := range map[string]string{
 		"203.0.113.7":               "/ip4/203.0.113.7/tcp/8900/ws",
 		"2001:db8::1":               "/ip6/2001:db8::1/tcp/8900/ws",
-		"http://play.example":       "/dns/play.example/tcp/80/ws",
+		"http://play.example":       "/dns/play.example/tcp/80/ws /dns/play.example/tcp/443/tls/ws",
 		"https://play.example":      "/dns/play.example/tcp/443/tls/ws",
 		"https://play.example:8443": "/dns/play.example/tcp/8443/tls/ws",
 	} {
-		if a, err := (&Public{Host: host}).addresses(1); err != nil || a.webSocket != want {
+		if a, err := (&Public{Host: host}).addresses(1); err != nil || strings.Join(a.webSockets(), " ") != want {
 			t.Errorf("%s: got %+v, %v, want %s", host, a, err, want)
 		}
 	}

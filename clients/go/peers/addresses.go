@@ -100,7 +100,7 @@ func (b *addressBook) isMember(id peer.ID) bool {
 	return len(addressesOf(id, b.learned)) > 0
 }
 
-// resolve returns the bootstrap list with each domain replaced by its addresses, and the errors of the lookups.
+// resolve returns the bootstrap list with each /dnsaddr replaced by its addresses, and the errors of the lookups.
 func (b *addressBook) resolve(ctx context.Context) (list []string, failed error) {
 	ctx, cancel := context.WithTimeout(ctx, domainTimeout)
 	defer cancel()
@@ -111,6 +111,12 @@ func (b *addressBook) resolve(ctx context.Context) (list []string, failed error)
 		a, err := multiaddr.NewMultiaddr(text)
 		if err != nil {
 			continue // A later release may know its transport.
+		}
+
+		if a[0].Code() != multiaddr.P_DNSADDR {
+			list = append(list, text) // The dial needs the host's name.
+
+			continue
 		}
 
 		found, err := resolver.ResolveDNSAddr(ctx, "", a, domainDepth, domainAddresses)

@@ -10,7 +10,6 @@ import (
 	libnet "github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/protocol"
-	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 	"github.com/libp2p/go-libp2p/p2p/protocol/ping"
 	msmux "github.com/multiformats/go-multistream"
 	"golang.org/x/sync/semaphore"
@@ -126,17 +125,8 @@ func (n *node) connect(ctx context.Context) error {
 
 	_ = links.ClosePeer(n.info.ID)
 
-	// libp2p would pass over a node that has just restarted. The client paces its own attempts.
-	if s, ok := links.(*swarm.Swarm); ok {
-		s.Backoff().Clear(n.info.ID)
-	}
-
-	err := n.host.Connect(ctx, n.info)
+	err := n.dial(ctx)
 	n.noteExchange(err)
-
-	if dial, ok := errors.AsType[*swarm.DialError](err); ok && len(dial.DialErrors) > 0 {
-		return dial.DialErrors[0].Cause
-	}
 
 	return err
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/host"
 	libnet "github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/protocol"
+	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 	quic "github.com/libp2p/go-libp2p/p2p/transport/quic"
 	"github.com/libp2p/go-libp2p/p2p/transport/tcp"
 	ws "github.com/libp2p/go-libp2p/p2p/transport/websocket"
@@ -82,7 +83,7 @@ func Connect(ctx context.Context, file *network.File, options ...Option) (*Peers
 		return nil, err
 	}
 
-	h, err := newHost()
+	h, err := newHost(book.resolver)
 	if err != nil {
 		return nil, fmt.Errorf("starting libp2p: %w", err)
 	}
@@ -120,13 +121,14 @@ func Connect(ctx context.Context, file *network.File, options ...Option) (*Peers
 }
 
 // newHost starts a host that listens nowhere. Its key is new, so that nodes cannot recognise a wallet by it.
-func newHost() (host.Host, error) {
+func newHost(dns *madns.Resolver) (host.Host, error) {
 	// A proxy's certificate may be self-signed. The handshake inside the WebSocket authenticates the node.
 	anyCertificate := ws.WithTLSClientConfig(&tls.Config{InsecureSkipVerify: true})
 
 	return libp2p.New(libp2p.NoListenAddrs, libp2p.DisableRelay(), libp2p.DisableMetrics(),
 		libp2p.UserAgent("paradox-wallet"), libp2p.Transport(tcp.NewTCPTransport), libp2p.Transport(quic.NewTransport),
-		libp2p.Transport(ws.New, anyCertificate))
+		libp2p.Transport(ws.New, anyCertificate),
+		libp2p.MultiaddrResolver(nameKeeper{ResolverFromMaDNS: swarm.ResolverFromMaDNS{Resolver: dns}}))
 }
 
 // firstServing dials the nodes in order, and returns the index of the first that turns out to serve wallets.
