@@ -50,7 +50,7 @@ func (s statusCmd) Run(ctx context.Context, a *app) error {
 	}
 
 	a.links.Add(c.Address(), c.Address())
-	synced, problem := verdict(c.Address(), st, alone, stuckRound(ctx, c))
+	synced, problem := verdict(c.Address(), st, alone, healthChecks(ctx, c))
 	err = a.print(view, func(w io.Writer) {
 		fmt.Fprintf(w, "paradox %s on %s, %s\n", st.Version, st.Network, synced)
 		fmt.Fprintf(w, "height        %d (view %d, leader %s)\n", st.Height, st.View, cmp.Or(st.LeaderName, st.Leader, "none yet"))
@@ -103,7 +103,12 @@ func printSuccessor(w io.Writer, s *client.Successor) {
 }
 
 // verdict returns what the first line says of a node at an address, and the error with which the command ends, if something is wrong.
-func verdict(at string, st *client.Status, alone bool, stuck *client.Check) (synced string, problem error) {
+func verdict(at string, st *client.Status, alone bool, checks []client.Check) (synced string, problem error) {
+	// Connections do not show what is decided: members that hang keep theirs, and gossip passes votes on.
+	stuck := findCheck(checks, "rounds", client.Unhealthy)
+	relayed := findCheck(checks, "peers", client.Degraded)
+	fewLinks := st.Member != "" && st.Quorum != nil && !*st.Quorum
+
 	switch {
 	case alone:
 		synced = "alone: in step with the vault, but without peers"
@@ -114,24 +119,31 @@ func verdict(at string, st *client.Status, alone bool, stuck *client.Check) (syn
 		return synced, fmt.Errorf("%w: %s has no peers; paradox doctor dials each bootstrap address and names the problem", errUnhealthy, at)
 	case !st.Synced:
 		return "catching up", fmt.Errorf("%w: %s is not in step with the network; paradox health has the reason", errUnhealthy, at)
-	case st.Member != "" && st.Quorum != nil && !*st.Quorum:
-		return "in step with the vault, but without a quorum in sight: nothing can be decided",
-			fmt.Errorf("%w: %s is connected to too few members to decide anything; paradox health names the addresses that do not answer", errUnhealthy, at)
+	case fewLinks && relayed == nil:
+		return "in step with the vault, but without a quorum in sight",
+			fmt.Errorf("%w: %s is connected to too few members, and has seen no decision since; "+
+				"paradox health names the addresses that do not answer", errUnhealthy, at)
 	case stuck != nil:
 		return "in step with the vault, but nothing is being decided", fmt.Errorf("%w: %s. %s", errUnhealthy, stuck.Detail, stuck.Remedy)
+	case fewLinks:
+		return "in step with the network, at a risk: " + sanitize.Line(relayed.Detail), nil
 	}
 	return "in step with the network", nil
 }
 
-// stuckRound returns the health check that reports that nothing is being decided, or nil. Connections do not show it, since members that hang
-// keep them.
-func stuckRound(ctx context.Context, c *client.Client) *client.Check {
+// healthChecks returns a node's checks, or none if it does not give them: its status then counts alone.
+func healthChecks(ctx context.Context, c *client.Client) []client.Check {
 	h, err := c.Health(ctx)
 	if err != nil {
-		return nil // the node has answered for its status, which counts
+		return nil
 	}
-	if i := slices.IndexFunc(h.Checks, func(k client.Check) bool { return k.Name == "rounds" && k.Status == client.Unhealthy }); i >= 0 {
-		return &h.Checks[i]
+	return h.Checks
+}
+
+// findCheck returns the check of a name if it has a state, and otherwise nil.
+func findCheck(checks []client.Check, name string, state client.HealthState) *client.Check {
+	if i := slices.IndexFunc(checks, func(k client.Check) bool { return k.Name == name && k.Status == state }); i >= 0 {
+		return &checks[i]
 	}
 	return nil
 }

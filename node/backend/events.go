@@ -71,6 +71,7 @@ func (be *Backend) PublishEvents(ctx context.Context) error {
 			be.Events.Publish(wire.Event{Kind: wire.EventPeer, Data: be.peerEvent(e)})
 		case <-ticker.C:
 			voids.flush()
+			be.monitor.PollLinks()
 			if now := view.Pool(be.Engine.Status().Pool); now != pool {
 				pool = now
 				be.Events.Publish(wire.Event{Kind: wire.EventPool, Data: now})

@@ -92,8 +92,9 @@ type Monitor struct {
 	offset     time.Duration // of the clock
 	clockKnown bool
 
-	tries   tries
-	logLoss logLoss
+	tries     tries
+	decisions decisions
+	logLoss   logLoss
 
 	// pinged is when the engine was sent the ping that it has not answered yet, or nil.
 	pinged atomic.Pointer[time.Time]
@@ -146,8 +147,8 @@ func (hm *Monitor) Health(context.Context) (*wire.Health, error) {
 		hm.at = now
 
 		checks := []wire.Check{
-			hm.chainCheck(s, now), hm.peersCheck(), reachabilityCheck(hm.Host.Reachability(), s.Member), hm.diskCheck(),
-			descriptorsCheck(),
+			hm.chainCheck(s, now), hm.peersCheck(s, now), reachabilityCheck(hm.Host.Reachability(), s.Member),
+			hm.diskCheck(), descriptorsCheck(),
 			certificateCheck(hm.Host.Certificate(), now), hm.votingCheck(s),
 			withAdmission(hm.roundsCheck(s, now), hm.File, committee), hm.syncCheck(s),
 			hm.settlerCheck(s), hm.timesCheck(s, now),
@@ -285,7 +286,8 @@ func (hm *Monitor) limits() string {
 }
 
 // peersCheck counts the peers and the members among them. If there are none, it gives the reason.
-func (hm *Monitor) peersCheck() wire.Check {
+// The caller holds hm.mu.
+func (hm *Monitor) peersCheck(s *consensus.Status, now time.Time) wire.Check {
 	const name = "peers"
 	peers, members, committee := hm.Host.Nodes(), 0, hm.Members()
 	relayed := len(hm.Host.Reachability().RelayedPeers)
@@ -317,8 +319,7 @@ func (hm *Monitor) peersCheck() wire.Check {
 		return check(name, wire.Unhealthy, "no peers; "+hm.DialSummary(),
 			"Check p2p.bootstrap, the network file's addresses and the firewall; outbound TCP and UDP must be allowed.")
 	case others < len(committee) && !network.IsQuorum(weight, committee):
-		return check(name, wire.Unhealthy, "nothing can be decided: "+detail+", and those with this node form no quorum",
-			"Wait for the other members, or dial them by p2p.bootstrap; "+hm.DialSummary())
+		return hm.fewLinksCheck(detail, peers, hm.isDeciding(s, now) && hm.tries.last(s, now) < roundSlow)
 	case members == 0:
 		return check(name, wire.Degraded, detail,
 			"No member is connected, so rounds arrive late; name a member's address in p2p.bootstrap.")
