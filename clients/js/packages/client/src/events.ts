@@ -3,6 +3,7 @@ import { PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, ParadoxError } from '@phantom-
 import type { Settings } from './config.js';
 import { Answer } from './json.js';
 import type { Nodes } from './nodes.js';
+import { Poller } from './polling.js';
 
 /** What happens at a node, as the node tells it. `gap` means that events may be missing: look at what you follow again. */
 export type NetworkEvent = { readonly node: string } & (
@@ -21,18 +22,35 @@ const longestEvent = 1 << 20;
 const shortestPause = 500;
 const longestPause = 30_000;
 
-/** Yields events until the signal ends it; a stream that breaks is opened again, at another node if need be. */
+/**
+ * Yields events until the signal ends it. A stream that breaks is opened again, at another node if need be. While none
+ * delivers, as behind a tunnel that buffers, it polls.
+ */
 export async function* readEvents(settings: Settings, nodes: Nodes, signal?: AbortSignal): AsyncGenerator<NetworkEvent, void, void> {
+  const left = new AbortController(); // The caller can leave while a stream is being opened.
+  try {
+    yield* streamOrPoll(settings, nodes, signal === undefined ? left.signal : AbortSignal.any([signal, left.signal]));
+  } finally {
+    left.abort();
+  }
+}
+
+async function* streamOrPoll(settings: Settings, nodes: Nodes, signal: AbortSignal): AsyncGenerator<NetworkEvent, void, void> {
+  const poller = new Poller(settings, nodes, signal);
   let pause = shortestPause;
-  for (let first = true; !signal?.aborted; first = false) {
+  for (let first = true; !signal.aborted; first = false) {
     let node: string | undefined;
     try {
-      const opened = await nodes.open(path, signal);
+      const opened = yield* poller.until(nodes.open(path, signal));
       node = opened.node;
-      if (!first) {
+      if (!first || poller.hasPolled) {
         yield { node, type: 'gap' };
       }
-      for await (const { name, data } of readMessages(node, path, opened.response.body!, settings.streamTimeout)) {
+
+      // A node begins a stream at once, but some proxies pass on only the headers.
+      const messages = readMessages(node, path, opened.response.body!, settings.streamTimeout, signal);
+      yield* poller.until(messages.next());
+      for await (const { name, data } of messages) {
         const event = readEvent(node, name, data);
         if (event !== undefined) {
           pause = shortestPause;
@@ -40,16 +58,18 @@ export async function* readEvents(settings: Settings, nodes: Nodes, signal?: Abo
         }
       }
     } catch (error) {
-      if (signal?.aborted) {
+      if (signal.aborted) {
         return;
       }
       // Of an open stream it is the node's fault; that none opens was noticed node by node.
       if (node !== undefined) {
         nodes.failed(node, error);
+      } else {
+        yield* poller.poll();
       }
     }
     try {
-      await settings.clock.sleep(pause, signal);
+      yield* poller.until(settings.clock.sleep(pause, signal));
     } catch {
       return; // the signal ends the iteration; it is no failure
     }
@@ -71,20 +91,24 @@ async function readWithin(node: string, path: string, reader: ReadableStreamDefa
   }
 }
 
-/** Takes server-sent events off a body. */
+/** Takes server-sent events off a body. The first is `open`, which only says that bytes have arrived. */
 export async function* readMessages(node: string, path: string, body: ReadableStream<Uint8Array>, timeout: number, signal?: AbortSignal): AsyncGenerator<{ name: string; data: string }, void, void> {
   const reader = body.getReader();
   // Node's fetch does not always end a pending read when its request is aborted, and the read's timer would keep the process alive.
-  signal?.addEventListener('abort', () => void reader.cancel().catch(() => undefined), { once: true });
+  const cancel = (): void => void reader.cancel().catch(() => undefined);
+  signal?.addEventListener('abort', cancel, { once: true });
   const decoder = new TextDecoder();
   let rest = '';
   let name = 'message';
   let data: string[] = [];
   try {
-    for (;;) {
+    for (let first = true; ; first = false) {
       const { done, value } = await readWithin(node, path, reader, timeout);
       if (done) {
         return;
+      }
+      if (first) {
+        yield { name: 'open', data: '{}' };
       }
       rest += decoder.decode(value, { stream: true });
       if (rest.length > longestEvent) {
@@ -108,6 +132,7 @@ export async function* readMessages(node: string, path: string, body: ReadableSt
       }
     }
   } finally {
+    signal?.removeEventListener('abort', cancel);
     await reader.cancel().catch(() => undefined);
   }
 }
