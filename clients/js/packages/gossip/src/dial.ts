@@ -2,10 +2,15 @@ import type { Multiaddr } from '@multiformats/multiaddr';
 
 import { isDomain } from './address.js';
 import type { Connection, Host } from './host.js';
-import { anySignal, until, within } from './time.js';
+import { anySignal, sleep, until, within } from './time.js';
 
 // How long an address is tried alone before the next one is dialled too, in milliseconds.
 const headStart = 500;
+// The shortest pauses after a node has cut a handshake, in milliseconds. It does so if an address has too many at once.
+const redialPauses = [100, 200, 400, 800];
+
+const webSocketCauses = 'usually the node is down, its proxy does not pass on upgrades at /, its certificate is not ' +
+  'valid for that name, a page on HTTPS needs /tls/ws, or a firewall or the page\'s connect-src blocks it';
 
 /** The reason of a node whose transports this runtime lacks. */
 export const undialable = 'it has no address that can be dialled from here';
@@ -41,8 +46,37 @@ export async function dialFirst(host: Host, addresses: readonly Multiaddr[], sig
   }));
 }
 
-function dialOne(host: Host, address: Multiaddr, signal: AbortSignal): Promise<Connection> {
-  signal.throwIfAborted();
+async function dialOne(host: Host, address: Multiaddr, signal: AbortSignal): Promise<Connection> {
   const dialler = isDomain(address.toString()) ? host : host.services.direct.transports; // Only the host resolves.
-  return dialler.dial(address, { signal });
+  for (let redials = 0; ; redials++) {
+    signal.throwIfAborted();
+    try {
+      return await dialler.dial(address, { signal });
+    } catch (cause) {
+      const pause = redialPauses[redials];
+      if (pause === undefined || !wasCut(cause)) {
+        throw dialler === host ? cause : new Error(`${placeOf(address)}: ${reasonOf(cause)}`, { cause });
+      }
+      await sleep(pause * (1 + Math.random()), signal);
+    }
+  }
+}
+
+/** Reports whether a connection was accepted, and then closed during its handshake. */
+const wasCut = (cause: unknown): boolean => /ECONNRESET|EPIPE|Unexpected ?EOF|stream (has been reset|that is closed)/i.test(String(cause));
+
+const placeOf = (address: Multiaddr): string => address.toString().replace(/\/p2p\/\w+$/, '');
+
+/** Returns why a dial failed. A browser gives a page only an event without a reason. */
+function reasonOf(cause: unknown): string {
+  if (!(cause instanceof Error)) {
+    return `the WebSocket did not open (${webSocketCauses})`;
+  }
+  return cause.message || cause.name;
+}
+
+/** Returns what to add to the reason of a dial that has timed out. */
+export function timeoutHint(addresses: readonly Multiaddr[]): string {
+  const webSockets = addresses.map(placeOf).filter((place) => /\/wss?$/.test(place));
+  return webSockets.length === 0 ? '' : `; it has a WebSocket at ${webSockets.join(' or ')} (${webSocketCauses})`;
 }

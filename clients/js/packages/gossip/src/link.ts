@@ -1,7 +1,7 @@
 import { keyFromBytes } from '@phantom-paradox/core';
 
 import type { Settings, Target } from './config.js';
-import { dialFirst, undialable } from './dial.js';
+import { dialFirst, timeoutHint, undialable } from './dial.js';
 import { hasProtocol } from './has.js';
 import type { Connection, Host, Stream } from './host.js';
 import { gossipProtocol, writeMessages } from './message.js';
@@ -146,7 +146,9 @@ export class Link {
       return connection;
     } catch (cause) {
       connection?.abort(cause as Error);
-      this.reason = signal.aborted ? `it did not take gossip within ${dialTimeout} ms` : describe(cause as Error);
+      this.reason = signal.aborted
+        ? `it did not take gossip within ${dialTimeout} ms${timeoutHint(addresses)}`
+        : describe(cause as Error);
       throw new Error(this.reason, { cause });
     }
   }

@@ -95,3 +95,17 @@ test('a signal ends connecting with its reason', async (t) => {
   await assert.rejects(connectGossip({ network: file, addresses: [address] }, { signal: controller.signal }), /^Error: enough$/);
   await assert.rejects(connectGossip({ network: file, addresses: [address] }, { signal: controller.signal }), /^Error: enough$/);
 });
+
+test('a handshake that the node cuts is repeated, and the error names the address', async (t) => {
+  let dials = 0;
+  const server = createServer((socket) => socket.once('data', () => {
+    if (++dials === 1) return socket.end();
+    server.close();
+    socket.resetAndDestroy();
+  })).listen(0, '127.0.0.1');
+  t.after(() => server.close());
+  await once(server, 'listening');
+
+  const place = `/ip4/127.0.0.1/tcp/${server.address().port}`;
+  await assert.rejects(connectGossip({ network: file, addresses: [`${place}/p2p/${peer}`] }), new RegExp(`${place}: .*ECONNREFUSED`));
+});
