@@ -1,20 +1,16 @@
 // Wallets that have only a public testnet's network file. The testnet is behind nginx, which refuses plain HTTP.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
-import { build } from 'esbuild';
-import { chromium } from 'playwright-core';
-
 import { binary, deadline, launch, startNetwork } from './network.js';
-import { startNginx } from './nginx.js';
+import { eventually, freePorts, startBrowser } from './peers-fixture.js';
+import { startNginx } from './sites.js';
 
 const bounded = { timeout: 3 * deadline };
 const here = (path) => fileURLToPath(new URL(path, import.meta.url));
@@ -25,22 +21,6 @@ const idleTime = 65_000;
 
 let net, proxy, browser, page, file, shop;
 const wallets = {};
-
-async function freePorts (count) {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
-  await Promise.all(servers.map((server) => once(server, 'listening')));
-  const ports = servers.map((server) => server.address().port);
-  await Promise.all(servers.map((server) => once(server.close(), 'close')));
-  return ports;
-}
-
-/** Polls until a question has a truthy answer. A node that is down gives none. */
-async function eventually (ask) {
-  for (const signal = AbortSignal.timeout(deadline); ; await setTimeout(100, undefined, { signal })) {
-    const answer = await ask().catch(() => undefined);
-    if (answer) return answer;
-  }
-}
 
 /** Makes a wallet with 1 TUSD, and a home that has only the network file. */
 async function newWallet (name) {
@@ -71,25 +51,21 @@ const payers = {
 };
 
 async function openPage (url) {
-  const contents = `export { createParadoxClient } from '@phantom-paradox/client';
-    export { createKeypairSigner } from '@phantom-paradox/core'; export * from '@phantom-paradox/gossip';`;
-  const stdin = { contents, resolveDir: here('.') };
-  const { outputFiles } = await build({ stdin, bundle: true, globalName: 'pdx', write: false });
-  const args = ['--no-sandbox', '--disable-gpu', '--no-proxy-server', '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1'];
-  browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', timeout: deadline, args });
+  const started = await startBrowser();
+  browser = started.browser;
   page = await browser.newPage({ ignoreHTTPSErrors: true }); // The certificate is the test's own.
   page.setDefaultTimeout(deadline);
 
   file = await (await page.goto(`${url}/network.json`)).text();
   proxy.refuseHttp();
   assert.equal((await page.goto(`${url}/api/status`)).status(), 403);
-  await page.addScriptTag({ content: outputFiles[0].text });
+  await page.addScriptTag(started.script);
 }
 
 before(async () => {
   const [front, gateway, closed, ...ports] = await freePorts(7);
   const addresses = (list) => list.map((port) => `/ip4/127.0.0.1/tcp/${port}`).join(',');
-  const url = `https://127.0.0.1:${front}`;
+  const url = `https://localhost:${front}`;
 
   // The first member's own port is closed, as by a firewall, so that only nginx leads to it.
   net = await startNetwork(['--public', url, '--api-listen', `127.0.0.1:${gateway}`, '--pace', 'quick',
