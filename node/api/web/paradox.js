@@ -8784,22 +8784,81 @@ function checkCancel(error, id, why) {
   }
 }
 
+// packages/client/dist/polling.js
+var pollEvery = 4;
+function progressOf(status) {
+  const deposits = status.has("chain") && ["height", "events"].map((name) => status.object("chain").raw(name));
+  const confirmed = status.has("window") && status.object("window").raw("intents");
+  return JSON.stringify([deposits, confirmed, ...["height", "generation", "pool"].map((name) => status.raw(name))]);
+}
+var Poller = class {
+  settings;
+  nodes;
+  signal;
+  progress;
+  constructor(settings, nodes, signal) {
+    this.settings = settings;
+    this.nodes = nodes;
+    this.signal = signal;
+  }
+  /** Polls until a promise settles, and returns its result. */
+  async *until(awaited) {
+    const over2 = awaited.then(() => true, () => true);
+    while (!await this.orPause(over2) && !this.signal.aborted) {
+      yield* this.poll();
+    }
+    return awaited;
+  }
+  /** Polls once. It yields nothing while no node answers, because the caller could not read anything then. */
+  async *poll() {
+    const question = { path: "/api/status", signal: this.signal };
+    const now = await this.nodes.ask(question, (a) => ({ node: a.node, progress: progressOf(a) })).catch(() => void 0);
+    const changed = now !== void 0 && now.progress !== this.progress;
+    this.progress = now?.progress;
+    if (changed) {
+      yield { node: now.node, type: "gap" };
+    }
+  }
+  /** Reports whether a node has answered the last poll. */
+  get hasPolled() {
+    return this.progress !== void 0;
+  }
+  orPause(over2) {
+    let timer;
+    const pause = new Promise((resolve) => {
+      timer = setTimeout(resolve, pollEvery * this.settings.pollInterval, false);
+    });
+    return Promise.race([over2, pause]).finally(() => clearTimeout(timer));
+  }
+};
+
 // packages/client/dist/events.js
 var path = "/api/events";
 var longestEvent = 1 << 20;
 var shortestPause = 500;
 var longestPause = 3e4;
 async function* readEvents(settings, nodes, signal) {
+  const left = new AbortController();
+  try {
+    yield* streamOrPoll(settings, nodes, signal === void 0 ? left.signal : AbortSignal.any([signal, left.signal]));
+  } finally {
+    left.abort();
+  }
+}
+async function* streamOrPoll(settings, nodes, signal) {
+  const poller = new Poller(settings, nodes, signal);
   let pause = shortestPause;
-  for (let first = true; !signal?.aborted; first = false) {
+  for (let first = true; !signal.aborted; first = false) {
     let node;
     try {
-      const opened = await nodes.open(path, signal);
+      const opened = yield* poller.until(nodes.open(path, signal));
       node = opened.node;
-      if (!first) {
+      if (!first || poller.hasPolled) {
         yield { node, type: "gap" };
       }
-      for await (const { name, data } of readMessages(node, path, opened.response.body, settings.streamTimeout)) {
+      const messages2 = readMessages(node, path, opened.response.body, settings.streamTimeout, signal);
+      yield* poller.until(messages2.next());
+      for await (const { name, data } of messages2) {
         const event = readEvent(node, name, data);
         if (event !== void 0) {
           pause = shortestPause;
@@ -8807,15 +8866,17 @@ async function* readEvents(settings, nodes, signal) {
         }
       }
     } catch (error) {
-      if (signal?.aborted) {
+      if (signal.aborted) {
         return;
       }
       if (node !== void 0) {
         nodes.failed(node, error);
+      } else {
+        yield* poller.poll();
       }
     }
     try {
-      await settings.clock.sleep(pause, signal);
+      yield* poller.until(settings.clock.sleep(pause, signal));
     } catch {
       return;
     }
@@ -8836,16 +8897,20 @@ async function readWithin(node, path2, reader, timeout2) {
 }
 async function* readMessages(node, path2, body, timeout2, signal) {
   const reader = body.getReader();
-  signal?.addEventListener("abort", () => void reader.cancel().catch(() => void 0), { once: true });
+  const cancel = () => void reader.cancel().catch(() => void 0);
+  signal?.addEventListener("abort", cancel, { once: true });
   const decoder = new TextDecoder();
   let rest = "";
   let name = "message";
   let data = [];
   try {
-    for (; ; ) {
+    for (let first = true; ; first = false) {
       const { done, value } = await readWithin(node, path2, reader, timeout2);
       if (done) {
         return;
+      }
+      if (first) {
+        yield { name: "open", data: "{}" };
       }
       rest += decoder.decode(value, { stream: true });
       if (rest.length > longestEvent) {
@@ -8868,6 +8933,7 @@ async function* readMessages(node, path2, body, timeout2, signal) {
       }
     }
   } finally {
+    signal?.removeEventListener("abort", cancel);
     await reader.cancel().catch(() => void 0);
   }
 }
