@@ -297,7 +297,8 @@ export class Nodes {
     const timer = setTimeout(() => late.abort(new Error(`${node.address} did not answer within ${this.settings.answerTimeout} ms`)), this.settings.answerTimeout);
     try {
       const ends = signal === undefined ? late.signal : AbortSignal.any([signal, late.signal]);
-      const response = await this.settings.fetch(node.address + path, { headers: { accept: 'text/event-stream' }, redirect: 'error', signal: ends });
+      const response = await this.settings.fetch(node.address + path, { headers: { accept: 'text/event-stream' }, redirect: 'manual', signal: ends });
+      await refuseRedirect(response);
       if (response.status === 200 && response.body !== null) {
         return response;
       }
@@ -326,13 +327,14 @@ export class Nodes {
     }
 
     const timeout = AbortSignal.timeout(this.settings.answerTimeout);
-    const init: RequestInit = { signal: q.signal === undefined ? timeout : AbortSignal.any([q.signal, timeout]), redirect: 'error' };
+    const init: RequestInit = { signal: q.signal === undefined ? timeout : AbortSignal.any([q.signal, timeout]), redirect: 'manual' };
     if (q.body !== undefined) {
       init.method = 'POST';
       init.body = q.body.slice();
       init.headers = { 'content-type': q.contentType ?? 'application/cbor' };
     }
     const response = await this.settings.fetch(address + q.path, init);
+    await refuseRedirect(response);
     return { status: response.status, retryAfter: response.headers.get('retry-after'), text: await readText(address, q.path, response) };
   }
 
@@ -353,6 +355,14 @@ export class Nodes {
       throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node: address, path: q.path, detail: 'it is not JSON' });
     }
     return value;
+  }
+}
+
+/** Fails as `redirect: 'error'` does, which workerd lacks. */
+async function refuseRedirect({ type, status, body }: Response): Promise<void> {
+  if (type === 'opaqueredirect' || [301, 302, 303, 307, 308].includes(status)) {
+    await body?.cancel();
+    throw new TypeError('it redirects');
   }
 }
 
