@@ -79,6 +79,7 @@ export class Bids {
     const inquiry = (options?: Abortable): Inquiry => new Inquiry(this.settings, this.nodes, this.time, options?.signal);
     const signing = <W extends { signer: Signer }, T>(optional: string[], call: (w: W, q: Inquiry) => Promise<T>) => async (w: W, options?: Abortable): Promise<T> => {
       checkWish(this.settings, w, optional, options);
+      this.settings.shared?.admit('bid');
       return call(w, inquiry(options));
     };
 

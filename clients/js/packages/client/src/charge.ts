@@ -11,6 +11,7 @@ import { margin } from './nonces.js';
 import { amountText, entryOf, fundsOf } from './payable.js';
 import type { PayerParts } from './payable.js';
 import type { SentIntent } from './plan.js';
+import { Overtaken, retrying } from './shared.js';
 import { fetchStatus, isStalled } from './status.js';
 import type { IntentStatus, Why } from './status.js';
 
@@ -20,7 +21,7 @@ export async function charge(parts: PayerParts, wish: ChargeWish, options?: Abor
   if (String(wish.reference ?? '').trim() === '') {
     throw wrongArgument('reference', 'a charge needs one, so that it can be repeated');
   }
-  const { network, store } = parts.settings;
+  const { network, store, shared } = parts.settings;
   const from = parseKey(wish.from ?? wish.signer.address);
   const reference = `${from}: ${wish.reference}`;
   const mint = mintOf(network, wish.mint);
@@ -30,12 +31,12 @@ export async function charge(parts: PayerParts, wish: ChargeWish, options?: Abor
     // Once something is signed, the balance says nothing: this very payment may have lowered it.
     if ((await store.get(reference)) === undefined) {
       const missing = await shortfall(parts, from, mint, amount + feeOf(network, amount), options);
-      if (missing > 0n) {
+      if (missing > 0n && (await shared?.get(reference)) === undefined) { // Another worker may just have paid it.
         return { reference, paid: false, why: { code: 'uncovered', detail: `the balance lacks ${amountText(missing, mint)}` } };
       }
     }
 
-    const outcome = await conclude(parts, { ...wish, reference }, options);
+    const outcome = await retrying(shared, () => conclude(parts, { ...wish, reference }, options), options?.signal);
     const record = outcome.paid ? undefined : await store.get(reference);
     const isFinal = record === undefined || (await parts.wishes.isVoid(record, options?.signal));
     return { reference, ...outcome, ...(!isFinal && { final: false }) };
@@ -86,6 +87,9 @@ async function conclude(parts: PayerParts, { soleOutbox, ...wish }: ChargeWish, 
       const wasUnpaid = before?.refused === true && before.known && !before.stalled;
       if (record === undefined || !isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || !(error.context.unanimous || record.sessionOver || wasUnpaid)) {
         throw error;
+      }
+      if (settings.shared && !record.failed) {
+        throw new Overtaken(); // Another worker has sent it since the refusal.
       }
       await store.set({ ...record, refused: true, stalled: false, known: true }); // so that `resume` does not send it
       return { paid: false, why: { code: error.context.code, detail: error.context.detail } };

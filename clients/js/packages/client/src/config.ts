@@ -7,6 +7,8 @@ import type { Exchange } from './exchange.js';
 import type { Notice } from './notices.js';
 import { createMemoryStore } from './outbox.js';
 import type { OutboxStore } from './outbox.js';
+import { openShared } from './shared.js';
+import type { SharedOutbox, SharedStore } from './shared.js';
 
 /** The configuration of a client. */
 export interface ParadoxClientConfig {
@@ -48,6 +50,8 @@ export interface Settings {
   /** Takes the place of `fetch` for all but event streams. */
   readonly exchange?: Exchange;
   readonly store: OutboxStore;
+  /** The same store, if other processes write it too. */
+  readonly shared?: SharedOutbox | undefined;
   readonly fetch: typeof globalThis.fetch;
   readonly keyOfNode?: ParadoxClientConfig['keyOfNode'];
   readonly nodesFor?: ParadoxClientConfig['nodesFor'];
@@ -104,16 +108,20 @@ export function settle(config: ParadoxClientConfig): Settings {
     throw wrong('least', 'its epoch must be a whole number from 0');
   }
   const file = typeof config.network === 'string' ? parseNetworkFile(config.network) : config.network;
+  const network = networkOf(file);
+  const clock = config.clock ?? systemClock;
+  const shared = (config.store as Partial<SharedStore> | undefined)?.[openShared]?.(network, clock);
   return {
     nodes,
     file,
-    network: networkOf(file),
+    network,
     least: config.least,
-    store: config.store ?? createMemoryStore(),
+    store: shared ?? config.store ?? createMemoryStore(),
+    shared,
     fetch: config.fetch ?? ((input, init) => globalThis.fetch(input, init)),
     keyOfNode: config.keyOfNode,
     nodesFor: config.nodesFor,
-    clock: config.clock ?? systemClock,
+    clock,
     answerTimeout: milliseconds('answerTimeout', config.answerTimeout, 10_000),
     streamTimeout: milliseconds('streamTimeout', config.streamTimeout, 45_000),
     pollInterval: milliseconds('pollInterval', config.pollInterval, 500),

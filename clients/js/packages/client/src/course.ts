@@ -17,6 +17,8 @@ import { attemptOf, attemptsOf, fateOf, inStage, isSigned, retire, signaturesOf,
 import { hintOfRefusal, hintOfState, isSilence, outcomeOf, refusalIn, uncertainError } from './reports.js';
 import type { Word } from './reports.js';
 import type { Sender } from './sender.js';
+import { isOvertaken } from './shared.js';
+import type { Claims, SharedOutbox, Turn } from './shared.js';
 import { Survey, conflictWith, doubtIn, otherKeyEvent, statusesOf } from './survey.js';
 import type { KnownStatus } from './survey.js';
 
@@ -38,6 +40,7 @@ type Outcome = Promise<SentIntent | undefined>;
 export class Course {
   private readonly network: Network;
   private readonly store: OutboxStore;
+  private readonly shared: SharedOutbox | undefined;
   // Each public method sets the record and the fate before the first event.
   private record!: OutboxRecord;
   private fate!: Fate;
@@ -45,6 +48,9 @@ export class Course {
   private survey: Survey | undefined;
   private prepared: Outcome | undefined;
   private hasWaited = false;
+  // What a shared store has of the wish, and the turn that the last draft was checked for.
+  private revision: string | undefined;
+  private turn: Turn | undefined;
 
   /** A restart has no plan, and the rule lets it sign nothing. */
   constructor(
@@ -55,6 +61,7 @@ export class Course {
   ) {
     this.network = inquiry.settings.network;
     this.store = inquiry.settings.store;
+    this.shared = inquiry.settings.shared;
   }
 
   /** Makes the first call of a wish. */
@@ -81,7 +88,7 @@ export class Course {
       return !kept.yielded && this.intent.expires > (await this.inquiry.now()) ? this.send() : this.begin();
     }
     if (this.record.named !== kept.named) {
-      await this.store.set(this.record);
+      await this.write(this.record);
     }
 
     try {
@@ -105,6 +112,7 @@ export class Course {
 
   private load(record: OutboxRecord): void {
     this.record = record;
+    this.revision = record.revision;
     this.fate = fateOf(this.network, record);
   }
 
@@ -212,22 +220,26 @@ export class Course {
       return this.adopt(other);
     }
 
-    // The stored draft holds its nonce while the wallet signs.
+    // The stored draft holds its nonce while the wallet signs. A shared store gets the signature at once, so that a
+    // worker which dies leaves nothing that another cannot send.
     const { named } = this.fate;
     const reserve = async (nonce: bigint): Promise<Intent> => {
       const draft = await this.draft(nonce);
       const text = intentText(network, draft);
-      await this.keep({ reference, wish: plan.wish, named, known: false, id: intentId(network, draft), text });
+      const record = { reference, wish: plan.wish, named, known: false, id: intentId(network, draft), text };
+      await (this.shared ? this.sign(draft, record, { nonce: plan.nonce === undefined }) : this.keep(record));
       return draft;
     };
     const draft = await (plan.nonce === undefined
       ? this.parts.nonces.take(plan.from, plan.signer.address, reserve, inquiry.signal, plan)
       : reserve(plan.nonce));
 
-    await this.sign(draft).catch(async (error: unknown) => {
-      await (named ? undefined : this.perform('discard')); // The caller cannot continue it, so its nonce is free again.
-      throw error;
-    });
+    if (!isSigned(this.record)) {
+      await this.sign(draft).catch(async (error: unknown) => {
+        await (named ? undefined : this.perform('discard')); // The caller cannot continue it, so its nonce is free again.
+        throw error;
+      });
+    }
     return this.submit(false);
   }
 
@@ -246,23 +258,37 @@ export class Course {
 
   private async draft(nonce: bigint): Promise<Intent> {
     let draft = this.plan!.build(nonce, await this.inquiry.now());
-    while (!this.parts.nonces.claimBytes(draft, this.reference)) {
+    while (!this.shared && !this.parts.nonces.claimBytes(draft, this.reference)) {
       await this.inquiry.settings.clock.sleep(1000, this.inquiry.signal);
       draft = this.plan!.build(nonce, draft.created + 1n);
     }
 
-    await this.plan!.check?.(draft);
+    this.turn = (await this.plan!.check?.(draft)) ?? undefined;
     return draft;
   }
 
-  private async sign(draft: Intent): Promise<void> {
+  private async sign(draft: Intent, record = this.record, claims: Claims = {}): Promise<void> {
     const signed = await signIntent(this.network, this.plan!.signer, draft, { signal: this.inquiry.signal });
-    await this.keep(withAttempt(this.network, this.record, attemptOf(this.network, signed)));
+    const attempt = attemptOf(this.network, signed);
+    await this.write(withAttempt(this.network, record, attempt), { ...claims, signature: true, turn: this.turn });
   }
 
-  private async keep(record: OutboxRecord): Promise<void> {
-    if (JSON.stringify(record) !== JSON.stringify(this.record)) {
+  /**
+   * Stores a record if it has changed. On a shared store, a call also writes before it sends and before it reports a
+   * failure, so that it never reports a refusal of what another worker has sent meanwhile.
+   */
+  private async keep(record: OutboxRecord, isSuccess = false): Promise<void> {
+    if ((this.shared && !isSuccess) || JSON.stringify(record) !== JSON.stringify(this.record)) {
+      await this.write(record);
+    }
+  }
+
+  private async write(record: OutboxRecord, claims?: Claims): Promise<void> {
+    const { shared, revision } = this;
+    if (shared === undefined) {
       await this.store.set(record);
+    } else {
+      this.revision = (await shared.write({ ...record, ...(revision && { revision }) }, claims)).revision;
     }
     this.record = record;
   }
@@ -317,12 +343,21 @@ export class Course {
     const outcome = outcomeOf(report, this.record, this.word);
     const isSent = !(outcome instanceof Error);
     const cited = report === 'report_uncertain' && !fate.named;
-    const record = inStage({ ...this.record, ...(isSent && { known: true }), ...(cited && { cited }) }, fate.stage);
+    const staged = inStage({ ...this.record, ...(isSent && { known: true }), ...(cited && { cited }) }, fate.stage);
+    const isSuccess = isSent && outcome.state !== 'dropped';
+
+    // Other workers must not send what a caller knows as refused, whatever its stage.
+    const record = this.shared && fate.named && refusalIn(outcome) ? { ...staged, failed: true } : staged;
 
     // Without a reference, what a node has is needed only while another of its signatures can settle.
     const isNeeded = record.named || !record.known || (fate.stage === 'taken' && record.earlier !== undefined);
-    await (isNeeded ? this.keep(record) : this.store.delete(reference)).catch((cause: unknown) => {
-      throw uncertainError(record, new Error(`the store failed: ${String(cause)}`, { cause }));
+    await (isNeeded ? this.keep(record, isSuccess) : this.store.delete(reference)).catch((cause: unknown) => {
+      if (!isOvertaken(cause)) {
+        throw uncertainError(record, new Error(`the store failed: ${String(cause)}`, { cause }));
+      }
+      if (!isSuccess) {
+        throw cause;
+      }
     });
     this.parts.onReport(record, fate, isSent ? outcome.id : undefined);
 

@@ -20,7 +20,7 @@ import type { Nodes } from './nodes.js';
 import { askNonces, isFree, nonceWindow } from './nonces.js';
 import { Offers } from './offers.js';
 import { Owner, isTooLate } from './owner.js';
-import type { SentIntent } from './plan.js';
+import type { Check, SentIntent } from './plan.js';
 import { Search } from './proofs.js';
 import { attemptsOf } from './records.js';
 import { refusedError, uncertainError } from './reports.js';
@@ -45,7 +45,7 @@ const maxCancelRounds = 3;
 interface Steps<I> {
   /** Runs for a wallet's own key. An intent that it returns stands for the wish. */
   readonly prepare?: (owner: Owner, draft: I) => Promise<SentIntent | undefined>;
-  readonly check?: (draft: Intent) => Promise<void>;
+  readonly check?: Check;
 }
 
 const soldError = (id: IntentId): Error => refusedError(id, 'ask_taken', 'it was sold', '', 'ask');
@@ -93,7 +93,7 @@ export class Intents {
   readonly pay: ParadoxClient['pay'] = (w, options) => this.submit('pay', createPayIntent, w, options);
 
   /** Returns a `pay` that runs a check once the nonce is chosen. */
-  readonly payAfter = (check: (draft: Intent) => Promise<void>): ParadoxClient['pay'] => (w, options) => this.submit('pay', createPayIntent, w, options, { check });
+  readonly payAfter = (check: Check): ParadoxClient['pay'] => (w, options) => this.submit('pay', createPayIntent, w, options, { check });
 
   readonly issue: ParadoxClient['issue'] = (w, options) => this.submit('issue', createIssueIntent, w, options);
 
@@ -201,6 +201,7 @@ export class Intents {
 
   readonly changePrice: ParadoxClient['changePrice'] = async ({ ask, ...w }, options) => {
     checkWish(this.settings, w, ['lifetime'], options);
+    this.settings.shared?.admit('ask');
     const { network } = this.settings;
     const old = await this.own('ask', ask, w.signer, options);
     if (old.kind !== 'ask') {

@@ -10,6 +10,8 @@ import { isOf } from './plan.js';
 import type { WishPlan } from './plan.js';
 import { Recent } from './recent.js';
 import { hasLapsed, isTransient, retire } from './records.js';
+import { isOvertaken } from './shared.js';
+import type { SharedWindow } from './shared.js';
 import { fetchStatus, outvoting } from './status.js';
 import type { NetworkTime } from './time.js';
 
@@ -51,6 +53,8 @@ interface Window {
   /** The nonces that the nodes offer and that no call has taken since, in ascending order. */
   readonly free: bigint[];
   readonly claims: ReadonlyMap<bigint, readonly Claim[]>;
+  /** With a shared store, it takes the place of the claims. */
+  readonly shared?: SharedWindow;
 }
 
 const pathOf = (from: Key, signer: Key): string => `/api/user/nonce?wallet=${from}${signer === from ? '' : `&signer=${signer}`}`;
@@ -155,10 +159,18 @@ export class Nonces {
       if (nonce === undefined) {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL, { wallet: from, signer });
       }
-      await this.markYielded(window.claims.get(nonce) ?? []);
-      const kept = await keep(nonce);
-      window.free.splice(window.free.indexOf(nonce), 1);
-      return kept;
+
+      try {
+        await (window.shared?.vacate(nonce) ?? this.markYielded(window.claims.get(nonce) ?? []));
+        const kept = await keep(nonce);
+        window.free.splice(window.free.indexOf(nonce), 1);
+        return kept;
+      } catch (error) {
+        if (isOvertaken(error)) {
+          this.windows.set(name, { ...window, calls: 0 }); // The waiting calls would lose in the same way.
+        }
+        throw error;
+      }
     });
   }
 
@@ -183,7 +195,11 @@ export class Nonces {
   }
 
   /** Returns the lowest nonce that no stored wish needs, or else the lowest that one can yield. */
-  private choose(name: string, { floor, free, claims }: Window, plan?: WishPlan): bigint | undefined {
+  private choose(name: string, { floor, free, claims, shared }: Window, plan?: WishPlan): bigint | undefined {
+    if (shared !== undefined) {
+      return shared.choose(free);
+    }
+
     const lowest = (yields: (claim: Claim) => boolean, among = free): bigint | undefined => among.find((nonce) =>
       !this.sent.get(name)?.has(nonce) && (claims.get(nonce) ?? []).every(yields));
     const isOwn = ({ record }: Claim): boolean => record.reference === plan?.reference && record.sig === undefined;
@@ -247,7 +263,7 @@ export class Nonces {
   }
 
   private async read(from: Key, signer: Key, signal?: AbortSignal, doubted = false): Promise<Window> {
-    const { network, store } = this.settings;
+    const { network, store, shared } = this.settings;
     const { calls } = this;
     const past = (await this.time.now(signal)) - margin;
     const { floor, free, second } = await agreedNonces(this.nodes, from, signer, signal, doubted);
@@ -260,6 +276,9 @@ export class Nonces {
     }
 
     const claims = new Map<bigint, Claim[]>();
+    if (shared !== undefined) {
+      return { calls, doubted, floor, free, claims, shared: await shared.window(from, signer, free, past + margin) };
+    }
     for (const record of await store.list()) {
       const intent = parseIntentText(network, record.text);
       if (record.wish === 'upkeep' && record.offer?.move === undefined && intent.expires < past) {

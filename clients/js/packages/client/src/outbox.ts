@@ -39,6 +39,8 @@ export interface OutboxRecord {
   readonly earlier?: readonly Attempt[];
   /** When, in Unix seconds, the signatures were created for which `earlier` has no room. */
   readonly omitted?: readonly number[];
+  /** In a shared store, the write that this record was read from. */
+  readonly revision?: string;
   /** The lot or the bid that the record keeps in place of a wish. It holds no nonce against payments. */
   readonly link?: string;
   /** The texts of a wallet's open asks by their nonces, which the record keeps in place of a wish. */
@@ -65,7 +67,7 @@ export interface Attempt {
   readonly form?: SignatureForm;
 }
 
-/** Keeps outbox records. A lasting store has written a record when `set` resolves. */
+/** Keeps the outbox records of one process. A lasting store has written a record when `set` resolves. */
 export interface OutboxStore {
   get(reference: string): Promise<OutboxRecord | undefined>;
   set(record: OutboxRecord): Promise<void>;

@@ -3,6 +3,7 @@ import { intentId, parseIntentText } from '@phantom-paradox/core';
 import type { Intent, IntentId, Key, Network, SignedIntent, Signer } from '@phantom-paradox/core';
 
 import type { OutboxRecord } from './outbox.js';
+import type { Turn } from './shared.js';
 
 /** An intent that a node has. */
 export interface SentIntent {
@@ -16,6 +17,8 @@ export interface SentIntent {
   /** It had been signed before, and that one was sent again. */
   readonly resumed: boolean;
 }
+
+export type Check = (draft: Intent) => Promise<Turn | void>;
 
 /** What a nonce and a time make an intent of. */
 export interface WishPlan {
@@ -32,8 +35,8 @@ export interface WishPlan {
   readonly build: (nonce: bigint, created: bigint, signer?: Key) => Intent;
   /** Runs before a new wish gets its nonce. An intent that it returns stands for the wish. */
   readonly prepare?: ((draft: Intent) => Promise<SentIntent | undefined>) | undefined;
-  /** Runs once the nonce is chosen. If it throws, nothing is drafted. */
-  readonly check?: ((draft: Intent) => Promise<void>) | undefined;
+  /** Runs once the nonce is chosen. If it throws, nothing is drafted. A turn that it returns is claimed with the signature. */
+  readonly check?: Check | undefined;
 }
 
 /** Reports whether a record is of a wish, however its amount and its mint are spelled. */

@@ -16,13 +16,18 @@ import type { Nodes } from './nodes.js';
 import { askNonces, isFree, margin } from './nonces.js';
 import { searchHistory } from './payments.js';
 import type { Payment } from './payments.js';
+import type { Check } from './plan.js';
 import { isSigned } from './records.js';
+import { Overtaken, retrying } from './shared.js';
+import type { Turn } from './shared.js';
 import { fetchStatus } from './status.js';
 import type { NetworkTime } from './time.js';
 import type { Wishes } from './wishes.js';
 
 // How far the clocks of nodes may differ, in seconds.
 const clockMargin = 300;
+// For how many seconds after its signature a refund waits for that of another worker to reach the nodes.
+const rivalWait = 3n;
 
 /** The parts of a client that a refund uses. */
 export interface Refunder {
@@ -32,7 +37,7 @@ export interface Refunder {
   readonly wishes: Wishes;
   /** Lets one call at a time refund a payment. */
   readonly lock: Lock;
-  readonly payAfter: (check: (draft: Intent) => Promise<void>) => ParadoxClient['pay'];
+  readonly payAfter: (check: Check) => ParadoxClient['pay'];
 }
 
 const wholeMemo = (id: IntentId): string => `refund ${id.slice('bafkrei'.length)}`;
@@ -118,8 +123,14 @@ async function isUnderWay({ nodes, time }: Refunder, other: Intent, signal?: Abo
   return other.expires + margin >= (await time.now(signal)) && isFree(await askNonces(nodes, other.from, signingKey(other), signal), other.nonce);
 }
 
-/** Returns the refund that has the memo. Without one, it throws unless the amount may be signed, as `draft` if that is given. */
-async function earlierRefund(r: Refunder, paid: Payment, memo: string, amount: bigint, signal?: AbortSignal, draft?: Intent): Promise<Refund | undefined> {
+/** The refund that has a memo, or else the turn in which a shared store lets it be signed. */
+interface Verdict {
+  readonly earlier?: Refund;
+  readonly turn?: Turn | undefined;
+}
+
+/** Finds the refund that has the memo. Without one, it throws unless the amount may be signed, as `draft` if that is given. */
+async function judge(r: Refunder, paid: Payment, memo: string, amount: bigint, signal?: AbortSignal, draft?: Intent): Promise<Verdict> {
   const { settings } = r;
   const listed = await listedRefunds(r, paid, memo, signal);
   const same = listed.find((earlier) => earlier.reference === memo);
@@ -127,7 +138,7 @@ async function earlierRefund(r: Refunder, paid: Payment, memo: string, amount: b
     throw conflictError(settings.network, memo, same.id, same.signed, same.state);
   }
   if (same !== undefined) {
-    return same;
+    return { earlier: same };
   }
 
   let left = listed.reduce((rest, earlier) => rest - earlier.signed.amount, paid.intent.amount);
@@ -137,11 +148,15 @@ async function earlierRefund(r: Refunder, paid: Payment, memo: string, amount: b
 
   // A stored refund that no history shows counts until it is proven to pay nothing.
   const counted = [memo, ...listed.map((earlier) => earlier.reference)];
-  const stored = (await settings.store.list()).filter(({ reference }) => reference.startsWith(stemOf(paid.id)) && !counted.includes(reference));
+  const shared = await settings.shared?.refunds(stemOf(paid.id));
+  const stored = (shared?.records ?? await settings.store.list()).filter(({ reference }) => reference.startsWith(stemOf(paid.id)) && !counted.includes(reference));
   for (const record of stored) {
     const other = parseIntentText(settings.network, record.text) as PayIntent;
     const its = `its refund of ${money(settings, paid, other.amount)}`;
     if (await isUnderWay(r, other, signal)) {
+      if (shared && (await r.time.now(signal)) < other.created + rivalWait) {
+        throw new Overtaken();
+      }
       throw refusal(paid.id, `${its} may still arrive; repeat that call first, or let it expire`);
     }
     left -= draft === undefined || (await r.wishes.isVoid(record, signal, draft)) ? 0n : other.amount;
@@ -149,25 +164,27 @@ async function earlierRefund(r: Refunder, paid: Payment, memo: string, amount: b
       throw refusal(paid.id, `${its} may have settled; repeat that call first`);
     }
   }
-  return undefined;
+  return { turn: shared?.turn };
 }
 
 /** Signs a refund, or continues the one that has the memo. */
 async function submit(r: Refunder, paid: Payment, memo: string, amount: bigint, { signer, signal }: RefundOptions): Promise<Refund> {
   const found = new Error('the payment has this refund');
   let earlier: Refund | undefined;
-  const check = async (draft?: Intent): Promise<void> => {
-    earlier = await earlierRefund(r, paid, memo, amount, signal, draft);
+  const check = async (draft?: Intent): Promise<Turn | undefined> => {
+    const verdict = await judge(r, paid, memo, amount, signal, draft);
+    earlier = verdict.earlier;
     if (earlier !== undefined) {
       throw found;
     }
+    return verdict.turn;
   };
 
   // It looks again once the nonce is chosen: a refund elsewhere is then either seen, or competes for that nonce.
   const { intent } = paid;
   const wish = { signer, from: intent.to, to: intent.from, mint: intent.mint, amount, memo, reference: memo, renew: 'unpaid' as const };
   try {
-    await check();
+    await retrying(r.settings.shared, check, signal);
     return (await r.payAfter(check)(wish, { signal })) as Refund;
   } catch (error) {
     if (error === found) {
@@ -175,7 +192,7 @@ async function submit(r: Refunder, paid: Payment, memo: string, amount: bigint, 
     }
 
     // What was never signed would hold up the next call.
-    const record = await r.settings.store.get(memo);
+    const record = r.settings.shared ? undefined : await r.settings.store.get(memo);
     if (record !== undefined && !isSigned(record)) {
       await r.settings.store.delete(memo);
     }

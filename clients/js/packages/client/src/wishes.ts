@@ -20,6 +20,7 @@ import {
   attemptOf, attemptsOf, fateOf, hasLapsed, inStage, isOpen, isSigned, isTransient, retire, shareNonce, signaturesOf, signedOf,
 } from './records.js';
 import { Sender } from './sender.js';
+import { retrying, unlessOvertaken } from './shared.js';
 import { isStalled } from './status.js';
 import type { IntentStatus } from './status.js';
 import { otherKeyEvent, statusesOf } from './survey.js';
@@ -55,7 +56,8 @@ export class Wishes {
   /** Turns a wish into an intent that a node has. */
   async submit(plan: WishPlan, signal?: AbortSignal): Promise<SentIntent> {
     signal?.throwIfAborted();
-    const { store, clock, network } = this.settings;
+    const { store, shared, clock, network } = this.settings;
+    shared?.admit(plan.kind, plan.reference);
     const started = clock.now();
     this.nodes.turnTo(plan.from);
 
@@ -66,7 +68,7 @@ export class Wishes {
     const reference = plan.reference ?? open?.reference ?? newReference();
     const heirs = open?.failed ? this.callsOnNonce(open, records) : [];
 
-    const sent = await this.exclusive(reference, async () => {
+    const attempt = async (): Promise<SentIntent | undefined> => {
       await abortable(Promise.all(heirs), signal);
       const kept = await store.get(reference);
       const course = new Course(this, this.inquiry(signal), reference, plan);
@@ -74,24 +76,36 @@ export class Wishes {
         return await (kept === undefined ? course.begin() : course.repeat(kept));
       } catch (error) {
         this.failures++;
-        await this.prolong(reference, started, kept !== undefined, signal).catch(() => undefined); // the caller needs the first error
+        if (shared === undefined || plan.reference === undefined) {
+          await this.prolong(reference, started, kept !== undefined, signal).catch(() => undefined); // the caller needs the first error
+        }
         throw error;
       }
-    });
+    };
+
+    const sent = await this.exclusive(reference, () => retrying(shared, attempt, signal));
+    await Promise.all(shared?.takeAbandoned().map((record) => this.finishFor(record, signal)) ?? []);
     return sent ?? this.submit(plan, signal);
+  }
+
+  /** Sends the payment of a worker that seems to have died. Its failure is not that of the running call. */
+  private async finishFor(record: OutboxRecord, signal?: AbortSignal): Promise<void> {
+    await new Course(this, this.inquiry(signal), record.reference).restart(record)
+      .catch(unlessOvertaken)
+      .catch((error: Error) => this.settings.onNotice({ node: '', error }));
   }
 
   /** Sends what earlier runs of the program signed and no node is known to have. */
   async resumeAll(signal?: AbortSignal): Promise<SentIntent[]> {
-    const { store } = this.settings;
+    const { store, shared } = this.settings;
     const sent: (SentIntent | undefined)[] = [];
-    for (const { reference } of await store.list()) {
+    for (const { reference } of await (shared?.open(await this.time.now(signal)) ?? store.list())) {
       await this.exclusive(reference, async () => {
         const record = await store.get(reference);
         if (record?.sig !== undefined && !record.known && this.intentOf(record).expires > (await this.time.now(signal))) {
           sent.push(await new Course(this, this.inquiry(signal), reference).restart(record));
         }
-      });
+      }).catch(unlessOvertaken);
     }
     return sent.filter((s) => s !== undefined);
   }
@@ -136,6 +150,9 @@ export class Wishes {
 
   /** Stores what a status that the caller is shown means for the next equal call. `waited` is set if it ends a wait. */
   async observe(status: IntentStatus, waited = false): Promise<void> {
+    if (this.settings.shared !== undefined && this.reported.get(status.id)?.record.named !== false) {
+      return; // Only this client's calls without a reference have anything to store.
+    }
     if (status.state === 'settled' || (waited && isTaken(status))) {
       await this.noteSuccess(status).catch(() => undefined); // the status holds all the same
     } else if (status.state === 'dropped' || (waited && isStalled(status))) {
@@ -210,7 +227,7 @@ export class Wishes {
     }
 
     const failed = { ...inStage(record, stage), retryUntil: now + lifetime };
-    await this.lock.run(record.reference, () => store.set(failed));
+    await this.lock.run(record.reference, () => store.set(failed)).catch(unlessOvertaken);
     this.onReport(failed, { ...before, stage }, id);
 
     // A client that only reads takes no nonce, which is when old records go otherwise.
@@ -224,7 +241,7 @@ export class Wishes {
     for (const { reference } of records.filter(isOver)) {
       const current = await store.get(reference);
       if (current !== undefined && isOver(current)) {
-        await retire(store, current);
+        await retire(store, current).catch(unlessOvertaken);
       }
     }
   }

@@ -1,0 +1,148 @@
+// Runs single statements through the caller's driver, and turns their failures into errors with a remedy.
+import { PARADOX_ERROR__CLIENT__UNCERTAIN, ParadoxError } from '@phantom-paradox/core';
+
+import { wrong } from '../config.js';
+import { Overtaken } from '../shared.js';
+import { schemaVersion } from './schema.js';
+
+type Values = (string | null)[];
+type Rows = readonly unknown[];
+type Query = (text: string, values: Values) => PromiseLike<Rows | { readonly rows: Rows }>;
+
+/** A pool or a client of `pg`, the `sql` of `postgres`, or a function that runs a statement and returns its rows. */
+export type PostgresConnection = { readonly query: Query } | { readonly unsafe: Query } | Query;
+
+/** The options of a store in PostgreSQL. */
+export interface PostgresOptions {
+  /** Stores with different names share the tables and nothing else. It is `default` by default. */
+  readonly name?: string;
+  /** How long a statement may take, in milliseconds; 30,000 by default. */
+  readonly timeout?: number;
+}
+
+// A name and a reference must fit into one entry of an index, which has about 2,700 bytes.
+const maxTextBytes = 1000;
+// How often a statement runs if the database undoes it for a concurrent one.
+const maxRuns = 8;
+// The longest delay that setTimeout takes.
+const maxTimeout = 2 ** 31 - 1;
+
+const uniqueViolation = '23505';
+const undone = ['40001', '40P01'];
+
+const applySchema = `the database lacks version ${schemaVersion} of the schema paradox; ` +
+  'apply the SQL that @phantom-paradox/client/postgres exports as `schema`';
+const leaveTransaction = 'the connection is inside a transaction, whose rollback would forget a payment; ' +
+  'give the store the pool, or a connection of its own';
+
+// By SQLSTATE.
+const remedies = new Map([
+  ['3F000', applySchema], ['42P01', applySchema], ['42883', applySchema],
+  ['PX001', `${applySchema}, or upgrade the client if the schema is newer`],
+  ['PX002', leaveTransaction], ['25P02', leaveTransaction],
+  ['25006', 'the connection is read-only; connect to the primary, since a replica can lack a payment'],
+  ['42501', 'the role lacks a privilege; grant it USAGE on the schema paradox, and SELECT, INSERT, UPDATE and DELETE ' +
+    'on its tables'],
+]);
+
+/** Returns a value as a text that PostgreSQL stores unchanged. A driver would make all lone surrogates equal. */
+export function checkedText(field: string, value: unknown): string {
+  const text = String(value);
+  if (text.includes('\0') || /\p{Surrogate}/u.test(text) || new TextEncoder().encode(text).length > maxTextBytes) {
+    throw wrong(field, `in PostgreSQL it must be Unicode text of at most ${maxTextBytes} bytes, without NUL`);
+  }
+  return text;
+}
+
+/** Returns the error of a call that cannot tell what the database has stored. */
+export function unavailableError(reason: string, cause?: unknown): Error {
+  const context = { id: '', reference: '', attempts: [{ node: '', reason }] };
+  const error = new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, context, { cause });
+  error.message = `${reason}; repeat the same call, and pay in no other way (Paradox error ${error.code})`;
+  return error;
+}
+
+/** The members by which the drivers differ. */
+interface Driver {
+  readonly query?: Query;
+  readonly unsafe?: Query;
+  readonly reserve?: () => Promise<{ readonly unsafe: Query; release(): void }>;
+  readonly getTransactionStatus?: () => string;
+}
+
+function queryOf(connection: PostgresConnection): Query {
+  const { query, unsafe, reserve } = Object(connection) as Driver;
+
+  // A busy pool of `postgres` pipelines its statements, and PgBouncer then loses answers.
+  if (reserve !== undefined) {
+    return async (text, values) => {
+      const reserved = await reserve.call(connection);
+      return Promise.resolve(reserved.unsafe(text, values)).finally(() => reserved.release());
+    };
+  }
+
+  const method = query ?? unsafe ?? connection;
+  if (typeof method !== 'function') {
+    throw wrong('store', 'it needs a pool or a client of pg, the sql of postgres, or a function (text, values)');
+  }
+  return method.bind(connection);
+}
+
+/** A Database is a store's view of a connection. It opens and closes nothing. */
+export class Database {
+  readonly name: string;
+  private readonly timeout: number;
+  private readonly query: Query;
+
+  constructor(private readonly connection: PostgresConnection, { name = 'default', timeout = 30_000 }: PostgresOptions) {
+    if (!(timeout > 0 && timeout <= maxTimeout)) {
+      throw wrong('timeout', `${timeout} must be a number of milliseconds from 1 to ${maxTimeout}`);
+    }
+    this.name = checkedText('name', name);
+    this.timeout = timeout;
+    this.query = queryOf(connection);
+  }
+
+  /**
+   * Runs the queries of a WITH clause, and returns the rows of the one named `result`. `$1` is the store's name.
+   * Only texts pass the driver in either direction, so its conversions do not matter.
+   */
+  async run<Row>(queries: string, ...values: Values): Promise<Row[]> {
+    const text = `WITH ${queries}
+      SELECT (SELECT coalesce(json_agg(result), '[]') FROM result)::text FROM paradox.enter(${schemaVersion})`;
+
+    for (let runs = 1; ; runs++) {
+      try {
+        return JSON.parse(await this.send(text, [this.name, ...values])) as Row[];
+      } catch (error) {
+        const { code = '', message } = Object(error) as { code?: string; message?: string };
+        if (code === uniqueViolation) {
+          throw new Overtaken();
+        }
+        if (remedies.has(code)) {
+          throw Object.assign(wrong('store', remedies.get(code)!), { cause: error });
+        }
+        if (!undone.includes(code) || runs === maxRuns) {
+          throw unavailableError(`the database has failed: ${message || code}`, error);
+        }
+      }
+    }
+  }
+
+  /** Returns the only value of a statement's result. */
+  private async send(text: string, values: Values): Promise<string> {
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const answer = this.query(text, values);
+    const late = new Promise<never>((_, reject) => {
+      timer = setTimeout(() => reject(new Error(`no answer within ${this.timeout} ms`)), this.timeout);
+    });
+    const result = await Promise.race([answer, late]).finally(() => clearTimeout(timer));
+
+    // On a client that the program shares, a transaction can begin between two statements of a call.
+    if ((this.connection as Driver).getTransactionStatus?.() === 'T') {
+      throw Object.assign(new Error('a transaction is open'), { code: 'PX002' });
+    }
+    const [row] = 'rows' in result ? result.rows : result;
+    return Object.values(row as object)[0] as string;
+  }
+}

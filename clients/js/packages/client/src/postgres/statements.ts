@@ -1,0 +1,72 @@
+// The statements of the outbox, in the form of `Database.run`. $1 is the outbox's name, and $2 the network's hash.
+
+const own = 'outbox = $1::text AND network = $2::text';
+const stored = 'reference, revision, format, record';
+
+/** The most rows that one statement lists or prunes. */
+export const pageSize = 1000;
+
+const select = (condition: string): string =>
+  `result AS (SELECT ${stored} FROM paradox.wishes WHERE ${own} AND ${condition})`;
+
+export const byReference: string = select('reference = $3::text');
+export const unnamed: string = select('NOT named AND reference IS NOT NULL');
+export const open: string = select("state = 'open' AND expires > $3::text::bigint");
+export const page: string = select(`reference > $3::text ORDER BY reference LIMIT ${pageSize}`);
+
+/** The rows and the last turn come from one snapshot. */
+export const refunds: string = `
+  refunds AS (SELECT ${stored} FROM paradox.wishes WHERE ${own} AND reference BETWEEN $3::text AND $3::text || '~'),
+  result AS (
+    SELECT coalesce(max(turn), 0) AS turn, (SELECT coalesce(json_agg(refunds), '[]') FROM refunds) AS rows
+    FROM paradox.signatures WHERE refunded = $3::text AND outbox = $1::text)`;
+
+export const holders: string = `result AS (
+  SELECT ${stored}, id::text, nonce::text, state, expires,
+    extract(epoch FROM now() - claimed) AS age, extract(epoch FROM now() - written) AS idle
+  FROM paradox.wishes
+  WHERE ${own} AND wallet = $3::text AND signer = $4::text AND claimed IS NOT NULL
+    AND nonce BETWEEN $5::text::numeric AND $6::text::numeric AND nonce <> ALL ($7::text::numeric[])
+  ORDER BY wishes.nonce)`;
+
+export const vacate: string = `result AS (
+  UPDATE paradox.wishes SET claimed = NULL, revision = DEFAULT, record = $5::text
+  WHERE ${own} AND id = $3::text::bigint AND revision = $4::text::uuid RETURNING 1)`;
+
+// A write has the reference in $3, and its other values as a JSON object in $4.
+const given = `given AS (SELECT * FROM json_to_record($4::text::json) AS given (
+  named boolean, wallet text, signer text, nonce numeric, expires bigint, state text, format text, record text,
+  seen uuid, claims boolean, intent text, refunded text, turn integer))`;
+const columns = 'named, wallet, signer, nonce, expires, state, format, record';
+const signature = `signature AS (
+  INSERT INTO paradox.signatures (intent, outbox, wish, refunded, turn)
+  SELECT intent, $1::text, id, refunded, turn FROM given, result WHERE intent IS NOT NULL)`;
+const changes = `(${columns}) = (SELECT ${columns} FROM given), revision = DEFAULT, written = DEFAULT`;
+
+const insertOr = (conflict: string): string => `${given}, result AS (
+  INSERT INTO paradox.wishes (outbox, network, reference, claimed, ${columns})
+  SELECT $1::text, $2::text, $3::text, CASE WHEN claims THEN now() END, ${columns} FROM given
+  ON CONFLICT ${conflict} RETURNING id, revision), ${signature}`;
+
+export const insert: string = insertOr('DO NOTHING');
+export const overwrite: string = insertOr(`(outbox, network, reference) DO UPDATE SET ${changes}`);
+
+export const update: string = `${given}, result AS (
+  UPDATE paradox.wishes w SET ${changes},
+    claimed = CASE WHEN claims THEN now() WHEN (w.signer, w.nonce) = (given.signer, given.nonce) THEN claimed END
+  FROM given WHERE ${own} AND reference = $3::text AND revision = seen RETURNING id, revision), ${signature}`;
+
+/** A forgotten row keeps its nonce, which a node that is behind would offer. It is deleted a day after its expiry. */
+export const forget: string = `
+  result AS (
+    UPDATE paradox.wishes SET reference = NULL, state = 'taken', record = '', revision = DEFAULT, written = DEFAULT
+    WHERE ${own} AND reference = $3::text RETURNING 1),
+  swept AS (DELETE FROM paradox.wishes WHERE id = ANY (ARRAY(
+    SELECT id FROM paradox.wishes WHERE reference IS NULL AND expires < extract(epoch FROM now())::bigint - 86400
+    ORDER BY expires LIMIT 8 FOR UPDATE SKIP LOCKED)))`;
+
+/** It serves all networks, and $2 is a number of days. */
+export const prune: string = `result AS (DELETE FROM paradox.wishes WHERE id = ANY (ARRAY(
+  SELECT id FROM paradox.wishes
+  WHERE outbox = $1::text AND greatest(written, to_timestamp(expires)) < now() - $2::text::float * interval '1 day'
+  LIMIT ${pageSize} FOR UPDATE SKIP LOCKED)) RETURNING 1)`;

@@ -1,0 +1,75 @@
+// What a client needs of an outbox that many processes write (docs/spec/postgres.md). postgres/ implements it.
+import type { Key, Network } from '@phantom-paradox/core';
+
+import type { Clock } from './clock.js';
+import type { OutboxRecord, OutboxStore } from './outbox.js';
+
+/** The member of a store that opens its shared outbox. It is the same in all copies of this package. */
+export const openShared: unique symbol = Symbol.for('paradox.sharedOutbox');
+
+/** A store whose records only a client can read and write. */
+export interface SharedStore extends OutboxStore {
+  readonly [openShared]: (network: Network, clock: Clock) => SharedOutbox;
+}
+
+/** Another process has written first. The call must read its record again. */
+export class Overtaken extends Error {
+  override readonly name = 'Overtaken';
+}
+
+export const isOvertaken = (error: unknown): boolean => error instanceof Error && error.name === 'Overtaken';
+
+/** Ignores that a write was overtaken, and throws any other error. */
+export function unlessOvertaken(error: unknown): void {
+  if (!isOvertaken(error)) {
+    throw error;
+  }
+}
+
+/** Runs a task, and on a shared outbox repeats it while it is overtaken. */
+export const retrying = <T>(shared: SharedOutbox | undefined, task: () => Promise<T>, signal?: AbortSignal): Promise<T> =>
+  (shared === undefined ? task() : shared.retry(task, signal));
+
+/** The place of a signature among those of all refunds of a payment. `stem` is the prefix of their memos. */
+export interface Turn {
+  readonly stem: string;
+  readonly number: number;
+}
+
+/** What a write claims besides the reference: the record's nonce, the bytes of its payment, and a refund's turn. */
+export interface Claims {
+  readonly nonce?: boolean;
+  readonly signature?: boolean;
+  readonly turn?: Turn | undefined;
+}
+
+/** The nonces of a key that the nodes offer, and the rows that hold some of them. */
+export interface SharedWindow {
+  /** Returns the nonce for a new wish, among those that this process has not used. */
+  choose(free: readonly bigint[]): bigint | undefined;
+  /** Makes the row that holds a nonce yield it. */
+  vacate(nonce: bigint): Promise<void>;
+}
+
+/** An outbox without locks. A write names the `revision` of its record, and throws Overtaken if that is outdated. */
+export interface SharedOutbox extends OutboxStore {
+  /** Throws unless the outbox serves a kind of call with this reference. */
+  admit(kind: string, reference?: string): void;
+  /** Runs a task until it is not overtaken. */
+  retry<T>(task: () => Promise<T>, signal?: AbortSignal): Promise<T>;
+
+  /** Stores a record, and returns it with its new revision. One without a revision must be new. */
+  write(record: OutboxRecord, claims?: Claims): Promise<OutboxRecord>;
+  /** Returns only the records without a reference of the caller. */
+  list(): Promise<readonly OutboxRecord[]>;
+  all(): Promise<readonly OutboxRecord[]>;
+  /** Returns the unexpired records that no node is known to have or to have refused. */
+  open(now: bigint): Promise<readonly OutboxRecord[]>;
+  /** Returns the refunds of a payment, and the turn that stays free until another is signed. */
+  refunds(stem: string): Promise<{ readonly records: readonly OutboxRecord[]; readonly turn: Turn }>;
+
+  /** Reads who holds the `free` nonces, which ascend. */
+  window(from: Key, signer: Key, free: readonly bigint[], now: bigint): Promise<SharedWindow>;
+  /** Returns, once, the records that the last window has shown to be left by other calls. */
+  takeAbandoned(): OutboxRecord[];
+}
