@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 
 import type { OutboxRecord } from '@phantom-paradox/client';
-import { Inquiry, Keeper, Offers, Search, Wishes, margin } from '@phantom-paradox/client/internal';
+import { Inquiry, Keeper, Offers, Search, Wishes, margin, retrying } from '@phantom-paradox/client/internal';
 import type { Nonces } from '@phantom-paradox/client/internal';
 import {
   PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL, createCancelIntent, createPayIntent, intentId, intentText, intentToJson, isParadoxError, parseIntentText,
@@ -86,7 +86,7 @@ export class Calls {
 
   /** Reserves funds and a nonce for an offer, and signs its payment. */
   async open(offer: PaymentRequirements): Promise<Record<string, unknown>> {
-    const { clock, network, store } = this.link.settings;
+    const { clock, network, store, shared } = this.link.settings;
     const { from, signer } = this;
     const realm = offer.extra?.['realm'];
     const known = offer.network === networkName(network) && network.mints.some((m) => m.mint === offer.asset);
@@ -111,7 +111,7 @@ export class Calls {
     Object.assign(charge, { id, nonce: intent.nonce });
     this.active.add(id);
     try {
-      await store.set(this.record({ id, intent, timeout }));
+      await (shared ? undefined : store.set(this.record({ id, intent, timeout })));
       const signed = await this.sign(intent);
 
       // Upstream may fail before it sends the payment.
@@ -147,11 +147,13 @@ export class Calls {
 
   /** Returns the calls that are stored and that nothing in this process is working on. The caller must close them. */
   async left(): Promise<Call[]> {
-    const { network, store } = this.link.settings;
+    const { network, store, shared } = this.link.settings;
+    const past = shared && (await this.link.time.now()) - margin; // Until then, another process may be working on one.
     const calls = (await store.list())
       .filter((record) => record.wish === wish && !this.active.has(record.id))
       .map(({ id, text, sent }: OutboxRecord & { sent?: Sent }) => ({ id, intent: parseIntentText(network, text), timeout: 0, sent }))
-      .filter(({ intent }) => intent.from === this.from && signingKey(intent) === this.signer.address);
+      .filter(({ intent }) => intent.from === this.from && signingKey(intent) === this.signer.address)
+      .filter(({ intent }) => past === undefined || intent.expires < past);
     calls.forEach(({ id }) => this.active.add(id));
     return calls;
   }
@@ -191,16 +193,21 @@ export class Calls {
 
   /** Drafts a payment under a free nonce. If there is none, it waits for up to `patience` seconds until a height has moved the key's window. */
   private async takeNonce(draft: (nonce: bigint) => Promise<Intent>, patience: number): Promise<Intent> {
-    const { clock, pollInterval } = this.link.settings;
+    const { clock, pollInterval, network, shared } = this.link.settings;
     const end = clock.now() + patience * 1000;
+
+    // The nonce is noted at once and stored afterwards, so that concurrent calls do not wait for each other's disk writes.
+    // Other processes see only what is stored.
+    const hold = async (nonce: bigint): Promise<Intent> => {
+      const intent = await draft(nonce);
+      await shared?.write(this.record({ id: intentId(network, intent), intent, timeout: patience }), { nonce: true });
+      this.nonces.note(intent);
+      return intent;
+    };
+
     for (;;) {
       try {
-        // The nonce is noted at once and stored afterwards, so that concurrent calls do not wait for each other's disk writes.
-        return await this.nonces.take(this.from, this.signer.address, async (nonce) => {
-          const intent = await draft(nonce);
-          this.nonces.note(intent);
-          return intent;
-        });
+        return await retrying(shared, () => this.nonces.take(this.from, this.signer.address, hold));
       } catch (error) {
         if (!isParadoxError(error, PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL) || clock.now() >= end) {
           throw error;

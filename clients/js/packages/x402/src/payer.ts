@@ -14,7 +14,7 @@ import { PaymentError, decodeHeader, networkName } from './wire.js';
 
 /** The configuration of a payer: that of a client, and these. */
 export interface PayerConfig extends ParadoxClientConfig {
-  /** The wallet's key, or a session key with the actions `pay` and `cancel`. Each process needs its own. */
+  /** The wallet's key, or a session key with the actions `pay` and `cancel`. Processes can share one only through PostgreSQL. */
   readonly signer: Signer;
   /** The wallet of a session key. */
   readonly from?: string | undefined;

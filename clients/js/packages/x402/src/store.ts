@@ -21,9 +21,12 @@ export interface SellerStore {
   sweep(now: number): Promise<void>;
 }
 
-const newRealm = (): string => randomBytes(16).toString('base64url');
+export const newRealm = (): string => randomBytes(16).toString('base64url');
 
-const isOver = (name: string, now: number): boolean => Number(/^(\d+)\.b[a-z2-7]+\./.exec(name)?.[1]) < now;
+/** Returns the time with which the name of a record begins. */
+export const expiryOf = (name: string): string | undefined => /^(\d+)\.b[a-z2-7]+\./.exec(name)?.[1];
+
+const isOver = (name: string, now: number): boolean => Number(expiryOf(name)) < now;
 
 /** Returns a store that ends with the process. A payer whose answer is lost in a crash has then paid for nothing. */
 export function createMemorySellerStore(): SellerStore {
