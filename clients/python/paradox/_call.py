@@ -100,7 +100,7 @@ class Call:
         return actions
 
     def _store(self) -> None:
-        self._sender.outbox._store([(self._record, self._wish.stage)])
+        self._sender.outbox._store([(self._record, self._wish.stage)], refused=self._status is None)
         self._sender.outbox.prolong(self._id, self._draft)
 
     def _repeat(self, renews: Renews) -> Repeat:

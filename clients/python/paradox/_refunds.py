@@ -84,6 +84,7 @@ class Refund:
         if not self._client._nonces(wallet, signer).is_free(nonce):
             return fate_of(self._client, last) != "lost"
         if last["expires"] + MARGIN >= time.time():
+            self._client.outbox._await_rival(last)
             other = f"its refund of {self._units(last['amount'])} may still arrive; repeat that call first"
             raise RefundError(f"{self._payment} cannot be refunded yet: {other}, or let it expire")
         return signer == self._key.address  # Nothing can prove that another key has left its nonce unused.

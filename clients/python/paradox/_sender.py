@@ -1,7 +1,6 @@
 """Submits intents and waits for them, and notes in the outbox what the answers mean for their wishes."""
 
 import contextlib
-import sqlite3
 import time
 from collections.abc import Callable
 from dataclasses import replace
@@ -65,9 +64,7 @@ class Sender(Node):
 
     def _wait(self, id: str, state: str, timeout: float | None, reached: Callable[[Status], bool]) -> Status:
         """Waits, and makes the next equal call continue a wish whose wait a node has made fail."""
-        record = None
-        with contextlib.suppress(sqlite3.Error):  # a closed outbox must not fail a query
-            (record,) = self.outbox._records([id])
+        record = self.outbox._awaited(id)
 
         def note_failure(hint: Hint) -> None:
             if record:
@@ -138,10 +135,14 @@ class Sender(Node):
 
     def _submit(self, signed: list[intent.Intent]) -> list[dict[str, Any]]:
         """Does what `_transmit` does, and stores the next stage of each wish. The actions are left to its next call."""
+        return self.outbox._retrying(lambda: self._submit_once(signed))
+
+    def _submit_once(self, signed: list[intent.Intent]) -> list[dict[str, Any]]:
         records = self.outbox._records([intent.intent_id(self.network, s) for s in signed])
         results = self._transmit(signed)
 
-        stages: list[tuple[Record, Stage]] = []
+        taken: list[tuple[Record, Stage]] = []
+        refused: list[tuple[Record, Stage]] = []
         for record, result in zip(records, results, strict=True):
             is_foreign = result.get("foreign") is True
             if record:
@@ -150,10 +151,11 @@ class Sender(Node):
                 is_foreign = wish.stage == "foreign"
                 # After an uncertain outcome the caller submits the same intent again, so no other call continues it.
                 if wish.stage != "uncertain" and result["id"] == self._id(record.attempts[-1]):
-                    stages.append((record, wish.stage))
+                    (refused if result.get("code") else taken).append((record, wish.stage))
             if is_foreign:
                 result.update(state=None, code="equivocation", detail=FOREIGN)
-        self.outbox._store(stages)
+        self.outbox._store(taken)
+        self.outbox._store(refused, refused=True)
         return results
 
     def _transmit(self, signed: list[intent.Intent]) -> list[dict[str, Any]]:

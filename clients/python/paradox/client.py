@@ -11,7 +11,7 @@ from typing import Any, Literal, overload
 from . import intent
 from ._arguments import named
 from ._call import Call
-from ._node import CLOCK_MARGIN, NO_ANSWER, reading_answer
+from ._node import BAD_ANSWER, CLOCK_MARGIN, NO_ANSWER, reading_answer
 from ._offers import Offers
 from ._owner import Owner, Shown, Signer, WithheldError
 from ._refunds import Refund
@@ -60,6 +60,7 @@ class Client(Signer):
         proof of an earlier committee, old receipts included: take it from the vault, or from a proof that you trust."""
         super().__init__(node, file, timeout, retry_wait, least)
         self.outbox = outbox or shared(f"{self.node} {file.hash}")
+        self.outbox._serve(self.network)
         self._owners: dict[str, Owner] = {}  # by signature, of the intents that `submit` has yet to make way for
         self._keepers: dict[str, Keeper] = {}  # by signature, of the intents whose submission upkeep follows
         self._inspected: dict[tuple[str, str], int] = {}
@@ -79,12 +80,21 @@ class Client(Signer):
         with one reference are one payment, and so is a call without one that repeats a failed one within its lifetime, unless `status` or `wait` has
         shown its receipt. A blank reference is none."""
         reference = named(reference)
-        draft = self._draft(key, self._payment(wallet or key.address, to, mint, amount, memo), lifetime)
+        wish = self._payment(wallet or key.address, to, mint, amount, memo)
+        tries = self.outbox._tries()
+        while True:
+            with next(tries):
+                return self._send(key, self._draft(key, wish, lifetime), reference)
+
+    def _send(self, key: Keypair, draft: intent.Intent, reference: str | None) -> Status:
         intent.check(self.network, {**draft, "nonce": 1})
         record = self.outbox.claim(draft) if reference is None else None
-        while True:  # Only a claimed record can make way for a new one.
-            call = Call(self, key, draft, record or self._begin(key, draft, reference))
-            if status := call.deliver(("expired",), self._keep_room):
+        while True:  # Only a record that is claimed or has yielded can make way for a new one.
+            record = record or self._begin(key, draft, reference)
+            call = Call(self, key, draft, record)
+            if status := call.deliver(("expired", "lost") if record.yielded else ("expired",), self._keep_room):
+                with contextlib.suppress(*BAD_ANSWER):  # The failure of another call's payment is not this call's.
+                    self.outbox._send_abandoned(self._submit_once)
                 return replace(status, resumed=call.is_resumed(status))
             record = None
 
@@ -104,6 +114,7 @@ class Client(Signer):
     def change_price(self, key: Keypair, ask: Identified, amount: str) -> intent.Intent:
         """Cancels an ask, waits for that, and submits and returns the same offer at another price. It raises IntentError with `ask_taken` if the ask
         was sold first. A repeated call makes no further ask."""
+        self.outbox._admit("ask")
         id = self._id(ask)
         answer = self._ask(f"/api/intents/{id}")
         status, old = self._status(id, answer), self._signed(id, answer)
@@ -277,7 +288,7 @@ class Client(Signer):
         with self.outbox.refunding():
             refund = Refund(self, key, self._id(payment), amount, named(reference))
             for _ in range(_MAX_REFUND_ROUNDS):
-                if status := self._try_refund(key, refund):
+                if status := self.outbox._retrying(lambda: self._try_refund(key, refund)):
                     return status
         raise window_full("other intents keep taking those that become free")
 
@@ -305,7 +316,13 @@ class Client(Signer):
         A cancel has the nonce that it withdraws. A known `reference` returns what was signed for it. `lifetime` is in seconds, by default
         that of the network file; a wish can have `expires` instead. A session that repeats an unsettled one returns that one.
         A payment, a session or an ask for tokens that repeats a refused or dropped one keeps its nonce."""
-        draft, owner = self._draft(key, wish, lifetime), Owner(self, key)
+        tries = self.outbox._tries()
+        while True:
+            with next(tries):
+                return self._sign_draft(key, self._draft(key, wish, lifetime), reference)
+
+    def _sign_draft(self, key: Keypair, draft: intent.Intent, reference: str | None) -> intent.Intent:
+        owner = Owner(self, key)
         if draft["kind"] == "session" and named(reference) is None:
             with contextlib.suppress(NodeError, KeyError, *NO_ANSWER):  # leaders leave a copy out
                 if first := owner.repeated(draft):

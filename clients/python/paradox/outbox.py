@@ -12,6 +12,7 @@ import uuid
 import weakref
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
+from typing import TypeVar
 
 from . import intent
 from ._nonces import MARGIN, WINDOW, Holder, Nonces, choose
@@ -20,6 +21,8 @@ from .errors import NodeError, ReferenceConflictError
 from .intent import Intent, Network
 
 __all__ = ["Nonces", "Outbox", "Record", "shared", "window_full"]
+
+_T = TypeVar("_T")
 
 _LATE_SHARE = 10  # in the last tenth of a lifetime, a caller may have no time left to repeat a call
 _REFUND_WAIT = 600  # seconds for which a refund waits for those of other processes, each of which makes a few requests
@@ -69,13 +72,15 @@ def window_full(cause: str = "") -> NodeError:
 @dataclass(frozen=True)
 class Record:
     """Everything that was signed for a wish, the newest last. `resumed` tells that an earlier call signed it,
-    and `lapsed` that this call comes too late to be its retry."""
+    and `lapsed` that this call comes too late to be its retry. `yielded` is set if a shared outbox has given its nonce
+    to another wish."""
 
     name: str
     attempts: tuple[Intent, ...]
     resumed: bool
     lapsed: bool = False
     stage: Stage = "new"
+    yielded: bool = False
 
     @property
     def named(self) -> bool:
@@ -110,6 +115,17 @@ def _key(i: Intent) -> str:
 def _wish_name(name: str, state: str) -> str | None:
     reference = name.removeprefix("reference ").encode(errors="replace")
     return None if state == "foreign" else hashlib.sha256(reference).hexdigest()[:12]
+
+
+def _passes_on(record: Record, draft: Intent, state: str) -> bool:
+    """Reports whether another key's draft may take over a session key's reference, whose best attempt has a state."""
+    old = record.attempts[-1]
+    if "signer" not in old or _wish({**draft, "signer": old["signer"]}) != _wish(old):
+        return False
+
+    told = OtherKey("dropped" if state == "dropped" else "unknown" if state == "unknown" else "live")
+    _, actions = step(Wish(record.stage, named=True), told)
+    return "sign_new" in actions
 
 
 class Outbox:
@@ -191,15 +207,10 @@ class Outbox:
         name = f"reference {reference}"
         with self._transaction() as db:
             record = self._record_of(id)
-            old = record.attempts[-1] if record and record.name == name else {}
-            if not record or "signer" not in old or _wish({**draft, "signer": old["signer"]}) != _wish(old):
+            if not record or record.name != name or not _passes_on(record, draft, state):
                 return False
-
-            told = OtherKey("dropped" if state == "dropped" else "unknown" if state == "unknown" else "live")
-            _, actions = step(Wish(record.stage, named=True), told)
-            if "sign_new" in actions:
-                db.execute("UPDATE intents SET named = 0, name = id, state = 'refused' WHERE name = ?", (name,))
-            return "sign_new" in actions
+            db.execute("UPDATE intents SET named = 0, name = id, state = 'refused' WHERE name = ?", (name,))
+            return True
 
     def find(self, draft: Intent, reference: str) -> Record | None:
         """Returns the record of a reference, or raises ReferenceConflictError if the draft has other content."""
@@ -319,6 +330,38 @@ class Outbox:
         with self._transaction() as db:
             db.execute("UPDATE intents SET state = ? WHERE name = (SELECT name FROM intents WHERE id = ?)", (state, id))
 
+    # These five do something only in an outbox without locks, as that of paradox.postgres is.
+
+    def _serve(self, network: Network) -> None:
+        """Notes the network of a client that uses the outbox."""
+
+    def _admit(self, kind: str, reference: str | None = None) -> None:
+        """Raises unless the outbox serves a kind of intent with this reference."""
+
+    def _tries(self) -> Iterator[contextlib.AbstractContextManager[object]]:
+        """Yields a context for each try of a task, which ends that try if another worker has written first. The task
+        must return from the loop."""
+        yield contextlib.nullcontext()
+
+    def _await_rival(self, refund: Intent) -> None:
+        """Makes the task run again if another worker may just be sending a refund."""
+
+    def _send_abandoned(self, submit: Callable[[list[Intent]], object]) -> None:
+        """Submits the payments of dead workers that the task has come across."""
+
+    def _retrying(self, task: Callable[[], _T]) -> _T:
+        """Runs a task that reads and writes records, and returns the result of its last try."""
+        tries = self._tries()
+        while True:
+            with next(tries):
+                return task()
+
+    def _awaited(self, id: str) -> Record | None:
+        """Returns the record that a wait for an intent may have to restore."""
+        with contextlib.suppress(sqlite3.Error):  # a closed outbox must not fail a query
+            return self._records([id])[0]
+        return None
+
     def _records(self, ids: list[str]) -> list[Record | None]:
         """Returns for each intent the record of its wish, or None if it was signed elsewhere."""
         with self._transaction():
@@ -347,8 +390,8 @@ class Outbox:
             )
             return db.execute(query, (_key(signed), signed["nonce"], int(time.time()), id)).fetchone() is not None
 
-    def _store(self, stages: list[tuple[Record, Stage]]) -> None:
-        """Stores the stages that `step` has returned for some records."""
+    def _store(self, stages: list[tuple[Record, Stage]], *, refused: bool = False) -> None:
+        """Stores the stages that `step` has returned for some records. `refused` is set after a refusal."""
         with self._transaction():
             for record, stage in stages:
                 self._write(record, stage)

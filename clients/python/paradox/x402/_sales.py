@@ -9,7 +9,7 @@ from x402.schemas import PaymentRequirements
 
 from ._funds import Funds, Hold
 from ._link import Link, is_taken
-from ._store import Store
+from ._store import SellerStore
 from ._voids import VoidWatch
 from ._wire import MAX_ANSWER_BYTES, Payment, PaymentError
 
@@ -44,7 +44,7 @@ def _duplicate(sale: Sale) -> PaymentError:
 class Sales:
     """Takes payments through their steps. Every method raises a PaymentError to refuse."""
 
-    def __init__(self, link: Link, store: Store, watch: VoidWatch) -> None:
+    def __init__(self, link: Link, store: SellerStore, watch: VoidWatch) -> None:
         self._link, self._store, self._watch = link, store, watch
         self.funds = Funds(link, {"pay"})
         self._entries: dict[tuple[str, str], float] = {}  # until when a payee is known to have an entry of a mint

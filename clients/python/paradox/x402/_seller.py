@@ -34,7 +34,7 @@ from ._link import Link, log
 from ._offers import Offers
 from ._prices import Prices
 from ._sales import Answer, Sale, Sales
-from ._store import Store
+from ._store import SellerStore, Store
 from ._voids import VoidSale, VoidWatch
 from ._wire import (
     MAX_HEADER_BYTES,
@@ -156,21 +156,23 @@ class Seller:
     """The plug-ins of a seller: `facilitator`, and `scheme` for `network`. `protect` adds them to an application."""
 
     def __init__(
-        self, client: Client, pay_to: str, store: str | os.PathLike[str], *,
+        self, client: Client, pay_to: str, store: str | os.PathLike[str] | SellerStore, *,
         dollar: str | None = None, on_void: Callable[[VoidSale], None] = _warn_of_void, poll_interval: float = 0.5,
     ) -> None:
-        """Takes the payee, whose entry it checks, and a directory that all processes of the seller must share.
+        """Takes the payee, whose entry it checks, and a directory or PostgresSellerStore that all processes share.
 
         `dollar` is the mint of prices such as "$0.01". `on_void` is called once for each sale of this process whose
         proof becomes void. `poll_interval` is in seconds.
         """
-        self._link, self._store = Link(client, poll_interval), Store(store)
+        self._link = Link(client, poll_interval)
+        self._store: SellerStore = Store(store) if isinstance(store, str | os.PathLike) else store
         if not client.balances(pay_to):
             raise ValueError(f"{pay_to} has no entry in the vault, so it cannot be paid; run `paradox wallet open`")
         self._store.add("realm", secrets.token_urlsafe(16).encode())
         self._realm = (self._store.get("realm") or b"").decode("latin-1")
         if not is_bytes(self._realm, 16):
-            raise ValueError(f"{self._store.directory / 'realm'} is damaged; restore it, or delete it and all answers")
+            realm = self._store.directory / "realm" if isinstance(self._store, Store) else "the store's realm"
+            raise ValueError(f"{realm} is damaged; restore it, or delete it and all answers")
 
         self._watch = VoidWatch(self._link, on_void)
         self._sales = Sales(self._link, self._store, self._watch)

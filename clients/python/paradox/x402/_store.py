@@ -6,6 +6,15 @@ import re
 import sys
 import uuid
 from pathlib import Path
+from typing import Protocol
+
+
+class SellerStore(Protocol):
+    """What a seller needs of a store. The methods are those of a directory, `Store`, and any thread can call them."""
+
+    def add(self, name: str, value: bytes) -> bool: ...
+    def get(self, name: str) -> bytes | None: ...
+    def sweep(self, now: float) -> None: ...
 
 
 def _flush(descriptor: int) -> None:

@@ -1,0 +1,127 @@
+"""Runs single statements through the caller's driver, and turns their failures into errors with a remedy."""
+
+import contextlib
+import json
+import re
+from collections.abc import Iterator, Mapping
+from importlib import resources
+from typing import Any
+
+from ..errors import ParadoxError, UncertainError
+
+# The schema is stored data: it never changes in place (docs/spec/postgres.md). JavaScript exports the same text.
+SCHEMA_VERSION = 1
+SCHEMA = resources.files("paradox.postgres").joinpath("schema.sql").read_text("utf-8")
+
+_MAX_TEXT_BYTES = 1000  # a name and a reference must fit into one entry of an index, which has about 2,700 bytes
+_MAX_RUNS = 8  # of a statement that the database undoes for a concurrent one
+_UNIQUE_VIOLATION = "23505"
+_UNDONE = ("40001", "40P01")
+_IN_TRANSACTION = (2, 3)  # libpq's PQTRANS_INTRANS and PQTRANS_INERROR
+
+_APPLY_SCHEMA = (
+    f"the database lacks version {SCHEMA_VERSION} of the schema paradox; apply the SQL in paradox.postgres.SCHEMA"
+)
+_LEAVE_TRANSACTION = (
+    "the connection is inside a transaction, whose rollback would forget a payment; "
+    "give the store the pool, or a connection of its own with autocommit=True"
+)
+_REMEDIES = {  # by SQLSTATE
+    "3F000": _APPLY_SCHEMA,
+    "42P01": _APPLY_SCHEMA,
+    "42883": _APPLY_SCHEMA,
+    "PX001": f"{_APPLY_SCHEMA}, or upgrade the client if the schema is newer",
+    "PX002": _LEAVE_TRANSACTION,
+    "25006": "the connection is read-only; connect to the primary, since a replica can lack a payment",
+    "42501": "the role lacks a privilege; grant it USAGE on the schema paradox, "
+    "and SELECT, INSERT, UPDATE and DELETE on its tables",
+}
+
+
+class StoreError(ParadoxError):
+    """A store in PostgreSQL cannot serve a call. If the database has failed, the error is an UncertainError too."""
+
+
+class UnavailableError(StoreError, UncertainError):
+    """A call cannot tell what the database has stored."""
+
+    def __init__(self, detail: str) -> None:
+        ParadoxError.__init__(self, f"{detail}; repeat the same call, and pay in no other way")
+        self.id = ""
+        self.code = ""
+        self.detail = detail
+
+
+class OvertakenError(Exception):
+    """Another worker has written first. It is no ParadoxError, so that no handler takes it for a node's fault."""
+
+
+def checked_text(field: str, value: object) -> str:
+    """Returns a value as a text that PostgreSQL stores unchanged."""
+    text = str(value)
+    if re.search("[\0\ud800-\udfff]", text) or len(text.encode()) > _MAX_TEXT_BYTES:
+        raise StoreError(f"the {field} must be Unicode text of at most {_MAX_TEXT_BYTES} bytes, without NUL")
+    return text
+
+
+def _check_alone(connection: Any) -> None:
+    if not connection.autocommit or connection.info.transaction_status in _IN_TRANSACTION:
+        raise StoreError(_LEAVE_TRANSACTION)
+
+
+class Database:
+    """A store's view of a pool or a connection of psycopg 3. It opens and closes nothing."""
+
+    def __init__(self, source: Any, name: str) -> None:
+        self._is_pool = callable(getattr(source, "connection", None))
+        is_connection = hasattr(source, "execute") and hasattr(source, "autocommit")
+        if hasattr(source, "__aenter__") or not (self._is_pool or is_connection):
+            raise StoreError(f"a store needs a Connection or ConnectionPool of psycopg 3, not {type(source).__name__}")
+        self._source = source
+        self._name = checked_text("name", name)
+
+    def run(self, queries: str, **values: object) -> list[dict[str, Any]]:
+        """Runs the queries of a WITH clause, and returns the rows of the one named `result`. `store` is the store's
+        name. Only texts pass the driver in either direction, so its conversions do not matter."""
+        rows = "(SELECT coalesce(json_agg(result), '[]') FROM result)::text"
+        statement = f"WITH {queries} SELECT {rows} FROM paradox.enter({SCHEMA_VERSION})"
+        texts = {name: None if value is None else str(value) for name, value in values.items()}
+
+        for _ in range(_MAX_RUNS):
+            try:
+                return list(json.loads(self._send(statement, {**texts, "store": self._name})))
+            except StoreError:
+                raise
+            except Exception as error:
+                code = getattr(error, "sqlstate", "")
+                if code == _UNIQUE_VIOLATION:
+                    raise OvertakenError from error
+                if code in _REMEDIES:
+                    raise StoreError(_REMEDIES[code]) from error
+                if code not in _UNDONE:
+                    raise UnavailableError(f"the database has failed: {error}") from error
+        raise UnavailableError(f"the database has undone a statement {_MAX_RUNS} times")
+
+    def _send(self, statement: str, values: dict[str, str | None]) -> Any:
+        """Returns the only value of a statement's result."""
+        with self._connection() as connection:
+            _check_alone(connection)
+            row = connection.execute(statement, values, prepare=False).fetchone()  # A pooler can lose a prepared one.
+            _check_alone(connection)  # Another thread may have begun a transaction.
+        return next(iter(row.values() if isinstance(row, Mapping) else row))
+
+    @contextlib.contextmanager
+    def _connection(self) -> Iterator[Any]:
+        if not self._is_pool:
+            yield self._source
+            return
+
+        # A worker that froze before its COMMIT would hold the row's lock.
+        with self._source.connection() as connection:
+            before = connection.autocommit
+            connection.autocommit = True
+            try:
+                yield connection
+            finally:
+                if not connection.closed:
+                    connection.autocommit = before

@@ -1,0 +1,318 @@
+"""The outbox that many processes share. It stores records, and leaves every decision about a wish to `step`."""
+
+import contextlib
+import random
+import threading
+import time
+import uuid
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+from typing import Any
+
+from .. import intent
+from .._nonces import MARGIN, Nonces, slot_of
+from .._wish import Hint, Proof, Stage, Wish, step
+from ..errors import ReferenceConflictError
+from ..intent import Intent, Network
+from ..outbox import _STAGES, Outbox, Record, _passes_on, _state_of, _wish, _wish_name, window_full
+from ._claims import abandoned, can_yield, choose
+from ._database import Database, OvertakenError, StoreError, UnavailableError
+from ._table import Row, State, Table, Turn, prune
+
+_SERVED = ("pay", "issue", "session", "revoke", "cancel")
+_NOT_TAKEN = ("signed", "refused", "failed", "reissued")
+
+# An overtaken call pauses for a random time, up to a bound that doubles. All pauses take about eight seconds.
+_MAX_TRIES = 64
+_MAX_PAUSE_MILLISECONDS = 256
+_SPREAD = 32  # after losing a nonce, a worker draws so many of its next ones from so many of the lowest
+_RIVAL_WAIT = 3  # seconds after its signature for which a refund waits for that of another worker to reach the node
+_MAX_DAYS = 36_500  # a century, which keeps the date within the range of PostgreSQL
+
+# Workers that seed Python's generator alike must still draw differently.
+_random = random.SystemRandom()
+
+
+class _View:
+    """What one try of a call has read. It never reads a row twice, so its writes fail if its knowledge is outdated."""
+
+    def __init__(self) -> None:
+        self.rows: dict[str, Row | None] = {}  # by name
+        self.names: dict[str, str] = {}  # by the id of an intent
+        self.turn: Turn | None = None
+        self.abandoned: list[Row] = []
+
+    def put(self, row: Row) -> Row:
+        self.rows[row.name] = row
+        self.names |= dict.fromkeys(row.attempts, row.name)
+        return row
+
+
+def _record_of(row: Row) -> Record:
+    stage = _STAGES.get(row.mark, "uncertain")
+    has_yielded = row.yielded and row.state != "taken"
+    return Record(row.name, tuple(row.attempts.values()), True, stage=stage, yielded=has_yielded)
+
+
+class PostgresOutbox(Outbox):
+    """Keeps signed intents in a database that has the SCHEMA. Threads, processes and machines can share it.
+
+    Every payment needs a reference. Asks and buys are refused, so upkeep has no offer to restore, and its notes about
+    running cancels stay in the process.
+    """
+
+    def __init__(self, connection: Any, *, name: str = "default") -> None:
+        """Takes a ConnectionPool of psycopg 3, or a Connection with autocommit. It runs no statement before its first
+        use. Outboxes with different names share the tables and nothing else."""
+        self._database = Database(connection, name)
+        self._network = ""
+        self._thread = threading.local()
+        self._draws_left = 0
+        super().__init__()
+
+    def prune(self, *, days: float) -> int:
+        """Deletes what expired and was last written more than `days` ago, and counts it. Such references pay again."""
+        if not 1 <= days <= _MAX_DAYS:
+            raise ValueError(f"days must be from 1 to {_MAX_DAYS}, not {days}")
+        return prune(self._database, days)
+
+    # The frame of a call.
+
+    def _serve(self, network: Network) -> None:
+        if self._network not in ("", network.hash):
+            raise StoreError("this outbox serves a client of another network; make a PostgresOutbox for each")
+        self._network = network.hash
+
+    def _admit(self, kind: str, reference: str | None = None) -> None:
+        if kind not in _SERVED:
+            raise StoreError("PostgreSQL serves no asks or buys; make them with another key and outbox")
+        if kind == "pay" and reference is None:
+            raise StoreError("a payment from a shared outbox needs a reference, so that any worker can repeat it")
+
+    def _tries(self) -> Iterator[contextlib.AbstractContextManager[object]]:
+        for tries in range(1, _MAX_TRIES + 1):
+            yield self._trying()
+            time.sleep(_random.uniform(0, min(2**tries, _MAX_PAUSE_MILLISECONDS)) / 1000)
+        raise UnavailableError(f"other workers have written first {_MAX_TRIES} times")
+
+    @contextlib.contextmanager
+    def _trying(self) -> Iterator[_View]:
+        outer = getattr(self._thread, "view", None)
+        self._thread.view = _View()
+        try:
+            with contextlib.suppress(OvertakenError):
+                yield self._thread.view
+        finally:
+            self._thread.view = outer
+
+    @property
+    def _view(self) -> _View:
+        return getattr(self._thread, "view", None) or _View()
+
+    @property
+    def _table(self) -> Table:
+        if not self._network:
+            raise StoreError("the outbox does not know its network yet; pass it to a Client first")
+        return Table(self._database, self._network)
+
+    def _named(self, reference: str) -> Row | None:
+        view, name = self._view, f"reference {reference}"
+        if name not in view.rows:
+            row = self._table.by_reference(reference)
+            view.rows[name] = row and view.put(row)
+        return view.rows[name]
+
+    def _row_of(self, id: str) -> Row | None:
+        view = self._view
+        if id not in view.names:
+            row = self._table.by_intent(id)
+            view.names[id] = row.name if row else ""
+            if row and row.name not in view.rows:
+                view.put(row)
+        return view.rows.get(view.names[id])
+
+    def _put(self, row: Row, signature: str | None = None) -> Row:
+        turn = self._view.turn if signature else None
+        return self._view.put(self._table.write(row, signature=signature, turn=turn))
+
+    def _drop(self, row: Row | None) -> None:
+        if row:
+            self._table.forget(row)
+            self._view.rows[row.name] = None
+
+    # Reading.
+
+    def attempts(self, reference: str) -> list[Intent]:
+        row = self._named(reference)
+        return list(row.attempts.values()) if row else []
+
+    def find(self, draft: Intent, reference: str) -> Record | None:
+        row = self._named(reference)
+        if row and _wish(row.last) != _wish(draft):
+            raise ReferenceConflictError(row.reference, list(row.attempts)[-1])
+        return _record_of(row) if row else None
+
+    def unexpired(self, prefix: str) -> list[Intent]:
+        rows, _ = self._table.by_prefix(prefix)
+        return [i for row in rows for i in row.attempts.values() if i["expires"] >= time.time() - MARGIN]
+
+    def wishes(self, ids: list[str]) -> list[str | None]:
+        return [_wish_name(row.name, row.mark) if row else "" for row in map(self._row_of, ids)]
+
+    def has_sent(self, id: str) -> bool:
+        try:
+            row = self._row_of(id)
+        except UnavailableError:
+            return True  # A wait outlasts the database.
+        return row is not None and row.mark not in _NOT_TAKEN
+
+    def _records(self, ids: list[str]) -> list[Record | None]:
+        return [_record_of(row) if row else None for row in map(self._row_of, ids)]
+
+    def _awaited(self, id: str) -> Record | None:
+        return None  # No wish is deleted for its age, so a wait has none to restore.
+
+    def _with_prefix(self, prefix: str) -> list[Record]:
+        rows, self._view.turn = self._table.by_prefix(prefix)
+        return list(map(_record_of, rows))
+
+    def _await_rival(self, refund: Intent) -> None:
+        if time.time() < refund["created"] + _RIVAL_WAIT:
+            raise OvertakenError
+
+    def _sharing(self, signed: Intent) -> list[str]:
+        claim = self._table.claim_on(slot_of(signed))
+        return list(claim.row.attempts) if claim and claim.row else []
+
+    def _is_promised(self, id: str, signed: Intent) -> bool:
+        claim = self._table.claim_on(slot_of(signed))
+        if claim is None or claim.state == "refused" or claim.expires <= time.time():
+            return False
+        return claim.row is None or id not in claim.row.attempts
+
+    def _lowest_free(self, key: str, nonces: Nonces, kind: str, for_list: bool = False) -> int:
+        _, wallet, signer = key.split()
+        return choose(nonces, self._table.claims(wallet, signer, nonces), int(time.time()))
+
+    # Signing.
+
+    def begin(
+        self, network: Network, draft: Intent, reference: str | None, nonces: Nonces, sign: Callable[[Intent], Intent],
+        *, for_list: bool = False,
+    ) -> Record:
+        self._admit(draft["kind"], reference)
+        if reference is not None and (record := self.find(draft, reference)):
+            return record
+
+        signed = sign(draft if draft["kind"] == "cancel" else {**draft, "nonce": self._free_nonce(draft, nonces)})
+        id = intent.intent_id(network, signed)
+        state: State = "open" if draft["kind"] == "pay" and not for_list else "signed"
+        row = Row(str(uuid.uuid4() if reference is None else reference), reference is not None, state, "signed", {})
+        try:
+            self._put(replace(row, attempts={id: signed}), id)
+        except OvertakenError:
+            self._draws_left = _SPREAD
+            raise
+        return Record(row.name, (signed,), False)
+
+    def _free_nonce(self, draft: Intent, nonces: Nonces) -> int:
+        """Returns a nonce that no row holds. A refund can name that of the expired one whose place it takes."""
+        now = int(time.time())
+        claims = self._table.claims(draft["from"], draft.get("signer") or draft["from"], nonces)
+        self._view.abandoned = abandoned(nonces, claims, now)
+
+        skip = _random.randrange(_SPREAD) if self._draws_left > 0 else 0
+        self._draws_left -= 1
+        if not (nonce := draft.get("nonce") or choose(nonces, claims, now, skip)):
+            raise window_full()
+
+        if claim := next((claim for claim in claims if claim.nonce == nonce), None):
+            if not can_yield(claim, nonces, now):
+                raise OvertakenError
+            self._table.vacate(claim)
+        return int(nonce)
+
+    def renew(self, network: Network, record: Record, signed: Intent) -> Record:
+        row = self._row_of(intent.intent_id(network, record.attempts[-1]))
+        if row is None:
+            raise OvertakenError
+
+        id = intent.intent_id(network, signed)
+        self._put(replace(row, attempts={**row.attempts, id: signed}, state="open", mark="sent"), id)
+        return replace(record, attempts=(*record.attempts, signed), resumed=True)
+
+    def _claim_refused(self, draft: Intent) -> Record | None:
+        if draft["kind"] != "session":  # Nothing else without a reference can move money twice.
+            return None
+        for row in self._table.unnamed(draft["created"]):
+            if row.mark == "failed" and _wish(row.last) == _wish(draft):
+                return _record_of(self._view.put(row))
+        return None
+
+    # Sending. A call writes before it sends, and before it reports a failure. So it never reports a refusal of
+    # what another worker has sent or renewed meanwhile.
+
+    def sending(self, ids: list[str]) -> set[str]:
+        rows = {id: row for id in ids if (row := self._row_of(id))}
+        for row in {row.name: row for row in rows.values()}.values():
+            if row.state != "taken":
+                self._put(replace(row, state="open", mark="sent" if row.mark in _NOT_TAKEN else row.mark))
+        return {id for id, row in rows.items() if row.mark not in _NOT_TAKEN}
+
+    def _store(self, stages: list[tuple[Record, Stage]], *, refused: bool = False) -> None:
+        for record, stage in stages:
+            row = self._view.rows.get(record.name)
+            if row is None or stage == "uncertain":  # `sending` has stored that.
+                continue
+
+            is_taken = stage in ("taken", "paid") and not refused
+            after = replace(row, state="taken" if is_taken else "refused", mark=_state_of(record, stage))
+            if is_taken and after != row:
+                with contextlib.suppress(OvertakenError):
+                    self._put(after)
+            elif not is_taken:
+                self._put(after)
+
+    def _send_abandoned(self, submit: Callable[[list[Intent]], object]) -> None:
+        for row in self._view.abandoned:
+            with self._trying() as view:
+                submit([view.put(row).last])
+
+    def refused(self, id: str) -> None:
+        def note() -> None:
+            if (row := self._row_of(id)) and row.mark in ("signed", "reissued"):
+                self._put(replace(row, state="refused", mark="refused" if row.mark == "signed" else "failed"))
+
+        self._retrying(note)
+
+    def mark(self, id: str, state: str) -> None:
+        if row := self._row_of(id):
+            self._put(replace(row, mark=state))
+
+    def _observe(self, id: str, event: Hint | Proof) -> None:
+        """Binds the next equal opening without a reference to the nonce of one that is only said to be dropped."""
+        if event != Hint("dropped"):
+            return
+        with contextlib.suppress(UnavailableError), self._trying():  # The status holds all the same.
+            if (row := self._row_of(id)) and not row.named and row.attempts[id] is row.last:
+                record = _record_of(row)
+                wish, _ = step(Wish(record.stage, named=False), event)
+                self._store([(record, wish.stage)])
+
+    # Freeing a reference.
+
+    def forget(self, reference: str) -> None:
+        self._retrying(lambda: self._drop(self._named(reference)))
+
+    def forget_attempts(self, id: str) -> None:
+        self._retrying(lambda: self._retire(id))
+
+    def _retire(self, id: str) -> None:
+        self._drop(self._row_of(id))
+
+    def pass_on(self, reference: str, draft: Intent, id: str, state: str) -> bool:
+        row = self._named(reference)
+        if row is None or id not in row.attempts or not _passes_on(_record_of(row), draft, state):
+            return False
+        self._drop(row)
+        return True

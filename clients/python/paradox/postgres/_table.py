@@ -1,0 +1,213 @@
+"""The rows of one outbox and network in `paradox.wishes`. A write names the revision that it has read."""
+
+import json
+from dataclasses import dataclass, replace
+from typing import Any, Literal, NamedTuple
+
+from .._nonces import WINDOW, Nonces, slot_of
+from ..intent import Intent
+from ._database import Database, OvertakenError, StoreError, checked_text
+
+# What other workers may do with a wish (docs/spec/postgres.md).
+State = Literal["signed", "open", "taken", "refused", "lent"]
+
+_FORMAT = "python/1"
+_PAGE = 1000  # the most rows that one statement prunes
+
+_OWN = "outbox = %(store)s::text AND network = %(network)s::text"
+_SEEN = "id = %(id)s::bigint AND revision = %(revision)s::uuid"
+_STORED = "id, reference, named, revision, state, format, record, claimed IS NULL AS yielded"
+_SELECT = f"SELECT {_STORED} FROM paradox.wishes WHERE {_OWN}"
+
+_BY_REFERENCE = f"result AS ({_SELECT} AND reference = %(reference)s::text)"
+_BY_INTENT = f"""result AS (SELECT {_STORED} FROM paradox.wishes WHERE id = (
+    SELECT wish FROM paradox.signatures WHERE intent = %(intent)s::text AND outbox = %(store)s::text))"""
+_UNNAMED = f"result AS ({_SELECT} AND NOT named AND reference IS NOT NULL AND expires > %(now)s::bigint)"
+
+# The rows and the last turn come from one snapshot.
+_BY_PREFIX = f"""
+    found AS ({_SELECT} AND named AND reference BETWEEN %(prefix)s::text AND %(last)s::text),
+    result AS (
+        SELECT coalesce(max(turn), 0) AS turn, (SELECT coalesce(json_agg(found), '[]') FROM found) AS rows
+        FROM paradox.signatures WHERE refunded = %(prefix)s::text AND outbox = %(store)s::text)"""
+
+_HOLDERS = f"""result AS (
+    SELECT {_STORED}, nonce, expires,
+        extract(epoch FROM now() - claimed) AS age, extract(epoch FROM now() - written) AS idle
+    FROM paradox.wishes
+    WHERE {_OWN} AND wallet = %(wallet)s::text AND signer = %(signer)s::text AND claimed IS NOT NULL
+        AND nonce BETWEEN %(first)s::numeric AND %(last)s::numeric AND nonce <> ALL (%(used)s::numeric[])
+    ORDER BY nonce)"""
+_VACATE = f"result AS (UPDATE paradox.wishes SET claimed = NULL, revision = DEFAULT WHERE {_SEEN} RETURNING 1)"
+
+_SIGNATURE = """signature AS (
+    INSERT INTO paradox.signatures (intent, outbox, wish, refunded, turn)
+    SELECT %(intent)s::text, %(store)s::text, id, %(refunded)s::text, %(turn)s::integer FROM result
+    WHERE %(intent)s::text IS NOT NULL)"""
+_INSERT = f"""result AS (
+    INSERT INTO paradox.wishes (
+        outbox, network, reference, named, wallet, signer, nonce, claimed, expires, state, format, record)
+    VALUES (
+        %(store)s::text, %(network)s::text, %(reference)s::text, %(named)s::boolean, %(wallet)s::text,
+        %(signer)s::text, %(nonce)s::numeric, CASE WHEN %(claims)s::boolean THEN now() END, %(expires)s::bigint,
+        %(state)s::text, '{_FORMAT}', %(record)s::text)
+    ON CONFLICT DO NOTHING RETURNING id, revision), {_SIGNATURE}"""
+_UPDATE = f"""result AS (
+    UPDATE paradox.wishes SET revision = DEFAULT, written = DEFAULT,
+        expires = %(expires)s::bigint, state = %(state)s::text, record = %(record)s::text
+    WHERE {_SEEN} RETURNING id, revision), {_SIGNATURE}"""
+
+# A forgotten row keeps its nonce, which a node that is behind would offer. It is deleted a day after its expiry.
+_FORGET = f"""
+    result AS (
+        UPDATE paradox.wishes SET reference = NULL, state = 'taken', record = '', revision = DEFAULT, written = DEFAULT
+        WHERE {_SEEN} RETURNING 1),
+    swept AS (DELETE FROM paradox.wishes WHERE id = ANY (ARRAY(
+        SELECT id FROM paradox.wishes WHERE reference IS NULL AND expires < extract(epoch FROM now())::bigint - 86400
+        ORDER BY expires LIMIT 8 FOR UPDATE SKIP LOCKED)))"""
+_PRUNE = f"""result AS (DELETE FROM paradox.wishes WHERE id = ANY (ARRAY(
+    SELECT id FROM paradox.wishes
+    WHERE outbox = %(store)s::text
+        AND greatest(written, to_timestamp(expires)) < now() - %(days)s::float * interval '1 day'
+    LIMIT {_PAGE} FOR UPDATE SKIP LOCKED)) RETURNING 1)"""
+
+
+@dataclass(frozen=True)
+class Row:
+    """A wish. `mark` is a state of outbox.py, and `attempts` has the signed intents by their ids, the newest last."""
+
+    reference: str
+    named: bool
+    state: State
+    mark: str
+    attempts: dict[str, Intent]
+    yielded: bool = False
+    id: int | None = None
+    revision: str | None = None
+
+    @property
+    def name(self) -> str:
+        """Returns the name of its Record."""
+        return f"reference {self.reference}" if self.named else self.reference
+
+    @property
+    def last(self) -> Intent:
+        """Returns the newest attempt."""
+        return next(reversed(self.attempts.values()))
+
+
+class Claim(NamedTuple):
+    """A row that holds a nonce. `age` and `idle` are the seconds since its claim and its last write, by the
+    database's clock. `row` is None if it is forgotten, or in another format."""
+
+    id: int
+    revision: str
+    nonce: int
+    state: State
+    expires: int
+    age: float
+    idle: float
+    row: Row | None
+
+
+class Turn(NamedTuple):
+    """The place of a signature among those of all refunds of a payment. `stem` is the prefix of their memos."""
+
+    stem: str
+    number: int
+
+
+def _is_readable(found: dict[str, Any]) -> bool:
+    return found["format"] == _FORMAT and found["reference"] is not None
+
+
+def _row_of(found: dict[str, Any]) -> Row:
+    if found["format"] != _FORMAT:
+        detail = f"the reference {found['reference']!r} is stored as {found['format']}, and this client reads {_FORMAT}"
+        raise StoreError(f"{detail}; repeat the call with the client that has made it")
+
+    record = json.loads(found["record"])
+    columns = {name: found[name] for name in ("reference", "named", "state", "yielded", "id", "revision")}
+    return Row(mark=record["mark"], attempts=dict(record["attempts"]), **columns)
+
+
+def _claim_of(found: dict[str, Any]) -> Claim:
+    columns = {name: found[name] for name in Claim._fields if name != "row"}
+    return Claim(row=_row_of(found) if _is_readable(found) else None, **columns)
+
+
+def prune(database: Database, days: float) -> int:
+    """Deletes the old rows of an outbox, of any network, and returns their number."""
+    total = 0
+    while (deleted := len(database.run(_PRUNE, days=days))) == _PAGE:
+        total += deleted
+    return total + deleted
+
+
+@dataclass(frozen=True)
+class Table:
+    """Each method is one statement. Those that take a row raise OvertakenError if another worker has changed it."""
+
+    database: Database
+    network: str
+
+    def by_reference(self, reference: str) -> Row | None:
+        """Returns the wish that has a reference."""
+        return next(map(_row_of, self._run(_BY_REFERENCE, reference=checked_text("reference", reference))), None)
+
+    def by_intent(self, id: str) -> Row | None:
+        """Returns the wish for which an intent was signed."""
+        return next(map(_row_of, filter(_is_readable, self._run(_BY_INTENT, intent=id))), None)
+
+    def by_prefix(self, prefix: str) -> tuple[list[Row], Turn]:
+        """Returns the wishes whose references begin with a prefix, and the next turn if they are refunds."""
+        (found,) = self._run(_BY_PREFIX, prefix=checked_text("prefix", prefix), last=prefix + "\U0010ffff")
+        return list(map(_row_of, found["rows"])), Turn(prefix, found["turn"] + 1)
+
+    def unnamed(self, now: int) -> list[Row]:
+        """Returns the unexpired wishes without a reference."""
+        return list(map(_row_of, filter(_is_readable, self._run(_UNNAMED, now=now))))
+
+    def claims(self, wallet: str, signer: str, nonces: Nonces) -> list[Claim]:
+        """Returns the rows that hold the nonces which a node offers, the lowest first."""
+        used = ",".join(str(nonces.next + k) for k, bit in enumerate(nonces.taken) if bit == "1")
+        last = min(nonces.floor, nonces.next) + WINDOW if nonces.next else 0
+        found = self._run(_HOLDERS, wallet=wallet, signer=signer, first=nonces.next, last=last, used=f"{{{used}}}")
+        return list(map(_claim_of, found))
+
+    def claim_on(self, slot: tuple[str, str, int]) -> Claim | None:
+        """Returns the row that holds one nonce."""
+        wallet, signer, nonce = slot
+        found = self._run(_HOLDERS, wallet=wallet, signer=signer, first=nonce, last=nonce, used="{}")
+        return next(map(_claim_of, found), None)
+
+    def write(self, row: Row, *, signature: str | None = None, turn: Turn | None = None) -> Row:
+        """Stores a row, and returns it with its new revision. A new row claims its reference and its nonce.
+        `signature` is the id of a new attempt, which claims its bytes and a refund's `turn`."""
+        wallet, signer, nonce = slot_of(row.last)
+        claims = row.last["kind"] != "cancel"  # A cancel has the nonce of another wish, and equal ones do no harm.
+        written = self._change(
+            _UPDATE if row.revision else _INSERT, row,
+            reference=checked_text("reference", row.reference), named=row.named, state=row.state,
+            wallet=wallet, signer=signer, nonce=nonce, claims=claims,
+            expires=max(attempt["expires"] for attempt in row.attempts.values()),
+            record=json.dumps({"mark": row.mark, "attempts": list(row.attempts.items())}),
+            intent=signature if claims else None, refunded=turn and turn.stem, turn=turn and turn.number,
+        )
+        return replace(row, **written)
+
+    def vacate(self, claim: Claim) -> None:
+        """Makes a row yield its nonce."""
+        self._change(_VACATE, claim)
+
+    def forget(self, row: Row) -> None:
+        """Frees the reference of a row."""
+        self._change(_FORGET, row)
+
+    def _change(self, statement: str, seen: Row | Claim, **values: object) -> dict[str, Any]:
+        if not (found := self._run(statement, id=seen.id, revision=seen.revision, **values)):
+            raise OvertakenError
+        return found[0]
+
+    def _run(self, statement: str, **values: object) -> list[dict[str, Any]]:
+        return self.database.run(statement, network=self.network, **values)
