@@ -324,6 +324,8 @@ func (r *trial) run() {
 
 	order, before := r.order(), r.balance(r.payee)
 	conflict := regexp.MustCompile(`(?s).*a payment of (\S+ TUSD) to ` + r.payee.String() + `.*(which [a-z ]+).*`)
+	jobs := jobQueue{}
+
 	for k, step := range r.Steps {
 		if step.Elsewhere {
 			os.RemoveAll(filepath.Join(r.own, "outbox"))
@@ -358,7 +360,7 @@ func (r *trial) run() {
 			pay = machine.stepThroughPeers
 		}
 
-		got := pay(node, step.Pay)
+		got := jobs.run(pay, node, step.Pay)
 		if step.Unordered {
 			slices.Sort(got)
 		}

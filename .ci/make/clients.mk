@@ -1,5 +1,5 @@
 ##@ Clients and pages
-.PHONY: js js-quick game game-life js-checks js-packages js-build python x402 web screenshot openapi solana
+.PHONY: js js-quick game game-life js-checks js-packages js-build python x402 postgres postgres-quick postgres-life postgres-deps web screenshot openapi solana
 
 # make test-all runs clients/testdata/scenarios.json against the Go client and the command line.
 SCENARIOS = .ci/gotest -count 1 -run '^TestOneCallIsOnePayment$$' ./cli
@@ -54,6 +54,19 @@ python: build clients/python/.venv/made ## the Python package in clients/python:
 x402: build js-build clients/python/.venv/made $(NEXT)/node_modules/.package-lock.json ## the table of x402 scenarios for all adapters, with a real Next server (PAIRS=pattern to choose)
 	NEXT_TELEMETRY_DISABLED=1 node $(NEXT)/node_modules/next/dist/bin/next build $(NEXT)
 	node --test --test-reporter=spec clients/js/test/x402/table.js
+
+postgres-deps: build js-build clients/python/.venv/made clients/js/test/postgres/node_modules/.package-lock.json $(INITDB) $(PGBOUNCER)
+
+postgres-quick: postgres-deps ## the stores in Debian's PostgreSQL, behind PgBouncer: workers that freeze, errors, x402 and workerd
+	.ci/postgres node --test --test-reporter=spec --test-concurrency=2 clients/js/test/postgres/*.test.js
+
+postgres: postgres-quick ## make postgres-quick, and the payment scenarios and a node that lies on those stores
+	PYTHONPATH="$$PWD/clients/python" PYTHONDONTWRITEBYTECODE=1 PATH="$$PWD/clients/python/.venv/bin:$$PATH" SCENARIO_CLIENTS=js,python .ci/postgres $(SCENARIOS)
+	.ci/postgres env $(LIARS) -clients js,python -seeds 6
+
+postgres-life: postgres-deps js-packages ## eight workers through kills, freezes and crashes of PostgreSQL (SEED=1), their rates, and the guide
+	.ci/postgres node --test --test-reporter=spec --test-concurrency=1 clients/js/test/postgres/chaos.js clients/js/test/postgres/guide.js
+	.ci/postgres node clients/js/test/postgres/rates.js
 
 web: build $(CHROMIUM) web/test/node_modules/.package-lock.json ## the status page of a network in headless Chromium
 	CHROMIUM=$(CHROMIUM) npm test --prefix web/test

@@ -5,6 +5,8 @@ CHROMIUM ?= /usr/bin/chromium
 CADDY   ?= /usr/bin/caddy
 SOFFICE ?= /usr/bin/soffice
 NGINX   ?= /usr/sbin/nginx
+PGBOUNCER ?= /usr/sbin/pgbouncer
+INITDB  := $(firstword $(wildcard /usr/lib/postgresql/*/bin/initdb) initdb)
 PROMTOOL ?= /usr/bin/promtool
 
 tools: tools/js/node_modules/.package-lock.json tools/python/.venv/made
@@ -26,6 +28,12 @@ $(SOFFICE):
 
 $(NGINX):
 	.ci/apt nginx openssl procps
+
+$(PGBOUNCER):
+	.ci/apt pgbouncer
+
+$(INITDB):
+	.ci/apt postgresql
 
 $(CADDY):
 	.ci/apt caddy

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"math/rand/v2"
+	"os"
 	"strings"
 )
 
@@ -37,7 +38,17 @@ type lies struct {
 
 const truth = "truth"
 
+// hasPostgres reports whether the stories run under .ci/postgres, where the drivers keep their outboxes in its
+// database. Those serve no asks or lots, and no payments without a reference.
+func hasPostgres() bool { return os.Getenv("PARADOX_TEST_POOLER") != "" }
+
 func wishesOf(client string) []string {
+	if hasPostgres() {
+		served := map[string][]string{"python": {"refund"}, "js": {"refund", "charge"}}
+
+		return append([]string{"reference"}, served[client]...)
+	}
+
 	own := map[string][]string{
 		"go": {"refund", "lot"}, "python": {"refund"}, "js": {"refund", "charge", "lot"}, "cli": {"payout"},
 	}
@@ -118,5 +129,10 @@ func (p plot) readsEndlessly() bool {
 }
 
 func (p plot) replay() string {
-	return fmt.Sprintf("make sim-liars CLIENTS=%s FIRST=%d SEEDS=1", p.client, p.seed)
+	command := fmt.Sprintf("make sim-liars CLIENTS=%s FIRST=%d SEEDS=1", p.client, p.seed)
+	if hasPostgres() {
+		return ".ci/postgres " + command
+	}
+
+	return command
 }

@@ -3,14 +3,16 @@
 //   node liar-driver.js CALL
 import { join } from 'node:path';
 import { createParadoxClient } from '@phantom-paradox/client';
-import { createFileStore, readKeypairFile, readNetworkFile } from '@phantom-paradox/client/node';
+import { readKeypairFile, readNetworkFile } from '@phantom-paradox/client/node';
 import { PARADOX_ERROR__CLIENT__DROPPED, PARADOX_ERROR__CLIENT__REFUSED } from '@phantom-paradox/core';
+
+import { openStore } from './driver-store.js';
 
 const { wish, home, nodes, to, amount, reference, id, lot, bids, renew, seconds } = JSON.parse(process.argv[2]);
 const network = await readNetworkFile(join(home, 'network.json'));
 const signer = await readKeypairFile(join(home, 'wallet.json'));
 const gossip = nodes ? undefined : await connectPeers();
-const store = createFileStore(join(home, 'outbox'));
+const store = await openStore(join(home, 'outbox'));
 const client = createParadoxClient({ nodes, ...gossip?.transport, network, store, answerTimeout: 10_000 });
 
 const limit = new AbortController();

@@ -4,13 +4,15 @@
 //
 // NODE is a URL, or a network file whose peers are asked.
 import { createParadoxClient } from '@phantom-paradox/client';
-import { createFileStore, readKeypairFile, readNetworkFile } from '@phantom-paradox/client/node';
+import { readKeypairFile, readNetworkFile } from '@phantom-paradox/client/node';
 import * as core from '@phantom-paradox/core';
+
+import { openStore } from './driver-store.js';
 
 const [node, network, key, outbox, to, payments] = process.argv.slice(2);
 const bound = 120_000; // a busy machine is slow
 const gossip = node.startsWith('http') ? undefined : await connectPeers();
-const client = createParadoxClient({ nodes: [node], ...gossip?.transport, network: await readNetworkFile(network), store: createFileStore(outbox), answerTimeout: bound });
+const client = createParadoxClient({ nodes: [node], ...gossip?.transport, network: await readNetworkFile(network), store: await openStore(outbox), answerTimeout: bound });
 const signer = await readKeypairFile(key);
 const ends = {
   [core.PARADOX_ERROR__CLIENT__UNCERTAIN]: 'uncertain',

@@ -9,6 +9,7 @@ import sys
 import threading
 
 import paradox
+from driver_outbox import open_outbox
 
 # An answer of the wrong form raises one of the last three.
 FAILURES = (paradox.ParadoxError, OSError, KeyError, TypeError, ValueError)
@@ -16,7 +17,7 @@ FAILURES = (paradox.ParadoxError, OSError, KeyError, TypeError, ValueError)
 call = json.loads(sys.argv[1])
 key = paradox.Keypair.read(f"{call['home']}/wallet.json")
 network = paradox.read_network(f"{call['home']}/network.json")
-client = paradox.Client(call["nodes"][0], network, timeout=10, outbox=paradox.Outbox(f"{call['home']}/outbox"))
+client = paradox.Client(call["nodes"][0], network, timeout=10, outbox=open_outbox(f"{call['home']}/outbox"))
 ending = threading.Lock()
 
 

@@ -8,9 +8,10 @@ import sys
 from concurrent.futures import ThreadPoolExecutor
 
 import paradox
+from driver_outbox import open_outbox
 
 node, network, key, outbox, payee, payments = sys.argv[1:]
-client = paradox.Client(node, paradox.read_network(network), timeout=120, outbox=paradox.Outbox(outbox))
+client = paradox.Client(node, paradox.read_network(network), timeout=120, outbox=open_outbox(outbox))
 ENDS = {paradox.UncertainError: "uncertain", paradox.IntentError: "refused", paradox.RefundError: "not refundable"}
 
 

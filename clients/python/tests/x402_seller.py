@@ -11,13 +11,19 @@ import uvicorn
 from fastapi import FastAPI, Request, Response
 from fastapi.responses import JSONResponse, RedirectResponse, StreamingResponse
 from paradox import Client, read_network
+from paradox.postgres import PostgresSellerStore
 from paradox.x402 import Seller
 from x402 import x402ResourceServer
 from x402.http.types import PaymentOption, RouteConfig
 
 env = os.environ
 client = Client(env["NODE"], read_network(env["NETWORK"]), int(env["ANSWER_TIMEOUT"]) / 1000)
-seller = Seller(client, env["PAY_TO"], env["STORE"], poll_interval=0.05)
+store = env["STORE"]
+if store.startswith("postgresql:"):
+    import psycopg
+
+    store = PostgresSellerStore(psycopg.connect(store, autocommit=True))
+seller = Seller(client, env["PAY_TO"], store, poll_interval=0.05)
 backend = httpx.AsyncClient(base_url=env["BACKEND"], timeout=None, trust_env=False)
 
 

@@ -1,10 +1,12 @@
 import { serve } from '@hono/node-server';
+import { openPostgresSellerStore } from '@phantom-paradox/x402';
 import { paymentMiddleware, x402ResourceServer } from '@x402/hono';
 import { Hono } from 'hono';
 
 import { answer, openShop, pricesOf, routesOf } from './shop.js';
 
-const { seller, accepts, routes, server } = await openShop(x402ResourceServer);
+const pool = process.env.STORE.startsWith('postgresql:') ? (await import('../postgres/pool.js')).openPool() : undefined;
+const { seller, accepts, routes, server } = await openShop(x402ResourceServer, pool && await openPostgresSellerStore(pool));
 const app = new Hono().use(seller.hono(paymentMiddleware(routes, server))).all('*', (c) => answer(c.req.path, () => c.req.arrayBuffer()));
 
 const routed = new Hono();

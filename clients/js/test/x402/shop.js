@@ -7,9 +7,9 @@ import routed from './routes.json' with { type: 'json' };
 const { NETWORK, NODE, STORE, PAY_TO, BACKEND } = process.env;
 
 /** Returns the seller, and upstream's server and routes for it. */
-export async function openShop (ResourceServer) {
+export async function openShop (ResourceServer, store) {
   const config = { network: await readNetworkFile(NETWORK), nodes: [NODE], pollInterval: 50, answerTimeout: Number(process.env.ANSWER_TIMEOUT) };
-  const seller = await createSeller({ ...config, payTo: PAY_TO, store: await openSellerStore(STORE) });
+  const seller = await createSeller({ ...config, payTo: PAY_TO, store: store ?? await openSellerStore(STORE) });
   const accepts = { scheme: 'exact', network: seller.network, payTo: PAY_TO, price: '0.001 TUSD' };
   const routes = {
     'GET /dear': { accepts: { ...accepts, price: '0.9 TUSD' } },
