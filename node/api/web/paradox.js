@@ -5680,6 +5680,19 @@ function signedOf(network, { text: text3, sig, form }) {
 }
 var signaturesOf = (network, record) => attemptsOf(record).map((attempt) => signedOf(network, attempt));
 
+// packages/client/dist/shared.js
+var openShared = /* @__PURE__ */ Symbol.for("paradox.sharedOutbox");
+var Overtaken = class extends Error {
+  name = "Overtaken";
+};
+var isOvertaken = (error) => error instanceof Error && error.name === "Overtaken";
+function unlessOvertaken(error) {
+  if (!isOvertaken(error)) {
+    throw error;
+  }
+}
+var retrying = (shared, task, signal) => shared === void 0 ? task() : shared.retry(task, signal);
+
 // packages/client/dist/nonces.js
 var nonceWindow = 1024n;
 var margin = 60n;
@@ -5769,10 +5782,17 @@ var Nonces = class {
       if (nonce === void 0) {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL, { wallet: from, signer });
       }
-      await this.markYielded(window.claims.get(nonce) ?? []);
-      const kept = await keep(nonce);
-      window.free.splice(window.free.indexOf(nonce), 1);
-      return kept;
+      try {
+        await (window.shared?.vacate(nonce) ?? this.markYielded(window.claims.get(nonce) ?? []));
+        const kept = await keep(nonce);
+        window.free.splice(window.free.indexOf(nonce), 1);
+        return kept;
+      } catch (error) {
+        if (isOvertaken(error)) {
+          this.windows.set(name, { ...window, calls: 0 });
+        }
+        throw error;
+      }
     });
   }
   /** Reserves the bytes of a payment for a wish, unless another has them. One receipt would count for both. */
@@ -5793,7 +5813,10 @@ var Nonces = class {
     return this.windows.get(`${from} ${signer}`)?.floor;
   }
   /** Returns the lowest nonce that no stored wish needs, or else the lowest that one can yield. */
-  choose(name, { floor, free, claims }, plan) {
+  choose(name, { floor, free, claims, shared }, plan) {
+    if (shared !== void 0) {
+      return shared.choose(free);
+    }
     const lowest = (yields, among = free) => among.find((nonce) => !this.sent.get(name)?.has(nonce) && (claims.get(nonce) ?? []).every(yields));
     const isOwn = ({ record }) => record.reference === plan?.reference && record.sig === void 0;
     const canYield = (claim) => claim.hold !== "offer" && (isOwn(claim) || !this.active.has(claim.record.reference));
@@ -5845,7 +5868,7 @@ var Nonces = class {
     }
   }
   async read(from, signer, signal, doubted = false) {
-    const { network, store } = this.settings;
+    const { network, store, shared } = this.settings;
     const { calls } = this;
     const past = await this.time.now(signal) - margin;
     const { floor, free, second } = await agreedNonces(this.nodes, from, signer, signal, doubted);
@@ -5855,6 +5878,9 @@ var Nonces = class {
       this.checkArrival(sent.values(), second);
     }
     const claims = /* @__PURE__ */ new Map();
+    if (shared !== void 0) {
+      return { calls, doubted, floor, free, claims, shared: await shared.window(from, signer, free, past + margin) };
+    }
     for (const record of await store.list()) {
       const intent = parseIntentText(network, record.text);
       if (record.wish === "upkeep" && record.offer?.move === void 0 && intent.expires < past) {
@@ -6344,16 +6370,20 @@ function settle(config) {
     throw wrong2("least", "its epoch must be a whole number from 0");
   }
   const file = typeof config.network === "string" ? parseNetworkFile(config.network) : config.network;
+  const network = networkOf(file);
+  const clock = config.clock ?? systemClock;
+  const shared = config.store?.[openShared]?.(network, clock);
   return {
     nodes,
     file,
-    network: networkOf(file),
+    network,
     least: config.least,
-    store: config.store ?? createMemoryStore(),
+    store: shared ?? config.store ?? createMemoryStore(),
+    shared,
     fetch: config.fetch ?? ((input, init) => globalThis.fetch(input, init)),
     keyOfNode: config.keyOfNode,
     nodesFor: config.nodesFor,
-    clock: config.clock ?? systemClock,
+    clock,
     answerTimeout: milliseconds("answerTimeout", config.answerTimeout, 1e4),
     streamTimeout: milliseconds("streamTimeout", config.streamTimeout, 45e3),
     pollInterval: milliseconds("pollInterval", config.pollInterval, 500),
@@ -6851,6 +6881,7 @@ var Bids = class {
     const inquiry = (options) => new Inquiry(this.settings, this.nodes, this.time, options?.signal);
     const signing = (optional2, call) => async (w, options) => {
       checkWish(this.settings, w, optional2, options);
+      this.settings.shared?.admit("bid");
       return call(w, inquiry(options));
     };
     return {
@@ -7675,7 +7706,8 @@ var Nodes = class {
     const timer = setTimeout(() => late.abort(new Error(`${node.address} did not answer within ${this.settings.answerTimeout} ms`)), this.settings.answerTimeout);
     try {
       const ends = signal === void 0 ? late.signal : AbortSignal.any([signal, late.signal]);
-      const response = await this.settings.fetch(node.address + path2, { headers: { accept: "text/event-stream" }, redirect: "error", signal: ends });
+      const response = await this.settings.fetch(node.address + path2, { headers: { accept: "text/event-stream" }, redirect: "manual", signal: ends });
+      await refuseRedirect(response);
       if (response.status === 200 && response.body !== null) {
         return response;
       }
@@ -7700,13 +7732,14 @@ var Nodes = class {
       return this.settings.exchange(address2 + q.path, q, { milliseconds: this.settings.answerTimeout, bytes: longestAnswer });
     }
     const timeout2 = AbortSignal.timeout(this.settings.answerTimeout);
-    const init = { signal: q.signal === void 0 ? timeout2 : AbortSignal.any([q.signal, timeout2]), redirect: "error" };
+    const init = { signal: q.signal === void 0 ? timeout2 : AbortSignal.any([q.signal, timeout2]), redirect: "manual" };
     if (q.body !== void 0) {
       init.method = "POST";
       init.body = q.body.slice();
       init.headers = { "content-type": q.contentType ?? "application/cbor" };
     }
     const response = await this.settings.fetch(address2 + q.path, init);
+    await refuseRedirect(response);
     return { status: response.status, retryAfter: response.headers.get("retry-after"), text: await readText2(address2, q.path, response) };
   }
   async fetchJson(address2, q) {
@@ -7728,6 +7761,12 @@ var Nodes = class {
     return value;
   }
 };
+async function refuseRedirect({ type, status, body }) {
+  if (type === "opaqueredirect" || [301, 302, 303, 307, 308].includes(status)) {
+    await body?.cancel();
+    throw new TypeError("it redirects");
+  }
+}
 function retryAfterOf(error) {
   const limited = isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.status === 429 && error.context.retryAfter > 0;
   return limited ? Math.max(error.context.retryAfter, 1) * 1e3 : Infinity;
@@ -8375,6 +8414,7 @@ var Intents = class {
   skipNonce = (signer, options) => this.submit("cancel", createCancelIntent, { signer }, options);
   changePrice = async ({ ask, ...w }, options) => {
     checkWish(this.settings, w, ["lifetime"], options);
+    this.settings.shared?.admit("ask");
     const { network } = this.settings;
     const old = await this.own("ask", ask, w.signer, options);
     if (old.kind !== "ask") {
@@ -8698,7 +8738,7 @@ async function charge(parts, wish, options) {
   if (String(wish.reference ?? "").trim() === "") {
     throw wrongArgument("reference", "a charge needs one, so that it can be repeated");
   }
-  const { network, store } = parts.settings;
+  const { network, store, shared } = parts.settings;
   const from = parseKey(wish.from ?? wish.signer.address);
   const reference = `${from}: ${wish.reference}`;
   const mint = mintOf(network, wish.mint);
@@ -8706,11 +8746,11 @@ async function charge(parts, wish, options) {
   return parts.lock.run(reference, async () => {
     if (await store.get(reference) === void 0) {
       const missing = await shortfall(parts, from, mint, amount + feeOf(network, amount), options);
-      if (missing > 0n) {
+      if (missing > 0n && await shared?.get(reference) === void 0) {
         return { reference, paid: false, why: { code: "uncovered", detail: `the balance lacks ${amountText(missing, mint)}` } };
       }
     }
-    const outcome = await conclude(parts, { ...wish, reference }, options);
+    const outcome = await retrying(shared, () => conclude(parts, { ...wish, reference }, options), options?.signal);
     const record = outcome.paid ? void 0 : await store.get(reference);
     const isFinal = record === void 0 || await parts.wishes.isVoid(record, options?.signal);
     return { reference, ...outcome, ...!isFinal && { final: false } };
@@ -8750,6 +8790,9 @@ async function conclude(parts, { soleOutbox, ...wish }, options) {
       const wasUnpaid = before?.refused === true && before.known && !before.stalled;
       if (record === void 0 || !isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || !(error.context.unanimous || record.sessionOver || wasUnpaid)) {
         throw error;
+      }
+      if (settings.shared && !record.failed) {
+        throw new Overtaken();
       }
       await store.set({ ...record, refused: true, stalled: false, known: true });
       return { paid: false, why: { code: error.context.code, detail: error.context.detail } };
@@ -9235,6 +9278,7 @@ function conflictError(network, reference, id, earlier, state) {
 
 // packages/client/dist/refund.js
 var clockMargin = 300;
+var rivalWait = 3n;
 var wholeMemo = (id) => `refund ${id.slice("bafkrei".length)}`;
 var stemOf = (id) => wholeMemo(id).slice(0, 47);
 function refundMemo(id, reference) {
@@ -9298,7 +9342,7 @@ async function listedRefunds({ settings, nodes }, paid, memo, signal) {
 async function isUnderWay({ nodes, time }, other, signal) {
   return other.expires + margin >= await time.now(signal) && isFree(await askNonces(nodes, other.from, signingKey(other), signal), other.nonce);
 }
-async function earlierRefund(r, paid, memo, amount, signal, draft) {
+async function judge(r, paid, memo, amount, signal, draft) {
   const { settings } = r;
   const listed = await listedRefunds(r, paid, memo, signal);
   const same = listed.find((earlier) => earlier.reference === memo);
@@ -9306,18 +9350,22 @@ async function earlierRefund(r, paid, memo, amount, signal, draft) {
     throw conflictError(settings.network, memo, same.id, same.signed, same.state);
   }
   if (same !== void 0) {
-    return same;
+    return { earlier: same };
   }
   let left = listed.reduce((rest, earlier) => rest - earlier.signed.amount, paid.intent.amount);
   if (amount > left) {
     throw refusal(paid.id, `${money(settings, paid, amount)} is more than the ${money(settings, paid, left > 0n ? left : 0n)} that its other refunds leave`);
   }
   const counted = [memo, ...listed.map((earlier) => earlier.reference)];
-  const stored = (await settings.store.list()).filter(({ reference }) => reference.startsWith(stemOf(paid.id)) && !counted.includes(reference));
+  const shared = await settings.shared?.refunds(stemOf(paid.id));
+  const stored = (shared?.records ?? await settings.store.list()).filter(({ reference }) => reference.startsWith(stemOf(paid.id)) && !counted.includes(reference));
   for (const record of stored) {
     const other = parseIntentText(settings.network, record.text);
     const its = `its refund of ${money(settings, paid, other.amount)}`;
     if (await isUnderWay(r, other, signal)) {
+      if (shared && await r.time.now(signal) < other.created + rivalWait) {
+        throw new Overtaken();
+      }
       throw refusal(paid.id, `${its} may still arrive; repeat that call first, or let it expire`);
     }
     left -= draft === void 0 || await r.wishes.isVoid(record, signal, draft) ? 0n : other.amount;
@@ -9325,27 +9373,29 @@ async function earlierRefund(r, paid, memo, amount, signal, draft) {
       throw refusal(paid.id, `${its} may have settled; repeat that call first`);
     }
   }
-  return void 0;
+  return { turn: shared?.turn };
 }
 async function submit(r, paid, memo, amount, { signer, signal }) {
   const found = new Error("the payment has this refund");
   let earlier;
   const check = async (draft) => {
-    earlier = await earlierRefund(r, paid, memo, amount, signal, draft);
+    const verdict = await judge(r, paid, memo, amount, signal, draft);
+    earlier = verdict.earlier;
     if (earlier !== void 0) {
       throw found;
     }
+    return verdict.turn;
   };
   const { intent } = paid;
   const wish = { signer, from: intent.to, to: intent.from, mint: intent.mint, amount, memo, reference: memo, renew: "unpaid" };
   try {
-    await check();
+    await retrying(r.settings.shared, check, signal);
     return await r.payAfter(check)(wish, { signal });
   } catch (error) {
     if (error === found) {
       return earlier;
     }
-    const record = await r.settings.store.get(memo);
+    const record = r.settings.shared ? void 0 : await r.settings.store.get(memo);
     if (record !== void 0 && !isSigned(record)) {
       await r.settings.store.delete(memo);
     }
@@ -10241,6 +10291,7 @@ var Course = class {
   plan;
   network;
   store;
+  shared;
   // Each public method sets the record and the fate before the first event.
   record;
   fate;
@@ -10248,6 +10299,9 @@ var Course = class {
   survey;
   prepared;
   hasWaited = false;
+  // What a shared store has of the wish, and the turn that the last draft was checked for.
+  revision;
+  turn;
   /** A restart has no plan, and the rule lets it sign nothing. */
   constructor(parts, inquiry, reference, plan) {
     this.parts = parts;
@@ -10256,6 +10310,7 @@ var Course = class {
     this.plan = plan;
     this.network = inquiry.settings.network;
     this.store = inquiry.settings.store;
+    this.shared = inquiry.settings.shared;
   }
   /** Makes the first call of a wish. */
   begin() {
@@ -10279,7 +10334,7 @@ var Course = class {
       return !kept.yielded && this.intent.expires > await this.inquiry.now() ? this.send() : this.begin();
     }
     if (this.record.named !== kept.named) {
-      await this.store.set(this.record);
+      await this.write(this.record);
     }
     try {
       this.survey = await Survey.of(this.inquiry, this.record);
@@ -10299,6 +10354,7 @@ var Course = class {
   }
   load(record) {
     this.record = record;
+    this.revision = record.revision;
     this.fate = fateOf(this.network, record);
   }
   get intent() {
@@ -10394,14 +10450,17 @@ var Course = class {
     const reserve = async (nonce) => {
       const draft2 = await this.draft(nonce);
       const text3 = intentText(network, draft2);
-      await this.keep({ reference, wish: plan.wish, named, known: false, id: intentId(network, draft2), text: text3 });
+      const record = { reference, wish: plan.wish, named, known: false, id: intentId(network, draft2), text: text3 };
+      await (this.shared ? this.sign(draft2, record, { nonce: plan.nonce === void 0 }) : this.keep(record));
       return draft2;
     };
     const draft = await (plan.nonce === void 0 ? this.parts.nonces.take(plan.from, plan.signer.address, reserve, inquiry.signal, plan) : reserve(plan.nonce));
-    await this.sign(draft).catch(async (error) => {
-      await (named ? void 0 : this.perform("discard"));
-      throw error;
-    });
+    if (!isSigned(this.record)) {
+      await this.sign(draft).catch(async (error) => {
+        await (named ? void 0 : this.perform("discard"));
+        throw error;
+      });
+    }
     return this.submit(false);
   }
   /** Runs the plan's preparation, once per call. */
@@ -10417,20 +10476,33 @@ var Course = class {
   }
   async draft(nonce) {
     let draft = this.plan.build(nonce, await this.inquiry.now());
-    while (!this.parts.nonces.claimBytes(draft, this.reference)) {
+    while (!this.shared && !this.parts.nonces.claimBytes(draft, this.reference)) {
       await this.inquiry.settings.clock.sleep(1e3, this.inquiry.signal);
       draft = this.plan.build(nonce, draft.created + 1n);
     }
-    await this.plan.check?.(draft);
+    this.turn = await this.plan.check?.(draft) ?? void 0;
     return draft;
   }
-  async sign(draft) {
+  async sign(draft, record = this.record, claims = {}) {
     const signed = await signIntent(this.network, this.plan.signer, draft, { signal: this.inquiry.signal });
-    await this.keep(withAttempt(this.network, this.record, attemptOf(this.network, signed)));
+    const attempt = attemptOf(this.network, signed);
+    await this.write(withAttempt(this.network, record, attempt), { ...claims, signature: true, turn: this.turn });
   }
-  async keep(record) {
-    if (JSON.stringify(record) !== JSON.stringify(this.record)) {
+  /**
+   * Stores a record if it has changed. On a shared store, a call also writes before it sends and before it reports a
+   * failure, so that it never reports a refusal of what another worker has sent meanwhile.
+   */
+  async keep(record, isSuccess = false) {
+    if (this.shared && !isSuccess || JSON.stringify(record) !== JSON.stringify(this.record)) {
+      await this.write(record);
+    }
+  }
+  async write(record, claims) {
+    const { shared, revision } = this;
+    if (shared === void 0) {
       await this.store.set(record);
+    } else {
+      this.revision = (await shared.write({ ...record, ...revision && { revision } }, claims)).revision;
     }
     this.record = record;
   }
@@ -10474,10 +10546,17 @@ var Course = class {
     const outcome = outcomeOf(report, this.record, this.word);
     const isSent = !(outcome instanceof Error);
     const cited = report === "report_uncertain" && !fate.named;
-    const record = inStage({ ...this.record, ...isSent && { known: true }, ...cited && { cited } }, fate.stage);
+    const staged = inStage({ ...this.record, ...isSent && { known: true }, ...cited && { cited } }, fate.stage);
+    const isSuccess = isSent && outcome.state !== "dropped";
+    const record = this.shared && fate.named && refusalIn(outcome) ? { ...staged, failed: true } : staged;
     const isNeeded = record.named || !record.known || fate.stage === "taken" && record.earlier !== void 0;
-    await (isNeeded ? this.keep(record) : this.store.delete(reference)).catch((cause) => {
-      throw uncertainError(record, new Error(`the store failed: ${String(cause)}`, { cause }));
+    await (isNeeded ? this.keep(record, isSuccess) : this.store.delete(reference)).catch((cause) => {
+      if (!isOvertaken(cause)) {
+        throw uncertainError(record, new Error(`the store failed: ${String(cause)}`, { cause }));
+      }
+      if (!isSuccess) {
+        throw cause;
+      }
     });
     this.parts.onReport(record, fate, isSent ? outcome.id : void 0);
     if (outcome instanceof Error) {
@@ -10515,7 +10594,8 @@ var Wishes = class {
   /** Turns a wish into an intent that a node has. */
   async submit(plan, signal) {
     signal?.throwIfAborted();
-    const { store, clock, network } = this.settings;
+    const { store, shared, clock, network } = this.settings;
+    shared?.admit(plan.kind, plan.reference);
     const started = clock.now();
     this.nodes.turnTo(plan.from);
     const records = plan.reference === void 0 ? await store.list() : [];
@@ -10523,7 +10603,7 @@ var Wishes = class {
     const open = equal2.find((r) => !r.failed) ?? equal2[0];
     const reference = plan.reference ?? open?.reference ?? newReference();
     const heirs = open?.failed ? this.callsOnNonce(open, records) : [];
-    const sent = await this.exclusive(reference, async () => {
+    const attempt = async () => {
       await abortable(Promise.all(heirs), signal);
       const kept = await store.get(reference);
       const course = new Course(this, this.inquiry(signal), reference, plan);
@@ -10531,23 +10611,31 @@ var Wishes = class {
         return await (kept === void 0 ? course.begin() : course.repeat(kept));
       } catch (error) {
         this.failures++;
-        await this.prolong(reference, started, kept !== void 0, signal).catch(() => void 0);
+        if (shared === void 0 || plan.reference === void 0) {
+          await this.prolong(reference, started, kept !== void 0, signal).catch(() => void 0);
+        }
         throw error;
       }
-    });
+    };
+    const sent = await this.exclusive(reference, () => retrying(shared, attempt, signal));
+    await Promise.all(shared?.takeAbandoned().map((record) => this.finishFor(record, signal)) ?? []);
     return sent ?? this.submit(plan, signal);
+  }
+  /** Sends the payment of a worker that seems to have died. Its failure is not that of the running call. */
+  async finishFor(record, signal) {
+    await new Course(this, this.inquiry(signal), record.reference).restart(record).catch(unlessOvertaken).catch((error) => this.settings.onNotice({ node: "", error }));
   }
   /** Sends what earlier runs of the program signed and no node is known to have. */
   async resumeAll(signal) {
-    const { store } = this.settings;
+    const { store, shared } = this.settings;
     const sent = [];
-    for (const { reference } of await store.list()) {
+    for (const { reference } of await (shared?.open(await this.time.now(signal)) ?? store.list())) {
       await this.exclusive(reference, async () => {
         const record = await store.get(reference);
         if (record?.sig !== void 0 && !record.known && this.intentOf(record).expires > await this.time.now(signal)) {
           sent.push(await new Course(this, this.inquiry(signal), reference).restart(record));
         }
-      });
+      }).catch(unlessOvertaken);
     }
     return sent.filter((s) => s !== void 0);
   }
@@ -10586,6 +10674,9 @@ var Wishes = class {
   }
   /** Stores what a status that the caller is shown means for the next equal call. `waited` is set if it ends a wait. */
   async observe(status, waited = false) {
+    if (this.settings.shared !== void 0 && this.reported.get(status.id)?.record.named !== false) {
+      return;
+    }
     if (status.state === "settled" || waited && isTaken(status)) {
       await this.noteSuccess(status).catch(() => void 0);
     } else if (status.state === "dropped" || waited && isStalled(status)) {
@@ -10648,7 +10739,7 @@ var Wishes = class {
       return;
     }
     const failed = { ...inStage(record, stage), retryUntil: now + lifetime };
-    await this.lock.run(record.reference, () => store.set(failed));
+    await this.lock.run(record.reference, () => store.set(failed)).catch(unlessOvertaken);
     this.onReport(failed, { ...before, stage }, id);
     await this.prune(records, BigInt(now) - margin);
   }
@@ -10659,7 +10750,7 @@ var Wishes = class {
     for (const { reference } of records.filter(isOver)) {
       const current = await store.get(reference);
       if (current !== void 0 && isOver(current)) {
-        await retire(store, current);
+        await retire(store, current).catch(unlessOvertaken);
       }
     }
   }
@@ -10752,7 +10843,7 @@ function createParadoxClient(config) {
     send: (signed, options) => wishes.send(signedIn(signed), "", options?.signal),
     sendAll: (list2, options) => wishes.sender.sendAll(list2.map(signedIn), options?.signal),
     resume: intents.resume,
-    outbox: async () => (await store.list()).filter(isListed),
+    outbox: async () => (await (settings.shared?.all() ?? store.list())).filter(isListed),
     forget: (reference) => store.delete(typeof reference === "object" ? reference.reference : reference),
     deposit: (w, options) => vault.make("deposit", w, options?.signal),
     requestWithdrawal: (w, options) => vault.make("request", w, options?.signal),
