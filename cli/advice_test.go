@@ -16,7 +16,7 @@ import (
 )
 
 var (
-	// A command line ends with its quotation, its clause, or an operator of the shell.
+	// endOfAdvice matches the end of a quotation or a clause, or an operator of the shell.
 	endOfAdvice = regexp.MustCompile("[`\n;<>()]|[,.:] | [|&#]| (and|as|or|with) |paradox ")
 	substituted = regexp.MustCompile(`\$\([^()]*\)`)
 	adviceStart = regexp.MustCompile(`(?:^|[^\w/.-])paradox [a-z]`)

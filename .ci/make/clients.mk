@@ -1,5 +1,5 @@
 ##@ Clients and pages
-.PHONY: js js-quick game game-life js-checks js-packages js-build python x402 postgres postgres-quick postgres-life postgres-deps web screenshot openapi solana
+.PHONY: js js-quick game game-life js-checks js-packages js-build python x402 postgres postgres-quick postgres-life postgres-deps web firefox screenshot openapi solana
 
 # make test-all runs clients/testdata/scenarios.json against the Go client and the command line.
 SCENARIOS = .ci/gotest -count 1 -run '^TestOneCallIsOnePayment$$' ./cli
@@ -70,6 +70,9 @@ postgres-life: postgres-deps js-packages ## eight workers through kills, freezes
 
 web: build $(CHROMIUM) web/test/node_modules/.package-lock.json ## the status page of a network in headless Chromium
 	CHROMIUM=$(CHROMIUM) npm test --prefix web/test
+
+firefox: build $(FIREFOX) web/test/node_modules/.package-lock.json ## the wallet page in Firefox at a phone's widths, with axe-core (SCREENSHOTS=DIR keeps pictures)
+	FIREFOX=$(FIREFOX) node --test --test-reporter=spec web/test/phone.test.mjs
 
 screenshot: build $(CHROMIUM) web/test/node_modules/.package-lock.json ## docs/img/status.png, the picture of a running testnet in the README
 	CHROMIUM=$(CHROMIUM) node web/test/screenshot.mjs

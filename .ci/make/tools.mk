@@ -2,6 +2,8 @@
 .PHONY: tools
 
 CHROMIUM ?= /usr/bin/chromium
+# Ubuntu has no firefox-esr, and its runners come with firefox.
+FIREFOX ?= $(firstword $(wildcard /usr/bin/firefox-esr /usr/bin/firefox) /usr/bin/firefox-esr)
 CADDY   ?= /usr/bin/caddy
 SOFFICE ?= /usr/bin/soffice
 NGINX   ?= /usr/sbin/nginx
@@ -22,6 +24,9 @@ tools/python/.venv/made: clients/python/requirements.txt
 
 $(CHROMIUM):
 	.ci/apt chromium fonts-dejavu-core
+
+$(FIREFOX):
+	.ci/apt firefox-esr fonts-dejavu-core
 
 $(SOFFICE):
 	.ci/apt 'libreoffice-calc-nogui | libreoffice-calc'

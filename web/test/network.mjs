@@ -12,9 +12,14 @@ const stopping = 20_000
 const binary = process.env.PARADOX ?? fileURLToPath(new URL('../../bin/paradox', import.meta.url))
 
 // start founds a network, with further flags of testnet up, and gives the address of its status page.
-export async function start (...flags) {
+export const start = (...flags) => found('--members', '4', '--observers', '1', '--rate', '20', '--seed', '7', ...flags)
+
+// startQuiet is start for one member without traffic.
+export const startQuiet = (...flags) => found('--members', '1', '--observers', '0', '--intents', '0', ...flags)
+
+async function found (...flags) {
   const home = mkdtempSync(join(tmpdir(), 'paradox-web-'))
-  const args = ['testnet', 'up', '--home', home, '--members', '4', '--observers', '1', '--rate', '20', '--seed', '7', '--json', ...flags]
+  const args = ['testnet', 'up', '--home', home, '--json', ...flags]
   const child = spawn(binary, args, { stdio: ['ignore', 'ignore', 'pipe'] })
   const ended = new Promise((resolve) => { child.once('exit', resolve); child.once('error', resolve) })
   // The nodes end with their launcher, however it ends.

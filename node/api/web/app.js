@@ -256,17 +256,32 @@ import { shareStream } from "./stream.js";
       line(values, title + " over the last " + values.length + " heights: " + range), make("p", "more", range)));
   }
 
+  function savingRow(m, heights) {
+    const gross = number(m.gross), net = number(m.net), decimals = mints.get(m.mint)?.decimals || 0;
+    if (gross <= net) return figureRow(m.mint, rounded(gross, decimals), m.symbol + " paid, and all of it had to move");
+
+    const over = heights.map((p) => (p.gross[m.mint] ? share(number(p.gross[m.mint]), number(p.net[m.mint])) : null));
+    const text = "of " + rounded(gross, decimals) + " " + m.symbol + " owed: " + rounded(gross - net, decimals) + " never moved";
+    return figureRow(m.mint, (share(gross, net) || "<1") + " %", text, line(over, "share of " + plain(m.symbol) + " that did not move, over the last heights"));
+  }
+
+  const figureRow = (key, figure, text, ...more) => keyed(key, make("li", "", make("b", "big", figure), make("span", "", text), ...more));
+
+  // speedRows has what a visitor gets even when nothing nets.
+  function speedRows(a) {
+    if (a.confirmed_ms) return [figureRow("speed", seconds(a.confirmed_ms), "to confirm a payment (median)")];
+    const last = a.heights.findLast((p) => p.decided_ms);
+    return last ? [figureRow("speed", seconds(last.decided_ms), "for the committee to decide height " + last.height)] : [];
+  }
+
   function showActivity(a) {
     if (!Array.isArray(a.mints) || !Array.isArray(a.heights)) return;
     const moved = a.mints.filter((m) => number(m.gross) > 0n);
-    if (moved.length) {
-      list(at("savings"), moved.map((m) => {
-        const gross = number(m.gross), net = number(m.net), decimals = mints.get(m.mint)?.decimals || 0;
-        const over = a.heights.map((p) => (p.gross[m.mint] ? share(number(p.gross[m.mint]), number(p.net[m.mint])) : null));
-        const text = "of " + rounded(gross, decimals) + " " + m.symbol + " owed: " + rounded(gross > net ? gross - net : 0n, decimals) + " never moved";
-        return keyed(m.mint, make("li", "", make("b", "big", share(gross, net) + " %"), make("span", "", text), line(over, "share of " + plain(m.symbol) + " that did not move, over the last heights")));
-      }));
-    }
+    const hasSaved = moved.some((m) => number(m.gross) > number(m.net));
+    const rows = [...(hasSaved ? [] : speedRows(a)), ...moved.map((m) => savingRow(m, a.heights))];
+    if (rows.length) list(at("savings"), rows);
+    say("saved-title", hasSaved ? "Money that did not have to move" : "Payments so far");
+    at("saved-why").hidden = hasSaved;
     if (a.legs) say("saved-more", "This counts " + several(a.intents, "intent") + " since height " + a.since + ".");
 
     // A rate needs the height before; heights within one second share it.

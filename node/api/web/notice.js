@@ -109,13 +109,15 @@ export function failed(error) {
 }
 
 /**
- * Runs what a button starts, and shows its error.
+ * Runs what a button starts, and shows its error. Further presses do nothing until it has ended.
  * @param {HTMLButtonElement} button
  * @param {() => Promise<unknown>} task
  */
 export async function attempt(button, task) {
+  // A button with the attribute `disabled` would lose the focus.
+  if (button.hasAttribute("aria-disabled")) return;
+  button.setAttribute("aria-disabled", "true");
   quiet();
-  button.disabled = true;
   try {
     await task();
   } catch (error) {
@@ -126,7 +128,7 @@ export async function attempt(button, task) {
     }
     if (!(error instanceof FieldError)) button.scrollIntoView({ block: "nearest" }); // out from under the notice
   } finally {
-    button.disabled = false;
+    button.removeAttribute("aria-disabled");
   }
 }
 

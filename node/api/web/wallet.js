@@ -9,6 +9,7 @@ import { startDeal } from "./deal.js";
 import { at } from "./dom.js";
 import { startFunds } from "./funds.js";
 import { startGoods } from "./goods.js";
+import { keepFocus, startTabs } from "./keyboard.js";
 import { startMarket } from "./market.js";
 import { openNetwork, showSuccessor } from "./network.js";
 import { failed, quiet } from "./notice.js";
@@ -20,15 +21,8 @@ import { startSell } from "./sell.js";
 import { startSessions } from "./sessions.js";
 import { startVault } from "./vault.js";
 
-const tabs = document.querySelectorAll("[role=tab]");
-for (const tab of tabs) {
-  tab.addEventListener("click", () => {
-    for (const other of tabs) {
-      other.setAttribute("aria-selected", other === tab);
-      at(other.getAttribute("aria-controls")).hidden = other !== tab;
-    }
-  });
-}
+startTabs();
+keepFocus();
 at("notice-close").onclick = quiet;
 
 async function start() {

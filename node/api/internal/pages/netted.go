@@ -2,6 +2,7 @@ package pages
 
 import (
 	"math/big"
+	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/wire"
@@ -35,6 +36,14 @@ func (l *leaf) NettedSince(a *wire.Activity) []saving {
 		}
 	}
 	return out
+}
+
+// IsNothing reports whether all that was owed had to move.
+func (s saving) IsNothing() bool { return s.Unmoved == "0" }
+
+// HasSaved reports whether netting has saved anything in the heights that the node has counted.
+func (l *leaf) HasSaved(a *wire.Activity) bool {
+	return a != nil && slices.ContainsFunc(l.NettedSince(a), func(s saving) bool { return !s.IsNothing() })
 }
 
 // savingOf takes volumes in base units, and returns false if nothing was owed. The net includes the

@@ -104,6 +104,7 @@ type historyLine struct {
 	Wallet     intent.Key
 	Sum, After string
 	Goods      string
+	PaidFee    string // PaidFee is what the wallet pays on top of Sum, or empty.
 }
 
 // Line returns a line of the wallet's history.
@@ -122,6 +123,9 @@ func (l *leaf) Line(x wire.Happening) historyLine {
 	case x.Amount != nil:
 		sign := map[wire.Direction]string{wire.Inward: "+", wire.Outward: "−"}[x.Direction]
 		out.Sum = sign + l.Amount(x.Mint, x.Amount) + " " + l.Symbol(x.Mint)
+	}
+	if x.Fee != nil {
+		out.PaidFee = l.Amount(x.Mint, x.Fee)
 	}
 	if x.Balance != nil {
 		out.After = l.Amount(x.Mint, x.Balance)
