@@ -140,7 +140,7 @@ func (s signFlags) sendRetrying(ctx context.Context, k *intentSubmitter, i inten
 			return last, err
 		}
 		if last.Code == "" {
-			if err := s.checkPaid(limited, k, &i); err != nil {
+			if err := s.checkPaid(limited, k, &i, limit); err != nil {
 				return last, errors.Join(err, box.Close())
 			}
 		}

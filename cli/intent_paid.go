@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/phantom-paradox/paradox/cli/internal/facts"
 	"github.com/phantom-paradox/paradox/cli/internal/paid"
@@ -22,7 +23,7 @@ func (k *intentSubmitter) sources(wallet intent.Key, rounds *facts.Rounds) facts
 
 // checkPaid returns an error if the invoice that a payment's reference names is on record as paid another way.
 // A guess only sets the warning. The caller holds the outbox, which itself answers for the same reference.
-func (s signFlags) checkPaid(ctx context.Context, k *intentSubmitter, i *intent.Intent) error {
+func (s signFlags) checkPaid(ctx context.Context, k *intentSubmitter, i *intent.Intent, limit *time.Timer) error {
 	name := cmp.Or(s.reference, i.Memo)
 	if i.Kind != intent.Pay || s.payAgain || !invoicename.IsNumber(name) {
 		return nil
@@ -30,16 +31,7 @@ func (s signFlags) checkPaid(ctx context.Context, k *intentSubmitter, i *intent.
 
 	sources := k.sources(i.From, facts.NewRounds(k.config.Home, k.net))
 
-	limit := s.Timeout / 4 // The rest of the time is for the payment.
-	if s.reference != "" { // Strangers decide how long the reading takes, so it gets most of the time.
-		sources.Patience = limit
-		limit = s.Timeout - limit
-	}
-
-	ctx, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
-
-	known, err := sources.ReadPayee(ctx, *i.To)
+	known, err := s.readPayee(ctx, k.a, sources, *i.To, limit)
 	if known == nil {
 		return err
 	} else if err != nil {
@@ -76,4 +68,35 @@ func (s signFlags) checkPaid(ctx context.Context, k *intentSubmitter, i *intent.
 	}
 
 	return nil
+}
+
+// readPayee reads the wallet's payments to a payee. Strangers decide how long that takes, so for a reference the
+// timer limit begins anew afterwards. A memo can only cause a warning, and gets a quarter of the time.
+func (s signFlags) readPayee(
+	ctx context.Context, a *app, sources facts.Sources, payee intent.Key, limit *time.Timer,
+) (*facts.Facts, error) {
+	if s.reference == "" {
+		ctx, cancel := context.WithTimeout(ctx, s.Timeout/4)
+		defer cancel()
+
+		sources.IsBrief = true
+
+		return sources.ReadPayee(ctx, payee)
+	}
+
+	if limit.Stop() {
+		defer limit.Reset(s.Timeout)
+	}
+
+	shown := a.now()
+	sources.Patience = s.Timeout / 4
+	sources.Progress = func(pages int) {
+		if now := a.now(); now.Sub(shown) >= progressEvery {
+			shown = now
+
+			a.note("looking for earlier payments of %q: read %s\n", s.reference, count(pages, "page"))
+		}
+	}
+
+	return sources.ReadPayee(ctx, payee)
 }

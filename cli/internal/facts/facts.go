@@ -32,9 +32,13 @@ type Sources struct {
 	Dir    string
 	Rounds *Rounds
 	Now    func() time.Time
-	// Patience, unless it is 0, limits each request for a page of the history. A busy node is then asked again until
-	// the context ends.
+	// Patience, unless it is 0, limits the wait for the node's first answer about the history. Later pages get at least
+	// pageTime, and a busy node is asked again.
 	Patience time.Duration
+	// IsBrief limits [Sources.ReadPayee] to the recent payments.
+	IsBrief bool
+	// Progress, unless it is nil, is called after each page of the history.
+	Progress func(pages int)
 }
 
 // Facts are what the sources know.
@@ -65,6 +69,10 @@ type Facts struct {
 	filter  url.Values
 	maxRows int
 	height  uint64
+	// event, unless it is 0, is one of the vault's up to which the list has been read. It can be far above that height.
+	event uint64
+	// isCut is set if a reading has ended at a bound.
+	isCut bool
 	// lastMissing is the newest height whose payments the node may not have listed, or 0.
 	lastMissing uint64
 	// gaps are the heights that the node says it lacks.

@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -32,21 +34,38 @@ const (
 	syncPoll = 500 * time.Millisecond
 	// busyDetail ends the answer of a node in which a request has waited too long behind those of others.
 	busyDetail = "it is busy with other long reads"
+	// pageTime exceeds the 20 seconds of that wait, and maxBusyAnswers bounds how often one page is asked for.
+	pageTime       = 30 * time.Second
+	maxBusyAnswers = 100
 )
 
 // A position is how far a reading of a history has come.
 type position struct {
 	after                string
 	pages, rows, maxRows int
-	// isStuck is set if the node has repeated a cursor.
-	isStuck bool
+	// isStuck is set if the node has repeated a cursor, or if the only node has gone back to a later event.
+	isStuck, isAlone bool
 }
 
 func (p *position) advance(page *client.History) {
-	p.isStuck = page.Next == p.after
+	goesBack := eventOf(p.after) != 0 && eventOf(page.Next) > eventOf(p.after)+1
+	p.isStuck = page.Next == p.after || (goesBack && p.isAlone)
 	p.after = page.Next
 	p.pages++
 	p.rows += len(page.History)
+}
+
+// hasReached reports whether the rest of the history lies at or before an event.
+func (p *position) hasReached(event uint64) bool {
+	return 0 < eventOf(p.after) && eventOf(p.after) <= event
+}
+
+// eventOf returns the number of the vault's event with which a cursor begins, or 0 for a cursor of another form.
+func eventOf(cursor string) uint64 {
+	digits, _, _ := strings.Cut(cursor, ".")
+	number, _ := strconv.ParseUint(digits, 10, 64)
+
+	return number
 }
 
 func (p *position) isAtBound() bool {
@@ -76,7 +95,7 @@ func (f *Facts) awaitSynced(ctx context.Context, timeout time.Duration) (string,
 func (f *Facts) update(ctx context.Context) (isForeign bool, _ error) {
 	// A payment that settles while a page is made can be in neither of its lists. So the unsettled
 	// ones come first, in a request of their own.
-	page, err := f.page(ctx, 1, "")
+	page, err := f.page(ctx, 1, "", f.Patience)
 	if err != nil {
 		return false, fmt.Errorf("reading the wallet's payments: %w", err)
 	}
@@ -88,7 +107,8 @@ func (f *Facts) update(ctx context.Context) (isForeign bool, _ error) {
 	}
 
 	top := f.height
-	at := position{maxRows: f.maxRows}
+	event := f.event
+	at := position{maxRows: f.maxRows, isAlone: !f.Node.HasOthers()}
 
 	for !at.isAtBound() {
 		limit := historyPage
@@ -96,17 +116,10 @@ func (f *Facts) update(ctx context.Context) (isForeign bool, _ error) {
 			limit = newsPage
 		}
 
-		if page, err = f.page(ctx, limit, at.after); err != nil {
+		if page, err = f.page(ctx, limit, at.after, max(f.Patience, pageTime)); err != nil {
 			return isForeign, fmt.Errorf("reading the wallet's payments: %w", err)
 		}
-		if err := page.Incomplete(); err != nil {
-			f.Incomplete = strings.TrimSuffix(err.Error(), ".")
-		}
-
-		for _, gap := range page.Missing {
-			f.lastMissing = max(f.lastMissing, gap.Last)
-			f.gaps[gap.First] = gap.Last
-		}
+		f.noteGaps(page)
 
 		isForeign = f.list(slices.Concat(page.Unsettled, page.History)) || isForeign
 		seen := false
@@ -114,35 +127,78 @@ func (f *Facts) update(ctx context.Context) (isForeign bool, _ error) {
 			top = max(top, x.Height)
 			seen = x.Height <= f.height
 		}
-		if at.advance(page); at.after == "" || seen {
+		if at.advance(page); at.pages == 1 && !seen {
+			event = f.landmark(ctx, page, limit)
+		}
+		if at.after == "" || seen || (f.event <= event && at.hasReached(f.event)) {
 			f.height = top
+			f.event = event
 			return isForeign, nil
+		}
+
+		if f.Progress != nil {
+			f.Progress(at.pages)
 		}
 	}
 
+	f.isCut = true
 	f.height = top
 	f.Incomplete = fmt.Sprintf("only its newest %d payments are read", at.rows)
 	f.lastMissing = math.MaxUint64
 	return isForeign, nil
 }
 
-// page reads a page of the history, with the patience of the sources.
-func (f *Facts) page(ctx context.Context, limit int, after string) (*client.History, error) {
+// noteGaps notes the heights that a page lacks.
+func (f *Facts) noteGaps(page *client.History) {
+	if err := page.Incomplete(); err != nil {
+		f.Incomplete = strings.TrimSuffix(err.Error(), ".")
+	}
+
+	for _, gap := range page.Missing {
+		f.lastMissing = max(f.lastMissing, gap.Last)
+		f.gaps[gap.First] = gap.Last
+	}
+}
+
+// landmark returns the event at which a short first page has ended, or 0. A later reading can stop there, although no
+// payment marks the place. An older node that is catching up passes over events, and so gives none.
+func (f *Facts) landmark(ctx context.Context, first *client.History, limit int) uint64 {
+	if first.Next == "" || len(first.History) == limit {
+		return 0
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, syncWait)
+	defer cancel()
+
+	if s, err := f.Node.Status(ctx); err != nil || !s.Synced {
+		return 0
+	}
+
+	return eventOf(first.Next)
+}
+
+// page reads a page of the history. If the sources have patience, each request gets some time.
+func (f *Facts) page(ctx context.Context, limit int, after string, timeout time.Duration) (*client.History, error) {
 	if f.Patience == 0 {
 		return f.Node.History(ctx, f.Wallet, f.filter, limit, after)
 	}
 
-	for {
-		limited, cancel := context.WithTimeout(ctx, f.Patience)
+	for answers := 1; ; answers++ {
+		limited, cancel := context.WithTimeout(ctx, timeout)
 		page, err := f.Node.History(limited, f.Wallet, f.filter, limit, after)
 
 		cancel()
 
-		p, isProblem := errors.AsType[*client.Problem](err)
-		if !isProblem || !strings.HasSuffix(p.Detail, busyDetail) || backoff.Sleep(ctx, syncPoll) != nil {
+		if !isBusy(err) || answers == maxBusyAnswers || backoff.Sleep(ctx, syncPoll) != nil {
 			return page, err
 		}
 	}
+}
+
+func isBusy(err error) bool {
+	p, ok := errors.AsType[*client.Problem](err)
+
+	return ok && (p.StatusCode == http.StatusTooManyRequests || strings.HasSuffix(p.Detail, busyDetail))
 }
 
 // list notes the payments among entries of the history, and reports whether a new one is from elsewhere.

@@ -11,7 +11,6 @@ import (
 	"math"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	client "github.com/phantom-paradox/paradox/clients/go"
@@ -20,14 +19,12 @@ import (
 )
 
 const (
-	// recentRows bounds the payments to the payee that are read before a single payment, so that it stays quick.
+	// recentRows bounds the payments to the payee of a brief reading.
 	recentRows = 11 * historyPage
 	// cacheDir has one cache per payee, in the directory of the wallet's outbox. A new format needs a new name.
 	cacheDir = "payees"
 	// maxUncached is the number of new payments from which writing the cache costs less than reading them again.
 	maxUncached = 8
-	// maxCached bounds the payments of a cache, and so the time to read it. Those of rounds are kept beyond that.
-	maxCached = 5000
 )
 
 // gaps has the last height of each gap in a node's history, by its first.
@@ -51,14 +48,18 @@ type cache struct {
 	// Height is that of the newest payment. Incomplete is the reason why older ones may be missing, or empty.
 	Height     uint64
 	Incomplete string
+	// Event, unless it is 0, is one of the vault's up to which the history was read.
+	Event uint64
 	// Accounted is the result of [Facts.lastAccounted] when the cache was written.
 	Accounted int64
-	// CountsRows is unset in a cache of release 0.7.0, whose reading other wallets' events could end early.
-	CountsRows bool
-	Payments   []cachedPayment
+	// IsUncut is set if no bound has left out a payment that the node lists. Releases up to 0.7.0 never set it.
+	IsUncut  bool
+	Payments []cachedPayment
 	// Unseen has the memos of the outbox's payments that may be missing from Payments.
 	Unseen []string
 }
+
+func (c *cache) isCut() bool { return c.Incomplete != "" && !c.IsUncut }
 
 // A cachedPayment has the part of a [paid.Payment] that a cache stores.
 type cachedPayment struct {
@@ -80,7 +81,10 @@ func (s Sources) ReadPayee(ctx context.Context, payee intent.Key) (*Facts, error
 	c := readCache(path)
 
 	f.filter.Set("with", payee.String())
-	f.maxRows = recentRows
+
+	if s.IsBrief {
+		f.maxRows = recentRows
+	}
 
 	unread := f.updateSince(ctx, c)
 	if unread != nil {
@@ -99,7 +103,7 @@ func (s Sources) ReadPayee(ctx context.Context, payee intent.Key) (*Facts, error
 		}
 	}
 
-	if unread == nil && (homeMayKnowMore || f.countAbove(c.Height) >= maxUncached) {
+	if unread == nil && (homeMayKnowMore || f.event != c.Event || f.countAbove(c.Height) >= maxUncached) {
 		_ = f.cacheOf(payee).write(path) // Without the cache, the next payment only takes longer.
 	}
 
@@ -131,17 +135,19 @@ func (f *Facts) JudgeOne(ctx context.Context, d paid.Debt) (paid.Verdict, error)
 
 // updateSince reads what the node lists beyond a cache. It empties one that may lack what this node has.
 func (f *Facts) updateSince(ctx context.Context, c *cache) error {
-	if c.Incomplete != "" && !c.CountsRows {
+	if c.isCut() && !f.IsBrief {
 		*c = cache{Payments: c.Payments, Unseen: c.Unseen} // The node may have deleted these since.
 	}
 
 	f.height = c.Height
+	f.event = c.Event
+	f.isCut = c.isCut()
 
 	if _, err := f.Update(ctx); err != nil {
 		return err
 	}
 
-	if c.Height == 0 || (c.Node == f.Node.Address() && f.gaps.contain(c.Gaps)) {
+	if (c.Height == 0 && c.Event == 0) || (c.Node == f.Node.Address() && f.gaps.contain(c.Gaps)) {
 		return nil
 	}
 
@@ -173,7 +179,7 @@ func (f *Facts) countAbove(height uint64) (count int) {
 func (f *Facts) cacheOf(payee intent.Key) *cache {
 	c := &cache{
 		Node: f.Node.Address(), Gaps: f.gaps, Height: f.height, Incomplete: f.Incomplete, Accounted: f.lastAccounted(),
-		CountsRows: true,
+		Event: f.event, IsUncut: !f.isCut,
 	}
 
 	for memo := range f.unseenMemos() {
@@ -185,14 +191,8 @@ func (f *Facts) cacheOf(payee intent.Key) *cache {
 	all := maps.Clone(f.own)
 	maps.Copy(all, f.listed)
 
-	newestFirst := func(a, b *paid.Payment) int { return cmp.Compare(b.Time, a.Time) }
-
-	for _, p := range slices.SortedFunc(maps.Values(all), newestFirst) {
-		switch {
-		case p.To != payee || p.State != client.Settled:
-		case len(c.Payments) >= maxCached && !paid.IsOfRound(p.Memo):
-			c.Incomplete = fmt.Sprintf("only the newest %d payments to the payee are compared", maxCached)
-		default:
+	for _, p := range all {
+		if p.To == payee && p.State == client.Settled {
 			c.Payments = append(c.Payments, cachedPayment{
 				ID: string(p.ID[:]), Mint: string(p.Mint[:]), Memo: p.Memo, Amount: p.Amount, Height: p.Height, Time: p.Time,
 			})

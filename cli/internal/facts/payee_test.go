@@ -83,7 +83,9 @@ func (n *listingNode) set(height, pruned uint64) int {
 	return served
 }
 
-func (n *listingNode) sources(t testing.TB, home string) Sources {
+func (n *listingNode) sources(t testing.TB, home string) Sources { return sourcesAt(t, n, home) }
+
+func sourcesAt(t testing.TB, n http.Handler, home string) Sources {
 	server := httptest.NewServer(n)
 	t.Cleanup(server.Close)
 
@@ -120,7 +122,7 @@ func TestASinglePaymentReadsOnlyWhatIsNew(t *testing.T) {
 	node := new(listingNode)
 	s := node.sources(t, t.TempDir())
 
-	for _, height := range []uint64{1900, 3800, maxCached + 100} {
+	for _, height := range []uint64{recentRows + 300, 5100} {
 		node.set(height, 0)
 		wantFirstInvoice(t, s, paid.Paid)
 		node.set(height+1, 0)
@@ -132,8 +134,33 @@ func TestASinglePaymentReadsOnlyWhatIsNew(t *testing.T) {
 	}
 }
 
+func TestNoNumberOfLaterPaymentsHidesAnInvoice(t *testing.T) {
+	s := (&listingNode{height: 5100}).sources(t, t.TempDir())
+
+	// The cache of a brief reading must not pass as whole, and that of a whole one must keep everything.
+	for i, isBrief := range []bool{true, true, false, false, true} {
+		s.IsBrief = isBrief
+
+		f, err := s.ReadPayee(t.Context(), intent.Key{})
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		want := i >= 2
+		if got := f.Listed(intent.ID{2}) != nil; got != want || (f.Incomplete == "") != want {
+			t.Errorf("reading %d: got INV-2: %t, incomplete %q, want %t", i, got, f.Incomplete, want)
+		}
+	}
+}
+
 func TestOtherWalletsEventsHideNoPaidInvoice(t *testing.T) {
-	wantFirstInvoice(t, (&listingNode{height: 3, emptyPages: 100}).sources(t, t.TempDir()), paid.Paid)
+	shown := 0
+	s := (&listingNode{height: 3, emptyPages: 100}).sources(t, t.TempDir())
+	s.Progress = func(pages int) { shown = pages }
+
+	if wantFirstInvoice(t, s, paid.Paid); shown != 100 {
+		t.Errorf("got the progress of %d pages, want 100", shown)
+	}
 }
 
 func TestACacheThatEmptyPagesCutShortIsReadAgain(t *testing.T) {
