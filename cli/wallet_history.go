@@ -95,7 +95,7 @@ func (t *vaultClient) history(ctx context.Context, who intent.Key) ([]wallet.His
 	}
 
 	r.Rewind()
-	return r.Read(ctx)
+	return t.finalHistory(ctx, r)
 }
 
 // finalHistory reads on while the cluster finalises what is newest.
