@@ -89,7 +89,9 @@ func (c payoutCmd) Run(ctx context.Context, a *app) error {
 
 	p := &payout.Payout{
 		Network: t.net,
-		Chain:   wallet.New(wallet.Config{RPC: t.pool, Addresses: chain.Addresses(t.file), MaxPriorityFee: &most}),
+		Chain: wallet.New(wallet.Config{
+			RPC: t.pool, Addresses: chain.Addresses(t.file), MaxPriorityFee: &most,
+		}).Remembering(t.notes),
 
 		Allow:       payout.Allow{Similar: c.AllowSimilar, Incomplete: c.AllowIncomplete, OffCurve: c.AllowOffCurve},
 		RetryFailed: c.RetryFailed, Timeout: withWindow(c.Timeout, t.file), Now: a.now, Progress: a.printCounts(),

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"crypto/ed25519"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -15,6 +16,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/gagliardetto/solana-go"
 	"github.com/gagliardetto/solana-go/rpc"
@@ -100,14 +102,54 @@ func (n *payingNetwork) openStrangers(count int) {
 	n.good(err)
 }
 
+// issueInHeights has a wallet issue ten items to itself in each of some heights.
+func (n *payingNetwork) issueInHeights(key ed25519.PrivateKey, heights int) {
+	owner := publicOf(key)
+	net := n.file.Intents()
+	floor := func() uint64 {
+		nonces, err := n.node.Nonce(n.t.Context(), owner, owner)
+		n.good(err)
+
+		return nonces.Floor
+	}
+
+	n.await("the issuer has an entry", func() bool {
+		w, err := n.node.Wallet(n.t.Context(), owner)
+
+		return err == nil && len(w.Entries) > 0
+	})
+
+	for range heights {
+		var list []*intent.Signed
+
+		nonce := floor()
+		now := time.Now().Unix()
+
+		for range 10 {
+			nonce++
+
+			signed, err := intent.Sign(key, net, intent.Intent{
+				Network: net.Hash, Kind: intent.Issue, From: owner, To: &owner, Item: fmt.Sprintf("%s/i%d", owner, nonce),
+				Nonce: nonce, Created: now, Expires: now + 600,
+			})
+			n.good(err)
+
+			list = append(list, signed)
+		}
+
+		_, err := n.node.Submit(n.t.Context(), list)
+		n.good(err)
+		n.await("the items are issued", func() bool { return floor() == nonce })
+	}
+}
+
 // unmeasuredCommands has the fields of walletCmd whose cost may grow or is that of another, each with the reason.
 func unmeasuredCommands() map[string]string {
 	return map[string]string{
 		"New":         "it reads nothing",
 		"Address":     "it reads nothing",
 		"Fund":        "it asks a faucet",
-		"Open":        "only a reading of all entries shows that a wallet has none",
-		"Move":        "it reads all entries, so that it leaves none behind",
+		"Move":        "it reads as balance, withdraw and deposit do, and asks Solana for the wallet's own items",
 		"Close":       "it reads as withdraw does",
 		"ReceiveOnly": "it reads as request does",
 		"Delegate":    "it reads as balance does",
@@ -126,13 +168,20 @@ func TestACommandCostsWhatItShows(t *testing.T) {
 	endpoint := "--rpc=" + d.proxy(t, n.file.RPC[0])
 	node := "--node=" + d.proxy(t, n.node.Address())
 	payee := publicOf(keyOfName("stranger 0")).String()
+	collector := keyOfName("stranger 1")
 	costs := map[string][]downloadCost{}
 
 	for _, size := range []int{50, 500} {
 		n.openStrangers(size)
+		n.issueInHeights(collector, size/20)
 		n.must("wallet", "balance", endpoint)
 		n.must("wallet", "history", endpoint)
 		d.take()
+
+		var rows []string
+		for i := range 12 {
+			rows = append(rows, fmt.Sprintf("%s,0.0%d1,M-%[2]d-%d", publicOf(keyOfName(fmt.Sprint("stranger ", 2+i))), size, i))
+		}
 
 		for _, args := range [][]string{
 			{"wallet", "history", endpoint},
@@ -141,6 +190,8 @@ func TestACommandCostsWhatItShows(t *testing.T) {
 			{"wallet", "request", "1", "TUSD", "--yes", endpoint},
 			{"wallet", "cancel", "TUSD", "--yes", endpoint},
 			{"wallet", "withdraw", "1", "TUSD", "--wait", "--yes", endpoint},
+			{"wallet", "open", payeeOf(fmt.Sprint("new ", size)).String(), "TUSD", "--yes", endpoint},
+			{"payout", "--dry-run", n.sheet("many.csv", rows...), endpoint, node},
 			{"payout", "--yes", n.sheet("one.csv", fmt.Sprintf("%s,0.0%d1,P-%[2]d", payee, size)), endpoint, node},
 			{"intent", "pay", "2", "TUSD", payee, "--yes", fmt.Sprint("--reference=INV-", size), node},
 		} {
@@ -156,7 +207,7 @@ func TestACommandCostsWhatItShows(t *testing.T) {
 
 		// The margins allow for a height that settles meanwhile. The 450 more entries have 65 kB.
 		if c[1].requests > c[0].requests+20 || c[1].bytes > c[0].bytes+30_000 {
-			t.Errorf("%s: got %+v among ten times the wallets, want about %+v", name, c[1], c[0])
+			t.Errorf("%s: got %+v at ten times the wallets, heights and items, want about %+v", name, c[1], c[0])
 		}
 	}
 

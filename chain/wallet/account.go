@@ -37,7 +37,11 @@ func (c *Client) Account(ctx context.Context, owner, mint intent.Key) (*Account,
 		return nil, fmt.Errorf("%w: there is no purse of mint %s", ErrNoVault, mint)
 	}
 
-	entries, err := c.entriesOf(ctx, owner, mint)
+	count, err := c.countEntries(ctx, mint)
+	if err != nil {
+		return nil, err
+	}
+	entries, _, err := c.entriesOf(ctx, mint, count, owner)
 	if err != nil {
 		return nil, err
 	}

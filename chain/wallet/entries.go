@@ -20,24 +20,25 @@ const openAttempts = 8
 func (c *Client) OpenEntries(ctx context.Context, payer solana.PrivateKey, mint intent.Key, owners []intent.Key) (map[intent.Key]uint32, error) {
 	raced := 0
 	var entries []vault.Entry
-	for first := uint32(0); ; { // Only the pages that were not full are read again.
+	for next := uint32(0); ; { // Later passes read only the new entries.
 		count, err := c.countEntries(ctx, mint)
 		if err != nil {
 			return nil, err
 		}
-		newer, err := c.entriesFrom(ctx, mint, first, count)
+
+		var newer []vault.Entry
+		if next == 0 {
+			entries, next, err = c.entriesOf(ctx, mint, count, owners...)
+		} else if newer, err = c.entriesFrom(ctx, mint, next, count); len(newer) > 0 {
+			entries = append(entries, newer...)
+			next = newer[len(newer)-1].Number + 1
+		}
 		if err != nil {
 			return nil, err
 		}
 
-		entries = append(slices.DeleteFunc(entries, func(e vault.Entry) bool { return e.Number >= first }), newer...)
-		if n := len(entries); n > 0 {
-			first = entries[n-1].Number / vault.PageEntries * vault.PageEntries
-		}
-
 		of, missing := missingOwners(entries, owners)
 		if len(missing) == 0 {
-			c.correctNotes(mint, of)
 			return of, nil
 		}
 		// One page at a time: transactions may run in any order, and each names the page of its entries.
@@ -120,10 +121,27 @@ func (c *Client) entriesFrom(ctx context.Context, mint intent.Key, first, count 
 		return nil, nil
 	}
 
+	if first > fewEntries && first == count-1 { // An opening usually finds only its own entry new.
+		if e := c.entryInPlace(ctx, entryKey{mint: mint, entry: first}); e != nil {
+			return []vault.Entry{*e}, nil
+		}
+	}
+
+	var pages []uint32
+	for i := first / vault.PageEntries; i <= (count-1)/vault.PageEntries; i++ {
+		pages = append(pages, i)
+	}
+
+	entries, err := c.entriesOn(ctx, mint, pages)
+	return slices.DeleteFunc(entries, func(e vault.Entry) bool { return e.Number < first }), err
+}
+
+// entriesOn returns the entries on some pages of a purse.
+func (c *Client) entriesOn(ctx context.Context, mint intent.Key, pages []uint32) ([]vault.Entry, error) {
 	purse, _ := c.cfg.Addresses.Purse(mint)
 
 	var keys []solana.PublicKey
-	for i := first / vault.PageEntries; i <= (count-1)/vault.PageEntries; i++ {
+	for _, i := range pages {
 		k, _ := c.cfg.Addresses.Page(purse, i)
 		keys = append(keys, k)
 	}
@@ -137,7 +155,7 @@ func (c *Client) entriesFrom(ctx context.Context, mint intent.Key, first, count 
 		out = append(out, entries...)
 	}
 
-	return slices.DeleteFunc(out, func(e vault.Entry) bool { return e.Number < first }), nil
+	return out, nil
 }
 
 // pagesPerRead keeps an answer of full pages (110 kB each) within what RPC nodes give.

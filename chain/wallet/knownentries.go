@@ -3,6 +3,7 @@ package wallet
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/gagliardetto/solana-go"
@@ -18,8 +19,8 @@ import (
 const (
 	// fewEntries is how many entries cost about as much as one more request.
 	fewEntries = 32
-	// fewOwners bounds the entries that are read one by one.
-	fewOwners = 8
+	// fewOwners bounds the entries that are read one by one. For more, whole pages take far fewer requests.
+	fewOwners = 64
 	// recentPlaces bounds the entries whose positions a client remembers.
 	recentPlaces = 64
 )
@@ -82,8 +83,51 @@ func (c *Client) entryInPlace(ctx context.Context, key entryKey) *vault.Entry {
 	return nil
 }
 
-// EntriesFor returns entries among which each of some owners has one, if it has any. For a few owners in a large purse
-// they are those that hint names. Otherwise, and if a hint is missing or wrong, they are [Client.Entries].
+// entriesAt reads the entries with some numbers, in that order. It reports whether it has found them all.
+func (c *Client) entriesAt(ctx context.Context, mint intent.Key, numbers []uint32) ([]vault.Entry, bool) {
+	found := map[uint32]*vault.Entry{}
+	pages := map[uint32]bool{}
+
+	for _, number := range numbers {
+		var e *vault.Entry
+		if len(numbers) <= fewOwners && !pages[number/vault.PageEntries] {
+			e = c.entryInPlace(ctx, entryKey{mint: mint, entry: number})
+		}
+
+		if found[number] = e; e == nil {
+			pages[number/vault.PageEntries] = true
+		}
+	}
+
+	paged, err := c.entriesOn(ctx, mint, slices.Sorted(maps.Keys(pages)))
+	if err != nil {
+		return nil, false
+	}
+
+	places := map[uint32]uint32{} // by page
+
+	for i, e := range paged {
+		if _, isWanted := found[e.Number]; isWanted {
+			found[e.Number] = &paged[i]
+			c.places.Add(entryKey{mint: mint, entry: e.Number}, places[e.Number/vault.PageEntries])
+		}
+
+		places[e.Number/vault.PageEntries]++
+	}
+
+	var entries []vault.Entry
+
+	for _, number := range numbers {
+		if e := found[number]; e != nil {
+			entries = append(entries, *e)
+		}
+	}
+
+	return entries, len(entries) == len(numbers)
+}
+
+// EntriesFor returns at least one entry of each of some owners that has any. For a few owners in a large purse they are
+// those that hint names. Otherwise, and if a hint is missing or wrong, it searches as [Client.Account] does.
 func (c *Client) EntriesFor(
 	ctx context.Context, mint intent.Key, owners []intent.Key, hint func(owner intent.Key) (number uint32, ok bool),
 ) ([]vault.Entry, error) {
@@ -92,92 +136,33 @@ func (c *Client) EntriesFor(
 		return nil, err
 	}
 
-	if len(owners) > fewOwners || int(count) <= fewEntries*len(owners) {
-		return c.entriesFrom(ctx, mint, 0, count)
+	if len(owners) <= fewOwners && int(count) > fewEntries*len(owners) {
+		if entries, ok := c.hintedEntries(ctx, mint, owners, hint); ok {
+			return entries, nil
+		}
 	}
 
-	var found []vault.Entry
+	entries, _, err := c.entriesOf(ctx, mint, count, owners...)
+
+	return entries, err
+}
+
+// hintedEntries returns the entry that hint names for each owner, and reports whether all hints are right.
+func (c *Client) hintedEntries(
+	ctx context.Context, mint intent.Key, owners []intent.Key, hint func(intent.Key) (uint32, bool),
+) ([]vault.Entry, bool) {
+	var numbers []uint32
 
 	for _, owner := range owners {
-		var e *vault.Entry
-		if number, ok := hint(owner); ok {
-			e = c.KnownEntry(ctx, owner, mint, number)
+		number, ok := hint(owner)
+		if !ok {
+			return nil, false
 		}
 
-		if e == nil {
-			return c.entriesFrom(ctx, mint, 0, count)
-		}
-
-		found = append(found, *e)
+		numbers = append(numbers, number)
 	}
 
-	return found, nil
-}
+	entries, _ := c.entriesAt(ctx, mint, numbers)
 
-// An entriesNote has the numbers of all entries of a wallet below Next, in ascending order.
-type entriesNote struct {
-	Numbers []uint32
-	Next    uint32
-}
-
-// entriesOf returns all entries of a wallet in ascending order: the noted ones, and those that were opened since.
-func (c *Client) entriesOf(ctx context.Context, owner, mint intent.Key) ([]vault.Entry, error) {
-	count, err := c.countEntries(ctx, mint)
-	if err != nil {
-		return nil, err
-	}
-
-	own, next := c.notedEntries(ctx, owner, mint, count)
-
-	newer, err := c.entriesFrom(ctx, mint, next, count)
-	if err != nil || len(newer) == 0 {
-		return own, err
-	}
-
-	// The count can come from an endpoint that is ahead of the one that gave the pages.
-	note := entriesNote{Next: newer[len(newer)-1].Number + 1}
-	own = append(own, slices.DeleteFunc(newer, func(e vault.Entry) bool { return e.Owner != owner })...)
-
-	for i := range own {
-		note.Numbers = append(note.Numbers, own[i].Number)
-	}
-
-	if count > fewEntries {
-		c.notes.write(c.noteName("entries", owner, mint), note)
-	}
-
-	return own, nil
-}
-
-// notedEntries returns a wallet's entries below next. That is 0 unless it has a note that still holds.
-func (c *Client) notedEntries(
-	ctx context.Context, owner, mint intent.Key, count uint32,
-) (own []vault.Entry, next uint32) {
-	var note entriesNote
-	if !c.notes.read(c.noteName("entries", owner, mint), &note) || note.Next > count || len(note.Numbers) > fewOwners {
-		return nil, 0
-	}
-
-	for _, number := range note.Numbers {
-		e := c.KnownEntry(ctx, owner, mint, number)
-		if e == nil {
-			return nil, 0
-		}
-
-		own = append(own, *e)
-	}
-
-	return own, note.Next
-}
-
-// correctNotes empties the notes that lack the given entries. No read by number can show that an entry is missing.
-func (c *Client) correctNotes(mint intent.Key, numbers map[intent.Key]uint32) {
-	for owner, number := range numbers {
-		var note entriesNote
-
-		name := c.noteName("entries", owner, mint)
-		if c.notes.read(name, &note) && number < note.Next && !slices.Contains(note.Numbers, number) {
-			c.notes.write(name, entriesNote{})
-		}
-	}
+	return entries, slices.EqualFunc(entries, owners, func(e vault.Entry, k intent.Key) bool { return e.Owner == k })
 }

@@ -60,19 +60,20 @@ func TestAKnownEntryIsReadByItsNumber(t *testing.T) {
 
 	me := a.owner(first + 1)
 
+	wantAccount("at first", me, 1)
+
 	for _, owner := range []intent.Key{me, a.owner(first), a.owner(99)} {
-		wantAccount("at first", owner, 1)
 		wantAccount("with a note", owner, 0)
 	}
 
 	must(t, a.w.SendSigned(a.ctx, key(1), nil, chain.Addresses(a.file).OpenEntry(key(1).PublicKey(), a.mint, me, 41)))
-	wantAccount("with a second entry", me, 1)
+	wantAccount("with a second entry", me, 0)
 
 	a.request(first, vault.Everything)
 	a.until(func(*vault.Vault, vault.Clock) bool { return a.ready(first).Step == wallet.StepTake })
 	must(t, a.w.Close(a.ctx, key(1), a.mint, key(firstOwner+first), 1))
 	wantAccount("closed", a.owner(first), 2)
-	wantAccount("moved within the page", me, 2)
+	wantAccount("moved within the page", me, 1)
 	wantAccount("found there", me, 0)
 
 	notes, _ := filepath.Glob(filepath.Join(dir, "*"))
@@ -82,7 +83,7 @@ func TestAKnownEntryIsReadByItsNumber(t *testing.T) {
 
 	wantAccount("with a damaged note", me, 1)
 
-	for hint, want := range map[uint32]int{a.entry[me]: 1, 0: 41, 1: 41, 1 << 31: 41} {
+	for hint, want := range map[uint32]int{a.entry[me]: 1, 0: 2, 1: 2, 1 << 31: 2} {
 		got, err := w.EntriesFor(a.ctx, a.mint, []intent.Key{me}, func(intent.Key) (uint32, bool) { return hint, true })
 		if len(got) != want || err != nil {
 			t.Errorf("with the hint %d: got %d entries, %v, want %d", hint, len(got), err, want)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/gagliardetto/solana-go"
@@ -38,7 +39,11 @@ func (c *Client) CheckPayees(
 			continue
 		}
 
-		entries, err := c.Entries(ctx, m.Mint)
+		count, err := c.countEntries(ctx, m.Mint)
+		if err != nil {
+			return nil, err
+		}
+		entries, _, err := c.entriesOf(ctx, m.Mint, count, slices.Collect(maps.Keys(unfit))...)
 		if err != nil {
 			return nil, err
 		}

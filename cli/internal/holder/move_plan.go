@@ -101,7 +101,7 @@ func PlanMove(ctx context.Context, from, to *Holder) (*Move, error) {
 	}}
 
 	for _, mint := range from.Network.Mints {
-		acc, err := from.Vault.Remembering("").Account(ctx, from.Address(), mint.Mint) // A move leaves no entry out.
+		acc, err := from.Vault.Account(ctx, from.Address(), mint.Mint)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", mint.Symbol, err)
 		}

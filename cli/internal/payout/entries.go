@@ -7,7 +7,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 )
 
-// entries returns the vault's entries of the rows' payees, and that of a wallet that waits for funds, among others.
+// entries returns the vault's entries of the rows' payees, and that of a wallet that waits for funds.
 // The node only suggests their numbers.
 func (p *Payout) entries(ctx context.Context, mint intent.Key, rows []*Row) ([]vault.Entry, error) {
 	var owners []intent.Key
