@@ -26,6 +26,8 @@ const (
 	settledPrefix     = 's' // number -> the height that it settled
 	heightPrefix      = 'h' // height -> the number that settled it
 	transactionPrefix = 't' // half of the SHA-256 of a signature's text -> the height that it settled
+	hearsayPrefix     = 'u' // the same for a signature that only a peer has named
+	lastHearsayPrefix = 'v' // -> number and signature of the newest event with such signatures
 	watermarkPrefix   = '!' // -> number and hash of the last indexed event. It sorts first, and so is deleted first.
 )
 
@@ -101,7 +103,10 @@ func (v View) HeightOf(signature string) (uint64, error) {
 		return 0, nil
 	}
 
-	value, err := v.bucket.Get(transactionKey(signature))
+	value, err := v.bucket.Get(transactionKey(transactionPrefix, signature))
+	if value == nil && err == nil {
+		value, err = v.bucket.Get(transactionKey(hearsayPrefix, signature))
+	}
 
 	return numberIn(value), err
 }
@@ -130,10 +135,10 @@ func entryList(mint intent.Key, entry uint32) []byte {
 	return binary.BigEndian.AppendUint32(append([]byte{entryPrefix}, mint[:]...), entry)
 }
 
-func transactionKey(signature string) []byte {
+func transactionKey(prefix byte, signature string) []byte {
 	hash := sha256.Sum256([]byte(signature))
 
-	return append([]byte{transactionPrefix}, hash[:sha256.Size/2]...)
+	return append([]byte{prefix}, hash[:sha256.Size/2]...)
 }
 
 func withNumber(prefix []byte, n uint64) []byte { return binary.BigEndian.AppendUint64(prefix, n) }

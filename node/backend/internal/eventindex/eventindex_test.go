@@ -1,6 +1,7 @@
 package eventindex
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -61,6 +62,55 @@ func TestAStoredIndexCountsOnlyForItsOwnLog(t *testing.T) {
 		if got != start.want || err != nil || writes != start.writes || x.View().Covered() != uint64(len(start.log)) {
 			t.Errorf("%s: got event %d, %v of %d after %d writes, want %d of %d after %d",
 				start.name, got, err, x.View().Covered(), writes, start.want, len(start.log), start.writes)
+		}
+	}
+}
+
+// A signedLog settles a height with each of its signatures. A question mark follows one that a peer has named.
+type signedLog []string
+
+func (l signedLog) Events(after, to uint64) (list []ledger.Event, _ error) {
+	for n := after; n < to; n++ {
+		e := ledger.Event{Number: n + 1, Tag: ledger.EventSettled, Height: n + 1}
+		e.Signature, e.Unverified = strings.CutSuffix(l[n], "?")
+		list = append(list, e)
+	}
+
+	return list, nil
+}
+
+func (l signedLog) Head() (cut ledger.Cut, _ uint64) {
+	list, _ := l.Events(0, uint64(len(l)))
+	for i := range list {
+		cut = cut.After(&list[i])
+	}
+
+	return cut, 0
+}
+
+func TestAPeersSignaturesGiveWayToThoseThatWereRead(t *testing.T) {
+	store, err := storage.Open(t.TempDir(), storage.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer store.Close()
+
+	for _, start := range []struct {
+		log  signedLog
+		want map[string]uint64
+	}{
+		{signedLog{"a", "a?", "x?", "d?"}, map[string]uint64{"a": 1, "b": 0, "x": 3}},
+		{signedLog{"a", "b", "c", "d"}, map[string]uint64{"a": 1, "b": 2, "x": 0}},
+	} {
+		x := New(store, start.log)
+		if err := x.Update(t.Context(), func(uint64) {}); err != nil {
+			t.Fatal(err)
+		}
+
+		for signature, want := range start.want {
+			if got, err := x.View().HeightOf(signature); got != want || err != nil {
+				t.Errorf("%s in %v: got height %d, %v, want %d", signature, start.log, got, err, want)
+			}
 		}
 	}
 }

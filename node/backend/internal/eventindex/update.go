@@ -1,6 +1,7 @@
 package eventindex
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -67,8 +68,15 @@ func (v View) add(batch *storage.Batch, e *ledger.Event) {
 		batch.Set(v.bucket, withNumber([]byte{settledPrefix}, e.Number), height)
 		batch.Set(v.bucket, withNumber([]byte{heightPrefix}, e.Height), withNumber(nil, e.Number))
 
+		prefix := byte(transactionPrefix)
+		if e.Unverified {
+			prefix = hearsayPrefix
+
+			batch.Set(v.bucket, []byte{lastHearsayPrefix}, hearsayOf(e))
+		}
+
 		for _, signature := range append([]string{e.Signature}, e.Signatures...) {
-			batch.Set(v.bucket, transactionKey(signature), height)
+			batch.Set(v.bucket, transactionKey(prefix, signature), height)
 		}
 	case ledger.EventOpen,
 		ledger.EventItemDeposited, ledger.EventItemRequested, ledger.EventItemCancelled, ledger.EventItemWithdrawn:
@@ -116,7 +124,28 @@ func (x *Index) provedWatermark(ctx context.Context, bucket *storage.Bucket, hea
 		return ledger.Cut{}, err
 	}
 
+	if holds, err := x.hasSameHearsay(bucket); err != nil || !holds {
+		return ledger.Cut{}, err
+	}
+
 	return watermark, nil
+}
+
+func hearsayOf(e *ledger.Event) []byte { return append(withNumber(nil, e.Number), e.Signature...) }
+
+// hasSameHearsay reports whether the log still has the newest indexed signature that only a peer has named. No hash
+// covers signatures, and a log that is read again has other ones from some event on.
+func (x *Index) hasSameHearsay(bucket *storage.Bucket) (bool, error) {
+	stored, err := bucket.Get([]byte{lastHearsayPrefix})
+
+	number := numberIn(stored)
+	if err != nil || number == 0 {
+		return true, err
+	}
+
+	list, err := x.log.Events(number-1, number)
+
+	return len(list) == 1 && list[0].Unverified && bytes.Equal(hearsayOf(&list[0]), stored), err
 }
 
 // eachStep passes the events after a cut and up to last to visit, each part with the cut at its end.
