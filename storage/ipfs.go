@@ -62,6 +62,8 @@ type IPFSConfig struct {
 
 // IPFS stores blocks, serves them over bitswap to any peer, and fetches those it lacks. It must be closed before the host.
 type IPFS struct {
+	sweep sweep // sweep belongs to the caller of CollectChanged.
+
 	cfg        IPFSConfig
 	log        *slog.Logger
 	blocks     *trackedBlocks

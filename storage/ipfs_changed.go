@@ -17,7 +17,7 @@ const maxChanged = 1 << 17
 // those that it has spared. A block is added after its write.
 type changedBlocks struct {
 	mu  sync.Mutex
-	ids map[cid.Cid]struct{} // ids is nil if any block may lack a pin, as after a start.
+	ids map[cid.Cid]struct{} // ids is nil if any block may lack a pin.
 }
 
 func (c *changedBlocks) add(ids ...cid.Cid) {
@@ -45,38 +45,43 @@ func (c *changedBlocks) swap(next map[cid.Cid]struct{}) map[cid.Cid]struct{} {
 }
 
 // CollectChanged removes what GC would, but visits and counts only the blocks that were stored or unpinned since its
-// last call. It visits all at its first call, after a failure, and if too many have changed.
+// last call, and a bounded number of those from before the start. It visits all after a failure, and if too many have
+// changed. One goroutine calls it.
 func (f *IPFS) CollectChanged(ctx context.Context) (res GCResult, err error) {
-	if changed := f.blocks.changed.swap(map[cid.Cid]struct{}{}); changed != nil {
-		res, err = f.collectAmong(ctx, slices.Collect(maps.Keys(changed)))
-	} else if res, err = f.GC(ctx); err == nil {
-		err = f.listPins()
+	if changed := f.blocks.changed.swap(map[cid.Cid]struct{}{}); changed == nil {
+		res, err = f.GC(ctx)
+	} else {
+		f.blocks.rotate()
+
+		err = f.collectAmong(ctx, slices.Collect(maps.Keys(changed)), &res)
 	}
 
 	if err != nil {
 		f.blocks.changed.swap(nil)
+
+		return res, err
 	}
+
+	err = f.sweepNext(ctx, sweptAtOnce, &res)
 
 	return res, err
 }
 
-func (f *IPFS) collectAmong(ctx context.Context, ids []cid.Cid) (res GCResult, _ error) {
-	f.blocks.rotate()
-
+func (f *IPFS) collectAmong(ctx context.Context, ids []cid.Cid, res *GCResult) error {
 	for chunk := range slices.Chunk(ids, gcChunk) {
 		if err := ctx.Err(); err != nil {
-			return res, fmt.Errorf("collect blocks: %w", err)
+			return fmt.Errorf("collect blocks: %w", err)
 		}
 
-		stored := slices.DeleteFunc(chunk, func(id cid.Cid) bool {
+		stored := slices.DeleteFunc(slices.Clone(chunk), func(id cid.Cid) bool {
 			has, err := f.blocks.Blockstore.Has(ctx, id)
 
 			return err == nil && !has // Pruning deletes what it unpins.
 		})
-		if err := f.collect(ctx, stored, &res); err != nil {
-			return res, err
+		if err := f.collect(ctx, stored, res); err != nil {
+			return err
 		}
 	}
 
-	return res, nil
+	return nil
 }

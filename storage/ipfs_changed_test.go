@@ -34,7 +34,7 @@ func TestACollectionVisitsOnlyWhatHasChanged(t *testing.T) {
 		}
 	}
 
-	collect(GCResult{Kept: len(old)})
+	collect(GCResult{Kept: 2 * len(old)}) // They are new, and they are swept.
 	collect(GCResult{})
 
 	_, err := f.Put(t.Context(), bytestring(30, 1))
@@ -81,4 +81,30 @@ func TestThePinsOfTheListedOwnerAreFoundWithoutTheOthers(t *testing.T) {
 	check(t, err)
 	wantPins(6, old[2])
 	wantPins(4, old[2])
+}
+
+func TestASweepGoesOnAfterARestart(t *testing.T) {
+	const limit = 60
+
+	f, old := withHistory(t)
+	check(t, f.Unpin("height", old[:20]...))
+
+	removed := 0
+
+	for range len(old)/limit + 1 {
+		f.sweep = sweep{}
+		f.blocks.rotate()
+		f.blocks.rotate()
+
+		var got GCResult
+		if err := f.sweepNext(t.Context(), limit, &got); err != nil || got.Kept+got.Removed > limit {
+			t.Fatalf("got %+v, %v, want at most %d blocks visited", got, err, limit)
+		}
+
+		removed += got.Removed
+	}
+
+	if removed != 20 || f.sweep.isDone {
+		t.Errorf("got %d removed and %+v, want 20 and a sweep that begins again", removed, f.sweep)
+	}
 }

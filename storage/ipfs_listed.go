@@ -13,14 +13,14 @@ import (
 // release's Pins skips them.
 //
 // Only the pin itself protects a block. An older release can leave the list with a key too many, which PinsOf deletes,
-// or with one too few, which the first collection after a start adds.
+// or with one too few, which the sweep after a start adds.
 
 func listedKey(owner string, multihash []byte) []byte {
 	return slices.Concat([]byte{0xff}, []byte(owner), []byte{0}, multihash)
 }
 
 // PinsOf visits the blocks that an owner pins, until fn returns false. For IPFSConfig.ListedOwner it can miss those
-// that an older release has pinned since the last CollectChanged.
+// that an older release has pinned, until CollectChanged has swept them.
 func (f *IPFS) PinsOf(owner string, fn func(cid.Cid) bool) error {
 	if !f.hasList(owner) {
 		return f.scanPinsOf(owner, fn)

@@ -216,6 +216,7 @@ func newTrackedBlocks(b blockstore.Blockstore, s *Store) *trackedBlocks {
 	return &trackedBlocks{
 		Blockstore: b, store: s, damaged: make(chan cid.Cid, maxDamaged),
 		recent: map[string]struct{}{}, previous: map[string]struct{}{},
+		changed: changedBlocks{ids: map[cid.Cid]struct{}{}},
 	}
 }
 
