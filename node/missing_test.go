@@ -333,15 +333,16 @@ func TestThePrunerWaitsForAWebhookWithinTheBoundInBytes(t *testing.T) {
 	h.must(c.startConfig(0, cfg))
 	c.agreed(12)
 	h.must(host.Close())
-	c.waitForCheck(0, "webhook", api.Healthy, "status 503")
 
 	n := c.nodes[0]
+	c.wait("a call fails", func() bool { return strings.Contains(c.detailOf(n.backend, "webhook"), "status 503") })
 	n.pruner.SetLimits(retention.Limits{Heights: 8})
 	h.must(n.pruner.Apply(t.Context())) // without a bound in bytes it shares nothing with the running pruner
 	c.wantKept(n, 1, true)
 
 	n.pruner.SetLimits(retention.Limits{Bytes: 1})
 	c.wait("the bound in bytes deletes heights", func() bool { return n.pruner.Report().First == 5 })
+	c.waitForCheck(0, "webhook", api.Degraded, "heights 1 to 4") // Until then a call for height 1 can be under way.
 	shop.up.Store(true)
 	c.wait("the held heights are delivered", func() bool { return shop.has(5, 6, 7, 8, 9, 10, 11, 12) })
 	c.waitForCheck(0, "webhook", api.Degraded, "heights 1 to 4")
