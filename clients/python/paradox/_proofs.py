@@ -16,7 +16,7 @@ from .intent import MAX_LIST, Intent
 
 PATIENCE = 10  # seconds for which a repeated call waits for the end of a pending intent that has its nonce
 _SEARCH_TIME = 30  # seconds after which a search asks for no further page or status
-_MAX_PAGES = 50  # of 200 rows each, in one pass through a history
+_MAX_ROWS = 10_000  # in one pass through a history; at an older node, other wallets' events make pages empty
 _REUSE_TIME = 600  # seconds after an intent's expiry within which a busy key has used its nonce again
 _RIVAL_AGE = 60  # seconds by which the ask of a device that has chosen the same nonce can be older than the wish
 _INTENT_ID = re.compile("bafkrei[a-z2-7]{52}")
@@ -120,7 +120,8 @@ class _Search:
     def _listed(self, query: dict[str, Any]) -> Iterator[str]:
         """Yields the intents in the wallet's history that may have the nonce. Older nodes list no nonces."""
         wallet, signer, nonce = self._slot
-        for _ in range(_MAX_PAGES):
+        rows = 0
+        while rows < _MAX_ROWS:
             page = self._sender._ask(f"/api/wallets/{wallet}/history?limit=200&{urllib.parse.urlencode(query)}")
             for row in page.get("unsettled", []) + page["history"]:
                 if "id" not in row or row.get("direction") == "in" or row.get("signer", wallet) != signer:
@@ -131,6 +132,7 @@ class _Search:
                 elif listed < nonce - WINDOW:  # The nonce was not in the window yet.
                     return
 
-            if not page.get("next") or time.monotonic() > self._end:
+            rows += len(page["history"])
+            if not page.get("next") or page["next"] == query.get("after") or time.monotonic() > self._end:
                 return
             query = {**query, "after": page["next"]}

@@ -16,6 +16,8 @@ import type { IntentStatus } from './status.js';
 
 // The rows of one node's history whose statuses are asked for. Only a node whose rows lack nonces needs more than a few.
 const maxRows = 1200;
+// An older node gives a page for every 4,096 events of other wallets. These cover a year.
+const maxPages = 1000;
 // How much older than a wish a rival ask may be, in seconds.
 const maxRivalAge = 60n;
 // How long a search waits for a receipt, and how much of the network's wait for a height it adds, in milliseconds.
@@ -116,7 +118,7 @@ export class Search {
     }
 
     let left = maxRows;
-    for await (const page of pages(nodes, `/api/wallets/${from}/history`, new URLSearchParams(), signal, { first: node })) {
+    for await (const page of pages(nodes, `/api/wallets/${from}/history`, new URLSearchParams(), signal, { first: node, most: maxPages })) {
       for (const list of ['unsettled', 'history']) {
         const ids = page.objects(list).filter(mayHaveNonce).slice(0, left).map((row) => row.id('id'));
         yield* ids;
