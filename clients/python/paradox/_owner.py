@@ -115,11 +115,18 @@ class Owner:
         item = self._item(ask["item"])
         least = self._parted_in(item) + 1
         is_just_back = item.get("confirmed_parted", 0) >= ask["created"]
-        if is_just_back and "1" in self.client._nonces(self.key.address, self.key.address).taken:
-            # The ask must follow the buy that has brought the item back, and within one second their nonces decide.
-            least = max(least, int(time.time()) + 1)
-            time.sleep(1 - time.time() % 1)
+        if is_just_back:  # The ask must follow the buy that has brought the item back.
+            least = max(least, self.await_order())
         return {**ask, "created": least} if 0 < least - ask["created"] <= _MAX_ASK_DELAY else ask
+
+    def await_order(self) -> int:
+        """Waits for the next second and returns it, if the next nonce is below a used one. Otherwise it returns 0.
+        Within one second, the nonces decide which intent is later."""
+        if "1" not in self.client._nonces(self.key.address, self.key.address).taken:
+            return 0
+        now = time.time()
+        time.sleep(1 - now % 1)
+        return int(now) + 1
 
     def warn_of_cheaper(self, ask: Intent, stacklevel: int) -> None:
         """Warns of the wallet's open asks for the same item at a lower price in the same mint."""

@@ -316,6 +316,10 @@ class Client(Signer):
         A cancel has the nonce that it withdraws. A known `reference` returns what was signed for it. `lifetime` is in seconds, by default
         that of the network file; a wish can have `expires` instead. A session that repeats an unsettled one returns that one.
         A payment, a session or an ask for tokens that repeats a refused or dropped one keeps its nonce."""
+        if isinstance(wish, dict) and wish.get("kind") == "session":
+            with contextlib.suppress(NodeError, KeyError, *NO_ANSWER):
+                Owner(self, key).await_order()  # the key may have just been revoked
+
         tries = self.outbox._tries()
         while True:
             with next(tries):

@@ -6,6 +6,7 @@ from unittest import mock
 
 from paradox import IntentError, Keypair
 from paradox._owner import Owner
+from paradox._proofs import _Search
 from test_payments import KEY, PAYEE, Scripted
 
 AGENT = Keypair(bytes([9]) * 32)
@@ -74,3 +75,22 @@ class Stalled(unittest.TestCase):
             with mock.patch.object(Owner, "_cancel", cancelled.extend):
                 owner.make_way({"kind": "buy", "ask": "other", "created": 110, "nonce": nonce})
             self.assertEqual(cancelled, want)
+
+    def test_an_opening_below_a_used_nonce_is_dated_in_the_next_second(self):
+        def sleep(seconds):
+            time.time.return_value += seconds
+
+        self.enterContext(mock.patch("time.sleep", sleep))
+        self.answers[KEY.address] = {"pending": [], "sessions": []}
+        terms = {"mint": self.client.network.mint("USDC").mint, "max_volume": 1, "actions": ["pay"]}
+        for taken, want in (("", 0), ("01", 1)):
+            self.answers["nonce"] = {"floor": "0", "next": "1", "taken": taken}
+            now = int(time.time())
+            signed = self.client.sign(KEY, {"kind": "session", "from": KEY.address, "to": AGENT.address, **terms})
+            self.assertEqual(signed["created"] - now, want)
+
+    def test_empty_pages_do_not_end_the_search_for_a_nonce(self):
+        search = _Search(self.client, self.client.sign(KEY, {"kind": "cancel", "from": KEY.address, "nonce": 1}))
+        pages = [{"history": [], "next": str(k)} for k in range(900, 0, -1)] + [{"history": [{"id": "user"}]}]
+        with mock.patch.object(self.client, "_ask", side_effect=pages):
+            self.assertEqual(list(search._listed({})), ["user"])

@@ -86,7 +86,16 @@ export class Owner {
     if (current === undefined && live.length >= maxSessions && spent !== undefined) {
       await this.settles((await this.parts.revoke(spent.key)).id);
     }
+
+    await this.awaitOrder().catch(() => this.signal?.throwIfAborted()); // the key may have just been revoked
     return undefined;
+  }
+
+  /** Lets a second pass if the next nonce is below a used one, because within one second the nonces decide which intent is later. */
+  private async awaitOrder(): Promise<void> {
+    if ((await askNonces(this.parts.nodes, this.signer.address, this.signer.address, this.signal)).taken.size > 0) {
+      await this.parts.settings.clock.sleep(1000, this.signal);
+    }
   }
 
   /** Throws the refusal of a second session if every node would. A node could keep its signature, and renew the key with it later. */
@@ -154,8 +163,8 @@ export class Owner {
   /** Returns the time of the wallet's last settled sale of an item, or 0, once a new ask can follow the buy that has brought it back. */
   async beforeAsk({ item, created }: AskIntent): Promise<number> {
     const { parted, confirmed } = await this.lastSale(item);
-    if (confirmed >= created && (await askNonces(this.parts.nodes, this.signer.address, this.signer.address, this.signal)).taken.size > 0) {
-      await this.parts.settings.clock.sleep(1000, this.signal); // within one second the nonces decide, and the buy's may be higher
+    if (confirmed >= created) {
+      await this.awaitOrder();
     }
     return parted;
   }

@@ -58,3 +58,19 @@ test('a wait for a replaced attempt does not swallow the next payment', async ()
   await assert.rejects(client.waitFor(id, 'settled'), /dropped/);
   assert.equal((await client.pay(payment)).resumed, false);
 });
+
+test('an opening below a used nonce is dated after the second of a revoke', async () => {
+  for (const [taken, want] of [['', 0], ['01', 1]]) {
+    const clock = fakeClock();
+    const nodes = fakeNodes(['a'], clock);
+    const fetch = async (url, init) => {
+      const answer = await nodes.fetch(url, init);
+      return String(url).includes('/nonce') ? Response.json({ ...await answer.json(), taken }) : answer;
+    };
+
+    const now = Math.floor(clock.time / 1000);
+    const client = createParadoxClient({ nodes: nodes.addresses, network: file, fetch, clock });
+    const { signed } = await client.openSession({ signer: signerOf('alice'), key: payment.to, mint: mint.symbol, maxVolume: '1', actions: ['pay'] });
+    assert.equal(Number(signed.created) - now, want);
+  }
+});
