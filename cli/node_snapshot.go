@@ -51,6 +51,11 @@ func (s snapshotExportCmd) Run(ctx context.Context, a *app, c *config.Loaded) er
 		return err
 	}
 
+	if path, err := setup.ExportCutoffs(ctx, &c.Config, s.File); err != nil {
+		a.note("The new node must learn past sales and revokes from its peers: %v\n", err)
+	} else if path != "" {
+		a.note("Keep %s beside the snapshot. It tells the new node of past sales and revokes.\n", path)
+	}
 	if file, err := setup.LoadNetwork(&c.Config); err == nil && file.Params.Slice != 0 {
 		a.note("The snapshot lacks payments that are confirmed and not yet settled. `paradox move out` carries those too.\n")
 	}
@@ -86,6 +91,9 @@ func (s snapshotImportCmd) Run(ctx context.Context, a *app, c *config.Loaded) er
 		return err
 	}
 
+	if err := setup.ImportCutoffs(&c.Config, s.File); err != nil {
+		a.note("The node must learn past sales and revokes from its peers: %v\n", err)
+	}
 	return a.print(info, func(w io.Writer) {
 		fmt.Fprintf(w, "height %d of %s, signed by %s\nstate digest %x\n", info.Height, info.Network, count(info.Signers, "member"), info.State)
 		fmt.Fprintf(w, "paradox run checks it against the vault and catches up.\n")

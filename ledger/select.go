@@ -28,6 +28,9 @@ type SelectParams struct {
 
 	// Cutoffs keep superseded intents out of the selection. With nil, it takes whatever is valid.
 	Cutoffs Cutoffs
+	// CutoffsMissingUntil is the time of the newest height whose cutoffs may be missing, or 0. What they could supersede
+	// is deferred.
+	CutoffsMissingUntil int64
 }
 
 // A Selection is a batch that Execute accepts.
@@ -84,6 +87,7 @@ func (o *Opening) Select(pool []Candidate, sp SelectParams) (*Selection, error) 
 
 	ev.apart = make([]bool, len(pool))
 	set = ev.withoutConflicts(set)
+	set = ev.withoutUnjudged(set, sp.CutoffsMissingUntil)
 	set = ev.withoutSuperseded(set, sp.Cutoffs)
 	set = ev.withoutExcessSales(set)
 	if err := ev.evaluate(set); err != nil {

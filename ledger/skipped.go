@@ -60,6 +60,9 @@ func (s *selector) recheckAt(n int) (next int64) {
 	if session := s.lookups[n].session; session >= 0 {
 		times = append(times, s.sessions[session].Expires)
 	}
+	if until := s.params.CutoffsMissingUntil; until != 0 && s.apart[n] && s.mayBeSupersededBy(int32(n), until) {
+		times = append(times, s.now+unjudgedRecheck)
+	}
 	if i.Kind == intent.Buy {
 		if a, ok := s.asks[*i.Ask]; ok {
 			times = append(times, s.intents[a].Created, s.intents[a].Expires)

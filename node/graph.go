@@ -39,6 +39,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/events"
 	"github.com/phantom-paradox/paradox/node/gossip"
 	"github.com/phantom-paradox/paradox/node/internal/changes"
+	"github.com/phantom-paradox/paradox/node/internal/cutoffs"
 	"github.com/phantom-paradox/paradox/node/internal/hosted"
 	"github.com/phantom-paradox/paradox/node/internal/sigcache"
 	"github.com/phantom-paradox/paradox/node/membership"
@@ -481,7 +482,11 @@ func openRounds(v chainLayer) (r rounds, err error) {
 		c, ok := v.status.Status().Committee(v.cfg.File)
 		return c.Members, ok
 	}, Clock: v.clock.Now, Logger: v.log.With("part", "committee")})
-	v.life.task(r.exchange.Run, r.successionSyncer.Run)
+	recovery := cutoffs.NewRecovery(cutoffs.Config{
+		Home: cutoffs.Home{File: v.cfg.File, Store: v.store, Records: v.records},
+		Host: v.host, Self: v.self, Committee: r.exchange.Committee, Logger: v.log.With("part", "history"),
+	})
+	v.life.task(r.exchange.Run, r.successionSyncer.Run, recovery.Run)
 
 	var needed func() uint64
 	if s := v.cfg.Settings; s.Webhook.URL != "" {
@@ -526,6 +531,10 @@ func startEngine(v chainLayer) (*consensus.Engine, error) {
 		Executor: batch.New(batch.Config{
 			File: v.cfg.File, Pool: v.pool, Verifier: v.verifier, Blocks: v.blocks, Approvals: v.approvals,
 			Metrics: v.metrics.Batch, Clock: v.clock.Now, Cutoffs: v.records,
+			CutoffsMissingUntil: func() (int64, error) {
+				missing, err := v.records.MissingCutoffs()
+				return missing.Time, err
+			},
 		}),
 		Vault: v.vault, Settler: v.settler,
 		Inbox: v.inbox, Broadcast: v.gossip.Broadcast, BroadcastEvidence: v.gossip.BroadcastEvidence, Certificates: v.peers, ConnectedToQuorum: v.peers.ConnectedToQuorum,

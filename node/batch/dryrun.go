@@ -24,7 +24,7 @@ type DryRun struct {
 // wallet has not been told yet.
 func (x *Executor) DryRun(op *ledger.Opening) (DryRun, error) {
 	if sample, proposable := x.Pool.Sample(x.heldBefore(), sampleSize); proposable > sampleSize {
-		sel, err := op.Select(sample, ledger.SelectParams{Time: x.HeaderTime(op, 0), Seed: op.Seed(), Cutoffs: x.Cutoffs})
+		sel, err := x.selectWithCutoffs(op, sample, ledger.SelectParams{Time: x.HeaderTime(op, 0), Seed: op.Seed()})
 		if err != nil {
 			return DryRun{}, fmt.Errorf("selecting from the oldest %d intents: %w", len(sample), err)
 		}

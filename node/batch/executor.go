@@ -39,7 +39,7 @@ type Approvals interface {
 	MarkResponsive(member intent.Key)
 }
 
-// Config has the parts that an Executor needs. All fields but Cutoffs, Random and Serial are required.
+// Config has the parts that an Executor needs. The fields from Cutoffs on are optional.
 type Config struct {
 	File      *network.File
 	Pool      *mempool.Pool
@@ -51,6 +51,8 @@ type Config struct {
 
 	// Cutoffs keep superseded intents out of this node's proposals.
 	Cutoffs ledger.Cutoffs
+	// CutoffsMissingUntil returns the field of that name in [ledger.SelectParams].
+	CutoffsMissingUntil func() (int64, error)
 	// Random is the source of the seeds that rank rivals in a slice. If it is nil, the executor uses crypto/rand.
 	Random io.Reader
 	// Serial writes a batch's root after the execution, and not beside it. A simulator needs that fixed order.

@@ -134,8 +134,7 @@ func (x *Executor) selectFrom(op *ledger.Opening, candidates []ledger.Candidate,
 		candidates = x.Pool.WithoutOvertakers(candidates)
 	}
 
-	params.Cutoffs = x.Cutoffs
-	sel, err := op.Select(candidates, params.SelectParams)
+	sel, err := x.selectWithCutoffs(op, candidates, params.SelectParams)
 	if err != nil {
 		return nil, fmt.Errorf("selecting from %d intents: %w", len(candidates), err)
 	}
@@ -143,4 +142,18 @@ func (x *Executor) selectFrom(op *ledger.Opening, candidates []ledger.Candidate,
 		x.Pool.Requeue(candidates, sel.Pending)
 	}
 	return sel, nil
+}
+
+// selectWithCutoffs selects, and leaves out what is superseded or cannot be judged yet.
+func (x *Executor) selectWithCutoffs(
+	op *ledger.Opening, candidates []ledger.Candidate, params ledger.SelectParams,
+) (_ *ledger.Selection, err error) {
+	if x.CutoffsMissingUntil != nil {
+		if params.CutoffsMissingUntil, err = x.CutoffsMissingUntil(); err != nil {
+			return nil, err
+		}
+	}
+
+	params.Cutoffs = x.Cutoffs
+	return op.Select(candidates, params)
 }

@@ -1,5 +1,5 @@
 // Package move takes a node from one home to another, for instance when its provider takes the machine back. What it writes holds the keys, sealed
-// with a passphrase, the vote log, the unsettled height, and a snapshot of the settled state (docs/akash.md).
+// with a passphrase, the vote log, the unsettled height, the cutoffs, and a snapshot (docs/akash.md).
 //
 // The old home votes no more before the keys leave it. The new one is silent for a height if the other
 // members can decide without it, since the file may have been taken in before; otherwise it relies on the log.
@@ -71,7 +71,7 @@ func Out(ctx context.Context, c *config.Config, f *network.File, s Sealing, w io
 		return fmt.Errorf("the unsettled height is not written: %w; the node votes no more: run this again", err)
 	}
 
-	err = Snapshot(ctx, c, f, w)
+	err = writeState(ctx, c, f, w)
 	if errors.Is(err, snapshot.ErrNothingSettled) {
 		_, err = io.WriteString(w, noState)
 	}
@@ -153,6 +153,10 @@ func In(c *config.Config, f *network.File, r io.Reader, pass keys.Passphrase) (*
 	if err != nil {
 		return nil, nil, err
 	}
+	report, err := readCutoffs(in)
+	if err != nil {
+		return nil, nil, err
+	}
 
 	next, err := in.Peek(len(noState)) // A snapshot is longer.
 	if err != nil && !errors.Is(err, io.EOF) {
@@ -175,6 +179,9 @@ func In(c *config.Config, f *network.File, r io.Reader, pass keys.Passphrase) (*
 			if err != nil && !errors.Is(err, snapshot.ErrHasState) { // An interrupted attempt has brought the state.
 				return err
 			}
+		}
+		if err := report.Import(c.DataDir(), f, true); err != nil {
+			return err
 		}
 		if height != nil {
 			if err := height.Import(c.DataDir(), f); err != nil {

@@ -30,8 +30,8 @@ func cutoffKey(s ledger.Subject) []byte {
 	return append([]byte{cutoffPrefix}, hash[:]...)
 }
 
-// Cutoff implements ledger.Cutoffs. A damaged record counts as absent, as it is after a snapshot: an error would keep
-// the node from leading and merging.
+// Cutoff implements ledger.Cutoffs. A damaged record counts as absent: an error would keep the node from leading
+// and merging.
 func (s *Store) Cutoff(subject ledger.Subject) (ledger.Cutoff, error) {
 	var c storedCutoff
 

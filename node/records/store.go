@@ -34,6 +34,7 @@ const (
 	gapsPrefix        = 'g' // -> Gaps, as of the last snapshot that the node took
 	slicePrefix       = 'x' // height, generation, number -> the certificate of a slice
 	cutoffPrefix      = 'C' // SHA-256 of a subject -> storedCutoff
+	recoveredPrefix   = 'K' // -> the height of the last snapshot whose cutoffs are recovered
 
 	headPrefix    = 'H' // height -> the head of its tables
 	pagePrefix    = 'P' // height, table, number -> rows
@@ -64,6 +65,8 @@ type Store struct {
 	filter func() *outcomeFilter // loaded at the first use: most users of a Store need none
 	index  *index
 
+	cutoffs *sync.Mutex // cutoffs is the lock of LockCutoffs.
+
 	partBytes int  // partBytes bounds a part of a round's body.
 	uncached  bool // uncached keeps the pages that this Store reads out of the cache.
 }
@@ -74,7 +77,7 @@ func Open(store *storage.Store) (*Store, error) {
 	if err != nil {
 		return nil, fmt.Errorf("opening the records: %w", err)
 	}
-	s := &Store{store: store, bucket: bucket, partBytes: store.MaxValue()}
+	s := &Store{store: store, bucket: bucket, partBytes: store.MaxValue(), cutoffs: new(sync.Mutex)}
 	s.filter = sync.OnceValue(s.loadFilter)
 	s.index = sharedIndex(s)
 	return s, nil

@@ -26,6 +26,7 @@ var exempt = map[string]string{
 	`node/archive\.(Info|Peer)`:                       hints,
 	`node/backend/internal/health\.paysAnswer`:        hints,
 	`node/gossip\.(\w+Request|(has|pool)Response)`:    hints,
+	`node/internal/cutoffs\.\w+`:                      hints,
 	`p2p\.(Versions|handshake)`:                       hints,
 	`wire\.(Round|CertifiedSlice|Vote)`:               hints,
 	`(clients/go|wire)\.(Acceptance|Evidence)`:        carries,

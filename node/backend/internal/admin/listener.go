@@ -9,6 +9,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"github.com/phantom-paradox/paradox/node/internal/cutoffs"
 	"github.com/phantom-paradox/paradox/node/internal/unsettled"
 	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/wire"
@@ -31,6 +32,7 @@ func (op *Operator) AdminHandler() http.Handler {
 	mux.HandleFunc("POST /retire", op.serveRetire)
 	mux.HandleFunc("GET /votes", op.serveVotes)
 	mux.HandleFunc("GET /unsettled", op.serveUnsettled)
+	mux.HandleFunc("GET /cutoffs", op.serveCutoffs)
 	mux.Handle("/metrics", promhttp.HandlerFor(op.Metrics.Registry, promhttp.HandlerOpts{}))
 	return mux
 }
@@ -114,6 +116,12 @@ func (op *Operator) serveVotes(w http.ResponseWriter, _ *http.Request) {
 // serveUnsettled writes what the node holds of the height above its settled state, if anything.
 func (op *Operator) serveUnsettled(w http.ResponseWriter, r *http.Request) {
 	data, err := unsettled.Export(r.Context(), op.Store, op.File)
+	op.serveBytes(w, data, err)
+}
+
+// serveCutoffs writes the node's cutoffs, if it has any.
+func (op *Operator) serveCutoffs(w http.ResponseWriter, _ *http.Request) {
+	data, err := cutoffs.Export(op.Store, op.File)
 	op.serveBytes(w, data, err)
 }
 
