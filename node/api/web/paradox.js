@@ -6656,6 +6656,7 @@ var Offers = class {
 
 // packages/client/dist/proofs.js
 var maxRows = 1200;
+var maxPages = 1e3;
 var maxRivalAge = 60n;
 var receiptWait = 1e4;
 var maxHeightWait = 6e4;
@@ -6729,7 +6730,7 @@ var Search = class {
       return;
     }
     let left = maxRows;
-    for await (const page of pages(nodes, `/api/wallets/${from}/history`, new URLSearchParams(), signal, { first: node })) {
+    for await (const page of pages(nodes, `/api/wallets/${from}/history`, new URLSearchParams(), signal, { first: node, most: maxPages })) {
       for (const list2 of ["unsettled", "history"]) {
         const ids = page.objects(list2).filter(mayHaveNonce).slice(0, left).map((row) => row.id("id"));
         yield* ids;
@@ -7191,7 +7192,14 @@ var Owner = class {
     if (current === void 0 && live.length >= maxSessions && spent !== void 0) {
       await this.settles((await this.parts.revoke(spent.key)).id);
     }
+    await this.awaitOrder().catch(() => this.signal?.throwIfAborted());
     return void 0;
+  }
+  /** Lets a second pass if the next nonce is below a used one, because within one second the nonces decide which intent is later. */
+  async awaitOrder() {
+    if ((await askNonces(this.parts.nodes, this.signer.address, this.signer.address, this.signal)).taken.size > 0) {
+      await this.parts.settings.clock.sleep(1e3, this.signal);
+    }
   }
   /** Throws the refusal of a second session if every node would. A node could keep its signature, and renew the key with it later. */
   async withhold(draft) {
@@ -7248,8 +7256,8 @@ var Owner = class {
   /** Returns the time of the wallet's last settled sale of an item, or 0, once a new ask can follow the buy that has brought it back. */
   async beforeAsk({ item, created }) {
     const { parted, confirmed } = await this.lastSale(item);
-    if (confirmed >= created && (await askNonces(this.parts.nodes, this.signer.address, this.signer.address, this.signal)).taken.size > 0) {
-      await this.parts.settings.clock.sleep(1e3, this.signal);
+    if (confirmed >= created) {
+      await this.awaitOrder();
     }
     return parted;
   }
