@@ -19,7 +19,6 @@ js-quick: js-checks clients/python/.venv/made $(CHROMIUM) $(CADDY) $(NGINX) ## m
 	cd clients/js && CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) node --test --test-reporter=spec --test-concurrency=1 test/sessions.test.js test/wallet-page.test.js test/x402.test.js
 	node --test --test-reporter=spec --test-concurrency=1 clients/js/test/payable.test.js clients/js/test/game-server.test.js
 	QUICK=1 CHROMIUM=$(CHROMIUM) NGINX=$(NGINX) node --test --test-reporter=spec clients/js/test/peers.test.js
-	CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) NGINX=$(NGINX) node --test --test-reporter=spec clients/js/test/proxies.test.js
 	QUICK=1 node --test --test-reporter=spec clients/js/test/x402/table.js
 	SCENARIO_CLIENTS=js,js/peers $(SCENARIOS)
 	SIGNED_CLIENT=js $(SIGNED)
