@@ -52,7 +52,8 @@ func TestWebSocketsOfOneAddressWaitForTheirHandshakes(t *testing.T) {
 		for left := class; left > 0; left-- {
 			synctest.Wait()
 
-			if got, want := len(begun), min(left, maxHandshakes); got != want {
+			want := min(left, maxHandshakes)
+			if got := len(begun); got != want {
 				t.Fatalf("with %d wallets left: got %d handshakes, want %d", left, got, want)
 			}
 
