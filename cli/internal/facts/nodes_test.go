@@ -75,3 +75,24 @@ func TestAHomeBelievesNoPaymentThatItHasNotedWithoutAReceipt(t *testing.T) {
 		}
 	})
 }
+
+func TestOneOfSeveralNodesHidesNoFalsePaymentBehindTrueOnes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		nodes := distantNodes{"liar": {height: maxVouched + 1}, "honest": {}}
+
+		f, err := nodes.sources(t, "liar", "honest").Read(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		oldest := intent.ID{1}
+		for id := range f.listed {
+			f.remembered[id] = id != oldest // These need no receipt.
+		}
+
+		m := new(memory)
+		if err := f.vouchFor(t.Context(), m, m.exchange(f)); err != nil || !m.Unproven[oldest.String()] {
+			t.Errorf("got %v unproven, %v, want the oldest payment", m.Unproven, err)
+		}
+	})
+}

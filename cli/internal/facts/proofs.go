@@ -13,7 +13,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 )
 
-// maxVouched bounds the receipts that one plan checks for payments which no row needs yet.
+// maxVouched bounds the receipts that a plan checks at once for payments which no row needs yet.
 const maxVouched = 256
 
 // Prove returns an error unless each of some payments has a receipt, and is what the node has listed. It spares those
@@ -89,8 +89,8 @@ func (f *Facts) storeProven(holds map[string]bool) error {
 	return m.write(f.Dir)
 }
 
-// vouchFor checks the receipts of payments that enter the memory, since nodes delete them. The oldest of a long list
-// are believed if all others hold.
+// vouchFor checks the receipts of payments that enter the memory, since nodes delete them. It stops after a part in
+// which one fails. Only a sole node is believed about the rest if the first part holds.
 func (f *Facts) vouchFor(ctx context.Context, m *memory, added []*paid.Payment) error {
 	added = slices.DeleteFunc(added, func(p *paid.Payment) bool { return p.Memo == "" }) // No reference matches those.
 	slices.SortFunc(added, func(a, b *paid.Payment) int { return cmp.Compare(b.Height, a.Height) })
@@ -98,6 +98,16 @@ func (f *Facts) vouchFor(ctx context.Context, m *memory, added []*paid.Payment) 
 	checked := min(len(added), maxVouched)
 
 	holds, unproven := f.prove(ctx, added[:checked])
+	for unproven == nil && checked < len(added) && f.Node.HasOthers() {
+		var further map[string]bool
+
+		part := added[checked:min(len(added), checked+maxVouched)]
+		further, unproven = f.prove(ctx, part)
+		checked += len(part)
+
+		maps.Copy(holds, further)
+	}
+
 	if err := ctx.Err(); err != nil {
 		return err
 	}
