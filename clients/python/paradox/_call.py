@@ -1,6 +1,7 @@
 """Carries out what `_wish.step` decides for one call: it turns answers into events, and reports into results."""
 
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 from typing import Any
 
 from . import intent
@@ -133,7 +134,16 @@ class Call:
         proof = seek(self._sender, self._record.attempts[-1], str(self._result.get("detail", "")), patience)
         if proof and proof.shows == "own":
             self._status = proof.status
+        elif proof and self._is_displaced(proof):  # That must not end a payment, so its repeat takes another nonce.
+            if not self._found.resumed:
+                return []
+            self._wish = replace(self._wish, renews=("lost",))
         return self._apply(proof) if proof else []
+
+    def _is_displaced(self, proof: Proof) -> bool:
+        """Reports whether a payment has lost its nonce to another worker of a shared outbox."""
+        is_lost_payment = proof.shows == "other" and self._draft["kind"] == "pay"
+        return is_lost_payment and self._sender.outbox._is_of_worker(proof.status.id)
 
     def _send(self) -> Hint | Proof:
         self._status = None

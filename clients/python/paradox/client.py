@@ -89,7 +89,7 @@ class Client(Signer):
     def _send(self, key: Keypair, draft: intent.Intent, reference: str | None) -> Status:
         intent.check(self.network, {**draft, "nonce": 1})
         record = self.outbox.claim(draft) if reference is None else None
-        while True:  # Only a record that is claimed or has yielded can make way for a new one.
+        while True:  # Only a record that an earlier call has signed can make way for a new one.
             record = record or self._begin(key, draft, reference)
             call = Call(self, key, draft, record)
             if status := call.deliver(("expired", "lost") if record.yielded else ("expired",), self._keep_room):

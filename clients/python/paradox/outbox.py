@@ -330,7 +330,7 @@ class Outbox:
         with self._transaction() as db:
             db.execute("UPDATE intents SET state = ? WHERE name = (SELECT name FROM intents WHERE id = ?)", (state, id))
 
-    # These five do something only in an outbox without locks, as that of paradox.postgres is.
+    # These six do something only in an outbox without locks, as that of paradox.postgres is.
 
     def _serve(self, network: Network) -> None:
         """Notes the network of a client that uses the outbox."""
@@ -342,6 +342,10 @@ class Outbox:
         """Yields a context for each try of a task, which ends that try if another worker has written first. The task
         must return from the loop."""
         yield contextlib.nullcontext()
+
+    def _is_of_worker(self, id: str) -> bool:
+        """Reports whether any worker has stored the signature of an intent that is no cancel."""
+        return False
 
     def _await_rival(self, refund: Intent) -> None:
         """Makes the task run again if another worker may just be sending a refund."""

@@ -36,6 +36,8 @@ class Client(paradox.Client):
         step("post")
         if order.get("fault") == "lose":
             raise OSError("the request is lost")
+        if order.get("fault") == "first_expired":  # Only a renewal reaches the node.
+            return [{"code": "expired"}, *(super()._post(signed[1:], wishes[1:]) if signed[1:] else [])]
         return [{"code": order["fault"]} for _ in signed] if order.get("fault") else super()._post(signed, wishes)
 
 

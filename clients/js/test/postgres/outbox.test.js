@@ -121,6 +121,34 @@ const stories = {
     await assertPaid(studio, 2);
   },
 
+  async 'a worker that wakes with used nonces gets its reference paid by a repeat' ([a, b], studio) {
+    const late = { ...studio.pay, reference: 'late', memo: 'late' };
+    const [woken, failure] = await a.around({ ...late, pause: 2 }, async () => {
+      await backend.awaitSettled(await b.must({ ...studio.pay, reference: 'first' }));
+      await fill(studio, 2, 800, 'lent');
+      await age(studio);
+    });
+    assert.deepEqual([failure, await nonceOf(studio, 'late')], [undefined, 1]);
+
+    const [repeated, id] = await a.around({ ...late, pause: 'post' }, async () => {
+      const moved = await b.must(late);
+      await backend.awaitSettled(moved);
+      return moved;
+    });
+    assert.equal(repeated.id, id);
+    assert.ok(woken.uncertain, `got ${woken.error}, want an uncertain outcome`);
+    await assertPaid(studio, 2);
+  },
+
+  async 'a repeat does not revive a cancelled payment' ([a], studio) {
+    const order = { ...studio.pay, reference: 'prize' };
+    await a.run({ ...order, fault: 'lose' });
+    const intent = { from: studio.address, nonce: 1n };
+    await backend.awaitSettled((await open(studio, openPool()).client.cancel({ signer: studio.signer, intent })).id);
+    assert.match((await a.run(order)).error ?? 'paid', /nonce/);
+    await assertPaid(studio, 0);
+  },
+
   async 'of rival refunds by two keys one is paid, wherever the first freezes' ([a, b], studio) {
     const [other, paid] = await Promise.all([session(b, studio), orders(studio, 5)]);
     for (const [k, payment] of paid.entries()) {
@@ -242,6 +270,18 @@ test('equal payments that meet on a nonce in one second get different bytes', bo
   liar.lie = undefined;
   const { id, signed } = await pay('second');
   assert.deepEqual({ nonce: signed.nonce, isEqual: id === refused.id }, { nonce: 1n, isEqual: false });
+});
+
+test("a frozen worker does not take another's renewal for the loss of its nonce", bounded, async () => {
+  const [a, b] = teams.python;
+  const studio = backend.studio();
+  const order = { ...studio.pay, reference: 'prize' };
+  await a.run({ ...order, fault: 'lose' });
+
+  const renew = async () => backend.awaitSettled(await b.must({ ...order, fault: 'first_expired' }));
+  const [woken, failure] = await a.around({ ...order, pause: 'post' }, renew);
+  assert.deepEqual([woken.error, failure], [undefined, undefined]);
+  await assertPaid(studio, 1);
 });
 
 test('a reference of one language is refused in the other', bounded, async () => {

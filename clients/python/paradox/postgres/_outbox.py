@@ -176,6 +176,9 @@ class PostgresOutbox(Outbox):
         rows, self._view.turn = self._table.by_prefix(prefix)
         return list(map(_record_of, rows))
 
+    def _is_of_worker(self, id: str) -> bool:
+        return self._table.has_signature(id)
+
     def _await_rival(self, refund: Intent) -> None:
         if time.time() < refund["created"] + _RIVAL_WAIT:
             raise OvertakenError

@@ -159,6 +159,10 @@ class Table:
         """Returns the wish for which an intent was signed."""
         return next(map(_row_of, filter(_is_readable, self._run(_BY_INTENT, intent=id))), None)
 
+    def has_signature(self, id: str) -> bool:
+        """Reports whether an intent was signed for a wish, in any format."""
+        return bool(self._run(_BY_INTENT, intent=id))
+
     def by_prefix(self, prefix: str) -> tuple[list[Row], Turn]:
         """Returns the wishes whose references begin with a prefix, and the next turn if they are refunds."""
         (found,) = self._run(_BY_PREFIX, prefix=checked_text("prefix", prefix), last=prefix + "\U0010ffff")

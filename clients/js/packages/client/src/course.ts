@@ -48,6 +48,7 @@ export class Course {
   private survey: Survey | undefined;
   private prepared: Outcome | undefined;
   private hasWaited = false;
+  private hasTakenNonce = false;
   // What a shared store has of the wish, and the turn that the last draft was checked for.
   private revision: string | undefined;
   private turn: Turn | undefined;
@@ -192,6 +193,16 @@ export class Course {
     if (found === undefined && refusal?.code === 'nonce_used') {
       this.word = doubtIn(await statusesOf(this.inquiry, this.record).catch(() => []), this.record) ?? this.word;
     }
+
+    // Workers of one outbox have met on the nonce, which must not end a payment. Its repeat takes another.
+    const hasLost = found?.proof?.proof === 'other';
+    if (hasLost && this.plan?.kind === 'pay' && (await this.shared?.hasSigned(found.status.id))) {
+      if (!this.hasTakenNonce) {
+        this.fate = { ...this.fate, renews: ['lost'] };
+      } else if (!this.fate.renews.includes('lost')) {
+        return undefined;
+      }
+    }
     return found?.isOwn ? this.onStatus(found.status) : found?.proof && this.on(found.proof);
   }
 
@@ -233,6 +244,7 @@ export class Course {
     const draft = await (plan.nonce === undefined
       ? this.parts.nonces.take(plan.from, plan.signer.address, reserve, inquiry.signal, plan)
       : reserve(plan.nonce));
+    this.hasTakenNonce = true;
 
     if (!isSigned(this.record)) {
       await this.sign(draft).catch(async (error: unknown) => {

@@ -1,5 +1,5 @@
 // What a client needs of an outbox that many processes write (docs/spec/postgres.md). postgres/ implements it.
-import type { Key, Network } from '@phantom-paradox/core';
+import type { IntentId, Key, Network } from '@phantom-paradox/core';
 
 import type { Clock } from './clock.js';
 import type { OutboxRecord, OutboxStore } from './outbox.js';
@@ -65,6 +65,8 @@ export interface SharedOutbox extends OutboxStore {
   all(): Promise<readonly OutboxRecord[]>;
   /** Returns the unexpired records that no node is known to have or to have refused. */
   open(now: bigint): Promise<readonly OutboxRecord[]>;
+  /** Reports whether any worker has stored the signature of a payment. */
+  hasSigned(id: IntentId): Promise<boolean>;
   /** Returns the refunds of a payment, and the turn that stays free until another is signed. */
   refunds(stem: string): Promise<{ readonly records: readonly OutboxRecord[]; readonly turn: Turn }>;
 

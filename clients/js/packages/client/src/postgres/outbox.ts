@@ -1,6 +1,6 @@
 // The shared outbox of one client. It stores records, and leaves every decision about a wish to fate.ts.
 import { parseIntentText, signingKey } from '@phantom-paradox/core';
-import type { Key, Network } from '@phantom-paradox/core';
+import type { IntentId, Key, Network } from '@phantom-paradox/core';
 
 import { wrongArgument } from '../arguments.js';
 import type { Clock } from '../clock.js';
@@ -121,6 +121,10 @@ export class PostgresOutbox implements SharedOutbox {
       records.push(...page.filter(isReadable).map(recordOf));
     } while (page.length === sql.pageSize);
     return records;
+  }
+
+  async hasSigned(id: IntentId): Promise<boolean> {
+    return (await this.database.run(sql.signed, id)).length > 0;
   }
 
   async refunds(stem: string): Promise<{ records: OutboxRecord[]; turn: Turn }> {

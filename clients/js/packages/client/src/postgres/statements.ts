@@ -14,6 +14,10 @@ export const unnamed: string = select('NOT named AND reference IS NOT NULL');
 export const open: string = select("state = 'open' AND expires > $3::text::bigint");
 export const page: string = select(`reference > $3::text ORDER BY reference LIMIT ${pageSize}`);
 
+/** $2 is the id of an intent, which implies its network. */
+export const signed: string =
+  'result AS (SELECT 1 FROM paradox.signatures WHERE intent = $2::text AND outbox = $1::text)';
+
 /** The rows and the last turn come from one snapshot. */
 export const refunds: string = `
   refunds AS (SELECT ${stored} FROM paradox.wishes WHERE ${own} AND reference BETWEEN $3::text AND $3::text || '~'),
