@@ -10307,6 +10307,7 @@ var Course = class {
   survey;
   prepared;
   hasWaited = false;
+  hasTakenNonce = false;
   // What a shared store has of the wish, and the turn that the last draft was checked for.
   revision;
   turn;
@@ -10432,6 +10433,14 @@ var Course = class {
     if (found === void 0 && refusal2?.code === "nonce_used") {
       this.word = doubtIn(await statusesOf(this.inquiry, this.record).catch(() => []), this.record) ?? this.word;
     }
+    const hasLost = found?.proof?.proof === "other";
+    if (hasLost && this.plan?.kind === "pay" && await this.shared?.hasSigned(found.status.id)) {
+      if (!this.hasTakenNonce) {
+        this.fate = { ...this.fate, renews: ["lost"] };
+      } else if (!this.fate.renews.includes("lost")) {
+        return void 0;
+      }
+    }
     return found?.isOwn ? this.onStatus(found.status) : found?.proof && this.on(found.proof);
   }
   async renew() {
@@ -10463,6 +10472,7 @@ var Course = class {
       return draft2;
     };
     const draft = await (plan.nonce === void 0 ? this.parts.nonces.take(plan.from, plan.signer.address, reserve, inquiry.signal, plan) : reserve(plan.nonce));
+    this.hasTakenNonce = true;
     if (!isSigned(this.record)) {
       await this.sign(draft).catch(async (error) => {
         await (named ? void 0 : this.perform("discard"));
