@@ -3,6 +3,9 @@ package facts
 import (
 	"context"
 	"time"
+
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
 )
 
 const (
@@ -32,5 +35,38 @@ func (f *Facts) Update(ctx context.Context) (isForeign bool, _ error) {
 		}
 
 		f.Node.PreferNext()
+	}
+}
+
+// addSecondReading adds the payments to a payee that only the next node lists, if they have receipts.
+func (f *Facts) addSecondReading(ctx context.Context, payee intent.Key, cachePath string) {
+	preferred := f.Node.Address()
+
+	defer func() { // The homes of a wallet must meet at one node.
+		for f.Node.Address() != preferred {
+			f.Node.PreferNext()
+		}
+	}()
+
+	f.Node.PreferNext()
+
+	second, _ := f.readPayee(ctx, payee, cachePath) // A part of its list serves too.
+	if second == nil {
+		return
+	}
+
+	var hidden []intent.ID
+
+	for id, p := range second.listed {
+		first := f.listed[id]
+		if p.State == client.Settled && (first == nil || first.Transfer != p.Transfer || first.Memo != p.Memo) {
+			hidden = append(hidden, id)
+		}
+	}
+
+	for id, proven := range f.Node.Prove(ctx, f.Network, hidden) {
+		if second.isAsListed(id, proven) {
+			f.listed[id] = second.listed[id]
+		}
 	}
 }

@@ -72,12 +72,23 @@ type cachedPayment struct {
 // the new ones. If only the node fails, the result is not nil, and has what the home knows.
 // The caller holds the outbox.
 func (s Sources) ReadPayee(ctx context.Context, payee intent.Key) (*Facts, error) {
+	path := filepath.Join(s.Dir, cacheDir, fmt.Sprintf("%x", payee[:]))
+
+	f, err := s.readPayee(ctx, payee, path)
+	if f != nil && s.Node.HasOthers() && !s.IsBrief {
+		f.addSecondReading(ctx, payee, path+"-second")
+	}
+
+	return f, err
+}
+
+// readPayee is ReadPayee at the preferred node, with the cache in a file.
+func (s Sources) readPayee(ctx context.Context, payee intent.Key, path string) (*Facts, error) {
 	f, err := s.open()
 	if err != nil {
 		return nil, err
 	}
 
-	path := filepath.Join(s.Dir, cacheDir, fmt.Sprintf("%x", payee[:]))
 	c := readCache(path)
 
 	f.filter.Set("with", payee.String())
