@@ -40,12 +40,15 @@ CREATE INDEX IF NOT EXISTS wishes_forgotten ON paradox.wishes (expires) WHERE re
 CREATE TABLE IF NOT EXISTS paradox.signatures (
   intent   text COLLATE "C" NOT NULL,
   outbox   text COLLATE "C" NOT NULL,
-  wish     bigint NOT NULL REFERENCES paradox.wishes ON DELETE CASCADE,
+  wish     bigint NOT NULL,
   refunded text COLLATE "C",                         -- the prefix of the memos of a payment's refunds
   turn     integer,
+  -- A turn outlives its wish. Otherwise two rivals could count from different turns.
+  deleted_with bigint GENERATED ALWAYS AS (CASE WHEN turn IS NULL THEN wish END) STORED
+    REFERENCES paradox.wishes ON DELETE CASCADE,
   PRIMARY KEY (intent, outbox)
 );
-CREATE INDEX IF NOT EXISTS signatures_wish ON paradox.signatures (wish);
+CREATE INDEX IF NOT EXISTS signatures_wish ON paradox.signatures (deleted_with);
 CREATE UNIQUE INDEX IF NOT EXISTS signatures_turn ON paradox.signatures (refunded, outbox, turn)
   WHERE refunded IS NOT NULL;
 
