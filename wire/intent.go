@@ -56,6 +56,7 @@ type IntentStatus struct {
 
 	Confirmed *Confirmation `json:"confirmed,omitempty"`
 	Voided    *Void         `json:"voided,omitempty"`
+	Successor *intent.ID    `json:"successor,omitempty"`
 }
 
 // Why is a reason as a code, with a text for people.

@@ -54,6 +54,12 @@ type IntentStatus struct {
 	// Voided is the node's claim that a confirmation of the intent has become void. It stays when the
 	// intent is confirmed again, settles or is dropped.
 	Voided *Void `json:"voided,omitempty"`
+
+	// Successor is set if [Upkeep] has moved an ask, and is the id that a buy must name. The client has computed it.
+	// All fields but ID then describe the offer's latest ask. In the middle of a move, the offer is pending.
+	Successor *intent.ID `json:"successor,omitempty"`
+
+	latest *IntentStatus `json:"-"`
 }
 
 // Nonce has the next nonce that a wallet's signing key may use.

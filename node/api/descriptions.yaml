@@ -429,6 +429,7 @@ schemas:
     received: When this node received the intent, in unix seconds, omitted if it came with a batch.
     settled: The transactions that settled the intent's height.
     state: "`pending` waits for a height. `accepted` is decided, and the chain can still undo it. `settled` is final. `dropped` can never settle."
+    successor: The id of the ask that continues the offer of a dropped one, with a nonce that is 1,024 higher. It is unknown until the seller has finished the move.
     voided: The latest confirmation of the intent that became void. It stays when the intent is confirmed again, settles or is dropped.
   Item:
     <<: *incomplete
@@ -504,7 +505,7 @@ schemas:
   OpenAsk:
     id: The ask's id, which a buyer names in `ask`.
     intent: The signed ask.
-    unbuyable: Omitted if the ask can be bought now. With `for_now` it can sell later, as when its seller gets the goods. With `for_good` it has expired or is superseded, or its nonce is used.
+    unbuyable: Omitted if the ask can be bought now. With `for_now` it can sell later, as when its seller gets the goods or finishes moving it to a new nonce. With `for_good` it has expired or is superseded, or its nonce is used.
   Outcome:
     accepted: The number of accepted intents.
     changes: The number of balances that change.
@@ -900,7 +901,7 @@ schemas:
     height: The last settled height.
     items: A page of the wallet's items.
     next: The cursor of the next page of items.
-    pending: The ids of up to 200 of the wallet's unsettled intents, including accepted ones.
+    pending: The ids of up to 200 of the wallet's unsettled intents, including accepted ones, and cancelled asks whose successors are expected.
     pending_revokes: The ids of the wallet's unsettled revokes.
     pending_sessions: The wallet's unsettled intents that open sessions.
     sessions: The keys that can sign for the wallet, with their limits.

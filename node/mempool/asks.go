@@ -47,6 +47,21 @@ const maxAskVisits = 8192
 // Asks returns a page of the asks that a query selects, and the cursor of the next page; nil after the last. It reads the index of one filter. If other
 // filters refuse most of that, a page can be short or empty without being the last.
 func (p *Pool) Asks(q AskQuery) (page []Entry, next *AskCursor) {
+	p.mu.RLock()
+	defer p.mu.RUnlock()
+	return p.indexes.asks[q.index()].page(q)
+}
+
+// AsksAmong is [Pool.Asks] for a list of asks, which need not be pooled.
+func AsksAmong(asks []Entry, q AskQuery) (page []Entry, next *AskCursor) {
+	index := newAskIndexes()[q.index()]
+	for k := range asks {
+		index.entries.ReplaceOrInsert(&asks[k])
+	}
+	return index.page(q)
+}
+
+func (index askIndex) page(q AskQuery) (page []Entry, next *AskCursor) {
 	start, issuer := q.start(), ""
 	if q.Issuer != nil {
 		issuer = q.Issuer.String()
@@ -54,9 +69,7 @@ func (p *Pool) Asks(q AskQuery) (page []Entry, next *AskCursor) {
 	name := []byte(strings.ToLower(q.Name))
 	endsWithMint := q.index() == asksByGoods && q.Mint != nil
 
-	p.mu.RLock()
-	defer p.mu.RUnlock()
-	index, last, visits := p.indexes.asks[q.index()], start, 0
+	last, visits := start, 0
 	walk := index.entries.AscendGreaterOrEqual
 	if q.Descending {
 		walk = index.entries.DescendLessOrEqual

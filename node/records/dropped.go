@@ -67,6 +67,7 @@ func (s *Store) pruneOldest(n int) (int, error) {
 		}
 		if ok && o.State == outcome.Dropped {
 			batch.Delete(s.bucket, outcomeKey(id))
+			s.deleteMove(batch, &o)
 		}
 	}
 

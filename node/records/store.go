@@ -33,6 +33,7 @@ const (
 	keptPrefix        = 'k' // -> the first height that was not pruned
 	gapsPrefix        = 'g' // -> Gaps, as of the last snapshot that the node took
 	slicePrefix       = 'x' // height, generation, number -> the certificate of a slice
+	movePrefix        = 'm' // wallet, nonce -> the id of an ask whose cancel has announced a successor
 	cutoffPrefix      = 'C' // SHA-256 of a subject -> storedCutoff
 	recoveredPrefix   = 'K' // -> the height of the last snapshot whose cutoffs are recovered
 

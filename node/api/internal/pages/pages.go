@@ -360,7 +360,7 @@ func (s *Site) intentPage(ctx context.Context, r *http.Request, l *leaf) error {
 	if err != nil {
 		return err
 	}
-	if l.Intent, err = s.Source.Intent(ctx, id); err != nil {
+	if l.Intent, err = s.latestStatus(ctx, id); err != nil {
 		return err
 	}
 

@@ -32,7 +32,12 @@ func (rd *Reader) Asks(_ context.Context, f wire.AskFilter, p wire.Page) (*wire.
 	if f.Goods != "" {
 		q.Tokens = new(f.Goods == wire.GoodsTokens)
 	}
+
+	height := rd.Engine.Status().Height
 	list, next, err := rd.listedAsks(f, q)
+	if f.From != nil && rd.Engine.Status().Height != height { // A move may have taken an ask out of the pool meanwhile.
+		list, next, err = rd.listedAsks(f, q)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -93,21 +98,27 @@ func (rd *Reader) listedAsks(
 	f wire.AskFilter, q mempool.AskQuery,
 ) (page []listedAsk, next *mempool.AskCursor, err error) {
 	var outlook *ledger.Outlook
-	if _, s, err := rd.State(); err == nil {
+	state, s, err := rd.State()
+	if err == nil {
 		outlook = s.Opening.Outlook(s.Union, rd.Records, waitingBuys{Pool: rd.Pool, of: buysByWallet{}})
 	} else if !f.All {
 		return nil, nil, err
 	}
 
+	source, isMoving, err := rd.askSource(state, f)
+	if err != nil {
+		return nil, nil, err
+	}
+
 	for hidden, walks := 0, 0; ; q.After = *next {
 		var list []mempool.Entry
-		list, next = rd.Pool.Asks(q)
+		list, next = source(q)
 		if len(list) < q.Limit { // the pool has reached its own bound
 			walks++
 		}
 
 		for _, e := range list {
-			switch mark, listed, err := markAsk(outlook, f, &e, rd.Clock().Unix()); {
+			switch mark, listed, err := rd.markAsk(outlook, f, &e, isMoving[e.ID]); {
 			case err != nil:
 				return nil, nil, fmt.Errorf("checking the ask %s: %w", e.ID, err)
 			case listed:
@@ -124,9 +135,37 @@ func (rd *Reader) listedAsks(
 	}
 }
 
+// An askSource returns a page of asks, and the cursor of the next page.
+type askSource func(mempool.AskQuery) ([]mempool.Entry, *mempool.AskCursor)
+
+// askSource returns the pool, to which the list of one seller adds the asks in mid-move. state may be nil.
+func (rd *Reader) askSource(
+	state *ledger.StateReader, f wire.AskFilter,
+) (source askSource, isMoving map[intent.ID]bool, err error) {
+	if state == nil || f.From == nil || f.Buyable {
+		return rd.Pool.Asks, nil, nil
+	}
+
+	moving, err := rd.movingAsks(state, *f.From)
+	if len(moving) == 0 {
+		return rd.Pool.Asks, nil, err
+	}
+
+	pooled, _ := rd.Pool.Asks(mempool.AskQuery{From: f.From, Limit: 2 * ledger.NonceWindow})
+	all := slices.Concat(pooled, moving)
+
+	isMoving = map[intent.ID]bool{}
+	for _, e := range moving {
+		isMoving[e.ID] = true
+	}
+
+	source = func(q mempool.AskQuery) ([]mempool.Entry, *mempool.AskCursor) { return mempool.AsksAmong(all, q) }
+	return source, isMoving, err
+}
+
 // markAsk returns the mark of an ask, and whether a list has it. outlook is nil while the node has no state.
-func markAsk(
-	outlook *ledger.Outlook, f wire.AskFilter, e *mempool.Entry, now int64,
+func (rd *Reader) markAsk(
+	outlook *ledger.Outlook, f wire.AskFilter, e *mempool.Entry, isMoving bool,
 ) (mark wire.Unbuyable, listed bool, err error) {
 	if outlook == nil {
 		return "", true, nil
@@ -134,6 +173,7 @@ func markAsk(
 
 	// A seller who cancels what is listed must be left with nothing that can sell.
 	forSeller := f.From != nil && !f.Buyable
+	now := rd.Clock().Unix()
 
 	buyable, err := outlook.Buyable(&e.Signed.Intent, now)
 	if err != nil || buyable || (!forSeller && !f.All) {
@@ -141,7 +181,7 @@ func markAsk(
 	}
 
 	canSell, err := outlook.CanStillSell(&e.Signed.Intent, now)
-	if canSell {
+	if canSell || isMoving || rd.isBeingMoved(&e.Signed.Intent) {
 		return wire.UnbuyableForNow, true, err
 	}
 	return wire.UnbuyableForGood, f.All, err

@@ -38,6 +38,10 @@ func (rd *Reader) known(ctx context.Context, id intent.ID) (*wire.IntentStatus, 
 	}
 	if s.State == outcome.Dropped {
 		out.Dropped, out.Progress = &wire.Why{Code: s.Code}, &wire.Progress{Step: wire.StepDropped}
+		if signed != nil && signed.Kind == intent.Ask {
+			out.Successor, err = rd.successorOf(id, &signed.Intent)
+			return out, err
+		}
 		return out, nil
 	}
 	if err := rd.settledAt(out, s.Height); err != nil {

@@ -33,6 +33,11 @@ func (rd *Reader) Wallet(_ context.Context, key intent.Key, p wire.Page) (*wire.
 			}
 		}
 
+		moving, err := rd.movingAsks(v, key)
+		if err != nil {
+			return nil, err
+		}
+
 		pending := rd.unsettledOf(key, s)
 
 		out.PendingSessions, out.PendingRevokes = rd.sessionChanges(s.Union, pending)
@@ -55,7 +60,7 @@ func (rd *Reader) Wallet(_ context.Context, key intent.Key, p wire.Page) (*wire.
 			out.ConfirmedItems = confirmedItems(s.Union, key, items, p.After == "")
 		}
 
-		for i, e := range pending {
+		for i, e := range append(pending, moving...) {
 			if i == maxPendingShown {
 				break
 			}
