@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -31,13 +32,15 @@ type asksCmd struct {
 	Name        string `help:"Only items whose name contains this, in upper or lower case." placeholder:"TEXT"`
 	Goods       string `enum:"all,items,tokens" default:"all" help:"The goods to list: all, items or tokens."`
 	Order       string `enum:"id,price,price_desc" default:"id" help:"The order: id, price or price_desc."`
+	Buyable     bool   `help:"Only asks that can be bought now."`
 	recordFlags `embed:""`
 }
 
 func (asksCmd) Help() string {
 	return `The list has all asks that can still sell. One that cannot be bought now, for example because its seller lacks
-the goods, is marked, and has "buyable": false in JSON. An order by price compares the prices per unit within
-each mint, and lists items before tokens.`
+the goods, is marked, and has "buyable": false in JSON. A node before release 0.6.0 does not say, so the field is
+then left out. With --seller, the list also has the offers that are being moved to a new nonce. An order by price
+compares the prices per unit within each mint, and lists items before tokens.`
 }
 
 const (
@@ -56,7 +59,7 @@ type openAsk struct {
 	Mint     string    `json:"mint"`
 	Seller   string    `json:"seller"`
 	Expires  int64     `json:"expires"`
-	Buyable  bool      `json:"buyable"`
+	Buyable  *bool     `json:"buyable,omitempty"` // nil if the node does not say
 }
 
 func (c asksCmd) Run(ctx context.Context, a *app, loaded *config.Loaded) error {
@@ -108,7 +111,7 @@ func (c asksCmd) Run(ctx context.Context, a *app, loaded *config.Loaded) error {
 	list := []openAsk{}
 	for _, goods := range c.goods() {
 		filter.Set("goods", goods)
-		part, err := listAsks(ctx, a, node, filter)
+		part, err := c.markedAsks(ctx, a, node, filter)
 		if err != nil {
 			return c.explainUnreachable(err)
 		}
@@ -126,6 +129,45 @@ func (c asksCmd) goods() []string {
 		return []string{"items", "tokens"}
 	}
 	return []string{""}
+}
+
+func (o openAsk) isUnbuyable() bool { return o.Buyable != nil && !*o.Buyable }
+
+// markedAsks is listAsks for a node of any release. 0.6.0 marks no ask but can list the buyable ones, and earlier
+// releases can do neither.
+func (c asksCmd) markedAsks(ctx context.Context, a *app, node *client.Client, filter url.Values) ([]openAsk, error) {
+	onlyBuyable := maps.Clone(filter)
+	onlyBuyable.Set("show", "buyable")
+	if c.Buyable {
+		filter = onlyBuyable
+	}
+
+	list, err := listAsks(ctx, a, node, filter)
+	if err != nil || len(list) == 0 || slices.ContainsFunc(list, openAsk.isUnbuyable) {
+		return list, err
+	}
+
+	// Only a node that knows the parameter refuses a wrong value.
+	_, err = node.Asks(ctx, url.Values{"show": {"none"}, "limit": {"1"}}, "")
+	switch p, _ := errors.AsType[*client.Problem](err); {
+	case err == nil && c.Buyable:
+		return nil, badInput("--buyable needs a node of release 0.6.0 or later; name one with --node")
+	case err == nil:
+		for k := range list {
+			list[k].Buyable = nil
+		}
+		return list, nil
+	case p == nil || client.IsTemporary(err):
+		return nil, err
+	case c.Buyable:
+		return list, nil
+	}
+
+	buyable, err := listAsks(ctx, &app{err: io.Discard}, node, onlyBuyable) // The first list has warned.
+	for k, ask := range list {
+		list[k].Buyable = new(slices.ContainsFunc(buyable, func(b openAsk) bool { return b.ID == ask.ID }))
+	}
+	return list, err
 }
 
 // listAsks returns the asks that can still sell, and warns if it leaves any out.
@@ -161,7 +203,7 @@ func listAsks(ctx context.Context, a *app, node *client.Client, filter url.Value
 }
 
 func newOpenAsk(o *client.OpenAsk) openAsk {
-	out := openAsk{ID: o.ID, Buyable: o.Unbuyable == ""}
+	out := openAsk{ID: o.ID, Buyable: new(o.Unbuyable == "")}
 	var f struct {
 		Item, Quantity, Amount, Mint, From string
 		Expires                            int64
@@ -197,7 +239,7 @@ func asksTable(w io.Writer, list []openAsk, mints []intent.Mint, book contacts) 
 			price = units(&mint, x.Price)
 		}
 
-		if !x.Buyable {
+		if x.isUnbuyable() {
 			price += " (cannot be bought now)"
 		}
 
