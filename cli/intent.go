@@ -259,6 +259,9 @@ type submitResult struct {
 	Unverified   bool              `json:"unverified,omitempty"`
 	Progress     *client.Progress  `json:"progress,omitempty"`
 
+	// Successor is the id of the ask that stands for a moved offer now.
+	Successor *intent.ID `json:"successor,omitempty"`
+
 	// Resumed reports whether the intent is that of an earlier command, so that this one has made none.
 	Resumed bool `json:"resumed,omitempty"`
 	// Warning names an earlier payment that this one may repeat.
@@ -327,6 +330,12 @@ func (h submitFlags) waitAndPrint(
 		if r.Code != "" {
 			failed = errors.Join(failed, k.refusalError(r, &list[n].Intent))
 			continue
+		}
+
+		if r.State == client.Dropped && list[n].Kind == intent.Ask { // Upkeep may have moved it.
+			if s, err := k.node.ProvenIntent(ctx, k.file, id); err == nil && s.Successor != nil {
+				k.setStatus(ctx, &out[n], s)
+			}
 		}
 
 		k.noteSubmitted(list[n])
@@ -451,6 +460,7 @@ func (h *submitResult) stateText() string {
 func (k *intentSubmitter) setStatus(ctx context.Context, h *submitResult, s *client.IntentStatus) {
 	h.State, h.Code, h.Detail, h.BlockedBy, h.Progress = s.State, "", "", nil, s.Progress
 	h.Intent, h.Accepted, h.Voided = s.Intent, s.Accepted, s.Voided
+	h.Successor = s.Successor
 	if why := s.Pending; why != nil {
 		h.Code, h.Detail, h.BlockedBy = why.Code, why.Detail, why.BlockedBy
 	}
@@ -499,6 +509,9 @@ func (k *intentSubmitter) printResult(w io.Writer, h *submitResult) {
 
 	state, progress := k.resultTexts(h)
 	fmt.Fprintf(w, "%s is %s\n", h.ID, state)
+	if h.Successor != nil {
+		fmt.Fprintf(w, "the offer has a new nonce, and with it the further id %s\n", h.Successor)
+	}
 	if h.Resumed {
 		fmt.Fprintln(w, "an earlier command has signed it, and this one has made no other")
 	}

@@ -129,13 +129,20 @@ func (s signFlags) retryLimit(signed *intent.Signed) string {
 func (s signFlags) sendRetrying(ctx context.Context, k *intentSubmitter, i intent.Intent) (client.Sent, error) {
 	limited, cancel := context.WithCancel(ctx)
 	defer cancel()
-	limit := time.AfterFunc(s.Timeout, cancel)
+	timeout := withWindow(s.Timeout, k.file) // This command or another may be waiting for the cancels of an upkeep.
+	limit := time.AfterFunc(timeout, cancel)
 	defer limit.Stop()
 	wish := s.wish(ctx, k, i, limit)
 	upkeep := k.a.upkeep(ctx, k.file, k.key, s.Yes)
+	sign := upkeep.Sign
+	upkeep.Sign = func(side *intent.Intent) (*intent.Signed, error) { // Upkeep asks too, and then waits for a height.
+		limit.Stop()
+		defer limit.Reset(timeout)
+		return sign(side)
+	}
 
 	for last := (client.Sent{}); ; {
-		box, err := k.a.openOutbox(limited, k.node, outboxDir(k.config.Home, k.net, i.From), s.Timeout)
+		box, err := k.a.openOutbox(limited, k.node, outboxDir(k.config.Home, k.net, i.From), timeout)
 		if err != nil {
 			return last, err
 		}

@@ -135,6 +135,12 @@ func (b intentBuyCmd) Run(ctx context.Context, a *app) error {
 			return nil, err
 		}
 
+		if status.Successor != nil {
+			if id, err = k.node.AskToBuy(ctx, k.file, id); err != nil {
+				return nil, err
+			}
+		}
+
 		return k.frame.Buy(k.net, id, *ask.Mint, ask.Amount)
 	})
 }
@@ -161,7 +167,7 @@ func (k *intentSubmitter) fetchIntent(ctx context.Context, id intent.ID) (*inten
 	return k.verifyIntent(s, id)
 }
 
-// verifyIntent returns the intent of a status after checking that it is the requested one.
+// verifyIntent returns the intent of a status after checking that it is the requested one or its successor.
 func (k *intentSubmitter) verifyIntent(s *client.IntentStatus, id intent.ID) (*intent.Signed, error) {
 	if err := s.CheckReadable(); err != nil {
 		return nil, err
@@ -171,7 +177,7 @@ func (k *intentSubmitter) verifyIntent(s *client.IntentStatus, id intent.ID) (*i
 	if err != nil {
 		return nil, fmt.Errorf("intent %[2]s from %[1]s: %[3]w", k.node.Address(), id, err)
 	}
-	if got, err := i.ID(k.net); err != nil || got != id {
+	if got, err := i.ID(k.net); err != nil || s.ID != id || got != s.Latest().ID {
 		return nil, fmt.Errorf("%w: %s answered with another intent than %s", errMismatch, k.node.Address(), id)
 	}
 	return i, nil

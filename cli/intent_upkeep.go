@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"crypto/ed25519"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -17,9 +18,9 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 )
 
-const upkeepQuestion = `The key is running out of nonces, because an unsold ask or another resting intent holds
+const upkeepQuestion = `The key has run out of nonces, because an unsold ask or another resting intent holds
 its oldest one. This command also cancels those intents, waits for that, and offers this
-home's asks again on the same terms. Its own intent may already be submitted.`
+home's asks again on the same terms. Their ids stay good.`
 
 // upkeep returns the upkeep of a key's outbox. It asks the user once, unless yes is set.
 func (a *app) upkeep(ctx context.Context, f *network.File, key ed25519.PrivateKey, yes bool) client.Upkeep {
@@ -35,9 +36,27 @@ func (a *app) upkeep(ctx context.Context, f *network.File, key ed25519.PrivateKe
 		return intent.Sign(key, f.Intents(), *i)
 	}
 
-	report := func(d client.Displaced) { a.note("Note: %s.\n", sanitize.Line(d.String())) }
+	return client.Upkeep{File: f, Sign: sign, Report: a.reportDisplaced}
+}
 
-	return client.Upkeep{File: f, Sign: sign, Report: report}
+// displacedIntent is an intent that upkeep has cancelled, as --json reports it.
+type displacedIntent struct {
+	ID        intent.ID   `json:"id"`
+	Kind      intent.Kind `json:"kind"`
+	Successor *intent.ID  `json:"successor,omitempty"`
+	Reason    string      `json:"reason,omitempty"`
+}
+
+// reportDisplaced writes to standard error at once, so that a command which fails or is killed later loses no report.
+func (a *app) reportDisplaced(d client.Displaced) {
+	if !a.json {
+		a.note("Note: %s.\n", sanitize.Line(d.String()))
+		return
+	}
+
+	report := displacedIntent{ID: d.ID, Kind: d.Intent.Kind, Successor: d.Successor, Reason: d.Reason}
+	line, _ := json.Marshal(map[string]any{"displaced": report}) // It cannot fail.
+	fmt.Fprintf(a.err, "%s\n", line)
 }
 
 // endOffer is [client.EndOffer] for the home's outbox. A home that cannot be written offers nothing again.

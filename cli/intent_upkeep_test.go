@@ -22,15 +22,24 @@ func TestAnUnsoldAskStopsNoPayout(t *testing.T) {
 	n.must("intent", "issue", "axe", "--wait=settled", "-y")
 	n.good(json.Unmarshal([]byte(n.must("intent", "ask", "axe", "1", "TUSD", "-y", "--json")), &ask))
 
+	var kept struct{ ID string }
+
+	n.must("intent", "issue", "bow", "--wait=settled", "-y")
+	n.good(json.Unmarshal([]byte(n.must("intent", "ask", "bow", "1", "TUSD", "-y", "--json")), &kept))
+
 	var rows strings.Builder
 	for row := range 1030 {
 		fmt.Fprintf(&rows, "%s,0.%06d,prize-%d\n", bob.address, 5000+row, row)
 	}
 
 	prizes := n.write("prizes.csv", "address,amount,reference\n%s", rows.String())
-	n.says(t, 0, []string{ask.ID, "is on offer again as"}, "payout", prizes, "--mint=TUSD", "-y")
+	n.says(t, 0, []string{`{"displaced":{"id":"` + ask.ID, kept.ID}, "payout", prizes, "--mint=TUSD", "-y", "--json")
+	n.says(t, 0, []string{kept.ID + " is pending", "new nonce"}, "intent", "show", kept.ID)
+	n.must("intent", "buy", kept.ID, "--key", bob.file, "-y")
+	n.says(t, 0, []string{kept.ID + " is settled"}, "intent", "show", kept.ID, "--wait=settled")
+	n.must("receipt", "verify", kept.ID)
 	n.says(t, 0, []string{"/axe"}, "asks")
-	n.says(t, 0, []string{"so that one is cancelled"}, "intent", "cancel", ask.ID, "--wait=settled", "-y")
+	n.must("intent", "cancel", ask.ID, "--wait=settled", "-y")
 	n.says(t, 0, []string{"Nothing is offered"}, "asks")
 
 	n.good(json.Unmarshal([]byte(n.must("intent", "ask", "axe", "1", "TUSD", "-y", "--json")), &ask))

@@ -92,7 +92,8 @@ func (r receiptVerifyCmd) Run(ctx context.Context, a *app, c *config.Loaded) err
 }
 
 // read returns the content of the file, or else what a node answers to the id; asked tells which.
-func (r receiptVerifyCmd) read(ctx context.Context, a *app) (data []byte, asked bool, err error) {
+// The id of an offer that has moved is replaced by that of its latest ask.
+func (r *receiptVerifyCmd) read(ctx context.Context, a *app) (data []byte, asked bool, err error) {
 	file, err := os.Open(r.Receipt)
 	if err == nil {
 		defer file.Close()
@@ -120,7 +121,8 @@ func (r receiptVerifyCmd) read(ctx context.Context, a *app) (data []byte, asked 
 	if notBatch == nil {
 		data, err = proof.FetchBatch(ctx, node, r.Receipt)
 	} else {
-		data, err = proof.FetchReceipt(ctx, node, id)
+		data, id, err = proof.FetchReceipt(ctx, node, id)
+		r.Receipt = id.String()
 	}
 	return data, true, r.explainUnreachable(err)
 }

@@ -44,6 +44,8 @@ type order struct {
 	Amount    uint64    `json:"amount"`
 	Lifetime  int64     `json:"lifetime,omitempty"`
 	Reference string    `json:"reference,omitempty"`
+	// Quantity makes an ask sell so many of the second mint, in place of the item.
+	Quantity uint64 `json:"quantity,omitempty"`
 	// Behind is how many seconds the device's clock is slow.
 	Behind int64 `json:"behind"`
 	// Key replaces the device's session key.
@@ -57,9 +59,10 @@ type order struct {
 
 // A reply has the id of an intent, the reason why it is refused, stalled or dropped, or another error.
 type reply struct {
-	ID    intent.ID   `json:"id"`
-	Code  intent.Code `json:"code"`
-	Error string      `json:"error"`
+	ID    intent.ID    `json:"id"`
+	Code  intent.Code  `json:"code"`
+	Error string       `json:"error"`
+	State client.State `json:"state"`
 	// Link is the lot or the bid that was signed, or the bid that has won.
 	Link string `json:"link"`
 	// Displaced are the intents that the client has cancelled to free its nonces.
@@ -168,6 +171,8 @@ func (d *goDevice) obey(ctx context.Context, o order) (reply, error) {
 		return reply{}, d.restart(ctx)
 	case "lot", "bid", "withdraw", "accept", "close", "bid status", "standing":
 		return d.trade(ctx, o)
+	case "status":
+		return replyOfWait(d.node.Intent(ctx, o.ID))
 	case "usable":
 		return replyOfWait(d.node.AwaitSession(ctx, d.File, o.ID, nil))
 	case "confirmed":
@@ -183,7 +188,7 @@ func (d *goDevice) obey(ctx context.Context, o order) (reply, error) {
 	}})
 	sent := d.send(ctx, box, o)
 
-	return reply{ID: *cmp.Or(sent.ID, &intent.ID{}), Code: sent.Code, Displaced: reports}, sent.Err
+	return reply{ID: *cmp.Or(sent.ID, &intent.ID{}), Code: sent.Code, State: sent.State, Displaced: reports}, sent.Err
 }
 
 func replyOfWait(s *client.IntentStatus, err error) (reply, error) {
@@ -191,7 +196,7 @@ func replyOfWait(s *client.IntentStatus, err error) (reply, error) {
 		return reply{}, err
 	}
 
-	return reply{ID: s.ID, Code: cmp.Or(s.Dropped, &client.Reason{}).Code}, nil
+	return reply{ID: s.ID, State: s.State, Code: cmp.Or(s.Dropped, &client.Reason{}).Code}, nil
 }
 
 func (d *goDevice) send(ctx context.Context, box *client.Outbox, o order) client.Sent {
@@ -213,6 +218,17 @@ func (d *goDevice) send(ctx context.Context, box *client.Outbox, o order) client
 	switch o.Do {
 	case "pay":
 		return as(o.Key).Submit(ctx, o.Reference, i)
+	case "spend together":
+		return spendTogether(o.Amount, func(amount uint64) client.Sent {
+			return d.send(ctx, box, order{Do: "spend", Amount: amount})
+		})
+	case "end offer":
+		i.Kind = intent.Cancel
+		return as(d.Wallet).CancelAsk(ctx, o.ID, i)
+	case "ask":
+		if o.Reference != "" {
+			return as(d.Wallet).Submit(ctx, o.Reference, i)
+		}
 	case "reprice":
 		return as(d.Wallet).ChangePrice(ctx, o.ID, i)
 	case "cancel":
@@ -232,11 +248,32 @@ func (d *goDevice) send(ctx context.Context, box *client.Outbox, o order) client
 	return as(d.Wallet).Send(ctx, i)
 }
 
+// spendTogether makes concurrent payments, and returns a failed one if there is any.
+func spendTogether(count uint64, spend func(amount uint64) client.Sent) (worst client.Sent) {
+	results := make(chan client.Sent)
+	for k := range count {
+		go func() { results <- spend(k + 1) }()
+	}
+
+	for range count {
+		if sent := <-results; worst.Err == nil && worst.Code == "" {
+			worst = sent
+		}
+	}
+
+	return worst
+}
+
 func (d *goDevice) draft(o order) intent.Intent {
 	mint := &d.File.Mints[0].Mint
 	key := new(publicOf(o.Key))
 	ask := intent.Intent{Kind: intent.Ask, Item: d.Item, Mint: mint, Amount: o.Amount}
 	actions := []intent.Action{"buy", "cancel", "pay"}
+
+	if o.Quantity != 0 {
+		ask.Item = d.File.Mints[1].Mint.String()
+		ask.Quantity = o.Quantity
+	}
 
 	i := map[string]intent.Intent{
 		"open":    {Kind: intent.Session, To: key, Mint: mint, MaxVolume: o.Amount, Actions: actions},

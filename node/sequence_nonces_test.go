@@ -7,7 +7,7 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
-// lastEighth is how many nonces a key has left when its client begins to free some.
+// lastEighth is how many nonces a key has left when its intents begin to close heights early.
 const lastEighth = ledger.NonceWindow / 8
 
 // useNonces settles payments of a user, without a client, until only so many nonces of its window are free.
@@ -37,14 +37,27 @@ func (s *sequence) spend(user int) {
 	s.model.moves[s.must(s.await(s.call(user, order{Do: "spend", Amount: 1}), "settled")).ID] = true
 }
 
-// crowd brings the item's owner near the end of its nonces while an offer rests. It then revokes its key, and pays.
+// crowd brings the item's owner to the end of its nonces while an offer rests. It then revokes its key, and pays.
 func (s *sequence) crowd() {
 	user := s.model.owner
 
 	s.open(user, 1)
 	s.offer()
-	s.useNonces(user, []int{0, 0, 1, s.IntN(lastEighth)}[s.IntN(4)])
 	s.losing.Store(false)
+
+	if left := []int{0, 0, 1, s.IntN(lastEighth)}[s.IntN(4)]; left > 0 {
+		s.useNonces(user, left)
+
+		r := s.must(s.devices[user][0](order{Do: "spend", Amount: 1}))
+		if len(r.Displaced) > 0 {
+			s.t.Fatalf("with %d free nonces: got the reports %v, want none", left, r.Displaced)
+		}
+
+		s.model.moves[r.ID] = true
+		s.settled([]intent.ID{r.ID})
+	}
+
+	s.useNonces(user, 0)
 
 	if s.IntN(2) == 0 {
 		s.revoke(user)

@@ -11,6 +11,7 @@ import (
 	"net/http/httputil"
 	"net/url"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -66,6 +67,8 @@ type sequence struct {
 	losing atomic.Bool
 	// submitted has every *intent.Signed that a client has sent.
 	submitted sync.Map
+	// lies has, by path, the JSON that clients get in place of a node's answer.
+	lies sync.Map
 	// meddle runs before a submitted intent reaches its node.
 	meddle atomic.Pointer[func(*intent.Signed)]
 	// interruption is set until a request of the current call has been held back.
@@ -84,7 +87,13 @@ func newSequence(t *testing.T, mode string, newDevice deviceMaker) *sequence {
 }
 
 func paramsOf(mode string, members int) func(*network.File) {
+	mode, hasTokens := strings.CutSuffix(mode, withTokens)
+
 	return func(f *network.File) {
+		if hasTokens {
+			addTokens(f)
+		}
+
 		if mode != "plain" {
 			f.Params.SetWindow(2*time.Second, members)
 		}
@@ -161,6 +170,13 @@ func (s *sequence) line(node int) string {
 		body, _ := io.ReadAll(r.Body)      // The node refuses a part of one.
 		list, _ := intent.DecodeList(body) // Only a submission has a list.
 		r.Body = io.NopCloser(bytes.NewReader(body))
+
+		if lie, ok := s.lies.Load(r.URL.Path); ok {
+			w.Header().Set("Content-Type", "application/json")
+			fmt.Fprint(w, lie)
+
+			return
+		}
 
 		s.holdIfDue(list)
 

@@ -19,6 +19,9 @@ var sequenceCount = flag.Uint64("sequences", 100, "how many seeds TestSequencesI
 // virtualLength is the number of steps of a seed.
 const virtualLength = 20
 
+// One in tokenSeeds seeds also sells tokens, which takes two windows of nonces.
+const tokenSeeds = 14
+
 // TestSequencesInVirtualTime runs the drawn sequences with the Go client and a whole node that is the only member.
 // Connections are in memory and waiting is free, so sessions can also expire.
 func TestSequencesInVirtualTime(t *testing.T) {
@@ -34,6 +37,15 @@ func TestSequencesInVirtualTime(t *testing.T) {
 				s.run(rand.NewPCG(seed, 0))
 			})
 		})
+
+		if seed%tokenSeeds == 0 {
+			t.Run(fmt.Sprint(seed, "-", mode, withTokens), func(t *testing.T) {
+				inVirtualTime(t, mode+withTokens, func(s *sequence) {
+					s.Rand = rand.New(rand.NewPCG(seed, 0))
+					s.sellTokens()
+				})
+			})
+		}
 	}
 }
 

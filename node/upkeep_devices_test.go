@@ -1,11 +1,9 @@
 package node
 
 import (
-	"cmp"
 	"strings"
 	"testing"
 
-	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 )
 
@@ -20,25 +18,7 @@ func (s *sequence) secondDevice() device {
 		return newJSDevice(t, cfg)
 	}
 
-	d := newGoDevice(t, cfg)
-	owner := &client.Owner{Node: s.readers[1], File: s.file, Sign: func(i *intent.Intent) (*intent.Signed, error) {
-		return intent.Sign(cfg.Wallet, s.net, *i)
-	}}
-
-	return func(o order) reply {
-		if o.Do != "cancel" {
-			return d(o)
-		}
-
-		draft := s.signRaw(loner, cfg.Wallet, intent.Intent{Kind: intent.Cancel, Nonce: 1}).Intent
-
-		sent := owner.CancelAsk(s.context(), o.ID, draft)
-		if sent.Err != nil {
-			return reply{Error: sent.Err.Error()}
-		}
-
-		return reply{ID: *cmp.Or(sent.ID, &intent.ID{}), Code: sent.Code}
-	}
+	return newGoDevice(t, cfg)
 }
 
 func TestAnotherDeviceEndsAnAskThatIsMoved(t *testing.T) {
@@ -54,7 +34,6 @@ func TestAnotherDeviceEndsAnAskThatIsMoved(t *testing.T) {
 		// One cancel meets that of the upkeep in the pool, and one comes after it has settled.
 		early := make(chan reply, 1)
 
-		s.useNonces(loner, lastEighth)
 		s.crashInUpkeep(func() {
 			sent := make(chan struct{})
 
@@ -63,16 +42,16 @@ func TestAnotherDeviceEndsAnAskThatIsMoved(t *testing.T) {
 				close(sent)
 			}))
 
-			go func() { early <- other(order{Do: "cancel", ID: asks[0]}) }()
+			go func() { early <- other(order{Do: "end offer", ID: asks[0]}) }()
 
 			<-sent
 		})
 		s.must(<-early)
-		s.must(other(order{Do: "cancel", ID: asks[1]}))
+		s.must(other(order{Do: "end offer", ID: asks[1]}))
 		s.must(d(order{Do: "spend", Amount: 1}))
 		s.wantAsks(30, 40, 50)
 
-		s.must(other(order{Do: "cancel", ID: asks[2]}))
+		s.must(other(order{Do: "end offer", ID: asks[2]}))
 
 		for range 2 {
 			s.must(other(order{Do: "reprice", ID: asks[3], Amount: 45}))
@@ -86,7 +65,6 @@ func TestAPaymentLeavesASuccessorItsNonce(t *testing.T) {
 		d := s.lonerOwns()
 		ask := s.must(s.call(loner, order{Do: "ask", Amount: 50})).ID
 
-		s.useNonces(loner, 1)
 		s.crashInUpkeep(func() {})
 
 		got := s.must(d(order{Do: "spend", Amount: 1})).Displaced

@@ -46,17 +46,22 @@ func (s *sequence) wantAsks(want ...uint64) {
 	}
 }
 
-// crashInUpkeep has the loner pay while nothing can settle, and restarts it after the answer to its cancels is lost.
-// The rivals arrive before those.
+// crashInUpkeep has the loner pay without a free nonce while nothing can settle, and restarts it after the answer to
+// its cancels is lost. The rivals arrive before those.
 func (s *sequence) crashInUpkeep(meanwhile func(), rivals ...*intent.Signed) {
 	d := s.devices[loner][0]
 
+	s.fillWindow(loner)
 	s.halt(0)
 	s.meddle.Store(new(func(i *intent.Signed) {
 		s.submit(1, rivals...)
 		s.losing.Store(i.Kind == intent.Cancel)
 	}))
-	s.must(d(order{Do: "spend", Amount: 1}))
+
+	if r := d(order{Do: "spend", Amount: 1}); r.ok() {
+		s.t.Fatal("a payment whose upkeep fails: got success, want an error")
+	}
+
 	s.meddle.Store(nil)
 	s.must(d(order{Do: "restart"}))
 	meanwhile()
@@ -96,10 +101,10 @@ func TestAnUnsoldAskStopsNoPaymentAndNoRevoke(t *testing.T) {
 		}
 
 		// After a second upkeep, the first ids still stand for the offers.
-		s.useNonces(loner, lastEighth)
+		s.fillWindow(loner)
 
 		if got := s.must(d(order{Do: "spend", Amount: 1})).Displaced; len(got) != 2 {
-			s.t.Fatalf("a payment in the last eighth: got the reports %v, want two", got)
+			s.t.Fatalf("a payment without a nonce: got the reports %v, want two", got)
 		}
 
 		s.must(d(order{Do: "restart"}))
@@ -127,11 +132,13 @@ func TestOnlyAnAskThatStillStandsComesBackAfterACrash(t *testing.T) {
 		elsewhere := s.nextNonceAtTheLoner()
 
 		s.must(s.call(loner, order{Do: "ask", Amount: 70}))
-		s.useNonces(loner, lastEighth)
 
 		// Another device's cancel arrives just before those of the upkeep.
 		cancel := s.signRaw(loner, walletKey(loner), intent.Intent{Kind: intent.Cancel, Nonce: elsewhere})
-		s.crashInUpkeep(func() { s.wantCode(d(order{Do: "cancel", ID: regretted}), intent.Equivocation) }, cancel)
+		s.crashInUpkeep(func() {}, cancel)
+		s.wantOffer(loner, regretted, client.Pending)
+		s.settles(loner, order{Do: "end offer", ID: regretted})
+		s.wantOffer(loner, regretted, client.Dropped)
 
 		for range 2 {
 			s.must(d(order{Do: "spend", Amount: 1}))
@@ -141,16 +148,16 @@ func TestOnlyAnAskThatStillStandsComesBackAfterACrash(t *testing.T) {
 
 		// While the device is down, the wallet sells the item and buys it back.
 		s.settles(loner, order{Do: "spend", Amount: 1})
-		s.useNonces(loner, lastEighth) // This raises the floor to the successor.
-		s.useNonces(loner, lastEighth)
 		s.crashInUpkeep(func() {})
 
-		sale := s.take(0, s.rawAsk(loner, 9, 0))[0]
+		_, free := s.nonces(loner, walletKey(loner)) // The first is the successor's.
+		sale := s.take(0, s.rawAsk(loner, 9, free[1]))[0]
 		s.spread(sale)
 		s.buy(0, s.model.offered(sale, loner, 9))
 
 		back := s.offer()
 		buy := intent.Intent{Kind: intent.Buy, Ask: &back.id, Mint: &s.file.Mints[0].Mint, Amount: back.price}
+		buy.Nonce = free[2]
 		s.settled(s.take(0, s.signRaw(loner, walletKey(loner), buy)))
 
 		if got := s.must(d(order{Do: "spend", Amount: 1})).Displaced; len(got) != 1 || got[0].Successor != nil {
@@ -165,13 +172,12 @@ func TestAnAskDoesNotComeBackBesideANewerPrice(t *testing.T) {
 	inBothClients(t, func(s *sequence) {
 		d := s.lonerOwns()
 
-		s.must(s.call(loner, order{Do: "ask", Amount: 50}))
-		s.useNonces(loner, lastEighth)
+		old := s.must(s.call(loner, order{Do: "ask", Amount: 50})).ID
 		s.crashInUpkeep(s.nextSecond)
 		s.must(s.call(loner, order{Do: "ask", Amount: 90}))
 		s.wantAsks(90)
+		s.wantCode(s.await(reply{ID: old, device: s.devices[0][0]}, "settled"), intent.Cancelled)
 
-		s.useNonces(loner, lastEighth)
 		s.crashInUpkeep(s.nextSecond)
 		s.must(d(order{Do: "lot", Amount: 100, Lifetime: 600}))
 		s.spend(loner)
@@ -186,7 +192,6 @@ func TestAnOfferThatFindsNoNonceStopsNoPayment(t *testing.T) {
 		s.must(s.call(loner, order{Do: "ask", Amount: 50}))
 		foreign := s.rawAsk(loner, 70, 0).Intent
 
-		s.useNonces(loner, lastEighth)
 		s.crashInUpkeep(func() {})
 
 		// Another device pins and fills the window again before this one returns.

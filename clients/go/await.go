@@ -41,7 +41,7 @@ func (c *Client) Await(ctx context.Context, id intent.ID, state State) (*IntentS
 // AwaitWith waits like Await, and calls seen with every status on the way.
 func (c *Client) AwaitWith(ctx context.Context, id intent.ID, state State, seen func(*IntentStatus)) (*IntentStatus, error) {
 	check := func(s *IntentStatus) (bool, error) { return s.State == state || s.State == Settled, nil }
-	return c.await(ctx, id, string(state), "", seen, check, c.withReceipt(ctx, check))
+	return c.await(ctx, trailOf(nil, id), string(state), "", seen, check, c.withReceipt(ctx, check))
 }
 
 // AwaitProven waits like AwaitWith, and returns ErrUnproven for an accepted or settled intent whose
@@ -50,13 +50,14 @@ func (c *Client) AwaitProven(
 	ctx context.Context, f *network.File, id intent.ID, state State, seen func(*IntentStatus),
 ) (*IntentStatus, error) {
 	check := c.provenState(ctx, f, state)
-	return c.await(ctx, id, string(state), "", seen, check, check)
+	return c.await(ctx, trailOf(f, id), string(state), "", seen, check, check)
 }
 
 // await asks for the status of an intent, with a query, until it passes a check or is over. seen may be nil.
 func (c *Client) await(
-	ctx context.Context, id intent.ID, goal, query string, seen func(*IntentStatus), check, checkOthers goalCheck,
+	ctx context.Context, of *trail, goal, query string, seen func(*IntentStatus), check, checkOthers goalCheck,
 ) (*IntentStatus, error) {
+	id := of.named
 	c.waits.Store(&id, id)
 	defer c.waits.Delete(&id)
 
@@ -65,13 +66,18 @@ func (c *Client) await(
 	var last *IntentStatus
 	var cause error
 
-	for compared := time.Now(); ; {
+	compared := time.Now()
+	look := func(id intent.ID) sighting {
 		s := c.sight(ctx, id, query, check)
 		if !s.isLive() || time.Since(compared) >= secondSightEvery {
 			s = c.secondSight(ctx, id, checkOthers, s)
 			compared = time.Now()
 		}
+		return s
+	}
 
+	for {
+		s := of.follow(ctx, c, look)
 		if s.err == nil && seen != nil {
 			seen(s.status)
 		}

@@ -79,7 +79,7 @@ func (t *Trader) OpenLot(ctx context.Context, l Lot, duration time.Duration) (*L
 		return nil, err
 	}
 
-	l.Nonce, err = t.lotNonce(ctx, l.Tries)
+	l.Nonce, err = t.withUpkeep(ctx, func() (uint64, error) { return t.lotNonce(ctx, l.Tries) })
 	if err == nil {
 		l.Sig, err = t.Sign(l.Text(n))
 	}
@@ -155,7 +155,7 @@ func (t *Trader) place(ctx context.Context, b *Bid, known []*Bid) (*Bid, error) 
 	}
 	defer lock.Close()
 
-	b.Nonce, err = t.bidNonce(ctx, b, known)
+	b.Nonce, err = t.withUpkeep(ctx, func() (uint64, error) { return t.bidNonce(ctx, b, known) })
 	if err != nil {
 		return nil, err
 	}

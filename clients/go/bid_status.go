@@ -168,10 +168,19 @@ func (t *Trader) holder(ctx context.Context, of *intent.Intent) (holder *intent.
 	return holder, sure, nil
 }
 
+// highestForBids returns the highest nonce of a lot or a bid. It is in the last eighth only if no lower one is free.
+func highestForBids(w *Nonce) uint64 {
+	if w.Next == 0 || w.Next > w.Floor+bidReach {
+		return w.Floor + ledger.NonceWindow
+	}
+
+	return w.Floor + bidReach
+}
+
 // freeForBids returns how many of count nonces from first on a lot or a bid can use.
 func freeForBids(w *Nonce, first, count uint64) (free uint64) {
 	for n := first; n < first+count; n++ {
-		if w.Next != 0 && n >= w.Next && n <= w.Floor+bidReach && !isTaken(w, n) {
+		if w.Next != 0 && n >= w.Next && n <= highestForBids(w) && !isTaken(w, n) {
 			free++
 		}
 	}

@@ -136,21 +136,48 @@ func (t *Trader) makeRoom(ctx context.Context, count uint64) error {
 		}
 	}
 
+	return t.withOutbox(func(box *Outbox) error { return t.skipNonces(ctx, box, count) })
+}
+
+// withUpkeep returns the nonce of a lot or a bid. If choose finds none, it first removes what holds the oldest one.
+func (t *Trader) withUpkeep(ctx context.Context, choose func() (uint64, error)) (nonce uint64, err error) {
+	hasRoom := func(*Nonce) bool {
+		nonce, err = choose()
+		return !errors.Is(err, ErrNonceWindowFull)
+	}
+
+	if hasRoom(nil) {
+		return nonce, err
+	}
+
+	cause := t.withOutbox(func(box *Outbox) error {
+		key := nonceKey{wallet: t.Wallet, signer: t.Key}
+		return box.signingWith(t.File, t.owner().Sign).makeRoom(ctx, key, intent.Ask, hasRoom)
+	})
+	if cause != nil {
+		return 0, fmt.Errorf("%w: %w", ErrNonceWindowFull, cause)
+	}
+
+	return choose()
+}
+
+// withOutbox runs a task with the wallet's outbox, unless another program has that open.
+func (t *Trader) withOutbox(task func(*Outbox) error) error {
 	for _, open := range t.Node.outboxes.Range {
 		if box, ok := open.(*Outbox); ok && filepath.Clean(box.dir) == filepath.Clean(t.Dir) {
-			return t.skipNonces(ctx, box, count)
+			return task(box)
 		}
 	}
 
 	box, err := t.Node.OpenOutbox(t.Dir)
 	if errors.Is(err, filelock.ErrHeld) {
-		return nil // Another program is paying, which raises the floor too.
+		return nil // That program is paying, which raises the floor too.
 	} else if err != nil {
 		return err
 	}
 	defer box.Close()
 
-	return t.skipNonces(ctx, box, count)
+	return task(box)
 }
 
 // skipNonces lets the outbox choose the nonces of some cancels, so that it gives none of them to a payment.

@@ -68,7 +68,7 @@ func (t *Trader) useNonce(ctx context.Context, b *Bid) error {
 		return err
 	}
 
-	if freeForBids(w, b.Nonce, 1) == 1 || b.Nonce > w.Floor+bidReach {
+	if freeForBids(w, b.Nonce, 1) == 1 || b.Nonce > highestForBids(w) {
 		return t.cancel(ctx, buy)
 	}
 

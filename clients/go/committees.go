@@ -182,7 +182,7 @@ func (c *Client) verifyReceipt(
 		if past = end != nil; past && h.Time > end.Time {
 			err = fmt.Errorf("%w: its time is after the end of epoch %d", ledger.ErrPastCommittee, h.Epoch)
 		} else if past && len(s.Intent) > 0 {
-			err = s.checkExisted(f.Intents(), h)
+			err = s.Latest().checkExisted(f.Intents(), h)
 		}
 		return s.unproven(err)
 	})

@@ -36,6 +36,7 @@ func (s *IntentStatus) VerifyConfirmed(f *network.File, now time.Time) (*ledger.
 func (s *IntentStatus) confirmedSlice(
 	f *network.File, least ledger.Committee, now time.Time,
 ) (*ledger.Confirmation, *ledger.Slice, error) {
+	s = s.Latest()
 	if err := s.CheckReadable(); err != nil {
 		return nil, nil, err
 	}
@@ -117,5 +118,5 @@ func (c *Client) AwaitConfirmed(
 		return true, err
 	}
 
-	return c.await(ctx, id, "confirmed", "?wait=confirmed", seen, check, check)
+	return c.await(ctx, trailOf(f, id), "confirmed", "?wait=confirmed", seen, check, check)
 }

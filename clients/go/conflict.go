@@ -111,7 +111,9 @@ func (c *call) askState(ctx context.Context, e *ConflictError) {
 	for k, s := range e.record.attempts {
 		var state State
 		id := idOf(e.net, &s.Intent)
-		told := c.node.secondSight(ctx, id, check, c.node.sight(ctx, id, "", check))
+		told := trailOf(f, id).follow(ctx, c.node, func(id intent.ID) sighting {
+			return c.node.secondSight(ctx, id, check, c.node.sight(ctx, id, "", check))
+		})
 		if told.err == nil && slices.Contains(order, told.status.State) {
 			state = told.status.State
 		}

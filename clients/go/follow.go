@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"reflect"
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -20,9 +21,15 @@ func (c *Client) Follow(ctx context.Context, id intent.ID) iter.Seq2[*IntentStat
 		defer again.Stop()
 
 		known := false
-		seen := func(s *IntentStatus, err error) bool { known = true; return yield(s, err) }
+		offer := trailOf(nil, id)
+		var last *IntentStatus
+		seen := func(s *IntentStatus, err error) bool {
+			isRepeat := s.Successor != nil && reflect.DeepEqual(s, last) // An offer in mid-move is polled.
+			known, last = true, s
+			return isRepeat || yield(s, err)
+		}
 		for {
-			over, err := c.followOnce(ctx, id, seen)
+			over, err := c.followOnce(ctx, offer, seen)
 			if over {
 				return
 			}
@@ -44,12 +51,21 @@ func (c *Client) Follow(ctx context.Context, id intent.ID) iter.Seq2[*IntentStat
 }
 
 // followOnce yields what one stream has. It reports whether nothing more is to come: the intent has ended, or the caller has.
-func (c *Client) followOnce(ctx context.Context, id intent.ID, yield func(*IntentStatus, error) bool) (over bool, err error) {
+func (c *Client) followOnce(
+	ctx context.Context, offer *trail, yield func(*IntentStatus, error) bool,
+) (over bool, err error) {
+	id := offer.latest
 	var bad error
 	err = c.stream(ctx, "/api/intents/"+id.String()+"/events", func(_ string, data []byte) bool {
 		s := new(IntentStatus)
 		if err := json.Unmarshal(data, s); err != nil || s.ID != id {
 			bad = fmt.Errorf("%s: %w: the stream of %s has another event", c.Address(), ErrNoNode, id)
+			return false
+		}
+
+		if !s.mayHaveMoved() {
+			s = offer.underName(s)
+		} else if s, bad = c.offerStatus(ctx, offer, ""); bad != nil {
 			return false
 		}
 

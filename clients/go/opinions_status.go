@@ -77,8 +77,22 @@ func (c *Client) secondSight(ctx context.Context, id intent.ID, check goalCheck,
 // AgreedIntent is [Client.Intent], but asks other nodes if the first fails, calls the intent dropped or stalled, or
 // shows a false intent or receipt. The result is still a claim, which the caller verifies.
 func (c *Client) AgreedIntent(ctx context.Context, f *network.File, id intent.ID) (*IntentStatus, error) {
+	return c.agreedOffer(ctx, f, trailOf(f, id))
+}
+
+func (c *Client) agreedOffer(ctx context.Context, f *network.File, t *trail) (*IntentStatus, error) {
+	s := t.follow(ctx, c, func(id intent.ID) (s sighting) {
+		s.status, s.err = c.agreedStatus(ctx, f, id)
+		return s
+	})
+
+	return s.status, s.err
+}
+
+// agreedStatus is [Client.AgreedIntent] for one intent, without its successors.
+func (c *Client) agreedStatus(ctx context.Context, f *network.File, id intent.ID) (*IntentStatus, error) {
 	if !c.HasOthers() {
-		return c.Intent(ctx, id)
+		return c.status(ctx, id, "")
 	}
 
 	check := func(s *IntentStatus) (bool, error) {
@@ -106,7 +120,9 @@ func (c *Client) AgreedIntent(ctx context.Context, f *network.File, id intent.ID
 func (c *Client) ProvenIntent(ctx context.Context, f *network.File, id intent.ID) (*IntentStatus, error) {
 	check := c.provenState(ctx, f, Settled)
 
-	s := c.secondSight(ctx, id, check, c.sight(ctx, id, "?members=true", check))
+	s := trailOf(f, id).follow(ctx, c, func(id intent.ID) sighting {
+		return c.secondSight(ctx, id, check, c.sight(ctx, id, "?members=true", check))
+	})
 	if s.err != nil {
 		return nil, s.err
 	}
@@ -152,7 +168,7 @@ func (s *IntentStatus) signedIntent(n *intent.Network) (*intent.Signed, error) {
 		return nil, s.unproven(err)
 	}
 
-	if got, err := signed.ID(n); err != nil || got != s.ID || signed.Verify(n) != nil {
+	if got, err := signed.ID(n); err != nil || got != s.Latest().ID || signed.Verify(n) != nil {
 		return nil, s.unproven(errors.New("the answer has another intent, or a false signature"))
 	}
 

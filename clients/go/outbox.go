@@ -53,10 +53,8 @@ type Outbox struct {
 
 // outboxState is what an Outbox has in memory. It lies behind a pointer so that an Outbox is comparable.
 type outboxState struct {
-	// upkeepTurn has a value while a call performs upkeep, and guards inspected.
+	// upkeepTurn has a value while a call performs upkeep.
 	upkeepTurn chan struct{}
-	// inspected has, by key, the oldest unused nonce at the time of its last early upkeep.
-	inspected map[nonceKey]uint64
 
 	// owners has, by nonceKey, the view of the Owner that has last submitted with a key.
 	owners sync.Map
@@ -146,9 +144,7 @@ func (c *Client) OpenOutbox(dir string) (*Outbox, error) {
 		return nil, fmt.Errorf("opening the outbox %s: %w", dir, errors.Join(err, lock.Close()))
 	}
 
-	state := &outboxState{
-		busy: map[string]chan struct{}{}, upkeepTurn: make(chan struct{}, 1), inspected: map[nonceKey]uint64{},
-	}
+	state := &outboxState{busy: map[string]chan struct{}{}, upkeepTurn: make(chan struct{}, 1)}
 	o := &Outbox{node: c, dir: dir, lock: lock, outboxState: state}
 	c.outboxes.Store(state, o)
 	return o, nil
@@ -282,6 +278,9 @@ func (o *Outbox) Resume(ctx context.Context) ([]Result, error) {
 	}
 
 	o.node.proveResults(ctx, list, out)
+	for k := range out {
+		out[k], _ = o.resultOfOffer(ctx, list[k], out[k])
+	}
 	return out, err
 }
 

@@ -50,6 +50,14 @@ func (c *call) hear(ctx context.Context, j *job, answer submitted) {
 		j.ID = new(idOf(c.net, &j.Signed.Intent)) // callers wait for this id, so the node must not choose it
 	}
 
+	if answer.err == nil && j.Resumed {
+		if r, hasMoved := c.resultOfOffer(ctx, j.Signed, j.Result); hasMoved {
+			j.Result = r
+			j.apply(wish.SaysHeld)
+			return
+		}
+	}
+
 	j.failure = answer.err
 	j.isDoubtful = answer.doubt
 	if answer.doubt {

@@ -251,6 +251,19 @@ func (o *Outbox) whyEnded(f *offer) string {
 	return f.Ended
 }
 
+// storedOffer returns the latest successor of an ask, or else the ask, and whether a move of it is unfinished.
+func (o *Outbox) storedOffer(ask *intent.Signed) (latest *intent.Signed, isMoving bool) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+
+	name, f := o.findOffer(nonceKeyOf(ask))
+	if name == "" || f.Intents[0].Signed.Sig != ask.Sig {
+		return ask, false
+	}
+
+	return f.current(), f.Cancel != nil && o.whyEnded(&f) == ""
+}
+
 // heldAsk returns the outbox's unexpired ask with a nonce, or nil. The caller holds o.mu.
 func (o *Outbox) heldAsk(key nonceKey) *intent.Signed {
 	if _, f := o.findOffer(key); len(f.Intents) > 1 {
@@ -269,18 +282,12 @@ func (o *Outbox) awaitsSuccessor(key nonceKey) bool {
 	key.nonce -= ledger.NonceWindow
 
 	for _, f := range o.offers {
-		if f.Cancel != nil && f.Ended == "" && nonceKeyOf(f.Cancel.Signed) == key {
+		if f.Cancel != nil && nonceKeyOf(f.Cancel.Signed) == key {
 			return true
 		}
 	}
 
 	return false
-}
-
-// hasSigned reports whether an ask is the outbox's own. The caller holds o.mu.
-func (o *Outbox) hasSigned(ask *intent.Signed) bool {
-	own := o.heldAsk(nonceKeyOf(ask))
-	return own != nil && own.Sig == ask.Sig
 }
 
 // heldIntent returns the outbox's unexpired intent with a nonce, or nil.

@@ -60,6 +60,7 @@ func (o *Outbox) Owner(f *network.File, sign func(*intent.Intent) (*intent.Signe
 //   - A revoke cancels the key's pending sessions. If the key has no others, Send can wait for their end, and return
 //     the last cancel in place of a revoke.
 //   - A cancel of an ask that this outbox has moved cancels its successor. [Owner.CancelAsk] serves any device.
+//   - A buy of an ask that has moved names its latest successor.
 //   - A buy cancels the wallet's asks from before it last parted with the item, and an ask is dated after that.
 func (o *Owner) Send(ctx context.Context, draft intent.Intent) Sent {
 	switch {
@@ -71,12 +72,27 @@ func (o *Owner) Send(ctx context.Context, draft intent.Intent) Sent {
 		return o.open(ctx, draft)
 	case draft.Kind == intent.Revoke:
 		return o.revoke(ctx, draft)
-	case draft.Kind == intent.Buy && draft.Signer == nil:
+	case draft.Kind == intent.Buy && draft.Ask != nil:
+		return o.buy(ctx, draft)
+	}
+
+	return o.Submit(ctx, "", draft)
+}
+
+func (o *Owner) buy(ctx context.Context, draft intent.Intent) Sent {
+	ask, err := o.Node.AskToBuy(ctx, o.File, *draft.Ask)
+	if err != nil {
+		return Sent{Err: err}
+	}
+
+	if draft.Signer == nil {
 		// A node that does not know the ask refuses the buy, and says why.
 		if err := o.cancelOldAsks(ctx, &draft); err != nil && !errors.Is(err, ErrUnknown) {
 			return Sent{Err: fmt.Errorf("cancelling the wallet's old asks for the item: %w", err)}
 		}
 	}
+
+	draft.Ask = &ask
 
 	return o.Submit(ctx, "", draft)
 }
@@ -168,9 +184,11 @@ func (s *Sent) failure() error {
 	return s.Err
 }
 
-// settles waits for the end of an intent, and reports whether it has settled.
+// settles waits for the end of one intent, without its successors, and reports whether it has settled.
 func (o *Owner) settles(ctx context.Context, id intent.ID) (bool, error) {
-	s, err := o.Node.AwaitProven(ctx, o.File, id, Settled, nil)
+	check := o.Node.provenState(ctx, o.File, Settled)
+
+	s, err := o.Node.await(ctx, &trail{named: id, latest: id, isExact: true}, string(Settled), "", nil, check, check)
 	if errors.Is(err, ErrStalled) {
 		return false, nil
 	}
@@ -188,7 +206,7 @@ type shown struct {
 func (s shown) isHeld() bool { return s.State != Pending || len(s.Confirmed) > 0 }
 
 func (o *Owner) show(ctx context.Context, id intent.ID) (shown, error) {
-	s, err := o.Node.AgreedIntent(ctx, o.File, id)
+	s, err := o.Node.agreedStatus(ctx, o.File, id)
 	if err != nil {
 		return shown{}, err
 	}

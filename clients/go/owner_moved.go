@@ -9,15 +9,6 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
-// successorOf returns the only ask that [Upkeep] can sign in the place of another. Every device can compute it.
-// It keeps the time of creation, so any sale that supersedes the old ask supersedes both.
-func successorOf(ask *intent.Intent) *intent.Intent {
-	next := *ask
-	next.Nonce += ledger.NonceWindow
-
-	return &next
-}
-
 // isFarBehind reports whether a key uses a nonce more than half a window above an ask's. Upkeep moves no other ask.
 func isFarBehind(w *Nonce, nonce uint64) bool {
 	highest := w.Floor + ledger.NonceWindow
@@ -72,7 +63,7 @@ type latestAsk struct {
 	*intent.Intent
 	// status has an empty state if the node does not know the ask.
 	status *IntentStatus
-	// movable reports whether another device may be moving the ask.
+	// movable reports whether an upkeep may be moving the ask.
 	movable bool
 	// predecessor is the last ask that is known to be signed, if this one is not.
 	predecessor *intent.Intent
@@ -115,7 +106,7 @@ func (o *Owner) findLatest(ctx context.Context, ask *intent.Intent) (latestAsk, 
 
 	// An ask of this outbox can have expired, and left its nonce to the ask of another device.
 	if own != nil && own.Created == ask.Created && own.Expires == ask.Expires && sameWish(own.Intent, *ask) {
-		return o.lookUpAsk(ctx, &own.Intent)
+		ask = &own.Intent
 	}
 
 	latest, err := o.lookUpAsk(ctx, ask)
@@ -126,7 +117,7 @@ func (o *Owner) findLatest(ctx context.Context, ask *intent.Intent) (latestAsk, 
 	return o.followMoves(ctx, latest)
 }
 
-// followMoves follows the successors that another device has signed. Their signatures bound its depth.
+// followMoves follows the successors of an ask. Their signatures bound its depth.
 func (o *Owner) followMoves(ctx context.Context, ask latestAsk) (latestAsk, error) {
 	// The nonces are read before the successor, so that one which arrives meanwhile is not taken for another intent.
 	w, err := o.Node.Nonce(ctx, ask.From, ask.From)
@@ -141,7 +132,7 @@ func (o *Owner) followMoves(ctx context.Context, ask latestAsk) (latestAsk, erro
 		}
 	}
 
-	switch next, err := o.lookUpAsk(ctx, successorOf(ask.Intent)); {
+	switch next, err := o.lookUpAsk(ctx, ledger.SuccessorOf(ask.Intent)); {
 	case err != nil:
 		return ask, err
 	case next.status.State != "":

@@ -47,5 +47,5 @@ type Holders = wire.Holders
 // IntentAtMembers returns the state of an intent like Intent. While the intent is pending, the node also asks the members whether they have it,
 // which takes up to a second.
 func (c *Client) IntentAtMembers(ctx context.Context, id intent.ID) (*IntentStatus, error) {
-	return c.status(ctx, id, "?members=true")
+	return c.offerStatus(ctx, trailOf(nil, id), "?members=true")
 }

@@ -207,7 +207,7 @@ func (p *prover) examine(ctx context.Context, node *Client, id intent.ID) *nonce
 }
 
 func (p *prover) verify(ctx context.Context, node *Client, id intent.ID) (*nonceUser, error) {
-	status, err := node.Intent(ctx, id)
+	status, err := node.status(ctx, id, "")
 	if err != nil || status.State == Dropped {
 		return nil, err
 	}

@@ -17,6 +17,8 @@ const (
 	upkeepTimeout = 2 * time.Minute
 	// cancelsAtOnce leaves the user some of the 64 cancels that a node pools for a wallet.
 	cancelsAtOnce = 48
+	// maxUpkeepRounds bounds how often one call frees nonces that others then take.
+	maxUpkeepRounds = 16
 )
 
 // Upkeep lets an outbox cancel the resting intents that would leave a key without a free nonce, and offer its own
@@ -89,9 +91,7 @@ func (o *Outbox) signingWith(f *network.File, sign func(*intent.Intent) (*intent
 func (o *Outbox) viewForUpkeep(key nonceKey, jobs []*job) *Outbox {
 	stored, _ := o.owners.Load(key)
 	view, ok := stored.(*Outbox)
-	blockedByAsk := func(j *job) bool {
-		return j.window != nil && errors.Is(j.Err, ErrNonceWindowFull) && o.askInTheWay(j.window) != nil
-	}
+	blockedByAsk := func(j *job) bool { return j.isBlocked() && o.askInTheWay(j.window) != nil }
 
 	if ok && o.upkeep == nil && slices.ContainsFunc(jobs, blockedByAsk) {
 		return view
@@ -114,34 +114,50 @@ func (o *Outbox) askInTheWay(w *Nonce) error {
 
 // upkeepAfter performs the upkeep that the jobs of a key call for, and repeats those that have found no nonce.
 func (o *Outbox) upkeepAfter(ctx context.Context, n *intent.Network, key nonceKey, jobs []*job) {
-	jobs = only(jobs, func(j *job) bool { return j.window != nil })
-	blocked := only(jobs, func(j *job) bool { return errors.Is(j.Err, ErrNonceWindowFull) })
-	sent := where(jobs, func(j *job) bool { return j.Code == "" && j.Signed.Kind != intent.Revoke })
+	blocked := only(jobs, (*job).isBlocked)
+	sent := where(jobs, func(j *job) bool { return j.window != nil && j.Code == "" && j.Signed.Kind != intent.Revoke })
 
-	switch {
-	case len(blocked) > 0:
-		cause := o.makeRoomFor(ctx, key, blocked[0])
+	if len(blocked) > 0 {
+		o.retryWithRoom(ctx, n, key, blocked)
+	} else if len(sent) > 0 && o.upkeep != nil {
+		o.resumeUpkeep(ctx, key)
+	}
+}
 
-		if o.upkeep != nil && !o.upkeep.NoRetry {
-			for _, j := range blocked {
-				j.Err = nil
-			}
+// retryWithRoom frees nonces for blocked jobs, and repeats them. Concurrent calls can take those nonces first, so it
+// goes on while the floor rises.
+func (o *Outbox) retryWithRoom(ctx context.Context, n *intent.Network, key nonceKey, blocked []*job) {
+	var cause error
 
-			o.runJobs(ctx, n, blocked)
+	for range maxUpkeepRounds {
+		floor := blocked[0].window.Floor
+		cause = o.makeRoomFor(ctx, key, blocked[0])
+
+		if o.upkeep == nil || o.upkeep.NoRetry {
+			break
 		}
 
 		for _, j := range blocked {
-			if cause != nil && errors.Is(j.Err, ErrNonceWindowFull) {
-				j.Err = fmt.Errorf("%w: %w", j.Err, cause)
-			}
+			j.Err = nil
 		}
-	case len(sent) > 0 && o.upkeep != nil:
-		last := sent[len(sent)-1]
-		if err := o.keepRoom(ctx, key, last.window.Floor, last.Signed.Nonce); err != nil {
-			slog.Warn("paradox: freeing the key's nonces is left to a later call", "err", err)
+
+		o.runJobs(ctx, n, blocked)
+
+		blocked = only(blocked, (*job).isBlocked)
+		if len(blocked) == 0 || blocked[0].window.Floor <= floor {
+			break
+		}
+	}
+
+	for _, j := range blocked {
+		if cause != nil {
+			j.Err = fmt.Errorf("%w: %w", j.Err, cause)
 		}
 	}
 }
+
+// isBlocked reports whether a job has found no nonce.
+func (j *job) isBlocked() bool { return j.window != nil && errors.Is(j.Err, ErrNonceWindowFull) }
 
 // makeRoomFor frees a nonce for a job. Without upkeep, it only returns an error if an ask may be the cause.
 func (o *Outbox) makeRoomFor(ctx context.Context, key nonceKey, j *job) error {
@@ -157,7 +173,7 @@ func (o *Outbox) makeRoomFor(ctx context.Context, key nonceKey, j *job) error {
 		return err
 	}
 
-	return o.makeRoom(ctx, key, draft.Kind)
+	return o.makeRoom(ctx, key, draft.Kind, o.hasFreeNonce)
 }
 
 // A keeper performs the upkeep of one key. Its caller holds the outbox's upkeepTurn.
@@ -175,37 +191,21 @@ func (o *Outbox) keeperOf(key nonceKey) *keeper {
 	return &keeper{Outbox: o, key: key, owner: owner, floorLag: floorLag}
 }
 
-// keepRoom runs after a key has used a nonce. It continues an interrupted upkeep, and begins one if the nonce is in
-// the last eighth of the window. It does not wait for another call's upkeep.
-func (o *Outbox) keepRoom(ctx context.Context, key nonceKey, floor, nonce uint64) error {
+// resumeUpkeep continues an interrupted upkeep. It waits neither for a height nor for another call's upkeep.
+func (o *Outbox) resumeUpkeep(ctx context.Context, key nonceKey) {
 	select {
 	case o.upkeepTurn <- struct{}{}:
 		defer func() { <-o.upkeepTurn }()
+
+		if err := o.keeperOf(key).finishAll(ctx, false); err != nil {
+			slog.Warn("paradox: freeing the key's nonces is left to a later call", "err", err)
+		}
 	default:
-		return nil
 	}
-
-	k := o.keeperOf(key)
-	if err := k.finishAll(ctx, false); err != nil {
-		return err
-	}
-
-	if nonce <= floor+bidReach || o.inspected[key] == floor+1 {
-		return nil
-	}
-
-	o.inspected[key] = floor + 1
-
-	asks, err := k.restingAsks(ctx)
-	if err != nil || len(asks) > maxAsksMovedEarly {
-		return err
-	}
-
-	return k.displace(ctx, oldestAsks(asks, floor))
 }
 
 // makeRoom runs when a key has no nonce for an intent of a kind. Its error names what holds the oldest nonce.
-func (o *Outbox) makeRoom(ctx context.Context, key nonceKey, kind intent.Kind) error {
+func (o *Outbox) makeRoom(ctx context.Context, key nonceKey, kind intent.Kind, hasRoom func(*Nonce) bool) error {
 	select {
 	case o.upkeepTurn <- struct{}{}:
 		defer func() { <-o.upkeepTurn }()
@@ -221,7 +221,7 @@ func (o *Outbox) makeRoom(ctx context.Context, key nonceKey, kind intent.Kind) e
 	// Asks that are offered again can take all nonces that their cancels have freed, so a second pass may be needed.
 	for range 2 {
 		w, err := k.window(ctx)
-		if err != nil || k.hasFreeNonce(w) {
+		if err != nil || hasRoom(w) {
 			return err
 		}
 
@@ -245,11 +245,11 @@ func (k *keeper) window(ctx context.Context) (*Nonce, error) {
 	return w, nil
 }
 
-func (k *keeper) hasFreeNonce(w *Nonce) bool {
-	k.mu.Lock()
-	defer k.mu.Unlock()
+func (o *Outbox) hasFreeNonce(w *Nonce) bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
 
-	_, err := k.freeNonce(w, refusedReach)
+	_, err := o.freeNonce(w, refusedReach)
 
 	return err == nil
 }

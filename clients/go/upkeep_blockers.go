@@ -15,20 +15,18 @@ import (
 const (
 	// upkeepGain is how many nonces an upkeep frees at least, so that the next one is that far off.
 	upkeepGain = 256
-	// maxAsksMovedEarly is the most asks with which that gain is possible before the window is full.
-	maxAsksMovedEarly = bidReach - upkeepGain
 	// maxAskPages bounds the pages of 200 that are read of a wallet's asks. It can have 1,024, and pages can be short.
 	maxAskPages = 32
 )
 
-// restingAsks returns the key's asks that the node has pooled, in the order of their nonces.
-func (k *keeper) restingAsks(ctx context.Context) ([]*intent.Signed, error) {
+// restingAsks returns the key's asks above a floor, in the order of their nonces.
+func (k *keeper) restingAsks(ctx context.Context, floor uint64) ([]*intent.Signed, error) {
 	if k.key.signer != k.key.wallet {
 		return nil, nil
 	}
 
 	asks, err := k.owner.verifiedAsks(ctx, url.Values{"from": {k.key.wallet.String()}, "show": {"all"}})
-	asks = only(asks, func(ask *intent.Signed) bool { return ask.From == k.key.wallet })
+	asks = only(asks, func(ask *intent.Signed) bool { return ask.From == k.key.wallet && ask.Nonce > floor })
 	slices.SortFunc(asks, func(a, b *intent.Signed) int { return cmp.Compare(a.Nonce, b.Nonce) })
 
 	return asks, err
@@ -85,7 +83,7 @@ func oldestAsks(asks []*intent.Signed, floor uint64) []*intent.Signed {
 
 // unblock removes what holds the oldest nonce of a full window, for the sake of an intent of a kind.
 func (k *keeper) unblock(ctx context.Context, w *Nonce, kind intent.Kind) error {
-	asks, err := k.restingAsks(ctx)
+	asks, err := k.restingAsks(ctx, w.Floor)
 	if err != nil {
 		return err
 	}

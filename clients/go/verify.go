@@ -22,6 +22,7 @@ func (s *IntentStatus) Verify(f *network.File) (*ledger.Header, error) {
 
 // receipt returns the verified receipt of a status, and its header.
 func (s *IntentStatus) receipt(f *network.File, least ledger.Committee) (*ledger.Receipt, *ledger.Header, error) {
+	s = s.Latest()
 	if err := s.CheckReadable(); err != nil {
 		return nil, nil, err
 	}

@@ -37,6 +37,7 @@ function obey (order) {
   const key = signerOf(order.key ?? config.key);
   const options = { signal: AbortSignal.timeout(orderTimeout) };
   const bidder = { signer: order.byKey ? key : signer, from: signer.address };
+  const goods = order.quantity ? { item: config.file.mints[1].mint, quantity: BigInt(order.quantity) } : { item: config.item };
   const sold = (sale) => ({ id: sale?.id, link: sale?.bid.link });
 
   return {
@@ -52,7 +53,10 @@ function obey (order) {
     spend: () => client.pay({ signer, to: config.shop, mint, amount }, options),
     standing: () => client.standingPrices({ wallet: signer.address, kind: link, item: config.item, mint, amount }, options)
       .then((prices) => ({ link: prices.map((p) => `${p.kind} ${p.amount};`).join('') })),
-    ask: () => client.ask({ signer, item: config.item, mint, amount }, options),
+    ask: () => client.ask({ signer, ...goods, mint, amount, reference }, options),
+    'spend together': () => Promise.all(Array.from({ length: order.amount }, (_, k) => obey({ ...order, do: 'spend', amount: k + 1 }))),
+    status: () => client.status(id, options),
+    'end offer': () => client.cancel({ signer, intent: id }, options),
     reprice: () => client.changePrice({ signer, ask: id, amount }, options),
     buy: () => client.buy({ signer, ask: id, mint, amount }, options),
     cancel: () => client.cancel({ signer, intent: id }, options),
@@ -68,7 +72,7 @@ function obey (order) {
 
 for await (const line of lines) {
   const reply = await obey(JSON.parse(line)).then(
-    ({ id, link }) => ({ id, link }),
+    ({ id, link, state }) => ({ id, link, state }),
     ({ code, context, message }) => {
       const reason = code === bidError ? context.detail : context?.id && context.code;
       return reason ? { code: reason } : { error: message };

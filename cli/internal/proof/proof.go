@@ -265,15 +265,16 @@ func FetchBatch(ctx context.Context, node *client.Client, batch string) ([]byte,
 	return Read(car)
 }
 
-// FetchReceipt asks a node for an intent with its receipt.
-func FetchReceipt(ctx context.Context, node *client.Client, id intent.ID) ([]byte, error) {
+// FetchReceipt asks a node for an intent with its receipt, and returns the id that the receipt must have.
+func FetchReceipt(ctx context.Context, node *client.Client, id intent.ID) ([]byte, intent.ID, error) {
 	s, err := node.Intent(ctx, id)
 	if err != nil {
-		return nil, err
+		return nil, id, err
 	}
 	if s.Accepted == nil && len(s.Confirmed) == 0 {
-		return nil, fmt.Errorf("%w: no height has taken %s, so there is no receipt; its state is %s: "+
+		return nil, id, fmt.Errorf("%w: no height has taken %s, so there is no receipt; its state is %s: "+
 			"`paradox intent show` has the reason", usererr.Check, id, s.State)
 	}
-	return json.Marshal(s)
+	data, err := json.Marshal(s.Latest())
+	return data, s.Latest().ID, err
 }

@@ -1,6 +1,7 @@
-"""Finds an offer that the upkeep of another device has moved, or is moving (docs/spec/resting.md)."""
+"""Finds an offer that the upkeep of any device has moved, or is moving (docs/spec/resting.md)."""
 
 import time
+from typing import Any
 
 from ._node import Node
 from ._nonces import MARGIN, WINDOW, Nonces, is_far_behind
@@ -32,14 +33,20 @@ def await_floor(client: Node, ask: Intent, timeout: float) -> Nonces:
         time.sleep(_POLL)
 
 
-def state_of(client: Node, ask: Intent) -> str:
-    """Returns the state of an ask whose signature the node has, or else an empty text."""
-    id = intent_id(client.network, ask)
+def look_up(client: Node, id: str) -> dict[str, Any]:
+    """Returns the node's answer about an intent, which is empty if it does not know it."""
     try:
-        answer = client._ask(f"/api/intents/{id}")
+        return dict(client._ask(f"/api/intents/{id}"))
     except NodeError as error:
         if error.status != 404:
             raise
+        return {}
+
+
+def state_of(client: Node, ask: Intent) -> str:
+    """Returns the state of an ask whose signature the node has, or else an empty text."""
+    id = intent_id(client.network, ask)
+    if not (answer := look_up(client, id)):
         return ""
     client._signed(id, answer)
     return client._status(id, answer).state
@@ -47,7 +54,7 @@ def state_of(client: Node, ask: Intent) -> str:
 
 def follow_moves(client: Node, ask: Intent) -> tuple[Intent, bool]:
     """Returns the ask that stands for an offer now, which can be a successor that is not signed yet, and whether
-    another device may be moving it. The signatures of the successors bound the search."""
+    an upkeep may be moving it. The signatures of the successors bound the search."""
     while is_far_behind(client._nonces(ask["from"], ask["from"]), ask["nonce"]):
         # The nonces are read before the successor, so that one which arrives meanwhile is not taken for another intent.
         state = state_of(client, ask)

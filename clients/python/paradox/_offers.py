@@ -1,6 +1,8 @@
 """What an outbox keeps for upkeep: the cancel of each displaced intent, and the ask that has succeeded it."""
 
+import contextlib
 import json
+import sqlite3
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -62,6 +64,16 @@ class Offers:
         with self.outbox._transaction():
             successor, _ = self._read(nonce)
         return successor and (self.end(successor["nonce"]) or successor)
+
+    def is_promised(self, ask: Intent) -> bool:
+        """Reports whether the outbox has signed the successor of an ask, or is about to. A closed one has not."""
+        query = (
+            "SELECT 1 FROM offers WHERE key = ? AND nonce = ? AND expires = ? AND expires >= ?"
+            " AND ended IS NULL AND COALESCE(cancel, successor) IS NOT NULL"
+        )
+        with contextlib.suppress(sqlite3.Error), self.outbox._transaction() as db:
+            return bool(db.execute(query, (self._key, ask["nonce"], ask["expires"], time.time() - MARGIN)).fetchone())
+        return False
 
     def unfinished(self) -> list[tuple[Intent, Intent]]:
         """Returns the displaced intents whose ends are not reported yet, each with its cancel."""

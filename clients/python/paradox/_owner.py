@@ -10,7 +10,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any
 
-from ._moved import follow_moves, state_of
+from ._moved import follow_moves, state_of, successor_of
 from ._node import NO_ANSWER
 from ._nonces import slot_of
 from ._offers import Offers
@@ -77,7 +77,7 @@ class Owner:
     client: Signer
     key: Keypair
     target: Intent | None = None  # what a cancel names
-    movable: bool = False  # whether another device may be moving that ask
+    movable: bool = False  # whether an upkeep may be moving that ask
 
     def repeated(self, draft: Intent) -> Intent | None:
         """Returns the unsettled opening that a draft repeats."""
@@ -140,18 +140,24 @@ class Owner:
         for _ in range(_MAX_CANCEL_ROUNDS):
             cancel = self._cancel([old])
             if cancel is None:
-                self._check_unsold(self.find_latest(old.signed)[0])
+                self._check_unsold(old.signed)
                 return
 
             # Of two asks for tokens both can sell, so there a confirmation, which can become void, is not enough.
             if self.client.wait(cancel, "settled" if "quantity" in old.signed else "confirmed").state != "dropped":
+                if "quantity" in old.signed and self.client._proven(cancel)[1].get("nonce") != old.signed["nonce"]:
+                    self._check_unsold(old.signed)  # Only a node says that it has moved.
                 return
         raise IntentError("nonce_used", "ask", "other intents have kept taking the place of its cancel; try again")
 
     def _check_unsold(self, ask: Intent) -> None:
         """Raises unless an ask that cannot be cancelled has ended unsold. An item sells once, so it needs no proof."""
+        ask = self._end_own(ask) or ask
+        while state_of(self.client, successor_of(ask)):
+            ask = successor_of(ask)
+
         id = self.client._id(ask)
-        if state_of(self.client, ask) and self._settles(id):
+        if state_of(self.client, ask) and self._settles_itself(id):
             raise IntentError("ask_taken", "ask", "was sold at the old price")
         if "quantity" in ask and not is_reused(self.client, ask) and fate_of(self.client, ask) != "lost":
             doubt = f"may be sold, since no receipt shows who has used the nonce of {id}; repeat the same call later"
@@ -171,15 +177,28 @@ class Owner:
             return False  # A failed query must not keep a wallet from stopping what can still settle.
         return not is_free or client.outbox._is_promised(client._id(target), target)
 
+    @property
+    def _offers(self) -> Offers:
+        return Offers(self.client.outbox, self.client.network, self.key.address, self.key.address)
+
+    def _end_own(self, ask: Intent) -> Intent | None:
+        """Keeps an ask of this outbox from being moved, and returns it or its latest successor."""
+        own = self._offers.own(ask["nonce"])
+        return (self._offers.end(ask["nonce"]) or ask) if own and own["sig"] == ask["sig"] else None
+
     def find_latest(self, ask: Intent) -> tuple[Intent, bool]:
-        """Keeps the outbox from moving an offer. Returns its latest ask, and whether another device may move that."""
-        offers = Offers(self.client.outbox, self.client.network, self.key.address, self.key.address)
-        if (own := offers.own(ask["nonce"])) and own["sig"] == ask["sig"]:
-            return offers.end(ask["nonce"]) or ask, False
+        """Keeps the outbox from moving an offer. Returns its latest ask, and whether an upkeep may move that."""
+        own = self._end_own(ask)
+        ask = own or ask
+        try:
+            latest, movable = follow_moves(self.client, ask)
+        except (NodeError, *NO_ANSWER):
+            if not own:
+                raise
+            return ask, False  # It cannot come back now, so a failed query need not stop its cancel.
 
         # A new price is signed before the old one is cancelled, so it can have the nonce of the missing successor.
-        latest, movable = follow_moves(self.client, ask)
-        if latest != ask and offers.own(latest["nonce"]) and not state_of(self.client, latest):
+        if latest != ask and self._offers.own(latest["nonce"]) and not state_of(self.client, latest):
             return ask, False
         return latest, movable
 
@@ -188,7 +207,7 @@ class Owner:
         if self.client._submit([cancel])[0].get("code") not in _TOO_LATE:
             return None
 
-        self._settles(self.client._id(ask))
+        self._settles_itself(self.client._id(ask))
         if self.find_latest(ask)[0] == ask:
             return None
         return self.client.submit(self.client.cancel(self.key, ask))[0]
@@ -289,6 +308,14 @@ class Owner:
                 if error.code not in _TOO_LATE:
                     raise
         return last
+
+    def _settles_itself(self, id: str) -> bool:
+        """Waits for the end of one intent, without its successors, and reports whether it has settled."""
+        try:
+            status = self.client._wait(id, "settled", None, lambda s: s.successor is not None)
+        except IntentError:
+            return False
+        return status.state == "settled" and status.successor is None
 
     def _settles(self, id: str) -> bool:
         try:

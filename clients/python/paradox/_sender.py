@@ -10,6 +10,7 @@ from . import intent
 from ._arguments import checked_wish, expiry
 from ._node import BAD_ANSWER, NO_ANSWER, POLL, Node
 from ._status import Identified, Status
+from ._successors import Trail
 from ._wish import Hint, Proof, Stage, Wish, step
 from .errors import IntentError, NodeError, ProofError, ReferenceConflictError, UnreadableError
 from .outbox import Outbox, Record
@@ -48,7 +49,8 @@ class Sender(Node):
 
     def status(self, id: Identified) -> Status:
         """Returns what became of an intent. An acceptance is checked by its receipt, and a drop is the node's word."""
-        status = self._fetch(self._id(id))
+        trail = Trail(self, self.outbox, self._id(id))
+        status = trail.status(self._ask(f"/api/intents/{trail.latest}"))
         self._note_end(status)
         return status
 
@@ -90,10 +92,11 @@ class Sender(Node):
         timeout = 120 + window if timeout is None else timeout
         end, confirmed, voided = time.monotonic() + timeout, None, False
         known = False
+        trail = Trail(self, self.outbox, id)
         while True:
             held = state == "confirmed" and window and min(self.timeout, end - time.monotonic()) > _NODE_WAIT
             try:
-                status = self._status(id, self._ask(f"/api/intents/{id}{'?wait=confirmed' if held else ''}"))
+                status = trail.status(self._ask(f"/api/intents/{trail.latest}{'?wait=confirmed' if held else ''}"))
             except UnreadableError:
                 raise
             except (NodeError, KeyError, *NO_ANSWER) as error:

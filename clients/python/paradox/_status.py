@@ -19,7 +19,10 @@ class Status:
     `height`, `generation` and `cause`.
 
     `resumed` is set by `send` if an earlier call has signed the payment, so that this one has made none. `stalled` is
-    set if waiting does not help a pending intent, as when its session has run out. It may still settle."""
+    set if waiting does not help a pending intent, as when its session has run out. It may still settle.
+
+    `successor` is set if upkeep has moved an ask. All fields but `id` then describe its latest successor. In the middle
+    of a move, the offer is pending."""
 
     id: str
     state: str
@@ -33,6 +36,7 @@ class Status:
     void: dict[str, Any] | None = None
     resumed: bool = field(default=False, compare=False)
     stalled: bool = False
+    successor: str | None = None
 
     def voids(self, earlier: Slice | None) -> bool:
         """Reports whether an earlier confirmation is void. The intent may still settle. A node that is only behind

@@ -7,7 +7,7 @@ import warnings
 from typing import Any
 
 from . import intent
-from ._moved import FLOOR_LAG, await_floor, state_of, successor_of
+from ._moved import FLOOR_LAG, await_floor, has_room_for_successor, state_of, successor_of
 from ._nonces import WINDOW, Nonces, is_far_behind
 from ._offers import CANCELLED_BY_USER, Offers
 from ._owner import Owner, Shown, Signer
@@ -17,7 +17,7 @@ from .intent import Intent
 from .outbox import window_full
 from .signature import Keypair
 
-_REACH = WINDOW * 7 // 8  # upkeep begins with a nonce that is further above the floor
+_REACH = WINDOW * 7 // 8  # a node that has so many later intents has lost the oldest one
 _GAIN = 256  # the nonces that an upkeep frees at least, so that the next one is that far off
 _CANCELS_AT_ONCE = 48  # it leaves the user some of the 64 cancels that a node pools for a wallet
 _MAX_ASK_PAGES = 32  # a wallet can have 1,024 asks, and a page of 200 can be short
@@ -34,40 +34,32 @@ def _oldest(asks: list[Intent], floor: int) -> list[Intent]:
 
 
 class Keeper:
-    """Performs the upkeep of one key, given the floor of its nonces."""
+    """Performs the upkeep of one key."""
 
-    def __init__(self, client: Signer, key: Keypair, wallet: str, floor: int) -> None:
+    def __init__(self, client: Signer, key: Keypair, wallet: str) -> None:
         self._client = client
         self._key = key
         self._wallet = wallet
-        self._floor = floor
         self._floor_lag = FLOOR_LAG  # zero once an unused nonce is known to hold the floor back
         self._owner = Owner(client, key)
         self._offers = Offers(client.outbox, client.network, wallet, key.address)
 
-    def keep_room(self, nonce: int, inspected: dict[tuple[str, str], int]) -> None:
-        """Continues an interrupted upkeep, and begins one if a nonce is in the last eighth of the window.
-        `inspected` has the floor of each key at its last such upkeep."""
-        self._finish_all(wait=False)
-        name = (self._wallet, self._key.address)
-        if nonce <= self._floor + _REACH or inspected.get(name) == self._floor:
-            return
-
-        inspected[name] = self._floor
-        asks = self._resting_asks()
-        if len(asks) <= _REACH - _GAIN:
-            self._displace(_oldest(asks, self._floor))
+    def resume(self) -> None:
+        """Continues an interrupted upkeep. It waits neither for a height nor for another thread's upkeep."""
+        turn = self._client.outbox._upkeep_lock
+        if turn.acquire(blocking=False):
+            try:
+                self._finish_all(wait=False)
+            finally:
+                turn.release()
 
     def make_room(self, kind: str) -> None:
         """Frees a nonce for an intent of a kind, or raises an error that names what holds the oldest one."""
-        self._finish_all(wait=True)
-
-        # Asks that are offered again can take all nonces that their cancels have freed, so it may need a second pass.
-        for _ in range(2):
+        with self._client.outbox._upkeep_lock:
+            self._finish_all(wait=True)
             nonces = self._client._nonces(self._wallet, self._key.address)
-            if self._offers.has_room(nonces, kind):
-                return
-            self._unblock(nonces, kind)
+            if not self._offers.has_room(nonces, kind):
+                self._unblock(nonces, kind)
 
     def _unblock(self, nonces: Nonces, kind: str) -> None:
         own = self._offers.own(nonces.floor + 1)
@@ -77,7 +69,7 @@ class Keeper:
             self._displace([own])
             return
 
-        oldest = _oldest(self._resting_asks(), nonces.floor)
+        oldest = _oldest([ask for ask in self._resting_asks() if ask["nonce"] > nonces.floor], nonces.floor)
         if not oldest:
             self._unblock_other(self._pending_with(nonces.floor + 1, own), kind)
         elif len(oldest) < WINDOW:
@@ -114,7 +106,7 @@ class Keeper:
         raise window_full(f"the oldest has the nonce {nonce}")
 
     def _resting_asks(self, **only: str) -> list[Intent]:
-        """Returns the key's asks that the node has pooled, in the order of their nonces."""
+        """Returns the key's asks that the node lists, in the order of their nonces."""
         if self._wallet != self._key.address:
             return []
 
@@ -139,11 +131,15 @@ class Keeper:
                 group = [ask for ask in group if is_far_behind(nonces, ask["nonce"])]
 
             for old in group:
-                wish = {"kind": "cancel", "from": self._wallet, "nonce": old["nonce"]}
-                cancel = self._client._draft(self._key, wish, None)
-                cancel["expires"] -= 1  # A cancel that the user signs in the same second must have another id.
-                self._offers.note(old, cancel=self._sign(cancel), ended=reason or self._why_not_again(old))
+                cancel = self._cancel_of(old)
+                ended = reason or self._why_not_again(old)
+                if not ended:
+                    cancel["expires"] -= 1  # This announces a successor.
+                self._offers.note(old, cancel=self._sign(cancel), ended=ended)
             self._finish_all(wait=True)
+
+    def _cancel_of(self, old: Intent) -> Intent:
+        return self._client._draft(self._key, {"kind": "cancel", "from": self._wallet, "nonce": old["nonce"]}, None)
 
     def _why_not_again(self, ask: Intent) -> str | None:
         own = self._offers.own(ask["nonce"])
@@ -172,7 +168,8 @@ class Keeper:
             report = DisplacedWarning(self._id(old), old, reason="the node cannot prove that the cancel has settled")
         elif code == "equivocation":  # Another cancel is pending, and frees the nonce just as well.
             self._offers.note(old, ended=CANCELLED_BY_USER)
-            self._owner._settles(self._id(old))
+            self._offers.drop_cancel(old)
+            self._owner._settles_itself(self._id(old))
         elif not code and self._owner._settles(answer["id"]):
             try:
                 report = self._offer_again(old, cancel)
@@ -182,6 +179,7 @@ class Keeper:
 
         try:
             if report:
+                self._offers.note(old, ended=report.reason or None)
                 warnings.warn(report, stacklevel=2)
         finally:
             self._offers.drop_cancel(old)
@@ -205,6 +203,7 @@ class Keeper:
 
         ask = self._offers.successor(old, nonces, self._sign)
         if isinstance(ask, str):
+            self._retract(old, cancel, nonces)
             return DisplacedWarning(self._id(old), old, reason=ask)
 
         (result,) = self._client._submit([ask])
@@ -213,6 +212,15 @@ class Keeper:
         if result.get("code"):
             return DisplacedWarning(self._id(old), old, reason=f"the node refuses it as {result['code']}")
         return DisplacedWarning(self._id(old), old, successor=result["id"])
+
+    def _retract(self, old: Intent, cancel: Intent, nonces: Nonces) -> None:
+        """Cancels the nonce of an announced successor that will not come. The user may be cancelling it too, so no
+        payment should get it."""
+        draft = self._cancel_of(successor_of(old))
+        is_announced = cancel["expires"] - cancel["created"] < draft["expires"] - draft["created"]
+        if is_announced and has_room_for_successor(nonces, old) and not self._offers.own(draft["nonce"]):
+            wish = {"kind": "cancel", "from": self._wallet, "nonce": draft["nonce"]}
+            self._client._submit([self._client.sign(self._key, wish)])
 
     def _has_parted(self, old: Intent) -> bool:
         """Reports whether an ask is for a unique item that the wallet has not owned ever since."""

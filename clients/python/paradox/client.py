@@ -11,11 +11,14 @@ from typing import Any, Literal, overload
 from . import intent
 from ._arguments import named
 from ._call import Call
+from ._moved import successor_of
 from ._node import BAD_ANSWER, CLOCK_MARGIN, NO_ANSWER, reading_answer
 from ._offers import Offers
 from ._owner import Owner, Shown, Signer, WithheldError
+from ._proofs import fate_of
 from ._refunds import Refund
 from ._status import ConfirmedPayment, Identified, Payment, Status
+from ._successors import Trail
 from ._upkeep import Keeper
 from ._unreadable import skipping_unreadable
 from .errors import EncodingError, IntentError, NodeError, ProofError, ReferenceConflictError, UncertainError, UnreadableError
@@ -35,6 +38,8 @@ _UPKEEP_ERRORS = (NodeError, IntentError, ProofError, KeyError, *NO_ANSWER)
 _MAX_UNSENT = 4096
 # A refund begins again after it has lost its nonce, and after each upkeep.
 _MAX_REFUND_ROUNDS = 8
+# How often one call frees nonces that other calls, or the successors of asks, then take.
+_MAX_UPKEEP_ROUNDS = 16
 
 
 @dataclass(frozen=True)
@@ -63,7 +68,6 @@ class Client(Signer):
         self.outbox._serve(self.network)
         self._owners: dict[str, Owner] = {}  # by signature, of the intents that `submit` has yet to make way for
         self._keepers: dict[str, Keeper] = {}  # by signature, of the intents whose submission upkeep follows
-        self._inspected: dict[tuple[str, str], int] = {}
 
     def pay(
         self, key: Keypair, to: str, mint: str, amount: str, *, wallet: str | None = None, memo: str | None = None, lifetime: int | None = None, reference: str | None = None
@@ -92,7 +96,7 @@ class Client(Signer):
         while True:  # Only a record that an earlier call has signed can make way for a new one.
             record = record or self._begin(key, draft, reference)
             call = Call(self, key, draft, record)
-            if status := call.deliver(("expired", "lost") if record.yielded else ("expired",), self._keep_room):
+            if status := call.deliver(("expired", "lost") if record.yielded else ("expired",), self._resume_upkeep):
                 with contextlib.suppress(*BAD_ANSWER):  # The failure of another call's payment is not this call's.
                     self.outbox._send_abandoned(self._submit_once)
                 return replace(status, resumed=call.is_resumed(status))
@@ -137,11 +141,22 @@ class Client(Signer):
         """Signs the purchase of what an ask offers, at its price, and sends nothing. The ask's id covers its terms, so the node cannot name another price; `wallet` is the
         buyer where the key is a session's."""
         ask = self._id(ask)
-        offer = self._signed(ask, self._ask(f"/api/intents/{ask}"))
+        answer = self._ask(f"/api/intents/{ask}")
+        offer = self._signed(ask, answer)
         if offer["kind"] != "ask":
             raise ProofError(f"the node {self.node} gives something else than the ask {ask}")
+        if answer.get("state") == "dropped" and (successor := Trail(self, self.outbox, ask).status(answer).successor):
+            self._check_moved(offer, successor)
+            ask = successor
         wish = {"kind": "buy", "ask": ask, "mint": offer["mint"], "amount": offer["amount"], "fee": self.network.fee(offer["amount"]) or None}
         return self.sign(key, {**wish, "from": wallet or key.address}, lifetime)
+
+    def _check_moved(self, ask: intent.Intent, successor: str) -> None:
+        """Of two asks for tokens both can sell, so a seller's node could get a repeated call to buy each."""
+        while "quantity" in ask and self._id(ask) != successor:
+            if fate_of(self, ask) != "lost":
+                raise ProofError(f"no receipt shows that the ask has moved; unless you have tried to buy it before, buy {successor}")
+            ask = successor_of(ask)
 
     def cancel(self, key: Keypair, target: Identified, *, lifetime: int | None = None) -> intent.Intent:
         """Signs the cancel of an ask or another pending intent of the same key, and sends nothing. If that intent has ended and another
@@ -391,33 +406,40 @@ class Client(Signer):
     def _sign_first(self, key: Keypair, draft: intent.Intent, reference: str | None, nonces: Nonces, for_list: bool) -> Record:
         record = self.outbox.begin(self.network, draft, reference, nonces, lambda i: intent.sign(self.network, key, i), for_list=for_list)
         if draft["kind"] not in ("cancel", "revoke"):
-            self._keepers[record.attempts[-1]["sig"]] = Keeper(self, key, draft["from"], nonces.floor)
+            self._keepers[record.attempts[-1]["sig"]] = Keeper(self, key, draft["from"])
             if len(self._keepers) > _MAX_UNSENT:
                 self._keepers.pop(next(iter(self._keepers)), None)
         return record
 
     def _sign_with_room(self, key: Keypair, draft: intent.Intent, reference: str | None, for_list: bool) -> Record:
         nonces = self._nonces(draft["from"], key.address)
-        try:
-            return self._sign_first(key, draft, reference, nonces, for_list)
-        except NodeError:  # The outbox raises it only for a full window.
+        for _ in range(_MAX_UPKEEP_ROUNDS):
+            with contextlib.suppress(NodeError):  # The outbox raises it only for a full window.
+                return self._sign_first(key, draft, reference, nonces, for_list)
             self._make_room(key, draft["from"], draft["kind"], nonces)
-        return self._sign_first(key, draft, reference, self._nonces(draft["from"], key.address), for_list)
+            floor = nonces.floor
+            nonces = self._nonces(draft["from"], key.address)
+            if nonces.floor <= floor:
+                break
+        return self._sign_first(key, draft, reference, nonces, for_list)
 
     def _make_room(self, key: Keypair, wallet: str, kind: str, nonces: Nonces) -> None:
         try:
-            Keeper(self, key, wallet, nonces.floor).make_room(kind)
+            Keeper(self, key, wallet).make_room(kind)
         except _UPKEEP_ERRORS as error:
+            with contextlib.suppress(*_UPKEEP_ERRORS):
+                if self._nonces(wallet, key.address).floor > nonces.floor:  # Another process was faster.
+                    return
             if isinstance(error, NodeError) and error.code == "nonce_out_of_window":
                 raise
             raise window_full(str(error)) from error
 
-    def _keep_room(self, submitted: Iterable[intent.Intent]) -> None:
-        """Performs the upkeep that follows a submission, once for each key. A failure only warns."""
-        due = {(s["from"], s.get("signer")): (keeper, s["nonce"]) for s in submitted if (keeper := self._keepers.pop(s["sig"], None))}
-        for keeper, nonce in due.values():
+    def _resume_upkeep(self, submitted: Iterable[intent.Intent]) -> None:
+        """Continues an interrupted upkeep after a submission, once for each key. A failure only warns."""
+        due = {(s["from"], s.get("signer")): keeper for s in submitted if (keeper := self._keepers.pop(s["sig"], None))}
+        for keeper in due.values():
             try:
-                keeper.keep_room(nonce, self._inspected)
+                keeper.resume()
             except _UPKEEP_ERRORS as error:
                 warnings.warn(f"freeing the key's nonces is left to a later call: {error}", stacklevel=3)
 
@@ -427,7 +449,7 @@ class Client(Signer):
 
         For what this client has signed with a wallet's own key, it first cancels the old asks for the item of a buy and the pending sessions of a
         revoked key, and revokes a spent key if a session needs its place. A revoke that has nothing left to end gets the id of the cancel.
-        The cancel of an ask that another device is moving gets the id of its successor's cancel."""
+        The cancel of an ask that an upkeep is moving gets the id of its successor's cancel."""
         given = [signed] if isinstance(signed, dict) else list(signed)
         try:
             early = [self._make_way(s) for s in given]
@@ -441,7 +463,7 @@ class Client(Signer):
                 raise UncertainError(result["id"], "it was sent before, and the node refuses it as expired by its clock", "expired")
             if result.get("code"):
                 raise IntentError(result["code"], result.get("field", ""), result.get("detail", ""))
-        self._keep_room(given)
+        self._resume_upkeep(given)
         return [result["id"] for result in results]
 
     def wait_for_session(self, id: Identified, timeout: float | None = None) -> Status:

@@ -142,6 +142,7 @@ class Outbox:
             path = os.path.abspath(path)
         self._path, self._lock = path, threading.Lock()
         self._refund_lock = threading.Lock()
+        self._upkeep_lock = threading.RLock()
         with _opening:
             self._connect()
             self._db.executescript(_SCHEMA)
@@ -499,7 +500,7 @@ class Outbox:
             " FROM intents WHERE key = ? AND nonce >= ? AND expires >= ? AND (named OR state != 'refused')"
         )
         holders = list(map(Holder._make, self._db.execute(query, (now, key, nonces.next, now - MARGIN))))
-        moving = "SELECT nonce FROM offers WHERE key = ? AND cancel IS NOT NULL AND ended IS NULL"
+        moving = "SELECT nonce FROM offers WHERE key = ? AND cancel IS NOT NULL"
         successors = {nonce + WINDOW for (nonce,) in self._db.execute(moving, (key,))}
         return choose(nonces, holders, successors, kind, for_list=for_list)
 
@@ -521,6 +522,7 @@ def _after_fork(child: bool) -> None:
     for outbox in _forking:
         if child:
             outbox._refund_lock = threading.Lock()
+            outbox._upkeep_lock = threading.RLock()
         if child and outbox._path != ":memory:":
             outbox._db.close()
             outbox._inherited = True

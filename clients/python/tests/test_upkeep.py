@@ -1,11 +1,13 @@
 """A wallet with unsold asks goes on paying, on a network of real processes."""
 
+import json
 import warnings
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
 import test_live
-from paradox import Client, DisplacedWarning, Keypair, Outbox, intent
+from paradox import Client, DisplacedWarning, Keypair, Outbox, ProofError, intent
 from paradox.intent import Intent
 
 
@@ -40,10 +42,13 @@ class Upkeep(test_live.OnANetwork):
     def crash(self, c: Client, key: Keypair, to: str) -> Client:
         """Interrupts an upkeep while it waits for its cancels, and returns the next process once they have settled."""
         asks = self.offers(key)
-        self.use_nonces(key, to, 128)
+        self.use_nonces(key, to, 0)
         with mock.patch.object(c, "wait", side_effect=KeyboardInterrupt), self.assertRaises(KeyboardInterrupt):
             c.send(key, to, "TUSD", "1")
-        self.assertEqual({c.wait(ask).code for ask in asks}, {"cancelled"})
+        for ask in asks:
+            status = self.client._wait(c._id(ask), "dropped", None, lambda s: s.successor is not None)
+            self.assertEqual((status.state, status.code), ("pending", "deferred"))
+        self.assertEqual(self.offers(key), asks)
         return self.restart()
 
     def test_another_device_ends_an_ask_that_is_moved(self) -> None:
@@ -64,6 +69,35 @@ class Upkeep(test_live.OnANetwork):
         other.change_price(cat, asks[1], "45")
         c.wait(c.send(cat, dan.address, "TUSD", "3"))
         self.assertEqual([ask["amount"] for ask in self.offers(cat)], [45_000_000, 50_000_000])
+
+    def test_an_offer_keeps_its_first_id(self) -> None:
+        eve, fay = self.wallet("eve", 100), self.wallet("fay", 100)
+        axe = f"{eve.address}/axe"
+        c, other = self.restart(), self.client
+        c.wait(c.submit(c.sign(eve, {"kind": "issue", "from": eve.address, "to": eve.address, "item": axe})))
+        (id,) = c.submit(c.ask(eve, axe, "TUSD", "5"))
+
+        self.use_nonces(eve, fay.address, 1)
+        self.assertEqual(reports_of(lambda: c.send(eve, fay.address, "TUSD", "1")), [])
+        with ThreadPoolExecutor(8) as pool:
+            (report,) = reports_of(lambda: list(pool.map(lambda n: c.send(eve, fay.address, "TUSD", n), "23456789")))
+
+        status = other.status(id)
+        self.assertEqual((status.id, status.state, status.successor), (id, "pending", report.successor))
+        other.submit(other.buy(fay, id))
+        self.assertEqual(c.wait(id).state, "settled")
+
+    def test_a_buyer_follows_an_ask_for_tokens_only_with_a_receipt(self) -> None:
+        gil, c = self.wallet("gil", 1), self.client
+        terms = {"item": c.network.mint("GEM").mint, "quantity": 1, "mint": c.network.mint("TUSD").mint, "amount": 1}
+        ask = c.sign(gil, {"kind": "ask", "from": gil.address, **terms})
+        shown = json.loads(intent.to_json(c.network, ask))
+        lie = {"state": "dropped", "intent": shown, "successor": c._id({**ask, "nonce": ask["nonce"] + 1024})}
+
+        honest = c._ask
+        lying = mock.patch.object(c, "_ask", lambda path: lie if path.endswith(c._id(ask)) else honest(path))
+        with lying, self.assertRaisesRegex(ProofError, "no receipt shows"):
+            c.buy(gil, ask)
 
     def test_only_the_outboxs_standing_asks_come_back(self) -> None:
         ann, ben = self.wallet("ann", 100), self.wallet("ben", 100)
@@ -87,7 +121,6 @@ class Upkeep(test_live.OnANetwork):
 
         c = self.crash(c, ann, ben.address)
         c.cancel(ann, regretted)
-        self.assertTrue(c.send(ann, ben.address, "TUSD", "1").resumed)
         reports_of(lambda: c.send(ann, ben.address, "TUSD", "2"))
         self.assertEqual([ask["amount"] for ask in self.offers(ann)], [50_000_000])
 
@@ -98,6 +131,7 @@ class Upkeep(test_live.OnANetwork):
         # While the process is down, another one sells the item and buys it back.
         c = self.crash(c, ann, ben.address)
         other = self.client
+        other.pay(ann, ben.address, "TUSD", "1")  # It is never sent, and keeps the others from the successor's nonce.
         for seller, buyer in (ann, ben), (ben, ann):
             other.wait(other.submit(other.buy(buyer, other.submit(other.ask(seller, axe, "TUSD", "1")))))
         reports = reports_of(lambda: c.send(ann, ben.address, "TUSD", "4"))

@@ -80,7 +80,7 @@ const queued = (status) =>
 /** Returns the account's intents that no height has settled yet. */
 export const unsettled = () =>
   rows.flatMap(({ id, intent, status }) =>
-    intent && state?.pending.some((pending) => pending === id)
+    intent && state?.pending.some((pending) => pending === id || pending === status?.successor)
       ? [{ id, intent, queued: queued(status) }]
       : [],
   );
@@ -324,7 +324,8 @@ async function update(row) {
   const voided = voids(status, row.confirmed);
   row.status = status;
   row.confirmed = status.confirmed ?? (voided ? undefined : row.confirmed);
-  row.intent ??= status.intent;
+  row.intent = status.intent ?? row.intent;
+  if (status.successor) rows = rows.filter((other) => other.id !== status.successor); // an offer has one row
   row.what ??= row.intent && describe(row.intent);
 
   const rests = !changed && resting(status) && !(row.intent && cancelling(row.intent));
@@ -357,8 +358,10 @@ export function startActivity() {
     const pending = new Set(/** @type {readonly string[]} */ (state?.pending));
     const left = new Set(before?.pending.filter((id) => !pending.has(id)).map(String));
     for (const row of rows) {
-      if (left.has(row.id)) row.due = 0;
-      pending.delete(row.id);
+      for (const id of [row.id, row.status?.successor ?? row.id]) {
+        if (left.has(id)) row.due = 0;
+        pending.delete(id);
+      }
     }
 
     const old = rows.filter(ended).slice(remembered);

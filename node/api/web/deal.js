@@ -43,8 +43,10 @@ async function ofAsk(text) {
   if ("accepted" in status || status.confirmed) return { ...deal, says: "It has been sold." };
 
   const buyable = await client.asks({ from: ask.from, item: ask.item, mint: ask.mint, show: "buyable" });
-  const asks = buyable.filter((open) => open.id === id);
-  return { ...deal, asks, says: asks.length > 0 ? "" : "This offer is no longer open." };
+  const asks = buyable.filter((open) => open.id === (status.successor ?? id));
+  const isMoving = status.successor && status.state === "pending" && status.why?.code === "deferred";
+  const closed = isMoving ? "Its seller is renewing this offer. Keep this page open." : "This offer is no longer open.";
+  return { ...deal, asks, says: asks.length > 0 ? "" : closed };
 }
 
 /** @param {string} text @returns {Promise<Deal>} */

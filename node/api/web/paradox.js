@@ -5220,7 +5220,7 @@ async function readStatus(settings, nodes, a, id, signal) {
     case "pending":
       return { ...base, state, why: a.has("pending") ? readWhy(a.object("pending")) : void 0 };
     case "dropped":
-      return { ...base, state, why: a.has("dropped") ? readWhy(a.object("dropped")) : { code: "undone", detail: "" } };
+      return { ...base, state, why: a.has("dropped") ? readWhy(a.object("dropped")) : { code: "undone", detail: "" }, ...a.has("successor") && { successor: a.id("successor") } };
     case "accepted":
       return { ...base, state, accepted: await readAcceptance(settings, nodes, a, id, signal) };
     case "settled": {
@@ -5328,6 +5328,7 @@ var notFinal = {
   unknown_session: "The key has no session now, but it may still settle: wait until it is dropped, and then repeat the same call.",
   session_expired: "The session is over, but it may still settle: wait until it is dropped, and then repeat the same call."
 };
+var movingDetail = "its seller is moving it to a new nonce, and it can be bought again after that";
 var keyIsStopped = "the key has a part in this height";
 function describeStatus(status, network) {
   return (status.voided || status.void ? "Its earlier confirmation is void. " : "") + describeState(status, network);
@@ -5343,6 +5344,9 @@ function describeState(status, network) {
     case "pending":
       if (status.intent?.kind === "revoke" && status.why?.code === "deferred" && status.why.detail.startsWith(keyIsStopped)) {
         return "The network takes nothing more from the key, and its sessions end with the next height.";
+      }
+      if (status.why?.detail === movingDetail) {
+        return `It waits: ${movingDetail}.`;
       }
       if (status.why?.stalled) {
         return `It is stalled: ${status.why.detail}. It stays pending until it is cancelled or expires.`;
@@ -5887,7 +5891,7 @@ var Nonces = class {
         await store.delete(record.reference);
       } else if (isTransient(record) && hasLapsed(record, intent, past) && !this.active.has(record.reference)) {
         await retire(store, record);
-      } else if (intent.from === from && signingKey(intent) === signer && (record.link ?? record.asks ?? record.offer?.ended) === void 0) {
+      } else if (intent.from === from && signingKey(intent) === signer && needsNonce(record)) {
         const nonce = record.offer?.move?.text === record.text ? intent.nonce + nonceWindow : intent.nonce;
         const hold = intent.expires < past ? "expired" : holdOf(record, intent);
         claims.set(nonce, [...claims.get(nonce) ?? [], { record, hold }]);
@@ -5899,6 +5903,7 @@ var Nonces = class {
     return { calls, doubted, floor, free, claims };
   }
 };
+var needsNonce = ({ link, asks, offer }) => offer?.move !== void 0 || (link ?? asks ?? offer?.ended) === void 0;
 function holdOf(record, intent) {
   if (record.known && (record.sig === void 0 || intent.kind === "ask")) {
     return "offer";
@@ -6008,7 +6013,8 @@ var Inquiry = class _Inquiry {
   }
   async nonces(wallet2, signer = wallet2, node) {
     const { floor, next, taken } = await askNonces(this.nodes, wallet2, signer, this.signal, node, this.witness);
-    return { floor, isFree: (n) => next !== 0n && n >= next && n <= floor + reach && !taken.has(n) };
+    const highest = floor + (next === 0n || next > floor + reach ? nonceWindow : reach);
+    return { floor, highest, isFree: (n) => next !== 0n && n >= next && n <= highest && !taken.has(n) };
   }
   /** Returns the unsettled intent that has the nonce of another, a cancel before others. `sure` is false if one may be missed. */
   async holder(of) {
@@ -6423,13 +6429,12 @@ function onlyLink(text3, kind) {
 
 // packages/client/dist/blockers.js
 var gain = 256n;
-var maxAsksMovedEarly = reach - gain;
 var passing2 = ["deferred", "undone", "not_yet_valid"];
 var describeResting = (id, i) => `the ${i.kind} ${id}${i.kind === "ask" ? ` for ${i.item}` : ""}`;
 var rests = (s) => s.state === "pending" && !isTaken(s) && s.why !== void 0 && !passing2.includes(s.why.code);
-async function restingAsks(q, from, signer) {
+async function restingAsks(q, from, signer, floor) {
   const open = from === signer ? await fetchAsks(q.settings, q.nodes, { from, show: "all" }, q.signal) : [];
-  return open.map(({ ask }) => ask).sort((a, b) => Number(a.nonce - b.nonce));
+  return open.map(({ ask }) => ask).filter(({ nonce }) => nonce > floor).sort((a, b) => Number(a.nonce - b.nonce));
 }
 function oldestAsks(asks, floor) {
   return asks[0]?.nonce === floor + 1n ? asks.filter((ask, k) => ask.nonce <= floor + BigInt(k) + gain) : [];
@@ -6550,6 +6555,37 @@ function afterProof({ stage, named, renews }, { proof }) {
   return renews.includes("lost") ? { ...anew, renews: [] } : { stage: "lost", actions: ["report_unpaid"] };
 }
 
+// packages/client/dist/successors.js
+var successorOf = (ask) => ({ ...ask, nonce: ask.nonce + nonceWindow });
+var offerReference = (first) => `paradox offer ${first}`;
+async function fetchOffer(settings, nodes, id, signal, options = {}) {
+  const { network } = settings;
+  const { latest } = options;
+  const { successor: announced, ...own } = await fetchStatus(settings, nodes, latest ? intentId(network, latest) : id, signal, options);
+  let status = own;
+  let expected = announced;
+  for (let ask = status.intent ?? latest; ask?.kind === "ask" && mayHaveMoved(status); ask = status.intent) {
+    const successor = intentId(network, successorOf(ask));
+    const next = await fetchStatus(settings, nodes, successor, signal, { ...options, share: void 0 });
+    if (next.state !== "unknown") {
+      status = next;
+      expected = next.successor;
+    } else if (expected === successor || await isPromised(settings, id, ask)) {
+      const why = { code: "deferred", detail: movingDetail };
+      return { id, node: status.node, ...status.intent && { intent: status.intent }, state: "pending", why, successor };
+    } else {
+      break;
+    }
+  }
+  return status.id === id ? status : { ...status, id, successor: status.id };
+}
+var mayHaveMoved = (s) => s.state === "unknown" || s.state === "dropped" && s.why.code !== "expired";
+async function isPromised({ store, clock }, id, ask) {
+  const offer = (await store.get(offerReference(id)))?.offer;
+  const isOpen2 = offer !== void 0 && offer.ended === void 0 && ask.expires + margin >= clock.now() / 1e3;
+  return isOpen2 && (offer.move !== void 0 || offer.nonces.includes(`${successorOf(ask).nonce}`));
+}
+
 // packages/client/dist/offers.js
 var cancelledByUser = "its user has cancelled it";
 var Offers = class {
@@ -6575,6 +6611,12 @@ var Offers = class {
     const text3 = (await this.settings.store.get(this.asksOf(wallet2)))?.asks?.[`${nonce}`];
     return text3 === void 0 ? void 0 : parseIntentText(this.settings.network, text3);
   }
+  /** Returns a reason unless an intent is an open ask of this client. */
+  async whyNotOwn(old) {
+    const { network } = this.settings;
+    const own = await this.ownAsk(old.from, old.nonce);
+    return own && intentText(network, own) === intentText(network, old) ? void 0 : "it is not an open ask of this outbox";
+  }
   /** Keeps an ask from being offered again. If it is this client's, it returns it or its latest successor. */
   end(wallet2, nonce, named) {
     const { network, store } = this.settings;
@@ -6598,18 +6640,10 @@ var Offers = class {
     const { network, store } = this.settings;
     return this.lock.run("", async () => {
       const text3 = intentText(network, old);
-      const record = await this.find(old.from, signingKey(old), old.nonce) ?? { ...this.frame(`paradox offer ${intentId(network, old)}`, old), offer: { nonces: [`${old.nonce}`] } };
-      const own = await this.ownAsk(old.from, old.nonce);
-      const isOwn = own !== void 0 && intentText(network, own) === text3;
+      const record = await this.find(old.from, signingKey(old), old.nonce) ?? { ...this.frame(offerReference(intentId(network, old)), old), offer: { nonces: [`${old.nonce}`] } };
       const { offer } = record;
-      await store.set({
-        ...record,
-        offer: {
-          ...offer,
-          move: offer.move ?? { text: text3, cancel: attemptOf(network, cancel) },
-          ended: offer.ended ?? ended ?? (isOwn ? void 0 : "it is not an open ask of this outbox")
-        }
-      });
+      const move = offer.move ?? { text: text3, cancel: attemptOf(network, cancel) };
+      await store.set({ ...record, offer: { ...offer, move, ended: offer.ended ?? ended ?? await this.whyNotOwn(old) } });
     });
   }
   /** Stores the successor of a cancelled ask, unless the offer has ended or another tab has stored one. */
@@ -6936,12 +6970,18 @@ var Bids = class {
     demand(obstacle === void 0, obstacle ?? "");
     await warnOfStanding(q, seller, { kind: "lot", item, mint: mint.mint, amount: terms.least });
     await this.makeRoom(w.signer, terms.tries, q);
-    terms.nonce = pickNonce(await q.nonces(seller), reach, terms.tries, await this.reserved(seller, seller, q));
+    terms.nonce = await this.ownNonce(seller, w.signer, terms.tries, await this.reserved(seller, seller, q), q);
     const { sig } = await signText(w.signer, lotText(network, terms), { signal: q.signal });
     const lot = readLot(network, `${await this.page(w, q)}#lot:${lotData(network, terms, sig)}`);
     const frame = createCancelIntent(network, { from: seller, nonce: lot.nonce, created: ends, lifetime: Number(lot.expires - ends) });
     await this.keep("lot", lot, frame);
     return lot;
+  }
+  /** Returns the nonce of a lot or a bid. If there is none, it first removes what holds the oldest one. */
+  async ownNonce(from, signer, count, reserved, q) {
+    const pick = async () => pickNonce(await q.nonces(from, signer.address), reach, count, reserved);
+    const hasRoom = () => pick().then(() => true, (error) => !isParadoxError(error, PARADOX_ERROR__CLIENT__BID));
+    return pick().catch(() => this.intents.keeper(from, signer, { signal: q.signal }).awaitRoom("ask", hasRoom).then(pick));
   }
   /** Cancels the lowest free nonces if no lot fits into the top bands. Unused tries leave gaps, and without payments the floor would stay for good. */
   async makeRoom(signer, count, q) {
@@ -6970,7 +7010,7 @@ var Bids = class {
     const siblings = await this.siblings({ ...draft, item: terms.item }, w.bids ?? [], q);
     const reserved = /* @__PURE__ */ new Set([...await this.reserved(draft.bidder, draft.signer, q), ...siblings.map((b) => b.nonce)]);
     const earlier = siblings.find((b) => b.seller === terms.seller && nonces.isFree(b.nonce));
-    const offer = { ...draft, nonce: earlier?.nonce ?? pickNonce(nonces, reach, 1, reserved) };
+    const offer = { ...draft, nonce: earlier?.nonce ?? await this.ownNonce(draft.bidder, w.signer, 1, reserved, q) };
     const standing2 = await q.seconded((at) => at.bidderObstacle(terms, offer));
     const obstacle = standing2?.state === "over" ? standing2.detail : await q.seconded((at) => at.sellerObstacle(terms));
     demand(obstacle === void 0, obstacle ?? "");
@@ -7027,8 +7067,8 @@ var Bids = class {
   /** Cancels the nonce of a bid and waits until it is used. It spares a payment that has taken the nonce. */
   async useNonce(signer, bid, q) {
     const buy = bid.buys[0];
-    const { floor, isFree: isFree2 } = await q.nonces(bid.bidder, bid.signer);
-    const { holder, sure } = isFree2(bid.nonce) || bid.nonce > floor + reach ? { holder: buy, sure: true } : await q.holder(buy);
+    const { floor, highest, isFree: isFree2 } = await q.nonces(bid.bidder, bid.signer);
+    const { holder, sure } = isFree2(bid.nonce) || bid.nonce > highest ? { holder: buy, sure: true } : await q.holder(buy);
     if (holder === void 0 || isTaken(await q.status(holder))) {
       demand(holder !== void 0 || sure || bid.nonce <= floor, "the wallet has too many pending intents to tell; try again later");
       return;
@@ -7132,7 +7172,6 @@ var Bids = class {
 };
 
 // packages/client/dist/moved.js
-var successorOf = (ask) => ({ ...ask, nonce: ask.nonce + nonceWindow });
 var isFarBehind = ({ floor, next, taken }, nonce) => [next === 0n ? floor + nonceWindow : next - 1n, ...taken].some((used) => used > nonce + nonceWindow / 2n);
 var floorLag = 5e3;
 async function awaitFloor(q, ask, timeout2) {
@@ -7312,10 +7351,10 @@ var Owner = class {
     }
     return last;
   }
-  /** Waits for the end of an intent, and reports whether it has settled. */
+  /** Waits for the end of one intent, without its successors, and reports whether it has settled. */
   async settles(id) {
     try {
-      await this.parts.follower.waitFor(id, "settled", this.signal);
+      await this.parts.follower.waitFor(id, "settled", this.signal, true);
       return true;
     } catch (error) {
       if (isParadoxError(error, PARADOX_ERROR__CLIENT__DROPPED) || isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
@@ -8028,6 +8067,7 @@ function sendingError(error, id, reference) {
 // packages/client/dist/upkeep.js
 var timeout = 12e4;
 var cancelsAtOnce = 48;
+var maxRounds = 16;
 var isFull = (error) => isParadoxError(error, PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL);
 var Keeper = class {
   inquiry;
@@ -8046,29 +8086,38 @@ var Keeper = class {
     this.from = from;
     this.signer = signer;
   }
-  /** Submits a wish of a kind. It makes room first if the key has no nonce, and afterwards if few are left. */
+  /** Submits a wish of a kind. If the key has no nonce, it makes room, and does so again while other calls take that first. */
   async submit(kind, send) {
-    const sent = await send().catch((error) => {
-      if (!isFull(error)) {
-        throw error;
+    let cause;
+    let floor;
+    for (let round = 0; ; round++) {
+      try {
+        const sent = await send();
+        await this.resume(sent.signed).catch((error) => this.notePostponed(error));
+        return sent;
+      } catch (error) {
+        if (!isFull(error)) {
+          throw error;
+        }
+        if (round === maxRounds || round > 0 && floor === this.floor) {
+          error.message += cause === void 0 ? "" : `: ${cause}`;
+          throw error;
+        }
       }
-      return this.submitAfterRoom(kind, send);
-    });
-    await this.keepRoom(sent.signed).catch((cause) => this.notePostponed(cause));
-    return sent;
+      floor = this.floor;
+      cause = await this.awaitRoom(kind);
+    }
   }
-  async submitAfterRoom(kind, send) {
+  get floor() {
+    return this.wishes.nonces.floorOf(this.from, this.signer.address);
+  }
+  /** Makes room once the key's running upkeep has ended, and returns the message of a failure. */
+  async awaitRoom(kind, hasRoom) {
     const { state, inquiry } = this;
     do {
       await abortable(state.running ?? Promise.resolve(""), inquiry.signal);
     } while (kind === "revoke" && state.running !== void 0);
-    const cause = await abortable(state.running ?? this.run(() => this.makeRoom(kind)), inquiry.signal);
-    return send().catch((error) => {
-      if (isFull(error) && cause !== void 0) {
-        error.message += `: ${cause}`;
-      }
-      throw error;
-    });
+    return abortable(state.running ?? this.run(() => this.makeRoom(kind, hasRoom)), inquiry.signal);
   }
   /** Runs a task as the key's only upkeep, and returns the message of its failure. */
   run(task) {
@@ -8077,25 +8126,13 @@ var Keeper = class {
     });
     return this.state.running;
   }
-  /** Continues an interrupted upkeep, and begins one if an intent's nonce is in the last eighth of the window. */
-  async keepRoom(sent) {
-    const { state, from, signer } = this;
-    const floor = this.wishes.nonces.floorOf(from, signer.address);
+  /** Remembers a sent ask, and continues an interrupted upkeep. It waits for no height. */
+  async resume(sent) {
     if (sent.kind === "ask") {
-      await this.offers.remember(sent, floor);
+      await this.offers.remember(sent, this.floor);
     }
-    const isDue = floor !== void 0 && sent.nonce > floor + reach && state.inspected !== floor;
-    if (sent.kind === "revoke" || state.running !== void 0 || state.finished === true && !isDue) {
-      return;
-    }
-    const failure = await this.run(async () => {
-      await this.finishAll(false);
-      if (isDue) {
-        state.inspected = floor;
-        const asks = await restingAsks(this.inquiry, from, signer.address);
-        await this.displace(asks.length > maxAsksMovedEarly ? [] : oldestAsks(asks, floor));
-      }
-    });
+    const isDue = sent.kind !== "revoke" && this.state.running === void 0 && this.state.finished !== true;
+    const failure = isDue ? await this.run(() => this.finishAll(false)) : void 0;
     if (failure !== void 0) {
       this.notePostponed(failure);
     }
@@ -8104,9 +8141,9 @@ var Keeper = class {
     this.inquiry.settings.onNotice({ node: "", error: new Error(`freeing the key's nonces is left to a later call: ${String(cause)}`) });
   }
   /** Frees a nonce for an intent of a kind. Its error names what holds the oldest one. */
-  async makeRoom(kind) {
+  async makeRoom(kind, hasRoom = () => this.wishes.nonces.hasFree(this.from, this.signer.address, this.inquiry.signal)) {
     await this.finishAll(true);
-    for (let pass = 0; pass < 2 && !await this.wishes.nonces.hasFree(this.from, this.signer.address, this.inquiry.signal); pass++) {
+    for (let pass = 0; pass < 2 && !await hasRoom(); pass++) {
       await this.unblock(kind);
     }
   }
@@ -8115,7 +8152,7 @@ var Keeper = class {
     const { inquiry, from, signer } = this;
     const { floor, next, taken } = await this.nonces();
     const lost = from === signer.address && next === floor + 1n && taken.size >= reach ? await this.offers.ownAsk(from, next) : void 0;
-    const oldest = lost === void 0 ? oldestAsks(await restingAsks(inquiry, from, signer.address), floor) : [lost];
+    const oldest = lost === void 0 ? oldestAsks(await restingAsks(inquiry, from, signer.address, floor), floor) : [lost];
     if (oldest.length === 0) {
       return this.unblockOther(floor + 1n, kind);
     }
@@ -8156,13 +8193,17 @@ var Keeper = class {
     }
   }
   async signCancel(old, reason) {
-    const { inquiry, from, signer } = this;
-    const { network } = inquiry.settings;
-    const status = await inquiry.status(old);
+    const status = await this.inquiry.status(old);
     const isDead = status.state === "unknown" || isStalled(status);
-    const usual = createCancelIntent(network, { from, signer: signer.address, nonce: old.nonce, created: await inquiry.now() });
-    const cancel = await signIntent(network, signer, { ...usual, expires: usual.expires - 1n }, { signal: inquiry.signal });
-    await this.offers.begin(old, cancel, reason ?? (isDead ? "it could no longer be bought" : void 0));
+    const ended = reason ?? (isDead ? "it could no longer be bought" : await this.offers.whyNotOwn(old));
+    const usual = this.cancelOf(old, await this.inquiry.now());
+    await this.offers.begin(old, await this.sign(ended === void 0 ? { ...usual, expires: usual.expires - 1n } : usual), ended);
+  }
+  cancelOf({ nonce }, created) {
+    return createCancelIntent(this.inquiry.settings.network, { from: this.from, signer: this.signer.address, nonce, created });
+  }
+  sign(draft) {
+    return signIntent(this.inquiry.settings.network, this.signer, draft, { signal: this.inquiry.signal });
   }
   /** Submits the key's stored cancels, and concludes those that have ended. With `wait`, it waits for them. */
   async finishAll(wait) {
@@ -8195,7 +8236,7 @@ var Keeper = class {
       await this.settles(id);
     } else if (isKnown && await this.settles(cancel.id)) {
       try {
-        this.report({ id, intent: old, ...await this.offerAgain(reference, old, this.wishes.signedOf(cancel).created) });
+        this.report({ id, intent: old, ...await this.offerAgain(reference, old, this.wishes.signedOf(cancel)) });
       } catch (cause) {
         return this.notePostponed(cause);
       }
@@ -8219,24 +8260,39 @@ var Keeper = class {
     throw new Error(`${id} has not settled in time`);
   }
   /** Submits the successor of an intent whose cancel has settled, unless its offer has ended. */
-  async offerAgain(reference, old, cancelled) {
+  async offerAgain(reference, old, cancel) {
     const read = async () => (await this.inquiry.settings.store.get(reference))?.offer ?? {};
     const next = await this.inquiry.status(successorOf(old));
     if (next.state !== "unknown" && next.state !== "dropped") {
       return { successor: next.id };
     }
-    await this.endIfOutdated(reference, old, cancelled);
+    await this.endIfOutdated(reference, old, cancel.created);
     const before = await read();
     if (before.ended === void 0 && before.move !== void 0 && before.move.successor === void 0) {
       await this.signSuccessor(reference, old);
     }
     const { ended, move } = await read();
+    if (ended !== void 0 && cancel.expires < this.cancelOf(old, cancel.created).expires) {
+      await this.retract(old).catch(() => void 0);
+    }
     if (ended !== void 0 || move?.successor === void 0) {
       return { reason: ended ?? "another client with this store has concluded it" };
     }
     await this.offers.remember(this.wishes.signedOf(move.successor));
     const [answer = ""] = await this.send([move.successor]);
-    return states.includes(answer) ? { successor: move.successor.id } : { reason: `the node refuses it as ${answer}` };
+    if (states.includes(answer)) {
+      return { successor: move.successor.id };
+    }
+    const reason = `the node refuses it as ${answer}`;
+    await this.offers.change(reference, { ended: reason });
+    return { reason };
+  }
+  /** Cancels the nonce of an announced successor that will not come. The user may be cancelling it too, so no payment should get it. */
+  async retract(old) {
+    const next = successorOf(old);
+    if (isFree(await awaitFloor(this.inquiry, old, this.floorLag), next.nonce)) {
+      await this.wishes.send(await this.sign(this.cancelOf(next, await this.inquiry.now())), "", this.inquiry.signal);
+    }
   }
   /** Ends an offer if the wallet has named another price for its goods since the time of the cancel, or has parted with them. */
   async endIfOutdated(reference, old, cancelled) {
@@ -8266,7 +8322,6 @@ var Keeper = class {
   }
   /** Signs and stores the successor of a cancelled ask. */
   async signSuccessor(reference, old) {
-    const { settings: { network }, signal } = this.inquiry;
     const draft = successorOf(old);
     const nonces = await awaitFloor(this.inquiry, old, this.floorLag);
     if (old.nonce > nonces.floor) {
@@ -8277,8 +8332,8 @@ var Keeper = class {
       const ended = "its new nonce is not free, for example because another device has cancelled it";
       return byOtherTab ? void 0 : this.offers.change(reference, { ended });
     }
-    return signIntent(network, this.signer, draft, { signal }).then((ask) => this.offers.succeed(reference, old, ask), (error) => {
-      signal?.throwIfAborted();
+    return this.sign(draft).then((ask) => this.offers.succeed(reference, old, ask), (error) => {
+      this.inquiry.signal?.throwIfAborted();
       return this.offers.change(reference, { ended: `the new ask was not signed: ${String(error)}` });
     });
   }
@@ -8362,8 +8417,26 @@ var Intents = class {
       throw wrongArgument("amount", "a buy needs the mint and the amount, or the ask itself in place of its id");
     }
     const wish = { ...w, ask: idOf(this.settings.network, w.ask), mint, amount };
-    return this.submit("buy", createBuyIntent, wish, options, { prepare: (owner, draft) => owner.beforeBuy(draft) });
+    const ask = await this.askToBuy(wish.ask, options);
+    const create = (network, input) => createBuyIntent(network, { ...input, ask });
+    return this.submit("buy", create, wish, options, { prepare: (owner, draft) => owner.beforeBuy(draft) });
   };
+  /** Returns the id of an ask, or that of its latest successor. The submission reports a node that does not answer. */
+  async askToBuy(id, options) {
+    const inquiry = this.inquiry(options);
+    const { successor = id, intent } = await fetchOffer(this.settings, this.nodes, id, inquiry.signal).catch(() => ({}));
+    if (successor === id || intent?.kind === "ask" && intent.quantity === void 0) {
+      return successor;
+    }
+    let old = (await inquiry.status(id)).intent;
+    while (old !== void 0 && (await new Search(inquiry, [old]).find())?.proof?.proof === "other") {
+      old = successorOf(old);
+      if (intentId(this.settings.network, old) === successor) {
+        return successor;
+      }
+    }
+    throw refusedError(id, "unknown_ask", `has moved, but no receipt shows that; unless you have tried to buy it before, buy ${successor}`, "", "ask");
+  }
   cancel = async ({ intent, ...w }, options) => {
     const old = await this.own("intent", intent, w.signer, options);
     const cancel = ({ from, nonce }) => this.submit("cancel", createCancelIntent, { ...w, from, nonce }, options);
@@ -8416,7 +8489,10 @@ var Intents = class {
   /** Keeps this client from moving an offer, and returns its latest ask. Any other intent stands for itself. */
   async findLatest(old, options) {
     const own = await this.offers.end(old.from, old.nonce, old);
-    return old.kind === "ask" && own === void 0 ? followMoves(this.inquiry(options), old) : { latest: own ?? old };
+    if (own !== void 0) {
+      return followMoves(this.inquiry(options), own).catch(() => ({ latest: own }));
+    }
+    return old.kind === "ask" ? followMoves(this.inquiry(options), old) : { latest: old };
   }
   /** Cancels the nonce that the key's next payment would get. */
   skipNonce = (signer, options) => this.submit("cancel", createCancelIntent, { signer }, options);
@@ -8540,6 +8616,7 @@ var Intents = class {
     }, options?.signal);
     return nonce === void 0 ? this.keeper(from, signer, options).submit(kind, send) : send();
   }
+  /** Returns the upkeep of a key for one call. */
   keeper(from, signer, options) {
     const name = `${from} ${signer.address}`;
     const state = this.upkeep.get(name) ?? {};
@@ -9039,7 +9116,7 @@ function voids(status, earlier) {
 function gist(status) {
   const { step, next, applied, members } = status.progress ?? {};
   const why = status.state === "pending" ? status.why?.code : void 0;
-  return JSON.stringify([status.state, why, isStalled(status), "accepted" in status ? status.accepted.height : 0, step, next, applied, members, status.confirmed?.digest, status.void]);
+  return JSON.stringify([status.state, why, isStalled(status), "accepted" in status ? status.accepted.height : 0, step, next, applied, members, status.confirmed?.digest, status.void, status.successor]);
 }
 var Follower = class {
   settings;
@@ -9052,11 +9129,11 @@ var Follower = class {
     this.observe = observe;
   }
   /** Yields what became of an intent whenever that or its progress changes, until it is settled or dropped or the signal ends it. */
-  async *follow(id, { signal, members = false, wait = false }) {
+  async *follow(id, { signal, members = false, wait = false, exact = false }) {
     let last = "";
     let confirmed;
     let reported;
-    for await (const { voided: _, ...status } of this.looks(id, members, wait, signal)) {
+    for await (const { voided: _, ...status } of this.looks(id, members, wait, exact, signal)) {
       const news = status.void !== void 0 && (status.void.height !== reported?.height || status.void.generation !== reported.generation);
       const [now, voided] = [gist(status), news || voids(status, confirmed)];
       reported = status.void ?? reported;
@@ -9075,10 +9152,10 @@ var Follower = class {
     }
   }
   /** Waits until an intent is confirmed, accepted or settled. Throws PARADOX_ERROR__CLIENT__DROPPED where it is dropped. */
-  async waitFor(id, state, signal) {
+  async waitFor(id, state, signal, exact = false) {
     const confirms = state === "confirmed";
     let voided = false;
-    for await (const status of this.follow(id, { signal, wait: confirms && this.settings.file.params.slice_ms !== void 0 })) {
+    for await (const status of this.follow(id, { signal, exact, wait: confirms && this.settings.file.params.slice_ms !== void 0 })) {
       voided ||= status.voided === true;
       if (status.state === "dropped" || isStalled(status)) {
         await this.observe(status, true);
@@ -9099,14 +9176,17 @@ var Follower = class {
     throw new Error(`unreachable: the iteration over ${id} ended by itself`);
   }
   /** Yields each look at an intent. A signal ends it; that is no failure. */
-  async *looks(id, members, wait, signal) {
+  async *looks(id, members, wait, exact, signal) {
     let streamFrom = 1;
     let final = false;
     let share;
+    let latest;
     for (let polls = 1; !signal?.aborted; polls++) {
       let status;
       try {
-        status = await fetchStatus(this.settings, this.nodes, id, signal, { ...polls % everyNode === 0 && { all: true, final, share }, members, wait });
+        const options = { ...polls % everyNode === 0 && { all: true, final, share }, members, wait, latest };
+        status = await (exact ? fetchStatus : fetchOffer)(this.settings, this.nodes, id, signal, options);
+        latest = status.successor && status.intent;
         final ||= "accepted" in status || status.confirmed !== void 0;
         share = status.state === "pending" ? status.intent : void 0;
       } catch (error) {
@@ -9125,7 +9205,7 @@ var Follower = class {
       if (status !== void 0) {
         yield status;
       }
-      if (!wait && polls >= streamFrom && (status?.state === "pending" || status?.state === "accepted") && this.streams < mostStreams) {
+      if (!wait && !status?.successor && polls >= streamFrom && (status?.state === "pending" || status?.state === "accepted") && this.streams < mostStreams) {
         yield* this.listen(id, members, share, signal);
         streamFrom = polls + patience;
       }
@@ -9160,6 +9240,9 @@ var Follower = class {
         if (news === void 0) {
           const status2 = await fetchStatus(this.settings, this.nodes, id, signal, { final: true, share, members });
           checked2 = clock.now();
+          if (status2.state === "dropped" && status2.intent?.kind === "ask") {
+            return;
+          }
           if (status2.state !== told || status2.node !== node || isStalled(status2)) {
             yield status2;
             return;
@@ -10196,7 +10279,7 @@ function statusesOf({ settings, nodes, signal }, record, share = false) {
   return Promise.all(attemptsOf(record).map((attempt) => {
     const signed = signedOf(settings.network, attempt);
     const options = { expires: signed.expires, share: share && attempt.id === record.id ? signed : void 0 };
-    return fetchStatus(settings, nodes, attempt.id, signal, options);
+    return fetchOffer(settings, nodes, attempt.id, signal, { ...options, latest: record.known ? signed : void 0 });
   }));
 }
 function otherKeyEvent(statuses) {
@@ -10553,7 +10636,7 @@ var Course = class {
   /** Gives the verified status of one of the wish's signatures to the rule. */
   onStatus(status, isLeftOver = false) {
     const { id, node, state } = status;
-    const signed = status.intent ?? signedOf(this.network, attemptsOf(this.record).find((a) => a.id === id));
+    const signed = (status.successor ? void 0 : status.intent) ?? signedOf(this.network, attemptsOf(this.record).find((a) => a.id === id));
     const held = isLeftOver ? "left_over" : "held";
     const resumed = "id" in this.word && this.word.id === id ? this.word.resumed : true;
     return this.on(ownProof(status) ?? { hint: state === "dropped" ? state : held }, { id, node, state, signed, resumed });
@@ -10662,6 +10745,10 @@ var Wishes = class {
     const { id, node, state } = await this.sender.send(signed, reference, signal);
     this.nonces.note(signed);
     const sent = { id, node, state, signed, reference, resumed: false };
+    if (state === "dropped" && signed.kind === "ask") {
+      const offer = await fetchOffer(this.settings, this.nodes, id, signal);
+      return { ...sent, state: offer.state === "unknown" ? state : offer.state };
+    }
     if (state === "pending" || state === "dropped") {
       return sent;
     }
@@ -10875,7 +10962,7 @@ function createParadoxClient(config) {
     openEntryCost: (w, options) => vault.openingCost(w, options?.signal),
     vaultWallet: (key, options) => fetchVaultWallet(nodes, parseKey(key), options?.signal),
     vaultItems: (key, options) => fetchVaultItems(nodes, parseKey(key), options?.signal),
-    status: (id, options) => fetchStatus(settings, nodes, watch(id), options?.signal, { members: options?.members ?? false }).then(show2),
+    status: (id, options) => fetchOffer(settings, nodes, watch(id), options?.signal, { members: options?.members ?? false }).then(show2),
     follow: (id, options) => follower.follow(watch(id), options ?? {}),
     waitFor: (id, state, options) => follower.waitFor(watch(id), state, options?.signal),
     events: (options) => readEvents(settings, nodes, options?.signal),

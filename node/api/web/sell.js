@@ -82,7 +82,9 @@ async function changePrice(id, ask) {
     await submit(replace, undefined, signSteps);
   } catch (error) {
     if (!isParadoxError(error, PARADOX_ERROR__SIGNER__REFUSED)) throw error;
-    if ((await client.asks({ from: ask.from, item: ask.item })).some((open) => open.id === id)) throw error;
+    const { successor } = await client.status(id);
+    const listed = await client.asks({ from: ask.from, item: ask.item });
+    if (listed.some((open) => open.id === id || open.id === successor)) throw error;
 
     closePriceForm();
     throw new Error("The old offer has ended, and your wallet did not sign the new one. Offer it again.", {

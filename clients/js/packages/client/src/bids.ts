@@ -131,13 +131,20 @@ export class Bids {
 
     await warnOfStanding(q, seller, { kind: 'lot', item, mint: mint.mint, amount: terms.least });
     await this.makeRoom(w.signer, terms.tries, q);
-    terms.nonce = pickNonce(await q.nonces(seller), reach, terms.tries, await this.reserved(seller, seller, q));
+    terms.nonce = await this.ownNonce(seller, w.signer, terms.tries, await this.reserved(seller, seller, q), q);
     const { sig } = await signText(w.signer, lotText(network, terms), { signal: q.signal });
     const lot = readLot(network, `${await this.page(w, q)}#lot:${lotData(network, terms, sig)}`);
 
     const frame = createCancelIntent(network, { from: seller, nonce: lot.nonce, created: ends, lifetime: Number(lot.expires - ends) });
     await this.keep('lot', lot, frame);
     return lot;
+  }
+
+  /** Returns the nonce of a lot or a bid. If there is none, it first removes what holds the oldest one. */
+  private async ownNonce(from: Key, signer: Signer, count: number, reserved: Set<bigint>, q: Inquiry): Promise<bigint> {
+    const pick = async (): Promise<bigint> => pickNonce(await q.nonces(from, signer.address), reach, count, reserved);
+    const hasRoom = (): Promise<boolean> => pick().then(() => true, (error) => !isParadoxError(error, PARADOX_ERROR__CLIENT__BID));
+    return pick().catch(() => this.intents.keeper(from, signer, { signal: q.signal }).awaitRoom('ask', hasRoom).then(pick));
   }
 
   /** Cancels the lowest free nonces if no lot fits into the top bands. Unused tries leave gaps, and without payments the floor would stay for good. */
@@ -173,7 +180,7 @@ export class Bids {
 
     // Any seller who holds a bid can occupy its nonce, so two sellers must not share one.
     const earlier = siblings.find((b) => b.seller === terms.seller && nonces.isFree(b.nonce));
-    const offer = { ...draft, nonce: earlier?.nonce ?? pickNonce(nonces, reach, 1, reserved) };
+    const offer = { ...draft, nonce: earlier?.nonce ?? (await this.ownNonce(draft.bidder, w.signer, 1, reserved, q)) };
     const standing = await q.seconded((at) => at.bidderObstacle(terms, offer));
     const obstacle = standing?.state === 'over' ? standing.detail : await q.seconded((at) => at.sellerObstacle(terms));
     demand(obstacle === undefined, obstacle ?? '');
@@ -230,8 +237,8 @@ export class Bids {
   /** Cancels the nonce of a bid and waits until it is used. It spares a payment that has taken the nonce. */
   private async useNonce(signer: Signer, bid: Bid, q: Inquiry): Promise<void> {
     const buy = bid.buys[0]!;
-    const { floor, isFree } = await q.nonces(bid.bidder, bid.signer);
-    const { holder, sure } = isFree(bid.nonce) || bid.nonce > floor + reach ? { holder: buy, sure: true } : await q.holder(buy);
+    const { floor, highest, isFree } = await q.nonces(bid.bidder, bid.signer);
+    const { holder, sure } = isFree(bid.nonce) || bid.nonce > highest ? { holder: buy, sure: true } : await q.holder(buy);
     if (holder === undefined || isTaken(await q.status(holder))) {
       demand(holder !== undefined || sure || bid.nonce <= floor, 'the wallet has too many pending intents to tell; try again later');
       return;

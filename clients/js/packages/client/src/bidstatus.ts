@@ -6,7 +6,7 @@ import { askOf, demand } from './bidlinks.js';
 import type { Bid, Offer, Terms } from './bidlinks.js';
 import type { Settings } from './config.js';
 import type { Nodes } from './nodes.js';
-import { askNonces } from './nonces.js';
+import { askNonces, nonceWindow } from './nonces.js';
 import { readSession } from './sessions.js';
 import type { Session } from './sessions.js';
 import { fetchStatus, isStalled } from './status.js';
@@ -25,6 +25,8 @@ export interface BidStatus {
 /** The nonces of a key. */
 export interface NonceView {
   readonly floor: bigint;
+  /** The highest nonce of a lot or a bid. It is in the last eighth only if no lower one is free. */
+  readonly highest: bigint;
   readonly isFree: (nonce: bigint) => boolean;
 }
 
@@ -91,7 +93,8 @@ export class Inquiry {
 
   async nonces(wallet: Key, signer = wallet, node?: string): Promise<NonceView> {
     const { floor, next, taken } = await askNonces(this.nodes, wallet, signer, this.signal, node, this.witness);
-    return { floor, isFree: (n) => next !== 0n && n >= next && n <= floor + reach && !taken.has(n) };
+    const highest = floor + (next === 0n || next > floor + reach ? nonceWindow : reach);
+    return { floor, highest, isFree: (n) => next !== 0n && n >= next && n <= highest && !taken.has(n) };
   }
 
   /** Returns the unsettled intent that has the nonce of another, a cancel before others. `sure` is false if one may be missed. */

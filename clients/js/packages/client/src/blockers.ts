@@ -3,16 +3,13 @@ import { parseIntentId, signingKey } from '@phantom-paradox/core';
 import type { AskIntent, Intent, IntentId, Key } from '@phantom-paradox/core';
 
 import { fetchAsks } from './asks.js';
-import { isTaken, maxPendingShown, reach } from './bidstatus.js';
+import { isTaken, maxPendingShown } from './bidstatus.js';
 import type { Inquiry } from './bidstatus.js';
 import type { IntentStatus } from './status.js';
 import { isUnreadable, keepUnreadable } from './unreadable.js';
 
 // How many nonces an upkeep frees at least, so that the next one is that far off.
 const gain = 256n;
-
-/** The most asks with which that gain is possible before the window is full. */
-export const maxAsksMovedEarly = reach - gain;
 
 // The codes of a pending intent that pass by themselves.
 const passing: readonly string[] = ['deferred', 'undone', 'not_yet_valid'];
@@ -23,10 +20,10 @@ export const describeResting = (id: IntentId, i: Intent): string => `the ${i.kin
 /** Reports whether an intent is pending for a reason that does not pass by itself. */
 export const rests = (s: IntentStatus): boolean => s.state === 'pending' && !isTaken(s) && s.why !== undefined && !passing.includes(s.why.code);
 
-/** Returns a key's asks that the node has pooled, in the order of their nonces. */
-export async function restingAsks(q: Inquiry, from: Key, signer: Key): Promise<AskIntent[]> {
+/** Returns a key's asks above a floor, in the order of their nonces. */
+export async function restingAsks(q: Inquiry, from: Key, signer: Key, floor: bigint): Promise<AskIntent[]> {
   const open = from === signer ? await fetchAsks(q.settings, q.nodes, { from, show: 'all' }, q.signal) : [];
-  return open.map(({ ask }) => ask).sort((a, b) => Number(a.nonce - b.nonce));
+  return open.map(({ ask }) => ask).filter(({ nonce }) => nonce > floor).sort((a, b) => Number(a.nonce - b.nonce));
 }
 
 /** Returns the sorted asks whose cancels free enough nonces, or none if no ask holds the floor. */

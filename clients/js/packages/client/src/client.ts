@@ -24,8 +24,8 @@ import { findRefund, findRefunds, refund } from './refund.js';
 import { checkRequest, findPayment, formatRequestLink, waitForPayment } from './request.js';
 import type { PaidOptions, PaidState, RequestInput } from './request.js';
 import { fetchPendingSessions, fetchSessions, waitForSession } from './sessions.js';
-import { fetchStatus } from './status.js';
 import type { IntentStatus } from './status.js';
+import { fetchOffer } from './successors.js';
 import { NetworkTime } from './time.js';
 import { Vault, everything, fetchVaultItems, fetchVaultWallet, standing } from './vault.js';
 import { readWebhook } from './webhook.js';
@@ -80,7 +80,7 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
     openEntryCost: (w, options) => vault.openingCost(w, options?.signal),
     vaultWallet: (key, options) => fetchVaultWallet(nodes, parseKey(key), options?.signal),
     vaultItems: (key, options) => fetchVaultItems(nodes, parseKey(key), options?.signal),
-    status: (id, options) => fetchStatus(settings, nodes, watch(id), options?.signal, { members: options?.members ?? false }).then(show),
+    status: (id, options) => fetchOffer(settings, nodes, watch(id), options?.signal, { members: options?.members ?? false }).then(show),
     follow: (id, options) => follower.follow(watch(id), options ?? {}),
     waitFor: (id, state, options) => follower.waitFor(watch(id), state, options?.signal),
     events: (options) => readEvents(settings, nodes, options?.signal),

@@ -343,7 +343,7 @@ export class Course {
   /** Gives the verified status of one of the wish's signatures to the rule. */
   private onStatus(status: KnownStatus, isLeftOver = false): Outcome {
     const { id, node, state } = status;
-    const signed = status.intent ?? signedOf(this.network, attemptsOf(this.record).find((a) => a.id === id)!);
+    const signed = (status.successor ? undefined : status.intent) ?? signedOf(this.network, attemptsOf(this.record).find((a) => a.id === id)!);
     const held = isLeftOver ? 'left_over' : 'held';
     const resumed = 'id' in this.word && this.word.id === id ? this.word.resumed : true;
     return this.on(ownProof(status) ?? { hint: state === 'dropped' ? state : held }, { id, node, state, signed, resumed });

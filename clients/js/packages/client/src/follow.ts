@@ -7,6 +7,7 @@ import { readData, readMessages } from './events.js';
 import type { Nodes } from './nodes.js';
 import { fetchStatus, isStalled, readStatus } from './status.js';
 import type { IntentStatus } from './status.js';
+import { fetchOffer } from './successors.js';
 import { isUnreadable } from './unreadable.js';
 
 // Every so many polls all nodes are asked about an intent that waits.
@@ -29,6 +30,8 @@ interface FollowOptions {
   readonly members?: boolean;
   /** Has the node hold each answer until the intent is confirmed, in place of an event stream. */
   readonly wait?: boolean;
+  /** Leaves out the successors of an ask. */
+  readonly exact?: boolean;
 }
 
 /**
@@ -55,7 +58,7 @@ export function voids(status: IntentStatus, earlier: Slice | undefined): boolean
 function gist(status: IntentStatus): string {
   const { step, next, applied, members } = status.progress ?? {};
   const why = status.state === 'pending' ? status.why?.code : undefined;
-  return JSON.stringify([status.state, why, isStalled(status), 'accepted' in status ? status.accepted.height : 0, step, next, applied, members, status.confirmed?.digest, status.void]);
+  return JSON.stringify([status.state, why, isStalled(status), 'accepted' in status ? status.accepted.height : 0, step, next, applied, members, status.confirmed?.digest, status.void, status.successor]);
 }
 
 /** Follows intents: over the event stream of a node where one has room for it, by polling otherwise. */
@@ -69,11 +72,11 @@ export class Follower {
   ) {}
 
   /** Yields what became of an intent whenever that or its progress changes, until it is settled or dropped or the signal ends it. */
-  async *follow(id: IntentId, { signal, members = false, wait = false }: FollowOptions): AsyncGenerator<IntentStatus, void, void> {
+  async *follow(id: IntentId, { signal, members = false, wait = false, exact = false }: FollowOptions): AsyncGenerator<IntentStatus, void, void> {
     let last = '';
     let confirmed: Confirmed | undefined;
     let reported: Void | undefined;
-    for await (const { voided: _, ...status } of this.looks(id, members, wait, signal)) {
+    for await (const { voided: _, ...status } of this.looks(id, members, wait, exact, signal)) {
       const news = status.void !== undefined && (status.void.height !== reported?.height || status.void.generation !== reported.generation);
       const [now, voided] = [gist(status), news || voids(status, confirmed)];
       reported = status.void ?? reported;
@@ -93,10 +96,10 @@ export class Follower {
   }
 
   /** Waits until an intent is confirmed, accepted or settled. Throws PARADOX_ERROR__CLIENT__DROPPED where it is dropped. */
-  async waitFor<S extends Awaitable>(id: IntentId, state: S, signal?: AbortSignal): Promise<Reached<S>> {
+  async waitFor<S extends Awaitable>(id: IntentId, state: S, signal?: AbortSignal, exact = false): Promise<Reached<S>> {
     const confirms = state === 'confirmed';
     let voided = false;
-    for await (const status of this.follow(id, { signal, wait: confirms && this.settings.file.params.slice_ms !== undefined })) {
+    for await (const status of this.follow(id, { signal, exact, wait: confirms && this.settings.file.params.slice_ms !== undefined })) {
       voided ||= status.voided === true;
       if (status.state === 'dropped' || isStalled(status)) {
         await this.observe(status, true);
@@ -118,14 +121,17 @@ export class Follower {
   }
 
   /** Yields each look at an intent. A signal ends it; that is no failure. */
-  private async *looks(id: IntentId, members: boolean, wait: boolean, signal?: AbortSignal): AsyncGenerator<IntentStatus, void, void> {
+  private async *looks(id: IntentId, members: boolean, wait: boolean, exact: boolean, signal?: AbortSignal): AsyncGenerator<IntentStatus, void, void> {
     let streamFrom = 1;
     let final = false;
     let share: SignedIntent | undefined;
+    let latest: SignedIntent | undefined;
     for (let polls = 1; !signal?.aborted; polls++) {
       let status: IntentStatus | undefined;
       try {
-        status = await fetchStatus(this.settings, this.nodes, id, signal, { ...(polls % everyNode === 0 && { all: true, final, share }), members, wait });
+        const options = { ...(polls % everyNode === 0 && { all: true, final, share }), members, wait, latest };
+        status = await (exact ? fetchStatus : fetchOffer)(this.settings, this.nodes, id, signal, options);
+        latest = status.successor && status.intent;
         final ||= 'accepted' in status || status.confirmed !== undefined;
         share = status.state === 'pending' ? status.intent : undefined;
       } catch (error) {
@@ -146,7 +152,7 @@ export class Follower {
         yield status;
       }
 
-      if (!wait && polls >= streamFrom && (status?.state === 'pending' || status?.state === 'accepted') && this.streams < mostStreams) {
+      if (!wait && !status?.successor && polls >= streamFrom && (status?.state === 'pending' || status?.state === 'accepted') && this.streams < mostStreams) {
         yield* this.listen(id, members, share, signal);
         streamFrom = polls + patience;
       }
@@ -183,6 +189,9 @@ export class Follower {
         if (news === undefined) {
           const status = await fetchStatus(this.settings, this.nodes, id, signal, { final: true, share, members });
           checked = clock.now();
+          if (status.state === 'dropped' && status.intent?.kind === 'ask') {
+            return; // the next poll looks for its successor
+          }
           if (status.state !== told || status.node !== node || isStalled(status)) {
             yield status;
             return;

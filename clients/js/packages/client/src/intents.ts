@@ -27,6 +27,8 @@ import { refusedError, uncertainError } from './reports.js';
 import { hasSession } from './sessions.js';
 import { warnOfStanding } from './standing.js';
 import { fetchStatus } from './status.js';
+import type { IntentStatus } from './status.js';
+import { fetchOffer, successorOf } from './successors.js';
 import type { NetworkTime } from './time.js';
 import { Keeper } from './upkeep.js';
 import type { KeyState } from './upkeep.js';
@@ -128,8 +130,31 @@ export class Intents {
       throw wrongArgument('amount', 'a buy needs the mint and the amount, or the ask itself in place of its id');
     }
     const wish = { ...w, ask: idOf(this.settings.network, w.ask), mint, amount };
-    return this.submit('buy', createBuyIntent, wish, options, { prepare: (owner, draft) => owner.beforeBuy(draft) });
+
+    // The wish has the id that its caller has named, so a repeat continues it also after a move.
+    const ask = await this.askToBuy(wish.ask, options);
+    const create: typeof createBuyIntent = (network, input) => createBuyIntent(network, { ...input, ask });
+    return this.submit('buy', create, wish, options, { prepare: (owner, draft) => owner.beforeBuy(draft) });
   };
+
+  /** Returns the id of an ask, or that of its latest successor. The submission reports a node that does not answer. */
+  private async askToBuy(id: IntentId, options: Abortable | undefined): Promise<IntentId> {
+    const inquiry = this.inquiry(options);
+    const { successor = id, intent } = await fetchOffer(this.settings, this.nodes, id, inquiry.signal).catch((): Partial<IntentStatus> => ({}));
+    if (successor === id || (intent?.kind === 'ask' && intent.quantity === undefined)) {
+      return successor;
+    }
+
+    // Of two asks for tokens both can sell, so a seller's node could get a repeated call to buy each.
+    let old: Intent | undefined = (await inquiry.status(id)).intent;
+    while (old !== undefined && (await new Search(inquiry, [old]).find())?.proof?.proof === 'other') {
+      old = successorOf(old);
+      if (intentId(this.settings.network, old) === successor) {
+        return successor;
+      }
+    }
+    throw refusedError(id, 'unknown_ask', `has moved, but no receipt shows that; unless you have tried to buy it before, buy ${successor}`, '', 'ask');
+  }
 
   readonly cancel: ParadoxClient['cancel'] = async ({ intent, ...w }, options) => {
     const old = await this.own('intent', intent, w.signer, options);
@@ -154,7 +179,7 @@ export class Intents {
         throw error;
       }
 
-      // The cancel that came first may be that of another device's upkeep.
+      // The cancel that came first may be that of an upkeep.
       await this.owner(w.signer, options).settles(intentId(this.settings.network, latest));
       const { latest: next } = await this.findLatest(latest, options);
       if (next.nonce === latest.nonce) {
@@ -193,7 +218,10 @@ export class Intents {
   /** Keeps this client from moving an offer, and returns its latest ask. Any other intent stands for itself. */
   private async findLatest(old: Intent, options: Abortable | undefined): Promise<LatestAsk> {
     const own = await this.offers.end(old.from, old.nonce, old);
-    return old.kind === 'ask' && own === undefined ? followMoves(this.inquiry(options), old) : { latest: own ?? old };
+    if (own !== undefined) { // it cannot come back now, so a failed query need not stop its cancel
+      return followMoves(this.inquiry(options), own).catch(() => ({ latest: own }));
+    }
+    return old.kind === 'ask' ? followMoves(this.inquiry(options), old) : { latest: old };
   }
 
   /** Cancels the nonce that the key's next payment would get. */
@@ -338,7 +366,8 @@ export class Intents {
     return nonce === undefined ? this.keeper(from, signer, options).submit(kind, send) : send();
   }
 
-  private keeper(from: Key, signer: Signer, options: Abortable | undefined): Keeper {
+  /** Returns the upkeep of a key for one call. */
+  keeper(from: Key, signer: Signer, options: Abortable | undefined): Keeper {
     const name = `${from} ${signer.address}`;
     const state = this.upkeep.get(name) ?? {};
     this.upkeep.set(name, state);

@@ -1,12 +1,10 @@
-// Finds an offer that the upkeep of another device has moved, or is moving (docs/spec/resting.md).
+// Finds an offer that the upkeep of any device has moved, or is moving (docs/spec/resting.md).
 import type { Intent } from '@phantom-paradox/core';
 
 import type { Inquiry } from './bidstatus.js';
 import { askNonces, isFree, margin, nonceWindow } from './nonces.js';
 import type { KeyNonces } from './nonces.js';
-
-/** Returns the only ask that upkeep can sign in the place of another. It keeps `created`, so a sale supersedes both. */
-export const successorOf = (ask: Intent): Intent => ({ ...ask, nonce: ask.nonce + nonceWindow });
+import { successorOf } from './successors.js';
 
 /** Reports whether a key uses a nonce more than half a window above an ask's. Upkeep moves no other ask. */
 export const isFarBehind = ({ floor, next, taken }: KeyNonces, nonce: bigint): boolean =>
@@ -29,7 +27,7 @@ export async function awaitFloor(q: Inquiry, ask: Intent, timeout: number): Prom
 /** The ask that stands for an offer now. It can be a successor that is not signed yet. */
 export interface LatestAsk {
   readonly latest: Intent;
-  /** Set if another device may be moving it. */
+  /** Set if an upkeep may be moving it. */
   readonly movable?: boolean;
   /** Set if `latest` is not signed. It is the ask before it, which a node calls dropped. */
   readonly previous?: Intent;

@@ -285,7 +285,7 @@ export class Nonces {
         await store.delete(record.reference);
       } else if (isTransient(record) && hasLapsed(record, intent, past) && !this.active.has(record.reference)) {
         await retire(store, record);
-      } else if (intent.from === from && signingKey(intent) === signer && (record.link ?? record.asks ?? record.offer?.ended) === undefined) {
+      } else if (intent.from === from && signingKey(intent) === signer && needsNonce(record)) {
         // An ask that is being moved holds the nonce of its successor.
         const nonce = record.offer?.move?.text === record.text ? intent.nonce + nonceWindow : intent.nonce;
         const hold = intent.expires < past ? 'expired' : holdOf(record, intent);
@@ -298,6 +298,9 @@ export class Nonces {
     return { calls, doubted, floor, free, claims };
   }
 }
+
+const needsNonce = ({ link, asks, offer }: OutboxRecord): boolean =>
+  offer?.move !== undefined || (link ?? asks ?? offer?.ended) === undefined;
 
 function holdOf(record: OutboxRecord, intent: Intent): Claim['hold'] {
   if (record.known && (record.sig === undefined || intent.kind === 'ask')) {

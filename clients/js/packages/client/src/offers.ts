@@ -6,6 +6,7 @@ import type { Settings } from './config.js';
 import { Lock } from './lock.js';
 import type { OfferHistory, OutboxRecord } from './outbox.js';
 import { attemptOf } from './records.js';
+import { offerReference } from './successors.js';
 
 /** The reason why an offer has ended that its user has withdrawn. */
 export const cancelledByUser = 'its user has cancelled it';
@@ -38,6 +39,13 @@ export class Offers {
     return text === undefined ? undefined : parseIntentText(this.settings.network, text);
   }
 
+  /** Returns a reason unless an intent is an open ask of this client. */
+  async whyNotOwn(old: Intent): Promise<string | undefined> {
+    const { network } = this.settings;
+    const own = await this.ownAsk(old.from, old.nonce);
+    return own && intentText(network, own) === intentText(network, old) ? undefined : 'it is not an open ask of this outbox';
+  }
+
   /** Keeps an ask from being offered again. If it is this client's, it returns it or its latest successor. */
   end(wallet: Key, nonce: bigint, named?: Intent): Promise<Intent | undefined> {
     const { network, store } = this.settings;
@@ -66,19 +74,12 @@ export class Offers {
     return this.lock.run('', async () => {
       const text = intentText(network, old);
       const record = (await this.find(old.from, signingKey(old), old.nonce)) ??
-        { ...this.frame(`paradox offer ${intentId(network, old)}`, old), offer: { nonces: [`${old.nonce}`] } };
-      const own = await this.ownAsk(old.from, old.nonce);
-      const isOwn = own !== undefined && intentText(network, own) === text;
+        { ...this.frame(offerReference(intentId(network, old)), old), offer: { nonces: [`${old.nonce}`] } };
       const { offer }: OfferRecord = record;
+      const move = offer.move ?? { text, cancel: attemptOf(network, cancel) };
 
-      await store.set({
-        ...record,
-        offer: {
-          ...offer,
-          move: offer.move ?? { text, cancel: attemptOf(network, cancel) },
-          ended: offer.ended ?? ended ?? (isOwn ? undefined : 'it is not an open ask of this outbox'),
-        },
-      });
+      // Its user can have cancelled it while the wallet was signing.
+      await store.set({ ...record, offer: { ...offer, move, ended: offer.ended ?? ended ?? (await this.whyNotOwn(old)) } });
     });
   }
 

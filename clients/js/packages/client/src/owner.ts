@@ -226,10 +226,10 @@ export class Owner {
     return last;
   }
 
-  /** Waits for the end of an intent, and reports whether it has settled. */
+  /** Waits for the end of one intent, without its successors, and reports whether it has settled. */
   async settles(id: IntentId): Promise<boolean> {
     try {
-      await this.parts.follower.waitFor(id, 'settled', this.signal);
+      await this.parts.follower.waitFor(id, 'settled', this.signal, true);
       return true;
     } catch (error) {
       if (isParadoxError(error, PARADOX_ERROR__CLIENT__DROPPED) || isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {

@@ -48,6 +48,8 @@ export type IntentStatus = { readonly id: IntentId; readonly node: string; reado
   readonly voided?: true;
   /** The latest void that the node reports. It stays when the intent is confirmed again, settles or is dropped. */
   readonly void?: Void;
+  /** Set if upkeep has moved an ask. All members but `id` then describe its latest successor. In mid-move, the offer is pending. */
+  readonly successor?: IntentId;
 } & (
   | {
       readonly state: 'unknown';
@@ -201,7 +203,7 @@ export async function readStatus(settings: Settings, nodes: Nodes, a: Answer, id
     case 'pending':
       return { ...base, state, why: a.has('pending') ? readWhy(a.object('pending')) : undefined };
     case 'dropped':
-      return { ...base, state, why: a.has('dropped') ? readWhy(a.object('dropped')) : { code: 'undone', detail: '' } };
+      return { ...base, state, why: a.has('dropped') ? readWhy(a.object('dropped')) : { code: 'undone', detail: '' }, ...(a.has('successor') && { successor: a.id('successor') }) };
     case 'accepted':
       return { ...base, state, accepted: await readAcceptance(settings, nodes, a, id, signal) };
     case 'settled': {
@@ -337,6 +339,9 @@ const notFinal: { readonly [code: string]: string } = {
   session_expired: 'The session is over, but it may still settle: wait until it is dropped, and then repeat the same call.',
 };
 
+/** Why an offer waits between a cancel and its successor. */
+export const movingDetail = 'its seller is moving it to a new nonce, and it can be bought again after that';
+
 // How a node begins the detail of a revoke that has stopped its key (ledger/uniontop.go). One that only lacks room has the same code.
 const keyIsStopped = 'the key has a part in this height';
 
@@ -358,6 +363,9 @@ function describeState(status: IntentStatus, network?: Network): string {
     case 'pending':
       if (status.intent?.kind === 'revoke' && status.why?.code === 'deferred' && status.why.detail.startsWith(keyIsStopped)) {
         return 'The network takes nothing more from the key, and its sessions end with the next height.';
+      }
+      if (status.why?.detail === movingDetail) {
+        return `It waits: ${movingDetail}.`;
       }
       if (status.why?.stalled) {
         return `It is stalled: ${status.why.detail}. It stays pending until it is cancelled or expires.`;

@@ -12,8 +12,8 @@ import { askNonces, margin } from './nonces.js';
 import type { OutboxRecord } from './outbox.js';
 import type { WishPlan } from './plan.js';
 import { attemptsOf, hasLapsed, signedOf } from './records.js';
-import { fetchStatus } from './status.js';
 import type { IntentStatus } from './status.js';
+import { fetchOffer } from './successors.js';
 
 export type KnownStatus = Exclude<IntentStatus, { state: 'unknown' }>;
 
@@ -22,7 +22,7 @@ export function statusesOf({ settings, nodes, signal }: Inquiry, record: OutboxR
   return Promise.all(attemptsOf(record).map((attempt) => {
     const signed = signedOf(settings.network, attempt);
     const options = { expires: signed.expires, share: share && attempt.id === record.id ? signed : undefined };
-    return fetchStatus(settings, nodes, attempt.id, signal, options);
+    return fetchOffer(settings, nodes, attempt.id, signal, { ...options, latest: record.known ? signed : undefined });
   }));
 }
 

@@ -3,14 +3,14 @@ import {
   PARADOX_ERROR__CLIENT__BID, PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL, createCancelIntent, intentId,
   isParadoxError, parseIntentText, signIntent,
 } from '@phantom-paradox/core';
-import type { AskIntent, Intent, IntentId, Key, Signer } from '@phantom-paradox/core';
+import type { AskIntent, Intent, IntentId, Key, SignedIntent, Signer } from '@phantom-paradox/core';
 
 import { fetchAsks } from './asks.js';
 import { readLot } from './bidlinks.js';
 import { reach } from './bidstatus.js';
 import type { Inquiry } from './bidstatus.js';
-import { describeResting, maxAsksMovedEarly, oldestAsks, pendingWith, restingAsks, rests } from './blockers.js';
-import { awaitFloor, floorLag, isFarBehind, successorOf } from './moved.js';
+import { describeResting, oldestAsks, pendingWith, restingAsks, rests } from './blockers.js';
+import { awaitFloor, floorLag, isFarBehind } from './moved.js';
 import { abortable } from './nodes.js';
 import { askNonces, isFree, nonceWindow } from './nonces.js';
 import type { Displaced } from './notices.js';
@@ -21,12 +21,15 @@ import type { Attempt, OfferHistory } from './outbox.js';
 import type { SentIntent } from './plan.js';
 import { states } from './sender.js';
 import { isStalled } from './status.js';
+import { successorOf } from './successors.js';
 import type { Wishes } from './wishes.js';
 
 // How long a cancel may take to settle, in addition to the network's window, in milliseconds.
 const timeout = 120_000;
 // It leaves the user some of the 64 cancels that a node pools for a wallet.
 const cancelsAtOnce = 48;
+// How often one call frees nonces that others then take.
+const maxRounds = 16;
 
 const isFull = (error: unknown): error is Error => isParadoxError(error, PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL);
 
@@ -35,8 +38,6 @@ export interface KeyState {
   running?: Promise<string | undefined> | undefined;
   /** Set while the store is known to have no unfinished cancel of the key. */
   finished?: boolean;
-  /** The floor at the last early upkeep. */
-  inspected?: bigint;
 }
 
 /** A Keeper performs the upkeep of one key during one call. */
@@ -53,33 +54,41 @@ export class Keeper {
     private readonly signer: Signer,
   ) {}
 
-  /** Submits a wish of a kind. It makes room first if the key has no nonce, and afterwards if few are left. */
+  /** Submits a wish of a kind. If the key has no nonce, it makes room, and does so again while other calls take that first. */
   async submit(kind: Intent['kind'], send: () => Promise<SentIntent>): Promise<SentIntent> {
-    const sent = await send().catch((error: unknown) => {
-      if (!isFull(error)) {
-        throw error;
+    let cause: string | undefined;
+    let floor: bigint | undefined;
+    for (let round = 0; ; round++) {
+      try {
+        const sent = await send();
+        await this.resume(sent.signed).catch((error: unknown) => this.notePostponed(error)); // the intent is sent all the same
+        return sent;
+      } catch (error) {
+        if (!isFull(error)) {
+          throw error;
+        }
+        if (round === maxRounds || (round > 0 && floor === this.floor)) {
+          error.message += cause === undefined ? '' : `: ${cause}`;
+          throw error;
+        }
       }
-      return this.submitAfterRoom(kind, send);
-    });
-
-    await this.keepRoom(sent.signed).catch((cause: unknown) => this.notePostponed(cause)); // the intent is sent all the same
-    return sent;
+      floor = this.floor;
+      cause = await this.awaitRoom(kind);
+    }
   }
 
-  private async submitAfterRoom(kind: Intent['kind'], send: () => Promise<SentIntent>): Promise<SentIntent> {
+  private get floor(): bigint | undefined {
+    return this.wishes.nonces.floorOf(this.from, this.signer.address);
+  }
+
+  /** Makes room once the key's running upkeep has ended, and returns the message of a failure. */
+  async awaitRoom(kind: Intent['kind'], hasRoom?: () => Promise<boolean>): Promise<string | undefined> {
     // Concurrent calls share one upkeep. A revoke can cancel more than the others, so it has its own.
     const { state, inquiry } = this;
     do {
       await abortable(state.running ?? Promise.resolve(''), inquiry.signal);
     } while (kind === 'revoke' && state.running !== undefined);
-    const cause = await abortable(state.running ?? this.run(() => this.makeRoom(kind)), inquiry.signal);
-
-    return send().catch((error: unknown) => {
-      if (isFull(error) && cause !== undefined) {
-        error.message += `: ${cause}`;
-      }
-      throw error;
-    });
+    return abortable(state.running ?? this.run(() => this.makeRoom(kind, hasRoom)), inquiry.signal);
   }
 
   /** Runs a task as the key's only upkeep, and returns the message of its failure. */
@@ -90,27 +99,14 @@ export class Keeper {
     return this.state.running;
   }
 
-  /** Continues an interrupted upkeep, and begins one if an intent's nonce is in the last eighth of the window. */
-  private async keepRoom(sent: Intent): Promise<void> {
-    const { state, from, signer } = this;
-    const floor = this.wishes.nonces.floorOf(from, signer.address);
+  /** Remembers a sent ask, and continues an interrupted upkeep. It waits for no height. */
+  private async resume(sent: Intent): Promise<void> {
     if (sent.kind === 'ask') {
-      await this.offers.remember(sent, floor);
+      await this.offers.remember(sent, this.floor);
     }
 
-    const isDue = floor !== undefined && sent.nonce > floor + reach && state.inspected !== floor;
-    if (sent.kind === 'revoke' || state.running !== undefined || (state.finished === true && !isDue)) {
-      return;
-    }
-
-    const failure = await this.run(async () => {
-      await this.finishAll(false);
-      if (isDue) {
-        state.inspected = floor;
-        const asks = await restingAsks(this.inquiry, from, signer.address);
-        await this.displace(asks.length > maxAsksMovedEarly ? [] : oldestAsks(asks, floor));
-      }
-    });
+    const isDue = sent.kind !== 'revoke' && this.state.running === undefined && this.state.finished !== true;
+    const failure = isDue ? await this.run(() => this.finishAll(false)) : undefined;
     if (failure !== undefined) {
       this.notePostponed(failure);
     }
@@ -121,11 +117,13 @@ export class Keeper {
   }
 
   /** Frees a nonce for an intent of a kind. Its error names what holds the oldest one. */
-  async makeRoom(kind: Intent['kind']): Promise<void> {
+  async makeRoom(
+    kind: Intent['kind'], hasRoom = (): Promise<boolean> => this.wishes.nonces.hasFree(this.from, this.signer.address, this.inquiry.signal),
+  ): Promise<void> {
     await this.finishAll(true);
 
     // Asks that are offered again can take all nonces that their cancels have freed, so a second pass may be needed.
-    for (let pass = 0; pass < 2 && !(await this.wishes.nonces.hasFree(this.from, this.signer.address, this.inquiry.signal)); pass++) {
+    for (let pass = 0; pass < 2 && !(await hasRoom()); pass++) {
       await this.unblock(kind);
     }
   }
@@ -137,7 +135,7 @@ export class Keeper {
 
     // The node has the later intents, but lacks the ask for which the client holds the oldest nonce.
     const lost = from === signer.address && next === floor + 1n && taken.size >= reach ? await this.offers.ownAsk(from, next) : undefined;
-    const oldest = lost === undefined ? oldestAsks(await restingAsks(inquiry, from, signer.address), floor) : [lost];
+    const oldest = lost === undefined ? oldestAsks(await restingAsks(inquiry, from, signer.address, floor), floor) : [lost];
     if (oldest.length === 0) {
       return this.unblockOther(floor + 1n, kind);
     }
@@ -182,15 +180,21 @@ export class Keeper {
   }
 
   private async signCancel(old: Intent, reason: string | undefined): Promise<void> {
-    const { inquiry, from, signer } = this;
-    const { network } = inquiry.settings;
-    const status = await inquiry.status(old);
+    const status = await this.inquiry.status(old);
     const isDead = status.state === 'unknown' || isStalled(status);
+    const ended = reason ?? (isDead ? 'it could no longer be bought' : await this.offers.whyNotOwn(old));
 
-    // A cancel that the user signs in the same second must have another id.
-    const usual = createCancelIntent(network, { from, signer: signer.address, nonce: old.nonce, created: await inquiry.now() });
-    const cancel = await signIntent(network, signer, { ...usual, expires: usual.expires - 1n }, { signal: inquiry.signal });
-    await this.offers.begin(old, cancel, reason ?? (isDead ? 'it could no longer be bought' : undefined));
+    // A cancel that lives one second less than usual announces a successor.
+    const usual = this.cancelOf(old, await this.inquiry.now());
+    await this.offers.begin(old, await this.sign(ended === undefined ? { ...usual, expires: usual.expires - 1n } : usual), ended);
+  }
+
+  private cancelOf({ nonce }: Intent, created: bigint): Intent {
+    return createCancelIntent(this.inquiry.settings.network, { from: this.from, signer: this.signer.address, nonce, created });
+  }
+
+  private sign(draft: Intent): Promise<SignedIntent> {
+    return signIntent(this.inquiry.settings.network, this.signer, draft, { signal: this.inquiry.signal });
   }
 
   /** Submits the key's stored cancels, and concludes those that have ended. With `wait`, it waits for them. */
@@ -228,7 +232,7 @@ export class Keeper {
       await this.settles(id);
     } else if (isKnown && (await this.settles(cancel.id))) {
       try {
-        this.report({ id, intent: old, ...(await this.offerAgain(reference, old, this.wishes.signedOf(cancel).created)) });
+        this.report({ id, intent: old, ...(await this.offerAgain(reference, old, this.wishes.signedOf(cancel))) });
       } catch (cause) { // an offer that cannot be made now must not keep the other cancels from freeing nonces
         return this.notePostponed(cause);
       }
@@ -255,26 +259,43 @@ export class Keeper {
   }
 
   /** Submits the successor of an intent whose cancel has settled, unless its offer has ended. */
-  private async offerAgain(reference: string, old: Intent, cancelled: bigint): Promise<Pick<Displaced, 'successor' | 'reason'>> {
+  private async offerAgain(reference: string, old: Intent, cancel: Intent): Promise<Pick<Displaced, 'successor' | 'reason'>> {
     const read = async (): Promise<Partial<OfferHistory>> => (await this.inquiry.settings.store.get(reference))?.offer ?? {};
     const next = await this.inquiry.status(successorOf(old));
     if (next.state !== 'unknown' && next.state !== 'dropped') { // it was sent before a crash
       return { successor: next.id };
     }
 
-    await this.endIfOutdated(reference, old, cancelled);
+    await this.endIfOutdated(reference, old, cancel.created);
     const before = await read();
     if (before.ended === undefined && before.move !== undefined && before.move.successor === undefined) {
       await this.signSuccessor(reference, old);
     }
 
     const { ended, move } = await read();
+    if (ended !== undefined && cancel.expires < this.cancelOf(old, cancel.created).expires) {
+      await this.retract(old).catch(() => undefined); // the offer then shows as pending until the nonce is used
+    }
     if (ended !== undefined || move?.successor === undefined) {
       return { reason: ended ?? 'another client with this store has concluded it' };
     }
     await this.offers.remember(this.wishes.signedOf(move.successor));
     const [answer = ''] = await this.send([move.successor]);
-    return states.includes(answer) ? { successor: move.successor.id } : { reason: `the node refuses it as ${answer}` };
+    if (states.includes(answer)) {
+      return { successor: move.successor.id };
+    }
+
+    const reason = `the node refuses it as ${answer}`;
+    await this.offers.change(reference, { ended: reason });
+    return { reason };
+  }
+
+  /** Cancels the nonce of an announced successor that will not come. The user may be cancelling it too, so no payment should get it. */
+  private async retract(old: Intent): Promise<void> {
+    const next = successorOf(old);
+    if (isFree(await awaitFloor(this.inquiry, old, this.floorLag), next.nonce)) {
+      await this.wishes.send(await this.sign(this.cancelOf(next, await this.inquiry.now())), '', this.inquiry.signal);
+    }
   }
 
   /** Ends an offer if the wallet has named another price for its goods since the time of the cancel, or has parted with them. */
@@ -308,7 +329,6 @@ export class Keeper {
 
   /** Signs and stores the successor of a cancelled ask. */
   private async signSuccessor(reference: string, old: Intent): Promise<void> {
-    const { settings: { network }, signal } = this.inquiry;
     const draft = successorOf(old);
     const nonces = await awaitFloor(this.inquiry, old, this.floorLag);
     if (old.nonce > nonces.floor) {
@@ -320,10 +340,10 @@ export class Keeper {
       return byOtherTab ? undefined : this.offers.change(reference, { ended });
     }
 
-    return signIntent(network, this.signer, draft, { signal }).then(
+    return this.sign(draft).then(
       (ask) => this.offers.succeed(reference, old, ask),
       (error: unknown) => {
-        signal?.throwIfAborted();
+        this.inquiry.signal?.throwIfAborted();
         return this.offers.change(reference, { ended: `the new ask was not signed: ${String(error)}` });
       },
     );

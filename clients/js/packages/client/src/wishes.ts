@@ -23,6 +23,7 @@ import { Sender } from './sender.js';
 import { retrying, unlessOvertaken } from './shared.js';
 import { isStalled } from './status.js';
 import type { IntentStatus } from './status.js';
+import { fetchOffer } from './successors.js';
 import { otherKeyEvent, statusesOf } from './survey.js';
 import type { NetworkTime } from './time.js';
 
@@ -116,6 +117,10 @@ export class Wishes {
     this.nonces.note(signed);
 
     const sent = { id, node, state, signed, reference, resumed: false };
+    if (state === 'dropped' && signed.kind === 'ask') {
+      const offer = await fetchOffer(this.settings, this.nodes, id, signal);
+      return { ...sent, state: offer.state === 'unknown' ? state : offer.state };
+    }
     if (state === 'pending' || state === 'dropped') {
       return sent;
     }
