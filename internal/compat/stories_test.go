@@ -43,6 +43,7 @@ func storyKinds() []storyKind {
 		{name: "workbooks", play: readWorkbooks, perSeed: 1},
 		{name: "recurring", play: payRecurringDebt, perSeed: 1},
 		{name: "market", play: trade, perSeed: 1},
+		{name: "sellers", play: keepOffers, perSeed: 1},
 		{name: "wishes", play: signWishes, perSeed: 1},
 		{name: "polling", play: pollHistory, perSeed: 1, hasWindow: true},
 	}
@@ -185,6 +186,8 @@ func wantKnownBreaks(t *testing.T, played map[string]transcript) {
 		wish in Python
 		instalment with a reference`)
 	wantBreaks(t, played, "393c42e", "e7fdcc5", `workbook with a merged sum
+		buy by a kept id
+		renewal of a dropped ask
 		workbook with amounts as text
 		excess after a foreign round`)
 }
