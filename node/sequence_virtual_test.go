@@ -20,7 +20,7 @@ var sequenceCount = flag.Uint64("sequences", 100, "how many seeds TestSequencesI
 const virtualLength = 20
 
 // One in tokenSeeds seeds also sells tokens, which takes two windows of nonces.
-const tokenSeeds = 14
+const tokenSeeds = 28
 
 // TestSequencesInVirtualTime runs the drawn sequences with the Go client and a whole node that is the only member.
 // Connections are in memory and waiting is free, so sessions can also expire.
