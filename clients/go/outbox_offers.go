@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -210,7 +211,7 @@ func (o *Outbox) EndOffer(wallet intent.Key, nonce uint64) (latest *intent.Signe
 		return nil, nil
 	}
 
-	if err := atomicfile.Write(o.withdrawalPath(key), nil, 0o600); err != nil {
+	if err := atomicfile.Write(o.withdrawalPath(key), fmt.Append(nil, latest.Expires), 0o600); err != nil {
 		return nil, fmt.Errorf("writing to the outbox: %w", err)
 	}
 
@@ -235,7 +236,8 @@ func EndOffer(dir string, wallet intent.Key, nonce uint64) (latest *intent.Signe
 	return latest, unlessMissing(err)
 }
 
-// withdrawalPath returns the empty file which shows that the user has cancelled the ask with a nonce.
+// withdrawalPath returns the file which shows that the user has cancelled the ask with a nonce. It has the ask's
+// expiry, after which another offer can get the nonce. Release 0.7.0 leaves it empty.
 func (o *Outbox) withdrawalPath(key nonceKey) string {
 	return filepath.Join(o.dir, fmt.Sprintf("%s-%d.withdrawn", key.wallet, key.nonce))
 }
@@ -243,7 +245,12 @@ func (o *Outbox) withdrawalPath(key nonceKey) string {
 // whyEnded returns the reason why an offer must not be made again, or an empty text.
 func (o *Outbox) whyEnded(f *offer) string {
 	for _, i := range f.Intents {
-		if _, err := os.Stat(o.withdrawalPath(nonceKeyOf(i.Signed))); !errors.Is(err, fs.ErrNotExist) {
+		text, err := os.ReadFile(o.withdrawalPath(nonceKeyOf(i.Signed)))
+		if errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
+
+		if expires, err := strconv.ParseInt(string(text), 10, 64); err != nil || expires == i.Signed.Expires {
 			return cancelledByUser
 		}
 	}

@@ -99,14 +99,16 @@ func (s *Sent) isTooLate() bool { return s.Code == intent.NonceUsed || s.Code ==
 
 // findLatest keeps the outbox from moving an offer, and returns its latest ask.
 func (o *Owner) findLatest(ctx context.Context, ask *intent.Intent) (latestAsk, error) {
-	own, err := o.endOffer(ask)
-	if err != nil {
-		return latestAsk{}, err
-	}
+	if mayStillSettle(ask.Expires) { // Otherwise the outbox can have given its nonce to another offer.
+		own, err := o.endOffer(ask)
+		if err != nil {
+			return latestAsk{}, err
+		}
 
-	// An ask of this outbox can have expired, and left its nonce to the ask of another device.
-	if own != nil && own.Created == ask.Created && own.Expires == ask.Expires && sameWish(own.Intent, *ask) {
-		ask = &own.Intent
+		// An ask of this outbox can have expired, and left its nonce to the ask of another device.
+		if own != nil && own.Created == ask.Created && own.Expires == ask.Expires && sameWish(own.Intent, *ask) {
+			ask = &own.Intent
+		}
 	}
 
 	latest, err := o.lookUpAsk(ctx, ask)
