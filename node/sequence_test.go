@@ -171,7 +171,9 @@ func (s *sequence) line(node int) string {
 		list, _ := intent.DecodeList(body) // Only a submission has a list.
 		r.Body = io.NopCloser(bytes.NewReader(body))
 
-		if lie, ok := s.lies.Load(r.URL.Path); ok {
+		if lie, ok := s.lies.Load(r.URL.Path); ok && lie == nil { // The node is asked about an intent that nobody has.
+			r.URL.Path = "/api/intents/" + intent.ID{1}.String()
+		} else if ok {
 			w.Header().Set("Content-Type", "application/json")
 			fmt.Fprint(w, lie)
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/ledger"
 )
 
 // asksFor returns up to 200 of a wallet's open asks for the unique item of an ask.
@@ -230,6 +231,8 @@ func (o *Owner) proveEnded(ctx context.Context, ask, draft *intent.Intent) (sold
 		u := o.Node.newProver(o.File).userOf(ctx, "", ask)
 
 		switch {
+		case u.receipt() != "" && o.announcesSuccessor(u.signed) && mayStillSettle(ask.Expires):
+			return o.proveSuccessorEnded(ctx, ledger.SuccessorOf(ask), draft)
 		case u.receipt() != "":
 			return u.isOwn, nil
 		case u != nil && u.signed.Kind != intent.Cancel && u.signed.Created >= ask.Expires:
@@ -249,6 +252,20 @@ func (o *Owner) proveEnded(ctx context.Context, ask, draft *intent.Intent) (sold
 	}
 
 	return false, fmt.Errorf("%w: no receipt shows that the ask has ended; repeat the call", ErrUnproven)
+}
+
+func (o *Owner) announcesSuccessor(s *intent.Signed) bool {
+	return s.Kind == intent.Cancel && ledger.AnnouncesSuccessor(o.File.Intents(), &s.Intent)
+}
+
+// proveSuccessorEnded is proveEnded for a successor that no node shows. If the wallet has given its nonce to another
+// wish, that counts at once, because it may rest for days.
+func (o *Owner) proveSuccessorEnded(ctx context.Context, ask, draft *intent.Intent) (sold bool, err error) {
+	if u := o.Node.newProver(o.File).userOf(ctx, "", ask); u != nil && !u.isOwn && u.signed.Kind != intent.Cancel {
+		return false, nil
+	}
+
+	return o.proveEnded(ctx, ask, draft)
 }
 
 // cancelNonce cancels the nonce of an ask if no other intent has it, and reports whether that cancel has settled.

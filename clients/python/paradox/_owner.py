@@ -14,7 +14,7 @@ from ._moved import follow_moves, state_of, successor_of
 from ._node import NO_ANSWER
 from ._nonces import slot_of
 from ._offers import Offers
-from ._proofs import fate_of, is_reused
+from ._proofs import is_reused, lost_to, user_of
 from ._sender import Sender
 from ._status import Identified, Status
 from ._unreadable import skipping_unreadable
@@ -159,9 +159,25 @@ class Owner:
         id = self.client._id(ask)
         if state_of(self.client, ask) and self._settles_itself(id):
             raise IntentError("ask_taken", "ask", "was sold at the old price")
-        if "quantity" in ask and not is_reused(self.client, ask) and fate_of(self.client, ask) != "lost":
+        if "quantity" in ask and not is_reused(self.client, ask) and not self._has_ended(ask):
             doubt = f"may be sold, since no receipt shows who has used the nonce of {id}; repeat the same call later"
             raise IntentError("nonce_used", "ask", doubt)
+
+    def _has_ended(self, ask: Intent) -> bool:
+        """Reports whether other intents have the nonces of an ask and of each announced successor, which a node can
+        hide. Another wish with a successor's nonce needs no receipt, because it may rest for days."""
+        client = self.client
+        usual = client._draft(self.key, {"kind": "cancel", "from": ask["from"], "nonce": ask["nonce"]}, None)
+        announcing = ("cancel", usual["expires"] - usual["created"] - 1)
+        while winner := lost_to(client, ask):
+            if (winner["kind"], winner["expires"] - winner["created"]) != announcing or ask["expires"] <= time.time():
+                return True
+
+            ask = successor_of(ask)
+            user = self._offers.own(ask["nonce"]) or user_of(client, ask)
+            if user and user["kind"] != "cancel" and client._id(user) != client._id(ask):
+                return True
+        return False
 
     def _would_hit_another(self, cancel: Intent, target: Intent) -> bool:
         """Reports whether the nonce of a cancel has passed from its target to another intent."""

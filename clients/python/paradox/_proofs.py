@@ -48,6 +48,20 @@ def fate_of(sender: Sender, attempt: Intent) -> Stage:
     return wish.stage
 
 
+def lost_to(sender: Sender, attempt: Intent) -> Intent | None:
+    """Returns the intent to which the wish of a signature is proven to have lost its nonce."""
+    proof = seek(sender, attempt, patience=PATIENCE)
+    if not proof or step(Wish("uncertain", named=True), proof)[0].stage != "lost":
+        return None
+    return sender._signed(proof.status.id, sender._ask(f"/api/intents/{proof.status.id}"))
+
+
+def user_of(sender: Sender, attempt: Intent) -> Intent | None:
+    """Returns the intent that has the nonce of a signature at the node. It may be pending."""
+    found = _Search(sender, attempt).find_user("")
+    return found[1] if found else None
+
+
 def is_reused(sender: Sender, old: Intent) -> bool:
     """Reports whether an intent has expired, and the key has since signed another wish with its nonce."""
     search = _Search(sender, old)

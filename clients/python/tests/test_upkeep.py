@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
 import test_live
-from paradox import Client, DisplacedWarning, Keypair, Outbox, ProofError, intent
+from paradox import Client, DisplacedWarning, IntentError, Keypair, Outbox, ProofError, intent
 from paradox.intent import Intent
 
 
@@ -98,6 +98,30 @@ class Upkeep(test_live.OnANetwork):
         lying = mock.patch.object(c, "_ask", lambda path: lie if path.endswith(c._id(ask)) else honest(path))
         with lying, self.assertRaisesRegex(ProofError, "no receipt shows"):
             c.buy(gil, ask)
+
+    def test_a_node_that_hides_a_successor_gets_no_second_ask(self) -> None:
+        hal = self.wallet("hal", 100)
+        self.paradox("wallet", "deposit", "1", "GEM", "--key", self.home / "hal.json", "--yes")
+        payee = self.wallet("ida", 1).address  # Its deposit is counted after that one.
+        c, other = self.restart(), self.client
+        terms = {"item": c.network.mint("TUSD").mint, "quantity": 1, "mint": c.network.mint("GEM").mint, "amount": 1}
+        (id,) = c.submit(c.sign(hal, {"kind": "ask", "from": hal.address, **terms}))
+        self.use_nonces(hal, payee, 0)
+        (report,) = reports_of(lambda: c.send(hal, payee, "TUSD", "1"))
+
+        honest = other._ask
+        unknown = c._id({**report.intent, "amount": 2})
+        lying = mock.patch.object(other, "_ask", lambda p, *rest: honest(p.replace(report.successor, unknown), *rest))
+        with lying, self.assertRaisesRegex(IntentError, "may be sold"):
+            other.change_price(hal, id, "2")
+
+        new = other.change_price(hal, id, "2")
+        self.assertEqual(self.offers(hal), [new])
+
+        # In mid-move, the cancel of the successor's nonce is the proof.
+        self.crash(other, hal, payee)
+        newest = c.change_price(hal, new, "3")
+        self.assertEqual(self.offers(hal), [newest])
 
     def test_only_the_outboxs_standing_asks_come_back(self) -> None:
         ann, ben = self.wallet("ann", 100), self.wallet("ben", 100)

@@ -246,7 +246,8 @@ export class Intents {
     const cancel = await this.withdraw(old, w.signer, options);
     const reference = `new price of ${id}`;
     if (quantity !== undefined && cancel?.signed.nonce !== old.nonce && (await this.settings.store.get(reference)) === undefined) {
-      await this.proveUnsold(old, reference, options);
+      const { latest, previous = latest } = await this.findLatest(old, options);
+      await this.proveUnsold(previous, reference, this.inquiry(options));
     }
     return this.ask({ ...terms, signer: w.signer, reference }, options);
   };
@@ -279,20 +280,26 @@ export class Intents {
     return undefined;
   }
 
-  /** Throws unless another intent is proven to have the nonce of an offer's last ask. */
-  private async proveUnsold(old: Intent, reference: string, options: Abortable | undefined): Promise<void> {
-    const inquiry = this.inquiry(options);
-    const { latest, previous: ask = latest } = await this.findLatest(old, options);
-    const id = intentId(this.settings.network, ask);
+  /** Throws unless another intent is proven to have the nonce of an ask, and that of each announced successor. */
+  private async proveUnsold(ask: Intent, reference: string, inquiry: Inquiry, isSuccessor = false): Promise<void> {
+    const { network } = this.settings;
+    const id = intentId(network, ask);
 
     const fate = { stage: 'taken', named: true, renews: [] } as const;
     const found = await new Search(inquiry, [ask]).decisive(fate);
     const { stage } = found?.proof === undefined ? fate : decide(fate, found.proof);
 
-    // The wallet has found the nonce free after the ask had expired. What it signed then may rest for days.
-    const isSucceeded = found !== undefined && found.intent.kind !== 'cancel' && found.intent.created >= ask.expires;
+    // The wallet has found the nonce free after the ask had expired, or in mid-move. What it signed then may rest for days.
+    const isSucceeded = found?.isOwn === false && found.intent.kind !== 'cancel' && (isSuccessor || found.intent.created >= ask.expires);
     if (stage !== 'lost' && !isSucceeded) {
       throw stage === 'paid' ? soldError(id) : uncertainError({ id, reference }, new Error('no receipt shows that the ask has ended unsold'));
+    }
+
+    // A node can hide the successor that a cancel has announced.
+    const { kind, from, nonce, created, expires } = found!.intent;
+    const isMove = kind === 'cancel' && expires + 1n === createCancelIntent(network, { from, nonce, created }).expires;
+    if (isMove && ask.expires > (await inquiry.now())) {
+      await this.proveUnsold(successorOf(ask), reference, inquiry, true);
     }
   }
 
