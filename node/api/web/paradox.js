@@ -8514,7 +8514,8 @@ var Intents = class {
     const cancel = await this.withdraw(old, w.signer, options);
     const reference = `new price of ${id}`;
     if (quantity !== void 0 && cancel?.signed.nonce !== old.nonce && await this.settings.store.get(reference) === void 0) {
-      await this.proveUnsold(old, reference, options);
+      const { latest, previous = latest } = await this.findLatest(old, options);
+      await this.proveUnsold(previous, reference, this.inquiry(options));
     }
     return this.ask({ ...terms, signer: w.signer, reference }, options);
   };
@@ -8540,17 +8541,21 @@ var Intents = class {
     }
     return void 0;
   }
-  /** Throws unless another intent is proven to have the nonce of an offer's last ask. */
-  async proveUnsold(old, reference, options) {
-    const inquiry = this.inquiry(options);
-    const { latest, previous: ask = latest } = await this.findLatest(old, options);
-    const id = intentId(this.settings.network, ask);
+  /** Throws unless another intent is proven to have the nonce of an ask, and that of each announced successor. */
+  async proveUnsold(ask, reference, inquiry, isSuccessor = false) {
+    const { network } = this.settings;
+    const id = intentId(network, ask);
     const fate = { stage: "taken", named: true, renews: [] };
     const found = await new Search(inquiry, [ask]).decisive(fate);
     const { stage } = found?.proof === void 0 ? fate : decide(fate, found.proof);
-    const isSucceeded = found !== void 0 && found.intent.kind !== "cancel" && found.intent.created >= ask.expires;
+    const isSucceeded = found?.isOwn === false && found.intent.kind !== "cancel" && (isSuccessor || found.intent.created >= ask.expires);
     if (stage !== "lost" && !isSucceeded) {
       throw stage === "paid" ? soldError(id) : uncertainError({ id, reference }, new Error("no receipt shows that the ask has ended unsold"));
+    }
+    const { kind, from, nonce, created, expires } = found.intent;
+    const isMove = kind === "cancel" && expires + 1n === createCancelIntent(network, { from, nonce, created }).expires;
+    if (isMove && ask.expires > await inquiry.now()) {
+      await this.proveUnsold(successorOf(ask), reference, inquiry, true);
     }
   }
   /** Waits for the end of an offer that can no longer be cancelled. */
