@@ -77,6 +77,7 @@ func (s signFlags) sendAsOwner(ctx context.Context, k *intentSubmitter, i intent
 	defer limit.Stop()
 
 	owner := &client.Owner{Node: k.node, File: k.file, EndOffer: k.endOffer}
+	owner.Lookup = client.ReadOutbox(outboxDir(k.config.Home, k.net, i.From)).Lookup
 	owner.Warn = func(ctx context.Context, seller intent.Key, p client.Price) {
 		dir := outboxDir(k.config.Home, k.net, seller)
 		k.warnOfStanding(ctx, &client.Trader{Node: k.node, File: k.file, Dir: dir, Wallet: seller}, p)

@@ -83,3 +83,18 @@ func TestTokensInMidMoveGetOneNewPrice(t *testing.T) {
 		}
 	})
 }
+
+func TestAllIDsOfAnOfferLeadToOneNewPrice(t *testing.T) {
+	withTokensInBothClients(t, func(s *sequence) {
+		d := s.devices[loner][0]
+		first := s.must(s.call(loner, order{Do: "ask", Amount: tokenPrice, Quantity: tokenLot})).ID
+
+		s.fillWindow(loner)
+		successor := *s.must(d(order{Do: "spend", Amount: 1})).Displaced[0].Successor
+
+		for _, id := range []intent.ID{first, successor} {
+			s.must(d(order{Do: "reprice", ID: id, Amount: tokenPrice + 1, Quantity: tokenLot}))
+			s.wantAsks(tokenPrice + 1)
+		}
+	})
+}

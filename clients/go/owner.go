@@ -25,6 +25,8 @@ type Owner struct {
 	EndOffer func(wallet intent.Key, nonce uint64) (*intent.Signed, error)
 	// Warn is called before an ask for a unique item is signed, with its seller and its price.
 	Warn func(context.Context, intent.Key, Price)
+	// Lookup is [OutboxReader.Lookup]. With it, all ids of a moved offer lead to one new price.
+	Lookup func(reference string) (signed *intent.Signed, settled bool, err error)
 }
 
 // Owner returns an owner that submits through the outbox, with [Upkeep]. It logs standing prices with [log/slog.Warn].
@@ -49,6 +51,7 @@ func (o *Outbox) Owner(f *network.File, sign func(*intent.Intent) (*intent.Signe
 
 	return &Owner{
 		Node: o.node, File: f, Sign: sign, Submit: submit, Conclude: o.Conclude, EndOffer: o.EndOffer, Warn: warn,
+		Lookup: ReadOutbox(o.dir).Lookup,
 	}
 }
 

@@ -192,7 +192,7 @@ func (o *Owner) ChangePrice(ctx context.Context, ask intent.ID, draft intent.Int
 		return Sent{Err: &intent.Error{Code: intent.AskTaken, Field: "ask", Detail: "it was sold at the old price"}}
 	}
 
-	return o.offer(ctx, "new price of "+ask.String(), draft)
+	return o.offer(ctx, o.priceReference(old.signed.Intent), draft)
 }
 
 // withdrawAsk cancels an ask, and waits until it cannot sell beside a new one.

@@ -162,3 +162,32 @@ func (o *Owner) lookUpAsk(ctx context.Context, ask *intent.Intent) (latestAsk, e
 
 	return latestAsk{Intent: ask, status: s.IntentStatus}, err
 }
+
+// maxMovesApart bounds the search for the other ids of an offer.
+const maxMovesApart = 64
+
+// priceReference returns the reference of an ask's new price. Two asks for tokens can both sell, so for those it is
+// the one that the outbox has for any id of the offer.
+func (o *Owner) priceReference(ask intent.Intent) string {
+	n := o.File.Intents()
+	referenceOf := func(i *intent.Intent) string { return "new price of " + idOf(n, i).String() }
+
+	if o.Lookup == nil || ask.Quantity == 0 {
+		return referenceOf(&ask)
+	}
+
+	for moves := range uint64(maxMovesApart + 1) {
+		earlier := ask
+		later := ask
+		later.Nonce += moves * ledger.NonceWindow
+		earlier.Nonce -= min(moves, (ask.Nonce-1)/ledger.NonceWindow) * ledger.NonceWindow
+
+		for _, reference := range []string{referenceOf(&earlier), referenceOf(&later)} {
+			if signed, _, err := o.Lookup(reference); signed != nil || err != nil { // The submission reports the error.
+				return reference
+			}
+		}
+	}
+
+	return referenceOf(&ask)
+}

@@ -10,12 +10,20 @@ from .intent import Intent, intent_id
 
 FLOOR_LAG = 5.0  # seconds for which a node's nonces may lag behind the end of an intent that it has shown
 _POLL = 0.25
+_MAX_MOVES_APART = 64
 
 
 def successor_of(ask: Intent) -> Intent:
     """Returns the only ask that upkeep can sign in the place of another. It keeps the time of creation, so any sale
     that supersedes the old ask supersedes both."""
     return {**ask, "nonce": ask["nonce"] + WINDOW}
+
+
+def asks_of_offer(ask: Intent) -> list[Intent]:
+    """Returns an ask, and then those that its offer can have had before or after it."""
+    moves = sorted(range(-_MAX_MOVES_APART, _MAX_MOVES_APART + 1), key=abs)
+    nonces = (ask["nonce"] + count * WINDOW for count in moves)
+    return [{**ask, "nonce": nonce} for nonce in nonces if nonce > 0]
 
 
 def has_room_for_successor(nonces: Nonces, ask: Intent) -> bool:

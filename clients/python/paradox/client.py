@@ -11,7 +11,7 @@ from typing import Any, Literal, overload
 from . import intent
 from ._arguments import named
 from ._call import Call
-from ._moved import successor_of
+from ._moved import asks_of_offer, successor_of
 from ._node import BAD_ANSWER, CLOCK_MARGIN, NO_ANSWER, reading_answer
 from ._offers import Offers
 from ._owner import Owner, Shown, Signer, WithheldError
@@ -127,8 +127,12 @@ class Client(Signer):
         wish = {name: old.get(name) for name in ("kind", "from", "item", "quantity", "mint", "to", "memo")}
         wish["amount"] = intent.base_units(amount, self.network.mint(old["mint"]).decimals)
 
+        # Two asks for tokens can both sell, so all ids of their offer lead to one new price.
+        names = [f"new price of {self._id(i)}" for i in (asks_of_offer(old) if "quantity" in old else [old])]
+        reference = next(filter(self.outbox.attempts, names), names[0])
+
         def sign() -> intent.Intent:
-            return self.sign(key, wish, old["expires"] - old["created"], reference=f"new price of {id}")
+            return self.sign(key, wish, old["expires"] - old["created"], reference=reference)
 
         # An open ask stays if the new one cannot be signed. The nonce of an expired one is free, and is left to its cancel.
         early = None if status.state == "dropped" else sign()

@@ -116,6 +116,7 @@ class Upkeep(test_live.OnANetwork):
             other.change_price(hal, id, "2")
 
         new = other.change_price(hal, id, "2")
+        self.assertEqual(other.change_price(hal, report.successor, "2"), new)
         self.assertEqual(self.offers(hal), [new])
 
         # In mid-move, the cancel of the successor's nonce is the proof.

@@ -6585,6 +6585,18 @@ async function isPromised({ store, clock }, id, ask) {
   const isOpen2 = offer !== void 0 && offer.ended === void 0 && ask.expires + margin >= clock.now() / 1e3;
   return isOpen2 && (offer.move !== void 0 || offer.nonces.includes(`${successorOf(ask).nonce}`));
 }
+var maxMovesApart = 64n;
+async function priceReference({ network, store }, ask) {
+  const referenceOf = (nonce) => `new price of ${intentId(network, { ...ask, nonce })}`;
+  for (let moves = 0n; ask.quantity !== void 0 && moves <= maxMovesApart; moves++) {
+    for (const nonce of [ask.nonce - moves * nonceWindow, ask.nonce + moves * nonceWindow]) {
+      if (nonce > 0n && await store.get(referenceOf(nonce)) !== void 0) {
+        return referenceOf(nonce);
+      }
+    }
+  }
+  return referenceOf(ask.nonce);
+}
 
 // packages/client/dist/offers.js
 var cancelledByUser = "its user has cancelled it";
@@ -8504,7 +8516,6 @@ var Intents = class {
     if (old.kind !== "ask") {
       throw wrongArgument("ask", `it is of the kind ${old.kind}`);
     }
-    const id = idOf(network, ask);
     const { item, quantity, to, memo, mint } = old;
     const terms = { item, mint, amount: w.amount, lifetime: w.lifetime ?? Number(old.expires - old.created), ...quantity && { quantity }, ...to && { to }, ...memo && { memo } };
     if (["item", "mint", "quantity", "to", "memo"].some((name) => name in w)) {
@@ -8512,7 +8523,7 @@ var Intents = class {
     }
     createAskIntent(network, { ...terms, from: old.from, nonce: old.nonce, created: old.created });
     const cancel = await this.withdraw(old, w.signer, options);
-    const reference = `new price of ${id}`;
+    const reference = await priceReference(this.settings, old);
     if (quantity !== void 0 && cancel?.signed.nonce !== old.nonce && await this.settings.store.get(reference) === void 0) {
       const { latest, previous = latest } = await this.findLatest(old, options);
       await this.proveUnsold(previous, reference, this.inquiry(options));

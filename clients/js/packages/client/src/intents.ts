@@ -28,7 +28,7 @@ import { hasSession } from './sessions.js';
 import { warnOfStanding } from './standing.js';
 import { fetchStatus } from './status.js';
 import type { IntentStatus } from './status.js';
-import { fetchOffer, successorOf } from './successors.js';
+import { fetchOffer, priceReference, successorOf } from './successors.js';
 import type { NetworkTime } from './time.js';
 import { Keeper } from './upkeep.js';
 import type { KeyState } from './upkeep.js';
@@ -235,7 +235,6 @@ export class Intents {
     if (old.kind !== 'ask') {
       throw wrongArgument('ask', `it is of the kind ${old.kind}`);
     }
-    const id = idOf(network, ask);
     const { item, quantity, to, memo, mint } = old;
     const terms = { item, mint, amount: w.amount, lifetime: w.lifetime ?? Number(old.expires - old.created), ...(quantity && { quantity }), ...(to && { to }), ...(memo && { memo }) };
     if (['item', 'mint', 'quantity', 'to', 'memo'].some((name) => name in w)) {
@@ -244,7 +243,7 @@ export class Intents {
     createAskIntent(network, { ...terms, from: old.from, nonce: old.nonce, created: old.created }); // a wrong price must not cost the old ask
 
     const cancel = await this.withdraw(old, w.signer, options);
-    const reference = `new price of ${id}`;
+    const reference = await priceReference(this.settings, old);
     if (quantity !== undefined && cancel?.signed.nonce !== old.nonce && (await this.settings.store.get(reference)) === undefined) {
       const { latest, previous = latest } = await this.findLatest(old, options);
       await this.proveUnsold(previous, reference, this.inquiry(options));

@@ -1,6 +1,6 @@
 // An offer keeps the id of its first ask, wherever upkeep moves it (docs/spec/resting.md).
 import { intentId } from '@phantom-paradox/core';
-import type { Intent, IntentId } from '@phantom-paradox/core';
+import type { AskIntent, Intent, IntentId } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
 import type { Nodes } from './nodes.js';
@@ -50,4 +50,20 @@ async function isPromised({ store, clock }: Settings, id: IntentId, ask: Intent)
   const offer = (await store.get(offerReference(id)))?.offer;
   const isOpen = offer !== undefined && offer.ended === undefined && ask.expires + margin >= clock.now() / 1000;
   return isOpen && (offer.move !== undefined || offer.nonces.includes(`${successorOf(ask).nonce}`));
+}
+
+// The search for the other ids of an offer ends after so many moves.
+const maxMovesApart = 64n;
+
+/** Returns the reference of an ask's new price. For tokens, that is the one which the store has for any id of the offer. */
+export async function priceReference({ network, store }: Settings, ask: AskIntent): Promise<string> {
+  const referenceOf = (nonce: bigint): string => `new price of ${intentId(network, { ...ask, nonce })}`;
+  for (let moves = 0n; ask.quantity !== undefined && moves <= maxMovesApart; moves++) {
+    for (const nonce of [ask.nonce - moves * nonceWindow, ask.nonce + moves * nonceWindow]) {
+      if (nonce > 0n && (await store.get(referenceOf(nonce))) !== undefined) {
+        return referenceOf(nonce);
+      }
+    }
+  }
+  return referenceOf(ask.nonce);
 }
