@@ -32,6 +32,7 @@ type scriptedNode struct {
 
 	pending []intent.ID // of the wallet
 	founder *founder    // signs the receipt that replaces SETTLED in status
+	onlyID  string      // the one id that gets status; empty: all
 }
 
 func newScriptedNode(t *testing.T) *scriptedNode {
@@ -76,7 +77,7 @@ func (d *scriptedNode) serve(w http.ResponseWriter, r *http.Request) {
 		}
 
 		fmt.Fprint(w, answer)
-	case strings.HasPrefix(r.URL.Path, "/api/intents/") && d.status != "":
+	case strings.HasPrefix(r.URL.Path, "/api/intents/") && d.status != "" && strings.HasSuffix(r.URL.Path, d.onlyID):
 		if d.heard != nil {
 			d.heard()
 		}
@@ -312,6 +313,7 @@ func TestOnlyTheBuyOfARestingAskIsSubmittedAgain(t *testing.T) {
 
 	d := newScriptedNode(t)
 	ask, id := d.signAsk()
+	d.onlyID = id.String() // The ask has no successor.
 
 	d.key = filepath.Join(d.home, "buyer.json")
 	d.expect(0, "", "wallet", "new", "--key", d.key)
