@@ -17,6 +17,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/setup"
 )
 
+//nolint:lll // A tag cannot be wrapped.
 type batchCmd struct {
 	Show   batchShowCmd   `cmd:"" help:"Print a batch as JSON."`
 	Export batchExportCmd `cmd:"" help:"Write a batch with its bundles as a CAR file."`
@@ -89,6 +90,7 @@ func (b batchExportCmd) Run(ctx context.Context, a *app) error {
 	})
 }
 
+//nolint:lll // A tag cannot be wrapped.
 type batchVerifyCmd struct {
 	CID       string   `arg:"" help:"The batch's CID."`
 	Home      string   `help:"The home that has the network file." placeholder:"DIR"`
@@ -132,7 +134,8 @@ func (b batchVerifyCmd) Run(ctx context.Context, a *app) error {
 		return badInput("--timeout %s: it must be positive", b.Timeout)
 	}
 
-	if err := errors.Join(checkEndpoints(b.RPC), checkGateways(b.Gateway), config.CheckPeers("--bootstrap", b.Bootstrap)); err != nil {
+	err = errors.Join(checkEndpoints(b.RPC), checkGateways(b.Gateway), config.CheckPeers("--bootstrap", b.Bootstrap))
+	if err != nil {
 		return err
 	}
 
@@ -145,7 +148,10 @@ func (b batchVerifyCmd) Run(ctx context.Context, a *app) error {
 	if a.quiet {
 		log = io.Discard
 	}
-	reexecution := setup.Audit{Network: file, Bootstrap: b.Bootstrap, RPC: b.RPC, Gateways: b.Gateway, Batch: batch, Version: a.version, Log: log, Progress: a.printProgress(), Patience: b.Timeout}
+	reexecution := setup.Audit{
+		Network: file, Bootstrap: b.Bootstrap, RPC: b.RPC, Gateways: b.Gateway, Batch: batch,
+		Version: a.version, Log: log, Progress: a.printProgress(), Patience: b.Timeout,
+	}
 	r, err := reexecution.Run(ctx)
 	if a.tty {
 		fmt.Fprintln(a.err) // ends the line of progress
@@ -159,9 +165,11 @@ func (b batchVerifyCmd) Run(ctx context.Context, a *app) error {
 	}
 
 	return a.print(r, func(w io.Writer) {
-		fmt.Fprintf(w, "batch         %s\nheight        %d, re-executed from 1\nheader        %s\n", r.Batch, r.Height, r.HeaderDigest.Hex())
+		fmt.Fprintf(w, "batch         %s\nheight        %d, re-executed from 1\nheader        %s\n",
+			r.Batch, r.Height, r.HeaderDigest.Hex())
 		fmt.Fprintf(w, "outcome root  %s\nstate digest  %s\n", r.OutcomeRoot.Hex(), r.StateDigest.Hex())
-		fmt.Fprintf(w, "%s, %s, certified by %s: all as computed here\n", count(r.Intents, "intent"), count(r.Changes, "balance change"), count(len(r.Signers), "member"))
+		fmt.Fprintf(w, "%s, %s, certified by %s: all as computed here\n",
+			count(r.Intents, "intent"), count(r.Changes, "balance change"), count(len(r.Signers), "member"))
 	})
 }
 

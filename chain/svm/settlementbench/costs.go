@@ -164,7 +164,8 @@ func (c *Costs) Text(out io.Writer) {
 // Table is the comparison that the README shows, in Markdown.
 func (c *Costs) Table() string {
 	var b strings.Builder
-	b.WriteString("| wallets | transactions | lamports a height | a wallet | one transfer a wallet | 22 wallets a transaction | SOL a day |\n")
+	b.WriteString("| wallets | transactions | lamports a height | a wallet | one transfer a wallet | " +
+		"22 wallets a transaction | SOL a day |\n")
 	b.WriteString("|---:|---:|---:|---:|---:|---:|---:|\n")
 	for _, x := range c.Lines {
 		fmt.Fprintf(&b, "| %d | %d | %d | %.1f | %d | %d | %.3f |\n", x.Wallets, x.Transactions, x.Height, x.PerWallet, x.OneTransfer, x.Replaced, x.Day)
