@@ -18,10 +18,12 @@ import (
 type lateEndpoint struct {
 	*rpc.Client
 
-	listings time.Duration
+	listings int
 }
 
-func (e *lateEndpoint) now() time.Time { return time.Time{}.Add(2 * finality * e.listings) }
+func (e *lateEndpoint) now() time.Time {
+	return time.Time{}.Add(time.Duration(2*e.listings) * finality)
+}
 
 func (e *lateEndpoint) GetSignaturesForAddressWithOpts(
 	ctx context.Context, account solana.PublicKey, opts *rpc.GetSignaturesForAddressOpts,
