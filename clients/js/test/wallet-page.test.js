@@ -108,7 +108,9 @@ async function newPage (t, options) {
   await context.addInitScript(notePassing);
   const page = await context.newPage();
   const errors = [];
-  page.on('console', (m) => { if (['error', 'warning'].includes(m.type())) errors.push(m.text()); });
+  // The client asks for the successor of each cancelled ask, and a browser logs that there is none.
+  const isUnknownIntent = (m) => m.text().includes('status of 404') && /\/api\/intents\/\w+(\?|$)/.test(m.location().url);
+  page.on('console', (m) => { if (['error', 'warning'].includes(m.type()) && !isUnknownIntent(m)) errors.push(m.text()); });
   page.on('pageerror', (error) => errors.push(String(error)));
   t.after(async () => {
     if (!t.passed) t.diagnostic(`${page.url()}: ${[...errors, ...await page.locator('#notice-text').allTextContents()].join('; ')}`);
