@@ -310,7 +310,7 @@ func TestMisleadingPeersSpeakEveryProtocol(t *testing.T) {
 	c.start(0)
 
 	// Only health reads pays/1, and the DHT has only addresses, which the handshake proves.
-	spoken := append(relayedProtocols(), "snapshot/1", "has/1", "standing/1", "pays/1", "kad/1.0.0")
+	spoken := append(relayedProtocols(), "snapshot/1", "cutoffs/1", "has/1", "standing/1", "pays/1", "kad/1.0.0")
 
 	for _, id := range c.nodes[0].host.LibP2P().Mux().Protocols() {
 		if name, own := strings.CutPrefix(string(id), c.file.Prefix()+"/"); own && !slices.Contains(spoken, name) {
