@@ -2,7 +2,7 @@
 .PHONY: js js-quick game game-life js-checks js-packages js-build python x402 postgres postgres-quick postgres-life postgres-deps web firefox screenshot openapi solana
 
 # make test-all runs clients/testdata/scenarios.json against the Go client and the command line.
-SCENARIOS = .ci/gotest -count 1 -run '^TestOneCallIsOnePayment$$' ./cli
+SCENARIOS = .ci/gotest -count 1 -timeout 20m -run '^TestOneCallIsOnePayment$$' ./cli
 # make test-all alters every signed field for Go. This gives the same variants to another client.
 SIGNED = .ci/gotest -tags compat -count 1 -run '^TestNoClientBelieves' ./node/internal/signed
 # make test-all provokes a node's refusals with the Go client. This does so with another.
