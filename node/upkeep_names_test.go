@@ -121,25 +121,50 @@ func TestABuyerFollowsAnAskForTokensOnlyWithAReceipt(t *testing.T) {
 	})
 }
 
-func TestLotsAndBidsMoveAnAskOnlyWithoutAFreeNonce(t *testing.T) {
+// wantMoved checks whether an ask has a successor.
+func (s *sequence) wantMoved(ask intent.ID, want bool) {
+	s.t.Helper()
+
+	status, err := s.readers[0].Intent(s.context(), ask)
+	s.check(err)
+
+	if got := status.Successor != nil; got != want {
+		s.t.Fatalf("the ask has moved: got %v, want %v", got, want)
+	}
+}
+
+func TestABidMovesAnAskOnlyForANonceThatOlderClientsAccept(t *testing.T) {
 	withTokensInBothClients(t, func(s *sequence) {
 		d := s.devices[0][0]
 		id := s.must(d(order{Do: "ask", Amount: tokenPrice, Quantity: tokenLot})).ID
-		wantMoved := func(want bool) {
-			status, err := s.readers[0].Intent(s.context(), id)
-			s.check(err)
-
-			if got := status.Successor != nil; got != want {
-				s.t.Fatalf("the ask has moved: got %v, want %v", got, want)
-			}
-		}
 
 		s.useNonces(0, lastEighth/2)
 		s.must(d(order{Do: "accept", Link: s.must(s.call(1, order{Do: "bid", Amount: 7})).Link}))
-		wantMoved(false)
+		s.wantMoved(id, false)
+		s.settle()
+
+		bid, err := client.ParseBid(s.net, s.must(d(order{Do: "bid", Amount: 8})).Link)
+		s.check(err)
+
+		w, err := s.readers[0].Nonce(s.context(), bid.Bidder, bid.Bidder)
+		s.check(err)
+
+		if want := w.Floor + ledger.NonceWindow - lastEighth; bid.Nonce > want {
+			s.t.Errorf("the nonce of the bid: got %d, want at most %d", bid.Nonce, want)
+		}
+
+		s.wantMoved(id, true)
+	})
+}
+
+func TestASellerWithoutAFreeNonceTakesADirectBid(t *testing.T) {
+	withTokensInBothClients(t, func(s *sequence) {
+		d := s.devices[0][0]
+		id := s.must(d(order{Do: "ask", Amount: tokenPrice, Quantity: tokenLot})).ID
 
 		s.fillWindow(0)
-		s.must(d(order{Do: "bid", Amount: 8}))
-		wantMoved(true)
+		s.must(d(order{Do: "accept", Link: s.must(s.call(1, order{Do: "bid", Amount: 7})).Link}))
+		s.wantMoved(id, true)
+		s.wantOffer(0, id, client.Pending)
 	})
 }

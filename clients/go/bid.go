@@ -79,7 +79,7 @@ func (t *Trader) OpenLot(ctx context.Context, l Lot, duration time.Duration) (*L
 		return nil, err
 	}
 
-	l.Nonce, err = t.withUpkeep(ctx, func() (uint64, error) { return t.lotNonce(ctx, l.Tries) })
+	l.Nonce, err = t.ownNonce(ctx, l.Seller, func(w *Nonce) (uint64, error) { return t.lotNonce(w, l.Tries) })
 	if err == nil {
 		l.Sig, err = t.Sign(l.Text(n))
 	}
@@ -130,7 +130,7 @@ func (t *Trader) BidOnItem(
 
 	w, err := t.Node.Nonce(ctx, l.Seller, l.Seller)
 	if err == nil {
-		l.Nonce, err = pickNonce(w, bidReach-nonceBand, 1, nil)
+		l.Nonce, err = directNonce(w)
 	}
 
 	if err != nil {
@@ -155,7 +155,7 @@ func (t *Trader) place(ctx context.Context, b *Bid, known []*Bid) (*Bid, error) 
 	}
 	defer lock.Close()
 
-	b.Nonce, err = t.withUpkeep(ctx, func() (uint64, error) { return t.bidNonce(ctx, b, known) })
+	b.Nonce, err = t.ownNonce(ctx, b.Bidder, func(w *Nonce) (uint64, error) { return t.bidNonce(w, b, known) })
 	if err != nil {
 		return nil, err
 	}

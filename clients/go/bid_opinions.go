@@ -56,7 +56,7 @@ func bidderCan(b *Bid) tradeCheck {
 // isTryFree reports whether the seller's nonce for a try is free.
 func (t *Trader) isTryFree(ctx context.Context, l *Lot, try uint64) (bool, error) {
 	err := t.seconded(ctx, func(ctx context.Context, t *Trader) error {
-		if free, err := t.anyFree(ctx, l.Seller, l.Seller, l.Nonce+try, 1); !free {
+		if free, err := t.isNonceFree(ctx, l.Seller, l.Seller, l.Nonce+try); !free {
 			return cmp.Or(err, obstacle(noTryLeft))
 		}
 

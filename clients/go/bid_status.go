@@ -188,10 +188,10 @@ func freeForBids(w *Nonce, first, count uint64) (free uint64) {
 	return free
 }
 
-// anyFree reports whether one of count nonces of a key is free.
-func (t *Trader) anyFree(ctx context.Context, wallet, signer intent.Key, first, count uint64) (bool, error) {
+// isNonceFree reports whether a lot or a bid can use a nonce of a key.
+func (t *Trader) isNonceFree(ctx context.Context, wallet, signer intent.Key, nonce uint64) (bool, error) {
 	w, err := t.Node.Nonce(ctx, wallet, signer)
-	return err == nil && freeForBids(w, first, count) > 0, err
+	return err == nil && freeForBids(w, nonce, 1) == 1, err
 }
 
 // window returns the network's window in seconds, or 0. A height's time is that far ahead.
@@ -236,8 +236,13 @@ func (t *Trader) checkBid(ctx context.Context, b *Bid) error {
 		return err
 	}
 
-	if free, err := t.anyFree(ctx, l.Seller, l.Seller, l.Nonce, l.Tries); !free {
-		return cmp.Or(err, obstacle(noTryLeft))
+	w, err := t.Node.Nonce(ctx, l.Seller, l.Seller)
+	if err != nil {
+		return err
+	}
+
+	if freeForBids(w, l.Nonce, l.Tries) == 0 && !awaitsUpkeep(w, l.Nonce) {
+		return obstacle(noTryLeft)
 	}
 
 	return t.checkBidder(ctx, b)
@@ -279,7 +284,7 @@ func (t *Trader) checkBidder(ctx context.Context, b *Bid) error {
 		return err
 	}
 
-	if free, err := t.anyFree(ctx, b.Bidder, b.Signer, b.Nonce, 1); !free {
+	if free, err := t.isNonceFree(ctx, b.Bidder, b.Signer, b.Nonce); !free {
 		return cmp.Or(err, obstacle("it is withdrawn, or another intent has its nonce"))
 	}
 

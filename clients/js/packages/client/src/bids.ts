@@ -11,7 +11,7 @@ import {
   Link, askOf, bidError, buyOf, checkOffer, checkTerms, demand, linkOf, lotData, lotText, memoPrefix, offerData, readBid, readLot,
 } from './bidlinks.js';
 import type { Bid, Linked, Lot, Terms } from './bidlinks.js';
-import { Inquiry, isTaken, reach, tolerance } from './bidstatus.js';
+import { Inquiry, isTaken, reach, reachAfterUpkeep, tolerance } from './bidstatus.js';
 import type { NonceView } from './bidstatus.js';
 import { Closing } from './closing.js';
 import type { Closed, Sale } from './closing.js';
@@ -41,9 +41,11 @@ const band = 256n;
 // The addresses of a node that other people cannot open.
 const localAddress = /^https?:\/\/(localhost|\[::1\]|(127|10|192\.168|172\.(1[6-9]|2\d|3[01]))(\.\d+)+)([:/]|$)/;
 
+const randomByte = (): bigint => BigInt(crypto.getRandomValues(new Uint8Array(1))[0]!);
+
 /** Returns the first of `count` consecutive free nonces. Payments take the lowest, so it searches downwards, each band in a random order. */
 function pickNonce({ floor, isFree }: NonceView, top: bigint, count: number, reserved = new Set<bigint>()): bigint {
-  const shuffle = BigInt(crypto.getRandomValues(new Uint8Array(1))[0]!);
+  const shuffle = randomByte();
   for (let k = 0n; k < nonceWindow; k++) {
     const first = floor + ((top + nonceWindow - (k ^ shuffle)) % nonceWindow);
     if (Array.from({ length: count }, (_, n) => first + BigInt(n)).every((n) => isFree(n) && !reserved.has(n))) {
@@ -51,6 +53,12 @@ function pickNonce({ floor, isFree }: NonceView, top: bigint, count: number, res
     }
   }
   throw bidError('the key has no free nonce; wait until its intents have settled');
+}
+
+/** Returns the seller's nonce for a direct bid. If the seller has none, it names one that upkeep will free. */
+function directNonce(seller: NonceView): bigint {
+  const beyond = seller.floor + nonceWindow + reachAfterUpkeep - (randomByte() % (reachAfterUpkeep / 2n));
+  return seller.awaitsUpkeep(beyond) ? beyond : pickNonce(seller, reach - band, 1);
 }
 
 function seconds(name: string, value: number): bigint {
@@ -140,11 +148,29 @@ export class Bids {
     return lot;
   }
 
-  /** Returns the nonce of a lot or a bid. If there is none, it first removes what holds the oldest one. */
+  /** Returns the nonce of a lot or a bid. The clients up to 0.7.0 refuse one above the reach, so upkeep comes before that. */
   private async ownNonce(from: Key, signer: Signer, count: number, reserved: Set<bigint>, q: Inquiry): Promise<bigint> {
-    const pick = async (): Promise<bigint> => pickNonce(await q.nonces(from, signer.address), reach, count, reserved);
-    const hasRoom = (): Promise<boolean> => pick().then(() => true, (error) => !isParadoxError(error, PARADOX_ERROR__CLIENT__BID));
-    return pick().catch(() => this.intents.keeper(from, signer, { signal: q.signal }).awaitRoom('ask', hasRoom).then(pick));
+    const pick = (nonces: NonceView): bigint => pickNonce(nonces, reach, count, reserved);
+    const hasRoom = (nonces: NonceView): boolean => {
+      try {
+        return pick(nonces) <= nonces.floor + reach;
+      } catch {
+        return false;
+      }
+    };
+    return pick(await this.noncesAfterUpkeep(from, signer, hasRoom, q));
+  }
+
+  /** Returns the nonces of a key. Unless they have room, it first removes what holds the oldest one. */
+  private async noncesAfterUpkeep(from: Key, signer: Signer, hasRoom: (nonces: NonceView) => boolean, q: Inquiry): Promise<NonceView> {
+    const read = (): Promise<NonceView> => q.nonces(from, signer.address);
+    const nonces = await read();
+    if (hasRoom(nonces)) {
+      return nonces;
+    }
+
+    await this.intents.keeper(from, signer, { signal: q.signal }).awaitRoom('ask', () => read().then(hasRoom));
+    return read();
   }
 
   /** Cancels the lowest free nonces if no lot fits into the top bands. Unused tries leave gaps, and without payments the floor would stay for good. */
@@ -207,7 +233,7 @@ export class Bids {
     const terms = {
       seller, item: w.item, mint: mint.mint, least: parseAmount(w.amount, mint), step: 1n, opened: now, ends: now,
       expires: now + (w.lifetime === undefined ? this.usualLifetime() : seconds('lifetime', w.lifetime)),
-      nonce: pickNonce(await q.nonces(seller), reach - band, 1), tries: 1,
+      nonce: directNonce(await q.nonces(seller)), tries: 1,
     };
     checkTerms(network, terms);
     return terms;
@@ -263,6 +289,7 @@ export class Bids {
     const clashes = (await this.reserved(bid.seller, bid.seller, q)).has(bid.terms.nonce) && (await q.submission(bid)) === undefined;
     demand(!clashes, 'the bid names a nonce that the seller needs for something else; ask for a new bid');
 
+    await this.noncesAfterUpkeep(signer.address, signer, (nonces) => !nonces.awaitsUpkeep(bid.terms.nonce), q);
     const { sale, skipped } = await this.closing(signer, bid.terms, q).run([bid]);
     demand(sale !== undefined, skipped[0]?.reason ?? '');
     return sale;

@@ -28,10 +28,14 @@ export interface NonceView {
   /** The highest nonce of a lot or a bid. It is in the last eighth only if no lower one is free. */
   readonly highest: bigint;
   readonly isFree: (nonce: bigint) => boolean;
+  /** Reports whether the window is full, and upkeep would free a nonce beyond it. */
+  readonly awaitsUpkeep: (nonce: bigint) => boolean;
 }
 
 /** How far above the floor a lot or a bid can have its nonce. One in the window's last eighth would close heights early. */
 export const reach = 896n;
+/** How many nonces beyond a full window any upkeep brings within that reach. */
+export const reachAfterUpkeep = 128n;
 
 /** How far a clock may be ahead, in seconds, as at a node's admission. */
 export const tolerance = 30n;
@@ -93,8 +97,15 @@ export class Inquiry {
 
   async nonces(wallet: Key, signer = wallet, node?: string): Promise<NonceView> {
     const { floor, next, taken } = await askNonces(this.nodes, wallet, signer, this.signal, node, this.witness);
-    const highest = floor + (next === 0n || next > floor + reach ? nonceWindow : reach);
-    return { floor, highest, isFree: (n) => next !== 0n && n >= next && n <= highest && !taken.has(n) };
+    const isFull = next === 0n;
+    const end = floor + nonceWindow;
+    const highest = isFull || next > floor + reach ? end : floor + reach;
+    return {
+      floor,
+      highest,
+      isFree: (n) => !isFull && n >= next && n <= highest && !taken.has(n),
+      awaitsUpkeep: (n) => isFull && n > end && n <= end + reachAfterUpkeep,
+    };
   }
 
   /** Returns the unsettled intent that has the nonce of another, a cancel before others. `sure` is false if one may be missed. */
@@ -217,8 +228,8 @@ export class Inquiry {
   }
 
   async hasTryLeft(t: Terms): Promise<boolean> {
-    const { isFree } = await this.nonces(t.seller);
-    return Array.from({ length: t.tries }, (_, k) => t.nonce + BigInt(k)).some(isFree);
+    const { isFree, awaitsUpkeep } = await this.nonces(t.seller);
+    return awaitsUpkeep(t.nonce) || Array.from({ length: t.tries }, (_, k) => t.nonce + BigInt(k)).some(isFree);
   }
 
   async bidStatus(bid: Bid): Promise<BidStatus> {
