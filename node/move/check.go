@@ -36,15 +36,10 @@ func Check(r io.Reader, pass keys.Passphrase) error {
 	if err != nil {
 		return err
 	}
-	report, err := readCutoffs(in)
-	if err != nil {
-		return err
-	}
 
 	// The snapshot's reader reports a failure to read. A release without frames may end with the keys.
 	next, err := in.Peek(len(noState))
-	hasFrames := votes != nil || height != nil || report != nil
-	if string(next) == noState || len(next) == 0 && errors.Is(err, io.EOF) && !hasFrames {
+	if string(next) == noState || len(next) == 0 && errors.Is(err, io.EOF) && votes == nil && height == nil {
 		return nil
 	}
 	return snapshot.Check(in)

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
@@ -18,24 +17,22 @@ import (
 // It is no longer than noState, so a reader that looks for it never waits for more than a file has.
 const heightMagic = "paradox/open/1\n"
 
-// writeHeight writes the unsettled height and the voids of a retired home, if it holds any.
-func writeHeight(ctx context.Context, c *config.Config, f *network.File, w io.Writer) error {
+// exportHeight returns the unsettled height and the voids of a retired home, or nothing if it holds none.
+func exportHeight(ctx context.Context, c *config.Config, f *network.File) ([]byte, error) {
 	data, err := export(ctx, c, "/unsettled", func(store *storage.Store) ([]byte, error) {
 		return unsettled.Export(ctx, store, f)
 	})
 
 	switch {
 	case errors.Is(err, errNoRoute) && f.Params.Slice != 0:
-		return errors.New("the running node is of a release that cannot hand over confirmed payments; stop it")
+		return nil, errors.New("the running node is of a release that cannot hand over confirmed payments; stop it")
 	case errors.Is(err, errNoRoute):
-		return nil
-	case err != nil:
-		return err
+		return nil, nil
 	}
-	return writeFrame(w, heightMagic, data)
+	return data, err
 }
 
-// readHeight reads the output of writeHeight, and returns nil if there is none.
+// readHeight reads the frame of the unsettled height, and returns nil if there is none.
 func readHeight(in *bufio.Reader) (*unsettled.Height, error) {
 	data, err := readFrame(in, heightMagic, "unsettled height", unsettled.MaxBytes)
 	if err != nil || data == nil {

@@ -67,15 +67,13 @@ func Out(ctx context.Context, c *config.Config, f *network.File, s Sealing, w io
 	if err := writeVotes(ctx, c, w); err != nil {
 		return fmt.Errorf("the keys are written, the vote log is not: %w; the node votes no more: run this again", err)
 	}
-	if err := writeHeight(ctx, c, f, w); err != nil {
+	height, err := exportHeight(ctx, c, f)
+	if err != nil {
 		return fmt.Errorf("the unsettled height is not written: %w; the node votes no more: run this again", err)
 	}
 
-	err = writeState(ctx, c, f, w)
-	if errors.Is(err, snapshot.ErrNothingSettled) {
-		_, err = io.WriteString(w, noState)
-	}
-	if err != nil {
+	state := &stateWriter{out: w, height: height, label: cutoffsLabel(text)}
+	if err := state.writeHome(ctx, c, f); err != nil {
 		return fmt.Errorf("the keys are written, the state is not: %w; the node votes no more: run this again", err)
 	}
 	return nil
@@ -153,10 +151,6 @@ func In(c *config.Config, f *network.File, r io.Reader, pass keys.Passphrase) (*
 	if err != nil {
 		return nil, nil, err
 	}
-	report, err := readCutoffs(in)
-	if err != nil {
-		return nil, nil, err
-	}
 
 	next, err := in.Peek(len(noState)) // A snapshot is longer.
 	if err != nil && !errors.Is(err, io.EOF) {
@@ -180,10 +174,10 @@ func In(c *config.Config, f *network.File, r io.Reader, pass keys.Passphrase) (*
 				return err
 			}
 		}
-		if err := report.Import(c.DataDir(), f, true); err != nil {
-			return err
-		}
 		if height != nil {
+			if err := importCutoffs(c, f, height.Detach(cutoffsLabel(text)), true); err != nil {
+				return err
+			}
 			if err := height.Import(c.DataDir(), f); err != nil {
 				return err
 			}
