@@ -19,6 +19,7 @@ import (
 const movingDetail = "its seller is moving it to a new nonce, and it can be bought again after that"
 
 // Latest returns the status of the ask that Intent and the proofs belong to. Unless an offer has moved, that is s.
+// Store this one to verify it later, since JSON has only one id.
 func (s *IntentStatus) Latest() *IntentStatus { return cmp.Or(s.latest, s) }
 
 // A trail leads from the id that a caller has named to the latest ask of its offer.

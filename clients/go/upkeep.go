@@ -114,12 +114,15 @@ func (o *Outbox) askInTheWay(w *Nonce) error {
 
 // upkeepAfter performs the upkeep that the jobs of a key call for, and repeats those that have found no nonce.
 func (o *Outbox) upkeepAfter(ctx context.Context, n *intent.Network, key nonceKey, jobs []*job) {
-	blocked := only(jobs, (*job).isBlocked)
-	sent := where(jobs, func(j *job) bool { return j.window != nil && j.Code == "" && j.Signed.Kind != intent.Revoke })
+	// A revoke is urgent, so it does not continue an earlier upkeep.
+	mayResume := func(j *job) bool {
+		isSent := j.Err == nil && j.window != nil && j.Code == ""
+		return isSent && j.Signed.Kind != intent.Revoke
+	}
 
-	if len(blocked) > 0 {
+	if blocked := only(jobs, (*job).isBlocked); len(blocked) > 0 {
 		o.retryWithRoom(ctx, n, key, blocked)
-	} else if len(sent) > 0 && o.upkeep != nil {
+	} else if o.upkeep != nil && slices.ContainsFunc(jobs, mayResume) {
 		o.resumeUpkeep(ctx, key)
 	}
 }
@@ -189,6 +192,10 @@ type keeper struct {
 func (o *Outbox) keeperOf(key nonceKey) *keeper {
 	owner := &Owner{Node: o.node, File: o.upkeep.File, Sign: o.upkeep.Sign}
 	return &keeper{Outbox: o, key: key, owner: owner, floorLag: floorLag}
+}
+
+func (k *keeper) keyAt(nonce uint64) nonceKey {
+	return nonceKey{wallet: k.key.wallet, signer: k.key.signer, nonce: nonce}
 }
 
 // resumeUpkeep continues an interrupted upkeep. It waits neither for a height nor for another call's upkeep.

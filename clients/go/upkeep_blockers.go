@@ -72,9 +72,11 @@ func oldestAsks(asks []*intent.Signed, floor uint64) []*intent.Signed {
 		return nil
 	}
 
-	for n, ask := range asks {
-		if ask.Nonce > floor+uint64(n)+upkeepGain {
-			return asks[:n]
+	// If an ask stays, the floor rises to the nonce before it, and the successor of each moved ask takes one nonce.
+	for moved, stays := range asks {
+		rise := stays.Nonce - 1 - floor
+		if rise >= upkeepGain+uint64(moved) {
+			return asks[:moved]
 		}
 	}
 
@@ -119,7 +121,7 @@ func (k *keeper) lostAsk(w *Nonce) *intent.Signed {
 		return nil
 	}
 
-	return k.heldAsk(nonceKey{wallet: w.Wallet, signer: w.Signer, nonce: w.Next})
+	return k.heldAsk(k.keyAt(w.Next))
 }
 
 // unblockOther is unblock for an intent that is not an ask. A payment that waits for funds yields only to a revoke.
@@ -157,7 +159,7 @@ func (k *keeper) pendingWith(ctx context.Context, nonce uint64) (shown, error) {
 		ids = ids[:1]
 	}
 
-	if own := k.heldIntent(nonceKey{wallet: k.key.wallet, signer: k.key.signer, nonce: nonce}); own != nil {
+	if own := k.heldIntent(k.keyAt(nonce)); own != nil {
 		ids = slices.Insert(ids, 0, k.idOf(own))
 	}
 
@@ -166,7 +168,7 @@ func (k *keeper) pendingWith(ctx context.Context, nonce uint64) (shown, error) {
 		case isNotFound(err), errors.Is(err, ErrUnreadable):
 		case err != nil:
 			return shown{}, err
-		case s.signed.From == k.key.wallet && s.signed.SigningKey() == k.key.signer && s.signed.Nonce == nonce:
+		case nonceKeyOf(s.signed) == k.keyAt(nonce):
 			return s, nil
 		case s.Pending != nil && s.Pending.BlockedBy != nil && !slices.Contains(ids, *s.Pending.BlockedBy):
 			ids = append(ids, *s.Pending.BlockedBy)

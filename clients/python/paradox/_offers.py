@@ -63,7 +63,11 @@ class Offers:
         self.note(ask, ended=CANCELLED_BY_USER)
         with self.outbox._transaction():
             successor, _ = self._read(nonce)
-        return successor and (self.end(successor["nonce"]) or successor)
+        if successor is None:
+            return None
+
+        later = self.end(successor["nonce"])
+        return later or successor
 
     def is_promised(self, ask: Intent) -> bool:
         """Reports whether the outbox has signed the successor of an ask, or is about to. A closed one has not."""
@@ -85,8 +89,10 @@ class Offers:
         """Returns the one successor of a cancelled ask, or the reason why it gets none."""
         with self.outbox._transaction() as db:
             ask, ended = self._read(old["nonce"])
-            if known := ended or ask:
-                return known
+            if ended:
+                return ended
+            if ask:
+                return ask
 
             if not has_room_for_successor(nonces, old):
                 return "its new nonce is not free, for example because another device has cancelled it"

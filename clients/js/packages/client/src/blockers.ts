@@ -28,7 +28,12 @@ export async function restingAsks(q: Inquiry, from: Key, signer: Key, floor: big
 
 /** Returns the sorted asks whose cancels free enough nonces, or none if no ask holds the floor. */
 export function oldestAsks(asks: readonly AskIntent[], floor: bigint): AskIntent[] {
-  return asks[0]?.nonce === floor + 1n ? asks.filter((ask, k) => ask.nonce <= floor + BigInt(k) + gain) : [];
+  // If an ask stays, the floor rises to the nonce before it, and the successor of each moved ask takes one nonce.
+  const mustMove = (ask: AskIntent, moved: number): boolean => {
+    const rise = ask.nonce - 1n - floor;
+    return rise - BigInt(moved) < gain;
+  };
+  return asks[0]?.nonce === floor + 1n ? asks.filter(mustMove) : [];
 }
 
 /** Returns the status of a key's unsettled intent with a nonce, if it can be found. */
