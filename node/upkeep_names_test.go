@@ -168,3 +168,22 @@ func TestASellerWithoutAFreeNonceTakesADirectBid(t *testing.T) {
 		s.wantOffer(0, id, client.Pending)
 	})
 }
+
+func TestAnOfferStaysInMidMoveWhileAPaymentWaitsOnItsNewNonce(t *testing.T) {
+	t.Parallel()
+
+	s := newSequence(t, "plain"+withTokens, newGoDevice)
+	s.stockTokens()
+
+	id := s.must(s.call(loner, order{Do: "ask", Amount: tokenPrice, Quantity: tokenLot})).ID
+	s.crashInUpkeep(func() {})
+
+	uncovered := s.smallPayment(s.nextNonceAtTheLoner())
+	uncovered.Amount = 1 << 40
+	s.take(0, s.signRaw(loner, walletKey(loner), uncovered))
+	s.wantOffer(loner, id, client.Pending)
+
+	s.cancelRaw(loner, uncovered.Nonce)
+	s.align()
+	s.wantOffer(loner, id, client.Dropped)
+}

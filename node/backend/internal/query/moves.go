@@ -64,7 +64,11 @@ func (rd *Reader) movingBetween(wallet intent.Key, first, last uint64) (asks []m
 		isEarly := highest <= m.Nonce+ledger.NonceWindow/2
 		next := m.Nonce + ledger.NonceWindow
 
-		if _, isTaken := rd.Pool.ByNonce(wallet, wallet, next); isEarly || isTaken || w.Used(next) {
+		// A pending payment can expire and leave the nonce to the successor, so only an ask ends the move.
+		holder, isHeld := rd.Pool.ByNonce(wallet, wallet, next)
+		hasAsk := isHeld && holder.Signed.Kind == intent.Ask
+
+		if isEarly || hasAsk || w.Used(next) {
 			continue
 		}
 
