@@ -87,7 +87,9 @@ class Refund:
             self._client.outbox._await_rival(last)
             other = f"its refund of {self._units(last['amount'])} may still arrive; repeat that call first"
             raise RefundError(f"{self._payment} cannot be refunded yet: {other}, or let it expire")
-        return signer == self._key.address  # Nothing can prove that another key has left its nonce unused.
+
+        # Another session key may never use its nonce, so no receipt would end its refund (docs/spec/answers.md).
+        return signer in (wallet, self._key.address)
 
     def _cancel(self, other: Intent) -> bool:
         """Reports whether the cancel of an expired refund has a receipt."""
