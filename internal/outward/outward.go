@@ -17,6 +17,8 @@ const (
 	// client allows for an answer.
 	proxyTimeout  = 3 * time.Second
 	directTimeout = 2 * time.Second
+	// trialEvery is how often a host without a direct route is tried again, since it may only have been down.
+	trialEvery = time.Minute
 	// maxHosts bounds the hosts whose routes are remembered. Redirects can name any number.
 	maxHosts = 64
 )
@@ -52,10 +54,16 @@ func isDirectlyReachable(ctx context.Context, u *url.URL) bool {
 
 // Proxy returns http.ProxyFromEnvironment, except that a request with credentials in clear bypasses the proxy if its
 // host can be reached directly.
-func Proxy() ProxyFunc { return discreet(http.ProxyFromEnvironment) }
+func Proxy() ProxyFunc { return discreet(http.ProxyFromEnvironment, isDirectlyReachable) }
 
-func discreet(choose ProxyFunc) ProxyFunc {
-	reachable, _ := lru.New[string, bool](maxHosts) // It fails only for a size below 1.
+// A trial is the result of an attempt to reach a host directly.
+type trial struct {
+	isReachable bool
+	at          time.Time
+}
+
+func discreet(choose ProxyFunc, reaches func(context.Context, *url.URL) bool) ProxyFunc {
+	trials, _ := lru.New[string, trial](maxHosts) // It fails only for a size below 1.
 
 	return func(r *http.Request) (*url.URL, error) {
 		proxy, err := choose(r)
@@ -63,13 +71,13 @@ func discreet(choose ProxyFunc) ProxyFunc {
 			return proxy, err
 		}
 
-		direct, known := reachable.Get(r.URL.Host)
-		if !known {
-			direct = isDirectlyReachable(context.WithoutCancel(r.Context()), r.URL)
-			reachable.Add(r.URL.Host, direct)
+		last, _ := trials.Get(r.URL.Host)
+		if !last.isReachable && time.Since(last.at) >= trialEvery {
+			last = trial{isReachable: reaches(context.WithoutCancel(r.Context()), r.URL), at: time.Now()}
+			trials.Add(r.URL.Host, last)
 		}
 
-		if direct {
+		if last.isReachable {
 			proxy = nil
 		}
 

@@ -1,6 +1,7 @@
 package outward
 
 import (
+	"context"
 	"errors"
 	"io"
 	"net"
@@ -9,6 +10,8 @@ import (
 	"net/url"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 )
 
 // closed is a host and port at which nothing can listen.
@@ -72,7 +75,7 @@ func TestTheRouteToANode(t *testing.T) {
 
 func TestOtherCredentialsAvoidTheProxyWhereTheyCan(t *testing.T) {
 	server := serve(t, "server", 200, 200)
-	via := &http.Transport{Proxy: discreet(through(serve(t, "proxy", 200, 200)))}
+	via := &http.Transport{Proxy: discreet(through(serve(t, "proxy", 200, 200)), isDirectlyReachable)}
 
 	for address, want := range map[string]string{
 		server: "proxy", "me:secret@" + server: "server", server + "?api-key=1": "server", "me:secret@" + closed: "proxy",
@@ -81,4 +84,22 @@ func TestOtherCredentialsAvoidTheProxyWhereTheyCan(t *testing.T) {
 			t.Errorf("%s: got %q, want %q", address, got, want)
 		}
 	}
+}
+
+func TestCredentialsLeaveTheProxyForGoodOnceTheirHostWasUp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		isUp := false
+		choose := discreet(through("proxy"), func(context.Context, *url.URL) bool { return isUp })
+		request := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "http://rpc.test?api-key=1", nil)
+
+		for minute, wantProxy := range []bool{true, false, false} {
+			isUp = minute == 1
+
+			if proxy, err := choose(request); err != nil || (proxy != nil) != wantProxy {
+				t.Errorf("minute %d: got %v, %v, want the proxy: %v", minute, proxy, err, wantProxy)
+			}
+
+			<-time.After(trialEvery)
+		}
+	})
 }
