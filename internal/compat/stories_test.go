@@ -32,21 +32,34 @@ type storyKind struct {
 	hasWindow bool
 	// perSeed is the number of stories for each seed.
 	perSeed int
+	// ages is set if the first story of every third seed begins near the end of the firm's nonces.
+	ages bool
 }
 
 func storyKinds() []storyKind {
 	return []storyKind{
 		{name: "exports", play: planExports, perSeed: 1},
-		{name: "sheets", play: paySheets, perSeed: 1},
-		{name: "invoices", play: payInvoices, perSeed: 6},
-		{name: "foreign", play: payForeignRound, perSeed: 2},
+		{name: "sheets", play: paySheets, perSeed: 1, ages: true},
+		{name: "invoices", play: payInvoices, perSeed: 6, ages: true},
+		{name: "foreign", play: payForeignRound, perSeed: 2, ages: true},
 		{name: "workbooks", play: readWorkbooks, perSeed: 1},
-		{name: "recurring", play: payRecurringDebt, perSeed: 1},
+		{name: "recurring", play: payRecurringDebt, perSeed: 1, ages: true},
 		{name: "market", play: trade, perSeed: 1},
 		{name: "sellers", play: keepOffers, perSeed: 1},
-		{name: "wishes", play: signWishes, perSeed: 1},
+		{name: "wishes", play: signWishes, perSeed: 1, ages: true},
 		{name: "polling", play: pollHistory, perSeed: 1, hasWindow: true},
 	}
+}
+
+// run plays one of a seed's stories, and returns its steps.
+func (kind storyKind) run(s *story, seed uint64, part int) []step {
+	if kind.ages && part == 0 && seed%usualSeeds == 0 {
+		s.age()
+	}
+
+	kind.play(s)
+
+	return s.steps
 }
 
 // A transcript has the steps of one version, by story.
@@ -67,9 +80,7 @@ func playStories(t *testing.T, version tree) transcript {
 			for k := range *seeds {
 				for part := range kind.perSeed {
 					name := fmt.Sprintf("KIND=%s FIRST=%d SEEDS=1, story %d", kind.name, *firstSeed+k, part+1)
-					s := newStory(t, net, name)
-					kind.play(s)
-					played[name] = s.steps
+					played[name] = kind.run(newStory(t, net, name), *firstSeed+k, part)
 				}
 			}
 		}

@@ -2,27 +2,43 @@
 
 package compat
 
-import "fmt"
-
-// A key has 1,024 nonces. These are the fewest and the most that a story uses before it goes on.
-const (
-	fewestRewards = 897
-	mostRewards   = 1000
+import (
+	"fmt"
+	"hash/crc32"
 )
 
-// nearEndOfNonces has the firm pay rewards to Acme until few of its nonces are free, if an ask holds the oldest.
+// A key has 1,024 nonces. These are the fewest and the most that a story uses before it goes on. The releases up to
+// 0.6.0 have no upkeep, so the rest must suffice for any story.
+const (
+	fewestRewards = 897
+	mostRewards   = 960
+)
+
+// nearEndOfNonces has the firm pay rewards until few of its nonces are free, if an ask holds the oldest.
+// Their number follows from the firm's address, so the story's other draws stay the same.
 func (s *story) nearEndOfNonces() {
+	address := s.toAddresses.Replace("Firm")
+	count := fewestRewards + int(crc32.ChecksumIEEE([]byte(address))%(mostRewards-fewestRewards))
+
 	rows := []string{"address,amount,reference"}
-	for k := range fewestRewards + s.random.IntN(mostRewards-fewestRewards) {
-		rows = append(rows, fmt.Sprintf("Acme,0.00%d,R-%d", 1000+k, k))
+	for k := range count {
+		rows = append(rows, fmt.Sprintf("Fans,0.00%d,R-%d", 1000+k, k))
 	}
 
 	log := s.log.String()
 
 	s.write("rewards.csv", rows...)
 	s.log.Reset()
-	fmt.Fprintf(&s.log, "%srewards.csv has %d rows\n", log, len(rows)-1)
+	fmt.Fprintf(&s.log, "%srewards.csv has %d rows\n", log, count)
 	s.do("payout rewards.csv --mint TUSD --yes --key Firm.json")
+}
+
+// age gives the firm an unsold ask, and brings it near the end of its nonces.
+func (s *story) age() {
+	s.join("Firm", 2)
+	s.do("intent issue sign --wait settled --yes --key Firm.json")
+	s.do("intent ask Firm/sign 1 TUSD --yes --key Firm.json")
+	s.nearEndOfNonces()
 }
 
 // keepOffers is a seller who links to one ask by its id, and renews another if it is dropped.

@@ -42,8 +42,8 @@ func newStoryNetwork(t *testing.T, version tree, hasWindow bool) storyNetwork {
 	return storyNetwork{process: startNetwork(t, version, dir, flags), version: version, home: filepath.Join(dir, "net")}
 }
 
-// A story is a user's script as one version runs it. Its parties are Firm, Acme and Bolt, whose keys no other story
-// has. In files, commands and answers, their names stand for their addresses.
+// A story is a user's script as one version runs it. Its parties are Firm, Acme, Bolt and Fans, whose keys no other
+// story has. In files, commands and answers, their names stand for their addresses.
 type story struct {
 	t      *testing.T
 	net    storyNetwork
@@ -64,7 +64,7 @@ func newStory(t *testing.T, net storyNetwork, name string) *story {
 
 	var toAddresses, toNames []string
 
-	for _, party := range []string{"Firm", "Acme", "Bolt"} {
+	for _, party := range []string{"Firm", "Acme", "Bolt", "Fans"} {
 		seed := sha256.Sum256([]byte(name + party))
 		key := ed25519.NewKeyFromSeed(seed[:])
 		address := intent.Key(key[ed25519.SeedSize:]).String()
