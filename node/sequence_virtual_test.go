@@ -22,6 +22,9 @@ const virtualLength = 20
 // One in tokenSeeds seeds also sells tokens, which takes two windows of nonces.
 const tokenSeeds = 28
 
+// One in mintSeeds seeds also has a key pay in two mints.
+const mintSeeds = 10
+
 // TestSequencesInVirtualTime runs the drawn sequences with the Go client and a whole node that is the only member.
 // Connections are in memory and waiting is free, so sessions can also expire.
 func TestSequencesInVirtualTime(t *testing.T) {
@@ -38,13 +41,21 @@ func TestSequencesInVirtualTime(t *testing.T) {
 			})
 		})
 
-		if seed%tokenSeeds == 0 {
-			t.Run(fmt.Sprint(seed, "-", mode, withTokens), func(t *testing.T) {
+		withSecondMint := func(name string, story func(*sequence)) {
+			t.Run(fmt.Sprint(seed, "-", mode, "-", name), func(t *testing.T) {
 				inVirtualTime(t, mode+withTokens, func(s *sequence) {
 					s.Rand = rand.New(rand.NewPCG(seed, 0))
-					s.sellTokens()
+					story(s)
 				})
 			})
+		}
+
+		if seed%tokenSeeds == 0 {
+			withSecondMint("tokens", (*sequence).sellTokens)
+		}
+
+		if seed%mintSeeds == 0 {
+			withSecondMint("mints", (*sequence).payInTwoMints)
 		}
 	}
 }
