@@ -1,5 +1,5 @@
 ##@ Simulators
-.PHONY: sim sim-debts sim-permissions sim-liars sim-rpc sim-chain sim-agreement mutants
+.PHONY: sim sim-debts sim-permissions sim-liars sim-rpc sim-chain sim-agreement mutants mutants-sample
 
 SEEDS ?= 1000
 
@@ -61,3 +61,6 @@ sim-rpc: ## a pool of RPC endpoints that fail: SEEDS and FIRST as in make sim
 
 mutants: ## each listed check weakened once: a test or a simulator must find it (PART=1/4)
 	$(GO) run ./agreement/internal/mutants -part $(or $(PART),1/1)
+
+mutants-sample: ## COUNT=40 mechanical mutants of the code that decides about money, drawn by SEED=1, and their score
+	$(GO) run ./agreement/internal/mutants -sample $(or $(COUNT),40) -draw $(or $(SEED),1)

@@ -32,14 +32,19 @@ func main() {
 	seeds := flag.Uint64("seeds", 10000, "seeds that the simulator may take to find a mutant")
 	part := flag.String("part", "1/1", "which share of the mutants to run: K/N is every Nth, from the Kth on")
 	search := flag.Bool("search", false, "run the simulator alone, and fail at the first broken promise")
+	sample := flag.Int("sample", 0, "try so many mechanical mutants of the code that decides about money")
+	draw := flag.Uint64("draw", 1, "the seed that draws the sample")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
 
 	var err error
-	if *search {
+	switch {
+	case *search:
 		err = simulate(ctx, *seeds, os.Stdout)
-	} else {
+	case *sample > 0:
+		err = runSample(ctx, os.Stdout, *sample, *draw, flag.Args())
+	default:
 		err = run(ctx, os.Stdout, *part, *seeds, flag.Args())
 	}
 	if err != nil {

@@ -1,0 +1,159 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"io"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// A moneyArea is code that decides about money, with the simulator that runs it, if that is in another package.
+type moneyArea struct {
+	dir, patterns string
+	simulator     witness
+}
+
+func moneyAreas() []moneyArea {
+	debts := witness{pkg: "cli/internal/clearing", test: "TestSeeds"}
+	permissions := witness{pkg: "node", test: "TestSequencesInVirtualTime"}
+
+	return []moneyArea{
+		{dir: "netting", patterns: "fixpoint funds items readmission static"},
+		{dir: "ledger", patterns: "checker evaluate execute moves nonces", simulator: permissions},
+		{dir: "ledger", patterns: "bids* cutoff leftover superseded", simulator: permissions},
+		{dir: "internal/wish", patterns: "*"},
+		{dir: "cli/internal/paid", patterns: "*", simulator: debts},
+		{dir: "cli/internal/facts", patterns: "*", simulator: debts},
+	}
+}
+
+// runSample tries mechanical mutants that a seed draws, or those of them that are named, and prints the score.
+// A survivor can be equivalent to the code, so it is not an error.
+func runSample(ctx context.Context, w io.Writer, count int, seed uint64, names []string) error {
+	all, err := mechanicalTrials()
+	if err != nil {
+		return err
+	}
+
+	order := rand.New(rand.NewPCG(seed, 0)).Perm(len(all))
+
+	var tried, found int
+
+	for _, at := range order[:min(count, len(all))] {
+		m := all[at]
+		if len(names) > 0 && !slices.Contains(names, m.name) {
+			continue
+		}
+
+		by, err := m.try(ctx, 0)
+		if err != nil {
+			return fmt.Errorf("mutant %s: %w", m.name, err)
+		}
+
+		tried++
+
+		if by == "" {
+			by = "NOT FOUND"
+		} else {
+			found++
+		}
+
+		fmt.Fprintf(w, "%-45s %s\n", m.name, by)
+	}
+
+	fmt.Fprintf(w, "found %d of %d mutants, drawn from %d\n", found, tried, len(all))
+
+	return nil
+}
+
+func mechanicalTrials() (all []trial, _ error) {
+	for _, area := range moneyAreas() {
+		for pattern := range strings.FieldsSeq(area.patterns) {
+			files, _ := filepath.Glob(filepath.Join(area.dir, pattern+".go"))
+			if len(files) == 0 {
+				return nil, fmt.Errorf("%s has no file %s.go", area.dir, pattern)
+			}
+
+			for _, file := range slices.DeleteFunc(files, isTestFile) {
+				list, err := mutantsOf(file)
+				if err != nil {
+					return nil, err
+				}
+
+				for _, m := range list {
+					all = append(all, trial{mutant: m, find: area.find})
+				}
+			}
+		}
+	}
+
+	return all, nil
+}
+
+func isTestFile(name string) bool { return strings.HasSuffix(name, "_test.go") }
+
+// mutantsOf returns one mutant for each comparison, logical operator and subtraction of a file, named by its position.
+// It leaves out comparisons with nil, which mostly handle errors, and whose mutants any test finds.
+func mutantsOf(file string) (list []mutant, _ error) {
+	swaps := map[token.Token]token.Token{
+		token.LSS: token.LEQ, token.LEQ: token.LSS, token.GTR: token.GEQ, token.GEQ: token.GTR,
+		token.EQL: token.NEQ, token.NEQ: token.EQL, token.LAND: token.LOR, token.LOR: token.LAND, token.SUB: token.ADD,
+	}
+
+	data, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+
+	text := string(data)
+	positions := token.NewFileSet()
+
+	tree, err := parser.ParseFile(positions, file, text, parser.SkipObjectResolution)
+	if err != nil {
+		return nil, err
+	}
+
+	for node := range ast.Preorder(tree) {
+		e, isBinary := node.(*ast.BinaryExpr)
+		if !isBinary || swaps[e.Op] == token.ILLEGAL || isNil(e.Y) {
+			continue
+		}
+
+		at := positions.Position(e.OpPos)
+		changed := text[:at.Offset] + swaps[e.Op].String() + text[at.Offset+len(e.Op.String()):]
+		list = append(list, mutant{name: at.String(), file: file, old: text, new: changed})
+	}
+
+	return list, nil
+}
+
+func isNil(e ast.Expr) bool {
+	name, ok := e.(*ast.Ident)
+	return ok && name.Name == "nil"
+}
+
+// find implements finder. It runs the short tests of the mutant's package, and then the simulator.
+func (a moneyArea) find(ctx context.Context, dir, overlay string, seeds uint64) (string, error) {
+	tests := filepath.Join(dir, "tests")
+	if err := compileTests(ctx, a.dir, overlay, tests); err != nil {
+		return "", err
+	}
+
+	// These tests take seconds, so a timeout means that the mutant loops.
+	if out, err := command(ctx, a.dir, tests, "-test.short", "-test.failfast", "-test.timeout=3m"); err != nil {
+		return "found by " + firstFailure(out), ctx.Err()
+	}
+
+	if a.simulator == (witness{}) {
+		return "", nil
+	}
+
+	return a.simulator.find(ctx, dir, overlay, seeds)
+}
