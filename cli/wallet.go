@@ -124,7 +124,8 @@ func (v vaultFlags) open(ctx context.Context, a *app) (*vaultClient, error) {
 	}
 
 	t := &vaultClient{a: a, config: c}
-	if t.file, err = a.network(c); err != nil {
+	t.file, err = a.network(c)
+	if err != nil {
 		return nil, err
 	}
 

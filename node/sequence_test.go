@@ -171,7 +171,7 @@ func (s *sequence) line(node int) string {
 		list, _ := intent.DecodeList(body) // Only a submission has a list.
 		r.Body = io.NopCloser(bytes.NewReader(body))
 
-		if lie, ok := s.lies.Load(r.URL.Path); ok && lie == nil { // The node is asked about an intent that nobody has.
+		if lie, ok := s.lies.Load(r.URL.Path); ok && lie == nil { // The node is asked about an unknown intent.
 			r.URL.Path = "/api/intents/" + intent.ID{1}.String()
 		} else if ok {
 			w.Header().Set("Content-Type", "application/json")

@@ -86,7 +86,7 @@ func Check(ctx context.Context, image, arch string, login Login) error {
 	return err
 }
 
-// Digest is Check, and also returns the digest that the image's name stands for now.
+// Digest is Check, and also returns the digest to which the image's name currently resolves.
 func Digest(ctx context.Context, image, arch string, login Login) (string, error) {
 	ref, err := Parse(image)
 	if err != nil {

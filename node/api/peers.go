@@ -19,8 +19,8 @@ const (
 	maxPeerRequests = 128
 	// maxAddressRequests bounds those of one address. A wallet opens at most six.
 	maxAddressRequests = 16
-	// maxAddressWaiters bounds the further requests of an address that wait, for at most peerQueueTime. It is enough
-	// for the 48 wallets that an address can connect, and the time is half of what a client allows for an answer.
+	// maxAddressWaiters bounds the further requests of an address that wait, for at most peerQueueTime. An address can
+	// connect 48 wallets, and each gets six. peerQueueTime is half of a client's timeout.
 	maxAddressWaiters = 48 * 6
 	peerQueueTime     = 5 * time.Second
 	// peerHost replaces the host that a peer names, so that it cannot claim to be on this machine.

@@ -149,7 +149,8 @@ func (x *Executor) selectWithCutoffs(
 	op *ledger.Opening, candidates []ledger.Candidate, params ledger.SelectParams,
 ) (_ *ledger.Selection, err error) {
 	if x.CutoffsMissingUntil != nil {
-		if params.CutoffsMissingUntil, err = x.CutoffsMissingUntil(); err != nil {
+		params.CutoffsMissingUntil, err = x.CutoffsMissingUntil()
+		if err != nil {
 			return nil, err
 		}
 	}

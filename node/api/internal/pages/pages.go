@@ -360,7 +360,8 @@ func (s *Site) intentPage(ctx context.Context, r *http.Request, l *leaf) error {
 	if err != nil {
 		return err
 	}
-	if l.Intent, err = s.latestStatus(ctx, id); err != nil {
+	l.Intent, err = s.latestStatus(ctx, id)
+	if err != nil {
 		return err
 	}
 
