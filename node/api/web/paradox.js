@@ -5966,6 +5966,7 @@ async function outlastLag({ file, clock }, first, lags, repeat, signal) {
 
 // packages/client/dist/bidstatus.js
 var reach = 896n;
+var reachAfterUpkeep = 128n;
 var tolerance = 30n;
 var maxPendingShown = 200;
 var isTaken = (s) => "accepted" in s || s.confirmed !== void 0;
@@ -6013,8 +6014,15 @@ var Inquiry = class _Inquiry {
   }
   async nonces(wallet2, signer = wallet2, node) {
     const { floor, next, taken } = await askNonces(this.nodes, wallet2, signer, this.signal, node, this.witness);
-    const highest = floor + (next === 0n || next > floor + reach ? nonceWindow : reach);
-    return { floor, highest, isFree: (n) => next !== 0n && n >= next && n <= highest && !taken.has(n) };
+    const isFull2 = next === 0n;
+    const end = floor + nonceWindow;
+    const highest = isFull2 || next > floor + reach ? end : floor + reach;
+    return {
+      floor,
+      highest,
+      isFree: (n) => !isFull2 && n >= next && n <= highest && !taken.has(n),
+      awaitsUpkeep: (n) => isFull2 && n > end && n <= end + reachAfterUpkeep
+    };
   }
   /** Returns the unsettled intent that has the nonce of another, a cancel before others. `sure` is false if one may be missed. */
   async holder(of) {
@@ -6126,8 +6134,8 @@ var Inquiry = class _Inquiry {
     return buy.state !== "unknown" && buy.state !== "dropped" && !isStalled(buy);
   }
   async hasTryLeft(t) {
-    const { isFree: isFree2 } = await this.nonces(t.seller);
-    return Array.from({ length: t.tries }, (_, k) => t.nonce + BigInt(k)).some(isFree2);
+    const { isFree: isFree2, awaitsUpkeep } = await this.nonces(t.seller);
+    return awaitsUpkeep(t.nonce) || Array.from({ length: t.tries }, (_, k) => t.nonce + BigInt(k)).some(isFree2);
   }
   async bidStatus(bid) {
     const why = await this.sellerObstacle(bid.terms) ?? (await this.hasTryLeft(bid.terms) ? void 0 : "the seller has no try left");
@@ -6437,7 +6445,11 @@ async function restingAsks(q, from, signer, floor) {
   return open.map(({ ask }) => ask).filter(({ nonce }) => nonce > floor).sort((a, b) => Number(a.nonce - b.nonce));
 }
 function oldestAsks(asks, floor) {
-  return asks[0]?.nonce === floor + 1n ? asks.filter((ask, k) => ask.nonce <= floor + BigInt(k) + gain) : [];
+  const mustMove = (ask, moved) => {
+    const rise = ask.nonce - 1n - floor;
+    return rise - BigInt(moved) < gain;
+  };
+  return asks[0]?.nonce === floor + 1n ? asks.filter(mustMove) : [];
 }
 async function pendingWith(q, from, signer, nonce) {
   const listed = await q.nodes.ask({ path: `/api/wallets/${from}?limit=1`, signal: q.signal }, (a) => a.texts("pending").map(parseIntentId));
@@ -6893,8 +6905,9 @@ var day = 86400n;
 var maxBids = 1e3;
 var band = 256n;
 var localAddress = /^https?:\/\/(localhost|\[::1\]|(127|10|192\.168|172\.(1[6-9]|2\d|3[01]))(\.\d+)+)([:/]|$)/;
+var randomByte = () => BigInt(crypto.getRandomValues(new Uint8Array(1))[0]);
 function pickNonce({ floor, isFree: isFree2 }, top, count, reserved = /* @__PURE__ */ new Set()) {
-  const shuffle = BigInt(crypto.getRandomValues(new Uint8Array(1))[0]);
+  const shuffle = randomByte();
   for (let k = 0n; k < nonceWindow; k++) {
     const first = floor + (top + nonceWindow - (k ^ shuffle)) % nonceWindow;
     if (Array.from({ length: count }, (_, n) => first + BigInt(n)).every((n) => isFree2(n) && !reserved.has(n))) {
@@ -6902,6 +6915,10 @@ function pickNonce({ floor, isFree: isFree2 }, top, count, reserved = /* @__PURE
     }
   }
   throw bidError("the key has no free nonce; wait until its intents have settled");
+}
+function directNonce(seller) {
+  const beyond = seller.floor + nonceWindow + reachAfterUpkeep - randomByte() % (reachAfterUpkeep / 2n);
+  return seller.awaitsUpkeep(beyond) ? beyond : pickNonce(seller, reach - band, 1);
 }
 function seconds3(name, value) {
   demand(Number.isSafeInteger(value) && value > 0, `${name} must be a whole number of seconds above zero`);
@@ -6989,11 +7006,27 @@ var Bids = class {
     await this.keep("lot", lot, frame);
     return lot;
   }
-  /** Returns the nonce of a lot or a bid. If there is none, it first removes what holds the oldest one. */
+  /** Returns the nonce of a lot or a bid. The clients up to 0.7.0 refuse one above the reach, so upkeep comes before that. */
   async ownNonce(from, signer, count, reserved, q) {
-    const pick = async () => pickNonce(await q.nonces(from, signer.address), reach, count, reserved);
-    const hasRoom = () => pick().then(() => true, (error) => !isParadoxError(error, PARADOX_ERROR__CLIENT__BID));
-    return pick().catch(() => this.intents.keeper(from, signer, { signal: q.signal }).awaitRoom("ask", hasRoom).then(pick));
+    const pick = (nonces) => pickNonce(nonces, reach, count, reserved);
+    const hasRoom = (nonces) => {
+      try {
+        return pick(nonces) <= nonces.floor + reach;
+      } catch {
+        return false;
+      }
+    };
+    return pick(await this.noncesAfterUpkeep(from, signer, hasRoom, q));
+  }
+  /** Returns the nonces of a key. Unless they have room, it first removes what holds the oldest one. */
+  async noncesAfterUpkeep(from, signer, hasRoom, q) {
+    const read = () => q.nonces(from, signer.address);
+    const nonces = await read();
+    if (hasRoom(nonces)) {
+      return nonces;
+    }
+    await this.intents.keeper(from, signer, { signal: q.signal }).awaitRoom("ask", () => read().then(hasRoom));
+    return read();
   }
   /** Cancels the lowest free nonces if no lot fits into the top bands. Unused tries leave gaps, and without payments the floor would stay for good. */
   async makeRoom(signer, count, q) {
@@ -7052,7 +7085,7 @@ var Bids = class {
       opened: now,
       ends: now,
       expires: now + (w.lifetime === void 0 ? this.usualLifetime() : seconds3("lifetime", w.lifetime)),
-      nonce: pickNonce(await q.nonces(seller), reach - band, 1),
+      nonce: directNonce(await q.nonces(seller)),
       tries: 1
     };
     checkTerms(network, terms);
@@ -7101,6 +7134,7 @@ var Bids = class {
     demand(bid.lot === void 0, "the bid is on a lot; close that");
     const clashes = (await this.reserved(bid.seller, bid.seller, q)).has(bid.terms.nonce) && await q.submission(bid) === void 0;
     demand(!clashes, "the bid names a nonce that the seller needs for something else; ask for a new bid");
+    await this.noncesAfterUpkeep(signer.address, signer, (nonces) => !nonces.awaitsUpkeep(bid.terms.nonce), q);
     const { sale, skipped } = await this.closing(signer, bid.terms, q).run([bid]);
     demand(sale !== void 0, skipped[0]?.reason ?? "");
     return sale;
@@ -8076,125 +8110,32 @@ function sendingError(error, id, reference) {
   return new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts }, { cause: error });
 }
 
-// packages/client/dist/upkeep.js
+// packages/client/dist/mover.js
 var timeout = 12e4;
 var cancelsAtOnce = 48;
-var maxRounds = 16;
-var isFull = (error) => isParadoxError(error, PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL);
-var Keeper = class {
+var Mover = class {
   inquiry;
   wishes;
   offers;
-  state;
   from;
   signer;
   // It is zero once an unused nonce is known to hold the floor back.
   floorLag = floorLag;
-  constructor(inquiry, wishes, offers, state, from, signer) {
+  constructor(inquiry, wishes, offers, from, signer) {
     this.inquiry = inquiry;
     this.wishes = wishes;
     this.offers = offers;
-    this.state = state;
     this.from = from;
     this.signer = signer;
-  }
-  /** Submits a wish of a kind. If the key has no nonce, it makes room, and does so again while other calls take that first. */
-  async submit(kind, send) {
-    let cause;
-    let floor;
-    for (let round = 0; ; round++) {
-      try {
-        const sent = await send();
-        await this.resume(sent.signed).catch((error) => this.notePostponed(error));
-        return sent;
-      } catch (error) {
-        if (!isFull(error)) {
-          throw error;
-        }
-        if (round === maxRounds || round > 0 && floor === this.floor) {
-          error.message += cause === void 0 ? "" : `: ${cause}`;
-          throw error;
-        }
-      }
-      floor = this.floor;
-      cause = await this.awaitRoom(kind);
-    }
-  }
-  get floor() {
-    return this.wishes.nonces.floorOf(this.from, this.signer.address);
-  }
-  /** Makes room once the key's running upkeep has ended, and returns the message of a failure. */
-  async awaitRoom(kind, hasRoom) {
-    const { state, inquiry } = this;
-    do {
-      await abortable(state.running ?? Promise.resolve(""), inquiry.signal);
-    } while (kind === "revoke" && state.running !== void 0);
-    return abortable(state.running ?? this.run(() => this.makeRoom(kind, hasRoom)), inquiry.signal);
-  }
-  /** Runs a task as the key's only upkeep, and returns the message of its failure. */
-  run(task) {
-    this.state.running = task().then(() => void 0, (error) => error instanceof Error ? error.message : String(error)).finally(() => {
-      this.state.running = void 0;
-    });
-    return this.state.running;
-  }
-  /** Remembers a sent ask, and continues an interrupted upkeep. It waits for no height. */
-  async resume(sent) {
-    if (sent.kind === "ask") {
-      await this.offers.remember(sent, this.floor);
-    }
-    const isDue = sent.kind !== "revoke" && this.state.running === void 0 && this.state.finished !== true;
-    const failure = isDue ? await this.run(() => this.finishAll(false)) : void 0;
-    if (failure !== void 0) {
-      this.notePostponed(failure);
-    }
-  }
-  notePostponed(cause) {
-    this.inquiry.settings.onNotice({ node: "", error: new Error(`freeing the key's nonces is left to a later call: ${String(cause)}`) });
-  }
-  /** Frees a nonce for an intent of a kind. Its error names what holds the oldest one. */
-  async makeRoom(kind, hasRoom = () => this.wishes.nonces.hasFree(this.from, this.signer.address, this.inquiry.signal)) {
-    await this.finishAll(true);
-    for (let pass = 0; pass < 2 && !await hasRoom(); pass++) {
-      await this.unblock(kind);
-    }
-  }
-  /** Removes what holds the oldest nonce of a full window. */
-  async unblock(kind) {
-    const { inquiry, from, signer } = this;
-    const { floor, next, taken } = await this.nonces();
-    const lost = from === signer.address && next === floor + 1n && taken.size >= reach ? await this.offers.ownAsk(from, next) : void 0;
-    const oldest = lost === void 0 ? oldestAsks(await restingAsks(inquiry, from, signer.address, floor), floor) : [lost];
-    if (oldest.length === 0) {
-      return this.unblockOther(floor + 1n, kind);
-    }
-    if (oldest.length < nonceWindow) {
-      return this.displace(oldest);
-    }
-    if (kind === "ask") {
-      throw new Error("open asks hold all of them, so cancel the oldest");
-    }
-    return this.displace(oldest.slice(0, 1), "open asks held all nonces of the key");
-  }
-  /** Does the same for an intent that is not an ask. A payment that waits for funds yields only to a revoke. */
-  async unblockOther(nonce, kind) {
-    const status = await pendingWith(this.inquiry, this.from, this.signer.address, nonce);
-    if (status?.intent === void 0) {
-      throw new Error(`the oldest has the nonce ${nonce}`);
-    }
-    if (rests(status) && (isStalled(status) || status.intent.kind !== "pay" || kind === "revoke")) {
-      await this.displace([status.intent], "it could not settle");
-    } else if (kind === "revoke") {
-      await this.settles(status.id);
-    } else {
-      throw new Error(`the oldest is ${describeResting(status.id, status.intent)}${rests(status) ? "; cover or cancel it" : ""}`);
-    }
   }
   /** Cancels intents, and waits for that. Without a reason to end them, it offers the client's own asks again. */
   async displace(list2, reason) {
     for (let k = 0; k < list2.length; k += cancelsAtOnce) {
-      const nonces = k > 0 ? await this.nonces() : void 0;
-      const group = list2.slice(k, k + cancelsAtOnce).filter((ask) => nonces === void 0 || isFarBehind(nonces, ask.nonce));
+      let group = list2.slice(k, k + cancelsAtOnce);
+      if (k > 0) {
+        const nonces = await this.nonces();
+        group = group.filter((ask) => isFarBehind(nonces, ask.nonce));
+      }
       try {
         for (const old of group) {
           await this.signCancel(old, reason);
@@ -8217,10 +8158,9 @@ var Keeper = class {
   sign(draft) {
     return signIntent(this.inquiry.settings.network, this.signer, draft, { signal: this.inquiry.signal });
   }
-  /** Submits the key's stored cancels, and concludes those that have ended. With `wait`, it waits for them. */
+  /** Submits the key's stored cancels, and concludes those that have ended. With `wait`, it waits for them. It returns their number. */
   async finishAll(wait) {
     const { network } = this.inquiry.settings;
-    this.state.finished = false;
     const records = await this.offers.of(this.from, this.signer.address);
     records.sort((a, b) => Number(a.offer.nonces.at(-1)) - Number(b.offer.nonces.at(-1)));
     const moves = records.flatMap(({ reference, offer: { move } }) => move ? [{ reference, ...move }] : []);
@@ -8230,7 +8170,7 @@ var Keeper = class {
         await this.finish(reference, parseIntentText(network, text3), cancel, answers[k]);
       }
     }
-    this.state.finished = moves.length === 0;
+    return moves.length;
   }
   /** Returns the state of each submitted intent, or the code of its refusal. */
   async send(attempts) {
@@ -8240,23 +8180,32 @@ var Keeper = class {
   /** Waits for the end of an offer's cancel, given the node's answer to it, and concludes the offer. */
   async finish(reference, old, cancel, answer) {
     const id = intentId(this.inquiry.settings.network, old);
-    const isKnown = states.includes(answer);
-    if (answer === "pruned") {
-      this.report({ id, intent: old, reason: "the node cannot prove that the cancel has settled" });
-    } else if (answer === "equivocation") {
-      await this.offers.change(reference, { ended: cancelledByUser, move: void 0 });
-      await this.settles(id);
-    } else if (isKnown && await this.settles(cancel.id)) {
-      try {
-        this.report({ id, intent: old, ...await this.offerAgain(reference, old, this.wishes.signedOf(cancel)) });
-      } catch (cause) {
-        return this.notePostponed(cause);
-      }
+    const forgetCancel = () => this.offers.change(reference, { move: void 0 });
+    switch (answer) {
+      case "pruned":
+        this.report({ id, intent: old, reason: "the node cannot prove that the cancel has settled" });
+        return forgetCancel();
+      case "nonce_used":
+      case "expired":
+        return forgetCancel();
+      case "equivocation":
+        await this.offers.change(reference, { ended: cancelledByUser, move: void 0 });
+        await this.settles(id);
+        return;
     }
-    await this.offers.change(reference, { move: void 0 });
-    if (!isKnown && !["pruned", "equivocation", "nonce_used", "expired"].includes(answer)) {
+    if (!states.includes(answer)) {
+      await forgetCancel();
       throw new Error(`the cancel of ${describeResting(id, old)} is refused as ${answer}`);
     }
+    if (!await this.settles(cancel.id)) {
+      return forgetCancel();
+    }
+    try {
+      this.report({ id, intent: old, ...await this.offerAgain(reference, old, this.wishes.signedOf(cancel)) });
+    } catch (cause) {
+      return this.notePostponed(cause);
+    }
+    return forgetCancel();
   }
   /** Waits for the end of an intent, and reports whether it is proven to have settled. */
   async settles(id) {
@@ -8284,7 +8233,8 @@ var Keeper = class {
       await this.signSuccessor(reference, old);
     }
     const { ended, move } = await read();
-    if (ended !== void 0 && cancel.expires < this.cancelOf(old, cancel.created).expires) {
+    const isAnnounced = cancel.expires < this.cancelOf(old, cancel.created).expires;
+    if (ended !== void 0 && isAnnounced) {
       await this.retract(old).catch(() => void 0);
     }
     if (ended !== void 0 || move?.successor === void 0) {
@@ -8349,14 +8299,139 @@ var Keeper = class {
       return this.offers.change(reference, { ended: `the new ask was not signed: ${String(error)}` });
     });
   }
+  /** Asks for the key's nonces. */
   nonces() {
     return askNonces(this.inquiry.nodes, this.from, this.signer.address, this.inquiry.signal);
+  }
+  /** Reports a failure that a later call can repair. */
+  notePostponed(cause) {
+    this.inquiry.settings.onNotice({ node: "", error: new Error(`freeing the key's nonces is left to a later call: ${String(cause)}`) });
   }
   report(displaced) {
     const { id, intent, successor, reason } = displaced;
     const end = successor === void 0 ? `has ended: ${reason}` : `is on offer again as ${successor}`;
     const error = new Error(`${describeResting(id, intent)} was cancelled to free the key's nonces, and ${end}`);
     this.inquiry.settings.onWarning({ node: "", error, displaced });
+  }
+};
+
+// packages/client/dist/upkeep.js
+var maxRounds = 16;
+var isFull = (error) => isParadoxError(error, PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL);
+var Keeper = class {
+  inquiry;
+  wishes;
+  offers;
+  state;
+  from;
+  signer;
+  mover;
+  constructor(inquiry, wishes, offers, state, from, signer) {
+    this.inquiry = inquiry;
+    this.wishes = wishes;
+    this.offers = offers;
+    this.state = state;
+    this.from = from;
+    this.signer = signer;
+    this.mover = new Mover(inquiry, wishes, offers, from, signer);
+  }
+  /** Submits a wish of a kind. If the key has no nonce, it makes room, and does so again while other calls take that first. */
+  async submit(kind, send) {
+    let cause;
+    let floor;
+    for (let round = 0; ; round++) {
+      try {
+        const sent = await send();
+        await this.resume(sent.signed).catch((error) => this.mover.notePostponed(error));
+        return sent;
+      } catch (error) {
+        if (!isFull(error)) {
+          throw error;
+        }
+        if (round === maxRounds || round > 0 && floor === this.floor) {
+          error.message += cause === void 0 ? "" : `: ${cause}`;
+          throw error;
+        }
+      }
+      floor = this.floor;
+      cause = await this.awaitRoom(kind);
+    }
+  }
+  get floor() {
+    return this.wishes.nonces.floorOf(this.from, this.signer.address);
+  }
+  /** Makes room once the key's running upkeep has ended, and returns the message of a failure. */
+  async awaitRoom(kind, hasRoom) {
+    const { state, inquiry } = this;
+    do {
+      await abortable(state.running ?? Promise.resolve(""), inquiry.signal);
+    } while (kind === "revoke" && state.running !== void 0);
+    return abortable(state.running ?? this.run(() => this.makeRoom(kind, hasRoom)), inquiry.signal);
+  }
+  /** Runs a task as the key's only upkeep, and returns the message of its failure. */
+  run(task) {
+    this.state.running = task().then(() => void 0, (error) => error instanceof Error ? error.message : String(error)).finally(() => {
+      this.state.running = void 0;
+    });
+    return this.state.running;
+  }
+  /** Remembers a sent ask, and continues an interrupted upkeep. It waits for no height. */
+  async resume(sent) {
+    if (sent.kind === "ask") {
+      await this.offers.remember(sent, this.floor);
+    }
+    if (sent.kind === "revoke" || this.state.running !== void 0 || this.state.finished) {
+      return;
+    }
+    const failure = await this.run(async () => {
+      this.state.finished = await this.mover.finishAll(false) === 0;
+    });
+    if (failure !== void 0) {
+      this.mover.notePostponed(failure);
+    }
+  }
+  /** Frees a nonce for an intent of a kind. Its error names what holds the oldest one. */
+  async makeRoom(kind, hasRoom = () => this.wishes.nonces.hasFree(this.from, this.signer.address, this.inquiry.signal)) {
+    this.state.finished = false;
+    await this.mover.finishAll(true);
+    for (let pass = 0; pass < 2 && !await hasRoom(); pass++) {
+      await this.unblock(kind);
+    }
+  }
+  /** Removes what holds the oldest nonce of a full window. */
+  async unblock(kind) {
+    const { inquiry, from, signer } = this;
+    const { floor, next, taken } = await this.mover.nonces();
+    const lacksOldest = next === floor + 1n && taken.size >= reach;
+    const lost = lacksOldest && from === signer.address ? await this.offers.ownAsk(from, next) : void 0;
+    if (lost !== void 0) {
+      return this.mover.displace([lost]);
+    }
+    const oldest = oldestAsks(await restingAsks(inquiry, from, signer.address, floor), floor);
+    if (oldest.length === 0) {
+      return this.unblockOther(floor + 1n, kind);
+    }
+    if (oldest.length < nonceWindow) {
+      return this.mover.displace(oldest);
+    }
+    if (kind === "ask") {
+      throw new Error("open asks hold all of them, so cancel the oldest");
+    }
+    return this.mover.displace(oldest.slice(0, 1), "open asks held all nonces of the key");
+  }
+  /** Does the same for an intent that is not an ask. A payment that waits for funds yields only to a revoke. */
+  async unblockOther(nonce, kind) {
+    const status = await pendingWith(this.inquiry, this.from, this.signer.address, nonce);
+    if (status?.intent === void 0) {
+      throw new Error(`the oldest has the nonce ${nonce}`);
+    }
+    if (rests(status) && (isStalled(status) || status.intent.kind !== "pay" || kind === "revoke")) {
+      await this.mover.displace([status.intent], "it could not settle");
+    } else if (kind === "revoke") {
+      await this.mover.settles(status.id);
+    } else {
+      throw new Error(`the oldest is ${describeResting(status.id, status.intent)}${rests(status) ? "; cover or cancel it" : ""}`);
+    }
   }
 };
 
