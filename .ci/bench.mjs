@@ -112,9 +112,11 @@ const keptFunded = (name, home, flags, count) => copyFunded(keptAt(name), home, 
 
 const localHome = (home) => keptFunded('local', home, [], wallets)
 
-// local runs four members with the local parameters and the funded wallets during use.
+// local runs four members with the local parameters and the funded wallets during use. Each binary funds its own
+// network, since it would otherwise migrate the other's homes during every turn.
 async function local (home, use, binary = paradox) {
-  await localHome(home)
+  const name = against && binary !== against ? 'local-own' : 'local'
+  await copyFunded(keptAt(name), home, [], wallets, binary)
   return whileUp(home, [], use, binary)
 }
 
