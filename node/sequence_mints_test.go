@@ -54,7 +54,7 @@ func (m *twoMints) signSpare(mint int) {
 
 	approval := m.signRaw(0, walletKey(0), intent.Intent{
 		Kind: intent.Session, To: new(publicOf(seedKey("session", 0))), Mint: &m.file.Mints[mint].Mint,
-		MaxVolume: 20, Actions: []intent.Action{"pay", "cancel"}, Nonce: nonce, Expires: time.Now().Unix() + longLife,
+		MaxVolume: 20, Actions: []intent.Action{"pay"}, Nonce: nonce, Expires: time.Now().Unix() + longLife,
 	})
 
 	m.t.Logf("an approval in mint %d: %s", mint, describe(approval))

@@ -170,8 +170,6 @@ func TestASellerWithoutAFreeNonceTakesADirectBid(t *testing.T) {
 }
 
 func TestAnOfferStaysInMidMoveWhileAPaymentWaitsOnItsNewNonce(t *testing.T) {
-	t.Parallel()
-
 	s := newSequence(t, "plain"+withTokens, newGoDevice)
 	s.stockTokens()
 
@@ -179,7 +177,8 @@ func TestAnOfferStaysInMidMoveWhileAPaymentWaitsOnItsNewNonce(t *testing.T) {
 	s.crashInUpkeep(func() {})
 
 	uncovered := s.smallPayment(s.nextNonceAtTheLoner())
-	uncovered.Amount = 1 << 40
+	uncovered.Amount = beyondMeans
+	uncovered.Fee = intent.Fee(beyondMeans, s.file.FeeBps)
 	s.take(0, s.signRaw(loner, walletKey(loner), uncovered))
 	s.wantOffer(loner, id, client.Pending)
 
