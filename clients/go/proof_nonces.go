@@ -15,8 +15,10 @@ import (
 )
 
 const (
-	// searchPages bounds the pages of a history that are searched for a nonce. Older nodes return empty ones too.
-	searchPages = 1000
+	// searchRows bounds the rows of a history that are searched for a nonce, and so a search's memory.
+	searchRows = 200_000
+	// searchPages only ends the pages of a faulty node. An older one gives a page for every 4,096 events of the vault.
+	searchPages = 100_000
 	// searchPage is the most rows that a node gives at once.
 	searchPage = 200
 	// searchWait bounds the search for one nonce at one node.
@@ -70,6 +72,7 @@ type search struct {
 	// listed has the intents of the history by their nonces. Older nodes list them all under 0.
 	listed map[uint64][]intent.ID
 	pages  int
+	rows   int
 	next   string
 }
 
@@ -159,7 +162,7 @@ func (p *prover) searchOf(ctx context.Context, node *Client, i *intent.Intent) *
 }
 
 func (s *search) hasMore() bool {
-	return s.pages == 0 || len(s.listed[0]) > 0 || (s.next != "" && s.pages < searchPages)
+	return s.pages == 0 || len(s.listed[0]) > 0 || (s.next != "" && s.rows < searchRows && s.pages < searchPages)
 }
 
 // readOn learns the nonce of a row that has none, or else reads a page.
@@ -180,7 +183,12 @@ func (p *prover) readOn(ctx context.Context, node *Client, s *search, of *intent
 		return
 	}
 
+	if page.Next == s.next { // A cursor that repeats leads to nothing new.
+		page.Next = ""
+	}
+
 	s.pages++
+	s.rows += len(page.Unsettled) + len(page.History)
 	s.next = page.Next
 
 	for _, h := range slices.Concat(page.Unsettled, page.History) {
