@@ -16,8 +16,13 @@ import type { IntentStatus } from './status.js';
 
 // The rows of one node's history whose statuses are asked for. Only a node whose rows lack nonces needs more than a few.
 const maxRows = 1200;
-// An older node gives a page for every 4,096 events of other wallets. These cover a year.
-const maxPages = 1000;
+// The rows of one node's history that are read.
+const maxListed = 200_000;
+// This only ends the pages of a faulty node. An older one gives a page for every 4,096 events of the vault.
+const maxPages = 100_000;
+// How long one of several nodes may take for its history, in milliseconds, and how that grows if others are slow too.
+const firstReadingLimit = 30_000;
+const limitGrowth = 8;
 // How much older than a wish a rival ask may be, in seconds.
 const maxRivalAge = 60n;
 // How long a search waits for a receipt, and how much of the network's wait for a height it adds, in milliseconds.
@@ -90,22 +95,35 @@ export class Search {
 
   /** Yields the intents that may have the nonce, the cheapest guesses first. */
   private async *candidates(): AsyncGenerator<IntentId> {
-    const { settings, nodes, signal } = this.inquiry;
+    const { settings, nodes } = this.inquiry;
     yield* this.signatures.map((own) => intentId(settings.network, own)).reverse();
     yield* (this.refusal.match(/bafkrei[a-z2-7]{52}/) ?? []) as IntentId[];
     yield* [...nodes.given].filter(([, { signed }]) => shareNonce(signed, this.last)).map(([id]) => id);
 
-    for (const node of nodes.order()) {
+    const order = nodes.order();
+    yield* this.listedByEach(order, order.length > 1 ? firstReadingLimit : Infinity);
+  }
+
+  /** Reads the histories of some nodes. One slow node may be faulty, but two show that the history is long. */
+  private async *listedByEach(order: readonly string[], limit: number): AsyncGenerator<IntentId> {
+    const slow: string[] = [];
+    for (const node of order) {
       try {
-        yield* this.listedBy(node);
+        if ((yield* this.listedBy(node, limit)) === 'slow') {
+          slow.push(node);
+        }
       } catch {
-        signal?.throwIfAborted();
+        this.inquiry.signal?.throwIfAborted();
       }
+    }
+
+    if (slow.length > 1) {
+      yield* this.listedByEach(slow, limit * limitGrowth);
     }
   }
 
-  private async *listedBy(node: string): AsyncGenerator<IntentId> {
-    const { nodes, signal } = this.inquiry;
+  private async *listedBy(node: string, limit: number): AsyncGenerator<IntentId, 'ended' | 'slow'> {
+    const { settings: { clock }, nodes, signal } = this.inquiry;
     const { from, nonce } = this.last;
     const mayHaveNonce = (row: Answer): boolean =>
       row.has('id') && row.textOr('signer', from) === signingKey(this.last) &&
@@ -114,20 +132,34 @@ export class Search {
     // The settled history, which can be long, has nothing on a nonce that is free or has a pending intent.
     const { floor, isFree } = await this.inquiry.nonces(from, signingKey(this.last), node);
     if (isFree(nonce)) {
-      return;
+      return 'ended';
     }
 
+    const deadline = clock.now() + limit;
     let left = maxRows;
+    let listed = 0;
+    let after = '';
     for await (const page of pages(nodes, `/api/wallets/${from}/history`, new URLSearchParams(), signal, { first: node, most: maxPages })) {
       for (const list of ['unsettled', 'history']) {
         const ids = page.objects(list).filter(mayHaveNonce).slice(0, left).map((row) => row.id('id'));
         yield* ids;
         left -= ids.length;
         if (left === 0 || (nonce > floor && ids.some((id) => !this.unrelated.has(id)))) {
-          return;
+          return 'ended';
         }
       }
+
+      const next = page.textOr('next', '');
+      listed += page.objects('history').length;
+      if (next === '' || next === after || listed >= maxListed) {
+        break;
+      }
+      if (clock.now() >= deadline) {
+        return 'slow';
+      }
+      after = next;
     }
+    return 'ended';
   }
 
   private async inspect(id: IntentId): Promise<Finding | undefined> {

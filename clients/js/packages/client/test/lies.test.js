@@ -172,6 +172,37 @@ test('a history that never ends at one node of four stops no refund', async () =
   assert.deepEqual([moved(alice), page < 100_000], [5n, true]);
 });
 
+for (const [name, honest, emptyPages, mostPages] of [
+  ['the empty pages of an older node', 0, () => 1100, 1101],
+  ['the empty pages of four older nodes', 3, () => 100, 250],
+  ['the endless pages of one node of four', 3, (host) => (host === 'n0' ? Infinity : 0), 40],
+]) {
+  test(`the search for a nonce gets past ${name}`, async () => {
+    const { device, clock, ledger, paid } = world(honest);
+    let isRefusing = true;
+    let pages = 0;
+    const fetch = async (input, init = {}) => {
+      const { host, pathname, search, searchParams } = new URL(input);
+      if (isRefusing && init.method === 'POST') return json({ results: [{ code: 'no_entry' }] });
+      if (pathname.endsWith('/history')) {
+        const page = Number(searchParams.get('after'));
+        pages++;
+        clock.time += 1000;
+        if (page < emptyPages(host)) return json({ next: `${page + 1}` });
+      }
+      return ledger.handle(pathname + search, init);
+    };
+    const client = device(undefined, { fetch });
+    await assert.rejects(client.pay(payment), /no_entry/);
+    await device().pay({ ...payment, amount: 1n });
+
+    isRefusing = false;
+    await client.pay(payment);
+    assert.equal(paid(alice), 6n);
+    assert.ok(pages <= mostPages, `got ${pages} pages, want at most ${mostPages}`);
+  });
+}
+
 test('a part that has expired unsent leaves its nonce and its amount to the next', async () => {
   const { refund, clock, liar, moved } = await afterOrder(0, failures.no_entry);
   await assert.rejects(refund({ reference: 'first' }));
