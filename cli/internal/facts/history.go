@@ -163,18 +163,21 @@ func (f *Facts) noteGaps(page *client.History) {
 // landmark returns the event at which a short first page has ended, or 0. A later reading can stop there, although no
 // payment marks the place. An older node that is catching up passes over events, and so gives none.
 func (f *Facts) landmark(ctx context.Context, first *client.History, limit int) uint64 {
-	if first.Next == "" || len(first.History) == limit {
-		return 0
-	}
-
-	ctx, cancel := context.WithTimeout(ctx, syncWait)
-	defer cancel()
-
-	if s, err := f.Node.Status(ctx); err != nil || !s.Synced {
+	if first.Next == "" || len(first.History) == limit || !f.isSynced(ctx) {
 		return 0
 	}
 
 	return eventOf(first.Next)
+}
+
+// isSynced reports whether the node says that it has caught up.
+func (f *Facts) isSynced(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, syncWait)
+	defer cancel()
+
+	s, err := f.Node.Status(ctx)
+
+	return err == nil && s.Synced
 }
 
 // page reads a page of the history. If the sources have patience, each request gets some time.

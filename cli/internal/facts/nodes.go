@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 )
@@ -38,7 +39,8 @@ func (f *Facts) Update(ctx context.Context) (isForeign bool, _ error) {
 	}
 }
 
-// addSecondReading adds the payments to a payee that only the next node lists, if they have receipts.
+// addSecondReading adds the payments to a payee that only the next node lists, if they have receipts. It removes
+// those that the preferred node has invented.
 func (f *Facts) addSecondReading(ctx context.Context, payee intent.Key, cachePath string) {
 	preferred := f.Node.Address()
 
@@ -50,7 +52,7 @@ func (f *Facts) addSecondReading(ctx context.Context, payee intent.Key, cachePat
 
 	f.Node.PreferNext()
 
-	second, _ := f.readPayee(ctx, payee, cachePath) // A part of its list serves too.
+	second, _ := f.readPayee(ctx, payee, cachePath+"-second") // A part of its list serves too.
 	if second == nil {
 		return
 	}
@@ -69,4 +71,46 @@ func (f *Facts) addSecondReading(ctx context.Context, payee intent.Key, cachePat
 			f.listed[id] = second.listed[id]
 		}
 	}
+
+	doubted := f.unprovenBeside(ctx, second)
+	if len(doubted) == 0 {
+		return
+	}
+
+	secondNode := f.Node.Address()
+	f.Node.PreferNext()
+
+	third, err := f.readPayee(ctx, payee, cachePath+"-third")
+	if err != nil || f.Node.Address() == secondNode || f.Node.Address() == preferred || !f.isSynced(ctx) {
+		return
+	}
+
+	for _, id := range doubted {
+		if third.denies(id) { // The second node alone could hide a payment whose receipt is deleted.
+			delete(f.listed, id)
+		}
+	}
 }
+
+// unprovenBeside returns the settled payments that another reading denies, and for which no node has a receipt.
+func (f *Facts) unprovenBeside(ctx context.Context, other *Facts) (ids []intent.ID) {
+	var denied []*paid.Payment
+
+	for id, p := range f.listed {
+		if p.State == client.Settled && other.denies(id) {
+			denied = append(denied, p)
+		}
+	}
+
+	holds, _ := f.prove(ctx, denied) // The error only names one of them.
+	for _, p := range denied {
+		if isProven, isChecked := holds[p.ID.String()]; isChecked && !isProven {
+			ids = append(ids, p.ID)
+		}
+	}
+
+	return ids
+}
+
+// denies reports whether the history is complete and lacks a payment.
+func (f *Facts) denies(id intent.ID) bool { return f.Incomplete == "" && f.listed[id] == nil }

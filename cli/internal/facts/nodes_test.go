@@ -96,3 +96,22 @@ func TestOneOfSeveralNodesHidesNoFalsePaymentBehindTrueOnes(t *testing.T) {
 		}
 	})
 }
+
+func TestTwoCompleteHistoriesOutvoteAPaymentWithoutAReceipt(t *testing.T) {
+	nodes := distantNodes{"first": {height: 1}, "same": {height: 1}, "pruned": {height: 1, pruned: 1}, "b": {}, "c": {}}
+
+	for others, want := range map[string]bool{
+		"b c": false, "b": true, "b same": true, "b pruned": true, "pruned b": true,
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			f, err := nodes.sources(t, "first", strings.Fields(others)...).ReadPayee(t.Context(), intent.Key{})
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			if got := f.Listed(intent.ID{1}) != nil; got != want {
+				t.Errorf("beside %s: got listed: %t, want %t", others, got, want)
+			}
+		})
+	}
+}

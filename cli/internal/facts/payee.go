@@ -76,7 +76,7 @@ func (s Sources) ReadPayee(ctx context.Context, payee intent.Key) (*Facts, error
 
 	f, err := s.readPayee(ctx, payee, path)
 	if f != nil && s.Node.HasOthers() && !s.IsBrief {
-		f.addSecondReading(ctx, payee, path+"-second")
+		f.addSecondReading(ctx, payee, path)
 	}
 
 	return f, err
