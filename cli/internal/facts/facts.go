@@ -79,6 +79,9 @@ type Facts struct {
 	gaps gaps
 	// doubted is the account that the user's word would advance, or nil.
 	doubted *account
+	// progress is what this reading accounts for. witness is a reading that agrees with it, or itself at a sole node.
+	progress *progress
+	witness  *Facts
 }
 
 func (s Sources) open() (*Facts, error) {

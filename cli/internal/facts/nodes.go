@@ -44,11 +44,7 @@ func (f *Facts) Update(ctx context.Context) (isForeign bool, _ error) {
 func (f *Facts) addSecondReading(ctx context.Context, payee intent.Key, cachePath string) {
 	preferred := f.Node.Address()
 
-	defer func() { // The homes of a wallet must meet at one node.
-		for f.Node.Address() != preferred {
-			f.Node.PreferNext()
-		}
-	}()
+	defer f.prefer(preferred) // The homes of a wallet must meet at one node.
 
 	f.Node.PreferNext()
 
@@ -72,12 +68,15 @@ func (f *Facts) addSecondReading(ctx context.Context, payee intent.Key, cachePat
 		}
 	}
 
+	secondNode := f.Node.Address()
+	f.prefer(preferred)
+
 	doubted := f.unprovenBeside(ctx, second)
 	if len(doubted) == 0 {
 		return
 	}
 
-	secondNode := f.Node.Address()
+	f.prefer(secondNode)
 	f.Node.PreferNext()
 
 	third, err := f.readPayee(ctx, payee, cachePath+"-third")
@@ -92,13 +91,21 @@ func (f *Facts) addSecondReading(ctx context.Context, payee intent.Key, cachePat
 	}
 }
 
-// unprovenBeside returns the settled payments that another reading denies, and for which no node has a receipt.
+// unprovenBeside returns the payments that another reading denies, and that lack their proof: a receipt if they are
+// settled, and otherwise the wallet's signature.
 func (f *Facts) unprovenBeside(ctx context.Context, other *Facts) (ids []intent.ID) {
+	brief, cancel := context.WithTimeout(ctx, pageTime) // A node can invent any number of payments.
+	defer cancel()
+
 	var denied []*paid.Payment
 
 	for id, p := range f.listed {
-		if p.State == client.Settled && other.denies(id) {
+		switch {
+		case !other.denies(id):
+		case p.State == client.Settled:
 			denied = append(denied, p)
+		case !f.isSigned(brief, id):
+			ids = append(ids, id)
 		}
 	}
 
@@ -114,3 +121,10 @@ func (f *Facts) unprovenBeside(ctx context.Context, other *Facts) (ids []intent.
 
 // denies reports whether the history is complete and lacks a payment.
 func (f *Facts) denies(id intent.ID) bool { return f.Incomplete == "" && f.listed[id] == nil }
+
+// prefer makes one of the client's nodes the preferred one.
+func (f *Facts) prefer(address string) {
+	for f.Node.Address() != address {
+		f.Node.PreferNext()
+	}
+}

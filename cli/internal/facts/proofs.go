@@ -65,8 +65,23 @@ func (f *Facts) prove(ctx context.Context, payments []*paid.Payment) (holds map[
 }
 
 func (f *Facts) isAsListed(id intent.ID, proven client.Proven) bool {
-	s := proven.Intent
-	if proven.State != client.Settled || s.Kind != intent.Pay || s.From != f.Wallet {
+	return proven.State == client.Settled && f.hasListedTerms(id, proven.Intent)
+}
+
+// isSigned reports whether the preferred node can show the signature of a payment that it lists.
+func (f *Facts) isSigned(ctx context.Context, id intent.ID) bool {
+	status, err := f.Node.Intent(ctx, id)
+	if err != nil {
+		return false
+	}
+
+	s, err := intent.ParseJSON(status.Intent, f.Network)
+
+	return err == nil && s.Verify(f.Network) == nil && f.hasListedTerms(id, s)
+}
+
+func (f *Facts) hasListedTerms(id intent.ID, s *intent.Signed) bool {
+	if s.Kind != intent.Pay || s.From != f.Wallet {
 		return false
 	}
 

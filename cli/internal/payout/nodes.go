@@ -1,11 +1,13 @@
 package payout
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/phantom-paradox/paradox/cli/internal/facts"
 	"github.com/phantom-paradox/paradox/cli/internal/paid"
 )
 
@@ -24,17 +26,24 @@ func (p *Payout) Plan(ctx context.Context) (*Plan, error) {
 
 	restore := p.Sheet.snapshot()
 
-	var results []string
+	// readings has what each node has shown, by the summary of its plan. A plan that fails early has none.
+	readings := map[string]*facts.Facts{}
 
 	for {
+		p.past = nil
 		plan, err := p.plan(ctx)
-
 		result := p.summary(plan, err)
-		if slices.Contains(results, result) || len(results) == maxPlans-1 || ctx.Err() != nil {
+
+		witness, isAgreed := readings[result]
+		if witness != nil && p.past != nil {
+			err = cmp.Or(err, p.past.StoreShared(witness))
+		}
+
+		if isAgreed || len(readings) == maxPlans-1 || ctx.Err() != nil {
 			return plan, err
 		}
 
-		results = append(results, result)
+		readings[result] = p.past
 
 		restore()
 		p.Node.PreferNext()
