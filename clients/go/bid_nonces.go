@@ -202,7 +202,7 @@ func pickNonce(w *Nonce, top, count uint64, reserved map[uint64]bool) (uint64, e
 	shuffle := rand.Uint64N(nonceBand)
 
 	for k := range uint64(ledger.NonceWindow) {
-		first := w.Floor + (top+ledger.NonceWindow-(k^shuffle))%ledger.NonceWindow
+		first := w.Floor + 1 + (top-1+ledger.NonceWindow-(k^shuffle))%ledger.NonceWindow
 		fits := freeForBids(w, first, count) == count
 
 		for n := range count {

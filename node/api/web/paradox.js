@@ -6909,7 +6909,7 @@ var randomByte = () => BigInt(crypto.getRandomValues(new Uint8Array(1))[0]);
 function pickNonce({ floor, isFree: isFree2 }, top, count, reserved = /* @__PURE__ */ new Set()) {
   const shuffle = randomByte();
   for (let k = 0n; k < nonceWindow; k++) {
-    const first = floor + (top + nonceWindow - (k ^ shuffle)) % nonceWindow;
+    const first = floor + 1n + (top - 1n + nonceWindow - (k ^ shuffle)) % nonceWindow;
     if (Array.from({ length: count }, (_, n) => first + BigInt(n)).every((n) => isFree2(n) && !reserved.has(n))) {
       return first;
     }

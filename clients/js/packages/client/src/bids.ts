@@ -47,7 +47,7 @@ const randomByte = (): bigint => BigInt(crypto.getRandomValues(new Uint8Array(1)
 function pickNonce({ floor, isFree }: NonceView, top: bigint, count: number, reserved = new Set<bigint>()): bigint {
   const shuffle = randomByte();
   for (let k = 0n; k < nonceWindow; k++) {
-    const first = floor + ((top + nonceWindow - (k ^ shuffle)) % nonceWindow);
+    const first = floor + 1n + ((top - 1n + nonceWindow - (k ^ shuffle)) % nonceWindow);
     if (Array.from({ length: count }, (_, n) => first + BigInt(n)).every((n) => isFree(n) && !reserved.has(n))) {
       return first;
     }
