@@ -2,8 +2,10 @@ package node
 
 import (
 	"testing"
+	"time"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
 )
 
 func TestADirectBidFindsTheLastNonceOfItsSeller(t *testing.T) {
@@ -16,4 +18,19 @@ func TestADirectBidFindsTheLastNonceOfItsSeller(t *testing.T) {
 		s.wantMoved(id, false)
 		s.wantOffer(0, id, client.Pending)
 	})
+}
+
+func TestAnOfferStaysInMidMoveWhileAShorterAskHasItsNewNonce(t *testing.T) {
+	s := newSequence(t, "plain"+withTokens, newGoDevice)
+	s.stockTokens()
+	s.lonerOwns()
+
+	id := s.must(s.call(loner, order{Do: "ask", Amount: tokenPrice, Quantity: tokenLot})).ID
+	s.crashInUpkeep(func() {})
+
+	s.take(0, s.signRaw(loner, walletKey(loner), intent.Intent{
+		Kind: intent.Ask, Item: s.item, Mint: &s.file.Mints[0].Mint, Amount: 50,
+		Nonce: s.nextNonceAtTheLoner(), Expires: time.Now().Unix() + 120,
+	}))
+	s.wantOffer(loner, id, client.Pending)
 }

@@ -64,11 +64,8 @@ func (rd *Reader) movingBetween(wallet intent.Key, first, last uint64) (asks []m
 		isEarly := highest <= m.Nonce+ledger.NonceWindow/2
 		next := m.Nonce + ledger.NonceWindow
 
-		// A pending payment can expire and leave the nonce to the successor, so only an ask ends the move.
 		holder, isHeld := rd.Pool.ByNonce(wallet, wallet, next)
-		hasAsk := isHeld && holder.Signed.Kind == intent.Ask
-
-		if isEarly || hasAsk || w.Used(next) {
+		if isEarly || w.Used(next) {
 			continue
 		}
 
@@ -77,12 +74,18 @@ func (rd *Reader) movingBetween(wallet intent.Key, first, last uint64) (asks []m
 			return nil, err
 		}
 
-		if ask != nil {
+		if ask != nil && (!isHeld || !endsMove(holder.Signed, ask)) {
 			asks = append(asks, mempool.Entry{ID: m.Ask, Signed: ask})
 		}
 	}
 
 	return asks, nil
+}
+
+// endsMove reports whether the pending holder of a successor's nonce ends the move of an ask. A payment, or a shorter
+// ask for other goods, can expire and leave the nonce to the successor.
+func endsMove(holder, ask *intent.Signed) bool {
+	return holder.Kind == intent.Ask && (holder.Item == ask.Item || holder.Expires >= ask.Expires)
 }
 
 // highestNonce returns the highest nonce of a wallet's own key that is used or pooled.
