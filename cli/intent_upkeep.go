@@ -117,8 +117,16 @@ func (s signFlags) cancelAsk(ctx context.Context, k *intentSubmitter, ask intent
 		return s.submitAndWait(ctx, k, []*intent.Signed{sent.Signed})
 	case sent.Err != nil:
 		return k.explainUnreachable(sent.Err)
+	case sent.Code == intent.NonceUsed && k.isInMidMove(limited, ask):
+		return fmt.Errorf("%w: %s is being moved, and a pending intent has its new nonce; repeat this when that has ended",
+			errRefused, ask)
 	default:
 		return fmt.Errorf("%w: %s: there is nothing left to withdraw; see paradox intent show %s",
 			errRefused, sent.Detail, ask)
 	}
+}
+
+func (k *intentSubmitter) isInMidMove(ctx context.Context, ask intent.ID) bool {
+	s, err := k.node.Intent(ctx, ask)
+	return err == nil && s.State == client.Pending && s.Latest().State == client.Dropped
 }

@@ -34,3 +34,39 @@ func TestAnOfferStaysInMidMoveWhileAShorterAskHasItsNewNonce(t *testing.T) {
 	}))
 	s.wantOffer(loner, id, client.Pending)
 }
+
+func TestANewPriceWaitsForAPaymentThatHasTheSuccessorsNonce(t *testing.T) {
+	withTokensInBothClients(t, func(s *sequence) {
+		other := s.secondDevice()
+		id := s.must(s.call(loner, order{Do: "ask", Amount: tokenPrice, Quantity: tokenLot})).ID
+		s.crashInUpkeep(func() {})
+
+		uncovered := s.uncoveredPayment(s.nextNonceAtTheLoner())
+		uncovered.Expires = time.Now().Unix() + 8
+		payment := s.take(1, s.signRaw(loner, walletKey(loner), uncovered))[0]
+
+		reprice := order{Do: "reprice", ID: id, Amount: tokenPrice + 1, Quantity: tokenLot}
+		r := other(reprice)
+
+		for _, n := range s.nodes {
+			s.wait("the payment has expired", func() bool { return !n.pool.Known(payment) })
+		}
+
+		if !r.ok() {
+			r = s.must(other(reprice))
+		}
+
+		s.spread(r.ID)
+		s.settles(0, order{Do: "buy", ID: r.ID, Amount: reprice.Amount})
+		s.must(s.devices[loner][0](order{Do: "spend", Amount: 1}))
+		s.wantAsks()
+	})
+}
+
+func (s *sequence) uncoveredPayment(nonce uint64) intent.Intent {
+	payment := s.smallPayment(nonce)
+	payment.Amount = beyondMeans
+	payment.Fee = intent.Fee(beyondMeans, s.file.FeeBps)
+
+	return payment
+}

@@ -176,9 +176,7 @@ func TestAnOfferStaysInMidMoveWhileAPaymentWaitsOnItsNewNonce(t *testing.T) {
 	id := s.must(s.call(loner, order{Do: "ask", Amount: tokenPrice, Quantity: tokenLot})).ID
 	s.crashInUpkeep(func() {})
 
-	uncovered := s.smallPayment(s.nextNonceAtTheLoner())
-	uncovered.Amount = beyondMeans
-	uncovered.Fee = intent.Fee(beyondMeans, s.file.FeeBps)
+	uncovered := s.uncoveredPayment(s.nextNonceAtTheLoner())
 	s.take(0, s.signRaw(loner, walletKey(loner), uncovered))
 	s.wantOffer(loner, id, client.Pending)
 

@@ -259,9 +259,10 @@ func (o *Owner) announcesSuccessor(s *intent.Signed) bool {
 }
 
 // proveSuccessorEnded is proveEnded for a successor that no node shows. If the wallet has given its nonce to another
-// wish, that counts at once, because it may rest for days.
+// wish that outlasts the offer, that counts at once, because it may rest for days.
 func (o *Owner) proveSuccessorEnded(ctx context.Context, ask, draft *intent.Intent) (sold bool, err error) {
-	if u := o.Node.newProver(o.File).userOf(ctx, "", ask); u != nil && !u.isOwn && u.signed.Kind != intent.Cancel {
+	u := o.Node.newProver(o.File).userOf(ctx, "", ask)
+	if u != nil && !u.isOwn && u.signed.Kind != intent.Cancel && u.signed.Expires >= ask.Expires {
 		return false, nil
 	}
 

@@ -1,8 +1,10 @@
 package facts
 
 import (
+	"crypto/ed25519"
+	"encoding/json"
 	"errors"
-	"io"
+	"fmt"
 	"math"
 	"net/http"
 	"net/http/httptest"
@@ -27,10 +29,16 @@ func (nodes distantNodes) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 
 	w := httptest.NewRecorder()
-	if strings.HasSuffix(r.URL.Path, "/history") {
-		nodes[r.URL.Host].ServeHTTP(w, r)
-	} else {
-		io.WriteString(w, `{"synced": true}`)
+
+	switch node := nodes[r.URL.Host]; {
+	case strings.HasSuffix(r.URL.Path, "/history"):
+		node.ServeHTTP(w, r)
+	case strings.HasSuffix(r.URL.Path, "/nonce"):
+		fmt.Fprintf(w, `{"floor": "%d", "next": "%d"}`, node.claims, node.claims+1)
+	case strings.HasSuffix(r.URL.Path, node.status.ID.String()):
+		json.NewEncoder(w).Encode(node.status)
+	default:
+		fmt.Fprintf(w, `{"synced": true, "height": %d}`, node.claims)
 	}
 
 	return w.Result(), nil
@@ -111,6 +119,45 @@ func TestTwoCompleteHistoriesOutvoteAPaymentWithoutAReceipt(t *testing.T) {
 
 			if got := f.Listed(intent.ID{1}) != nil; got != want {
 				t.Errorf("beside %s: got listed: %t, want %t", others, got, want)
+			}
+		})
+	}
+}
+
+func TestAPaymentThatOneNodeCallsPendingNeedsItsSignature(t *testing.T) {
+	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
+	network := &intent.Network{Name: "test", Mints: []intent.Mint{{Mint: intent.Key{1}, Symbol: "T"}}}
+	payment := intent.Intent{
+		Kind: intent.Pay, From: intent.Key(key[ed25519.SeedSize:]), To: &intent.Key{2}, Mint: &intent.Key{1},
+		Amount: 5, Memo: "INV-1", Nonce: 1, Created: 1, Expires: 2,
+	}
+
+	for name, alter := range map[string]func(*intent.Signed, *client.Happening){
+		"true":         func(*intent.Signed, *client.Happening) {},
+		"forged":       func(s *intent.Signed, _ *client.Happening) { s.Sig[0]++ },
+		"another memo": func(_ *intent.Signed, row *client.Happening) { row.Memo = "INV-2" },
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			signed, err := intent.Sign(key, network, payment)
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			id, _ := signed.ID(network)
+			row := client.Happening{
+				ID: &id, State: client.Pending, Counterparty: signed.To, Mint: signed.Mint, Amount: &signed.Amount, Memo: "INV-1",
+			}
+			alter(signed, &row)
+
+			text, _ := signed.JSON(network)
+			first := &listingNode{pending: []client.Happening{row}, status: client.IntentStatus{ID: id, Intent: text}}
+			s := distantNodes{"first": first, "b": {}, "c": {}}.sources(t, "first", "b", "c")
+			s.Network = network
+			s.Wallet = payment.From
+
+			f, err := s.ReadPayee(t.Context(), *payment.To)
+			if want := name == "true"; err != nil || (f.Listed(id) != nil) != want {
+				t.Errorf("%s: got %+v, %v, want it listed: %v", name, f.Listed(id), err, want)
 			}
 		})
 	}

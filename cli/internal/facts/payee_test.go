@@ -29,6 +29,11 @@ type listingNode struct {
 	served int
 	// emptyPages is the number of pages that other wallets' events fill before the first payment.
 	emptyPages int
+	// claims is the height and the floor that it gives for the wallet.
+	claims uint64
+	// pending is a payment that it lists as unsettled, and shows as status.
+	pending []client.Happening
+	status  client.IntentStatus
 }
 
 func (n *listingNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -66,6 +71,7 @@ func (n *listingNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		page.Next = fmt.Sprint(height)
 	}
 
+	page.Unsettled = n.pending
 	n.served += len(page.History)
 	json.NewEncoder(w).Encode(page)
 }

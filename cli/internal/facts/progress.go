@@ -14,13 +14,15 @@ type progress struct {
 	Outcomes map[string]outcome `json:"outcomes"`
 }
 
-func (p progress) hasNonce(nonce uint64) bool { return nonce <= p.Floor || slices.Contains(p.Above, nonce) }
+func (p progress) hasNonce(nonce uint64) bool {
+	return nonce <= p.Floor || slices.Contains(p.Above, nonce)
+}
 
 // sharedWith returns what holds if at least one of two readings is true.
 func (p progress) sharedWith(other progress) progress {
 	shared := progress{Height: min(p.Height, other.Height), Floor: min(p.Floor, other.Floor)}
 
-	for _, nonce := range slices.Concat(p.Above, other.Above) {
+	for _, nonce := range slices.Sorted(slices.Values(slices.Concat(p.Above, other.Above))) {
 		if p.hasNonce(nonce) && other.hasNonce(nonce) && !shared.hasNonce(nonce) {
 			shared.Above = append(shared.Above, nonce)
 		}

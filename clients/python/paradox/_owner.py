@@ -165,7 +165,7 @@ class Owner:
 
     def _has_ended(self, ask: Intent) -> bool:
         """Reports whether other intents have the nonces of an ask and of each announced successor, which a node can
-        hide. Another wish with a successor's nonce needs no receipt, because it may rest for days."""
+        hide. A wish that has a successor's nonce and outlasts it needs no receipt, because it may rest for days."""
         client = self.client
         usual = client._draft(self.key, {"kind": "cancel", "from": ask["from"], "nonce": ask["nonce"]}, None)
         announcing = ("cancel", usual["expires"] - usual["created"] - 1)
@@ -175,7 +175,9 @@ class Owner:
 
             ask = successor_of(ask)
             user = self._offers.own(ask["nonce"]) or user_of(client, ask)
-            if user and user["kind"] != "cancel" and client._id(user) != client._id(ask):
+            if user is None or user["kind"] == "cancel" or client._id(user) == client._id(ask):
+                continue
+            if user["expires"] >= ask["expires"]:
                 return True
         return False
 

@@ -124,6 +124,12 @@ class Upkeep(test_live.OnANetwork):
         newest = c.change_price(hal, new, "3")
         self.assertEqual(self.offers(hal), [newest])
 
+        # A payment that waits on that nonce can expire, and let the old price come back.
+        self.crash(c, hal, payee)
+        wish = {**c._payment(hal.address, payee, "TUSD", "999999", None), "nonce": newest["nonce"] + 1024}
+        other.submit(intent.sign(c.network, hal, c._draft(hal, wish, 300)))
+        self.assertRaisesRegex(IntentError, "may be sold", other.change_price, hal, newest, "4")
+
     def test_only_the_outboxs_standing_asks_come_back(self) -> None:
         ann, ben = self.wallet("ann", 100), self.wallet("ben", 100)
         axe = f"{ann.address}/axe"

@@ -289,7 +289,8 @@ export class Intents {
     const { stage } = found?.proof === undefined ? fate : decide(fate, found.proof);
 
     // The wallet has found the nonce free after the ask had expired, or in mid-move. What it signed then may rest for days.
-    const isSucceeded = found?.isOwn === false && found.intent.kind !== 'cancel' && (isSuccessor || found.intent.created >= ask.expires);
+    const outlastsAsk = (other: Intent): boolean => (isSuccessor ? other.expires : other.created) >= ask.expires;
+    const isSucceeded = found?.isOwn === false && found.intent.kind !== 'cancel' && outlastsAsk(found.intent);
     if (stage !== 'lost' && !isSucceeded) {
       throw stage === 'paid' ? soldError(id) : uncertainError({ id, reference }, new Error('no receipt shows that the ask has ended unsold'));
     }
