@@ -8,6 +8,7 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/network"
 )
 
 // TestAPaymentBehindAnotherNamesIt: a payment that the balance covers waits behind an earlier one that it does not cover. Its reasons name that one, and
@@ -65,4 +66,30 @@ func TestAPaymentBehindThatOfASessionKeyNamesTheKey(t *testing.T) {
 
 	c.hand(cl, c.sign(a, intent.Intent{Kind: intent.Revoke, To: &signer}))
 	c.settled([]intent.ID{*answer[0].ID})
+}
+
+func TestAPaymentIsNotUncoveredOnceTheBalanceShowsItsDeposit(t *testing.T) {
+	c := newClusterWith(t, 1, func(f *network.File) { f.Params.CutMargin = network.MaxCutMargin })
+	c.start(0)
+
+	payment := c.pay(c.wallet(0, 0), c.wallet(1, 0), 10)
+	c.vault.Pass(network.MaxCutMargin)
+	c.seen()
+
+	cl := c.dial(0)
+	id := c.hand(cl, payment)[0]
+	c.wait("a selection has passed it over", func() bool {
+		e, _ := c.nodes[0].pool.Get(id)
+		return e.Code == intent.Uncovered
+	})
+
+	for _, want := range []intent.Code{intent.Uncovered, intent.Deferred} {
+		c.vault.Deposit(*payment.Mint, 1, 5)
+		c.seen()
+
+		s, err := cl.Intent(t.Context(), id)
+		if err != nil || s.Pending == nil || s.Pending.Code != want {
+			t.Fatalf("got %+v, %v, want it %s", s, err, want)
+		}
+	}
 }

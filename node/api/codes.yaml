@@ -33,7 +33,7 @@ intents:
     - {code: pool_full, status: 429, meaning: "The node's pool has no capacity for the intent. Try later, or at another node."}
     - {code: too_large, status: 413, meaning: "There are too many bytes, or too many intents in a list. With the field `item`, the issuer has made its `max_items` items."}
     - {code: uncovered, meaning: "The intent is pending until the funds arrive."}
-    - {code: deferred, meaning: "The intent is pending because this height has reached a limit."}
+    - {code: deferred, meaning: "The intent is pending for a reason that passes, such as a full height."}
     - {code: cancelled, meaning: "A cancel has withdrawn the intent."}
     - {code: undone, meaning: "The chain undid the height that accepted the intent, or its confirmation is void. It is pending again."}
     - {code: pruned, status: 409, meaning: "The node lacks a height that may have settled the intent. Ask an archive before signing again."}

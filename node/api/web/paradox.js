@@ -6714,7 +6714,10 @@ var Offers = class {
 
 // packages/client/dist/proofs.js
 var maxRows = 1200;
-var maxPages = 1e3;
+var maxListed = 2e5;
+var maxPages = 1e5;
+var firstReadingLimit = 3e4;
+var limitGrowth = 8;
 var maxRivalAge = 60n;
 var receiptWait = 1e4;
 var maxHeightWait = 6e4;
@@ -6767,37 +6770,61 @@ var Search = class {
   }
   /** Yields the intents that may have the nonce, the cheapest guesses first. */
   async *candidates() {
-    const { settings, nodes, signal } = this.inquiry;
+    const { settings, nodes } = this.inquiry;
     yield* this.signatures.map((own) => intentId(settings.network, own)).reverse();
     yield* this.refusal.match(/bafkrei[a-z2-7]{52}/) ?? [];
     yield* [...nodes.given].filter(([, { signed }]) => shareNonce(signed, this.last)).map(([id]) => id);
-    for (const node of nodes.order()) {
+    const order2 = nodes.order();
+    yield* this.listedByEach(order2, order2.length > 1 ? firstReadingLimit : Infinity);
+  }
+  /** Reads the histories of some nodes. One slow node may be faulty, but two show that the history is long. */
+  async *listedByEach(order2, limit) {
+    const slow = [];
+    for (const node of order2) {
       try {
-        yield* this.listedBy(node);
+        if ((yield* this.listedBy(node, limit)) === "slow") {
+          slow.push(node);
+        }
       } catch {
-        signal?.throwIfAborted();
+        this.inquiry.signal?.throwIfAborted();
       }
     }
+    if (slow.length > 1) {
+      yield* this.listedByEach(slow, limit * limitGrowth);
+    }
   }
-  async *listedBy(node) {
-    const { nodes, signal } = this.inquiry;
+  async *listedBy(node, limit) {
+    const { settings: { clock }, nodes, signal } = this.inquiry;
     const { from, nonce } = this.last;
     const mayHaveNonce = (row) => row.has("id") && row.textOr("signer", from) === signingKey(this.last) && (row.has("nonce") ? row.amount("nonce") === nonce : row.textOr("direction", "") !== "in");
     const { floor, isFree: isFree2 } = await this.inquiry.nonces(from, signingKey(this.last), node);
     if (isFree2(nonce)) {
-      return;
+      return "ended";
     }
+    const deadline = clock.now() + limit;
     let left = maxRows;
+    let listed = 0;
+    let after = "";
     for await (const page of pages(nodes, `/api/wallets/${from}/history`, new URLSearchParams(), signal, { first: node, most: maxPages })) {
       for (const list2 of ["unsettled", "history"]) {
         const ids = page.objects(list2).filter(mayHaveNonce).slice(0, left).map((row) => row.id("id"));
         yield* ids;
         left -= ids.length;
         if (left === 0 || nonce > floor && ids.some((id) => !this.unrelated.has(id))) {
-          return;
+          return "ended";
         }
       }
+      const next = page.textOr("next", "");
+      listed += page.objects("history").length;
+      if (next === "" || next === after || listed >= maxListed) {
+        break;
+      }
+      if (clock.now() >= deadline) {
+        return "slow";
+      }
+      after = next;
     }
+    return "ended";
   }
   async inspect(id) {
     const { settings, nodes, signal } = this.inquiry;
@@ -8634,7 +8661,8 @@ var Intents = class {
     const fate = { stage: "taken", named: true, renews: [] };
     const found = await new Search(inquiry, [ask]).decisive(fate);
     const { stage } = found?.proof === void 0 ? fate : decide(fate, found.proof);
-    const isSucceeded = found?.isOwn === false && found.intent.kind !== "cancel" && (isSuccessor || found.intent.created >= ask.expires);
+    const outlastsAsk = (other) => (isSuccessor ? other.expires : other.created) >= ask.expires;
+    const isSucceeded = found?.isOwn === false && found.intent.kind !== "cancel" && outlastsAsk(found.intent);
     if (stage !== "lost" && !isSucceeded) {
       throw stage === "paid" ? soldError(id) : uncertainError({ id, reference }, new Error("no receipt shows that the ask has ended unsold"));
     }

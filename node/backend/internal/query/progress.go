@@ -46,7 +46,7 @@ func (rd *Reader) pooledProgress(e mempool.Entry, why *wire.Why) *wire.Progress 
 	switch {
 	case s.Proposes(e.ID):
 		out.Step, out.Next, out.Height = wire.StepProposed, wire.NextDecision, s.RoundHeight
-	case e.Code == intent.Uncovered:
+	case e.Code == intent.Uncovered && (why == nil || why.Code != intent.Deferred):
 		short := e
 		if why != nil && why.BlockedBy != nil {
 			if first, ok := rd.Pool.Get(*why.BlockedBy); ok {

@@ -143,6 +143,10 @@ func (rd *Reader) whyPending(e *mempool.Entry) *wire.Why {
 		return rd.willWait(e)
 	}
 
+	if e.Code == intent.Uncovered && rd.isCoveredNow(&e.Signed.Intent) {
+		return &wire.Why{Code: intent.Deferred, Detail: "its funds have just arrived, and count in a moment"}
+	}
+
 	why := &wire.Why{Code: e.Code, Detail: e.Detail}
 	if i := &e.Signed.Intent; e.Code == intent.Uncovered && spends(i) {
 		if q := rd.queueOf(i); q.holdsUp(i) {
@@ -150,6 +154,18 @@ func (rd *Reader) whyPending(e *mempool.Entry) *wire.Why {
 		}
 	}
 	return why
+}
+
+// isCoveredNow reports whether the newest balance covers a payment and the wallet's other intents. A leader counts a
+// deposit only after the cut margin, and clients cancel a payment that is called uncovered.
+func (rd *Reader) isCoveredNow(i *intent.Intent) bool {
+	if i.Kind != intent.Pay {
+		return false
+	}
+
+	has, ok := rd.spendable(i)
+
+	return ok && !exceeds(i, has) && rd.Pool.Covered(i.From, *i.Mint, has)
 }
 
 func (rd *Reader) willWait(e *mempool.Entry) *wire.Why {
