@@ -126,8 +126,8 @@ class Upkeep(test_live.OnANetwork):
 
         # A payment that waits on that nonce can expire, and let the old price come back.
         self.crash(c, hal, payee)
-        wish = {**c._payment(hal.address, payee, "TUSD", "999999", None), "nonce": newest["nonce"] + 1024}
-        other.submit(intent.sign(c.network, hal, c._draft(hal, wish, 300)))
+        draft = c._draft(hal, c._payment(hal.address, payee, "TUSD", "999999", None), 300)
+        other.submit(intent.sign(c.network, hal, {**draft, "nonce": newest["nonce"] + 1024}))
         self.assertRaisesRegex(IntentError, "may be sold", other.change_price, hal, newest, "4")
 
     def test_only_the_outboxs_standing_asks_come_back(self) -> None:
