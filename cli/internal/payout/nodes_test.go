@@ -1,0 +1,60 @@
+package payout
+
+import (
+	"crypto/ed25519"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/gagliardetto/solana-go"
+
+	"github.com/phantom-paradox/paradox/cli/internal/facts"
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/openitems"
+)
+
+// nodeAt starts a node that lists no payments, and claims a height.
+func nodeAt(t *testing.T, height int) string {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprintf(w, `{"synced": true, "height": %d}`, height)
+	}))
+	t.Cleanup(server.Close)
+
+	return server.URL
+}
+
+func TestAPlanStoresTheLowerHeightOfTwoNodes(t *testing.T) {
+	for _, heights := range [][2]int{{7, 1000}, {1000, 7}} {
+		node, err := client.New(nodeAt(t, heights[0]), nodeAt(t, heights[1]))
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		t.Cleanup(node.Close)
+
+		dir := t.TempDir()
+		network := new(intent.Network)
+		p := &Payout{
+			Node: node, Network: network, Dir: dir, Rounds: facts.NewRounds(dir, network), Now: time.Now,
+			Key:   solana.PrivateKey(ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))),
+			Sheet: &Sheet{Reading: new(openitems.Reading)},
+		}
+
+		if _, err := p.Plan(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+
+		var stored struct{ Height int }
+
+		text, err := os.ReadFile(filepath.Join(dir, "accounted.json"))
+		if err != nil || json.Unmarshal(text, &stored) != nil || stored.Height != 7 {
+			t.Errorf("nodes at %v: got %s, %v, want the height 7", heights, text, err)
+		}
+	}
+}
