@@ -49,6 +49,7 @@ before(async () => {
   [front, gateway] = ports;
   net = await startNetwork(['--public', `https://localhost:${front}`, '--api-listen', `127.0.0.1:${gateway}`,
     '--members', '1', '--pace', 'quick', '--proxy-trusted', '127.0.0.1',
+    ...(process.env.WINDOW ? ['--window', process.env.WINDOW] : []),
     '--p2p-listen', `/ip4/127.0.0.1/tcp/${peers}`, '--p2p-announce', `/ip4/127.0.0.1/tcp/${closed}`]);
   file = await (await fetch(`http://127.0.0.1:${gateway}/network.json`)).text();
   started = await startBrowser();
