@@ -26,6 +26,9 @@ func TestLoopsNeedNoMoney(t *testing.T) {
 	if len(r.Deltas) != 0 || len(r.Chunks) != 0 || len(r.Accepted) != 30 || r.Legs != 30 {
 		t.Fatalf("got %d chunks and outcome %+v, want 30 accepted transfers without deltas or chunks", len(r.Chunks), r.Outcome)
 	}
+	if len(r.Volumes) != 1 {
+		t.Fatalf("the volumes are %+v, want only that of the ring's mint", r.Volumes)
+	}
 	if gross, _ := r.Volumes[0].Gross.Uint64(); gross != 30*900 || r.Volumes[0].Net.Sign() != 0 {
 		t.Fatalf("the volumes are %+v, want gross %d and net 0", r.Volumes, 30*900)
 	}

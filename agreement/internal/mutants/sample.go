@@ -140,20 +140,25 @@ func isNil(e ast.Expr) bool {
 }
 
 // find implements finder. It runs the short tests of the mutant's package, and then the simulator.
-func (a moneyArea) find(ctx context.Context, dir, overlay string, seeds uint64) (string, error) {
-	tests := filepath.Join(dir, "tests")
-	if err := compileTests(ctx, a.dir, overlay, tests); err != nil {
-		return "", err
-	}
+func (a moneyArea) find(ctx context.Context, dir, overlay string, _ uint64) (string, error) {
+	run := func(pkg string, args ...string) (string, error) {
+		tests := filepath.Join(dir, "tests")
+		if err := compileTests(ctx, pkg, overlay, tests); err != nil {
+			return "", err
+		}
 
-	// These tests take seconds, so a timeout means that the mutant loops.
-	if out, err := command(ctx, a.dir, tests, "-test.short", "-test.failfast", "-test.timeout=3m"); err != nil {
-		return "found by " + firstFailure(out), ctx.Err()
-	}
+		if out, err := command(ctx, pkg, tests, append(args, "-test.failfast")...); err != nil {
+			return "found by " + firstFailure(out), ctx.Err()
+		}
 
-	if a.simulator == (witness{}) {
 		return "", nil
 	}
 
-	return a.simulator.find(ctx, dir, overlay, seeds)
+	// The timeouts are far above what these tests take, so they end only a mutant that loops.
+	by, err := run(a.dir, "-test.short", "-test.timeout=5m")
+	if by != "" || err != nil || a.simulator == (witness{}) {
+		return by, err
+	}
+
+	return run(a.simulator.pkg, "-test.run=^"+a.simulator.test+"$", "-test.timeout=30m")
 }
