@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// holdersRate and holdersBurst bound how many intents a second the members are asked about. Each question costs every member an exchange,
-	// and clients cause them: a stranger's requests must not become the committee's work.
+	// holdersRate and holdersBurst bound how many intents a second the members are asked about. Each question costs
+	// every member an exchange, and clients cause them: a stranger's requests must not become the committee's work.
 	holdersRate  = 20
 	holdersBurst = 40
 )
@@ -35,7 +35,8 @@ func (rd *Reader) Holders(ctx context.Context, id intent.ID) *wire.Holders {
 	return out
 }
 
-// pooledProgress returns the progress of a pooled intent that no decided height has taken. why is the reason why it waits, nil if none is known.
+// pooledProgress returns the progress of a pooled intent that no decided height has taken. why is the reason
+// why it waits, nil if none is known.
 func (rd *Reader) pooledProgress(e mempool.Entry, why *wire.Why) *wire.Progress {
 	s := rd.Engine.Status()
 	out := &wire.Progress{Step: wire.StepHeld, Next: wire.NextHeight, Height: s.Height + 1, Expires: e.Signed.Expires}
@@ -61,7 +62,8 @@ func (rd *Reader) pooledProgress(e mempool.Entry, why *wire.Why) *wire.Progress 
 	return out
 }
 
-// shortfall returns what a payment or a purchase needs and what its wallet can spend, or nil if that cannot be read now.
+// shortfall returns what a payment or a purchase needs and what its wallet can spend, or nil if that cannot be
+// read now.
 func (rd *Reader) shortfall(i *intent.Intent) *wire.Shortfall {
 	if i.Mint == nil {
 		return nil
