@@ -162,3 +162,30 @@ func TestAPaymentThatOneNodeCallsPendingNeedsItsSignature(t *testing.T) {
 		})
 	}
 }
+
+func TestAnInventedPaymentExplainsNoNonceAtTheNextNode(t *testing.T) {
+	for _, memo := range []string{"", "invented"} {
+		synctest.Test(t, func(t *testing.T) {
+			invented := client.Happening{
+				ID: &intent.ID{9}, State: client.Settled, Height: 1, Memo: memo,
+				Counterparty: new(intent.Key), Mint: new(intent.Key), Amount: new(uint64(1)),
+			}
+			nodes := distantNodes{
+				"liar": {pending: []client.Happening{invented}}, "honest": {height: 1, pruned: 1, claims: 1},
+			}
+			s := nodes.sources(t, "liar", "honest")
+
+			_, first := s.Account(t.Context(), nil, time.Minute)
+			s.Node.PreferNext()
+
+			f, err := s.Account(t.Context(), nil, time.Minute)
+			if err := errors.Join(first, err); err != nil {
+				t.Fatal(err)
+			}
+
+			if !f.Blind {
+				t.Errorf("with the memo %q: got all nonces explained, want a blind reading", memo)
+			}
+		})
+	}
+}
