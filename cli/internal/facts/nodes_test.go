@@ -189,3 +189,35 @@ func TestAnInventedPaymentExplainsNoNonceAtTheNextNode(t *testing.T) {
 		})
 	}
 }
+
+// listing returns a complete reading that has some payments.
+func listing(payments ...paid.Payment) *Facts {
+	f := &Facts{listed: map[intent.ID]*paid.Payment{}, remembered: map[intent.ID]bool{}}
+	for _, p := range payments {
+		f.listed[p.ID] = &p
+	}
+
+	return f
+}
+
+func TestAnHonestNodeCorrectsWhatNoReceiptHasCovered(t *testing.T) {
+	want := paid.Payment{State: client.Settled, Height: 3, Memo: "INV-1"}
+
+	for name, lie := range map[string]paid.Payment{
+		"no memo":        {State: client.Settled, Height: 3},
+		"a later height": {State: client.Settled, Height: 1000, Memo: "INV-1"},
+	} {
+		m := new(memory)
+		for _, p := range []paid.Payment{lie, want, lie} {
+			m.exchange(listing(p))
+		}
+
+		pruned := listing()
+		pruned.lastMissing = want.Height
+		m.exchange(pruned)
+
+		if got := pruned.Listed(want.ID); got == nil || got.Memo != want.Memo {
+			t.Errorf("%s: got %+v, want the payment of %s", name, got, want.Memo)
+		}
+	}
+}
