@@ -221,3 +221,16 @@ func TestAnHonestNodeCorrectsWhatNoReceiptHasCovered(t *testing.T) {
 		}
 	}
 }
+
+func TestACompleteHistoryTakesNothingFromTheMemory(t *testing.T) {
+	invented := paid.Payment{State: client.Settled, Height: 0, Memo: "INV-1"}
+	honest := listing()
+
+	m := new(memory)
+	m.exchange(listing(invented))
+	m.exchange(honest)
+
+	if got := honest.Listed(invented.ID); got != nil {
+		t.Errorf("got %+v, want no payment", got)
+	}
+}
