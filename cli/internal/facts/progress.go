@@ -62,7 +62,7 @@ func (f *Facts) StoreShared(other *Facts) error {
 
 // AcceptIncomplete stores that the user has ruled out what the history lacks, so that no later run asks.
 func (f *Facts) AcceptIncomplete() error {
-	if f.doubted == nil || f.witness == nil {
+	if f.witness == nil || (f.doubted == nil && f.witness.doubted == nil) {
 		return nil
 	}
 

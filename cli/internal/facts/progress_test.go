@@ -66,3 +66,32 @@ func TestTwoReadingsShareOnlyWhatBothShow(t *testing.T) {
 		}
 	}
 }
+
+func TestTheUsersWordCountsIfOnlyTheWitnessIsBlind(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		nodes := distantNodes{"pruned": {height: 1, pruned: 1, claims: 1}, "archive": {claims: 1}}
+		s := nodes.sources(t, "pruned", "archive")
+
+		read := func() *Facts {
+			defer s.Node.PreferNext()
+
+			f, err := s.Account(t.Context(), nil, time.Minute)
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			return f
+		}
+
+		blind := read()
+		complete := read()
+
+		if err := complete.StoreShared(blind); err != nil {
+			t.Fatal(err)
+		}
+
+		if err := complete.AcceptIncomplete(); err != nil || read().Blind {
+			t.Errorf("got %v or a blind reading, want the deleted height accounted for", err)
+		}
+	})
+}
