@@ -27,6 +27,8 @@ type Proven struct {
 	Intent *intent.Signed
 	// State is [Accepted] or [Settled]. That its height is final is the node's word.
 	State State
+	// Height is that of the receipt.
+	Height uint64
 }
 
 // Prove returns those of some intents that any of the client's nodes proves to be accepted or settled. For many
@@ -119,7 +121,7 @@ func (p *prover) proveAt(ctx context.Context, node *Client, ids []intent.ID, pro
 		}
 
 		for _, i := range only(taken, func(i ledger.BatchIntent) bool { return missing[i.ID] }) {
-			proven[i.ID] = Proven{Intent: i.Signed, State: user.State}
+			proven[i.ID] = Proven{Intent: i.Signed, State: user.State, Height: user.header.Height}
 			delete(missing, i.ID)
 		}
 	}

@@ -33,7 +33,8 @@ func (f *Facts) ProveAndStore(ctx context.Context, payments []*paid.Payment) err
 	return errors.Join(err, f.storeProven(holds))
 }
 
-// prove also returns, by id, whether each payment that it has checked holds.
+// prove also returns, by id, whether each payment that it has checked holds. Those that do get the height and the key
+// of their receipts, which decide whether they explain a nonce.
 func (f *Facts) prove(ctx context.Context, payments []*paid.Payment) (holds map[string]bool, first error) {
 	var ids []intent.ID
 
@@ -55,6 +56,12 @@ func (f *Facts) prove(ctx context.Context, payments []*paid.Payment) (holds map[
 
 	for _, id := range ids {
 		holds[id.String()] = f.isAsListed(id, proven[id])
+
+		if listed := f.listed[id]; listed != nil && holds[id.String()] {
+			listed.Height = proven[id].Height
+			listed.IsBySession = proven[id].Intent.Signer != nil
+		}
+
 		if !holds[id.String()] && first == nil {
 			first = fmt.Errorf("%s is listed as a settled payment, but %w; run again, or ask another node with --node",
 				id, client.ErrUnproven)
@@ -129,6 +136,12 @@ func (f *Facts) vouchFor(ctx context.Context, m *memory, added []*paid.Payment) 
 
 	for _, p := range added[checked:] {
 		holds[p.ID.String()] = unproven == nil
+	}
+
+	for k, p := range m.Payments {
+		if holds[p.ID.String()] {
+			m.Payments[k] = *f.listed[p.ID]
+		}
 	}
 
 	m.noteProven(holds)
