@@ -95,3 +95,10 @@ func TestTheUsersWordCountsIfOnlyTheWitnessIsBlind(t *testing.T) {
 		}
 	})
 }
+
+func TestOneReadingGivesAnOlderMemoryNoOutcomes(t *testing.T) {
+	current := progress{Outcomes: map[string]outcome{}}
+	if got := current.sharedWith(progress{}).Outcomes; got != nil {
+		t.Errorf("got %v, want nil", got)
+	}
+}

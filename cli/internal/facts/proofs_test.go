@@ -1,0 +1,54 @@
+package facts
+
+import (
+	"errors"
+	"testing"
+	"testing/synctest"
+
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+func TestOnlyTheReceiptOfTheWalletsOwnPaymentCounts(t *testing.T) {
+	f := listing(paid.Payment{})
+
+	for name, i := range map[string]intent.Intent{
+		"its payment":       {Kind: intent.Pay},
+		"another's payment": {Kind: intent.Pay, From: intent.Key{1}},
+		"its ask":           {Kind: intent.Ask},
+	} {
+		i.To = new(intent.Key)
+		i.Mint = new(intent.Key)
+
+		got := f.isAsListed(intent.ID{}, client.Proven{Intent: &intent.Signed{Intent: i}, State: client.Settled})
+		if want := name == "its payment"; got != want {
+			t.Errorf("%s: got %v, want %v", name, got, want)
+		}
+	}
+}
+
+func TestAMemoryNotesAPaymentWhoseReceiptARowHasMissed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		id := intent.ID{1}
+
+		f, err := distantNodes{"liar": {height: 1}}.sources(t, "liar").Read(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		// A home without a memory gets none from this, since that would pass for an account.
+		for _, hasMemory := range []bool{false, true} {
+			unproven := f.ProveAndStore(t.Context(), []*paid.Payment{f.Payment(id)})
+
+			m, err := readMemory(f.Dir)
+			if err != nil || !errors.Is(unproven, client.ErrUnproven) || m.Unproven[id.String()] != hasMemory {
+				t.Fatalf("got %v, %+v, %v, want it unproven, and noted: %v", unproven, m, err, hasMemory)
+			}
+
+			if err := m.write(f.Dir); err != nil {
+				t.Fatal(err)
+			}
+		}
+	})
+}
