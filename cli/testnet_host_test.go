@@ -240,7 +240,8 @@ func TestALauncherNamesTheRemedyForAKilledAdmit(t *testing.T) {
 	// The command is held during each look at the members, so a slow look cannot miss the stand-in.
 	host.types(admit + ` &
 until kill -STOP $! && paradox network members --home demo/you | grep '^  host-stand-in'; do
-	kill -CONT $!; sleep 0.1
+	kill -CONT $! || { wait $!; exit 1; }
+	sleep 0.1
 done
 kill -KILL $!
 until { paradox health --json --home demo/you || true; } | grep 'must run it again'; do sleep 0.1; done`)
