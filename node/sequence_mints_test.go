@@ -18,6 +18,8 @@ type twoMints struct {
 	left, paid [2]uint64
 	// spares are approvals that are signed, but not submitted yet.
 	spares []*spareApproval
+	// signed counts all approvals.
+	signed uint64
 }
 
 // A spareApproval is valid until a revoke, or until a session in its own mint is used up.
@@ -44,13 +46,8 @@ func (s *sequence) payInTwoMints() {
 }
 
 func (m *twoMints) signSpare(mint int) {
-	// The wallet's other intents take the lowest nonces.
-	_, free := m.nonces(0, walletKey(0))
-	nonce := free[lastEighth]
-
-	if len(m.spares) > 0 {
-		nonce = max(nonce, m.spares[len(m.spares)-1].signed.Nonce+1)
-	}
+	m.signed++
+	nonce := lastEighth + m.signed // The wallet's other intents take the lowest nonces.
 
 	approval := m.signRaw(0, walletKey(0), intent.Intent{
 		Kind: intent.Session, To: new(publicOf(seedKey("session", 0))), Mint: &m.file.Mints[mint].Mint,

@@ -92,7 +92,26 @@ func (o *Owner) open(ctx context.Context, draft intent.Intent) Sent {
 		}
 	}
 
-	return o.Submit(ctx, "", o.afterThisSecond(ctx, draft))
+	return o.submitSession(ctx, draft)
+}
+
+// submitSession submits an opening. If that has to wait, another approval can give the key a session meanwhile.
+func (o *Owner) submitSession(ctx context.Context, draft intent.Intent) Sent {
+	dated := o.afterThisSecond(ctx, draft)
+	if dated.Created == draft.Created {
+		return o.Submit(ctx, "", draft)
+	}
+
+	k, err := o.readKey(ctx, &dated)
+	if err != nil {
+		return Sent{Err: fmt.Errorf("reading the wallet's sessions: %w", err)}
+	}
+
+	if k.hasLiveSession(&dated) && !o.isRetry(ctx, &dated) {
+		return o.withhold(ctx, dated)
+	}
+
+	return o.Submit(ctx, "", dated)
 }
 
 // afterThisSecond moves a session of this second to the next one if it may get a lower nonce than a revoke before it.

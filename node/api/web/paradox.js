@@ -7304,14 +7304,19 @@ var Owner = class {
     if (current === void 0 && live.length >= maxSessions && spent !== void 0) {
       await this.settles((await this.parts.revoke(spent.key)).id);
     }
-    await this.awaitOrder().catch(() => this.signal?.throwIfAborted());
+    const hasWaited = await this.awaitOrder().catch(() => this.signal?.throwIfAborted());
+    if (hasWaited === true && (await this.changes(draft.to)).listed.some((s) => excludes(s, draft))) {
+      await this.withhold(draft);
+    }
     return void 0;
   }
   /** Lets a second pass if the next nonce is below a used one, because within one second the nonces decide which intent is later. */
   async awaitOrder() {
-    if ((await askNonces(this.parts.nodes, this.signer.address, this.signer.address, this.signal)).taken.size > 0) {
+    const mustWait = (await askNonces(this.parts.nodes, this.signer.address, this.signer.address, this.signal)).taken.size > 0;
+    if (mustWait) {
       await this.parts.settings.clock.sleep(1e3, this.signal);
     }
+    return mustWait;
   }
   /** Throws the refusal of a second session if every node would. A node could keep its signature, and renew the key with it later. */
   async withhold(draft) {

@@ -87,15 +87,21 @@ export class Owner {
       await this.settles((await this.parts.revoke(spent.key)).id);
     }
 
-    await this.awaitOrder().catch(() => this.signal?.throwIfAborted()); // the key may have just been revoked
+    // The key may have just been revoked. During the wait, another approval can give it a session.
+    const hasWaited = await this.awaitOrder().catch(() => this.signal?.throwIfAborted());
+    if (hasWaited === true && (await this.changes(draft.to)).listed.some((s) => excludes(s, draft))) {
+      await this.withhold(draft);
+    }
     return undefined;
   }
 
   /** Lets a second pass if the next nonce is below a used one, because within one second the nonces decide which intent is later. */
-  private async awaitOrder(): Promise<void> {
-    if ((await askNonces(this.parts.nodes, this.signer.address, this.signer.address, this.signal)).taken.size > 0) {
+  private async awaitOrder(): Promise<boolean> {
+    const mustWait = (await askNonces(this.parts.nodes, this.signer.address, this.signer.address, this.signal)).taken.size > 0;
+    if (mustWait) {
       await this.parts.settings.clock.sleep(1000, this.signal);
     }
+    return mustWait;
   }
 
   /** Throws the refusal of a second session if every node would. A node could keep its signature, and renew the key with it later. */
