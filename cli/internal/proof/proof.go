@@ -272,7 +272,7 @@ func FetchReceipt(ctx context.Context, node *client.Client, id intent.ID) ([]byt
 		return nil, id, err
 	}
 	if s.Accepted == nil && len(s.Confirmed) == 0 {
-		return nil, id, fmt.Errorf("%w: %s is not in any height, so there is no receipt; its state is %s: "+
+		return nil, id, fmt.Errorf("%w: %s has no receipt, because it was not accepted; its state is %s: "+
 			"`paradox intent show` has the reason", usererr.Check, id, s.State)
 	}
 	data, err := json.Marshal(s.Latest())
