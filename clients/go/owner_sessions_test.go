@@ -1,0 +1,63 @@
+package client
+
+import (
+	"encoding/json"
+	"net/http"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+// approval returns the draft of a session that lasts for an hour.
+func (p *payer) approval(key intent.Key) intent.Intent {
+	return intent.Intent{
+		Network: p.net.Hash, Kind: intent.Session, From: intent.Key(p.key[32:]), To: &key, Mint: &p.net.Mints[0].Mint,
+		MaxVolume: 10, Actions: []intent.Action{"pay"}, Created: p.now.Unix(), Expires: p.now.Add(time.Hour).Unix(),
+	}
+}
+
+// settleDuringWait makes the node show a gap in the nonces, so that an opening waits. Once time has passed, the node
+// lists the session of an approval.
+func (p *payer) settleDuringWait(i intent.Intent) {
+	p.box.node = clientOf(p.t, func(w http.ResponseWriter, r *http.Request) {
+		switch r.URL.Path {
+		case "/api/user/nonce":
+			json.NewEncoder(w).Encode(Nonce{Next: 1, Taken: "01"})
+		case "/api/wallets/" + i.From.String():
+			var wallet Wallet
+			if time.Now().After(p.now) {
+				wallet.Sessions = []Session{{Key: *i.To, Mint: *i.Mint, MaxVolume: i.MaxVolume, Expires: i.Expires}}
+			}
+
+			json.NewEncoder(w).Encode(wallet)
+		default:
+			p.serve(w, r)
+		}
+	})
+}
+
+func TestAnApprovalIsWithheldIfItsKeyGetsASessionDuringTheWait(t *testing.T) {
+	key := intent.Key{7}
+
+	for name, c := range map[string]struct {
+		opened   intent.Key
+		wantCode intent.Code
+		wantSent int
+	}{
+		"the same key": {opened: key, wantCode: intent.SessionExists},
+		"another key":  {opened: intent.Key{8}, wantSent: 1},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			p := newPayer(t)
+			p.settleDuringWait(p.approval(c.opened))
+
+			got := p.box.Owner(p.file, p.wish("", "").Sign).Send(t.Context(), p.approval(key))
+			if got.Err != nil || got.Code != c.wantCode || len(p.known) != c.wantSent {
+				t.Errorf("%s: got the code %q and %d approvals at the node, %v, want %q and %d",
+					name, got.Code, len(p.known), got.Err, c.wantCode, c.wantSent)
+			}
+		})
+	}
+}

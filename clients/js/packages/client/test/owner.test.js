@@ -1,0 +1,31 @@
+// A node could keep a spare approval, and renew its key with it later.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { createParadoxClient } from '@phantom-paradox/client';
+
+import { fakeClock, fakeNodes, file, json, mint, signerOf } from './fake.js';
+
+const approval = { signer: signerOf('alice'), key: signerOf('game').address, mint: mint.symbol, maxVolume: '1', actions: ['pay'] };
+
+/** Returns a client whose node shows a gap in the nonces, so that an opening waits. Once time has passed, the node lists a session of a key. */
+function setup (key) {
+  const clock = fakeClock();
+  const start = clock.now();
+  const { node, addresses, fetch } = fakeNodes(['node'], clock);
+  const session = { key, mint: mint.mint, max_volume: '10', used: '0', expires: start / 1000 + 3600, actions: ['pay'] };
+
+  node.nonce = () => json({ wallet: approval.signer.address, floor: '0', next: '1', taken: '01' });
+  node.wallet = (wallet) => json({ wallet, sessions: clock.now() > start ? [session] : [], pending: [] });
+
+  return { client: createParadoxClient({ nodes: addresses, network: file, fetch, clock }), node };
+}
+
+test('an approval is withheld if its key gets a session during the wait', async () => {
+  for (const [key, want] of [[approval.key, { result: 'session_exists', sent: 0 }], [signerOf('bob').address, { result: 'pending', sent: 1 }]]) {
+    const { client, node } = setup(key);
+
+    const result = await client.openSession(approval).then((sent) => sent.state, (error) => error.context?.code ?? error);
+    assert.deepEqual({ result, sent: node.intents.size }, want);
+  }
+});
