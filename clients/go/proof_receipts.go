@@ -27,8 +27,9 @@ type Proven struct {
 	Intent *intent.Signed
 	// State is [Accepted] or [Settled]. That its height is final is the node's word.
 	State State
-	// Height is that of the receipt.
+	// Height is that of the receipt, and Time is that height's, in Unix seconds.
 	Height uint64
+	Time   int64
 }
 
 // Prove returns those of some intents that any of the client's nodes proves to be accepted or settled. For many
@@ -121,7 +122,7 @@ func (p *prover) proveAt(ctx context.Context, node *Client, ids []intent.ID, pro
 		}
 
 		for _, i := range only(taken, func(i ledger.BatchIntent) bool { return missing[i.ID] }) {
-			proven[i.ID] = Proven{Intent: i.Signed, State: user.State, Height: user.header.Height}
+			proven[i.ID] = Proven{Intent: i.Signed, State: user.State, Height: user.header.Height, Time: user.header.Time}
 			delete(missing, i.ID)
 		}
 	}

@@ -1,16 +1,9 @@
 package clearing
 
 import (
-	"bytes"
-	"encoding/json"
 	"errors"
-	"io"
 	"net/http"
-	"os"
-	"path/filepath"
-	"strings"
 	"testing"
-	"time"
 
 	"github.com/phantom-paradox/paradox/cli/internal/facts"
 	"github.com/phantom-paradox/paradox/cli/internal/paid"
@@ -65,45 +58,3 @@ func TestOneOfSeveralNodesHidesNoClearedInvoice(t *testing.T) {
 	})
 }
 
-// mislabelling is a connection on which histories give each payment a false height and a session key.
-type mislabelling struct{ connection }
-
-const falseHeight = 1000
-
-func (c mislabelling) RoundTrip(r *http.Request) (*http.Response, error) {
-	answer, err := c.connection.RoundTrip(r)
-	if err != nil || !strings.HasSuffix(r.URL.Path, "/history") {
-		return answer, err
-	}
-
-	var page client.History
-
-	err = json.NewDecoder(answer.Body).Decode(&page)
-	for k := range page.History {
-		page.History[k].Height = falseHeight
-		page.History[k].Signer = new(intent.Key)
-	}
-
-	answer.Body = io.NopCloser(bytes.NewReader(must(json.Marshal(page))))
-
-	return answer, err
-}
-
-func TestAHomeRemembersTheHeightAndTheKeyOfAReceipt(t *testing.T) {
-	withMishap(t, func(m mishap) {
-		m.planFor(m.bill(10), 0)
-		m.payIn(0)
-
-		s := m.sources(m.homes[1], m.firm.address, nil)
-		s.Dir = m.t.TempDir()
-		s.Node = must(client.New("liar")).WithTransport(mislabelling{connection{m.node, func(*http.Request) {}}})
-		must(s.Account(m.t.Context(), nil, time.Minute))
-
-		var memory struct{ Payments []paid.Payment }
-
-		err := json.Unmarshal(must(os.ReadFile(filepath.Join(s.Dir, "accounted.json"))), &memory)
-		if got := memory.Payments; err != nil || len(got) != 1 || got[0].Height == falseHeight || got[0].IsBySession {
-			m.t.Errorf("got %+v, %v, want one payment with its true height and key", got, err)
-		}
-	})
-}

@@ -209,7 +209,10 @@ func TestAnHonestNodeCorrectsWhatNoReceiptHasCovered(t *testing.T) {
 	} {
 		m := new(memory)
 		for _, p := range []paid.Payment{lie, want, lie} {
-			m.exchange(listing(p))
+			f := listing(p)
+			for range m.exchange(f) {
+				m.noteProven(f, map[string]bool{p.ID.String(): true})
+			}
 		}
 
 		pruned := listing()
@@ -232,5 +235,38 @@ func TestACompleteHistoryTakesNothingFromTheMemory(t *testing.T) {
 
 	if got := honest.Listed(invented.ID); got != nil {
 		t.Errorf("got %+v, want no payment", got)
+	}
+}
+
+func TestInventedPaymentsDisplaceNoOthers(t *testing.T) {
+	payment := func(id byte, height uint64, memo string) paid.Payment {
+		return paid.Payment{ID: intent.ID{id}, State: client.Settled, Height: height, Memo: memo}
+	}
+
+	m := new(memory)
+	read := func(p paid.Payment, hasReceipt bool) {
+		f := listing(p)
+		m.exchange(f)
+		m.noteProven(f, map[string]bool{p.ID.String(): hasReceipt})
+		m.trim(3)
+	}
+
+	read(payment(1, 1, "INV-1"), true)
+	read(payment(2, 2, "INV-2"), false)
+
+	for k := range byte(4) {
+		read(payment(10+k, 1000, ""), true)
+		read(payment(20+k, 1000, "INV-0"), false)
+	}
+
+	read(payment(3, 3, "INV-3"), true)
+
+	var got string
+	for _, p := range m.Payments {
+		got += " " + p.Memo
+	}
+
+	if want := " INV-3 INV-1 INV-2"; got != want || len(m.Unproven) != 1 {
+		t.Errorf("got%s, with %d unproven, want%s, with one", got, len(m.Unproven), want)
 	}
 }

@@ -33,8 +33,8 @@ func (f *Facts) ProveAndStore(ctx context.Context, payments []*paid.Payment) err
 	return errors.Join(err, f.storeProven(holds))
 }
 
-// prove also returns, by id, whether each payment that it has checked holds. Those that do get the height and the key
-// of their receipts, which decide whether they explain a nonce.
+// prove also returns, by id, whether each payment that it has checked holds. Those that do get the height, the time
+// and the key of their receipts.
 func (f *Facts) prove(ctx context.Context, payments []*paid.Payment) (holds map[string]bool, first error) {
 	var ids []intent.ID
 
@@ -59,6 +59,7 @@ func (f *Facts) prove(ctx context.Context, payments []*paid.Payment) (holds map[
 
 		if listed := f.listed[id]; listed != nil && holds[id.String()] {
 			listed.Height = proven[id].Height
+			listed.Time = proven[id].Time
 			listed.IsBySession = proven[id].Intent.Signer != nil
 		}
 
@@ -104,7 +105,7 @@ func (f *Facts) storeProven(holds map[string]bool) error {
 		return err
 	}
 
-	if !m.noteProven(holds) {
+	if !m.noteProven(f, holds) {
 		return nil
 	}
 
@@ -138,19 +139,21 @@ func (f *Facts) vouchFor(ctx context.Context, m *memory, added []*paid.Payment) 
 		holds[p.ID.String()] = unproven == nil
 	}
 
-	for k, p := range m.Payments {
-		if holds[p.ID.String()] {
-			m.Payments[k] = *f.listed[p.ID]
-		}
-	}
-
-	m.noteProven(holds)
+	m.noteProven(f, holds)
+	m.trim(maxRemembered)
 
 	return nil
 }
 
-// noteProven notes whether some payments hold, and reports whether that has changed the memory.
-func (m *memory) noteProven(holds map[string]bool) (isChanged bool) {
+// noteProven notes whether some listed payments hold, and remembers those that do as they are listed. It reports
+// whether that has changed which are unproven.
+func (m *memory) noteProven(f *Facts, holds map[string]bool) (isChanged bool) {
+	for k, p := range m.Payments {
+		if listed := f.listed[p.ID]; listed != nil && listed.State == client.Settled && holds[p.ID.String()] {
+			m.Payments[k] = *listed
+		}
+	}
+
 	unproven := map[string]bool{}
 	maps.Copy(unproven, m.Unproven)
 

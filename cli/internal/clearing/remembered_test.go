@@ -1,0 +1,115 @@
+package clearing
+
+import (
+	"bytes"
+	"encoding/json"
+	"io"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+// mislabelling is a connection that alters the rows of histories, and may withhold receipts.
+type mislabelling struct {
+	connection
+
+	alter       func(*client.Happening)
+	hasReceipts bool
+}
+
+func (c *mislabelling) RoundTrip(r *http.Request) (*http.Response, error) {
+	if !c.hasReceipts && strings.HasPrefix(r.URL.Path, "/api/intents/") {
+		r = r.Clone(r.Context())
+		r.URL.Path = "/api/intents/" + intent.ID{1}.String()
+	}
+
+	answer, err := c.connection.RoundTrip(r)
+	if err != nil || !strings.HasSuffix(r.URL.Path, "/history") {
+		return answer, err
+	}
+
+	var page client.History
+
+	err = json.NewDecoder(answer.Body).Decode(&page)
+	for k := range page.History {
+		c.alter(&page.History[k])
+	}
+
+	answer.Body = io.NopCloser(bytes.NewReader(must(json.Marshal(page))))
+
+	return answer, err
+}
+
+var mislabels = []struct {
+	name       string
+	keepsTerms bool
+	alter      func(*client.Happening)
+}{
+	{"nothing", true, func(*client.Happening) {}},
+	{"a later height", true, func(x *client.Happening) { x.Height += 1000 }},
+	{"an earlier height", true, func(x *client.Happening) { x.Height-- }},
+	{"another time", true, func(x *client.Happening) { x.Time = 1 }},
+	{"a session key", true, func(x *client.Happening) { x.Signer = new(intent.Key) }},
+	{"another memo", false, func(x *client.Happening) { x.Memo = "INV-0" }},
+	{"no memo", false, func(x *client.Happening) { x.Memo = "" }},
+}
+
+func rememberedIn(t *testing.T, dir string) paid.Payment {
+	t.Helper()
+
+	var memory struct{ Payments []paid.Payment }
+
+	err := json.Unmarshal(must(os.ReadFile(filepath.Join(dir, "accounted.json"))), &memory)
+	if err != nil || len(memory.Payments) != 1 {
+		t.Fatalf("got %+v, %v, want one payment", memory, err)
+	}
+
+	return memory.Payments[0]
+}
+
+func TestNoNodeAltersWhatAHomeRemembersOfAReceipt(t *testing.T) {
+	withMishap(t, func(m mishap) {
+		m.planFor(m.bill(10), 0)
+		m.payIn(0)
+
+		s := m.sources(m.homes[1], m.firm.address, func(*http.Request) {})
+		s.Dir = m.t.TempDir()
+		must(s.Account(m.t.Context(), nil, time.Minute))
+
+		want := rememberedIn(m.t, s.Dir)
+
+		for seed := range uint64(40) {
+			random := rand.New(rand.NewPCG(seed, 0))
+			hadReceipt := false
+			s.Dir = m.t.TempDir()
+
+			for step := range 5 {
+				lie := mislabels[random.IntN(len(mislabels))]
+				link := &mislabelling{connection{m.node, func(*http.Request) {}}, lie.alter, random.IntN(2) == 0}
+				s.Node = must(client.New("liar")).WithTransport(link)
+
+				f := must(s.Account(m.t.Context(), nil, time.Minute))
+				hadReceipt = hadReceipt || (lie.keepsTerms && link.hasReceipts)
+
+				link.hasReceipts = random.IntN(2) == 0
+				if f.ProveAndStore(m.t.Context(), []*paid.Payment{f.Payment(want.ID)}) == nil {
+					hadReceipt = true
+				}
+
+				got := rememberedIn(m.t, s.Dir)
+				if hadReceipt && !bytes.Equal(must(json.Marshal(got)), must(json.Marshal(want))) {
+					m.t.Errorf("seed %d, step %d, %s: got %+v, want %+v", seed, step, lie.name, got, want)
+					break
+				}
+			}
+		}
+	})
+}
