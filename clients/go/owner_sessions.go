@@ -78,7 +78,8 @@ func (o *Owner) open(ctx context.Context, draft intent.Intent) Sent {
 		return o.withhold(ctx, draft)
 	}
 
-	if key, ok := k.spentKey(&draft); ok {
+	key, needsRoom := k.spentKey(&draft)
+	if needsRoom {
 		revoke := o.beside(&draft, intent.Revoke)
 		revoke.To = &key
 
@@ -92,16 +93,16 @@ func (o *Owner) open(ctx context.Context, draft intent.Intent) Sent {
 		}
 	}
 
-	return o.submitSession(ctx, draft)
-}
-
-// submitSession submits an opening. If that has to wait, another approval can give the key a session meanwhile.
-func (o *Owner) submitSession(ctx context.Context, draft intent.Intent) Sent {
 	dated := o.afterThisSecond(ctx, draft)
-	if dated.Created == draft.Created {
-		return o.Submit(ctx, "", draft)
+	if needsRoom || dated.Created != draft.Created {
+		return o.submitAfterWait(ctx, dated)
 	}
 
+	return o.Submit(ctx, "", draft)
+}
+
+// submitAfterWait submits an opening, unless another approval has given its key a session meanwhile.
+func (o *Owner) submitAfterWait(ctx context.Context, dated intent.Intent) Sent {
 	k, err := o.readKey(ctx, &dated)
 	if err != nil {
 		return Sent{Err: fmt.Errorf("reading the wallet's sessions: %w", err)}

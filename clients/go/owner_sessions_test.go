@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/ledger"
 )
 
 // approval returns the draft of a session that lasts for an hour.
@@ -60,4 +61,37 @@ func TestAnApprovalIsWithheldIfItsKeyGetsASessionDuringTheWait(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAnApprovalIsWithheldIfItsKeyGetsASessionWhileRoomIsMade(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newPayer(t)
+		draft := p.approval(intent.Key{7})
+
+		sessions := make([]Session, ledger.MaxSessions)
+		for k := range sessions {
+			sessions[k] = Session{Key: intent.Key{9, byte(k)}, Mint: *draft.Mint, Expires: draft.Expires}
+		}
+
+		p.box.node = clientOf(t, func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Path == "/api/wallets/"+draft.From.String() {
+				json.NewEncoder(w).Encode(Wallet{Sessions: sessions})
+				return
+			}
+
+			p.serve(w, r)
+
+			for _, s := range p.known {
+				p.set(s, Settled)
+
+				sessions[0].Key = *draft.To
+				sessions[0].MaxVolume = 1
+			}
+		})
+
+		got := p.box.Owner(p.file, p.wish("", "").Sign).Send(t.Context(), draft)
+		if got.Code != intent.SessionExists || len(p.known) != 1 {
+			t.Errorf("got %+v and %d intents at the node, want a refusal and only the revoke", got, len(p.known))
+		}
+	})
 }

@@ -260,15 +260,21 @@ class Owner:
         listed, _, revokes = self._changes(i["to"])
         self._cancel(r for r in revokes if r.status.stalled)  # one that has found no session would end the new one
 
-        # A node that refuses a second session could keep the signature, and renew the key with it later.
-        if any(_excludes(s, i) for s in listed) and not state_of(self.client, i):
-            raise WithheldError("session_exists", "to", f"key {i['to']} has a session in this mint; revoke it first")
+        self._withhold_spare(i, listed)
 
         others = [s for s in listed if s.expires > i["created"] and (s.key, s.mint) != (i["to"], i["mint"])]
         spent = {s.key for s in others} - {s.key for s in others if s.used < s.max_volume} - {i["to"]}
         if len(others) >= _MAX_SESSIONS and spent:
             revoke = self.client.sign(self.key, {"kind": "revoke", "from": i["from"], "to": min(spent)})
             self._settles(self.client.submit(revoke)[0])
+
+            listed, _, _ = self._changes(i["to"])  # another approval may have settled meanwhile
+            self._withhold_spare(i, listed)
+
+    def _withhold_spare(self, i: Intent, listed: list[Session]) -> None:
+        """Refuses a second session, because a node could keep its signature and renew the key with it later."""
+        if any(_excludes(s, i) for s in listed) and not state_of(self.client, i):
+            raise WithheldError("session_exists", "to", f"key {i['to']} has a session in this mint; revoke it first")
 
     def _cancel_sessions(self, key: str) -> str | None:
         listed, opens, _ = self._changes(key)

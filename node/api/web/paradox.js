@@ -7301,11 +7301,12 @@ var Owner = class {
       await this.withhold(draft);
     }
     const spent = live.find(({ key }) => key !== draft.to && live.every((s) => s.key !== key || s.used === s.maxVolume));
-    if (current === void 0 && live.length >= maxSessions && spent !== void 0) {
+    const makesRoom = current === void 0 && live.length >= maxSessions && spent !== void 0;
+    if (makesRoom) {
       await this.settles((await this.parts.revoke(spent.key)).id);
     }
     const hasWaited = await this.awaitOrder().catch(() => this.signal?.throwIfAborted());
-    if (hasWaited === true && (await this.changes(draft.to)).listed.some((s) => excludes(s, draft))) {
+    if ((makesRoom || hasWaited === true) && (await this.changes(draft.to)).listed.some((s) => excludes(s, draft))) {
       await this.withhold(draft);
     }
     return void 0;

@@ -83,13 +83,14 @@ export class Owner {
     }
 
     const spent = live.find(({ key }) => key !== draft.to && live.every((s) => s.key !== key || s.used === s.maxVolume));
-    if (current === undefined && live.length >= maxSessions && spent !== undefined) {
+    const makesRoom = current === undefined && live.length >= maxSessions && spent !== undefined;
+    if (makesRoom) {
       await this.settles((await this.parts.revoke(spent.key)).id);
     }
 
-    // The key may have just been revoked. During the wait, another approval can give it a session.
+    // The key may have just been revoked. During either wait, another approval can give it a session.
     const hasWaited = await this.awaitOrder().catch(() => this.signal?.throwIfAborted());
-    if (hasWaited === true && (await this.changes(draft.to)).listed.some((s) => excludes(s, draft))) {
+    if ((makesRoom || hasWaited === true) && (await this.changes(draft.to)).listed.some((s) => excludes(s, draft))) {
       await this.withhold(draft);
     }
     return undefined;

@@ -29,3 +29,23 @@ test('an approval is withheld if its key gets a session during the wait', async 
     assert.deepEqual({ result, sent: node.intents.size }, want);
   }
 });
+
+test('an approval is withheld if its key gets a session while room is made', async () => {
+  const clock = fakeClock();
+  const { node, addresses, fetch } = fakeNodes(['node'], clock);
+  const spent = { mint: mint.mint, max_volume: '10', used: '10', expires: clock.now() / 1000 + 3600, actions: ['pay'] };
+  const sessions = Array.from({ length: 16 }, (_, k) => ({ ...spent, key: signerOf(`key ${k}`).address }));
+  const submit = node.submit.bind(node);
+
+  node.wallet = (wallet) => json({ wallet, sessions, pending: [] });
+  node.submit = (list) => {
+    const answer = submit(list);
+    node.intents.forEach((_, id) => node.settle(id, 8));
+    sessions[0] = { ...spent, key: approval.key, used: '0' };
+    return answer;
+  };
+
+  const client = createParadoxClient({ nodes: addresses, network: file, fetch, clock });
+  await assert.rejects(client.openSession(approval), (error) => error.context.code === 'session_exists');
+  assert.deepEqual([...node.intents.values()].map((i) => i.kind), ['revoke']);
+});

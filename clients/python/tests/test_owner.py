@@ -1,0 +1,25 @@
+"""A node could keep a spare approval, and renew its key with it later."""
+
+import dataclasses
+import time
+import unittest
+from unittest import mock
+
+from paradox import _owner
+from paradox.sessions import Session
+
+
+class SpareApprovals(unittest.TestCase):
+    def test_one_is_withheld_if_its_key_gets_a_session_while_room_is_made(self):
+        now = int(time.time())
+        spent = [Session(f"key {k}", "mint", 10, 10, now + 3600, ("pay",), False, "") for k in range(16)]
+        later = [*spent[1:], dataclasses.replace(spent[0], key="game", used=0)]
+        owner = _owner.Owner(mock.Mock(submit=lambda _: ["revoke"]), mock.Mock())
+
+        with (
+            mock.patch.object(_owner.Owner, "_changes", side_effect=[(spent, [], []), (later, [], [])]),
+            mock.patch.object(_owner.Owner, "_settles"),
+            mock.patch.object(_owner, "state_of", return_value=""),
+            self.assertRaisesRegex(_owner.WithheldError, "session_exists"),
+        ):
+            owner._make_room({"from": "alice", "to": "game", "mint": "mint", "created": now})
