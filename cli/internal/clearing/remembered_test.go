@@ -113,3 +113,28 @@ func TestNoNodeAltersWhatAHomeRemembersOfAReceipt(t *testing.T) {
 		}
 	})
 }
+
+func TestAReceiptRefutesAnInventedMemo(t *testing.T) {
+	withMishap(t, func(m mishap) {
+		n := m.node.net
+		m.node.submit(must(intent.Sign(m.firm.key, n, intent.Intent{
+			Network: n.Hash, Kind: intent.Pay, From: m.firm.address, To: &m.firm.supplier, Mint: &n.Mints[0].Mint,
+			Amount: unit, Nonce: 1, Created: time.Now().Unix(), Expires: time.Now().Add(time.Minute).Unix(),
+		})))
+		m.node.settle()
+
+		s := m.sources(m.homes[0], m.firm.address, nil)
+		s.Dir = m.t.TempDir()
+
+		for _, memo := range []string{"INV-0", ""} {
+			alter := func(x *client.Happening) { x.Memo = memo }
+			link := &mislabelling{connection{m.node, func(*http.Request) {}}, alter, true}
+			s.Node = must(client.New("node")).WithTransport(link)
+			must(s.Account(m.t.Context(), nil, time.Minute))
+		}
+
+		if got := rememberedIn(m.t, s.Dir).Memo; got != "" {
+			m.t.Errorf("got the memo %q, want none", got)
+		}
+	})
+}

@@ -57,4 +57,3 @@ func TestOneOfSeveralNodesHidesNoClearedInvoice(t *testing.T) {
 		}
 	})
 }
-

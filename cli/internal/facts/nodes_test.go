@@ -211,7 +211,7 @@ func TestAnHonestNodeCorrectsWhatNoReceiptHasCovered(t *testing.T) {
 		for _, p := range []paid.Payment{lie, want, lie} {
 			f := listing(p)
 			for range m.exchange(f) {
-				m.noteProven(f, map[string]bool{p.ID.String(): true})
+				m.noteProven(f, map[string]bool{p.ID.String(): p.Height == want.Height})
 			}
 		}
 
@@ -268,5 +268,30 @@ func TestInventedPaymentsDisplaceNoOthers(t *testing.T) {
 
 	if want := " INV-3 INV-1 INV-2"; got != want || len(m.Unproven) != 1 {
 		t.Errorf("got%s, with %d unproven, want%s, with one", got, len(m.Unproven), want)
+	}
+}
+
+func TestAFalseHeightPutsNoProvenPaymentInDoubt(t *testing.T) {
+	m := &memory{Payments: []paid.Payment{{State: client.Settled, Height: 3, Memo: "INV-1"}}}
+
+	if got := m.exchange(listing(paid.Payment{State: client.Settled, Height: 2, Memo: "INV-1"})); len(got) > 0 {
+		t.Errorf("got %+v in doubt, want none", got[0])
+	}
+}
+
+func TestTheOutboxCorrectsAFalseMemo(t *testing.T) {
+	own := &paid.Payment{State: client.Settled, Memo: "INV-1"}
+
+	for _, memo := range []string{"", "INV-0"} {
+		pruned := listing()
+		pruned.lastMissing = 3
+		pruned.own = map[intent.ID]*paid.Payment{own.ID: own}
+
+		m := &memory{Payments: []paid.Payment{{State: client.Settled, Height: 3, Memo: memo}}}
+		m.exchange(pruned)
+
+		if got := pruned.Payment(own.ID).Memo; got != own.Memo {
+			t.Errorf("got the memo %q, want %q", got, own.Memo)
+		}
 	}
 }

@@ -115,7 +115,8 @@ func (f *Facts) storeProven(holds map[string]bool) error {
 // vouchFor checks the receipts of payments that enter the memory, since nodes delete them. It stops after a part in
 // which one fails. Only a sole node is believed about the rest if the first part holds.
 func (f *Facts) vouchFor(ctx context.Context, m *memory, added []*paid.Payment) error {
-	added = slices.DeleteFunc(added, func(p *paid.Payment) bool { return p.Memo == "" }) // No reference matches those.
+	// No reference matches a payment without a memo, so its receipt only serves to refute an invented memo.
+	added = slices.DeleteFunc(added, func(p *paid.Payment) bool { return p.Memo == "" && !m.Unproven[p.ID.String()] })
 	slices.SortFunc(added, func(a, b *paid.Payment) int { return cmp.Compare(b.Height, a.Height) })
 
 	checked := min(len(added), maxVouched)
