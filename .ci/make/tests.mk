@@ -19,8 +19,8 @@ race-all: svm-deps ## make race with the tests of .ci/norace too, which takes tw
 flakes: ## all tests RUNS=50 times, every second time on one processor, and a list of those that fail (PKG and RUN as in make test; RACE=-race as in make race)
 	.ci/flakes $(or $(RUNS),50)
 
-shuffle: ## the short tests in RUNS=20 orders, every second time on one processor (make test TESTFLAGS='-shuffle N' repeats order N)
-	SHORT=1 .ci/flakes $(or $(RUNS),20)
+shuffle: ## the short tests in RUNS=20 orders, every second time on one processor (PKG to choose; make test TESTFLAGS='-shuffle N' repeats order N)
+	$(GO) test -short -vet=off -count 1 -timeout 0 -exec '"$(CURDIR)/.ci/shuffled" $(or $(RUNS),20)' $(or $(PKG),./...)
 
 fuzz: ## every fuzz target for FUZZTIME=20s each, or for an equal share of FUZZMINUTES
 	.ci/fuzz $(or $(FUZZTIME),20s) $(or $(PKG),./...)
