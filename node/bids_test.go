@@ -432,3 +432,26 @@ func TestANewPriceNamesThoseThatStand(t *testing.T) {
 		want(0, "bid", 14, "")
 	})
 }
+
+func TestARaiseSharesTheNonceOfItsLinkDespiteAnOlderBid(t *testing.T) {
+	inBothClients(t, func(s *sequence) {
+		bidOn := func(device int, amount uint64, earlier ...*bid) *bid {
+			s.nextSecond()
+
+			o := order{Do: "bid", Amount: amount, Bids: linksOf(earlier)}
+
+			return &bid{link: s.must(s.devices[1][device](o)).Link}
+		}
+
+		bidOn(0, 1)
+
+		first := bidOn(1, 2)
+		want := s.parsed(first).Nonce
+
+		for _, raise := range []*bid{bidOn(0, 3, first), bidOn(0, 4)} {
+			if got := s.parsed(raise).Nonce; got != want {
+				s.t.Errorf("the nonce of a raise: got %d, want %d", got, want)
+			}
+		}
+	})
+}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -185,7 +186,11 @@ func (t *Trader) bidNonce(w *Nonce, b *Bid, known []*Bid) (uint64, error) {
 		return 0, err
 	}
 
-	for _, earlier := range siblings {
+	// An old bid of this device must not keep a raise from sharing the nonce of another device's bid.
+	slices.SortStableFunc(siblings, func(x, y *Bid) int { return cmp.Compare(y.Placed, x.Placed) })
+	given := only(siblings, func(x *Bid) bool { return slices.Contains(known, x) })
+
+	for _, earlier := range slices.Concat(given, siblings) {
 		if earlier.Lot.Seller == b.Lot.Seller && freeForBids(w, earlier.Nonce, 1) == 1 {
 			return earlier.Nonce, nil
 		}

@@ -7079,9 +7079,11 @@ var Bids = class {
     demand(terms.opened <= placed + tolerance, "the lot is dated in the future");
     demand(await q.hasTryLeft(terms), "the seller has no try left");
     const nonces = await q.nonces(draft.bidder, draft.signer);
-    const siblings = await this.siblings({ ...draft, item: terms.item }, w.bids ?? [], q);
+    const given = this.readAll(w.bids ?? []).bids;
+    const siblings = await this.siblings({ ...draft, item: terms.item }, given, q);
     const reserved = /* @__PURE__ */ new Set([...await this.reserved(draft.bidder, draft.signer, q), ...siblings.map((b) => b.nonce)]);
-    const earlier = siblings.find((b) => b.seller === terms.seller && nonces.isFree(b.nonce));
+    const open = siblings.filter((b) => b.seller === terms.seller && nonces.isFree(b.nonce)).sort((a, b) => Number(b.placed - a.placed));
+    const earlier = open.find((b) => given.includes(b)) ?? open[0];
     const offer = { ...draft, nonce: earlier?.nonce ?? await this.ownNonce(draft.bidder, w.signer, 1, reserved, q) };
     const standing2 = await q.seconded((at) => at.bidderObstacle(terms, offer));
     const obstacle = standing2?.state === "over" ? standing2.detail : await q.seconded((at) => at.sellerObstacle(terms));
@@ -7200,11 +7202,11 @@ var Bids = class {
     }
     return { bids, invalid: invalid6 };
   }
-  /** Returns a key's unexpired bids on an item, among some links and in the store. */
-  async siblings(of, links, q) {
+  /** Returns a key's unexpired bids on an item, among the given ones and in the store. */
+  async siblings(of, given, q) {
     const now = await q.now();
     const stored = (await storedLinks(this.settings, `bid ${of.bidder} ${of.item} `)).map((link) => readBid(this.settings.network, link));
-    return [...stored, ...this.readAll(links).bids].filter((b) => areSiblings(b, of) && b.expires + margin >= now);
+    return [...stored, ...given].filter((b) => areSiblings(b, of) && b.expires + margin >= now);
   }
   /** Returns the nonces of a key that the store's intents, lots and bids may still use. It deletes old lots and bids. */
   async reserved(wallet2, signer, q) {

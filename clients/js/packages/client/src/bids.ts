@@ -201,11 +201,13 @@ export class Bids {
     demand(await q.hasTryLeft(terms), 'the seller has no try left');
 
     const nonces = await q.nonces(draft.bidder, draft.signer);
-    const siblings = await this.siblings({ ...draft, item: terms.item }, w.bids ?? [], q);
+    const given = this.readAll(w.bids ?? []).bids;
+    const siblings = await this.siblings({ ...draft, item: terms.item }, given, q);
     const reserved = new Set([...(await this.reserved(draft.bidder, draft.signer, q)), ...siblings.map((b) => b.nonce)]);
 
     // Any seller who holds a bid can occupy its nonce, so two sellers must not share one.
-    const earlier = siblings.find((b) => b.seller === terms.seller && nonces.isFree(b.nonce));
+    const open = siblings.filter((b) => b.seller === terms.seller && nonces.isFree(b.nonce)).sort((a, b) => Number(b.placed - a.placed));
+    const earlier = open.find((b) => given.includes(b)) ?? open[0];
     const offer = { ...draft, nonce: earlier?.nonce ?? (await this.ownNonce(draft.bidder, w.signer, 1, reserved, q)) };
     const standing = await q.seconded((at) => at.bidderObstacle(terms, offer));
     const obstacle = standing?.state === 'over' ? standing.detail : await q.seconded((at) => at.sellerObstacle(terms));
@@ -332,11 +334,11 @@ export class Bids {
     return { bids, invalid };
   }
 
-  /** Returns a key's unexpired bids on an item, among some links and in the store. */
-  private async siblings(of: Parameters<typeof areSiblings>[1], links: readonly Linked[], q: Inquiry): Promise<Bid[]> {
+  /** Returns a key's unexpired bids on an item, among the given ones and in the store. */
+  private async siblings(of: Parameters<typeof areSiblings>[1], given: readonly Bid[], q: Inquiry): Promise<Bid[]> {
     const now = await q.now();
     const stored = (await storedLinks(this.settings, `bid ${of.bidder} ${of.item} `)).map((link) => readBid(this.settings.network, link));
-    return [...stored, ...this.readAll(links).bids].filter((b) => areSiblings(b, of) && b.expires + margin >= now);
+    return [...stored, ...given].filter((b) => areSiblings(b, of) && b.expires + margin >= now);
   }
 
   /** Returns the nonces of a key that the store's intents, lots and bids may still use. It deletes old lots and bids. */
