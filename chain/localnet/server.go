@@ -20,6 +20,13 @@ import (
 // shutdownTime is how long Close waits for answers under way.
 const shutdownTime = 2 * time.Second
 
+// A request fails if the server closes its connection at the same moment. So headerTime allows for a busy machine, and
+// idleTime outlasts the five minutes after which solana-go's client closes an idle connection itself.
+const (
+	headerTime = 30 * time.Second
+	idleTime   = 6 * time.Minute
+)
+
 // A Server is a running model.
 type Server struct {
 	ledger *ledger
@@ -62,7 +69,7 @@ func Start(ctx context.Context, cfg Config) (*Server, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	s := &Server{ledger: b, subs: newSubscriptions(b), addr: ln.Addr().String(), log: cfg.Logger, cancel: cancel, rng: rand.New(rand.NewPCG(0, 0))}
 	s.http = &http.Server{
-		Handler: s.handler(ctx), ReadHeaderTimeout: 5 * time.Second, IdleTimeout: time.Minute,
+		Handler: s.handler(ctx), ReadHeaderTimeout: headerTime, IdleTimeout: idleTime,
 		BaseContext: func(net.Listener) context.Context { return ctx },
 	}
 
