@@ -52,7 +52,7 @@ func TestAWaitIsNotContinuedOnceItsEndWasShown(t *testing.T) {
 			pay := []string{"intent", "pay", "1", "USD", intent.Key{8}.String(), "-y", "--json"}
 			said := d.says(exitFailed, "intent show reports its end", append(pay, "--wait=settled", "--timeout=2s")...)
 
-			d.status = c.status
+			d.setStatus(c.status)
 			if c.command[0] == "show" {
 				d.expect(0, "", "intent", "show", regexp.MustCompile(`bafkrei\w+`).FindString(said),
 					"--network", filepath.Join(d.home, "net.json"), "--node", d.node.URL)

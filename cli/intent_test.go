@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 
@@ -33,6 +34,16 @@ type scriptedNode struct {
 	pending []intent.ID // of the wallet
 	founder *founder    // signs the receipt that replaces SETTLED in status
 	onlyID  string      // the one id that gets status; empty: all
+
+	// serving is held for reading by each request, since one can outlast a command that has timed out.
+	serving sync.RWMutex
+}
+
+func (d *scriptedNode) setStatus(status string) {
+	d.serving.Lock()
+	defer d.serving.Unlock()
+
+	d.status = status
 }
 
 func newScriptedNode(t *testing.T) *scriptedNode {
@@ -52,6 +63,9 @@ func newScriptedNode(t *testing.T) *scriptedNode {
 }
 
 func (d *scriptedNode) serve(w http.ResponseWriter, r *http.Request) {
+	d.serving.RLock()
+	defer d.serving.RUnlock()
+
 	switch {
 	case r.URL.Path == "/api/user/nonce":
 		fmt.Fprintf(w, `{"wallet":%q,"signer":%q,"next":"5","floor":"4"}`, d.me, d.me)
