@@ -295,3 +295,14 @@ func TestTheOutboxCorrectsAFalseMemo(t *testing.T) {
 		}
 	}
 }
+
+func TestAPaymentWithoutAMemoKeepsItsLowestHeight(t *testing.T) {
+	m := new(memory)
+	for _, height := range []uint64{1000, 3, 1000} {
+		m.exchange(listing(paid.Payment{State: client.Settled, Height: height}))
+	}
+
+	if got := m.Payments[0].Height; got != 3 {
+		t.Errorf("got height %d, want 3", got)
+	}
+}
