@@ -143,10 +143,12 @@ test('a wallet outlives its bootstrap peer, and no node lists it', bounded, asyn
 });
 
 test('a node and a page stay connected through nginx, and come back after its reload', bounded, async (t) => {
-  const api = `127.0.0.1:${(await freePorts(1))[0]}`;
+  // The node announces a closed port, or the first member could dial it past nginx.
+  const [port, closed] = await freePorts(2);
+  const api = `127.0.0.1:${port}`;
   const env = { ...process.env, PARADOX_CLOCK_NTP: ',', PARADOX_CHAIN_RPC: net.file.rpc[0] };
   const { stop } = await launch(binary, 'the HTTP API and the status page', { env }, 'run', '--init', '--no-p2p-public',
-    '--home', shop.home, '--api-listen', api, '--p2p-listen', '/ip4/127.0.0.1/tcp/0');
+    '--home', shop.home, '--api-listen', api, '--p2p-listen', '/ip4/127.0.0.1/tcp/0', '--p2p-announce', `/ip4/127.0.0.1/tcp/${closed}`);
   t.after(stop);
 
   const since = async () => (await get(`http://${api}`, '/api/peers')).peers.find((p) => /\/wss?$/.test(p.address)).since;
