@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/phantom-paradox/paradox/cli/internal/facts"
 	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
@@ -137,4 +138,49 @@ func TestAReceiptRefutesAnInventedMemo(t *testing.T) {
 			m.t.Errorf("got the memo %q, want none", got)
 		}
 	})
+}
+
+// misremember pays an invoice in the first home, and gives a home a memory with an altered version of the payment, as
+// 0.7.0 stored a node's word. It returns that home's sources, and the true payment.
+func (m mishap) misremember(home int, alter func(*paid.Payment)) (facts.Sources, paid.Payment) {
+	m.bill(10)
+	m.payIn(0)
+
+	s := m.sources(m.homes[1], m.firm.address, func(*http.Request) {})
+	must(s, os.MkdirAll(s.Dir, 0o700))
+	must(s.Account(m.t.Context(), nil, time.Minute))
+
+	truth := rememberedIn(m.t, s.Dir)
+	lie := truth
+	alter(&lie)
+
+	s = m.sources(m.homes[home], m.firm.address, func(*http.Request) {})
+	memory := must(json.Marshal(map[string][]paid.Payment{"payments": {lie}}))
+	must(s, os.WriteFile(filepath.Join(s.Dir, "accounted.json"), memory, 0o600))
+
+	return s, truth
+}
+
+func TestAReceiptLowersAnUncheckedHeight(t *testing.T) {
+	withMishap(t, func(m mishap) {
+		s, want := m.misremember(1, func(p *paid.Payment) { p.Height += 1000 })
+		must(s.Account(m.t.Context(), nil, time.Minute))
+
+		if got := rememberedIn(m.t, s.Dir); got.Height != want.Height {
+			m.t.Errorf("got height %d, want %d", got.Height, want.Height)
+		}
+	})
+}
+
+func TestTheOutboxCorrectsAFalseMemo(t *testing.T) {
+	for _, memo := range []string{"", "INV-0"} {
+		withMishap(t, func(m mishap) {
+			s, want := m.misremember(0, func(p *paid.Payment) { p.Memo = memo })
+			m.node.pruned = want.Height
+
+			if got := must(s.Read(m.t.Context())).Payment(want.ID); got.Memo != want.Memo {
+				m.t.Errorf("got the memo %q, want %q", got.Memo, want.Memo)
+			}
+		})
+	}
 }

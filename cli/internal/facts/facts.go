@@ -121,9 +121,10 @@ func (f *Facts) fillGaps() error {
 		return err
 	}
 
+	err = f.outbox.Each(func(s *intent.Signed, settled bool) { f.Add(s, settled, "") })
 	m.exchange(f)
 
-	return f.outbox.Each(func(s *intent.Signed, settled bool) { f.Add(s, settled, "") })
+	return err
 }
 
 // Add notes an intent of the outbox with its reference, which may be empty, and returns it as a payment.

@@ -272,28 +272,16 @@ func TestInventedPaymentsDisplaceNoOthers(t *testing.T) {
 }
 
 func TestAFalseHeightPutsNoProvenPaymentInDoubt(t *testing.T) {
-	m := &memory{Payments: []paid.Payment{{State: client.Settled, Height: 3, Memo: "INV-1"}}}
+	synctest.Test(t, func(t *testing.T) {
+		m := &memory{Payments: []paid.Payment{{State: client.Settled, Height: 3, Memo: "INV-1"}}}
+		f := listing(paid.Payment{State: client.Settled, Height: 2, Memo: "INV-1"})
+		f.Sources = distantNodes{"liar": {}, "honest": {}}.sources(t, "liar", "honest")
 
-	if got := m.exchange(listing(paid.Payment{State: client.Settled, Height: 2, Memo: "INV-1"})); len(got) > 0 {
-		t.Errorf("got %+v in doubt, want none", got[0])
-	}
-}
-
-func TestTheOutboxCorrectsAFalseMemo(t *testing.T) {
-	own := &paid.Payment{State: client.Settled, Memo: "INV-1"}
-
-	for _, memo := range []string{"", "INV-0"} {
-		pruned := listing()
-		pruned.lastMissing = 3
-		pruned.own = map[intent.ID]*paid.Payment{own.ID: own}
-
-		m := &memory{Payments: []paid.Payment{{State: client.Settled, Height: 3, Memo: memo}}}
-		m.exchange(pruned)
-
-		if got := pruned.Payment(own.ID).Memo; got != own.Memo {
-			t.Errorf("got the memo %q, want %q", got, own.Memo)
+		err := f.vouchFor(t.Context(), m, m.exchange(f))
+		if err != nil || len(m.Unproven) > 0 || m.Payments[0].Height != 3 {
+			t.Errorf("got %+v, %v, want the memory unchanged", m, err)
 		}
-	}
+	})
 }
 
 func TestAPaymentWithoutAMemoKeepsItsLowestHeight(t *testing.T) {

@@ -142,8 +142,26 @@ func (f *Facts) vouchFor(ctx context.Context, m *memory, added []*paid.Payment) 
 
 	m.noteProven(f, holds)
 	m.trim(maxRemembered)
+	f.lowerHeights(ctx, m)
 
 	return nil
+}
+
+// lowerHeights corrects the remembered payments that the node proves at a lower height. The memory of 0.7.0 has
+// unchecked heights, and one that is too high would hide its payment once that is deleted.
+func (f *Facts) lowerHeights(ctx context.Context, m *memory) {
+	var lower []*paid.Payment
+
+	for _, p := range m.Payments {
+		if listed := f.listed[p.ID]; listed != nil && listed.State == client.Settled && listed.Height < p.Height {
+			lower = append(lower, listed)
+		}
+	}
+
+	// A claim without a receipt puts nothing in doubt.
+	holds, _ := f.prove(ctx, lower[:min(len(lower), maxVouched)])
+	maps.DeleteFunc(holds, func(_ string, isProven bool) bool { return !isProven })
+	m.noteProven(f, holds)
 }
 
 // noteProven notes whether some listed payments hold, and remembers those that do as they are listed. It reports
