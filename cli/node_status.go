@@ -207,6 +207,9 @@ func printKept(w io.Writer, h client.StatusHistory) {
 // compareEvery is how often two nodes are asked until they have settled the same height.
 const compareEvery = 250 * time.Millisecond
 
+// compareGrace is how long the last questions may outlast --wait, so that a difference is not reported as silence.
+const compareGrace = 5 * time.Second
+
 // stateComparison is the result of comparing two nodes at the same height.
 type stateComparison struct {
 	With   string `json:"with"`
@@ -223,10 +226,10 @@ func (s statusCmd) compare(ctx context.Context, mine *client.Client) (*stateComp
 		return nil, badInput("--with: %w", err)
 	}
 	defer other.Close()
-	ctx, cancel := context.WithTimeout(ctx, s.Wait)
+	ctx, cancel := context.WithTimeout(ctx, s.Wait+compareGrace)
 	defer cancel()
-	tick := time.NewTicker(compareEvery)
-	defer tick.Stop()
+	waiting, stop := context.WithTimeout(ctx, s.Wait)
+	defer stop()
 	for {
 		x, err := mine.Status(ctx)
 		if err != nil {
@@ -245,8 +248,8 @@ func (s statusCmd) compare(ctx context.Context, mine *client.Client) (*stateComp
 		}
 
 		select {
-		case <-tick.C:
-		case <-ctx.Done():
+		case <-time.After(compareEvery):
+		case <-waiting.Done():
 			return nil, fmt.Errorf("%w: after %s this node is at height %d with the state %s, and %s at height %d with %s; "+
 				"paradox health of both has the reason", errMismatch, s.Wait,
 				x.Chain.Height, x.StateDigest, other.Address(), y.Chain.Height, y.StateDigest)

@@ -36,8 +36,8 @@ func TestStatusWithAnother(t *testing.T) {
 	if got := strings.Count(out, "\n"); got != 1 {
 		t.Errorf("got %d lines, want 1: %s", got, out)
 	}
-	s.expect(4, "with the state aa", "status", "--node", mine, "--with", node("a", "bb", 3), "--wait", "20ms")
-	s.expect(4, "at height 4 with aa", "status", "--node", mine, "--with", node("a", "aa", 4), "--wait", "20ms")
+	s.expect(4, "with the state aa", "status", "--node", mine, "--with", node("a", "bb", 3), "--wait", "1ns")
+	s.expect(4, "at height 4 with aa", "status", "--node", mine, "--with", node("a", "aa", 4), "--wait", "1ns")
 	s.expect(2, "is on b, not on a", "status", "--node", mine, "--with", node("b", "aa", 3))
 	s.expect(2, "--with", "status", "--node", mine, "--with", "ftp://x")
 	s.expect(3, "--with", "status", "--node", mine, "--with", "127.0.0.1:1")
