@@ -17,12 +17,14 @@ func TestAnIntentThatIsNotCoveredIsNamed(t *testing.T) {
 	d.says(0, "is pending, uncovered: it takes 100, and the wallet has 50", "intent", "pay", "1", "USD", intent.Key{9}.String(), "-y")
 
 	d.status = `{"id":"ID","state":"pending",` + why + `}`
-	text := d.says(1, "paradox intent cancel", "intent", "pay", "1", "USD", intent.Key{9}.String(), "-y", "--wait", "settled", "--timeout", "300ms")
+	text := d.says(1, "paradox intent cancel", "intent", "pay", "1", "USD", intent.Key{9}.String(),
+		"-y", "--wait", "settled", "--timeout", "2s")
 	if strings.Contains(text, "goes on by itself") {
 		t.Errorf("got %q, want no promise that it goes on", text)
 	}
 
-	d.says(1, "it waits: uncovered, it takes 100", "intent", "pay", "1", "USD", intent.Key{9}.String(), "-y", "--wait", "settled", "--timeout", "300ms")
+	d.says(1, "it waits: uncovered, it takes 100", "intent", "pay", "1", "USD", intent.Key{9}.String(),
+		"-y", "--wait", "settled", "--timeout", "2s")
 
 	first := intent.TextID([]byte("the one before"))
 	d.answer = func(int32) string {
