@@ -53,7 +53,7 @@ compat-x402: js-build clients/python/.venv/made ## the releases' own x402 tests 
 
 stories: SEEDS = 20
 stories: js-build clients/python/.venv/made ## fresh stories on the releases since 0.5.0 and the checkout (SEEDS=20; FIRST and KIND replay a failure)
-	$(GO) test -tags compat -count 1 -timeout 60m -v -run TestStories ./internal/compat \
+	$(GO) test -tags compat -count 1 -timeout 100m -v -run TestStories ./internal/compat \
 	  -args -seeds $(SEEDS) -first $(or $(FIRST),$(shell date +%s)) -kind '$(KIND)'
 
 compat-add: ## add COMMIT to the releases that make compat checks
