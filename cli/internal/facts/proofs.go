@@ -168,8 +168,9 @@ func (f *Facts) lowerHeights(ctx context.Context, m *memory) {
 // whether that has changed which are unproven.
 func (m *memory) noteProven(f *Facts, holds map[string]bool) (isChanged bool) {
 	for k, p := range m.Payments {
-		if listed := f.listed[p.ID]; listed != nil && listed.State == client.Settled && holds[p.ID.String()] {
+		if listed := f.listed[p.ID]; listed != nil && holds[p.ID.String()] {
 			m.Payments[k] = *listed
+			m.Payments[k].State = client.Settled // The node may list it as pending despite its receipt.
 		}
 	}
 

@@ -52,3 +52,14 @@ func TestAMemoryNotesAPaymentWhoseReceiptARowHasMissed(t *testing.T) {
 		}
 	})
 }
+
+func TestAReceiptReplacesAFalseVersionOfAPaymentThatIsListedAsPending(t *testing.T) {
+	id := intent.ID{}.String()
+	m := &memory{Payments: []paid.Payment{{State: client.Settled, Memo: "INV-0"}}, Unproven: map[string]bool{id: true}}
+
+	m.noteProven(listing(paid.Payment{State: client.Pending, Memo: "INV-1"}), map[string]bool{id: true})
+
+	if got := m.Payments[0]; got.Memo != "INV-1" || got.State != client.Settled {
+		t.Errorf("got %q %s, want INV-1 settled", got.Memo, got.State)
+	}
+}
