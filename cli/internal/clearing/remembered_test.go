@@ -50,9 +50,9 @@ func (c *mislabelling) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 var mislabels = []struct {
-	name       string
-	keepsTerms bool
-	alter      func(*client.Happening)
+	name      string
+	isChecked bool // whether an account gets a receipt that matches
+	alter     func(*client.Happening)
 }{
 	{"nothing", true, func(*client.Happening) {}},
 	{"a later height", true, func(x *client.Happening) { x.Height += 1000 }},
@@ -61,6 +61,7 @@ var mislabels = []struct {
 	{"a session key", true, func(x *client.Happening) { x.Signer = new(intent.Key) }},
 	{"another memo", false, func(x *client.Happening) { x.Memo = "INV-0" }},
 	{"no memo", false, func(x *client.Happening) { x.Memo = "" }},
+	{"pending", false, func(x *client.Happening) { x.State = client.Pending }},
 }
 
 func rememberedIn(t *testing.T, dir string) paid.Payment {
@@ -98,15 +99,19 @@ func TestNoNodeAltersWhatAHomeRemembersOfAReceipt(t *testing.T) {
 				s.Node = must(client.New("liar")).WithTransport(link)
 
 				f := must(s.Account(m.t.Context(), nil, time.Minute))
-				hadReceipt = hadReceipt || (lie.keepsTerms && link.hasReceipts)
+				hadReceipt = hadReceipt || (lie.isChecked && link.hasReceipts)
 
 				link.hasReceipts = random.IntN(2) == 0
 				if f.ProveAndStore(m.t.Context(), []*paid.Payment{f.Payment(want.ID)}) == nil {
 					hadReceipt = true
 				}
 
+				if !hadReceipt {
+					continue
+				}
+
 				got := rememberedIn(m.t, s.Dir)
-				if hadReceipt && !bytes.Equal(must(json.Marshal(got)), must(json.Marshal(want))) {
+				if !bytes.Equal(must(json.Marshal(got)), must(json.Marshal(want))) {
 					m.t.Errorf("seed %d, step %d, %s: got %+v, want %+v", seed, step, lie.name, got, want)
 					break
 				}
@@ -172,15 +177,100 @@ func TestAReceiptLowersAnUncheckedHeight(t *testing.T) {
 	})
 }
 
-func TestTheOutboxCorrectsAFalseMemo(t *testing.T) {
-	for _, memo := range []string{"", "INV-0"} {
+func TestTheOutboxCorrectsAFalseMemory(t *testing.T) {
+	for name, alter := range map[string]func(*paid.Payment){
+		"no memo":        func(p *paid.Payment) { p.Memo = "" },
+		"another memo":   func(p *paid.Payment) { p.Memo = "INV-0" },
+		"another payee":  func(p *paid.Payment) { p.To[0]++ },
+		"another amount": func(p *paid.Payment) { p.Amount-- },
+	} {
 		withMishap(t, func(m mishap) {
-			s, want := m.misremember(0, func(p *paid.Payment) { p.Memo = memo })
+			s, want := m.misremember(0, alter)
 			m.node.pruned = want.Height
 
-			if got := must(s.Read(m.t.Context())).Payment(want.ID); got.Memo != want.Memo {
-				m.t.Errorf("got the memo %q, want %q", got.Memo, want.Memo)
-			}
+			wantPayment(m.t, name, must(s.Read(m.t.Context())), want)
 		})
+	}
+}
+
+func wantPayment(t *testing.T, lie string, f *facts.Facts, want paid.Payment) {
+	t.Helper()
+
+	got := f.Payment(want.ID)
+	if got == nil || got.Transfer != want.Transfer || got.Memo != want.Memo || got.State != want.State {
+		t.Errorf("%s: got %+v, want %+v", lie, got, want)
+	}
+}
+
+// disguises keep a listed payment from counting for its debt.
+var disguises = map[string]func(*client.Happening){
+	"left out":       func(x *client.Happening) { x.ID = nil },
+	"another memo":   func(x *client.Happening) { x.Memo = "INV-0" },
+	"another payee":  func(x *client.Happening) { x.Counterparty = new(intent.Key) },
+	"another mint":   func(x *client.Happening) { x.Mint = new(intent.Key) },
+	"another amount": func(x *client.Happening) { *x.Amount-- },
+	"dropped":        func(x *client.Happening) { x.State = client.Dropped },
+}
+
+func TestNoNodeDisguisesAPaymentOfTheOutbox(t *testing.T) {
+	withMishap(t, func(m mishap) {
+		s, want := m.misremember(0, func(*paid.Payment) {})
+		link := &mislabelling{connection: connection{m.node, func(*http.Request) {}}}
+		s.Node = must(client.New("liar")).WithTransport(link)
+
+		for first := range disguises {
+			link.alter = disguises[first]
+			wantPayment(m.t, first+" in a plan", must(s.Read(m.t.Context())), want)
+			must(s, os.RemoveAll(filepath.Join(s.Dir, "payees")))
+
+			for range 2 { // The second reading has the cache of the first.
+				wantPayment(m.t, first+" for a payee", must(s.ReadPayee(m.t.Context(), want.To)), want)
+			}
+
+			for second := range disguises {
+				link.alter = disguises[first]
+				f := must(s.Account(m.t.Context(), nil, time.Minute))
+				wantPayment(m.t, first, f, want)
+
+				link.alter = disguises[second]
+				must(f.Update(m.t.Context()))
+				wantPayment(m.t, first+", then "+second, f, want)
+			}
+		}
+	})
+}
+
+// besidePruned connects to a liar that claims a whole history, and to honest nodes that have deleted theirs.
+type besidePruned struct {
+	liar   *mislabelling
+	height uint64
+}
+
+func (c besidePruned) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.URL.Hostname() != "liar" && strings.HasSuffix(r.URL.Path, "/history") {
+		c.liar.node.pruned = c.height
+		defer func() { c.liar.node.pruned = 0 }()
+	}
+
+	return c.liar.RoundTrip(r)
+}
+
+func TestOneOfSeveralNodesHidesNoDeletedPaymentThatTheHomeKnows(t *testing.T) {
+	for name, alter := range disguises {
+		for home := range 2 {
+			withMishap(t, func(m mishap) {
+				s, want := m.misremember(home, func(*paid.Payment) {})
+				if home == 0 { // Its outbox has the payment.
+					must(s, os.Remove(filepath.Join(s.Dir, "accounted.json")))
+				}
+
+				liar := &mislabelling{connection{m.node, func(*http.Request) {}}, alter, false}
+				s.Node = must(client.New("liar", "b")).WithTransport(besidePruned{liar, want.Height})
+
+				for range 2 { // The second reading has the caches of the first.
+					wantPayment(m.t, name, must(s.ReadPayee(m.t.Context(), want.To)), want)
+				}
+			})
+		}
 	}
 }

@@ -108,6 +108,7 @@ func (s Sources) Read(ctx context.Context) (*Facts, error) {
 	}
 
 	if f.lastMissing == 0 {
+		f.addOmitted(nil)
 		return f, nil
 	}
 
@@ -127,24 +128,67 @@ func (f *Facts) fillGaps() error {
 	return err
 }
 
-// Add notes an intent of the outbox with its reference, which may be empty, and returns it as a payment.
-func (f *Facts) Add(s *intent.Signed, settled bool, reference string) *paid.Payment {
+// addOmitted adds the outbox's settled payments that the node has left out or altered, although it calls its history
+// complete. A payee of nil stands for all. An outbox that cannot be read leaves the node's list as it is.
+func (f *Facts) addOmitted(payee *intent.Key) {
+	_ = f.outbox.Each(func(s *intent.Signed, settled bool) {
+		isWanted := settled && s.Kind == intent.Pay && (payee == nil || *s.To == *payee)
+		if isWanted && !f.hasSettled(f.paymentOf(s)) {
+			f.Add(s, settled, "")
+		}
+	})
+}
+
+// hasSettled reports whether a payment is known as settled, with its terms.
+func (f *Facts) hasSettled(p *paid.Payment) bool {
+	known := f.Payment(p.ID)
+
+	return known != nil && known.State == client.Settled && hasSameTerms(known, p)
+}
+
+func (f *Facts) paymentOf(s *intent.Signed) *paid.Payment {
 	id, _ := s.ID(f.Network) // It was signed over its text.
 
-	p := &paid.Payment{ID: id, Memo: s.Memo, Time: s.Created, Reference: reference}
+	p := &paid.Payment{ID: id, Memo: s.Memo, Time: s.Created}
 	if s.Kind == intent.Pay {
 		p.Transfer = paid.Transfer{To: *s.To, Mint: *s.Mint, Amount: s.Amount}
 	}
+
+	return p
+}
+
+// Add notes an intent of the outbox with its reference, which may be empty, and returns it as a payment.
+func (f *Facts) Add(s *intent.Signed, settled bool, reference string) *paid.Payment {
+	p := f.paymentOf(s)
+	p.Reference = reference
 
 	if settled {
 		p.State = client.Settled
 	}
 
 	p.Number = f.numbers[entry{payee: p.To, text: reference}]
-	f.own[id] = p
-	f.intents[id] = s
+	f.own[p.ID] = p
+	f.intents[p.ID] = s
+	f.correctByOutbox(p.ID)
 
 	return p
+}
+
+// correctByOutbox gives a listed payment the terms that the home has signed, and the state that it has proved.
+func (f *Facts) correctByOutbox(id intent.ID) {
+	listed := f.listed[id]
+	own := f.own[id]
+
+	if listed == nil || own == nil {
+		return
+	}
+
+	listed.Transfer = own.Transfer
+	listed.Memo = own.Memo
+
+	if own.State == client.Settled {
+		listed.State = client.Settled
+	}
 }
 
 // Listed returns a payment as the node lists it, or nil.

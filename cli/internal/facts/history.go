@@ -218,6 +218,7 @@ func (f *Facts) list(entries []client.Happening) (isForeign bool) {
 				ID: *x.ID, Transfer: paid.Transfer{To: *x.Counterparty, Mint: *x.Mint, Amount: *x.Amount},
 				Memo: x.Memo, State: x.State, Time: x.Time, Height: x.Height, IsBySession: x.Signer != nil,
 			}
+			f.correctByOutbox(*x.ID)
 		}
 
 		if isNew {

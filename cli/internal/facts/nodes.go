@@ -2,6 +2,7 @@ package facts
 
 import (
 	"context"
+	"math"
 	"time"
 
 	"github.com/phantom-paradox/paradox/cli/internal/paid"
@@ -39,8 +40,8 @@ func (f *Facts) Update(ctx context.Context) (isForeign bool, _ error) {
 	}
 }
 
-// addSecondReading adds the payments to a payee that only the next node lists, if they have receipts. It removes
-// those that the preferred node has invented.
+// addSecondReading adds the payments to a payee that the preferred node has hidden, and removes those that it has
+// invented.
 func (f *Facts) addSecondReading(ctx context.Context, payee intent.Key, cachePath string) {
 	preferred := f.Node.Address()
 
@@ -53,20 +54,7 @@ func (f *Facts) addSecondReading(ctx context.Context, payee intent.Key, cachePat
 		return
 	}
 
-	var hidden []intent.ID
-
-	for id, p := range second.listed {
-		first := f.listed[id]
-		if p.State == client.Settled && (first == nil || first.Transfer != p.Transfer || first.Memo != p.Memo) {
-			hidden = append(hidden, id)
-		}
-	}
-
-	for id, proven := range f.Node.Prove(ctx, f.Network, hidden) {
-		if second.isAsListed(id, proven) {
-			f.listed[id] = second.listed[id]
-		}
-	}
+	f.addHidden(ctx, second, payee)
 
 	secondNode := f.Node.Address()
 	f.prefer(preferred)
@@ -87,6 +75,48 @@ func (f *Facts) addSecondReading(ctx context.Context, payee intent.Key, cachePat
 	for _, id := range doubted {
 		if third.denies(id) { // The second node alone could hide a payment whose receipt is deleted.
 			delete(f.listed, id)
+		}
+	}
+}
+
+// addHidden adds the settled payments to a payee that only another reading has, if a receipt or the home proves them.
+func (f *Facts) addHidden(ctx context.Context, other *Facts, payee intent.Key) {
+	var hidden, deleted []intent.ID
+
+	for id, p := range other.settledTo(payee) {
+		if !f.hasSettled(p) {
+			hidden = append(hidden, id)
+		}
+	}
+
+	proven := f.Node.Prove(ctx, f.Network, hidden)
+
+	for _, id := range hidden {
+		if other.isAsListed(id, proven[id]) {
+			f.listed[id] = other.Payment(id)
+		} else if proven[id].State != client.Settled {
+			deleted = append(deleted, id)
+		}
+	}
+
+	if len(deleted) > 0 {
+		f.recall(deleted)
+	}
+}
+
+// recall adds those of some payments whose receipts the home has checked earlier.
+func (f *Facts) recall(ids []intent.ID) {
+	home, _ := f.open() // The first reading has read the same file.
+	home.lastMissing = math.MaxUint64
+	_ = home.fillGaps() // What can be read serves too.
+
+	for _, id := range ids {
+		isOwn := home.own[id] != nil && home.own[id].State == client.Settled
+		isChecked := home.remembered[id] && home.listed[id].Memo != ""
+
+		if isOwn || isChecked {
+			f.listed[id] = home.Payment(id)
+			f.remembered[id] = true
 		}
 	}
 }

@@ -105,6 +105,30 @@ func TestOneOfSeveralNodesHidesNoFalsePaymentBehindTrueOnes(t *testing.T) {
 	})
 }
 
+func TestASecondNodeAddsNoPaymentThatTheHomeHasTakenUnchecked(t *testing.T) {
+	id := intent.ID{1}
+
+	for name, m := range map[string]*memory{
+		"unknown":        {},
+		"without a memo": {Payments: []paid.Payment{{ID: id, State: client.Settled}}},
+		"unproven": {
+			Payments: []paid.Payment{{ID: id, State: client.Settled, Memo: "INV-1"}},
+			Unproven: map[string]bool{id.String(): true},
+		},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s := distantNodes{"honest": {}, "liar": {height: 1}}.sources(t, "honest", "liar")
+			if err := m.write(s.Dir); err != nil {
+				t.Fatal(err)
+			}
+
+			if f, err := s.ReadPayee(t.Context(), intent.Key{}); err != nil || f.Payment(id) != nil {
+				t.Errorf("%s: got %+v, %v, want no payment", name, f, err)
+			}
+		})
+	}
+}
+
 func TestTwoCompleteHistoriesOutvoteAPaymentWithoutAReceipt(t *testing.T) {
 	nodes := distantNodes{"first": {height: 1}, "same": {height: 1}, "pruned": {height: 1, pruned: 1}, "b": {}, "c": {}}
 

@@ -105,8 +105,10 @@ func (s Sources) readPayee(ctx context.Context, payee intent.Key, path string) (
 
 	c.addTo(f, payee)
 
-	homeMayKnowMore := f.lastMissing > c.Height || (f.Incomplete != "" && f.lastAccounted() != c.Accounted)
-	if homeMayKnowMore {
+	homeMayKnowMore := f.lastMissing > c.Height || f.lastAccounted() != c.Accounted
+	if homeMayKnowMore && f.Incomplete == "" {
+		f.addOmitted(&payee)
+	} else if homeMayKnowMore {
 		f.lastMissing = math.MaxUint64
 
 		if err := f.fillGaps(); err != nil {
@@ -199,18 +201,22 @@ func (f *Facts) cacheOf(payee intent.Key) *cache {
 		}
 	}
 
-	all := maps.Clone(f.own)
-	maps.Copy(all, f.listed)
-
-	for _, p := range all {
-		if p.To == payee && p.State == client.Settled {
-			c.Payments = append(c.Payments, cachedPayment{
-				ID: string(p.ID[:]), Mint: string(p.Mint[:]), Memo: p.Memo, Amount: p.Amount, Height: p.Height, Time: p.Time,
-			})
-		}
+	for _, p := range f.settledTo(payee) {
+		c.Payments = append(c.Payments, cachedPayment{
+			ID: string(p.ID[:]), Mint: string(p.Mint[:]), Memo: p.Memo, Amount: p.Amount, Height: p.Height, Time: p.Time,
+		})
 	}
 
 	return c
+}
+
+// settledTo returns the settled payments to a payee that the node lists or the outbox has.
+func (f *Facts) settledTo(payee intent.Key) map[intent.ID]*paid.Payment {
+	all := maps.Clone(f.own)
+	maps.Copy(all, f.listed)
+	maps.DeleteFunc(all, func(_ intent.ID, p *paid.Payment) bool { return p.To != payee || p.State != client.Settled })
+
+	return all
 }
 
 func (c *cache) addTo(f *Facts, payee intent.Key) {

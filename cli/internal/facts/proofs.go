@@ -40,7 +40,7 @@ func (f *Facts) prove(ctx context.Context, payments []*paid.Payment) (holds map[
 
 	for _, p := range payments {
 		own := f.own[p.ID]
-		isOwn := own != nil && own.State == client.Settled && own.Transfer == p.Transfer && own.Memo == p.Memo
+		isOwn := own != nil && own.State == client.Settled && hasSameTerms(own, p)
 
 		if !isOwn && !f.remembered[p.ID] {
 			ids = append(ids, p.ID)
@@ -72,6 +72,8 @@ func (f *Facts) prove(ctx context.Context, payments []*paid.Payment) (holds map[
 	return holds, first
 }
 
+func hasSameTerms(a, b *paid.Payment) bool { return a.Transfer == b.Transfer && a.Memo == b.Memo }
+
 func (f *Facts) isAsListed(id intent.ID, proven client.Proven) bool {
 	return proven.State == client.Settled && f.hasListedTerms(id, proven.Intent)
 }
@@ -98,16 +100,14 @@ func (f *Facts) hasListedTerms(id intent.ID, s *intent.Signed) bool {
 	return listed.Transfer == paid.Transfer{To: *s.To, Mint: *s.Mint, Amount: s.Amount} && listed.Memo == s.Memo
 }
 
-// storeProven notes in the memory which payments have had no receipt. They stay there, since they may be true.
+// storeProven notes in the memory which payments have had a receipt. The others stay there, since they may be true.
 func (f *Facts) storeProven(holds map[string]bool) error {
 	m, err := readMemory(f.Dir)
 	if err != nil || m.absent {
 		return err
 	}
 
-	if !m.noteProven(f, holds) {
-		return nil
-	}
+	m.noteProven(f, holds)
 
 	return m.write(f.Dir)
 }
@@ -164,27 +164,35 @@ func (f *Facts) lowerHeights(ctx context.Context, m *memory) {
 	m.noteProven(f, holds)
 }
 
-// noteProven notes whether some listed payments hold, and remembers those that do as they are listed. It reports
-// whether that has changed which are unproven.
-func (m *memory) noteProven(f *Facts, holds map[string]bool) (isChanged bool) {
+// noteProven notes whether some listed payments hold, and remembers those that do as they are listed.
+func (m *memory) noteProven(f *Facts, holds map[string]bool) {
+	places := map[intent.ID]int{}
 	for k, p := range m.Payments {
-		if listed := f.listed[p.ID]; listed != nil && holds[p.ID.String()] {
-			m.Payments[k] = *listed
-			m.Payments[k].State = client.Settled // The node may list it as pending despite its receipt.
+		places[p.ID] = k
+	}
+
+	for id, listed := range f.listed {
+		if !holds[id.String()] {
+			continue
+		}
+
+		p := *listed
+		p.State = client.Settled // The node may list it as pending despite its receipt.
+
+		if k, isKnown := places[id]; isKnown {
+			m.Payments[k] = p
+		} else {
+			m.Payments = append(m.Payments, p)
 		}
 	}
 
-	unproven := map[string]bool{}
-	maps.Copy(unproven, m.Unproven)
-
-	for id, isProven := range holds {
-		unproven[id] = !isProven
+	if m.Unproven == nil {
+		m.Unproven = map[string]bool{}
 	}
 
-	maps.DeleteFunc(unproven, func(_ string, is bool) bool { return !is })
+	for id, isProven := range holds {
+		m.Unproven[id] = !isProven
+	}
 
-	isChanged = !maps.Equal(unproven, m.Unproven)
-	m.Unproven = unproven
-
-	return isChanged
+	maps.DeleteFunc(m.Unproven, func(_ string, is bool) bool { return !is })
 }
