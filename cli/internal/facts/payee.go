@@ -25,6 +25,8 @@ const (
 	cacheDir = "payees"
 	// maxUncached is the number of new payments from which writing the cache costs less than reading them again.
 	maxUncached = 8
+	// stale is a value of [cache.Accounted] with which the next reading includes the outbox.
+	stale = -1
 )
 
 // gaps has the last height of each gap in a node's history, by its first.
@@ -72,7 +74,7 @@ type cachedPayment struct {
 // the new ones. If only the node fails, the result is not nil, and has what the home knows.
 // The caller holds the outbox.
 func (s Sources) ReadPayee(ctx context.Context, payee intent.Key) (*Facts, error) {
-	path := filepath.Join(s.Dir, cacheDir, fmt.Sprintf("%x", payee[:]))
+	path := s.cachePath(payee)
 
 	f, err := s.readPayee(ctx, payee, path)
 	if f != nil && s.Node.HasOthers() && !s.IsBrief {
@@ -80,6 +82,10 @@ func (s Sources) ReadPayee(ctx context.Context, payee intent.Key) (*Facts, error
 	}
 
 	return f, err
+}
+
+func (s Sources) cachePath(payee intent.Key) string {
+	return filepath.Join(s.Dir, cacheDir, fmt.Sprintf("%x", payee[:]))
 }
 
 // readPayee is ReadPayee at the preferred node, with the cache in a file.
@@ -105,7 +111,7 @@ func (s Sources) readPayee(ctx context.Context, payee intent.Key, path string) (
 
 	c.addTo(f, payee)
 
-	homeMayKnowMore := f.lastMissing > c.Height || f.lastAccounted() != c.Accounted
+	homeMayKnowMore := c.Node == "" || f.lastMissing > c.Height || f.lastAccounted() != c.Accounted
 	if homeMayKnowMore && f.Incomplete == "" {
 		f.addOmitted(&payee)
 	} else if homeMayKnowMore {
@@ -123,8 +129,15 @@ func (s Sources) readPayee(ctx context.Context, payee intent.Key, path string) (
 	return f, unread
 }
 
-// JudgeOne returns the verdict on a single payment.
+// JudgeOne returns the verdict on a single payment. For a round's row it also marks the payee's cache as stale, as a
+// payout does, because the outbox cannot look that payment up by its invoice. The caller holds the outbox.
 func (f *Facts) JudgeOne(ctx context.Context, d paid.Debt) (paid.Verdict, error) {
+	if paid.IsOfRound(d.Reference) {
+		c := readCache(f.cachePath(d.To))
+		c.Accounted = stale
+		_ = c.write(f.cachePath(d.To)) // Signing reports an outbox that cannot be written.
+	}
+
 	payments, err := f.Payments(ctx, []paid.Debt{d})
 	if err != nil {
 		return paid.Verdict{}, err
@@ -160,7 +173,7 @@ func (f *Facts) updateSince(ctx context.Context, c *cache) error {
 		return err
 	}
 
-	if (c.Height == 0 && c.Event == 0) || (c.Node == f.Node.Address() && f.gaps.contain(c.Gaps)) {
+	if c.Node == "" || (c.Node == f.Node.Address() && f.gaps.contain(c.Gaps)) {
 		return nil
 	}
 
@@ -234,7 +247,9 @@ func (c *cache) addTo(f *Facts, payee intent.Key) {
 		copy(p.ID[:], cached.ID)
 		copy(p.Mint[:], cached.Mint)
 
-		f.listed[p.ID] = p
+		if p.Height > 0 || !f.hasSettled(p) { // One from the outbox has no height until a node lists it.
+			f.listed[p.ID] = p
+		}
 	}
 }
 

@@ -1,0 +1,72 @@
+package clearing
+
+import (
+	"net/http"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+// nodeThat returns a client of a node that alters the rows of its histories.
+func (m mishap) nodeThat(alters func(*client.Happening)) *client.Client {
+	link := &mislabelling{connection{m.node, func(*http.Request) {}}, alters, true}
+
+	return must(client.New("liar")).WithTransport(link)
+}
+
+func leavesOut(x *client.Happening) { *x = client.Happening{} }
+
+func TestACachedPaymentGetsItsHeightOnceTheNodeListsIt(t *testing.T) {
+	withMishap(t, func(m mishap) {
+		s, want := m.misremember(0, func(*paid.Payment) {})
+		s.Node = m.nodeThat(leavesOut)
+		must(s.ReadPayee(m.t.Context(), want.To))
+
+		s.Node = m.nodeThat(func(*client.Happening) {})
+		if got := must(s.ReadPayee(m.t.Context(), want.To)).Payment(want.ID); got.Height != want.Height {
+			m.t.Errorf("got height %d, want %d", got.Height, want.Height)
+		}
+	})
+}
+
+func TestNoCacheCarriesAnInventedPaymentToAnotherNode(t *testing.T) {
+	withMishap(t, func(m mishap) {
+		honest, p := m.misremember(0, func(*paid.Payment) {})
+		invented := intent.ID{7}
+
+		liar := honest
+		liar.Node = m.nodeThat(func(x *client.Happening) {
+			x.ID = &invented
+			x.Height = 0
+		})
+		must(liar.ReadPayee(m.t.Context(), p.To))
+
+		if got := must(honest.ReadPayee(m.t.Context(), p.To)).Payment(invented); got != nil {
+			m.t.Errorf("got %+v, want no such payment", got)
+		}
+	})
+}
+
+func TestNoNodeHidesARoundsRowThatWasPaidSingly(t *testing.T) {
+	withMishap(t, func(m mishap) {
+		s, want := m.misremember(0, func(*paid.Payment) {})
+		must(s, os.Remove(filepath.Join(s.Dir, "accounted.json"))) // Only a payout leaves this file.
+		s.Node = m.nodeThat(leavesOut)
+
+		settled := filepath.Join(s.Dir, "settled")
+		must(s, os.Rename(settled, settled+"-later"))
+
+		row := paid.Debt{Transfer: want.Transfer, Reference: "clr-0123456789abcdef-1 INV-1"}
+		must(must(s.ReadPayee(m.t.Context(), want.To)).JudgeOne(m.t.Context(), row))
+
+		must(s, os.Rename(settled+"-later", settled))
+		wantPayment(m.t, "with a cache", must(s.ReadPayee(m.t.Context(), want.To)), want)
+
+		must(s, os.RemoveAll(filepath.Join(s.Dir, "payees")))
+		wantPayment(m.t, "without a cache", must(s.ReadPayee(m.t.Context(), want.To)), want)
+	})
+}
