@@ -33,7 +33,7 @@ sim-debts: ## companies that clear their debts: SEEDS and FIRST as in make sim, 
 	@mkdir -p bin
 	STORY_STEPS=$(or $(STEPS),5) $(GO) test ./cli/internal/clearing -run '^TestEveryStoryOfOneInvoice$$'
 	$(GO) test ./cli/internal/paid ./cli/internal/facts $(DEBT_COVERS) -coverprofile bin/$@-tables.cover
-	$(GO) test ./cli/internal/clearing -run '^TestSeeds$$|^TestOneOfSeveralNodes' -timeout 0 $(DEBT_COVERS) -coverprofile bin/$@.cover \
+	$(GO) test ./cli/internal/clearing -run '^TestSeeds$$|^TestOneOfSeveralNodes|^TestNoNode' -timeout 0 $(DEBT_COVERS) -coverprofile bin/$@.cover \
 		-seeds $(SEEDS) $(if $(FIRST),-first $(FIRST))
 	$(GO) run ./node/consensus/internal/sim/unreached -list cli/internal/clearing/testdata/unreached.txt $(SIM_LENIENT) \
 		bin/$@.cover bin/$@-tables.cover
