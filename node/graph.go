@@ -584,6 +584,7 @@ func callWebhook(r rounds, b *backend.Backend) error {
 
 	caller, err := webhook.New(webhook.Config{URL: settings.URL, Secret: secret, Wallets: wallets, Progress: r.webhook,
 		Window: window, Fetch: b.FetchMovements, Synced: func() bool { return r.status.Status().Synced },
+		FirstSynced: r.status.FirstSynced,
 		Height: func() (uint64, error) {
 			if s := r.status.Status(); s.Opening != nil {
 				return s.Height, nil

@@ -18,7 +18,10 @@ type Arrival struct {
 
 // A LatestStatus holds the engine's newest status. The engine publishes, everything else reads; it is made before both. It is safe for
 // concurrent use.
-type LatestStatus struct{ newest atomic.Pointer[Status] }
+type LatestStatus struct {
+	newest      atomic.Pointer[Status]
+	firstSynced atomic.Pointer[uint64]
+}
 
 // NewLatestStatus returns one that says that the node starts.
 func NewLatestStatus() *LatestStatus {
@@ -37,4 +40,19 @@ func (p *LatestStatus) Ready() bool {
 }
 
 // Publish replaces the status; s must not change any more.
-func (p *LatestStatus) Publish(s *Status) { p.newest.Store(s) }
+func (p *LatestStatus) Publish(s *Status) {
+	if s.Synced && p.firstSynced.Load() == nil {
+		p.firstSynced.Store(new(s.Height))
+	}
+
+	p.newest.Store(s)
+}
+
+// FirstSynced returns the height at which the node first caught up after its start. ok is false until it has.
+func (p *LatestStatus) FirstSynced() (height uint64, ok bool) {
+	if first := p.firstSynced.Load(); first != nil {
+		return *first, true
+	}
+
+	return 0, false
+}

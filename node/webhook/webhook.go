@@ -50,6 +50,9 @@ type Config struct {
 	// Synced reports whether the node has caught up. The heights that a node skips before it first
 	// does are older than its webhook, and are not missed. By default it has caught up.
 	Synced func() bool
+	// FirstSynced, if it is set, returns the height at which the node first caught up. A new webhook gets all later
+	// heights, even if they settle before its next look at the node.
+	FirstSynced func() (height uint64, ok bool)
 	// Window returns the confirmations that count now, or nil. If it is set, the service is told of them.
 	Window func() Window
 }
@@ -137,12 +140,12 @@ func (c *Caller) Run(ctx context.Context) error {
 		synced = c.cfg.Synced()
 	}
 
-	last, fresh := c.cfg.Progress.begin(settled)
+	last, fresh := c.cfg.Progress.begin(c.lastOlder(settled))
 	var older uint64   // heights up to this one are older than the webhook
 	known := answers{} // of the height after last
 	for pause := (backoff.Pause{First: c.cfg.Poll, Longest: longestPause}); ; {
 		if fresh {
-			older, fresh = settled, !synced
+			older, fresh = c.lastOlder(settled), !synced
 		}
 
 		for last < settled && ctx.Err() == nil {
@@ -173,6 +176,17 @@ func (c *Caller) Run(ctx context.Context) error {
 			settled = height
 		}
 	}
+}
+
+// lastOlder returns the last of the settled heights that are older than a new webhook.
+func (c *Caller) lastOlder(settled uint64) uint64 {
+	if c.cfg.FirstSynced != nil {
+		if height, ok := c.cfg.FirstSynced(); ok {
+			return min(settled, height)
+		}
+	}
+
+	return settled
 }
 
 // followWindow delivers the confirmations of a height if the service wants them, and reports whether none is left.
