@@ -40,7 +40,10 @@ export async function follow (page, cwd = directory, flags = '') {
     }
   }
   const said = await new Promise((resolve) => {
-    const shell = spawn('sh', ['-c', typed], { cwd, env });
+    const shell = spawn('sh', ['-c', typed], { cwd, env, detached: true });
+    // A program that hangs would keep its port and this test file alive, and hide what the page has printed.
+    const timer = setTimeout(() => process.kill(-shell.pid, 'SIGKILL'), bounded.timeout - deadline / 2);
+    shell.once('close', () => clearTimeout(timer));
     let out = '';
     const hear = (text) => { out += text; };
     shell.stdout.setEncoding('utf8').on('data', hear);
