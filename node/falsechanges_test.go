@@ -152,7 +152,7 @@ func (h *archived) wantWithheld(n *running, height uint64) {
 	}
 
 	client := h.c.offerState(seedKey("client", 0), sending(nil))
-	h.must(client.Connect(t.Context(), n.host.Info()))
+	mustConnect(t, client, n.host.Info())
 
 	if got := h.servedAt(client, n, height); got != nil {
 		t.Errorf("sync/1: got the certificate %x, want none", got)
@@ -184,7 +184,7 @@ func (h *archived) wantTrueChange(n *running) {
 	}
 
 	client := h.c.offerState(seedKey("client", 1), sending(nil))
-	h.must(client.Connect(t.Context(), n.host.Info()))
+	mustConnect(t, client, n.host.Info())
 
 	want := h.epochs[0].Encode()
 	if got := h.servedAt(client, n, changeHeight); !bytes.Equal(got, want) {
@@ -211,7 +211,7 @@ func TestAPastQuorumsFalseChangeIsNotTaken(t *testing.T) {
 			n := c.nodes[2]
 
 			c.wait("the founder is connected", func() bool { return len(n.host.Peers()) > 0 && n.host.Peers()[0].Version > 0 })
-			h.must(c.offerState(seedKey("honest", 0), sending(h.snapshot())).Connect(t.Context(), n.host.Info()))
+			mustConnect(t, c.offerState(seedKey("honest", 0), sending(h.snapshot())), n.host.Info())
 			c.agreed(stateHeight)
 
 			if got, err := n.records.Epochs(1, stateHeight); err != nil || !bytes.Equal(got[0].Body, h.epochs[0].Body) {

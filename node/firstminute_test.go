@@ -61,9 +61,7 @@ func TestTheFirstMinuteHasNoWarnings(t *testing.T) {
 	c.newcomer()
 	start(4, absent)
 	c.wait("the new node says that it cannot catch up yet", func() bool { return log.has("cannot catch up yet") })
-	if err := c.nodes[4].host.Connect(t.Context(), c.nodes[0].host.Info()); err != nil {
-		t.Fatal(err)
-	}
+	mustConnect(t, c.nodes[4].host, c.nodes[0].host.Info())
 	c.settled(ids)
 
 	log.mu.Lock()

@@ -86,9 +86,7 @@ func (c *cluster) tell(victim *running, f *heard, key int, lies []gossipLie) {
 
 	defer func() { _ = host.Close() }()
 
-	if err := host.Connect(c.t.Context(), victim.host.Info()); err != nil {
-		c.t.Fatal(err)
-	}
+	mustConnect(c.t, host, victim.host.Info())
 
 	topics := map[string]*p2p.Topic{}
 	for _, name := range []string{gossip.TopicIntents, gossip.TopicRound} {

@@ -42,9 +42,7 @@ func TestASilentStrangerDelaysNoExchangeWithAMember(t *testing.T) {
 	go x.Run(ctx)
 
 	for _, host := range []*p2p.Host{stranger, member} {
-		if err := host.Connect(ctx, own.Info()); err != nil {
-			t.Fatal(err)
-		}
+		mustConnect(t, host, own.Info())
 
 		c.wait("the peer is asked", func() bool { return len(asked[host]) > 0 })
 	}

@@ -76,7 +76,7 @@ func behindAStranger(t *testing.T) (*archived, *running) {
 	write, begun := h.endlessState()
 
 	c.observer()
-	h.must(c.offerState(seedKey("stranger", 0), write).Connect(t.Context(), c.nodes[1].host.Info()))
+	mustConnect(t, c.offerState(seedKey("stranger", 0), write), c.nodes[1].host.Info())
 
 	<-begun
 
@@ -101,7 +101,7 @@ func (h *archived) statesOnDisk(n *running) (count int) {
 func TestHeightsAreExecutedWhileAStrangerSendsAState(t *testing.T) {
 	h, n := behindAStranger(t)
 	h.c.wait("a part of the stranger's state is stored", func() bool { return h.statesOnDisk(n) == 1 })
-	h.must(h.archive(0, true, h.honest).Connect(t.Context(), n.host.Info()))
+	mustConnect(t, h.archive(0, true, h.honest), n.host.Info())
 
 	if last := h.c.agreed(stateHeight); last.StateDigest != h.state.Digest() {
 		t.Errorf("got state %s, want %s", last.StateDigest.Hex(), h.state.Digest().Hex())
@@ -113,7 +113,7 @@ func TestHeightsAreExecutedWhileAStrangerSendsAState(t *testing.T) {
 // No peer keeps the heights here, so only a state helps.
 func TestAMembersStateInterruptsAStrangers(t *testing.T) {
 	h, n := behindAStranger(t)
-	h.must(h.c.offerState(h.c.keys[0].Member, sending(h.snapshot())).Connect(t.Context(), n.host.Info()))
+	mustConnect(t, h.c.offerState(h.c.keys[0].Member, sending(h.snapshot())), n.host.Info())
 
 	if last := h.c.agreed(stateHeight); last.StateDigest != h.state.Digest() {
 		t.Errorf("got state %s, want %s", last.StateDigest.Hex(), h.state.Digest().Hex())
