@@ -31,6 +31,7 @@ func TestClearingALedger(t *testing.T) {
 	run("a home without the record asks, and vouches for nothing", n.testHomeWithoutTheRecord)
 	run("a reference does not pay another invoice number", n.testReferenceWithAnotherNumber)
 	run("a single payment can follow a round on request", n.testPayAfterARound)
+	run("no node hides a row that was paid singly", n.testHiddenRow)
 	run("a single payment can pay a part of what a round has left", n.testInstalmentAfterARound)
 	run("a sheet sees what an older plan of its list has paid", n.testSheetOfAnOlderPlan)
 	run("a sheet's other columns hold back its rows", n.testSheetWithStates)

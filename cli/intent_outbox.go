@@ -152,6 +152,8 @@ func (s signFlags) sendRetrying(ctx context.Context, k *intentSubmitter, i inten
 			}
 		}
 
+		s.markRow(k, &i)
+
 		sent := box.WithUpkeep(upkeep).SubmitAll(limited, k.net, []client.Wish{wish})[0]
 		_ = box.Close()                       // it only releases a lock
 		if last.Code != "" && !last.Resumed { // the earlier call was this command's

@@ -21,6 +21,13 @@ func (k *intentSubmitter) sources(wallet intent.Key, rounds *facts.Rounds) facts
 	}
 }
 
+// markRow lets later payments find this one, if it is a round's row. The caller holds the outbox.
+func (s signFlags) markRow(k *intentSubmitter, i *intent.Intent) {
+	if i.Kind == intent.Pay && paid.IsOfRound(s.reference) {
+		_ = k.sources(i.From, nil).MarkRow(*i.To) // Sending reports an outbox that cannot be written.
+	}
+}
+
 // checkPaid returns an error if the invoice that a payment's reference names is on record as paid another way.
 // A guess only sets the warning. The caller holds the outbox, which itself answers for the same reference.
 func (s signFlags) checkPaid(ctx context.Context, k *intentSubmitter, i *intent.Intent, limit *time.Timer) error {
@@ -38,6 +45,8 @@ func (s signFlags) checkPaid(ctx context.Context, k *intentSubmitter, i *intent.
 		k.warning = fmt.Sprintf("%q was compared only with what this home knows: %v", name, err)
 	} else if known.Incomplete != "" && s.reference != "" {
 		k.warning = fmt.Sprintf("%q was compared with only a part of what other homes have paid: %s", name, known.Incomplete)
+	} else if known.OutboxErr != nil {
+		k.warning = fmt.Sprintf("%q was compared with only a part of this home's own records: %v", name, known.OutboxErr)
 	}
 
 	if signed, settled, _ := client.ReadOutbox(sources.Dir).Lookup(s.reference); signed != nil { // Sending reports errors.

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -11,12 +12,13 @@ import (
 
 // Each calls visit with every intent that was signed for a reference, in no order, and with whether
 // [Outbox.SubmitAll] has seen it settled. It must not run beside other calls of the outbox.
+// It visits all that can be read, and returns the first error.
 func (o *Outbox) Each(visit func(signed *intent.Signed, settled bool)) error {
+	var first error
+
 	for _, dir := range []string{o.dir, filepath.Join(o.dir, settledDir)} {
 		files, err := os.ReadDir(dir)
-		if unlessMissing(err) != nil {
-			return fmt.Errorf("reading an outbox: %w", err)
-		}
+		first = cmp.Or(first, unlessMissing(err))
 
 		for _, f := range files {
 			name, kept := strings.CutSuffix(f.Name(), keptSuffix)
@@ -24,14 +26,18 @@ func (o *Outbox) Each(visit func(signed *intent.Signed, settled bool)) error {
 				continue
 			}
 			r, err := readRecord(dir, name, keptSuffix)
-			if err != nil {
-				return fmt.Errorf("reading an outbox: %w", err)
-			}
+			first = cmp.Or(first, err)
+
 			for k := 0; r != nil && k < len(r.attempts); k++ {
 				visit(r.attempts[k], dir != o.dir)
 			}
 		}
 	}
+
+	if first != nil {
+		return fmt.Errorf("reading an outbox: %w", first)
+	}
+
 	return nil
 }
 

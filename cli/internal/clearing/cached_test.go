@@ -60,13 +60,49 @@ func TestNoNodeHidesARoundsRowThatWasPaidSingly(t *testing.T) {
 		settled := filepath.Join(s.Dir, "settled")
 		must(s, os.Rename(settled, settled+"-later"))
 
-		row := paid.Debt{Transfer: want.Transfer, Reference: "clr-0123456789abcdef-1 INV-1"}
-		must(must(s.ReadPayee(m.t.Context(), want.To)).JudgeOne(m.t.Context(), row))
+		must(s.ReadPayee(m.t.Context(), want.To))
 
-		must(s, os.Rename(settled+"-later", settled))
+		whileUnusable(filepath.Join(s.Dir, "payees"), func() {
+			must(s, s.MarkRow(want.To))
+			must(s, os.Rename(settled+"-later", settled))
+			wantPayment(m.t, "with a cache that cannot be written", must(s.ReadPayee(m.t.Context(), want.To)), want)
+		})
+
 		wantPayment(m.t, "with a cache", must(s.ReadPayee(m.t.Context(), want.To)), want)
 
 		must(s, os.RemoveAll(filepath.Join(s.Dir, "payees")))
 		wantPayment(m.t, "without a cache", must(s.ReadPayee(m.t.Context(), want.To)), want)
 	})
+}
+
+func TestNoNodeHidesAPaymentBehindADamagedFileOfTheOutbox(t *testing.T) {
+	withMishap(t, func(m mishap) {
+		s, want := m.misremember(0, func(*paid.Payment) {})
+		s.Node = m.nodeThat(leavesOut)
+		must(s, os.WriteFile(filepath.Join(s.Dir, "0.intent"), []byte("damaged"), 0o600))
+
+		wantPayment(m.t, "all payees", must(s.Read(m.t.Context())), want)
+		wantPayment(m.t, "one payee", must(s.ReadPayee(m.t.Context(), want.To)), want)
+	})
+}
+
+func TestNoNodeHidesAPaymentThatCouldNotBeReadOnce(t *testing.T) {
+	withMishap(t, func(m mishap) {
+		s, want := m.misremember(0, func(*paid.Payment) {})
+		s.Node = m.nodeThat(leavesOut)
+
+		whileUnusable(filepath.Join(s.Dir, "settled"), func() { must(s.ReadPayee(m.t.Context(), want.To)) })
+		wantPayment(m.t, "afterwards", must(s.ReadPayee(m.t.Context(), want.To)), want)
+	})
+}
+
+// whileUnusable calls do while a file stands in the place of a directory, which stops even the superuser.
+func whileUnusable(dir string, do func()) {
+	must(dir, os.Rename(dir, dir+"-aside"))
+	must(dir, os.WriteFile(dir, nil, 0o600))
+
+	do()
+
+	must(dir, os.Remove(dir))
+	must(dir, os.Rename(dir+"-aside", dir))
 }

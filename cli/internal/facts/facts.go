@@ -50,6 +50,8 @@ type Facts struct {
 	Blind bool
 	// Foreign are the payments that were unknown when the node listed them, in the order of their discovery.
 	Foreign []*paid.Payment
+	// OutboxErr is the reason why the node's list was compared with only a part of the outbox, or nil.
+	OutboxErr error
 
 	outbox  client.OutboxReader
 	numbers numbers
@@ -129,9 +131,9 @@ func (f *Facts) fillGaps() error {
 }
 
 // addOmitted adds the outbox's settled payments that the node has left out or altered, although it calls its history
-// complete. A payee of nil stands for all. An outbox that cannot be read leaves the node's list as it is.
+// complete. A payee of nil stands for all. For a file that cannot be read, the node's list has to serve.
 func (f *Facts) addOmitted(payee *intent.Key) {
-	_ = f.outbox.Each(func(s *intent.Signed, settled bool) {
+	f.OutboxErr = f.outbox.Each(func(s *intent.Signed, settled bool) {
 		isWanted := settled && s.Kind == intent.Pay && (payee == nil || *s.To == *payee)
 		if isWanted && !f.hasSettled(f.paymentOf(s)) {
 			f.Add(s, settled, "")

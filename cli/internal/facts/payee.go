@@ -6,7 +6,9 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/gob"
+	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"math"
 	"os"
@@ -27,6 +29,8 @@ const (
 	maxUncached = 8
 	// stale is a value of [cache.Accounted] with which the next reading includes the outbox.
 	stale = -1
+	// markSuffix follows the name of a cache in that of the empty file which [Sources.MarkRow] writes.
+	markSuffix = ".row"
 )
 
 // gaps has the last height of each gap in a node's history, by its first.
@@ -88,6 +92,17 @@ func (s Sources) cachePath(payee intent.Key) string {
 	return filepath.Join(s.Dir, cacheDir, fmt.Sprintf("%x", payee[:]))
 }
 
+// MarkRow makes the next [Sources.ReadPayee] read the whole outbox, as it does after a payout. It is called before a
+// round's row is sent singly, because the outbox cannot look that up by its invoice. The caller holds the outbox.
+func (s Sources) MarkRow(payee intent.Key) error {
+	return atomicfile.Write(s.markPath(s.cachePath(payee)), nil, 0o600)
+}
+
+// markPath returns a file beside the outbox's intents, so that it can be written whenever they can.
+func (s Sources) markPath(cachePath string) string {
+	return filepath.Join(s.Dir, filepath.Base(cachePath)+markSuffix)
+}
+
 // readPayee is ReadPayee at the preferred node, with the cache in a file.
 func (s Sources) readPayee(ctx context.Context, payee intent.Key, path string) (*Facts, error) {
 	f, err := s.open()
@@ -111,7 +126,10 @@ func (s Sources) readPayee(ctx context.Context, payee intent.Key, path string) (
 
 	c.addTo(f, payee)
 
-	homeMayKnowMore := c.Node == "" || f.lastMissing > c.Height || f.lastAccounted() != c.Accounted
+	_, err = os.Stat(s.markPath(path))
+	isMarked := !errors.Is(err, fs.ErrNotExist)
+
+	homeMayKnowMore := isMarked || c.Node == "" || f.lastMissing > c.Height || f.lastAccounted() != c.Accounted
 	if homeMayKnowMore && f.Incomplete == "" {
 		f.addOmitted(&payee)
 	} else if homeMayKnowMore {
@@ -123,21 +141,16 @@ func (s Sources) readPayee(ctx context.Context, payee intent.Key, path string) (
 	}
 
 	if unread == nil && (homeMayKnowMore || f.event != c.Event || f.countAbove(c.Height) >= maxUncached) {
-		_ = f.cacheOf(payee).write(path) // Without the cache, the next payment only takes longer.
+		if f.cacheOf(payee).write(path) == nil { // If either step fails, the next payment only takes longer.
+			_ = os.Remove(s.markPath(path))
+		}
 	}
 
 	return f, unread
 }
 
-// JudgeOne returns the verdict on a single payment. For a round's row it also marks the payee's cache as stale, as a
-// payout does, because the outbox cannot look that payment up by its invoice. The caller holds the outbox.
+// JudgeOne returns the verdict on a single payment.
 func (f *Facts) JudgeOne(ctx context.Context, d paid.Debt) (paid.Verdict, error) {
-	if paid.IsOfRound(d.Reference) {
-		c := readCache(f.cachePath(d.To))
-		c.Accounted = stale
-		_ = c.write(f.cachePath(d.To)) // Signing reports an outbox that cannot be written.
-	}
-
 	payments, err := f.Payments(ctx, []paid.Debt{d})
 	if err != nil {
 		return paid.Verdict{}, err
@@ -206,6 +219,10 @@ func (f *Facts) cacheOf(payee intent.Key) *cache {
 	c := &cache{
 		Node: f.Node.Address(), Gaps: f.gaps, Height: f.height, Incomplete: f.Incomplete, Accounted: f.lastAccounted(),
 		Event: f.event, IsUncut: !f.isCut,
+	}
+
+	if f.OutboxErr != nil {
+		c.Accounted = stale
 	}
 
 	for memo := range f.unseenMemos() {
