@@ -64,7 +64,13 @@ func (s signFlags) submitOnce(ctx context.Context, k *intentSubmitter, i intent.
 	}
 	ctx, cancel := context.WithTimeout(ctx, withWindow(s.Timeout, k.file))
 	defer cancel()
+
 	err := s.waitAndPrint(ctx, k, []*intent.Signed{sent.Signed}, []client.Result{sent.Result})
+	if err == nil && client.State(s.Wait) == client.Settled && s.reference != "" && isRow(&i) {
+		if err := k.rememberRow(ctx, s.reference, sent.Signed); err != nil {
+			k.a.note("warning: this home has not recorded that the row is settled, so repeat the command: %v\n", err)
+		}
+	}
 
 	// A stalled payment can still settle, and that one is dropped is only the node's word.
 	isDropped := errors.Is(err, errDropped) && !sent.Lost
@@ -152,7 +158,7 @@ func (s signFlags) sendRetrying(ctx context.Context, k *intentSubmitter, i inten
 			}
 		}
 
-		s.markRow(k, &i)
+		k.markRow(&i)
 
 		sent := box.WithUpkeep(upkeep).SubmitAll(limited, k.net, []client.Wish{wish})[0]
 		_ = box.Close()                       // it only releases a lock

@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -21,9 +22,24 @@ func (k *intentSubmitter) sources(wallet intent.Key, rounds *facts.Rounds) facts
 	}
 }
 
+// isRow reports whether an intent pays a row of a clearing round.
+func isRow(i *intent.Intent) bool { return i.Kind == intent.Pay && paid.IsOfRound(i.Memo) }
+
+// rememberRow records that a round's row is settled, so that no node can hide it from a later payment of its invoice.
+func (k *intentSubmitter) rememberRow(ctx context.Context, reference string, signed *intent.Signed) error {
+	box, err := k.a.openOutbox(context.WithoutCancel(ctx), k.node, outboxDir(k.config.Home, k.net, signed.From), reopenWait)
+	if err != nil {
+		return err
+	}
+
+	k.markRow(&signed.Intent)
+
+	return errors.Join(box.MarkSettled(reference, signed), box.Close())
+}
+
 // markRow lets later payments find this one, if it is a round's row. The caller holds the outbox.
-func (s signFlags) markRow(k *intentSubmitter, i *intent.Intent) {
-	if i.Kind == intent.Pay && paid.IsOfRound(s.reference) {
+func (k *intentSubmitter) markRow(i *intent.Intent) {
+	if isRow(i) {
 		_ = k.sources(i.From, nil).MarkRow(*i.To) // Sending reports an outbox that cannot be written.
 	}
 }

@@ -314,6 +314,26 @@ func (o *Outbox) Reopen(s *intent.Signed) error {
 	return errors.Join(o.note(r, wish.Silence), atomicfile.SyncDir(o.dir))
 }
 
+// MarkSettled remembers that a reference's intent is settled, as a later [Outbox.SubmitAll] would find out from an honest
+// node. The caller must have checked its receipt, since the outbox never sends it again.
+func (o *Outbox) MarkSettled(reference string, s *intent.Signed) error {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+
+	r, err := o.read(nameOf(reference))
+
+	switch {
+	case err != nil:
+		return err
+	case r == nil || !slices.ContainsFunc(r.attempts, func(a *intent.Signed) bool { return a.Sig == s.Sig }):
+		return fmt.Errorf("the outbox does not have this intent under the reference %q", reference)
+	case r.stage == wish.Paid:
+		return nil
+	}
+
+	return o.markSettled(r, s)
+}
+
 // Forget removes what was signed for a reference. The next Submit with it signs a new intent, so
 // forget only what is settled or [Sent.Lost]. That it is refused or dropped is only a node's word.
 // An intent that is refused as [intent.Pruned] may be settled: ask an archive first.
