@@ -61,8 +61,10 @@ func (s signFlags) checkPaid(ctx context.Context, k *intentSubmitter, i *intent.
 		k.warning = fmt.Sprintf("%q was compared only with what this home knows: %v", name, err)
 	} else if known.Incomplete != "" && s.reference != "" {
 		k.warning = fmt.Sprintf("%q was compared with only a part of what other homes have paid: %s", name, known.Incomplete)
-	} else if known.OutboxErr != nil {
-		k.warning = fmt.Sprintf("%q was compared with only a part of this home's own records: %v", name, known.OutboxErr)
+	}
+
+	if known.OutboxErr != nil {
+		k.a.note("warning: %q was compared with only a part of this home's own records: %v\n", name, known.OutboxErr)
 	}
 
 	if signed, settled, _ := client.ReadOutbox(sources.Dir).Lookup(s.reference); signed != nil { // Sending reports errors.

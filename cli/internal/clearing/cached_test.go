@@ -106,3 +106,43 @@ func whileUnusable(dir string, do func()) {
 	must(dir, os.Remove(dir))
 	must(dir, os.Rename(dir+"-aside", dir))
 }
+
+func TestARowsMarkStopsNoPaymentAtAPrunedNode(t *testing.T) {
+	withMishap(t, func(m mishap) {
+		s, want := m.misremember(0, func(*paid.Payment) {})
+		m.bill(20)
+		m.payIn(0)
+		m.node.pruned = want.Height
+		must(s.ReadPayee(m.t.Context(), want.To))
+		must(s, os.WriteFile(filepath.Join(s.Dir, "settled", "0.intent"), []byte("damaged"), 0o600))
+		must(s.ReadPayee(m.t.Context(), want.To))
+		must(s, s.MarkRow(want.To))
+
+		for range 2 {
+			if f, err := s.ReadPayee(m.t.Context(), want.To); f == nil {
+				m.t.Errorf("got %v, want the payments", err)
+			}
+		}
+	})
+}
+
+func TestNoNodesOutvoteTheOutbox(t *testing.T) {
+	withMishap(t, func(m mishap) {
+		s, want := m.misremember(0, func(*paid.Payment) {})
+		must(s, os.Remove(filepath.Join(s.Dir, "accounted.json")))
+
+		link := &mislabelling{connection{m.node, func(*http.Request) {}}, leavesOut, false}
+		s.Node = must(client.New("a", "b", "c")).WithTransport(link)
+
+		settled := filepath.Join(s.Dir, "settled")
+		must(s, os.Rename(settled, settled+"-later"))
+		must(s.ReadPayee(m.t.Context(), want.To))
+		must(s, s.MarkRow(want.To))
+		must(s, os.Rename(settled+"-later", settled))
+
+		for _, name := range []string{"first", "second", "third"} {
+			f := must(s.ReadPayee(m.t.Context(), want.To))
+			wantPayment(m.t, name, f, want)
+		}
+	})
+}

@@ -3,6 +3,7 @@ package facts
 import (
 	"context"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/phantom-paradox/paradox/cli/internal/paid"
@@ -77,6 +78,8 @@ func (f *Facts) addSecondReading(ctx context.Context, payee intent.Key, cachePat
 			delete(f.listed, id)
 		}
 	}
+
+	f.recall(slices.DeleteFunc(doubted, func(id intent.ID) bool { return f.listed[id] != nil }))
 }
 
 // addHidden adds the settled payments to a payee that only another reading has, if a receipt or the home proves them.

@@ -27,8 +27,6 @@ const (
 	cacheDir = "payees"
 	// maxUncached is the number of new payments from which writing the cache costs less than reading them again.
 	maxUncached = 8
-	// stale is a value of [cache.Accounted] with which the next reading includes the outbox.
-	stale = -1
 	// markSuffix follows the name of a cache in that of the empty file which [Sources.MarkRow] writes.
 	markSuffix = ".row"
 )
@@ -129,18 +127,19 @@ func (s Sources) readPayee(ctx context.Context, payee intent.Key, path string) (
 	_, err = os.Stat(s.markPath(path))
 	isMarked := !errors.Is(err, fs.ErrNotExist)
 
-	homeMayKnowMore := isMarked || c.Node == "" || f.lastMissing > c.Height || f.lastAccounted() != c.Accounted
-	if homeMayKnowMore && f.Incomplete == "" {
-		f.addOmitted(&payee)
-	} else if homeMayKnowMore {
+	homeMayKnowMore := c.Node == "" || f.lastMissing > c.Height || f.lastAccounted() != c.Accounted
+	if homeMayKnowMore && f.Incomplete != "" {
 		f.lastMissing = math.MaxUint64
 
 		if err := f.fillGaps(); err != nil {
 			return nil, err
 		}
+	} else if homeMayKnowMore || isMarked {
+		f.addOmitted(&payee)
 	}
 
-	if unread == nil && (homeMayKnowMore || f.event != c.Event || f.countAbove(c.Height) >= maxUncached) {
+	isOutdated := homeMayKnowMore || isMarked || f.event != c.Event || f.countAbove(c.Height) >= maxUncached
+	if isOutdated && unread == nil && f.OutboxErr == nil {
 		if f.cacheOf(payee).write(path) == nil { // If either step fails, the next payment only takes longer.
 			_ = os.Remove(s.markPath(path))
 		}
@@ -219,10 +218,6 @@ func (f *Facts) cacheOf(payee intent.Key) *cache {
 	c := &cache{
 		Node: f.Node.Address(), Gaps: f.gaps, Height: f.height, Incomplete: f.Incomplete, Accounted: f.lastAccounted(),
 		Event: f.event, IsUncut: !f.isCut,
-	}
-
-	if f.OutboxErr != nil {
-		c.Accounted = stale
 	}
 
 	for memo := range f.unseenMemos() {
