@@ -27,7 +27,9 @@ func isRow(i *intent.Intent) bool { return i.Kind == intent.Pay && paid.IsOfRoun
 
 // rememberRow records that a round's row is settled, so that no node can hide it from a later payment of its invoice.
 func (k *intentSubmitter) rememberRow(ctx context.Context, reference string, signed *intent.Signed) error {
-	box, err := k.a.openOutbox(context.WithoutCancel(ctx), k.node, outboxDir(k.config.Home, k.net, signed.From), reopenWait)
+	dir := outboxDir(k.config.Home, k.net, signed.From)
+
+	box, err := k.a.openOutbox(context.WithoutCancel(ctx), k.node, dir, reopenWait)
 	if err != nil {
 		return err
 	}

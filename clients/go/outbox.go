@@ -314,8 +314,8 @@ func (o *Outbox) Reopen(s *intent.Signed) error {
 	return errors.Join(o.note(r, wish.Silence), atomicfile.SyncDir(o.dir))
 }
 
-// MarkSettled remembers that a reference's intent is settled, as a later [Outbox.SubmitAll] would find out from an honest
-// node. The caller must have checked its receipt, since the outbox never sends it again.
+// MarkSettled remembers that a reference's intent is settled, as a later [Outbox.SubmitAll] would find out from an
+// honest node. The caller must have checked its receipt, since the outbox never sends it again.
 func (o *Outbox) MarkSettled(reference string, s *intent.Signed) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
