@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/phantom-paradox/paradox/cli/internal/paid"
@@ -143,6 +144,49 @@ func TestNoNodesOutvoteTheOutbox(t *testing.T) {
 		for _, name := range []string{"first", "second", "third"} {
 			f := must(s.ReadPayee(m.t.Context(), want.To))
 			wantPayment(m.t, name, f, want)
+		}
+	})
+}
+
+func TestAPaymentIsCachedDespiteADamagedFileOfTheOutbox(t *testing.T) {
+	withMishap(t, func(m mishap) {
+		s, want := m.misremember(1, func(*paid.Payment) {})
+		must(s, os.Remove(filepath.Join(s.Dir, "accounted.json")))
+		s.Node = m.nodeThat(func(*client.Happening) {})
+
+		damaged := filepath.Join(s.Dir, "0.intent")
+		must(s, os.WriteFile(damaged, []byte("damaged"), 0o600))
+		wantPayment(m.t, "listed", must(s.ReadPayee(m.t.Context(), want.To)), want)
+		must(s, os.Remove(damaged))
+
+		m.node.pruned = want.Height
+		wantPayment(m.t, "pruned", must(s.ReadPayee(m.t.Context(), want.To)), want)
+	})
+}
+
+func TestAMarkFindsAnUnawaitedRowAtAPrunedNode(t *testing.T) {
+	withMishap(t, func(m mishap) {
+		s, want := m.misremember(0, func(*paid.Payment) {})
+		row := must(filepath.Glob(filepath.Join(s.Dir, "settled", "*.intent")))[0]
+
+		m.bill(20)
+		m.payIn(0)
+		m.node.pruned = want.Height
+
+		must(s, os.Rename(row, row+"-later"))
+		must(s, os.Remove(filepath.Join(s.Dir, "accounted.json")))
+		must(s.ReadPayee(m.t.Context(), want.To))
+
+		must(s, s.MarkRow(want.To))
+		must(s, os.Rename(row+"-later", filepath.Join(s.Dir, filepath.Base(row))))
+
+		debts := []paid.Debt{{Transfer: want.Transfer, Reference: "X-77", Invoice: "X-77"}}
+
+		for range 2 {
+			got := must(must(s.ReadPayee(m.t.Context(), want.To)).Payments(m.t.Context(), debts))
+			if !slices.ContainsFunc(got, func(p *paid.Payment) bool { return p.ID == want.ID }) {
+				m.t.Errorf("got %d other payments, want %s among them", len(got), want.ID)
+			}
 		}
 	})
 }

@@ -128,24 +128,35 @@ func (s Sources) readPayee(ctx context.Context, payee intent.Key, path string) (
 	isMarked := !errors.Is(err, fs.ErrNotExist)
 
 	homeMayKnowMore := c.Node == "" || f.lastMissing > c.Height || f.lastAccounted() != c.Accounted
-	if homeMayKnowMore && f.Incomplete != "" {
+	readsOutbox := homeMayKnowMore || isMarked
+
+	if readsOutbox && f.Incomplete == "" {
+		f.addOmitted(&payee)
+	} else if readsOutbox {
 		f.lastMissing = math.MaxUint64
 
-		if err := f.fillGaps(); err != nil {
-			return nil, err
+		f.OutboxErr = f.fillGaps()
+		if f.OutboxErr != nil && homeMayKnowMore { // A mark alone only guards against a node that lies.
+			return nil, f.OutboxErr
 		}
-	} else if homeMayKnowMore || isMarked {
-		f.addOmitted(&payee)
 	}
 
-	isOutdated := homeMayKnowMore || isMarked || f.event != c.Event || f.countAbove(c.Height) >= maxUncached
-	if isOutdated && unread == nil && f.OutboxErr == nil {
-		if f.cacheOf(payee).write(path) == nil { // If either step fails, the next payment only takes longer.
-			_ = os.Remove(s.markPath(path))
-		}
+	if unread == nil && (readsOutbox || f.event != c.Event || f.countAbove(c.Height) >= maxUncached) {
+		f.storeCache(payee, path)
 	}
 
 	return f, unread
+}
+
+// storeCache writes a payee's cache, which stays marked until the whole outbox has been read. If that fails, the next
+// payment only takes longer.
+func (f *Facts) storeCache(payee intent.Key, path string) {
+	isWhole := f.OutboxErr == nil
+	mayWrite := isWhole || f.MarkRow(payee) == nil
+
+	if mayWrite && f.cacheOf(payee).write(path) == nil && isWhole {
+		_ = os.Remove(f.markPath(path))
+	}
 }
 
 // JudgeOne returns the verdict on a single payment.
