@@ -190,3 +190,16 @@ func TestAMarkFindsAnUnawaitedRowAtAPrunedNode(t *testing.T) {
 		}
 	})
 }
+
+func TestNoNodeThatLacksHeightsStandsInForADamagedFile(t *testing.T) {
+	withMishap(t, func(m mishap) {
+		s, p := m.misremember(0, func(*paid.Payment) {})
+		m.node.pruned = p.Height
+
+		must(s, os.WriteFile(filepath.Join(s.Dir, "settled", "0.intent"), []byte("damaged"), 0o600))
+
+		if f, err := s.ReadPayee(m.t.Context(), p.To); f != nil || err == nil {
+			m.t.Errorf("got payments: %t, and %v; want only an error", f != nil, err)
+		}
+	})
+}
