@@ -185,7 +185,7 @@ func (r *Reader) checkRunningBalance(item *Item) {
 		r.run.steps = append(r.run.steps, k)
 		isOwn = isOwn || size == item.value.abs()
 
-		if len(before) > 0 {
+		if len(before) > 0 && !codePattern.MatchString(r.layout.unread[k]) {
 			column = k
 		}
 	}

@@ -72,6 +72,10 @@ var (
 	timePattern = regexp.MustCompile(`days|^(age|aging|pastdue|tage|datepaid|paidon|paiddate|bezahltam)$`)
 	// countPattern matches the columns that count something other than money.
 	countPattern = regexp.MustCompile(`terms$|^(qty|quantity|hours|menge)$`)
+	// codePattern matches the columns whose numbers name something, such as a cost centre.
+	codePattern = regexp.MustCompile(`^((cost|profit)cent(re|er)|kostenstelle|kostenträger|sachkonto|glaccount|` +
+		`department|dept|project|projekt|branch)(no|nr|number|id|code)?$|` +
+		`^(account|gl|nominal|konto|vendor|supplier|customer|order|po|job)(no|nr|number|nummer|id|code)$`)
 	// moneyPattern matches the titles that suggest an amount of money.
 	moneyPattern = regexp.MustCompile(`amount|amt|total|value|^net|betrag`)
 	// bucketPattern matches the columns that split an amount by its age, such as "Current" and "31-60".
