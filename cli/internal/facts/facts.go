@@ -130,11 +130,13 @@ func (f *Facts) fillGaps() error {
 	return err
 }
 
-// addOmitted adds the outbox's settled payments that the node has left out or altered, although it calls its history
-// complete. A payee of nil stands for all. For a file that cannot be read, the node's list has to serve.
+// addOmitted adds the outbox's settled payments that the node has left out or altered. A payee of nil stands for all.
+// For a file that cannot be read, the node's list has to serve.
 func (f *Facts) addOmitted(payee *intent.Key) {
+	wantsUnseen := payee != nil && f.Incomplete != "" // These may have settled in a gap.
+
 	f.OutboxErr = f.outbox.Each(func(s *intent.Signed, settled bool) {
-		isWanted := settled && s.Kind == intent.Pay && (payee == nil || *s.To == *payee)
+		isWanted := (settled || wantsUnseen) && s.Kind == intent.Pay && (payee == nil || *s.To == *payee)
 		if isWanted && !f.hasSettled(f.paymentOf(s)) {
 			f.Add(s, settled, "")
 		}

@@ -130,15 +130,14 @@ func (s Sources) readPayee(ctx context.Context, payee intent.Key, path string) (
 	homeMayKnowMore := c.Node == "" || f.lastMissing > c.Height || f.lastAccounted() != c.Accounted
 	readsOutbox := homeMayKnowMore || isMarked
 
-	if readsOutbox && f.Incomplete == "" {
-		f.addOmitted(&payee)
-	} else if readsOutbox {
+	if homeMayKnowMore && f.Incomplete != "" {
 		f.lastMissing = math.MaxUint64
 
-		f.OutboxErr = f.fillGaps()
-		if f.OutboxErr != nil && homeMayKnowMore { // A mark alone only guards against a node that lies.
-			return nil, f.OutboxErr
+		if err := f.fillGaps(); err != nil {
+			return nil, err
 		}
+	} else if readsOutbox {
+		f.addOmitted(&payee)
 	}
 
 	if unread == nil && (readsOutbox || f.event != c.Event || f.countAbove(c.Height) >= maxUncached) {
