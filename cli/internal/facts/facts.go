@@ -131,7 +131,7 @@ func (f *Facts) fillGaps() error {
 }
 
 // addOmitted adds the outbox's settled payments that the node has left out or altered. A payee of nil stands for all.
-// For a file that cannot be read, the node's list has to serve.
+// It skips files that cannot be read, and stores the first error in OutboxErr.
 func (f *Facts) addOmitted(payee *intent.Key) {
 	wantsUnseen := payee != nil && f.Incomplete != "" // These may have settled in a gap.
 
