@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"crypto/ed25519"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
@@ -16,9 +15,8 @@ import (
 
 func TestALotAfterABuyBackWaitsForALongWindow(t *testing.T) {
 	needs.Time(t)
-	t.Parallel()
 
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		c := newClusterWith(struct{ testing.TB }{t}, 1, func(f *network.File) {
 			f.WithdrawDelay = 600
 			f.DropTime = 300

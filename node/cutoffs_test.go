@@ -5,7 +5,6 @@ import (
 	"errors"
 	"os"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -131,10 +130,9 @@ func TestAMemberGetsTheCutoffsOfItsSnapshotFromAnother(t *testing.T) {
 // aloneAfterARevoke runs a test with one member in virtual time, with a window and without.
 func aloneAfterARevoke(t *testing.T, test func(*revokedKey)) {
 	needs.Time(t)
-	t.Parallel()
 
 	for _, mode := range []string{"plain", "prompt"} {
-		synctest.Test(t, func(t *testing.T) {
+		inBubble(t, func(t *testing.T) {
 			c := newClusterWith(struct{ testing.TB }{t}, 1, paramsOf(mode, 1))
 			c.memory = &memnet.Network{}
 			test(newRevokedKey(c))

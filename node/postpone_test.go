@@ -2,7 +2,6 @@ package node
 
 import (
 	"testing"
-	"testing/synctest"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/memnet"
@@ -14,7 +13,7 @@ func TestANodePostponesOnlyWithItsSetting(t *testing.T) {
 	needs.Time(t)
 
 	for _, want := range []bool{false, true} {
-		synctest.Test(t, func(t *testing.T) {
+		inBubble(t, func(t *testing.T) {
 			c := newCluster(struct{ testing.TB }{t}, 1)
 			c.memory = &memnet.Network{}
 

@@ -29,7 +29,6 @@ const mintSeeds = 10
 // Connections are in memory and waiting is free, so sessions can also expire.
 func TestSequencesInVirtualTime(t *testing.T) {
 	needs.Time(t)
-	t.Parallel()
 
 	for seed := *sequenceSeed; seed < *sequenceSeed+*sequenceCount; seed++ {
 		mode := sequenceModes[seed%uint64(len(sequenceModes))]
@@ -60,10 +59,21 @@ func TestSequencesInVirtualTime(t *testing.T) {
 	}
 }
 
+// inBubble is synctest.Test for tests that open a store, and panics in a parallel test.
+//
+// A child process that another test starts inherits Badger's locks and keeps them until its exec. A store waits two
+// seconds for such a lock, but in a bubble those pass at once.
+func inBubble(t *testing.T, test func(*testing.T)) {
+	t.Helper()
+	t.Chdir(".") // The testing package refuses this in a parallel test.
+
+	synctest.Test(t, test)
+}
+
 func inVirtualTime(t *testing.T, mode string, test func(*sequence)) {
 	t.Helper()
 
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
 		// A cluster makes a *testing.T parallel, which a bubble does not allow.
 		c := newClusterWith(struct{ testing.TB }{t}, 1, paramsOf(mode, 1))
 		c.memory = &memnet.Network{}

@@ -283,7 +283,6 @@ func TestOtherRestingIntentsYieldTheirNonces(t *testing.T) {
 
 func TestUpkeepMovesMoreAsksThanANodeTakesCancels(t *testing.T) {
 	needs.Time(t)
-	t.Parallel()
 
 	inVirtualTime(t, "window", func(s *sequence) {
 		d := s.lonerOwns()
@@ -300,7 +299,6 @@ func TestUpkeepMovesMoreAsksThanANodeTakesCancels(t *testing.T) {
 
 func TestAnOutboxSignsOnlyWhatItsCallerHasAllowed(t *testing.T) {
 	needs.Time(t)
-	t.Parallel()
 
 	inVirtualTime(t, "plain", func(s *sequence) {
 		box, err := s.readers[0].OpenOutbox(s.t.TempDir())
@@ -340,7 +338,6 @@ func TestAnOutboxSignsOnlyWhatItsCallerHasAllowed(t *testing.T) {
 
 func TestAWindowOfAsksGivesUpOneForAPayment(t *testing.T) {
 	needs.Time(t)
-	t.Parallel()
 
 	inVirtualTime(t, "plain", func(s *sequence) {
 		d := s.lonerOwns()
