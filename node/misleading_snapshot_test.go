@@ -15,8 +15,8 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
-// snapshotLiars is how many strangers offer a state. One search asks all of them, and a node asks at most 32.
-const snapshotLiars = 30
+// snapshotLiars is how many strangers offer a state. They all connect to each other, so their cost is quadratic.
+const snapshotLiars = 8
 
 // framed returns a certificate with its length, as a snapshot has it.
 func framed(cert []byte) []byte {
@@ -108,14 +108,25 @@ func TestMisleadingPeersChangeNoSnapshot(t *testing.T) {
 		c.peers = append(c.peers, c.offerState(seedKey("misleader", i), tell).Addrs()...)
 	}
 
-	for left := len(lies); left > 0; {
-		c.observer()
-		h.wantTrueState(c.nodes[len(c.nodes)-1])
-		c.halt(len(c.nodes) - 1)
-
+	liesLeft := func() int {
 		mu.Lock()
-		left = len(untold)
-		mu.Unlock()
+		defer mu.Unlock()
+
+		return len(untold)
+	}
+
+	for liesLeft() > 0 {
+		c.observer()
+		n := c.nodes[len(c.nodes)-1]
+		hasState := func() bool { return n.status.Status().Height >= stateHeight }
+
+		// Each lie has a wait of its own, since all together can take minutes under the race detector.
+		for left := liesLeft(); left > 0 && !hasState(); left = liesLeft() {
+			c.wait("the node asks for another state", func() bool { return liesLeft() < left || hasState() })
+		}
+
+		h.wantTrueState(n)
+		c.halt(len(c.nodes) - 1)
 	}
 
 	t.Logf("%d nodes were told %d different lies", len(c.nodes)-2, len(lies))
