@@ -83,7 +83,8 @@ func TestEveryRefusalLeavesABusyAndPrunedNodeInUse(t *testing.T) {
 	c.pruneMember()
 
 	// One list takes most of the burst, since single requests for all of it can outlast the client's timeout.
-	_, err := c.dial(0).Submit(t.Context(), slices.Repeat([]*intent.Signed{old}, intent.MaxListLen-1))
+	list := slices.Repeat([]*intent.Signed{old}, intent.MaxListLen-1)
+	_, err := c.dial(0).WithTimeout(time.Minute).Submit(t.Context(), list)
 	h.must(err)
 
 	limiter := &rateExhauster{}
