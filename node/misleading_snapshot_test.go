@@ -108,25 +108,14 @@ func TestMisleadingPeersChangeNoSnapshot(t *testing.T) {
 		c.peers = append(c.peers, c.offerState(seedKey("misleader", i), tell).Addrs()...)
 	}
 
-	liesLeft := func() int {
-		mu.Lock()
-		defer mu.Unlock()
-
-		return len(untold)
-	}
-
-	for liesLeft() > 0 {
+	for left := len(lies); left > 0; {
 		c.observer()
-		n := c.nodes[len(c.nodes)-1]
-		hasState := func() bool { return n.status.Status().Height >= stateHeight }
-
-		// Each lie has a wait of its own, since all together can take minutes under the race detector.
-		for left := liesLeft(); left > 0 && !hasState(); left = liesLeft() {
-			c.wait("the node asks for another state", func() bool { return liesLeft() < left || hasState() })
-		}
-
-		h.wantTrueState(n)
+		h.wantTrueState(c.nodes[len(c.nodes)-1])
 		c.halt(len(c.nodes) - 1)
+
+		mu.Lock()
+		left = len(untold)
+		mu.Unlock()
 	}
 
 	t.Logf("%d nodes were told %d different lies", len(c.nodes)-2, len(lies))
