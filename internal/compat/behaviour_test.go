@@ -3,6 +3,7 @@
 package compat
 
 import (
+	"fmt"
 	"maps"
 	"os"
 	"os/exec"
@@ -11,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 // A suite runs tests of a release against the checkout.
@@ -140,8 +142,12 @@ func graft(t *testing.T, release, current tree) tree {
 	return g
 }
 
+// nodeTimeout bounds a run of Node, which outlives a failed test for as long as a child of that test does.
+const nodeTimeout = 20 * time.Minute
+
 func nodeTest(t *testing.T, current tree, files ...string) []*exec.Cmd {
-	cmd := command(t.Context(), ".", "node", append([]string{"--test", "--test-reporter=tap"}, files...)...)
+	limit := fmt.Sprintf("--test-timeout=%d", nodeTimeout.Milliseconds())
+	cmd := command(t.Context(), ".", "node", append([]string{"--test", "--test-reporter=tap", limit}, files...)...)
 	cmd.Env = append(cmd.Env, "PARADOX="+current.binary())
 	return []*exec.Cmd{cmd}
 }

@@ -25,7 +25,18 @@ func (followed followedGuides) commands(t *testing.T, release, current tree) []*
 
 	followed[script] = release.name
 
-	return nodeTest(t, current, graft(t, release, current).path("clients", "js", "test", "build-pages.test.js"))
+	// The checkout's helpers end a page that hangs, and show what it and its nodes have printed.
+	tests := graft(t, release, current).path("clients", "js", "test")
+
+	if _, err := os.Stat(filepath.Join(tests, "pages.js")); err == nil {
+		for _, helper := range []string{"pages.js", "network.js"} {
+			source, err := os.ReadFile(current.path("clients", "js", "test", helper))
+			must(t, err)
+			must(t, os.WriteFile(filepath.Join(tests, helper), source, 0o600))
+		}
+	}
+
+	return nodeTest(t, current, filepath.Join(tests, "build-pages.test.js"))
 }
 
 var (

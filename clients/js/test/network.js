@@ -16,7 +16,10 @@ const stopping = 20_000;
 
 export const binary = process.env.PARADOX ?? fileURLToPath(new URL('../../../bin/paradox', import.meta.url));
 
-/** Starts a command and waits for a text in its output; `stop` ends the command and its children, and `kill` does so as a crash. */
+/**
+ * Starts a command and waits for a text in its output. `stop` ends the command and its children, and `kill` does so as a crash.
+ * `output` returns the last that it has printed.
+ */
 export async function launch (command, says, options, ...args) {
   // A group of its own: the nodes end with their launcher, however it ends.
   const child = spawn(command, args, { ...options, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
@@ -35,7 +38,8 @@ export async function launch (command, says, options, ...args) {
   const stop = () => end('SIGINT');
   let killed;
   try {
-    return { stop, kill: () => (killed ??= end('SIGKILL')), said: await ready(child, ended, says) };
+    const output = await ready(child, ended, says);
+    return { stop, kill: () => (killed ??= end('SIGKILL')), said: output(), output };
   } catch (error) {
     await stop();
     throw error;
@@ -74,7 +78,7 @@ async function ready (child, ended, says) {
   gone.catch(() => {});
   try {
     await Promise.race([up, late, gone]);
-    return said;
+    return () => said;
   } finally {
     clearTimeout(timer);
   }

@@ -50,6 +50,7 @@ export async function follow (page, cwd = directory, flags = '') {
     shell.stderr.setEncoding('utf8').on('data', hear);
     shell.once('close', (code) => resolve(`${out}(ended with ${code})`));
   });
-  assert.match(said, /\(ended with 0\)$/, said);
+  const logs = running.map(({ output }) => `a program in another terminal has printed:\n${output()}`);
+  assert.match(said, /\(ended with 0\)$/, [said, ...logs].join('\n\n'));
   return said;
 }
