@@ -91,6 +91,9 @@ func (c *cluster) tell(victim *running, f *heard, key int, lies []gossipLie) {
 	topics := map[string]*p2p.Topic{}
 	for _, name := range []string{gossip.TopicIntents, gossip.TopicRound} {
 		topics[name] = c.join(host, name)
+
+		// The first peer can be another node, found through the DHT, and no node relays a lie.
+		c.wait("the victim has subscribed", func() bool { return slices.Contains(topics[name].Peers(), victim.host.ID()) })
 	}
 
 	// The last message shows that the others have arrived.
