@@ -203,8 +203,16 @@ func TestTheNextTryReplacesADeadConnection(t *testing.T) {
 
 	cut()
 
-	if _, err := c.WithTimeout(100 * time.Millisecond).Status(ctx); !errors.Is(err, client.ErrUnreachable) {
-		t.Errorf("on the dead connection: got %v, want %v", err, client.ErrUnreachable)
+	// On a busy machine, a try can time out before it is sent, and then shows nothing about the connection.
+	for range 10 {
+		_, err := c.WithTimeout(100 * time.Millisecond).Status(ctx)
+		if !errors.Is(err, client.ErrUnreachable) {
+			t.Errorf("on the dead connection: got %v, want %v", err, client.ErrUnreachable)
+		}
+
+		if failed, ok := errors.AsType[*net.OpError](err); !ok || failed.Op != "dial" {
+			break
+		}
 	}
 
 	if _, err := c.Status(ctx); err != nil {
