@@ -31,6 +31,7 @@ const (
 	sixthRelease   = "393c42eb3c62e6c57bb33fb8ffa223f7022b8ed4"
 	seventhRelease = "e7fdcc5ad4bbe63c5ff5ac3d642a984915dee05a"
 	eighthRelease  = "208c4129ac555810811b5fb67c594bcbde263330"
+	ninthRelease   = "1d72492ac272eaa138d6a5f8d0cd3551832614e4"
 )
 
 // The releases of the test, by the version that they report.
@@ -237,6 +238,7 @@ func TestUpgrade(t *testing.T) {
 	t.Run("the sixth release, with a window", func(t *testing.T) { upgradeFrom(t, sixthRelease, "--window=2s") })
 	t.Run("the seventh release, with a window", func(t *testing.T) { upgradeFrom(t, seventhRelease, "--window=2s") })
 	t.Run("the eighth release, with a window", func(t *testing.T) { upgradeFrom(t, eighthRelease, "--window=2s") })
+	t.Run("the ninth release", func(t *testing.T) { upgradeFrom(t, ninthRelease) })
 }
 
 func upgradeFrom(t *testing.T, commit string, flags ...string) {
