@@ -37,9 +37,9 @@ const (
 // The releases of the test, by the version that they report.
 const (
 	releaseOld   = "0.1.0-old"    // one of the commits above
-	releaseNew   = "0.9.0-dev"    // this tree
-	releaseNext  = "0.10.0-next"  // this tree, speaking protocol versions 1 to 2
-	releaseLater = "0.11.0-later" // this tree, speaking version 2 only
+	releaseNew   = "0.10.0-dev"   // this tree
+	releaseNext  = "0.11.0-next"  // this tree, speaking protocol versions 1 to 2
+	releaseLater = "0.12.0-later" // this tree, speaking version 2 only
 )
 
 // releaseWait is how long a release may take to build with nothing cached, while the machine does other things.
