@@ -1,5 +1,6 @@
 import { useCallback, useEffect, useRef, useState } from 'react';
 
+import { describe } from './arguments.js';
 import { Dispatcher } from './dispatcher.js';
 import type { State, Terms } from './dispatcher.js';
 
@@ -12,7 +13,8 @@ export interface Action<Args extends readonly unknown[], Result> {
   readonly error: unknown;
   /**
    * Starts a call. One that runs is ended by its signal, and its promise rejects. If that one has signed an intent, the new call continues
-   * it by making an equal wish. Otherwise the old promise reports it, in its result or in an error other than the abort.
+   * it by making an equal wish, whose result is then `resumed`. With other arguments, that holds only until a second after the node's answer.
+   * Otherwise the old promise reports the intent, in its result or in an error other than the abort.
    */
   readonly dispatch: (...args: Args) => Promise<Result>;
   /** Ends what runs and forgets results. The outcome of an intent that is signed already is still shown. */
@@ -41,7 +43,7 @@ export function useDispatcher<Args extends readonly unknown[], Result>(
   useEffect(() => () => dispatcher.abort(), [dispatcher]);
 
   const dispatch = useCallback(
-    (...args: Args) => dispatcher.dispatch((signal) => latest.current.run(signal, ...args), latest.current.termsOf?.(...args)),
+    (...args: Args) => dispatcher.dispatch((signal) => latest.current.run(signal, ...args), describe(args), latest.current.termsOf?.(...args)),
     [dispatcher],
   );
   const reset = useCallback(() => {

@@ -29,7 +29,7 @@ export class Dispatcher<Result> {
   constructor(private readonly update: (change: (state: State<Result>) => State<Result>) => void) {}
 
   /** Replaces the running call. One with equal terms only changes its caller, so that the wallet is not asked again. */
-  dispatch(task: (signal: AbortSignal) => Promise<Result>, terms?: Terms): Promise<Result> {
+  dispatch(task: (signal: AbortSignal) => Promise<Result>, args: string, terms?: Terms): Promise<Result> {
     return new Promise((resolve, reject) => {
       if (this.latest !== undefined && areEqual(this.latest.terms, terms)) {
         this.latest.reject(abortError());
@@ -37,7 +37,7 @@ export class Dispatcher<Result> {
         return;
       }
 
-      this.latest = { run: new Run([...this.runs]), terms, resolve, reject };
+      this.latest = { run: new Run([...this.runs], args), terms, resolve, reject };
       void this.perform(this.latest, task);
     });
   }

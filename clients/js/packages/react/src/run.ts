@@ -2,7 +2,8 @@
 //
 // - A wish that is not signed yet ends with the run.
 // - A signed wish goes on until a node answers.
-// - A later run that makes an equal wish takes that over, and signs nothing.
+// - A later run that makes an equal wish takes that over, and signs nothing. With other arguments, it is the next
+//   purchase once a node's answer is a second old.
 // - A run counts as aborted only if it is left with no signed wish.
 import type { SentIntent } from '@phantom-paradox/client';
 import type { Escort } from '@phantom-paradox/client/internal';
@@ -29,12 +30,17 @@ function stopIfAborted(signal: AbortSignal): void {
   }
 }
 
+// How long after a node's answer a call with other arguments can still be a double click, in milliseconds.
+const doubleClick = 1_000;
+
 interface Submission {
   readonly key: string;
   readonly sent: Promise<SentIntent>;
   readonly isSigned: () => boolean;
   /** The run that reports it. */
   owner: Run;
+  /** When a node first answered, also for an earlier run. */
+  answeredAt: number | undefined;
 }
 
 export class Run {
@@ -49,8 +55,10 @@ export class Run {
   /** Resolves once the run no longer repeats the wishes of earlier ones. */
   private readonly diverged = new Promise<void>((resolve) => { this.diverge = resolve; });
 
-  constructor(replaced: readonly Run[]) {
-    this.inherited = replaced.flatMap((run) => run.own());
+  /** `args` describes the arguments of the call. */
+  constructor(replaced: readonly Run[], private readonly args: string) {
+    const isRecent = ({ answeredAt = Infinity }: Submission): boolean => answeredAt > Date.now() - doubleClick;
+    this.inherited = replaced.flatMap((run) => run.own().filter((s) => run.args === args || isRecent(s)));
     for (const run of replaced) {
       run.successor ??= this;
       run.abort();
@@ -102,11 +110,13 @@ export class Run {
     signal.addEventListener('abort', abort);
 
     // The outbox takes an equal wish for another payment until the aborted call has ended.
-    const sent = earlier === undefined ? start() : earlier.sent.catch(isSigned ? undefined : start);
-    this.submissions.push({ key, sent, isSigned: () => isSigned, owner: this });
+    const sent = earlier === undefined ? start() : earlier.sent.then((result) => ({ ...result, resumed: true }), isSigned ? undefined : start);
+    const submission: Submission = { key, sent, isSigned: () => isSigned, owner: this, answeredAt: earlier?.answeredAt };
+    this.submissions.push(submission);
     try {
       const result = await sent;
       isSigned = true; // A repeat can succeed without sending.
+      submission.answeredAt ??= Date.now();
       return result;
     } finally {
       signal.removeEventListener('abort', abort);

@@ -159,3 +159,37 @@ test('two equal payments of one run stay two, and a reset stops the second', asy
   await page.during('answer', page.action.reset);
   assert.equal(page.paid().length, 3);
 });
+
+/** A shop that hands an item over once it is paid, and then waits for the settlement until the next click. */
+const useShop = (sold) => (client) => useAction(async (signal, { signer, to, mint, amount }) => {
+  sold.emit('paid', await client.pay({ signer, to, mint, amount }, { signal }));
+  await once(sold, 'settled', { signal });
+});
+
+const clickEvent = () => new window.MouseEvent('click', { clientX: Math.random() });
+const purchases = {
+  'three items': [3000, ['sword', 'shield', 'bow'], 3],
+  'three items as plain objects': [3000, ['sword', 'shield', 'bow'].map((name) => ({ item: { name }, tags: [1n] })), 3],
+  'one item, in objects of any order': [3000, [{ a: 1, b: 2 }, { b: 2, a: 1 }], 1],
+  'later clicks with events': [3000, [clickEvent(), clickEvent()], 1],
+  'a double click with a counter': [200, [1, 2], 1],
+  'quick clicks with a counter, for longer than a second': [700, [1, 2, 3], 2],
+};
+
+for (const [name, [pause, items, want]] of Object.entries(purchases)) {
+  test(`${name}: want ${want} paid, and each other call resumed`, async (t) => {
+    t.mock.timers.enable({ apis: ['Date'] });
+    const sold = new EventEmitter();
+    const page = await open(useShop(sold));
+    const fresh = [];
+    for (const item of items) {
+      const [sent] = await act(() => {
+        page.click({ item });
+        return once(sold, 'paid');
+      });
+      fresh.push(...(sent.resumed ? [] : [sent.id]));
+      t.mock.timers.tick(pause);
+    }
+    assert.deepEqual([fresh.length, fresh], [want, page.paid()]);
+  });
+}
