@@ -92,12 +92,12 @@ export class Bids {
     };
 
     return {
-      openLot: signing(['step', 'tries'], (w: LotWish, q) => this.keys.run(w.signer.address, () => this.open(w, q))),
-      bid: signing(['from', 'lifetime', 'bids'], (w: BidWish, q) => this.keys.run(w.signer.address, () => this.bid(w, q))),
+      openLot: signing(['step', 'tries'], (w: LotWish, q) => this.keys.run(w.signer.address, () => this.open(w, q), q.signal)),
+      bid: signing(['from', 'lifetime', 'bids'], (w: BidWish, q) => this.keys.run(w.signer.address, () => this.bid(w, q), q.signal)),
       readLot: (lot) => readLot(network, lot),
       readBid: (bid) => readBid(network, bid),
       bidStatus: async (bid, options) => inquiry(options).bidStatus(this.bidIn(bid)),
-      withdrawBid: signing([], (w, q) => this.keys.run(w.signer.address, () => this.withdraw(w.signer, this.bidIn(w.bid), q))),
+      withdrawBid: signing([], (w, q) => this.keys.run(w.signer.address, () => this.withdraw(w.signer, this.bidIn(w.bid), q), q.signal)),
       acceptBid: signing([], (w, q) => this.accept(w.signer, this.bidIn(w.bid), q)),
       closeLot: signing([], (w, q) => this.close(w.signer, this.lotIn(w.lot), w.bids, q)),
       standingPrices: (w, options) => this.standing(w, inquiry(options)),

@@ -21,13 +21,13 @@ export async function charge(parts: PayerParts, wish: ChargeWish, options?: Abor
   if (String(wish.reference ?? '').trim() === '') {
     throw wrongArgument('reference', 'a charge needs one, so that it can be repeated');
   }
-  const { network, store, shared } = parts.settings;
+  const { network, store, shared, turns } = parts.settings;
   const from = parseKey(wish.from ?? wish.signer.address);
   const reference = `${from}: ${wish.reference}`;
   const mint = mintOf(network, wish.mint);
   const amount = parseAmount(wish.amount, mint);
 
-  return parts.lock.run(reference, async () => {
+  const inTurn = async (): Promise<Charge> => {
     // Once something is signed, the balance says nothing: this very payment may have lowered it.
     if ((await store.get(reference)) === undefined) {
       const missing = await shortfall(parts, from, mint, amount + feeOf(network, amount), options);
@@ -40,7 +40,8 @@ export async function charge(parts: PayerParts, wish: ChargeWish, options?: Abor
     const record = outcome.paid ? undefined : await store.get(reference);
     const isFinal = record === undefined || (await parts.wishes.isVoid(record, options?.signal));
     return { reference, ...outcome, ...(!isFinal && { final: false }) };
-  });
+  };
+  return parts.lock.run(reference, () => turns.guard.run(`charge ${reference}`, inTurn, options?.signal), options?.signal);
 }
 
 /** Returns what a wallet lacks for a cost. The first node's word stands unless at least half of the nodes show enough. */

@@ -5,6 +5,7 @@ import { mkdir, readFile, readdir, unlink } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 
 import { writeDurably } from './files.js';
+import { guardOf } from './guard.js';
 import { TagIndex, withFind } from './lookup.js';
 import type { Source } from './lookup.js';
 import { parseRecord } from './outbox.js';
@@ -74,12 +75,12 @@ const sourceOf = (directory: string): Source => ({
 });
 
 /**
- * A store of one file per record in a directory of one process. A record is on disk, synced and renamed into place, before it
- * counts as kept.
+ * A store of one file per record in a directory. A record is on disk, synced and renamed into place, before it counts as kept.
+ * On one Linux host, the processes that use the directory take turns on each reference. Elsewhere, only one may use it.
  */
 export function createFileStore(directory: string): OutboxStore {
   const real = realPath(resolve(directory));
-  const placed: Placed = { [place]: { within: globalThis, name: real } };
+  const placed: Placed = { [place]: { within: globalThis, name: real, guard: guardOf(real) } };
   const index = indexOf(real);
   const source = sourceOf(directory);
   const claim = watchWriters(directory);

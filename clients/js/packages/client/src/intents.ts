@@ -314,7 +314,7 @@ export class Intents {
   readonly openSession: ParadoxClient['openSession'] = (w, options) => {
     const key = sessionKeyIn(w.key);
     return this.keys.run(`${w.signer?.address} ${key}`, () =>
-      this.submit('session', createSessionIntent, { ...w, key }, options, { prepare: (owner, draft) => owner.beforeSession(draft) }));
+      this.submit('session', createSessionIntent, { ...w, key }, options, { prepare: (owner, draft) => owner.beforeSession(draft) }), options?.signal);
   };
 
   readonly revokeSession: ParadoxClient['revokeSession'] = async (w, options) => {

@@ -10,7 +10,7 @@ import type { Question, Reply } from './exchange.js';
 import { fetchFresh, longestAnswer, readText, streamOf } from './fetching.js';
 import { Answer } from './json.js';
 import { Recent } from './recent.js';
-import { anySignal, reasonOf, throwIfAborted, timeoutSignal } from './signals.js';
+import { abortable, anySignal, throwIfAborted, timeoutSignal } from './signals.js';
 import { isUnreadable } from './unreadable.js';
 
 // How long a node rests that did not answer, and at most where it asks for a rest itself; in milliseconds.
@@ -49,6 +49,8 @@ interface Node {
   /** When it last answered, and when a request to it last timed out or found it busy. */
   heardAt?: number;
   lateAt?: number;
+  /** When it last let a second opinion wait. */
+  overdueAt?: number;
   /** When it last stayed silent through a probe. */
   downAt?: number;
   checked: Promise<void> | undefined;
@@ -169,23 +171,33 @@ export class Nodes {
     });
   }
 
-  /** Returns the first answer of a node other than the one that `ask` tries first, or nothing if all of them fail. */
-  async secondOpinion<T>(question: Question, read: (answer: Answer) => T): Promise<T | undefined> {
+  /**
+   * Returns the first answer of a node other than the one that `ask` tries first, or nothing if all of them fail. While the
+   * caller `isHurried`, each node has three seconds, and one that has been silent ever since such a wait is left out.
+   */
+  async secondOpinion<T>(question: Question, read: (answer: Answer) => T, isHurried = (): boolean => false): Promise<T | undefined> {
     const now = this.settings.clock.now();
     const first = question.first ?? this.order()[0];
     const wasSlow = (n: Node): number => Number((n.slowUntil ?? 0) > now);
-    const hangs = ({ lateAt = -Infinity, heardAt = -Infinity }: Node): boolean => lateAt > Math.max(heardAt, now - longestRest);
+    const isSilentSince = ({ heardAt = -Infinity }: Node, time = -Infinity): boolean => time > Math.max(heardAt, now - longestRest);
+    const hangs = (n: Node): boolean => isSilentSince(n, n.lateAt) || (isHurried() && isSilentSince(n, n.overdueAt));
     const others = this.usable().filter((n) => n.address !== first && n.restsUntil <= now && !hangs(n));
 
     const asked: Promise<T>[] = [];
     for (const node of others.sort((a, b) => wasSlow(a) - wasSlow(b))) {
       asked.push(this.askNode(node, question, read));
-      try {
-        return await abortable(Promise.any(asked), asked.length < others.length ? timeoutSignal(opinionWait) : undefined);
-      } catch {
-        throwIfAborted(question.signal);
-        node.slowUntil = now + longestRest;
-      }
+      do {
+        try {
+          return await abortable(Promise.any(asked), timeoutSignal(opinionWait));
+        } catch (error) {
+          throwIfAborted(question.signal);
+          node.slowUntil = now + longestRest;
+          if (error instanceof AggregateError) {
+            break;
+          }
+          node.overdueAt = this.settings.clock.now();
+        }
+      } while (asked.length === others.length && !isHurried());
     }
     return undefined;
   }
@@ -203,6 +215,11 @@ export class Nodes {
 
     const isSlow = this.nodes.length > 1 && (await Promise.all(late.map((n) => this.showsLife(n, began, signal)))).includes(true);
     return isSlow ? slowError(late.map((n) => n.address)) : undefined;
+  }
+
+  /** Returns the order without the nodes that have failed a probe since a call `began`, and have not answered afterwards. */
+  alive(began: number): string[] {
+    return this.usable().filter(({ downAt = -Infinity, heardAt = -Infinity }) => downAt <= Math.max(began, heardAt)).map((n) => n.address);
   }
 
   /** Probes a node until it has answered anything since a time, or counts as down. */
@@ -439,19 +456,6 @@ export function slowError(nodes: readonly string[]): Error {
 function retryAfterOf(error: unknown): number {
   const limited = isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.status === 429 && error.context.retryAfter > 0;
   return limited ? Math.max(error.context.retryAfter, 1) * 1000 : Infinity;
-}
-
-/** Waits for a promise that others share, and gives up alone. */
-export function abortable<T>(promise: Promise<T>, signal?: AbortSignal): Promise<T> {
-  if (signal === undefined) {
-    return promise;
-  }
-  throwIfAborted(signal);
-  return new Promise((resolve, reject) => {
-    const stop = (): void => reject(reasonOf(signal));
-    signal.addEventListener('abort', stop, { once: true });
-    promise.then(resolve, reject).finally(() => signal.removeEventListener('abort', stop));
-  });
 }
 
 /** The error of a node's problem answer. */

@@ -3,6 +3,7 @@ import type { Intent, Key } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
 import type { Answer } from './json.js';
+import { Lock } from './lock.js';
 import { nonceTag } from './lookup.js';
 import type { Nodes } from './nodes.js';
 import type { OutboxRecord } from './outbox.js';
@@ -11,7 +12,6 @@ import type { WishPlan } from './plan.js';
 import { hasLapsed, isTransient, retire } from './records.js';
 import { isOvertaken } from './shared.js';
 import type { SharedWindow } from './shared.js';
-import { throwIfAborted } from './signals.js';
 import { fetchStatus, outvoting } from './status.js';
 import type { NetworkTime } from './time.js';
 
@@ -47,10 +47,12 @@ interface Claim {
 interface Window {
   /** It serves the calls up to this one, which had begun before it was read. */
   readonly calls: number;
+  /** The count of the store's uses of nonces before it was read. It lacks later ones. */
+  readonly uses: number;
   /** All nodes were asked, because one can offer only nonces that the client cannot use. */
   readonly doubted: boolean;
   readonly floor: bigint;
-  /** The nonces that the nodes offer and that no call has taken since, in ascending order. */
+  /** The nonces that the nodes offer and that this client has not taken since, in ascending order. */
   readonly free: bigint[];
   readonly claims: ReadonlyMap<bigint, readonly Claim[]>;
   /** With a shared store, it takes the place of the claims. */
@@ -102,12 +104,12 @@ function freeWithoutOne(views: readonly KeyNonces[]): Pick<Window, 'floor' | 'fr
 
 /** Returns the nonces that two nodes show as free. If there are none, or they are `doubted`, it asks all nodes, and most of them decide. */
 async function agreedNonces(
-  nodes: Nodes, from: Key, signer: Key, signal: AbortSignal | undefined, doubted: boolean,
+  nodes: Nodes, from: Key, signer: Key, signal: AbortSignal | undefined, doubted: boolean, isHurried: () => boolean,
 ): Promise<Pick<Window, 'floor' | 'free'> & { readonly second: KeyNonces | undefined }> {
   const question = { path: pathOf(from, signer), signal };
   const read = (a: Answer): KeyNonces & { node: string } => ({ ...readNonces(a, from), node: a.node });
-  const [first, other] = await Promise.all([nodes.ask(question, read), nodes.secondOpinion(question, read)]);
-  const second = other?.node === first.node ? await nodes.secondOpinion({ ...question, first: first.node }, read) : other;
+  const [first, other] = await Promise.all([nodes.ask(question, read), nodes.secondOpinion(question, read, isHurried)]);
+  const second = other?.node === first.node ? await nodes.secondOpinion({ ...question, first: first.node }, read, isHurried) : other;
   let agreed = second === undefined ? freeIn([first], 1) : freeIn([first, second], 2);
 
   if (doubted || (agreed === undefined && second !== undefined)) {
@@ -120,8 +122,14 @@ async function agreedNonces(
   return { floor: first.floor, free: [], ...agreed, second };
 }
 
-/** Nonces gives each intent a nonce of its own. Concurrent calls share one request to a node. */
+/**
+ * Nonces gives each intent a nonce of its own. Concurrent calls share one request to a node. The clients of a store never wait
+ * for each other here, since one of them may have a frozen node. They leave out the nonces that others have used meanwhile.
+ */
 export class Nonces {
+  private readonly lock = new Lock();
+  // The waiting calls that have a signal, and so may have a time limit.
+  private readonly hurried = new Set<{ readonly name: string }>();
   private readonly windows = new Map<string, Window>();
   // The intents that this client has sent, by their nonces: a node that is behind would offer them again.
   private readonly sent = new Map<string, Map<bigint, Intent>>();
@@ -139,39 +147,64 @@ export class Nonces {
   take<T>(from: Key, signer: Key, keep: (nonce: bigint) => Promise<T>, signal?: AbortSignal, plan?: WishPlan): Promise<T> {
     const name = `${from} ${signer}`;
     const call = ++this.calls;
+    const waiting = { name };
     this.nodes.turnTo(from);
-    const { turns } = this.settings;
-    return turns.nonces.run(name, async () => {
-      throwIfAborted(signal);
+    if (signal !== undefined) {
+      this.hurried.add(waiting);
+    }
+
+    return this.lock.run(name, async () => {
       let window = this.windows.get(name);
-      if (window === undefined || window.calls < call || turns.windows.get(name) !== window) {
+      if (window === undefined || window.calls < call) {
         window = await this.read(from, signer, signal);
         this.windows.set(name, window);
       }
 
-      let nonce = this.choose(name, window, plan);
+      let nonce = await this.reserve(name, window, plan);
       if (nonce === undefined && !window.doubted && this.nodes.order().length > outvoting) {
         window = await this.read(from, signer, signal, true);
         this.windows.set(name, window);
-        nonce = this.choose(name, window, plan);
+        nonce = await this.reserve(name, window, plan);
       }
-      turns.windows.set(name, window);
       if (nonce === undefined) {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL, { wallet: from, signer });
       }
+      return this.hold(name, window, nonce, keep);
+    }, signal).finally(() => this.hurried.delete(waiting));
+  }
 
-      try {
-        await (window.shared?.vacate(nonce) ?? this.markYielded(window.claims.get(nonce) ?? []));
-        const kept = await keep(nonce);
-        window.free.splice(window.free.indexOf(nonce), 1);
-        return kept;
-      } catch (error) {
-        if (isOvertaken(error)) {
-          this.windows.set(name, { ...window, calls: 0 }); // The waiting calls would lose in the same way.
-        }
-        throw error;
+  /** Chooses a nonce, and keeps the store's other clients from it. One that another process has just chosen comes last. */
+  private async reserve(name: string, window: Window, plan?: WishPlan): Promise<bigint | undefined> {
+    const { turns } = this.settings;
+    let contested: bigint | undefined;
+    for (let nonce = this.choose(name, window, plan); nonce !== undefined; nonce = this.choose(name, window, plan)) {
+      turns.use(`${name} ${nonce}`, Infinity);
+      if (await turns.guard.claim(`nonce ${name} ${nonce}`)) {
+        return nonce;
       }
-    });
+      turns.use(`${name} ${nonce}`);
+      contested ??= nonce;
+    }
+    return contested;
+  }
+
+  /** Calls `keep` with a reserved nonce, and ends the reservation. */
+  private async hold<T>(name: string, window: Window, nonce: bigint, keep: (nonce: bigint) => Promise<T>): Promise<T> {
+    const { turns } = this.settings;
+    const slot = `${name} ${nonce}`;
+    try {
+      await (window.shared?.vacate(nonce) ?? this.markYielded(window.claims.get(nonce) ?? []));
+      const kept = await keep(nonce);
+      window.free.splice(window.free.indexOf(nonce), 1);
+      turns.use(slot);
+      return kept;
+    } catch (error) {
+      turns.use(slot, window.uses); // The window may offer it to the next call.
+      if (isOvertaken(error)) {
+        this.windows.set(name, { ...window, calls: 0 }); // The waiting calls would lose in the same way.
+      }
+      throw error;
+    }
   }
 
   /** Reserves the bytes of a payment for a wish, unless another has them. One receipt would count for both. */
@@ -191,18 +224,19 @@ export class Nonces {
 
   /** Returns a wallet's free nonces below one, or nothing if an unexpired intent may still use any of them. */
   async unusedBelow(wallet: Key, limit: bigint, signal?: AbortSignal): Promise<bigint[] | undefined> {
-    const { free, claims } = await this.read(wallet, wallet, signal);
-    const isHeld = (nonce: bigint): boolean => this.sent.get(`${wallet} ${wallet}`)?.has(nonce) === true ||
+    const { free, claims, uses } = await this.read(wallet, wallet, signal);
+    const isHeld = (nonce: bigint): boolean => this.isInUse(`${wallet} ${wallet}`, nonce, uses) ||
       (claims.get(nonce) ?? []).some(({ hold, record }) => hold === 'offer' || hold === 'live' || this.active.has(record.reference));
     const unused = free.filter((nonce) => nonce < limit);
     return unused.some(isHeld) ? undefined : unused;
   }
 
-  /** Runs a task during which no call takes one of a wallet's nonces. */
-  withhold<T>(wallet: Key, task: () => Promise<T>): Promise<T> {
-    const name = `${wallet} ${wallet}`;
-    const { nonces, windows } = this.settings.turns;
-    return nonces.run(name, () => task().finally(() => windows.delete(name)));
+  /** Runs a task during which no call takes one of a wallet's nonces below a limit. */
+  withhold<T>(wallet: Key, limit: bigint, task: () => Promise<T>): Promise<T> {
+    const { withheld } = this.settings.turns;
+    const entry = { name: `${wallet} ${wallet}`, limit };
+    withheld.add(entry);
+    return task().finally(() => withheld.delete(entry));
   }
 
   /** Returns the floor of a key's nonces when it last took one. */
@@ -211,13 +245,14 @@ export class Nonces {
   }
 
   /** Returns the lowest nonce that no stored wish needs, or else the lowest that one can yield. */
-  private choose(name: string, { floor, free, claims, shared }: Window, plan?: WishPlan): bigint | undefined {
+  private choose(name: string, { floor, free, claims, shared, uses }: Window, plan?: WishPlan): bigint | undefined {
     if (shared !== undefined) {
       return shared.choose(free);
     }
 
+    const withheld = [...this.settings.turns.withheld].filter((w) => w.name === name);
     const lowest = (yields: (claim: Claim) => boolean, among = free): bigint | undefined => among.find((nonce) =>
-      !this.sent.get(name)?.has(nonce) && (claims.get(nonce) ?? []).every(yields));
+      withheld.every(({ limit }) => nonce >= limit) && !this.isInUse(name, nonce, uses) && (claims.get(nonce) ?? []).every(yields));
     const isOwn = ({ record }: Claim): boolean => record.reference === plan?.reference && record.sig === undefined;
     const canYield = (claim: Claim): boolean => claim.hold !== 'offer' && (isOwn(claim) || !this.active.has(claim.record.reference));
 
@@ -232,6 +267,11 @@ export class Nonces {
     const spare = lowest((claim) => canYield(claim) && isSpare(claim));
     const claimed = lowest(canYield);
     return spare === undefined || spare > claimed! + maxLead ? claimed : spare;
+  }
+
+  /** Reports whether this client has sent an intent with a nonce, or any client of the store has used it since a window was read. */
+  private isInUse(name: string, nonce: bigint, uses: number): boolean {
+    return this.sent.get(name)?.has(nonce) === true || this.settings.turns.isUsedSince(`${name} ${nonce}`, uses);
   }
 
   /** Leaves out the nonces of sent payments. One that has no record needs its nonce again once its drop is seen. */
@@ -269,6 +309,7 @@ export class Nonces {
     if (!isStored) {
       this.settings.turns.unstored.set(`${name} ${intent.nonce}`, intent);
     }
+    this.settings.turns.use(`${name} ${intent.nonce}`);
     this.sent.set(name, (this.sent.get(name) ?? new Map<bigint, Intent>()).set(intent.nonce, intent));
   }
 
@@ -283,10 +324,11 @@ export class Nonces {
   }
 
   private async read(from: Key, signer: Key, signal?: AbortSignal, doubted = false): Promise<Window> {
-    const { network, store, shared } = this.settings;
+    const { network, store, shared, turns: { uses } } = this.settings;
     const { calls } = this;
+    const isHurried = (): boolean => signal !== undefined || [...this.hurried].some(({ name }) => name === `${from} ${signer}`);
     const past = (await this.time.now(signal)) - margin;
-    const { floor, free, second } = await agreedNonces(this.nodes, from, signer, signal, doubted);
+    const { floor, free, second } = await agreedNonces(this.nodes, from, signer, signal, doubted, isHurried);
 
     // Once no header can hold an intent, its nonce is free, unless the network has used it and does not offer it.
     const sent = this.sent.get(`${from} ${signer}`);
@@ -297,7 +339,7 @@ export class Nonces {
 
     const claims = new Map<bigint, Claim[]>();
     if (shared !== undefined) {
-      return { calls, doubted, floor, free, claims, shared: await shared.window(from, signer, free, past + margin) };
+      return { calls, uses, doubted, floor, free, claims, shared: await shared.window(from, signer, free, past + margin) };
     }
     for (const record of await store.active(free.map((nonce) => nonceTag(from, signer, nonce)))) {
       const intent = parseIntentText(network, record.text);
@@ -319,7 +361,7 @@ export class Nonces {
     // Another client can have sent an intent since the nodes have answered, and deleted its record before the listing.
     const isSentElsewhere = (nonce: bigint): boolean =>
       !sent?.has(nonce) && (this.settings.turns.unstored.get(`${from} ${signer} ${nonce}`)?.expires ?? 0n) >= past;
-    return { calls, doubted, floor, free: free.filter((nonce) => !isSentElsewhere(nonce)), claims };
+    return { calls, uses, doubted, floor, free: free.filter((nonce) => !isSentElsewhere(nonce)), claims };
   }
 }
 

@@ -56,7 +56,10 @@ function ignoreRefusal(error: unknown): void {
 /** Takes the steps that a wallet needs before it can pay, and returns them. Calls for one wallet run one after the other. */
 export async function ensureCanPay(parts: PayerParts, wish: CanPayWish, options?: Abortable): Promise<CanPayStep[]> {
   checkWish(parts.settings, wish, ['feePayer', 'maxPriorityFee', 'session', 'topUp'], options);
-  return parts.lock.run(wish.signer.address, () => new Preparation(parts, wish, options).run());
+  if (parts.settings.turns.clients > 1) {
+    await parts.client.wallet(wish.signer.address, options); // A client whose node is frozen must not get the others' turn.
+  }
+  return parts.lock.run(wish.signer.address, () => new Preparation(parts, wish, options).run(), options?.signal);
 }
 
 /** A Preparation is one call of `ensureCanPay`. */

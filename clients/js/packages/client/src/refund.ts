@@ -11,7 +11,7 @@ import type { Settings } from './config.js';
 import { conflictError } from './conflict.js';
 import type { Answer } from './json.js';
 import type { Lock } from './lock.js';
-import { abortable, slowError } from './nodes.js';
+import { slowError } from './nodes.js';
 import type { Nodes } from './nodes.js';
 import { askNonces, isFree, margin } from './nonces.js';
 import type { OutboxRecord } from './outbox.js';
@@ -22,7 +22,7 @@ import { isSigned } from './records.js';
 import { isSilence } from './reports.js';
 import { Overtaken, retrying } from './shared.js';
 import type { Turn } from './shared.js';
-import { anySignal, throwIfAborted, timeoutSignal } from './signals.js';
+import { abortable, anySignal, throwIfAborted, timeoutSignal } from './signals.js';
 import { fetchStatus } from './status.js';
 import { fetchOffer } from './successors.js';
 import type { NetworkTime } from './time.js';
@@ -45,6 +45,11 @@ export interface Refunder {
   readonly lock: Lock;
   readonly payAfter: (check: Check) => ParadoxClient['pay'];
   readonly release: (signer: Signer, signatures: readonly Intent[], options: Abortable) => Promise<void>;
+}
+
+/** One call of `refund`, and the time at which it got its turn. */
+interface Call extends Refunder {
+  readonly began: number;
 }
 
 const wholeMemo = (id: IntentId): string => `refund ${id.slice('bafkrei'.length)}`;
@@ -93,7 +98,7 @@ export async function findRefund(settings: Settings, nodes: Nodes, payment: Paym
 }
 
 /** Returns the refunds that the histories of two nodes show, since one may hide some. It stops at the one that has the memo. */
-async function listedRefunds(r: Refunder, paid: Payment, memo: string, signal?: AbortSignal): Promise<Refund[]> {
+async function listedRefunds(r: Call, paid: Payment, memo: string, signal?: AbortSignal): Promise<Refund[]> {
   const { settings, nodes } = r;
   const listed = new Map<IntentId, Refund>();
   const enough = new AbortController();
@@ -122,11 +127,11 @@ async function listedRefunds(r: Refunder, paid: Payment, memo: string, signal?: 
 }
 
 /** Searches node after node until that is `enough`. It returns the doubt of the first node that answers, or that others are slow. */
-async function searchInTurns({ settings, nodes }: Refunder, search: (node?: string) => Promise<void>, enough: AbortSignal): Promise<unknown> {
+async function searchInTurns({ settings, nodes, began }: Call, search: (node?: string) => Promise<void>, enough: AbortSignal): Promise<unknown> {
   const endsWithin = (turns: number, searching: Promise<unknown>): Promise<boolean> =>
     abortable(searching, timeoutSignal(Math.ceil(turns * settings.answerTimeout))).then(() => true, () => false);
-  const began = settings.clock.now();
-  const [preferred, ...others] = nodes.order();
+  const since = settings.clock.now();
+  const [preferred, ...others] = nodes.alive(began);
 
   // A history may never end, so the next node does not wait long for its turn.
   const searches = new Map<string | undefined, Promise<unknown>>();
@@ -146,7 +151,7 @@ async function searchInTurns({ settings, nodes }: Refunder, search: (node?: stri
       break;
     }
   }
-  return doubt ?? ((await endsWithin(historyWait, Promise.all(searches.values()))) ? nodes.slowBeside(witness, began, enough) : slowError(others));
+  return doubt ?? ((await endsWithin(historyWait, Promise.all(searches.values()))) ? nodes.slowBeside(witness, since, enough) : slowError(others));
 }
 
 /** Reports whether a stored refund may still arrive, which no history shows. The node then offers its nonce. */
@@ -163,7 +168,7 @@ interface Verdict {
 }
 
 /** Finds the refund that has the memo. Without one, it throws unless the amount may be signed, as `draft` if that is given. */
-async function judge(r: Refunder, paid: Payment, memo: string, amount: bigint, signal?: AbortSignal, draft?: Intent): Promise<Verdict> {
+async function judge(r: Call, paid: Payment, memo: string, amount: bigint, signal?: AbortSignal, draft?: Intent): Promise<Verdict> {
   const { settings } = r;
   const listed = await listedRefunds(r, paid, memo, signal);
   const same = listed.find((earlier) => earlier.reference === memo);
@@ -205,7 +210,7 @@ async function judge(r: Refunder, paid: Payment, memo: string, amount: bigint, s
 }
 
 /** Signs a refund, or continues the one that has the memo. */
-async function submit(r: Refunder, paid: Payment, memo: string, amount: bigint, { signer, signal }: RefundOptions): Promise<Refund> {
+async function submit(r: Call, paid: Payment, memo: string, amount: bigint, { signer, signal }: RefundOptions): Promise<Refund> {
   const found = new Error('the payment has this refund');
   let earlier: Refund | undefined;
   const check = async (draft?: Intent): Promise<Turn | undefined> => {
@@ -278,5 +283,6 @@ export async function refund(r: Refunder, payment: string | { readonly id: strin
     throw refusal(id, `${money(settings, paid, amount)} is more than the ${money(settings, paid, intent.amount)} that it paid`);
   }
 
-  return r.lock.run(id, () => submit(r, paid, memo, amount, options));
+  const inTurn = (): Promise<Refund> => submit({ ...r, began: settings.clock.now() }, paid, memo, amount, options);
+  return r.lock.run(id, () => settings.turns.guard.run(`refunds ${id}`, inTurn, options.signal), options.signal);
 }

@@ -7,11 +7,10 @@ import type { IntentId, NodeAttempt, RefusalCode, SignedIntent } from '@phantom-
 
 import type { Settings } from './config.js';
 import type { Answer } from './json.js';
-import { abortable } from './nodes.js';
 import type { Nodes } from './nodes.js';
 import { refusedError } from './reports.js';
 import { mayLackSession, outlastLag } from './sessions.js';
-import { throwIfAborted } from './signals.js';
+import { abortable, throwIfAborted } from './signals.js';
 
 type State = 'pending' | 'accepted' | 'settled' | 'dropped';
 

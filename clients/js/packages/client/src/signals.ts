@@ -48,3 +48,16 @@ export function anySignal(...signals: readonly (AbortSignal | undefined)[]): Abo
   follow();
   return joined.signal;
 }
+
+/** Waits for a promise that others share, and gives up alone. */
+export function abortable<T>(promise: Promise<T>, signal?: AbortSignal): Promise<T> {
+  if (signal === undefined) {
+    return promise;
+  }
+  throwIfAborted(signal);
+  return new Promise((resolve, reject) => {
+    const stop = (): void => reject(reasonOf(signal));
+    signal.addEventListener('abort', stop, { once: true });
+    promise.then(resolve, reject).finally(() => signal.removeEventListener('abort', stop));
+  });
+}

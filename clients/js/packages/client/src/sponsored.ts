@@ -1,7 +1,6 @@
 import { PARADOX_ERROR__SIGNER__NOT_SPONSORED, ParadoxError, parseKey, verifySignature } from '@phantom-paradox/core';
 
-import { abortable } from './nodes.js';
-import { anySignal } from './signals.js';
+import { abortable, anySignal } from './signals.js';
 
 /** A sponsor, which pays the fee and the rent of a wallet's transactions with the vault. A keypair's signer is one. */
 export interface FeePayer {

@@ -24,14 +24,14 @@ export class NetworkTime {
     private readonly nodes: Nodes,
   ) {}
 
-  /** Compares with one node. */
-  private async compare(signal?: AbortSignal): Promise<ClockReading[]> {
+  /** Compares with the nodes, until a difference `suffices`. */
+  private async compare(signal?: AbortSignal, suffices?: (seconds: number) => boolean): Promise<ClockReading[]> {
     const { clock } = this.settings;
     const before = clock.now();
     return this.nodes.askAll({ path: '/api/status', signal }, (a) => {
       const middle = (before + clock.now()) / 2;
       return a.number('time') + 0.5 - middle / 1000; // a node tells whole seconds
-    }).then((all) => all.map(({ node, answer }) => ({ node, seconds: Math.round(answer * 10) / 10 })));
+    }, suffices).then((all) => all.map(({ node, answer }) => ({ node, seconds: Math.round(answer * 10) / 10 })));
   }
 
   /** Compares with all nodes that answer. */
@@ -46,7 +46,7 @@ export class NetworkTime {
   async now(signal?: AbortSignal): Promise<bigint> {
     const { clock, correctClock } = this.settings;
     if (this.read === undefined || Math.abs(clock.now() - this.read.at) > holds) {
-      const readings = await this.compare(signal);
+      const readings = await this.compare(signal, (seconds) => Math.abs(seconds) <= tolerated);
       const sorted = [...readings].sort((a, b) => a.seconds - b.seconds);
       const nearest = [...readings].sort((a, b) => Math.abs(a.seconds) - Math.abs(b.seconds))[0]!;
       let offset = 0;

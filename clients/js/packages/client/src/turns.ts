@@ -8,31 +8,60 @@ import { Recent } from './recent.js';
 /** The member by which store objects with the same records know each other. It is the same in all copies of this package. */
 export const place: unique symbol = Symbol.for('paradox.place');
 
+/** A Guard keeps the processes that use one store apart. */
+export interface Guard {
+  /** Runs a task while no other process runs one with the same name. The signal ends the wait for that. */
+  run<T>(name: string, task: () => Promise<T>, signal?: AbortSignal): Promise<T>;
+  /** Claims a name for some seconds, and reports false if another process has. */
+  claim(name: string): Promise<boolean>;
+}
+
+const unguarded: Guard = { run: (_, task) => task(), claim: async () => true };
+
 /** A store that says where its records are: under a name, within an object such as `localStorage`. */
 export interface Placed {
-  readonly [place]?: { readonly within: object; readonly name: string };
+  readonly [place]?: { readonly within: object; readonly name: string; readonly guard?: Guard };
 }
 
 /** Turns keeps the calls on one store and one network apart. */
 export class Turns {
   readonly wishes: Lock = new Lock();
-  readonly nonces: Lock = new Lock();
   readonly refunds: Lock = new Lock();
   readonly charges: Lock = new Lock();
   readonly offers: Lock = new Lock();
   /** The references that a call is working on. An equal wish is not a repeat of those. */
   readonly active: Set<string> = new Set();
-  /** By key, the window from which a nonce was last taken. Those of other clients are outdated. */
-  readonly windows: Map<string, object> = new Recent();
+  /** By key, the nonces below which upkeep is cancelling, so that no call may take them. */
+  readonly withheld: Set<{ readonly name: string; readonly limit: bigint }> = new Set();
   /** By key and nonce, the sent intents that have no record. */
   readonly unstored: Map<string, Intent> = new Recent();
   /** The references for which payments were drafted. */
   readonly drafted: Map<IntentId, string> = new Recent();
+  /** How many clients have been made for the store. */
+  clients = 0;
   /** How many calls have failed. Only a failure leaves an open record. */
   failures = 0;
+  /** How often a nonce has been stored or sent. */
+  uses = 0;
+  /** By key and nonce, the value of `uses` after its last use, or Infinity while a call is drafting. */
+  private readonly used = new Recent<string, number>();
 
   /** `failed` is the same for all stores. It ends the retry period of a failed intent that another client gets settled. */
-  constructor(readonly failed: Map<IntentId, () => Promise<void>>) {}
+  constructor(
+    readonly failed: Map<IntentId, () => Promise<void>>,
+    readonly guard: Guard,
+  ) {}
+
+  /** Notes that a nonce has been stored or sent, which earlier answers of nodes and listings of the store cannot show. */
+  use(slot: string, at: number = ++this.uses): void {
+    this.used.delete(slot); // It becomes the newest entry.
+    this.used.set(slot, at);
+  }
+
+  /** Reports whether a call is drafting with a nonce, or has used it since `uses` had a value. */
+  isUsedSince(slot: string, uses: number): boolean {
+    return (this.used.get(slot) ?? 0) > uses;
+  }
 }
 
 interface Registry {
@@ -43,12 +72,13 @@ interface Registry {
 /** Returns the turns of a store. The number in the symbol must change with the members of `Turns`. */
 export function turnsOf(store: object, network: Network): Turns {
   const global = globalThis as Record<symbol, Registry | undefined>;
-  const registry = global[Symbol.for('paradox.turns.1')] ??= { turns: new WeakMap(), failed: new Recent() };
-  const { within, name } = (store as Placed)[place] ?? { within: store, name: '' };
+  const registry = global[Symbol.for('paradox.turns.2')] ??= { turns: new WeakMap(), failed: new Recent() };
+  const { within, name, guard = unguarded } = (store as Placed)[place] ?? { within: store, name: '', guard: undefined };
 
   const key = `${network.hash} ${name}`;
   const byName = registry.turns.get(within) ?? new Map<string, Turns>();
-  const turns = byName.get(key) ?? new Turns(registry.failed);
+  const turns = byName.get(key) ?? new Turns(registry.failed, guard);
+  turns.clients++;
   registry.turns.set(within, byName.set(key, turns));
   return turns;
 }

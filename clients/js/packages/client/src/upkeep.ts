@@ -6,11 +6,10 @@ import { isTaken, reach } from './bidstatus.js';
 import type { Inquiry } from './bidstatus.js';
 import { describeResting, findPending, oldestAsks, restingAsks, rests } from './blockers.js';
 import { Mover } from './mover.js';
-import { abortable } from './nodes.js';
 import { nonceWindow } from './nonces.js';
 import type { Offers } from './offers.js';
 import type { SentIntent } from './plan.js';
-import { throwIfAborted } from './signals.js';
+import { abortable, throwIfAborted } from './signals.js';
 import { isStalled } from './status.js';
 import type { Wishes } from './wishes.js';
 
@@ -87,7 +86,7 @@ export class Keeper {
       await abortable(state.running, inquiry.signal);
     }
 
-    const failure = await this.run(() => this.wishes.nonces.withhold(this.from, () => this.moveUpTo(ask)));
+    const failure = await this.run(() => this.wishes.nonces.withhold(this.from, ask.nonce, () => this.moveUpTo(ask)));
     throwIfAborted(inquiry.signal);
     if (failure !== undefined) {
       this.mover.notePostponed(failure);

@@ -10,10 +10,9 @@ import { checkWish, wrongArgument } from './arguments.js';
 import type { Settings } from './config.js';
 import type { Answer } from './json.js';
 import { Lock } from './lock.js';
-import { abortable } from './nodes.js';
 import type { Nodes } from './nodes.js';
 import { Relay } from './relay.js';
-import { throwIfAborted } from './signals.js';
+import { abortable, throwIfAborted } from './signals.js';
 import { cosign } from './sponsored.js';
 import type { FeePayer } from './sponsored.js';
 

@@ -8,7 +8,6 @@ import { Course, newReference } from './course.js';
 import { decide } from './fate.js';
 import type { Fate, Hint, Stage } from './fate.js';
 import type { Lock } from './lock.js';
-import { abortable } from './nodes.js';
 import type { Nodes } from './nodes.js';
 import { Nonces, margin } from './nonces.js';
 import type { Attempt, OutboxRecord } from './outbox.js';
@@ -24,7 +23,7 @@ import {
 import { isVerdict } from './reports.js';
 import { Sender } from './sender.js';
 import { retrying, unlessOvertaken } from './shared.js';
-import { throwIfAborted } from './signals.js';
+import { abortable, anySignal, reasonOf, throwIfAborted, timeoutSignal } from './signals.js';
 import { isStalled } from './status.js';
 import type { IntentStatus } from './status.js';
 import { fetchOffer } from './successors.js';
@@ -33,6 +32,15 @@ import type { NetworkTime } from './time.js';
 
 // In the last tenth of a lifetime, a caller may have no time left to repeat a call.
 const lateShare = 10n;
+
+/** The signals that end the wait for a record while another call of this process, or another process, is working on it. */
+interface Waits {
+  readonly forCall: AbortSignal | undefined;
+  readonly forProcess: AbortSignal | undefined;
+}
+
+// How long a restart waits in all for the records that other processes are working on, in milliseconds.
+const restartWait = 1_000;
 
 /** Wishes finds the record of each call, and lets one call at a time work on it. */
 export class Wishes {
@@ -91,7 +99,13 @@ export class Wishes {
       }
     };
 
-    const sent = await this.exclusive(reference, () => retrying(shared, attempt, signal));
+    // A call without a reference does not end before its turn, since its retry would pass for another payment until then.
+    const waits = plan.reference === undefined ? undefined : { forCall: signal, forProcess: signal };
+    if (waits === undefined) {
+      this.active.add(reference);
+    }
+
+    const sent = await this.exclusive(reference, () => retrying(shared, attempt, signal), waits);
     await (settled && this.observe(settled));
     await Promise.all(shared?.takeAbandoned().map((record) => this.finishFor(record, signal)) ?? []);
     return sent ?? this.submit(plan, signal);
@@ -109,6 +123,7 @@ export class Wishes {
     const { store, shared, onWarning } = this.settings;
     const sent: (SentIntent | undefined)[] = [];
     const outages: unknown[] = [];
+    const forProcess = anySignal(signal, timeoutSignal(restartWait));
     for (const { reference } of (await (shared?.open(await this.time.now(signal)) ?? store.list())).filter(isUnsent)) {
       const now = await this.time.now(signal);
       await this.exclusive(reference, async () => {
@@ -116,9 +131,11 @@ export class Wishes {
         if (record !== undefined && isUnsent(record) && this.intentOf(record).expires > now) {
           sent.push(await new Course(this, this.inquiry(signal), reference).restart(record));
         }
-      }).catch(unlessOvertaken).catch((cause: unknown) => {
+      }, { forCall: signal, forProcess }).catch(unlessOvertaken).catch((cause: unknown) => {
         throwIfAborted(signal);
-        if (isVerdict(cause)) {
+        if (forProcess.aborted && cause === reasonOf(forProcess)) {
+          onWarning({ node: '', error: new Error(`the outbox's record "${reference}" is left to the process that is working on it`) });
+        } else if (isVerdict(cause)) {
           onWarning({ node: '', error: new Error(`the outbox's record "${reference}" is not sent: ${cause.message}`, { cause }) });
         } else {
           outages.push(cause);
@@ -346,12 +363,13 @@ export class Wishes {
       .map((r) => this.lock.run(r.reference, async () => undefined));
   }
 
-  private exclusive<T>(reference: string, task: () => Promise<T>): Promise<T> {
-    this.active.add(reference);
+  /** Runs a task as the only call on a record. With `guarded`, that also holds among processes. */
+  private exclusive<T>(reference: string, task: () => Promise<T>, guarded?: Waits): Promise<T> {
+    const { guard } = this.settings.turns;
     return this.lock.run(reference, () => {
       this.active.add(reference);
-      return task().finally(() => this.active.delete(reference));
-    });
+      return (guarded ? guard.run(`wish ${reference}`, task, guarded.forProcess) : task()).finally(() => this.active.delete(reference));
+    }, guarded?.forCall);
   }
 
   private intentOf(record: OutboxRecord): Intent {

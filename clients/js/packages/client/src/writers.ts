@@ -26,7 +26,8 @@ export function watchWriters(directory: string): () => Promise<void> {
     if (last !== own && last !== '' && !hasWarned && (wasOwn || isRunning(last))) {
       hasWarned = true;
       const remedy = 'stop one of them, or let them share createPostgresStore';
-      process.emitWarning(`${last} also writes the outbox ${directory}, so a reference can be paid twice; ${remedy}`, 'ParadoxWarning');
+      const harm = 'a reference can be paid twice unless both run 0.10.0 or later in one network namespace of Linux';
+      process.emitWarning(`${last} also writes the outbox ${directory}, so ${harm}; ${remedy}`, 'ParadoxWarning');
     }
 
     // A failure here must not stop a payment.

@@ -1,0 +1,81 @@
+// Several processes on the directory of one file store.
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+
+import { createFileStore } from '@phantom-paradox/client/node';
+
+import { mint, signerOf } from './fake.js';
+import { world } from './ledger.js';
+
+const alice = signerOf('alice');
+const prize = (reference) => ({ signer: alice, to: signerOf('bob').address, mint: mint.mint, amount: 5n, reference });
+const onLinux = { skip: process.platform !== 'linux' && 'only Linux has the locks' };
+
+/** Returns a ledger behind a socket, a client of it in this process, and a function that starts a worker. */
+async function setup (t) {
+  const directory = mkdtempSync(join(tmpdir(), 'paradox-outbox-'));
+  const { ledger, clock, device, paid } = world(0);
+  clock.now = Date.now;
+  const server = createServer(async (request, response) => {
+    const answer = await ledger.handle(request.url, { method: request.method, body: await buffer(request) });
+    response.writeHead(answer.status).end(await answer.text());
+  });
+  server.keepAliveTimeout = 0;
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+
+  const children = [];
+  t.mock.method(process, 'emitWarning', () => {});
+  t.after(() => {
+    children.forEach((child) => child.kill('SIGKILL'));
+    server.close();
+    rmSync(directory, { recursive: true, maxRetries: 5 });
+  });
+
+  const start = async (files = 'hard') => {
+    const command = [process.execPath, '--no-warnings', fileURLToPath(new URL('worker.js', import.meta.url)), directory, `http://127.0.0.1:${server.address().port}`];
+    const child = spawn('bash', ['-c', `ulimit -n ${files} && exec "$@"`, '-', ...command], { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
+    children.push(child);
+    await once(child, 'message');
+    return Object.assign(child, { order: async (order) => child.send(order) && (await once(child, 'message'))[0] });
+  };
+  const notices = [];
+  return { start, paid, notices, client: device(createFileStore(directory), { onNotice: ({ error }) => notices.push(error.message) }) };
+}
+
+for (const files of ['hard', 160]) {
+  test(`two processes pay each of many equal prizes once, with the limit ${files} on open files`, onLinux, async (t) => {
+    const { start, paid } = await setup(t);
+    const [first, second] = await Promise.all([start(files), start(files)]);
+    const references = Array.from({ length: 30 }, (_, k) => `prize ${k}`);
+
+    const [ids, others] = await Promise.all([first.order({ references }), second.order({ references: references.toReversed() })]);
+    assert.deepEqual(others.toReversed(), ids);
+    assert.equal(paid(alice), 150n);
+  });
+}
+
+test('a process that hangs delays only its own reference, and a kill frees that', onLinux, async (t) => {
+  const { start, paid, client } = await setup(t);
+  const worker = await start();
+  assert.equal(await worker.order({ references: ['rent'], hangs: true }), 'hanging');
+  worker.kill('SIGSTOP');
+
+  const stop = new AbortController();
+  const [given, waiting] = [client.pay(prize('rent'), stop), client.pay(prize('rent'))];
+  await client.pay(prize('lunch'));
+  stop.abort();
+  await assert.rejects(given, { name: 'AbortError' });
+  assert.equal(paid(alice), 5n);
+
+  worker.kill('SIGKILL');
+  await waiting;
+  assert.equal(paid(alice), 10n);
+});
