@@ -44,7 +44,7 @@ export type Wish<Input extends IntentFrame> = Omit<Input, 'from' | 'nonce' | 'cr
   readonly reference?: string;
   /**
    * Signs the reference anew, a minute after its intent has expired. With `'unpaid'` it does so at once, and also after a drop or a cancel, except for an ask.
-   * At most one of its signatures can settle.
+   * At most one of its signatures can settle. If another device has paid the same debt, a renewal pays it a second time.
    */
   readonly renew?: boolean | 'unpaid';
 };
@@ -84,7 +84,7 @@ export interface WalletOptions extends Abortable {
 /** A payment whose reference needs to be unique only for its wallet. */
 export type ChargeWish = Omit<Wish<PayInput>, 'renew'> & {
   readonly reference: string;
-  /** Signs a charge anew that has ended as unpaid. At most one of its signatures can settle. */
+  /** Signs a charge anew that has ended as unpaid, even if another device has paid the same debt. At most one of its signatures can settle. */
   readonly renew?: 'unpaid' | undefined;
   /** Promises that no other outbox signs with this key, so a node that calls the payment `foreign` is not believed. */
   readonly soleOutbox?: boolean | undefined;

@@ -10,6 +10,7 @@ import { settle, walletPage } from './config.js';
 import type { ParadoxClientConfig, Settings } from './config.js';
 import { readEvents } from './events.js';
 import { Follower } from './follow.js';
+import { Glance } from './glance.js';
 import { Intents } from './intents.js';
 import type { Answer } from './json.js';
 import { Nodes } from './nodes.js';
@@ -36,9 +37,14 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
   const nodes = new Nodes(settings);
   const time = new NetworkTime(settings, nodes);
   const wishes = new Wishes(settings, nodes, time);
-  const { network, file, store } = settings;
+  const { network, file, store, shared } = settings;
 
-  const show = (status: IntentStatus): Promise<IntentStatus> => wishes.observe(status).then(() => status);
+  const show = async (id: IntentStatus['id'], { signal, members = false }: Parameters<ParadoxClient['status']>[1] = {}): Promise<IntentStatus> => {
+    const glance = new Glance(settings, signal);
+    const status = await fetchOffer(settings, nodes, id, signal, { members, glance });
+    await wishes.observe(status, false, glance);
+    return status;
+  };
   const watch = (given: Parameters<ParadoxClient['status']>[0]): IntentStatus['id'] => {
     const [id, intent] = [idOf(network, given), intentIn(given)];
     if (intent !== undefined) {
@@ -46,7 +52,7 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
     }
     return id;
   };
-  const follower = new Follower(settings, nodes, (status, waited) => wishes.observe(status, waited));
+  const follower = new Follower(settings, nodes, wishes);
   const intents = new Intents(settings, nodes, time, wishes, follower);
   const vault = new Vault(settings, nodes, (signer, item, signal) => intents.owner(signer, signal && { signal }).beforeDeposit(item));
   const { pay, payAfter, ask, changePrice, buy, cancel, issue, openSession, revokeSession } = intents;
@@ -65,7 +71,7 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
     send: (signed, options) => wishes.send(signedIn(signed), '', options?.signal),
     sendAll: (list, options) => wishes.sender.sendAll(list.map(signedIn), options?.signal),
     resume: intents.resume,
-    outbox: async () => (await store.all()).filter(isListed),
+    outbox: async () => (await (shared?.aside() ?? store).all()).filter(isListed),
     forget: (reference) => wishes.forget(typeof reference === 'object' ? reference.reference : reference),
     deposit: (w, options) => vault.make('deposit', w, options?.signal),
     requestWithdrawal: (w, options) => vault.make('request', w, options?.signal),
@@ -79,7 +85,7 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
     openEntryCost: (w, options) => vault.openingCost(w, options?.signal),
     vaultWallet: (key, options) => fetchVaultWallet(nodes, parseKey(key), options?.signal),
     vaultItems: (key, options) => fetchVaultItems(nodes, parseKey(key), options?.signal),
-    status: (id, options) => fetchOffer(settings, nodes, watch(id), options?.signal, { members: options?.members ?? false }).then(show),
+    status: (id, options) => show(watch(id), options ?? {}),
     follow: (id, options) => follower.follow(watch(id), options ?? {}),
     waitFor: (id, state, options) => follower.waitFor(watch(id), state, options?.signal),
     events: (options) => readEvents(settings, nodes, options?.signal),

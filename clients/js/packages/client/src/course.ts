@@ -14,9 +14,10 @@ import type { OutboxRecord, OutboxStore } from './outbox.js';
 import { isOf } from './plan.js';
 import type { SentIntent, WishPlan } from './plan.js';
 import { Search, ownProof } from './proofs.js';
+import type { Finding } from './proofs.js';
 import { withoutUndone } from './receipts.js';
 import { attemptOf, attemptsOf, fateOf, inStage, isSigned, retire, signaturesOf, signedOf, withAttempt } from './records.js';
-import { hintOfRefusal, hintOfState, isSilence, isVerdict, outcomeOf, refusalIn, uncertainError } from './reports.js';
+import { advisesRenewal, hintOfRefusal, hintOfState, isSilence, isVerdict, outcomeOf, refusalIn, uncertainError } from './reports.js';
 import type { Word } from './reports.js';
 import type { Sender } from './sender.js';
 import { counted, uncount } from './sendings.js';
@@ -26,6 +27,7 @@ import { abortable } from './signals.js';
 import type { IntentStatus } from './status.js';
 import { Survey, conflictWith, doubtIn, otherKeyEvent, statusesOf } from './survey.js';
 import type { KnownStatus } from './survey.js';
+import { twinOf, withTwin } from './twins.js';
 
 /** Returns a reference for a wish that has none. */
 export const newReference = (): string => encodeHex(crypto.getRandomValues(new Uint8Array(16)));
@@ -54,6 +56,7 @@ export class Course {
   private fate!: Fate;
   private word: Word = new Error('no node was asked');
   private survey: Survey | undefined;
+  private found: Finding | undefined;
   private prepared: Outcome | undefined;
   private hasWaited = false;
   private hasTakenNonce = false;
@@ -229,6 +232,7 @@ export class Course {
     const search = new Search(this.inquiry, signatures, this.record.omitted, refusal?.detail);
     const waits = !this.hasWaited && (this.fate.renews.includes('lost') || refusal?.code === 'nonce_used');
     const found = await (waits ? search.decisive(this.fate) : search.find());
+    this.found = found;
     this.hasWaited ||= waits && found !== undefined;
 
     if (found === undefined && refusal?.code === 'nonce_used') {
@@ -445,6 +449,10 @@ export class Course {
     });
     this.parts.onReport(record, fate, isSent ? outcome.id : undefined);
 
+    if (fate.named && advisesRenewal(outcome, report)) {
+      const twin = await twinOf(this.inquiry, signaturesOf(this.network, record), record.omitted, this.found).catch(() => undefined);
+      throw twin === undefined ? outcome : withTwin(outcome, twin);
+    }
     if (outcome instanceof Error) {
       throw outcome;
     }

@@ -1,9 +1,10 @@
-import { PARADOX_ERROR__CLIENT__DROPPED, PARADOX_ERROR__CLIENT__REFUSED, ParadoxError } from '@phantom-paradox/core';
+import { PARADOX_ERROR__CLIENT__REFUSED, ParadoxError } from '@phantom-paradox/core';
 import type { IntentId, SignedIntent, Slice } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
 import type { Confirmed, Void } from './confirmed.js';
 import { readData, readMessages } from './events.js';
+import { Glance } from './glance.js';
 import type { Nodes } from './nodes.js';
 import { anySignal, throwIfAborted } from './signals.js';
 import { fetchStatus, isStalled, readStatus } from './status.js';
@@ -62,6 +63,12 @@ function gist(status: IntentStatus): string {
   return JSON.stringify([status.state, why, isStalled(status), 'accepted' in status ? status.accepted.height : 0, step, next, applied, members, status.confirmed?.digest, status.void, status.successor]);
 }
 
+/** The part of the outbox that learns what a follower sees. */
+interface Observer {
+  observe(status: IntentStatus, waited: boolean, glance: Glance): Promise<void>;
+  dropError(status: Extract<IntentStatus, { state: 'dropped' }>, signal?: AbortSignal): Promise<Error>;
+}
+
 /** Follows intents: over the event stream of a node where one has room for it, by polling otherwise. */
 export class Follower {
   private streams = 0;
@@ -69,7 +76,7 @@ export class Follower {
   constructor(
     private readonly settings: Settings,
     private readonly nodes: Nodes,
-    private readonly observe: (status: IntentStatus, waited: boolean) => Promise<void>,
+    private readonly outbox: Observer,
   ) {}
 
   /** Yields what became of an intent whenever that or its progress changes, until it is settled or dropped or the signal ends it. */
@@ -84,7 +91,7 @@ export class Follower {
       confirmed = status.confirmed ?? (voided ? undefined : confirmed);
       const ended = status.state === 'settled' || status.state === 'dropped';
       if (ended) {
-        await this.observe(status, false);
+        await this.outbox.observe(status, false, new Glance(this.settings, signal));
       }
       if (now !== last) {
         last = now;
@@ -102,18 +109,20 @@ export class Follower {
     let voided = false;
     for await (const status of this.follow(id, { signal, exact, wait: confirms && this.settings.file.params.slice_ms !== undefined })) {
       voided ||= status.voided === true;
-      if (status.state === 'dropped' || isStalled(status)) {
-        await this.observe(status, true);
-      }
       if (status.state === 'dropped') {
-        throw new ParadoxError(PARADOX_ERROR__CLIENT__DROPPED, { id, ...status.why });
+        throw await this.outbox.dropError(status, signal);
+      }
+      if (isStalled(status)) {
+        await this.outbox.observe(status, true, new Glance(this.settings, signal));
       }
       if (status.state === 'pending' && status.why?.stalled) {
         const detail = `${status.why.detail}; it stays pending until it is cancelled or expires`;
         throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: status.node, id, code: status.why.code, field: '', detail, closing: false, unanimous: false });
       }
       if (status.state === 'settled' || status.state === state || (confirms && (status.confirmed !== undefined || status.state === 'accepted'))) {
-        await this.observe(status, true);
+        if (status.state !== 'settled') { // `follow` has shown that to the outbox.
+          await this.outbox.observe(status, true, new Glance(this.settings, signal));
+        }
         return (voided ? { ...status, voided } : status) as Reached<S>;
       }
     }
@@ -130,7 +139,7 @@ export class Follower {
     for (let polls = 1; !signal?.aborted; polls++) {
       let status: IntentStatus | undefined;
       try {
-        const options = { ...(polls % everyNode === 0 && { all: true, final, share }), members, wait, latest };
+        const options = { ...(polls % everyNode === 0 && { all: true, final, share }), members, wait, latest, glance: new Glance(this.settings, signal) };
         status = await (exact ? fetchStatus : fetchOffer)(this.settings, this.nodes, id, signal, options);
         latest = status.successor && status.intent;
         final ||= 'accepted' in status || status.confirmed !== undefined;

@@ -103,6 +103,10 @@ export class LocalOutbox implements Outbox {
     return this.references.get(id);
   }
 
+  get isBuiltIn(): boolean {
+    return this.find !== undefined;
+  }
+
   private get find(): Find | undefined {
     return findOf(this.store.list);
   }

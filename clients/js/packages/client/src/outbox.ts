@@ -86,6 +86,8 @@ export interface OutboxStore {
 
 /** A store as a client uses it. */
 export interface Outbox extends OutboxStore {
+  /** It is this package's store in memory or in a directory, which shares nothing with the program. */
+  readonly isBuiltIn?: boolean;
   /** Leaves out the records that the client cannot use. */
   list(): Promise<readonly OutboxRecord[]>;
   /** Also leaves out the references that a node has had, unless they have one of the tags (lookup.ts). It throws if a damaged record is needed. */

@@ -96,6 +96,23 @@ export class Search {
     return pending.find((found) => found.isOwn) ?? pending.find(isMoving) ?? pending[0];
   }
 
+  /** Returns another intent that the preferred node shows on the nonce. It is for advice alone, so it asks no further node. */
+  async holder(): Promise<Finding | undefined> {
+    const { settings, nodes, signal } = this.inquiry;
+    const own = this.signatures.map((signed) => intentId(settings.network, signed));
+    try {
+      for await (const id of this.listedBy(nodes.order()[0]!, settings.answerTimeout)) {
+        const found = own.includes(id) ? undefined : await this.inspect(id, false);
+        if (found !== undefined) {
+          return found;
+        }
+      }
+    } catch {
+      throwIfAborted(signal);
+    }
+    return undefined;
+  }
+
   /** Yields the intents that may have the nonce, the cheapest guesses first. */
   private async *candidates(): AsyncGenerator<IntentId> {
     const { settings, nodes } = this.inquiry;
@@ -171,11 +188,11 @@ export class Search {
     return 'ended';
   }
 
-  private async inspect(id: IntentId): Promise<Finding | undefined> {
+  private async inspect(id: IntentId, isThorough = true): Promise<Finding | undefined> {
     const { settings, nodes, signal } = this.inquiry;
     const signed = this.signatures.find((own) => intentId(settings.network, own) === id);
-    const status = await fetchStatus(settings, nodes, id, signal, { all: true, final: true, expires: signed?.expires })
-      .then((told) => recall(settings, nodes, told, signal))
+    const status = await fetchStatus(settings, nodes, id, signal, { all: isThorough, final: isThorough, expires: signed?.expires })
+      .then((told) => (isThorough ? recall(settings, nodes, told, signal) : told))
       .catch(() => throwIfAborted(signal));
     const intent = status?.intent ?? signed;
     if (status === undefined || intent === undefined) {
@@ -190,6 +207,9 @@ export class Search {
     }
     if (status.state === 'unknown' || status.state === 'dropped') {
       return undefined;
+    }
+    if (!isThorough) {
+      return { status, intent, isOwn, proof: undefined };
     }
     return { status, intent, isOwn, proof: isOwn ? ownProof(status) : await this.otherProof(status, intent) };
   }

@@ -3,10 +3,11 @@ import { decodeHex, encodeHex, headerDigest } from '@phantom-paradox/core';
 import type { Receipt } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
+import type { Glance } from './glance.js';
 import { Answer } from './json.js';
 import type { Nodes } from './nodes.js';
 import { askNonces, isFree } from './nonces.js';
-import type { OutboxRecord } from './outbox.js';
+import type { Outbox, OutboxRecord } from './outbox.js';
 import { pages } from './pages.js';
 import { attemptsOf, inStage, signedOf } from './records.js';
 import { throwIfAborted } from './signals.js';
@@ -61,15 +62,22 @@ export async function withoutUndone(
 }
 
 /** Replaces the status of an intent that no node knows with its kept receipt, if the node has deleted that height. */
-export async function recall(settings: Settings, nodes: Nodes, status: IntentStatus, signal?: AbortSignal): Promise<IntentStatus> {
+export async function recall(
+  settings: Settings, nodes: Nodes, status: IntentStatus, signal?: AbortSignal, glance?: Glance,
+): Promise<IntentStatus> {
   if (status.state !== 'unknown' || status.first === undefined) {
     return status;
   }
 
   const { id, node, missing = [{ first: 1, last: status.first - 1 }] } = status;
   const lacks = (height: number): boolean => missing.some(({ first, last }) => first <= height && height <= last);
-  const reference = await settings.store.referenceOf(id).catch(() => undefined);
-  const record = reference === undefined ? undefined : await settings.store.get(reference).catch(() => undefined);
+  const read = async (store: Outbox): Promise<OutboxRecord | undefined> => {
+    const reference = await store.referenceOf(id);
+    return reference === undefined ? undefined : store.get(reference);
+  };
+  const record = await (glance?.at(read) ?? read(settings.store).catch(() => undefined));
+  throwIfAborted(signal);
+
   const attempt = record && attemptsOf(record).find((a) => a.id === id);
   if (attempt === undefined || record?.receipt?.id !== id || !lacks(record.receipt.accepted.height)) {
     return status;

@@ -1,7 +1,8 @@
 // Turns the answers of nodes into hints, and the reports of the rule into results and errors.
 import {
   PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, PARADOX_ERROR__CLIENT__NODE_PROBLEM, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED,
-  PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, PARADOX_ERROR__CLIENT__REFUSED, PARADOX_ERROR__CLIENT__UNCERTAIN, ParadoxError, isParadoxError,
+  PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED, PARADOX_ERROR__CLIENT__REFUSED,
+  PARADOX_ERROR__CLIENT__UNCERTAIN, ParadoxError, isParadoxError,
 } from '@phantom-paradox/core';
 import type { RefusalCode } from '@phantom-paradox/core';
 
@@ -67,6 +68,11 @@ export function unavailableError(reason: string, cause?: unknown): Error {
 const foreignDetail =
   'a node says that another process with this key has signed the same intent, which can settle; pay in addition only if you ' +
   'have made an equal payment elsewhere, and give each process a session key of its own';
+
+/** Reports whether the outcome of a reference advises signing it anew. */
+export const advisesRenewal = (outcome: Word, report: Report): outcome is ParadoxError =>
+  isParadoxError(outcome, PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED) ||
+  (refusalIn(outcome) !== undefined && (report === 'report_unpaid' || (report === 'report' && refusalIn(outcome)!.code === 'equivocation')));
 
 /** Returns what a call returns or throws for a report. */
 export function outcomeOf(report: Report, record: OutboxRecord, word: Word, { cancel }: Fate): Word {

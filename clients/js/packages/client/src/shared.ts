@@ -53,6 +53,8 @@ export interface SharedWindow {
 
 /** An outbox without locks. A write names the `revision` of its record, and throws Overtaken if that is outdated. */
 export interface SharedOutbox extends Outbox {
+  /** Returns a view for one read, which leaves a transaction of the program as it is. The program goes on at `end`. */
+  aside(end?: AbortSignal): Outbox;
   /** Throws unless the outbox serves a kind of call with this reference. */
   admit(kind: string, reference?: string): void;
   /** Runs a task until it is not overtaken. */

@@ -3,6 +3,7 @@ import { intentId } from '@phantom-paradox/core';
 import type { AskIntent, Intent, IntentId } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
+import type { Glance } from './glance.js';
 import type { Nodes } from './nodes.js';
 import { margin, nonceWindow } from './nonces.js';
 import { recall } from './receipts.js';
@@ -15,17 +16,24 @@ export const successorOf = (ask: Intent): Intent => ({ ...ask, nonce: ask.nonce 
 /** Returns the reference under which the store has the moves of an offer. */
 export const offerReference = (first: IntentId): string => `paradox offer ${first}`;
 
+/** How an offer is asked for. */
+interface OfferOptions extends LookOptions {
+  readonly latest?: Intent | undefined;
+  /** Set if the call only reads. */
+  readonly glance?: Glance;
+}
+
 /**
  * Asks the nodes about an intent, and follows its successors. Their ids are computed, so they have the same terms, and their
  * signatures bound the walk. It begins at `latest`, if the caller knows that intent of the offer.
  */
 export async function fetchOffer(
-  settings: Settings, nodes: Nodes, id: IntentId, signal?: AbortSignal, options: LookOptions & { readonly latest?: Intent | undefined } = {},
+  settings: Settings, nodes: Nodes, id: IntentId, signal?: AbortSignal, options: OfferOptions = {},
 ): Promise<IntentStatus> {
   const { network } = settings;
   const { latest } = options;
   const { successor: announced, ...own } = await fetchStatus(settings, nodes, latest ? intentId(network, latest) : id, signal, options);
-  let status = await recall(settings, nodes, own, signal);
+  let status = await recall(settings, nodes, own, signal, options.glance);
   let expected = announced;
 
   for (let ask = status.intent ?? latest; ask?.kind === 'ask' && mayHaveMoved(status); ask = status.intent) {
@@ -47,8 +55,8 @@ export async function fetchOffer(
 const mayHaveMoved = (s: IntentStatus): boolean => s.state === 'unknown' || (s.state === 'dropped' && s.why.code !== 'expired');
 
 /** Reports whether this client has signed the successor of an ask, or is about to, whatever a node says. */
-async function isPromised({ store, clock }: Settings, id: IntentId, ask: Intent): Promise<boolean> {
-  const offer = (await store.get(offerReference(id)))?.offer;
+async function isPromised({ store, shared, clock }: Settings, id: IntentId, ask: Intent): Promise<boolean> {
+  const offer = shared ? undefined : (await store.get(offerReference(id)))?.offer; // A shared store serves no asks.
   const isOpen = offer !== undefined && offer.ended === undefined && ask.expires + margin >= clock.now() / 1000;
   return isOpen && (offer.move !== undefined || offer.nonces.includes(`${successorOf(ask).nonce}`));
 }

@@ -1,5 +1,5 @@
 // The outbox of a client. fate.ts decides what becomes of a wish, course.ts acts on that, and records.ts stores it.
-import { parseIntentText, signingKey, verifyIntent } from '@phantom-paradox/core';
+import { PARADOX_ERROR__CLIENT__DROPPED, ParadoxError, parseIntentText, signingKey, verifyIntent } from '@phantom-paradox/core';
 import type { Intent, IntentId, SignedIntent } from '@phantom-paradox/core';
 
 import { Inquiry, isTaken } from './bidstatus.js';
@@ -7,10 +7,11 @@ import type { Settings } from './config.js';
 import { Course, newReference } from './course.js';
 import { decide } from './fate.js';
 import type { Fate, Hint, Stage } from './fate.js';
+import { Glance, glanceWait } from './glance.js';
 import type { Lock } from './lock.js';
 import type { Nodes } from './nodes.js';
 import { Nonces, margin } from './nonces.js';
-import type { Attempt, OutboxRecord } from './outbox.js';
+import type { Attempt, Outbox, OutboxRecord } from './outbox.js';
 import { isOf } from './plan.js';
 import type { SentIntent, WishPlan } from './plan.js';
 import { Search, ownProof } from './proofs.js';
@@ -29,6 +30,7 @@ import type { IntentStatus } from './status.js';
 import { fetchOffer } from './successors.js';
 import { otherKeyEvent, statusesOf } from './survey.js';
 import type { NetworkTime } from './time.js';
+import { twinOf, withTwin } from './twins.js';
 
 // In the last tenth of a lifetime, a caller may have no time left to repeat a call.
 const lateShare = 10n;
@@ -106,7 +108,7 @@ export class Wishes {
     }
 
     const sent = await this.exclusive(reference, () => retrying(shared, attempt, signal), waits);
-    await (settled && this.observe(settled));
+    await (settled && this.observe(settled, false, new Glance(this.settings, signal, Infinity)));
     await Promise.all(shared?.takeAbandoned().map((record) => this.finishFor(record, signal)) ?? []);
     return sent ?? this.submit(plan, signal);
   }
@@ -164,7 +166,7 @@ export class Wishes {
     }
     const status = await this.inquiry(signal).status(id).catch(() => undefined);
     if (status?.state === 'settled') {
-      await this.observe(status);
+      await this.observe(status, false, new Glance(this.settings, signal));
     }
     return { ...sent, state: status !== undefined && 'accepted' in status ? status.state : 'pending' };
   }
@@ -198,18 +200,33 @@ export class Wishes {
   }
 
   /** Stores what a status that the caller is shown means for the next equal call. `waited` is set if it ends a wait. */
-  async observe(status: IntentStatus, waited = false): Promise<void> {
+  async observe(status: IntentStatus, waited = false, glance: Glance = new Glance(this.settings, undefined)): Promise<void> {
     if (status.state === 'settled' || deniesReceipt(status)) {
-      await this.updateReceipt(status).catch(() => undefined); // the status holds all the same
+      await glance.at((store) => this.updateReceipt(store, status));
     }
-    if (this.settings.shared !== undefined && this.reported.get(status.id)?.record.named !== false) {
-      return; // Only this client's calls without a reference have anything else to store.
+
+    // In a shared store, only this client's calls without a reference have anything else to store. None is a payment.
+    if (this.settings.shared === undefined) {
+      await this.noteEnd(this.settings.store, status, waited);
+    } else if (this.reported.get(status.id)?.record.named === false) {
+      await glance.at((store) => this.noteEnd(store, status, waited));
     }
+  }
+
+  private async noteEnd(store: Outbox, status: IntentStatus, waited: boolean): Promise<void> {
     if (status.state === 'settled' || (waited && isTaken(status))) {
-      await this.noteSuccess(status).catch(() => undefined); // the status holds all the same
+      await this.noteSuccess(store, status).catch(() => undefined); // the status holds all the same
     } else if (status.state === 'dropped' || (waited && isStalled(status))) {
-      await this.noteFailure(status, { hint: status.state === 'dropped' ? 'dropped' : 'stalled' });
+      await this.noteFailure(store, status, { hint: status.state === 'dropped' ? 'dropped' : 'stalled' });
     }
+  }
+
+  /** Returns the error of a wait whose intent is dropped. */
+  async dropError({ id, why, intent = this.askedFor(id) }: Extract<IntentStatus, { state: 'dropped' }>, signal?: AbortSignal): Promise<Error> {
+    const error = new ParadoxError(PARADOX_ERROR__CLIENT__DROPPED, { id, ...why });
+    const mayHaveTwin = intent !== undefined && why.code !== 'cancelled';
+    const twin = mayHaveTwin ? await twinOf(this.inquiry(signal), [intent]).catch(() => undefined) : undefined;
+    return twin === undefined ? error : withTwin(error, twin);
   }
 
   /** @deprecated Use `observe`. */
@@ -234,24 +251,32 @@ export class Wishes {
   }
 
   /** Stores or removes the receipt of a reference, unless a call is working on that. */
-  private async updateReceipt(status: IntentStatus): Promise<void> {
-    const { store } = this.settings;
+  private async updateReceipt(store: Outbox, status: IntentStatus): Promise<void> {
     const reported = this.reported.get(status.id)?.record;
     const reference = reported?.reference ?? (await store.referenceOf(status.id));
     if (reference === undefined || reported?.named === false || this.active.has(reference)) {
       return;
     }
 
-    await this.lock.run(reference, async () => {
+    // The nodes are asked outside the record's turn, for which the store's other clients would wait.
+    const denied = status.state === 'settled' ? undefined : await store.get(reference);
+    const undone = denied && await withoutUndone(this.inquiry(undefined), denied, [status]);
+    if (status.state !== 'settled' && undone === undefined) {
+      return;
+    }
+
+    const update = async (): Promise<void> => {
       const record = await store.get(reference);
-      const next = record && (withReceipt(record, status) ?? await withoutUndone(this.inquiry(undefined), record, [status]));
+      const next = record && (withReceipt(record, status) ?? (JSON.stringify(record) === JSON.stringify(denied) ? undone : undefined));
       await (next && store.set(next));
-    });
+    };
+    const { guard } = this.settings.turns;
+    await (this.active.has(reference) || this.lock.run(reference, () => guard.run(`wish ${reference}`, update, timeoutSignal(glanceWait))));
   }
 
   /** Makes the next equal call another payment. After an uncertain call, that takes a receipt. */
-  private async noteSuccess(status: IntentStatus): Promise<void> {
-    const { store, network } = this.settings;
+  private async noteSuccess(store: Outbox, status: IntentStatus): Promise<void> {
+    const { network } = this.settings;
     const proof = ownProof(status);
     const entry = this.reported.get(status.id);
     if (entry !== undefined && proof !== undefined) {
@@ -278,8 +303,8 @@ export class Wishes {
   }
 
   /** Binds the next equal call to the nonce of an intent that is only said to have failed. */
-  private async noteFailure({ id, intent: shown = this.askedFor(id) }: IntentStatus, hint: Hint): Promise<void> {
-    const { store, network, clock } = this.settings;
+  private async noteFailure(store: Outbox, { id, intent: shown = this.askedFor(id) }: IntentStatus, hint: Hint): Promise<void> {
+    const { network, clock } = this.settings;
     const entry = this.reported.get(id);
     const ofEarlierRun = shown?.kind === 'pay'
       ? { reference: id, wish: '', named: false, known: true, ...attemptOf(network, shown) }
@@ -312,12 +337,11 @@ export class Wishes {
     this.onReport(failed, { ...before, stage }, id);
 
     // A client that only reads takes no nonce, which is when old records go otherwise.
-    await this.prune(records, BigInt(now) - margin);
+    await this.prune(store, records, BigInt(now) - margin);
   }
 
   /** Removes those of some records that served only until a time. */
-  private async prune(records: readonly OutboxRecord[], past: bigint): Promise<void> {
-    const { store } = this.settings;
+  private async prune(store: Outbox, records: readonly OutboxRecord[], past: bigint): Promise<void> {
     const isOver = (r: OutboxRecord): boolean => isTransient(r) && hasLapsed(r, this.intentOf(r), past) && !this.active.has(r.reference);
     for (const { reference } of records.filter(isOver)) {
       const current = await store.get(reference);
@@ -382,13 +406,14 @@ export class Wishes {
 }
 
 /** Returns a function that retires a failed record, unless it has changed. */
-function concluding({ store, turns }: Settings, { reference, id }: OutboxRecord): () => Promise<void> {
-  return async () => {
+function concluding(settings: Settings, { reference, id }: OutboxRecord): () => Promise<void> {
+  const conclude = async (store: Outbox): Promise<void> => {
     const record = await store.get(reference);
-    if (record?.id === id && record.failed && isOpen(record) && !turns.active.has(reference)) {
+    if (record?.id === id && record.failed && isOpen(record) && !settings.turns.active.has(reference)) {
       await retire(store, record);
     }
   };
+  return () => (settings.shared ? new Glance(settings, undefined).at(conclude) : conclude(settings.store));
 }
 
 const isUnsent = (record: OutboxRecord): boolean => record.sig !== undefined && !record.known;

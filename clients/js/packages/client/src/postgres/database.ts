@@ -1,10 +1,10 @@
 // Runs single statements through the caller's driver, and turns their failures into errors with a remedy.
-import { PARADOX_ERROR__CLIENT__UNCERTAIN, ParadoxError } from '@phantom-paradox/core';
-
 import { wrong } from '../config.js';
+import { unavailableError } from '../reports.js';
 import { Overtaken } from '../shared.js';
+import { Aside, entryAside } from './aside.js';
 import { driverOf, insideTransaction } from './drivers.js';
-import type { Driver, PostgresConnection, Values } from './drivers.js';
+import type { Driver, Outcome, PostgresConnection, Query, Values } from './drivers.js';
 import { schemaVersion } from './schema.js';
 
 /** The options of a store in PostgreSQL. */
@@ -19,6 +19,8 @@ export interface PostgresOptions {
 const maxTextBytes = 1000;
 // How often a statement runs if the database undoes it for a concurrent one.
 const maxRuns = 8;
+// How many statements of reads can wait for a busy pool. Further reads do without the store.
+const maxWaiting = 4096;
 // The longest delay that setTimeout takes.
 const maxTimeout = 2 ** 31 - 1;
 
@@ -49,27 +51,18 @@ export function checkedText(field: string, value: unknown): string {
   return text;
 }
 
-/** Returns the error of a call that cannot tell what the database has stored. */
-export function unavailableError(reason: string, cause?: unknown): Error {
-  const context = { id: '', reference: '', attempts: [{ node: '', reason }] };
-  const error = new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, context, { cause });
-  error.message = `${reason}; repeat the same call, and pay in no other way (Paradox error ${error.code})`;
-  return error;
-}
-
-/** The rows of a statement, and the id of its transaction if it has written anything. */
-interface Outcome<Row> {
-  readonly rows: Row[];
-  readonly transaction: string | null;
-}
-
 const committed = "result AS (SELECT $1::text WHERE pg_xact_status($2::text::xid8) = 'committed')";
+
+/** A Runner runs the statements of a store. */
+export type Runner = Pick<Database, 'run' | 'runUnconfirmed'> & { aside(end?: AbortSignal): Runner };
 
 /** A Database is a store's view of a connection. It opens and closes nothing. */
 export class Database {
   readonly name: string;
   private readonly timeout: number;
   private readonly driver: Driver;
+  // The statements of asides that the driver has not answered yet.
+  private waiting = 0;
 
   constructor(connection: PostgresConnection, { name = 'default', timeout = 30_000 }: PostgresOptions) {
     if (!(timeout > 0 && timeout <= maxTimeout)) {
@@ -96,16 +89,41 @@ export class Database {
   }
 
   /** Does what `run` does, without a further query for whether a write is committed. */
-  async runUnconfirmed<Row>(queries: string, ...values: Values): Promise<Outcome<Row>> {
+  runUnconfirmed<Row>(queries: string, ...values: Values): Promise<Outcome<Row>> {
+    return this.execute(this.driver.query, `paradox.enter(${schemaVersion})`, 'NULL', queries, values);
+  }
+
+  /** Returns a runner for one read, which leaves a transaction of the program as it is. The program goes on at `end`. */
+  aside(end?: AbortSignal): Runner {
+    const query: Query = async (text, values) => {
+      if (this.waiting === maxWaiting) {
+        throw new Error(`${maxWaiting} reads are waiting for it`);
+      }
+      this.waiting++;
+      try {
+        return await (this.driver.queryAside ?? this.driver.query)(text, values);
+      } finally {
+        this.waiting--;
+      }
+    };
+    return new Aside((queries, values) => this.execute(query, entryAside, 'found', queries, values), end);
+  }
+
+  /** Runs a statement that begins with an entry, and returns the column `found` of that entry too. */
+  private async execute<Row>(query: Query, entry: string, found: string, queries: string, values: Values): Promise<Outcome<Row>> {
     // Proxies such as Hyperdrive cache a read unless it names a function that they know to be volatile.
     const text = `WITH ${queries} SELECT (
       SELECT json_build_object('rows', coalesce(json_agg(result), '[]'),
-        'transaction', pg_current_xact_id_if_assigned()::text, 'uncached', random())
-      FROM result)::text FROM paradox.enter(${schemaVersion})`;
+        'transaction', pg_current_xact_id_if_assigned()::text, 'entry', ${found}, 'uncached', random())
+      FROM result)::text FROM ${entry}`;
 
     for (let runs = 1; ; runs++) {
       try {
-        return JSON.parse(await this.send(text, [this.name, ...values])) as Outcome<Row>;
+        const outcome = JSON.parse(await this.send(query, text, [this.name, ...values])) as Outcome<Row>;
+        if (outcome.entry?.fault) {
+          throw Object.assign(new Error('the database does not serve this client'), { code: outcome.entry.fault });
+        }
+        return outcome;
       } catch (error) {
         const { code = '', message } = Object(error) as { code?: string; message?: string };
         if (code === uniqueViolation) {
@@ -122,9 +140,9 @@ export class Database {
   }
 
   /** Returns the only value of a statement's result. */
-  private async send(text: string, values: Values): Promise<string> {
+  private async send(query: Query, text: string, values: Values): Promise<string> {
     let timer: ReturnType<typeof setTimeout> | undefined;
-    const answer = this.driver.query(text, values);
+    const answer = query(text, values);
     const late = new Promise<never>((_, reject) => {
       timer = setTimeout(() => reject(new Error(`no answer within ${this.timeout} ms`)), this.timeout);
     });

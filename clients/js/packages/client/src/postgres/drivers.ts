@@ -1,10 +1,19 @@
 // How a statement reaches the database through each driver.
 import { wrong } from '../config.js';
+import { Lock } from '../lock.js';
 
 export type Values = (string | null)[];
 type Rows = readonly unknown[];
 type Result = Rows | { readonly rows: Rows };
-type Query = (text: string, values: Values) => PromiseLike<Result>;
+export type Query = (text: string, values: Values) => PromiseLike<Result>;
+
+/** The rows of a statement, and the id of its transaction if it has written anything. */
+export interface Outcome<Row> {
+  readonly rows: Row[];
+  readonly transaction: string | null;
+  /** What `entryAside` has found. */
+  readonly entry: { readonly fault: string | null; readonly clear: boolean } | null;
+}
 
 /** A pool or a client of `pg`, the `sql` of `postgres`, or a function that runs a statement and returns its rows. */
 export type PostgresConnection = { readonly query: Query } | { readonly unsafe: Query } | Query;
@@ -13,6 +22,8 @@ export type PostgresConnection = { readonly query: Query } | { readonly unsafe: 
 export interface Driver {
   readonly query: Query;
   readonly seesTransactions: boolean;
+  /** Takes the place of `query` for a statement that must not end a transaction which the program has left open. */
+  readonly queryAside?: Query;
 }
 
 /** The SQLSTATE with which `paradox.enter` refuses a transaction. */
@@ -33,7 +44,7 @@ interface PgPool {
 
 interface Sql {
   readonly unsafe: Query;
-  readonly options: { readonly scheduler?: unknown };
+  readonly options: { readonly scheduler?: unknown; readonly max?: number };
   reserve(): Promise<{ readonly unsafe: Query; release(): void }>;
 }
 
@@ -46,13 +57,18 @@ export function driverOf(connection: PostgresConnection): Driver {
 
   // A pool's `query` that the program has replaced is not bypassed.
   if (given.Client?.prototype?.getTransactionStatus && !Object.hasOwn(given, 'query')) {
-    return { query: (text, values) => onBorrowed(given as PgPool, text, values), seesTransactions: true };
+    const queryAside: Query = (text, values) => given.query!(text, values);
+    return { query: (text, values) => onBorrowed(given as PgPool, text, values), seesTransactions: true, queryAside };
   }
 
   // Version 4 of `postgres`, which has a scheduler, would pipeline these statements, and PgBouncer then loses answers.
   // Version 3 does not. Its `reserve` hangs with `fetch_types: false`, and ends the process after a lost connection.
   if (given.reserve && given.options?.scheduler !== undefined) {
-    return { query: (text, values) => onReserved(given as Sql, text, values), seesTransactions: false };
+    // With one connection, a program may begin a transaction on `sql` itself, and a release would close that connection.
+    const lock = new Lock();
+    const inTurn: Query = (text, values) => lock.run('', async () => given.unsafe!(text, values));
+    const queryAside = given.options.max === 1 && { queryAside: inTurn };
+    return { query: (text, values) => onReserved(given as Sql, text, values), seesTransactions: false, ...queryAside };
   }
 
   const method = given.query ?? given.unsafe ?? connection;
@@ -62,10 +78,10 @@ export function driverOf(connection: PostgresConnection): Driver {
   return { query: method.bind(connection), seesTransactions: false };
 }
 
-/** Asks for the status afterwards, since a transaction can begin while the statement waits for its turn. */
+/** Asks for the status afterwards too, since a transaction can begin while the statement waits for its turn. */
 async function onClient(client: PgClient, text: string, values: Values): Promise<Result> {
-  const result = await client.query(text, values);
-  if (client.getTransactionStatus() === 'T') {
+  const result = client.getTransactionStatus() === 'T' ? undefined : await client.query(text, values);
+  if (result === undefined || client.getTransactionStatus() === 'T') {
     throw Object.assign(new Error('a transaction is open'), { code: insideTransaction });
   }
   return result;

@@ -6,10 +6,11 @@ import { wrongArgument } from '../arguments.js';
 import type { Clock } from '../clock.js';
 import { wrong } from '../config.js';
 import type { OutboxRecord } from '../outbox.js';
+import { unavailableError } from '../reports.js';
 import { Overtaken, unlessOvertaken } from '../shared.js';
 import type { Claims, SharedOutbox, SharedWindow, Turn } from '../shared.js';
-import { checkedText, unavailableError } from './database.js';
-import type { Database } from './database.js';
+import { checkedText } from './database.js';
+import type { Runner } from './database.js';
 import { Holders } from './holders.js';
 import type { Holder, State } from './holders.js';
 import * as sql from './statements.js';
@@ -63,10 +64,14 @@ export class PostgresOutbox implements SharedOutbox {
   private drawsLeft = 0;
 
   constructor(
-    private readonly database: Database,
+    private readonly database: Runner,
     private readonly network: Network,
     private readonly clock: Clock,
   ) {}
+
+  aside(end?: AbortSignal): PostgresOutbox {
+    return new PostgresOutbox(this.database.aside(end), this.network, this.clock);
+  }
 
   admit(kind: string, reference?: string): void {
     if (!served.includes(kind)) {
