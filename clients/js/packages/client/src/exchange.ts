@@ -1,5 +1,8 @@
 // One request to a node, and its reply.
 
+/** The header by which a node says that it lacks the latest settled heights. */
+export const behindHeader = 'paradox-behind';
+
 /** What a node is asked. */
 export interface Question {
   readonly path: string;
@@ -20,6 +23,8 @@ export interface Question {
 export interface Reply {
   readonly status: number;
   readonly retryAfter: string | null | undefined;
+  /** The node has marked its answer with the header `Paradox-Behind`. */
+  readonly isBehind?: boolean;
   readonly text: string;
 }
 

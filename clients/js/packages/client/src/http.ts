@@ -3,6 +3,7 @@ import { request as plain } from 'node:http';
 import type { ClientRequest } from 'node:http';
 import { request as secure } from 'node:https';
 
+import { behindHeader } from './exchange.js';
 import type { Exchange, Reply } from './exchange.js';
 
 /** Sends a question, and reads its reply. It follows no redirect. */
@@ -44,7 +45,8 @@ export const exchangeNatively: Exchange = (url, question, limits) => {
           size += part.length;
           return size > limits.bytes ? fail(`the answer is longer than ${limits.bytes} bytes`) : parts.push(part);
         });
-        response.on('end', () => resolve({ status, retryAfter: response.headers['retry-after'], text: Buffer.concat(parts).toString() }));
+        const mark = response.headers[behindHeader] === 'true' && { isBehind: true };
+        response.on('end', () => resolve({ status, retryAfter: response.headers['retry-after'], ...mark, text: Buffer.concat(parts).toString() }));
         if (status >= 300 && status < 400) {
           fail('it redirects');
         }

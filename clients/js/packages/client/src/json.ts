@@ -12,6 +12,8 @@ export class Answer {
     readonly node: string,
     readonly path: string,
     value: unknown,
+    /** The node lacks the latest settled heights, so what the answer leaves out proves nothing. */
+    readonly isBehind: boolean = false,
   ) {
     if (typeof value !== 'object' || value === null || Array.isArray(value)) {
       throw this.wrong('an object is wanted');

@@ -6,6 +6,7 @@ import type { IntentId, Key, NodeAttempt, SignedIntent } from '@phantom-paradox/
 
 import { Committees } from './committees.js';
 import type { Settings } from './config.js';
+import { behindHeader } from './exchange.js';
 import type { Question, Reply } from './exchange.js';
 import { fetchFresh, longestAnswer, readText, streamOf } from './fetching.js';
 import { Answer } from './json.js';
@@ -105,7 +106,7 @@ export class Nodes {
   /** Checks that a node is of the network, and takes in what it proves of the committee. */
   private async askNetwork(node: Node, signal?: AbortSignal): Promise<void> {
     const path = '/api/network';
-    const a = new Answer(node.address, path, await this.fetchJson(node.address, { path, signal }));
+    const a = await this.fetchJson(node.address, { path, signal });
     sameNetwork(this.settings, a);
     this.known.hear(a);
     node.surveyed = { at: this.settings.clock.now(), done: Promise.resolve() };
@@ -334,8 +335,7 @@ export class Nodes {
 
   private async askNode<T>(node: Node, question: Question, read: (answer: Answer) => T | Promise<T>): Promise<T> {
     await this.check(node, question.signal);
-    const answer = await this.fetchJson(node.address, question);
-    return read(new Answer(node.address, question.path, answer));
+    return read(await this.fetchJson(node.address, question));
   }
 
   /** Opens an event stream of the first node that has room for one. A node without room answers everything else, so it gets no rest. */
@@ -408,10 +408,11 @@ export class Nodes {
     if (response.status === 200) {
       this.canStream = streamOf(response) !== undefined;
     }
-    return { status: response.status, retryAfter: response.headers.get('retry-after'), text: await readText(address, q.path, response) };
+    const { status, headers } = response;
+    return { status, retryAfter: headers.get('retry-after'), isBehind: headers.get(behindHeader) === 'true', text: await readText(address, q.path, response) };
   }
 
-  private async fetchJson(address: string, q: Question, wait = this.settings.answerTimeout): Promise<unknown> {
+  private async fetchJson(address: string, q: Question, wait = this.settings.answerTimeout): Promise<Answer> {
     const { clock } = this.settings;
     const node = this.nodes.find((n) => n.address === address)!;
     const lateFrom = clock.now() + wait - timerSlack;
@@ -442,7 +443,7 @@ export class Nodes {
     if (value === undefined) {
       throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node: address, path: q.path, detail: 'it is not JSON' });
     }
-    return value;
+    return new Answer(address, q.path, value, response.isBehind);
   }
 }
 

@@ -1,6 +1,7 @@
 import { mintOf } from '@phantom-paradox/core';
 import type { IntentId, Key, PayIntent, SignedIntent } from '@phantom-paradox/core';
 
+import { behindError } from './behind.js';
 import type { Settings } from './config.js';
 import type { Confirmed } from './confirmed.js';
 import { incompleteError, readIncomplete } from './incomplete.js';
@@ -41,14 +42,20 @@ export interface ConfirmedPayment extends Omit<Payment, 'accepted'> {
   readonly accepted?: Acceptance;
 }
 
+/** A search whose caller stops at what it seeks, and takes the end for proof that there is none. */
+interface LookUp {
+  /** Payments of less than so many base units are left out. */
+  readonly least: bigint;
+}
+
 /**
  * Yields the settled payments to a wallet, the newest first. A node names them, and each is checked by its signature and its receipt; that none is left
  * out is not proven. If the node lacks heights that may have one, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE follows the last payment.
  * A payment of a later format is left out, and PARADOX_ERROR__CLIENT__UNREADABLE then follows.
- * Payments of less than `least` base units are left out.
+ * If all nodes are behind, a list with a memo fails with their 503 instead of being empty.
  */
-export async function* findPayments(settings: Settings, nodes: Nodes, filter: PaymentFilter, signal?: AbortSignal, least = 1n): AsyncGenerator<Payment, void, void> {
-  for await (const { id, from, intent, accepted } of searchPayments(settings, nodes, filter, least, false, signal)) {
+export async function* findPayments(settings: Settings, nodes: Nodes, filter: PaymentFilter, signal?: AbortSignal, lookUp?: LookUp): AsyncGenerator<Payment, void, void> {
+  for await (const { id, from, intent, accepted } of searchPayments(settings, nodes, filter, false, signal, lookUp)) {
     if (accepted !== undefined) {
       yield { id, from, intent, accepted };
     }
@@ -57,8 +64,9 @@ export async function* findPayments(settings: Settings, nodes: Nodes, filter: Pa
 
 /** Yields what `findPayments` does, and with `unsettled` before that the payments that are confirmed or accepted. */
 export async function* searchPayments(
-  settings: Settings, nodes: Nodes, filter: PaymentFilter, least: bigint, unsettled: boolean, signal?: AbortSignal,
+  settings: Settings, nodes: Nodes, filter: PaymentFilter, unsettled: boolean, signal?: AbortSignal, lookUp?: LookUp,
 ): AsyncGenerator<ConfirmedPayment, void, void> {
+  const least = lookUp?.least ?? 1n;
   const mint = filter.mint === undefined ? undefined : mintOf(settings.network, filter.mint).mint;
   const query = new URLSearchParams({ kind: 'pay', direction: 'in', ...(filter.memo !== undefined && { memo: filter.memo }) });
   if (filter.since !== undefined) {
@@ -70,7 +78,9 @@ export async function* searchPayments(
   const wanted = (h: Answer): boolean =>
     h.textOr('kind', '') === 'pay' && h.textOr('direction', '') === 'in' && (filter.memo === undefined || h.textOr('memo', '') === filter.memo) &&
     !(h.has('amount') && h.amount('amount') < least);
-  for await (const status of searchHistory(settings, nodes, { wallet: filter.to, query, unsettled, wanted, doubt }, signal)) {
+  const deniesOne = (): boolean => filter.memo !== undefined && yielded.size === 0;
+  const search = { wallet: filter.to, query, unsettled, wanted, doubt, isLookUp: lookUp !== undefined, deniesOne };
+  for await (const status of searchHistory(settings, nodes, search, signal)) {
     const { id, intent, confirmed } = status;
     if (intent?.kind !== 'pay' || intent.to !== filter.to || intent.amount < least) {
       continue;
@@ -103,25 +113,40 @@ interface Search {
   readonly doubt: string;
   /** The only node whose history is read. */
   readonly node?: string | undefined;
+  /** The caller stops at what it seeks, and takes the end for proof that there is none. */
+  readonly isLookUp: boolean;
+  /** Reports whether the end of a list says that a certain payment has not been made. */
+  readonly deniesOne?: () => boolean;
 }
 
-/** Yields the status of each wanted entry of a history, and then throws if one was unreadable or may be missing. */
-export async function* searchHistory(settings: Settings, nodes: Nodes, search: Search, signal?: AbortSignal): AsyncGenerator<IntentStatus, void, void> {
+/**
+ * Yields the status of each wanted entry of a history, and then throws if one was unreadable or may be missing. A look-up first
+ * believes what a node has, even if that is behind, and only then reads `fresh` pages. A list does so at once, to keep its order.
+ */
+export async function* searchHistory(
+  settings: Settings, nodes: Nodes, search: Search, signal?: AbortSignal, fresh: boolean = !search.isLookUp,
+): AsyncGenerator<IntentStatus, void, void> {
+  const reading = { most: Infinity, only: search.node ?? '', fresh };
   const cursors = new Set<string>();
   let incomplete: Error | undefined;
   let unreadable: Error | undefined;
-  for await (const page of pages(nodes, `/api/wallets/${search.wallet}/history`, search.query, signal, { most: Infinity, only: search.node ?? '' })) {
+  let behind: Error | undefined;
+  for await (const page of pages(nodes, `/api/wallets/${search.wallet}/history`, new URLSearchParams(search.query), signal, reading)) {
     const next = page.textOr('next', '');
     if (cursors.has(next) || cursors.size === mostHistoryPages) {
       throw page.wrong('the pages of the history do not end');
     }
     cursors.add(next);
+    if (page.isBehind) {
+      behind = behindError(page.node);
+    }
     if (page.has('first')) {
       incomplete = incompleteError(page.node, readIncomplete(page), search.doubt);
     }
 
     for (const h of [...(search.unsettled ? page.objects('unsettled') : []), ...page.objects('history')].filter(search.wanted)) {
-      const status = await fetchStatus(settings, nodes, h.id('id'), signal).catch(keepUnreadable);
+      // The preferred node may be behind the one that has listed the entry.
+      const status = await fetchStatus(settings, nodes, h.id('id'), signal, { final: h.raw('state') === 'settled' }).catch(keepUnreadable);
       if (isUnreadable(status)) {
         unreadable = status;
         continue;
@@ -133,7 +158,12 @@ export async function* searchHistory(settings: Settings, nodes: Nodes, search: S
     }
   }
 
-  const doubt = unreadable ?? incomplete;
+  if (behind !== undefined && !fresh && search.node === undefined && nodes.order().length > 1) {
+    return yield* searchHistory(settings, nodes, search, signal, true);
+  }
+
+  // The mark comes first, because callers such as the checkout go on after the other doubts.
+  const doubt = (search.isLookUp || search.deniesOne?.() ? behind : undefined) ?? unreadable ?? incomplete;
   if (doubt !== undefined) {
     throw doubt;
   }

@@ -70,14 +70,17 @@ function money({ network }: Settings, { intent }: Payment, base: bigint): string
 }
 
 /** Yields the refunds of a payment that are settled or may settle, whichever machine has made them. */
-export async function* findRefunds(settings: Settings, nodes: Nodes, payment: Payment, signal?: AbortSignal, only?: string): AsyncGenerator<Refund, void, void> {
+export async function* findRefunds(
+  settings: Settings, nodes: Nodes, payment: Payment, signal?: AbortSignal, lookUp?: { readonly only?: string | undefined },
+): AsyncGenerator<Refund, void, void> {
   const [wallet, stem, seen] = [payment.intent.to, stemOf(payment.id), new Set<IntentId>()];
   const window = Math.ceil(Number(settings.file.params.max_wait_ms) / 1000); // a height's time can be so far ahead
   const since = `${Math.max(1, Number(payment.accepted.header.time) - window - clockMargin)}`;
   const query = new URLSearchParams({ kind: 'pay', direction: 'out', with: payment.from, since });
   const doubt = `they may have a refund of ${payment.id}: ask an archive.`;
 
-  const search = { wallet, query, unsettled: true, wanted: (h: Answer) => h.textOr('memo', '').startsWith(stem), doubt, node: only };
+  const wanted = (h: Answer): boolean => h.textOr('memo', '').startsWith(stem);
+  const search = { wallet, query, unsettled: true, wanted, doubt, node: lookUp?.only, isLookUp: lookUp !== undefined };
   for await (const { id, node, state, intent } of searchHistory(settings, nodes, search, signal)) {
     const alive = state !== 'dropped' && state !== 'unknown' && !seen.has(id);
     if (alive && intent?.kind === 'pay' && intent.from === wallet && intent.to === payment.from && intent.memo?.startsWith(stem)) {
@@ -89,7 +92,7 @@ export async function* findRefunds(settings: Settings, nodes: Nodes, payment: Pa
 
 /** Returns the refund without a reference, if it is settled or may settle. */
 export async function findRefund(settings: Settings, nodes: Nodes, payment: Payment, signal?: AbortSignal): Promise<Refund | undefined> {
-  for await (const found of findRefunds(settings, nodes, payment, signal)) {
+  for await (const found of findRefunds(settings, nodes, payment, signal, {})) {
     if (found.reference === wholeMemo(payment.id)) {
       return found;
     }
@@ -105,7 +108,7 @@ async function listedRefunds(r: Call, paid: Payment, memo: string, signal?: Abor
   const ends = anySignal(enough.signal, signal);
   let complete = 0;
   const search = async (node: string | undefined): Promise<void> => {
-    for await (const found of findRefunds(settings, nodes, paid, ends, node)) {
+    for await (const found of findRefunds(settings, nodes, paid, ends, { only: node })) {
       listed.set(found.id, found);
       if (found.reference === memo) {
         return enough.abort();

@@ -208,7 +208,7 @@ export async function findPayment<S extends PaidState>(
   const filter = { to, mint, memo: reference, ...(since && { since: new Date(since.getTime() - clockMargin) }) };
   const doubted = asBaseUnits(settings.network, input);
   const least = doubted ?? amount;
-  const payments = state === 'confirmed' ? searchPayments(settings, nodes, filter, least, true, signal) : findPayments(settings, nodes, filter, signal, least);
+  const payments = state === 'confirmed' ? searchPayments(settings, nodes, filter, true, signal, { least }) : findPayments(settings, nodes, filter, signal, { least });
   for await (const payment of payments) {
     if (payment.intent.amount >= amount) {
       return payment as PaymentIn<S>;

@@ -23,6 +23,11 @@ test('an exchange posts its body, and returns the status, Retry-After and the te
   assert.deepEqual(await exchangeNatively(url, { body: Buffer.from('é') }, limits), { status: 429, retryAfter: '7', text: 'POST application/cbor é' });
 });
 
+test('an exchange reports the mark of a node that is behind', async (t) => {
+  const url = await listen(t, (_, response) => response.setHeader('Paradox-Behind', 'true').end('{}'));
+  assert.equal((await exchangeNatively(url, {}, limits)).isBehind, true);
+});
+
 test('an exchange fails on a redirect, a long or broken answer, silence and an abort', async (t) => {
   const stop = new AbortController();
   const handlers = {

@@ -34,6 +34,7 @@ class Life {
     Object.assign(this, { pick, subject, earlier, hasLiar: pick(true, false, false), hasTable: pick(true, false) });
     this.world = new World(clock, wallet.address, pick(1, 1, 2, 4));
     for (const node of this.world.nodes) node.first = pick(1, 3); // It began at a snapshot.
+    for (const node of this.world.nodes) node.marks = seed % 2 === 0;
 
     this.store = this.hasTable ? createTableStore() : createMemoryStore();
     this.phone = this.world.client(undefined, { nodes: ['http://archive'] });
@@ -143,6 +144,17 @@ class Life {
     };
   }
 
+  /** Looks for the newest settled payment while a node marks its history. The search may fail, but must not deny it. */
+  async askAsShop () {
+    const { world } = this;
+    const paid = world.state.having('settled').findLast(({ intent }) => intent.kind === 'pay');
+    if (paid === undefined || this.hasLiar || !world.nodes.some((node) => node.isBehind && node.delay === 0)) return;
+
+    const { memo } = paid.intent;
+    const found = await world.client().findPayment({ to: payee, mint: mint.mint, reference: memo }).catch((error) => error);
+    if (found === undefined) this.find('called unpaid', { memo, said: 'the shop finds no payment' });
+  }
+
   async neglect () {
     await this.pass(3 * file.maxAge.session);
     this.world.state.forgetSessions();
@@ -159,6 +171,7 @@ class Life {
       await happen();
       await this.world.clock.sleep(this.pick(0, 1000, 2000));
       this.world.catchUp();
+      await this.askAsShop();
     }
 
     Object.assign(this.world.state, { hasFunds: true, hasEntry: true });

@@ -14,6 +14,8 @@ class Node extends FakeNode {
   first = 1;
   /** The state at which it has stopped following the network. */
   stale = undefined;
+  /** Whether it is of a release that knows when it is behind. */
+  marks = false;
   /** How long each answer takes, in milliseconds. */
   delay = 0;
   /** What it loses: the `request` or the `answer` of a submission, or `all`. */
@@ -30,6 +32,9 @@ class Node extends FakeNode {
 
   get view () { return this.stale ?? this.world.state; }
 
+  /** Whether it marks its histories, as a node does that provably lacks a settled height. */
+  get isBehind () { return this.marks && this.view.having('settled').length < this.world.state.having('settled').length; }
+
   get gap () { return this.first > 1 && { first: this.first, missing: [{ first: 1, last: this.first - 1 }] }; }
 
   holds (entry) { return entry !== undefined && (entry.state !== 'settled' || entry.height >= this.first); }
@@ -41,6 +46,7 @@ class Node extends FakeNode {
     if (this.loses === 'all') throw new TypeError('connection refused');
     this.world.catchUp();
     if (path.startsWith('/api/vault/events')) return json({ events: this.vaultEvents });
+    if (path.includes('/history')) return this.history(path, init);
     if (!path.startsWith('/api/asks')) return super.handle(path, init);
 
     const asks = this.view.having('pending').filter(({ intent }) => intent.kind === 'ask');
@@ -93,6 +99,17 @@ class Node extends FakeNode {
     const taken = Array.from({ length: 1024 }, (_, k) => Number(holders.has(floor + BigInt(k + 1)))).join('');
     const free = taken.indexOf('0');
     return json({ wallet, floor: `${floor}`, next: `${floor + BigInt(free + 1)}`, taken: taken.slice(free) });
+  }
+
+  async history (path, init) {
+    this.requests.push(path);
+    const { pathname, searchParams } = new URL(path, 'http://node');
+    const received = this.view.having('settled')
+      .filter((entry) => entry.intent.to === pathname.split('/')[3] && this.holds(entry))
+      .map(({ id, state, intent: { kind, memo } }) => ({ id, state, kind, memo, direction: 'in' }));
+    const page = searchParams.get('direction') === 'in' ? json({ history: received.reverse(), ...this.gap }) : await super.handle(path, init);
+    if (this.isBehind) page.headers.set('Paradox-Behind', 'true');
+    return page;
   }
 
   /** Answers for a wallet and for its history. */

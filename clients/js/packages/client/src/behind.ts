@@ -1,0 +1,27 @@
+// What a history has is believed even if its node is behind, and what it lacks proves nothing (docs/history.md).
+import type { Question } from './exchange.js';
+import type { Answer } from './json.js';
+import { problem } from './nodes.js';
+import type { Nodes } from './nodes.js';
+
+/** Returns the error of a search that has found nothing at a node that is behind. It is that of a node which is catching up. */
+export function behindError(node: string): Error {
+  const detail = 'the node lacks the latest settled heights, so newer payments may be missing.';
+  return problem(node, { status: 503, retryAfter: null }, { code: 'not_ready', detail, remedy: 'Wait, or ask another node.' });
+}
+
+/** Returns another node's unmarked page in the place of a marked one, whose node then rests. Without one, it returns that page. */
+export async function fresher(nodes: Nodes, page: Answer, question: Question): Promise<Answer> {
+  const unmarked = (other: Answer): Answer => {
+    if (other.isBehind) {
+      throw behindError(other.node);
+    }
+    return other;
+  };
+
+  const fresh = page.isBehind && !question.only ? await nodes.secondOpinion({ ...question, first: page.node }, unmarked) : undefined;
+  if (fresh !== undefined) {
+    nodes.failed(page.node, behindError(page.node));
+  }
+  return fresh ?? page;
+}
