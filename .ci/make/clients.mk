@@ -101,7 +101,7 @@ sim-lives: sim-lives-js page-lives
 
 sim-lives-js: SEEDS = 200
 sim-lives-js: js-build ## drawn lives of a JavaScript program in virtual time, with restarts as earlier releases (SEEDS=200 from FIRST=1 on)
-	.ci/js-releases "$$PWD/bin/js-releases" 0.7.0=e7fdcc5a 0.8.0=208c4129
+	.ci/js-releases "$$PWD/bin/js-releases" 0.7.0=e7fdcc5a 0.8.0=208c4129 0.9.0=1d72492a
 	RELEASES=bin/js-releases SEEDS=$(SEEDS) FIRST=$(FIRST) node --test --test-reporter=spec clients/js/packages/client/test/lives.test.js
 
 page-lives: build js-build $(CHROMIUM) ## twelve drawn lives at the wallet page in Chromium (FIRST chooses others)

@@ -15,7 +15,7 @@ async function release (name, resistsLies) {
   return { name, resistsLies, create: createParadoxClient };
 }
 
-const earlier = RELEASES ? [await release('0.8.0', true), await release('0.7.0', false)] : [];
+const earlier = RELEASES ? [await release('0.8.0', true), await release('0.7.0', false), await release('0.9.0', true)] : [];
 
 for (const seed of Array.from({ length: Number(SEEDS || 4) }, (_, k) => Number(FIRST || 1) + k)) {
   test(`life ${seed} pays each job once`, async () => {
