@@ -4879,32 +4879,6 @@ function moveFault(file, vault, { accounts, data }, { move, wallet: wallet2, min
   return void 0;
 }
 
-// packages/client/dist/incomplete.js
-function readIncomplete(a) {
-  const archives = a.texts("archives").filter((url) => /^https?:\/\/[!-~]+$/.test(url)).slice(0, 8);
-  const missing = a.objects("missing").map((gap) => ({ first: gap.number("first"), last: gap.number("last") }));
-  return { ...a.has("first") && { first: a.number("first") }, ...missing.length > 0 && { missing }, ...archives.length > 0 && { archives } };
-}
-function incompleteError(node, { first = 0, archives = [] }, doubt) {
-  const where = archives.length > 0 ? ` Peers that claim to be archives (unverified): ${archives.slice(0, 3).join(" ")}` : "";
-  return new ParadoxError(PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, { node, first, archives, detail: doubt + where });
-}
-
-// packages/client/dist/pages.js
-var mostPages = 50;
-async function* pages(nodes, path2, query, signal, { most = mostPages, first = "", only = "" } = {}) {
-  query.set("limit", "200");
-  for (let k = 0; k < most; k++) {
-    const page = await nodes.ask({ path: `${path2}?${query}`, first, only, signal }, (a) => a);
-    yield page;
-    const next = page.textOr("next", "");
-    if (next === "") {
-      return;
-    }
-    query.set("after", next);
-  }
-}
-
 // packages/client/dist/committees.js
 var createdAhead = 30n;
 var hasProofs = /^\/api\/(intents[/?]|rounds\/\d+\/proof\/)/;
@@ -5029,45 +5003,43 @@ var Committees = class {
   }
 };
 
-// packages/client/dist/confirmed.js
-function readVoid(a) {
-  if (!a.has("voided")) {
-    return {};
+// packages/client/dist/exchange.js
+var behindHeader = "paradox-behind";
+
+// packages/client/dist/fetching.js
+var longestAnswer = 16 << 20;
+async function fetchFresh(host, url, init) {
+  const options = { ...init, redirect: "manual", next: { revalidate: 0 } };
+  const response = await host.fetch(url, options);
+  if (response.type === "opaqueredirect" || [301, 302, 303, 307, 308].includes(response.status)) {
+    await streamOf(response)?.cancel();
+    throw new TypeError("it redirects");
   }
-  const v = a.object("voided");
-  return { void: { height: v.number("height"), generation: v.number("generation"), cause: v.text("cause") }, voided: true };
+  return response;
 }
-async function readConfirmed(settings, nodes, a, id, signal) {
-  if (!a.has("confirmed")) {
-    return {};
+var streamOf = ({ body }) => typeof body?.getReader === "function" ? body : void 0;
+async function readText2(node, path2, response) {
+  const stream = streamOf(response);
+  const text3 = await (stream === void 0 ? response.text() : readStream(stream));
+  if (text3 === void 0 || text3.length > longestAnswer) {
+    throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node, path: path2, detail: `it is longer than ${longestAnswer} bytes` });
   }
-  const committees = await nodes.committees(signal);
-  const now = settings.clock.now() / 1e3;
-  let confirmation;
-  try {
-    confirmation = committees.complete(a.raw("confirmed"), parseConfirmation);
-    if (confirmation.id !== id) {
-      throw new Error(`its proof is that of ${confirmation.id}`);
+  return text3;
+}
+async function readStream(stream) {
+  const decoder = new TextDecoder();
+  const reader = stream.getReader();
+  let text3 = "";
+  let size = 0;
+  for (let part = await reader.read(); !part.done; part = await reader.read()) {
+    size += part.value.length;
+    if (size > longestAnswer) {
+      await reader.cancel();
+      return void 0;
     }
-    const slice = verifyConfirmation(settings.file, confirmation, {
-      least: settings.least,
-      verify: settings.verify,
-      hash: settings.network.hash,
-      epochVerifier: committees.verifier
-    });
-    if (isAhead(slice, BigInt(Math.floor(now + nodes.clockOffset)))) {
-      settings.onNotice({ node: a.node, error: a.wrong(`the confirmation of ${id} is too far ahead of this machine's clock`) });
-      return {};
-    }
-    const counts = committees.admitConfirmation(confirmation.epochs, slice.height) && now < Number(slice.until);
-    return counts ? { confirmed: { ...slice, confirmation: detached(confirmation) } } : {};
-  } catch (cause) {
-    const detail = cause instanceof Error ? cause.message : String(cause);
-    if (committees.isOutdated(confirmation)) {
-      throw a.wrong(`the confirmation of ${id}: ${detail}`);
-    }
-    throw new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `the confirmation of ${id}`, detail }, { cause });
+    text3 += decoder.decode(part.value, { stream: true });
   }
+  return text3 + decoder.decode();
 }
 
 // packages/client/dist/json.js
@@ -5075,10 +5047,12 @@ var decimal2 = /^(0|[1-9][0-9]{0,19})$/;
 var Answer = class _Answer {
   node;
   path;
+  isBehind;
   members;
-  constructor(node, path2, value) {
+  constructor(node, path2, value, isBehind = false) {
     this.node = node;
     this.path = path2;
+    this.isBehind = isBehind;
     if (typeof value !== "object" || value === null || Array.isArray(value)) {
       throw this.wrong("an object is wanted");
     }
@@ -5156,41 +5130,17 @@ var Answer = class _Answer {
   }
 };
 
-// packages/client/dist/progress.js
-var numberOr = (a, name) => a.has(name) ? a.number(name) : void 0;
-function readProgress(status) {
-  if (!status.has("progress")) {
-    return void 0;
+// packages/client/dist/recent.js
+var capacity = 4096;
+var Recent = class extends Map {
+  set(key, value) {
+    super.set(key, value);
+    if (this.size > capacity) {
+      this.delete(this.keys().next().value);
+    }
+    return this;
   }
-  const a = status.object("progress");
-  const funds = a.has("funds") ? a.object("funds") : void 0;
-  const members = a.has("members") ? a.object("members") : void 0;
-  return {
-    step: a.text("step"),
-    next: a.has("next") ? a.text("next") : void 0,
-    height: numberOr(a, "height"),
-    expires: numberOr(a, "expires"),
-    funds: funds && { mint: funds.key("mint"), needs: funds.amount("needs"), has: funds.amount("has") },
-    chunks: numberOr(a, "chunks") ?? 0,
-    applied: numberOr(a, "applied") ?? 0,
-    members: members && { held: members.number("held"), answered: members.number("answered") }
-  };
-}
-function describeWait(progress, network) {
-  const mint = network && progress?.funds && findMint(network, progress.funds.mint);
-  if (mint && progress.funds) {
-    const [needs, has] = [progress.funds.needs, progress.funds.has].map((n) => formatDecimal(n, mint.decimals));
-    return `The funds are not there yet: it needs ${needs} ${mint.symbol}, and the wallet can spend ${has}. It waits for a payment or a deposit until it expires.`;
-  }
-  switch (progress?.next) {
-    case "decision":
-      return `The committee votes on it in height ${progress.height}.`;
-    case "buyer":
-      return "It is open: it waits for a buyer until it expires.";
-    default:
-      return void 0;
-  }
-}
+};
 
 // packages/client/dist/signals.js
 var namedError = (name, message) => Object.assign(new Error(message), { name });
@@ -5230,6 +5180,17 @@ function anySignal(...signals) {
   follow();
   return joined.signal;
 }
+function abortable(promise, signal) {
+  if (signal === void 0) {
+    return promise;
+  }
+  throwIfAborted2(signal);
+  return new Promise((resolve, reject) => {
+    const stop = () => reject(reasonOf(signal));
+    signal.addEventListener("abort", stop, { once: true });
+    promise.then(resolve, reject).finally(() => signal.removeEventListener("abort", stop));
+  });
+}
 
 // packages/client/dist/unreadable.js
 var newestVersion = 3;
@@ -5246,6 +5207,528 @@ function keepUnreadable(error) {
     throw error;
   }
   return error;
+}
+
+// packages/client/dist/nodes.js
+var restAfterFailure = 5e3;
+var longestRest = 6e4;
+var surveyEvery = 6e4;
+var surveyWait = 3e3;
+var opinionWait = 3e3;
+var busyStatuses = [408, 429, 504];
+var probeWaits = 2;
+var probePause = 1e3;
+var timerSlack = 5;
+var quietPolls = 4;
+var Nodes = class {
+  settings;
+  nodes;
+  known;
+  preference;
+  // A fetch without streams would wait for the end of an event stream, so the client polls instead.
+  canStream = true;
+  /** The seconds that `correctClock` adds to this machine's clock. */
+  clockOffset = 0;
+  /** The intents that a node has taken from this client. One with `since` is unproven, and was sent or last checked then. */
+  given = new Recent();
+  constructor(settings) {
+    this.settings = settings;
+    this.nodes = settings.nodes.map((address2) => ({ address: address2, banned: void 0, restsUntil: 0, checked: void 0 }));
+    this.known = new Committees(settings);
+  }
+  /** Returns what is known of the committees, after asking each node that has not told of them for a minute. */
+  async committees(signal) {
+    const now = this.settings.clock.now();
+    const asked = this.usable().map((node) => {
+      if (node.surveyed === void 0 || Math.abs(now - node.surveyed.at) >= surveyEvery) {
+        node.surveyed = { at: now, done: this.askNetwork(node, timeoutSignal(surveyWait)).catch(() => void 0) };
+      }
+      return node.surveyed.done;
+    });
+    await abortable(Promise.all(asked), signal);
+    this.known.checkAgreed();
+    return this.known;
+  }
+  /** Returns the answers that count towards an agreement. Through the peers, that is one of each member. */
+  async witnessed(answers, signal) {
+    const { keyOfNode, least } = this.settings;
+    if (keyOfNode === void 0) {
+      return answers;
+    }
+    const { epoch, members } = (await this.committees(signal)).newest();
+    const unheard = new Set(epoch < (least?.epoch ?? 0) ? [] : members.map((m) => m.key));
+    return answers.filter(({ node }) => unheard.delete(keyOfNode(node)));
+  }
+  /** Checks that a node is of the network, and takes in what it proves of the committee. */
+  async askNetwork(node, signal) {
+    const path2 = "/api/network";
+    const a = await this.fetchJson(node.address, { path: path2, signal });
+    sameNetwork(this.settings, a);
+    this.known.hear(a);
+    node.surveyed = { at: this.settings.clock.now(), done: Promise.resolve() };
+  }
+  states() {
+    return this.nodes.map((n) => ({ address: n.address, banned: n.banned !== void 0, restsUntil: n.restsUntil }));
+  }
+  /** The addresses in the order in which they are asked now. */
+  order() {
+    return this.usable().map((n) => n.address);
+  }
+  /** Takes the transport's order for the first wallet that signs, so that all devices of a wallet meet at one node. */
+  turnTo(wallet2) {
+    const order2 = this.preference ?? this.settings.nodesFor?.(wallet2);
+    this.preference = this.nodes.every((n) => order2?.includes(n.address)) ? order2 : [];
+  }
+  /** Reports whether an intent of this client has gone unproven for so long that all nodes should be asked. */
+  isOverdue(id) {
+    const { clock, pollInterval } = this.settings;
+    return clock.now() >= (this.given.get(id)?.since ?? Infinity) + quietPolls * pollInterval;
+  }
+  usable() {
+    const now = this.settings.clock.now();
+    const rests2 = (n) => n.restsUntil > now ? 1 : 0;
+    const place2 = (n) => this.preference?.indexOf(n.address) ?? 0;
+    return this.nodes.filter((n) => n.banned === void 0).sort((a, b) => rests2(a) - rests2(b) || place2(a) - place2(b));
+  }
+  /**
+   * Asks node after node until one gives an answer that `read` takes. What `read` throws is the node's fault, a lie included: the
+   * next node is asked. A status such as 404 says nothing against the node, and is thrown if no other node knows better.
+   */
+  async ask(question, read) {
+    const later = (n) => n.address === question.first ? 0 : 1;
+    const asked = this.usable().filter((n) => !question.only || n.address === question.only);
+    return this.withinLimits(asked.sort((a, b) => later(a) - later(b)), question, async (nodes, failed) => {
+      let denial;
+      for (const node of nodes) {
+        throwIfAborted2(question.signal);
+        try {
+          return { value: await this.askNode(node, question, read) };
+        } catch (error) {
+          throwIfAborted2(question.signal);
+          if (this.blame(node, error)) {
+            failed.set(node, error);
+          } else if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && !question.deniable) {
+            failed.set(node, error);
+            denial ??= error;
+          } else {
+            throw error;
+          }
+        }
+      }
+      if (denial !== void 0 && ![...failed.values()].some((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__REFUSED))) {
+        throw denial;
+      }
+      return void 0;
+    });
+  }
+  /**
+   * Returns the first answer of a node other than the one that `ask` tries first, or nothing if all of them fail. While the
+   * caller `isHurried`, each node has three seconds, and one that has been silent ever since such a wait is left out.
+   */
+  async secondOpinion(question, read, isHurried = () => false) {
+    const now = this.settings.clock.now();
+    const first = question.first ?? this.order()[0];
+    const wasSlow = (n) => Number((n.slowUntil ?? 0) > now);
+    const isSilentSince = ({ heardAt = -Infinity }, time = -Infinity) => time > Math.max(heardAt, now - longestRest);
+    const hangs = (n) => isSilentSince(n, n.lateAt) || isHurried() && isSilentSince(n, n.overdueAt);
+    const others = this.usable().filter((n) => n.address !== first && n.restsUntil <= now && !hangs(n));
+    const asked = [];
+    for (const node of others.sort((a, b) => wasSlow(a) - wasSlow(b))) {
+      asked.push(this.askNode(node, question, read));
+      do {
+        try {
+          return await abortable(Promise.any(asked), timeoutSignal(opinionWait));
+        } catch (error) {
+          throwIfAborted2(question.signal);
+          node.slowUntil = now + longestRest;
+          if (error instanceof AggregateError) {
+            break;
+          }
+          node.overdueAt = this.settings.clock.now();
+        }
+      } while (asked.length === others.length && !isHurried());
+    }
+    return void 0;
+  }
+  /**
+   * Returns an error if the word of one node stands alone only because others have timed out since a time. Those that have
+   * answered nothing since the call `began`, not even a probe, are down. Without an address, any two that have answered
+   * all in time suffice.
+   */
+  async slowBeside(address2, since, signal, began = since) {
+    const late = this.usable().filter((n) => n.address !== address2 && (n.lateAt ?? -Infinity) >= since);
+    if (address2 === void 0 && this.usable().filter((n) => !late.includes(n) && (n.heardAt ?? -Infinity) >= since).length > 1) {
+      return void 0;
+    }
+    const isSlow = this.nodes.length > 1 && (await Promise.all(late.map((n) => this.showsLife(n, began, signal)))).includes(true);
+    return isSlow ? slowError(late.map((n) => n.address)) : void 0;
+  }
+  /** Returns the order without the nodes that have failed a probe since a call `began`, and have not answered afterwards. */
+  alive(began) {
+    return this.usable().filter(({ downAt = -Infinity, heardAt = -Infinity }) => downAt <= Math.max(began, heardAt)).map((n) => n.address);
+  }
+  /** Probes a node until it has answered anything since a time, or counts as down. */
+  async showsLife(node, since, signal) {
+    const { clock, answerTimeout } = this.settings;
+    const isHeard = () => (node.heardAt ?? -Infinity) >= since;
+    const end = clock.now() + probeWaits * answerTimeout;
+    while (!isHeard() && (node.downAt ?? -Infinity) <= since) {
+      const left = Math.ceil(end - clock.now());
+      if (left > 0) {
+        await this.fetchJson(node.address, { path: "/api/status", signal }, left).catch(() => clock.sleep(Math.min(probePause, left), signal));
+        throwIfAborted2(signal);
+      } else {
+        node.downAt = clock.now();
+      }
+    }
+    return isHeard();
+  }
+  /** Gives an intent to some nodes, whatever they answer. */
+  async share(signed, addresses, signal) {
+    const question = { path: "/api/intents", body: encodeIntentList([signed]), signal };
+    await Promise.allSettled(this.usable().filter((n) => addresses.includes(n.address)).map((n) => this.askNode(n, question, () => void 0)));
+  }
+  /** Asks all usable nodes at once and gives what each answered. An answer for which `suffices` holds is given alone, at once. */
+  async askAll(question, read, suffices = () => false) {
+    return this.withinLimits(this.usable(), question, async (nodes, failed) => {
+      const asked = nodes.map(async (node) => {
+        try {
+          return [{ node: node.address, answer: await this.askNode(node, question, read) }];
+        } catch (error) {
+          throwIfAborted2(question.signal);
+          this.blame(node, error);
+          failed.set(node, error);
+          return [];
+        }
+      });
+      const all = Promise.all(asked).then((answers) => answers.flat());
+      const value = await Promise.race([all, ...asked.map(async (one) => (await one).some((a) => suffices(a.answer)) ? one : all)]);
+      return value.length > 0 ? { value } : void 0;
+    });
+  }
+  /** Runs a round of requests. While it brings no value, it waits for the nodes that sent Retry-After and asks those again. */
+  async withinLimits(nodes, question, round) {
+    const failed = /* @__PURE__ */ new Map();
+    for (let left = this.settings.retryWait; ; ) {
+      const result = await round(nodes, failed);
+      if (result !== void 0) {
+        return result.value;
+      }
+      nodes = nodes.filter((n) => retryAfterOf(failed.get(n)) <= left);
+      if (nodes.length === 0) {
+        const attempts = [...failed].map(([n, e]) => ({ node: n.address, reason: e instanceof Error ? e.message : String(e) }));
+        throw this.failure(attempts, [...failed.values()]);
+      }
+      const wait = Math.min(...nodes.map((n) => retryAfterOf(failed.get(n))));
+      left -= wait;
+      await this.settings.clock.sleep(wait, question.signal);
+    }
+  }
+  /** The error where no node answered: the one node's own, or one that names them all. */
+  failure(attempts, errors) {
+    const banned = this.nodes.filter((n) => n.banned !== void 0 && !attempts.some((a) => a.node === n.address));
+    attempts.push(...banned.map((n) => ({ node: n.address, reason: n.banned.message })));
+    errors.push(...banned.map((n) => n.banned));
+    const only = errors[0];
+    if (errors.length === 1 && isParadoxError(only)) {
+      return only;
+    }
+    return new ParadoxError(PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED, { attempts }, { cause: errors.length === 1 ? only : new AggregateError(errors) });
+  }
+  /** Notes that a node failed in the midst of a stream. */
+  failed(address2, error) {
+    const node = this.nodes.find((n) => n.address === address2);
+    if (node !== void 0) {
+      this.blame(node, error);
+    }
+  }
+  /** Notes what an error tells about a node; reports whether another node should be asked. */
+  blame(node, error) {
+    const now = this.settings.clock.now();
+    if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM)) {
+      const { status, retryAfter } = error.context;
+      if (status !== 429 && status !== 408 && status < 500) {
+        return false;
+      }
+      node.restsUntil = now + Math.min(retryAfter > 0 ? retryAfter * 1e3 : restAfterFailure, longestRest);
+    } else if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_LIED) || isParadoxError(error, PARADOX_ERROR__CLIENT__WRONG_NETWORK)) {
+      node.banned = error;
+    } else if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || isUnreadable(error)) {
+      return true;
+    } else if (isParadoxError(error) && !isParadoxError(error, PARADOX_ERROR__CLIENT__MALFORMED_ANSWER)) {
+      return false;
+    } else {
+      node.restsUntil = now + restAfterFailure;
+    }
+    this.settings.onNotice({ node: node.address, error: error instanceof Error ? error : new Error(String(error)) });
+    return true;
+  }
+  async askNode(node, question, read) {
+    await this.check(node, question.signal);
+    return read(await this.fetchJson(node.address, question));
+  }
+  /** Opens an event stream of the first node that has room for one. A node without room answers everything else, so it gets no rest. */
+  async open(path2, signal) {
+    const attempts = [];
+    const errors = [];
+    for (const node of this.usable()) {
+      try {
+        return { node: node.address, response: await this.openNode(node, path2, signal) };
+      } catch (error) {
+        throwIfAborted2(signal);
+        if (!isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM)) {
+          this.blame(node, error);
+        } else if (error.context.status !== 404) {
+          this.settings.onNotice({ node: node.address, error });
+        }
+        attempts.push({ node: node.address, reason: error instanceof Error ? error.message : String(error) });
+        errors.push(error);
+      }
+    }
+    throw this.failure(attempts, errors);
+  }
+  /** Opens a stream. The node has as long for its first bytes as for any answer. */
+  async openNode(node, path2, signal) {
+    await this.check(node, signal);
+    if (!this.canStream) {
+      throw problem(node.address, { status: 404, retryAfter: null }, { detail: "this fetch has no streams" });
+    }
+    const late = new AbortController();
+    const timer = setTimeout(() => late.abort(new Error(`${node.address} did not answer within ${this.settings.answerTimeout} ms`)), this.settings.answerTimeout);
+    try {
+      const init = { headers: { accept: "text/event-stream" }, signal: anySignal(signal, late.signal) };
+      const response = await fetchFresh(this.settings, node.address + this.known.omitting(path2), init);
+      if (response.status === 200 && streamOf(response) !== void 0) {
+        return response;
+      }
+      await streamOf(response)?.cancel();
+      throw problem(node.address, { status: response.status, retryAfter: response.headers.get("retry-after") }, void 0);
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+  /** Checks once that a node is of the network. A check that could not be made is made again. */
+  async check(node, signal) {
+    if (node.checked === void 0) {
+      node.checked = this.askNetwork(node);
+      node.checked.catch(() => {
+        node.checked = void 0;
+      });
+    }
+    await abortable(node.checked, signal);
+  }
+  async exchange(address2, q, milliseconds2) {
+    if (this.settings.exchange !== void 0) {
+      return this.settings.exchange(address2 + q.path, q, { milliseconds: milliseconds2, bytes: longestAnswer });
+    }
+    const init = { signal: anySignal(q.signal, timeoutSignal(milliseconds2)) };
+    if (q.body !== void 0) {
+      init.method = "POST";
+      init.body = q.body.slice();
+      init.headers = { "content-type": q.contentType ?? "application/cbor" };
+    }
+    const response = await fetchFresh(this.settings, address2 + q.path, init);
+    if (response.status === 200) {
+      this.canStream = streamOf(response) !== void 0;
+    }
+    const { status, headers } = response;
+    return { status, retryAfter: headers.get("retry-after"), isBehind: headers.get(behindHeader) === "true", text: await readText2(address2, q.path, response) };
+  }
+  async fetchJson(address2, q, wait = this.settings.answerTimeout) {
+    const { clock } = this.settings;
+    const node = this.nodes.find((n) => n.address === address2);
+    const lateFrom = clock.now() + wait - timerSlack;
+    const response = await this.exchange(address2, { ...q, path: this.known.omitting(q.path) }, wait).catch((error) => {
+      if (clock.now() >= lateFrom) {
+        node.lateAt = clock.now();
+      }
+      throw error;
+    });
+    if (response.status < 500) {
+      node.heardAt = clock.now();
+    }
+    if (busyStatuses.includes(response.status)) {
+      node.lateAt = clock.now();
+    }
+    let value;
+    try {
+      value = JSON.parse(response.text);
+    } catch {
+      value = void 0;
+    }
+    const good = response.status === 200 || response.status === 202 || (q.accept?.includes(response.status) ?? false);
+    const limited = response.status === 429 && value?.results === void 0;
+    if (!good || limited) {
+      throw problem(address2, response, value);
+    }
+    if (value === void 0) {
+      throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node: address2, path: q.path, detail: "it is not JSON" });
+    }
+    return new Answer(address2, q.path, value, response.isBehind);
+  }
+};
+function slowError(nodes) {
+  const attempts = nodes.map((node) => ({ node, reason: "its second opinion is late; repeat the call, or raise answerTimeout" }));
+  return new ParadoxError(PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED, { attempts });
+}
+function retryAfterOf(error) {
+  const limited = isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.status === 429 && error.context.retryAfter > 0;
+  return limited ? Math.max(error.context.retryAfter, 1) * 1e3 : Infinity;
+}
+function problem(node, response, value) {
+  const p = typeof value === "object" && value !== null ? value : {};
+  const text3 = (name) => typeof p[name] === "string" ? p[name] : "";
+  const retryAfter = Number(response.retryAfter ?? 0);
+  return new ParadoxError(PARADOX_ERROR__CLIENT__NODE_PROBLEM, {
+    node,
+    status: response.status,
+    code: text3("code"),
+    field: text3("field"),
+    detail: text3("detail") || text3("title"),
+    remedy: text3("remedy"),
+    retryAfter: Number.isFinite(retryAfter) ? retryAfter : 0
+  });
+}
+function sameNetwork(settings, a) {
+  const { network } = settings;
+  const mints = (list2) => list2.map((m) => `${m.mint} ${m.symbol} ${m.decimals}`).join(", ");
+  const age = a.object("max_age");
+  const pairs = [
+    ["name", network.name, a.text("name")],
+    ["hash", network.hash, a.text("hash")],
+    ["fee_bps", `${network.feeBps}`, `${a.number("fee_bps")}`],
+    ["mints", mints(network.mints), mints(a.objects("mints").map((m) => ({ mint: m.text("mint"), symbol: m.text("symbol"), decimals: m.number("decimals") })))],
+    ["max_age", `${network.maxAge.default} ${network.maxAge.ask} ${network.maxAge.session}`, `${age.number("default")} ${age.number("ask")} ${age.number("session")}`]
+  ];
+  for (const [field, expected, actual] of pairs) {
+    if (expected !== actual) {
+      throw new ParadoxError(PARADOX_ERROR__CLIENT__WRONG_NETWORK, { node: a.node, field, expected, actual });
+    }
+  }
+}
+
+// packages/client/dist/behind.js
+function behindError(node) {
+  const detail = "the node lacks the latest settled heights, so newer payments may be missing.";
+  return problem(node, { status: 503, retryAfter: null }, { code: "not_ready", detail, remedy: "Wait, or ask another node." });
+}
+async function fresher(nodes, page, question) {
+  const unmarked = (other) => {
+    if (other.isBehind) {
+      throw behindError(other.node);
+    }
+    return other;
+  };
+  const fresh = page.isBehind && !question.only ? await nodes.secondOpinion({ ...question, first: page.node }, unmarked) : void 0;
+  if (fresh !== void 0) {
+    nodes.failed(page.node, behindError(page.node));
+  }
+  return fresh ?? page;
+}
+
+// packages/client/dist/incomplete.js
+function readIncomplete(a) {
+  const archives = a.texts("archives").filter((url) => /^https?:\/\/[!-~]+$/.test(url)).slice(0, 8);
+  const missing = a.objects("missing").map((gap) => ({ first: gap.number("first"), last: gap.number("last") }));
+  return { ...a.has("first") && { first: a.number("first") }, ...missing.length > 0 && { missing }, ...archives.length > 0 && { archives } };
+}
+function incompleteError(node, { first = 0, archives = [] }, doubt) {
+  const where = archives.length > 0 ? ` Peers that claim to be archives (unverified): ${archives.slice(0, 3).join(" ")}` : "";
+  return new ParadoxError(PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, { node, first, archives, detail: doubt + where });
+}
+
+// packages/client/dist/pages.js
+var mostPages = 50;
+async function* pages(nodes, path2, query, signal, { most = mostPages, first = "", only = "", fresh = false } = {}) {
+  query.set("limit", "200");
+  for (let k = 0; k < most; k++) {
+    const question = { path: `${path2}?${query}`, first, only, signal };
+    const told = await nodes.ask(question, (a) => a);
+    const page = fresh ? await fresher(nodes, told, question) : told;
+    yield page;
+    const next = page.textOr("next", "");
+    if (next === "") {
+      return;
+    }
+    query.set("after", next);
+  }
+}
+
+// packages/client/dist/confirmed.js
+function readVoid(a) {
+  if (!a.has("voided")) {
+    return {};
+  }
+  const v = a.object("voided");
+  return { void: { height: v.number("height"), generation: v.number("generation"), cause: v.text("cause") }, voided: true };
+}
+async function readConfirmed(settings, nodes, a, id, signal) {
+  if (!a.has("confirmed")) {
+    return {};
+  }
+  const committees = await nodes.committees(signal);
+  const now = settings.clock.now() / 1e3;
+  let confirmation;
+  try {
+    confirmation = committees.complete(a.raw("confirmed"), parseConfirmation);
+    if (confirmation.id !== id) {
+      throw new Error(`its proof is that of ${confirmation.id}`);
+    }
+    const slice = verifyConfirmation(settings.file, confirmation, {
+      least: settings.least,
+      verify: settings.verify,
+      hash: settings.network.hash,
+      epochVerifier: committees.verifier
+    });
+    if (isAhead(slice, BigInt(Math.floor(now + nodes.clockOffset)))) {
+      settings.onNotice({ node: a.node, error: a.wrong(`the confirmation of ${id} is too far ahead of this machine's clock`) });
+      return {};
+    }
+    const counts = committees.admitConfirmation(confirmation.epochs, slice.height) && now < Number(slice.until);
+    return counts ? { confirmed: { ...slice, confirmation: detached(confirmation) } } : {};
+  } catch (cause) {
+    const detail = cause instanceof Error ? cause.message : String(cause);
+    if (committees.isOutdated(confirmation)) {
+      throw a.wrong(`the confirmation of ${id}: ${detail}`);
+    }
+    throw new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `the confirmation of ${id}`, detail }, { cause });
+  }
+}
+
+// packages/client/dist/progress.js
+var numberOr = (a, name) => a.has(name) ? a.number(name) : void 0;
+function readProgress(status) {
+  if (!status.has("progress")) {
+    return void 0;
+  }
+  const a = status.object("progress");
+  const funds = a.has("funds") ? a.object("funds") : void 0;
+  const members = a.has("members") ? a.object("members") : void 0;
+  return {
+    step: a.text("step"),
+    next: a.has("next") ? a.text("next") : void 0,
+    height: numberOr(a, "height"),
+    expires: numberOr(a, "expires"),
+    funds: funds && { mint: funds.key("mint"), needs: funds.amount("needs"), has: funds.amount("has") },
+    chunks: numberOr(a, "chunks") ?? 0,
+    applied: numberOr(a, "applied") ?? 0,
+    members: members && { held: members.number("held"), answered: members.number("answered") }
+  };
+}
+function describeWait(progress, network) {
+  const mint = network && progress?.funds && findMint(network, progress.funds.mint);
+  if (mint && progress.funds) {
+    const [needs, has] = [progress.funds.needs, progress.funds.has].map((n) => formatDecimal(n, mint.decimals));
+    return `The funds are not there yet: it needs ${needs} ${mint.symbol}, and the wallet can spend ${has}. It waits for a payment or a deposit until it expires.`;
+  }
+  switch (progress?.next) {
+    case "decision":
+      return `The committee votes on it in height ${progress.height}.`;
+    case "buyer":
+      return "It is open: it waits for a buyer until it expires.";
+    default:
+      return void 0;
+  }
 }
 
 // packages/client/dist/status.js
@@ -5487,14 +5970,15 @@ function describeState(status, network) {
 
 // packages/client/dist/payments.js
 var mostHistoryPages = 1e5;
-async function* findPayments(settings, nodes, filter, signal, least = 1n) {
-  for await (const { id, from, intent, accepted } of searchPayments(settings, nodes, filter, least, false, signal)) {
+async function* findPayments(settings, nodes, filter, signal, lookUp) {
+  for await (const { id, from, intent, accepted } of searchPayments(settings, nodes, filter, false, signal, lookUp)) {
     if (accepted !== void 0) {
       yield { id, from, intent, accepted };
     }
   }
 }
-async function* searchPayments(settings, nodes, filter, least, unsettled, signal) {
+async function* searchPayments(settings, nodes, filter, unsettled, signal, lookUp) {
+  const least = lookUp?.least ?? 1n;
   const mint = filter.mint === void 0 ? void 0 : mintOf(settings.network, filter.mint).mint;
   const query = new URLSearchParams({ kind: "pay", direction: "in", ...filter.memo !== void 0 && { memo: filter.memo } });
   if (filter.since !== void 0) {
@@ -5503,7 +5987,9 @@ async function* searchPayments(settings, nodes, filter, least, unsettled, signal
   const doubt = "they may have further payments: ask an archive, or search with `since`.";
   const yielded = /* @__PURE__ */ new Set();
   const wanted = (h) => h.textOr("kind", "") === "pay" && h.textOr("direction", "") === "in" && (filter.memo === void 0 || h.textOr("memo", "") === filter.memo) && !(h.has("amount") && h.amount("amount") < least);
-  for await (const status of searchHistory(settings, nodes, { wallet: filter.to, query, unsettled, wanted, doubt }, signal)) {
+  const deniesOne = () => filter.memo !== void 0 && yielded.size === 0;
+  const search = { wallet: filter.to, query, unsettled, wanted, doubt, isLookUp: lookUp !== void 0, deniesOne };
+  for await (const status of searchHistory(settings, nodes, search, signal)) {
     const { id, intent, confirmed } = status;
     if (intent?.kind !== "pay" || intent.to !== filter.to || intent.amount < least) {
       continue;
@@ -5523,21 +6009,26 @@ async function* searchPayments(settings, nodes, filter, least, unsettled, signal
     }
   }
 }
-async function* searchHistory(settings, nodes, search, signal) {
+async function* searchHistory(settings, nodes, search, signal, fresh = !search.isLookUp) {
+  const reading3 = { most: Infinity, only: search.node ?? "", fresh };
   const cursors = /* @__PURE__ */ new Set();
   let incomplete;
   let unreadable3;
-  for await (const page of pages(nodes, `/api/wallets/${search.wallet}/history`, search.query, signal, { most: Infinity, only: search.node ?? "" })) {
+  let behind;
+  for await (const page of pages(nodes, `/api/wallets/${search.wallet}/history`, new URLSearchParams(search.query), signal, reading3)) {
     const next = page.textOr("next", "");
     if (cursors.has(next) || cursors.size === mostHistoryPages) {
       throw page.wrong("the pages of the history do not end");
     }
     cursors.add(next);
+    if (page.isBehind) {
+      behind = behindError(page.node);
+    }
     if (page.has("first")) {
       incomplete = incompleteError(page.node, readIncomplete(page), search.doubt);
     }
     for (const h of [...search.unsettled ? page.objects("unsettled") : [], ...page.objects("history")].filter(search.wanted)) {
-      const status = await fetchStatus(settings, nodes, h.id("id"), signal).catch(keepUnreadable);
+      const status = await fetchStatus(settings, nodes, h.id("id"), signal, { final: h.raw("state") === "settled" }).catch(keepUnreadable);
       if (isUnreadable(status)) {
         unreadable3 = status;
         continue;
@@ -5548,7 +6039,10 @@ async function* searchHistory(settings, nodes, search, signal) {
       yield status;
     }
   }
-  const doubt = unreadable3 ?? incomplete;
+  if (behind !== void 0 && !fresh && search.node === void 0 && nodes.order().length > 1) {
+    return yield* searchHistory(settings, nodes, search, signal, true);
+  }
+  const doubt = (search.isLookUp || search.deniesOne?.() ? behind : void 0) ?? unreadable3 ?? incomplete;
   if (doubt !== void 0) {
     throw doubt;
   }
@@ -5675,7 +6169,7 @@ async function findPayment(settings, nodes, input, { signal, state } = {}) {
   const filter = { to, mint, memo: reference, ...since && { since: new Date(since.getTime() - clockMargin) } };
   const doubted = asBaseUnits(settings.network, input);
   const least = doubted ?? amount;
-  const payments = state === "confirmed" ? searchPayments(settings, nodes, filter, least, true, signal) : findPayments(settings, nodes, filter, signal, least);
+  const payments = state === "confirmed" ? searchPayments(settings, nodes, filter, true, signal, { least }) : findPayments(settings, nodes, filter, signal, { least });
   for await (const payment of payments) {
     if (payment.intent.amount >= amount) {
       return payment;
@@ -6000,18 +6494,14 @@ function readBid(network, given) {
 // packages/client/dist/lock.js
 var Lock = class {
   tails = /* @__PURE__ */ new Map();
-  async run(name, task) {
+  /** Runs a task after the earlier ones. If the signal is aborted before that, it throws at once, and the task never runs. */
+  async run(name, task, signal) {
     const before = this.tails.get(name) ?? Promise.resolve();
-    const mine = before.then(task, task);
-    const tail = mine.catch(() => void 0);
+    const mine = abortable(before, signal).then(() => throwIfAborted2(signal) ?? task());
+    const forget = () => this.tails.get(name) === tail && this.tails.delete(name);
+    const tail = Promise.allSettled([before, mine]).then(forget);
     this.tails.set(name, tail);
-    try {
-      return await mine;
-    } finally {
-      if (this.tails.get(name) === tail) {
-        this.tails.delete(name);
-      }
-    }
+    return mine;
   }
 };
 
@@ -6246,11 +6736,11 @@ function freeIn(views, votes) {
 function freeWithoutOne(views) {
   return views.flatMap((left) => freeIn(views.filter((view) => view !== left), views.length - 1) ?? []).sort((a, b) => b.free.length - a.free.length)[0];
 }
-async function agreedNonces(nodes, from, signer, signal, doubted) {
+async function agreedNonces(nodes, from, signer, signal, doubted, isHurried) {
   const question = { path: pathOf(from, signer), signal };
   const read = (a) => ({ ...readNonces(a, from), node: a.node });
-  const [first, other] = await Promise.all([nodes.ask(question, read), nodes.secondOpinion(question, read)]);
-  const second = other?.node === first.node ? await nodes.secondOpinion({ ...question, first: first.node }, read) : other;
+  const [first, other] = await Promise.all([nodes.ask(question, read), nodes.secondOpinion(question, read, isHurried)]);
+  const second = other?.node === first.node ? await nodes.secondOpinion({ ...question, first: first.node }, read, isHurried) : other;
   let agreed2 = second === void 0 ? freeIn([first], 1) : freeIn([first, second], 2);
   if (doubted || agreed2 === void 0 && second !== void 0) {
     const views = (await nodes.askAll(question, read)).map(({ answer }) => answer);
@@ -6266,6 +6756,9 @@ var Nonces = class {
   nodes;
   time;
   active;
+  lock = new Lock();
+  // The waiting calls that have a signal, and so may have a time limit.
+  hurried = /* @__PURE__ */ new Set();
   windows = /* @__PURE__ */ new Map();
   // The intents that this client has sent, by their nonces: a node that is behind would offer them again.
   sent = /* @__PURE__ */ new Map();
@@ -6281,37 +6774,60 @@ var Nonces = class {
   take(from, signer, keep, signal, plan) {
     const name = `${from} ${signer}`;
     const call = ++this.calls;
+    const waiting = { name };
     this.nodes.turnTo(from);
-    const { turns } = this.settings;
-    return turns.nonces.run(name, async () => {
-      throwIfAborted2(signal);
+    if (signal !== void 0) {
+      this.hurried.add(waiting);
+    }
+    return this.lock.run(name, async () => {
       let window = this.windows.get(name);
-      if (window === void 0 || window.calls < call || turns.windows.get(name) !== window) {
+      if (window === void 0 || window.calls < call) {
         window = await this.read(from, signer, signal);
         this.windows.set(name, window);
       }
-      let nonce = this.choose(name, window, plan);
+      let nonce = await this.reserve(name, window, plan);
       if (nonce === void 0 && !window.doubted && this.nodes.order().length > outvoting) {
         window = await this.read(from, signer, signal, true);
         this.windows.set(name, window);
-        nonce = this.choose(name, window, plan);
+        nonce = await this.reserve(name, window, plan);
       }
-      turns.windows.set(name, window);
       if (nonce === void 0) {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL, { wallet: from, signer });
       }
-      try {
-        await (window.shared?.vacate(nonce) ?? this.markYielded(window.claims.get(nonce) ?? []));
-        const kept = await keep(nonce);
-        window.free.splice(window.free.indexOf(nonce), 1);
-        return kept;
-      } catch (error) {
-        if (isOvertaken(error)) {
-          this.windows.set(name, { ...window, calls: 0 });
-        }
-        throw error;
+      return this.hold(name, window, nonce, keep);
+    }, signal).finally(() => this.hurried.delete(waiting));
+  }
+  /** Chooses a nonce, and keeps the store's other clients from it. One that another process has just chosen comes last. */
+  async reserve(name, window, plan) {
+    const { turns } = this.settings;
+    let contested;
+    for (let nonce = this.choose(name, window, plan); nonce !== void 0; nonce = this.choose(name, window, plan)) {
+      turns.use(`${name} ${nonce}`, Infinity);
+      if (await turns.guard.claim(`nonce ${name} ${nonce}`)) {
+        return nonce;
       }
-    });
+      turns.use(`${name} ${nonce}`);
+      contested ??= nonce;
+    }
+    return contested;
+  }
+  /** Calls `keep` with a reserved nonce, and ends the reservation. */
+  async hold(name, window, nonce, keep) {
+    const { turns } = this.settings;
+    const slot = `${name} ${nonce}`;
+    try {
+      await (window.shared?.vacate(nonce) ?? this.markYielded(window.claims.get(nonce) ?? []));
+      const kept = await keep(nonce);
+      window.free.splice(window.free.indexOf(nonce), 1);
+      turns.use(slot);
+      return kept;
+    } catch (error) {
+      turns.use(slot, window.uses);
+      if (isOvertaken(error)) {
+        this.windows.set(name, { ...window, calls: 0 });
+      }
+      throw error;
+    }
   }
   /** Reserves the bytes of a payment for a wish, unless another has them. One receipt would count for both. */
   claimBytes(draft, reference) {
@@ -6328,27 +6844,29 @@ var Nonces = class {
   }
   /** Returns a wallet's free nonces below one, or nothing if an unexpired intent may still use any of them. */
   async unusedBelow(wallet2, limit, signal) {
-    const { free, claims } = await this.read(wallet2, wallet2, signal);
-    const isHeld2 = (nonce) => this.sent.get(`${wallet2} ${wallet2}`)?.has(nonce) === true || (claims.get(nonce) ?? []).some(({ hold, record }) => hold === "offer" || hold === "live" || this.active.has(record.reference));
+    const { free, claims, uses } = await this.read(wallet2, wallet2, signal);
+    const isHeld2 = (nonce) => this.isInUse(`${wallet2} ${wallet2}`, nonce, uses) || (claims.get(nonce) ?? []).some(({ hold, record }) => hold === "offer" || hold === "live" || this.active.has(record.reference));
     const unused = free.filter((nonce) => nonce < limit);
     return unused.some(isHeld2) ? void 0 : unused;
   }
-  /** Runs a task during which no call takes one of a wallet's nonces. */
-  withhold(wallet2, task) {
-    const name = `${wallet2} ${wallet2}`;
-    const { nonces, windows } = this.settings.turns;
-    return nonces.run(name, () => task().finally(() => windows.delete(name)));
+  /** Runs a task during which no call takes one of a wallet's nonces below a limit. */
+  withhold(wallet2, limit, task) {
+    const { withheld } = this.settings.turns;
+    const entry = { name: `${wallet2} ${wallet2}`, limit };
+    withheld.add(entry);
+    return task().finally(() => withheld.delete(entry));
   }
   /** Returns the floor of a key's nonces when it last took one. */
   floorOf(from, signer) {
     return this.windows.get(`${from} ${signer}`)?.floor;
   }
   /** Returns the lowest nonce that no stored wish needs, or else the lowest that one can yield. */
-  choose(name, { floor, free, claims, shared }, plan) {
+  choose(name, { floor, free, claims, shared, uses }, plan) {
     if (shared !== void 0) {
       return shared.choose(free);
     }
-    const lowest = (yields, among = free) => among.find((nonce) => !this.sent.get(name)?.has(nonce) && (claims.get(nonce) ?? []).every(yields));
+    const withheld = [...this.settings.turns.withheld].filter((w) => w.name === name);
+    const lowest = (yields, among = free) => among.find((nonce) => withheld.every(({ limit }) => nonce >= limit) && !this.isInUse(name, nonce, uses) && (claims.get(nonce) ?? []).every(yields));
     const isOwn = ({ record }) => record.reference === plan?.reference && record.sig === void 0;
     const canYield = (claim) => claim.hold !== "offer" && (isOwn(claim) || !this.active.has(claim.record.reference));
     const mayInherit = ({ record }) => plan === void 0 || plan.kind !== "ask" && !isOf(this.settings.network, record, plan);
@@ -6360,6 +6878,10 @@ var Nonces = class {
     const spare = lowest((claim) => canYield(claim) && isSpare(claim));
     const claimed = lowest(canYield);
     return spare === void 0 || spare > claimed + maxLead ? claimed : spare;
+  }
+  /** Reports whether this client has sent an intent with a nonce, or any client of the store has used it since a window was read. */
+  isInUse(name, nonce, uses) {
+    return this.sent.get(name)?.has(nonce) === true || this.settings.turns.isUsedSince(`${name} ${nonce}`, uses);
   }
   /** Leaves out the nonces of sent payments. One that has no record needs its nonce again once its drop is seen. */
   withoutPayments(name, free) {
@@ -6391,6 +6913,7 @@ var Nonces = class {
     if (!isStored2) {
       this.settings.turns.unstored.set(`${name} ${intent.nonce}`, intent);
     }
+    this.settings.turns.use(`${name} ${intent.nonce}`);
     this.sent.set(name, (this.sent.get(name) ?? /* @__PURE__ */ new Map()).set(intent.nonce, intent));
   }
   /** Frees the nonce of a noted intent that has never left, or that is dropped. */
@@ -6403,10 +6926,11 @@ var Nonces = class {
     }
   }
   async read(from, signer, signal, doubted = false) {
-    const { network, store, shared } = this.settings;
+    const { network, store, shared, turns: { uses } } = this.settings;
     const { calls } = this;
+    const isHurried = () => signal !== void 0 || [...this.hurried].some(({ name }) => name === `${from} ${signer}`);
     const past = await this.time.now(signal) - margin;
-    const { floor, free, second } = await agreedNonces(this.nodes, from, signer, signal, doubted);
+    const { floor, free, second } = await agreedNonces(this.nodes, from, signer, signal, doubted, isHurried);
     const sent = this.sent.get(`${from} ${signer}`);
     sent?.forEach(({ expires }, nonce) => (nonce <= floor || expires < past) && sent.delete(nonce));
     if (sent !== void 0 && second !== void 0) {
@@ -6414,7 +6938,7 @@ var Nonces = class {
     }
     const claims = /* @__PURE__ */ new Map();
     if (shared !== void 0) {
-      return { calls, doubted, floor, free, claims, shared: await shared.window(from, signer, free, past + margin) };
+      return { calls, uses, doubted, floor, free, claims, shared: await shared.window(from, signer, free, past + margin) };
     }
     for (const record of await store.active(free.map((nonce) => nonceTag(from, signer, nonce)))) {
       const intent = parseIntentText(network, record.text);
@@ -6432,7 +6956,7 @@ var Nonces = class {
       }
     }
     const isSentElsewhere = (nonce) => !sent?.has(nonce) && (this.settings.turns.unstored.get(`${from} ${signer} ${nonce}`)?.expires ?? 0n) >= past;
-    return { calls, doubted, floor, free: free.filter((nonce) => !isSentElsewhere(nonce)), claims };
+    return { calls, uses, doubted, floor, free: free.filter((nonce) => !isSentElsewhere(nonce)), claims };
   }
 };
 var needsNonce = ({ link, asks, offer }) => offer?.move !== void 0 || (link ?? asks ?? offer?.ended) === void 0;
@@ -6939,6 +7463,9 @@ var LocalOutbox = class {
     }
     return this.references.get(id);
   }
+  get isBuiltIn() {
+    return this.find !== void 0;
+  }
   get find() {
     return findOf(this.store.list);
   }
@@ -6996,49 +7523,55 @@ function createMemoryStore() {
   };
 }
 
-// packages/client/dist/recent.js
-var capacity = 4096;
-var Recent = class extends Map {
-  set(key, value) {
-    super.set(key, value);
-    if (this.size > capacity) {
-      this.delete(this.keys().next().value);
-    }
-    return this;
-  }
-};
-
 // packages/client/dist/turns.js
 var place = /* @__PURE__ */ Symbol.for("paradox.place");
+var unguarded = { run: (_, task) => task(), claim: async () => true };
 var Turns = class {
   failed;
+  guard;
   wishes = new Lock();
-  nonces = new Lock();
   refunds = new Lock();
   charges = new Lock();
   offers = new Lock();
   /** The references that a call is working on. An equal wish is not a repeat of those. */
   active = /* @__PURE__ */ new Set();
-  /** By key, the window from which a nonce was last taken. Those of other clients are outdated. */
-  windows = new Recent();
+  /** By key, the nonces below which upkeep is cancelling, so that no call may take them. */
+  withheld = /* @__PURE__ */ new Set();
   /** By key and nonce, the sent intents that have no record. */
   unstored = new Recent();
   /** The references for which payments were drafted. */
   drafted = new Recent();
+  /** How many clients have been made for the store. */
+  clients = 0;
   /** How many calls have failed. Only a failure leaves an open record. */
   failures = 0;
+  /** How often a nonce has been stored or sent. */
+  uses = 0;
+  /** By key and nonce, the value of `uses` after its last use, or Infinity while a call is drafting. */
+  used = new Recent();
   /** `failed` is the same for all stores. It ends the retry period of a failed intent that another client gets settled. */
-  constructor(failed) {
+  constructor(failed, guard) {
     this.failed = failed;
+    this.guard = guard;
+  }
+  /** Notes that a nonce has been stored or sent, which earlier answers of nodes and listings of the store cannot show. */
+  use(slot, at = ++this.uses) {
+    this.used.delete(slot);
+    this.used.set(slot, at);
+  }
+  /** Reports whether a call is drafting with a nonce, or has used it since `uses` had a value. */
+  isUsedSince(slot, uses) {
+    return (this.used.get(slot) ?? 0) > uses;
   }
 };
 function turnsOf(store, network) {
   const global = globalThis;
-  const registry = global[/* @__PURE__ */ Symbol.for("paradox.turns.1")] ??= { turns: /* @__PURE__ */ new WeakMap(), failed: new Recent() };
-  const { within, name } = store[place] ?? { within: store, name: "" };
+  const registry = global[/* @__PURE__ */ Symbol.for("paradox.turns.2")] ??= { turns: /* @__PURE__ */ new WeakMap(), failed: new Recent() };
+  const { within, name, guard = unguarded } = store[place] ?? { within: store, name: "", guard: void 0 };
   const key = `${network.hash} ${name}`;
   const byName = registry.turns.get(within) ?? /* @__PURE__ */ new Map();
-  const turns = byName.get(key) ?? new Turns(registry.failed);
+  const turns = byName.get(key) ?? new Turns(registry.failed, guard);
+  turns.clients++;
   registry.turns.set(within, byName.set(key, turns));
   return turns;
 }
@@ -7318,14 +7851,18 @@ async function withoutUndone({ settings, nodes, signal }, { receipt, ...record }
   const told = await nodes.askAll(question, (a) => readStatus(settings, nodes, a, receipt.id, signal));
   return told.filter(({ answer }) => deniesReceipt(answer)).length >= Math.min(2, settings.nodes.length) ? record : void 0;
 }
-async function recall(settings, nodes, status, signal) {
+async function recall(settings, nodes, status, signal, glance) {
   if (status.state !== "unknown" || status.first === void 0) {
     return status;
   }
   const { id, node, missing = [{ first: 1, last: status.first - 1 }] } = status;
   const lacks = (height) => missing.some(({ first, last }) => first <= height && height <= last);
-  const reference = await settings.store.referenceOf(id).catch(() => void 0);
-  const record = reference === void 0 ? void 0 : await settings.store.get(reference).catch(() => void 0);
+  const read = async (store) => {
+    const reference = await store.referenceOf(id);
+    return reference === void 0 ? void 0 : store.get(reference);
+  };
+  const record = await (glance?.at(read) ?? read(settings.store).catch(() => void 0));
+  throwIfAborted2(signal);
   const attempt = record && attemptsOf(record).find((a) => a.id === id);
   if (attempt === void 0 || record?.receipt?.id !== id || !lacks(record.receipt.accepted.height)) {
     return status;
@@ -7359,7 +7896,7 @@ async function fetchOffer(settings, nodes, id, signal, options = {}) {
   const { network } = settings;
   const { latest } = options;
   const { successor: announced, ...own } = await fetchStatus(settings, nodes, latest ? intentId(network, latest) : id, signal, options);
-  let status = await recall(settings, nodes, own, signal);
+  let status = await recall(settings, nodes, own, signal, options.glance);
   let expected = announced;
   for (let ask = status.intent ?? latest; ask?.kind === "ask" && mayHaveMoved(status); ask = status.intent) {
     const successor = intentId(network, successorOf(ask));
@@ -7377,8 +7914,8 @@ async function fetchOffer(settings, nodes, id, signal, options = {}) {
   return status.id === id ? status : { ...status, id, successor: status.id };
 }
 var mayHaveMoved = (s) => s.state === "unknown" || s.state === "dropped" && s.why.code !== "expired";
-async function isPromised({ store, clock }, id, ask) {
-  const offer = (await store.get(offerReference(id)))?.offer;
+async function isPromised({ store, shared, clock }, id, ask) {
+  const offer = shared ? void 0 : (await store.get(offerReference(id)))?.offer;
   const isOpen2 = offer !== void 0 && offer.ended === void 0 && ask.expires + margin >= clock.now() / 1e3;
   return isOpen2 && (offer.move !== void 0 || offer.nonces.includes(`${successorOf(ask).nonce}`));
 }
@@ -7554,6 +8091,22 @@ var Search = class {
     }
     return pending.find((found) => found.isOwn) ?? pending.find(isMoving) ?? pending[0];
   }
+  /** Returns another intent that the preferred node shows on the nonce. It is for advice alone, so it asks no further node. */
+  async holder() {
+    const { settings, nodes, signal } = this.inquiry;
+    const own = this.signatures.map((signed) => intentId(settings.network, signed));
+    try {
+      for await (const id of this.listedBy(nodes.order()[0], settings.answerTimeout)) {
+        const found = own.includes(id) ? void 0 : await this.inspect(id, false);
+        if (found !== void 0) {
+          return found;
+        }
+      }
+    } catch {
+      throwIfAborted2(signal);
+    }
+    return void 0;
+  }
   /** Yields the intents that may have the nonce, the cheapest guesses first. */
   async *candidates() {
     const { settings, nodes } = this.inquiry;
@@ -7617,10 +8170,10 @@ var Search = class {
     }
     return "ended";
   }
-  async inspect(id) {
+  async inspect(id, isThorough = true) {
     const { settings, nodes, signal } = this.inquiry;
     const signed = this.signatures.find((own) => intentId(settings.network, own) === id);
-    const status = await fetchStatus(settings, nodes, id, signal, { all: true, final: true, expires: signed?.expires }).then((told) => recall(settings, nodes, told, signal)).catch(() => throwIfAborted2(signal));
+    const status = await fetchStatus(settings, nodes, id, signal, { all: isThorough, final: isThorough, expires: signed?.expires }).then((told) => isThorough ? recall(settings, nodes, told, signal) : told).catch(() => throwIfAborted2(signal));
     const intent = status?.intent ?? signed;
     if (status === void 0 || intent === void 0) {
       return void 0;
@@ -7633,6 +8186,9 @@ var Search = class {
     }
     if (status.state === "unknown" || status.state === "dropped") {
       return void 0;
+    }
+    if (!isThorough) {
+      return { status, intent, isOwn, proof: void 0 };
     }
     return { status, intent, isOwn, proof: isOwn ? ownProof(status) : await this.otherProof(status, intent) };
   }
@@ -7767,12 +8323,12 @@ var Bids = class {
       return call(w, inquiry(options));
     };
     return {
-      openLot: signing(["step", "tries"], (w, q) => this.keys.run(w.signer.address, () => this.open(w, q))),
-      bid: signing(["from", "lifetime", "bids"], (w, q) => this.keys.run(w.signer.address, () => this.bid(w, q))),
+      openLot: signing(["step", "tries"], (w, q) => this.keys.run(w.signer.address, () => this.open(w, q), q.signal)),
+      bid: signing(["from", "lifetime", "bids"], (w, q) => this.keys.run(w.signer.address, () => this.bid(w, q), q.signal)),
       readLot: (lot) => readLot(network, lot),
       readBid: (bid) => readBid(network, bid),
       bidStatus: async (bid, options) => inquiry(options).bidStatus(this.bidIn(bid)),
-      withdrawBid: signing([], (w, q) => this.keys.run(w.signer.address, () => this.withdraw(w.signer, this.bidIn(w.bid), q))),
+      withdrawBid: signing([], (w, q) => this.keys.run(w.signer.address, () => this.withdraw(w.signer, this.bidIn(w.bid), q), q.signal)),
       acceptBid: signing([], (w, q) => this.accept(w.signer, this.bidIn(w.bid), q)),
       closeLot: signing([], (w, q) => this.close(w.signer, this.lotIn(w.lot), w.bids, q)),
       standingPrices: (w, options) => this.standing(w, inquiry(options)),
@@ -8301,6 +8857,7 @@ function uncertainError({ id, reference }, cause) {
   return new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts }, { cause });
 }
 var foreignDetail = "a node says that another process with this key has signed the same intent, which can settle; pay in addition only if you have made an equal payment elsewhere, and give each process a session key of its own";
+var advisesRenewal = (outcome, report) => isParadoxError(outcome, PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED) || refusalIn(outcome) !== void 0 && (report === "report_unpaid" || report === "report" && refusalIn(outcome).code === "equivocation");
 function outcomeOf(report, record, word, { cancel }) {
   const refusal2 = refusalIn(word);
   const node = word instanceof Error ? refusal2?.node : word.node;
@@ -8324,437 +8881,6 @@ function outcomeOf(report, record, word, { cancel }) {
       }
       const detail = `${refusal2.detail.split(";")[0]}; ${advice}, and if that intent stays pending, cancel it first`;
       return new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...refusal2, detail }, { cause: word.cause });
-    }
-  }
-}
-
-// packages/client/dist/fetching.js
-var longestAnswer = 16 << 20;
-async function fetchFresh(host, url, init) {
-  const options = { ...init, redirect: "manual", next: { revalidate: 0 } };
-  const response = await host.fetch(url, options);
-  if (response.type === "opaqueredirect" || [301, 302, 303, 307, 308].includes(response.status)) {
-    await streamOf(response)?.cancel();
-    throw new TypeError("it redirects");
-  }
-  return response;
-}
-var streamOf = ({ body }) => typeof body?.getReader === "function" ? body : void 0;
-async function readText2(node, path2, response) {
-  const stream = streamOf(response);
-  const text3 = await (stream === void 0 ? response.text() : readStream(stream));
-  if (text3 === void 0 || text3.length > longestAnswer) {
-    throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node, path: path2, detail: `it is longer than ${longestAnswer} bytes` });
-  }
-  return text3;
-}
-async function readStream(stream) {
-  const decoder = new TextDecoder();
-  const reader = stream.getReader();
-  let text3 = "";
-  let size = 0;
-  for (let part = await reader.read(); !part.done; part = await reader.read()) {
-    size += part.value.length;
-    if (size > longestAnswer) {
-      await reader.cancel();
-      return void 0;
-    }
-    text3 += decoder.decode(part.value, { stream: true });
-  }
-  return text3 + decoder.decode();
-}
-
-// packages/client/dist/nodes.js
-var restAfterFailure = 5e3;
-var longestRest = 6e4;
-var surveyEvery = 6e4;
-var surveyWait = 3e3;
-var opinionWait = 3e3;
-var busyStatuses = [408, 429, 504];
-var probeWaits = 2;
-var probePause = 1e3;
-var timerSlack = 5;
-var quietPolls = 4;
-var Nodes = class {
-  settings;
-  nodes;
-  known;
-  preference;
-  // A fetch without streams would wait for the end of an event stream, so the client polls instead.
-  canStream = true;
-  /** The seconds that `correctClock` adds to this machine's clock. */
-  clockOffset = 0;
-  /** The intents that a node has taken from this client. One with `since` is unproven, and was sent or last checked then. */
-  given = new Recent();
-  constructor(settings) {
-    this.settings = settings;
-    this.nodes = settings.nodes.map((address2) => ({ address: address2, banned: void 0, restsUntil: 0, checked: void 0 }));
-    this.known = new Committees(settings);
-  }
-  /** Returns what is known of the committees, after asking each node that has not told of them for a minute. */
-  async committees(signal) {
-    const now = this.settings.clock.now();
-    const asked = this.usable().map((node) => {
-      if (node.surveyed === void 0 || Math.abs(now - node.surveyed.at) >= surveyEvery) {
-        node.surveyed = { at: now, done: this.askNetwork(node, timeoutSignal(surveyWait)).catch(() => void 0) };
-      }
-      return node.surveyed.done;
-    });
-    await abortable(Promise.all(asked), signal);
-    this.known.checkAgreed();
-    return this.known;
-  }
-  /** Returns the answers that count towards an agreement. Through the peers, that is one of each member. */
-  async witnessed(answers, signal) {
-    const { keyOfNode, least } = this.settings;
-    if (keyOfNode === void 0) {
-      return answers;
-    }
-    const { epoch, members } = (await this.committees(signal)).newest();
-    const unheard = new Set(epoch < (least?.epoch ?? 0) ? [] : members.map((m) => m.key));
-    return answers.filter(({ node }) => unheard.delete(keyOfNode(node)));
-  }
-  /** Checks that a node is of the network, and takes in what it proves of the committee. */
-  async askNetwork(node, signal) {
-    const path2 = "/api/network";
-    const a = new Answer(node.address, path2, await this.fetchJson(node.address, { path: path2, signal }));
-    sameNetwork(this.settings, a);
-    this.known.hear(a);
-    node.surveyed = { at: this.settings.clock.now(), done: Promise.resolve() };
-  }
-  states() {
-    return this.nodes.map((n) => ({ address: n.address, banned: n.banned !== void 0, restsUntil: n.restsUntil }));
-  }
-  /** The addresses in the order in which they are asked now. */
-  order() {
-    return this.usable().map((n) => n.address);
-  }
-  /** Takes the transport's order for the first wallet that signs, so that all devices of a wallet meet at one node. */
-  turnTo(wallet2) {
-    const order2 = this.preference ?? this.settings.nodesFor?.(wallet2);
-    this.preference = this.nodes.every((n) => order2?.includes(n.address)) ? order2 : [];
-  }
-  /** Reports whether an intent of this client has gone unproven for so long that all nodes should be asked. */
-  isOverdue(id) {
-    const { clock, pollInterval } = this.settings;
-    return clock.now() >= (this.given.get(id)?.since ?? Infinity) + quietPolls * pollInterval;
-  }
-  usable() {
-    const now = this.settings.clock.now();
-    const rests2 = (n) => n.restsUntil > now ? 1 : 0;
-    const place2 = (n) => this.preference?.indexOf(n.address) ?? 0;
-    return this.nodes.filter((n) => n.banned === void 0).sort((a, b) => rests2(a) - rests2(b) || place2(a) - place2(b));
-  }
-  /**
-   * Asks node after node until one gives an answer that `read` takes. What `read` throws is the node's fault, a lie included: the
-   * next node is asked. A status such as 404 says nothing against the node, and is thrown if no other node knows better.
-   */
-  async ask(question, read) {
-    const later = (n) => n.address === question.first ? 0 : 1;
-    const asked = this.usable().filter((n) => !question.only || n.address === question.only);
-    return this.withinLimits(asked.sort((a, b) => later(a) - later(b)), question, async (nodes, failed) => {
-      let denial;
-      for (const node of nodes) {
-        throwIfAborted2(question.signal);
-        try {
-          return { value: await this.askNode(node, question, read) };
-        } catch (error) {
-          throwIfAborted2(question.signal);
-          if (this.blame(node, error)) {
-            failed.set(node, error);
-          } else if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && !question.deniable) {
-            failed.set(node, error);
-            denial ??= error;
-          } else {
-            throw error;
-          }
-        }
-      }
-      if (denial !== void 0 && ![...failed.values()].some((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__REFUSED))) {
-        throw denial;
-      }
-      return void 0;
-    });
-  }
-  /** Returns the first answer of a node other than the one that `ask` tries first, or nothing if all of them fail. */
-  async secondOpinion(question, read) {
-    const now = this.settings.clock.now();
-    const first = question.first ?? this.order()[0];
-    const wasSlow = (n) => Number((n.slowUntil ?? 0) > now);
-    const hangs = ({ lateAt = -Infinity, heardAt = -Infinity }) => lateAt > Math.max(heardAt, now - longestRest);
-    const others = this.usable().filter((n) => n.address !== first && n.restsUntil <= now && !hangs(n));
-    const asked = [];
-    for (const node of others.sort((a, b) => wasSlow(a) - wasSlow(b))) {
-      asked.push(this.askNode(node, question, read));
-      try {
-        return await abortable(Promise.any(asked), asked.length < others.length ? timeoutSignal(opinionWait) : void 0);
-      } catch {
-        throwIfAborted2(question.signal);
-        node.slowUntil = now + longestRest;
-      }
-    }
-    return void 0;
-  }
-  /**
-   * Returns an error if the word of one node stands alone only because others have timed out since a time. Those that have
-   * answered nothing since the call `began`, not even a probe, are down. Without an address, any two that have answered
-   * all in time suffice.
-   */
-  async slowBeside(address2, since, signal, began = since) {
-    const late = this.usable().filter((n) => n.address !== address2 && (n.lateAt ?? -Infinity) >= since);
-    if (address2 === void 0 && this.usable().filter((n) => !late.includes(n) && (n.heardAt ?? -Infinity) >= since).length > 1) {
-      return void 0;
-    }
-    const isSlow = this.nodes.length > 1 && (await Promise.all(late.map((n) => this.showsLife(n, began, signal)))).includes(true);
-    return isSlow ? slowError(late.map((n) => n.address)) : void 0;
-  }
-  /** Probes a node until it has answered anything since a time, or counts as down. */
-  async showsLife(node, since, signal) {
-    const { clock, answerTimeout } = this.settings;
-    const isHeard = () => (node.heardAt ?? -Infinity) >= since;
-    const end = clock.now() + probeWaits * answerTimeout;
-    while (!isHeard() && (node.downAt ?? -Infinity) <= since) {
-      const left = Math.ceil(end - clock.now());
-      if (left > 0) {
-        await this.fetchJson(node.address, { path: "/api/status", signal }, left).catch(() => clock.sleep(Math.min(probePause, left), signal));
-        throwIfAborted2(signal);
-      } else {
-        node.downAt = clock.now();
-      }
-    }
-    return isHeard();
-  }
-  /** Gives an intent to some nodes, whatever they answer. */
-  async share(signed, addresses, signal) {
-    const question = { path: "/api/intents", body: encodeIntentList([signed]), signal };
-    await Promise.allSettled(this.usable().filter((n) => addresses.includes(n.address)).map((n) => this.askNode(n, question, () => void 0)));
-  }
-  /** Asks all usable nodes at once and gives what each answered. An answer for which `suffices` holds is given alone, at once. */
-  async askAll(question, read, suffices = () => false) {
-    return this.withinLimits(this.usable(), question, async (nodes, failed) => {
-      const asked = nodes.map(async (node) => {
-        try {
-          return [{ node: node.address, answer: await this.askNode(node, question, read) }];
-        } catch (error) {
-          throwIfAborted2(question.signal);
-          this.blame(node, error);
-          failed.set(node, error);
-          return [];
-        }
-      });
-      const all = Promise.all(asked).then((answers) => answers.flat());
-      const value = await Promise.race([all, ...asked.map(async (one) => (await one).some((a) => suffices(a.answer)) ? one : all)]);
-      return value.length > 0 ? { value } : void 0;
-    });
-  }
-  /** Runs a round of requests. While it brings no value, it waits for the nodes that sent Retry-After and asks those again. */
-  async withinLimits(nodes, question, round) {
-    const failed = /* @__PURE__ */ new Map();
-    for (let left = this.settings.retryWait; ; ) {
-      const result = await round(nodes, failed);
-      if (result !== void 0) {
-        return result.value;
-      }
-      nodes = nodes.filter((n) => retryAfterOf(failed.get(n)) <= left);
-      if (nodes.length === 0) {
-        const attempts = [...failed].map(([n, e]) => ({ node: n.address, reason: e instanceof Error ? e.message : String(e) }));
-        throw this.failure(attempts, [...failed.values()]);
-      }
-      const wait = Math.min(...nodes.map((n) => retryAfterOf(failed.get(n))));
-      left -= wait;
-      await this.settings.clock.sleep(wait, question.signal);
-    }
-  }
-  /** The error where no node answered: the one node's own, or one that names them all. */
-  failure(attempts, errors) {
-    const banned = this.nodes.filter((n) => n.banned !== void 0 && !attempts.some((a) => a.node === n.address));
-    attempts.push(...banned.map((n) => ({ node: n.address, reason: n.banned.message })));
-    errors.push(...banned.map((n) => n.banned));
-    const only = errors[0];
-    if (errors.length === 1 && isParadoxError(only)) {
-      return only;
-    }
-    return new ParadoxError(PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED, { attempts }, { cause: errors.length === 1 ? only : new AggregateError(errors) });
-  }
-  /** Notes that a node failed in the midst of a stream. */
-  failed(address2, error) {
-    const node = this.nodes.find((n) => n.address === address2);
-    if (node !== void 0) {
-      this.blame(node, error);
-    }
-  }
-  /** Notes what an error tells about a node; reports whether another node should be asked. */
-  blame(node, error) {
-    const now = this.settings.clock.now();
-    if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM)) {
-      const { status, retryAfter } = error.context;
-      if (status !== 429 && status !== 408 && status < 500) {
-        return false;
-      }
-      node.restsUntil = now + Math.min(retryAfter > 0 ? retryAfter * 1e3 : restAfterFailure, longestRest);
-    } else if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_LIED) || isParadoxError(error, PARADOX_ERROR__CLIENT__WRONG_NETWORK)) {
-      node.banned = error;
-    } else if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || isUnreadable(error)) {
-      return true;
-    } else if (isParadoxError(error) && !isParadoxError(error, PARADOX_ERROR__CLIENT__MALFORMED_ANSWER)) {
-      return false;
-    } else {
-      node.restsUntil = now + restAfterFailure;
-    }
-    this.settings.onNotice({ node: node.address, error: error instanceof Error ? error : new Error(String(error)) });
-    return true;
-  }
-  async askNode(node, question, read) {
-    await this.check(node, question.signal);
-    const answer = await this.fetchJson(node.address, question);
-    return read(new Answer(node.address, question.path, answer));
-  }
-  /** Opens an event stream of the first node that has room for one. A node without room answers everything else, so it gets no rest. */
-  async open(path2, signal) {
-    const attempts = [];
-    const errors = [];
-    for (const node of this.usable()) {
-      try {
-        return { node: node.address, response: await this.openNode(node, path2, signal) };
-      } catch (error) {
-        throwIfAborted2(signal);
-        if (!isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM)) {
-          this.blame(node, error);
-        } else if (error.context.status !== 404) {
-          this.settings.onNotice({ node: node.address, error });
-        }
-        attempts.push({ node: node.address, reason: error instanceof Error ? error.message : String(error) });
-        errors.push(error);
-      }
-    }
-    throw this.failure(attempts, errors);
-  }
-  /** Opens a stream. The node has as long for its first bytes as for any answer. */
-  async openNode(node, path2, signal) {
-    await this.check(node, signal);
-    if (!this.canStream) {
-      throw problem(node.address, { status: 404, retryAfter: null }, { detail: "this fetch has no streams" });
-    }
-    const late = new AbortController();
-    const timer = setTimeout(() => late.abort(new Error(`${node.address} did not answer within ${this.settings.answerTimeout} ms`)), this.settings.answerTimeout);
-    try {
-      const init = { headers: { accept: "text/event-stream" }, signal: anySignal(signal, late.signal) };
-      const response = await fetchFresh(this.settings, node.address + this.known.omitting(path2), init);
-      if (response.status === 200 && streamOf(response) !== void 0) {
-        return response;
-      }
-      await streamOf(response)?.cancel();
-      throw problem(node.address, { status: response.status, retryAfter: response.headers.get("retry-after") }, void 0);
-    } finally {
-      clearTimeout(timer);
-    }
-  }
-  /** Checks once that a node is of the network. A check that could not be made is made again. */
-  async check(node, signal) {
-    if (node.checked === void 0) {
-      node.checked = this.askNetwork(node);
-      node.checked.catch(() => {
-        node.checked = void 0;
-      });
-    }
-    await abortable(node.checked, signal);
-  }
-  async exchange(address2, q, milliseconds2) {
-    if (this.settings.exchange !== void 0) {
-      return this.settings.exchange(address2 + q.path, q, { milliseconds: milliseconds2, bytes: longestAnswer });
-    }
-    const init = { signal: anySignal(q.signal, timeoutSignal(milliseconds2)) };
-    if (q.body !== void 0) {
-      init.method = "POST";
-      init.body = q.body.slice();
-      init.headers = { "content-type": q.contentType ?? "application/cbor" };
-    }
-    const response = await fetchFresh(this.settings, address2 + q.path, init);
-    if (response.status === 200) {
-      this.canStream = streamOf(response) !== void 0;
-    }
-    return { status: response.status, retryAfter: response.headers.get("retry-after"), text: await readText2(address2, q.path, response) };
-  }
-  async fetchJson(address2, q, wait = this.settings.answerTimeout) {
-    const { clock } = this.settings;
-    const node = this.nodes.find((n) => n.address === address2);
-    const lateFrom = clock.now() + wait - timerSlack;
-    const response = await this.exchange(address2, { ...q, path: this.known.omitting(q.path) }, wait).catch((error) => {
-      if (clock.now() >= lateFrom) {
-        node.lateAt = clock.now();
-      }
-      throw error;
-    });
-    if (response.status < 500) {
-      node.heardAt = clock.now();
-    }
-    if (busyStatuses.includes(response.status)) {
-      node.lateAt = clock.now();
-    }
-    let value;
-    try {
-      value = JSON.parse(response.text);
-    } catch {
-      value = void 0;
-    }
-    const good = response.status === 200 || response.status === 202 || (q.accept?.includes(response.status) ?? false);
-    const limited = response.status === 429 && value?.results === void 0;
-    if (!good || limited) {
-      throw problem(address2, response, value);
-    }
-    if (value === void 0) {
-      throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node: address2, path: q.path, detail: "it is not JSON" });
-    }
-    return value;
-  }
-};
-function slowError(nodes) {
-  const attempts = nodes.map((node) => ({ node, reason: "its second opinion is late; repeat the call, or raise answerTimeout" }));
-  return new ParadoxError(PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED, { attempts });
-}
-function retryAfterOf(error) {
-  const limited = isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.status === 429 && error.context.retryAfter > 0;
-  return limited ? Math.max(error.context.retryAfter, 1) * 1e3 : Infinity;
-}
-function abortable(promise, signal) {
-  if (signal === void 0) {
-    return promise;
-  }
-  throwIfAborted2(signal);
-  return new Promise((resolve, reject) => {
-    const stop = () => reject(reasonOf(signal));
-    signal.addEventListener("abort", stop, { once: true });
-    promise.then(resolve, reject).finally(() => signal.removeEventListener("abort", stop));
-  });
-}
-function problem(node, response, value) {
-  const p = typeof value === "object" && value !== null ? value : {};
-  const text3 = (name) => typeof p[name] === "string" ? p[name] : "";
-  const retryAfter = Number(response.retryAfter ?? 0);
-  return new ParadoxError(PARADOX_ERROR__CLIENT__NODE_PROBLEM, {
-    node,
-    status: response.status,
-    code: text3("code"),
-    field: text3("field"),
-    detail: text3("detail") || text3("title"),
-    remedy: text3("remedy"),
-    retryAfter: Number.isFinite(retryAfter) ? retryAfter : 0
-  });
-}
-function sameNetwork(settings, a) {
-  const { network } = settings;
-  const mints = (list2) => list2.map((m) => `${m.mint} ${m.symbol} ${m.decimals}`).join(", ");
-  const age = a.object("max_age");
-  const pairs = [
-    ["name", network.name, a.text("name")],
-    ["hash", network.hash, a.text("hash")],
-    ["fee_bps", `${network.feeBps}`, `${a.number("fee_bps")}`],
-    ["mints", mints(network.mints), mints(a.objects("mints").map((m) => ({ mint: m.text("mint"), symbol: m.text("symbol"), decimals: m.number("decimals") })))],
-    ["max_age", `${network.maxAge.default} ${network.maxAge.ask} ${network.maxAge.session}`, `${age.number("default")} ${age.number("ask")} ${age.number("session")}`]
-  ];
-  for (const [field, expected, actual] of pairs) {
-    if (expected !== actual) {
-      throw new ParadoxError(PARADOX_ERROR__CLIENT__WRONG_NETWORK, { node: a.node, field, expected, actual });
     }
   }
 }
@@ -9238,7 +9364,7 @@ var Keeper = class {
     while (state.running !== void 0) {
       await abortable(state.running, inquiry.signal);
     }
-    const failure = await this.run(() => this.wishes.nonces.withhold(this.from, () => this.moveUpTo(ask)));
+    const failure = await this.run(() => this.wishes.nonces.withhold(this.from, ask.nonce, () => this.moveUpTo(ask)));
     throwIfAborted2(inquiry.signal);
     if (failure !== void 0) {
       this.mover.notePostponed(failure);
@@ -9546,7 +9672,7 @@ var Intents = class {
   }
   openSession = (w, options) => {
     const key = sessionKeyIn(w.key);
-    return this.keys.run(`${w.signer?.address} ${key}`, () => this.submit("session", createSessionIntent, { ...w, key }, options, { prepare: (owner, draft) => owner.beforeSession(draft) }));
+    return this.keys.run(`${w.signer?.address} ${key}`, () => this.submit("session", createSessionIntent, { ...w, key }, options, { prepare: (owner, draft) => owner.beforeSession(draft) }), options?.signal);
   };
   revokeSession = async (w, options) => {
     const key = parseKey(sessionKeyIn(w.key));
@@ -9639,7 +9765,10 @@ function ignoreRefusal(error) {
 }
 async function ensureCanPay(parts, wish, options) {
   checkWish(parts.settings, wish, ["feePayer", "maxPriorityFee", "session", "topUp"], options);
-  return parts.lock.run(wish.signer.address, () => new Preparation(parts, wish, options).run());
+  if (parts.settings.turns.clients > 1) {
+    await parts.client.wallet(wish.signer.address, options);
+  }
+  return parts.lock.run(wish.signer.address, () => new Preparation(parts, wish, options).run(), options?.signal);
 }
 var Preparation = class {
   parts;
@@ -9818,12 +9947,12 @@ async function charge(parts, wish, options) {
   if (String(wish.reference ?? "").trim() === "") {
     throw wrongArgument("reference", "a charge needs one, so that it can be repeated");
   }
-  const { network, store, shared } = parts.settings;
+  const { network, store, shared, turns } = parts.settings;
   const from = parseKey(wish.from ?? wish.signer.address);
   const reference = `${from}: ${wish.reference}`;
   const mint = mintOf(network, wish.mint);
   const amount = parseAmount(wish.amount, mint);
-  return parts.lock.run(reference, async () => {
+  const inTurn = async () => {
     if (await store.get(reference) === void 0) {
       const missing = await shortfall(parts, from, mint, amount + feeOf(network, amount), options);
       if (missing > 0n && await shared?.get(reference) === void 0) {
@@ -9834,7 +9963,8 @@ async function charge(parts, wish, options) {
     const record = outcome.paid ? void 0 : await store.get(reference);
     const isFinal = record === void 0 || await parts.wishes.isVoid(record, options?.signal);
     return { reference, ...outcome, ...!isFinal && { final: false } };
-  });
+  };
+  return parts.lock.run(reference, () => turns.guard.run(`charge ${reference}`, inTurn, options?.signal), options?.signal);
 }
 async function shortfall({ client, nodes }, wallet2, mint, cost, options) {
   const missing = cost - fundsOf(await entryOf(client, wallet2, mint, options));
@@ -10089,6 +10219,29 @@ function readEvent(node, name, data) {
   }
 }
 
+// packages/client/dist/glance.js
+var glanceWait = 1e3;
+var Glance = class {
+  settings;
+  signal;
+  wait;
+  view;
+  end;
+  constructor(settings, signal, wait = settings.store.isBuiltIn ? Infinity : glanceWait) {
+    this.settings = settings;
+    this.signal = signal;
+    this.wait = wait;
+  }
+  /** Returns the result of a task, or nothing if it fails or is late. A late task goes on. */
+  async at(task) {
+    const { store, shared } = this.settings;
+    this.end ??= anySignal(this.signal, this.wait === Infinity ? void 0 : timeoutSignal(this.wait));
+    this.view ??= shared?.aside(this.end) ?? store;
+    const result = task(this.view).catch(() => void 0);
+    return this.end.aborted ? void 0 : abortable(result, this.end).catch(() => void 0);
+  }
+};
+
 // packages/client/dist/follow.js
 var everyNode = 4;
 var patience = 20;
@@ -10116,12 +10269,12 @@ function gist(status) {
 var Follower = class {
   settings;
   nodes;
-  observe;
+  outbox;
   streams = 0;
-  constructor(settings, nodes, observe) {
+  constructor(settings, nodes, outbox) {
     this.settings = settings;
     this.nodes = nodes;
-    this.observe = observe;
+    this.outbox = outbox;
   }
   /** Yields what became of an intent whenever that or its progress changes, until it is settled or dropped or the signal ends it. */
   async *follow(id, { signal, members = false, wait = false, exact = false }) {
@@ -10135,7 +10288,7 @@ var Follower = class {
       confirmed = status.confirmed ?? (voided ? void 0 : confirmed);
       const ended = status.state === "settled" || status.state === "dropped";
       if (ended) {
-        await this.observe(status, false);
+        await this.outbox.observe(status, false, new Glance(this.settings, signal));
       }
       if (now !== last) {
         last = now;
@@ -10152,18 +10305,20 @@ var Follower = class {
     let voided = false;
     for await (const status of this.follow(id, { signal, exact, wait: confirms && this.settings.file.params.slice_ms !== void 0 })) {
       voided ||= status.voided === true;
-      if (status.state === "dropped" || isStalled(status)) {
-        await this.observe(status, true);
-      }
       if (status.state === "dropped") {
-        throw new ParadoxError(PARADOX_ERROR__CLIENT__DROPPED, { id, ...status.why });
+        throw await this.outbox.dropError(status, signal);
+      }
+      if (isStalled(status)) {
+        await this.outbox.observe(status, true, new Glance(this.settings, signal));
       }
       if (status.state === "pending" && status.why?.stalled) {
         const detail = `${status.why.detail}; it stays pending until it is cancelled or expires`;
         throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: status.node, id, code: status.why.code, field: "", detail, closing: false, unanimous: false });
       }
       if (status.state === "settled" || status.state === state || confirms && (status.confirmed !== void 0 || status.state === "accepted")) {
-        await this.observe(status, true);
+        if (status.state !== "settled") {
+          await this.outbox.observe(status, true, new Glance(this.settings, signal));
+        }
         return voided ? { ...status, voided } : status;
       }
     }
@@ -10179,7 +10334,7 @@ var Follower = class {
     for (let polls = 1; !signal?.aborted; polls++) {
       let status;
       try {
-        const options = { ...polls % everyNode === 0 && { all: true, final, share }, members, wait, latest };
+        const options = { ...polls % everyNode === 0 && { all: true, final, share }, members, wait, latest, glance: new Glance(this.settings, signal) };
         status = await (exact ? fetchStatus : fetchOffer)(this.settings, this.nodes, id, signal, options);
         latest = status.successor && status.intent;
         final ||= "accepted" in status || status.confirmed !== void 0;
@@ -10309,13 +10464,14 @@ function money({ network }, { intent }, base) {
   const { decimals, symbol } = mintOf(network, intent.mint);
   return `${formatDecimal(base, decimals)} ${symbol}`;
 }
-async function* findRefunds(settings, nodes, payment, signal, only) {
+async function* findRefunds(settings, nodes, payment, signal, lookUp) {
   const [wallet2, stem, seen] = [payment.intent.to, stemOf(payment.id), /* @__PURE__ */ new Set()];
   const window = Math.ceil(Number(settings.file.params.max_wait_ms) / 1e3);
   const since = `${Math.max(1, Number(payment.accepted.header.time) - window - clockMargin2)}`;
   const query = new URLSearchParams({ kind: "pay", direction: "out", with: payment.from, since });
   const doubt = `they may have a refund of ${payment.id}: ask an archive.`;
-  const search = { wallet: wallet2, query, unsettled: true, wanted: (h) => h.textOr("memo", "").startsWith(stem), doubt, node: only };
+  const wanted = (h) => h.textOr("memo", "").startsWith(stem);
+  const search = { wallet: wallet2, query, unsettled: true, wanted, doubt, node: lookUp?.only, isLookUp: lookUp !== void 0 };
   for await (const { id, node, state, intent } of searchHistory(settings, nodes, search, signal)) {
     const alive = state !== "dropped" && state !== "unknown" && !seen.has(id);
     if (alive && intent?.kind === "pay" && intent.from === wallet2 && intent.to === payment.from && intent.memo?.startsWith(stem)) {
@@ -10325,7 +10481,7 @@ async function* findRefunds(settings, nodes, payment, signal, only) {
   }
 }
 async function findRefund(settings, nodes, payment, signal) {
-  for await (const found of findRefunds(settings, nodes, payment, signal)) {
+  for await (const found of findRefunds(settings, nodes, payment, signal, {})) {
     if (found.reference === wholeMemo(payment.id)) {
       return found;
     }
@@ -10339,7 +10495,7 @@ async function listedRefunds(r, paid, memo, signal) {
   const ends2 = anySignal(enough.signal, signal);
   let complete = 0;
   const search = async (node) => {
-    for await (const found of findRefunds(settings, nodes, paid, ends2, node)) {
+    for await (const found of findRefunds(settings, nodes, paid, ends2, { only: node })) {
       listed.set(found.id, found);
       if (found.reference === memo) {
         return enough.abort();
@@ -10358,10 +10514,10 @@ async function listedRefunds(r, paid, memo, signal) {
   }
   return [...listed.values()];
 }
-async function searchInTurns({ settings, nodes }, search, enough) {
+async function searchInTurns({ settings, nodes, began }, search, enough) {
   const endsWithin = (turns, searching) => abortable(searching, timeoutSignal(Math.ceil(turns * settings.answerTimeout))).then(() => true, () => false);
-  const began = settings.clock.now();
-  const [preferred, ...others] = nodes.order();
+  const since = settings.clock.now();
+  const [preferred, ...others] = nodes.alive(began);
   const searches = /* @__PURE__ */ new Map();
   for (const node of [preferred, ...others]) {
     if (!enough.aborted) {
@@ -10378,7 +10534,7 @@ async function searchInTurns({ settings, nodes }, search, enough) {
       break;
     }
   }
-  return doubt ?? (await endsWithin(historyWait, Promise.all(searches.values())) ? nodes.slowBeside(witness, began, enough) : slowError(others));
+  return doubt ?? (await endsWithin(historyWait, Promise.all(searches.values())) ? nodes.slowBeside(witness, since, enough) : slowError(others));
 }
 async function isUnderWay({ nodes, time }, other, signal) {
   return other.expires + margin >= await time.now(signal) && isFree(await askNonces(nodes, other.from, signingKey(other), signal), other.nonce);
@@ -10480,7 +10636,8 @@ async function refund(r, payment, options) {
   if (amount > intent.amount) {
     throw refusal(id, `${money(settings, paid, amount)} is more than the ${money(settings, paid, intent.amount)} that it paid`);
   }
-  return r.lock.run(id, () => submit(r, paid, memo, amount, options));
+  const inTurn = () => submit({ ...r, began: settings.clock.now() }, paid, memo, amount, options);
+  return r.lock.run(id, () => settings.turns.guard.run(`refunds ${id}`, inTurn, options.signal), options.signal);
 }
 
 // packages/client/dist/time.js
@@ -10494,14 +10651,14 @@ var NetworkTime = class {
     this.settings = settings;
     this.nodes = nodes;
   }
-  /** Compares with one node. */
-  async compare(signal) {
+  /** Compares with the nodes, until a difference `suffices`. */
+  async compare(signal, suffices) {
     const { clock } = this.settings;
     const before = clock.now();
     return this.nodes.askAll({ path: "/api/status", signal }, (a) => {
       const middle = (before + clock.now()) / 2;
       return a.number("time") + 0.5 - middle / 1e3;
-    }).then((all) => all.map(({ node, answer }) => ({ node, seconds: Math.round(answer * 10) / 10 })));
+    }, suffices).then((all) => all.map(({ node, answer }) => ({ node, seconds: Math.round(answer * 10) / 10 })));
   }
   /** Compares with all nodes that answer. */
   readings(signal) {
@@ -10514,7 +10671,7 @@ var NetworkTime = class {
   async now(signal) {
     const { clock, correctClock } = this.settings;
     if (this.read === void 0 || Math.abs(clock.now() - this.read.at) > holds) {
-      const readings = await this.compare(signal);
+      const readings = await this.compare(signal, (seconds4) => Math.abs(seconds4) <= tolerated);
       const sorted = [...readings].sort((a, b) => a.seconds - b.seconds);
       const nearest = [...readings].sort((a, b) => Math.abs(a.seconds) - Math.abs(b.seconds))[0];
       let offset = 0;
@@ -11283,6 +11440,31 @@ var Survey = class _Survey {
   }
 };
 
+// packages/client/dist/twins.js
+var areEqual = (a, b) => a.kind === "pay" && b.kind === "pay" && a.to === b.to && a.mint === b.mint && a.amount === b.amount && a.memo === b.memo;
+async function twinOf(inquiry, signatures, omitted, found) {
+  const { settings, nodes, signal } = inquiry;
+  const own = signatures.at(-1);
+  if (own?.kind !== "pay") {
+    return void 0;
+  }
+  const holder = found ?? await new Search(inquiry, signatures, omitted).holder();
+  if (holder === void 0 || holder.isOwn || !areEqual(holder.intent, own) || nodes.given.has(holder.status.id)) {
+    return void 0;
+  }
+  const { id } = holder.status;
+  return await new Glance(settings, signal).at((store) => store.referenceOf(id)) === void 0 ? id : void 0;
+}
+function withTwin(error, twin) {
+  const advice = `is that of the equal payment ${twin}, which may be this very one from another device; only if you owe both, renew this one`;
+  const refusal2 = refusalIn(error);
+  if (refusal2 !== void 0) {
+    return new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...refusal2, field: "nonce", detail: advice }, { cause: error.cause });
+  }
+  const [fact] = error.message.split(";");
+  return Object.assign(error, { message: `${fact}; its nonce ${advice} (Paradox error ${error.code})` });
+}
+
 // packages/client/dist/course.js
 var newReference = () => encodeHex(crypto.getRandomValues(new Uint8Array(16)));
 var Course = class {
@@ -11301,6 +11483,7 @@ var Course = class {
   fate;
   word = new Error("no node was asked");
   survey;
+  found;
   prepared;
   hasWaited = false;
   hasTakenNonce = false;
@@ -11451,6 +11634,7 @@ var Course = class {
     const search = new Search(this.inquiry, signatures, this.record.omitted, refusal2?.detail);
     const waits = !this.hasWaited && (this.fate.renews.includes("lost") || refusal2?.code === "nonce_used");
     const found = await (waits ? search.decisive(this.fate) : search.find());
+    this.found = found;
     this.hasWaited ||= waits && found !== void 0;
     if (found === void 0 && refusal2?.code === "nonce_used") {
       this.word = doubtIn(await statusesOf(this.inquiry, this.record).catch(() => []), this.record) ?? this.word;
@@ -11625,6 +11809,10 @@ var Course = class {
       }
     });
     this.parts.onReport(record, fate, isSent ? outcome.id : void 0);
+    if (fate.named && advisesRenewal(outcome, report)) {
+      const twin = await twinOf(this.inquiry, signaturesOf(this.network, record), record.omitted, this.found).catch(() => void 0);
+      throw twin === void 0 ? outcome : withTwin(outcome, twin);
+    }
     if (outcome instanceof Error) {
       throw outcome;
     }
@@ -11634,6 +11822,7 @@ var Course = class {
 
 // packages/client/dist/wishes.js
 var lateShare = 10n;
+var restartWait = 1e3;
 var Wishes = class {
   settings;
   nodes;
@@ -11686,8 +11875,12 @@ var Wishes = class {
         settled = course.settled;
       }
     };
-    const sent = await this.exclusive(reference, () => retrying(shared, attempt, signal));
-    await (settled && this.observe(settled));
+    const waits = plan.reference === void 0 ? void 0 : { forCall: signal, forProcess: signal };
+    if (waits === void 0) {
+      this.active.add(reference);
+    }
+    const sent = await this.exclusive(reference, () => retrying(shared, attempt, signal), waits);
+    await (settled && this.observe(settled, false, new Glance(this.settings, signal, Infinity)));
     await Promise.all(shared?.takeAbandoned().map((record) => this.finishFor(record, signal)) ?? []);
     return sent ?? this.submit(plan, signal);
   }
@@ -11700,6 +11893,7 @@ var Wishes = class {
     const { store, shared, onWarning } = this.settings;
     const sent = [];
     const outages = [];
+    const forProcess = anySignal(signal, timeoutSignal(restartWait));
     for (const { reference } of (await (shared?.open(await this.time.now(signal)) ?? store.list())).filter(isUnsent)) {
       const now = await this.time.now(signal);
       await this.exclusive(reference, async () => {
@@ -11707,9 +11901,11 @@ var Wishes = class {
         if (record !== void 0 && isUnsent(record) && this.intentOf(record).expires > now) {
           sent.push(await new Course(this, this.inquiry(signal), reference).restart(record));
         }
-      }).catch(unlessOvertaken).catch((cause) => {
+      }, { forCall: signal, forProcess }).catch(unlessOvertaken).catch((cause) => {
         throwIfAborted2(signal);
-        if (isVerdict(cause)) {
+        if (forProcess.aborted && cause === reasonOf(forProcess)) {
+          onWarning({ node: "", error: new Error(`the outbox's record "${reference}" is left to the process that is working on it`) });
+        } else if (isVerdict(cause)) {
           onWarning({ node: "", error: new Error(`the outbox's record "${reference}" is not sent: ${cause.message}`, { cause }) });
         } else {
           outages.push(cause);
@@ -11735,7 +11931,7 @@ var Wishes = class {
     }
     const status = await this.inquiry(signal).status(id).catch(() => void 0);
     if (status?.state === "settled") {
-      await this.observe(status);
+      await this.observe(status, false, new Glance(this.settings, signal));
     }
     return { ...sent, state: status !== void 0 && "accepted" in status ? status.state : "pending" };
   }
@@ -11765,18 +11961,29 @@ var Wishes = class {
     }
   }
   /** Stores what a status that the caller is shown means for the next equal call. `waited` is set if it ends a wait. */
-  async observe(status, waited = false) {
+  async observe(status, waited = false, glance = new Glance(this.settings, void 0)) {
     if (status.state === "settled" || deniesReceipt(status)) {
-      await this.updateReceipt(status).catch(() => void 0);
+      await glance.at((store) => this.updateReceipt(store, status));
     }
-    if (this.settings.shared !== void 0 && this.reported.get(status.id)?.record.named !== false) {
-      return;
+    if (this.settings.shared === void 0) {
+      await this.noteEnd(this.settings.store, status, waited);
+    } else if (this.reported.get(status.id)?.record.named === false) {
+      await glance.at((store) => this.noteEnd(store, status, waited));
     }
+  }
+  async noteEnd(store, status, waited) {
     if (status.state === "settled" || waited && isTaken(status)) {
-      await this.noteSuccess(status).catch(() => void 0);
+      await this.noteSuccess(store, status).catch(() => void 0);
     } else if (status.state === "dropped" || waited && isStalled(status)) {
-      await this.noteFailure(status, { hint: status.state === "dropped" ? "dropped" : "stalled" });
+      await this.noteFailure(store, status, { hint: status.state === "dropped" ? "dropped" : "stalled" });
     }
+  }
+  /** Returns the error of a wait whose intent is dropped. */
+  async dropError({ id, why, intent = this.askedFor(id) }, signal) {
+    const error = new ParadoxError(PARADOX_ERROR__CLIENT__DROPPED, { id, ...why });
+    const mayHaveTwin = intent !== void 0 && why.code !== "cancelled";
+    const twin = mayHaveTwin ? await twinOf(this.inquiry(signal), [intent]).catch(() => void 0) : void 0;
+    return twin === void 0 ? error : withTwin(error, twin);
   }
   /** @deprecated Use `observe`. */
   noteWait = (status) => this.observe(status, true);
@@ -11796,22 +12003,28 @@ var Wishes = class {
     return this.active.has(reference) ? remove() : this.lock.run(reference, remove);
   }
   /** Stores or removes the receipt of a reference, unless a call is working on that. */
-  async updateReceipt(status) {
-    const { store } = this.settings;
+  async updateReceipt(store, status) {
     const reported = this.reported.get(status.id)?.record;
     const reference = reported?.reference ?? await store.referenceOf(status.id);
     if (reference === void 0 || reported?.named === false || this.active.has(reference)) {
       return;
     }
-    await this.lock.run(reference, async () => {
+    const denied = status.state === "settled" ? void 0 : await store.get(reference);
+    const undone = denied && await withoutUndone(this.inquiry(void 0), denied, [status]);
+    if (status.state !== "settled" && undone === void 0) {
+      return;
+    }
+    const update = async () => {
       const record = await store.get(reference);
-      const next = record && (withReceipt(record, status) ?? await withoutUndone(this.inquiry(void 0), record, [status]));
+      const next = record && (withReceipt(record, status) ?? (JSON.stringify(record) === JSON.stringify(denied) ? undone : void 0));
       await (next && store.set(next));
-    });
+    };
+    const { guard } = this.settings.turns;
+    await (this.active.has(reference) || this.lock.run(reference, () => guard.run(`wish ${reference}`, update, timeoutSignal(glanceWait))));
   }
   /** Makes the next equal call another payment. After an uncertain call, that takes a receipt. */
-  async noteSuccess(status) {
-    const { store, network } = this.settings;
+  async noteSuccess(store, status) {
+    const { network } = this.settings;
     const proof = ownProof(status);
     const entry = this.reported.get(status.id);
     if (entry !== void 0 && proof !== void 0) {
@@ -11834,8 +12047,8 @@ var Wishes = class {
     }
   }
   /** Binds the next equal call to the nonce of an intent that is only said to have failed. */
-  async noteFailure({ id, intent: shown = this.askedFor(id) }, hint) {
-    const { store, network, clock } = this.settings;
+  async noteFailure(store, { id, intent: shown = this.askedFor(id) }, hint) {
+    const { network, clock } = this.settings;
     const entry = this.reported.get(id);
     const ofEarlierRun = shown?.kind === "pay" ? { reference: id, wish: "", named: false, known: true, ...attemptOf(network, shown) } : void 0;
     const records = await store.active([id]);
@@ -11860,11 +12073,10 @@ var Wishes = class {
     const failed = { ...inStage(record, stage), retryUntil: now + lifetime };
     await this.lock.run(record.reference, () => store.set(failed)).catch(unlessOvertaken);
     this.onReport(failed, { ...before, stage }, id);
-    await this.prune(records, BigInt(now) - margin);
+    await this.prune(store, records, BigInt(now) - margin);
   }
   /** Removes those of some records that served only until a time. */
-  async prune(records, past) {
-    const { store } = this.settings;
+  async prune(store, records, past) {
     const isOver = (r) => isTransient(r) && hasLapsed(r, this.intentOf(r), past) && !this.active.has(r.reference);
     for (const { reference } of records.filter(isOver)) {
       const current = await store.get(reference);
@@ -11904,12 +12116,13 @@ var Wishes = class {
   callsOnNonce(refused2, records) {
     return records.filter((r) => this.active.has(r.reference) && shareNonce(this.intentOf(r), this.intentOf(refused2))).map((r) => this.lock.run(r.reference, async () => void 0));
   }
-  exclusive(reference, task) {
-    this.active.add(reference);
+  /** Runs a task as the only call on a record. With `guarded`, that also holds among processes. */
+  exclusive(reference, task, guarded2) {
+    const { guard } = this.settings.turns;
     return this.lock.run(reference, () => {
       this.active.add(reference);
-      return task().finally(() => this.active.delete(reference));
-    });
+      return (guarded2 ? guard.run(`wish ${reference}`, task, guarded2.forProcess) : task()).finally(() => this.active.delete(reference));
+    }, guarded2?.forCall);
   }
   intentOf(record) {
     return parseIntentText(this.settings.network, record.text);
@@ -11918,13 +12131,14 @@ var Wishes = class {
     return new Inquiry(this.settings, this.nodes, this.time, signal);
   }
 };
-function concluding({ store, turns }, { reference, id }) {
-  return async () => {
+function concluding(settings, { reference, id }) {
+  const conclude2 = async (store) => {
     const record = await store.get(reference);
-    if (record?.id === id && record.failed && isOpen(record) && !turns.active.has(reference)) {
+    if (record?.id === id && record.failed && isOpen(record) && !settings.turns.active.has(reference)) {
       await retire(store, record);
     }
   };
+  return () => settings.shared ? new Glance(settings, void 0).at(conclude2) : conclude2(settings.store);
 }
 var isUnsent = (record) => record.sig !== void 0 && !record.known;
 var hasAttempt = (record, id) => attemptsOf(record).some((a) => a.id === id);
@@ -11935,8 +12149,13 @@ function createParadoxClient(config) {
   const nodes = new Nodes(settings);
   const time = new NetworkTime(settings, nodes);
   const wishes = new Wishes(settings, nodes, time);
-  const { network, file, store } = settings;
-  const show2 = (status) => wishes.observe(status).then(() => status);
+  const { network, file, store, shared } = settings;
+  const show2 = async (id, { signal, members = false } = {}) => {
+    const glance = new Glance(settings, signal);
+    const status = await fetchOffer(settings, nodes, id, signal, { members, glance });
+    await wishes.observe(status, false, glance);
+    return status;
+  };
   const watch = (given) => {
     const [id, intent] = [idOf(network, given), intentIn(given)];
     if (intent !== void 0) {
@@ -11944,7 +12163,7 @@ function createParadoxClient(config) {
     }
     return id;
   };
-  const follower = new Follower(settings, nodes, (status, waited) => wishes.observe(status, waited));
+  const follower = new Follower(settings, nodes, wishes);
   const intents = new Intents(settings, nodes, time, wishes, follower);
   const vault = new Vault(settings, nodes, (signer, item, signal) => intents.owner(signer, signal && { signal }).beforeDeposit(item));
   const { pay, payAfter, ask, changePrice, buy, cancel, issue, openSession, revokeSession } = intents;
@@ -11970,7 +12189,7 @@ function createParadoxClient(config) {
     send: (signed, options) => wishes.send(signedIn(signed), "", options?.signal),
     sendAll: (list2, options) => wishes.sender.sendAll(list2.map(signedIn), options?.signal),
     resume: intents.resume,
-    outbox: async () => (await store.all()).filter(isListed),
+    outbox: async () => (await (shared?.aside() ?? store).all()).filter(isListed),
     forget: (reference) => wishes.forget(typeof reference === "object" ? reference.reference : reference),
     deposit: (w, options) => vault.make("deposit", w, options?.signal),
     requestWithdrawal: (w, options) => vault.make("request", w, options?.signal),
@@ -11984,7 +12203,7 @@ function createParadoxClient(config) {
     openEntryCost: (w, options) => vault.openingCost(w, options?.signal),
     vaultWallet: (key, options) => fetchVaultWallet(nodes, parseKey(key), options?.signal),
     vaultItems: (key, options) => fetchVaultItems(nodes, parseKey(key), options?.signal),
-    status: (id, options) => fetchOffer(settings, nodes, watch(id), options?.signal, { members: options?.members ?? false }).then(show2),
+    status: (id, options) => show2(watch(id), options ?? {}),
     follow: (id, options) => follower.follow(watch(id), options ?? {}),
     waitFor: (id, state, options) => follower.waitFor(watch(id), state, options?.signal),
     events: (options) => readEvents(settings, nodes, options?.signal),
