@@ -10,17 +10,23 @@ export function behindError(node: string): Error {
   return problem(node, { status: 503, retryAfter: null }, { code: 'not_ready', detail, remedy: 'Wait, or ask another node.' });
 }
 
-/** Returns another node's unmarked page in the place of a marked one, whose node then rests. Without one, it returns that page. */
-export async function fresher(nodes: Nodes, page: Answer, question: Question): Promise<Answer> {
+/**
+ * Returns another node's unmarked page in the place of a marked one, or else that one. The marked node then rests, unless the other
+ * has deleted heights. `passed` gets the nodes whose marked pages may have rows that the result lacks.
+ */
+export async function fresher(nodes: Nodes, page: Answer, question: Question, passed: Set<string>): Promise<Answer> {
   const unmarked = (other: Answer): Answer => {
     if (other.isBehind) {
+      passed.add(other.node);
       throw behindError(other.node);
     }
     return other;
   };
 
   const fresh = page.isBehind && !question.only ? await nodes.secondOpinion({ ...question, first: page.node }, unmarked) : undefined;
-  if (fresh !== undefined) {
+  if (fresh?.has('first')) {
+    passed.add(page.node);
+  } else if (fresh !== undefined) {
     nodes.failed(page.node, behindError(page.node));
   }
   return fresh ?? page;

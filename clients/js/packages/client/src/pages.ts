@@ -5,15 +5,24 @@ import type { Nodes } from './nodes.js';
 // The most pages of a list that are read: a node that leads in circles is not followed for ever.
 const mostPages = 50;
 
-/** Yields the pages of a list, at most `most`. `first` and `only` are as in a question. With `fresh`, it passes over a node that is behind. */
+/** How a list is read. `first` and `only` are as in a question. */
+export interface Reading {
+  readonly most?: number;
+  readonly first?: string;
+  readonly only?: string;
+  /** Makes it pass over nodes that are behind, as `fresher` does. */
+  readonly passed?: Set<string>;
+}
+
+/** Yields the pages of a list, at most `most`. */
 export async function* pages(
-  nodes: Nodes, path: string, query: URLSearchParams, signal?: AbortSignal, { most = mostPages, first = '', only = '', fresh = false } = {},
+  nodes: Nodes, path: string, query: URLSearchParams, signal?: AbortSignal, { most = mostPages, first = '', only = '', passed }: Reading = {},
 ): AsyncGenerator<Answer, void, void> {
   query.set('limit', '200');
   for (let k = 0; k < most; k++) {
     const question = { path: `${path}?${query}`, first, only, signal };
     const told = await nodes.ask(question, (a) => a);
-    const page = fresh ? await fresher(nodes, told, question) : told;
+    const page = passed ? await fresher(nodes, told, question, passed) : told;
     yield page;
     const next = page.textOr('next', '');
     if (next === '') {

@@ -8,6 +8,7 @@ import { incompleteError, readIncomplete } from './incomplete.js';
 import type { Answer } from './json.js';
 import type { Nodes } from './nodes.js';
 import { pages } from './pages.js';
+import type { Reading } from './pages.js';
 import { fetchStatus } from './status.js';
 import type { Acceptance, IntentStatus } from './status.js';
 import { isUnreadable, keepUnreadable } from './unreadable.js';
@@ -119,52 +120,69 @@ interface Search {
   readonly deniesOne?: () => boolean;
 }
 
+/** Why one reading of a history may have left something out. */
+interface Doubts {
+  behind?: Error;
+  incomplete?: Error;
+  unreadable?: Error;
+}
+
 /**
  * Yields the status of each wanted entry of a history, and then throws if one was unreadable or may be missing. A look-up first
- * believes what a node has, even if that is behind, and only then reads `fresh` pages. A list does so at once, to keep its order.
+ * believes what a node has, even if that is behind, and only then asks the others. A list does so at once, to keep its order.
  */
-export async function* searchHistory(
-  settings: Settings, nodes: Nodes, search: Search, signal?: AbortSignal, fresh: boolean = !search.isLookUp,
-): AsyncGenerator<IntentStatus, void, void> {
-  const reading = { most: Infinity, only: search.node ?? '', fresh };
+export async function* searchHistory(settings: Settings, nodes: Nodes, search: Search, signal?: AbortSignal): AsyncGenerator<IntentStatus, void, void> {
+  const read = (reading: Reading): AsyncGenerator<IntentStatus, Doubts, void> => readHistory(settings, nodes, search, reading, signal);
+  const passed = new Set<string>();
+  let doubts = yield* read({ only: search.node ?? '', ...(!search.isLookUp && { passed }) });
+  if (search.isLookUp && doubts.behind && search.node === undefined && nodes.order().length > 1) {
+    doubts = yield* read({ passed });
+  }
+
+  // No node has all heights, so each marked history may add some. A list then ends as it would at that node alone.
+  for (const only of (doubts.behind ?? doubts.incomplete) ? [...passed] : []) {
+    const marked = yield* read({ only });
+    doubts = search.isLookUp || marked.incomplete ? doubts : marked;
+  }
+
+  // The mark comes first, because callers such as the checkout go on after the other doubts.
+  const doubt = (search.isLookUp || search.deniesOne?.() ? doubts.behind : undefined) ?? doubts.unreadable ?? doubts.incomplete;
+  if (doubt !== undefined) {
+    throw doubt;
+  }
+}
+
+async function* readHistory(
+  settings: Settings, nodes: Nodes, search: Search, reading: Reading, signal?: AbortSignal,
+): AsyncGenerator<IntentStatus, Doubts, void> {
   const cursors = new Set<string>();
-  let incomplete: Error | undefined;
-  let unreadable: Error | undefined;
-  let behind: Error | undefined;
-  for await (const page of pages(nodes, `/api/wallets/${search.wallet}/history`, new URLSearchParams(search.query), signal, reading)) {
+  const doubts: Doubts = {};
+  const query = new URLSearchParams(search.query);
+  for await (const page of pages(nodes, `/api/wallets/${search.wallet}/history`, query, signal, { ...reading, most: Infinity })) {
     const next = page.textOr('next', '');
     if (cursors.has(next) || cursors.size === mostHistoryPages) {
       throw page.wrong('the pages of the history do not end');
     }
     cursors.add(next);
     if (page.isBehind) {
-      behind = behindError(page.node);
+      doubts.behind = behindError(page.node);
     }
     if (page.has('first')) {
-      incomplete = incompleteError(page.node, readIncomplete(page), search.doubt);
+      doubts.incomplete = incompleteError(page.node, readIncomplete(page), search.doubt);
     }
 
     for (const h of [...(search.unsettled ? page.objects('unsettled') : []), ...page.objects('history')].filter(search.wanted)) {
       // The preferred node may be behind the one that has listed the entry.
       const status = await fetchStatus(settings, nodes, h.id('id'), signal, { final: h.raw('state') === 'settled' }).catch(keepUnreadable);
       if (isUnreadable(status)) {
-        unreadable = status;
+        doubts.unreadable = status;
         continue;
       }
       if (status.state === 'unknown' && status.first !== undefined) {
-        incomplete = incompleteError(status.node, status, search.doubt); // its height was deleted meanwhile
+        doubts.incomplete = incompleteError(status.node, status, search.doubt); // its height was deleted meanwhile
       }
       yield status;
     }
   }
-
-  if (behind !== undefined && !fresh && search.node === undefined && nodes.order().length > 1) {
-    return yield* searchHistory(settings, nodes, search, signal, true);
-  }
-
-  // The mark comes first, because callers such as the checkout go on after the other doubts.
-  const doubt = (search.isLookUp || search.deniesOne?.() ? behind : undefined) ?? unreadable ?? incomplete;
-  if (doubt !== undefined) {
-    throw doubt;
-  }
+  return doubts;
 }

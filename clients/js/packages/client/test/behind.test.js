@@ -84,3 +84,17 @@ story("a refund rests on the second node's history", 2, async ({ world, client, 
   assert.equal((await world.client().refund(old, { signer: shop })).id, first.id);
   assert.equal(refundsIn(world), 1);
 });
+
+story('an archive that is behind still shows what the other node has deleted', 2, async ({ world, client, well }) => {
+  well.first = world.state.having('settled').at(-1).height;
+  assert.deepEqual(await memosOf(client.payments({ to: shop.address })), ['new', 'old']);
+  await client.findPayment(order('unpaid')).catch(() => undefined);
+  assert.equal((await client.findPayment(order('old'))).intent.memo, 'old');
+});
+
+story('of two nodes that are behind, the second shows what it has', 2, async ({ world, client, well, elsewhere }) => {
+  Object.assign(well, { stale: world.state.copy(), marks: true });
+  await elsewhere.pay({ signer: buyer, to: shop.address, mint: mint.mint, amount: 5n });
+  await world.pass();
+  assert.equal((await client.findPayment(order('new'))).intent.memo, 'new');
+});
