@@ -122,3 +122,24 @@ for (const step of [1, 2]) {
     assert.equal((await db.query('COMMIT')).command, 'COMMIT');
   });
 }
+
+for (const step of [1, 2, 3]) {
+  test(`a client of pg: a transaction that is queued behind statement ${step} of a read is left alone`, bounded, async (t) => {
+    const db = new pg.Client({ connectionString: direct });
+    await db.connect();
+    t.after(() => db.end());
+    holdTime(t);
+    const client = world(0).device(createPostgresStore(db, { name: t.name }));
+    const sent = await client.pay(prize('1'));
+
+    const query = db.query.bind(db);
+    let statements = 0;
+    db.query = (...args) => {
+      const result = query(...args);
+      if (++statements === step) query('BEGIN READ ONLY');
+      return result;
+    };
+    await client.status(sent);
+    assert.equal((await query('COMMIT')).command, 'COMMIT');
+  });
+}

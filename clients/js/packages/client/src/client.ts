@@ -13,6 +13,7 @@ import { Follower } from './follow.js';
 import { Glance } from './glance.js';
 import { Intents } from './intents.js';
 import type { Answer } from './json.js';
+import { Lock } from './lock.js';
 import { Nodes } from './nodes.js';
 import { pages } from './pages.js';
 import { ensureCanPay } from './payable.js';
@@ -107,7 +108,7 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
     clocks: (options) => time.readings(options?.signal),
     nodes: () => nodes.states(),
   });
-  const payer: PayerParts = { client, settings, nodes, time, wishes, lock: settings.turns.charges };
+  const payer: PayerParts = { client, settings, nodes, time, wishes, lock: settings.turns.charges, preparing: new Lock() };
   return client;
 }
 

@@ -90,8 +90,13 @@ export class Follower {
       reported = status.void ?? reported;
       confirmed = status.confirmed ?? (voided ? undefined : confirmed);
       const ended = status.state === 'settled' || status.state === 'dropped';
-      if (ended) {
-        await this.outbox.observe(status, false, new Glance(this.settings, signal));
+      try {
+        await (ended && this.outbox.observe(status, false, new Glance(this.settings, signal)));
+      } catch (error) {
+        if (signal?.aborted) {
+          return;
+        }
+        throw error;
       }
       if (now !== last) {
         last = now;

@@ -11,19 +11,19 @@ import type { Guard } from './turns.js';
 
 // Versions of Node.js pad a shorter name differently, so each has the full length of a socket's address.
 const nameLength = 108;
-// The shortest and the longest pause between two tries for a lock, and the longest wait for one, in milliseconds.
+// The shortest and the longest pause between two tries for a lock, and the longest wait for another process, in milliseconds.
 const firstPause = 5;
 const longestPause = 200;
 const maxWait = 120_000;
-// How long a call waits for a spare socket while no other call frees one, in milliseconds.
-const maxStandstill = 2_000;
+// How long a call waits for a spare socket while no other call frees one, in milliseconds. It outlasts a frozen node.
+const maxStandstill = 30_000;
 // How long a claim lasts, in milliseconds. Other processes have learned from the store or the nodes by then.
 const claimTime = 10_000;
 
-/** Returns an eighth of Linux's limit on open files, and 0 on other systems. */
+/** Returns a sixteenth of Linux's limit on open files, and 0 on other systems. */
 function readSocketLimit(): number {
   try {
-    return process.platform === 'linux' ? Number(/open files +(\d+)/.exec(readFileSync('/proc/self/limits', 'utf8'))![1]) / 8 : 0;
+    return process.platform === 'linux' ? Number(/open files +(\d+)/.exec(readFileSync('/proc/self/limits', 'utf8'))![1]) / 16 : 0;
   } catch {
     return 0;
   }
@@ -39,7 +39,7 @@ function bind(name: string): Promise<Server | 'taken' | 'failed'> {
   }).catch(() => 'failed');
 }
 
-/** Sockets has the locks and the claims of a process. Each kind can have `limit` sockets. */
+/** Sockets has the locks or the claims of one kind, of which a process holds at most `limit`. */
 class Sockets {
   private readonly limit = readSocketLimit();
   private readonly claims = new Map<string, Server>();
@@ -62,7 +62,7 @@ class Sockets {
   /** Waits for a lock, and returns nothing if none can be had. It tries once even if the signal is aborted. */
   private async lock(name: string, signal?: AbortSignal): Promise<Server | undefined> {
     const began = performance.now();
-    for (let pause = firstPause; performance.now() < began + maxWait; pause = Math.min(2 * pause, longestPause)) {
+    for (let pause = firstPause, waited = 0; waited < maxWait; pause = Math.min(2 * pause, longestPause)) {
       const isAtStandstill = performance.now() > Math.max(began, this.freedAt) + maxStandstill;
       if (this.locks < this.limit || isAtStandstill) {
         this.locks++;
@@ -76,6 +76,7 @@ class Sockets {
         if (bound !== 'taken') {
           return void (bound === 'failed' || bound.close());
         }
+        waited += pause;
       }
       await systemClock.sleep(pause, signal);
     }
@@ -100,10 +101,16 @@ class Sockets {
   }
 }
 
-let sockets: Sockets | undefined;
+const kinds = new Map<string, Sockets>();
+
+/** Returns the sockets for a name, whose first word is its kind. A charge holds one lock while it waits for one of another kind. */
+function socketsFor(name: string): Sockets {
+  const kind = name.split(' ', 1)[0]!;
+  return kinds.get(kind) ?? kinds.set(kind, new Sockets()).get(kind)!;
+}
 
 /** Returns the guard of a directory, which must be given by its real path. */
 export const guardOf = (directory: string): Guard => ({
-  run: (name, task, signal) => (sockets ??= new Sockets()).run(`${directory}\0${name}`, task, signal),
-  claim: (name) => (sockets ??= new Sockets()).claim(`${directory}\0${name}`),
+  run: (name, task, signal) => socketsFor(name).run(`${directory}\0${name}`, task, signal),
+  claim: (name) => socketsFor(name).claim(`${directory}\0${name}`),
 });

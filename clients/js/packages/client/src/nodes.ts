@@ -50,8 +50,8 @@ interface Node {
   /** When it last answered, and when a request to it last timed out or found it busy. */
   heardAt?: number;
   lateAt?: number;
-  /** When it last let a second opinion wait. */
-  overdueAt?: number;
+  /** How many of its second opinions are still under way, although their wait has ended. */
+  overdue: number;
   /** When it last stayed silent through a probe. */
   downAt?: number;
   checked: Promise<void> | undefined;
@@ -72,7 +72,7 @@ export class Nodes {
   readonly given = new Recent<IntentId, { readonly signed: SignedIntent; since: number | undefined }>();
 
   constructor(private readonly settings: Settings) {
-    this.nodes = settings.nodes.map((address) => ({ address, banned: undefined, restsUntil: 0, checked: undefined }));
+    this.nodes = settings.nodes.map((address) => ({ address, banned: undefined, restsUntil: 0, overdue: 0, checked: undefined }));
     this.known = new Committees(settings);
   }
 
@@ -173,32 +173,28 @@ export class Nodes {
   }
 
   /**
-   * Returns the first answer of a node other than the one that `ask` tries first, or nothing if all of them fail. While the
-   * caller `isHurried`, each node has three seconds, and one that has been silent ever since such a wait is left out.
+   * Returns the first answer of a node other than the one that `ask` tries first, or nothing if all of them fail. If the wait
+   * `isBrief`, each node has three seconds, and one that still owes an overdue answer is left out.
    */
-  async secondOpinion<T>(question: Question, read: (answer: Answer) => T, isHurried = (): boolean => false): Promise<T | undefined> {
+  async secondOpinion<T>(question: Question, read: (answer: Answer) => T, isBrief = false): Promise<T | undefined> {
     const now = this.settings.clock.now();
     const first = question.first ?? this.order()[0];
     const wasSlow = (n: Node): number => Number((n.slowUntil ?? 0) > now);
-    const isSilentSince = ({ heardAt = -Infinity }: Node, time = -Infinity): boolean => time > Math.max(heardAt, now - longestRest);
-    const hangs = (n: Node): boolean => isSilentSince(n, n.lateAt) || (isHurried() && isSilentSince(n, n.overdueAt));
-    const others = this.usable().filter((n) => n.address !== first && n.restsUntil <= now && !hangs(n));
+    const hangs = ({ lateAt = -Infinity, heardAt = -Infinity }: Node): boolean => lateAt > Math.max(heardAt, now - longestRest);
+    const others = this.usable().filter((n) => n.address !== first && n.restsUntil <= now && !hangs(n) && !(isBrief && n.overdue > 0));
 
     const asked: Promise<T>[] = [];
     for (const node of others.sort((a, b) => wasSlow(a) - wasSlow(b))) {
-      asked.push(this.askNode(node, question, read));
-      do {
-        try {
-          return await abortable(Promise.any(asked), timeoutSignal(opinionWait));
-        } catch (error) {
-          throwIfAborted(question.signal);
-          node.slowUntil = now + longestRest;
-          if (error instanceof AggregateError) {
-            break;
-          }
-          node.overdueAt = this.settings.clock.now();
-        }
-      } while (asked.length === others.length && !isHurried());
+      const answer = this.askNode(node, question, read);
+      asked.push(answer);
+      try {
+        return await abortable(Promise.any(asked), isBrief || asked.length < others.length ? timeoutSignal(opinionWait) : undefined);
+      } catch {
+        throwIfAborted(question.signal);
+        node.slowUntil = now + longestRest;
+        node.overdue++;
+        void Promise.allSettled([answer]).then(() => node.overdue--);
+      }
     }
     return undefined;
   }

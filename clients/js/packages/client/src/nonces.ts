@@ -51,6 +51,8 @@ interface Window {
   readonly uses: number;
   /** All nodes were asked, because one can offer only nonces that the client cannot use. */
   readonly doubted: boolean;
+  /** It lacks a second opinion, for which a call without a signal would have waited longer. */
+  readonly isHasty: boolean;
   readonly floor: bigint;
   /** The nonces that the nodes offer and that this client has not taken since, in ascending order. */
   readonly free: bigint[];
@@ -104,12 +106,13 @@ function freeWithoutOne(views: readonly KeyNonces[]): Pick<Window, 'floor' | 'fr
 
 /** Returns the nonces that two nodes show as free. If there are none, or they are `doubted`, it asks all nodes, and most of them decide. */
 async function agreedNonces(
-  nodes: Nodes, from: Key, signer: Key, signal: AbortSignal | undefined, doubted: boolean, isHurried: () => boolean,
+  nodes: Nodes, from: Key, signer: Key, signal: AbortSignal | undefined, doubted: boolean,
 ): Promise<Pick<Window, 'floor' | 'free'> & { readonly second: KeyNonces | undefined }> {
   const question = { path: pathOf(from, signer), signal };
   const read = (a: Answer): KeyNonces & { node: string } => ({ ...readNonces(a, from), node: a.node });
-  const [first, other] = await Promise.all([nodes.ask(question, read), nodes.secondOpinion(question, read, isHurried)]);
-  const second = other?.node === first.node ? await nodes.secondOpinion({ ...question, first: first.node }, read, isHurried) : other;
+  const isBrief = signal !== undefined; // The call may have a time limit.
+  const [first, other] = await Promise.all([nodes.ask(question, read), nodes.secondOpinion(question, read, isBrief)]);
+  const second = other?.node === first.node ? await nodes.secondOpinion({ ...question, first: first.node }, read, isBrief) : other;
   let agreed = second === undefined ? freeIn([first], 1) : freeIn([first, second], 2);
 
   if (doubted || (agreed === undefined && second !== undefined)) {
@@ -128,8 +131,6 @@ async function agreedNonces(
  */
 export class Nonces {
   private readonly lock = new Lock();
-  // The waiting calls that have a signal, and so may have a time limit.
-  private readonly hurried = new Set<{ readonly name: string }>();
   private readonly windows = new Map<string, Window>();
   // The intents that this client has sent, by their nonces: a node that is behind would offer them again.
   private readonly sent = new Map<string, Map<bigint, Intent>>();
@@ -147,15 +148,12 @@ export class Nonces {
   take<T>(from: Key, signer: Key, keep: (nonce: bigint) => Promise<T>, signal?: AbortSignal, plan?: WishPlan): Promise<T> {
     const name = `${from} ${signer}`;
     const call = ++this.calls;
-    const waiting = { name };
     this.nodes.turnTo(from);
-    if (signal !== undefined) {
-      this.hurried.add(waiting);
-    }
 
-    return this.lock.run(name, async () => {
+    // Calls with a signal have a queue of their own, because those without may be waiting for a frozen node.
+    return this.lock.run(signal === undefined ? name : `${name} brief`, async () => {
       let window = this.windows.get(name);
-      if (window === undefined || window.calls < call) {
+      if (window === undefined || window.calls < call || (window.isHasty && signal === undefined)) {
         window = await this.read(from, signer, signal);
         this.windows.set(name, window);
       }
@@ -170,7 +168,7 @@ export class Nonces {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL, { wallet: from, signer });
       }
       return this.hold(name, window, nonce, keep);
-    }, signal).finally(() => this.hurried.delete(waiting));
+    }, signal);
   }
 
   /** Chooses a nonce, and keeps the store's other clients from it. One that another process has just chosen comes last. */
@@ -247,7 +245,7 @@ export class Nonces {
   /** Returns the lowest nonce that no stored wish needs, or else the lowest that one can yield. */
   private choose(name: string, { floor, free, claims, shared, uses }: Window, plan?: WishPlan): bigint | undefined {
     if (shared !== undefined) {
-      return shared.choose(free);
+      return shared.choose(free.filter((nonce) => !this.settings.turns.isUsedSince(`${name} ${nonce}`, uses)));
     }
 
     const withheld = [...this.settings.turns.withheld].filter((w) => w.name === name);
@@ -326,9 +324,9 @@ export class Nonces {
   private async read(from: Key, signer: Key, signal?: AbortSignal, doubted = false): Promise<Window> {
     const { network, store, shared, turns: { uses } } = this.settings;
     const { calls } = this;
-    const isHurried = (): boolean => signal !== undefined || [...this.hurried].some(({ name }) => name === `${from} ${signer}`);
     const past = (await this.time.now(signal)) - margin;
-    const { floor, free, second } = await agreedNonces(this.nodes, from, signer, signal, doubted, isHurried);
+    const { floor, free, second } = await agreedNonces(this.nodes, from, signer, signal, doubted);
+    const isHasty = signal !== undefined && second === undefined && this.nodes.order().length > 1;
 
     // Once no header can hold an intent, its nonce is free, unless the network has used it and does not offer it.
     const sent = this.sent.get(`${from} ${signer}`);
@@ -339,7 +337,7 @@ export class Nonces {
 
     const claims = new Map<bigint, Claim[]>();
     if (shared !== undefined) {
-      return { calls, uses, doubted, floor, free, claims, shared: await shared.window(from, signer, free, past + margin) };
+      return { calls, uses, doubted, isHasty, floor, free, claims, shared: await shared.window(from, signer, free, past + margin) };
     }
     for (const record of await store.active(free.map((nonce) => nonceTag(from, signer, nonce)))) {
       const intent = parseIntentText(network, record.text);
@@ -361,7 +359,7 @@ export class Nonces {
     // Another client can have sent an intent since the nodes have answered, and deleted its record before the listing.
     const isSentElsewhere = (nonce: bigint): boolean =>
       !sent?.has(nonce) && (this.settings.turns.unstored.get(`${from} ${signer} ${nonce}`)?.expires ?? 0n) >= past;
-    return { calls, uses, doubted, floor, free: free.filter((nonce) => !isSentElsewhere(nonce)), claims };
+    return { calls, uses, doubted, isHasty, floor, free: free.filter((nonce) => !isSentElsewhere(nonce)), claims };
   }
 }
 

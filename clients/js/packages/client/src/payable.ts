@@ -23,7 +23,9 @@ export interface PayerParts {
   readonly nodes: Nodes;
   readonly time: NetworkTime;
   readonly wishes: Wishes;
+  /** The lock of the store's clients, and that of this one alone. */
   readonly lock: Lock;
+  readonly preparing: Lock;
 }
 
 // How long the nodes may take to show a step, besides two windows, in milliseconds. It covers Solana's slowest finality several times.
@@ -56,11 +58,18 @@ function ignoreRefusal(error: unknown): void {
 /** Takes the steps that a wallet needs before it can pay, and returns them. Calls for one wallet run one after the other. */
 export async function ensureCanPay(parts: PayerParts, wish: CanPayWish, options?: Abortable): Promise<CanPayStep[]> {
   checkWish(parts.settings, wish, ['feePayer', 'maxPriorityFee', 'session', 'topUp'], options);
-  if (parts.settings.turns.clients > 1) {
-    await parts.client.wallet(wish.signer.address, options); // A client whose node is frozen must not get the others' turn.
-  }
-  return parts.lock.run(wish.signer.address, () => new Preparation(parts, wish, options).run(), options?.signal);
+  const { turns } = parts.settings;
+  const prepare = (mayStep: boolean): Promise<CanPayStep[]> => new Preparation(parts, wish, options, mayStep).run();
+  const inTurn = (): Promise<CanPayStep[]> => parts.lock.run(wish.signer.address, () => prepare(true), options?.signal);
+
+  // The store's other clients wait only for a call that has a step to take, since its node can freeze.
+  return parts.preparing.run(wish.signer.address, () => (turns.clients === 1 ? inTurn() : prepare(false).catch((error: unknown) => {
+    const lacksFunds = isParadoxError(error, PARADOX_ERROR__CLIENT__CANNOT_PAY) && error.context.missing !== undefined;
+    return error === needsStep || lacksFunds ? inTurn() : Promise.reject(error as Error);
+  })), options?.signal);
 }
+
+const needsStep = new Error('the wallet needs a step');
 
 /** A Preparation is one call of `ensureCanPay`. */
 class Preparation {
@@ -75,6 +84,7 @@ class Preparation {
     private readonly parts: PayerParts,
     private readonly wish: CanPayWish,
     private readonly options: Abortable | undefined,
+    private readonly mayStep: boolean,
   ) {
     const { network } = parts.settings;
     this.client = parts.client;
@@ -234,6 +244,9 @@ class Preparation {
 
   /** Takes a step at most once, so that a node which is behind cannot make the wallet sign twice. */
   private async step(name: CanPayStep, take: () => Promise<unknown>): Promise<false> {
+    if (!this.mayStep) {
+      throw needsStep;
+    }
     if (!this.taken.includes(name)) {
       this.taken.push(name);
       await this.wish.onStep?.(name);

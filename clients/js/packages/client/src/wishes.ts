@@ -127,17 +127,9 @@ export class Wishes {
     const outages: unknown[] = [];
     const forProcess = anySignal(signal, timeoutSignal(restartWait));
     for (const { reference } of (await (shared?.open(await this.time.now(signal)) ?? store.list())).filter(isUnsent)) {
-      const now = await this.time.now(signal);
-      await this.exclusive(reference, async () => {
-        const record = await store.get(reference);
-        if (record !== undefined && isUnsent(record) && this.intentOf(record).expires > now) {
-          sent.push(await new Course(this, this.inquiry(signal), reference).restart(record));
-        }
-      }, { forCall: signal, forProcess }).catch(unlessOvertaken).catch((cause: unknown) => {
+      await this.resume(reference, await this.time.now(signal), { forCall: signal, forProcess }).then((one) => sent.push(one), unlessOvertaken).catch((cause: unknown) => {
         throwIfAborted(signal);
-        if (forProcess.aborted && cause === reasonOf(forProcess)) {
-          onWarning({ node: '', error: new Error(`the outbox's record "${reference}" is left to the process that is working on it`) });
-        } else if (isVerdict(cause)) {
+        if (isVerdict(cause)) {
           onWarning({ node: '', error: new Error(`the outbox's record "${reference}" is not sent: ${cause.message}`, { cause }) });
         } else {
           outages.push(cause);
@@ -149,6 +141,30 @@ export class Wishes {
       throw outages[0];
     }
     return sent.filter((s) => s !== undefined);
+  }
+
+  /** Sends one record of an earlier run. If another process keeps it, which may be about to be killed, nothing is stored. */
+  private async resume(reference: string, now: bigint, waits: Waits): Promise<SentIntent | undefined> {
+    const { store, network } = this.settings;
+    const unsent = async (): Promise<OutboxRecord | undefined> => {
+      const record = await store.get(reference);
+      return record !== undefined && isUnsent(record) && this.intentOf(record).expires > now ? record : undefined;
+    };
+
+    try {
+      const restart = (record?: OutboxRecord): Promise<SentIntent | undefined> | undefined =>
+        record && new Course(this, this.inquiry(waits.forCall), reference).restart(record);
+      return await this.exclusive(reference, () => unsent().then(restart), waits);
+    } catch (error) {
+      throwIfAborted(waits.forCall);
+      if (!waits.forProcess?.aborted || error !== reasonOf(waits.forProcess)) {
+        throw error;
+      }
+    }
+
+    const record = await unsent();
+    const isDue = record !== undefined && decide(fateOf(network, record), { call: 'restart' }).actions.includes('send');
+    return isDue ? { ...await this.send(this.signedOf(attemptsOf(record).at(-1)!), reference, waits.forCall), resumed: true } : undefined;
   }
 
   /** Sends an intent that was signed elsewhere until a node has it. */
@@ -207,7 +223,7 @@ export class Wishes {
 
     // In a shared store, only this client's calls without a reference have anything else to store. None is a payment.
     if (this.settings.shared === undefined) {
-      await this.noteEnd(this.settings.store, status, waited);
+      await glance.through(this.noteEnd(this.settings.store, status, waited));
     } else if (this.reported.get(status.id)?.record.named === false) {
       await glance.at((store) => this.noteEnd(store, status, waited));
     }

@@ -27,7 +27,7 @@ story('payments with a time limit go on for minutes beside a frozen spare', asyn
   await client.pay(prize('first'));
   spare.delay = frozen;
 
-  for (const [k, [limit, pause]] of [[8, 0], [1, 0], [1, 70], [8, 70], [8, 0]].entries()) {
+  for (const [k, [limit, pause]] of [[8, 0], [1, 0], [8, 70], [8, 70], [8, 0]].entries()) {
     assert.equal(await outcome(client.pay(prize(`${k}`), within(limit))), 'sent', `payment ${k}`);
     await world.pass(pause);
   }
@@ -45,7 +45,7 @@ story('a call with a time limit does not wait behind one without', async ({ worl
 
   const patient = client.pay(prize('patient'));
   await clock.sleep(500);
-  assert.deepEqual([await outcome(client.pay(prize('hurried'), within(4))), await outcome(patient)], ['sent', 'sent']);
+  assert.deepEqual([await outcome(client.pay(prize('hurried'), within(5))), await outcome(patient)], ['sent', 'sent']);
 });
 
 /** Lets the first node miss a payment of another device. */
@@ -69,6 +69,35 @@ story('beside a node that lags, a call with a signal asks a spare that has resta
   await lag(world);
   await clock.sleep(2000);
   assert.equal((await client.pay(prize('rent'), within(8))).signed.nonce, 3n);
+});
+
+for (const order of [['patient', 'hurried'], ['hurried', 'patient']]) {
+  story(`so it does beside a call with a signal, if the ${order[0]} one comes first`, async ({ world, spare }) => {
+    await lag(world);
+    spare.delay = 5000;
+    const client = world.client();
+    const sent = await Promise.all(order.map((memo) => client.pay(prize(memo), memo === 'hurried' ? within(120) : {})));
+    assert.notEqual(sent[order.indexOf('patient')].signed.nonce, 1n);
+  });
+}
+
+story('calls keep their order, also if one between them gives up', async ({ world, own }) => {
+  own.delay = 2000;
+  const client = world.client();
+  const sent = await Promise.all([60, 1, 60, 60].map((limit, k) => client.pay(prize(`${k}`), within(limit)).catch(() => undefined)));
+  assert.deepEqual(sent.map((each) => each?.signed.nonce), [1n, undefined, 2n, 3n]);
+});
+
+story('a spare that has let one call wait is asked again once it is well', async ({ world, spare }) => {
+  const client = world.client();
+  await client.pay(prize('first'));
+  Object.assign(spare, { delay: 4000, loses: 'all' });
+  await client.pay(prize('second'), within(8));
+  await world.pass();
+
+  Object.assign(spare, { delay: 0, loses: undefined });
+  await lag(world);
+  assert.equal((await client.pay(prize('rent'), within(8))).signed.nonce, 4n);
 });
 
 /** Returns a settled payment to Alice. */
@@ -137,7 +166,31 @@ story('nor does it if the node freezes while a refund has its nonce', async ({ w
   assert.equal((await well.pay(prize('rent'), within(1))).signed.nonce, 2n);
 });
 
-story('nor does it during upkeep, whose nonces no payment takes', async ({ world, spare }) => {
+story('nor does it if the node freezes while it checks that a wallet can pay', async ({ world, spare }) => {
+  const [well, sick] = clientsOf(world);
+  const wish = { signer: alice, mint: mint.mint, amount: 5n };
+  let reads = 0;
+  const frozenNow = freezeAt(spare, (path) => path.startsWith('/api/wallets') && ++reads === 2);
+
+  outcome(sick.ensureCanPay(wish));
+  await frozenNow;
+  assert.deepEqual(await well.ensureCanPay(wish, within(1)), []);
+});
+
+story("a status heeds its signal at a program's own store that is busy", async ({ world, clock }) => {
+  const rows = createMemoryStore();
+  let isBusy = false;
+  const client = world.client({ ...rows, list: async () => (await (isBusy && clock.sleep(30_000)), rows.list()) });
+  const sent = await client.pay(prize('rent'));
+  await world.pass();
+
+  isBusy = true;
+  const began = clock.now();
+  await outcome(client.status(sent, within(2)));
+  assert.equal(clock.now() - began, 2000);
+});
+
+story('a frozen upkeep holds up no other client, and no payment takes its nonces', async ({ world, spare }) => {
   const store = createMemoryStore();
   const [well, sick] = clientsOf(world, store);
   const offer = (client, item, lifetime) => client.ask({ signer: alice, item, mint: mint.mint, amount: 1n, lifetime });

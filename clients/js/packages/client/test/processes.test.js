@@ -1,7 +1,7 @@
 // Several processes on the directory of one file store.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { EventEmitter, once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
@@ -24,7 +24,9 @@ async function setup (t) {
   const directory = mkdtempSync(join(tmpdir(), 'paradox-outbox-'));
   const { ledger, clock, device, paid } = world(0);
   clock.now = Date.now;
+  const trouble = new EventEmitter();
   const server = createServer(async (request, response) => {
+    if (request.method === 'POST' && trouble.emit('swallowed')) return;
     const answer = await ledger.handle(request.url, { method: request.method, body: await buffer(request) });
     response.writeHead(answer.status).end(await answer.text());
   });
@@ -46,8 +48,7 @@ async function setup (t) {
     await once(child, 'message');
     return Object.assign(child, { order: async (order) => child.send(order) && (await once(child, 'message'))[0] });
   };
-  const notices = [];
-  return { start, paid, notices, client: device(createFileStore(directory), { onNotice: ({ error }) => notices.push(error.message) }) };
+  return { start, paid, trouble, client: device(createFileStore(directory)) };
 }
 
 for (const files of ['hard', 160]) {
@@ -78,4 +79,14 @@ test('a process that hangs delays only its own reference, and a kill frees that'
   worker.kill('SIGKILL');
   await waiting;
   assert.equal(paid(alice), 10n);
+});
+
+test('a restart sends the signature of a process that hangs', onLinux, async (t) => {
+  const { start, paid, trouble, client } = await setup(t);
+  const worker = await start();
+  worker.send({ references: ['rent'] });
+  await once(trouble, 'swallowed');
+
+  assert.deepEqual((await client.resume()).map(({ reference }) => reference), ['rent']);
+  assert.equal(paid(alice), 5n);
 });

@@ -29,8 +29,12 @@ export interface Driver {
 /** The SQLSTATE with which `paradox.enter` refuses a transaction. */
 export const insideTransaction = 'PX002';
 
+// How often a read lets the program's statements go first before it does without the store.
+const maxYields = 64;
+
 interface PgClient {
   readonly query: Query;
+  readonly readyForQuery?: boolean;
   getTransactionStatus(): string;
   on(event: 'error', listener: () => void): void;
   off(event: 'error', listener: () => void): void;
@@ -52,7 +56,8 @@ interface Sql {
 export function driverOf(connection: PostgresConnection): Driver {
   const given = Object(connection) as Partial<PgClient & PgPool & Sql>;
   if (given.getTransactionStatus) {
-    return { query: (text, values) => onClient(given as PgClient, text, values), seesTransactions: true };
+    const queryAside = inTurns((text, values) => whenIdle(given as PgClient, text, values));
+    return { query: (text, values) => onClient(given as PgClient, text, values), seesTransactions: true, queryAside };
   }
 
   // A pool's `query` that the program has replaced is not bypassed.
@@ -65,9 +70,7 @@ export function driverOf(connection: PostgresConnection): Driver {
   // Version 3 does not. Its `reserve` hangs with `fetch_types: false`, and ends the process after a lost connection.
   if (given.reserve && given.options?.scheduler !== undefined) {
     // With one connection, a program may begin a transaction on `sql` itself, and a release would close that connection.
-    const lock = new Lock();
-    const inTurn: Query = (text, values) => lock.run('', async () => given.unsafe!(text, values));
-    const queryAside = given.options.max === 1 && { queryAside: inTurn };
+    const queryAside = given.options.max === 1 && { queryAside: inTurns((text, values) => given.unsafe!(text, values)) };
     return { query: (text, values) => onReserved(given as Sql, text, values), seesTransactions: false, ...queryAside };
   }
 
@@ -76,6 +79,23 @@ export function driverOf(connection: PostgresConnection): Driver {
     throw wrong('store', 'it needs a pool or a client of pg, the sql of postgres, or a function (text, values)');
   }
   return { query: method.bind(connection), seesTransactions: false };
+}
+
+/** Returns a query that runs one statement at a time. */
+function inTurns(query: Query): Query {
+  const lock = new Lock();
+  return (text, values) => lock.run('', async () => query(text, values));
+}
+
+/** Runs a statement once no other is under way, since that could be the program's BEGIN. */
+async function whenIdle(client: PgClient, text: string, values: Values): Promise<Result> {
+  for (let yields = 0; client.readyForQuery === false; yields++) {
+    if (yields === maxYields) {
+      throw new Error('the connection is busy');
+    }
+    await client.query('', []); // An empty statement is no part of a transaction.
+  }
+  return onClient(client, text, values);
 }
 
 /** Asks for the status afterwards too, since a transaction can begin while the statement waits for its turn. */
