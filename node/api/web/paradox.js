@@ -5233,7 +5233,7 @@ var Nodes = class {
   given = new Recent();
   constructor(settings) {
     this.settings = settings;
-    this.nodes = settings.nodes.map((address2) => ({ address: address2, banned: void 0, restsUntil: 0, checked: void 0 }));
+    this.nodes = settings.nodes.map((address2) => ({ address: address2, banned: void 0, restsUntil: 0, overdue: 0, checked: void 0 }));
     this.known = new Committees(settings);
   }
   /** Returns what is known of the committees, after asking each node that has not told of them for a minute. */
@@ -5322,31 +5322,27 @@ var Nodes = class {
     });
   }
   /**
-   * Returns the first answer of a node other than the one that `ask` tries first, or nothing if all of them fail. While the
-   * caller `isHurried`, each node has three seconds, and one that has been silent ever since such a wait is left out.
+   * Returns the first answer of a node other than the one that `ask` tries first, or nothing if all of them fail. If the wait
+   * `isBrief`, each node has three seconds, and one that still owes an overdue answer is left out.
    */
-  async secondOpinion(question, read, isHurried = () => false) {
+  async secondOpinion(question, read, isBrief = false) {
     const now = this.settings.clock.now();
     const first = question.first ?? this.order()[0];
     const wasSlow = (n) => Number((n.slowUntil ?? 0) > now);
-    const isSilentSince = ({ heardAt = -Infinity }, time = -Infinity) => time > Math.max(heardAt, now - longestRest);
-    const hangs = (n) => isSilentSince(n, n.lateAt) || isHurried() && isSilentSince(n, n.overdueAt);
-    const others = this.usable().filter((n) => n.address !== first && n.restsUntil <= now && !hangs(n));
+    const hangs = ({ lateAt = -Infinity, heardAt = -Infinity }) => lateAt > Math.max(heardAt, now - longestRest);
+    const others = this.usable().filter((n) => n.address !== first && n.restsUntil <= now && !hangs(n) && !(isBrief && n.overdue > 0));
     const asked = [];
     for (const node of others.sort((a, b) => wasSlow(a) - wasSlow(b))) {
-      asked.push(this.askNode(node, question, read));
-      do {
-        try {
-          return await abortable(Promise.any(asked), timeoutSignal(opinionWait));
-        } catch (error) {
-          throwIfAborted2(question.signal);
-          node.slowUntil = now + longestRest;
-          if (error instanceof AggregateError) {
-            break;
-          }
-          node.overdueAt = this.settings.clock.now();
-        }
-      } while (asked.length === others.length && !isHurried());
+      const answer = this.askNode(node, question, read);
+      asked.push(answer);
+      try {
+        return await abortable(Promise.any(asked), isBrief || asked.length < others.length ? timeoutSignal(opinionWait) : void 0);
+      } catch {
+        throwIfAborted2(question.signal);
+        node.slowUntil = now + longestRest;
+        node.overdue++;
+        void Promise.allSettled([answer]).then(() => node.overdue--);
+      }
     }
     return void 0;
   }
@@ -5612,15 +5608,18 @@ function behindError(node) {
   const detail = "the node lacks the latest settled heights, so newer payments may be missing.";
   return problem(node, { status: 503, retryAfter: null }, { code: "not_ready", detail, remedy: "Wait, or ask another node." });
 }
-async function fresher(nodes, page, question) {
+async function fresher(nodes, page, question, passed) {
   const unmarked = (other) => {
     if (other.isBehind) {
+      passed.add(other.node);
       throw behindError(other.node);
     }
     return other;
   };
   const fresh = page.isBehind && !question.only ? await nodes.secondOpinion({ ...question, first: page.node }, unmarked) : void 0;
-  if (fresh !== void 0) {
+  if (fresh?.has("first")) {
+    passed.add(page.node);
+  } else if (fresh !== void 0) {
     nodes.failed(page.node, behindError(page.node));
   }
   return fresh ?? page;
@@ -5639,12 +5638,12 @@ function incompleteError(node, { first = 0, archives = [] }, doubt) {
 
 // packages/client/dist/pages.js
 var mostPages = 50;
-async function* pages(nodes, path2, query, signal, { most = mostPages, first = "", only = "", fresh = false } = {}) {
+async function* pages(nodes, path2, query, signal, { most = mostPages, first = "", only = "", passed } = {}) {
   query.set("limit", "200");
   for (let k = 0; k < most; k++) {
     const question = { path: `${path2}?${query}`, first, only, signal };
     const told = await nodes.ask(question, (a) => a);
-    const page = fresh ? await fresher(nodes, told, question) : told;
+    const page = passed ? await fresher(nodes, told, question, passed) : told;
     yield page;
     const next = page.textOr("next", "");
     if (next === "") {
@@ -6009,43 +6008,51 @@ async function* searchPayments(settings, nodes, filter, unsettled, signal, lookU
     }
   }
 }
-async function* searchHistory(settings, nodes, search, signal, fresh = !search.isLookUp) {
-  const reading3 = { most: Infinity, only: search.node ?? "", fresh };
+async function* searchHistory(settings, nodes, search, signal) {
+  const read = (reading3) => readHistory(settings, nodes, search, reading3, signal);
+  const passed = /* @__PURE__ */ new Set();
+  let doubts = yield* read({ only: search.node ?? "", ...!search.isLookUp && { passed } });
+  if (search.isLookUp && doubts.behind && search.node === void 0 && nodes.order().length > 1) {
+    doubts = yield* read({ passed });
+  }
+  for (const only of doubts.behind ?? doubts.incomplete ? [...passed] : []) {
+    const marked = yield* read({ only });
+    doubts = search.isLookUp || marked.incomplete ? doubts : marked;
+  }
+  const doubt = (search.isLookUp || search.deniesOne?.() ? doubts.behind : void 0) ?? doubts.unreadable ?? doubts.incomplete;
+  if (doubt !== void 0) {
+    throw doubt;
+  }
+}
+async function* readHistory(settings, nodes, search, reading3, signal) {
   const cursors = /* @__PURE__ */ new Set();
-  let incomplete;
-  let unreadable3;
-  let behind;
-  for await (const page of pages(nodes, `/api/wallets/${search.wallet}/history`, new URLSearchParams(search.query), signal, reading3)) {
+  const doubts = {};
+  const query = new URLSearchParams(search.query);
+  for await (const page of pages(nodes, `/api/wallets/${search.wallet}/history`, query, signal, { ...reading3, most: Infinity })) {
     const next = page.textOr("next", "");
     if (cursors.has(next) || cursors.size === mostHistoryPages) {
       throw page.wrong("the pages of the history do not end");
     }
     cursors.add(next);
     if (page.isBehind) {
-      behind = behindError(page.node);
+      doubts.behind = behindError(page.node);
     }
     if (page.has("first")) {
-      incomplete = incompleteError(page.node, readIncomplete(page), search.doubt);
+      doubts.incomplete = incompleteError(page.node, readIncomplete(page), search.doubt);
     }
     for (const h of [...search.unsettled ? page.objects("unsettled") : [], ...page.objects("history")].filter(search.wanted)) {
       const status = await fetchStatus(settings, nodes, h.id("id"), signal, { final: h.raw("state") === "settled" }).catch(keepUnreadable);
       if (isUnreadable(status)) {
-        unreadable3 = status;
+        doubts.unreadable = status;
         continue;
       }
       if (status.state === "unknown" && status.first !== void 0) {
-        incomplete = incompleteError(status.node, status, search.doubt);
+        doubts.incomplete = incompleteError(status.node, status, search.doubt);
       }
       yield status;
     }
   }
-  if (behind !== void 0 && !fresh && search.node === void 0 && nodes.order().length > 1) {
-    return yield* searchHistory(settings, nodes, search, signal, true);
-  }
-  const doubt = (search.isLookUp || search.deniesOne?.() ? behind : void 0) ?? unreadable3 ?? incomplete;
-  if (doubt !== void 0) {
-    throw doubt;
-  }
+  return doubts;
 }
 
 // packages/client/dist/request.js
@@ -6736,11 +6743,12 @@ function freeIn(views, votes) {
 function freeWithoutOne(views) {
   return views.flatMap((left) => freeIn(views.filter((view) => view !== left), views.length - 1) ?? []).sort((a, b) => b.free.length - a.free.length)[0];
 }
-async function agreedNonces(nodes, from, signer, signal, doubted, isHurried) {
+async function agreedNonces(nodes, from, signer, signal, doubted) {
   const question = { path: pathOf(from, signer), signal };
   const read = (a) => ({ ...readNonces(a, from), node: a.node });
-  const [first, other] = await Promise.all([nodes.ask(question, read), nodes.secondOpinion(question, read, isHurried)]);
-  const second = other?.node === first.node ? await nodes.secondOpinion({ ...question, first: first.node }, read, isHurried) : other;
+  const isBrief = signal !== void 0;
+  const [first, other] = await Promise.all([nodes.ask(question, read), nodes.secondOpinion(question, read, isBrief)]);
+  const second = other?.node === first.node ? await nodes.secondOpinion({ ...question, first: first.node }, read, isBrief) : other;
   let agreed2 = second === void 0 ? freeIn([first], 1) : freeIn([first, second], 2);
   if (doubted || agreed2 === void 0 && second !== void 0) {
     const views = (await nodes.askAll(question, read)).map(({ answer }) => answer);
@@ -6757,8 +6765,6 @@ var Nonces = class {
   time;
   active;
   lock = new Lock();
-  // The waiting calls that have a signal, and so may have a time limit.
-  hurried = /* @__PURE__ */ new Set();
   windows = /* @__PURE__ */ new Map();
   // The intents that this client has sent, by their nonces: a node that is behind would offer them again.
   sent = /* @__PURE__ */ new Map();
@@ -6774,14 +6780,10 @@ var Nonces = class {
   take(from, signer, keep, signal, plan) {
     const name = `${from} ${signer}`;
     const call = ++this.calls;
-    const waiting = { name };
     this.nodes.turnTo(from);
-    if (signal !== void 0) {
-      this.hurried.add(waiting);
-    }
-    return this.lock.run(name, async () => {
+    return this.lock.run(signal === void 0 ? name : `${name} brief`, async () => {
       let window = this.windows.get(name);
-      if (window === void 0 || window.calls < call) {
+      if (window === void 0 || window.calls < call || window.isHasty && signal === void 0) {
         window = await this.read(from, signer, signal);
         this.windows.set(name, window);
       }
@@ -6795,7 +6797,7 @@ var Nonces = class {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL, { wallet: from, signer });
       }
       return this.hold(name, window, nonce, keep);
-    }, signal).finally(() => this.hurried.delete(waiting));
+    }, signal);
   }
   /** Chooses a nonce, and keeps the store's other clients from it. One that another process has just chosen comes last. */
   async reserve(name, window, plan) {
@@ -6863,7 +6865,7 @@ var Nonces = class {
   /** Returns the lowest nonce that no stored wish needs, or else the lowest that one can yield. */
   choose(name, { floor, free, claims, shared, uses }, plan) {
     if (shared !== void 0) {
-      return shared.choose(free);
+      return shared.choose(free.filter((nonce) => !this.settings.turns.isUsedSince(`${name} ${nonce}`, uses)));
     }
     const withheld = [...this.settings.turns.withheld].filter((w) => w.name === name);
     const lowest = (yields, among = free) => among.find((nonce) => withheld.every(({ limit }) => nonce >= limit) && !this.isInUse(name, nonce, uses) && (claims.get(nonce) ?? []).every(yields));
@@ -6928,9 +6930,9 @@ var Nonces = class {
   async read(from, signer, signal, doubted = false) {
     const { network, store, shared, turns: { uses } } = this.settings;
     const { calls } = this;
-    const isHurried = () => signal !== void 0 || [...this.hurried].some(({ name }) => name === `${from} ${signer}`);
     const past = await this.time.now(signal) - margin;
-    const { floor, free, second } = await agreedNonces(this.nodes, from, signer, signal, doubted, isHurried);
+    const { floor, free, second } = await agreedNonces(this.nodes, from, signer, signal, doubted);
+    const isHasty = signal !== void 0 && second === void 0 && this.nodes.order().length > 1;
     const sent = this.sent.get(`${from} ${signer}`);
     sent?.forEach(({ expires }, nonce) => (nonce <= floor || expires < past) && sent.delete(nonce));
     if (sent !== void 0 && second !== void 0) {
@@ -6938,7 +6940,7 @@ var Nonces = class {
     }
     const claims = /* @__PURE__ */ new Map();
     if (shared !== void 0) {
-      return { calls, uses, doubted, floor, free, claims, shared: await shared.window(from, signer, free, past + margin) };
+      return { calls, uses, doubted, isHasty, floor, free, claims, shared: await shared.window(from, signer, free, past + margin) };
     }
     for (const record of await store.active(free.map((nonce) => nonceTag(from, signer, nonce)))) {
       const intent = parseIntentText(network, record.text);
@@ -6956,7 +6958,7 @@ var Nonces = class {
       }
     }
     const isSentElsewhere = (nonce) => !sent?.has(nonce) && (this.settings.turns.unstored.get(`${from} ${signer} ${nonce}`)?.expires ?? 0n) >= past;
-    return { calls, uses, doubted, floor, free: free.filter((nonce) => !isSentElsewhere(nonce)), claims };
+    return { calls, uses, doubted, isHasty, floor, free: free.filter((nonce) => !isSentElsewhere(nonce)), claims };
   }
 };
 var needsNonce = ({ link, asks, offer }) => offer?.move !== void 0 || (link ?? asks ?? offer?.ended) === void 0;
@@ -9765,25 +9767,31 @@ function ignoreRefusal(error) {
 }
 async function ensureCanPay(parts, wish, options) {
   checkWish(parts.settings, wish, ["feePayer", "maxPriorityFee", "session", "topUp"], options);
-  if (parts.settings.turns.clients > 1) {
-    await parts.client.wallet(wish.signer.address, options);
-  }
-  return parts.lock.run(wish.signer.address, () => new Preparation(parts, wish, options).run(), options?.signal);
+  const { turns } = parts.settings;
+  const prepare = (mayStep) => new Preparation(parts, wish, options, mayStep).run();
+  const inTurn = () => parts.lock.run(wish.signer.address, () => prepare(true), options?.signal);
+  return parts.preparing.run(wish.signer.address, () => turns.clients === 1 ? inTurn() : prepare(false).catch((error) => {
+    const lacksFunds = isParadoxError(error, PARADOX_ERROR__CLIENT__CANNOT_PAY) && error.context.missing !== void 0;
+    return error === needsStep || lacksFunds ? inTurn() : Promise.reject(error);
+  }), options?.signal);
 }
+var needsStep = new Error("the wallet needs a step");
 var Preparation = class {
   parts;
   wish;
   options;
+  mayStep;
   taken = [];
   client;
   wallet;
   mint;
   /** The payment with its fee, in base units. */
   cost;
-  constructor(parts, wish, options) {
+  constructor(parts, wish, options, mayStep) {
     this.parts = parts;
     this.wish = wish;
     this.options = options;
+    this.mayStep = mayStep;
     const { network } = parts.settings;
     this.client = parts.client;
     this.wallet = wish.signer.address;
@@ -9922,6 +9930,9 @@ var Preparation = class {
   }
   /** Takes a step at most once, so that a node which is behind cannot make the wallet sign twice. */
   async step(name, take) {
+    if (!this.mayStep) {
+      throw needsStep;
+    }
     if (!this.taken.includes(name)) {
       this.taken.push(name);
       await this.wish.onStep?.(name);
@@ -10232,6 +10243,11 @@ var Glance = class {
     this.signal = signal;
     this.wait = wait;
   }
+  /** Waits for a task on which the next payment depends, however long it takes. At the program's own store, the signal ends that. */
+  through(task) {
+    task.catch(() => void 0);
+    return abortable(task, this.settings.store.isBuiltIn ? void 0 : this.signal);
+  }
   /** Returns the result of a task, or nothing if it fails or is late. A late task goes on. */
   async at(task) {
     const { store, shared } = this.settings;
@@ -10287,8 +10303,13 @@ var Follower = class {
       reported = status.void ?? reported;
       confirmed = status.confirmed ?? (voided ? void 0 : confirmed);
       const ended = status.state === "settled" || status.state === "dropped";
-      if (ended) {
-        await this.outbox.observe(status, false, new Glance(this.settings, signal));
+      try {
+        await (ended && this.outbox.observe(status, false, new Glance(this.settings, signal)));
+      } catch (error) {
+        if (signal?.aborted) {
+          return;
+        }
+        throw error;
       }
       if (now !== last) {
         last = now;
@@ -11895,17 +11916,9 @@ var Wishes = class {
     const outages = [];
     const forProcess = anySignal(signal, timeoutSignal(restartWait));
     for (const { reference } of (await (shared?.open(await this.time.now(signal)) ?? store.list())).filter(isUnsent)) {
-      const now = await this.time.now(signal);
-      await this.exclusive(reference, async () => {
-        const record = await store.get(reference);
-        if (record !== void 0 && isUnsent(record) && this.intentOf(record).expires > now) {
-          sent.push(await new Course(this, this.inquiry(signal), reference).restart(record));
-        }
-      }, { forCall: signal, forProcess }).catch(unlessOvertaken).catch((cause) => {
+      await this.resume(reference, await this.time.now(signal), { forCall: signal, forProcess }).then((one) => sent.push(one), unlessOvertaken).catch((cause) => {
         throwIfAborted2(signal);
-        if (forProcess.aborted && cause === reasonOf(forProcess)) {
-          onWarning({ node: "", error: new Error(`the outbox's record "${reference}" is left to the process that is working on it`) });
-        } else if (isVerdict(cause)) {
+        if (isVerdict(cause)) {
           onWarning({ node: "", error: new Error(`the outbox's record "${reference}" is not sent: ${cause.message}`, { cause }) });
         } else {
           outages.push(cause);
@@ -11916,6 +11929,26 @@ var Wishes = class {
       throw outages[0];
     }
     return sent.filter((s) => s !== void 0);
+  }
+  /** Sends one record of an earlier run. If another process keeps it, which may be about to be killed, nothing is stored. */
+  async resume(reference, now, waits) {
+    const { store, network } = this.settings;
+    const unsent = async () => {
+      const record2 = await store.get(reference);
+      return record2 !== void 0 && isUnsent(record2) && this.intentOf(record2).expires > now ? record2 : void 0;
+    };
+    try {
+      const restart = (record2) => record2 && new Course(this, this.inquiry(waits.forCall), reference).restart(record2);
+      return await this.exclusive(reference, () => unsent().then(restart), waits);
+    } catch (error) {
+      throwIfAborted2(waits.forCall);
+      if (!waits.forProcess?.aborted || error !== reasonOf(waits.forProcess)) {
+        throw error;
+      }
+    }
+    const record = await unsent();
+    const isDue = record !== void 0 && decide(fateOf(network, record), { call: "restart" }).actions.includes("send");
+    return isDue ? { ...await this.send(this.signedOf(attemptsOf(record).at(-1)), reference, waits.forCall), resumed: true } : void 0;
   }
   /** Sends an intent that was signed elsewhere until a node has it. */
   async send(signed, reference, signal) {
@@ -11966,7 +11999,7 @@ var Wishes = class {
       await glance.at((store) => this.updateReceipt(store, status));
     }
     if (this.settings.shared === void 0) {
-      await this.noteEnd(this.settings.store, status, waited);
+      await glance.through(this.noteEnd(this.settings.store, status, waited));
     } else if (this.reported.get(status.id)?.record.named === false) {
       await glance.at((store) => this.noteEnd(store, status, waited));
     }
@@ -12225,7 +12258,7 @@ function createParadoxClient(config) {
     clocks: (options) => time.readings(options?.signal),
     nodes: () => nodes.states()
   });
-  const payer = { client, settings, nodes, time, wishes, lock: settings.turns.charges };
+  const payer = { client, settings, nodes, time, wishes, lock: settings.turns.charges, preparing: new Lock() };
   return client;
 }
 function readWallet(settings, a, key) {
