@@ -69,6 +69,7 @@ func (c *call) hear(ctx context.Context, j *job, answer submitted) {
 
 	j.failure = answer.err
 	j.isDoubtful = answer.doubt
+	j.isExplained = false
 	if answer.doubt {
 		j.apply(wish.Silence)
 	}

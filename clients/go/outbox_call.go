@@ -46,7 +46,7 @@ type job struct {
 	unwritten bool
 	// isDoubtful reports whether a node whose answer was lost may have taken what the last answer refuses.
 	isDoubtful bool
-	// isExplained reports whether a quorum has certified another intent with the nonce.
+	// isExplained reports whether a quorum has certified another intent with the nonce since the last answer.
 	isExplained bool
 	// hasVacated reports whether the call has moved an ask off the nonce, which it does once.
 	hasVacated bool

@@ -73,3 +73,30 @@ func TestOneNodeGetsNoSecondSignatureForAForgottenNonce(t *testing.T) {
 		})
 	}
 }
+
+func TestARenewalWithoutAnAnswerIsUncertain(t *testing.T) {
+	for _, rival := range []State{Pending, Accepted} {
+		for _, isLost := range []bool{true, false} {
+			synctest.Test(t, func(t *testing.T) {
+				p := newPayer(t)
+				p.set(p.pay("job").Signed, Dropped)
+				pause(t.Context(), time.Hour)
+
+				p.now = time.Now()
+				p.set(p.signedElsewhere(func(i *intent.Intent) { i.Amount++ }), rival)
+
+				w := p.wish("job", "1")
+				w.RenewUnpaid = true
+				w.Sign = func(i *intent.Intent) (*intent.Signed, error) {
+					p.lose = isLost
+					return intent.Sign(p.key, p.net, *i)
+				}
+
+				got := p.box.SubmitAll(t.Context(), p.net, []Wish{w})[0]
+				if errors.Is(got.Err, ErrUncertain) != isLost || (got.Code == intent.Equivocation) == isLost {
+					t.Errorf("beside one that is %s: got %v and %q, want it uncertain: %t", rival, got.Err, got.Code, isLost)
+				}
+			})
+		}
+	}
+}

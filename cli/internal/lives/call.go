@@ -65,6 +65,7 @@ const (
 	Dropped End = "dropped"
 	Unsent  End = "unsent" // The error of a submission is not marked as uncertain.
 	Failed  End = "failed"
+	Empty   End = "empty" // The result has no error, no code and no state.
 )
 
 // An Outcome is what the user learns from a call.

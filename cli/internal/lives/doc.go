@@ -7,7 +7,8 @@
 // The settled intents decide:
 //
 //  1. The money moves at most once, and nothing unpaid is called paid.
-//  2. No call fails plainly after an honest node has taken its payment, and no restart pays what was refused.
+//  2. Every result has an error, a code or a state. No call fails plainly after an honest node has taken its payment,
+//     and no restart pays what was refused.
 //  3. Once the mishaps end, a user who does only what the errors say has paid exactly once. The errors send the user to
 //     an archive only after a pruning, and have an offer cancelled only if another device has made one.
 //  4. A paid reference stays paid when all nodes prune, and the next equal prize is a payment of its own.

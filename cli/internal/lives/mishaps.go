@@ -15,7 +15,7 @@ func (l *life) drawMoods() {
 	var moods []any
 
 	// Half of the time, no node takes a payment as it should.
-	choices := []mood{down, full, deaf, mute, guarded}
+	choices := []mood{down, full, deaf, mute, fading, guarded}
 	if l.oneIn(2) {
 		choices = append(choices, well, well, well, well, slow, lagging)
 	}

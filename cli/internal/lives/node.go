@@ -28,6 +28,7 @@ const (
 	full    mood = "full"    // Its pool has no room.
 	deaf    mood = "deaf"    // A submission is lost on the way there.
 	mute    mood = "mute"    // Its answer is lost on the way back.
+	fading  mood = "fading"  // It answers one submission, and is deaf from then on.
 	guarded mood = "guarded" // Its proxy forbids submissions.
 	lying   mood = "lying"   // It keeps what it is given, and answers with its lie.
 )
@@ -147,6 +148,10 @@ func (n *node) take(list []*intent.Signed) (status int, body any) {
 		for k, s := range list {
 			results[k] = n.admit(s)
 		}
+	}
+
+	if n.mood == fading {
+		n.mood = deaf
 	}
 
 	if n.mood == mute {

@@ -44,6 +44,10 @@ func (l *life) place(program Program, c Call) Outcome {
 		got.End = Paid
 	}
 
+	if got.End == Empty && !l.isEarlier {
+		l.t.Fatal("empty result: got nothing, want an error, a code or a state")
+	}
+
 	if got.End == Paid && l.payments() < l.owed {
 		l.t.Fatalf("called paid: got %d payments, want %d", l.payments(), l.owed)
 	}

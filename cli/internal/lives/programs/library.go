@@ -108,6 +108,8 @@ func (r *run) follow(ctx context.Context, sent client.Sent) lives.Outcome {
 	got := lives.Outcome{End: lives.Failed, Text: fmt.Sprint([]any{sent.Err, sent.Code, sent.Detail, sent.Remedy})}
 
 	switch {
+	case sent.Err == nil && sent.Code == "" && sent.State == "":
+		got.End = lives.Empty
 	case errors.Is(sent.Err, client.ErrUncertain), sent.Code != "" && sent.Resumed:
 	case sent.Err != nil:
 		got.End = lives.Unsent
