@@ -99,8 +99,8 @@ type intentSubmitter struct {
 	cancelledAsk *intent.ID
 	// warning names an earlier payment that the one to be signed may repeat, or is empty.
 	warning string
-	// wayOn is the advice for a wish that has ended unpaid, if a mere repeat does not help.
-	wayOn string
+	// wayOn returns the advice for a wish that has ended unpaid, if a mere repeat does not help. It may be nil.
+	wayOn func() string
 	// brief is set if the output leaves out what only programs and auditors need.
 	brief bool
 	// entries has the wallets whose entries the vault has and the node has not counted.
@@ -449,7 +449,7 @@ func (k *intentSubmitter) droppedError(h *submitResult, isCancel bool) error {
 			"settled; see paradox wallet history", errMismatch, what)
 	}
 
-	next := cmp.Or(k.wayOn, remedyFor(h.Code), "paradox intent show "+h.ID.String()+" has what is known of it")
+	next := cmp.Or(k.adviceIfUnpaid(), remedyFor(h.Code), "paradox intent show "+h.ID.String()+" has what is known of it")
 	return usererr.Mark(errDropped, fmt.Errorf("%w: the node reports that %s; %s", errMismatch, what, next))
 }
 
@@ -583,8 +583,8 @@ func (k *intentSubmitter) refusalError(r client.Result, i *intent.Intent) error 
 	switch {
 	case r.Foreign:
 		remedy = "pay in addition only if you made an equal payment elsewhere, and give each home a session key of its own"
-	case k.wayOn != "" && (r.Code == intent.NonceUsed || r.Code == intent.Equivocation):
-		remedy = k.wayOn
+	case (r.Code == intent.NonceUsed || r.Code == intent.Equivocation) && k.adviceIfUnpaid() != "":
+		remedy = k.adviceIfUnpaid()
 	case r.Closing && r.Field == "from":
 		remedy = fmt.Sprintf("keep the entry with paradox wallet cancel %s, and repeat the command some seconds later", mint)
 	case r.Closing:

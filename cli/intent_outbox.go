@@ -1,11 +1,14 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"net/url"
 	"path/filepath"
+	"slices"
 	"time"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
@@ -65,7 +68,13 @@ func (s signFlags) submitOnce(ctx context.Context, k *intentSubmitter, i intent.
 	ctx, cancel := context.WithTimeout(ctx, withWindow(s.Timeout, k.file))
 	defer cancel()
 
-	k.wayOn = s.wayOn(sent)
+	k.wayOn = func() string {
+		// The outbox has not looked for the user of the nonce if the payment is dropped only during the wait.
+		if s.reference != "" && i.Kind == intent.Pay && sent.State != client.Dropped && sent.Code == "" {
+			sent.EqualPayment = k.findEqual(ctx, sent.Signed)
+		}
+		return s.wayOn(sent)
+	}
 	err := s.waitAndPrint(ctx, k, []*intent.Signed{sent.Signed}, []client.Result{sent.Result})
 	if err == nil && client.State(s.Wait) == client.Settled && s.reference != "" && !isRefund(&i) {
 		if err := k.rememberSettled(ctx, s.reference, sent.Signed); err != nil {
@@ -88,6 +97,9 @@ func (s signFlags) submitOnce(ctx context.Context, k *intentSubmitter, i intent.
 // wayOn returns what the user can do if a wish ends unpaid, or "" if the usual advice serves.
 func (s signFlags) wayOn(sent client.Sent) string {
 	switch {
+	case sent.EqualPayment != nil:
+		return fmt.Sprintf("the equal payment %s has its nonce, and may be this very one from another home; "+
+			"only if you owe both, renew this one (see paradox pay --help)", sent.EqualPayment)
 	case s.reference != "" && !s.renew:
 		return "to pay it, repeat the command with --renew"
 	case sent.HeldBy != nil:
@@ -99,6 +111,38 @@ func (s signFlags) wayOn(sent client.Sent) string {
 		return fmt.Sprintf("to offer it again, give %s to paradox intent reprice", sent.ID)
 	}
 	return ""
+}
+
+// adviceIfUnpaid returns the result of wayOn, or "".
+func (k *intentSubmitter) adviceIfUnpaid() string {
+	if k.wayOn == nil {
+		return ""
+	}
+	return k.wayOn()
+}
+
+// findEqual returns an equal payment that the node lists under the nonce of a dropped one, or nil.
+func (k *intentSubmitter) findEqual(ctx context.Context, s *intent.Signed) *intent.ID {
+	filter := url.Values{"kind": {string(intent.Pay)}, "direction": {client.Outward}, "with": {s.To.String()}}
+
+	page, err := k.node.History(ctx, s.From, filter, historyPage, "")
+	if err != nil {
+		return nil
+	}
+
+	own, _ := s.ID(k.net) // It was signed over its text.
+
+	for _, x := range slices.Concat(page.Unsettled, page.History) {
+		if x.ID == nil || *x.ID == own || x.Nonce != s.Nonce || *cmp.Or(x.Signer, &s.From) != s.SigningKey() {
+			continue
+		}
+
+		if x.Amount != nil && *x.Amount == s.Amount && x.Mint != nil && *x.Mint == *s.Mint && x.Memo == s.Memo {
+			return x.ID
+		}
+	}
+
+	return nil
 }
 
 // errUnfinished marks a wait that has ended while its intent may still settle.

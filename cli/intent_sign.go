@@ -18,7 +18,7 @@ type intentPayCmd struct {
 	To        string `arg:"" help:"The recipient: a wallet's key, or a contact."`
 	Memo      string `help:"A public note of up to 64 ASCII characters." placeholder:"TEXT"`
 	Reference string `help:"A private name for this payment: all commands with it pay once." placeholder:"TEXT"`
-	Renew     bool   `help:"Sign a reference again that has expired, was dropped or has lost its nonce."`
+	Renew     bool   `help:"Pay a reference that has ended unpaid here, even if another home has paid the same debt."`
 	PayAgain  bool   `help:"Pay although a round or a payout has paid the invoice of that name."`
 	signFlags `embed:""`
 
@@ -33,7 +33,8 @@ payment that is not covered stays pending until it is, or until it expires.
 Each command is one payment. If its answer is lost, or --wait ends before the payment does, the next equal command
 continues it and says so, until the payment expires or intent show reports its end. A script gives --reference, with
 which it can repeat the command at any time. A blank one is none. If that payment has ended unpaid, the repeat fails
-unless it has --renew, which never pays twice.`
+unless it has --renew. With that, one home never pays twice. But if you have paid the same debt from another home or
+without the reference, --renew makes a second payment.`
 }
 
 func (p intentPayCmd) Run(ctx context.Context, a *app) error {

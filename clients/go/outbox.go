@@ -102,7 +102,8 @@ type Wish struct {
 	// Renew signs a wish anew, under the same nonce, also if it has expired while it waited at a node.
 	Renew bool
 	// RenewUnpaid signs a reference anew whenever it has ended unpaid: under the same nonce after an expiry or a drop, and
-	// under another once a receipt shows that its nonce is used, also by a cancel. It never pays twice.
+	// under another once a receipt shows that its nonce is used, also by a cancel. One outbox never pays twice, but this
+	// is a second payment if another outbox has paid the same debt: see [Sent.EqualPayment].
 	// It does not apply to an ask, whose successor may have sold.
 	//
 	// With either option, [Upkeep] moves an ask of the outbox that has taken the nonce.
@@ -137,6 +138,10 @@ type Sent struct {
 	Lost bool
 	// HeldBy is the unsold ask that has the nonce, or nil. The wish cannot be paid while that is open.
 	HeldBy *intent.ID
+	// EqualPayment is a payment with the same content that has taken the nonce of a reference, or nil. Another device
+	// may have made it for the same debt, so renew the wish only if both are owed. It is never that of another reference
+	// of this outbox.
+	EqualPayment *intent.ID
 	// Err is the reason why there is no answer to rely on, such as [ErrUncertain].
 	Err error
 

@@ -166,6 +166,10 @@ func (c *call) report(j *job) {
 		j.passOnWord()
 	}
 
+	if !isLive(j.Result) {
+		j.EqualPayment = j.record.equal
+	}
+
 	j.Remedy = cmp.Or(j.wayOn(), j.Remedy)
 
 	mayDiffer := j.Corrects || !sameWish(j.Signed.Intent, j.record.last().Intent)
@@ -181,8 +185,11 @@ func (j *job) wayOn() string {
 
 	switch {
 	case j.Err != nil || j.Foreign || isLive(j.Result):
+	case j.EqualPayment != nil:
+		return fmt.Sprintf("The equal payment %s has its nonce, and may be this very one from another outbox. "+
+			"Only if you owe both, renew this one.", j.EqualPayment)
 	case needsOption && (j.Lost || j.State == Dropped || j.HeldBy != nil):
-		return "To pay it, repeat the same call with Wish.RenewUnpaid, which cannot pay twice."
+		return "To pay it, repeat the same call with Wish.RenewUnpaid, with which this outbox cannot pay twice."
 	case j.HeldBy != nil:
 		return fmt.Sprintf("Cancel the ask %s, which has its nonce, and repeat the same call.", j.HeldBy)
 	case j.Lost && !isAsk:

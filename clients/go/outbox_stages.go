@@ -14,7 +14,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/wish"
 )
 
-// The stage of a record is stored as the ending of its file, and as a note: an empty file beside it.
+// The stage of a record is stored as the ending of its file, and as a note: a file beside it.
 
 // notesOf returns the notes of the stages that a file's ending does not show.
 func notesOf(suffix string) map[wish.Stage]string {
@@ -41,6 +41,7 @@ func (r *record) readStage(dir string) error {
 			return err
 		case stage == wish.Lost: // A repeat still reports the node's answer, and the note serves as its proof.
 			r.note = note
+			r.equal = readEqual(filepath.Join(dir, r.name+note))
 		default:
 			r.stage = stage
 			r.note = note
@@ -72,7 +73,12 @@ func (o *Outbox) setNote(r *record, note string) error {
 		return nil
 	}
 
-	return errors.Join(o.withhold(r), atomicfile.Write(path+note, nil, 0o600))
+	var content []byte
+	if note == lostSuffix && r.equal != nil {
+		content = []byte(r.equal.String())
+	}
+
+	return errors.Join(o.withhold(r), atomicfile.Write(path+note, content, 0o600))
 }
 
 // withhold keeps older releases from sending a record unasked, if its caller was told that it has failed.

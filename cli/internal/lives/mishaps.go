@@ -76,11 +76,19 @@ func (l *life) waitForHours() {
 	}
 }
 
-// elsewhere signs and submits an intent without the user's outbox.
-func (l *life) elsewhere(key ed25519.PrivateKey, build func(*draft.Builder) (*intent.Intent, error)) intent.ID {
+// signElsewhere signs an intent without the user's outbox.
+func (l *life) signElsewhere(
+	key ed25519.PrivateKey, build func(*draft.Builder) (*intent.Intent, error),
+) *intent.Signed {
 	from := public(key)
 	b := &draft.Builder{From: from, Signer: from, Nonce: l.nonces(from, from).Next, Now: time.Now()}
-	s := must(intent.Sign(key, l.net, *must(build(b))))
+
+	return must(intent.Sign(key, l.net, *must(build(b))))
+}
+
+// elsewhere also submits it.
+func (l *life) elsewhere(key ed25519.PrivateKey, build func(*draft.Builder) (*intent.Intent, error)) intent.ID {
+	s := l.signElsewhere(key, build)
 
 	l.t.Logf("elsewhere: %s of %d with nonce %d, by the wallet: %t", s.Kind, s.Amount, s.Nonce, key.Equal(l.wallet))
 	l.submit(s)

@@ -18,8 +18,13 @@ func (r *run) fail(row *Row, detail string) {
 }
 
 // noteLost ends a row whose nonce another intent has used, or queues it anew if the user has asked for that.
-func (r *run) noteLost(row *Row) error {
+func (r *run) noteLost(row *Row, equal *intent.ID) error {
 	r.fail(row, "another intent of the wallet has used its nonce")
+
+	if equal != nil {
+		row.Detail = fmt.Sprintf("the equal payment %s has used its nonce, and may be this very one from another home; "+
+			"retry the row only if you owe both", equal)
+	}
 
 	switch {
 	case !r.retry[row]:

@@ -334,7 +334,7 @@ func (r *run) note(row *Row, sent client.Sent) error {
 		r.cancelled = append(r.cancelled, *row.ID)
 		r.fail(row, "it was not covered before the deadline, and is cancelled")
 	case sent.Lost:
-		return r.noteLost(row)
+		return r.noteLost(row, sent.EqualPayment)
 	case sent.HeldBy != nil:
 		r.noteHeld(row, *sent.HeldBy)
 	case sent.State == client.Dropped && r.isOverdue():

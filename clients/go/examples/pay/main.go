@@ -24,7 +24,7 @@ import (
 // timeout bounds the wait. The payment can still settle afterwards, and a repetition continues it.
 const timeout = 3 * time.Minute
 
-var errUnpaid = errors.New("it is not paid; repeat the command with --renew, which cannot pay twice")
+var errUnpaid = errors.New("it is not paid from this directory; unless it is from another, repeat with --renew")
 
 type order struct {
 	amount, mint, payee, reference string
@@ -108,6 +108,8 @@ func pay(ctx context.Context, node *client.Client, file *network.File, key ed255
 	switch {
 	case sent.Err != nil:
 		return sent.Err
+	case sent.EqualPayment != nil:
+		return errors.New(sent.Remedy)
 	case sent.Lost:
 		return errUnpaid
 	case sent.Code != "":

@@ -1,0 +1,54 @@
+package client
+
+import (
+	"context"
+	"os"
+
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+// An equal payment under the nonce of a reference is either the same debt, paid from another device, or a second one.
+// Only the user can tell, so the outbox names that payment.
+
+// noteEqual notes whether the intent that has the nonce of a job is such a payment. u may be nil.
+func (c *call) noteEqual(ctx context.Context, p *prover, j *job, u *nonceUser) {
+	r := j.record
+	if j.Reference == "" || j.isRefund || r.last().Kind != intent.Pay {
+		return
+	}
+
+	if r.note != lostSuffix {
+		r.equal = nil
+	} else if r.equal == nil && !j.state.Renews.Lost { // Release 0.9.0 and earlier ones leave each note empty.
+		u = p.userOf(ctx, j.Detail, intentsOf(r.attempts)...)
+	}
+
+	if u != nil && !u.isOwn && sameWish(u.signed.Intent, r.last().Intent) && !c.hasReferenceFor(u.signed) {
+		r.equal = &u.ID
+	}
+}
+
+// hasReferenceFor reports whether the outbox has signed an intent for a reference, which is then a debt of its own.
+func (c *call) hasReferenceFor(s *intent.Signed) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	if c.named == nil {
+		c.named = map[intent.Signature]bool{}
+		_ = c.Each(func(own *intent.Signed, _ bool) { c.named[own.Sig] = true }) // Damage only makes the advice warier.
+	}
+
+	return c.named[s.Sig]
+}
+
+// readEqual returns the id in the note of a lost record, or nil.
+func readEqual(path string) *intent.ID {
+	text, _ := os.ReadFile(path) // Without an id, the nodes are asked again.
+
+	id, err := intent.ParseID(string(text))
+	if err != nil {
+		return nil
+	}
+
+	return &id
+}
