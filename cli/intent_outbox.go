@@ -24,6 +24,10 @@ const (
 	resendPause = time.Second
 	// reopenWait is how long a command that has given up waits for the outbox.
 	reopenWait = 10 * time.Second
+	// recheckWait is how long a node may take to deny a settled reference. With --renew, the user doubts that it is
+	// paid, so a slow node gets renewalRecheckWait.
+	recheckWait        = time.Second
+	renewalRecheckWait = 5 * time.Second
 )
 
 // outboxDir returns the directory in which a home keeps what a wallet has signed.
@@ -214,6 +218,9 @@ func (s signFlags) sendRetrying(ctx context.Context, k *intentSubmitter, i inten
 			return last, err
 		}
 		if last.Code == "" {
+			if err := s.recheck(limited, k, box); err != nil {
+				return last, errors.Join(err, box.Close())
+			}
 			if err := s.checkPaid(limited, k, &i, limit); err != nil {
 				return last, errors.Join(err, box.Close())
 			}
@@ -251,6 +258,17 @@ func (s signFlags) sendRetrying(ctx context.Context, k *intentSubmitter, i inten
 			return last, nil
 		}
 	}
+}
+
+// recheck makes the outbox send a settled reference again if the network has undone it.
+func (s signFlags) recheck(ctx context.Context, k *intentSubmitter, box *client.Outbox) error {
+	switch {
+	case s.reference == "":
+		return nil
+	case s.renew:
+		return box.Recheck(ctx, k.net, s.reference, renewalRecheckWait)
+	}
+	return box.Recheck(ctx, k.net, s.reference, recheckWait)
 }
 
 // wish returns the wish for an intent. Each text is shown before it is signed, and the user is asked

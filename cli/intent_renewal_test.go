@@ -51,3 +51,55 @@ func TestPayAdvisesARenewalAfterAnotherPayment(t *testing.T) {
 		}
 	})
 }
+
+func TestPayPaysAnUndonePaymentOnce(t *testing.T) {
+	for _, wish := range []lives.Wish{lives.Invoice, lives.Job} {
+		scripted(t, wish, func(s *lives.Script) {
+			s.Copy()
+			s.Call()
+			s.Restore()
+
+			if got := s.Glance(); strings.Contains(got.Text, "is settled") {
+				t.Errorf("%s: got %q, want it pending", wish, got.Text)
+			}
+
+			if got := s.Renew(); got.End != lives.Paid || s.Payments() != 1 {
+				t.Errorf("%s: got %q and %d payments, want 1", wish, got.Text, s.Payments())
+			}
+		})
+	}
+}
+
+func TestPayRenewsAnUndonePaymentThatHasLostItsNonce(t *testing.T) {
+	scripted(t, lives.Invoice, func(s *lives.Script) {
+		s.Copy()
+		s.Call()
+		s.Restore()
+		s.PayElsewhere("1")
+
+		if got := s.Glance(); !strings.Contains(got.Text, "--renew") {
+			t.Errorf("got %q, want the advice to renew", got.Text)
+		}
+
+		if got := s.Renew(); got.End != lives.Paid || s.Payments() != 2 {
+			t.Errorf("got %q and %d payments, want it paid beside the other", got.Text, s.Payments())
+		}
+	})
+}
+
+func TestASettledPaymentStaysSoAtANodeThatCannotTell(t *testing.T) {
+	for name, mishap := range map[string]func(*lives.Script){
+		"offline": (*lives.Script).Stop, "lagging": (*lives.Script).Lag, "pruned": (*lives.Script).Prune,
+	} {
+		scripted(t, lives.Invoice, func(s *lives.Script) {
+			s.Copy()
+			s.Call()
+			s.Heal()
+			mishap(s)
+
+			if got := s.Glance(); got.End != lives.Taken || !strings.Contains(got.Text, "settled") || s.Payments() != 1 {
+				t.Errorf("%s: got %q and %d payments, want it settled once", name, got.Text, s.Payments())
+			}
+		})
+	}
+}

@@ -102,7 +102,7 @@ func (c *call) explainConflicts(ctx context.Context) {
 		}
 		j.Err = fmt.Errorf("%q: %w", j.Reference, e)
 		if e.otherKey {
-			j.passOn(e)
+			c.passOn(j, e)
 		}
 	}
 }

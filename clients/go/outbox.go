@@ -224,7 +224,7 @@ func (o *Outbox) Submit(
 // A reference stays with its intent also if a node refuses or drops that, until [Outbox.Forget] or
 // [Wish.RenewUnpaid]. Only if a session key's intent was dropped, or always refused for its session, can another key
 // take it over. With the network n, the outbox remembers the references that it has seen settled, and answers for them
-// without a node; n may be nil.
+// without a node, until [Outbox.Recheck] finds them undone; n may be nil.
 func (o *Outbox) SubmitAll(ctx context.Context, n *intent.Network, wishes []Wish) []Sent {
 	var jobs []*job
 	for _, w := range wishes {
@@ -355,7 +355,7 @@ func (o *Outbox) Reopen(s *intent.Signed) error {
 }
 
 // MarkSettled remembers that a reference's intent is settled, as a later [Outbox.SubmitAll] would find out from an
-// honest node. The caller must have checked its receipt, since the outbox never sends it again.
+// honest node. The caller must have checked its receipt, since only [Outbox.Recheck] makes it ask again.
 func (o *Outbox) MarkSettled(reference string, s *intent.Signed) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -23,7 +23,7 @@ func (n *node) read(r *http.Request) any {
 
 	switch path := strings.Split(strings.TrimPrefix(r.URL.Path, "/api/"), "/"); {
 	case path[0] == "status":
-		return map[string]bool{"synced": true}
+		return map[string]any{"synced": true, "chain": map[string]int64{"time": n.sees().ticked}}
 	case path[0] == "user":
 		return n.sees().nonces(key(r.FormValue("wallet")), key(cmp.Or(r.FormValue("signer"), r.FormValue("wallet"))))
 	case path[0] == "intents":

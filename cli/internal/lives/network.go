@@ -41,6 +41,12 @@ func (e entry) isPooled() bool { return e.state == client.Pending || e.state == 
 type view struct {
 	opening *ledger.Opening
 	entries []entry
+	// ticked is the time of the network's last step.
+	ticked int64
+}
+
+func (v *view) clone() *view {
+	return &view{opening: v.opening, entries: slices.Clone(v.entries), ticked: v.ticked}
 }
 
 func (v *view) where(keep func(entry) bool) []entry {
@@ -96,7 +102,6 @@ type world struct {
 	// accepted is the height that has not settled, or nil. It stays so while isHalted is set.
 	accepted *ledger.Result
 	isHalted bool
-	ticked   int64
 	// heard has all that any node was given, and taken counts the payments that honest nodes have admitted.
 	heard []*intent.Signed
 	taken int

@@ -59,7 +59,7 @@ func (n *node) become(m mood) {
 	if m != lagging {
 		n.frozen = nil
 	} else if n.frozen == nil {
-		n.frozen = &view{opening: n.opening, entries: slices.Clone(n.entries)}
+		n.frozen = n.clone()
 	}
 
 	n.mood = m

@@ -1,7 +1,6 @@
 package lives
 
 import (
-	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -15,7 +14,7 @@ import (
 type Script struct {
 	l *life
 	// copied is the network as [Script.Copy] has found it.
-	copied view
+	copied *view
 }
 
 // Follow runs a script for an [Invoice], a [Job], a [Wage] or a [Refund]. The wallet has funds.
@@ -54,7 +53,7 @@ func (s *Script) Renew() Outcome {
 	return s.l.place(s.l.Current, c)
 }
 
-// Glance makes the call without a wait, and without judging its outcome.
+// Glance makes a command's call without a wait.
 func (s *Script) Glance() Outcome {
 	c := s.l.call
 	c.IsHasty = true
@@ -105,17 +104,17 @@ func (s *Script) Race() (lost Outcome, winner intent.ID) {
 }
 
 // Copy keeps the network's state for [Script.Restore].
-func (s *Script) Copy() { s.copied = view{opening: s.l.opening, entries: slices.Clone(s.l.entries)} }
+func (s *Script) Copy() { s.copied = s.l.clone() }
 
 // Restore undoes all heights since [Script.Copy].
 func (s *Script) Restore() {
-	s.l.view = s.copied
+	s.l.view = *s.copied
 	s.l.pass(time.Minute)
 }
 
 // Lag makes the node answer from the state at [Script.Copy].
 func (s *Script) Lag() {
-	s.l.archive.frozen = &s.copied
+	s.l.archive.frozen = s.copied
 	s.l.archive.become(lagging)
 }
 

@@ -1,0 +1,121 @@
+package client
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+// settleAndUndo sees a payment settled, and marks its reference. A minute later, the node has lost that height.
+func (p *payer) settleAndUndo(sent Sent, reference string) {
+	p.set(sent.Signed, Settled)
+	p.box.node.Await(p.t.Context(), *sent.ID, Settled)
+	p.box.MarkSettled(reference, sent.Signed)
+	os.Chtimes(p.box.receiptPath(nameOf(reference)), time.Now(), time.Now())
+
+	pause(p.t.Context(), time.Minute)
+	clear(p.states)
+	clear(p.nonces)
+}
+
+// recheckAt rechecks a reference at nodes whose names say how they behave, and reports whether it stays settled.
+func (p *payer) recheckAt(reference string, nodes ...string) bool {
+	serve := func(w http.ResponseWriter, r *http.Request) {
+		chainTime := time.Now().Unix()
+		if r.URL.Host == "lagging" {
+			chainTime -= 3600
+		}
+
+		switch {
+		case r.URL.Host == "frozen":
+			<-r.Context().Done()
+			w.WriteHeader(http.StatusGatewayTimeout)
+		case r.URL.Host == "failing":
+			w.WriteHeader(http.StatusBadGateway)
+		case r.URL.Path == "/api/status":
+			fmt.Fprintf(w, `{"synced": %t, "chain": {"time": %d}}`, r.URL.Host != "starting", chainTime)
+		case r.URL.Host == "pruned":
+			w.WriteHeader(http.StatusNotFound)
+			fmt.Fprint(w, `{"first": 9, "missing": [{"first": 1, "last": 8}]}`)
+		case r.URL.Host == "confirming":
+			fmt.Fprint(w, `{"state": "settled"}`)
+		default:
+			p.serve(w, r)
+		}
+	}
+
+	p.box.Close()
+
+	c, _ := New(nodes[0], nodes[1:]...)
+	p.box, _ = c.WithTransport(inMemory(serve)).OpenOutbox(p.dir)
+
+	if err := p.box.Recheck(p.t.Context(), p.net, reference, time.Second); err != nil {
+		p.t.Fatal(err)
+	}
+
+	p.restart()
+	_, isSettled, _ := p.box.Lookup(reference, nil)
+
+	return isSettled
+}
+
+func TestOnlyANodeThatIsInStepUndoesASettledReference(t *testing.T) {
+	for nodes, want := range map[string]State{
+		"well": Pending, "frozen well": Pending, "pruned lagging well": Pending, "well frozen": Pending,
+		"frozen": Settled, "failing": Settled, "lagging": Settled, "starting": Settled, "pruned": Settled,
+		"well confirming": Settled,
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			p := newPayer(t)
+			first := p.pay("rent")
+			p.settleAndUndo(first, "rent")
+			p.recheckAt("rent", strings.Fields(nodes)...)
+
+			if got := p.pay("rent"); got.State != want || got.Signed.Sig != first.Signed.Sig {
+				t.Errorf("at %s: got %q, %v, want the first intent as %s", nodes, got.State, got.Err, want)
+			}
+		})
+	}
+}
+
+func TestNoOtherKeyTakesOverWhatANodeCallsUndone(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newPayer(t)
+		payWith := func(seed byte) Sent {
+			w := p.wish("job", "1")
+			w.Signer = intent.Key{seed}
+			draft := w.Draft
+
+			w.Draft = func(nonce uint64) (*intent.Intent, error) {
+				i, err := draft(nonce)
+				i.Signer = &w.Signer
+
+				return i, err
+			}
+			w.Sign = func(i *intent.Intent) (*intent.Signed, error) {
+				return &intent.Signed{Intent: *i, Sig: intent.Signature{seed}}, nil
+			}
+
+			return p.box.SubmitAll(t.Context(), p.net, []Wish{w})[0]
+		}
+
+		first := payWith(1)
+		p.settleAndUndo(first, "job")
+		p.set(first.Signed, Dropped)
+
+		if p.recheckAt("job", "well") {
+			t.Fatal("got it settled, want it undone")
+		}
+
+		if got := payWith(2); !errors.Is(got.Err, ErrReferenceConflict) {
+			t.Errorf("got %+v, want %v", got, ErrReferenceConflict)
+		}
+	})
+}
