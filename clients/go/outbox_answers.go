@@ -181,7 +181,7 @@ func (c *call) report(j *job) {
 // wayOn returns the advice for a job that a mere repeat does not pay, or "".
 func (j *job) wayOn() string {
 	isAsk := j.Signed.Kind == intent.Ask
-	needsOption := j.Reference != "" && !isAsk && !j.RenewUnpaid && !j.isRefund
+	needsOption := j.Reference != "" && !isAsk && !j.RenewUnpaid && !j.isRefund()
 
 	switch {
 	case j.Err != nil || j.Foreign || isLive(j.Result):

@@ -30,8 +30,9 @@ type call struct {
 type job struct {
 	Wish
 	Sent
-	// isRefund reports whether the wish is a refund, which is signed anew once it has lost its nonce.
-	isRefund bool
+	// findRefunds is nil unless the wish is a refund, which is signed anew once it has lost its nonce. It runs before
+	// each signature: after the request for nonces, and without the outbox's lock.
+	findRefunds func(context.Context)
 
 	// state and actions are the latest results of [wish.Step].
 	state   wish.Record
@@ -69,6 +70,15 @@ func (j *job) apply(e wish.Event) {
 	}
 }
 
+func (j *job) isRefund() bool { return j.findRefunds != nil }
+
+// findRefundsFor prepares the signatures of the refunds among some jobs.
+func findRefundsFor(ctx context.Context, jobs []*job) {
+	for _, j := range where(jobs, (*job).isRefund) {
+		j.findRefunds(ctx)
+	}
+}
+
 // next returns the action that is due, or "".
 func (j *job) next() wish.Action {
 	if len(j.actions) == 0 {
@@ -95,6 +105,7 @@ func (o *Outbox) runJobs(ctx context.Context, n *intent.Network, jobs []*job) {
 	for len(c.due(wish.SignNew, wish.Renew, wish.Send, wish.Seek)) > 0 {
 		c.signNew(ctx, c.due(wish.SignNew))
 		c.doubtForgotten(ctx, c.due(wish.Renew))
+		findRefundsFor(ctx, c.due(wish.Renew))
 		c.each(c.due(wish.Renew), c.renew)
 		c.deliver(ctx, c.due(wish.Send))
 		c.findLeftOver(ctx)
@@ -189,7 +200,7 @@ func (c *call) release() {
 // resume continues the record of a job's reference, if there is one. Only an older release can have
 // written one for the empty reference.
 func (c *call) resume(j *job) error {
-	*j = job{Wish: j.Wish, isRefund: j.isRefund} // Upkeep runs a job again that has found no nonce.
+	*j = job{Wish: j.Wish, findRefunds: j.findRefunds} // Upkeep runs a job again that has found no nonce.
 
 	r, err := c.read(nameOf(j.Reference))
 	if r == nil {
@@ -218,7 +229,7 @@ func (c *call) resume(j *job) error {
 	isWanted := j.RenewUnpaid && draft.Kind != intent.Ask
 	hasExpired := max(time.Now().Unix(), draft.Created) >= r.last().Expires
 	c.adopt(j, r, wish.Repeat{Renews: wish.Renewals{
-		Expired: true, Dropped: isWanted || (j.Renew && hasExpired), Lost: isWanted || j.isRefund,
+		Expired: true, Dropped: isWanted || (j.Renew && hasExpired), Lost: isWanted || j.isRefund(),
 	}})
 	return nil
 }

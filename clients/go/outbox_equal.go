@@ -13,7 +13,7 @@ import (
 // noteEqual notes whether the intent that has the nonce of a job is such a payment. u may be nil.
 func (c *call) noteEqual(ctx context.Context, p *prover, j *job, u *nonceUser) {
 	r := j.record
-	if j.Reference == "" || j.isRefund || r.last().Kind != intent.Pay {
+	if j.Reference == "" || j.isRefund() || r.last().Kind != intent.Pay {
 		return
 	}
 

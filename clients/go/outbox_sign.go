@@ -24,6 +24,10 @@ func (c *call) signNew(ctx context.Context, jobs []*job) {
 			c.releaseDead(ctx, key, w)
 		}
 
+		if err == nil {
+			findRefundsFor(ctx, jobs)
+		}
+
 		c.each(jobs, func(j *job) error {
 			if err != nil {
 				return c.withoutNonce(j, fmt.Errorf("asking for the next nonce: %w", err))
@@ -41,7 +45,7 @@ func (c *call) signNew(ctx context.Context, jobs []*job) {
 // retire separates a job from a record that has lost its nonce.
 func (c *call) retire(j *job) error {
 	lost := j.record
-	*j = job{Wish: j.Wish, isRefund: j.isRefund, actions: j.actions, replaced: lost}
+	*j = job{Wish: j.Wish, findRefunds: j.findRefunds, actions: j.actions, replaced: lost}
 
 	c.weaken(lost)
 

@@ -145,7 +145,7 @@ func (c *call) store(j *job) error {
 		return c.storeUnnamed(r, stage, j.retriedAt)
 	case r.stage == wish.Paid || r.note == lostSuffix:
 		return nil
-	case stage == wish.Paid && c.remembers && !j.isRefund: // The other refunds of a payment must find this one.
+	case stage == wish.Paid && c.remembers && !j.isRefund(): // The other refunds of a payment must find this one.
 		_ = c.markSettled(r, j.Signed) // Without the mark, a node is asked again.
 		return nil
 	}

@@ -142,14 +142,23 @@ func (o *Outbox) submitRefund(ctx context.Context, r refund, key ed25519.Private
 	// It looks again once the nonce is chosen: a refund elsewhere is then either seen, or competes for that nonce.
 	w.Contested = true
 	var earlier *Sent
+	var listed []*Sent
+	find := func(ctx context.Context) {
+		var err error
+		listed, err = o.node.findRefunds(ctx, r.file, r.payment)
+		earlier = r.among(listed, err)
+	}
 	w.Sign = func(i *intent.Intent) (*intent.Signed, error) {
-		if earlier = o.checkRefunds(ctx, r, i); earlier != nil {
+		if earlier == nil {
+			earlier = o.checkRefunds(ctx, r, listed, i)
+		}
+		if earlier != nil {
 			return nil, ErrRefund
 		}
 		return intent.Sign(key, n, *i)
 	}
 
-	sent := o.submitJobs(ctx, n, &job{Wish: w, isRefund: true})[0]
+	sent := o.submitJobs(ctx, n, &job{Wish: w, findRefunds: find})[0]
 	return *cmp.Or(earlier, &sent)
 }
 

@@ -32,12 +32,7 @@ func (o *Outbox) indexRefund(r *record) {
 
 // checkRefunds returns the answer to a refund whose draft must not be signed, or nil. Beside those that the nodes
 // list, it counts each of the outbox's until a receipt shows that it has lost its nonce. The caller holds o.mu.
-func (o *Outbox) checkRefunds(ctx context.Context, r refund, draft *intent.Intent) *Sent {
-	refunds, err := o.node.findRefunds(ctx, r.file, r.payment)
-	if earlier := r.among(refunds, err); earlier != nil {
-		return earlier
-	}
-
+func (o *Outbox) checkRefunds(ctx context.Context, r refund, refunds []*Sent, draft *intent.Intent) *Sent {
 	if err := o.damaged.among(keptSuffix); err != nil {
 		return &Sent{Err: err}
 	}
