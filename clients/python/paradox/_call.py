@@ -9,14 +9,14 @@ from ._blockers import Blockers
 from ._node import BAD_ANSWER
 from ._nonces import slot_of
 from ._owner import Signer
-from ._proofs import PATIENCE, seek
+from ._proofs import PATIENCE, seek_with_user
 from ._receipts import keep
 from ._sender import FOREIGN, hint_of
 from ._status import Status
 from ._wish import Action, Event, Hint, Proof, Renews, Repeat, Wish, step
 from .errors import _ASK_PAYEE, IntentError, NodeError, ProofError, UncertainError, _UnprovenRefusalError
 from .intent import MAX_LIST, Intent
-from .outbox import Record
+from .outbox import Record, _wish
 from .signature import Keypair
 
 # The results that stand for a wish before that of its last attempt, the best first.
@@ -28,7 +28,21 @@ _ARCHIVE = (
     "; this node cannot prove the outcome, so repeat the call at an archive, with the same Outbox"
     f" (if there is none, {_ASK_PAYEE})"
 )
-RENEW = "; send with renew=True continues this payment, and pays it at most once"
+RENEW = "; send with renew=True continues this payment, and this outbox pays it at most once"
+
+
+def warning_of_equal(sender: Signer, attempt: Intent, user: Intent | None) -> str:
+    """Returns the advice for a reference whose nonce an equal payment has taken, and otherwise an empty text."""
+    if user is None or user["kind"] != "pay" or _wish(user) != _wish(attempt):
+        return ""
+
+    (record,) = sender.outbox._records([id := sender._id(user)])
+    if record and record.named:  # It is this reference, or another one and so a debt of its own.
+        return ""
+    return (
+        f"; the equal payment {id} has its nonce, and may be this very one from another outbox; "
+        "only if you owe both, renew this one"
+    )
 
 
 class Call:
@@ -170,7 +184,11 @@ class Call:
 
     def _seek(self) -> list[Action]:
         patience = PATIENCE if "lost" in self._wish.renews else 0
-        proof = seek(self._sender, self._record.attempts[-1], str(self._result.get("detail", "")), patience)
+        attempt = self._record.attempts[-1]
+        proof, user = seek_with_user(self._sender, attempt, str(self._result.get("detail", "")), patience)
+        if self._found.named:
+            self._advice = warning_of_equal(self._sender, attempt, user) or self._advice
+
         if proof and proof.shows == "own":
             self._status = proof.status
         elif proof and self._is_displaced(proof):  # That must not end a payment, so its repeat takes another nonce.

@@ -25,6 +25,13 @@ _INTENT_ID = re.compile("bafkrei[a-z2-7]{52}")
 def seek(sender: Sender, attempt: Intent, refusal: str = "", patience: float = 0) -> Proof | None:
     """Returns a proof about the nonce of a wish, given one of its signatures, or None. `refusal` is the
     node's text, which may name an intent. It waits for `patience` seconds while another intent is about to settle."""
+    return seek_with_user(sender, attempt, refusal, patience)[0]
+
+
+def seek_with_user(
+    sender: Sender, attempt: Intent, refusal: str = "", patience: float = 0
+) -> tuple[Proof | None, Intent | None]:
+    """Does what `seek` does, and also returns the intent that has the nonce. That may be pending."""
     search = _Search(sender, attempt)
     found = search.find_user(refusal)
 
@@ -34,10 +41,10 @@ def seek(sender: Sender, attempt: Intent, refusal: str = "", patience: float = 0
         proof = search.judge(status, signed)
         is_decided = status.id in search.own or status.state == "settled" or (proof and status.state == "pending")
         if is_decided or time.monotonic() >= end:
-            return proof
+            return proof, signed
         time.sleep(POLL)
         found = search.inspect(status.id)
-    return None
+    return None, None
 
 
 def fate_of(sender: Sender, attempt: Intent, patience: float = PATIENCE) -> Stage:
@@ -50,10 +57,8 @@ def fate_of(sender: Sender, attempt: Intent, patience: float = PATIENCE) -> Stag
 
 def lost_to(sender: Sender, attempt: Intent) -> Intent | None:
     """Returns the intent to which the wish of a signature is proven to have lost its nonce."""
-    proof = seek(sender, attempt, patience=PATIENCE)
-    if not proof or step(Wish("uncertain", named=True), proof)[0].stage != "lost":
-        return None
-    return sender._signed(proof.status.id, sender._ask(f"/api/intents/{proof.status.id}"))
+    proof, user = seek_with_user(sender, attempt, patience=PATIENCE)
+    return user if proof and step(Wish("uncertain", named=True), proof)[0].stage == "lost" else None
 
 
 def user_of(sender: Sender, attempt: Intent) -> Intent | None:

@@ -10,13 +10,13 @@ from typing import Any, Literal, overload
 
 from . import intent
 from ._arguments import named
-from ._call import RENEW, Call
+from ._call import RENEW, Call, warning_of_equal
 from ._default_outbox import default_outbox
 from ._moved import asks_of_offer, successor_of
 from ._node import BAD_ANSWER, CLOCK_MARGIN, NO_ANSWER, reading_answer
 from ._offers import Offers
 from ._owner import Owner, Shown, Signer, WithheldError
-from ._proofs import fate_of
+from ._proofs import fate_of, user_of
 from ._refunds import Refund, recall_refund
 from ._status import ConfirmedPayment, Identified, Payment, Status
 from ._successors import Trail
@@ -89,7 +89,7 @@ class Client(Signer):
         shown its receipt. A blank reference is none.
 
         With `renew`, a reference that was dropped or cancelled is signed again. It takes another nonce only with the receipt of the intent
-        that has used its own, so it is still paid at most once."""
+        that has used its own, so this outbox still pays it at most once. If another outbox has paid the same debt, it is a second payment."""
         reference = named(reference)
         wish = self._payment(wallet or key.address, to, mint, amount, memo)
         tries = self.outbox._tries()
@@ -496,7 +496,9 @@ class Client(Signer):
         if refusal["code"] not in ("expired", "nonce_used", "equivocation"):
             return ""
         (record,) = self.outbox._records([refusal["id"]])
-        return RENEW if record and record.named and record.stage != "foreign" and record.attempts[0]["kind"] == "pay" else ""
+        if not record or not record.named or record.stage == "foreign" or record.attempts[0]["kind"] != "pay":
+            return ""
+        return warning_of_equal(self, record.attempts[-1], user_of(self, record.attempts[-1])) or RENEW
 
     def wait_for_session(self, id: Identified, timeout: float | None = None) -> Status:
         """Waits as `wait` does, until the key of a session intent can sign under it or the intent is dropped. With `prompt_sessions` that is
