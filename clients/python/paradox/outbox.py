@@ -17,6 +17,7 @@ from dataclasses import dataclass, replace
 from typing import Any, TypeVar
 
 from . import intent
+from ._forks import is_forked_worker
 from ._nonces import MARGIN, WINDOW, Holder, Nonces, choose
 from ._wish import Hint, OtherKey, Proof, Stage, Wish, step
 from .errors import NodeError, ReferenceConflictError
@@ -28,10 +29,9 @@ _T = TypeVar("_T")
 
 _LATE_SHARE = 10  # in the last tenth of a lifetime, a caller may have no time left to repeat a call
 _REFUND_WAIT = 600  # seconds for which a refund waits for those of other processes, each of which makes a few requests
-_COPIED = (
-    "a fork has copied this outbox in memory, so a job that two workers get is paid twice; "
-    "give the client an Outbox in a file, or a PostgresOutbox"
-)
+_UNSHARED = "so a job that two workers get is paid twice; give the client an Outbox in a file, or a PostgresOutbox"
+_COPIED = f"a fork has copied this outbox in memory, {_UNSHARED}"
+_OF_ONE_WORKER = f"this outbox in memory was made after a fork, and no other worker has it, {_UNSHARED}"
 
 # The stored states, with the stages of docs/spec/wishes.md that they stand for.
 _STAGES: dict[str, Stage] = {
@@ -154,7 +154,7 @@ class Outbox:
     """Keeps signed intents in an SQLite file, or in memory. Threads and processes can share it.
 
     Use one outbox per signing key: two that sign equal payments in the same second make one intent,
-    and a node that gets both refuses the second. A fork copies an outbox in memory, so workers need one in a file.
+    and a node that gets both refuses the second. Forked workers share no outbox in memory, so they need one in a file.
     """
 
     def __init__(self, path: str | os.PathLike[str] = ":memory:"):
@@ -167,6 +167,7 @@ class Outbox:
         self._refund_files: set[sqlite3.Connection] = set()  # those that are locked
         self._upkeep_lock = threading.RLock()
         self._maker = os.getpid()
+        self._is_of_one_worker = path == ":memory:" and is_forked_worker()
         with _opening:
             self._connect()
             self._db.executescript(_SCHEMA)
@@ -312,6 +313,8 @@ class Outbox:
     def _warn_if_copied(self) -> None:
         if self._path == ":memory:" and self._maker != os.getpid():
             warnings.warn(_COPIED, RuntimeWarning, stacklevel=1)
+        elif self._is_of_one_worker:
+            warnings.warn(_OF_ONE_WORKER, RuntimeWarning, stacklevel=1)
 
     def prolong(self, id: str, draft: Intent) -> None:
         """Keeps a failed wish for another lifetime if the call that drafted it has taken nearly all of the first."""

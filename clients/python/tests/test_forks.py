@@ -89,3 +89,15 @@ class Forks(unittest.TestCase):
         self.assertEqual((pay(), in_child(pay)), (False, True))
         client.outbox = self.file()
         self.assertFalse(in_child(pay))
+
+    def test_an_outbox_in_memory_warns_if_it_is_made_after_a_fork(self):
+        def pay():
+            with warnings.catch_warnings(record=True, action="always", category=RuntimeWarning) as caught:
+                client = Scripted()
+                client.pay(KEY, PAYEE, "USDC", "1")
+                client.outbox.close()
+            return any("made after a fork" in str(warning.message) for warning in caught)
+
+        self.assertEqual((pay(), in_child(pay)), (False, True))
+        with mock.patch("paradox._forks.has_forked", return_value=False):  # The worker imports the package itself.
+            self.assertEqual(in_child(pay), sys.platform == "linux")
