@@ -321,8 +321,8 @@ class Client(Signer):
             raise
 
     def _refund(self, key: Keypair, payment: str, amount: str | None, reference: str | None) -> Status:
+        refund = Refund(self, key, payment, amount, reference)  # A frozen node fails here, before it holds up others.
         with self.outbox.refunding():
-            refund = Refund(self, key, payment, amount, reference)
             for _ in range(_MAX_REFUND_ROUNDS):
                 if status := self.outbox._retrying(lambda: self._try_refund(key, refund)):
                     return status

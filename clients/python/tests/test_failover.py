@@ -55,6 +55,14 @@ class Failover(unittest.TestCase):
         self.first.outbox.forget("7")
         self.assertEqual([nonce(self.first, "2"), nonce(self.second, "2")], [2, 2])
 
+    def test_a_refund_at_a_frozen_node_holds_up_none_at_another(self) -> None:
+        def freeze(path: str, body: bytes | None) -> None:
+            self.assertFalse(self.second.outbox._refund_lock.locked())
+            raise TimeoutError
+
+        with mock.patch.object(self.first, "_ask_once", freeze):
+            self.assertRaises(TimeoutError, self.first.refund, KEY, "bafkrei")
+
 
 class Subclasses(unittest.TestCase):
     def test_begin_can_have_the_parameters_of_any_release(self) -> None:
