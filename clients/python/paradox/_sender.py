@@ -56,8 +56,9 @@ class Sender(Node):
     def status(self, id: Identified) -> Status:
         """Returns what became of an intent. An acceptance is checked by its receipt, and a drop is the node's word."""
         trail = Trail(self, self.outbox, self._id(id))
-        status = trail.status(self._ask(f"/api/intents/{trail.latest}"))
-        self._note_end(status)
+        with self.outbox._reading():
+            status = trail.status(self._ask(f"/api/intents/{trail.latest}"))
+            self._note_end(status)
         return status
 
     def wait(self, id: Identified, state: str = "settled", timeout: float | None = None) -> Status:
@@ -79,17 +80,18 @@ class Sender(Node):
                 self.outbox._restore(self.network, record)
             self.outbox._observe(id, hint)
 
-        try:
-            status = self._poll(id, state, timeout, reached)
-        except TimeoutError:
-            raise
-        except BAD_ANSWER:
-            if record and record.stage in ("taken", "stalled"):
-                note_failure(Hint("stalled"))
-            raise
+        with self.outbox._reading():
+            try:
+                status = self._poll(id, state, timeout, reached)
+            except TimeoutError:
+                raise
+            except BAD_ANSWER:
+                if record and record.stage in ("taken", "stalled"):
+                    note_failure(Hint("stalled"))
+                raise
 
-        if status.state == "dropped":
-            note_failure(Hint("dropped"))
+            if status.state == "dropped":
+                note_failure(Hint("dropped"))
         return status
 
     def _poll(self, id: str, state: str, timeout: float | None, reached: Callable[[Status], bool]) -> Status:

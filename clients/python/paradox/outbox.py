@@ -379,13 +379,17 @@ class Outbox:
         with self._transaction() as db:
             db.execute("UPDATE intents SET state = ? WHERE name = (SELECT name FROM intents WHERE id = ?)", (state, id))
 
-    # These seven do something only in an outbox without locks, as that of paradox.postgres is.
+    # These eight do something only in an outbox without locks, as that of paradox.postgres is.
 
     def _serve(self, network: Network) -> None:
         """Notes the network of a client that uses the outbox."""
 
     def _admit(self, kind: str, reference: str | None = None) -> None:
         """Raises unless the outbox serves a kind of intent with this reference."""
+
+    def _reading(self) -> contextlib.AbstractContextManager[object]:
+        """Returns the context of a status or a wait, which must not depend on the store."""
+        return contextlib.nullcontext()
 
     def _tries(self) -> Iterator[contextlib.AbstractContextManager[object]]:
         """Yields a context for each try of a task, which ends that try if another worker has written first. The task

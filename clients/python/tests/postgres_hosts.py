@@ -1,13 +1,19 @@
 """The stores on connections that an application also uses. `make postgres-quick` runs this beside its database."""
 
+import contextlib
 import os
+import threading
 import unittest
 import uuid
+from collections.abc import Iterator
 from typing import Any
 from unittest import mock
 
+import paradox
 import psycopg
 from forking import in_child
+from lives.book import PLAYER, WALLET
+from lives.life import living
 from paradox import UncertainError
 from paradox.postgres import PostgresOutbox, PostgresSellerStore, StoreError
 from psycopg_pool import ConnectionPool
@@ -69,6 +75,68 @@ class Hosts(unittest.TestCase):
             self.store.get("first")
             self.store.get("first")
         self.assertNotEqual(*execute.call_args_list)
+
+
+class Reads(unittest.TestCase):
+    def setUp(self) -> None:
+        self.connection = self.enterContext(psycopg.connect(URL, autocommit=True))
+
+    def settle_on(self, source: Any, patience: float = 60) -> None:
+        """Pays through a store on a source, which has not seen the receipt yet."""
+        self.enterContext(mock.patch("paradox.postgres._reads._PATIENCE", patience))
+        self.life = self.enterContext(living(1, [paradox], source))
+        self.client = self.life.clients["first"]
+        self.id = self.client.send(WALLET, PLAYER.address, "USDC", "5", reference="prize").id
+        self.life.world.sleep(60)
+        self.threads = set(threading.enumerate())
+
+    def has_receipt(self) -> bool:
+        for thread in set(threading.enumerate()) - self.threads:
+            thread.join(60)
+        return self.client.outbox._kept_receipt(self.id) is not None
+
+    def test_a_status_does_not_wait_for_a_busy_pool(self) -> None:
+        pool = self.enterContext(ConnectionPool(URL, min_size=1, max_size=1))
+        self.settle_on(pool, patience=0.01)
+        with pool.connection():
+            self.assertEqual([self.client.status(self.id).state, self.client.wait(self.id).state], ["settled"] * 2)
+        self.assertTrue(self.has_receipt())
+
+    def test_a_status_does_not_wait_for_a_busy_connection(self) -> None:
+        self.settle_on(self.connection, patience=0.01)
+        with self.connection.lock:  # Another thread runs a long statement.
+            self.assertEqual(self.client.status(self.id).state, "settled")
+        self.assertTrue(self.has_receipt())
+
+    def test_a_status_leaves_the_programs_transaction_alone(self) -> None:
+        self.settle_on(self.connection)
+        self.connection.execute("CREATE TEMPORARY TABLE marks (prize text)")
+
+        # The second one begins between the store's check and its statement.
+        for race in contextlib.nullcontext(), mock.patch("paradox.postgres._database._check_alone"):
+            with race, self.connection.transaction():
+                self.connection.execute("INSERT INTO marks VALUES ('paid')")
+                self.assertEqual([self.client.status(self.id).state, self.client.wait(self.id).state], ["settled"] * 2)
+        self.assertEqual(self.connection.execute("SELECT count(*) FROM marks").fetchone(), (2,))
+
+    def test_a_wrapper_that_lends_the_callers_connection_stores_the_receipt(self) -> None:
+        own = threading.local()
+        own.connection = self.connection
+
+        class Wrapper:
+            @contextlib.contextmanager
+            def connection(self) -> Iterator[Any]:
+                yield own.connection
+
+        self.settle_on(Wrapper())
+        self.client.status(self.id)
+        self.assertTrue(self.has_receipt())
+
+    def test_a_kept_receipt_answers_a_status_after_a_pruning(self) -> None:
+        self.settle_on(self.connection)
+        self.client.status(self.id)
+        self.life.world.nodes["first"].prune()
+        self.assertEqual(self.client.status(self.id).state, "settled")
 
 
 if __name__ == "__main__":

@@ -73,8 +73,14 @@ def checked_text(field: str, value: object) -> str:
     return text
 
 
+def _is_in_transaction(connection: Any) -> bool:
+    """Waits for the statement of another thread first, during which the status hides a transaction."""
+    with connection.lock if type(connection).__module__.startswith("psycopg") else contextlib.nullcontext():
+        return connection.info.transaction_status in _IN_TRANSACTION
+
+
 def _check_alone(connection: Any) -> None:
-    if not connection.autocommit or connection.info.transaction_status in _IN_TRANSACTION:
+    if not connection.autocommit or _is_in_transaction(connection):
         raise StoreError(_LEAVE_TRANSACTION)
 
 
@@ -108,15 +114,28 @@ class Database:
         if hasattr(source, "__aenter__") or not (self._is_pool or is_connection):
             given = f"{type(source).__name__} of {type(source).__module__}"
             raise StoreError(f"a store needs a Connection or ConnectionPool of psycopg 3, not {given}")
+        self.is_wrapped = self._is_pool and not hasattr(source, "getconn")
+        self._thread = threading.local()
         self._turn = PerProcess(threading.Lock)
         self._source = source
         self._name = checked_text("name", name)
+
+    @contextlib.contextmanager
+    def aside(self) -> Iterator[None]:
+        """Makes the statements of this thread skip `paradox.enter`, whose error would abort a transaction that the
+        program has just begun. They must write nothing whose loss could move money twice."""
+        self._thread.is_aside = True
+        try:
+            yield
+        finally:
+            self._thread.is_aside = False
 
     def run(self, queries: str, **values: object) -> list[dict[str, Any]]:
         """Runs the queries of a WITH clause, and returns the rows of the one named `result`. `store` is the store's
         name. Only texts pass the driver in either direction, so its conversions do not matter."""
         answer = "json_build_array(%(token)s::text, (SELECT coalesce(json_agg(result), '[]') FROM result))::text"
-        statement = f"WITH {queries} SELECT {answer} FROM paradox.enter({SCHEMA_VERSION}) WHERE {_UNCACHEABLE}"
+        entry = "" if getattr(self._thread, "is_aside", False) else f"FROM paradox.enter({SCHEMA_VERSION})"
+        statement = f"WITH {queries} SELECT {answer} {entry} WHERE {_UNCACHEABLE}"
         texts = {name: None if value is None else str(value) for name, value in values.items()}
 
         for _ in range(_MAX_RUNS):
@@ -159,7 +178,7 @@ class Database:
 
         # A worker that froze before its COMMIT would hold the row's lock.
         with self._source.connection() as connection:
-            if connection.info.transaction_status in _IN_TRANSACTION:
+            if _is_in_transaction(connection):
                 raise StoreError(_LEAVE_TRANSACTION)
 
             before = connection.autocommit

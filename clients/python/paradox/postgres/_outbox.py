@@ -18,6 +18,7 @@ from ..intent import Intent, Network
 from ..outbox import _STAGES, Outbox, Record, _passes_on, _state_of, _wish, _wish_name, window_full
 from ._claims import abandoned, can_yield, choose
 from ._database import Database, OvertakenError, StoreError, UnavailableError
+from ._reads import Reads
 from ._table import Row, State, Table, Turn, prune
 
 _SERVED = ("pay", "issue", "session", "revoke", "cancel")
@@ -75,6 +76,7 @@ class PostgresOutbox(Outbox):
         """Takes a ConnectionPool of psycopg 3, or a Connection with autocommit. It runs no statement before its first
         use. Outboxes with different names share the tables and nothing else."""
         self._database = Database(connection, name)
+        self._reads = Reads(self._database)
         self._network = ""
         self._thread = threading.local()
         self._draws_left = 0
@@ -98,6 +100,9 @@ class PostgresOutbox(Outbox):
             raise StoreError("PostgreSQL serves no asks or buys; make them with another key and outbox")
         if kind == "pay" and reference is None:
             raise StoreError("a payment from a shared outbox needs a reference, so that any worker can repeat it")
+
+    def _reading(self) -> contextlib.AbstractContextManager[object]:
+        return self._reads.reading()
 
     def _tries(self) -> Iterator[contextlib.AbstractContextManager[object]]:
         for tries in range(1, _MAX_TRIES + 1):
@@ -171,8 +176,8 @@ class PostgresOutbox(Outbox):
 
     def has_sent(self, id: str) -> bool:
         try:
-            row = self._row_of(id)
-        except UnavailableError:
+            row = self._reads.run(lambda: self._row_of(id))
+        except StoreError:
             return True  # A wait outlasts the database.
         return row is not None and row.mark not in _NOT_TAKEN
 
@@ -194,7 +199,7 @@ class PostgresOutbox(Outbox):
             raise OvertakenError
 
     def _sharing(self, signed: Intent) -> list[str]:
-        claim = self._table.claim_on(slot_of(signed))
+        claim = self._reads.run(lambda: self._table.claim_on(slot_of(signed)))
         return list(claim.row.attempts) if claim and claim.row else []
 
     def _is_promised(self, id: str, signed: Intent) -> bool:
@@ -326,13 +331,16 @@ class PostgresOutbox(Outbox):
 
     def _observe(self, id: str, event: Hint | Proof) -> None:
         """Binds the next equal opening without a reference to the nonce of one that is only said to be dropped."""
-        if event != Hint("dropped"):
-            return
-        with contextlib.suppress(UnavailableError), self._trying():  # The status holds all the same.
-            if (row := self._row_of(id)) and not row.named and row.attempts[id] is row.last:
-                record = _record_of(row)
-                wish, _ = step(Wish(record.stage, named=False), event)
-                self._store([(record, wish.stage)])
+        def bind() -> None:
+            with self._trying():
+                if (row := self._row_of(id)) and not row.named and row.attempts[id] is row.last:
+                    record = _record_of(row)
+                    wish, _ = step(Wish(record.stage, named=False), event)
+                    self._store([(record, wish.stage)])
+
+        if event == Hint("dropped"):
+            with contextlib.suppress(StoreError):  # The status holds all the same.
+                self._reads.run(bind)
 
     def _keep_receipt(self, id: str, receipt: dict[str, Any] | None) -> None:
         def keep() -> None:
@@ -342,11 +350,11 @@ class PostgresOutbox(Outbox):
                 self._put(replace(row, receipt=kept))
 
         with contextlib.suppress(StoreError):  # The status holds all the same.
-            self._retrying(keep)
+            self._reads.run(lambda: self._retrying(keep))
 
     def _kept_receipt(self, id: str) -> tuple[Intent, dict[str, Any]] | None:
         with contextlib.suppress(StoreError):
-            if (row := self._row_of(id)) and row.receipt and row.receipt["id"] == id:
+            if (row := self._reads.run(lambda: self._row_of(id))) and row.receipt and row.receipt["id"] == id:
                 return row.attempts[id], row.receipt
         return None
 
