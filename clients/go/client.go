@@ -33,6 +33,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/outward"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // ErrUnreachable means that no answer came; ErrUnknown that the node does not know what it was asked for; ErrNoNode that what answers is not the
@@ -78,6 +79,8 @@ type Client struct {
 	files *sync.Map
 	// silentUntil has, per node, the time in Unix nanoseconds up to which it is not asked for a second opinion.
 	silentUntil []atomic.Int64
+	// unlistedUntil is the same for histories. An honest node can be slow at those, and must stay a witness.
+	unlistedUntil []atomic.Int64
 	// opinionWait bounds the wait for the other nodes.
 	opinionWait time.Duration
 	// slowAt has, by node, the time at which it was last too slow to answer.
@@ -105,6 +108,7 @@ func New(address string, others ...string) (*Client, error) {
 	c.downAt = new(nodeTimes)
 	c.receiptPaths = new(recent[string])
 	c.silentUntil = make([]atomic.Int64, 1+len(others))
+	c.unlistedUntil = make([]atomic.Int64, 1+len(others))
 	for _, a := range append([]string{address}, others...) {
 		node, err := parseNode(a)
 		if err != nil {
@@ -487,6 +491,9 @@ func answerOf[T any](c *Client, req *http.Request) (*T, error) {
 	v := new(T)
 	if err := json.Unmarshal(b, v); err != nil {
 		return nil, fmt.Errorf("%s%s: %w: %w", c.Address(), strings.TrimPrefix(req.URL.String(), c.nodes[0]), ErrNoNode, err)
+	}
+	if page, ok := any(v).(*History); ok {
+		page.Behind = header.Get(wire.HeaderBehind) != ""
 	}
 	return v, nil
 }

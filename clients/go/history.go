@@ -33,6 +33,9 @@ type History struct {
 	First    uint64   `json:"first,omitempty"`
 	Archives []string `json:"archives,omitempty"`
 	Notice   string   `json:"notice,omitempty"`
+
+	// Behind is set if the node lacks the latest settled heights. The entries are right, but newer ones may be missing.
+	Behind bool `json:"-"`
 }
 
 // A Happening is an intent that a wallet signed or that paid it, or an event of its entries in the vault. Amounts are base units.
@@ -80,8 +83,33 @@ type Happening struct {
 }
 
 // History returns a page of a wallet's history. filter has the query parameters of the API that select a part; after is the Next of
-// the page before, "" for the first.
+// the page before, "" for the first. If the node is behind, the client turns to one that is not, if it has any.
 func (c *Client) History(ctx context.Context, wallet intent.Key, filter url.Values, limit int, after string) (*History, error) {
+	page, err := c.historyPage(ctx, wallet, filter, limit, after)
+	if err != nil || !page.Behind {
+		return page, err
+	}
+
+	ask := func(ctx context.Context, node *Client) *History {
+		other, _ := node.historyPage(ctx, wallet, filter, limit, after) // A node that fails has no better page.
+		return other
+	}
+
+	for node, other := range askOthers(ctx, c.forHistories(), ask) {
+		// A node that has deleted old heights does not take the place of one that has them.
+		if other != nil && !other.Behind && (len(other.Missing) == 0 || len(page.Missing) > 0) {
+			c.prefer(node)
+			return other, nil
+		}
+	}
+
+	return page, nil
+}
+
+// historyPage is [Client.History] at the first node that answers.
+func (c *Client) historyPage(
+	ctx context.Context, wallet intent.Key, filter url.Values, limit int, after string,
+) (*History, error) {
 	q := url.Values{"limit": {strconv.Itoa(limit)}}
 	for name, values := range filter {
 		q[name] = values

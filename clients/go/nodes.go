@@ -68,15 +68,18 @@ var errUnavailable = errors.New("the node is unavailable")
 
 // firstAnswer sends a request to one node after the other. A 503 or 429 to a request for nonces or about intents is
 // the answer only if no node has a better one. Other requests, such as that for its health, can be meant for that node.
+// A node that is starting refuses a history with 503, which also goes to the next one.
 func (c *Client) firstAnswer(req *http.Request) (a answer, lost bool, err error) {
 	anyNode := strings.HasSuffix(req.URL.Path, "/api/user/nonce") || strings.Contains(req.URL.Path, "/api/intents")
+	isHistory := strings.HasSuffix(req.URL.Path, "/history")
 
 	var unavailable *answer
 	saw503 := false
 	a, err = try(c, req, func(req *http.Request) (answer, error) {
 		a, err := c.timedTrip(req)
 		lost = lost || err != nil && !isDialError(err)
-		if anyNode && (a.status == http.StatusServiceUnavailable || a.status == http.StatusTooManyRequests) {
+		isUnready := (anyNode || isHistory) && a.status == http.StatusServiceUnavailable
+		if isUnready || (anyNode && a.status == http.StatusTooManyRequests) {
 			unavailable = &a
 			saw503 = saw503 || a.status == http.StatusServiceUnavailable
 			return a, errUnavailable

@@ -29,7 +29,8 @@ type Payment struct {
 // invoice. A node names them, and each is checked by its signature and its receipt. That none is left out is not proven. An error is the last pair.
 //
 // If the node lacks heights that may have such a payment, the last pair has an [*IncompleteError]. A payment of a
-// later format is left out, and the last pair then has [ErrUnreadable].
+// later format is left out, and the last pair then has [ErrUnreadable]. If no payment has the memo and all nodes are
+// behind, the error is that of a node which is catching up ([IsTemporary]).
 func (c *Client) Payments(ctx context.Context, f *network.File, to intent.Key, memo string) iter.Seq2[*Payment, error] {
 	return c.PaymentsSince(ctx, f, to, memo, time.Time{})
 }
@@ -39,13 +40,38 @@ func (c *Client) Payments(ctx context.Context, f *network.File, to intent.Key, m
 func (c *Client) PaymentsSince(
 	ctx context.Context, f *network.File, to intent.Key, memo string, since time.Time,
 ) iter.Seq2[*Payment, error] {
-	return c.payments(ctx, f, Request{To: to, Reference: memo, Since: since}, false)
+	return func(yield func(*Payment, error) bool) {
+		from := &lister{node: c, read: c.History}
+		deniesMemo := memo != ""
+
+		for p, err := range c.payments(ctx, f, Request{To: to, Reference: memo, Since: since}, false, from) {
+			deniesMemo = false
+			if !yield(p, err) {
+				return
+			}
+		}
+
+		if deniesMemo && from.isBehind {
+			yield(nil, notFoundYet())
+		}
+	}
+}
+
+// A lister is the source of one reading of a history.
+type lister struct {
+	// node shows the intents that read lists.
+	node *Client
+	read func(ctx context.Context, wallet intent.Key, filter url.Values, limit int, after string) (*History, error)
+	// isBehind reports whether a page has had [History.Behind].
+	isBehind bool
 }
 
 // payments yields the payments that have a request's payee and reference. It does not fetch those that
 // the node lists with too small an amount, because anyone can send many. With unsettled, the confirmed and
 // the accepted ones come first.
-func (c *Client) payments(ctx context.Context, f *network.File, r Request, unsettled bool) iter.Seq2[*Payment, error] {
+func (c *Client) payments(
+	ctx context.Context, f *network.File, r Request, unsettled bool, from *lister,
+) iter.Seq2[*Payment, error] {
 	to, memo, since := r.To, r.Reference, r.Since
 	filter := url.Values{"kind": {string(intent.Pay)}, "direction": {Inward}}
 	if memo != "" {
@@ -59,12 +85,13 @@ func (c *Client) payments(ctx context.Context, f *network.File, r Request, unset
 		var incomplete, unreadable error
 		listed, cursors := map[intent.ID]bool{}, map[string]bool{}
 		for after := ""; ; {
-			page, err := c.History(ctx, to, filter, 100, after)
+			page, err := from.read(ctx, to, filter, 100, after)
 			if err != nil {
 				yield(nil, err)
 				return
 			}
 
+			from.isBehind = from.isBehind || page.Behind
 			if !unsettled {
 				page.Unsettled = nil
 			}
@@ -74,7 +101,7 @@ func (c *Client) payments(ctx context.Context, f *network.File, r Request, unset
 				}
 				listed[*h.ID] = true
 
-				p, err := c.payment(ctx, f, *h.ID, r, k < len(page.Unsettled))
+				p, err := c.payment(ctx, from.node, f, *h.ID, r, k < len(page.Unsettled))
 				if errors.Is(err, ErrUnreadable) {
 					unreadable = err
 					continue
@@ -107,9 +134,9 @@ func (c *Client) payments(ctx context.Context, f *network.File, r Request, unset
 // payment checks that an intent is a settled payment to a request's payee, with its reference if it has
 // one. With unsettled, a confirmation is enough. The result is nil if the proof holds and does not count.
 func (c *Client) payment(
-	ctx context.Context, f *network.File, id intent.ID, r Request, unsettled bool,
+	ctx context.Context, node *Client, f *network.File, id intent.ID, r Request, unsettled bool,
 ) (*Payment, error) {
-	status, err := c.Intent(ctx, id)
+	status, err := node.Intent(ctx, id)
 	if err != nil {
 		return nil, err
 	}

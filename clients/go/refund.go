@@ -48,7 +48,8 @@ func isRefundMemo(memo string, payment intent.ID) bool {
 //
 // It first asks the node for an earlier refund, from any machine, and returns that as Resumed. If it has
 // another amount, the error is a [*ConflictError]. If the node lacks heights that may have one, the error
-// is an [*IncompleteError]. A refund that has expired unpaid is signed anew.
+// is an [*IncompleteError]. While all nodes are behind, it signs nothing, and the error is temporary. A refund that has
+// expired unpaid is signed anew.
 func (o *Outbox) Refund(
 	ctx context.Context, f *network.File, key ed25519.PrivateKey, payment intent.ID, amount uint64,
 ) Sent {

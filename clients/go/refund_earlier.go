@@ -3,6 +3,7 @@ package client
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/url"
 	"slices"
@@ -163,6 +164,12 @@ func (c *Client) findRefunds(ctx context.Context, f *network.File, p *Payment) (
 		}
 	}
 
+	if errors.Is(first, errBehind) && witness != "" {
+		first = nil
+
+		c.prefer(slices.Index(c.nodes, witness))
+	}
+
 	if first == nil {
 		return found, c.checkBeside(ctx, witness, began)
 	}
@@ -185,7 +192,7 @@ func (c *Client) refundsAt(
 	for after := ""; !cursors[after] && len(cursors) < maxRefundPages; {
 		cursors[after] = true
 
-		page, err := node.History(ctx, *p.Intent.To, filter, 100, after)
+		page, err := node.historyPage(ctx, *p.Intent.To, filter, 100, after)
 		if err != nil {
 			return found, err
 		}
@@ -206,6 +213,10 @@ func (c *Client) refundsAt(
 		}
 
 		incomplete = cmp.Or(page.Incomplete(), incomplete)
+		if page.Behind { // Its refunds count, but it is no witness that there are no others.
+			incomplete = cmp.Or(incomplete, notFoundYet())
+		}
+
 		if after = page.Next; after == "" {
 			return found, incomplete
 		}

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -199,7 +200,8 @@ func (r *Request) read(n *intent.Network, q url.Values) error {
 
 // FindPayment returns the settled payment that has a request's payee, mint and reference, and at least
 // its amount, or nil. If there is none and the node lacks heights, the error is an [*IncompleteError]. If there is
-// none but one of a later format, it is [ErrUnreadable].
+// none but one of a later format, it is [ErrUnreadable]. If there is none and all nodes are behind, it is that of a
+// node which is catching up ([IsTemporary]).
 func (c *Client) FindPayment(ctx context.Context, f *network.File, r *Request) (*Payment, error) {
 	return c.findPayment(ctx, f, *r, false)
 }
@@ -216,12 +218,38 @@ func (c *Client) findPayment(ctx context.Context, f *network.File, r Request, un
 	}
 
 	r.Since = r.Since.Add(-clockMargin)
-	for p, err := range c.payments(ctx, f, r, unsettled) {
-		if err != nil || *p.Intent.Mint == r.Mint && p.Intent.Amount >= r.Amount {
-			return p, err
+
+	type result struct {
+		payment  *Payment
+		isBehind bool
+		err      error
+	}
+
+	search := func(ctx context.Context, node *Client) result {
+		from := &lister{node: node, read: node.historyPage}
+		for p, err := range c.payments(ctx, f, r, unsettled, from) {
+			if err != nil || (*p.Intent.Mint == r.Mint && p.Intent.Amount >= r.Amount) {
+				return result{payment: p, isBehind: from.isBehind, err: err}
+			}
+		}
+		return result{isBehind: from.isBehind}
+	}
+
+	first := search(ctx, c)
+	if first.payment != nil || !first.isBehind {
+		return first.payment, first.err
+	}
+
+	for node, other := range askOthers(ctx, c.forHistories(), search) {
+		isFinal := !other.isBehind && other.err == nil
+		if isFinal {
+			c.prefer(node)
+		}
+		if isFinal || other.payment != nil {
+			return other.payment, nil
 		}
 	}
-	return nil, nil
+	return nil, cmp.Or(first.err, notFoundYet())
 }
 
 // AwaitPayment waits until [Client.FindPayment] finds a payment, or ctx ends. It keeps asking a node that
