@@ -23,6 +23,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/internal/spreadsheet"
 	"github.com/phantom-paradox/paradox/node/config"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 type historyCmd struct {
@@ -96,8 +97,9 @@ func (h historyCmd) Run(ctx context.Context, a *app, loaded *config.Loaded) erro
 		return err
 	}
 
-	var pages historyReader = c
-	folding := &foldingReader{node: c}
+	marks := &markReader{node: c}
+	var pages historyReader = marks
+	folding := &foldingReader{node: marks}
 	if a.outTTY && !a.json && h.CSV == "" && h.Kind == "" {
 		pages = folding
 	}
@@ -114,6 +116,12 @@ func (h historyCmd) Run(ctx context.Context, a *app, loaded *config.Loaded) erro
 	}
 	if partial && !a.json { // also with --quiet
 		defer fmt.Fprintf(a.err, "\n%s\n--node URL asks another node.\n", incomplete)
+	}
+	if marks.isBehind {
+		answer["behind"] = true
+	}
+	if marks.isBehind && !a.json {
+		defer fmt.Fprintf(a.err, "\nwarning: %s\n--node URL asks another node.\n", wire.BehindNotice)
 	}
 
 	if h.CSV != "" {
@@ -138,6 +146,22 @@ func (h historyCmd) Run(ctx context.Context, a *app, loaded *config.Loaded) erro
 			fmt.Fprintf(w, "\nThere is more: --limit 0 prints all, --csv FILE writes them.\n")
 		}
 	})
+}
+
+// A markReader notes whether a page has come from a node that is behind.
+type markReader struct {
+	node     historyReader
+	isBehind bool
+}
+
+// History implements historyReader.
+func (r *markReader) History(
+	ctx context.Context, who intent.Key, filter url.Values, limit int, after string,
+) (*client.History, error) {
+	page, err := r.node.History(ctx, who, filter, limit, after)
+	r.isBehind = r.isBehind || (err == nil && page.Behind)
+
+	return page, err
 }
 
 // countingHeight returns the height that counts a settled entry, or 0 if there is none.

@@ -48,6 +48,8 @@ type Facts struct {
 	Incomplete string
 	// Blind reports whether there may be payments that the home does not know either. [Sources.Account] sets it.
 	Blind bool
+	// IsBehind reports whether the last reading has come from a node that lacks the latest settled heights.
+	IsBehind bool
 	// Foreign are the payments that were unknown when the node listed them, in the order of their discovery.
 	Foreign []*paid.Payment
 	// OutboxErr is the reason why the node's list was compared with only a part of the outbox, or nil.

@@ -15,6 +15,7 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 const (
@@ -100,6 +101,8 @@ func (f *Facts) update(ctx context.Context) (isForeign bool, _ error) {
 		return false, fmt.Errorf("reading the wallet's payments: %w", err)
 	}
 
+	f.IsBehind = false
+	f.noteMark(page)
 	f.noteLister()
 
 	isForeign = f.list(page.Unsettled)
@@ -122,6 +125,7 @@ func (f *Facts) update(ctx context.Context) (isForeign bool, _ error) {
 			return isForeign, fmt.Errorf("reading the wallet's payments: %w", err)
 		}
 		f.noteGaps(page)
+		f.noteMark(page)
 		f.noteLister()
 
 		isForeign = f.list(slices.Concat(page.Unsettled, page.History)) || isForeign
@@ -163,10 +167,19 @@ func (f *Facts) noteGaps(page *client.History) {
 	}
 }
 
+// noteMark notes whether a page is that of a node which is behind.
+func (f *Facts) noteMark(page *client.History) {
+	if page.Behind {
+		f.IsBehind = true
+		f.Incomplete = wire.BehindNotice
+		f.lastMissing = math.MaxUint64
+	}
+}
+
 // landmark returns the event at which a short first page has ended, or 0. A later reading can stop there, although no
 // payment marks the place. An older node that is catching up passes over events, and so gives none.
 func (f *Facts) landmark(ctx context.Context, first *client.History, limit int) uint64 {
-	if first.Next == "" || len(first.History) == limit || !f.isSynced(ctx) {
+	if first.Next == "" || len(first.History) == limit || f.IsBehind || !f.isSynced(ctx) {
 		return 0
 	}
 

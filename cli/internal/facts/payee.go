@@ -147,7 +147,7 @@ func (s Sources) readPayee(ctx context.Context, payee intent.Key, path string) (
 		f.addOmitted(&payee)
 	}
 
-	if unread == nil && (readsOutbox || f.event != c.Event || f.countAbove(c.Height) >= maxUncached) {
+	if unread == nil && !f.IsBehind && (readsOutbox || f.event != c.Event || f.countAbove(c.Height) >= maxUncached) {
 		f.storeCache(payee, path)
 	}
 

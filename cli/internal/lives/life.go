@@ -60,6 +60,9 @@ type life struct {
 	// owed is how often the user wants to have paid.
 	owed int
 
+	// unpaid is the network before the user's first call.
+	unpaid *view
+
 	hasPruned, hasListed, hasListedElsewhere bool
 }
 
@@ -78,17 +81,12 @@ func newLife(t *testing.T, cast Cast, seed uint64, wish Wish) *life {
 
 	routes := transport{}
 	l.archive = l.startNode(routes)
-	l.call = Call{
-		Wish: wish, Home: t.TempDir(), Key: l.wallet, Wallet: public(l.wallet), To: public(l.payee), Transport: routes,
-	}
-	l.call.Outbox = filepath.Join(l.call.Home, "outbox", l.net.Hash.String(), public(l.wallet).String())
+	l.call = l.newHome(Call{Wish: wish, Key: l.wallet, Wallet: public(l.wallet), To: public(l.payee), Transport: routes})
 
 	for k := range pick(l, 1, 1, 2, 2, 4) {
 		l.nodes = append(l.nodes, l.startNode(routes))
 		l.call.Nodes = append(l.call.Nodes, l.nodes[k].address)
 	}
-
-	must(0, os.WriteFile(filepath.Join(l.call.Home, "network.json"), l.file.JSON(), 0o600))
 
 	return l
 }
@@ -155,6 +153,8 @@ func (l *life) begin() {
 	if l.oneIn(2) {
 		l.drain()
 	}
+
+	l.unpaid = l.clone()
 }
 
 // suffer makes the user's calls among mishaps.
@@ -219,6 +219,10 @@ func (l *life) goOn() {
 		l.call.Wish = l.wish
 		l.finish()
 	default:
+		if l.wish == Refund || l.wish == Wage {
+			l.repeatElsewhere()
+		}
+
 		for _, n := range append(l.nodes, l.archive) {
 			n.prune(true)
 		}
@@ -229,6 +233,36 @@ func (l *life) goOn() {
 			l.t.Errorf("forgotten: got %q after a pruning, want it paid", got.Text)
 		}
 	}
+}
+
+// repeatElsewhere makes the call on a second machine, whose first node has made no progress since before the payment.
+func (l *life) repeatElsewhere() {
+	n := l.nodes[0]
+	n.frozen = l.unpaid
+	n.become(stuck)
+
+	defer n.become(well)
+
+	c := l.newHome(l.call)
+	c.Nodes = nil
+
+	for _, n := range l.nodes {
+		c.Nodes = append(c.Nodes, n.address)
+	}
+
+	heard := len(l.heard)
+	if got := l.place(l.Current, c); len(l.heard) > heard {
+		l.t.Fatalf("signed again: got %q and an intent on a second machine, want none", got.Text)
+	}
+}
+
+// newHome returns a call in a home that has only the network file.
+func (l *life) newHome(c Call) Call {
+	c.Home = l.t.TempDir()
+	c.Outbox = filepath.Join(c.Home, "outbox", l.net.Hash.String(), public(l.wallet).String())
+	must(0, os.WriteFile(filepath.Join(c.Home, "network.json"), l.file.JSON(), 0o600))
+
+	return c
 }
 
 // payments counts the settled payments to the payee.

@@ -17,7 +17,7 @@ func (l *life) drawMoods() {
 	// Half of the time, no node takes a payment as it should.
 	choices := []mood{down, full, deaf, mute, fading, guarded}
 	if l.oneIn(2) {
-		choices = append(choices, well, well, well, well, slow, lagging)
+		choices = append(choices, well, well, well, well, slow, lagging, stuck)
 	}
 
 	for k, n := range l.nodes {
@@ -28,7 +28,7 @@ func (l *life) drawMoods() {
 			n.lie = pick(l, client.Result{Code: intent.Expired}, client.Result{Code: intent.NonceUsed},
 				client.Result{Code: intent.Equivocation}, client.Result{State: client.Dropped},
 				client.Result{State: client.Dropped}, client.Result{State: client.Settled})
-		case n.mood != lagging || l.oneIn(3):
+		case n.frozen == nil || l.oneIn(3):
 			n.become(pick(l, choices...))
 		}
 
@@ -158,7 +158,7 @@ func (l *life) prune() {
 	}
 }
 
-func (l *life) lag() { pick(l, l.nodes...).become(lagging) }
+func (l *life) lag() { pick(l, l.nodes...).become(pick(l, lagging, stuck)) }
 
 // haltChain leaves the payment of another device accepted.
 func (l *life) haltChain() {

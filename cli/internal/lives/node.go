@@ -15,6 +15,7 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/backoff"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // A mood is how a node behaves during one call.
@@ -25,6 +26,7 @@ const (
 	down    mood = "down"
 	slow    mood = "slow"
 	lagging mood = "lagging"
+	stuck   mood = "stuck"   // It lags, knows that, and marks its histories.
 	full    mood = "full"    // Its pool has no room.
 	deaf    mood = "deaf"    // A submission is lost on the way there.
 	mute    mood = "mute"    // Its answer is lost on the way back.
@@ -56,7 +58,7 @@ type node struct {
 func (n *node) sees() *view { return cmp.Or(n.frozen, &n.view) }
 
 func (n *node) become(m mood) {
-	if m != lagging {
+	if m != lagging && m != stuck {
 		n.frozen = nil
 	} else if n.frozen == nil {
 		n.frozen = n.clone()
@@ -96,6 +98,10 @@ func (n *node) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	// A client holds a mutex while it asks for the committee, and virtual time stands still if another waits for that.
 	if n.is(slow) && !strings.HasPrefix(r.URL.Path, "/api/network") && backoff.Sleep(r.Context(), slowness) != nil {
 		return
+	}
+
+	if n.is(stuck) && strings.HasSuffix(r.URL.Path, "/history") {
+		w.Header().Set(wire.HeaderBehind, "true")
 	}
 
 	status, body := n.answer(r, list)

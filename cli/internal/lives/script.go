@@ -61,6 +61,9 @@ func (s *Script) Glance() Outcome {
 	return s.l.place(s.l.Current, c)
 }
 
+// Run makes the call with another program.
+func (s *Script) Run(program Program) Outcome { return s.l.place(program, s.l.call) }
+
 // Payments counts the settled payments to the payee.
 func (s *Script) Payments() int { return s.l.payments() }
 
@@ -116,6 +119,12 @@ func (s *Script) Restore() {
 func (s *Script) Lag() {
 	s.l.archive.frozen = s.copied
 	s.l.archive.become(lagging)
+}
+
+// Stall does what [Script.Lag] does, and makes the node mark its histories.
+func (s *Script) Stall() {
+	s.Lag()
+	s.l.archive.become(stuck)
 }
 
 // Prune makes the node delete all settled heights.

@@ -6,6 +6,7 @@ import (
 	"crypto/ed25519"
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"sync"
 	"time"
@@ -15,6 +16,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/rivals"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 const (
@@ -239,6 +241,10 @@ func (r *run) submit(ctx context.Context, rows []*Row) error {
 			Sign: func(i *intent.Intent) (*intent.Signed, error) {
 				if err := catchUp(); err != nil {
 					return nil, err
+				}
+
+				if r.past.IsBehind && !r.Allow.Incomplete { // The row waits, as at a node that is catching up.
+					return nil, &client.Problem{StatusCode: http.StatusServiceUnavailable, Detail: wire.BehindNotice}
 				}
 
 				if r.isOverdue() && row.State != Unpaid {
