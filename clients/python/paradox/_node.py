@@ -33,12 +33,18 @@ POLL = 0.5
 _LONGEST = 16 << 20
 # Proxies such as Cloudflare's refuse the default agent of urllib.
 _AGENT = "paradox-python/0.1"
+# The header of a history whose rows are right, but whose lack of a row proves nothing.
+_BEHIND = "Paradox-Behind"
 
 
 class _Body(bytes):
     """The JSON of a submission, with the names of its intents' wishes."""
 
     wishes = ""
+
+
+class BehindError(NodeError):
+    """A history has ended at a node that lacks the latest settled heights. Callers see a node that catches up."""
 
 
 @contextlib.contextmanager
@@ -146,11 +152,12 @@ class Node:
     def _history(self, wallet: str, only: dict[str, Any], unsettled: bool, doubt: str) -> Iterator[dict[str, Any]]:
         """Yields the payments in a wallet's history, and then raises if the node lacks heights that may have one."""
         query = {k: v for k, v in {"kind": "pay", "limit": 200, **only}.items() if v}
-        cursors, lacking = set(), None
+        cursors, lacking, is_behind = set(), None, False
         while query.get("after") not in cursors:
             cursors.add(query.get("after"))
             page = self._ask(f"/api/wallets/{wallet}/history?{urllib.parse.urlencode(query)}")
             lacking = page if page.get("first") else lacking
+            is_behind = is_behind or _BEHIND in page
             with reading_answer():
                 rows = [h for h in (page.get("unsettled", []) if unsettled else []) + page["history"] if "id" in h]
             yield from rows
@@ -161,6 +168,9 @@ class Node:
             raise EncodingError(f"{self.node}: the pages of the history do not end")
         if lacking:
             raise NodeError(200, "pruned", f"it lacks heights that may have {doubt}", 0, *_kept(lacking))
+        if is_behind:
+            detail = "it lacks the latest settled heights, so newer payments may be missing; wait, or ask another node"
+            raise BehindError(503, "not_ready", detail)
 
     def _post(self, signed: list[intent.Intent], wishes: list[str | None]) -> list[dict[str, Any]]:
         """Sends intents in full lists, and returns the node's result for each."""
@@ -202,7 +212,9 @@ class Node:
         request = urllib.request.Request(self.node + self._committees.omitting(path), data=body, headers=headers)
         try:
             with urllib.request.urlopen(request, timeout=self.timeout) as response:
-                return self._read(response.read(_LONGEST + 1), path)
+                answer = self._read(response.read(_LONGEST + 1), path)
+                is_marked = _BEHIND in getattr(response, "headers", ())  # A program's stand-in may have none.
+                return answer | {_BEHIND: True} if is_marked else answer
         except urllib.error.HTTPError as error:
             with error:
                 data = error.read(_LONGEST + 1)

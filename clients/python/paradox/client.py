@@ -13,7 +13,7 @@ from ._arguments import named
 from ._call import RENEW, Call, warning_of_equal
 from ._default_outbox import default_outbox
 from ._moved import asks_of_offer, successor_of
-from ._node import BAD_ANSWER, CLOCK_MARGIN, NO_ANSWER, reading_answer
+from ._node import BAD_ANSWER, CLOCK_MARGIN, NO_ANSWER, BehindError, reading_answer
 from ._offers import Offers
 from ._owner import Owner, Shown, Signer, WithheldError
 from ._proofs import fate_of, user_of
@@ -228,7 +228,7 @@ class Client(Signer):
     def payments(self, to: str, *, memo: str | None = None, mint: str | None = None, since: int | None = None, least: int = 1) -> Iterator[Payment]:
         """Yields the settled payments to a wallet, the newest first, each checked by its signature and its receipt. `since` is in unix seconds, and
         `least` in base units. If the node lacks heights that may have one, a NodeError with `first` follows the last payment. One of a later
-        format is left out, and UnreadableError then follows."""
+        format is left out, and UnreadableError then follows. If none has the memo and the node is behind, a NodeError with the status 503 does."""
         for payment in self._payments(to, memo, mint, since, least, unsettled=False):
             assert payment.header  # a settled one has it
             yield Payment(payment.id, payment.intent, payment.header)
@@ -236,8 +236,18 @@ class Client(Signer):
     def _payments(self, to: str, memo: str | None, mint: str | None, since: int | None, least: int, *, unsettled: bool) -> Iterator[ConfirmedPayment]:
         wanted = {"kind": "pay", "to": to} | ({"memo": memo} if memo else {}) | ({"mint": self.network.mint(mint).mint} if mint else {})
         seen: set[str] = set()
-        unreadable = None
-        for listed in self._history(to, {"direction": "in", "memo": memo, "since": since}, unsettled, "further payments; ask an archive, or pass since"):
+        unreadable = behind = None
+        denies_memo = bool(memo)
+
+        def rows() -> Iterator[dict[str, Any]]:
+            nonlocal behind
+            only = {"direction": "in", "memo": memo, "since": since}
+            try:
+                yield from self._history(to, only, unsettled, "further payments; ask an archive, or pass since")
+            except BehindError as error:
+                behind = error
+
+        for listed in rows():
             with reading_answer():
                 if listed["id"] in seen or int(listed.get("amount", least)) < least:
                     continue
@@ -252,9 +262,12 @@ class Client(Signer):
             if status.state != "settled" and not (unsettled and listed.get("state") != "settled"):
                 raise ProofError(f"the node {self.node} lists {status.id} as a settled payment, and does not prove it")
             if (status.header or status.confirmed) and wanted.items() <= signed.items() and signed["amount"] >= least:
+                denies_memo = False
                 yield ConfirmedPayment(status.id, signed, status.state if status.header else "confirmed", status.header, status.confirmed)
         if unreadable:
             raise unreadable
+        if behind and denies_memo:
+            raise behind
 
     def request(
         self, to: str, mint: str, amount: str, reference: str, *, since: int | None = None, page: str | None = None,
@@ -271,7 +284,7 @@ class Client(Signer):
     def find_payment(self, request: Request, *, state: Literal["confirmed"]) -> ConfirmedPayment | None: ...
     def find_payment(self, request: Request, *, state: str = "settled") -> Payment | ConfirmedPayment | None:
         """Returns the settled payment that has a request's payee, mint and reference, and at least its amount. With the state "confirmed", one
-        that is confirmed or accepted counts too."""
+        that is confirmed or accepted counts too. A node that is behind cannot show that there is none: it causes a NodeError with the status 503."""
         if state not in ("confirmed", "settled"):
             raise ValueError(f"state must be confirmed or settled, not {state!r}")
         _check_stored(request)

@@ -24,6 +24,7 @@ STEPS = 30
 TRIES = 8  # enough to follow each piece of advice once
 WAIT = 8  # seconds, which are four heights
 BONUS, PRIZE, TIP = 500, 1000, 2000  # the amounts of the payments without a reference, and of the other device's
+ORDER = 3000  # the amount of the order that a second machine refunds
 MEMORY, FILE_STORE = "memory", "file"
 GOODS = ({"item": f"{WALLET.address}/sword"}, {"item": FILE.network.mint("GEM").mint, "quantity": 3})
 
@@ -101,6 +102,7 @@ class Life:
                 node.fault = self.random.choice([*FAULTS, *[LIE] * 2 * self.has_liar])
             case 2:
                 node.behind = book.copy()
+                node.is_stuck = self.world.now % 2 == 0
             case 3:
                 node.prune()
             case 4:
@@ -262,6 +264,8 @@ class Life:
         self.restart(self.releases[0])
         self.world.sleep(WAIT)
         self.check_progress()
+        if self.release is paradox:
+            self.check_stuck_node()
         self.check_memory()
 
     def check_progress(self) -> None:
@@ -277,6 +281,28 @@ class Life:
         self.want("paid prizes", self.world.paid(PRIZE), self.prizes)
         for item, expires in self.listed.items():
             self.want("offers of a listed item", self.world.offers(item), int(expires > self.world.now))
+
+    def check_stuck_node(self) -> None:
+        """A node stops before an order is paid, or before it is refunded. A second machine then asks that node."""
+        name, stops_at = self.any_node(), self.random.choice(["order", "refund"])
+        node, request = self.world.nodes[name], self.device.request(WALLET.address, "USDC", str(ORDER), "order 7")
+        node.is_stuck = True
+        node.behind = self.world.book.copy()
+        order = self.device.wait(self.device.send(PLAYER, WALLET.address, "USDC", str(ORDER), memo="order 7"))
+        if stops_at == "refund":
+            node.behind = self.world.book.copy()
+        self.device.wait(self.device.refund(WALLET, order))
+
+        with contextlib.closing(paradox.Outbox()) as outbox:
+            machine = paradox.Client(f"http://{name}.test", FILE, outbox=outbox)
+            with contextlib.suppress(paradox.NodeError):
+                self.want("a paid order at a stuck node", machine.find_payment(request) is not None, True)
+            with contextlib.suppress(paradox.ParadoxError):
+                machine.refund(self.key, order)
+
+        self.world.heal()
+        self.world.sleep(WAIT)
+        self.want("refunds of an order", self.world.paid(ORDER), 1)
 
     def check_memory(self) -> None:
         """Repeats the paid jobs after the nodes have deleted all heights and forgotten the session keys' nonces."""

@@ -7,6 +7,7 @@ import struct
 import urllib.error
 import urllib.parse
 import urllib.request
+import urllib.response
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any
@@ -32,6 +33,7 @@ class Node:
     fault: str = ""
     generation: int = 1  # Receipts have 0, so only an event shows that their height has settled.
     behind: Book | None = None  # what it knows while it lags
+    is_stuck: bool = False  # If it lags, it marks its histories, and hours do not end that.
 
     @property
     def book(self) -> Book:
@@ -64,7 +66,8 @@ class Node:
             case ["intents", id] if id in self.kept():
                 return self.status(id)
             case ["wallets", wallet, "history"]:
-                return self.history(wallet, int(query.get("since", 0)))
+                side = "to" if query.get("direction") == "in" else "from"
+                return self.history(wallet, int(query.get("since", 0)), side)
             case ["wallets", _]:
                 return {"pending": list(pending), "sessions": []}
             case ["asks"]:
@@ -101,10 +104,10 @@ class Node:
             return {**answer, "accepted": {"proof": receipt_of(id, entry.height, self.book.times[entry.height])}}
         return {**answer, entry.state: {"code": entry.code, "stalled": entry.code == "unknown_session"}}
 
-    def history(self, wallet: str, since: int) -> Json:
+    def history(self, wallet: str, since: int, side: str) -> Json:
         page: Json = {"history": [], "unsettled": [], **self.gap(since)}
         for id, entry in sorted(self.kept().items(), key=lambda pair: -pair[1].height):
-            if entry.signed["from"] == wallet and entry.state != "dropped":
+            if entry.signed.get(side) == wallet and entry.state != "dropped":
                 row = {name: entry.signed[name] for name in ("nonce", "signer", "memo") if name in entry.signed}
                 page["history" if entry.state == "settled" else "unsettled"].append({"id": id, **row})
         return page
@@ -145,28 +148,31 @@ class World:
             yield self
 
     def sleep(self, seconds: float) -> None:
-        """Lets time pass. A height takes two seconds, and no node lags for minutes."""
+        """Lets time pass. A height takes two seconds, and only a stuck node lags for minutes."""
         self.now += 2
         self.book.advance(self.now)
         if seconds > 2:
             self.now += seconds - 2
             self.book.advance(self.now)
             for node in self.nodes.values():
-                node.behind = None
+                node.behind = node.behind if node.is_stuck and seconds < 86_400 else None
 
     def heal(self) -> None:
         self.book.is_funded = self.book.has_entry = True
         for node in self.nodes.values():
             node.fault, node.behind = "", None
 
-    def answer(self, request: urllib.request.Request, timeout: float) -> io.BytesIO:
+    def answer(self, request: urllib.request.Request, timeout: float) -> urllib.response.addinfourl:
         url = urllib.parse.urlsplit(request.full_url)
         node = self.nodes[url.netloc.removesuffix(".test")]
         found = node.post(request.data) if request.data else node.get(url.path, dict(urllib.parse.parse_qsl(url.query)))
         if found is None:
             problem = json.dumps({"code": "not_found", **node.gap()})
             raise urllib.error.HTTPError(request.full_url, 404, "", {}, io.BytesIO(problem.encode()))
-        return io.BytesIO(json.dumps(found).encode())
+
+        is_marked = node.behind and node.is_stuck and url.path.endswith("/history")
+        headers = {"Paradox-Behind": "true"} if is_marked else {}
+        return urllib.response.addinfourl(io.BytesIO(json.dumps(found).encode()), headers, request.full_url)
 
     def paid(self, amount: int) -> int:
         """Counts the wallet's settled payments of so many whole units."""
