@@ -142,6 +142,7 @@ func (o *Outbox) hiddenByPruning(ctx context.Context, id *intent.ID) error {
 	s, err := o.node.Intent(ctx, *id)
 	p, _ := errors.AsType[*Problem](err)
 	switch {
+	case err == nil && s.State == Dropped: // It remembers what the refusing node has forgotten. A liar could deny it too.
 	case err == nil:
 		return uncertain(fmt.Errorf("the node refuses it, and also has it as %s", s.State))
 	case !errors.Is(err, ErrUnknown), p.First > 0 && len(p.Missing) == 0:

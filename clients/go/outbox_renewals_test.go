@@ -100,3 +100,25 @@ func TestARenewalWithoutAnAnswerIsUncertain(t *testing.T) {
 		}
 	}
 }
+
+func TestADropCountsAsMuchAsADenialBesideAnExpiry(t *testing.T) {
+	for shown, want := range map[State]int{"": 2, Dropped: 2, Pending: 1} {
+		p := newPayer(t)
+		l := liar{says: Result{Code: intent.Expired}, shows: shown}
+		l.inFrontOf(p)
+		p.payWithKey(1)
+
+		p.now = p.now.Add(time.Hour)
+		p.payWithKey(1)
+
+		if len(l.seen) != want {
+			t.Errorf("shown as %q: got %d signatures, want %d", shown, len(l.seen), want)
+		}
+
+		for _, s := range l.seen {
+			if s.Nonce != 1 {
+				t.Errorf("shown as %q: got the nonce %d, want 1", shown, s.Nonce)
+			}
+		}
+	}
+}

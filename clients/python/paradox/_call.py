@@ -1,5 +1,6 @@
 """Carries out what `_wish.step` decides for one call: it turns answers into events, and reports into results."""
 
+import contextlib
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from typing import Any
@@ -255,8 +256,11 @@ class Call:
 
     def _may_hide(self, id: str) -> bool:
         """Reports whether the node leaves open that an expired intent has settled. One that names its gaps would have
-        refused it as `pruned`."""
+        refused it as `pruned`. Behind one address, another node can remember the intent as dropped."""
         denial = self._denial(id)
+        if denial is None:
+            with contextlib.suppress(*BAD_ANSWER):
+                return self._sender._fetch(id).state != "dropped"
         return denial is None or (denial.first > 0 and not denial.missing)
 
     def _report(self, report: Action) -> Status:

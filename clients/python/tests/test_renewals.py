@@ -60,3 +60,17 @@ class Renewals(unittest.TestCase):
 
         self.world.book = copy
         self.assertEqual((self.send().state, self.paid()), ("pending", 1))
+
+    def test_a_drop_and_an_expiry_agree_about_a_session_keys_payment(self) -> None:
+        def send() -> paradox.Status:
+            return self.client.send(self.life.key, PLAYER.address, "USDC", "5", wallet=WALLET.address, reference="job")
+
+        self.world.book.is_funded = False
+        send()
+        self.world.sleep(HOUR)
+        self.world.heal()
+
+        node = self.world.nodes["first"]
+        admit = node.admit
+        node.admit = lambda i: {"code": "expired"} if i["expires"] <= self.world.now else admit(i)
+        self.assertEqual((send().state, self.paid()), ("pending", 1))
