@@ -40,14 +40,27 @@ func (k *keeper) offerAgain(ctx context.Context, old, cancel *intent.Signed) err
 		return err
 	}
 
-	switch r := results[0]; r.Code {
-	case "":
+	switch r := results[0]; {
+	case r.Code == "":
 		return k.conclude(moved)
-	case intent.RateLimited, intent.PoolFull:
+	case r.Code == intent.RateLimited, r.Code == intent.PoolFull,
+		r.Code == intent.NonceOutOfWindow && !k.isFloorHeldBack(ctx, cancel):
 		return &intent.Error{Code: r.Code, Detail: r.Detail}
 	default:
 		return k.conclude(Displaced{Intent: old, Reason: fmt.Sprintf("the node refuses it as %s: %s", r.Code, r.Detail)})
 	}
+}
+
+// isFloorHeldBack reports whether the node has settled a cancel, and still shows an unused nonce below it. Otherwise it
+// may only be behind, and the successor is tried again until it expires.
+func (k *keeper) isFloorHeldBack(ctx context.Context, cancel *intent.Signed) bool {
+	if s, err := k.node.status(ctx, k.idOf(cancel), ""); err != nil || s.State != Settled {
+		return false
+	}
+
+	w, err := k.window(ctx)
+
+	return err == nil && w.Next != 0 && w.Next < cancel.Nonce
 }
 
 // storeSuccessor returns the offer of a cancelled intent once it has a successor, or a reason why it has ended.

@@ -24,6 +24,7 @@ from .signature import Keypair
 _CANCELS_AT_ONCE = 48  # it leaves the user some of the 64 cancels that a node pools for a wallet
 _MAX_ASK_PAGES = 32  # a wallet can have 1,024 asks, and a page of 200 can be short
 _BUSY = ("rate_limited", "pool_full")
+_FORGOTTEN = ("pruned", "nonce_used", "expired")  # the answers to a cancel whose height the node has deleted
 
 
 class Mover:
@@ -95,7 +96,9 @@ class Mover:
         if code in _BUSY:
             raise refusal
 
-        if code == "pruned":
+        if code in _FORGOTTEN and self._offers.has_successor(old) and not self._has_sold(old):
+            self._offer_again_or_later(old, cancel)  # The successor was signed after the cancel's receipt.
+        elif code == "pruned":
             reason = "the node cannot prove that the cancel has settled"
             self._conclude(old, DisplacedWarning(self._id(old), old, reason=reason))
         elif code == "equivocation":  # Another cancel is pending, and frees the nonce just as well.
@@ -109,10 +112,16 @@ class Mover:
         elif not self._owner._settles(answer["id"]):  # The ask was sold, or its user's cancel came first.
             self._offers.drop_cancel(old)
         else:
-            try:
-                self._conclude(old, self._offer_again(old, cancel))
-            except (NodeError, IntentError) as error:  # It must not keep the other cancels from freeing nonces.
-                warnings.warn(f"renewing the ask {self._id(old)} is left to a later call: {error}", stacklevel=2)
+            self._offer_again_or_later(old, cancel)
+
+    def _has_sold(self, ask: Intent) -> bool:
+        return state_of(self._client, ask) in ("accepted", "settled")
+
+    def _offer_again_or_later(self, old: Intent, cancel: Intent) -> None:
+        try:
+            self._conclude(old, self._offer_again(old, cancel))
+        except (NodeError, IntentError) as error:  # It must not keep the other cancels from freeing nonces.
+            warnings.warn(f"renewing the ask {self._id(old)} is left to a later call: {error}", stacklevel=2)
 
     def _conclude(self, old: Intent, report: DisplacedWarning) -> None:
         """Reports a cancelled intent, and forgets its cancel even if warnings are errors."""
@@ -143,11 +152,19 @@ class Mover:
             return DisplacedWarning(self._id(old), old, reason=ask)
 
         (result,) = self._client._submit([ask])
-        if result.get("code") in _BUSY:
+        may_be_behind = result.get("code") == "nonce_out_of_window" and not self._is_floor_held_back(cancel)
+        if result.get("code") in _BUSY or may_be_behind:
             raise IntentError(result["code"], "", result.get("detail", ""))
         if result.get("code"):
             return DisplacedWarning(self._id(old), old, reason=f"the node refuses it as {result['code']}")
         return DisplacedWarning(self._id(old), old, successor=result["id"])
+
+    def _is_floor_held_back(self, cancel: Intent) -> bool:
+        """Reports whether the node has settled a cancel, and still shows an unused nonce below it. Otherwise it may
+        only be behind, and the successor is tried again until it expires."""
+        if state_of(self._client, cancel) != "settled":
+            return False
+        return bool(0 < self._client._nonces(self._wallet, self._key.address).next < cancel["nonce"])
 
     def _retract(self, old: Intent, cancel: Intent, nonces: Nonces) -> None:
         """Cancels the nonce of an announced successor that will not come. The user may be cancelling it too, so no

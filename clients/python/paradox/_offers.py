@@ -101,6 +101,12 @@ class Offers:
                 warnings.warn(f"the stored offer with the nonce {nonce} has been altered, so it ends", stacklevel=2)
         return moves
 
+    def has_successor(self, old: Intent) -> bool:
+        """Reports whether the successor of a cancelled ask is signed."""
+        with self.outbox._transaction():
+            ask, _ = self._read(old["nonce"])
+        return ask is not None and self._has_signed(ask, successor_of(old)["nonce"])
+
     def successor(self, old: Intent, nonces: Nonces, sign: Callable[[Intent], Intent]) -> Intent | str:
         """Returns the one successor of a cancelled ask, or the reason why it gets none."""
         with self.outbox._transaction() as db:

@@ -1,0 +1,63 @@
+"""An offer whose successor is signed, and does not reach the pool at once."""
+
+import contextlib
+import unittest
+import warnings
+from collections.abc import Callable
+from typing import Any
+from unittest import mock
+
+import paradox
+from lives.book import PLAYER, WALLET
+from lives.life import FILE_STORE, living
+from paradox._offers import Offers
+
+ITEM = f"{WALLET.address}/bow"
+
+
+class Successors(unittest.TestCase):
+    def setUp(self) -> None:
+        life = self.enterContext(living(1, [paradox], FILE_STORE))
+        self.world, self.client = life.world, life.clients["first"]
+        self.node = self.world.nodes["first"]
+
+        self.client.wait(self.send("first"))
+        self.world.book.is_funded = False
+        self.send("rent")
+        self.world.sleep(3600)
+        self.world.heal()
+        self.client.submit(self.client.ask(WALLET, ITEM, "USDC", "1"))
+
+    def send(self, reference: str) -> paradox.Status:
+        return self.client.send(WALLET, PLAYER.address, "USDC", "5", reference=reference, renew=True)
+
+    def move(self, mishap: Callable[[], object]) -> list[str]:
+        """Moves the offer, with a mishap once its successor is signed, and returns the warnings."""
+        sign = Offers.successor
+
+        def sign_first(*arguments: Any) -> Any:
+            successor = sign(*arguments)
+            mishap()
+            return successor
+
+        caught = self.enterContext(warnings.catch_warnings(record=True, action="always"))
+        with mock.patch.object(Offers, "successor", sign_first), contextlib.suppress(paradox.ParadoxError):
+            self.send("rent")
+        self.world.heal()
+        return [str(warning.message) for warning in caught]
+
+    def test_a_node_that_is_behind_ends_no_offer(self) -> None:
+        before = self.world.book.copy()
+        self.move(lambda: setattr(self.node, "behind", before))
+        self.send("tip")
+        self.assertEqual(self.world.offers(ITEM), 1)
+
+    def test_a_stored_successor_outlives_the_receipt_of_its_cancel(self) -> None:
+        self.move(lambda: setattr(self.node, "fault", "is full"))
+        self.node.prune()
+        self.send("tip")
+        self.assertEqual(self.world.offers(ITEM), 1)
+
+    def test_an_unused_nonce_below_it_ends_an_offer_with_a_report(self) -> None:
+        told = self.move(lambda: self.world.book.used.discard((WALLET.address, WALLET.address, 1)))
+        self.assertRegex("\n".join(told), "the node refuses it as nonce_out_of_window")
