@@ -102,7 +102,8 @@ type Wish struct {
 	// Renew signs a wish anew, under the same nonce, also if it has expired while it waited at a node.
 	Renew bool
 	// RenewUnpaid signs a reference anew whenever it has ended unpaid: under the same nonce after an expiry or a drop, and
-	// under another once a receipt shows that its nonce is used, also by a cancel. It never pays twice.
+	// under another once a receipt shows that its nonce is used, also by a cancel. One outbox never pays twice, but this
+	// is a second payment if another outbox has paid the same debt: see [Sent.EqualPayment].
 	// It does not apply to an ask, whose successor may have sold.
 	//
 	// With either option, [Upkeep] moves an ask of the outbox that has taken the nonce.
@@ -137,6 +138,10 @@ type Sent struct {
 	Lost bool
 	// HeldBy is the unsold ask that has the nonce, or nil. The wish cannot be paid while that is open.
 	HeldBy *intent.ID
+	// EqualPayment is a payment with the same content that has taken the nonce of a reference, or nil. Another device
+	// may have made it for the same debt, so renew the wish only if both are owed. It is never that of another reference
+	// of this outbox.
+	EqualPayment *intent.ID
 	// Err is the reason why there is no answer to rely on, such as [ErrUncertain].
 	Err error
 
@@ -219,7 +224,7 @@ func (o *Outbox) Submit(
 // A reference stays with its intent also if a node refuses or drops that, until [Outbox.Forget] or
 // [Wish.RenewUnpaid]. Only if a session key's intent was dropped, or always refused for its session, can another key
 // take it over. With the network n, the outbox remembers the references that it has seen settled, and answers for them
-// without a node; n may be nil.
+// without a node, until [Outbox.Recheck] finds them undone; n may be nil.
 func (o *Outbox) SubmitAll(ctx context.Context, n *intent.Network, wishes []Wish) []Sent {
 	var jobs []*job
 	for _, w := range wishes {
@@ -350,7 +355,7 @@ func (o *Outbox) Reopen(s *intent.Signed) error {
 }
 
 // MarkSettled remembers that a reference's intent is settled, as a later [Outbox.SubmitAll] would find out from an
-// honest node. The caller must have checked its receipt, since the outbox never sends it again.
+// honest node. The caller must have checked its receipt, since only [Outbox.Recheck] makes it ask again.
 func (o *Outbox) MarkSettled(reference string, s *intent.Signed) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()

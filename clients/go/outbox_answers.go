@@ -69,6 +69,7 @@ func (c *call) hear(ctx context.Context, j *job, answer submitted) {
 
 	j.failure = answer.err
 	j.isDoubtful = answer.doubt
+	j.isExplained = false
 	if answer.doubt {
 		j.apply(wish.Silence)
 	}
@@ -141,6 +142,7 @@ func (o *Outbox) hiddenByPruning(ctx context.Context, id *intent.ID) error {
 	s, err := o.node.Intent(ctx, *id)
 	p, _ := errors.AsType[*Problem](err)
 	switch {
+	case err == nil && s.State == Dropped: // It remembers what the refusing node has forgotten. A liar could deny it too.
 	case err == nil:
 		return uncertain(fmt.Errorf("the node refuses it, and also has it as %s", s.State))
 	case !errors.Is(err, ErrUnknown), p.First > 0 && len(p.Missing) == 0:
@@ -165,6 +167,10 @@ func (c *call) report(j *job) {
 		j.passOnWord()
 	}
 
+	if !isLive(j.Result) {
+		j.EqualPayment = j.record.equal
+	}
+
 	j.Remedy = cmp.Or(j.wayOn(), j.Remedy)
 
 	mayDiffer := j.Corrects || !sameWish(j.Signed.Intent, j.record.last().Intent)
@@ -176,12 +182,15 @@ func (c *call) report(j *job) {
 // wayOn returns the advice for a job that a mere repeat does not pay, or "".
 func (j *job) wayOn() string {
 	isAsk := j.Signed.Kind == intent.Ask
-	needsOption := j.Reference != "" && !isAsk && !j.RenewUnpaid && !j.isRefund
+	needsOption := j.Reference != "" && !isAsk && !j.RenewUnpaid && !j.isRefund()
 
 	switch {
 	case j.Err != nil || j.Foreign || isLive(j.Result):
+	case j.EqualPayment != nil:
+		return fmt.Sprintf("The equal payment %s has its nonce, and may be this very one from another outbox. "+
+			"Only if you owe both, renew this one.", j.EqualPayment)
 	case needsOption && (j.Lost || j.State == Dropped || j.HeldBy != nil):
-		return "To pay it, repeat the same call with Wish.RenewUnpaid, which cannot pay twice."
+		return "To pay it, repeat the same call with Wish.RenewUnpaid, with which this outbox cannot pay twice."
 	case j.HeldBy != nil:
 		return fmt.Sprintf("Cancel the ask %s, which has its nonce, and repeat the same call.", j.HeldBy)
 	case j.Lost && !isAsk:

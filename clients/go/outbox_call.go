@@ -22,14 +22,17 @@ type call struct {
 	done      chan struct{}
 	// stored has the records on disk. It is nil until a job signs under a nonce that another wish may share.
 	stored []*record
+	// named has the signatures of all references. It is nil until an equal payment has taken a job's nonce.
+	named map[intent.Signature]bool
 }
 
 // A job is one wish of a call.
 type job struct {
 	Wish
 	Sent
-	// isRefund reports whether the wish is a refund, which is signed anew once it has lost its nonce.
-	isRefund bool
+	// findRefunds is nil unless the wish is a refund, which is signed anew once it has lost its nonce. It runs before
+	// each signature: after the request for nonces, and without the outbox's lock.
+	findRefunds func(context.Context)
 
 	// state and actions are the latest results of [wish.Step].
 	state   wish.Record
@@ -46,7 +49,7 @@ type job struct {
 	unwritten bool
 	// isDoubtful reports whether a node whose answer was lost may have taken what the last answer refuses.
 	isDoubtful bool
-	// isExplained reports whether a quorum has certified another intent with the nonce.
+	// isExplained reports whether a quorum has certified another intent with the nonce since the last answer.
 	isExplained bool
 	// hasVacated reports whether the call has moved an ask off the nonce, which it does once.
 	hasVacated bool
@@ -64,6 +67,15 @@ func (j *job) apply(e wish.Event) {
 	if len(actions) > 0 {
 		j.state = state
 		j.actions = actions
+	}
+}
+
+func (j *job) isRefund() bool { return j.findRefunds != nil }
+
+// findRefundsFor prepares the signatures of the refunds among some jobs.
+func findRefundsFor(ctx context.Context, jobs []*job) {
+	for _, j := range where(jobs, (*job).isRefund) {
+		j.findRefunds(ctx)
 	}
 }
 
@@ -93,6 +105,7 @@ func (o *Outbox) runJobs(ctx context.Context, n *intent.Network, jobs []*job) {
 	for len(c.due(wish.SignNew, wish.Renew, wish.Send, wish.Seek)) > 0 {
 		c.signNew(ctx, c.due(wish.SignNew))
 		c.doubtForgotten(ctx, c.due(wish.Renew))
+		findRefundsFor(ctx, c.due(wish.Renew))
 		c.each(c.due(wish.Renew), c.renew)
 		c.deliver(ctx, c.due(wish.Send))
 		c.findLeftOver(ctx)
@@ -187,7 +200,7 @@ func (c *call) release() {
 // resume continues the record of a job's reference, if there is one. Only an older release can have
 // written one for the empty reference.
 func (c *call) resume(j *job) error {
-	*j = job{Wish: j.Wish, isRefund: j.isRefund} // Upkeep runs a job again that has found no nonce.
+	*j = job{Wish: j.Wish, findRefunds: j.findRefunds} // Upkeep runs a job again that has found no nonce.
 
 	r, err := c.read(nameOf(j.Reference))
 	if r == nil {
@@ -216,7 +229,7 @@ func (c *call) resume(j *job) error {
 	isWanted := j.RenewUnpaid && draft.Kind != intent.Ask
 	hasExpired := max(time.Now().Unix(), draft.Created) >= r.last().Expires
 	c.adopt(j, r, wish.Repeat{Renews: wish.Renewals{
-		Expired: true, Dropped: isWanted || (j.Renew && hasExpired), Lost: isWanted || j.isRefund,
+		Expired: true, Dropped: isWanted || (j.Renew && hasExpired), Lost: isWanted || j.isRefund(),
 	}})
 	return nil
 }

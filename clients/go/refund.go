@@ -48,7 +48,8 @@ func isRefundMemo(memo string, payment intent.ID) bool {
 //
 // It first asks the node for an earlier refund, from any machine, and returns that as Resumed. If it has
 // another amount, the error is a [*ConflictError]. If the node lacks heights that may have one, the error
-// is an [*IncompleteError]. A refund that has expired unpaid is signed anew.
+// is an [*IncompleteError]. While all nodes are behind, it signs nothing, and the error is temporary. A refund that has
+// expired unpaid is signed anew.
 func (o *Outbox) Refund(
 	ctx context.Context, f *network.File, key ed25519.PrivateKey, payment intent.ID, amount uint64,
 ) Sent {
@@ -142,14 +143,23 @@ func (o *Outbox) submitRefund(ctx context.Context, r refund, key ed25519.Private
 	// It looks again once the nonce is chosen: a refund elsewhere is then either seen, or competes for that nonce.
 	w.Contested = true
 	var earlier *Sent
+	var listed []*Sent
+	find := func(ctx context.Context) {
+		var err error
+		listed, err = o.node.findRefunds(ctx, r.file, r.payment)
+		earlier = r.among(listed, err)
+	}
 	w.Sign = func(i *intent.Intent) (*intent.Signed, error) {
-		if earlier = o.checkRefunds(ctx, r, i); earlier != nil {
+		if earlier == nil {
+			earlier = o.checkRefunds(ctx, r, listed, i)
+		}
+		if earlier != nil {
 			return nil, ErrRefund
 		}
 		return intent.Sign(key, n, *i)
 	}
 
-	sent := o.submitJobs(ctx, n, &job{Wish: w, isRefund: true})[0]
+	sent := o.submitJobs(ctx, n, &job{Wish: w, findRefunds: find})[0]
 	return *cmp.Or(earlier, &sent)
 }
 

@@ -3,6 +3,7 @@ package client
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/url"
 	"slices"
@@ -32,12 +33,7 @@ func (o *Outbox) indexRefund(r *record) {
 
 // checkRefunds returns the answer to a refund whose draft must not be signed, or nil. Beside those that the nodes
 // list, it counts each of the outbox's until a receipt shows that it has lost its nonce. The caller holds o.mu.
-func (o *Outbox) checkRefunds(ctx context.Context, r refund, draft *intent.Intent) *Sent {
-	refunds, err := o.node.findRefunds(ctx, r.file, r.payment)
-	if earlier := r.among(refunds, err); earlier != nil {
-		return earlier
-	}
-
+func (o *Outbox) checkRefunds(ctx context.Context, r refund, refunds []*Sent, draft *intent.Intent) *Sent {
 	if err := o.damaged.among(keptSuffix); err != nil {
 		return &Sent{Err: err}
 	}
@@ -168,6 +164,12 @@ func (c *Client) findRefunds(ctx context.Context, f *network.File, p *Payment) (
 		}
 	}
 
+	if errors.Is(first, errBehind) && witness != "" {
+		first = nil
+
+		c.prefer(slices.Index(c.nodes, witness))
+	}
+
 	if first == nil {
 		return found, c.checkBeside(ctx, witness, began)
 	}
@@ -190,7 +192,7 @@ func (c *Client) refundsAt(
 	for after := ""; !cursors[after] && len(cursors) < maxRefundPages; {
 		cursors[after] = true
 
-		page, err := node.History(ctx, *p.Intent.To, filter, 100, after)
+		page, err := node.historyPage(ctx, *p.Intent.To, filter, 100, after)
 		if err != nil {
 			return found, err
 		}
@@ -211,6 +213,10 @@ func (c *Client) refundsAt(
 		}
 
 		incomplete = cmp.Or(page.Incomplete(), incomplete)
+		if page.Behind { // Its refunds count, but it is no witness that there are no others.
+			incomplete = cmp.Or(incomplete, notFoundYet())
+		}
+
 		if after = page.Next; after == "" {
 			return found, incomplete
 		}

@@ -15,9 +15,9 @@ func (l *life) drawMoods() {
 	var moods []any
 
 	// Half of the time, no node takes a payment as it should.
-	choices := []mood{down, full, deaf, mute, guarded}
+	choices := []mood{down, full, deaf, mute, fading, guarded}
 	if l.oneIn(2) {
-		choices = append(choices, well, well, well, well, slow, lagging)
+		choices = append(choices, well, well, well, well, slow, lagging, stuck)
 	}
 
 	for k, n := range l.nodes {
@@ -28,7 +28,7 @@ func (l *life) drawMoods() {
 			n.lie = pick(l, client.Result{Code: intent.Expired}, client.Result{Code: intent.NonceUsed},
 				client.Result{Code: intent.Equivocation}, client.Result{State: client.Dropped},
 				client.Result{State: client.Dropped}, client.Result{State: client.Settled})
-		case n.mood != lagging || l.oneIn(3):
+		case n.frozen == nil || l.oneIn(3):
 			n.become(pick(l, choices...))
 		}
 
@@ -76,11 +76,19 @@ func (l *life) waitForHours() {
 	}
 }
 
-// elsewhere signs and submits an intent without the user's outbox.
-func (l *life) elsewhere(key ed25519.PrivateKey, build func(*draft.Builder) (*intent.Intent, error)) intent.ID {
+// signElsewhere signs an intent without the user's outbox.
+func (l *life) signElsewhere(
+	key ed25519.PrivateKey, build func(*draft.Builder) (*intent.Intent, error),
+) *intent.Signed {
 	from := public(key)
 	b := &draft.Builder{From: from, Signer: from, Nonce: l.nonces(from, from).Next, Now: time.Now()}
-	s := must(intent.Sign(key, l.net, *must(build(b))))
+
+	return must(intent.Sign(key, l.net, *must(build(b))))
+}
+
+// elsewhere also submits it.
+func (l *life) elsewhere(key ed25519.PrivateKey, build func(*draft.Builder) (*intent.Intent, error)) intent.ID {
+	s := l.signElsewhere(key, build)
 
 	l.t.Logf("elsewhere: %s of %d with nonce %d, by the wallet: %t", s.Kind, s.Amount, s.Nonce, key.Equal(l.wallet))
 	l.submit(s)
@@ -150,7 +158,7 @@ func (l *life) prune() {
 	}
 }
 
-func (l *life) lag() { pick(l, l.nodes...).become(lagging) }
+func (l *life) lag() { pick(l, l.nodes...).become(pick(l, lagging, stuck)) }
 
 // haltChain leaves the payment of another device accepted.
 func (l *life) haltChain() {

@@ -6,6 +6,7 @@ import (
 	"crypto/ed25519"
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"sync"
 	"time"
@@ -15,6 +16,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/rivals"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 const (
@@ -241,6 +243,10 @@ func (r *run) submit(ctx context.Context, rows []*Row) error {
 					return nil, err
 				}
 
+				if r.past.IsBehind && !r.Allow.Incomplete { // The row waits, as at a node that is catching up.
+					return nil, &client.Problem{StatusCode: http.StatusServiceUnavailable, Detail: wire.BehindNotice}
+				}
+
 				if r.isOverdue() && row.State != Unpaid {
 					return nil, errDeadline
 				}
@@ -334,7 +340,7 @@ func (r *run) note(row *Row, sent client.Sent) error {
 		r.cancelled = append(r.cancelled, *row.ID)
 		r.fail(row, "it was not covered before the deadline, and is cancelled")
 	case sent.Lost:
-		return r.noteLost(row)
+		return r.noteLost(row, sent.EqualPayment)
 	case sent.HeldBy != nil:
 		r.noteHeld(row, *sent.HeldBy)
 	case sent.State == client.Dropped && r.isOverdue():
