@@ -11,6 +11,7 @@ import type { AskIntent, Intent, IntentId, Key, SignedIntent, Signer } from '@ph
 
 import { fetchAsks } from './asks.js';
 import { readLot } from './bidlinks.js';
+import { isTaken } from './bidstatus.js';
 import type { Inquiry } from './bidstatus.js';
 import { describeResting } from './blockers.js';
 import { awaitFloor, floorLag, isFarBehind } from './moved.js';
@@ -33,6 +34,8 @@ import type { Wishes } from './wishes.js';
 const timeout = 120_000;
 // It leaves the user some of the 64 cancels that a node pools for a wallet.
 const cancelsAtOnce = 48;
+// What a node answers to a cancel whose height it has deleted.
+const forgotten = ['pruned', 'nonce_used', 'expired'];
 
 /** A Mover cancels the intents of one key, and offers the client's own asks again. */
 export class Mover {
@@ -130,6 +133,10 @@ export class Mover {
     const id = intentId(network, old);
     const forgetCancel = (): Promise<void> => this.offers.change(reference, { move: undefined });
 
+    if (forgotten.includes(answer) && (await this.hasSuccessor(reference)) && !isTaken(await this.inquiry.status(old))) {
+      return this.conclude(reference, old, cancel); // The successor was signed after the cancel's receipt.
+    }
+
     switch (answer) {
       case 'pruned':
         this.report({ id, intent: old, reason: 'the node cannot prove that the cancel has settled' });
@@ -149,13 +156,21 @@ export class Mover {
     if (!(await this.settles(intentId(network, cancel)))) { // The ask was sold, or its user's cancel came first.
       return forgetCancel();
     }
+    return this.conclude(reference, old, cancel);
+  }
 
+  private async hasSuccessor(reference: string): Promise<boolean> {
+    return (await this.inquiry.settings.store.get(reference))?.offer?.move?.successor !== undefined;
+  }
+
+  /** Offers a cancelled intent again, reports the result, and forgets the cancel. */
+  private async conclude(reference: string, old: Intent, cancel: Intent): Promise<void> {
     try {
-      this.report({ id, intent: old, ...(await this.offerAgain(reference, old, cancel)) });
+      this.report({ id: intentId(this.inquiry.settings.network, old), intent: old, ...(await this.offerAgain(reference, old, cancel)) });
     } catch (cause) { // An offer that cannot be made now must not keep the other cancels from freeing nonces.
       return this.notePostponed(cause);
     }
-    return forgetCancel();
+    return this.offers.change(reference, { move: undefined });
   }
 
   /** Waits for the end of an intent, and reports whether it is proven to have settled. */
@@ -207,8 +222,18 @@ export class Mover {
     }
 
     const reason = `the node refuses it as ${answer}`;
+    if (answer === 'nonce_out_of_window' && !(await this.isFloorHeldBack(cancel))) {
+      throw new Error(reason); // The node may only be behind, so the successor is tried again until it expires.
+    }
     await this.offers.change(reference, { ended: reason });
     return { reason };
+  }
+
+  /** Reports whether the node has settled a cancel, and still shows an unused nonce below it. */
+  private async isFloorHeldBack(cancel: Intent): Promise<boolean> {
+    const hasSettled = (await this.inquiry.status(cancel)).state === 'settled';
+    const { next } = await this.nonces();
+    return hasSettled && next !== 0n && next < cancel.nonce;
   }
 
   /** Reports whether the text of a move is an ask with a valid signature. Anyone who can write the store can edit it. */

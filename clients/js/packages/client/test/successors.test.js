@@ -1,0 +1,50 @@
+// A moved offer whose successor the node does not take at first.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { createMemoryStore } from '@phantom-paradox/client';
+
+import { mint, signerOf } from './fake.js';
+import { World } from './lives/nodes.js';
+import { inVirtualTime } from './lives/time.js';
+
+const alice = signerOf('alice');
+const rent = { signer: alice, to: signerOf('bob').address, mint: mint.mint, amount: 5n, reference: 'rent', lifetime: 60 };
+
+/** Lets a renewal move the ask that has taken its nonce, while the node answers the successor by `refuse`. */
+async function moveSword (world, refuse) {
+  const store = createMemoryStore();
+  world.state.hasFunds = false;
+  await world.client(store).pay(rent);
+  await world.pass(200);
+  world.state.hasFunds = true;
+
+  const record = await store.get('rent');
+  await store.delete('rent');
+  const client = world.client(store);
+  await client.ask({ signer: alice, item: 'sword', memo: 'sword', mint: mint.mint, amount: 1n, lifetime: 86_400 });
+  await store.set(record);
+
+  const [node] = world.nodes;
+  node.admit = (intent) => (intent.kind === 'ask' ? refuse() : Object.getPrototypeOf(node).admit.call(node, intent));
+  await client.pay({ ...rent, renew: 'unpaid' });
+  await world.pass();
+  delete node.admit;
+  assert.equal(world.offered('sword'), 0);
+  return client;
+}
+
+const troubles = {
+  'a node that is behind refuses it': [() => ({ code: 'nonce_out_of_window' }), () => {}],
+  "the pool is full, and the cancel's height is then deleted": [() => ({ code: 'pool_full' }), (world) => world.prune()],
+};
+
+for (const [name, [refuse, meanwhile]] of Object.entries(troubles)) {
+  test(`a stored successor is offered by the next call if ${name}`, () => inVirtualTime(async (clock) => {
+    const world = new World(clock, alice.address);
+    const client = await moveSword(world, refuse);
+    meanwhile(world);
+    await client.pay({ ...rent, reference: 'lunch' });
+    assert.equal(world.offered('sword'), 1);
+  }));
+}
