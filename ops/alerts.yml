@@ -10,8 +10,9 @@ groups:
           summary: '{{ $labels.instance }}: took {{ $value | humanize }} s to start'
           description: 'The node took more than two seconds from its start until it served.'
           runbook_url: https://github.com/phantom-paradox/paradox/blob/main/docs/runbooks/slow-start.md
+      # Prometheus 2 stores the bucket as le="5", and Prometheus 3 as le="5.0".
       - alert: ParadoxNettingSlow
-        expr: 'increase(paradox_netting_seconds_count[10m]) - on(instance, job, step) increase(paradox_netting_seconds_bucket{le="5"}[10m]) > 0'
+        expr: 'increase(paradox_netting_seconds_count[10m]) - on(instance, job, step) sum without (le) (increase(paradox_netting_seconds_bucket{le=~"5|5.0"}[10m])) > 0'
         for: 0m
         labels: {severity: warning}
         annotations:
@@ -146,3 +147,37 @@ groups:
           summary: '{{ $labels.instance }}: {{ $labels.member }} has been absent since {{ $value | humanizeTimestamp }}'
           description: 'The margin of members that can still fail is {{ range printf "paradox_committee_margin{instance=%q}" $labels.instance | query }}{{ .Value }}{{ end }}. A committee without a quorum cannot change.'
           runbook_url: https://github.com/phantom-paradox/paradox/blob/main/docs/runbooks/committee.md
+      # In a job of another name, a target is a node if it has shown a node's metrics within a week.
+      - alert: ParadoxDown
+        expr: 'up{job="paradox"} == 0 or (up == 0 and on (instance, job) last_over_time(paradox_synced[7d]))'
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.instance }}: does not answer'
+          description: 'Prometheus cannot read the metrics of this node, so no other alert can fire for it.'
+          runbook_url: https://github.com/phantom-paradox/paradox/blob/main/docs/runbooks/down.md
+      - alert: ParadoxNotSynced
+        expr: 'paradox_synced == 0'
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.instance }}: is not in sync'
+          description: 'The node lacks settled heights or does not follow the vault, so its answers can be out of date.'
+          runbook_url: https://github.com/phantom-paradox/paradox/blob/main/docs/runbooks/not-synced.md
+      # These two cover every check, except those for which an alert above fires sooner at any fault.
+      - alert: ParadoxUnhealthy
+        expr: 'paradox_health{check!~"rounds|voids"} == 2'
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.instance }}: the check {{ $labels.check }} is unhealthy'
+          description: '`paradox health` has the cause and the remedy.'
+          runbook_url: https://github.com/phantom-paradox/paradox/blob/main/docs/runbooks/unhealthy.md
+      - alert: ParadoxDegraded
+        expr: 'paradox_health{check!~"rounds|voids"} > 0'
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }}: the check {{ $labels.check }} has not been healthy for 15 minutes'
+          description: '`paradox health` has the cause and the remedy.'
+          runbook_url: https://github.com/phantom-paradox/paradox/blob/main/docs/runbooks/degraded.md

@@ -1,4 +1,5 @@
 # Each alert fires on what it is for, and is silent on a node that is well. `make alerts` runs these tests with promtool.
+# Write bounds of buckets as Prometheus 2 stores them, such as le="5". The tests run again with those of Prometheus 3, le="5.0".
 rule_files: [alerts.yml]
 evaluation_interval: 1m
 tests:
@@ -45,6 +46,16 @@ tests:
         values: '1e9x60'
       - series: 'paradox_clock_offset_seconds{instance="n",job="paradox"}'
         values: '-0.2x60'
+      - series: 'up{instance="n",job="paradox"}'
+        values: '1x20 0 1x40'
+      - series: 'up{instance="other",job="database"}'
+        values: '0x60'
+      - series: 'paradox_synced{instance="n",job="paradox"}'
+        values: '1x46 0x3 1x10'
+      - series: 'paradox_health{check="sync",instance="n",job="paradox"}'
+        values: '0x40 1x10 0x10'
+      - series: 'paradox_health{check="peers",instance="n",job="paradox"}'
+        values: '0x46 2x3 0x10'
     promql_expr_test:
       - expr: count(ALERTS{alertstate="firing"}) or vector(0)
         eval_time: 50m
@@ -304,3 +315,74 @@ tests:
               summary: 'n: dave has been absent since 1970-01-01 00:01:00 +0000 UTC'
               description: 'The margin of members that can still fail is 0. A committee without a quorum cannot change.'
               runbook_url: https://github.com/phantom-paradox/paradox/blob/main/docs/runbooks/committee.md
+  - name: ParadoxDown, for a node that has never answered
+    interval: 1m
+    input_series:
+      - series: 'up{instance="n",job="paradox"}'
+        values: '0x60'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing",alertname="ParadoxDown",instance="n"})
+        eval_time: 1m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing",alertname="ParadoxDown",instance="n"})
+        eval_time: 50m
+        exp_samples: [{labels: '{alertname="ParadoxDown"}', value: 1}]
+  - name: ParadoxDown, in a job of another name
+    interval: 1m
+    input_series:
+      - series: 'up{instance="n",job="pods"}'
+        values: '1x10 0x200'
+      - series: 'paradox_synced{instance="n",job="pods"}'
+        values: '1x10 stale'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing",alertname="ParadoxDown",instance="n"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing",alertname="ParadoxDown",instance="n"})
+        eval_time: 3h
+        exp_samples: [{labels: '{alertname="ParadoxDown"}', value: 1}]
+  - name: ParadoxNotSynced 1
+    interval: 1m
+    input_series:
+      - series: 'paradox_synced{instance="n",job="paradox"}'
+        values: '1x10 0x50'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing",alertname="ParadoxNotSynced",instance="n"})
+        eval_time: 15m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing",alertname="ParadoxNotSynced",instance="n"})
+        eval_time: 16m
+        exp_samples: [{labels: '{alertname="ParadoxNotSynced"}', value: 1}]
+  - name: ParadoxUnhealthy, for any check
+    interval: 1m
+    input_series:
+      - series: 'paradox_health{check="new",instance="n",job="paradox"}'
+        values: '1x30 2x30'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing",alertname="ParadoxUnhealthy",instance="n"})
+        eval_time: 30m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing",alertname="ParadoxUnhealthy",instance="n"})
+        eval_time: 50m
+        exp_samples: [{labels: '{alertname="ParadoxUnhealthy"}', value: 1}]
+  - name: ParadoxDegraded, for any check
+    interval: 1m
+    input_series:
+      - series: 'paradox_health{check="new",instance="n",job="paradox"}'
+        values: '0x30 1x30'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing",alertname="ParadoxDegraded",instance="n"})
+        eval_time: 40m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing",alertname="ParadoxDegraded",instance="n"})
+        eval_time: 50m
+        exp_samples: [{labels: '{alertname="ParadoxDegraded"}', value: 1}]
+  - name: ParadoxDegraded, for a check that alternates with unhealthy
+    interval: 1m
+    input_series:
+      - series: 'paradox_health{check="chain",instance="n",job="paradox"}'
+        values: '1x3 2x3 1x3 2x3 1x3 2x3'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing",alertname="ParadoxDegraded",instance="n"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="ParadoxDegraded"}', value: 1}]

@@ -66,5 +66,7 @@ sdl: build akash/sdl/node_modules/.package-lock.json ## the Akash deployment fil
 alerts: $(PROMTOOL) ## ops/alerts.yml, its tests and the dashboard's queries under Prometheus' own promtool
 	$(PROMTOOL) check rules --lint-fatal ops/alerts.yml
 	$(PROMTOOL) test rules ops/alerts_test.yml
-	mkdir -p bin && node .ci/dashboard.mjs > bin/dashboard.yml
+	mkdir -p bin && sed -E 's/\b(le|quantile)="([0-9]+)"/\1="\2.0"/g; s|\[alerts.yml|[../ops/alerts.yml|' ops/alerts_test.yml > bin/alerts_test_3.yml
+	$(PROMTOOL) test rules bin/alerts_test_3.yml
+	node .ci/dashboard.mjs > bin/dashboard.yml
 	$(PROMTOOL) check rules bin/dashboard.yml
