@@ -2,6 +2,7 @@ package p2p
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"io"
@@ -26,6 +27,33 @@ func anyCertificate() ws.Option {
 	return ws.WithTLSClientConfig(&tls.Config{InsecureSkipVerify: true})
 }
 
+// withoutHTTP2 returns a configuration that offers only HTTP/1.1, or nil for nil. WebSockets need nothing else, and in
+// Go before 1.26.9 any client can crash an HTTP/2 server (GO-2026-6617).
+func withoutHTTP2(base *tls.Config) *tls.Config {
+	if base == nil {
+		return nil
+	}
+
+	// net/http adds "h2" to the protocols of this configuration, but not to those of the one for a client.
+	outer := base.Clone()
+	outer.GetConfigForClient = func(hello *tls.ClientHelloInfo) (own *tls.Config, err error) {
+		if base.GetConfigForClient != nil {
+			if own, err = base.GetConfigForClient(hello); err != nil {
+				return nil, err
+			}
+		}
+
+		own = cmp.Or(own, base).Clone()
+		own.NextProtos = append(slices.DeleteFunc(slices.Clone(own.NextProtos), isHTTP), "http/1.1")
+
+		return own, nil
+	}
+
+	return outer
+}
+
+func isHTTP(protocol string) bool { return protocol == "h2" || protocol == "http/1.1" }
+
 // webSocketTransport is libp2p's WebSocket transport, extended to listen on the port of Config.HTTP.
 type webSocketTransport struct {
 	*ws.WebsocketTransport
@@ -38,7 +66,7 @@ type webSocketTransport struct {
 func (h *Host) newWebSocketTransport(
 	u transport.Upgrader, resources network.ResourceManager, tcp *tcpreuse.ConnMgr,
 ) (*webSocketTransport, error) {
-	inner, err := ws.New(u, resources, tcp, ws.WithTLSConfig(h.listenerTLS()), anyCertificate())
+	inner, err := ws.New(u, resources, tcp, ws.WithTLSConfig(withoutHTTP2(h.listenerTLS())), anyCertificate())
 	if err != nil {
 		return nil, err
 	}
