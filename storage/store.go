@@ -48,6 +48,8 @@ type Options struct {
 	free   func(dir string) (uint64, error) // tests
 	volume uint64                           // bytes; tests
 	system *mapped.System                   // tests
+
+	hasOtherBadger bool // hasOtherBadger is set by tests.
 }
 
 func (o Options) withDefaults(dir string) Options {
@@ -245,7 +247,10 @@ func openCompacted(opt badger.Options, o Options) (*database, error) {
 	switch {
 	case o.isScratch:
 		return openDatabase(opt.WithNumCompactors(0).WithNumLevelZeroTablesStall(math.MaxInt32), o.system)
-	case !compaction.Supported():
+	case o.hasOtherBadger || !compaction.Supported():
+		o.Logger.Warn("storage: this build has another version of Badger, so a compaction can fill the volume; " +
+			"build with the version in Paradox's go.mod, or keep half of the volume free")
+
 		return openDatabase(opt, o.system)
 	}
 
