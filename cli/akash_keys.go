@@ -246,7 +246,7 @@ func (c akashMoveOutCmd) Run(ctx context.Context, a *app) error {
 				fmt.Fprintln(w, "Its keys vote from the home that takes in the file.")
 			})
 		}
-		if err := c.fetch(ctx, a, c.File, c.Seal, agree, node.MoveOut); err != nil {
+		if err := a.warnAround(func() error { return c.fetch(ctx, a, c.File, c.Seal, agree, node.MoveOut) }); err != nil {
 			return err
 		}
 

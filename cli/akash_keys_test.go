@@ -68,6 +68,9 @@ func TestAkashChecksTheFileThatItReceives(t *testing.T) {
 		if c.whole && (code != exitOK || err != nil) {
 			t.Errorf("%s: got exit %d, %v, want the file: %s", name, code, err, said)
 		}
+		if warns := strings.Contains(said, moveWarning); warns != strings.HasPrefix(c.command, "move") {
+			t.Errorf("%s: got %q, want the warning of the events for a move only", name, said)
+		}
 		if !c.whole && (code == exitOK || !errors.Is(err, fs.ErrNotExist) || !strings.Contains(said, "keep the lease")) {
 			t.Errorf("%s: got exit %d, %v, %q, want a failure, no file and advice", name, code, err, out+said)
 		}

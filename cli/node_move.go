@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/internal/attempt"
+	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
 	"github.com/phantom-paradox/paradox/node/move"
@@ -39,6 +40,24 @@ the new home, whatever becomes of the old one. It continues to follow and to ser
 command fails, run it again.`
 }
 
+// moveWarning is for every move, since a node cannot tell whether it is the last one with all events.
+const moveWarning = "The vault's earlier events do not move along, and receipts need them. Keep this node's data, " +
+	"and move or close no other node, until `paradox health` of the new one is in sync and has no check `events`. " +
+	"It needs another node that has them."
+
+// warnAround runs a move, and warns of the events that stay behind. With --json the warning follows a success, since
+// standard error is otherwise for the error alone.
+func (a *app) warnAround(move func() error) error {
+	a.note("Warning: %s\n", moveWarning)
+
+	err := move()
+	if err == nil && a.quiet {
+		fmt.Fprintf(a.err, "{\"warning\":%q}\n", moveWarning)
+	}
+
+	return err
+}
+
 func (m moveOutCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 	f, err := setup.LoadNetwork(&c.Config)
 	if err != nil {
@@ -48,6 +67,11 @@ func (m moveOutCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 		return fmt.Errorf("%s: %w; --home names another home", c.KeyDir(), keys.ErrMissing)
 	}
 
+	return a.warnAround(func() error { return m.write(ctx, a, c, f) })
+}
+
+// write asks for the passphrases and the confirmation, and writes the file.
+func (m moveOutCmd) write(ctx context.Context, a *app, c *config.Loaded, f *network.File) error {
 	setup.TightenGroup(&c.Config)
 	pass, err := a.newPassphrase(ctx, "--seal", m.Seal)
 	if err != nil {
