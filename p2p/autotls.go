@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"net/http"
 	"slices"
 	"time"
 
@@ -18,6 +19,8 @@ import (
 	"github.com/multiformats/go-multiaddr"
 	"github.com/multiformats/go-multibase"
 	"go.uber.org/zap"
+
+	"github.com/phantom-paradox/paradox/internal/outward"
 )
 
 // AutoTLS gets a certificate for the host's WebSocket listeners, so that pages on https can connect without any work of the operator. A service of
@@ -59,6 +62,7 @@ func (h *Host) prepareCertificates() error {
 	options := []forge.P2PForgeCertMgrOptions{
 		forge.WithCertificateStorage(&certmagic.FileStorage{Path: c.Dir}),
 		forge.WithUserAgent(h.cfg.Agent),
+		forge.WithHTTPClient(&http.Client{Transport: outward.Once(http.ProxyFromEnvironment)}),
 		forge.WithLogger(zap.New(slogCore{slog.New(libraryLog{h.log.Handler()})}).Sugar()),
 	}
 	if c.Domain == "" {

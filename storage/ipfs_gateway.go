@@ -48,7 +48,8 @@ func newGateways(bases []string, client *http.Client) (*gateways, error) {
 
 	g := &gateways{client: client, timeout: gatewayTimeout, headStart: peersHeadStart, pause: gatewayPause}
 	if client == nil {
-		g.client = &http.Client{Transport: &http.Transport{Proxy: outward.Proxy(), MaxIdleConnsPerHost: gatewayRequests}}
+		transport := outward.NewTransport(outward.Options{Proxy: outward.Proxy(), MaxIdleConnsPerHost: gatewayRequests})
+		g.client = &http.Client{Transport: transport}
 		g.ownsClient = true
 	}
 

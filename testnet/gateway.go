@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/internal/forwarded"
+	"github.com/phantom-paradox/paradox/internal/outward"
 	"github.com/phantom-paradox/paradox/internal/overload"
 )
 
@@ -63,7 +64,7 @@ func newGateway(ctx context.Context, a *publicAddresses) (*gateway, error) {
 
 	g := &gateway{
 		publicAddresses: a, peerPorts: ports, listener: listener, conns: map[netip.Prefix]int{},
-		transport: &http.Transport{IdleConnTimeout: lanReadTime},
+		transport: outward.NewTransport(outward.Options{IdleConnTimeout: lanReadTime}),
 	}
 	g.server = &http.Server{
 		ReadTimeout: lanReadTime, IdleTimeout: time.Minute, MaxHeaderBytes: gatewayHeader, ConnState: g.count,

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"golang.org/x/net/netutil"
+
+	"github.com/phantom-paradox/paradox/internal/outward"
 )
 
 const (
@@ -95,7 +97,7 @@ type lanServer struct {
 
 // serveLAN serves a node at a port of each host.
 func serveLAN(ctx context.Context, node netip.AddrPort, hosts []netip.Addr, port uint16) (*lanServer, error) {
-	s := &lanServer{transport: &http.Transport{IdleConnTimeout: lanReadTime}}
+	s := &lanServer{transport: outward.NewTransport(outward.Options{IdleConnTimeout: lanReadTime})}
 	quiet := slog.NewLogLogger(slog.DiscardHandler, slog.LevelDebug) // The launcher reports a node that is down.
 	proxy := &httputil.ReverseProxy{Transport: s.transport, ErrorLog: quiet, Rewrite: func(r *httputil.ProxyRequest) {
 		r.SetURL(&url.URL{Scheme: "http", Host: node.String()})

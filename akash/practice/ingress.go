@@ -9,6 +9,8 @@ import (
 	"net/http/httputil"
 	"strconv"
 	"sync"
+
+	"github.com/phantom-paradox/paradox/internal/outward"
 )
 
 const (
@@ -55,7 +57,7 @@ func newIngress(backend func() int, withTLS bool) (*ingress, error) {
 			r.Out.URL.Host = "127.0.0.1:" + strconv.Itoa(backend())
 			r.SetXForwarded()
 		},
-		Transport:    &http.Transport{DisableKeepAlives: true},
+		Transport:    outward.NewTransport(outward.Options{DisableKeepAlives: true}),
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) },
 	}
 

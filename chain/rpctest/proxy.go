@@ -23,6 +23,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/phantom-paradox/paradox/internal/memnet"
+	"github.com/phantom-paradox/paradox/internal/outward"
 )
 
 // Faults are the failures to inject, from the next request on. Shares are from 0 to 1.
@@ -89,7 +90,7 @@ func StartContext(ctx context.Context, target string) (*Proxy, error) {
 		return nil, fmt.Errorf("rpctest: %w", err)
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	client := &http.Client{Transport: &http.Transport{DialContext: network.Dialer(0)}}
+	client := &http.Client{Transport: outward.NewTransport(outward.Options{DialContext: network.Dialer(0)})}
 	p := &Proxy{target: target, addr: ln.Addr().String(), client: client, cancel: cancel,
 		calls: map[string]int{}, sockets: map[*websocket.Conn]bool{}}
 	p.Set(Faults{})

@@ -20,6 +20,8 @@ import (
 	"time"
 
 	"github.com/gagliardetto/solana-go"
+
+	"github.com/phantom-paradox/paradox/internal/outward"
 )
 
 // ErrNotInstalled is returned where Node or the server's packages are missing.
@@ -97,7 +99,8 @@ func Start(ctx context.Context, cfg Config) (*Server, error) {
 	if cfg.Journal != "" {
 		patience = replayTimeout
 	}
-	s := &Server{http: &http.Client{Transport: &http.Transport{}}, stderr: &tail{}, exited: make(chan struct{})}
+	client := &http.Client{Transport: outward.NewTransport(outward.Options{})}
+	s := &Server{http: client, stderr: &tail{}, exited: make(chan struct{})}
 	s.cmd = exec.CommandContext(ctx, "node", cfg.arguments()...)
 	s.cmd.Stderr = s.stderr
 	detach(s.cmd)

@@ -135,8 +135,9 @@ func transport() http.RoundTripper {
 	dial := func(ctx context.Context, kind, address string) (net.Conn, error) {
 		return memnet.From(ctx).Dialer(0)(ctx, kind, address)
 	}
-	direct := &http.Transport{DialContext: dial, ForceAttemptHTTP2: true,
-		MaxIdleConns: 32, MaxIdleConnsPerHost: 32, IdleConnTimeout: time.Minute}
+	direct := outward.NewTransport(outward.Options{
+		DialContext: dial, MaxIdleConns: 32, MaxIdleConnsPerHost: 32, IdleConnTimeout: time.Minute,
+	})
 
 	return outward.NewNodeTransport(direct, http.ProxyFromEnvironment)
 }

@@ -72,10 +72,10 @@ func ParseSite(text string, transport http.RoundTripper) (Site, error) {
 
 // NewTransport returns a transport for sites. The caller closes its idle connections.
 func NewTransport() *http.Transport {
-	return &http.Transport{
+	return outward.NewTransport(outward.Options{
 		Proxy: outward.Proxy(), MaxResponseHeaderBytes: maxHeaderSize, MaxIdleConnsPerHost: parallelFetches,
 		TLSHandshakeTimeout: fetchTimeout, IdleConnTimeout: fetchTimeout,
-	}
+	})
 }
 
 // String returns the domain or the folder.

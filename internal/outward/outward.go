@@ -1,4 +1,5 @@
-// Package outward decides whether a request goes through the proxy of HTTPS_PROXY, HTTP_PROXY and NO_PROXY.
+// Package outward builds the transports of all HTTP clients, and decides whether a request goes through the proxy of
+// HTTPS_PROXY, HTTP_PROXY and NO_PROXY.
 package outward
 
 import (
@@ -83,13 +84,4 @@ func discreet(choose ProxyFunc, reaches func(context.Context, *url.URL) bool) Pr
 
 		return proxy, nil
 	}
-}
-
-// Do is http.DefaultClient.Do with the routes of [Proxy], for a request that is made once.
-func Do(r *http.Request) (*http.Response, error) {
-	if !exposesCredentials(r) {
-		return http.DefaultClient.Do(r)
-	}
-
-	return (&http.Client{Transport: &http.Transport{Proxy: Proxy(), DisableKeepAlives: true}}).Do(r)
 }

@@ -12,6 +12,8 @@ import (
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
+
+	"github.com/phantom-paradox/paradox/internal/outward"
 )
 
 // maxFile bounds a layer and a file in it, in bytes. It is several times the size of the node's program.
@@ -27,7 +29,7 @@ func ReadFile(ctx context.Context, image, arch string, login Login, file string)
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
 
-	network := &http.Transport{Proxy: http.ProxyFromEnvironment}
+	network := outward.NewTransport(outward.Options{Proxy: http.ProxyFromEnvironment})
 	defer network.CloseIdleConnections()
 
 	pulled, err := remote.Image(ref, login.option(ref), remote.WithContext(ctx),

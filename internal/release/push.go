@@ -17,6 +17,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 	"github.com/google/go-containerregistry/pkg/v1/remote/transport"
 
+	"github.com/phantom-paradox/paradox/internal/outward"
 	"github.com/phantom-paradox/paradox/internal/registry"
 )
 
@@ -69,7 +70,9 @@ func (c pushCmd) push(ctx context.Context, out io.Writer, as account) error {
 		return fmt.Errorf("the image %q: a deployment needs a tag of its own, such as a version", c.Image)
 	}
 
-	network := &http.Transport{Proxy: http.ProxyFromEnvironment, ResponseHeaderTimeout: answerTimeout}
+	network := outward.NewTransport(outward.Options{
+		Proxy: http.ProxyFromEnvironment, ResponseHeaderTimeout: answerTimeout,
+	})
 	defer network.CloseIdleConnections()
 
 	if c.Check {

@@ -15,6 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/bounded"
+	"github.com/phantom-paradox/paradox/internal/outward"
 )
 
 const (
@@ -86,7 +87,7 @@ func (c Client) ask(ctx context.Context, method string, body []byte) (s Silence,
 		return s, fmt.Errorf("admin.listen: %w", err)
 	}
 
-	direct := http.Client{Timeout: requestWait, Transport: &http.Transport{DisableKeepAlives: true}}
+	direct := http.Client{Timeout: requestWait, Transport: outward.Once(nil)}
 
 	answer, err := direct.Do(r)
 	if err != nil {

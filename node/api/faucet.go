@@ -14,6 +14,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/forwarded"
+	"github.com/phantom-paradox/paradox/internal/outward"
 	"github.com/phantom-paradox/paradox/node/api/internal/problem"
 	"github.com/phantom-paradox/paradox/wire"
 )
@@ -138,8 +139,7 @@ func (s *Server) askFaucet(r *http.Request, address string, body []byte) (*fauce
 
 	client, _ := s.limits.proxies.Client(r)
 	request.Header.Set(forwarded.Header, client.String())
-	request.Close = true
-	answer, err := http.DefaultTransport.RoundTrip(request) // it follows no redirect
+	answer, err := outward.Once(http.ProxyFromEnvironment).RoundTrip(request) // it follows no redirect
 	if err != nil {
 		return nil, err
 	}

@@ -8,12 +8,15 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"net/http"
 	"regexp"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/getsentry/sentry-go"
+
+	"github.com/phantom-paradox/paradox/internal/outward"
 )
 
 const (
@@ -47,7 +50,8 @@ type Reporter struct {
 func New(c Config) (*Reporter, error) {
 	client, err := sentry.NewClient(sentry.ClientOptions{Dsn: c.DSN, Release: "paradox@" + c.Release, Environment: c.Network, AttachStacktrace: true,
 		ServerName: "node", Integrations: func([]sentry.Integration) []sentry.Integration { return nil },
-		BeforeSend: func(e *sentry.Event, _ *sentry.EventHint) *sentry.Event { return scrubEvent(e) }})
+		HTTPTransport: outward.Once(http.ProxyFromEnvironment),
+		BeforeSend:    func(e *sentry.Event, _ *sentry.EventHint) *sentry.Event { return scrubEvent(e) }})
 	if err != nil {
 		return nil, fmt.Errorf("sentry.dsn: %w; copy it from the project's settings, or leave it out", scrubError(err))
 	}

@@ -17,6 +17,7 @@ import (
 
 	"filippo.io/age/armor"
 
+	"github.com/phantom-paradox/paradox/internal/outward"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
@@ -97,9 +98,8 @@ func ask(ctx context.Context, c *config.Config, method, path string, w io.Writer
 	if err != nil {
 		return fmt.Errorf("admin.listen: %w", err)
 	}
-	request.Close = true // there is one request, and no connection to keep
 
-	answer, err := http.DefaultClient.Do(request)
+	answer, err := outward.Do(request)
 	if err != nil {
 		return fmt.Errorf("asking the running node: %w", err)
 	}

@@ -112,7 +112,9 @@ func New(cfg Config) (*Caller, error) {
 		cfg.Progress = OpenProgress(cfg.File, cfg.Logger)
 	}
 
-	transport := &http.Transport{Proxy: outward.Proxy(), MaxIdleConns: 1, IdleConnTimeout: time.Minute}
+	transport := outward.NewTransport(outward.Options{
+		Proxy: outward.Proxy(), MaxIdleConns: 1, IdleConnTimeout: time.Minute,
+	})
 	client := &http.Client{Timeout: callTime, Transport: transport,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	c := &Caller{cfg: cfg, signer: signer, client: client}

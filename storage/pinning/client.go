@@ -73,7 +73,7 @@ type client struct {
 
 // newClient wraps boxo's generated client in bounds: by itself it reads any length and follows redirects.
 func newClient(s Service, name string, inner http.RoundTripper, timeout time.Duration, now func() time.Time) *client {
-	own := &http.Transport{Proxy: outward.Proxy(), MaxIdleConnsPerHost: 1, ForceAttemptHTTP2: true}
+	own := outward.NewTransport(outward.Options{Proxy: outward.Proxy(), MaxIdleConnsPerHost: 1})
 	if inner == nil {
 		inner = own
 	}

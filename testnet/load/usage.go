@@ -10,6 +10,8 @@ import (
 	dto "github.com/prometheus/client_model/go"
 	"github.com/prometheus/common/expfmt"
 	"github.com/prometheus/common/model"
+
+	"github.com/phantom-paradox/paradox/internal/outward"
 )
 
 const (
@@ -87,7 +89,7 @@ func metricsOf(ctx context.Context, node string) (map[string]*dto.MetricFamily, 
 	if err != nil {
 		return nil, err
 	}
-	answer, err := http.DefaultClient.Do(request)
+	answer, err := outward.Do(request)
 	if err != nil {
 		return nil, fmt.Errorf("reading the metrics of %s: %w", node, err)
 	}
