@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/gagliardetto/solana-go"
-	"github.com/gagliardetto/solana-go/rpc"
 
 	"github.com/phantom-paradox/paradox/chain"
+	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/plural"
@@ -36,8 +36,9 @@ type bank struct {
 }
 
 func newBank(f *network.File, keys map[string]ed25519.PrivateKey, wallets *traffic.Wallets) *bank {
+	cluster := endpoints.Direct(f.RPC[0])
 	b := &bank{
-		client: wallet.New(wallet.Config{RPC: rpc.New(f.RPC[0]), Addresses: chain.Addresses(f), SignAgain: true}),
+		client: wallet.New(wallet.Config{RPC: cluster, Addresses: chain.Addresses(f), SignAgain: true}),
 		file:   f, payer: solana.PrivateKey(keys["payer"]),
 		mints: map[intent.Key]solana.PrivateKey{}, wallets: map[intent.Key]ed25519.PrivateKey{}, numbers: map[intent.Key]map[intent.Key]uint32{},
 	}

@@ -8,8 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/gagliardetto/solana-go/rpc"
-
+	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/testnet/faucet"
 )
 
@@ -35,7 +34,7 @@ type testMoney struct {
 
 // startFaucet serves the gift of Fund on a free port of the loopback.
 func (r *running) startFaucet(ctx context.Context) (*testMoney, error) {
-	cluster := rpc.New(r.file.RPC[0])
+	cluster := endpoints.Direct(r.file.RPC[0])
 	f, err := faucet.Open(ctx, r.limitFaucet(faucet.Config{
 		Network: r.file, Key: r.bank.payer, RPC: cluster, Airdrops: cluster, Lamports: giftLamports, Units: giftUnits,
 		Every: giftPause, State: filepath.Join(r.home, faucetFile), Now: r.o.Now,

@@ -16,6 +16,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/chain/inspect"
 	"github.com/phantom-paradox/paradox/chain/localnet"
+	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/program"
@@ -100,7 +101,7 @@ func (r *running) validatorArguments(ctx context.Context, dir string, programs m
 func (v *validator) ready(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, validatorWait)
 	defer cancel()
-	client := rpc.New(v.url)
+	client := endpoints.Direct(v.url)
 	defer client.Close()
 
 	t := time.NewTicker(time.Second)
@@ -134,7 +135,7 @@ func (v *validator) Close() error {
 // deployVault deploys the vault program on a validator, as people do on a public cluster, and measures what a network needs there.
 func (r *running) deployVault(ctx context.Context, payer solana.PrivateKey) (ground, error) {
 	g := ground{cluster: intent.Hash(r.chain.GenesisHash()), code: program.Hash()}
-	client := rpc.New(r.chain.URL())
+	client := endpoints.Direct(r.chain.URL())
 	defer client.Close()
 	w := wallet.New(wallet.Config{RPC: client})
 	if err := w.Airdrop(ctx, deployLamports, payer.PublicKey()); err != nil {

@@ -75,7 +75,7 @@ func (c *cluster) probe(ctx context.Context, e *endpoint) {
 	var slot uint64
 
 	err := c.attempt(ctx, e, k, func(ctx context.Context, e *endpoint) error {
-		return e.callInto(ctx, &slot, "getSlot", []any{rpc.M{"commitment": rpc.CommitmentConfirmed}})
+		return e.read(ctx, &slot, "getSlot", []any{rpc.M{"commitment": rpc.CommitmentConfirmed}})
 	})
 	if err != nil {
 		if ctx.Err() == nil {

@@ -87,7 +87,7 @@ func (c *Client) singles(list []*rpc.TokenAccount, program solana.PublicKey) (ou
 
 // listTokens returns a wallet's token accounts of a token program, and none if the list is longer than maxTokenList. That is no fault of the endpoint.
 func (c *Client) listTokens(ctx context.Context, owner, program solana.PublicKey) (out []*rpc.TokenAccount, err error) {
-	params := []any{owner, map[string]any{"programId": program}, map[string]any{
+	params := []any{owner, map[string]any{"programId": program}, rpc.M{
 		"encoding": solana.EncodingBase64, "commitment": c.cfg.Commitment, "dataSlice": map[string]int{"offset": 0, "length": tokenRead},
 	}}
 	err = c.cfg.RPC.RPCCallWithCallback(ctx, "getTokenAccountsByOwner", params, func(_ *http.Request, r *http.Response) error {

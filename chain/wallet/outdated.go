@@ -42,6 +42,9 @@ func isOutdated(ctx context.Context, at chain.Client, hash solana.Hash) bool {
 
 // staysInvalid reports whether a blockhash is invalid at "confirmed" for confirmingSlots. One answer is not enough,
 // because the hash of a block that is not confirmed yet is invalid there too. The caller's ctx bounds the wait.
+//
+// It never asks at "finalized", where a new hash can look invalid for longer than a survey waits. An endpoint that
+// serves nothing else confirms no expiry, and the outcome stays uncertain.
 func staysInvalid(ctx context.Context, judge blockhashJudge, hash solana.Hash) bool {
 	for until := uint64(0); ; {
 		r, err := judge.IsBlockhashValid(ctx, hash, rpc.CommitmentConfirmed)

@@ -45,7 +45,7 @@ func (v *visit) rpc(ctx context.Context) []Finding {
 	for _, text := range v.endpoints() {
 		short, cancel := context.WithTimeout(ctx, rpcWait)
 		began := time.Now()
-		c := rpc.New(text)
+		c := endpoints.Direct(text)
 		genesis, err := c.GetGenesisHash(short)
 		took := time.Since(began).Round(time.Millisecond)
 
@@ -71,6 +71,8 @@ func (v *visit) rpc(ctx context.Context) []Finding {
 		}
 
 		cancel()
+
+		_ = c.Close() // It only closes idle connections.
 	}
 
 	if slices.ContainsFunc(out, func(f Finding) bool { return f.Status != Fail }) {
@@ -111,7 +113,7 @@ func (v *visit) chain(ctx context.Context) []Finding {
 
 	answer := []Finding{fail(name, "Look at the endpoints above.", "no endpoint shows the vault")}
 	for _, text := range list {
-		found, shown := v.chainAt(ctx, rpc.New(text))
+		found, shown := v.chainAt(ctx, text)
 		if shown {
 			return found
 		}
@@ -124,8 +126,12 @@ func (v *visit) chain(ctx context.Context) []Finding {
 
 // chainAt is chain at one endpoint, and reports whether that shows the vault. It has no finding if the endpoint fails
 // or belongs to another cluster, which the finding about the endpoint reports.
-func (v *visit) chainAt(ctx context.Context, c *rpc.Client) (found []Finding, shown bool) {
+func (v *visit) chainAt(ctx context.Context, address string) (found []Finding, shown bool) {
 	const name = "chain"
+
+	c := endpoints.Direct(address)
+	defer c.Close()
+
 	ctx, cancel := context.WithTimeout(ctx, rpcWait)
 	defer cancel()
 	if genesis, err := c.GetGenesisHash(ctx); err != nil || intent.Hash(genesis) != v.file.Cluster {

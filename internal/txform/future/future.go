@@ -63,6 +63,13 @@ func ProcessedRefusals() []*jsonrpc.RPCError {
 	}
 }
 
+// UnknownCommitment returns a guess at the refusal of a commitment that Solana has removed.
+func UnknownCommitment(level string) *jsonrpc.RPCError {
+	return &jsonrpc.RPCError{
+		Code: codeParams, Message: "Invalid params: unknown variant `" + level + "`, expected `finalized`.",
+	}
+}
+
 // InvalidParams returns a refusal that names no parameter.
 func InvalidParams() *jsonrpc.RPCError {
 	return &jsonrpc.RPCError{Code: codeParams, Message: "Invalid params"}

@@ -1,0 +1,35 @@
+package architecture
+
+import (
+	"os"
+	"os/exec"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// A transport without pings keeps a dead HTTP/2 connection for a quarter of an hour.
+func TestOnlyOutwardBuildsTransports(t *testing.T) {
+	const files = `{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}`
+
+	out, err := exec.Command("go", "list", "-f", files, module+"...").Output()
+	if err != nil {
+		t.Fatalf("go list: %v", err)
+	}
+
+	own := regexp.MustCompile(`(?m)^[^/\n]*(http\.Transport\{|new\(http\.(Transport|Client)\)|http\.Client\{\}|` +
+		`\bhttp\.(DefaultTransport|DefaultClient|(Get|Head|Post|PostForm)\()|\brpc\.New\([^,\n]*\))`)
+
+	for line := range strings.Lines(string(out)) {
+		file := strings.TrimSpace(line)
+
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		if found := own.FindSubmatch(text); found != nil && !strings.HasSuffix(file, "outward/transport.go") {
+			t.Errorf("%s: got %s, want a transport of package outward, or rpc.Direct", file, found[1])
+		}
+	}
+}
