@@ -47,6 +47,7 @@ func chainMutants() []mutant {
 func proofMutants() []trial {
 	joining := witness{pkg: "chain/watch", test: "TestANodeJoinsAmongLiarsWithRestartsAndAFailingDisk"}.mustFind
 	expiry := witness{pkg: "chain/wallet", test: "TestABlockhashThatIsNotConfirmedYetIsNotOutdated"}.mustFind
+	finalized := witness{pkg: "chain/wallet", test: "TestABlockhashThatLooksInvalidAtFinalizedHasNotExpired"}.mustFind
 
 	return []trial{
 		joining("outline-of-any-hash", watching+"earlier.go",
@@ -55,5 +56,6 @@ func proofMutants() []trial {
 			"&& at != d.target"+also+"&& d.end() != d.target", "&& false"+also+"&& false"),
 		joining("first-liar-stops-joining", watching+"earlier.go", "f.isWary = !f.isWary", ""),
 		expiry("new-blockhash-is-outdated", "chain/wallet/outdated.go", "+ confirmingSlots", ""),
+		finalized("blockhash-judged-at-finalized", "chain/rpc/commitment.go", " || method == blockhashMethod", ""),
 	}
 }
