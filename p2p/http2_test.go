@@ -37,7 +37,8 @@ func TestAPortWithACertificateOffersOnlyHTTP1(t *testing.T) {
 			return conn.ConnectionState().NegotiatedProtocol
 		}
 
-		if both, alone := chosen("h2", "http/1.1"), chosen("h2"); both != "http/1.1" || alone != "nothing" {
+		both := chosen("h2", "http/1.1")
+		if alone := chosen("h2"); both != "http/1.1" || alone != "nothing" {
 			t.Errorf("%s: got %s of both protocols and %s of h2 alone, want http/1.1 and nothing", name, both, alone)
 		}
 	}
