@@ -37,7 +37,7 @@ func chainMutants() []mutant {
 		{"dropped-sends", settling + "endpoints.go",
 			"sources > 1" + also + "if len(sources) < 2 {", "sources < 0" + also + "if true {"},
 		{"expiry-keeps-price", settling + "track.go", "max(2*j.price, basePrice)", "j.price"},
-		{"no-fallback-to-confirmed", "chain/rpc/commitment.go", "level != rpc.CommitmentProcessed", `level != "none"`},
+		{"no-fallback-to-confirmed", "chain/rpc/commitment.go", "next == nil ||", "true ||"},
 		{"later-version-unread", "chain/parts.go", "id.IsSignature() && p.Contradicts(id.Key())", "true"},
 		{"no-quota", settling + "quota.go", "earned-q.signed", "earned"},
 	}
@@ -47,6 +47,7 @@ func chainMutants() []mutant {
 func proofMutants() []trial {
 	joining := witness{pkg: "chain/watch", test: "TestANodeJoinsAmongLiarsWithRestartsAndAFailingDisk"}.mustFind
 	expiry := witness{pkg: "chain/wallet", test: "TestABlockhashThatIsNotConfirmedYetIsNotOutdated"}.mustFind
+	finalized := witness{pkg: "chain/wallet", test: "TestABlockhashThatLooksInvalidAtFinalizedHasNotExpired"}.mustFind
 
 	return []trial{
 		joining("outline-of-any-hash", watching+"earlier.go",
@@ -55,5 +56,6 @@ func proofMutants() []trial {
 			"&& at != d.target"+also+"&& d.end() != d.target", "&& false"+also+"&& false"),
 		joining("first-liar-stops-joining", watching+"earlier.go", "f.isWary = !f.isWary", ""),
 		expiry("new-blockhash-is-outdated", "chain/wallet/outdated.go", "+ confirmingSlots", ""),
+		finalized("blockhash-judged-at-finalized", "chain/rpc/commitment.go", " || method == blockhashMethod", ""),
 	}
 }
