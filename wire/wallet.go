@@ -180,7 +180,17 @@ type History struct {
 	Voided    []Happening `json:"voided,omitempty"`
 	Next      string      `json:"next,omitempty"`
 	Incomplete
+
+	// Behind is set while the node provably lacks later settled heights. It travels as [HeaderBehind], so that the
+	// body stays what released readers know.
+	Behind bool `json:"-"`
 }
+
+// HeaderBehind marks a page of a history whose entries are right, but whose lack of an entry proves nothing.
+const HeaderBehind = "Paradox-Behind"
+
+// BehindNotice says what [HeaderBehind] means.
+const BehindNotice = "the node lacks the latest settled heights, so newer payments may be missing"
 
 // Happening is an intent that a wallet signed or that paid it, or an event of its entries in the vault.
 type Happening struct {
