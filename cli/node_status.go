@@ -7,6 +7,7 @@ import (
 	"io"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/dustin/go-humanize"
@@ -15,6 +16,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 type statusCmd struct {
@@ -111,16 +113,21 @@ func verdict(at string, st *client.Status, alone bool, checks []client.Check) (s
 	relayed := findCheck(checks, "peers", client.Degraded)
 	fewLinks := st.Member != "" && st.Quorum != nil && !*st.Quorum
 
+	behind := "catching up"
+	if strings.HasPrefix(st.Why, wire.LeftBehind) {
+		behind = "left behind"
+	}
+
 	switch {
 	case alone:
 		synced = "alone: in step with the vault, but without peers"
 		if !st.Synced {
-			synced = "catching up"
+			synced = behind
 		}
 
 		return synced, fmt.Errorf("%w: %s has no peers; paradox doctor dials each bootstrap address and names the problem", errUnhealthy, at)
 	case !st.Synced:
-		return "catching up", fmt.Errorf("%w: %s is not in step with the network; paradox health has the reason", errUnhealthy, at)
+		return behind, fmt.Errorf("%w: %s is not in step with the network; paradox health has the reason", errUnhealthy, at)
 	case fewLinks && relayed == nil:
 		return "in step with the vault, but without a quorum in sight",
 			fmt.Errorf("%w: %s is connected to too few members, and has seen no decision since; "+

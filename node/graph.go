@@ -38,6 +38,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/gossip"
 	"github.com/phantom-paradox/paradox/node/internal/changes"
 	"github.com/phantom-paradox/paradox/node/internal/cutoffs"
+	"github.com/phantom-paradox/paradox/node/internal/lag"
 	"github.com/phantom-paradox/paradox/node/internal/rollcall"
 	"github.com/phantom-paradox/paradox/node/internal/served"
 	"github.com/phantom-paradox/paradox/node/internal/sigcache"
@@ -343,6 +344,7 @@ type chainLayer struct {
 	watcher  *watch.Watcher // nil in tests with a vault in memory
 	changes  *changes.Keeper
 	gossip   *gossip.Gossip
+	lag      *lag.Monitor
 	archives *archive.Finder
 	states   *archive.States // nil: every height is re-executed
 }
@@ -363,11 +365,23 @@ func openChainLayer(i intake) (v chainLayer, err error) {
 	v.archives.ServeStates(v.changes.Export)
 	i.life.task(v.changes.Run)
 
+	v.lag = lag.New(lag.Config{File: i.cfg.File, Self: i.self, Status: i.status, Peers: i.peers, Settled: v.vaultHeight,
+		DiskFull: func() bool { return i.store.Spare() == 0 }, Logger: i.log.With("part", "sync")})
+	i.life.task(v.lag.Run)
+
 	if v.gossip, err = joinGossip(i, v.vault, v.changes); err != nil {
 		return v, fmt.Errorf("gossip: %w", err)
 	}
 	i.life.task(admission.NewBundler(bundlerConfigOf(v)).Run, newHeartbeat(v).Run)
 	return v, nil
+}
+
+// vaultHeight returns the settled height in the vault's account, or 0 if that has not been read.
+func (v chainLayer) vaultHeight() uint64 {
+	if v.watcher == nil || v.watcher.Vault() == nil {
+		return 0
+	}
+	return v.watcher.Vault().Height
 }
 
 func bundlerConfigOf(v chainLayer) admission.BundlerConfig {
@@ -525,7 +539,7 @@ func callRoll(r rounds) error {
 	caller := rollcall.New(rollcall.Config{
 		File: r.cfg.File, Key: r.cfg.Keys.Member, RemoveAfter: after, Board: r.approvals, Peers: r.peers, Store: r.store,
 		Approve: r.exchange.Add, Epochs: r.changes.Through, Approved: r.exchange.Changed, Wake: r.wake,
-		Clock: r.clock.Now, ClusterTime: r.vault.Time, Logger: r.log.With("part", "committee"),
+		Clock: r.clock.Now, ClusterTime: r.vault.Time, Lag: r.lag, Logger: r.log.With("part", "committee"),
 	})
 	r.life.task(caller.Run)
 	return nil
@@ -578,7 +592,7 @@ func startEngine(v chainLayer) (*consensus.Engine, error) {
 	if err != nil {
 		return nil, err
 	}
-	v.peers.ServeStanding(engine.Standing)
+	v.peers.ServeProgress(gossip.ProgressSource{Standing: engine.Standing, CanVote: v.lag.CanVote, Clock: v.clock.Now})
 	v.life.task(engine.Run)
 	return engine, nil
 }
@@ -631,6 +645,7 @@ func serve(r rounds) (*backend.Backend, error) {
 		Store: r.store, Records: r.records, IPFS: r.ipfs, Blocks: r.blocks, Pinner: r.pinner, Pruner: r.pruner, Archives: r.archives, Snapshots: r.publisher,
 		Pool: r.pool, Admitter: r.admitter, Exchange: r.exchange, SuccessionSyncer: r.successionSyncer, Host: r.host, ConnectedToQuorum: r.peers.ConnectedToQuorum, PeerHolders: r.peers.Holders,
 		Webhook: r.webhook, PingEngine: r.engine.Ping, DroppedLogLines: r.cfg.DroppedLogLines, Roll: r.approvals,
+		Lag: r.lag,
 	})
 	r.life.task(b.PublishEvents, b.IndexHistories, b.WatchFees, b.WatchPayers, b.WatchPace, b.WatchClock, b.WatchEngine)
 	r.life.task(b.ThinHistory)

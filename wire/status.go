@@ -169,3 +169,6 @@ func NewHealth(checks ...Check) *Health {
 type Live struct {
 	Status string `json:"status" enum:"ok"`
 }
+
+// LeftBehind begins the Why of a [Status] whose node is not synced because the network has gone on without it.
+const LeftBehind = "the network has gone on without this node"

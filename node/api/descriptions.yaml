@@ -33,7 +33,7 @@ operations:
     summary: Get a wallet's entries, items and sessions
   getHistory:
     summary: List a wallet's intents and vault events, newest first
-    description: The order is that of the vault's events, so `history` grows only at its top, and a reader can poll it down to the newest entry that it has. A deposit can therefore be listed below a height that does not count it yet.
+    description: The order is that of the vault's events, so `history` grows only at its top, and a reader can poll it down to the newest entry that it has. A deposit can therefore be listed below a height that does not count it yet. While the node lacks a settled height, the answer has the header `Paradox-Behind` with the value `true`. Its entries are right, but a missing one proves nothing, so ask another node.
     parameters:
       format: Use `csv` for a spreadsheet. The Link header then has the next page.
       all: With `csv`, returns all pages in one file.
@@ -164,6 +164,7 @@ operations:
     summary: Check that the process is alive
   ready:
     summary: Check that the node accepts intents
+    description: It also fails while the node catches up or is left behind by the network, so it is not a probe of liveness.
   getSignIn:
     summary: Get a text to sign in with
     parameters:
@@ -826,7 +827,7 @@ schemas:
     started: When the node started, in unix seconds.
     state_digest: The digest of the state after the last settled height.
     successor: *successor
-    synced: Whether the node follows the vault and has every settled height.
+    synced: Whether the node follows the vault and has every settled height, as far as its endpoints and the members show.
     time: The time on this node's clock, in unix seconds.
     version: The version of the node's program.
     view: The number of the current attempt to decide the height, counted from 0. Each view has one leader.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/node/api/internal/pages"
 	"github.com/phantom-paradox/paradox/node/api/internal/problem"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // The middleware of all handlers: recovery, limits, headers, metrics, and problems for requests without a handler.
@@ -46,7 +47,7 @@ func (s *Server) guard(next http.Handler) http.Handler {
 		h.Set("Referrer-Policy", "no-referrer")
 		if !private(r.URL.Path) {
 			h.Set("Access-Control-Allow-Origin", "*")
-			h.Set("Access-Control-Expose-Headers", "Retry-After, Link")
+			h.Set("Access-Control-Expose-Headers", "Retry-After, Link, "+wire.HeaderBehind)
 		}
 		h.Set("Cache-Control", "no-store")
 		if wait := s.limits.request(r); wait > 0 && !probe(r.URL.Path) && !s.isPeersDial(r) {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/node/api/internal/param"
 	"github.com/phantom-paradox/paradox/node/api/internal/problem"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 const typeCSV = "text/csv"
@@ -58,6 +59,11 @@ func (s *Server) registerHistory(o operations) {
 	schema := o.api.OpenAPI().Components.Schemas.Schema(reflect.TypeFor[History](), true, "History")
 	op.Responses["200"] = &huma.Response{Description: "A page of the history", Content: map[string]*huma.MediaType{
 		typeJSON: {Schema: schema}, typeCSV: {Schema: &huma.Schema{Type: huma.TypeString}}}}
+	op.Responses["200"].Headers = map[string]*huma.Param{wire.HeaderBehind: {
+		Description: "Present while the node lacks a settled height. The page's entries are right, but a missing " +
+			"entry proves nothing.",
+		Schema: &huma.Schema{Type: huma.TypeString, Enum: []any{"true"}},
+	}}
 
 	huma.Register(o.api, op, func(ctx context.Context, in *historyIn) (*huma.StreamResponse, error) {
 		key, err := param.Key("key", in.Key)
@@ -83,6 +89,10 @@ func (s *Server) registerHistory(o operations) {
 			return nil, s.asProblem(err, "")
 		}
 		return &huma.StreamResponse{Body: func(hc huma.Context) {
+			if h.Behind {
+				hc.SetHeader(wire.HeaderBehind, "true")
+			}
+
 			if all {
 				s.exportHistory(hc, key, filter, h)
 				return

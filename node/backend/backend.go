@@ -28,6 +28,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/events"
 	"github.com/phantom-paradox/paradox/node/internal/changes"
+	"github.com/phantom-paradox/paradox/node/internal/lag"
 	"github.com/phantom-paradox/paradox/node/internal/rollcall"
 	"github.com/phantom-paradox/paradox/node/internal/thinning"
 	"github.com/phantom-paradox/paradox/node/keys"
@@ -84,6 +85,7 @@ type Config struct {
 	Snapshots   *archive.Publisher
 	Webhook     *webhook.Progress // Webhook is nil if the node has none.
 	Roll        *rollcall.Board   // Roll is nil if the node calls no roll.
+	Lag         *lag.Monitor      // Lag is nil if the node claims what its engine reports.
 
 	PingEngine      func(context.Context) error // PingEngine returns when the engine is free. It can be nil.
 	DroppedLogLines func() uint64               // DroppedLogLines is nil if the log drops none.
@@ -130,7 +132,7 @@ var (
 // New makes a backend and registers the metrics that are read on demand.
 func New(c Config) *Backend {
 	n := &view.Node{File: c.File, Net: c.File.Intents(), Self: c.Self, Engine: c.Engine, Records: c.Records, Roll: c.Roll,
-		Changes: changes.New(changes.Config{File: c.File, Store: c.Store, Records: c.Records, Vault: c.Vault})}
+		Lag: c.Lag, Changes: changes.New(changes.Config{File: c.File, Store: c.Store, Records: c.Records, Vault: c.Vault})}
 	indexes := &indexer.Indexer{Node: n, Vault: c.Vault, Events: eventindex.New(c.Store, c.Vault), Logger: c.Logger}
 	thinner := newThinner(&c, indexes.Events)
 	monitor := health.New(health.Config{Node: n, Settings: c.Settings, Keys: c.Keys, Version: c.Version, Clock: c.Clock,
@@ -170,7 +172,7 @@ func New(c Config) *Backend {
 func (be *Backend) Health(ctx context.Context) (*wire.Health, error) { return be.monitor.Health(ctx) }
 
 // Ready returns an error while clients should ask another node: this one has not read the vault yet,
-// is catching up, or is stuck.
+// is catching up, is left behind, or is stuck.
 func (be *Backend) Ready() error {
 	if err := be.monitor.Stuck(); err != nil {
 		return fmt.Errorf("%w: %w", wire.ErrNotReady, err)

@@ -43,6 +43,7 @@ func (e *Engine) publish() {
 		StateDigest: state.Digest(), Cut: state.Cut(), State: state, Events: head.Number, Slot: slot,
 		Pool: e.Pool.Stats(), Opening: f.gate, At: e.Clock(), Halted: halt.Reason, Moved: halt.Moved, Why: halt.Reason,
 		Stranded: unexecutable || (m.Stuck != nil && m.State == state),
+		Abstains: cannotJudge(e.Vault, e.Guard) != nil, ClusterTime: e.Vault.Time(),
 	}
 	if e.merged != nil {
 		s.justSettled = e.merged.ids

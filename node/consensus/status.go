@@ -73,6 +73,8 @@ type Status struct {
 	// Stranded is set while the node cannot execute the height after State, which the committee has decided. That
 	// height may be of a later format. Waiting does not help, as it does for a node that lags.
 	Stranded bool
+	// Abstains is set while the node judges no fresh proposal, because it doubts its view of the vault or its clock.
+	Abstains bool
 
 	// SilentUntil is the height that must be settled before a member without its vote log votes again; 0 if its log is whole, or the vault has
 	// not shown the height yet.
@@ -86,6 +88,9 @@ type Status struct {
 	Pool    mempool.Stats
 	Opening *ledger.Opening // at the newest cut; nil before the vault has been read
 	At      time.Time
+
+	// ClusterTime is when Slot was, in unix seconds by Solana's clock. It is 0 before the vault has been read.
+	ClusterTime int64
 
 	// justSettled has the intents of Height, sorted, until they have left the pool.
 	justSettled []intent.ID

@@ -15,12 +15,20 @@ import (
 	"github.com/phantom-paradox/paradox/p2p"
 )
 
-// Call asks one node for its standing, for the roll call. A node of 0.2.0 cannot say, and is taken to be voting at this
-// node's instance.
+// Call asks one node for its standing. A node of 0.2.0 cannot say, and is taken to be voting at this node's instance.
 func (s *Peers) Call(ctx context.Context, key intent.Key) (ledger.Instance, agreement.Standing, error) {
-	who, err := p2p.PeerID(key[:])
+	answer, err := s.call(ctx, key, standingProtocol(), nil)
 	if err != nil {
 		return ledger.Instance{}, agreement.Standing{}, err
+	}
+
+	return parseStanding(answer)
+}
+
+func (s *Peers) call(ctx context.Context, key intent.Key, p p2p.Protocol, request []byte) ([]byte, error) {
+	who, err := p2p.PeerID(key[:])
+	if err != nil {
+		return nil, err
 	}
 
 	// Two members behind routers may have only a relay between them. A candidate must show a link that carries votes.
@@ -28,16 +36,16 @@ func (s *Peers) Call(ctx context.Context, key intent.Key) (ledger.Instance, agre
 		ctx = libp2p.WithAllowLimitedConn(ctx, "roll call")
 	}
 
-	answer, err := s.Host.Request(ctx, who, standingProtocol(), nil)
+	answer, err := s.Host.Request(ctx, who, p, request)
 	if err == nil {
-		return parseStanding(answer)
+		return answer, nil
 	}
 
 	if own := s.Status.Status().Opening; own != nil && s.predatesStandings(who, err) {
-		return own.Instance(), agreement.Standing{Voting: true}, nil
+		return encodeStanding(own.Instance(), agreement.Standing{Voting: true})
 	}
 
-	return ledger.Instance{}, agreement.Standing{}, err
+	return nil, err
 }
 
 // predatesStandings reports whether a request has failed because the peer's release lacks standing/1. A later release

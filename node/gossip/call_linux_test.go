@@ -1,20 +1,12 @@
 package gossip
 
 import (
-	"context"
 	"fmt"
-	"log/slog"
 	"os"
 	"path"
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/phantom-paradox/paradox/agreement"
-	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/consensus"
-	"github.com/phantom-paradox/paradox/p2p"
 )
 
 // BenchmarkCall reports the bytes of one question and its answer on the loopback, with all headers. It needs a
@@ -36,7 +28,7 @@ func BenchmarkCall(b *testing.B) {
 			before := loopbackBytes(b)
 
 			for b.Loop() {
-				if _, _, err := asks.Call(b.Context(), answers.Self); err != nil {
+				if _, err := asks.Progress(b.Context(), answers.Self, time.Minute); err != nil {
 					b.Fatal(err)
 				}
 
@@ -46,26 +38,6 @@ func BenchmarkCall(b *testing.B) {
 			b.ReportMetric((loopbackBytes(b)-before)/float64(b.N), "wire-B/op")
 		})
 	}
-}
-
-func newCalled(b *testing.B, n int, listen string) *Peers {
-	key := seedKey("called", n)
-	file := &network.File{Name: "a-network-of-21"}
-	log := slog.New(slog.DiscardHandler)
-
-	host, err := p2p.New(b.Context(), p2p.Config{Key: key, Prefix: file.Prefix(), Listen: []string{listen}, Logger: log})
-	if err != nil {
-		b.Fatal(err)
-	}
-
-	b.Cleanup(func() { host.Close() })
-
-	peers := NewPeers(PeersConfig{Host: host, Self: publicOf(key), File: file, Status: consensus.NewLatestStatus()})
-	peers.ServeStanding(func(context.Context) (ledger.Instance, agreement.Standing, error) {
-		return ledger.Instance{Epoch: 30, Height: 1_000_000, Slice: 1}, agreement.Standing{Voting: true}, nil
-	})
-
-	return peers
 }
 
 func loopbackBytes(b *testing.B) (n float64) {

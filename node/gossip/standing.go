@@ -19,7 +19,8 @@ import (
 // answers, since a member's key is its peer id, and that the answer is fresh.
 
 func standingProtocol() p2p.Protocol {
-	return p2p.Protocol{Name: "standing/1", MaxRequest: 16, MaxResponse: 256, Timeout: 2 * time.Second, PerPeer: 2}
+	// A peer's engine, its roll call and its gauge can each have a question open.
+	return p2p.Protocol{Name: "standing/1", MaxRequest: 16, MaxResponse: 256, Timeout: 2 * time.Second, PerPeer: 3}
 }
 
 type standingResponse struct {
@@ -47,10 +48,14 @@ func (s *Peers) ServeStanding(read func(context.Context) (ledger.Instance, agree
 }
 
 func encodeStanding(i ledger.Instance, s agreement.Standing) ([]byte, error) {
-	return canonical.Encode(standingResponse{
+	return canonical.Encode(standingOf(i, s))
+}
+
+func standingOf(i ledger.Instance, s agreement.Standing) standingResponse {
+	return standingResponse{
 		Epoch: i.Epoch, Height: i.Height, Generation: i.Generation, Slice: i.Slice,
 		Voting: s.Voting, Witness: s.Witness, Decided: s.Decided, View: s.View, Prepared: s.Prepared, Locked: s.Locked,
-	})
+	}
 }
 
 func parseStanding(b []byte) (ledger.Instance, agreement.Standing, error) {

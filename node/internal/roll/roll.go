@@ -15,8 +15,6 @@ const (
 	// askedPerCall bounds how many members a call asks on average. A question costs both sides 1.4 kB over TCP, so
 	// asking all of 21 every time would cost each of them 5 GB a month.
 	askedPerCall = 3
-	// maxLag is by how many heights a node that is in step can be behind, since nodes read the vault at different times.
-	maxLag = 2
 )
 
 // Facts are what the node knows at the beginning of a step.
@@ -29,6 +27,8 @@ type Facts struct {
 	// Own is what this node would answer, and Synced whether it follows the vault.
 	Own    Answer
 	Synced bool
+	// Front is that of the node's [Gauge]. By it, a node that is behind knows who else is.
+	Front Progress
 
 	// Linked reports whether there is a connection to a key.
 	Linked func(intent.Key) bool
@@ -36,14 +36,6 @@ type Facts struct {
 	Voted map[intent.Key]bool
 	// Wanted has the changes that a quorum has approved.
 	Wanted []Change
-}
-
-// An Answer is a node's statement about itself.
-type Answer struct {
-	Epoch uint32
-	// Height is the height that it is deciding, or 0 while it is catching up.
-	Height uint64
-	Voting bool
 }
 
 // A Roll is one node's view of who is present. It is not safe for concurrent use.
@@ -151,7 +143,7 @@ func (r *Roll) observe(f Facts) (changed bool) {
 
 		if f.Voted[key] {
 			wasReady := r.isReady(key)
-			s.hear(f.Now, r.turn())
+			s.hear(f.Now, f.Own.Height, r.turn())
 
 			r.lastVote = f.Now
 			changed = changed || wasReady != r.isReady(key)
@@ -184,15 +176,16 @@ func (r *Roll) reseat() {
 	}
 }
 
-// judge compares an answer with this node's own. A node that is ahead is not at fault.
+// judge compares an answer with this node's own and with the front. A node that is ahead is not at fault.
 func (r *Roll) judge(a Answer, answered bool) reply {
 	own := r.facts.Own
-	isCurrent := answered && a.Epoch >= own.Epoch
+	isCurrent := answered && a.Epoch >= own.Epoch &&
+		!a.Progress().Trails(own.Progress()) && !a.Progress().Trails(r.facts.Front)
 
 	return reply{
 		answers: answered,
 		voting:  isCurrent && a.Voting,
-		inStep:  isCurrent && a.Height > 0 && own.Height-min(own.Height, a.Height) <= maxLag,
+		inStep:  isCurrent && a.Height > 0,
 	}
 }
 
@@ -210,13 +203,15 @@ func (r *Roll) endCall() {
 	f := &r.facts
 	isPresent := func(key intent.Key) bool { return r.seats[key].isPresent(f.Now, r.lastVote) }
 
-	r.judges = f.Own.Voting && f.Synced && isQuorum(f.Members, isPresent)
+	r.judges = r.seats[r.self].reply.voting && f.Synced && isQuorum(f.Members, isPresent)
 
 	for _, m := range f.Members {
 		s := r.seats[m.Key]
 		s.rest = max(0, s.rest-1)
 
-		if !isPresent(m.Key) {
+		if isPresent(m.Key) {
+			s.reset()
+		} else {
 			s.miss(r.every, f.Clock, r.judges)
 		}
 

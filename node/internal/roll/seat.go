@@ -30,6 +30,10 @@ type Count struct {
 // A reply is the meaning of an answer. The zero value stands for none.
 type reply struct{ answers, voting, inStep bool }
 
+// denies reports whether the answer shows that its node cannot vote. That outweighs the node's votes, because one that
+// stands still keeps asking for the next view.
+func (r reply) denies() bool { return r.answers && !r.voting }
+
 // A seat has what is known of one member or candidate.
 type seat struct {
 	Count
@@ -38,6 +42,8 @@ type seat struct {
 	// reply is the newest one over the present link, and rest the number of calls for which it still holds.
 	reply reply
 	rest  int
+	// renewed is the height that this node was deciding when a vote last renewed the reply.
+	renewed uint64
 	// reachable is set while there is a link and no question has failed. Otherwise lostAt is since when it is not.
 	reachable bool
 	lostAt    time.Duration
@@ -61,17 +67,23 @@ func (s *seat) relink(linked bool, now time.Duration) {
 	s.indirect = false
 }
 
-// hear notes a vote. It renews a good reply, so that a busy network asks nobody.
-func (s *seat) hear(now time.Duration, turn int) {
-	s.reset()
+// hear notes a vote that arrives during a height. It renews a good reply, so that a busy network asks nobody. It does
+// so once per height, because votes that decide nothing show no progress.
+func (s *seat) hear(now time.Duration, height uint64, turn int) {
+	if !s.reply.denies() {
+		s.reset()
+	}
 
 	s.voted = true
 	s.votedAt = now
 	s.indirect = !s.reachable && now-s.lostAt > lastVotes
-	s.rest = 0
 
-	if s.reply.voting {
+	switch {
+	case !s.reply.voting:
+		s.rest = 0
+	case height > s.renewed:
 		s.rest = max(1, turn-1)
+		s.renewed = height
 	}
 }
 
@@ -100,7 +112,7 @@ func (s *seat) take(r reply, now time.Duration, turn int) {
 func (s *seat) isPresent(now, lastVote time.Duration) bool {
 	votedLast := s.indirect && lastVote-s.votedAt < oneRound
 
-	return s.voted || s.reply.voting || (votedLast && now-s.votedAt < idleExcuse)
+	return (s.voted && !s.reply.denies()) || s.reply.voting || (votedLast && now-s.votedAt < idleExcuse)
 }
 
 // miss notes a missed call.

@@ -1,6 +1,7 @@
 package roll
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -24,6 +25,7 @@ type volunteer struct {
 	network.Member
 
 	roll    *Roll
+	gauge   *Gauge
 	remover Remover
 	after   time.Duration
 	// held has the approvals of removals that its key has signed in this epoch.
@@ -33,6 +35,11 @@ type volunteer struct {
 	off, hangs, silent, routed, lags, unsynced bool
 	// A deaf node votes, but no question reaches it over its links.
 	deaf bool
+	// stalled is where a node stands still that answers as a voter, or nil. One that abstains says so.
+	stalled  *Progress
+	abstains bool
+	// ticked is the time by its gauge, which has at most six ticks per call.
+	ticked time.Duration
 	// side is its side of a partition.
 	side int
 	// A liar approves every removal.
@@ -61,6 +68,9 @@ type world struct {
 	past    []PastCommittee
 	// busy is set while the members vote between any two steps.
 	busy bool
+	// progress is that of a node in step. It stands still while Solana is halted.
+	progress Progress
+	halted   bool
 	// moved is the volunteer whose admission or removal the operators have approved, or nil.
 	moved *volunteer
 	// questions counts those of all nodes.
@@ -68,7 +78,7 @@ type world struct {
 }
 
 func newWorld(t *testing.T, every, after time.Duration, weights ...uint16) *world {
-	w := &world{t: t, every: every, after: after}
+	w := &world{t: t, every: every, after: after, progress: Progress{Height: 100, Seen: founded}}
 	for _, weight := range weights {
 		w.members = append(w.members, w.add(weight).Member)
 	}
@@ -83,6 +93,7 @@ func equals(members int) []uint16 { return slices.Repeat([]uint16{1}, members) }
 func (w *world) add(weight uint16) *volunteer {
 	m := network.Member{Name: fmt.Sprint("m", len(w.all)), Key: intent.Key{byte(len(w.all))}, Weight: weight}
 	v := &volunteer{Member: m, roll: New(m.Key, w.every, 0, nil), after: w.after, held: map[intent.Key]Term{}}
+	v.gauge = NewGauge(m.Key)
 	w.all = append(w.all, v)
 
 	return v
@@ -101,7 +112,16 @@ func linked(a, b *volunteer) bool {
 }
 
 // hears reports whether the votes of b would reach a.
-func hears(a, b *volunteer) bool { return b.runs() && !b.silent && !b.lags && a.side == b.side }
+func hears(a, b *volunteer) bool {
+	return b.runs() && !b.silent && !b.lags && b.stalled == nil && !b.abstains && a.side == b.side
+}
+
+func (w *world) stall(v *volunteer) { v.stalled = new(w.progress) }
+
+// asksForViews reports whether a gets round changes of b, which has stalled within a height of the others.
+func (w *world) asksForViews(a, b *volunteer) bool {
+	return b.stalled != nil && b.stalled.Height+1 >= w.progress.Height && b.runs() && !b.silent && linked(a, b)
+}
 
 // most reports whether those that count have more than two thirds of the weight.
 func (w *world) most(members []network.Member, counts func(*volunteer) bool) bool {
@@ -119,7 +139,9 @@ func (w *world) most(members []network.Member, counts func(*volunteer) bool) boo
 }
 
 func (w *world) answer(v *volunteer) Answer {
-	a := Answer{Epoch: w.epoch(), Height: 100, Voting: w.isMember(v) && !v.silent}
+	p := cmp.Or(v.stalled, &w.progress)
+	a := Answer{Epoch: w.epoch(), Height: p.Height, Seen: p.Seen, Voting: w.isMember(v) && !v.silent && !v.abstains}
+
 	if v.lags {
 		a.Height = 50
 	}
@@ -156,8 +178,17 @@ func (w *world) wanted(at *volunteer) (out []motion) {
 func (w *world) step(d time.Duration) {
 	w.now += d
 
+	if !w.halted {
+		w.progress.Seen = w.clock()
+
+		if w.busy && w.most(w.members, func(v *volunteer) bool { return hears(v, v) }) {
+			w.progress.Height++
+		}
+	}
+
 	for _, m := range w.members {
 		if v := w.of(m.Key); v.runs() {
+			w.stepGauge(v, d)
 			w.stepNode(v)
 		}
 	}
@@ -171,7 +202,7 @@ func (w *world) pass(d time.Duration) {
 
 func (w *world) facts(v *volunteer) Facts {
 	f := Facts{
-		Now: w.now, Clock: w.clock(), Members: w.members, Own: w.answer(v), Synced: !v.unsynced,
+		Now: w.now, Clock: w.clock(), Members: w.members, Own: w.answer(v), Synced: !v.unsynced, Front: v.gauge.Front(),
 		Linked: func(key intent.Key) bool { return linked(v, w.of(key)) },
 	}
 
@@ -182,11 +213,33 @@ func (w *world) facts(v *volunteer) Facts {
 	if w.busy {
 		f.Voted = map[intent.Key]bool{}
 		for _, m := range w.members {
-			f.Voted[m.Key] = hears(v, w.of(m.Key))
+			f.Voted[m.Key] = hears(v, w.of(m.Key)) || w.asksForViews(v, w.of(m.Key))
 		}
 	}
 
 	return f
+}
+
+// stepGauge lets some time pass for a node's gauge. To save time, that of a node in step gets one tick.
+func (w *world) stepGauge(v *volunteer, d time.Duration) {
+	if v.stalled == nil {
+		d = min(d, Tick)
+	}
+
+	p := Position{
+		Own: w.answer(v).Progress(), Members: w.members, Linked: func(key intent.Key) bool { return linked(v, w.of(key)) },
+	}
+
+	for range min(d, Every) / Tick {
+		v.ticked += Tick
+		p.Now = v.ticked
+
+		for asked := v.gauge.Tick(p); len(asked) > 0; asked = asked[1:] {
+			if other := w.of(asked[0]); other.runs() && !other.deaf {
+				asked = append(asked, v.gauge.Take(p, other.Key, w.answer(other).Progress())...)
+			}
+		}
+	}
 }
 
 func (w *world) stepNode(v *volunteer) {

@@ -27,6 +27,8 @@ type life struct {
 	gone    map[*volunteer]bool
 	// unseen counts the calls of a node since it could last have seen another vote, by their indexes.
 	unseen [256][256]int
+	// failed counts the calls for which a node has had the means to know that another cannot vote.
+	failed [256][256]int
 	// inReach counts the calls for which a quorum has reached a member, and reached is when that had last lasted a turn.
 	inReach [256]int
 	reached [256]time.Duration
@@ -60,7 +62,10 @@ func TestYearsOfVolunteers(t *testing.T) {
 
 	t.Log(tally)
 
-	for _, what := range []string{"automatic removals", "changes by hand", "calls with a held change", "reports"} {
+	for _, what := range []string{
+		"automatic removals", "changes by hand", "calls with a held change", "reports", "margins with a stalled member",
+		"nodes left behind",
+	} {
 		if tally[what] == 0 && *seeds > 1 {
 			t.Errorf("got no %s, want the seeds to draw some", what)
 		}
@@ -99,6 +104,7 @@ func (l *life) live() {
 
 	l.step(l.every - l.now%l.every)
 	l.checkReports()
+	l.checkClaims()
 	l.noteReach()
 
 	if l.IntN(int(2*day/l.every)) == 0 {
@@ -111,7 +117,7 @@ func (l *life) live() {
 }
 
 func (l *life) happen(v *volunteer) {
-	switch l.IntN(12) {
+	switch l.IntN(15) {
 	case 0: // A committee that has lost its quorum for good has nothing more to show.
 		if l.most(l.members, func(other *volunteer) bool { return other != v && !l.gone[other] }) {
 			l.gone[v] = true
@@ -141,6 +147,17 @@ func (l *life) happen(v *volunteer) {
 		l.partition()
 	case 8:
 		l.forAWhile(&l.busy)
+	case 9: // An endpoint fails, which other members may share.
+		for range 1 + l.IntN(3) {
+			struck := l.someone()
+
+			l.stall(struck)
+			l.later(func() { struck.stalled = nil })
+		}
+	case 10:
+		l.forAWhile(&v.abstains)
+	case 11:
+		l.forAWhile(&l.halted)
 	default:
 		l.move(v)
 	}
@@ -149,8 +166,10 @@ func (l *life) happen(v *volunteer) {
 func (l *life) restart(v *volunteer, counts []Count) {
 	v.roll = New(v.Key, l.every, v.roll.facts.Own.Epoch, counts)
 	v.roll.nextCall += l.now
+	v.gauge = NewGauge(v.Key)
 
 	clear(l.unseen[v.Key[0]][:])
+	clear(l.failed[v.Key[0]][:])
 	clear(l.inReach[:])
 }
 
@@ -204,6 +223,10 @@ func (l *life) lead(leader *volunteer) {
 
 	// The death of a member without a link shows only when its last vote is a round old.
 	isThere := func(v *volunteer) bool {
+		if v.stalled != nil && !l.isFarBehind(v) && linked(leader, v) { // Nothing shows yet that it has stalled.
+			return true
+		}
+
 		return hears(leader, v) || (v.routed && leader.routed && l.isMember(v) && l.unseen[leader.Key[0]][v.Key[0]] == 0)
 	}
 	if !l.most(m.Members, isThere) {
@@ -223,6 +246,7 @@ func (l *life) lead(leader *volunteer) {
 
 	l.enact(m)
 	clear(l.unseen[:])
+	clear(l.failed[:])
 	clear(l.inReach[:])
 	clear(l.reached[:])
 }
@@ -286,14 +310,105 @@ func (l *life) checkReports() {
 			unseen := &l.unseen[at.Key[0]][v.Key[0]]
 			*unseen++
 
-			if hears(at, v) && (l.busy || linked(at, v)) {
+			if (hears(at, v) && (l.busy || linked(at, v))) || l.hidesStall(at, v) {
 				*unseen = 0
 			}
 
 			got := slices.Contains(absent, v.Name)
-			if (*unseen > lasting && !got) || (*unseen == 0 && l.busy && got) {
+			if (*unseen > lasting && !got) || (hears(at, v) && l.busy && got) {
 				l.t.Fatalf("at %s, %d calls after %s saw %s: got absent %t, want %t", l.now, *unseen, at.Name, v.Name, got, !got)
 			}
 		}
 	}
+}
+
+// isFarBehind reports whether a node has stalled more than two heights or 45 s ago.
+func (l *life) isFarBehind(v *volunteer) bool {
+	return v.stalled != nil && (l.progress.Height > v.stalled.Height+2 || l.progress.Seen > v.stalled.Seen+45)
+}
+
+// canCompare reports whether a node is in step, or can ask more than a third of the weight that is.
+func (l *life) canCompare(at *volunteer) bool {
+	var weight uint32
+
+	for _, m := range l.members {
+		if v := l.of(m.Key); v.stalled == nil && v.runs() && linked(at, v) {
+			weight += uint32(m.Weight)
+		}
+	}
+
+	return at.stalled == nil || 3*weight > network.Total(l.members)
+}
+
+// hidesStall reports whether a stalled member answers a node that has no means to tell it from one in step.
+func (l *life) hidesStall(at, v *volunteer) bool {
+	return v.stalled != nil && v.runs() && linked(at, v) && (!l.isFarBehind(v) || !l.canCompare(at))
+}
+
+// checkClaims checks that no node overstates the margin for longer than docs/spec/members.md allows, and that only
+// stalled nodes find themselves left behind.
+func (l *life) checkClaims() {
+	for _, own := range l.members {
+		at := l.of(own.Key)
+		if !at.runs() {
+			continue
+		}
+
+		present := slices.DeleteFunc(slices.Clone(l.members), func(m network.Member) bool {
+			return l.isOverdue(at, l.of(m.Key))
+		})
+
+		got := at.roll.Report()
+		if want := l.marginOf(present); got.Quorum && got.Margin > want {
+			l.t.Fatalf("at %s %s reports %+v, want a margin of at most %d", l.now, at.Name, got, want)
+		}
+
+		isBehind := at.gauge.Find(at.ticked, l.answer(at).Progress()).Trails
+		mustKnow := l.isFarBehind(at) && !at.silent && !at.abstains && l.failed[at.Key[0]][at.Key[0]] > longestTurn
+
+		if (isBehind && at.stalled == nil) || (mustKnow && !isBehind) {
+			l.t.Fatalf("at %s %s finds itself left behind: got %t, want %t", l.now, at.Name, isBehind, !isBehind)
+		}
+
+		if isBehind {
+			l.tally["nodes left behind"]++
+		}
+	}
+}
+
+// isOverdue counts a call, and reports whether a member has been unable to vote for longer than the stated delay.
+func (l *life) isOverdue(at, v *volunteer) bool {
+	failed := &l.failed[at.Key[0]][v.Key[0]]
+	*failed++
+
+	if hears(at, v) || l.hidesStall(at, v) {
+		*failed = 0
+	}
+
+	delay := (len(l.members)+1)/3 + 1
+
+	switch {
+	case !linked(at, v):
+		delay += int(idleExcuse / l.every)
+	case at.stalled != nil: // It must first ask more than a third.
+		delay += longestTurn
+	}
+
+	if *failed > delay && v.stalled != nil && v.runs() {
+		l.tally["margins with a stalled member"]++
+	}
+
+	return *failed > delay
+}
+
+// marginOf returns how many of some members can fail before the quorum ends, or -1 if they are none.
+func (l *life) marginOf(present []network.Member) int {
+	slices.SortFunc(present, func(a, b network.Member) int { return int(a.Weight) - int(b.Weight) })
+
+	margin := -1
+	for ; 3*network.Total(present) > 2*network.Total(l.members); present = present[:len(present)-1] {
+		margin++
+	}
+
+	return margin
 }

@@ -10,12 +10,12 @@ import (
 	"sync"
 	"time"
 
-	"github.com/phantom-paradox/paradox/agreement"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/notify"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus"
+	"github.com/phantom-paradox/paradox/node/internal/lag"
 	"github.com/phantom-paradox/paradox/node/internal/roll"
 	"github.com/phantom-paradox/paradox/node/membership"
 	"github.com/phantom-paradox/paradox/storage"
@@ -27,13 +27,9 @@ const (
 	busyPause = 250 * time.Millisecond
 	// fewestCalls is the least number of calls before a removal. It shortens the interval on the model chain.
 	fewestCalls = 10
+	// answerTimeout bounds a question, and with it a step.
+	answerTimeout = 2 * time.Second
 )
-
-// Peers reaches members and candidates. *gossip.Peers implements it.
-type Peers interface {
-	Connected(key intent.Key) bool
-	Call(ctx context.Context, key intent.Key) (ledger.Instance, agreement.Standing, error)
-}
 
 // Config has the parts that a Caller needs. All are required.
 type Config struct {
@@ -43,7 +39,8 @@ type Config struct {
 	RemoveAfter time.Duration
 
 	Board *Board
-	Peers Peers
+	Lag   *lag.Monitor
+	Peers lag.Peers
 	Store *storage.Store
 	// Approve stores an approval, and sends it to the other members.
 	Approve func(*membership.Approval) error
@@ -151,10 +148,11 @@ func (c *Caller) step(ctx context.Context) {
 func (c *Caller) earliest() int64 { return min(c.Clock().Unix(), c.ClusterTime()) }
 
 func (c *Caller) facts(s *consensus.Status, now membership.Committee) roll.Facts {
+	votes := s.Voting == consensus.Voter && c.Lag.CanVote(s)
 	f := roll.Facts{
 		Now: time.Since(c.began), Clock: c.Clock().Unix(), Members: now.Members, Synced: s.Synced,
-		Own:    roll.Answer{Epoch: now.Epoch, Height: s.RoundHeight, Voting: s.Voting == consensus.Voter},
-		Linked: c.Peers.Connected, Voted: c.Board.takeVotes(),
+		Own:   roll.Answer{Epoch: now.Epoch, Height: s.RoundHeight, Voting: votes, Seen: s.ClusterTime},
+		Front: c.Lag.Front(), Linked: c.Peers.Connected, Voted: c.Board.takeVotes(),
 	}
 
 	for _, change := range c.Board.Wanted(now, f.Clock) {
@@ -175,7 +173,9 @@ func (c *Caller) ask(ctx context.Context, keys []intent.Key) map[intent.Key]roll
 
 	for _, key := range keys {
 		asking.Go(func() {
-			at, standing, err := c.Peers.Call(ctx, key)
+			asked := c.Clock()
+
+			answer, err := c.Peers.Progress(ctx, key, answerTimeout)
 			if err != nil {
 				c.Logger.Debug("no answer to the roll call", "key", key, "err", err)
 
@@ -185,7 +185,7 @@ func (c *Caller) ask(ctx context.Context, keys []intent.Key) map[intent.Key]roll
 			mu.Lock()
 			defer mu.Unlock()
 
-			answers[key] = roll.Answer{Epoch: at.Epoch, Height: at.Height, Voting: standing.Voting}
+			answers[key] = answer.Within(asked, c.Clock())
 		})
 	}
 

@@ -36,6 +36,7 @@ type leaf struct {
 	Problem, Remedy      string
 	Link                 string // where else to look
 	Notice               string // Notice names the heights that a list lacks.
+	Behind               bool   // Behind is set if the page's history lacks the latest settled heights.
 
 	network  *wire.Network
 	explorer func(signature string) string
@@ -217,6 +218,9 @@ func (s *Site) leaf(name string, fill func(ctx context.Context, r *http.Request,
 			return
 		}
 
+		if l.Behind {
+			w.Header().Set(wire.HeaderBehind, "true")
+		}
 		s.writePage(w, r, http.StatusOK, name, l)
 	}
 }

@@ -41,6 +41,7 @@ func (s *Site) walletPage(ctx context.Context, r *http.Request, l *leaf) error {
 	l.History = counted.Sorted(history.History, func(x *wire.Happening) uint64 { return cmp.Or(x.Height, x.Due) })
 	l.Voided = history.Voided
 	l.Notice = history.Notice
+	l.Behind = history.Behind
 	return s.foldOffers(ctx, l)
 }
 

@@ -447,6 +447,11 @@ func (hm *Monitor) roundsCheck(s *consensus.Status, now time.Time) wire.Check {
 	}
 
 	if lasts := hm.tries.last(s, now); lasts >= roundSlow {
+		if s.Synced && hm.Lag.Claim(s).Lacks {
+			return check(name, wire.Degraded, fmt.Sprintf("height %d was decided without this node", s.Height+1),
+				"Look at the check sync.")
+		}
+
 		detail := fmt.Sprintf("nothing is being decided: height %d has not been decided for %s", s.RoundHeight,
 			lasts.Round(time.Second))
 		if s.Member {
@@ -468,8 +473,12 @@ func (hm *Monitor) ownDraw() bool {
 
 func (hm *Monitor) syncCheck(s *consensus.Status) wire.Check {
 	const name = "sync"
-	if s.Synced {
+	switch claim := hm.Lag.Claim(s); {
+	case claim.Synced:
 		return check(name, wire.Healthy, fmt.Sprintf("settled height %d", s.Height), "")
+	case s.Synced:
+		return check(name, wire.Degraded, claim.Why, "Send clients to another node. Look at the checks chain, peers and "+
+			"disk, and at the machine's load. It is ready again once it has caught up.")
 	}
 
 	if s.Stranded {

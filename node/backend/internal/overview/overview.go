@@ -51,11 +51,12 @@ func New(c Config) *Reporter { return &Reporter{Config: c} }
 // Status returns a summary of the node.
 func (rp *Reporter) Status(context.Context) (*wire.Status, error) {
 	s := rp.Engine.Status()
+	claim := rp.Lag.Claim(s)
 	out := &wire.Status{Version: rp.Version, Network: rp.Net.Name, NetworkHash: rp.Net.Hash,
 		Voting: wire.Voting(s.Voting.String()),
 		Height: s.Height, Deciding: s.RoundHeight, Epoch: s.Epoch, Generation: s.Generation, View: s.View,
-		Pool: s.Pool.Intents, Peers: len(rp.Host.Nodes()), Synced: s.Synced, Quorum: rp.ConnectedToQuorum(rp.Members()),
-		Why:     s.Why,
+		Pool: s.Pool.Intents, Peers: len(rp.Host.Nodes()), Quorum: rp.ConnectedToQuorum(rp.Members()),
+		Synced: claim.Synced, Why: claim.Why,
 		Chain:   wire.StatusChain{Height: s.Height, Slot: s.Slot, Time: rp.Vault.Time(), Events: wire.Decimal(s.Events)},
 		History: rp.history(), StateDigest: wire.Digest(s.StateDigest), Started: rp.Started.Unix(), Time: rp.Clock().Unix()}
 	if join := wire.StatusJoin(rp.Settings.Join); join != (wire.StatusJoin{}) {

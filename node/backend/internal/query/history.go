@@ -100,6 +100,7 @@ func (rd *Reader) History(
 ) (*wire.History, error) {
 	h, err := steady(rd, func(v *ledger.StateReader, s *consensus.Status) (*history, error) {
 		h := &history{rd: rd, key: key, filter: f, limit: p.Limit, status: s, out: &wire.History{History: []wire.Happening{}}}
+		h.out.Behind = rd.Lag.Claim(s).Lacks
 		h.intents = rd.recorded()
 		h.index = rd.EventIndex.View()
 

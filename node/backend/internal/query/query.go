@@ -103,10 +103,14 @@ func (rd *Reader) unsettledOf(wallet intent.Key, s *consensus.Status) []mempool.
 	return slices.DeleteFunc(rd.Pool.OfWallet(wallet), func(e mempool.Entry) bool { return s.JustSettled(e.ID) })
 }
 
-// Ready returns an error while clients should ask another node: this one has not read the vault yet, or is catching up.
+// Ready returns an error while clients should ask another node: this one has not read the vault yet, or is behind.
 func (rd *Reader) Ready() error {
-	if s := rd.Engine.Status(); s.Opening == nil || !s.Synced {
+	s := rd.Engine.Status()
+	if s.Opening == nil || !s.Synced {
 		return view.NotReady(s)
+	}
+	if claim := rd.Lag.Claim(s); !claim.Synced {
+		return fmt.Errorf("%w: %s", wire.ErrNotReady, claim.Why)
 	}
 	return nil
 }

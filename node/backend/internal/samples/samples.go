@@ -66,7 +66,7 @@ func Register(in *Config) {
 		func() float64 { return in.watched((*watch.Watcher).UnreadCount) })
 
 	gauge("synced", "1 where the node follows the vault and has every settled height.",
-		func() float64 { return yes(in.Engine.Status().Synced) })
+		func() float64 { return yes(in.Lag.Claim(in.Engine.Status()).Synced) })
 	gauge("member", "1 where the node is a member now.", func() float64 { return yes(in.Engine.Status().Member) })
 	gauge("voting", "1 where the node is a member and votes.",
 		func() float64 { return yes(in.Engine.Status().Voting == consensus.Voter) })

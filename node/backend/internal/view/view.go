@@ -11,6 +11,7 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/internal/changes"
+	"github.com/phantom-paradox/paradox/node/internal/lag"
 	"github.com/phantom-paradox/paradox/node/internal/rollcall"
 	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/wire"
@@ -52,6 +53,7 @@ type Node struct {
 	Records *records.Store
 	Changes *changes.Keeper
 	Roll    *rollcall.Board // Roll can be nil.
+	Lag     *lag.Monitor    // Lag decides what the node claims about its progress. It can be nil.
 
 	epochs epochChain
 }

@@ -1,0 +1,87 @@
+package gossip
+
+import (
+	"context"
+	"time"
+
+	"github.com/libp2p/go-libp2p/core/peer"
+
+	"github.com/phantom-paradox/paradox/agreement"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/canonical"
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/consensus"
+	"github.com/phantom-paradox/paradox/node/internal/roll"
+)
+
+// progressRequest asks on standing/1 for a node's progress. Releases up to 0.9.0 ignore it, and send their standing.
+const progressRequest = "\x01"
+
+// A progressResponse is a claim. A member that rejoins needs the testimony that an empty request gets.
+type progressResponse struct {
+	standingResponse
+
+	Seen  int64 `cbor:"seen,omitempty"`
+	Clock int64 `cbor:"clock,omitempty"`
+}
+
+// A ProgressSource has what a node needs to answer on standing/1. All fields are required.
+type ProgressSource struct {
+	// Standing returns the node's testimony on its instance.
+	Standing func(context.Context) (ledger.Instance, agreement.Standing, error)
+	// CanVote reports whether the node could help to decide a fresh proposal, if it has a vote.
+	CanVote func(*consensus.Status) bool
+	// Clock is the one by which it judges proposals.
+	Clock func() time.Time
+}
+
+// ServeProgress is ServeStanding for a node that also reports its progress to those who ask for that.
+func (s *Peers) ServeProgress(from ProgressSource) {
+	s.Host.Handle(standingProtocol(), func(ctx context.Context, _ peer.ID, request []byte) ([]byte, error) {
+		inst, own, err := from.Standing(ctx)
+		if err != nil {
+			return nil, err
+		}
+
+		if string(request) != progressRequest {
+			return encodeStanding(inst, own)
+		}
+
+		status := s.Status.Status()
+		r := progressResponse{
+			standingResponse: standingOf(inst, own), Seen: status.ClusterTime, Clock: from.Clock().UnixMilli(),
+		}
+
+		if !from.CanVote(status) {
+			r.Voting = false
+
+			if !status.Member { // A candidate never says that it votes, so only its height can show that it could not.
+				r.Height = 0
+			}
+		}
+
+		return canonical.Encode(r)
+	})
+}
+
+// Progress asks one node how far it has come, and whether it votes. A node of 0.2.0 is treated as in [Peers.Call].
+func (s *Peers) Progress(ctx context.Context, key intent.Key, timeout time.Duration) (roll.Answer, error) {
+	p := standingProtocol()
+	p.Timeout = timeout
+
+	answer, err := s.call(ctx, key, p, []byte(progressRequest))
+	if err != nil {
+		return roll.Answer{}, err
+	}
+
+	return parseProgress(answer)
+}
+
+func parseProgress(b []byte) (roll.Answer, error) {
+	var r progressResponse
+	if err := canonical.Decode(b, &r, streamLimits()); err != nil {
+		return roll.Answer{}, err
+	}
+
+	return roll.Answer{Epoch: r.Epoch, Height: r.Height, Voting: r.Voting, Seen: r.Seen, Clock: r.Clock}, nil
+}

@@ -1,0 +1,205 @@
+package roll
+
+import (
+	"maps"
+	"time"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/network"
+)
+
+const (
+	// Tick is the interval between two calls of [Gauge.Tick].
+	Tick = 5 * time.Second
+	// stillTicks and movingTicks lie between two questions of a node that stands still or is left behind, and of
+	// any other. The longer pause keeps a node in step below 0.5 GB a month, with its answers to others.
+	stillTicks  = 2
+	movingTicks = 4
+	// grace is how long a node has to catch up with what it was shown.
+	grace = 15 * time.Second
+)
+
+// A Position is what a node knows of itself when it uses its gauge.
+type Position struct {
+	// Now is a monotonic time.
+	Now time.Duration
+	Own Progress
+	// Settled is the newest height that the node's own view of the vault shows settled.
+	Settled uint64
+
+	Members []network.Member
+	// Linked reports whether there is a connection to a key.
+	Linked func(intent.Key) bool
+}
+
+// A Finding is what a gauge has proved about its node. The zero value is that of a node in step.
+type Finding struct {
+	// Trails is set while the members have gone on without the node.
+	Trails bool
+	// Lacks is set while the node lacks a settled height.
+	Lacks bool
+}
+
+// A sighting is what a node has been shown from a time on.
+type sighting struct {
+	at time.Duration
+	// front is what more than a third of the weight, and so an honest member, has reached.
+	front   Progress
+	settled uint64
+}
+
+// A Gauge finds out whether the network has gone on without a node. Silence proves nothing to it. It is not safe for
+// concurrent use.
+type Gauge struct {
+	self intent.Key
+	// answers has each member's last answer, however old. Age can only make it understate that member's progress.
+	answers map[intent.Key]Progress
+	// sightings is in the order of time and never empty. Only the first can be older than grace at the last note.
+	sightings []sighting
+	// trailed is Finding.Trails at the last note.
+	trailed bool
+
+	// turn selects the next member to ask.
+	turn int
+	// ticks counts those since the last turn, at which the node's progress was askedAt.
+	ticks   int
+	askedAt Progress
+	// polled is set if all members were asked since the last tick. polledAt is the node's progress at the last poll.
+	polled   bool
+	polledAt Progress
+}
+
+// NewGauge returns a gauge that has no evidence, and asks at its first tick.
+func NewGauge(self intent.Key) *Gauge {
+	return &Gauge{
+		self: self, answers: map[intent.Key]Progress{}, sightings: []sighting{{}},
+		turn: int(self[0]), ticks: movingTicks,
+	}
+}
+
+// Tick notes a position, and returns whom to ask: one member when a turn is due.
+func (g *Gauge) Tick(p Position) []intent.Key {
+	g.note(p, g.Front())
+
+	g.polled = false
+	g.ticks++
+
+	if g.ticks < stillTicks || (g.ticks < movingTicks && p.Own != g.askedAt && !g.trailed) {
+		return nil
+	}
+
+	linked := g.linked(p, g.self)
+	if len(linked) == 0 {
+		return nil
+	}
+
+	g.turn++
+	g.ticks = 0
+	g.askedAt = p.Own
+
+	return []intent.Key{linked[g.turn%len(linked)]}
+}
+
+// Take notes a member's answer, and returns whom to ask: all others if it raises a new doubt. So neither a node that
+// stands still nor a member that keeps boasting causes more than one question per turn.
+func (g *Gauge) Take(p Position, from intent.Key, a Progress) []intent.Key {
+	was := g.answers[from]
+	g.answers[from] = a
+
+	maps.DeleteFunc(g.answers, func(key intent.Key, _ Progress) bool { return network.IndexOf(p.Members, key) < 0 })
+
+	front := g.reached(p.Members)
+	g.note(p, front)
+
+	isNews := func(shows func(Progress) bool) bool { return shows(a) && !shows(was) && !shows(front) }
+	isHigher := func(other Progress) bool { return other.Height > p.Own.Height }
+	isDoubt := isNews(p.Own.Trails) || (p.Own.Trails(front) && isNews(isHigher))
+
+	// A node that follows at a distance would overtake the old answers.
+	isFollowing := g.trailed && p.Own != g.polledAt && p.Own.Trails(a)
+
+	if g.polled || (!isDoubt && !isFollowing) {
+		return nil
+	}
+
+	g.polled = true
+	g.polledAt = p.Own
+
+	return g.linked(p, from)
+}
+
+// Front returns the progress that more than a third of the weight has stated.
+func (g *Gauge) Front() Progress { return g.sightings[len(g.sightings)-1].front }
+
+// Find returns what is proved at a time about a node that has some progress.
+func (g *Gauge) Find(now time.Duration, own Progress) Finding {
+	due := g.sightings[g.due(now)]
+	front := g.Front()
+
+	// A node that was left behind gets no new grace, or one that follows at a distance would keep changing its claim.
+	isCatchingUp := g.trailed && (own.Trails(front) || own.Height < due.front.Height)
+	trails := own.Trails(due.front) || isCatchingUp
+
+	isShown := due.settled > 0 && due.settled >= own.Height
+
+	return Finding{Trails: trails, Lacks: isShown || (trails && front.Height > own.Height)}
+}
+
+// due returns the index of the newest sighting whose grace has passed.
+func (g *Gauge) due(now time.Duration) (i int) {
+	for i+1 < len(g.sightings) && now-g.sightings[i+1].at >= grace {
+		i++
+	}
+
+	return i
+}
+
+func (g *Gauge) note(p Position, front Progress) {
+	g.trailed = g.Find(p.Now, p.Own).Trails
+	g.sightings = g.sightings[g.due(p.Now):]
+
+	if last := g.sightings[len(g.sightings)-1]; last.front != front || last.settled != p.Settled {
+		g.sightings = append(g.sightings, sighting{at: p.Now, front: front, settled: p.Settled})
+	}
+}
+
+// reached returns the highest height and the latest time that the answers of more than a third of the weight reach.
+func (g *Gauge) reached(members []network.Member) (front Progress) {
+	total := network.Total(members)
+
+	for _, a := range g.answers {
+		var byHeight, bySeen uint32
+
+		for _, m := range members {
+			other := g.answers[m.Key]
+			if other.Height >= a.Height {
+				byHeight += uint32(m.Weight)
+			}
+
+			if other.Seen >= a.Seen {
+				bySeen += uint32(m.Weight)
+			}
+		}
+
+		if 3*byHeight > total {
+			front.Height = max(front.Height, a.Height)
+		}
+
+		if 3*bySeen > total {
+			front.Seen = max(front.Seen, a.Seen)
+		}
+	}
+
+	return front
+}
+
+// linked returns the other members to which there is a connection, except one.
+func (g *Gauge) linked(p Position, except intent.Key) (keys []intent.Key) {
+	for _, m := range p.Members {
+		if m.Key != g.self && m.Key != except && p.Linked(m.Key) {
+			keys = append(keys, m.Key)
+		}
+	}
+
+	return keys
+}
