@@ -1,8 +1,11 @@
 ##@ Networks under strain
-.PHONY: netns hostile large upgrade testnet-life committee-life akash-life soak volume years autotls
+.PHONY: netns half-alive hostile large upgrade testnet-life committee-life akash-life soak volume years autotls
 
 netns: ## networks of hosts in Linux network namespaces; needs iproute2, nftables, and root or user namespaces
-	.ci/gotest -timeout 15m ./testnet/netns -args -hosts
+	.ci/gotest -timeout 15m -skip TestHalfAlive ./testnet/netns -args -hosts
+
+half-alive: ## a member loses its endpoint, then its peers, and then all lose their provider; needs what netns needs
+	.ci/gotest -timeout 20m -run TestHalfAlive ./testnet/netns -args -hosts
 
 hostile: ## a network that 45 hostile peers attack, and what its wallets notice (KINDS=1: each kind of them alone as well)
 	HOSTILE_KINDS=$(KINDS) $(GO) test -tags hostile -count 1 -timeout 15m -run AmongHostilePeers -v ./testnet

@@ -195,7 +195,8 @@ func (w *world) up(t *testing.T) {
 			told = w.plan.announce(w, i)
 		}
 
-		text := fmt.Sprintf("network = %q\n\n[api]\nlisten = %q\n\n[p2p]\nlisten = %s\nannounce = %s\npublic = %v\n",
+		text := fmt.Sprintf("network = %q\n\n[clock]\nntp = []\n\n[api]\nlisten = %q\n\n"+
+			"[p2p]\nlisten = %s\nannounce = %s\npublic = %v\n",
 			w.filePath(), h.api(), list(t, h.listens()), list(t, told), w.plan.public)
 		if err := os.WriteFile(filepath.Join(w.node(i), "config.toml"), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
