@@ -162,7 +162,7 @@ func TestANodeThatIsLeftBehindLearnsOfTheNextHeightInOneTurn(t *testing.T) {
 func TestTheQuestionsOfAMonthCostAtMostHalfAGigabyte(t *testing.T) {
 	const (
 		// questionBytes is a question with its answer over TCP, by BenchmarkCall in node/gossip.
-		questionBytes = 1460
+		questionBytes = 1480
 		// idlePoll is how often an idle node reads the vault, with the time that a read takes.
 		idlePoll = 20*time.Second + 200*time.Millisecond
 	)
