@@ -149,10 +149,7 @@ func (l *life) happen(v *volunteer) {
 		l.forAWhile(&l.busy)
 	case 9: // An endpoint fails, which other members may share.
 		for range 1 + l.IntN(3) {
-			struck := l.someone()
-
-			l.stall(struck)
-			l.later(func() { struck.stalled = nil })
+			l.stallForAWhile(l.someone())
 		}
 	case 10:
 		l.forAWhile(&v.abstains)
@@ -160,6 +157,21 @@ func (l *life) happen(v *volunteer) {
 		l.forAWhile(&l.halted)
 	default:
 		l.move(v)
+	}
+}
+
+// stallForAWhile stalls a node that is in step. The delays begin anew, because this fault takes longer to show.
+func (l *life) stallForAWhile(v *volunteer) {
+	if v.stalled != nil {
+		return
+	}
+
+	l.stall(v)
+	l.later(func() { v.stalled = nil })
+
+	for i := range l.failed {
+		l.failed[i][v.Key[0]] = 0
+		l.failed[v.Key[0]][i] = 0
 	}
 }
 
