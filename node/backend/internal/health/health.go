@@ -473,12 +473,12 @@ func (hm *Monitor) ownDraw() bool {
 
 func (hm *Monitor) syncCheck(s *consensus.Status) wire.Check {
 	const name = "sync"
-	switch claim := hm.Lag.Claim(s); {
-	case claim.Synced:
+	if s.Synced {
+		if claim := hm.Lag.Claim(s); !claim.Synced {
+			return check(name, wire.Degraded, claim.Why, "Send clients to another node. Look at the checks chain, peers and "+
+				"disk, and at the machine's load. It is ready again once it has caught up.")
+		}
 		return check(name, wire.Healthy, fmt.Sprintf("settled height %d", s.Height), "")
-	case s.Synced:
-		return check(name, wire.Degraded, claim.Why, "Send clients to another node. Look at the checks chain, peers and "+
-			"disk, and at the machine's load. It is ready again once it has caught up.")
 	}
 
 	if s.Stranded {
