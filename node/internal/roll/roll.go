@@ -88,7 +88,7 @@ func (r *Roll) Begin(f Facts) []intent.Key {
 		isInquired := r.inquiry.running && (!r.inquiry.hopeless || !r.isReady(key))
 
 		// The host keeps dialling the members, but not the candidates.
-		if key != r.self && (isCalled || isInquired) && (s.linked || !r.isMember(key)) {
+		if key != r.self && (isCalled || isInquired || s.returning) && (s.linked || !r.isMember(key)) {
 			r.asked = append(r.asked, key)
 		}
 	}

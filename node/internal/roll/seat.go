@@ -53,6 +53,8 @@ type seat struct {
 	votedAt time.Duration
 	// indirect is set if it has voted although it cannot be asked.
 	indirect bool
+	// returning is set if it has voted after missed calls, and is to be asked at once.
+	returning bool
 }
 
 func (s *seat) reset() { s.Count = Count{Key: s.Key} }
@@ -65,12 +67,16 @@ func (s *seat) relink(linked bool, now time.Duration) {
 	s.rest = 0
 	s.lostAt = now
 	s.indirect = false
+	s.returning = false
 }
 
 // hear notes a vote that arrives during a height. It renews a good reply, so that a busy network asks nobody. It does
 // so once per height, because votes that decide nothing show no progress.
 func (s *seat) hear(now time.Duration, height uint64, turn int) {
-	if !s.reply.denies() {
+	if s.linked && !s.reply.voting && s.Missed > 0 { // Its answer decides whether the absence has ended.
+		s.Counted = 0
+		s.returning = !s.reply.answers
+	} else {
 		s.reset()
 	}
 
@@ -98,6 +104,11 @@ func (s *seat) take(r reply, now time.Duration, turn int) {
 		s.lostAt = now
 	}
 
+	if s.returning && !r.answers { // Its vote is all that is known.
+		s.reset()
+	}
+
+	s.returning = false
 	s.reply = r
 	s.reachable = r.answers
 	s.indirect = s.indirect && !r.answers

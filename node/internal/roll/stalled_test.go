@@ -57,6 +57,22 @@ func TestAMemberThatIsBehindCountsNeitherOnItselfNorOnItsLike(t *testing.T) {
 	w.wantProposal("by the leader that is behind", false)
 }
 
+func TestAVoteEndsAnAbsenceOnlyIfTheMemberIsInStep(t *testing.T) {
+	w := newWorld(t, Every, 0, equals(4)...)
+	w.busy = true
+	w.all[2].off = true
+	w.all[3].hangs = true
+
+	w.stall(w.all[3])
+	w.pass(4 * Every)
+
+	w.all[2].off = false
+	w.all[3].hangs = false
+
+	w.step(time.Second)
+	w.wantAbsent("a second after both have voted", "m3")
+}
+
 func TestNobodyIsAbsentWhenSolanaHalts(t *testing.T) {
 	w := newWorld(t, Every, 0, equals(4)...)
 	w.halted = true
