@@ -592,7 +592,7 @@ func startEngine(v chainLayer) (*consensus.Engine, error) {
 	if err != nil {
 		return nil, err
 	}
-	v.peers.ServeProgress(gossip.ProgressSource{Standing: engine.Standing, CanVote: v.lag.CanVote, Clock: v.clock.Now})
+	v.peers.ServeProgress(gossip.ProgressSource{Standing: engine.Standing, CanVote: v.lag.CanVote})
 	v.life.task(engine.Run)
 	return engine, nil
 }

@@ -21,8 +21,7 @@ const progressRequest = "\x01"
 type progressResponse struct {
 	standingResponse
 
-	Seen  int64 `cbor:"seen,omitempty"`
-	Clock int64 `cbor:"clock,omitempty"`
+	Seen int64 `cbor:"seen,omitempty"`
 }
 
 // A ProgressSource has what a node needs to answer on standing/1. All fields are required.
@@ -31,8 +30,6 @@ type ProgressSource struct {
 	Standing func(context.Context) (ledger.Instance, agreement.Standing, error)
 	// CanVote reports whether the node could help to decide a fresh proposal, if it has a vote.
 	CanVote func(*consensus.Status) bool
-	// Clock is the one by which it judges proposals.
-	Clock func() time.Time
 }
 
 // ServeProgress is ServeStanding for a node that also reports its progress to those who ask for that.
@@ -48,9 +45,7 @@ func (s *Peers) ServeProgress(from ProgressSource) {
 		}
 
 		status := s.Status.Status()
-		r := progressResponse{
-			standingResponse: standingOf(inst, own), Seen: status.ClusterTime, Clock: from.Clock().UnixMilli(),
-		}
+		r := progressResponse{standingResponse: standingOf(inst, own), Seen: status.ClusterTime}
 
 		if !from.CanVote(status) {
 			r.Voting = false
@@ -83,5 +78,5 @@ func parseProgress(b []byte) (roll.Answer, error) {
 		return roll.Answer{}, err
 	}
 
-	return roll.Answer{Epoch: r.Epoch, Height: r.Height, Voting: r.Voting, Seen: r.Seen, Clock: r.Clock}, nil
+	return roll.Answer{Epoch: r.Epoch, Height: r.Height, Voting: r.Voting, Seen: r.Seen}, nil
 }

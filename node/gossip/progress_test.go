@@ -15,10 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/p2p"
 )
 
-const (
-	calledSeen  = 1_800_000_000
-	calledClock = 1_800_000_015_000
-)
+const calledSeen = 1_800_000_000
 
 func calledStanding(context.Context) (ledger.Instance, agreement.Standing, error) {
 	return ledger.Instance{Epoch: 30, Height: 1_000_000, Slice: 1}, agreement.Standing{Voting: true}, nil
@@ -44,7 +41,6 @@ func newCalled(t testing.TB, n int, listen string) *Peers {
 	peers.ServeProgress(ProgressSource{
 		Standing: calledStanding,
 		CanVote:  func(s *consensus.Status) bool { return !s.Abstains },
-		Clock:    func() time.Time { return time.UnixMilli(calledClock) },
 	})
 
 	return peers
@@ -66,13 +62,13 @@ func TestProgressIsAClaimAndLeavesTheTestimony(t *testing.T) {
 		}
 	}
 
-	wantProgress("a member", roll.Answer{Epoch: 30, Height: 1_000_000, Voting: true, Seen: calledSeen, Clock: calledClock})
+	wantProgress("a member", roll.Answer{Epoch: 30, Height: 1_000_000, Voting: true, Seen: calledSeen})
 
 	answers.Status.Publish(&consensus.Status{Abstains: true})
-	wantProgress("a candidate that abstains", roll.Answer{Epoch: 30, Clock: calledClock})
+	wantProgress("a candidate that abstains", roll.Answer{Epoch: 30})
 
 	answers.Status.Publish(&consensus.Status{Member: true, Abstains: true, ClusterTime: calledSeen})
-	wantProgress("a member that abstains", roll.Answer{Epoch: 30, Height: 1_000_000, Seen: calledSeen, Clock: calledClock})
+	wantProgress("a member that abstains", roll.Answer{Epoch: 30, Height: 1_000_000, Seen: calledSeen})
 
 	patient := standingProtocol()
 	patient.Timeout = time.Minute
@@ -87,7 +83,7 @@ func TestProgressIsAClaimAndLeavesTheTestimony(t *testing.T) {
 }
 
 func FuzzProgress(f *testing.F) {
-	seed, err := canonical.Encode(progressResponse{Seen: calledSeen, Clock: calledClock})
+	seed, err := canonical.Encode(progressResponse{Seen: calledSeen})
 	if err != nil {
 		f.Fatal(err)
 	}

@@ -1,16 +1,10 @@
 package roll
 
-import (
-	"time"
-)
-
 const (
 	// maxLag is by how many heights a node that is in step can be behind, since nodes read the vault at different times.
 	maxLag = 2
 	// maxAge is by how many seconds its view of Solana can be older than another's. An idle node reads every 20 s.
 	maxAge = 45
-	// maxSkew is how far two clocks can be apart before their nodes refuse all of each other's fresh proposals.
-	maxSkew = 3 * time.Second
 )
 
 // Progress is how far a node has come. No wall clock enters it, so a failure that strikes all leaves nobody behind.
@@ -35,19 +29,9 @@ type Answer struct {
 	// Height is the height that it is deciding, or 0 while it is catching up.
 	Height uint64
 	Voting bool
-	// Seen is that of its [Progress], and Clock its own time in unix milliseconds. Releases up to 0.9.0 leave both 0.
-	Seen, Clock int64
+	// Seen is that of its [Progress]. Releases up to 0.9.0 leave it 0.
+	Seen int64
 }
 
 // Progress returns the progress that the answer states.
 func (a Answer) Progress() Progress { return Progress{Height: a.Height, Seen: a.Seen} }
-
-// Within returns what an answer is worth to a node whose clock showed two times before and after the question. A node
-// whose clock is far from those only answers: it cannot vote together with this one.
-func (a Answer) Within(asked, answered time.Time) Answer {
-	if a.Clock != 0 && (a.Clock < asked.Add(-maxSkew).UnixMilli() || a.Clock > answered.Add(maxSkew).UnixMilli()) {
-		return Answer{Epoch: a.Epoch}
-	}
-
-	return a
-}

@@ -95,21 +95,3 @@ func TestAMemberThatIsBehindHoldsAChangeAndKeepsItsSeat(t *testing.T) {
 	w.step(time.Second)
 	w.wantProposal("that needs its vote, on a quiet network", false)
 }
-
-func TestAnAnswerByAWrongClockIsNoVote(t *testing.T) {
-	asked := time.Unix(founded, 0)
-
-	for off, want := range map[time.Duration]bool{
-		-40 * time.Minute: false, -4 * time.Second: false, -3 * time.Second: true, 4 * time.Second: true,
-		5 * time.Second: false,
-	} {
-		a := Answer{Height: 5, Voting: true, Clock: asked.Add(off).UnixMilli()}
-		if got := a.Within(asked, asked.Add(time.Second)); got.Voting != want || (got.Height > 0) != want {
-			t.Errorf("%s after a question of a second: got %+v, want it to count: %t", off, got, want)
-		}
-	}
-
-	if got := (Answer{Voting: true}).Within(asked, asked); !got.Voting {
-		t.Errorf("got %+v, want an answer without a clock to count", got)
-	}
-}

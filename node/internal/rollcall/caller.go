@@ -173,8 +173,6 @@ func (c *Caller) ask(ctx context.Context, keys []intent.Key) map[intent.Key]roll
 
 	for _, key := range keys {
 		asking.Go(func() {
-			asked := c.Clock()
-
 			answer, err := c.Peers.Progress(ctx, key, answerTimeout)
 			if err != nil {
 				c.Logger.Debug("no answer to the roll call", "key", key, "err", err)
@@ -185,7 +183,7 @@ func (c *Caller) ask(ctx context.Context, keys []intent.Key) map[intent.Key]roll
 			mu.Lock()
 			defer mu.Unlock()
 
-			answers[key] = answer.Within(asked, c.Clock())
+			answers[key] = answer
 		})
 	}
 
