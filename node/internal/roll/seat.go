@@ -30,6 +30,10 @@ type Count struct {
 // A reply is the meaning of an answer. The zero value stands for none.
 type reply struct{ answers, voting, inStep bool }
 
+// denies reports whether the answer shows that its node cannot vote. That outweighs the node's votes, because one that
+// stands still keeps asking for the next view.
+func (r reply) denies() bool { return r.answers && !r.voting }
+
 // A seat has what is known of one member or candidate.
 type seat struct {
 	Count
@@ -38,6 +42,8 @@ type seat struct {
 	// reply is the newest one over the present link, and rest the number of calls for which it still holds.
 	reply reply
 	rest  int
+	// renewed is the height that this node was deciding when a vote last renewed the reply.
+	renewed uint64
 	// reachable is set while there is a link and no question has failed. Otherwise lostAt is since when it is not.
 	reachable bool
 	lostAt    time.Duration
@@ -47,6 +53,8 @@ type seat struct {
 	votedAt time.Duration
 	// indirect is set if it has voted although it cannot be asked.
 	indirect bool
+	// returning is set if it has voted after missed calls, and is to be asked at once.
+	returning bool
 }
 
 func (s *seat) reset() { s.Count = Count{Key: s.Key} }
@@ -59,19 +67,29 @@ func (s *seat) relink(linked bool, now time.Duration) {
 	s.rest = 0
 	s.lostAt = now
 	s.indirect = false
+	s.returning = false
 }
 
-// hear notes a vote. It renews a good reply, so that a busy network asks nobody.
-func (s *seat) hear(now time.Duration, turn int) {
-	s.reset()
+// hear notes a vote that arrives during a height. It renews a good reply, so that a busy network asks nobody. It does
+// so once per height, because votes that decide nothing show no progress.
+func (s *seat) hear(now time.Duration, height uint64, turn int) {
+	if s.linked && !s.reply.voting && s.Missed > 0 { // Its answer decides whether the absence has ended.
+		s.Counted = 0
+		s.returning = !s.reply.answers
+	} else {
+		s.reset()
+	}
 
 	s.voted = true
 	s.votedAt = now
 	s.indirect = !s.reachable && now-s.lostAt > lastVotes
-	s.rest = 0
 
-	if s.reply.voting {
+	switch {
+	case !s.reply.voting:
+		s.rest = 0
+	case height > s.renewed:
 		s.rest = max(1, turn-1)
+		s.renewed = height
 	}
 }
 
@@ -86,6 +104,11 @@ func (s *seat) take(r reply, now time.Duration, turn int) {
 		s.lostAt = now
 	}
 
+	if s.returning && !r.answers { // Its vote is all that is known.
+		s.reset()
+	}
+
+	s.returning = false
 	s.reply = r
 	s.reachable = r.answers
 	s.indirect = s.indirect && !r.answers
@@ -100,7 +123,7 @@ func (s *seat) take(r reply, now time.Duration, turn int) {
 func (s *seat) isPresent(now, lastVote time.Duration) bool {
 	votedLast := s.indirect && lastVote-s.votedAt < oneRound
 
-	return s.voted || s.reply.voting || (votedLast && now-s.votedAt < idleExcuse)
+	return (s.voted && !s.reply.denies()) || s.reply.voting || (votedLast && now-s.votedAt < idleExcuse)
 }
 
 // miss notes a missed call.
