@@ -19,6 +19,7 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/advice"
 	"github.com/phantom-paradox/paradox/internal/timetext"
 	"github.com/phantom-paradox/paradox/internal/txid"
 	"github.com/phantom-paradox/paradox/internal/usererr"
@@ -593,8 +594,8 @@ func (k *intentSubmitter) refusalError(r client.Result, i *intent.Intent) error 
 	case r.Code == intent.NoEntry && k.entries[lackingEntry(r, i)]:
 		remedy = "the vault has the entry, and the node has not counted it yet; repeat the command later"
 	case r.Code == intent.NoEntry && r.Field == "to" && i.To != nil:
-		remedy = fmt.Sprintf("open one with paradox wallet open %s %s, or let the payee deposit, and repeat the command",
-			i.To, mint)
+		remedy = fmt.Sprintf("open one with paradox wallet open %s %s, or let the payee deposit, "+
+			"and repeat the command. %s", i.To, mint, advice.StaysInVault)
 	case r.Code == intent.NoEntry:
 		remedy = fmt.Sprintf("deposit first: paradox deposit AMOUNT %s; the network counts it some seconds later", mint)
 	case r.Code == intent.Expired:

@@ -8,6 +8,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/vault"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/advice"
 )
 
 // entryWait bounds the question to the cluster whether an entry exists.
@@ -71,6 +72,7 @@ func (k *intentSubmitter) noteRetry(ctx context.Context, r client.Result, i *int
 	remedy := "deposit AMOUNT " + mint.Symbol
 	if owner := lackingEntry(r, i); owner != i.From {
 		remedy = fmt.Sprintf("wallet open %s %s", owner, mint.Symbol)
+		k.a.note("%s\n", advice.StaysInVault)
 	}
 
 	k.a.note("It goes on by itself once you run this in another terminal, with the same wallet and network:\n"+

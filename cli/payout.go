@@ -22,6 +22,7 @@ import (
 	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	"github.com/phantom-paradox/paradox/cli/internal/payout"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
+	"github.com/phantom-paradox/paradox/internal/advice"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/internal/plural"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
@@ -184,6 +185,11 @@ func (c payoutCmd) pay(ctx context.Context, a *app, p *payout.Payout, book conta
 		obstacle = errors.Join(obstacle, badInput("%s has problems in %s; %s", c.File, plural.Count(n, "row"), remedy))
 	}
 
+	warning := "" // It is kept out of the plan, which a dry run prints on standard output.
+	if plan.OpensEntryOfOther(p.Wallet()) {
+		warning = advice.StaysInVault + "\n"
+	}
+
 	show := func(w io.Writer) {
 		c.showPlan(w, p.Sheet, plan, book)
 		showWorstCase(w, p.Wait, plan)
@@ -194,9 +200,15 @@ func (c payoutCmd) pay(ctx context.Context, a *app, p *payout.Payout, book conta
 		if p.Sheet.Warning != "" {
 			answer["note"] = p.Sheet.Warning
 		}
-		return cmp.Or(a.print(answer, show), obstacle)
+		printed := a.print(answer, show)
+		a.note("%s", warning)
+		return cmp.Or(printed, obstacle)
 	}
-	if err := a.confirm(ctx, c.Yes || len(plan.Totals) == 0, show); err != nil {
+	err = a.confirm(ctx, c.Yes || len(plan.Totals) == 0, func(w io.Writer) {
+		show(w)
+		fmt.Fprint(w, warning)
+	})
+	if err != nil {
 		return err
 	}
 

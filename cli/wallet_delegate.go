@@ -13,6 +13,7 @@ import (
 	"github.com/phantom-paradox/paradox/cli/internal/holder"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/advice"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -129,8 +130,8 @@ func (d walletDelegateCmd) printInstruction(ctx context.Context, t *vaultClient)
 		return err
 	}
 	if !acc.Open {
-		return fmt.Errorf("%w: %s has no entry of %s in the vault of %s; paradox wallet open %s %s opens one",
-			holder.ErrInsufficient, owner, m.Symbol, t.net.Name, owner, m.Symbol)
+		return fmt.Errorf("%w: %s has no entry of %s in the vault of %s; paradox wallet open %s %s opens one. %s",
+			holder.ErrInsufficient, owner, m.Symbol, t.net.Name, owner, m.Symbol, advice.StaysInVault)
 	}
 	x, err := d.delegation(ctx, t, owner, m)
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/cli/internal/holder"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/advice"
 )
 
 type walletDepositCmd struct {
@@ -125,7 +126,9 @@ type walletOpenCmd struct {
 func (walletOpenCmd) Help() string {
 	return `A wallet can be paid in a mint once it has an entry for it in the vault. Its first deposit opens one; this
 command opens one for any wallet, and your key pays its rent. The entry belongs to the other wallet alone, and costs
-it nothing.`
+it nothing.
+
+` + advice.StaysInVault
 }
 
 func (o walletOpenCmd) Run(ctx context.Context, a *app) error {
@@ -183,6 +186,9 @@ func (o walletOpenCmd) open(ctx context.Context, t *vaultClient, owner intent.Ke
 	err = t.approve(ctx, o.Yes, cost, func(w io.Writer) {
 		fmt.Fprintf(w, "open   an entry for %s in the vault of %s\nfor    %s\ncosts  at most %s, paid by %s\n",
 			m.Symbol, t.net.Name, owner, formatSOL(cost), publicOf(t.payer))
+		if owner != t.address() {
+			fmt.Fprintln(w, advice.StaysInVault)
+		}
 	})
 	if err != nil {
 		return 0, err

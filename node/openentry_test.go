@@ -25,7 +25,7 @@ func TestAnEntryForAnotherWallet(t *testing.T) {
 
 	got, err := cl.Submit(ctx, []*intent.Signed{w.pay(payer, payee, 5)})
 	if err != nil || got[0].Code != intent.NoEntry || got[0].Field != "to" || !strings.Contains(got[0].Remedy, "paradox wallet open "+payee.Public.String()) ||
-		!strings.Contains(got[0].Remedy, "/api/vault/drafts") {
+		!strings.Contains(got[0].Remedy, "/api/vault/drafts") || !strings.Contains(got[0].Remedy, "an exchange does not") {
 		t.Fatalf("got %+v, %v, want %s of the payee with the command and the path that open an entry", got, err, intent.NoEntry)
 	}
 

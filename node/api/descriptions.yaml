@@ -923,7 +923,7 @@ schemas:
     amount: The base units to deposit or request. A request replaces the previous one, and ends its protection. A request of 9223372036854775807 makes the entry receive-only.
     item: Whether the mint is that of an item (a token of supply one), which moves whole, without an amount or an entry.
     mint: One of the network's mints, or the mint of an item.
-    move: "`open` opens the entry that a wallet needs to be paid. `request` asks for a withdrawal, `cancel` revokes the request, and `withdraw` takes what is available. `close` closes an empty entry after a request of 18446744073709551615 base units, and returns the rent."
+    move: "`open` opens the entry that a wallet needs to be paid. What is paid to an entry stays in the vault until its owner withdraws it, so an exchange does not get it. `request` asks for a withdrawal, `cancel` revokes the request, and `withdraw` takes what is available. `close` closes an empty entry after a request of 18446744073709551615 base units, and returns the rent."
     owner: The wallet whose entry `open` opens. The default is `wallet`.
     wallet: The wallet that signs the transaction. It also pays for it, unless `fee_payer` is given.
   VaultSent:

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/advice"
 	"github.com/phantom-paradox/paradox/internal/rivals"
 	"github.com/phantom-paradox/paradox/node/api/internal/problem"
 )
@@ -305,7 +306,9 @@ func remedyOf(err *intent.Error, signed *intent.Signed) string {
 	}
 
 	if err.Closing {
-		return fmt.Sprintf("Ask the payee to keep it: paradox wallet cancel %s. Once it is closed, anyone can open another: paradox wallet open %s %s.", signed.Mint, signed.To, signed.Mint)
+		return fmt.Sprintf("Ask the payee to keep it: paradox wallet cancel %s. Once it is closed, anyone can open "+
+			"another: paradox wallet open %s %s. %s", signed.Mint, signed.To, signed.Mint, advice.StaysInVault)
 	}
-	return fmt.Sprintf("Open one for the payee: paradox wallet open %s %s, or POST /api/vault/drafts with the move open and the payee as owner.", signed.To, signed.Mint)
+	return fmt.Sprintf("Open one for the payee: paradox wallet open %s %s, or POST /api/vault/drafts with the move "+
+		"open and the payee as owner. %s", signed.To, signed.Mint, advice.StaysInVault)
 }

@@ -331,6 +331,13 @@ func (p *Payout) addKeyless(ctx context.Context, rows []*Row, unfit map[intent.K
 	return err
 }
 
+// OpensEntryOfOther reports whether a run would open an entry for any wallet but the given one.
+func (plan *Plan) OpensEntryOfOther(own intent.Key) bool {
+	return slices.ContainsFunc(plan.Totals, func(t *Total) bool {
+		return slices.ContainsFunc(t.missing, func(k intent.Key) bool { return k != own })
+	})
+}
+
 // Doubt returns an error if rows may have been paid in a part of the history that cannot be seen.
 func (plan *Plan) Doubt() error {
 	if !plan.blind {

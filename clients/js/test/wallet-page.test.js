@@ -797,6 +797,7 @@ test('a payee without an entry gets one from the payer, who sees the price first
   const stranger = { signer: await createKeypairSigner(crypto.getRandomValues(new Uint8Array(32))) };
   await payTo(stranger.signer.address);
   await page.locator('#entry-text', { hasText: /costs you at most 0\.00\d+ SOL/ }).waitFor();
+  assert.match(await page.textContent('#entry-text'), /stays in the vault, so an exchange does not get it/);
   await picture(page, 'entry');
   await page.evaluate(() => { window.ghost = { refuses: true }; });
   await page.getByRole('button', { name: 'Open it and pay' }).click();

@@ -90,7 +90,8 @@ async function whenOpen(below, { signer: payer, to, mint }, pay) {
   const cost = sol(await client.openEntryCost(entry));
   const question =
     `${short(to)} cannot be paid in ${mintNamed(mint).symbol} yet, because it has no entry for this ` +
-    `token in the vault. Check the address. Opening an entry costs you at most ${cost}, once.`;
+    `token in the vault. Check the address. Opening an entry costs you at most ${cost}, once. ` +
+    "The money stays in the vault, so an exchange does not get it: to cash out, withdraw and send it from your wallet.";
   confirm(below, question, "Open it and pay", async () => {
     if (signer?.address !== payer.address) throw new Error("Another account is connected now. Press Pay again.");
     if (!(await client.hasEntry(to, mint))) {

@@ -168,7 +168,10 @@ class Seller:
         self._link = Link(client, poll_interval)
         self._store: SellerStore = Store(store) if isinstance(store, str | os.PathLike) else store
         if not client.balances(pay_to):
-            raise ValueError(f"{pay_to} has no entry in the vault, so it cannot be paid; run `paradox wallet open`")
+            raise ValueError(
+                f"{pay_to} has no entry in the vault, so it cannot be paid; run `paradox wallet open`. "
+                "What is paid stays in the vault, so an exchange does not get it"
+            )
         self._store.add("realm", secrets.token_urlsafe(16).encode())
         self._realm = (self._store.get("realm") or b"").decode("latin-1")
         if not is_bytes(self._realm, 16):

@@ -258,7 +258,7 @@ export interface ParadoxClient extends BidCalls {
   readonly close: (wish: VaultWish, options?: Abortable) => Promise<string>;
   /** Tells whether a wallet has an entry of a mint in the vault, and is not closing it: only then can it be paid. */
   readonly hasEntry: (key: string, mint: string, options?: Abortable) => Promise<boolean>;
-  /** Opens an entry in the vault for any wallet, so that it can be paid; the signer pays the rent. It is done once the nodes know the entry. */
+  /** Opens an entry in the vault for any wallet, so that it can be paid; the signer pays the rent. It is done once the nodes know the entry. What is paid stays in the vault, so an exchange does not get it. */
   readonly openEntry: (wish: EntryWish, options?: Abortable) => Promise<string>;
   /** What `openEntry` costs the signer at most, in lamports. Throws where the entry cannot be opened. */
   readonly openEntryCost: (wish: EntryWish, options?: Abortable) => Promise<bigint>;

@@ -23,6 +23,6 @@ export function describeMissingEntry(error: unknown): string | undefined {
   }
   const rent = `It costs ${sol(entryRent.usual)} of rent, at most ${sol(entryRent.most)}.`;
   return error.context.field === 'to'
-    ? `The payee cannot be paid in this token yet: it has no entry for it in the vault. Ask the payee to deposit: the first deposit opens the entry. Or open it for the payee: paradox wallet open. ${rent}`
+    ? `The payee cannot be paid in this token yet: it has no entry for it in the vault. Ask the payee to deposit: the first deposit opens the entry. Or open it for the payee: paradox wallet open. ${rent} What is paid stays in the vault, so an exchange does not get it.`
     : `The wallet cannot pay in this token yet: it has no entry for it in the vault. Deposit first, which opens the entry. ${rent}`;
 }

@@ -506,6 +506,7 @@ test('a refusal for want of an entry tells who must open it, and the rent', asyn
   const { client, nodes } = setup(['one']);
   for (const [field, says, closing] of [
     ['to', /Ask the payee to deposit.*0\.00075168 SOL/], ['from', /Deposit first.*at most 0\.00197664 SOL/],
+    ['to', /wallet open.*stays in the vault, so an exchange does not get it/],
     ['to', /is closing its entry.*Ask the payee to keep the entry, or to open another/, true], ['from', /is closing its entry.*Keep the entry, or deposit again/, true],
   ]) {
     nodes.one.submit = ([i]) => json({ results: [{ id: core.intentId(network, i), code: 'no_entry', field, detail: 'no entry', closing }] }, 422);

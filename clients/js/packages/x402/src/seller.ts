@@ -71,7 +71,7 @@ export async function createSeller({ payTo, store, dollar, onVoid = warnOfVoid, 
   const sales = new Sales(link, store, watch);
   const { network } = link.settings;
   if (!(await Promise.all(network.mints.map((m) => sales.hasEntry(parseKey(payTo), m.mint)))).includes(true)) {
-    throw configError('payTo', `${payTo} has no entry in the vault, so it cannot be paid; deposit once, or run \`paradox wallet open\``);
+    throw configError('payTo', `${payTo} has no entry in the vault, so it cannot be paid; deposit once, or run \`paradox wallet open\`. What is paid stays in the vault, so an exchange does not get it`);
   }
 
   const closed = new AbortController();

@@ -1,0 +1,7 @@
+// Package advice has the warnings and amounts that both the commands and the nodes give to people, so that they agree.
+package advice
+
+// StaysInVault goes with every offer to open an entry for someone else. An exchange credits only what reaches its
+// token account, and its deposit address looks like any other.
+const StaysInVault = "What is paid to an entry stays in the vault until its owner withdraws it, " +
+	"so an exchange does not get it."
