@@ -2,8 +2,16 @@ package cli
 
 import (
 	"bytes"
+	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/gagliardetto/solana-go"
+	"github.com/gagliardetto/solana-go/rpc"
+
+	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/wallet"
+	"github.com/phantom-paradox/paradox/intent"
 )
 
 // outputs runs a command, and returns its standard output and its standard error.
@@ -39,4 +47,37 @@ func (n *payingNetwork) testExchangeWarning(t *testing.T) {
 			t.Errorf("%s: got %q and on standard error %q, want a warning only there: %t", c.args, stdout, stderr, c.warns)
 		}
 	}
+}
+
+func (n *payingNetwork) testVaultAsPayee(t *testing.T) {
+	at := chain.Addresses(n.file)
+	to := at.Vault.String()
+	refusal := []string{"an account of the vault's program"}
+
+	refuses := func() {
+		n.says(t, 2, refusal, "wallet", "open", to, "TUSD", "--yes")
+		n.says(t, 2, refusal, "pay", "1", "TUSD", to, "--yes")
+		n.says(t, 2, refusal, "intent", "issue", "crown", "--to", to, "--yes")
+		n.says(t, 2, refusal, "payout", n.sheet("vault.csv", to+",1,vault"), "--yes")
+	}
+
+	refuses()
+	n.says(t, 2, refusal, "intent", "issue", "crown", "--to", at.Program.String(), "--yes")
+	n.says(t, 2, refusal, "testnet", "fund", to, "--home", filepath.Dir(n.home))
+	n.says(t, 1, refusal, "wallet", "fund", "--to", to)
+
+	// The program lets anyone open an entry for any address.
+	endpoint := rpc.New(n.file.RPC[0])
+	defer endpoint.Close()
+
+	stranger := seeded('s')
+	cluster := wallet.New(wallet.Config{RPC: endpoint, Addresses: at})
+	n.good(cluster.Airdrop(t.Context(), solana.LAMPORTS_PER_SOL, stranger.PublicKey()))
+
+	_, err := cluster.OpenEntries(t.Context(), stranger, n.file.Mints[0].Mint, []intent.Key{intent.Key(at.Vault)})
+	n.good(err)
+	refuses()
+
+	n.says(t, 0, []string{"belongs to the vault itself"}, "pay", "1", "TUSD", to, "--yes", "--offline", "--nonce=9000")
+	n.says(t, 0, []string{"count for nobody"}, "vault", "status")
 }

@@ -70,6 +70,7 @@ func (v vaultInitCmd) Run(ctx context.Context, a *app) error {
 			Transactions []transactionView `json:"transactions"`
 		}{t.file.Hash().String(), at.String(), append([]transactionView{}, t.landed...)}
 
+		defer a.noteCountsForNobody()
 		return a.print(out, func(w io.Writer) {
 			fmt.Fprintf(w, "the vault of %s stands at %s\n", t.file.Name, at)
 			t.printTransactions(w)

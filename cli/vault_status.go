@@ -9,6 +9,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/inspect"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/advice"
 )
 
 type vaultStatusCmd struct {
@@ -34,12 +35,20 @@ func (v vaultStatusCmd) Run(ctx context.Context, a *app) error {
 		if err := a.print(s, func(w io.Writer) { t.showVault(w, s) }); err != nil {
 			return err
 		}
+		a.noteCountsForNobody()
 		if len(s.Problems) > 0 {
 			return fmt.Errorf("%w: %s", errUnhealthy, s.Problems[0])
 		}
 
 		return nil
 	})
+}
+
+// noteCountsForNobody follows an answer that shows a person the vault's address.
+func (a *app) noteCountsForNobody() {
+	if !a.json {
+		a.note("%s\n", advice.CountsForNobody)
+	}
 }
 
 func (t *vaultClient) showVault(w io.Writer, s *inspect.Status) {

@@ -147,10 +147,13 @@ func (o walletOpenCmd) Run(ctx context.Context, a *app) error {
 		}
 
 		entry := acc.Number
-		if !acc.Open {
-			if entry, err = o.open(ctx, t, owner, m); err != nil {
-				return err
-			}
+		if acc.Open {
+			err = t.wallet.CheckNotVault(ctx, owner) // Anyone may have opened its entry.
+		} else {
+			entry, err = o.open(ctx, t, owner, m)
+		}
+		if err != nil {
+			return err
 		}
 
 		view := t.transferView(m, 0, entry)

@@ -108,6 +108,10 @@ func Fund(ctx context.Context, home string, to intent.Key) (*Gift, error) {
 		return nil, err
 	}
 
+	if err := b.client.CheckNotVault(ctx, to); err != nil {
+		return nil, err
+	}
+
 	g := &Gift{Wallet: to, Lamports: giftLamports, Tokens: map[string]string{}}
 	if err := b.client.Airdrop(ctx, giftLamports, solana.PublicKey(to)); err != nil {
 		return nil, fmt.Errorf("giving lamports: %w", err)

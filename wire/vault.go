@@ -77,6 +77,9 @@ type VaultWallet struct {
 	Wallet   intent.Key   `json:"wallet"`
 	Lamports Decimal      `json:"lamports"`
 	Mints    []VaultFunds `json:"mints"`
+
+	// OfVault is set if the address is the vault's program or one of its accounts, and so must not be paid.
+	OfVault bool `json:"of_vault,omitempty"`
 }
 
 // VaultFunds are a wallet's funds of one mint on chain.

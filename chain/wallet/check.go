@@ -149,27 +149,88 @@ func equalInstructions(got vault.Instruction, want solana.Instruction, move vaul
 // ErrNoWallet is returned for an address that no key and no program can sign for: what is paid to its entry would be lost.
 var ErrNoWallet = usererr.Input.Errorf("this address is not a wallet")
 
-// CheckOwner checks that an address can own an entry. It catches what people paste by mistake: a token account, a mint or a program.
+// ErrVaultAccount is the [ErrNoWallet] of the vault's program and of its accounts.
+var ErrVaultAccount = fmt.Errorf("%w, but an account of the vault's program", ErrNoWallet)
+
+// CheckOwner checks that an address can own an entry. It catches what people paste by mistake: a token account, a mint,
+// a program, or an account of the vault.
 func (c *Client) CheckOwner(ctx context.Context, owner intent.Key) error {
 	if owner == (intent.Key{}) {
 		return fmt.Errorf("%w: %s is Solana's System program", ErrNoWallet, owner)
 	}
-	r, err := c.cfg.RPC.GetAccountInfoWithOpts(ctx, solana.PublicKey(owner), &rpc.GetAccountInfoOpts{Encoding: solana.EncodingBase64, Commitment: c.cfg.Commitment})
-	if errors.Is(err, rpc.ErrNotFound) {
-		return nil // a new wallet
-	}
-	if err != nil {
-		return fmt.Errorf("reading account %s: %w", owner, err)
+	a, err := c.accountAt(ctx, owner)
+	if err != nil || a == nil { // A new wallet has no account.
+		return err
 	}
 
-	data := r.Value.Data.GetBinary()
+	data := a.Data.GetBinary()
 	switch {
-	case r.Value.Executable:
+	case a.Executable && solana.PublicKey(owner) == c.cfg.Addresses.Program:
+		return fmt.Errorf("%w: %s is a program", ErrVaultAccount, owner)
+	case a.Executable:
 		return fmt.Errorf("%w: %s is a program", ErrNoWallet, owner)
-	case r.Value.Owner != solana.TokenProgramID && r.Value.Owner != solana.Token2022ProgramID:
+	case c.isOfProgram(owner, a):
+		return vaultAccountError(owner)
+	case a.Owner != solana.TokenProgramID && a.Owner != solana.Token2022ProgramID:
 		return nil
-	case len(data) == tokenAccountSize:
-		return fmt.Errorf("%w: %s is a token account; its wallet is %s", ErrNoWallet, owner, solana.PublicKeyFromBytes(data[32:64]))
+	case !isTokenAccount(data):
+		return fmt.Errorf("%w: %s is a mint, or another account of the token program", ErrNoWallet, owner)
 	}
-	return fmt.Errorf("%w: %s is a mint, or another account of the token program", ErrNoWallet, owner)
+
+	holder := intent.Key(data[32:64])
+	if held, err := c.accountAt(ctx, holder); err == nil && c.isOfProgram(holder, held) {
+		return vaultAccountError(owner)
+	}
+	return fmt.Errorf("%w: %s is a token account; its wallet is %s", ErrNoWallet, owner, holder)
+}
+
+// isTokenAccount reports whether the data of a token program's account is that of a token account. With extensions,
+// Token-2022 stores the kind of an account right after the classic layout.
+func isTokenAccount(data []byte) bool {
+	const kindAccount = 2
+
+	return len(data) == tokenAccountSize || (len(data) > tokenAccountSize && data[tokenAccountSize] == kindAccount)
+}
+
+// isOfProgram reports whether an account is one that the vault's program has made, or the one that holds its code.
+// Anyone can assign an account to a program, but then its key can still sign.
+func (c *Client) isOfProgram(address intent.Key, a *rpc.Account) bool {
+	program := c.cfg.Addresses.Program
+	if a == nil || program.IsZero() || HasKey(address) {
+		return false
+	}
+
+	return a.Owner == program || solana.PublicKey(address) == programData(program)
+}
+
+func vaultAccountError(address intent.Key) error {
+	return fmt.Errorf("%w: nobody can sign for %s, so what it gets is lost; paradox deposit adds to your own balance",
+		ErrVaultAccount, address)
+}
+
+// accountAt returns the account at an address, or nil if there is none.
+func (c *Client) accountAt(ctx context.Context, address intent.Key) (*rpc.Account, error) {
+	options := &rpc.GetAccountInfoOpts{Encoding: solana.EncodingBase64, Commitment: c.cfg.Commitment}
+	r, err := c.cfg.RPC.GetAccountInfoWithOpts(ctx, solana.PublicKey(address), options)
+	if errors.Is(err, rpc.ErrNotFound) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("reading account %s: %w", address, err)
+	}
+	return r.Value, nil
+}
+
+// CheckNotVault returns [ErrVaultAccount] for the vault's program and its accounts, and accepts every other address.
+// It does not ask the cluster about a wallet that has a key.
+func (c *Client) CheckNotVault(ctx context.Context, address intent.Key) error {
+	if c.isSigner(address) {
+		return nil
+	}
+
+	err := c.CheckOwner(ctx, address)
+	if errors.Is(err, ErrNoWallet) && !errors.Is(err, ErrVaultAccount) {
+		return nil
+	}
+	return err
 }

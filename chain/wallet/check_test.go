@@ -87,3 +87,30 @@ func TestCheckOwner(t *testing.T) {
 		}
 	}
 }
+
+func TestAccountsOfTheVaultAreNotWallets(t *testing.T) {
+	w := newWorld(t)
+	purse, _ := w.at.Purse(w.mint)
+	tokens, _ := w.at.Tokens(purse)
+	page, _ := w.at.Page(purse, 0)
+
+	for name, address := range map[string]solana.PublicKey{
+		"vault": w.at.Vault, "purse": purse, "token account": tokens, "page": page, "program": w.at.Program,
+	} {
+		owner := intent.Key(address)
+		unfit, err := w.client.CheckSigners(t.Context(), []intent.Key{owner})
+		must(t, err)
+
+		for _, err := range []error{unfit[owner], w.client.CheckNotVault(t.Context(), owner)} {
+			if !errors.Is(err, wallet.ErrVaultAccount) || !errors.Is(err, wallet.ErrNoWallet) {
+				t.Errorf("the %s: got %v, want %v", name, err, wallet.ErrVaultAccount)
+			}
+		}
+	}
+
+	multisig, _, err := solana.FindProgramAddress([][]byte{[]byte("treasury")}, key(98).PublicKey())
+	must(t, err)
+	must(t, w.client.Airdrop(t.Context(), solana.LAMPORTS_PER_SOL, multisig))
+	must(t, w.client.CheckOwner(t.Context(), intent.Key(multisig)))
+	must(t, w.client.CheckNotVault(t.Context(), intent.Key(w.at.Associated(w.owner.PublicKey(), w.mint))))
+}

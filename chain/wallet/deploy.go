@@ -223,8 +223,10 @@ func (c *Client) rent(ctx context.Context, size int) (uint64, error) {
 }
 
 // programData returns the address at which the loader keeps the code.
-func (d *Deployment) programData() solana.PublicKey {
-	program := d.Program()
+func (d *Deployment) programData() solana.PublicKey { return programData(d.Program()) }
+
+// programData returns the address at which the loader keeps the code of a program.
+func programData(program solana.PublicKey) solana.PublicKey {
 	at, _, _ := solana.FindProgramAddress([][]byte{program[:]}, solana.BPFLoaderUpgradeableProgramID) // there is one for any address
 	return at
 }

@@ -21,6 +21,11 @@ var ErrOffCurve = usererr.Input.Errorf("no key can sign for this address")
 // HasKey reports whether an address can be that of a key.
 func HasKey(address intent.Key) bool { return intent.OnCurve(address) && !intent.SmallOrder(address) }
 
+// isSigner reports whether an address has a key, and is not the vault's program, whose key served only to deploy it.
+func (c *Client) isSigner(address intent.Key) bool {
+	return HasKey(address) && solana.PublicKey(address) != c.cfg.Addresses.Program
+}
+
 // CheckPayees is [Client.CheckSigners], but takes an entry in one of the mints as evidence that an
 // address without key and account is meant.
 func (c *Client) CheckPayees(
@@ -57,10 +62,10 @@ func (c *Client) CheckPayees(
 }
 
 // CheckSigners returns an error for each address that may have no signer: [ErrOffCurve],
-// or that of [Client.CheckOwner]. It asks the cluster only about the addresses that have no key.
+// or that of [Client.CheckOwner]. It asks the cluster only about the vault's program and addresses without a key.
 func (c *Client) CheckSigners(ctx context.Context, owners []intent.Key) (map[intent.Key]error, error) {
 	unfit := map[intent.Key]error{}
-	for some := range slices.Chunk(slices.DeleteFunc(slices.Clone(owners), HasKey), ownersPerRead) {
+	for some := range slices.Chunk(slices.DeleteFunc(slices.Clone(owners), c.isSigner), ownersPerRead) {
 		keys := make([]solana.PublicKey, len(some))
 		for k, owner := range some {
 			keys[k] = solana.PublicKey(owner)

@@ -5,3 +5,7 @@ package advice
 // token account, and its deposit address looks like any other.
 const StaysInVault = "What is paid to an entry stays in the vault until its owner withdraws it, " +
 	"so an exchange does not get it."
+
+// CountsForNobody goes with the address of a vault.
+const CountsForNobody = "Tokens that are sent straight to the vault count for nobody, and are lost; " +
+	"use paradox deposit."

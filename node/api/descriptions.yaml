@@ -936,6 +936,7 @@ schemas:
   VaultWallet:
     lamports: The wallet's SOL for fees and rent, in lamports.
     mints: The funds by mint, in the order of the network file.
+    of_vault: Whether the address is the vault's program or one of its accounts. What is paid to it is lost.
     wallet: The wallet's key.
   Versions:
     max: The newest version of the node protocol.

@@ -181,6 +181,10 @@ func (f *Faucet) Give(ctx context.Context, to intent.Key, from, request string) 
 		return nil, &Refusal{http.StatusServiceUnavailable, CodeBusy, "too many ask at once", 10 * time.Second}
 	}
 
+	if err := f.client(f.cfg.RPC, nil).CheckNotVault(ctx, to); errors.Is(err, wallet.ErrVaultAccount) {
+		return nil, &Refusal{Status: http.StatusBadRequest, Code: CodeBad, Detail: err.Error()}
+	}
+
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if err := ctx.Err(); err != nil {

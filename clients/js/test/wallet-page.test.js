@@ -834,6 +834,18 @@ test('the page asks before it pays an address that has neither a key nor an acco
   assert.equal(await balance({ signer: { address: offCurve } }), 100_000n);
 });
 
+test("the page does not pay the vault's own address", bounded, async (t) => {
+  const page = await open(t);
+  const [, vault] = (await net.paradox('vault', 'status')).split(/\s+/);
+  await page.route(`**/api/wallets/${vault}?*`, async (route) => { // Anyone can open an entry for it.
+    await route.fulfill({ response: await route.fetch({ url: `${net.nodes[0]}/api/wallets/${payee.signer.address}` }) });
+  });
+  await page.getByLabel('To', { exact: true }).fill(vault);
+  await page.locator('#pay [name=amount]').fill('0.1');
+  await press(page, 'Pay');
+  await sees(page, '#notice-text', 'belongs to the vault itself');
+});
+
 test('an owner closes an entry that has become empty, and its rent goes back to who paid it', bounded, async (t) => {
   const owner = await net.fundedWallet('leaver');
   const { address } = owner.signer;

@@ -50,15 +50,22 @@ function confirm(below, question, answer, task) {
 }
 
 /**
- * Calls `pay` once the payee can be paid. It asks first if nobody may be able to sign for the payee. An entry
- * proves nothing about that, because anyone can open one.
+ * Calls `pay` once the payee can be paid. It refuses the vault's own accounts, and asks first if nobody may be able
+ * to sign for the payee. An entry proves nothing about that, because anyone can open one.
  * @param {HTMLFormElement} below
  * @param {Payment} payment
  * @param {() => Promise<unknown>} pay
  */
 export async function whenPayable(below, payment, pay) {
   const { signer: payer, to } = payment;
-  if (isOnCurve(parseKey(to)) || (await client.vaultWallet(to)).lamports > 0n) {
+  const keyless = isOnCurve(parseKey(to)) ? undefined : await client.vaultWallet(to);
+  if (keyless?.ofVault || to === client.file.programId) {
+    throw new Error(
+      `This address is not a wallet: ${short(to)} belongs to the vault itself, and what it is paid is lost. ` +
+        "To add to your own balance, use Deposit.",
+    );
+  }
+  if (keyless === undefined || keyless.lamports > 0n) {
     await whenOpen(below, payment, pay);
     return;
   }

@@ -88,6 +88,12 @@ func (dr *Drafter) VaultWallet(ctx context.Context, owner intent.Key) (*wire.Vau
 	}
 
 	out := &wire.VaultWallet{Wallet: owner, Lamports: wire.Decimal(lamports), Mints: []wire.VaultFunds{}}
+	err = dr.wallets.CheckNotVault(ctx, owner)
+	out.OfVault = errors.Is(err, wallet.ErrVaultAccount)
+	if err != nil && !out.OfVault {
+		return nil, dr.chainError(err)
+	}
+
 	for _, m := range dr.Net.Mints {
 		tokens, err := dr.wallets.TokenBalance(ctx, solana.PublicKey(owner), m.Mint)
 		if err != nil {
@@ -180,6 +186,9 @@ func (dr *Drafter) DraftMove(ctx context.Context, m *wire.VaultMove) (*wire.Vaul
 
 	switch {
 	case m.Move == wire.MoveOpen && found:
+		if err := dr.wallets.CheckNotVault(ctx, owner); err != nil {
+			return nil, dr.chainError(err)
+		}
 		if e, err := dr.wallets.EntryAt(ctx, m.Mint, number); err == nil && e.Requested == vault.Everything {
 			return nil, fmt.Errorf("%w: %s is closing its entry for this mint; it can be paid if it cancels that, or opens "+
 				"another one afterwards", wire.ErrRefused, owner)

@@ -119,6 +119,8 @@ export interface VaultItem {
 export interface VaultWallet {
   readonly lamports: bigint;
   readonly mints: readonly VaultFunds[];
+  /** Is set if the address is the vault's program or one of its accounts. What is paid to it is lost. */
+  readonly ofVault?: true;
 }
 
 // How long a new entry is waited for, in milliseconds.
@@ -155,6 +157,7 @@ export async function fetchVaultWallet(nodes: Nodes, key: Key, signal?: AbortSig
   return nodes.ask({ path: `/api/vault/wallets/${key}`, signal }, (a) => ({
     lamports: a.amount('lamports'),
     mints: a.objects('mints').map((m) => ({ mint: m.key('mint'), symbol: m.text('symbol'), tokens: m.amount('tokens'), entry: readEntry(m), withdrawal: readWithdrawal(m) })),
+    ...(a.raw('of_vault') === true && { ofVault: true }),
   }));
 }
 
