@@ -2,6 +2,8 @@ package cli
 
 import (
 	"bytes"
+	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -80,4 +82,39 @@ func (n *payingNetwork) testVaultAsPayee(t *testing.T) {
 
 	n.says(t, 0, []string{"belongs to the vault itself"}, "pay", "1", "TUSD", to, "--yes", "--offline", "--nonce=9000")
 	n.says(t, 0, []string{"count for nobody"}, "vault", "status")
+}
+
+// lookalikeOf returns an address with a key that differs from another only in the middle.
+func lookalikeOf(address intent.Key) intent.Key {
+	text := address.String()
+
+	for at := 8; ; at++ {
+		other, err := intent.ParseKey(text[:at] + "z" + text[at+1:])
+		if err == nil && other != address && wallet.HasKey(other) {
+			return other
+		}
+	}
+}
+
+func (n *payingNetwork) testLookalike(t *testing.T) {
+	shop := payeeOf("shop")
+	typo := lookalikeOf(shop)
+	paid := typo.String() + ",1,before the contact"
+
+	n.must("payout", n.sheet("alike.csv", paid), "--yes")
+	n.must("contacts", "add", "shop", shop.String())
+	n.says(t, 0, []string{"1 were paid before"}, "payout", n.sheet("alike.csv", paid), "--yes")
+
+	refusal := []string{"looks like shop", "paradox contacts add NAME " + typo.String()}
+	sheet := n.sheet("alike.csv", paid, typo.String()+",2,after the contact")
+	n.says(t, 2, refusal, "payout", sheet, "--yes", "--allow-similar")
+	n.wantBalance(typo, 1e6)
+
+	debts := filepath.Join(n.dir, "alike-debts.csv")
+	list := fmt.Appendf(nil, "debtor,creditor,amount,reference\n%s,%s,5,A-1\n", n.treasury, typo)
+	n.good(os.WriteFile(debts, list, 0o600))
+	n.says(t, 2, refusal, "clearing", "plan", debts, "--mint", "TUSD", "--out", t.TempDir())
+
+	n.must("contacts", "add", "the other shop", typo.String())
+	n.says(t, 0, []string{"2 paid"}, "payout", sheet, "--yes")
 }

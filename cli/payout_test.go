@@ -50,6 +50,7 @@ func TestPayingAndBeingPaid(t *testing.T) {
 	run("an address without key and entry is paid only on request", n.testOffCurve)
 	run("whoever opens an entry is told that an exchange gets nothing", n.testExchangeWarning)
 	run("the vault's own accounts get nothing", n.testVaultAsPayee)
+	run("a contact's lookalike is not paid, unless it is signed for", n.testLookalike)
 	run("an export between a payment and its retry changes nothing", n.testExportBeforeRetry)
 	run("a deposit keeps its date", n.testDepositDate)
 

@@ -206,18 +206,39 @@ func (b Book) Payee(text string) (intent.Key, error) {
 		return key, err
 	}
 
-	for _, name := range b.Names() {
-		if alike(key.String(), b[name].String()) {
-			return key, usererr.Input.Errorf("%s looks like %s, whose key is %s; "+
-				"if both are right, add this one too with `paradox contacts add`", key, name, b[name])
-		}
-	}
-	return key, nil
+	return key, b.Lookalikes().Check(key)
 }
 
-// alike reports whether the texts of two keys begin and end with the same characters.
-func alike(a, b string) bool {
-	return a[:alikeEnds] == b[:alikeEnds] && a[len(a)-alikeEnds:] == b[len(b)-alikeEnds:]
+// Lookalikes has the contacts by the characters at both ends of their keys, for checking many keys.
+type Lookalikes struct {
+	book   Book
+	byEnds map[string][]string
+}
+
+// Lookalikes returns the index of a book.
+func (b Book) Lookalikes() Lookalikes {
+	l := Lookalikes{book: b, byEnds: map[string][]string{}}
+	for _, name := range b.Names() {
+		ends := endsOf(b[name])
+		l.byEnds[ends] = append(l.byEnds[ends], name)
+	}
+	return l
+}
+
+// Check returns an error if a key begins and ends like a contact's, and is not a contact's.
+func (l Lookalikes) Check(key intent.Key) error {
+	names := l.byEnds[endsOf(key)]
+	if len(names) == 0 || slices.ContainsFunc(names, func(name string) bool { return l.book[name] == key }) {
+		return nil
+	}
+	return usererr.Input.Errorf("%s looks like %s, whose key is %s; "+
+		"if both are right, add this one too with `paradox contacts add NAME %[1]s`", key, names[0], l.book[names[0]])
+}
+
+// endsOf returns the characters of a key that people compare.
+func endsOf(key intent.Key) string {
+	text := key.String()
+	return text[:alikeEnds] + text[len(text)-alikeEnds:]
 }
 
 // Item replaces a contact's name in ISSUER/NAME by its key. Any other text stays as it is.

@@ -12,12 +12,16 @@ import (
 // isOpen reports whether nothing that can settle is signed for a row, and nothing is in its way so far.
 func (r *Row) isOpen() bool { return r.State == Unpaid || (r.State == Failed && !r.held) }
 
-// checkRows objects to the open rows that another column or another row speaks against. A row that is paid
-// needs no such care: its file may have been marked since.
+// checkRows objects to the open rows that another column, another row or the contacts speak against. A row
+// that is paid needs no such care: its file may have been marked since.
 func (p *Payout) checkRows() {
 	for _, r := range p.Sheet.Rows {
 		if r.isOpen() && r.doubt != "" {
 			r.object(nil, r.doubt)
+		}
+
+		if r.isOpen() && p.isDue(r) && r.lookalike != nil {
+			r.object(nil, r.lookalike.Error())
 		}
 	}
 

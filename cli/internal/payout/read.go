@@ -47,6 +47,7 @@ type reader struct {
 	*openitems.Reader
 	net      *intent.Network
 	contacts addressbook.Book
+	alike    addressbook.Lookalikes
 	// mint is that of rows that name none, or empty.
 	mint string
 	// texts are the rows that have only words, such as a row of units below the header.
@@ -65,7 +66,7 @@ func Read(r io.Reader, n *intent.Network, mint string) (*Sheet, error) {
 func ReadMapped(
 	r io.Reader, n *intent.Network, mint string, o openitems.Options, contacts addressbook.Book,
 ) (_ *Sheet, err error) {
-	rd := &reader{net: n, mint: mint, contacts: contacts}
+	rd := &reader{net: n, mint: mint, contacts: contacts, alike: contacts.Lookalikes()}
 	form := openitems.Form{Payments: true, Columns: []userfile.Column{
 		{Names: []string{"address", "wallet", "to", "payee", "recipient"}},
 		{Names: []string{"amount"}, Amount: true, Tokens: Tokens(n)},
@@ -197,6 +198,7 @@ func (rd *reader) read(r *Row, row *openitems.Item) error {
 	to, notAddress := rd.contacts.Key(row.Cells[addressColumn])
 	if notAddress == nil {
 		r.To = to
+		r.lookalike = rd.alike.Check(to)
 	}
 	if row.Err != nil {
 		return row.Err

@@ -81,6 +81,8 @@ type Row struct {
 	number string
 	// doubt is what another column has against the row, or empty.
 	doubt string
+	// lookalike is the reason why the address only looks like a contact's, or nil.
+	lookalike error
 	// guess is what the file may have against the row, or empty.
 	guess string
 	part  openitems.Part
