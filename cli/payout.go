@@ -93,6 +93,7 @@ func (c payoutCmd) Run(ctx context.Context, a *app) error {
 		Chain: wallet.New(wallet.Config{
 			RPC: t.pool, Addresses: chain.Addresses(t.file), MaxPriorityFee: &most,
 		}).Remembering(t.notes),
+		MaxPriorityFee: most,
 
 		Allow:       payout.Allow{Similar: c.AllowSimilar, Incomplete: c.AllowIncomplete, OffCurve: c.AllowOffCurve},
 		RetryFailed: c.RetryFailed, Timeout: withWindow(c.Timeout, t.file), Now: a.now, Progress: a.printCounts(),

@@ -228,8 +228,8 @@ func (m testnetMintCmd) Run(ctx context.Context, a *app) error {
 			return err
 		} else if has < mintCost {
 			if err := c.Airdrop(ctx, solana.LAMPORTS_PER_SOL, payer.PublicKey()); err != nil {
-				return fmt.Errorf("%w: %s has %s, and the cluster gives none: send it some: %w",
-					errNoSOL, payer.PublicKey(), formatSOL(has), err)
+				return fmt.Errorf("%w: %s has %s and needs %s, and the cluster gives none: send it some: %w",
+					wallet.ErrNoSOL, payer.PublicKey(), formatSOL(has), formatSOL(mintCost), err)
 			}
 		}
 

@@ -14,6 +14,7 @@ import (
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/advice"
 	"github.com/phantom-paradox/paradox/internal/timetext"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/program"
@@ -121,13 +122,14 @@ func (v vaultDeployCmd) Run(ctx context.Context, a *app) error {
 			return err
 		}
 
+		enough := formatSOL(advice.EnoughSOL(cost))
 		if cost > 0 {
 			has, err := w.Lamports(ctx, payer.PublicKey())
 			if err != nil {
 				return err
 			}
 			if has < cost {
-				return fmt.Errorf("%w: %s has %s and needs %s", errNoSOL, payer.PublicKey(), formatSOL(has), formatSOL(cost))
+				return fmt.Errorf("%w: %s has %s and needs %s", wallet.ErrNoSOL, payer.PublicKey(), formatSOL(has), enough)
 			}
 			if err := a.confirm(ctx, v.Yes, func(out io.Writer) {
 				fmt.Fprintf(out, "deploy   the vault program of this release, for ever\nat       %s\ncosts    %s, paid by %s\n",
@@ -140,6 +142,9 @@ func (v vaultDeployCmd) Run(ctx context.Context, a *app) error {
 		bar := a.bytesBar("deploying ", int64(len(d.Code)))
 		err = w.Deploy(ctx, d, func(n int) { bar.SetCurrent(int64(n)) })
 		bar.end(err)
+		if errors.Is(err, wallet.ErrNoSOL) {
+			err = fmt.Errorf("%w: %s needs %s", err, payer.PublicKey(), enough)
+		}
 		if err != nil {
 			return fmt.Errorf("%w; the same command continues", withTransaction(err))
 		}

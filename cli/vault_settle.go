@@ -16,6 +16,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/cli/internal/proof"
 	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/internal/advice"
 )
 
 type vaultSettleCmd struct {
@@ -61,6 +62,10 @@ func (v vaultSettleCmd) Run(ctx context.Context, a *app) error {
 			File: t.file, RPC: t.pool, Payer: solana.PrivateKey(t.payer),
 			MinPrice: v.Price, MaxPrice: v.Price, RescuePrice: 1, // the price that was approved never rises
 		}, job)
+		if err != nil && advice.LacksSOL(err.Error()) {
+			return fmt.Errorf("height %d is not settled yet: %w", job.Header.Height,
+				&wallet.FailedError{Detail: wallet.ErrNoSOL.Error(), NoSOL: true})
+		}
 		if err != nil {
 			return fmt.Errorf("height %d is not settled yet; run this again, perhaps with a higher --price: %w",
 				job.Header.Height, err)
@@ -113,11 +118,13 @@ func (v vaultSettleCmd) nextJob(ctx context.Context, t *vaultClient, account *va
 
 // approve shows what settling can cost, and asks.
 func (v vaultSettleCmd) approve(ctx context.Context, t *vaultClient, job settle.Job) error {
+	const mostUnits = 1_400_000 // of one transaction
+	most := chain.UsualFee + cmp.Or(v.Price, settle.DefaultMaxPrice)*mostUnits/1_000_000
+
+	t.expectCost(most*uint64(len(job.Chunks)+usualTransactions), 0)
 	if err := t.canPay(ctx, settleCost); err != nil {
 		return err
 	}
-	const mostUnits = 1_400_000 // of one transaction
-	most := chain.UsualFee + cmp.Or(v.Price, settle.DefaultMaxPrice)*mostUnits/1_000_000
 
 	return t.a.confirm(ctx, v.Yes, func(w io.Writer) {
 		fmt.Fprintf(w, "settle   height %d of %s: %s in %s\ncosts    up to about %s for each transaction, paid by %s\n",

@@ -25,6 +25,7 @@ import (
 	"github.com/phantom-paradox/paradox/cli/internal/holder"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/advice"
 	"github.com/phantom-paradox/paradox/internal/timetext"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
@@ -82,6 +83,7 @@ type vaultClient struct {
 	maxPriorityFee *uint64            // maxPriorityFee is nil for commands that do not sign.
 	landed         []transactionView
 	last           solana.Signature // that was sent
+	enough         uint64           // enough is a payer's balance that completes the command, in lamports, or 0.
 }
 
 // A transactionView is a transaction and where a person can look at it.
@@ -112,9 +114,6 @@ func (a *app) transaction(site explorer.Site, id string) transactionView {
 	}
 	return v
 }
-
-// errNoSOL means that the payer cannot pay fees and rent.
-var errNoSOL = errors.New("not enough SOL for fees and rent")
 
 // open reads the network file and connects to RPC endpoints. The caller closes the pool.
 func (v vaultFlags) open(ctx context.Context, a *app) (*vaultClient, error) {
@@ -254,6 +253,10 @@ func (v vaultFlags) withVault(ctx context.Context, a *app, fn func(ctx context.C
 	if errors.Is(err, wallet.ErrUncertain) {
 		return fmt.Errorf("%w, or look at %s", err, a.transaction(t.site, t.last.String()).place())
 	}
+	if f, ok := errors.AsType[*wallet.FailedError](err); ok && f.NoSOL && t.enough > 0 {
+		return fmt.Errorf("%w; %s needs about %s; send it some%s",
+			err, publicOf(t.payer), formatSOL(t.enough), t.faucetHint())
+	}
 	if errors.Is(err, wallet.ErrNoVault) {
 		return fmt.Errorf("%w; --network names another network file, and paradox vault init founds the vault of this one", err)
 	}
@@ -302,8 +305,18 @@ func (t *vaultClient) account(ctx context.Context, mint string) (intent.Mint, *w
 	return m, acc, err
 }
 
-// canPay checks that the payer has enough lamports.
+// usualTransactions is the most that a command sends for one entry: a request, a withdrawal and a closing.
+const usualTransactions = 3
+
+// expectCost notes what some transactions cost the payer without their priority fees, for an error about its SOL.
+func (t *vaultClient) expectCost(cost uint64, transactions int) {
+	t.enough = max(t.enough, advice.EnoughSOL(cost+uint64(transactions)*t.wallet.MaxPriorityFee()))
+}
+
+// canPay checks that the payer has cost lamports. Its error names more, with which the command is sure to work.
 func (t *vaultClient) canPay(ctx context.Context, cost uint64) error {
+	t.expectCost(cost, usualTransactions)
+
 	payer := publicOf(t.payer)
 	has, err := t.wallet.Lamports(ctx, solana.PublicKey(payer))
 	if err != nil {
@@ -311,7 +324,7 @@ func (t *vaultClient) canPay(ctx context.Context, cost uint64) error {
 	}
 	if has < cost {
 		return fmt.Errorf("%w: %s has %s and needs about %s; send it some%s",
-			errNoSOL, payer, formatSOL(has), formatSOL(cost), t.faucetHint())
+			wallet.ErrNoSOL, payer, formatSOL(has), formatSOL(t.enough), t.faucetHint())
 	}
 	return nil
 }

@@ -65,6 +65,7 @@ func (c walletMoveCmd) Run(ctx context.Context, a *app) error {
 		if err != nil {
 			return err
 		}
+		t.expectCost(cost, len(m.Sessions)+len(m.Parts)*(usualTransactions+2)) // It also opens and deposits.
 		if err := t.approve(ctx, c.Yes, cost, func(w io.Writer) { t.showMove(w, m, cost) }); err != nil {
 			return err
 		}

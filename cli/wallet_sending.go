@@ -12,6 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/cli/internal/holder"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/advice"
 )
 
 // parsePriorityFee returns the lamports of --max-priority-fee.
@@ -67,12 +68,15 @@ func (t *vaultClient) wrapCost(ctx context.Context, base, fees uint64) (wrapped,
 	}
 
 	needs := wrapped
+	enough := advice.EnoughSOL(wrapped)
 	if publicOf(t.payer) == t.address() {
 		needs += rent + fees
+		t.expectCost(needs, usualTransactions)
+		enough = t.enough
 	}
 	if has < needs {
 		return 0, 0, fmt.Errorf("%w: %s has %s, and the deposit needs %s with fees and rent%s",
-			holder.ErrInsufficient, t.address(), formatSOL(has), formatSOL(needs), t.faucetHint())
+			holder.ErrInsufficient, t.address(), formatSOL(has), formatSOL(enough), t.faucetHint())
 	}
 	return wrapped, rent, nil
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain"
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/vault"
+	"github.com/phantom-paradox/paradox/internal/advice"
 	"github.com/phantom-paradox/paradox/internal/backoff"
 )
 
@@ -45,10 +47,16 @@ type FailedError struct {
 	Code      vault.Code // of the vault program; 0 if it was not the vault's
 	Detail    string
 	Expired   bool // Expired is set if the transaction never ran, and never can.
+	NoSOL     bool // NoSOL is set if its fee payer has too little SOL.
 }
 
-// Is reports whether the target is [ErrExpired] and the transaction has expired.
-func (e *FailedError) Is(target error) bool { return e.Expired && target == ErrExpired }
+// Is reports whether the target is [ErrExpired] or [ErrNoSOL], and the transaction has failed for that reason.
+func (e *FailedError) Is(target error) bool {
+	return (e.Expired && target == ErrExpired) || (e.NoSOL && target == ErrNoSOL)
+}
+
+// ErrNoSOL means that a payer cannot pay fees and rent, and keep the balance that Solana requires of an account.
+var ErrNoSOL = errors.New("not enough SOL for fees and rent")
 
 // ErrNotSent means that no endpoint has accepted a transaction. The same bytes can be sent again.
 var ErrNotSent = errors.New("the transaction was not sent")
@@ -314,12 +322,26 @@ func lacksBlockhash(said *jsonrpc.RPCError) bool {
 
 // failure parses an execution error of the RPC API.
 func failure(sig solana.Signature, text string, data any) error {
+	lacksSOL := advice.LacksSOL(vault.ErrorText(data))
 	if m, ok := data.(map[string]any); ok && m["err"] != nil {
 		data = m["err"]
 	}
+
+	said := vault.ErrorText(data)
+	switch {
+	case lacksSOL && otherAccount.MatchString(said):
+		return &FailedError{Signature: sig, Detail: "the transaction would leave an account other than its fee payer " +
+			"with less SOL than Solana requires; that account needs 0.001 SOL more"}
+	case lacksSOL:
+		return &FailedError{Signature: sig, Detail: ErrNoSOL.Error(), NoSOL: true}
+	}
+
 	code, _ := vault.CodeOf(data)
-	return &FailedError{Signature: sig, Code: code, Detail: fmt.Sprintf("%s (%s)", text, vault.ErrorText(data))}
+	return &FailedError{Signature: sig, Code: code, Detail: fmt.Sprintf("%s (%s)", text, said)}
 }
+
+// otherAccount matches an error about any account but the first, which pays the fee.
+var otherAccount = regexp.MustCompile(`"account_index":[1-9]`)
 
 // await waits for transactions, and sends those again that have no status. It returns those
 // that did not land before their blockhash expired.

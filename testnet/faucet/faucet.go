@@ -22,6 +22,7 @@ import (
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/advice"
 	"github.com/phantom-paradox/paradox/internal/plural"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -354,7 +355,8 @@ func unclear(p *part, err error) error {
 func (f *Faucet) refuse(ctx context.Context, err error) error {
 	has, lookErr := f.client(f.cfg.RPC, nil).Lamports(ctx, f.cfg.Key.PublicKey())
 	need, costErr := f.need(ctx)
-	if lookErr == nil && costErr == nil && has < need {
+	if lookErr == nil && costErr == nil && (has < need || errors.Is(err, wallet.ErrNoSOL)) {
+		need = advice.EnoughSOL(need + wallet.DefaultMaxPriorityFee)
 		return &Refusal{http.StatusServiceUnavailable, CodeFunds, fmt.Sprintf("the faucet's key %s has %s and a gift takes about %s: its operator must send it some",
 			f.cfg.Key.PublicKey(), solText(has), solText(need)), time.Hour}
 	}

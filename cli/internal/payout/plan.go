@@ -18,6 +18,7 @@ import (
 	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/advice"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
@@ -60,6 +61,8 @@ type Payout struct {
 	Ask     func(doubt string) (paid.Answer, error)
 	// Wait is nil if the wallet's balance must cover the rows.
 	Wait *Wait
+	// MaxPriorityFee is the most that Chain adds to the fee of a transaction, in lamports.
+	MaxPriorityFee uint64
 	// Timeout is how long a run goes on while no row makes progress.
 	Timeout time.Duration
 	Now     func() time.Time
@@ -102,6 +105,8 @@ type Plan struct {
 	blind bool
 	// waits reports whether the rows may wait for funds.
 	waits bool
+	// enough is a balance with which the payer can open the entries, in lamports.
+	enough uint64
 }
 
 // A Total is what is left to pay in one mint, in base units.
@@ -176,7 +181,8 @@ func (p *Payout) plan(ctx context.Context, earlier ...*facts.Facts) (*Plan, erro
 	plan.blind = p.past.Blind && !p.Allow.Incomplete &&
 		slices.ContainsFunc(plan.Due, func(r *Row) bool { return r.State != Pending || p.past.MayRepeatHidden(*r.ID) })
 
-	if plan.Entries > 0 {
+	if plan.Entries > 0 { // Each transaction opens at least one.
+		plan.enough = advice.EnoughSOL(plan.Rent + plan.TransactionFees + uint64(plan.Entries)*p.MaxPriorityFee)
 		plan.Lamports, err = p.Chain.Lamports(ctx, p.RentPayer.PublicKey())
 	}
 	return plan, err
@@ -358,10 +364,13 @@ func (plan *Plan) Shortfall() error {
 		}
 	}
 
-	sol := intent.Mint{Symbol: "SOL", Decimals: 9}
-	if need := plan.Rent + plan.TransactionFees; need > plan.Lamports {
+	if plan.Rent+plan.TransactionFees > plan.Lamports {
 		errs = append(errs, fmt.Errorf("opening the entries needs up to %s, and the payer has %s",
-			intent.FormatUnits(need, sol), intent.FormatUnits(plan.Lamports, sol)))
+			formatSOL(plan.enough), formatSOL(plan.Lamports)))
 	}
 	return errors.Join(errs...)
+}
+
+func formatSOL(lamports uint64) string {
+	return intent.FormatUnits(lamports, intent.Mint{Symbol: "SOL", Decimals: 9})
 }

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
@@ -118,7 +119,11 @@ func (p *Payout) openEntries(ctx context.Context, plan *Plan) error {
 	opened := 0
 	for _, t := range plan.Totals {
 		for owners := range slices.Chunk(t.missing, ledger.PageEntries) {
-			if _, err := p.Chain.OpenEntries(ctx, p.RentPayer, t.Mint.Mint, owners); err != nil {
+			_, err := p.Chain.OpenEntries(ctx, p.RentPayer, t.Mint.Mint, owners)
+			if errors.Is(err, wallet.ErrNoSOL) {
+				return fmt.Errorf("%w: %s needs up to %s", err, p.RentPayer.PublicKey(), formatSOL(plan.enough))
+			}
+			if err != nil {
 				return err
 			}
 			opened += len(owners)

@@ -17,6 +17,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/advice"
 	"github.com/phantom-paradox/paradox/node/backend/internal/view"
 	"github.com/phantom-paradox/paradox/wire"
 )
@@ -47,7 +48,7 @@ func (dr *Drafter) chainError(err error) error {
 	case err == nil:
 		return nil
 	case errors.As(err, &failed):
-		return fmt.Errorf("%w: %w", wire.ErrRefused, err)
+		return fmt.Errorf("%w: %w", wire.ErrRefused, withEnoughSOL(err))
 	case errors.Is(err, wallet.ErrForeign), errors.Is(err, wallet.ErrNoWallet), errors.Is(err, wallet.ErrNoMint),
 		errors.Is(err, wallet.ErrNoEntry), errors.Is(err, wallet.ErrHook):
 		return fmt.Errorf("%w: %w", wire.ErrRefused, err)
@@ -61,6 +62,23 @@ func (dr *Drafter) chainError(err error) error {
 			wire.ErrNotReady)
 	}
 	return fmt.Errorf("%w: the chain does not answer", wire.ErrNotReady)
+}
+
+// dearestMove is the most that a drafted move costs, in lamports: the rents of an item and of its token account, or
+// those of a new page and of a token account, with two transactions at the default cap of the priority fee.
+const dearestMove = 4_043_760 + 2*(2*chain.UsualFee+wallet.DefaultMaxPriorityFee)
+
+// withEnoughSOL adds an amount that is enough to the error of a transaction whose fee payer has too little SOL.
+func withEnoughSOL(err error) error {
+	if !errors.Is(err, wallet.ErrNoSOL) {
+		return err
+	}
+	return fmt.Errorf("%w: the wallet that pays the fee needs up to %s, besides any SOL that it deposits; send it some",
+		err, formatSOL(advice.EnoughSOL(dearestMove)))
+}
+
+func formatSOL(lamports uint64) string {
+	return intent.FormatUnits(lamports, intent.Mint{Symbol: "SOL", Decimals: 9})
 }
 
 // entryOf returns the number of a wallet's entry. It also finds one that the chain has confirmed and not finalised.
@@ -398,26 +416,32 @@ func sponsored(m *wire.VaultMove) bool { return m.FeePayer != intent.Key{} && m.
 
 // affords checks that a move's payer has its cost, and that the wallet has the lamports that it wraps.
 func (dr *Drafter) affords(ctx context.Context, m *wire.VaultMove, cost, wrapped uint64) error {
-	if !sponsored(m) {
-		return dr.holds(ctx, "wallet", m.Wallet, cost+wrapped)
+	var priority uint64
+	if m.MaxPriorityFee != nil {
+		priority = 2 * min(*m.MaxPriorityFee, solana.LAMPORTS_PER_SOL) // A first deposit takes two transactions.
 	}
 
-	if err := dr.holds(ctx, "fee payer", m.FeePayer, cost); err != nil || wrapped == 0 {
+	if !sponsored(m) {
+		return dr.holds(ctx, "wallet", m.Wallet, cost+wrapped, priority)
+	}
+
+	if err := dr.holds(ctx, "fee payer", m.FeePayer, cost, priority); err != nil || wrapped == 0 {
 		return err
 	}
-	return dr.holds(ctx, "wallet", m.Wallet, wrapped)
+	return dr.holds(ctx, "wallet", m.Wallet, wrapped, 0)
 }
 
-// holds checks that a key has lamports. The error calls it by its role.
-func (dr *Drafter) holds(ctx context.Context, role string, owner intent.Key, cost uint64) error {
+// holds checks that a key has cost lamports. The error calls it by its role, and names a balance that is enough
+// even with the priority fee.
+func (dr *Drafter) holds(ctx context.Context, role string, owner intent.Key, cost, priority uint64) error {
 	has, err := dr.wallets.Lamports(ctx, solana.PublicKey(owner))
 	if err != nil {
 		return dr.chainError(err)
 	}
 	if has < cost {
-		sol := intent.Mint{Symbol: "SOL", Decimals: 9}
-		return fmt.Errorf("%w: the transaction costs up to %s, and the %s has %s; send it some", wire.ErrRefused,
-			intent.FormatUnits(cost, sol), role, intent.FormatUnits(has, sol))
+		return fmt.Errorf("%w: the transaction costs up to %s, counting what Solana requires an account to keep, "+
+			"and the %s has %s; send it some",
+			wire.ErrRefused, formatSOL(advice.EnoughSOL(cost+priority)), role, formatSOL(has))
 	}
 	return nil
 }
@@ -448,7 +472,7 @@ func (dr *Drafter) MoveState(ctx context.Context, signature string) (*wire.Vault
 	var failed *wallet.FailedError
 	switch {
 	case errors.As(err, &failed):
-		return &wire.VaultSent{Signature: signature, State: wire.MoveFailed, Detail: err.Error(),
+		return &wire.VaultSent{Signature: signature, State: wire.MoveFailed, Detail: withEnoughSOL(err).Error(),
 			Expired: failed.Expired}, nil
 	case err != nil:
 		return nil, dr.chainError(err)

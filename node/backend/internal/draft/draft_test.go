@@ -16,6 +16,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/advice"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
@@ -87,6 +88,25 @@ func TestAnEntryIsOpenedOnceAndForAWallet(t *testing.T) {
 		t.Errorf("got the entry %+v, want one whose rent %s has paid", e, address(alice))
 	}
 	c.refuses(open(alice, address(newcomer)), "has entry 3 for this mint already") // The state does not have it yet.
+}
+
+func TestARefusalForLackOfSOLNamesEnough(t *testing.T) {
+	c := newCounter(t)
+	m := ask(pauper, wire.MoveRequest, 1)
+	c.refuses(m, "costs up to 0.002 SOL")
+
+	// This balance covers the fee, but not what must stay in the account afterwards.
+	c.must(c.chain.Airdrop(t.Context(), advice.Reserve, key(pauper).PublicKey()))
+	signed, err := wallet.Sign(c.draft(m).Transaction, key(pauper))
+	c.must(err)
+
+	_, err = c.RelayMove(t.Context(), signed)
+	if want := "needs up to 0.006 SOL"; !errors.Is(err, wire.ErrRefused) || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want a refusal with %q", err, want)
+	}
+
+	c.must(c.chain.Airdrop(t.Context(), 2_000_000-advice.Reserve, key(pauper).PublicKey()))
+	c.do(pauper, m)
 }
 
 func TestAnEntryIsClosedOnlyWhenNothingCanBeInIt(t *testing.T) {
