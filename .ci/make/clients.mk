@@ -104,5 +104,6 @@ sim-lives-js: js-build ## drawn lives of a JavaScript program in virtual time, w
 	.ci/js-releases "$$PWD/bin/js-releases" 0.7.0=e7fdcc5a 0.8.0=208c4129
 	RELEASES=bin/js-releases SEEDS=$(SEEDS) FIRST=$(FIRST) node --test --test-reporter=spec clients/js/packages/client/test/lives.test.js
 
-page-lives: build js-build $(CHROMIUM) ## twelve drawn lives at the wallet page in Chromium (FIRST chooses others)
+page-lives: build js-build $(CHROMIUM) ## drawn lives at the wallet page in Chromium (FIRST chooses others)
 	CHROMIUM=$(CHROMIUM) SEEDS=12 FIRST=$(FIRST) node --test --test-reporter=spec clients/js/test/lives/page.test.js
+	CHROMIUM=$(CHROMIUM) SEEDS=7 FIRST=$(FIRST) node --test --test-reporter=spec clients/js/test/lives/topup.test.js

@@ -7,7 +7,7 @@ const ghost = () => {
   const wallet = {
     name: 'Ghost', version: '1.0.0', icon: 'data:image/svg+xml,', chains: ['solana:devnet'], accounts: [],
     features: {
-      'standard:connect': { connect: async () => ({ accounts: [{ address: window.ghostAddress, publicKey: new Uint8Array(32), chains: [], features: ['solana:signMessage'] }] }) },
+      'standard:connect': { connect: async () => ({ accounts: [{ address: window.ghostAddress, publicKey: new Uint8Array(32), chains: [], features: window.ghostFeatures ?? ['solana:signMessage'] }] }) },
       'solana:signMessage': {
         signMessage: async ({ message }) => {
           const signed = window.ghostAlters ? new Uint8Array([...message, 33]) : message;
@@ -16,15 +16,30 @@ const ghost = () => {
       },
     },
   };
+  if (window.ghostTransacts) {
+    wallet.features['solana:signTransaction'] = {
+      signTransaction: async ({ transaction }) => [{ signedTransaction: Uint8Array.from(await window.ghostSignTransaction([...transaction])) }],
+    };
+  }
   const register = ({ register: add }) => add(wallet);
   window.addEventListener('wallet-standard:app-ready', (event) => register(event.detail));
   window.dispatchEvent(new CustomEvent('wallet-standard:register-wallet', { detail: register }));
 };
 
-/** Gives the pages of a browser tab a wallet with the key of a keypair file. */
-export async function addWallet (page, file) {
+/** Gives the pages of a browser tab a wallet with the key of a keypair file. With `prompt`, it signs transactions too, and awaits that before each signature. */
+export async function addWallet (page, file, { prompt } = {}) {
   const signer = createKeypairSigner(JSON.parse(await readFile(file, 'utf8')));
-  await page.exposeFunction('ghostSign', async (bytes) => [...await signer.sign({ message: Uint8Array.from(bytes), text: '' })]);
+  await page.exposeFunction('ghostSign', async (bytes) => {
+    await prompt?.('intent');
+    return [...await signer.sign({ message: Uint8Array.from(bytes), text: '' })];
+  });
+  if (prompt) {
+    await page.exposeFunction('ghostSignTransaction', async (bytes) => {
+      await prompt('transaction');
+      return [...await signer.signTransaction(Uint8Array.from(bytes))];
+    });
+    await page.addInitScript(() => { window.ghostTransacts = true; });
+  }
   await page.addInitScript((key) => { window.ghostAddress = key; }, signer.address);
   await page.addInitScript(ghost);
 }

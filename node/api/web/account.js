@@ -16,6 +16,9 @@ export let signer;
 /** What the node last said about the connected account. @type {WalletState | undefined} */
 export let state;
 
+/** Whether the connected account can sign intents, as far as its wallet tells. */
+export let signsIntents = true;
+
 /** Whether the signer asks the person for each signature. */
 let prompts = true;
 
@@ -79,10 +82,10 @@ export const refresh = poll(
  * Connects another account, or none. That ends the wait for the one before.
  * @param {Signer | undefined} next
  */
-export function setAccount(next, { asks = true } = {}) {
+export function setAccount(next, { asks = true, canPay = true } = {}) {
   if (next?.address === signer?.address) return;
   signing?.abort();
-  [signer, state, prompts] = [next, undefined, asks];
+  [signer, state, prompts, signsIntents] = [next, undefined, asks, canPay];
 
   at("who").textContent = next ? short(next.address) : "not connected";
   at("who").title = at("address").textContent = next?.address ?? "";
@@ -93,6 +96,16 @@ export function setAccount(next, { asks = true } = {}) {
 
   for (const listener of accountListeners) listener();
   refresh();
+}
+
+/**
+ * Shows what the current task is doing.
+ * @param {string} doing
+ */
+export function showStep(doing, needsSignature = false) {
+  const ask = prompts && needsSignature ? " Check what your wallet shows, and sign it." : "";
+  at("signing-text").textContent = doing + ask;
+  at("signing-fee").textContent = "";
 }
 
 /**
@@ -107,10 +120,7 @@ export function setAccount(next, { asks = true } = {}) {
 async function withWallet(task, stopped, doing) {
   if (signing) throw new Error("Your wallet still has something to sign. Sign it, or stop waiting for it.");
   const { signal } = (signing = new AbortController());
-  at("signing-text").textContent = prompts
-    ? `${doing ?? ""} Check what your wallet shows, and sign it.`
-    : (doing ?? "Sending…");
-  at("signing-fee").textContent = "";
+  showStep(doing ?? (prompts ? "" : "Sending…"), true);
   at("signing").hidden = false;
 
   try {

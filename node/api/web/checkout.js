@@ -3,6 +3,7 @@ import { connected, onAccount, onState, readState, signIntent, signer } from "./
 import { explainStatus, onActivity, readUnsettled, track, unsettled } from "./activity.js";
 import { drawBill, drawDetails } from "./bill.js";
 import { buttonAt, copies, formAt, short } from "./controls.js";
+import { whereDepositIs } from "./depositnote.js";
 import { at, plain } from "./dom.js";
 import { readAmount } from "./input.js";
 import { client, mintNamed, money, storageKey } from "./network.js";
@@ -20,6 +21,8 @@ import { dismiss, whenPayable } from "./pay.js";
 import { poll } from "./poll.js";
 import { quote, showQuote } from "./quote.js";
 import { preparePayback, shopAt } from "./shop.js";
+import { depositAndPay, explainTopUp, topUpOf } from "./topup.js";
+import { onVault } from "./vault.js";
 
 /** @import { ConfirmedPayment, IntentStatus, PaymentRequest, Signer } from "./paradox.js" */
 
@@ -33,6 +36,7 @@ import { preparePayback, shopAt } from "./shop.js";
  * @property {boolean} [doubt] is set if the node has deleted heights that may hold a payment.
  * @property {ConfirmedPayment} [payment] is its payment, of any wallet, while that is at least confirmed.
  * @property {string} [seen] is the id of the last such payment.
+ * @property {bigint} [topUp] is the deposit that its button shows.
  * @property {AbortController} [signing] ends the wait for the wallet's signature.
  */
 
@@ -212,26 +216,42 @@ const look = poll(
 const amountOf = ({ amount, mint }) => amount ?? readAmount(form, mintNamed(mint));
 
 /**
- * Shows the cost of an open request, and reports whether the account lacks funds for it.
- * @param {PaymentRequest} request
+ * Shows the cost of an open request, and reports whether the account lacks funds that its button cannot deposit.
+ * @param {Checkout} checkout
  */
-function drawCost(request) {
+function drawCost(checkout) {
+  const { name, request } = checkout;
+  const { mint } = request;
   let amount = 0n;
   try {
     amount = amountOf(request);
   } catch {
     // The person may still be typing. Pressing Pay reports the mistake.
   }
-  const quoted = quote(amount, request.mint);
-  showQuote(at("checkout-quote"), quoted);
-  return quoted.warning !== "" || quoted.balance === 0n;
+  const quoted = quote(amount, mint);
+  const topUp = signer?.address === request.to ? 0n : topUpOf({ name, amount, mint });
+  checkout.topUp = topUp;
+  at("checkout-pay").textContent = topUp > 0n ? `Deposit ${money(topUp, mint)} and pay` : "Pay";
+  showQuote(at("checkout-quote"), quoted, { remedy: topUp > 0n ? explainTopUp(topUp, mint) : "" });
+  return topUp === 0n && (quoted.warning !== "" || quoted.balance === 0n);
+}
+
+/**
+ * Reports whether a request can be paid, is paid by the connected account, or has ended otherwise.
+ * @param {Checkout} checkout
+ */
+function stageOf({ stage, payment }) {
+  if (stage === "expired" || (payment && payment.from !== signer?.address)) return "ended";
+  return stage === "open" ? "open" : "own";
 }
 
 function draw() {
   if (current === undefined) return;
-  const { request, stage, says, payment } = current;
+  const { name, request, stage, payment } = current;
+  const deposit = stageOf(current) === "ended" ? whereDepositIs({ name, mint: request.mint }) : "";
+  const says = `${current.says} ${deposit}`.trim();
   const own = signer?.address === request.to;
-  const lacks = stage === "open" && drawCost(request) && !own;
+  const lacks = stage === "open" && drawCost(current) && !own;
   document.body.dataset.checkout = isSettled(current) ? "done" : lacks ? "short" : stage;
 
   at("checkout-title").textContent = payment?.state === "confirmed" ? "Confirmed" : titles[stage];
@@ -320,12 +340,28 @@ async function pay() {
   if (checkout === undefined) return;
   const { to, mint, reference: memo } = checkout.request;
   const payment = { signer: connected(), to, mint, amount: amountOf(checkout.request), memo };
+  const { name, topUp: shown = 0n } = checkout;
 
   await readState();
   const { warning } = quote(payment.amount, mint);
-  if (warning) throw new Error(`${warning} Add money below, and then pay.`);
+  if (warning && shown === 0n) {
+    throw new Error(`${warning} ${checkout.topUp ? "Press again to deposit that." : "Add money below, and then pay."}`);
+  }
+
+  /** @type {import("./topup.js").Order} */
+  const order = {
+    name,
+    amount: payment.amount,
+    mint,
+    ended: "This request is no longer open.",
+    pay: () => send(checkout, payment),
+    stage: async () => {
+      await check(checkout, "paid");
+      return checkout === current ? stageOf(checkout) : "ended";
+    },
+  };
   await preparePayback(payment);
-  await whenPayable(form, payment, () => send(checkout, payment));
+  await whenPayable(form, payment, () => depositAndPay(order, shown));
 }
 
 /** Lets a request without a reference, such as one for tips, be paid once more. */
@@ -380,6 +416,7 @@ export function startCheckout() {
   copies(at("checkout-copy"), () => current?.request.to ?? "");
   onAccount(draw);
   onState(draw);
+  onVault(draw);
   onActivity(draw);
 
   window.addEventListener("hashchange", () => {

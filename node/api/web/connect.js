@@ -4,7 +4,7 @@ import { button } from "./controls.js";
 import { at, explainMissingWallet, make } from "./dom.js";
 import { storageKey } from "./network.js";
 import { attempt, failed, quiet } from "./notice.js";
-import { canSignIntents, connectWallet, createWalletSigner, watchWallets } from "./paradox.js";
+import { canSignIntents, createWalletSigner, watchWallets } from "./paradox.js";
 
 /** @import { StandardWallet, WalletAccount } from "./paradox.js" */
 
@@ -12,7 +12,7 @@ import { canSignIntents, connectWallet, createWalletSigner, watchWallets } from 
  * The features of the Wallet Standard that are used here.
  * @typedef {{ accounts?: readonly WalletAccount[] }} Accounts
  * @typedef {{
- *   "standard:connect": { connect(options: { silent: boolean }): Promise<Accounts> },
+ *   "standard:connect": { connect(options?: { silent: boolean }): Promise<Accounts> },
  *   "standard:events"?: { on(name: "change", listener: (change: Accounts) => void): () => void },
  * }} Features
  */
@@ -40,14 +40,23 @@ export function choose(name) {
 /** @param {StandardWallet} wallet */
 const featuresOf = (wallet) => /** @type {Features} */ (wallet.features);
 
-/** @param {StandardWallet} wallet @param {import("./paradox.js").Signer} signer */
-function use(wallet, signer) {
+/**
+ * Reports whether an account can sign intents. One of a hardware key may offer less than its wallet does.
+ * @param {WalletAccount | undefined} account
+ */
+const canPay = (account) =>
+  !account?.features?.length || account.features.some((name) => /^solana:sign(Offchain)?Message$/.test(name));
+
+/** @param {StandardWallet} wallet @param {WalletAccount | undefined} account */
+function use(wallet, account) {
+  if (account === undefined) throw new Error("Your wallet has not shared an account.");
+  const signer = createWalletSigner(wallet, account);
   choose(wallet.name);
-  setAccount(signer);
+  setAccount(signer, { canPay: canPay(account) });
   unfollow = featuresOf(wallet)["standard:events"]?.on("change", ({ accounts }) => {
     if (accounts === undefined || chosen() !== wallet.name) return;
     try {
-      setAccount(accounts[0] && createWalletSigner(wallet, accounts[0]));
+      setAccount(accounts[0] && createWalletSigner(wallet, accounts[0]), { canPay: canPay(accounts[0]) });
     } catch (error) {
       setAccount(undefined);
       failed(error);
@@ -61,7 +70,7 @@ function use(wallet, signer) {
  */
 async function reconnect(wallet) {
   const { accounts } = await featuresOf(wallet)["standard:connect"].connect({ silent: true });
-  if (accounts?.[0] && chosen() === wallet.name) use(wallet, createWalletSigner(wallet, accounts[0]));
+  if (accounts?.[0] && chosen() === wallet.name) use(wallet, accounts[0]);
 }
 
 /** @param {StandardWallet} wallet */
@@ -70,11 +79,8 @@ function offer(wallet) {
   offered.add(wallet);
 
   const usable = canSignIntents(wallet);
-  const choice = button(
-    wallet.name,
-    () => attempt(choice, async () => use(wallet, await connectWallet(wallet))),
-    !usable,
-  );
+  const connect = async () => use(wallet, (await featuresOf(wallet)["standard:connect"].connect()).accounts?.[0]);
+  const choice = button(wallet.name, () => attempt(choice, connect), !usable);
   if (!usable) {
     choice.append(
       make("span", "", "It cannot sign messages. Let it delegate to a key that can: paradox wallet delegate"),

@@ -5,17 +5,19 @@ import { onActivity } from "./activity.js";
 import { showBids, takeBids } from "./auctions.js";
 import { showBidForm } from "./bidding.js";
 import { describeLot } from "./bids.js";
-import { onCards } from "./cards.js";
+import { entryOf, onCards } from "./cards.js";
 import { short, showRows } from "./controls.js";
+import { whereDepositIs } from "./depositnote.js";
 import { at, make, plain } from "./dom.js";
 import { drawArt, drawConditions, drawName, drawOrigin } from "./labels.js";
 import { goodsName, itemName, tokenOf } from "./names.js";
-import { client, money } from "./network.js";
+import { client, money, node } from "./network.js";
 import { explain } from "./notice.js";
-import { drawAsk, nameTokens } from "./offers.js";
+import { drawOffer, isBuying, nameTokens, readOffer } from "./offers.js";
 import { findLinks, splitItem } from "./paradox.js";
 import { poll } from "./poll.js";
 import { secondsUntil } from "./time.js";
+import { onVault } from "./vault.js";
 
 /** @import { Lot, OpenAsk } from "./paradox.js" */
 
@@ -25,6 +27,7 @@ import { secondsUntil } from "./time.js";
  * @property {string} [item]
  * @property {string} [says]
  * @property {readonly OpenAsk[]} [asks] can be bought.
+ * @property {{ name: string, mint: string }} [order] is the offer of a link to buy.
  * @property {{ item: string, lot?: Lot }} [target] can be bid on.
  */
 
@@ -37,15 +40,14 @@ let current;
 /** @param {string} text @returns {Promise<Deal>} */
 async function ofAsk(text) {
   const [id] = text.split(/\W/); // punctuation can follow a link
-  const status = await client.status(id);
+  const { status, asks } = await readOffer(id);
   const ask = status.intent;
   if (ask?.kind !== "ask") return { title: "This offer is not known", says: "It may have ended." };
 
-  const deal = { title: `Buy ${goodsName(ask)}`, item: ask.item };
+  const order = { name: status.successor ?? id, mint: ask.mint };
+  const deal = { title: `Buy ${goodsName(ask)}`, item: ask.item, order };
   if ("accepted" in status || status.confirmed) return { ...deal, says: "It has been sold." };
 
-  const buyable = await client.asks({ from: ask.from, item: ask.item, mint: ask.mint, show: "buyable" });
-  const asks = buyable.filter((open) => open.id === (status.successor ?? id));
   const isMoving = status.successor && status.state === "pending" && status.why?.code === "deferred";
   const closed = isMoving ? "Its seller is renewing this offer. Keep this page open." : "This offer is no longer open.";
   return { ...deal, asks, says: asks.length > 0 ? "" : closed };
@@ -87,13 +89,25 @@ const readers = { buy: ofAsk, item: ofItem, lot: ofLot, bid: ofBid };
 const drawItem = (item, conditions) =>
   make("li", "", drawArt(item), make("div", "", drawName(item), drawOrigin(item), ...conditions));
 
+/** Returns the way back from a purchase: to the site that has linked here, or else to the market. */
+function wayBack() {
+  const { host, href } = new URL(document.referrer || location.href);
+  const isOtherSite = host !== location.host && /^https?:/.test(href);
+  if (isOtherSite) return { href, textContent: `Back to ${host}` };
+  return { href: `${node}/market`, textContent: "Back to the market" };
+}
+
 function draw() {
-  const { title = "", item = "", says = "", asks = [], target } = current ?? {};
+  const { title = "", item = "", says = "", asks = [], target, order } = current ?? {};
   const own = ownItems().includes(item);
+  const { card } = entryOf(item);
+  const isOver = order !== undefined && asks.length === 0;
+  const deposit = isOver && !own && !isBuying(order.name) ? whereDepositIs(order) : "";
   at("deal").hidden = current === undefined;
-  at("deal-title").textContent = plain(title);
-  showRows(at("deal-text"), [make("span", "", own ? `${says} It is yours.` : says)]);
-  showRows(at("deal-asks"), asks.map(drawAsk));
+  at("deal-title").textContent = plain(order && card ? `Buy ${card.name}` : title);
+  showRows(at("deal-text"), [make("span", "", `${says} ${own ? "It is yours." : deposit}`.trim())]);
+  showRows(at("deal-asks"), asks.map((offer) => drawOffer(offer, true)));
+  Object.assign(at("deal-return"), wayBack(), { hidden: !isOver && !(order && isBuying(order.name)) });
   showBidForm(own ? undefined : target);
 
   // The conditions stand beside the button that accepts them. An offer's row has the whole label.
@@ -130,6 +144,7 @@ export function startDeal() {
   });
   onAccount(look);
   onState(draw);
+  onVault(draw);
   onActivity(draw);
   onCards(draw);
   look();

@@ -9,6 +9,7 @@ import { readAddress } from "./input.js";
 import { explain, onSubmit } from "./notice.js";
 import { drawAsk, nameTokens } from "./offers.js";
 import { poll } from "./poll.js";
+import { onVault } from "./vault.js";
 
 /** @import { AskFilter, AskPage } from "./paradox.js" */
 
@@ -104,6 +105,7 @@ export function startMarket() {
   onCards(draw);
   onActivity(draw);
   onState(draw);
+  onVault(draw);
   onState((before) => {
     if (`${before?.pending} ${before && ownItems(before)}` !== `${state?.pending} ${ownItems()}`) look();
   });

@@ -1,6 +1,7 @@
 // An open offer as a row of a list, and its purchase.
-import { connected, readState, showFee, signTransaction, signer, state } from "./account.js";
+import { connected, ownItems, readState, showFee, signTransaction, signer, state } from "./account.js";
 import { cancelButton, submit, unsettled } from "./activity.js";
+import { entryOf } from "./cards.js";
 import { button, short } from "./controls.js";
 import { make, plain } from "./dom.js";
 import { drawArt, drawConditions, drawName, drawOrigin } from "./labels.js";
@@ -8,9 +9,10 @@ import { goodsName, tokenNames, tokenOf } from "./names.js";
 import { client, mintNamed, money, sol } from "./network.js";
 import { attempt } from "./notice.js";
 import { entryRent, formatDecimal } from "./paradox.js";
-import { quote } from "./quote.js";
+import { quote, showQuote } from "./quote.js";
 import { priceButton } from "./sell.js";
 import { endsIn } from "./time.js";
+import { depositAndPay, explainTopUp, topUpOf } from "./topup.js";
 
 /** @import { OpenAsk } from "./paradox.js" */
 
@@ -40,12 +42,48 @@ export async function checkFunds(amount, mint) {
   if (warning) throw new Error(`${warning} Nothing was signed.`);
 }
 
+/**
+ * Returns what is known about an offer, and the offer itself, under its latest id, if it can be bought.
+ * @param {string} id
+ */
+export async function readOffer(id) {
+  const status = await client.status(id);
+  const ask = status.intent;
+  if (ask?.kind !== "ask" || "accepted" in status || status.confirmed) return { status, asks: [] };
+
+  const buyable = await client.asks({ from: ask.from, item: ask.item, mint: ask.mint, show: "buyable" });
+  return { status, asks: buyable.filter((open) => open.id === (status.successor ?? id)) };
+}
+
+/**
+ * Reports whether the account has a purchase of an offer under way.
+ * @param {string} id
+ */
+export const isBuying = (id) => unsettled().some(({ intent }) => intent.kind === "buy" && intent.ask === id);
+
 /** @param {OpenAsk} offer */
 async function buy(offer) {
-  const { amount, mint } = offer.ask;
+  const { amount, mint, item } = offer.ask;
   await checkFunds(amount, mint);
-  const what = `Buy ${goodsName(offer.ask)} for ${money(amount, mint)}`;
+  const { card } = entryOf(item);
+  const goods = card ? `${card.name} (${goodsName(offer.ask)})` : goodsName(offer.ask);
+  const what = `Buy ${goods} for ${money(amount, mint)}`;
   await submit((options) => client.buy({ signer: connected(), ask: offer.id, mint, amount }, options), what);
+}
+
+/**
+ * @param {OpenAsk} offer
+ * @returns {import("./topup.js").Order}
+ */
+function orderOf(offer) {
+  const { id, ask } = offer;
+  const stage = async () => {
+    const { asks } = await readOffer(id);
+    if (isBuying(id) || ownItems().includes(ask.item)) return "own";
+    return asks.length > 0 ? "open" : "ended";
+  };
+  const ended = "This offer is no longer open.";
+  return { name: id, amount: ask.amount, mint: ask.mint, ended, stage, pay: () => buy(offer) };
 }
 
 /** @param {string} mint */
@@ -70,13 +108,14 @@ function unitPrice({ amount, mint, item, quantity = 1n }) {
 /**
  * Returns what an offer means for the account, followed by its buttons.
  * @param {OpenAsk} offer
+ * @param {boolean} withBill is set where there is room to list what a purchase costs.
  * @returns {[string, ...HTMLElement[]]}
  */
-function actionsOf(offer) {
+function actionsOf(offer, withBill) {
   const { id, ask } = offer;
   const price = money(ask.amount, ask.mint);
   if (ask.from === signer?.address) return [`your offer for ${price}`, priceButton(id, ask), cancelButton(id, ask)];
-  if (unsettled().some(({ intent }) => intent.kind === "buy" && intent.ask === id)) return ["you are buying it"];
+  if (isBuying(id)) return ["you are buying it"];
   if (ask.to !== undefined && ask.to !== signer?.address) return [`${price}, only for ${short(ask.to)}`];
 
   if (ask.quantity !== undefined && state?.entries.every(({ mint }) => mint !== ask.item)) {
@@ -87,18 +126,36 @@ function actionsOf(offer) {
     ];
   }
 
-  const { fee, balance } = quote(ask.amount, ask.mint);
-  return [
-    `plus a fee of ${money(fee, ask.mint)}${balance === undefined ? "" : `; you have ${money(balance, ask.mint)}`}`,
-    button(`Buy for ${price}`, (pressed) => attempt(pressed, () => buy(offer))),
-  ];
+  const order = orderOf(offer);
+  const topUp = topUpOf(order);
+  const label = topUp > 0n ? `Deposit ${money(topUp, ask.mint)} and buy` : `Buy for ${price}`;
+  const buys = button(label, (pressed) => attempt(pressed, () => depositAndPay(order, topUp)));
+
+  const quoted = quote(ask.amount, ask.mint);
+  const has = quoted.balance === undefined ? "" : `you have ${money(quoted.balance, ask.mint)}`;
+  if (!withBill) {
+    const total = `${money(quoted.total, ask.mint)} with a fee of ${money(quoted.fee, ask.mint)}`;
+    return [has ? `${total}; ${has}` : total, buys];
+  }
+
+  const bill = make("div", topUp > 0n ? "quote with-deposit" : "quote");
+  const next = topUp > 0n ? explainTopUp(topUp, ask.mint) : quoted.warning;
+  const remedy = has && `In the vault, ${has}. ${next}`;
+  showQuote(bill, { ...quoted, balance: undefined }, { withPrice: true, remedy });
+  return ["", bill, buys];
 }
 
 /** @param {OpenAsk} offer */
-export function drawAsk(offer) {
+export const drawAsk = (offer) => drawOffer(offer, false);
+
+/**
+ * @param {OpenAsk} offer
+ * @param {boolean} withBill
+ */
+export function drawOffer(offer, withBill) {
   const { id, ask } = offer;
   const isItem = ask.quantity === undefined;
-  const [cost, ...buttons] = actionsOf(offer);
+  const [cost, ...buttons] = actionsOf(offer, withBill);
   const onlyTo = ask.to !== undefined && ask.to === signer?.address ? " only to you" : "";
   const sale = `sold by ${short(ask.from)}${onlyTo}, ${endsIn(ask.expires)}`;
 

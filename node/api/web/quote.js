@@ -48,16 +48,19 @@ export function quote(amount, name) {
  * Shows a quote in an element.
  * @param {HTMLElement} place
  * @param {ReturnType<typeof quote>} quoted
+ * @param {{ remedy?: string, withPrice?: boolean }} [options] `remedy` takes the place of the warning.
  */
-export function showQuote(place, { mint, amount, fee, total, balance, warning }) {
+export function showQuote(place, { mint, amount, fee, total, balance, warning }, { remedy, withPrice } = {}) {
   /** @param {string} term @param {bigint} value */
   const line = (term, value, className = "") => [
     make("dt", className, term),
     make("dd", className, money(value, mint)),
   ];
   const sums = make("dl", "sums");
+  if (withPrice) sums.append(...line("Price", amount));
   if (amount > 0n) sums.append(...line("Network fee", fee), ...line("Total", total, "total"));
   if (balance !== undefined) sums.append(...line("Your balance", balance));
 
-  showRows(place, warning ? [sums, make("p", "warning", warning)] : [sums]);
+  const text = remedy || warning;
+  showRows(place, text ? [sums, make("p", remedy ? "remedy" : "warning", text)] : [sums]);
 }

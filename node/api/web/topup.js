@@ -1,0 +1,237 @@
+// "Deposit and pay": one press deposits what a payment lacks, waits until the network counts it, and pays.
+import { canTransact, connected, readState, showFee, showStep, signTransaction, signsIntents, state } from "./account.js";
+import { readUnsettled } from "./activity.js";
+import { isFresh, isUnderWay, lifetime, noteKey, readNote, whereDepositIs, writeNote } from "./depositnote.js";
+import { client, money, sol } from "./network.js";
+import {
+  PARADOX_ERROR__CLIENT__NODE_PROBLEM,
+  PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED,
+  PARADOX_ERROR__CLIENT__TRANSACTION_FAILED,
+  PARADOX_ERROR__SIGNER__REFUSED,
+  entryRent,
+  isParadoxError,
+  wrappedSol,
+} from "./paradox.js";
+import { promisedOf, quote } from "./quote.js";
+import { funds, readVault, refreshVault } from "./vault.js";
+
+/**
+ * @typedef {object} Price
+ * @property {string} name is the same in every tab that shows the order.
+ * @property {bigint} amount
+ * @property {string} mint
+ */
+
+/**
+ * @typedef {object} Steps
+ * @property {() => Promise<"open" | "own" | "ended">} stage is "own" once the account itself is paying, or has paid.
+ * @property {() => Promise<unknown>} pay
+ * @property {string} ended tells the person that the order can no longer be paid.
+ */
+
+/** @typedef {Price & Steps} Order */
+
+/** The longest wait for a deposit, in milliseconds: its lifetime, and a minute for Solana to finalise it. */
+const patience = lifetime + 60_000;
+/** The pause between two polls of the balance, in milliseconds. */
+const pause = 1000;
+/** How many of those polls go with one of the chain, to which a node has few calls to spare. */
+const pollsPerChainRead = 3;
+/** The lamports that a deposit of SOL leaves in the wallet, for fees, rent, and a later withdrawal. */
+const keptLamports = 7_000_000n;
+/** What a rent is rounded up to in a sentence, in lamports. */
+const milliSol = 1_000_000n;
+
+/** The errors of a transaction that has not gone out, or can no longer land. */
+const finalErrors = /** @type {const} */ ([
+  PARADOX_ERROR__CLIENT__NODE_PROBLEM,
+  PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED,
+  PARADOX_ERROR__CLIENT__TRANSACTION_FAILED,
+  PARADOX_ERROR__SIGNER__REFUSED,
+]);
+
+/** @param {string} mint */
+const heldOf = (mint) => funds?.mints.find((held) => held.mint === mint);
+
+/** @param {Price} price */
+const isCovered = ({ amount, mint }) => state !== undefined && quote(amount, mint).warning === "";
+
+/**
+ * Returns what a payment would deposit first, or 0n if it needs or allows no deposit.
+ * @param {Price} price
+ */
+export function topUpOf({ name, amount, mint }) {
+  const { total, balance } = quote(amount, mint);
+  const held = heldOf(mint);
+  if (!navigator.locks || !canTransact() || !signsIntents || !funds?.lamports) return 0n;
+  if (held === undefined || balance === undefined || total <= balance) return 0n;
+  if (held.withdrawal || promisedOf(mint) > 0n) return 0n; // These would take the deposit.
+
+  const wraps = mint === wrappedSol && funds.lamports > keptLamports ? funds.lamports - keptLamports : 0n;
+  const note = readNote(mint);
+  const hasLeftWallet = note?.order === name && isFresh(note);
+  return total - balance <= held.tokens + wraps || hasLeftWallet ? total - balance : 0n;
+}
+
+/**
+ * Returns what the person can expect of a press that deposits.
+ * @param {bigint} topUp
+ * @param {string} mint
+ */
+export function explainTopUp(topUp, mint) {
+  const source = `The missing ${money(topUp, mint)} comes from your wallet.`;
+  const rent = sol(((entryRent.most + milliSol - 1n) / milliSol) * milliSol);
+  return heldOf(mint)?.entry
+    ? `${source} You sign twice: the deposit, and then the payment.`
+    : `${source} You sign three times, because a first deposit opens your entry, for up to ${rent} of rent.`;
+}
+
+/** @param {Order} order */
+const endedError = (order) => new Error(`${order.ended} ${whereDepositIs(order) || "Nothing was deposited."}`);
+
+/**
+ * Deposits an amount. Each transaction goes out only while the order is open, and after its note is stored.
+ * @param {Order} order
+ * @param {bigint} amount
+ * @param {AbortSignal} signal
+ */
+async function deposit(order, amount, signal) {
+  const { name, mint } = order;
+  const wallet = connected();
+  const before = { tokens: `${heldOf(mint)?.tokens}`, holds: `${heldOf(mint)?.entry?.holds ?? 0n}` };
+  const key = noteKey(mint);
+  let move = "";
+  let isNoted = false;
+
+  const ensureOpen = async () => {
+    await readUnsettled();
+    if ((await order.stage()) !== "open") throw endedError(order);
+    signal.throwIfAborted();
+  };
+  const note = () => {
+    writeNote(mint, { order: name, move, time: Date.now(), amount: `${amount}`, ...before });
+    isNoted = true;
+  };
+
+  /** @param {import("./paradox.js").VaultCost} draft */
+  const onDraft = async (draft) => {
+    ({ move } = draft);
+    await ensureOpen();
+    showStep(move === "open" ? "First, your entry in the vault is opened." : `Depositing ${money(amount, mint)}.`, true);
+    showFee(draft);
+    if (!wallet.signTransaction) note(); // Such a wallet sends what it signs by itself.
+  };
+
+  /** @type {import("./paradox.js").Signer["signTransaction"]} */
+  const signAndNote = async (...request) => {
+    const signed = /** @type {Uint8Array} */ (await wallet.signTransaction?.(...request));
+    await ensureOpen();
+    note();
+    showStep("Waiting for Solana to confirm it…");
+    return signed;
+  };
+
+  const signer = { ...wallet, ...(wallet.signTransaction && { signTransaction: signAndNote }) };
+  try {
+    await client.deposit({ signer, mint, amount, wrap: mint === wrappedSol, onDraft }, { signal });
+  } catch (error) {
+    const isFinal = finalErrors.some((code) => isParadoxError(error, code));
+    if (isNoted && isFinal && !signal.aborted) localStorage.removeItem(key);
+    throw error;
+  }
+}
+
+/**
+ * Reads how an order stands. The chain is read first, so that a deposit which it shows is either counted or awaited.
+ * @param {Order} order
+ * @returns {Promise<"own" | "ended" | "covered" | "waits" | "short">}
+ */
+async function inspect(order) {
+  await readVault();
+  await readUnsettled();
+
+  const stage = await order.stage();
+  if (stage !== "open") return stage;
+  if (isCovered(order)) return "covered";
+
+  const counted = state?.entries.find(({ mint }) => mint === order.mint);
+  const nodeLags = heldOf(order.mint)?.entry?.holds !== counted?.balance;
+  return nodeLags || isUnderWay(order.mint) ? "waits" : "short";
+}
+
+/**
+ * Waits until an order is no longer held up by something that the network has yet to count.
+ * @param {Order} order
+ * @param {AbortSignal} signal
+ */
+async function settle(order, signal) {
+  for (const end = performance.now() + patience; performance.now() < end; ) {
+    const found = await inspect(order).catch((error) => {
+      if (!isFresh(readNote(order.mint))) throw error;
+      return /** @type {const} */ ("waits"); // A lost answer must not end the wait for a deposit.
+    });
+    signal.throwIfAborted();
+    if (found !== "waits") return found;
+
+    showStep("Waiting for the network to count your deposit. The payment comes next.");
+    for (let polls = 0; polls === 0 || (polls < pollsPerChainRead && !isCovered(order)); polls++) {
+      await new Promise((resume) => setTimeout(resume, pause));
+      signal.throwIfAborted();
+      await readState().catch(() => {});
+    }
+  }
+  throw new Error(`The network has not counted your balance yet, so nothing was paid. ${whereDepositIs(order)}`.trim());
+}
+
+/**
+ * Makes the balance cover an order with at most one deposit, and reports whether the order is still to be paid.
+ * @param {Order} order
+ * @param {bigint} shown
+ * @param {AbortSignal} signal
+ */
+async function cover(order, shown, signal) {
+  showStep("Checking your balance…");
+  let found = await settle(order, signal);
+
+  const lacks = topUpOf(order);
+  if (found === "short" && lacks > 0n && lacks <= shown) {
+    await deposit(order, lacks, signal);
+    found = await settle(order, signal);
+  }
+
+  if (found === "ended") throw endedError(order);
+  if (found === "short") throw new Error("Your balance has changed, so nothing was paid. Check it, and press again.");
+  return found === "covered";
+}
+
+/**
+ * Pays an order that the balance covers. A deposit that was made for it no longer holds up the next one.
+ * @param {Order} order
+ */
+function payCovered(order) {
+  const note = readNote(order.mint);
+  if (note?.order === order.name && isCovered(order)) writeNote(order.mint, { ...note, isDone: true });
+  return order.pay();
+}
+
+/**
+ * Pays an order, after a deposit of at most what its button has shown. The lock covers the payment too, because that
+ * makes the balance short again.
+ * @param {Order} order
+ * @param {bigint} shown
+ */
+export async function depositAndPay(order, shown) {
+  if (shown === 0n) {
+    await payCovered(order);
+    return;
+  }
+
+  await navigator.locks.request(noteKey(order.mint), { ifAvailable: true }, async (lock) => {
+    if (lock === null) throw new Error("A deposit is under way, here or in another tab. Finish that first.");
+    try {
+      if (await signTransaction("", ({ signal }) => cover(order, shown, signal))) await payCovered(order);
+    } finally {
+      refreshVault();
+    }
+  });
+}
