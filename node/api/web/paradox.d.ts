@@ -9,6 +9,7 @@ export {
   PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED, PARADOX_ERROR__CLIENT__REFUSED, PARADOX_ERROR__CLIENT__UNCERTAIN,
   PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, PARADOX_ERROR__CLIENT__BID,
   PARADOX_ERROR__CLIENT__INVALID_REQUEST, PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED, PARADOX_ERROR__SIGNER__REFUSED,
+  PARADOX_ERROR__CLIENT__TRANSACTION_FAILED,
   createKeypairSigner, decodeHex, encodeHex, feeOf, findMint, formatDecimal, isOnCurve, isParadoxError, mintOf, networkHash,
   parseAmount, parseIntentText, parseKey, parseNetworkFile, splitItem, wrappedSol,
 } from '../../../clients/js/packages/core/dist/index.js';

@@ -10715,7 +10715,8 @@ var bodyOf = (value) => new TextEncoder().encode(JSON.stringify(value));
 async function fetchVaultWallet(nodes, key, signal) {
   return nodes.ask({ path: `/api/vault/wallets/${key}`, signal }, (a) => ({
     lamports: a.amount("lamports"),
-    mints: a.objects("mints").map((m) => ({ mint: m.key("mint"), symbol: m.text("symbol"), tokens: m.amount("tokens"), entry: readEntry(m), withdrawal: readWithdrawal(m) }))
+    mints: a.objects("mints").map((m) => ({ mint: m.key("mint"), symbol: m.text("symbol"), tokens: m.amount("tokens"), entry: readEntry(m), withdrawal: readWithdrawal(m) })),
+    ...a.raw("of_vault") === true && { ofVault: true }
   }));
 }
 async function fetchVaultItems(nodes, key, signal) {
@@ -12125,7 +12126,7 @@ function describeMissingEntry(error) {
     return error.context.field === "to" ? "The payee cannot be paid in this token now: it is closing its entry for it in the vault. Ask the payee to keep the entry, or to open another one once this one is closed." : "The wallet cannot pay in this token now: it is closing its entry for it in the vault. Keep the entry, or deposit again once it is closed.";
   }
   const rent = `It costs ${sol(entryRent.usual)} of rent, at most ${sol(entryRent.most)}.`;
-  return error.context.field === "to" ? `The payee cannot be paid in this token yet: it has no entry for it in the vault. Ask the payee to deposit: the first deposit opens the entry. Or open it for the payee: paradox wallet open. ${rent}` : `The wallet cannot pay in this token yet: it has no entry for it in the vault. Deposit first, which opens the entry. ${rent}`;
+  return error.context.field === "to" ? `The payee cannot be paid in this token yet: it has no entry for it in the vault. Ask the payee to deposit: the first deposit opens the entry. Or open it for the payee: paradox wallet open. ${rent} What is paid stays in the vault, so an exchange does not get it.` : `The wallet cannot pay in this token yet: it has no entry for it in the vault. Deposit first, which opens the entry. ${rent}`;
 }
 
 // packages/client/dist/wallets.js
@@ -13297,6 +13298,7 @@ export {
   PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED,
   PARADOX_ERROR__CLIENT__REFUSED,
   PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED,
+  PARADOX_ERROR__CLIENT__TRANSACTION_FAILED,
   PARADOX_ERROR__CLIENT__UNCERTAIN,
   PARADOX_ERROR__CLIENT__UNREADABLE,
   PARADOX_ERROR__SIGNER__REFUSED,
