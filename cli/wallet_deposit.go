@@ -12,6 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/cli/internal/holder"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/advice"
 )
 
 type walletDepositCmd struct {
@@ -125,7 +126,9 @@ type walletOpenCmd struct {
 func (walletOpenCmd) Help() string {
 	return `A wallet can be paid in a mint once it has an entry for it in the vault. Its first deposit opens one; this
 command opens one for any wallet, and your key pays its rent. The entry belongs to the other wallet alone, and costs
-it nothing.`
+it nothing.
+
+` + advice.StaysInVault
 }
 
 func (o walletOpenCmd) Run(ctx context.Context, a *app) error {
@@ -144,10 +147,13 @@ func (o walletOpenCmd) Run(ctx context.Context, a *app) error {
 		}
 
 		entry := acc.Number
-		if !acc.Open {
-			if entry, err = o.open(ctx, t, owner, m); err != nil {
-				return err
-			}
+		if acc.Open {
+			err = t.wallet.CheckNotVault(ctx, owner) // Anyone may have opened its entry.
+		} else {
+			entry, err = o.open(ctx, t, owner, m)
+		}
+		if err != nil {
+			return err
 		}
 
 		view := t.transferView(m, 0, entry)
@@ -183,6 +189,9 @@ func (o walletOpenCmd) open(ctx context.Context, t *vaultClient, owner intent.Ke
 	err = t.approve(ctx, o.Yes, cost, func(w io.Writer) {
 		fmt.Fprintf(w, "open   an entry for %s in the vault of %s\nfor    %s\ncosts  at most %s, paid by %s\n",
 			m.Symbol, t.net.Name, owner, formatSOL(cost), publicOf(t.payer))
+		if owner != t.address() {
+			fmt.Fprintln(w, advice.StaysInVault)
+		}
 	})
 	if err != nil {
 		return 0, err

@@ -50,15 +50,22 @@ function confirm(below, question, answer, task) {
 }
 
 /**
- * Calls `pay` once the payee can be paid. It asks first if nobody may be able to sign for the payee. An entry
- * proves nothing about that, because anyone can open one.
+ * Calls `pay` once the payee can be paid. It refuses the vault's own accounts, and asks first if nobody may be able
+ * to sign for the payee. An entry proves nothing about that, because anyone can open one.
  * @param {HTMLFormElement} below
  * @param {Payment} payment
  * @param {() => Promise<unknown>} pay
  */
 export async function whenPayable(below, payment, pay) {
   const { signer: payer, to } = payment;
-  if (isOnCurve(parseKey(to)) || (await client.vaultWallet(to)).lamports > 0n) {
+  const keyless = isOnCurve(parseKey(to)) ? undefined : await client.vaultWallet(to);
+  if (keyless?.ofVault || to === client.file.programId) {
+    throw new Error(
+      `This address is not a wallet: ${short(to)} belongs to the vault itself, and what it is paid is lost. ` +
+        "To add to your own balance, use Deposit.",
+    );
+  }
+  if (keyless === undefined || keyless.lamports > 0n) {
     await whenOpen(below, payment, pay);
     return;
   }
@@ -90,7 +97,8 @@ async function whenOpen(below, { signer: payer, to, mint }, pay) {
   const cost = sol(await client.openEntryCost(entry));
   const question =
     `${short(to)} cannot be paid in ${mintNamed(mint).symbol} yet, because it has no entry for this ` +
-    `token in the vault. Check the address. Opening an entry costs you at most ${cost}, once.`;
+    `token in the vault. Check the address. Opening an entry costs you at most ${cost}, once. ` +
+    "The money stays in the vault, so an exchange does not get it: to cash out, withdraw and send it from your wallet.";
   confirm(below, question, "Open it and pay", async () => {
     if (signer?.address !== payer.address) throw new Error("Another account is connected now. Press Pay again.");
     if (!(await client.hasEntry(to, mint))) {
