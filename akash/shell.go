@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/gorilla/websocket"
+
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // The first byte of a shell's frame names its stream (provider, gateway/rest/constants.go).
@@ -35,6 +37,12 @@ const (
 
 // ErrShell means that the provider has not run a command to its end.
 var ErrShell = errors.New("the provider's shell failed")
+
+// errNotRun means that a shell has reported success without any output. A provider does that if the lease has ended or
+// its cluster does not answer (provider: leaseShellHandler in gateway/rest/router.go). Every command that is sent to a
+// container prints something when it succeeds.
+var errNotRun = usererr.Unreachable.Errorf("%w: it has run nothing, because the lease has ended or the provider "+
+	"cannot reach the container; see `paradox akash status`", ErrShell)
 
 // An ExitError reports a command that ran in the node's container and failed.
 type ExitError struct {
@@ -137,6 +145,7 @@ func receiveOutput(conn *websocket.Conn, out, notes io.Writer, pings chan<- stri
 	})
 
 	var stderr []byte
+	printed := false
 	for {
 		err := alive()
 		var frame []byte
@@ -149,6 +158,7 @@ func receiveOutput(conn *websocket.Conn, out, notes io.Writer, pings chan<- stri
 			return fmt.Errorf("%w: it ended before the command: %s", ErrShell, printable(err.Error()))
 		case len(frame) == 0:
 		case frame[0] == frameStdout:
+			printed = printed || len(frame) > 1
 			if _, err := out.Write(frame[1:]); err != nil {
 				return fmt.Errorf("keeping the command's output: %w", err)
 			}
@@ -158,15 +168,16 @@ func receiveOutput(conn *websocket.Conn, out, notes io.Writer, pings chan<- stri
 			stderr = stderr[max(len(stderr)-maxStderr, 0):]
 		case frame[0] == frameResult:
 			_, _ = notes.Write(stderr) // The result matters more.
-			return parseResult(frame[1:], stderr)
+			return parseResult(frame[1:], stderr, printed || len(stderr) > 0)
 		case frame[0] == frameFailure:
 			return fmt.Errorf("%w, and the provider does not say why", ErrShell)
 		}
 	}
 }
 
-// parseResult returns the error that a shell's last frame reports, if any.
-func parseResult(frame, stderr []byte) error {
+// parseResult returns the error that a shell's last frame reports, if any. printed is set if the command has
+// written to either of its outputs.
+func parseResult(frame, stderr []byte, printed bool) error {
 	var result struct {
 		Code    *int   `json:"exit_code"`
 		Message string `json:"message"`
@@ -180,6 +191,8 @@ func parseResult(frame, stderr []byte) error {
 	case *result.Code != 0:
 		text := strings.ReplaceAll(strings.TrimSpace(string(stderr)), "\n", " ")
 		return &ExitError{Code: *result.Code, Stderr: sanitizeLine(text)}
+	case !printed:
+		return errNotRun
 	}
 
 	return nil

@@ -77,6 +77,27 @@ func TestABackupCountsOnlyWhenItIsWhole(t *testing.T) {
 	}
 }
 
+func TestACommandHasRunOnlyIfItHasPrintedOrFailed(t *testing.T) {
+	const done = `f{"exit_code":0}`
+	for _, c := range []struct {
+		frames []string
+		ran    bool
+	}{
+		{[]string{done}, false},
+		{[]string{"d", "e", done}, false},
+		{[]string{"d\n", done}, true},
+		{[]string{"ea note", done}, true},
+		{[]string{`f{"exit_code":4}`}, true},
+	} {
+		_, node, _ := scripted(t, c.frames...)
+
+		err := node.run(t.Context(), strings.NewReader("input"), io.Discard, "health")
+		if errors.Is(err, ErrShell) == c.ran {
+			t.Errorf("%q: got %v, want it to count as run: %t", c.frames, err, c.ran)
+		}
+	}
+}
+
 func TestNoPassphraseGoesToAnUnprovenProvider(t *testing.T) {
 	w, node, shells := scripted(t, "d"+someKeys, `f{"exit_code":0}`)
 	w.server.On(http.MethodGet, "/akash/cert", akashtest.Says(http.StatusNotFound, ""))
@@ -117,6 +138,7 @@ func TestPongsAccompanyAnUpload(t *testing.T) {
 		conn.SetPongHandler(func(data string) error {
 			pongs++
 			if data == "still there?" {
+				_ = conn.WriteMessage(websocket.BinaryMessage, []byte("ddone")) // A failure fails the client.
 				return conn.WriteMessage(websocket.BinaryMessage, []byte(`f{"exit_code":0}`))
 			}
 			return nil
