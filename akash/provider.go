@@ -2,6 +2,7 @@ package akash
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -30,7 +31,7 @@ var ErrImpostor = errors.New("the provider's certificate cannot be verified")
 type stream struct {
 	lease    LeaseID
 	scope    string // scope is the last element of the path, and the one permission of the token.
-	service  string // service limits the token to this deployment; "" permits all at the provider.
+	service  string // service is the name in the token, if the caller knows it.
 	query    url.Values
 	life     time.Duration // life is how long the token is valid.
 	verified bool          // verified demands a certificate that proves the provider's identity.
@@ -90,20 +91,18 @@ func (c *Console) open(ctx context.Context, s stream) (conn *websocket.Conn, rel
 	}, nil
 }
 
-// token returns a JWT that the account's wallet has signed, and that permits one stream's scope at
-// one provider. Its claims follow chain-sdk's specs/jwt-schema.json.
+// token returns a JWT that the account's wallet has signed, and that permits one stream's scope for one
+// deployment. The Console gives no wider token to the key of a project. The claims follow chain-sdk's
+// specs/jwt-schema.json, which demands the name of a service, although no provider compares it.
 func (c *Console) token(ctx context.Context, s stream) (string, error) {
-	permission := map[string]any{"provider": s.lease.Provider, "access": "scoped", "scope": []string{s.scope}}
-	if s.service != "" {
-		dseq, err := strconv.ParseUint(s.lease.DSeq, 10, 64)
-		if err != nil {
-			return "", fmt.Errorf("the deployment's number: %w", err)
-		}
-
-		permission = map[string]any{"provider": s.lease.Provider, "access": "granular", "deployments": []any{
-			map[string]any{"dseq": dseq, "scope": []string{s.scope}, "services": []string{s.service}},
-		}}
+	dseq, err := strconv.ParseUint(s.lease.DSeq, 10, 64)
+	if err != nil {
+		return "", fmt.Errorf("the deployment's number: %w", err)
 	}
+
+	permission := map[string]any{"provider": s.lease.Provider, "access": "granular", "deployments": []any{
+		map[string]any{"dseq": dseq, "scope": []string{s.scope}, "services": []string{cmp.Or(s.service, "node")}},
+	}}
 
 	out, err := c.do(ctx, request{
 		method: http.MethodPost, path: "/v1/create-jwt-token", idempotent: true,
