@@ -424,9 +424,16 @@ func (c *Console) deploymentInfo(ctx context.Context, dseq string, r request) (*
 
 // providerURL returns a provider's address as the chain has it.
 func (c *Console) providerURL(ctx context.Context, provider string) (*url.URL, error) {
-	out, err := c.do(ctx, request{method: http.MethodGet, path: "/v1/providers/" + url.PathEscape(provider), idempotent: true, anonymous: true})
+	out, err := c.getProvider(ctx, provider)
 	if err != nil {
 		return nil, err
 	}
 	return parseProvider(out)
+}
+
+// getProvider returns the Console's record of a provider.
+func (c *Console) getProvider(ctx context.Context, provider string) ([]byte, error) {
+	return c.do(ctx, request{
+		method: http.MethodGet, path: "/v1/providers/" + url.PathEscape(provider), idempotent: true, anonymous: true,
+	})
 }

@@ -241,6 +241,7 @@ func FuzzAnswers(f *testing.F) {
 		if u, err := parseProvider(b); err == nil && u.Host == "" {
 			t.Errorf("got provider %+v, want one with a host", u)
 		}
+		_, _ = parseOfflineSince(b)
 		if s, err := parseToken(b); err == nil && strings.ContainsAny(s, "\r\n ") {
 			t.Errorf("got token %q, want one without blanks", s)
 		}

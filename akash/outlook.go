@@ -56,6 +56,7 @@ func (c *Console) Outlook(ctx context.Context, lot *DeploymentInfo, now time.Tim
 
 	o.add("what the provider has yet to withdraw", err)
 	o.add("the provider's notice", lot.CheckReclaiming())
+	o.add("since when the provider is offline", c.checkProvider(ctx, lease.ID.Provider, now))
 	o.add("the funds", checkFunds(funds-o.Owed, price))
 	o.add("the runtime limit", c.checkRuntimeLimit(ctx, lease.ID.DSeq, now))
 	o.add("whether the account is on trial", c.checkTrial(ctx))

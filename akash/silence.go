@@ -2,10 +2,14 @@ package akash
 
 import (
 	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
 	"net"
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 )
 
 // If a provider's API does not answer, the Console gives its lease the status null (console at d84c9e9:
@@ -13,6 +17,72 @@ import (
 
 // silentProvider describes a lease without a status.
 const silentProvider = "the provider is silent: the Console has no report from it on the container and its addresses"
+
+const (
+	// silenceToClose is how long a provider may be offline before the Console closes its deployments (console at
+	// 01c44f8: unreachable-provider-deployments-closer.service.ts).
+	silenceToClose = 14 * 24 * time.Hour
+	// silenceToWarn lets a weekend's outage pass, and leaves a committee twelve days to replace the member.
+	silenceToWarn = 2 * 24 * time.Hour
+)
+
+// mayStillVote is the advice about a node that nobody can reach to stop it.
+const mayStillVote = "The node may still run and vote, so give its keys to no other node. If it is a member, " +
+	"have the committee admit another member in its place (docs/committee.md)"
+
+// offlineSince returns when the Console last reached a provider that is offline, and the zero time for any other.
+func (c *Console) offlineSince(ctx context.Context, provider string) (time.Time, error) {
+	out, err := c.getProvider(ctx, provider)
+	if err != nil {
+		return time.Time{}, err
+	}
+
+	return parseOfflineSince(out)
+}
+
+func parseOfflineSince(b []byte) (time.Time, error) {
+	var p struct {
+		IsOnline       *bool
+		LastOnlineDate time.Time
+	}
+
+	switch err := json.Unmarshal(b, &p); {
+	case p.IsOnline == nil, *p.IsOnline:
+		return time.Time{}, nil
+	case err != nil, p.LastOnlineDate.IsZero():
+		return time.Time{}, fmt.Errorf("%w: the provider is offline, without a date", ErrResponse)
+	}
+
+	return p.LastOnlineDate, nil
+}
+
+// checkProvider returns ErrEnding if a provider has been offline for silenceToWarn. The Console closes by a record of
+// its own, so the date is approximate.
+func (c *Console) checkProvider(ctx context.Context, provider string, now time.Time) error {
+	since, err := c.offlineSince(ctx, provider)
+	if since.IsZero() || now.Sub(since) < silenceToWarn {
+		return err
+	}
+
+	return fmt.Errorf("%w: the Console has not reached the provider since %s UTC, and closes the deployment "+
+		"around %s. %s", ErrEnding, since.UTC().Format(time.DateTime),
+		since.Add(silenceToClose).UTC().Format(time.DateOnly), mayStillVote)
+}
+
+// CheckStopped returns an error if a deployment's lease has ended while its provider is offline. Such a provider may
+// not have learnt of the end, and may keep the node running.
+func (c *Console) CheckStopped(ctx context.Context, lot *DeploymentInfo) error {
+	if len(lot.Leases) == 0 || lot.ActiveLease() != nil {
+		return nil
+	}
+
+	since, _ := c.offlineSince(ctx, lot.Leases[len(lot.Leases)-1].ID.Provider) // The end is reported in any case.
+	if since.IsZero() {
+		return nil
+	}
+
+	return fmt.Errorf("the provider is offline, and may not know of the end. %s", mayStillVote)
+}
 
 // isSilent reports whether the provider says nothing about a lease.
 func (l *LeaseStatus) isSilent() bool { return l == nil || len(l.Services) == 0 }
