@@ -39,19 +39,6 @@ type remoteCommand struct {
 	command deployable
 }
 
-// inputFlags bound the standard input of a command in a container, because a provider's shell never closes it.
-type inputFlags struct {
-	InputBytes int64 `hidden:"" help:"Length of standard input."`
-}
-
-func (f inputFlags) input(a *app) io.Reader {
-	if f.InputBytes == 0 {
-		return a.in
-	}
-
-	return io.LimitReader(a.in, f.InputBytes)
-}
-
 func (r *remoteCommand) forward(ctx context.Context) error {
 	if flag := r.localFlag(); flag != "" {
 		return badInput("--akash uses the deployed node as it is; leave out %s", flag)
@@ -64,7 +51,7 @@ func (r *remoteCommand) forward(ctx context.Context) error {
 			return badInput("--akash: this home has deployed a whole testnet; see `paradox akash status`")
 		}
 
-		line, err := r.line()
+		line, err := r.line(ctx)
 		if err != nil {
 			return err
 		}
@@ -81,7 +68,7 @@ func (r *remoteCommand) forward(ctx context.Context) error {
 }
 
 // line returns the command line without what is about this machine.
-func (r *remoteCommand) line() (line akash.Command, err error) {
+func (r *remoteCommand) line(ctx context.Context) (line akash.Command, err error) {
 	local := []string{"home", "passphrase-file", "network", "hash", "chain-api", "yes"}
 	line.Words = strings.Fields(r.parsed.Selected().Path())
 
@@ -103,7 +90,7 @@ func (r *remoteCommand) line() (line akash.Command, err error) {
 		line.Words = append(line.Words, "--hash="+hash)
 	}
 
-	file, err := r.file()
+	file, err := r.file(ctx)
 	if file != nil {
 		line.Words = append(line.Words, fmt.Sprint("--input-bytes=", len(file)))
 		line.Arguments = []string{"-"}
@@ -135,10 +122,10 @@ func (r *remoteCommand) namedHash() (string, error) {
 
 // file returns the content of the file that is the command's argument, or nil. It is parsed here, so that a file that
 // was named by mistake never reaches the provider.
-func (r *remoteCommand) file() ([]byte, error) {
+func (r *remoteCommand) file(ctx context.Context) ([]byte, error) {
 	switch command := r.command.(type) {
 	case networkAdmitCmd:
-		request, err := command.readRequest(r.a)
+		request, err := command.readRequest(ctx, r.a)
 		if err != nil {
 			return nil, err
 		}
@@ -149,7 +136,7 @@ func (r *remoteCommand) file() ([]byte, error) {
 			return nil, nil
 		}
 
-		f, err := readNetwork(command.File)
+		f, err := command.readFile(ctx, r.a)
 		if err != nil {
 			return nil, err
 		}
@@ -217,18 +204,24 @@ func (r *remoteCommand) resume(ctx context.Context, node *akash.Container, cmd r
 
 // export writes the node's snapshot to a file of this machine. A failure leaves no file.
 func (r *remoteCommand) export(ctx context.Context, node *akash.Container, cmd snapshotExportCmd) error {
+	ctx, cancel := context.WithTimeout(ctx, cmd.Timeout)
+	defer cancel()
+
+	line := akash.Command{
+		Words: []string{"snapshot", "export", "-", "--stdout", "--timeout=" + cmd.Timeout.String()},
+		In:    strings.NewReader(""), Out: r.a.out, Notes: io.Discard, MaxOut: maxRemoteSnapshot,
+	}
+	if cmd.Stdout {
+		return remoteError(node, node.Run(ctx, line))
+	}
+
 	out, err := newFile(cmd.File, 0o644)
 	if err != nil {
 		return err
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, cmd.Timeout)
-	defer cancel()
-
-	err = node.Run(ctx, akash.Command{
-		Words: []string{"snapshot", "export", "-", "--stdout", "--timeout=" + cmd.Timeout.String()},
-		In:    strings.NewReader(""), Out: out, Notes: io.Discard, MaxOut: maxRemoteSnapshot,
-	})
+	line.Out = out
+	err = node.Run(ctx, line)
 	size, damage := checkSnapshot(ctx, cmd.File)
 
 	if err := finishFile(out, cmp.Or(remoteError(node, err), damage, out.Sync())); err != nil {

@@ -5,13 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
+	"io/fs"
 	"strings"
 	"time"
 
 	"github.com/phantom-paradox/paradox/cli/internal/approval"
 	client "github.com/phantom-paradox/paradox/clients/go"
-	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
@@ -127,7 +126,7 @@ func (n networkAdmitCmd) Run(ctx context.Context, a *app) error {
 
 	same := fmt.Sprintf("admit REQUEST --weight %d", n.Weight)
 	return n.approve(ctx, a, same, func(net *client.Network) (*membership.Change, error) {
-		r, err := n.readRequest(a)
+		r, err := n.readRequest(ctx, a)
 		if err != nil {
 			return nil, err
 		}
@@ -135,18 +134,11 @@ func (n networkAdmitCmd) Run(ctx context.Context, a *app) error {
 	})
 }
 
-func (n networkAdmitCmd) readRequest(a *app) (*membership.Request, error) {
-	in := n.input(a)
-	if n.Request != "-" {
-		f, err := os.Open(n.Request)
-		if err != nil {
-			return nil, fmt.Errorf("%w; the candidate makes a request with paradox network join", err)
-		}
-		defer f.Close()
-		in = f
+func (n networkAdmitCmd) readRequest(ctx context.Context, a *app) (*membership.Request, error) {
+	b, err := n.document(ctx, a, n.Request, 16<<10) // The parser enforces the exact bound.
+	if is[*fs.PathError](err) {
+		return nil, fmt.Errorf("%w; the candidate makes a request with paradox network join", err)
 	}
-
-	b, err := bounded.ReadAll(in, 16<<10) // The parser enforces the exact bound.
 	if err != nil {
 		return nil, err
 	}

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
@@ -16,7 +15,7 @@ import (
 
 type networkSuccessorCmd struct {
 	nodeFlags      `embed:""`
-	File           string `arg:"" optional:"" help:"The successor's network file."`
+	File           string `arg:"" optional:"" help:"The successor's network file; - for standard input."`
 	URL            string `help:"The address from which wallets download that file." placeholder:"URL"`
 	Since          string `help:"From when wallets should move, such as 2027-01-31T12:00:00Z; default: the time in the file." placeholder:"TIME"`
 	PassphraseFile string `help:"File with the keys' passphrase; default: ask at the terminal." placeholder:"FILE"`
@@ -32,7 +31,7 @@ paradox wallet move finds it by itself. This network goes on: what wallets do no
 }
 
 func (n networkSuccessorCmd) Run(ctx context.Context, a *app, home *config.Loaded) error {
-	next, err := n.successor(a)
+	next, err := n.successor(ctx, a)
 	if err != nil {
 		return err
 	}
@@ -77,7 +76,7 @@ func (n networkSuccessorCmd) Run(ctx context.Context, a *app, home *config.Loade
 }
 
 // successor returns what the operator names.
-func (n networkSuccessorCmd) successor(a *app) (s succession.Successor, err error) {
+func (n networkSuccessorCmd) successor(ctx context.Context, a *app) (s succession.Successor, err error) {
 	if n.Undo {
 		if n.File != "" || n.URL != "" || n.Since != "" {
 			return s, badInput("--undo takes back what was named, and needs no file, --url or --since")
@@ -87,7 +86,7 @@ func (n networkSuccessorCmd) successor(a *app) (s succession.Successor, err erro
 	if n.File == "" || n.URL == "" {
 		return s, badInput("name the successor's network file and, with --url, the address at which wallets get it")
 	}
-	f, err := n.readFile(a)
+	f, err := n.readFile(ctx, a)
 	if err != nil {
 		return s, err
 	}
@@ -106,16 +105,20 @@ func (n networkSuccessorCmd) successor(a *app) (s succession.Successor, err erro
 	return s, nil
 }
 
-// readFile reads the successor's network file. A container gets it on standard input, checked by its sender.
-func (n networkSuccessorCmd) readFile(a *app) (*network.File, error) {
-	if n.InputBytes == 0 {
-		return readNetwork(n.File)
-	}
-
-	text, err := bounded.ReadAll(n.input(a), network.MaxFileBytes)
+// readFile reads the successor's network file. With InputBytes, its sender has checked the founders' signatures.
+func (n networkSuccessorCmd) readFile(ctx context.Context, a *app) (*network.File, error) {
+	text, err := n.document(ctx, a, n.File, network.MaxFileBytes)
 	if err != nil {
-		return nil, err
+		return nil, badInput("the successor's network file: %w", err)
 	}
 
-	return network.Parse(text)
+	f, err := network.Parse(text)
+	if err == nil && n.InputBytes == 0 {
+		err = f.CheckFounders()
+	}
+	if err != nil {
+		return nil, badInput("%s: %w", n.File, err)
+	}
+
+	return f, nil
 }

@@ -29,7 +29,7 @@ type snapshotExportCmd struct {
 
 	Timeout time.Duration `default:"30m" help:"Time limit for the command."`
 
-	Stdout bool `hidden:"" help:"Write to standard output instead, as in a container."`
+	Stdout bool `help:"Write to standard output instead of the file, as in a container."`
 
 	deployedFlags `embed:""`
 }
