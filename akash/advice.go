@@ -20,6 +20,7 @@ const (
 // Advice returns what a valid SDL leaves to be desired. Nothing of it stops a node; a member's has more to lose than an observer's.
 func (s *SDL) Advice() []string {
 	out := append(s.windowAdvice(), s.auditorWarnings()...)
+	out = append(out, s.MemoryWarnings()...)
 	for _, name := range sortedKeys(s.Services) {
 		at := "services." + name + ".params.tee"
 		if s.Services[name].Params.TEE == "" {
@@ -44,8 +45,8 @@ func (s *SDL) Advice() []string {
 	for _, name := range sortedKeys(s.Profiles.Placement) {
 		for _, price := range s.Profiles.Placement[name].Pricing {
 			if price.Denom == "uakt" {
-				out = append(out, "profiles.placement."+name+" is priced in uakt: Akash's Console, and so "+
-					"`paradox akash deploy`, reads the same amount as uact")
+				out = append(out, "profiles.placement."+name+" is priced in uakt, which Akash's chain refuses for a "+
+					"new deployment: the Console, and so `paradox akash deploy`, reads the same amount as uact")
 			}
 		}
 	}
@@ -54,6 +55,24 @@ func (s *SDL) Advice() []string {
 		out = append(out, fmt.Sprintf("%s to secrets: Akash's Console keeps the values, and puts them into the container, where the provider can read them", plural.Count(n, "reference")))
 	}
 	return out
+}
+
+// backupMemory is the memory, in MiB, in which a backup fits beside a node under load: see leastMemory, and add the
+// 257 MiB with which scrypt seals the keys.
+const backupMemory = 768
+
+// MemoryWarnings describes the profiles whose memory may not suffice for a backup or a move.
+func (s *SDL) MemoryWarnings() (warnings []string) {
+	for _, name := range sortedKeys(s.Profiles.Compute) {
+		size := s.Profiles.Compute[name].Resources.Memory.Size
+		if gibibytes, err := parseGiB(size); err == nil && gibibytes*1024 < backupMemory {
+			warnings = append(warnings, fmt.Sprintf("profiles.compute.%s has %s of memory: a backup or a move needs "+
+				"257 MiB beside the node, and the provider kills a container that exceeds its memory. The size cannot "+
+				"change later, so give a member %dMi or more", name, size, backupMemory))
+		}
+	}
+
+	return warnings
 }
 
 // windowAdvice checks the notice before the lease ends.

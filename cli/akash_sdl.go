@@ -27,7 +27,7 @@ type akashSDLCmd struct {
 	Window string  `name:"min-window" help:"The notice that a provider must give before it takes its resources back, such as 168h for a member's node. Only providers that grant it bid." placeholder:"TIME"`
 	TEE    string  `name:"tee" help:"cpu: run where the provider cannot read the memory. Only providers with such hardware bid, and the image needs a base system." placeholder:"KIND"`
 	Secret bool    `name:"secrets" help:"Refer to the configuration's secrets (ac-secret://NAME) instead of leaving them out; paradox akash deploy seals their values for Akash's Console."`
-	Denom  string  `default:"uact" help:"The currency: uact, which the Console API uses, or uakt."`
+	Denom  string  `default:"uact" help:"The currency: uact. Akash's chain refuses a new deployment in uakt."`
 	Price  float64 `help:"Price limit per block (six seconds); default: twice the usual price." placeholder:"AMOUNT"`
 	AKT    float64 `name:"akt-usd" help:"Price of an AKT in US dollars: with --denom uakt the default price needs it." placeholder:"USD"`
 
@@ -76,6 +76,7 @@ func (c akashSDLCmd) Run(a *app, k *kong.Context, loaded *config.Loaded) error {
 	}
 
 	c.warn(a, &loaded.Config, left)
+	c.warnOfFlags(a, sdl)
 	return a.print(map[string]any{"sdl": string(text), "left_out": left}, func(w io.Writer) {
 		fmt.Fprintln(w, "# A node on Akash, made by `paradox akash sdl`.")
 		for _, name := range left {
@@ -108,16 +109,19 @@ func (c akashSDLCmd) warn(a *app, settings *config.Config, left []string) {
 	} else if !c.Await {
 		a.note("This file makes a node with new keys. To move a node that you have, pass --await-keys.\n")
 	}
-	c.warnOfFlags(a)
 }
 
-func (c akashSDLCmd) warnOfFlags(a *app) {
+func (c akashSDLCmd) warnOfFlags(a *app, sdl *akash.SDL) {
+	for _, text := range sdl.MemoryWarnings() {
+		a.note("warning: %s\n", text)
+	}
 	if c.Image == "" {
 		a.note("warning: the default image is not published, so only practice can run it; " +
 			"push one with `make push IMAGE=REGISTRY/NAME:TAG`, and pass it as --image\n")
 	}
 	if c.Denom == "uakt" {
-		a.note("warning: Akash's Console reads an amount of uakt as uact; use this file with other tools only\n")
+		a.note("warning: Akash's chain refuses a new deployment that is priced in uakt, and its Console reads the " +
+			"amount as uact; leave out --denom\n")
 	}
 }
 

@@ -72,7 +72,7 @@ func (c akashSDLCmd) printTestnet(a *app, k *kong.Context, node akash.Node) (err
 	}
 
 	warnOfCapacity(a, o)
-	c.warnOfFlags(a)
+	c.warnOfFlags(a, sdl)
 	return a.print(map[string]any{"sdl": string(text), "left_out": nil}, func(w io.Writer) {
 		fmt.Fprintf(w, "# A public testnet on Akash, made by `paradox akash sdl --testnet`.\n"+
 			"# `paradox akash deploy` sets --public and --p2p-announce to what the lease shows.\n%s", text)
