@@ -3,7 +3,9 @@ package akash
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"maps"
 	"strings"
 	"sync"
 	"time"
@@ -130,6 +132,9 @@ func (d *Deployer) update(ctx context.Context, s *State, lot *DeploymentInfo) (s
 	// What the provider runs now is noted first. An earlier attempt without an answer keeps its note,
 	// unless the provider has acted on it.
 	before := s.Sent
+	unsent := *s
+	unsent.Builds = maps.Clone(s.Builds)
+
 	if now := cmp.Or(lease.Status.generation(), s.Reported); before != "" || now > s.Generation {
 		s.Generation, s.Replaces = now, lot.storedVersion()
 	}
@@ -144,6 +149,10 @@ func (d *Deployer) update(ctx context.Context, s *State, lot *DeploymentInfo) (s
 
 	d.Operator.Note(strings.TrimSpace("Restarting the node with its file and addresses. " + strings.Join(addresses, " ")))
 	after, err := d.Console.update(ctx, lot, want, d.Secrets)
+	if errors.Is(err, errOnlyPatches) {
+		*s = unsent
+		return false, errors.Join(err, s.save(d.Home))
+	}
 	if err != nil {
 		return false, fmt.Errorf("sending the node its file and addresses: %w; the lease still costs money, "+
 			"and `paradox akash deploy` tries again", err)

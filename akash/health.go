@@ -49,6 +49,8 @@ type Health struct {
 
 	// refused is set if the node has refused its own settings, so that waiting cannot help.
 	refused bool
+	// full is set if the node's check of its disk fails.
+	full bool
 	// unknown is set if nothing shows whether the node works.
 	unknown bool
 }
@@ -190,6 +192,7 @@ func parseHealth(body []byte) *Health {
 		}
 
 		h.Findings = append(h.Findings, finding)
+		h.full = h.full || (c.Name == "disk" && c.Status == Unhealthy)
 		h.refused = h.refused || c.Name == "start" && strings.Contains(c.Detail, "exit code 2")
 	}
 
@@ -216,6 +219,10 @@ func (c *Console) lastLog(ctx context.Context, of LeaseID, n int) (lines []strin
 const stuckAdvice = "No later file replaces a container that does not become ready. If its image cannot be pulled, " +
 	"push one under that very name at once: about eight minutes after such an update, the provider deletes the " +
 	"lease and the keys"
+
+// moveAdvice names the way to another volume that keeps the keys.
+const moveAdvice = "`paradox akash move` takes the node and its keys to a new deployment " +
+	`(docs/akash.md, "Moving a member to another provider")`
 
 // A NodeError reports a lease whose node does not work. It is an ErrNotReady.
 type NodeError struct {
@@ -273,8 +280,11 @@ func (e *NodeError) Error() string {
 	case e.Health.Condition == Unreachable, e.silent:
 		b.WriteString(". Keep it, because the node may still run and have its keys. Try again later or from another " +
 			"network, or ask the provider; `paradox akash deploy` waits again or sends a corrected file")
+	case e.Health.full:
+		b.WriteString(". Keep it, because it has the keys. Its volume cannot grow, but " + moveAdvice)
 	default:
-		b.WriteString(". `paradox akash deploy` waits again or sends a corrected file; " + closing)
+		b.WriteString(". `paradox akash deploy` waits again or sends a corrected file. If the volume is full or " +
+			"damaged, " + moveAdvice + "; " + closing)
 	}
 
 	return b.String()

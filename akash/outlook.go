@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"time"
 
 	"github.com/phantom-paradox/paradox/internal/usererr"
@@ -80,10 +81,12 @@ func (o *Outlook) add(what string, err error) {
 	}
 }
 
-// lacksRoute reports whether the Console does not offer a request, as an older one may not.
+// lacksRoute reports whether the Console does not offer a request, as an older or a newer one may not.
 func lacksRoute(err error) bool {
 	no, refused := errors.AsType[*Refusal](err)
-	return refused && (no.Status == http.StatusNotFound || no.Status == http.StatusMethodNotAllowed)
+	return refused && slices.Contains([]int{
+		http.StatusNotFound, http.StatusMethodNotAllowed, http.StatusGone, http.StatusNotImplemented,
+	}, no.Status)
 }
 
 // funds returns what a deployment had of a currency when its provider last withdrew.

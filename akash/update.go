@@ -3,6 +3,7 @@ package akash
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -17,6 +18,11 @@ import (
 
 // ErrFixed means that a file changes what Akash's chain fixes when a deployment is created.
 var ErrFixed = usererr.Input.Errorf("a deployment cannot change this")
+
+// errOnlyPatches means that the Console no longer takes a whole file for a deployment that exists.
+var errOnlyPatches = errors.New("the Console no longer replaces a deployment's whole file (PUT), and nothing has " +
+	"changed. It can only patch the image, command, arguments, variables and credentials of a file that it has " +
+	"stored. Undo any other change; otherwise " + moveAdvice)
 
 // checkFixed returns ErrFixed if the file next differs from the file first in what providers bid on.
 func checkFixed(first, next string) error {
@@ -54,8 +60,8 @@ func checkFixed(first, next string) error {
 		return nil
 	}
 
-	return fmt.Errorf("%w: the file changes %s. Undo that, or deploy the file from another home (--home) and "+
-		"close this deployment, which deletes its volume", ErrFixed, strings.Join(changed, " and "))
+	return fmt.Errorf("%w: the file changes %s. Undo that, or deploy the file from another home (--home): with "+
+		"--await-keys in it, %s", ErrFixed, strings.Join(changed, " and "), moveAdvice)
 }
 
 // parseRewritten parses a file as it is after being written anew, which drops empty mappings and respells numbers.
@@ -140,6 +146,10 @@ func (c *Console) update(
 		body: map[string]any{"data": data},
 	})
 	hideCredentials(err, text, values)
+
+	if method == http.MethodPut && lacksRoute(err) { // The deployment has just been read, so it is not what is missing.
+		return nil, errOnlyPatches
+	}
 
 	return after, err
 }
