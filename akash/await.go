@@ -164,6 +164,7 @@ func (d *Deployer) update(ctx context.Context, s *State, lot *DeploymentInfo) (s
 
 	s.SDL, s.Sent, s.Announce, s.Replaces = storable(d.SDL), storable(want), addresses, ""
 	s.Digests = d.digests(s)
+	s.TakenUp = ""
 	return true, s.save(d.Home)
 }
 

@@ -242,6 +242,7 @@ func FuzzAnswers(f *testing.F) {
 			t.Errorf("got provider %+v, want one with a host", u)
 		}
 		_, _ = parseOfflineSince(b)
+		_, _ = parseManifest(b)
 		if s, err := parseToken(b); err == nil && strings.ContainsAny(s, "\r\n ") {
 			t.Errorf("got token %q, want one without blanks", s)
 		}

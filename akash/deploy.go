@@ -138,8 +138,18 @@ func (d *Deployer) Deploy(ctx context.Context) (*Result, error) {
 	return r, d.await(ctx, r, true)
 }
 
-// unchanged refuses a file that changes what was fixed when the deployment was created.
-func (d *Deployer) unchanged(_ context.Context, s *State) error { return checkFixed(s.SDL, d.SDL) }
+// unchanged refuses a file that changes what was fixed when the deployment was created. The record of a lease that
+// was taken up does not show that, so the provider is asked, and the Console refuses other resources by itself.
+func (d *Deployer) unchanged(ctx context.Context, s *State) error {
+	if s.TakenUp == "" {
+		return checkFixed(s.SDL, d.SDL)
+	}
+	if _, err := d.deployment(ctx, s); err != nil {
+		return err
+	}
+
+	return d.compareWithRunning(ctx, s)
+}
 
 // leased returns the home's deployment, which must have a lease.
 func (d *Deployer) leased() (*State, error) {

@@ -46,7 +46,7 @@ func (d *Deployer) Plan(ctx context.Context) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := checkFixed(s.SDL, d.SDL); err != nil {
+	if err := d.unchanged(ctx, s); err != nil {
 		return nil, err
 	}
 

@@ -49,13 +49,7 @@ func (c *Console) open(ctx context.Context, s stream) (conn *websocket.Conn, rel
 		return nil, nil, err
 	}
 
-	config := &tls.Config{InsecureSkipVerify: true} // Most providers sign their own certificates.
-	if s.verified {
-		config.VerifyConnection = func(state tls.ConnectionState) error {
-			return c.verifyProvider(ctx, s.lease.Provider, host.Hostname(), state.PeerCertificates)
-		}
-	}
-
+	config := c.providerTLS(ctx, s, host)
 	u := url.URL{
 		Scheme: "wss", Host: host.Host, RawQuery: s.query.Encode(),
 		Path: fmt.Sprintf("/lease/%s/%d/%d/%s", s.lease.DSeq, s.lease.GSeq, s.lease.OSeq, s.scope),
@@ -89,6 +83,18 @@ func (c *Console) open(ctx context.Context, s stream) (conn *websocket.Conn, rel
 
 		conn.Close()
 	}, nil
+}
+
+// providerTLS returns the configuration for a connection to a stream's provider at host.
+func (c *Console) providerTLS(ctx context.Context, s stream, host *url.URL) *tls.Config {
+	config := &tls.Config{InsecureSkipVerify: true} // Most providers sign their own certificates.
+	if s.verified {
+		config.VerifyConnection = func(state tls.ConnectionState) error {
+			return c.verifyProvider(ctx, s.lease.Provider, host.Hostname(), state.PeerCertificates)
+		}
+	}
+
+	return config
 }
 
 // token returns a JWT that the account's wallet has signed, and that permits one stream's scope for one

@@ -11,8 +11,10 @@ import (
 // digest returns what the state keeps in the place of a confidential value.
 func digest(value string) string { return fmt.Sprintf("sha256:%x", sha256.Sum256([]byte(value))) }
 
-// differs reports whether the operator's file, or the value of one of its secrets, is not the deployment's.
-func (d *Deployer) differs(s *State) bool { return storable(d.SDL) != s.SDL || len(d.rotated(s)) > 0 }
+// differs reports whether the operator's file, or the value of one of its secrets, may not be the deployment's.
+func (d *Deployer) differs(s *State) bool {
+	return s.TakenUp != "" || storable(d.SDL) != s.SDL || len(d.rotated(s)) > 0
+}
 
 // rotated returns the names of the secrets that are set to another value than the one that was sent.
 func (d *Deployer) rotated(s *State) (names []string) {

@@ -59,6 +59,10 @@ type State struct {
 	// account's other deployments.
 	Suffix string `json:"suffix,omitempty"`
 
+	// TakenUp is the digest of the file with which the home has taken up a lease that it did not make. It is set until
+	// the home has sent a file, and SDL may meanwhile differ from what runs.
+	TakenUp string `json:"taken_up,omitempty"`
+
 	// Digests are those of the secrets' values that the Console was last sent, by name.
 	Digests map[string]string `json:"digests,omitempty"`
 

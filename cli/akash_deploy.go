@@ -22,7 +22,7 @@ type akashDeployCmd struct {
 	File       string        `arg:"" default:"deploy.sdl.yaml" help:"The deployment file."`
 	Deposit    float64       `default:"5" help:"Ignored: Akash pays from the account's credits." placeholder:"USD"`
 	Provider   string        `help:"Take this provider's bid; default: the cheapest that has what the file requires." placeholder:"ADDRESS"`
-	DSeq       string        `name:"dseq" help:"This home's deployment, if Akash's answer was lost." placeholder:"NUMBER"`
+	DSeq       string        `name:"dseq" help:"A running lease to take up, or one whose answer was lost." placeholder:"NUMBER"`
 	Window     time.Duration `default:"30s" help:"How long to collect bids before choosing one." placeholder:"TIME"`
 	Wait       time.Duration `default:"5m" help:"How long to wait for a bid, and for a healthy node." placeholder:"TIME"`
 	AKT        float64       `name:"akt-usd" help:"Price of an AKT in US dollars, for a file that pays in AKT." placeholder:"USD"`
@@ -42,7 +42,9 @@ the deployment, in akash.json: run it again after it was interrupted, after the 
 file, for instance with another image. Price, resources and min_window cannot change. No file is sent unless its
 image can be pulled for linux/amd64. Before a member's node restarts, the command offers a backup of its keys, or warns
 if it cannot ask. The exit code is 4 if the node does not become healthy; the lease then keeps costing money.
-It ends by dialling the node as a peer would, and warns if that fails.`
+It ends by dialling the node as a peer would, and warns if that fails.
+
+In a home without a deployment, --dseq takes up that running lease, and changes nothing at the provider.`
 }
 
 func (c akashDeployCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) error {
@@ -65,6 +67,19 @@ func (c akashDeployCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) err
 		return err
 	}
 
+	usd := usdPerUnit(c.AKT)
+	most := mostOf(sdl, usdPerUnit(1)) // The Console reads every amount as uact.
+	prompter := &akashPrompter{a: a, yes: c.Yes, prices: c.Prices, most: most}
+	d := &akash.Deployer{
+		Console: console, Home: cfg.Home, SDL: string(text), Deposit: c.Deposit, Provider: c.Provider, AdoptDSeq: c.DSeq, Secrets: a.secretValues(cfg), USD: usd, Window: c.Window, Wait: c.Wait,
+		Operator: prompter, SkipImageCheck: c.SkipImageCheck, KeepHome: true, CheckTestnet: checkTestnetUpdate,
+		Poll: a.akashPause, LostWindow: a.akashPause,
+	}
+	d.Backup = func(ctx context.Context, running bool) error { return prompter.offerBackup(ctx, d, running) }
+	if d.TakesUp() {
+		return c.takeUp(ctx, a, d)
+	}
+
 	warnings, err := checkDeployed(ctx, sdl, !console.Practice())
 	if err != nil {
 		return fmt.Errorf("%s: %w", c.File, err)
@@ -77,15 +92,6 @@ func (c akashDeployCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) err
 		a.note("Akash ignores --deposit: it funds a deployment from the account's credits, for as long as they last.\n")
 	}
 
-	usd := usdPerUnit(c.AKT)
-	most := mostOf(sdl, usdPerUnit(1)) // The Console reads every amount as uact.
-	prompter := &akashPrompter{a: a, yes: c.Yes, prices: c.Prices, most: most}
-	d := &akash.Deployer{
-		Console: console, Home: cfg.Home, SDL: string(text), Deposit: c.Deposit, Provider: c.Provider, AdoptDSeq: c.DSeq, Secrets: a.secretValues(cfg), USD: usd, Window: c.Window, Wait: c.Wait,
-		Operator: prompter, SkipImageCheck: c.SkipImageCheck, KeepHome: true, CheckTestnet: checkTestnetUpdate,
-		Poll: a.akashPause, LostWindow: a.akashPause,
-	}
-	d.Backup = func(ctx context.Context, running bool) error { return prompter.offerBackup(ctx, d, running) }
 	if c.DryRun {
 		return c.plan(ctx, prompter, d, sdl)
 	}
@@ -139,8 +145,6 @@ func (c akashDeployCmd) checkFlags(home string) error {
 
 	s, err := akash.LoadState(home)
 	switch {
-	case errors.Is(err, akash.ErrNoDeployment) && c.DSeq != "":
-		return badInput("--dseq %s: this home has asked for no deployment yet; leave --dseq out to have one made", c.DSeq)
 	case errors.Is(err, akash.ErrNoDeployment):
 		return nil
 	case err != nil:
@@ -163,6 +167,7 @@ const (
 	deployCreate  deployStep = "create"
 	deployLease   deployStep = "lease"
 	deployUpdate  deployStep = "update"
+	deployTakeUp  deployStep = "take_up"
 )
 
 // plan prints what the command would do without --dry-run.

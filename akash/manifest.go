@@ -1,0 +1,92 @@
+package akash
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+
+	"github.com/phantom-paradox/paradox/internal/bounded"
+	"github.com/phantom-paradox/paradox/internal/usererr"
+)
+
+// errNoManifest means that a provider has not shown what it runs.
+var errNoManifest = usererr.Unreachable.Errorf("the provider does not show what the lease runs")
+
+// runningServices returns the services of a lease as its provider runs them, by name (provider: getManifestHandler in
+// gateway/rest/router.go). Unlike the Console's copy they have the values of variables, also of secret ones.
+func (c *Console) runningServices(ctx context.Context, of LeaseID) (map[string]Service, error) {
+	host, err := c.providerURL(ctx, of.Provider)
+	if err != nil {
+		return nil, err
+	}
+
+	s := stream{lease: of, scope: "get-manifest", life: shellTokenLife, verified: true}
+
+	token, err := c.token(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+
+	address := fmt.Sprintf("https://%s/lease/%s/%d/%d/manifest", host.Host, of.DSeq, of.GSeq, of.OSeq)
+
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
+	if err != nil {
+		return nil, fmt.Errorf("making the request: %w", err)
+	}
+
+	req.Header.Set("Authorization", "Bearer "+token)
+	req.Close = true
+
+	client := *c.client
+	client.Transport = &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: c.providerTLS(ctx, s, host)}
+
+	resp, err := client.Do(req)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %s", errNoManifest, printable(err.Error()))
+	}
+	defer resp.Body.Close()
+
+	body, err := bounded.ReadAll(resp.Body, maxManifest)
+	if err != nil || resp.StatusCode != http.StatusOK {
+		return nil, fmt.Errorf("%w: it answers %d, and no manifest", errNoManifest, resp.StatusCode)
+	}
+
+	return parseManifest(body)
+}
+
+// parseManifest returns a manifest's containers, mounts and leased addresses (chain-sdk: go/manifest/v2beta3).
+func parseManifest(b []byte) (map[string]Service, error) {
+	var groups []struct {
+		Services []struct {
+			Name, Image        string
+			Command, Args, Env []string
+			Expose             []To
+			Params             struct {
+				Storage []struct {
+					Name string
+					Mount
+				}
+			}
+		}
+	}
+	if json.Unmarshal(b, &groups) != nil || len(groups) != 1 || len(groups[0].Services) == 0 {
+		return nil, fmt.Errorf("%w: its manifest is unreadable", errNoManifest)
+	}
+
+	services := map[string]Service{}
+
+	for _, s := range groups[0].Services {
+		mounts := map[string]Mount{}
+		for _, volume := range s.Params.Storage {
+			mounts[volume.Name] = volume.Mount
+		}
+
+		services[s.Name] = Service{
+			Image: s.Image, Command: s.Command, Args: s.Args, Env: s.Env,
+			Expose: []Expose{{To: s.Expose}}, Params: Params{Storage: mounts},
+		}
+	}
+
+	return services, nil
+}

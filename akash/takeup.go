@@ -1,0 +1,239 @@
+package akash
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/phantom-paradox/paradox/internal/usererr"
+)
+
+// How a home takes up a lease that it has not made. The operator's file may differ from what runs, and an update that
+// moves the node's home gives it new keys. So the record follows the provider's manifest, and stays marked until a file
+// that matches the manifest has been sent.
+
+// TakesUp reports whether AdoptDSeq names a lease for [Deployer.TakeUp]: the home has no deployment, or it has taken up
+// this one with the same file, and has sent nothing since.
+func (d *Deployer) TakesUp() bool {
+	s, err := d.recorded()
+
+	return d.AdoptDSeq != "" && err == nil &&
+		(s.Stage == "" || (s.DSeq == d.AdoptDSeq && s.TakenUp == digest(storable(d.SDL))))
+}
+
+// TakeUp makes the running lease of AdoptDSeq the home's deployment, and changes nothing at Akash. It first calls agree
+// with the lease, and with the reason why the operator's file cannot be sent to it, if there is one. An error from
+// agree leaves the home as it was.
+func (d *Deployer) TakeUp(ctx context.Context, agree func(lease LeaseID, unfit error) error) error {
+	if err := d.check(); err != nil {
+		return err
+	}
+
+	lease, err := d.leaseToTakeUp(ctx)
+	if err != nil {
+		return err
+	}
+
+	s := &State{
+		API: d.Console.base, Stage: stageLeased, DSeq: lease.ID.DSeq, Lease: &lease.ID, SDL: storable(d.SDL),
+		TakenUp: digest(storable(d.SDL)), Hosts: lease.Status.hosts(), Reported: lease.Status.generation(),
+	}
+
+	unfit := d.compareWithRunning(ctx, s)
+	if errors.Is(unfit, errOtherServices) || ctx.Err() != nil {
+		return errors.Join(unfit, ctx.Err())
+	}
+	if err := agree(lease.ID, unfit); err != nil {
+		return err
+	}
+
+	release, err := lockState(d.Home)
+	if err != nil {
+		return err
+	}
+	defer release()
+
+	if !d.TakesUp() {
+		return usererr.Input.Errorf("this home has a deployment already; take the lease up in another home (--home)")
+	}
+
+	return s.save(d.Home)
+}
+
+// leaseToTakeUp returns the active lease of AdoptDSeq.
+func (d *Deployer) leaseToTakeUp(ctx context.Context) (*Lease, error) {
+	if !dseqShape.MatchString(d.AdoptDSeq) {
+		return nil, usererr.Input.Errorf("--dseq %s: give the deployment's number, as the Console shows it", d.AdoptDSeq)
+	}
+
+	lot, err := d.Console.Deployment(ctx, d.AdoptDSeq)
+	if errors.Is(err, ErrGone) {
+		return nil, usererr.Input.Errorf("--dseq %s: this API key shows no such deployment. Check the number in the "+
+			"Console, and use a key of its project. If you have no deployment yet, leave --dseq out to have one made",
+			d.AdoptDSeq)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	switch lease := lot.ActiveLease(); {
+	case lease == nil, lot.Deployment.State != stateActive:
+		return nil, usererr.Check.Errorf("deployment %s is %s, and has no running lease to take up; see it at "+
+			"https://console.akash.network", d.AdoptDSeq, lot.Deployment.State)
+	case d.Provider != "" && d.Provider != lease.ID.Provider:
+		return nil, usererr.Input.Errorf("--provider %s: deployment %s is leased from %s; leave --provider out",
+			d.Provider, d.AdoptDSeq, lease.ID.Provider)
+	default:
+		return lease, nil
+	}
+}
+
+// errOtherServices means that a file cannot be that of a lease.
+var errOtherServices = usererr.Input.Errorf("the lease runs other services than the file")
+
+// compareWithRunning makes s describe the containers that the provider runs. It returns an error unless the operator's
+// file keeps their homes, their mounts and the names of their leased addresses.
+func (d *Deployer) compareWithRunning(ctx context.Context, s *State) error {
+	running, err := d.Console.runningServices(ctx, *s.Lease)
+	if err != nil {
+		return fmt.Errorf("the file's home and mounts are not checked, so it is not sent: %w; try again later", err)
+	}
+
+	file, err := Parse([]byte(d.SDL))
+	if err != nil {
+		return err
+	}
+
+	names := sortedKeys(file.Services)
+	if !slices.Equal(names, sortedKeys(running)) {
+		return fmt.Errorf("%w: it has %.40q, and the file has %q; check the number and the file",
+			errOtherServices, sortedKeys(running), names)
+	}
+
+	var faults []error
+
+	for _, name := range names {
+		next := file.Services[name]
+		now := d.asRunning(next, running[name])
+		file.Services[name] = now
+
+		faults = append(faults, checkSameVolume(now, next))
+	}
+
+	suffix, renamed := suffixOf(file.Services, running)
+	s.Suffix = suffix
+
+	return errors.Join(append(faults, renamed, s.recordRunning(file))...)
+}
+
+// asRunning returns a service of the operator's file with the container that runs. A value that the file does not
+// have may be a secret, so only its digest is kept.
+func (d *Deployer) asRunning(svc, running Service) Service {
+	written := variables(svc.Env)
+
+	svc.Image = printable(running.Image)
+	svc.Command = running.Command
+	svc.Args = running.Args
+	svc.Params.Storage = running.Params.Storage
+	svc.Env = nil
+
+	for _, entry := range running.Env {
+		name, value, _ := strings.Cut(entry, "=")
+
+		switch secret, refers := secretName(written[name]); {
+		case refers && d.Secrets[secret] == value:
+			entry = name + "=" + written[name]
+		case value != written[name] && name != "PARADOX_HOME" && name != AnnounceEnv:
+			entry = name + "=" + digest(value)
+		}
+
+		svc.Env = append(svc.Env, entry)
+	}
+
+	return svc
+}
+
+// recordRunning records a file that describes what runs, with the addresses that its node announces.
+func (s *State) recordRunning(running *SDL) error {
+	sent, err := running.YAML()
+	if err != nil {
+		return err
+	}
+
+	announced := running.announced()
+	if name := running.testnet(); name != "" {
+		announced, _, _ = strings.Cut(running.Services[name].argument(announceFlag), ",")
+	}
+
+	for name, svc := range running.Services { // The addresses are the deployer's, and follow the lease's.
+		svc.Env = slices.DeleteFunc(svc.Env, func(e string) bool { return strings.HasPrefix(e, AnnounceEnv+"=") })
+		running.Services[name] = svc
+	}
+
+	text, err := running.YAML()
+	s.SDL = storable(string(text))
+	s.Sent = storable(string(sent))
+	s.Announce = strings.FieldsFunc(sanitizeLine(announced), func(r rune) bool { return r == ',' })
+
+	return err
+}
+
+// checkSameVolume returns ErrFixed unless next has the mounts and the home of the service that runs.
+func checkSameVolume(running, next Service) error {
+	if was, now := running.mounts(), next.mounts(); !maps.Equal(was, now) {
+		return fmt.Errorf("%w: the lease has the mounts %q, and the file has %q, where the node may not find its keys; "+
+			"the file is not sent: correct its params.storage", ErrFixed, was, now)
+	}
+	if was, now := running.homeOnVolume(), next.homeOnVolume(); was != now {
+		return fmt.Errorf("%w: the node's home is %q, and the file has %q, where --init would make new keys; "+
+			"the file is not sent: correct its PARADOX_HOME or --home", ErrFixed, was, now)
+	}
+
+	return nil
+}
+
+// mounts returns where a service has its volumes, by their names.
+func (svc Service) mounts() map[string]string {
+	out := map[string]string{}
+	for name, m := range svc.Params.Storage {
+		out[name] = path.Clean(m.Mount)
+	}
+
+	return out
+}
+
+// suffixOf returns the State.Suffix with which a file's leased addresses have the names of those that run.
+func suffixOf(file, running map[string]Service) (suffix string, err error) {
+	written, leased := addressNames(file), addressNames(running)
+	if len(written) > 0 && len(leased) > 0 {
+		suffix = strings.TrimPrefix(leased[0], written[0])
+	}
+
+	if !slices.EqualFunc(written, leased, func(w, l string) bool { return w+suffix == l }) {
+		return "", fmt.Errorf("%w: the lease has the leased addresses %.60q, and the file has %q; the file is not sent: "+
+			"correct its endpoints", ErrFixed, leased, written)
+	}
+
+	return suffix, nil
+}
+
+// addressNames returns the sorted names of the addresses that some services lease.
+func addressNames(services map[string]Service) []string {
+	names := map[string]bool{}
+
+	for _, svc := range services {
+		for _, e := range svc.Expose {
+			for _, to := range e.To {
+				names[to.IP] = true
+			}
+		}
+	}
+
+	delete(names, "")
+
+	return sortedKeys(names)
+}
