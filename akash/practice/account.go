@@ -61,6 +61,22 @@ func (c *Console) SetTrial(trial bool) {
 	c.trial = trial
 }
 
+// LimitKey sets whether the account's API key is limited to a project, as OtherKey always is.
+func (c *Console) LimitKey(limited bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	c.limitedKey = limited
+}
+
+// isLimited reports whether a request's key is limited to a project.
+func (c *Console) isLimited(r *http.Request) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	return c.limitedKey || ofOtherProject(r)
+}
+
 // user follows console: user/schemas/user.schema.ts.
 func user(w http.ResponseWriter, _ *http.Request) {
 	yes(w, http.StatusOK, map[string]any{"id": "practice"})

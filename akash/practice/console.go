@@ -9,6 +9,8 @@
 //	provider:  provider at afc4dd7
 //	chain-sdk: chain-sdk at 55f1c68
 //
+// A source from another commit names that commit.
+//
 // Without an executable in its [Config] the server runs nothing and invents a healthy node, which
 // suits tests of the client alone.
 package practice
@@ -63,6 +65,11 @@ type Deployment struct {
 	RuntimeEnds time.Time     // RuntimeEnds is when a runtime limit is reached; zero without one.
 	PortChanges int           // PortChanges counts how often the provider has forwarded other ports.
 	Foreign     bool          // Foreign is set if OtherKey has made the deployment.
+
+	// OfflineSince is when the Console last reached the lease's provider. It is zero while the provider is online.
+	OfflineSince time.Time
+	// ClusterDown is set while the provider's API answers, but cannot reach the cluster that runs the node.
+	ClusterDown bool
 
 	pod    *pod // nil: no process runs for it
 	price  Bid
@@ -128,6 +135,7 @@ type Console struct {
 	traits      map[string]Traits // by provider
 	fixedPrices bool              // fixedPrices is set if the bids do not depend on the file.
 	trial       bool
+	limitedKey  bool // limitedKey is set if the API key is limited to a project.
 	expiredKeys int
 	dice        *mathrand.Rand // dice is nil without a seed.
 	fault       fault          // fault is the latest one that was drawn.
@@ -209,6 +217,8 @@ func (c *Console) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			c.fail(w, r, f)
 			return
 		}
+
+		c.closeAbandoned()
 	}
 
 	c.mux.ServeHTTP(w, r)
@@ -511,7 +521,7 @@ func (c *Console) reaches(d *Deployment) bool {
 		return false
 	}
 
-	return !slices.Contains(c.silent, d.Lease)
+	return !slices.Contains(c.silent, d.Lease) && d.OfflineSince.IsZero() && !d.ClusterDown
 }
 
 // spent returns how much of a deployment's deposit its lease has used, in US dollars.

@@ -66,3 +66,26 @@ func endpoints(sdl string) (names []string) {
 
 	return names
 }
+
+// offlineLimit is the default of the Console's PROVIDER_UNREACHABLE_CLOSE_AFTER_DAYS (akash-network/console#3699).
+const offlineLimit = 14 * 24 * time.Hour
+
+// closeAbandoned closes the deployments whose provider has been offline for offlineLimit (console at 01c44f8:
+// deployment/services/unreachable-provider-deployments-closer). That happens on the chain alone, so the node runs on
+// until its provider is back.
+func (c *Console) closeAbandoned() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	for _, d := range c.all {
+		switch offline := !d.OfflineSince.IsZero(); {
+		case !offline && d.State == "closed":
+			d.pod.stop()
+		case offline && d.LeaseState == "active" && c.cfg.Now().Sub(d.OfflineSince) >= offlineLimit:
+			c.note("Deployment %s: the Console closes it, since its provider is offline. The node runs on.", d.DSeq)
+			d.State = "closed"
+			d.LeaseState = "closed"
+			d.reason = "lease_closed_owner"
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package practice
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"encoding/pem"
@@ -38,9 +39,25 @@ func logLines() []string {
 	}
 }
 
-// provider has no envelope (console: provider/http-schemas/provider.schema.ts).
+// provider has no envelope (console: provider/http-schemas/provider.schema.ts). Its lastOnlineDate is that of the last
+// successful check (console: utils/map/provider.ts).
 func (c *Console) provider(w http.ResponseWriter, r *http.Request) {
-	_ = json.NewEncoder(w).Encode(map[string]any{"owner": r.PathValue("address"), "hostUri": c.cfg.Provider})
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	address, now := r.PathValue("address"), c.cfg.Now().UTC()
+	record := map[string]any{
+		"owner": address, "hostUri": c.cfg.Provider, "isOnline": true, "lastOnlineDate": now, "lastCheckDate": now,
+	}
+
+	for _, d := range c.all {
+		if d.Lease == address { // The newest lease decides.
+			record["isOnline"] = d.OfflineSince.IsZero()
+			record["lastOnlineDate"] = cmp.Or(d.OfflineSince, now).UTC()
+		}
+	}
+
+	_ = json.NewEncoder(w).Encode(record)
 }
 
 // certificates answers as the chain's REST gateway (chain-sdk: proto/node/akash/cert/v1/query.proto).
@@ -59,31 +76,49 @@ func (c *Console) certificates(w http.ResponseWriter, r *http.Request) {
 	_ = json.NewEncoder(w).Encode(map[string]any{"certificates": list})
 }
 
-// Provider returns the handler of the provider's own address, which serves logs and shells over HTTPS
+// Provider returns the handler of the provider's own address, which serves logs, shells and manifests over HTTPS
 // (provider: newRouter in gateway/rest/router.go).
 func (c *Console) Provider() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /lease/{dseq}/{gseq}/{oseq}/logs", c.stream("logs", c.logs))
 	mux.HandleFunc("GET /lease/{dseq}/{gseq}/{oseq}/shell", c.stream("shell", shell))
+	mux.HandleFunc("GET /lease/{dseq}/{gseq}/{oseq}/manifest", c.manifest)
 	return mux
 }
 
 // The provider's own close codes (provider: gateway/rest/router.go).
 const closeNoLease, closeUnavailable = 4001, 4002
 
-// stream opens a WebSocket for the bearer of a token with a scope, and drops the connection without a
-// close frame when serve returns. The pod is nil where nodes are invented.
-func (c *Console) stream(scope string, serve func(*websocket.Conn, *http.Request, *pod)) http.HandlerFunc {
-	return func(w http.ResponseWriter, r *http.Request) {
-		var d Deployment
-		c.mu.Lock()
-		if found := c.find(r.PathValue("dseq")); found != nil {
-			d = *found
-		}
-		c.mu.Unlock()
+// admit returns a copy of the deployment that a request to a provider is about. If the provider is offline, or the
+// token lacks the scope, it answers the request and returns nil.
+func (c *Console) admit(w http.ResponseWriter, r *http.Request, scope string) *Deployment {
+	var d Deployment
+	c.mu.Lock()
+	if found := c.find(r.PathValue("dseq")); found != nil {
+		d = *found
+	}
+	c.mu.Unlock()
 
-		if !c.permits(r, &d, scope) {
-			w.WriteHeader(http.StatusUnauthorized)
+	if !d.OfflineSince.IsZero() {
+		panic(http.ErrAbortHandler) // This is how a handler drops its connection.
+	}
+	if !c.permits(r, &d, scope) {
+		w.WriteHeader(http.StatusUnauthorized)
+		return nil
+	}
+
+	return &d
+}
+
+// isOutOfReach reports whether a provider finds no lease for a deployment in its cluster.
+func (d *Deployment) isOutOfReach() bool { return d.LeaseState == "closed" || d.ClusterDown }
+
+// stream opens a WebSocket for the bearer of a token with a scope, and drops the connection without a
+// close frame when serve returns.
+func (c *Console) stream(scope string, serve func(*websocket.Conn, *http.Request, *Deployment)) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		d := c.admit(w, r, scope)
+		if d == nil {
 			return
 		}
 
@@ -95,25 +130,26 @@ func (c *Console) stream(scope string, serve func(*websocket.Conn, *http.Request
 		}
 		defer conn.Close()
 
-		closeWith := func(code int) {
-			frame := websocket.FormatCloseMessage(code, "")
-			_ = conn.WriteControl(websocket.CloseMessage, frame, time.Now().Add(stopTime)) // The client may be gone.
-			conn.Close()
-		}
-		if d.LeaseState == "closed" {
-			closeWith(closeNoLease)
-			return
-		}
-
-		stop := context.AfterFunc(r.Context(), func() { closeWith(closeUnavailable) })
+		stop := context.AfterFunc(r.Context(), func() { closeWith(conn, closeUnavailable) })
 		defer stop()
-		serve(conn, r, d.pod)
+		serve(conn, r, d)
 	}
+}
+
+func closeWith(conn *websocket.Conn, code int) {
+	frame := websocket.FormatCloseMessage(code, "")
+	_ = conn.WriteControl(websocket.CloseMessage, frame, time.Now().Add(stopTime)) // The client may be gone.
+	conn.Close()
 }
 
 // logs streams the lines of a lease's container; with follow, until the container ends or the client
 // leaves (provider: wsLogWriter in gateway/rest/router.go).
-func (c *Console) logs(conn *websocket.Conn, r *http.Request, p *pod) {
+func (c *Console) logs(conn *websocket.Conn, r *http.Request, d *Deployment) {
+	if d.isOutOfReach() {
+		closeWith(conn, closeNoLease)
+		return
+	}
+
 	follow := r.URL.Query().Get("follow") == "true"
 	left := make(chan struct{})
 	c.streams.Go(func() {
@@ -121,7 +157,7 @@ func (c *Console) logs(conn *websocket.Conn, r *http.Request, p *pod) {
 		_, _, _ = conn.ReadMessage() // The client sends nothing, so this returns when the connection ends.
 	})
 
-	if p != nil {
+	if p := d.pod; p != nil {
 		tail, err := strconv.Atoi(r.URL.Query().Get("tail"))
 		if err != nil || tail < 0 {
 			tail = maxLogLines

@@ -46,6 +46,11 @@ func (c *Console) Seed(seed uint64) {
 		c.traits[b.Provider] = t
 		c.note("Provider %s: %+v.", b.Provider, t)
 	}
+
+	c.limitedKey = c.oneIn(2)
+	if c.limitedKey {
+		c.note("The API key is limited to a project.")
+	}
 }
 
 func (c *Console) oneIn(n int) bool { return c.dice.IntN(n) == 0 }
@@ -87,7 +92,7 @@ func (c *Console) draw(r *http.Request) (f fault, fails bool) {
 	return c.fault, true
 }
 
-// drawEvent changes the key, or the ports, the funds or the visibility of each lease. The caller holds c.mu.
+// drawEvent changes the key, or the ports, the funds or the provider of each lease. The caller holds c.mu.
 func (c *Console) drawEvent() {
 	if c.oneIn(4) {
 		c.expiredKeys++
@@ -98,7 +103,13 @@ func (c *Console) drawEvent() {
 
 	for _, d := range c.all {
 		switch {
+		case d.ClusterDown, !d.OfflineSince.IsZero():
+			d.ClusterDown = false
+			d.OfflineSince = time.Time{}
+			c.note("Deployment %s: the provider is back.", d.DSeq)
 		case d.LeaseState != "active":
+		case c.oneIn(3):
+			c.drawOutage(d)
 		case c.oneIn(3):
 			d.silentFor = 1 + c.dice.IntN(outageRequests)
 			c.note("Deployment %s: the provider's API is silent for a while, and the node runs on.", d.DSeq)
@@ -114,6 +125,23 @@ func (c *Console) drawEvent() {
 			d.Unsettled = time.Duration(c.dice.IntN(24)) * time.Hour
 			c.note("Deployment %s: the credits are used up, and its funds last %s.", d.DSeq, d.Runway)
 		}
+	}
+}
+
+// drawOutage ends a lease, or takes its provider or its cluster away until the next event. The caller holds c.mu.
+func (c *Console) drawOutage(d *Deployment) {
+	switch c.dice.IntN(4) {
+	case 0:
+		d.LeaseState = "closed"
+		d.pod.stop()
+		c.note("Deployment %s: the provider has closed the lease.", d.DSeq)
+	case 1:
+		d.ClusterDown = true
+		c.note("Deployment %s: the provider cannot reach its cluster, and the node runs on.", d.DSeq)
+	default:
+		offline := []time.Duration{time.Hour, 72 * time.Hour, offlineLimit - 12*time.Hour, offlineLimit}[c.dice.IntN(4)]
+		d.OfflineSince = c.cfg.Now().Add(-offline)
+		c.note("Deployment %s: the provider has been offline for %s, and the node runs on.", d.DSeq, offline)
 	}
 }
 

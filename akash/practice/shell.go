@@ -27,8 +27,9 @@ const (
 )
 
 // shell runs a command in a ready container, and ends with its result (provider: leaseShellHandler in
-// gateway/rest/router.go).
-func shell(conn *websocket.Conn, r *http.Request, p *pod) {
+// gateway/rest/router.go). If the provider cannot look the lease up, it runs nothing and keeps that error to itself, so
+// the result is exit code 0 without a message.
+func shell(conn *websocket.Conn, r *http.Request, d *Deployment) {
 	var result struct {
 		Code    int    `json:"exit_code"`
 		Message string `json:"message,omitempty"`
@@ -36,7 +37,13 @@ func shell(conn *websocket.Conn, r *http.Request, p *pod) {
 
 	frames := &frameWriter{conn: conn, mu: new(sync.Mutex)}
 	var helpers sync.WaitGroup
-	err := execute(r, p, frames, &helpers)
+	var err error
+	if d.isOutOfReach() {
+		helpers.Go(func() { copyInput(conn, io.Discard) })
+	} else {
+		err = execute(r, d.pod, frames, &helpers)
+	}
+
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		result.Code = exit.ExitCode()
 	} else if err != nil {
@@ -49,7 +56,8 @@ func shell(conn *websocket.Conn, r *http.Request, p *pod) {
 }
 
 // execute runs the request's command. The command's input stays open until it ends, also when the
-// client has left (provider: leaseShellWebsocketHandler in gateway/rest/router_shell.go).
+// client has left (provider: leaseShellWebsocketHandler in gateway/rest/router_shell.go, and
+// akash-network/support#41). The pod is nil where nodes are invented.
 func execute(r *http.Request, p *pod, frames *frameWriter, helpers *sync.WaitGroup) error {
 	query := r.URL.Query()
 	var words []string

@@ -30,6 +30,18 @@ type claims struct {
 	} `json:"leases"`
 }
 
+// listsDeployments reports whether each permission names its deployments, as the key of a project must have it (console
+// at 0ea3d96: provider/controllers/jwt-token/jwt-token.controller.ts).
+func (t claims) listsDeployments() bool {
+	for _, p := range t.Leases.Permissions {
+		if p.Access != "granular" || len(p.Deployments) == 0 {
+			return false
+		}
+	}
+
+	return len(t.Leases.Permissions) > 0
+}
+
 // token signs the claims of a request (console: provider/http-schemas/jwt-token.schema.ts). A MAC
 // stands for the wallet's signature.
 func (c *Console) token(w http.ResponseWriter, r *http.Request) {
@@ -38,6 +50,11 @@ func (c *Console) token(w http.ResponseWriter, r *http.Request) {
 	}
 	if json.NewDecoder(r.Body).Decode(&in) != nil || in.Data.TTL <= 0 || in.Data.Leases.Access != "granular" {
 		no(w, http.StatusBadRequest, "BadRequestError", "Validation error")
+		return
+	}
+
+	if c.isLimited(r) && !in.Data.listsDeployments() {
+		refuse(w, http.StatusForbidden, "ForbiddenError", "project_forbidden", "This key's tokens must list deployments")
 		return
 	}
 
