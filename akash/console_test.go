@@ -259,7 +259,7 @@ func FuzzAnswers(f *testing.F) {
 		if h := parseHealth(b); h != nil {
 			lines = append(lines, h.Findings...)
 		}
-		if err := parseResult(b, b); err != nil {
+		if err := parseResult(b, b, true); err != nil {
 			lines = append(lines, err.Error())
 		}
 

@@ -38,8 +38,11 @@ func (c *Console) runningServices(ctx context.Context, of LeaseID) (map[string]S
 	req.Header.Set("Authorization", "Bearer "+token)
 	req.Close = true
 
+	transport := c.client.Transport.(*http.Transport).Clone() // NewConsole has made it.
+	transport.TLSClientConfig = c.providerTLS(ctx, s, host)
+
 	client := *c.client
-	client.Transport = &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: c.providerTLS(ctx, s, host)}
+	client.Transport = transport
 
 	resp, err := client.Do(req)
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/phantom-paradox/paradox/akash"
 	"github.com/phantom-paradox/paradox/akash/akashtest"
@@ -30,6 +31,8 @@ type drawnTenant struct {
 	wait   string
 	// join, if set, joins a node that was called healthy. said is what the command has printed.
 	join func(said string)
+	// duty, if set, is done in the provider's own shell after each step.
+	duty func()
 }
 
 func TestDrawnCoursesOnAkash(t *testing.T) {
@@ -54,6 +57,7 @@ func TestDrawnCoursesOnAkash(t *testing.T) {
 func (d *drawnTenant) live(seed uint64, steps int) {
 	dice := rand.New(rand.NewPCG(seed, 1))
 
+	d.now = time.Now().Unix() // The server dates a provider's outage by this clock.
 	d.server.Seed(seed)
 	d.file = d.writeSDL(d.flags...)
 	d.insist("deploy")
@@ -77,12 +81,34 @@ func (d *drawnTenant) live(seed uint64, steps int) {
 		default:
 			d.insist(command)
 		}
+
+		d.visit(dice.IntN(2) == 0)
 	}
 
 	d.insist("close")
 
 	if left := d.billed(); len(left) > 0 {
 		d.t.Fatalf("after close, deployment %s is active, want none", left[0].DSeq)
+	}
+}
+
+// visit asks the provider for the log or for a shell. Neither may be refused for the key, or succeed without a node.
+func (d *drawnTenant) visit(logs bool) {
+	args := []string{"health", "--akash"}
+	if logs {
+		args = []string{"akash", "logs"}
+	} else if slices.Contains(d.flags, "--testnet") {
+		args = []string{"akash", "admit"}
+	}
+
+	code, out, notes := d.run(args...)
+	d.t.Logf("%s: exit %d\n%s", args, code, notes)
+
+	if (code == 0 && out == "") || strings.Contains(notes, "must list deployments") {
+		d.t.Fatalf("paradox %s: got exit %d and %q, want an answer or a failure of the provider", args, code, out+notes)
+	}
+	if d.duty != nil {
+		d.duty()
 	}
 }
 
@@ -109,6 +135,17 @@ func (d *drawnTenant) insist(command string, more ...string) {
 			d.insist("close", "--forget")
 		case says("`paradox akash close` forgets it here"):
 			d.insist("close")
+		case says("`paradox akash close`, then deploy again"):
+			d.insist("close")
+		case says("admit another member"), says("ask the provider"):
+			d.server.Change(func(all []*akashtest.Deployment) { // The provider comes back in time.
+				all[len(all)-1].OfflineSince = time.Time{}
+				all[len(all)-1].ClusterDown = false
+			})
+
+			if says("`paradox akash deploy`") {
+				command = "deploy"
+			}
 		case says("add credits"):
 			d.server.Change(func(all []*akashtest.Deployment) { all[len(all)-1].Runway = 0 })
 		case says("narrow the choice"):
@@ -181,6 +218,12 @@ func (d *drawnTenant) checkSuccess(command, said string, before, after *akashtes
 	lowFunds := before.Runway > 0 && before.Runway == after.Runway
 	if lowFunds && command == "status" {
 		d.t.Fatalf("got exit 0 with funds for %s, want 4", after.Runway)
+	}
+
+	offline := !before.OfflineSince.IsZero() && before.OfflineSince.Equal(after.OfflineSince)
+	if offline && d.clock().Sub(after.OfflineSince) > 48*time.Hour && !strings.Contains(said, "could not check since") &&
+		command == "status" {
+		d.t.Fatalf("got exit 0 with a provider that is offline since %s, want 4", after.OfflineSince)
 	}
 	if before.PortChanges != after.PortChanges || !strings.Contains(said, " healthy, height") {
 		return

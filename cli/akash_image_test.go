@@ -4,6 +4,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -109,6 +110,16 @@ func TestDrawnCoursesWithRealNodesOnAkash(t *testing.T) {
 				shell: s, server: server, wait: "20s",
 				flags: []string{"--no-ip", "--network=" + url, "--hash=" + f.Hash().String()},
 				join:  func(said string) { joinThroughIngress(t, *f, said) },
+			}
+			d.duty = func() { // The command must end, whether the provider has run it or not.
+				const line = "network successor - --url https://example.org/next.json"
+
+				_, err := s.inProvidersShell(filepath.Join(s.home, ".paradox"), f.JSON(), line)
+				t.Logf("%s: %v", line, err)
+
+				if err == nil || errors.Is(err, context.DeadlineExceeded) || strings.Contains(err.Error(), "silent for") {
+					t.Fatalf("paradox %s: got %v, want it to refuse the network's own file", line, err)
+				}
 			}
 			d.live(seed+1, 4)
 		})

@@ -1,13 +1,18 @@
 package cli
 
 import (
+	"bytes"
+	"context"
+	"io"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
+	"github.com/phantom-paradox/paradox/akash"
 	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/storage"
 )
@@ -114,6 +119,51 @@ func TestAMemberOnAkashIsOperatedFromItsHome(t *testing.T) {
 	} {
 		o.gets(c.code, c.says, "%s", c.line)
 	}
+
+	// An operator without a Console account types these in the provider's own shell.
+	for _, c := range []struct{ says, input, line string }{
+		{"vera (weight 2)", "request", "network admit - --weight 2"},
+		{"vera (weight 4)", "request", "network admit /dev/stdin --weight 4"},
+		{"cli-test succeeds", "net.json", "network successor - --url https://example.org/other.json"},
+	} {
+		input, err := os.ReadFile(filepath.Join(o.home, c.input))
+		must(t, err)
+
+		if out, err := o.inProvidersShell(filepath.Join(o.home, "cloud"), input, c.line); !strings.Contains(out, c.says) {
+			t.Errorf("paradox %s: got %q, %v, want %q", c.line, out, err, c.says)
+		}
+	}
+
+	keys := o.does("keys show")
+	o.env[len(o.env)-1] = "PARADOX_HOME=" + filepath.Join(o.home, "laptop")
+	o.gets(exitOK, "has taken up", "akash deploy ./node.yaml --dseq 1001 --yes")
+	o.gets(exitOK, keys, "keys show")
+}
+
+// inProvidersShell runs a command line as it is in the container that a home has deployed. Its input never ends.
+func (s *shell) inProvidersShell(home string, input []byte, line string) (string, error) {
+	value := func(entry string) string { return entry[strings.Index(entry, "=")+1:] }
+
+	console, err := akash.NewConsole(akash.ConsoleConfig{API: value(s.env[0]), Key: value(s.env[1]), Pause: s.akashPause})
+	must(s.t, err)
+
+	defer console.Close()
+
+	node, err := (&akash.Deployer{Console: console, Home: home}).Container()
+	if err != nil {
+		return "", err
+	}
+
+	ctx, cancel := context.WithTimeout(s.t.Context(), patience)
+	defer cancel()
+
+	var out strings.Builder
+
+	err = node.Run(ctx, akash.Command{
+		Words: strings.Fields(line), In: bytes.NewReader(input), Out: &out, Notes: io.Discard, MaxOut: maxRemoteAnswer,
+	})
+
+	return out.String(), err
 }
 
 func TestAHomesOwnNodeComesBeforeTheOneOnAkash(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"unicode/utf8"
 )
 
 // documentDepth exceeds the depth that any reader of a document accepts.
@@ -33,6 +34,10 @@ func Document(r io.Reader, limit int64) ([]byte, error) {
 // needsNoMore reports whether a text has a whole object, or something else before the end of a line. It scans a copy,
 // because a scanner looks ahead, and would wait for a stream.
 func needsNoMore(text []byte) bool {
+	if len(text) < utf8.UTFMax && bytes.IndexByte(text, 0) >= 0 { // Its encoding is not known yet.
+		return false
+	}
+
 	limits := Limits{Depth: documentDepth, Values: len(text), String: len(text)}
 	s := NewScanner(bytes.NewReader(Decode(text)), limits)
 	isObject := s.Peek() == Object
