@@ -1,5 +1,5 @@
 ##@ Releases and deployment
-.PHONY: image push release packages publish-test cross wine qemu install-test compat-build compat-x402 stories compat-add sdl alerts
+.PHONY: image push release packages publish-test cross wine qemu install-test compat-build compat-x402 stories compat-add sdl akash-pod alerts
 
 # A release depends only on these values and the source: the version, the commit and its date. dist/ lists the results.
 VERSION           ?= 0.10.0-dev
@@ -62,6 +62,12 @@ compat-add: ## add COMMIT to the releases that make compat checks
 sdl: build akash/sdl/node_modules/.package-lock.json ## the Akash deployment files, tokens and practice answers under Akash's own chain-sdk, from npm
 	node akash/sdl/check.mjs bin/paradox
 	PARADOX="$$PWD/bin/paradox" node --test --test-reporter=spec akash/sdl/console.test.mjs
+
+akash-pod: build akash/sdl/node_modules/.package-lock.json $(NGINX) $(RUNC) ## the image under runc and behind nginx, as an Akash provider runs it (Linux; needs iproute2, and root or sudo)
+	$(MAKE) --no-print-directory image IMAGE_ARCH=$$($(GO) env GOARCH)
+	$(GO) build -o bin/release ./internal/release
+	$$([ "$$(id -u)" = 0 ] || echo sudo) unshare --net env ARCH=$$($(GO) env GOARCH) NGINX=$(NGINX) RUNC=$(RUNC) \
+	  "$$(command -v node)" --test --test-reporter=spec akash/sdl/pod.test.mjs
 
 alerts: $(PROMTOOL) ## ops/alerts.yml, its tests and the dashboard's queries under Prometheus' own promtool
 	$(PROMTOOL) check rules --lint-fatal ops/alerts.yml

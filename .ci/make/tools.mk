@@ -7,6 +7,7 @@ FIREFOX ?= $(firstword $(wildcard /usr/bin/firefox-esr /usr/bin/firefox) /usr/bi
 CADDY   ?= /usr/bin/caddy
 SOFFICE ?= /usr/bin/soffice
 NGINX   ?= /usr/sbin/nginx
+RUNC    := $(firstword $(wildcard /usr/bin/runc) /usr/sbin/runc)
 PGBOUNCER ?= /usr/sbin/pgbouncer
 INITDB  := $(firstword $(wildcard /usr/lib/postgresql/*/bin/initdb) initdb)
 PROMTOOL ?= /usr/bin/promtool
@@ -33,6 +34,9 @@ $(SOFFICE):
 
 $(NGINX):
 	.ci/apt nginx openssl procps
+
+$(RUNC):
+	.ci/apt runc
 
 $(PGBOUNCER):
 	.ci/apt pgbouncer
