@@ -170,7 +170,7 @@ func (s *SDL) Validate() error {
 	for name, placement := range s.Profiles.Placement {
 		for service, price := range placement.Pricing {
 			if !denom.MatchString(price.Denom) || price.Amount <= 0 || math.IsNaN(price.Amount) || math.IsInf(price.Amount, 0) {
-				p.add("profiles.placement."+name+".pricing."+service, "is %v %q; use an amount of uact (new deployments cannot use uakt)",
+				p.add("profiles.placement."+name+".pricing."+service, "is %v %q; use an amount of uact, and not of uakt",
 					price.Amount, price.Denom)
 			}
 		}

@@ -22,7 +22,7 @@ type akashDeployCmd struct {
 	File       string        `arg:"" default:"deploy.sdl.yaml" help:"The deployment file."`
 	Deposit    float64       `default:"5" help:"Ignored: Akash pays from the account's credits." placeholder:"USD"`
 	Provider   string        `help:"Take this provider's bid; default: the cheapest that has what the file requires." placeholder:"ADDRESS"`
-	DSeq       string        `name:"dseq" help:"A running lease to take up, or one whose answer was lost." placeholder:"NUMBER"`
+	DSeq       string        `name:"dseq" help:"A lease to take up, or one whose answer was lost." placeholder:"NUMBER"`
 	Window     time.Duration `default:"30s" help:"How long to collect bids before choosing one." placeholder:"TIME"`
 	Wait       time.Duration `default:"5m" help:"How long to wait for a bid, and for a healthy node." placeholder:"TIME"`
 	AKT        float64       `name:"akt-usd" help:"Price of an AKT in US dollars, for a file that pays in AKT." placeholder:"USD"`
@@ -71,7 +71,8 @@ func (c akashDeployCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) err
 	most := mostOf(sdl, usdPerUnit(1)) // The Console reads every amount as uact.
 	prompter := &akashPrompter{a: a, yes: c.Yes, prices: c.Prices, most: most}
 	d := &akash.Deployer{
-		Console: console, Home: cfg.Home, SDL: string(text), Deposit: c.Deposit, Provider: c.Provider, AdoptDSeq: c.DSeq, Secrets: a.secretValues(cfg), USD: usd, Window: c.Window, Wait: c.Wait,
+		Console: console, Home: cfg.Home, SDL: string(text), Deposit: c.Deposit, Provider: c.Provider,
+		AdoptDSeq: c.DSeq, Secrets: a.secretValues(cfg), USD: usd, Window: c.Window, Wait: c.Wait,
 		Operator: prompter, SkipImageCheck: c.SkipImageCheck, KeepHome: true, CheckTestnet: checkTestnetUpdate,
 		Poll: a.akashPause, LostWindow: a.akashPause,
 	}

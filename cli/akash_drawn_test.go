@@ -225,7 +225,9 @@ func (d *drawnTenant) checkSuccess(command, said string, before, after *akashtes
 		command == "status" {
 		d.t.Fatalf("got exit 0 with a provider that is offline since %s, want 4", after.OfflineSince)
 	}
-	if before.PortChanges != after.PortChanges || !strings.Contains(said, " healthy, height") {
+
+	changed := before.PortChanges != after.PortChanges || before.LeaseState != after.LeaseState
+	if changed || !strings.Contains(said, " healthy, height") {
 		return
 	}
 

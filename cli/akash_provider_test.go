@@ -115,7 +115,8 @@ func TestAkashOffersAMoveWhereNoUpdateHelps(t *testing.T) {
 	server.On(http.MethodGet, "/health", akashtest.Says(http.StatusServiceUnavailable,
 		`{"status":"unhealthy","checks":[{"name":"disk","status":"unhealthy","detail":"0 MB free"}]}`))
 
-	if _, _, said := s.run(deployArgs("--yes")...); !strings.Contains(said, move) || strings.Contains(said, "akash close") {
+	_, _, said := s.run(deployArgs("--yes")...)
+	if !strings.Contains(said, move) || strings.Contains(said, "akash close") {
 		t.Errorf("a full volume: got\n%s\nwant a move, and no offer to close", said)
 	}
 

@@ -27,9 +27,9 @@ type akashStatusCmd struct {
 func (akashStatusCmd) Help() string {
 	return `Asks Akash for the deployment that the home remembers, and the node itself through the provider's ingress. The bootstrap lines
 are what others put into p2p.bootstrap. The exit code is 4 if it is closed, if the node is unhealthy or does not
-answer, or if the lease is about to end: its provider has given notice or has been offline for two days, its funds or its
-runtime limit leave less than 20 hours, or the account is on trial. It also dials the node, and shows whether peers and
-pages can reach it.`
+answer, or if the lease is about to end: its provider has given notice or has been offline for two days, its funds or
+its runtime limit leave less than 20 hours, or the account is on trial. It also dials the node, and shows whether peers
+and pages can reach it.`
 }
 
 // healthUnreachable is the state of a node that does not answer.
