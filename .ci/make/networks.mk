@@ -17,7 +17,7 @@ testnet-life: ## a public testnet from its founding with 0.5.0 to its reset, on 
 	.ci/gotest -tags upgrade -timeout 30m -run TestTheLifeOfAPublicTestnet ./cli
 
 committee-life: ## seven members, one of 0.8.0 and one on akash practice, outlive their founders; needs the git history
-	.ci/gotest -tags upgrade -timeout 30m -run TestANetworkOutlivesItsFounders ./cli
+	.ci/gotest -tags upgrade -timeout 30m -run 'TestANetworkOutlivesItsFounders|TestCommandsInAnOlderImage' ./cli
 
 akash-life: js-build $(CHROMIUM) ## the last commit through make push to a node on akash practice, and COURSES=200 drawn courses there
 	CHROMIUM=$(CHROMIUM) .ci/gotest -tags image -count 1 -timeout 45m -run '^Test(FromAClone|DrawnCourses).*OnAkash$$' ./cli \
