@@ -35,8 +35,8 @@ func (c *Console) runningServices(ctx context.Context, of LeaseID) (map[string]S
 		return nil, fmt.Errorf("making the request: %w", err)
 	}
 
-	req.Header.Set("Authorization", "Bearer "+token)
 	req.Close = true
+	req.Header.Set("Authorization", "Bearer "+token)
 
 	transport := c.client.Transport.(*http.Transport).Clone() // NewConsole has made it.
 	transport.TLSClientConfig = c.providerTLS(ctx, s, host)

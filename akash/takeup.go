@@ -184,13 +184,13 @@ func (s *State) recordRunning(running *SDL) error {
 
 // checkSameVolume returns ErrFixed unless next has the mounts and the home of the service that runs.
 func checkSameVolume(running, next Service) error {
-	if was, now := running.mounts(), next.mounts(); !maps.Equal(was, now) {
+	if !maps.Equal(running.mounts(), next.mounts()) {
 		return fmt.Errorf("%w: the lease has the mounts %q, and the file has %q, where the node may not find its keys; "+
-			"the file is not sent: correct its params.storage", ErrFixed, was, now)
+			"the file is not sent: correct its params.storage", ErrFixed, running.mounts(), next.mounts())
 	}
-	if was, now := running.homeOnVolume(), next.homeOnVolume(); was != now {
+	if was := running.homeOnVolume(); was != next.homeOnVolume() {
 		return fmt.Errorf("%w: the node's home is %q, and the file has %q, where --init would make new keys; "+
-			"the file is not sent: correct its PARADOX_HOME or --home", ErrFixed, was, now)
+			"the file is not sent: correct its PARADOX_HOME or --home", ErrFixed, was, next.homeOnVolume())
 	}
 
 	return nil
@@ -208,7 +208,9 @@ func (svc Service) mounts() map[string]string {
 
 // suffixOf returns the State.Suffix with which a file's leased addresses have the names of those that run.
 func suffixOf(file, running map[string]Service) (suffix string, err error) {
-	written, leased := addressNames(file), addressNames(running)
+	written := addressNames(file)
+	leased := addressNames(running)
+
 	if len(written) > 0 && len(leased) > 0 {
 		suffix = strings.TrimPrefix(leased[0], written[0])
 	}

@@ -80,6 +80,7 @@ func TestANewHomeTakesUpALease(t *testing.T) {
 		}
 
 		s.expect(exitOK, "runs", deploy("--yes")...)
+
 		want := s.expect(exitOK, "", "akash", "status")
 
 		s.env = append(s.env, "PARADOX_HOME="+filepath.Join(s.home, "new"))

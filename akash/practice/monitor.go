@@ -82,10 +82,10 @@ func (c *Console) closeAbandoned() {
 		case !offline && d.State == "closed":
 			d.pod.stop()
 		case offline && d.LeaseState == "active" && c.cfg.Now().Sub(d.OfflineSince) >= offlineLimit:
-			c.note("Deployment %s: the Console closes it, since its provider is offline. The node runs on.", d.DSeq)
 			d.State = "closed"
 			d.LeaseState = "closed"
 			d.reason = "lease_closed_owner"
+			c.note("Deployment %s: the Console closes it, since its provider is offline. The node runs on.", d.DSeq)
 		}
 	}
 }

@@ -45,7 +45,8 @@ func (c *Console) provider(w http.ResponseWriter, r *http.Request) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	address, now := r.PathValue("address"), c.cfg.Now().UTC()
+	address := r.PathValue("address")
+	now := c.cfg.Now().UTC()
 	record := map[string]any{
 		"owner": address, "hostUri": c.cfg.Provider, "isOnline": true, "lastOnlineDate": now, "lastCheckDate": now,
 	}
