@@ -430,7 +430,7 @@ func (d *Deployer) deployment(ctx context.Context, s *State) (*DeploymentInfo, e
 	if err != nil {
 		return nil, err
 	}
-	return lot, lot.CheckActive()
+	return lot, d.Console.CheckActive(ctx, lot)
 }
 
 // ActiveLease returns the lease that is paid for, or nil. One that the provider reclaims goes on until its window ends.

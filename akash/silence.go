@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net"
 	"net/url"
@@ -24,6 +25,8 @@ const (
 	silenceToClose = 14 * 24 * time.Hour
 	// silenceToWarn lets a weekend's outage pass, and leaves a committee twelve days to replace the member.
 	silenceToWarn = 2 * 24 * time.Hour
+	// stoppedWait bounds how long the report of an end waits for the provider's record.
+	stoppedWait = 10 * time.Second
 )
 
 // mayStillVote is the advice about a node that nobody can reach to stop it.
@@ -69,19 +72,32 @@ func (c *Console) checkProvider(ctx context.Context, provider string, now time.T
 		since.Add(silenceToClose).UTC().Format(time.DateOnly), mayStillVote)
 }
 
-// CheckStopped returns an error if a deployment's lease has ended while its provider is offline. Such a provider may
-// not have learnt of the end, and may keep the node running.
-func (c *Console) CheckStopped(ctx context.Context, lot *DeploymentInfo) error {
-	if len(lot.Leases) == 0 || lot.ActiveLease() != nil {
-		return nil
-	}
+// CheckStopped returns an error if the provider of a lease that has ended is offline. Such a provider may not have
+// learnt of the end, and may keep the node running.
+func (c *Console) CheckStopped(ctx context.Context, provider string) error {
+	ctx, cancel := context.WithTimeout(ctx, stoppedWait)
+	defer cancel()
 
-	since, _ := c.offlineSince(ctx, lot.Leases[len(lot.Leases)-1].ID.Provider) // The end is reported in any case.
+	since, _ := c.offlineSince(ctx, provider) // The end is reported in any case.
 	if since.IsZero() {
 		return nil
 	}
 
 	return fmt.Errorf("the provider is offline, and may not know of the end. %s", mayStillVote)
+}
+
+// CheckActive is [DeploymentInfo.CheckActive], and adds the error of CheckStopped.
+func (c *Console) CheckActive(ctx context.Context, lot *DeploymentInfo) error {
+	return c.withStopped(ctx, lot, lot.CheckActive())
+}
+
+// withStopped adds the error of CheckStopped to one that reports the end of a deployment.
+func (c *Console) withStopped(ctx context.Context, lot *DeploymentInfo, ended error) error {
+	if ended == nil || len(lot.Leases) == 0 {
+		return ended
+	}
+
+	return errors.Join(ended, c.CheckStopped(ctx, lot.Leases[len(lot.Leases)-1].ID.Provider))
 }
 
 // isSilent reports whether the provider says nothing about a lease.

@@ -82,8 +82,8 @@ func (d *Deployer) leaseToTakeUp(ctx context.Context) (*Lease, error) {
 
 	switch lease := lot.ActiveLease(); {
 	case lease == nil, lot.Deployment.State != stateActive:
-		return nil, usererr.Check.Errorf("deployment %s is %s, and has no running lease to take up; see it at "+
-			"https://console.akash.network", d.AdoptDSeq, lot.Deployment.State)
+		return nil, d.Console.withStopped(ctx, lot, usererr.Check.Errorf("deployment %s is %s, and has no running "+
+			"lease to take up; see it at https://console.akash.network", d.AdoptDSeq, lot.Deployment.State))
 	case d.Provider != "" && d.Provider != lease.ID.Provider:
 		return nil, usererr.Input.Errorf("--provider %s: deployment %s is leased from %s; leave --provider out",
 			d.Provider, d.AdoptDSeq, lease.ID.Provider)

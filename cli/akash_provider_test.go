@@ -70,6 +70,23 @@ func TestAkashStatusFailsWhileAProviderStaysOffline(t *testing.T) {
 	}
 }
 
+func TestEveryCommandThatReportsAnEndWarnsOfAnOfflineProvider(t *testing.T) {
+	const warning = "give its keys to no other node"
+
+	s, server := quickTenant(t)
+	s.expect(exitOK, "runs", deployArgs("--yes")...)
+	server.Change(func(all []*akashtest.Deployment) { all[0].OfflineSince = time.Now().AddDate(0, 0, -15) })
+
+	s.expect(exitUnhealthy, warning, deployArgs("--yes")...)
+	s.expect(exitUnhealthy, warning, deployArgs("--dry-run")...)
+	s.expect(exitOK, warning, "akash", "close", "--yes")
+	s.expect(exitUnhealthy, warning, deployArgs("--dseq=1001", "--yes")...)
+
+	s.expect(exitOK, "runs", deployArgs("--yes")...)
+	server.Change(func(all []*akashtest.Deployment) { all[1].OfflineSince = time.Now() })
+	s.expect(exitOK, warning, "akash", "close", "--yes", "--json")
+}
+
 func TestANewHomeTakesUpALease(t *testing.T) {
 	for _, flag := range []string{"--ip", "--no-ip", "--testnet"} {
 		s, server := quickTenant(t)

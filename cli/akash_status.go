@@ -80,8 +80,8 @@ func (c akashStatusCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) err
 		return err
 	}
 
-	if err := lot.CheckActive(); err != nil {
-		return errors.Join(err, console.CheckStopped(ctx, lot))
+	if err := console.CheckActive(ctx, lot); err != nil {
+		return err
 	}
 	if !health.Works() {
 		threats = append(threats, console.Explain(ctx, lot, health))
@@ -325,13 +325,25 @@ func (c akashCloseCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) erro
 		})
 	}
 
-	return a.print(map[string]any{"closed": dseq}, func(w io.Writer) {
+	view := struct {
+		Closed   string   `json:"closed"`
+		Warnings []string `json:"warnings,omitempty"`
+	}{Closed: dseq}
+
+	if s.Lease != nil {
+		if err := console.CheckStopped(ctx, s.Lease.Provider); err != nil {
+			view.Warnings = []string{err.Error()}
+		}
+	}
+
+	return a.print(view, func(w io.Writer) {
 		if dseq == "" {
 			fmt.Fprintln(w, "There was none, and it is forgotten.")
 			return
 		}
 
 		fmt.Fprintf(w, "Deployment %s is closed; what was set aside and not spent goes back to the account.\n", dseq)
+		writeWarnings(w, view.Warnings)
 	})
 }
 
