@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -184,6 +185,32 @@ rm() { echo "ran rm" >&2; }
 
 		if out, _ := cmd.CombinedOutput(); !strings.HasSuffix(string(out), "failed\n") {
 			t.Errorf("got\n%s\nwant nothing to run after %s has failed", out, step)
+		}
+	}
+}
+
+// TestTheGuidesShellOverwritesNoBackup runs its commands against a lease that has ended, whose shell prints nothing.
+func TestTheGuidesShellOverwritesNoBackup(t *testing.T) {
+	needs.Unix(t)
+
+	text, err := os.ReadFile("../docs/akash.md")
+	must(t, err)
+
+	setup := regexp.MustCompile(`(?m)^(    .*\n)*    node_shell\(\).*\n`).Find(text)
+
+	for _, name := range []string{"backup.txt", "node.move"} {
+		dir := t.TempDir()
+		for _, file := range []string{name, "backup.pass"} {
+			must(t, os.WriteFile(filepath.Join(dir, file), []byte("keys"), 0o600))
+		}
+
+		line := regexp.MustCompile("node_shell [^`]*> " + name).Find(text)
+		cmd := exec.Command("/bin/sh", "-c", strings.Replace(string(setup), "provider-services", "true", 1)+string(line))
+		cmd.Dir = dir
+		out, _ := cmd.CombinedOutput()
+
+		if got, err := os.ReadFile(filepath.Join(dir, name)); setup == nil || line == nil || string(got) != "keys" {
+			t.Errorf("%s%s: got %q, %v and the output %q, want the file as it was", setup, line, got, err, out)
 		}
 	}
 }
