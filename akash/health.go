@@ -283,8 +283,8 @@ func (e *NodeError) Error() string {
 	case e.Health.full:
 		b.WriteString(". Keep it, because it has the keys. Its volume cannot grow, but " + moveAdvice)
 	default:
-		b.WriteString(". `paradox akash deploy` waits again or sends a corrected file. If the volume is full or " +
-			"damaged, " + moveAdvice + "; " + closing)
+		b.WriteString(". `paradox akash deploy` waits again or sends a corrected file. If the volume is full, " +
+			moveAdvice + "; " + closing)
 	}
 
 	return b.String()
