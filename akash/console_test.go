@@ -241,6 +241,8 @@ func FuzzAnswers(f *testing.F) {
 		if u, err := parseProvider(b); err == nil && u.Host == "" {
 			t.Errorf("got provider %+v, want one with a host", u)
 		}
+		_, _ = parseOfflineSince(b)
+		_, _ = parseManifest(b)
 		if s, err := parseToken(b); err == nil && strings.ContainsAny(s, "\r\n ") {
 			t.Errorf("got token %q, want one without blanks", s)
 		}
@@ -257,7 +259,7 @@ func FuzzAnswers(f *testing.F) {
 		if h := parseHealth(b); h != nil {
 			lines = append(lines, h.Findings...)
 		}
-		if err := parseResult(b, b); err != nil {
+		if err := parseResult(b, b, true); err != nil {
 			lines = append(lines, err.Error())
 		}
 

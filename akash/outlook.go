@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"time"
 
 	"github.com/phantom-paradox/paradox/internal/usererr"
@@ -56,6 +57,7 @@ func (c *Console) Outlook(ctx context.Context, lot *DeploymentInfo, now time.Tim
 
 	o.add("what the provider has yet to withdraw", err)
 	o.add("the provider's notice", lot.CheckReclaiming())
+	o.add("since when the provider is offline", c.checkProvider(ctx, lease.ID.Provider, now))
 	o.add("the funds", checkFunds(funds-o.Owed, price))
 	o.add("the runtime limit", c.checkRuntimeLimit(ctx, lease.ID.DSeq, now))
 	o.add("whether the account is on trial", c.checkTrial(ctx))
@@ -79,10 +81,12 @@ func (o *Outlook) add(what string, err error) {
 	}
 }
 
-// lacksRoute reports whether the Console does not offer a request, as an older one may not.
+// lacksRoute reports whether the Console does not offer a request, as an older or a newer one may not.
 func lacksRoute(err error) bool {
 	no, refused := errors.AsType[*Refusal](err)
-	return refused && (no.Status == http.StatusNotFound || no.Status == http.StatusMethodNotAllowed)
+	return refused && slices.Contains([]int{
+		http.StatusNotFound, http.StatusMethodNotAllowed, http.StatusGone, http.StatusNotImplemented,
+	}, no.Status)
 }
 
 // funds returns what a deployment had of a currency when its provider last withdrew.

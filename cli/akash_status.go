@@ -27,8 +27,9 @@ type akashStatusCmd struct {
 func (akashStatusCmd) Help() string {
 	return `Asks Akash for the deployment that the home remembers, and the node itself through the provider's ingress. The bootstrap lines
 are what others put into p2p.bootstrap. The exit code is 4 if it is closed, if the node is unhealthy or does not
-answer, or if the lease is about to end: its provider has given notice, its funds or its runtime limit leave less than
-20 hours, or the account is on trial. It also dials the node, and shows whether peers and pages can reach it.`
+answer, or if the lease is about to end: its provider has given notice or has been offline for two days, its funds or
+its runtime limit leave less than 20 hours, or the account is on trial. It also dials the node, and shows whether peers
+and pages can reach it.`
 }
 
 // healthUnreachable is the state of a node that does not answer.
@@ -79,7 +80,7 @@ func (c akashStatusCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) err
 		return err
 	}
 
-	if err := lot.CheckActive(); err != nil {
+	if err := console.CheckActive(ctx, lot); err != nil {
 		return err
 	}
 	if !health.Works() {
@@ -324,13 +325,25 @@ func (c akashCloseCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) erro
 		})
 	}
 
-	return a.print(map[string]any{"closed": dseq}, func(w io.Writer) {
+	view := struct {
+		Closed   string   `json:"closed"`
+		Warnings []string `json:"warnings,omitempty"`
+	}{Closed: dseq}
+
+	if s.Lease != nil {
+		if err := console.CheckStopped(ctx, s.Lease.Provider); err != nil {
+			view.Warnings = []string{err.Error()}
+		}
+	}
+
+	return a.print(view, func(w io.Writer) {
 		if dseq == "" {
 			fmt.Fprintln(w, "There was none, and it is forgotten.")
 			return
 		}
 
 		fmt.Fprintf(w, "Deployment %s is closed; what was set aside and not spent goes back to the account.\n", dseq)
+		writeWarnings(w, view.Warnings)
 	})
 }
 
