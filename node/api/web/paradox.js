@@ -9073,6 +9073,7 @@ function sendingError(error, id, reference) {
 // packages/client/dist/mover.js
 var timeout = 12e4;
 var cancelsAtOnce = 48;
+var forgotten = ["pruned", "nonce_used", "expired"];
 var Mover = class {
   inquiry;
   wishes;
@@ -9158,6 +9159,9 @@ var Mover = class {
     const { network } = this.inquiry.settings;
     const id = intentId(network, old);
     const forgetCancel = () => this.offers.change(reference, { move: void 0 });
+    if (forgotten.includes(answer) && await this.hasSuccessor(reference) && !isTaken(await this.inquiry.status(old))) {
+      return this.conclude(reference, old, cancel);
+    }
     switch (answer) {
       case "pruned":
         this.report({ id, intent: old, reason: "the node cannot prove that the cancel has settled" });
@@ -9177,12 +9181,19 @@ var Mover = class {
     if (!await this.settles(intentId(network, cancel))) {
       return forgetCancel();
     }
+    return this.conclude(reference, old, cancel);
+  }
+  async hasSuccessor(reference) {
+    return (await this.inquiry.settings.store.get(reference))?.offer?.move?.successor !== void 0;
+  }
+  /** Offers a cancelled intent again, reports the result, and forgets the cancel. */
+  async conclude(reference, old, cancel) {
     try {
-      this.report({ id, intent: old, ...await this.offerAgain(reference, old, cancel) });
+      this.report({ id: intentId(this.inquiry.settings.network, old), intent: old, ...await this.offerAgain(reference, old, cancel) });
     } catch (cause) {
       return this.notePostponed(cause);
     }
-    return forgetCancel();
+    return this.offers.change(reference, { move: void 0 });
   }
   /** Waits for the end of an intent, and reports whether it is proven to have settled. */
   async settles(id) {
@@ -9228,8 +9239,17 @@ var Mover = class {
       return { successor: move.successor.id };
     }
     const reason = `the node refuses it as ${answer}`;
+    if (answer === "nonce_out_of_window" && !await this.isFloorHeldBack(cancel)) {
+      throw new Error(reason);
+    }
     await this.offers.change(reference, { ended: reason });
     return { reason };
+  }
+  /** Reports whether the node has settled a cancel, and still shows an unused nonce below it. */
+  async isFloorHeldBack(cancel) {
+    const hasSettled2 = (await this.inquiry.status(cancel)).state === "settled";
+    const { next } = await this.nonces();
+    return hasSettled2 && next !== 0n && next < cancel.nonce;
   }
   /** Reports whether the text of a move is an ask with a valid signature. Anyone who can write the store can edit it. */
   async hasSigned(old, stored) {
