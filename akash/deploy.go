@@ -144,11 +144,13 @@ func (d *Deployer) unchanged(ctx context.Context, s *State) error {
 	if s.TakenUp == "" {
 		return checkFixed(s.SDL, d.SDL)
 	}
-	if _, err := d.deployment(ctx, s); err != nil {
+
+	lot, err := d.deployment(ctx, s)
+	if err != nil {
 		return err
 	}
 
-	return d.compareWithRunning(ctx, s)
+	return d.compareWithRunning(ctx, s, lot)
 }
 
 // leased returns the home's deployment, which must have a lease.

@@ -1,6 +1,7 @@
 package akash
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"go.yaml.in/yaml/v3"
 
 	"github.com/phantom-paradox/paradox/internal/usererr"
 )
@@ -33,17 +36,18 @@ func (d *Deployer) TakeUp(ctx context.Context, agree func(lease LeaseID, unfit e
 		return err
 	}
 
-	lease, err := d.leaseToTakeUp(ctx)
+	lot, err := d.lotToTakeUp(ctx)
 	if err != nil {
 		return err
 	}
 
+	lease := lot.ActiveLease()
 	s := &State{
 		API: d.Console.base, Stage: stageLeased, DSeq: lease.ID.DSeq, Lease: &lease.ID, SDL: storable(d.SDL),
 		TakenUp: digest(storable(d.SDL)), Hosts: lease.Status.hosts(), Reported: lease.Status.generation(),
 	}
 
-	unfit := d.compareWithRunning(ctx, s)
+	unfit := d.compareWithRunning(ctx, s, lot)
 	if errors.Is(unfit, errOtherServices) || ctx.Err() != nil {
 		return errors.Join(unfit, ctx.Err())
 	}
@@ -64,8 +68,8 @@ func (d *Deployer) TakeUp(ctx context.Context, agree func(lease LeaseID, unfit e
 	return s.save(d.Home)
 }
 
-// leaseToTakeUp returns the active lease of AdoptDSeq.
-func (d *Deployer) leaseToTakeUp(ctx context.Context) (*Lease, error) {
+// lotToTakeUp returns the deployment of AdoptDSeq, which has an active lease.
+func (d *Deployer) lotToTakeUp(ctx context.Context) (*DeploymentInfo, error) {
 	if !dseqShape.MatchString(d.AdoptDSeq) {
 		return nil, usererr.Input.Errorf("--dseq %s: give the deployment's number, as the Console shows it", d.AdoptDSeq)
 	}
@@ -88,7 +92,7 @@ func (d *Deployer) leaseToTakeUp(ctx context.Context) (*Lease, error) {
 		return nil, usererr.Input.Errorf("--provider %s: deployment %s is leased from %s; leave --provider out",
 			d.Provider, d.AdoptDSeq, lease.ID.Provider)
 	default:
-		return lease, nil
+		return lot, nil
 	}
 }
 
@@ -96,8 +100,8 @@ func (d *Deployer) leaseToTakeUp(ctx context.Context) (*Lease, error) {
 var errOtherServices = usererr.Input.Errorf("the lease runs other services than the file")
 
 // compareWithRunning makes s describe the containers that the provider runs. It returns an error unless the operator's
-// file keeps their homes, their mounts and the names of their leased addresses.
-func (d *Deployer) compareWithRunning(ctx context.Context, s *State) error {
+// file keeps their homes, their mounts, the names of their leased addresses and the lease's safeguards.
+func (d *Deployer) compareWithRunning(ctx context.Context, s *State, lot *DeploymentInfo) error {
 	running, err := d.Console.runningServices(ctx, *s.Lease)
 	if err != nil {
 		return fmt.Errorf("the file's home and mounts are not checked, so it is not sent: %w; try again later", err)
@@ -114,7 +118,7 @@ func (d *Deployer) compareWithRunning(ctx context.Context, s *State) error {
 			errOtherServices, sortedKeys(running), names)
 	}
 
-	var faults []error
+	faults := []error{checkSameSafeguards(lot.Stored, file)}
 
 	for _, name := range names {
 		next := file.Services[name]
@@ -191,6 +195,30 @@ func checkSameVolume(running, next Service) error {
 	if was := running.homeOnVolume(); was != next.homeOnVolume() {
 		return fmt.Errorf("%w: the node's home is %q, and the file has %q, where --init would make new keys; "+
 			"the file is not sent: correct its PARADOX_HOME or --home", ErrFixed, was, next.homeOnVolume())
+	}
+
+	return nil
+}
+
+// checkSameSafeguards returns ErrFixed if a file has another min_window or tee than the Console's copy, if there is
+// one. No update changes them, so the file would promise what the lease lacks.
+func checkSameSafeguards(stored *Definition, file *SDL) error {
+	var leased SDL
+	if stored == nil || yaml.Unmarshal([]byte(stored.SDL), &leased) != nil || len(leased.Services) == 0 {
+		return nil //nolint:nilerr // The Console keeps no readable copy of some deployments.
+	}
+
+	const differs = "%w: the lease has the %s %q, and the file has %q; the file is not sent: correct it"
+
+	window := func(s *SDL) string { return cmp.Or(s.Reclamation, &Reclamation{}).MinWindow }
+	if window(&leased) != window(file) {
+		return fmt.Errorf(differs, ErrFixed, "reclamation.min_window", window(&leased), window(file))
+	}
+
+	for _, name := range sortedKeys(file.Services) {
+		if was := leased.Services[name].Params.TEE; was != file.Services[name].Params.TEE {
+			return fmt.Errorf(differs, ErrFixed, "params.tee", was, file.Services[name].Params.TEE)
+		}
 	}
 
 	return nil

@@ -72,6 +72,48 @@ func TestALeaseThatWasTakenUpGetsNoFileThatMovesItsHome(t *testing.T) {
 	}
 }
 
+func TestALeaseThatWasTakenUpGetsNoFileThatPromisesWhatItLacks(t *testing.T) {
+	for want, change := range map[string]func(*SDL){
+		"min_window": func(s *SDL) { s.Reclamation = &Reclamation{MinWindow: "168h"} },
+		"params.tee": func(s *SDL) {
+			node := s.Services["node"]
+			node.Params.TEE = cpuTEE
+			s.Services["node"] = node
+		},
+	} {
+		t.Run(want, func(t *testing.T) {
+			w := newWorld(t)
+			w.must()
+
+			sdl, err := Parse([]byte(w.file()))
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			change(sdl)
+
+			file, err := sdl.YAML()
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			unfit := w.takeUp("1001", string(file))
+			_, err = w.impatient(string(file))
+
+			if got := w.one().Updates; got != 1 {
+				t.Errorf("got %d updates, want only that of the first home", got)
+			}
+
+			wantError(t, unfit, ErrFixed, want)
+			wantError(t, err, ErrFixed, want)
+
+			if _, err := w.impatient(w.file()); err != nil {
+				t.Errorf("the right file: got %v, want it sent", err)
+			}
+		})
+	}
+}
+
 func TestALeaseIsTakenUpButNotUpdatedWhileItsProviderIsOffline(t *testing.T) {
 	w := newWorld(t)
 	w.must()
