@@ -35,6 +35,10 @@ func (f inputFlags) document(ctx context.Context, a *app, name string, limit int
 		return bounded.ReadAll(io.LimitReader(in, f.InputBytes), limit)
 	}
 
-	// The sender may take any time to begin, but a document that breaks off must not keep the process forever.
+	if !staysUp() {
+		return userfile.Document(in, limit)
+	}
+
+	// In a provider's shell, a document that breaks off would keep the process forever.
 	return userfile.Document(io.MultiReader(io.LimitReader(in, 1), &stallingReader{ctx: ctx, in: in}), limit)
 }
