@@ -6,6 +6,7 @@ import threading
 import unittest
 import uuid
 from collections.abc import Iterator
+from concurrent.futures import Future
 from typing import Any
 from unittest import mock
 
@@ -131,6 +132,28 @@ class Reads(unittest.TestCase):
         self.settle_on(Wrapper())
         self.client.status(self.id)
         self.assertTrue(self.has_receipt())
+
+    def test_a_slow_status_leaves_no_lent_connection_in_autocommit(self) -> None:
+        own = self.enterContext(psycopg.connect(URL))
+        self.settle_on(mock.Mock(["connection"], connection=lambda: contextlib.nullcontext(own)))
+        execute, has_begun, may_end = own.execute, threading.Event(), threading.Event()
+        self.addCleanup(may_end.set)
+
+        def slowly(*arguments: Any, **options: Any) -> Any:
+            has_begun.set()
+            may_end.wait(60)
+            return execute(*arguments, **options)
+
+        class Late(Future[Any]):
+            def result(self, timeout: float | None = None) -> Any:
+                if timeout is not None and has_begun.wait(60):
+                    raise TimeoutError
+                may_end.set()
+                return super().result()
+
+        with mock.patch.object(own, "execute", slowly), mock.patch("paradox.postgres._reads.Future", Late):
+            self.assertEqual(self.client.status(self.id).state, "settled")
+            self.assertFalse(own.autocommit, "the program's next statements could not be rolled back")
 
     def test_a_kept_receipt_answers_a_status_after_a_pruning(self) -> None:
         self.settle_on(self.connection)

@@ -121,20 +121,22 @@ class Database:
         self._name = checked_text("name", name)
 
     @contextlib.contextmanager
-    def aside(self) -> Iterator[None]:
+    def aside(self, switched: threading.Event) -> Iterator[None]:
         """Makes the statements of this thread skip `paradox.enter`, whose error would abort a transaction that the
-        program has just begun. They must write nothing whose loss could move money twice."""
-        self._thread.is_aside = True
+        program has just begun. They must write nothing whose loss could move money twice.
+
+        `switched` is set before autocommit is turned on for a wrapper's connection, which may be the program's own."""
+        self._thread.aside = switched
         try:
             yield
         finally:
-            self._thread.is_aside = False
+            self._thread.aside = None
 
     def run(self, queries: str, **values: object) -> list[dict[str, Any]]:
         """Runs the queries of a WITH clause, and returns the rows of the one named `result`. `store` is the store's
         name. Only texts pass the driver in either direction, so its conversions do not matter."""
         answer = "json_build_array(%(token)s::text, (SELECT coalesce(json_agg(result), '[]') FROM result))::text"
-        entry = "" if getattr(self._thread, "is_aside", False) else f"FROM paradox.enter({SCHEMA_VERSION})"
+        entry = "" if getattr(self._thread, "aside", None) else f"FROM paradox.enter({SCHEMA_VERSION})"
         statement = f"WITH {queries} SELECT {answer} {entry} WHERE {_UNCACHEABLE}"
         texts = {name: None if value is None else str(value) for name, value in values.items()}
 
@@ -182,6 +184,9 @@ class Database:
                 raise StoreError(_LEAVE_TRANSACTION)
 
             before = connection.autocommit
+            if self.is_wrapped and not before and (switched := getattr(self._thread, "aside", None)):
+                switched.set()
+
             connection.autocommit = True
             try:
                 yield connection

@@ -40,7 +40,7 @@ class Reads:
             return task()
 
         try:
-            return self._start(task).result(patience)
+            return self._await(task, patience)
         except TimeoutError:
             self._thread.patience = 0
             raise UnavailableError("the database has not answered in time") from None
@@ -48,24 +48,35 @@ class Reads:
             if not self._database.is_wrapped:
                 raise
 
-        return self._run_aside(task)  # A program's wrapper may have a connection only for the calling thread.
+        # A program's wrapper may have a connection only for the calling thread.
+        return self._run_aside(task, threading.Event())
 
-    def _run_aside(self, task: Callable[[], _T]) -> _T:
+    def _await(self, task: Callable[[], _T], patience: float) -> _T:
+        switched = threading.Event()
+        outcome = self._start(task, switched)
+        try:
+            return outcome.result(patience)
+        except TimeoutError:
+            if not switched.is_set():
+                raise
+        return outcome.result()  # Until then, the program's own statements could commit at once.
+
+    def _run_aside(self, task: Callable[[], _T], switched: threading.Event) -> _T:
         outer = getattr(self._thread, "patience", None)
         self._thread.patience = None  # The tasks within a task need no further thread.
         try:
-            with self._database.aside():
+            with self._database.aside(switched):
                 return task()
         finally:
             self._thread.patience = outer
 
-    def _start(self, task: Callable[[], _T]) -> Future[_T]:
+    def _start(self, task: Callable[[], _T], switched: threading.Event) -> Future[_T]:
         outcome: Future[_T] = Future()
         slots = self._slots.get()
 
         def work() -> None:
             try:
-                outcome.set_result(self._run_aside(task))
+                outcome.set_result(self._run_aside(task, switched))
             except Exception as error:
                 outcome.set_exception(error)
             finally:
