@@ -11,7 +11,10 @@ import (
 )
 
 // offerAgain submits the successor of an intent whose cancel has settled, unless its offer has ended.
-func (k *keeper) offerAgain(ctx context.Context, old, cancel *intent.Signed) error {
+func (k *keeper) offerAgain(ctx context.Context, f offer) error {
+	old := f.cancelled()
+	cancel := f.Cancel.Signed
+
 	next, err := k.owner.lookUpAsk(ctx, ledger.SuccessorOf(&old.Intent))
 	if err != nil {
 		return err
@@ -22,7 +25,7 @@ func (k *keeper) offerAgain(ctx context.Context, old, cancel *intent.Signed) err
 		return k.conclude(moved)
 	}
 
-	f, err := k.storeSuccessor(ctx, old, cancel)
+	f, err = k.storeSuccessor(ctx, f)
 	if err != nil {
 		return err
 	}
@@ -64,18 +67,25 @@ func (k *keeper) isFloorHeldBack(ctx context.Context, cancel *intent.Signed) boo
 }
 
 // storeSuccessor returns the offer of a cancelled intent once it has a successor, or a reason why it has ended.
-func (k *keeper) storeSuccessor(ctx context.Context, old, cancel *intent.Signed) (stored offer, _ error) {
-	outdated, err := k.whyOutdated(ctx, old, cancel.Created)
+func (k *keeper) storeSuccessor(ctx context.Context, found offer) (stored offer, _ error) {
+	old := found.cancelled()
+
+	outdated, err := k.whyOutdated(ctx, old, found.Cancel.Signed.Created)
 	if err != nil {
 		return stored, err
 	}
 
-	w, err := k.owner.awaitFloor(ctx, &old.Intent, k.floorLag)
+	lag := k.floorLag
+	if found.hasSuccessor() { // An earlier call has waited, and each payment until the move ends would do so again.
+		lag = 0
+	}
+
+	w, err := k.owner.awaitFloor(ctx, &old.Intent, lag)
 	if err != nil {
 		return stored, err
 	}
 
-	if w.Floor < old.Nonce {
+	if lag > 0 && w.Floor < old.Nonce {
 		k.floorLag = 0
 	}
 
@@ -131,6 +141,9 @@ func (k *keeper) whyOutdated(ctx context.Context, old *intent.Signed, cancelled 
 
 	return "", nil
 }
+
+// hasSuccessor reports whether an offer with a cancel has the successor of the cancelled ask.
+func (f *offer) hasSuccessor() bool { return f.current().Nonce != f.cancelled().Nonce }
 
 // signSuccessor adds a successor to an offer, or else ends it. The caller holds k.mu.
 func (k *keeper) signSuccessor(f *offer, w *Nonce) error {

@@ -6,6 +6,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
@@ -96,6 +97,90 @@ func TestAnUnusedNonceBelowItEndsAnOfferWithAReport(t *testing.T) {
 
 		if len(reports) != 1 || !strings.Contains(reports[0], "has ended: the node refuses it as nonce_out_of_window") {
 			t.Errorf("got %q, want the end of the offer", reports)
+		}
+	})
+}
+
+// A detour lets a function answer requests in the node's place. That reports whether it has.
+type detour struct {
+	http.RoundTripper
+
+	answer func(http.ResponseWriter, *http.Request) bool
+}
+
+func (d *detour) RoundTrip(r *http.Request) (*http.Response, error) {
+	if w := httptest.NewRecorder(); d.answer != nil && d.answer(w, r) {
+		return w.Result(), nil
+	}
+
+	return d.RoundTripper.RoundTrip(r)
+}
+
+// storeSuccessor leaves a move with a successor that a full pool has refused. It returns the old ask.
+func (s *shop) storeSuccessor() (intent.ID, *detour) {
+	routes := &detour{RoundTripper: s.call.Transport}
+
+	s.box.Close()
+	s.box = must(s.node.WithTransport(routes).OpenOutbox(s.call.Outbox))
+	s.box = s.box.WithUpkeep(client.Upkeep{File: s.file, Sign: s.sign})
+
+	ask := s.listOverWage(0)
+
+	s.beforeAsk = func() { s.meanwhile(func() { s.archive.become(full) }) }
+	s.payWage()
+	s.meanwhile(func() { s.archive.become(well) })
+
+	return ask, routes
+}
+
+func TestAStoredSuccessorDelaysNoPayment(t *testing.T) {
+	inShop(t, func(s *shop) {
+		_, routes := s.storeSuccessor()
+		defer s.box.Close()
+
+		routes.answer = func(w http.ResponseWriter, r *http.Request) bool {
+			fmt.Fprint(w, `{"floor": "0", "next": "2", "taken": "01"}`)
+			return r.URL.Path == "/api/user/nonce"
+		}
+
+		began := time.Now()
+		sent := s.submit("tip", func(nonce uint64) (*intent.Intent, error) {
+			return s.builder(nonce).Pay(s.net, "1", Money, public(s.bank).String())
+		})
+
+		if took := time.Since(began); sent.State != client.Pending || took > time.Second {
+			t.Errorf("got %q, %v after %s, want it pending at once", sent.State, sent.Err, took)
+		}
+	})
+}
+
+func TestAStoredSuccessorWaitsForWordOfTheOldAsk(t *testing.T) {
+	inShop(t, func(s *shop) {
+		ask, routes := s.storeSuccessor()
+		defer s.box.Close()
+
+		offers := func() int {
+			return len(s.where(func(e entry) bool { return e.isPooled() && e.Signed.Kind == intent.Ask }))
+		}
+
+		routes.answer = func(w http.ResponseWriter, r *http.Request) bool {
+			w.WriteHeader(http.StatusBadGateway)
+			return strings.HasSuffix(r.URL.Path, ask.String())
+		}
+
+		s.meanwhile(func() { s.archive.prune(true) })
+		s.tip("first")
+
+		if got := offers(); got != 0 {
+			t.Errorf("while the old ask may have sold: got %d offers, want none", got)
+		}
+
+		routes.answer = nil
+
+		s.tip("second")
+
+		if got := offers(); got != 1 {
+			t.Errorf("got %d offers, want 1", got)
 		}
 	})
 }

@@ -142,8 +142,10 @@ class Mover:
         elif self._has_parted(old):
             self._offers.note(old, ended="the item has changed hands")
 
-        nonces = await_floor(self._client, old, self._floor_lag)
-        if nonces.floor < old["nonce"]:
+        # An earlier call has waited for a stored successor, and each payment until the move ends would do so again.
+        lag = 0 if self._offers.has_successor(old) else self._floor_lag
+        nonces = await_floor(self._client, old, lag)
+        if lag and nonces.floor < old["nonce"]:
             self._floor_lag = 0
 
         ask = self._offers.successor(old, nonces, self._sign)

@@ -10,6 +10,7 @@ from unittest import mock
 import paradox
 from lives.book import PLAYER, WALLET
 from lives.life import FILE_STORE, living
+from paradox._moved import await_floor
 from paradox._offers import Offers
 
 ITEM = f"{WALLET.address}/bow"
@@ -57,6 +58,12 @@ class Successors(unittest.TestCase):
         self.node.prune()
         self.send("tip")
         self.assertEqual(self.world.offers(ITEM), 1)
+
+    def test_a_stored_successor_delays_no_payment(self) -> None:
+        self.move(lambda: setattr(self.node, "fault", "is full"))
+        with mock.patch("paradox._mover.await_floor", wraps=await_floor) as wait:
+            self.send("tip")
+        self.assertEqual(wait.call_args.args[-1], 0)
 
     def test_an_unused_nonce_below_it_ends_an_offer_with_a_report(self) -> None:
         told = self.move(lambda: self.world.book.used.discard((WALLET.address, WALLET.address, 1)))
