@@ -20,9 +20,13 @@ import (
 
 // payOut pays a sheet of one row, as the command does. It passes over a shortfall, as if the funds left after the plan.
 func (r *run) payOut(ctx context.Context) lives.Outcome {
-	n := r.file.Intents()
 	text := fmt.Sprintf("address,amount,reference\n%s,%s,%s\n", intent.Key(r.To), lives.Amount, r.Reference)
 
+	return r.paySheet(ctx, text)
+}
+
+func (r *run) paySheet(ctx context.Context, text string) lives.Outcome {
+	n := r.file.Intents()
 	p := &payout.Payout{
 		Sheet:   must(payout.ReadMapped(strings.NewReader(text), n, lives.Money, openitems.Options{}, nil)),
 		Network: n, Node: r.node, Outbox: r.box, Chain: openVault{}, Dir: r.Outbox, Rounds: facts.NewRounds(r.Home, n),
