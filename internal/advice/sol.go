@@ -20,10 +20,12 @@ func EnoughSOL(cost uint64) uint64 {
 }
 
 // LacksSOL reports whether the error of a transaction, with its log, says that an account has too little SOL.
-// The phrases are the names of Solana's TransactionError, and what the System program logs for a transfer.
+// The phrases are the names of Solana's TransactionError, its sentences for them, which are all that the settler
+// keeps of a failed simulation, and what the System program logs for a transfer.
 func LacksSOL(said string) bool {
 	for _, phrase := range []string{
 		"InsufficientFundsForRent", "InsufficientFundsForFee", `"AccountNotFound"`, "insufficient lamports",
+		"insufficient funds for rent", "Insufficient funds for fee", "no record of a prior credit",
 	} {
 		if strings.Contains(said, phrase) {
 			return true
