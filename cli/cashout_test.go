@@ -40,7 +40,16 @@ func TestCashingOut(t *testing.T) {
 	payee := seeded('b')
 	file := filepath.Join(n.dir, "payee.json")
 	must(t, keys.WriteSolana(file, []byte(payee)))
-	n.must("payout", n.sheet("wages.csv", payee.PublicKey().String()+",10,wages"), "--yes")
+
+	// The payee's entry is opened by a key that has just the SOL for which the payout asks.
+	clerk := seeded('c')
+	clerkFile := filepath.Join(n.dir, "clerk.json")
+	must(t, keys.WriteSolana(clerkFile, []byte(clerk)))
+
+	sheet := n.sheet("wages.csv", payee.PublicKey().String()+",10,wages")
+	wages := []string{"payout", sheet, "--yes", "--payer", clerkFile}
+	must(t, cluster.Airdrop(t.Context(), n.askedSOL(wages...), clerk.PublicKey()))
+	n.must(wages...)
 
 	fillUp := func(lamports uint64) {
 		has, err := cluster.Lamports(t.Context(), payee.PublicKey())
@@ -85,13 +94,20 @@ func (n *payingNetwork) askedSOL(args ...string) uint64 {
 
 	_, said := n.outputs(args...)
 
-	m := regexp.MustCompile(`not enough SOL.* needs \D*([\d.]+) SOL`).FindStringSubmatch(said)
+	return namedSOL(n.t, said)
+}
+
+// namedSOL returns the lamports that an error for lack of SOL names.
+func namedSOL(t *testing.T, said string) uint64 {
+	t.Helper()
+
+	m := regexp.MustCompile(`(?:not enough SOL.*|opening the entries) needs \D*([\d.]+) SOL`).FindStringSubmatch(said)
 	if m == nil || strings.Contains(said, "InsufficientFunds") {
-		n.t.Fatalf("%s: got %q, want an amount of SOL, and none of Solana's own errors", args, said)
+		t.Fatalf("got %q, want an amount of SOL, and none of Solana's own errors", said)
 	}
 
 	lamports, err := draft.Amount(m[1], intent.Mint{Symbol: "SOL", Decimals: 9})
-	n.good(err)
+	must(t, err)
 
 	return lamports
 }

@@ -42,9 +42,10 @@ func TestVaultDeploy(t *testing.T) {
 	}
 
 	deploy(exitFailed, "has 0 SOL and needs", "--yes")
+	_, _, said := s.run("vault", "deploy", "--key", file, "--rpc", machine.URL(), "--yes")
 	client := rpc.New(machine.URL())
 	defer client.Close()
-	if err := wallet.New(wallet.Config{RPC: client}).Airdrop(t.Context(), 10*solana.LAMPORTS_PER_SOL, payer.PublicKey()); err != nil {
+	if err := wallet.New(wallet.Config{RPC: client}).Airdrop(t.Context(), namedSOL(t, said), payer.PublicKey()); err != nil {
 		t.Fatal(err)
 	}
 	first := deploy(0, `"code_hash"`, "--yes", "--json")

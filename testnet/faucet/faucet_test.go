@@ -201,6 +201,32 @@ func TestFromTheKey(t *testing.T) {
 	w.has('b', 6*oneSOL, hundred)
 }
 
+func TestAKeyThatCannotKeepItsRentIsToldEnough(t *testing.T) {
+	w := newWorld(t)
+	key := seeded('k').PublicKey()
+	has, err := w.chain.Lamports(t.Context(), key)
+	w.good(err)
+
+	cost, err := w.chain.GiveCost(t.Context(), 1)
+	w.good(err)
+
+	w.cfg.Airdrops, w.cfg.Lamports = nil, has-cost-1
+	f := w.open()
+
+	defer func() { w.good(f.Close()) }()
+
+	_, named, _ := strings.Cut(w.no(f, 'a', "", CodeFunds).Detail, "takes about ")
+
+	var enough float64
+
+	_, err = fmt.Sscan(named, &enough)
+	w.good(err)
+	w.good(w.chain.Airdrop(t.Context(), uint64(enough*1e9)-has, key))
+
+	_, err = f.Give(t.Context(), walletOf('a'), "", "")
+	w.good(err)
+}
+
 // TestTheClusterRefuses an airdrop: nothing counts, and when it gives again only what is missing is given.
 func TestTheClusterRefuses(t *testing.T) {
 	w := newWorld(t)
