@@ -77,6 +77,7 @@ async function buyBesideACopy ({ buyer }) {
 
   await buyer.follow('Buy');
   await buyer.sees('#deal-asks li', /Dragon Sword cup-dragon-1studio.example.*Terms: A new owner/);
+  await buyer.sees('#deal-title', /^Buy Dragon Sword$/);
   await buyer.seesPicture('#deal');
   await buyer.fits('buy');
   await buyer.press('Buy for 6 TUSD');

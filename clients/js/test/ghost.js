@@ -16,7 +16,11 @@ const ghost = () => {
       },
     },
   };
-  if (window.ghostTransacts) {
+  if (window.ghostTransacts === 'sends') {
+    wallet.features['solana:signAndSendTransaction'] = {
+      signAndSendTransaction: async ({ transaction }) => [{ signature: Uint8Array.from(await window.ghostSignTransaction([...transaction])) }],
+    };
+  } else if (window.ghostTransacts) {
     wallet.features['solana:signTransaction'] = {
       signTransaction: async ({ transaction }) => [{ signedTransaction: Uint8Array.from(await window.ghostSignTransaction([...transaction])) }],
     };
@@ -26,8 +30,11 @@ const ghost = () => {
   window.dispatchEvent(new CustomEvent('wallet-standard:register-wallet', { detail: register }));
 };
 
-/** Gives the pages of a browser tab a wallet with the key of a keypair file. With `prompt`, it signs transactions too, and awaits that before each signature. */
-export async function addWallet (page, file, { prompt } = {}) {
+/**
+ * Gives the pages of a browser tab a wallet with the key of a keypair file. With `prompt`, it signs transactions too, and awaits that before each signature.
+ * With `send` as well, it only signs those that it sends by that function.
+ */
+export async function addWallet (page, file, { prompt, send } = {}) {
   const signer = createKeypairSigner(JSON.parse(await readFile(file, 'utf8')));
   await page.exposeFunction('ghostSign', async (bytes) => {
     await prompt?.('intent');
@@ -36,9 +43,11 @@ export async function addWallet (page, file, { prompt } = {}) {
   if (prompt) {
     await page.exposeFunction('ghostSignTransaction', async (bytes) => {
       await prompt('transaction');
-      return [...await signer.signTransaction(Uint8Array.from(bytes))];
+      const signed = await signer.signTransaction(Uint8Array.from(bytes));
+      await send?.(signed);
+      return [...(send ? signed.slice(1, 65) : signed)];
     });
-    await page.addInitScript(() => { window.ghostTransacts = true; });
+    await page.addInitScript((how) => { window.ghostTransacts = how; }, send ? 'sends' : 'signs');
   }
   await page.addInitScript((key) => { window.ghostAddress = key; }, signer.address);
   await page.addInitScript(ghost);

@@ -163,6 +163,7 @@ export async function submit(send, what, sign = signIntent) {
     sent.signed.kind === "ask" ? "It stays open until it is bought, cancelled or expired." : "Waiting for the network…";
   report(`Sent: ${what ?? describe(sent.signed)}. ${next}`);
   if ("cheaper" in sent) warn("Your cheaper offer for this item stays open too. Cancel it if you meant to raise the price.");
+  return sent;
 }
 
 /**

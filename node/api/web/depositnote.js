@@ -1,6 +1,7 @@
 // The browser's note of the last deposit that "Deposit and pay" has made, for each account and mint. A deposit has no
 // nonce, so only this note keeps a reload or another tab from making it twice.
 import { signer } from "./account.js";
+import { isShownDropped } from "./activity.js";
 import { money, storageKey } from "./network.js";
 import { funds } from "./vault.js";
 
@@ -13,6 +14,7 @@ import { funds } from "./vault.js";
  * @property {string} tokens is what the wallet had outside the vault before it.
  * @property {string} holds is what its entry had before it.
  * @property {boolean} [isDone] is set once the balance has covered the order.
+ * @property {string} [payment] is the id of the intent that spends the deposit.
  */
 
 /** How long a signed transaction may still land, in milliseconds. Its blockhash lives for half as long. */
@@ -62,6 +64,7 @@ export function isUnderWay(mint) {
 export function whereDepositIs({ name, mint }) {
   const note = readNote(mint);
   if (note?.order !== name || note.move === "open") return "";
+  if (note.payment !== undefined && !isShownDropped(note.payment)) return "";
 
   const deposit = `deposit of ${money(BigInt(note.amount), mint)}`;
   return note.isDone || hasLanded(mint, note)

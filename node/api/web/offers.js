@@ -68,7 +68,7 @@ async function buy(offer) {
   const { card } = entryOf(item);
   const goods = card ? `${card.name} (${goodsName(offer.ask)})` : goodsName(offer.ask);
   const what = `Buy ${goods} for ${money(amount, mint)}`;
-  await submit((options) => client.buy({ signer: connected(), ask: offer.id, mint, amount }, options), what);
+  return submit((options) => client.buy({ signer: connected(), ask: offer.id, mint, amount }, options), what);
 }
 
 /**

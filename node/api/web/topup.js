@@ -25,7 +25,7 @@ import { funds, readVault, refreshVault } from "./vault.js";
 /**
  * @typedef {object} Steps
  * @property {() => Promise<"open" | "own" | "ended">} stage is "own" once the account itself is paying, or has paid.
- * @property {() => Promise<unknown>} pay
+ * @property {() => Promise<{ id: string } | void>} pay can return the intent that it has sent.
  * @property {string} ended tells the person that the order can no longer be paid.
  */
 
@@ -208,10 +208,16 @@ async function cover(order, shown, signal) {
  * Pays an order that the balance covers. A deposit that was made for it no longer holds up the next one.
  * @param {Order} order
  */
-function payCovered(order) {
-  const note = readNote(order.mint);
-  if (note?.order === order.name && isCovered(order)) writeNote(order.mint, { ...note, isDone: true });
-  return order.pay();
+async function payCovered(order) {
+  /** @param {Partial<import("./depositnote.js").Note>} news */
+  const amend = (news) => {
+    const note = readNote(order.mint);
+    if (note?.order === order.name) writeNote(order.mint, { ...note, ...news });
+  };
+
+  if (isCovered(order)) amend({ isDone: true });
+  const sent = await order.pay();
+  if (sent) amend({ payment: sent.id });
 }
 
 /**

@@ -109,9 +109,9 @@ class Life {
     Object.assign(this, { world, context, wallet, order, end: order.end });
   }
 
-  async openTab () {
+  async openTab (send) {
     const page = await this.context.newPage();
-    await addWallet(page, this.wallet.file, { prompt: (kind) => this.#prompts.get(kind)?.() });
+    await addWallet(page, this.wallet.file, { prompt: (kind) => this.#prompts.get(kind)?.(), send });
     await page.goto(this.order.link);
     if (this.page === undefined) await page.getByRole('button', { name: 'Ghost' }).click();
     this.page ??= page;
@@ -284,6 +284,57 @@ for (const flags of [[], ['--window', '2s']]) {
         await picture('done');
       });
     }
+
+    test('a wallet that sends by itself deposits once, although the page is reloaded meanwhile', bounded, async (t) => {
+      const life = await newLife(t, world, 'sender', { inCheckout: true, hasEntry: true });
+      const { tokens } = await books(world, life.wallet.signer);
+      let hold;
+      const held = new Promise((resolve) => { hold = resolve; });
+      await life.openTab((signed) => hold(JSON.stringify({ transaction: Buffer.from(signed).toString('base64') })));
+
+      await life.press();
+      const transaction = await held;
+      await life.reload();
+      await life.press();
+      await life.sees('Waiting for the network to count');
+      await life.send(transaction);
+      await life.follow();
+
+      assert.deepEqual(await books(world, life.wallet.signer), { tokens: tokens - total, balance: 0n });
+    });
+
+    test('a deposit that has bought tokens is not said to be in the balance', bounded, async (t) => {
+      const { net, client } = world;
+      const gem = net.file.mints[1].mint;
+      const { signer: seller, file } = await net.fundedWallet('jeweller', 1);
+      await net.paradox('wallet', 'deposit', '3', 'GEM', '--key', file, '--yes');
+      while ((await client.wallet(seller.address, until())).entries.filter(({ balance }) => balance > 0n).length < 2);
+      const { id } = await client.ask({ signer: seller, item: gem, quantity: '3', mint: 'TUSD', amount: price });
+
+      const life = await newLife(t, world, 'gems', { inCheckout: true });
+      await client.openEntry({ signer: life.wallet.signer, mint: gem }, until());
+      life.order.link = `${net.nodes[0]}/wallet#buy:${id}`;
+      const page = await life.openTab();
+      await life.sees('Deposit 10.01 TUSD and buy');
+      await life.press();
+      await page.locator('#activity', { hasText: 'Buy 3 GEM for 10 TUSD' }).waitFor();
+
+      await life.reload();
+      await page.locator('#balances', { hasText: 'GEM' }).waitFor({ state: 'attached' });
+      await life.sees('It has been sold');
+      assert.equal(await page.innerText('#deal-text'), 'It has been sold.');
+    });
+
+    test('Buy leads back to the site that has linked to it', bounded, async (t) => {
+      const life = await newLife(t, world, 'sword-2', { inCheckout: false });
+      const page = await life.openTab();
+      await life.end();
+
+      const referer = 'http://127.0.0.1:1/shop?%3Cb%3E'; // It is only named, and never asked.
+      await page.goto('about:blank');
+      await page.goto(life.order.link, { referer });
+      assert.equal(await page.getByRole('link', { name: 'Back to 127.0.0.1:1' }).getAttribute('href'), referer);
+    });
 
     test('an account that cannot sign intents gets no button that deposits', bounded, async (t) => {
       const life = await newLife(t, world, 'hardware', { inCheckout: true });
