@@ -19,11 +19,16 @@ import (
 // back where they were, so that apidiff compares their fields and methods.
 func breaks(old, now *apidiff.Module) []string {
 	pairs, current := typePairs(old, now), byPath(now)
-	var out []string
-	for _, p := range old.Packages {
+	restore := func() {
 		for _, pair := range pairs {
 			*pair.old, *pair.now = pair.oldName, pair.nowName
 		}
+	}
+	defer restore() // The caller compares the same module with further releases.
+
+	var out []string
+	for _, p := range old.Packages {
+		restore()
 
 		for _, pair := range pairs {
 			if pair.oldName.Pkg() == p {

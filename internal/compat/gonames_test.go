@@ -13,28 +13,36 @@ import (
 
 func TestGoProgramsStillCompile(t *testing.T) {
 	eachRelease(t, func(t *testing.T, release, current tree) {
-		old, oldMains := importable(t, release)
-		now, mains := importable(t, current)
+		old := importable(t, release)
+		now := importable(t, current)
 
-		for _, change := range breaks(old, now) {
+		for _, change := range breaks(old.module, now.module) {
 			t.Errorf("%s; want it as in release %s", change, release.name)
 		}
-		for _, main := range oldMains {
-			if !slices.Contains(mains, main) {
+		for _, main := range old.mains {
+			if !slices.Contains(now.mains, main) {
 				t.Errorf("got no main package %s, want it as in release %s", main, release.name)
 			}
 		}
 	})
 }
 
-// importable returns the packages of a tree that other modules can import, and those that they can install.
-func importable(t *testing.T, tr tree) (module *apidiff.Module, mains []string) {
+// goPackages has the packages of a tree that other modules can import, and those that they can install.
+type goPackages struct {
+	module *apidiff.Module
+	mains  []string
+}
+
+var importable = oncePerTree(loadPackages)
+
+func loadPackages(t *testing.T, tr tree) goPackages {
 	t.Helper()
 	config := &packages.Config{Context: t.Context(), Dir: tr.dir, Mode: packages.NeedName | packages.NeedTypes}
 	list, err := packages.Load(config, "./...")
 	must(t, err)
 
-	module = &apidiff.Module{Path: modulePath}
+	var mains []string
+	module := &apidiff.Module{Path: modulePath}
 	for _, p := range list {
 		switch {
 		case len(p.Errors) > 0:
@@ -50,5 +58,5 @@ func importable(t *testing.T, tr tree) (module *apidiff.Module, mains []string) 
 	if len(module.Packages) == 0 {
 		t.Fatalf("got no importable package in %s, want some", tr.name)
 	}
-	return module, mains
+	return goPackages{module: module, mains: mains}
 }
