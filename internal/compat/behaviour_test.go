@@ -33,7 +33,7 @@ func TestWhatReleasesTestedStillHolds(t *testing.T) {
 	suites := map[string]suite{
 		"Go":         {goTests, regexp.MustCompile(`(?m)^--- PASS`), regexp.MustCompile(`(?m)^--- FAIL: (\S+)`)},
 		"Python":     {pythonTests, regexp.MustCompile(`(?m) ok$`), regexp.MustCompile(`(?m)^(?:FAIL|ERROR): (\S+)`)},
-		"JavaScript": tap(javaScriptTests),
+		"JavaScript": tap(ranFiles{}.javaScriptTests),
 	}
 	if *liveX402 {
 		suites["x402"] = tap(x402Tests)
@@ -155,7 +155,15 @@ func nodeTest(t *testing.T, current tree, files ...string) []*exec.Cmd {
 	return []*exec.Cmd{cmd}
 }
 
-func javaScriptTests(t *testing.T, release, current tree) []*exec.Cmd {
-	packages := graft(t, release, current).path("clients", "js", "packages")
-	return nodeTest(t, current, publicTests(t, packages, "*/test/*.test.js")...)
+func (ran ranFiles) javaScriptTests(t *testing.T, release, current tree) []*exec.Cmd {
+	g := graft(t, release, current)
+	all := publicTests(t, g.path("clients", "js", "packages"), "*/test/*.test.js")
+	files := ran.unseen(t, g, slices.Clone(all))
+	t.Logf("%d of %d files differ from those of earlier releases", len(files), len(all))
+
+	if len(files) == 0 {
+		return nil
+	}
+
+	return nodeTest(t, current, files...)
 }
