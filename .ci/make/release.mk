@@ -1,5 +1,5 @@
 ##@ Releases and deployment
-.PHONY: image push release packages publish-test cross wine qemu install-test compat-build compat-x402 stories compat-add sdl alerts
+.PHONY: image push release packages publish-test cross wine qemu install-test compat-build compat-x402 story-deps stories compat-add sdl alerts
 
 # A release depends only on these values and the source: the version, the commit and its date. dist/ lists the results.
 VERSION           ?= 0.10.0-dev
@@ -51,10 +51,12 @@ compat-build: ## only build the releases, which make compat otherwise does on it
 compat-x402: js-build clients/python/.venv/made ## the releases' own x402 tests against the checkout, on real networks
 	.ci/gotest -tags compat -count 1 -timeout 30m -run 'TestWhatReleasesTestedStillHolds/./x402' ./internal/compat -args -x402
 
+story-deps: js-build clients/python/.venv/made clients/js/test/postgres/node_modules/.package-lock.json $(INITDB) $(PGBOUNCER)
+
 stories: SEEDS = 20
-stories: js-build clients/python/.venv/made ## fresh stories on the releases since 0.5.0 and the checkout (SEEDS=20; FIRST and KIND replay a failure)
-	$(GO) test -tags compat -count 1 -timeout 100m -v -run TestStories ./internal/compat \
-	  -args -seeds $(SEEDS) -first $(or $(FIRST),$(shell date +%s)) -kind '$(KIND)'
+stories: story-deps ## fresh stories on the releases since 0.5.0 and the checkout (SEEDS=20; FIRST, KIND, SINCE=COMMIT and SHOW=1 replay a failure)
+	.ci/postgres $(GO) test -vet=off -tags compat -count 1 -timeout 100m -v -run TestStories ./internal/compat \
+	  -args -thorough -seeds $(SEEDS) -first $(or $(FIRST),$(shell date +%s)) -kind '$(KIND)' -since '$(SINCE)' $(if $(SHOW),-show)
 
 compat-add: ## add COMMIT to the releases that make compat checks
 	git rev-parse --verify '$(or $(COMMIT),$(error name the release: make compat-add COMMIT=…))^{commit}' >> internal/compat/releases.txt

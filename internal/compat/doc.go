@@ -15,8 +15,9 @@
 //     and outboxes. The tree must give the same answers about them, and continue the network with the release's
 //     clients, also after a stop within a window;
 //   - behaviour. The release's own client tests, as far as they use only exported names, and its guides in docs/build
-//     run against the tree. differences.txt lists those that may fail, each with its reason. `make compat-x402` runs
-//     the live x402 tests each night.
+//     run against the tree. differences.txt lists those that may fail, each with its reason. Guides and JavaScript
+//     test files that are the same in several releases run once. `make compat-x402` runs the live x402 tests each
+//     night.
 //
 // # Stories
 //
@@ -31,6 +32,25 @@
 // difference, needs a line in differences.txt. Once two versions have paid different amounts for an invoice, the rest
 // of that story is not compared.
 //
-// `make compat` runs three seeds, and checks that they find the known breaks of 0.6.0 and 0.7.0 if those take the
-// tree's place. `make stories` runs fresh seeds each night. A failure prints the options that replay it.
+// # Programs with deadlines and shared parts
+//
+// The slow stories run the programs of testdata/programs, most of which make equal payments in a row:
+//
+//   - spare: a JavaScript server pays, reads and refunds with a time limit for each call, beside a frozen spare node;
+//   - database: a job in JavaScript and in Python shares its connection or its pool with the store, and reads payments
+//     within a transaction. It runs on the PostgreSQL of .ci/postgres, with the releases since 0.8.0;
+//   - shop: a React page sells several items of one price;
+//   - devices, devices-js and devices-py: a payment expires or is lost on one device, a second device pays under its
+//     nonce, and the user follows the error's advice. Advice with the word "both" counts only if both are owed.
+//
+// A step that ended within its limit under a release must do so in the tree, and differences.txt excuses none. Limits
+// are not in wall time, so that a loaded machine cannot make a call late. In JavaScript, all timers stand still while a
+// healthy node, the database or the disk is at work (stopwatch.mjs). In Python, a read uses up its limit only while it
+// waits for a thread or a pool.
+//
+// # Running the stories
+//
+// `make compat` runs three seeds, and the first of them for the slow stories, which it plays on the releases since
+// 0.8.0. It checks that the stories find the known breaks of 0.6.0, 0.7.0 and 0.9.0 if those take the tree's place.
+// `make stories` runs all stories with fresh seeds each night. A failure prints the options that replay it.
 package compat

@@ -3,6 +3,7 @@
 package compat
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"maps"
@@ -18,10 +19,16 @@ const usualSeeds = 3
 // oldestInStories is release 0.5.0. It and all later releases run the stories.
 const oldestInStories = "c3f66b5"
 
+// firstWithDatabase is release 0.8.0, the first with stores in PostgreSQL.
+const firstWithDatabase = "208c412"
+
 var (
 	seeds     = flag.Uint64("seeds", usualSeeds, "how many stories of each kind to run")
 	firstSeed = flag.Uint64("first", 0, "the seed of the first story")
-	onlyKind  = flag.String("kind", "", "run only the stories of this kind")
+	onlyKind  = flag.String("kind", "", "run only the stories of these kinds, separated by commas")
+	since     = flag.String("since", "", "run the stories only on this release and later ones")
+	shown     = flag.Bool("show", false, "log every step of every version")
+	thorough  = flag.Bool("thorough", false, "run the slow stories for all seeds, and on the releases before 0.8.0 too")
 )
 
 // A storyKind draws what a user does, and records each step with its true outcome. Its draws may depend only on the
@@ -34,6 +41,10 @@ type storyKind struct {
 	perSeed int
 	// ages is set if the first story of every third seed begins near the end of the firm's nonces.
 	ages bool
+	// isSlow is set if the stories mostly wait for timers. They run beside the others.
+	isSlow bool
+	// oldest is the first release that can run the stories, or empty for all.
+	oldest string
 }
 
 func storyKinds() []storyKind {
@@ -48,7 +59,49 @@ func storyKinds() []storyKind {
 		{name: "sellers", play: keepOffers, perSeed: 1},
 		{name: "wishes", play: signWishes, perSeed: 1, ages: true},
 		{name: "polling", play: pollHistory, perSeed: 1, hasWindow: true},
+		{name: "spare", play: serveBesideSpare, perSeed: 1, isSlow: true},
+		{name: "database", play: shareDatabase, perSeed: 1, isSlow: true, oldest: firstWithDatabase},
+		{name: "shop", play: sellEqualItems, perSeed: 1, isSlow: true},
+		{name: "devices", play: payFromTwoDevices(commandPayer()), perSeed: 1, isSlow: true},
+		{name: "devices-js", play: payFromTwoDevices(programPayer("JavaScript", "device.mjs")), perSeed: 1, isSlow: true},
+		{name: "devices-py", play: payFromTwoDevices(programPayer("Python", "device.py")), perSeed: 1, isSlow: true},
 	}
+}
+
+func isChosen(kind string) bool {
+	return *onlyKind == "" || slices.Contains(strings.Split(*onlyKind, ","), kind)
+}
+
+// releasesSince returns the commit that begins with a prefix, and all later ones.
+func releasesSince(t *testing.T, prefix string) []string {
+	commits := releasedCommits(t)
+
+	first := slices.IndexFunc(commits, func(commit string) bool { return strings.HasPrefix(commit, prefix) })
+	if first < 0 {
+		t.Fatalf("got the release %s, want one of releases.txt", prefix)
+	}
+
+	return commits[first:]
+}
+
+// seedsOn returns for how many seeds a version runs the stories of a kind.
+func (kind storyKind) seedsOn(t *testing.T, version tree) uint64 {
+	isBefore := func(release string) bool {
+		has := func(commit string) bool { return strings.HasPrefix(commit, version.name) }
+
+		return slices.ContainsFunc(releasedCommits(t), has) && !slices.ContainsFunc(releasesSince(t, release), has)
+	}
+
+	switch {
+	case !isChosen(kind.name) || isBefore(kind.oldest):
+		return 0
+	case !kind.isSlow || *thorough:
+		return *seeds
+	case isBefore(firstWithDatabase):
+		return 0
+	}
+
+	return 1
 }
 
 // run plays one of a seed's stories, and returns its steps.
@@ -58,6 +111,12 @@ func (kind storyKind) run(s *story, seed uint64, part int) []step {
 	}
 
 	kind.play(s)
+
+	if *shown {
+		for _, seen := range s.steps {
+			s.t.Logf("%s\n%sgot   %s\ntruth %v", seen.topic, seen.log, seen, seen.truth)
+		}
+	}
 
 	return s.steps
 }
@@ -70,23 +129,57 @@ func playStories(t *testing.T, version tree) transcript {
 	played := transcript{}
 
 	for _, hasWindow := range []bool{false, true} {
-		net := newStoryNetwork(t, version, hasWindow)
-
-		for _, kind := range storyKinds() {
-			if kind.hasWindow != hasWindow || (*onlyKind != "" && *onlyKind != kind.name) {
-				continue
-			}
-
-			for k := range *seeds {
-				for part := range kind.perSeed {
-					name := fmt.Sprintf("KIND=%s FIRST=%d SEEDS=1, story %d", kind.name, *firstSeed+k, part+1)
-					played[name] = kind.run(newStory(t, net, name), *firstSeed+k, part)
-				}
-			}
+		kinds := slices.DeleteFunc(storyKinds(), func(kind storyKind) bool {
+			return kind.hasWindow != hasWindow || kind.seedsOn(t, version) == 0
+		})
+		if len(kinds) == 0 {
+			continue
 		}
 
+		net := newStoryNetwork(t, version, hasWindow)
+		maps.Copy(played, playKinds(t, net, kinds))
 		net.stop(t)
 	}
+
+	return played
+}
+
+// playKinds runs the slow kinds at once, and beside them the others in turn.
+func playKinds(t *testing.T, net storyNetwork, kinds []storyKind) transcript {
+	var (
+		group sync.WaitGroup
+		mu    sync.Mutex
+	)
+
+	played := transcript{}
+	play := func(kind storyKind) {
+		t.Run(kind.name, func(t *testing.T) {
+			for k := range kind.seedsOn(t, net.version) {
+				for part := range kind.perSeed {
+					name := fmt.Sprintf("KIND=%s FIRST=%d SEEDS=1, story %d", kind.name, *firstSeed+k, part+1)
+					steps := kind.run(newStory(t, net, name), *firstSeed+k, part)
+
+					mu.Lock()
+					played[name] = steps
+					mu.Unlock()
+				}
+			}
+		})
+	}
+
+	for _, kind := range kinds {
+		if kind.isSlow {
+			group.Go(func() { play(kind) })
+		}
+	}
+
+	for _, kind := range kinds {
+		if !kind.isSlow {
+			play(kind)
+		}
+	}
+
+	group.Wait()
 
 	return played
 }
@@ -163,12 +256,10 @@ func TestStoriesEndAsWithTheReleases(t *testing.T) {
 	t.Parallel()
 	t.Logf("FIRST=%d SEEDS=%d", *firstSeed, *seeds)
 
-	commits := releasedCommits(t)
-	oldest := slices.IndexFunc(commits, func(commit string) bool { return strings.HasPrefix(commit, oldestInStories) })
 	current := buildCheckout(t)
 
 	versions := []tree{current}
-	for _, commit := range commits[oldest:] {
+	for _, commit := range releasesSince(t, cmp.Or(*since, oldestInStories)) {
 		versions = append(versions, buildRelease(t, commit))
 	}
 
@@ -176,14 +267,50 @@ func TestStoriesEndAsWithTheReleases(t *testing.T) {
 	played := releases[current.name]
 	delete(releases, current.name)
 
+	// A release can be too old for all the chosen kinds.
+	if *onlyKind != "" {
+		maps.DeleteFunc(releases, func(_ string, steps transcript) bool { return len(steps) == 0 })
+	}
+
+	if len(releases) == 0 {
+		t.Fatalf("got no stories of the kind %q, want some", *onlyKind)
+	}
+
 	for _, f := range findBreaks(t, played, releases) {
 		t.Errorf("%s | %s | %s\n%s\n%sgot   %s\nwant  %s\ntruth %v",
 			f.release, f.got.topic, f.why, f.story, f.got.log, f.got, f.want, f.got.truth)
 	}
 
-	if *firstSeed == 0 && *seeds >= usualSeeds && *onlyKind == "" {
+	if *firstSeed == 0 && *seeds >= usualSeeds && *onlyKind == "" && *since == "" {
 		t.Run("known breaks", func(t *testing.T) { wantKnownBreaks(t, releases) })
 	}
+
+	if releases[firstWithDatabase] != nil {
+		t.Run("known breaks of 0.9.0", func(t *testing.T) { wantBreaksOfClients(t, releases) })
+	}
+}
+
+// wantBreaksOfClients checks that the stories find what 0.9.0 has broken. Every seed must find it.
+func wantBreaksOfClients(t *testing.T, played map[string]transcript) {
+	var topics string
+
+	for kind, broken := range map[string][]string{
+		"shop":  {"equal purchases in a row"},
+		"spare": {"payment beside a frozen spare", "payment beside a frozen node's client"},
+		"database": {
+			"read on a shared connection in JavaScript",
+			"read on a shared pool in JavaScript",
+			"read on a shared pool in Python",
+		},
+		"devices":    {"renewal after the same debt by a command"},
+		"devices-py": {"renewal after the same debt in Python"},
+	} {
+		if isChosen(kind) {
+			topics += strings.Join(broken, "\n") + "\n"
+		}
+	}
+
+	wantBreaks(t, played, firstWithDatabase, "1d72492", topics)
 }
 
 // wantKnownBreaks checks that the stories find what 0.6.0 and 0.7.0 have broken.

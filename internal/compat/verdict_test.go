@@ -45,6 +45,8 @@ type step struct {
 	confirmed amounts
 	// list has the members of a JSON list in their order.
 	list []string
+	// isLate reports whether a call has not ended within its time limit.
+	isLate bool
 	// isAmbiguous reports whether the same input can have another truth, so that a stop is justified.
 	isAmbiguous bool
 	// hasEffect reports whether the rest of the story depends on got.
@@ -54,19 +56,28 @@ type step struct {
 }
 
 func (s step) isRight() bool {
+	if s.isLate {
+		return false
+	}
+
 	return s.got.equals(s.truth) || (s.confirmed != nil && s.exit == 0 && s.got.equals(s.confirmed))
 }
 
 func (s step) isStopped() bool { return s.exit != 0 && !s.got.exceeds(s.truth) }
 
 func (s step) looksLike(other step) bool {
-	return s.exit == other.exit && s.got.equals(other.got) && slices.Equal(s.list, other.list)
+	endsAlike := s.exit == other.exit && s.isLate == other.isLate
+
+	return endsAlike && s.got.equals(other.got) && slices.Equal(s.list, other.list)
 }
 
-func (s step) String() string { return fmt.Sprintf("exit %d, %v, %q", s.exit, s.got, s.list) }
+func (s step) String() string {
+	return fmt.Sprintf("exit %d, late %t, %v, %q", s.exit, s.isLate, s.got, s.list)
+}
 
-// These are the ways in which a step can fail. No line of differences.txt excuses the first two.
+// These are the ways in which a step can fail. No line of differences.txt excuses the first three.
 const (
+	lostTime      = "the release ended within the limit"
 	lostResult    = "the release was right"
 	lostSafeguard = "the release stopped"
 	unlisted      = "differences.txt does not justify the difference"
@@ -81,6 +92,8 @@ func judge(tree, release step, reason string, followsRelease bool) string {
 	switch {
 	case tree.looksLike(release):
 		return ""
+	case tree.isLate && !release.isLate:
+		return lostTime
 	case release.isRight() && !tree.isRight() && !isJustifiedStop:
 		return lostResult
 	case release.isStopped() && !isSafe:
@@ -123,6 +136,13 @@ func TestStepsAreJudged(t *testing.T) {
 		return s
 	}
 
+	late := func(amount float64) step {
+		s := pays(1, amount)
+		s.isLate = true
+
+		return s
+	}
+
 	const both = "Corrected: a reason. Conflict: another."
 
 	for name, c := range map[string]struct {
@@ -146,6 +166,10 @@ func TestStepsAreJudged(t *testing.T) {
 		"a new order":               {pays(0, 10), reordered, both, false, unlisted},
 		"the other release's order": {pays(0, 10), reordered, both, true, ""},
 		"a listed stop at a doubt":  {pays(0, 10), doubtful, both, false, ""},
+		"late with the right sum":   {pays(0, 10), late(10), both, true, lostTime},
+		"late after a quick stop":   {pays(1, 0), late(0), both, true, lostTime},
+		"equally late":              {late(0), late(0), "", false, ""},
+		"in time at last":           {late(10), pays(0, 10), both, false, ""},
 		"an unlisted stop":          {pays(0, 10), doubtful, "Corrected: a reason.", false, unlisted},
 	} {
 		if got := judge(c.tree, c.release, c.reason, c.followsRelease); got != c.want {
