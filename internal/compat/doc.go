@@ -34,11 +34,12 @@
 //
 // # Programs with deadlines and shared parts
 //
-// The slow stories run the programs of testdata/programs, most of which make equal payments in a row:
+// The slow stories run on the releases since 0.8.0. Most of their programs (testdata/programs) make equal payments in
+// a row:
 //
 //   - spare: a JavaScript server pays, reads and refunds with a time limit for each call, beside a frozen spare node;
 //   - database: a job in JavaScript and in Python shares its connection or its pool with the store, and reads payments
-//     within a transaction. It runs on the PostgreSQL of .ci/postgres, with the releases since 0.8.0;
+//     within a transaction. It runs on the PostgreSQL of .ci/postgres;
 //   - shop: a React page sells several items of one price;
 //   - devices, devices-js and devices-py: a payment expires or is lost on one device, a second device pays under its
 //     nonce, and the user follows the error's advice. Advice with the word "both" counts only if both are owed.
@@ -50,7 +51,7 @@
 //
 // # Running the stories
 //
-// `make compat` runs three seeds, and the first of them for the slow stories, which it plays on the releases since
-// 0.8.0. It checks that the stories find the known breaks of 0.6.0, 0.7.0 and 0.9.0 if those take the tree's place.
-// `make stories` runs all stories with fresh seeds each night. A failure prints the options that replay it.
+// `make compat` runs three seeds, and only the first of them for the slow stories. It checks that the stories find the
+// known breaks of 0.6.0, 0.7.0 and 0.9.0 if those take the tree's place. `make stories` runs all stories with fresh
+// seeds each night. A failure prints the options that replay it.
 package compat

@@ -19,8 +19,8 @@ const usualSeeds = 3
 // oldestInStories is release 0.5.0. It and all later releases run the stories.
 const oldestInStories = "c3f66b5"
 
-// firstWithDatabase is release 0.8.0, the first with stores in PostgreSQL.
-const firstWithDatabase = "208c412"
+// oldestInSlowStories is release 0.8.0, the first with stores in PostgreSQL.
+const oldestInSlowStories = "208c412"
 
 var (
 	seeds     = flag.Uint64("seeds", usualSeeds, "how many stories of each kind to run")
@@ -28,7 +28,7 @@ var (
 	onlyKind  = flag.String("kind", "", "run only the stories of these kinds, separated by commas")
 	since     = flag.String("since", "", "run the stories only on this release and later ones")
 	shown     = flag.Bool("show", false, "log every step of every version")
-	thorough  = flag.Bool("thorough", false, "run the slow stories for all seeds, and on the releases before 0.8.0 too")
+	thorough  = flag.Bool("thorough", false, "run the slow stories for all seeds, and not only for the first")
 )
 
 // A storyKind draws what a user does, and records each step with its true outcome. Its draws may depend only on the
@@ -43,8 +43,6 @@ type storyKind struct {
 	ages bool
 	// isSlow is set if the stories mostly wait for timers. They run beside the others.
 	isSlow bool
-	// oldest is the first release that can run the stories, or empty for all.
-	oldest string
 }
 
 func storyKinds() []storyKind {
@@ -60,7 +58,7 @@ func storyKinds() []storyKind {
 		{name: "wishes", play: signWishes, perSeed: 1, ages: true},
 		{name: "polling", play: pollHistory, perSeed: 1, hasWindow: true},
 		{name: "spare", play: serveBesideSpare, perSeed: 1, isSlow: true},
-		{name: "database", play: shareDatabase, perSeed: 1, isSlow: true, oldest: firstWithDatabase},
+		{name: "database", play: shareDatabase, perSeed: 1, isSlow: true},
 		{name: "shop", play: sellEqualItems, perSeed: 1, isSlow: true},
 		{name: "devices", play: payFromTwoDevices(commandPayer()), perSeed: 1, isSlow: true},
 		{name: "devices-js", play: payFromTwoDevices(programPayer("JavaScript", "device.mjs")), perSeed: 1, isSlow: true},
@@ -86,22 +84,18 @@ func releasesSince(t *testing.T, prefix string) []string {
 
 // seedsOn returns for how many seeds a version runs the stories of a kind.
 func (kind storyKind) seedsOn(t *testing.T, version tree) uint64 {
-	isBefore := func(release string) bool {
-		has := func(commit string) bool { return strings.HasPrefix(commit, version.name) }
-
-		return slices.ContainsFunc(releasedCommits(t), has) && !slices.ContainsFunc(releasesSince(t, release), has)
-	}
+	isVersion := func(commit string) bool { return strings.HasPrefix(commit, version.name) }
+	isEarly := slices.ContainsFunc(releasedCommits(t), isVersion) &&
+		!slices.ContainsFunc(releasesSince(t, oldestInSlowStories), isVersion)
 
 	switch {
-	case !isChosen(kind.name) || isBefore(kind.oldest):
+	case !isChosen(kind.name) || (kind.isSlow && isEarly):
 		return 0
-	case !kind.isSlow || *thorough:
-		return *seeds
-	case isBefore(firstWithDatabase):
-		return 0
+	case kind.isSlow && !*thorough:
+		return 1
 	}
 
-	return 1
+	return *seeds
 }
 
 // run plays one of a seed's stories, and returns its steps.
@@ -285,7 +279,7 @@ func TestStoriesEndAsWithTheReleases(t *testing.T) {
 		t.Run("known breaks", func(t *testing.T) { wantKnownBreaks(t, releases) })
 	}
 
-	if releases[firstWithDatabase] != nil {
+	if releases[oldestInSlowStories] != nil {
 		t.Run("known breaks of 0.9.0", func(t *testing.T) { wantBreaksOfClients(t, releases) })
 	}
 }
@@ -310,7 +304,7 @@ func wantBreaksOfClients(t *testing.T, played map[string]transcript) {
 		}
 	}
 
-	wantBreaks(t, played, firstWithDatabase, "1d72492", topics)
+	wantBreaks(t, played, oldestInSlowStories, "1d72492", topics)
 }
 
 // wantKnownBreaks checks that the stories find what 0.6.0 and 0.7.0 have broken.

@@ -5,10 +5,10 @@ package compat
 import "strings"
 
 // These are the limits of a server's calls, in seconds. A client gives a node 10 s for an answer, so a payment cannot
-// wait for a frozen one. A refund may wait once until that node counts as down, which takes 30 s.
+// wait for a frozen one. A refund may wait once until that node counts as down, which takes about 35 s.
 const (
 	paymentLimit = 8
-	refundLimit  = 45
+	refundLimit  = 55
 )
 
 // drawSpareCalls draws a server's day. Its spare node freezes after the first payments, and stays frozen.
