@@ -33,8 +33,8 @@ func (ran ranFiles) unseen(t *testing.T, release tree, files []string) []string 
 // A dataFile is a file that a test may read if its source has the mention.
 type dataFile struct{ mention, content string }
 
-// dataFiles returns the vectors and pages of a release. Tests compose the names of vectors, so the first word of such a
-// name counts as a mention.
+// dataFiles returns the vectors and pages of a release. Tests compose the names of vectors, so such a name up to its
+// first hyphen counts as a mention.
 func dataFiles(t *testing.T, release tree) (files []dataFile) {
 	visit := func(path string, entry fs.DirEntry, err error) error {
 		if os.IsNotExist(err) || (err == nil && entry.IsDir()) {
@@ -45,7 +45,7 @@ func dataFiles(t *testing.T, release tree) (files []dataFile) {
 		mention := filepath.Base(path)
 
 		if stem, isVector := strings.CutSuffix(mention, ".json"); isVector {
-			mention, _, _ = strings.Cut(stem, "-")
+			mention = strings.SplitAfter(stem, "-")[0]
 		}
 
 		files = append(files, dataFile{mention: mention, content: string(content)})
