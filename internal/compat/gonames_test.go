@@ -42,6 +42,7 @@ func loadPackages(t *testing.T, tr tree) goPackages {
 	must(t, err)
 
 	var mains []string
+
 	module := &apidiff.Module{Path: modulePath}
 	for _, p := range list {
 		switch {

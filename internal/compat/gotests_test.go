@@ -35,10 +35,12 @@ func goTests(t *testing.T, release, current tree) (commands []*exec.Cmd) {
 		if !strings.HasSuffix(p.ID, ".test]") || strings.HasSuffix(p.Name, "_test") || !hasTests(p) {
 			continue
 		}
+
 		// No outside program can import an internal package.
 		if strings.Contains(p.PkgPath, "/internal/") {
 			continue
 		}
+
 		binary := filepath.Join(t.TempDir(), "tests")
 		compile := []string{"test", "-c", "-vet=off", "-ldflags=-s -w", "-o", binary}
 		run(t, current.dir, "go", append(compile, writeOutside(t, p)...)...)

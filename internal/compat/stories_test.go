@@ -146,16 +146,18 @@ func playKinds(t *testing.T, net storyNetwork, kinds []storyKind) transcript {
 	)
 
 	played := transcript{}
+	keep := func(name string, steps []step) {
+		mu.Lock()
+		defer mu.Unlock()
+
+		played[name] = steps
+	}
 	play := func(kind storyKind) {
 		t.Run(kind.name, func(t *testing.T) {
 			for k := range kind.seedsOn(t, net.version) {
 				for part := range kind.perSeed {
 					name := fmt.Sprintf("KIND=%s FIRST=%d SEEDS=1, story %d", kind.name, *firstSeed+k, part+1)
-					steps := kind.run(newStory(t, net, name), *firstSeed+k, part)
-
-					mu.Lock()
-					played[name] = steps
-					mu.Unlock()
+					keep(name, kind.run(newStory(t, net, name), *firstSeed+k, part))
 				}
 			}
 		})

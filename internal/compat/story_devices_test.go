@@ -103,9 +103,9 @@ func payFromTwoDevices(p payer) func(*story) {
 			rent.Amount += deposited
 			rent.Device = p.strand(s, rent)
 
-			s.deposit("Firm", 3*rent.Amount, "TUSD")
 			deposited += 3 * rent.Amount
 
+			s.deposit("Firm", 3*rent.Amount, "TUSD")
 			s.record(repeatAfterLaptop(s, p, rent, debt))
 		}
 	}
