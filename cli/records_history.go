@@ -148,22 +148,6 @@ func (h historyCmd) Run(ctx context.Context, a *app, loaded *config.Loaded) erro
 	})
 }
 
-// A markReader notes whether a page has come from a node that is behind.
-type markReader struct {
-	node     historyReader
-	isBehind bool
-}
-
-// History implements historyReader.
-func (r *markReader) History(
-	ctx context.Context, who intent.Key, filter url.Values, limit int, after string,
-) (*client.History, error) {
-	page, err := r.node.History(ctx, who, filter, limit, after)
-	r.isBehind = r.isBehind || (err == nil && page.Behind)
-
-	return page, err
-}
-
 // countingHeight returns the height that counts a settled entry, or 0 if there is none.
 func countingHeight(x *client.Happening) uint64 {
 	if x.State != client.Settled {
