@@ -106,7 +106,7 @@ export class Payment extends Job {
 
   /** Delivers a finished job again, or makes an equal payment if it has no reference. */
   async repeat () {
-    if (this.isDone && this.owed > 0 && !this.wish.reference) this.owed++;
+    if (this.isDone && this.owed > 0 && !this.wish.reference) Object.assign(this, { owed: this.owed + 1, hasReceipt: false });
     this.isDone &&= this.owed === 0;
     if (!this.isDone) await this.step();
   }
