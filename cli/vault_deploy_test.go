@@ -45,7 +45,8 @@ func TestVaultDeploy(t *testing.T) {
 	_, _, said := s.run("vault", "deploy", "--key", file, "--rpc", machine.URL(), "--yes")
 	client := rpc.New(machine.URL())
 	defer client.Close()
-	if err := wallet.New(wallet.Config{RPC: client}).Airdrop(t.Context(), namedSOL(t, said), payer.PublicKey()); err != nil {
+	faucet := wallet.New(wallet.Config{RPC: client})
+	if err := faucet.Airdrop(t.Context(), namedSOL(t, said), payer.PublicKey()); err != nil {
 		t.Fatal(err)
 	}
 	first := deploy(0, `"code_hash"`, "--yes", "--json")
