@@ -6852,7 +6852,7 @@ var Nonces = class {
     return unused.some(isHeld2) ? void 0 : unused;
   }
   /** Runs a task during which no call takes one of a wallet's nonces below a limit. */
-  withhold(wallet2, limit, task) {
+  withhold(wallet2, task, limit = 1n << 64n) {
     const { withheld } = this.settings.turns;
     const entry = { name: `${wallet2} ${wallet2}`, limit };
     withheld.add(entry);
@@ -7532,6 +7532,10 @@ var Turns = class {
   failed;
   guard;
   wishes = new Lock();
+  /** @deprecated Clients do not wait for each other's nonces. */
+  nonces = new Lock();
+  /** @deprecated Use `isUsedSince`. */
+  windows = /* @__PURE__ */ new Map();
   refunds = new Lock();
   charges = new Lock();
   offers = new Lock();
@@ -9386,7 +9390,7 @@ var Keeper = class {
     while (state.running !== void 0) {
       await abortable(state.running, inquiry.signal);
     }
-    const failure = await this.run(() => this.wishes.nonces.withhold(this.from, ask.nonce, () => this.moveUpTo(ask)));
+    const failure = await this.run(() => this.wishes.nonces.withhold(this.from, () => this.moveUpTo(ask), ask.nonce));
     throwIfAborted2(inquiry.signal);
     if (failure !== void 0) {
       this.mover.notePostponed(failure);

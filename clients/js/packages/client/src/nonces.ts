@@ -230,7 +230,7 @@ export class Nonces {
   }
 
   /** Runs a task during which no call takes one of a wallet's nonces below a limit. */
-  withhold<T>(wallet: Key, limit: bigint, task: () => Promise<T>): Promise<T> {
+  withhold<T>(wallet: Key, task: () => Promise<T>, limit: bigint = 1n << 64n): Promise<T> {
     const { withheld } = this.settings.turns;
     const entry = { name: `${wallet} ${wallet}`, limit };
     withheld.add(entry);

@@ -26,6 +26,10 @@ export interface Placed {
 /** Turns keeps the calls on one store and one network apart. */
 export class Turns {
   readonly wishes: Lock = new Lock();
+  /** @deprecated Clients do not wait for each other's nonces. */
+  readonly nonces: Lock = new Lock();
+  /** @deprecated Use `isUsedSince`. */
+  readonly windows: Map<string, object> = new Map();
   readonly refunds: Lock = new Lock();
   readonly charges: Lock = new Lock();
   readonly offers: Lock = new Lock();

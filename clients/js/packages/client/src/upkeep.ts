@@ -86,7 +86,7 @@ export class Keeper {
       await abortable(state.running, inquiry.signal);
     }
 
-    const failure = await this.run(() => this.wishes.nonces.withhold(this.from, ask.nonce, () => this.moveUpTo(ask)));
+    const failure = await this.run(() => this.wishes.nonces.withhold(this.from, () => this.moveUpTo(ask), ask.nonce));
     throwIfAborted(inquiry.signal);
     if (failure !== undefined) {
       this.mover.notePostponed(failure);
