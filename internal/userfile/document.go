@@ -25,7 +25,7 @@ func Document(r io.Reader, limit int64) ([]byte, error) {
 		switch {
 		case err != nil && !errors.Is(err, io.EOF):
 			return nil, err
-		case err != nil, needsNoMore(text):
+		case errors.Is(err, io.EOF), needsNoMore(text):
 			return text, nil
 		}
 	}
