@@ -9,6 +9,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -183,7 +184,27 @@ func isFree(ctx context.Context, port int) bool {
 	if err != nil {
 		return false
 	}
-	return l.Close() == nil
+	return l.Close() == nil && isReleased(ctx, port)
+}
+
+// isReleased waits until a listener that this process has closed is gone. A child process that is being started
+// holds a copy of each socket until it runs its program. Windows has no such copies, and is slow to refuse.
+func isReleased(ctx context.Context, port int) bool {
+	if runtime.GOOS == "windows" {
+		return true
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, endingWait)
+	defer cancel()
+
+	return becomesTrue(ctx, func() bool {
+		conn, err := new(net.Dialer).DialContext(ctx, "tcp", loopback(port))
+		if err == nil {
+			conn.Close()
+		}
+
+		return err != nil
+	})
 }
 
 // isFreeForUDP is isFree for UDP.
