@@ -129,7 +129,13 @@ func TestAMemberOnAkashIsOperatedFromItsHome(t *testing.T) {
 		input, err := os.ReadFile(filepath.Join(o.home, c.input))
 		must(t, err)
 
-		if out, err := o.inProvidersShell(filepath.Join(o.home, "cloud"), input, c.line); !strings.Contains(out, c.says) {
+		// A member's statements must be a second apart, as the error says.
+		out, err := o.inProvidersShell(filepath.Join(o.home, "cloud"), input, c.line)
+		for tries := 0; tries < 1000 && err != nil && strings.Contains(err.Error(), "again in a second"); tries++ {
+			out, err = o.inProvidersShell(filepath.Join(o.home, "cloud"), input, c.line)
+		}
+
+		if !strings.Contains(out, c.says) {
 			t.Errorf("paradox %s: got %q, %v, want %q", c.line, out, err, c.says)
 		}
 	}
