@@ -322,7 +322,7 @@ func (l *life) checkReports() {
 			unseen := &l.unseen[at.Key[0]][v.Key[0]]
 			*unseen++
 
-			if (hears(at, v) && (l.busy || linked(at, v))) || l.hidesStall(at, v) {
+			if (hears(at, v) && (l.busy || linked(at, v))) || l.hidesStall(at, v) || l.isStillAsking(at, v) {
 				*unseen = 0
 			}
 
@@ -355,6 +355,14 @@ func (l *life) canCompare(at *volunteer) bool {
 // hidesStall reports whether a stalled member answers a node that has no means to tell it from one in step.
 func (l *life) hidesStall(at, v *volunteer) bool {
 	return v.stalled != nil && v.runs() && linked(at, v) && (!l.isFarBehind(v) || !l.canCompare(at))
+}
+
+// isStillAsking reports whether two stalled nodes have a link, and the first has had less than a turn to ask those
+// that are in step, for example because a partition has just ended.
+func (l *life) isStillAsking(at, v *volunteer) bool {
+	areStalled := at.stalled != nil && v.stalled != nil
+
+	return areStalled && v.runs() && linked(at, v) && l.failed[at.Key[0]][at.Key[0]] <= longestTurn
 }
 
 // checkClaims checks that no node overstates the margin for longer than docs/spec/members.md allows, and that only
