@@ -143,7 +143,8 @@ func (e *endpoint) lacksConfirmed() bool {
 }
 
 // withholdConfirmed changes "confirmed" to "processed" in a result that has statuses, if the endpoint is read at
-// "finalized". A sender that has waited for its transaction then finds its effect in the next read.
+// "finalized". A sender that has waited for its transaction then finds its effect in the next read. Such a
+// status has at least one confirmation, by which the sender knows that the transaction cannot expire.
 func (e *endpoint) withholdConfirmed(out any) {
 	result, ok := out.(**rpc.GetSignatureStatusesResult)
 	if !ok || *result == nil || !e.lacksConfirmed() {
@@ -153,6 +154,10 @@ func (e *endpoint) withholdConfirmed(out any) {
 	for _, s := range (*result).Value {
 		if s != nil && s.ConfirmationStatus == rpc.ConfirmationStatusConfirmed {
 			s.ConfirmationStatus = rpc.ConfirmationStatusProcessed
+
+			if s.Confirmations == nil || *s.Confirmations == 0 {
+				s.Confirmations = new(uint64(1))
+			}
 		}
 	}
 }
