@@ -1,6 +1,7 @@
 package roll
 
 import (
+	"cmp"
 	"maps"
 	"time"
 
@@ -56,6 +57,8 @@ type Gauge struct {
 	answers map[intent.Key]Progress
 	// sightings is in the order of time and never empty. Only the first can be older than grace at the last note.
 	sightings []sighting
+	// seen is the node's own time at the last tick that had one.
+	seen int64
 	// trailed is Finding.Trails at the last note.
 	trailed bool
 
@@ -79,6 +82,11 @@ func NewGauge(self intent.Key) *Gauge {
 
 // Tick notes a position, and returns whom to ask: one member when a turn is due.
 func (g *Gauge) Tick(p Position) []intent.Key {
+	if p.Own.Seen != 0 && p.Own.Seen < g.seen {
+		g.forgetTimes()
+	}
+
+	g.seen = cmp.Or(p.Own.Seen, g.seen)
 	g.note(p, g.Front())
 
 	g.polled = false
@@ -100,10 +108,24 @@ func (g *Gauge) Tick(p Position) []intent.Key {
 	return []intent.Key{linked[g.turn%len(linked)]}
 }
 
+// forgetTimes is for a node that has taken back an endpoint's false time, which the members may have stated too.
+func (g *Gauge) forgetTimes() {
+	for key, a := range g.answers {
+		g.answers[key] = Progress{Height: a.Height}
+	}
+
+	for i := range g.sightings {
+		g.sightings[i].front.Seen = 0
+	}
+}
+
 // Take notes a member's answer, and returns whom to ask: all others if it raises a new doubt. So neither a node that
 // stands still nor a member that keeps boasting causes more than one question per turn.
 func (g *Gauge) Take(p Position, from intent.Key, a Progress) []intent.Key {
 	was := g.answers[from]
+
+	// A member that has just restarted knows no progress yet, which takes nothing back.
+	a = Progress{Height: cmp.Or(a.Height, was.Height), Seen: cmp.Or(a.Seen, was.Seen)}
 	g.answers[from] = a
 
 	maps.DeleteFunc(g.answers, func(key intent.Key, _ Progress) bool { return network.IndexOf(p.Members, key) < 0 })

@@ -206,3 +206,23 @@ func TestANodeThatStandsStillAsksOneMemberPerTurn(t *testing.T) {
 		t.Errorf("got %d questions in an hour, want 360", b.questions)
 	}
 }
+
+func TestARestartedMemberTakesNoEvidenceBack(t *testing.T) {
+	b := newBench(4, Progress{Height: 11, Seen: 1000})
+	b.setOthers(Progress{Height: 15, Seen: 1100})
+	b.want(t, time.Minute, "behind", Finding{Trails: true, Lacks: true})
+
+	b.setOthers(Progress{})
+	b.want(t, time.Minute, "after their restarts", Finding{Trails: true, Lacks: true})
+}
+
+func TestATimeThatAllTakeBackLeavesNoNodeBehind(t *testing.T) {
+	future := Progress{Height: 11, Seen: 9000}
+	b := newBench(21, future)
+	b.setOthers(future)
+	b.want(t, 10*time.Minute, "at the false time", Finding{})
+
+	b.Own.Seen = 1000
+	b.setOthers(b.Own)
+	b.want(t, 30*time.Second, "after the correction", Finding{})
+}
