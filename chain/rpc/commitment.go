@@ -142,9 +142,12 @@ func (e *endpoint) lacksConfirmed() bool {
 	return false
 }
 
+// WithheldConfirmations marks a status that is confirmed, and that a pool shows as "processed". Its transaction cannot
+// expire. Solana never counts so many, because it finalises a block after 32.
+const WithheldConfirmations uint64 = 1 << 32
+
 // withholdConfirmed changes "confirmed" to "processed" in a result that has statuses, if the endpoint is read at
-// "finalized". A sender that has waited for its transaction then finds its effect in the next read. Such a
-// status has at least one confirmation, by which the sender knows that the transaction cannot expire.
+// "finalized". A sender that has waited for its transaction then finds its effect in the next read.
 func (e *endpoint) withholdConfirmed(out any) {
 	result, ok := out.(**rpc.GetSignatureStatusesResult)
 	if !ok || *result == nil || !e.lacksConfirmed() {
@@ -154,10 +157,7 @@ func (e *endpoint) withholdConfirmed(out any) {
 	for _, s := range (*result).Value {
 		if s != nil && s.ConfirmationStatus == rpc.ConfirmationStatusConfirmed {
 			s.ConfirmationStatus = rpc.ConfirmationStatusProcessed
-
-			if s.Confirmations == nil || *s.Confirmations == 0 {
-				s.Confirmations = new(uint64(1))
-			}
+			s.Confirmations = new(WithheldConfirmations)
 		}
 	}
 }

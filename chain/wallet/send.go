@@ -385,9 +385,11 @@ func (c *Client) await(ctx context.Context, sent []underWay) (expired []underWay
 	return expired, nil
 }
 
-// hasVotes reports whether a supermajority has voted for a status's block, even if the pool withholds "confirmed".
-func hasVotes(s *rpc.SignatureStatusesResult) bool {
-	return reached(s.ConfirmationStatus, rpc.CommitmentConfirmed) || (s.Confirmations != nil && *s.Confirmations > 0)
+// isConfirmed reports whether a status is confirmed, even if the pool withholds that.
+func isConfirmed(s *rpc.SignatureStatusesResult) bool {
+	isWithheld := s.Confirmations != nil && *s.Confirmations == endpoints.WithheldConfirmations
+
+	return isWithheld || reached(s.ConfirmationStatus, rpc.CommitmentConfirmed)
 }
 
 // sift returns the transactions that are still under way, and those that have expired.
@@ -399,7 +401,7 @@ func (c *Client) sift(sent []underWay, seen sighting) (left, expired []underWay,
 		case s != nil && s.Err == nil && reached(s.ConfirmationStatus, c.cfg.Commitment):
 			c.cfg.Landed(u.sig)
 		case s != nil:
-			u.delivery, u.seen = accepted, u.seen || hasVotes(s)
+			u.delivery, u.seen = accepted, u.seen || isConfirmed(s)
 			left = append(left, u)
 		case u.seen || seen.furthest <= u.valid:
 			left = append(left, u)

@@ -4,12 +4,14 @@ import (
 	"testing"
 
 	"github.com/gagliardetto/solana-go/rpc"
+
+	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
 )
 
 func TestAWithheldConfirmationNeverTurnsIntoAnExpiry(t *testing.T) {
 	c := &Client{cfg: Config{Commitment: rpc.CommitmentConfirmed}}
 	withheld := &rpc.SignatureStatusesResult{
-		ConfirmationStatus: rpc.ConfirmationStatusProcessed, Confirmations: new(uint64(1)),
+		ConfirmationStatus: rpc.ConfirmationStatusProcessed, Confirmations: new(endpoints.WithheldConfirmations),
 	}
 
 	left, _, err := c.sift([]underWay{{}}, sighting{statuses: []*rpc.SignatureStatusesResult{withheld}})
