@@ -1,57 +1,65 @@
 package node
 
 import (
-	"slices"
-	"strings"
+	"errors"
+	"os"
+	"path/filepath"
 	"testing"
 
-	"github.com/phantom-paradox/paradox/wire"
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/storage"
 )
 
-// eventsCheck returns a node's check "events", or the zero value.
-func (w *onChain) eventsCheck(n *running) wire.Check {
-	health, err := n.backend.Health(w.t.Context())
-	w.must(err)
+func openChainStore(t *testing.T, dir string) chainStore {
+	t.Helper()
 
-	if i := slices.IndexFunc(health.Checks, func(c wire.Check) bool { return c.Name == "events" }); i >= 0 {
-		return health.Checks[i]
+	store, err := storage.Open(dir, storage.Options{})
+	if err != nil {
+		t.Fatal(err)
 	}
 
-	return wire.Check{}
+	t.Cleanup(func() { _ = store.Close() })
+
+	bucket, err := store.Bucket("chain")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	return chainStore{Bucket: bucket, store: store}
 }
 
-// The only node with all events goes before the new one has fetched them. The test then follows the remedy.
-func TestAFreshArchiveBringsBackEventsThatNoNodeHas(t *testing.T) {
-	w := onLocalnet(t, 1, true)
-	w.start(0)
-	w.seenChain()
+// withLostValue returns a store with the keys a, b and c, which has lost the value of b.
+func withLostValue(t *testing.T) chainStore {
+	t.Helper()
 
-	for range fewHeights + 1 {
-		w.moves(0, w.people[0], w.people[1])
+	dir := t.TempDir()
+	c := openChainStore(t, dir)
+
+	err := c.Write([]ledger.Change{
+		{Key: []byte("a"), Value: []byte{1}},
+		{Key: []byte("b"), Value: make([]byte, 32<<10)},
+		{Key: []byte("c"), Value: []byte{1}},
+	})
+	if err := errors.Join(err, c.store.Close(), os.Truncate(filepath.Join(dir, "db", "000001.vlog"), 100)); err != nil {
+		t.Fatal(err)
 	}
 
-	rationFirstEvent(w.nodes[0], func() bool { return false })
-	w.late()
+	return openChainStore(t, dir)
+}
 
-	n := w.nodes[1]
-	w.wait("the new node is in step", func() bool { return n.status.Status().Synced && w.eventsCheck(n).Name != "" })
-	w.halt(0)
-
-	got := w.eventsCheck(n)
-	for _, want := range []string{"Move or close no other node yet", "history.archive = true"} {
-		if got.Status != wire.Degraded || !strings.Contains(got.Remedy, want) {
-			t.Errorf("got %+v, want it degraded, with %q in the remedy", got, want)
-		}
+func TestALostRecordOfTheChainIsAbsent(t *testing.T) {
+	if got, err := withLostValue(t).Get([]byte("b")); got != nil || err != nil {
+		t.Errorf("got %d bytes, %v; want no value", len(got), err)
 	}
 
-	w.newcomer()
+	got := ""
 
-	cfg := w.config(2, true)
-	cfg.Settings.History.Archive = true
-	w.must(w.startConfig(2, cfg))
-	w.wait("the check has gone", func() bool { return w.eventsCheck(n).Name == "" })
+	err := withLostValue(t).Iterate(nil, func(key, _ []byte) bool {
+		got += string(key)
 
-	if events, err := n.watcher.Events(0, 1); err != nil || len(events) != 1 {
-		t.Errorf("got %v and %v, want the vault's first event", events, err)
+		return true
+	})
+	if got != "ac" || err != nil {
+		t.Errorf("got the keys %q, %v; want a and c", got, err)
 	}
 }
