@@ -264,6 +264,9 @@ async function burst (home, until, settle) {
 
 const rateText = (m) => [`${number(m((r) => r.rate))} a second`, `${number(m((r) => r.processor_ms), 2)} ms of processor time each`]
 
+const generatorText = (m) => `its generator takes ${number(1000 * m((r) => r.generator_ms))} µs each`
+const peerText = (m) => [...rateText(m), generatorText(m)]
+
 const rateRatios = (ratio) =>
   `${ratio((r) => r.rate)} times its rate at ${ratio((r) => r.processor_ms)} of its processor time`
 
@@ -276,14 +279,15 @@ const rateRow = (title, list, callers, join = false) => ({
   },
   text: (m) => [
     ...rateText(m),
+    generatorText(m),
     `a height has ${number(m((r) => r.intents_per_height))} payments and ${number(m((r) => r.changes_per_height))} balance changes`
   ],
   ratios: rateRatios,
   peers: join
     ? []
     : [
-        { title: 'the peer', measure: () => cometbft('payments', list, callers), text: rateText },
-        { title: 'its fastest form', measure: () => cometbft('fastest', list, callers), text: rateText }
+        { title: 'the peer', measure: () => cometbft('payments', list, callers), text: peerText },
+        { title: 'its fastest form', measure: () => cometbft('fastest', list, callers), text: peerText }
       ]
 })
 

@@ -17,6 +17,7 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/network"
 )
 
@@ -41,7 +42,7 @@ type Config struct {
 	Network  *network.File
 	Wallets  []ed25519.PrivateKey // payer and payee are drawn from them independently; each needs a balance
 	Zipf     bool                 // draws the n-th wallet with the weight 1/n; otherwise all have the same
-	Join     bool                 // lets the client join concurrent lists; otherwise each is a request
+	Join     bool                 // lets the client join concurrent lists; otherwise each is a plain request
 	Sales    int                  // per cent of the intents that sell an item: an ask and its purchase; the others are payments
 	Nodes    []string             // URLs; lists go to them in turn
 	Rate     float64              // intents a second
@@ -144,6 +145,9 @@ type Report struct {
 	Confirmed Quantiles `json:"confirmed,omitzero"`
 	// ConfirmedLate is how many of those latencies exceed a second.
 	ConfirmedLate int64 `json:"confirmed_late"`
+	// Generator is this process's own processor time per intent in milliseconds, from the first list to the last
+	// settlement. It is 0 on a system that does not report it.
+	Generator float64 `json:"generator_ms"`
 }
 
 // A list is one request: when it is due, and what became of it.
@@ -158,6 +162,7 @@ type list struct {
 type run struct {
 	Config
 	clients []*client.Client
+	poster  poster
 	began   time.Time
 	salt    int64 // in the names of its items, which no run before it has used
 
@@ -200,6 +205,9 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 		r.clients = append(r.clients, c.WithRetryWait(0))
 	}
 
+	r.poster = newPoster(ctx, cfg.InFlight)
+	defer r.poster.http.CloseIdleConnections()
+
 	lists, err := r.sign(ctx)
 	if err != nil {
 		return nil, err
@@ -211,6 +219,7 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 
 	used := startUsage(ctx, cfg.Nodes)
 	r.tally = tally{last: status.Height, pooled: true}
+	ownBefore, _ := platform.ProcessorTime()
 	r.began = time.Now()
 	watching, stop := context.WithCancel(ctx)
 	var watch sync.WaitGroup
@@ -228,6 +237,9 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
+
+	ownAfter, _ := platform.ProcessorTime()
+	r.report.Generator = 1000 * (ownAfter - ownBefore).Seconds() / float64(r.report.Intents)
 
 	r.poll(ctx)
 	processor, memory := used.end(ctx)

@@ -79,32 +79,37 @@ func (r *run) firstNonces(ctx context.Context) ([]uint64, error) {
 	return out, g.Wait()
 }
 
-// send hands in each list when it is due, and returns when all are answered and, with a window, the
-// watched ones are confirmed.
+// send gives each list, when it is due, to one of a fixed set of callers. It returns when all are answered and, with a
+// window, the watched ones are confirmed.
 func (r *run) send(ctx context.Context, lists []list) error {
-	places := make(chan struct{}, r.InFlight)
-	var requests sync.WaitGroup
-	defer requests.Wait()
+	var running sync.WaitGroup
+	defer running.Wait()
+
+	due := make(chan int) // indexes of lists
+	defer close(due)
+
+	for range min(r.InFlight, len(lists)) {
+		running.Go(func() {
+			for k := range due {
+				c, l := r.clients[k%len(r.clients)], &lists[k]
+				r.submit(ctx, c, l)
+				if l.watched && r.Network.Params.Slice > 0 {
+					running.Go(func() { r.watchConfirmed(ctx, c, l) })
+				}
+			}
+		})
+	}
 
 	for k := range lists {
-		l := &lists[k]
-		if err := sleepUntil(ctx, r.began.Add(l.due)); err != nil {
+		if err := sleepUntil(ctx, r.began.Add(lists[k].due)); err != nil {
 			return err
 		}
 
 		select {
-		case places <- struct{}{}:
+		case due <- k:
 		case <-ctx.Done():
 			return ctx.Err()
 		}
-		requests.Go(func() {
-			c := r.clients[k%len(r.clients)]
-			r.submit(ctx, c, l)
-			<-places
-			if l.watched && r.Network.Params.Slice > 0 {
-				r.watchConfirmed(ctx, c, l)
-			}
-		})
 	}
 	return nil
 }
@@ -177,5 +182,5 @@ func (r *run) handIn(ctx context.Context, c *client.Client, list []*intent.Signe
 	case r.Join:
 		return c.Submit(ctx, list)
 	}
-	return c.WithRetryWait(0).Submit(ctx, list) // a copy shares connections with the others, but no list
+	return r.poster.post(ctx, c.Address(), list)
 }

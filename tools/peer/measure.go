@@ -19,6 +19,8 @@ type report struct {
 	Rate float64 `json:"rate"`
 	// Processor is in milliseconds of all validators together per payment, until each finds the last payment.
 	Processor float64 `json:"processor_ms"`
+	// Generator is in milliseconds of this process per payment, over the same time as Rate.
+	Generator float64 `json:"generator_ms"`
 	// Verifications is the number of signature checks per payment and validator.
 	Verifications float64 `json:"verifications"`
 	// Blocks is the number of blocks with payments.
@@ -37,6 +39,7 @@ func measure(ctx context.Context, l load, validators []*validator, txs [][]byte)
 		return nil, err
 	}
 
+	ownBefore := processorTime()
 	began := time.Now()
 	last, blocks, err := decide(ctx, l, validators, txs)
 	if err != nil {
@@ -47,6 +50,7 @@ func measure(ctx context.Context, l load, validators []*validator, txs [][]byte)
 	}
 
 	took := time.Since(began)
+	own := processorTime() - ownBefore
 
 	for _, v := range validators[1:] {
 		if err := v.rpc.awaitIndexed(ctx, last); err != nil {
@@ -67,6 +71,7 @@ func measure(ctx context.Context, l load, validators []*validator, txs [][]byte)
 	return &report{
 		Rate:          float64(len(txs)) / took.Seconds(),
 		Processor:     1000 * (after.Processor - before.Processor).Seconds() / float64(len(txs)),
+		Generator:     1000 * own.Seconds() / float64(len(txs)),
 		Verifications: float64(after.Verified) / float64(executions),
 		Blocks:        blocks,
 	}, nil

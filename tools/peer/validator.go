@@ -109,15 +109,20 @@ func serve(input io.Reader, output io.Writer) error {
 	}
 
 	for in.Decode(new(struct{})) == nil {
-		var used syscall.Rusage
-		if err := syscall.Getrusage(syscall.RUSAGE_SELF, &used); err != nil {
-			return err
-		}
-		if err := out.Encode(usage{a.counted(), time.Duration(used.Utime.Nano() + used.Stime.Nano())}); err != nil {
+		if err := out.Encode(usage{a.counted(), processorTime()}); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// processorTime returns the time that this process has run, in user code and in the system.
+func processorTime() time.Duration {
+	var used syscall.Rusage
+
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &used) // It fails only for invalid arguments.
+
+	return time.Duration(used.Utime.Nano() + used.Stime.Nano())
 }
 
 // startNode starts CometBFT, and returns the payments application. The kvstore leaves that unused.

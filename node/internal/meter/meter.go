@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/platform"
 )
 
 // A Meter adds up the processor time of the measured parts of a benchmark.
@@ -61,4 +62,15 @@ func (m *Meter) Report(b *testing.B, intents int) {
 	each := m.Used(b) / time.Duration(intents)
 	b.ReportMetric(float64(each.Nanoseconds())/1000, "cpu-µs/intent")
 	b.ReportMetric(float64(each)/float64(m.verification), "verifications/intent")
+}
+
+func processorTime(b *testing.B) time.Duration {
+	b.Helper()
+
+	used, err := platform.ProcessorTime()
+	if err != nil {
+		b.Fatal(err)
+	}
+
+	return used
 }

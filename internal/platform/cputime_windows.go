@@ -1,15 +1,12 @@
-package meter
+package platform
 
 import (
 	"syscall"
-	"testing"
 	"time"
 )
 
-// processorTime returns the time that this process has run, in user code and in the system.
-func processorTime(b *testing.B) time.Duration {
-	b.Helper()
-
+// ProcessorTime returns the time that this process has run, in user code and in the system.
+func ProcessorTime() (time.Duration, error) {
 	var u syscall.Rusage
 
 	self, err := syscall.GetCurrentProcess()
@@ -18,10 +15,10 @@ func processorTime(b *testing.B) time.Duration {
 	}
 
 	if err != nil {
-		b.Fatal(err)
+		return 0, err
 	}
 
 	ticks := func(t syscall.Filetime) int64 { return int64(t.HighDateTime)<<32 | int64(t.LowDateTime) }
 
-	return time.Duration(ticks(u.KernelTime)+ticks(u.UserTime)) * 100 * time.Nanosecond
+	return time.Duration(ticks(u.KernelTime)+ticks(u.UserTime)) * 100 * time.Nanosecond, nil
 }
