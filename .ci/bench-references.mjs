@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 
 /** @typedef {Record<string, number>} Times Processor milliseconds, by the units of clients/go/outbox_bench_test.go. */
-/** @typedef {(figure: (times: Times) => number) => number} Median */
+/** @typedef {(figure: (times: Times) => number) => number} Median Returns the median of one figure over all turns. */
 /** @typedef {{ home: string, node: string, payees: string[] }} Stage */
 
 const clients = fileURLToPath(new URL('../clients', import.meta.url))
@@ -47,14 +47,25 @@ async function prepare (binary, home, { client, payeeCount }) {
   return { home, node: `http://${nodes[0].api}`, payees }
 }
 
-/** @type {(m: Median, name: string) => string} */
-const compared = (m, name) => {
-  const [few, many] = ['few', 'many'].map((size) => m((r) => r[`${name}-${size}-ms`]))
+/**
+ * Describes the time of a payment beside many references against its time beside few.
+ * @param {Median} median
+ * @param {'same' | 'new'} payee Whether the stored references have paid the same payee.
+ */
+function comparisonText (median, payee) {
+  const few = median((times) => times[`${payee}-few-ms`])
+  const many = median((times) => times[`${payee}-many-ms`])
   return `${many.toFixed(1)} ms against ${few.toFixed(1)} ms, a ratio of ${(many / few).toFixed(2)}`
 }
 
-/** @param {Median} m */
-const first = (m) => `the first payment takes ${(m((r) => r['same-first-many-ms']) / 1000).toFixed(1)} s`
+/**
+ * Describes the time of a process's first payment, which reads all stored references.
+ * @param {Median} median
+ */
+function firstPaymentText (median) {
+  const seconds = median((times) => times['same-first-many-ms']) / 1000
+  return `the first payment takes ${seconds.toFixed(1)} s`
+}
 
 /** @type {(program: string, ...args: string[]) => (stage: Stage) => Promise<Times>} */
 const script = (program, ...args) => async ({ home, node, payees }) => {
@@ -73,9 +84,9 @@ export function referenceRows (paradox, whileUp, goBenchmark) {
     goBenchmark('./clients/go', name, 1, '-running', home, '-node', node, '-paradox', paradox, ...payees)
   const python = script(join(clients, 'python/.venv/bin/python'), '-B', join(clients, 'python/tests/references_driver.py'))
 
-  /** @type {{ client: string, title: string, payeeCount: number, pay: typeof python, more?: (m: Median) => string[] }[]} */
+  /** @type {{ client: string, title: string, payeeCount: number, pay: typeof python, more?: (median: Median) => string[] }[]} */
   const rows = [
-    { client: 'go', title: 'Go', payeeCount: goTurns, pay: inGo('ReferencesOfAClient'), more: (m) => [first(m)] },
+    { client: 'go', title: 'Go', payeeCount: goTurns, pay: inGo('ReferencesOfAClient'), more: (median) => [firstPaymentText(median)] },
     { client: 'js', title: 'JavaScript', payeeCount: 1, pay: script(process.execPath, join(clients, 'js/test/bench/references.js')) },
     { client: 'python', title: 'Python', payeeCount: 1, pay: python },
     {
@@ -83,7 +94,7 @@ export function referenceRows (paradox, whileUp, goBenchmark) {
       title: '`pay --reference --wait settled`',
       payeeCount: goTurns,
       pay: inGo('ReferencesOfTheCommand'),
-      more: (m) => [`to a new payee, ${compared(m, 'new')}`, first(m)]
+      more: (median) => [`to a new payee, ${comparisonText(median, 'new')}`, firstPaymentText(median)]
     }
   ]
 
@@ -91,7 +102,7 @@ export function referenceRows (paradox, whileUp, goBenchmark) {
     title: `${row.title}: the processor time of a payment beside 100,000 references, against 100`,
     /** @param {string} home */
     measure: (home) => whileUp(home, ['--members', 1, '--observers', 0], async () => row.pay(await prepare(paradox, home, row))),
-    /** @param {Median} m */
-    text: (m) => [compared(m, 'same'), ...row.more?.(m) ?? []]
+    /** @param {Median} median */
+    text: (median) => [comparisonText(median, 'same'), ...row.more?.(median) ?? []]
   }]))
 }

@@ -91,7 +91,15 @@ func mayHaveRun(c *config.Loaded) bool {
 		return true
 	}
 
-	return records.CheckNetwork(c.DataDir(), new(network.File)) != nil // Only unused data fits any network.
+	return !isUnusedData(c.DataDir())
+}
+
+// isUnusedData reports whether a data directory can be read and belongs to no network yet.
+func isUnusedData(dir string) bool {
+	// No node has run with an empty network file, so the check refuses every directory that has a network.
+	var empty network.File
+
+	return records.CheckNetwork(dir, &empty) == nil
 }
 
 func hasMoved(ctx context.Context, c *config.Loaded) bool {

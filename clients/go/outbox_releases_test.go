@@ -62,7 +62,7 @@ func (p *payer) submit(reference string, after func()) (*Result, error) {
 }
 
 func TestSubmitNeedsOnlyNoncesAndSubmissions(t *testing.T) {
-	for wantID, after := range map[bool]func(){true: func() {}, false: func() { drafted.For(nil) }} {
+	for wantID, after := range map[bool]func(){true: func() {}, false: func() { drafted.Remember(nil) }} {
 		p := newPayer(t)
 		p.other = true
 		p.box.node.http.Transport = inMemory(func(w http.ResponseWriter, r *http.Request) {
@@ -96,7 +96,7 @@ func TestSubmitIsUncertainWhileItCannotReadTheNetwork(t *testing.T) {
 		}
 	})
 
-	if got, err := p.submit("", func() { drafted.For(nil) }); !errors.Is(err, ErrUncertain) {
+	if got, err := p.submit("", func() { drafted.Remember(nil) }); !errors.Is(err, ErrUncertain) {
 		t.Errorf("got %+v, %v, want %v", got, err, ErrUncertain)
 	}
 }

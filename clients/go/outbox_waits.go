@@ -18,8 +18,10 @@ import (
 // A caller repeats a payment whose wait has failed, but that payment can still settle, or may have. So a client tells
 // its open outboxes how each wait has ended.
 
-// failedAt has, for the wishes without a reference that have failed, the open outboxes of their client. A program that
-// fails over by hand finishes such a payment with another client, and its next equal one must not pass for a retry.
+// failedAt maps the id of a failed payment without a reference to the open outboxes of the client that made it.
+//
+// A program can fail over by hand, and wait for that id with a second client. The first client's outbox must learn of
+// the success, or it would take the next equal payment for a retry. The program passes only the id between the two.
 var failedAt recent[weak.Pointer[sync.Map]] //nolint:gochecknoglobals // Two clients share nothing else.
 
 // noteFailure lets the wait of any client end a record without a reference.

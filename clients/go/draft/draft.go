@@ -117,7 +117,7 @@ func (f *Builder) finish(n *intent.Network, i intent.Intent) (*intent.Intent, er
 		return nil, usererr.Mark(ErrDraft, err)
 	}
 
-	drafted.For(n)
+	drafted.Remember(n)
 	return &i, nil
 }
 

@@ -14,6 +14,13 @@ class _Memory(Outbox):
         self.first_wishes: dict[str, str] = {}  # by reference
         self.views: dict[str, _NodeView] = {}  # by node
 
+    def release(self, name: str) -> None:
+        """Frees the name of a deleted shared record, so that any node can use it for another payment."""
+        self.first_wishes.pop(name, None)
+        for view in list(self.views.values()):
+            if view._names.get(name) == name:
+                view._names.pop(name, None)
+
 
 class _NodeView(Outbox):
     """One node's view of the records of its network, so that a call can be continued at any other node.
@@ -33,25 +40,29 @@ class _NodeView(Outbox):
         """Leaves the records to the clients of other nodes."""
 
     def forget(self, reference: str) -> None:
+        """Forgets this node's payment with a reference. A record that only other nodes have used stays."""
         common = super()._name(reference)
-        if common not in self._names and self.attempts(reference):  # It is another node's, and stays so.
-            self._names[common] = f"{common} at {self._node}"
+        used_only_elsewhere = common not in self._names and self.attempts(reference)
+        if used_only_elsewhere:
+            self._names[common] = self._private_name(common)
         super().forget(reference)
 
         if self._name(reference) == common:
-            self._memory.first_wishes.pop(common, None)
-            for view in list(self._memory.views.values()):
-                if view._names.get(common) == common:
-                    view._names.pop(common, None)
+            self._memory.release(common)
+
+    def _private_name(self, common: str) -> str:
+        """Returns the name of this node's own record, for a reference that another node has used differently."""
+        return f"{common} at {self._node}"
 
     def _name(self, reference: str, draft: Intent | None = None) -> str:
+        """Returns the name of a reference's record. The first draft at this node decides whether it is shared."""
         common = super()._name(reference)
         if draft is None:
             return self._names.get(common, common)
 
         wish = _wish({**draft, "signer": None})  # Another key of the wallet means the same payment.
         is_same = self._memory.first_wishes.setdefault(common, wish) == wish
-        return self._names.setdefault(common, common if is_same else f"{common} at {self._node}")
+        return self._names.setdefault(common, common if is_same else self._private_name(common))
 
 
 _memories: dict[str, _Memory] = {}  # by the hash of the network

@@ -50,11 +50,12 @@ type Roll struct {
 	lastVote time.Duration
 
 	nextCall time.Duration
-	// calling and asked belong to the step that has begun.
+	// calling is set if the step that has begun is a roll call, and asked has those whom that step asks.
 	calling bool
 	asked   []intent.Key
-	// judges reports whether the last call found this node in good order, with a quorum present.
-	judges bool
+	// countsAbsences is set if the last call found this node voting and synced, with a quorum present. Otherwise the
+	// fault may be this node's own, so no absence counts towards a removal.
+	countsAbsences bool
 
 	inquiry inquiry
 	// wantedAt is when the list of wanted changes last changed.
@@ -84,11 +85,7 @@ func (r *Roll) Begin(f Facts) []intent.Key {
 	r.asked = nil
 
 	for key, s := range r.seats {
-		isCalled := r.calling && s.rest == 0
-		isInquired := r.inquiry.running && (!r.inquiry.hopeless || !r.isReady(key))
-
-		// The host keeps dialling the members, but not the candidates.
-		if key != r.self && (isCalled || isInquired || s.returning) && (s.linked || !r.isMember(key)) {
+		if r.shouldAsk(key, s) {
 			r.asked = append(r.asked, key)
 		}
 	}
@@ -98,11 +95,28 @@ func (r *Roll) Begin(f Facts) []intent.Key {
 	return r.asked
 }
 
+// shouldAsk reports whether the step that has begun sends a question to a member or candidate.
+func (r *Roll) shouldAsk(key intent.Key, s *seat) bool {
+	if key == r.self {
+		return false
+	}
+
+	// The host keeps dialling the members, so one without a link is unreachable. Asking a candidate dials it.
+	if r.isMember(key) && !s.linked {
+		return false
+	}
+
+	replyExpired := r.calling && s.callsLeft == 0
+	neededByInquiry := r.inquiry.running && (!r.inquiry.allBlocked || !r.isReady(key))
+
+	return replyExpired || neededByInquiry || s.returning
+}
+
 // End ends a step with the answers of those that have answered.
 func (r *Roll) End(answers map[intent.Key]Answer) {
 	for _, key := range r.asked {
 		a, answered := answers[key]
-		r.seats[key].take(r.judge(a, answered), r.facts.Now, r.turn())
+		r.seats[key].take(r.judge(a, answered), r.facts.Now, r.replyLifetime())
 	}
 
 	if own := r.seats[r.self]; own != nil {
@@ -143,7 +157,7 @@ func (r *Roll) observe(f Facts) (changed bool) {
 
 		if f.Voted[key] {
 			wasReady := r.isReady(key)
-			s.hear(f.Now, f.Own.Height, r.turn())
+			s.hear(f.Now, f.Own.Height, r.replyLifetime())
 
 			r.lastVote = f.Now
 			changed = changed || wasReady != r.isReady(key)
@@ -168,7 +182,7 @@ func (r *Roll) reseat() {
 		}
 
 		s := r.seats[m.Key]
-		s.rest = 0
+		s.callsLeft = 0
 
 		if !r.isMember(r.self) || !r.isMember(m.Key) {
 			s.reset()
@@ -189,8 +203,9 @@ func (r *Roll) judge(a Answer, answered bool) reply {
 	}
 }
 
-// turn returns for how many calls an answer holds.
-func (r *Roll) turn() int {
+// replyLifetime returns the number of calls for which a reply stays valid. It grows with the committee, so that a call
+// asks at most askedPerCall members on average.
+func (r *Roll) replyLifetime() int {
 	others := len(r.facts.Members) - 1
 
 	return max(1, (others+askedPerCall-1)/askedPerCall)
@@ -203,16 +218,16 @@ func (r *Roll) endCall() {
 	f := &r.facts
 	isPresent := func(key intent.Key) bool { return r.seats[key].isPresent(f.Now, r.lastVote) }
 
-	r.judges = r.seats[r.self].reply.voting && f.Synced && isQuorum(f.Members, isPresent)
+	r.countsAbsences = r.seats[r.self].reply.voting && f.Synced && isQuorum(f.Members, isPresent)
 
 	for _, m := range f.Members {
 		s := r.seats[m.Key]
-		s.rest = max(0, s.rest-1)
+		s.callsLeft = max(0, s.callsLeft-1)
 
 		if isPresent(m.Key) {
 			s.reset()
 		} else {
-			s.miss(r.every, f.Clock, r.judges)
+			s.miss(r.every, f.Clock, r.countsAbsences)
 		}
 
 		s.voted = false

@@ -39,9 +39,10 @@ type seat struct {
 	Count
 
 	linked bool
-	// reply is the newest one over the present link, and rest the number of calls for which it still holds.
+	// reply is the newest one over the present link.
 	reply reply
-	rest  int
+	// callsLeft is the number of roll calls for which the reply stays valid. At 0, the next call asks again.
+	callsLeft int
 	// renewed is the height that this node was deciding when a vote last renewed the reply.
 	renewed uint64
 	// reachable is set while there is a link and no question has failed. Otherwise lostAt is since when it is not.
@@ -64,7 +65,7 @@ func (s *seat) relink(linked bool, now time.Duration) {
 	s.linked = linked
 	s.reachable = linked
 	s.reply = reply{}
-	s.rest = 0
+	s.callsLeft = 0
 	s.lostAt = now
 	s.indirect = false
 	s.returning = false
@@ -72,7 +73,7 @@ func (s *seat) relink(linked bool, now time.Duration) {
 
 // hear notes a vote that arrives during a height. It renews a good reply, so that a busy network asks nobody. It does
 // so once per height, because votes that decide nothing show no progress.
-func (s *seat) hear(now time.Duration, height uint64, turn int) {
+func (s *seat) hear(now time.Duration, height uint64, lifetime int) {
 	if s.linked && !s.reply.voting && s.Missed > 0 { // Its answer decides whether the absence has ended.
 		s.Counted = 0
 		s.returning = !s.reply.answers
@@ -86,15 +87,15 @@ func (s *seat) hear(now time.Duration, height uint64, turn int) {
 
 	switch {
 	case !s.reply.voting:
-		s.rest = 0
+		s.callsLeft = 0
 	case height > s.renewed:
-		s.rest = max(1, turn-1)
+		s.callsLeft = max(1, lifetime-1)
 		s.renewed = height
 	}
 }
 
 // take notes the result of a question.
-func (s *seat) take(r reply, now time.Duration, turn int) {
+func (s *seat) take(r reply, now time.Duration, lifetime int) {
 	switch {
 	case r.voting:
 		s.reset()
@@ -112,10 +113,10 @@ func (s *seat) take(r reply, now time.Duration, turn int) {
 	s.reply = r
 	s.reachable = r.answers
 	s.indirect = s.indirect && !r.answers
-	s.rest = turn
+	s.callsLeft = lifetime
 
 	if !r.voting && s.Missed == 0 { // One lost answer must not make an absence.
-		s.rest = 0
+		s.callsLeft = 0
 	}
 }
 
