@@ -8,6 +8,8 @@ updates:
     groups:
       compatible:
         update-types: [minor, patch]
+        # A test pins Badger's version (docs/decisions/0058-thinning.md), and would hold up the whole group.
+        exclude-patterns: ["github.com/dgraph-io/badger*"]
 
   - package-ecosystem: npm
     directories: [/, /akash/sdl, /clients/js, /clients/js/test/x402/next, /program/svm, /tools/js, /web/openapi, /web/solana, /web/test]
