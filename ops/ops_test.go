@@ -186,7 +186,11 @@ func TestThreatModel(t *testing.T) {
 	for _, m := range first.FindAllStringSubmatch(string(model), -1) {
 		rows[m[1]] = true
 	}
-	for _, m := range first.FindAllStringSubmatch(string(security), -1) {
+	_, trust, ok := strings.Cut(string(security), "\n## What counts\n")
+	if !ok {
+		t.Fatal(`got no section "What counts" in SECURITY.md, want the trust table there`)
+	}
+	for _, m := range first.FindAllStringSubmatch(trust, -1) {
 		if !rows[m[1]] {
 			t.Errorf("the threat model has no row of %s", m[1])
 		}
