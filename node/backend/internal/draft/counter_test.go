@@ -58,6 +58,8 @@ type counter struct {
 	events  []ledger.Event
 
 	beforeStatus func()
+
+	isBehind, lacksState bool
 }
 
 func newCounter(t *testing.T) *counter { return newCounterOn(t, vault.Revision2) }
@@ -144,11 +146,14 @@ func (c *counter) learn(owner byte, entry uint32) {
 // Status implements view.Engine.
 func (c *counter) Status() *consensus.Status {
 	c.beforeStatus()
+	if c.lacksState {
+		return &consensus.Status{}
+	}
 	state, err := ledger.Genesis(c.File)
 	c.must(err)
 	opening, err := state.Open(c.events)
 	c.must(err)
-	return &consensus.Status{Opening: opening}
+	return &consensus.Status{Opening: opening, Synced: !c.isBehind}
 }
 
 // endDelay moves the cluster's clock past the withdraw delay. A slot is 0.4 s.

@@ -27,13 +27,18 @@ type Drafter struct {
 	*view.Node
 	wallets *wallet.Client // nil without RPC endpoints
 	log     *slog.Logger
+
+	indexes map[intent.Key]*wallet.EntryIndex // indexes has one for each mint. They grow only while the node is not synced.
 }
 
 // New returns a Drafter. With a nil pool, it refuses every request as not ready.
 func New(n *view.Node, pool *rpc.Pool, log *slog.Logger) *Drafter {
-	d := &Drafter{Node: n, log: log}
+	d := &Drafter{Node: n, log: log, indexes: map[intent.Key]*wallet.EntryIndex{}}
 	if pool != nil {
 		d.wallets = wallet.New(wallet.Config{RPC: pool, Addresses: chain.Addresses(n.File)})
+		for _, m := range n.File.Mints {
+			d.indexes[m.Mint] = d.wallets.EntryIndex(m.Mint)
+		}
 	}
 	return d
 }
@@ -52,6 +57,8 @@ func (dr *Drafter) chainError(err error) error {
 	case errors.Is(err, wallet.ErrForeign), errors.Is(err, wallet.ErrNoWallet), errors.Is(err, wallet.ErrNoMint),
 		errors.Is(err, wallet.ErrNoEntry), errors.Is(err, wallet.ErrHook):
 		return fmt.Errorf("%w: %w", wire.ErrRefused, err)
+	case errors.Is(err, wallet.ErrSearching):
+		return fmt.Errorf("%w: %w; ask again", wire.ErrNotReady, err)
 	case errors.Is(err, wallet.ErrUnknownBlockhash):
 		return fmt.Errorf("%w: %w; send the same bytes again", wire.ErrNotReady, err)
 	}
@@ -81,17 +88,24 @@ func formatSOL(lamports uint64) string {
 	return intent.FormatUnits(lamports, intent.Mint{Symbol: "SOL", Decimals: 9})
 }
 
+// searchTime is how long one request searches the pages of a large vault. Clients wait longer for an answer.
+const searchTime = 5 * time.Second
+
 // entryOf returns the number of a wallet's entry. It also finds one that the chain has confirmed and not finalised.
 func (dr *Drafter) entryOf(ctx context.Context, owner, mint intent.Key) (number uint32, found bool, err error) {
-	v, _, err := dr.State()
-	if err != nil {
-		return 0, false, err
+	s := dr.Engine.Status()
+	if s.Opening != nil {
+		e, ok, err := s.Opening.Account(owner, mint)
+		if err != nil || (ok && (s.Synced || dr.wallets.KnownEntry(ctx, owner, mint, e.Number) != nil)) {
+			return e.Number, ok, err
+		}
 	}
-	e, ok, err := v.Account(owner, mint)
-	if err != nil || ok {
-		return e.Number, ok, err
+
+	if s.Synced {
+		number, found, err = dr.wallets.FindNewest(ctx, owner, mint)
+	} else { // Without peers the node never catches up, and its owner must still be able to withdraw.
+		number, found, err = dr.indexes[mint].Find(ctx, owner, searchTime)
 	}
-	number, found, err = dr.wallets.FindNewest(ctx, owner, mint)
 	return number, found, dr.chainError(err)
 }
 

@@ -17,13 +17,11 @@ func (dr *Drafter) VaultItems(ctx context.Context, owner intent.Key) (*wire.Vaul
 	if dr.wallets == nil {
 		return nil, errNoChain
 	}
-	view, _, err := dr.State()
-	if err != nil {
-		return nil, err
-	}
-	known, err := view.DepositedItemsOf(owner, wallet.MaxItems)
-	if err != nil {
-		return nil, fmt.Errorf("reading the items of %s: %w", owner, err)
+	var known []intent.Key
+	if view, _, err := dr.State(); err == nil { // Without a state, the chain shows those that the wallet has deposited.
+		if known, err = view.DepositedItemsOf(owner, wallet.MaxItems); err != nil {
+			return nil, fmt.Errorf("reading the items of %s: %w", owner, err)
+		}
 	}
 	list, err := dr.wallets.Items(ctx, owner, known)
 	if err != nil {
