@@ -21,6 +21,15 @@ type Tokens struct {
 
 // Give sends lamports of the authority, and tokens that it mints, to a wallet. It uses a single transaction, so the wallet gets all or nothing.
 func (c *Client) Give(ctx context.Context, authority solana.PrivateKey, to solana.PublicKey, lamports uint64, tokens []Tokens) error {
+	return c.GiveInto(ctx, authority, to, lamports, tokens, intent.Key{}, 0)
+}
+
+// GiveInto is [Client.Give], but deposits the tokens of one mint into the wallet's entry. The wallet does not sign, so
+// revision 1 of the program cannot check that the entry is the wallet's.
+func (c *Client) GiveInto(
+	ctx context.Context, authority solana.PrivateKey, to solana.PublicKey, lamports uint64, tokens []Tokens,
+	mint intent.Key, entry uint32,
+) error {
 	if len(tokens) > MaxGiveMints {
 		return fmt.Errorf("giving %d mints in one transaction: it has room for %d", len(tokens), MaxGiveMints)
 	}
@@ -29,12 +38,31 @@ func (c *Client) Give(ctx context.Context, authority solana.PrivateKey, to solan
 		u.instructions = append(u.instructions, transfer(authority.PublicKey(), to, lamports))
 	}
 	for _, t := range tokens {
+		if t.Mint == mint {
+			u.instructions = append(u.instructions, c.mintInto(authority.PublicKey(), intent.Key(to), entry, t)...)
+			continue
+		}
 		u.instructions = append(u.instructions, createAssociated(c.cfg.Addresses, authority.PublicKey(), to, t.Mint), c.mintTo(t.Mint, c.Associated(to, t.Mint), authority.PublicKey(), t.Amount))
 	}
 	if err := c.send(ctx, []unit{u}); err != nil {
 		return fmt.Errorf("giving to %s: %w", to, err)
 	}
 	return nil
+}
+
+// mintInto mints tokens to the authority's own account, and deposits them into an owner's entry.
+func (c *Client) mintInto(authority solana.PublicKey, owner intent.Key, entry uint32, t Tokens) []solana.Instruction {
+	at := c.cfg.Addresses
+	source := at.Associated(authority, t.Mint)
+
+	put := at.Deposit(authority, source, t.Mint, entry, t.Amount)
+	if ownerCheckOf(at) == ownerNamed {
+		put = at.DepositFor(authority, source, t.Mint, owner, entry, t.Amount)
+	}
+
+	create := createAssociated(at, authority, authority, t.Mint)
+
+	return []solana.Instruction{create, c.mintTo(t.Mint, source, authority, t.Amount), put}
 }
 
 // MintAuthority returns the mint authority of a mint; false if the mint has none or does not exist.

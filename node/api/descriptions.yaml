@@ -72,7 +72,7 @@ operations:
     description: A node without the setting `api.faucet` answers 404.
   askFaucet:
     summary: Ask the test network's faucet for SOL and tokens
-    description: They go to the wallet on Solana, from where it can deposit them. The node passes on the faucet's refusals, whose codes are `too_soon` (this wallet has had its gift), `address` (this IP address has had its gifts), `busy`, `chain`, `funds` (the faucet has no SOL left) and `unclear` (something was sent, and its result is not known). A node without the setting `api.faucet` answers 404.
+    description: They go to the wallet on Solana, except the token that `deposit` names. The node passes on the faucet's refusals, whose codes are `too_soon` (this wallet has had its gift), `address` (this IP address has had its gifts), `busy`, `chain`, `funds` (the faucet has no SOL left) and `unclear` (something was sent, and its result is not known). A node without the setting `api.faucet` answers 404.
   listCatalogues:
     summary: List the studios' catalogues that this node shows
     description: They are in the operator's order, one per issuer. Only this node vouches that a domain has served its catalogue. Nodes before 0.9.0 answer 404, which means that there are none.
@@ -346,6 +346,7 @@ schemas:
     evidence: The proofs that this node has stored.
   FaucetGift:
     again: Whether the gift was made for an earlier request, so that nothing was added now.
+    deposited: The symbol of the token that was deposited. Without it, all tokens went to the wallet on Solana.
     lamports: The SOL that was given, in lamports.
     tokens: The amounts that were given, by symbol, in whole tokens and not in base units.
     transactions: The signatures of the gift's transactions.
@@ -358,6 +359,7 @@ schemas:
     skipped: The mints that are not given, each with the reason.
     tokens: The amounts of one gift, by symbol, in whole tokens and not in base units.
   FaucetRequest:
+    deposit: The symbol of a token to deposit into the wallet's entry, which the faucet opens if necessary. Faucets up to 0.9.0 ignore it.
     request: An id of the client's choice. A repetition with the same id returns the same gift.
     wallet: The wallet that receives the gift.
   Gap:

@@ -44,6 +44,7 @@ type (
 	faucetRequest struct {
 		Wallet  intent.Key `json:"wallet"`
 		Request string     `json:"request,omitempty" maxLength:"64"`
+		Deposit string     `json:"deposit,omitempty"`
 	}
 	faucetGift struct {
 		Wallet       intent.Key        `json:"wallet"`
@@ -51,6 +52,7 @@ type (
 		Tokens       map[string]string `json:"tokens"`
 		Transactions []string          `json:"transactions"`
 		Again        bool              `json:"again"`
+		Deposited    string            `json:"deposited,omitempty"`
 	}
 )
 

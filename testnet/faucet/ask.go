@@ -27,7 +27,7 @@ const tries = 3
 
 // Ask asks a faucet for a gift. The error is a *Refusal if the faucet refuses.
 func Ask(ctx context.Context, url string, wallet intent.Key, request string) (*Gift, error) {
-	body, err := json.Marshal(ask{wallet, request})
+	body, err := json.Marshal(ask{Wallet: wallet, Request: request})
 	if err != nil {
 		return nil, fmt.Errorf("faucet: encoding a request: %w", err)
 	}

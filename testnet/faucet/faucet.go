@@ -66,6 +66,9 @@ type Gift struct {
 	Tokens       map[string]string `json:"tokens"` // by symbol, each in its own unit
 	Transactions []string          `json:"transactions"`
 	Again        bool              `json:"again"` // it was given before, and nothing was added now
+
+	// Deposited is the symbol of the token that went into the wallet's entry in the vault, if any.
+	Deposited string `json:"deposited,omitempty"`
 }
 
 // A Refusal is the reason why the faucet gave nothing, with the time to ask again.
@@ -175,6 +178,10 @@ func (f *Faucet) client(over chain.Client, sent func(solana.Signature)) *wallet.
 // Give sends a gift to a wallet. from is the client's address, empty for the operator. A repeated request of a wallet returns the same gift. The
 // error is a *Refusal if the client can do something about it.
 func (f *Faucet) Give(ctx context.Context, to intent.Key, from, request string) (*Gift, error) {
+	return f.give(ctx, &ask{Wallet: to, Request: request}, from)
+}
+
+func (f *Faucet) give(ctx context.Context, a *ask, from string) (*Gift, error) {
 	select {
 	case f.waiting <- struct{}{}:
 		defer func() { <-f.waiting }()
@@ -182,8 +189,12 @@ func (f *Faucet) Give(ctx context.Context, to intent.Key, from, request string) 
 		return nil, &Refusal{http.StatusServiceUnavailable, CodeBusy, "too many ask at once", 10 * time.Second}
 	}
 
-	if err := f.client(f.cfg.RPC, nil).CheckNotVault(ctx, to); errors.Is(err, wallet.ErrVaultAccount) {
+	if err := f.client(f.cfg.RPC, nil).CheckNotVault(ctx, a.Wallet); errors.Is(err, wallet.ErrVaultAccount) {
 		return nil, &Refusal{Status: http.StatusBadRequest, Code: CodeBad, Detail: err.Error()}
+	}
+	mint, err := f.checkDeposit(ctx, a)
+	if err != nil {
+		return nil, err
 	}
 
 	f.mu.Lock()
@@ -192,7 +203,7 @@ func (f *Faucet) Give(ctx context.Context, to intent.Key, from, request string) 
 		return nil, err
 	}
 	now := f.cfg.Now()
-	r, err := f.admit(to, from, request, now)
+	r, err := f.admit(a.Wallet, from, a.Request, now)
 	if err != nil {
 		return nil, err
 	}
@@ -202,7 +213,7 @@ func (f *Faucet) Give(ctx context.Context, to intent.Key, from, request string) 
 		g.Again = true
 		return g, nil
 	}
-	err = f.pay(ctx, r)
+	err = f.pay(ctx, r, a.Deposit, mint)
 	if err != nil && r.empty() { // nothing was given: it does not count
 		f.gifts.forget(r)
 		err = errors.Join(err, f.gifts.save())
@@ -245,6 +256,7 @@ func (f *Faucet) left(r *record, now time.Time) time.Duration {
 
 func (f *Faucet) gift(r *record) *Gift {
 	g := &Gift{Wallet: r.Wallet, Lamports: f.cfg.Lamports, Tokens: f.named, Transactions: []string{}}
+	g.Deposited = r.Deposit
 	for _, p := range []*part{&r.SOL, &r.Tokens} {
 		if p.State == done && p.Signature != "" {
 			g.Transactions = append(g.Transactions, p.Signature)
@@ -253,8 +265,8 @@ func (f *Faucet) gift(r *record) *Gift {
 	return g
 }
 
-// pay sends the parts of a gift that have not been sent yet.
-func (f *Faucet) pay(ctx context.Context, r *record) error {
+// pay sends the parts of a gift that have not been sent yet. symbol and mint name the token to deposit, if any.
+func (f *Faucet) pay(ctx context.Context, r *record, symbol string, mint intent.Key) error {
 	if err := f.part(ctx, &r.SOL, f.cfg.Airdrops, func(c *wallet.Client) error {
 		return c.Airdrop(ctx, f.cfg.Lamports, solana.PublicKey(r.Wallet))
 	}); err != nil {
@@ -264,6 +276,14 @@ func (f *Faucet) pay(ctx context.Context, r *record) error {
 	if f.cfg.Airdrops != nil {
 		own = 0
 	}
+
+	if err := f.settle(ctx, &r.Tokens); err != nil || over(r.Tokens) {
+		return err
+	}
+	r.Deposit = symbol
+	if symbol != "" {
+		return f.payIntoVault(ctx, r, own, mint)
+	}
 	return f.part(ctx, &r.Tokens, f.cfg.RPC, func(c *wallet.Client) error {
 		return c.Give(ctx, f.cfg.Key, solana.PublicKey(r.Wallet), own, f.tokens)
 	})
@@ -271,13 +291,8 @@ func (f *Faucet) pay(ctx context.Context, r *record) error {
 
 // part sends one part of a gift. It records the part as sent first, so a crash in between gives nothing, but never twice.
 func (f *Faucet) part(ctx context.Context, p *part, over chain.Client, send func(*wallet.Client) error) error {
-	if p.State == done || p.State == none {
-		return nil
-	}
-	if p.State == sent {
-		if err := f.settle(ctx, p); err != nil || p.State == done {
-			return err
-		}
+	if err := f.settle(ctx, p); err != nil || p.State != begun {
+		return err
 	}
 	p.State = sent
 	if err := f.gifts.save(); err != nil {
@@ -301,8 +316,11 @@ func (f *Faucet) part(ctx context.Context, p *part, over chain.Client, send func
 	return unclear(p, err)
 }
 
-// settle determines the result of a part that was sent before.
+// settle determines the result of a part, if it was sent before.
 func (f *Faucet) settle(ctx context.Context, p *part) error {
+	if p.State != sent {
+		return nil
+	}
 	if p.Signature == "" {
 		return unclear(p, errors.New("the faucet was stopped while it sent"))
 	}
@@ -356,7 +374,8 @@ func (f *Faucet) refuse(ctx context.Context, err error) error {
 	has, lookErr := f.client(f.cfg.RPC, nil).Lamports(ctx, f.cfg.Key.PublicKey())
 	need, costErr := f.need(ctx)
 	if lookErr == nil && costErr == nil && (has < need || errors.Is(err, wallet.ErrNoSOL)) {
-		need = advice.EnoughSOL(need + wallet.DefaultMaxPriorityFee)
+		opening, _ := f.client(f.cfg.RPC, nil).OpenCost(ctx) // The amount is only advice.
+		need = advice.EnoughSOL(need + opening + 2*wallet.DefaultMaxPriorityFee)
 		return &Refusal{http.StatusServiceUnavailable, CodeFunds, fmt.Sprintf("the faucet's key %s has %s and a gift takes about %s: its operator must send it some",
 			f.cfg.Key.PublicKey(), solText(has), solText(need)), time.Hour}
 	}

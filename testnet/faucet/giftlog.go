@@ -40,6 +40,9 @@ type record struct {
 	Time    int64      `json:"time"`
 	SOL     part       `json:"sol"`
 	Tokens  part       `json:"tokens"`
+
+	// Deposit is the symbol of the token that Tokens deposits, if any. It does not change once Tokens is sent.
+	Deposit string `json:"deposit,omitempty"`
 }
 
 func over(p part) bool { return p.State == done || p.State == none }

@@ -30,6 +30,9 @@ const (
 type ask struct {
 	Wallet  intent.Key `json:"wallet"`
 	Request string     `json:"request"` // an id of the asker's choice: asked again with it, the answer is the same gift
+
+	// Deposit is the symbol of the token that goes into the vault instead of the wallet, if any.
+	Deposit string `json:"deposit,omitempty"`
 }
 
 func parseAsk(b []byte) (*ask, error) {
@@ -98,7 +101,7 @@ func (f *Faucet) post(ctx context.Context, w http.ResponseWriter, r *http.Reques
 	ctx, cancel := context.WithTimeout(ctx, giveTime)
 	defer cancel()
 	addr, _ := forwarded.Proxies(f.cfg.Proxies).Client(r)
-	g, err := f.Give(ctx, a.Wallet, clientOf(netip.AddrPortFrom(addr, 0).String()), a.Request)
+	g, err := f.give(ctx, a, clientOf(netip.AddrPortFrom(addr, 0).String()))
 	var no *Refusal
 	switch {
 	case err == nil:
