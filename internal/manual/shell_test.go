@@ -1,9 +1,7 @@
 package manual
 
 import (
-	"io/fs"
 	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -64,29 +62,9 @@ func TestShellCommentsAreFound(t *testing.T) {
 
 // An interactive zsh, the shell of macOS, takes a comment for arguments or for a command.
 func TestCommandsCanBePastedIntoZsh(t *testing.T) {
-	root := os.DirFS("../..")
-	notOurs := []string{".git", ".venv", "venv", "node_modules", "target", "dist"}
-	pages := 0
-
-	err := fs.WalkDir(root, ".", func(path string, entry fs.DirEntry, err error) error {
-		if err == nil && entry.IsDir() && (slices.Contains(notOurs, entry.Name()) || path == "program/build") {
-			return fs.SkipDir
+	for name, page := range readPages(t, os.DirFS("../..")) {
+		for _, number := range shellComments(page) {
+			t.Errorf("%s:%d: got a comment among commands, want it in the text", name, number)
 		}
-
-		if err != nil || filepath.Ext(path) != ".md" {
-			return err
-		}
-
-		pages++
-
-		page, err := fs.ReadFile(root, path)
-		for _, number := range shellComments(string(page)) {
-			t.Errorf("%s:%d: got a comment among commands, want it in the text", path, number)
-		}
-
-		return err
-	})
-	if err != nil || pages == 0 {
-		t.Fatalf("got %d pages and %v, want the manual", pages, err)
 	}
 }
