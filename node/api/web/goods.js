@@ -24,7 +24,8 @@ function placeOf(item) {
   }
   const settled = state?.items.includes(item);
   if (!ownItems().includes(item)) {
-    return [settled ? "sold; the sale is confirmed" : "in the vault, as soon as Solana has finalised it"];
+    if (settled) return ["sold; the sale is confirmed"];
+    return ["in the vault; this node has not counted it yet", moveButton("Withdraw", "requestWithdrawal", { item })];
   }
 
   const where = (tokenOf(item) ? "in the vault" : "in this network only") + (settled ? "" : "; your purchase is confirmed");
