@@ -37,6 +37,10 @@ type ItemCard struct {
 	Item    string `json:"item"`
 	Changed int64  `json:"changed,omitempty"`
 	Card    *Card  `json:"card,omitempty"`
+
+	TermsChanged      int64  `json:"terms_changed,omitempty"`
+	AppearanceChanged int64  `json:"appearance_changed,omitempty"`
+	SimilarKey        string `json:"similar_key,omitempty"`
 }
 
 // Card describes an item. Its texts are the studio's, and can contain any character.

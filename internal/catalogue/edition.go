@@ -15,6 +15,8 @@ type Edition struct {
 	kinds []Kind
 	cards map[CID]*Card
 	types map[CID]string // types has the media type of every file.
+
+	spellings map[string]string // spellings has the keys of the items by their lower case.
 }
 
 // A Kind is a key with its card. A key that ends in a hyphen describes all names that begin with it.

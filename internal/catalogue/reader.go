@@ -116,7 +116,10 @@ func (p *pass) edition(ctx context.Context, s Signed) (e *Edition, ok bool) {
 	})
 
 	e.Collection = e.cards[e.Index.Collection]
+	e.spellings = map[string]string{}
+
 	for _, key := range slices.Sorted(maps.Keys(e.Index.Items)) {
+		e.spellings[strings.ToLower(key)] = key
 		e.kinds = append(e.kinds, Kind{Key: key, Card: e.cards[e.Index.Items[key]]})
 	}
 

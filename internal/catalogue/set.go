@@ -34,6 +34,7 @@ type Set struct {
 	studios  []*Studio
 	byIssuer map[string]*Studio
 	changes  Changes
+	aspects  Aspects
 }
 
 // NewSet returns a set. Of two studios that describe one issuer or mint, the first counts.
@@ -48,6 +49,14 @@ func NewSet(studios []*Studio, changes Changes) *Set {
 	}
 
 	return s
+}
+
+// WithAspects returns a copy that knows which parts of the cards have changed.
+func (s *Set) WithAspects(a Aspects) *Set {
+	next := *s
+	next.aspects = a
+
+	return &next
 }
 
 // Studios returns one studio per issuer, in the operator's order. The caller must not modify them.
@@ -105,6 +114,31 @@ func (s *Set) Changed(item string) int64 {
 	}
 
 	return s.changes.Of(item)
+}
+
+// Aspects returns the notes for each part of the cards.
+func (s *Set) Aspects() Aspects {
+	if s == nil {
+		return Aspects{}
+	}
+
+	return s.aspects
+}
+
+// SimilarKey returns a key of an item's issuer that would describe the item if case did not matter, or "".
+func (s *Set) SimilarKey(item string) string {
+	issuer, name, _ := strings.Cut(item, "/")
+	if s == nil || s.byIssuer[issuer] == nil {
+		return ""
+	}
+
+	for lower := range keysOf(strings.ToLower(name)) {
+		if key, ok := s.byIssuer[issuer].spellings[lower]; ok {
+			return key
+		}
+	}
+
+	return ""
 }
 
 // File returns a file of one of the editions, with its checked media type. For any other CID the error is

@@ -1,6 +1,7 @@
 package catalogue
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -124,11 +125,20 @@ func (s Site) read(ctx context.Context, name string, limit int) ([]byte, error) 
 	defer body.Close()
 
 	file, err := io.ReadAll(io.LimitReader(body, int64(limit)+1))
+	if isWebPage(file) {
+		return nil, fmt.Errorf("line 1 begins a web page, which many hosts send for a missing file; upload all of %s",
+			SitePath)
+	}
 	if len(file) > limit {
 		return nil, tooLarge(limit)
 	}
 
 	return file, err
+}
+
+// isWebPage reports whether a file is HTML, which no file of a catalogue can be.
+func isWebPage(file []byte) bool {
+	return strings.HasPrefix(http.DetectContentType(bytes.TrimPrefix(file, []byte("\ufeff"))), "text/html")
 }
 
 func (s Site) open(ctx context.Context, name string) (io.ReadCloser, error) {

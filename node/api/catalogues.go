@@ -73,9 +73,14 @@ func (s *Server) cards(_ context.Context, in *cardsIn) (*wire.Cards, error) {
 			return nil, err
 		}
 
-		entry := wire.ItemCard{Item: item, Changed: set.Changed(item)}
+		entry := wire.ItemCard{
+			Item: item, Changed: set.Changed(item),
+			TermsChanged: set.Aspects().Terms.Of(item), AppearanceChanged: set.Aspects().Appearance.Of(item),
+		}
 		if match, ok := set.Find(item); ok {
 			entry.Card = cardOfMatch(match)
+		} else {
+			entry.SimilarKey = set.SimilarKey(item)
 		}
 
 		out.Cards = append(out.Cards, entry)

@@ -164,7 +164,7 @@ func (k *Keeper) commit(m *mirror, next holding) error {
 	sites := k.listedSites()
 	sites[slices.Index(k.mirrors, m)] = next.Status
 
-	hasNewNotes, err := k.save(sites, k.state.Changes)
+	hasNewNotes, err := k.save(sites, k.state.notes)
 	if err != nil {
 		return err
 	}
@@ -184,7 +184,7 @@ func (k *Keeper) tidy() {
 
 	life := max(int64(leastNoteLife/time.Second), k.config.Network.MaxAge.Ask)
 
-	hasNewNotes, err := k.save(k.listedSites(), k.state.Changes.Since(k.config.Clock().Unix()-life))
+	hasNewNotes, err := k.save(k.listedSites(), k.state.since(k.config.Clock().Unix()-life))
 	if hasNewNotes {
 		k.publish()
 	}
@@ -207,19 +207,19 @@ func (k *Keeper) listedSites() (sites []Status) {
 }
 
 // save writes the state if it differs, with further notes for the cards that change.
-func (k *Keeper) save(sites []Status, notes catalogue.Changes) (hasNewNotes bool, err error) {
+func (k *Keeper) save(sites []Status, noted notes) (hasNewNotes bool, err error) {
 	dir := k.config.Dir
 
 	if !slices.EqualFunc(k.state.Sites, sites, func(a, b Status) bool { return slices.Equal(a.Signed, b.Signed) }) {
-		notes = notes.With(describe(dir, k.state.Sites), describe(dir, sites), k.config.Clock().Unix())
+		noted = noted.with(dir, k.state.Sites, sites, k.config.Clock().Unix())
 	}
 
-	hasNewNotes = !reflect.DeepEqual(notes, k.state.Changes)
+	hasNewNotes = !reflect.DeepEqual(noted, k.state.notes)
 	if !hasNewNotes && reflect.DeepEqual(sites, k.state.Sites) {
 		return false, nil
 	}
 
-	next := state{Network: k.config.Network.Hash, Sites: sites, Changes: notes}
+	next := state{Network: k.config.Network.Hash, Sites: sites, notes: noted}
 	if err := next.write(dir); err != nil {
 		return false, err
 	}
@@ -238,5 +238,5 @@ func (k *Keeper) publish() {
 		}
 	}
 
-	k.current.Store(catalogue.NewSet(studios, k.state.Changes))
+	k.current.Store(catalogue.NewSet(studios, k.state.Changes).WithAspects(k.state.Aspects))
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
@@ -14,7 +15,7 @@ import (
 
 const (
 	stateName = "state.json"
-	// maxStateSize is several times what the greatest number of notes takes.
+	// maxStateSize is more than twice what the greatest number of notes takes.
 	maxStateSize = 128 << 20
 )
 
@@ -31,9 +32,46 @@ type Status struct {
 
 // state is the content of state.json.
 type state struct {
-	Network intent.Hash       `json:"network"`
-	Sites   []Status          `json:"sites"`
+	notes
+
+	Network intent.Hash `json:"network"`
+	Sites   []Status    `json:"sites"`
+}
+
+// notes has the changes of cards.
+type notes struct {
 	Changes catalogue.Changes `json:"changes"`
+	Aspects catalogue.Aspects `json:"aspects"`
+}
+
+func (n notes) since(oldest int64) notes {
+	return notes{Changes: n.Changes.Since(oldest), Aspects: n.Aspects.Since(oldest)}
+}
+
+// with adds the notes for the step from some stored editions to others.
+func (n notes) with(dir string, old, next []Status, at int64) notes {
+	before := describe(dir, old)
+	after := describe(dir, next)
+
+	return notes{
+		Changes: n.Changes.With(before, after, at),
+		Aspects: n.Aspects.With(before, after, cardReader(dir, slices.Concat(old, next)), at),
+	}
+}
+
+// cardReader returns a function that finds a card in the stores of some sites, or returns nil. It reads each once.
+func cardReader(dir string, sites []Status) func(catalogue.CID) *catalogue.Card {
+	cards := map[catalogue.CID]*catalogue.Card{}
+
+	return func(c catalogue.CID) *catalogue.Card {
+		for n := 0; n < len(sites) && cards[c] == nil; n++ {
+			if file, err := storeOf(dir, sites[n].Site).read(c); err == nil {
+				cards[c], _ = catalogue.ParseCard(file) // A file that is not a card counts as lost.
+			}
+		}
+
+		return cards[c]
+	}
 }
 
 // ReadStatus returns what the node with the folder dir last stored about each site.
@@ -58,6 +96,10 @@ func readState(dir string, network intent.Hash) (state, error) {
 	}
 	if s.Network != network {
 		return state{}, fmt.Errorf("%s belongs to the network %s", path, s.Network)
+	}
+
+	if s.Aspects.Appearance == nil { // Release 0.9.0 does not tell the parts of a card apart.
+		s.Aspects.Appearance = s.Changes
 	}
 
 	return s, nil
