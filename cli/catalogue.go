@@ -20,10 +20,11 @@ type catalogueCmd struct {
 type catalogueBuildCmd struct {
 	Folder string `arg:"" help:"The folder with the items' pictures and JSON files."`
 
-	Domain string `required:"" help:"The domain that will publish the catalogue." placeholder:"DOMAIN"`
-	Out    string `required:"" help:"The site's web root, in which .well-known/paradox is written." placeholder:"DIR"`
-	Prefix string `help:"Begin each item's name with this: with ape-, 0.json describes ape-0." placeholder:"TEXT"`
-	Home   string `help:"Directory of the key and the network file; default: ~/.paradox." placeholder:"DIR"`
+	Domain string  `required:"" help:"The domain that will publish the catalogue." placeholder:"DOMAIN"`
+	Out    string  `required:"" help:"The site's web root, in which .well-known/paradox is written." placeholder:"DIR"`
+	Prefix string  `help:"Begin each item's name with this: with ape-, 0.json describes ape-0." placeholder:"TEXT"`
+	Terms  *string `help:"Put this sentence before the terms of each item's card." placeholder:"TEXT"`
+	Home   string  `help:"Directory of the key and the network file; default: ~/.paradox." placeholder:"DIR"`
 
 	keyFlags     `embed:""`
 	networkFlags `embed:""`
@@ -46,7 +47,8 @@ func (c catalogueBuildCmd) Run(ctx context.Context, a *app, settings *config.Loa
 	}
 
 	built, err := studio.Build(ctx, studio.Options{
-		Folder: c.Folder, Out: c.Out, Domain: c.Domain, Prefix: c.Prefix, Network: file.Intents(), Key: key, Now: a.now(),
+		Folder: c.Folder, Out: c.Out, Domain: c.Domain, Prefix: c.Prefix, Terms: c.Terms,
+		Network: file.Intents(), Key: key, Now: a.now(),
 	})
 	if err != nil {
 		return err
@@ -55,6 +57,13 @@ func (c catalogueBuildCmd) Run(ctx context.Context, a *app, settings *config.Loa
 	for _, warning := range built.Warnings {
 		a.note("warning: %s\n", sanitize.Line(warning))
 	}
+
+	if hint := built.CaseHint(); hint != "" {
+		a.note("%s\n", hint)
+	}
+
+	// A build needs no writable home. Without the record, a check still shows the edition's date.
+	_ = studio.LastBuilds{Home: settings.Home, Network: file.Intents().Hash}.Record(built.Summary)
 
 	return a.print(built, built.Print)
 }
@@ -92,6 +101,8 @@ func (c catalogueCheckCmd) Run(ctx context.Context, a *app, settings *config.Loa
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
+
+	checked.Stale = studio.LastBuilds{Home: settings.Home, Network: file.Intents().Hash}.Stale(checked.Catalogues)
 
 	if err := a.print(checked, checked.Print); err != nil || len(checked.Faults) == 0 {
 		return err

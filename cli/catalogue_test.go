@@ -43,3 +43,22 @@ func TestADeploymentGetsTheCataloguesDomains(t *testing.T) {
 	s.expect(2, "neither a domain nor an absolute path", "config", "show", "--api-catalogues", "./site")
 	s.expect(2, "at least 1 MiB", "config", "show", "--api-catalogue-size", "256")
 }
+
+func TestAStaleCopyOfACatalogueIsNamed(t *testing.T) {
+	s := newShell(t)
+	s.expect(0, "", "wallet", "new")
+
+	s.env = []string{"PARADOX_NETWORK=" + s.networkFile()}
+	card := filepath.Join(t.TempDir(), "Axe-.json")
+	build := []string{"catalogue", "build", filepath.Dir(card), "--domain", "studio.example", "--out"}
+	old := t.TempDir()
+	next := t.TempDir()
+
+	must(t, os.WriteFile(card, []byte(`{"name": "Axe"}`), 0o600))
+	s.expect(0, "describes Axe-1, and not axe-1", append(build, old)...)
+	s.expect(0, `"sources"`, append(build, old, "--terms=", "--json")...)
+	s.expect(0, "This edition was signed on 20", "catalogue", "check", old)
+	s.expect(0, "", append(build, next, "--terms", "A fee applies.")...)
+	s.expect(0, "is stale", "catalogue", "check", old)
+	s.expect(0, "and no fault", "catalogue", "check", next)
+}

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"os"
 	"time"
+	"unicode/utf8"
 
 	"github.com/dustin/go-humanize"
 
@@ -26,7 +27,8 @@ type Options struct {
 	Folder  string
 	Out     string // Out is the web root of the studio's site.
 	Domain  string
-	Prefix  string // Prefix begins every key.
+	Prefix  string  // Prefix begins every key.
+	Terms   *string // Terms, unless it is nil, begins the terms of every item's card.
 	Network *intent.Network
 	Key     ed25519.PrivateKey
 	Now     time.Time
@@ -41,6 +43,8 @@ type Built struct {
 	// Changed has the keys whose items had another card in the edition that Out had before.
 	Changed  []string `json:"changed"`
 	Warnings []string `json:"warnings"`
+	// Sources has an entry for each item's card if [Options.Terms] is set.
+	Sources []Source `json:"sources,omitempty"`
 }
 
 func networkOf(n *intent.Network) catalogue.Network {
@@ -51,8 +55,9 @@ func networkOf(n *intent.Network) catalogue.Network {
 type builder struct {
 	Options
 
-	folder *folder
-	site   *site
+	folder  *folder
+	site    *site
+	sources []Source
 }
 
 // Build writes an edition. It writes the list last, so after an error the site has its earlier edition.
@@ -65,6 +70,9 @@ func Build(ctx context.Context, o Options) (_ *Built, err error) {
 	}
 	if err := catalogue.CheckKey(o.Prefix); o.Prefix != "" && err != nil {
 		return nil, usererr.Input.Errorf("--prefix: %w", err)
+	}
+	if o.Terms != nil && utf8.RuneCountInString(*o.Terms) > catalogue.MaxTerms {
+		return nil, usererr.Input.Errorf("--terms has more than the %d characters that are allowed", catalogue.MaxTerms)
 	}
 
 	root, err := os.OpenRoot(o.Folder)
@@ -126,6 +134,12 @@ func (b *builder) writeCard(d draft) (_ catalogue.CID, err error) {
 		card.Name = b.Domain[:min(len(b.Domain), catalogue.MaxName)]
 	}
 
+	if d.key != collectionKey && b.Terms != nil {
+		if err := b.addTerms(d.key, d.file, &card); err != nil {
+			return catalogue.CID{}, b.folder.fault(d.file, err)
+		}
+	}
+
 	if d.picture != "" {
 		card.Image, err = b.writePicture(d.picture)
 		if err != nil {
@@ -174,6 +188,7 @@ func (b *builder) publish(ctx context.Context, index *catalogue.Index) (*Built, 
 	}
 
 	built := &Built{Summary: summarize(read.Editions[0]), List: b.site.path(catalogue.ListName), Changed: []string{}}
+	built.Sources = b.sources
 
 	err = b.site.updateList(func(list *catalogue.List) {
 		switch at := list.IndexOf(signed.Issuer); {
@@ -198,11 +213,7 @@ func (b *builder) isCurrent(earlier, next catalogue.Signed) bool {
 }
 
 func (b *builder) warnings(list *catalogue.List, size int64) []string {
-	warnings := []string{}
-
-	for _, name := range b.folder.skipped[:min(len(b.folder.skipped), maxFaults)] {
-		warnings = append(warnings, b.folder.path(name)+" is left out: it is not a card, and no card uses it")
-	}
+	warnings := b.folder.warnings()
 
 	if err := list.Verify(b.site.network, b.Domain); err != nil {
 		warnings = append(warnings, "nodes refuse the list until another catalogue in it is built again: "+err.Error())

@@ -221,3 +221,16 @@ func TestCheckGoesOnAfterAFault(t *testing.T) {
 		t.Errorf("got %q, want the card of a and the picture of b", got)
 	}
 }
+
+func TestCheckRecognisesAHostsFallbackPage(t *testing.T) {
+	o := optionsFor(t, files{"a.png": art})
+	built := build(t, o)
+
+	for _, name := range []string{built.Cards[0].Picture.String(), built.Cards[0].CID.String(), catalogue.ListName} {
+		writeFiles(t, filepath.Dir(built.List), files{name: "\n<!doctype html>" + strings.Repeat("<p>", 9000)})
+
+		if got := fmt.Sprint(check(t, o).Faults); !strings.Contains(got, name+": line 1 begins a web page") {
+			t.Errorf("got %s, want %s to be called a web page", got, name)
+		}
+	}
+}

@@ -20,6 +20,8 @@ type Checked struct {
 	// Size is the number of bytes that count against api.catalogue_size.
 	Size   int64    `json:"size"`
 	Faults []string `json:"faults"`
+	// Stale is the result of [LastBuilds.Stale]. Nodes accept such editions.
+	Stale []string `json:"stale,omitempty"`
 }
 
 // FindSite returns the site that a user means. A text that can be a domain is one, even if a folder has that name.

@@ -1,8 +1,10 @@
 package studio
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
+	"image"
 	"io/fs"
 	"net/url"
 	"os"
@@ -31,45 +33,60 @@ type draft struct {
 type folder struct {
 	root   *os.Root
 	prefix string
+	layout layout
 
-	pictures map[string][]string // pictures has the names of the top level's pictures, by their folded stems.
-	used     map[string]bool     // used has the top level's names that a card refers to.
+	pictures map[string][]string // pictures has the paths of the listed pictures, by their folded stems.
+	used     map[string]bool     // used has the files that a card refers to, and their top folders.
 	claimed  map[string]string   // claimed has the file that describes each key.
 
 	drafts  []draft
 	faults  []error
 	skipped []string
+	// misnamed has the cards that got the picture of their own name, although their image names another.
+	misnamed []string
 }
 
 // readFolder finds the cards of a folder. The faults of single files are in the result.
 func readFolder(root *os.Root, prefix string) (*folder, error) {
-	entries, err := fs.ReadDir(root.FS(), ".")
+	l, err := readLayout(root.FS())
 	if err != nil {
 		return nil, err
 	}
 
-	f := &folder{
-		root: root, prefix: prefix,
-		pictures: map[string][]string{}, used: map[string]bool{}, claimed: map[string]string{},
+	f := newFolder(root, prefix, l, l.topFiles())
+	if f.countItems() == 0 && l.cardDir != "" {
+		names, err := l.generatedFiles(root.FS())
+		if err != nil {
+			return nil, err
+		}
+
+		f = newFolder(root, prefix, l, names)
 	}
-	names := map[role][]string{}
 
-	for _, e := range entries {
-		names[roleOf(e)] = append(names[roleOf(e)], e.Name())
-	}
-
-	f.addAll(names)
-
-	switch items := len(f.drafts) - 1; {
+	switch items := f.countItems(); {
 	case items > catalogue.MaxKeys:
 		return nil, fmt.Errorf("%s has %d cards, at most %d are allowed; one file such as cup-.png describes every "+
 			"item whose name begins with cup-", root.Name(), items, catalogue.MaxKeys)
 	case items == 0 && len(f.faults) == 0:
-		return nil, fmt.Errorf("%s has no picture or JSON file of an item; folders inside it are not searched", root.Name())
+		return nil, fmt.Errorf("%s has no picture or JSON file of an item; of the folders inside it, only a "+
+			"generator's json and images are searched", root.Name())
 	}
 
 	return f, nil
 }
+
+func newFolder(root *os.Root, prefix string, l layout, names map[role][]string) *folder {
+	f := &folder{
+		root: root, prefix: prefix, layout: l,
+		pictures: map[string][]string{}, used: map[string]bool{}, claimed: map[string]string{},
+	}
+	f.addAll(names)
+
+	return f
+}
+
+// countItems returns the number of drafts besides the studio's own.
+func (f *folder) countItems() int { return len(f.drafts) - 1 }
 
 func (f *folder) addAll(names map[role][]string) {
 	for _, name := range names[pictureFile] {
@@ -139,48 +156,86 @@ func (f *folder) readDraft(name string) (draft, error) {
 		return draft{}, err
 	}
 
-	card, image, err := catalogue.ParseDraft(file)
+	card, named, err := catalogue.ParseDraft(file)
 	if err != nil {
 		return draft{}, err
 	}
 
-	picture, err := f.findPicture(name, strings.TrimSpace(image))
+	picture, err := f.findPicture(name, strings.TrimSpace(named))
 	top, _, _ := strings.Cut(picture, "/")
 	f.used[top] = true
+	f.used[picture] = true
 
 	return draft{file: name, card: card, picture: picture}, err
 }
 
 // findPicture returns the file that a card's image means, or "" if the card has no picture.
 //
-// Metaplex's tools pair 0.json with 0.png by their names. So image can also be missing, the placeholder image.png,
-// or the address to which the picture was once uploaded.
-func (f *folder) findPicture(card, image string) (string, error) {
-	name := path.Clean(strings.ReplaceAll(image, `\`, "/"))
-	isAddress := strings.Contains(image, "://") || strings.HasPrefix(image, "data:")
+// Metaplex's Sugar pairs 0.json with 0.png whatever the image says (get_asset_pairs in its src/upload/assets.rs).
+// So an image that names no picture of the folder is an error only if the card has no such partner.
+func (f *folder) findPicture(card, named string) (string, error) {
+	name := path.Clean(strings.ReplaceAll(named, `\`, "/"))
+	isPath := named != "" && !isAddress(named)
+	partners := f.pictures[fold(stem(card))]
 
-	if image != "" && !isAddress {
-		if !filepath.IsLocal(name) {
-			return "", fmt.Errorf("image is %.100q, which is outside the folder; copy the picture into it", image)
-		}
-		if found := f.resolve(name); found != "" {
+	if isPath && filepath.IsLocal(name) {
+		if found := f.resolve(name); found != "" && (len(partners) == 0 || f.holdsPicture(found)) {
 			return found, nil
 		}
-		if fold(stem(name)) != "image" {
-			return "", fmt.Errorf("image is %.100q, and the folder has no such file", image)
+	}
+
+	switch {
+	case len(partners) == 1:
+		if isPath && !slices.Contains([]string{"image", fold(stem(card))}, fold(stem(name))) {
+			f.misnamed = append(f.misnamed, card)
+		}
+
+		return partners[0], nil
+	case len(partners) > 1:
+		return "", fmt.Errorf("its picture can be %s; name one as its image", strings.Join(partners, " or "))
+	case named == "":
+		return "", nil
+	}
+
+	return f.findInPictureDir(card, named, name)
+}
+
+func isAddress(named string) bool {
+	return strings.Contains(named, "://") || strings.HasPrefix(named, "data:")
+}
+
+// findInPictureDir looks for the last part of a card's image among a generator's pictures. name is the image as a path.
+func (f *folder) findInPictureDir(card, named, name string) (string, error) {
+	if f.layout.pictureDir != "" && isPicture(name) {
+		if found := f.resolve(path.Join(f.layout.pictureDir, path.Base(name))); found != "" {
+			return found, nil
 		}
 	}
 
-	switch beside := f.pictures[fold(stem(card))]; {
-	case len(beside) == 1:
-		return beside[0], nil
-	case len(beside) > 1:
-		return "", fmt.Errorf("its picture can be %s; name one as its image", strings.Join(beside, " or "))
-	case image != "":
-		return "", fmt.Errorf("image is %.100q, which is not in the folder; save the picture as %s.png", image, stem(card))
+	switch {
+	case fold(filepath.Base(f.root.Name())) == "json":
+		return "", fmt.Errorf("image is %.100q, which is not in the folder; build the one that has json and images", named)
+	case isAddress(named), fold(stem(name)) == "image":
+		return "", fmt.Errorf("image is %.100q, which is not in the folder; save the picture as %s.png", named, stem(card))
+	case !filepath.IsLocal(name):
+		return "", fmt.Errorf("image is %.100q, which is outside the folder; copy the picture into it", named)
 	}
 
-	return "", nil
+	return "", fmt.Errorf("image is %.100q, and the folder has no such file", named)
+}
+
+// holdsPicture reports whether a file is a picture by its name or its content. An image can also name a video.
+func (f *folder) holdsPicture(name string) bool {
+	if isPicture(name) {
+		return true
+	}
+
+	file, err := f.read(name, maxSourceSize)
+	if err == nil {
+		_, _, err = image.DecodeConfig(bytes.NewReader(file))
+	}
+
+	return err == nil
 }
 
 // resolve returns a path as the folder spells it, or "". A folder from macOS or Windows can differ from its cards in
@@ -231,6 +286,26 @@ func (f *folder) read(name string, limit int64) ([]byte, error) {
 	defer file.Close()
 
 	return bounded.ReadAll(file, limit)
+}
+
+// warnings names the files that were left out or not taken at their word.
+func (f *folder) warnings() []string {
+	warnings := []string{}
+
+	for _, name := range f.skipped[:min(len(f.skipped), maxFaults)] {
+		reason := "it is not a card, and no card uses it"
+		if name == f.layout.cardDir {
+			reason += "; to build it, move the items beside it away, such as a generator's preview.png"
+		}
+
+		warnings = append(warnings, f.path(name)+" is left out: "+reason)
+	}
+
+	for _, name := range f.misnamed[:min(len(f.misnamed), maxFaults)] {
+		warnings = append(warnings, f.path(name)+" gets the picture of its own name: its image names none in the folder")
+	}
+
+	return warnings
 }
 
 func (f *folder) path(name string) string { return filepath.Join(f.root.Name(), name) }

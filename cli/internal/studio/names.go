@@ -54,7 +54,9 @@ func isPicture(name string) bool {
 	return slices.Contains([]string{".png", ".jpg", ".jpeg", ".jfif", ".gif", ".webp"}, path.Ext(fold(name)))
 }
 
-func stem(name string) string { return strings.TrimSpace(strings.TrimSuffix(name, path.Ext(name))) }
+func stem(name string) string {
+	return strings.TrimSpace(strings.TrimSuffix(path.Base(name), path.Ext(name)))
+}
 
 // fold returns a name as the file systems of macOS compare it.
 func fold(name string) string { return strings.ToLower(norm.NFC.String(name)) }

@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 	"text/tabwriter"
+	"time"
 
 	"github.com/dustin/go-humanize"
 
@@ -71,6 +73,26 @@ func (s Summary) print(w io.Writer) {
 	printRest(w, len(s.Cards))
 }
 
+// CaseHint returns a sentence about the first key that has capitals, or "" if there is none.
+func (s Summary) CaseHint() string {
+	for _, card := range s.Cards {
+		name := card.Key
+		if strings.HasSuffix(name, "-") {
+			name += "1"
+		}
+
+		if lower := strings.ToLower(name); lower != name {
+			return fmt.Sprintf("Item names are case-sensitive: the card %s describes %s, and not %s.", card.Key, name, lower)
+		}
+	}
+
+	return ""
+}
+
+func formatTime(seconds int64) string {
+	return time.Unix(seconds, 0).UTC().Format(time.DateTime) + " UTC"
+}
+
 // printRest ends a list of which at most maxShown entries were printed.
 func printRest(w io.Writer, all int) {
 	if all > maxShown {
@@ -98,13 +120,14 @@ func (b *Built) Print(w io.Writer) {
 func (c *Checked) Print(w io.Writer) {
 	for _, s := range c.Catalogues {
 		s.print(w)
+		fmt.Fprintf(w, "This edition was signed on %s.\n\n", formatTime(s.Created))
 	}
 
-	for _, fault := range c.Faults {
+	for _, fault := range slices.Concat(c.Faults, c.Stale) {
 		fmt.Fprintln(w, sanitize.Line(fault))
 	}
 
-	if len(c.Faults) == 0 {
+	if len(c.Faults)+len(c.Stale) == 0 {
 		fmt.Fprintf(w, "%s has %s in %s, and no fault.\n",
 			c.Site, plural.Count(len(c.Catalogues), "catalogue"), humanize.IBytes(uint64(c.Size)))
 	}
