@@ -39,7 +39,10 @@ const description = `Paradox is a payment network on Solana that sets payments o
   paradox status                  show what it is doing
   paradox doctor                  find what is wrong, and what to do
 
-paradox help COMMAND explains a command. All of them are listed below.
+In the market, paradox asks lists the offers. To buy one, use paradox intent buy, and to sell, paradox intent ask.
+
+paradox help COMMAND explains a command. All of them are listed below. The manual, which they cite as docs/, is at
+https://github.com/phantom-paradox/paradox/tree/main/docs
 
 Exit codes: 0 done; 1 the operation failed; 2 bad input: a flag, a file or a setting that you can fix; 3 the node, or
 every RPC endpoint, does not answer; 4 unhealthy, or a check found a difference; 5 a home, key or port is in use.
@@ -57,7 +60,7 @@ type cli struct {
 	Withdraw walletWithdrawCmd `cmd:"" group:"Money:" short-for:"wallet withdraw" help:"Take tokens out of the vault."`
 
 	Wallet   walletCmd   `cmd:"" group:"Money:" help:"Manage keys, deposits and withdrawals."`
-	Intent   intentCmd   `cmd:"" group:"Money:" help:"Sign intents and submit them to a node."`
+	Intent   intentCmd   `cmd:"" group:"Money:" help:"Pay, buy, sell and issue by signing intents."`
 	Payout   payoutCmd   `cmd:"" group:"Money:" help:"Pay the rows of a spreadsheet, each exactly once."`
 	Clearing clearingCmd `cmd:"" group:"Money:" help:"Clear debts between parties, with deposits of the net only."`
 	Session  sessionCmd  `cmd:"" group:"Money:" help:"Let other keys spend for a wallet, within limits."`
@@ -69,7 +72,7 @@ type cli struct {
 
 	Statement statementCmd `cmd:"" group:"Records:" help:"Show what one height did to a wallet."`
 	History   historyCmd   `cmd:"" group:"Records:" help:"List a wallet's payments and trades, from a node."`
-	Asks      asksCmd      `cmd:"" group:"Records:" help:"List what is offered, with prices."`
+	Asks      asksCmd      `cmd:"" group:"Records:" help:"List the market's offers, with prices."`
 	Items     itemsCmd     `cmd:"" group:"Records:" help:"List a wallet's items, or one item's owners."`
 	Receipt   receiptCmd   `cmd:"" group:"Records:" help:"Verify receipts."`
 	Batch     batchCmd     `cmd:"" group:"Records:" help:"Show, export and verify decided batches."`

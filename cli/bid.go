@@ -142,6 +142,8 @@ func (c bidPlaceCmd) Run(ctx context.Context, a *app) error {
 			if lot.Ends != 0 {
 				fmt.Fprintf(w, "ends     %s\n", formatMoment(lot.Ends))
 			}
+
+			t.showCard(ctx, w, lot.Item, lot.Seller)
 		}
 
 		return c.deal(ctx, t, show, func(ctx context.Context) error { return c.place(ctx, t, lot, amount, known) })
@@ -275,7 +277,10 @@ func (c bidAcceptCmd) Run(ctx context.Context, a *app) error {
 			return err
 		}
 
-		show := func(w io.Writer) { bidding.OfBid(t.net, b, "", nil).Print(w, t.net) }
+		show := func(w io.Writer) {
+			bidding.OfBid(t.net, b, "", nil).Print(w, t.net)
+			t.showCard(ctx, w, b.Lot.Item, intent.Key{})
+		}
 
 		return c.deal(ctx, t, show, func(ctx context.Context) error {
 			sale, err := t.trader.Accept(ctx, b)

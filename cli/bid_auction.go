@@ -9,6 +9,7 @@ import (
 	"github.com/phantom-paradox/paradox/cli/internal/bidding"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
+	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/timetext"
 )
 
@@ -57,6 +58,7 @@ func (c auctionOpenCmd) Run(ctx context.Context, a *app) error {
 		show := func(w io.Writer) {
 			m, _ := t.net.MintOf(l.Mint)
 			fmt.Fprintf(w, "auction  %s\nfrom     %s, for %s\n", l.Item, formatAmount(l.Least, m), timetext.Duration(c.For))
+			t.showCard(ctx, w, l.Item, intent.Key{})
 		}
 
 		return c.deal(ctx, t, show, func(ctx context.Context) error {
@@ -131,6 +133,7 @@ func (c auctionCloseCmd) Run(ctx context.Context, a *app) error {
 
 		show := func(w io.Writer) {
 			bidding.OfLot(t.net, lot, "").Print(w, t.net)
+			t.showCard(ctx, w, lot.Item, intent.Key{})
 			fmt.Fprintf(w, "sell     to the best of %s\n%s", count(len(bids), "valid bid"), preview)
 		}
 

@@ -6,6 +6,7 @@ import (
 	"io"
 
 	"github.com/phantom-paradox/paradox/cli/internal/addressbook"
+	"github.com/phantom-paradox/paradox/cli/internal/labels"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 )
@@ -64,6 +65,31 @@ func (k *intentSubmitter) showGoods(w io.Writer, i *intent.Intent) {
 	}
 
 	fmt.Fprintln(w)
+}
+
+// showCardOf shows the card of the item that an intent buys, offers or issues.
+func (k *intentSubmitter) showCardOf(ctx context.Context, w io.Writer, i *intent.Intent) {
+	if ask := k.askBehind(i); ask != nil && i.Kind == intent.Buy {
+		k.showCard(ctx, w, ask.Item, ask.From)
+	} else {
+		k.showCard(ctx, w, i.Item, intent.Key{})
+	}
+}
+
+// showCard shows an item's domain and terms, if the node has its card. seller is zero if it is unknown or the user.
+func (k *intentSubmitter) showCard(ctx context.Context, w io.Writer, item string, seller intent.Key) {
+	if k.node == nil {
+		return
+	}
+
+	switch found, isPartial := labels.Read(ctx, k.node, []string{item}); {
+	case isPartial:
+		fmt.Fprintln(w, "warning  The node did not say whether this item has terms.")
+	case seller == intent.Key{}:
+		found[item].Print(w, "")
+	default:
+		found[item].Print(w, seller.String())
+	}
 }
 
 // goodsFields returns what an ask offers, and the key that tells it from a copy.

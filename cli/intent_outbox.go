@@ -308,6 +308,7 @@ func (k *intentSubmitter) confirmAndSign(ctx context.Context, yes bool, i *inten
 		if k.a.hasReader(yes) {
 			k.showGoods(w, i)
 		}
+		k.showCardOf(ctx, w, i)
 		k.show(w, text, i)
 		if k.warning != "" {
 			fmt.Fprintf(w, "warning: %s\n", sanitize.Line(k.warning))

@@ -49,6 +49,9 @@ func (s intentSendCmd) Run(ctx context.Context, a *app) error {
 			if a.hasReader(s.Yes) {
 				k.showGoods(w, &i.Intent)
 			}
+			if i.Kind == intent.Buy {
+				k.showCardOf(ctx, w, &i.Intent)
+			}
 			text, _ := i.Text(k.net) // cannot fail: the signature was verified over the text
 			k.show(w, text, &i.Intent)
 			fmt.Fprintln(w)

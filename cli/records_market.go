@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/cli/internal/addressbook"
+	"github.com/phantom-paradox/paradox/cli/internal/labels"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
@@ -40,7 +41,10 @@ func (asksCmd) Help() string {
 	return `The list has all asks that can still sell. One that cannot be bought now, for example because its seller lacks
 the goods, is marked, and has "buyable": false in JSON. A node before release 0.6.0 does not say, so the field is
 then left out. With --seller, the list also has the offers that are being moved to a new nonce. An order by price
-compares the prices per unit within each mint, and lists items before tokens.`
+compares the prices per unit within each mint, and lists items before tokens.
+
+If the node has catalogues, the line "origin" says "from the studio" or "resale", with the domain that lists the item.
+Any other item, such as a copy of the same name, is "not listed here".`
 }
 
 const (
@@ -60,6 +64,9 @@ type openAsk struct {
 	Seller   string    `json:"seller"`
 	Expires  int64     `json:"expires"`
 	Buyable  *bool     `json:"buyable,omitempty"` // nil if the node does not say
+
+	// origin tells a copy from an original. It is empty if the node has no catalogues.
+	origin string
 }
 
 func (c asksCmd) Run(ctx context.Context, a *app, loaded *config.Loaded) error {
@@ -117,7 +124,26 @@ func (c asksCmd) Run(ctx context.Context, a *app, loaded *config.Loaded) error {
 		}
 		list = append(list, part...)
 	}
-	return a.print(list, func(w io.Writer) { asksTable(w, list, n.Mints, book) })
+	return a.print(list, func(w io.Writer) {
+		addOrigins(ctx, a, node, list)
+		asksTable(w, list, n.Mints, book)
+	})
+}
+
+func addOrigins(ctx context.Context, a *app, node *client.Client, list []openAsk) {
+	items := make([]string, len(list))
+	for k := range list {
+		items[k] = list[k].Item
+	}
+
+	found, isPartial := labels.Read(ctx, node, items)
+	if isPartial {
+		a.note("The origin of some items is not shown. Check their issuers, or narrow the list.\n")
+	}
+
+	for k := range list {
+		list[k].origin = found[list[k].Item].Origin(list[k].Seller)
+	}
 }
 
 // goods returns the API's parameter for each list to read. A node sorts items and tokens by price separately.
@@ -249,7 +275,7 @@ func asksTable(w io.Writer, list []openAsk, mints []intent.Mint, book contacts) 
 		}
 		rows[i] = row{
 			[]string{sanitize.Line(item), sanitize.Line(price), time.Unix(x.Expires, 0).UTC().Format("2006-01-02 15:04")},
-			[][2]string{{"seller", seller}, {"ask", x.ID.String()}},
+			[][2]string{{"seller", seller}, {"ask", x.ID.String()}, {"origin", x.origin}},
 		}
 	}
 	printRows(w, []string{"item", "price", "until (UTC)"}, rows)
