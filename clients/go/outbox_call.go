@@ -32,7 +32,7 @@ type job struct {
 	Sent
 	// findRefunds is nil unless the wish is a refund, which is signed anew once it has lost its nonce. It runs before
 	// each signature: after the request for nonces, and without the outbox's lock.
-	findRefunds func(context.Context)
+	findRefunds func(context.Context, *job)
 
 	// state and actions are the latest results of [wish.Step].
 	state   wish.Record
@@ -75,7 +75,7 @@ func (j *job) isRefund() bool { return j.findRefunds != nil }
 // findRefundsFor prepares the signatures of the refunds among some jobs.
 func findRefundsFor(ctx context.Context, jobs []*job) {
 	for _, j := range where(jobs, (*job).isRefund) {
-		j.findRefunds(ctx)
+		j.findRefunds(ctx, j)
 	}
 }
 

@@ -25,6 +25,13 @@ func (c *call) signNew(ctx context.Context, jobs []*job) {
 		}
 
 		if err == nil {
+			w.Wallet = key.wallet
+			w.Signer = key.signer
+
+			for _, j := range jobs {
+				j.window = w
+			}
+
 			findRefundsFor(ctx, jobs)
 		}
 
@@ -32,10 +39,6 @@ func (c *call) signNew(ctx context.Context, jobs []*job) {
 			if err != nil {
 				return c.withoutNonce(j, fmt.Errorf("asking for the next nonce: %w", err))
 			}
-
-			w.Wallet = key.wallet
-			w.Signer = key.signer
-			j.window = w
 
 			return c.signFirst(j)
 		})

@@ -144,14 +144,17 @@ func (o *Outbox) submitRefund(ctx context.Context, r refund, key ed25519.Private
 	w.Contested = true
 	var earlier *Sent
 	var listed []*Sent
-	find := func(ctx context.Context) {
+	var fates refundFates
+	find := func(ctx context.Context, j *job) {
 		var err error
 		listed, err = o.node.findRefunds(ctx, r.file, r.payment)
-		earlier = r.among(listed, err)
+		if earlier = r.among(listed, err); earlier == nil {
+			fates = o.askFates(ctx, r, listed, j)
+		}
 	}
 	w.Sign = func(i *intent.Intent) (*intent.Signed, error) {
 		if earlier == nil {
-			earlier = o.checkRefunds(ctx, r, listed, i)
+			earlier = o.checkRefunds(r, listed, fates, i)
 		}
 		if earlier != nil {
 			return nil, ErrRefund

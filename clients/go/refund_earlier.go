@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/wish"
 	"github.com/phantom-paradox/paradox/network"
 )
 
@@ -31,42 +32,90 @@ func (o *Outbox) indexRefund(r *record) {
 	}
 }
 
-// checkRefunds returns the answer to a refund whose draft must not be signed, or nil. Beside those that the nodes
-// list, it counts each of the outbox's until a receipt shows that it has lost its nonce. The caller holds o.mu.
-func (o *Outbox) checkRefunds(ctx context.Context, r refund, refunds []*Sent, draft *intent.Intent) *Sent {
-	if err := o.damaged.among(keptSuffix); err != nil {
-		return &Sent{Err: err}
-	}
-
-	var blocked *Sent
-
-	p := o.node.newProver(r.file)
-
+// unlistedRefunds returns the outbox's other refunds of a payment that the nodes do not list, and that can settle
+// beside one with a nonce. The caller holds o.mu.
+func (o *Outbox) unlistedRefunds(r refund, listed []*Sent, nonce nonceKey) (unlisted []*record, _ error) {
 	for _, name := range o.refunds[r.memo[:refundStem]] {
 		stored, err := o.read(name)
 		if err != nil {
-			return &Sent{Err: err}
+			return nil, err
 		} else if stored == nil {
 			continue
 		}
 
 		other := stored.last()
-		isListed := slices.ContainsFunc(refunds, func(s *Sent) bool { return s.Signed.Memo == other.Memo })
-		sharesNonce := isOfKey(other, draft) && other.Nonce == draft.Nonce
+		if other.Memo != r.memo && !hasMemo(listed, other.Memo) && nonceKeyOf(other) != nonce {
+			unlisted = append(unlisted, stored)
+		}
+	}
 
-		if other.Memo == r.memo || isListed || sharesNonce || stored.isLost(ctx, p) {
+	return unlisted, o.damaged.among(keptSuffix)
+}
+
+func hasMemo(refunds []*Sent, memo string) bool {
+	return slices.ContainsFunc(refunds, func(s *Sent) bool { return s.Signed.Memo == memo })
+}
+
+// refundFates has what the nodes show about the nonces of stored refunds, by their last signatures. A refund without
+// an entry may still settle.
+type refundFates map[intent.Signature]refundFate
+
+type refundFate struct {
+	user    *nonceUser
+	receipt wish.Proof
+}
+
+// askFates makes the requests for [Outbox.checkRefunds], before a job is signed. It holds no lock during them.
+func (o *Outbox) askFates(ctx context.Context, r refund, listed []*Sent, j *job) refundFates {
+	key := nonceKey{wallet: j.Wallet, signer: j.Signer}
+
+	o.mu.Lock()
+
+	if j.record != nil {
+		key.nonce = j.record.last().Nonce
+	} else {
+		key.nonce, _ = o.freeNonce(j.window, refusedReach) // Signing reports this error, and the next.
+	}
+
+	unlisted, _ := o.unlistedRefunds(r, listed, key)
+	o.mu.Unlock()
+
+	p := o.node.newProver(r.file)
+	fates := refundFates{}
+
+	for _, stored := range unlisted {
+		user, receipt := stored.findUser(ctx, p, "")
+		fates[stored.last().Sig] = refundFate{user: user, receipt: receipt}
+	}
+
+	return fates
+}
+
+// checkRefunds returns the answer to a refund whose draft must not be signed, or nil. Beside those that the nodes
+// list, it counts each of the outbox's until a receipt shows that it has lost its nonce. The caller holds o.mu.
+func (o *Outbox) checkRefunds(r refund, refunds []*Sent, fates refundFates, draft *intent.Intent) *Sent {
+	unlisted, err := o.unlistedRefunds(r, refunds, nonceKeyOf(&intent.Signed{Intent: *draft}))
+	if err != nil {
+		return &Sent{Err: err}
+	}
+
+	var blocked *Sent
+
+	for _, stored := range unlisted {
+		other := stored.last()
+		if fates[other.Sig].receipt == wish.OtherReceipt || hasMemo(refunds, other.Memo) {
 			continue
 		}
 
 		refunds = append(refunds, &Sent{Signed: other})
-		user := p.userOf(ctx, "", &other.Intent)
+		user := fates[other.Sig].user
 
 		if blocked == nil || blocked.holder == nil {
-			blocked = blockedBy(p.net, other, user)
+			blocked = blockedBy(r.file.Intents(), other, user)
 		}
 
 		if time.Now().Unix() < other.Expires && user == nil {
-			return blockedBy(p.net, other, nil)
+			return blockedBy(r.file.Intents(), other, nil)
 		} else if r.among(refunds, nil) != nil {
 			return blocked
 		}
