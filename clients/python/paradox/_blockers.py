@@ -33,7 +33,7 @@ class Blockers:
             return ""
 
         try:
-            with self._client.outbox._upkeep_lock:
+            with self._client.outbox._upkeep_lock(self._key.address):
                 self._mover.finish_all(wait=True)
                 is_open = any(not shown.held for shown in self._owner.show([self._client._id(ask)]))
                 return self._move_through(ask) if is_open else ""

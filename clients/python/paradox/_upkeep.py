@@ -40,7 +40,7 @@ class Keeper:
 
     def resume(self) -> None:
         """Continues an interrupted upkeep. It waits neither for a height nor for another thread's upkeep."""
-        turn = self._client.outbox._upkeep_lock
+        turn = self._client.outbox._upkeep_lock(self._wallet)
         if turn.acquire(blocking=False):
             try:
                 self._mover.finish_all(wait=False)
@@ -49,7 +49,7 @@ class Keeper:
 
     def make_room(self, kind: str) -> None:
         """Frees a nonce for an intent of a kind, or raises an error that names what holds the oldest one."""
-        with self._client.outbox._upkeep_lock:
+        with self._client.outbox._upkeep_lock(self._wallet):
             self._mover.finish_all(wait=True)
             nonces = self._client._nonces(self._wallet, self._key.address)
             if not self._offers.has_room(nonces, kind):

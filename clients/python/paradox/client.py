@@ -335,6 +335,7 @@ class Client(Signer):
 
     def _refund(self, key: Keypair, payment: str, amount: str | None, reference: str | None) -> Status:
         refund = Refund(self, key, payment, amount, reference)  # A frozen node fails here, before it holds up others.
+        # One lock serves all payments: a second refund in flight would skip the nonce that another machine takes for it.
         with self.outbox.refunding():
             for _ in range(_MAX_REFUND_ROUNDS):
                 if status := self.outbox._retrying(lambda: self._try_refund(key, refund)):

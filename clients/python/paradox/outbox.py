@@ -165,7 +165,7 @@ class Outbox:
         self._path, self._lock = path, threading.Lock()
         self._refund_lock = threading.Lock()
         self._refund_files: set[sqlite3.Connection] = set()  # those that are locked
-        self._upkeep_lock = threading.RLock()
+        self._upkeep_locks: weakref.WeakValueDictionary[str, threading.RLock] = weakref.WeakValueDictionary()
         self._maker = os.getpid()
         self._is_of_one_worker = path == ":memory:" and is_forked_worker()
         with _opening:
@@ -220,6 +220,11 @@ class Outbox:
             with self._lock:
                 self._refund_files.discard(db)
                 db.close()
+
+    def _upkeep_lock(self, wallet: str) -> "threading.RLock":
+        """Returns the lock that a thread holds during the upkeep of a wallet, requests included."""
+        with self._lock:
+            return self._upkeep_locks.setdefault(wallet, threading.RLock())
 
     def wishes(self, ids: list[str]) -> list[str | None]:
         """Returns for each intent the name by which a node tells its wish from another with equal bytes. It is empty
@@ -606,7 +611,7 @@ def _after_fork(child: bool) -> None:
     for outbox in _forking:
         if child:
             outbox._refund_lock = threading.Lock()
-            outbox._upkeep_lock = threading.RLock()
+            outbox._upkeep_locks = weakref.WeakValueDictionary()
             while outbox._refund_files:  # SQLite would wait forever for a thread that only the parent has.
                 outbox._refund_files.pop().close()
         if child and outbox._path != ":memory:":
