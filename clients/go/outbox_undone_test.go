@@ -18,6 +18,11 @@ func (p *payer) settleAndUndo(sent Sent, reference string) {
 	p.set(sent.Signed, Settled)
 	p.box.node.Await(p.t.Context(), *sent.ID, Settled)
 	p.box.MarkSettled(reference, sent.Signed)
+	p.undo(reference)
+}
+
+// undo lets a minute pass after the receipt of a reference, and makes the node lose all heights.
+func (p *payer) undo(reference string) {
 	os.Chtimes(p.box.receiptPath(nameOf(reference)), time.Now(), time.Now())
 
 	pause(p.t.Context(), time.Minute)
@@ -116,6 +121,27 @@ func TestNoOtherKeyTakesOverWhatANodeCallsUndone(t *testing.T) {
 
 		if got := payWith(2); !errors.Is(got.Err, ErrReferenceConflict) {
 			t.Errorf("got %+v, want %v", got, ErrReferenceConflict)
+		}
+	})
+}
+
+func TestWhatARepeatHasSeenSettledCanBeUndone(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newPayer(t)
+		first := p.pay("rent")
+		p.set(first.Signed, Settled)
+		p.restart()
+		p.pay("rent")
+		p.undo("rent")
+
+		if got := p.pay("rent"); got.State != Settled {
+			t.Errorf("before a recheck: got %q, want it settled without a node", got.State)
+		}
+
+		p.recheckAt("rent", "well")
+
+		if got := p.pay("rent"); got.State != Pending || got.Signed.Sig != first.Signed.Sig {
+			t.Errorf("got %q, %v, want the first intent as pending", got.State, got.Err)
 		}
 	})
 }

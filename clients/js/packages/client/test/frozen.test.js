@@ -229,6 +229,34 @@ story('a call that waits for its reference heeds its signal, and the reference i
   assert.equal(world.paid('rent'), 1);
 });
 
+const calls = {
+  payment: (client, _, options) => client.pay(prize('rent'), options),
+  refund: (client, paid, options) => client.refund(paid, { signer: alice, ...options }),
+};
+
+for (const [name, call] of Object.entries(calls)) {
+  test(`a ${name} that gives up at a frozen node leaves its turn to the other client, at any request`, async () => {
+    for (let step = 1, hasFrozen = true; hasFrozen; step++) {
+      hasFrozen = await inVirtualTime(async (clock) => {
+        const world = new World(clock, alice.address, 2);
+        const paid = await order(world);
+        const [well, sick] = clientsOf(world);
+        let requests = 0;
+        freezeAt(world.nodes[1], () => ++requests === step);
+
+        const outcomes = [outcome(call(sick, paid, within(2)))];
+        await clock.sleep(500);
+        outcomes.push(outcome(call(well, paid, within(3))));
+        assert.equal((await Promise.all(outcomes))[1], 'sent', `frozen at request ${step}`);
+
+        await world.pass();
+        assert.equal(world.paid('rent') + refundsIn(world), 1, `payments after a freeze at request ${step}`);
+        return requests >= step;
+      });
+    }
+  });
+}
+
 story('bursts of two clients get a nonce each, and few requests for them', async ({ world, own, spare }) => {
   const clients = clientsOf(world);
   spare.delay = 100;
