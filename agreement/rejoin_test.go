@@ -11,6 +11,7 @@ import (
 	at "github.com/phantom-paradox/paradox/agreement/agreementtest"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/needs"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 )
 
 func silent(c *agreement.Config) { c.Silent = true }
@@ -205,7 +206,7 @@ func TestLostVotesNeverSplitACommittee(t *testing.T) {
 	for _, x := range []struct{ members, losers int }{{2, 1}, {3, 1}, {3, 2}, {4, 2}} {
 		t.Run(fmt.Sprint(x.losers, "of", x.members), func(t *testing.T) {
 			rejoined := 0
-			for seed := range uint64(300) {
+			for seed := range testseed.Range(t, 0, 300) {
 				c := &forgetful{t: t, rng: rand.New(rand.NewPCG(seed, 0)), decided: map[intent.Hash]bool{}}
 				members := at.Members(slices.Repeat([]uint16{1}, x.members)...)
 				for i := range members {
@@ -226,7 +227,7 @@ func TestLostVotesNeverSplitACommittee(t *testing.T) {
 				}
 			}
 
-			if rejoined < 30 {
+			if rejoined < 30 && testseed.Includes(t, 0, 300) {
 				t.Errorf("got %d runs in which the first member rejoined, want at least 30", rejoined)
 			}
 		})

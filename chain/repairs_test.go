@@ -3,9 +3,9 @@ package chain_test
 import (
 	"cmp"
 	"encoding/binary"
-	"fmt"
 	"math/rand/v2"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/gagliardetto/solana-go"
@@ -13,6 +13,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/rpctest"
 	"github.com/phantom-paradox/paradox/chain/settle"
 	"github.com/phantom-paradox/paradox/chain/watch"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
@@ -32,8 +33,9 @@ type repairStory struct {
 }
 
 func TestDrawnRepairsNeedOnlyRecentTransactions(t *testing.T) {
-	for seed := range uint64(4) {
-		t.Run(fmt.Sprint(seed), virtual(func(t *testing.T) {
+	testseed.Each(t, 0, 4, func(t *testing.T, seed uint64) {
+		t.Parallel()
+		synctest.Test(t, func(t *testing.T) {
 			s := &repairStory{world: newWorld(t, 4, 2), t: t, random: rand.New(rand.NewPCG(seed, 0)), honest: &memStore{}}
 			s.truth = s.watcher(s.honest)
 			s.run(s.truth.Run)
@@ -43,8 +45,8 @@ func TestDrawnRepairsNeedOnlyRecentTransactions(t *testing.T) {
 			for _, k := range s.random.Perm(len(harms)) {
 				harms[k]()
 			}
-		}))
-	}
+		})
+	})
 }
 
 // requestSome makes a few events.

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"flag"
 	"fmt"
 	"math/rand/v2"
 	"path/filepath"
@@ -14,9 +13,8 @@ import (
 	"github.com/phantom-paradox/paradox/akash/akashtest"
 	"github.com/phantom-paradox/paradox/akash/practice"
 	"github.com/phantom-paradox/paradox/internal/needs"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 )
-
-var akashSeeds = flag.Uint64("akash-seeds", 12, "the number of drawn courses on Akash")
 
 // maxRemedies bounds the remedies after which a command must have succeeded.
 const maxRemedies = 25
@@ -39,18 +37,16 @@ func TestDrawnCoursesOnAkash(t *testing.T) {
 	needs.Time(t)
 	t.Parallel()
 
-	for seed := range *akashSeeds {
-		t.Run(fmt.Sprint("seed ", seed+1), func(t *testing.T) {
-			s, server := quickTenant(t)
+	testseed.Each(t, 1, 12, func(t *testing.T, seed uint64) {
+		s, server := quickTenant(t)
 
-			d := &drawnTenant{shell: s, server: server, wait: "1ns"}
-			if seed%3 == 2 {
-				d.flags = []string{"--testnet"}
-			}
+		d := &drawnTenant{shell: s, server: server, wait: "1ns"}
+		if seed%3 == 0 {
+			d.flags = []string{"--testnet"}
+		}
 
-			d.live(seed+1, 12)
-		})
-	}
+		d.live(seed, 12)
+	})
 }
 
 // live deploys a node, takes some drawn steps, and closes the deployment.

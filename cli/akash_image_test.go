@@ -17,6 +17,7 @@ import (
 	"github.com/phantom-paradox/paradox/akash/akashtest"
 	"github.com/phantom-paradox/paradox/akash/practice"
 	"github.com/phantom-paradox/paradox/internal/registry/registrytest"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/network"
 )
 
@@ -97,31 +98,29 @@ paradox akash deploy node.yaml --window 1ns --yes`, url, f.Hash()))
 func TestDrawnCoursesWithRealNodesOnAkash(t *testing.T) {
 	url, f := hostOfOne(t)
 
-	for seed := range uint64(6) {
-		t.Run(fmt.Sprint("seed ", seed+1), func(t *testing.T) {
-			server := akashtest.NewWithNodes(self(t), t.TempDir(), slices.Concat(offline, []string{asParadox + "=1"}))
-			t.Cleanup(server.Close)
+	testseed.Each(t, 1, 6, func(t *testing.T, seed uint64) {
+		server := akashtest.NewWithNodes(self(t), t.TempDir(), slices.Concat(offline, []string{asParadox + "=1"}))
+		t.Cleanup(server.Close)
 
-			s := newShell(t)
-			s.env = []string{"PARADOX_AKASH_API=" + server.URL, "PARADOX_AKASH_KEY=" + practice.Key}
-			s.akashPause = 300 * time.Millisecond
+		s := newShell(t)
+		s.env = []string{"PARADOX_AKASH_API=" + server.URL, "PARADOX_AKASH_KEY=" + practice.Key}
+		s.akashPause = 300 * time.Millisecond
 
-			d := &drawnTenant{
-				shell: s, server: server, wait: "20s",
-				flags: []string{"--no-ip", "--network=" + url, "--hash=" + f.Hash().String()},
-				join:  func(said string) { joinThroughIngress(t, *f, said) },
+		d := &drawnTenant{
+			shell: s, server: server, wait: "20s",
+			flags: []string{"--no-ip", "--network=" + url, "--hash=" + f.Hash().String()},
+			join:  func(said string) { joinThroughIngress(t, *f, said) },
+		}
+		d.duty = func() { // The command must end, whether the provider has run it or not.
+			const line = "network successor - --url https://example.org/next.json"
+
+			_, err := s.inProvidersShell(filepath.Join(s.home, ".paradox"), f.JSON(), line)
+			t.Logf("%s: %v", line, err)
+
+			if err == nil || errors.Is(err, context.DeadlineExceeded) || strings.Contains(err.Error(), "silent for") {
+				t.Fatalf("paradox %s: got %v, want it to refuse the network's own file", line, err)
 			}
-			d.duty = func() { // The command must end, whether the provider has run it or not.
-				const line = "network successor - --url https://example.org/next.json"
-
-				_, err := s.inProvidersShell(filepath.Join(s.home, ".paradox"), f.JSON(), line)
-				t.Logf("%s: %v", line, err)
-
-				if err == nil || errors.Is(err, context.DeadlineExceeded) || strings.Contains(err.Error(), "silent for") {
-					t.Fatalf("paradox %s: got %v, want it to refuse the network's own file", line, err)
-				}
-			}
-			d.live(seed+1, 4)
-		})
-	}
+		}
+		d.live(seed, 4)
+	})
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/cli/internal/lives"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 )
 
 // .ci/lives also compiles the part above the test into each release.
@@ -21,4 +22,6 @@ func ExecuteIn(ctx context.Context, home string, args []string) (exit int, outpu
 	return exit, said.String()
 }
 
-func TestLivesOfTheCommands(t *testing.T) { lives.Run(t, lives.Commands(ExecuteIn, nil), 1, 40) }
+func TestLivesOfTheCommands(t *testing.T) {
+	testseed.Each(t, 1, 40, lives.Commands(ExecuteIn, nil).Live)
+}

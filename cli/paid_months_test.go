@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
@@ -16,6 +15,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/internal/truebooks"
 )
 
@@ -41,24 +41,18 @@ type halfYear struct {
 	seen map[intent.ID]bool
 }
 
-// PAID_SEEDS=20 runs this with more seeds.
 func TestSixMonthsPayEachInvoiceOnce(t *testing.T) {
 	t.Parallel()
 
-	seeds, err := strconv.ParseUint(cmp.Or(os.Getenv("PAID_SEEDS"), "3"), 10, 64)
-	must(t, err)
+	testseed.Each(t, 0, 3, func(t *testing.T, seed uint64) {
+		h := newHalfYear(newPayingNetwork(t), seed)
 
-	for seed := range seeds {
-		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			h := newHalfYear(newPayingNetwork(t), seed)
+		for month := 1; month <= months; month++ {
+			h.runMonth(month)
+		}
 
-			for month := 1; month <= months; month++ {
-				h.runMonth(month)
-			}
-
-			h.wantAllPaid()
-		})
-	}
+		h.wantAllPaid()
+	})
 }
 
 func newHalfYear(n *payingNetwork, seed uint64) *halfYear {

@@ -1,12 +1,12 @@
 package ledger
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/netting"
 )
 
@@ -28,33 +28,31 @@ func (k *keeper) annIssues(name string) string {
 
 // Ben has 1,000 and pays 500. Whichever of his large bids are taken, enough is left for his small moves.
 func TestDrawnUncoveredBidsHoldUpNothing(t *testing.T) {
-	for seed := range uint64(40) {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			draw := rand.New(rand.NewPCG(seed, 0))
-			k := newKeeper(t)
-			items := []string{k.axe, k.annIssues("bow")}
-			cup := k.annIssues("cup")
-			want := []BatchIntent{k.pay(k.ben, k.cat, 500)}
+	testseed.Each(t, 0, 40, func(t *testing.T, seed uint64) {
+		draw := rand.New(rand.NewPCG(seed, 0))
+		k := newKeeper(t)
+		items := []string{k.axe, k.annIssues("bow")}
+		cup := k.annIssues("cup")
+		want := []BatchIntent{k.pay(k.ben, k.cat, 500)}
 
-			for n := range 1 + draw.Uint64N(12) {
-				k.pools(k.bidOn(items[draw.IntN(2)], []uint64{300, 600, 900, 2000}[draw.IntN(4)], 700+n)...)
+		for n := range 1 + draw.Uint64N(12) {
+			k.pools(k.bidOn(items[draw.IntN(2)], []uint64{300, 600, 900, 2000}[draw.IntN(4)], 700+n)...)
+		}
+
+		want = append(want, k.pay(k.ben, k.cat, 1))
+		want = append(want, k.bidOn(cup, 5, 800)...)
+		k.pools(want...)
+
+		o := k.opening()
+		s, err := o.Select(candidates(k.pool), SelectParams{Time: o.MinTime() + 1, Cutoffs: k})
+		k.must(err)
+
+		for _, b := range want {
+			if !slices.Contains(s.Intents, b) {
+				t.Fatalf("the %s of %d: got it skipped, want it taken", b.Signed.Kind, b.Signed.Amount)
 			}
-
-			want = append(want, k.pay(k.ben, k.cat, 1))
-			want = append(want, k.bidOn(cup, 5, 800)...)
-			k.pools(want...)
-
-			o := k.opening()
-			s, err := o.Select(candidates(k.pool), SelectParams{Time: o.MinTime() + 1, Cutoffs: k})
-			k.must(err)
-
-			for _, b := range want {
-				if !slices.Contains(s.Intents, b) {
-					t.Fatalf("the %s of %d: got it skipped, want it taken", b.Signed.Kind, b.Signed.Amount)
-				}
-			}
-		})
-	}
+		}
+	})
 }
 
 func TestABidBeyondItsSessionHoldsUpNoOtherBid(t *testing.T) {

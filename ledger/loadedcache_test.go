@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 )
 
 // A scannedStore counts all reads, and can fail a scan after some rows.
@@ -37,7 +38,7 @@ func TestALoadedCacheIsExactWithinAnyBound(t *testing.T) {
 	file := testFile()
 	words := []intent.Key{{}, {1}, {2}, {0, 1}, file.Mints[0].Mint, file.Mints[1].Mint}
 
-	for seed := range uint64(30) {
+	for seed := range testseed.Range(t, 0, 30) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		drawKey := func() []byte {
 			key := []byte{[]byte{0, kindEntry, kindItem, kindWindow, kindSession, kindAccount}[r.IntN(6)]}

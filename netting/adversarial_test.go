@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"testing"
 
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/netting"
 	"github.com/phantom-paradox/paradox/netting/internal/baseline"
 	"github.com/phantom-paradox/paradox/netting/internal/workload"
@@ -70,7 +71,7 @@ func TestSteadyStateAllocatesNothing(t *testing.T) {
 
 // The map-based version that benchmarks compare with must do the same job: the whole outcome is the same.
 func TestPlainVersionAgreesOnPayments(t *testing.T) {
-	for seed := range uint64(20) {
+	for seed := range testseed.Range(t, 0, 20) {
 		for _, mix := range []workload.Mix{workload.Solvent, workload.Scarce, workload.Domino} {
 			b := workload.Make(mix, 2_000, 100+rand.New(rand.NewPCG(seed, 1)).IntN(500), seed)
 			for i := range b.Moves {

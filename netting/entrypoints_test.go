@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/internal/needs"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 )
 
 // The readable engine checks the results for a Case. These tests compare the other two entry points with it, including explanations.
@@ -46,8 +47,8 @@ func TestEntrancesAgreeOnLargerCases(t *testing.T) {
 	needs.Time(t)
 
 	var named, keyed, numbered Engine
-	for i := range 20 {
-		rng := rand.New(rand.NewPCG(uint64(i), 13))
+	for i := range testseed.Range(t, 0, 20) {
+		rng := rand.New(rand.NewPCG(i, 13))
 		s := randomShape(rng)
 		s.wallets, s.moves, s.items = 5+rng.IntN(400), 200+rng.IntN(10_000), rng.IntN(3)
 		c := padded(s.random(rng))

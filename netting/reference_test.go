@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/internal/needs"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 )
 
 // smallCases is the number of random cases on which the engine must equal the readable one.
@@ -37,8 +38,8 @@ func TestEngineEqualsReadableEngine(t *testing.T) {
 
 func TestEngineEqualsReadableEngineOnLargerCases(t *testing.T) {
 	var e Engine
-	for i := range 60 {
-		rng := rand.New(rand.NewPCG(uint64(i), 8))
+	for i := range testseed.Range(t, 0, 60) {
+		rng := rand.New(rand.NewPCG(i, 8))
 		s := randomShape(rng)
 		s.wallets, s.moves, s.items = 5+rng.IntN(40), 200+rng.IntN(400), rng.IntN(3)
 		c := s.random(rng)
@@ -52,8 +53,8 @@ func TestEngineEqualsReadableEngineOnLargerCases(t *testing.T) {
 // explanations.
 func TestNothingButTheCaseReachesTheOutcome(t *testing.T) {
 	var used Engine
-	for i := range 200 {
-		rng := rand.New(rand.NewPCG(uint64(i), 9))
+	for i := range testseed.Range(t, 0, 200) {
+		rng := rand.New(rand.NewPCG(i, 9))
 		c := randomShape(rng).random(rng)
 		want := Net(c)
 

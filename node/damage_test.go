@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"flag"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -20,6 +19,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/agreement"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/api"
 	"github.com/phantom-paradox/paradox/node/consensus"
@@ -29,8 +29,6 @@ import (
 	"github.com/phantom-paradox/paradox/storage"
 	"github.com/phantom-paradox/paradox/wire"
 )
-
-var damageSeed = flag.Uint64("damage-seed", 1, "choose other bits and lengths to damage")
 
 // largeHeight is a number of payments whose pages and bundles go to the value log.
 const largeHeight = 210
@@ -296,7 +294,7 @@ func TestADamagedHomeAnswersTrulyOrNamesARemedy(t *testing.T) {
 	} {
 		t.Run(filepath.Base(patterns[0]), func(t *testing.T) {
 			v := newVictim(t, 2)
-			random := rand.New(rand.NewPCG(*damageSeed, uint64(i)))
+			random := rand.New(rand.NewPCG(testseed.One(t, 1), uint64(i)))
 
 			for _, name := range []string{"a flipped bit", "a cut", "a deletion"} {
 				if len(v.answers) == 0 || i == 0 {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/leader"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
@@ -159,23 +160,21 @@ const (
 // No node contradicts a final answer, its own or another's, under restarts, lagging endpoints, pruning
 // and undone heights.
 func TestNoFinalAnswerIsContradicted(t *testing.T) {
-	for seed := range uint64(2) {
-		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			o := newOrdeal(t, seed)
-			for range 80 {
-				o.act()
-				o.disturb()
-				_, until := o.view(0).Head()
-				o.wait("some slots pass", func() bool {
-					o.listen()
-					_, slot := o.view(0).Head()
-					return slot >= until+5
-				})
-			}
+	testseed.Each(t, 0, 2, func(t *testing.T, seed uint64) {
+		o := newOrdeal(t, seed)
+		for range 80 {
+			o.act()
+			o.disturb()
+			_, until := o.view(0).Head()
+			o.wait("some slots pass", func() bool {
+				o.listen()
+				_, slot := o.view(0).Head()
+				return slot >= until+5
+			})
+		}
 
-			o.finish()
-		})
-	}
+		o.finish()
+	})
 }
 
 func newOrdeal(t *testing.T, seed uint64) *ordeal {

@@ -3,13 +3,13 @@ package node
 import (
 	"context"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"math/rand/v2"
 	"slices"
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/backend"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
@@ -17,8 +17,6 @@ import (
 	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/wire"
 )
-
-var oracleSeeds = flag.Uint64("histories", 1, "the number of drawn histories on which the indexes meet the walk")
 
 // A drawnHistory is an oldHome in which a few wallets do everything that a history can show.
 type drawnHistory struct {
@@ -40,28 +38,26 @@ type drawnHistory struct {
 func TestTheIndexesGiveTheRowsOfTheWalk(t *testing.T) {
 	t.Parallel()
 
-	for seed := range *oracleSeeds {
-		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			d := newDrawnHistory(t, seed)
+	testseed.Each(t, 0, 1, func(t *testing.T, seed uint64) {
+		d := newDrawnHistory(t, seed)
 
-			fillRun := func() { d.grow(260, 20) }
-			steps := []func(){fillRun, d.takeSnapshot, d.prune, d.downgrade}
-			d.random.Shuffle(len(steps), func(i, j int) { steps[i], steps[j] = steps[j], steps[i] })
+		fillRun := func() { d.grow(260, 20) }
+		steps := []func(){fillRun, d.takeSnapshot, d.prune, d.downgrade}
+		d.random.Shuffle(len(steps), func(i, j int) { steps[i], steps[j] = steps[j], steps[i] })
 
-			for _, step := range steps {
-				d.grow(15, 1)
-				step()
-				d.grow(15, 2)
-				d.compare()
+		for _, step := range steps {
+			d.grow(15, 1)
+			step()
+			d.grow(15, 2)
+			d.compare()
+		}
+
+		for _, kind := range []string{"pay", "issue", "buy", "open", "deposit", "withdraw", "close", "landing"} {
+			if seed == 0 && !d.kinds[kind] {
+				t.Errorf("got no row of the kind %s, want some compared", kind)
 			}
-
-			for _, kind := range []string{"pay", "issue", "buy", "open", "deposit", "withdraw", "close", "landing"} {
-				if seed == 0 && !d.kinds[kind] {
-					t.Errorf("got no row of the kind %s, want some compared", kind)
-				}
-			}
-		})
-	}
+		}
+	})
 }
 
 func newDrawnHistory(t *testing.T, seed uint64) *drawnHistory {

@@ -2,7 +2,6 @@ package node
 
 import (
 	"bytes"
-	"flag"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -19,6 +18,7 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
 	"github.com/phantom-paradox/paradox/node/mempool"
@@ -28,8 +28,6 @@ import (
 // Users draw steps and take them through real clients at two members. Nothing may settle that the model has not agreed
 // to, and every wait must end. A new kind of step needs a line in sequenceSteps, its meaning in consent, and an order
 // in both devices.
-
-var sequenceSeed = flag.Uint64("sequence", 1, "the seed of the drawn sequences")
 
 var sequenceModes = []string{"plain", "window", "prompt"}
 
@@ -44,7 +42,7 @@ func TestOnlyWhatUsersAgreeToSettles(t *testing.T) {
 	for m, mode := range sequenceModes {
 		for language, newDevice := range map[string]deviceMaker{"go": newGoDevice, "js": newJSDevice} {
 			t.Run(mode+"-"+language, func(t *testing.T) {
-				newSequence(t, mode, newDevice).run(rand.NewPCG(*sequenceSeed, uint64(m)))
+				newSequence(t, mode, newDevice).run(rand.NewPCG(testseed.One(t, 1), uint64(m)))
 			})
 		}
 	}

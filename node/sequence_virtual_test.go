@@ -3,7 +3,6 @@ package node
 import (
 	"cmp"
 	"context"
-	"flag"
 	"fmt"
 	"math/rand/v2"
 	"testing"
@@ -12,9 +11,8 @@ import (
 
 	"github.com/phantom-paradox/paradox/internal/memnet"
 	"github.com/phantom-paradox/paradox/internal/needs"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 )
-
-var sequenceCount = flag.Uint64("sequences", 100, "how many seeds TestSequencesInVirtualTime runs, from -sequence on")
 
 // virtualLength is the number of steps of a seed.
 const virtualLength = 20
@@ -30,7 +28,7 @@ const mintSeeds = 10
 func TestSequencesInVirtualTime(t *testing.T) {
 	needs.Time(t)
 
-	for seed := *sequenceSeed; seed < *sequenceSeed+*sequenceCount; seed++ {
+	for seed := range testseed.Range(t, 1, 100) {
 		mode := sequenceModes[seed%uint64(len(sequenceModes))]
 
 		t.Run(fmt.Sprint(seed, "-", mode), func(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/backend"
 	"github.com/phantom-paradox/paradox/node/metrics"
@@ -20,20 +21,18 @@ import (
 func TestAThinnedHomeAnswersLikeItsTwin(t *testing.T) {
 	t.Parallel()
 
-	for seed := range *oracleSeeds {
-		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			d := newDrawnHistory(t, seed)
-			steps := []func(){d.takeSnapshot, d.downgrade}
-			d.random.Shuffle(len(steps), func(i, j int) { steps[i], steps[j] = steps[j], steps[i] })
+	testseed.Each(t, 0, 1, func(t *testing.T, seed uint64) {
+		d := newDrawnHistory(t, seed)
+		steps := []func(){d.takeSnapshot, d.downgrade}
+		d.random.Shuffle(len(steps), func(i, j int) { steps[i], steps[j] = steps[j], steps[i] })
 
-			for _, step := range steps {
-				d.growQuietly()
-				step()
-				d.growQuietly()
-				d.compareThinned(seed)
-			}
-		})
-	}
+		for _, step := range steps {
+			d.growQuietly()
+			step()
+			d.growQuietly()
+			d.compareThinned(seed)
+		}
+	})
 }
 
 // withoutThinner is for a test that counts reads. A forecast makes hundreds, and can outlast several requests.

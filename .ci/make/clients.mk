@@ -71,7 +71,7 @@ postgres-quick: postgres-deps ## the stores in Debian's PostgreSQL, behind PgBou
 
 postgres: postgres-quick ## make postgres-quick, and the payment scenarios and a node that lies on those stores
 	PYTHONPATH="$$PWD/clients/python" PYTHONDONTWRITEBYTECODE=1 PATH="$$PWD/clients/python/.venv/bin:$$PATH" SCENARIO_CLIENTS=js,python .ci/postgres $(SCENARIOS)
-	.ci/postgres env $(LIARS) -clients js,python -seeds 6
+	.ci/postgres env $(LIARS) -clients js,python
 
 postgres-life: postgres-deps js-packages ## eight workers through kills, freezes and crashes of PostgreSQL (SEED=1), their rates, and the guide
 	.ci/postgres node --test --test-reporter=spec --test-concurrency=1 clients/js/test/postgres/chaos.js clients/js/test/postgres/guide.js
@@ -99,11 +99,10 @@ solana: build svm-deps js-build web/solana/node_modules/.package-lock.json ## th
 .PHONY: sim-lives-js page-lives
 sim-lives: sim-lives-js page-lives
 
-sim-lives-js: SEEDS = 200
-sim-lives-js: js-build ## drawn lives of a JavaScript program in virtual time, with restarts as earlier releases (SEEDS=200 from FIRST=1 on)
+sim-lives-js: js-build ## drawn lives of a JavaScript program in virtual time, with restarts as earlier releases (SEEDS=200)
 	.ci/js-releases "$$PWD/bin/js-releases" 0.7.0=e7fdcc5a 0.8.0=208c4129 0.9.0=1d72492a
-	RELEASES=bin/js-releases SEEDS=$(SEEDS) FIRST=$(FIRST) node --test --test-reporter=spec clients/js/packages/client/test/lives.test.js
+	RELEASES=bin/js-releases $(call seeds,200) node --test --test-reporter=spec clients/js/packages/client/test/lives.test.js
 
-page-lives: build js-build $(CHROMIUM) ## drawn lives at the wallet page in Chromium (FIRST chooses others)
-	CHROMIUM=$(CHROMIUM) SEEDS=12 FIRST=$(FIRST) node --test --test-reporter=spec clients/js/test/lives/page.test.js
-	CHROMIUM=$(CHROMIUM) SEEDS=7 FIRST=$(FIRST) node --test --test-reporter=spec clients/js/test/lives/topup.test.js
+page-lives: build js-build $(CHROMIUM) ## drawn lives at the wallet page in Chromium
+	CHROMIUM=$(CHROMIUM) node --test --test-reporter=spec clients/js/test/lives/page.test.js
+	CHROMIUM=$(CHROMIUM) $(call seeds,7) node --test --test-reporter=spec clients/js/test/lives/topup.test.js

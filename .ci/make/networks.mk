@@ -22,9 +22,9 @@ testnet-life: ## a public testnet from its founding with 0.5.0 to its reset, on 
 committee-life: ## seven members, one of 0.8.0 and one on akash practice, outlive their founders; needs the git history
 	.ci/gotest -tags upgrade -timeout 30m -run 'TestANetworkOutlivesItsFounders|TestCommandsInAnOlderImage' ./cli
 
-akash-life: js-build $(CHROMIUM) ## the last commit through make push to a node on akash practice, and COURSES=200 drawn courses there
-	CHROMIUM=$(CHROMIUM) .ci/gotest -tags image -count 1 -timeout 45m -run '^Test(FromAClone|DrawnCourses).*OnAkash$$' ./cli \
-	  -args -akash-seeds $(or $(COURSES),200)
+akash-life: js-build $(CHROMIUM) ## the last commit through make push to a node on akash practice, and SEEDS=200 drawn courses there
+	$(call seeds,200) .ci/gotest -tags image -count 1 -timeout 45m -run '^TestDrawnCoursesOnAkash$$' ./cli
+	SEEDS= CHROMIUM=$(CHROMIUM) .ci/gotest -tags image -count 1 -timeout 45m -run '^Test(FromAClone.*|DrawnCourses.+)OnAkash$$' ./cli
 
 soak: ## payments flow while members restart, freeze and are killed, and observers come and go (DURATION=1h)
 	SOAK_DURATION=$(DURATION) $(GO) test -tags soak -count 1 -timeout 0 -run TestSoak -v ./testnet/chaos
@@ -35,12 +35,11 @@ volume: ## a million payments on a volume of 200 MiB, with the disk and memory t
 	unshare --map-root-user --mount sh -c 'mount -t tmpfs -o size=200m tmpfs bin/volume && TMPDIR="$$PWD/bin/volume" \
 	  bin/node.test -test.run "^$$" -test.bench BoundedDisk -test.benchtime $(or $(PAYMENTS),1000000)x -test.v'
 
-years: SEEDS = 3
 years: build ## aged members on small volumes, with kills, and SEEDS=3 thinned twins, also under 0.8.0 (Linux; needs root or user namespaces)
 	$(GO) test -vet=off -tags compat -count 1 -timeout 30m -run '^TestReleasesBuild$$/208c412' ./internal/compat
-	.ci/gotest -tags upgrade -count 1 -timeout 60m -exec 'unshare --map-root-user --mount' ./node/backend/internal/years -args -seeds $(SEEDS) \
+	REPLAY='make years' .ci/gotest -tags upgrade -count 1 -timeout 60m -exec 'unshare --map-root-user --mount' ./node/backend/internal/years -args \
 	  -paradox "$$PWD/bin/paradox" -release "$${XDG_CACHE_HOME:-$$HOME/.cache}/paradox/releases/$$(git rev-parse 208c4129)/bin/compat/paradox"
-	.ci/gotest -count 1 -run TestAThinnedHomeAnswersLikeItsTwin ./node -args -histories 40
+	$(call seeds,40) .ci/gotest -count 1 -run TestAThinnedHomeAnswersLikeItsTwin ./node
 
 autotls: ## a node gets a certificate for browsers from a local p2p-forge and a local ACME server
 	cd p2p/forgetest && $(GO) test -race -count 1 -timeout 5m ./...

@@ -53,10 +53,9 @@ compat-x402: js-build clients/python/.venv/made ## the releases' own x402 tests 
 
 story-deps: js-build clients/python/.venv/made clients/js/test/postgres/node_modules/.package-lock.json $(INITDB) $(PGBOUNCER)
 
-stories: SEEDS = 20
-stories: story-deps ## fresh stories on the releases since 0.5.0 and the checkout (SEEDS=20; FIRST, KIND, SINCE=COMMIT and SHOW=1 replay a failure)
-	.ci/postgres $(GO) test -vet=off -tags compat -count 1 -timeout 100m -v -run TestStories ./internal/compat \
-	  -args -thorough -seeds $(SEEDS) -first $(or $(FIRST),$(shell date +%s)) -kind '$(KIND)' -since '$(SINCE)' $(if $(SHOW),-show)
+stories: story-deps ## fresh stories on the releases since 0.5.0 and the checkout (SEEDS=20; SEED, KIND, SINCE=COMMIT and SHOW=1 replay a failure)
+	$(call seeds,20) FIRST=$(or $(FIRST),$$(date +%s)) .ci/postgres $(GO) test -vet=off -tags compat -count 1 -timeout 100m -v -run TestStories ./internal/compat \
+	  -args -thorough -kind '$(KIND)' -since '$(SINCE)' $(if $(SHOW),-show)
 
 compat-add: ## add COMMIT to the releases that make compat checks
 	git rev-parse --verify '$(or $(COMMIT),$(error name the release: make compat-add COMMIT=…))^{commit}' >> internal/compat/releases.txt

@@ -11,13 +11,10 @@ import (
 
 	"github.com/phantom-paradox/paradox/agreement/sim"
 	"github.com/phantom-paradox/paradox/internal/needs"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 )
 
-var (
-	seeds = flag.Int("seeds", 120, "seeds to run of committees of 4; fewer of larger ones, in proportion")
-	seed  = flag.Int64("seed", -1, "run this seed only, and tell its scenario")
-	size  = flag.Int("members", 0, "committees of this size only: 4, 7, 10 or 21")
-)
+var size = flag.Int("members", 0, "committees of this size only: 4, 7, 10 or 21")
 
 // TestMain lets the heap grow to five times what is in use, and not to twice: a world is small, and makes garbage all the time.
 func TestMain(m *testing.M) {
@@ -32,38 +29,46 @@ func sizes() []int {
 	return []int{4, 7, 10, 21}
 }
 
-// Larger committees cost more, so a fixed budget of seeds is spent less on them.
-func share(n int) int { return max(1, *seeds*4/n) }
-
-func TestSeeds(t *testing.T) {
+// seedsOf returns the seeds of committees of n members. Larger ones cost more, so they get fewer.
+func seedsOf(t *testing.T, n int) (first, seeds uint64) {
+	usual := uint64(120)
 	if testing.Short() {
-		*seeds = min(*seeds, 12)
+		usual = 12
 	}
 
+	first, seeds = testseed.Bounds(t, 0, usual)
+
+	return first, max(1, seeds*4/uint64(n))
+}
+
+func TestSeeds(t *testing.T) {
 	for _, n := range sizes() {
 		t.Run(fmt.Sprint("n=", n), func(t *testing.T) {
 			t.Parallel()
-			if *seed >= 0 {
-				one(t, uint64(*seed), n)
+
+			first, seeds := seedsOf(t, n)
+			if testseed.IsReplay() {
+				one(t, first, n)
 				return
 			}
-			many(t, n)
+			many(t, n, first, seeds)
 		})
 	}
 }
 
 // many runs the seeds and tells what they have seen.
-func many(t *testing.T, n int) {
+func many(t *testing.T, n int, first, seeds uint64) {
 	start := time.Now()
 	var total sim.Result
 	var recoveries []time.Duration
-	for i := range share(n) {
-		r := sim.Run(sim.Generate(uint64(i), n))
+	for i := first; i < first+seeds; i++ {
+		r := sim.Run(sim.Generate(i, n))
 		if r.Err != nil {
 			t.Errorf("seed %d: %v\n\treplay: make sim-agreement N=%d SEED=%d", i, r.Err, n, i)
 		}
 		// A seed determines the whole run: every effect of every machine.
-		if b := sim.Run(sim.Generate(uint64(i), n)); b.Hash != r.Hash || b.Messages != r.Messages || b.Elapsed != r.Elapsed {
+		b := sim.Run(sim.Generate(i, n))
+		if b.Hash != r.Hash || b.Messages != r.Messages || b.Elapsed != r.Elapsed {
 			t.Errorf("seed %d, n = %d, run again: got %d messages in %v and hash %x, want %d in %v and %x", i, n, b.Messages, b.Elapsed, b.Hash, r.Messages, r.Elapsed, r.Hash)
 		}
 
@@ -79,7 +84,8 @@ func many(t *testing.T, n int) {
 	}
 	slices.Sort(recoveries)
 	t.Logf("%d seeds, %.0f a minute: %d heights settled, %d messages, highest view %d, %d decisions, %d headers dropped, %d changes of the members, %d starts, %d contradictions reported",
-		share(n), float64(share(n))/time.Since(start).Minutes(), total.Heights, total.Messages, total.MaxView, total.Decisions, total.Discarded, total.Epochs, total.Restarts, total.Evidence)
+		seeds, float64(seeds)/time.Since(start).Minutes(), total.Heights, total.Messages, total.MaxView,
+		total.Decisions, total.Discarded, total.Epochs, total.Restarts, total.Evidence)
 	t.Logf("two heights after the network healed: half of the seeds within %v, all within %v, virtual", recoveries[len(recoveries)/2].Round(time.Second), recoveries[len(recoveries)-1].Round(time.Second))
 }
 
@@ -107,7 +113,7 @@ func TestCatalogue(t *testing.T) {
 		t.Run(fmt.Sprint("n=", n), func(t *testing.T) {
 			t.Parallel()
 			for _, trick := range tricks {
-				for i := range uint64(2) {
+				for i := range testseed.Range(t, 0, 2) {
 					s := sim.TrickScenario(i, n, trick)
 					if r := sim.Run(s); r.Err != nil {
 						t.Errorf("seed %d, %v: %v", i, trick, r.Err)
@@ -154,7 +160,7 @@ func TestMembersChangeAmidTheCatalogue(t *testing.T) {
 			t.Parallel()
 			epochs := uint32(0)
 			for _, trick := range tricks {
-				for i := range uint64(2) {
+				for i := range testseed.Range(t, 0, 2) {
 					s := sim.TrickScenario(i, n, trick)
 					s.Changes, s.CrashOnSave, s.Drops = 1, 0.05, 0.2
 					r := sim.Run(s)
@@ -165,7 +171,7 @@ func TestMembersChangeAmidTheCatalogue(t *testing.T) {
 				}
 			}
 
-			if epochs == 0 {
+			if epochs == 0 && testseed.Includes(t, 0, 2) {
 				t.Error("got 0 epochs that ended, want one or more")
 			}
 			t.Logf("%d changes of the members", epochs)

@@ -2,7 +2,6 @@ package rpc_test
 
 import (
 	"context"
-	"flag"
 	"fmt"
 	"math/rand/v2"
 	"net/http"
@@ -18,11 +17,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/internal/memnet"
 	"github.com/phantom-paradox/paradox/internal/needs"
-)
-
-var (
-	seedCount = flag.Uint64("seeds", 100, "how many seeds TestSeeds runs")
-	firstSeed = flag.Uint64("first", 0, "the first seed of TestSeeds")
+	"github.com/phantom-paradox/paradox/internal/testseed"
 )
 
 const (
@@ -37,11 +32,9 @@ const (
 func TestSeeds(t *testing.T) {
 	needs.Time(t)
 
-	for seed := *firstSeed; seed < *firstSeed+*seedCount; seed++ {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) { newStory(t, seed).run() })
-		})
-	}
+	testseed.Each(t, 0, 100, func(t *testing.T, seed uint64) {
+		synctest.Test(t, func(t *testing.T) { newStory(t, seed).run() })
+	})
 }
 
 // A story is the run of one seed.

@@ -3,7 +3,6 @@ package svm_test
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -22,6 +21,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/chain/watch"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -417,18 +417,17 @@ func mixed(r *rand.Rand, w *weather) {
 	}
 }
 
-var (
-	weatherSeed  = flag.Uint64("seed", 0, "the first seed of mixed faults")
-	weatherSeeds = flag.Uint64("seeds", 2, "how many seeds of mixed faults")
-)
-
 // TestFaultsMixedSeeded: heights settle through weather of all kinds at once, the node is killed at any moment, on both chains. A
-// seed that fails is printed and replays the same faults: go test ./chain/svm -run Mixed -seed 17 -seeds 1.
+// seed that fails is printed and replays the same faults: SEED=17 go test ./chain/svm -run Mixed.
 func TestFaultsMixedSeeded(t *testing.T) {
 	t.Parallel()
-	for seed := *weatherSeed; seed < *weatherSeed+*weatherSeeds; seed++ {
+	first, count := testseed.Bounds(t, 0, 2)
+	for seed := first; seed < first+count; seed++ {
 		for _, c := range clustersOf(t) {
-			t.Run(fmt.Sprintf("%s, seed %d", c.name, seed), func(t *testing.T) { throughWeather(t, c, seed) })
+			t.Run(fmt.Sprintf("%s, seed %d", c.name, seed), func(t *testing.T) {
+				testseed.ReplayOnFailure(t, seed)
+				throughWeather(t, c, seed)
+			})
 		}
 	}
 }

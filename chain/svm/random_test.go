@@ -13,10 +13,11 @@ import (
 
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
-// Steps of the random test; PARADOX_SVM_STEPS and PARADOX_SVM_SEED try more, and one failure again.
+// randomSteps is the length of the random test; PARADOX_SVM_STEPS tries more.
 const randomSteps = 4000
 
 func setting(t *testing.T, name string, or uint64) uint64 {
@@ -480,7 +481,7 @@ func (o *walk) oneOfEach() {
 // Machine and model agree after every step of a random sequence, and no unit is made or lost.
 func TestMachineAndModelAgree(t *testing.T) {
 	t.Parallel()
-	seed, steps := setting(t, "PARADOX_SVM_SEED", 1), setting(t, "PARADOX_SVM_STEPS", randomSteps)
+	seed, steps := testseed.One(t, 1), setting(t, "PARADOX_SVM_STEPS", randomSteps)
 	o := newWalk(t, seed)
 	for i := range steps {
 		name, ixs := o.step()
@@ -502,7 +503,7 @@ func TestMachineAndModelAgree(t *testing.T) {
 	v := o.vault()
 	t.Logf("seed %d, %d steps: height %d, generation %d, epoch %d, %d events, done: %v", seed, steps, v.Height, v.Generation, v.Epoch, v.EventNumber, o.counts)
 	for _, name := range []string{"open", "deposit", "request", "cancel", "withdraw", "certify", "apply", "unapply", "drop", "delegate", "deposit item", "request item", "cancel item", "withdraw item", "close"} {
-		if o.counts[name] == 0 && steps >= randomSteps {
+		if o.counts[name] == 0 && steps >= randomSteps && seed == 1 {
 			t.Errorf("no %s succeeded: the sequence tries too little", name)
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -385,7 +386,7 @@ func newTriple(t *testing.T, r vault.Revision) *triple {
 	w := worldOf(t, r, 1)
 	w.alone, w.Revision, w.keys[w.members[0].PublicKey()] = true, r, w.members[0]
 	o := &triple{
-		world: w, rand: rand.New(rand.NewPCG(setting(t, "PARADOX_SVM_SEED", 1), 0)), store: &ledger.MemStore{},
+		world: w, rand: rand.New(rand.NewPCG(testseed.One(t, 1), 0)), store: &ledger.MemStore{},
 		follower: vault.NewFollower(w.Addresses, w.founding), names: []string{"fees", "ann", "ben", "cid"},
 		accounts: map[string]solana.PublicKey{}, holder: map[intent.Key]string{}, count: map[string]int{},
 	}

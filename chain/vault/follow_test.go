@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"crypto/ed25519"
 	"encoding/binary"
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -15,6 +14,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/vault/model"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
@@ -450,35 +450,40 @@ func (w *walk) itemStep() error {
 
 // TestFollowerMeetsTheVault makes random steps; after each the follower, which sees transactions only, is where the account is.
 func TestFollowerMeetsTheVault(t *testing.T) {
-	for seed := range uint64(6) {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			w := newWalk(t, seed)
-			failed := 0
-			for range 1500 {
-				w.clock.Slot += w.rng.Uint64N(4)
-				w.clock.Time += w.rng.Int64N(4)
-				step := w.settleStep
-				if w.rng.IntN(3) == 0 {
-					step = w.fundsStep
-				}
-				if w.rng.IntN(8) == 0 {
-					step = w.itemStep
-				}
+	const usualSeeds = 6
 
-				if step() != nil {
-					failed++
-				}
+	testseed.Each(t, 0, usualSeeds, func(t *testing.T, seed uint64) {
+		w := newWalk(t, seed)
+		failed := 0
+		for range 1500 {
+			w.clock.Slot += w.rng.Uint64N(4)
+			w.clock.Time += w.rng.Int64N(4)
+			step := w.settleStep
+			if w.rng.IntN(3) == 0 {
+				step = w.fundsStep
+			}
+			if w.rng.IntN(8) == 0 {
+				step = w.itemStep
 			}
 
-			for tag := ledger.EventOpen; tag <= ledger.EventClosed; tag++ {
-				e := ledger.Event{Tag: tag}
-				if _, err := ledger.ParseEvent(e.Encode()); err == nil && w.events[tag] == 0 {
-					t.Errorf("no event %d in 1,500 steps, %d of which failed: %v", tag, failed, w.events)
-				}
+			if step() != nil {
+				failed++
 			}
-			if v := w.vault(); v.Generation == 0 || v.Epoch == 0 || v.Height < 5 {
-				t.Errorf("the vault is at generation %d, epoch %d, height %d; want at least 1, 1 and 5", v.Generation, v.Epoch, v.Height)
+		}
+
+		if seed >= usualSeeds { // Other seeds need not reach every event.
+			return
+		}
+
+		for tag := ledger.EventOpen; tag <= ledger.EventClosed; tag++ {
+			e := ledger.Event{Tag: tag}
+			if _, err := ledger.ParseEvent(e.Encode()); err == nil && w.events[tag] == 0 {
+				t.Errorf("no event %d in 1,500 steps, %d of which failed: %v", tag, failed, w.events)
 			}
-		})
-	}
+		}
+		if v := w.vault(); v.Generation == 0 || v.Epoch == 0 || v.Height < 5 {
+			t.Errorf("the vault is at generation %d, epoch %d, height %d; want at least 1, 1 and 5",
+				v.Generation, v.Epoch, v.Height)
+		}
+	})
 }

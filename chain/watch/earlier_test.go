@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
-	"strconv"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -13,6 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/watch"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
@@ -157,11 +157,9 @@ func TestALiarsStoredMarksAreGivenUp(t *testing.T) {
 }
 
 func TestANodeJoinsAmongLiarsWithRestartsAndAFailingDisk(t *testing.T) {
-	for seed := range uint64(16) {
-		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) { joinAmongLiars(t, rand.New(rand.NewPCG(seed, 0))) })
-		})
-	}
+	testseed.Each(t, 0, 16, func(t *testing.T, seed uint64) {
+		synctest.Test(t, func(t *testing.T) { joinAmongLiars(t, rand.New(rand.NewPCG(seed, 0))) })
+	})
 }
 
 func joinAmongLiars(t *testing.T, r *rand.Rand) {

@@ -3,7 +3,6 @@ package client
 import (
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"math/rand/v2"
 	"net/http"
@@ -13,15 +12,14 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 )
 
 // One payment is repeated while the first node lies, the others lose answers, hours pass, and a height is undone.
 func TestAPaymentSettlesOnceAmongDrawnMishaps(t *testing.T) {
-	for seed := range uint64(200) {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) { newMishaps(t, seed).run() })
-		})
-	}
+	testseed.Each(t, 0, 200, func(t *testing.T, seed uint64) {
+		synctest.Test(t, func(t *testing.T) { newMishaps(t, seed).run() })
+	})
 }
 
 // mishaps are the nodes and the user of one seed.

@@ -14,17 +14,16 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 )
 
 // These tests draw the times, heights and answers around one rule each. A whole life seldom comes near them.
 
 // eachSeed runs a story with a new payer for each of some seeds, in virtual time.
 func eachSeed(t *testing.T, story func(*payer, *rand.Rand)) {
-	for seed := range uint64(24) {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) { story(newPayer(t), rand.New(rand.NewPCG(seed, 0))) })
-		})
-	}
+	testseed.Each(t, 0, 24, func(t *testing.T, seed uint64) {
+		synctest.Test(t, func(t *testing.T) { story(newPayer(t), rand.New(rand.NewPCG(seed, 0))) })
+	})
 }
 
 func oneOf[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }

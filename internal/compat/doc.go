@@ -53,5 +53,5 @@
 //
 // `make compat` runs three seeds, and only the first of them for the slow stories. It checks that the stories find the
 // known breaks of 0.6.0, 0.7.0 and 0.9.0 if those take the tree's place. `make stories` runs all stories with fresh
-// seeds each night. A failure prints the options that replay it.
+// seeds each night. A failure prints the command that replays it.
 package compat

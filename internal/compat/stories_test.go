@@ -11,6 +11,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/phantom-paradox/paradox/internal/testseed"
 )
 
 // usualSeeds is how many stories of each kind `make compat` runs.
@@ -23,12 +25,10 @@ const oldestInStories = "c3f66b5"
 const oldestInSlowStories = "208c412"
 
 var (
-	seeds     = flag.Uint64("seeds", usualSeeds, "how many stories of each kind to run")
-	firstSeed = flag.Uint64("first", 0, "the seed of the first story")
-	onlyKind  = flag.String("kind", "", "run only the stories of these kinds, separated by commas")
-	since     = flag.String("since", "", "run the stories only on this release and later ones")
-	shown     = flag.Bool("show", false, "log every step of every version")
-	thorough  = flag.Bool("thorough", false, "run the slow stories for all seeds, and not only for the first")
+	onlyKind = flag.String("kind", "", "run only the stories of these kinds, separated by commas")
+	since    = flag.String("since", "", "run the stories only on this release and later ones")
+	shown    = flag.Bool("show", false, "log every step of every version")
+	thorough = flag.Bool("thorough", false, "run the slow stories for all seeds, and not only for the first")
 )
 
 // A storyKind draws what a user does, and records each step with its true outcome. Its draws may depend only on the
@@ -95,7 +95,9 @@ func (kind storyKind) seedsOn(t *testing.T, version tree) uint64 {
 		return 1
 	}
 
-	return *seeds
+	_, seeds := testseed.Bounds(t, 0, usualSeeds)
+
+	return seeds
 }
 
 // run plays one of a seed's stories, and returns its steps.
@@ -145,6 +147,7 @@ func playKinds(t *testing.T, net storyNetwork, kinds []storyKind) transcript {
 		mu    sync.Mutex
 	)
 
+	first, _ := testseed.Bounds(t, 0, usualSeeds)
 	played := transcript{}
 	keep := func(name string, steps []step) {
 		mu.Lock()
@@ -156,8 +159,8 @@ func playKinds(t *testing.T, net storyNetwork, kinds []storyKind) transcript {
 		t.Run(kind.name, func(t *testing.T) {
 			for k := range kind.seedsOn(t, net.version) {
 				for part := range kind.perSeed {
-					name := fmt.Sprintf("KIND=%s FIRST=%d SEEDS=1, story %d", kind.name, *firstSeed+k, part+1)
-					keep(name, kind.run(newStory(t, net, name), *firstSeed+k, part))
+					name := fmt.Sprintf("KIND=%s FIRST=%d SEEDS=1, story %d", kind.name, first+k, part+1)
+					keep(name, kind.run(newStory(t, net, name), first+k, part))
 				}
 			}
 		})
@@ -250,7 +253,9 @@ func findBreaks(t *testing.T, tree transcript, releases map[string]transcript) (
 
 func TestStoriesEndAsWithTheReleases(t *testing.T) {
 	t.Parallel()
-	t.Logf("FIRST=%d SEEDS=%d", *firstSeed, *seeds)
+
+	first, seeds := testseed.Bounds(t, 0, usualSeeds)
+	t.Logf("FIRST=%d SEEDS=%d", first, seeds)
 
 	current := buildCheckout(t)
 
@@ -273,11 +278,12 @@ func TestStoriesEndAsWithTheReleases(t *testing.T) {
 	}
 
 	for _, f := range findBreaks(t, played, releases) {
-		t.Errorf("%s | %s | %s\n%s\n%sgot   %s\nwant  %s\ntruth %v",
-			f.release, f.got.topic, f.why, f.story, f.got.log, f.got, f.want, f.got.truth)
+		options, _, _ := strings.Cut(f.story, ",")
+		t.Errorf("%s | %s | %s\n%s\n%sgot   %s\nwant  %s\ntruth %v\nreplay: make stories %s",
+			f.release, f.got.topic, f.why, f.story, f.got.log, f.got, f.want, f.got.truth, options)
 	}
 
-	if *firstSeed == 0 && *seeds >= usualSeeds && *onlyKind == "" && *since == "" {
+	if first == 0 && seeds >= usualSeeds && *onlyKind == "" && *since == "" {
 		t.Run("known breaks", func(t *testing.T) { wantKnownBreaks(t, releases) })
 	}
 

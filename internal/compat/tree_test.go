@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/phantom-paradox/paradox/internal/testseed"
 )
 
 const modulePath = "github.com/phantom-paradox/paradox"
@@ -106,6 +108,7 @@ func command(ctx context.Context, dir, program string, args ...string) *exec.Cmd
 	cmd := exec.CommandContext(ctx, program, args...)
 	cmd.Dir = dir
 	cmd.Env = slices.DeleteFunc(cmd.Environ(), func(v string) bool { return strings.HasPrefix(v, "PARADOX_") })
+	cmd.Env = slices.DeleteFunc(cmd.Env, testseed.IsVariable) // The releases' own tests keep their default seeds.
 	return cmd
 }
 

@@ -13,6 +13,7 @@ import (
 	"math"
 	"os"
 	"strconv"
+	"strings"
 	"testing"
 )
 
@@ -87,6 +88,16 @@ func Bounds(t testing.TB, usualFirst, usualCount uint64) (first, count uint64) {
 
 // IsReplay reports whether SEED is set. A simulator then prints the whole run.
 func IsReplay() bool { return os.Getenv("SEED") != "" }
+
+// AreDefault reports whether none of the variables is set.
+func AreDefault() bool { return os.Getenv("SEED")+os.Getenv("FIRST")+os.Getenv("SEEDS") == "" }
+
+// IsVariable reports whether an entry of an environment, such as "SEED=1", sets one of the variables.
+func IsVariable(entry string) bool {
+	name, _, _ := strings.Cut(entry, "=")
+
+	return name == "SEED" || name == "FIRST" || name == "SEEDS"
+}
 
 // Includes reports whether a test with these defaults runs all of its default seeds. Only then can it require that the
 // seeds reach every situation.

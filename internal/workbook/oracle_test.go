@@ -16,11 +16,12 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/phantom-paradox/paradox/internal/testseed"
 )
 
 var (
 	python = flag.String("python", "python3", "a Python that has openpyxl and XlsxWriter")
-	seed   = flag.String("seed", "1", "the seed of the drawn lists")
 	lists  = flag.String("lists", "20", "how many lists are drawn")
 )
 
@@ -99,8 +100,9 @@ func owed(t *testing.T, shown []byte) (_ string, isClear bool) {
 }
 
 func TestWeReadWhatLibreOfficeShowsOrNameTheCell(t *testing.T) {
+	seed := strconv.FormatUint(testseed.One(t, 1), 10)
 	drawn := t.TempDir()
-	run(t, *python, "testdata/draw.py", drawn, *seed, *lists)
+	run(t, *python, "testdata/draw.py", drawn, seed, *lists)
 
 	paths, err := filepath.Glob(drawn + "/*.xlsx")
 	must(t, err)
@@ -122,11 +124,11 @@ func TestWeReadWhatLibreOfficeShowsOrNameTheCell(t *testing.T) {
 				same++
 			case namesCell.MatchString(got.stop), !isClear && got.stop != "":
 			default:
-				t.Errorf("seed %s, %s %s: got %+v, want %q (clear: %t) for\n%s", *seed, name, writer, got, want, isClear, text)
+				t.Errorf("seed %s, %s %s: got %+v, want %q (clear: %t) for\n%s", seed, name, writer, got, want, isClear, text)
 			}
 		}
 
-		t.Logf("seed %s, %s: %d of %d are read as LibreOffice shows them", *seed, writer, same, len(paths))
+		t.Logf("seed %s, %s: %d of %d are read as LibreOffice shows them", seed, writer, same, len(paths))
 
 		if same <= len(paths)/4 {
 			t.Errorf("%s: got %d of %d read, want more than a quarter", writer, same, len(paths))

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/mempool"
@@ -228,7 +229,7 @@ func (m *history) drain() {
 // Each batch executes alike at a member without a cache, and the pool's counts hold. When the node has
 // come to rest, a naive leader that nets the whole pool finds nothing either.
 func TestPoolAndSelectionAgreeWithANaiveLeader(t *testing.T) {
-	for seed := range uint64(100) {
+	for seed := range testseed.Range(t, 0, 100) {
 		r := rand.New(rand.NewPCG(seed, 7))
 		w := newRig(t, func(f *network.File) {
 			f.FeeBps = []uint64{0, 3400}[r.IntN(2)]

@@ -8,6 +8,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/needs"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/mempool"
@@ -285,7 +286,7 @@ func TestAReviewFindsALoopAmongPostponedPayments(t *testing.T) {
 func TestPostponingHidesNoBatchForGood(t *testing.T) {
 	needs.Time(t)
 
-	for seed := range uint64(6) {
+	for seed := range testseed.Range(t, 0, 6) {
 		w := newPostponingRig(t, func(f *network.File) { f.FeeBps = 0 })
 		w.wallets(historyWallets-1, 3)
 

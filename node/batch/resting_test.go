@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/batch"
 	"github.com/phantom-paradox/paradox/node/mempool"
@@ -488,7 +489,7 @@ func TestAMoveThatItsSessionHasOutgrownIsSuperseded(t *testing.T) {
 
 // Whatever the pool leaves out, a leader that nets everything would neither take nor drop.
 func TestThePoolLeavesOutOnlyWhatMustWait(t *testing.T) {
-	for seed := range uint64(20) {
+	for seed := range testseed.Range(t, 0, 20) {
 		m := &history{rig: newRig(t, nil), r: rand.New(rand.NewPCG(seed, 8)), sales: seed%2 == 0, late: func() {}}
 		m.wallets(historyWallets-1, 3)
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -39,7 +40,7 @@ func (m *meter) wantSettled(id intent.ID) {
 func TestStrangersDelayNoLoopOfOthers(t *testing.T) {
 	const companies = 5
 
-	for seed := range uint64(4) {
+	for seed := range testseed.Range(t, 0, 4) {
 		r := rand.New(rand.NewPCG(seed, 11))
 		m, first := newCrowdedMeter(t, companies)
 		model := &history{rig: m.rig}

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/node/consensus/internal/sim"
 )
 
@@ -11,7 +12,7 @@ import (
 func play(t *testing.T, seeds uint64, acts ...sim.Act) {
 	t.Helper()
 
-	for seed := range seeds {
+	for seed := range testseed.Range(t, 0, seeds) {
 		s := sim.Scenario{
 			Seed: seed, Nodes: []sim.Role{{Weight: 1}, {Weight: 1}, {Weight: 1}, {Weight: 1}},
 			MaxIntents: 100, Latency: 10 * time.Millisecond, Acts: acts,

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/node/consensus/internal/sim"
 )
 
@@ -11,7 +12,7 @@ import (
 func TestARestoredVoteSurvivesAPowerCut(t *testing.T) {
 	t.Parallel()
 
-	for seed := range uint64(48) {
+	for seed := range testseed.Range(t, 0, 48) {
 		kill := 500*time.Millisecond + time.Duration(seed%8)*50*time.Millisecond
 		s := sim.Scenario{
 			Seed: seed, Nodes: []sim.Role{{Weight: 1}, {Weight: 1}, {Weight: 1}},

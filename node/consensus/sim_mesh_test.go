@@ -1,27 +1,24 @@
 package consensus_test
 
 import (
-	"flag"
+	"iter"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/phantom-paradox/paradox/internal/needs"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/node/consensus/internal/sim"
 )
 
-var meshes = flag.Uint64("meshes", 0, "the number of seeds with drawn links; 0 runs a few with each kind of fault")
-
-func meshSeeds() (seeds []uint64) {
-	if *meshes == 0 {
-		return []uint64{2, 5, 6, 7, 8, 9, 11, 12}
+// meshSeeds returns the seeds of drawn links. The default ones have each kind of fault.
+func meshSeeds(t *testing.T) iter.Seq[uint64] {
+	usual := []uint64{2, 5, 6, 7, 8, 9, 11, 12}
+	if testseed.AreDefault() {
+		return slices.Values(usual)
 	}
 
-	for seed := range *meshes {
-		seeds = append(seeds, seed)
-	}
-
-	return seeds
+	return testseed.Range(t, 0, uint64(len(usual)))
 }
 
 // slowestMedian returns the median time from a proposal to its confirmation, at the node where that is longest.
@@ -57,7 +54,7 @@ func TestRelayingAsAFallbackKeepsPaceAndEvidence(t *testing.T) {
 
 	var relayed, relayedBefore int
 
-	for _, seed := range meshSeeds() {
+	for seed := range meshSeeds(t) {
 		s := sim.GenerateMesh(seed)
 		mesh := *s.Mesh
 		got := simulate(t.Context(), s, nil)
@@ -99,7 +96,7 @@ func TestRelayingAsAFallbackKeepsPaceAndEvidence(t *testing.T) {
 		}
 	}
 
-	if 3*relayed >= relayedBefore {
+	if 3*relayed >= relayedBefore && testseed.AreDefault() {
 		t.Errorf("with sound links: got %d relayed votes, want less than a third of %d", relayed, relayedBefore)
 	}
 }
@@ -107,7 +104,7 @@ func TestRelayingAsAFallbackKeepsPaceAndEvidence(t *testing.T) {
 func TestAMeshKeepsItsPromisesThroughCrashes(t *testing.T) {
 	needs.Time(t)
 
-	for _, seed := range meshSeeds() {
+	for seed := range meshSeeds(t) {
 		if got := simulate(t.Context(), sim.GenerateMeshWithCrashes(seed), nil); got.Err != nil {
 			t.Errorf("seed %d: got %v, want no failure", seed, got.Err)
 		}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/internal/needs"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/consensus/internal/sim"
 )
@@ -22,9 +23,6 @@ import (
 const defaultSeeds = 400
 
 var (
-	seeds     = flag.Uint64("seeds", defaultSeeds, "the number of seeds that the simulator runs")
-	firstSeed = flag.Uint64("first", 0, "the first of those seeds")
-	oneSeed   = flag.Int64("seed", -1, "run this seed only, and print its whole story")
 	members   = flag.Int("members", 0, "the size of the committees, from 1 to 21; 0 lets each seed choose")
 	maxFailed = flag.Int("failures", 1, "the number of failed seeds after which the simulator stops")
 )
@@ -86,17 +84,20 @@ func (t *tally) add(seed uint64, r sim.Result) bool {
 }
 
 func TestSeeds(t *testing.T) {
+	usual := uint64(defaultSeeds)
 	if testing.Short() {
-		*seeds = min(*seeds, 40)
+		usual = 40
 	}
 
-	if *oneSeed >= 0 {
+	first, seeds := testseed.Bounds(t, 0, usual)
+
+	if testseed.IsReplay() {
 		var story strings.Builder
 
-		r := simulate(t.Context(), sim.Generate(uint64(*oneSeed), *members), &story)
+		r := simulate(t.Context(), sim.Generate(first, *members), &story)
 		t.Logf("hash %x\n%s", r.Hash[:8], &story)
 		if r.Err != nil {
-			t.Errorf("seed %d: %v", *oneSeed, r.Err)
+			t.Errorf("seed %d: %v", first, r.Err)
 		}
 		return
 	}
@@ -114,11 +115,11 @@ func TestSeeds(t *testing.T) {
 	total := &tally{reached: map[string]int{}}
 	for range runtime.GOMAXPROCS(0) {
 		workers.Go(func() {
-			for i := next.Add(1) - 1; i < *seeds; i = next.Add(1) - 1 {
-				s := sim.Generate(*firstSeed+i, *members)
+			for i := next.Add(1) - 1; i < seeds; i = next.Add(1) - 1 {
+				s := sim.Generate(first+i, *members)
 				r := simulate(t.Context(), s, nil)
 				if !total.add(s.Seed, r) {
-					next.Store(*seeds)
+					next.Store(seeds)
 				}
 				if r.Err != nil {
 					t.Error(report(t.Context(), s, r.Err))
@@ -129,7 +130,7 @@ func TestSeeds(t *testing.T) {
 	workers.Wait()
 
 	t.Logf("%d seeds from %d on, %d failed; the slowest recovery took %v of virtual time (seed %d)",
-		total.seeds, *firstSeed, total.failed, total.slowest.Round(time.Second/10), total.slowestSeed)
+		total.seeds, first, total.failed, total.slowest.Round(time.Second/10), total.slowestSeed)
 
 	for _, what := range sim.RareSituations() {
 		t.Logf("%6d seeds: %s", total.reached[what], what)
@@ -137,7 +138,7 @@ func TestSeeds(t *testing.T) {
 
 	for _, what := range sim.Situations() {
 		t.Logf("%6d seeds: %s", total.reached[what], what)
-		if total.reached[what] == 0 && total.seeds >= defaultSeeds && *firstSeed == 0 && *members == 0 {
+		if total.reached[what] == 0 && total.seeds >= defaultSeeds && first == 0 && *members == 0 {
 			t.Errorf("%s: got no seed that reaches it, want some", what)
 		}
 	}
@@ -155,7 +156,7 @@ func (t *tally) checkPremises(test *testing.T) {
 		for _, what := range p.Situations {
 			test.Logf("%6d seeds: %s: %s", t.reached[what], p.Invariant, what)
 
-			if t.reached[what] < least && t.seeds >= enough && *members == 0 {
+			if t.reached[what] < least && t.seeds >= enough && *members == 0 && testseed.Includes(test, 0, enough) {
 				test.Errorf("%s: %s: got %d seeds, want %d or more", p.Invariant, what, t.reached[what], least)
 			}
 		}
@@ -166,7 +167,7 @@ func TestASeedReplaysItsRunExactly(t *testing.T) {
 	needs.Time(t)
 
 	var hashes []string
-	for seed := range uint64(40) {
+	for seed := range testseed.Range(t, 0, 40) {
 		s := sim.Generate(seed, 0)
 		first, again := simulate(t.Context(), s, nil), simulate(t.Context(), s, &strings.Builder{})
 		if again.Hash != first.Hash {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/agreement"
 	"github.com/phantom-paradox/paradox/internal/needs"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/node/consensus/internal/sim"
 )
 
@@ -18,7 +19,7 @@ func TestAHeightWhoseCertificateIsLostIsDecidedAgain(t *testing.T) {
 
 	cue := sim.Cue{Node: 0, Vote: agreement.Commit, Header: true, Within: 5 * time.Second}
 
-	for seed := range uint64(24) {
+	for seed := range testseed.Range(t, 0, 24) {
 		s := sim.Scenario{
 			Seed: seed, Nodes: slices.Repeat([]sim.Role{{Weight: 1}}, 4), MaxIntents: 100, Latency: 40 * time.Millisecond,
 			Window: time.Duration(seed%2) * time.Second,

@@ -1,11 +1,11 @@
 package records
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"testing"
 
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/netting"
 	"github.com/phantom-paradox/paradox/storage"
@@ -23,24 +23,22 @@ type drawnHome struct {
 func TestDrawnIndexesHideNoHeight(t *testing.T) {
 	t.Parallel()
 
-	for seed := range uint64(8) {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			d := &drawnHome{home: openHome(t, t.TempDir()), random: rand.New(rand.NewPCG(seed, 0))}
-			d.drawRunSize()
-			d.settle(1)
+	testseed.Each(t, 0, 8, func(t *testing.T, seed uint64) {
+		d := &drawnHome{home: openHome(t, t.TempDir()), random: rand.New(rand.NewPCG(seed, 0))}
+		d.drawRunSize()
+		d.settle(1)
 
-			steps := []func(){d.goOn, d.goOn, d.goOn, d.catchUp, d.catchUp, d.merge, d.merge, d.pruneSome, d.loseRun}
+		steps := []func(){d.goOn, d.goOn, d.goOn, d.catchUp, d.catchUp, d.merge, d.merge, d.pruneSome, d.loseRun}
 
-			for range 25 {
-				steps[d.random.IntN(len(steps))]()
-				d.checkAll()
-			}
-
-			d.wantIndexed()
+		for range 25 {
+			steps[d.random.IntN(len(steps))]()
 			d.checkAll()
-			d.wantNoGarbage()
-		})
-	}
+		}
+
+		d.wantIndexed()
+		d.checkAll()
+		d.wantNoGarbage()
+	})
 }
 
 func (d *drawnHome) drawRunSize() {

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/phantom-paradox/paradox/internal/testseed"
 )
 
 // desktop plays a service with a desk in virtual time.
@@ -229,7 +231,7 @@ func TestARootThatNeverComesHoldsUpNoOther(t *testing.T) {
 // Whatever a service answers, the desk stays bounded, ordered, equal to what it writes down, and comes to its end when the
 // service is well.
 func TestAnyAnswersLeadToTheEnd(t *testing.T) {
-	for seed := range uint64(300) {
+	for seed := range testseed.Range(t, 0, 300) {
 		rnd := rand.New(rand.NewPCG(seed, 1))
 		d, disk := newDesktop(t), map[uint64]remotePin{}
 		height := uint64(0)

@@ -12,11 +12,12 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
 	"testing"
 	"time"
 
 	"go.uber.org/goleak"
+
+	"github.com/phantom-paradox/paradox/internal/testseed"
 )
 
 // buildWait is how long the binary may take to build with nothing cached.
@@ -59,14 +60,8 @@ func run(m *testing.M) int {
 // dice are seeded, and the seed is printed.
 func dice(t *testing.T) *rand.Rand {
 	t.Helper()
-	seed := rand.Uint64()
-	if s := os.Getenv("CHAOS_SEED"); s != "" {
-		var err error
-		if seed, err = strconv.ParseUint(s, 10, 64); err != nil {
-			t.Fatalf("CHAOS_SEED: %v", err)
-		}
-	}
-	t.Logf("CHAOS_SEED=%d replays this", seed)
+	seed := testseed.One(t, uint64(rand.Uint32()))
+	t.Logf("SEED=%d replays this", seed)
 	return rand.New(rand.NewPCG(seed, 1))
 }
 

@@ -26,6 +26,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/phantom-paradox/paradox/internal/testseed"
 )
 
 func main() {
@@ -218,9 +220,15 @@ func compileTests(ctx context.Context, pkg, overlay, binary string) error {
 
 // command runs a program in a directory: tests expect that of their package.
 func command(ctx context.Context, dir, name string, args ...string) ([]byte, error) {
+	return newCommand(ctx, dir, name, args...).CombinedOutput()
+}
+
+// newCommand prepares a program. Tests keep their default seeds, although make exports the SEED of a sample.
+func newCommand(ctx context.Context, dir, name string, args ...string) *exec.Cmd {
 	c := exec.CommandContext(ctx, name, args...)
 	c.Dir = dir
-	return c.CombinedOutput()
+	c.Env = slices.DeleteFunc(c.Environ(), testseed.IsVariable)
+	return c
 }
 
 // judgeFailure returns what has found a mutant, given the output of tests that have failed.

@@ -27,12 +27,15 @@ func (w witness) find(ctx context.Context, dir, overlay string, seeds uint64) (s
 		return "", err
 	}
 
-	args, failure := []string{"-test.run", "^" + w.test + "$", "-test.failfast"}, `--- FAIL: (\S+)`
+	run := newCommand(ctx, w.pkg, tests, "-test.run", "^"+w.test+"$", "-test.failfast")
+
+	failure := `--- FAIL: (\S+)`
 	if w == aSeed() || w == aChainSeed() {
-		args, failure = append(args, "-seeds", fmt.Sprint(seeds)), `(seed \d+: at .*)`
+		run.Env = append(run.Env, fmt.Sprint("SEEDS=", seeds))
+		failure = `(seed \d+: at .*)`
 	}
 
-	out, _ := command(ctx, w.pkg, tests, args...) // the output shows why it has failed
+	out, _ := run.CombinedOutput() // the output shows why it has failed
 	if found := regexp.MustCompile(failure).FindSubmatch(out); found != nil {
 		return "found by " + string(found[1]), ctx.Err()
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 )
 
 // mislabelling is a connection that alters the rows of histories, and may withhold receipts.
@@ -88,7 +89,7 @@ func TestNoNodeAltersWhatAHomeRemembersOfAReceipt(t *testing.T) {
 
 		want := rememberedIn(m.t, s.Dir)
 
-		for seed := range uint64(40) {
+		for seed := range testseed.Range(m.t, 0, 40) {
 			random := rand.New(rand.NewPCG(seed, 0))
 			hadReceipt := false
 			s.Dir = m.t.TempDir()

@@ -1,21 +1,20 @@
 package facts
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/phantom-paradox/paradox/internal/testseed"
 )
 
 // Another home pays once per height, and three nodes lag and prune, each on its own. A fourth claims any height, and
 // lists nothing. No honest node's reading may pass for whole while it lacks a payment.
 func TestDifferentPruningsHideNoPayment(t *testing.T) {
-	for seed := range uint64(40) {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) { readAmongPrunings(t, rand.New(rand.NewPCG(seed, 0))) })
-		})
-	}
+	testseed.Each(t, 0, 40, func(t *testing.T, seed uint64) {
+		synctest.Test(t, func(t *testing.T) { readAmongPrunings(t, rand.New(rand.NewPCG(seed, 0))) })
+	})
 }
 
 func readAmongPrunings(t *testing.T, random *rand.Rand) {

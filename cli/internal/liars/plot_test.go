@@ -129,7 +129,7 @@ func (p plot) readsEndlessly() bool {
 }
 
 func (p plot) replay() string {
-	command := fmt.Sprintf("make sim-liars CLIENTS=%s FIRST=%d SEEDS=1", p.client, p.seed)
+	command := fmt.Sprintf("make sim-liars CLIENTS=%s SEED=%d", p.client, p.seed)
 	if hasPostgres() {
 		return ".ci/postgres " + command
 	}

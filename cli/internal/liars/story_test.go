@@ -20,15 +20,12 @@ import (
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/needs"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/keys"
 )
 
-var (
-	firstSeed = flag.Uint64("first", 1, "the first seed")
-	seeds     = flag.Uint64("seeds", 6, "the number of seeds for each client")
-	clients   = flag.String("clients", "go,cli", "some of go, cli, js and python")
-)
+var clients = flag.String("clients", "go,cli", "some of go, cli, js and python")
 
 const (
 	// lanes is how many stories run at once in a world. They mostly wait.
@@ -53,7 +50,7 @@ func TestSeeds(t *testing.T) {
 
 	byWindow := map[bool][]plot{}
 
-	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
+	for seed := range testseed.Range(t, 1, 6) {
 		for name := range strings.SplitSeq(*clients, ",") {
 			if !slices.Contains([]string{"go", "cli", "js", "python"}, name) {
 				t.Fatalf("-clients: got %q, want go, cli, js or python", name)
@@ -127,7 +124,7 @@ func newStory(t *testing.T, w *world, p plot, payer *wallet) *story {
 		s.noting.Lock()
 		defer s.noting.Unlock()
 
-		t.Logf("%s\n%+v\n%s", p.replay(), p, strings.Join(s.notes, "\n"))
+		t.Logf("replay: %s\n%+v\n%s", p.replay(), p, strings.Join(s.notes, "\n"))
 	})
 
 	return s

@@ -3,7 +3,6 @@ package lives
 import (
 	"context"
 	"crypto/ed25519"
-	"fmt"
 	"math/rand/v2"
 	"net/http"
 	"os"
@@ -26,15 +25,11 @@ const (
 	unit = 1_000_000
 )
 
-// Run lives a range of seeds. The wishes take turns.
-func Run(t *testing.T, cast Cast, first, count uint64) {
-	for seed := first; seed < first+count; seed++ {
-		wish := cast.Wishes[seed%uint64(len(cast.Wishes))]
+// Live runs the life of a seed. The wishes take turns.
+func (cast Cast) Live(t *testing.T, seed uint64) {
+	wish := cast.Wishes[seed%uint64(len(cast.Wishes))]
 
-		t.Run(fmt.Sprint(seed, "-", wish), func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) { newLife(t, cast, seed, wish).run() })
-		})
-	}
+	synctest.Test(t, func(t *testing.T) { newLife(t, cast, seed, wish).run() })
 }
 
 // A life holds the lock of its world, except while a program runs or time passes.

@@ -8,16 +8,19 @@ from unittest import mock
 import paradox
 from lives.book import LONGEST, PLAYER, WALLET, Entry
 from lives.life import FILE_STORE, MEMORY, Job, living
+from lives.seeds import seeds
 from lives.world import LIE
 from paradox import IntentError, NodeError, ReferenceConflictError, UncertainError, _proofs
 
 HOUR = 3600
+COMMAND = "PYTHONPATH=clients/python:clients/python/tests clients/python/.venv/bin/python -m unittest test_lives.Drawn"
 
 
 class Drawn(unittest.TestCase):
     def test_each_payment_is_made_once(self) -> None:
-        for seed in range(1, 10):
-            with self.subTest(seed), living(seed, [paradox], FILE_STORE if seed % 3 else MEMORY) as life:
+        for seed in seeds(1, 9):
+            store = FILE_STORE if seed % 3 else MEMORY
+            with self.subTest(f"replay: SEED={seed} {COMMAND}"), living(seed, [paradox], store) as life:
                 life.run()
                 self.assertEqual(life.faults, [])
 

@@ -12,6 +12,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/phantom-paradox/paradox/internal/needs"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/node/internal/chainsim"
 )
 
@@ -21,23 +22,21 @@ const defaultSeeds = 250
 // gatedSeeds is the number of seeds from which a share of them is more than chance.
 const gatedSeeds = 1000
 
-var (
-	seeds     = flag.Uint64("seeds", defaultSeeds, "the number of seeds that the simulator runs")
-	firstSeed = flag.Uint64("first", 0, "the first of those seeds")
-	oneSeed   = flag.Int64("seed", -1, "run this seed only, and print its whole story")
-	maxFailed = flag.Int("failures", 1, "the number of failed seeds after which the simulator stops")
-)
+var maxFailed = flag.Int("failures", 1, "the number of failed seeds after which the simulator stops")
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 func TestSeeds(t *testing.T) {
+	usual := uint64(defaultSeeds)
 	if testing.Short() {
-		*seeds = min(*seeds, 25)
+		usual = 25
 	}
 
-	if *oneSeed >= 0 {
-		if r := chainsim.Run(t.Context(), uint64(*oneSeed), t.Output()); r.Err != nil {
-			t.Errorf("seed %d: %v", *oneSeed, r.Err)
+	first, seeds := testseed.Bounds(t, 0, usual)
+
+	if testseed.IsReplay() {
+		if r := chainsim.Run(t.Context(), first, t.Output()); r.Err != nil {
+			t.Errorf("seed %d: %v", first, r.Err)
 		}
 
 		return
@@ -68,14 +67,14 @@ func TestSeeds(t *testing.T) {
 		t.Errorf("seed %d: %v\nreplay: make sim-chain SEED=%d", seed, r.Err, seed)
 
 		if failed++; failed >= *maxFailed {
-			next.Store(*seeds)
+			next.Store(seeds)
 		}
 	}
 
 	for range runtime.GOMAXPROCS(0) {
 		workers.Go(func() {
-			for i := next.Add(1) - 1; i < *seeds; i = next.Add(1) - 1 {
-				count(*firstSeed+i, chainsim.Run(t.Context(), *firstSeed+i, nil))
+			for i := next.Add(1) - 1; i < seeds; i = next.Add(1) - 1 {
+				count(first+i, chainsim.Run(t.Context(), first+i, nil))
 			}
 		})
 	}
@@ -85,7 +84,7 @@ func TestSeeds(t *testing.T) {
 	for _, what := range chainsim.Situations() {
 		t.Logf("%6d seeds: %s", reached[what], what)
 
-		if reached[what] == 0 && failed == 0 && *seeds >= defaultSeeds && *firstSeed == 0 {
+		if reached[what] == 0 && failed == 0 && seeds >= defaultSeeds && first == 0 {
 			t.Errorf("%s: got no seed that reaches it, want some", what)
 		}
 	}
@@ -93,7 +92,8 @@ func TestSeeds(t *testing.T) {
 	for _, what := range chainsim.Premises() {
 		t.Logf("%6d seeds: %s", reached[what], what)
 
-		if least := int(*seeds) * chainsim.LeastPercent / 100; reached[what] < least && failed == 0 && *seeds >= gatedSeeds {
+		least := int(seeds) * chainsim.LeastPercent / 100
+		if reached[what] < least && failed == 0 && seeds >= gatedSeeds && first == 0 {
 			t.Errorf("%s: got %d seeds in which this premise holds, want %d or more", what, reached[what], least)
 		}
 	}
@@ -102,7 +102,7 @@ func TestSeeds(t *testing.T) {
 func TestASeedReplaysItsRunExactly(t *testing.T) {
 	needs.Time(t)
 
-	for seed := range uint64(10) {
+	for seed := range testseed.Range(t, 0, 10) {
 		first := chainsim.Run(t.Context(), seed, nil)
 		if again := chainsim.Run(t.Context(), seed, io.Discard); again.Trace != first.Trace {
 			t.Errorf("seed %d, run again with its story: got the trace %x, want %x", seed, again.Trace, first.Trace)

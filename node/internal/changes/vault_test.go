@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
@@ -15,7 +16,7 @@ func (l log) Head() (cut ledger.Cut, slot uint64) { return ledger.Cut{Number: ui
 func (l log) Events(after, to uint64) ([]ledger.Event, error) { return l[after:to], nil }
 
 func TestBisectionFindsEachChange(t *testing.T) {
-	for seed := range uint64(200) {
+	for seed := range testseed.Range(t, 0, 200) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		settleOneIn := 1 + rng.IntN(3*pageEvents)
 

@@ -2,7 +2,6 @@ package cutoffs
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
 	"math/rand/v2"
 	"slices"
@@ -13,6 +12,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"github.com/phantom-paradox/paradox/internal/canonical"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/membership"
 	"github.com/phantom-paradox/paradox/p2p"
@@ -66,22 +66,23 @@ func TestStaleReportsEndNoRecovery(t *testing.T) {
 		Committee: func() (membership.Committee, bool) { return membership.Committee{Members: members}, true },
 	})
 
-	for seed := range uint64(20) {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			random := rand.New(rand.NewPCG(seed, 0))
-			members = []network.Member{{Weight: 2}}
+	snapshot := uint64(0)
 
-			var roles []*reporter
+	testseed.Each(t, 0, 20, func(t *testing.T, seed uint64) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		members = []network.Member{{Weight: 2}}
 
-			for _, k := range random.Perm(len(reporters)) {
-				roles = append(roles, reporters[k])
-				members = append(members, network.Member{Key: membership.PeerKey(reporters[k].id), Weight: 1})
-				members[len(members)-1].Weight <<= random.IntN(2)
-			}
+		var roles []*reporter
 
-			recoverAmong(t, r, roles, random, 10*(seed+1))
-		})
-	}
+		for _, k := range random.Perm(len(reporters)) {
+			roles = append(roles, reporters[k])
+			members = append(members, network.Member{Key: membership.PeerKey(reporters[k].id), Weight: 1})
+			members[len(members)-1].Weight <<= random.IntN(2)
+		}
+
+		snapshot += 10
+		recoverAmong(t, r, roles, random, snapshot)
+	})
 }
 
 // recoverAmong runs a recovery from the snapshot of a height, while three reporters catch up with that.

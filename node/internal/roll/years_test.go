@@ -2,18 +2,16 @@ package roll
 
 import (
 	"flag"
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
 
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/network"
 )
 
 var (
-	firstSeed = flag.Uint64("seed", 1, "the first seed of TestYearsOfVolunteers")
-	seeds     = flag.Uint64("seeds", 2, "how many seeds TestYearsOfVolunteers runs")
 	years     = flag.Float64("years", 1.25, "how many years each seed lasts")
 	callEvery = flag.Duration("every", 20*time.Minute, "the interval of their calls, at most 20m")
 )
@@ -42,23 +40,23 @@ type ending struct {
 }
 
 func TestYearsOfVolunteers(t *testing.T) {
+	const usualSeeds = 2
+
 	tally := map[string]int{}
 
-	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			l := &life{Rand: rand.New(rand.NewPCG(seed, 0)), gone: map[*volunteer]bool{}, tally: tally}
+	testseed.Each(t, 1, usualSeeds, func(t *testing.T, seed uint64) {
+		l := &life{Rand: rand.New(rand.NewPCG(seed, 0)), gone: map[*volunteer]bool{}, tally: tally}
 
-			weights := equals(5 + l.IntN(6))
-			for i := range weights {
-				weights[i] = l.weight()
-			}
+		weights := equals(5 + l.IntN(6))
+		for i := range weights {
+			weights[i] = l.weight()
+		}
 
-			l.world = newWorld(t, *callEvery, []time.Duration{day, week}[seed%2], weights...)
-			for float64(l.now) < *years*float64(year) {
-				l.live()
-			}
-		})
-	}
+		l.world = newWorld(t, *callEvery, []time.Duration{day, week}[seed%2], weights...)
+		for float64(l.now) < *years*float64(year) {
+			l.live()
+		}
+	})
 
 	t.Log(tally)
 
@@ -66,7 +64,7 @@ func TestYearsOfVolunteers(t *testing.T) {
 		"automatic removals", "changes by hand", "calls with a held change", "reports", "margins with a stalled member",
 		"nodes left behind",
 	} {
-		if tally[what] == 0 && *seeds > 1 {
+		if tally[what] == 0 && testseed.Includes(t, 1, usualSeeds) {
 			t.Errorf("got no %s, want the seeds to draw some", what)
 		}
 	}

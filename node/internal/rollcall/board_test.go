@@ -6,6 +6,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/agreement"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus"
@@ -49,7 +50,7 @@ func TestDrawnVotesBeginARoundOnlyForAWantedChange(t *testing.T) {
 	opening, err := genesis.Open(nil)
 	must(t, err)
 
-	for seed := range uint64(500) {
+	for seed := range testseed.Range(t, 0, 500) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		view := random.Uint32N(10)
 

@@ -1,6 +1,6 @@
 // Drawn lives of a person at the wallet page, in headless Chromium and on a real network. The connection breaks during
 // a payment, and the person later presses only what the page offers.
-//   SEEDS=N FIRST=N   which lives
+//   SEEDS=N FIRST=N   which lives, or SEED=N for one
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
@@ -8,10 +8,11 @@ import { createParadoxClient, formatRequestLink } from '@phantom-paradox/client'
 import { chromium } from 'playwright-core';
 
 import { dice } from '../../packages/client/test/lives/dice.js';
+import { replayOnFailure, seeds } from '../../packages/client/test/lives/seeds.js';
 import { addWallet } from '../ghost.js';
 import { deadline, startNetwork } from '../network.js';
 
-const { SEEDS, FIRST, CHROMIUM = '/usr/bin/chromium' } = process.env;
+const { CHROMIUM = '/usr/bin/chromium' } = process.env;
 const bounded = { timeout: 4 * deadline };
 const until = () => ({ signal: AbortSignal.timeout(deadline) });
 // The page's payments live for so many seconds here, in place of half an hour.
@@ -80,7 +81,7 @@ async function followPage (page, memo) {
   assert.fail(`the page still says: ${await page.innerText('main')}`);
 }
 
-for (const seed of Array.from({ length: Number(SEEDS || 12) }, (_, k) => Number(FIRST || firstSeed) + k)) {
+for (const seed of seeds(firstSeed, 12)) {
   const pick = dice(seed);
   const inCheckout = pick(true, false);
   const loses = pick('request', 'request', 'answer');
@@ -88,6 +89,8 @@ for (const seed of Array.from({ length: Number(SEEDS || 12) }, (_, k) => Number(
   const life = { inCheckout, loses, meanwhile: pick('nothing', 'the phone pays for lunch', ...orders), expires: pick(true, false) };
 
   test(`life ${seed} pays once: ${JSON.stringify(life)}`, bounded, async (t) => {
+    replayOnFailure(t, seed, 'make page-lives');
+
     const anna = await counted(`anna ${seed}`);
     const order = { to: shop.signer.address, mint: 'TUSD', amount: '7.25', memo: `order ${seed}` };
     const { signer } = life.meanwhile.includes('friend') ? await counted(`friend ${seed}`) : anna;

@@ -1,6 +1,6 @@
 // Drawn lives of a person who presses "Deposit and pay", in headless Chromium, on a network with a window and on one
 // without. Something goes wrong at one step, and the person later presses only what the page offers.
-//   SEEDS=N FIRST=N   which lives
+//   SEEDS=N FIRST=N   which lives, or SEED=N for one
 //   SHOTS=DIR         keeps pictures of the button
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
@@ -10,10 +10,11 @@ import { createParadoxClient, formatRequestLink } from '@phantom-paradox/client'
 import { chromium } from 'playwright-core';
 
 import { dice } from '../../packages/client/test/lives/dice.js';
+import { replayOnFailure, seeds } from '../../packages/client/test/lives/seeds.js';
 import { addWallet } from '../ghost.js';
 import { deadline, startNetwork } from '../network.js';
 
-const { SEEDS, FIRST, SHOTS, CHROMIUM = '/usr/bin/chromium' } = process.env;
+const { SHOTS, CHROMIUM = '/usr/bin/chromium' } = process.env;
 const bounded = { timeout: 4 * deadline };
 const until = () => ({ signal: AbortSignal.timeout(deadline) });
 const maxPresses = 4;
@@ -238,12 +239,14 @@ for (const flags of [[], ['--window', '2s']]) {
     after(() => world.net?.stop(), bounded);
 
     const names = Object.keys(mishaps);
-    for (const seed of Array.from({ length: Number(SEEDS || names.length) }, (_, k) => Number(FIRST || 1) + k)) {
+    for (const seed of seeds(1, names.length)) {
       const pick = dice(seed);
       const mishap = names[seed % names.length];
       const drawn = { inCheckout: pick(true, false) === (flags.length > 0), hasEntry: pick(true, false) };
 
       test(`life ${seed} deposits and pays at most once: ${mishap}, ${JSON.stringify(drawn)}`, bounded, async (t) => {
+        replayOnFailure(t, seed, 'make page-lives');
+
         const life = await newLife(t, world, `life-${seed}`, drawn);
         const { tokens } = await books(world, life.wallet.signer);
         await life.openTab();

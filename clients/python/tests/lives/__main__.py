@@ -17,6 +17,7 @@ from typing import Any
 import paradox
 
 from .life import FILE_STORE, MEMORY, living
+from .seeds import seeds
 from .workers import check_takeovers
 
 ROOT = Path(__file__).parents[4]
@@ -48,12 +49,16 @@ def load_release(commit: str, directory: str) -> ModuleType:
     return sys.modules[name]
 
 
+def replay(seed: int) -> str:
+    return f"replay: SEED={seed} make sim-lives-py"
+
+
 def faults_of(seed: int, releases: list[ModuleType], stores: list[Any]) -> list[str]:
     try:
         with living(seed, releases, stores[seed % len(stores)]) as life:
             life.run()
     except Exception as error:
-        error.add_note(f"in the life of seed {seed}")
+        error.add_note(replay(seed))
         raise
     return life.faults
 
@@ -71,11 +76,10 @@ def finds_known_faults(release: ModuleType) -> bool:
 
 def main() -> bool:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--first", type=int, default=1)
-    parser.add_argument("--seeds", type=int, default=600)
     parser.add_argument("--previous", default=FAULTY_RELEASE, help="the commit as which programs also restart")
     parser.add_argument("--known-faults", action="store_true", help="also require that lives find those of 0.8.0")
     options = parser.parse_args()
+    chosen = seeds(1, 600)
 
     stores = [MEMORY, FILE_STORE, FILE_STORE]
     if url := os.environ.get("PARADOX_TEST_POOLER"):
@@ -87,12 +91,12 @@ def main() -> bool:
             check_takeovers(stores[-1], faulty)
 
         releases, failed = [paradox, load_release(options.previous, directory)], 0
-        for seed in range(options.first, options.first + options.seeds):
+        for seed in chosen:
             if faults := faults_of(seed, releases, stores):
                 failed += 1
-                print(f"seed {seed}:", *faults, sep="\n  ")
+                print(f"seed {seed}:", *faults, replay(seed), sep="\n  ")
 
-        print(f"{failed} of {options.seeds} lives have failed")
+        print(f"{failed} of {len(chosen)} lives have failed")
         return (not options.known_faults or finds_known_faults(faulty)) and not failed
 
 

@@ -3,7 +3,6 @@
 package years
 
 import (
-	"flag"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -12,10 +11,9 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/node/keys"
 )
-
-var seeds = flag.Uint64("seeds", 3, "the number of drawn histories")
 
 // A story is what anna and the shop have done.
 type story struct {
@@ -25,22 +23,20 @@ type story struct {
 }
 
 func TestTwinsAnswerAlike(t *testing.T) {
-	for seed := range *seeds {
-		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			s := &story{net: found(t, *release)}
-			s.makeTwins(rand.New(rand.NewPCG(seed, 1)), seed%2 == 0)
+	testseed.Each(t, 0, 3, func(t *testing.T, seed uint64) {
+		s := &story{net: found(t, *release)}
+		s.makeTwins(rand.New(rand.NewPCG(seed, 1)), seed%2 == 0)
 
-			for _, binary := range []string{*current, *release} {
-				want := s.ask(binary, "whole")
+		for _, binary := range []string{*current, *release} {
+			want := s.ask(binary, "whole")
 
-				for i, got := range s.ask(binary, "thinned") {
-					if t.Logf("%.400q", got); got != want[i] {
-						t.Errorf("%s:\ngot  %s\nwant %s", binary, got, want[i])
-					}
+			for i, got := range s.ask(binary, "thinned") {
+				if t.Logf("%.400q", got); got != want[i] {
+					t.Errorf("%s:\ngot  %s\nwant %s", binary, got, want[i])
 				}
 			}
-		})
-	}
+		}
+	})
 }
 
 // makeTwins leaves two copies of a net with pruned heights: "whole" and "thinned". A gap stops all refunds unless it is

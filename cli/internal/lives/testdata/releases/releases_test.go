@@ -11,13 +11,10 @@ import (
 	older "github.com/phantom-paradox/paradox/cli/internal/lives/testdata/releases/older/cli/programs"
 	previouscli "github.com/phantom-paradox/paradox/cli/internal/lives/testdata/releases/previous/cli"
 	previous "github.com/phantom-paradox/paradox/cli/internal/lives/testdata/releases/previous/cli/programs"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 )
 
-var (
-	firstSeed    = flag.Uint64("first", 1, "the first seed")
-	seeds        = flag.Uint64("seeds", 100, "the number of seeds")
-	onlyPrevious = flag.Bool("previous", false, "judge the previous release in place of the checkout")
-)
+var onlyPrevious = flag.Bool("previous", false, "judge the previous release in place of the checkout")
 
 func TestLibrary(t *testing.T) {
 	live(t, lives.Cast{
@@ -33,5 +30,5 @@ func live(t *testing.T, cast lives.Cast) {
 		cast.Current = cast.Previous
 	}
 
-	lives.Run(t, cast, *firstSeed, *seeds)
+	testseed.Each(t, 1, 100, cast.Live)
 }

@@ -1,5 +1,5 @@
 // Drawn lives of a program that pays and lists.
-//   SEEDS=N FIRST=N   which lives
+//   SEEDS=N FIRST=N   which lives, or SEED=N for one
 //   RELEASES=DIR      has built releases, which the program then also restarts as (make sim-lives-js)
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
@@ -7,8 +7,10 @@ import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 
 import { live } from './lives/life.js';
+import { replayOnFailure, seeds } from './lives/seeds.js';
 
-const { SEEDS, FIRST, RELEASES } = process.env;
+const { RELEASES } = process.env;
+const command = RELEASES ? 'make sim-lives-js' : 'node --test clients/js/packages/client/test/lives.test.js';
 
 async function release (name, resistsLies) {
   const { createParadoxClient } = await import(pathToFileURL(join(RELEASES, `${name}.mjs`)));
@@ -17,14 +19,16 @@ async function release (name, resistsLies) {
 
 const earlier = RELEASES ? [await release('0.8.0', true), await release('0.7.0', false), await release('0.9.0', true)] : [];
 
-for (const seed of Array.from({ length: Number(SEEDS || 4) }, (_, k) => Number(FIRST || 1) + k)) {
-  test(`life ${seed} pays each job once`, async () => {
+for (const seed of seeds(1, 4)) {
+  test(`life ${seed} pays each job once`, async (t) => {
+    replayOnFailure(t, seed, command);
+
     const { findings, diary } = await live(seed, undefined, earlier);
     assert.deepEqual(findings, [], [...diary, 'want no finding, got:', ...findings].join('\n'));
   });
 }
 
-if (RELEASES) {
+if (RELEASES && !process.env.SEED) {
   test('the lives find the known faults of 0.8.0', async (t) => {
     const maxSeeds = 200;
     const faults = new Map([
