@@ -38,6 +38,8 @@ type node struct {
 	current    *ledger.Certificate // of the instance
 	held       []agreement.Validate
 
+	answers answers
+
 	// slices are the decided ones on the disk.
 	slices map[ledger.Instance]bool
 }
@@ -196,6 +198,7 @@ func (n *node) begin() {
 	}
 
 	n.inst, n.current, n.held = inst, nil, nil
+	n.answers = answers{sent: map[int]time.Duration{}}
 	n.awaitSlice(inst)
 	restored, err := agreement.Restore(n.votes(), inst)
 	if errors.Is(err, agreement.ErrLogAhead) {
@@ -273,11 +276,16 @@ func (n *node) take(m *agreement.Message, arrived int64) {
 		n.elsewhere(m, arrived)
 		return
 	}
+	hadDecided := n.answers.hasDecided
 	effects, err := n.machine.Receive(m, arrived)
 	if errors.Is(err, agreement.ErrInvalid) && n.sender(m) != nil && n.sender(m).honest() && m.Kind != agreement.Decided && !n.forged(m) {
 		n.w.fail("member %d refuses an honest message of member %d: %v", n.place, n.sender(m).place, err)
 	}
 	n.do(effects)
+
+	if hadDecided && !errors.Is(err, agreement.ErrInvalid) {
+		n.checkAnswered(m)
+	}
 }
 
 func (n *node) forged(m *agreement.Message) bool {
@@ -375,12 +383,17 @@ func (h *effectRunner) Broadcast(m *agreement.Message) {
 func (h *effectRunner) Send(to intent.Key, m *agreement.Message) {
 	for i := range h.w.members {
 		if h.w.members[i].Key == to && h.liar == nil {
+			h.answers.sent[i] = h.w.now
 			h.w.send(h.place, i, m)
 		}
 	}
 }
 
 func (h *effectRunner) SetTimer(t agreement.Timer, after time.Duration) {
+	if t.Kind == agreement.RepeatTimer {
+		h.answers.pause = after
+	}
+
 	m := h.m
 	h.plan(after, func() {
 		if h.machine == m {
@@ -491,6 +504,7 @@ func (h *effectRunner) Decide(d agreement.Decide) {
 		return
 	}
 
+	h.answers.hasDecided = true
 	h.current = d.Certificate
 	h.submit(h.m, d.Certificate)
 }
