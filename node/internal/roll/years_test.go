@@ -62,7 +62,7 @@ func TestYearsOfVolunteers(t *testing.T) {
 
 	for _, what := range []string{
 		"automatic removals", "changes by hand", "calls with a held change", "reports", "margins with a stalled member",
-		"nodes left behind",
+		"nodes left behind", "swaps during a held change",
 	} {
 		if tally[what] == 0 && testseed.Includes(t, 1, usualSeeds) {
 			t.Errorf("got no %s, want the seeds to draw some", what)
@@ -101,6 +101,7 @@ func (l *life) live() {
 	}
 
 	l.step(l.every - l.now%l.every)
+	l.checkProposals()
 	l.checkReports()
 	l.checkClaims()
 	l.noteReach()
@@ -215,6 +216,12 @@ func (l *life) move(leaves *volunteer) {
 		l.forAWhile(&l.moved.hangs)
 	case 1:
 		l.forAWhile(&l.someone().hangs)
+	case 2: // Just enough members hang to hold the change.
+		for l.most(l.members, (*volunteer).runs) {
+			v := l.someone()
+			v.hangs = true
+			l.endings = append(l.endings, ending{at: l.now + 6*time.Hour, end: func() { v.hangs = false }})
+		}
 	}
 
 	l.later(func() { l.moved = nil })
@@ -223,24 +230,14 @@ func (l *life) move(leaves *volunteer) {
 // lead lets an honest leader propose, and makes the change if a quorum can vote on it.
 func (l *life) lead(leader *volunteer) {
 	l.step(recheck)
+	l.checkProposals()
 
 	m := l.proposal(leader)
 	if m == nil {
 		l.tally["calls with a held change"]++
+		l.swap(l.someone(), l.someone())
 
 		return
-	}
-
-	// The death of a member without a link shows only when its last vote is a round old.
-	isThere := func(v *volunteer) bool {
-		if v.stalled != nil && !l.isFarBehind(v) && linked(leader, v) { // Nothing shows yet that it has stalled.
-			return true
-		}
-
-		return hears(leader, v) || (v.routed && leader.routed && l.isMember(v) && l.unseen[leader.Key[0]][v.Key[0]] == 0)
-	}
-	if !l.most(m.Members, isThere) {
-		l.t.Fatalf("at %s %s proposes the change of %s, want none that ends the quorum", l.now, leader.Name, m.of.Name)
 	}
 
 	if !l.most(l.members, func(v *volunteer) bool { return hears(leader, v) }) {
@@ -259,6 +256,44 @@ func (l *life) lead(leader *volunteer) {
 	clear(l.failed[:])
 	clear(l.inReach[:])
 	clear(l.reached[:])
+}
+
+// swap lets a member that hangs return at the moment at which another begins to hang. No link changes.
+func (l *life) swap(returns, goes *volunteer) {
+	if returns.hangs && goes.runs() {
+		l.tally["swaps during a held change"]++
+		returns.hangs = false
+
+		l.forAWhile(&goes.hangs)
+	}
+}
+
+// checkProposals checks what each member would propose after a step, since any of them can lead at any time.
+func (l *life) checkProposals() {
+	for _, member := range l.members {
+		leader := l.of(member.Key)
+		if !hears(leader, leader) || leader.roll.Verdict().IsEmpty() {
+			continue
+		}
+
+		if m := l.proposal(leader); m != nil {
+			l.checkProposal(leader, m)
+		}
+	}
+}
+
+func (l *life) checkProposal(leader *volunteer, m *motion) {
+	// The death of a member without a link shows only when its last vote is a round old.
+	isThere := func(v *volunteer) bool {
+		if v.stalled != nil && !l.isFarBehind(v) && linked(leader, v) { // Nothing shows yet that it has stalled.
+			return true
+		}
+
+		return hears(leader, v) || (v.routed && leader.routed && l.isMember(v) && l.unseen[leader.Key[0]][v.Key[0]] == 0)
+	}
+	if !l.most(m.Members, isThere) {
+		l.t.Fatalf("at %s %s proposes the change of %s, want none that ends the quorum", l.now, leader.Name, m.of.Name)
+	}
 }
 
 func (l *life) checkRemoval(m *motion) {
