@@ -163,11 +163,18 @@ func TestANodeJoinsAmongLiarsWithRestartsAndAFailingDisk(t *testing.T) {
 }
 
 func joinAmongLiars(t *testing.T, r *rand.Rand) {
-	peers := &pastPeers{list: []pastPeer{liar(r.Uint64N(5), r.Uint64N(6)), failingEvery(2 + r.IntN(6)), honest}}
-	r.Shuffle(2, func(i, j int) { peers.list[i], peers.list[j] = peers.list[j], peers.list[i] })
+	past := uint64(shortPast)
+	if r.IntN(8) == 0 {
+		past = longPast
+	}
 
+	blocks := past/block + 1
+	all := []pastPeer{liar(r.Uint64N(blocks), r.Uint64N(blocks+1)), failingEvery(2 + r.IntN(6)), honest}
+	r.Shuffle(2, func(i, j int) { all[i], all[j] = all[j], all[i] })
+
+	peers := &pastPeers{}
 	disk := &countingDisk{}
-	cfg := beginAfter(t, shortPast, disk, peers)
+	cfg := beginAfter(t, past, disk, peers)
 	period := 2 + r.Int64N(5)
 
 	var writes atomic.Int64
@@ -175,15 +182,32 @@ func joinAmongLiars(t *testing.T, r *rand.Rand) {
 	disk.fails = func() bool { return writes.Add(1)%period == 0 }
 
 	for range r.IntN(4) {
-		w := runUntil(t, cfg, func(w *watch.Watcher) bool { return hasFailed(w) || hasJoined(w) })
-
-		got, start := w.EarlierChanges()
-		if start > 0 && (len(got) != 2 || got[0].Number != firstChange || got[1].Number != secondChange) {
-			t.Errorf("got the changes %+v, want the two true ones", got)
+		peers.list = all
+		if r.IntN(2) == 0 { // The only peer leaves at any page of either pass.
+			peers.list = []pastPeer{leavingAfter(r.IntN(2 * int(blocks)))}
 		}
+
+		runUntil(t, cfg, func(w *watch.Watcher) bool {
+			checkChanges(t, w)
+			return hasFailed(w) || hasJoined(w)
+		})
 	}
 
-	checkPast(t, runUntil(t, cfg, hasJoined), shortPast)
+	peers.list = all
+	w := runUntil(t, cfg, func(w *watch.Watcher) bool {
+		checkChanges(t, w)
+		return hasJoined(w)
+	})
+
+	checkPast(t, w, past)
+}
+
+// checkChanges compares the changes of members that a watcher calls proved with the true ones.
+func checkChanges(t *testing.T, w *watch.Watcher) {
+	got, start := w.EarlierChanges()
+	if start > 0 && (len(got) != 2 || got[0].Number != firstChange || got[1].Number != secondChange) {
+		t.Fatalf("got the changes %+v, want the two true ones", got)
+	}
 }
 
 func TestEarlierSettlementsAreThinnedOnlyOnRequest(t *testing.T) {
