@@ -13,6 +13,11 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
+// A sizingDriver is a simulator's driver that chooses the [watching.Sizes].
+type sizingDriver interface {
+	IndexSizes() (recent, mark uint16)
+}
+
 // rules returns the settings of the watcher's machine.
 func (c *Config) rules() watching.Config {
 	failures := func(message string) func(error) {
@@ -32,6 +37,10 @@ func (c *Config) rules() watching.Config {
 	}
 	for _, s := range c.Sources {
 		rules.Sources = append(rules.Sources, s.Name)
+	}
+
+	if d, ok := c.Driver.(sizingDriver); ok {
+		rules.Sizes.Recent, rules.Sizes.Mark = d.IndexSizes()
 	}
 
 	return rules

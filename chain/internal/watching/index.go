@@ -11,6 +11,7 @@ import (
 // An Index finds the verified events. Its slices only grow or are replaced, so a copy never changes.
 type Index struct {
 	stored Reader
+	sizes  Sizes
 	began  ledger.Cut // began is the cut after which the log has all events.
 	marks  []mark     // marks has those of the older events, ascending.
 	points []point    // points has those of the events after the last mark, or else after began.
@@ -37,7 +38,7 @@ func pointOf(e *ledger.Event, previous intent.Hash) point {
 func (x *Index) addPoints(points []point) {
 	for _, p := range points {
 		x.points = append(x.points, p)
-		if len(x.points) == recentEvents+markEvents {
+		if len(x.points) == x.sizes.recent()+x.sizes.mark() {
 			x.fold()
 		}
 	}

@@ -132,8 +132,9 @@ func (l *eventLog) restage(t *replay) error {
 // lastOldEvent returns the number up to which neither a round, nor the follower, nor the node's state needs events.
 func (l *eventLog) lastOldEvent() uint64 {
 	newest := l.verified.number()
+	recent := min(newest, uint64(l.sizes.recent()))
 
-	return min(newest-min(newest, recentEvents), l.verified.recallsAfter(), cmp.Or(l.cfg.SettledCut, newest))
+	return min(newest-recent, l.verified.recallsAfter(), cmp.Or(l.cfg.SettledCut, newest))
 }
 
 // loadPoints reads the chain of the verified events after the marks, and returns the epoch after them.

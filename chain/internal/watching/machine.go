@@ -46,6 +46,7 @@ type Config struct {
 	Poll, StateWait, RetryPause time.Duration
 	ReplayPage, ReadBurst       int
 	ReadRate                    float64
+	Sizes                       Sizes
 
 	Logger *slog.Logger
 	// Polled, AskedPeers and SoughtState get the result of each attempt, for the log.

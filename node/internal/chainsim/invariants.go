@@ -62,6 +62,13 @@ func (n *node) checkLog() {
 	}
 }
 
+// checkOldEvents checks the whole log again, since the watcher may have replaced its older points by marks.
+func (n *node) checkOldEvents() {
+	if err := n.w.cluster.checkEvents(n.watcher, 0); err != nil {
+		n.w.fail("%s: %v", n.name, err)
+	}
+}
+
 // checkPolls counts a poll.
 func (n *node) checkPolls() {
 	n.polls = append(n.polls, n.w.now)

@@ -40,6 +40,7 @@ type node struct {
 
 	store     *Store
 	diskFails time.Duration // diskFails is until when some writes fail.
+	isDamaged bool          // isDamaged is set if the log has lost an event since the last start.
 
 	// process is nil while the node is down.
 	process *Process
@@ -88,6 +89,7 @@ func (n *node) replaceDisk() {
 
 // damageLog loses one event of the log.
 func (n *node) damageLog() {
+	n.isDamaged = true
 	key := binary.BigEndian.AppendUint64([]byte("w/e"), 1+n.w.Uint64N(n.checked+1))
 	must(n.store.Apply([]ledger.Change{{Key: key}}))
 }
@@ -99,6 +101,13 @@ func (n *node) start() {
 
 	w := n.w
 	p := &Process{Env: w.Env, Clock: w.time, Stepped: n.stepped}
+
+	// With stored marks, a start would not notice damage to an old event, and only a later one would repair it.
+	if !n.isDamaged && w.sizes.IntN(2) == 0 {
+		p.recentEvents = uint16(1 + w.sizes.IntN(4))
+		p.markEvents = uint16(1 + w.sizes.IntN(3))
+	}
+
 	pool := p.NewPool(w.ctx, n.endpoints)
 	logger := w.logger(n.name)
 
@@ -119,6 +128,7 @@ func (n *node) start() {
 	n.pool = pool
 	n.checked = 0
 	n.polls = nil
+	n.isDamaged = false
 
 	for _, d := range w.decisions() {
 		d.spent[n].starts++
@@ -127,6 +137,7 @@ func (n *node) start() {
 
 func (n *node) stop() {
 	if n.process != nil {
+		n.checkOldEvents()
 		n.process.Kill()
 		n.process = nil
 	}

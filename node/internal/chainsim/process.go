@@ -20,6 +20,9 @@ type Process struct {
 	// Stepped is called after each event of the process, and can kill it.
 	Stepped func()
 
+	// recentEvents and markEvents are the sizes of the watcher's index, or 0 for the defaults.
+	recentEvents, markEvents uint16
+
 	programs []*program
 	// background is the one of them that spawn uses, or nil.
 	background *program
@@ -40,6 +43,9 @@ type program struct {
 
 // Now implements drive.Driver.
 func (p *Process) Now() time.Time { return p.Clock() }
+
+// IndexSizes tells a watcher how many events to keep in memory, and how many older ones share a mark.
+func (p *Process) IndexSizes() (recent, mark uint16) { return p.recentEvents, p.markEvents }
 
 // Drive implements drive.Driver. It returns at once, and the program runs until Kill.
 func (p *Process) Drive(_ context.Context, d drive.Program) {

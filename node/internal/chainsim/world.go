@@ -80,6 +80,9 @@ type world struct {
 	heights   int // heights is how many more the committee can decide.
 	decided   *decision
 	concluded []*decision
+
+	// sizes draws the sizes of indexes, and changes no other choice.
+	sizes *rand.Rand
 }
 
 // An event is a function that is due at a time.
@@ -92,6 +95,7 @@ type event struct {
 func Run(ctx context.Context, seed uint64, story io.Writer) Result {
 	w := &world{ctx: ctx, story: story, result: Result{Reached: map[string]int{}}}
 	w.Env = &Env{Rand: rand.New(rand.NewPCG(seed, 3)), After: w.after}
+	w.sizes = rand.New(rand.NewPCG(seed, 4))
 	w.Reach = func(what string) { w.result.Reached[what]++ }
 
 	if seed%8 == 7 {
