@@ -2,6 +2,7 @@ package lives
 
 import (
 	"cmp"
+	"encoding/hex"
 	"net/http"
 	"slices"
 	"strconv"
@@ -11,7 +12,6 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
@@ -23,9 +23,15 @@ func (n *node) read(r *http.Request) any {
 
 	switch path := strings.Split(strings.TrimPrefix(r.URL.Path, "/api/"), "/"); {
 	case path[0] == "status":
-		return map[string]any{"synced": true, "chain": map[string]int64{"time": n.sees().ticked}}
+		return map[string]any{
+			"synced": true, "generation": n.sees().generation, "chain": map[string]int64{"time": n.sees().ticked},
+		}
+	case r.URL.Path == "/api/vault/events":
+		return n.events(must(strconv.ParseUint(r.FormValue("after"), 10, 64)))
 	case path[0] == "user":
 		return n.sees().nonces(key(r.FormValue("wallet")), key(cmp.Or(r.FormValue("signer"), r.FormValue("wallet"))))
+	case path[0] == "intents" && n.mood == lying && n.forges:
+		return n.forgedStatus(must(intent.ParseID(path[1])))
 	case path[0] == "intents":
 		return n.status(must(intent.ParseID(path[1])))
 	case path[0] == "asks":
@@ -102,13 +108,44 @@ func (n *node) status(id intent.ID) any {
 	case e.state == client.Dropped:
 		s.Dropped = &client.Reason{Code: e.code}
 	case e.state != client.Pending:
-		h := ledger.Header{Network: n.net.Hash, Instance: ledger.Instance{Height: e.height}, Time: e.time, Batch: e.Bundle}
-		s.Accepted = &client.Acceptance{Height: e.height, Proof: consensustest.Receipt(n.member, h, id)}
+		s.Accepted = &client.Acceptance{Height: e.height, Proof: e.receipt}
+		if n.mood == boasting {
+			s.State = client.Settled
+		}
 	case e.code != "":
 		s.Pending = &client.Reason{Code: e.code, Stalled: strings.Contains(string(e.code), "session")}
 	}
 
 	return s
+}
+
+// forgedStatus calls every payment settled that has left the wallet. Every second forgery continues the one before.
+func (n *node) forgedStatus(id intent.ID) any {
+	at := slices.IndexFunc(n.heard, func(s *intent.Signed) bool { return s.Kind == intent.Pay && must(s.ID(n.net)) == id })
+	if at < 0 {
+		return n.status(id)
+	}
+
+	receipt, height := n.forge(id, 1+n.forgeries%2)
+	n.forgeries++
+
+	return client.IntentStatus{
+		ID: id, State: client.Settled, Intent: must(n.heard[at].JSON(n.net)),
+		Accepted: &client.Acceptance{Height: height, Proof: receipt},
+	}
+}
+
+// events lists the vault's settlements after an event, on one page.
+func (n *node) events(after uint64) any {
+	var list []map[string]string
+
+	for _, e := range n.sees().settlements {
+		if e.Number > after {
+			list = append(list, map[string]string{"event": hex.EncodeToString(e.Encode())})
+		}
+	}
+
+	return map[string]any{"events": list}
 }
 
 func (v *view) nonces(wallet, signer intent.Key) client.Nonce {

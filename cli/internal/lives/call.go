@@ -87,4 +87,6 @@ type Cast struct {
 	Resumers []Program
 	// TakesOneNode is set if the programs use only the first node of a call.
 	TakesOneNode bool
+	// MarksSettled is set if the programs remember a reference as paid once their wait has seen it settled.
+	MarksSettled bool
 }

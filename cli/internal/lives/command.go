@@ -15,7 +15,9 @@ type Executor func(ctx context.Context, home string, args []string) (exit int, o
 
 // Commands returns the cast of the command line. previous may be nil.
 func Commands(current, previous Executor) Cast {
-	cast := Cast{Wishes: []Wish{Invoice, Prize, Invoice, Job, Offer}, Current: current.call, TakesOneNode: true}
+	cast := Cast{
+		Wishes: []Wish{Invoice, Prize, Invoice, Job, Offer}, Current: current.call, TakesOneNode: true, MarksSettled: true,
+	}
 	if previous != nil {
 		cast.Previous = previous.call
 	}

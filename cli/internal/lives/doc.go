@@ -1,9 +1,9 @@
 // Package lives draws the life of one payment among ordinary mishaps, in virtual time. Only tests import it.
 //
-// The network is the real ledger behind imitated nodes. Between the user's calls, any node can go down, become slow,
-// lose answers, lag with or without marking its histories, or prune, and the first one may lie. Hours pass, funds run
-// out, heights are undone, sessions end, and the wallet's devices pay and list. Each call is a new run of the program,
-// possibly as an earlier release.
+// The network is the real ledger behind imitated nodes. Between the user's calls and within them, any node can go down,
+// become slow, lose answers or lag. Nodes also prune, and the first one may lie or forge receipts. Hours pass, funds
+// run out, heights are undone, members change, sessions end and their nonces are forgotten, and the wallet's devices
+// pay and list. Each call is a new run of the program, possibly as an earlier release, and may be killed.
 //
 // The settled intents decide:
 //
@@ -14,6 +14,7 @@
 //     an archive only after a pruning, and have an offer cancelled only if another device has made one.
 //  4. A paid reference stays paid when all nodes prune, and the next equal prize is a payment of its own.
 //  5. A second machine signs no refund and no row again at a node that marks its histories.
+//  6. When a payment leaves, its record is on disk, without the note of an earlier refusal.
 //
 // docs/simulation.md has the commands.
 package lives

@@ -23,6 +23,9 @@ const (
 	calmCalls     = 10
 
 	unit = 1_000_000
+
+	// longSession is the lifetime of the longer sessions.
+	longSession = 48 * time.Hour
 )
 
 // Live runs the life of a seed. The wishes take turns.
@@ -58,7 +61,7 @@ type life struct {
 	// unpaid is the network before the user's first call.
 	unpaid *view
 
-	hasPruned, hasListed, hasListedElsewhere bool
+	hasPruned, hasListed, hasListedElsewhere, hasForgottenNonces bool
 }
 
 func newLife(t *testing.T, cast Cast, seed uint64, wish Wish) *life {
@@ -70,7 +73,8 @@ func newLife(t *testing.T, cast Cast, seed uint64, wish Wish) *life {
 	}
 
 	l.hasLiar = l.oneIn(2) && wish != Offer // Nothing proves that an ask is open.
-	l.world = newWorld(t, map[intent.Key]uint64{
+	nonceMemory := []time.Duration{longSession, 30 * 24 * time.Hour}[seed%2]
+	l.world = newWorld(t, nonceMemory, map[intent.Key]uint64{
 		public(l.wallet): 50 * unit, public(l.payee): 50 * unit, public(l.bank): 10_000 * unit,
 	})
 
@@ -105,11 +109,20 @@ func pick[T any](l *life, choices ...T) T { return choices[l.random.IntN(len(cho
 
 func (l *life) oneIn(n int) bool { return l.random.IntN(n) == 0 }
 
+// whileNodesAnswer runs a function without the world's lock, which a node takes for each request.
+func (l *life) whileNodesAnswer(do func()) {
+	l.mu.Unlock()
+	defer l.mu.Lock()
+
+	do()
+}
+
 func (l *life) run() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
 	l.begin()
+	l.drawPrologue()
 	l.suffer()
 	l.calmDown()
 	l.finish()
@@ -122,10 +135,16 @@ func (l *life) run() {
 
 // begin gives the network a past, which some nodes lack, and prepares the wish.
 func (l *life) begin() {
+	if l.oneIn(4) {
+		l.changeMembers()
+	}
+
 	l.fund()
 	l.pass(time.Hour)
 
-	for _, n := range l.nodes {
+	for k, n := range l.nodes {
+		n.latency = time.Millisecond + time.Duration(k)*time.Microsecond
+
 		if l.oneIn(2) {
 			n.prune(true)
 		}
@@ -204,7 +223,7 @@ func (l *life) goOn() {
 	switch l.wish {
 	case Offer:
 		l.pass(25 * time.Hour)
-		l.place(l.Current, l.callFor(Wait, l.last.ID))
+		l.runProgram(l.Current, l.callFor(Wait, l.last.ID))
 
 		fallthrough
 	case Prize:
@@ -224,7 +243,7 @@ func (l *life) goOn() {
 
 		l.pass(time.Hour)
 
-		if got := l.place(l.Current, l.call); got.End != Paid {
+		if got := l.runProgram(l.Current, l.call); got.End != Paid {
 			l.t.Errorf("forgotten: got %q after a pruning, want it paid", got.Text)
 		}
 	}
@@ -246,7 +265,7 @@ func (l *life) repeatElsewhere() {
 	}
 
 	heard := len(l.heard)
-	if got := l.place(l.Current, c); len(l.heard) > heard {
+	if got := l.runProgram(l.Current, c); len(l.heard) > heard {
 		l.t.Fatalf("signed again: got %q and an intent on a second machine, want none", got.Text)
 	}
 }
@@ -279,7 +298,7 @@ func (l *life) checkOffer() {
 	if l.hasListed { // The home's next payment finishes a move that a mishap has interrupted.
 		c := l.aside(Prize)
 		c.To = public(l.bank)
-		l.place(l.Current, c)
+		l.runProgram(l.Current, c)
 	}
 
 	open := l.where(func(e entry) bool { return e.isPooled() && e.Signed.Kind == intent.Ask && e.Signed.Memo == "" })

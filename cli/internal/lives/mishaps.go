@@ -9,6 +9,7 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
 )
 
 func (l *life) drawMoods() {
@@ -17,14 +18,17 @@ func (l *life) drawMoods() {
 	// Half of the time, no node takes a payment as it should.
 	choices := []mood{down, full, deaf, mute, fading, guarded}
 	if l.oneIn(2) {
-		choices = append(choices, well, well, well, well, slow, lagging, stuck)
+		choices = append(choices, well, well, well, well, slow, waking, lagging, stuck)
 	}
 
 	for k, n := range l.nodes {
 		switch {
+		case l.isWitness(k):
+			n.become(pick(l, well, waking, waking))
 		case k == 0 && l.hasLiar && !l.oneIn(4):
 			n.become(lying)
 			n.isSly = l.oneIn(2)
+			n.forges = l.oneIn(4)
 			n.lie = pick(l, client.Result{Code: intent.Expired}, client.Result{Code: intent.NonceUsed},
 				client.Result{Code: intent.Equivocation}, client.Result{State: client.Dropped},
 				client.Result{State: client.Dropped}, client.Result{State: client.Settled})
@@ -41,6 +45,7 @@ func (l *life) drawMoods() {
 func (l *life) drawMishap() {
 	choices := []func(){
 		l.waitForHours, l.waitForHours, l.listLater, l.drain, l.fund, l.prune, l.lag, l.restart, l.resumeChain,
+		l.changeMembers,
 	}
 
 	// docs/spec/answers.md lists what a liar gains from the rival of a prize, or from a second session key.
@@ -60,9 +65,7 @@ func (l *life) drawMishap() {
 // pass lets the network come to rest, and some time pass.
 func (l *life) pass(d time.Duration) {
 	for _, step := range []time.Duration{time.Second, time.Second, time.Second, d} {
-		l.mu.Unlock()
-		time.Sleep(step) // The time is virtual.
-		l.mu.Lock()
+		l.whileNodesAnswer(func() { time.Sleep(step) }) // The time is virtual.
 		l.tick()
 	}
 }
@@ -133,7 +136,7 @@ func (l *life) listLater() {
 
 	l.waitForHours()
 
-	l.hasListed = l.place(l.Current, l.aside(Offer)).End == Taken
+	l.hasListed = l.runProgram(l.Current, l.aside(Offer)).End == Taken
 }
 
 // aside returns a call of the home for another wish, which meets no mishap.
@@ -160,6 +163,15 @@ func (l *life) prune() {
 
 func (l *life) lag() { pick(l, l.nodes...).become(pick(l, lagging, stuck)) }
 
+// changeMembers lets a height replace the only member.
+func (l *life) changeMembers() {
+	if l.accepted == nil {
+		l.t.Log("the members change")
+		l.nextMember = consensustest.NewKey("successor", len(l.committee.epochs))
+		l.transfer(l.payee, l.bank, "0.01")
+	}
+}
+
 // haltChain leaves the payment of another device accepted.
 func (l *life) haltChain() {
 	l.t.Log("the chain halts")
@@ -174,8 +186,7 @@ func (l *life) resumeChain() {
 	}
 
 	l.t.Log("the height is undone")
-	l.isHalted = false
-	l.endHeight(client.Pending)
+	l.undoHeight()
 
 	if l.hasLiar {
 		l.entries = slices.DeleteFunc(l.entries, func(e entry) bool {
@@ -202,13 +213,13 @@ func (l *life) release() {
 func (l *life) restart() {
 	for k, resume := range l.Resumers {
 		l.isEarlier = k < len(l.Resumers)-1
-		l.place(resume, l.callFor(Resume, intent.ID{}))
+		l.runProgram(resume, l.callFor(Resume, intent.ID{}))
 	}
 }
 
 func (l *life) openSession() {
 	l.elsewhere(l.wallet, func(b *draft.Builder) (*intent.Intent, error) {
-		b.Lifetime = pick(l, 50*time.Minute, 48*time.Hour)
+		b.Lifetime = pick(l, 50*time.Minute, longSession)
 		return b.Session(l.net, public(l.call.Key).String(), "100", Money, []string{"pay"})
 	})
 }

@@ -2,6 +2,7 @@ package lives
 
 import (
 	"crypto/ed25519"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -29,10 +30,11 @@ func must[T any](value T, err error) T {
 type entry struct {
 	ledger.Candidate
 
-	state  client.State
-	code   intent.Code
-	height uint64
-	time   int64
+	state   client.State
+	code    intent.Code
+	height  uint64
+	time    int64
+	receipt json.RawMessage
 }
 
 func (e entry) isPooled() bool { return e.state == client.Pending || e.state == client.Accepted }
@@ -43,10 +45,19 @@ type view struct {
 	entries []entry
 	// ticked is the time of the network's last step.
 	ticked int64
+
+	committee committee
+	// generation counts the undone heights, and settlements has the vault's event for each settled one.
+	generation  uint32
+	settlements []ledger.Event
 }
 
 func (v *view) clone() *view {
-	return &view{opening: v.opening, entries: slices.Clone(v.entries), ticked: v.ticked}
+	copied := *v
+	copied.entries = slices.Clone(v.entries)
+	copied.settlements = slices.Clone(v.settlements)
+
+	return &copied
 }
 
 func (v *view) where(keep func(entry) bool) []entry {
@@ -92,16 +103,19 @@ func (v *view) add(id intent.ID, s *intent.Signed) {
 
 // A world is a network that accepts a height in one second, and settles it in the next.
 type world struct {
-	file   *network.File
-	net    *intent.Network
-	member ed25519.PrivateKey
+	file *network.File
+	net  *intent.Network
 
 	// mu guards the rest, and the nodes.
 	mu sync.Mutex
 	view
+	callState
 	// accepted is the height that has not settled, or nil. It stays so while isHalted is set.
 	accepted *ledger.Result
+	header   *ledger.Header
 	isHalted bool
+	// nextMember replaces the member with the next height that settles, unless it is nil.
+	nextMember ed25519.PrivateKey
 	// heard has all that any node was given, and taken counts the payments that honest nodes have admitted.
 	heard []*intent.Signed
 	taken int
@@ -110,9 +124,21 @@ type world struct {
 	isEarlier, hasRace bool
 }
 
-func newWorld(t *testing.T, funds map[intent.Key]uint64) *world {
+// callState is what the nodes know of the running call. It is zero between calls.
+type callState struct {
+	// interruption is nil if the call has none, or once it has happened.
+	interruption *interruption
+	isKilled     bool
+	// checkSubmitted gets each intent that reaches a node, unless it is nil.
+	checkSubmitted func(*intent.Signed)
+}
+
+// newWorld returns a network that remembers the nonces of a session key for nonceMemory after its last session.
+func newWorld(t *testing.T, nonceMemory time.Duration, funds map[intent.Key]uint64) *world {
 	file, members := consensustest.NewNetwork(t, 1, func(f *network.File) {
 		f.FeeBps = 10
+		f.MaxAge.Session = int64(nonceMemory.Seconds())
+		f.MaxAge.Ask = min(f.MaxAge.Ask, f.MaxAge.Session)
 		f.Mints = append(f.Mints, intent.Mint{Mint: intent.Key{0xff, 0xff}, Symbol: Goods})
 	})
 
@@ -136,7 +162,7 @@ func newWorld(t *testing.T, funds map[intent.Key]uint64) *world {
 
 	opening := must(must(ledger.Genesis(file)).Open(events))
 
-	return &world{file: file, net: file.Intents(), member: members[0].Key, view: view{opening: opening}}
+	return &world{file: file, net: file.Intents(), view: view{opening: opening, committee: committee{key: members[0].Key}}}
 }
 
 // submit pools an intent unless the network refuses it.
@@ -187,23 +213,43 @@ func (w *world) accept(now int64) {
 	}
 
 	w.accepted = must(w.opening.Execute(&ledger.Input{Intents: selection.Intents, Time: now}))
+	w.header = w.newHeader(w.committee, w.accepted.Height(), w.nextMember)
 
+	var ids []intent.ID
 	for _, k := range selection.Taken {
-		*w.find(pool[k].ID) = entry{Candidate: pool[k], state: client.Accepted, height: w.accepted.Height(), time: now}
+		ids = append(ids, pool[k].ID)
+	}
+
+	for k, receipt := range w.committee.receipts(w.header, ids) {
+		e := w.find(ids[k])
+		*e = entry{Candidate: e.Candidate, state: client.Accepted, height: w.header.Height, time: now, receipt: receipt}
 	}
 }
 
 func (w *world) settle() {
 	event := ledger.Event{
 		Number: w.opening.Cut().Number + 1, Tag: ledger.EventSettled,
-		Height: w.accepted.Height(), Digest: w.accepted.StateDigest,
+		Height: w.accepted.Height(), Digest: w.header.Digest(),
 	}
 
 	w.opening = must(w.accepted.State(event.Digest).Open([]ledger.Event{event}))
+	w.settlements = append(w.settlements, event)
 	w.endHeight(client.Settled)
+
+	if w.nextMember != nil {
+		w.committee = w.committee.handOver(w.header, w.nextMember)
+		w.nextMember = nil
+	}
 }
 
-// endHeight gives the accepted intents a state. With [client.Pending], it undoes their height.
+// undoHeight ends a halt of the chain with a new generation, in which the accepted intents are pending again.
+func (w *world) undoHeight() {
+	w.isHalted = false
+	w.generation++
+	w.endHeight(client.Pending)
+}
+
+// endHeight gives the accepted intents a state.
 func (w *world) endHeight(state client.State) {
 	w.accepted = nil
 

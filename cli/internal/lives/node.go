@@ -18,21 +18,23 @@ import (
 	"github.com/phantom-paradox/paradox/wire"
 )
 
-// A mood is how a node behaves during one call.
+// A mood is how a node behaves.
 type mood string
 
 const (
-	well    mood = "well"
-	down    mood = "down"
-	slow    mood = "slow"
-	lagging mood = "lagging"
-	stuck   mood = "stuck"   // It lags, knows that, and marks its histories.
-	full    mood = "full"    // Its pool has no room.
-	deaf    mood = "deaf"    // A submission is lost on the way there.
-	mute    mood = "mute"    // Its answer is lost on the way back.
-	fading  mood = "fading"  // It answers one submission, and is deaf from then on.
-	guarded mood = "guarded" // Its proxy forbids submissions.
-	lying   mood = "lying"   // It keeps what it is given, and answers with its lie.
+	well     mood = "well"
+	down     mood = "down"
+	slow     mood = "slow"
+	lagging  mood = "lagging"
+	stuck    mood = "stuck"    // It lags, knows that, and marks its histories.
+	full     mood = "full"     // Its pool has no room.
+	deaf     mood = "deaf"     // A submission is lost on the way there.
+	mute     mood = "mute"     // Its answer is lost on the way back.
+	fading   mood = "fading"   // It answers one submission, and is deaf from then on.
+	waking   mood = "waking"   // It is deaf to one submission, and well from then on.
+	guarded  mood = "guarded"  // Its proxy forbids submissions.
+	lying    mood = "lying"    // It keeps what it is given, and answers with its lie.
+	boasting mood = "boasting" // It calls accepted intents settled.
 )
 
 // slowness is longer than a client's first wait for a second opinion.
@@ -46,6 +48,11 @@ type node struct {
 	lie     client.Result
 	// isSly makes a liar submit the oldest signature of a wish once it has got a newer one.
 	isSly bool
+	// forges makes a liar forge receipts, and forgeries counts them.
+	forges    bool
+	forgeries int
+	// latency differs among the nodes, so that simultaneous requests arrive in the same order in every run.
+	latency time.Duration
 	// frozen is what a lagging node sees, or nil.
 	frozen *view
 
@@ -95,8 +102,13 @@ func (n *node) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		list, _ = intent.DecodeList(body)
 	}
 
+	delay := n.latency
+	if n.is(slow) {
+		delay += slowness
+	}
+
 	// A client holds a mutex while it asks for the committee, and virtual time stands still if another waits for that.
-	if n.is(slow) && !strings.HasPrefix(r.URL.Path, "/api/network") && backoff.Sleep(r.Context(), slowness) != nil {
+	if delay > 0 && !isSurvey(r) && backoff.Sleep(r.Context(), delay) != nil {
 		return
 	}
 
@@ -110,11 +122,19 @@ func (n *node) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_ = json.NewEncoder(w).Encode(body) // The client may have left.
 }
 
+// isSurvey reports whether a request asks for the committee.
+func isSurvey(r *http.Request) bool { return r.URL.Path == "/api/network" }
+
 func (n *node) answer(r *http.Request, list []*intent.Signed) (status int, body any) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 
+	if n.isKilled {
+		return http.StatusBadGateway, nil
+	}
+
 	n.tick()
+	n.interrupt(r)
 
 	switch {
 	case n.mood == down:
@@ -123,8 +143,8 @@ func (n *node) answer(r *http.Request, list []*intent.Signed) (status int, body 
 		return n.take(list)
 	case r.URL.Path == "/network.json":
 		body = json.RawMessage(n.file.JSON())
-	case r.URL.Path == "/api/network":
-		body = map[string]any{"hash": n.net.Hash, "epochs": []any{}}
+	case isSurvey(r):
+		body = map[string]any{"hash": n.net.Hash, "epochs": json.RawMessage(must(n.sees().committee.epochs.JSON()))}
 	default:
 		body = n.read(r)
 	}
@@ -138,10 +158,19 @@ func (n *node) answer(r *http.Request, list []*intent.Signed) (status int, body 
 }
 
 func (n *node) take(list []*intent.Signed) (status int, body any) {
+	if n.checkSubmitted != nil {
+		for _, s := range list {
+			n.checkSubmitted(s)
+		}
+	}
+
 	n.heard = append(n.heard, list...)
 	results := slices.Repeat([]client.Result{n.lie}, len(list))
 
 	switch n.mood {
+	case waking:
+		n.mood = well
+		return http.StatusBadGateway, nil
 	case deaf:
 		return http.StatusBadGateway, nil
 	case guarded:

@@ -43,14 +43,14 @@ func Follow(t *testing.T, program Program, wish Wish, script func(*Script)) {
 }
 
 // Call makes the user's call. The test fails if that calls an unpaid wish paid.
-func (s *Script) Call() Outcome { return s.l.place(s.l.Current, s.l.call) }
+func (s *Script) Call() Outcome { return s.l.runProgram(s.l.Current, s.l.call) }
 
 // Renew makes the call with the option that renews it.
 func (s *Script) Renew() Outcome {
 	c := s.l.call
 	c.Renew = true
 
-	return s.l.place(s.l.Current, c)
+	return s.l.runProgram(s.l.Current, c)
 }
 
 // Glance makes a command's call without a wait.
@@ -58,11 +58,11 @@ func (s *Script) Glance() Outcome {
 	c := s.l.call
 	c.IsHasty = true
 
-	return s.l.place(s.l.Current, c)
+	return s.l.runProgram(s.l.Current, c)
 }
 
 // Run makes the call with another program.
-func (s *Script) Run(program Program) Outcome { return s.l.place(program, s.l.call) }
+func (s *Script) Run(program Program) Outcome { return s.l.runProgram(program, s.l.call) }
 
 // Payments counts the settled payments to the payee.
 func (s *Script) Payments() int { return s.l.payments() }
@@ -78,6 +78,14 @@ func (s *Script) Expire() {
 // PayElsewhere pays an amount to the payee from another device.
 func (s *Script) PayElsewhere(amount string) intent.ID {
 	return s.l.transfer(s.l.wallet, s.l.payee, amount)
+}
+
+// PayAhead makes a payment to a stranger from another device, which leaves the wallet's next nonce free.
+func (s *Script) PayAhead() {
+	s.l.elsewhere(s.l.wallet, func(b *draft.Builder) (*intent.Intent, error) {
+		b.Nonce++
+		return b.Pay(s.l.net, "1", Money, public(s.l.bank).String())
+	})
 }
 
 // Race makes a call whose payment loses its nonce during the wait, to an equal one from another device.

@@ -1,9 +1,6 @@
 package lives
 
 import (
-	"io/fs"
-	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing/synctest"
@@ -22,6 +19,9 @@ var (
 	advisesSession = regexp.MustCompile(`unknown_session|session_expired`)
 )
 
+// paidByEarlierKey is part of the error for a reference that the job's earlier session key has paid.
+const paidByEarlierKey = "which is settled"
+
 func (l *life) callFor(wish Wish, id intent.ID) Call {
 	c := l.call
 	c.Wish = wish
@@ -30,17 +30,11 @@ func (l *life) callFor(wish Wish, id intent.ID) Call {
 	return c
 }
 
-// place runs a program.
-func (l *life) place(program Program, c Call) Outcome {
-	l.mu.Unlock()
+// runProgram makes one call with a program, checks that the outcome is true, and lets the network catch up.
+func (l *life) runProgram(program Program, c Call) Outcome {
+	got := l.runUnchecked(program, c)
 
-	got := program(l.ctx, c)
-
-	synctest.Wait()
-	l.mu.Lock()
-	l.t.Logf("%s %s, renew %t: %s %s", time.Now().UTC().Format(time.TimeOnly), c.Wish, c.Renew, got.End, got.Text)
-
-	if strings.Contains(got.Text, "which is settled") { // An earlier session key has paid.
+	if strings.Contains(got.Text, paidByEarlierKey) {
 		got.End = Paid
 	}
 
@@ -52,21 +46,29 @@ func (l *life) place(program Program, c Call) Outcome {
 		l.t.Fatalf("called paid: got %d payments, want %d", l.payments(), l.owed)
 	}
 
-	backdate(c.Outbox)
 	l.pass(0)
 
 	return got
 }
 
-// backdate gives new files the virtual time, since an outbox dates its records by their files.
-func backdate(dir string) {
-	_ = filepath.Walk(dir, func(path string, info fs.FileInfo, err error) error { // There may be no outbox yet.
-		if err != nil || !info.ModTime().After(time.Now()) {
-			return err
-		}
+// runUnchecked makes one call with a program, and returns what that reports.
+func (l *life) runUnchecked(program Program, c Call) (got Outcome) {
+	// A wait and a submission by hand bypass the outbox.
+	if !l.isEarlier && c.Wish != Wait && c.Spare == "" {
+		l.checkSubmitted = func(s *intent.Signed) { l.checkStored(c.Outbox, s) }
+	}
 
-		return os.Chtimes(path, time.Now(), time.Now())
+	l.whileNodesAnswer(func() {
+		got = program(l.ctx, c)
+
+		synctest.Wait() // Requests that the program has abandoned may still be under way.
 	})
+
+	l.callState = callState{}
+	l.t.Logf("%s %s, renew %t: %s %s", time.Now().UTC().Format(time.TimeOnly), c.Wish, c.Renew, got.End, got.Text)
+	backdate(c.Outbox)
+
+	return got
 }
 
 func (l *life) callAmongMishaps() {
@@ -97,7 +99,7 @@ func (l *life) callAmongMishaps() {
 		c.Spare = l.archive.address
 	}
 
-	l.makeCall(l.Current, c)
+	l.makeCall(l.drawInterruption(c), c)
 
 	if l.wish == Prize && isFirst && !l.hasLiar && l.last.End == Refused && l.taken == 0 {
 		l.t.Log("the user gives up")
@@ -105,10 +107,10 @@ func (l *life) callAmongMishaps() {
 	}
 }
 
-// makeCall places a call for the user's wish, checks its outcome, and follows the advice that costs nothing.
+// makeCall makes a call for the user's wish, checks its outcome, and follows the advice that costs nothing.
 func (l *life) makeCall(program Program, c Call) {
 	before := l.taken
-	l.last = l.place(program, c)
+	l.last = l.runProgram(program, c)
 
 	if l.last.End == Unsent && l.taken > before {
 		l.t.Fatalf("plain failure: got %q, want it uncertain, since an honest node has the payment", l.last.Text)
@@ -121,8 +123,11 @@ func (l *life) makeCall(program Program, c Call) {
 	l.call.Renew = l.call.Renew || advisesRenewal.MatchString(l.last.Text)
 	l.call.Wish = l.wish
 
-	// A second call would be a second prize, unless no node knows the first.
-	if l.wish == Prize && l.last.End == Waiting && (!l.hasLiar || !strings.Contains(l.last.Text, "404")) {
+	// A second call would be a second prize, unless no node knows the first. After a pruning, only an archive can tell.
+	needsArchive := l.hasPruned && advisesArchive.MatchString(l.last.Text)
+	isUnknown := l.hasLiar && strings.Contains(l.last.Text, "404") && !needsArchive
+
+	if l.wish == Prize && l.last.End == Waiting && !isUnknown {
 		l.call = l.callFor(Wait, l.last.ID)
 	}
 }
