@@ -29,7 +29,8 @@ func (r *run) noteLost(row *Row, equal *intent.ID) error {
 	switch {
 	case !r.retry[row]:
 	case r.isBlind():
-		row.Detail += "; the history is incomplete, so paying it anew also needs --allow-incomplete"
+		row.Detail += "; the history is incomplete, so paying it anew also needs an archive with --node or, " +
+			"if you know that no other home has paid it, --allow-incomplete"
 	default:
 		return r.signAnew(row)
 	}

@@ -1,0 +1,22 @@
+package programs
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/phantom-paradox/paradox/cli/internal/lives"
+)
+
+func TestAPayoutAdvisesAnArchiveForALostRowAtAPrunedNode(t *testing.T) {
+	lives.Follow(t, Library, lives.Wage, func(s *lives.Script) {
+		s.Expire()
+		s.PayAhead()
+		s.Prune()
+		s.PayElsewhere("1")
+
+		got := s.Renew()
+		if !strings.Contains(got.Text, "has used its nonce") || !strings.Contains(got.Text, "an archive") {
+			t.Errorf("got %q, want the lost nonce and the advice to ask an archive", got.Text)
+		}
+	})
+}
