@@ -112,7 +112,7 @@ func (c *Client) Deploy(ctx context.Context, d *Deployment, written func(bytes i
 	if err != nil {
 		return err
 	}
-	last := unit{payer: d.payer, signers: []solana.PrivateKey{d.program}, instructions: append(open, d.deploy(), d.finalize())}
+	last := unit{payer: d.payer, signers: []Signer{d.program}, instructions: append(open, d.deploy(), d.finalize())}
 	if err := c.send(ctx, []unit{last}); err != nil {
 		return fmt.Errorf("deploying the program %s: %w", d.Program(), err)
 	}
@@ -163,7 +163,7 @@ func (c *Client) writeBuffer(ctx context.Context, d *Deployment, written func(in
 			return err
 		}
 		ixs = append(ixs, d.load(u32s(loaderInitializeBuffer), solana.Meta(buffer).WRITE(), solana.Meta(payer)))
-		if err := c.send(ctx, []unit{{payer: d.payer, signers: []solana.PrivateKey{d.buffer}, instructions: ixs}}); err != nil {
+		if err := c.send(ctx, []unit{{payer: d.payer, signers: []Signer{d.buffer}, instructions: ixs}}); err != nil {
 			return err
 		}
 		has = make([]byte, bufferHeader+len(d.Code))

@@ -16,8 +16,10 @@ import (
 // openAttempts is how often OpenEntries tries again if others open entries between its reading and its sending.
 const openAttempts = 8
 
-// OpenEntries opens an entry for each owner that has none, and returns the entry number of each owner (the lowest).
-func (c *Client) OpenEntries(ctx context.Context, payer solana.PrivateKey, mint intent.Key, owners []intent.Key) (map[intent.Key]uint32, error) {
+// OpenEntriesBy opens an entry for each owner that has none, and returns the entry number of each owner (the lowest).
+func (c *Client) OpenEntriesBy(
+	ctx context.Context, payer Signer, mint intent.Key, owners []intent.Key,
+) (map[intent.Key]uint32, error) {
 	raced := 0
 	var entries []vault.Entry
 	for next := uint32(0); ; { // Later passes read only the new entries.
@@ -75,7 +77,7 @@ func missingOwners(entries []vault.Entry, owners []intent.Key) (of map[intent.Ke
 	return of, missing
 }
 
-func (c *Client) openUnits(payer solana.PrivateKey, mint intent.Key, owners []intent.Key, count uint32) []unit {
+func (c *Client) openUnits(payer Signer, mint intent.Key, owners []intent.Key, count uint32) []unit {
 	var units []unit
 	for len(owners) > 0 {
 		n := min(len(owners), entriesPerTransaction)

@@ -112,7 +112,7 @@ func (c *Client) TopUp(ctx context.Context, e *vault.Entry) (uint64, error) {
 
 // prepare returns the instructions of a move with all that it needs. Rent and top-up are the
 // payer's, or the wallet's if the payer is nil.
-func (c *Client) prepare(ctx context.Context, payer solana.PrivateKey, m Move) ([]solana.Instruction, error) {
+func (c *Client) prepare(ctx context.Context, payer Signer, m Move) ([]solana.Instruction, error) {
 	if payer == nil {
 		return c.prepareFor(ctx, solana.PublicKey(m.Wallet), m)
 	}

@@ -128,15 +128,15 @@ func (c *Client) CreateItem(ctx context.Context, payer, mint solana.PrivateKey, 
 	m := intent.Key(k)
 	fix := solana.NewInstruction(c.cfg.Addresses.TokenProgram(m), solana.AccountMetaSlice{solana.Meta(k).WRITE(), solana.Meta(pays).SIGNER()}, []byte{6, 0, 0})
 	ixs := append(c.newMint(pays, k, 0, rent), createAssociated(c.cfg.Addresses, pays, owner, m), c.mintTo(m, c.Associated(owner, m), pays, 1), fix)
-	if err := c.send(ctx, []unit{{payer: payer, signers: []solana.PrivateKey{mint}, instructions: ixs}}); err != nil {
+	if err := c.send(ctx, []unit{{payer: payer, signers: []Signer{mint}, instructions: ixs}}); err != nil {
 		return fmt.Errorf("creating an item: %w", err)
 	}
 	return nil
 }
 
-// DepositItem moves an item from the owner's associated token account into the vault. Where another pays the fees, it pays the rent too: the
-// owner gets it back with the item.
-func (c *Client) DepositItem(ctx context.Context, payer, owner solana.PrivateKey, i *Item) error {
+// DepositItemBy moves an item from the owner's associated token account into the vault. Where another pays the fees,
+// it pays the rent too: the owner gets it back with the item.
+func (c *Client) DepositItemBy(ctx context.Context, payer, owner Signer, i *Item) error {
 	k := owner.PublicKey()
 	var ixs []solana.Instruction
 	if payer != nil && payer.PublicKey() != k {
@@ -150,18 +150,19 @@ func (c *Client) DepositItem(ctx context.Context, payer, owner solana.PrivateKey
 	return c.sendItem(ctx, "depositing", payer, owner, ixs...)
 }
 
-// RequestItem asks for an item.
-func (c *Client) RequestItem(ctx context.Context, payer, owner solana.PrivateKey, mint intent.Key) error {
+// RequestItemBy asks for an item.
+func (c *Client) RequestItemBy(ctx context.Context, payer, owner Signer, mint intent.Key) error {
 	return c.sendItem(ctx, "requesting", payer, owner, c.cfg.Addresses.RequestItem(owner.PublicKey(), mint))
 }
 
-// CancelItem takes the request for an item back.
-func (c *Client) CancelItem(ctx context.Context, payer, owner solana.PrivateKey, mint intent.Key) error {
+// CancelItemBy takes the request for an item back.
+func (c *Client) CancelItemBy(ctx context.Context, payer, owner Signer, mint intent.Key) error {
 	return c.sendItem(ctx, "cancelling the request for", payer, owner, c.cfg.Addresses.CancelItem(owner.PublicKey(), mint))
 }
 
-// WithdrawItem moves a requested item to the owner's associated token account, and creates that account if it is missing.
-func (c *Client) WithdrawItem(ctx context.Context, payer, owner solana.PrivateKey, i *Item) error {
+// WithdrawItemBy moves a requested item to the owner's associated token account, and creates that account if it is
+// missing.
+func (c *Client) WithdrawItemBy(ctx context.Context, payer, owner Signer, i *Item) error {
 	if err := c.sendMoves(ctx, payer, owner, i.withdrawal(owner.PublicKey())); err != nil {
 		return fmt.Errorf("withdrawing an item: %w", err)
 	}
@@ -172,11 +173,8 @@ func (i *Item) withdrawal(owner solana.PublicKey) Move {
 	return Move{Tag: vault.TagWithdrawItem, Wallet: intent.Key(owner), Mint: i.Mint, Token2022: i.Token2022()}
 }
 
-func (c *Client) sendItem(ctx context.Context, what string, payer, owner solana.PrivateKey, ixs ...solana.Instruction) error {
-	if payer == nil {
-		payer = owner
-	}
-	if err := c.send(ctx, []unit{{payer: payer, signers: []solana.PrivateKey{owner}, instructions: ixs}}); err != nil {
+func (c *Client) sendItem(ctx context.Context, what string, payer, owner Signer, ixs ...solana.Instruction) error {
+	if err := c.sendOwned(ctx, payer, owner, ixs...); err != nil {
 		return fmt.Errorf("%s an item: %w", what, err)
 	}
 	return nil

@@ -14,17 +14,20 @@ import (
 
 // What goes from one vault to another on the same cluster goes in one transaction: however a move is interrupted, it is in one of the vaults.
 
-// MigrateEntry withdraws what is requested of an entry, and deposits it into an entry of the successor's vault. Both belong to the owner.
+// MigrateEntryBy withdraws what is requested of an entry, and deposits it into an entry of the successor's vault. Both
+// belong to the owner.
 //
 // The amount is that of e. Where more has arrived meanwhile, the rest stays in the owner's token account.
 // A racing client deposits in a second transaction, because a late copy would deposit again.
-func (c *Client) MigrateEntry(ctx context.Context, payer, owner solana.PrivateKey, mint intent.Key, e vault.Entry, successor *Client, entry uint32) error {
+func (c *Client) MigrateEntryBy(
+	ctx context.Context, payer, owner Signer, mint intent.Key, e vault.Entry, successor *Client, entry uint32,
+) error {
 	m := Move{Tag: vault.TagWithdraw, Wallet: intent.Key(owner.PublicKey()), Mint: mint, Entry: e.Number, Renew: c.renewal}
 	if c.racing {
 		if err := c.sendMoves(ctx, payer, owner, m); err != nil {
 			return fmt.Errorf("moving entry %d: %w", e.Number, err)
 		}
-		err := successor.Deposit(ctx, payer, mint, []EntryAmount{{owner, entry, min(e.Requested, e.Available)}})
+		err := successor.DepositBy(ctx, payer, mint, owner, entry, min(e.Requested, e.Available))
 		if err != nil {
 			return fmt.Errorf("entry %d was withdrawn to the wallet's token account: %w", e.Number, err)
 		}
@@ -35,7 +38,7 @@ func (c *Client) MigrateEntry(ctx context.Context, payer, owner solana.PrivateKe
 	if err == nil {
 		to := successor.cfg.Addresses
 		m.Entry, m.Amount = entry, min(e.Requested, e.Available)
-		err = c.SendSigned(ctx, payer, []solana.PrivateKey{owner}, append(ixs, deposit(to, m, ownerCheckOf(to))...)...)
+		err = c.sendOwned(ctx, payer, owner, append(ixs, deposit(to, m, ownerCheckOf(to))...)...)
 	}
 	if err != nil {
 		return fmt.Errorf("moving entry %d: %w", e.Number, err)
@@ -43,8 +46,9 @@ func (c *Client) MigrateEntry(ctx context.Context, payer, owner solana.PrivateKe
 	return nil
 }
 
-// MigrateItem withdraws a requested item, and deposits it into the successor's vault. The rent that the first returns to the owner pays for the second.
-func (c *Client) MigrateItem(ctx context.Context, payer, owner solana.PrivateKey, i *Item, successor *Client) error {
+// MigrateItemBy withdraws a requested item, and deposits it into the successor's vault. The rent that the first
+// returns to the owner pays for the second.
+func (c *Client) MigrateItemBy(ctx context.Context, payer, owner Signer, i *Item, successor *Client) error {
 	k := owner.PublicKey()
 	ixs, err := c.prepare(ctx, payer, i.withdrawal(k))
 	if err != nil {
@@ -54,10 +58,13 @@ func (c *Client) MigrateItem(ctx context.Context, payer, owner solana.PrivateKey
 	return c.sendItem(ctx, "moving", payer, owner, append(ixs, into)...)
 }
 
-// MigrateSession ends what a key may do for the owner of an entry, and permits it in the successor's network.
-func (c *Client) MigrateSession(ctx context.Context, payer, owner solana.PrivateKey, mint intent.Key, from uint32, d ledger.Delegation, successor *Client, to uint32) error {
+// MigrateSessionBy ends what a key may do for the owner of an entry, and permits it in the successor's network.
+func (c *Client) MigrateSessionBy(
+	ctx context.Context, payer, owner Signer, mint intent.Key, from uint32, d ledger.Delegation, successor *Client,
+	to uint32,
+) error {
 	k := owner.PublicKey()
-	err := c.send(ctx, []unit{{payer: payer, signers: []solana.PrivateKey{owner}, instructions: []solana.Instruction{
+	err := c.send(ctx, []unit{{payer: payer, signers: []Signer{owner}, instructions: []solana.Instruction{
 		c.cfg.Addresses.Delegate(k, mint, from, ledger.Delegation{Key: d.Key}),
 		successor.cfg.Addresses.Delegate(k, mint, to, d),
 	}}})

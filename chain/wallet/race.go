@@ -50,15 +50,60 @@ func (r *Race) Next(c *Client, s WithdrawalStatus) (WithdrawalStep, *Client) {
 
 // Racing returns a client for withdrawals. It sends a copy of a transaction in every slot, without
 // a simulation, until one gets past the pending heights. Each copy costs its fee, and there are at
-// most 128. Use it only for what may be asked of the program more than once.
+// most 128, or two of an external [Signer]. Use it only for what may be asked of the program more than once.
 func (c *Client) Racing() *Client {
 	racing := *c
 	racing.racing = true
 	return &racing
 }
 
-// race sends copies of a unit, and returns nil if one of them succeeds.
+// race sends copies of a unit, and returns nil if one of them succeeds. An external signer signs at most two: one for a
+// free slot that no endpoint would show in time, and one for a longer rest.
 func (c *Client) race(ctx context.Context, u *unit) error {
+	if !u.isExternal() {
+		return c.sendCopies(ctx, u, raceCopies)
+	}
+
+	if err := c.sendCopies(ctx, u, 1); !isCode(err, vault.HeightPending) {
+		return err
+	}
+	return c.sendWhenFree(ctx, u)
+}
+
+// sendWhenFree signs a unit once, and submits it in every slot until its simulation meets no pending height.
+func (c *Client) sendWhenFree(ctx context.Context, u *unit) error {
+	hash, err := chain.LatestBlockhash(ctx, c.cfg.RPC)
+	if err != nil {
+		return err
+	}
+
+	sent := underWay{unit: u, lifetime: lifetimeOf(hash)}
+	if sent.raw, sent.sig, err = u.sign(hash.Blockhash, 1); err != nil {
+		return err
+	}
+	c.cfg.Sent(sent.sig)
+
+	for range raceCopies {
+		if err = c.deliver(ctx, &sent); !isCode(err, vault.HeightPending) {
+			break
+		}
+		if err := backoff.Sleep(ctx, racePause); err != nil {
+			return err
+		}
+	}
+	if err != nil {
+		return err
+	}
+
+	expired, err := c.await(ctx, []underWay{sent})
+	if len(expired) > 0 {
+		return &FailedError{Code: vault.HeightPending}
+	}
+	return err
+}
+
+// sendCopies sends copies of a unit without a simulation, one in each slot, until one gets past the pending heights.
+func (c *Client) sendCopies(ctx context.Context, u *unit, copies int) error {
 	c.setBudgets(ctx, []*unit{u})
 	hash, err := chain.LatestBlockhash(ctx, c.cfg.RPC)
 	if err != nil {
@@ -69,7 +114,7 @@ func (c *Client) race(ctx context.Context, u *unit) error {
 	defer sending.Wait()
 
 	var sent []underWay
-	for i := 0; i < raceCopies && (i%4 != 3 || !c.gotPast(ctx, sent)); i++ {
+	for i := 0; i < copies && (i%4 != 3 || !c.gotPast(ctx, sent)); i++ {
 		raw, sig, err := u.sign(hash.Blockhash, i)
 		if err != nil {
 			return err

@@ -34,8 +34,8 @@ const (
 // A unit is a transaction that has not been signed yet.
 type unit struct {
 	instructions []solana.Instruction
-	payer        solana.PrivateKey
-	signers      []solana.PrivateKey
+	payer        Signer
+	signers      []Signer
 
 	budget  budget // budget is that of its next signature.
 	expired uint8  // expired counts its signatures that an endpoint accepted and that did not land.
@@ -108,16 +108,27 @@ const (
 // SendSigned sends instructions in one transaction, which payer pays for and the signers sign too.
 // [Config.SignAgain] determines what happens if it expires.
 func (c *Client) SendSigned(ctx context.Context, payer solana.PrivateKey, signers []solana.PrivateKey, ixs ...solana.Instruction) error {
-	return c.send(ctx, []unit{{payer: payer, signers: signers, instructions: ixs}})
+	u := unit{payer: payer, instructions: ixs}
+	for _, s := range signers {
+		u.signers = append(u.signers, s)
+	}
+	return c.send(ctx, []unit{u})
 }
 
 // send sends all units and waits for them; it returns the first failure. Order is not kept.
 func (c *Client) send(ctx context.Context, units []unit) error {
-	if c.racing && len(units) == 1 {
+	atOnce := window
+	switch {
+	case len(units) == 0:
+	case slices.ContainsFunc(units[0].all(), IsKeyless):
+		return c.unsent(ctx, &units[0])
+	case c.racing && len(units) == 1:
 		return c.race(ctx, &units[0])
+	case units[0].isExternal(): // A shared blockhash would expire while a person approves them.
+		atOnce = 1
 	}
 
-	for some := range slices.Chunk(units, window) {
+	for some := range slices.Chunk(units, atOnce) {
 		expired, err := c.sendWindow(ctx, some)
 		switch {
 		case err != nil:
@@ -223,6 +234,10 @@ func group(ctx context.Context) (*errgroup.Group, context.Context) {
 
 // transaction returns the unit's transaction with a budget.
 func (u *unit) transaction(hash solana.Hash, b budget) (*solana.Transaction, error) {
+	if u.isExternal() && fitsLegacy(u.payer.PublicKey(), u.instructions) {
+		return legacyTransaction(hash, u.payer.PublicKey(), b, u.instructions)
+	}
+
 	tx, err := vault.NewTransaction(u.payer.PublicKey(), hash, b.fee, u.instructions...)
 	if err != nil {
 		return nil, err
@@ -247,16 +262,10 @@ func (u *unit) sign(hash solana.Hash, i int) ([]byte, solana.Signature, error) {
 		return nil, solana.Signature{}, err
 	}
 
-	_, err = tx.Sign(func(k solana.PublicKey) *solana.PrivateKey {
-		for _, s := range append([]solana.PrivateKey{u.payer}, u.signers...) {
-			if s.PublicKey() == k {
-				return &s
-			}
+	if err := u.addSignatures(tx); err != nil {
+		if u.isExternal() && !fitsLegacy(u.payer.PublicKey(), u.instructions) {
+			err = fmt.Errorf("%w; the transaction is too large for the legacy format that hardware wallets sign", err)
 		}
-
-		return nil
-	})
-	if err != nil {
 		return nil, solana.Signature{}, fmt.Errorf("signing a transaction: %w", err)
 	}
 	raw, err := tx.MarshalBinary()

@@ -19,11 +19,11 @@ var ErrChunks = errors.New("the RPC endpoint does not show the chunks of the pen
 // dropAttempts is how often DropPending tries again if others change the vault between its reading and its sending.
 const dropAttempts = 64
 
-// DropPending gives up the vault's pending height after its drop time: it begins the reversal and takes back the applied chunks, the newest
-// first, as many at once as fit a transaction, and one by one after the cluster has refused
-// several. With the last one the height is dropped. Anyone may do this; payer pays. It returns nil
-// if others drop or complete the height meanwhile.
-func (c *Client) DropPending(ctx context.Context, payer solana.PrivateKey) error {
+// DropPendingBy gives up the vault's pending height after its drop time: it begins the reversal and takes back the
+// applied chunks, the newest first, as many at once as fit a transaction, and one by one after the cluster has refused
+// several. With the last one the height is dropped. Anyone may do this; payer pays. It returns nil if others drop or
+// complete the height meanwhile.
+func (c *Client) DropPendingBy(ctx context.Context, payer Signer) error {
 	v, _, err := c.Vault(ctx)
 	if err != nil || v.Pending == nil {
 		return err
@@ -32,7 +32,7 @@ func (c *Client) DropPending(ctx context.Context, payer solana.PrivateKey) error
 
 	steps, alone := appliedChunks{}, false
 	for overtakings := 0; overtakings < dropAttempts; {
-		ixs, err := c.dropStep(ctx, payer.PublicKey(), v, steps)
+		ixs, err := c.dropStep(ctx, payer, v, steps)
 		if err != nil {
 			return fmt.Errorf("dropping height %d: %w", height, err)
 		}
@@ -78,7 +78,7 @@ type appliedChunks map[intent.Hash]applied
 
 // dropStep returns the instructions of the next transaction: drop, then unapply for each chunk.
 func (c *Client) dropStep(
-	ctx context.Context, payer solana.PublicKey, v *vault.Vault, steps appliedChunks,
+	ctx context.Context, payer Signer, v *vault.Vault, steps appliedChunks,
 ) ([]solana.Instruction, error) {
 	if !v.Pending.Reversing {
 		return []solana.Instruction{c.cfg.Addresses.Drop()}, nil
@@ -100,10 +100,12 @@ func (c *Client) dropStep(
 			return nil, err
 		}
 
-		if len(ixs) > 0 && !vault.Fits(payer, append(ixs, ix)...) {
+		more := append(ixs, ix)
+		fits := vault.Fits(payer.PublicKey(), more...) && (!IsExternal(payer) || fitsLegacy(payer.PublicKey(), more))
+		if len(ixs) > 0 && !fits {
 			break
 		}
-		ixs, acc = append(ixs, ix), step.before
+		ixs, acc = more, step.before
 	}
 
 	return ixs, nil

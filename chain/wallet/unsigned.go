@@ -42,6 +42,16 @@ func (b budget) price() uint64 { return b.fee * microLamports / uint64(max(b.uni
 // legacyBytes encodes an unsigned transaction with the instructions that set its budget. The zero
 // budget has none.
 func legacyBytes(hash solana.Hash, owner solana.PublicKey, b budget, ixs []solana.Instruction) ([]byte, error) {
+	tx, err := legacyTransaction(hash, owner, b, ixs)
+	if err != nil {
+		return nil, err
+	}
+	return encodeUnsigned(tx)
+}
+
+func legacyTransaction(
+	hash solana.Hash, owner solana.PublicKey, b budget, ixs []solana.Instruction,
+) (*solana.Transaction, error) {
 	var head []solana.Instruction
 	if b.units > 0 {
 		head = append(head, vault.ComputeLimit(b.units))
@@ -54,7 +64,7 @@ func legacyBytes(hash solana.Hash, owner solana.PublicKey, b budget, ixs []solan
 	if err != nil {
 		return nil, fmt.Errorf("building a transaction: %w", err)
 	}
-	return encodeUnsigned(tx)
+	return tx, nil
 }
 
 // encodeUnsigned encodes a transaction with zeros instead of its signatures.

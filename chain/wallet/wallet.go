@@ -122,8 +122,9 @@ func (c *Client) Airdrop(ctx context.Context, lamports uint64, keys ...solana.Pu
 	return nil
 }
 
-// CreateMint makes a mint without extensions with the key of mint; payer pays and becomes the mint authority. It returns nil if the mint exists already.
-func (c *Client) CreateMint(ctx context.Context, payer, mint solana.PrivateKey, decimals uint8) error {
+// CreateMintBy makes a mint without extensions with the key of mint; payer pays and becomes the mint authority. It
+// returns nil if the mint exists already.
+func (c *Client) CreateMintBy(ctx context.Context, payer, mint Signer, decimals uint8) error {
 	if there, err := c.exists(ctx, mint.PublicKey()); err != nil || there {
 		return err
 	}
@@ -131,7 +132,7 @@ func (c *Client) CreateMint(ctx context.Context, payer, mint solana.PrivateKey, 
 	if err != nil {
 		return fmt.Errorf("asking for the rent of a mint: %w", err)
 	}
-	err = c.send(ctx, []unit{{payer: payer, signers: []solana.PrivateKey{mint}, instructions: c.newMint(payer.PublicKey(), mint.PublicKey(), decimals, rent)}})
+	err = c.sendOwned(ctx, payer, mint, c.newMint(payer.PublicKey(), mint.PublicKey(), decimals, rent)...)
 	if err != nil {
 		return fmt.Errorf("creating mint %s: %w", mint.PublicKey(), err)
 	}
@@ -161,8 +162,8 @@ func (c *Client) Mint(ctx context.Context, authority solana.PrivateKey, mint int
 	return nil
 }
 
-// CreateVault founds the network's vault. It returns nil if the vault exists already.
-func (c *Client) CreateVault(ctx context.Context, payer solana.PrivateKey, f *vault.Founding) error {
+// CreateVaultBy founds the network's vault. It returns nil if the vault exists already.
+func (c *Client) CreateVaultBy(ctx context.Context, payer Signer, f *vault.Founding) error {
 	if there, err := c.exists(ctx, c.cfg.Addresses.Vault); err != nil || there {
 		return err
 	}
@@ -173,8 +174,8 @@ func (c *Client) CreateVault(ctx context.Context, payer solana.PrivateKey, f *va
 	return nil
 }
 
-// AddPurse adds the vault's purse for a mint. It returns nil if the purse exists already.
-func (c *Client) AddPurse(ctx context.Context, payer solana.PrivateKey, mint intent.Key) error {
+// AddPurseBy adds the vault's purse for a mint. It returns nil if the purse exists already.
+func (c *Client) AddPurseBy(ctx context.Context, payer Signer, mint intent.Key) error {
 	purse, _ := c.cfg.Addresses.Purse(mint)
 	if there, err := c.exists(ctx, purse); err != nil || there {
 		return err
@@ -221,10 +222,8 @@ type EntryAmount struct {
 func (c *Client) Deposit(ctx context.Context, payer solana.PrivateKey, mint intent.Key, deposits []EntryAmount) error {
 	if c.wrapping && IsWrappedSOL(mint) {
 		for _, e := range deposits {
-			owner := intent.Key(e.Owner.PublicKey())
-			m := Move{Tag: vault.TagDeposit, Wallet: owner, Mint: mint, Entry: e.Entry, Amount: e.Amount}
-			if err := c.sendMoves(ctx, payer, e.Owner, m); err != nil {
-				return fmt.Errorf("depositing: %w", err)
+			if err := c.DepositBy(ctx, signerOf(payer), mint, e.Owner, e.Entry, e.Amount); err != nil {
+				return err
 			}
 		}
 		return nil
@@ -235,6 +234,17 @@ func (c *Client) Deposit(ctx context.Context, payer solana.PrivateKey, mint inte
 		return deposit(c.cfg.Addresses, m, ownerCheckOf(c.cfg.Addresses))
 	})
 	if err != nil {
+		return fmt.Errorf("depositing: %w", err)
+	}
+	return nil
+}
+
+// DepositBy is [Client.Deposit] for one signer's entry.
+func (c *Client) DepositBy(
+	ctx context.Context, payer Signer, mint intent.Key, owner Signer, entry uint32, amount uint64,
+) error {
+	m := Move{Tag: vault.TagDeposit, Wallet: intent.Key(owner.PublicKey()), Mint: mint, Entry: entry, Amount: amount}
+	if err := c.sendMoves(ctx, payer, owner, m); err != nil {
 		return fmt.Errorf("depositing: %w", err)
 	}
 	return nil
@@ -252,32 +262,41 @@ func (c *Client) Request(ctx context.Context, payer solana.PrivateKey, mint inte
 	return nil
 }
 
-// Cancel cancels a withdrawal request.
-func (c *Client) Cancel(ctx context.Context, payer solana.PrivateKey, mint intent.Key, owner solana.PrivateKey, entry uint32) error {
-	err := c.forEntries(ctx, payer, []EntryAmount{{Owner: owner, Entry: entry}}, func(e EntryAmount) []solana.Instruction {
-		return []solana.Instruction{c.cfg.Addresses.Cancel(owner.PublicKey(), mint, entry)}
-	})
+// RequestBy is [Client.Request] for one signer's entry.
+func (c *Client) RequestBy(
+	ctx context.Context, payer Signer, mint intent.Key, owner Signer, entry uint32, amount uint64,
+) error {
+	err := c.sendOwned(ctx, payer, owner, c.cfg.Addresses.Request(owner.PublicKey(), mint, entry, amount))
+	if err != nil {
+		return fmt.Errorf("requesting withdrawals: %w", err)
+	}
+	return nil
+}
+
+// CancelBy cancels a withdrawal request.
+func (c *Client) CancelBy(ctx context.Context, payer Signer, mint intent.Key, owner Signer, entry uint32) error {
+	err := c.sendOwned(ctx, payer, owner, c.cfg.Addresses.Cancel(owner.PublicKey(), mint, entry))
 	if err != nil {
 		return fmt.Errorf("cancelling a request: %w", err)
 	}
 	return nil
 }
 
-// Delegate permits a key to act for the owner of an entry in the network, or ends that.
-func (c *Client) Delegate(ctx context.Context, payer solana.PrivateKey, mint intent.Key, owner solana.PrivateKey, entry uint32, d ledger.Delegation) error {
-	err := c.forEntries(ctx, payer, []EntryAmount{{Owner: owner, Entry: entry}}, func(EntryAmount) []solana.Instruction {
-		return []solana.Instruction{c.cfg.Addresses.Delegate(owner.PublicKey(), mint, entry, d)}
-	})
+// DelegateBy permits a key to act for the owner of an entry in the network, or ends that.
+func (c *Client) DelegateBy(
+	ctx context.Context, payer Signer, mint intent.Key, owner Signer, entry uint32, d ledger.Delegation,
+) error {
+	err := c.sendOwned(ctx, payer, owner, c.cfg.Addresses.Delegate(owner.PublicKey(), mint, entry, d))
 	if err != nil {
 		return fmt.Errorf("delegating: %w", err)
 	}
 	return nil
 }
 
-// Withdraw pays the requested amount to the owner's associated token account, and creates that account if it is missing.
-// It serves a transfer hook of the mint, and an account that requires memos. A receive-only entry
-// stays receive-only.
-func (c *Client) Withdraw(ctx context.Context, payer solana.PrivateKey, mint intent.Key, owner solana.PrivateKey, entry uint32) error {
+// WithdrawBy pays the requested amount to the owner's associated token account, and creates that account if it is
+// missing. It serves a transfer hook of the mint, and an account that requires memos. A receive-only entry stays
+// receive-only.
+func (c *Client) WithdrawBy(ctx context.Context, payer Signer, mint intent.Key, owner Signer, entry uint32) error {
 	m := Move{Tag: vault.TagWithdraw, Wallet: intent.Key(owner.PublicKey()), Mint: mint, Entry: entry}
 
 	var err error
@@ -290,8 +309,9 @@ func (c *Client) Withdraw(ctx context.Context, payer solana.PrivateKey, mint int
 	return nil
 }
 
-// Close ends an entry whose owner has requested vault.Everything, and pays out what is in it. The rent goes back to who opened it.
-func (c *Client) Close(ctx context.Context, payer solana.PrivateKey, mint intent.Key, owner solana.PrivateKey, entry uint32) error {
+// CloseBy ends an entry whose owner has requested vault.Everything, and pays out what is in it. The rent goes back to
+// who opened it.
+func (c *Client) CloseBy(ctx context.Context, payer Signer, mint intent.Key, owner Signer, entry uint32) error {
 	e, err := c.EntryAt(ctx, mint, entry)
 	if err != nil {
 		return err
@@ -313,21 +333,25 @@ func (c *Client) Close(ctx context.Context, payer solana.PrivateKey, mint intent
 }
 
 // sendMoves sends moves of one owner in one transaction. Without a payer (nil) the owner pays.
-func (c *Client) sendMoves(ctx context.Context, payer, owner solana.PrivateKey, moves ...Move) error {
-	if payer == nil {
-		payer = owner
-	}
-
-	u := unit{payer: payer, signers: []solana.PrivateKey{owner}}
+func (c *Client) sendMoves(ctx context.Context, payer, owner Signer, moves ...Move) error {
+	var all []solana.Instruction
 	for _, m := range moves {
 		m.Wrap = c.wrapping
 		ixs, err := c.prepare(ctx, payer, m)
 		if err != nil {
 			return err
 		}
-		u.instructions = append(u.instructions, ixs...)
+		all = append(all, ixs...)
 	}
-	return c.send(ctx, []unit{u})
+	return c.sendOwned(ctx, payer, owner, all...)
+}
+
+// sendOwned sends instructions of one owner in one transaction. Without a payer (nil) the owner pays.
+func (c *Client) sendOwned(ctx context.Context, payer, owner Signer, ixs ...solana.Instruction) error {
+	if payer == nil {
+		payer = owner
+	}
+	return c.send(ctx, []unit{{payer: payer, signers: []Signer{owner}, instructions: ixs}})
 }
 
 // forEntries packs the instructions of several owners into as few transactions as their signatures allow.

@@ -31,10 +31,13 @@ type Trader struct {
 
 // Trader returns the trader of a wallet's own key. For a session key, set its Wallet.
 func (c *Client) Trader(f *network.File, dir string, key ed25519.PrivateKey) *Trader {
-	public := intent.Key(key[ed25519.SeedSize:])
-	sign := func(text string) (intent.Signature, error) {
-		return intent.Signature(ed25519.Sign(key, []byte(text))), nil
-	}
+	return c.TraderBy(f, dir, KeySigner(key))
+}
+
+// TraderBy is [Client.Trader] for a signer.
+func (c *Client) TraderBy(f *network.File, dir string, key Signer) *Trader {
+	public := key.Address()
+	sign := func(text string) (intent.Signature, error) { return SignText(key, text) }
 
 	return &Trader{Node: c, File: f, Dir: dir, Wallet: public, Key: public, Sign: sign}
 }

@@ -61,6 +61,13 @@ func (o *Outbox) Refund(
 func (o *Outbox) RefundPart(
 	ctx context.Context, f *network.File, key ed25519.PrivateKey, payment intent.ID, amount uint64, reference string,
 ) Sent {
+	return o.RefundBy(ctx, f, KeySigner(key), payment, amount, reference)
+}
+
+// RefundBy is [Outbox.RefundPart] for a signer. With an empty reference, it is [Outbox.Refund].
+func (o *Outbox) RefundBy(
+	ctx context.Context, f *network.File, key Signer, payment intent.ID, amount uint64, reference string,
+) Sent {
 	o = o.inCall()
 	o.node.receiptPaths.put(payment, o.receiptPath(payment.String()))
 
@@ -84,13 +91,13 @@ func (o *Outbox) RefundPart(
 		return *earlier
 	}
 
-	o = o.signingWith(f, func(i *intent.Intent) (*intent.Signed, error) { return intent.Sign(key, f.Intents(), *i) })
+	o = o.signingWith(f, func(i *intent.Intent) (*intent.Signed, error) { return SignIntent(key, f.Intents(), *i) })
 
 	// An earlier refund counts until its nonce has a receipt, so each ask that has taken such a nonce is moved.
 	for moves := 0; ; moves++ {
 		sent := o.submitRefund(ctx, r, key)
 
-		canMove := sent.holder != nil && sent.holder.From == intent.Key(key[ed25519.SeedSize:])
+		canMove := sent.holder != nil && sent.holder.From == key.Address()
 		if !canMove || !errors.Is(sent.Err, ErrRefund) || moves == maxUpkeepRounds {
 			return sent
 		}
@@ -129,12 +136,12 @@ func (r refund) tooMuch(left uint64) error {
 }
 
 // submitRefund signs a refund, or continues the one that the outbox has.
-func (o *Outbox) submitRefund(ctx context.Context, r refund, key ed25519.PrivateKey) Sent {
+func (o *Outbox) submitRefund(ctx context.Context, r refund, key Signer) Sent {
 	n := r.file.Intents()
 	paid := r.payment.Intent
 	m, _ := n.MintOf(*paid.Mint) // the payment has a text, so the network has its mint
 	units := strings.TrimSuffix(intent.FormatUnits(r.amount, m), " "+m.Symbol)
-	w := Wish{Reference: r.memo, Wallet: *paid.To, Signer: intent.Key(key[ed25519.SeedSize:]), Renew: true}
+	w := Wish{Reference: r.memo, Wallet: *paid.To, Signer: key.Address(), Renew: true}
 	w.Draft = func(nonce uint64) (*intent.Intent, error) {
 		b := draft.Builder{From: w.Wallet, Signer: w.Signer, Nonce: nonce, Now: time.Now(), Memo: w.Reference}
 		return b.Pay(n, units, m.Mint.String(), paid.From.String())
@@ -159,7 +166,7 @@ func (o *Outbox) submitRefund(ctx context.Context, r refund, key ed25519.Private
 		if earlier != nil {
 			return nil, ErrRefund
 		}
-		return intent.Sign(key, n, *i)
+		return SignIntent(key, n, *i)
 	}
 
 	sent := o.submitJobs(ctx, n, &job{Wish: w, findRefunds: find})[0]
