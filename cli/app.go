@@ -126,6 +126,9 @@ type app struct {
 	set             map[string]any // configuration flags on the command line, by config.Field.Key
 	sealWork        int            // scrypt work factor of the key files and backups that it seals; keys.SealWork outside tests
 
+	args    []string      // args is the command line.
+	timeout time.Duration // timeout is its --timeout, or 0.
+
 	// fetch downloads the network file once. It is nil if the file is on disk.
 	fetch func() (setup.Source, error)
 
@@ -208,6 +211,7 @@ func execute(ctx context.Context, a *app, args []string) (code int) {
 	a.in = interruptibleReader{ctx, a.in}
 	a.json = asksForJSON(args) // also for errors of the command line itself
 	a.quiet = a.json
+	a.args = args
 
 	var c cli
 	parser, err := newParser(&c, append(onlyNamed(args), kong.Writers(a.out, a.err), kong.Bind(a),
@@ -227,6 +231,7 @@ func execute(ctx context.Context, a *app, args []string) (code int) {
 	}
 
 	a.json = c.JSON
+	a.timeout = givenTimeout(parsed)
 	if err := checkRanges(parsed); err != nil {
 		return a.fail(err)
 	}

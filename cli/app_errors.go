@@ -16,6 +16,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"github.com/phantom-paradox/paradox/cli/internal/pasted"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/plainerr"
@@ -95,8 +96,15 @@ func errorText(err error) string {
 	return text
 }
 
+const pastedSecret = ": its value is not shown, because it looks like a secret key or a recovery phrase. " +
+	"Give --key the name of a file that holds the key, or run paradox wallet new --recover ADDRESS, which asks for " +
+	"the phrase. Remove any secret from your shell's history."
+
 // printError prints a message on standard error, as JSON if --json is set.
 func (a *app) printError(code int, text string) {
+	if flag := pasted.Flag(a.args); flag != "" { // Errors quote, shorten and split values, so none of the text is safe.
+		text = flag + pastedSecret
+	}
 	for _, url := range a.hidden {
 		text = strings.ReplaceAll(text, url, config.RedactURL(url))
 	}

@@ -60,7 +60,7 @@ func (f tradeFlags) trade(ctx context.Context, a *app, needsKey bool, run func(*
 			return err
 		}
 
-		t.trader = k.node.Trader(k.file, outboxDir(k.config.Home, k.net, publicOf(key)), key)
+		t.trader = k.node.TraderBy(k.file, outboxDir(k.config.Home, k.net, key.Address()), key)
 		t.trader.Quiet = true
 	}
 

@@ -28,6 +28,9 @@ import (
 const asParadox = "RUN_THE_TEST_BINARY_AS_PARADOX"
 
 func TestMain(m *testing.M) {
+	if os.Getenv(asDevice) != "" {
+		os.Exit(signAsDevice(os.Args[1]))
+	}
 	if os.Getenv(asParadox) != "" {
 		a := newSystemApp(testVersion)
 		a.sealWork = quickWork

@@ -3,7 +3,6 @@ package cli
 import (
 	"cmp"
 	"context"
-	"crypto/ed25519"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -87,7 +86,7 @@ type intentSubmitter struct {
 	site   explorer.Site
 	flags  nodeAddress
 
-	key   ed25519.PrivateKey // only for commands that sign
+	key   client.Signer // only for commands that sign
 	frame draft.Builder
 
 	// askIsOver is set if the ask of a buy is sold or dropped, so that a refusal will not pass.
@@ -218,7 +217,8 @@ func (s signFlags) prepare(ctx context.Context, k *intentSubmitter, memo string)
 	if k.key, err = s.load(ctx, k.a, k.config); err != nil {
 		return err
 	}
-	f := draft.Builder{From: publicOf(k.key), Signer: publicOf(k.key), Nonce: s.Nonce, Now: k.a.now(), Lifetime: s.Life, Memo: memo}
+	own := k.key.Address()
+	f := draft.Builder{From: own, Signer: own, Nonce: s.Nonce, Now: k.a.now(), Lifetime: s.Life, Memo: memo}
 	if s.From != "" {
 		if f.From, err = k.named(s.From); err != nil {
 			return fmt.Errorf("--from: %w", err)

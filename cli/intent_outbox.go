@@ -286,7 +286,7 @@ func (s signFlags) wish(ctx context.Context, k *intentSubmitter, i intent.Intent
 			return nil, fmt.Errorf("%w: %s: the ask has just been sold, so no buy was signed", errRefused, intent.AskTaken)
 		}
 		if i.Nonce == shown {
-			return intent.Sign(k.key, k.net, *i)
+			return client.SignIntent(k.key, k.net, *i)
 		}
 		if shown == 0 && limit.Stop() {
 			defer limit.Reset(s.Timeout)
@@ -317,7 +317,7 @@ func (k *intentSubmitter) confirmAndSign(ctx context.Context, yes bool, i *inten
 	if err := k.a.confirm(ctx, yes, show); err != nil {
 		return nil, err
 	}
-	return intent.Sign(k.key, k.net, *i)
+	return client.SignIntent(k.key, k.net, *i)
 }
 
 // submitWithoutOutbox serves a home that cannot be written, as in a read-only container.

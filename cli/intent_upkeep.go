@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"crypto/ed25519"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -23,7 +22,7 @@ another resting intent is in the way. This command also cancels those intents, w
 that, and offers this home's asks again on the same terms. Their ids stay good.`
 
 // upkeep returns the upkeep of a key's outbox. It asks the user once, unless yes is set.
-func (a *app) upkeep(ctx context.Context, f *network.File, key ed25519.PrivateKey, yes bool) client.Upkeep {
+func (a *app) upkeep(ctx context.Context, f *network.File, key client.Signer, yes bool) client.Upkeep {
 	confirm := sync.OnceValue(func() error {
 		return a.confirm(ctx, yes, func(w io.Writer) { fmt.Fprintln(w, upkeepQuestion) })
 	})
@@ -33,7 +32,7 @@ func (a *app) upkeep(ctx context.Context, f *network.File, key ed25519.PrivateKe
 			return nil, err
 		}
 
-		return intent.Sign(key, f.Intents(), *i)
+		return client.SignIntent(key, f.Intents(), *i)
 	}
 
 	return client.Upkeep{File: f, Sign: sign, Report: a.reportDisplaced}

@@ -30,8 +30,8 @@ type networkFoundCmd struct {
 	Founders *int   `help:"Number of founders, with you; default: 4, or what --with makes." placeholder:"N"`
 	TestMint string `help:"Create a test token with this symbol, on any cluster but mainnet." placeholder:"SYMBOL"`
 
-	draftFlags `embed:""`
-	keyFlags   `embed:""`
+	draftFlags   `embed:""`
+	keyFileFlags `embed:""`
 }
 
 func (networkFoundCmd) Help() string {
@@ -210,7 +210,7 @@ func (me *participant) meet(ctx context.Context, h *meeting.Host, v *vaultClient
 }
 
 func (t *vaultClient) vaultCost() string {
-	return fmt.Sprintf("vault      costs less than %s, paid by %s\n", formatSOL(vaultInitCost), publicOf(t.payer))
+	return fmt.Sprintf("vault      costs less than %s, paid by %s\n", formatSOL(vaultInitCost), signerAddress(t.payer))
 }
 
 func (me *participant) deliver(ctx context.Context, h *meeting.Host) error {

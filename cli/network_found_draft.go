@@ -16,6 +16,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/explorer"
 	"github.com/phantom-paradox/paradox/chain/inspect"
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
+	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/cli/internal/ceremony"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
@@ -49,7 +50,7 @@ func (n networkFoundCmd) prepare(ctx context.Context, me *participant) (_ *vault
 
 	o := n.options(me.a)
 	o.Cluster = cmp.Or(o.Cluster, v.pool.Genesis().String())
-	o.FeeOwner = cmp.Or(o.FeeOwner, publicOf(v.payer).String())
+	o.FeeOwner = cmp.Or(o.FeeOwner, signerAddress(v.payer).String())
 
 	mint := newKey()
 	if n.TestMint != "" {
@@ -98,13 +99,13 @@ func (n networkFoundCmd) equip(ctx context.Context, v *vaultClient, mint ed25519
 		return err
 	}
 
-	err := v.wallet.CreateMint(ctx, solana.PrivateKey(v.payer), solana.PrivateKey(mint), testMintDecimals)
+	err := v.wallet.CreateMintBy(ctx, v.payer, solana.PrivateKey(mint), testMintDecimals)
 	return withTransaction(err)
 }
 
 // airdropBelow asks the cluster for one SOL if a key has less than some lamports.
-func (t *vaultClient) airdropBelow(ctx context.Context, key ed25519.PrivateKey, least uint64) error {
-	to := solana.PrivateKey(key).PublicKey()
+func (t *vaultClient) airdropBelow(ctx context.Context, key wallet.Signer, least uint64) error {
+	to := key.PublicKey()
 	if has, err := t.wallet.Lamports(ctx, to); err != nil || has >= least {
 		return err
 	}
@@ -142,9 +143,11 @@ func (n networkFoundCmd) clusterClient(ctx context.Context, me *participant, f *
 
 	most := uint64(foundingPriorityFee)
 	v := &vaultClient{a: me.a, config: me.config, file: f, maxPriorityFee: &most}
-	if v.payer, err = loadWallet(n.path(me.config), me.ask); err != nil {
+	key, err := loadWallet(n.path(me.config), me.ask)
+	if err != nil {
 		return nil, err
 	}
+	v.payer = solana.PrivateKey(key)
 
 	me.a.hidden = endpoints
 	v.site = explorer.New(f.Cluster, endpoints[0])

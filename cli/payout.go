@@ -13,11 +13,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/gagliardetto/solana-go"
-
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/cli/internal/addressbook"
+	"github.com/phantom-paradox/paradox/cli/internal/execkey"
 	"github.com/phantom-paradox/paradox/cli/internal/facts"
 	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	"github.com/phantom-paradox/paradox/cli/internal/payout"
@@ -101,7 +100,7 @@ func (c payoutCmd) Run(ctx context.Context, a *app) error {
 	if p.Wait, err = c.wait(a, t.file); err != nil {
 		return err
 	}
-	if err := c.loadKeys(ctx, t, p); err != nil {
+	if p.Key, p.RentPayer, err = c.loadWithPayer(ctx, a, t.config, c.Payer); err != nil {
 		return err
 	}
 	book, err := addressbook.Read(t.config.Home)
@@ -127,20 +126,10 @@ func (c payoutCmd) Run(ctx context.Context, a *app) error {
 	}
 	defer p.Outbox.Close()
 
-	upkeep := a.upkeep(ctx, t.file, []byte(p.Key), c.Yes)
+	upkeep := a.upkeep(ctx, t.file, execkey.Texts(p.Key), c.Yes)
 	upkeep.NoRetry = true // Before a payout signs with new nonces, it looks for rows that were paid elsewhere.
 	p.Outbox = p.Outbox.WithUpkeep(upkeep)
 	return c.explainUnreachable(c.pay(ctx, a, p, book))
-}
-
-func (c payoutCmd) loadKeys(ctx context.Context, t *vaultClient, p *payout.Payout) error {
-	ask := t.a.passphrase(ctx, t.config.PassphraseFile)
-	key, err := loadWallet(c.path(t.config), ask)
-	if p.Key = solana.PrivateKey(key); err == nil && c.Payer != "" {
-		key, err = loadWallet(c.Payer, ask)
-	}
-	p.RentPayer = solana.PrivateKey(key)
-	return err
 }
 
 // read reads the file.

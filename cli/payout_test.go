@@ -58,6 +58,7 @@ func TestPayingAndBeingPaid(t *testing.T) {
 	run("the deadline cancels rows that another home has signed", n.testDeadlineElsewhere)
 	run("another home signs the rest while uncovered rows wait", n.testRestElsewhere)
 	run("a request waits for amount, mint and reference", n.testRequest)
+	run("a signing program that fails is asked no further, and pays once", n.testSigningProgram)
 }
 
 func payeeOf(name any) intent.Key { return publicOf(keyOfName(fmt.Sprint("payee ", name))) }

@@ -41,6 +41,7 @@ type payingNetwork struct {
 	file      *network.File
 	node      *client.Client
 	treasury  intent.Key
+	process   *process
 	peers     http.RoundTripper // peers is the proxies' way to the node, or nil for HTTP.
 }
 
@@ -51,7 +52,8 @@ func newPayingNetwork(t *testing.T, flags ...string) *payingNetwork {
 	n.home = filepath.Join(net, "you")
 	up := paradox(t, "testnet", "up", "--home", net, "--members=1", "--observers=0", "--intents=0")
 	up.Args = append(up.Args, flags...)
-	begin(t, up).until("ready")
+	n.process = begin(t, up)
+	n.process.until("ready")
 
 	config, err := os.ReadFile(filepath.Join(n.home, "config.toml"))
 	n.good(err)

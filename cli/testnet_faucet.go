@@ -24,17 +24,17 @@ import (
 )
 
 type testnetFaucetCmd struct {
-	Wallets    []string `arg:"" optional:"" name:"wallet" help:"Keys or contacts to fund now; default: serve --listen."`
-	vaultFlags `embed:""`
-	keyFlags   `embed:""`
-	Listen     string        `default:"127.0.0.1:8099" help:"Address of the HTTP endpoint." placeholder:"HOST:PORT"`
-	SOL        string        `name:"sol" default:"1" help:"SOL per gift; 0 for none." placeholder:"N"`
-	Units      uint64        `default:"1000" help:"Tokens per gift, of each mint that the key controls." placeholder:"N"`
-	FromKey    bool          `help:"Pay the SOL from the key, instead of by the cluster's airdrop."`
-	Every      time.Duration `default:"24h" help:"The period in which a wallet gets one gift."`
-	PerIP      int           `name:"per-ip" default:"5" help:"Gifts per IP and period; 0 for no limit." placeholder:"N"`
-	Proxies    []string      `name:"proxy-trusted" help:"Nodes and proxies that name their clients." placeholder:"IP"`
-	State      string        `help:"File that records the gifts; default: faucet.json in the home." placeholder:"FILE"`
+	Wallets      []string `arg:"" optional:"" name:"wallet" help:"Keys or contacts to fund now; default: serve --listen."`
+	vaultFlags   `embed:""`
+	keyFileFlags `embed:""`
+	Listen       string        `default:"127.0.0.1:8099" help:"Address of the HTTP endpoint." placeholder:"HOST:PORT"`
+	SOL          string        `name:"sol" default:"1" help:"SOL per gift; 0 for none." placeholder:"N"`
+	Units        uint64        `default:"1000" help:"Tokens per gift, of each mint that the key controls." placeholder:"N"`
+	FromKey      bool          `help:"Pay the SOL from the key, instead of by the cluster's airdrop."`
+	Every        time.Duration `default:"24h" help:"The period in which a wallet gets one gift."`
+	PerIP        int           `name:"per-ip" default:"5" help:"Gifts per IP and period; 0 for no limit." placeholder:"N"`
+	Proxies      []string      `name:"proxy-trusted" help:"Nodes and proxies that name their clients." placeholder:"IP"`
+	State        string        `help:"File that records the gifts; default: faucet.json in the home." placeholder:"FILE"`
 }
 
 func (testnetFaucetCmd) Help() string {

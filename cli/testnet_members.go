@@ -9,6 +9,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gagliardetto/solana-go"
+
 	"github.com/phantom-paradox/paradox/akash"
 	"github.com/phantom-paradox/paradox/cli/internal/hosting"
 	"github.com/phantom-paradox/paradox/node/config"
@@ -48,7 +50,7 @@ func (t testnetAskCmd) Run(ctx context.Context, a *app, c *config.Loaded) error 
 		if err := testnet.Ask(ctx, v.file, request); err != nil {
 			return err
 		}
-		if err := v.airdropBelow(ctx, k.FeePayer, feePayerNeeds); err != nil {
+		if err := v.airdropBelow(ctx, solana.PrivateKey(k.FeePayer), feePayerNeeds); err != nil {
 			return fmt.Errorf("the host has the request, but the fee payer has no SOL to settle with: %w", err)
 		}
 

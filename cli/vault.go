@@ -25,6 +25,8 @@ type vaultCmd struct {
 	Init   vaultInitCmd   `cmd:"" help:"Create a network's vault on chain, with a purse for each mint."`
 	Settle vaultSettleCmd `cmd:"" help:"Settle the decided height at your own cost, or complete it."`
 	Status vaultStatusCmd `cmd:"" help:"Show what the vault holds, owes and has settled."`
+
+	Rollback vaultRollbackCmd `cmd:"" help:"Roll back an incomplete height that holds up withdrawals."`
 }
 
 type vaultInitCmd struct {
@@ -56,7 +58,7 @@ func (v vaultInitCmd) Run(ctx context.Context, a *app) error {
 		if err := t.approve(ctx, v.Yes, vaultInitCost, func(w io.Writer) {
 			fmt.Fprintf(w, "found    the vault of %s, %s\nat       %s\nmints    %d\ncosts    less than %s, paid by %s\n",
 				t.file.Name, t.file.Hash(), at,
-				len(t.file.Mints), formatSOL(vaultInitCost), publicOf(t.payer))
+				len(t.file.Mints), formatSOL(vaultInitCost), signerAddress(t.payer))
 		}); err != nil {
 			return err
 		}
@@ -82,13 +84,12 @@ func (v vaultInitCmd) Run(ctx context.Context, a *app) error {
 // createVault creates the vault of a network and its purses, as far as they do not exist.
 func (t *vaultClient) createVault(ctx context.Context, f *network.File) error {
 	w := t.client(f)
-	payer := solana.PrivateKey(t.payer)
-	if err := w.CreateVault(ctx, payer, chain.Founding(f)); err != nil {
+	if err := w.CreateVaultBy(ctx, t.payer, chain.Founding(f)); err != nil {
 		return withTransaction(err)
 	}
 
 	for _, m := range f.Mints {
-		if err := w.AddPurse(ctx, payer, m.Mint); err != nil {
+		if err := w.AddPurseBy(ctx, t.payer, m.Mint); err != nil {
 			return withTransaction(fmt.Errorf("%s: %w", m.Symbol, err))
 		}
 	}
@@ -159,10 +160,10 @@ func (v vaultDeployCmd) Run(ctx context.Context, a *app) error {
 
 // clusterFlags are those of commands that send transactions to a cluster on which there is no network yet.
 type clusterFlags struct {
-	Home     string `help:"Directory of the key; default: ~/.paradox." placeholder:"DIR"`
-	keyFlags `embed:""`
-	RPC      []string      `name:"rpc" required:"" help:"Solana RPC endpoints." placeholder:"URL"`
-	Timeout  time.Duration `default:"10m" help:"Time limit for the command."`
+	Home         string `help:"Directory of the key; default: ~/.paradox." placeholder:"DIR"`
+	keyFileFlags `embed:""`
+	RPC          []string      `name:"rpc" required:"" help:"Solana RPC endpoints." placeholder:"URL"`
+	Timeout      time.Duration `default:"10m" help:"Time limit for the command."`
 }
 
 // withCluster calls fn with a connection to the cluster, and with the key that pays.

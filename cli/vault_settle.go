@@ -20,10 +20,10 @@ import (
 )
 
 type vaultSettleCmd struct {
-	vaultFlags `embed:""`
-	keyFlags   `embed:""`
-	Node       string `help:"A node that has decided the height; default: that of the home." placeholder:"URL"`
-	Yes        bool   `short:"y" help:"Do not ask for confirmation."`
+	vaultFlags   `embed:""`
+	keyFileFlags `embed:""`
+	Node         string `help:"A node that has decided the height; default: that of the home." placeholder:"URL"`
+	Yes          bool   `short:"y" help:"Do not ask for confirmation."`
 
 	Price uint64 `help:"Priority price in micro-lamports per compute unit; default: as members bid." placeholder:"N"`
 }
@@ -38,10 +38,13 @@ with --price to outbid transactions that crowd the vault. The command can be rep
 const settleCost = 2_000_000
 
 func (v vaultSettleCmd) Run(ctx context.Context, a *app) error {
-	return v.withVault(ctx, a, func(ctx context.Context, t *vaultClient) (err error) {
-		if t.payer, err = v.load(ctx, a, t.config); err != nil {
+	return v.withVault(ctx, a, func(ctx context.Context, t *vaultClient) error {
+		key, err := v.load(ctx, a, t.config)
+		if err != nil {
 			return err
 		}
+		t.payer = solana.PrivateKey(key)
+
 		account, err := t.settleable(ctx)
 		if err != nil {
 			return err
@@ -59,7 +62,7 @@ func (v vaultSettleCmd) Run(ctx context.Context, a *app) error {
 		}
 
 		status, err := settle.Once(ctx, settle.Config{
-			File: t.file, RPC: t.pool, Payer: solana.PrivateKey(t.payer),
+			File: t.file, RPC: t.pool, Payer: solana.PrivateKey(key),
 			MinPrice: v.Price, MaxPrice: v.Price, RescuePrice: 1, // the price that was approved never rises
 		}, job)
 		if err != nil && advice.LacksSOL(err.Error()) {
@@ -129,7 +132,7 @@ func (v vaultSettleCmd) approve(ctx context.Context, t *vaultClient, job settle.
 	return t.a.confirm(ctx, v.Yes, func(w io.Writer) {
 		fmt.Fprintf(w, "settle   height %d of %s: %s in %s\ncosts    up to about %s for each transaction, paid by %s\n",
 			job.Header.Height, t.file.Name, count(job.Header.Count, "intent"), count(len(job.Chunks), "chunk"),
-			formatSOL(most), publicOf(t.payer))
+			formatSOL(most), signerAddress(t.payer))
 	})
 }
 

@@ -3,7 +3,6 @@ package cli
 import (
 	"cmp"
 	"context"
-	"crypto/ed25519"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -79,8 +78,8 @@ type vaultClient struct {
 	site   explorer.Site
 	notes  string // notes is the result of notesDir.
 
-	key, payer     ed25519.PrivateKey // of commands that sign
-	maxPriorityFee *uint64            // maxPriorityFee is nil for commands that do not sign.
+	key, payer     wallet.Signer // of commands that sign
+	maxPriorityFee *uint64       // maxPriorityFee is nil for commands that do not sign.
 	landed         []transactionView
 	last           solana.Signature // that was sent
 	enough         uint64           // enough is a payer's balance that completes the command, in lamports, or 0.
@@ -216,16 +215,8 @@ func (m transactionFlags) withKeys(ctx context.Context, a *app, fn func(ctx cont
 		t.maxPriorityFee = &most
 		t.wallet = t.client(t.file)
 
-		ask := a.passphrase(ctx, t.config.PassphraseFile)
-		var err error
-		if t.key, err = loadWallet(m.path(t.config), ask); err != nil {
+		if t.key, t.payer, err = m.loadWithPayer(ctx, a, t.config, m.Payer); err != nil {
 			return err
-		}
-		t.payer = t.key
-		if m.Payer != "" {
-			if t.payer, err = loadWallet(m.Payer, ask); err != nil {
-				return fmt.Errorf("--payer: %w", err)
-			}
 		}
 		return fn(ctx, t)
 	})
@@ -255,7 +246,7 @@ func (v vaultFlags) withVault(ctx context.Context, a *app, fn func(ctx context.C
 	}
 	if f, ok := errors.AsType[*wallet.FailedError](err); ok && f.NoSOL && t.enough > 0 {
 		return fmt.Errorf("%w; %s needs about %s; send it some%s",
-			err, publicOf(t.payer), formatSOL(t.enough), t.faucetHint())
+			err, signerAddress(t.payer), formatSOL(t.enough), t.faucetHint())
 	}
 	if errors.Is(err, wallet.ErrNoVault) {
 		return fmt.Errorf("%w; --network names another network file, and paradox vault init founds the vault of this one", err)
@@ -277,12 +268,11 @@ func (t *vaultClient) has(sig solana.Signature) bool {
 }
 
 // address returns the wallet's address.
-func (t *vaultClient) address() intent.Key { return publicOf(t.key) }
+func (t *vaultClient) address() intent.Key { return signerAddress(t.key) }
 
 // holder returns the wallet as the holder of what it has in the vault.
 func (t *vaultClient) holder() *holder.Holder {
-	key, payer := solana.PrivateKey(t.key), solana.PrivateKey(t.payer)
-	return &holder.Holder{Vault: t.wallet, Network: t.file, Key: key, Payer: payer}
+	return &holder.Holder{Vault: t.wallet, Network: t.file, Key: t.key, Payer: t.payer}
 }
 
 // entry returns the wallet's entry of a mint with the given number, or its first if number is nil.
@@ -317,7 +307,7 @@ func (t *vaultClient) expectCost(cost uint64, transactions int) {
 func (t *vaultClient) canPay(ctx context.Context, cost uint64) error {
 	t.expectCost(cost, usualTransactions)
 
-	payer := publicOf(t.payer)
+	payer := signerAddress(t.payer)
 	has, err := t.wallet.Lamports(ctx, solana.PublicKey(payer))
 	if err != nil {
 		return err
@@ -331,6 +321,10 @@ func (t *vaultClient) canPay(ctx context.Context, cost uint64) error {
 
 // approve checks that the payer has cost lamports, then shows what is about to be signed and asks.
 func (t *vaultClient) approve(ctx context.Context, yes bool, cost uint64, show func(io.Writer)) error {
+	if wallet.IsKeyless(t.key) { // Its own tools ask, and whoever executes the message pays the fee.
+		return t.a.confirm(ctx, true, show)
+	}
+
 	if err := t.canPay(ctx, cost); err != nil {
 		return err
 	}

@@ -3,13 +3,16 @@ package cli
 import (
 	"context"
 	"encoding/base64"
+	"errors"
 	"fmt"
 	"io"
 	"time"
 
 	"github.com/gagliardetto/solana-go"
+	"github.com/gagliardetto/solana-go/base58"
 
 	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/cli/internal/holder"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
@@ -51,12 +54,12 @@ func (d walletDelegateCmd) Run(ctx context.Context, a *app) error {
 		cost := t.wallet.Fees(ctx)
 		err = t.approve(ctx, d.Yes, cost, func(w io.Writer) {
 			fmt.Fprintf(w, "%s\ncosts  at most %s, paid by %s\n",
-				describeDelegation(t.file, x, m), formatSOL(cost), publicOf(t.payer))
+				describeDelegation(t.file, x, m), formatSOL(cost), signerAddress(t.payer))
 		})
 		if err != nil {
 			return err
 		}
-		if err := t.wallet.Delegate(ctx, solana.PrivateKey(t.payer), m.Mint, solana.PrivateKey(t.key), entry.Number, x); err != nil {
+		if err := t.wallet.DelegateBy(ctx, t.payer, m.Mint, t.key, entry.Number, x); err != nil {
 			return withTransaction(err)
 		}
 
@@ -105,7 +108,8 @@ func describeDelegation(f *network.File, d ledger.Delegation, m intent.Mint) str
 type instructionView struct {
 	Program  string            `json:"program"`
 	Accounts []instructionMeta `json:"accounts"`
-	Data     string            `json:"data"` // base64
+	Data     string            `json:"data"`    // base64
+	Message  string            `json:"message"` // Message has the instruction as a transaction, in base58.
 }
 
 type instructionMeta struct {
@@ -148,12 +152,19 @@ func (d walletDelegateCmd) printInstruction(ctx context.Context, t *vaultClient)
 		view.Accounts = append(view.Accounts, instructionMeta{k.PublicKey.String(), k.IsSigner, k.IsWritable})
 	}
 
+	err = t.wallet.DelegateBy(ctx, nil, m.Mint, wallet.Keyless(owner), acc.Number, x)
+	unsent, ok := errors.AsType[*wallet.UnsentError](err)
+	if !ok {
+		return err
+	}
+	view.Message = base58.Encode(unsent.Message)
+
 	return t.a.print(view, func(w io.Writer) {
 		fmt.Fprintf(w, "%s\n\nHave the program that owns %s call this instruction; nothing was sent.\nprogram  %s\n",
 			describeDelegation(t.file, x, m), owner, view.Program)
 		for _, k := range view.Accounts {
 			fmt.Fprintf(w, "account  %s%s%s\n", k.Address, map[bool]string{true: "  signs"}[k.Signer], map[bool]string{true: "  writable"}[k.Writable])
 		}
-		fmt.Fprintf(w, "data     %s (base64)\n", view.Data)
+		fmt.Fprintf(w, "data     %s (base64)\n%s\n", view.Data, view.Message)
 	})
 }

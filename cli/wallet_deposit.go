@@ -16,11 +16,11 @@ import (
 )
 
 type walletDepositCmd struct {
-	Amount           string `arg:"" optional:"" help:"The amount in the mint's own unit, such as 1.5."`
-	Mint             string `arg:"" optional:"" help:"The mint's symbol or key."`
-	Node             string `help:"The node for cancelling an item's old asks." placeholder:"URL"`
-	itemFlag         `embed:""`
-	transactionFlags `embed:""`
+	Amount     string `arg:"" optional:"" help:"The amount in the mint's own unit, such as 1.5."`
+	Mint       string `arg:"" optional:"" help:"The mint's symbol or key."`
+	Node       string `help:"The node for cancelling an item's old asks." placeholder:"URL"`
+	itemFlag   `embed:""`
+	ownerFlags `embed:""`
 }
 
 func (walletDepositCmd) Help() string {
@@ -37,7 +37,8 @@ func (d walletDepositCmd) Run(ctx context.Context, a *app) error {
 	if err := d.check("AMOUNT MINT", d.Amount, d.Mint); err != nil {
 		return err
 	}
-	return d.withKeys(ctx, a, func(ctx context.Context, t *vaultClient) error {
+	first := firstStep{tag: vault.TagOpenEntry, next: "It only opens the entry. Afterwards, repeat this command."}
+	return d.withOwner(ctx, a, first, func(ctx context.Context, t *vaultClient) error {
 		if d.Item != nil {
 			return d.item(ctx, t)
 		}
@@ -99,28 +100,27 @@ func (t *vaultClient) showDeposit(w io.Writer, m intent.Mint, base, wrapped uint
 	} else {
 		fmt.Fprintf(w, "into     a new entry of the vault of %s\n", t.net.Name)
 	}
-	fmt.Fprintf(w, "costs    at most %s, paid by %s\n", formatSOL(cost), publicOf(t.payer))
+	fmt.Fprintf(w, "costs    at most %s, paid by %s\n", formatSOL(cost), signerAddress(t.payer))
 }
 
 func (t *vaultClient) deposit(ctx context.Context, m intent.Mint, base uint64, acc *wallet.Account) (uint32, error) {
 	entry := acc.Number
 	if !acc.Open {
-		of, err := t.wallet.OpenEntries(ctx, solana.PrivateKey(t.payer), m.Mint, []intent.Key{t.address()})
+		of, err := t.wallet.OpenEntriesBy(ctx, t.payer, m.Mint, []intent.Key{t.address()})
 		if err != nil {
 			return 0, err
 		}
 		entry = of[t.address()]
 	}
 
-	amounts := []wallet.EntryAmount{{Owner: solana.PrivateKey(t.key), Entry: entry, Amount: base}}
-	return entry, t.wallet.Wrapping().Deposit(ctx, solana.PrivateKey(t.payer), m.Mint, amounts)
+	return entry, t.wallet.Wrapping().DepositBy(ctx, t.payer, m.Mint, t.key, entry, base)
 }
 
 type walletOpenCmd struct {
-	Address          string `arg:"" help:"The entry's owner: an address or a contact."`
-	Mint             string `arg:"" help:"The mint's symbol or key."`
-	transactionFlags `embed:""`
-	offCurveFlag     `embed:""`
+	Address      string `arg:"" help:"The entry's owner: an address or a contact."`
+	Mint         string `arg:"" help:"The mint's symbol or key."`
+	ownerFlags   `embed:""`
+	offCurveFlag `embed:""`
 }
 
 func (walletOpenCmd) Help() string {
@@ -132,7 +132,7 @@ it nothing.
 }
 
 func (o walletOpenCmd) Run(ctx context.Context, a *app) error {
-	return o.withKeys(ctx, a, func(ctx context.Context, t *vaultClient) error {
+	return o.withOwner(ctx, a, firstStep{}, func(ctx context.Context, t *vaultClient) error {
 		owner, err := o.address(ctx, a, t.config, o.Address)
 		if err != nil {
 			return err
@@ -188,7 +188,7 @@ func (o walletOpenCmd) open(ctx context.Context, t *vaultClient, owner intent.Ke
 
 	err = t.approve(ctx, o.Yes, cost, func(w io.Writer) {
 		fmt.Fprintf(w, "open   an entry for %s in the vault of %s\nfor    %s\ncosts  at most %s, paid by %s\n",
-			m.Symbol, t.net.Name, owner, formatSOL(cost), publicOf(t.payer))
+			m.Symbol, t.net.Name, owner, formatSOL(cost), signerAddress(t.payer))
 		if owner != t.address() {
 			fmt.Fprintln(w, advice.StaysInVault)
 		}
@@ -196,6 +196,6 @@ func (o walletOpenCmd) open(ctx context.Context, t *vaultClient, owner intent.Ke
 	if err != nil {
 		return 0, err
 	}
-	of, err := t.wallet.OpenEntries(ctx, solana.PrivateKey(t.payer), m.Mint, []intent.Key{owner})
+	of, err := t.wallet.OpenEntriesBy(ctx, t.payer, m.Mint, []intent.Key{owner})
 	return of[owner], withTransaction(err)
 }

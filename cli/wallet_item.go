@@ -7,10 +7,9 @@ import (
 	"io"
 	"time"
 
-	"github.com/gagliardetto/solana-go"
-
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
+	"github.com/phantom-paradox/paradox/cli/internal/execkey"
 	"github.com/phantom-paradox/paradox/cli/internal/holder"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
@@ -85,7 +84,7 @@ func (d walletDepositCmd) item(ctx context.Context, t *vaultClient) error {
 	cost := rent + t.wallet.Fees(ctx)
 	err = t.approve(ctx, d.Yes, cost, func(w io.Writer) {
 		fmt.Fprintf(w, "deposit  item %s\nfrom     %s\ninto     the vault of %s\n", itemLabel(i), t.address(), t.net.Name)
-		fmt.Fprintf(w, "costs    at most %s, paid by %s; %s of it come back to the owner who withdraws it\n", formatSOL(cost), publicOf(t.payer), formatSOL(rent))
+		fmt.Fprintf(w, "costs    at most %s, paid by %s; %s of it come back to the owner who withdraws it\n", formatSOL(cost), signerAddress(t.payer), formatSOL(rent))
 	})
 
 	if err != nil {
@@ -95,7 +94,7 @@ func (d walletDepositCmd) item(ctx context.Context, t *vaultClient) error {
 		t.a.note("Warning: if you have offered this item before, that ask may sell it again: %s\n",
 			sanitize.Line(err.Error()))
 	}
-	if err := t.wallet.DepositItem(ctx, solana.PrivateKey(t.payer), solana.PrivateKey(t.key), i); err != nil {
+	if err := t.wallet.DepositItemBy(ctx, t.payer, t.key, i); err != nil {
 		return withTransaction(err)
 	}
 	return t.a.print(t.itemView(i), func(w io.Writer) {
@@ -110,6 +109,10 @@ const oldAsksWait = 10 * time.Second
 
 // cancelOldAsks cancels the wallet's asks from the item's earlier stay in the vault.
 func (d walletDepositCmd) cancelOldAsks(ctx context.Context, t *vaultClient) error {
+	if wallet.IsKeyless(t.key) {
+		return errors.New("--for signs no cancel")
+	}
+
 	ctx, cancel := context.WithTimeout(ctx, min(oldAsksWait, d.Timeout/4))
 	defer cancel()
 
@@ -129,7 +132,7 @@ func (d walletDepositCmd) cancelOldAsks(ctx context.Context, t *vaultClient) err
 
 	sign := func(i *intent.Intent) (*intent.Signed, error) {
 		t.a.note("%s\n", whyCancel(intent.Buy))
-		return intent.Sign(t.key, t.net, *i)
+		return client.SignIntent(execkey.Texts(t.key), t.net, *i)
 	}
 	owner := client.Owner{Node: node, File: t.file, Sign: sign}
 	return owner.CancelAsks(ctx, t.address(), ledger.DepositedItem(*d.Item), t.a.now())
@@ -147,7 +150,7 @@ func (r walletRequestCmd) item(ctx context.Context, t *vaultClient) error {
 			func(w io.Writer) { fmt.Fprintf(w, "request  item %s of the vault of %s\n", mint, t.net.Name) }); err != nil {
 			return err
 		}
-		if err := t.wallet.RequestItem(ctx, solana.PrivateKey(t.payer), solana.PrivateKey(t.key), mint); err != nil {
+		if err := t.wallet.RequestItemBy(ctx, t.payer, t.key, mint); err != nil {
 			return withTransaction(err)
 		}
 		if i, err = t.holder().Item(ctx, mint); err != nil {
@@ -182,7 +185,7 @@ func (c walletCancelCmd) item(ctx context.Context, t *vaultClient) error {
 		func(w io.Writer) { fmt.Fprintf(w, "cancel   the request of item %s\n", mint) }); err != nil {
 		return err
 	}
-	if err := t.wallet.CancelItem(ctx, solana.PrivateKey(t.payer), solana.PrivateKey(t.key), mint); err != nil {
+	if err := t.wallet.CancelItemBy(ctx, t.payer, t.key, mint); err != nil {
 		return withTransaction(err)
 	}
 	return t.a.print(t.itemView(i), func(w io.Writer) {

@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"crypto/ed25519"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/gagliardetto/solana-go"
 
+	"github.com/phantom-paradox/paradox/cli/internal/pasted"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
@@ -23,7 +23,7 @@ const walletFile = "wallet.json"
 
 // keyFlags are the flags for a wallet's key.
 type keyFlags struct {
-	Key            string `help:"The wallet's key, a Solana keypair file; default: wallet.json in the home." placeholder:"FILE"`
+	Key            string `help:"A keypair file, or exec:PROGRAM; default: wallet.json in the home." placeholder:"FILE"`
 	PassphraseFile string `help:"File with the key's passphrase, or /dev/fd/3; default: ask." placeholder:"FILE"`
 }
 
@@ -32,11 +32,6 @@ func (k keyFlags) path(c *config.Loaded) string {
 		return k.Key
 	}
 	return filepath.Join(c.Home, walletFile)
-}
-
-// load reads the key.
-func (k keyFlags) load(ctx context.Context, a *app, c *config.Loaded) (ed25519.PrivateKey, error) {
-	return loadWallet(k.path(c), a.passphrase(ctx, c.PassphraseFile))
 }
 
 func loadWallet(path string, ask keys.Passphrase) (ed25519.PrivateKey, error) {
@@ -57,7 +52,7 @@ func (k keyFlags) address(ctx context.Context, a *app, c *config.Loaded, named s
 	if err != nil {
 		return intent.Key{}, err
 	}
-	return publicOf(key), nil
+	return key.Address(), nil
 }
 
 func publicOf(k ed25519.PrivateKey) intent.Key { return intent.Key(solana.PrivateKey(k).PublicKey()) }
@@ -67,32 +62,32 @@ type walletNewCmd struct {
 	Key            string `help:"The file to create; default: wallet.json in the home." placeholder:"FILE"`
 	Seal           bool   `help:"Seal it with a passphrase typed at the terminal."`
 	PassphraseFile string `help:"Seal it with the first line of this file, or of /dev/fd/3." placeholder:"FILE"`
+
+	Recover *intent.Key `help:"Find the key of this address from its recovery phrase." placeholder:"ADDRESS"`
 }
 
 func (walletNewCmd) Help() string {
 	return `The key is a Solana keypair file, which solana-keygen, Phantom and others read; only its owner can read it
-(0600), and nothing is overwritten. It is the only way to the wallet's money: back it up.`
+(0600), and nothing is overwritten. It is the only way to the wallet's money: back it up.
+
+With --recover it asks for the phrase without showing it. Without a terminal, it reads the phrase from standard input,
+and the phrase's passphrase, if any, from the second line. It writes nothing unless it finds that address.`
 }
 
 func (n walletNewCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
-	path := n.Key
-	if path == "" {
-		path = filepath.Join(c.Home, walletFile)
-		if err := os.MkdirAll(c.Home, 0o700); err != nil {
-			return fmt.Errorf("making the home: %w", err)
-		}
-	}
-
-	if _, err := os.Lstat(path); !errors.Is(err, fs.ErrNotExist) {
-		return errKeyExists(path)
-	}
-	if err := checkDirectoryOf(path); err != nil {
+	path := keyFlags{Key: n.Key}.path(c)
+	if err := n.checkPath(a, path); err != nil {
 		return err
 	}
 
-	_, key, err := ed25519.GenerateKey(rand.Reader)
+	key, err := n.key(ctx, a)
 	if err != nil {
-		return fmt.Errorf("making the key: %w", err)
+		return fmt.Errorf("%w; nothing was written", err)
+	}
+	if n.Key == "" {
+		if err := os.MkdirAll(c.Home, 0o700); err != nil {
+			return fmt.Errorf("making the home: %w", err)
+		}
 	}
 
 	sealed := n.Seal || n.PassphraseFile != ""
@@ -122,6 +117,34 @@ func (n walletNewCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 	})
 }
 
+// checkPath checks that the key's file can be created, before anything is asked.
+func (n walletNewCmd) checkPath(a *app, path string) error {
+	switch _, err := os.Lstat(path); {
+	case err != nil && n.Key == "": // The home is made later.
+		return nil
+	case err != nil && pasted.IsSecret(n.Key):
+		return badInput("--key names the file to create, and cannot import a key")
+	case !errors.Is(err, fs.ErrNotExist):
+		return errKeyExists(path)
+	}
+
+	err := checkDirectoryOf(path)
+	if _, isProgram := programOf(n.Key); isProgram && err != nil {
+		return badInput("--key: this command writes a file, and cannot use exec:PROGRAM; create that key on its device")
+	} else if isProgram {
+		a.note("warning: this creates a file named %s, which --key then reads instead of running a program\n", path)
+	}
+	return err
+}
+
+// key returns a random key, or the one that --recover names.
+func (n walletNewCmd) key(ctx context.Context, a *app) (ed25519.PrivateKey, error) {
+	if n.Recover != nil {
+		return a.recoverKey(ctx, *n.Recover)
+	}
+	return newKey(), nil
+}
+
 // errKeyExists is the error for a key file that exists, before a passphrase is asked for and after.
 func errKeyExists(path string) error {
 	return fmt.Errorf("%s: %w, and nothing was overwritten; --key FILE makes one elsewhere", path, keys.ErrExists)
@@ -137,6 +160,6 @@ func (w walletAddressCmd) Run(ctx context.Context, a *app, c *config.Loaded) err
 	if err != nil {
 		return err
 	}
-	return a.print(map[string]intent.Key{"wallet": publicOf(key)},
-		func(out io.Writer) { fmt.Fprintln(out, publicOf(key)) })
+	return a.print(map[string]intent.Key{"wallet": key.Address()},
+		func(out io.Writer) { fmt.Fprintln(out, key.Address()) })
 }

@@ -200,7 +200,7 @@ func (t *vaultClient) showMove(w io.Writer, m *holder.Move, cost uint64) {
 
 	showStays(w, m)
 	fmt.Fprintf(w, "costs    at most %s, paid by %s; the rent of the old entries, %s, goes back to its payer\n",
-		formatSOL(cost), publicOf(t.payer), formatSOL(m.Rent))
+		formatSOL(cost), signerAddress(t.payer), formatSOL(m.Rent))
 }
 
 func showStays(w io.Writer, m *holder.Move) {

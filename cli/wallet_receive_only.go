@@ -5,18 +5,16 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/gagliardetto/solana-go"
-
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
 )
 
 type walletReceiveOnlyCmd struct {
-	Mint             string  `arg:"" help:"The mint's symbol or key."`
-	Entry            *uint32 `help:"The entry's number; default: the wallet's first." placeholder:"N"`
-	Off              bool    `help:"Let the entry pay again, which ends the protection."`
-	unwrapFlag       `embed:""`
-	transactionFlags `embed:""`
+	Mint       string  `arg:"" help:"The mint's symbol or key."`
+	Entry      *uint32 `help:"The entry's number; default: the wallet's first." placeholder:"N"`
+	Off        bool    `help:"Let the entry pay again, which ends the protection."`
+	unwrapFlag `embed:""`
+	ownerFlags `embed:""`
 }
 
 func (walletReceiveOnlyCmd) Help() string {
@@ -32,7 +30,7 @@ type receiveOnlyView struct {
 }
 
 func (c walletReceiveOnlyCmd) Run(ctx context.Context, a *app) error {
-	return c.withKeys(ctx, a, func(ctx context.Context, t *vaultClient) error {
+	return c.withOwner(ctx, a, firstStep{}, func(ctx context.Context, t *vaultClient) error {
 		m, e, err := t.entry(ctx, c.Mint, c.Entry)
 		if err != nil {
 			return err
@@ -70,7 +68,7 @@ func (c walletReceiveOnlyCmd) end(ctx context.Context, t *vaultClient, m intent.
 		if err != nil {
 			return err
 		}
-		if err := t.wallet.Cancel(ctx, solana.PrivateKey(t.payer), m.Mint, solana.PrivateKey(t.key), e.Number); err != nil {
+		if err := t.wallet.CancelBy(ctx, t.payer, m.Mint, t.key, e.Number); err != nil {
 			return withTransaction(err)
 		}
 	}

@@ -14,12 +14,12 @@ import (
 )
 
 type walletRequestCmd struct {
-	Amount           string  `arg:"" optional:"" help:"In the mint's own unit, or all. It replaces an earlier request."`
-	Mint             string  `arg:"" optional:"" help:"The mint's symbol or key."`
-	Entry            *uint32 `help:"The entry's number; default: the wallet's first." placeholder:"N"`
-	unwrapFlag       `embed:""`
-	itemFlag         `embed:""`
-	transactionFlags `embed:""`
+	Amount     string  `arg:"" optional:"" help:"In the mint's own unit, or all. It replaces an earlier request."`
+	Mint       string  `arg:"" optional:"" help:"The mint's symbol or key."`
+	Entry      *uint32 `help:"The entry's number; default: the wallet's first." placeholder:"N"`
+	unwrapFlag `embed:""`
+	itemFlag   `embed:""`
+	ownerFlags `embed:""`
 }
 
 func (walletRequestCmd) Help() string {
@@ -35,7 +35,7 @@ func (r walletRequestCmd) Run(ctx context.Context, a *app) error {
 	if err := r.check("AMOUNT MINT", r.Amount, r.Mint); err != nil {
 		return err
 	}
-	return r.withKeys(ctx, a, func(ctx context.Context, t *vaultClient) error {
+	return r.withOwner(ctx, a, firstStep{}, func(ctx context.Context, t *vaultClient) error {
 		if r.Item != nil {
 			return r.item(ctx, t)
 		}
@@ -102,7 +102,7 @@ func (t *vaultClient) request(
 	err = t.approve(ctx, yes, cost, func(w io.Writer) {
 		show(w)
 		showReplacement(w, h, m, &old, r)
-		fmt.Fprintf(w, "costs    at most %s, paid by %s\n", formatSOL(cost), publicOf(t.payer))
+		fmt.Fprintf(w, "costs    at most %s, paid by %s\n", formatSOL(cost), signerAddress(t.payer))
 	})
 	if err != nil {
 		return 0, err
@@ -156,17 +156,17 @@ func (r walletRequestCmd) answer(ctx context.Context, t *vaultClient, m intent.M
 }
 
 type walletCancelCmd struct {
-	Mint             string  `arg:"" optional:"" help:"The mint's symbol or key."`
-	Entry            *uint32 `help:"The entry's number; default: the wallet's first." placeholder:"N"`
-	itemFlag         `embed:""`
-	transactionFlags `embed:""`
+	Mint       string  `arg:"" optional:"" help:"The mint's symbol or key."`
+	Entry      *uint32 `help:"The entry's number; default: the wallet's first." placeholder:"N"`
+	itemFlag   `embed:""`
+	ownerFlags `embed:""`
 }
 
 func (c walletCancelCmd) Run(ctx context.Context, a *app) error {
 	if err := c.check("MINT", c.Mint); err != nil {
 		return err
 	}
-	return c.withKeys(ctx, a, func(ctx context.Context, t *vaultClient) error {
+	return c.withOwner(ctx, a, firstStep{}, func(ctx context.Context, t *vaultClient) error {
 		if c.Item != nil {
 			return c.item(ctx, t)
 		}
@@ -186,7 +186,7 @@ func (c walletCancelCmd) Run(ctx context.Context, a *app) error {
 			return err
 		}
 
-		if err := t.wallet.Cancel(ctx, solana.PrivateKey(t.payer), m.Mint, solana.PrivateKey(t.key), e.Number); err != nil {
+		if err := t.wallet.CancelBy(ctx, t.payer, m.Mint, t.key, e.Number); err != nil {
 			return withTransaction(err)
 		}
 

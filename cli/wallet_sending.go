@@ -69,7 +69,7 @@ func (t *vaultClient) wrapCost(ctx context.Context, base, fees uint64) (wrapped,
 
 	needs := wrapped
 	enough := advice.EnoughSOL(wrapped)
-	if publicOf(t.payer) == t.address() {
+	if signerAddress(t.payer) == t.address() {
 		needs += rent + fees
 		t.expectCost(needs, usualTransactions)
 		enough = t.enough

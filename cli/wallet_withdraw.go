@@ -15,13 +15,13 @@ import (
 )
 
 type walletWithdrawCmd struct {
-	Amount           string  `arg:"" optional:"" help:"In the mint's own unit, or all; default: what is requested."`
-	Mint             string  `arg:"" optional:"" help:"The mint's symbol or key."`
-	Entry            *uint32 `help:"The entry's number; default: the wallet's first." placeholder:"N"`
-	Wait             bool    `help:"Wait until it can be taken, for up to --timeout."`
-	unwrapFlag       `embed:""`
-	itemFlag         `embed:""`
-	transactionFlags `embed:""`
+	Amount     string  `arg:"" optional:"" help:"In the mint's own unit, or all; default: what is requested."`
+	Mint       string  `arg:"" optional:"" help:"The mint's symbol or key."`
+	Entry      *uint32 `help:"The entry's number; default: the wallet's first." placeholder:"N"`
+	Wait       bool    `help:"Wait until it can be taken, for up to --timeout."`
+	unwrapFlag `embed:""`
+	itemFlag   `embed:""`
+	ownerFlags `embed:""`
 }
 
 func (walletWithdrawCmd) Help() string {
@@ -40,7 +40,12 @@ func (c walletWithdrawCmd) Run(ctx context.Context, a *app) error {
 	if err := c.check("[AMOUNT] MINT", c.Mint); err != nil {
 		return err
 	}
-	return c.withKeys(ctx, a, func(ctx context.Context, t *vaultClient) error {
+
+	var first firstStep
+	if c.Amount != "" {
+		first = firstStep{tag: vault.TagRequest, next: "It makes the request. Afterwards, repeat this without the amount."}
+	}
+	return c.withOwner(ctx, a, first, func(ctx context.Context, t *vaultClient) error {
 		if c.Item != nil {
 			return c.item(ctx, t)
 		}
@@ -102,15 +107,15 @@ func (t *vaultClient) showWithdraw(
 		fmt.Fprintf(w, "when     %s\n", r.When())
 	}
 	fmt.Fprintf(w, "costs    about %s, paid by %s; "+
-		"dropping a height that is in the way costs a fee for each of its chunks\n", formatSOL(cost), publicOf(t.payer))
+		"dropping a height that is in the way costs a fee for each of its chunks\n", formatSOL(cost), signerAddress(t.payer))
 }
 
 type walletCloseCmd struct {
-	Mint             string  `arg:"" help:"The mint's symbol or key."`
-	Entry            *uint32 `help:"The entry's number; default: the wallet's first." placeholder:"N"`
-	Wait             bool    `help:"Wait until it can be closed, for up to --timeout."`
-	unwrapFlag       `embed:""`
-	transactionFlags `embed:""`
+	Mint       string  `arg:"" help:"The mint's symbol or key."`
+	Entry      *uint32 `help:"The entry's number; default: the wallet's first." placeholder:"N"`
+	Wait       bool    `help:"Wait until it can be closed, for up to --timeout."`
+	unwrapFlag `embed:""`
+	ownerFlags `embed:""`
 }
 
 func (walletCloseCmd) Help() string {
@@ -128,7 +133,8 @@ type closeView struct {
 }
 
 func (c walletCloseCmd) Run(ctx context.Context, a *app) error {
-	return c.withKeys(ctx, a, func(ctx context.Context, t *vaultClient) error {
+	first := firstStep{tag: vault.TagRequest, next: "It requests everything. Afterwards, repeat this command."}
+	return c.withOwner(ctx, a, first, func(ctx context.Context, t *vaultClient) error {
 		m, e, err := t.entry(ctx, c.Mint, c.Entry)
 		if err != nil {
 			return err
@@ -159,7 +165,7 @@ func (c walletCloseCmd) Run(ctx context.Context, a *app) error {
 			fmt.Fprintf(w, "to       %s\n", destination(h, m))
 			showReplacement(w, h, m, &old, holder.Replace(old, s, vault.Everything))
 			fmt.Fprintf(w, "rent     %s, back to %s\ncosts    at most %s, paid by %s\n",
-				formatSOL(e.Rent), e.Payer, formatSOL(cost), publicOf(t.payer))
+				formatSOL(e.Rent), e.Payer, formatSOL(cost), signerAddress(t.payer))
 		})
 		if err != nil {
 			return err

@@ -75,7 +75,7 @@ func (c walletWithdrawCmd) approveAmount(
 		showReplacement(w, h, m, &old, holder.Replace(old, s, base))
 		fmt.Fprintf(w, "when     once the network knows the request, and after %s whatever the nodes do\n",
 			formatDelay(t.file.WithdrawDelay))
-		fmt.Fprintf(w, "costs    about %s, paid by %s\n", formatSOL(cost), publicOf(t.payer))
+		fmt.Fprintf(w, "costs    about %s, paid by %s\n", formatSOL(cost), signerAddress(t.payer))
 	})
 }
 

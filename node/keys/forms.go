@@ -112,7 +112,7 @@ func otherForm(text string) string {
 	case strings.HasPrefix(text, "{"):
 		return "a JSON object, such as a wallet's keystore or a backup of a node's keys"
 	case phrase >= 12 && len(words) <= 48:
-		return "a recovery phrase, of which `solana-keygen recover` makes a file"
+		return "a recovery phrase, of which `paradox wallet new --recover ADDRESS` makes a file"
 	}
 	return ""
 }

@@ -86,7 +86,7 @@ func TestOneEndpointOfTwoCannotHideAProtection(t *testing.T) {
 		t.Run(name+" from a move", func(t *testing.T) {
 			s := newSiege(t)
 			next := s.found("second")
-			_, err := next.Vault.OpenEntries(t.Context(), s.Key, s.mint.Mint, []intent.Key{s.Address()})
+			_, err := next.Vault.OpenEntriesBy(t.Context(), s.Key, s.mint.Mint, []intent.Key{s.Address()})
 			must(t, err)
 			besieged(t, s.freeze(hidden(s)))
 

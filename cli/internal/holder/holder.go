@@ -12,8 +12,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/gagliardetto/solana-go"
-
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
@@ -37,7 +35,7 @@ type Holder struct {
 	Network *network.File
 
 	// Key owns the money, and Payer pays fees and rent.
-	Key, Payer solana.PrivateKey
+	Key, Payer wallet.Signer
 
 	// Unwrap makes withdrawals pay plain SOL. It is for entries of wrapped SOL only.
 	Unwrap bool

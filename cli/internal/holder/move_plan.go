@@ -32,7 +32,7 @@ type Move struct {
 	from, to *Holder
 	entries  map[intent.Key]uint32 // entries are the wallet's in the successor's vault, by mint.
 	missing  []intent.Mint         // missing are the mints for which it needs an entry there.
-	races    map[Part]*wallet.Race
+	races    map[Part]*race
 	note     func(format string, args ...any)
 }
 

@@ -17,9 +17,9 @@ const feeEntry = 0
 
 // Run takes every part to the successor, and reports each step to note as a line for people.
 func (m *Move) Run(ctx context.Context, note func(format string, args ...any)) error {
-	m.note, m.races = note, map[Part]*wallet.Race{}
+	m.note, m.races = note, map[Part]*race{}
 	for _, p := range m.Parts {
-		m.races[p] = new(wallet.Race)
+		m.races[p] = new(race)
 	}
 	if err := m.prepare(ctx); err != nil {
 		return err
@@ -46,7 +46,7 @@ func (m *Move) Run(ctx context.Context, note func(format string, args ...any)) e
 func (m *Move) prepare(ctx context.Context) error {
 	h := m.from
 	for _, mint := range m.missing {
-		opened, err := m.to.Vault.OpenEntries(ctx, h.Payer, mint.Mint, []intent.Key{h.Address()})
+		opened, err := m.to.Vault.OpenEntriesBy(ctx, h.Payer, mint.Mint, []intent.Key{h.Address()})
 		if err != nil {
 			return fmt.Errorf("%s in %s: %w", mint.Symbol, m.to.Network.Name, err)
 		}
@@ -56,7 +56,7 @@ func (m *Move) prepare(ctx context.Context) error {
 
 	for _, s := range m.Sessions {
 		mint := s.Mint.Mint
-		err := h.Vault.MigrateSession(ctx, h.Payer, h.Key, mint, s.entry, s.Delegation, m.to.Vault, m.entries[mint])
+		err := h.Vault.MigrateSessionBy(ctx, h.Payer, h.Key, mint, s.entry, s.Delegation, m.to.Vault, m.entries[mint])
 		if err != nil {
 			return err
 		}
@@ -82,11 +82,13 @@ func (m *Move) advance(ctx context.Context) (when string, err error) {
 		case wallet.StepRequest:
 			err = p.request(ctx, m.from)
 		case wallet.StepDrop:
-			err = m.from.Vault.DropPending(ctx, m.from.Payer)
+			err = m.from.RollBack(ctx)
 		case wallet.StepTake:
 			arrived, err = p.take(ctx, m, c, s.Amount)
 			if waits = mustWaitAgain(err); waits {
-				m.races[p].Lost()
+				if err := m.races[p].lose(m.from, err); err != nil {
+					return "", err
+				}
 			}
 		}
 
@@ -132,11 +134,11 @@ func (p *movingEntry) status(ctx context.Context, from *Holder) (Status, error) 
 }
 
 func (p *movingEntry) request(ctx context.Context, from *Holder) error {
-	all := wallet.EntryAmount{Owner: from.Key, Entry: p.entry.Number, Amount: vault.Everything}
-	if all.Entry == feeEntry {
-		all.Amount = p.entry.Available
+	all := uint64(vault.Everything)
+	if p.entry.Number == feeEntry {
+		all = p.entry.Available
 	}
-	return from.Vault.Request(ctx, from.Payer, p.mint.Mint, []wallet.EntryAmount{all})
+	return from.Vault.RequestBy(ctx, from.Payer, p.mint.Mint, from.Key, p.entry.Number, all)
 }
 
 // take moves what is in the entry, and closes it once it is empty. What an earlier request protects
@@ -147,7 +149,7 @@ func (p *movingEntry) take(ctx context.Context, m *Move, c *wallet.Client, amoun
 		if e.Requested != vault.Everything && e.Number != feeEntry {
 			c = c.Renewing(vault.Everything)
 		}
-		if err := c.MigrateEntry(ctx, h.Payer, h.Key, p.mint.Mint, e, m.to.Vault, to); err != nil {
+		if err := c.MigrateEntryBy(ctx, h.Payer, h.Key, p.mint.Mint, e, m.to.Vault, to); err != nil {
 			return false, err
 		}
 		m.Report.Money = append(m.Report.Money, MovedMoney{p.mint.Mint, p.mint.Symbol, amount, to})
@@ -156,7 +158,7 @@ func (p *movingEntry) take(ctx context.Context, m *Move, c *wallet.Client, amoun
 	}
 
 	// The runtime refuses a refund that leaves its receiver below the rent minimum. The money has moved.
-	err = c.Close(ctx, h.Payer, p.mint.Mint, h.Key, e.Number)
+	err = c.CloseBy(ctx, h.Payer, p.mint.Mint, h.Key, e.Number)
 	if failed, ok := errors.AsType[*wallet.FailedError](err); ok && failed.Code == 0 && !failed.Expired {
 		m.Leave(fmt.Sprintf("entry %d of %s, which is empty", e.Number, p.mint.Symbol),
 			"%s cannot take its rent of %s back yet; paradox wallet close %s tries again",
@@ -183,11 +185,11 @@ func (p *movingItem) status(ctx context.Context, from *Holder) (Status, error) {
 }
 
 func (p *movingItem) request(ctx context.Context, from *Holder) error {
-	return from.Vault.RequestItem(ctx, from.Payer, from.Key, p.Mint)
+	return from.Vault.RequestItemBy(ctx, from.Payer, from.Key, p.Mint)
 }
 
 func (p *movingItem) take(ctx context.Context, m *Move, c *wallet.Client, _ uint64) (arrived bool, err error) {
-	if err := c.MigrateItem(ctx, m.from.Payer, m.from.Key, p.Item, m.to.Vault); err != nil {
+	if err := c.MigrateItemBy(ctx, m.from.Payer, m.from.Key, p.Item, m.to.Vault); err != nil {
 		return false, err
 	}
 	m.Report.Items = append(m.Report.Items, p.Mint)

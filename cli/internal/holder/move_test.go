@@ -69,7 +69,7 @@ func TestAMoveGoesIntoTheWalletsOwnEntry(t *testing.T) {
 	s := newSiege(t)
 	next := s.found("second")
 	for _, h := range []*holder.Holder{as(next, 'x'), next} { // The number differs from that in the old vault.
-		_, err := next.Vault.OpenEntries(t.Context(), s.Payer, s.mint.Mint, []intent.Key{h.Address()})
+		_, err := next.Vault.OpenEntriesBy(t.Context(), s.Payer, s.mint.Mint, []intent.Key{h.Address()})
 		must(t, err)
 	}
 
@@ -94,7 +94,7 @@ func TestAMoveLeavesAMintThatTheSuccessorDoesNotAccept(t *testing.T) {
 func TestNothingMovesIntoAnEntryThatIsClosing(t *testing.T) {
 	s := newSiege(t)
 	next := s.found("second")
-	_, err := next.Vault.OpenEntries(t.Context(), s.Payer, s.mint.Mint, []intent.Key{s.Address()})
+	_, err := next.Vault.OpenEntriesBy(t.Context(), s.Payer, s.mint.Mint, []intent.Key{s.Address()})
 	must(t, err)
 	_, err = next.Request(t.Context(), s.mint.Mint, owner, vault.Everything)
 	must(t, err)

@@ -61,7 +61,7 @@ func TestARequestThatChangesMeanwhileIsNotExposed(t *testing.T) {
 	s := newSiege(t)
 	s.protect(30)
 	endpoint := &refusing{s, func() {
-		again := []wallet.EntryAmount{{Owner: s.Key, Entry: owner, Amount: 30}}
+		again := []wallet.EntryAmount{{Owner: key('o'), Entry: owner, Amount: 30}}
 		must(t, s.member.Request(t.Context(), key('q'), s.mint.Mint, again))
 		s.settle(thief, thief, 2)
 	}}

@@ -71,7 +71,7 @@ func (h *Holder) Request(ctx context.Context, mint intent.Key, entry uint32, amo
 	var r Replacement
 	var taken, earlier uint64 // earlier is the number of the request that r replaces.
 	request := func(amount uint64) error {
-		return h.Vault.Request(ctx, h.Payer, mint, []wallet.EntryAmount{{Owner: h.Key, Entry: entry, Amount: amount}})
+		return h.Vault.RequestBy(ctx, h.Payer, mint, h.Key, entry, amount)
 	}
 
 	err := h.persist(ctx, func() (Status, error) {
@@ -97,13 +97,13 @@ func (h *Holder) Request(ctx context.Context, mint intent.Key, entry uint32, amo
 		switch racing := c != h.Vault; {
 		case r.Take > 0 && racing && r.Request < vault.ReceiveOnly:
 			// Each late copy would withdraw the rest and request it again. The withdrawal alone exposes nothing.
-			if err := h.unwrapping(c).Withdraw(ctx, h.Payer, mint, h.Key, entry); err != nil {
+			if err := h.unwrapping(c).WithdrawBy(ctx, h.Payer, mint, h.Key, entry); err != nil {
 				return err
 			}
 			return request(r.Request)
 
 		case r.Take > 0:
-			err := h.unwrapping(c).Renewing(r.Request).Withdraw(ctx, h.Payer, mint, h.Key, entry)
+			err := h.unwrapping(c).Renewing(r.Request).WithdrawBy(ctx, h.Payer, mint, h.Key, entry)
 			if f, ok := errors.AsType[*wallet.FailedError](err); !ok || f.Code != vault.NoRequest || racing {
 				return err
 			}

@@ -84,10 +84,10 @@ func startSiege(t *testing.T) *siege {
 	s.Holder = s.found("first")
 	s.at = chain.Addresses(s.Network)
 	s.member = wallet.New(wallet.Config{RPC: client, Addresses: s.at})
-	_, err = s.Vault.OpenEntries(ctx, s.Key, s.mint.Mint, []intent.Key{s.Address()})
+	_, err = s.Vault.OpenEntriesBy(ctx, s.Key, s.mint.Mint, []intent.Key{s.Address()})
 	must(t, err)
 	must(t, s.Vault.Deposit(ctx, nil, s.mint.Mint, []wallet.EntryAmount{
-		{Owner: s.Key, Entry: owner, Amount: 100}, {Owner: key('q'), Entry: thief, Amount: 100},
+		{Owner: key('o'), Entry: owner, Amount: 100}, {Owner: key('q'), Entry: thief, Amount: 100},
 	}))
 	return s
 }
@@ -320,8 +320,8 @@ func TestACopyFromARaceWithdrawsNoMoreThanWasRequested(t *testing.T) {
 func TestACopyFromARaceDepositsNothingAgain(t *testing.T) {
 	s := newSiege(t)
 	next := s.found("second")
-	must(t, s.member.Mint(t.Context(), key('q'), s.mint.Mint, []wallet.Grant{{Owner: s.Key.PublicKey(), Amount: 500}}))
-	_, err := next.Vault.OpenEntries(t.Context(), s.Key, s.mint.Mint, []intent.Key{s.Address()})
+	must(t, s.member.Mint(t.Context(), key('q'), s.mint.Mint, []wallet.Grant{{Owner: key('o').PublicKey(), Amount: 500}}))
+	_, err := next.Vault.OpenEntriesBy(t.Context(), s.Key, s.mint.Mint, []intent.Key{s.Address()})
 	must(t, err)
 	s.protect(90)
 	m, err := holder.PlanMove(t.Context(), s.Holder, next)

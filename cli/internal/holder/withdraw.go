@@ -44,14 +44,14 @@ func (h *Holder) Withdraw(ctx context.Context, m intent.Mint, entry uint32, wait
 	}, func(c *wallet.Client) error {
 		if h.Unwrap { // no token account is left to show what arrived
 			paid = last.Amount
-			return c.Wrapping().Withdraw(ctx, h.Payer, m.Mint, h.Key, entry)
+			return c.Wrapping().WithdrawBy(ctx, h.Payer, m.Mint, h.Key, entry)
 		}
 
 		before, err := c.TokenBalance(ctx, h.Key.PublicKey(), m.Mint)
 		if err != nil {
 			return err
 		}
-		if err := c.Withdraw(ctx, h.Payer, m.Mint, h.Key, entry); err != nil {
+		if err := c.WithdrawBy(ctx, h.Payer, m.Mint, h.Key, entry); err != nil {
 			return err
 		}
 
@@ -77,7 +77,7 @@ func (h *Holder) WithdrawItem(ctx context.Context, mint intent.Key, wait bool) e
 			return s, fmt.Errorf("%w: nothing is requested; paradox wallet request --item %s does", ErrNotYet, mint)
 		}
 		return s, s.checkWait(wait)
-	}, func(c *wallet.Client) error { return c.WithdrawItem(ctx, h.Payer, h.Key, item) })
+	}, func(c *wallet.Client) error { return c.WithdrawItemBy(ctx, h.Payer, h.Key, item) })
 }
 
 // A Closing is how far the closing of an entry has come.
@@ -99,7 +99,7 @@ func (h *Holder) Close(ctx context.Context, mint intent.Key, entry uint32, wait 
 			return r.Status, err
 		}
 		return r.Status, r.checkWait(wait)
-	}, func(c *wallet.Client) error { return h.unwrapping(c).Close(ctx, h.Payer, mint, h.Key, entry) })
+	}, func(c *wallet.Client) error { return h.unwrapping(c).CloseBy(ctx, h.Payer, mint, h.Key, entry) })
 	if errors.Is(err, ErrNotYet) && ctx.Err() == nil {
 		return r, nil
 	}
@@ -110,24 +110,32 @@ func (h *Holder) Close(ctx context.Context, mint intent.Key, entry uint32, wait 
 // persist polls a withdrawal until take succeeds or either function fails, and drops incomplete
 // heights that are in the way. When heights keep holding it up, it also tries while one is pending.
 func (h *Holder) persist(ctx context.Context, poll func() (Status, error), take func(*wallet.Client) error) error {
-	var race wallet.Race
+	var r race
 	for {
 		s, err := poll()
 		if err != nil {
 			return err
 		}
 
-		switch step, c := race.Next(h.Vault, s.WithdrawalStatus); step {
+		step, c := s.Step, h.Vault
+		if !wallet.IsKeyless(h.Key) { // A message that runs later cannot race.
+			step, c = r.Next(h.Vault, s.WithdrawalStatus)
+		}
+
+		switch step {
 		case wallet.StepDrop:
-			if err := h.Vault.DropPending(ctx, h.Payer); err != nil {
+			if err := h.RollBack(ctx); err != nil {
 				return err
 			}
 			continue
 		case wallet.StepTake:
-			if err := take(c); !mustWaitAgain(err) {
+			err := take(c)
+			if !mustWaitAgain(err) {
 				return err
 			}
-			race.Lost()
+			if err := r.lose(h, err); err != nil {
+				return err
+			}
 		}
 
 		if h.Waiting != nil {
@@ -137,6 +145,39 @@ func (h *Holder) persist(ctx context.Context, poll func() (Status, error), take 
 			return fmt.Errorf("%w, but %s: %w", ErrNotYet, s.When(), err)
 		}
 	}
+}
+
+// externalAttempts bounds the attempts of one withdrawal whose signer may be asking a person.
+const externalAttempts = 6
+
+// A race is a withdrawal's race against pending heights.
+type race struct {
+	wallet.Race
+	lost int
+}
+
+// lose records a failed attempt, and returns an error if the holder's signers should not be asked again.
+func (r *race) lose(h *Holder, cause error) error {
+	r.Lost()
+	r.lost++
+	if r.lost >= externalAttempts && (wallet.IsExternal(h.Key) || wallet.IsExternal(h.Payer)) {
+		return fmt.Errorf("%d signed attempts have failed: %w; run the command again", r.lost, cause)
+	}
+	return nil
+}
+
+// RollBack drops the pending height, whose drop time has passed, at the payer's cost.
+func (h *Holder) RollBack(ctx context.Context) error {
+	const remedy = "paradox vault rollback --key FILE rolls it back with any key file that has some SOL"
+	if wallet.IsKeyless(h.Payer) {
+		return fmt.Errorf("%w: a height that was not completed is in the way; %s", ErrNotYet, remedy)
+	}
+
+	err := h.Vault.DropPendingBy(ctx, h.Payer)
+	if err != nil && wallet.IsExternal(h.Payer) {
+		return fmt.Errorf("%w; %s", err, remedy)
+	}
+	return err
 }
 
 // pause waits until the next poll, or until ctx ends.

@@ -34,7 +34,7 @@ func (s *siege) depositItem() intent.Key {
 	must(s.t, s.member.CreateItem(ctx, key('q'), key('i'), s.Key.PublicKey()))
 	item, err := s.Vault.Item(ctx, s.Address(), mint)
 	must(s.t, err)
-	must(s.t, s.Vault.DepositItem(ctx, s.Payer, s.Key, item))
+	must(s.t, s.Vault.DepositItemBy(ctx, s.Payer, s.Key, item))
 	return mint
 }
 
@@ -121,7 +121,7 @@ func TestOnlyItsOwnerTakesAnItemAndOnlyOnce(t *testing.T) {
 	mint := s.depositItem()
 	wantError(t, s.WithdrawItem(ctx, mint, false), holder.ErrNotYet, "nothing is requested")
 
-	must(t, s.Vault.RequestItem(ctx, s.Payer, s.Key, mint))
+	must(t, s.Vault.RequestItemBy(ctx, s.Payer, s.Key, mint))
 	wantError(t, s.WithdrawItem(ctx, mint, false), holder.ErrNotYet, "--wait waits for it")
 
 	s.endDelays()

@@ -3,11 +3,11 @@ package payout
 import (
 	"cmp"
 	"context"
-	"crypto/ed25519"
 	"errors"
 	"slices"
 	"time"
 
+	"github.com/phantom-paradox/paradox/chain/wallet"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
@@ -74,12 +74,7 @@ func (r *run) cancel(ctx context.Context) error {
 
 	var cancels []*intent.Signed
 	for _, row := range rows[max(len(rows)-cancelsAtOnce, 0):] {
-		b := draft.Builder{From: r.Wallet(), Signer: r.Wallet(), Now: r.Now()}
-		i, err := b.Cancel(r.Network, row.nonce)
-		if err != nil {
-			return err
-		}
-		s, err := intent.Sign(ed25519.PrivateKey(r.Key), r.Network, *i)
+		s, err := r.cancelOf(row.nonce)
 		if err != nil {
 			return err
 		}
@@ -96,4 +91,23 @@ func (r *run) cancel(ctx context.Context) error {
 		r.obstacle, err = err, nil
 	}
 	return err
+}
+
+// cancelOf returns a signed cancel of a nonce.
+func (r *run) cancelOf(nonce uint64) (*intent.Signed, error) {
+	if s := r.cancels[nonce]; s != nil && r.Now().Unix() < (s.Created+s.Expires)/2 {
+		return s, nil
+	}
+
+	b := draft.Builder{From: r.Wallet(), Signer: r.Wallet(), Now: r.Now()}
+	i, err := b.Cancel(r.Network, nonce)
+	if err != nil {
+		return nil, err
+	}
+
+	s, err := r.signIntent(i)
+	if err == nil && wallet.IsExternal(r.Key) {
+		r.cancels[nonce] = s
+	}
+	return s, err
 }

@@ -34,8 +34,8 @@ type Vault interface {
 	CheckPayees(ctx context.Context, owners []intent.Key, mints []intent.Mint) (map[intent.Key]error, error)
 	Lamports(ctx context.Context, owner solana.PublicKey) (uint64, error)
 	OpenEntriesCost(ctx context.Context, n int) (rent, fees uint64, err error)
-	OpenEntries(
-		ctx context.Context, payer solana.PrivateKey, mint intent.Key, owners []intent.Key,
+	OpenEntriesBy(
+		ctx context.Context, payer wallet.Signer, mint intent.Key, owners []intent.Key,
 	) (map[intent.Key]uint32, error)
 }
 
@@ -50,7 +50,7 @@ type Payout struct {
 	Dir    string
 	Rounds *facts.Rounds
 	// Key is the wallet's. RentPayer pays for the entries that are opened.
-	Key, RentPayer solana.PrivateKey
+	Key, RentPayer wallet.Signer
 
 	// RetryFailed signs each row again that an earlier run left [Failed]: under its nonce, or under a new one if a
 	// receipt shows that another intent has used that.

@@ -3,7 +3,6 @@ package payout
 import (
 	"cmp"
 	"context"
-	"crypto/ed25519"
 	"errors"
 	"fmt"
 	"net/http"
@@ -12,6 +11,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/chain/wallet"
+	"github.com/phantom-paradox/paradox/cli/internal/execkey"
 	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
@@ -59,6 +59,10 @@ type run struct {
 	obstacle error
 	// ended counts the rows that are paid, or have left the run otherwise.
 	ended int
+	// signing is the time that an external signer has taken in the current step. The timeout does not count it.
+	signing time.Duration
+	// cancels has an external signer's latest cancel of each nonce, so that it is not asked again in every step.
+	cancels map[uint64]*intent.Signed
 }
 
 // Run opens the missing entries of a plan and pays the rows. It returns when each has ended; their
@@ -79,6 +83,7 @@ func (p *Payout) Run(ctx context.Context, plan *Plan) error {
 	r := &run{
 		Payout: p, queued: p.Sheet.In(Unpaid), retry: map[*Row]bool{}, renewed: map[*Row]bool{},
 		failedBefore: map[*Row]bool{}, warnings: map[*Row]string{}, foreignAtPlan: len(p.past.Foreign),
+		cancels: map[uint64]*intent.Signed{},
 	}
 	for _, row := range append(p.Sheet.In(Pending), p.Sheet.In(Failed)...) {
 		switch {
@@ -95,6 +100,8 @@ func (p *Payout) Run(ctx context.Context, plan *Plan) error {
 		if err := r.step(ctx); err != nil {
 			return err
 		}
+		since = since.Add(r.signing)
+		r.signing = 0
 		p.Progress("paid", len(p.Sheet.In(Paid)), len(p.Sheet.Rows)-len(p.Sheet.In(Invalid)))
 
 		switch {
@@ -121,7 +128,7 @@ func (p *Payout) openEntries(ctx context.Context, plan *Plan) error {
 	opened := 0
 	for _, t := range plan.Totals {
 		for owners := range slices.Chunk(t.missing, ledger.PageEntries) {
-			_, err := p.Chain.OpenEntries(ctx, p.RentPayer, t.Mint.Mint, owners)
+			_, err := p.Chain.OpenEntriesBy(ctx, p.RentPayer, t.Mint.Mint, owners)
 			if errors.Is(err, wallet.ErrNoSOL) {
 				return fmt.Errorf("%w: %s needs up to %s", err, p.RentPayer.PublicKey(), formatSOL(plan.enough))
 			}
@@ -306,12 +313,20 @@ func (r *run) checkRivals(ctx context.Context) error {
 
 // sign signs an intent, and notes it as one of this home's.
 func (r *run) sign(row *Row, i *intent.Intent) (*intent.Signed, error) {
-	s, err := intent.Sign(ed25519.PrivateKey(r.Key), r.Network, *i)
+	s, err := r.signIntent(i)
 	if err == nil {
 		r.past.Add(s, false, row.Reference)
 		r.renewed[row] = true
 	}
 	return s, err
+}
+
+// signIntent signs with the wallet's key, and counts the time that an external signer takes.
+func (r *run) signIntent(i *intent.Intent) (*intent.Signed, error) {
+	if wallet.IsExternal(r.Key) {
+		defer func(start time.Time) { r.signing += time.Since(start) }(time.Now())
+	}
+	return client.SignIntent(execkey.Texts(r.Key), r.Network, *i)
 }
 
 // note updates a row by the outbox's answer. It returns an error that ends the run.

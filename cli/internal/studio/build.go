@@ -5,7 +5,6 @@ package studio
 import (
 	"cmp"
 	"context"
-	"crypto/ed25519"
 	"errors"
 	"fmt"
 	"os"
@@ -13,7 +12,9 @@ import (
 	"unicode/utf8"
 
 	"github.com/dustin/go-humanize"
+	"github.com/gagliardetto/solana-go"
 
+	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/catalogue"
 	"github.com/phantom-paradox/paradox/internal/usererr"
@@ -30,7 +31,7 @@ type Options struct {
 	Prefix  string  // Prefix begins every key.
 	Terms   *string // Terms, unless it is nil, begins the terms of every item's card.
 	Network *intent.Network
-	Key     ed25519.PrivateKey
+	Key     client.Signer
 	Now     time.Time
 }
 
@@ -180,7 +181,17 @@ func (b *builder) publish(ctx context.Context, index *catalogue.Index) (*Built, 
 		return nil, err
 	}
 
-	signed := catalogue.Sign(b.Key, b.site.network, b.Domain, c, b.Now.Unix())
+	signed := catalogue.Signed{
+		Version: catalogue.Version, Network: b.site.network.Hash, Issuer: solana.PublicKey(b.Key.Address()),
+		Domain: b.Domain, Index: c, Created: b.Now.Unix(),
+	}
+
+	signature, err := client.SignText(b.Key, string(signed.Text(b.site.network)))
+	if err != nil {
+		return nil, err
+	}
+
+	signed.Signature = solana.Signature(signature)
 
 	read := b.site.readBack(ctx, signed)
 	if err := read.Err(); err != nil {
@@ -209,7 +220,10 @@ func (b *builder) publish(ctx context.Context, index *catalogue.Index) (*Built, 
 
 // isCurrent reports whether an earlier statement differs from the new one only in its time, and so can stay.
 func (b *builder) isCurrent(earlier, next catalogue.Signed) bool {
-	return earlier == catalogue.Sign(b.Key, b.site.network, next.Domain, next.Index, earlier.Created)
+	next.Created = earlier.Created
+	next.Signature = earlier.Signature
+
+	return earlier == next && intent.HasSigned(next.Issuer, next.Text(b.site.network), next.Signature)
 }
 
 func (b *builder) warnings(list *catalogue.List, size int64) []string {

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/catalogue"
 	"github.com/phantom-paradox/paradox/internal/usererr"
@@ -29,8 +30,8 @@ func must(t testing.TB, err error) {
 	}
 }
 
-func keyOfSeed(seed byte) ed25519.PrivateKey {
-	return ed25519.NewKeyFromSeed(bytes.Repeat([]byte{seed}, 32))
+func keyOfSeed(seed byte) client.Signer {
+	return client.KeySigner(ed25519.NewKeyFromSeed(bytes.Repeat([]byte{seed}, 32)))
 }
 
 func writeFiles(t *testing.T, dir string, content files) {

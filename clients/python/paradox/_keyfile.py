@@ -72,7 +72,7 @@ def _other_form(text: str) -> str:
     if text.startswith("{"):
         return "a JSON object, such as a wallet's keystore"
     if sum(bool(re.fullmatch("[A-Za-z][a-z]{2,7},?", word)) for word in text.split()) >= 12:
-        return "a recovery phrase, of which `solana-keygen recover` makes a file"
+        return "a recovery phrase, of which `paradox wallet new --recover ADDRESS` makes a file"
     return ""
 
 

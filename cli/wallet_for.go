@@ -1,0 +1,75 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/gagliardetto/solana-go/base58"
+
+	"github.com/phantom-paradox/paradox/chain/vault"
+	"github.com/phantom-paradox/paradox/chain/wallet"
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+// ownerFlags are the flags of commands whose transactions a key signs, or a multisig imports.
+type ownerFlags struct {
+	transactionFlags `embed:""`
+
+	For string `help:"Print the next transaction for this multisig to import, and send nothing." placeholder:"ADDRESS"`
+}
+
+// A messageView is the answer of a command with --for.
+type messageView struct {
+	Wallet  intent.Key `json:"wallet"`
+	Message string     `json:"message"` // Message is in base58.
+	// Next is set if the message is only a first step, and says how to go on once it has run.
+	Next string `json:"next,omitempty"`
+}
+
+// A firstStep is an instruction of the vault after which a command is not complete, and what follows it.
+type firstStep struct {
+	tag  vault.Tag
+	next string
+}
+
+// withOwner is withKeys. With --for, fn ends at its first transaction, which is printed.
+func (o ownerFlags) withOwner(
+	ctx context.Context, a *app, first firstStep, fn func(ctx context.Context, t *vaultClient) error,
+) error {
+	if o.For == "" {
+		return o.withKeys(ctx, a, fn)
+	}
+
+	if o.Payer != "" {
+		return badInput("--payer cannot be used with --for, whose address is the message's only signer and pays any rent")
+	}
+
+	return o.withVault(ctx, a, func(ctx context.Context, t *vaultClient) error {
+		owner, err := lookUpAddress(t.config.Home, o.For)
+		if err != nil {
+			return fmt.Errorf("--for: %w", err)
+		}
+
+		t.key = wallet.Keyless(owner)
+		t.payer = t.key
+		err = fn(ctx, t)
+
+		unsent, ok := errors.AsType[*wallet.UnsentError](err)
+		if !ok {
+			return err
+		}
+
+		view := messageView{Wallet: owner, Message: base58.Encode(unsent.Message)}
+		a.note("Nothing was sent. Import the message into the tools of %s, and execute it once.\n", owner)
+
+		if first.next != "" && slices.Contains(unsent.Tags, first.tag) {
+			view.Next = first.next
+			a.note("%s\n", view.Next)
+		}
+
+		return a.print(view, func(w io.Writer) { fmt.Fprintln(w, view.Message) })
+	})
+}
