@@ -168,6 +168,7 @@ func (c payoutCmd) pay(ctx context.Context, a *app, p *payout.Payout, book conta
 	if err != nil {
 		return err
 	}
+	a.note("%s", p.Unlisted())
 	p.Sheet.Reading.Warnings = p.Sheet.Guesses()
 	obstacle := errors.Join(plan.Doubt(), plan.Shortfall())
 	if n := len(p.Sheet.Problems()); n > 0 && !c.SkipProblems {
