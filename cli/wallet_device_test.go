@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/gagliardetto/solana-go"
@@ -52,6 +53,11 @@ func newDevice(t *testing.T, keyFile string) *device {
 	script := fmt.Sprintf(`#!/bin/sh
 if [ $1 != address ]; then echo $1 >> "$0.log"; n=$(wc -l < "$0.log"); . "$0.fault"; fi
 %s=%q exec %q $1`, asDevice, keyFile, self(t))
+
+	// A process that another test forks now would hold the file open, and keep it from being run.
+	syscall.ForkLock.RLock()
+	defer syscall.ForkLock.RUnlock()
+
 	must(t, os.WriteFile(path, []byte(script), 0o700))
 
 	d := &device{t: t, path: path, flag: "--key=exec:" + path}

@@ -123,3 +123,21 @@ func TestNoErrorRepeatsAPastedSecret(t *testing.T) {
 		s.expect(2, name, "wallet", "address", "--key", name)
 	}
 }
+
+func TestASigningProgramSignsACatalogue(t *testing.T) {
+	s := newShell(t)
+	s.env = []string{"PATH=" + os.Getenv("PATH"), "PARADOX_HOME=" + s.home, "PARADOX_NETWORK=" + s.networkFile()}
+	s.expect(0, "", "wallet", "new")
+
+	d := newDevice(t, filepath.Join(s.home, walletFile))
+	cards := t.TempDir()
+	site := t.TempDir()
+	must(t, os.WriteFile(filepath.Join(cards, "cup.json"), []byte(`{"name":"Cup"}`), 0o600))
+
+	for range 2 {
+		s.expect(0, "Cup", "catalogue", "build", cards, "--out", site, "--domain=studio.example", d.flag)
+		d.wantRequests(1)
+	}
+
+	s.expect(0, "no fault", "catalogue", "check", site)
+}
