@@ -84,7 +84,8 @@ func (d walletDepositCmd) item(ctx context.Context, t *vaultClient) error {
 	cost := rent + t.wallet.Fees(ctx)
 	err = t.approve(ctx, d.Yes, cost, func(w io.Writer) {
 		fmt.Fprintf(w, "deposit  item %s\nfrom     %s\ninto     the vault of %s\n", itemLabel(i), t.address(), t.net.Name)
-		fmt.Fprintf(w, "costs    at most %s, paid by %s; %s of it come back to the owner who withdraws it\n", formatSOL(cost), signerAddress(t.payer), formatSOL(rent))
+		fmt.Fprintf(w, "costs    at most %s, paid by %s; %s of it come back to the owner who withdraws it\n",
+			formatSOL(cost), signerAddress(t.payer), formatSOL(rent))
 	})
 
 	if err != nil {

@@ -52,10 +52,12 @@ func (c *Client) unsent(ctx context.Context, u *unit) error {
 		return err
 	}
 
-	out := new(UnsentError)
-	if out.Message, err = tx.Message.MarshalBinary(); err != nil {
+	message, err := tx.Message.MarshalBinary()
+	if err != nil {
 		return fmt.Errorf("encoding a message: %w", err)
 	}
+
+	out := &UnsentError{Message: message}
 
 	for _, ix := range tx.Message.Instructions {
 		if tx.Message.AccountKeys[ix.ProgramIDIndex] == c.cfg.Addresses.Program {

@@ -58,7 +58,8 @@ func (u *unit) addSignatures(tx *solana.Transaction) error {
 			return fmt.Errorf("it needs the key of %s", key)
 		}
 
-		if tx.Signatures[i], err = signVerified(signers[at], message); err != nil {
+		tx.Signatures[i], err = signVerified(signers[at], message)
+		if err != nil {
 			return err
 		}
 	}

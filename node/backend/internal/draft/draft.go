@@ -28,7 +28,7 @@ type Drafter struct {
 	wallets *wallet.Client // nil without RPC endpoints
 	log     *slog.Logger
 
-	indexes map[intent.Key]*wallet.EntryIndex // indexes has one for each mint. They grow only while the node is not synced.
+	indexes map[intent.Key]*wallet.EntryIndex // indexes are by mint, and grow only while the node is not synced.
 }
 
 // New returns a Drafter. With a nil pool, it refuses every request as not ready.
