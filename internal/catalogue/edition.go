@@ -17,6 +17,7 @@ type Edition struct {
 	types map[CID]string // types has the media type of every file.
 
 	spellings map[string]string // spellings has the keys of the items by their lower case.
+	sprites   map[CID]bool
 }
 
 // A Kind is a key with its card. A key that ends in a hyphen describes all names that begin with it.
@@ -34,6 +35,9 @@ func (e *Edition) Kind(name string) (Kind, bool) {
 
 	return Kind{Key: key, Card: e.cards[card]}, key != ""
 }
+
+// IsSprite reports whether one of its pictures is small enough to be pixel art.
+func (e *Edition) IsSprite(picture CID) bool { return e.sprites[picture] }
 
 // Files yields the CIDs of the index, the cards and the pictures.
 func (e *Edition) Files() iter.Seq[CID] { return maps.Keys(e.types) }

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"image"
 	"image/jpeg"
 	"image/png"
 	"unicode/utf8"
@@ -21,6 +22,8 @@ const (
 	MaxPictureSize = 256 << 10
 	// MaxPictureSide bounds its width and height. A small file can unpack to a gigabyte of pixels in a browser.
 	MaxPictureSide = 512
+	// maxSpriteSide is the longest side of a picture that counts as pixel art. Sprites are rarely larger.
+	maxSpriteSide = 128
 	// maxDepth bounds the nesting of JSON. Metaplex's deepest field is at level 4.
 	maxDepth = 16
 )
@@ -94,6 +97,13 @@ func PictureType(file []byte) (string, error) {
 	}
 
 	return mediaType, nil
+}
+
+// isSprite reports whether a picture is so small that it should be enlarged without smoothing.
+func isSprite(file []byte) bool {
+	header, _, err := image.DecodeConfig(bytes.NewReader(file))
+
+	return err == nil && max(header.Width, header.Height) <= maxSpriteSide
 }
 
 func tooLarge(limit int) error { return fmt.Errorf("it is larger than the limit of %d KiB", limit>>10) }

@@ -87,7 +87,7 @@ func (r Reader) Read(ctx context.Context, list []Signed) *Reading {
 }
 
 func (p *pass) edition(ctx context.Context, s Signed) (e *Edition, ok bool) {
-	e = &Edition{Signed: s, cards: map[CID]*Card{}, types: map[CID]string{s.Index: TypeJSON}}
+	e = &Edition{Signed: s, cards: map[CID]*Card{}, types: map[CID]string{s.Index: TypeJSON}, sprites: map[CID]bool{}}
 	index := wanted{s.Index: "the index of " + s.Issuer.String()}
 
 	hasIndex := p.fetchAll(ctx, index, MaxIndexSize, func(_ CID, file []byte) (err error) {
@@ -111,6 +111,7 @@ func (p *pass) edition(ctx context.Context, s Signed) (e *Edition, ok bool) {
 	})
 	hasPictures := p.fetchAll(ctx, e.wantedPictures(), MaxPictureSize, func(c CID, file []byte) (err error) {
 		e.types[c], err = PictureType(file)
+		e.sprites[c] = err == nil && isSprite(file)
 
 		return err
 	})

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { addWallet } from './ghost.js';
 import { deadline } from './network.js';
 import { startProxy } from './proxy.js';
-import { domain, freePort, series, withShop } from './studio.js';
+import { domain, freePort, series, until, withShop } from './studio.js';
 
 const [phone, desktop] = [{ width: 390, height: 664 }, { width: 1200, height: 800 }];
 const terms = 'A new owner pays the game 5 % of the price to use it.';
@@ -136,7 +136,7 @@ async function swapDuringAnAuction ({ client, base, publish, buyer, seller: { si
   await buyer.sees('#made-bids li:has(img):not(:has(.changed))', '3 TUSD for Ember Bowl cup-ember-1');
 
   const name = `كأس <b>${'W'.repeat(50)}`;
-  await publish({ 'cup-ember-': { name, image: 'cup-bronze-.png' } });
+  await publish({ 'cup-ember-': { name, image: 'cup-bronze-.png' }, 'cup-bronze-': { terms } });
   await buyer.sees('#made-bids li', changed);
   await buyer.sees('#made-bids bdi', name);
   await buyer.page.goto(lot.link);
@@ -144,6 +144,82 @@ async function swapDuringAnAuction ({ client, base, publish, buyer, seller: { si
   await buyer.fits('auction');
   await buyer.go('/market');
   await buyer.fits('long-name');
+}
+
+/** Has another wallet buy an offer, and returns when that has settled. */
+async function snatch ({ client, rival }, ask) {
+  await client.waitFor(await client.buy({ signer: rival.signer, ask, mint: 'TUSD', amount: '0.02' }), 'settled', until());
+}
+
+/** Lets the rival win between the buyer's signature and its arrival at the node. */
+const loseNextPurchase = (stage, ask) => stage.buyer.page.route('**/api/intents', async (route) => {
+  await snatch(stage, ask);
+  await route.continue();
+}, { times: 1 });
+
+async function loseARaceAndBuyTheNext (stage) {
+  const { client, buyer, rival, studio } = stage;
+  await stage.stock(studio, Array.from({ length: 7 }, (_, n) => ({ item: `cup-dragon-1${n}`, amount: '0.02' })));
+  const kind = `/catalogue/${studio.signer.address}?kind=cup-dragon-`;
+  const shown = (list) => buyer.page.locator(`${list} li[data-id]`, { hasText: 'from the studio' }).first().getAttribute('data-id');
+
+  await buyer.go(kind);
+  await buyer.follow('Buy');
+  const first = await shown('#deal-asks');
+  const { intent: { item } } = await client.status(first);
+
+  // While the node's answers do not show the rival's sale as final, the signed purchase could still settle.
+  await buyer.page.route(`**/api/intents/${first}*`, async (route) => {
+    const json = await (await route.fetch()).json();
+    await route.fulfill({ json: json.state === 'settled' ? { ...json, state: 'accepted' } : json });
+  });
+  await loseNextPurchase(stage, first);
+  await buyer.press('Buy for 0.02 TUSD');
+  await buyer.sees('#notice-text', /^The offer of .*cup-dragon.* is no longer open.$/);
+  await client.ask({ signer: rival.signer, item, mint: 'TUSD', amount: '0.019' });
+  await buyer.page.reload();
+  await buyer.sees('#deal-text', /can still go through|next offer/);
+  assert.deepEqual(await buyer.texts('#deal-asks button'), [], 'the buttons while the first purchase can settle');
+
+  await buyer.page.unrouteAll({ behavior: 'wait' });
+  await buyer.sees('#deal-text', 'It has been sold. You paid nothing. Here is the next offer');
+  await buyer.sees('#deal-asks', /from the studio.*Terms: A new owner/);
+  await buyer.fits('missed');
+  await buyer.press('Buy for 0.02 TUSD');
+  await buyer.sees('#deal-text', /^It has been sold. It is yours.$/);
+
+  await buyer.go(kind);
+  assert.deepEqual((await buyer.texts('#asks .sale')).slice(0, 2), ['resale', 'from the studio']);
+  await buyer.fits('resale');
+
+  await buyer.go('/wallet');
+  await buyer.tab('Market');
+  const second = await shown('#asks');
+  await loseNextPurchase(stage, second);
+  await buyer.page.click(`#asks [data-id=${second}] button`);
+  await buyer.sees('#asks li:first-child', 'is no longer on offer. You paid nothing. Here is the next offer');
+  await buyer.sees('#asks li:nth-child(2) button', 'Buy for 0.02 TUSD');
+  await buyer.fits('missed-in-list');
+  assert.equal((await client.asks({ from: studio.signer.address, name: 'cup-dragon-1' })).length, 4, 'the offers that are left');
+}
+
+async function sellBesideACopy ({ buyer, studio }) {
+  const choices = (await buyer.texts('#sell option')).filter((text) => text.startsWith('cup-dragon-1 ')).sort();
+  assert.match(choices.join(), /^cup-dragon-1 \(not listed here, issued by .*\),cup-dragon-1 \(studio.example\): Dragon Sword$/);
+
+  const item = `${studio.signer.address}/cup-dragon-1`;
+  await buyer.page.selectOption('#sell [name=item]', item);
+  await buyer.sees('#sell .preview', /studio.example.*6 offers from 0.019 TUSD.*Terms: A new owner/);
+  await buyer.seesPicture('#sell');
+  await buyer.fits('sell');
+}
+
+async function readChangedTerms ({ buyer, studio }) {
+  for (const path of ['/item/', '/wallet#item:']) {
+    await buyer.go(`${path}${studio.signer.address}/cup-bronze-1`);
+    await buyer.sees('.changed', "The issuer changed this item's terms on");
+    assert.doesNotMatch((await buyer.texts(':is(#asks, #deal) .changed')).join(), changed);
+  }
 }
 
 async function buyWithoutACard ({ buyer, seller }) {
@@ -178,10 +254,14 @@ test('a player finds, buys and bids on pictured items beside a copy', { timeout:
 
   const port = await freePort();
   shop.defer((await startProxy(net.directory, port, shop.host)).stop);
-  const stage = { ...shop, base: `http://127.0.0.1:${port}/paradox`, faults: [] };
+  const stage = { ...shop, rival: stranger, base: `http://127.0.0.1:${port}/paradox`, faults: [] };
   stage.buyer = await onPhone(stage, player);
   stage.seller = await onPhone(stage, studio);
 
-  for (const step of [buyBesideACopy, searchInTheWallet, offerForLong, swapDuringAnAuction, buyWithoutACard, openACopyOfThePage]) await step(stage);
+  const steps = [
+    buyBesideACopy, searchInTheWallet, offerForLong, swapDuringAnAuction, readChangedTerms, buyWithoutACard, openACopyOfThePage,
+    loseARaceAndBuyTheNext, sellBesideACopy,
+  ];
+  for (const step of steps) await step(stage);
   assert.deepEqual(stage.faults, [], 'errors of the pages, and requests that they must not make');
 }));

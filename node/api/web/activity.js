@@ -89,6 +89,9 @@ export const unsettled = () =>
       : [],
   );
 
+/** Returns the account's purchases, including those that have ended lately, each with the id of its offer. */
+export const purchases = () => rows.flatMap(({ id, intent }) => (intent?.kind === "buy" ? [{ id, ask: intent.ask }] : []));
+
 /**
  * Returns an intent in words for the person.
  * @param {Intent} intent
@@ -122,6 +125,12 @@ export function explainStatus(status) {
   }
   if (status.state === "pending" && status.why?.blockedBy !== undefined && !status.voided) {
     return "It waits behind an earlier payment that your balance does not cover. Cancel that one, or deposit more.";
+  }
+  const hasNoOffer = "why" in status && ["ask_taken", "unknown_ask"].includes(status.why?.code ?? "");
+  if (hasNoOffer && status.intent?.kind !== "ask" && !status.voided && !status.confirmed) {
+    return status.state === "dropped"
+      ? "Someone else was faster, or the offer was withdrawn. You paid nothing for it."
+      : "The offer seems to be sold or withdrawn. Until that is final, your purchase can still go through.";
   }
   const proof = "accepted" in status ? "receipt" : status.confirmed && "confirmation";
   const checked = proof ? ` The ${proof} was checked in this browser.` : "";

@@ -8,6 +8,7 @@ import { readAmount } from "./input.js";
 import { client, mintNamed } from "./network.js";
 import { explain, failed, onSubmit, quiet, report } from "./notice.js";
 import { findLinks } from "./paradox.js";
+import { addPreview } from "./preview.js";
 import { replacePrices, watchStanding } from "./prices.js";
 import { readItem } from "./sell.js";
 
@@ -106,6 +107,7 @@ async function openLot() {
 export function startAuctions() {
   onSubmit(lotForm, openLot);
   watchStanding(lotForm, readLeast);
+  addPreview(lotForm, () => field(lotForm, "item").value);
   onSubmit(takeForm, takeLinks);
   field(takeForm, "files").onchange = () => takeFiles().catch(failed);
 }

@@ -87,7 +87,7 @@ function drawRow(signed, lines, buttons) {
  */
 function drawItemRow(signed, { before, after, state }, buttons) {
   const { item } = signed;
-  const lines = [drawName(item, before), drawOrigin(item, { after }), make("span", "soft", state)];
+  const lines = [drawName(item, before), drawOrigin(item, { after, seller: signed.seller }), make("span", "soft", state)];
   const row = drawRow(signed, [...lines, ...drawConditions(item)], buttons);
   row.prepend(drawArt(item));
   return row;

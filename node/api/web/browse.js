@@ -1,6 +1,7 @@
 // What the wallet page's market reads: the offers that concern the account, and the node's grid of kinds.
 import { signer } from "./account.js";
-import { isServedByNode } from "./cards.js";
+import { isServedByNode, readCard } from "./cards.js";
+import { tokenOf } from "./names.js";
 import { client } from "./network.js";
 
 /** @import { AskFilter, AskPage, OpenAsk } from "./paradox.js" */
@@ -47,6 +48,31 @@ export async function readOffers(filter, after) {
 export const marketAddress = ({ name = "", issuer = "", order = "price" }) =>
   `market?${new URLSearchParams({ name, issuer, order })}`;
 
+/** @param {string} address is that of one of the node's pages. */
+async function readPage(address) {
+  const answer = await fetch(address, { headers: { accept: "text/html" }, signal: AbortSignal.timeout(timeout) });
+  return new DOMParser().parseFromString(await answer.text(), "text/html");
+}
+
+/**
+ * Reads the node's page of an item's kind: the sentence with its lowest prices, and its cheapest offers, of which
+ * equal ones come in random order. An item without a card has no kind.
+ * @param {string} item
+ * @param {string} [mint] selects the offers.
+ */
+export async function readKind(item, mint = "") {
+  const card = await readCard(item);
+  if (card === undefined || tokenOf(item)) return undefined;
+
+  const page = await readPage(`catalogue/${item.split("/")[0]}?${new URLSearchParams({ kind: card.key, mint })}`);
+  const supply = page.querySelector(".supply")?.textContent;
+  const offers = [...page.querySelectorAll("#asks [data-seller]")].map((buy) => ({
+    id: `${buy.getAttribute("href")}`.split("#buy:")[1],
+    seller: `${buy.getAttribute("data-seller")}`,
+  }));
+  return supply ? { card, supply, offers } : undefined;
+}
+
 /**
  * Reads the first tiles of the node's market. The node that has served this page has also escaped their text.
  * @param {AskFilter} filter
@@ -55,8 +81,6 @@ export const marketAddress = ({ name = "", issuer = "", order = "price" }) =>
 export async function readKinds(filter) {
   if (!isServedByNode || filter.goods !== "items") return [];
 
-  const options = { headers: { accept: "text/html" }, signal: AbortSignal.timeout(timeout) };
-  const answer = await fetch(marketAddress(filter), options);
-  const page = new DOMParser().parseFromString(await answer.text(), "text/html");
+  const page = await readPage(marketAddress(filter));
   return [...(page.getElementById("kinds")?.querySelectorAll("li") ?? [])].slice(0, mostKinds);
 }

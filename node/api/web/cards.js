@@ -4,6 +4,7 @@ import { poll } from "./poll.js";
 /**
  * @typedef {object} Card
  * @property {string} name
+ * @property {string} key names its kind among the issuer's.
  * @property {string} [domain] is absent for a card from a folder.
  * @property {string} [terms]
  * @property {string} [picture] is a CID.
@@ -12,7 +13,9 @@ import { poll } from "./poll.js";
 /**
  * @typedef {object} Entry
  * @property {Card} [card]
- * @property {number} [changed] is when the item lost its card or got another, in unix seconds.
+ * @property {number} [terms_changed] is when its terms changed, in unix seconds.
+ * @property {number} [appearance_changed] is when it lost its card, or the rest of that changed.
+ * @property {string} [similar_key] would describe it if case did not matter.
  * @property {boolean} [isUnlisted] is set if the node has catalogues, and none describes the item.
  */
 
@@ -53,8 +56,17 @@ async function read(items) {
   /** @type {{ has_catalogues?: boolean, cards: (Entry & { item: string })[] }} */
   const { has_catalogues: hasCatalogues, cards } = await answer.json();
   const before = JSON.stringify(items.map(entryOf));
-  for (const { item, card, changed } of cards) entries.set(item, { card, changed, isUnlisted: hasCatalogues && !card });
+  for (const { item, ...entry } of cards) entries.set(item, { ...entry, isUnlisted: hasCatalogues && !entry.card });
   if (JSON.stringify(items.map(entryOf)) !== before) for (const listener of listeners) listener();
+}
+
+/**
+ * Returns an item's card, also if the page does not show the item.
+ * @param {string} item
+ */
+export async function readCard(item) {
+  if (isServedByNode && entryOf(item).isUnlisted === undefined) await read([item]);
+  return entryOf(item).card;
 }
 
 /** @param {Set<string>} items */

@@ -10,10 +10,11 @@ import { short, showRows } from "./controls.js";
 import { whereDepositIs } from "./depositnote.js";
 import { at, make, plain } from "./dom.js";
 import { drawArt, drawConditions, drawName, drawOrigin } from "./labels.js";
+import { readMiss } from "./missed.js";
 import { goodsName, itemName, tokenOf } from "./names.js";
 import { client, money, node } from "./network.js";
 import { explain } from "./notice.js";
-import { drawOffer, isBuying, nameTokens, readOffer } from "./offers.js";
+import { drawOffer, hasRun, isBuying, nameTokens, onBuy, readOffer } from "./offers.js";
 import { findLinks, splitItem } from "./paradox.js";
 import { poll } from "./poll.js";
 import { secondsUntil } from "./time.js";
@@ -25,7 +26,9 @@ import { onVault } from "./vault.js";
  * @typedef {object} Deal
  * @property {string} title
  * @property {string} [item]
+ * @property {string} [seller]
  * @property {string} [says]
+ * @property {import("./missed.js").Miss} [miss] is set if the account has not got the offer of a link to buy.
  * @property {readonly OpenAsk[]} [asks] can be bought.
  * @property {{ name: string, mint: string }} [order] is the offer of a link to buy.
  * @property {{ item: string, lot?: Lot }} [target] can be bid on.
@@ -45,8 +48,9 @@ async function ofAsk(text) {
   if (ask?.kind !== "ask") return { title: "This offer is not known", says: "It may have ended." };
 
   const order = { name: status.successor ?? id, mint: ask.mint };
-  const deal = { title: `Buy ${goodsName(ask)}`, item: ask.item, order };
-  if ("accepted" in status || status.confirmed) return { ...deal, says: "It has been sold." };
+  const miss = await readMiss(status, ask, current?.miss).catch(() => undefined); // The next poll tries again.
+  const deal = { title: `Buy ${goodsName(ask)}`, item: ask.item, order, miss };
+  if (hasRun(status)) return { ...deal, says: "It has been sold." };
 
   const isMoving = status.successor && status.state === "pending" && status.why?.code === "deferred";
   const closed = isMoving ? "Its seller is renewing this offer. Keep this page open." : "This offer is no longer open.";
@@ -64,9 +68,10 @@ async function ofItem(text) {
 /** @param {string} text @returns {Promise<Deal>} */
 async function ofLot(text) {
   const lot = client.readLot(findLinks(`#lot:${text}`)[0]);
-  const { item } = lot;
+  const { item, seller } = lot;
   const target = secondsUntil(lot.ends) > 0 ? { item, lot } : undefined;
-  return { title: `Auction of ${itemName(item)}`, item, says: `Sold by ${short(lot.seller)}, ${describeLot(lot)}.`, target };
+  const says = `Sold by ${short(seller)}, ${describeLot(lot)}.`;
+  return { title: `Auction of ${itemName(item)}`, item, seller, says, target };
 }
 
 /** @param {string} text @returns {Promise<Deal | undefined>} */
@@ -87,7 +92,7 @@ const readers = { buy: ofAsk, item: ofItem, lot: ofLot, bid: ofBid };
 
 /** @param {string} item @param {HTMLElement[]} conditions */
 const drawItem = (item, conditions) =>
-  make("li", "", drawArt(item), make("div", "", drawName(item), drawOrigin(item), ...conditions));
+  make("li", "", drawArt(item), make("div", "", drawName(item), drawOrigin(item, { seller: current?.seller }), ...conditions));
 
 /** Returns the way back from a purchase: to the site that has linked here, or else to the market. */
 function wayBack() {
@@ -98,21 +103,23 @@ function wayBack() {
 }
 
 function draw() {
-  const { title = "", item = "", says = "", asks = [], target, order } = current ?? {};
+  const { title = "", item = "", says = "", asks = [], target, order, miss } = current ?? {};
+  const offers = miss?.next ? [miss.next] : asks;
   const own = ownItems().includes(item);
-  const { card } = entryOf(item);
+  const { card } = entryOf(miss?.next?.ask.item ?? item);
   const isOver = order !== undefined && asks.length === 0;
   const deposit = isOver && !own && !isBuying(order.name) ? whereDepositIs(order) : "";
   at("deal").hidden = current === undefined;
   at("deal-title").textContent = plain(order && card ? `Buy ${card.name}` : title);
-  showRows(at("deal-text"), [make("span", "", `${says} ${own ? "It is yours." : deposit}`.trim())]);
-  showRows(at("deal-asks"), asks.map((offer) => drawOffer(offer, true)));
-  Object.assign(at("deal-return"), wayBack(), { hidden: !isOver && !(order && isBuying(order.name)) });
+  const sentences = own ? [says, "It is yours."] : [says, deposit, miss?.says];
+  showRows(at("deal-text"), [make("span", "", sentences.filter(Boolean).join(" "))]);
+  showRows(at("deal-asks"), offers.map((offer) => drawOffer(offer, true)));
+  Object.assign(at("deal-return"), wayBack(), { hidden: (!isOver || offers.length > 0) && !(order && isBuying(order.name)) });
   showBidForm(own ? undefined : target);
 
   // The conditions stand beside the button that accepts them. An offer's row has the whole label.
   const conditions = at("bid").hidden ? drawConditions(item) : [];
-  showRows(at("deal-item"), splitItem(item) && asks.length === 0 ? [drawItem(item, conditions)] : []);
+  showRows(at("deal-item"), splitItem(item) && offers.length === 0 ? [drawItem(item, conditions)] : []);
   showRows(at("bid-conditions"), at("bid").hidden ? [] : drawConditions(item));
 
   // Anyone can issue an item of the same name, so the whole address is shown.
@@ -130,10 +137,23 @@ const look = poll(async () => {
     (error) => (kind === "buy" && current) || { title: "This link cannot be opened", says: explain(error) },
   );
   await nameTokens(deal?.asks ?? []);
-  current = hash === location.hash ? deal : undefined;
+  if (hash === location.hash) current = deal;
   draw();
   return pause;
 });
+
+/**
+ * Makes the next offer the page's subject once the person buys it, also after a reload.
+ * @param {OpenAsk} offer
+ */
+function followNext(offer) {
+  if (offer.id !== current?.miss?.next?.id) return;
+
+  const { item, mint } = offer.ask;
+  history.replaceState(null, "", `#buy:${offer.id}`);
+  current = { title: `Buy ${goodsName(offer.ask)}`, item, order: { name: offer.id, mint }, asks: [offer] };
+  draw();
+}
 
 /** Opens the link in the page's address, now and whenever it changes. */
 export function startDeal() {
@@ -142,7 +162,11 @@ export function startDeal() {
     draw();
     look();
   });
-  onAccount(look);
+  onBuy(followNext);
+  onAccount(() => {
+    delete current?.miss;
+    look();
+  });
   onState(draw);
   onVault(draw);
   onActivity(draw);

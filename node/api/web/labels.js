@@ -2,7 +2,7 @@
 import { entryOf, watchCard } from "./cards.js";
 import { drawCells, link } from "./controls.js";
 import { make } from "./dom.js";
-import { itemName, mintBesideName, originOf, tokenOf } from "./names.js";
+import { isIssuer, itemName, mintBesideName, originOf, tokenOf } from "./names.js";
 import { node } from "./network.js";
 
 /**
@@ -24,9 +24,17 @@ function drawMark(item) {
   return svg;
 }
 
+/** The longest side of a picture that counts as pixel art, as in the node's own pages. */
+const maxSpriteSide = 128;
+
 /** @param {string} cid */
-const drawPicture = (cid) =>
-  Object.assign(make("img"), { alt: "", loading: "lazy", src: `api/catalogues/files/${encodeURIComponent(cid)}` });
+function drawPicture(cid) {
+  const image = new Image();
+  image.onload = () => {
+    image.classList.toggle("sprite", Math.max(image.naturalWidth, image.naturalHeight) <= maxSpriteSide);
+  };
+  return Object.assign(image, { alt: "", loading: "lazy", src: `api/catalogues/files/${encodeURIComponent(cid)}` });
+}
 
 /**
  * Draws an item's picture or mark. Its card is kept up to date while that is in the page.
@@ -55,9 +63,10 @@ export function drawName(item, before = "") {
 /**
  * Draws the line that says who stands behind an item. A card's text never enters it.
  * @param {string} item
- * @param {{ after?: string, ofToken?: string }} [words] `after` stands below it, and `ofToken` is that of originOf.
+ * @param {{ after?: string, ofToken?: string, seller?: string }} [words] `after` stands below it, `ofToken` is that of
+ * originOf, and `seller` tells a resale from the studio's own sale.
  */
-export function drawOrigin(item, { after, ofToken } = {}) {
+export function drawOrigin(item, { after, ofToken, seller } = {}) {
   const { card, isUnlisted } = entryOf(item);
   const line = make("span", "origin");
   if (card?.domain) {
@@ -66,8 +75,17 @@ export function drawOrigin(item, { after, ofToken } = {}) {
     line.append(originOf(item, ofToken), ...(isUnlisted ? [", ", make("span", "unlisted", "not listed here")] : []));
   }
 
+  if (seller && card && !tokenOf(item)) {
+    line.append(card.domain ? " " : ", ", make("b", "sale", isIssuer(seller, item) ? "from the studio" : "resale"));
+  }
   if (after) line.append(" ", make("span", "line", after));
   return line;
+}
+
+/** @param {string} part @param {number} seconds */
+function drawChange(part, seconds) {
+  const [day] = new Date(seconds * 1000).toISOString().split("T");
+  return make("p", "changed", `The issuer changed this item's ${part} on ${day}.`);
 }
 
 /**
@@ -75,11 +93,20 @@ export function drawOrigin(item, { after, ofToken } = {}) {
  * @param {string} item
  */
 export function drawConditions(item) {
-  const { card, changed } = entryOf(item);
+  const { card, terms_changed: terms, appearance_changed: appearance, similar_key: key } = entryOf(item);
   const lines = card?.terms ? [make("p", "terms", "Terms: ", make("bdi", "", card.terms))] : [];
-  if (changed) {
-    const [day] = new Date(changed * 1000).toISOString().split("T");
-    lines.push(make("p", "changed", `The issuer changed this item's picture or description on ${day}.`));
-  }
+  if (key) lines.push(make("p", "memo", `The card ${key} does not describe this item, because names are case-sensitive.`));
+  if (terms) lines.push(drawChange("terms", terms));
+  if (appearance) lines.push(drawChange("picture or description", appearance));
   return lines;
+}
+
+/**
+ * Returns an item's line in a menu. The card's name comes last, so that it cannot pass for the origin.
+ * @param {string} item
+ */
+export function menuText(item) {
+  const { card, isUnlisted } = entryOf(item);
+  const origin = card?.domain && !tokenOf(item) ? card.domain : originOf(item);
+  return `${itemName(item)} (${isUnlisted ? "not listed here, " : ""}${origin})${card ? `: ${card.name}` : ""}`;
 }

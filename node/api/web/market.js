@@ -6,12 +6,16 @@ import { entryOf, onCards } from "./cards.js";
 import { field, formAt, showRows } from "./controls.js";
 import { at, make } from "./dom.js";
 import { readAddress } from "./input.js";
+import { readMiss } from "./missed.js";
+import { itemName } from "./names.js";
+import { client } from "./network.js";
 import { explain, onSubmit } from "./notice.js";
-import { drawAsk, nameTokens } from "./offers.js";
+import { drawAsk, nameTokens, onBuy } from "./offers.js";
 import { poll } from "./poll.js";
+import { spread } from "./spread.js";
 import { onVault } from "./vault.js";
 
-/** @import { AskFilter, AskPage } from "./paradox.js" */
+/** @import { AskFilter, AskPage, OpenAsk } from "./paradox.js" */
 
 /** The pause between two polls of the offers, in milliseconds. Each verifies their signatures. */
 const pause = 5000;
@@ -23,6 +27,12 @@ const form = formAt("search");
  * @type {{ filter: AskFilter, cursors: (string | undefined)[], page?: AskPage }}
  */
 let view = { filter: { goods: "items", order: "price" }, cursors: [] };
+
+/**
+ * The offer that the person last chose to buy, and what to show if they have missed it.
+ * @type {{ offer: OpenAsk, miss?: import("./missed.js").Miss } | undefined}
+ */
+let chosen;
 
 function describeEmpty() {
   if (view.page?.next) return "Nothing was found so far. The search continues on the next page.";
@@ -42,13 +52,32 @@ function drawApart(offers) {
   return unlisted.length === 0 ? rows : [...rows, caution, ...unlisted.map(drawAsk)];
 }
 
+function drawMiss() {
+  if (chosen?.miss === undefined) return [];
+  const { says, next } = chosen.miss;
+  const notice = make("li", "caution", `${itemName(chosen.offer.ask.item)} is no longer on offer. ${says}`);
+  return next ? [notice, drawAsk(next)] : [notice];
+}
+
 function draw() {
   if (view.page === undefined) return;
-  const rows = drawApart(view.page.asks);
+  const others = spread(view.page.asks).filter(({ id }) => id !== chosen?.miss?.next?.id);
+  const rows = [...drawMiss(), ...drawApart(others)];
   if (view.page.unreadable) rows.push(make("li", "empty", "Some offers are left out: they need a newer wallet page."));
   showRows(at("asks"), rows, describeEmpty());
   at("asks-back").hidden = view.cursors.length === 0;
   at("asks-next").hidden = view.page.next === undefined;
+}
+
+async function followChosen() {
+  if (chosen && ownItems().includes(chosen.offer.ask.item)) chosen = undefined;
+  const asked = chosen;
+  if (asked === undefined) return;
+
+  const isNews = asked.miss === undefined;
+  asked.miss = await readMiss(await client.status(asked.offer.id), asked.offer.ask, asked.miss);
+  draw();
+  if (isNews && chosen?.miss) at("asks").firstElementChild?.scrollIntoView({ block: "center" });
 }
 
 const look = poll(
@@ -57,7 +86,7 @@ const look = poll(
     const asked = view;
     asked.page = await readOffers(asked.filter, asked.cursors.at(-1));
     draw();
-    await nameTokens(asked.page.asks);
+    await Promise.all([nameTokens(asked.page.asks), followChosen()]);
     draw();
     return pause;
   },
@@ -79,6 +108,7 @@ const lookAtKinds = poll(async () => {
 /** @param {typeof view.cursors} cursors */
 function turnTo(cursors, filter = view.filter) {
   view = { filter, cursors };
+  chosen = undefined;
   form.scrollIntoView({ block: "nearest" });
   look();
   lookAtKinds();
@@ -100,7 +130,13 @@ export function startMarket() {
 
   at("tab-market").addEventListener("click", look);
   at("tab-market").addEventListener("click", lookAtKinds);
-  onAccount(look);
+  onBuy((offer) => {
+    chosen = location.hash.startsWith("#buy:") ? undefined : { offer }; // The link's own section follows its offer.
+  });
+  onAccount(() => {
+    chosen = undefined;
+    look();
+  });
   onAccount(lookAtKinds);
   onCards(draw);
   onActivity(draw);

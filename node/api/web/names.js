@@ -36,3 +36,10 @@ export const originOf = (item, ofToken = "its token is in the vault") =>
  * @param {import("./paradox.js").AskIntent} ask
  */
 export const goodsName = ({ item, quantity }) => (quantity === undefined ? itemName(item) : money(quantity, item));
+
+/**
+ * Reports whether a wallet has issued an item.
+ * @param {string} wallet
+ * @param {string} item
+ */
+export const isIssuer = (wallet, item) => item.startsWith(`${wallet}/`);

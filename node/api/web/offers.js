@@ -1,23 +1,38 @@
 // An open offer as a row of a list, and its purchase.
 import { connected, ownItems, readState, showFee, signTransaction, signer, state } from "./account.js";
-import { cancelButton, submit, unsettled } from "./activity.js";
+import { cancelButton, purchases, submit, unsettled } from "./activity.js";
 import { entryOf } from "./cards.js";
 import { button, short } from "./controls.js";
 import { make, plain } from "./dom.js";
 import { drawArt, drawConditions, drawName, drawOrigin } from "./labels.js";
 import { goodsName, tokenNames, tokenOf } from "./names.js";
-import { client, mintNamed, money, sol } from "./network.js";
+import { client, mintNamed, money, sol, store } from "./network.js";
 import { attempt } from "./notice.js";
-import { entryRent, formatDecimal } from "./paradox.js";
+import { PARADOX_ERROR__CLIENT__REFUSED, entryRent, formatDecimal, isParadoxError, parseIntentText } from "./paradox.js";
 import { quote, showQuote } from "./quote.js";
 import { priceButton } from "./sell.js";
 import { endsIn } from "./time.js";
 import { depositAndPay, explainTopUp, topUpOf } from "./topup.js";
 
-/** @import { OpenAsk } from "./paradox.js" */
+/** @import { IntentStatus, OpenAsk } from "./paradox.js" */
 
 /** How many sellers one poll asks for names. Calls to the chain are limited, and deposits need them too. */
 const sellersPerPoll = 3;
+
+/** @type {((offer: OpenAsk) => void)[]} */
+const listeners = [];
+
+/**
+ * Calls a function whenever the person presses the button that buys an offer.
+ * @param {(offer: OpenAsk) => void} listener
+ */
+export const onBuy = (listener) => listeners.push(listener);
+
+/**
+ * Reports whether an intent is confirmed, accepted or settled.
+ * @param {IntentStatus} status
+ */
+export const hasRun = (status) => "accepted" in status || status.confirmed !== undefined;
 
 /**
  * Looks up the names of offered tokens.
@@ -49,7 +64,7 @@ export async function checkFunds(amount, mint) {
 export async function readOffer(id) {
   const status = await client.status(id);
   const ask = status.intent;
-  if (ask?.kind !== "ask" || "accepted" in status || status.confirmed) return { status, asks: [] };
+  if (ask?.kind !== "ask" || hasRun(status)) return { status, asks: [] };
 
   const buyable = await client.asks({ from: ask.from, item: ask.item, mint: ask.mint, show: "buyable" });
   return { status, asks: buyable.filter((open) => open.id === (status.successor ?? id)) };
@@ -61,14 +76,45 @@ export async function readOffer(id) {
  */
 export const isBuying = (id) => unsettled().some(({ intent }) => intent.kind === "buy" && intent.ask === id);
 
+/**
+ * Returns the ids of the purchases that the account has signed for an offer, including those that no node has taken.
+ * @param {(string | undefined)[]} ids are the offer's, before and after a move.
+ */
+export async function signedBuys(ids) {
+  const stored = (await store.list()) // client.outbox() leaves out what the node has refused.
+    .filter(({ named, text }) => !named && ids.some((id) => id && text.includes(id)))
+    .flatMap((record) => [...(record.sig ? [record] : []), ...(record.earlier ?? [])])
+    .filter(({ text }) => {
+      const intent = parseIntentText(client.network, text);
+      return intent.kind === "buy" && intent.from === signer?.address && ids.includes(intent.ask);
+    });
+  return [...new Set([...stored, ...purchases().filter(({ ask }) => ids.includes(ask))].map(({ id }) => id))];
+}
+
+/**
+ * Throws if an offer has been sold. A purchase would otherwise wait until that sale has settled.
+ * @param {string} id
+ */
+async function checkUnsold(id) {
+  const isSold = await client.status(id).then(hasRun, () => false); // The purchase reports a node that does not answer.
+  if (isSold && (await signedBuys([id])).length === 0) throw new Error("That one has just been sold. Nothing was signed.");
+}
+
+/** @param {unknown} error */
+const isOfferGone = (error) =>
+  isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && ["ask_taken", "unknown_ask"].includes(error.context.code);
+
 /** @param {OpenAsk} offer */
 async function buy(offer) {
   const { amount, mint, item } = offer.ask;
-  await checkFunds(amount, mint);
+  await Promise.all([checkFunds(amount, mint), checkUnsold(offer.id)]);
   const { card } = entryOf(item);
   const goods = card ? `${card.name} (${goodsName(offer.ask)})` : goodsName(offer.ask);
   const what = `Buy ${goods} for ${money(amount, mint)}`;
-  return submit((options) => client.buy({ signer: connected(), ask: offer.id, mint, amount }, options), what);
+  const wish = { ask: offer.id, mint, amount };
+  return submit((options) => client.buy({ signer: connected(), ...wish }, options), what).catch((cause) => {
+    throw isOfferGone(cause) ? new Error(`The offer of ${goods} is no longer open.`, { cause }) : cause;
+  });
 }
 
 /**
@@ -129,7 +175,10 @@ function actionsOf(offer, withBill) {
   const order = orderOf(offer);
   const topUp = topUpOf(order);
   const label = topUp > 0n ? `Deposit ${money(topUp, ask.mint)} and buy` : `Buy for ${price}`;
-  const buys = button(label, (pressed) => attempt(pressed, () => depositAndPay(order, topUp)));
+  const buys = button(label, (pressed) => {
+    for (const listener of listeners) listener(offer);
+    return attempt(pressed, () => depositAndPay(order, topUp));
+  });
 
   const quoted = quote(ask.amount, ask.mint);
   const has = quoted.balance === undefined ? "" : `you have ${money(quoted.balance, ask.mint)}`;
@@ -160,7 +209,7 @@ export function drawOffer(offer, withBill) {
   const sale = `sold by ${short(ask.from)}${onlyTo}, ${endsIn(ask.expires)}`;
 
   const what = isItem
-    ? make("div", "", drawName(ask.item), drawOrigin(ask.item, { after: sale }))
+    ? make("div", "", drawName(ask.item), drawOrigin(ask.item, { after: sale, seller: ask.from }))
     : make("div", "", make("b", "", goodsName(ask)), make("span", "soft", `${unitPrice(ask)}, ${sale}`));
   if (ask.memo) what.append(make("p", "memo", "The seller writes: ", make("q", "", make("bdi", "", ask.memo))));
   what.append(make("span", "soft", cost), ...drawConditions(ask.item));

@@ -1,13 +1,16 @@
 // The forms that issue an item, offer one, and change the price of an offer.
 import { connected, onAccount, onState, ownItems, signSteps } from "./account.js";
 import { submit } from "./activity.js";
+import { onCards } from "./cards.js";
 import { button, field, formAt, showRows } from "./controls.js";
 import { at, plain } from "./dom.js";
 import { FieldError, readAmount } from "./input.js";
-import { goodsName, itemName, originOf } from "./names.js";
+import { menuText } from "./labels.js";
+import { goodsName } from "./names.js";
 import { client, mintNamed, money } from "./network.js";
 import { onSubmit } from "./notice.js";
 import { PARADOX_ERROR__SIGNER__REFUSED, isParadoxError, splitItem } from "./paradox.js";
+import { addPreview } from "./preview.js";
 import { endOffers, offersFor, replacePrices, watchStanding } from "./prices.js";
 import { lifetimeOptions } from "./time.js";
 
@@ -22,6 +25,7 @@ const [sellForm, priceForm, issueForm] = ["sell", "reprice", "issue"].map(formAt
 export function sell(item) {
   at("tab-market").click();
   field(sellForm, "item").value = item;
+  sellForm.dispatchEvent(new Event("input"));
   field(sellForm, "amount").focus();
 }
 
@@ -41,9 +45,10 @@ function drawChoices() {
   for (const select of document.querySelectorAll("select")) {
     if (select.name !== "item") continue;
     const chosen = select.value;
-    const options = items.map((item) => new Option(plain(`${itemName(item)} (${originOf(item)})`), item));
+    const options = items.map((item) => new Option(plain(menuText(item)), item));
     showRows(select, [new Option(items.length > 0 ? "Choose an item" : "You have no items", ""), ...options]);
     if (select.value !== chosen) select.value = items.includes(chosen) ? chosen : "";
+    if (select.value !== chosen) select.form?.dispatchEvent(new Event("input"));
   }
 }
 
@@ -113,6 +118,8 @@ export const priceButton = (id, ask) =>
     at("tab-market").click();
     priceForm.reset();
     priceForm.hidden = false;
+    priceForm.dataset.item = ask.quantity === undefined ? ask.item : "";
+    priceForm.dispatchEvent(new Event("input"));
     field(priceForm, "amount").focus();
   });
 
@@ -131,9 +138,12 @@ export function startSell() {
   field(sellForm, "lifetime").append(...lifetimeOptions(client.file.maxAge.ask));
   onSubmit(sellForm, offer);
   watchStanding(sellForm, readOffer);
+  addPreview(sellForm, () => field(sellForm, "item").value);
+  addPreview(priceForm, () => priceForm.dataset.item ?? "");
   onSubmit(issueForm, issue);
   at("reprice-keep").onclick = closePriceForm;
   onAccount(closePriceForm);
   onAccount(drawChoices);
   onState(drawChoices);
+  onCards(drawChoices);
 }

@@ -23,8 +23,12 @@ type label struct {
 	StudioPage, KindPage string
 	// IsUnlisted is set if the node has catalogues, and none describes the item.
 	IsUnlisted bool
-	// Changed is the day on which the item lost its card or got another, or empty.
-	Changed string
+	// SimilarKey would describe an unlisted item if case did not matter.
+	SimilarKey string
+	// TermsChanged is the day on which the item's terms changed, or empty. Changed is that for the rest of its card.
+	Changed, TermsChanged string
+	// IsSprite is set if the picture is enlarged without smoothing.
+	IsSprite bool
 }
 
 // Label returns the label of an item.
@@ -32,17 +36,23 @@ func (l *leaf) Label(item string) *label {
 	issuer, name, _ := intent.ItemIssuer(item)
 	out := &label{Item: item, Name: name, Issuer: issuer, IsUnlisted: l.HasCatalogues()}
 
-	if changed := l.catalogues.Changed(item); changed != 0 {
-		out.Changed = time.Unix(changed, 0).UTC().Format(time.DateOnly)
+	out.Changed = dayOf(l.catalogues.Changed(item))
+	out.TermsChanged = dayOf(l.catalogues.Aspects().Terms.Of(item))
+
+	if out.TermsChanged != "" {
+		out.Changed = dayOf(l.catalogues.Aspects().Appearance.Of(item))
 	}
 
 	kind, ok := l.catalogues.Find(item)
 	if !ok {
+		out.SimilarKey = l.catalogues.SimilarKey(item)
+
 		return out
 	}
 
 	out.IsUnlisted = false
 	out.Card = kind.Card
+	out.IsSprite = kind.Studio.IsSprite(kind.Card.Image)
 	out.Domain = kind.Studio.Domain
 	out.StudioPage = studioPath(kind.Studio)
 	out.KindPage = out.StudioPage + "?kind=" + url.QueryEscape(kind.Key)
@@ -54,6 +64,15 @@ func (l *leaf) Label(item string) *label {
 	return out
 }
 
+// dayOf returns the day of a time in unix seconds, or "" for 0.
+func dayOf(seconds int64) string {
+	if seconds == 0 {
+		return ""
+	}
+
+	return time.Unix(seconds, 0).UTC().Format(time.DateOnly)
+}
+
 // HasCatalogues reports whether the node shows any studio.
 func (l *leaf) HasCatalogues() bool { return len(l.catalogues.Studios()) > 0 }
 
@@ -61,11 +80,23 @@ func studioPath(s *catalogue.Studio) string { return "/catalogue/" + s.Signed.Is
 
 func studioLabel(s *catalogue.Studio) *label {
 	return &label{Item: s.Signed.Issuer.String(), Issuer: intent.Key(s.Signed.Issuer), Card: s.Collection,
-		Domain: s.Domain, StudioPage: studioPath(s)}
+		Domain: s.Domain, StudioPage: studioPath(s), IsSprite: s.IsSprite(s.Collection.Image)}
 }
 
 // OnChain reports whether the item's token is in the vault. Those have no issuer of their own.
 func (b *label) OnChain() bool { return b.Issuer == intent.Key{} }
+
+// Sale returns whether a seller's sale is the studio's own or a resale, or "" if the item is not a listed studio's.
+func (b *label) Sale(seller intent.Key) string {
+	switch {
+	case b.Card == nil, b.OnChain():
+		return ""
+	case seller == b.Issuer:
+		return "from the studio"
+	}
+
+	return "resale"
+}
 
 // Title returns the name on the card, or else the item's own.
 func (b *label) Title() string {

@@ -66,12 +66,13 @@ func TestALabelSaysWhoStandsBehindAnItem(t *testing.T) {
 
 	const (
 		domain   = ">studio.example</a>"
-		picture  = `src="` + catalogue.FilesRoute
+		picture  = `class="sprite" src="` + catalogue.FilesRoute
 		name     = "<bdi>&lt;i&gt;سيف\ufffd</bdi>"
 		terms    = "<bdi>A fee of &lt;5 %.</bdi>"
 		issued   = "issued by"
 		unlisted = "not listed here"
 		changed  = "picture or description on 2027-01-15"
+		similar  = "case-sensitive"
 		lent     = "picture from"
 		link     = `href="https://explorer.solana.com/address/`
 	)
@@ -82,6 +83,7 @@ func TestALabelSaysWhoStandsBehindAnItem(t *testing.T) {
 	}{
 		"the studio's":  {listed, issuer + "/sword-1", domain + picture + name + terms},
 		"a copy":        {listed, testMint.String() + "/sword-1", issued + unlisted},
+		"another case":  {listed, issuer + "/Sword-1", issued + unlisted + similar},
 		"a lost card":   {listed, issuer + "/axe", issued + unlisted + changed},
 		"an NFT":        {listed, ledger.DepositedItem(testMint), domain + picture + name + terms + lent + link},
 		"another NFT":   {listed, ledger.DepositedItem(intent.Key{4}), unlisted + link},
@@ -89,7 +91,7 @@ func TestALabelSaysWhoStandsBehindAnItem(t *testing.T) {
 		"no catalogues": {nil, issuer + "/sword-1", issued},
 	} {
 		page := pageOfItem(t, c.set, c.item)
-		for _, text := range []string{domain, picture, name, terms, issued, unlisted, changed, lent, link, "<i>"} {
+		for _, text := range []string{domain, picture, name, terms, issued, unlisted, changed, similar, lent, link, "<i>"} {
 			want := strings.Contains(c.want, text)
 			if got := strings.Contains(page, text); got != want {
 				t.Errorf("%s: got %v for whether the page has %q, want %v", title, got, text, want)

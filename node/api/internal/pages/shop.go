@@ -3,6 +3,7 @@ package pages
 import (
 	"context"
 	"errors"
+	"math/rand/v2"
 	"net/http"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -154,6 +155,8 @@ func (s *Site) listKind(l *leaf, item string) error {
 
 	l.Shop.Kind = new(l.tileOf(listing.Kind))
 	l.Subject = l.Shop.Kind.Label.Title()
+
+	spread(listing, rand.Shuffle)
 	s.addListing(l, listing)
 
 	return nil
