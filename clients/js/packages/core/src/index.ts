@@ -21,6 +21,8 @@ export { messageToSign } from './intent/form.js';
 export { signingKey, verifyIntent } from './intent/verify.js';
 export { createKeypairSigner, createWebCryptoSigner, signIntent, signText } from './signer.js';
 export type { SignRequest, Signer } from './signer.js';
+export { createKitSigner } from './kitsigner.js';
+export type { KitSigner } from './kitsigner.js';
 export { commitMessage, decodeHeader, encodeHeader, headerDigest, prepareMessage } from './header.js';
 export type { Header, Instance } from './header.js';
 export { checkLeast, decodeCertificate, encodeCertificate, maxCertificateBytes, verifyCertificate, verifyEpochs } from './certificate.js';

@@ -11,6 +11,7 @@ import { messageToSign } from './intent/form.js';
 import { signingKey } from './intent/verify.js';
 import { verifySignature } from './signature.js';
 import { parseTransaction } from './transaction.js';
+import type { Transaction } from './transaction.js';
 import type { Intent, Key, Network, SignatureForm, SignedIntent } from './types.js';
 
 /** What a signer is asked for. */
@@ -35,7 +36,7 @@ export interface Signer {
    * `chain` names the cluster as the Wallet Standard does: `solana:mainnet`.
    */
   signTransaction?(transaction: Uint8Array, options?: { readonly chain?: string }): Promise<Uint8Array>;
-  /** Signs a transaction, sends it, and gives its signature. The client calls it only where `signTransaction` is missing. */
+  /** Signs a transaction, sends it, and gives its signature. The client calls it where `signTransaction` is missing, and for MetaMask on devnet and testnet. */
   signAndSendTransaction?(transaction: Uint8Array, options: { readonly chain: string }): Promise<Uint8Array>;
 }
 
@@ -87,6 +88,23 @@ export async function signText(signer: Signer, text: string, options: SignOption
   return { sig: signatureFromBytes(signature), ...(form && { form }) };
 }
 
+/** Returns a copy of a transaction with the signature of an address, which must be one of its signers. */
+export async function addSignature(transaction: Uint8Array, address: Key, sign: (parsed: Transaction) => Promise<Uint8Array>): Promise<Uint8Array> {
+  const signed = Uint8Array.from(transaction);
+  const parsed = parseTransaction(signed);
+  const slot = parsed.signatures[parsed.signers.indexOf(address)];
+  if (slot === undefined) {
+    throw new ParadoxError(PARADOX_ERROR__SIGNER__REFUSED, { signer: address });
+  }
+
+  const signature = await sign(parsed);
+  if (!verifySignature(address, parsed.message, signature)) {
+    throw new ParadoxError(PARADOX_ERROR__SIGNER__WRONG_SIGNATURE, { signer: address });
+  }
+  slot.set(signature); // The slot is a view of `signed`.
+  return signed;
+}
+
 /**
  * A signer of the 64 bytes of a Solana keypair file (seed and public key), or of a 32-byte seed. For servers and bots: in a page,
  * let a wallet hold the key.
@@ -109,13 +127,7 @@ export function createKeypairSigner(secret: Uint8Array | readonly number[]): Sig
       if (transaction[0] !== 2) {
         return concatBytes(Uint8Array.of(1), ed25519.sign(transaction.subarray(65), seed), transaction.subarray(65));
       }
-      const { signers, message } = parseTransaction(transaction);
-      if (!signers.slice(0, 2).includes(address)) {
-        throw new ParadoxError(PARADOX_ERROR__SIGNER__REFUSED, { signer: address });
-      }
-      const signed = Uint8Array.from(transaction);
-      signed.set(ed25519.sign(message, seed), 1 + 64 * signers.indexOf(address));
-      return signed;
+      return addSignature(transaction, address, async ({ message }) => ed25519.sign(message, seed));
     },
   });
 }
@@ -123,8 +135,6 @@ export function createKeypairSigner(secret: Uint8Array | readonly number[]): Sig
 /** A signer of a WebCrypto Ed25519 key pair, whose secret half need not be extractable. WebCrypto signs; it verifies nothing here. */
 export async function createWebCryptoSigner(pair: CryptoKeyPair): Promise<Signer> {
   const address = keyFromBytes(new Uint8Array(await crypto.subtle.exportKey('raw', pair.publicKey)));
-  return Object.freeze({
-    address,
-    sign: async ({ message }: SignRequest) => new Uint8Array(await crypto.subtle.sign('Ed25519', pair.privateKey, message.slice())),
-  });
+  const sign = async ({ message }: { message: Uint8Array }) => new Uint8Array(await crypto.subtle.sign('Ed25519', pair.privateKey, message.slice()));
+  return Object.freeze({ address, sign, signTransaction: (transaction: Uint8Array) => addSignature(transaction, address, sign) });
 }
