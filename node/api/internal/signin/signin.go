@@ -116,7 +116,7 @@ func (s *Texts) Redeem(domain, network string, key intent.Key, text string, sig 
 	if now.Sub(issued).Abs() >= Life { // or the clock was set back since
 		return ErrExpired
 	}
-	if !intent.VerifySignature(key, []byte(text), sig) {
+	if !intent.HasSigned(key, []byte(text), sig) {
 		return ErrInvalid
 	}
 

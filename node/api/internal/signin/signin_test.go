@@ -15,6 +15,22 @@ func wallet(seed byte) (ed25519.PrivateKey, intent.Key) {
 	return priv, intent.Key(priv.Public().(ed25519.PublicKey))
 }
 
+func TestAHardwareKeySignsInByTheOffchainMessage(t *testing.T) {
+	s := NewTexts(func() time.Time { return time.Unix(1_800_000_000, 0) })
+	priv, key := wallet(1)
+	text := s.Input(Origin{SchemeHTTPS, "node.example"}, "net", key).Text()
+	redeem := func(message string) error {
+		return s.Redeem("node.example", "net", key, text, intent.Signature(ed25519.Sign(priv, []byte(message))))
+	}
+
+	if err := redeem("\xffsolana offchain\x01\x01" + string(key[:]) + text); err != nil {
+		t.Errorf("the off-chain message: got %v, want no error", err)
+	}
+	if err := redeem(text); !errors.Is(err, ErrUsed) {
+		t.Errorf("the same text in the other form: got %v, want %v", err, ErrUsed)
+	}
+}
+
 func TestASignedTextIsAcceptedOnce(t *testing.T) {
 	now := time.Unix(1_800_000_000, 0)
 	s := NewTexts(func() time.Time { return now })
