@@ -31,6 +31,8 @@ const probePause = 1_000;
 const timerSlack = 5;
 // For so many polls the first node alone is asked about an intent of this client that has no proof.
 const quietPolls = 4;
+// The milliseconds between two requests to a node that is searching the vault for an entry. Each request advances the search.
+const searchPause = 1_000;
 
 /** What is known of a node. */
 export interface NodeState {
@@ -449,8 +451,11 @@ export function slowError(nodes: readonly string[]): Error {
   return new ParadoxError(PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED, { attempts });
 }
 
-/** The milliseconds for which a rate limit asks to wait; Infinity for any other error. */
+/** The milliseconds for which a rate limit, or a node's search of a large vault, asks to wait; Infinity for any other error. */
 function retryAfterOf(error: unknown): number {
+  if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.detail.includes('still being searched')) {
+    return searchPause;
+  }
   const limited = isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.status === 429 && error.context.retryAfter > 0;
   return limited ? Math.max(error.context.retryAfter, 1) * 1000 : Infinity;
 }

@@ -35,7 +35,7 @@ const hasLanded = ({ state }: Progress): boolean => state === 'confirmed' || sta
 const readSignature = (a: Answer): string => a.text('signature');
 
 /** Returns the error of each node that was asked. */
-function causesOf(error: unknown): readonly unknown[] {
+export function causesOf(error: unknown): readonly unknown[] {
   const cause = error instanceof Error ? error.cause : undefined;
   return cause instanceof AggregateError ? cause.errors : [error];
 }

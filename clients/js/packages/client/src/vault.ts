@@ -1,17 +1,18 @@
 import {
   PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, PARADOX_ERROR__CLIENT__NODE_LIED, PARADOX_ERROR__CLIENT__NODES_DISAGREE, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED,
-  PARADOX_ERROR__CLIENT__INVALID_CONFIG, PARADOX_ERROR__SIGNER__ALTERED_MESSAGE, PARADOX_ERROR__SIGNER__FEATURE_MISSING,
+  PARADOX_ERROR__CLIENT__INVALID_CONFIG, PARADOX_ERROR__CLIENT__NODE_PROBLEM, PARADOX_ERROR__SIGNER__ALTERED_MESSAGE, PARADOX_ERROR__SIGNER__FEATURE_MISSING,
   PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED, ParadoxError, addOwnerCheck, addRenewal, isParadoxError, mintOf, parseAmount, parseKey, priorityFeeOf,
   signatureFromBytes, vaultTransactionFault, wrappedSol,
 } from '@phantom-paradox/core';
 import type { Amount, ExpectedMove, Key, Signer, VaultMove } from '@phantom-paradox/core';
 
 import { checkWish, wrongArgument } from './arguments.js';
+import { chainOf, sendsItself } from './clusters.js';
 import type { Settings } from './config.js';
 import type { Answer } from './json.js';
 import { Lock } from './lock.js';
 import type { Nodes } from './nodes.js';
-import { Relay } from './relay.js';
+import { Relay, causesOf } from './relay.js';
 import { abortable, throwIfAborted } from './signals.js';
 import { cosign } from './sponsored.js';
 import type { FeePayer } from './sponsored.js';
@@ -131,6 +132,9 @@ const openLanes = 4;
 /** Reports whether the chain rejected an opening because others filled the page that its draft names (docs/spec/vault.md). */
 const pageFilled = (error: unknown): boolean => isParadoxError(error) && 'detail' in error.context && error.context.detail.includes('vault error 6010');
 
+/** Reports whether a node has answered that it has no state, as when its endpoint lacks the vault's history. */
+const lacksState = (error: unknown): boolean => isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.code === 'not_ready';
+
 /** The amount of a request by which a wallet begins to close its entry (docs/spec/vault.md). */
 export const everything = 2n ** 64n - 1n;
 
@@ -190,15 +194,6 @@ function readWithdrawal(of: Answer): VaultFunds['withdrawal'] {
     ...(a.raw('acknowledged') === true && { acknowledged: true }),
   };
 }
-
-// The Wallet Standard's names of the public clusters, by their genesis hashes.
-const chains: Readonly<Record<string, string>> = {
-  '5eykt4UsFv8P8NJdTREpY1vzqKqZKvdpKuc147dw2N9d': 'solana:mainnet',
-  EtWTRABZaYq6iMfeYKouRu166VU2xqa1wcaWoxPkrZBG: 'solana:devnet',
-  '4uhcVJyU9pJkvQyS88uRDiswHXSCkY3zQawwpjk2NsNY': 'solana:testnet',
-};
-
-const chainOf = ({ file }: Settings): string => chains[file.cluster] ?? 'solana:localnet';
 
 type Signed = VaultOptions & { readonly signer: Signer };
 
@@ -436,24 +431,41 @@ export class Vault {
     return safe ? made : undefined;
   }
 
-  /** Has every node that answers name the wallet's entry: funds in the entry of another wallet are lost. Returns what each shows as requested. */
-  private async agreeOnEntry({ wallet, mint, entry }: ExpectedMove, signal?: AbortSignal): Promise<bigint[]> {
+  /**
+   * Has every node that answers name the wallet's entry: a deposit into the entry of another wallet is lost. The program checks the owner
+   * of the other moves, so for those a node that knows no entry abstains. Returns what the nodes show as requested.
+   */
+  private async agreeOnEntry(made: Draft, signal?: AbortSignal): Promise<bigint[]> {
+    const { move, wallet, mint, entry } = made;
     const told = await this.nodes.askAll({ path: `/api/wallets/${wallet}?limit=1`, signal }, (a) => {
       const own = a.objects('entries').find((e) => e.text('mint') === mint);
       return { number: own?.number('number'), requested: own?.has('requested') ? own.amount('requested') : 0n };
-    });
-    if (told.some((t) => t.answer.number !== entry)) {
+    }).catch((error: unknown) => (move !== 'deposit' && causesOf(error).some(lacksState) ? [] : Promise.reject(error as Error)));
+    const abstaining = told.filter((t) => move !== 'deposit' && t.answer.number === undefined);
+    if (told.some((t) => t.answer.number !== entry && !abstaining.includes(t))) {
       const answers = told.map(({ node, answer: { number } }) => ({ node, answer: number === undefined ? 'none yet' : `entry ${number}` }));
       throw new ParadoxError(PARADOX_ERROR__CLIENT__NODES_DISAGREE, { what: `the entry of ${wallet} in the vault, said to be ${entry}`, answers });
     }
-    return told.map((t) => t.answer.requested);
+
+    // A node without the entry can still expose a request that the draft does not mention.
+    const mayKnowMore = told.length === 0 || abstaining.some((t) => t.node !== made.node || made.requested === undefined);
+    return [...told.map((t) => t.answer.requested), ...(mayKnowMore ? await this.requestedOnChain(made, signal) : [])];
+  }
+
+  /** Returns what the chain shows each node as requested from the entry of a draft. */
+  private async requestedOnChain({ wallet, mint }: Draft, signal?: AbortSignal): Promise<bigint[]> {
+    const read = (a: Answer): bigint[] =>
+      a.objects('mints').filter((m) => m.text('mint') === mint).map((m) => (readEntry(m)?.receiveOnly ? standing : readWithdrawal(m)?.amount ?? 0n));
+    const told = await this.nodes.askAll({ path: `/api/vault/wallets/${wallet}`, signal }, read).catch(() => []);
+    throwIfAborted(signal);
+    return told.flatMap((t) => t.answer);
   }
 
   /** Has a draft signed and sent, and gives the draft that the chain has confirmed, with its signature. */
   private async land(wish: Signed, first: Draft, next: () => Promise<Draft | undefined>, signal?: AbortSignal): Promise<[Draft, string]> {
     const { signer } = wish;
     // A sponsor signs after the wallet, so the wallet cannot send for it.
-    if (signer.signTransaction !== undefined || signer.signAndSendTransaction === undefined || first.feePayer !== undefined) {
+    if (!sendsItself(signer, this.settings) || first.feePayer !== undefined) {
       const [made, signed] = await this.signInTime(wish, first, next, signal);
       return [made, await this.send(wish, made, signed, signal)];
     }
@@ -461,7 +473,7 @@ export class Vault {
     // Such a wallet is asked only once, however long it takes, because what it has signed is out.
     await wish.onDraft?.(costOf(first));
     throwIfAborted(signal);
-    const signature = await signer.signAndSendTransaction(first.transaction.slice(), { chain: chainOf(this.settings) });
+    const signature = await signer.signAndSendTransaction!(first.transaction.slice(), { chain: chainOf(this.settings) });
     return [first, await new Relay(this.settings, this.nodes, signatureFromBytes(signature), first.node, signal).confirm()];
   }
 

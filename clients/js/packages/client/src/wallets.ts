@@ -1,9 +1,10 @@
+import { markIfMainnetOnly } from './clusters.js';
 import { throwIfAborted } from './signals.js';
 
 import {
   PARADOX_ERROR__SIGNER__ALTERED_MESSAGE, PARADOX_ERROR__SIGNER__FEATURE_MISSING, PARADOX_ERROR__SIGNER__PROGRAM_ACCOUNT, PARADOX_ERROR__SIGNER__REFUSED,
   PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN, PARADOX_ERROR__SIGNER__WRONG_KEY, ParadoxError, isOnCurve, isParadoxError, keyBytes, parseKey,
-  signatureFromBytes, verifySignature,
+  messageToSign, signatureFromBytes, verifySignature,
 } from '@phantom-paradox/core';
 import type { Key, Signature, Signer } from '@phantom-paradox/core';
 
@@ -70,6 +71,9 @@ const signTransaction = 'solana:signTransaction';
 const signAndSend = 'solana:signAndSendTransaction';
 const signOffchainMessage = 'solana:signOffchainMessage';
 
+// The first byte of an off-chain message. No text in UTF-8 has it.
+const offchainLead = 0xff;
+
 /**
  * Calls `found` with each Wallet Standard wallet of the page, those that register later included. The result ends that.
  */
@@ -120,31 +124,36 @@ export async function connectWallet(wallet: StandardWallet): Promise<Signer> {
 /**
  * A signer of an account of a connected wallet. It signs the text as it is where the account can, and Solana's off-chain message
  * around it where the account, such as a hardware key's, has only that or refuses the text. An address of a program has no key, whatever its wallet
- * offers, and throws PARADOX_ERROR__SIGNER__PROGRAM_ACCOUNT.
+ * offers, and throws PARADOX_ERROR__SIGNER__PROGRAM_ACCOUNT. A wallet that signs only transactions can deposit and withdraw, and its intents throw
+ * PARADOX_ERROR__SIGNER__FEATURE_MISSING.
  */
 export function createWalletSigner(wallet: StandardWallet, account: WalletAccount): Signer {
   if (!isOnCurve(parseKey(account.address))) {
     throw new ParadoxError(PARADOX_ERROR__SIGNER__PROGRAM_ACCOUNT, { wallet: wallet.name, account: account.address });
   }
-  const offchain = signsOffchain(wallet) && (!(signMessage in wallet.features) || !account.features.includes(signMessage));
-  const signer = offchain ? offchainSigner(wallet, account) : (signsOffchain(wallet) ? eitherSigner : textSigner)(wallet, account);
+  if (!signsOffchain(wallet) && !(signTransaction in wallet.features) && !(signAndSend in wallet.features)) {
+    feature(wallet, signMessage); // It throws for a wallet that signs nothing.
+  }
   return Object.freeze({
-    ...signer,
-    ...(signTransaction in wallet.features && { signTransaction: transactionSigner(wallet, account) }),
+    ...messageSigner(wallet, account),
+    ...(signTransaction in wallet.features && { signTransaction: markIfMainnetOnly(wallet.name, transactionSigner(wallet, account)) }),
     ...(signAndSend in wallet.features && { signAndSendTransaction: transactionSender(wallet, account) }),
   });
 }
 
-/** Reports whether a wallet can sign in: by `solana:signIn`, or by signing a text. */
+/** Reports whether a wallet can sign in: by `solana:signIn`, or as it signs intents. */
 export function canSignIn(wallet: StandardWallet): boolean {
-  return 'standard:connect' in wallet.features && (signIn in wallet.features || signMessage in wallet.features);
+  return 'standard:connect' in wallet.features && (signIn in wallet.features || canSignIntents(wallet));
 }
 
 /**
  * Connects a wallet and has it sign what `ask` gets from a node for its first account. A wallet with `solana:signIn` makes the text itself, and compares its
- * domain with the page's. Other wallets sign the text as it is.
+ * domain with the page's. Other wallets sign the text as they sign intents. `offchain` asks for the off-chain message at once, where the wallet has it:
+ * some wallets report a hardware key's refusal of plain text as its owner's.
  */
-export async function signInWith(wallet: StandardWallet, ask: (key: Key) => Promise<SignInRequest>): Promise<SignedIn> {
+export async function signInWith(
+  wallet: StandardWallet, ask: (key: Key) => Promise<SignInRequest>, options: { readonly offchain?: boolean } = {},
+): Promise<SignedIn> {
   const { accounts } = await feature<Connect>(wallet, 'standard:connect').connect();
   const account = accounts[0];
   if (account === undefined) {
@@ -153,18 +162,44 @@ export async function signInWith(wallet: StandardWallet, ask: (key: Key) => Prom
   const key = parseKey(account.address);
   const { text, input } = await ask(key);
   const message = new TextEncoder().encode(text);
-  // Mobile Wallet Adapter signs in only while it connects, and fails with these words once it is connected.
+  const request = (form: Signer['form']) => ({ message: messageToSign(key, message, form), text });
+  const signWith = async (signer: Signer): Promise<SignedIn> => {
+    const signature = (await signer.signInAnyForm?.(request))?.signature ?? (await signer.sign(request(signer.form)));
+    return { key, text, sig: signatureFromBytes(signature) };
+  };
+  if (options.offchain && signsOffchain(wallet)) {
+    return signWith(offchainSigner(wallet, account));
+  }
+
   const outputs = await (wallet.features[signIn] as SignInFeature | undefined)?.signIn(input)
-    .catch((error: unknown) => (String(error).includes('no sign in result') ? undefined : Promise.reject(error as Error)));
+    .catch((error: unknown) => (isUnableToSignIn(wallet, input, error) ? undefined : Promise.reject(error as Error)));
   if (outputs === undefined) {
-    return { key, text, sig: signatureFromBytes(await textSigner(wallet, account).sign({ message, text })) };
+    // Nodes up to 0.9.0 take only the plain text, so that comes first unless the account rules it out.
+    const mayBeEither = signsOffchain(wallet) && !account.features.includes(signOffchainMessage);
+    return signWith((mayBeEither ? eitherSigner : messageSigner)(wallet, account));
   }
 
   const [output] = outputs;
   if (output !== undefined && output.account.address !== key) {
     throw new ParadoxError(PARADOX_ERROR__SIGNER__WRONG_KEY, { expected: key, actual: output.account.address });
   }
-  return { key, text, sig: signatureFromBytes(checked(wallet, account, message, output?.signedMessage, output?.signature)) };
+  const { message: signed } = request(output?.signedMessage?.[0] === offchainLead ? 'offchain' : undefined);
+  return { key, text, sig: signatureFromBytes(checked(wallet, account, signed, output?.signedMessage, output?.signature)) };
+}
+
+/** Reports whether `solana:signIn` has failed for lack of ability. A refusal by the person, or of the domain, is final. */
+function isUnableToSignIn(wallet: StandardWallet, { domain }: SignInRequest['input'], error: unknown): boolean {
+  const reason = String((Object(error) as { message?: unknown }).message ?? error);
+  // Mobile Wallet Adapter signs in only while it connects, and fails with these words once it is connected.
+  if (reason.includes('no sign in result')) {
+    return true;
+  }
+
+  const host = (globalThis as { location?: { host: string } }).location?.host ?? domain;
+  if (declined(error) || host !== domain || /domain|origin/i.test(reason)) {
+    return false;
+  }
+  return signsOffchain(wallet) || (canSignIntents(wallet) && /unsupported|not (support|implement)/i.test(reason));
 }
 
 /** Signs transactions and does not send them: the wallet's own endpoint may be of another cluster than the network's. */
@@ -200,12 +235,19 @@ function transactionSender(wallet: StandardWallet, account: WalletAccount): NonN
   };
 }
 
+/** Returns a signer of texts, in the forms that an account offers. */
+function messageSigner(wallet: StandardWallet, account: WalletAccount): Signer {
+  if (!signsOffchain(wallet)) {
+    return textSigner(wallet, account);
+  }
+  return (signMessage in wallet.features && account.features.includes(signMessage) ? eitherSigner : offchainSigner)(wallet, account);
+}
+
 function textSigner(wallet: StandardWallet, account: WalletAccount): Signer {
-  const wanted = feature<SignMessage>(wallet, signMessage);
   return {
     address: parseKey(account.address),
     sign: async ({ message }) => {
-      const [output] = await wanted.signMessage({ account, message: message.slice() });
+      const [output] = await feature<SignMessage>(wallet, signMessage).signMessage({ account, message: message.slice() });
       return checked(wallet, account, message, output?.signedMessage, output?.signature);
     },
   };
