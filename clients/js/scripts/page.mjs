@@ -16,10 +16,11 @@ export {
   PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED, PARADOX_ERROR__CLIENT__REFUSED, PARADOX_ERROR__CLIENT__UNCERTAIN,
   PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, PARADOX_ERROR__CLIENT__BID,
   PARADOX_ERROR__CLIENT__INVALID_REQUEST, PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED, PARADOX_ERROR__SIGNER__REFUSED,
-  PARADOX_ERROR__CLIENT__TRANSACTION_FAILED,
+  PARADOX_ERROR__CLIENT__TRANSACTION_FAILED, PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN, PARADOX_ERROR__SIGNER__FEATURE_MISSING,
   createKeypairSigner, decodeHex, encodeHex, feeOf, findMint, formatDecimal, isOnCurve, isParadoxError, mintOf, networkHash,
   parseAmount, parseIntentText, parseKey, parseNetworkFile, splitItem, wrappedSol,
 } from '@phantom-paradox/core';
+export { refusesCluster, sendsItself } from '../packages/client/dist/clusters.js';
 export { maxProofBytes, proofSteps } from '@phantom-paradox/core/proof';
 export { encode } from 'uqr';
 `;
@@ -45,6 +46,7 @@ const { outputFiles } = await build({
 // The page's scripts are checked against the packages' own types.
 const declarations = `// Made by clients/js/scripts/page.mjs. Do not edit.${contents}${types}`
   .replace(/'@phantom-paradox\/(\w+)(.*)'/g, "'../../../clients/js/packages/$1/dist$2/index.js'")
+  .replace("'../packages/", "'../../../clients/js/packages/")
   .replace("'uqr'", "'../../../clients/js/node_modules/uqr/dist/index.mjs'");
 
 for (const [name, made] of [['paradox.js', outputFiles[0].text], ['paradox.d.ts', declarations]]) {

@@ -75,7 +75,7 @@ export const refresh = poll(
     showConnection(true);
     return pause;
   },
-  () => showConnection(signer === undefined),
+  (error) => showConnection(signer === undefined, error),
 );
 
 /**

@@ -1,19 +1,9 @@
 // What a checkout says about its request: who is paid and for what, the ways out of the page, and the receipt.
-import { drawCode, link, short, showRows } from "./controls.js";
+import { drawCode, short, showRows } from "./controls.js";
 import { at, make, plain } from "./dom.js";
 import { client, mintNamed, money, node } from "./network.js";
 
 /** @import { ConfirmedPayment, PaymentRequest } from "./paradox.js" */
-
-/**
- * The links by which wallet apps open a page in their own browser: the "Browse" deeplinks of
- * docs.phantom.com and docs.solflare.com.
- */
-const walletApps = { Phantom: "https://phantom.app/ul/browse/", Solflare: "https://solflare.com/ul/v1/browse/" };
-
-/** Reports whether a wallet app can use this page. It needs HTTPS, and its phone's loopback has no node. */
-const opensInApps = () =>
-  location.protocol === "https:" && !/^(.*\.)?localhost$|^127\.[\d.]+$|^\[::1\]$/.test(location.hostname);
 
 /** The longest link that a QR code holds, in bytes. */
 const longestCode = 2953;
@@ -57,10 +47,6 @@ export function drawBill({ to, mint, amount, reference, label = "", returnUrl })
   at("checkout-to").textContent = to;
   at("checkout-reference").textContent = reference ?? "none";
   drawReturn(returnUrl);
-
-  const page = `${encodeURIComponent(location.href)}?ref=${encodeURIComponent(location.origin)}`;
-  const apps = Object.entries(walletApps).map(([name, browse]) => link(`Open in ${name}`, browse + page));
-  at("checkout-apps").replaceChildren(...(opensInApps() ? apps : []));
 
   const fits = location.href.length <= longestCode;
   at("checkout-code").closest("details")?.toggleAttribute("hidden", !fits);

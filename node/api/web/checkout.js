@@ -209,7 +209,7 @@ const look = poll(
     showConnection(true);
     return checkout.stage === "paying" && checkout.payment?.state !== "confirmed" ? payingPause : openPause;
   },
-  () => showConnection(false),
+  (error) => showConnection(false, error),
 );
 
 /** @param {PaymentRequest} request */

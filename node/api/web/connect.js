@@ -1,4 +1,5 @@
 // The choice of a wallet. The page remembers it, so a reload keeps the wallet connected.
+import { canPay, canSignTransactions, isForSolana } from "./abilities.js";
 import { setAccount } from "./account.js";
 import { button } from "./controls.js";
 import { at, explainMissingWallet, make } from "./dom.js";
@@ -40,23 +41,16 @@ export function choose(name) {
 /** @param {StandardWallet} wallet */
 const featuresOf = (wallet) => /** @type {Features} */ (wallet.features);
 
-/**
- * Reports whether an account can sign intents. One of a hardware key may offer less than its wallet does.
- * @param {WalletAccount | undefined} account
- */
-const canPay = (account) =>
-  !account?.features?.length || account.features.some((name) => /^solana:sign(Offchain)?Message$/.test(name));
-
 /** @param {StandardWallet} wallet @param {WalletAccount | undefined} account */
 function use(wallet, account) {
   if (account === undefined) throw new Error("Your wallet has not shared an account.");
   const signer = createWalletSigner(wallet, account);
   choose(wallet.name);
-  setAccount(signer, { canPay: canPay(account) });
+  setAccount(signer, { canPay: canPay(wallet, account) });
   unfollow = featuresOf(wallet)["standard:events"]?.on("change", ({ accounts }) => {
     if (accounts === undefined || chosen() !== wallet.name) return;
     try {
-      setAccount(accounts[0] && createWalletSigner(wallet, accounts[0]), { canPay: canPay(accounts[0]) });
+      setAccount(accounts[0] && createWalletSigner(wallet, accounts[0]), { canPay: canPay(wallet, accounts[0]) });
     } catch (error) {
       setAccount(undefined);
       failed(error);
@@ -75,17 +69,14 @@ async function reconnect(wallet) {
 
 /** @param {StandardWallet} wallet */
 function offer(wallet) {
-  if (offered.has(wallet)) return;
+  if (offered.has(wallet) || !isForSolana(wallet)) return;
   offered.add(wallet);
 
-  const usable = canSignIntents(wallet);
+  const usable = canSignIntents(wallet) || canSignTransactions(wallet);
   const connect = async () => use(wallet, (await featuresOf(wallet)["standard:connect"].connect()).accounts?.[0]);
   const choice = button(wallet.name, () => attempt(choice, connect), !usable);
-  if (!usable) {
-    choice.append(
-      make("span", "", "It cannot sign messages. Let it delegate to a key that can: paradox wallet delegate"),
-    );
-  }
+  if (!usable) choice.append(make("span", "", "It can sign neither messages nor transactions."));
+  else if (!canSignIntents(wallet)) choice.append(make("span", "", "It can deposit and withdraw, but cannot pay."));
   choice.classList.add("installed");
   at("wallets").prepend(choice);
   at("no-wallet").hidden = true;

@@ -1,12 +1,13 @@
-// Balances, deposits, withdrawals, and the account's entries in the vault.
-import { canTransact, onAccount, onState, readState, signer, state } from "./account.js";
+// Deposits, withdrawals, and the account's entries in the vault.
+import { cannotPay, cannotSeeChain } from "./abilities.js";
+import { canTransact, onAccount, onState, readState, signer, signsIntents, state } from "./account.js";
 import { onActivity } from "./activity.js";
 import { button, field, formAt, short, showRows } from "./controls.js";
 import { at, make } from "./dom.js";
 import { FieldError, readAmount } from "./input.js";
-import { mintNamed, money, sol } from "./network.js";
-import { attempt, onSubmit } from "./notice.js";
-import { formatDecimal } from "./paradox.js";
+import { client, mintNamed, money, sol } from "./network.js";
+import { attempt, isNotReady, onSubmit } from "./notice.js";
+import { refusesCluster } from "./paradox.js";
 import { promisedOf } from "./quote.js";
 import {
   describeWithdrawal,
@@ -20,31 +21,15 @@ import {
   withoutSol,
 } from "./vault.js";
 
-/** @import { Entry, VaultEntry, VaultFunds } from "./paradox.js" */
+/** @import { VaultEntry, VaultFunds } from "./paradox.js" */
 
 const form = formAt("move");
 const panel = /** @type {HTMLDetailsElement} */ (at("vault"));
 
-/** The amount of the request that makes an entry receive-only. */
-const standing = 2n ** 63n - 1n;
-
-/** @param {Entry} entry */
-function drawBalance({ mint, symbol, balance, requested, spendable, confirmed = spendable }) {
-  const amount = make("p", "big", formatDecimal(balance, mintNamed(mint).decimals));
-  const after = confirmed === spendable ? "" : ", after confirmed payments";
-  const free = confirmed === balance ? "" : `${money(confirmed, mint)} can be spent now${after}`;
-  const more = requested === standing ? "receive-only" : free;
-  return make("div", "tile", make("h3", "", symbol), amount, make("p", "more", more));
-}
-
-function drawBalances() {
-  showRows(at("balances"), state?.entries.map(drawBalance) ?? []);
-  at("funds-more").textContent =
-    signer && !canTransact()
-      ? "This wallet cannot sign transactions here. Deposit and withdraw on the command line: paradox wallet."
-      : state?.entries.length === 0
-        ? "You have no balance here yet. Deposit to start paying."
-        : "";
+/** Returns what the connected wallet is known to be unable to do, or "". */
+function describeLimits() {
+  if (!signsIntents) return cannotPay;
+  return signer && refusesCluster(signer, client) ? cannotSeeChain : "";
 }
 
 /** Warns that a deposit would go to payments that wait for funds. */
@@ -113,7 +98,8 @@ function drawEntry({ symbol, mint, entry, withdrawal }) {
  * @param {string} mint
  */
 async function requestClosing(mint) {
-  const [{ entries, items }, { mints }] = await Promise.all([readState(), readVault()]);
+  const counted = readState().catch((error) => (isNotReady(error) ? { entries: [], items: [] } : Promise.reject(error)));
+  const [{ entries, items }, { mints }] = await Promise.all([counted, readVault()]);
   const { entry, withdrawal } = mints.find((held) => held.mint === mint) ?? {};
   const balance = entries.find((e) => e.mint === mint)?.balance ?? 0n;
   const held = entry && entry.holds > balance ? entry.holds : balance;
@@ -148,11 +134,12 @@ async function depositOrWithdraw(pressed) {
   const amount = readAmount(form, mint);
   const name = pressed.value === "deposit" ? "deposit" : "requestWithdrawal";
   if (name === "requestWithdrawal") {
-    const balance = (await readState()).entries.find((entry) => entry.mint === mint.mint)?.balance ?? 0n;
+    // The chain decides, because a node that is not synced lacks the entry, or has an old balance.
+    const { entry, withdrawal } = (await readVault()).mints.find((held) => held.mint === mint.mint) ?? {};
+    const balance = entry?.holds ?? 0n;
     if (amount > balance)
       throw new FieldError(field(form, "amount"), `Your balance is only ${money(balance, mint.mint)}.`);
 
-    const { entry, withdrawal } = funds?.mints.find((held) => held.mint === mint.mint) ?? {};
     if (entry?.receiveOnly) throw new Error("This entry is receive-only. Press “Take it” to withdraw all of it.");
     if (withdrawal?.acknowledged && amount < withdrawal.amount)
       throw new Error("A larger withdrawal is requested, and protected. Take it or keep it in first.");
@@ -162,7 +149,7 @@ async function depositOrWithdraw(pressed) {
   field(form, "amount").value = "";
 }
 
-/** Wires the balances and the vault's form. */
+/** Wires the vault's form. */
 export function startFunds() {
   onSubmit(form, depositOrWithdraw);
   panel.querySelector("summary")?.addEventListener("click", () => {
@@ -170,9 +157,8 @@ export function startFunds() {
   });
   onAccount(() => {
     panel.hidden = !canTransact();
-    drawBalances();
+    at("limits").textContent = describeLimits();
   });
-  onState(drawBalances);
   onState(drawWaiting);
   onActivity(drawWaiting);
 

@@ -23,6 +23,9 @@ export let client;
 /** The outbox of the client. It is set by openNetwork. @type {import("./paradox.js").OutboxStore} */
 export let store;
 
+/** Each is called with a record of the outbox before it is stored, and so before its intent can go out. */
+export const recordListeners = /** @type {Set<(record: import("./paradox.js").OutboxRecord) => void>} */ (new Set());
+
 /** Reads the network file and makes the client. */
 export async function openNetwork() {
   const answer = await fetch("network.json", { cache: "no-store" }).catch(() => undefined);
@@ -32,7 +35,14 @@ export async function openNetwork() {
   const hash = networkHash(file);
   pin(hash);
 
-  store = await openStore(localStorage, hash);
+  const opened = await openStore(localStorage, hash);
+  store = {
+    ...opened,
+    set: async (record) => {
+      for (const listener of recordListeners) listener(record);
+      await opened.set(record);
+    },
+  };
   client = createParadoxClient({ nodes, network: file, store, onNotice });
 
   at("network").textContent = plain(file.name);

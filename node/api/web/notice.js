@@ -1,4 +1,5 @@
 // Results, errors and waits. They appear at the bottom edge of the screen, wherever the page is scrolled to.
+import { cannotPay, messageOf, reasonOf } from "./abilities.js";
 import { at, plain } from "./dom.js";
 import { FieldError, clearMistake } from "./input.js";
 import {
@@ -8,7 +9,9 @@ import {
   PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED,
   PARADOX_ERROR__CLIENT__REFUSED,
   PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED,
+  PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN,
   PARADOX_ERROR__CLIENT__UNCERTAIN,
+  PARADOX_ERROR__SIGNER__FEATURE_MISSING,
   PARADOX_ERROR__SIGNER__REFUSED,
   describeMissingEntry,
   isParadoxError,
@@ -51,16 +54,36 @@ export function quiet() {
 }
 
 /**
+ * Reports whether an error is that of a node which answers, but has no state to answer from.
+ * @param {unknown} error
+ */
+export const isNotReady = (error) =>
+  isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.code === "not_ready";
+
+/**
  * Shows whether the node answers the page's polls.
  * @param {boolean} answers
+ * @param {unknown} [error] is that of the poll.
  */
-export function showConnection(answers) {
+export function showConnection(answers, error) {
+  const fault = isNotReady(error) ? "not synced" : "not answering";
+  const text = `The node is ${fault}, so this page may be out of date. It keeps trying.`;
+  if (at("offline").textContent !== text) at("offline").textContent = text;
   at("offline").hidden = answers;
 }
 
 /** @param {string} text */
 const sentence = (text) =>
   text.replace(/^[a-z]+\b/, (word) => word[0].toUpperCase() + word.slice(1)).replace(/[^.?]$/, "$&.");
+
+/**
+ * Returns a further sentence with the reason of a wallet that has failed, or "" if there is none.
+ * @param {Error} error
+ */
+function quoteWallet({ cause }) {
+  const reason = reasonOf(cause);
+  return reason && ` The wallet said: “${reason}”.`;
+}
 
 /**
  * Returns an error in words for a person.
@@ -84,7 +107,14 @@ export function explain(error) {
     return "The transaction expired before Solana took it. No money moved.";
   }
   if (isParadoxError(error, PARADOX_ERROR__CLIENT__BID)) return sentence(error.context.detail);
-  if (isParadoxError(error, PARADOX_ERROR__SIGNER__REFUSED)) return "Your wallet did not sign. Nothing was sent.";
+  if (isParadoxError(error, PARADOX_ERROR__SIGNER__REFUSED)) {
+    const said = quoteWallet(error);
+    const advice = said && " A hardware key may be unable to pay here. You can still withdraw your balance.";
+    return `Your wallet did not sign. Nothing was sent.${said}${advice}`;
+  }
+  if (isParadoxError(error, PARADOX_ERROR__SIGNER__FEATURE_MISSING) && error.context.feature === "solana:signMessage") {
+    return cannotPay;
+  }
   if (isParadoxError(error, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED)) {
     return "The node did not answer. Check your connection, and try again.";
   }
@@ -96,7 +126,9 @@ export function explain(error) {
     const { status, detail, remedy } = error.context;
     return detail ? `${sentence(detail)} ${remedy}`.trim() : `The node is not available (HTTP ${status}). Try again.`;
   }
-  return sentence(error instanceof Error ? error.message.replace(/ \(Paradox error \d+\)$/, "") : String(error));
+
+  const text = sentence(messageOf(error).replace(/ \(Paradox error \d+\)$/, ""));
+  return isParadoxError(error, PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN) ? text + quoteWallet(error) : text;
 }
 
 /**

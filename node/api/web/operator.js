@@ -1,6 +1,8 @@
 // The operator's page: a wallet signs in, and the page controls the running node. The token is kept in this page's memory only.
+import { isForSolana, messageOf, reasonOf } from "./abilities.js";
 import { at, explainMissingWallet, make, plain } from "./dom.js";
 import { canSignIn, signInWith, watchWallets } from "./paradox.js";
+import { startWalletApps } from "./walletapps.js";
 
 let token;
 
@@ -10,7 +12,7 @@ async function attempt(button, task) {
   quiet();
   button.disabled = true;
   try { await task(); } catch (error) {
-    at("notice-text").textContent = plain(error instanceof Error ? error.message : String(error));
+    at("notice-text").textContent = plain(messageOf(error));
     at("notice").hidden = false;
   } finally { button.disabled = false; }
 }
@@ -37,17 +39,24 @@ function signedIn(key, given) {
 const offered = new Set();
 
 explainMissingWallet();
+startWalletApps();
 watchWallets((wallet) => {
-  if (offered.has(wallet)) return;
+  if (offered.has(wallet) || !isForSolana(wallet)) return;
   offered.add(wallet);
   at("no-wallet").hidden = true;
-  const button = make("button", "", wallet.name);
+  const button = make("button", "installed", wallet.name);
   if (!canSignIn(wallet)) button.append(make("span", "", "cannot sign a message, so it cannot sign in"));
   button.type = "button";
   button.disabled = !canSignIn(wallet);
+  // Some wallets report a hardware key's refusal of plain text as its owner's, so the next press asks for the other form.
+  let offchain = false;
   button.onclick = () => attempt(button, async () => {
     const scheme = location.protocol.replace(":", "");
-    const signed = await signInWith(wallet, (key) => ask(`api/sign-in?${new URLSearchParams({ key, scheme })}`));
+    const signed = await signInWith(wallet, (key) => ask(`api/sign-in?${new URLSearchParams({ key, scheme })}`), { offchain })
+      .catch((error) => {
+        offchain = !offchain && reasonOf(error) === "";
+        throw error;
+      });
     signedIn(signed.key, (await ask("api/sign-in", signed)).token);
   });
   at("wallets").append(button);

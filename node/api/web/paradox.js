@@ -4225,6 +4225,20 @@ async function signText(signer, text3, options = {}) {
   }
   return { sig: signatureFromBytes(signature), ...form && { form } };
 }
+async function addSignature(transaction, address2, sign) {
+  const signed = Uint8Array.from(transaction);
+  const parsed2 = parseTransaction(signed);
+  const slot = parsed2.signatures[parsed2.signers.indexOf(address2)];
+  if (slot === void 0) {
+    throw new ParadoxError(PARADOX_ERROR__SIGNER__REFUSED, { signer: address2 });
+  }
+  const signature = await sign(parsed2);
+  if (!verifySignature(address2, parsed2.message, signature)) {
+    throw new ParadoxError(PARADOX_ERROR__SIGNER__WRONG_SIGNATURE, { signer: address2 });
+  }
+  slot.set(signature);
+  return signed;
+}
 function createKeypairSigner(secret) {
   const bytes = Uint8Array.from(secret);
   if (bytes.length !== 32 && bytes.length !== 64) {
@@ -4242,13 +4256,7 @@ function createKeypairSigner(secret) {
       if (transaction[0] !== 2) {
         return concatBytes(Uint8Array.of(1), ed25519.sign(transaction.subarray(65), seed), transaction.subarray(65));
       }
-      const { signers, message } = parseTransaction(transaction);
-      if (!signers.slice(0, 2).includes(address2)) {
-        throw new ParadoxError(PARADOX_ERROR__SIGNER__REFUSED, { signer: address2 });
-      }
-      const signed = Uint8Array.from(transaction);
-      signed.set(ed25519.sign(message, seed), 1 + 64 * signers.indexOf(address2));
-      return signed;
+      return addSignature(transaction, address2, async ({ message }) => ed25519.sign(message, seed));
     }
   });
 }
@@ -5220,6 +5228,7 @@ var probeWaits = 2;
 var probePause = 1e3;
 var timerSlack = 5;
 var quietPolls = 4;
+var searchPause = 1e3;
 var Nodes = class {
   settings;
   nodes;
@@ -5568,6 +5577,9 @@ function slowError(nodes) {
   return new ParadoxError(PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED, { attempts });
 }
 function retryAfterOf(error) {
+  if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.detail.includes("still being searched")) {
+    return searchPause;
+  }
   const limited = isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.status === 429 && error.context.retryAfter > 0;
   return limited ? Math.max(error.context.retryAfter, 1) * 1e3 : Infinity;
 }
@@ -10735,6 +10747,25 @@ var NetworkTime = class {
   }
 };
 
+// packages/client/dist/clusters.js
+var chains = {
+  "5eykt4UsFv8P8NJdTREpY1vzqKqZKvdpKuc147dw2N9d": "solana:mainnet",
+  EtWTRABZaYq6iMfeYKouRu166VU2xqa1wcaWoxPkrZBG: "solana:devnet",
+  "4uhcVJyU9pJkvQyS88uRDiswHXSCkY3zQawwpjk2NsNY": "solana:testnet"
+};
+var chainOf = ({ file }) => chains[file.cluster] ?? "solana:localnet";
+function markIfMainnetOnly(walletName, signTransaction2) {
+  return walletName.startsWith("MetaMask") ? Object.assign(signTransaction2, { mainnetOnly: true }) : signTransaction2;
+}
+var isMainnetOnly = ({ signTransaction: signTransaction2 }) => "mainnetOnly" in Object(signTransaction2);
+function sendsItself(signer, network) {
+  const mustSwitch = isMainnetOnly(signer) && ["solana:devnet", "solana:testnet"].includes(chainOf(network));
+  return signer.signAndSendTransaction !== void 0 && (signer.signTransaction === void 0 || mustSwitch);
+}
+function refusesCluster(signer, network) {
+  return isMainnetOnly(signer) && chainOf(network) === "solana:localnet";
+}
+
 // packages/client/dist/relay.js
 var patience2 = 9e4;
 var resendEvery = 2e3;
@@ -10905,6 +10936,7 @@ var defaultMaxPriorityFee = 100000n;
 var patience3 = 9e4;
 var openLanes = 4;
 var pageFilled = (error) => isParadoxError(error) && "detail" in error.context && error.context.detail.includes("vault error 6010");
+var lacksState = (error) => isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.code === "not_ready";
 var everything = 2n ** 64n - 1n;
 var standing = 2n ** 63n - 1n;
 var heldUpPause = 1e3;
@@ -10955,12 +10987,6 @@ function readWithdrawal(of) {
     ...a.raw("acknowledged") === true && { acknowledged: true }
   };
 }
-var chains = {
-  "5eykt4UsFv8P8NJdTREpY1vzqKqZKvdpKuc147dw2N9d": "solana:mainnet",
-  EtWTRABZaYq6iMfeYKouRu166VU2xqa1wcaWoxPkrZBG: "solana:devnet",
-  "4uhcVJyU9pJkvQyS88uRDiswHXSCkY3zQawwpjk2NsNY": "solana:testnet"
-};
-var chainOf = ({ file }) => chains[file.cluster] ?? "solana:localnet";
 function allowance({ signer, maxPriorityFee = defaultMaxPriorityFee, wrap, feePayer }) {
   if (typeof maxPriorityFee !== "bigint" || maxPriorityFee < 0n || maxPriorityFee > everything) {
     throw new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: "maxPriorityFee", detail: "give lamports as a bigint, such as 100000n" });
@@ -11150,22 +11176,35 @@ var Vault = class {
     const safe = told.length > 0 && told.every((t) => t.answer === false) && vaultTransactionFault(this.settings.file, made.transaction, made) === void 0;
     return safe ? made : void 0;
   }
-  /** Has every node that answers name the wallet's entry: funds in the entry of another wallet are lost. Returns what each shows as requested. */
-  async agreeOnEntry({ wallet: wallet2, mint, entry }, signal) {
+  /**
+   * Has every node that answers name the wallet's entry: a deposit into the entry of another wallet is lost. The program checks the owner
+   * of the other moves, so for those a node that knows no entry abstains. Returns what the nodes show as requested.
+   */
+  async agreeOnEntry(made, signal) {
+    const { move, wallet: wallet2, mint, entry } = made;
     const told = await this.nodes.askAll({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => {
       const own = a.objects("entries").find((e) => e.text("mint") === mint);
       return { number: own?.number("number"), requested: own?.has("requested") ? own.amount("requested") : 0n };
-    });
-    if (told.some((t) => t.answer.number !== entry)) {
+    }).catch((error) => move !== "deposit" && causesOf(error).some(lacksState) ? [] : Promise.reject(error));
+    const abstaining = told.filter((t) => move !== "deposit" && t.answer.number === void 0);
+    if (told.some((t) => t.answer.number !== entry && !abstaining.includes(t))) {
       const answers = told.map(({ node, answer: { number } }) => ({ node, answer: number === void 0 ? "none yet" : `entry ${number}` }));
       throw new ParadoxError(PARADOX_ERROR__CLIENT__NODES_DISAGREE, { what: `the entry of ${wallet2} in the vault, said to be ${entry}`, answers });
     }
-    return told.map((t) => t.answer.requested);
+    const mayKnowMore = told.length === 0 || abstaining.some((t) => t.node !== made.node || made.requested === void 0);
+    return [...told.map((t) => t.answer.requested), ...mayKnowMore ? await this.requestedOnChain(made, signal) : []];
+  }
+  /** Returns what the chain shows each node as requested from the entry of a draft. */
+  async requestedOnChain({ wallet: wallet2, mint }, signal) {
+    const read = (a) => a.objects("mints").filter((m) => m.text("mint") === mint).map((m) => readEntry(m)?.receiveOnly ? standing : readWithdrawal(m)?.amount ?? 0n);
+    const told = await this.nodes.askAll({ path: `/api/vault/wallets/${wallet2}`, signal }, read).catch(() => []);
+    throwIfAborted2(signal);
+    return told.flatMap((t) => t.answer);
   }
   /** Has a draft signed and sent, and gives the draft that the chain has confirmed, with its signature. */
   async land(wish, first, next, signal) {
     const { signer } = wish;
-    if (signer.signTransaction !== void 0 || signer.signAndSendTransaction === void 0 || first.feePayer !== void 0) {
+    if (!sendsItself(signer, this.settings) || first.feePayer !== void 0) {
       const [made, signed] = await this.signInTime(wish, first, next, signal);
       return [made, await this.send(wish, made, signed, signal)];
     }
@@ -12411,6 +12450,7 @@ var signMessage = "solana:signMessage";
 var signTransaction = "solana:signTransaction";
 var signAndSend = "solana:signAndSendTransaction";
 var signOffchainMessage = "solana:signOffchainMessage";
+var offchainLead = 255;
 function watchWallets(found, target = globalThis) {
   const api = Object.freeze({
     register: (...wallets) => {
@@ -12449,18 +12489,19 @@ function createWalletSigner(wallet2, account) {
   if (!isOnCurve(parseKey(account.address))) {
     throw new ParadoxError(PARADOX_ERROR__SIGNER__PROGRAM_ACCOUNT, { wallet: wallet2.name, account: account.address });
   }
-  const offchain = signsOffchain(wallet2) && (!(signMessage in wallet2.features) || !account.features.includes(signMessage));
-  const signer = offchain ? offchainSigner(wallet2, account) : (signsOffchain(wallet2) ? eitherSigner : textSigner)(wallet2, account);
+  if (!signsOffchain(wallet2) && !(signTransaction in wallet2.features) && !(signAndSend in wallet2.features)) {
+    feature(wallet2, signMessage);
+  }
   return Object.freeze({
-    ...signer,
-    ...signTransaction in wallet2.features && { signTransaction: transactionSigner(wallet2, account) },
+    ...messageSigner(wallet2, account),
+    ...signTransaction in wallet2.features && { signTransaction: markIfMainnetOnly(wallet2.name, transactionSigner(wallet2, account)) },
     ...signAndSend in wallet2.features && { signAndSendTransaction: transactionSender(wallet2, account) }
   });
 }
 function canSignIn(wallet2) {
-  return "standard:connect" in wallet2.features && (signIn in wallet2.features || signMessage in wallet2.features);
+  return "standard:connect" in wallet2.features && (signIn in wallet2.features || canSignIntents(wallet2));
 }
-async function signInWith(wallet2, ask) {
+async function signInWith(wallet2, ask, options = {}) {
   const { accounts } = await feature(wallet2, "standard:connect").connect();
   const account = accounts[0];
   if (account === void 0) {
@@ -12469,15 +12510,36 @@ async function signInWith(wallet2, ask) {
   const key = parseKey(account.address);
   const { text: text3, input } = await ask(key);
   const message = new TextEncoder().encode(text3);
-  const outputs = await wallet2.features[signIn]?.signIn(input).catch((error) => String(error).includes("no sign in result") ? void 0 : Promise.reject(error));
+  const request = (form) => ({ message: messageToSign(key, message, form), text: text3 });
+  const signWith = async (signer) => {
+    const signature = (await signer.signInAnyForm?.(request))?.signature ?? await signer.sign(request(signer.form));
+    return { key, text: text3, sig: signatureFromBytes(signature) };
+  };
+  if (options.offchain && signsOffchain(wallet2)) {
+    return signWith(offchainSigner(wallet2, account));
+  }
+  const outputs = await wallet2.features[signIn]?.signIn(input).catch((error) => isUnableToSignIn(wallet2, input, error) ? void 0 : Promise.reject(error));
   if (outputs === void 0) {
-    return { key, text: text3, sig: signatureFromBytes(await textSigner(wallet2, account).sign({ message, text: text3 })) };
+    const mayBeEither = signsOffchain(wallet2) && !account.features.includes(signOffchainMessage);
+    return signWith((mayBeEither ? eitherSigner : messageSigner)(wallet2, account));
   }
   const [output] = outputs;
   if (output !== void 0 && output.account.address !== key) {
     throw new ParadoxError(PARADOX_ERROR__SIGNER__WRONG_KEY, { expected: key, actual: output.account.address });
   }
-  return { key, text: text3, sig: signatureFromBytes(checked(wallet2, account, message, output?.signedMessage, output?.signature)) };
+  const { message: signed } = request(output?.signedMessage?.[0] === offchainLead ? "offchain" : void 0);
+  return { key, text: text3, sig: signatureFromBytes(checked(wallet2, account, signed, output?.signedMessage, output?.signature)) };
+}
+function isUnableToSignIn(wallet2, { domain }, error) {
+  const reason = String(Object(error).message ?? error);
+  if (reason.includes("no sign in result")) {
+    return true;
+  }
+  const host = globalThis.location?.host ?? domain;
+  if (declined(error) || host !== domain || /domain|origin/i.test(reason)) {
+    return false;
+  }
+  return signsOffchain(wallet2) || canSignIntents(wallet2) && /unsupported|not (support|implement)/i.test(reason);
 }
 function transactionSigner(wallet2, account) {
   const wanted = feature(wallet2, signTransaction);
@@ -12503,12 +12565,17 @@ function transactionSender(wallet2, account) {
     }
   };
 }
+function messageSigner(wallet2, account) {
+  if (!signsOffchain(wallet2)) {
+    return textSigner(wallet2, account);
+  }
+  return (signMessage in wallet2.features && account.features.includes(signMessage) ? eitherSigner : offchainSigner)(wallet2, account);
+}
 function textSigner(wallet2, account) {
-  const wanted = feature(wallet2, signMessage);
   return {
     address: parseKey(account.address),
     sign: async ({ message }) => {
-      const [output] = await wanted.signMessage({ account, message: message.slice() });
+      const [output] = await feature(wallet2, signMessage).signMessage({ account, message: message.slice() });
       return checked(wallet2, account, message, output?.signedMessage, output?.signature);
     }
   };
@@ -13575,8 +13642,10 @@ export {
   PARADOX_ERROR__CLIENT__REFUSED,
   PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED,
   PARADOX_ERROR__CLIENT__TRANSACTION_FAILED,
+  PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN,
   PARADOX_ERROR__CLIENT__UNCERTAIN,
   PARADOX_ERROR__CLIENT__UNREADABLE,
+  PARADOX_ERROR__SIGNER__FEATURE_MISSING,
   PARADOX_ERROR__SIGNER__REFUSED,
   anySignal,
   canSignIn,
@@ -13608,6 +13677,8 @@ export {
   parseKey,
   parseNetworkFile,
   proofSteps,
+  refusesCluster,
+  sendsItself,
   signInWith,
   splitItem,
   voids,

@@ -1,5 +1,16 @@
 // The form that pays an address, and the opening of a payee's entry.
-import { canTransact, connected, onAccount, onState, readState, showFee, signTransaction, signer } from "./account.js";
+import { cannotPay } from "./abilities.js";
+import {
+  canTransact,
+  connected,
+  onAccount,
+  onState,
+  readState,
+  showFee,
+  signTransaction,
+  signer,
+  signsIntents,
+} from "./account.js";
 import { onActivity, submit } from "./activity.js";
 import { buttonAt, field, formAt, short } from "./controls.js";
 import { at } from "./dom.js";
@@ -15,6 +26,7 @@ import {
   parseKey,
 } from "./paradox.js";
 import { quote, showQuote } from "./quote.js";
+import { funds } from "./vault.js";
 
 /**
  * @typedef {object} Payment
@@ -99,7 +111,7 @@ async function whenOpen(below, { signer: payer, to, mint }, pay) {
     `${short(to)} cannot be paid in ${mintNamed(mint).symbol} yet, because it has no entry for this ` +
     `token in the vault. Check the address. Opening an entry costs you at most ${cost}, once. ` +
     "The money stays in the vault, so an exchange does not get it: to cash out, withdraw and send it from your wallet.";
-  confirm(below, question, "Open it and pay", async () => {
+  confirm(below, signsIntents ? question : `${cannotPay} ${question}`, "Open it and pay", async () => {
     if (signer?.address !== payer.address) throw new Error("Another account is connected now. Press Pay again.");
     if (!(await client.hasEntry(to, mint))) {
       await signTransaction("Opening the payee's entry takes a few seconds.", (options) =>
@@ -181,8 +193,11 @@ async function pay() {
   const payment = { signer: payer, to, mint, amount: readAmount(form, mintNamed(mint)), memo: readNote(form) };
 
   const { entries } = await readState();
-  if (!entries.some((entry) => entry.mint === mint))
+  if (!entries.some((entry) => entry.mint === mint)) {
+    const isInVault = funds?.mints.some((held) => held.mint === mint && held.entry?.holds);
+    if (isInVault) throw new Error(`This node has not counted your ${symbol}, so you cannot pay with it here yet.`);
     throw new Error(`You have no ${symbol} here yet. Deposit some first.`);
+  }
 
   const send = () =>
     whenPayable(form, payment, async () => {

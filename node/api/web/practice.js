@@ -10,7 +10,7 @@ import { attempt, report } from "./notice.js";
 import { createKeypairSigner, decodeHex, encodeHex, formatRequestLink, parseAmount } from "./paradox.js";
 import { newReference } from "./request.js";
 import { newShop, sale } from "./shop.js";
-import { move, readVault } from "./vault.js";
+import { move, readVault, refreshVault } from "./vault.js";
 
 /** The genesis hash of Solana's mainnet. */
 const mainnet = "5eykt4UsFv8P8NJdTREpY1vzqKqZKvdpKuc147dw2N9d";
@@ -36,44 +36,76 @@ function usePracticeWallet() {
 
 /**
  * Asks the faucet for its gift.
- * @param {string} wallet
- * @param {string} request
- * @returns {Promise<Record<string, string>>}
+ * @param {{ wallet: string, request: string, deposit?: string }} wish
+ * @returns {Promise<{ tokens: Record<string, string>, deposited?: string }>}
  */
-async function askFaucet(wallet, request) {
+async function askFaucet(wish) {
   const init = {
     method: "POST",
     headers: { "content-type": "application/json" },
     signal: AbortSignal.timeout(giftTime),
   };
-  const answer = await fetch(`${node}/api/faucet`, { ...init, body: JSON.stringify({ wallet, request }) }).catch(
-    () => undefined,
-  );
+  const answer = await fetch(`${node}/api/faucet`, { ...init, body: JSON.stringify(wish) }).catch(() => undefined);
   const gift = await answer?.json().catch(() => undefined);
   if (!answer?.ok || !gift) throw new Error(`No test money: ${gift?.detail ?? "the node did not answer. Try again"}`);
-  return gift.tokens ?? {};
+  return { tokens: gift.tokens ?? {}, deposited: gift.deposited };
 }
 
-/** Gets a gift and deposits one of its tokens. A press after an interruption continues with the same gift. */
-async function getTestMoney() {
-  const { address } = connected();
-  const key = `${storageKey("gift")}:${address}`;
-  report("Asking for test money…");
-  const given = await askFaucet(address, kept(key));
+/**
+ * Returns the mint that the open checkout asks for, or else the first.
+ * @template {{ mint: string }} T
+ * @param {readonly T[]} mints
+ * @returns {T | undefined}
+ */
+const preferred = (mints) => mints.find(({ mint }) => mint === requestedMint()) ?? mints[0];
 
+/**
+ * Deposits one token of a gift that has gone to the wallet, as all gifts of a faucet up to 0.9.0 do.
+ * @param {Record<string, string>} given
+ * @returns {Promise<boolean>} whether the wallet had any.
+ */
+async function depositGift(given) {
+  if (!canTransact()) throw new Error("The test money is in your wallet, which cannot sign its deposit here.");
   const { mints } = await readVault();
-  const usable = mints.filter((held) => held.symbol in given && held.tokens > 0n);
-  const held = usable.find(({ mint }) => mint === requestedMint()) ?? usable[0];
-  if (held === undefined) {
-    localStorage.removeItem(key);
-    throw new Error("The faucet has answered, but your wallet has no test tokens to deposit.");
-  }
+  const held = preferred(mints.filter(({ symbol, tokens }) => symbol in given && tokens > 0n));
+  if (held === undefined) return false;
 
   const gift = parseAmount(given[held.symbol], mintNamed(held.mint));
   const amount = gift < held.tokens ? gift : held.tokens;
   report(`You got ${money(amount, held.mint)} of test money.`);
   await move("deposit", { mint: held.mint, amount });
+  return true;
+}
+
+/**
+ * Gets a gift, with one of its tokens in the balance. A press after an interruption continues with the same gift.
+ * @param {Record<string, string>} offered
+ */
+async function getTestMoney(offered) {
+  const { address } = connected();
+  const key = `${storageKey("gift")}:${address}`;
+  const deposit = preferred(client.network.mints.filter(({ symbol }) => symbol in offered))?.symbol;
+  report("Asking for test money…");
+  const { tokens, deposited } = await askFaucet({ wallet: address, request: kept(key), deposit });
+
+  if (deposited) {
+    report(`You got ${tokens[deposited]} ${deposited} of test money. It counts as soon as Solana has finalised it.`);
+    refreshVault();
+  }
+  const isDeposited = deposited || (await depositGift(tokens));
   localStorage.removeItem(key);
+  if (!isDeposited) throw new Error("The faucet has answered, but your wallet has no test tokens to deposit.");
+}
+
+/** @returns {Promise<{ tokens: Record<string, string> } | { why: string }>} the faucet's gifts, or why there are none. */
+async function readOffer() {
+  const answer = await fetch(`${node}/api/faucet`, { signal: AbortSignal.timeout(giftTime) }).catch(() => undefined);
+  if (answer?.status === 404) return { why: "this node has no faucet. Its operator can set one with api.faucet" };
+
+  const offer = await answer?.json().catch(() => undefined);
+  if (!answer?.ok || !offer) return { why: "this node's faucet does not answer. Reload the page to try again" };
+  if (offer.network_hash !== client.network.hash) return { why: "this node's api.faucet belongs to another network" };
+  return { tokens: offer.tokens ?? {} };
 }
 
 /**
@@ -91,13 +123,15 @@ function sampleLink(tokens, terms = { to: client.file.feeOwner, amount: "5" }) {
 /** Adds the practice wallet and the test money to the page, if this is a test network. */
 export async function startPractice() {
   if (client.file.cluster === mainnet) return;
-  const answer = await fetch(`${node}/api/faucet`);
-  if (!answer.ok) return;
-  const offer = await answer.json();
-  if (offer.network_hash !== client.network.hash) return;
+  const offer = await readOffer();
+  if ("why" in offer) {
+    at("no-practice").textContent = `There is no practice wallet or test money here, because ${offer.why}.`;
+    at("no-practice").hidden = false;
+    return;
+  }
 
   // The status page links here to offer a payment.
-  const tokens = offer.tokens ?? {};
+  const { tokens } = offer;
   if (location.search === "?try") return location.replace(sampleLink(tokens, { ...sale, to: newShop() }));
 
   const practice = button(name, (pressed) => attempt(pressed, async () => usePracticeWallet()));
@@ -107,7 +141,7 @@ export async function startPractice() {
   at("wallets").append(practice);
   if (isSecureContext) at("no-wallet").hidden = true; // otherwise it says why the person's own wallet is missing
 
-  const gift = button("Get test money", (pressed) => attempt(pressed, getTestMoney));
+  const gift = button("Get test money", (pressed) => attempt(pressed, () => getTestMoney(tokens)));
   const sample = button("Try a checkout", () => location.assign(sampleLink(tokens)));
   sample.className = "second outside-checkout";
   const panel = make(
@@ -119,7 +153,6 @@ export async function startPractice() {
   at("balances").before(panel);
 
   const draw = () => {
-    gift.hidden = !canTransact();
     sample.hidden = !state?.entries.length;
   };
   onAccount(draw);

@@ -2,14 +2,18 @@
 import { canTransact, connected, readState, showFee, showStep, signTransaction, signsIntents, state } from "./account.js";
 import { readUnsettled } from "./activity.js";
 import { isFresh, isUnderWay, lifetime, noteKey, readNote, whereDepositIs, writeNote } from "./depositnote.js";
-import { client, money, sol } from "./network.js";
+import { client, money, recordListeners, sol } from "./network.js";
 import {
   PARADOX_ERROR__CLIENT__NODE_PROBLEM,
+  PARADOX_ERROR__CLIENT__REFUSED,
   PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED,
   PARADOX_ERROR__CLIENT__TRANSACTION_FAILED,
   PARADOX_ERROR__SIGNER__REFUSED,
   entryRent,
   isParadoxError,
+  parseIntentText,
+  refusesCluster,
+  sendsItself,
   wrappedSol,
 } from "./paradox.js";
 import { promisedOf, quote } from "./quote.js";
@@ -25,7 +29,7 @@ import { funds, readVault, refreshVault } from "./vault.js";
 /**
  * @typedef {object} Steps
  * @property {() => Promise<"open" | "own" | "ended">} stage is "own" once the account itself is paying, or has paid.
- * @property {() => Promise<{ id: string } | void>} pay can return the intent that it has sent.
+ * @property {() => Promise<unknown>} pay
  * @property {string} ended tells the person that the order can no longer be paid.
  */
 
@@ -64,6 +68,7 @@ export function topUpOf({ name, amount, mint }) {
   const { total, balance } = quote(amount, mint);
   const held = heldOf(mint);
   if (!navigator.locks || !canTransact() || !signsIntents || !funds?.lamports) return 0n;
+  if (refusesCluster(connected(), client)) return 0n;
   if (held === undefined || balance === undefined || total <= balance) return 0n;
   if (held.withdrawal || promisedOf(mint) > 0n) return 0n; // These would take the deposit.
 
@@ -100,6 +105,7 @@ async function deposit(order, amount, signal) {
   const wallet = connected();
   const before = { tokens: `${heldOf(mint)?.tokens}`, holds: `${heldOf(mint)?.entry?.holds ?? 0n}` };
   const key = noteKey(mint);
+  const sends = sendsItself(wallet, client);
   let move = "";
   let isNoted = false;
 
@@ -119,7 +125,7 @@ async function deposit(order, amount, signal) {
     await ensureOpen();
     showStep(move === "open" ? "First, your entry in the vault is opened." : `Depositing ${money(amount, mint)}.`, true);
     showFee(draft);
-    if (!wallet.signTransaction) note(); // Such a wallet sends what it signs by itself.
+    if (sends) note();
   };
 
   /** @type {import("./paradox.js").Signer["signTransaction"]} */
@@ -131,7 +137,7 @@ async function deposit(order, amount, signal) {
     return signed;
   };
 
-  const signer = { ...wallet, ...(wallet.signTransaction && { signTransaction: signAndNote }) };
+  const signer = sends ? wallet : { ...wallet, signTransaction: signAndNote };
   try {
     await client.deposit({ signer, mint, amount, wrap: mint === wrappedSol, onDraft }, { signal });
   } catch (error) {
@@ -215,9 +221,26 @@ async function payCovered(order) {
     if (note?.order === order.name) writeNote(order.mint, { ...note, ...news });
   };
 
+  // The payment is noted before it goes out, because a reload can come before the node's answer.
+  /** @param {import("./paradox.js").OutboxRecord} record */
+  const notePayment = ({ id, link, reference, sig, text }) => {
+    if (sig === undefined || link !== undefined) return;
+    const intent = parseIntentText(client.network, text);
+    const isItsBuy = intent.kind === "buy" && intent.mint === order.mint && intent.amount === order.amount;
+    if (isItsBuy || reference.startsWith(order.name)) amend({ payment: id });
+  };
+
   if (isCovered(order)) amend({ isDone: true });
-  const sent = await order.pay();
-  if (sent) amend({ payment: sent.id });
+  const { payment } = readNote(order.mint) ?? {};
+  recordListeners.add(notePayment);
+  try {
+    await order.pay();
+  } catch (error) {
+    if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) amend({ payment });
+    throw error;
+  } finally {
+    recordListeners.delete(notePayment);
+  }
 }
 
 /**

@@ -127,6 +127,7 @@ export const moveButton = (text, name, subject, disabled = false) =>
  */
 export function describeWithdrawal({ ready, expected = 0, time, now }) {
   if (ready) return "can be taken now";
+  if (time > 0 && time <= now) return "held up by an unfinished settlement; anyone can run: paradox vault rollback";
   if (expected > now) return `ready in about ${duration(expected - now)}`;
   return time > now ? `waits for the network; ready in ${duration(time - now)} at the latest` : "waits for the network";
 }

@@ -2,6 +2,7 @@
 import { startAccount } from "./account.js";
 import { startActivity } from "./activity.js";
 import { startAuctions } from "./auctions.js";
+import { startBalances } from "./balances.js";
 import { startBids } from "./bids.js";
 import { startCards } from "./cards.js";
 import { startCheckout } from "./checkout.js";
@@ -22,6 +23,7 @@ import { startRequest } from "./request.js";
 import { startSell } from "./sell.js";
 import { startSessions } from "./sessions.js";
 import { startVault } from "./vault.js";
+import { startWalletApps } from "./walletapps.js";
 
 startTabs();
 keepFocus();
@@ -33,6 +35,7 @@ async function start() {
   startActivity();
   startOutbox();
   startVault();
+  startBalances();
   startFunds();
   startGoods();
   startPay();
@@ -47,6 +50,7 @@ async function start() {
   startDeal();
   startCards();
   startConnect();
+  startWalletApps();
 
   // The page works without these two, and the next visit tries them again.
   showSuccessor().catch(() => {});

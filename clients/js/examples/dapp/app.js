@@ -9,6 +9,7 @@ let signer;
 
 $('wallets').textContent = 'No wallet yet: install one that can sign messages.';
 watchWallets((wallet) => {
+  if (!Object.keys(wallet.features).some((name) => name.startsWith('solana:'))) return;
   const button = document.createElement('button');
   button.textContent = canSignIntents(wallet) ? `Connect ${wallet.name}` : `${wallet.name} cannot sign a text`;
   button.disabled = !canSignIntents(wallet);

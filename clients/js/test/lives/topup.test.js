@@ -319,8 +319,9 @@ for (const flags of [[], ['--window', '2s']]) {
       life.order.link = `${net.nodes[0]}/wallet#buy:${id}`;
       const page = await life.openTab();
       await life.sees('Deposit 10.01 TUSD and buy');
-      await life.press();
-      await page.locator('#activity', { hasText: 'Buy 3 GEM for 10 TUSD' }).waitFor();
+      await new Promise((resolve, reject) => { // The node has the purchase, and the page never gets its answer.
+        page.route('**/api/intents', (route) => route.fetch().then(resolve)).then(() => life.press()).catch(reject);
+      });
 
       await life.reload();
       await page.locator('#balances', { hasText: 'GEM' }).waitFor({ state: 'attached' });

@@ -1,0 +1,79 @@
+// The account's balances. They come from the node's state, or from the chain while the node is not synced.
+import { canTransact, onAccount, onState, signer, state } from "./account.js";
+import { showRows } from "./controls.js";
+import { at, make } from "./dom.js";
+import { mintNamed, money, node } from "./network.js";
+import { formatDecimal } from "./paradox.js";
+import { poll } from "./poll.js";
+import { funds, onVault } from "./vault.js";
+
+/** @import { Entry } from "./paradox.js" */
+
+/** The amount of the request that makes an entry receive-only. */
+const standing = 2n ** 63n - 1n;
+/** The pause between two polls of a node that is not synced, and the time limit of each, in milliseconds. */
+const pause = 5000;
+
+/** Whether the node's state differs from the chain, and the node says that it is not synced. */
+let isBehind = false;
+
+/** @param {string} mint */
+const countedOf = (mint) => state?.entries.find((entry) => entry.mint === mint)?.balance;
+
+const onChain = () => funds?.mints.flatMap(({ mint, entry }) => (entry ? [{ mint, holds: entry.holds }] : [])) ?? [];
+
+/** @param {string} mint @param {bigint} amount @param {string} more */
+function drawTile(mint, amount, more) {
+  const { symbol, decimals } = mintNamed(mint);
+  const figure = make("p", "big", formatDecimal(amount, decimals));
+  return make("div", "tile", make("h3", "", symbol), figure, make("p", "more", more));
+}
+
+/** @param {Entry} entry */
+function drawCounted({ mint, balance, requested, spendable, confirmed = spendable }) {
+  const after = confirmed === spendable ? "" : ", after confirmed payments";
+  const free = confirmed === balance ? "" : `${money(confirmed, mint)} can be spent now${after}`;
+  return drawTile(mint, balance, requested === standing ? "receive-only" : free);
+}
+
+/** Returns what the vault holds beyond the node's state, or that there is no balance. */
+function describeBalances() {
+  const uncounted = onChain().filter(({ mint, holds }) => holds > 0n && (isBehind || countedOf(mint) === undefined));
+  const held = `The vault holds ${uncounted.map(({ mint, holds }) => money(holds, mint)).join(" and ")} for you.`;
+  if (uncounted.length > 0) {
+    return `${held} ${isBehind ? "This node is not synced, but you can withdraw." : "This node has yet to count it."}`;
+  }
+  if (isBehind) return "This node is not synced.";
+  if (state?.entries.length) return "";
+  return state && funds ? "You have no balance here yet. Deposit to start paying." : "Looking for your balance…";
+}
+
+function draw() {
+  const tiles = isBehind
+    ? onChain().map(({ mint, holds }) => drawTile(mint, holds, "in the vault on Solana"))
+    : state?.entries.map(drawCounted);
+  showRows(at("balances"), tiles ?? []);
+  at("funds-more").textContent =
+    signer && !canTransact()
+      ? "This wallet cannot sign transactions here. Deposit and withdraw on the command line: paradox wallet."
+      : describeBalances();
+}
+
+async function saysBehind() {
+  const answer = await fetch(`${node}/api/status`, { cache: "no-store", signal: AbortSignal.timeout(pause) });
+  return (await answer.json()).synced === false;
+}
+
+const checkNode = poll(async () => {
+  const differs = funds?.mints.some(({ mint, entry }) => state === undefined || entry?.holds !== countedOf(mint));
+  isBehind = differs === true && (await saysBehind().catch(() => isBehind));
+  draw();
+  return isBehind ? pause : undefined;
+});
+
+/** Keeps the balances up to date. */
+export function startBalances() {
+  onAccount(draw);
+  onState(draw);
+  onVault(checkNode);
+}
