@@ -14,8 +14,8 @@ const standing = 2n ** 63n - 1n;
 /** The pause between two polls of a node that is not synced, and the time limit of each, in milliseconds. */
 const pause = 5000;
 
-/** Whether the node's state differs from the chain, and the node says that it is not synced. */
-let isBehind = false;
+/** Whether the node says that it is not synced. It is not asked while it has balances that equal the chain's. */
+export let isBehind = false;
 
 /** @param {string} mint */
 const countedOf = (mint) => state?.entries.find((entry) => entry.mint === mint)?.balance;
@@ -53,6 +53,7 @@ function draw() {
     ? onChain().map(({ mint, holds }) => drawTile(mint, holds, "in the vault on Solana"))
     : state?.entries.map(drawCounted);
   showRows(at("balances"), tiles ?? []);
+  at("unlisted").hidden = !isBehind || !canTransact();
   at("funds-more").textContent =
     signer && !canTransact()
       ? "This wallet cannot sign transactions here. Deposit and withdraw on the command line: paradox wallet."
@@ -65,8 +66,8 @@ async function saysBehind() {
 }
 
 const checkNode = poll(async () => {
-  const differs = funds?.mints.some(({ mint, entry }) => state === undefined || entry?.holds !== countedOf(mint));
-  isBehind = differs === true && (await saysBehind().catch(() => isBehind));
+  const agrees = state?.entries.length && funds?.mints.every(({ mint, entry }) => entry?.holds === countedOf(mint));
+  isBehind = funds !== undefined && !agrees && (await saysBehind().catch(() => isBehind));
   draw();
   return isBehind ? pause : undefined;
 });

@@ -1,10 +1,10 @@
 // Deposits, withdrawals, and the account's entries in the vault.
 import { cannotPay, cannotSeeChain } from "./abilities.js";
-import { canTransact, onAccount, onState, readState, signer, signsIntents, state } from "./account.js";
+import { canTransact, connected, onAccount, onState, readState, signer, signsIntents, state } from "./account.js";
 import { onActivity } from "./activity.js";
 import { button, field, formAt, short, showRows } from "./controls.js";
 import { at, make } from "./dom.js";
-import { FieldError, readAmount } from "./input.js";
+import { FieldError, readAddress, readAmount } from "./input.js";
 import { client, mintNamed, money, sol } from "./network.js";
 import { attempt, isNotReady, onSubmit } from "./notice.js";
 import { refusesCluster } from "./paradox.js";
@@ -149,9 +149,16 @@ async function depositOrWithdraw(pressed) {
   field(form, "amount").value = "";
 }
 
-/** Wires the vault's form. */
+/** @param {HTMLButtonElement} pressed */
+async function withdrawUnlisted(pressed) {
+  const item = readAddress(formAt("unlisted-form"), "item", connected().address);
+  await move(pressed.value === "withdraw" ? "withdraw" : "requestWithdrawal", { item });
+}
+
+/** Wires the vault's forms. */
 export function startFunds() {
   onSubmit(form, depositOrWithdraw);
+  onSubmit(formAt("unlisted-form"), withdrawUnlisted);
   panel.querySelector("summary")?.addEventListener("click", () => {
     if (!panel.open) refreshVault();
   });

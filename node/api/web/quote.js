@@ -1,6 +1,7 @@
 // What a payment costs, and whether the account can cover it.
 import { state } from "./account.js";
 import { unsettled } from "./activity.js";
+import { isBehind } from "./balances.js";
 import { showRows } from "./controls.js";
 import { make } from "./dom.js";
 import { client, mintNamed, money } from "./network.js";
@@ -59,7 +60,7 @@ export function showQuote(place, { mint, amount, fee, total, balance, warning },
   const sums = make("dl", "sums");
   if (withPrice) sums.append(...line("Price", amount));
   if (amount > 0n) sums.append(...line("Network fee", fee), ...line("Total", total, "total"));
-  if (balance !== undefined) sums.append(...line("Your balance", balance));
+  if (balance !== undefined && !isBehind) sums.append(...line("Your balance", balance));
 
   const text = remedy || warning;
   showRows(place, text ? [sums, make("p", remedy ? "remedy" : "warning", text)] : [sums]);
