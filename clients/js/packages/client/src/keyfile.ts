@@ -92,7 +92,7 @@ function otherForm(text: string): string | undefined {
     return "a JSON object, such as a wallet's keystore";
   }
   const words = text.split(blanks).filter((w) => /^[A-Za-z][a-z]{2,7},?$/.test(w));
-  return words.length >= 12 ? 'a recovery phrase, of which `solana-keygen recover` makes a file' : undefined;
+  return words.length >= 12 ? 'a recovery phrase, of which `paradox wallet new --recover ADDRESS` makes a file' : undefined;
 }
 
 /** Returns the file of age in the data, and undefined if the key is not sealed. */
