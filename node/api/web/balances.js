@@ -1,5 +1,5 @@
 // The account's balances. They come from the node's state, or from the chain while the node is not synced.
-import { canTransact, onAccount, onState, signer, state } from "./account.js";
+import { canTransact, onAccount, onState, refresh, signer, signsIntents, state } from "./account.js";
 import { showRows } from "./controls.js";
 import { at, make } from "./dom.js";
 import { mintNamed, money, node } from "./network.js";
@@ -45,7 +45,8 @@ function describeBalances() {
   }
   if (isBehind) return "This node is not synced.";
   if (state?.entries.length) return "";
-  return state && funds ? "You have no balance here yet. Deposit to start paying." : "Looking for your balance…";
+  if (!state || !funds) return "Looking for your balance…";
+  return `You have no balance here yet.${signsIntents ? " Deposit to start paying." : ""}`;
 }
 
 function draw() {
@@ -69,6 +70,7 @@ const checkNode = poll(async () => {
   const agrees = state?.entries.length && funds?.mints.every(({ mint, entry }) => entry?.holds === countedOf(mint));
   isBehind = funds !== undefined && !agrees && (await saysBehind().catch(() => isBehind));
   draw();
+  if (isBehind) refresh(); // The quotes are redrawn with the state.
   return isBehind ? pause : undefined;
 });
 

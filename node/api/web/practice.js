@@ -125,8 +125,8 @@ export async function startPractice() {
   if (client.file.cluster === mainnet) return;
   const offer = await readOffer();
   if ("why" in offer) {
-    at("no-practice").textContent = `There is no practice wallet or test money here, because ${offer.why}.`;
-    at("no-practice").hidden = false;
+    at("no-faucet").textContent = `There is no practice wallet or test money here, because ${offer.why}.`;
+    at("no-faucet").hidden = false;
     return;
   }
 

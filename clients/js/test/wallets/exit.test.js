@@ -117,6 +117,16 @@ test("the page and the client withdraw through an endpoint that lacks the vault'
   assert.equal(await outside() - had, 100_000_000n);
 });
 
+test('the page withdraws through a node that has no state at all', bounded, async (t) => {
+  const { page } = await openOwnNode(t, buyer);
+  await sees(page, '#balances .big');
+  await page.route('**/api/wallets/**', (route) => route.fulfill({ status: 503, json: { code: 'not_ready' } }));
+  await page.reload();
+  await sees(page, '#offline', 'not synced');
+  await sees(page, '#funds-more', 'you can withdraw');
+  await withdraw(page, '1');
+});
+
 test("the page names the guide's command when a pending height is in the way", bounded, async (t) => {
   const { page } = await openOwnNode(t, early);
   await sees(page, '#balances .big');

@@ -91,7 +91,7 @@ test('a joined node says why it has no practice wallet, and a hardware key signs
   await addDevice(page, 'Ledger, newest', signer);
 
   await page.goto(`${node}/wallet`);
-  await sees(page, '#no-practice', /no practice wallet.*api\.faucet/);
+  await sees(page, '#no-faucet', /no practice wallet.*api\.faucet/);
   await picture(page, 'no-faucet');
   await connect(page, `${node}/operator`);
   await sees(page, '#who', /^signed in$/);
