@@ -7,7 +7,7 @@ import { after, before, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 
 import { createFileStore, readKeypairFile } from '@phantom-paradox/client/node';
-import { createKeypairSigner, encodeHex } from '@phantom-paradox/core';
+import { createKeypairSigner, encodeHex, messageToSign } from '@phantom-paradox/core';
 
 import { startGame, until } from './game/stage.js';
 import { deadline } from './network.js';
@@ -18,9 +18,9 @@ const [ann, ben, stranger] = [1, 2, 3].map((seed) => createKeypairSigner(new Uin
 const mint = 'TUSD';
 let game, feePayer;
 
-async function passOf (signer, { wallet = signer.address, hours = 1, site = game.config.signIn } = {}) {
+async function passOf (signer, { wallet = signer.address, hours = 1, site = game.config.signIn, form } = {}) {
   const end = new Date(Date.now() + hours * 3_600_000).toISOString();
-  return `${wallet} ${end} ${encodeHex(await signer.sign({ message: Buffer.from(site + end) }))}`;
+  return `${wallet} ${end} ${encodeHex(await signer.sign({ message: messageToSign(signer.address, Buffer.from(site + end), form) }))}`;
 }
 
 async function post (signer, action, body = {}, pass) {
@@ -78,6 +78,11 @@ test('a pass counts only for its signer, this site and a day', bounded, async ()
   for (const pass of [{ wallet: ann.address }, { hours: -1 }, { hours: 25 }, { site: 'Sign in to another game until ' }]) {
     await assert.rejects(post(stranger, 'play', {}, pass), /sign in/, JSON.stringify(pass));
   }
+});
+
+test('a hardware wallet signs in with an off-chain message', bounded, async () => {
+  assert.equal((await post(stranger, 'view', {}, { form: 'offchain' })).owed, 0);
+  await assert.rejects(post(stranger, 'view', {}, { form: 'offchain', wallet: ann.address }), /sign in/);
 });
 
 test('only the page is served, and requests are bounded', bounded, async () => {

@@ -1,5 +1,5 @@
 // Signing in. A pass is a wallet's signature of this site and an end, so the server stores none.
-import { decodeHex, parseKey, verifySignature } from '@phantom-paradox/core';
+import { decodeHex, messageToSign, parseKey, verifySignature } from '@phantom-paradox/core';
 
 import { client } from './network.js';
 import { origin } from './settings.js';
@@ -33,8 +33,11 @@ function isSigned(wallet, until, signature) {
   const pass = `${wallet} ${until} ${signature}`;
   if (verified.has(pass)) return true;
 
+  // A hardware wallet signs a text only as an off-chain message.
+  const key = parseKey(wallet);
   const text = Buffer.from(signInText + until);
-  if (!verifySignature(parseKey(wallet), text, decodeHex(signature))) return false;
+  const forms = [text, messageToSign(key, text, 'offchain')];
+  if (!forms.some((message) => verifySignature(key, message, decodeHex(signature)))) return false;
 
   if (verified.size >= maxCached) verified.clear();
   verified.add(pass);

@@ -1,6 +1,12 @@
 // Connects a wallet in the browser, and signs it in to the game's server.
 import { connectWallet, createParadoxClient, createWebStore } from '@phantom-paradox/client';
-import { createKeypairSigner, decodeHex, encodeHex } from '@phantom-paradox/core';
+import {
+  createKeypairSigner,
+  decodeHex,
+  encodeHex,
+  signText,
+  signatureBytes,
+} from '@phantom-paradox/core';
 
 import { Player } from './player.js';
 
@@ -31,6 +37,8 @@ export async function signIn(app, onStep) {
       headers: { authorization: pass },
       body: JSON.stringify(body),
       signal: AbortSignal.timeout(30_000),
+    }).catch((cause) => {
+      throw new Error("The game's server does not answer. Try again in a moment.", { cause });
     });
     if (!response.ok) throw new Error(await response.text());
     return response.json();
@@ -60,7 +68,7 @@ async function passOf(signer) {
 
   const until = new Date(Date.now() + 12 * hourMs).toISOString();
   const text = config.signIn + until;
-  const signature = await signer.sign({ text, message: new TextEncoder().encode(text) });
+  const signature = signatureBytes((await signText(signer, text)).sig);
   localStorage[name] = `${signer.address} ${until} ${encodeHex(signature)}`;
   return localStorage[name];
 }
