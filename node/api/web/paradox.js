@@ -12351,7 +12351,8 @@ async function wallet(settings, nodes, key, options) {
     return agreed(settings, nodes, key, agreement, options.signal);
   }
   let state;
-  for await (const page of pages(nodes, `/api/wallets/${key}`, new URLSearchParams(), options.signal)) {
+  const reading3 = options.allItems === false ? { most: 1 } : {};
+  for await (const page of pages(nodes, `/api/wallets/${key}`, new URLSearchParams(), options.signal, reading3)) {
     const read = readWallet(settings, page, key);
     const confirmed = state?.confirmedItems && { confirmedItems: [...state.confirmedItems, ...read.confirmedItems ?? read.items] };
     state = state === void 0 ? read : { ...state, ...confirmed, items: [...state.items, ...read.items] };

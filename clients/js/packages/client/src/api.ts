@@ -79,6 +79,8 @@ export interface WalletState {
 export interface WalletOptions extends Abortable {
   /** How many nodes must tell the same of the same height; 1 by default. */
   readonly agreement?: number;
+  /** With false, only the first page of items is read, which takes one request. */
+  readonly allItems?: boolean;
 }
 
 /** A payment whose reference needs to be unique only for its wallet. */

@@ -139,7 +139,8 @@ async function wallet(settings: Settings, nodes: Nodes, key: Key, options: Walle
     return agreed(settings, nodes, key, agreement, options.signal);
   }
   let state: WalletState | undefined;
-  for await (const page of pages(nodes, `/api/wallets/${key}`, new URLSearchParams(), options.signal)) {
+  const reading = options.allItems === false ? { most: 1 } : {};
+  for await (const page of pages(nodes, `/api/wallets/${key}`, new URLSearchParams(), options.signal, reading)) {
     const read = readWallet(settings, page, key);
     const confirmed: Partial<WalletState> | undefined = state?.confirmedItems && { confirmedItems: [...state.confirmedItems, ...(read.confirmedItems ?? read.items)] };
     state = state === undefined ? read : { ...state, ...confirmed, items: [...state.items, ...read.items] };
