@@ -18,6 +18,7 @@ type Wallet struct {
 	PendingSessions []PendingSession `json:"pending_sessions,omitzero" required:"false"`
 	PendingRevokes  []intent.ID      `json:"pending_revokes,omitempty"`
 	ConfirmedItems  []string         `json:"confirmed_items,omitzero" required:"false"`
+	Issued          uint64           `json:"issued,omitempty"`
 }
 
 // PendingSession is an intent that opens a session and has not settled.

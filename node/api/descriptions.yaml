@@ -967,6 +967,7 @@ schemas:
     confirmed_items: The page of items after all confirmed sales. The first page has the purchases. Only a network with a window has it.
     entries: The wallet's balances, one for each mint in which it has an entry.
     height: The last settled height.
+    issued: The number of items that the wallet has issued, which `max_items` limits. It is omitted if there are none.
     items: A page of the wallet's items.
     next: The cursor of the next page of items.
     pending: The ids of up to 200 of the wallet's unsettled intents, including accepted ones, and cancelled asks whose successors are expected.

@@ -995,7 +995,8 @@ getWallet:
             "bafkreihjzp544mg5ad2xvbsqxwj7hc2265jauw7erfiiyk5pzsozfd7umm"
           ],
           "height": 2,
-          "pending_sessions": []
+          "pending_sessions": [],
+          "issued": 1
         }
 health:
     request: |

@@ -46,6 +46,11 @@ func (rd *Reader) Wallet(_ context.Context, key intent.Key, p wire.Page) (*wire.
 			return nil, err
 		}
 
+		out.Issued, err = v.IssuedBy(key)
+		if err != nil {
+			return nil, fmt.Errorf("counting the items that %s has issued: %w", key, err)
+		}
+
 		items, err := v.ItemsOf(key, p.After, p.Limit+1)
 		if err != nil {
 			return nil, fmt.Errorf("reading the items of %s: %w", key, err)
