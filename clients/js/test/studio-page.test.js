@@ -6,8 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 
-import { readKeypairFile } from '@phantom-paradox/client/node';
-
+import { parseStock } from '../examples/game/stockfile.js';
 import { openBrowser, press, sees, shoot } from './game/players.js';
 import { startGame, until } from './game/stage.js';
 import { deadline } from './network.js';
@@ -48,28 +47,26 @@ async function sellAndResell (browser, game) {
 }
 
 test('docs/build/studio.md', bounded, async (t) => {
-  const [start, offer, history, publish, ahead, ...others] = blocksOf('studio.md').map(({ text }) => text);
+  const [start, offer, history, publish, example, ...others] = blocksOf('studio.md').map(({ text }) => text);
   assert.deepEqual(others, []);
-  assert.equal((start + offer + history + publish).trim().split('\n').length, 6, 'the number of commands');
+  assert.equal((start + offer + history + publish).trim().split('\n').length, 5, 'the number of commands');
 
   cpSync(join(source, 'clients/js/examples/game/cups/cup-dragon-.png'), join(directory, 'pictures/Dragon Sword-.png'));
   const game = await startGame(`env ${start}`, directory, { PARADOX_SOURCE: source });
   running.push(game);
 
-  const [home] = offer.split('\n');
+  const [home] = history.split('\n');
   const type = async (text) => (await promisify(exec)(`set -eu\n${home}\n${text}`, { cwd: directory, env: game.env })).stdout;
   const card = `${game.config.nodes[0]}/api/cards?item=${game.config.studio}/dragon-sword-1`;
   await type(offer);
   await until(async () => (await (await fetch(card)).text()).includes(terms));
 
   await sellAndResell(await openBrowser(t), game);
-  assert.match(await type(history), /\+0\.1 TUSD[^]*fee for dragon-sword-1[^]*\+4 TUSD/);
+  assert.match(await type(history), /\+0\.1 TUSD[^]*fee for dragon-sword-\d[^]*\+4 TUSD/);
 
   await type(publish);
   await type('paradox catalogue check "$PWD/site"');
 
-  const program = `export default async (client, studio) => { ${ahead} }`;
-  const { default: issueAhead } = await import(`data:text/javascript,${encodeURIComponent(program)}`);
-  await issueAhead(game.client, await readKeypairFile(join(game.data, 'studio.json')));
-  assert.equal((await game.client.wallet(game.config.studio)).items.length, 100);
+  const lines = parseStock(Buffer.from(example), game.client.network.mints[0]);
+  assert.deepEqual(lines.map(({ count }) => count), [100, 5000, 1, 300]);
 });

@@ -1,6 +1,7 @@
 // What the studio owes, and whether it can pay.
 import { feeOf, parseAmount } from '@phantom-paradox/core';
 
+import { stockSize } from './inventory.js';
 import { accountOf, client, formatMoney, stake, studio, token, withFee } from './network.js';
 import { payoutObstacle, payouts } from './payouts.js';
 import { giftAmount, maxGifts, studioShareBps, topUpAdvice } from './settings.js';
@@ -38,8 +39,9 @@ export function stakeOf(table) {
   return BigInt(table.stake ?? stake);
 }
 
+/** Reports whether the stock leaves an item for another prize. */
 export function hasCupsLeft() {
-  return !state.outOfCups && state.cups < client.file.params.max_items;
+  return !state.outOfCups && state.cups + stockSize(state.stock) < client.file.params.max_items;
 }
 
 /**

@@ -1,7 +1,10 @@
 // The cups' cards, from which `paradox catalogue build` makes the studio's catalogue. The server
 // writes their terms, so that they name the fee which it takes.
-import { cpSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { cpSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join, parse, resolve, sep } from 'node:path';
+
+import { networkFile } from './settings.js';
 
 /**
  * @typedef {object} Card Metaplex's JSON. The catalogue ignores `price`, which is for the shelf.
@@ -9,7 +12,91 @@ import { join, parse, resolve, sep } from 'node:path';
  * @property {string} [image]
  * @property {string} [terms]
  * @property {string} [price]
+ *
+ * @typedef {object} Source
+ * @property {string} key the name of the card's item, or the beginning of its items' names
+ * @property {string} file its JSON file, or else its picture
+ * @property {Card} card with the game's terms
+ *
+ * @typedef {{ sources: Source[], keys?: Set<string> }} Cards Only the command knows all keys.
  */
+
+// The command prints up to 10,000 cards.
+const maxOutputBytes = 256 << 20;
+
+/**
+ * Copies a folder of pictures, adds terms to each card, and returns the cards.
+ * @param {string} folder
+ * @param {string} copy
+ * @param {string} terms
+ * @returns {Cards}
+ */
+export function writeCards(folder, copy, terms) {
+  if ((resolve(folder) + sep).startsWith(resolve(copy) + sep)) {
+    throw new Error(`The server replaces ${resolve(copy)}. Keep your own files elsewhere.`);
+  }
+
+  statSync(folder); // A wrong path must not cost the last copy.
+  rmSync(copy, { recursive: true, force: true });
+  cpSync(folder, copy, { recursive: true, dereference: true });
+
+  /** @type {Cards} */
+  let cards = { sources: [] };
+  try {
+    cards = build(folder, copy, terms) ?? readWithoutCommand(folder, terms);
+  } finally {
+    // A copy without the terms must not be published.
+    if (cards.sources.length === 0) rmSync(copy, { recursive: true });
+  }
+
+  for (const { file, card } of cards.sources) {
+    const { dir, name, ext } = parse(file);
+    const json = ext.toLowerCase() === '.json' ? file : join(dir, `${name}.json`);
+    writeFileSync(join(copy, json), JSON.stringify(card));
+  }
+  return cards;
+}
+
+/**
+ * Returns what `paradox catalogue build` reads in a copy, or logs why it cannot. Its output stays
+ * only as a cache of converted pictures.
+ * @param {string} folder
+ * @param {string} copy
+ * @param {string} terms
+ * @returns {Cards | undefined}
+ */
+function build(folder, copy, terms) {
+  const cache = `${copy}.cache`;
+  const signing = ['--domain=game.example', '--key=studio.json', `--network=${networkFile}`];
+  const flags = [`--terms=${terms}`, `--out=${cache}`, `--home=${cache}`, '--json'];
+  const args = ['catalogue', 'build', resolve(copy), ...signing, ...flags];
+  const result = spawnSync('paradox', args, { encoding: 'utf8', maxBuffer: maxOutputBytes });
+
+  if (result.status !== 0) {
+    const reason = result.error?.message ?? result.stderr.replaceAll(resolve(copy), folder).trim();
+    console.error(`paradox catalogue build has not read the cards: ${reason}`);
+    return undefined;
+  }
+
+  /** @type {Source[]} */
+  const sources = JSON.parse(result.stdout).sources;
+  return { sources, keys: new Set(sources.map(({ key }) => key)) };
+}
+
+/**
+ * Keeps a server running on a host without the command. It understands only a plain folder.
+ * @param {string} folder
+ * @param {string} terms
+ * @returns {Cards}
+ */
+function readWithoutCommand(folder, terms) {
+  const sources = readCards(folder).map(([key, card]) => ({
+    key,
+    file: `${key}.json`,
+    card: { ...card, terms: [terms, card.terms].filter(Boolean).join(' ') || undefined },
+  }));
+  return { sources };
+}
 
 /**
  * Returns the cards of a folder, each with its file's name. A picture without a card gets one.
@@ -22,7 +109,8 @@ export function readCards(folder) {
 
   for (const file of files.filter((name) => name.endsWith('.json'))) {
     try {
-      cards.set(parse(file).name, { ...JSON.parse(readFileSync(join(folder, file), 'utf8')) });
+      const text = new TextDecoder().decode(readFileSync(join(folder, file)));
+      cards.set(parse(file).name, { ...JSON.parse(text) });
     } catch (error) {
       throw new Error(`${join(folder, file)} is not a card: ${error}`);
     }
@@ -45,25 +133,4 @@ export function readCards(folder) {
  */
 function fold(name) {
   return name.replaceAll('%20', ' ').normalize().toLowerCase();
-}
-
-/**
- * Copies a folder of pictures, and adds terms to each card.
- * @param {string} folder
- * @param {string} copy
- * @param {string} terms
- */
-export function writeCards(folder, copy, terms) {
-  if ((resolve(folder) + sep).startsWith(resolve(copy) + sep)) {
-    throw new Error(`The server replaces ${resolve(copy)}. Keep your own files elsewhere.`);
-  }
-
-  const cards = readCards(folder);
-  rmSync(copy, { recursive: true, force: true });
-  cpSync(folder, copy, { recursive: true, dereference: true });
-
-  for (const [name, card] of cards) {
-    const all = [terms, card.terms].filter(Boolean).join(' ') || undefined;
-    writeFileSync(join(copy, `${name}.json`), JSON.stringify({ ...card, terms: all }));
-  }
 }

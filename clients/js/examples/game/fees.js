@@ -15,6 +15,7 @@ import { chosenCups } from './display.js';
 import { news } from './history.js';
 import { client, formatMoney, storedIntent, studio, token } from './network.js';
 import { fileOf, grantPermit, hasPermit, ownershipOf } from './owners.js';
+import { gameFeeOf } from './page/kinds.js';
 import { signerFor, signerOf } from './sessions.js';
 import { gameFeeBps, leastGameFee, mint } from './settings.js';
 import { replaceFile, save, state, writeOrExit } from './state.js';
@@ -53,6 +54,9 @@ const maxMemoLength = 64;
 
 const leastFee = Number(leastGameFee) === 0 ? 0n : parseAmount(leastGameFee, token);
 
+/** The rule by which the page adds the fee to a resale's price. */
+export const gameFee = { bps: gameFeeBps, least: `${leastFee}` };
+
 /** The sentence that buyers see beside Buy and Bid, or '' if there is no fee. */
 export const terms =
   gameFeeBps > 0 || leastFee > 0n
@@ -83,8 +87,7 @@ function quoteOf(ownership) {
   if (earlier?.doubtful) return { state: 'due', amount: earlier.amount, since, key: earlier.key };
   if (earlier) return { state: 'paying' };
 
-  const share = (price * BigInt(gameFeeBps)) / 10_000n;
-  const amount = share > leastFee ? share : leastFee;
+  const amount = gameFeeOf(price, gameFee);
   if (isFirst || amount === 0n) return { state: 'usable' };
   return { state: 'due', amount: `${amount}`, since };
 }

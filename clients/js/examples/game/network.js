@@ -39,7 +39,7 @@ export function formatMoney(amount) {
  * @param {Abortable} [options]
  */
 export async function accountOf(wallet, options) {
-  const { entries, pending } = await client.wallet(wallet, options);
+  const { entries, pending } = await client.wallet(wallet, { ...options, allItems: false });
   const entry = entries.find((candidate) => candidate.mint === token.mint);
   return { entry, pending, funds: entry?.confirmed ?? entry?.spendable ?? 0n };
 }

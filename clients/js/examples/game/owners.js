@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { splitItem } from '@phantom-paradox/core';
 
 import { client, studio, token } from './network.js';
+import { readNodes } from './page/nodes.js';
 import { nodes } from './settings.js';
 import { replaceFile, writeOrExit } from './state.js';
 
@@ -39,13 +40,7 @@ export async function readItem(item) {
     throw new Error("That is not one of this game's cups.");
   }
 
-  for (const node of nodes) {
-    const url = `${node.replace(/\/$/, '')}/api/items/${encodeURIComponent(item)}?limit=1`;
-    const response = await fetch(url, { signal: AbortSignal.timeout(timeoutMs) }).catch(() => {});
-    if (response?.ok) return response.json();
-    if (response?.status === 404) return undefined;
-  }
-  throw new Error('No node answers. Try again in a moment.');
+  return readNodes(nodes, `items/${encodeURIComponent(item)}?limit=1`);
 }
 
 /**

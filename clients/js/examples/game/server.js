@@ -8,19 +8,21 @@ import { advanceAuctions, auctionsView, bid, list } from './auction.js';
 import { cannotAfford, gift, hasCupsLeft, prize } from './bank.js';
 import { writeCards } from './cards.js';
 import { advanceDisplays } from './display.js';
-import { advanceFees, quoteCup, terms, useCup } from './fees.js';
+import { advanceFees, gameFee, quoteCup, terms, useCup } from './fees.js';
 import { importHistory, netting, news } from './history.js';
 import { advanceMatches, matchView, move } from './match.js';
 import { stake, studio } from './network.js';
 import { pruneOutbox } from './outbox.js';
+import { sentenceFor } from './page/errors.js';
 import { signInText, walletOf } from './passes.js';
 import { advancePayouts, payoutObstacle } from './payouts.js';
 import { advanceSeats, planStake, play, seatOf } from './seats.js';
 import { firstKey, planSession } from './sessions.js';
 import * as settings from './settings.js';
-import { advanceShelf } from './shelf.js';
+import { Shelf } from './shelf.js';
 import { checkCashOut, sponsor } from './sponsoring.js';
 import { state } from './state.js';
+import { Stock } from './stock.js';
 import { startTask } from './tasks.js';
 
 const maxBodyBytes = 8192;
@@ -38,6 +40,7 @@ export const config = {
   prize: `${prize}`,
   gift: settings.giftAmount,
   terms,
+  gameFee,
   limit: settings.sessionLimit,
   duration: settings.auctionSeconds,
   signIn: signInText,
@@ -111,14 +114,24 @@ async function answer(request) {
   return { type: 'application/json', body: JSON.stringify(result ?? null) };
 }
 
-function tick() {
+function openShelf() {
+  try {
+    return new Shelf(new Stock(writeCards(settings.pictures, 'cards', terms)));
+  } catch (error) {
+    console.error(/** @type {Error} */ (error).message);
+    process.exit(1);
+  }
+}
+
+/** @param {Shelf} shelf */
+function tick(shelf) {
   advanceSeats();
   advanceMatches();
   advancePayouts();
   advanceAuctions();
   advanceFees();
   advanceDisplays();
-  advanceShelf();
+  shelf.advance();
   startTask('outbox', pruneOutbox);
 }
 
@@ -127,14 +140,12 @@ const server = createServer({ requestTimeout: 10_000 }, async (request, response
     const { type, body } = await answer(request);
     response.writeHead(200, { 'content-type': type, 'x-frame-options': 'deny' }).end(body);
   } catch (error) {
-    const { message } = /** @type {Error} */ (error);
-    response.writeHead(400, { 'content-type': 'text/plain' }).end(message);
+    response.writeHead(400, { 'content-type': 'text/plain' }).end(sentenceFor(error));
   }
 });
 
 server.listen(settings.port, '127.0.0.1', () => {
   importHistory();
-  writeCards(settings.pictures, 'cards', terms);
-  setInterval(tick, tickMs);
+  setInterval(tick, tickMs, openShelf());
   console.log(settings.origin);
 });

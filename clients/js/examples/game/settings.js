@@ -42,6 +42,9 @@ export const pictures = env.PICTURES || fileURLToPath(new URL('cups', import.met
 /** How many cups the studio sells of each kind whose card has a price. */
 export const shelfSize = numberFrom('SHELF', 0);
 
+/** The file with the names, counts and prices of what the studio sells. */
+export const stockFile = env.STOCK || 'stock.csv';
+
 export const mint = env.MINT ?? 'TUSD';
 export const stakeAmount = '1';
 export const giftAmount = '10';

@@ -14,6 +14,7 @@ const { DATA = 'game-data', WINDOW = '90s', GIFTS = '20' } = process.env;
 const networkFile = 'testnet/network.json';
 const pictures = process.env.PICTURES && absolute(process.env.PICTURES);
 if (pictures && !existsSync(pictures)) throw new Error(`PICTURES: there is no folder ${pictures}`);
+const stock = process.env.STOCK && absolute(process.env.STOCK);
 
 // Each cup is an item, and a network keeps its limit of items for ever. This is the highest.
 const maxItems = 1_048_576;
@@ -128,6 +129,7 @@ const [origin] = await runScript('server.js', /^http\S+/, {
   PICTURES: pictures,
   SPONSOR: sponsor.address,
   SPONSOR_URL: `http://127.0.0.1:${sponsorPort}`,
+  STOCK: stock,
   TOP_UP: `To top up, run: paradox wallet fund ${node} --to {wallet}`,
 });
 buildCatalogue();

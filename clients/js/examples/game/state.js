@@ -64,6 +64,9 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
  * @property {string[]} gifted the wallets that have had a starting balance
  * @property {number} cups the number of the last cup
  * @property {boolean} [outOfCups] set once the network has refused a cup for its limit of items
+ * @property {import('./stockfile.js').Line[]} stock the last stock file that was accepted
+ * @property {string[]} withdrawn the names of the lines that were removed from it
+ * @property {{ name: string, count: number }[]} issued up to which number each kind's items exist
  * @property {string[]} finished the references that the outbox can forget
  * @property {Payment[]} [book] only in a file of release 0.6.0, like `news`
  * @property {{ wallet: string, text: string }[]} [news]
@@ -82,6 +85,9 @@ export const state = {
   auctions: [],
   gifted: [],
   cups: 0,
+  stock: [],
+  withdrawn: [],
+  issued: [],
   finished: [],
   ...stored,
 };

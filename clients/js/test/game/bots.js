@@ -29,11 +29,12 @@ function copyGame() {
 export async function openGame(t, settings, flags = '') {
   const directory = copyGame();
   const command = `node game/start.js --members=1 --observers=0 ${flags}`;
-  const game = await startGame(command, directory, settings);
+  const starting = startGame(command, directory, settings);
   t.after(async () => {
-    await game.stop();
+    await starting.then(({ stop }) => stop(), () => {});
     rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
   });
+  const game = await starting;
 
   return {
     ...game,
@@ -44,8 +45,8 @@ export async function openGame(t, settings, flags = '') {
   };
 }
 
-/** Returns a player who has signed in, and whose `steps` record what the page would announce. */
-export async function botOf(game, seed) {
+/** Returns a player who has signed in, and whose `steps` record what the page would announce. `onSign` precedes each signature. */
+export async function botOf(game, seed, clientConfig = {}) {
   const { config } = game;
   const signer = createKeypairSigner(new Uint8Array(32).fill(seed));
   const end = new Date(Date.now() + 12 * 3_600_000).toISOString();
@@ -65,8 +66,12 @@ export async function botOf(game, seed) {
   }
 
   const steps = [];
-  const client = createParadoxClient({ nodes: config.nodes, network: config.network });
-  const player = new Player({ client, config, signer, post, onStep: (step) => steps.push(step) });
+  const client = createParadoxClient({ nodes: config.nodes, network: config.network, ...clientConfig });
+  async function sign(request) {
+    await player.onSign?.(request.text);
+    return signer.sign(request);
+  }
+  const player = new Player({ client, config, signer: { ...signer, sign }, post, onStep: (step) => steps.push(step) });
   return Object.assign(player, { steps });
 }
 

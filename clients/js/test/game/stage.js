@@ -48,6 +48,7 @@ export async function startGame (command, cwd, settings) {
   return {
     url, env, config, client, data, state,
     stop: () => running.stop(),
+    output: () => running.output(),
 
     async restart () {
       await running.stop();

@@ -1,7 +1,7 @@
-// The game continues in a directory that the game of release 0.6.0 has left. It needs the history.
+// The game continues in a directory that the game of an earlier release has left. It needs the history.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -11,15 +11,15 @@ import { createFileStore, readKeypairFile } from '@phantom-paradox/client/node';
 
 import { binary, deadline } from '../network.js';
 import { afterSeat, beat, botOf, playMatch, startScript } from './bots.js';
+import { seesShelf, shelfOf, writeStock } from './shelves.js';
 import { startGame, until } from './stage.js';
 
-const release = '393c42eb';
 const workspace = fileURLToPath(new URL('../..', import.meta.url));
 const settings = { WINDOW: '1s', AUCTION: '500' };
 const mint = 'TUSD';
 
 /** Unpacks the release's examples, and founds a small testnet with the default limit of items. */
-function install(directory) {
+function install(release, directory) {
   const input = execFileSync('git', ['archive', release, 'examples'], { cwd: workspace });
   execFileSync('tar', ['-x'], { cwd: directory, input });
   symlinkSync(join(workspace, 'node_modules'), join(directory, 'node_modules'));
@@ -46,7 +46,7 @@ test(
   { timeout: 2 * deadline },
   async (t) => {
     const directory = mkdtempSync(join(tmpdir(), 'paradox-game-'));
-    install(directory);
+    install('393c42eb', directory);
     let game = await startGame('node examples/game/start.js', directory, settings);
     t.after(async () => {
       await game.stop();
@@ -83,3 +83,56 @@ test(
     await until(async () => (await cat.onChain()).tokens === 10_997_000n);
   },
 );
+
+/** Returns the copy of the cards, and the catalogue that was signed from it. */
+function publishedBy({ data }) {
+  const read = (file) => readFileSync(join(data, file), file.endsWith('.json') ? 'utf8' : 'base64');
+  const cards = readdirSync(join(data, 'cards')).map((name) => [name, read(`cards/${name}`)]);
+  return {
+    cards: cards.map(([name, text]) => [name, name.endsWith('.json') ? JSON.parse(text) : text]),
+    list: read('site/.well-known/paradox/catalogues.json'),
+  };
+}
+
+test('the shelf, the cards and the offers of release 0.9.0 carry over', { timeout: 2 * deadline }, async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'paradox-game-'));
+  install('1d72492a', directory);
+  const pictures = join(directory, 'examples/game/cups');
+  writeFileSync(join(pictures, 'Dragon Sword-.png'), readFileSync(join(pictures, 'cup-.png')));
+  writeFileSync(join(pictures, 'Axe-.json'), '{ "name": "Axe", "terms": "Sharp.", "price": 2, "edition": 7 }');
+
+  const shop = { ...settings, SHELF: '2', PICTURES: pictures };
+  let game = await startGame('node examples/game/start.js', directory, shop);
+  t.after(async () => {
+    await game.stop();
+    rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
+  });
+  const { client } = game;
+  const [ann, ben] = await Promise.all([1, 2].map((seed) => botOf(game, seed)));
+  const offers = () => client.asks({ from: game.config.studio });
+
+  // That release's guide offers a sword from another outbox.
+  await until(async () => (await offers()).length === 16);
+  const signer = await readKeypairFile(join(game.data, 'studio.json'));
+  await client.waitFor(await client.issue({ signer, item: 'dragon-sword-1' }), 'settled');
+  await client.ask({ signer, item: 'dragon-sword-1', mint, amount: '4' });
+
+  const axe = (await offers()).find(({ ask }) => ask.item.endsWith('/Axe-1'));
+  await ann.buy(axe);
+  await playMatch(ann, ben);
+  await until(() => game.state().debts.length === 0);
+  const before = { offers: await offers(), shelf: await shelfOf(game), published: publishedBy(game) };
+
+  await game.stop();
+  game = await startGame(`node "${startScript}"`, directory, { ...shop, PORT: game.env.PORT });
+  assert.deepEqual(publishedBy(game), before.published);
+
+  writeStock(game, 'dragon-sword-,2,4');
+  await seesShelf(game, [...before.shelf, 'dragon-sword-2 4']);
+  assert.deepEqual((await offers()).filter(({ ask }) => !ask.item.endsWith('sword-2')), before.offers);
+  assert.deepEqual(await ann.quote(axe.ask.item), { state: 'usable' });
+
+  await playMatch(ann, ben);
+  await until(() => game.state().debts.length === 0);
+  assert.deepEqual((await ann.cups()).map((item) => item.split('/')[1]).sort(), ['Axe-1', 'cup-1', 'cup-2']);
+});

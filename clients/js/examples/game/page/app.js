@@ -3,14 +3,21 @@
 import { canSignIntents, watchWallets } from '@phantom-paradox/client';
 import { feeOf, formatDecimal } from '@phantom-paradox/core';
 
-import { Answers, describeCup, isSteady } from './cups.js';
+import { Answers, cards, describeCup, isSteady, termsOf } from './cups.js';
 import { button, byId, element, show } from './dom.js';
+import { sentenceFor } from './errors.js';
+import { NotBought } from './purchases.js';
 import { config, signIn, storagePrefix } from './wallet.js';
 
 /** @import { Auction, Player, Step, View } from './player.js' */
+/** @import { Offer } from './shop.js' */
 
 const pollMs = 500;
 const offersPollMs = 3000;
+
+// A Buy button that has just changed its kind or price is disabled for this time, since a player
+// may be about to press the old one.
+const steadyMs = 1000;
 
 // A node reads Solana ten times a second for all its clients, and cashing out needs some of that.
 // So a player's own tokens are read only when the balance changes, or after this time.
@@ -25,6 +32,7 @@ const stepTexts = {
   cancelWithdrawal: 'Cancelling your withdrawal…',
   revokeSession: 'Your session has run out. It ends with the next settlement…',
   openSession: 'Opening a session…',
+  awaitRival: 'Someone was faster. The next settlement decides, and you pay only if you get it…',
   awaitSettlement: 'Waiting for your winnings to settle…',
   requestWithdrawal: 'Setting your money aside…',
   awaitWithdrawal: 'Your money is released with the next settlement…',
@@ -43,8 +51,20 @@ let player;
 /** @type {string[]} */
 let cups = [];
 
-/** @type {import('@phantom-paradox/client').OpenAsk[]} */
+/** @type {Offer[]} */
 let offers = [];
+
+/**
+ * The last press of Buy, if it has bought nothing.
+ * @type {{ error: NotBought, offer?: Offer } | undefined}
+ */
+let unbought;
+
+/**
+ * What each position in the shop sells, and since when.
+ * @type {Map<number | 'next', { deal: string, since: number }>}
+ */
+const positions = new Map();
 
 const quotes = new Answers((item) => player.quote(item), isSteady);
 
@@ -117,7 +137,7 @@ function board({ turn, hand: chosen, score, rounds, cups: brought }) {
   );
   const history = rounds.map(([own, other]) => element('p', `Your ${own} met ${other}.`));
   const figures = brought.map((item, side) =>
-    item ? element('figure', ...describeCup(item, side === 0 ? 'You' : 'Opponent')) : '',
+    item ? element('figure', ...describeCup(item, [side === 0 ? 'You' : 'Opponent'])) : '',
   );
   const title = element('h2', `You ${score.join(' : ')} Opponent`);
   return [title, ...hands, ...history, element('div', ...figures)];
@@ -144,12 +164,15 @@ function drawTable(view) {
 }
 
 /**
+ * The buttons wait for the card, whose terms a player must see before signing.
  * @param {string} item
  * @param {string} text
  * @param {(Node | string)[]} actions
  */
 function cupRow(item, text, ...actions) {
-  return element('li', ...describeCup(item, text), ...actions);
+  const answer = cards.poll(item);
+  if (!answer) return element('li', ...describeCup(item, [text]));
+  return element('li', ...describeCup(item, [text, ...termsOf(answer)]), ...actions);
 }
 
 /** @param {string} item */
@@ -184,13 +207,83 @@ function feeRow(item, due, offer) {
   return cupRow(item, `${text}, and ${money(networkFee)} to the network.`, pay, offer);
 }
 
-/** @param {import('@phantom-paradox/client').OpenAsk} offer */
-function offerRow(offer) {
+/**
+ * @param {Offer} offer
+ * @param {number | 'next'} position
+ */
+function offerRow(offer, position) {
   const { item, amount, from } = offer.ask;
-  const buy = spendButton('Buy for', `${amount}`, (seen) => player.buy(offer, seen), {
-    value: offer.id,
-  });
-  return cupRow(item, from === config.studio ? 'From the studio' : 'Resale', buy);
+  const fees = offer.gameFee > 0n ? "the game's and the network's fees" : "the network's fee";
+  const details = [
+    from === config.studio ? 'From the studio' : 'Resale',
+    element('small', `${money(offer.total)} with ${fees}`),
+    ...termsOf(offer),
+  ];
+
+  /** @param {bigint} deposit */
+  const buy = (deposit) => showPurchase(player.buy(offer, deposit), offer);
+  const verb = position === 'next' ? 'Buy the next for' : 'Buy for';
+  const action = spendButton(verb, `${amount}`, buy, { value: offer.id });
+
+  const deal = `${offer.kind} ${offer.total}`;
+  const last = positions.get(position);
+  const since = last?.deal === deal ? last.since : Date.now();
+  positions.set(position, { deal, since });
+  action.disabled = Date.now() < since + steadyMs;
+
+  return element('li', ...describeCup(item, details, offer), action);
+}
+
+/**
+ * Waits for a purchase with all Buy buttons disabled, and shows the way on if it buys nothing.
+ * @param {Promise<void>} purchase
+ * @param {Offer} [offer]
+ */
+async function showPurchase(purchase, offer) {
+  const panel = byId('offers').closest('fieldset');
+  panel?.toggleAttribute('disabled', true);
+  await closeUnbought();
+  show('status', offer ? 'Buying…' : 'Checking your purchases…');
+
+  try {
+    await purchase;
+  } catch (error) {
+    if (!(error instanceof NotBought)) throw error;
+    unbought = { error, offer };
+  } finally {
+    await refreshOffers().catch(drawUnbought);
+    panel?.toggleAttribute('disabled', false);
+    show('status', '');
+  }
+}
+
+async function closeUnbought() {
+  unbought = undefined;
+  drawUnbought();
+}
+
+function drawUnbought() {
+  if (!unbought) return show('unbought');
+
+  const { error, offer } = unbought;
+  const parts = [element('b', error.message)];
+  if (error.outcome === 'open') {
+    parts.push(
+      button('Check again', () => showPurchase(player.purchases.finish())),
+      button('Cancel it', () => showPurchase(player.purchases.cancel())),
+    );
+  } else if (error.outcome === 'lost') {
+    const next = offers.find(({ id, kind }) => kind === offer?.kind && id !== offer.id);
+    const none = element('p', 'No other one is on offer right now.');
+    parts.push(next ? element('ul', offerRow(next, 'next')) : none);
+  }
+  show('unbought', ...parts, button('Close', closeUnbought, { className: 'quiet' }));
+}
+
+/** The shop needs only a node, so it stays open while the game's server is down. */
+function drawShop() {
+  show('offers', ...offers.map(offerRow));
+  drawUnbought();
 }
 
 /** @param {Auction} auction */
@@ -230,8 +323,6 @@ function drawCups({ auctions, owed }) {
     rows.push(element('li', element('span', 'Your new cup comes with the next settlement…')));
   }
   show('cups', ...rows);
-  show('bid-terms', auctions.length > 0 ? config.terms : '');
-  show('offers', ...offers.map(offerRow));
 }
 
 /** @param {View} view */
@@ -250,7 +341,8 @@ async function refreshGame() {
 
 async function refreshOffers() {
   offers = await player.offers();
-  show('buy-terms', config.terms);
+  show('shop-status', '');
+  drawShop();
 }
 
 async function refreshWallet() {
@@ -293,7 +385,7 @@ async function refreshTokens(balance) {
  * @param {string} errorId the element that shows a failure until the next success
  */
 async function poll(refresh, errorId, pauseMs = pollMs) {
-  await refresh().catch((error) => show(errorId, `Reconnecting: ${error.message}`));
+  await refresh().catch((error) => show(errorId, `Reconnecting: ${sentenceFor(error)}`));
   setTimeout(poll, pauseMs, refresh, errorId, pauseMs);
 }
 
@@ -312,7 +404,9 @@ function offerWallet(name, app) {
     // The polls are separate, so that a node which is down does not keep a player from moving.
     poll(refreshGame, 'clock');
     poll(refreshWallet, 'cash');
-    poll(refreshOffers, 'buy-terms', offersPollMs);
+    poll(refreshOffers, 'shop-status', offersPollMs);
+    setInterval(drawShop, pollMs);
+    showPurchase(player.purchases.finish());
   });
 
   byId('table').append(join);

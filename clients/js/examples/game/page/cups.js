@@ -1,8 +1,10 @@
 // What the page knows of cups: their cards from the game's node, and their fees from its server.
 import { element } from './dom.js';
+import { readCards } from './nodes.js';
 import { config } from './wallet.js';
 
 /** @import { Quote } from '../fees.js' */
+/** @import { ItemCard } from './nodes.js' */
 
 const node = config.nodes[0].replace(/\/$/, '');
 
@@ -12,6 +14,12 @@ const seldomMs = 60_000;
 
 // A collector's page must stay within the node's rate limit.
 const maxRequests = 8;
+
+// A picture up to this size is taken for pixel art, which smoothing would blur.
+const maxPixelArtSize = 128;
+
+/** @type {Set<string>} */
+const pixelArt = new Set();
 
 /**
  * Answers by item, which are fetched in the background while the page is drawn without them.
@@ -70,28 +78,56 @@ export function isSteady({ state }) {
   return state !== 'notOwned' && state !== 'paying';
 }
 
+export const cards = new Answers(
+  async (item) => (await readCards(config.nodes, [item]))[0],
+  () => true,
+);
+
 /**
- * @param {string} item
- * @returns {Promise<{ name: string, picture?: string } | undefined>}
+ * Returns a picture. Its size is known once it has loaded, so a later one is drawn as pixel art.
+ * @param {string} cid
  */
-async function fetchCard(item) {
-  const url = `${node}/api/cards?item=${encodeURIComponent(item)}`;
-  const response = await fetch(url, { signal: AbortSignal.timeout(10_000) });
-  return response.status === 404 ? undefined : (await response.json()).cards[0].card;
+function pictureOf(cid) {
+  const src = `${node}/api/catalogues/files/${cid}`;
+  const className = pixelArt.has(cid) ? 'pixels' : '';
+  const picture = Object.assign(new Image(), { src, className, alt: '' });
+
+  picture.addEventListener('load', () => {
+    if (Math.max(picture.naturalWidth, picture.naturalHeight) <= maxPixelArtSize) pixelArt.add(cid);
+  });
+  return picture;
 }
 
-const cards = new Answers(fetchCard, () => true);
+/**
+ * Returns a cup's picture, and its names with some details. Without a card it gets a plain shape.
+ * @param {string} item
+ * @param {(Node | string)[]} details
+ * @param {ItemCard} [answer]
+ */
+export function describeCup(item, details, answer = cards.poll(item)) {
+  const card = answer?.card;
+  const name = item.split('/')[1];
+  const picture = card?.picture ? pictureOf(card.picture) : element('i');
+  const names = card ? [element('b', card.name), element('small', name)] : [element('b', name)];
+  return [picture, element('span', ...names, ...details)];
+}
 
 /**
- * Returns a cup's picture, and its names with a text. Without a card it gets a plain shape.
- * @param {string} item
- * @param {string} text
+ * Returns what a player must see before signing for a cup. The game's fee applies even if the card
+ * does not name it.
+ * @param {ItemCard} answer
  */
-export function describeCup(item, text) {
-  const card = cards.poll(item);
-  const name = item.split('/')[1];
-  const src = `${node}/api/catalogues/files/${card?.picture}`;
-  const picture = card?.picture ? Object.assign(element('img'), { src, alt: '' }) : element('i');
-  const names = card ? [element('b', card.name), element('small', name)] : [element('b', name)];
-  return [picture, element('span', ...names, text)];
+export function termsOf({ card, changed, terms_changed: termsChanged }) {
+  /** @param {number} time in Unix seconds */
+  const day = (time) => new Date(time * 1000).toLocaleDateString();
+  const lines = [
+    card?.domain && `Card from ${card.domain}`,
+    !card?.terms?.includes(config.terms) && config.terms,
+    card?.terms,
+    termsChanged && `The studio changed the terms on ${day(termsChanged)}.`,
+    changed && changed !== termsChanged && `The studio changed this card on ${day(changed)}.`,
+  ];
+  return lines.flatMap((line) =>
+    line ? [Object.assign(element('small', line), { className: 'terms', dir: 'auto' })] : [],
+  );
 }

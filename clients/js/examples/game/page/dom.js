@@ -1,4 +1,5 @@
 // Builds and updates the page's elements. Strings always stay text.
+import { sentenceFor } from './errors.js';
 
 /** @param {string} id */
 export function byId(id) {
@@ -16,14 +17,19 @@ export function element(tag, ...children) {
 }
 
 /**
- * Replaces an element's content if it differs, so that a poll takes away no focus or click.
+ * Replaces those of an element's children that differ, so that a poll takes away no focus or click.
  * @param {string} id
  * @param {(Node | string)[]} children
  */
 export function show(id, ...children) {
-  if (byId(id).innerHTML !== element('div', ...children).innerHTML) {
-    byId(id).replaceChildren(...children);
+  const old = [...byId(id).childNodes];
+  const fresh = [...element('div', ...children.filter(Boolean)).childNodes];
+
+  for (const [k, child] of fresh.entries()) {
+    if (!old[k]) byId(id).append(child);
+    else if (!old[k].isEqualNode(child)) old[k].replaceWith(child);
   }
+  for (const child of old.slice(fresh.length)) child.remove();
 }
 
 /**
@@ -43,7 +49,8 @@ export function button(label, action, properties) {
       await action();
       show('status', '');
     } catch (error) {
-      show('status', /** @type {Error} */ (error).message);
+      console.warn(error);
+      show('status', sentenceFor(error));
     }
     panel?.toggleAttribute('disabled', false);
   });

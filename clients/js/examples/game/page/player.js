@@ -9,18 +9,18 @@ import {
   parseAmount,
 } from '@phantom-paradox/core';
 
+import { NotBought, Purchases } from './purchases.js';
+import { Shop } from './shop.js';
+
 /** @import { CanPayStep, CanPayWish, FeePayer, ParadoxClient } from '@phantom-paradox/client' */
 /** @typedef {ReturnType<typeof import('../server.js').view>} View */
 /** @typedef {View['auctions'][number]} Auction */
 /** @typedef {'awaitSettlement' | 'requestWithdrawal' | 'awaitWithdrawal' | 'withdraw'} CashStep */
-/** @typedef {CanPayStep | CashStep} Step */
+/** @typedef {CanPayStep | CashStep | 'awaitRival'} Step */
 
 const sessionSeconds = 86_400;
 const prepareTimeoutMs = 300_000;
 const withdrawalTimeoutMs = 900_000;
-
-// The page verifies the signature of each offer that it reads. The node's market has the others.
-const maxOffers = 100;
 
 // With this many lamports, a wallet can pay for any of its transactions without the sponsor.
 const selfPayingLamports = 4_000_000n;
@@ -49,6 +49,8 @@ export class Player {
     this.onStep = onStep;
     this.address = signer.address;
     this.token = mintOf(client.network, config.mint);
+    this.shop = new Shop(client.network, config, this.address);
+    this.purchases = new Purchases(client, signer, () => this.onStep('awaitRival'));
   }
 
   /** @returns {Promise<View>} */
@@ -117,26 +119,23 @@ export class Player {
   }
 
   /** Returns the cheapest offer of each kind of cup that the player can buy. */
-  async offers() {
-    const filter = { issuer: this.config.studio, mint: this.token.mint, limit: maxOffers };
-    const { asks } = await this.client.askPage({ ...filter, goods: 'items', order: 'price' });
-
-    const open = asks.filter(({ ask }) => ask.from !== this.address && !ask.to);
-    const kinds = open.map(({ ask }) => ask.item.replace(/\d+$/, ''));
-    return open.filter((_, k) => kinds.indexOf(kinds[k]) === k);
+  offers() {
+    return this.shop.offers();
   }
 
   /**
-   * Buys with the wallet's own key, so it needs no session.
-   * @param {import('@phantom-paradox/client').OpenAsk} offer
+   * Buys with the wallet's own key, so it needs no session. It signs nothing while an earlier
+   * purchase of the kind can still settle.
+   * @param {import('@phantom-paradox/client').OpenAsk & { kind?: string }} offer
    * @param {bigint} [deposit] the deposit that the player has seen
    */
   async buy(offer, deposit) {
+    const kind = offer.kind ?? offer.ask.item;
+    await this.purchases.finish(kind);
     await this.#prepare(offer.ask.amount, deposit, { spare: [] });
 
-    const options = { signal: AbortSignal.timeout(prepareTimeoutMs) };
-    const sent = await this.client.buy({ signer: this.signer, ask: offer }, options);
-    await this.client.waitFor(sent, 'confirmed', options);
+    const outcome = await this.purchases.make(offer, kind);
+    if (outcome !== 'bought') throw new NotBought(outcome);
   }
 
   /**

@@ -1,0 +1,22 @@
+// The rules that the page and the server share: an item's card, and the game's fee.
+
+/**
+ * Returns the key of the card that describes an item: its name, or else the longest beginning of
+ * that which ends in a hyphen (docs/spec/catalogues.md).
+ * @param {string} name
+ * @param {Set<string>} keys
+ */
+export function keyOf(name, keys) {
+  const beginnings = [...name.matchAll(/-/g)].map(({ index }) => name.slice(0, index + 1));
+  return [...beginnings, name].findLast((key) => keys.has(key));
+}
+
+/**
+ * Returns the game's fee after a resale.
+ * @param {bigint} price in base units
+ * @param {{ bps: number, least: string }} [rule] by default no fee
+ */
+export function gameFeeOf(price, { bps, least } = { bps: 0, least: '0' }) {
+  const share = (price * BigInt(bps)) / 10_000n;
+  return share > BigInt(least) ? share : BigInt(least);
+}

@@ -1,0 +1,123 @@
+// Parses the stock file, which has a line "name,count,price" for each kind that the studio sells.
+import { parseAmount } from '@phantom-paradox/core';
+
+import { keyOf } from './page/kinds.js';
+
+/**
+ * @typedef {object} Line
+ * @property {string} name one item, or with a final hyphen a numbered series
+ * @property {number} count how many there are in all, including the sold ones
+ * @property {string} amount the price in base units, or '' for items that are only issued
+ */
+
+// The server keeps the name of each unsold item in memory, and lists them all at its start.
+const maxItems = 100_000;
+
+/**
+ * Returns the name of a line's item. The first has the number 1.
+ * @param {string} name
+ * @param {number} number
+ */
+export function itemName(name, number) {
+  return name.endsWith('-') ? `${name}${number}` : name;
+}
+
+/**
+ * Returns an item's number in a line, or Infinity if it is of another kind.
+ * @param {string} name the line's
+ * @param {string} item the item's name
+ */
+export function numberIn(name, item) {
+  const number = name.endsWith('-') ? Number(item.slice(name.length)) : 1;
+  const isOfLine = Number.isInteger(number) && number > 0 && itemName(name, number) === item;
+  return isOfLine ? number : Infinity;
+}
+
+/**
+ * Returns the lines of a file as an editor, a shell or a spreadsheet writes it. An error names the
+ * first bad line.
+ * @param {Uint8Array} bytes
+ * @param {import('@phantom-paradox/core').Mint} token
+ * @param {Set<string>} [keys] the catalogue's keys, if they are known
+ */
+export function parseStock(bytes, token, keys) {
+  const text = new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : 'utf-8').decode(bytes);
+
+  /** @type {Line[]} */
+  const lines = [];
+  for (const [k, row] of text.split(/\r\n?|\n/).entries()) {
+    const separator = [';', ','].find((mark) => row.includes(mark)) ?? '\t';
+    const fields = row.split(separator).map((field) => field.trim().replace(/^"(.*)"$/, '$1'));
+    if (/^(,*$|#|name,count,price$)/i.test(fields.join())) continue;
+
+    try {
+      const line = parseLine(fields, token);
+      checkName(line, lines, keys);
+      lines.push(line);
+    } catch (cause) {
+      throw new Error(`line ${k + 1}: ${/** @type {Error} */ (cause).message}`, { cause });
+    }
+  }
+
+  const total = lines.reduce((sum, { count }) => sum + count, 0);
+  if (total > maxItems) throw new Error(`it has ${total} items, at most ${maxItems} are allowed`);
+  return lines;
+}
+
+/**
+ * @param {string[]} fields
+ * @param {import('@phantom-paradox/core').Mint} token
+ * @returns {Line}
+ */
+function parseLine(fields, token) {
+  const [name, count, price] = fields;
+  if (fields.length !== 3) throw new Error('write a name, a count and a price: arrow-,100,0.5');
+  if (!/^\d{1,9}$/.test(count)) throw new Error(`the count "${count}" is not a whole number`);
+
+  try {
+    return { name, count: Number(count), amount: price && `${parseAmount(price, token)}` };
+  } catch {
+    const rule = `an amount above 0 such as 0.5, with at most ${token.decimals} decimals`;
+    throw new Error(`the price "${price}" is not ${rule}`);
+  }
+}
+
+/**
+ * An item cannot be deleted, so a mistyped name must not be issued.
+ * @param {Line} line
+ * @param {Line[]} earlier
+ * @param {Set<string>} [keys]
+ */
+function checkName({ name, count }, earlier, keys) {
+  if (keys && !keyOf(itemName(name, 1), keys)) {
+    const similar = [...keys].filter((key) => simplify(key) === simplify(name));
+    const advice = similar[0]
+      ? `write ${similar[0]}`
+      : `use a name such as ${[...keys][0]}, or add the picture and start the game again`;
+    throw new Error(`no card describes "${name}"; ${advice}`);
+  }
+  if (!/^[\w.-]{1,64}$/.test(itemName(name, count))) {
+    throw new Error("an item's name, with its number, has 1 to 64 of A-Z a-z 0-9 . _ -");
+  }
+  if (/^cup-\d*$/.test(name)) throw new Error('cup-1, cup-2 and so on are the prizes of matches');
+  if (count > 1 && !name.endsWith('-')) {
+    throw new Error(`${name} is one item; for a series, end it and its picture's name in a hyphen`);
+  }
+
+  const twin = earlier.find((other) => overlaps(name, other.name));
+  if (twin) throw new Error(`${name} shares its items with the earlier line ${twin.name}`);
+}
+
+/**
+ * Reports whether two lines can have the same item.
+ * @param {string} name
+ * @param {string} other
+ */
+export function overlaps(name, other) {
+  return name === other || Math.min(numberIn(name, other), numberIn(other, name)) < Infinity;
+}
+
+/** @param {string} name */
+function simplify(name) {
+  return name.toLowerCase().replace(/[\W_]/g, '');
+}

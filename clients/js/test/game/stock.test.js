@@ -1,0 +1,117 @@
+// A studio fills the game's shelf from its cards and its stock file.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+
+import { deadline, launch } from '../network.js';
+import { botOf, openGame, playMatch } from './bots.js';
+import { folderOf, logs, picture, seesShelf, shelfOf, writeStock } from './shelves.js';
+import { until } from './stage.js';
+
+const bounded = { timeout: 2 * deadline };
+const swordsAndArrows = { 'sword-.png': picture, 'arrow-.png': picture };
+const arrows = (first, last, price) => Array.from({ length: last - first + 1 }, (_, k) => `arrow-${first + k} ${price}`);
+const open = (t, files, settings, flags) => openGame(t, { WINDOW: '1s', PICTURES: folderOf(t, files), ...settings }, flags);
+const cardOf = (game, file) => JSON.parse(readFileSync(join(game.data, 'cards', file), 'utf8'));
+
+for (const WINDOW of ['90s', '0']) {
+  test(`the shelf refills, and follows its file, with WINDOW=${WINDOW}`, bounded, async (t) => {
+    const game = await open(t, swordsAndArrows, { WINDOW });
+    const ann = await botOf(game, 1);
+    writeStock(game, 'arrow-,10,0.1', 'sword-,1,4');
+    await seesShelf(game, [...arrows(1, 8, 0.1), 'sword-1 4']);
+
+    await ann.buy((await game.client.asks({ item: `${game.config.studio}/arrow-1` }))[0]);
+    await seesShelf(game, [...arrows(2, 9, 0.1), 'sword-1 4']);
+
+    writeStock(game, 'arrow-,10,9', 'swrod-,1,4');
+    await game.crash();
+    await logs(game, /stock.csv is not used.*line 2: no card describes "swrod-"/);
+    await ann.buy((await game.client.asks({ item: `${game.config.studio}/arrow-2` }))[0]);
+    await seesShelf(game, [...arrows(3, 10, 0.1), 'sword-1 4']);
+
+    writeStock(game, 'arrow-,5,0.2');
+    await seesShelf(game, arrows(3, 5, 0.2));
+    writeStock(game, 'arrow-,5,', 'sword-,2,4');
+    await seesShelf(game, ['sword-1 4', 'sword-2 4']);
+  });
+}
+
+test('new stock beyond the nonce window leaves the other kinds on offer', bounded, async (t) => {
+  const game = await open(t, swordsAndArrows);
+  writeStock(game, 'sword-,16,4');
+  await until(async () => (await shelfOf(game)).length === 8);
+
+  writeStock(game, 'sword-,16,4', 'arrow-,1100,');
+  await until(async () => {
+    assert.notDeepEqual(await shelfOf(game), []);
+    return game.output().includes('1116 of 1116 items');
+  });
+
+  const { items } = await game.client.wallet(game.config.studio, { allItems: false });
+  assert.equal(items.length, 200);
+  assert.deepEqual((await game.outbox.list()).filter(({ wish }) => wish.startsWith('issue')), []);
+});
+
+test('nothing is issued from a file that needs more items than remain', bounded, async (t) => {
+  const game = await open(t, swordsAndArrows, {}, '--max-items=6');
+  const { client, studio } = game;
+  const [ann, ben] = await Promise.all([1, 2].map((seed) => botOf(game, seed)));
+  for (const item of ['sword-2', 'elsewhere']) await client.waitFor(await client.issue({ signer: studio, item }), 'settled');
+  await playMatch(ann, ben);
+  await game.balances();
+
+  writeStock(game, 'sword-,2,4', 'arrow-,3,1');
+  await logs(game, /needs 4 new items, but only 3 of the studio's 6 remain.*--max-items/);
+  assert.equal((await client.wallet(studio.address)).items.length, 2);
+
+  writeStock(game, 'sword-,2,4', 'arrow-,2,1');
+  await seesShelf(game, ['sword-1 4', 'sword-2 4', ...arrows(1, 2, 1)]);
+});
+
+test('no cup is promised that the stock needs', bounded, async (t) => {
+  const game = await open(t, swordsAndArrows, {}, '--max-items=2');
+  writeStock(game, 'sword-,2,4');
+  await logs(game, /2 of 2 items/);
+  assert.equal((await (await botOf(game, 1)).view()).hasCupsLeft, false);
+});
+
+test('the game takes the cards that catalogue build takes, with its keys', bounded, async (t) => {
+  const game = await open(t, {
+    'sword-.json': '\ufeff{"name":"Sword","terms":"Sharp.","price":"4"}\r\n',
+    "King's Épée-.JSON": Buffer.from('\ufeff{"name":"Épée","price":2}', 'utf16le'),
+    'shield-.jfif': picture,
+    '_metadata.json': '[',
+  }, { SHELF: '1' });
+
+  await seesShelf(game, ['kings-epee-1 2', 'sword-1 4']);
+  assert.deepEqual(cardOf(game, 'sword-.json'), { name: 'Sword', terms: `${game.config.terms} Sharp.`, price: '4' });
+  assert.equal(cardOf(game, 'shield-.json').terms, game.config.terms);
+});
+
+test("a generator's folder is sold with the game's terms", bounded, async (t) => {
+  const game = await open(t, { 'json/1.json': '{"name":"Ape #1","image":"ipfs://NewUriToReplace/1.png"}', 'images/1.png': picture });
+  const ann = await botOf(game, 1);
+  writeStock(game, '1,1,3');
+
+  const { name, terms } = await until(async () => (await ann.offers())[0]?.card);
+  assert.deepEqual([name, terms], ['Ape #1', game.config.terms]);
+});
+
+test('a bad card ends the start with its name, and no stack trace', bounded, async (t) => {
+  const { message } = await open(t, { 'sword-.json': '{"name":"Sword",}' }).catch((error) => error);
+  assert.match(message, /paradox-pictures-\w+\/sword-\.json: line 1/);
+  assert.doesNotMatch(message, /^\s+at /m);
+});
+
+test('a server without the command still writes its cards and fills its shelf', bounded, async (t) => {
+  const game = await open(t, { 'sword-.json': '{"name":"Sword","price":"4"}' });
+  const env = { ...game.env, PATH: '', PORT: '0', SHELF: '1', GAME_FEE_BPS: '700', NETWORK: 'testnet/network.json', NODES: game.config.nodes[0] };
+
+  await game.withoutServer(async () => {
+    const server = await launch(process.execPath, 'http://', { cwd: game.data, env }, '../game/server.js');
+    await seesShelf(game, ['sword-1 4']).finally(server.stop);
+    assert.match(cardOf(game, 'sword-.json').terms, /7% of the price/);
+  });
+});
