@@ -142,11 +142,12 @@ func (f *IPFS) receive(ctx context.Context, missing map[cid.Cid]bool, fromPeers 
 	next := time.NewTimer(g.delay())
 	defer next.Stop()
 
+	causes := "" // causes has those of the gateways' last failure.
 	for len(missing) > 0 {
 		var err error
 		select {
 		case <-ctx.Done():
-			err = fmt.Errorf("fetch %d blocks: %w", len(missing), context.Cause(ctx))
+			err = fmt.Errorf("fetch %d blocks: %w%s", len(missing), context.Cause(ctx), causes)
 		case b, ok := <-fromPeers:
 			if ok {
 				g.deliveredLast.Store(false)
@@ -164,10 +165,13 @@ func (f *IPFS) receive(ctx context.Context, missing map[cid.Cid]bool, fromPeers 
 			err = f.accept(ctx, missing, b, o)
 		case failure := <-ended:
 			if fromPeers == nil && ctx.Err() == nil {
-				return failure
+				return fmt.Errorf("fetch %w; %s; %w", failure, f.peersCause(), ErrNotFound)
+			}
+			if failure != nil && ctx.Err() == nil {
+				causes = fmt.Sprintf("; %v; %s", failure, f.peersCause())
 			}
 			asking = false
-			next.Reset(g.pause)
+			next.Reset(g.pauseAfter(failure))
 		}
 
 		if err != nil {
@@ -175,6 +179,14 @@ func (f *IPFS) receive(ctx context.Context, missing map[cid.Cid]bool, fromPeers 
 		}
 	}
 	return nil
+}
+
+// peersCause says why a block has not come from a peer.
+func (f *IPFS) peersCause() string {
+	if len(f.cfg.Host.Network().Peers()) == 0 {
+		return "no peer is connected"
+	}
+	return "no peer had it in time"
 }
 
 // acceptFromPeer is accept, except that a block that is too large does not end the fetch of the others.

@@ -4,9 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
-	"net/url"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -28,7 +27,7 @@ const (
 
 // gateways fetches raw blocks from trustless HTTP gateways and verifies them.
 type gateways struct {
-	bases      []*url.URL
+	bases      []*gateway
 	client     *http.Client
 	ownsClient bool
 
@@ -39,7 +38,21 @@ type gateways struct {
 	failures      atomic.Uint64
 	deliveredLast atomic.Bool // the last fetched block came from a gateway, not from a peer
 	slow          atomic.Bool // a request timed out, and none has been fast since
+
+	lastMiss atomic.Pointer[missError] // lastMiss is of the last block that no gateway has delivered, or nil.
 }
+
+// A missError has the cause of each gateway for not delivering a block.
+type missError struct {
+	id     cid.Cid
+	causes error
+}
+
+func (e *missError) Error() string {
+	return fmt.Sprintf("block %s: %s", e.id, strings.ReplaceAll(e.causes.Error(), "\n", "; "))
+}
+
+func (e *missError) Unwrap() error { return e.causes }
 
 func newGateways(bases []string, client *http.Client) (*gateways, error) {
 	if len(bases) > maxGateways {
@@ -49,17 +62,17 @@ func newGateways(bases []string, client *http.Client) (*gateways, error) {
 	g := &gateways{client: client, timeout: gatewayTimeout, headStart: peersHeadStart, pause: gatewayPause}
 	if client == nil {
 		transport := outward.NewTransport(outward.Options{Proxy: outward.Proxy(), MaxIdleConnsPerHost: gatewayRequests})
-		g.client = &http.Client{Transport: transport}
+		g.client = &http.Client{Transport: transport, CheckRedirect: outward.NoReferer}
 		g.ownsClient = true
 	}
 
-	for _, base := range bases {
-		u, err := url.Parse(base)
-		if err != nil || (u.Scheme != "https" && u.Scheme != "http") || u.Host == "" {
-			return nil, fmt.Errorf("gateway %q: not an http or https URL such as https://gateway.example.org", base)
+	for i, base := range bases {
+		one, err := parseGateway(base)
+		if err != nil {
+			return nil, fmt.Errorf("gateway %d: %w", i+1, err)
 		}
 
-		g.bases = append(g.bases, u)
+		g.bases = append(g.bases, one)
 	}
 
 	return g, nil
@@ -100,7 +113,11 @@ func (g *gateways) fetchAll(ctx context.Context, ids []cid.Cid, out chan<- block
 		group.Go(func() error {
 			data, err := g.fetch(requests, id)
 			if err != nil {
-				return fmt.Errorf("fetch %s: %w: no peer had it in time; %w", id, ErrNotFound, err)
+				miss := &missError{id: id, causes: err}
+				if requests.Err() == nil && len(g.bases) > 0 {
+					g.lastMiss.Store(miss)
+				}
+				return miss
 			}
 			b, err := blocks.NewBlockWithCid(data, id)
 			if err != nil {
@@ -144,36 +161,24 @@ func (g *gateways) fetch(ctx context.Context, id cid.Cid) ([]byte, error) {
 	return nil, errors.Join(all...)
 }
 
-func (g *gateways) fetchFrom(ctx context.Context, base *url.URL, id cid.Cid) ([]byte, error) {
+func (g *gateways) fetchFrom(ctx context.Context, base *gateway, id cid.Cid) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, g.timeout)
 	defer cancel()
-	u := base.JoinPath("ipfs", id.String())
-	u.RawQuery = "format=raw"
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), nil)
-	if err != nil {
-		return nil, fmt.Errorf("gateway %s: %w", base.Host, err)
-	}
 
-	req.Header.Set("Accept", "application/vnd.ipld.raw")
-	res, err := g.client.Do(req)
+	data, err := base.fetch(ctx, g.client, id)
 	if err != nil {
-		return nil, fmt.Errorf("gateway %s: %w", base.Host, err)
-	}
-	defer res.Body.Close()
-	if res.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("gateway %s: %s", base.Host, res.Status)
-	}
-
-	data, err := io.ReadAll(io.LimitReader(res.Body, MaxBlock+1))
-	if err != nil {
-		return nil, fmt.Errorf("gateway %s: %w", base.Host, err)
-	}
-
-	if err := verify(id, data); err != nil {
-		return nil, fmt.Errorf("gateway %s: %w", base.Host, err)
+		return nil, fmt.Errorf("gateway %s: %w", base.host, err)
 	}
 
 	return data, nil
+}
+
+// pauseAfter returns the wait before gateways are asked again. One that is busy can name a shorter wait.
+func (g *gateways) pauseAfter(failure error) time.Duration {
+	if busy, ok := errors.AsType[*busyError](failure); ok {
+		return min(time.Until(busy.until), g.pause)
+	}
+	return g.pause
 }
 
 // verify checks that data matches its CID.
@@ -198,6 +203,19 @@ func (g *gateways) close() {
 	if g.ownsClient {
 		g.client.CloseIdleConnections()
 	}
+}
+
+// GatewayMiss returns each gateway's cause for the last block that none has delivered. It returns nil if there is no
+// such block, or if it is stored by now.
+func (f *IPFS) GatewayMiss(ctx context.Context) error {
+	miss := f.gateways.lastMiss.Load()
+	if miss == nil {
+		return nil
+	}
+	if has, _ := f.Has(ctx, miss.id); has {
+		return nil
+	}
+	return miss
 }
 
 // GatewayFailures returns how often a gateway failed to deliver a block: it did not answer in time, did not have the block, or

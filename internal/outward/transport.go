@@ -65,5 +65,5 @@ func Once(proxy ProxyFunc) *http.Transport {
 
 // Do makes a single request by the routes of [Proxy], and follows redirects.
 func Do(r *http.Request) (*http.Response, error) {
-	return (&http.Client{Transport: Once(Proxy())}).Do(r)
+	return (&http.Client{Transport: Once(Proxy()), CheckRedirect: NoReferer}).Do(r)
 }

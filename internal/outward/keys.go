@@ -1,0 +1,39 @@
+package outward
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+)
+
+// maxRedirects is the bound of an http.Client without a policy.
+const maxRedirects = 10
+
+// NoReferer is the CheckRedirect of a client whose URLs can have keys. By default, a client sends the first URL, with
+// its path and query, to the host that it is redirected to.
+func NoReferer(r *http.Request, via []*http.Request) error {
+	if len(via) >= maxRedirects {
+		return fmt.Errorf("stopped after %d redirects", maxRedirects)
+	}
+
+	r.Header.Del("Referer")
+
+	return nil
+}
+
+// WithoutURL returns the cause of a request's failure without the URL, which can have a key.
+func WithoutURL(err error) error {
+	failed, ok := errors.AsType[*url.Error](err)
+	if !ok {
+		return err
+	}
+
+	// This error of net/http has no type, and quotes the target, which usually repeats the query.
+	if strings.HasPrefix(failed.Err.Error(), "failed to parse Location header") {
+		return errors.New("it redirects to an address that is not valid")
+	}
+
+	return failed.Err
+}

@@ -1,0 +1,137 @@
+package storage
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/ipfs/go-cid"
+
+	"github.com/phantom-paradox/paradox/internal/outward"
+)
+
+// A gateway is one trustless gateway. Its URL can have a key in the user, the path or the query, so errors name only
+// the host.
+type gateway struct {
+	host string
+	// routes has the URLs to which a CID may have to be added. The first one that delivers a block replaces the list.
+	routes atomic.Pointer[[]*url.URL]
+	// busy is the last answer that had a Retry-After, or nil.
+	busy atomic.Pointer[busyError]
+}
+
+// A busyError is the answer of a gateway that wants no request until a time.
+type busyError struct {
+	error
+
+	until time.Time
+}
+
+func parseGateway(address string) (*gateway, error) {
+	base, err := url.Parse(address)
+	if err != nil || (base.Scheme != "https" && base.Scheme != "http") || base.Host == "" {
+		return nil, errors.New("not an http or https URL such as https://gateway.example.org")
+	}
+
+	// The other parameters keep their order and spelling, which a signature may cover.
+	query := slices.DeleteFunc(strings.Split(base.RawQuery, "&"), func(pair string) bool {
+		return pair == "" || strings.HasPrefix(pair, "format=")
+	})
+	base.RawQuery = strings.Join(append(query, "format=raw"), "&")
+
+	// Services show their gateways with /ipfs/ at the end, but a proxy can also have that as its own prefix.
+	routes := []*url.URL{base.JoinPath("ipfs")}
+	if path.Base(base.Path) == "ipfs" {
+		routes = append(routes, base)
+	}
+
+	g := &gateway{host: base.Host}
+	g.routes.Store(&routes)
+
+	return g, nil
+}
+
+// fetch returns a verified block. It makes no request while the gateway is busy.
+func (g *gateway) fetch(ctx context.Context, client *http.Client, id cid.Cid) (data []byte, err error) {
+	for _, route := range *g.routes.Load() {
+		if busy := g.busy.Load(); busy != nil && time.Now().Before(busy.until) {
+			return nil, busy
+		}
+
+		if data, err = g.request(ctx, client, route, id); err == nil {
+			g.routes.Store(&[]*url.URL{route})
+
+			return data, nil
+		}
+	}
+
+	return nil, err
+}
+
+func (g *gateway) request(ctx context.Context, client *http.Client, route *url.URL, id cid.Cid) ([]byte, error) {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, route.JoinPath(id.String()).String(), nil)
+	if err != nil {
+		return nil, outward.WithoutURL(err)
+	}
+
+	req.Header.Set("Accept", "application/vnd.ipld.raw")
+
+	res, err := client.Do(req)
+	if err != nil {
+		return nil, outward.WithoutURL(err)
+	}
+	defer res.Body.Close()
+
+	if res.StatusCode != http.StatusOK {
+		return nil, g.noteRefusal(res)
+	}
+
+	data, err := io.ReadAll(io.LimitReader(res.Body, MaxBlock+1))
+	if err != nil {
+		return nil, err
+	}
+
+	return data, verify(id, data)
+}
+
+// noteRefusal returns an answer as an error, without the gateway's own words: they can repeat the key.
+func (g *gateway) noteRefusal(res *http.Response) error {
+	err := fmt.Errorf("%d %s", res.StatusCode, http.StatusText(res.StatusCode))
+	if res.StatusCode != http.StatusTooManyRequests && res.StatusCode != http.StatusServiceUnavailable {
+		return err // With another status, Retry-After is about this block alone.
+	}
+
+	now := time.Now()
+
+	wait, ok := parseRetryAfter(res.Header.Get("Retry-After"), now)
+	if !ok {
+		return err
+	}
+
+	busy := &busyError{error: err, until: now.Add(wait)}
+	g.busy.Store(busy)
+
+	return busy
+}
+
+// parseRetryAfter reads seconds or a date (RFC 9110, 10.2.3) as a wait from one second to gatewayPause.
+func parseRetryAfter(text string, now time.Time) (wait time.Duration, ok bool) {
+	if seconds, err := strconv.ParseInt(text, 10, 32); err == nil {
+		wait = time.Duration(seconds) * time.Second
+	} else if at, err := http.ParseTime(text); err == nil {
+		wait = at.Sub(now)
+	} else {
+		return 0, false
+	}
+
+	return min(max(wait, time.Second), gatewayPause), true
+}
