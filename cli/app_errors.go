@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"reflect"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -108,12 +109,18 @@ func (a *app) printError(code int, text string) {
 	for _, url := range a.hidden {
 		text = strings.ReplaceAll(text, url, config.RedactURL(url))
 	}
+	text = withoutUsers(text)
 	if !a.json {
 		fmt.Fprintln(a.err, "paradox:", sanitize.Text(text))
 		return
 	}
 	b, _ := json.Marshal(map[string]any{"error": map[string]any{"exit": code, "message": text}}) // It cannot fail.
 	fmt.Fprintf(a.err, "%s\n", b)
+}
+
+// withoutUsers removes the user and password from each URL in a text.
+func withoutUsers(text string) string {
+	return regexp.MustCompile(`(https?://)[^\s/?#"]+@`).ReplaceAllString(text, "$1")
 }
 
 const notADuration = "%q is not a valid duration; write a number with its unit, such as 90s, 30m or 24h"

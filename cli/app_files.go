@@ -15,6 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/internal/outward"
 	"github.com/phantom-paradox/paradox/internal/platform"
+	"github.com/phantom-paradox/paradox/node/config"
 )
 
 // newFile makes a file that must not be there yet, for what a command writes.
@@ -64,10 +65,18 @@ type source struct {
 func openSource(ctx context.Context, name string) (*source, error) {
 	s, err := openFileOrURL(ctx, name)
 	if err == nil && s.size < 0 {
-		err = fmt.Errorf("%s does not tell how long the file is; download it, and import the file", name)
+		err = fmt.Errorf("%s does not tell how long the file is; download it, and import the file", shownSource(name))
 		return nil, errors.Join(err, s.Close())
 	}
 	return s, err
+}
+
+// shownSource returns a file's name, or the part of a URL that cannot have a key.
+func shownSource(name string) string {
+	if config.IsURL(name) {
+		return config.RedactURL(name)
+	}
+	return name
 }
 
 func openFileOrURL(ctx context.Context, name string) (*source, error) {
@@ -85,7 +94,7 @@ func openFileOrURL(ctx context.Context, name string) (*source, error) {
 
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, name, nil)
 	if err != nil {
-		return nil, errInput.Wrap(err)
+		return nil, badInput("the address is not a valid URL: %w", outward.WithoutURL(err))
 	}
 	req.Close = true
 	req.Header.Set("Accept-Encoding", "identity") // The length must be that of the file.
@@ -95,7 +104,7 @@ func openFileOrURL(ctx context.Context, name string) (*source, error) {
 		return nil, err
 	}
 	if res.StatusCode != http.StatusOK {
-		err = fmt.Errorf("%s answers %s; is the address that of the file itself?", name, res.Status)
+		err = fmt.Errorf("%s answers %s; is the address that of the file itself?", shownSource(name), res.Status)
 		return nil, errors.Join(err, res.Body.Close())
 	}
 	return &source{res.Body, res.ContentLength}, nil
@@ -113,7 +122,7 @@ func readFileOrURL(ctx context.Context, name string, limit int64) ([]byte, error
 
 	b, err := bounded.ReadAll(s, limit)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", name, err)
+		return nil, fmt.Errorf("%s: %w", shownSource(name), err)
 	}
 	return b, nil
 }

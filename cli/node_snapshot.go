@@ -91,7 +91,7 @@ func (s snapshotImportCmd) Run(ctx context.Context, a *app, c *config.Loaded) er
 		info, err = setup.ImportSnapshot(ctx, &c.Config, bar.ProxyReader(r))
 		bar.end(err)
 		if err != nil {
-			return fmt.Errorf("%s: %w", s.File, err)
+			return fmt.Errorf("%s: %w", shownSource(s.File), err)
 		}
 		return nil
 	})

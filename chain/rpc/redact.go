@@ -65,5 +65,13 @@ func secrets(address string) []string {
 	add(u.EscapedPath())
 	add(u.RawQuery)
 
+	// A provider's refusal can repeat the key alone. Shorter parts are words such as v2 or solana-mainnet.
+	const minKey = 16
+	for _, part := range strings.FieldsFunc(u.RequestURI(), func(r rune) bool { return strings.ContainsRune("/?&=", r) }) {
+		if len(part) >= minKey {
+			add(part)
+		}
+	}
+
 	return out
 }

@@ -160,13 +160,13 @@ func download(ctx context.Context, at *url.URL) ([]byte, *origin, error) {
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, at.String(), nil)
 	if err != nil {
-		return nil, nil, usererr.Mark(ErrNetworkFile, withoutURL(err))
+		return nil, nil, usererr.Mark(ErrNetworkFile, outward.WithoutURL(err))
 	}
 	req.Close = true
 
 	answer, err := outward.Do(req)
 	if err != nil {
-		return nil, nil, fmt.Errorf("%w: %w", ErrUnreachable, withoutURL(err))
+		return nil, nil, fmt.Errorf("%w: %w", ErrUnreachable, outward.WithoutURL(err))
 	}
 	defer answer.Body.Close()
 
@@ -187,13 +187,6 @@ func download(ctx context.Context, at *url.URL) ([]byte, *origin, error) {
 	return b, &origin{url: answer.Request.URL, header: answer.Header}, nil
 }
 
-func withoutURL(err error) error {
-	if e, ok := errors.AsType[*url.Error](err); ok {
-		return e.Err
-	}
-	return err
-}
-
 // askNode learns the peers of the node that served f, and returns its address. That is the one after
 // redirects, which a client could not follow with a payment. For another web server it returns "".
 func askNode(ctx context.Context, f *network.File, api *url.URL) string {
@@ -209,7 +202,15 @@ func askNode(ctx context.Context, f *network.File, api *url.URL) string {
 	if !ok {
 		return ""
 	}
-	return (&url.URL{Scheme: final.Scheme, User: final.User, Host: final.Host, Path: root}).String()
+
+	node := &url.URL{Scheme: final.Scheme, User: final.User, Host: final.Host, Path: root}
+	if final.RawQuery != "" {
+		// A query without which the node does not answer is a key.
+		if b, _, err := download(ctx, node.JoinPath(networkRoute)); err != nil || !json.Valid(b) {
+			node.RawQuery = final.RawQuery
+		}
+	}
+	return node.String()
 }
 
 // learnPeers adds the addresses of the node that served f, since the founders' may be gone.
