@@ -1,6 +1,8 @@
 package node
 
 import (
+	"context"
+	"errors"
 	"log/slog"
 	"math"
 	"net"
@@ -8,6 +10,8 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	"github.com/ipfs/go-cid"
 
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/explorer"
@@ -17,6 +21,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/jobs"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/api"
 	"github.com/phantom-paradox/paradox/node/retention"
 	"github.com/phantom-paradox/paradox/storage"
 	"github.com/phantom-paradox/paradox/storage/pinning"
@@ -135,6 +140,17 @@ func explorerSite(cfg Config) *explorer.Site {
 		return &site
 	}
 	return nil
+}
+
+// blockReaderOf gives the gateway the blocks that bitswap serves.
+func blockReaderOf(ipfs *storage.IPFS) api.BlockReader {
+	return func(ctx context.Context, id cid.Cid) ([]byte, error) {
+		data, err := ipfs.Get(ctx, id)
+		if errors.Is(err, storage.ErrNotFound) || errors.Is(err, storage.ErrBadCID) {
+			return nil, api.ErrNotFound
+		}
+		return data, err
+	}
 }
 
 // chainPoll is how often the vault is read while something is expected: more often where heights are faster.

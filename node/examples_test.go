@@ -140,6 +140,7 @@ func (c *exampleClient) recordPayment(alice, bob *testWallet) {
 	c.get("getStatement", round+"/wallets/"+wallet, nil)
 	c.get("getPicture", round+"/netting.svg", nil)
 	c.get("getBatch", "/api/batches/"+status.Accepted.Batch, nil)
+	c.get("getBlock", "/ipfs/"+status.Accepted.Batch+"?format=raw", nil)
 	c.get("getActivity", "/api/activity", nil)
 }
 
@@ -406,7 +407,7 @@ func formatMessage(first string, header http.Header, body []byte) string {
 	var text bytes.Buffer
 	body = regexp.MustCompile(`"token":"[^"]+"`).ReplaceAll(body, []byte(`"token":"TOKEN"`))
 	switch {
-	case kind == "application/cbor":
+	case kind == "application/cbor", kind == "application/vnd.ipld.raw":
 		fmt.Fprintf(&text, "(%d bytes, here in hex) %x", len(body), body)
 	case strings.HasPrefix(kind, "image/svg"):
 		fmt.Fprintf(&text, "%s…</svg>", body[:bytes.IndexByte(body, '>')+1])

@@ -127,6 +127,12 @@ operations:
     parameters:
       cid: The CID of the batch's root block.
       format: Use `car` for the blocks themselves, including the bundles.
+  getBlock:
+    summary: Get one block, as from a trustless IPFS gateway
+    description: The node reads only its own store. `HEAD`, a single `Range` and `If-None-Match` work. Paths and other formats get 400. These requests share the rate limit of catalogues' files.
+    parameters:
+      cid: The CID of a block, such as a batch's root or a bundle.
+      format: Required unless the `Accept` header names `application/vnd.ipld.raw`.
   getActivity:
     summary: Get what netting saved, in total and in recent heights
   streamEvents:

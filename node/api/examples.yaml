@@ -227,6 +227,14 @@ getBatch:
             }
           ]
         }
+getBlock:
+    request: |
+        GET /ipfs/bafyreihk3h5lh4ttqmqhhoihnlv2woe45a4tk4ektb6vq4enkrfmisy5wm?format=raw
+    answer: |
+        200 OK
+        Content-Type: application/vnd.ipld.raw
+
+        (130 bytes, here in hex) a561760166686569676874016762756e646c657381a26574616b656e41016662756e646c65d82a58250001711220372c6058f17d8253fea83b1e337e72936f2e9ead868e52312eb7a43e043583ae676e6574776f726b5820eac1f568a8b7d0f976b2a37a2602cdf8b5138bcf923602d5e769e2100bf2a3566870726576696f7573f6
 getCards:
     request: |
         GET /api/cards?item=57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr/ticket-7

@@ -62,6 +62,9 @@ func (s *Server) guard(next http.Handler) http.Handler {
 		if r.Method == http.MethodOptions {
 			h.Set("Access-Control-Allow-Methods", "GET, HEAD, POST")
 			h.Set("Access-Control-Allow-Headers", "Content-Type, Last-Event-ID")
+			if strings.HasPrefix(r.URL.Path, gatewayRoute) {
+				h.Set("Access-Control-Allow-Headers", "Range, If-Range, If-None-Match, Cache-Control, User-Agent")
+			}
 			h.Set("Access-Control-Max-Age", "86400")
 			w.WriteHeader(http.StatusNoContent)
 			return

@@ -58,7 +58,7 @@ type bucket struct {
 	who      netip.Prefix
 	intents  *rate.Limiter
 	requests *rate.Limiter
-	files    *rate.Limiter // files is for catalogues, so that the pictures of a page use none of the tokens of a buy.
+	files    *rate.Limiter // files is for catalogues and blocks, so that those use none of the tokens of a buy.
 	chain    *rate.Limiter
 }
 
@@ -137,10 +137,14 @@ func (l *limits) request(r *http.Request) (wait time.Duration) {
 	if !c.who.IsValid() {
 		return 0
 	}
-	if r.URL != nil && strings.HasPrefix(r.URL.Path, catalogue.FilesRoute) {
+	if r.URL != nil && isFile(r.URL.Path) {
 		return take(l.of(c).files, l.clock(), 1)
 	}
 	return take(l.of(c).requests, l.clock(), 1)
+}
+
+func isFile(path string) bool {
+	return strings.HasPrefix(path, catalogue.FilesRoute) || strings.HasPrefix(path, gatewayRoute)
 }
 
 // intents takes tokens for n intents, or none.

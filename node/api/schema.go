@@ -37,6 +37,7 @@ var descriptions []byte
 func (s *Server) describe() *huma.OpenAPI {
 	api := humago.New(http.NewServeMux(), s.framework(newSchemas()))
 	s.register(operations{s, api, api})
+	describeGateway(operations{s, api, api})
 	describeFaucet(operations{s, api, api})
 	doc := api.OpenAPI()
 	describeWebhooks(doc)

@@ -73,6 +73,9 @@ type Config struct {
 	// Catalogues returns the catalogues that the node shows now. It may be nil.
 	Catalogues func() *catalogue.Set
 
+	// Blocks are served at /ipfs/. If it is nil, the gateway has none.
+	Blocks BlockReader
+
 	// WebSocket takes over requests for a WebSocket at the root path, with the client's address. It may be nil.
 	WebSocket func(w http.ResponseWriter, r *http.Request, client netip.Addr)
 }
@@ -162,6 +165,7 @@ func New(c Config) (*Server, error) {
 	s.mux.Handle("GET /metrics", promhttp.HandlerFor(c.Registry, promhttp.HandlerOpts{MaxRequestsInFlight: 4}))
 	s.site.Register(s.mux)
 	s.registerFaucet(c.Faucet)
+	s.registerGateway(c.Blocks)
 
 	s.register(operations{s, humago.New(s.mux, s.framework(undescribed{newSchemas()})), humago.New(s.mux, s.framework(newSchemas()))})
 	s.document = sync.OnceValue(s.describe)
