@@ -205,6 +205,15 @@ func TestAStrangerJoinsByTheDeploymentFile(t *testing.T) {
 	}
 	agree(t, member, stranger)
 	audited(t, member, filepath.Join(home, "network.json"))
+
+	s := newShell(t)
+	folder := filepath.Join(s.home, "exports")
+	verify := []string{"batch", "verify", "--from", folder, "--network", filepath.Join(home, "network.json")}
+	s.expect(exitUsage, "--from: there is no", verify...)
+	s.expect(exitOK, "complete up to height", "batch", "export", "--all", "--out", folder, "--node", member.Address())
+	s.expect(exitOK, "beyond it", verify...)
+	must(t, os.Truncate(filepath.Join(folder, "1.car"), 100))
+	s.expect(exitUnhealthy, "1.car: it is cut short", verify...)
 }
 
 // audited runs the auditor's command on a settled batch: it has nothing but the network file.

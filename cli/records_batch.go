@@ -8,6 +8,7 @@ import (
 	"io"
 	"time"
 
+	"github.com/phantom-paradox/paradox/cli/internal/exporting"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -15,12 +16,13 @@ import (
 	"github.com/phantom-paradox/paradox/node/audit"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/setup"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 //nolint:lll // A tag cannot be wrapped.
 type batchCmd struct {
 	Show   batchShowCmd   `cmd:"" help:"Print a batch as JSON."`
-	Export batchExportCmd `cmd:"" help:"Write a batch with its bundles as a CAR file."`
+	Export batchExportCmd `cmd:"" help:"Write a batch with its bundles as a CAR file, or all batches into a folder."`
 	Verify batchVerifyCmd `cmd:"" help:"Re-execute the network's history up to a batch, without trusting any node, and compare."`
 }
 
@@ -66,13 +68,51 @@ func (b batchShowCmd) Run(ctx context.Context, a *app) error {
 	})
 }
 
+//nolint:lll // A tag cannot be wrapped.
 type batchExportCmd struct {
 	recordFlags `embed:""`
-	CID         string `arg:"" help:"The batch's CID."`
-	Out         string `required:"" short:"o" help:"The CAR file to write; it must not exist." placeholder:"FILE"`
+	CID         string `arg:"" optional:"" help:"The batch's CID."`
+	All         bool   `help:"Add each settled height that the folder --out lacks, as HEIGHT.car, for batch verify --from."`
+	Out         string `required:"" short:"o" help:"The CAR file to write, which must not exist; with --all, the folder." placeholder:"FILE"`
+}
+
+// exportAll completes a folder. It fails if heights are still missing, after it has added all others.
+func (b batchExportCmd) exportAll(ctx context.Context, a *app) error {
+	c, err := b.connect(ctx, a)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+
+	r, err := exporting.All(ctx, c, audit.Folder(b.Out), b.Timeout)
+	if err != nil {
+		return b.explainUnreachable(err)
+	}
+
+	if r.Repaired > 0 {
+		a.note("Replaced %s.\n", count(r.Repaired, "damaged file"))
+	}
+	if !r.Synced {
+		a.note("The node is not in sync, so the network may have later heights.\n")
+	}
+	if len(r.Missing) > 0 {
+		return errMismatch.Errorf("%s: added %s, but the folder lacks %s, which the node does not keep; "+
+			"repeat this with an archive as --node", b.Out, count(r.Added, "file"), wire.DescribeGaps(r.Missing))
+	}
+
+	return a.print(r, func(w io.Writer) {
+		fmt.Fprintf(w, "%s: added %s; complete up to height %d\n", b.Out, count(r.Added, "file"), r.Height)
+	})
 }
 
 func (b batchExportCmd) Run(ctx context.Context, a *app) error {
+	if b.All == (b.CID != "") {
+		return badInput("give either the CID of a batch or --all")
+	}
+	if b.All {
+		return b.exportAll(ctx, a)
+	}
+
 	return b.withBatch(ctx, a, b.CID, true, func(r io.Reader) error {
 		f, err := newFile(b.Out, 0o644)
 		if err != nil {
@@ -92,7 +132,8 @@ func (b batchExportCmd) Run(ctx context.Context, a *app) error {
 
 //nolint:lll // A tag cannot be wrapped.
 type batchVerifyCmd struct {
-	CID       string   `arg:"" help:"The batch's CID."`
+	CID       string   `arg:"" optional:"" help:"The batch's CID. With --from, the default is the folder's newest batch."`
+	From      string   `help:"A folder of batch export --all, to take the heights from instead of peers." placeholder:"DIR"`
 	Home      string   `help:"The home that has the network file." placeholder:"DIR"`
 	Bootstrap []string `help:"Peers to ask, besides those of the network file." placeholder:"MULTIADDR"`
 	RPC       []string `name:"rpc" help:"Solana endpoints to read the vault from, instead of those of the network file." placeholder:"URL"`
@@ -124,8 +165,25 @@ func (b batchVerifyCmd) file(a *app) ([]byte, error) {
 	return f.JSON(), nil
 }
 
+// lastBatch checks the CID and --from. It returns "" for the folder's newest batch.
+func (b batchVerifyCmd) lastBatch() (ledger.CID, error) {
+	if b.From != "" {
+		if _, err := audit.Folder(b.From).Newest(); err != nil {
+			return "", badInput("--from: %w; `paradox batch export --all --out DIR` writes such a folder", err)
+		}
+	}
+
+	switch {
+	case b.CID != "":
+		return batchCID(b.CID)
+	case b.From == "":
+		return "", badInput("missing: <cid>, or a folder of exports with --from")
+	}
+	return "", nil
+}
+
 func (b batchVerifyCmd) Run(ctx context.Context, a *app) error {
-	batch, err := batchCID(b.CID)
+	batch, err := b.lastBatch()
 	if err != nil {
 		return err
 	}
@@ -149,7 +207,7 @@ func (b batchVerifyCmd) Run(ctx context.Context, a *app) error {
 		log = io.Discard
 	}
 	reexecution := setup.Audit{
-		Network: file, Bootstrap: b.Bootstrap, RPC: b.RPC, Gateways: b.Gateway, Batch: batch,
+		Network: file, Bootstrap: b.Bootstrap, RPC: b.RPC, Gateways: b.Gateway, Batch: batch, Folder: audit.Folder(b.From),
 		Version: a.version, Log: log, Progress: a.printProgress(), Patience: b.Timeout,
 	}
 	r, err := reexecution.Run(ctx)
@@ -170,6 +228,9 @@ func (b batchVerifyCmd) Run(ctx context.Context, a *app) error {
 		fmt.Fprintf(w, "outcome root  %s\nstate digest  %s\n", r.OutcomeRoot.Hex(), r.StateDigest.Hex())
 		fmt.Fprintf(w, "%s, %s, certified by %s: all as computed here\n",
 			count(r.Intents, "intent"), count(r.Changes, "balance change"), count(len(r.Signers), "member"))
+		if r.Beyond != nil {
+			fmt.Fprintf(w, "not checked   %s beyond it\n", count(*r.Beyond, "settled height"))
+		}
 	})
 }
 

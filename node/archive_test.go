@@ -3,10 +3,12 @@ package node
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"path"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -73,6 +75,28 @@ func TestAnAuditGetsDeletedBatchesFromAGateway(t *testing.T) {
 	defer gateway.Close()
 
 	c.wantAudited(h.last, gateway.URL)
+}
+
+func TestAnAuditNamesTheGatewayThatRefusesIt(t *testing.T) {
+	c, h := memberWithHistory(t)
+	c.pruneMember()
+	gateway := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(http.StatusUnauthorized)
+	}))
+	defer gateway.Close()
+
+	c.newcomer()
+	cfg := c.config(1, true)
+	cfg.replay = true
+	cfg.Settings.IPFS.Gateways = []string{gateway.URL + "?token=SECRET"}
+	h.must(c.startConfig(1, cfg))
+	n := c.nodes[1]
+	c.wait("the gateway has refused", func() bool { return n.ipfs.GatewayMiss(t.Context()) != nil })
+
+	_, err := n.auditor(h.last, time.Nanosecond, func(uint64) {}).Run(t.Context(), nil)
+	if text := fmt.Sprint(err); !strings.Contains(text, "401 Unauthorized") || strings.Contains(text, "SECRET") {
+		t.Errorf("got %v, want the gateway's status without its key", err)
+	}
 }
 
 func TestAPrunedMemberLeadsToAnArchive(t *testing.T) {

@@ -105,7 +105,12 @@ func Audit(ctx context.Context, cfg Config, batch ledger.CID, patience time.Dura
 		err = errors.Join(err, fault, n.Close())
 	}()
 
-	auditor := &audit.Auditor{Batch: batch, Patience: patience, Progress: progress,
-		File: cfg.File, Status: n.status, Records: n.records, Archives: n.archives, Host: n.host, Dials: n.backend.DialSummary}
-	return auditor.Run(ctx, stopped)
+	return n.auditor(batch, patience, progress).Run(ctx, stopped)
+}
+
+func (n *Node) auditor(batch ledger.CID, patience time.Duration, progress func(height uint64)) *audit.Auditor {
+	return &audit.Auditor{
+		Batch: batch, Patience: patience, Progress: progress, File: n.cfg.File, Status: n.status, Records: n.records,
+		Archives: n.archives, Host: n.host, Dials: n.backend.DialSummary, Gateways: n.ipfs.GatewayMiss,
+	}
 }

@@ -1,10 +1,12 @@
-// Package audit follows a node that re-executes a network's history, until it has executed the batch that a person asked about.
+// Package audit re-executes a network's history up to the batch that a person asked about. An Auditor follows a node
+// that takes the heights from peers, and a Replay takes them from a folder of exports.
 //
 // What the auditor reports, and when it gives up, belongs here. The package imports the node's records, its status and its directory of archives;
 // it starts no node.
 package audit
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -31,12 +33,20 @@ type Report struct {
 	Intents      uint64
 	Changes      int // of balances
 	Signers      []intent.Key
+
+	// Beyond is the number of settled heights after Height. Only the audit of a folder sets it.
+	Beyond *uint64
 }
 
 // MarshalJSON writes digests as lower-case hex and the CID as text, as the API does.
 func (r *Report) MarshalJSON() ([]byte, error) {
-	return json.Marshal(map[string]any{"batch": r.Batch.String(), "height": r.Height, "header": r.HeaderDigest.Hex(),
-		"outcome_root": r.OutcomeRoot.Hex(), "state_digest": r.StateDigest.Hex(), "intents": r.Intents, "changes": r.Changes, "signers": r.Signers})
+	fields := map[string]any{"batch": r.Batch.String(), "height": r.Height, "header": r.HeaderDigest.Hex(),
+		"outcome_root": r.OutcomeRoot.Hex(), "state_digest": r.StateDigest.Hex(), "intents": r.Intents,
+		"changes": r.Changes, "signers": r.Signers}
+	if r.Beyond != nil {
+		fields["beyond"] = *r.Beyond
+	}
+	return json.Marshal(fields)
 }
 
 var (
@@ -49,7 +59,7 @@ var (
 // poll is how often an auditor looks how far re-execution is.
 const poll = 100 * time.Millisecond
 
-// An Auditor looks for a batch among the heights that a node re-executes. All fields are required but for Patience.
+// An Auditor looks for a batch among the heights that a node re-executes. Only Patience and Gateways are optional.
 type Auditor struct {
 	Batch    ledger.CID
 	Patience time.Duration       // after which an audit that reaches no further height ends with ErrNoProgress; 0: never
@@ -62,6 +72,9 @@ type Auditor struct {
 	Archives *archive.Finder
 	Host     *p2p.Host
 	Dials    func() string // describes the result of dialling each bootstrap address
+
+	// Gateways returns why no gateway has delivered a block that the node still lacks, or nil.
+	Gateways func(context.Context) error
 }
 
 // Run returns the report on the batch once the node has executed it. It returns an error when the node has stopped or ctx ends.
@@ -80,7 +93,7 @@ func (a *Auditor) Run(ctx context.Context, stopped <-chan struct{}) (*Report, er
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		case <-stuck:
-			return nil, a.noProgress()
+			return nil, a.noProgress(ctx)
 		case <-stopped:
 			return nil, errors.New("the auditing node stopped")
 		case <-ticker.C:
@@ -104,14 +117,31 @@ func (a *Auditor) Run(ctx context.Context, stopped <-chan struct{}) (*Report, er
 }
 
 // noProgress returns the error of an audit that got no further, with what an operator can check.
-func (a *Auditor) noProgress() error {
-	height := a.Status.Status().Height
-	if first := a.Archives.Lowest(); first > height+1 {
-		return fmt.Errorf("%w: height %d has to be re-executed next, and the peers keep heights from %d on; an archive has the older ones: name its address with --bootstrap, or the IPFS gateway of a pinning service with --gateway",
-			ErrNoProgress, height+1, first)
+func (a *Auditor) noProgress(ctx context.Context) error {
+	s := a.Status.Status()
+	if s.Stranded {
+		return usererr.Check.Errorf("%s; %s", s.Halted, s.Why)
 	}
-	return fmt.Errorf("%w: in %s this audit got no further than height %d, with %d peers; %s; is this the network's own file (%s, hash %s)? --bootstrap, --gateway and --rpc name other helpers",
-		ErrNoProgress, a.Patience, height, len(a.Host.Peers()), a.Dials(), a.File.Name, a.File.Hash())
+
+	peers := a.describePeers(s)
+	if a.Gateways != nil {
+		if miss := a.Gateways(ctx); miss != nil {
+			return usererr.Mark(ErrNoProgress, fmt.Errorf("%s; no source has delivered %w", peers, miss))
+		}
+	}
+
+	return fmt.Errorf("%w: %s; name an archive with --bootstrap, a folder of exports with --from, "+
+		"or other sources with --gateway and --rpc", ErrNoProgress, peers)
+}
+
+func (a *Auditor) describePeers(s *consensus.Status) string {
+	if first := a.Archives.Lowest(); first > s.Height+1 {
+		return fmt.Sprintf("height %d has to be re-executed next, and the peers keep heights from %d on", s.Height+1, first)
+	}
+
+	return fmt.Sprintf("in %s this audit of %s (hash %s) got no further than height %d (%s), with %d peers; %s",
+		a.Patience, a.File.Name, a.File.Hash(), s.Height, cmp.Or(s.Why, "in step with the vault"), len(a.Host.Peers()),
+		a.Dials())
 }
 
 // report returns the report on a height if it has the batch, and nil if it has another.
@@ -131,10 +161,14 @@ func (a *Auditor) report(height uint64) (*Report, error) {
 	if h.Batch != a.Batch {
 		return nil, nil
 	}
-	r := &Report{Batch: a.Batch, Height: height, HeaderDigest: h.Digest(), OutcomeRoot: h.OutcomeRoot, StateDigest: h.StateDigest,
-		Intents: h.Count, Changes: len(rec.Outcome.Deltas)}
-	for _, s := range rec.Certificate.Signatures {
+	return newReport(h, &rec.Certificate, len(rec.Outcome.Deltas)), nil
+}
+
+func newReport(h *ledger.Header, certificate *ledger.Certificate, changes int) *Report {
+	r := &Report{Batch: h.Batch, Height: h.Height, HeaderDigest: h.Digest(), OutcomeRoot: h.OutcomeRoot,
+		StateDigest: h.StateDigest, Intents: h.Count, Changes: changes}
+	for _, s := range certificate.Signatures {
 		r.Signers = append(r.Signers, s.Member)
 	}
-	return r, nil
+	return r
 }

@@ -25,6 +25,9 @@ type Audit struct {
 	Log       io.Writer     // warnings
 	Progress  func(uint64)  // called for every height reached
 	Patience  time.Duration // after which an audit that reaches no further height ends with audit.ErrNoProgress; 0: never
+
+	// Folder has exported heights, which replace those of peers. With it, an empty Batch stands for its newest one.
+	Folder audit.Folder
 }
 
 // Run re-executes a network's history in a temporary home, with fresh keys and no listener, and removes it.
@@ -42,6 +45,9 @@ func (a *Audit) Run(ctx context.Context) (report *audit.Report, err error) {
 	parts, err := NodeConfig(c, a.Version, a.Log, nil)
 	if err != nil {
 		return nil, err
+	}
+	if a.Folder != "" {
+		return node.AuditFolder(ctx, parts, a.Folder, a.Batch, a.Patience, a.Progress)
 	}
 	return node.Audit(ctx, parts, a.Batch, a.Patience, a.Progress)
 }

@@ -1,0 +1,41 @@
+package audit
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"testing"
+
+	"github.com/phantom-paradox/paradox/ledger"
+)
+
+func TestTheTreeAnswersLikeTheLedgersOwnStore(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 1))
+	anyKey := func() []byte { return fmt.Appendf(nil, "%b", random.IntN(64)) }
+	read := func(s ledger.Store, key []byte) string {
+		value, _ := s.Get(key)
+		text := fmt.Sprint(value == nil, value)
+
+		_ = s.Iterate(key, func(key, value []byte) bool {
+			text += fmt.Sprint(key, value)
+
+			return len(text) < 100
+		})
+
+		return text
+	}
+
+	tree := newStateTree()
+	reference := &ledger.MemStore{}
+
+	for range 1000 {
+		changes := []ledger.Change{{Key: anyKey(), Value: [][]byte{nil, {}, anyKey()}[random.IntN(3)]}}
+		tree.apply(changes)
+
+		_ = reference.Apply(changes)
+
+		key := anyKey()
+		if got, want := read(tree, key), read(reference, key); got != want {
+			t.Fatalf("%s: got %s, want %s", key, got, want)
+		}
+	}
+}
