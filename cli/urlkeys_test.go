@@ -30,9 +30,9 @@ func TestANodeGetsTheKeyInTheQueryOfItsAddress(t *testing.T) {
 	}))
 	defer node.Close()
 
-	for _, flag := range []string{"--node", "--network"} {
-		s.expect(exitOK, "the batch", "batch", "show", batch, flag, node.URL+"/?token=SECRET", "--hash", f.Hash().String())
-	}
+	address := node.URL + "/?token=SECRET"
+	s.expect(exitOK, "the batch", "batch", "show", batch, "--node", address)
+	s.expect(exitOK, "the batch", "batch", "show", batch, "--network", address, "--hash", f.Hash().String())
 }
 
 func TestNoMessageHasTheKeyOfAnAddress(t *testing.T) {

@@ -87,6 +87,7 @@ func assembleWatcher(ctx context.Context, c *core) (v chainLayer, err error) {
 	}
 
 	v.watcher.Expect(true)
+
 	v.vault = v.watcher
 
 	return v, nil

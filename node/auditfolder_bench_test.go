@@ -25,6 +25,7 @@ func BenchmarkFolderAudit(b *testing.B) {
 
 	for range 10 * few {
 		h.settleInto(folder, h.payment(payer, h.strangers(1)[0], ""))
+
 		batches = append(batches, h.lastBatch)
 	}
 

@@ -206,6 +206,7 @@ func TestAFolderAuditNamesAFileThatIsMissingCutOrForeign(t *testing.T) {
 	whole := h.exportOf(second, blocks...)
 	forged := *second
 	forged.Signatures = h.certify(rival.Header).Signatures
+
 	later := h.settleInto(folder, h.payment(payer, payee, ""))
 
 	for want, file := range map[string][]byte{

@@ -422,9 +422,12 @@ schemas:
     vrf_output: The output of the leader's verifiable random function, which seeds the next draw of leaders.
     vrf_proof: The proof of `vrf_output`, in hex.
   ItemCard:
+    appearance_changed: When the item lost its card, or anything but the card's terms changed, in unix seconds. It lasts as long as changed.
     card: The item's card, if a catalogue of this node has one.
     changed: When this node saw the item lose its card or get another, in unix seconds. It is omitted after 30 days, or after the longest life of an ask if that is more.
     item: The item, as ISSUER/NAME.
+    similar_key: For an item without a card, a key of its issuer that would describe it if case did not matter.
+    terms_changed: When the item's terms changed, in unix seconds. It lasts as long as changed.
   Rounds:
     <<: &incomplete
       archives: &archives The HTTP APIs of peers that claim to keep the missing heights.
@@ -741,7 +744,7 @@ schemas:
     needs: The amount needed, including the fee, in base units.
   SignIn:
     key: The key of the operator's wallet.
-    sig: The Ed25519 signature over the text, in base58.
+    sig: The Ed25519 signature over the text, or over Solana's off-chain message around it, in base58.
     text: The text, exactly as the node issued it.
   SignInInput:
     address: The key of the wallet that signs in.

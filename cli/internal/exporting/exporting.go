@@ -112,6 +112,7 @@ func (e *exporter) run(ctx context.Context) error {
 	for done := uint64(0); done < e.Height && ctx.Err() == nil; {
 		if done >= newest && done < e.lacksThrough {
 			e.noteMissing(done+1, e.lacksThrough)
+
 			done = e.lacksThrough
 
 			continue
@@ -168,6 +169,7 @@ func (e *exporter) complete(ctx context.Context, height uint64) error {
 	err := e.download(ctx, height)
 	if errors.Is(err, client.ErrUnknown) {
 		e.noteMissing(height, height)
+
 		e.lacksThrough = min(endOfGap(err, height), e.Height)
 
 		return nil
