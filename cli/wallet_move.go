@@ -141,7 +141,7 @@ func (c walletMoveCmd) readSuccessor(ctx context.Context) (*network.File, error)
 		err = f.CheckFounders()
 	}
 	if err != nil {
-		return nil, badInput("--to %s: %w", c.To, err)
+		return nil, badInput("--to %s: %w", shownSource(c.To), err)
 	}
 	return f, nil
 }
