@@ -89,9 +89,10 @@ func (c *walletMoveCmd) successor(ctx context.Context, t *vaultClient) (*holder.
 		return nil, err
 	case c.Hash != "" && c.Hash != f.Hash().String():
 		return nil, fmt.Errorf("%w: %s has the hash %s, not %s: it founds another network",
-			errMismatch, c.To, f.Hash(), c.Hash)
+			errMismatch, shownSource(c.To), f.Hash(), c.Hash)
 	case c.Hash == "" && c.Yes && isHTTP(c.To):
-		return nil, badInput("--yes skips the check of the network file at %s; pass --hash too, or give a file", c.To)
+		return nil, badInput("--yes skips the check of the network file at %s; pass --hash too, or give a file",
+			shownSource(c.To))
 	}
 
 	to := t.holder()
