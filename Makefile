@@ -2,7 +2,7 @@
 # Everything here works with GNU Make 3.81, which macOS has.
 GO      ?= go
 LINT    := $(GO) tool -modfile=tools/go.mod golangci-lint
-TAGS    := compat,hostile,image,large,soak,upgrade,validator,workbooks
+TAGS    := compat,hostile,hsm,image,large,soak,upgrade,validator,workbooks
 LDFLAGS := -s -w
 
 # Many tests wait for timers, so make test runs one more package at once than there are processors.
@@ -57,4 +57,4 @@ compat: tools js-packages story-deps ## programs and data of the releases still 
 clean: ## remove what the build left
 	rm -rf bin dist
 
-include $(patsubst %,.ci/make/%.mk,tools tests networks sim clients program release bench)
+include $(patsubst %,.ci/make/%.mk,tools tests networks sim clients keys wallets ipfs program release bench)
