@@ -15,7 +15,7 @@ const arrows = (first, last, price) => Array.from({ length: last - first + 1 }, 
 const open = (t, files, settings, flags) => openGame(t, { WINDOW: '1s', PICTURES: folderOf(t, files), ...settings }, flags);
 const cardOf = (game, file) => JSON.parse(readFileSync(join(game.data, 'cards', file), 'utf8'));
 
-for (const WINDOW of ['90s', '0']) {
+for (const WINDOW of ['20s', '0']) {
   test(`the shelf refills, and follows its file, with WINDOW=${WINDOW}`, bounded, async (t) => {
     const game = await open(t, swordsAndArrows, { WINDOW });
     const ann = await botOf(game, 1);

@@ -32,7 +32,8 @@ const stepTexts = {
   cancelWithdrawal: 'Cancelling your withdrawal…',
   revokeSession: 'Your session has run out. It ends with the next settlement…',
   openSession: 'Opening a session…',
-  awaitRival: 'Someone was faster. The next settlement decides, and you pay only if you get it…',
+  awaitRival:
+    'That one seems to be gone. The next settlement decides, and you pay only if you get it…',
   awaitSettlement: 'Waiting for your winnings to settle…',
   requestWithdrawal: 'Setting your money aside…',
   awaitWithdrawal: 'Your money is released with the next settlement…',

@@ -151,7 +151,7 @@ export class Purchases {
         if (outcome) return outcome;
       } else if (status.why?.stalled) {
         break;
-      } else if (status.why?.code === 'ask_taken') {
+      } else if (status.why && offerIsGone.includes(status.why.code)) {
         this.#onRival(); // It can still win until the other has settled.
       }
     }
