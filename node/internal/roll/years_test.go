@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -30,7 +31,9 @@ type life struct {
 	// inReach counts the calls for which a quorum has reached a member, and reached is when that had last lasted a turn.
 	inReach [256]int
 	reached [256]time.Duration
-	tally   map[string]int
+	// lateVotes has, by a node's index, who has voted since that node's last call.
+	lateVotes [256]map[intent.Key]bool
+	tally     map[string]int
 }
 
 // An ending ends a passing state.
@@ -102,6 +105,7 @@ func (l *life) live() {
 
 	l.step(l.every - l.now%l.every)
 	l.checkProposals()
+	l.countLateVotes()
 	l.checkReports()
 	l.checkClaims()
 	l.noteReach()
@@ -230,6 +234,7 @@ func (l *life) move(leaves *volunteer) {
 // lead lets an honest leader propose, and makes the change if a quorum can vote on it.
 func (l *life) lead(leader *volunteer) {
 	l.step(recheck)
+	l.noteLateVotes()
 	l.checkProposals()
 
 	m := l.proposal(leader)
@@ -334,6 +339,35 @@ func (l *life) noteReach() {
 		} else if l.inReach[i] > longestTurn {
 			l.reached[i] = l.now - longestTurn*l.every
 		}
+	}
+}
+
+// noteLateVotes keeps the votes of a step between two calls.
+func (l *life) noteLateVotes() {
+	for _, m := range l.members {
+		if at := l.of(m.Key); at.runs() {
+			l.lateVotes[m.Key[0]] = at.roll.facts.Voted
+		}
+	}
+}
+
+// countLateVotes begins the delays anew for a member that has voted since a node's last call, and can no longer be
+// asked. It counts as present once (docs/spec/members.md), even if it had stalled.
+func (l *life) countLateVotes() {
+	for _, m := range l.members {
+		at := l.of(m.Key)
+		if !at.runs() {
+			continue
+		}
+
+		for key, hasVoted := range l.lateVotes[m.Key[0]] {
+			if v := l.of(key); hasVoted && (!v.runs() || !linked(at, v)) {
+				l.unseen[m.Key[0]][key[0]] = 0
+				l.failed[m.Key[0]][key[0]] = 0
+			}
+		}
+
+		l.lateVotes[m.Key[0]] = nil
 	}
 }
 
