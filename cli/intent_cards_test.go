@@ -51,3 +51,40 @@ func TestCommandsShowACardBeforeTheySign(t *testing.T) {
 		}
 	}
 }
+
+func TestCataloguesDoNotChangeTheAsksThatAScriptReads(t *testing.T) {
+	d := newScriptedNode(t)
+	item := d.me.String() + "/sword"
+	ask := d.says(0, "", "intent", "ask", item, "11", "USD", "--offline", "--nonce", "1", "--yes")
+
+	list := func(hasCatalogues bool) (stdout, stderr string) {
+		mux := http.NewServeMux()
+		mux.HandleFunc("/api/network", func(w http.ResponseWriter, _ *http.Request) {
+			fmt.Fprintf(w, `{"hash":%q}`, d.net.Hash)
+		})
+		mux.HandleFunc("/api/asks", func(w http.ResponseWriter, _ *http.Request) {
+			fmt.Fprintf(w, `{"asks":[{"id":%q,"intent":%s}]}`, intent.ID{1}, ask)
+		})
+		mux.HandleFunc("/api/cards", func(w http.ResponseWriter, _ *http.Request) {
+			fmt.Fprintf(w, `{"has_catalogues":%t,"cards":[{"item":%q}]}`, hasCatalogues, item)
+		})
+
+		node := httptest.NewServer(mux)
+		defer node.Close()
+
+		_, stdout, stderr = d.run("asks", "--network", d.founder.path, "--node", node.URL)
+
+		return stdout, stderr
+	}
+
+	want, _ := list(false)
+	if got, said := list(true); got != want || !strings.Contains(said, item+": not listed here") {
+		t.Errorf("got %q and %q, want %q, and the origin on standard error", got, said, want)
+	}
+
+	d.terminal = true
+
+	if got, said := list(true); !strings.Contains(got, "  origin  not listed here") || said != "" {
+		t.Errorf("at a terminal: got %q and %q, want the origin in the table alone", got, said)
+	}
+}

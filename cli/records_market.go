@@ -44,7 +44,8 @@ then left out. With --seller, the list also has the offers that are being moved 
 compares the prices per unit within each mint, and lists items before tokens.
 
 If the node has catalogues, the line "origin" says "from the studio" or "resale", with the domain that lists the item.
-Any other item, such as a copy of the same name, is "not listed here".`
+Any other item, such as a copy of the same name, is "not listed here". If the output is not a terminal, the origins go
+to standard error.`
 }
 
 const (
@@ -65,7 +66,7 @@ type openAsk struct {
 	Expires  int64     `json:"expires"`
 	Buyable  *bool     `json:"buyable,omitempty"` // nil if the node does not say
 
-	// origin tells a copy from an original. It is empty if the node has no catalogues.
+	// origin tells a copy from an original. The table omits it if it is empty.
 	origin string
 }
 
@@ -125,12 +126,14 @@ func (c asksCmd) Run(ctx context.Context, a *app, loaded *config.Loaded) error {
 		list = append(list, part...)
 	}
 	return a.print(list, func(w io.Writer) {
-		addOrigins(ctx, a, node, list)
+		showOrigins(ctx, a, node, list)
 		asksTable(w, list, n.Mints, book)
 	})
 }
 
-func addOrigins(ctx context.Context, a *app, node *client.Client, list []openAsk) {
+// showOrigins adds the items' origins to a list for a terminal. Otherwise they go to standard error, because a script
+// may rely on three lines per ask.
+func showOrigins(ctx context.Context, a *app, node *client.Client, list []openAsk) {
 	items := make([]string, len(list))
 	for k := range list {
 		items[k] = list[k].Item
@@ -142,7 +145,12 @@ func addOrigins(ctx context.Context, a *app, node *client.Client, list []openAsk
 	}
 
 	for k := range list {
-		list[k].origin = found[list[k].Item].Origin(list[k].Seller)
+		origin := found[list[k].Item].Origin(list[k].Seller)
+		if a.outTTY {
+			list[k].origin = origin
+		} else if origin != "" {
+			a.note("%s: %s\n", sanitize.Line(list[k].Item), origin)
+		}
 	}
 }
 
