@@ -2,6 +2,7 @@ package studio
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"image"
@@ -174,19 +175,17 @@ func (f *folder) readDraft(name string) (draft, error) {
 // Metaplex's Sugar pairs 0.json with 0.png whatever the image says (get_asset_pairs in its src/upload/assets.rs).
 // So an image that names no picture of the folder is an error only if the card has no such partner.
 func (f *folder) findPicture(card, named string) (string, error) {
-	name := path.Clean(strings.ReplaceAll(named, `\`, "/"))
-	isPath := named != "" && !isAddress(named)
 	partners := f.pictures[fold(stem(card))]
 
-	if isPath && filepath.IsLocal(name) {
-		if found := f.resolve(name); found != "" && (len(partners) == 0 || f.holdsPicture(found)) {
+	for _, candidate := range f.candidates(card, named, partners) {
+		if found := f.resolve(candidate); found != "" && (len(partners) == 0 || f.holdsPicture(found)) {
 			return found, nil
 		}
 	}
 
 	switch {
 	case len(partners) == 1:
-		if isPath && !slices.Contains([]string{"image", fold(stem(card))}, fold(stem(name))) {
+		if namesFile(named) && fold(stem(pathOf(named))) != fold(stem(card)) {
 			f.misnamed = append(f.misnamed, card)
 		}
 
@@ -197,31 +196,55 @@ func (f *folder) findPicture(card, named string) (string, error) {
 		return "", nil
 	}
 
-	return f.findInPictureDir(card, named, name)
+	return "", f.missingPicture(card, named)
 }
+
+// candidates returns the paths in the folder that a card's image can mean, the most literal first.
+func (f *folder) candidates(card, named string, partners []string) (paths []string) {
+	name := pathOf(named)
+	if named != "" && !isAddress(named) {
+		paths = append(paths, name)
+	}
+	if namesFile(named) && !path.IsAbs(name) {
+		paths = append(paths, path.Join(path.Dir(card), name))
+	}
+
+	// A partner beats an address or a placeholder, which is often the same in all cards.
+	if f.layout.pictureDir != "" && isPicture(name) && (namesFile(named) || len(partners) != 1) {
+		paths = append(paths, path.Join(f.layout.pictureDir, path.Base(name)))
+	}
+
+	return slices.DeleteFunc(paths, func(p string) bool { return !filepath.IsLocal(p) })
+}
+
+func pathOf(named string) string { return path.Clean(strings.ReplaceAll(named, `\`, "/")) }
 
 func isAddress(named string) bool {
 	return strings.Contains(named, "://") || strings.HasPrefix(named, "data:")
 }
 
-// findInPictureDir looks for the last part of a card's image among a generator's pictures. name is the image as a path.
-func (f *folder) findInPictureDir(card, named, name string) (string, error) {
-	if f.layout.pictureDir != "" && isPicture(name) {
-		if found := f.resolve(path.Join(f.layout.pictureDir, path.Base(name))); found != "" {
-			return found, nil
-		}
+// namesFile reports whether a card's image is a path other than Metaplex's placeholder, image.png.
+func namesFile(named string) bool {
+	return named != "" && !isAddress(named) && fold(stem(pathOf(named))) != "image"
+}
+
+// missingPicture returns the error of a card whose image is not in the folder.
+func (f *folder) missingPicture(card, named string) error {
+	partner := stem(card) + ".png"
+	if path.Dir(card) != "." {
+		partner = path.Join(cmp.Or(f.layout.pictureDir, "images"), partner)
 	}
 
 	switch {
 	case fold(filepath.Base(f.root.Name())) == "json":
-		return "", fmt.Errorf("image is %.100q, which is not in the folder; build the one that has json and images", named)
-	case isAddress(named), fold(stem(name)) == "image":
-		return "", fmt.Errorf("image is %.100q, which is not in the folder; save the picture as %s.png", named, stem(card))
-	case !filepath.IsLocal(name):
-		return "", fmt.Errorf("image is %.100q, which is outside the folder; copy the picture into it", named)
+		return fmt.Errorf("image is %.100q, which is not in the folder; build the one that has json and images", named)
+	case !namesFile(named):
+		return fmt.Errorf("image is %.100q, which is not in the folder; save the picture as %s", named, partner)
+	case !filepath.IsLocal(pathOf(named)):
+		return fmt.Errorf("image is %.100q, which is outside the folder; copy the picture into it", named)
 	}
 
-	return "", fmt.Errorf("image is %.100q, and the folder has no such file", named)
+	return fmt.Errorf("image is %.100q, and the folder has no such file", named)
 }
 
 // holdsPicture reports whether a file is a picture by its name or its content. An image can also name a video.

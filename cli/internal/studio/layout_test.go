@@ -28,7 +28,13 @@ func TestGeneratorsFoldersBuildAsTheyAre(t *testing.T) {
 		"another name":        {files{"0.json": cupWith("REPLACE"), "0.png": art}, 1},
 		"a video":             {files{"0.json": cupWith("0.mp4"), "0.mp4": "video", "0.png": art}, 1},
 		"the image wins":      {files{"0.json": cupWith("gold.dat"), "gold.dat": art, "0.png": other}, 1},
-		"the top level wins":  {files{"0.png": art, "json/1.json": uploaded, "images/1.png": other}, 2},
+		"a partner wins":      {files{"0.json": uploaded, "0.png": art, "images/0.png": other}, 1},
+		"one of two formats":  {files{"json/0.json": uploaded, "images/0.png": art, "images/0.gif": other}, 1},
+		"a path from the card": {
+			files{"json/0.json": cupWith("../art/gold.png"), "art/gold.png": art, "images/0.png": other}, 1,
+		},
+		"a name in images":   {files{"json/0.json": cupWith("gold.png"), "images/gold.png": art, "images/0.png": other}, 1},
+		"the top level wins": {files{"0.png": art, "json/1.json": uploaded, "images/1.png": other}, 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := build(t, optionsFor(t, c.content))
@@ -39,6 +45,15 @@ func TestGeneratorsFoldersBuildAsTheyAre(t *testing.T) {
 				t.Errorf("got the warnings %q, want %d", got.Warnings, c.warnings)
 			}
 		})
+	}
+}
+
+func TestAGeneratorsMissingPictureBelongsAmongTheOthers(t *testing.T) {
+	const want = "save the picture as images/0.png" // At the top level, it would become the only item.
+
+	_, err := Build(t.Context(), optionsFor(t, files{"json/0.json": cupWith("ipfs://NewUriToReplace/0.png")}))
+	if !strings.Contains(fmt.Sprint(err), want) {
+		t.Errorf("got %v, want %q", err, want)
 	}
 }
 
