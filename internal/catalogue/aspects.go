@@ -13,7 +13,8 @@ type Aspects struct {
 func (a Aspects) With(before, after Description, cardOf func(CID) *Card, at int64) Aspects {
 	nextTerms := after.digests(cardOf, digestTerms)
 
-	for issuer := range before { // An item that loses a card without terms keeps its terms: none.
+	// Items without a card get empty terms, so that losing a card changes the terms only if it had some.
+	for issuer := range before {
 		if nextTerms[issuer] == nil {
 			nextTerms[issuer] = map[string]CID{}
 		}

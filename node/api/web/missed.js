@@ -59,7 +59,7 @@ async function findNext({ item, mint, from }, opening) {
 }
 
 /**
- * Returns what to show the account about an offer that has closed without it, or nothing if there is no such thing.
+ * Returns what to show a buyer who has missed an offer, or nothing if it is still open or they have bought it.
  * @param {IntentStatus} offer
  * @param {AskIntent} ask is that offer's.
  * @param {Miss} [shown] is the previous result. Its offer stays while it is open, so that the button does not change.

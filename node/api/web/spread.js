@@ -28,5 +28,10 @@ function groupOf({ id, ask: { item, from, mint, amount } }) {
  */
 export function spread(offers) {
   const left = offers.toSorted((a, b) => rankOf(a) - rankOf(b));
-  return offers.map(groupOf).flatMap((group) => left.splice(left.findIndex((offer) => groupOf(offer) === group), 1));
+
+  // Each position keeps its group, and takes that group's next offer in this tab's order.
+  return offers.map(groupOf).flatMap((group) => {
+    const next = left.findIndex((offer) => groupOf(offer) === group);
+    return left.splice(next, 1);
+  });
 }
