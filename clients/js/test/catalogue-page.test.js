@@ -21,12 +21,12 @@ async function keepPictures (page, name) {
 }
 
 /** Gives a wallet a phone of its own, and connects it. */
-async function onPhone ({ browser, base, faults }, { file, signer }) {
+async function onPhone ({ browser, base, faults }, { file, signer }, walletOptions) {
   const page = await browser.newPage({ viewport: phone });
   page.setDefaultTimeout(deadline);
   page.on('pageerror', (error) => faults.push(String(error)));
   page.on('request', (request) => request.url().startsWith(`${base}/`) || faults.push(request.url()));
-  await addWallet(page, file);
+  await addWallet(page, file, walletOptions);
 
   const person = {
     page, signer,
@@ -187,12 +187,13 @@ async function loseARaceAndBuyTheNext (stage) {
   await buyer.fits('missed');
   await buyer.press('Buy for 0.02 TUSD');
   await buyer.sees('#deal-text', /^It has been sold. It is yours.$/);
+  const paidLink = `/wallet${new URL(buyer.page.url()).hash}`;
 
   await buyer.go(kind);
   assert.deepEqual((await buyer.texts('#asks .sale')).slice(0, 2), ['resale', 'from the studio']);
   await buyer.fits('resale');
 
-  await buyer.go('/wallet');
+  await buyer.go(paidLink); // A buyer who came by a link shops on below it.
   await buyer.tab('Market');
   const second = await shown('#asks');
   await loseNextPurchase(stage, second);
@@ -212,6 +213,17 @@ async function sellBesideACopy ({ buyer, studio }) {
   await buyer.sees('#sell .preview', /studio.example.*6 offers from 0.019 TUSD.*Terms: A new owner/);
   await buyer.seesPicture('#sell');
   await buyer.fits('sell');
+}
+
+async function loseARaceAfterADeposit (stage) {
+  const buyer = await onPhone(stage, await stage.net.fundedWallet('newcomer', 0.001), { prompt () {} });
+  const { id } = (await stage.client.asks({ from: stage.studio.signer.address, name: 'cup-dragon-1' }))[0];
+
+  await buyer.go(`/wallet#buy:${id}`);
+  await loseNextPurchase({ ...stage, buyer }, id);
+  await buyer.page.locator('#deal-asks button', { hasText: 'Deposit' }).click();
+  await buyer.sees('#deal-text', 'Here is the next offer');
+  assert.match((await buyer.texts('#deal-text')).join(), /Your deposit of .* went into your balance/);
 }
 
 async function readChangedTerms ({ buyer, studio }) {
@@ -260,7 +272,7 @@ test('a player finds, buys and bids on pictured items beside a copy', { timeout:
 
   const steps = [
     buyBesideACopy, searchInTheWallet, offerForLong, swapDuringAnAuction, readChangedTerms, buyWithoutACard, openACopyOfThePage,
-    loseARaceAndBuyTheNext, sellBesideACopy,
+    loseARaceAndBuyTheNext, sellBesideACopy, loseARaceAfterADeposit,
   ];
   for (const step of steps) await step(stage);
   assert.deepEqual(stage.faults, [], 'errors of the pages, and requests that they must not make');

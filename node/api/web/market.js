@@ -130,8 +130,8 @@ export function startMarket() {
 
   at("tab-market").addEventListener("click", look);
   at("tab-market").addEventListener("click", lookAtKinds);
-  onBuy((offer) => {
-    chosen = location.hash.startsWith("#buy:") ? undefined : { offer }; // The link's own section follows its offer.
+  onBuy((offer, button) => {
+    chosen = at("asks").contains(button) ? { offer } : undefined; // A link's own section follows its offer.
   });
   onAccount(() => {
     chosen = undefined;

@@ -19,12 +19,12 @@ import { depositAndPay, explainTopUp, topUpOf } from "./topup.js";
 /** How many sellers one poll asks for names. Calls to the chain are limited, and deposits need them too. */
 const sellersPerPoll = 3;
 
-/** @type {((offer: OpenAsk) => void)[]} */
+/** @type {((offer: OpenAsk, button: HTMLElement) => void)[]} */
 const listeners = [];
 
 /**
  * Calls a function whenever the person presses the button that buys an offer.
- * @param {(offer: OpenAsk) => void} listener
+ * @param {(offer: OpenAsk, button: HTMLElement) => void} listener
  */
 export const onBuy = (listener) => listeners.push(listener);
 
@@ -105,16 +105,18 @@ const isOfferGone = (error) =>
   isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && ["ask_taken", "unknown_ask"].includes(error.context.code);
 
 /** @param {OpenAsk} offer */
+function goodsOf({ ask }) {
+  const { card } = entryOf(ask.item);
+  return card ? `${card.name} (${goodsName(ask)})` : goodsName(ask);
+}
+
+/** @param {OpenAsk} offer */
 async function buy(offer) {
-  const { amount, mint, item } = offer.ask;
+  const { amount, mint } = offer.ask;
   await Promise.all([checkFunds(amount, mint), checkUnsold(offer.id)]);
-  const { card } = entryOf(item);
-  const goods = card ? `${card.name} (${goodsName(offer.ask)})` : goodsName(offer.ask);
-  const what = `Buy ${goods} for ${money(amount, mint)}`;
+  const what = `Buy ${goodsOf(offer)} for ${money(amount, mint)}`;
   const wish = { ask: offer.id, mint, amount };
-  return submit((options) => client.buy({ signer: connected(), ...wish }, options), what).catch((cause) => {
-    throw isOfferGone(cause) ? new Error(`The offer of ${goods} is no longer open.`, { cause }) : cause;
-  });
+  return submit((options) => client.buy({ signer: connected(), ...wish }, options), what);
 }
 
 /**
@@ -131,6 +133,16 @@ function orderOf(offer) {
   const ended = "This offer is no longer open.";
   return { name: id, amount: ask.amount, mint: ask.mint, ended, stage, pay: () => buy(offer) };
 }
+
+/**
+ * Buys an offer, after a deposit if it needs one. A refusal is reworded only here, because depositAndPay must see it.
+ * @param {OpenAsk} offer
+ * @param {bigint} topUp
+ */
+const depositAndBuy = (offer, topUp) =>
+  depositAndPay(orderOf(offer), topUp).catch((cause) => {
+    throw isOfferGone(cause) ? new Error(`The offer of ${goodsOf(offer)} is no longer open.`, { cause }) : cause;
+  });
 
 /** @param {string} mint */
 async function openEntry(mint) {
@@ -172,12 +184,11 @@ function actionsOf(offer, withBill) {
     ];
   }
 
-  const order = orderOf(offer);
-  const topUp = topUpOf(order);
+  const topUp = topUpOf(orderOf(offer));
   const label = topUp > 0n ? `Deposit ${money(topUp, ask.mint)} and buy` : `Buy for ${price}`;
   const buys = button(label, (pressed) => {
-    for (const listener of listeners) listener(offer);
-    return attempt(pressed, () => depositAndPay(order, topUp));
+    for (const listener of listeners) listener(offer, pressed);
+    return attempt(pressed, () => depositAndBuy(offer, topUp));
   });
 
   const quoted = quote(ask.amount, ask.mint);
