@@ -88,6 +88,9 @@ func (s *Script) PayAhead() {
 	})
 }
 
+// List makes an offer from the user's home.
+func (s *Script) List() Outcome { return s.l.runProgram(s.l.Current, s.l.aside(Offer)) }
+
 // Race makes a call whose payment loses its nonce during the wait, to an equal one from another device.
 func (s *Script) Race() (lost Outcome, winner intent.ID) {
 	l := s.l

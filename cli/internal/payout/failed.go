@@ -10,6 +10,10 @@ import (
 
 // A row gets a new nonce only after the receipt of another intent, or on the user's word for that row.
 
+// blindAdvice is the advice for a row that is not retried, because the node lacks heights.
+const blindAdvice = "; the history is incomplete, so paying it anew also needs an archive with --node or, " +
+	"if you know that no other home has paid it, --allow-incomplete"
+
 // fail ends a row that the node says can never settle.
 func (r *run) fail(row *Row, detail string) {
 	row.State = Failed
@@ -29,8 +33,7 @@ func (r *run) noteLost(row *Row, equal *intent.ID) error {
 	switch {
 	case !r.retry[row]:
 	case r.isBlind():
-		row.Detail += "; the history is incomplete, so paying it anew also needs an archive with --node or, " +
-			"if you know that no other home has paid it, --allow-incomplete"
+		row.Detail += blindAdvice
 	default:
 		return r.signAnew(row)
 	}
@@ -42,7 +45,11 @@ func (r *run) noteLost(row *Row, equal *intent.ID) error {
 func (r *run) noteHeld(row *Row, ask intent.ID) {
 	r.fail(row, fmt.Sprintf("the ask %s has its nonce", ask))
 
-	if r.retry[row] {
+	switch {
+	case !r.retry[row]:
+	case r.isBlind(): // The outbox has not tried to move the ask.
+		row.Detail += blindAdvice
+	default:
 		row.Detail += fmt.Sprintf(", and cannot be moved from here; first run paradox intent cancel %s --wait settled", ask)
 	}
 }

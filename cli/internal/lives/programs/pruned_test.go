@@ -20,3 +20,17 @@ func TestAPayoutAdvisesAnArchiveForALostRowAtAPrunedNode(t *testing.T) {
 		}
 	})
 }
+
+func TestAPayoutAdvisesAnArchiveBeforeTheCancelOfItsOwnAsk(t *testing.T) {
+	lives.Follow(t, Library, lives.Wage, func(s *lives.Script) {
+		s.Expire()
+		s.List()
+		s.PayAhead()
+		s.Prune()
+
+		got := s.Renew()
+		if !strings.Contains(got.Text, "has its nonce") || !strings.Contains(got.Text, "an archive") {
+			t.Errorf("got %q, want the ask and the advice to ask an archive", got.Text)
+		}
+	})
+}
