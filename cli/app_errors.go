@@ -97,19 +97,14 @@ func errorText(err error) string {
 	return text
 }
 
-const pastedSecret = ": its value is not shown, because it looks like a secret key or a recovery phrase. " +
-	"Give --key the name of a file that holds the key, or run paradox wallet new --recover ADDRESS, which asks for " +
-	"the phrase. Remove any secret from your shell's history."
-
 // printError prints a message on standard error, as JSON if --json is set.
 func (a *app) printError(code int, text string) {
-	if flag := pasted.Flag(a.args); flag != "" { // Errors quote, shorten and split values, so none of the text is safe.
-		text = flag + pastedSecret
-	}
 	for _, url := range a.hidden {
 		text = strings.ReplaceAll(text, url, config.RedactURL(url))
 	}
 	text = withoutUsers(text)
+	text = pasted.Hide(a.args, text)
+
 	if !a.json {
 		fmt.Fprintln(a.err, "paradox:", sanitize.Text(text))
 		return

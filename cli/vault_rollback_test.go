@@ -11,8 +11,28 @@ import (
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/ledger"
 )
+
+// foundAsMember founds a vault whose only member is c.payer.
+func (c *counter) foundAsMember() {
+	c.file.Members[0].Key = signerAddress(c.payer)
+	c.write("network.json", string(c.file.JSON()), 0o600)
+	c.client = wallet.New(wallet.Config{RPC: rpc.New(c.net.URL()), Addresses: chain.Addresses(c.file)})
+	c.found()
+}
+
+// certify has the member c.payer begin the first height.
+func (c *counter) certify(head intent.Hash) {
+	v, _, err := c.client.Vault(c.t.Context())
+	c.good(err)
+
+	certificate := &vault.Certificate{Instance: ledger.Instance{Height: 1}, Cut: v.Floor, Head: head}
+	signature := ed25519.Sign(ed25519.PrivateKey(c.payer), certificate.Message(c.file.Hash()))
+	certificate.Signed = []vault.MemberSignature{{Signature: intent.Signature(signature)}}
+	c.good(c.client.SendSigned(c.t.Context(), c.payer, nil, chain.Addresses(c.file).Certify(certificate)))
+}
 
 // abandonHeight has the member c.payer debit entry 1, credit the entries 2 to 601 in one large chunk, and stop.
 func (c *counter) abandonHeight() {
@@ -24,36 +44,26 @@ func (c *counter) abandonHeight() {
 		credits.Pairs = append(credits.Pairs, vault.Pair{Entry: 2 + n, Amount: 1000})
 	}
 
-	v, _, err := c.client.Vault(c.t.Context())
-	c.good(err)
-
 	chunks := [][]byte{debits.Encode(), credits.Encode(), credits.Encode()}
 	heads := vault.Heads(chunks)
-	certificate := &vault.Certificate{Instance: ledger.Instance{Height: 1}, Cut: v.Floor, Head: heads[0]}
-	signature := ed25519.Sign(ed25519.PrivateKey(c.payer), certificate.Message(c.file.Hash()))
-	certificate.Signed = []vault.MemberSignature{{Signature: intent.Signature(signature)}}
-
-	at := chain.Addresses(c.file)
-	c.good(c.client.SendSigned(c.t.Context(), c.payer, nil, at.Certify(certificate)))
+	c.certify(heads[0])
 
 	for i, chunk := range chunks[:2] {
-		ix, err := at.Apply(chunk, heads[i+1])
+		ix, err := chain.Addresses(c.file).Apply(chunk, heads[i+1])
 		c.good(err)
 		c.good(c.client.SendSigned(c.t.Context(), c.payer, nil, ix))
 	}
 }
 
 func TestAnyKeyClearsTheWayOutOfALargeVault(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 
 	c := newCounter(t)
 	d := newDevice(t, filepath.Join(c.home, walletFile))
-	c.file.Members[0].Key = signerAddress(c.payer)
 	c.file.DropTime = 1200
 	c.file.WithdrawDelay = 1200
-	c.write("network.json", string(c.file.JSON()), 0o600)
-	c.client = wallet.New(wallet.Config{RPC: rpc.New(c.net.URL()), Addresses: chain.Addresses(c.file)})
-	c.found()
+	c.foundAsMember()
 	c.tokens(10e6)
 	c.lamports()
 	c.wallet(0, "", "deposit", "10", "TUSD", "-y")

@@ -25,9 +25,6 @@ func signAsDevice(request string) int {
 	message, _ := io.ReadAll(os.Stdin)
 
 	switch {
-	case request == "address":
-		fmt.Println(publicOf(key))
-		return 0
 	case request == "text":
 		message = slices.Concat([]byte("\xffsolana offchain\x01\x01"), key[ed25519.SeedSize:], message)
 	case message[0] >= 0x80, 1+int(message[0])*ed25519.SignatureSize+len(message) > 1232:
@@ -49,10 +46,16 @@ type device struct {
 func newDevice(t *testing.T, keyFile string) *device {
 	needs.Unix(t)
 
+	key, err := loadWallet(keyFile, nil)
+	must(t, err)
+
 	path := filepath.Join(t.TempDir(), "my device; $HOME") // A shell would not find it.
 	script := fmt.Sprintf(`#!/bin/sh
-if [ $1 != address ]; then echo $1 >> "$0.log"; n=$(wc -l < "$0.log"); . "$0.fault"; fi
-%s=%q exec %q $1`, asDevice, keyFile, self(t))
+[ $1 = address ] && exec echo %s
+echo $1 >> "$0.log"
+n=$(wc -l < "$0.log")
+. "$0.fault"
+%s=%q exec %q $1`, publicOf(key), asDevice, keyFile, self(t))
 
 	// A process that another test forks now would hold the file open, and keep it from being run.
 	syscall.ForkLock.RLock()

@@ -14,6 +14,7 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
@@ -91,7 +92,10 @@ func (d walletDepositCmd) item(ctx context.Context, t *vaultClient) error {
 	if err != nil {
 		return err
 	}
-	if err := d.cancelOldAsks(ctx, t); err != nil { // A deposit needs no node.
+	switch err := d.cancelOldAsks(ctx, t); {
+	case errors.Is(err, errCancelUnsigned):
+		return usererr.Remedy(err, "nothing was deposited, because that ask could sell the item again")
+	case err != nil: // A deposit needs no node.
 		t.a.note("Warning: if you have offered this item before, that ask may sell it again: %s\n",
 			sanitize.Line(err.Error()))
 	}
@@ -108,14 +112,21 @@ func (d walletDepositCmd) item(ctx context.Context, t *vaultClient) error {
 // oldAsksWait bounds the time for which a silent node can delay a deposit.
 const oldAsksWait = 10 * time.Second
 
+// errCancelUnsigned marks the failure of a signing program that was asked to cancel an old ask.
+var errCancelUnsigned = errors.New("the cancel was not signed")
+
 // cancelOldAsks cancels the wallet's asks from the item's earlier stay in the vault.
 func (d walletDepositCmd) cancelOldAsks(ctx context.Context, t *vaultClient) error {
 	if wallet.IsKeyless(t.key) {
 		return errors.New("--for signs no cancel")
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, min(oldAsksWait, d.Timeout/4))
-	defer cancel()
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+
+	wait := min(oldAsksWait, d.Timeout/4)
+	limit := time.AfterFunc(wait, func() { cancel(context.DeadlineExceeded) })
+	defer limit.Stop()
 
 	node, err := nodeAddress{Node: d.Node}.connect(ctx, t.a)
 	if err != nil {
@@ -133,7 +144,16 @@ func (d walletDepositCmd) cancelOldAsks(ctx context.Context, t *vaultClient) err
 
 	sign := func(i *intent.Intent) (*intent.Signed, error) {
 		t.a.note("%s\n", whyCancel(intent.Buy))
-		return client.SignIntent(execkey.Texts(t.key), t.net, *i)
+		isExternal := wallet.IsExternal(t.key)
+		if isExternal && limit.Stop() { // A person at a device may take longer than a node.
+			defer limit.Reset(wait)
+		}
+
+		signed, err := client.SignIntent(execkey.Texts(t.key), t.net, *i)
+		if isExternal && err != nil {
+			err = usererr.Mark(errCancelUnsigned, err)
+		}
+		return signed, err
 	}
 	owner := client.Owner{Node: node, File: t.file, Sign: sign}
 	return owner.CancelAsks(ctx, t.address(), ledger.DepositedItem(*d.Item), t.a.now())

@@ -109,6 +109,12 @@ func (n walletNewCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 		return err
 	}
 
+	if pasted.IsSecret(n.Key) {
+		path = pasted.Placeholder
+		a.note("warning: the secret after --key was not imported, and is now the name of the new file. " +
+			"Rename that file, and remove the secret from your shell's history.\n")
+	}
+
 	view := map[string]any{"wallet": publicOf(key), "file": path, "sealed": sealed}
 	return a.print(view, func(w io.Writer) {
 		fmt.Fprintf(w, "wallet %s\nkey    %s\n\n", publicOf(key), path)
@@ -122,17 +128,16 @@ func (n walletNewCmd) checkPath(a *app, path string) error {
 	switch _, err := os.Lstat(path); {
 	case err != nil && n.Key == "": // The home is made later.
 		return nil
-	case err != nil && pasted.IsSecret(n.Key):
-		return badInput("--key names the file to create, and cannot import a key")
 	case !errors.Is(err, fs.ErrNotExist):
 		return errKeyExists(path)
 	}
 
 	err := checkDirectoryOf(path)
-	if _, isProgram := programOf(n.Key); isProgram && err != nil {
+	switch _, isProgram := programOf(n.Key); {
+	case isProgram && err != nil:
 		return badInput("--key: this command writes a file, and cannot use exec:PROGRAM; create that key on its device")
-	} else if isProgram {
-		a.note("warning: this creates a file named %s, which --key then reads instead of running a program\n", path)
+	case isProgram:
+		a.note("warning: this creates a file named exec:…, which --key then reads instead of running a program\n")
 	}
 	return err
 }

@@ -1,15 +1,15 @@
 package cli
 
 import (
-	"encoding/base64"
-	"encoding/hex"
-	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/gagliardetto/solana-go"
+
+	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
@@ -36,13 +36,47 @@ func (n *payingNetwork) testSigningProgram(t *testing.T) {
 	n.must(pay...)
 	d.wantRequests(1)
 	n.wantBalance(payeeOf(1000), 1_010_000)
+}
 
-	n.must("intent", "issue", "seal", d.flag, "-y", "--wait=settled")
-	n.must("auction", "open", "seal", "5", "TUSD", d.flag, "-y")
-	d.wantRequests(2)
+func TestSigningProgramsTradeOnceAfterTheyDecline(t *testing.T) {
+	t.Parallel()
+
+	n := newPayingNetwork(t)
+	bob := n.sessionKey("bob")
+	seller := newDevice(t, filepath.Join(n.home, walletFile))
+	bidder := newDevice(t, bob.file)
+	seal := n.treasury.String() + "/seal"
+
+	// retried runs a command whose last signature is declined, repeats it, and returns its last word.
+	retried := func(d *device, signatures int, args ...string) string {
+		args = append(args, d.flag, "-y")
+
+		d.reset(fmt.Sprintf("[ $n -lt %d ] || exit 1", signatures))
+		n.says(t, 1, []string{"declined"}, args...)
+		d.wantRequests(signatures)
+
+		words := strings.Fields(n.must(args...))
+		d.wantRequests(signatures)
+
+		return words[len(words)-1]
+	}
+
+	n.must("wallet", "open", bob.address, "TUSD", "-y")
+	n.must("pay", "20", "TUSD", bob.address, "--wait=confirmed", "-y")
+	retried(seller, 1, "intent", "issue", "seal", "--wait=settled")
+
+	lot := retried(seller, 1, "auction", "open", "seal", "5", "TUSD", "--for=15s")
+	retried(seller, 1, "auction", "close", lot, retried(bidder, 3, "bid", "place", lot, "7"))
+	retried(seller, 1, "bid", "withdraw", retried(seller, 1, "bid", "place", seal, "9", "TUSD"))
+	retried(bidder, 1, "bid", "accept", retried(seller, 1, "bid", "place", seal, "8", "TUSD"))
+
+	address, err := intent.ParseKey(bob.address)
+	n.good(err)
+	n.wantBalance(address, 20e6-7e6-intent.Fee(7e6, n.file.FeeBps)+8e6)
 }
 
 func TestASigningProgramWithdrawsWithoutNodes(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 
 	c := newCounter(t)
@@ -91,40 +125,88 @@ func TestCommandsThatNeedAKeyFileSaySoFirst(t *testing.T) {
 	}
 }
 
-func TestNoErrorRepeatsAPastedSecret(t *testing.T) {
+func TestNoCommandRepeatsAPastedSecret(t *testing.T) {
 	s := newShell(t)
 	t.Chdir(s.home)
 
-	key := seeded('k')
-	list, _ := json.Marshal([64]byte(key))
-	hides := func(secret string, args ...string) {
-		code, out, said := s.run(args...)
-		if code == 0 || out != "" || !strings.Contains(said, pastedSecret) || strings.Contains(said, secret[:7]) {
-			t.Errorf("%q: got exit %d and %s%s, want an error without the secret", args, code, out, said)
+	key := seeded('k').String()
+
+	for _, c := range []struct {
+		command, says string
+		code          int
+	}{
+		{"wallet address --json --key=" + key, "not shown", exitUsage},
+		{"wallet address --key " + testPhrase, "not shown", exitUsage},
+		{"wallet new --recover " + key, "not shown", exitUsage},
+		{"wallet new --key " + key, "was not imported", 0},
+		{"wallet new --key " + key, "nothing was overwritten", exitInUse},
+	} {
+		code, out, said := s.run(strings.Fields(c.command)...)
+		said += out
+
+		leaks := strings.Contains(said, key[:7]) || strings.Contains(said, "abandon")
+		if code != c.code || !strings.Contains(said, c.says) || leaks {
+			t.Errorf("got exit %d and %s, want %+v without the secret", code, said, c)
 		}
 	}
+}
 
-	for _, secret := range []string{
-		key.String(), key.String()[:80] + "0", hex.EncodeToString(key), base64.StdEncoding.EncodeToString(key),
-		string(list), strings.ReplaceAll(string(list), ",", ", "), testPhrase, "exec:" + key.String(),
-	} {
-		hides(secret, "wallet", "address", "--json", "--key="+secret)
-		hides(secret, append([]string{"wallet", "address", "--key"}, strings.Fields(secret)...)...)
-		hides(secret, "wallet", "new", "--key", secret)
-		hides(secret, "wallet", "new", "--recover", secret)
-		hides(secret, "status", "--payer", secret)
-	}
+func TestAKeyFileCanBeNamedByAHash(t *testing.T) {
+	s := newShell(t)
+	t.Chdir(s.home)
 
-	for _, seed := range []string{key[:32].String(), "0x" + hex.EncodeToString(key[:32]), key.String()[:60]} {
-		hides(seed, "wallet", "address", "--key", seed)
-	}
+	name := strings.Repeat("5e", 64)
 
-	for _, name := range []string{key.PublicKey().String() + ".json", strings.Repeat("long/", 20) + "key", "my key"} {
-		s.expect(2, name, "wallet", "address", "--key", name)
+	s.expect(2, "missing.txt", "wallet", "new", "--key", name, "--passphrase-file=missing.txt")
+	s.expect(0, name, "wallet", "new", "--key", name)
+}
+
+func TestADeclinedWithdrawalSaysWhatItHasTaken(t *testing.T) {
+	needs.Time(t)
+	t.Parallel()
+
+	c := newCounter(t)
+	c.foundAsMember()
+	c.tokens(20e6)
+	c.lamports()
+	c.wallet(0, "", "deposit", "20", "TUSD", "-y")
+	c.wallet(0, "", "request", "4", "TUSD", "-y")
+	c.certify(intent.Hash{}) // An empty height acknowledges the request.
+
+	d := newDevice(t, filepath.Join(c.home, walletFile))
+	d.reset("[ $n -eq 1 ] || exit 1")
+	c.wallet(1, "4 TUSD is already withdrawn, so do not repeat", "withdraw", "10", "TUSD", d.flag, "-y", "--json")
+	d.wantRequests(2)
+	c.wallet(0, "withdrew 6 TUSD", "withdraw", "TUSD", "--wait", d.flag, "-y")
+}
+
+func TestADeclinedCancelStopsAnItemsDeposit(t *testing.T) {
+	needs.Time(t)
+	t.Parallel()
+
+	c := newCounter(t)
+	c.found()
+	c.lamports()
+	c.good(c.client.CreateItem(t.Context(), c.payer, seeded('i'), solana.PublicKey(c.me)))
+
+	mint := signerAddress(seeded('i'))
+	node, sent := c.nodeWithOldAsk(mint, 7)
+	d := newDevice(t, filepath.Join(c.home, walletFile))
+	deposit := []string{"deposit", "--item", mint.String(), "--node", node, d.flag, "-y"}
+
+	d.reset("[ $1 != text ] || exit 1")
+	c.wallet(1, "did not sign the text", deposit...)
+	d.wantRequests(1)
+	c.wallet(0, "deposited item", deposit...)
+
+	if len(sent) != 1 {
+		t.Errorf("got %d intents, want the one cancel", len(sent))
 	}
 }
 
 func TestASigningProgramSignsACatalogue(t *testing.T) {
+	needs.Time(t)
+
 	s := newShell(t)
 	s.env = []string{"PATH=" + os.Getenv("PATH"), "PARADOX_HOME=" + s.home, "PARADOX_NETWORK=" + s.networkFile()}
 	s.expect(0, "", "wallet", "new")

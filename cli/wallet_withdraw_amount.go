@@ -46,7 +46,12 @@ func (c walletWithdrawCmd) requestAndWithdraw(
 
 	paid, err := h.Withdraw(ctx, m, e.Number, true)
 	if err != nil {
-		return usererr.Remedy(withTransaction(err), "paradox withdraw %s --wait takes what is still requested", m.Symbol)
+		err = withTransaction(err)
+		if taken > 0 {
+			err = usererr.Remedy(err, "%s is already withdrawn, so do not repeat this command", formatAmount(taken, m))
+		}
+
+		return usererr.Remedy(err, "paradox withdraw %s --wait takes what is still requested", m.Symbol)
 	}
 
 	return t.printWithdrawn(h, m, taken+paid, e.Number)

@@ -55,6 +55,11 @@ type Key struct {
 // Open asks a program for its address. The key signs until ctx ends.
 func Open(ctx context.Context, cfg Config) (*Key, error) {
 	if _, err := exec.LookPath(cfg.Program); err != nil {
+		if name, _, hasOptions := strings.Cut(cfg.Program, " -"); hasOptions { // They may hold a PIN.
+			return nil, usererr.Input.Errorf("the signing program %q cannot be run with arguments; "+
+				"put them into a script, and name that", name)
+		}
+
 		return nil, usererr.Input.Errorf("the signing program %q cannot be run: %w; "+
 			"write exec: and the path of an executable file, without arguments", cfg.Program, errors.Unwrap(err))
 	}
@@ -102,8 +107,12 @@ func (k *Key) sign(kind string, message []byte, isValid func(intent.Signature) b
 	k.mu.Lock()
 	defer k.mu.Unlock()
 
-	if sig, ok := k.signed.Get(kind + string(message)); ok || k.failed[kind] != nil {
-		return sig, k.failed[kind]
+	if err := k.failed[kind]; err != nil {
+		return solana.Signature{}, err
+	}
+
+	if sig, ok := k.signed.Get(kind + string(message)); ok {
+		return sig, nil
 	}
 
 	sig, err := k.run(kind, message, solana.SignatureLength)
@@ -132,7 +141,8 @@ func (k *Key) run(argument string, input []byte, size int) ([]byte, error) {
 	cmd.Env = k.cfg.Env
 	cmd.Stdin = bytes.NewReader(input)
 	cmd.Stdout = out
-	cmd.Stderr = io.MultiWriter(k.cfg.Stderr) // Through a pipe, no orphan can keep the command's own stream open.
+	// The wrapper makes exec copy through a pipe. Given the file itself, a child of the program could keep it open.
+	cmd.Stderr = io.MultiWriter(k.cfg.Stderr)
 	cmd.WaitDelay = orphanWait
 
 	switch err := cmd.Run(); {

@@ -75,6 +75,13 @@ func TestAProgramThatHangsIsStopped(t *testing.T) {
 	}
 }
 
+func TestAProgramsOptionsAreNotRepeated(t *testing.T) {
+	_, err := Open(t.Context(), Config{Program: "./sign --pin 123456"})
+	if got := fmt.Sprint(err); !strings.Contains(got, "with arguments") || strings.Contains(got, "123456") {
+		t.Errorf("got %s, want an error about arguments, without the PIN", got)
+	}
+}
+
 func TestTheSameBytesAreSignedOnce(t *testing.T) {
 	want, _ := secret.Sign([]byte("message"))
 	k, said := open(t, "echo "+want.String())

@@ -51,6 +51,8 @@ func TestAWrongSignatureIsNotSent(t *testing.T) {
 }
 
 func TestADeviceSignsTwiceInARace(t *testing.T) {
+	needs.Time(t)
+
 	s := newSiege(t)
 	s.protect(90)
 
@@ -83,7 +85,7 @@ func TestADeviceIsNotAskedWithoutEnd(t *testing.T) {
 	s.Waiting = func(holder.Status) { s.settle(thief, thief, 2) }
 
 	_, err := s.Withdraw(t.Context(), s.mint, owner, true)
-	if !strings.Contains(fmt.Sprint(err), "run the command again") || d.signed != 6 {
+	if !strings.Contains(fmt.Sprint(err), "6 signed attempts") || d.signed != 6 {
 		t.Errorf("got %v after %d signatures, want an end after 6", err, d.signed)
 	}
 }
@@ -103,4 +105,28 @@ func TestADeviceMovesMoneyAndItems(t *testing.T) {
 	if got := len(m.Report.Items); got != 1 {
 		t.Errorf("got %d items moved, want 1", got)
 	}
+}
+
+func TestARequestThatFailsAfterARaceSaysWhatIsWithdrawn(t *testing.T) {
+	needs.Time(t)
+
+	s := newSiege(t)
+	s.protect(30)
+
+	d := s.useDevice()
+	d.before = func(message []byte) {
+		if tokens, _ := s.member.TokenBalance(t.Context(), d.PublicKey(), s.mint.Mint); tokens > 0 {
+			message[len(message)-1]++
+		}
+	}
+
+	s.besiege()
+	s.holds = false
+
+	_, err := s.Request(t.Context(), s.mint.Mint, owner, 50)
+	if !strings.Contains(fmt.Sprint(err), "request only the rest") {
+		t.Errorf("got %v, want the advice to request only the rest", err)
+	}
+
+	s.has(s.Holder, 70, 30, 0)
 }

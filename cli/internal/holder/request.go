@@ -3,6 +3,7 @@ package holder
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
@@ -100,7 +101,10 @@ func (h *Holder) Request(ctx context.Context, mint intent.Key, entry uint32, amo
 			if err := h.unwrapping(c).WithdrawBy(ctx, h.Payer, mint, h.Key, entry); err != nil {
 				return err
 			}
-			return request(r.Request)
+			if err := request(r.Request); err != nil {
+				return fmt.Errorf("%w; the earlier request is already withdrawn, so request only the rest", err)
+			}
+			return nil
 
 		case r.Take > 0:
 			err := h.unwrapping(c).Renewing(r.Request).WithdrawBy(ctx, h.Payer, mint, h.Key, entry)

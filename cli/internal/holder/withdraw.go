@@ -161,7 +161,7 @@ func (r *race) lose(h *Holder, cause error) error {
 	r.Lost()
 	r.lost++
 	if r.lost >= externalAttempts && (wallet.IsExternal(h.Key) || wallet.IsExternal(h.Payer)) {
-		return fmt.Errorf("%d signed attempts have failed: %w; run the command again", r.lost, cause)
+		return fmt.Errorf("%d signed attempts have failed: %w; the request stands, so try again", r.lost, cause)
 	}
 	return nil
 }

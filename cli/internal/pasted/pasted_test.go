@@ -1,0 +1,73 @@
+package pasted
+
+import (
+	"crypto/ed25519"
+	"encoding/base64"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/gagliardetto/solana-go"
+)
+
+var key = solana.PrivateKey(ed25519.NewKeyFromSeed([]byte("thirty-two bytes of a test seed.")))
+
+func secrets() []string {
+	list, _ := json.Marshal([64]byte(key))
+
+	return []string{
+		key.String(), "exec:" + key.String(), hex.EncodeToString(key), base64.StdEncoding.EncodeToString(key),
+		string(list), strings.ReplaceAll(string(list), ",", ", "), strings.Repeat("abandon ", 11) + "about",
+	}
+}
+
+// lookalikes returns texts that can be damaged or partial keys as well as hashes.
+func lookalikes() []string {
+	return []string{
+		key.String()[:80] + "0", key.String()[:60], key.String()[:44] + " " + key.String()[44:],
+		key[:32].String(), "0x" + hex.EncodeToString(key[:32]), strings.Repeat("5e", 64),
+	}
+}
+
+func TestNoPartOfASecretIsShown(t *testing.T) {
+	for _, secret := range slices.Concat(secrets(), lookalikes()) {
+		unquoted := append([]string{"--key"}, strings.Fields(secret)...)
+
+		for _, args := range [][]string{{"--key=" + secret}, {"--key=", secret}, {"--payer", secret, "-y"}, unquoted} {
+			for _, part := range []string{secret, secret[:12], secret[len(secret)-12:]} {
+				got := Hide(args, fmt.Sprintf("%q is wrong", part))
+				if strings.Contains(got, part[:7]) || !strings.Contains(got, advice) {
+					t.Errorf("%q: got %s, want the advice without the secret", args, got)
+				}
+			}
+		}
+	}
+}
+
+func TestUsualNamesAreShown(t *testing.T) {
+	for _, name := range []string{key.PublicKey().String() + ".json", strings.Repeat("long/", 20) + "key", "my key"} {
+		if got := Hide([]string{"--key", name}, name); got != name {
+			t.Errorf("got %q, want %q", got, name)
+		}
+	}
+}
+
+func TestOnlyAWholeSecretIsCertain(t *testing.T) {
+	for _, name := range slices.Concat(secrets(), lookalikes()) {
+		if got, want := IsSecret(name), slices.Contains(secrets(), name); got != want {
+			t.Errorf("%s: got %t, want %t", name, got, want)
+		}
+	}
+}
+
+func FuzzHide(f *testing.F) {
+	f.Add("--payer", key.String())
+	f.Fuzz(func(t *testing.T, before, after string) {
+		if got := Hide([]string{before, "--key", key.String(), after}, key.String()); strings.Contains(got, key.String()) {
+			t.Errorf("got %s, want no key", got)
+		}
+	})
+}
