@@ -18,7 +18,7 @@ import (
 type ownerFlags struct {
 	transactionFlags `embed:""`
 
-	For string `help:"Print the next transaction for this multisig to import, and send nothing." placeholder:"ADDRESS"`
+	For *string `help:"Print the next transaction for this multisig to import, and send nothing." placeholder:"ADDRESS"`
 }
 
 // A messageView is the answer of a command with --for.
@@ -29,18 +29,23 @@ type messageView struct {
 	Next string `json:"next,omitempty"`
 }
 
-// A firstStep is an instruction of the vault after which a command is not complete, and what follows it.
+// A firstStep describes the first message of a command that can take two. It is zero for other commands.
 type firstStep struct {
-	tag  vault.Tag
-	next string
+	tag  vault.Tag // tag is the vault's instruction that marks the message as the first.
+	next string    // next tells the user how to get the second.
 }
 
-// withOwner is withKeys. With --for, fn ends at its first transaction, which is printed.
+// withOwner calls fn as withKeys does. With --for it loads no key, and fn ends at its first transaction, which is
+// printed instead of sent.
 func (o ownerFlags) withOwner(
 	ctx context.Context, a *app, first firstStep, fn func(ctx context.Context, t *vaultClient) error,
 ) error {
-	if o.For == "" {
+	if o.For == nil {
 		return o.withKeys(ctx, a, fn)
+	}
+
+	if *o.For == "" {
+		return badInput("--for is empty; give the multisig's address, or leave the flag out to sign with a key")
 	}
 
 	if o.Payer != "" {
@@ -48,7 +53,7 @@ func (o ownerFlags) withOwner(
 	}
 
 	return o.withVault(ctx, a, func(ctx context.Context, t *vaultClient) error {
-		owner, err := lookUpAddress(t.config.Home, o.For)
+		owner, err := lookUpAddress(t.config.Home, *o.For)
 		if err != nil {
 			return fmt.Errorf("--for: %w", err)
 		}

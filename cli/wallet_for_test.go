@@ -10,6 +10,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 // importMessage runs the instructions of an output's last line in a transaction of another payer, as a multisig does.
@@ -41,6 +42,7 @@ func (c *counter) importMessage(owner solana.PrivateKey, output string) {
 }
 
 func TestAMultisigImportsEachStep(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 
 	c := newCounter(t)
@@ -85,4 +87,9 @@ func TestAMultisigImportsEachStep(t *testing.T) {
 
 	c.wallet(0, `"next":"It only opens`, "deposit", "1", "TUSD", "--for", c.me.String(), "--json")
 	c.wallet(2, "--payer cannot be used", "deposit", "1", "TUSD", "--for", c.me.String(), "--payer=other.json")
+}
+
+// A script whose variable is unset must not move the money of the home's own key.
+func TestAnEmptyForSendsNothing(t *testing.T) {
+	newShell(t).expect(2, "--for is empty", "wallet", "deposit", "1", "TUSD", "--for", "", "-y")
 }
