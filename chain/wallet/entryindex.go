@@ -53,10 +53,11 @@ func (x *EntryIndex) Find(
 
 	newest := (purse.Entries - 1) / vault.PageEntries
 	deadline := time.Now().Add(limit)
+	hasExtended := false // Each call makes progress, however short its limit is.
 
-	for page, hasRead := uint32(0), false; page <= newest; page++ {
+	for page := range newest + 1 {
 		if page < newest && page >= x.length() {
-			if hasRead && !time.Now().Before(deadline) {
+			if hasExtended && !time.Now().Before(deadline) {
 				return 0, false, fmt.Errorf("%w: %d of %d pages are read", ErrSearching, page, newest+1)
 			}
 
@@ -64,7 +65,7 @@ func (x *EntryIndex) Find(
 				return 0, false, err
 			}
 
-			hasRead = true
+			hasExtended = true
 		}
 
 		if number, found, err = x.findOn(ctx, page, owner); found || err != nil {
@@ -89,7 +90,7 @@ func (x *EntryIndex) findOn(ctx context.Context, page uint32, owner intent.Key) 
 	return 0, false, err
 }
 
-// extend adds the page first and some later ones to the index, unless another search has just done so.
+// extend indexes up to indexedAtOnce pages from the number first on, unless another search has just done so.
 func (x *EntryIndex) extend(ctx context.Context, first, newest uint32) error {
 	if first >= maxIndexedPages {
 		return fmt.Errorf("mint %s has more than %d pages of entries; the wallet commands read all", x.mint, first)

@@ -3,6 +3,7 @@ package wallet_test
 import (
 	"context"
 	"errors"
+	"slices"
 	"testing"
 
 	"github.com/gagliardetto/solana-go"
@@ -40,11 +41,16 @@ func (p *largePurse) GetMultipleAccountsWithOpts(
 
 	for first := uint32(0); first < p.shown; first += vault.PageEntries {
 		page := vault.Page{Purse: purse, Index: first / vault.PageEntries}
+
+		address, _ := p.at.Page(purse, page.Index)
+		if !slices.Contains(keys, address) {
+			continue
+		}
+
 		for n := first; n < min(first+vault.PageEntries, p.shown); n++ {
 			page.Entries = append(page.Entries, vault.Entry{Number: n, Owner: ownerOfEntry(n)})
 		}
 
-		address, _ := p.at.Page(purse, page.Index)
 		pages[address] = &rpc.Account{Data: rpc.DataBytesOrJSONFromBytes(page.Encode())}
 	}
 

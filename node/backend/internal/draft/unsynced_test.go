@@ -5,10 +5,13 @@ import (
 
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
 func TestANodeWithoutPeersDraftsWithdrawalsFromAnyPage(t *testing.T) {
+	needs.Time(t)
+
 	c := newCounter(t)
 
 	later := make([]intent.Key, vault.PageEntries)
