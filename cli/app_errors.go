@@ -99,7 +99,8 @@ func errorText(err error) string {
 
 // printError prints a message on standard error, as JSON if --json is set.
 func (a *app) printError(code int, text string) {
-	for _, url := range a.hidden {
+	longestFirst := func(x, y string) int { return len(y) - len(x) } // One URL can begin with another.
+	for _, url := range slices.SortedFunc(slices.Values(a.hidden), longestFirst) {
 		text = strings.ReplaceAll(text, url, config.RedactURL(url))
 	}
 	text = withoutUsers(text)
@@ -156,6 +157,12 @@ func explainValues(k *kong.Kong) error {
 
 // usage prints an error of the parser, and where to find help.
 func (a *app) usage(err error, args []string) int {
+	for _, arg := range args {
+		if config.IsURL(arg) { // The parser repeats an argument that it does not expect, such as a second gateway.
+			a.hidden = append(a.hidden, arg)
+		}
+	}
+
 	a.printError(exitUsage, usageText(err, args))
 	if p, ok := errors.AsType[*kong.ParseError](err); ok && !a.json {
 		command, _, _ := strings.Cut(p.Context.Command(), "<")

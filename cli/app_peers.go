@@ -56,7 +56,7 @@ func (p ownedPeers) CloseIdleConnections() { _ = p.Close() }
 // choose a page on which others sign. So the home's remote node stands in, unless its URL has a secret.
 func (k *intentSubmitter) linkedNode() string {
 	if k.flags.Node != viaPeers {
-		return withoutUsers(k.node.Address())
+		return k.node.Address()
 	}
 
 	remote := k.config.RemoteNode

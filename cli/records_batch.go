@@ -31,7 +31,7 @@ func batchCID(text string) (ledger.CID, error) {
 	c, err := ledger.ParseCID(text)
 	if err != nil {
 		return "", badInput("%q is not the CID of a batch, which begins with bafyrei; "+
-			"the node's page of a round has it, and so has /api/rounds/HEIGHT", text)
+			"the node's page of a round has it, and so has /api/rounds/HEIGHT", shownSource(text))
 	}
 	return c, nil
 }
@@ -215,11 +215,8 @@ func (b batchVerifyCmd) Run(ctx context.Context, a *app) error {
 		fmt.Fprintln(a.err) // ends the line of progress
 	}
 
-	switch {
-	case errors.Is(err, audit.ErrNoSuchBatch):
-		return fmt.Errorf("%w: %w", errMismatch, err)
-	case err != nil:
-		return err
+	if err != nil {
+		return classifyAuditError(err)
 	}
 
 	return a.print(r, func(w io.Writer) {
@@ -232,6 +229,18 @@ func (b batchVerifyCmd) Run(ctx context.Context, a *app) error {
 			fmt.Fprintf(w, "not checked   %s beyond it\n", count(*r.Beyond, "settled height"))
 		}
 	})
+}
+
+// classifyAuditError gives a difference the exit code of a failed check, even though the audit has also got no further.
+func classifyAuditError(err error) error {
+	switch {
+	case errors.Is(err, audit.ErrNoSuchBatch):
+		return fmt.Errorf("%w: %w", errMismatch, err)
+	case errors.Is(err, errMismatch) && errors.Is(err, audit.ErrNoProgress):
+		return errMismatch.Errorf("%s", err.Error())
+	}
+
+	return err
 }
 
 func checkGateways(list []string) error {

@@ -8,31 +8,19 @@ import (
 	"testing"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
-	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
-func TestANodeGetsTheKeyInTheQueryOfItsAddress(t *testing.T) {
-	s := newShell(t)
-	f := s.someNetwork(endpointOf(t, intent.Hash{3}))
+func TestARelayTakesANodesRouteInItsQuery(t *testing.T) {
 	batch := ledger.BlockCID(nil).String()
-	texts := map[string]string{
-		"/network.json": string(f.JSON()), "/api/network": fmt.Sprintf(`{"hash":%q}`, f.Hash()),
-		"/api/batches/" + batch: "the batch",
-	}
 
-	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Query().Get("token") != "SECRET" {
-			w.WriteHeader(http.StatusUnauthorized)
-		}
-
-		fmt.Fprint(w, texts[r.URL.Path])
+	relay := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		fmt.Fprint(w, r.RequestURI)
 	}))
-	defer node.Close()
+	defer relay.Close()
 
-	address := node.URL + "/?token=SECRET"
-	s.expect(exitOK, "the batch", "batch", "show", batch, "--node", address)
-	s.expect(exitOK, "the batch", "batch", "show", batch, "--network", address, "--hash", f.Hash().String())
+	s := newShell(t)
+	s.expect(exitOK, "/relay?path=/api/batches/"+batch, "batch", "show", batch, "--node", relay.URL+"/relay?path=")
 }
 
 func TestNoMessageHasTheKeyOfAnAddress(t *testing.T) {
@@ -42,11 +30,13 @@ func TestNoMessageHasTheKeyOfAnAddress(t *testing.T) {
 	keyed := strings.Replace(server.URL, "//", "//me:SECRET@", 1)
 
 	for _, args := range [][]string{
-		{"status", "--node", keyed + "?token=SECRET"},
+		{"status", "--node", keyed},
 		{"snapshot", "import", keyed + "/SECRET/junk?token=SECRET"},
 		{"snapshot", "import", keyed + "/SECRET/absent?token=SECRET"},
 		{"snapshot", "import", keyed + "/%zz?token=SECRET"},
-		{"config", "--api-faucet", keyed + "?token=SECRET"},
+		{"batch", "verify", "--gateway", server.URL, keyed + "/SECRET?token=SECRET"},
+		{"batch", "verify", "CID", "--gateway", keyed, keyed + "/SECRET?token=SECRET"},
+		{"config", "--ipfs-gateways", server.URL, keyed + "/SECRET?token=SECRET"},
 	} {
 		_, out, errs := s.run(append(args, "--home", home)...)
 
@@ -57,14 +47,22 @@ func TestNoMessageHasTheKeyOfAnAddress(t *testing.T) {
 	}
 }
 
-func TestALinkForOthersLacksTheKeysOfTheNode(t *testing.T) {
-	node, err := client.New("https://me:SECRET@node.invalid/paradox?token=SECRET")
+func TestALinkKeepsThePasswordThatOpensItsNode(t *testing.T) {
+	const want = "https://guest:word@node.invalid/paradox"
+
+	node, err := client.New(want)
 	must(t, err)
 
 	var k intentSubmitter
 
 	k.node = node
-	if got, want := k.linkedNode(), "https://node.invalid/paradox"; got != want {
+	if got := k.linkedNode(); got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
+}
+
+func TestAFaucetsQueryIsNotTreatedAsASecret(t *testing.T) {
+	const faucet = "https://faucet.invalid/give?network=demo"
+
+	newShell(t).expect(exitOK, faucet, "config", "--api-faucet", faucet)
 }

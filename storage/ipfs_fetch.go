@@ -142,7 +142,7 @@ func (f *IPFS) receive(ctx context.Context, missing map[cid.Cid]bool, fromPeers 
 	next := time.NewTimer(g.delay())
 	defer next.Stop()
 
-	causes := "" // causes has those of the gateways' last failure.
+	causes := "" // causes explains the last failed attempt, for the error when ctx ends.
 	for len(missing) > 0 {
 		var err error
 		select {

@@ -23,7 +23,7 @@ import (
 // the host.
 type gateway struct {
 	host string
-	// routes has the URLs to which a CID may have to be added. The first one that delivers a block replaces the list.
+	// routes has the candidates for the URL that precedes a CID. Once one has delivered a block, only it remains.
 	routes atomic.Pointer[[]*url.URL]
 	// busy is the last answer that had a Retry-After, or nil.
 	busy atomic.Pointer[busyError]
@@ -97,7 +97,7 @@ func (g *gateway) request(ctx context.Context, client *http.Client, route *url.U
 
 	data, err := io.ReadAll(io.LimitReader(res.Body, MaxBlock+1))
 	if err != nil {
-		return nil, err
+		return nil, outward.WithoutURL(err)
 	}
 
 	return data, verify(id, data)

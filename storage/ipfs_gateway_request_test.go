@@ -78,6 +78,8 @@ func TestAGatewaysKeyReachesNoErrorAndNoOtherHost(t *testing.T) {
 	for _, answer := range []string{
 		"", "HTTP/1.1 401 SECRET is wrong\r\n\r\n", "HTTP/1.1 302 Found\r\nLocation: /%zz?SECRET\r\n\r\n",
 		"HTTP/1.1 302 Found\r\nLocation: http://" + other + "\r\n\r\n", "HTTP/1.1 302 Found\r\nLocation: /?SECRET\r\n\r\n",
+		"GET /?token=SECRET HTTP/1.1\r\n\r\n", "HTTP/1.1 401 No\r\nbad key SECRET\r\n\r\n",
+		"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n0\r\nbad key SECRET\r\n\r\n",
 	} {
 		hosts = append(hosts, hostOfGateway(t, func(w http.ResponseWriter, _ *http.Request) {
 			conn, _, _ := http.NewResponseController(w).Hijack()

@@ -94,7 +94,6 @@ type Client struct {
 }
 
 // New returns a client for a node's address: a URL, or host:port. Others are asked where it does not answer.
-// The query of a URL goes with each request to that node.
 // It heeds HTTPS_PROXY, HTTP_PROXY and NO_PROXY (docs/proxies.md).
 func New(address string, others ...string) (*Client, error) {
 	c := &Client{current: new(atomic.Int32), http: &http.Client{Transport: transport()}, wait: answerWait}
@@ -110,17 +109,13 @@ func New(address string, others ...string) (*Client, error) {
 	c.receiptPaths = new(recent[string])
 	c.silentUntil = make([]atomic.Int64, 1+len(others))
 	c.unlistedUntil = make([]atomic.Int64, 1+len(others))
-	queries := map[string]string{}
 	for _, a := range append([]string{address}, others...) {
-		base, query, _ := strings.Cut(a, "?")
-		node, err := parseNode(base)
+		node, err := parseNode(a)
 		if err != nil {
 			return nil, err
 		}
 		c.nodes = append(c.nodes, node)
-		queries[node], _, _ = strings.Cut(query, "#")
 	}
-	c.http.Transport = withQueries(c.http.Transport, queries)
 	return c, nil
 }
 

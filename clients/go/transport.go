@@ -25,10 +25,6 @@ type PeerTransport interface {
 // WithTransport returns a copy of the client that sends its requests through t. An error of t counts as a lost
 // answer, unless it is a *net.OpError of the operation "dial".
 func (c *Client) WithTransport(t http.RoundTripper) *Client {
-	if keyed, ok := c.http.Transport.(*queryTransport); ok {
-		t = withQueries(t, keyed.queries)
-	}
-
 	other := *c
 	other.http = &http.Client{Transport: t}
 	other.joiner = new(joiner)

@@ -25,15 +25,17 @@ func NoReferer(r *http.Request, via []*http.Request) error {
 
 // WithoutURL returns the cause of a request's failure without the URL, which can have a key.
 func WithoutURL(err error) error {
-	failed, ok := errors.AsType[*url.Error](err)
-	if !ok {
-		return err
+	if failed, ok := errors.AsType[*url.Error](err); ok {
+		err = failed.Err
 	}
 
-	// This error of net/http has no type, and quotes the target, which usually repeats the query.
-	if strings.HasPrefix(failed.Err.Error(), "failed to parse Location header") {
+	// These errors of net/http have no type, and quote a line of the answer, which can repeat the URL.
+	switch text := err.Error(); {
+	case strings.HasPrefix(text, "failed to parse Location header"):
 		return errors.New("it redirects to an address that is not valid")
+	case strings.Contains(text, "malformed HTTP"), strings.Contains(text, "malformed MIME"):
+		return errors.New("its answer is not valid HTTP")
 	}
 
-	return failed.Err
+	return err
 }

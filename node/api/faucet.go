@@ -139,14 +139,9 @@ func (s *Server) askFaucet(r *http.Request, address string, body []byte) (*fauce
 		return nil, err
 	}
 
-	if user := request.URL.User; user != nil { // Only an http.Client does this by itself.
-		password, _ := user.Password()
-		request.SetBasicAuth(user.Username(), password)
-	}
-
 	client, _ := s.limits.proxies.Client(r)
 	request.Header.Set(forwarded.Header, client.String())
-	answer, err := outward.Once(outward.Proxy()).RoundTrip(request) // it follows no redirect
+	answer, err := outward.Once(http.ProxyFromEnvironment).RoundTrip(request) // it follows no redirect
 	if err != nil {
 		return nil, err
 	}

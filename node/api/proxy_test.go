@@ -111,19 +111,6 @@ func TestNoAddressLeavesAProxysPrefix(t *testing.T) {
 	}
 }
 
-func TestTheFaucetGetsTheKeysOfItsAddress(t *testing.T) {
-	faucet := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		user, password, _ := r.BasicAuth()
-		fmt.Fprintf(w, `"%s %s %s"`, user, password, r.URL.RawQuery)
-	}))
-	defer faucet.Close()
-
-	s := behindProxy(t, strings.Replace(faucet.URL, "//", "//a:b@", 1)+"?key=c")
-	if got, want := forward(s, http.MethodGet, pathFaucet, "127.0.0.1", "").Body.String(), `"a b key=c"`; got != want {
-		t.Errorf("got %s, want %s", got, want)
-	}
-}
-
 func TestOnlyANodeWithAFaucetPassesRequestsOnToIt(t *testing.T) {
 	faucet := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/page" {

@@ -120,7 +120,7 @@ func (a *Auditor) Run(ctx context.Context, stopped <-chan struct{}) (*Report, er
 func (a *Auditor) noProgress(ctx context.Context) error {
 	s := a.Status.Status()
 	if s.Stranded {
-		return usererr.Check.Errorf("%s; %s", s.Halted, s.Why)
+		return usererr.Mark(ErrNoProgress, usererr.Check.Errorf("%s; %s", s.Halted, s.Why))
 	}
 
 	peers := a.describePeers(s)

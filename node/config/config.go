@@ -68,7 +68,7 @@ type Log struct {
 type API struct {
 	Listen string `koanf:"listen" default:"127.0.0.1:8080" help:"Address of the HTTP API and the status page." placeholder:"HOST:PORT"`
 	Rate   int    `koanf:"rate" default:"1000" help:"Intents a second that this node takes in over HTTP, all clients together."`
-	Faucet string `koanf:"faucet" redact:"network" placeholder:"URL" help:"A test network's faucet, for test money in the wallet page."` //nolint:lll // A tag cannot be wrapped.
+	Faucet string `koanf:"faucet" placeholder:"URL" help:"A test network's faucet, for test money in the wallet page."`
 }
 
 // Admin has the settings of the operator's own listener.

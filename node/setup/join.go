@@ -202,15 +202,7 @@ func askNode(ctx context.Context, f *network.File, api *url.URL) string {
 	if !ok {
 		return ""
 	}
-
-	node := &url.URL{Scheme: final.Scheme, User: final.User, Host: final.Host, Path: root}
-	if final.RawQuery != "" {
-		// A query without which the node does not answer is a key.
-		if b, _, err := download(ctx, node.JoinPath(networkRoute)); err != nil || !json.Valid(b) {
-			node.RawQuery = final.RawQuery
-		}
-	}
-	return node.String()
+	return (&url.URL{Scheme: final.Scheme, User: final.User, Host: final.Host, Path: root}).String()
 }
 
 // learnPeers adds the addresses of the node that served f, since the founders' may be gone.
