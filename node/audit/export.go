@@ -66,9 +66,12 @@ func OpenExport(path string, network intent.Hash, height uint64) (*Export, error
 func (x *Export) index(network intent.Hash, height uint64) error {
 	in := &countingReader{from: bufio.NewReader(x.file)}
 
+	var end int64 // end is the offset after the last whole block.
+
 	roots, err := storage.ReadCAR(in, func(b blocks.Block) error {
+		end = in.count
 		size := int64(len(b.RawData()))
-		x.sections[ledger.CID(b.Cid().KeyString())] = io.NewSectionReader(x.file, in.count-size, size)
+		x.sections[ledger.CID(b.Cid().KeyString())] = io.NewSectionReader(x.file, end-size, size)
 		x.noteCertificate(b.RawData())
 
 		return nil
@@ -79,6 +82,8 @@ func (x *Export) index(network intent.Hash, height uint64) error {
 		return fmt.Errorf("it is cut short or damaged: %w", err)
 	case h == nil || len(roots) != 1 || h.Batch != ledger.CID(roots[0].KeyString()):
 		return errors.New("it lacks the certificate of its batch, so it is cut short or is not an export")
+	case end != in.count: // The CAR reader accepts a file that ends right after the length of a block.
+		return errors.New("it is cut short after the length of a block")
 	case h.Network != network:
 		return fmt.Errorf("%w, %s", ErrOtherNetwork, h.Network)
 	case h.Height != height:

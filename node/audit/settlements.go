@@ -24,7 +24,7 @@ type settlements struct {
 	timeout time.Duration // timeout bounds a wait without progress, unless it is 0.
 
 	read   uint64         // read is the number of the last event that was taken from the vault.
-	unseen []ledger.Event // unseen has those up to read that next has not passed yet.
+	unseen []ledger.Event // unseen has the events that were taken but not yet examined.
 	height uint64         // height is that of the last event that next has returned.
 }
 
@@ -85,8 +85,8 @@ func (s *settlements) newest(ctx context.Context) (uint64, error) {
 	return s.height, err
 }
 
-// retry calls read until it succeeds, but only while the events meet the vault's account. The timeout starts again
-// whenever fewer transactions are left to read than ever before.
+// retry calls read until it succeeds, but not while the vault reports an error, such as missing events. The timeout
+// starts again whenever the backlog of unread transactions reaches a new low.
 func (s *settlements) retry(ctx context.Context, read func() error) error {
 	began := time.Now()
 	fewest := uint64(math.MaxUint64)

@@ -110,6 +110,7 @@ func (e *exporter) run(ctx context.Context) error {
 	}
 
 	for done := uint64(0); done < e.Height && ctx.Err() == nil; {
+		// The folder has no files beyond newest, so a gap of the node is skipped there in one step.
 		if done >= newest && done < e.lacksThrough {
 			e.noteMissing(done+1, e.lacksThrough)
 

@@ -135,6 +135,18 @@ func TestARepeatedExportAddsWhatIsMissingOrDamaged(t *testing.T) {
 	wantFiles(t, folder, "1.car", "2.car", "3.car", "4.car")
 }
 
+func TestAFileThatEndsAfterTheLengthOfABlockIsDamaged(t *testing.T) {
+	const length = 48
+
+	name := audit.Folder(t.TempDir()).Path(1)
+	_, whole := (&testNode{tb: t}).exportOf(1)
+	must(t, os.WriteFile(name, append(whole, length), 0o644))
+
+	if _, err := audit.OpenExport(name, intent.Hash{}, 1); !errors.Is(err, audit.ErrBadExport) {
+		t.Errorf("got %v, want %v", err, audit.ErrBadExport)
+	}
+}
+
 func TestAnExportNamesOnlyThePrunedHeightsThatTheFolderLacks(t *testing.T) {
 	const many = 1 << 40
 
