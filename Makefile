@@ -57,4 +57,4 @@ compat: tools js-packages story-deps ## programs and data of the releases still 
 clean: ## remove what the build left
 	rm -rf bin dist
 
-include $(patsubst %,.ci/make/%.mk,tools tests networks sim clients keys wallets ipfs program release bench)
+include $(patsubst %,.ci/make/%.mk,tools tests networks sim clients launch wallets keys ipfs program release bench)
