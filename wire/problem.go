@@ -15,6 +15,7 @@ type Problem struct {
 	Title      string        `json:"title"`
 	Status     int           `json:"status"`
 	Code       string        `json:"code"`
+	Reason     string        `json:"reason,omitempty"`
 	Detail     string        `json:"detail"`
 	Field      string        `json:"field,omitempty"`
 	Remedy     string        `json:"remedy,omitempty"`
@@ -57,6 +58,8 @@ var (
 	ErrRefused = errors.New("it is not acceptable")
 	// ErrNotReady means that the node cannot check or answer now, but can later.
 	ErrNotReady = errors.New("the node is not ready")
+	// ErrSearching is the ErrNotReady of a node that is searching the vault for an entry. The next request continues.
+	ErrSearching = fmt.Errorf("%w", ErrNotReady)
 	// ErrBadCursor means that `after` is not the `next` of any page.
 	ErrBadCursor = errors.New("the cursor is not valid")
 )

@@ -345,6 +345,7 @@ type Problem struct {
 	Title      string      `json:"title,omitempty"`
 	StatusCode int         `json:"status"`
 	Code       intent.Code `json:"code,omitempty"`
+	Reason     string      `json:"reason,omitempty"`
 	Detail     string      `json:"detail,omitempty"`
 	Field      string      `json:"field,omitempty"`
 	Remedy     string      `json:"remedy,omitempty"`

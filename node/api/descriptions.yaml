@@ -644,6 +644,7 @@ schemas:
     field: &field The parameter or field at fault.
     first: The first height that the node keeps. It is set with `pruned`, and with `not_found` for an intent if the node lacks old heights.
     missing: The heights that the node lacks, if `first` is set.
+    reason: A stable name that narrows the code. `searching` comes with `not_ready` while the node searches a large vault for an entry, and each request continues that search.
     remedy: *remedy
     status: The HTTP status code.
     title: The text of the HTTP status.

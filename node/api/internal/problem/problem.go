@@ -32,6 +32,9 @@ const (
 	CodeTooLarge     = string(intent.TooLarge)
 )
 
+// reasonSearching narrows CodeNotReady. It is not a code, since programs that wait for a node know only that one.
+const reasonSearching = "searching"
+
 // retryNotReady is the Retry-After of a node that is starting or catching up.
 const retryNotReady = 2 * time.Second
 
@@ -102,10 +105,7 @@ func From(err error, what string, log *slog.Logger) *wire.Problem {
 	case errors.Is(err, wire.ErrRefused):
 		p = New(http.StatusUnprocessableEntity, CodeRefused, err.Error())
 	case errors.Is(err, wire.ErrNotReady):
-		p = New(http.StatusServiceUnavailable, CodeNotReady, err.Error())
-
-		p.Remedy, p.RetryAfter = "Wait a moment, or ask another node; /health shows what this one is waiting for.",
-			retryNotReady
+		p = notReady(err)
 	case errors.Is(err, context.Canceled):
 		log.Debug("the client has gone", "err", err)
 		p = New(http.StatusServiceUnavailable, CodeNotReady, "the request was cancelled")
@@ -113,6 +113,20 @@ func From(err error, what string, log *slog.Logger) *wire.Problem {
 	default:
 		log.Error("a request failed", "err", err)
 		p = Internal()
+	}
+
+	return p
+}
+
+// notReady returns the problem of a wire.ErrNotReady.
+func notReady(err error) *wire.Problem {
+	p := New(http.StatusServiceUnavailable, CodeNotReady, err.Error())
+	p.RetryAfter = retryNotReady
+	p.Remedy = "Wait a moment, or ask another node; /health shows what this one is waiting for."
+
+	if errors.Is(err, wire.ErrSearching) {
+		p.Reason = reasonSearching
+		p.Remedy = "Ask again. Each request continues the search."
 	}
 
 	return p

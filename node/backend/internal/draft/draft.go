@@ -58,7 +58,7 @@ func (dr *Drafter) chainError(err error) error {
 		errors.Is(err, wallet.ErrNoEntry), errors.Is(err, wallet.ErrHook):
 		return fmt.Errorf("%w: %w", wire.ErrRefused, err)
 	case errors.Is(err, wallet.ErrSearching):
-		return fmt.Errorf("%w: %w; ask again", wire.ErrNotReady, err)
+		return fmt.Errorf("%w: %w", wire.ErrSearching, err)
 	case errors.Is(err, wallet.ErrUnknownBlockhash):
 		return fmt.Errorf("%w: %w; send the same bytes again", wire.ErrNotReady, err)
 	}

@@ -453,7 +453,7 @@ export function slowError(nodes: readonly string[]): Error {
 
 /** The milliseconds for which a rate limit, or a node's search of a large vault, asks to wait; Infinity for any other error. */
 function retryAfterOf(error: unknown): number {
-  if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.detail.includes('still being searched')) {
+  if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.reason === 'searching') {
     return searchPause;
   }
   const limited = isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.status === 429 && error.context.retryAfter > 0;
@@ -469,6 +469,7 @@ export function problem(node: string, response: Omit<Reply, 'text'>, value: unkn
     node,
     status: response.status,
     code: text('code'),
+    ...(text('reason') && { reason: text('reason') }),
     field: text('field'),
     detail: text('detail') || text('title'),
     remedy: text('remedy'),

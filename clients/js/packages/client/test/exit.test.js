@@ -13,7 +13,7 @@ const [deposit] = load('docs/spec/vectors/moves-extended.json');
 const vectorOf = (move) => load('docs/spec/vectors/moves.json').find((v) => v.move === move && !v.item);
 const signer = core.createKeypairSigner(Uint8Array.from({ length: 32 }, (_, k) => (k === 0 ? 7 : 0)));
 const calls = { deposit: 'deposit', request: 'requestWithdrawal', cancel: 'cancelWithdrawal', withdraw: 'withdraw' };
-const notReady = (detail) => Response.json({ code: 'not_ready', detail }, { status: 503 });
+const notReady = (reason) => Response.json({ code: 'not_ready', reason, detail: 'any words' }, { status: 503 });
 
 /** Makes the move of a vector through some nodes, and returns the message that was sent. */
 async function make (draft, ...nodes) {
@@ -26,10 +26,10 @@ async function make (draft, ...nodes) {
       return json({ name: file.name, hash: core.networkHash(file), fee_bps: file.feeBps, mints: file.mints, max_age: file.maxAge });
     }
     if (pathname.startsWith('/api/wallets/')) {
-      return node.isStateless ? notReady('the vault has not been read yet') : json({ entries: node.entries ?? [] });
+      return node.isStateless ? notReady() : json({ entries: node.entries ?? [] });
     }
     if (pathname === '/api/vault/drafts') {
-      if (node.searches-- > 0) return notReady("the vault's entries are still being searched");
+      if (node.searches-- > 0) return notReady('searching');
       const transaction = Buffer.from(unhex(draft.transaction)).toString('base64');
       return json({ move, entry: draft.entry, cost: '1', requested: '0', transaction });
     }
@@ -54,7 +54,7 @@ test('each step of a withdrawal goes through a node that knows no entry, has no 
 });
 
 test('a search that never ends is given up', () =>
-  assert.rejects(make(vectorOf('withdraw'), { searches: Infinity }), /still being searched/));
+  assert.rejects(make(vectorOf('withdraw'), { searches: Infinity }), ({ context }) => context.reason === 'searching'));
 
 test('a deposit needs a node that knows its entry', async () => {
   await assert.rejects(make(deposit, {}), { code: core.PARADOX_ERROR__CLIENT__NODES_DISAGREE });

@@ -43,6 +43,8 @@ export interface ParadoxErrorContexts {
     node: string;
     status: number;
     code: string;
+    /** Narrows the code, as `searching` does `not_ready`. */
+    reason?: string;
     field: string;
     detail: string;
     remedy: string;
