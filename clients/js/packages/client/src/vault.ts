@@ -433,23 +433,36 @@ export class Vault {
 
   /**
    * Has every node that answers name the wallet's entry: a deposit into the entry of another wallet is lost. The program checks the owner
-   * of the other moves, so for those a node that knows no entry abstains. Returns what the nodes show as requested.
+   * of the other moves, so for those a node abstains if it knows no entry, or is not synced: its entry may have been closed since.
+   * Returns what the nodes show as requested.
    */
   private async agreeOnEntry(made: Draft, signal?: AbortSignal): Promise<bigint[]> {
     const { move, wallet, mint, entry } = made;
-    const told = await this.nodes.askAll({ path: `/api/wallets/${wallet}?limit=1`, signal }, (a) => {
+    const mayAbstain = move !== 'deposit';
+    const read = async (a: Answer) => {
       const own = a.objects('entries').find((e) => e.text('mint') === mint);
-      return { number: own?.number('number'), requested: own?.has('requested') ? own.amount('requested') : 0n };
-    }).catch((error: unknown) => (move !== 'deposit' && causesOf(error).some(lacksState) ? [] : Promise.reject(error as Error)));
-    const abstaining = told.filter((t) => move !== 'deposit' && t.answer.number === undefined);
-    if (told.some((t) => t.answer.number !== entry && !abstaining.includes(t))) {
+      const number = own?.number('number');
+      const abstains = mayAbstain && number !== entry && (number === undefined || (await this.isUnsynced(a.node, signal)));
+      return { number, abstains, requested: !abstains && own?.has('requested') ? own.amount('requested') : 0n };
+    };
+
+    const told = await this.nodes.askAll({ path: `/api/wallets/${wallet}?limit=1`, signal }, read)
+      .catch((error: unknown) => (mayAbstain && causesOf(error).some(lacksState) ? [] : Promise.reject(error as Error)));
+    throwIfAborted(signal);
+    if (told.some(({ answer }) => answer.number !== entry && !answer.abstains)) {
       const answers = told.map(({ node, answer: { number } }) => ({ node, answer: number === undefined ? 'none yet' : `entry ${number}` }));
       throw new ParadoxError(PARADOX_ERROR__CLIENT__NODES_DISAGREE, { what: `the entry of ${wallet} in the vault, said to be ${entry}`, answers });
     }
 
-    // A node without the entry can still expose a request that the draft does not mention.
-    const mayKnowMore = told.length === 0 || abstaining.some((t) => t.node !== made.node || made.requested === undefined);
+    // A node that abstains can still read the chain, and so expose a request that the draft's builder hides.
+    const hasToldInDraft = (node: string): boolean => node === made.node && made.requested !== undefined;
+    const mayKnowMore = told.length === 0 || told.some((t) => t.answer.abstains && !hasToldInDraft(t.node));
     return [...told.map((t) => t.answer.requested), ...(mayKnowMore ? await this.requestedOnChain(made, signal) : [])];
+  }
+
+  /** Reports whether a node says that it is not synced. */
+  private async isUnsynced(node: string, signal?: AbortSignal): Promise<boolean> {
+    return this.nodes.ask({ path: '/api/status', only: node, signal }, (a) => a.raw('synced') === false).catch(() => false);
   }
 
   /** Returns what the chain shows each node as requested from the entry of a draft. */

@@ -25,6 +25,7 @@ async function make (draft, ...nodes) {
     if (pathname === '/api/network') {
       return json({ name: file.name, hash: core.networkHash(file), fee_bps: file.feeBps, mints: file.mints, max_age: file.maxAge });
     }
+    if (pathname === '/api/status') return json({ synced: !node.isBehind });
     if (pathname.startsWith('/api/wallets/')) {
       return node.isStateless ? notReady() : json({ entries: node.entries ?? [] });
     }
@@ -65,6 +66,14 @@ test('a node that names another entry does not abstain', async () => {
   const draft = vectorOf('withdraw');
   const other = { entries: [{ mint: draft.mint, number: draft.entry + 1 }] };
   await assert.rejects(make(draft, {}, other), { code: core.PARADOX_ERROR__CLIENT__NODES_DISAGREE });
+});
+
+test('a node that is not synced and remembers a closed entry abstains, except from a deposit', async () => {
+  const behind = ({ mint, entry }) => ({ isBehind: true, entries: [{ mint, number: entry + 1 }] });
+  for (const draft of ['request', 'cancel', 'withdraw'].map(vectorOf)) {
+    assert.deepEqual(await make(draft, behind(draft)), Uint8Array.from(unhex(draft.transaction).subarray(65)), draft.move);
+  }
+  await assert.rejects(make(deposit, behind(deposit)), { code: core.PARADOX_ERROR__CLIENT__NODES_DISAGREE });
 });
 
 test('a node that abstains still keeps an entry receive-only whose builder hides that', async () => {
