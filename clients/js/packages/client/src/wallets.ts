@@ -167,7 +167,7 @@ export async function signInWith(
     const signature = (await signer.signInAnyForm?.(request))?.signature ?? (await signer.sign(request(signer.form)));
     return { key, text, sig: signatureFromBytes(signature) };
   };
-  if (options.offchain && signsOffchain(wallet)) {
+  if (options.offchain && signsOffchain(wallet) && isForThisPage(input)) {
     return signWith(offchainSigner(wallet, account));
   }
 
@@ -187,16 +187,20 @@ export async function signInWith(
   return { key, text, sig: signatureFromBytes(checked(wallet, account, signed, output?.signedMessage, output?.signature)) };
 }
 
+/** Makes the check of the domain that `solana:signIn` would make. Outside a browser, any domain passes. */
+function isForThisPage({ domain }: SignInRequest['input']): boolean {
+  return domain === ((globalThis as { location?: { host: string } }).location?.host ?? domain);
+}
+
 /** Reports whether `solana:signIn` has failed for lack of ability. A refusal by the person, or of the domain, is final. */
-function isUnableToSignIn(wallet: StandardWallet, { domain }: SignInRequest['input'], error: unknown): boolean {
+function isUnableToSignIn(wallet: StandardWallet, input: SignInRequest['input'], error: unknown): boolean {
   const reason = String((Object(error) as { message?: unknown }).message ?? error);
   // Mobile Wallet Adapter signs in only while it connects, and fails with these words once it is connected.
   if (reason.includes('no sign in result')) {
     return true;
   }
 
-  const host = (globalThis as { location?: { host: string } }).location?.host ?? domain;
-  if (declined(error) || host !== domain || /domain|origin/i.test(reason)) {
+  if (declined(error) || !isForThisPage(input) || /domain|origin/i.test(reason)) {
     return false;
   }
   return signsOffchain(wallet) || (canSignIntents(wallet) && /unsupported|not (support|implement)/i.test(reason));

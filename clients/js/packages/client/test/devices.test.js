@@ -79,6 +79,16 @@ test("a wallet that reports its device's refusal as the owner's signs in at the 
   assert.equal(formOf(await signInWith(wallet, ask, { offchain: true })), 'offchain');
 });
 
+test("no attempt gets round the wallet's refusal of another site's text", async (t) => {
+  globalThis.location = { host: 'other.example' };
+  t.after(() => delete globalThis.location);
+
+  const wallet = withFeatures('Ledger, newest', { 'solana:signIn': { signIn: () => Promise.reject({ code: -32000 }) } });
+  for (const offchain of [false, true]) {
+    await assert.rejects(signInWith(wallet, ask, { offchain }), { code: -32000 });
+  }
+});
+
 test('only MetaMask sends by itself, on devnet and testnet, and never past a wrapper', async () => {
   const networks = [
     '5eykt4UsFv8P8NJdTREpY1vzqKqZKvdpKuc147dw2N9d', // mainnet
