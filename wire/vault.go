@@ -80,6 +80,15 @@ type VaultWallet struct {
 
 	// OfVault is set if the address is the vault's program or one of its accounts, and so must not be paid.
 	OfVault bool `json:"of_vault,omitempty"`
+
+	// Unfinished is set if the amounts may include a part of a pending height.
+	Unfinished *UnfinishedHeight `json:"unfinished,omitempty"`
+}
+
+// An UnfinishedHeight is a height whose settlement has begun. Times are unix seconds.
+type UnfinishedHeight struct {
+	Time uint64 `json:"time"` // Time is the first at which anyone can roll it back.
+	Now  int64  `json:"now"`
 }
 
 // VaultFunds are a wallet's funds of one mint on chain.

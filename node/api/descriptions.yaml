@@ -890,6 +890,9 @@ schemas:
     time: *settled
     transactions: The signatures of the transactions that settled the height.
     unverified: Whether only a peer has named the transactions, and this node has not read them on Solana.
+  UnfinishedHeight:
+    now: The cluster's time when the node read it, in unix seconds.
+    time: The time from which anyone can roll the height back, in unix seconds.
   VaultDraft:
     last_valid_height: The last block height at which the transaction can land, about 30 seconds from now on Solana.
     priority_fee: The part of the cost that pays for priority, in lamports.
@@ -950,6 +953,7 @@ schemas:
     lamports: The wallet's SOL for fees and rent, in lamports.
     mints: The funds by mint, in the order of the network file.
     of_vault: Whether the address is the vault's program or one of its accounts. What is paid to it is lost.
+    unfinished: A pending height that may have changed these amounts. They can change again when it is completed or rolled back.
     wallet: The wallet's key.
   Versions:
     max: The newest version of the node protocol.

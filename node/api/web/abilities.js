@@ -33,6 +33,7 @@ export function canPay(wallet, account) {
   const listed = account?.features ?? [];
   if (listed.length === 0 || listed.includes("solana:signMessage")) return canSignIntents(wallet);
 
+  // The account has only the off-chain message, so the wallet must support the right version of that.
   const features = { ...wallet.features };
   delete features["solana:signMessage"];
   return listed.includes("solana:signOffchainMessage") && canSignIntents({ ...wallet, features });

@@ -5,7 +5,7 @@ import { at, make } from "./dom.js";
 import { mintNamed, money, node } from "./network.js";
 import { formatDecimal } from "./paradox.js";
 import { poll } from "./poll.js";
-import { funds, onVault } from "./vault.js";
+import { describeUnfinished, funds, onVault } from "./vault.js";
 
 /** @import { Entry } from "./paradox.js" */
 
@@ -14,7 +14,7 @@ const standing = 2n ** 63n - 1n;
 /** The pause between two polls of a node that is not synced, and the time limit of each, in milliseconds. */
 const pause = 5000;
 
-/** Whether the node says that it is not synced. It is not asked while it has balances that equal the chain's. */
+/** Whether the node is not synced. It stays false while the node has balances, and they equal the chain's. */
 export let isBehind = false;
 
 /** @param {string} mint */
@@ -36,8 +36,11 @@ function drawCounted({ mint, balance, requested, spendable, confirmed = spendabl
   return drawTile(mint, balance, requested === standing ? "receive-only" : free);
 }
 
-/** Returns what the vault holds beyond the node's state, or that there is no balance. */
+/** Returns the line below the balances, which says why they are missing or may be wrong. */
 function describeBalances() {
+  const isOverdue = funds?.unfinished && funds.unfinished.time <= funds.unfinished.now;
+  if (isOverdue || (isBehind && funds?.unfinished)) return describeUnfinished();
+
   const uncounted = onChain().filter(({ mint, holds }) => holds > 0n && (isBehind || countedOf(mint) === undefined));
   const held = `The vault holds ${uncounted.map(({ mint, holds }) => money(holds, mint)).join(" and ")} for you.`;
   if (uncounted.length > 0) {

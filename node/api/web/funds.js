@@ -10,6 +10,7 @@ import { attempt, isNotReady, onSubmit } from "./notice.js";
 import { refusesCluster } from "./paradox.js";
 import { promisedOf } from "./quote.js";
 import {
+  describeUnfinished,
   describeWithdrawal,
   funds,
   move,
@@ -137,8 +138,11 @@ async function depositOrWithdraw(pressed) {
     // The chain decides, because a node that is not synced lacks the entry, or has an old balance.
     const { entry, withdrawal } = (await readVault()).mints.find((held) => held.mint === mint.mint) ?? {};
     const balance = entry?.holds ?? 0n;
-    if (amount > balance)
-      throw new FieldError(field(form, "amount"), `Your balance is only ${money(balance, mint.mint)}.`);
+    if (amount > balance) {
+      if (funds?.unfinished) refreshVault();
+      const text = `Your balance is only ${money(balance, mint.mint)}. ${describeUnfinished()}`;
+      throw new FieldError(field(form, "amount"), text.trim());
+    }
 
     if (entry?.receiveOnly) throw new Error("This entry is receive-only. Press “Take it” to withdraw all of it.");
     if (withdrawal?.acknowledged && amount < withdrawal.amount)

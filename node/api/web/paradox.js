@@ -5577,7 +5577,7 @@ function slowError(nodes) {
   return new ParadoxError(PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED, { attempts });
 }
 function retryAfterOf(error) {
-  if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.detail.includes("still being searched")) {
+  if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.reason === "searching") {
     return searchPause;
   }
   const limited = isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.status === 429 && error.context.retryAfter > 0;
@@ -5591,6 +5591,7 @@ function problem(node, response, value) {
     node,
     status: response.status,
     code: text3("code"),
+    ...text3("reason") && { reason: text3("reason") },
     field: text3("field"),
     detail: text3("detail") || text3("title"),
     remedy: text3("remedy"),
@@ -10950,7 +10951,8 @@ async function fetchVaultWallet(nodes, key, signal) {
   return nodes.ask({ path: `/api/vault/wallets/${key}`, signal }, (a) => ({
     lamports: a.amount("lamports"),
     mints: a.objects("mints").map((m) => ({ mint: m.key("mint"), symbol: m.text("symbol"), tokens: m.amount("tokens"), entry: readEntry(m), withdrawal: readWithdrawal(m) })),
-    ...a.raw("of_vault") === true && { ofVault: true }
+    ...a.raw("of_vault") === true && { ofVault: true },
+    ...a.has("unfinished") && { unfinished: { time: a.object("unfinished").number("time"), now: a.object("unfinished").number("now") } }
   }));
 }
 async function fetchVaultItems(nodes, key, signal) {
@@ -11178,21 +11180,31 @@ var Vault = class {
   }
   /**
    * Has every node that answers name the wallet's entry: a deposit into the entry of another wallet is lost. The program checks the owner
-   * of the other moves, so for those a node that knows no entry abstains. Returns what the nodes show as requested.
+   * of the other moves, so for those a node abstains if it knows no entry, or is not synced: its entry may have been closed since.
+   * Returns what the nodes show as requested.
    */
   async agreeOnEntry(made, signal) {
     const { move, wallet: wallet2, mint, entry } = made;
-    const told = await this.nodes.askAll({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => {
+    const mayAbstain = move !== "deposit";
+    const read = async (a) => {
       const own = a.objects("entries").find((e) => e.text("mint") === mint);
-      return { number: own?.number("number"), requested: own?.has("requested") ? own.amount("requested") : 0n };
-    }).catch((error) => move !== "deposit" && causesOf(error).some(lacksState) ? [] : Promise.reject(error));
-    const abstaining = told.filter((t) => move !== "deposit" && t.answer.number === void 0);
-    if (told.some((t) => t.answer.number !== entry && !abstaining.includes(t))) {
+      const number = own?.number("number");
+      const abstains = mayAbstain && number !== entry && (number === void 0 || await this.isUnsynced(a.node, signal));
+      return { number, abstains, requested: !abstains && own?.has("requested") ? own.amount("requested") : 0n };
+    };
+    const told = await this.nodes.askAll({ path: `/api/wallets/${wallet2}?limit=1`, signal }, read).catch((error) => mayAbstain && causesOf(error).some(lacksState) ? [] : Promise.reject(error));
+    throwIfAborted2(signal);
+    if (told.some(({ answer }) => answer.number !== entry && !answer.abstains)) {
       const answers = told.map(({ node, answer: { number } }) => ({ node, answer: number === void 0 ? "none yet" : `entry ${number}` }));
       throw new ParadoxError(PARADOX_ERROR__CLIENT__NODES_DISAGREE, { what: `the entry of ${wallet2} in the vault, said to be ${entry}`, answers });
     }
-    const mayKnowMore = told.length === 0 || abstaining.some((t) => t.node !== made.node || made.requested === void 0);
+    const hasToldInDraft = (node) => node === made.node && made.requested !== void 0;
+    const mayKnowMore = told.length === 0 || told.some((t) => t.answer.abstains && !hasToldInDraft(t.node));
     return [...told.map((t) => t.answer.requested), ...mayKnowMore ? await this.requestedOnChain(made, signal) : []];
+  }
+  /** Reports whether a node says that it is not synced. */
+  async isUnsynced(node, signal) {
+    return this.nodes.ask({ path: "/api/status", only: node, signal }, (a) => a.raw("synced") === false).catch(() => false);
   }
   /** Returns what the chain shows each node as requested from the entry of a draft. */
   async requestedOnChain({ wallet: wallet2, mint }, signal) {
@@ -12516,7 +12528,7 @@ async function signInWith(wallet2, ask, options = {}) {
     const signature = (await signer.signInAnyForm?.(request))?.signature ?? await signer.sign(request(signer.form));
     return { key, text: text3, sig: signatureFromBytes(signature) };
   };
-  if (options.offchain && signsOffchain(wallet2)) {
+  if (options.offchain && signsOffchain(wallet2) && isForThisPage(input)) {
     return signWith(offchainSigner(wallet2, account));
   }
   const outputs = await wallet2.features[signIn]?.signIn(input).catch((error) => isUnableToSignIn(wallet2, input, error) ? void 0 : Promise.reject(error));
@@ -12531,13 +12543,15 @@ async function signInWith(wallet2, ask, options = {}) {
   const { message: signed } = request(output?.signedMessage?.[0] === offchainLead ? "offchain" : void 0);
   return { key, text: text3, sig: signatureFromBytes(checked(wallet2, account, signed, output?.signedMessage, output?.signature)) };
 }
-function isUnableToSignIn(wallet2, { domain }, error) {
+function isForThisPage({ domain }) {
+  return domain === (globalThis.location?.host ?? domain);
+}
+function isUnableToSignIn(wallet2, input, error) {
   const reason = String(Object(error).message ?? error);
   if (reason.includes("no sign in result")) {
     return true;
   }
-  const host = globalThis.location?.host ?? domain;
-  if (declined(error) || host !== domain || /domain|origin/i.test(reason)) {
+  if (declined(error) || !isForThisPage(input) || /domain|origin/i.test(reason)) {
     return false;
   }
   return signsOffchain(wallet2) || canSignIntents(wallet2) && /unsupported|not (support|implement)/i.test(reason);

@@ -21,7 +21,7 @@ import { poll } from "./poll.js";
 
 /** @import { VaultFunds, VaultItem, VaultWallet } from "./paradox.js" */
 
-/** The pause between two polls while a withdrawal or a closing waits, in milliseconds. */
+/** The pause between two polls while a withdrawal, a closing or a settlement waits, in milliseconds. */
 const pause = 3000;
 
 /** What each move shows while it is under way, and when it is done. */
@@ -80,8 +80,9 @@ export async function readVault() {
 export const refreshVault = poll(
   async () => {
     if (signer === undefined) return undefined;
-    const { mints } = await readVault();
+    const { mints, unfinished } = await readVault();
     const waits =
+      unfinished !== undefined ||
       [...mints, ...tokens].some(({ withdrawal: w }) => w && !w.ready && !(w.acknowledged && w.amount === 0n)) ||
       mints.some(({ entry }) => entry?.closing && !entry.ready);
     return waits ? pause : undefined;
@@ -130,6 +131,14 @@ export function describeWithdrawal({ ready, expected = 0, time, now }) {
   if (time > 0 && time <= now) return "held up by an unfinished settlement; anyone can run: paradox vault rollback";
   if (expected > now) return `ready in about ${duration(expected - now)}`;
   return time > now ? `waits for the network; ready in ${duration(time - now)} at the latest` : "waits for the network";
+}
+
+/** Returns why the amounts in `funds` may not be final, or "". */
+export function describeUnfinished() {
+  if (funds?.unfinished === undefined) return "";
+  const { time, now } = funds.unfinished;
+  const who = time > now ? `If it still is in ${duration(time - now)}, anyone` : "Anyone";
+  return `A settlement is unfinished, so your balance may change. ${who} can undo it with: paradox vault rollback`;
 }
 
 /** @param {number} seconds */

@@ -1,11 +1,13 @@
 // Follows "Without a key file" of docs/wallet.md: every node has gone, and the owner's key is in a Ledger.
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
-import { readFileSync, rmSync } from 'node:fs';
+import { execFile } from 'node:child_process';
+import { readFileSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { promisify } from 'node:util';
 
 import { connectWallet, createParadoxClient } from '@phantom-paradox/client';
+import { readKeypairFile } from '@phantom-paradox/client/node';
 
 import { walletOf } from '../../packages/client/test/devices.js';
 import { binary, deadline, launch } from '../network.js';
@@ -17,8 +19,18 @@ import {
 const guide = readFileSync(new URL('../../../../docs/wallet.md', import.meta.url), 'utf8');
 const [, section] = /^### Without a key file$([^]*?)^## /m.exec(guide);
 const [runNode, rollBack] = section.match(/(?<=^ {4})paradox .*/gm);
+const runOldNode = runNode.replace('--home own', '--home old');
 
-let net, chain, early, late, other, buyer, bought;
+const run = promisify(execFile);
+const pageEntries = 1024;
+
+let net, chain, memberKey, early, late, last, returning, debtor, other, buyer, bought;
+
+/** Runs a step of testdata/vault.go. */
+function changeVault (step, number) {
+  const args = ['run', 'testdata/vault.go', join(net.home, 'network.json'), memberKey, step, `${number}`];
+  return run('go', args, { cwd: import.meta.dirname, ...bounded });
+}
 
 async function depositItem ({ signer, file }) {
   const { item } = JSON.parse(await net.paradox('testnet', 'fund', signer.address, '--home', net.home, '--item', '--json'));
@@ -26,12 +38,20 @@ async function depositItem ({ signer, file }) {
   return item;
 }
 
+/** Runs a node until it knows that an intent has settled. It misses all later heights. */
+async function leaveNodeBehind (id) {
+  let stop;
+  const node = await startNode({ after: (end) => { stop = end; } }, net.directory, runOldNode);
+  await createParadoxClient({ nodes: [node], network: net.file }).waitFor(id, 'settled', until()).finally(stop);
+}
+
 before(async () => {
   net = await startSmallNetwork();
-  const settle = (from, to) => net.paradox('pay', '10', 'TUSD', to.signer.address, '--key', from.file, '--yes', '--wait=settled');
+  const settle = (from, to) => net.paradox('pay', '10', 'TUSD', to.signer.address, '--key', from.file, '-y', '--json', '--wait=settled');
   const shop = await net.fundedWallet('funded', 100);
   early = await net.fundedWallet('early', 100);
-  await settle(shop, early);
+  returning = await net.fundedWallet('returning', 1);
+  await leaveNodeBehind(JSON.parse(await settle(shop, early)).id);
 
   late = await net.fundedWallet('late', 100);
   other = await net.fundedWallet('other', 100);
@@ -44,6 +64,12 @@ before(async () => {
   const price = { mint: 'TUSD', amount: '1' };
   const { id } = await client.ask({ signer: shop.signer, item: `${'1'.repeat(32)}/${bought}`, ...price });
   await client.waitFor(await client.buy({ signer: buyer.signer, ask: id, ...price }), 'settled', until());
+
+  debtor = await net.fundedWallet('debtor', 30);
+  last = await net.fundedWallet('last');
+  memberKey = join(net.home, 'nodes', readdirSync(join(net.home, 'nodes'))[0], 'keys', 'member.json');
+  const { address } = await readKeypairFile(memberKey);
+  for (let gifts = 0; gifts < 2; gifts++) await net.paradox('testnet', 'fund', address, '--home', net.home); // for rent
 
   await net.halt();
   chain = await launch(binary, 'no node runs', {}, 'testnet', 'chain', '--home', net.home);
@@ -127,17 +153,48 @@ test('the page withdraws through a node that has no state at all', bounded, asyn
   await withdraw(page, '1');
 });
 
-test("the page names the guide's command when a pending height is in the way", bounded, async (t) => {
-  const { page } = await openOwnNode(t, early);
-  await sees(page, '#balances .big');
-  await page.route('**/api/vault/wallets/*', async (route) => {
-    const json = await (await route.fetch()).json();
-    json.mints[0].withdrawal = { amount: '1', ready: false, time: 100, now: 100 };
-    await route.fulfill({ json });
-  });
-  await page.reload();
-  await sees(page, '#withdrawals', rollBack.split(' --')[0]);
+test('an owner withdraws through a node that remembers an entry which was closed since', bounded, async (t) => {
+  await net.paradox('wallet', 'close', 'TUSD', '--key', returning.file, '--wait', '--yes');
+  await net.paradox('deposit', '7', 'TUSD', '--key', returning.file, '--yes');
 
-  const options = { cwd: net.directory, env: { ...isolated, HOME: net.directory }, timeout: deadline, encoding: 'utf8' };
-  assert.match(execFileSync('sh', ['-c', rollBack], options), /nothing is left to roll back/);
+  const page = await newPage(t, phone);
+  await addDevice(page, 'Ledger 1.9.0', returning.signer);
+  await connect(page, `${await startNode(t, net.directory, runOldNode)}/wallet`);
+  await sees(page, '#balances .big', /^7$/);
+  await withdraw(page, '7');
+});
+
+test("an owner whose balance is in a pending height gets it back by the guide's command", bounded, async (t) => {
+  const { page, client, outside } = await openOwnNode(t, debtor);
+  const [{ entry, tokens }] = (await client.vaultWallet(debtor.signer.address, until())).mints;
+  await sees(page, '#balances .big', /^30$/);
+  await changeVault('abandon', entry.number);
+
+  const [command] = rollBack.split(' --');
+  await move(page, 'Withdraw', '30');
+  await sees(page, '#mistake', command);
+  await sees(page, '#funds-more', new RegExp(`Anyone can.*${command}`));
+  await picture(page, 'exit-pending');
+
+  await run('sh', ['-c', rollBack], { cwd: net.directory, env: { ...isolated, HOME: net.directory }, timeout: deadline });
+  await sees(page, '#balances .big', /^30$/);
+  await withdraw(page, '30');
+  assert.equal(await outside() - tokens, 30_000_000n);
+});
+
+test('an owner withdraws from a vault that takes several requests to search', bounded, async (t) => {
+  await changeVault('open', 8 * pageEntries);
+  await net.paradox('deposit', '20', 'TUSD', '--key', last.file, '--yes');
+  await changeVault('open', pageEntries);
+
+  // The node reads nine pages at once, and a request searches for five seconds.
+  const latencyOf = ({ method, params }) => (method === 'getMultipleAccounts' && params[0].length === 9 ? 5000 : 0);
+  const endpoint = await startEndpoint(t, net.file.rpc[0], {}, latencyOf);
+  const { page, outside } = await openOwnNode(t, last, `--chain-rpc ${endpoint}`);
+  await page.waitForResponse(async (answer) => answer.status() === 503 && (await answer.json()).reason === 'searching');
+  await sees(page, '#balances .big', /^20$/);
+
+  const had = await outside();
+  await withdraw(page, '20');
+  assert.equal(await outside() - had, 20_000_000n);
 });

@@ -5,6 +5,7 @@ import { createServer } from 'node:http';
 import { dirname, join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { after } from 'node:test';
+import { setTimeout } from 'node:timers/promises';
 
 import { chromium } from 'playwright-core';
 
@@ -122,8 +123,9 @@ export async function startNode (t, cwd, command) {
 }
 
 /** Serves an RPC endpoint that passes calls on to another, except for the methods that have a fixed answer. */
-export async function startEndpoint (t, target, answers) {
+export async function startEndpoint (t, target, answers, latencyOf = () => 0) {
   const answer = async (call) => {
+    await setTimeout(latencyOf(call));
     if (call.method in answers) return { jsonrpc: '2.0', id: call.id, ...answers[call.method] };
     const init = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(call) };
     return (await fetch(target, init)).text(); // Parsing would round its 64-bit numbers.

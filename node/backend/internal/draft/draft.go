@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/gagliardetto/solana-go"
@@ -139,7 +140,29 @@ func (dr *Drafter) VaultWallet(ctx context.Context, owner intent.Key) (*wire.Vau
 		out.Mints = append(out.Mints, f)
 	}
 
+	if out.Unfinished, err = dr.unfinishedHeight(ctx, out); err != nil {
+		return nil, err
+	}
 	return out, nil
+}
+
+// unfinishedHeight returns the pending height, if it may have changed what a wallet holds. It spares the endpoint
+// while the state of a synced node has the same amounts.
+func (dr *Drafter) unfinishedHeight(ctx context.Context, w *wire.VaultWallet) (*wire.UnfinishedHeight, error) {
+	s := dr.Engine.Status()
+	differs := func(f wire.VaultFunds) bool {
+		e, _, err := s.Opening.Account(w.Wallet, f.Mint)
+		return f.Entry != nil && (err != nil || e.Balance != uint64(f.Entry.Holds))
+	}
+	if s.Synced && s.Opening != nil && !slices.ContainsFunc(w.Mints, differs) {
+		return nil, nil
+	}
+
+	v, now, err := dr.wallets.Vault(ctx)
+	if err != nil || v.Pending == nil {
+		return nil, dr.chainError(err)
+	}
+	return &wire.UnfinishedHeight{Time: v.Pending.Since + v.DropTime + 1, Now: now.Time}, nil
 }
 
 // entryOnChain returns a wallet's entry of a mint, and how far its withdrawal is: nil without an entry, or a request.

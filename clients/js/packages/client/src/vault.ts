@@ -121,6 +121,8 @@ export interface VaultWallet {
   readonly mints: readonly VaultFunds[];
   /** Is set if the address is the vault's program or one of its accounts. What is paid to it is lost. */
   readonly ofVault?: true;
+  /** Is set if the amounts may include a part of a pending height. Anyone can roll that back from `time` on, in unix seconds. */
+  readonly unfinished?: { readonly time: number; readonly now: number };
 }
 
 // How long a new entry is waited for, in milliseconds.
@@ -161,6 +163,7 @@ export async function fetchVaultWallet(nodes: Nodes, key: Key, signal?: AbortSig
     lamports: a.amount('lamports'),
     mints: a.objects('mints').map((m) => ({ mint: m.key('mint'), symbol: m.text('symbol'), tokens: m.amount('tokens'), entry: readEntry(m), withdrawal: readWithdrawal(m) })),
     ...(a.raw('of_vault') === true && { ofVault: true }),
+    ...(a.has('unfinished') && { unfinished: { time: a.object('unfinished').number('time'), now: a.object('unfinished').number('now') } }),
   }));
 }
 
