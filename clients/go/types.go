@@ -101,6 +101,8 @@ type Wallet struct {
 	PendingRevokes []intent.ID `json:"pending_revokes,omitempty"`
 	// ConfirmedItems is Items after all confirmed sales and purchases. It is nil in a network without a window.
 	ConfirmedItems []string `json:"confirmed_items,omitzero"`
+	// Issued is the number of items that the wallet has issued. It is 0 at a node up to version 0.9.0.
+	Issued uint64 `json:"issued,omitempty"`
 }
 
 // PendingSession is an intent that opens a session and has not settled.
