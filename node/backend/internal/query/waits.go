@@ -143,6 +143,10 @@ func (rd *Reader) whyPending(e *mempool.Entry) *wire.Why {
 		return rd.willWait(e)
 	}
 
+	if e.Code == intent.UnknownAsk && rd.hasConfirmedRival(e) {
+		return &wire.Why{Code: intent.AskTaken, Detail: "another buy of the ask is confirmed"}
+	}
+
 	if e.Code == intent.Uncovered && rd.isCoveredNow(&e.Signed.Intent) {
 		return &wire.Why{Code: intent.Deferred, Detail: "its funds have just arrived, and count in a moment"}
 	}
@@ -154,6 +158,18 @@ func (rd *Reader) whyPending(e *mempool.Entry) *wire.Why {
 		}
 	}
 	return why
+}
+
+// hasConfirmedRival reports whether another buy of an entry's ask is confirmed. A selection no longer sees that ask,
+// and so calls it unknown.
+func (rd *Reader) hasConfirmedRival(e *mempool.Entry) bool {
+	if e.Signed.Ask == nil {
+		return false
+	}
+
+	u := rd.unionWith(*e.Signed.Ask)
+
+	return u != nil && !u.Has(e.ID)
 }
 
 // isCoveredNow reports whether the newest balance covers a payment and the wallet's other intents. A leader counts a
