@@ -1,5 +1,8 @@
 // What players see in the game's shop, and what happens when they want the same item.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
 
 import { createMemoryStore } from '@phantom-paradox/client';
@@ -7,7 +10,7 @@ import { createMemoryStore } from '@phantom-paradox/client';
 import { sentenceFor } from '../../examples/game/page/errors.js';
 import { readNodes } from '../../examples/game/page/nodes.js';
 import { Shop } from '../../examples/game/page/shop.js';
-import { deadline } from '../network.js';
+import { binary, deadline } from '../network.js';
 import { botOf, openGame } from './bots.js';
 import { openBrowser, press, sees, shoot } from './players.js';
 import { folderOf, picture, shelfOf, writeStock } from './shelves.js';
@@ -48,7 +51,7 @@ async function rivals({ ann, ben }) {
 }
 
 /** Returns a player whose purchase is signed, and has not reached a node. */
-async function cutOff(game, seed) {
+async function cutOff(game, seed, afterReload = {}) {
   const store = createMemoryStore();
   const cut = (url, init) => (/\/api\/intents$/.test(url) ? Promise.reject(new TypeError('cut')) : fetch(url, init));
   const player = await botOf(game, seed, { store, fetch: cut });
@@ -57,7 +60,34 @@ async function cutOff(game, seed) {
   const offers = await game.client.asks({ name: 'arrow' });
   for (const offer of offers.slice(0, 2)) await assert.rejects(player.buy({ ...offer, kind: 'arrow-' }), /may still go through/);
   assert.equal(signed.length, 1);
-  return botOf(game, seed, { store });
+  return botOf(game, seed, { store, ...afterReload });
+}
+
+/** Returns a fetch with which the node refuses each intent while a function returns a code. */
+function refusing(codeOf) {
+  return async (url, init) => {
+    if (!codeOf() || !/\/api\/intents$/.test(url)) return fetch(url, init);
+    return Response.json({ results: [{ id: null, code: codeOf(), field: '', detail: 'not now' }] }, { status: 422 });
+  };
+}
+
+async function changedTerms(browser, { game }) {
+  const terms = 'For duels only.';
+  writeFileSync(join(game.data, 'cards/crown.json'), JSON.stringify({ name: 'crown', terms }));
+  writeFileSync(join(game.data, 'cards/sword-.json'), JSON.stringify({ name: 'Blunt Sword', terms }));
+  writeFileSync(join(game.data, 'cards/arrow-.png'), picture);
+  const flags = ['--domain=game.example', '--out=site', '--key=studio.json', '--home=testnet/you'];
+  execFileSync(binary, ['catalogue', 'build', 'cards', ...flags], { cwd: game.data });
+
+  const page = await browser.newPage();
+  page.setDefaultTimeout(deadline / 2);
+  await page.goto(game.url);
+  await press(page, 'Join with a practice wallet');
+  await sees(page, terms);
+
+  const rows = await page.locator('#offers li').allInnerTexts();
+  const notices = rows.map((row) => row.match(/(?<=The studio changed ).*(?= on )/g));
+  assert.deepEqual(notices, [['this card'], ['the terms', 'this card'], ['the terms']], `${rows}`);
 }
 
 async function resale({ ann, ben }) {
@@ -87,7 +117,7 @@ async function losesInBrowser(browser, { game, ben }, width) {
   await press(page, 'Join with a practice wallet');
 
   for (const text of ['From the studio', 'Resale', '5.25525 TUSD with the game', '<b>Not</b> for duels.', 'studio.example']) await sees(page, text);
-  assert.equal(await page.locator('img.pixels').evaluate((image) => getComputedStyle(image).imageRendering), 'pixelated');
+  await page.waitForFunction(() => [...document.images].some((image) => getComputedStyle(image).imageRendering === 'pixelated'));
 
   // Ben buys the arrow while the player's account is being opened.
   const id = await page.getByRole('button', { name: 'Buy for 0.1 TUSD' }).getAttribute('value');
@@ -109,9 +139,12 @@ async function losesInBrowser(browser, { game, ben }, width) {
 
 async function manyOffers({ game: { client, studio }, ben }) {
   const names = [...Array.from({ length: 210 }, (_, k) => `arrow-x${k}x`), 'gem1', 'gem2'];
-  const issues = await Promise.all(names.map((item) => client.issue({ signer: studio, item })));
+
+  // On a busy machine, so many signatures at once would outlast a request's timeout.
+  const issues = [];
+  for (const item of names) issues.push(await client.issue({ signer: studio, item }));
   for (const issue of issues) await client.waitFor(issue, 'settled');
-  await Promise.all(names.map((item) => client.ask({ signer: studio, item, mint, amount: '0.01' })));
+  for (const item of names) await client.ask({ signer: studio, item, mint, amount: '0.01' });
 
   assert.deepEqual((await ben.offers()).map(({ kind }) => kind), ['arrow-', 'gem1', 'gem2', 'sword-', 'crown']);
 }
@@ -168,6 +201,38 @@ test("the game's shop", { timeout: 3 * deadline }, async (t) => {
     assert.equal((await dan.balance()).funds, 9_899_900n);
   });
 
+  await t.test('a node that is behind does not end a purchase that another may have', async () => {
+    let code;
+    const eve = await cutOff(game, 5, { fetch: refusing(() => code) });
+    for (code of ['unknown_ask', 'no_entry']) await assert.rejects(eve.purchases.finish(), /may still go through/, code);
+
+    code = undefined;
+    await assert.rejects(eve.purchases.finish(), /earlier purchase has gone through/);
+  });
+
+  await t.test('such a purchase ends once another player has bought its offer', async () => {
+    const fay = await cutOff(game, 6);
+    const [{ reference }] = await fay.client.outbox();
+    await ben.buy((await game.client.asks()).find(({ id }) => reference.endsWith(id)));
+    await settled(ben);
+
+    await fay.purchases.finish();
+    assert.deepEqual([await fay.client.outbox(), (await fay.balance()).funds], [[], 10_000_000n]);
+  });
+
+  await t.test('a purchase that no node has ever taken ends at once', async () => {
+    const gus = await botOf(game, 7, { fetch: refusing(() => 'unknown_ask') });
+    await assert.rejects(gus.buy(await offerOf(gus, 'arrow-')), { message: lost });
+    assert.deepEqual(await gus.client.outbox(), []);
+  });
+
+  await t.test('a series is the same kind while the node lacks the catalogue', async (t) => {
+    const { fetch } = globalThis;
+    t.mock.method(globalThis, 'fetch', async (url, init) => (/catalogues$/.test(url) ? Response.json({}) : fetch(url, init)));
+    const offers = await new Shop(game.client.network, game.config, ann.address).offers();
+    assert.deepEqual(offers.map(({ kind }) => kind), ['arrow-', 'sword-', 'crown']);
+  });
+
   await t.test('a wallet that refuses to sign gets a sentence', async () => {
     ben.onSign = () => assert.fail('rejected');
     assert.equal(await ben.buy(await offerOf(ben, 'arrow-')).catch(sentenceFor), 'Your wallet did not sign.');
@@ -180,6 +245,8 @@ test("the game's shop", { timeout: 3 * deadline }, async (t) => {
     const browser = await openBrowser(t);
     for (const width of [390, 1100]) await losesInBrowser(browser, stage, width);
   });
+
+  await t.test('the page tells changed terms from a changed picture', async (t) => changedTerms(await openBrowser(t), stage));
 
   await t.test('offers are grouped by card, and a page of cheap ones hides no kind', () => manyOffers(stage));
 });

@@ -117,7 +117,10 @@ export function describeCup(item, details, answer = cards.poll(item)) {
  * does not name it.
  * @param {ItemCard} answer
  */
-export function termsOf({ card, changed, terms_changed: termsChanged }) {
+export function termsOf({ card, changed, terms_changed: termsChanged, appearance_changed: rest }) {
+  // A node up to release 0.9.0 reports only `changed`.
+  const cardChanged = termsChanged ? rest : changed;
+
   /** @param {number} time in Unix seconds */
   const day = (time) => new Date(time * 1000).toLocaleDateString();
   const lines = [
@@ -125,7 +128,7 @@ export function termsOf({ card, changed, terms_changed: termsChanged }) {
     !card?.terms?.includes(config.terms) && config.terms,
     card?.terms,
     termsChanged && `The studio changed the terms on ${day(termsChanged)}.`,
-    changed && changed !== termsChanged && `The studio changed this card on ${day(changed)}.`,
+    cardChanged && `The studio changed this card on ${day(cardChanged)}.`,
   ];
   return lines.flatMap((line) =>
     line ? [Object.assign(element('small', line), { className: 'terms', dir: 'auto' })] : [],

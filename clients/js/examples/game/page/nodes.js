@@ -11,6 +11,7 @@
  * @typedef {object} ItemCard What a node's catalogues say about an item.
  * @property {number} [changed] when its card has changed, if that was recently
  * @property {number} [terms_changed] the same for its terms alone
+ * @property {number} [appearance_changed] the same for the rest of the card
  * @property {{ name: string, domain?: string, terms?: string, picture?: string }} [card]
  */
 

@@ -72,17 +72,19 @@ export class Purchases {
 
     const reference = this.#prefix(kind) + offer.id;
     const wish = { signer: this.#signer, ask: offer, reference };
-    const signed = await this.#client.buy(wish, options).then(
-      (sent) => sent.signed,
-      async (error) => {
-        // Once there is a signature, an error does not show that nothing is paid.
-        const [record] = await this.#records(reference);
-        if (record?.sig) return this.#signedOf(record);
+    let signed;
+    try {
+      ({ signed } = await this.#client.buy(wish, options));
+    } catch (error) {
+      // Once there is a signature, only a refusal by all nodes shows that nothing is paid.
+      const refusal = refusalOf(error);
+      const [record] = await this.#records(reference);
+      if (record?.sig && !refusal) return this.#conclude(reference, this.#signedOf(record));
 
-        await this.#client.forget(reference);
-        throw error;
-      },
-    );
+      await this.#client.forget(reference);
+      if (refusal) return outcomeOf(refusal);
+      throw error;
+    }
     return this.#conclude(reference, signed);
   }
 
@@ -167,14 +169,20 @@ export class Purchases {
   async #sendAgain(signed, options) {
     if (signed.expires < Date.now() / 1000 - clockMarginSeconds) return 'ended';
 
+    // This is read first: if the purchase itself has ended the offer, sending it then shows that.
+    const offer = signed.kind === 'buy' && (await this.#client.status(signed.ask, options));
+    const hasOfferEnded = offer && (offer.state === 'settled' || offer.state === 'dropped');
+
     try {
       await this.#client.send(signed, options);
       return undefined;
     } catch (error) {
-      // A node that has not answered may have the purchase.
-      const isRefused = isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED);
-      if (!isRefused || !error.context.unanimous) throw error;
-      return error.context.code === 'nonce_used' ? 'ended' : outcomeOf(error.context.code);
+      const refusal = refusalOf(error);
+      if (refusal === 'nonce_used') return 'ended';
+      if (refusal === 'ask_taken' || (refusal && hasOfferEnded)) return 'lost';
+
+      // This node may be behind, while another has the purchase from the first try.
+      throw error;
     }
   }
 
@@ -201,6 +209,15 @@ export class Purchases {
     const windowMs = Number(this.#client.file.params.max_wait_ms);
     return { signal: AbortSignal.timeout(timeoutMs + windowMs) };
   }
+}
+
+/**
+ * Returns the code of a refusal, unless some node has not answered and may have the intent.
+ * @param {unknown} error
+ */
+function refusalOf(error) {
+  const isRefused = isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED);
+  return isRefused && error.context.unanimous ? error.context.code : undefined;
 }
 
 /** @param {string} code */

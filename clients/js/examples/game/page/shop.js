@@ -93,11 +93,12 @@ export class Shop {
   }
 
   /**
-   * Items without a card are of one kind if they differ only in their final number.
+   * Items without a card are of one kind if they differ only in their final number. That kind is
+   * named as its card would be, so an open purchase still counts when the catalogue arrives.
    * @param {string} name
    */
   #kindOf(name) {
-    return keyOf(name, this.#catalogue.keys) ?? name.replace(/\d*$/, '#');
+    return keyOf(name, this.#catalogue.keys) ?? name.replace(/(?<=\D)\d+$/, '');
   }
 
   /**
