@@ -1,7 +1,7 @@
 // The cups' cards, from which `paradox catalogue build` makes the studio's catalogue. The server
 // writes their terms, so that they name the fee which it takes.
 import { spawnSync } from 'node:child_process';
-import { cpSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join, parse, resolve, sep } from 'node:path';
 
 import { networkFile } from './settings.js';
@@ -36,44 +36,39 @@ export function writeCards(folder, copy, terms) {
     throw new Error(`The server replaces ${resolve(copy)}. Keep your own files elsewhere.`);
   }
 
-  statSync(folder); // A wrong path must not cost the last copy.
-  rmSync(copy, { recursive: true, force: true });
-  cpSync(folder, copy, { recursive: true, dereference: true });
+  // The last copy stays until the new one is complete. One without the terms must not be published.
+  const cache = `${copy}.cache`;
+  const draft = resolve(cache, 'draft');
+  rmSync(draft, { recursive: true, force: true });
+  cpSync(folder, draft, { recursive: true, dereference: true });
 
-  /** @type {Cards} */
-  let cards = { sources: [] };
-  try {
-    cards = build(folder, copy, terms) ?? readWithoutCommand(folder, terms);
-  } finally {
-    // A copy without the terms must not be published.
-    if (cards.sources.length === 0) rmSync(copy, { recursive: true });
-  }
-
+  const cards = build({ folder, draft, cache }, terms) ?? readWithoutCommand(folder, terms);
   for (const { file, card } of cards.sources) {
     const { dir, name, ext } = parse(file);
     const json = ext.toLowerCase() === '.json' ? file : join(dir, `${name}.json`);
-    writeFileSync(join(copy, json), JSON.stringify(card));
+    writeFileSync(join(draft, json), JSON.stringify(card));
   }
+
+  rmSync(copy, { recursive: true, force: true });
+  renameSync(draft, copy);
   return cards;
 }
 
 /**
- * Returns what `paradox catalogue build` reads in a copy, or logs why it cannot. Its output stays
- * only as a cache of converted pictures.
- * @param {string} folder
- * @param {string} copy
+ * Returns what `paradox catalogue build` reads in the draft, or logs why it cannot with the paths of
+ * the studio's own folder. The command's output stays only as a cache of converted pictures.
+ * @param {{ folder: string, draft: string, cache: string }} paths
  * @param {string} terms
  * @returns {Cards | undefined}
  */
-function build(folder, copy, terms) {
-  const cache = `${copy}.cache`;
+function build({ folder, draft, cache }, terms) {
   const signing = ['--domain=game.example', '--key=studio.json', `--network=${networkFile}`];
   const flags = [`--terms=${terms}`, `--out=${cache}`, `--home=${cache}`, '--json'];
-  const args = ['catalogue', 'build', resolve(copy), ...signing, ...flags];
+  const args = ['catalogue', 'build', draft, ...signing, ...flags];
   const result = spawnSync('paradox', args, { encoding: 'utf8', maxBuffer: maxOutputBytes });
 
   if (result.status !== 0) {
-    const reason = result.error?.message ?? result.stderr.replaceAll(resolve(copy), folder).trim();
+    const reason = result.error?.message ?? result.stderr.replaceAll(draft, folder).trim();
     console.error(`paradox catalogue build has not read the cards: ${reason}`);
     return undefined;
   }

@@ -113,7 +113,8 @@ export async function checkItemLimit(lines) {
   const { issued = 0 } = await readNodes(nodes, `wallets/${studio.address}?limit=1`);
   const owed = state.debts.filter((debt) => debt.item).length;
   const limit = Number(client.file.params.max_items);
-  const left = Math.max(0, limit - Math.max(issued + owed, stockSize([]) + state.cups));
+  const byOwnRecords = stockSize([]) + state.cups;
+  const left = Math.max(0, limit - Math.max(issued + owed, byOwnRecords));
 
   const needed = missingItems(lines).length;
   if (needed > left) {

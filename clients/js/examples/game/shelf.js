@@ -114,6 +114,7 @@ export class Shelf {
 
   /**
    * An item gets one offer at a time. The purchase of a second one would wait until it expires.
+   * An item is 'arriving' while it or its new offer is not listed yet.
    * @param {string} name
    * @param {Listed[]} listed
    * @param {Abortable} options
@@ -160,14 +161,17 @@ export class Shelf {
   }
 }
 
-/** Returns about the highest nonce that the studio has used. */
+/**
+ * Returns about the highest nonce that the studio has used. `next` is the first free one, or 0 if
+ * none is free, and `taken` marks the used ones after it with a 1.
+ */
 async function newestNonce() {
   const { floor, next, taken = '' } = await readNodes(nodes, `user/nonce?wallet=${studio.address}`);
   return Number(next) === 0 ? Number(floor) + 1024 : Number(next) + taken.lastIndexOf('1');
 }
 
 /**
- * Reports whether the shelf must end an offer. It leaves those of items that it has never sold.
+ * Reports whether the shelf must end an offer. It leaves those of items that no line has named.
  * @param {Listed} offer
  * @param {Kind[]} kinds
  * @param {number} newest the studio's highest nonce

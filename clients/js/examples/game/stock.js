@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 
-import { parseAmount } from '@phantom-paradox/core';
+import { formatDecimal, parseAmount } from '@phantom-paradox/core';
 
 import { checkItemLimit, issueBatch, listUnsold, missingItems } from './inventory.js';
 import { token } from './network.js';
@@ -88,6 +88,8 @@ export class Stock {
     const lines = bytes && parseStock(bytes, token, this.#keys);
     if (!lines || JSON.stringify(lines) === JSON.stringify(state.stock)) return;
 
+    checkLastPrice(bytes, lines.at(-1));
+
     const kinds = this.kinds(lines);
     if (kinds.some((kind) => isForSale(kind) && kind.offers === 0)) {
       throw new Error(`each kind needs one of the shelf's ${maxOffers} offers; remove some lines`);
@@ -134,11 +136,34 @@ function readStockFile() {
 }
 
 /**
+ * Throws if a file ends in the first digits of a price in use, as one does whose upload has broken
+ * off. A missing line break alone is no fault, since some spreadsheets write none.
+ * @param {Buffer} bytes
+ * @param {Line} [last]
+ */
+function checkLastPrice(bytes, last) {
+  const inUse = state.stock.find(({ name }) => name === last?.name);
+  const hasLineBreak = /[\r\n]/.test(`${bytes.subarray(-2)}`); // UTF-16 needs two bytes.
+  if (hasLineBreak || !inUse || !last?.amount || last.amount === inUse.amount) return;
+
+  const price = formatDecimal(BigInt(last.amount), token.decimals);
+  if (formatDecimal(BigInt(inUse.amount), token.decimals).startsWith(price)) {
+    throw new Error(`its last price may be cut off; if ${price} is right, add a line break`);
+  }
+}
+
+/**
  * @param {import('./cards.js').Source} source
  * @returns {Line[]}
  */
 function lineOfCard({ key, file, card: { price } }) {
   if (!price || !/^[\w.-]+-$/.test(key) || key === 'cup-') return []; // `cup-` is for winners.
+
+  // An item cannot be deleted, so SHELF issues only names that the studio has written itself.
+  if (file !== `${key}.json`) {
+    console.error(`${file} is not sold by SHELF; to sell it, list ${key} in the stock file`);
+    return [];
+  }
 
   try {
     const amount = `${parseAmount(`${price}`, token)}`;

@@ -13,6 +13,9 @@ import { keyOf } from './page/kinds.js';
 // The server keeps the name of each unsold item in memory, and lists them all at its start.
 const maxItems = 100_000;
 
+// An empty row, a comment, Excel's note of its separator, or the header.
+const withoutStock = /^(,*$|#|sep=|name,count,price,*$)/i;
+
 /**
  * Returns the name of a line's item. The first has the number 1.
  * @param {string} name
@@ -41,17 +44,18 @@ export function numberIn(name, item) {
  * @param {Set<string>} [keys] the catalogue's keys, if they are known
  */
 export function parseStock(bytes, token, keys) {
-  const text = new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : 'utf-8').decode(bytes);
+  const encoding = { 0xff: 'utf-16le', 0xfe: 'utf-16be' }[bytes[0]] ?? 'utf-8';
+  const text = new TextDecoder(encoding).decode(bytes);
 
   /** @type {Line[]} */
   const lines = [];
   for (const [k, row] of text.split(/\r\n?|\n/).entries()) {
-    const separator = [';', ','].find((mark) => row.includes(mark)) ?? '\t';
-    const fields = row.split(separator).map((field) => field.trim().replace(/^"(.*)"$/, '$1'));
-    if (/^(,*$|#|name,count,price$)/i.test(fields.join())) continue;
+    const separator = /[,;\t]/.exec(row.trimStart())?.[0] ?? ',';
+    const fields = splitRow(row, separator);
+    if (withoutStock.test(fields.join())) continue;
 
     try {
-      const line = parseLine(fields, token);
+      const line = parseLine(fields, separator, token);
       checkName(line, lines, keys);
       lines.push(line);
     } catch (cause) {
@@ -65,17 +69,42 @@ export function parseStock(bytes, token, keys) {
 }
 
 /**
+ * Splits at each separator that an even number of quotation marks follows, and unquotes the fields.
+ * @param {string} row
+ * @param {string} separator
+ */
+function splitRow(row, separator) {
+  const fields = row.split(new RegExp(`${separator}(?=[^"]*(?:"[^"]*"[^"]*)*$)`));
+  return fields.map((field) => field.replace(/^\s*"(.*)"\s*$/, '$1').trim());
+}
+
+/**
  * @param {string[]} fields
+ * @param {string} separator
  * @param {import('@phantom-paradox/core').Mint} token
  * @returns {Line}
  */
-function parseLine(fields, token) {
-  const [name, count, price] = fields;
-  if (fields.length !== 3) throw new Error('write a name, a count and a price: arrow-,100,0.5');
-  if (!/^\d{1,9}$/.test(count)) throw new Error(`the count "${count}" is not a whole number`);
+function parseLine(fields, separator, token) {
+  const [name, count, price, ...rest] = fields;
+  if (price === undefined || rest.some(Boolean) || !name || !/\d/.test(count)) {
+    throw new Error(
+      'write a name, a count and a price in this order, and nothing else: arrow-,100,0.5',
+    );
+  }
+  if (!/^\d{1,9}([.,]00?)?$/.test(count)) {
+    throw new Error(`the count "${count}" is not a whole number such as 1000`);
+  }
+
+  // Many countries write 1,250 for 1.25, and 1.250 for 1250. Their files seldom separate by commas.
+  const isPlain = separator === ',' && !price.includes(',');
+  if (!isPlain && /^[1-9]\d{0,2}[.,]\d{3}$/.test(price)) {
+    const whole = price.replace(/[.,]/, '');
+    throw new Error(`the price "${price}" can mean two amounts; write ${whole} or ${price}0`);
+  }
 
   try {
-    return { name, count: Number(count), amount: price && `${parseAmount(price, token)}` };
+    const amount = price && `${parseAmount(price.replace(',', '.'), token)}`;
+    return { name, count: parseInt(count, 10), amount };
   } catch {
     const rule = `an amount above 0 such as 0.5, with at most ${token.decimals} decimals`;
     throw new Error(`the price "${price}" is not ${rule}`);

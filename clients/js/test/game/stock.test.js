@@ -1,9 +1,11 @@
 // A studio fills the game's shelf from its cards and its stock file.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
+import { writeCards } from '../../examples/game/cards.js';
+import { readNodes } from '../../examples/game/page/nodes.js';
 import { deadline, launch } from '../network.js';
 import { botOf, openGame, playMatch } from './bots.js';
 import { folderOf, logs, picture, seesShelf, shelfOf, writeStock } from './shelves.js';
@@ -37,6 +39,46 @@ for (const WINDOW of ['20s', '0']) {
     await seesShelf(game, ['sword-1 4', 'sword-2 4']);
   });
 }
+
+test('a stock file that STOCK names', bounded, async (t) => {
+  const game = await open(t, swordsAndArrows, { STOCK: 'my stock.csv' });
+  const { client, studio } = game;
+  const file = join(game.data, '..', 'my stock.csv');
+
+  await t.test('is found from where the game was started, and replaces stock.csv', async () => {
+    writeStock(game, 'arrow-,1,1');
+    await logs(game, /my stock.csv is not used.*there is no such file/);
+
+    writeFileSync(file, 'sword-,1,250');
+    await seesShelf(game, ['sword-1 250']);
+    assert.equal((await readNodes(game.config.nodes, `wallets/${studio.address}`)).issued, 1);
+  });
+
+  await t.test('is not used if it was cut off in a price', async () => {
+    const price = () => game.state().stock[0].amount;
+    writeFileSync(file, 'sword-,1,25');
+    await until(() => game.output().includes('may be cut off') || price() !== '250000000');
+    assert.equal(price(), '250000000');
+
+    writeFileSync(file, 'sword-,1,25\n');
+    await seesShelf(game, ['sword-1 25']);
+  });
+
+  await t.test('has its offers replaced before they expire, even after it is deleted', async () => {
+    rmSync(file);
+
+    // The shelf replaces such a short offer after half its life.
+    let short;
+    await game.withoutServer(async () => {
+      const [{ id }] = await client.asks({ from: studio.address });
+      short = await client.changePrice({ signer: studio, ask: id, amount: '25', lifetime: 80 });
+    });
+
+    const { why } = await until(() => client.status(short.id).then((status) => status.state === 'dropped' && status));
+    assert.equal(why.code, 'cancelled');
+    await seesShelf(game, ['sword-1 25']);
+  });
+});
 
 test('new stock beyond the nonce window leaves the other kinds on offer', bounded, async (t) => {
   const game = await open(t, swordsAndArrows);
@@ -85,6 +127,11 @@ test('the game takes the cards that catalogue build takes, with its keys', bound
     '_metadata.json': '[',
   }, { SHELF: '1' });
 
+  await logs(game, /Stock: \d+ of/);
+  assert.match(game.output(), /Stock: \d of 1 items/, 'SHELF sells only the cards whose files have the names of items');
+  assert.match(game.output(), /Épée-.JSON is not sold by SHELF.*kings-epee-/);
+
+  writeStock(game, 'kings-epee-,1,2');
   await seesShelf(game, ['kings-epee-1 2', 'sword-1 4']);
   assert.deepEqual(cardOf(game, 'sword-.json'), { name: 'Sword', terms: `${game.config.terms} Sharp.`, price: '4' });
   assert.equal(cardOf(game, 'shield-.json').terms, game.config.terms);
@@ -103,6 +150,14 @@ test('a bad card ends the start with its name, and no stack trace', bounded, asy
   const { message } = await open(t, { 'sword-.json': '{"name":"Sword",}' }).catch((error) => error);
   assert.match(message, /paradox-pictures-\w+\/sword-\.json: line 1/);
   assert.doesNotMatch(message, /^\s+at /m);
+});
+
+test('a bad card leaves the last copy of the cards', (t) => {
+  t.mock.method(console, 'error', () => {});
+  const data = folderOf(t, { 'pictures/sword-.json': '{', 'cards/sword-.json': '{"name":"Sword"}' });
+
+  assert.throws(() => writeCards(join(data, 'pictures'), join(data, 'cards'), ''), /is not a card/);
+  assert.deepEqual(cardOf({ data }, 'sword-.json'), { name: 'Sword' });
 });
 
 test('a server without the command still writes its cards and fills its shelf', bounded, async (t) => {

@@ -16,6 +16,9 @@ test('a stock file can come from an editor, a shell or a spreadsheet', () => {
     '\ufeffName,Count,Price\r\n"arrow-","100","0.5"\r\ncrown,1,""\r\n,,\r\n',
     'name;count;price\rarrow-;100;0.5\rcrown;1;\r',
     Buffer.from('\ufeffarrow-\t100\t0.5\r\ncrown\t1\t\r\n', 'utf16le'),
+    Buffer.from('\ufeffarrow-\t100\t0,5\ncrown\t1\t\n', 'utf16le').swap16(),
+    'sep=;\r\nname;count;price;;\r\narrow-;100;0,50;;\r\ncrown;1;;;\r\n',
+    '" arrow- ",100.00,"0,500"\ncrown,1,\n',
   ]) {
     assert.deepEqual(parse(text), want, `${text}`);
   }
@@ -25,7 +28,12 @@ test('a fault names its line and its remedy', () => {
   for (const [text, want] of [
     ['\narrow-,1,000,4', /line 2: write a name, a count and a price/],
     ['arrow-,1e3,4', /"1e3" is not a whole number/],
-    ['arrow-;5;0,5', /price "0,5" is not an amount/],
+    ['arrow-,5,1,5', /write a name, a count and a price/],
+    ['arrow-;1.000;4', /"1.000" is not a whole number/],
+    ['crown;1;1.250', /"1.250" can mean two amounts; write 1250 or 1.2500/],
+    ['crown,1,"1,250"', /"1,250" can mean two amounts/],
+    ['crown,1,"25', /line 1: write a name/],
+    ['name,price,count\narrow-,5,100', /line 1: .*in this order/],
     ['arrow-,5,0', /price "0" is not an amount above 0/],
     ['Dragon Sword,5,1', /write dragon-sword-$/],
     ['arow-,5,1', /no card describes "arow-"/],
