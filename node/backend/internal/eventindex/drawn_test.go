@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/storage"
 )
@@ -38,7 +39,7 @@ func TestALaggingIndexIsRightAsFarAsItCovers(t *testing.T) {
 	}
 	defer store.Close()
 
-	random := rand.New(rand.NewPCG(1, 0))
+	random := rand.New(rand.NewPCG(testseed.One(t, 1), 0))
 	log := &shortLog{}
 	x := New(store, log)
 
