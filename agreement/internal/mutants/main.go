@@ -231,10 +231,12 @@ func newCommand(ctx context.Context, dir, name string, args ...string) *exec.Cmd
 	return c
 }
 
+var errTimedOut = errors.New("its tests timed out, which does not show that they find it")
+
 // judgeFailure returns what has found a mutant, given the output of tests that have failed.
 func judgeFailure(ctx context.Context, out []byte) (string, error) {
 	if bytes.Contains(out, []byte("panic: test timed out")) {
-		return "", errors.New("its tests timed out, which does not show that they find it")
+		return "", errTimedOut
 	}
 	return "found by " + firstFailure(out), ctx.Err()
 }

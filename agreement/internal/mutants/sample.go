@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -14,35 +15,6 @@ import (
 	"slices"
 	"strings"
 )
-
-// A moneyArea is code that decides about money, with the simulator that runs it, if that is in another package.
-type moneyArea struct {
-	dir, patterns string
-	simulator     witness
-}
-
-func moneyAreas() []moneyArea {
-	debts := witness{pkg: "cli/internal/clearing", test: "TestSeeds"}
-	permissions := witness{pkg: "node", test: "TestSequencesInVirtualTime"}
-	lives := witness{pkg: "cli/internal/lives/programs", test: "TestLives"}
-	histories := witness{pkg: "node", test: "(TestTheIndexesGiveTheRowsOfTheWalk|TestAThinnedHomeAnswersLikeItsTwin)"}
-
-	return []moneyArea{
-		{dir: "netting", patterns: "fixpoint funds items readmission static"},
-		{dir: "ledger", patterns: "checker evaluate execute moves nonces", simulator: permissions},
-		{dir: "ledger", patterns: "bids* cutoff leftover superseded", simulator: permissions},
-		{dir: "internal/wish", patterns: "*"},
-		{dir: "cli/internal/paid", patterns: "*", simulator: debts},
-		{dir: "cli/internal/facts", patterns: "*", simulator: debts},
-		{dir: "clients/go", patterns: "opinions* outbox* proof_*", simulator: lives},
-		{dir: "node/records", patterns: "index merge rebuild run thinned walletindex", simulator: histories},
-		{dir: "node/backend/internal/eventindex", patterns: "*", simulator: histories},
-		{dir: "node/backend/internal/query", patterns: "finders", simulator: histories},
-		{dir: "node/internal/roll", patterns: "*"},
-		{dir: "node/internal/rollcall", patterns: "*"},
-		{dir: "node/internal/thinning", patterns: "*", simulator: histories},
-	}
-}
 
 // runSample tries mechanical mutants that a seed draws, or those of them that are named, and prints the score.
 // It draws from the paths that match within. A survivor can be equivalent to the code, so it is not an error.
@@ -64,15 +36,16 @@ func runSample(ctx context.Context, w io.Writer, count int, seed uint64, within 
 		}
 
 		by, err := m.try(ctx, 0)
-		if err != nil {
-			return fmt.Errorf("mutant %s: %w", m.name, err)
-		}
-
 		tried++
 
-		if by == "" {
+		switch {
+		case errors.Is(err, errTimedOut):
+			by = "TIMED OUT"
+		case err != nil:
+			return fmt.Errorf("mutant %s: %w", m.name, err)
+		case by == "":
 			by = "NOT FOUND"
-		} else {
+		default:
 			found++
 		}
 
@@ -85,6 +58,9 @@ func runSample(ctx context.Context, w io.Writer, count int, seed uint64, within 
 }
 
 func mechanicalTrials() (all []trial, _ error) {
+	taken := map[string]bool{}
+	isSkipped := func(file string) bool { return taken[file] || isTestFile(file) }
+
 	for _, area := range moneyAreas() {
 		for pattern := range strings.FieldsSeq(area.patterns) {
 			files, _ := filepath.Glob(filepath.Join(area.dir, pattern+".go"))
@@ -92,7 +68,9 @@ func mechanicalTrials() (all []trial, _ error) {
 				return nil, fmt.Errorf("%s has no file %s.go", area.dir, pattern)
 			}
 
-			for _, file := range slices.DeleteFunc(files, isTestFile) {
+			for _, file := range slices.DeleteFunc(files, isSkipped) {
+				taken[file] = true
+
 				list, err := mutantsOf(file)
 				if err != nil {
 					return nil, err
@@ -158,18 +136,32 @@ func (a moneyArea) find(ctx context.Context, dir, overlay string, _ uint64) (str
 			return "", err
 		}
 
-		if out, err := command(ctx, pkg, tests, append(args, "-test.failfast")...); err != nil {
-			return "found by " + firstFailure(out), ctx.Err()
-		}
+		args = append(args, "-test.failfast")
 
-		return "", nil
+		return judgeRuns(ctx, func() ([]byte, error) { return command(ctx, pkg, tests, args...) })
 	}
 
-	// The timeouts are far above what these tests take, so they end only a mutant that loops.
-	by, err := run(a.dir, "-test.short", "-test.timeout=5m")
+	// The timeouts are far above what these tests take.
+	by, err := run(a.dir, "-test.short", "-test.run="+a.tests, "-test.timeout=5m")
 	if by != "" || err != nil || a.simulator == (witness{}) {
 		return by, err
 	}
 
 	return run(a.simulator.pkg, "-test.run=^"+a.simulator.test+"$", "-test.timeout=30m")
+}
+
+// judgeRuns returns what finds a mutant. Tests must fail twice, because a busy machine can make them fail once.
+func judgeRuns(ctx context.Context, runTests func() ([]byte, error)) (by string, err error) {
+	for range 2 {
+		out, failure := runTests()
+		if failure == nil || errors.Is(failure, os.ErrNotExist) { // A package without tests has no test binary.
+			return "", nil
+		}
+
+		if by, err = judgeFailure(ctx, out); err != nil {
+			return "", err
+		}
+	}
+
+	return by, nil
 }

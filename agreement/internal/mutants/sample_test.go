@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -34,5 +35,30 @@ func TestTheFilesOfTheSampleExist(t *testing.T) {
 
 	if all, err := mechanicalTrials(); err != nil || len(all) == 0 {
 		t.Errorf("got %d mutants, %v, want some", len(all), err)
+	}
+}
+
+func TestOnlyARepeatedFailureFindsAMutant(t *testing.T) {
+	for failures, want := range []string{"", "", "found by TestX"} {
+		runs := 0
+
+		got, err := judgeRuns(t.Context(), func() ([]byte, error) {
+			if runs++; runs > failures {
+				return nil, nil
+			}
+
+			return []byte("--- FAIL: TestX"), errors.New("exit status 1")
+		})
+		if got != want || err != nil {
+			t.Errorf("after %d failures: got %q, %v, want %q", failures, got, err, want)
+		}
+	}
+}
+
+func TestAPackageWithoutTestsFindsNoMutant(t *testing.T) {
+	runTests := func() ([]byte, error) { return command(t.Context(), ".", filepath.Join(t.TempDir(), "tests.exe")) }
+
+	if got, err := judgeRuns(t.Context(), runTests); got != "" || err != nil {
+		t.Errorf("got %q, %v, want a survivor", got, err)
 	}
 }
