@@ -46,6 +46,8 @@ func (p *payer) recheckAt(reference string, nodes ...string) bool {
 			w.WriteHeader(http.StatusBadGateway)
 		case r.URL.Path == "/api/status":
 			fmt.Fprintf(w, `{"synced": %t, "chain": {"time": %d}}`, r.URL.Host != "starting", chainTime)
+		case r.URL.Host == "limiting":
+			w.WriteHeader(http.StatusTooManyRequests)
 		case r.URL.Host == "pruned":
 			w.WriteHeader(http.StatusNotFound)
 			fmt.Fprint(w, `{"first": 9, "missing": [{"first": 1, "last": 8}]}`)
