@@ -23,10 +23,13 @@ type loadingVault struct {
 	readyAt time.Time
 	isStuck bool
 	stuckAt uint64
+	// countedAt is when it learns its backlog, which is 0 before.
+	countedAt time.Time
 }
 
 func newLoadingVault(random *rand.Rand, delay time.Duration) *loadingVault {
 	v := &loadingVault{readyAt: time.Now().Add(delay), isStuck: random.IntN(2) == 0, stuckAt: random.Uint64N(2)}
+	v.countedAt = time.Now().Add(time.Duration(random.IntN(3)) * poll)
 	v.events = make([]ledger.Event, 1+random.IntN(3*eventsAtOnce))
 
 	for i := range v.events {
@@ -60,6 +63,10 @@ func (v *loadingVault) Err() error {
 }
 
 func (v *loadingVault) Backlog() uint64 {
+	if time.Now().Before(v.countedAt) {
+		return 0
+	}
+
 	if v.isStuck {
 		return v.stuckAt
 	}

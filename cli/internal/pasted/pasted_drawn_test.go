@@ -3,6 +3,7 @@ package pasted_test
 import (
 	"encoding/base64"
 	"encoding/hex"
+	"encoding/pem"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -40,6 +41,7 @@ func randomValues(t *testing.T, random *rand.Rand) []value {
 		{args: []string{base64.StdEncoding.EncodeToString(key)}, secretAfter: all},
 		{args: strings.Fields(fmt.Sprint(key)), secretAfter: all},
 		{args: []string{strings.Join(words, " ")}, secretAfter: all},
+		{args: []string{string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key}))}, secretAfter: all},
 		{args: words, secretAfter: all},
 		{args: []string{base58.Encode(key[:32])}, secretAfter: []string{"--key", "--payer"}},
 		{args: []string{base58.Encode(key) + ".json"}},
