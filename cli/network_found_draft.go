@@ -147,6 +147,7 @@ func (n networkFoundCmd) clusterClient(ctx context.Context, me *participant, f *
 	if err != nil {
 		return nil, err
 	}
+
 	v.payer = solana.PrivateKey(key)
 
 	me.a.hidden = endpoints

@@ -13,10 +13,10 @@ func TestTheTreeAnswersLikeTheLedgersOwnStore(t *testing.T) {
 	anyKey := func() []byte { return fmt.Appendf(nil, "%b", random.IntN(64)) }
 	read := func(s ledger.Store, key []byte) string {
 		value, _ := s.Get(key)
-		text := fmt.Sprint(value == nil, value)
+		text := fmt.Sprintf("%t %q", value == nil, value)
 
 		_ = s.Iterate(key, func(key, value []byte) bool {
-			text += fmt.Sprint(key, value)
+			text += fmt.Sprintf(" %q=%q", key, value)
 
 			return len(text) < 100
 		})
@@ -34,7 +34,9 @@ func TestTheTreeAnswersLikeTheLedgersOwnStore(t *testing.T) {
 		_ = reference.Apply(changes)
 
 		key := anyKey()
-		if got, want := read(tree, key), read(reference, key); got != want {
+		want := read(reference, key)
+
+		if got := read(tree, key); got != want {
 			t.Fatalf("%s: got %s, want %s", key, got, want)
 		}
 	}

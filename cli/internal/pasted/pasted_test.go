@@ -57,7 +57,8 @@ func TestUsualNamesAreShown(t *testing.T) {
 
 func TestOnlyAWholeSecretIsCertain(t *testing.T) {
 	for _, name := range slices.Concat(secrets(), lookalikes()) {
-		if got, want := IsSecret(name), slices.Contains(secrets(), name); got != want {
+		want := slices.Contains(secrets(), name)
+		if got := IsSecret(name); got != want {
 			t.Errorf("%s: got %t, want %t", name, got, want)
 		}
 	}

@@ -149,6 +149,7 @@ func (c *counter) Status() *consensus.Status {
 	if c.lacksState {
 		return &consensus.Status{}
 	}
+
 	state, err := ledger.Genesis(c.File)
 	c.must(err)
 	opening, err := state.Open(c.events)

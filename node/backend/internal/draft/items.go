@@ -12,7 +12,8 @@ import (
 	"github.com/phantom-paradox/paradox/wire"
 )
 
-// VaultItems returns a wallet's items on chain. Those in the vault are there as soon as the chain has confirmed it, before the state has them.
+// VaultItems returns a wallet's items on chain. Those in the vault are there as soon as the chain has confirmed it,
+// before the state has them.
 func (dr *Drafter) VaultItems(ctx context.Context, owner intent.Key) (*wire.VaultItems, error) {
 	if dr.wallets == nil {
 		return nil, errNoChain
@@ -45,7 +46,8 @@ func (dr *Drafter) VaultItems(ctx context.Context, owner intent.Key) (*wire.Vaul
 	return out, nil
 }
 
-// draftItem builds the transaction that moves an item into the vault or out of it, or refuses one that could not succeed.
+// draftItem builds the transaction that moves an item into the vault or out of it, or refuses one that could not
+// succeed.
 func (dr *Drafter) draftItem(ctx context.Context, m *wire.VaultMove) (*wire.VaultDraft, error) {
 	tag, ok := map[string]vault.Tag{
 		wire.MoveDeposit: vault.TagDepositItem, wire.MoveRequest: vault.TagRequestItem, wire.MoveCancel: vault.TagCancelItem,
@@ -88,7 +90,8 @@ func (dr *Drafter) draftItem(ctx context.Context, m *wire.VaultMove) (*wire.Vaul
 	return d, err
 }
 
-// checkItemMove returns the reason for which the vault would refuse a move of an item, and what the wallet can do about it.
+// checkItemMove returns the reason for which the vault would refuse a move of an item, and what the wallet can do
+// about it.
 func checkItemMove(m *wire.VaultMove, i *wallet.Item) error {
 	in := i.Vault
 	switch {
