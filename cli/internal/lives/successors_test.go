@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"path"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -32,6 +34,48 @@ func TestANodeThatIsBehindEndsNoOffer(t *testing.T) {
 		s.tip("tip")
 		s.payWage()
 		s.expect(1, ask)
+	})
+}
+
+// A lapse makes one node deny an ask once upkeep has begun to list what rests in the wallet.
+type lapse struct {
+	http.RoundTripper
+
+	node     string
+	ask      intent.ID
+	hasBegun atomic.Bool
+}
+
+func (l *lapse) RoundTrip(r *http.Request) (*http.Response, error) {
+	if path.Dir(r.URL.Path) == "/api/wallets" {
+		l.hasBegun.Store(true)
+	}
+
+	if l.hasBegun.Load() && r.URL.Host == l.node && path.Base(r.URL.Path) == l.ask.String() {
+		r = r.Clone(r.Context())
+		r.URL.Path = "/api/unknown"
+	}
+
+	return l.RoundTripper.RoundTrip(r)
+}
+
+func TestANodeThatHasMissedAnAskDoesNotEndItsOffer(t *testing.T) {
+	inShop(t, func(s *shop) {
+		ask := s.listOverWage(0)
+		routes := &lapse{RoundTripper: s.call.Transport, node: s.nodes[0].address, ask: ask}
+
+		s.box.Close()
+		s.node = must(client.New(s.nodes[0].address, s.archive.address)).WithTransport(routes)
+		s.box = must(s.node.OpenOutbox(s.call.Outbox)).WithUpkeep(client.Upkeep{File: s.file, Sign: s.sign})
+
+		defer s.box.Close()
+
+		s.payWage()
+
+		open := s.where(func(e entry) bool { return e.isPooled() && e.Signed.Kind == intent.Ask })
+		if len(open) != 1 || open[0].ID == ask {
+			t.Errorf("got %d offers, want only the successor", len(open))
+		}
 	})
 }
 
