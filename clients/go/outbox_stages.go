@@ -142,6 +142,10 @@ func (c *call) store(j *job) error {
 	case r.suffix != keptSuffix && j.lapsed && stage.IsOpen(): // A late call does not begin the retry period anew.
 		return c.setNote(r, notesOf(r.suffix)[r.stage])
 	case r.suffix != keptSuffix:
+		if err := c.storeShown(r, j.Signed); err != nil {
+			return errors.Join(err, c.reopen(r, wish.Uncertain, j.retriedAt))
+		}
+
 		return c.storeUnnamed(r, stage, j.retriedAt)
 	case r.stage == wish.Paid || r.note == lostSuffix:
 		return nil

@@ -1,10 +1,12 @@
 package client
 
 import (
-	"cmp"
+	"bytes"
 	"context"
 	"errors"
 	"maps"
+	"os"
+	"path/filepath"
 	"slices"
 	"sync"
 	"time"
@@ -67,7 +69,7 @@ func (o *Outbox) noteWait(ctx context.Context, id intent.ID, end wish.Hint) erro
 	case r == nil:
 	case end == wish.SaysHeld && r.stage == wish.Uncertain: // The call that has failed is still to be repeated.
 	case end == wish.SaysStalled && r.last().Kind != intent.Pay && r.last().Quantity == 0: // It is superseded.
-	case r.suffix == sentSuffix && id != *cmp.Or(r.reported, &r.ids[len(r.ids)-1]): // It has had its retry.
+	case r.suffix == sentSuffix && o.isReplaced(r, id): // It has had its retry.
 	default:
 		err := o.note(r, end)
 		o.noteFailure(r, &id)
@@ -76,6 +78,31 @@ func (o *Outbox) noteWait(ctx context.Context, id intent.ID, end wish.Hint) erro
 	}
 
 	return nil
+}
+
+// storeShown stores which attempt a call returns, unless that is the newest. A wait for it can follow a restart.
+func (o *Outbox) storeShown(r *record, shown *intent.Signed) error {
+	switch path := filepath.Join(o.dir, r.name+shownSuffix); {
+	case len(r.attempts) == 1:
+		return nil
+	case shown.Sig == r.last().Sig:
+		return unlessMissing(os.Remove(path))
+	default:
+		return atomicfile.Write(path, shown.Sig[:], 0o600)
+	}
+}
+
+// isReplaced reports whether the last call has returned another attempt than the one with an id, which is in r.ids.
+// After a restart the newest always counts, since an older release may have returned it without a note.
+func (o *Outbox) isReplaced(r *record, id intent.ID) bool {
+	if r.reported != nil {
+		return id != *r.reported
+	}
+
+	awaited := r.attempts[slices.Index(r.ids, id)]
+	shown, _ := os.ReadFile(filepath.Join(o.dir, r.name+shownSuffix)) // Few records have one.
+
+	return awaited != r.last() && !bytes.Equal(shown, awaited.Sig[:])
 }
 
 // findUnnamed returns the record of an intent if it has no reference and no call works on it. The caller holds o.mu.

@@ -123,6 +123,30 @@ func TestAWaitForAReplacedAttemptDoesNotSwallowTheNextPayment(t *testing.T) {
 	}
 }
 
+func TestAFailedWaitAfterARestartReopensOnlyTheAttemptThatWasReturned(t *testing.T) {
+	for _, isFirstTaken := range []bool{true, false} {
+		p, first := newStalledPayer(t)
+		clear(p.nonces)
+
+		retry := p.pay()
+		if isFirstTaken {
+			p.set(retry.Signed, Dropped)
+			p.set(first.Signed, Accepted)
+			p.await(retry)
+			p.pay()
+		}
+
+		p.restart()
+		p.box.node.http.Transport = inMemory(p.serve)
+		p.set(first.Signed, Pending)
+		p.await(first)
+
+		if got := p.pay().Signed.Nonce == first.Signed.Nonce; got != isFirstTaken {
+			t.Errorf("first taken %t: got the same nonce %t, want %t", isFirstTaken, got, isFirstTaken)
+		}
+	}
+}
+
 func TestAStalledAskForTokensKeepsItsNonce(t *testing.T) {
 	p := &sessionPayer{payer: newPayer(t)}
 	p.box.node.http.Transport = inMemory(p.serve)
