@@ -2,6 +2,8 @@ package client
 
 import (
 	"errors"
+	"fmt"
+	"net/http"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -69,6 +71,32 @@ func TestOneNodeGetsNoSecondSignatureForAForgottenNonce(t *testing.T) {
 
 			if got := p.renewAs(bySession); len(l.seen) != c.want || (c.want == 1 && !errors.Is(got.Err, ErrUncertain)) {
 				t.Errorf("%+v: got %d signatures and %v, want %d", c, len(l.seen), got.Err, c.want)
+			}
+		})
+	}
+}
+
+func TestANodeThatIsFarBehindGetsNoSecondSignatureForAForgottenNonce(t *testing.T) {
+	const age = 100 * 24 * time.Hour
+
+	for lag, want := range map[time.Duration]error{time.Hour: nil, age: ErrUncertain} {
+		synctest.Test(t, func(t *testing.T) {
+			p := newPayer(t)
+			p.set(p.renewAs(asSessionKey).Signed, Dropped)
+			pause(t.Context(), age)
+			clear(p.nonces)
+
+			p.now = time.Now()
+			p.box.node.http.Transport = inMemory(func(w http.ResponseWriter, r *http.Request) {
+				if r.URL.Path == "/api/status" {
+					fmt.Fprintf(w, `{"chain": {"time": %d}}`, p.now.Add(-lag).Unix())
+				} else {
+					p.serve(w, r)
+				}
+			})
+
+			if got := p.renewAs(asSessionKey); !errors.Is(got.Err, want) || got.Renewed != (want == nil) {
+				t.Errorf("%s behind: got %v and renewed %t, want %v", lag, got.Err, got.Renewed, want)
 			}
 		})
 	}

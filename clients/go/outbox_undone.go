@@ -120,3 +120,16 @@ func (c *Client) recheck(ctx context.Context, kept *IntentStatus, arrived time.T
 
 	return denied
 }
+
+// checkReached returns an error if the node may not have followed the chain up to a time, in Unix seconds. A node that
+// does not show the chain's time passes.
+func (c *Client) checkReached(ctx context.Context, at int64) error {
+	switch s, err := c.Status(ctx); {
+	case IsTemporary(err):
+		return err
+	case err == nil && s.Chain.Time != 0 && s.Chain.Time < at:
+		return errors.New("the node is behind the chain; wait, or ask another node")
+	}
+
+	return ctx.Err()
+}

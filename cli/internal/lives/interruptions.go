@@ -94,6 +94,7 @@ func (l *life) killedAt(at *interruption) Program {
 			return got
 		}
 
+		l.noteEndOfOffer(got)
 		must(0, os.RemoveAll(c.Home))
 		copyTree(saved, c.Home)
 

@@ -61,7 +61,7 @@ type life struct {
 	// unpaid is the network before the user's first call.
 	unpaid *view
 
-	hasPruned, hasListed, hasListedElsewhere, hasForgottenNonces bool
+	hasPruned, hasListed, hasListedElsewhere, hasForgottenNonces, hasReportedEnd bool
 }
 
 func newLife(t *testing.T, cast Cast, seed uint64, wish Wish) *life {
@@ -293,7 +293,7 @@ func (l *life) expectPaid(when string) {
 }
 
 // checkOffer checks that the home's offer is open, unless a lie, an earlier release or another device's offer may have
-// ended it.
+// ended it, or its end was reported.
 func (l *life) checkOffer() {
 	if l.hasListed { // The home's next payment finishes a move that a mishap has interrupted.
 		c := l.aside(Prize)
@@ -302,7 +302,7 @@ func (l *life) checkOffer() {
 	}
 
 	open := l.where(func(e entry) bool { return e.isPooled() && e.Signed.Kind == intent.Ask && e.Signed.Memo == "" })
-	mustStay := l.wish == Offer || (l.hasListed && !l.hasLiar && !l.hasRace && !l.hasListedElsewhere)
+	mustStay := l.wish == Offer || (l.hasListed && !l.hasLiar && !l.hasRace && !l.hasListedElsewhere && !l.hasReportedEnd)
 
 	if len(open) > 1 || (mustStay && len(open) == 0) {
 		l.t.Errorf("wrong offers: got %d of this home, want 1", len(open))

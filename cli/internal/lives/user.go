@@ -22,6 +22,9 @@ var (
 // paidByEarlierKey is part of the error for a reference that the job's earlier session key has paid.
 const paidByEarlierKey = "which is settled"
 
+// unprovenCancel is part of the report of an offer that has ended, because no node has the receipt of its cancel.
+const unprovenCancel = "has ended: the node cannot prove that the cancel has settled"
+
 func (l *life) callFor(wish Wish, id intent.ID) Call {
 	c := l.call
 	c.Wish = wish
@@ -64,11 +67,22 @@ func (l *life) runUnchecked(program Program, c Call) (got Outcome) {
 		synctest.Wait() // Requests that the program has abandoned may still be under way.
 	})
 
+	l.noteEndOfOffer(got)
 	l.callState = callState{}
 	l.t.Logf("%s %s, renew %t: %s %s", time.Now().UTC().Format(time.TimeOnly), c.Wish, c.Renew, got.End, got.Text)
 	backdate(c.Outbox)
 
 	return got
+}
+
+// noteEndOfOffer accepts the report of an unproven cancel if a node has indeed deleted the height of a cancel.
+func (l *life) noteEndOfOffer(got Outcome) {
+	for _, n := range append(l.nodes, l.archive) {
+		deleted := l.where(func(e entry) bool { return e.Signed.Kind == intent.Cancel && n.forgotten[e.ID] })
+		if len(deleted) > 0 && strings.Contains(got.Text, unprovenCancel) {
+			l.hasReportedEnd = true
+		}
+	}
 }
 
 func (l *life) callAmongMishaps() {
@@ -123,9 +137,8 @@ func (l *life) makeCall(program Program, c Call) {
 	l.call.Renew = l.call.Renew || advisesRenewal.MatchString(l.last.Text)
 	l.call.Wish = l.wish
 
-	// A second call would be a second prize, unless no node knows the first. After a pruning, only an archive can tell.
-	needsArchive := l.hasPruned && advisesArchive.MatchString(l.last.Text)
-	isUnknown := l.hasLiar && strings.Contains(l.last.Text, "404") && !needsArchive
+	// A second call would be a second prize, unless no node knows the first.
+	isUnknown := l.hasLiar && strings.Contains(l.last.Text, "404")
 
 	if l.wish == Prize && l.last.End == Waiting && !isUnknown {
 		l.call = l.callFor(Wait, l.last.ID)

@@ -7,6 +7,7 @@ from typing import Any
 
 from . import intent
 from ._blockers import Blockers
+from ._moved import check_reached
 from ._node import BAD_ANSWER
 from ._nonces import slot_of
 from ._owner import Signer
@@ -123,6 +124,7 @@ class Call:
                 case "renew" if self._may_be_forgotten() and self._sender._was_settled(self._record.attempts):
                     raise ProofError(f"it was once seen settled, which the node denies{_ARCHIVE}")
                 case "renew":
+                    self._check_witness()
                     self._renew()
                     actions = ["send"]
                 case "seek":
@@ -163,6 +165,12 @@ class Call:
         """Reports whether a new signature could outlast the network's memory of a session key's nonce."""
         age = self._draft["expires"] - self._record.attempts[0]["created"]
         return "signer" in self._draft and age > max(self._sender.network.max_age.values())
+
+    def _check_witness(self) -> None:
+        """Raises an error if the node has not reached a height that can have used the nonce and be forgotten."""
+        if self._may_be_forgotten():
+            forgotten = self._draft["expires"] - max(self._sender.network.max_age.values())
+            check_reached(self._sender, min(self._record.attempts[-1]["expires"], forgotten))
 
     def _renew(self) -> None:
         attempts, network = self._record.attempts, self._sender.network

@@ -5,7 +5,7 @@ from typing import Any
 
 from ._node import Node
 from ._nonces import MARGIN, WINDOW, Nonces, is_far_behind
-from .errors import NodeError
+from .errors import NodeError, ProofError
 from .intent import Intent, intent_id
 
 FLOOR_LAG = 5.0  # seconds for which a node's nonces may lag behind the end of an intent that it has shown
@@ -58,6 +58,19 @@ def state_of(client: Node, ask: Intent) -> str:
         return ""
     client._signed(id, answer)
     return client._status(id, answer).state
+
+
+def check_reached(client: Node, at: int) -> None:
+    """Raises an error if the node says that it has not followed the chain up to a time, in Unix seconds."""
+    try:
+        chain = client._ask("/api/status").get("chain") or {}
+    except NodeError as error:
+        if error.status not in (403, 404):  # A proxy may hide the route.
+            raise
+        return
+
+    if 0 < chain.get("time", 0) < at:
+        raise ProofError("the node is behind the chain; wait, or ask another node")
 
 
 def follow_moves(client: Node, ask: Intent) -> tuple[Intent, bool]:

@@ -12,7 +12,7 @@ import warnings
 from typing import Any
 
 from . import intent
-from ._moved import FLOOR_LAG, await_floor, has_room_for_successor, state_of, successor_of
+from ._moved import FLOOR_LAG, await_floor, check_reached, has_room_for_successor, state_of, successor_of
 from ._nonces import Nonces, is_far_behind
 from ._offers import CANCELLED_BY_USER, Offers
 from ._owner import Owner, Signer
@@ -25,6 +25,7 @@ _CANCELS_AT_ONCE = 48  # it leaves the user some of the 64 cancels that a node p
 _MAX_ASK_PAGES = 32  # a wallet can have 1,024 asks, and a page of 200 can be short
 _BUSY = ("rate_limited", "pool_full")
 _FORGOTTEN = ("pruned", "nonce_used", "expired")  # the answers to a cancel whose height the node has deleted
+_UNPROVEN = "the node cannot prove that the cancel has settled; look for a sale before you list it again"
 
 
 class Mover:
@@ -96,26 +97,36 @@ class Mover:
         if code in _BUSY:
             raise refusal
 
-        if code in _FORGOTTEN and self._offers.has_successor(old) and not self._has_sold(old):
-            self._offer_again_or_later(old, cancel)  # The successor was signed after the cancel's receipt.
-        elif code == "pruned":
-            reason = "the node cannot prove that the cancel has settled"
-            self._conclude(old, DisplacedWarning(self._id(old), old, reason=reason))
+        if code in _FORGOTTEN:
+            self._finish_forgotten(old, cancel, code)
         elif code == "equivocation":  # Another cancel is pending, and frees the nonce just as well.
             self._offers.note(old, ended=CANCELLED_BY_USER)
             self._offers.drop_cancel(old)
             self._owner._settles_itself(self._id(old))
         elif code:
             self._offers.drop_cancel(old)
-            if code not in ("nonce_used", "expired"):
-                raise refusal
+            raise refusal
         elif not self._owner._settles(answer["id"]):  # The ask was sold, or its user's cancel came first.
             self._offers.drop_cancel(old)
         else:
             self._offer_again_or_later(old, cancel)
 
-    def _has_sold(self, ask: Intent) -> bool:
-        return state_of(self._client, ask) in ("accepted", "settled")
+    def _finish_forgotten(self, old: Intent, cancel: Intent, code: str) -> None:
+        """Concludes an offer whose cancel may have settled in a height that the node has deleted or not yet reached."""
+        state = state_of(self._client, old)
+        if state in ("accepted", "settled"):
+            self._offers.drop_cancel(old)
+            return
+
+        if not self._offers.has_successor(old):  # That is signed only after the cancel's receipt.
+            if code == "expired" and state != "dropped":
+                check_reached(self._client, cancel["expires"])
+                if state == "pending":
+                    self._offers.drop_cancel(old)
+                    return
+            self._offers.note(old, ended=_UNPROVEN)
+
+        self._offer_again_or_later(old, cancel)  # It also reports an offer that has ended.
 
     def _offer_again_or_later(self, old: Intent, cancel: Intent) -> None:
         try:

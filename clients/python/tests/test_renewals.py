@@ -74,3 +74,15 @@ class Renewals(unittest.TestCase):
         admit = node.admit
         node.admit = lambda i: {"code": "expired"} if i["expires"] <= self.world.now else admit(i)
         self.assertEqual((send().state, self.paid()), ("pending", 1))
+
+    def test_a_node_that_is_far_behind_gets_no_second_signature_for_a_forgotten_nonce(self) -> None:
+        def send() -> paradox.Status:
+            return self.client.send(self.life.key, PLAYER.address, "USDC", "5", wallet=WALLET.address, reference="job")
+
+        before = self.world.book.copy()
+        send()
+        self.world.sleep(2400 * HOUR)
+        self.world.nodes["first"].behind = before
+
+        self.assertRaisesRegex(paradox.UncertainError, "is behind", send)
+        self.assertEqual(len(self.client.outbox.attempts("job")), 1)

@@ -68,3 +68,27 @@ class Successors(unittest.TestCase):
     def test_an_unused_nonce_below_it_ends_an_offer_with_a_report(self) -> None:
         told = self.move(lambda: self.world.book.used.discard((WALLET.address, WALLET.address, 1)))
         self.assertRegex("\n".join(told), "the node refuses it as nonce_out_of_window")
+
+    def interrupt_move(self) -> None:
+        """Lets the cancel settle, and expire before a successor is signed."""
+        with mock.patch("paradox._mover.Mover._offer_again_or_later"), contextlib.suppress(paradox.ParadoxError):
+            self.send("rent")
+        self.world.sleep(3600)
+
+    def test_an_offer_ends_with_a_report_if_the_receipt_of_its_cancel_is_deleted(self) -> None:
+        self.interrupt_move()
+        self.node.prune()
+        with self.assertWarnsRegex(paradox.DisplacedWarning, "cannot prove that the cancel has settled"):
+            self.send("tip")
+        self.assertEqual(self.world.offers(ITEM), 0)
+
+    def test_a_move_outlasts_a_node_that_has_missed_its_cancel(self) -> None:
+        self.enterContext(warnings.catch_warnings(action="ignore"))
+        before = self.world.book.copy()
+        self.interrupt_move()
+        self.node.behind = before
+        self.send("tip")
+
+        self.world.heal()
+        self.send("lunch")
+        self.assertEqual(self.world.offers(ITEM), 1)

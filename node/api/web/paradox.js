@@ -5637,6 +5637,12 @@ async function fresher(nodes, page, question, passed) {
   }
   return fresh ?? page;
 }
+function askLags(nodes, time, signal) {
+  return nodes.askAll({ path: "/api/status", accept: [403, 404], signal }, (a) => {
+    const reached = a.has("chain") ? a.object("chain").raw("time") : void 0;
+    return typeof reached === "number" && reached > 0 && reached < time;
+  });
+}
 
 // packages/client/dist/incomplete.js
 function readIncomplete(a) {
@@ -9091,6 +9097,7 @@ function sendingError(error, id, reference) {
 var timeout = 12e4;
 var cancelsAtOnce = 48;
 var forgotten = ["pruned", "nonce_used", "expired"];
+var unproven = "the node cannot prove that the cancel has settled; look for a sale before you list it again";
 var Mover = class {
   inquiry;
   wishes;
@@ -9176,20 +9183,13 @@ var Mover = class {
     const { network } = this.inquiry.settings;
     const id = intentId(network, old);
     const forgetCancel = () => this.offers.change(reference, { move: void 0 });
-    if (forgotten.includes(answer) && await this.hasSuccessor(reference) && !isTaken(await this.inquiry.status(old))) {
-      return this.conclude(reference, old, cancel);
+    if (forgotten.includes(answer)) {
+      return this.finishForgotten(reference, old, cancel, answer);
     }
-    switch (answer) {
-      case "pruned":
-        this.report({ id, intent: old, reason: "the node cannot prove that the cancel has settled" });
-        return forgetCancel();
-      case "nonce_used":
-      case "expired":
-        return forgetCancel();
-      case "equivocation":
-        await this.offers.change(reference, { ended: cancelledByUser, move: void 0 });
-        await this.settles(id);
-        return;
+    if (answer === "equivocation") {
+      await this.offers.change(reference, { ended: cancelledByUser, move: void 0 });
+      await this.settles(id);
+      return;
     }
     if (!states.includes(answer)) {
       await forgetCancel();
@@ -9200,8 +9200,28 @@ var Mover = class {
     }
     return this.conclude(reference, old, cancel);
   }
-  async hasSuccessor(reference) {
-    return (await this.inquiry.settings.store.get(reference))?.offer?.move?.successor !== void 0;
+  /** Concludes an offer whose cancel may have settled in a height that the node has deleted or not yet reached. */
+  async finishForgotten(reference, old, cancel, answer) {
+    const { settings, nodes, signal } = this.inquiry;
+    const status = await this.inquiry.status(old);
+    if (isTaken(status)) {
+      return this.offers.change(reference, { move: void 0 });
+    }
+    const offer = (await settings.store.get(reference))?.offer;
+    if (offer?.move?.successor !== void 0 || (await this.inquiry.status(cancel)).state === "settled") {
+      return this.conclude(reference, old, cancel);
+    }
+    if (answer === "expired" && status.state !== "dropped") {
+      const lags = await askLags(nodes, cancel.expires, signal);
+      if (lags.find(({ node }) => node === status.node)?.answer !== false) {
+        return this.notePostponed(behindError(status.node));
+      }
+      if (status.state === "pending") {
+        return this.offers.change(reference, { move: void 0 });
+      }
+    }
+    await this.offers.change(reference, { ended: offer?.ended ?? unproven });
+    return this.conclude(reference, old, cancel);
   }
   /** Offers a cancelled intent again, reports the result, and forgets the cancel. */
   async conclude(reference, old, cancel) {
@@ -11490,7 +11510,7 @@ var Survey = class _Survey {
     const { intent, inquiry } = this;
     const doubt = doubtIn(this.statuses, this.record);
     if (doubt === void 0) {
-      return void 0;
+      return this.doubtOfLag();
     }
     if (signingKey(intent) === intent.from) {
       const nonces = await askNonces(inquiry.nodes, intent.from, intent.from, inquiry.signal);
@@ -11501,7 +11521,19 @@ var Survey = class _Survey {
         return doubt;
       }
     }
-    return this.hasExpired && await this.isOutsideGaps() ? void 0 : doubt;
+    return this.hasExpired && await this.isOutsideGaps() ? this.doubtOfLag() : doubt;
+  }
+  /** Returns an error if the network may have forgotten a session key's nonce, and no node has reached its use. */
+  async doubtOfLag() {
+    const { intent, inquiry: { settings: { network }, nodes, signal } } = this;
+    const longest = BigInt(Math.max(...Object.values(network.maxAge).map(Number)));
+    const forgotten2 = this.now + BigInt(network.maxAge.default) - longest;
+    const isOld = ({ created }) => created <= forgotten2;
+    if (signingKey(intent) === intent.from || !this.hasExpired || !signaturesOf(network, this.record).some(isOld)) {
+      return void 0;
+    }
+    const told = await askLags(nodes, intent.expires < forgotten2 ? intent.expires : forgotten2, signal);
+    return told.every(({ answer }) => answer) ? behindError(told[0].node) : void 0;
   }
   /** Submits the expired signatures. A node refuses one as `pruned` only if it lacks a height of its lifetime. */
   async isOutsideGaps() {

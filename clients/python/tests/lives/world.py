@@ -58,7 +58,8 @@ class Node:
             case ["network"]:
                 return {"hash": FILE.hash, "epochs": []}
             case ["status"]:
-                return {"generation": self.generation}
+                seen = self.behind.times[-1] if self.behind else int(self.world.now)
+                return {"generation": self.generation, "chain": {"time": seen}}
             case ["vault", "events"]:
                 return self.events(int(query["after"]))
             case ["user", "nonce"]:

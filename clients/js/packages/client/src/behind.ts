@@ -31,3 +31,13 @@ export async function fresher(nodes: Nodes, page: Answer, question: Question, pa
   }
   return fresh ?? page;
 }
+
+/** Asks each node whether it has yet to follow the chain up to a time, in Unix seconds. */
+export function askLags(
+  nodes: Nodes, time: bigint, signal?: AbortSignal,
+): Promise<{ node: string; answer: boolean }[]> {
+  return nodes.askAll({ path: '/api/status', accept: [403, 404], signal }, (a) => {
+    const reached = a.has('chain') ? a.object('chain').raw('time') : undefined;
+    return typeof reached === 'number' && reached > 0 && reached < time;
+  });
+}

@@ -10,6 +10,7 @@ import {
 import type { AskIntent, Intent, IntentId, Key, SignedIntent, Signer } from '@phantom-paradox/core';
 
 import { fetchAsks } from './asks.js';
+import { askLags, behindError } from './behind.js';
 import { readLot } from './bidlinks.js';
 import { isTaken } from './bidstatus.js';
 import type { Inquiry } from './bidstatus.js';
@@ -36,6 +37,7 @@ const timeout = 120_000;
 const cancelsAtOnce = 48;
 // What a node answers to a cancel whose height it has deleted.
 const forgotten = ['pruned', 'nonce_used', 'expired'];
+const unproven = 'the node cannot prove that the cancel has settled; look for a sale before you list it again';
 
 /** A Mover cancels the intents of one key, and offers the client's own asks again. */
 export class Mover {
@@ -133,21 +135,13 @@ export class Mover {
     const id = intentId(network, old);
     const forgetCancel = (): Promise<void> => this.offers.change(reference, { move: undefined });
 
-    if (forgotten.includes(answer) && (await this.hasSuccessor(reference)) && !isTaken(await this.inquiry.status(old))) {
-      return this.conclude(reference, old, cancel); // The successor was signed after the cancel's receipt.
+    if (forgotten.includes(answer)) {
+      return this.finishForgotten(reference, old, cancel, answer);
     }
-
-    switch (answer) {
-      case 'pruned':
-        this.report({ id, intent: old, reason: 'the node cannot prove that the cancel has settled' });
-        return forgetCancel();
-      case 'nonce_used':
-      case 'expired':
-        return forgetCancel();
-      case 'equivocation': // Another cancel is pending, and frees the nonce just as well.
-        await this.offers.change(reference, { ended: cancelledByUser, move: undefined });
-        await this.settles(id);
-        return;
+    if (answer === 'equivocation') { // Another cancel is pending, and frees the nonce just as well.
+      await this.offers.change(reference, { ended: cancelledByUser, move: undefined });
+      await this.settles(id);
+      return;
     }
     if (!states.includes(answer)) {
       await forgetCancel();
@@ -159,8 +153,32 @@ export class Mover {
     return this.conclude(reference, old, cancel);
   }
 
-  private async hasSuccessor(reference: string): Promise<boolean> {
-    return (await this.inquiry.settings.store.get(reference))?.offer?.move?.successor !== undefined;
+  /** Concludes an offer whose cancel may have settled in a height that the node has deleted or not yet reached. */
+  private async finishForgotten(reference: string, old: Intent, cancel: Intent, answer: string): Promise<void> {
+    const { settings, nodes, signal } = this.inquiry;
+    const status = await this.inquiry.status(old);
+    if (isTaken(status)) {
+      return this.offers.change(reference, { move: undefined });
+    }
+
+    // A successor is signed only after the cancel's receipt.
+    const offer = (await settings.store.get(reference))?.offer;
+    if (offer?.move?.successor !== undefined || (await this.inquiry.status(cancel)).state === 'settled') {
+      return this.conclude(reference, old, cancel);
+    }
+
+    if (answer === 'expired' && status.state !== 'dropped') {
+      const lags = await askLags(nodes, cancel.expires, signal);
+      if (lags.find(({ node }) => node === status.node)?.answer !== false) {
+        return this.notePostponed(behindError(status.node));
+      }
+      if (status.state === 'pending') {
+        return this.offers.change(reference, { move: undefined });
+      }
+    }
+
+    await this.offers.change(reference, { ended: offer?.ended ?? unproven });
+    return this.conclude(reference, old, cancel);
   }
 
   /** Offers a cancelled intent again, reports the result, and forgets the cancel. */

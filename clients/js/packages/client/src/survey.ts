@@ -4,6 +4,7 @@ import {
 } from '@phantom-paradox/core';
 import type { Intent } from '@phantom-paradox/core';
 
+import { askLags, behindError } from './behind.js';
 import { isTaken } from './bidstatus.js';
 import type { Inquiry } from './bidstatus.js';
 import { conflictError } from './conflict.js';
@@ -114,7 +115,7 @@ export class Survey {
     const { intent, inquiry } = this;
     const doubt = doubtIn(this.statuses, this.record);
     if (doubt === undefined) {
-      return undefined;
+      return this.doubtOfLag();
     }
 
     // A wallet's nonce can decide it. A session key's cannot, because the network forgets those.
@@ -127,7 +128,21 @@ export class Survey {
         return doubt;
       }
     }
-    return this.hasExpired && (await this.isOutsideGaps()) ? undefined : doubt;
+    return this.hasExpired && (await this.isOutsideGaps()) ? this.doubtOfLag() : doubt;
+  }
+
+  /** Returns an error if the network may have forgotten a session key's nonce, and no node has reached its use. */
+  private async doubtOfLag(): Promise<Error | undefined> {
+    const { intent, inquiry: { settings: { network }, nodes, signal } } = this;
+    const longest = BigInt(Math.max(...Object.values(network.maxAge).map(Number)));
+    const forgotten = this.now + BigInt(network.maxAge.default) - longest;
+    const isOld = ({ created }: Intent): boolean => created <= forgotten;
+    if (signingKey(intent) === intent.from || !this.hasExpired || !signaturesOf(network, this.record).some(isOld)) {
+      return undefined;
+    }
+
+    const told = await askLags(nodes, intent.expires < forgotten ? intent.expires : forgotten, signal);
+    return told.every(({ answer }) => answer) ? behindError(told[0]!.node) : undefined;
   }
 
   /** Submits the expired signatures. A node refuses one as `pruned` only if it lacks a height of its lifetime. */

@@ -98,3 +98,19 @@ story('of two nodes that are behind, the second shows what it has', 2, async ({ 
   await world.pass();
   assert.equal((await client.findPayment(order('new'))).intent.memo, 'new');
 });
+
+test('a node that is far behind gets no second signature for a forgotten nonce', () => inVirtualTime(async (clock) => {
+  const world = new World(clock, shop.address);
+  const client = world.client();
+  const job = { ...order('job'), from: buyer.address, signer: signerOf('session'), memo: 'job', renew: true };
+  const before = world.state.copy();
+  await client.pay(job);
+  await world.pass(100 * 86_400);
+  world.state.forgetSessions();
+
+  world.nodes[0].stale = before;
+  const error = await client.pay(job).catch((cause) => cause);
+  await world.pass();
+  assert.equal(world.paid('job'), 1);
+  assert.match(error.message, /lacks the latest settled heights/);
+}));

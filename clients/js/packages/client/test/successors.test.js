@@ -11,8 +11,8 @@ import { inVirtualTime } from './lives/time.js';
 const alice = signerOf('alice');
 const rent = { signer: alice, to: signerOf('bob').address, mint: mint.mint, amount: 5n, reference: 'rent', lifetime: 60 };
 
-/** Lets a renewal move the ask that has taken its nonce, while the node answers the successor by `refuse`. */
-async function moveSword (world, refuse) {
+/** Lets an ask take the nonce of the expired rent, and returns the client. */
+async function listSword (world, options) {
   const store = createMemoryStore();
   world.state.hasFunds = false;
   await world.client(store).pay(rent);
@@ -21,10 +21,15 @@ async function moveSword (world, refuse) {
 
   const record = await store.get('rent');
   await store.delete('rent');
-  const client = world.client(store);
+  const client = world.client(store, options);
   await client.ask({ signer: alice, item: 'sword', memo: 'sword', mint: mint.mint, amount: 1n, lifetime: 86_400 });
   await store.set(record);
+  return client;
+}
 
+/** Lets a renewal move the ask that has taken its nonce, while the node answers the successor by `refuse`. */
+async function moveSword (world, refuse) {
+  const client = await listSword(world);
   const [node] = world.nodes;
   node.admit = (intent) => (intent.kind === 'ask' ? refuse() : Object.getPrototypeOf(node).admit.call(node, intent));
   await client.pay({ ...rent, renew: 'unpaid' });
@@ -48,3 +53,49 @@ for (const [name, [refuse, meanwhile]] of Object.entries(troubles)) {
     assert.equal(world.offered('sword'), 1);
   }));
 }
+
+/** Lets the cancel of a move settle and expire while the node is behind. */
+async function interruptMove (world, client) {
+  const [node] = world.nodes;
+  node.stale = world.state.copy();
+  await assert.rejects(client.pay({ ...rent, renew: 'unpaid' }));
+  node.stale = undefined;
+  await world.pass(7200);
+}
+
+test('an offer ends with a report if the receipt of its cancel is deleted', () => inVirtualTime(async (clock) => {
+  const world = new World(clock, alice.address);
+  const reasons = [];
+  const client = await listSword(world, { onNotice: ({ displaced }) => reasons.push(displaced?.reason) });
+  await interruptMove(world, client);
+  world.prune();
+
+  await client.pay({ ...rent, reference: 'lunch' });
+  assert.match(reasons.join(), /cannot prove that the cancel has settled/);
+  assert.equal(world.offered('sword'), 0);
+}));
+
+test('a move outlasts a node that has missed its cancel', () => inVirtualTime(async (clock) => {
+  const world = new World(clock, alice.address);
+  const client = await listSword(world);
+  const before = world.state.copy();
+  await interruptMove(world, client);
+
+  world.nodes[0].stale = before;
+  await client.pay({ ...rent, reference: 'lunch' });
+  world.nodes[0].stale = undefined;
+  await client.pay({ ...rent, reference: 'dinner' });
+  assert.equal(world.offered('sword'), 1);
+}));
+
+test('an archive saves an offer whose cancel the first node has deleted', () => inVirtualTime(async (clock) => {
+  const world = new World(clock, alice.address, 2);
+  const client = await listSword(world);
+  world.nodes[1].loses = 'all';
+  await interruptMove(world, client);
+  world.nodes[1].loses = undefined;
+  world.prune([world.nodes[0]]);
+
+  await client.pay({ ...rent, reference: 'lunch' });
+  assert.equal(world.offered('sword'), 1);
+}));

@@ -46,6 +46,10 @@ class Node extends FakeNode {
     if (this.loses === 'all') throw new TypeError('connection refused');
     this.world.catchUp();
     if (path.startsWith('/api/vault/events')) return json({ events: this.vaultEvents });
+    if (path === '/api/status' && this.stale) {
+      const status = await (await super.handle(path, init)).json();
+      return json({ ...status, chain: { time: Number(this.stale.times.at(-1)) } });
+    }
     if (path.includes('/history')) return this.history(path, init);
     if (!path.startsWith('/api/asks')) return super.handle(path, init);
 
