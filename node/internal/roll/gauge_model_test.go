@@ -162,20 +162,23 @@ func TestAGaugeFindsAndAsksAsSpecified(t *testing.T) {
 		for range 100 {
 			m.advance(random)
 
-			if got, want := g.Tick(m.Position), m.tick(); len(got) != want {
-				t.Fatalf("at %s: got questions to %v, want %d", m.Now, got, want)
+			wantCount := m.tick()
+			if got := g.Tick(m.Position); len(got) != wantCount {
+				t.Fatalf("at %s: got questions to %v, want %d", m.Now, got, wantCount)
 			}
 
 			for range random.IntN(3) {
 				from := m.Members[1+random.IntN(len(m.Members)-1)].Key
 				a := progressNear(random, m.Own)
 
-				if got, want := g.Take(m.Position, from, a), m.take(from, a); !slices.Equal(got, want) {
+				want := m.take(from, a)
+				if got := g.Take(m.Position, from, a); !slices.Equal(got, want) {
 					t.Fatalf("at %s with %+v, after %+v: got questions to %v, want %v", m.Now, m.Own, a, got, want)
 				}
 			}
 
-			if got, want := g.Find(m.Now, m.Own), m.finding(); got != want || g.Front() != m.front() {
+			want := m.finding()
+			if got := g.Find(m.Now, m.Own); got != want || g.Front() != m.front() {
 				t.Fatalf("at %s: got %+v and the front %+v, want %+v and %+v", m.Now, got, g.Front(), want, m.front())
 			}
 		}

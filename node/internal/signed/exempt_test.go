@@ -13,6 +13,7 @@ var exempt = map[string]string{
 	`chain/internal/settling\.planner`:                computes,
 	`chain/wallet\.Client`:                            computes,
 	`cli/internal/clearing\.\w+`:                      computes,
+	`cli/internal/execkey\.Key`:                       computes,
 	`clients/go/peers\.Peers`:                         computes,
 	`intent\.KeyCache`:                                computes,
 	`leader\.SecretKey`:                               computes,
