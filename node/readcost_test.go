@@ -160,6 +160,7 @@ func readRequests() map[string][]string {
 		"/api/user/nonce":       {"/api/user/nonce?wallet={key}"},
 		"/item/{issuer}/{name}": {"/item/{issuer}/{name}?after=3"},
 		"/find":                 {"/find?q={signature}", "/find?q={cid}"},
+		"/ipfs/{cid}":           {"/ipfs/{cid}?format=raw"},
 	}
 }
 
@@ -177,7 +178,7 @@ func unmeasuredReads() map[string]string {
 		"/api/sign-in":                        "it is for operators, and reads nothing that is stored",
 		"/api/voids/{height}/{generation}":    "it reads one void by its key",
 		"/api/vault/transactions/{signature}": "it asks Solana for one status",
-		"/api/vault/wallets/{key}":            "it asks Solana for entries by their numbers, or else for the newest page",
+		"/api/vault/wallets/{key}":            "it asks Solana for entries by their numbers, or by a bounded search",
 		"/api/vault/wallets/{key}/items":      "it asks Solana for the wallet's own tokens",
 	}
 }
