@@ -98,7 +98,7 @@ export class Shop {
    * @param {string} name
    */
   #kindOf(name) {
-    return keyOf(name, this.#catalogue.keys) ?? name.replace(/(?<=\D)\d+$/, '');
+    return keyOf(name, this.#catalogue.keys) ?? name.replace(/(\D)\d+$/, '$1');
   }
 
   /**
