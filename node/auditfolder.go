@@ -72,7 +72,8 @@ func assembleWatcher(ctx context.Context, c *core) (v chainLayer, err error) {
 		return v, err
 	}
 
-	if v.intake, err = openIntake(ctx, links); err != nil {
+	v.intake, err = openIntake(ctx, links)
+	if err != nil {
 		return v, err
 	}
 
@@ -82,7 +83,8 @@ func assembleWatcher(ctx context.Context, c *core) (v chainLayer, err error) {
 		return v, nil
 	}
 
-	if v.watcher, v.settler, err = openVault(v.intake, nil); err != nil {
+	v.watcher, v.settler, err = openVault(v.intake, nil)
+	if err != nil {
 		return v, err
 	}
 

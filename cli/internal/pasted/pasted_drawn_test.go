@@ -39,7 +39,7 @@ func randomValues(t *testing.T, random *rand.Rand) []value {
 		{args: []string{base58.Encode(key)}, secretAfter: all},
 		{args: []string{hex.EncodeToString(key)}, secretAfter: all},
 		{args: []string{base64.StdEncoding.EncodeToString(key)}, secretAfter: all},
-		{args: strings.Fields(fmt.Sprint(key)), secretAfter: all},
+		{args: strings.Fields(fmt.Sprintf("%d", key)), secretAfter: all},
 		{args: []string{strings.Join(words, " ")}, secretAfter: all},
 		{args: []string{string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key}))}, secretAfter: all},
 		{args: words, secretAfter: all},
