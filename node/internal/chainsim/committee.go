@@ -27,6 +27,8 @@ type decision struct {
 	settle.Job
 
 	at time.Duration
+	// refilledAt is when an empty fee payer was refilled for this height, or 0.
+	refilledAt time.Duration
 	// hopeless is set if the vault cannot apply one of its chunks.
 	hopeless bool
 	spent    map[*node]*spending

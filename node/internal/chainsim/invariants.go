@@ -33,6 +33,7 @@ func MostSigned(chunks int, after, poll time.Duration) int {
 type spending struct {
 	starts int
 	signed int
+	refill uint64         // refill is what its payer has received since the decision, in lamports.
 	raised []*Transaction // raised has those at a price above the usual cap, since it has had its disk.
 }
 
@@ -150,17 +151,40 @@ func (w *world) checkRaised(n *node, s *spending) {
 	case w.file.Params.Slice == 0:
 		w.fail("%s raises its bid on a network without a window", n.name)
 	case countHad(n.endpoints, Fault.hoards) > 1:
-	case fees > w.funds/2:
-		w.fail("%s has signed raised fees of %d lamports, and had %d", n.name, fees, w.funds)
+	case fees > (w.funds+s.refill)/2:
+		w.fail("%s has signed raised fees of %d lamports, and had %d", n.name, fees, w.funds+s.refill)
 	case fees > w.funds/4:
 		w.Reach(HalfOfAllowance)
 	}
 }
 
+// refillEmptyPayer plays the operator of a preyed node, whose endpoint can use up its little SOL by fees at the usual
+// prices (docs/runbooks/settlement-lag.md). It does so once per height, and only when that height is late.
+func (w *world) refillEmptyPayer(d *decision) {
+	const emptyBelow = 2_000_000 // Lamports for the account's rent and one large fee.
+
+	n := w.nodes[0]
+	isLate := w.now > d.at+settleTime
+
+	if !w.preyed || !isLate || d.refilledAt != 0 || w.cluster.accounts[n.payer].Lamports >= emptyBelow {
+		return
+	}
+
+	refill := w.funds - w.cluster.accounts[n.payer].Lamports
+
+	w.note("%s has an empty fee payer, which is refilled", n.name)
+	w.cluster.SetBalance(n.payer, w.funds)
+
+	d.refilledAt = w.now
+	d.spent[n].refill = refill
+}
+
 // checkProgress ends the run when nothing is left that must happen, and fails it when that has taken too long.
 func (w *world) checkProgress() {
 	if d := w.decided; d != nil && w.isHeld(d) {
-		if w.busy = w.now; w.now > max(w.span, w.crowd, d.at)+followTime+settleTime {
+		w.refillEmptyPayer(d)
+
+		if w.busy = w.now; w.now > max(w.span, w.crowd, d.at, d.refilledAt)+followTime+settleTime {
 			w.fail("height %d has not settled", d.Header.Height)
 		}
 
