@@ -114,11 +114,30 @@ func (c *Client) recheck(ctx context.Context, kept *IntentStatus, arrived time.T
 		return cannotTell
 	}
 
-	if node, err := c.Status(ctx); err != nil || !node.Synced || node.Chain.Time <= arrived.Unix() {
+	if !c.hasReadChainSince(ctx, arrived) {
 		return cannotTell
 	}
 
 	return denied
+}
+
+// hasReadChainSince reports whether the node is synced, with a view of the chain that is newer than a moment. Its times
+// are whole seconds, so an equal time counts only if the node was not running before that second.
+func (c *Client) hasReadChainSince(ctx context.Context, moment time.Time) bool {
+	type progress struct {
+		Synced  bool
+		Started int64
+		Chain   struct{ Time int64 }
+	}
+
+	node, err := get[progress](ctx, c, "/api/status")
+	if err != nil || !node.Synced {
+		return false
+	}
+
+	second := moment.Unix()
+
+	return node.Chain.Time > second || (node.Chain.Time == second && node.Started >= second)
 }
 
 // checkReached returns an error if the node may not have followed the chain up to a time, in Unix seconds. A node that

@@ -44,6 +44,10 @@ func (p *payer) recheckAt(reference string, nodes ...string) bool {
 			w.WriteHeader(http.StatusGatewayTimeout)
 		case r.URL.Host == "failing":
 			w.WriteHeader(http.StatusBadGateway)
+		case r.URL.Path == "/api/status" && r.URL.Host == "restored": // It started in the second of the receipt.
+			fmt.Fprintf(w, `{"synced": true, "started": %d, "chain": {"time": %[1]d}}`, chainTime-60)
+		case r.URL.Path == "/api/status" && r.URL.Host == "stuck": // It stopped following in that second.
+			fmt.Fprintf(w, `{"synced": true, "started": %d, "chain": {"time": %d}}`, chainTime-61, chainTime-60)
 		case r.URL.Path == "/api/status":
 			fmt.Fprintf(w, `{"synced": %t, "chain": {"time": %d}}`, r.URL.Host != "starting", chainTime)
 		case r.URL.Host == "limiting":
@@ -77,7 +81,7 @@ func TestOnlyANodeThatIsInStepUndoesASettledReference(t *testing.T) {
 	for nodes, want := range map[string]State{
 		"well": Pending, "frozen well": Pending, "pruned lagging well": Pending, "well frozen": Pending,
 		"frozen": Settled, "failing": Settled, "lagging": Settled, "starting": Settled, "pruned": Settled,
-		"well confirming": Settled,
+		"well confirming": Settled, "restored": Pending, "stuck": Settled,
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			p := newPayer(t)
