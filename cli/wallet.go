@@ -321,7 +321,7 @@ func (t *vaultClient) canPay(ctx context.Context, cost uint64) error {
 
 // approve checks that the payer has cost lamports, then shows what is about to be signed and asks.
 func (t *vaultClient) approve(ctx context.Context, yes bool, cost uint64, show func(io.Writer)) error {
-	if wallet.IsKeyless(t.key) { // Its own tools ask, and whoever executes the message pays the fee.
+	if wallet.IsKeyless(t.key) { // Its own tools ask for approval, and the executor pays the fee.
 		return t.a.confirm(ctx, true, show)
 	}
 

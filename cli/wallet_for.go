@@ -25,7 +25,7 @@ type ownerFlags struct {
 type messageView struct {
 	Wallet  intent.Key `json:"wallet"`
 	Message string     `json:"message"` // Message is in base58.
-	// Next is set if the message is only a first step, and says how to go on once it has run.
+	// Next is set if the message is only a first step, and explains how to continue once it has run.
 	Next string `json:"next,omitempty"`
 }
 

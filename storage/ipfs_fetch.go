@@ -181,7 +181,7 @@ func (f *IPFS) receive(ctx context.Context, missing map[cid.Cid]bool, fromPeers 
 	return nil
 }
 
-// peersCause says why a block has not come from a peer.
+// peersCause explains why a block has not come from a peer.
 func (f *IPFS) peersCause() string {
 	if len(f.cfg.Host.Network().Peers()) == 0 {
 		return "no peer is connected"

@@ -48,7 +48,7 @@ type Key struct {
 
 	mu     sync.Mutex
 	signed *lru.Cache[string, solana.Signature]
-	// failed has the first error for each argument. Whoever declines one row of a payout is not asked for the others.
+	// failed has the first error for each argument. A user who declines one row of a payout is not asked again.
 	failed map[string]error
 }
 
