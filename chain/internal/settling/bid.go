@@ -62,6 +62,13 @@ func (c *Config) urgency(j *Job, v *vault.Vault, now vault.Clock, latest int64) 
 	return part
 }
 
+// noteExpiry doubles the price of a job's next transactions. bid caps it.
+func (j *Job) noteExpiry() {
+	j.expired = true
+	j.stuck = step{}
+	j.price = min(max(2*j.price, basePrice), HighestPrice)
+}
+
 // bid returns the price of a job's next transactions, given its cap. Once the cap has risen, a job whose transaction
 // has expired offers all of it: each expiry takes a minute or more, so doubling would come too late.
 func (c *Config) bid(j *Job, limit uint64) uint64 {

@@ -44,8 +44,9 @@ func (r *rotation) advance(now time.Time, j *Job, poll time.Duration, sources in
 		}
 	case now.After(j.turnEnds) && sources > 1:
 		// A transaction of the last turn that cannot land may take a whole turn to expire.
-		if slices.ContainsFunc(j.sent, func(t sent) bool { return !t.landed }) {
+		if i := slices.IndexFunc(j.sent, func(t sent) bool { return !t.landed }); i >= 0 {
 			length *= 2
+			j.stuck = j.sent[i].What
 		}
 
 		j.turnEnds = now.Add(length)

@@ -60,6 +60,10 @@ type Job struct {
 	// expired is set once a transaction of the job has expired.
 	expired bool
 
+	// stuck is the first step whose transaction was in no block at the end of a turn, and is zero after an expiry. The
+	// next endpoint can hide that expiry, so a second transaction for this step counts as one.
+	stuck step
+
 	// turnEnds is when the next endpoint gets its turn, and overdue is set once one turn has passed.
 	turnEnds time.Time
 	overdue  bool

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/gagliardetto/solana-go"
 	"github.com/gagliardetto/solana-go/rpc"
@@ -17,6 +18,10 @@ import (
 
 // sendAll sends what can go at once, on one blockhash, at a price of at most limit. The chain lacks so many calls.
 func (m *Machine) sendAll(sc *routine.Scope, j *Job, drafts []draft, calls int, limit uint64) error {
+	if slices.ContainsFunc(drafts, func(d draft) bool { return d.what == j.stuck }) {
+		j.noteExpiry()
+	}
+
 	var hash *rpc.LatestBlockhashResult
 
 	var err error

@@ -63,8 +63,7 @@ func (m *Machine) trackOne(j *Job, t *sent, v *rpc.SignatureStatusesResult, heig
 
 	switch {
 	case v == nil && height > t.Valid:
-		j.expired = true
-		j.price = min(max(2*j.price, basePrice), HighestPrice) // sendAll caps it
+		j.noteExpiry()
 		m.cfg.Logger.Info("settler: a transaction expired", "height", j.header.Height, "step", t.What)
 		return false
 
