@@ -49,7 +49,8 @@ func (r *reader) read(sc *routine.Scope, source int, l listed) reading {
 }
 
 // readAnywhere reads a transaction from a source, or where that fails from another one. It makes no difference whose
-// it is, because its events must meet the accounts.
+// it is, because its events must meet the accounts. But a quick liar could spoil every replay of a slow source, so one
+// that reads alone uses up its own attempts first. wait is 0 in the last attempt.
 func (r *reader) readAnywhere(sc *routine.Scope, source int, l listed, wait time.Duration) reading {
 	var failures []error
 
@@ -82,6 +83,10 @@ func (r *reader) readAnywhere(sc *routine.Scope, source int, l listed, wait time
 
 		if i == source {
 			x.final = errors.Is(err, chain.ErrUnsupportedTransaction)
+		}
+
+		if r.alone && x.again && wait > 0 && i == source {
+			break
 		}
 	}
 
