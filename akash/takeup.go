@@ -15,12 +15,12 @@ import (
 	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
-// How a home takes up a lease that it has not made. The operator's file may differ from what runs, and an update that
-// moves the node's home gives it new keys. So the record follows the provider's manifest, and stays marked until a file
-// that matches the manifest has been sent.
+// This file lets a home adopt ("take up") a running lease that it did not create. The operator's SDL file may differ
+// from what runs, and an update that moves the node's home directory gives the node new keys. So the saved State
+// describes the provider's manifest, and State.TakenUp stays set until a file that matches the manifest has been sent.
 
-// TakesUp reports whether AdoptDSeq names a lease for [Deployer.TakeUp]: the home has no deployment, or it has taken up
-// this one with the same file, and has sent nothing since.
+// TakesUp reports whether [Deployer.TakeUp] applies. AdoptDSeq must be set, and the home must either have no
+// deployment, or have taken up this one with the same file and sent nothing since.
 func (d *Deployer) TakesUp() bool {
 	s, err := d.recorded()
 
@@ -36,18 +36,18 @@ func (d *Deployer) TakeUp(ctx context.Context, agree func(lease LeaseID, unfit e
 		return err
 	}
 
-	lot, err := d.lotToTakeUp(ctx)
+	info, err := d.deploymentToTakeUp(ctx)
 	if err != nil {
 		return err
 	}
 
-	lease := lot.ActiveLease()
+	lease := info.ActiveLease()
 	s := &State{
 		API: d.Console.base, Stage: stageLeased, DSeq: lease.ID.DSeq, Lease: &lease.ID, SDL: storable(d.SDL),
 		TakenUp: digest(storable(d.SDL)), Hosts: lease.Status.hosts(), Reported: lease.Status.generation(),
 	}
 
-	unfit := d.compareWithRunning(ctx, s, lot)
+	unfit := d.compareWithRunning(ctx, s, info)
 	if errors.Is(unfit, errOtherServices) || ctx.Err() != nil {
 		return errors.Join(unfit, ctx.Err())
 	}
@@ -61,6 +61,7 @@ func (d *Deployer) TakeUp(ctx context.Context, agree func(lease LeaseID, unfit e
 	}
 	defer release()
 
+	// Another process may have saved a deployment before the lock was taken.
 	if !d.TakesUp() {
 		return usererr.Input.Errorf("this home has a deployment already; take the lease up in another home (--home)")
 	}
@@ -68,13 +69,13 @@ func (d *Deployer) TakeUp(ctx context.Context, agree func(lease LeaseID, unfit e
 	return s.save(d.Home)
 }
 
-// lotToTakeUp returns the deployment of AdoptDSeq, which has an active lease.
-func (d *Deployer) lotToTakeUp(ctx context.Context) (*DeploymentInfo, error) {
+// deploymentToTakeUp returns the deployment of AdoptDSeq, which has an active lease.
+func (d *Deployer) deploymentToTakeUp(ctx context.Context) (*DeploymentInfo, error) {
 	if !dseqShape.MatchString(d.AdoptDSeq) {
 		return nil, usererr.Input.Errorf("--dseq %s: give the deployment's number, as the Console shows it", d.AdoptDSeq)
 	}
 
-	lot, err := d.Console.Deployment(ctx, d.AdoptDSeq)
+	info, err := d.Console.Deployment(ctx, d.AdoptDSeq)
 	if errors.Is(err, ErrGone) {
 		return nil, usererr.Input.Errorf("--dseq %s: this API key shows no such deployment. Check the number in the "+
 			"Console, and use a key of its project. If you have no deployment yet, leave --dseq out to have one made",
@@ -84,24 +85,24 @@ func (d *Deployer) lotToTakeUp(ctx context.Context) (*DeploymentInfo, error) {
 		return nil, err
 	}
 
-	switch lease := lot.ActiveLease(); {
-	case lease == nil, lot.Deployment.State != stateActive:
-		return nil, d.Console.withStopped(ctx, lot, usererr.Check.Errorf("deployment %s is %s, and has no running "+
-			"lease to take up; see it at https://console.akash.network", d.AdoptDSeq, lot.Deployment.State))
+	switch lease := info.ActiveLease(); {
+	case lease == nil, info.Deployment.State != stateActive:
+		return nil, d.Console.withStopped(ctx, info, usererr.Check.Errorf("deployment %s is %s, and has no running "+
+			"lease to take up; see it at https://console.akash.network", d.AdoptDSeq, info.Deployment.State))
 	case d.Provider != "" && d.Provider != lease.ID.Provider:
 		return nil, usererr.Input.Errorf("--provider %s: deployment %s is leased from %s; leave --provider out",
 			d.Provider, d.AdoptDSeq, lease.ID.Provider)
 	default:
-		return lot, nil
+		return info, nil
 	}
 }
 
-// errOtherServices means that a file cannot be that of a lease.
+// errOtherServices means that the file and the lease have different service names, so they do not belong together.
 var errOtherServices = usererr.Input.Errorf("the lease runs other services than the file")
 
 // compareWithRunning makes s describe the containers that the provider runs. It returns an error unless the operator's
-// file keeps their homes, their mounts, the names of their leased addresses and the lease's safeguards.
-func (d *Deployer) compareWithRunning(ctx context.Context, s *State, lot *DeploymentInfo) error {
+// file keeps their homes, their mounts, the names of their leased addresses, and the lease's min_window and tee.
+func (d *Deployer) compareWithRunning(ctx context.Context, s *State, info *DeploymentInfo) error {
 	running, err := d.Console.runningServices(ctx, *s.Lease)
 	if err != nil {
 		return fmt.Errorf("the file's home and mounts are not checked, so it is not sent: %w; try again later", err)
@@ -118,7 +119,7 @@ func (d *Deployer) compareWithRunning(ctx context.Context, s *State, lot *Deploy
 			errOtherServices, sortedKeys(running), names)
 	}
 
-	faults := []error{checkSameSafeguards(lot.Stored, file)}
+	faults := []error{checkSameSafeguards(info.Stored, file)}
 
 	for _, name := range names {
 		next := file.Services[name]
@@ -128,14 +129,15 @@ func (d *Deployer) compareWithRunning(ctx context.Context, s *State, lot *Deploy
 		faults = append(faults, checkSameVolume(now, next))
 	}
 
-	suffix, renamed := suffixOf(file.Services, running)
+	suffix, suffixErr := suffixOf(file.Services, running)
 	s.Suffix = suffix
 
-	return errors.Join(append(faults, renamed, s.recordRunning(file))...)
+	return errors.Join(append(faults, suffixErr, s.recordRunning(file))...)
 }
 
-// asRunning returns a service of the operator's file with the container that runs. A value that the file does not
-// have may be a secret, so only its digest is kept.
+// asRunning returns svc with the image, command, arguments, storage and environment of the running container. An
+// environment value that differs from the file's may be a secret, so only its digest is kept. PARADOX_HOME and
+// AnnounceEnv stay readable, because the node's home and addresses are read from them.
 func (d *Deployer) asRunning(svc, running Service) Service {
 	written := variables(svc.Env)
 
@@ -173,7 +175,8 @@ func (s *State) recordRunning(running *SDL) error {
 		announced, _, _ = strings.Cut(running.Services[name].argument(announceFlag), ",")
 	}
 
-	for name, svc := range running.Services { // The addresses are the deployer's, and follow the lease's.
+	// State.SDL omits the announced addresses, because the deployer derives them from the lease.
+	for name, svc := range running.Services {
 		svc.Env = slices.DeleteFunc(svc.Env, func(e string) bool { return strings.HasPrefix(e, AnnounceEnv+"=") })
 		running.Services[name] = svc
 	}
@@ -200,8 +203,8 @@ func checkSameVolume(running, next Service) error {
 	return nil
 }
 
-// checkSameSafeguards returns ErrFixed if a file has another min_window or tee than the Console's copy, if there is
-// one. No update changes them, so the file would promise what the lease lacks.
+// checkSameSafeguards returns ErrFixed if the file's min_window or tee differs from the Console's stored copy. An
+// update cannot change these settings, so the file would promise what the lease lacks.
 func checkSameSafeguards(stored *Definition, file *SDL) error {
 	var leased SDL
 	if stored == nil || yaml.Unmarshal([]byte(stored.SDL), &leased) != nil || len(leased.Services) == 0 {
@@ -224,7 +227,7 @@ func checkSameSafeguards(stored *Definition, file *SDL) error {
 	return nil
 }
 
-// mounts returns where a service has its volumes, by their names.
+// mounts returns the mount paths of a service's volumes, by volume name.
 func (svc Service) mounts() map[string]string {
 	out := map[string]string{}
 	for name, m := range svc.Params.Storage {
@@ -234,7 +237,8 @@ func (svc Service) mounts() map[string]string {
 	return out
 }
 
-// suffixOf returns the State.Suffix with which a file's leased addresses have the names of those that run.
+// suffixOf returns the State.Suffix that turns the names of the file's leased addresses into the names in the running
+// lease. It returns ErrFixed if no suffix does.
 func suffixOf(file, running map[string]Service) (suffix string, err error) {
 	written := addressNames(file)
 	leased := addressNames(running)

@@ -23,8 +23,8 @@ import (
 // signingWait is how long a signing program may take without --timeout. A person may have to unlock a device.
 const signingWait = 2 * time.Minute
 
-// programOf returns the program that the value of --key or --payer names. A file of that name comes first. Nothing but
-// the command line may be passed here.
+// programOf returns the program in a value exec:PROGRAM of --key or --payer. If a file has the whole value as its name,
+// ok is false and the file is the key. The value must come from the command line, because the program is executed.
 func programOf(flag string) (program string, ok bool) {
 	program, ok = strings.CutPrefix(flag, "exec:")
 	_, err := os.Lstat(flag)
@@ -44,13 +44,13 @@ func givenTimeout(parsed *kong.Context) time.Duration {
 	return 0
 }
 
-// load returns the wallet's signer of texts.
+// load returns a signer that signs texts, such as intents, with the wallet's key.
 func (k keyFlags) load(ctx context.Context, a *app, c *config.Loaded) (client.Signer, error) {
 	key, err := k.signer(ctx, a, c, a.passphrase(ctx, c.PassphraseFile))
 	return execkey.Texts(key), err
 }
 
-// loadWithPayer returns the wallet's signer and that of --payer, which is the same by default.
+// loadWithPayer returns the wallet's signer and the signer of --payer. Without --payer, the wallet is the payer.
 func (k keyFlags) loadWithPayer(
 	ctx context.Context, a *app, c *config.Loaded, payerFlag string,
 ) (key, payer wallet.Signer, err error) {
@@ -66,6 +66,7 @@ func (k keyFlags) loadWithPayer(
 	return key, payer, nil
 }
 
+// signer returns the signing program that --key names, or else the key in the wallet file.
 func (k keyFlags) signer(ctx context.Context, a *app, c *config.Loaded, ask keys.Passphrase) (wallet.Signer, error) {
 	if program, ok := programOf(k.Key); ok {
 		timeout := cmp.Or(a.timeout, signingWait)

@@ -19,13 +19,14 @@ import (
 	"github.com/phantom-paradox/paradox/internal/outward"
 )
 
-// A gateway is one trustless gateway. Its URL can have a key in the user, the path or the query, so errors name only
-// the host.
+// A gateway is one trustless IPFS gateway. Its URL can contain an API key in the userinfo, the path or the query, so
+// errors name only the host.
 type gateway struct {
 	host string
-	// routes has the candidates for the URL that precedes a CID. Once one has delivered a block, only it remains.
+	// routes has the candidate base URLs, to which a CID is appended. It is never empty. Once a candidate has
+	// delivered a block, the others are dropped.
 	routes atomic.Pointer[[]*url.URL]
-	// busy is the last answer that had a Retry-After, or nil.
+	// busy is the last 429 or 503 response that had a valid Retry-After header, or nil.
 	busy atomic.Pointer[busyError]
 }
 
@@ -48,7 +49,8 @@ func parseGateway(address string) (*gateway, error) {
 	})
 	base.RawQuery = strings.Join(append(query, "format=raw"), "&")
 
-	// Services show their gateways with /ipfs/ at the end, but a proxy can also have that as its own prefix.
+	// A URL that ends in /ipfs is ambiguous, so both readings are tried. Hosted services publish their URLs with that
+	// segment included, but it can also be a proxy's own prefix, after which /ipfs comes again.
 	routes := []*url.URL{base.JoinPath("ipfs")}
 	if path.Base(base.Path) == "ipfs" {
 		routes = append(routes, base)
@@ -103,7 +105,8 @@ func (g *gateway) request(ctx context.Context, client *http.Client, route *url.U
 	return data, verify(id, data)
 }
 
-// noteRefusal returns an answer as an error, without the gateway's own words: they can repeat the key.
+// noteRefusal returns a response's status as an error, and marks the gateway busy if it asks for a pause. The error
+// omits the gateway's own text, which could contain the API key.
 func (g *gateway) noteRefusal(res *http.Response) error {
 	err := fmt.Errorf("%d %s", res.StatusCode, http.StatusText(res.StatusCode))
 	if res.StatusCode != http.StatusTooManyRequests && res.StatusCode != http.StatusServiceUnavailable {
@@ -123,7 +126,7 @@ func (g *gateway) noteRefusal(res *http.Response) error {
 	return busy
 }
 
-// parseRetryAfter reads seconds or a date (RFC 9110, 10.2.3) as a wait from one second to gatewayPause.
+// parseRetryAfter reads seconds or a date (RFC 9110, 10.2.3) as a wait, clamped between one second and gatewayPause.
 func parseRetryAfter(text string, now time.Time) (wait time.Duration, ok bool) {
 	if seconds, err := strconv.ParseInt(text, 10, 32); err == nil {
 		wait = time.Duration(seconds) * time.Second

@@ -10,7 +10,8 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
-// signerOf returns a private key as a signer, and nil for nil.
+// signerOf returns a private key as a Signer. A nil key becomes a nil interface, which a plain conversion would not
+// give, so that the methods with an optional payer can test for nil.
 func signerOf(key solana.PrivateKey) Signer {
 	if key == nil {
 		return nil

@@ -35,8 +35,8 @@ func newPoster(ctx context.Context, callers int) poster {
 	return poster{http: &http.Client{Transport: outward.NewNodeTransport(direct, http.ProxyFromEnvironment)}}
 }
 
-// post submits a list once, to the node with a base URL. The error is a [client.Problem] if the node has answered
-// without a result for each intent.
+// post submits a list to the node at the base URL node, and does not retry. It returns a [client.Problem] if the
+// node's response does not have one result for each intent.
 func (p poster) post(ctx context.Context, node string, list []*intent.Signed) ([]client.Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, postTimeout)
 	defer cancel()

@@ -19,15 +19,15 @@ import (
 	"github.com/phantom-paradox/paradox/wire"
 )
 
-// lockName is the file that keeps two exports apart.
+// lockName is the lock file that prevents two exports from writing to one folder at the same time.
 const lockName = ".lock"
 
 // A Result describes a folder after an export.
 type Result struct {
 	Folder audit.Folder `json:"folder"`
-	// Height is the node's newest settled height. The folder has all up to it, except those of Missing.
+	// Height is the node's newest settled height. The folder has every height up to it, except those in Missing.
 	Height uint64 `json:"height"`
-	// Added counts the files that were written, and Repaired those of them that have replaced a damaged one.
+	// Added counts the files that were written. Repaired counts those among them that replaced a damaged file.
 	Added    int `json:"added"`
 	Repaired int `json:"repaired"`
 	// Synced is false if the network may have settled more heights than the node knows.
@@ -94,7 +94,8 @@ type exporter struct {
 	node    *client.Client
 	network intent.Hash
 	timeout time.Duration
-	// lacksThrough is the end of the node's last gap that was met. No height up to it is asked for any more.
+	// lacksThrough is the last height of the latest gap that the node has reported, or 0. It is at most Height. No
+	// height up to it is requested again.
 	lacksThrough uint64
 }
 
@@ -104,13 +105,13 @@ func (e *exporter) run(ctx context.Context) error {
 		return err
 	}
 
-	// This refuses the folder of another network before anything is written.
+	// Only the error matters here: it rejects a folder of another network before any height is written.
 	if _, err := e.has(newest); err != nil {
 		return err
 	}
 
 	for done := uint64(0); done < e.Height && ctx.Err() == nil; {
-		// The folder has no files beyond newest, so a gap of the node is skipped there in one step.
+		// The folder has no files beyond newest, so the rest of the node's gap is recorded in one step.
 		if done >= newest && done < e.lacksThrough {
 			e.noteMissing(done+1, e.lacksThrough)
 
@@ -128,7 +129,7 @@ func (e *exporter) run(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// has reports whether the folder has a whole file of a height.
+// has reports whether the folder has an intact file for a height.
 func (e *exporter) has(height uint64) (bool, error) {
 	_, err := e.batchIn(e.Folder.Path(height), height)
 
@@ -142,7 +143,7 @@ func (e *exporter) has(height uint64) (bool, error) {
 	return err == nil, err
 }
 
-// batchIn returns the CID of a file's batch, if the file is a whole export of a height.
+// batchIn returns the CID of a file's batch, if the file is an intact export of the given height.
 func (e *exporter) batchIn(path string, height uint64) (string, error) {
 	export, err := audit.OpenExport(path, e.network, height)
 	if err != nil {
@@ -153,7 +154,7 @@ func (e *exporter) batchIn(path string, height uint64) (string, error) {
 	return export.Header.Batch.String(), export.CheckBlocks()
 }
 
-// complete gives the folder a height, or notes it as missing.
+// complete downloads a height unless the folder has it. If the node lacks it too, it is recorded as missing.
 func (e *exporter) complete(ctx context.Context, height uint64) error {
 	if has, err := e.has(height); has || err != nil {
 		return err
@@ -165,7 +166,8 @@ func (e *exporter) complete(ctx context.Context, height uint64) error {
 		return nil
 	}
 
-	_, before := os.Lstat(e.Folder.Path(height))
+	// A file that exists at this point is damaged, so replacing it counts as a repair.
+	_, statErr := os.Lstat(e.Folder.Path(height))
 
 	err := e.download(ctx, height)
 	if errors.Is(err, client.ErrUnknown) {
@@ -179,14 +181,15 @@ func (e *exporter) complete(ctx context.Context, height uint64) error {
 	}
 
 	e.Added++
-	if !errors.Is(before, fs.ErrNotExist) {
+	if !errors.Is(statErr, fs.ErrNotExist) {
 		e.Repaired++
 	}
 
 	return nil
 }
 
-// endOfGap returns the last height of the gap in which a node's refusal places a height.
+// endOfGap returns the last height of the gap that contains height, according to a node's refusal. It returns height
+// if the refusal lists no such gap.
 func endOfGap(refusal error, height uint64) uint64 {
 	if problem, ok := errors.AsType[*client.Problem](refusal); ok {
 		for _, gap := range problem.Missing {

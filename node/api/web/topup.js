@@ -36,14 +36,14 @@ import { funds, readVault, refreshVault } from "./vault.js";
 /** @typedef {Price & Steps} Order */
 
 /** The longest wait for a deposit, in milliseconds: its lifetime, and a minute for Solana to finalise it. */
-const patience = lifetime + 60_000;
+const depositTimeout = lifetime + 60_000;
 /** The pause between two polls of the balance, in milliseconds. */
-const pause = 1000;
-/** How many of those polls go with one of the chain, to which a node has few calls to spare. */
+const pollInterval = 1000;
+/** The most polls of the balance between two reads of the chain. A node has few RPC calls to spare for those reads. */
 const pollsPerChainRead = 3;
 /** The lamports that a deposit of SOL leaves in the wallet, for fees, rent, and a later withdrawal. */
 const keptLamports = 7_000_000n;
-/** What a rent is rounded up to in a sentence, in lamports. */
+/** The unit to which rent is rounded up for display, in lamports. */
 const milliSol = 1_000_000n;
 
 /** The errors of a transaction that has not gone out, or can no longer land. */
@@ -70,16 +70,17 @@ export function topUpOf({ name, amount, mint }) {
   if (!navigator.locks || !canTransact() || !signsIntents || !funds?.lamports) return 0n;
   if (refusesCluster(connected(), client)) return 0n;
   if (held === undefined || balance === undefined || total <= balance) return 0n;
-  if (held.withdrawal || promisedOf(mint) > 0n) return 0n; // These would take the deposit.
+  if (held.withdrawal || promisedOf(mint) > 0n) return 0n; // A withdrawal or earlier payments would consume it.
 
-  const wraps = mint === wrappedSol && funds.lamports > keptLamports ? funds.lamports - keptLamports : 0n;
+  const wrappable = mint === wrappedSol && funds.lamports > keptLamports ? funds.lamports - keptLamports : 0n;
+  // The wallet may be short only because the deposit for this order has already left it.
   const note = readNote(mint);
   const hasLeftWallet = note?.order === name && isFresh(note);
-  return total - balance <= held.tokens + wraps || hasLeftWallet ? total - balance : 0n;
+  return total - balance <= held.tokens + wrappable || hasLeftWallet ? total - balance : 0n;
 }
 
 /**
- * Returns what the person can expect of a press that deposits.
+ * Returns the text that explains the deposit, and how often the user has to sign.
  * @param {bigint} topUp
  * @param {string} mint
  */
@@ -125,7 +126,7 @@ async function deposit(order, amount, signal) {
     await ensureOpen();
     showStep(move === "open" ? "First, your entry in the vault is opened." : `Depositing ${money(amount, mint)}.`, true);
     showFee(draft);
-    if (sends) note();
+    if (sends) note(); // This wallet signs and sends in one step, so the note must be stored first.
   };
 
   /** @type {import("./paradox.js").Signer["signTransaction"]} */
@@ -148,7 +149,8 @@ async function deposit(order, amount, signal) {
 }
 
 /**
- * Reads how an order stands. The chain is read first, so that a deposit which it shows is either counted or awaited.
+ * Returns the status of an order. The chain is read before the node's state, so a deposit that the chain shows is
+ * either in the balance already, or makes the result "waits".
  * @param {Order} order
  * @returns {Promise<"own" | "ended" | "covered" | "waits" | "short">}
  */
@@ -166,12 +168,12 @@ async function inspect(order) {
 }
 
 /**
- * Waits until an order is no longer held up by something that the network has yet to count.
+ * Polls an order until its status is no longer "waits", and returns that status. It throws after `depositTimeout`.
  * @param {Order} order
  * @param {AbortSignal} signal
  */
 async function settle(order, signal) {
-  for (const end = performance.now() + patience; performance.now() < end; ) {
+  for (const end = performance.now() + depositTimeout; performance.now() < end; ) {
     const found = await inspect(order).catch((error) => {
       if (!isFresh(readNote(order.mint))) throw error;
       return /** @type {const} */ ("waits"); // A lost answer must not end the wait for a deposit.
@@ -181,7 +183,7 @@ async function settle(order, signal) {
 
     showStep("Waiting for the network to count your deposit. The payment comes next.");
     for (let polls = 0; polls === 0 || (polls < pollsPerChainRead && !isCovered(order)); polls++) {
-      await new Promise((resume) => setTimeout(resume, pause));
+      await new Promise((resume) => setTimeout(resume, pollInterval));
       signal.throwIfAborted();
       await readState().catch(() => {});
     }
@@ -192,7 +194,7 @@ async function settle(order, signal) {
 /**
  * Makes the balance cover an order with at most one deposit, and reports whether the order is still to be paid.
  * @param {Order} order
- * @param {bigint} shown
+ * @param {bigint} shown is the deposit that the button has shown. No larger one is made.
  * @param {AbortSignal} signal
  */
 async function cover(order, shown, signal) {
@@ -211,7 +213,7 @@ async function cover(order, shown, signal) {
 }
 
 /**
- * Pays an order that the balance covers. A deposit that was made for it no longer holds up the next one.
+ * Pays an order that the balance covers. It marks the order's deposit as done, so that the next deposit need not wait.
  * @param {Order} order
  */
 async function payCovered(order) {
@@ -244,8 +246,8 @@ async function payCovered(order) {
 }
 
 /**
- * Pays an order, after a deposit of at most what its button has shown. The lock covers the payment too, because that
- * makes the balance short again.
+ * Pays an order, after a deposit of at most `shown`, the amount on its button. The lock is held during the payment too,
+ * because the payment lowers the balance, and another tab would then deposit again.
  * @param {Order} order
  * @param {bigint} shown
  */

@@ -17,7 +17,8 @@ import (
 	"github.com/phantom-paradox/paradox/wire"
 )
 
-// answerTimeout bounds a question. It is long because this node may be the slow one, and a late answer is still true.
+// answerTimeout bounds a request for a member's progress. It is long because this node may be the slow one, and a late
+// answer is still true.
 const answerTimeout = time.Minute
 
 // Peers reaches the members. *gossip.Peers implements it.
@@ -42,8 +43,9 @@ type Config struct {
 // A Monitor compares a node's progress with the members' and the vault's. It is safe for concurrent use.
 type Monitor struct {
 	cfg   Config
-	began time.Time
+	began time.Time // The gauge's monotonic times count from began.
 
+	// mu guards gauge.
 	mu    sync.Mutex
 	gauge *roll.Gauge
 }
@@ -57,12 +59,12 @@ func New(cfg Config) *Monitor {
 type Claim struct {
 	roll.Finding
 
-	// Synced and Why take the place of those in the engine's status.
+	// Synced and Why replace the fields of the same names in the engine's status.
 	Synced bool
 	Why    string
 }
 
-// Claim returns the claim of a node that has a status. A nil monitor repeats the status.
+// Claim returns the engine's status s, corrected if the node has fallen behind. A nil monitor corrects nothing.
 func (m *Monitor) Claim(s *consensus.Status) Claim {
 	c := Claim{Finding: m.find(s), Synced: s.Synced, Why: s.Why}
 	if !s.Synced || c.Finding == (roll.Finding{}) {
@@ -83,12 +85,12 @@ func (m *Monitor) Claim(s *consensus.Status) Claim {
 	return c
 }
 
-// CanVote reports whether a node that has a status could help to decide a fresh proposal, if it has a vote.
+// CanVote reports whether the node, with status s, could vote on a new proposal. It does not check membership.
 func (m *Monitor) CanVote(s *consensus.Status) bool {
 	return !s.Abstains && !s.Stranded && !m.cfg.DiskFull() && m.find(s) == roll.Finding{}
 }
 
-// Front returns the progress that more than a third of the weight has stated.
+// Front returns the furthest progress that members with more than a third of the voting weight have reported.
 func (m *Monitor) Front() roll.Progress {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -111,23 +113,24 @@ func progressOf(s *consensus.Status) roll.Progress {
 	return roll.Progress{Height: s.Height + 1, Seen: s.ClusterTime}
 }
 
-// A reply ends a question.
+// A reply is the outcome of one request for a member's progress: an answer or an error.
 type reply struct {
 	from   intent.Key
 	answer roll.Answer
 	err    error
 }
 
-// Run asks the members until ctx ends. A member has one open question at most, which holds up no other.
+// Run polls the members for their progress until ctx ends. At most one request per member is in flight, and a slow
+// member does not delay the requests to the others.
 func (m *Monitor) Run(ctx context.Context) error {
-	var questions sync.WaitGroup
-	defer questions.Wait()
+	var requests sync.WaitGroup
+	defer requests.Wait()
 
 	ticker := time.NewTicker(roll.Tick)
 	defer ticker.Stop()
 
 	replies := make(chan reply)
-	isOpen := map[intent.Key]bool{}
+	inFlight := map[intent.Key]bool{}
 	wasBehind := false
 
 	for {
@@ -140,15 +143,15 @@ func (m *Monitor) Run(ctx context.Context) error {
 			next = m.tick()
 			wasBehind = m.logChange(wasBehind)
 		case r := <-replies:
-			delete(isOpen, r.from)
+			delete(inFlight, r.from)
 			next = m.take(r)
 		}
 
 		for _, key := range next {
-			if !isOpen[key] {
-				isOpen[key] = true
+			if !inFlight[key] {
+				inFlight[key] = true
 
-				questions.Go(func() { m.ask(ctx, key, replies) })
+				requests.Go(func() { m.ask(ctx, key, replies) })
 			}
 		}
 	}
@@ -163,6 +166,7 @@ func (m *Monitor) ask(ctx context.Context, key intent.Key, replies chan<- reply)
 	}
 }
 
+// tick advances the gauge, and returns the members to ask next.
 func (m *Monitor) tick() []intent.Key {
 	p := m.position()
 
@@ -172,6 +176,7 @@ func (m *Monitor) tick() []intent.Key {
 	return m.gauge.Tick(p)
 }
 
+// take passes a reply to the gauge, and returns the members to ask next.
 func (m *Monitor) take(r reply) []intent.Key {
 	if r.err != nil {
 		m.cfg.Logger.Debug("a member does not report its progress", "key", r.from, "err", r.err)
@@ -196,8 +201,8 @@ func (m *Monitor) position() roll.Position {
 	}
 }
 
-// logChange logs when the node falls behind without the engine's knowledge, and when it has caught up. It reports
-// whether the node is between the two.
+// logChange logs when the node falls behind without the engine's knowledge, and when it has caught up. It returns
+// the next value of wasBehind, which is true from the first of these events until the second.
 func (m *Monitor) logChange(wasBehind bool) bool {
 	s := m.cfg.Status.Status()
 

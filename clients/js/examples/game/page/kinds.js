@@ -1,8 +1,8 @@
 // The rules that the page and the server share: an item's card, and the game's fee.
 
 /**
- * Returns the key of the card that describes an item: its name, or else the longest beginning of
- * that which ends in a hyphen (docs/spec/catalogues.md).
+ * Returns the key of the card that describes an item: the item's name if that is a key, or else
+ * the longest prefix of the name that ends in a hyphen and is a key (docs/spec/catalogues.md).
  * @param {string} name
  * @param {Set<string>} keys
  */
@@ -12,7 +12,7 @@ export function keyOf(name, keys) {
 }
 
 /**
- * Returns the game's fee after a resale.
+ * Returns the game's fee after a resale: `bps` basis points of the price, and at least `least`.
  * @param {bigint} price in base units
  * @param {{ bps: number, least: string }} [rule] by default no fee
  */

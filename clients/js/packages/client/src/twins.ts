@@ -11,7 +11,11 @@ import { refusalIn } from './reports.js';
 const areEqual = (a: Intent, b: Intent): boolean =>
   a.kind === 'pay' && b.kind === 'pay' && a.to === b.to && a.mint === b.mint && a.amount === b.amount && a.memo === b.memo;
 
-/** Returns the equal payment of another outbox that has the nonce of some signatures. `found` saves the search for it. */
+/**
+ * Returns the id of a payment's twin, if it has one: an equal payment that uses the same nonce and was made by another
+ * outbox. `signatures` are the signed versions of the payment, the newest last, and `omitted` has the times of those
+ * that the outbox has not kept. `found` is the intent that uses the nonce, if the caller knows it already.
+ */
 export async function twinOf(
   inquiry: Inquiry, signatures: readonly Intent[], omitted?: readonly number[], found?: Finding,
 ): Promise<IntentId | undefined> {
@@ -29,7 +33,7 @@ export async function twinOf(
   return (await new Glance(settings, signal).at((store) => store.referenceOf(id))) === undefined ? id : undefined;
 }
 
-/** Returns an error of the same kind, which advises a renewal only if the twin is another debt. */
+/** Returns an error of the same kind that names the twin, and advises a renewal only if the user owes both payments. */
 export function withTwin(error: ParadoxError, twin: IntentId): Error {
   const advice = `is that of the equal payment ${twin}, which may be this very one from another device; only if you owe both, renew this one`;
   const refusal = refusalIn(error);
