@@ -141,7 +141,7 @@ func (r *reader) readPage(sc *routine.Scope, in turn, page []listed) ([]reading,
 		case r.cfg.Peers && sc.Since(began) > pageWait:
 			err = errSlow
 		default:
-			out[i] = r.read(sc, in.source, page[i])
+			out[i] = r.read(sc, in.source, page[i], r.replayPolicy())
 
 			if x := &out[i]; x.tx != nil || x.final || r.unreadable[x.id] {
 				r.backlog.shrink(sc.Now())

@@ -31,13 +31,32 @@ func isWorthRepeating(err error) bool {
 	return chain.IsTransient(err) && !errors.Is(err, endpoints.ErrResting) && !errors.Is(err, endpoints.ErrWrongCluster)
 }
 
+// A readPolicy decides whom a read asks after a timeout or another temporary failure of its source.
+type readPolicy int
+
+const (
+	// anySource asks the other sources at once.
+	anySource readPolicy = iota
+	// ownSource asks them only in the last attempt. Otherwise a quick liar could spoil every replay of a slow source.
+	ownSource
+)
+
+// replayPolicy returns the policy for the reads of a replay.
+func (r *reader) replayPolicy() readPolicy {
+	if r.alone {
+		return ownSource
+	}
+
+	return anySource
+}
+
 // read reads a transaction, in up to readAttempts. Each waits twice as long as the one before, and the last as long as
 // the endpoint's client does.
-func (r *reader) read(sc *routine.Scope, source int, l listed) reading {
+func (r *reader) read(sc *routine.Scope, source int, l listed, policy readPolicy) reading {
 	wait := max(leastReadWait, slowRead*r.readTime)
 
 	for range readAttempts - 1 {
-		x := r.readAnywhere(sc, source, l, wait)
+		x := r.readAnywhere(sc, source, l, wait, policy)
 		if !x.again || x.final || sc.Err() != nil {
 			return x
 		}
@@ -45,13 +64,12 @@ func (r *reader) read(sc *routine.Scope, source int, l listed) reading {
 		wait *= 2
 	}
 
-	return r.readAnywhere(sc, source, l, 0)
+	return r.readAnywhere(sc, source, l, 0, anySource)
 }
 
 // readAnywhere reads a transaction from a source, or where that fails from another one. It makes no difference whose
-// it is, because its events must meet the accounts. But a quick liar could spoil every replay of a slow source, so one
-// that reads alone uses up its own attempts first. wait is 0 in the last attempt.
-func (r *reader) readAnywhere(sc *routine.Scope, source int, l listed, wait time.Duration) reading {
+// it is, because its events must meet the accounts.
+func (r *reader) readAnywhere(sc *routine.Scope, source int, l listed, wait time.Duration, policy readPolicy) reading {
 	var failures []error
 
 	x := reading{listed: l}
@@ -85,7 +103,7 @@ func (r *reader) readAnywhere(sc *routine.Scope, source int, l listed, wait time
 			x.final = errors.Is(err, chain.ErrUnsupportedTransaction)
 		}
 
-		if r.alone && x.again && wait > 0 && i == source {
+		if policy == ownSource && i == source && x.again {
 			break
 		}
 	}

@@ -16,7 +16,7 @@ func readBesideAQuickSource(latency time.Duration, alone bool) (x reading) {
 
 	var machine routine.Machine
 
-	machine.Start(func(sc *routine.Scope) { x = r.read(sc, 0, listed{}) })
+	machine.Start(func(sc *routine.Scope) { x = r.read(sc, 0, listed{}, r.replayPolicy()) })
 
 	now := start
 	for out := machine.Step(routine.Input{Now: now}); !out.Done; {
