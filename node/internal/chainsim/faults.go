@@ -53,6 +53,9 @@ func liesToWatchers() []Fault {
 
 func liesToSettlers() []Fault { return []Fault{Rejects, Confirms, Expires, Misleads} }
 
+// liesToWatcher reports whether the fault is a lie to a watcher.
+func (f Fault) liesToWatcher() bool { return slices.Contains(liesToWatchers(), f) }
+
 // hoards reports whether an endpoint with the fault keeps transactions.
 func (f Fault) hoards() bool { return f == Rejects || f == Confirms || f == Expires || f == Misleads }
 

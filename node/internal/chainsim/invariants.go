@@ -15,7 +15,8 @@ const (
 	// settleTime is how long a height can take once the faults have ended: a turn of a minute at each of two endpoints
 	// that lie, the life of a blockhash, and a minute for the takeover and the transactions.
 	settleTime = 4 * time.Minute
-	// followTime is how long a watcher can take after that to have the newest event.
+	// followTime is how long a watcher can take after that to have the newest event, for each of its endpoints that
+	// has lied to it: every liar gets turns of its own, which double.
 	followTime = 2 * time.Minute
 
 	// mostPolls bounds the polls in pollWindow: a burst of 16, ten wake-ups a second, and those of the timer.
@@ -193,7 +194,8 @@ func (w *world) checkProgress() {
 
 	for _, n := range w.nodes {
 		if lacks := n.lacks(); lacks != "" {
-			if w.now > max(w.span, w.busy)+followTime {
+			liars := max(countHad(n.endpoints, Fault.liesToWatcher), 1)
+			if w.now > max(w.span, w.busy)+time.Duration(liars)*followTime {
 				w.fail("%s %s", n.name, lacks)
 			}
 
