@@ -65,7 +65,7 @@ func (c *Config) urgency(j *Job, v *vault.Vault, now vault.Clock, latest int64) 
 // noteExpiry doubles the price of a job's next transactions. bid caps it.
 func (j *Job) noteExpiry() {
 	j.expired = true
-	j.stuck = step{}
+	j.stuck = nil
 	j.price = min(max(2*j.price, basePrice), HighestPrice)
 }
 

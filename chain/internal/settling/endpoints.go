@@ -44,11 +44,11 @@ func (r *rotation) advance(now time.Time, j *Job, poll time.Duration, sources in
 		}
 	case now.After(j.turnEnds) && sources > 1:
 		// A transaction of the last turn that cannot land may take a whole turn to expire.
-		if i := slices.IndexFunc(j.sent, func(t sent) bool { return !t.landed }); i >= 0 {
+		if slices.ContainsFunc(j.sent, func(t sent) bool { return !t.landed }) {
 			length *= 2
-			j.stuck = j.sent[i].What
 		}
 
+		j.handOver(now, poll)
 		j.turnEnds = now.Add(length)
 		j.overdue = true
 		j.refused = 0 // The refusals were the word of the last endpoint.
@@ -83,6 +83,10 @@ func (m *Machine) resend(sc *routine.Scope, j *Job) {
 
 	if !m.spread(sc, due) {
 		deliverAll(sc, m.pool(), due)
+	}
+
+	if len(due) > 0 && j.overdue {
+		m.checkBlockhashes(sc, j)
 	}
 
 	for i := range j.sent {

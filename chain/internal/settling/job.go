@@ -60,9 +60,8 @@ type Job struct {
 	// expired is set once a transaction of the job has expired.
 	expired bool
 
-	// stuck is the first step whose transaction was in no block at the end of a turn, and is zero after an expiry. The
-	// next endpoint can hide that expiry, so a second transaction for this step counts as one.
-	stuck step
+	// stuck has the steps whose transactions were late at the end of a turn, since the last expiry (handover.go).
+	stuck []step
 
 	// turnEnds is when the next endpoint gets its turn, and overdue is set once one turn has passed.
 	turnEnds time.Time
@@ -90,6 +89,9 @@ type sent struct {
 
 	again  time.Time // when the same bytes are sent once more
 	landed bool      // when last asked for, it was in a block
+
+	signed    time.Time // signed is when it was built, and is zero after a restart.
+	inherited bool      // inherited is set once the turn in which it was built has ended.
 }
 
 // sends reports whether a step is under way.

@@ -18,7 +18,7 @@ import (
 
 // sendAll sends what can go at once, on one blockhash, at a price of at most limit. The chain lacks so many calls.
 func (m *Machine) sendAll(sc *routine.Scope, j *Job, drafts []draft, calls int, limit uint64) error {
-	if slices.ContainsFunc(drafts, func(d draft) bool { return d.what == j.stuck }) {
+	if slices.ContainsFunc(drafts, func(d draft) bool { return slices.Contains(j.stuck, d.what) }) {
 		j.noteExpiry()
 	}
 
@@ -75,6 +75,7 @@ func (m *Machine) send(sc *routine.Scope, j *Job, b draft, hash *rpc.LatestBlock
 	}
 
 	t.Valid = hash.LastValidBlockHeight
+	t.signed = sc.Now()
 	t.again = sc.Now().Add(resendAfter)
 
 	j.sent = append(j.sent, *t)
