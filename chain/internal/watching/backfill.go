@@ -15,16 +15,31 @@ import (
 // at about that pace, so slow peers cannot keep the watcher from its endpoints for long.
 const eventWait = time.Second / readRate
 
-// backfill gets the events that no source shows in time from other nodes. It reports whether they were complete.
+// backfill gets the events that no source shows in time from other nodes. It reports whether they were complete. It
+// asks no peer if it has done so a moment ago.
 func (r *replayer) backfill(sc *routine.Scope, good []observation) (bool, error) {
+	if sc.Since(r.backfilled) < historyPause {
+		return false, nil
+	}
+
+	r.backfilled = sc.Now()
 	missing := r.trust.agreedAccount(good).cut.Number - r.log.verified.number()
 	return r.backfillWithin(sc, good, pageWait+time.Duration(min(missing, 1<<30))*eventWait)
 }
 
-// backfillWithin is backfill with a limit on the time that peers may take. It asks no peer if they were
-// asked a moment ago.
+// overtake briefly asks peers for events that a source lists too. It does not start the pause of backfill: that source
+// may turn out to be pruned, and the peers may need more time.
+func (r *replayer) overtake(sc *routine.Scope, good []observation) (bool, error) {
+	if sc.Since(r.historyAsked) < historyPause {
+		return false, nil
+	}
+
+	return r.backfillWithin(sc, good, overtakeWait)
+}
+
+// backfillWithin asks peers for the missing events, with a limit on the time that they may take.
 func (r *replayer) backfillWithin(sc *routine.Scope, good []observation, limit time.Duration) (bool, error) {
-	if !r.cfg.Peers || sc.Since(r.historyAsked) < historyPause {
+	if !r.cfg.Peers {
 		return false, nil
 	}
 

@@ -32,6 +32,7 @@ type replayer struct {
 	gapsInRow    int       // gapsInRow counts the polls in a row that ended before what the accounts show.
 	gapSince     time.Time // gapSince is when the first of them ended.
 	historyAsked time.Time // historyAsked is when peers were last asked for events.
+	backfilled   time.Time // backfilled is when they were last asked without the short limit of overtake.
 
 	starts       []*checkpoint // starts are where a stuck watcher's replays begin, the first one now (rewind.go).
 	kept         *checkpoint   // kept is the end of the stored replay, such as a salvaged one.
@@ -221,7 +222,7 @@ func (r *replayer) replayTo(sc *routine.Scope, t *replay, good []observation) (e
 
 	// Anyone can name the vault in a flood of transactions. One member with a fast endpoint then serves all others.
 	if len(sigs) > r.cfg.ReadBurst {
-		if filled, err := r.backfillWithin(sc, good, overtakeWait); filled || sc.Err() != nil {
+		if filled, err := r.overtake(sc, good); filled || sc.Err() != nil {
 			return err
 		}
 	}
