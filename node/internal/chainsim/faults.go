@@ -56,6 +56,9 @@ func liesToSettlers() []Fault { return []Fault{Rejects, Confirms, Expires, Misle
 // liesToWatcher reports whether the fault is a lie to a watcher.
 func (f Fault) liesToWatcher() bool { return slices.Contains(liesToWatchers(), f) }
 
+// misleadsSettler reports whether an endpoint with the fault can waste its whole turn at a settler.
+func (f Fault) misleadsSettler() bool { return f.hoards() || f == Stands }
+
 // hoards reports whether an endpoint with the fault keeps transactions.
 func (f Fault) hoards() bool { return f == Rejects || f == Confirms || f == Expires || f == Misleads }
 

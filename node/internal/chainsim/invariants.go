@@ -15,9 +15,13 @@ const (
 	// settleTime is how long a height can take once the faults have ended: a turn of a minute at each of two endpoints
 	// that lie, the life of a blockhash, and a minute for the takeover and the transactions.
 	settleTime = 4 * time.Minute
-	// followTime is how long a watcher can take after that to have the newest event, for each of its endpoints that
-	// has lied to it: every liar gets turns of its own, which double.
+	// followTime is how long a watcher can take after that to have the newest event.
 	followTime = 2 * time.Minute
+	// lieTime is added to that for each transaction and each endpoint that has lied to the watcher. The endpoints' turns
+	// double until one is long enough for a whole replay, and a liar wastes its own.
+	lieTime = time.Second
+	// doubledTurns is added to settleTime beside two endpoints that mislead a settler, since both turns can be doubled.
+	doubledTurns = 2 * time.Minute
 
 	// mostPolls bounds the polls in pollWindow: a burst of 16, ten wake-ups a second, and those of the timer.
 	mostPolls  = 16 + 20 + 4
@@ -185,7 +189,7 @@ func (w *world) checkProgress() {
 	if d := w.decided; d != nil && w.isHeld(d) {
 		w.refillEmptyPayer(d)
 
-		if w.busy = w.now; w.now > max(w.span, w.crowd, d.at, d.refilledAt)+followTime+settleTime {
+		if w.busy = w.now; w.now > max(w.span, w.crowd, d.at, d.refilledAt)+w.settleLimit() {
 			w.fail("height %d has not settled", d.Header.Height)
 		}
 
@@ -194,8 +198,7 @@ func (w *world) checkProgress() {
 
 	for _, n := range w.nodes {
 		if lacks := n.lacks(); lacks != "" {
-			liars := max(countHad(n.endpoints, Fault.liesToWatcher), 1)
-			if w.now > max(w.span, w.busy)+time.Duration(liars)*followTime {
+			if w.now > max(w.span, w.busy)+n.followLimit() {
 				w.fail("%s %s", n.name, lacks)
 			}
 
@@ -211,6 +214,22 @@ func (w *world) checkProgress() {
 
 	w.finished = len(w.waiting) == 0
 	w.done = w.done || (w.finished && w.cluster.change == nil)
+}
+
+// settleLimit returns how long a height can take after the faults have ended.
+func (w *world) settleLimit() time.Duration {
+	if slices.ContainsFunc(w.nodes, func(n *node) bool { return countHad(n.endpoints, Fault.misleadsSettler) > 1 }) {
+		return followTime + settleTime + doubledTurns
+	}
+
+	return followTime + settleTime
+}
+
+// followLimit returns how long a node's watcher can take after that to have the newest event.
+func (n *node) followLimit() time.Duration {
+	liars := countHad(n.endpoints, Fault.liesToWatcher)
+
+	return followTime + time.Duration(liars*len(n.w.cluster.history))*lieTime
 }
 
 // isHeld reports whether a node has a decision.
