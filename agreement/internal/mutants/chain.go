@@ -36,7 +36,7 @@ func chainMutants() []mutant {
 		// A settler sends to its first endpoint alone.
 		{"dropped-sends", settling + "endpoints.go",
 			"sources > 1" + also + "if len(sources) < 2 {", "sources < 0" + also + "if true {"},
-		{"expiry-keeps-price", settling + "track.go", "max(2*j.price, basePrice)", "j.price"},
+		{"expiry-keeps-price", settling + "bid.go", "max(2*j.price, basePrice)", "j.price"},
 		{"no-fallback-to-confirmed", "chain/rpc/commitment.go", "next == nil ||", "true ||"},
 		{"later-version-unread", "chain/parts.go", "id.IsSignature() && p.Contradicts(id.Key())", "true"},
 		{"no-quota", settling + "quota.go", "earned-q.signed", "earned"},
