@@ -27,7 +27,7 @@ func (e *Endpoint) latestBlockhash() *rpc.GetLatestBlockhashResult {
 	r := &rpc.LatestBlockhashResult{Blockhash: blockhash(e.tip()), LastValidBlockHeight: uint64(e.tip() + blockhashLife)}
 	if e.fault == Misleads {
 		r = &rpc.LatestBlockhashResult{Blockhash: solana.Hash{1}, LastValidBlockHeight: 1 << 40}
-		if e.since%2 == 0 { // A settler cannot tell that this height is false.
+		if e.since%2 == 1 { // A settler cannot tell that this height is false.
 			r.LastValidBlockHeight = uint64(e.final() + 3*blockhashLife - 10)
 		}
 	}
