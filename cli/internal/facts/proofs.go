@@ -64,12 +64,21 @@ func (f *Facts) prove(ctx context.Context, payments []*paid.Payment) (holds map[
 		}
 
 		if !holds[id.String()] && first == nil {
-			first = fmt.Errorf("%s is listed as a settled payment, but %w; run again, or ask another node with --node",
-				id, client.ErrUnproven)
+			first = f.unprovenError(id)
 		}
 	}
 
 	return holds, first
+}
+
+// unprovenError returns the error for a listed payment without a receipt.
+func (f *Facts) unprovenError(id intent.ID) error {
+	advice := "run again, or ask another node with --node"
+	if f.lastMissing > 0 {
+		advice += "; if the nodes have deleted its height, only an archive has the receipt"
+	}
+
+	return fmt.Errorf("%s is listed as a settled payment, but %w; %s", id, client.ErrUnproven, advice)
 }
 
 func hasSameTerms(a, b *paid.Payment) bool { return a.Transfer == b.Transfer && a.Memo == b.Memo }

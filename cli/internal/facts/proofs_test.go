@@ -2,6 +2,7 @@ package facts
 
 import (
 	"errors"
+	"strings"
 	"testing"
 	"testing/synctest"
 
@@ -62,4 +63,23 @@ func TestAReceiptReplacesAFalseVersionOfAPaymentThatIsListedAsPending(t *testing
 	if got := m.Payments[0]; got.Memo != "INV-1" || got.State != client.Settled {
 		t.Errorf("got %q %s, want INV-1 settled", got.Memo, got.State)
 	}
+}
+
+// All ordinary nodes may have deleted the receipt, and then no other one of them helps.
+func TestAMissingReceiptLeadsToAnArchiveIfTheNodeLacksHeights(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f, err := distantNodes{"liar": {height: 1}}.sources(t, "liar").Read(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		for lastMissing, want := range map[uint64]bool{0: false, 1: true} {
+			f.lastMissing = lastMissing
+
+			got := f.Prove(t.Context(), []*paid.Payment{f.Payment(intent.ID{1})})
+			if !errors.Is(got, client.ErrUnproven) || strings.Contains(got.Error(), "an archive") != want {
+				t.Errorf("without heights up to %d: got %v, want it unproven, and an archive named: %t", lastMissing, got, want)
+			}
+		}
+	})
 }
