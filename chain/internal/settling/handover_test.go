@@ -111,7 +111,7 @@ func TestAFalseBlockhashDoesNotUseUpTheNextEndpointsTurn(t *testing.T) {
 		"the blockhash is unknown": {age: halfTurn, inherited: true, answer: unknown},
 		"it may only be new":       {age: time.Second, inherited: true, answer: unknown, wantOpen: true},
 		"the turn has not ended":   {age: halfTurn, answer: unknown, wantOpen: true},
-		"the step fails for now":   {age: halfTurn, inherited: true, answer: other, wantOpen: true},
+		"the vault rejects a step": {age: halfTurn, inherited: true, answer: other, wantOpen: true},
 		"the endpoint is down":     {age: halfTurn, inherited: true, answer: errors.New("down"), wantOpen: true},
 	} {
 		j := newLateJob(c.age)

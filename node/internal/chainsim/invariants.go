@@ -189,7 +189,9 @@ func (w *world) checkProgress() {
 	if d := w.decided; d != nil && w.isHeld(d) {
 		w.refillEmptyPayer(d)
 
-		if w.busy = w.now; w.now > max(w.span, w.crowd, d.at, d.refilledAt)+w.settleLimit() {
+		w.busy = w.now
+
+		if w.now > max(w.span, w.crowd, d.at, d.refilledAt)+w.settleLimit() {
 			w.fail("height %d has not settled", d.Header.Height)
 		}
 
