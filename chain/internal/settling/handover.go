@@ -13,6 +13,10 @@ import (
 // hide the expiry of its predecessor's transaction, so that the price never rises. And it can leave its successor a
 // transaction with a false blockhash, whose expiry takes longer than that endpoint's turn.
 
+// youngBlockhash is for how long an honest endpoint may not know a blockhash, because it lags or simulates at
+// finalized.
+const youngBlockhash = 30 * time.Second
+
 // isLate reports whether a transaction is in no block after half a turn.
 func (t *sent) isLate(now time.Time, poll time.Duration) bool {
 	return !t.landed && now.Sub(t.signed) >= turnPolls*poll/2
@@ -38,7 +42,7 @@ func (m *Machine) checkBlockhashes(sc *routine.Scope, j *Job) {
 
 	for i := range j.sent {
 		t := &j.sent[i]
-		if !t.inherited || !t.isLate(sc.Now(), m.cfg.Poll) {
+		if !t.inherited || !t.isLate(sc.Now(), m.cfg.Poll) || sc.Since(t.signed) < youngBlockhash {
 			continue
 		}
 

@@ -14,8 +14,9 @@ import (
 )
 
 const (
-	halfTurn  = turnPolls * time.Second / 2
-	lastValid = 400
+	halfTurn         = turnPolls * time.Second / 2
+	lastValid        = 400
+	simulationFailed = -32002
 )
 
 // A lateJob has a certificate under way, at a machine that polls once a second.
@@ -97,8 +98,6 @@ func TestThePriceRisesAlthoughTheNextEndpointHidesTheExpiry(t *testing.T) {
 }
 
 func TestAFalseBlockhashDoesNotUseUpTheNextEndpointsTurn(t *testing.T) {
-	const simulationFailed = -32002
-
 	unknown := &jsonrpc.RPCError{Code: simulationFailed, Message: "Transaction simulation failed: Blockhash not found"}
 	other := &jsonrpc.RPCError{Code: simulationFailed, Message: "Transaction simulation failed: custom program error"}
 
@@ -124,5 +123,19 @@ func TestAFalseBlockhashDoesNotUseUpTheNextEndpointsTurn(t *testing.T) {
 		if got := j.machine.trackOne(j.Job, &j.sent[0], nil, 1); got != c.wantOpen {
 			t.Errorf("%s: got under way %t, want %t", name, got, c.wantOpen)
 		}
+	}
+}
+
+// Half a turn is three seconds at the shortest poll, and an honest endpoint can lag by more than that.
+func TestAShortTurnDoesNotExpireANewBlockhash(t *testing.T) {
+	j := newLateJob(6 * time.Second)
+	j.machine.cfg.Poll = 50 * time.Millisecond
+	j.endTurn()
+
+	unknown := &jsonrpc.RPCError{Code: simulationFailed, Message: "Transaction simulation failed: Blockhash not found"}
+	j.run(unknown, func(sc *routine.Scope) { j.machine.resend(sc, j.Job) })
+
+	if open := j.machine.trackOne(j.Job, &j.sent[0], nil, 1); !open || j.price != basePrice {
+		t.Errorf("got under way %t at a price of %d, want true at %d", open, j.price, basePrice)
 	}
 }
