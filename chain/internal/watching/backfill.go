@@ -15,6 +15,9 @@ import (
 // at about that pace, so slow peers cannot keep the watcher from its endpoints for long.
 const eventWait = time.Second / readRate
 
+// retryShare is the time that a failing source gets for its retries, as a multiple of what the last backfill took.
+const retryShare = 4
+
 // backfill gets the events that no source shows in time from other nodes. It reports whether they were complete. It
 // asks no peer if it has done so a moment ago.
 func (r *replayer) backfill(sc *routine.Scope, good []observation) (bool, error) {
@@ -24,7 +27,16 @@ func (r *replayer) backfill(sc *routine.Scope, good []observation) (bool, error)
 
 	r.backfilled = sc.Now()
 	missing := r.trust.agreedAccount(good).cut.Number - r.log.verified.number()
-	return r.backfillWithin(sc, good, pageWait+time.Duration(min(missing, 1<<30))*eventWait)
+	filled, err := r.backfillWithin(sc, good, pageWait+time.Duration(min(missing, 1<<30))*eventWait)
+	r.retriesUntil = sc.Now().Add(retryShare * sc.Since(r.backfilled))
+
+	return filled, err
+}
+
+// retriesComeFirst reports whether a poll in which a source has failed should end without a backfill. A source can
+// need many polls to get past the transactions that it cannot show, and slow peers would hold up each of them.
+func (r *replayer) retriesComeFirst(now time.Time) bool {
+	return now.Before(r.retriesUntil) && now.Sub(r.historyAsked) < historyPause
 }
 
 // overtake briefly asks peers for events that a source lists too. It does not start the pause of backfill: that source

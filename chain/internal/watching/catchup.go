@@ -33,6 +33,7 @@ type replayer struct {
 	gapSince     time.Time // gapSince is when the first of them ended.
 	historyAsked time.Time // historyAsked is when peers were last asked for events.
 	backfilled   time.Time // backfilled is when they were last asked without the short limit of overtake.
+	retriesUntil time.Time // retriesUntil is when that request may be repeated beside a failing source.
 
 	starts       []*checkpoint // starts are where a stuck watcher's replays begin, the first one now (rewind.go).
 	kept         *checkpoint   // kept is the end of the stored replay, such as a salvaged one.
@@ -144,8 +145,10 @@ func (r *replayer) fallBack(sc *routine.Scope, good []observation, s shortfall) 
 		return nil
 	}
 
-	if filled, err := r.backfill(sc, good); filled || sc.Err() != nil {
-		return err
+	if s.failure == nil || !r.retriesComeFirst(sc.Now()) {
+		if filled, err := r.backfill(sc, good); filled || sc.Err() != nil {
+			return err
+		}
 	}
 
 	if s.gap != nil || s.wrong != nil {
