@@ -7,7 +7,7 @@ version: "2"
 run:
   timeout: 60m # in .ci/run, it gets only the time that tests leave
   modules-download-mode: readonly
-  build-tags: [compat, hostile, image, large, soak, upgrade, validator]
+  build-tags: [compat, hostile, hsm, image, large, soak, upgrade, validator, workbooks]
 
 linters:
   default: none
