@@ -196,7 +196,7 @@ func (k *keyState) isRepeated(first shown, draft *intent.Intent) bool {
 	i := first.signed
 	spent := func(s Session) bool { return s.Key == *i.To && s.Mint == *i.Mint && s.Confirmed && s.isSpent() }
 	revokes := func(r shown) bool { return !r.Stalled() && r.signed.Created >= i.Created }
-	over := first.Stalled() || slices.ContainsFunc(k.revokes, revokes) ||
+	over := first.Stalled() || i.Expires <= draft.Created || slices.ContainsFunc(k.revokes, revokes) ||
 		(first.isHeld() && slices.ContainsFunc(k.listed, spent))
 
 	return !over && sameWish(i.Intent, *draft) && i.Expires-i.Created == draft.Expires-draft.Created

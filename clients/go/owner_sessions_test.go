@@ -95,3 +95,19 @@ func TestAnApprovalIsWithheldIfItsKeyGetsASessionWhileRoomIsMade(t *testing.T) {
 		}
 	})
 }
+
+// A node can list an expired opening as pending until it next sweeps its pool.
+func TestAnExpiredOpeningIsNotContinued(t *testing.T) {
+	p := newPayer(t)
+	first := shown{IntentStatus: &IntentStatus{State: Pending}, signed: &intent.Signed{Intent: p.approval(intent.Key{7})}}
+
+	for later, want := range map[int64]bool{3599: true, 3600: false} {
+		draft := first.signed.Intent
+		draft.Created += later
+		draft.Expires += later
+
+		if got := new(keyState).isRepeated(first, &draft); got != want {
+			t.Errorf("after %d s: got continued %t, want %t", later, got, want)
+		}
+	}
+}

@@ -85,7 +85,8 @@ class Owner:
         for first in opens:
             spent = first.held and any(s.is_of(first.signed) and s.used == s.max_volume for s in listed)
             revoked = any(not r.status.stalled and r.signed["created"] >= first.signed["created"] for r in revokes)
-            if _terms(first.signed) == _terms(draft) and not (first.status.stalled or spent or revoked):
+            expired = first.signed["expires"] <= draft["created"]
+            if _terms(first.signed) == _terms(draft) and not (first.status.stalled or expired or spent or revoked):
                 return first.signed
         return None
 

@@ -5,7 +5,7 @@ import time
 import unittest
 from unittest import mock
 
-from paradox import _owner
+from paradox import Status, _owner
 from paradox.sessions import Session
 
 
@@ -23,3 +23,15 @@ class SpareApprovals(unittest.TestCase):
             self.assertRaisesRegex(_owner.WithheldError, "session_exists"),
         ):
             owner._make_room({"from": "alice", "to": "game", "mint": "mint", "created": now})
+
+
+class RepeatedOpenings(unittest.TestCase):
+    def test_an_expired_one_is_not_continued(self):
+        """A node can list an expired opening as pending until it next sweeps its pool."""
+        first = {"to": "game", "mint": "mint", "created": 0, "expires": 3600}
+        opens = [_owner.Shown(Status("id", "pending"), first)]
+        owner = _owner.Owner(mock.Mock(), mock.Mock())
+
+        with mock.patch.object(_owner.Owner, "_changes", return_value=([], opens, [])):
+            for later, want in ((3599, first), (3600, None)):
+                self.assertEqual(owner.repeated({**first, "created": later, "expires": later + 3600}), want)

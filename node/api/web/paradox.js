@@ -8693,7 +8693,8 @@ var Owner = class {
     await this.cancelAll(revokes.filter(isStalled));
     const isSpent = (s) => isHeld(s) && current?.confirmed === true && current.used === current.maxVolume;
     const isRevoked = (s) => revokes.some((r) => !isStalled(r) && r.intent.created >= s.intent.created);
-    const first = opens.find((s) => termsOf2(s.intent) === termsOf2(draft) && !isStalled(s) && !isSpent(s) && !isRevoked(s));
+    const isOver = (s) => isStalled(s) || s.intent.expires <= draft.created || isSpent(s) || isRevoked(s);
+    const first = opens.find((s) => termsOf2(s.intent) === termsOf2(draft) && !isOver(s));
     if (first !== void 0) {
       return { id: first.id, signed: first.intent, reference: "", node: first.node, state: first.state, resumed: true };
     }

@@ -74,7 +74,8 @@ export class Owner {
 
     const isSpent = (s: Change): boolean => isHeld(s) && current?.confirmed === true && current.used === current.maxVolume;
     const isRevoked = (s: Change): boolean => revokes.some((r) => !isStalled(r) && r.intent.created >= s.intent.created);
-    const first = opens.find((s) => termsOf(s.intent as SessionIntent) === termsOf(draft) && !isStalled(s) && !isSpent(s) && !isRevoked(s));
+    const isOver = (s: Change): boolean => isStalled(s) || s.intent.expires <= draft.created || isSpent(s) || isRevoked(s);
+    const first = opens.find((s) => termsOf(s.intent as SessionIntent) === termsOf(draft) && !isOver(s));
     if (first !== undefined) {
       return { id: first.id, signed: first.intent, reference: '', node: first.node, state: first.state, resumed: true };
     }

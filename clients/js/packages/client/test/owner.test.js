@@ -49,3 +49,18 @@ test('an approval is withheld if its key gets a session while room is made', asy
   await assert.rejects(client.openSession(approval), (error) => error.context.code === 'session_exists');
   assert.deepEqual([...node.intents.values()].map((i) => i.kind), ['revoke']);
 });
+
+// A node can list an expired opening as pending until it next sweeps its pool.
+test('an expired opening is not continued', async () => {
+  for (const [seconds, want] of [[3599, true], [3600, false]]) {
+    const clock = fakeClock();
+    const { node, addresses, fetch } = fakeNodes(['node'], clock);
+    const open = () => createParadoxClient({ nodes: addresses, network: file, fetch, clock }).openSession({ ...approval, lifetime: 3600 });
+
+    const { id } = await open();
+    node.wallet = (wallet) => json({ wallet, sessions: [], pending_sessions: [{ id, key: approval.key }] });
+    clock.time += 1000 * seconds;
+
+    assert.equal((await open()).id === id, want, `continued after ${seconds} s`);
+  }
+});
