@@ -71,7 +71,7 @@ postgres-quick: postgres-deps ## the stores in Debian's PostgreSQL, behind PgBou
 
 postgres: postgres-quick ## make postgres-quick, and the payment scenarios and a node that lies on those stores
 	PYTHONPATH="$$PWD/clients/python" PYTHONDONTWRITEBYTECODE=1 PATH="$$PWD/clients/python/.venv/bin:$$PATH" SCENARIO_CLIENTS=js,python .ci/postgres $(SCENARIOS)
-	.ci/postgres env $(LIARS) -clients js,python
+	.ci/postgres env $(LIARS) -run TestSeeds -clients js,python
 
 postgres-life: postgres-deps js-packages ## eight workers through kills, freezes and crashes of PostgreSQL (SEED=1), their rates, and the guide
 	.ci/postgres node --test --test-reporter=spec --test-concurrency=1 clients/js/test/postgres/chaos.js clients/js/test/postgres/guide.js

@@ -19,6 +19,8 @@ type plot struct {
 	isAlone    bool // isAlone means that the liar is the wallet's only node.
 	isHasty    bool // isHasty means that the user's first repeat does not wait for the network.
 	sellsEarly bool // sellsEarly means that open asks are bought between the calls, and not only after them.
+	// missesAnswer means that the user repeats a new price although its first call has succeeded.
+	missesAnswer bool
 
 	lies lies
 }

@@ -71,6 +71,23 @@ func TestSeeds(t *testing.T) {
 	}
 }
 
+// The first cancel has used the nonce, so the honest nodes refuse the second one, and only the liar reports on it.
+func TestARepeatedNewPriceAtALiarThatTakesEveryCancel(t *testing.T) {
+	needs.Time(t)
+	needs.Unix(t)
+
+	var plots []plot
+
+	for name := range strings.SplitSeq(*clients, ",") {
+		for k, status := range []string{"stalled", "pending"} {
+			told := lies{results: []string{"pending"}, status: status, nonce: truth, history: truth, submits: "at once"}
+			plots = append(plots, plot{seed: uint64(k), client: name, wish: "reprice", missesAnswer: true, lies: told})
+		}
+	}
+
+	newWorld(t, false).tell(t, plots)
+}
+
 func (w *world) tell(t *testing.T, plots []plot) {
 	wallets := w.newWallets(t, plots)
 

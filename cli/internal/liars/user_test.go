@@ -2,7 +2,10 @@ package liars
 
 import (
 	"regexp"
+	"slices"
 	"strings"
+
+	"github.com/phantom-paradox/paradox/intent"
 )
 
 const (
@@ -40,12 +43,26 @@ func (s *story) act(c call) (last outcome) {
 		s.note("%s %s: %s %s", c.Wish, c.Reference, last.End, strings.TrimSpace(last.Text))
 
 		// Nothing proves that an ask is open, so a seller makes sure at another node.
-		if last.End == paid || (last.End == offered && !isAtLiar) || !c.follow(last) {
+		isOffered := last.End == offered && !isAtLiar && !s.isKeptBack() && (k > 0 || !s.missesAnswer)
+		if last.End == paid || isOffered || !c.follow(last) {
 			break
 		}
 	}
 
 	return last
+}
+
+// isKeptBack reports whether only the liar has a new ask of the JavaScript client. That client has no timer, and passes
+// an intent on when its call is repeated.
+func (s *story) isKeptBack() bool {
+	hasSpread := func(i *intent.Signed) bool {
+		return i.Kind == intent.Ask && i != s.oldAsk && slices.ContainsFunc(s.members, func(m member) bool {
+			_, err := m.Intent(s.t.Context(), s.idOf(i))
+			return err == nil
+		})
+	}
+
+	return s.client == "js" && !slices.ContainsFunc(s.liar.signatures(), hasSpread)
 }
 
 // pause is the time after so many calls.

@@ -9695,8 +9695,10 @@ var Intents = class {
         break;
       }
       try {
-        await this.follower.waitFor(cancel.id, old.quantity === void 0 ? "confirmed" : "settled", options?.signal);
-        return cancel;
+        if (await this.takesEffect(cancel, old.quantity === void 0 ? "confirmed" : "settled", options)) {
+          return cancel;
+        }
+        break;
       } catch (error) {
         if (round === maxCancelRounds || !isParadoxError(error, PARADOX_ERROR__CLIENT__DROPPED)) {
           throw error;
@@ -9707,6 +9709,31 @@ var Intents = class {
       throw soldError(intentId(this.settings.network, old));
     }
     return void 0;
+  }
+  /** Waits for a cancel, unless it proves to have come too late. A node can take one for a used nonce, and never end it. */
+  async takesEffect(cancel, state, options) {
+    const over2 = new AbortController();
+    const signal = anySignal(options?.signal, over2.signal);
+    const reached = this.follower.waitFor(cancel.id, state, signal).then(() => true);
+    const lost = this.hasLost(cancel, signal).catch(() => false);
+    try {
+      return await Promise.race([reached, lost.then((isLost) => isLost ? false : reached)]);
+    } catch (error) {
+      if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && await lost) {
+        return false;
+      }
+      throw error;
+    } finally {
+      over2.abort();
+    }
+  }
+  /** Reports whether a second node refuses a cancel, and a receipt shows that another intent has its nonce. */
+  async hasLost({ signed, node }, signal) {
+    const inquiry = this.inquiry({ signal });
+    const question = { path: "/api/intents", body: encodeIntentList([signed]), accept: refusalStatuses, first: node, signal };
+    const code = await this.nodes.secondOpinion(question, (a) => a.objects("results")[0]?.textOr("code", ""), true);
+    const found = code === "nonce_used" ? await new Search(inquiry, [signed]).find() : void 0;
+    return found?.proof?.proof === "other" && !announcesMove(this.settings.network, found.intent);
   }
   /** Throws unless another intent is proven to have the nonce of an ask, and that of each announced successor. */
   async proveUnsold(ask, reference, inquiry, isSuccessor = false) {

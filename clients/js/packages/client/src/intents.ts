@@ -1,7 +1,7 @@
 // The calls of a client that sign intents.
 import {
   createAskIntent, createBuyIntent, createCancelIntent, createIssueIntent, createPayIntent, createRevokeIntent, createSessionIntent,
-  PARADOX_ERROR__CLIENT__DROPPED, intentId, isParadoxError, parseIntentText, parseKey, signingKey,
+  PARADOX_ERROR__CLIENT__DROPPED, PARADOX_ERROR__CLIENT__REFUSED, encodeIntentList, intentId, isParadoxError, parseIntentText, parseKey, signingKey,
 } from '@phantom-paradox/core';
 import type { AskIntent, CancelInput, Intent, IntentFrame, IntentId, Key, Network, Signer } from '@phantom-paradox/core';
 
@@ -25,7 +25,9 @@ import type { Check, SentIntent } from './plan.js';
 import { Search } from './proofs.js';
 import { attemptsOf, isAmong } from './records.js';
 import { refusedError, uncertainError } from './reports.js';
+import { refusalStatuses } from './sender.js';
 import { hasSession } from './sessions.js';
+import { anySignal } from './signals.js';
 import { warnOfStanding } from './standing.js';
 import { fetchStatus } from './status.js';
 import type { IntentStatus } from './status.js';
@@ -267,8 +269,10 @@ export class Intents {
 
       try {
         // Of two asks for tokens both can sell, so there a confirmation, which can become void, is not enough.
-        await this.follower.waitFor(cancel.id, old.quantity === undefined ? 'confirmed' : 'settled', options?.signal);
-        return cancel;
+        if (await this.takesEffect(cancel, old.quantity === undefined ? 'confirmed' : 'settled', options)) {
+          return cancel;
+        }
+        break;
       } catch (error) {
         if (round === maxCancelRounds || !isParadoxError(error, PARADOX_ERROR__CLIENT__DROPPED)) {
           throw error;
@@ -280,6 +284,35 @@ export class Intents {
       throw soldError(intentId(this.settings.network, old));
     }
     return undefined;
+  }
+
+  /** Waits for a cancel, unless it proves to have come too late. A node can take one for a used nonce, and never end it. */
+  private async takesEffect(cancel: SentIntent, state: 'confirmed' | 'settled', options: Abortable | undefined): Promise<boolean> {
+    const over = new AbortController();
+    const signal = anySignal(options?.signal, over.signal);
+    const reached = this.follower.waitFor(cancel.id, state, signal).then(() => true);
+    const lost = this.hasLost(cancel, signal).catch(() => false);
+
+    try {
+      return await Promise.race([reached, lost.then((isLost) => (isLost ? false : reached))]);
+    } catch (error) {
+      // The node may only claim that the cancel is stalled.
+      if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && (await lost)) {
+        return false;
+      }
+      throw error;
+    } finally {
+      over.abort();
+    }
+  }
+
+  /** Reports whether a second node refuses a cancel, and a receipt shows that another intent has its nonce. */
+  private async hasLost({ signed, node }: SentIntent, signal: AbortSignal): Promise<boolean> {
+    const inquiry = this.inquiry({ signal });
+    const question = { path: '/api/intents', body: encodeIntentList([signed]), accept: refusalStatuses, first: node, signal };
+    const code = await this.nodes.secondOpinion(question, (a) => a.objects('results')[0]?.textOr('code', ''), true);
+    const found = code === 'nonce_used' ? await new Search(inquiry, [signed]).find() : undefined;
+    return found?.proof?.proof === 'other' && !announcesMove(this.settings.network, found.intent);
   }
 
   /** Throws unless another intent is proven to have the nonce of an ask, and that of each announced successor. */
