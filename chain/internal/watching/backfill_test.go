@@ -33,11 +33,14 @@ func (s *silence) timeOf(do func(*routine.Scope)) time.Duration {
 
 	s.machine.routines.Start(do)
 
-	for out := s.machine.routines.Step(routine.Input{Now: s.now}); !out.Done; out = s.machine.routines.Step(routine.Input{Now: s.now}) {
+	for {
+		out := s.machine.routines.Step(routine.Input{Now: s.now})
+		if out.Done {
+			return s.now.Sub(began)
+		}
+
 		s.now = out.Wake
 	}
-
-	return s.now.Sub(began)
 }
 
 // poll lets a second pass, and returns how long a poll waits for peers when its long list ends in a shortfall.
