@@ -9722,6 +9722,7 @@ var Intents = class {
       if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && await lost) {
         return false;
       }
+      throwIfAborted2(options?.signal);
       throw error;
     } finally {
       over2.abort();
@@ -9731,9 +9732,14 @@ var Intents = class {
   async hasLost({ signed, node }, signal) {
     const inquiry = this.inquiry({ signal });
     const question = { path: "/api/intents", body: encodeIntentList([signed]), accept: refusalStatuses, first: node, signal };
-    const code = await this.nodes.secondOpinion(question, (a) => a.objects("results")[0]?.textOr("code", ""), true);
-    const found = code === "nonce_used" ? await new Search(inquiry, [signed]).find() : void 0;
-    return found?.proof?.proof === "other" && !announcesMove(this.settings.network, found.intent);
+    for (; ; ) {
+      const code = await this.nodes.secondOpinion(question, (a) => a.objects("results")[0]?.textOr("code", ""), true);
+      const found = code ? await new Search(inquiry, [signed]).find() : void 0;
+      if (found?.proof?.proof !== "rival" || !isTaken(found.status)) {
+        return found?.proof?.proof === "other" && !announcesMove(this.settings.network, found.intent);
+      }
+      await this.settings.clock.sleep(this.settings.pollInterval, signal);
+    }
   }
   /** Throws unless another intent is proven to have the nonce of an ask, and that of each announced successor. */
   async proveUnsold(ask, reference, inquiry, isSuccessor = false) {

@@ -9,7 +9,7 @@ import type { Abortable, ParadoxClient, Wish } from './api.js';
 import { checkWish, idOf, intentIn, wrongArgument } from './arguments.js';
 import type { Identified } from './arguments.js';
 import type { OpenAsk } from './asks.js';
-import { Inquiry } from './bidstatus.js';
+import { Inquiry, isTaken } from './bidstatus.js';
 import type { Settings } from './config.js';
 import { decide } from './fate.js';
 import { submitEscorted } from './escort.js';
@@ -27,7 +27,7 @@ import { attemptsOf, isAmong } from './records.js';
 import { refusedError, uncertainError } from './reports.js';
 import { refusalStatuses } from './sender.js';
 import { hasSession } from './sessions.js';
-import { anySignal } from './signals.js';
+import { anySignal, throwIfAborted } from './signals.js';
 import { warnOfStanding } from './standing.js';
 import { fetchStatus } from './status.js';
 import type { IntentStatus } from './status.js';
@@ -300,6 +300,7 @@ export class Intents {
       if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && (await lost)) {
         return false;
       }
+      throwIfAborted(options?.signal);
       throw error;
     } finally {
       over.abort();
@@ -310,9 +311,16 @@ export class Intents {
   private async hasLost({ signed, node }: SentIntent, signal: AbortSignal): Promise<boolean> {
     const inquiry = this.inquiry({ signal });
     const question = { path: '/api/intents', body: encodeIntentList([signed]), accept: refusalStatuses, first: node, signal };
-    const code = await this.nodes.secondOpinion(question, (a) => a.objects('results')[0]?.textOr('code', ''), true);
-    const found = code === 'nonce_used' ? await new Search(inquiry, [signed]).find() : undefined;
-    return found?.proof?.proof === 'other' && !announcesMove(this.settings.network, found.intent);
+
+    // A rival that a certificate or a confirmation proves soon has a receipt, or becomes void.
+    for (;;) {
+      const code = await this.nodes.secondOpinion(question, (a) => a.objects('results')[0]?.textOr('code', ''), true);
+      const found = code ? await new Search(inquiry, [signed]).find() : undefined;
+      if (found?.proof?.proof !== 'rival' || !isTaken(found.status)) {
+        return found?.proof?.proof === 'other' && !announcesMove(this.settings.network, found.intent);
+      }
+      await this.settings.clock.sleep(this.settings.pollInterval, signal);
+    }
   }
 
   /** Throws unless another intent is proven to have the nonce of an ask, and that of each announced successor. */
