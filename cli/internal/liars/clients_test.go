@@ -94,6 +94,10 @@ func (s *story) command(c call) outcome {
 	success := paid
 	args := []string{"pay", c.Amount, "TUSD", c.To, "--reference=" + c.Reference, "--wait=settled"}
 
+	if c.Renew {
+		args = append(args, "--renew")
+	}
+
 	switch c.Wish {
 	case "reprice":
 		success = offered

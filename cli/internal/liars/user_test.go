@@ -22,7 +22,7 @@ const (
 var (
 	asksAboutTwin    = regexp.MustCompile(`only if (you|another)`)
 	advisesToStop    = regexp.MustCompile(`do not repeat|pay only what is still owed|stays pending until`)
-	advisesRenewal   = regexp.MustCompile(`--retry-failed|renew: true`)
+	advisesRenewal   = regexp.MustCompile(`--retry-failed|with --renew|renew: true`)
 	advisesReference = regexp.MustCompile(`(with|under|use) (another|a new) (--)?reference`)
 )
 
