@@ -12057,20 +12057,37 @@ var Wishes = class {
     const sent = [];
     const outages = [];
     const forProcess = anySignal(signal, timeoutSignal(restartWait));
-    for (const { reference } of (await (shared?.open(await this.time.now(signal)) ?? store.list())).filter(isUnsent)) {
-      await this.resume(reference, await this.time.now(signal), { forCall: signal, forProcess }).then((one) => sent.push(one), unlessOvertaken).catch((cause) => {
-        throwIfAborted2(signal);
-        if (isVerdict(cause)) {
-          onWarning({ node: "", error: new Error(`the outbox's record "${reference}" is not sent: ${cause.message}`, { cause }) });
-        } else {
-          outages.push(cause);
-        }
-      });
-    }
-    if (outages.length > 0) {
-      throw outages[0];
+    try {
+      for (const { reference } of (await (shared?.open(await this.time.now(signal)) ?? store.list())).filter(isUnsent)) {
+        await this.resume(reference, await this.time.now(signal), { forCall: signal, forProcess }).then((one) => sent.push(one), unlessOvertaken).catch((cause) => {
+          throwIfAborted2(signal);
+          if (isVerdict(cause)) {
+            onWarning({ node: "", error: new Error(`the outbox's record "${reference}" is not sent: ${cause.message}`, { cause }) });
+          } else {
+            outages.push(cause);
+          }
+        });
+      }
+      if (outages.length > 0) {
+        throw outages[0];
+      }
+    } catch (error) {
+      await Promise.allSettled(sent.filter((s) => s !== void 0).map((s) => this.reopen(s)));
+      throw error;
     }
     return sent.filter((s) => s !== void 0);
+  }
+  /** Makes a wish without a reference uncertain again, because no caller has learnt that a node has it. */
+  reopen({ reference, id }) {
+    const { store } = this.settings;
+    const update = async () => {
+      const record = await store.get(reference);
+      if (record?.named === false && record.known && hasAttempt(record, id)) {
+        await store.set({ ...record, known: false });
+      }
+    };
+    const limit = timeoutSignal(glanceWait);
+    return this.exclusive(reference, update, { forCall: limit, forProcess: limit });
   }
   /** Sends one record of an earlier run. If another process keeps it, which may be about to be killed, nothing is stored. */
   async resume(reference, now, waits) {

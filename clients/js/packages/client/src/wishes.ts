@@ -126,21 +126,39 @@ export class Wishes {
     const sent: (SentIntent | undefined)[] = [];
     const outages: unknown[] = [];
     const forProcess = anySignal(signal, timeoutSignal(restartWait));
-    for (const { reference } of (await (shared?.open(await this.time.now(signal)) ?? store.list())).filter(isUnsent)) {
-      await this.resume(reference, await this.time.now(signal), { forCall: signal, forProcess }).then((one) => sent.push(one), unlessOvertaken).catch((cause: unknown) => {
-        throwIfAborted(signal);
-        if (isVerdict(cause)) {
-          onWarning({ node: '', error: new Error(`the outbox's record "${reference}" is not sent: ${cause.message}`, { cause }) });
-        } else {
-          outages.push(cause);
-        }
-      });
-    }
+    try {
+      for (const { reference } of (await (shared?.open(await this.time.now(signal)) ?? store.list())).filter(isUnsent)) {
+        await this.resume(reference, await this.time.now(signal), { forCall: signal, forProcess }).then((one) => sent.push(one), unlessOvertaken).catch((cause: unknown) => {
+          throwIfAborted(signal);
+          if (isVerdict(cause)) {
+            onWarning({ node: '', error: new Error(`the outbox's record "${reference}" is not sent: ${cause.message}`, { cause }) });
+          } else {
+            outages.push(cause);
+          }
+        });
+      }
 
-    if (outages.length > 0) {
-      throw outages[0];
+      if (outages.length > 0) {
+        throw outages[0];
+      }
+    } catch (error) {
+      await Promise.allSettled(sent.filter((s) => s !== undefined).map((s) => this.reopen(s)));
+      throw error;
     }
     return sent.filter((s) => s !== undefined);
+  }
+
+  /** Makes a wish without a reference uncertain again, because no caller has learnt that a node has it. */
+  private reopen({ reference, id }: SentIntent): Promise<void> {
+    const { store } = this.settings;
+    const update = async (): Promise<void> => {
+      const record = await store.get(reference);
+      if (record?.named === false && record.known && hasAttempt(record, id)) {
+        await store.set({ ...record, known: false });
+      }
+    };
+    const limit = timeoutSignal(glanceWait);
+    return this.exclusive(reference, update, { forCall: limit, forProcess: limit });
   }
 
   /** Sends one record of an earlier run. If another process keeps it, which may be about to be killed, nothing is stored. */

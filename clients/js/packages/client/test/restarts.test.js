@@ -80,3 +80,27 @@ test('a damaged file stops only the calls that may repeat it', async (t) => {
   }
   assert.equal(paid(alice), 15n);
 });
+
+for (const [name, createStore] of Object.entries({ memory: createMemoryStore, table: createTableStore })) {
+  for (const next of ['another restart', 'an equal call']) {
+    test(`${next} continues what a failed restart has sent (${name})`, async () => {
+      const { device, liar, ledger, clock, moved } = world(0, { status: 502 });
+      const store = createStore();
+      for (const memo of ['first', 'second']) await assert.rejects(device(store).pay({ ...payment, memo }));
+
+      // The node goes down again after one of the two.
+      const submit = liar.submit.bind(liar);
+      liar.submit = (list) => (list[0].memo === 'first' ? ledger.submit(list) : submit(list));
+      await assert.rejects(device(store).resume(), /is signed, and whether/);
+
+      liar.lie = undefined;
+      clock.time += 2000;
+      const client = device(store);
+      const sent = next === 'another restart' ? (await client.resume()).map(({ signed }) => signed.memo) : [];
+      for (const memo of ['first', 'second']) {
+        if (!sent.includes(memo)) await client.pay({ ...payment, memo });
+      }
+      assert.equal(moved(alice), 10n);
+    });
+  }
+}

@@ -67,6 +67,7 @@ class Life {
   async restart (release) {
     this.release = release;
     this.client = this.world.client({ ...this.store }, { create: release.create });
+    const earlierIds = new Set(this.world.state.entries.keys());
     const resumed = await this.client.resume().catch(({ message }) => {
       if (this.isCalm) this.find('failed start', { memo: 'resume', said: message });
     });
@@ -77,6 +78,13 @@ class Life {
       const sent = resumed?.find(({ signed }) => signed.memo === job.memo);
       if (sent && release !== this.subject && !await this.store.get(sent.reference)) job.wish.reference = undefined;
       if (sent && !job.wish.reference) job.sent = sent;
+    }
+
+    // A failed restart of an earlier release loses track of what it has sent, so the user looks that up.
+    if (resumed !== undefined || release === this.subject) return;
+    for (const { id, intent } of this.world.state.entries.values()) {
+      const job = this.jobs.find(({ memo }) => memo === intent.memo);
+      if (job && !job.wish.reference && !earlierIds.has(id)) job.sent = { id, signed: intent };
     }
   }
 
