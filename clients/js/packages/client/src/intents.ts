@@ -27,7 +27,7 @@ import { attemptsOf, isAmong } from './records.js';
 import { refusedError, uncertainError } from './reports.js';
 import { refusalStatuses } from './sender.js';
 import { hasSession } from './sessions.js';
-import { anySignal, throwIfAborted } from './signals.js';
+import { abortable, anySignal, throwIfAborted, timeoutSignal } from './signals.js';
 import { warnOfStanding } from './standing.js';
 import { fetchStatus } from './status.js';
 import type { IntentStatus } from './status.js';
@@ -45,6 +45,9 @@ const maxAskDelay = 30n;
 
 // It allows for a move and a sale of an ask while it is being withdrawn.
 const maxCancelRounds = 3;
+
+// How long the refusal of a cancel waits for a proof that it came too late, in milliseconds.
+const lossWait = 5_000;
 
 /** What runs before a new intent is drafted. */
 interface Steps<I> {
@@ -297,7 +300,7 @@ export class Intents {
       return await Promise.race([reached, lost.then((isLost) => (isLost ? false : reached))]);
     } catch (error) {
       // The node may only claim that the cancel is stalled.
-      if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && (await lost)) {
+      if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && (await abortable(lost, timeoutSignal(lossWait)).catch(() => false))) {
         return false;
       }
       throwIfAborted(options?.signal);
