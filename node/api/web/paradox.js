@@ -9519,6 +9519,7 @@ var Keeper = class {
 var optional = { pay: ["from", "memo"], ask: ["to", "memo", "quantity"], buy: ["from"], cancel: [], issue: ["to"], session: [], revoke: [] };
 var maxAskDelay = 30n;
 var maxCancelRounds = 3;
+var lossWait = 5e3;
 var soldError = (id) => refusedError(id, "ask_taken", "it was sold", "", "ask");
 function describe(kind, from, signer, nonce, rest) {
   const members = Object.entries({ ...rest, from, signer, nonce }).filter(([, v]) => v !== void 0).sort(([a], [b]) => a < b ? -1 : 1);
@@ -9719,7 +9720,7 @@ var Intents = class {
     try {
       return await Promise.race([reached, lost.then((isLost) => isLost ? false : reached)]);
     } catch (error) {
-      if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && await lost) {
+      if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && await abortable(lost, timeoutSignal(lossWait)).catch(() => false)) {
         return false;
       }
       throwIfAborted2(options?.signal);
@@ -11650,6 +11651,7 @@ var Course = class {
   prepared;
   hasWaited = false;
   hasTakenNonce = false;
+  takenAtRestart;
   // What a shared store has of the wish, and the turn that the last draft was checked for.
   revision;
   turn;
@@ -11671,8 +11673,9 @@ var Course = class {
     this.fate = { stage: "new", ...traits, renews: renew === "unpaid" ? ["lost"] : [] };
     return this.signNew();
   }
-  /** Sends what an earlier run has left, if the rule wants that. */
-  restart(kept) {
+  /** Sends what an earlier run has left, if the rule wants that. A wish without a reference that a node takes is added to `taken`, and not stored. */
+  restart(kept, taken) {
+    this.takenAtRestart = taken;
     this.load(kept);
     return this.on({ call: "restart" });
   }
@@ -11962,6 +11965,11 @@ var Course = class {
     const isSuccess = isSent && outcome.state !== "dropped";
     const marked = this.shared && fate.named && refusalIn(outcome) ? { ...staged, failed: true } : staged;
     const record = this.shared && fate.stage === "stalled" ? counted(marked, this.record, 0) : marked;
+    if (this.takenAtRestart !== void 0 && isSuccess && record.known && !record.named && !this.shared) {
+      this.takenAtRestart.push(record);
+      this.parts.onReport(record, fate, outcome.id);
+      return { ...outcome, reference };
+    }
     const isNeeded = record.named || !record.known || this.plan === void 0 || fate.stage === "taken" && record.earlier !== void 0;
     await (isNeeded ? this.keep(record, isSuccess) : this.store.delete(reference)).catch((cause) => {
       if (!isOvertaken(cause)) {
@@ -12056,48 +12064,46 @@ var Wishes = class {
     const { store, shared, onWarning } = this.settings;
     const sent = [];
     const outages = [];
+    const taken = [];
     const forProcess = anySignal(signal, timeoutSignal(restartWait));
-    try {
-      for (const { reference } of (await (shared?.open(await this.time.now(signal)) ?? store.list())).filter(isUnsent)) {
-        await this.resume(reference, await this.time.now(signal), { forCall: signal, forProcess }).then((one) => sent.push(one), unlessOvertaken).catch((cause) => {
-          throwIfAborted2(signal);
-          if (isVerdict(cause)) {
-            onWarning({ node: "", error: new Error(`the outbox's record "${reference}" is not sent: ${cause.message}`, { cause }) });
-          } else {
-            outages.push(cause);
-          }
-        });
-      }
-      if (outages.length > 0) {
-        throw outages[0];
-      }
-    } catch (error) {
-      await Promise.allSettled(sent.filter((s) => s !== void 0).map((s) => this.reopen(s)));
-      throw error;
+    for (const { reference } of (await (shared?.open(await this.time.now(signal)) ?? store.list())).filter(isUnsent)) {
+      await this.resume(reference, await this.time.now(signal), { forCall: signal, forProcess }, taken).then((one) => sent.push(one), unlessOvertaken).catch((cause) => {
+        throwIfAborted2(signal);
+        if (isVerdict(cause)) {
+          onWarning({ node: "", error: new Error(`the outbox's record "${reference}" is not sent: ${cause.message}`, { cause }) });
+        } else {
+          outages.push(cause);
+        }
+      });
+    }
+    if (outages.length > 0) {
+      throw outages[0];
+    }
+    for (const record of taken) {
+      await this.storeTaken(record).catch(() => void 0);
     }
     return sent.filter((s) => s !== void 0);
   }
-  /** Makes a wish without a reference uncertain again, because no caller has learnt that a node has it. */
-  reopen({ reference, id }) {
+  /** Stores that a node has a resumed wish, unless another call has dealt with it meanwhile. */
+  storeTaken(record) {
     const { store } = this.settings;
     const update = async () => {
-      const record = await store.get(reference);
-      if (record?.named === false && record.known && hasAttempt(record, id)) {
-        await store.set({ ...record, known: false });
+      const stored = await store.get(record.reference);
+      if (stored?.id === record.id && isOpen(stored)) {
+        await store.set(record);
       }
     };
-    const limit = timeoutSignal(glanceWait);
-    return this.exclusive(reference, update, { forCall: limit, forProcess: limit });
+    return this.exclusive(record.reference, update, { forCall: void 0, forProcess: timeoutSignal(restartWait) });
   }
   /** Sends one record of an earlier run. If another process keeps it, which may be about to be killed, nothing is stored. */
-  async resume(reference, now, waits) {
+  async resume(reference, now, waits, taken) {
     const { store, network } = this.settings;
     const unsent = async () => {
       const record2 = await store.get(reference);
       return record2 !== void 0 && isUnsent(record2) && this.intentOf(record2).expires > now ? record2 : void 0;
     };
     try {
-      const restart = (record2) => record2 && new Course(this, this.inquiry(waits.forCall), reference).restart(record2);
+      const restart = (record2) => record2 && new Course(this, this.inquiry(waits.forCall), reference).restart(record2, taken);
       return await this.exclusive(reference, () => unsent().then(restart), waits);
     } catch (error) {
       throwIfAborted2(waits.forCall);

@@ -60,6 +60,7 @@ export class Course {
   private prepared: Outcome | undefined;
   private hasWaited = false;
   private hasTakenNonce = false;
+  private takenAtRestart: OutboxRecord[] | undefined;
   // What a shared store has of the wish, and the turn that the last draft was checked for.
   private revision: string | undefined;
   private turn: Turn | undefined;
@@ -85,8 +86,9 @@ export class Course {
     return this.signNew();
   }
 
-  /** Sends what an earlier run has left, if the rule wants that. */
-  restart(kept: OutboxRecord): Outcome {
+  /** Sends what an earlier run has left, if the rule wants that. A wish without a reference that a node takes is added to `taken`, and not stored. */
+  restart(kept: OutboxRecord, taken?: OutboxRecord[]): Outcome {
+    this.takenAtRestart = taken;
     this.load(kept);
     return this.on({ call: 'restart' });
   }
@@ -435,6 +437,13 @@ export class Course {
     // Other workers must not send what a caller knows as refused, whatever its stage.
     const marked = this.shared && fate.named && refusalIn(outcome) ? { ...staged, failed: true } : staged;
     const record = this.shared && fate.stage === 'stalled' ? counted(marked, this.record, 0) : marked;
+
+    // A restart can still fail at another record. Until its caller learns of this one, an equal call must continue it.
+    if (this.takenAtRestart !== undefined && isSuccess && record.known && !record.named && !this.shared) {
+      this.takenAtRestart.push(record);
+      this.parts.onReport(record, fate, outcome.id);
+      return { ...outcome, reference };
+    }
 
     // Without a reference, what a node has is needed only while another of its signatures can settle. After a
     // restart, the first caller may still come back with the reference that its error has named.

@@ -125,44 +125,43 @@ export class Wishes {
     const { store, shared, onWarning } = this.settings;
     const sent: (SentIntent | undefined)[] = [];
     const outages: unknown[] = [];
+    const taken: OutboxRecord[] = [];
     const forProcess = anySignal(signal, timeoutSignal(restartWait));
-    try {
-      for (const { reference } of (await (shared?.open(await this.time.now(signal)) ?? store.list())).filter(isUnsent)) {
-        await this.resume(reference, await this.time.now(signal), { forCall: signal, forProcess }).then((one) => sent.push(one), unlessOvertaken).catch((cause: unknown) => {
-          throwIfAborted(signal);
-          if (isVerdict(cause)) {
-            onWarning({ node: '', error: new Error(`the outbox's record "${reference}" is not sent: ${cause.message}`, { cause }) });
-          } else {
-            outages.push(cause);
-          }
-        });
-      }
+    for (const { reference } of (await (shared?.open(await this.time.now(signal)) ?? store.list())).filter(isUnsent)) {
+      await this.resume(reference, await this.time.now(signal), { forCall: signal, forProcess }, taken).then((one) => sent.push(one), unlessOvertaken).catch((cause: unknown) => {
+        throwIfAborted(signal);
+        if (isVerdict(cause)) {
+          onWarning({ node: '', error: new Error(`the outbox's record "${reference}" is not sent: ${cause.message}`, { cause }) });
+        } else {
+          outages.push(cause);
+        }
+      });
+    }
 
-      if (outages.length > 0) {
-        throw outages[0];
-      }
-    } catch (error) {
-      await Promise.allSettled(sent.filter((s) => s !== undefined).map((s) => this.reopen(s)));
-      throw error;
+    if (outages.length > 0) {
+      throw outages[0];
+    }
+
+    for (const record of taken) {
+      await this.storeTaken(record).catch(() => undefined); // a node has it all the same
     }
     return sent.filter((s) => s !== undefined);
   }
 
-  /** Makes a wish without a reference uncertain again, because no caller has learnt that a node has it. */
-  private reopen({ reference, id }: SentIntent): Promise<void> {
+  /** Stores that a node has a resumed wish, unless another call has dealt with it meanwhile. */
+  private storeTaken(record: OutboxRecord): Promise<void> {
     const { store } = this.settings;
     const update = async (): Promise<void> => {
-      const record = await store.get(reference);
-      if (record?.named === false && record.known && hasAttempt(record, id)) {
-        await store.set({ ...record, known: false });
+      const stored = await store.get(record.reference);
+      if (stored?.id === record.id && isOpen(stored)) {
+        await store.set(record);
       }
     };
-    const limit = timeoutSignal(glanceWait);
-    return this.exclusive(reference, update, { forCall: limit, forProcess: limit });
+    return this.exclusive(record.reference, update, { forCall: undefined, forProcess: timeoutSignal(restartWait) });
   }
 
   /** Sends one record of an earlier run. If another process keeps it, which may be about to be killed, nothing is stored. */
-  private async resume(reference: string, now: bigint, waits: Waits): Promise<SentIntent | undefined> {
+  private async resume(reference: string, now: bigint, waits: Waits, taken: OutboxRecord[]): Promise<SentIntent | undefined> {
     const { store, network } = this.settings;
     const unsent = async (): Promise<OutboxRecord | undefined> => {
       const record = await store.get(reference);
@@ -171,7 +170,7 @@ export class Wishes {
 
     try {
       const restart = (record?: OutboxRecord): Promise<SentIntent | undefined> | undefined =>
-        record && new Course(this, this.inquiry(waits.forCall), reference).restart(record);
+        record && new Course(this, this.inquiry(waits.forCall), reference).restart(record, taken);
       return await this.exclusive(reference, () => unsent().then(restart), waits);
     } catch (error) {
       throwIfAborted(waits.forCall);

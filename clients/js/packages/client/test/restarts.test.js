@@ -104,3 +104,42 @@ for (const [name, createStore] of Object.entries({ memory: createMemoryStore, ta
     });
   }
 }
+
+// twoUnsent leaves two payments without a reference in a store. Its node takes the first, and fails the second after `meanwhile`.
+async function twoUnsent (meanwhile) {
+  const scene = { ...world(0, { status: 502 }), store: createMemoryStore() };
+  const { device, liar, ledger, store } = scene;
+  const { context: { id } } = await device(store).pay({ ...payment, memo: 'first' }).catch((error) => error);
+  await assert.rejects(device(store).pay({ ...payment, memo: 'second' }));
+
+  const submit = liar.submit.bind(liar);
+  let once;
+  liar.status = (asked) => ledger.status(asked);
+  liar.submit = async (list) => {
+    if (list[0].memo === 'first') return ledger.submit(list);
+    await (once ??= meanwhile(id));
+    return submit(list);
+  };
+  return scene;
+}
+
+test('a restart that is killed halfway hides nothing from the next', async () => {
+  const disk = createMemoryStore();
+  const { device, liar, store } = await twoUnsent(async () => Promise.all((await store.list()).map(disk.set)));
+  await assert.rejects(device(store).resume());
+
+  liar.lie = undefined;
+  assert.deepEqual((await device(disk).resume()).map(({ signed }) => signed.memo), ['first', 'second']);
+  assert.deepEqual(await device(disk).resume(), [], 'after a restart that has succeeded');
+});
+
+test('a payment that is seen settled during a failed restart does not stand for the next one', async () => {
+  const { device, liar, store, clock, paid } = await twoUnsent((id) => client.status(id));
+  const client = device(store);
+  await assert.rejects(client.resume());
+
+  liar.lie = undefined;
+  clock.time += 2000;
+  await client.pay({ ...payment, memo: 'first' });
+  assert.equal(paid(alice), 10n);
+});
