@@ -91,9 +91,21 @@ func (s *sequence) interruptClosing() {
 func (s *sequence) interruptBuy() {
 	users := s.others()
 	o := s.oneOf(s.model.market())
-	acts := []func(){s.cancel, s.changePrice, s.replay, func() { s.buy(users[1], s.oneOf(s.model.market())) }}
+
+	hasReplayed := false
+	replay := func() {
+		s.replay()
+
+		hasReplayed = true
+	}
+	acts := []func(){s.cancel, s.changePrice, replay, func() { s.buy(users[1], s.oneOf(s.model.market())) }}
 
 	r := s.interrupt(users[0], order{Do: "buy", ID: o.id, Amount: o.price}, acts[s.IntN(len(acts))])
+	if hasReplayed && r.Code == intent.NonceUsed { // An intent that was once refused has taken the nonce.
+		s.buy(users[0], o)
+		return
+	}
+
 	s.check(s.model.bought(users[0], o, s.await(r, "confirmed")))
 }
 
