@@ -508,6 +508,11 @@ func TestThePoolLeavesOutOnlyWhatMustWait(t *testing.T) {
 				}
 			}
 
+			isLucky := func(k int) bool { return !slices.Contains(offered, all[k]) && hasLostAnAsk(naive, all, k) }
+			if slices.ContainsFunc(naive.Taken, isLucky) {
+				continue
+			}
+
 			for _, k := range needed {
 				if !slices.Contains(offered, all[k]) {
 					t.Fatalf("seed %d, step %d: got a %s left out, want it offered", seed, step, all[k].Signed.Kind)
@@ -515,6 +520,14 @@ func TestThePoolLeavesOutOnlyWhatMustWait(t *testing.T) {
 			}
 		}
 	}
+}
+
+// hasLostAnAsk reports whether the seed has given an ask to a rival of a buy by the wallet of candidate k. With another
+// seed, that buy can hold up the wallet's later payments, so the pool may leave them out.
+func hasLostAnAsk(sel *ledger.Selection, all []ledger.Candidate, k int) bool {
+	return slices.ContainsFunc(sel.Pending, func(s ledger.Skipped) bool {
+		return s.Code == intent.AskTaken && all[s.Place].Signed.From == all[k].Signed.From
+	})
 }
 
 func TestAWalletsPendingSessionsAreBounded(t *testing.T) {
