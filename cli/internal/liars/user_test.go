@@ -21,7 +21,8 @@ const (
 // The advice in an error that a user follows. After any other error, the user repeats the call.
 var (
 	asksAboutTwin    = regexp.MustCompile(`only if (you|another)`)
-	advisesToStop    = regexp.MustCompile(`do not repeat|pay only what is still owed|stays pending until`)
+	advisesToStop    = regexp.MustCompile(`do not repeat|pay only what is still owed`)
+	reportsStall     = regexp.MustCompile(`stays pending until`)
 	advisesRenewal   = regexp.MustCompile(`--retry-failed|with --renew|renew: true`)
 	advisesReference = regexp.MustCompile(`(with|under|use) (another|a new) (--)?reference`)
 )
@@ -44,7 +45,7 @@ func (s *story) act(c call) (last outcome) {
 
 		// Nothing proves that an ask is open, so a seller makes sure at another node.
 		isOffered := last.End == offered && !isAtLiar && !s.isKeptBack() && (k > 0 || !s.missesAnswer)
-		if last.End == paid || isOffered || !c.follow(last) {
+		if last.End == paid || isOffered || !c.follow(last, s.client) {
 			break
 		}
 	}
@@ -99,7 +100,7 @@ func (s *story) addressed(c call, isAtLiar bool) call {
 }
 
 // follow changes a call as its outcome advises, and reports whether the user goes on.
-func (c *call) follow(got outcome) bool {
+func (c *call) follow(got outcome, client string) bool {
 	isUnnamed := c.Wish == "pay" || c.Wish == "wait"
 
 	switch {
@@ -111,7 +112,10 @@ func (c *call) follow(got outcome) bool {
 	case isUnnamed:
 		c.Wish = "pay"
 
-		return !advisesToStop.MatchString(got.Text) || strings.Contains(got.Text, "epeating this")
+		// Python's `send` is to be repeated after any error.
+		stops := advisesToStop.MatchString(got.Text) || (reportsStall.MatchString(got.Text) && client != "python")
+
+		return !stops || strings.Contains(got.Text, "epeating this")
 	case advisesRenewal.MatchString(got.Text):
 		c.Renew = true
 	case c.Reference != "" && (got.End == unpaid || advisesReference.MatchString(got.Text)):
