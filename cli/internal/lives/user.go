@@ -25,6 +25,9 @@ const paidByEarlierKey = "which is settled"
 // unprovenCancel is part of the report of an offer that has ended, because no node has the receipt of its cancel.
 const unprovenCancel = "has ended: the node cannot prove that the cancel has settled"
 
+// refusedSuccessor is part of the report with which releases up to 0.9.0 end an offer at a node that only lags.
+const refusedSuccessor = "has ended: the node refuses it as nonce_out_of_window"
+
 func (l *life) callFor(wish Wish, id intent.ID) Call {
 	c := l.call
 	c.Wish = wish
@@ -75,8 +78,13 @@ func (l *life) runUnchecked(program Program, c Call) (got Outcome) {
 	return got
 }
 
-// noteEndOfOffer accepts the report of an unproven cancel if a node has indeed deleted the height of a cancel.
+// noteEndOfOffer accepts the report of an unproven cancel if a node has indeed deleted the height of a cancel, and
+// that of a refused successor from an earlier release.
 func (l *life) noteEndOfOffer(got Outcome) {
+	if l.isEarlier && strings.Contains(got.Text, refusedSuccessor) {
+		l.hasReportedEnd = true
+	}
+
 	for _, n := range append(l.nodes, l.archive) {
 		deleted := l.where(func(e entry) bool { return e.Signed.Kind == intent.Cancel && n.forgotten[e.ID] })
 		if len(deleted) > 0 && strings.Contains(got.Text, unprovenCancel) {
