@@ -119,7 +119,7 @@ func (m *Machine) Start() []Effect {
 func (m *Machine) Built(view uint32, body []byte) ([]Effect, error) {
 	b := m.building
 	if b == nil || b.view != view || m.decided != nil {
-		return m.take(), nil // the view has ended meanwhile
+		return m.take(), nil // the view has ended meanwhile, or the machine was silenced
 	}
 	h, err := m.check.parse(body, view)
 	if err == nil && (h.View != view || h.Leader != m.cfg.Members[m.cfg.Self].Key) {
@@ -192,7 +192,10 @@ func (m *Machine) leader(view uint32) intent.Key { return m.cfg.Members[m.leader
 func (m *Machine) broken(r mutation.Bug) bool { return m.cfg.Mutation.Has(r) }
 
 // Silence stops this machine from voting, for a reason of the host. The machine still follows the votes of others.
-func (m *Machine) Silence() { m.silenced = true }
+func (m *Machine) Silence() {
+	m.silenced = true
+	m.building = nil
+}
 
 // Voted reports whether the machine has cast a vote of this instance, in this process or before a restart.
 func (m *Machine) Voted() bool { return len(m.own) > 0 }

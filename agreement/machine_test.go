@@ -667,6 +667,25 @@ func TestASilencedMachineFollows(t *testing.T) {
 	}
 }
 
+func TestALeaderThatIsSilencedWhileItBuildsProposesNothing(t *testing.T) {
+	for _, cause := range []string{"its host", "a vote of its key"} {
+		d, s := four(t, 0)
+		d.Start()
+
+		if cause == "its host" {
+			d.Machine.Silence()
+		} else {
+			accept(t, d, s[0].Vote(agreement.Prepare, 0, s[0].Fresh(0, 2).Digest()))
+		}
+
+		d.Built(s[0].Fresh(0, 1))
+
+		if len(d.Sent)+len(d.Log) != 0 {
+			t.Errorf("silenced by %s: got %d messages and %d records, want none", cause, len(d.Sent), len(d.Log))
+		}
+	}
+}
+
 func TestLaggardsGetTheDecision(t *testing.T) {
 	d, s := four(t, 1)
 	h := s[0].Fresh(0, 1)

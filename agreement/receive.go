@@ -88,7 +88,7 @@ func (m *Machine) checkOwn(v *Vote) {
 	if !m.votes() || v.View < m.floor || mine != nil && sameContent(&mine.Vote, v) {
 		return
 	}
-	m.silenced = true
+	m.Silence()
 	m.emit(KeyConflict{*v})
 }
 

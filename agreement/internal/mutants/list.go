@@ -42,7 +42,7 @@ var mutants = []mutant{
 	{"prepares-refused", votes, "p == nil || p.refused || !m.votes() || !m.valid[p.header.Digest]", "p == nil || !m.votes()"},
 	{"commits-unprepared-itself", votes, "if mine == nil || mine.Digest != p.header.Digest {", "if mine == nil {"},
 	{"first-lock-stays", votes, "\tm.lock = &lock{body", "\tif m.lock != nil {\n\t\tm.cast(&Message{Vote: Vote{Kind: Commit, View: m.view, Digest: p.header.Digest}}, m.lock)\n\t\treturn true\n\t}\n\tm.lock = &lock{body"},
-	{"twin-unnoticed", receive, "\tm.silenced = true\n\tm.emit(KeyConflict{*v})", "\t_ = v"},
+	{"twin-unnoticed", receive, "\tm.Silence()\n\tm.emit(KeyConflict{*v})", "\t_ = v"},
 	{"contradiction-unnoticed", receive, "\tm.emit(ReportEvidence{NewEvidence(a, b)})", "\t_, _ = a, b"},
 	{"unsigned-lock-compared", "agreement/evidence.go",
 		"return bytes.Equal(a.Sign", "return a.Locked == b.Locked && bytes.Equal(a.Sign"},
