@@ -429,7 +429,7 @@ func (t *Table) Next() (Row, error) {
 
 		// Files that were joined have a header each.
 		if !t.hasAmount(cells) {
-			if isHeader, err := t.readHeader(cells); err != nil {
+			if isHeader, err := t.readLaterHeader(cells); err != nil {
 				return Row{}, err
 			} else if isHeader {
 				t.ragged = false
