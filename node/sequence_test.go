@@ -297,7 +297,7 @@ func (s *sequence) call(user int, o order) reply {
 	}
 
 	// An equal wish first reports the end of an earlier one whose answer was lost. Only the next one is new.
-	if o.Do == "open" && (r.Code == intent.NonceUsed || loses && r.State == client.Dropped) {
+	if o.Do == "open" && (r.Code == intent.NonceUsed || (loses && r.State == client.Dropped)) {
 		r = d(o)
 	}
 

@@ -40,8 +40,8 @@ func TestARowWithTheWordsOfTitlesIsNoHeader(t *testing.T) {
 	} {
 		for _, amount := range amounts {
 			text := "Payee,Amount,Type," + title + "\nAcme," + amount + ",Vendor,Open\nBolt,7,Vendor,Open\n"
-			if got, want := payeesOf(t, text), []string{"Acme", "Bolt"}; !slices.Equal(got, want) {
-				t.Errorf("%q: got the rows of %v, want %v", text, got, want)
+			if got := payeesOf(t, text); !slices.Equal(got, []string{"Acme", "Bolt"}) {
+				t.Errorf("%q: got the rows of %v, want Acme and Bolt", text, got)
 			}
 		}
 	}
@@ -57,8 +57,8 @@ func TestAJoinedFilesHeaderIsNoRow(t *testing.T) {
 		"Payee,Amount,Status\nAcme,5,Open\nVendor,Date,Open\nBolt,2026-01-01,7\n",
 		"Payee,Amount\nAcme,5\nVendor,>90,Total\nBolt,0,7\n",
 	} {
-		if got, want := payeesOf(t, text), []string{"Acme", "Bolt"}; !slices.Equal(got, want) {
-			t.Errorf("%q: got the rows of %v, want %v", text, got, want)
+		if got := payeesOf(t, text); !slices.Equal(got, []string{"Acme", "Bolt"}) {
+			t.Errorf("%q: got the rows of %v, want Acme and Bolt", text, got)
 		}
 	}
 }
