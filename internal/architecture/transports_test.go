@@ -28,8 +28,19 @@ func TestOnlyOutwardBuildsTransports(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		if found := own.FindSubmatch(text); found != nil && !strings.HasSuffix(file, "outward/transport.go") {
-			t.Errorf("%s: got %s, want a transport of package outward, or rpc.Direct", file, found[1])
+		if strings.HasSuffix(file, "outward/transport.go") {
+			continue
+		}
+
+		for code := range strings.Lines(string(text)) {
+			// The pattern is slow, so it gets only the lines that can match.
+			if !strings.Contains(code, "http.") && !strings.Contains(code, "rpc.New") {
+				continue
+			}
+
+			if found := own.FindStringSubmatch(code); found != nil {
+				t.Errorf("%s: got %s, want a transport of package outward, or rpc.Direct", file, found[1])
+			}
 		}
 	}
 }
