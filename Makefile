@@ -50,9 +50,9 @@ fmt: ## gofmt -w, and the blank lines that wsl wants in new Go files
 
 # Routes and metrics are read from generated pages, so the tests that compare those with the code come first.
 # Three long tests run beside the three suites of a release.
-compat: tools js-packages story-deps ## programs and data of the releases still work (needs Linux, Python 3.11 and the git history)
+compat: tools js-packages clients/python/.venv/made ## programs and data of the releases still work (needs Linux, Python 3.11 and the git history)
 	.ci/gotest -run '^(TestMetricsPage|TestOpenAPIFile)$$' ./node ./node/api
-	.ci/postgres .ci/gotest -tags compat -count 1 -parallel 6 -timeout 45m -run '$(or $(RUN),.)' ./internal/compat
+	.ci/gotest -tags compat -count 1 -parallel 6 -timeout 45m -run '$(or $(RUN),.)' ./internal/compat
 
 clean: ## remove what the build left
 	rm -rf bin dist

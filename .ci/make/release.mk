@@ -1,5 +1,5 @@
 ##@ Releases and deployment
-.PHONY: image push release packages publish-test cross wine qemu install-test compat-build compat-x402 story-deps stories compat-add sdl akash-pod alerts
+.PHONY: image push release packages publish-test cross wine qemu install-test compat-build compat-x402 stories compat-add sdl akash-pod alerts
 
 # A release depends only on these values and the source: the version, the commit and its date. dist/ lists the results.
 VERSION           ?= 0.10.0-dev
@@ -51,9 +51,7 @@ compat-build: ## only build the releases, which make compat otherwise does on it
 compat-x402: js-build clients/python/.venv/made ## the releases' own x402 tests against the checkout, on real networks
 	.ci/gotest -tags compat -count 1 -timeout 30m -run 'TestWhatReleasesTestedStillHolds/./x402' ./internal/compat -args -x402
 
-story-deps: js-build clients/python/.venv/made clients/js/test/postgres/node_modules/.package-lock.json $(INITDB) $(PGBOUNCER)
-
-stories: story-deps ## fresh stories on the releases since 0.5.0 and the checkout (SEEDS=20; SEED, KIND, SINCE=COMMIT and SHOW=1 replay a failure)
+stories: js-build clients/python/.venv/made clients/js/test/postgres/node_modules/.package-lock.json $(INITDB) $(PGBOUNCER) ## fresh stories on the releases since 0.5.0 and the checkout (SEEDS=20; SEED, KIND, SINCE=COMMIT and SHOW=1 replay a failure)
 	$(call seeds,20) FIRST=$(or $(FIRST),$$(date +%s)) .ci/postgres $(GO) test -vet=off -tags compat -count 1 -timeout 100m -v -run TestStories ./internal/compat \
 	  -args -thorough -kind '$(KIND)' -since '$(SINCE)' $(if $(SHOW),-show)
 

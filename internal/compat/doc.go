@@ -51,7 +51,7 @@
 //
 // # Running the stories
 //
-// `make compat` runs three seeds, and only the first of them for the slow stories. It checks that the stories find the
-// known breaks of 0.6.0, 0.7.0 and 0.9.0 if those take the tree's place. `make stories` runs all stories with fresh
-// seeds each night. A failure prints the command that replays it.
+// `make compat` runs three seeds of all but the slow stories, and checks that they find the known breaks of 0.6.0 and
+// 0.7.0 if those take the tree's place. `make stories` runs all stories with fresh seeds each night, and checks that
+// the slow ones find the breaks of 0.9.0. A failure prints the command that replays it.
 package compat

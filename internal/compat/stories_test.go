@@ -28,7 +28,7 @@ var (
 	onlyKind = flag.String("kind", "", "run only the stories of these kinds, separated by commas")
 	since    = flag.String("since", "", "run the stories only on this release and later ones")
 	shown    = flag.Bool("show", false, "log every step of every version")
-	thorough = flag.Bool("thorough", false, "run the slow stories for all seeds, and not only for the first")
+	thorough = flag.Bool("thorough", false, "also run the slow stories, which need .ci/postgres")
 )
 
 // A storyKind draws what a user does, and records each step with its true outcome. Its draws may depend only on the
@@ -88,11 +88,8 @@ func (kind storyKind) seedsOn(t *testing.T, version tree) uint64 {
 	isEarly := slices.ContainsFunc(releasedCommits(t), isVersion) &&
 		!slices.ContainsFunc(releasesSince(t, oldestInSlowStories), isVersion)
 
-	switch {
-	case !isChosen(kind.name) || (kind.isSlow && isEarly):
+	if !isChosen(kind.name) || (kind.isSlow && (isEarly || !*thorough)) {
 		return 0
-	case kind.isSlow && !*thorough:
-		return 1
 	}
 
 	_, seeds := testseed.Bounds(t, 0, usualSeeds)
@@ -287,7 +284,7 @@ func TestStoriesEndAsWithTheReleases(t *testing.T) {
 		t.Run("known breaks", func(t *testing.T) { wantKnownBreaks(t, releases) })
 	}
 
-	if releases[oldestInSlowStories] != nil {
+	if *thorough && releases[oldestInSlowStories] != nil {
 		t.Run("known breaks of 0.9.0", func(t *testing.T) { wantBreaksOfClients(t, releases) })
 	}
 }
