@@ -38,6 +38,7 @@ var importable = oncePerTree(loadPackages)
 func loadPackages(t *testing.T, tr tree) goPackages {
 	t.Helper()
 	config := &packages.Config{Context: t.Context(), Dir: tr.dir, Mode: packages.NeedName | packages.NeedTypes}
+	config.BuildFlags = tr.buildFlags()
 	list, err := packages.Load(config, "./...")
 	must(t, err)
 

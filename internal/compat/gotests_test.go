@@ -23,6 +23,7 @@ import (
 // goTests compiles the tests of a release's Go client against the checkout, as a program outside it would be.
 func goTests(t *testing.T, release, current tree) (commands []*exec.Cmd) {
 	config := &packages.Config{Context: t.Context(), Dir: release.dir, Tests: true, Mode: packages.LoadSyntax}
+	config.BuildFlags = release.buildFlags()
 	list, err := packages.Load(config, "./clients/go/...")
 	must(t, err)
 

@@ -151,7 +151,7 @@ func (f *fixture) payOnce(t *testing.T, client tree, language, node string) stri
 	if language == "Go" {
 		source, err := filepath.Abs("testdata/outbox/main.go")
 		must(t, err)
-		return run(t, client.dir, "go", append([]string{"run", source}, args...)...)
+		return client.runGo(t, "run", append([]string{source}, args...)...)
 	}
 
 	source, err := os.ReadFile("testdata/outbox.mjs")

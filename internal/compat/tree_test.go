@@ -18,6 +18,9 @@ import (
 
 const modulePath = "github.com/phantom-paradox/paradox"
 
+// checkoutName is the name of the one tree that is not a release.
+const checkoutName = "the checkout"
+
 // A tree is the source of a release, or of the checkout, with its binary built.
 type tree struct {
 	name string
@@ -30,9 +33,26 @@ func (tr tree) path(parts ...string) string {
 
 func (tr tree) binary() string { return tr.path("bin", "compat", "paradox") }
 
-// build compiles the binary. It uses the flags of `go test`, so that the two share Go's cache.
+// buildFlags returns what every compilation of a tree must pass to Go, so that all of them share its cache. A release's
+// own packages are not optimized, which saves a quarter of the compiler's time. The checkout is built as for `go test`.
+func (tr tree) buildFlags() []string {
+	if tr.name == checkoutName {
+		return nil
+	}
+
+	return []string{"-gcflags=" + modulePath + "/...=-N -l -dwarf=false"}
+}
+
+// runGo returns the output of a command of Go that compiles the tree, such as build or run.
+func (tr tree) runGo(t *testing.T, verb string, args ...string) string {
+	t.Helper()
+
+	return run(t, tr.dir, "go", slices.Concat([]string{verb}, tr.buildFlags(), args)...)
+}
+
+// build compiles the binary.
 var build = oncePerTree(func(t *testing.T, tr tree) tree {
-	run(t, tr.dir, "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", tr.binary(), ".")
+	tr.runGo(t, "build", "-buildvcs=false", "-ldflags=-s -w", "-o", tr.binary(), ".")
 	return tr
 })
 
@@ -56,7 +76,7 @@ func buildCheckout(t *testing.T) tree {
 	root, err := filepath.Abs("../..")
 	must(t, err)
 
-	return build(t, tree{"the checkout", root})
+	return build(t, tree{checkoutName, root})
 }
 
 func buildRelease(t *testing.T, commit string) tree {
@@ -97,10 +117,30 @@ func unpack(t *testing.T, repository, commit string) string {
 	archive := filepath.Join(t.TempDir(), "release.tar")
 	run(t, repository, "git", "archive", "--output", archive, commit)
 	run(t, draft, "tar", "-xf", archive)
-	run(t, filepath.Join(draft, "clients", "js"), "npm", "ci", "--prefer-offline", "--no-fund", "--no-audit")
+	installPackages(t, draft)
 	run(t, filepath.Join(draft, "clients", "js"), "npm", "run", "build")
 	must(t, os.Rename(draft, dir))
 	return dir
+}
+
+// installPackages installs the npm packages of a tree in the cache. It links the files of a release beside it if that
+// has the same lock file.
+func installPackages(t *testing.T, dir string) {
+	own := filepath.Join(dir, "clients", "js")
+	lock, err := os.ReadFile(filepath.Join(own, "package-lock.json"))
+	must(t, err)
+
+	for _, commit := range releasedCommits(t) {
+		other := filepath.Join(filepath.Dir(dir), commit, "clients", "js")
+
+		otherLock, err := os.ReadFile(filepath.Join(other, "package-lock.json"))
+		if err == nil && bytes.Equal(lock, otherLock) {
+			run(t, other, "cp", "--archive", "--link", "node_modules", own)
+			return
+		}
+	}
+
+	run(t, own, "npm", "ci", "--prefer-offline", "--no-fund", "--no-audit")
 }
 
 // command returns a command that none of the caller's settings of Paradox reach.
