@@ -5,8 +5,9 @@ LINT    := $(GO) tool -modfile=tools/go.mod golangci-lint
 TAGS    := compat,hostile,hsm,image,large,soak,upgrade,validator,workbooks
 LDFLAGS := -s -w
 
-# Many tests wait for timers, so make test runs one more package at once than there are processors.
-TEST_JOBS = $$(($$(nproc 2> /dev/null || getconf _NPROCESSORS_ONLN) + 1))
+# Many tests wait for timers, so make test runs two more packages at once than there are processors. It begins with
+# those of testnet, which would otherwise wait alone at the end.
+TEST_JOBS = $$(($$(nproc 2> /dev/null || getconf _NPROCESSORS_ONLN) + 2))
 
 .PHONY: help all build testnet check test test-all lint fmt compat clean FORCE
 
@@ -29,7 +30,7 @@ check: ## linters and short tests of the Go packages that differ from BASE=origi
 test: ## the short Go tests, which need Go alone (PKG=./netting RUN=TestX chooses from all tests)
 ifeq ($(PKG)$(RUN)$(RACE),)
 	@echo "Each package prints a line when it is done. The first run compiles for a few minutes."
-	$(GO) test -short -vet=off -p $(TEST_JOBS) $(TESTFLAGS) ./...
+	$(GO) test -short -vet=off -p $(TEST_JOBS) $(TESTFLAGS) ./testnet/... ./...
 else
 	@$(MAKE) --no-print-directory test-all
 endif
