@@ -39,11 +39,15 @@ func (c *Client) only(n int) *Client {
 
 // others returns the indices of the nodes after the preferred one that have not been silent of late. A node that is
 // named twice counts once.
-func (c *Client) others() (list []int) {
+func (c *Client) others() []int { return c.preferredAndOthers()[1:] }
+
+// preferredAndOthers returns the index of the preferred node, followed by those of [Client.others].
+func (c *Client) preferredAndOthers() []int {
 	first := int(c.current.Load())
+	list := []int{first}
 	isListed := map[string]bool{canonicalNode(c.nodes[first]): true}
 
-	for k := 1; k < len(c.nodes) && len(list) < maxOpinions; k++ {
+	for k := 1; k < len(c.nodes) && len(list) <= maxOpinions; k++ {
 		n := (first + k) % len(c.nodes)
 		name := canonicalNode(c.nodes[n])
 
@@ -70,9 +74,16 @@ func (c *Client) inTurn() []*Client {
 	return list
 }
 
-// askOthers yields the indices and answers of the other nodes. It asks one more whenever the loop continues, or
-// hedgeDelay passes without an answer.
+// askOthers is [askNodes] for the nodes beside the preferred one.
 func askOthers[T any](ctx context.Context, c *Client, ask func(context.Context, *Client) T) iter.Seq2[int, T] {
+	return askNodes(ctx, c, c.others(), ask)
+}
+
+// askNodes yields the indices and answers of some nodes. It asks one more whenever the loop continues, or hedgeDelay
+// passes without an answer.
+func askNodes[T any](
+	ctx context.Context, c *Client, nodes []int, ask func(context.Context, *Client) T,
+) iter.Seq2[int, T] {
 	type opinion struct {
 		node   int
 		answer T
@@ -82,7 +93,6 @@ func askOthers[T any](ctx context.Context, c *Client, ask func(context.Context, 
 		limited, cancel := context.WithTimeout(ctx, c.opinionWait)
 		defer cancel()
 
-		nodes := c.others()
 		opinions := make(chan opinion, len(nodes))
 
 		for asked, heard := 0, 0; heard < len(nodes); {

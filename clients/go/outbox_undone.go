@@ -73,7 +73,7 @@ func (c *Client) isUndone(ctx context.Context, kept *IntentStatus, arrived time.
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
-	nodes := append([]int{int(c.current.Load())}, c.others()...)
+	nodes := c.preferredAndOthers()
 	findings := make(chan finding, len(nodes))
 
 	for k, n := range nodes {
