@@ -43,6 +43,10 @@ func (execute Executor) call(ctx context.Context, c Call) Outcome {
 	got := Outcome{End: success, Text: output[strings.LastIndex(output, "bafkrei"):]}
 	got.ID, _ = intent.ParseID(strings.Fields(got.Text)[0]) // Only that of an offer is needed.
 
+	if strings.Contains(output, unprovenCancel) { // The report precedes the result.
+		got.Text += "; an offer " + unprovenCancel
+	}
+
 	return got
 }
 
