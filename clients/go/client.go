@@ -83,6 +83,8 @@ type Client struct {
 	unlistedUntil []atomic.Int64
 	// opinionWait bounds the wait for the other nodes.
 	opinionWait time.Duration
+	// asksAll lifts maxOpinions, which nodes that are down could use up.
+	asksAll bool
 	// slowAt has, by node, the time at which it was last too slow to answer.
 	slowAt *nodeTimes
 	// heardAt has the time of its last answer, and downAt that at which it last stayed silent through a probe.

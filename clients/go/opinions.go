@@ -26,6 +26,8 @@ func (c *Client) HasOthers() bool { return len(c.nodes) > 1 }
 // PreferNext makes the client, and its copies, ask the next node first.
 func (c *Client) PreferNext() { c.prefer((int(c.current.Load()) + 1) % len(c.nodes)) }
 
+func (c *Client) preferred() int { return int(c.current.Load()) }
+
 func (c *Client) prefer(node int) { c.current.Store(int32(node)) } //nolint:gosec // It is an index of a short list.
 
 // only returns a client of one of the nodes, which does not wait for a rate limit. It cannot verify proofs.
@@ -37,17 +39,38 @@ func (c *Client) only(n int) *Client {
 	}
 }
 
-// others returns the indices of the nodes after the preferred one that have not been silent of late. A node that is
-// named twice counts once.
-func (c *Client) others() []int { return c.preferredAndOthers()[1:] }
+// attribute runs a request, and returns the index of the node that has answered it, or else of the one that was asked
+// first. The preferred node need not be that one, since a concurrent call can change it at any time.
+func (c *Client) attribute(request func(*Client)) int {
+	first := c.preferred()
 
-// preferredAndOthers returns the index of the preferred node, followed by those of [Client.others].
+	own := *c
+	own.current = new(atomic.Int32)
+	own.prefer(first)
+	request(&own)
+
+	if own.preferred() != first {
+		c.prefer(own.preferred())
+	}
+
+	return own.preferred()
+}
+
+// others is [Client.beside] for the preferred node.
+func (c *Client) others() []int { return c.beside(c.preferred()) }
+
+// preferredAndOthers returns the index of the preferred node, followed by those beside it.
 func (c *Client) preferredAndOthers() []int {
-	first := int(c.current.Load())
-	list := []int{first}
+	first := c.preferred()
+	return append([]int{first}, c.beside(first)...)
+}
+
+// beside returns the indices of the nodes after one that have not been silent of late. A node that is named twice
+// counts once.
+func (c *Client) beside(first int) (list []int) {
 	isListed := map[string]bool{canonicalNode(c.nodes[first]): true}
 
-	for k := 1; k < len(c.nodes) && len(list) <= maxOpinions; k++ {
+	for k := 1; k < len(c.nodes) && (len(list) < maxOpinions || c.asksAll); k++ {
 		n := (first + k) % len(c.nodes)
 		name := canonicalNode(c.nodes[n])
 

@@ -20,9 +20,12 @@ func (c *Client) agreedNonce(ctx context.Context, wallet, signer intent.Key) (*N
 // agreedNonces returns the first view of a key's nonces that a second node confirms for a number of wishes, and what is
 // free in both. A wish stays bound to its nonce, so it takes one of the latter.
 func (c *Client) agreedNonces(ctx context.Context, key nonceKey, wishes int) (view, shared *Nonce, err error) {
-	var views []*Nonce
+	var (
+		first *Nonce
+		views []*Nonce
+	)
 
-	first, err := c.Nonce(ctx, key.wallet, key.signer)
+	asked := c.attribute(func(c *Client) { first, err = c.Nonce(ctx, key.wallet, key.signer) })
 	if err == nil {
 		views = append(views, first)
 	}
@@ -32,7 +35,7 @@ func (c *Client) agreedNonces(ctx context.Context, key nonceKey, wishes int) (vi
 		return w
 	}
 
-	for _, w := range askOthers(ctx, c, ask) {
+	for _, w := range askNodes(ctx, c, c.beside(asked), ask) {
 		if w == nil {
 			continue
 		}

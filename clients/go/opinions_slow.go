@@ -61,10 +61,12 @@ func (c *Client) isDown(node string) bool {
 	return !c.began.IsZero() && c.downAt.isSince(node, c.began) && !c.heardAt.isSince(node, c.began)
 }
 
-// patient returns a copy of the client that waits longer for the other nodes, unless its call has found them down.
+// patient returns a copy of the client that asks all other nodes and waits longer for them, unless its call has found
+// them down.
 func (c *Client) patient() *Client {
 	other := *c
 	other.opinionWait = max(patientWait, c.wait)
+	other.asksAll = true
 	other.silentUntil = make([]atomic.Int64, len(c.nodes))
 
 	return &other

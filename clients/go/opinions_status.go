@@ -12,15 +12,20 @@ import (
 // A goalCheck reports whether a status is what its caller waits for. It returns an error for a false proof.
 type goalCheck func(*IntentStatus) (bool, error)
 
+// noGoal is the check of a caller that waits for nothing.
+func noGoal(*IntentStatus) (bool, error) { return false, nil }
+
 // A sighting is one node's status of an intent, after its check.
 type sighting struct {
 	status *IntentStatus
+	// node is the index of the node that has answered, among those of the client that has asked.
+	node   int
 	isGoal bool
 	// isDisputed reports whether no second node says the same, and one does not know the intent.
 	isDisputed bool
 	// isLone reports whether at most one node has answered.
 	isLone bool
-	// witness is that node, or else the preferred one.
+	// witness is that node, or else the one that was asked first.
 	witness string
 	// err is that of the request if status is nil, and otherwise that of the check.
 	err error
@@ -36,7 +41,7 @@ func (s sighting) isAnswer() bool { return s.status != nil || isNotFound(s.err) 
 func (s sighting) isLive() bool { return s.err == nil && !s.isOver() }
 
 func (c *Client) sight(ctx context.Context, id intent.ID, query string, check goalCheck) (s sighting) {
-	s.status, s.err = c.status(ctx, id, query)
+	s.node = c.attribute(func(c *Client) { s.status, s.err = c.status(ctx, id, query) })
 	if s.err == nil {
 		s.isGoal, s.err = check(s.status)
 	}
@@ -46,7 +51,7 @@ func (c *Client) sight(ctx context.Context, id intent.ID, query string, check go
 	return s
 }
 
-// secondSight returns the sighting that counts, of the preferred node's and those of the others. That is one which
+// secondSight returns the sighting that counts, of a first one and those of the other nodes. That is one which
 // reaches the goal, whose node is preferred from then on. Otherwise it takes two nodes that call the intent over to
 // outweigh one that has it.
 func (c *Client) secondSight(ctx context.Context, id intent.ID, check goalCheck, first sighting) sighting {
@@ -55,10 +60,10 @@ func (c *Client) secondSight(ctx context.Context, id intent.ID, check goalCheck,
 	}
 
 	all := []sighting{first}
-	witness := c.Address()
+	witness := c.nodes[first.node]
 	ask := func(ctx context.Context, node *Client) sighting { return node.sight(ctx, id, "", check) }
 
-	for node, s := range askOthers(ctx, c, ask) {
+	for node, s := range askNodes(ctx, c, c.beside(first.node), ask) {
 		if s.isGoal {
 			c.prefer(node)
 			return s

@@ -12,7 +12,9 @@ import (
 
 // submitList submits a list to one node after the other, until two agree about each intent.
 func (c *Client) submitList(ctx context.Context, list []*intent.Signed, wishes []string) submitted {
-	first := c.post(ctx, list, wishes)
+	var first submitted
+
+	node := c.attribute(func(c *Client) { first = c.post(ctx, list, wishes) })
 	if !c.HasOthers() || len(list) == 0 || ctx.Err() != nil {
 		return first
 	}
@@ -26,7 +28,7 @@ func (c *Client) submitList(ctx context.Context, list []*intent.Signed, wishes [
 		ballots[k] = ballot{r}
 	}
 
-	mayHaveArrived := c.collect(ctx, ballots, list, wishes)
+	mayHaveArrived := c.collect(ctx, c.beside(node), ballots, list, wishes)
 	if len(ballots[0]) == 0 {
 		return submitted{err: first.err, doubt: first.doubt || mayHaveArrived}
 	}
@@ -42,8 +44,10 @@ func (c *Client) submitList(ctx context.Context, list []*intent.Signed, wishes [
 	return answer
 }
 
-// collect adds the results of the other nodes to the ballots of a list. It reports whether an answer was lost.
-func (c *Client) collect(ctx context.Context, ballots []ballot, list []*intent.Signed, wishes []string) (isLost bool) {
+// collect adds the results of some nodes to the ballots of a list. It reports whether an answer was lost.
+func (c *Client) collect(
+	ctx context.Context, nodes []int, ballots []ballot, list []*intent.Signed, wishes []string,
+) (isLost bool) {
 	var (
 		open  []*ballot
 		part  []*intent.Signed
@@ -64,7 +68,7 @@ func (c *Client) collect(ctx context.Context, ballots []ballot, list []*intent.S
 
 	post := func(ctx context.Context, node *Client) submitted { return node.post(ctx, part, names) }
 
-	for _, answer := range askOthers(ctx, c, post) {
+	for _, answer := range askNodes(ctx, c, nodes, post) {
 		isLost = isLost || answer.mayHaveArrived()
 
 		for k, r := range answer.results {

@@ -2,8 +2,10 @@ package client
 
 import (
 	"errors"
+	"fmt"
 	"net"
 	"net/http"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -12,44 +14,77 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 )
 
-// A failingNode loses some submissions behind its proxy, or refuses connections.
+// A failingNode says how a node fails. The zero value does not.
 type failingNode struct {
-	// losses is the number of submissions that it loses first.
+	// losses is the number of submissions that its proxy loses first.
 	losses int
-	// submissions is the number of submissions after which it refuses connections. With 0, it stays up.
-	submissions int
+	// leavesAfter is the number of submissions after which it refuses connections, unless that is 0.
+	leavesAfter int
+	// catchesUpAfter is the number of submissions that it answers while it is far behind.
+	catchesUpAfter int
+	// isLimited makes it take one submission a second.
+	isLimited bool
 }
 
-// failingNodes is a transport to nodes of which some fail.
+// failingNodes is a transport to nodes of which some fail. Those whose names begin with "down" refuse connections.
 type failingNodes struct {
-	http.RoundTripper
-
+	inner http.RoundTripper
 	nodes map[string]failingNode
-	mu    sync.Mutex
-	posts map[string]int
+
+	mu       sync.Mutex
+	posts    map[string]int
+	postedAt map[string]time.Time
 }
 
 func (f *failingNodes) RoundTrip(r *http.Request) (*http.Response, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
-	node := f.nodes[r.URL.Host]
-	if node.submissions > 0 && f.posts[r.URL.Host] >= node.submissions {
+	host := r.URL.Host
+	node, posts, isPost := f.nodes[host], f.posts[host], r.Method == http.MethodPost
+
+	if strings.HasPrefix(host, "down") || (node.leavesAfter > 0 && posts >= node.leavesAfter) {
 		return nil, &net.OpError{Op: "dial", Err: errors.New("connection refused")}
 	}
 
-	if r.Method == http.MethodPost {
-		if f.posts[r.URL.Host]++; f.posts[r.URL.Host] <= node.losses {
-			return &http.Response{StatusCode: http.StatusBadGateway, Body: http.NoBody}, nil
-		}
+	if isPost && node.isLimited && time.Since(f.postedAt[host]) < time.Second {
+		return answerWith(r, http.StatusTooManyRequests, "")
 	}
 
-	return f.RoundTripper.RoundTrip(r)
+	if isPost {
+		f.posts[host]++
+		f.postedAt[host] = time.Now()
+	}
+
+	switch {
+	case isPost && posts < node.losses:
+		return answerWith(r, http.StatusBadGateway, "")
+	case isPost && posts < node.catchesUpAfter:
+		return answerWith(r, http.StatusOK, `{"results": [{"code": "expired"}]}`)
+	case r.URL.Path == "/api/status" && posts < node.catchesUpAfter:
+		return answerWith(r, http.StatusOK, `{"chain": {"time": 1}}`)
+	}
+
+	return f.inner.RoundTrip(r)
 }
 
-// renewForgotten repeats a session key's wish after 100 days, at nodes of which "liar" calls it expired. It returns the
-// number of the wish's signatures, and the call's error.
-func renewForgotten(t *testing.T, nodes []string, failing map[string]failingNode, othersSay intent.Code) (int, error) {
+func answerWith(r *http.Request, status int, body string) (*http.Response, error) {
+	return inMemory(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Retry-After", "1")
+		w.WriteHeader(status)
+		fmt.Fprint(w, body)
+	}).RoundTrip(r)
+}
+
+// A forgottenWish is a session key's wish that is repeated after 100 days, at nodes of which "liar" calls it expired.
+type forgottenWish struct {
+	name    string
+	nodes   string
+	failing map[string]failingNode
+}
+
+// renew returns the number of the wish's signatures, and the error of the repeat.
+func (w forgottenWish) renew(t *testing.T, othersSay intent.Code) (int, error) {
 	p := newPayer(t)
 	p.renewAs(asSessionKey)
 
@@ -62,9 +97,11 @@ func renewForgotten(t *testing.T, nodes []string, failing map[string]failingNode
 	p.box.Close()
 
 	l := liar{payer: p, says: Result{Code: intent.Expired}, seen: map[intent.ID]*intent.Signed{}}
+	nodes := strings.Fields(w.nodes)
 	node, _ := New(nodes[0], nodes[1:]...)
-	routes := &failingNodes{RoundTripper: inMemory(l.serve), nodes: failing, posts: map[string]int{}}
-	p.box, _ = node.WithTransport(routes).OpenOutbox(p.dir)
+	p.box, _ = node.WithTransport(&failingNodes{
+		inner: inMemory(l.serve), nodes: w.failing, posts: map[string]int{}, postedAt: map[string]time.Time{},
+	}).OpenOutbox(p.dir)
 
 	sent := p.renewAs(asSessionKey)
 
@@ -76,36 +113,80 @@ func renewForgotten(t *testing.T, nodes []string, failing map[string]failingNode
 	return len(stored.attempts), sent.Err
 }
 
-func TestAForgottenNonceNeedsWitnessesWhicheverNodeIsPreferred(t *testing.T) {
-	for name, c := range map[string]struct {
-		nodes     []string
-		failing   map[string]failingNode
-		othersSay intent.Code
-		want      int
-	}{
-		"the liar leaves": {
-			[]string{"liar", "b"}, map[string]failingNode{"liar": {submissions: 1}, "b": {losses: 1}}, intent.Pruned, 1,
-		},
-		"the liar leaves, and no node answers": {
-			[]string{"liar", "b"}, map[string]failingNode{"liar": {submissions: 1}, "b": {losses: 2}}, intent.Pruned, 1,
-		},
-		"the liar leaves, and has told the truth": {
-			[]string{"liar", "b"}, map[string]failingNode{"liar": {submissions: 1}, "b": {losses: 1}}, intent.Expired, 2,
-		},
-		"the liar is its own witness": {
-			[]string{"b", "liar", "c"}, map[string]failingNode{"b": {losses: 9}, "c": {losses: 1}}, intent.Pruned, 1,
-		},
-		"the liar has a witness": {
-			[]string{"b", "liar", "c"}, map[string]failingNode{"b": {losses: 9}, "c": {losses: 1}}, intent.Expired, 2,
-		},
+func TestOneLiarAmongSeveralNodesRenewsNoForgottenNonce(t *testing.T) {
+	for _, w := range []forgottenWish{
+		{"the liar leaves", "liar b", map[string]failingNode{"liar": {leavesAfter: 1}, "b": {losses: 1}}},
+		{"no node answers again", "liar b", map[string]failingNode{"liar": {leavesAfter: 1}, "b": {losses: 2}}},
+		{"the liar is not the first", "b liar c", map[string]failingNode{"b": {losses: 9}, "c": {losses: 1}}},
+		{"a node catches up after its answer", "liar b c", map[string]failingNode{"b": {catchesUpAfter: 2}}},
+		{"many nodes are down", "liar down1 down2 down3 down4 down5 down6 b", nil},
 	} {
-		t.Run(name, func(t *testing.T) {
+		t.Run(w.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				got, err := renewForgotten(t, c.nodes, c.failing, c.othersSay)
-				if got != c.want || (c.want == 1 && !errors.Is(err, ErrUncertain)) {
-					t.Errorf("got %d signatures and %v, want %d", got, err, c.want)
+				if got, err := w.renew(t, intent.Pruned); got != 1 || !errors.Is(err, ErrUncertain) {
+					t.Errorf("got %d signatures and %v, want 1 and ErrUncertain", got, err)
 				}
 			})
 		})
+	}
+}
+
+func TestHonestNodesThatFailRenewAForgottenNonce(t *testing.T) {
+	limited := map[string]failingNode{"a": {isLimited: true}}
+
+	for _, w := range []forgottenWish{
+		{"the first leaves", "a b", map[string]failingNode{"a": {leavesAfter: 1}, "b": {losses: 1}}},
+		{"the first loses submissions", "a b c", map[string]failingNode{"a": {losses: 9}, "c": {losses: 1}}},
+		{"the other is behind", "a b", map[string]failingNode{"b": {catchesUpAfter: 2}}},
+		{"the first has a rate limit", "a b", limited},
+		{"that, and the other is down", "a down", limited},
+		{"that, and it is named twice", "a a", limited},
+	} {
+		t.Run(w.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				if got, err := w.renew(t, ""); got != 2 || err != nil {
+					t.Errorf("got %d signatures and %v, want a renewal", got, err)
+				}
+			})
+		})
+	}
+}
+
+// An overtakenLiar is a transport to nodes of which "liar" holds its first answer about an intent back, until the client
+// has come to prefer the next node.
+type overtakenLiar struct {
+	inner  http.RoundTripper
+	client *Client
+	once   sync.Once
+}
+
+func (o *overtakenLiar) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.URL.Host == "liar" && strings.HasPrefix(r.URL.Path, "/api/intents/") {
+		o.once.Do(o.client.PreferNext)
+	}
+
+	return o.inner.RoundTrip(r)
+}
+
+func TestALiarIsNotItsOwnWitnessForAnotherKey(t *testing.T) {
+	p := newPayer(t)
+	paid := p.renewAs(asSessionKey).Signed
+	p.set(paid, Settled)
+	p.box.Close()
+
+	l := liar{payer: p, shows: Dropped, seen: map[intent.ID]*intent.Signed{idOf(p.net, &paid.Intent): paid}}
+	node, _ := New("liar", "b")
+	p.box, _ = node.WithTransport(&overtakenLiar{inner: inMemory(l.serve), client: node}).OpenOutbox(p.dir)
+
+	draft := paid.Intent
+	draft.Signer = &intent.Key{7}
+	w := Wish{
+		Reference: "job", Wallet: draft.From, Signer: *draft.Signer,
+		Draft: func(uint64) (*intent.Intent, error) { return &draft, nil },
+		Sign:  func(*intent.Intent) (*intent.Signed, error) { return nil, errors.New("the second key is to sign") },
+	}
+
+	if got := p.box.SubmitAll(t.Context(), p.net, []Wish{w})[0]; !errors.Is(got.Err, ErrReferenceConflict) {
+		t.Errorf("got %v, want a conflict", got.Err)
 	}
 }
