@@ -5368,6 +5368,10 @@ var Nodes = class {
     const isSlow = this.nodes.length > 1 && (await Promise.all(late.map((n) => this.showsLife(n, began, signal)))).includes(true);
     return isSlow ? slowError(late.map((n) => n.address)) : void 0;
   }
+  /** Returns the order without the nodes that have been late since a time. */
+  punctual(since) {
+    return this.usable().filter(({ lateAt = -Infinity }) => lateAt < since).map((n) => n.address);
+  }
   /** Returns the order without the nodes that have failed a probe since a call `began`, and have not answered afterwards. */
   alive(began) {
     return this.usable().filter(({ downAt = -Infinity, heardAt = -Infinity }) => downAt <= Math.max(began, heardAt)).map((n) => n.address);
@@ -5637,11 +5641,13 @@ async function fresher(nodes, page, question, passed) {
   }
   return fresh ?? page;
 }
+var lagQuestion = { path: "/api/status", accept: [403, 404] };
+var lagsAt = (time) => (a) => {
+  const reached = a.has("chain") ? a.object("chain").raw("time") : void 0;
+  return typeof reached === "number" && reached > 0 && reached < time;
+};
 function askLags(nodes, time, signal) {
-  return nodes.askAll({ path: "/api/status", accept: [403, 404], signal }, (a) => {
-    const reached = a.has("chain") ? a.object("chain").raw("time") : void 0;
-    return typeof reached === "number" && reached > 0 && reached < time;
-  });
+  return nodes.askAll({ ...lagQuestion, signal }, lagsAt(time));
 }
 
 // packages/client/dist/incomplete.js
@@ -7088,12 +7094,12 @@ var Inquiry = class _Inquiry {
     const ends2 = await Promise.allSettled([first, ...others.map(at)]);
     const witness = [preferred, ...others][ends2.findIndex((a) => a.status === "fulfilled")];
     const answers = ends2.flatMap((a) => a.status === "fulfilled" ? [a.value] : []);
-    const objections = answers.filter((why) => why !== void 0);
-    const slow = answers.length === 1 && objections.length === 1 && await this.nodes.slowBeside(witness, began, this.signal, this.began);
+    const objections2 = answers.filter((why) => why !== void 0);
+    const slow = answers.length === 1 && objections2.length === 1 && await this.nodes.slowBeside(witness, began, this.signal, this.began);
     if (slow) {
       throw slow;
     }
-    return objections.length < 2 && answers.length > objections.length ? void 0 : objections[0] ?? first;
+    return objections2.length < 2 && answers.length > objections2.length ? void 0 : objections2[0] ?? first;
   }
   status(of, options) {
     return fetchStatus(this.settings, this.nodes, typeof of === "string" ? of : intentId(this.settings.network, of), this.signal, options);
@@ -9439,10 +9445,10 @@ var Keeper = class {
     }
     const { floor } = await this.mover.nonces();
     const lower = (await restingAsks(inquiry, from, from, floor)).filter(({ nonce }) => nonce < last.nonce);
-    const objections = await Promise.all(lower.map((ask) => this.offers.whyNotOwn(ask)));
+    const objections2 = await Promise.all(lower.map((ask) => this.offers.whyNotOwn(ask)));
     const waiting = await findPending(inquiry, from, from, (i, s) => i.nonce < last.nonce && i.kind !== "ask" && rests(s));
     const unused = await this.wishes.nonces.unusedBelow(from, last.nonce, inquiry.signal);
-    if (unused === void 0 || waiting !== void 0 || objections.some((why) => why !== void 0)) {
+    if (unused === void 0 || waiting !== void 0 || objections2.some((why) => why !== void 0)) {
       throw new Error(`${describeResting(status.id, last)} cannot move while another intent has a lower nonce`);
     }
     this.state.finished = false;
@@ -11495,6 +11501,9 @@ function doubtIn(statuses, { reference }) {
   }
   return void 0;
 }
+function forgottenUpTo({ maxAge }, now) {
+  return now + BigInt(maxAge.default) - BigInt(Math.max(...Object.values(maxAge).map(Number)));
+}
 var Survey = class _Survey {
   inquiry;
   record;
@@ -11561,8 +11570,7 @@ var Survey = class _Survey {
   /** Returns an error if the network may have forgotten a session key's nonce, and no node has reached its use. */
   async doubtOfLag() {
     const { intent, inquiry: { settings: { network }, nodes, signal } } = this;
-    const longest = BigInt(Math.max(...Object.values(network.maxAge).map(Number)));
-    const forgotten2 = this.now + BigInt(network.maxAge.default) - longest;
+    const forgotten2 = forgottenUpTo(network, this.now);
     const isOld = ({ created }) => created <= forgotten2;
     if (signingKey(intent) === intent.from || !this.hasExpired || !signaturesOf(network, this.record).some(isOld)) {
       return void 0;
@@ -11627,6 +11635,48 @@ function withTwin(error, twin) {
   }
   const [fact] = error.message.split(";");
   return Object.assign(error, { message: `${fact}; its nonce ${advice} (Paradox error ${error.code})` });
+}
+
+// packages/client/dist/witnesses.js
+var objections = ["pruned", "pending", "accepted", "settled"];
+async function hear({ nodes, signal }, only, signatures, horizon) {
+  const lags = await nodes.ask({ ...lagQuestion, only, signal }, lagsAt(horizon)).catch(() => true);
+  const question = { path: "/api/intents", body: encodeIntentList(signatures), accept: refusalStatuses, only, signal };
+  const read = (a) => a.objects("results").map((r) => r.raw("code") ?? r.raw("state"));
+  const words = await nodes.ask(question, read).catch(() => []);
+  if (words.some((word) => objections.includes(word))) {
+    return "objects";
+  }
+  return lags || words.length !== signatures.length ? "abstains" : "unpaid";
+}
+async function poll(inquiry, asked, signatures) {
+  const { expires } = signatures.at(-1);
+  const recently = await inquiry.now() - margin;
+  const found = { witnesses: [], isDenied: false };
+  await new Promise((resolve) => {
+    const heard = asked.map(async (node) => {
+      const testimony = await hear(inquiry, node, signatures, expires < recently ? expires : recently);
+      found.isDenied ||= testimony === "objects";
+      if (testimony === "unpaid" && found.witnesses.push(node) === 2) {
+        resolve(void 0);
+      }
+    });
+    void Promise.allSettled(heard).then(resolve);
+  });
+  throwIfAborted2(inquiry.signal);
+  return found;
+}
+async function objectionTo(inquiry, signatures, began) {
+  const { nodes, signal } = inquiry;
+  const asked = nodes.punctual(began);
+  if (signatures.length === 0 || asked.length < 2) {
+    return nodes.slowBeside(void 0, began, signal);
+  }
+  const { witnesses: witnesses2, isDenied } = await poll(inquiry, asked, signatures);
+  if (witnesses2.length > 1) {
+    return void 0;
+  }
+  return isDenied ? new Error("a node says that it may have settled (ask an archive, and forget the reference only if it is not paid)") : nodes.slowBeside(witnesses2[0], began, signal);
 }
 
 // packages/client/dist/course.js
@@ -11727,16 +11777,20 @@ var Course = class {
   async takeOver() {
     const statuses = this.isOfOtherKey ? await statusesOf(this.inquiry, this.record, true).catch(() => void 0) : void 0;
     await this.reviewReceipt(statuses ?? []);
-    return statuses === void 0 || await this.objection() ? this.perform("report_conflict") : this.on(otherKeyEvent(statuses));
+    if (statuses === void 0) {
+      return this.perform("report_conflict");
+    }
+    const doubted = statuses.every((s) => s.state === "dropped") ? signaturesOf(this.network, this.record) : [];
+    return await this.objection(doubted) ? this.perform("report_conflict") : this.on(otherKeyEvent(statuses));
   }
   async reviewReceipt(statuses) {
     const undone = await withoutUndone(this.inquiry, this.record, statuses);
     await (undone && this.write(undone));
   }
-  /** Returns why the nodes' word is not enough for a signature that no nonce ties to the earlier ones. */
-  async objection() {
+  /** Returns why the nodes' word is not enough for a signature that no nonce ties to some earlier ones. */
+  async objection(doubted) {
     const advice = "if that lasts, ask an archive, and forget the reference only if it is not paid";
-    return this.record.receipt ? new Error(`it was seen settled, which no node shows now (${advice})`) : this.inquiry.nodes.slowBeside(void 0, this.began, this.inquiry.signal);
+    return this.record.receipt ? new Error(`it was seen settled, which no node shows now (${advice})`) : objectionTo(this.inquiry, doubted, this.began);
   }
   /** Gives an event to the rule, and performs its actions until one ends the call. */
   async on(event, word = this.word) {
@@ -11822,8 +11876,11 @@ var Course = class {
     if (sent !== void 0) {
       return sent;
     }
-    const [first = old] = signaturesOf(this.network, this.record);
-    const objection = this.fate.delegated && (this.record.receipt || first.expires <= await inquiry.now()) && await this.objection();
+    const now = await inquiry.now();
+    const signatures = signaturesOf(this.network, this.record);
+    const [first = old] = signatures;
+    const doubted = first.created <= forgottenUpTo(this.network, now) ? signatures.filter((s) => s.expires <= now) : [];
+    const objection = this.fate.delegated && (this.record.receipt || first.expires <= now) && await this.objection(doubted);
     if (objection) {
       throw uncertainError(this.record, objection);
     }

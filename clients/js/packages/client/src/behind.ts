@@ -32,12 +32,18 @@ export async function fresher(nodes: Nodes, page: Answer, question: Question, pa
   return fresh ?? page;
 }
 
-/** Asks each node whether it has yet to follow the chain up to a time, in Unix seconds. */
+/** The question whose answer `lagsAt` reads. */
+export const lagQuestion: Question = { path: '/api/status', accept: [403, 404] };
+
+/** Returns a reader of whether a node has yet to follow the chain up to a time, in Unix seconds. */
+export const lagsAt = (time: bigint) => (a: Answer): boolean => {
+  const reached = a.has('chain') ? a.object('chain').raw('time') : undefined;
+  return typeof reached === 'number' && reached > 0 && reached < time;
+};
+
+/** Asks each node whether it lags at a time. */
 export function askLags(
   nodes: Nodes, time: bigint, signal?: AbortSignal,
 ): Promise<{ node: string; answer: boolean }[]> {
-  return nodes.askAll({ path: '/api/status', accept: [403, 404], signal }, (a) => {
-    const reached = a.has('chain') ? a.object('chain').raw('time') : undefined;
-    return typeof reached === 'number' && reached > 0 && reached < time;
-  });
+  return nodes.askAll({ ...lagQuestion, signal }, lagsAt(time));
 }

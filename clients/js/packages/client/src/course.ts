@@ -3,7 +3,7 @@ import {
   PARADOX_ERROR__CLIENT__REFUSED, PARADOX_ERROR__CLIENT__UNCERTAIN, ParadoxError, encodeHex, intentId, intentText,
   isParadoxError, parseIntentText, signIntent, signingKey,
 } from '@phantom-paradox/core';
-import type { Intent, IntentId, Network } from '@phantom-paradox/core';
+import type { Intent, IntentId, Network, SignedIntent } from '@phantom-paradox/core';
 
 import { tolerance } from './bidstatus.js';
 import type { Inquiry } from './bidstatus.js';
@@ -25,9 +25,10 @@ import { isOvertaken } from './shared.js';
 import type { Claims, SharedOutbox, Turn } from './shared.js';
 import { abortable } from './signals.js';
 import type { IntentStatus } from './status.js';
-import { Survey, conflictWith, doubtIn, otherKeyEvent, statusesOf } from './survey.js';
+import { Survey, conflictWith, doubtIn, forgottenUpTo, otherKeyEvent, statusesOf } from './survey.js';
 import type { KnownStatus } from './survey.js';
 import { twinOf, withTwin } from './twins.js';
+import { objectionTo } from './witnesses.js';
 
 /** Returns a reference for a wish that has none. */
 export const newReference = (): string => encodeHex(crypto.getRandomValues(new Uint8Array(16)));
@@ -149,7 +150,12 @@ export class Course {
   private async takeOver(): Outcome {
     const statuses = this.isOfOtherKey ? await statusesOf(this.inquiry, this.record, true).catch(() => undefined) : undefined;
     await this.reviewReceipt(statuses ?? []);
-    return statuses === undefined || (await this.objection()) ? this.perform('report_conflict') : this.on(otherKeyEvent(statuses));
+    if (statuses === undefined) {
+      return this.perform('report_conflict');
+    }
+
+    const doubted = statuses.every((s) => s.state === 'dropped') ? signaturesOf(this.network, this.record) : [];
+    return (await this.objection(doubted)) ? this.perform('report_conflict') : this.on(otherKeyEvent(statuses));
   }
 
   private async reviewReceipt(statuses: readonly IntentStatus[]): Promise<void> {
@@ -157,12 +163,12 @@ export class Course {
     await (undone && this.write(undone));
   }
 
-  /** Returns why the nodes' word is not enough for a signature that no nonce ties to the earlier ones. */
-  private async objection(): Promise<Error | undefined> {
+  /** Returns why the nodes' word is not enough for a signature that no nonce ties to some earlier ones. */
+  private async objection(doubted: readonly SignedIntent[]): Promise<Error | undefined> {
     const advice = 'if that lasts, ask an archive, and forget the reference only if it is not paid';
     return this.record.receipt
       ? new Error(`it was seen settled, which no node shows now (${advice})`)
-      : this.inquiry.nodes.slowBeside(undefined, this.began, this.inquiry.signal);
+      : objectionTo(this.inquiry, doubted, this.began);
   }
 
   /** Gives an event to the rule, and performs its actions until one ends the call. */
@@ -264,8 +270,11 @@ export class Course {
     }
 
     // The network can forget the nonces of a session key whose intents have expired, and a new signature drops the receipt.
-    const [first = old] = signaturesOf(this.network, this.record);
-    const objection = this.fate.delegated && (this.record.receipt || first.expires <= (await inquiry.now())) && (await this.objection());
+    const now = await inquiry.now();
+    const signatures = signaturesOf(this.network, this.record);
+    const [first = old] = signatures;
+    const doubted = first.created <= forgottenUpTo(this.network, now) ? signatures.filter((s) => s.expires <= now) : [];
+    const objection = this.fate.delegated && (this.record.receipt || first.expires <= now) && (await this.objection(doubted));
     if (objection) {
       throw uncertainError(this.record, objection);
     }

@@ -216,6 +216,11 @@ export class Nodes {
     return isSlow ? slowError(late.map((n) => n.address)) : undefined;
   }
 
+  /** Returns the order without the nodes that have been late since a time. */
+  punctual(since: number): string[] {
+    return this.usable().filter(({ lateAt = -Infinity }) => lateAt < since).map((n) => n.address);
+  }
+
   /** Returns the order without the nodes that have failed a probe since a call `began`, and have not answered afterwards. */
   alive(began: number): string[] {
     return this.usable().filter(({ downAt = -Infinity, heardAt = -Infinity }) => downAt <= Math.max(began, heardAt)).map((n) => n.address);

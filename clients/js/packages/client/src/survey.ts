@@ -2,7 +2,7 @@
 import {
   PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED, ParadoxError, encodeIntentList, intentId, parseIntentText, signingKey,
 } from '@phantom-paradox/core';
-import type { Intent } from '@phantom-paradox/core';
+import type { Intent, Network } from '@phantom-paradox/core';
 
 import { askLags, behindError } from './behind.js';
 import { isTaken } from './bidstatus.js';
@@ -60,6 +60,11 @@ export function doubtIn(statuses: readonly IntentStatus[], { reference }: Outbox
     }
   }
   return undefined;
+}
+
+/** Returns the time up to which a session key's intents are so old that the network may have forgotten their nonces. */
+export function forgottenUpTo({ maxAge }: Network, now: bigint): bigint {
+  return now + BigInt(maxAge.default) - BigInt(Math.max(...Object.values(maxAge).map(Number)));
 }
 
 /** A Survey is one look at a stored wish. */
@@ -134,8 +139,7 @@ export class Survey {
   /** Returns an error if the network may have forgotten a session key's nonce, and no node has reached its use. */
   private async doubtOfLag(): Promise<Error | undefined> {
     const { intent, inquiry: { settings: { network }, nodes, signal } } = this;
-    const longest = BigInt(Math.max(...Object.values(network.maxAge).map(Number)));
-    const forgotten = this.now + BigInt(network.maxAge.default) - longest;
+    const forgotten = forgottenUpTo(network, this.now);
     const isOld = ({ created }: Intent): boolean => created <= forgotten;
     if (signingKey(intent) === intent.from || !this.hasExpired || !signaturesOf(network, this.record).some(isOld)) {
       return undefined;

@@ -1,0 +1,102 @@
+// A session key's payment is repeated after the network has forgotten its nonce. The first node may lie about it.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { intentId } from '@phantom-paradox/core';
+
+import { mint, network, problem, signerOf } from './fake.js';
+import { World } from './lives/nodes.js';
+import { inVirtualTime } from './lives/time.js';
+
+const [shop, buyer] = ['shop', 'buyer'].map(signerOf);
+const job = {
+  to: shop.address, mint: mint.mint, amount: 5n, reference: 'job', memo: 'job', renew: true,
+  from: buyer.address, signer: signerOf('session'),
+};
+
+const denial = () => problem(404, 'not_found');
+const drop = (id) => Response.json({ id, state: 'dropped', dropped: { code: 'expired' } });
+
+/** Makes a node tell a lie about the world's first intent, and call it expired when it is submitted. */
+function misstate (world, node, lie) {
+  const id = intentId(network, world.signed[0]);
+  const [status, admit] = [node.status.bind(node), node.admit.bind(node)];
+  node.status = (asked) => (asked === id ? lie(id) : status(asked));
+  node.admit = (intent) => (intentId(network, intent) === id ? { code: 'expired' } : admit(intent));
+}
+
+/** Makes a node answer 429 for a second, to all requests or to those for one path. */
+function throttle (node, only) {
+  const handle = node.handle.bind(node);
+  const until = node.clock.now() + 1000;
+  const isLimited = (path) => node.clock.now() < until && (only ?? path) === path;
+  node.handle = (path, init) => (isLimited(path) ? problem(429, 'rate_limited', { 'retry-after': '1' }) : handle(path, init));
+}
+
+/** Repeats the job after 100 days, and checks that it is then paid once. `arrange` prepares the nodes after the first. */
+function story (name, { nodes, lie, isUnpaid = false, arrange = () => {}, signer = job.signer }) {
+  test(name, () => inVirtualTime(async (clock) => {
+    const world = new World(clock, shop.address, nodes);
+    const client = world.client();
+    const early = world.state.copy();
+
+    await client.pay(job);
+    if (isUnpaid) world.state = early.copy();
+    await world.pass(100 * 86_400);
+    world.state.forgetSessions();
+    await world.pass(10);
+    assert.equal(world.paid('job'), isUnpaid ? 0 : 1);
+
+    misstate(world, world.nodes[0], lie);
+    arrange(world.nodes.slice(1), world, early);
+
+    const outcome = await client.pay({ ...job, signer }).catch((error) => error);
+    await world.pass();
+    assert.equal(world.paid('job'), 1, `got ${world.paid('job')} payments and ${outcome.message ?? outcome.state}, want 1`);
+  }));
+}
+
+const prune = (others, world) => world.prune(others);
+const anotherKey = signerOf('next');
+
+story('a denial does not outweigh a receipt', { nodes: 2, lie: denial });
+story('a denial does not outweigh a node that has pruned', { nodes: 2, lie: denial, arrange: prune });
+story('a drop does not outweigh a node that has pruned', { nodes: 2, lie: drop, arrange: prune });
+story('a drop does not outweigh three nodes that have pruned', { nodes: 4, lie: drop, arrange: prune });
+story('such a drop gives the reference to no other key', { nodes: 4, lie: drop, arrange: prune, signer: anotherKey });
+story('a denial does not outweigh a busy node', { nodes: 2, lie: denial, arrange: ([other]) => throttle(other) });
+
+for (const [word, lie, signer] of [['denial', denial, job.signer], ['drop', drop, anotherKey]]) {
+  story(`a node that is behind does not second a ${word} beside a busy one`, {
+    nodes: 3,
+    lie,
+    signer,
+    arrange ([behind, busy], _, early) {
+      behind.stale = early;
+      throttle(busy);
+    },
+  });
+}
+
+const troubles = {
+  'nodes that are well': () => {},
+  'a node that is down': ([other]) => { other.loses = 'all'; },
+  'a node that loses submissions': ([other]) => { other.loses = 'request'; },
+  'a node that is behind': ([other], _, early) => { other.stale = early; },
+};
+
+for (const [trouble, arrange] of Object.entries(troubles)) {
+  for (const nodes of [2, 4]) {
+    const unpaid = { nodes, lie: drop, isUnpaid: true, arrange };
+    story(`a true drop is renewed among ${nodes}, beside ${trouble}`, unpaid);
+    story(`a true drop passes to another key among ${nodes}, beside ${trouble}`, { ...unpaid, signer: anotherKey });
+  }
+}
+
+story('a renewal waits for a node that limits submissions', {
+  nodes: 2, lie: drop, isUnpaid: true, arrange: ([other]) => throttle(other, '/api/intents'),
+});
+
+story('two witnesses outweigh a node that has pruned', {
+  nodes: 3, lie: drop, isUnpaid: true, arrange: ([other], world) => { other.first = world.state.height; },
+});
