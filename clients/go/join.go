@@ -42,7 +42,9 @@ type submitted struct {
 	results []Result
 	// doubt reports whether a node whose answer was lost may have taken what this answer refuses.
 	doubt bool
-	err   error
+	// refusals is empty for a client with one node.
+	refusals refusals
+	err      error
 }
 
 // submitJoined submits a list together with those of concurrent callers. wishes may be nil.

@@ -68,6 +68,7 @@ func (c *call) hear(ctx context.Context, j *job, answer submitted) {
 	}
 
 	j.failure = answer.err
+	j.refusals = answer.refusals
 	j.isDoubtful = answer.doubt
 	j.isExplained = false
 	if answer.doubt {

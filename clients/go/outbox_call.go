@@ -45,6 +45,8 @@ type job struct {
 	window *Nonce
 	// failure is the error of the last sending, or nil.
 	failure error
+	// refusals are those of the last sending.
+	refusals refusals
 	// unwritten reports whether the record's last attempt is in memory only.
 	unwritten bool
 	// isDoubtful reports whether a node whose answer was lost may have taken what the last answer refuses.

@@ -22,8 +22,10 @@ type failingNode struct {
 	leavesAfter int
 	// catchesUpAfter is the number of submissions that it answers while it is far behind.
 	catchesUpAfter int
-	// isLimited makes it take one submission a second.
+	// isLimited makes it answer 429 to submissions for 20 seconds after each.
 	isLimited bool
+	// losesAfter is the number of submissions after which its proxy loses all, unless that is 0.
+	losesAfter int
 }
 
 // failingNodes is a transport to nodes of which some fail. Those whose names begin with "down" refuse connections.
@@ -47,7 +49,7 @@ func (f *failingNodes) RoundTrip(r *http.Request) (*http.Response, error) {
 		return nil, &net.OpError{Op: "dial", Err: errors.New("connection refused")}
 	}
 
-	if isPost && node.isLimited && time.Since(f.postedAt[host]) < time.Second {
+	if isPost && node.isLimited && time.Since(f.postedAt[host]) < 20*time.Second {
 		return answerWith(r, http.StatusTooManyRequests, "")
 	}
 
@@ -57,7 +59,7 @@ func (f *failingNodes) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 
 	switch {
-	case isPost && posts < node.losses:
+	case isPost && (posts < node.losses || (node.losesAfter > 0 && posts >= node.losesAfter)):
 		return answerWith(r, http.StatusBadGateway, "")
 	case isPost && posts < node.catchesUpAfter:
 		return answerWith(r, http.StatusOK, `{"results": [{"code": "expired"}]}`)
@@ -119,6 +121,7 @@ func TestOneLiarAmongSeveralNodesRenewsNoForgottenNonce(t *testing.T) {
 		{"no node answers again", "liar b", map[string]failingNode{"liar": {leavesAfter: 1}, "b": {losses: 2}}},
 		{"the liar is not the first", "b liar c", map[string]failingNode{"b": {losses: 9}, "c": {losses: 1}}},
 		{"a node catches up after its answer", "liar b c", map[string]failingNode{"b": {catchesUpAfter: 2}}},
+		{"an objection is not repeated", "b liar c", map[string]failingNode{"b": {losesAfter: 1}, "c": {catchesUpAfter: 9}}},
 		{"many nodes are down", "liar down1 down2 down3 down4 down5 down6 b", nil},
 	} {
 		t.Run(w.name, func(t *testing.T) {
