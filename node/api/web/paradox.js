@@ -5368,10 +5368,6 @@ var Nodes = class {
     const isSlow = this.nodes.length > 1 && (await Promise.all(late.map((n) => this.showsLife(n, began, signal)))).includes(true);
     return isSlow ? slowError(late.map((n) => n.address)) : void 0;
   }
-  /** Returns the order without the nodes that have been late since a time. */
-  punctual(since) {
-    return this.usable().filter(({ lateAt = -Infinity }) => lateAt < since).map((n) => n.address);
-  }
   /** Returns the order without the nodes that have failed a probe since a call `began`, and have not answered afterwards. */
   alive(began) {
     return this.usable().filter(({ downAt = -Infinity, heardAt = -Infinity }) => downAt <= Math.max(began, heardAt)).map((n) => n.address);
@@ -5418,7 +5414,7 @@ var Nodes = class {
   /** Runs a round of requests. While it brings no value, it waits for the nodes that sent Retry-After and asks those again. */
   async withinLimits(nodes, question, round) {
     const failed = /* @__PURE__ */ new Map();
-    for (let left = this.settings.retryWait; ; ) {
+    for (let left = Math.min(question.retryWait ?? Infinity, this.settings.retryWait); ; ) {
       const result = await round(nodes, failed);
       if (result !== void 0) {
         return result.value;
@@ -5765,9 +5761,11 @@ async function fetchStatus(settings, nodes, id, signal, options = {}) {
   const { wait, members } = options;
   const question = { path: `/api/intents/${id}${wait ? "?wait=confirmed" : members ? "?members=true" : ""}`, signal, accept: [404] };
   let unreadable3;
-  const read = (a) => {
+  const read = async (a) => {
     unreadable3 ??= unreadableIn(a, id);
-    return readStatus(settings, nodes, a, id, signal);
+    const told = await readStatus(settings, nodes, a, id, signal);
+    options.heard?.push(told);
+    return told;
   };
   const status = await bestStatus(settings, nodes, question, read, options).catch((error) => {
     throwIfAborted2(signal);
@@ -7035,10 +7033,10 @@ function mayLackSession(refusal2) {
   return refusal2?.code === "unknown_session" || refusal2?.code === "action_not_allowed" && refusal2.field === "mint";
 }
 var lagPauses = [100, 200, 400, 800, 1600];
-async function outlastLag({ file, clock }, first, lags, repeat, signal) {
+async function outlastLag({ file, clock }, first, lags2, repeat, signal) {
   let result = first;
   for (const pause of file.params.prompt_sessions === void 0 ? [] : lagPauses) {
-    if (!lags(result)) {
+    if (!lags2(result)) {
       break;
     }
     await clock.sleep(pause, signal);
@@ -9219,8 +9217,8 @@ var Mover = class {
       return this.conclude(reference, old, cancel);
     }
     if (answer === "expired" && status.state !== "dropped") {
-      const lags = await askLags(nodes, cancel.expires, signal);
-      if (lags.find(({ node }) => node === status.node)?.answer !== false) {
+      const lags2 = await askLags(nodes, cancel.expires, signal);
+      if (lags2.find(({ node }) => node === status.node)?.answer !== false) {
         return this.notePostponed(behindError(status.node));
       }
       if (status.state === "pending") {
@@ -11473,10 +11471,10 @@ function uncount(shared, sent, signal) {
 
 // packages/client/dist/survey.js
 var ends = ["expired", "nonce_used", "nonce_out_of_window", "dropped"];
-function statusesOf({ settings, nodes, signal }, record, share = false) {
+function statusesOf({ settings, nodes, signal }, record, share = false, heard) {
   return Promise.all(attemptsOf(record).map((attempt) => {
     const signed = signedOf(settings.network, attempt);
-    const options = { expires: signed.expires, share: share && attempt.id === record.id ? signed : void 0 };
+    const options = { expires: signed.expires, share: share && attempt.id === record.id ? signed : void 0, heard };
     return fetchOffer(settings, nodes, attempt.id, signal, { ...options, latest: record.known ? signed : void 0 });
   }));
 }
@@ -11518,13 +11516,13 @@ var Survey = class _Survey {
     this.statuses = statuses;
   }
   /** Asks for the statuses, unless the answer to sending the only signature again says as much. */
-  static async of(inquiry, record) {
+  static async of(inquiry, record, heard) {
     const intent = parseIntentText(inquiry.settings.network, record.text);
     const now = await inquiry.now();
     const isLive = intent.expires > now;
     const hasPast = record.known || record.stalled || record.earlier !== void 0 || !isLive;
     const asks = hasPast || intent.kind === "revoke" || intent.kind === "session";
-    return new _Survey(inquiry, record, intent, now, asks ? await statusesOf(inquiry, record, isLive) : []);
+    return new _Survey(inquiry, record, intent, now, asks ? await statusesOf(inquiry, record, isLive, heard) : []);
   }
   get hasExpired() {
     return this.intent.expires <= this.now;
@@ -11639,44 +11637,41 @@ function withTwin(error, twin) {
 
 // packages/client/dist/witnesses.js
 var objections = ["pruned", "pending", "accepted", "settled"];
-async function hear({ nodes, signal }, only, signatures, horizon) {
-  const lags = await nodes.ask({ ...lagQuestion, only, signal }, lagsAt(horizon)).catch(() => true);
-  const question = { path: "/api/intents", body: encodeIntentList(signatures), accept: refusalStatuses, only, signal };
-  const read = (a) => a.objects("results").map((r) => r.raw("code") ?? r.raw("state"));
-  const words = await nodes.ask(question, read).catch(() => []);
-  if (words.some((word) => objections.includes(word))) {
+async function lags(inquiry, only, { expires }) {
+  const { nodes, signal } = inquiry;
+  const recently = await inquiry.now() - margin;
+  const horizon = expires < recently ? expires : recently;
+  return nodes.ask({ ...lagQuestion, only, signal, retryWait: 0 }, lagsAt(horizon)).catch(() => false);
+}
+async function covers({ nodes, settings, signal }, only, signatures) {
+  const body = encodeIntentList(signatures);
+  const question = { path: "/api/intents", body, accept: refusalStatuses, only, signal, retryWait: settings.answerTimeout };
+  const read = (a) => a.objects("results").filter((r) => !objections.includes(r.raw("code") ?? r.raw("state"))).length === signatures.length;
+  return nodes.ask(question, read).catch(() => false);
+}
+async function hear(inquiry, node, signatures, heard) {
+  const ids = signatures.map((signed) => intentId(inquiry.settings.network, signed));
+  const statuses = ids.flatMap((id) => heard.filter((s) => s.node === node && s.id === id).slice(-1));
+  const open = statuses.filter((s) => s.state !== "dropped");
+  const isBehind = open.length > 0 && await lags(inquiry, node, signatures.at(-1));
+  if (open.some((s) => s.state !== "unknown" || s.first !== void 0) && !await covers(inquiry, node, signatures)) {
     return "objects";
   }
-  return lags || words.length !== signatures.length ? "abstains" : "unpaid";
+  return isBehind || statuses.length < ids.length ? "abstains" : "unpaid";
 }
-async function poll(inquiry, asked, signatures) {
-  const { expires } = signatures.at(-1);
-  const recently = await inquiry.now() - margin;
-  const found = { witnesses: [], isDenied: false };
-  await new Promise((resolve) => {
-    const heard = asked.map(async (node) => {
-      const testimony = await hear(inquiry, node, signatures, expires < recently ? expires : recently);
-      found.isDenied ||= testimony === "objects";
-      if (testimony === "unpaid" && found.witnesses.push(node) === 2) {
-        resolve(void 0);
-      }
-    });
-    void Promise.allSettled(heard).then(resolve);
-  });
-  throwIfAborted2(inquiry.signal);
-  return found;
-}
-async function objectionTo(inquiry, signatures, began) {
+async function objectionTo(inquiry, signatures, heard, began) {
   const { nodes, signal } = inquiry;
-  const asked = nodes.punctual(began);
+  const asked = nodes.order();
   if (signatures.length === 0 || asked.length < 2) {
     return nodes.slowBeside(void 0, began, signal);
   }
-  const { witnesses: witnesses2, isDenied } = await poll(inquiry, asked, signatures);
-  if (witnesses2.length > 1) {
+  const testimonies = await Promise.all(asked.map((node) => hear(inquiry, node, signatures, heard)));
+  throwIfAborted2(signal);
+  const [witness = "", second] = asked.filter((_, k) => testimonies[k] === "unpaid");
+  if (second !== void 0) {
     return void 0;
   }
-  return isDenied ? new Error("a node says that it may have settled (ask an archive, and forget the reference only if it is not paid)") : nodes.slowBeside(witnesses2[0], began, signal);
+  return testimonies.includes("objects") ? new Error("a node says that it may have settled (ask an archive, and forget the reference only if it is not paid)") : nodes.slowBeside(witness, began, signal);
 }
 
 // packages/client/dist/course.js
@@ -11697,6 +11692,8 @@ var Course = class {
   fate;
   word = new Error("no node was asked");
   survey;
+  /** What each node has said of the record's signatures. */
+  heard = [];
   found;
   prepared;
   hasWaited = false;
@@ -11743,7 +11740,7 @@ var Course = class {
       await this.write(this.record);
     }
     try {
-      this.survey = await Survey.of(this.inquiry, this.record);
+      this.survey = await Survey.of(this.inquiry, this.record, this.heard);
       await this.reviewReceipt(this.survey.statuses);
       const event = this.survey.repeat(this.fate.stage, plan);
       if (decide(this.fate, event).stage === "new") {
@@ -11775,7 +11772,7 @@ var Course = class {
   }
   /** Handles a reference whose record is not of the plan. */
   async takeOver() {
-    const statuses = this.isOfOtherKey ? await statusesOf(this.inquiry, this.record, true).catch(() => void 0) : void 0;
+    const statuses = this.isOfOtherKey ? await statusesOf(this.inquiry, this.record, true, this.heard).catch(() => void 0) : void 0;
     await this.reviewReceipt(statuses ?? []);
     if (statuses === void 0) {
       return this.perform("report_conflict");
@@ -11790,7 +11787,7 @@ var Course = class {
   /** Returns why the nodes' word is not enough for a signature that no nonce ties to some earlier ones. */
   async objection(doubted) {
     const advice = "if that lasts, ask an archive, and forget the reference only if it is not paid";
-    return this.record.receipt ? new Error(`it was seen settled, which no node shows now (${advice})`) : objectionTo(this.inquiry, doubted, this.began);
+    return this.record.receipt ? new Error(`it was seen settled, which no node shows now (${advice})`) : objectionTo(this.inquiry, doubted, this.heard, this.began);
   }
   /** Gives an event to the rule, and performs its actions until one ends the call. */
   async on(event, word = this.word) {

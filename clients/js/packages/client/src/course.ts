@@ -57,6 +57,8 @@ export class Course {
   private fate!: Fate;
   private word: Word = new Error('no node was asked');
   private survey: Survey | undefined;
+  /** What each node has said of the record's signatures. */
+  private readonly heard: IntentStatus[] = [];
   private found: Finding | undefined;
   private prepared: Outcome | undefined;
   private hasWaited = false;
@@ -109,7 +111,7 @@ export class Course {
     }
 
     try {
-      this.survey = await Survey.of(this.inquiry, this.record);
+      this.survey = await Survey.of(this.inquiry, this.record, this.heard);
       await this.reviewReceipt(this.survey.statuses);
       const event = this.survey.repeat(this.fate.stage, plan);
       if (decide(this.fate, event).stage === 'new') {
@@ -148,7 +150,7 @@ export class Course {
 
   /** Handles a reference whose record is not of the plan. */
   private async takeOver(): Outcome {
-    const statuses = this.isOfOtherKey ? await statusesOf(this.inquiry, this.record, true).catch(() => undefined) : undefined;
+    const statuses = this.isOfOtherKey ? await statusesOf(this.inquiry, this.record, true, this.heard).catch(() => undefined) : undefined;
     await this.reviewReceipt(statuses ?? []);
     if (statuses === undefined) {
       return this.perform('report_conflict');
@@ -168,7 +170,7 @@ export class Course {
     const advice = 'if that lasts, ask an archive, and forget the reference only if it is not paid';
     return this.record.receipt
       ? new Error(`it was seen settled, which no node shows now (${advice})`)
-      : objectionTo(this.inquiry, doubted, this.began);
+      : objectionTo(this.inquiry, doubted, this.heard, this.began);
   }
 
   /** Gives an event to the rule, and performs its actions until one ends the call. */

@@ -16,6 +16,8 @@ export interface Question {
   readonly only?: string;
   /** Makes `ask` throw a node's status from 400 to 499 without asking another node. */
   readonly deniable?: boolean;
+  /** Lowers the client's bound on waiting for Retry-After, in milliseconds. */
+  readonly retryWait?: number;
   readonly signal?: AbortSignal | undefined;
 }
 

@@ -216,11 +216,6 @@ export class Nodes {
     return isSlow ? slowError(late.map((n) => n.address)) : undefined;
   }
 
-  /** Returns the order without the nodes that have been late since a time. */
-  punctual(since: number): string[] {
-    return this.usable().filter(({ lateAt = -Infinity }) => lateAt < since).map((n) => n.address);
-  }
-
   /** Returns the order without the nodes that have failed a probe since a call `began`, and have not answered afterwards. */
   alive(began: number): string[] {
     return this.usable().filter(({ downAt = -Infinity, heardAt = -Infinity }) => downAt <= Math.max(began, heardAt)).map((n) => n.address);
@@ -277,7 +272,7 @@ export class Nodes {
     round: (nodes: readonly Node[], failed: Map<Node, unknown>) => Promise<{ value: T } | undefined>,
   ): Promise<T> {
     const failed = new Map<Node, unknown>();
-    for (let left = this.settings.retryWait; ; ) {
+    for (let left = Math.min(question.retryWait ?? Infinity, this.settings.retryWait); ; ) {
       const result = await round(nodes, failed);
       if (result !== undefined) {
         return result.value;

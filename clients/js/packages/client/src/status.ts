@@ -91,6 +91,8 @@ export interface LookOptions {
   readonly share?: SignedIntent | undefined;
   /** When the intent expires, in case a node does not show it. */
   readonly expires?: bigint | undefined;
+  /** Receives the status that each node gives. */
+  readonly heard?: IntentStatus[] | undefined;
   readonly members?: boolean;
   readonly wait?: boolean;
 }
@@ -103,9 +105,11 @@ export async function fetchStatus(settings: Settings, nodes: Nodes, id: IntentId
   const { wait, members } = options;
   const question = { path: `/api/intents/${id}${wait ? '?wait=confirmed' : members ? '?members=true' : ''}`, signal, accept: [404] };
   let unreadable: Unreadable | undefined;
-  const read = (a: Answer): Promise<IntentStatus> => {
+  const read = async (a: Answer): Promise<IntentStatus> => {
     unreadable ??= unreadableIn(a, id);
-    return readStatus(settings, nodes, a, id, signal);
+    const told = await readStatus(settings, nodes, a, id, signal);
+    options.heard?.push(told);
+    return told;
   };
 
   const status = await bestStatus(settings, nodes, question, read, options).catch((error: unknown) => {

@@ -26,10 +26,12 @@ const ends: readonly unknown[] = ['expired', 'nonce_used', 'nonce_out_of_window'
 export type KnownStatus = Exclude<IntentStatus, { state: 'unknown' }>;
 
 /** Asks for the status of each signature. With `share`, the nodes that lack the last one get it if another knows it. */
-export function statusesOf({ settings, nodes, signal }: Inquiry, record: OutboxRecord, share = false): Promise<IntentStatus[]> {
+export function statusesOf(
+  { settings, nodes, signal }: Inquiry, record: OutboxRecord, share = false, heard?: IntentStatus[],
+): Promise<IntentStatus[]> {
   return Promise.all(attemptsOf(record).map((attempt) => {
     const signed = signedOf(settings.network, attempt);
-    const options = { expires: signed.expires, share: share && attempt.id === record.id ? signed : undefined };
+    const options = { expires: signed.expires, share: share && attempt.id === record.id ? signed : undefined, heard };
     return fetchOffer(settings, nodes, attempt.id, signal, { ...options, latest: record.known ? signed : undefined });
   }));
 }
@@ -78,13 +80,13 @@ export class Survey {
   ) {}
 
   /** Asks for the statuses, unless the answer to sending the only signature again says as much. */
-  static async of(inquiry: Inquiry, record: OutboxRecord): Promise<Survey> {
+  static async of(inquiry: Inquiry, record: OutboxRecord, heard?: IntentStatus[]): Promise<Survey> {
     const intent = parseIntentText(inquiry.settings.network, record.text);
     const now = await inquiry.now();
     const isLive = intent.expires > now;
     const hasPast = record.known || record.stalled || record.earlier !== undefined || !isLive;
     const asks = hasPast || intent.kind === 'revoke' || intent.kind === 'session';
-    return new Survey(inquiry, record, intent, now, asks ? await statusesOf(inquiry, record, isLive) : []);
+    return new Survey(inquiry, record, intent, now, asks ? await statusesOf(inquiry, record, isLive, heard) : []);
   }
 
   get hasExpired(): boolean {

@@ -1,5 +1,5 @@
 // Where no nonce ties a new signature to the earlier ones, one node's word that those are unpaid is not enough.
-import { encodeIntentList } from '@phantom-paradox/core';
+import { encodeIntentList, intentId } from '@phantom-paradox/core';
 import type { SignedIntent } from '@phantom-paradox/core';
 
 import { lagQuestion, lagsAt } from './behind.js';
@@ -8,71 +8,66 @@ import type { Answer } from './json.js';
 import { margin } from './nonces.js';
 import { refusalStatuses } from './sender.js';
 import { throwIfAborted } from './signals.js';
+import type { IntentStatus } from './status.js';
 
-/** What a node says of some signatures. It abstains if it fails, or is too far behind to know. */
+/** What a node says of some signatures. It abstains if it has not answered, or is too far behind to know. */
 type Testimony = 'unpaid' | 'objects' | 'abstains';
 
 /** The answers to a submission with which a node says that the intent may settle, or may have settled. */
 const objections: readonly unknown[] = ['pruned', 'pending', 'accepted', 'settled'];
 
-/** Submits signatures to one node, which must have followed the chain up to a time to call them unpaid. */
-async function hear(
-  { nodes, signal }: Inquiry, only: string, signatures: readonly SignedIntent[], horizon: bigint,
-): Promise<Testimony> {
-  // This comes first, since the node can catch up after its answer.
-  const lags = await nodes.ask({ ...lagQuestion, only, signal }, lagsAt(horizon)).catch(() => true);
-
-  const question = { path: '/api/intents', body: encodeIntentList(signatures), accept: refusalStatuses, only, signal };
-  const read = (a: Answer): unknown[] => a.objects('results').map((r) => r.raw('code') ?? r.raw('state'));
-  const words = await nodes.ask(question, read).catch((): unknown[] => []);
-
-  if (words.some((word) => objections.includes(word))) {
-    return 'objects';
-  }
-  return lags || words.length !== signatures.length ? 'abstains' : 'unpaid';
+/** Reports whether a node says that it has yet to reach the end of a signature's lifetime, or else the last minute. */
+async function lags(inquiry: Inquiry, only: string, { expires }: SignedIntent): Promise<boolean> {
+  const { nodes, signal } = inquiry;
+  const recently = (await inquiry.now()) - margin;
+  const horizon = expires < recently ? expires : recently;
+  return nodes.ask({ ...lagQuestion, only, signal, retryWait: 0 }, lagsAt(horizon)).catch(() => false);
 }
 
-/** Returns the nodes that call signatures unpaid, as soon as there are two, and whether another has objected. */
-async function poll(
-  inquiry: Inquiry, asked: readonly string[], signatures: readonly SignedIntent[],
-): Promise<{ witnesses: string[]; isDenied: boolean }> {
-  const { expires } = signatures.at(-1)!;
-  const recently = (await inquiry.now()) - margin;
-  const found = { witnesses: [] as string[], isDenied: false };
+/** Reports whether a node that lacks heights has all in which some signatures can have settled. Only a submission tells. */
+async function covers({ nodes, settings, signal }: Inquiry, only: string, signatures: readonly SignedIntent[]): Promise<boolean> {
+  const body = encodeIntentList(signatures);
+  const question = { path: '/api/intents', body, accept: refusalStatuses, only, signal, retryWait: settings.answerTimeout };
+  const read = (a: Answer): boolean =>
+    a.objects('results').filter((r) => !objections.includes(r.raw('code') ?? r.raw('state'))).length === signatures.length;
+  return nodes.ask(question, read).catch(() => false);
+}
 
-  await new Promise((resolve) => {
-    const heard = asked.map(async (node) => {
-      const testimony = await hear(inquiry, node, signatures, expires < recently ? expires : recently);
-      found.isDenied ||= testimony === 'objects';
-      if (testimony === 'unpaid' && found.witnesses.push(node) === 2) {
-        resolve(undefined);
-      }
-    });
-    void Promise.allSettled(heard).then(resolve);
-  });
+/** Returns the testimony of a node, from the statuses that the nodes have given in this call. */
+async function hear(inquiry: Inquiry, node: string, signatures: readonly SignedIntent[], heard: readonly IntentStatus[]): Promise<Testimony> {
+  const ids = signatures.map((signed) => intentId(inquiry.settings.network, signed));
+  const statuses = ids.flatMap((id) => heard.filter((s) => s.node === node && s.id === id).slice(-1));
+  const open = statuses.filter((s) => s.state !== 'dropped');
 
-  throwIfAborted(inquiry.signal);
-  return found;
+  const isBehind = open.length > 0 && (await lags(inquiry, node, signatures.at(-1)!));
+  if (open.some((s) => s.state !== 'unknown' || s.first !== undefined) && !(await covers(inquiry, node, signatures))) {
+    return 'objects';
+  }
+  return isBehind || statuses.length < ids.length ? 'abstains' : 'unpaid';
 }
 
 /**
- * Returns an error unless two nodes call some signatures unpaid, or one does and no other objects or has been slow
- * since the call `began`. Without signatures, only slow nodes count.
+ * Returns an error unless two nodes call some signatures unpaid, or no node objects or has been slow since the call
+ * `began`. Without signatures, only slow nodes count.
  */
 export async function objectionTo(
-  inquiry: Inquiry, signatures: readonly SignedIntent[], began: number,
+  inquiry: Inquiry, signatures: readonly SignedIntent[], heard: readonly IntentStatus[], began: number,
 ): Promise<Error | undefined> {
   const { nodes, signal } = inquiry;
-  const asked = nodes.punctual(began);
+  const asked = nodes.order();
   if (signatures.length === 0 || asked.length < 2) {
     return nodes.slowBeside(undefined, began, signal);
   }
 
-  const { witnesses, isDenied } = await poll(inquiry, asked, signatures);
-  if (witnesses.length > 1) {
+  const testimonies = await Promise.all(asked.map((node) => hear(inquiry, node, signatures, heard)));
+  throwIfAborted(signal);
+
+  // With no witness, the empty address makes every slow node count.
+  const [witness = '', second] = asked.filter((_, k) => testimonies[k] === 'unpaid');
+  if (second !== undefined) {
     return undefined;
   }
-  return isDenied
+  return testimonies.includes('objects')
     ? new Error('a node says that it may have settled (ask an archive, and forget the reference only if it is not paid)')
-    : nodes.slowBeside(witnesses[0], began, signal);
+    : nodes.slowBeside(witness, began, signal);
 }

@@ -25,10 +25,10 @@ function misstate (world, node, lie) {
   node.admit = (intent) => (intentId(network, intent) === id ? { code: 'expired' } : admit(intent));
 }
 
-/** Makes a node answer 429 for a second, to all requests or to those for one path. */
-function throttle (node, only) {
+/** Makes a node answer 429 for some milliseconds, to all requests or to those for one path. */
+function throttle (node, only, duration = 1000) {
   const handle = node.handle.bind(node);
-  const until = node.clock.now() + 1000;
+  const until = node.clock.now() + duration;
   const isLimited = (path) => node.clock.now() < until && (only ?? path) === path;
   node.handle = (path, init) => (isLimited(path) ? problem(429, 'rate_limited', { 'retry-after': '1' }) : handle(path, init));
 }
@@ -78,6 +78,32 @@ for (const [word, lie, signer] of [['denial', denial, job.signer], ['drop', drop
   });
 }
 
+story('a drop does not outweigh a node that has pruned, and loses submissions', {
+  nodes: 2,
+  lie: drop,
+  arrange ([other], world) {
+    world.prune([other]);
+    other.loses = 'request';
+  },
+});
+
+story('two nodes that are behind do not outweigh a busy one', {
+  nodes: 3,
+  lie: denial,
+  arrange ([behind, busy], world, early) {
+    behind.stale = early;
+    throttle(busy);
+
+    // The liar claims a lag only after the question for nonces, with which the renewal begins.
+    const [liar] = world.nodes;
+    const handle = liar.handle.bind(liar);
+    liar.handle = (path, init) => {
+      if (path.startsWith('/api/user/nonce')) liar.stale = early;
+      return handle(path, init);
+    };
+  },
+});
+
 const troubles = {
   'nodes that are well': () => {},
   'a node that is down': ([other]) => { other.loses = 'all'; },
@@ -93,9 +119,11 @@ for (const [trouble, arrange] of Object.entries(troubles)) {
   }
 }
 
-story('a renewal waits for a node that limits submissions', {
-  nodes: 2, lie: drop, isUnpaid: true, arrange: ([other]) => throttle(other, '/api/intents'),
-});
+for (const path of ['/api/intents', '/api/status']) {
+  story(`a true drop is renewed beside a node that limits ${path}`, {
+    nodes: 2, lie: drop, isUnpaid: true, arrange: ([other]) => throttle(other, path, Infinity),
+  });
+}
 
 story('two witnesses outweigh a node that has pruned', {
   nodes: 3, lie: drop, isUnpaid: true, arrange: ([other], world) => { other.first = world.state.height; },
