@@ -43,7 +43,9 @@ func (f *failingNodes) RoundTrip(r *http.Request) (*http.Response, error) {
 	defer f.mu.Unlock()
 
 	host := r.URL.Host
-	node, posts, isPost := f.nodes[host], f.posts[host], r.Method == http.MethodPost
+	node := f.nodes[host]
+	posts := f.posts[host]
+	isPost := r.Method == http.MethodPost
 
 	if strings.HasPrefix(host, "down") || (node.leavesAfter > 0 && posts >= node.leavesAfter) {
 		return nil, &net.OpError{Op: "dial", Err: errors.New("connection refused")}
@@ -155,8 +157,8 @@ func TestHonestNodesThatFailRenewAForgottenNonce(t *testing.T) {
 	}
 }
 
-// An overtakenLiar is a transport to nodes of which "liar" holds its first answer about an intent back, until the client
-// has come to prefer the next node.
+// An overtakenLiar is a transport to nodes of which "liar" holds its first answer about an intent back, until the
+// client has come to prefer the next node.
 type overtakenLiar struct {
 	inner  http.RoundTripper
 	client *Client
