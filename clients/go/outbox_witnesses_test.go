@@ -14,7 +14,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 )
 
-// A failingNode says how a node fails. The zero value does not.
+// A failingNode describes the faults of a node. The zero value is a healthy node.
 type failingNode struct {
 	// losses is the number of submissions that its proxy loses first.
 	losses int
