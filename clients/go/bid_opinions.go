@@ -28,7 +28,7 @@ func (t *Trader) witnessed(ctx context.Context, check tradeCheck) error {
 	began := time.Now()
 
 	if witness, err = t.poll(ctx, t.Node.patient(), check); witness != "" {
-		return cmp.Or(t.Node.checkBeside(ctx, witness, began), ctx.Err(), err)
+		return cmp.Or(t.Node.checkBeside(ctx, began, witness), ctx.Err(), err)
 	}
 
 	return err

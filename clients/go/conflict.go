@@ -135,7 +135,7 @@ func (c *call) askState(ctx context.Context, e *ConflictError) {
 			state = told.status.State
 		}
 		if told.isLone && e.otherKey {
-			e.unwitnessed = node.checkBeside(ctx, told.witness, began)
+			e.unwitnessed = node.checkBeside(ctx, began, told.witness)
 		}
 		if state == Dropped && told.isDisputed {
 			state = ""

@@ -98,10 +98,10 @@ func (c *Client) timedTrip(req *http.Request) (answer, error) {
 	return a, err
 }
 
-// slowOthers returns the nodes beside a witness that have been slow since a time, or have failed a probe.
-func (c *Client) slowOthers(witness string, since time.Time) []string {
+// slowOthers returns the nodes beside some witnesses that have been slow since a time, or have failed a probe.
+func (c *Client) slowOthers(since time.Time, witnesses ...string) []string {
 	return only(c.nodes, func(node string) bool {
-		return (c.slowAt.isSince(node, since) || c.isDown(node)) && node != witness
+		return (c.slowAt.isSince(node, since) || c.isDown(node)) && !slices.Contains(witnesses, node)
 	})
 }
 
@@ -124,12 +124,12 @@ func (c *Client) probe(ctx context.Context, node string, since time.Time) {
 // a time. Call it before you act on an answer that no second node has confirmed. It waits up to twice the answer
 // timeout for a sign of life from nodes that have answered nothing, and then takes them for down.
 func (c *Client) CheckAlone(ctx context.Context, since time.Time) error {
-	return c.checkBeside(ctx, c.Address(), since)
+	return c.checkBeside(ctx, since, c.Address())
 }
 
-// checkBeside is [Client.CheckAlone] for the word of any node. The preferred one can be the one that is slow.
-func (c *Client) checkBeside(ctx context.Context, witness string, since time.Time) error {
-	slow := c.slowOthers(witness, since)
+// checkBeside is [Client.CheckAlone] for the word of any nodes. The preferred one can be the one that is slow.
+func (c *Client) checkBeside(ctx context.Context, since time.Time, witnesses ...string) error {
+	slow := c.slowOthers(since, witnesses...)
 	began := cmp.Or(c.began, since)
 
 	var probes sync.WaitGroup
@@ -154,7 +154,7 @@ func (c *Client) checkBeside(ctx context.Context, witness string, since time.Tim
 // has and none of the rest has answered.
 func (c *Client) checkOthersHeard(ctx context.Context) error {
 	since := time.Now().Add(-silenceRest - opinionWait)
-	slow := c.slowOthers(c.Address(), since)
+	slow := c.slowOthers(since, c.Address())
 	isWitness := func(node string) bool {
 		return node != c.Address() && c.heardAt.isSince(node, since) && !slices.Contains(slow, node)
 	}

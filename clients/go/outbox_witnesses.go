@@ -13,6 +13,9 @@ import (
 // errMayHaveSettled is the doubt about a wish whose nonce the network may have forgotten.
 var errMayHaveSettled = errors.New("it may have settled long ago; " + unprovable)
 
+// errUnchecked stands for a node that has called intents unpaid without showing beforehand that it is not behind.
+var errUnchecked = errors.New("the node may have been behind when it answered")
+
 // A hearing asks nodes whether some expired intents are unpaid, by submitting them.
 type hearing struct {
 	expired []*intent.Signed
@@ -22,12 +25,14 @@ type hearing struct {
 	earlier refusals
 }
 
-// hearWitnesses returns nil if two nodes call the intents unpaid, or if one does and no other objects or is slow.
+// hearWitnesses returns nil if two witnesses call the intents unpaid, or if one does and no other node objects or is
+// slow. An unchecked node only counts as not slow, unless there is no witness.
 func (c *Client) hearWitnesses(ctx context.Context, h hearing) error {
 	var (
-		witness  string
-		failure  error
-		isDenied bool
+		witness   string
+		unchecked []string
+		failure   error
+		isDenied  bool
 	)
 
 	began := time.Now()
@@ -36,6 +41,8 @@ func (c *Client) hearWitnesses(ctx context.Context, h hearing) error {
 		switch {
 		case errors.Is(err, errMayHaveSettled):
 			isDenied = true
+		case errors.Is(err, errUnchecked):
+			unchecked = append(unchecked, c.nodes[node])
 		case err != nil:
 			failure = err
 		case witness != "":
@@ -45,14 +52,33 @@ func (c *Client) hearWitnesses(ctx context.Context, h hearing) error {
 		}
 	}
 
-	switch {
-	case isDenied:
+	if isDenied {
 		return errMayHaveSettled
-	case witness == "":
+	}
+
+	if witness == "" && len(unchecked) > 0 {
+		witness, failure = c.firstToReach(ctx, unchecked, h.horizon)
+	}
+
+	if witness == "" {
 		return failure
 	}
 
-	return c.checkBeside(ctx, witness, began)
+	return c.checkBeside(ctx, began, append(unchecked, witness)...)
+}
+
+// firstToReach returns the first of some nodes that has followed the chain up to a time. It waits for rate limits.
+func (c *Client) firstToReach(ctx context.Context, nodes []string, at int64) (_ string, err error) {
+	for _, node := range nodes {
+		one := c.only(slices.Index(c.nodes, node))
+		one.retryWait = c.retryWait
+
+		if err = one.checkReached(ctx, at); err == nil {
+			return node, nil
+		}
+	}
+
+	return "", err
 }
 
 // ask returns nil if a node is a witness, errMayHaveSettled if it objects, and otherwise why its word does not count.
@@ -65,16 +91,15 @@ func (h hearing) ask(ctx context.Context, node *Client) error {
 		answer.results = h.earlier.of(node.Address(), h.expired)
 	}
 
-	if slices.ContainsFunc(answer.results, func(r Result) bool { return rankOf(r) > 0 }) {
+	p, isProblem := errors.AsType[*Problem](lag)
+
+	switch {
+	case slices.ContainsFunc(answer.results, func(r Result) bool { return rankOf(r) > 0 }):
 		return errMayHaveSettled
-	}
-
-	if len(answer.results) < len(h.expired) {
+	case len(answer.results) < len(h.expired):
 		return answer.err
-	}
-
-	if p, ok := errors.AsType[*Problem](lag); ok && p.StatusCode == http.StatusTooManyRequests {
-		return nil
+	case isProblem && p.StatusCode == http.StatusTooManyRequests, lag == nil && answer.err != nil:
+		return errUnchecked
 	}
 
 	return lag

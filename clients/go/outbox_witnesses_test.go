@@ -24,6 +24,8 @@ type failingNode struct {
 	catchesUpAfter int
 	// isLimited makes it answer 429 to submissions for 20 seconds after each.
 	isLimited bool
+	// limitsStatus does the same to requests for its own status.
+	limitsStatus bool
 	// losesAfter is the number of submissions after which its proxy loses all, unless that is 0.
 	losesAfter int
 }
@@ -51,7 +53,8 @@ func (f *failingNodes) RoundTrip(r *http.Request) (*http.Response, error) {
 		return nil, &net.OpError{Op: "dial", Err: errors.New("connection refused")}
 	}
 
-	if isPost && node.isLimited && time.Since(f.postedAt[host]) < 20*time.Second {
+	hasLimit := (isPost && node.isLimited) || (r.URL.Path == "/api/status" && node.limitsStatus)
+	if hasLimit && time.Since(f.postedAt[host]) < 20*time.Second {
 		return answerWith(r, http.StatusTooManyRequests, "")
 	}
 
@@ -118,12 +121,17 @@ func (w forgottenWish) renew(t *testing.T, othersSay intent.Code) (int, error) {
 }
 
 func TestOneLiarAmongSeveralNodesRenewsNoForgottenNonce(t *testing.T) {
+	behindAndBusy := failingNode{catchesUpAfter: 9, isLimited: true, limitsStatus: true}
+
 	for _, w := range []forgottenWish{
 		{"the liar leaves", "liar b", map[string]failingNode{"liar": {leavesAfter: 1}, "b": {losses: 1}}},
 		{"no node answers again", "liar b", map[string]failingNode{"liar": {leavesAfter: 1}, "b": {losses: 2}}},
 		{"the liar is not the first", "b liar c", map[string]failingNode{"b": {losses: 9}, "c": {losses: 1}}},
 		{"a node catches up after its answer", "liar b c", map[string]failingNode{"b": {catchesUpAfter: 2}}},
 		{"an objection is not repeated", "b liar c", map[string]failingNode{"b": {losesAfter: 1}, "c": {catchesUpAfter: 9}}},
+		{"a node is behind and busy", "liar b c", map[string]failingNode{"b": behindAndBusy}},
+		{"that is the only one that is up", "b down", map[string]failingNode{"b": behindAndBusy}},
+		{"a node catches up and fails", "liar b c", map[string]failingNode{"b": {catchesUpAfter: 1, losesAfter: 1}}},
 		{"many nodes are down", "liar down1 down2 down3 down4 down5 down6 b", nil},
 	} {
 		t.Run(w.name, func(t *testing.T) {
@@ -138,6 +146,7 @@ func TestOneLiarAmongSeveralNodesRenewsNoForgottenNonce(t *testing.T) {
 
 func TestHonestNodesThatFailRenewAForgottenNonce(t *testing.T) {
 	limited := map[string]failingNode{"a": {isLimited: true}}
+	busy := failingNode{isLimited: true, limitsStatus: true}
 
 	for _, w := range []forgottenWish{
 		{"the first leaves", "a b", map[string]failingNode{"a": {leavesAfter: 1}, "b": {losses: 1}}},
@@ -146,6 +155,8 @@ func TestHonestNodesThatFailRenewAForgottenNonce(t *testing.T) {
 		{"the first has a rate limit", "a b", limited},
 		{"that, and the other is down", "a down", limited},
 		{"that, and it is named twice", "a a", limited},
+		{"the first is busy", "a b", map[string]failingNode{"a": busy}},
+		{"both are busy", "a b", map[string]failingNode{"a": busy, "b": busy}},
 	} {
 		t.Run(w.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -220,7 +220,7 @@ func (c *Client) findRefunds(ctx context.Context, f *network.File, p *Payment) (
 	}
 
 	if first == nil {
-		return found, c.checkBeside(ctx, witness, began)
+		return found, c.checkBeside(ctx, began, witness)
 	}
 
 	return found, first

@@ -71,7 +71,7 @@ func (k *keeper) seekReceipt(ctx context.Context, i *intent.Signed) (state State
 
 	agreed := k.compare(ctx, i, first)
 	if agreed.isLone {
-		err = k.node.checkBeside(ctx, agreed.witness, began)
+		err = k.node.checkBeside(ctx, began, agreed.witness)
 	}
 
 	return state, agreed.isGoal, errors.Join(err, ctx.Err())
