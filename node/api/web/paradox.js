@@ -5356,13 +5356,13 @@ var Nodes = class {
     return void 0;
   }
   /**
-   * Returns an error if the word of one node stands alone only because others have timed out since a time. Those that have
-   * answered nothing since the call `began`, not even a probe, are down. Without an address, any two that have answered
+   * Returns an error if the word of some nodes stands alone only because others have timed out since a time. Those that have
+   * answered nothing since the call `began`, not even a probe, are down. Without witnesses, any two that have answered
    * all in time suffice.
    */
-  async slowBeside(address2, since, signal, began = since) {
-    const late = this.usable().filter((n) => n.address !== address2 && (n.lateAt ?? -Infinity) >= since);
-    if (address2 === void 0 && this.usable().filter((n) => !late.includes(n) && (n.heardAt ?? -Infinity) >= since).length > 1) {
+  async slowBeside(witnesses2, since, signal, began = since) {
+    const late = this.usable().filter((n) => ![witnesses2].flat().includes(n.address) && (n.lateAt ?? -Infinity) >= since);
+    if (witnesses2 === void 0 && this.usable().filter((n) => !late.includes(n) && (n.heardAt ?? -Infinity) >= since).length > 1) {
       return void 0;
     }
     const isSlow = this.nodes.length > 1 && (await Promise.all(late.map((n) => this.showsLife(n, began, signal)))).includes(true);
@@ -5787,7 +5787,7 @@ async function bestStatus({ clock }, nodes, question, read, options) {
   const hasExpired = (s) => (s.intent?.expires ?? options.expires ?? Infinity) < clock.now() / 1e3 + nodes.clockOffset;
   const justWaits = first.state === "pending" && !isStalled(first) && !hasExpired(first) && !options.all && options.share === void 0;
   const suffices = (isProven(first) || justWaits) && !options.final && !isOverdue;
-  if (first.state === "settled" || suffices || nodes.order().length < 2) {
+  if (first.state === "settled" || suffices || nodes.order().every((node) => node === first.node)) {
     return first;
   }
   if (isOverdue) {
@@ -11641,7 +11641,13 @@ async function lags(inquiry, only, { expires }) {
   const { nodes, signal } = inquiry;
   const recently = await inquiry.now() - margin;
   const horizon = expires < recently ? expires : recently;
-  return nodes.ask({ ...lagQuestion, only, signal, retryWait: 0 }, lagsAt(horizon)).catch(() => false);
+  return nodes.ask({ ...lagQuestion, only, signal, retryWait: 0 }, lagsAt(horizon)).catch(() => void 0);
+}
+function askAgain({ nodes, settings, signal }, statuses) {
+  return Promise.all(statuses.map(({ id, node }) => {
+    const question = { path: `/api/intents/${id}`, accept: [404], only: node, signal, retryWait: 0 };
+    return nodes.ask(question, (a) => readStatus(settings, nodes, a, id, signal));
+  })).catch(() => void 0);
 }
 async function covers({ nodes, settings, signal }, only, signatures) {
   const body = encodeIntentList(signatures);
@@ -11654,24 +11660,29 @@ async function hear(inquiry, node, signatures, heard) {
   const statuses = ids.flatMap((id) => heard.filter((s) => s.node === node && s.id === id).slice(-1));
   const open = statuses.filter((s) => s.state !== "dropped");
   const isBehind = open.length > 0 && await lags(inquiry, node, signatures.at(-1));
-  if (open.some((s) => s.state !== "unknown" || s.first !== void 0) && !await covers(inquiry, node, signatures)) {
+  const fresh = isBehind === false ? await askAgain(inquiry, open) : void 0;
+  const isDoubt = (s) => s.state === "unknown" ? s.first !== void 0 : s.state !== "dropped";
+  if ((fresh ?? open).some(isDoubt) && !await covers(inquiry, node, signatures)) {
     return "objects";
   }
-  return isBehind || statuses.length < ids.length ? "abstains" : "unpaid";
+  if (isBehind || statuses.length < ids.length) {
+    return "abstains";
+  }
+  return fresh === void 0 ? "unchecked" : "unpaid";
 }
 async function objectionTo(inquiry, signatures, heard, began) {
-  const { nodes, signal } = inquiry;
-  const asked = nodes.order();
-  if (signatures.length === 0 || asked.length < 2) {
+  const { nodes, settings, signal } = inquiry;
+  if (signatures.length === 0 || settings.nodes.length < 2) {
     return nodes.slowBeside(void 0, began, signal);
   }
+  const asked = nodes.order();
   const testimonies = await Promise.all(asked.map((node) => hear(inquiry, node, signatures, heard)));
   throwIfAborted2(signal);
-  const [witness = "", second] = asked.filter((_, k) => testimonies[k] === "unpaid");
-  if (second !== void 0) {
+  const saying = (...words) => asked.filter((_, k) => words.includes(testimonies[k]));
+  if (saying("unpaid").length > 1) {
     return void 0;
   }
-  return testimonies.includes("objects") ? new Error("a node says that it may have settled (ask an archive, and forget the reference only if it is not paid)") : nodes.slowBeside(witness, began, signal);
+  return testimonies.includes("objects") ? new Error("a node says that it may have settled (ask an archive, and forget the reference only if it is not paid)") : nodes.slowBeside(saying("unpaid", "unchecked"), began, signal);
 }
 
 // packages/client/dist/course.js

@@ -202,13 +202,15 @@ export class Nodes {
   }
 
   /**
-   * Returns an error if the word of one node stands alone only because others have timed out since a time. Those that have
-   * answered nothing since the call `began`, not even a probe, are down. Without an address, any two that have answered
+   * Returns an error if the word of some nodes stands alone only because others have timed out since a time. Those that have
+   * answered nothing since the call `began`, not even a probe, are down. Without witnesses, any two that have answered
    * all in time suffice.
    */
-  async slowBeside(address: string | undefined, since: number, signal?: AbortSignal, began: number = since): Promise<Error | undefined> {
-    const late = this.usable().filter((n) => n.address !== address && (n.lateAt ?? -Infinity) >= since);
-    if (address === undefined && this.usable().filter((n) => !late.includes(n) && (n.heardAt ?? -Infinity) >= since).length > 1) {
+  async slowBeside(
+    witnesses: string | readonly string[] | undefined, since: number, signal?: AbortSignal, began: number = since,
+  ): Promise<Error | undefined> {
+    const late = this.usable().filter((n) => ![witnesses].flat().includes(n.address) && (n.lateAt ?? -Infinity) >= since);
+    if (witnesses === undefined && this.usable().filter((n) => !late.includes(n) && (n.heardAt ?? -Infinity) >= since).length > 1) {
       return undefined;
     }
 

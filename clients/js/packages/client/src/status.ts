@@ -137,7 +137,7 @@ async function bestStatus(
     (s.intent?.expires ?? options.expires ?? Infinity) < clock.now() / 1000 + nodes.clockOffset;
   const justWaits = first.state === 'pending' && !isStalled(first) && !hasExpired(first) && !options.all && options.share === undefined;
   const suffices = (isProven(first) || justWaits) && !options.final && !isOverdue;
-  if (first.state === 'settled' || suffices || nodes.order().length < 2) {
+  if (first.state === 'settled' || suffices || nodes.order().every((node) => node === first.node)) {
     return first;
   }
 

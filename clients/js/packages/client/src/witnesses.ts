@@ -8,20 +8,32 @@ import type { Answer } from './json.js';
 import { margin } from './nonces.js';
 import { refusalStatuses } from './sender.js';
 import { throwIfAborted } from './signals.js';
+import { readStatus } from './status.js';
 import type { IntentStatus } from './status.js';
 
-/** What a node says of some signatures. It abstains if it has not answered, or is too far behind to know. */
-type Testimony = 'unpaid' | 'objects' | 'abstains';
+/**
+ * What a node says of some signatures. It abstains if it has not answered, or is too far behind to know. It is unchecked
+ * if it calls them unpaid without showing beforehand that it is not behind.
+ */
+type Testimony = 'unpaid' | 'unchecked' | 'objects' | 'abstains';
 
 /** The answers to a submission with which a node says that the intent may settle, or may have settled. */
 const objections: readonly unknown[] = ['pruned', 'pending', 'accepted', 'settled'];
 
 /** Reports whether a node says that it has yet to reach the end of a signature's lifetime, or else the last minute. */
-async function lags(inquiry: Inquiry, only: string, { expires }: SignedIntent): Promise<boolean> {
+async function lags(inquiry: Inquiry, only: string, { expires }: SignedIntent): Promise<boolean | undefined> {
   const { nodes, signal } = inquiry;
   const recently = (await inquiry.now()) - margin;
   const horizon = expires < recently ? expires : recently;
-  return nodes.ask({ ...lagQuestion, only, signal, retryWait: 0 }, lagsAt(horizon)).catch(() => false);
+  return nodes.ask({ ...lagQuestion, only, signal, retryWait: 0 }, lagsAt(horizon)).catch(() => undefined);
+}
+
+/** Asks a node again for the statuses that it has given. The result is undefined if it fails. */
+function askAgain({ nodes, settings, signal }: Inquiry, statuses: readonly IntentStatus[]): Promise<IntentStatus[] | undefined> {
+  return Promise.all(statuses.map(({ id, node }) => {
+    const question = { path: `/api/intents/${id}`, accept: [404], only: node, signal, retryWait: 0 };
+    return nodes.ask(question, (a) => readStatus(settings, nodes, a, id, signal));
+  })).catch(() => undefined);
 }
 
 /** Reports whether a node that lacks heights has all in which some signatures can have settled. Only a submission tells. */
@@ -40,10 +52,16 @@ async function hear(inquiry: Inquiry, node: string, signatures: readonly SignedI
   const open = statuses.filter((s) => s.state !== 'dropped');
 
   const isBehind = open.length > 0 && (await lags(inquiry, node, signatures.at(-1)!));
-  if (open.some((s) => s.state !== 'unknown' || s.first !== undefined) && !(await covers(inquiry, node, signatures))) {
+  const fresh = isBehind === false ? await askAgain(inquiry, open) : undefined; // It can have caught up since its answer.
+
+  const isDoubt = (s: IntentStatus): boolean => (s.state === 'unknown' ? s.first !== undefined : s.state !== 'dropped');
+  if ((fresh ?? open).some(isDoubt) && !(await covers(inquiry, node, signatures))) {
     return 'objects';
   }
-  return isBehind || statuses.length < ids.length ? 'abstains' : 'unpaid';
+  if (isBehind || statuses.length < ids.length) {
+    return 'abstains';
+  }
+  return fresh === undefined ? 'unchecked' : 'unpaid';
 }
 
 /**
@@ -53,21 +71,20 @@ async function hear(inquiry: Inquiry, node: string, signatures: readonly SignedI
 export async function objectionTo(
   inquiry: Inquiry, signatures: readonly SignedIntent[], heard: readonly IntentStatus[], began: number,
 ): Promise<Error | undefined> {
-  const { nodes, signal } = inquiry;
-  const asked = nodes.order();
-  if (signatures.length === 0 || asked.length < 2) {
+  const { nodes, settings, signal } = inquiry;
+  if (signatures.length === 0 || settings.nodes.length < 2) {
     return nodes.slowBeside(undefined, began, signal);
   }
 
+  const asked = nodes.order();
   const testimonies = await Promise.all(asked.map((node) => hear(inquiry, node, signatures, heard)));
   throwIfAborted(signal);
 
-  // With no witness, the empty address makes every slow node count.
-  const [witness = '', second] = asked.filter((_, k) => testimonies[k] === 'unpaid');
-  if (second !== undefined) {
+  const saying = (...words: Testimony[]): string[] => asked.filter((_, k) => words.includes(testimonies[k]!));
+  if (saying('unpaid').length > 1) {
     return undefined;
   }
   return testimonies.includes('objects')
     ? new Error('a node says that it may have settled (ask an archive, and forget the reference only if it is not paid)')
-    : nodes.slowBeside(witness, began, signal);
+    : nodes.slowBeside(saying('unpaid', 'unchecked'), began, signal);
 }

@@ -48,7 +48,7 @@ function story (name, { nodes, lie, isUnpaid = false, arrange = () => {}, signer
     assert.equal(world.paid('job'), isUnpaid ? 0 : 1);
 
     misstate(world, world.nodes[0], lie);
-    arrange(world.nodes.slice(1), world, early);
+    arrange(world.nodes.slice(1), world, early, client);
 
     const outcome = await client.pay({ ...job, signer }).catch((error) => error);
     await world.pass();
@@ -103,6 +103,58 @@ story('two nodes that are behind do not outweigh a busy one', {
     };
   },
 });
+
+const otherId = 'bafkreiddnrjdh7kh6mka5qbbx722eob4a4i2pzobtxkyf5a6mvsvk5773a';
+
+/** Returns a lie that is a drop at first, and then one for which the client bans the node. */
+function dropThenBlunder () {
+  let requests = 0;
+  return (id) => drop(requests++ === 0 ? id : otherId);
+}
+
+story('a liar that another call bans meanwhile does not stand alone', {
+  nodes: 2,
+  lie: drop,
+  arrange (others, world, _, client) {
+    world.prune(others);
+
+    const [liar] = world.nodes;
+    const handle = liar.handle.bind(liar);
+    liar.handle = async (path, init) => {
+      if (path.includes(otherId)) return drop(intentId(network, world.signed[0]));
+      if (path.startsWith('/api/intents/')) await client.status(otherId);
+      return handle(path, init);
+    };
+  },
+});
+
+/** Makes a node catch up when it is asked for its own status. */
+function catchUpLate (node) {
+  const handle = node.handle.bind(node);
+  node.handle = (path, init) => {
+    if (path === '/api/status') node.stale = undefined;
+    return handle(path, init);
+  };
+}
+
+const hiddenLags = { 'limits its status': (node) => throttle(node, '/api/status', Infinity), 'catches up late': catchUpLate };
+
+for (const [key, signer] of [['the same key', job.signer], ['another key', anotherKey]]) {
+  story(`a liar that is banned gets no signature of ${key}`, { nodes: 2, lie: dropThenBlunder(), arrange: prune, signer });
+
+  for (const [fault, hide] of Object.entries(hiddenLags)) {
+    story(`a node that is behind and ${fault} does not second a drop for ${key}`, {
+      nodes: 3,
+      lie: drop,
+      signer,
+      arrange ([behind, pruned], world, early) {
+        behind.stale = early;
+        hide(behind);
+        world.prune([pruned]);
+      },
+    });
+  }
+}
 
 const troubles = {
   'nodes that are well': () => {},
