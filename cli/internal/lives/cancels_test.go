@@ -114,3 +114,28 @@ func TestOneNodeThatCallsAnAskStalledDoesNotEndItsOffer(t *testing.T) {
 		s.expectOffers(1)
 	})
 }
+
+func TestOnlyItsUsersCancelEndsAnOfferAtANodeThatIsBehind(t *testing.T) {
+	for isOfMove, want := range map[bool]int{true: 1, false: 0} {
+		inShop(t, func(s *shop) {
+			ask := s.find(s.listOverWage(0)).Signed
+
+			cancel := must(s.builder(ask.Nonce).Cancel(s.net, ask.Nonce))
+			if isOfMove {
+				cancel.Expires--
+			}
+
+			s.meanwhile(func() {
+				s.archive.become(stuck)
+				s.archive.frozen.add(must(cancel.ID(s.net)), must(s.sign(cancel)))
+				s.pass(time.Hour)
+			})
+
+			s.payWage()
+			s.meanwhile(func() { s.archive.become(well) })
+			s.payWage()
+			s.tip("tip")
+			s.expectOffers(want)
+		})
+	}
+}

@@ -16,8 +16,9 @@ from ._moved import FLOOR_LAG, await_floor, check_reached, has_room_for_successo
 from ._nonces import Nonces, is_far_behind
 from ._offers import CANCELLED_BY_USER, Offers
 from ._owner import Owner, Signer
+from ._proofs import INTENT_ID
 from ._unreadable import skipping_unreadable
-from .errors import DisplacedWarning, IntentError, NodeError
+from .errors import DisplacedWarning, IntentError, NodeError, ParadoxError
 from .intent import Intent
 from .signature import Keypair
 
@@ -100,8 +101,9 @@ class Mover:
         if code in _FORGOTTEN:
             self._finish_forgotten(old, cancel, code)
         elif code == "equivocation":  # Another cancel is pending, and frees the nonce just as well.
-            self._offers.note(old, ended=CANCELLED_BY_USER)
-            self._offers.drop_cancel(old)
+            if not self._names_move(answer.get("detail", "")):
+                self._offers.note(old, ended=CANCELLED_BY_USER)
+                self._offers.drop_cancel(old)
             self._owner._settles_itself(self._id(old))
         elif code:
             self._offers.drop_cancel(old)
@@ -110,6 +112,14 @@ class Mover:
             self._offers.drop_cancel(old)
         else:
             self._offer_again_or_later(old, cancel)
+
+    def _names_move(self, detail: str) -> bool:
+        """Reports whether a refusal names the cancel of a move, which a node can hold long after it has expired."""
+        try:
+            rivals = self._owner.show(INTENT_ID.findall(detail)[:1])
+        except ParadoxError:
+            return False
+        return any(self._owner._announces(rival.signed) for rival in rivals)
 
     def _finish_forgotten(self, old: Intent, cancel: Intent, code: str) -> None:
         """Concludes an offer whose cancel may have settled in a height that the node has deleted or not yet reached."""

@@ -19,7 +19,7 @@ _SEARCH_TIME = 30  # seconds after which a search asks for no further page or st
 _MAX_ROWS = 10_000  # in one pass through a history; at an older node, other wallets' events make pages empty
 _REUSE_TIME = 600  # seconds after an intent's expiry within which a busy key has used its nonce again
 _RIVAL_AGE = 60  # seconds by which the ask of a device that has chosen the same nonce can be older than the wish
-_INTENT_ID = re.compile("bafkrei[a-z2-7]{52}")
+INTENT_ID = re.compile("bafkrei[a-z2-7]{52}")
 
 
 def seek(sender: Sender, attempt: Intent, refusal: str = "", patience: float = 0) -> Proof | None:
@@ -130,7 +130,7 @@ class _Search:
         return all(attempt["expires"] - longest <= used <= attempt["created"] + longest for attempt in delegated)
 
     def _candidates(self, refusal: str) -> Iterator[str]:
-        yield from dict.fromkeys([*_INTENT_ID.findall(refusal)[:1], *self.own[-MAX_LIST:], *self._stored[-MAX_LIST:]])
+        yield from dict.fromkeys([*INTENT_ID.findall(refusal)[:1], *self.own[-MAX_LIST:], *self._stored[-MAX_LIST:]])
 
         wallet, signer, nonce = self._slot
         if self._sender._nonces(wallet, signer).is_free(nonce):

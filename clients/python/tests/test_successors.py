@@ -8,8 +8,9 @@ from typing import Any
 from unittest import mock
 
 import paradox
-from lives.book import PLAYER, WALLET
+from lives.book import FILE, PLAYER, WALLET, Entry
 from lives.life import FILE_STORE, living
+from paradox import intent
 from paradox._moved import await_floor
 from paradox._offers import Offers
 
@@ -80,6 +81,33 @@ class Successors(unittest.TestCase):
         self.node.prune()
         with self.assertWarnsRegex(paradox.DisplacedWarning, "cannot prove that the cancel has settled"):
             self.send("tip")
+        self.assertEqual(self.world.offers(ITEM), 0)
+
+    def move_beside_a_stale_cancel(self, *, is_of_move: bool) -> None:
+        """Lets a move begin at a node that is behind, and still holds an expired cancel of the ask."""
+        self.enterContext(warnings.catch_warnings(action="ignore"))
+        (ask,) = (entry.signed for entry in self.world.book.having("pending").values())
+        cancel = self.client._draft(WALLET, {"kind": "cancel", "from": WALLET.address, "nonce": ask["nonce"]}, None)
+        cancel["expires"] -= is_of_move
+
+        before = self.world.book.copy()
+        signed = intent.sign(FILE.network, WALLET, cancel)
+        before.entries[intent.intent_id(FILE.network, signed)] = Entry(signed)
+        self.world.sleep(3600)
+        self.node.behind = before
+
+        with contextlib.suppress(paradox.ParadoxError):
+            self.send("rent")
+        self.world.heal()
+        self.send("rent")
+        self.send("tip")
+
+    def test_a_stale_cancel_of_a_move_ends_no_offer(self) -> None:
+        self.move_beside_a_stale_cancel(is_of_move=True)
+        self.assertEqual(self.world.offers(ITEM), 1)
+
+    def test_a_stale_cancel_of_the_user_ends_the_offer(self) -> None:
+        self.move_beside_a_stale_cancel(is_of_move=False)
         self.assertEqual(self.world.offers(ITEM), 0)
 
     def test_a_move_outlasts_a_node_that_has_missed_its_cancel(self) -> None:

@@ -24,6 +24,7 @@ import { cancelledByUser } from './offers.js';
 import type { Offers } from './offers.js';
 import { storedLinks } from './outbox.js';
 import type { Attempt, OfferHistory } from './outbox.js';
+import { idsIn } from './proofs.js';
 import { shareNonce } from './records.js';
 import { states } from './sender.js';
 import { throwIfAborted } from './signals.js';
@@ -116,21 +117,22 @@ export class Mover {
     const answers = await this.send(moves.map(({ cancel }) => cancel));
 
     for (const [k, { reference, text, cancel }] of moves.entries()) {
-      if (wait || (answers[k] !== 'pending' && answers[k] !== 'accepted')) {
-        await this.finish(reference, parseIntentText(network, text), this.wishes.signedOf(cancel), answers[k]!);
+      const { answer, detail } = answers[k]!;
+      if (wait || (answer !== 'pending' && answer !== 'accepted')) {
+        await this.finish(reference, parseIntentText(network, text), this.wishes.signedOf(cancel), answer, detail);
       }
     }
     return moves.length;
   }
 
-  /** Returns the state of each submitted intent, or the code of its refusal. */
-  private async send(attempts: readonly Attempt[]): Promise<string[]> {
+  /** Returns the state of each submitted intent, or the code and the detail of its refusal. */
+  private async send(attempts: readonly Attempt[]): Promise<{ answer: string; detail: string }[]> {
     const results = await this.wishes.sender.sendAll(attempts.map((a) => this.wishes.signedOf(a)), this.inquiry.signal);
-    return results.map((result) => result.state ?? result.refused.code);
+    return results.map((result) => ({ answer: result.state ?? result.refused.code, detail: result.refused?.detail ?? '' }));
   }
 
   /** Waits for the end of an offer's cancel, given the node's answer to it, and concludes the offer. */
-  private async finish(reference: string, old: Intent, cancel: Intent, answer: string): Promise<void> {
+  private async finish(reference: string, old: Intent, cancel: Intent, answer: string, detail: string): Promise<void> {
     const { network } = this.inquiry.settings;
     const id = intentId(network, old);
     const forgetCancel = (): Promise<void> => this.offers.change(reference, { move: undefined });
@@ -139,7 +141,9 @@ export class Mover {
       return this.finishForgotten(reference, old, cancel, answer);
     }
     if (answer === 'equivocation') { // Another cancel is pending, and frees the nonce just as well.
-      await this.offers.change(reference, { ended: cancelledByUser, move: undefined });
+      if (!(await this.namesMove(detail))) {
+        await this.offers.change(reference, { ended: cancelledByUser, move: undefined });
+      }
       await this.settles(id);
       return;
     }
@@ -151,6 +155,13 @@ export class Mover {
       return forgetCancel();
     }
     return this.conclude(reference, old, cancel);
+  }
+
+  /** Reports whether a refusal names the cancel of a move, which a node can hold long after it has expired. */
+  private async namesMove(detail: string): Promise<boolean> {
+    const [id] = idsIn(detail);
+    const rival = id && (await this.inquiry.status(id).catch(() => undefined));
+    return announcesMove(this.inquiry.settings.network, rival?.intent);
   }
 
   /** Concludes an offer whose cancel may have settled in a height that the node has deleted or not yet reached. */
@@ -234,7 +245,7 @@ export class Mover {
       return { reason: ended ?? 'another client with this store has concluded it' };
     }
     await this.offers.remember(this.wishes.signedOf(move.successor));
-    const [answer = ''] = await this.send([move.successor]);
+    const answer = (await this.send([move.successor]))[0]?.answer ?? '';
     if (states.includes(answer)) {
       return { successor: move.successor.id };
     }

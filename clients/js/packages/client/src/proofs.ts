@@ -117,7 +117,7 @@ export class Search {
   private async *candidates(): AsyncGenerator<IntentId> {
     const { settings, nodes } = this.inquiry;
     yield* this.signatures.map((own) => intentId(settings.network, own)).reverse();
-    yield* (this.refusal.match(/bafkrei[a-z2-7]{52}/) ?? []) as IntentId[];
+    yield* idsIn(this.refusal);
     yield* [...nodes.given].filter(([, { signed }]) => shareNonce(signed, this.last)).map(([id]) => id);
 
     const order = nodes.order();
@@ -245,4 +245,9 @@ export class Search {
     const told = await nodes.askAll({ path: `/api/intents/${id}`, signal, accept: [404] }, (a) => a.raw('state'));
     return told.filter(({ answer }) => answer === 'pending').length >= Math.min(2, told.length);
   }
+}
+
+/** Returns the first id of an intent in a text, if it has one. */
+export function idsIn(text: string): IntentId[] {
+  return (text.match(/bafkrei[a-z2-7]{52}/) ?? []) as IntentId[];
 }

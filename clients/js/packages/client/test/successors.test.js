@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { createMemoryStore } from '@phantom-paradox/client';
+import { createCancelIntent, signIntent } from '@phantom-paradox/core';
 
-import { mint, signerOf } from './fake.js';
+import { mint, network, signerOf } from './fake.js';
 import { World } from './lives/nodes.js';
 import { inVirtualTime } from './lives/time.js';
 
@@ -99,3 +100,24 @@ test('an archive saves an offer whose cancel the first node has deleted', () => 
   await client.pay({ ...rent, reference: 'lunch' });
   assert.equal(world.offered('sword'), 1);
 }));
+
+for (const [whose, shortening, want] of [["a move's", 1n, 1], ["the user's", 0n, 0]]) {
+  test(`${whose} expired cancel at a node that is behind leaves ${want} offers`, () => inVirtualTime(async (clock) => {
+    const world = new World(clock, alice.address);
+    const client = await listSword(world);
+    const [node] = world.nodes;
+
+    const { nonce } = world.signed.at(-1);
+    const usual = createCancelIntent(network, { from: alice.address, nonce, created: BigInt(clock.seconds) });
+    node.stale = world.state.copy();
+    node.stale.admit(await signIntent(network, alice, { ...usual, expires: usual.expires - shortening }), clock.seconds);
+    await world.pass(7200);
+
+    await assert.rejects(client.pay({ ...rent, renew: 'unpaid' }));
+    node.stale = undefined;
+    await client.pay({ ...rent, renew: 'unpaid' });
+    await world.pass();
+    await client.pay({ ...rent, reference: 'lunch' });
+    assert.equal(world.offered('sword'), want);
+  }));
+}
