@@ -42,7 +42,7 @@ type submitted struct {
 	results []Result
 	// doubt reports whether a node whose answer was lost may have taken what this answer refuses.
 	doubt bool
-	// refusals is empty for a client with one node.
+	// refusals has those of each node that has answered.
 	refusals refusals
 	err      error
 }

@@ -15,12 +15,14 @@ func (c *Client) submitList(ctx context.Context, list []*intent.Signed, wishes [
 	var first submitted
 
 	node := c.attribute(func(c *Client) { first = c.post(ctx, list, wishes) })
-	if !c.HasOthers() || len(list) == 0 || ctx.Err() != nil {
-		return first
-	}
 
 	refused := refusals{}
 	refused.add(c.nodes[node], list, first.results)
+	first.refusals = refused
+
+	if !c.HasOthers() || len(list) == 0 || ctx.Err() != nil {
+		return first
+	}
 
 	ballots := make([]ballot, len(list))
 	for k, r := range first.results {

@@ -1,8 +1,10 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"net/http"
 	"slices"
 	"time"
@@ -13,9 +15,6 @@ import (
 // errMayHaveSettled is the doubt about a wish whose nonce the network may have forgotten.
 var errMayHaveSettled = errors.New("it may have settled long ago; " + unprovable)
 
-// errUnchecked stands for a node that has called intents unpaid without showing beforehand that it is not behind.
-var errUnchecked = errors.New("the node may have been behind when it answered")
-
 // A hearing asks nodes whether some expired intents are unpaid, by submitting them.
 type hearing struct {
 	expired []*intent.Signed
@@ -23,67 +22,85 @@ type hearing struct {
 	horizon int64
 	// earlier has the answers to the call's own submission.
 	earlier refusals
+	// retryWait bounds the wait of each request for a rate limit.
+	retryWait time.Duration
 }
 
-// hearWitnesses returns nil if two witnesses call the intents unpaid, or if one does and no other node objects or is
-// slow. An unchecked node only counts as not slow, unless there is no witness.
+// A testimony is what a node says in a hearing.
+type testimony struct {
+	// err is nil if the node has reached the horizon and calls the intents unpaid, and errMayHaveSettled if it objects.
+	err error
+	// isUnchecked reports whether it calls them unpaid without having shown its progress before that answer.
+	isUnchecked bool
+}
+
+func (t testimony) isWitness() bool { return t.err == nil && !t.isUnchecked }
+
+// hearWitnesses returns nil if two witnesses call the intents unpaid, or if one node does and no other objects or is
+// slow. Only the nodes that remain unchecked are asked again, and waited for.
 func (c *Client) hearWitnesses(ctx context.Context, h hearing) error {
+	began := time.Now()
+	heard := map[int]testimony{}
+
+	if h.hear(ctx, c, c.preferredAndOthers(), heard) {
+		return nil
+	}
+
+	h.retryWait = c.retryWait
+	unchecked := only(slices.Sorted(maps.Keys(heard)), func(node int) bool { return heard[node].isUnchecked })
+
+	if h.hear(ctx, c, unchecked, heard) {
+		return nil
+	}
+
 	var (
-		witness   string
-		unchecked []string
+		sayUnpaid []string
 		failure   error
-		isDenied  bool
+		isReached bool
 	)
 
-	began := time.Now()
-
-	for node, err := range askNodes(ctx, c, c.preferredAndOthers(), h.ask) {
-		switch {
-		case errors.Is(err, errMayHaveSettled):
-			isDenied = true
-		case errors.Is(err, errUnchecked):
-			unchecked = append(unchecked, c.nodes[node])
-		case err != nil:
-			failure = err
-		case witness != "":
-			return nil
-		default:
-			witness = c.nodes[node]
+	for _, node := range slices.Sorted(maps.Keys(heard)) {
+		t := heard[node]
+		if errors.Is(t.err, errMayHaveSettled) {
+			return t.err
 		}
+
+		if t.err == nil || t.isUnchecked {
+			sayUnpaid = append(sayUnpaid, c.nodes[node])
+		}
+
+		isReached = isReached || t.err == nil
+		failure = cmp.Or(failure, t.err)
 	}
 
-	if isDenied {
-		return errMayHaveSettled
-	}
-
-	if witness == "" && len(unchecked) > 0 {
-		witness, failure = c.firstToReach(ctx, unchecked, h.horizon)
-	}
-
-	if witness == "" {
+	if !isReached {
 		return failure
 	}
 
-	return c.checkBeside(ctx, began, append(unchecked, witness)...)
+	return c.checkBeside(ctx, began, sayUnpaid...)
 }
 
-// firstToReach returns the first of some nodes that has followed the chain up to a time. It waits for rate limits.
-func (c *Client) firstToReach(ctx context.Context, nodes []string, at int64) (_ string, err error) {
-	for _, node := range nodes {
-		one := c.only(slices.Index(c.nodes, node))
-		one.retryWait = c.retryWait
+// hear adds the testimonies of some nodes, and reports whether it has stopped at the second witness.
+func (h hearing) hear(ctx context.Context, c *Client, nodes []int, heard map[int]testimony) bool {
+	for node, t := range askNodes(ctx, c, nodes, h.ask) {
+		if _, isAgain := heard[node]; isAgain && t.err != nil && !errors.Is(t.err, errMayHaveSettled) {
+			continue // A failure does not take back what the node has said.
+		}
 
-		if err = one.checkReached(ctx, at); err == nil {
-			return node, nil
+		heard[node] = t
+
+		if len(only(slices.Collect(maps.Values(heard)), testimony.isWitness)) > 1 {
+			return true
 		}
 	}
 
-	return "", err
+	return false
 }
 
-// ask returns nil if a node is a witness, errMayHaveSettled if it objects, and otherwise why its word does not count.
-// A node that fails stands by its earlier answer, which may well have used up its rate limit.
-func (h hearing) ask(ctx context.Context, node *Client) error {
+// ask hears one node. A node that fails stands by its earlier answer, which may well have used up its rate limit.
+func (h hearing) ask(ctx context.Context, node *Client) testimony {
+	node.retryWait = h.retryWait
+
 	lag := node.checkReached(ctx, h.horizon) // It comes first, since the node can catch up after its answer.
 
 	answer := node.post(ctx, h.expired, nil)
@@ -91,16 +108,16 @@ func (h hearing) ask(ctx context.Context, node *Client) error {
 		answer.results = h.earlier.of(node.Address(), h.expired)
 	}
 
-	p, isProblem := errors.AsType[*Problem](lag)
-
-	switch {
-	case slices.ContainsFunc(answer.results, func(r Result) bool { return rankOf(r) > 0 }):
-		return errMayHaveSettled
-	case len(answer.results) < len(h.expired):
-		return answer.err
-	case isProblem && p.StatusCode == http.StatusTooManyRequests, lag == nil && answer.err != nil:
-		return errUnchecked
+	if slices.ContainsFunc(answer.results, func(r Result) bool { return rankOf(r) > 0 }) {
+		return testimony{err: errMayHaveSettled}
 	}
 
-	return lag
+	if len(answer.results) < len(h.expired) {
+		return testimony{err: answer.err}
+	}
+
+	p, isProblem := errors.AsType[*Problem](lag)
+	isLimited := isProblem && p.StatusCode == http.StatusTooManyRequests
+
+	return testimony{err: lag, isUnchecked: isLimited || (lag == nil && answer.err != nil)}
 }

@@ -26,8 +26,12 @@ type failingNode struct {
 	isLimited bool
 	// limitsStatus does the same to requests for its own status.
 	limitsStatus bool
+	// withholdsStatus makes it answer 429 to all of those.
+	withholdsStatus bool
 	// losesAfter is the number of submissions after which its proxy loses all, unless that is 0.
 	losesAfter int
+	// hasPruned makes it refuse each submission as pruned.
+	hasPruned bool
 }
 
 // failingNodes is a transport to nodes of which some fail. Those whose names begin with "down" refuse connections.
@@ -66,6 +70,10 @@ func (f *failingNodes) RoundTrip(r *http.Request) (*http.Response, error) {
 	switch {
 	case isPost && (posts < node.losses || (node.losesAfter > 0 && posts >= node.losesAfter)):
 		return answerWith(r, http.StatusBadGateway, "")
+	case r.URL.Path == "/api/status" && node.withholdsStatus:
+		return answerWith(r, http.StatusTooManyRequests, "")
+	case isPost && node.hasPruned:
+		return answerWith(r, http.StatusOK, `{"results": [{"code": "pruned"}]}`)
 	case isPost && posts < node.catchesUpAfter:
 		return answerWith(r, http.StatusOK, `{"results": [{"code": "expired"}]}`)
 	case r.URL.Path == "/api/status" && posts < node.catchesUpAfter:
@@ -131,6 +139,8 @@ func TestOneLiarAmongSeveralNodesRenewsNoForgottenNonce(t *testing.T) {
 		{"an objection is not repeated", "b liar c", map[string]failingNode{"b": {losesAfter: 1}, "c": {catchesUpAfter: 9}}},
 		{"a node is behind and busy", "liar b c", map[string]failingNode{"b": behindAndBusy}},
 		{"that is the only one that is up", "b down", map[string]failingNode{"b": behindAndBusy}},
+		{"a busy node catches up", "b liar", map[string]failingNode{"b": {catchesUpAfter: 1, isLimited: true}}},
+		{"the only node catches up", "b", map[string]failingNode{"b": {catchesUpAfter: 1, limitsStatus: true}}},
 		{"a node catches up and fails", "liar b c", map[string]failingNode{"b": {catchesUpAfter: 1, losesAfter: 1}}},
 		{"many nodes are down", "liar down1 down2 down3 down4 down5 down6 b", nil},
 	} {
@@ -156,6 +166,8 @@ func TestHonestNodesThatFailRenewAForgottenNonce(t *testing.T) {
 		{"that, and the other is down", "a down", limited},
 		{"that, and it is named twice", "a a", limited},
 		{"the first is busy", "a b", map[string]failingNode{"a": busy}},
+		{"the only node is busy", "a", map[string]failingNode{"a": busy}},
+		{"the other withholds its status", "a b", map[string]failingNode{"b": {withholdsStatus: true}}},
 		{"both are busy", "a b", map[string]failingNode{"a": busy, "b": busy}},
 	} {
 		t.Run(w.name, func(t *testing.T) {
@@ -166,6 +178,16 @@ func TestHonestNodesThatFailRenewAForgottenNonce(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestABusyWitnessHelpsToOutweighANodeThatHasPruned(t *testing.T) {
+	w := forgottenWish{nodes: "a b c", failing: map[string]failingNode{"a": {isLimited: true}, "c": {hasPruned: true}}}
+
+	synctest.Test(t, func(t *testing.T) {
+		if got, err := w.renew(t, ""); got != 2 {
+			t.Errorf("got %d signatures and %v, want a renewal", got, err)
+		}
+	})
 }
 
 // An overtakenLiar is a transport to nodes of which "liar" holds its first answer about an intent back, until the

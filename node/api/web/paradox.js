@@ -8140,7 +8140,7 @@ var Search = class {
   async *candidates() {
     const { settings, nodes } = this.inquiry;
     yield* this.signatures.map((own) => intentId(settings.network, own)).reverse();
-    yield* this.refusal.match(/bafkrei[a-z2-7]{52}/) ?? [];
+    yield* idsIn(this.refusal);
     yield* [...nodes.given].filter(([, { signed }]) => shareNonce(signed, this.last)).map(([id]) => id);
     const order2 = nodes.order();
     yield* this.listedByEach(order2, order2.length > 1 ? firstReadingLimit : Infinity);
@@ -8249,6 +8249,9 @@ var Search = class {
     return told.filter(({ answer }) => answer === "pending").length >= Math.min(2, told.length);
   }
 };
+function idsIn(text3) {
+  return text3.match(/bafkrei[a-z2-7]{52}/) ?? [];
+}
 
 // packages/client/dist/standing.js
 function conflict(next, old, shown) {
@@ -9172,19 +9175,20 @@ var Mover = class {
     const moves = records.flatMap(({ reference, offer: { move } }) => move ? [{ reference, ...move }] : []);
     const answers = await this.send(moves.map(({ cancel }) => cancel));
     for (const [k, { reference, text: text3, cancel }] of moves.entries()) {
-      if (wait || answers[k] !== "pending" && answers[k] !== "accepted") {
-        await this.finish(reference, parseIntentText(network, text3), this.wishes.signedOf(cancel), answers[k]);
+      const { answer, detail } = answers[k];
+      if (wait || answer !== "pending" && answer !== "accepted") {
+        await this.finish(reference, parseIntentText(network, text3), this.wishes.signedOf(cancel), answer, detail);
       }
     }
     return moves.length;
   }
-  /** Returns the state of each submitted intent, or the code of its refusal. */
+  /** Returns the state of each submitted intent, or the code and the detail of its refusal. */
   async send(attempts) {
     const results = await this.wishes.sender.sendAll(attempts.map((a) => this.wishes.signedOf(a)), this.inquiry.signal);
-    return results.map((result) => result.state ?? result.refused.code);
+    return results.map((result) => ({ answer: result.state ?? result.refused.code, detail: result.refused?.detail ?? "" }));
   }
   /** Waits for the end of an offer's cancel, given the node's answer to it, and concludes the offer. */
-  async finish(reference, old, cancel, answer) {
+  async finish(reference, old, cancel, answer, detail) {
     const { network } = this.inquiry.settings;
     const id = intentId(network, old);
     const forgetCancel = () => this.offers.change(reference, { move: void 0 });
@@ -9192,7 +9196,9 @@ var Mover = class {
       return this.finishForgotten(reference, old, cancel, answer);
     }
     if (answer === "equivocation") {
-      await this.offers.change(reference, { ended: cancelledByUser, move: void 0 });
+      if (!await this.namesMove(detail)) {
+        await this.offers.change(reference, { ended: cancelledByUser, move: void 0 });
+      }
       await this.settles(id);
       return;
     }
@@ -9204,6 +9210,12 @@ var Mover = class {
       return forgetCancel();
     }
     return this.conclude(reference, old, cancel);
+  }
+  /** Reports whether a refusal names the cancel of a move, which a node can hold long after it has expired. */
+  async namesMove(detail) {
+    const [id] = idsIn(detail);
+    const rival = id && await this.inquiry.status(id).catch(() => void 0);
+    return announcesMove(this.inquiry.settings.network, rival?.intent);
   }
   /** Concludes an offer whose cancel may have settled in a height that the node has deleted or not yet reached. */
   async finishForgotten(reference, old, cancel, answer) {
@@ -9276,7 +9288,7 @@ var Mover = class {
       return { reason: ended ?? "another client with this store has concluded it" };
     }
     await this.offers.remember(this.wishes.signedOf(move.successor));
-    const [answer = ""] = await this.send([move.successor]);
+    const answer = (await this.send([move.successor]))[0]?.answer ?? "";
     if (states.includes(answer)) {
       return { successor: move.successor.id };
     }
@@ -11637,15 +11649,15 @@ function withTwin(error, twin) {
 
 // packages/client/dist/witnesses.js
 var objections = ["pruned", "pending", "accepted", "settled"];
-async function lags(inquiry, only, { expires }) {
+async function lags(inquiry, only, { expires }, retryWait) {
   const { nodes, signal } = inquiry;
   const recently = await inquiry.now() - margin;
   const horizon = expires < recently ? expires : recently;
-  return nodes.ask({ ...lagQuestion, only, signal, retryWait: 0 }, lagsAt(horizon)).catch(() => void 0);
+  return nodes.ask({ ...lagQuestion, only, signal, retryWait }, lagsAt(horizon)).catch(() => void 0);
 }
-function askAgain({ nodes, settings, signal }, statuses) {
+function askAgain({ nodes, settings, signal }, statuses, retryWait) {
   return Promise.all(statuses.map(({ id, node }) => {
-    const question = { path: `/api/intents/${id}`, accept: [404], only: node, signal, retryWait: 0 };
+    const question = { path: `/api/intents/${id}`, accept: [404], only: node, signal, retryWait };
     return nodes.ask(question, (a) => readStatus(settings, nodes, a, id, signal));
   })).catch(() => void 0);
 }
@@ -11655,12 +11667,12 @@ async function covers({ nodes, settings, signal }, only, signatures) {
   const read = (a) => a.objects("results").filter((r) => !objections.includes(r.raw("code") ?? r.raw("state"))).length === signatures.length;
   return nodes.ask(question, read).catch(() => false);
 }
-async function hear(inquiry, node, signatures, heard) {
+async function hear(inquiry, node, signatures, heard, retryWait = 0) {
   const ids = signatures.map((signed) => intentId(inquiry.settings.network, signed));
   const statuses = ids.flatMap((id) => heard.filter((s) => s.node === node && s.id === id).slice(-1));
   const open = statuses.filter((s) => s.state !== "dropped");
-  const isBehind = open.length > 0 && await lags(inquiry, node, signatures.at(-1));
-  const fresh = isBehind === false ? await askAgain(inquiry, open) : void 0;
+  const isBehind = open.length > 0 && await lags(inquiry, node, signatures.at(-1), retryWait);
+  const fresh = isBehind === false ? await askAgain(inquiry, open, retryWait) : void 0;
   const isDoubt = (s) => s.state === "unknown" ? s.first !== void 0 : s.state !== "dropped";
   if ((fresh ?? open).some(isDoubt) && !await covers(inquiry, node, signatures)) {
     return "objects";
@@ -11672,13 +11684,16 @@ async function hear(inquiry, node, signatures, heard) {
 }
 async function objectionTo(inquiry, signatures, heard, began) {
   const { nodes, settings, signal } = inquiry;
-  if (signatures.length === 0 || settings.nodes.length < 2) {
+  if (signatures.length === 0) {
     return nodes.slowBeside(void 0, began, signal);
   }
   const asked = nodes.order();
-  const testimonies = await Promise.all(asked.map((node) => hear(inquiry, node, signatures, heard)));
-  throwIfAborted2(signal);
+  let testimonies = await Promise.all(asked.map((node) => hear(inquiry, node, signatures, heard)));
   const saying = (...words) => asked.filter((_, k) => words.includes(testimonies[k]));
+  if (saying("unpaid").length < 2) {
+    testimonies = await Promise.all(testimonies.map(async (word, k) => word === "unchecked" ? hear(inquiry, asked[k], signatures, heard, settings.answerTimeout) : word));
+  }
+  throwIfAborted2(signal);
   if (saying("unpaid").length > 1) {
     return void 0;
   }

@@ -21,17 +21,19 @@ type Testimony = 'unpaid' | 'unchecked' | 'objects' | 'abstains';
 const objections: readonly unknown[] = ['pruned', 'pending', 'accepted', 'settled'];
 
 /** Reports whether a node says that it has yet to reach the end of a signature's lifetime, or else the last minute. */
-async function lags(inquiry: Inquiry, only: string, { expires }: SignedIntent): Promise<boolean | undefined> {
+async function lags(inquiry: Inquiry, only: string, { expires }: SignedIntent, retryWait: number): Promise<boolean | undefined> {
   const { nodes, signal } = inquiry;
   const recently = (await inquiry.now()) - margin;
   const horizon = expires < recently ? expires : recently;
-  return nodes.ask({ ...lagQuestion, only, signal, retryWait: 0 }, lagsAt(horizon)).catch(() => undefined);
+  return nodes.ask({ ...lagQuestion, only, signal, retryWait }, lagsAt(horizon)).catch(() => undefined);
 }
 
 /** Asks a node again for the statuses that it has given. The result is undefined if it fails. */
-function askAgain({ nodes, settings, signal }: Inquiry, statuses: readonly IntentStatus[]): Promise<IntentStatus[] | undefined> {
+function askAgain(
+  { nodes, settings, signal }: Inquiry, statuses: readonly IntentStatus[], retryWait: number,
+): Promise<IntentStatus[] | undefined> {
   return Promise.all(statuses.map(({ id, node }) => {
-    const question = { path: `/api/intents/${id}`, accept: [404], only: node, signal, retryWait: 0 };
+    const question = { path: `/api/intents/${id}`, accept: [404], only: node, signal, retryWait };
     return nodes.ask(question, (a) => readStatus(settings, nodes, a, id, signal));
   })).catch(() => undefined);
 }
@@ -46,13 +48,15 @@ async function covers({ nodes, settings, signal }: Inquiry, only: string, signat
 }
 
 /** Returns the testimony of a node, from the statuses that the nodes have given in this call. */
-async function hear(inquiry: Inquiry, node: string, signatures: readonly SignedIntent[], heard: readonly IntentStatus[]): Promise<Testimony> {
+async function hear(
+  inquiry: Inquiry, node: string, signatures: readonly SignedIntent[], heard: readonly IntentStatus[], retryWait = 0,
+): Promise<Testimony> {
   const ids = signatures.map((signed) => intentId(inquiry.settings.network, signed));
   const statuses = ids.flatMap((id) => heard.filter((s) => s.node === node && s.id === id).slice(-1));
   const open = statuses.filter((s) => s.state !== 'dropped');
 
-  const isBehind = open.length > 0 && (await lags(inquiry, node, signatures.at(-1)!));
-  const fresh = isBehind === false ? await askAgain(inquiry, open) : undefined; // It can have caught up since its answer.
+  const isBehind = open.length > 0 && (await lags(inquiry, node, signatures.at(-1)!, retryWait));
+  const fresh = isBehind === false ? await askAgain(inquiry, open, retryWait) : undefined; // It can have caught up since its answer.
 
   const isDoubt = (s: IntentStatus): boolean => (s.state === 'unknown' ? s.first !== undefined : s.state !== 'dropped');
   if ((fresh ?? open).some(isDoubt) && !(await covers(inquiry, node, signatures))) {
@@ -72,15 +76,20 @@ export async function objectionTo(
   inquiry: Inquiry, signatures: readonly SignedIntent[], heard: readonly IntentStatus[], began: number,
 ): Promise<Error | undefined> {
   const { nodes, settings, signal } = inquiry;
-  if (signatures.length === 0 || settings.nodes.length < 2) {
+  if (signatures.length === 0) {
     return nodes.slowBeside(undefined, began, signal);
   }
 
   const asked = nodes.order();
-  const testimonies = await Promise.all(asked.map((node) => hear(inquiry, node, signatures, heard)));
+  let testimonies = await Promise.all(asked.map((node) => hear(inquiry, node, signatures, heard)));
+  const saying = (...words: Testimony[]): string[] => asked.filter((_, k) => words.includes(testimonies[k]!));
+
+  if (saying('unpaid').length < 2) { // Only then are rate limits waited for.
+    testimonies = await Promise.all(testimonies.map(async (word, k) =>
+      (word === 'unchecked' ? hear(inquiry, asked[k]!, signatures, heard, settings.answerTimeout) : word)));
+  }
   throwIfAborted(signal);
 
-  const saying = (...words: Testimony[]): string[] => asked.filter((_, k) => words.includes(testimonies[k]!));
   if (saying('unpaid').length > 1) {
     return undefined;
   }

@@ -137,6 +137,33 @@ function catchUpLate (node) {
   };
 }
 
+story('a node that catches up and is then busy is waited for', {
+  nodes: 2,
+  lie: drop,
+  arrange ([other], _, early) {
+    const handle = other.handle.bind(other);
+    other.stale = early;
+    other.handle = (path, init) => {
+      if (path === '/api/status' && other.stale) {
+        other.stale = undefined;
+        throttle(other, `/api/intents/${intentId(network, other.world.signed[0])}`);
+      }
+      return handle(path, init);
+    };
+  },
+});
+
+story('the only node is asked again once it has caught up', {
+  nodes: 1,
+  lie: denial,
+  arrange (_, { nodes: [node] }, early) {
+    delete node.status;
+    delete node.admit;
+    node.stale = early;
+    catchUpLate(node);
+  },
+});
+
 const hiddenLags = { 'limits its status': (node) => throttle(node, '/api/status', Infinity), 'catches up late': catchUpLate };
 
 for (const [key, signer] of [['the same key', job.signer], ['another key', anotherKey]]) {
