@@ -128,12 +128,18 @@ story('a liar that another call bans meanwhile does not stand alone', {
   },
 });
 
-/** Makes a node catch up when it is asked for its own status. */
-function catchUpLate (node) {
+/** Makes a node catch up when it is asked for its own status, once it has told of an intent. It then calls `next`. */
+function catchUpLate (node, next = () => {}) {
   const handle = node.handle.bind(node);
-  node.handle = (path, init) => {
-    if (path === '/api/status') node.stale = undefined;
-    return handle(path, init);
+  let hasTold = false;
+  node.handle = async (path, init) => {
+    hasTold ||= path.startsWith('/api/intents/');
+    if (path !== '/api/status' || !hasTold || !node.stale) return handle(path, init);
+
+    node.stale = undefined;
+    const status = await handle(path, init);
+    next();
+    return status;
   };
 }
 
@@ -141,15 +147,8 @@ story('a node that catches up and is then busy is waited for', {
   nodes: 2,
   lie: drop,
   arrange ([other], _, early) {
-    const handle = other.handle.bind(other);
     other.stale = early;
-    other.handle = (path, init) => {
-      if (path === '/api/status' && other.stale) {
-        other.stale = undefined;
-        throttle(other, `/api/intents/${intentId(network, other.world.signed[0])}`);
-      }
-      return handle(path, init);
-    };
+    catchUpLate(other, () => throttle(other));
   },
 });
 
