@@ -51,8 +51,8 @@ class Blockers:
         below = [s.signed for s in others if "signer" not in s.signed and s.signed["nonce"] < last["nonce"]]
         if unmovable := [ask for ask in asks if not self._is_own(ask)] + below:
             return self._advice(unmovable[0])
-        if not self._cancel_gaps(last):
-            return _SIGNED_BELOW
+        if advice := self._cancel_gaps(last):
+            return advice
 
         # A list that the node has cut can hide an intent between two asks, so they then move one by one.
         count = _CANCELS_AT_ONCE if len(pending) < _MAX_PENDING_SHOWN else 1
@@ -63,20 +63,23 @@ class Blockers:
             self._mover.displace(asks[first : first + count])
         return ""
 
-    def _cancel_gaps(self, last: Intent) -> bool:
-        """Uses up the free nonces below an ask, and reports whether it could."""
+    def _cancel_gaps(self, last: Intent) -> str:
+        """Uses up the free nonces below an ask. It returns advice if it cannot."""
         client, wallet = self._client, self._key.address
         nonces = client._nonces(wallet, wallet)
         gaps = list(filter(nonces.is_free, range(last["nonce"] - WINDOW, last["nonce"])))
-        if any(client.outbox._is_promised("", {**last, "nonce": nonce}) for nonce in gaps):
-            return False
+        for nonce in gaps:
+            if client.outbox._is_promised("", {**last, "nonce": nonce}):  # Another node may have that intent.
+                own = self._owner._offers.own(nonce)
+                way = f", or cancel the {own['kind']} {client._id(own)} with this outbox" if own else ""
+                return _SIGNED_BELOW + way
 
         for first in range(0, len(gaps), _CANCELS_AT_ONCE):
             wishes = [{"kind": "cancel", "from": wallet, "nonce": n} for n in gaps[first : first + _CANCELS_AT_ONCE]]
             cancels = [client.submit(client.sign(self._key, wish))[0] for wish in wishes]
             if not all(map(self._owner._settles, cancels)):
-                return False
-        return True
+                return _SIGNED_BELOW
+        return ""
 
     def _is_own(self, ask: Intent) -> bool:
         own = self._owner._offers.own(ask["nonce"])

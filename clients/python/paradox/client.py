@@ -174,7 +174,7 @@ class Client(Signer):
         """Signs the cancel of an ask or another pending intent of the same key, and sends nothing. If that intent has ended and another
         has its nonce, `submit` refuses the cancel as `nonce_used`."""
         id = self._id(target)
-        i = target if isinstance(target, dict) and "sig" in target else self._signed(id, self._ask(f"/api/intents/{id}"))
+        i = target if isinstance(target, dict) and "sig" in target else self._target(id)
         if (signer := i.get("signer", i["from"])) != key.address:
             raise IntentError("bad_signature", "sig", f"only {signer}, which has signed {id}, can cancel it")
 
@@ -183,6 +183,17 @@ class Client(Signer):
         signed = self._begin(key, draft, None).attempts[-1]
         self._keep_owner(signed, Owner(self, key, i, movable))
         return signed
+
+    def _target(self, id: str) -> intent.Intent:
+        """Returns the intent that a cancel names. If it has not reached the node, the outbox may have it."""
+        try:
+            return self._signed(id, self._ask(f"/api/intents/{id}"))
+        except NodeError as error:
+            record = self.outbox._awaited(id) if error.status == 404 else None
+            for stored in record.attempts if record else ():
+                if self._id(stored) == id and stored["expires"] > time.time():
+                    return stored
+            raise
 
     def items(self, wallet: str, *, confirmed: bool = False) -> list[str]:
         """Returns the names of a wallet's items, as the node tells them: the settled ones, or those after all confirmed sales."""

@@ -70,6 +70,35 @@ class Turns(unittest.TestCase):
         self.want_paid(1)
         self.assertEqual([self.client.status(ask).state for ask in asks], ["pending"] * 2)
 
+    def renew_above_lost_ask(self) -> tuple[str, str, str]:
+        """Returns an ask that no node has, a higher one with the nonce of a payment, and the renewal's error."""
+        self.node.fault = "loses requests"
+        lost = self.client.ask(WALLET, f"{WALLET.address}/axe", "USDC", "1")
+        self.assertRaises(OSError, self.client.submit, lost)
+        self.expire()
+        ask = self.offer("bow")
+        with self.assertRaisesRegex(IntentError, "let it expire") as refusal:
+            self.send(renew=True)
+        return self.client._id(lost), ask, str(refusal.exception)
+
+    def test_a_lost_ask_in_the_way_is_named_and_can_be_cancelled_by_its_id(self) -> None:
+        lost, ask, told = self.renew_above_lost_ask()
+        self.assertIn(f"cancel the ask {lost}", told)
+
+        self.client.wait(self.client.submit(self.client.cancel(WALLET, lost)))
+        self.send(renew=True)
+        self.want_paid(1)
+        self.assertEqual(self.client.status(ask).state, "pending")
+
+    def test_a_lost_ask_is_in_the_way_only_until_it_expires(self) -> None:
+        lost, ask, _ = self.renew_above_lost_ask()
+        self.world.sleep(23 * HOUR)
+        self.assertRaises(NodeError, self.client.cancel, WALLET, lost)
+
+        self.send(renew=True)
+        self.assertEqual(self.client.status(ask).state, "pending")
+        self.want_paid(1)
+
     def test_no_offer_is_cancelled_above_that_of_another_device(self) -> None:
         foreign = self.offer("axe", self.life.device)
         self.expire()

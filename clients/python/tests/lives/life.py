@@ -226,6 +226,9 @@ class Life:
             self.listed.pop(self.world.book.entries[blocker[1]].signed.get("item", ""), None)
             with contextlib.suppress(paradox.IntentError):  # It has ended.
                 self.device.submit(self.device.cancel(WALLET, blocker[1]))
+        if lost := re.search(r"cancel the ask (\w+) with this outbox", told):  # It would outlast all tries.
+            client = self.clients[job.node or "first"]
+            client.submit(client.cancel(WALLET, lost[1]))
         self.world.sleep(4000 if "let it expire" in told else WAIT)
 
     def is_unprovable(self, job: Job) -> bool:
