@@ -18,7 +18,7 @@ from ._offers import CANCELLED_BY_USER, Offers
 from ._owner import Owner, Signer
 from ._proofs import INTENT_ID
 from ._unreadable import skipping_unreadable
-from .errors import DisplacedWarning, IntentError, NodeError, ParadoxError
+from .errors import DisplacedWarning, IntentError, NodeError
 from .intent import Intent
 from .signature import Keypair
 
@@ -115,11 +115,16 @@ class Mover:
 
     def _names_move(self, detail: str) -> bool:
         """Reports whether a refusal names the cancel of a move, which a node can hold long after it has expired."""
-        try:
-            rivals = self._owner.show(INTENT_ID.findall(detail)[:1])
-        except ParadoxError:
+        named = INTENT_ID.search(detail)
+        if named is None:
             return False
-        return any(self._owner._announces(rival.signed) for rival in rivals)
+
+        try:
+            return self._owner._announces(self._client._signed(named[0], self._client._ask(f"/api/intents/{named[0]}")))
+        except NodeError as error:
+            if error.status != 404:
+                raise
+            return False
 
     def _finish_forgotten(self, old: Intent, cancel: Intent, code: str) -> None:
         """Concludes an offer whose cancel may have settled in a height that the node has deleted or not yet reached."""

@@ -160,8 +160,7 @@ export class Mover {
   /** Reports whether a refusal names the cancel of a move, which a node can hold long after it has expired. */
   private async namesMove(detail: string): Promise<boolean> {
     const [id] = idsIn(detail);
-    const rival = id && (await this.inquiry.status(id).catch(() => undefined));
-    return announcesMove(this.inquiry.settings.network, rival?.intent);
+    return id !== undefined && announcesMove(this.inquiry.settings.network, (await this.inquiry.status(id)).intent);
   }
 
   /** Concludes an offer whose cancel may have settled in a height that the node has deleted or not yet reached. */

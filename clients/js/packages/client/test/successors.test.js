@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { createMemoryStore } from '@phantom-paradox/client';
-import { createCancelIntent, signIntent } from '@phantom-paradox/core';
+import { createCancelIntent, intentId, signIntent } from '@phantom-paradox/core';
 
-import { mint, network, signerOf } from './fake.js';
+import { mint, network, problem, signerOf } from './fake.js';
 import { World } from './lives/nodes.js';
 import { inVirtualTime } from './lives/time.js';
 
@@ -101,7 +101,9 @@ test('an archive saves an offer whose cancel the first node has deleted', () => 
   assert.equal(world.offered('sword'), 1);
 }));
 
-for (const [whose, shortening, want] of [["a move's", 1n, 1], ["the user's", 0n, 0]]) {
+const staleCancels = [["a move's", 1n, 1], ["the user's", 0n, 0], ['an unreadable', 1n, 1]];
+
+for (const [whose, shortening, want] of staleCancels) {
   test(`${whose} expired cancel at a node that is behind leaves ${want} offers`, () => inVirtualTime(async (clock) => {
     const world = new World(clock, alice.address);
     const client = await listSword(world);
@@ -110,8 +112,15 @@ for (const [whose, shortening, want] of [["a move's", 1n, 1], ["the user's", 0n,
     const { nonce } = world.signed.at(-1);
     const usual = createCancelIntent(network, { from: alice.address, nonce, created: BigInt(clock.seconds) });
     node.stale = world.state.copy();
-    node.stale.admit(await signIntent(network, alice, { ...usual, expires: usual.expires - shortening }), clock.seconds);
+    const cancel = await signIntent(network, alice, { ...usual, expires: usual.expires - shortening });
+    node.stale.admit(cancel, clock.seconds);
     await world.pass(7200);
+
+    if (whose === 'an unreadable') {
+      const status = node.status.bind(node);
+      const isLost = (id) => id === intentId(network, cancel) && world.signed.at(-1).kind === 'cancel';
+      node.status = (id) => (isLost(id) ? problem(502, 'bad_gateway') : status(id));
+    }
 
     await assert.rejects(client.pay({ ...rent, renew: 'unpaid' }));
     node.stale = undefined;
