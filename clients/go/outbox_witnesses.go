@@ -28,15 +28,15 @@ type hearing struct {
 
 // A testimony is what a node says in a hearing.
 type testimony struct {
-	// err is nil if the node has reached the horizon and calls the intents unpaid, and errMayHaveSettled if it objects.
+	// err is nil for a witness, errMayHaveSettled if the node objects, and otherwise why its word does not count.
 	err error
 	// isUnchecked reports whether it calls them unpaid without having shown its progress before that answer.
 	isUnchecked bool
 }
 
-func (t testimony) isWitness() bool { return t.err == nil && !t.isUnchecked }
+func (t testimony) isWitness() bool { return t.err == nil }
 
-// hearWitnesses returns nil if two witnesses call the intents unpaid, or if one node does and no other objects or is
+// hearWitnesses returns nil if two witnesses call the intents unpaid, or if one does and no other node objects or is
 // slow. Only the nodes that remain unchecked are asked again, and waited for.
 func (c *Client) hearWitnesses(ctx context.Context, h hearing) error {
 	began := time.Now()
@@ -54,9 +54,9 @@ func (c *Client) hearWitnesses(ctx context.Context, h hearing) error {
 	}
 
 	var (
-		sayUnpaid []string
-		failure   error
-		isReached bool
+		sayUnpaid  []string
+		failure    error
+		hasWitness bool
 	)
 
 	for _, node := range slices.Sorted(maps.Keys(heard)) {
@@ -65,15 +65,15 @@ func (c *Client) hearWitnesses(ctx context.Context, h hearing) error {
 			return t.err
 		}
 
-		if t.err == nil || t.isUnchecked {
+		if t.isWitness() || t.isUnchecked {
 			sayUnpaid = append(sayUnpaid, c.nodes[node])
 		}
 
-		isReached = isReached || t.err == nil
+		hasWitness = hasWitness || t.isWitness()
 		failure = cmp.Or(failure, t.err)
 	}
 
-	if !isReached {
+	if !hasWitness {
 		return failure
 	}
 
@@ -83,7 +83,7 @@ func (c *Client) hearWitnesses(ctx context.Context, h hearing) error {
 // hear adds the testimonies of some nodes, and reports whether it has stopped at the second witness.
 func (h hearing) hear(ctx context.Context, c *Client, nodes []int, heard map[int]testimony) bool {
 	for node, t := range askNodes(ctx, c, nodes, h.ask) {
-		if _, isAgain := heard[node]; isAgain && t.err != nil && !errors.Is(t.err, errMayHaveSettled) {
+		if _, isAgain := heard[node]; isAgain && !t.isWitness() && !errors.Is(t.err, errMayHaveSettled) {
 			continue // A failure does not take back what the node has said.
 		}
 
@@ -119,5 +119,5 @@ func (h hearing) ask(ctx context.Context, node *Client) testimony {
 	p, isProblem := errors.AsType[*Problem](lag)
 	isLimited := isProblem && p.StatusCode == http.StatusTooManyRequests
 
-	return testimony{err: lag, isUnchecked: isLimited || (lag == nil && answer.err != nil)}
+	return testimony{err: cmp.Or(lag, answer.err), isUnchecked: isLimited || (lag == nil && answer.err != nil)}
 }

@@ -141,6 +141,7 @@ func TestOneLiarAmongSeveralNodesRenewsNoForgottenNonce(t *testing.T) {
 		{"that is the only one that is up", "b down", map[string]failingNode{"b": behindAndBusy}},
 		{"a busy node catches up", "b liar", map[string]failingNode{"b": {catchesUpAfter: 1, isLimited: true}}},
 		{"the only node catches up", "b", map[string]failingNode{"b": {catchesUpAfter: 1, limitsStatus: true}}},
+		{"that, and then it fails", "b", map[string]failingNode{"b": {catchesUpAfter: 1, losesAfter: 1}}},
 		{"a node catches up and fails", "liar b c", map[string]failingNode{"b": {catchesUpAfter: 1, losesAfter: 1}}},
 		{"many nodes are down", "liar down1 down2 down3 down4 down5 down6 b", nil},
 	} {

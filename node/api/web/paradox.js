@@ -9214,8 +9214,7 @@ var Mover = class {
   /** Reports whether a refusal names the cancel of a move, which a node can hold long after it has expired. */
   async namesMove(detail) {
     const [id] = idsIn(detail);
-    const rival = id && await this.inquiry.status(id).catch(() => void 0);
-    return announcesMove(this.inquiry.settings.network, rival?.intent);
+    return id !== void 0 && announcesMove(this.inquiry.settings.network, (await this.inquiry.status(id)).intent);
   }
   /** Concludes an offer whose cancel may have settled in a height that the node has deleted or not yet reached. */
   async finishForgotten(reference, old, cancel, answer) {
@@ -11697,7 +11696,10 @@ async function objectionTo(inquiry, signatures, heard, began) {
   if (saying("unpaid").length > 1) {
     return void 0;
   }
-  return testimonies.includes("objects") ? new Error("a node says that it may have settled (ask an archive, and forget the reference only if it is not paid)") : nodes.slowBeside(saying("unpaid", "unchecked"), began, signal);
+  if (testimonies.includes("objects")) {
+    return new Error("a node says that it may have settled (ask an archive, and forget the reference only if it is not paid)");
+  }
+  return testimonies.includes("unchecked") && !testimonies.includes("unpaid") ? slowError(saying("unchecked")) : nodes.slowBeside(saying("unpaid", "unchecked"), began, signal);
 }
 
 // packages/client/dist/course.js

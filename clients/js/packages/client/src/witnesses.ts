@@ -5,6 +5,7 @@ import type { SignedIntent } from '@phantom-paradox/core';
 import { lagQuestion, lagsAt } from './behind.js';
 import type { Inquiry } from './bidstatus.js';
 import type { Answer } from './json.js';
+import { slowError } from './nodes.js';
 import { margin } from './nonces.js';
 import { refusalStatuses } from './sender.js';
 import { throwIfAborted } from './signals.js';
@@ -93,7 +94,10 @@ export async function objectionTo(
   if (saying('unpaid').length > 1) {
     return undefined;
   }
-  return testimonies.includes('objects')
-    ? new Error('a node says that it may have settled (ask an archive, and forget the reference only if it is not paid)')
+  if (testimonies.includes('objects')) {
+    return new Error('a node says that it may have settled (ask an archive, and forget the reference only if it is not paid)');
+  }
+  return testimonies.includes('unchecked') && !testimonies.includes('unpaid')
+    ? slowError(saying('unchecked'))
     : nodes.slowBeside(saying('unpaid', 'unchecked'), began, signal);
 }

@@ -152,16 +152,18 @@ story('a node that catches up and is then busy is waited for', {
   },
 });
 
-story('the only node is asked again once it has caught up', {
-  nodes: 1,
-  lie: denial,
-  arrange (_, { nodes: [node] }, early) {
-    delete node.status;
-    delete node.admit;
-    node.stale = early;
-    catchUpLate(node);
-  },
-});
+for (const seconds of [0, 15]) {
+  story(`the only node is asked again once it has caught up, and is busy for ${seconds} s`, {
+    nodes: 1,
+    lie: denial,
+    arrange (_, { nodes: [node] }, early) {
+      delete node.status;
+      delete node.admit;
+      node.stale = early;
+      catchUpLate(node, () => throttle(node, `/api/intents/${intentId(network, node.world.signed[0])}`, 1000 * seconds));
+    },
+  });
+}
 
 const hiddenLags = { 'limits its status': (node) => throttle(node, '/api/status', Infinity), 'catches up late': catchUpLate };
 
