@@ -213,7 +213,7 @@ func (e *Engine) doChores(now time.Time) {
 func (e *Engine) choresAt(s *height.Status) time.Time {
 	f := e.follower
 	lags := !s.InRound || f.behind || f.unread || f.skipped() || e.VoteLog.Incomplete() || len(e.voids.unread) > 0
-	if lags || s.Held > 0 || len(e.pins.unused) > 0 || e.Pool.Stats().Intents > 0 || height.HasRequests(f.gate) {
+	if lags || s.Held > 0 || len(e.pins.unused) > 0 || e.Pool.Stats().Intents > 0 || f.mayHaveRequests() {
 		return time.Unix(e.swept+1, 0)
 	}
 	return height.Never()
@@ -228,7 +228,7 @@ type expecter interface {
 // clock: a height is to be settled, a proposal counts events that this node lacks, a withdrawal
 // request becomes due, a silent member needs a block from after its start, or this node's clock is in doubt.
 func (e *Engine) waitsForChain(s *height.Status) bool {
-	return s.Provisional() || s.Held > 0 || height.HasRequests(e.follower.gate) || e.silence.isUnbounded() ||
+	return s.Provisional() || s.Held > 0 || e.follower.mayHaveRequests() || e.silence.isUnbounded() ||
 		e.Guard.Doubt() != nil
 }
 

@@ -5,7 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
+	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
 )
 
 // lag makes the cluster's clock stand half of the withdraw delay behind the member's.
@@ -87,6 +89,74 @@ func TestARequestIsAsOldAsTheClustersClockSays(t *testing.T) {
 			if !errors.Is(got, c.want) {
 				t.Fatalf("got the objection %v, want %v", got, c.want)
 			}
+		})
+	}
+}
+
+// An unlistableStore fails every iteration.
+type unlistableStore struct{ ledger.MemStore }
+
+func (*unlistableStore) Iterate([]byte, func(key, value []byte) bool) error {
+	return errors.New("input/output error")
+}
+
+// unlistableGate returns the genesis at the vault's newest event, on a store that cannot list the requests.
+func (s *slicer) unlistableGate() *ledger.Opening {
+	s.t.Helper()
+
+	state, err := ledger.Load(s.File, &unlistableStore{})
+	s.must(err)
+	list, err := s.vault.Events(0, s.vault.Cut().Number)
+	s.must(err)
+	op, err := state.Open(list)
+	s.must(err)
+
+	return op
+}
+
+func TestAFailedReadOfTheStateHidesNoRequest(t *testing.T) {
+	for name, c := range map[string]struct {
+		requested bool
+		age       time.Duration
+		want      error
+	}{
+		"an old request":  {true, 5 * time.Minute, ErrOldRequest},
+		"a young request": {true, 4 * time.Minute, nil},
+		"no request":      {false, 5 * time.Minute, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSlicer(t, 4)
+			s.do(func() {
+				s.vault.SetTime(s.Clock().Unix())
+				s.follow()
+				s.step()
+
+				if c.requested {
+					s.vault.RequestItem(consensustest.Public(consensustest.NewKey("item", 0)), s.rich.Public)
+				}
+				s.micros.Add(c.age.Microseconds())
+				s.vault.SetTime(s.Clock().Unix())
+				s.follow()
+			})
+
+			gate := s.unlistableGate()
+			s.do(func() {
+				s.follower.gate, gate = gate, s.follower.gate
+				defer func() { s.follower.gate = gate }()
+
+				s.follower.look(false)
+				if got := s.follower.objection; !errors.Is(got, c.want) {
+					t.Errorf("got the objection %v, want %v", got, c.want)
+				}
+
+				idle := &height.Status{InRound: true}
+				if s.choresAt(idle).Equal(height.Never()) {
+					t.Error("got no alarm, want one to repeat the read")
+				}
+				if !s.waitsForChain(idle) {
+					t.Error("the vault is polled rarely, want frequent polls while a request may be open")
+				}
+			})
 		})
 	}
 }

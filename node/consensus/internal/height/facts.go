@@ -55,7 +55,7 @@ func (f *Facts) nothingWaits() bool {
 }
 
 // HasRequests reports whether withdrawal requests are open, which allows an empty height. It is false for
-// nil, and if the store fails: a build meets that error again.
+// nil, and if the store fails: a build meets that error again. So false does not prove that there are none.
 func HasRequests(op *ledger.Opening) bool {
 	if op == nil {
 		return false
