@@ -156,6 +156,22 @@ func (r *Round) MoveCredits() {
 			r.unused = append(r.unused, note)
 		}
 	}
+
+	for _, d := range r.cancelled {
+		if r.isPaidRepeat(d) {
+			r.problems = slices.DeleteFunc(r.problems, func(text string) bool { return text == d.doubt })
+		}
+	}
+}
+
+// isPaidRepeat reports whether it no longer matters that an invoice may repeat another: payments of its own cover it,
+// and no credit note of its pair is spent on a row in doubt, where it could be lost to the real invoices.
+func (r *Round) isPaidRepeat(d *Debt) bool {
+	return d.mayRepeat && d.State == PaidEarlier && !slices.ContainsFunc(r.Rows(), func(other *Debt) bool {
+		sharesReference := other != d && d.Invoice != "" && other.Invoice == d.Invoice
+
+		return other.pair() == d.pair() && (sharesReference || (other.doubt != "" && other.Credited > 0))
+	})
 }
 
 // spend sets a credit note against what is neither paid nor signed of some invoices.

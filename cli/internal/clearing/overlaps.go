@@ -55,7 +55,7 @@ func (rd *reader) checkSkipped(rows []*Debt) {
 	for _, d := range rows {
 		for _, key := range d.invoices() {
 			if other, found := rd.skipped[key]; found && other.source != d.source && !d.isConfirmed {
-				d.doubt = cmp.Or(d.doubt, fmt.Sprintf("%s is the invoice of %s, which is skipped (%s); "+
+				d.doubtAsRepeat(fmt.Sprintf("%s is the invoice of %s, which is skipped (%s); "+
 					"leave out both, or pass --allow-similar", d.Place(), other.Place(), other.reason))
 			}
 		}

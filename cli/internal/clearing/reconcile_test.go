@@ -102,3 +102,38 @@ func TestAStatementHasItsDateRoundNetAndCreditNotes(t *testing.T) {
 		}
 	}
 }
+
+func TestACreditNoteDoesNotKeepAPaidInvoiceInDoubt(t *testing.T) {
+	const (
+		columns = "Contact,Invoice No,Open Balance,Total,Status,Reference\n"
+		similar = "may be one invoice"
+	)
+
+	b := newBooks()
+	b.settle(b.follow(t, numbered+"A,B,4,F-1\nA,B,4,F-2\nA,B,2,F-3", ""))
+	b.pay(party("A"), party("B"), 4, "PO-7")
+
+	for name, c := range map[string]struct{ bills, sales, want string }{
+		"both are paid":         {bills: "B,F-1,4,,,", sales: "A,F-2,4,,,", want: "pays AB 6, AB 0."},
+		"skipped as paid":       {bills: "B,F-1,4,,,", sales: "A,F-1,0,4,Paid,", want: "pays AB 6."},
+		"listed twice":          {bills: "B,F-1,4,,,\nB,F-1,4,,,", sales: "A,F-8,1,,,", want: "remove one"},
+		"the first is unpaid":   {bills: "B,F-5,4,,,", sales: "A,F-2,4,,,", want: similar},
+		"the second is unpaid":  {bills: "B,F-1,4,,,", sales: "A,F-5,4,,,", want: similar},
+		"paid in part":          {bills: "B,F-3,4,4,,", sales: "A,F-2,4,,,", want: similar},
+		"the note moves to one": {bills: "B,F-1,4,,,\nB,F-5,4,,,", sales: "A,F-2,4,,,", want: similar},
+		"one payment for both":  {bills: "B,F-5,4,,,PO-7", sales: "A,F-6,4,,,PO-7", want: similar},
+		"the note is in doubt":  {bills: "B,F-1,4,8,,", sales: "A,F-1,8,8,,\nA,CN-2,-1,,,", want: "make them agree"},
+	} {
+		r, err := readMapped(bothBooks,
+			columns+c.bills+"\nB,F-9,10,,,\nB,CN-1,-4,,,", columns+c.sales+"\nA,F-9,10,,,\nA,CN-1,-4,,,")
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		b.match(r).MoveCredits()
+
+		if got := outcome(r, nil); !strings.Contains(got, c.want) {
+			t.Errorf("%s: got %s, want %s", name, got, c.want)
+		}
+	}
+}

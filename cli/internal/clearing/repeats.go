@@ -73,8 +73,15 @@ func doubtBoth(a, b *Debt, why string) {
 	}
 
 	doubt := fmt.Sprintf("%s %s, or pass --allow-similar", places(a, b), why)
-	a.doubt = cmp.Or(a.doubt, doubt)
-	b.doubt = cmp.Or(b.doubt, doubt)
+	a.doubtAsRepeat(doubt)
+	b.doubtAsRepeat(doubt)
+}
+
+func (d *Debt) doubtAsRepeat(doubt string) {
+	if d.doubt == "" {
+		d.doubt = doubt
+		d.mayRepeat = true
+	}
 }
 
 // A mirrorKey finds a row in the export of the other party: by a name, or else by the amount.

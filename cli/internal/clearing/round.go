@@ -87,6 +87,8 @@ type Debt struct {
 	other         otherBook
 	// doubt is what the list has against the debt, and conflict what the network has. Both may be empty.
 	doubt, conflict string
+	// mayRepeat reports whether the doubt is that another row is the same invoice.
+	mayRepeat bool
 
 	source *openitems.Reading
 	side   openitems.Side
