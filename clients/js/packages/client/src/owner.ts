@@ -138,13 +138,17 @@ export class Owner {
     return opened.includes(true) ? undefined : cancel;
   }
 
-  /** Cancels the wallet's asks for the item of a buy that date from before it last parted with that. */
-  async beforeBuy(draft: BuyIntent): Promise<undefined> {
+  /** Cancels the wallet's asks for the item of a buy that date from before it last parted with that, and returns that time, or 0. */
+  async beforeBuy(draft: BuyIntent): Promise<number> {
     const { intent: ask } = await this.status(draft.ask);
-    return ask?.kind === 'ask' && ask.from !== draft.from ? this.cancelOldAsks(ask) : undefined;
+    if (ask?.kind !== 'ask' || ask.from === draft.from || ask.quantity !== undefined) {
+      return 0;
+    }
+    await this.cancelOldAsks(ask);
+    return this.lastSale(ask.item).then(({ parted }) => parted, () => 0);
   }
 
-  /** Does the same for the item of another wallet's ask. */
+  /** Cancels such asks for the item of another wallet's ask. */
   async cancelOldAsks(ask: AskIntent): Promise<undefined> {
     const own = await this.asksFor(ask);
     if (own[0] !== undefined) {
