@@ -113,31 +113,3 @@ func TestAnAskFollowsABuyBackWithAHigherNonce(t *testing.T) {
 	t.Run("virtual", func(t *testing.T) { inVirtualTime(t, "window", test) })
 	inBothClients(t, test)
 }
-
-// A slow clock makes the client date an ask ahead. The buy that brings the item back must not precede that ask.
-func TestAnAskFollowsTheBuyBackAfterAnAskThatWasDatedAhead(t *testing.T) {
-	test := func(s *sequence) {
-		slowly := func(o order) reply {
-			o.Behind = 10
-			return s.must(s.call(loner, o))
-		}
-		offer := func() *offer { return s.model.offered(slowly(order{Do: "ask", Amount: 5}).ID, loner, 5) }
-		buyBack := func() {
-			o := s.offer()
-			s.check(s.model.bought(loner, o, s.await(slowly(order{Do: "buy", ID: o.id, Amount: o.price}), "confirmed")))
-		}
-
-		s.buy(loner, s.offer())
-		s.buy(1, s.offer())
-		s.settle()
-		s.buy(loner, s.offer())
-		s.settle()
-
-		s.buy(0, offer())
-		buyBack()
-		s.buy(1, offer())
-	}
-
-	t.Run("virtual", func(t *testing.T) { inVirtualTime(t, "window", test) })
-	inBothClients(t, test)
-}

@@ -64,7 +64,7 @@ func (o *Outbox) Owner(f *network.File, sign func(*intent.Intent) (*intent.Signe
 //     the last cancel in place of a revoke.
 //   - A cancel of an ask that this outbox has moved cancels its successor. [Owner.CancelAsk] serves any device.
 //   - A buy of an ask that has moved names its latest successor.
-//   - A buy cancels the wallet's asks from before it last parted with the item. Buys and asks are dated after that.
+//   - A buy cancels the wallet's asks from before it last parted with the item, and an ask is dated after that.
 func (o *Owner) Send(ctx context.Context, draft intent.Intent) Sent {
 	switch {
 	case draft.Kind == intent.Cancel:
@@ -90,7 +90,7 @@ func (o *Owner) buy(ctx context.Context, draft intent.Intent) Sent {
 
 	if draft.Signer == nil {
 		// A node that does not know the ask refuses the buy, and says why.
-		if err := o.prepareBuy(ctx, &draft); err != nil && !errors.Is(err, ErrUnknown) {
+		if err := o.cancelOldAsks(ctx, &draft); err != nil && !errors.Is(err, ErrUnknown) {
 			return Sent{Err: fmt.Errorf("cancelling the wallet's old asks for the item: %w", err)}
 		}
 	}

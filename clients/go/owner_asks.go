@@ -60,27 +60,17 @@ func (o *Owner) offer(ctx context.Context, reference string, ask intent.Intent) 
 	return o.Submit(ctx, reference, o.afterLastSale(ctx, ask))
 }
 
-// prepareBuy cancels the old asks for the item of a buy, and dates the buy as an ask would be dated. Leaders do not
-// count a buy that precedes the wallet's sold ask as bringing the item back, and would leave out the next ask.
-func (o *Owner) prepareBuy(ctx context.Context, buy *intent.Intent) error {
+// cancelOldAsks cancels the asks for the item of a buy that date from before the wallet last parted with it.
+func (o *Owner) cancelOldAsks(ctx context.Context, buy *intent.Intent) error {
 	ask, err := o.show(ctx, *buy.Ask)
 	if err != nil {
 		return err
 	}
 
-	if err := o.cancelOldAsksFor(ctx, buy, &ask.signed.Intent); err != nil {
-		return err
-	}
-
-	if ask.signed.Kind == intent.Ask && ask.signed.Quantity == 0 {
-		parted, _ := o.partedAt(ctx, buy.From, ask.signed.Item) // The submission reports a node that does not answer.
-		dateAhead(buy, parted+1)
-	}
-
-	return nil
+	return o.cancelOldAsksFor(ctx, buy, &ask.signed.Intent)
 }
 
-// cancelOldAsksFor cancels the asks for the item of another's ask that date from before the buyer last parted with it.
+// cancelOldAsksFor is cancelOldAsks for an ask that the node need not know.
 func (o *Owner) cancelOldAsksFor(ctx context.Context, buy, ask *intent.Intent) error {
 	own, err := o.asksFor(ctx, buy.From, ask)
 	if err != nil || len(own) == 0 {
@@ -157,17 +147,12 @@ func (o *Owner) afterLastSale(ctx context.Context, ask intent.Intent) intent.Int
 		earliest = max(earliest, awaitNextSecond(ctx))
 	}
 
-	dateAhead(&ask, earliest)
+	if delay := earliest - ask.Created; delay > 0 && delay <= maxAskDelay {
+		ask.Created += delay
+		ask.Expires += delay
+	}
 
 	return ask
-}
-
-// dateAhead moves an intent's dates so that it is not created before earliest, unless that is over maxAskDelay away.
-func dateAhead(i *intent.Intent, earliest int64) {
-	if delay := earliest - i.Created; delay > 0 && delay <= maxAskDelay {
-		i.Created += delay
-		i.Expires += delay
-	}
 }
 
 // hasNonceGap reports whether a wallet uses a nonce above its next free one.

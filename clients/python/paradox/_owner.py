@@ -120,14 +120,6 @@ class Owner:
             least = max(least, self.await_order())
         return {**ask, "created": least} if 0 < least - ask["created"] <= _MAX_ASK_DELAY else ask
 
-    def date_buy(self, buy: Intent) -> Intent:
-        """Dates a buy as an ask would be dated. Leaders do not count a buy that precedes the wallet's sold ask as
-        bringing the item back, and would leave out the next ask."""
-        asks = (s.signed for s in self.show([buy["ask"]]) if s.signed["kind"] == "ask")
-        least = max((self._parted_at(a["item"]) + 1 for a in asks if "quantity" not in a), default=0)
-        is_due = 0 < least - buy["created"] <= _MAX_ASK_DELAY and least < buy["expires"]
-        return {**buy, "created": least} if is_due else buy
-
     def await_order(self) -> int:
         """Waits for the next second and returns it, if the next nonce is below a used one. Otherwise it returns 0.
         Within one second, the nonces decide which intent is later."""

@@ -396,9 +396,6 @@ class Client(Signer):
         if draft["kind"] == "ask" and "quantity" not in draft:
             with contextlib.suppress(NodeError, KeyError, *NO_ANSWER):  # the item may not be issued yet
                 draft = owner.after_last_sale(draft)
-        if draft["kind"] == "buy" and "signer" not in draft:
-            with contextlib.suppress(NodeError, KeyError, *NO_ANSWER):  # the submission reports an unknown ask
-                draft = owner.date_buy(draft)
         if draft["kind"] == "cancel" and "signer" not in draft:
             intent.check(self.network, draft)
             successor = Offers(self.outbox, self.network, key.address, key.address).end(draft["nonce"])

@@ -25,16 +25,6 @@ class SpareApprovals(unittest.TestCase):
             owner._make_room({"from": "alice", "to": "game", "mint": "mint", "created": now})
 
 
-class BuyBacks(unittest.TestCase):
-    def test_a_buy_is_dated_after_the_last_sale_like_an_ask(self):
-        client, key = mock.Mock(), mock.Mock(address="ann")
-        client._proven.return_value = Status("id", "pending"), {"kind": "ask", "item": "axe"}
-        for parted, expires, want in (90, 900, 100), (110, 900, 111), (130, 900, 100), (110, 111, 100):
-            client._ask.return_value = {"owner": "ann", "parted": parted}
-            buy = _owner.Owner(client, key).date_buy({"ask": "id", "created": 100, "expires": expires})
-            self.assertEqual(buy["created"], want)
-
-
 class RepeatedOpenings(unittest.TestCase):
     def test_an_expired_one_is_not_continued(self):
         """A node can list an expired opening as pending until it next sweeps its pool."""

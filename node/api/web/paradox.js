@@ -8752,16 +8752,12 @@ var Owner = class {
     const opened = await Promise.all(opens.map((s) => this.settles(s.id)));
     return opened.includes(true) ? void 0 : cancel;
   }
-  /** Cancels the wallet's asks for the item of a buy that date from before it last parted with that, and returns that time, or 0. */
+  /** Cancels the wallet's asks for the item of a buy that date from before it last parted with that. */
   async beforeBuy(draft) {
     const { intent: ask } = await this.status(draft.ask);
-    if (ask?.kind !== "ask" || ask.from === draft.from || ask.quantity !== void 0) {
-      return 0;
-    }
-    await this.cancelOldAsks(ask);
-    return this.lastSale(ask.item).then(({ parted }) => parted, () => 0);
+    return ask?.kind === "ask" && ask.from !== draft.from ? this.cancelOldAsks(ask) : void 0;
   }
-  /** Cancels such asks for the item of another wallet's ask. */
+  /** Does the same for the item of another wallet's ask. */
   async cancelOldAsks(ask) {
     const own = await this.asksFor(ask);
     if (own[0] !== void 0) {
@@ -9537,8 +9533,6 @@ var Keeper = class {
 // packages/client/dist/intents.js
 var optional = { pay: ["from", "memo"], ask: ["to", "memo", "quantity"], buy: ["from"], cancel: [], issue: ["to"], session: [], revoke: [] };
 var maxAskDelay = 30n;
-var dateAfter = (parted, created) => parted < created + maxAskDelay ? BigInt(parted) + 1n : 0n;
-var notBefore = (least, input) => least > (input.created ?? least) ? { ...input, created: least } : input;
 var maxCancelRounds = 3;
 var lossWait = 5e3;
 var soldError = (id) => refusedError(id, "ask_taken", "it was sold", "", "ask");
@@ -9591,9 +9585,10 @@ var Intents = class {
     const prepare = async (owner, draft) => {
       const { quantity, created } = draft;
       cheaper ??= await findCheaper(draft);
-      least = dateAfter(quantity === void 0 ? await owner.beforeAsk(draft).catch(() => 0) : 0, created);
+      const parted = BigInt(quantity === void 0 ? await owner.beforeAsk(draft).catch(() => 0) : 0);
+      least = parted < created + maxAskDelay ? parted + 1n : 0n;
     };
-    const create = (network, input) => createAskIntent(network, notBefore(least, input));
+    const create = (network, input) => createAskIntent(network, least > (input.created ?? least) ? { ...input, created: least } : input);
     const sent = await this.submit("ask", create, { ...w, item: issued?.kind === "issue" ? issued.item : w.item }, options, { prepare });
     cheaper ??= await findCheaper(sent.signed);
     return cheaper.length === 0 ? sent : { ...sent, cheaper };
@@ -9606,12 +9601,8 @@ var Intents = class {
     }
     const wish = { ...w, ask: idOf(this.settings.network, w.ask), mint, amount };
     const ask = await this.askToBuy(wish.ask, options);
-    let least = 0n;
-    const prepare = async (owner, draft) => {
-      least = dateAfter(await owner.beforeBuy(draft), draft.created);
-    };
-    const create = (network, input) => createBuyIntent(network, notBefore(least, { ...input, ask }));
-    return this.submit("buy", create, wish, options, { prepare });
+    const create = (network, input) => createBuyIntent(network, { ...input, ask });
+    return this.submit("buy", create, wish, options, { prepare: (owner, draft) => owner.beforeBuy(draft) });
   };
   /** Returns the id of an ask, or that of its latest successor. The submission reports a node that does not answer. */
   async askToBuy(id, options) {

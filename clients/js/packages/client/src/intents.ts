@@ -3,7 +3,7 @@ import {
   createAskIntent, createBuyIntent, createCancelIntent, createIssueIntent, createPayIntent, createRevokeIntent, createSessionIntent,
   PARADOX_ERROR__CLIENT__DROPPED, PARADOX_ERROR__CLIENT__REFUSED, encodeIntentList, intentId, isParadoxError, parseIntentText, parseKey, signingKey,
 } from '@phantom-paradox/core';
-import type { AskIntent, BuyIntent, CancelInput, Intent, IntentFrame, IntentId, Key, Network, Signer } from '@phantom-paradox/core';
+import type { AskIntent, CancelInput, Intent, IntentFrame, IntentId, Key, Network, Signer } from '@phantom-paradox/core';
 
 import type { Abortable, ParadoxClient, Wish } from './api.js';
 import { checkWish, idOf, intentIn, wrongArgument } from './arguments.js';
@@ -42,12 +42,6 @@ const optional = { pay: ['from', 'memo'], ask: ['to', 'memo', 'quantity'], buy: 
 
 // How far a node's word can date an ask ahead, in seconds. A later one could outlast the next sale.
 const maxAskDelay = 30n;
-
-/** Returns the second after a sale, or 0 if that is too far ahead of `created`. */
-const dateAfter = (parted: number, created: bigint): bigint => (parted < created + maxAskDelay ? BigInt(parted) + 1n : 0n);
-
-const notBefore = <T extends { created?: bigint | number | undefined }>(least: bigint, input: T): T =>
-  least > (input.created ?? least) ? { ...input, created: least } : input;
 
 // It allows for a move and a sale of an ask while it is being withdrawn.
 const maxCancelRounds = 3;
@@ -125,9 +119,10 @@ export class Intents {
     const prepare = async (owner: Owner, draft: AskIntent): Promise<undefined> => {
       const { quantity, created } = draft;
       cheaper ??= await findCheaper(draft);
-      least = dateAfter(quantity === undefined ? await owner.beforeAsk(draft).catch(() => 0) : 0, created);
+      const parted = BigInt(quantity === undefined ? await owner.beforeAsk(draft).catch(() => 0) : 0);
+      least = parted < created + maxAskDelay ? parted + 1n : 0n;
     };
-    const create: typeof createAskIntent = (network, input) => createAskIntent(network, notBefore(least, input));
+    const create: typeof createAskIntent = (network, input) => createAskIntent(network, least > (input.created ?? least) ? { ...input, created: least } : input);
     const sent = await this.submit('ask', create, { ...w, item: issued?.kind === 'issue' ? issued.item : (w.item as string) }, options, { prepare });
 
     cheaper ??= await findCheaper(sent.signed as AskIntent); // a repeated call prepares nothing
@@ -144,14 +139,8 @@ export class Intents {
 
     // The wish has the id that its caller has named, so a repeat continues it also after a move.
     const ask = await this.askToBuy(wish.ask, options);
-
-    // Leaders do not count a buy that precedes the wallet's sold ask as bringing the item back, so it is dated like an ask.
-    let least = 0n;
-    const prepare = async (owner: Owner, draft: BuyIntent): Promise<undefined> => {
-      least = dateAfter(await owner.beforeBuy(draft), draft.created);
-    };
-    const create: typeof createBuyIntent = (network, input) => createBuyIntent(network, notBefore(least, { ...input, ask }));
-    return this.submit('buy', create, wish, options, { prepare });
+    const create: typeof createBuyIntent = (network, input) => createBuyIntent(network, { ...input, ask });
+    return this.submit('buy', create, wish, options, { prepare: (owner, draft) => owner.beforeBuy(draft) });
   };
 
   /** Returns the id of an ask, or that of its latest successor. The submission reports a node that does not answer. */

@@ -138,17 +138,13 @@ export class Owner {
     return opened.includes(true) ? undefined : cancel;
   }
 
-  /** Cancels the wallet's asks for the item of a buy that date from before it last parted with that, and returns that time, or 0. */
-  async beforeBuy(draft: BuyIntent): Promise<number> {
+  /** Cancels the wallet's asks for the item of a buy that date from before it last parted with that. */
+  async beforeBuy(draft: BuyIntent): Promise<undefined> {
     const { intent: ask } = await this.status(draft.ask);
-    if (ask?.kind !== 'ask' || ask.from === draft.from || ask.quantity !== undefined) {
-      return 0;
-    }
-    await this.cancelOldAsks(ask);
-    return this.lastSale(ask.item).then(({ parted }) => parted, () => 0);
+    return ask?.kind === 'ask' && ask.from !== draft.from ? this.cancelOldAsks(ask) : undefined;
   }
 
-  /** Cancels such asks for the item of another wallet's ask. */
+  /** Does the same for the item of another wallet's ask. */
   async cancelOldAsks(ask: AskIntent): Promise<undefined> {
     const own = await this.asksFor(ask);
     if (own[0] !== undefined) {
