@@ -185,13 +185,15 @@ class Client(Signer):
         return signed
 
     def _target(self, id: str) -> intent.Intent:
-        """Returns the intent that a cancel names. If it has not reached the node, the outbox may have it."""
+        """Returns the intent that a cancel names. If the node lacks it and shows its nonce free, the outbox may have it."""
         try:
             return self._signed(id, self._ask(f"/api/intents/{id}"))
         except NodeError as error:
             record = self.outbox._awaited(id) if error.status == 404 else None
             for stored in record.attempts if record else ():
-                if self._id(stored) == id and stored["expires"] > time.time():
+                if self._id(stored) != id or stored["expires"] <= time.time():
+                    continue
+                if self._nonces(stored["from"], stored.get("signer", stored["from"])).is_free(stored["nonce"]):
                     return stored
             raise
 

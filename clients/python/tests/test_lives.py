@@ -90,6 +90,15 @@ class Turns(unittest.TestCase):
         self.want_paid(1)
         self.assertEqual(self.client.status(ask).state, "pending")
 
+    def test_the_id_of_a_lost_ask_cancels_no_other_with_its_nonce(self) -> None:
+        self.node.fault = "loses requests"
+        lost = self.client.ask(WALLET, f"{WALLET.address}/axe", "USDC", "1")
+        self.assertRaises(OSError, self.client.submit, lost)
+        self.world.heal()
+
+        self.offer("bow", self.life.device)
+        self.assertRaises(NodeError, self.client.cancel, WALLET, self.client._id(lost))
+
     def test_a_lost_ask_is_in_the_way_only_until_it_expires(self) -> None:
         lost, ask, _ = self.renew_above_lost_ask()
         self.world.sleep(23 * HOUR)
