@@ -2,6 +2,7 @@ package node
 
 import (
 	"crypto/ed25519"
+	"testing"
 	"time"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
@@ -115,4 +116,57 @@ func (s *sequence) buyBackBackdated() {
 	s.buyRaw(seller, s.offer(), early-2+s.Int64N(5))
 	s.waitPast(b.signed.Lot.Ends)
 	s.force(b)
+}
+
+// awaitOwnAsks waits out the second by which a client can have dated an ask ahead. A buy that precedes the sold ask
+// does not count as bringing the item back (decision 0053).
+func (s *sequence) awaitOwnAsks(user int) {
+	next := time.Now().Unix() + 1
+
+	for key := range s.submitted.Range {
+		if i := key.(*intent.Signed); i.Kind == intent.Ask && userOf(i.From) == user && i.Created == next {
+			s.wait("the clock reaches the ask", func() bool { return time.Now().Unix() >= next })
+		}
+	}
+}
+
+// The buy precedes the sold ask. Dating it ahead too would revive an ask that another device has signed meanwhile.
+func TestABuyBackWithASlowClockRevivesNoAsk(t *testing.T) {
+	inVirtualTime(t, "window", func(s *sequence) {
+		slowly := func(o order) reply {
+			o.Behind = 10
+			return s.must(s.call(loner, o))
+		}
+
+		s.buy(loner, s.offer())
+		s.buy(1, s.offer())
+		s.settle()
+		s.buy(loner, s.offer())
+		s.settle()
+
+		sold := s.model.offered(slowly(order{Do: "ask", Amount: 5}).ID, loner, 5)
+		later := time.Now().Add(2 * time.Second)
+		s.wait("two seconds pass", func() bool { return time.Now().After(later) })
+
+		spare := s.signRaw(loner, walletKey(loner), intent.Intent{
+			Kind: intent.Ask, Item: s.item, Mint: &s.file.Mints[0].Mint, Amount: 1, Nonce: 300,
+		})
+		s.buy(0, sold)
+
+		o := s.offer()
+		s.check(s.model.bought(loner, o, s.await(slowly(order{Do: "buy", ID: o.id, Amount: o.price}), "confirmed")))
+
+		next := slowly(order{Do: "ask", Amount: 6}).ID
+		s.settle()
+
+		if got, err := s.readers[0].Intent(s.context(), next); err != nil || !got.Stalled() {
+			s.t.Errorf("got %+v and %v for the next ask of that window, want it stalled", got, err)
+		}
+
+		if got := s.await(s.call(1, order{Do: "buy", ID: s.take(0, spare)[0], Amount: 1}), "settled"); got.ok() {
+			s.t.Error("got a sale by the spare ask, want none")
+		}
+
+		s.buy(1, s.offer())
+	})
 }

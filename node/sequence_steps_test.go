@@ -184,6 +184,8 @@ func (s *sequence) cancel() {
 }
 
 func (s *sequence) buy(buyer int, o *offer) {
+	s.awaitOwnAsks(buyer)
+
 	r := s.await(s.call(buyer, order{Do: "buy", ID: o.id, Amount: o.price}), "confirmed")
 	s.check(s.model.bought(buyer, o, r))
 }
