@@ -40,6 +40,7 @@ func chainMutants() []mutant {
 		{"no-fallback-to-confirmed", "chain/rpc/commitment.go", "next == nil ||", "true ||"},
 		{"later-version-unread", "chain/parts.go", "id.IsSignature() && p.Contradicts(id.Key())", "true"},
 		{"no-quota", settling + "quota.go", "earned-q.signed", "earned"},
+		{"height-never-ends", settling + "work.go", "return true, m.finish(j, stage)", "return true, nil"},
 	}
 }
 

@@ -22,6 +22,9 @@ const (
 	lieTime = time.Second
 	// doubledTurns is added to settleTime beside two endpoints that mislead a settler, since both turns can be doubled.
 	doubledTurns = 2 * time.Minute
+	// endTime is added to a watcher's limit for its settler, which cannot end a height before the watcher shows it: the
+	// pass that is under way, a poll, and two requests about its transactions.
+	endTime = 5 * time.Second
 
 	// mostPolls bounds the polls in pollWindow: a burst of 16, ten wake-ups a second, and those of the timer.
 	mostPolls  = 16 + 20 + 4
@@ -199,8 +202,8 @@ func (w *world) checkProgress() {
 	}
 
 	for _, n := range w.nodes {
-		if lacks := n.lacks(); lacks != "" {
-			if w.now > max(w.span, w.busy)+n.followLimit() {
+		if lacks, extra := n.lacks(); lacks != "" {
+			if w.now > max(w.span, w.busy)+n.followLimit()+extra {
 				w.fail("%s %s", n.name, lacks)
 			}
 
@@ -239,28 +242,29 @@ func (w *world) isHeld(d *decision) bool {
 	return slices.ContainsFunc(w.nodes, func(n *node) bool { return n.process != nil && n.holds(d) })
 }
 
-// lacks describes what a node that can follow the vault has not done yet, or returns "".
-func (n *node) lacks() string {
+// lacks describes what a node that can follow the vault has not done yet, or returns "". extra is how long that can
+// take beyond followLimit.
+func (n *node) lacks() (what string, extra time.Duration) {
 	switch {
 	case n.process == nil:
-		return "is down"
+		return "is down", 0
 	case !n.canFollow():
-		return ""
+		return "", 0
 	case n.checked < uint64(len(n.w.cluster.Events)) || n.watcher.Err() != nil:
-		return fmt.Sprintf("has event %d of %d: %v", n.checked, len(n.w.cluster.Events), n.watcher.Err())
+		return fmt.Sprintf("has event %d of %d: %v", n.checked, len(n.w.cluster.Events), n.watcher.Err()), 0
 	case n.isBehind():
-		return "shows a slot or a time from before the end of the faults"
+		return "shows a slot or a time from before the end of the faults", 0
 	case n.w.decided != nil:
-		return "has not taken the decided height"
+		return "has not taken the decided height", 0
 	}
 
 	for _, d := range n.w.concluded {
 		if n.worksOn(d) {
-			return fmt.Sprintf("still works on height %d", d.Header.Height)
+			return fmt.Sprintf("still works on height %d", d.Header.Height), endTime
 		}
 	}
 
-	return ""
+	return "", 0
 }
 
 // isBehind reports whether a node's watcher shows a moment before the end of the faults.

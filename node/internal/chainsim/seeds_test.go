@@ -99,6 +99,13 @@ func TestSeeds(t *testing.T) {
 	}
 }
 
+// In this seed, the watcher verifies the settled event in the last slot of its limit.
+func TestASettlerHasTimeToEndAHeightAfterALateWatcher(t *testing.T) {
+	if r := chainsim.Run(t.Context(), 1799101338, nil); r.Err != nil {
+		t.Errorf("got %v, want no error", r.Err)
+	}
+}
+
 func TestASeedReplaysItsRunExactly(t *testing.T) {
 	needs.Time(t)
 
