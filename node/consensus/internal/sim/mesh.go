@@ -182,9 +182,10 @@ func (l *liar) vote(v agreement.Vote) {
 	}
 }
 
-// noteProposal remembers when a slice is first proposed, unless a node still waits for its watcher.
-func (w *world) noteProposal(m *agreement.Message) {
-	if w.scenario.Mesh == nil || m.Kind != agreement.Propose || m.View > 0 || m.Attempt > 0 {
+// noteProposal remembers when a slice is first proposed to an honest node, unless a node still waits for its watcher.
+// A proposal that a liar keeps to itself costs a view under any policy, since there is nothing to relay.
+func (w *world) noteProposal(m *agreement.Message, to *node) {
+	if w.scenario.Mesh == nil || !to.honest() || m.Kind != agreement.Propose || m.View > 0 || m.Attempt > 0 {
 		return
 	}
 

@@ -63,7 +63,6 @@ func (l *links) broadcast(from *process, m *agreement.Message, chosen func(*node
 
 	data := l.envelope(from, m)
 	l.w.strangers.overhear(data)
-	l.w.noteProposal(m)
 
 	mesh := l.w.scenario.Mesh
 	if mesh != nil {
@@ -72,6 +71,7 @@ func (l *links) broadcast(from *process, m *agreement.Message, chosen func(*node
 
 	for _, to := range l.w.nodes {
 		if isSelf := to == from.node; (isSelf && !from.honest()) || (!isSelf && chosen(to) && mesh.carries(from.node, to)) {
+			l.w.noteProposal(m, to)
 			l.send(from.node, to, func(to *process) { to.takeFrom(from.node, data) })
 		}
 	}
