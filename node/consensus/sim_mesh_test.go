@@ -12,9 +12,9 @@ import (
 )
 
 // meshSeeds returns the seeds of drawn links. The default ones have each kind of fault.
-// In 1799097991, a leader sends its proposal to nobody.
+// In 1799097991, a leader sends its proposal to nobody. In 1799098196, two slices wait for a late watcher.
 func meshSeeds(t *testing.T) iter.Seq[uint64] {
-	usual := []uint64{2, 5, 6, 7, 8, 9, 11, 12, 1799097991}
+	usual := []uint64{2, 5, 6, 7, 8, 9, 11, 12, 1799097991, 1799098196}
 	if testseed.AreDefault() {
 		return slices.Values(usual)
 	}

@@ -198,7 +198,12 @@ func (w *world) noteProposal(m *agreement.Message, to *node) {
 
 		return op == nil || op.Cut().Number != w.cluster.events[len(w.cluster.events)-1].Number
 	}
-	if !slices.ContainsFunc(w.honestNodes(), lags) {
+
+	switch {
+	case slices.ContainsFunc(w.honestNodes(), lags):
+		w.catchUp = m.Instance
+		w.catchUp.Slice++
+	case m.Instance != w.catchUp:
 		w.proposed[m.Instance] = w.now
 	}
 }

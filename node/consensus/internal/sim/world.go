@@ -104,6 +104,9 @@ type world struct {
 	cued []*Act
 	// proposed has the time of each instance's first proposal.
 	proposed map[ledger.Instance]time.Duration
+	// catchUp is the slice after the latest that was proposed while a node waited for its watcher. It is not timed: under
+	// any relay policy, that node must first fetch the earlier slices, or pause between its prepares.
+	catchUp ledger.Instance
 }
 
 // Run runs a scenario until its covered payments have settled or an invariant is broken.
