@@ -165,12 +165,14 @@ func (r *Round) MoveCredits() {
 }
 
 // isPaidRepeat reports whether it no longer matters that an invoice may repeat another: payments of its own cover it,
-// and no credit note of its pair is spent on a row in doubt, where it could be lost to the real invoices.
+// and no credit note of its pair is spent on a row in doubt, where it could be lost to the real invoices. A row keeps
+// only its first doubt, so that one stays if it may also stand for a dispute or for instalments.
 func (r *Round) isPaidRepeat(d *Debt) bool {
 	return d.mayRepeat && d.State == PaidEarlier && !slices.ContainsFunc(r.Rows(), func(other *Debt) bool {
 		sharesReference := other != d && d.Invoice != "" && other.Invoice == d.Invoice
+		hidesMore := other.doubt == d.doubt && (other.other.dispute != "" || other.mayBeSplit)
 
-		return other.pair() == d.pair() && (sharesReference || (other.doubt != "" && other.Credited > 0))
+		return other.pair() == d.pair() && (sharesReference || hidesMore || (other.doubt != "" && other.Credited > 0))
 	})
 }
 

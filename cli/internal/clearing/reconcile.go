@@ -331,16 +331,30 @@ func doubtEqualSums(wholes, parts []*entry) {
 	for k, first := range parts {
 		var sum uint64
 
-		for _, e := range parts[k:min(k+maxInstalments, len(parts))] {
+		for n, e := range parts[k:min(k+maxInstalments, len(parts))] {
 			sum += e.sum
 
 			at := slices.IndexFunc(bySum[sum], func(whole *entry) bool {
 				return whole.credit == first.credit && (e == first || !areOfOneSeries(whole.Name(), first.Name()))
 			})
 			if at >= 0 {
-				doubtBoth(bySum[sum][at].Debt, first.Debt,
-					"may be one invoice in the books of both parties; give it one number or remove one")
+				bySum[sum][at].doubtAsSumOf(parts[k : k+n+1])
 			}
+		}
+	}
+}
+
+// doubtAsSumOf gives a doubt to an entry and to each of its possible instalments, since the first may be paid already.
+func (e *entry) doubtAsSumOf(parts []*entry) {
+	e.mayBeSplit = e.mayBeSplit || len(parts) > 1 || len(parts[0].rows) > 1
+
+	for _, part := range parts {
+		if part.credit != e.credit {
+			return
+		}
+
+		for _, d := range part.rows {
+			doubtBoth(e.Debt, d, "may be one invoice in the books of both parties; give it one number or remove one")
 		}
 	}
 }

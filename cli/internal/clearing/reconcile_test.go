@@ -110,7 +110,7 @@ func TestACreditNoteDoesNotKeepAPaidInvoiceInDoubt(t *testing.T) {
 	)
 
 	b := newBooks()
-	b.settle(b.follow(t, numbered+"A,B,4,F-1\nA,B,4,F-2\nA,B,2,F-3", ""))
+	b.settle(b.follow(t, numbered+"A,B,4,F-1\nA,B,4,F-2\nA,B,2,F-3\nA,B,8,BILL-77", ""))
 	b.pay(party("A"), party("B"), 4, "PO-7")
 
 	for name, c := range map[string]struct{ bills, sales, want string }{
@@ -123,6 +123,14 @@ func TestACreditNoteDoesNotKeepAPaidInvoiceInDoubt(t *testing.T) {
 		"the note moves to one": {bills: "B,F-1,4,,,\nB,F-5,4,,,", sales: "A,F-2,4,,,", want: similar},
 		"one payment for both":  {bills: "B,F-5,4,,,PO-7", sales: "A,F-6,4,,,PO-7", want: similar},
 		"the note is in doubt":  {bills: "B,F-1,4,8,,", sales: "A,F-1,8,8,,\nA,CN-2,-1,,,", want: "make them agree"},
+		"a hidden dispute":      {bills: "B,F-1,4,,,", sales: "A,F-1,9,,,\nA,F-1,0,4,Paid,", want: "is skipped"},
+		"a later instalment": {
+			bills: "B,BILL-77,8,,,\nB,CN-2,-4,,,", sales: "A,F-2,4,,,\nA,F-6,4,,,\nA,CN-2,-4,,,", want: similar,
+		},
+		"instalments of a second bill": {
+			bills: "B,BILL-77,8,,,\nB,CN-2,-4,,,\nB,F-7,9,,,\nB,BILL-78,8,,,",
+			sales: "A,F-1,4,,,\nA,F-2,4,,,\nA,CN-2,-4,,,\nA,F-7,9,,,", want: similar,
+		},
 	} {
 		r, err := readMapped(bothBooks,
 			columns+c.bills+"\nB,F-9,10,,,\nB,CN-1,-4,,,", columns+c.sales+"\nA,F-9,10,,,\nA,CN-1,-4,,,")
@@ -134,6 +142,25 @@ func TestACreditNoteDoesNotKeepAPaidInvoiceInDoubt(t *testing.T) {
 
 		if got := outcome(r, nil); !strings.Contains(got, c.want) {
 			t.Errorf("%s: got %s, want %s", name, got, c.want)
+		}
+	}
+}
+
+func TestALaterInstalmentOfAPaidBillStopsThePlan(t *testing.T) {
+	b := newBooks()
+	b.settle(b.follow(t, numbered+"A,B,3,F-1\nA,B,5,F-2\nA,B,8,BILL-77", ""))
+
+	for sales, want := range map[string]string{
+		"A,F-1,3,\nA,F-3,5,":           "1.csv line 2 and 2.csv line 3 may be one invoice",
+		"A,F-1,3,\nA,F-2,5,\nA,F-3,6,": "pays AB 0, AB 0, AB 0, AB 6.",
+	} {
+		r, err := readMapped(bothBooks, booksHeader+"B,BILL-77,8,", booksHeader+sales)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		if got := outcome(b.match(r), nil); !strings.Contains(got, want) {
+			t.Errorf("%q: got %s, want %s", sales, got, want)
 		}
 	}
 }

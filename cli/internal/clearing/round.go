@@ -89,6 +89,8 @@ type Debt struct {
 	doubt, conflict string
 	// mayRepeat reports whether the doubt is that another row is the same invoice.
 	mayRepeat bool
+	// mayBeSplit reports whether the other party's books may have the invoice in several rows.
+	mayBeSplit bool
 
 	source *openitems.Reading
 	side   openitems.Side
