@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/phantom-paradox/paradox/cli/internal/facts"
 	"github.com/phantom-paradox/paradox/cli/internal/paid"
 )
 
@@ -82,5 +83,49 @@ func TestEachRowOfASheetHasWhatIsOwedOfItsWholeInvoice(t *testing.T) {
 
 	if got := string(r.Sheets(noNames)[r.Debts[0].Debtor]); strings.Count(got, ",N1,95\n") != 2 {
 		t.Errorf("got\n%s\nwant two rows that end with 95", got)
+	}
+}
+
+// The second plan cannot see the first round's payment of 3, which only the payer's home remembers.
+func TestAPayoutDoesNotTakeANewCreditNoteForABookedPayment(t *testing.T) {
+	for _, c := range []struct {
+		name, firstNote, open, secondNote string
+		want                              int
+	}{
+		{name: "a new note", open: "10", secondNote: "-3,CN-1", want: 3},
+		{name: "a new note after a booked one", firstNote: "-3,CN-1", open: "7", secondNote: "-3,CN-2", want: 3},
+		{name: "a booked payment", open: "7", want: 10},
+		{name: "a booked payment and the old note", firstNote: "-3,CN-1", open: "7", secondNote: "-3,CN-1", want: 7},
+	} {
+		withMishap(t, func(m mishap) {
+			b := m.bill(10)
+			plan := func(name, open, note string) *Round {
+				parties := fmt.Sprintf("%s,%s,", m.firm.address, m.firm.supplier)
+
+				list := numbered + parties + open + "," + b.Number
+				if note != "" {
+					list += "\n" + parties + note
+				}
+
+				o := Options{Network: m.node.net, Mint: m.node.net.Mints[0].Symbol, Name: name}
+
+				return newBooks().match(must(readWith(o, "", list)))
+			}
+			pay := func(r *Round) {
+				must(r, facts.NewRounds(m.homes[0], m.node.net).Store(r.Record()))
+				m.takePlan(r)
+				m.payIn(0)
+				m.enterPayments()
+			}
+
+			first := plan("first", "10", c.firstNote)
+			first.Debts[0].Pays = 3 * unit
+			pay(first)
+			pay(plan("second", c.open, c.secondNote))
+
+			if b.received != c.want {
+				m.t.Errorf("%s: got %d paid, want %d", c.name, b.received, c.want)
+			}
+		})
 	}
 }

@@ -88,6 +88,8 @@ type Debt struct {
 	Aliases []string
 	// Records has those of all rounds that have listed the invoice, in no order, even if they have paid nothing.
 	Records []Record
+	// Origin is the record of the round whose sheet has the debt as a row, or empty.
+	Origin Record
 	// Rounds has the ids of those that listed the debt by its name. Their payments without one were for others.
 	Rounds []string
 	// Checked is the height up to which a plan has found that the unmarked payments of rounds were for other debts.

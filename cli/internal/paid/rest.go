@@ -143,6 +143,15 @@ func (d *Debt) creditsGone(last Record) uint64 {
 	return min(max(gone, saturatingSub(last.Credited, left)), saturatingSub(last.NotesOpen, left))
 }
 
+// hasCreditsSince reports whether a record sets credit notes against its invoice that an earlier one did not. They
+// lower the amount on its sheet just as a booked payment does, so that amount cannot prove a booking.
+func (r Record) hasCreditsSince(last Record) bool {
+	isOld := func(key string) bool { return slices.Contains(strings.Split(last.Notes, ","), key) }
+	areAllNew := r.Notes != "" && last.Notes != "" && !slices.ContainsFunc(strings.Split(r.Notes, ","), isOld)
+
+	return last.Open > 0 && (r.Credited > last.Credited || areAllNew)
+}
+
 // mayHaveBooked reports whether the figures also fit fewer unbooked payments, if the credit notes that rounds have
 // set against the invoice were booked on another.
 func (d *Debt) mayHaveBooked(payments, marked []Payment, unbooked uint64) bool {

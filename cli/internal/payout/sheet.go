@@ -92,6 +92,8 @@ type Row struct {
 	// owed is what a round's sheet says was owed of the invoice, or 0. It reflects the payments onTopOf and booked.
 	owed   uint64
 	booked []paid.Payment
+	// origin is the record of the round that has planned the row, or empty.
+	origin paid.Record
 	// cause is the earlier payment on which the decision about the row rests, or nil.
 	cause *paid.Payment
 	// answer is what the user has said about the row when asked.

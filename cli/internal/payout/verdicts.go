@@ -19,7 +19,7 @@ func (r *Row) debt() paid.Debt {
 	return paid.Debt{
 		Transfer:  paid.Transfer{To: r.To, Mint: r.Mint.Mint, Amount: r.Amount},
 		Reference: r.Reference, Memo: r.Memo, Invoice: invoice, Number: r.number, Total: r.total, Unpaid: r.unpaid,
-		OnTopOf: r.onTopOf, Aliases: r.aliases, Checked: r.checked, Shown: r.recorded,
+		OnTopOf: r.onTopOf, Aliases: r.aliases, Checked: r.checked, Shown: r.recorded, Origin: r.origin,
 	}
 }
 
@@ -57,6 +57,15 @@ func (p *Payout) judge(ctx context.Context, rows []*Row) error {
 	})
 	if len(rows) == 0 {
 		return nil
+	}
+
+	for _, r := range rows {
+		planned, err := p.past.Rounds.Find(p.past.Wallet, r.To, r.Reference)
+		if err != nil {
+			return err
+		}
+
+		r.origin = planned.Record
 	}
 
 	debts := debtsOf(p.Sheet.Rows)
