@@ -129,3 +129,42 @@ func TestAPayoutDoesNotTakeANewCreditNoteForABookedPayment(t *testing.T) {
 		})
 	}
 }
+
+func TestAColumnOfPaidAmountsProvesABookingBesideANewCreditNote(t *testing.T) {
+	withMishap(t, func(m mishap) {
+		b := m.bill(10)
+
+		for k, cells := range []string{"10,10,0", "7,10,3"} {
+			list := fmt.Sprintf("Contact,Invoice No,Open Balance,Total,Amount Paid\n%s,%s,%s\n%[1]s,CN-%[4]d,-3,,",
+				m.firm.supplier, b.Number, cells, k)
+			o := Options{Network: m.node.net, Mint: m.node.net.Mints[0].Symbol, Name: fmt.Sprint("round-", k)}
+
+			r := newBooks().match(must(readWith(o, "[1.csv]\n--debtor "+m.firm.address.String(), list)))
+			if k == 0 {
+				r.Debts[0].Pays = 3 * unit
+			}
+
+			must(r, facts.NewRounds(m.homes[0], m.node.net).Store(r.Record()))
+			m.takePlan(r)
+			m.payIn(0)
+			m.enterPayments()
+		}
+
+		if b.received != 7 {
+			m.t.Errorf("got %d paid, want 7", b.received)
+		}
+	})
+}
+
+func TestADamagedRecordOfItsRoundDoesNotStopAFirstPayout(t *testing.T) {
+	withMishap(t, func(m mishap) {
+		b := m.bill(10)
+		r := m.planFor(b, 0)
+
+		must(r, facts.NewRounds(m.homes[0], m.node.net).Store(r.Record()))
+		must(r, os.WriteFile(filepath.Join(m.homes[0], "rounds", m.node.net.Hash.String(), r.ID+".json"), nil, 0o600))
+
+		m.payIn(0)
+		m.wantPaidOnce(b)
+	})
+}

@@ -346,13 +346,13 @@ func doubtEqualSums(wholes, parts []*entry) {
 
 // doubtAsSumOf gives a doubt to an entry and to each of its possible instalments, since the first may be paid already.
 func (e *entry) doubtAsSumOf(parts []*entry) {
+	if slices.ContainsFunc(parts, func(part *entry) bool { return part.credit != e.credit }) {
+		parts = parts[:1] // Invoices and credit notes are no instalments of one another.
+	}
+
 	e.mayBeSplit = e.mayBeSplit || len(parts) > 1 || len(parts[0].rows) > 1
 
 	for _, part := range parts {
-		if part.credit != e.credit {
-			return
-		}
-
 		for _, d := range part.rows {
 			doubtBoth(e.Debt, d, "may be one invoice in the books of both parties; give it one number or remove one")
 		}

@@ -151,8 +151,9 @@ func TestALaterInstalmentOfAPaidBillStopsThePlan(t *testing.T) {
 	b.settle(b.follow(t, numbered+"A,B,3,F-1\nA,B,5,F-2\nA,B,8,BILL-77", ""))
 
 	for sales, want := range map[string]string{
-		"A,F-1,3,\nA,F-3,5,":           "1.csv line 2 and 2.csv line 3 may be one invoice",
-		"A,F-1,3,\nA,F-2,5,\nA,F-3,6,": "pays AB 0, AB 0, AB 0, AB 6.",
+		"A,F-1,3,\nA,F-3,4,\nA,CN-1,-1,": "pays",
+		"A,F-1,3,\nA,F-3,5,":             "1.csv line 2 and 2.csv line 3 may be one invoice",
+		"A,F-1,3,\nA,F-2,5,\nA,F-3,6,":   "pays AB 0, AB 0, AB 0, AB 6.",
 	} {
 		r, err := readMapped(bothBooks, booksHeader+"B,BILL-77,8,", booksHeader+sales)
 		if err != nil {

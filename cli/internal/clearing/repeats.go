@@ -68,6 +68,10 @@ func (r *Round) Guesses() []string {
 }
 
 func doubtBoth(a, b *Debt, why string) {
+	if a.doubt != "" && b.doubt != "" {
+		return
+	}
+
 	if cmp.Or(cmp.Compare(a.File, b.File), a.Line-b.Line) > 0 {
 		a, b = b, a
 	}

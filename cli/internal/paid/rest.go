@@ -144,12 +144,13 @@ func (d *Debt) creditsGone(last Record) uint64 {
 }
 
 // hasCreditsSince reports whether a record sets credit notes against its invoice that an earlier one did not. They
-// lower the amount on its sheet just as a booked payment does, so that amount cannot prove a booking.
+// lower the amount on its sheet just as a booked payment does, so only a column of paid amounts proves a booking.
 func (r Record) hasCreditsSince(last Record) bool {
 	isOld := func(key string) bool { return slices.Contains(strings.Split(last.Notes, ","), key) }
 	areAllNew := r.Notes != "" && last.Notes != "" && !slices.ContainsFunc(strings.Split(r.Notes, ","), isOld)
+	showsBooking := r.Unpaid > 0 && r.Unpaid < last.Unpaid
 
-	return last.Open > 0 && (r.Credited > last.Credited || areAllNew)
+	return last.Open > 0 && !showsBooking && (r.Credited > last.Credited || areAllNew)
 }
 
 // mayHaveBooked reports whether the figures also fit fewer unbooked payments, if the credit notes that rounds have
