@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/rivals"
@@ -15,6 +16,9 @@ import (
 
 // unprovable is the advice for a wish whose outcome none of the client's nodes can prove.
 const unprovable = "nothing here proves its outcome, so repeat the call at an archive, or ask the payee"
+
+// errEarlierPending is the doubt about a wish that [job.mayBeReplaced].
+var errEarlierPending = errors.New("the node still holds an earlier signature; repeat the same call, or ask another node")
 
 func uncertain(cause error) error { return fmt.Errorf("%w; %w", cause, ErrUncertain) }
 
@@ -49,6 +53,12 @@ func (c *call) hear(ctx context.Context, j *job, answer submitted) {
 	if answer.err == nil {
 		j.Result, j.Signed = j.record.best(answer.results)
 		j.ID = computedID(c.net, j.Signed)
+	}
+
+	if answer.err == nil && j.mayBeReplaced(answer.doubt) {
+		answer = submitted{err: uncertain(errEarlierPending), doubt: true}
+		j.Signed = j.record.last()
+		j.Result = Result{ID: computedID(c.net, j.Signed)}
 	}
 
 	if answer.err == nil && j.Resumed {
@@ -93,6 +103,13 @@ func (c *call) hear(ctx context.Context, j *job, answer submitted) {
 	if j.Code == intent.Pruned && j.state.Named && j.next() == wish.ReportUncertain {
 		j.actions = []wish.Action{wish.Seek, wish.ReportUncertain}
 	}
+}
+
+// mayBeReplaced reports whether a wish without a reference is pending only by an earlier signature, whose renewal other
+// nodes may have. Its caller would wait for the earlier one, see it dropped, and pay again.
+func (j *job) mayBeReplaced(isDoubtful bool) bool {
+	isEarlier := j.Reference == "" && j.Signed != j.record.last() && j.State == Pending
+	return isEarlier && (isDoubtful || j.Signed.Expires <= time.Now().Unix())
 }
 
 // hintOf returns what a result says, or the error in its place. A failed dial counts as a refusal, since a node that

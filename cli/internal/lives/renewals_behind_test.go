@@ -1,0 +1,49 @@
+package lives
+
+import (
+	"errors"
+	"testing"
+
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+func TestANodeThatIsBehindDoesNotReviveARenewedSignature(t *testing.T) {
+	inShop(t, func(s *shop) {
+		pay := func() client.Sent {
+			return s.submit("", func(nonce uint64) (*intent.Intent, error) {
+				return s.builder(nonce).Pay(s.net, "100", Money, public(s.payee).String())
+			})
+		}
+		behind := s.nodes[0]
+
+		first := pay()
+
+		s.meanwhile(func() { behind.become(stuck) })
+		s.meanwhile(s.waitForHours)
+		s.meanwhile(s.fund)
+
+		if got := must(s.node.AwaitProven(s.ctx, s.file, *first.ID, client.Settled, nil)); got.State != client.Dropped {
+			t.Fatalf("got a first signature that is %s, want it dropped", got.State)
+		}
+
+		s.meanwhile(func() { s.archive.become(full) })
+		pay() // It signs the renewal.
+
+		s.meanwhile(func() { s.archive.become(mute) })
+		s.reconnect(s.call.Transport, s.archive.address, behind.address)
+
+		for _, when := range []string{"beside a lost answer", "alone"} {
+			if got := pay(); !errors.Is(got.Err, client.ErrUncertain) {
+				t.Errorf("%s: got the state %q and %v, want ErrUncertain", when, got.State, got.Err)
+			}
+
+			s.reconnect(s.call.Transport, behind.address)
+		}
+
+		s.meanwhile(func() { s.archive.become(well) })
+		s.reconnect(s.call.Transport, s.archive.address)
+		pay()
+		s.expect(1)
+	})
+}
