@@ -216,12 +216,27 @@ class Call:
         results = self._post()
         ranked = (r for rank in _RANKS for r in reversed(results) if (r.get("code") or r["state"]) == rank)
         self._result = next(ranked, results[-1])
-        return self._event_of(self._result)
+        event = self._event_of(self._result)
+        if event != Hint("left_over") and self._may_be_superseded():
+            self._status, self._result = None, results[-1]
+            return Hint("silence")
+        return event
+
+    def _may_be_superseded(self) -> bool:
+        """Reports whether the result is an older pending signature, while a newer one may have arrived elsewhere.
+        If that one settles, a wait for the older one ends in a drop, and a caller without a reference pays again."""
+        status = self._status
+        if self._found.named or self._wish.stage == "refused" or not status or status.state != "pending":
+            return False
+        is_older = status.id in map(self._sender._id, self._found.attempts[:-1])
+        return is_older and not self._sender._fetch(status.id).confirmed
 
     def _post(self) -> list[dict[str, Any]]:
         """Submits the attempts, and returns their results, the newest last."""
         attempts = list(self._record.attempts[-MAX_LIST:])
-        if self._wish.stage == "refused":  # An older signature must not take the nonce ahead of the newest.
+
+        # An older signature must not take the nonce ahead of the newest.
+        if self._wish.stage == "refused" or (len(attempts) > 1 and not self._found.named):
             return self._sender._transmit(attempts[::-1])[::-1]
 
         results = self._sender._transmit(attempts)

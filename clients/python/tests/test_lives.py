@@ -48,6 +48,39 @@ class Turns(unittest.TestCase):
         self.world.sleep(HOUR)
         self.assertEqual(self.world.paid(5), count)
 
+    def test_an_older_pending_signature_does_not_stand_for_a_renewal_that_may_have_arrived(self) -> None:
+        self.world.book.is_funded, self.node.fault = False, "loses answers"
+        self.assertRaises(UncertainError, self.send, reference="")
+        earlier = self.world.book.copy()
+        self.world.sleep(HOUR)
+
+        self.world.book.is_funded, self.node.fault = True, ""
+        self.world.book.entries.clear()  # The node has forgotten the expired signature.
+        admit = self.node.admit
+
+        def lose_answer(i: paradox.intent.Intent) -> dict[str, Any]:
+            if (result := admit(i)).get("state") == "pending":
+                raise ConnectionResetError
+            return result
+
+        with mock.patch.object(self.node, "admit", lose_answer):
+            self.assertRaises(UncertainError, self.send, reference="")
+        (renewal,) = self.world.book.having("pending")
+
+        self.node.behind = earlier
+        self.assertRaises(UncertainError, self.send, reference="")
+        self.world.sleep(60)
+        self.assertEqual(self.send(reference="").id, renewal)
+        self.want_paid(1)
+
+    def test_a_repeat_offers_the_newest_signature_first(self) -> None:
+        for self.node.fault, error in ("is full", IntentError), ("loses requests", UncertainError):
+            self.assertRaises(error, self.send, reference="")
+            self.world.sleep(2)
+        self.world.heal()
+        self.assertEqual(self.send(reference="").state, "pending")
+        self.want_paid(1)
+
     def test_only_the_option_renews_a_cancelled_reference(self) -> None:
         self.client.wait(self.client.submit(self.client.cancel(WALLET, self.send())))
         self.assertIn("renew=True", self.send().detail)

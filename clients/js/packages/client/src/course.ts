@@ -5,7 +5,7 @@ import {
 } from '@phantom-paradox/core';
 import type { Intent, IntentId, Network, SignedIntent } from '@phantom-paradox/core';
 
-import { tolerance } from './bidstatus.js';
+import { isTaken, tolerance } from './bidstatus.js';
 import type { Inquiry } from './bidstatus.js';
 import { decide } from './fate.js';
 import type { Action, Event, Fate, Report } from './fate.js';
@@ -16,7 +16,7 @@ import type { SentIntent, WishPlan } from './plan.js';
 import { Search, ownProof } from './proofs.js';
 import type { Finding } from './proofs.js';
 import { withoutUndone } from './receipts.js';
-import { attemptOf, attemptsOf, fateOf, inStage, isSigned, retire, signaturesOf, signedOf, withAttempt } from './records.js';
+import { attemptOf, attemptsOf, canDouble, fateOf, inStage, isSigned, retire, signaturesOf, signedOf, withAttempt } from './records.js';
 import { advisesRenewal, hintOfRefusal, hintOfState, isSilence, isVerdict, outcomeOf, refusalIn, uncertainError } from './reports.js';
 import type { Word } from './reports.js';
 import type { Sender } from './sender.js';
@@ -430,6 +430,14 @@ export class Course {
   private onStatus(status: KnownStatus, isLeftOver = false): Outcome {
     const { id, node, state } = status;
     const signed = (status.successor ? undefined : status.intent) ?? signedOf(this.network, attemptsOf(this.record).find((a) => a.id === id)!);
+
+    // A newer signature may have arrived elsewhere. If it settles, a wait for this one ends in a drop, and the caller pays again.
+    const mayBeSuperseded = id !== this.record.id && !this.fate.named && this.fate.stage !== 'refused' && canDouble(signed);
+    if (mayBeSuperseded && state === 'pending' && !isTaken(status) && !isLeftOver) {
+      const word = refusalIn(this.word) ? this.word : uncertainError(this.record, new Error('only an older signature is pending'));
+      return this.on({ hint: 'silence' }, word);
+    }
+
     this.settled = state === 'settled' ? status : undefined;
     const held = isLeftOver ? 'left_over' : 'held';
     const resumed = 'id' in this.word && this.word.id === id ? this.word.resumed : true;
