@@ -12032,6 +12032,11 @@ var Course = class {
   onStatus(status, isLeftOver = false) {
     const { id, node, state } = status;
     const signed = (status.successor ? void 0 : status.intent) ?? signedOf(this.network, attemptsOf(this.record).find((a) => a.id === id));
+    const mayBeSuperseded = id !== this.record.id && !this.fate.named && this.fate.stage !== "refused" && canDouble(signed);
+    if (mayBeSuperseded && state === "pending" && !isTaken(status) && !isLeftOver) {
+      const word = refusalIn(this.word) ? this.word : uncertainError(this.record, new Error("only an older signature is pending"));
+      return this.on({ hint: "silence" }, word);
+    }
     this.settled = state === "settled" ? status : void 0;
     const held = isLeftOver ? "left_over" : "held";
     const resumed = "id" in this.word && this.word.id === id ? this.word.resumed : true;
