@@ -217,7 +217,7 @@ class Call:
         ranked = (r for rank in _RANKS for r in reversed(results) if (r.get("code") or r["state"]) == rank)
         self._result = next(ranked, results[-1])
         event = self._event_of(self._result)
-        if event != Hint("left_over") and self._may_be_superseded():
+        if self._may_be_superseded():
             self._status, self._result = None, results[-1]
             return Hint("silence")
         return event
@@ -228,8 +228,10 @@ class Call:
         status = self._status
         if self._found.named or self._wish.stage == "refused" or not status or status.state != "pending":
             return False
-        is_older = status.id in map(self._sender._id, self._found.attempts[:-1])
-        return is_older and not self._sender._fetch(status.id).confirmed
+        if status.id not in map(self._sender._id, self._found.attempts[:-1]):
+            return False
+        shown = self._sender._fetch(status.id)
+        return not (shown.confirmed or shown.stalled)  # The wait for a stalled one fails, which keeps the wish open.
 
     def _post(self) -> list[dict[str, Any]]:
         """Submits the attempts, and returns their results, the newest last."""

@@ -132,6 +132,25 @@ class Turns(unittest.TestCase):
         self.offer("bow", self.life.device)
         self.assertRaises(NodeError, self.client.cancel, WALLET, self.client._id(lost))
 
+    def test_a_left_over_payment_stays_pending_while_its_renewals_are_refused(self) -> None:
+        def send() -> paradox.Status:
+            return self.client.send(self.life.key, PLAYER.address, "USDC", "5", wallet=WALLET.address)
+
+        self.world.book.is_funded = False
+        first, status, admit = send(), self.node.status, self.node.admit
+
+        def refuse_renewal(i: Any) -> Any:
+            return admit(i) if self.client._id(i) == first.id else {"code": "session_volume"}
+
+        left_over = {"pending": {"code": "session_expired", "stalled": True}}
+        self.enterContext(mock.patch.object(self.node, "status", lambda id: status(id) | left_over))
+        self.enterContext(mock.patch.object(self.node, "admit", refuse_renewal))
+
+        for _ in range(3):
+            self.assertRaises(IntentError, self.client.wait, first)
+            self.world.sleep(2)
+            self.assertEqual(send().state, "pending")
+
     def test_a_lost_ask_is_in_the_way_only_until_it_expires(self) -> None:
         lost, ask, _ = self.renew_above_lost_ask()
         self.world.sleep(23 * HOUR)

@@ -12033,7 +12033,7 @@ var Course = class {
     const { id, node, state } = status;
     const signed = (status.successor ? void 0 : status.intent) ?? signedOf(this.network, attemptsOf(this.record).find((a) => a.id === id));
     const mayBeSuperseded = id !== this.record.id && !this.fate.named && this.fate.stage !== "refused" && canDouble(signed);
-    if (mayBeSuperseded && state === "pending" && !isTaken(status) && !isLeftOver) {
+    if (mayBeSuperseded && state === "pending" && !isTaken(status) && !isStalled(status)) {
       const word = refusalIn(this.word) ? this.word : uncertainError(this.record, new Error("only an older signature is pending"));
       return this.on({ hint: "silence" }, word);
     }

@@ -24,6 +24,7 @@ import { counted, uncount } from './sendings.js';
 import { isOvertaken } from './shared.js';
 import type { Claims, SharedOutbox, Turn } from './shared.js';
 import { abortable } from './signals.js';
+import { isStalled } from './status.js';
 import type { IntentStatus } from './status.js';
 import { Survey, conflictWith, doubtIn, forgottenUpTo, otherKeyEvent, statusesOf } from './survey.js';
 import type { KnownStatus } from './survey.js';
@@ -433,7 +434,7 @@ export class Course {
 
     // A newer signature may have arrived elsewhere. If it settles, a wait for this one ends in a drop, and the caller pays again.
     const mayBeSuperseded = id !== this.record.id && !this.fate.named && this.fate.stage !== 'refused' && canDouble(signed);
-    if (mayBeSuperseded && state === 'pending' && !isTaken(status) && !isLeftOver) {
+    if (mayBeSuperseded && state === 'pending' && !isTaken(status) && !isStalled(status)) {
       const word = refusalIn(this.word) ? this.word : uncertainError(this.record, new Error('only an older signature is pending'));
       return this.on({ hint: 'silence' }, word);
     }
