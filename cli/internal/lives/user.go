@@ -79,7 +79,8 @@ func (l *life) runUnchecked(program Program, c Call) (got Outcome) {
 }
 
 // noteEndOfOffer accepts the report of an unproven cancel if a node has indeed deleted the height of a cancel, and
-// that of a refused successor from an earlier release.
+// that of a refused successor from an earlier release. Releases up to 0.9.0 can end the offer of a deleted cancel
+// without a report.
 func (l *life) noteEndOfOffer(got Outcome) {
 	if l.isEarlier && strings.Contains(got.Text, refusedSuccessor) {
 		l.hasReportedEnd = true
@@ -87,7 +88,7 @@ func (l *life) noteEndOfOffer(got Outcome) {
 
 	for _, n := range append(l.nodes, l.archive) {
 		deleted := l.where(func(e entry) bool { return e.Signed.Kind == intent.Cancel && n.forgotten[e.ID] })
-		if len(deleted) > 0 && strings.Contains(got.Text, unprovenCancel) {
+		if len(deleted) > 0 && (l.isEarlier || strings.Contains(got.Text, unprovenCancel)) {
 			l.hasReportedEnd = true
 		}
 	}
