@@ -1,6 +1,7 @@
 """Carries out what `_wish.step` decides for one call: it turns answers into events, and reports into results."""
 
 import contextlib
+import time
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from typing import Any
@@ -238,7 +239,8 @@ class Call:
         attempts = list(self._record.attempts[-MAX_LIST:])
 
         # An older signature must not take the nonce ahead of the newest.
-        if self._wish.stage == "refused" or (len(attempts) > 1 and not self._found.named):
+        has_live_older = any(older["expires"] > time.time() for older in attempts[:-1])
+        if self._wish.stage == "refused" or (has_live_older and not self._found.named):
             return self._sender._transmit(attempts[::-1])[::-1]
 
         results = self._sender._transmit(attempts)
