@@ -18,7 +18,8 @@ import (
 const unprovable = "nothing here proves its outcome, so repeat the call at an archive, or ask the payee"
 
 // errEarlierPending is the doubt about a wish that [job.mayBeReplaced].
-var errEarlierPending = errors.New("the node still holds an earlier signature; repeat the same call, or ask another node")
+var errEarlierPending = errors.New(
+	"the node still holds an earlier signature; repeat the same call, or ask another node")
 
 func uncertain(cause error) error { return fmt.Errorf("%w; %w", cause, ErrUncertain) }
 
