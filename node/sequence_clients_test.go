@@ -97,7 +97,7 @@ func TestARevokeAfterALostOneEndsAPendingSession(t *testing.T) {
 
 			s.losing.Store(true)
 			s.revoke(loner)
-			s.must(s.approve(loner, 1)[0])
+			s.must(s.approve(loner, 1, sessionLimit)[0])
 			s.must(s.await(s.call(loner, order{Do: "revoke"}), "settled"))
 			s.settle()
 			s.pay(loner, 1)

@@ -70,12 +70,12 @@ func (s *sequence) sessionLifetime(user int) int64 {
 }
 
 // approve approves a session several times without waiting. Another lifetime makes a copy that no client continues.
-func (s *sequence) approve(user, times int) (sent []reply) {
+func (s *sequence) approve(user, times int, volume uint64) (sent []reply) {
 	s.settle() // A node takes the successor of a spent session only then.
 
 	for range times {
 		lifetime := s.sessionLifetime(user) + s.Int64N(2)
-		sent = append(sent, s.call(user, order{Do: "open", Amount: sessionLimit, Lifetime: lifetime}))
+		sent = append(sent, s.call(user, order{Do: "open", Amount: volume, Lifetime: lifetime}))
 	}
 
 	return sent
@@ -83,7 +83,7 @@ func (s *sequence) approve(user, times int) (sent []reply) {
 
 func (s *sequence) open(user, times int) {
 	opened := false
-	for _, r := range s.approve(user, times) {
+	for _, r := range s.approve(user, times, sessionLimit) {
 		opened = s.await(r, "usable").ok() || opened
 	}
 
@@ -109,8 +109,14 @@ func (s *sequence) revoke(user int) {
 func (s *sequence) regret() {
 	user := s.IntN(sequenceUsers)
 
+	// Once the cancel is deleted, an equal opening is uncertain (docs/build/sessions.md), so later ones must differ.
+	volume := uint64(sessionLimit)
+	if s.prunes {
+		volume += s.nodes[0].status.Status().Height + 1
+	}
+
 	// A device cannot take back what its node has not heard of.
-	if r := s.approve(user, 1)[0]; r.ok() {
+	if r := s.approve(user, 1, volume)[0]; r.ok() {
 		for _, n := range s.nodes {
 			s.wait("the session has spread", func() bool { return n.pool.Known(r.ID) || n.records.HasOutcome(r.ID) })
 		}
