@@ -204,10 +204,15 @@ class Life:
                 client.status(self.asks[item])
 
         is_calm = not any(node.fault or node.behind for node in self.world.nodes.values())
-        with contextlib.suppress(self.release.ParadoxError, OSError):
+        try:
             terms = {"kind": "ask", "from": WALLET.address, "mint": FILE.network.mint("USDC").mint, "amount": 1}
             self.asks[item] = client.sign(WALLET, terms | goods, 86_400)
             client.submit(self.asks[item])
+        except (self.release.ParadoxError, OSError) as error:
+            # An ask for tokens keeps the nonce of a refused one until a receipt shows who has used that.
+            is_pruned = any(node.gap() for node in self.world.nodes.values())
+            if is_pruned and "quantity" in goods and getattr(error, "code", "") == "nonce_used":
+                return
         if is_calm:
             self.want("offers of an item that was just listed", self.world.offers(item), 1)
 
