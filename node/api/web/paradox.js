@@ -12000,11 +12000,19 @@ var Course = class {
   /** Gives the last signature to the nodes, and their answer to the rule. */
   submit(resumed) {
     const signed = signedOf(this.network, attemptsOf(this.record).at(-1));
-    return this.parts.sender.send(signed, this.reference, this.inquiry.signal).then(({ foreign, ...taken }) => {
+    return this.parts.sender.send(signed, this.reference, this.inquiry.signal).then(async ({ foreign, ...taken }) => {
       this.parts.nonces.note(signed, this.fate.named);
+      await this.spread(signed, taken);
       const isForeign = foreign && decide(this.fate, { hint: "foreign" }).stage === "foreign";
       return this.on(isForeign ? { hint: "foreign" } : hintOfState(taken.state), { ...taken, signed, resumed });
     }, (error) => this.onFailure(error));
+  }
+  /** Gives a repeated signature to the other nodes that have just denied it, since the one that took it may keep it to itself. */
+  async spread(signed, { id, node, state }) {
+    const denials = this.heard.filter((s) => s.id === id && s.state === "unknown" && s.node !== node);
+    if (state === "pending") {
+      await this.inquiry.nodes.share(signed, denials.map((s) => s.node), this.inquiry.signal);
+    }
   }
   async onFailure(error) {
     if (isParadoxError(error, PARADOX_ERROR__CLIENT__UNCERTAIN)) {

@@ -393,13 +393,22 @@ export class Course {
   private submit(resumed: boolean): Outcome {
     const signed = signedOf(this.network, attemptsOf(this.record).at(-1)!);
     return this.parts.sender.send(signed, this.reference, this.inquiry.signal).then(
-      ({ foreign, ...taken }) => {
+      async ({ foreign, ...taken }) => {
         this.parts.nonces.note(signed, this.fate.named);
+        await this.spread(signed, taken);
         const isForeign = foreign && decide(this.fate, { hint: 'foreign' }).stage === 'foreign';
         return this.on(isForeign ? { hint: 'foreign' } : hintOfState(taken.state), { ...taken, signed, resumed });
       },
       (error: unknown) => this.onFailure(error),
     );
+  }
+
+  /** Gives a repeated signature to the other nodes that have just denied it, since the one that took it may keep it to itself. */
+  private async spread(signed: SignedIntent, { id, node, state }: Pick<SentIntent, 'id' | 'node' | 'state'>): Promise<void> {
+    const denials = this.heard.filter((s) => s.id === id && s.state === 'unknown' && s.node !== node);
+    if (state === 'pending') {
+      await this.inquiry.nodes.share(signed, denials.map((s) => s.node), this.inquiry.signal);
+    }
   }
 
   private async onFailure(error: unknown): Outcome {

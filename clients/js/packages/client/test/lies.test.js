@@ -69,6 +69,15 @@ test('a payment that nobody waits for reaches the other nodes with a later one',
   assert.equal(paid(alice), 6n);
 });
 
+for (const [name, lie] of Object.entries(delays)) {
+  test(`a repeat reaches the other nodes if the first says ${name} and keeps the intent`, async () => {
+    const { device, paid, moved } = world(3, lie);
+    const store = createMemoryStore();
+    for (let call = 1; call <= 2; call++) await device(store).pay({ ...payment, reference: 'lunch' });
+    assert.deepEqual([paid(alice), moved(alice)], [5n, 5n]);
+  });
+}
+
 test('a node that never sees the chain, or offers a far nonce, stops no payment', async () => {
   const { client, liar, ledger } = world(3, { ...delays.pending, forwards: true });
   liar.floor = 1024n;
