@@ -137,17 +137,7 @@ func TestAColumnOfPaidAmountsProvesABookingBesideANewCreditNote(t *testing.T) {
 		for k, cells := range []string{"10,10,0", "7,10,3"} {
 			list := fmt.Sprintf("Contact,Invoice No,Open Balance,Total,Amount Paid\n%s,%s,%s\n%[1]s,CN-%[4]d,-3,,",
 				m.firm.supplier, b.Number, cells, k)
-			o := Options{Network: m.node.net, Mint: m.node.net.Mints[0].Symbol, Name: fmt.Sprint("round-", k)}
-
-			r := newBooks().match(must(readWith(o, "[1.csv]\n--debtor "+m.firm.address.String(), list)))
-			if k == 0 {
-				r.Debts[0].Pays = 3 * unit
-			}
-
-			must(r, facts.NewRounds(m.homes[0], m.node.net).Store(r.Record()))
-			m.takePlan(r)
-			m.payIn(0)
-			m.enterPayments()
+			m.planAndPay(k, "[1.csv]\n--debtor "+m.firm.address.String(), list, nil)
 		}
 
 		if b.received != 7 {
@@ -156,13 +146,75 @@ func TestAColumnOfPaidAmountsProvesABookingBesideANewCreditNote(t *testing.T) {
 	})
 }
 
+func TestASmallerPaidAmountProvesNoBookingBesideANewCreditNote(t *testing.T) {
+	for cells, note := range map[string]int{"9,10,1": 2, "8,10,2": 1, "8,10,1": 1, "9,9,0": 2} {
+		withMishap(t, func(m mishap) {
+			const header = "Contact,Invoice No,Open Balance,Total,Amount Paid\n"
+
+			b := m.bill(10)
+			invoice := fmt.Sprintf("%s%s,%s,", header, m.firm.supplier, b.Number)
+
+			for k, list := range []string{
+				invoice + "10,10,0",
+				fmt.Sprintf("%s%s\n%s,CN-1,-%d,,", invoice, cells, m.firm.supplier, note),
+			} {
+				m.planAndPay(k, "[1.csv]\n--debtor "+m.firm.address.String(), list, nil)
+			}
+
+			if b.received != 3 {
+				m.t.Errorf("%s and a note of %d: got %d paid, want only the first 3", cells, note, b.received)
+			}
+		})
+	}
+}
+
+func TestADamagedRecordDoesNotHideANewCreditNote(t *testing.T) {
+	withMishap(t, func(m mishap) {
+		b := m.bill(10)
+		parties := fmt.Sprintf("%s,%s,", m.firm.address, m.firm.supplier)
+		list := numbered + parties + "10," + b.Number
+
+		m.planAndPay(0, "", list, nil)
+		m.planAndPay(1, "", list+"\n"+parties+"-3,CN-1", m.damageRecord)
+
+		if b.received != 3 {
+			m.t.Errorf("got %d paid, want only the first 3", b.received)
+		}
+	})
+}
+
+// planAndPay plans a list without seeing any payment, stores the record, runs meanwhile if it is set, and pays.
+// Round 0 pays only 3.
+func (m mishap) planAndPay(round int, mapping, list string, meanwhile func(*Round)) {
+	o := Options{Network: m.node.net, Mint: m.node.net.Mints[0].Symbol, Name: fmt.Sprint("round-", round)}
+
+	r := newBooks().match(must(readWith(o, mapping, list)))
+	if round == 0 {
+		r.Debts[0].Pays = 3 * unit
+	}
+
+	must(r, facts.NewRounds(m.homes[0], m.node.net).Store(r.Record()))
+
+	if meanwhile != nil {
+		meanwhile(r)
+	}
+
+	m.takePlan(r)
+	m.payIn(0)
+	m.enterPayments()
+}
+
+func (m mishap) damageRecord(r *Round) {
+	must(r, os.WriteFile(filepath.Join(m.homes[0], "rounds", m.node.net.Hash.String(), r.ID+".json"), nil, 0o600))
+}
+
 func TestADamagedRecordOfItsRoundDoesNotStopAFirstPayout(t *testing.T) {
 	withMishap(t, func(m mishap) {
 		b := m.bill(10)
 		r := m.planFor(b, 0)
 
 		must(r, facts.NewRounds(m.homes[0], m.node.net).Store(r.Record()))
-		must(r, os.WriteFile(filepath.Join(m.homes[0], "rounds", m.node.net.Hash.String(), r.ID+".json"), nil, 0o600))
+		m.damageRecord(r)
 
 		m.payIn(0)
 		m.wantPaidOnce(b)

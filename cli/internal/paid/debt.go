@@ -90,6 +90,8 @@ type Debt struct {
 	Records []Record
 	// Origin is the record of the round whose sheet has the debt as a row, or empty.
 	Origin Record
+	// IsOriginUnreadable reports whether the home has that record, but cannot read it.
+	IsOriginUnreadable bool
 	// Rounds has the ids of those that listed the debt by its name. Their payments without one were for others.
 	Rounds []string
 	// Checked is the height up to which a plan has found that the unmarked payments of rounds were for other debts.

@@ -143,14 +143,18 @@ func (d *Debt) creditsGone(last Record) uint64 {
 	return min(max(gone, saturatingSub(last.Credited, left)), saturatingSub(last.NotesOpen, left))
 }
 
-// hasCreditsSince reports whether a record sets credit notes against its invoice that an earlier one did not. They
-// lower the amount on its sheet just as a booked payment does, so only a column of paid amounts proves a booking.
-func (r Record) hasCreditsSince(last Record) bool {
+// mayHaveNewCredits reports whether the debt's round may have set credit notes against its invoice that the last
+// payment's round did not. They lower the amount on its sheet just as a booked payment does. So only a column of paid
+// amounts proves a booking, and only if it has risen by all payments that seem to be booked since.
+func (d *Debt) mayHaveNewCredits(payments, unbooked []Payment) bool {
+	r, last := d.Origin, lastRecord(payments)
 	isOld := func(key string) bool { return slices.Contains(strings.Split(last.Notes, ","), key) }
 	areAllNew := r.Notes != "" && last.Notes != "" && !slices.ContainsFunc(strings.Split(r.Notes, ","), isOld)
-	showsBooking := r.Unpaid > 0 && r.Unpaid < last.Unpaid
 
-	return last.Open > 0 && !showsBooking && (r.Credited > last.Credited || areAllNew)
+	bookedSince := Sum(last.unbooked(payments)) - Sum(last.unbooked(unbooked))
+	showsBooking := r.Unpaid > 0 && r.Unpaid < last.Unpaid && last.Unpaid-r.Unpaid >= bookedSince
+
+	return last.Open > 0 && !showsBooking && (r.Credited > last.Credited || areAllNew || d.IsOriginUnreadable)
 }
 
 // mayHaveBooked reports whether the figures also fit fewer unbooked payments, if the credit notes that rounds have

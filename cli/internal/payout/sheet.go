@@ -94,6 +94,8 @@ type Row struct {
 	booked []paid.Payment
 	// origin is the record of the round that has planned the row, or empty.
 	origin paid.Record
+	// isOriginUnreadable reports whether the home has that record, but cannot read it.
+	isOriginUnreadable bool
 	// cause is the earlier payment on which the decision about the row rests, or nil.
 	cause *paid.Payment
 	// answer is what the user has said about the row when asked.

@@ -19,7 +19,8 @@ func (r *Row) debt() paid.Debt {
 	return paid.Debt{
 		Transfer:  paid.Transfer{To: r.To, Mint: r.Mint.Mint, Amount: r.Amount},
 		Reference: r.Reference, Memo: r.Memo, Invoice: invoice, Number: r.number, Total: r.total, Unpaid: r.unpaid,
-		OnTopOf: r.onTopOf, Aliases: r.aliases, Checked: r.checked, Shown: r.recorded, Origin: r.origin,
+		OnTopOf: r.onTopOf, Aliases: r.aliases, Checked: r.checked, Shown: r.recorded,
+		Origin: r.origin, IsOriginUnreadable: r.isOriginUnreadable,
 	}
 }
 
@@ -60,8 +61,9 @@ func (p *Payout) judge(ctx context.Context, rows []*Row) error {
 	}
 
 	for _, r := range rows {
-		planned, _ := p.past.Rounds.Find(p.past.Wallet, r.To, r.Reference) // A payout does not need the record.
+		planned, err := p.past.Rounds.Find(p.past.Wallet, r.To, r.Reference)
 		r.origin = planned.Record
+		r.isOriginUnreadable = err != nil // Most rows do not need the record.
 	}
 
 	debts := debtsOf(p.Sheet.Rows)
