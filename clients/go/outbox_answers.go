@@ -110,7 +110,9 @@ func (c *call) hear(ctx context.Context, j *job, answer submitted) {
 // nodes may have. Its caller would wait for the earlier one, see it dropped, and pay again.
 func (j *job) mayBeReplaced(isDoubtful bool) bool {
 	isEarlier := j.Reference == "" && j.Signed != j.record.last() && j.State == Pending
-	return isEarlier && (isDoubtful || j.Signed.Expires <= time.Now().Unix())
+	mayHaveArrived := isDoubtful || j.state.Stage == wish.Uncertain
+
+	return isEarlier && (mayHaveArrived || j.Signed.Expires <= time.Now().Unix())
 }
 
 // hintOf returns what a result says, or the error in its place. A failed dial counts as a refusal, since a node that

@@ -3,6 +3,7 @@ package lives
 import (
 	"errors"
 	"testing"
+	"time"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
@@ -39,6 +40,42 @@ func TestANodeThatIsBehindDoesNotReviveARenewedSignature(t *testing.T) {
 			}
 
 			s.reconnect(s.call.Transport, behind.address)
+		}
+
+		s.meanwhile(func() { s.archive.become(well) })
+		s.reconnect(s.call.Transport, s.archive.address)
+		pay()
+		s.expect(1)
+	})
+}
+
+func TestAnUnexpiredSignatureDoesNotStandForARenewalWhoseAnswerWasLost(t *testing.T) {
+	inShop(t, func(s *shop) {
+		pay := func() client.Sent {
+			return s.submit("", func(nonce uint64) (*intent.Intent, error) {
+				return s.builder(nonce).Pay(s.net, "100", Money, public(s.payee).String())
+			})
+		}
+		behind := s.nodes[0]
+
+		s.meanwhile(s.fund)
+		s.meanwhile(s.fund)
+		s.meanwhile(func() {
+			behind.become(stuck)
+			s.archive.become(full)
+		})
+
+		refused := pay()
+
+		s.meanwhile(func() { behind.frozen.add(*refused.ID, refused.Signed) })
+		time.Sleep(20 * time.Minute) // The clock is virtual.
+		s.meanwhile(func() { s.archive.become(mute) })
+		pay() // It signs the renewal.
+
+		s.reconnect(s.call.Transport, behind.address)
+
+		if got := pay(); !errors.Is(got.Err, client.ErrUncertain) {
+			t.Errorf("got the state %q and %v, want ErrUncertain", got.State, got.Err)
 		}
 
 		s.meanwhile(func() { s.archive.become(well) })

@@ -232,7 +232,8 @@ class Call:
         if status.id not in map(self._sender._id, self._found.attempts[:-1]):
             return False
         shown = self._sender._fetch(status.id)
-        return not (shown.confirmed or shown.stalled)  # The wait for a stalled one fails, which keeps the wish open.
+        is_only_stalled = shown.stalled and self._found.stage != "uncertain"  # No answer to a renewal is missing.
+        return not (shown.confirmed or is_only_stalled)
 
     def _post(self) -> list[dict[str, Any]]:
         """Submits the attempts, and returns their results, the newest last."""

@@ -68,6 +68,9 @@ class Turns(unittest.TestCase):
         (renewal,) = self.world.book.having("pending")
 
         self.node.behind = earlier
+        status, stall = self.node.status, {"pending": {"code": "session_volume", "stalled": True}}
+        with mock.patch.object(self.node, "status", lambda id: status(id) | stall):
+            self.assertRaises(UncertainError, self.send, reference="")
         self.assertRaises(UncertainError, self.send, reference="")
         self.world.sleep(60)
         self.assertEqual(self.send(reference="").id, renewal)

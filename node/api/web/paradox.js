@@ -11703,6 +11703,7 @@ async function objectionTo(inquiry, signatures, heard, began) {
 }
 
 // packages/client/dist/course.js
+var spreadWait = 1e3;
 var newReference = () => encodeHex(crypto.getRandomValues(new Uint8Array(16)));
 var Course = class {
   parts;
@@ -11797,6 +11798,10 @@ var Course = class {
     const { intent } = this;
     const key = signingKey(intent);
     return key !== intent.from && key !== this.plan.signer.address && intentId(this.network, this.plan.build(intent.nonce, intent.created, key)) === this.record.id;
+  }
+  /** Whether each node has told this call about the stored signatures. */
+  get hasHeardAll() {
+    return this.inquiry.nodes.order().every((node) => this.heard.some((s) => s.node === node));
   }
   /** Handles a reference whose record is not of the plan. */
   async takeOver() {
@@ -12010,8 +12015,9 @@ var Course = class {
   /** Gives a repeated signature to the other nodes that have just denied it, since the one that took it may keep it to itself. */
   async spread(signed, { id, node, state }) {
     const denials = this.heard.filter((s) => s.id === id && s.state === "unknown" && s.node !== node);
-    if (state === "pending") {
-      await this.inquiry.nodes.share(signed, denials.map((s) => s.node), this.inquiry.signal);
+    if (state === "pending" && denials.length > 0) {
+      const sharing = this.inquiry.nodes.share(signed, denials.map((s) => s.node), this.inquiry.signal);
+      await abortable(sharing, timeoutSignal(spreadWait)).catch(() => void 0);
     }
   }
   async onFailure(error) {
@@ -12041,7 +12047,8 @@ var Course = class {
     const { id, node, state } = status;
     const signed = (status.successor ? void 0 : status.intent) ?? signedOf(this.network, attemptsOf(this.record).find((a) => a.id === id));
     const mayBeSuperseded = id !== this.record.id && !this.fate.named && this.fate.stage !== "refused" && canDouble(signed);
-    if (mayBeSuperseded && state === "pending" && !isTaken(status) && !isStalled(status)) {
+    const isOnlyStalled = isLeftOver || isStalled(status) && this.hasHeardAll;
+    if (mayBeSuperseded && state === "pending" && !isTaken(status) && !isOnlyStalled) {
       const word = refusalIn(this.word) ? this.word : uncertainError(this.record, new Error("only an older signature is pending"));
       return this.on({ hint: "silence" }, word);
     }

@@ -23,13 +23,16 @@ import type { Sender } from './sender.js';
 import { counted, uncount } from './sendings.js';
 import { isOvertaken } from './shared.js';
 import type { Claims, SharedOutbox, Turn } from './shared.js';
-import { abortable } from './signals.js';
+import { abortable, timeoutSignal } from './signals.js';
 import { isStalled } from './status.js';
 import type { IntentStatus } from './status.js';
 import { Survey, conflictWith, doubtIn, forgottenUpTo, otherKeyEvent, statusesOf } from './survey.js';
 import type { KnownStatus } from './survey.js';
 import { twinOf, withTwin } from './twins.js';
 import { objectionTo } from './witnesses.js';
+
+// How long a call waits for nodes that only get a copy of its intent, in milliseconds.
+const spreadWait = 1_000;
 
 /** Returns a reference for a wish that has none. */
 export const newReference = (): string => encodeHex(crypto.getRandomValues(new Uint8Array(16)));
@@ -147,6 +150,11 @@ export class Course {
     const key = signingKey(intent);
     return key !== intent.from && key !== this.plan!.signer.address &&
       intentId(this.network, this.plan!.build(intent.nonce, intent.created, key)) === this.record.id;
+  }
+
+  /** Whether each node has told this call about the stored signatures. */
+  private get hasHeardAll(): boolean {
+    return this.inquiry.nodes.order().every((node) => this.heard.some((s) => s.node === node));
   }
 
   /** Handles a reference whose record is not of the plan. */
@@ -406,8 +414,9 @@ export class Course {
   /** Gives a repeated signature to the other nodes that have just denied it, since the one that took it may keep it to itself. */
   private async spread(signed: SignedIntent, { id, node, state }: Pick<SentIntent, 'id' | 'node' | 'state'>): Promise<void> {
     const denials = this.heard.filter((s) => s.id === id && s.state === 'unknown' && s.node !== node);
-    if (state === 'pending') {
-      await this.inquiry.nodes.share(signed, denials.map((s) => s.node), this.inquiry.signal);
+    if (state === 'pending' && denials.length > 0) {
+      const sharing = this.inquiry.nodes.share(signed, denials.map((s) => s.node), this.inquiry.signal);
+      await abortable(sharing, timeoutSignal(spreadWait)).catch(() => undefined);
     }
   }
 
@@ -443,7 +452,8 @@ export class Course {
 
     // A newer signature may have arrived elsewhere. If it settles, a wait for this one ends in a drop, and the caller pays again.
     const mayBeSuperseded = id !== this.record.id && !this.fate.named && this.fate.stage !== 'refused' && canDouble(signed);
-    if (mayBeSuperseded && state === 'pending' && !isTaken(status) && !isStalled(status)) {
+    const isOnlyStalled = isLeftOver || (isStalled(status) && this.hasHeardAll);
+    if (mayBeSuperseded && state === 'pending' && !isTaken(status) && !isOnlyStalled) {
       const word = refusalIn(this.word) ? this.word : uncertainError(this.record, new Error('only an older signature is pending'));
       return this.on({ hint: 'silence' }, word);
     }

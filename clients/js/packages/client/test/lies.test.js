@@ -7,6 +7,8 @@ import * as core from '@phantom-paradox/core';
 
 import { file, json, mint, network, signerOf } from './fake.js';
 import { world } from './ledger.js';
+import { World } from './lives/nodes.js';
+import { inVirtualTime } from './lives/time.js';
 
 const alice = signerOf('alice');
 const bob = signerOf('bob');
@@ -77,6 +79,20 @@ for (const [name, lie] of Object.entries(delays)) {
     assert.deepEqual([paid(alice), moved(alice)], [5n, 5n]);
   });
 }
+
+test('a repeat waits only a second for a node that hangs on its copy', () => inVirtualTime(async (clock) => {
+  const w = new World(clock, alice.address, 2);
+  const [first, second] = w.nodes;
+  const client = w.client();
+  const lunch = { ...payment, reference: 'lunch' };
+  first.lie = { state: 'pending' };
+  await client.pay(lunch);
+
+  first.lie = undefined;
+  second.submit = () => clock.sleep(60_000);
+  const began = clock.now();
+  assert.deepEqual([(await client.pay(lunch)).state, clock.now() - began], ['pending', 1000]);
+}));
 
 test('a node that never sees the chain, or offers a far nonce, stops no payment', async () => {
   const { client, liar, ledger } = world(3, { ...delays.pending, forwards: true });

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 
 import { PARADOX_ERROR__CLIENT__UNCERTAIN, intentId } from '@phantom-paradox/core';
 
-import { mint, network, signerOf } from './fake.js';
+import { json, mint, network, signerOf } from './fake.js';
 import { World } from './lives/nodes.js';
 import { inVirtualTime } from './lives/time.js';
 
@@ -26,11 +26,25 @@ async function expire (world, client) {
   honest.loses = 'answer';
 }
 
+/** Makes a node call what it has stalled, for as long as it is behind. */
+function stall (node) {
+  const status = node.status.bind(node);
+  const pending = { code: 'session_volume', stalled: true };
+  node.status = async (id) => {
+    const answer = status(id);
+    return answer.ok && node.stale ? json({ ...await answer.json(), pending }) : answer;
+  };
+}
+
 const renewals = {
   'an earlier call': async (world, client) => {
     await assert.rejects(client.pay(rent), uncertain);
     world.nodes[0].loses = 'all';
     world.nodes[1].loses = undefined;
+  },
+  'an earlier call, beside a stall,': async (world, client) => {
+    await renewals['an earlier call'](world, client);
+    stall(world.nodes[1]);
   },
   'the same call': (world) => {
     const [honest, behind] = world.nodes;
@@ -59,3 +73,16 @@ for (const [when, renew] of Object.entries(renewals)) {
     assert.deepEqual([state, world.paid('rent')], ['settled', 1]);
   }));
 }
+
+test('a stalled older signature stays pending if every node denies its renewal', () => inVirtualTime(async (clock) => {
+  const world = new World(clock, alice.address, 2);
+  const client = world.client();
+  await expire(world, client);
+  world.nodes[0].loses = 'request';
+  await assert.rejects(client.pay(rent), uncertain);
+
+  world.nodes[1].loses = undefined;
+  stall(world.nodes[1]);
+  const { id, state } = await client.pay(rent);
+  assert.deepEqual([id, state], [intentId(network, world.signed[0]), 'pending']);
+}));
