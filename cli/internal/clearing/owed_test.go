@@ -10,6 +10,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/cli/internal/facts"
 	"github.com/phantom-paradox/paradox/cli/internal/paid"
+	"github.com/phantom-paradox/paradox/intent"
 )
 
 // decideInstalment returns what pay --reference would do in a home.
@@ -130,13 +131,15 @@ func TestAPayoutDoesNotTakeANewCreditNoteForABookedPayment(t *testing.T) {
 	}
 }
 
+const withPaidColumn = "Contact,Invoice No,Open Balance,Total,Amount Paid\n"
+
 func TestAColumnOfPaidAmountsProvesABookingBesideANewCreditNote(t *testing.T) {
 	withMishap(t, func(m mishap) {
 		b := m.bill(10)
 
 		for k, cells := range []string{"10,10,0", "7,10,3"} {
-			list := fmt.Sprintf("Contact,Invoice No,Open Balance,Total,Amount Paid\n%s,%s,%s\n%[1]s,CN-%[4]d,-3,,",
-				m.firm.supplier, b.Number, cells, k)
+			list := fmt.Sprintf(withPaidColumn+"%s,%s,%s\n%[1]s,CN-%[4]d,-3,,",
+				m.firm.supplier, b.Number, cells, k+1)
 			m.planAndPay(k, "[1.csv]\n--debtor "+m.firm.address.String(), list, nil)
 		}
 
@@ -149,10 +152,8 @@ func TestAColumnOfPaidAmountsProvesABookingBesideANewCreditNote(t *testing.T) {
 func TestASmallerPaidAmountProvesNoBookingBesideANewCreditNote(t *testing.T) {
 	for cells, note := range map[string]int{"9,10,1": 2, "8,10,2": 1, "8,10,1": 1, "9,9,0": 2} {
 		withMishap(t, func(m mishap) {
-			const header = "Contact,Invoice No,Open Balance,Total,Amount Paid\n"
-
 			b := m.bill(10)
-			invoice := fmt.Sprintf("%s%s,%s,", header, m.firm.supplier, b.Number)
+			invoice := fmt.Sprintf("%s%s,%s,", withPaidColumn, m.firm.supplier, b.Number)
 
 			for k, list := range []string{
 				invoice + "10,10,0",
@@ -179,6 +180,63 @@ func TestADamagedRecordDoesNotHideANewCreditNote(t *testing.T) {
 
 		if b.received != 3 {
 			m.t.Errorf("got %d paid, want only the first 3", b.received)
+		}
+	})
+}
+
+func TestALowerTotalProvesNoBookingBesideANewCreditNote(t *testing.T) {
+	for _, second := range []string{"7,7,0", "7,8,1"} {
+		withMishap(t, func(m mishap) {
+			b := m.bill(10)
+
+			for k, cells := range []string{"10,10,0", second} {
+				list := fmt.Sprintf(withPaidColumn+"%s,%s,%s\n%[1]s,CN-%[4]d,-3,,", m.firm.supplier, b.Number, cells, k+1)
+				m.planAndPay(k, "[1.csv]\n--debtor "+m.firm.address.String(), list, nil)
+			}
+
+			if b.received != 3 {
+				m.t.Errorf("%s: got %d paid, want only the first 3", second, b.received)
+			}
+		})
+	}
+}
+
+// Two rounds pay 3 each. The last plan sees only the second payment, and the books have booked one.
+func TestOneRiseOfThePaidAmountProvesOnlyOneBooking(t *testing.T) {
+	withMishap(t, func(m mishap) {
+		b := m.bill(10)
+		pay := func(round int, planner, cells string) {
+			o := Options{Network: m.node.net, Mint: m.node.net.Mints[0].Symbol, Name: fmt.Sprint("round-", round)}
+			list := fmt.Sprintf(withPaidColumn+"%s,%s,%s", m.firm.supplier, b.Number, cells)
+			r := must(readWith(o, "[1.csv]\n--debtor "+m.firm.address.String(), list))
+
+			must(r.Follow(m.t.Context(), func(wallet intent.Key, _ *facts.Rounds) facts.Sources {
+				return m.sources(planner, wallet, func(*http.Request) {})
+			}, facts.NewRounds(m.homes[0], m.node.net)))
+
+			if round < 2 {
+				r.Debts[0].Pays = 3 * unit
+			}
+
+			must(r, facts.NewRounds(m.homes[0], m.node.net).Store(r.Record()))
+			m.takePlan(r)
+			m.payIn(0)
+			m.enterPayments()
+		}
+
+		pay(0, m.homes[0], "10,13,3")
+		m.pruneAll()
+
+		pruned := m.node.pruned
+		m.node.pruned = 0
+
+		pay(1, m.homes[0], "10,13,3")
+
+		m.node.pruned = pruned
+		pay(2, m.homes[1], "7,13,6\n"+m.firm.supplier.String()+",CN-1,-3,,")
+
+		if b.received != 6 {
+			m.t.Errorf("got %d paid, want only the first 6", b.received)
 		}
 	})
 }

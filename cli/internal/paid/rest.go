@@ -146,13 +146,15 @@ func (d *Debt) creditsGone(last Record) uint64 {
 // mayHaveNewCredits reports whether the debt's round may have set credit notes against its invoice that the last
 // payment's round did not. They lower the amount on its sheet just as a booked payment does. So only a column of paid
 // amounts proves a booking, and only if it has risen by all payments that seem to be booked since.
-func (d *Debt) mayHaveNewCredits(payments, unbooked []Payment) bool {
+func (d *Debt) mayHaveNewCredits(payments, unbooked, marked []Payment) bool {
 	r, last := d.Origin, lastRecord(payments)
 	isOld := func(key string) bool { return slices.Contains(strings.Split(last.Notes, ","), key) }
 	areAllNew := r.Notes != "" && last.Notes != "" && !slices.ContainsFunc(strings.Split(r.Notes, ","), isOld)
 
-	bookedSince := Sum(last.unbooked(payments)) - Sum(last.unbooked(unbooked))
-	showsBooking := r.Unpaid > 0 && r.Unpaid < last.Unpaid && last.Unpaid-r.Unpaid >= bookedSince
+	isUnbooked := func(p Payment) bool { return slices.Contains(unbooked, p) }
+	booked := slices.DeleteFunc(slices.Concat(marked, payments), isUnbooked)
+	hasRisen := r.Unpaid > 0 && r.Unpaid < last.Unpaid && last.Unpaid-r.Unpaid >= Sum(last.unbooked(booked))
+	showsBooking := hasRisen && d.Total >= d.Amount+Sum(booked) // Unpaid also falls with the invoice's total.
 
 	return last.Open > 0 && !showsBooking && (r.Credited > last.Credited || areAllNew || d.IsOriginUnreadable)
 }
