@@ -58,6 +58,9 @@ type life struct {
 	// owed is how often the user wants to have paid.
 	owed int
 
+	// awaitsUnnoted reports whether an earlier release has returned a signature that is not the newest of its wish.
+	awaitsUnnoted bool
+
 	// unpaid is the network before the user's first call.
 	unpaid *view
 

@@ -2,6 +2,7 @@ package lives
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing/synctest"
 	"time"
@@ -151,7 +152,19 @@ func (l *life) makeCall(program Program, c Call) {
 
 	if l.wish == Prize && l.last.End == Waiting && !isUnknown {
 		l.call = l.callFor(Wait, l.last.ID)
+		l.awaitsUnnoted = l.awaitsUnnoted || (l.isEarlier && c.Wish == Prize && l.wasRenewed(l.last.ID))
+	} else if l.awaitsUnnoted && l.last.End != Paid {
+		l.t.Skip("an earlier release has not noted which signature it returned, so a failed wait cannot reopen the wish")
 	}
+}
+
+// wasRenewed reports whether a later signature with the nonce of an intent has left the wallet.
+func (l *life) wasRenewed(id intent.ID) bool {
+	at := slices.IndexFunc(l.heard, func(s *intent.Signed) bool { return must(s.ID(l.net)) == id })
+
+	return at >= 0 && slices.ContainsFunc(l.heard, func(s *intent.Signed) bool {
+		return s.Kind == intent.Pay && s.Nonce == l.heard[at].Nonce && s.Created > l.heard[at].Created
+	})
 }
 
 // followFurther follows the advice that takes more than a flag.
