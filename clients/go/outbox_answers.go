@@ -17,7 +17,7 @@ import (
 // unprovable is the advice for a wish whose outcome none of the client's nodes can prove.
 const unprovable = "nothing here proves its outcome, so repeat the call at an archive, or ask the payee"
 
-// errEarlierPending is the doubt about a wish that [job.mayBeReplaced].
+// errEarlierPending is the doubt about a wish that [call.mayBeReplaced].
 var errEarlierPending = errors.New(
 	"the node still holds an earlier signature; repeat the same call, or ask another node")
 
@@ -56,7 +56,7 @@ func (c *call) hear(ctx context.Context, j *job, answer submitted) {
 		j.ID = computedID(c.net, j.Signed)
 	}
 
-	if answer.err == nil && j.mayBeReplaced(answer.doubt) {
+	if answer.err == nil && c.mayBeReplaced(ctx, j, answer.doubt) {
 		answer = submitted{err: uncertain(errEarlierPending), doubt: true}
 		j.Signed = j.record.last()
 		j.Result = Result{ID: computedID(c.net, j.Signed)}
@@ -108,11 +108,18 @@ func (c *call) hear(ctx context.Context, j *job, answer submitted) {
 
 // mayBeReplaced reports whether a wish without a reference is pending only by an earlier signature, whose renewal other
 // nodes may have. Its caller would wait for the earlier one, see it dropped, and pay again.
-func (j *job) mayBeReplaced(isDoubtful bool) bool {
-	isEarlier := j.Reference == "" && j.Signed != j.record.last() && j.State == Pending
-	mayHaveArrived := isDoubtful || j.state.Stage == wish.Uncertain
+func (c *call) mayBeReplaced(ctx context.Context, j *job, isDoubtful bool) bool {
+	if j.Reference != "" || j.Signed == j.record.last() || j.State != Pending {
+		return false
+	}
 
-	return isEarlier && (mayHaveArrived || j.Signed.Expires <= time.Now().Unix())
+	// A failed wait or the end of a session stalls an uncertain wish too, so the node must confirm the stall.
+	if j.state.Stage == wish.Stalled && j.ID != nil {
+		s, err := c.node.Intent(ctx, *j.ID)
+		isDoubtful = isDoubtful || err != nil || (s.State == Pending && !s.Stalled())
+	}
+
+	return isDoubtful || j.state.Stage == wish.Uncertain || j.Signed.Expires <= time.Now().Unix()
 }
 
 // hintOf returns what a result says, or the error in its place. A failed dial counts as a refusal, since a node that

@@ -70,12 +70,20 @@ func TestAnUnexpiredSignatureDoesNotStandForARenewalWhoseAnswerWasLost(t *testin
 		s.meanwhile(func() { behind.frozen.add(*refused.ID, refused.Signed) })
 		time.Sleep(20 * time.Minute) // The clock is virtual.
 		s.meanwhile(func() { s.archive.become(mute) })
-		pay() // It signs the renewal.
+
+		renewal := pay()
 
 		s.reconnect(s.call.Transport, behind.address)
 
-		if got := pay(); !errors.Is(got.Err, client.ErrUncertain) {
-			t.Errorf("got the state %q and %v, want ErrUncertain", got.State, got.Err)
+		for _, when := range []string{"at once", "after a failed wait"} {
+			if got := pay(); !errors.Is(got.Err, client.ErrUncertain) {
+				t.Errorf("%s: got the state %q and %v, want ErrUncertain", when, got.State, got.Err)
+			}
+
+			id := must(renewal.Signed.ID(s.net))
+			if _, err := s.node.AwaitProven(s.ctx, s.file, id, client.Settled, nil); err == nil {
+				t.Fatal("got the renewal's status from a node that is behind, want an error")
+			}
 		}
 
 		s.meanwhile(func() { s.archive.become(well) })

@@ -152,9 +152,11 @@ export class Course {
       intentId(this.network, this.plan!.build(intent.nonce, intent.created, key)) === this.record.id;
   }
 
-  /** Whether each node has told this call about the stored signatures. */
+  /** Whether each node has told this call about each stored signature, and lacks no height that could hide one. */
   private get hasHeardAll(): boolean {
-    return this.inquiry.nodes.order().every((node) => this.heard.some((s) => s.node === node));
+    const told = this.heard.filter((s) => s.state !== 'unknown' || s.first === undefined);
+    return this.inquiry.nodes.order().every((node) =>
+      attemptsOf(this.record).every(({ id }) => told.some((s) => s.node === node && s.id === id)));
   }
 
   /** Handles a reference whose record is not of the plan. */

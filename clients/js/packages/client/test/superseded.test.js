@@ -46,6 +46,16 @@ const renewals = {
     await renewals['an earlier call'](world, client);
     stall(world.nodes[1]);
   },
+  'an earlier call, like its status,': async (world, client) => {
+    const [honest, behind] = world.nodes;
+    await assert.rejects(client.pay(rent), uncertain);
+    honest.loses = behind.loses = undefined;
+    stall(behind);
+
+    const renewal = intentId(network, world.signed.at(-1));
+    const status = honest.status.bind(honest);
+    honest.status = (id) => (id === renewal && behind.stale ? Promise.reject(new TypeError('connection reset')) : status(id));
+  },
   'the same call': (world) => {
     const [honest, behind] = world.nodes;
     honest.submit = (list) => {
