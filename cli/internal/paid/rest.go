@@ -147,7 +147,8 @@ func (d *Debt) creditsGone(last Record) uint64 {
 // payment's round did not. They lower the amount on its sheet just as a booked payment does. So only a column of paid
 // amounts proves a booking, and only if it has risen by all payments that seem to be booked since.
 func (d *Debt) mayHaveNewCredits(payments, unbooked, marked []Payment) bool {
-	r, last := d.Origin, lastRecord(payments)
+	r := d.Origin
+	last := lastRecord(payments)
 	isOld := func(key string) bool { return slices.Contains(strings.Split(last.Notes, ","), key) }
 	areAllNew := r.Notes != "" && last.Notes != "" && !slices.ContainsFunc(strings.Split(r.Notes, ","), isOld)
 
