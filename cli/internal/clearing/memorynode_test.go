@@ -49,6 +49,7 @@ type admitted struct {
 
 	state  client.State
 	height uint64
+	time   int64
 	why    *client.Reason
 }
 
@@ -128,6 +129,7 @@ func (n *memoryNode) settle() {
 	for _, k := range selection.Taken {
 		pending[k].state = client.Settled
 		pending[k].height = result.Height()
+		pending[k].time = now
 	}
 }
 
@@ -215,7 +217,7 @@ func (n *memoryNode) status(id intent.ID) any {
 	case a.state == client.Pending:
 		return client.IntentStatus{ID: id, State: a.state, Pending: a.why, Intent: must(a.Signed.JSON(n.net))}
 	default:
-		h := ledger.Header{Network: n.net.Hash, Instance: ledger.Instance{Height: a.height}, Batch: a.Bundle}
+		h := ledger.Header{Network: n.net.Hash, Instance: ledger.Instance{Height: a.height}, Batch: a.Bundle, Time: a.time}
 		accepted := &client.Acceptance{Height: a.height, Proof: consensustest.Receipt(n.member, h, id)}
 
 		return client.IntentStatus{ID: id, State: a.state, Intent: must(a.Signed.JSON(n.net)), Accepted: accepted}
@@ -256,7 +258,7 @@ func (n *memoryNode) history(wallet intent.Key, r *http.Request) (page client.Hi
 	for _, a := range n.intents {
 		s := a.Signed
 		x := client.Happening{
-			ID: &a.ID, State: a.state, Height: a.height, Time: s.Created,
+			ID: &a.ID, State: a.state, Height: a.height, Time: cmp.Or(a.time, s.Created),
 			Counterparty: s.To, Mint: s.Mint, Amount: &s.Amount, Memo: s.Memo, Signer: s.Signer, Nonce: s.Nonce,
 		}
 		kind := cmp.Or(intent.Kind(r.FormValue("kind")), s.Kind)
