@@ -75,12 +75,16 @@ func TestRelayingAsAFallbackKeepsPaceAndEvidence(t *testing.T) {
 		}
 
 		// A slice takes three steps of a few hops each. In either run, one may wait for a member that has just
-		// caught up. A node needs a few more to notice a link that fails silently.
+		// caught up. A node needs a few more to notice a link that fails silently, or a member that whispers.
 		limit := 10*s.Latency + 10*time.Millisecond
 		most := slowSlices(want, limit) + 1
 
 		if len(mesh.OneWay) > 0 && mesh.OneWayFrom > 0 {
 			most += 4
+		}
+
+		if slices.ContainsFunc(s.Nodes, func(r sim.Role) bool { return r.Lies == sim.Whisper }) {
+			most += 2
 		}
 
 		if slow := slowSlices(got, limit); slow > most || len(got.SliceTimes) == 0 {
