@@ -299,3 +299,34 @@ func TestAPrintedStatementAlignsItsAmounts(t *testing.T) {
 		}
 	}
 }
+
+// Only the first plan's home knows what its payment without a memo was for. An invoice has the debtor's reference,
+// the creditor's number or both, depending on whose books still list it.
+func TestARecordNamesAPaymentUnderEachNameOfItsInvoice(t *testing.T) {
+	const withNames = "debtor,creditor,amount,reference,Invoice No\nA,B,10,"
+
+	for _, c := range []struct{ first, second, want string }{
+		{first: "F-1021,F-1021", second: ",F-1021", want: "pays AB 0."},
+		{first: "F-1021,F-1021", second: "F-1021,", want: "pays AB 0."},
+		{first: "F-1021,", second: ",F-1021", want: "pays AB 0."},
+		{first: ",F-1021", second: "F-1021,F-1021", want: "pays AB 0."},
+		{first: "F-1021,R-7001", second: ",R-7001", want: "pays AB 0."},
+		{first: "F-1021,R-7001", second: "F-1021,R-7002", want: "pays AB 10."},
+		{first: "F-1021,R-7001", second: "F-1022,R-7001", want: "pays AB 10."},
+		{first: "F-1021,F-1021", second: ",F-1022", want: "pays AB 10."},
+	} {
+		b := newBooks()
+		b.pay(party("A"), party("B"), 1000, "")
+
+		payment := &b.paid[party("A")][0]
+		payment.Reference = "F-1021"
+
+		b.settle(b.follow(t, withNames+c.first, "first"))
+
+		payment.Reference = ""
+
+		if got := outcome(b.follow(t, withNames+c.second, "second"), nil); got != c.want {
+			t.Errorf("%q, then %q: got %s, want %s", c.first, c.second, got, c.want)
+		}
+	}
+}

@@ -73,6 +73,7 @@ func (r *Round) findAliases() {
 	aliases := map[invoice][]string{}
 	rounds := map[invoice][]string{}
 	records := map[invoice][]paid.Record{}
+	counted := countedByName(r.records)
 
 	for serial, d := range r.records {
 		k := key(d.Debtor, d.Creditor, d.Invoice, d.Number)
@@ -81,7 +82,6 @@ func (r *Round) findAliases() {
 		}
 
 		if d.Number != "" || invoicename.IsUnique(public(d.Invoice)) {
-			aliases[k] = append(aliases[k], d.PaidBy...)
 			records[k] = append(records[k], d.Record)
 		}
 
@@ -94,10 +94,59 @@ func (r *Round) findAliases() {
 		k := key(d.Debtor, d.Creditor, d.Invoice, d.Number)
 		d.rounds = rounds[k]
 		d.records = records[k]
-		d.aliases = slices.Concat(d.aliases, aliases[k], r.records[d.serial()].PaidBy)
+		d.aliases = slices.Concat(d.aliases, aliases[k], counted.paymentsOf(d), r.records[d.serial()].PaidBy)
 		slices.Sort(d.aliases)
 		d.aliases = slices.Compact(d.aliases)
 	}
+}
+
+// counted has the records whose plans counted payments outside their rounds, under each name of their invoices. Which
+// names a row has depends on whose books still list it.
+type counted map[invoice][]facts.Planned
+
+func countedByName(records map[string]facts.Planned) counted {
+	c := counted{}
+
+	for _, p := range records {
+		if len(p.PaidBy) == 0 {
+			continue
+		}
+
+		for _, k := range uniqueNames(p.Debtor, p.Creditor, p.Invoice, p.Number) {
+			c[k] = append(c[k], p)
+		}
+	}
+
+	return c
+}
+
+// paymentsOf returns the aliases of the payments that plans counted for a debt, unless they had another name for it.
+func (c counted) paymentsOf(d *Debt) (aliases []string) {
+	for _, k := range uniqueNames(d.Debtor, d.Creditor, d.Invoice, d.Number) {
+		for _, p := range c[k] {
+			hasOtherReference := public(d.Invoice) != "" && public(p.Invoice) != "" && d.Invoice != p.Invoice
+			hasOtherNumber := d.Number != "" && p.Number != "" && invoicename.Key(d.Number) != invoicename.Key(p.Number)
+
+			if !hasOtherReference && !hasOtherNumber {
+				aliases = append(aliases, p.PaidBy...)
+			}
+		}
+	}
+
+	return aliases
+}
+
+// uniqueNames returns the keys of an invoice's number and reference, as far as each tells it from others.
+func uniqueNames(debtor, creditor intent.Key, reference, number string) (names []invoice) {
+	if number != "" {
+		names = append(names, invoice{debtor: debtor, creditor: creditor, text: invoicename.Key(number)})
+	}
+
+	if invoicename.IsUnique(public(reference)) {
+		names = append(names, invoice{debtor: debtor, creditor: creditor, text: invoicename.Key(reference)})
+	}
+
+	return names
 }
 
 // Record returns what the round has planned. A debt that is signed keeps the figures of its first plan.
