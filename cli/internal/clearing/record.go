@@ -122,12 +122,15 @@ func countedByName(records map[string]facts.Planned) counted {
 
 // paymentsOf returns the aliases of the payments that plans counted for a debt, unless they had another name for it.
 func (c counted) paymentsOf(d *Debt) (aliases []string) {
+	differ := func(a, b string) bool { return a != "" && b != "" && invoicename.Key(a) != invoicename.Key(b) }
+
 	for _, k := range uniqueNames(d.Debtor, d.Creditor, d.Invoice, d.Number) {
 		for _, p := range c[k] {
-			hasOtherReference := public(d.Invoice) != "" && public(p.Invoice) != "" && d.Invoice != p.Invoice
-			hasOtherNumber := d.Number != "" && p.Number != "" && invoicename.Key(d.Number) != invoicename.Key(p.Number)
+			// The debtor's reference is often the creditor's number, and its own number is then another.
+			haveReferences := public(d.Invoice) != "" && public(p.Invoice) != ""
+			hasOtherName := haveReferences && (differ(d.Invoice, p.Invoice) || differ(d.Number, p.Number))
 
-			if !hasOtherReference && !hasOtherNumber {
+			if !hasOtherName {
 				aliases = append(aliases, p.PaidBy...)
 			}
 		}
