@@ -42,6 +42,12 @@ async function newTrader ({ net, client, browser, faults }, name) {
       await trader.sees('#deal', 'To take the bid, connect the wallet');
       await trader.press('Ghost');
     },
+    answersSecondPrompt: (answer) => page.evaluate((declines) => {
+      const sign = window.ghostSign;
+      const second = () => (declines ? Promise.reject(new Error('the user said no')) : new Promise(() => { window.prompted = true; }));
+      let prompts = 0;
+      window.ghostSign = (bytes) => (++prompts === 2 ? second() : sign(bytes));
+    }, answer === 'no'),
     async copy (within) {
       await trader.press('Copy link', within);
       return page.evaluate(() => navigator.clipboard.readText());
@@ -76,11 +82,7 @@ async function issueAndOffer ({ client, ann }) {
   await ann.press('Offer');
   await ann.press('Change price', ann.row('#own li', 'for sale for 1 TUSD'));
   await ann.page.fill('#reprice input', '2');
-  await ann.page.evaluate(() => {
-    const sign = window.ghostSign;
-    let prompts = 0;
-    window.ghostSign = (bytes) => (++prompts === 2 ? Promise.reject(new Error('the user said no')) : sign(bytes));
-  });
+  await ann.answersSecondPrompt('no');
   await ann.press('Change it');
   await ann.sees('#notice', 'The old offer has ended');
 
@@ -95,6 +97,20 @@ async function issueAndOffer ({ client, ann }) {
   await ann.sees('#intents li', '9 TUSD');
   await ann.press('Cancel', ann.row('#own li', 'for sale for 7 TUSD'));
   await ann.press('Sell', ann.row('#own li', 'Sword'));
+
+  // A new offer first cancels a cheaper one. If it gets no further, the page must not say that nothing was sent.
+  await client.ask({ signer: ann.signer, item, mint: 'TUSD', amount: '1.3' });
+  await ann.page.fill('#sell [name=amount]', '2');
+  await ann.answersSecondPrompt('no');
+  await ann.press('Offer');
+  await ann.sees('#notice', 'The cancel of your offer for 1.3 TUSD was sent. Your wallet did not sign the rest.');
+
+  await client.ask({ signer: ann.signer, item, mint: 'TUSD', amount: '1.4' });
+  await ann.answersSecondPrompt('never');
+  await ann.press('Offer');
+  await ann.page.waitForFunction(() => window.prompted);
+  await ann.page.getByRole('button', { name: 'Stop waiting' }).click();
+  await ann.sees('#notice', 'Stopped. The cancel of your offer for 1.4 TUSD was sent.');
 
   await client.ask({ signer: ann.signer, item, mint: 'TUSD', amount: '1.5' });
   await ann.page.fill('#sell [name=amount]', '2');

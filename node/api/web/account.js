@@ -3,6 +3,7 @@ import { copies, short } from "./controls.js";
 import { at } from "./dom.js";
 import { client, node, sol } from "./network.js";
 import { showConnection } from "./notice.js";
+import { PARADOX_ERROR__SIGNER__REFUSED, isParadoxError } from "./paradox.js";
 import { poll } from "./poll.js";
 
 /** @import { Signer, VaultCost, WalletState } from "./paradox.js" */
@@ -24,6 +25,9 @@ let prompts = true;
 
 /** Ends the current wait for the wallet. @type {AbortController | undefined} */
 let signing;
+
+/** What the task that waits for the wallet has already done, as a sentence. It is empty while nothing was sent. */
+let done = "";
 
 /** @type {(() => void)[]} */
 const accountListeners = [];
@@ -109,6 +113,14 @@ export function showStep(doing, needsSignature = false) {
 }
 
 /**
+ * Notes what the current task has sent. The person is told so if it gets no further.
+ * @param {string} sentence
+ */
+export function noteDone(sentence) {
+  done = sentence;
+}
+
+/**
  * Runs a task that needs a signature, and lets the person stop waiting for it. What the wallet signs after
  * that is never sent.
  * @template T
@@ -120,6 +132,7 @@ export function showStep(doing, needsSignature = false) {
 async function withWallet(task, stopped, doing) {
   if (signing) throw new Error("Your wallet still has something to sign. Sign it, or stop waiting for it.");
   const { signal } = (signing = new AbortController());
+  done = "";
   showStep(doing ?? (prompts ? "" : "Sending…"), true);
   at("signing").hidden = false;
 
@@ -127,7 +140,9 @@ async function withWallet(task, stopped, doing) {
     const ended = new Promise((_, reject) => signal.addEventListener("abort", () => reject(signal.reason)));
     return await Promise.race([task({ signal }), ended]);
   } catch (error) {
-    throw signal.aborted ? new Error(await stopped()) : error;
+    if (signal.aborted) throw new Error(await stopped());
+    if (!done || !isParadoxError(error, PARADOX_ERROR__SIGNER__REFUSED)) throw error;
+    throw new Error(`${done} Your wallet did not sign the rest.`, { cause: error });
   } finally {
     signing = undefined;
     at("signing").hidden = true;
@@ -141,6 +156,8 @@ async function withWallet(task, stopped, doing) {
  */
 export const signIntent = (task) =>
   withWallet(task, async () => {
+    if (done) return `Stopped. ${done} Whatever else you had signed may still go through.`;
+
     const unsent = (await client.outbox()).some((record) => record.sig !== undefined && !record.known);
     return unsent
       ? "Stopped, but what you had already signed may still go through. You can see it under Activity."

@@ -1,5 +1,5 @@
 // Replaces the account's old prices for an item, so that none of them defeats a new one.
-import { connected } from "./account.js";
+import { connected, noteDone } from "./account.js";
 import { client, money } from "./network.js";
 import { PARADOX_ERROR__CLIENT__REFUSED, isParadoxError } from "./paradox.js";
 
@@ -15,6 +15,7 @@ export async function endOffers(offers, options) {
   for (const { ask } of offers) {
     try {
       cancels.push(await client.cancel({ signer: connected(), intent: ask }, options));
+      noteDone(`The cancel of your offer for ${money(ask.amount, ask.mint)} was sent.`);
     } catch (cause) {
       if (!isParadoxError(cause, PARADOX_ERROR__CLIENT__REFUSED)) throw cause;
       const price = money(ask.amount, ask.mint);
@@ -43,8 +44,11 @@ export async function replacePrices(price, options, bids) {
   const standing = await client.standingPrices({ ...price, wallet: signer.address, bids }, options);
 
   await endOffers(standing.flatMap(({ ask }) => (ask?.from === signer.address ? [{ ask }] : [])), options);
-  for (const { kind, link } of standing) {
-    if (kind === "bid" && link) await client.withdrawBid({ signer, bid: link }, options);
+  for (const { kind, link, amount, mint } of standing) {
+    if (kind !== "bid" || !link) continue;
+
+    await client.withdrawBid({ signer, bid: link }, options);
+    noteDone(`The withdrawal of your bid of ${money(amount, mint)} was sent.`);
   }
 }
 

@@ -88,7 +88,9 @@ async function changePrice(id, ask) {
   try {
     await submit(replace, undefined, signSteps);
   } catch (error) {
-    if (!isParadoxError(error, PARADOX_ERROR__SIGNER__REFUSED)) throw error;
+    const causes = [error, error instanceof Error && error.cause];
+    if (!causes.some((cause) => isParadoxError(cause, PARADOX_ERROR__SIGNER__REFUSED))) throw error;
+
     const { successor } = await client.status(id);
     const listed = await client.asks({ from: ask.from, item: ask.item });
     if (listed.some((open) => open.id === id || open.id === successor)) throw error;
