@@ -54,7 +54,7 @@ func (r *Round) Sheets(name Names) map[intent.Key][]byte {
 			rows[d.Debtor] = append(rows[d.Debtor], []string{
 				text(d.Creditor), amount, symbol, d.Reference, text(d.Debtor), spreadsheet.Cell(name(d.Creditor)),
 				spreadsheet.Cell(name(d.Debtor)), spreadsheet.Cell(d.privateName()), d.marks(0), wordsCell(d.aliases),
-				r.checked(d), r.takenOff(d), owed(d),
+				r.checked(d), r.takenOff(d), owed(d), wordsCell(d.record().CreditWords()),
 			})
 		}
 	}
@@ -63,6 +63,7 @@ func (r *Round) Sheets(name Names) map[intent.Key][]byte {
 	header := []string{
 		"address", "amount", "mint", "reference", "debtor", payout.CreditorNameTitle, payout.DebtorNameTitle,
 		numberTitle, payout.OnTopOfTitle, payout.AliasesTitle, payout.CheckedTitle, payout.TakenOffTitle, payout.OwedTitle,
+		payout.CreditsTitle,
 	}
 	sheets := map[intent.Key][]byte{}
 	for debtor, list := range rows {

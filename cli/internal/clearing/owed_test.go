@@ -82,8 +82,8 @@ func TestASheetThatIsReadLateDoesNotReopenItsRest(t *testing.T) {
 func TestEachRowOfASheetHasWhatIsOwedOfItsWholeInvoice(t *testing.T) {
 	r := must(readMapped("--debtor A", "Vendor,Invoice No,Due Date,Amount\nB,N1,May,30\nB,N1,June,70\nB,CN1,,-5"))
 
-	if got := string(r.Sheets(noNames)[r.Debts[0].Debtor]); strings.Count(got, ",N1,95\n") != 2 {
-		t.Errorf("got\n%s\nwant two rows that end with 95", got)
+	if got := string(r.Sheets(noNames)[r.Debts[0].Debtor]); strings.Count(got, ",N1,95,") != 2 {
+		t.Errorf("got\n%s\nwant two rows of which 95 was owed", got)
 	}
 }
 
@@ -241,6 +241,64 @@ func TestOneRiseOfThePaidAmountProvesOnlyOneBooking(t *testing.T) {
 	})
 }
 
+func TestASheetShowsANewCreditNoteToAHomeWithoutItsRecord(t *testing.T) {
+	for _, c := range []struct {
+		name, firstNote, cells, secondNote string
+		want                               int
+	}{
+		{name: "a new note", cells: "10,10,0", secondNote: "CN-1,-3", want: 3},
+		{name: "a new note without a number", cells: "10,10,0", secondNote: "Rebate,-3", want: 3},
+		{name: "a new note after a booked one", firstNote: "CN-1,-3", cells: "7,10,0", secondNote: "CN-2,-3", want: 3},
+		{name: "a new note and a bank payment", cells: "9,10,1", secondNote: "CN-1,-2", want: 3},
+		{name: "a booked payment", cells: "7,10,3", want: 10},
+		{name: "a booked payment and the old note", firstNote: "CN-1,-3", cells: "7,,", secondNote: "CN-1,-3", want: 7},
+		{name: "a proven booking and another note", firstNote: "CN-1,-3", cells: "7,10,3", secondNote: "CN-2,-3", want: 7},
+	} {
+		withMishap(t, func(m mishap) {
+			b := m.bill(10)
+			mapping := "[1.csv]\n--debtor " + m.firm.address.String()
+			list := func(cells, note string) string {
+				rows := fmt.Sprintf("%s%s,%s,%s", withPaidColumn, m.firm.supplier, b.Number, cells)
+				if note != "" {
+					rows += fmt.Sprintf("\n%s,%s,,", m.firm.supplier, note)
+				}
+
+				return rows
+			}
+
+			m.planAndPay(0, mapping, list("10,10,0", c.firstNote), nil)
+			m.planAndPay(1, mapping, list(c.cells, c.secondNote), m.removeRecord)
+
+			if b.received != c.want {
+				m.t.Errorf("%s: got %d paid, want %d", c.name, b.received, c.want)
+			}
+		})
+	}
+}
+
+func TestADamagedCellDoesNotHideANewCreditNote(t *testing.T) {
+	for _, damaged := range []string{"3000000", "cn-1 3E+06 0"} {
+		withMishap(t, func(m mishap) {
+			b := m.bill(10)
+			parties := fmt.Sprintf("%s,%s,", m.firm.address, m.firm.supplier)
+			list := numbered + parties + "10," + b.Number
+			m.planAndPay(0, "", list, nil)
+
+			o := Options{Network: m.node.net, Mint: m.node.net.Mints[0].Symbol, Name: "second"}
+			m.takePlan(newBooks().match(must(readWith(o, "", list+"\n"+parties+"-3,CN-1"))))
+
+			before, _, hasCell := strings.Cut(m.firm.sheet, "cn-1 3000000 0")
+			m.firm.sheet = before + damaged
+			m.payIn(0)
+			m.enterPayments()
+
+			if !hasCell || b.received != 3 {
+				m.t.Errorf("got %d paid by\n%s\nwant only the first 3, and %q as the last cell", b.received, m.firm.sheet, damaged)
+			}
+		})
+	}
+}
+
 // planAndPay plans a list without seeing any payment, stores the record, runs meanwhile if it is set, and pays.
 // Round 0 pays only 3.
 func (m mishap) planAndPay(round int, mapping, list string, meanwhile func(*Round)) {
@@ -262,9 +320,13 @@ func (m mishap) planAndPay(round int, mapping, list string, meanwhile func(*Roun
 	m.enterPayments()
 }
 
-func (m mishap) damageRecord(r *Round) {
-	must(r, os.WriteFile(filepath.Join(m.homes[0], "rounds", m.node.net.Hash.String(), r.ID+".json"), nil, 0o600))
+func (m mishap) recordPath(r *Round) string {
+	return filepath.Join(m.homes[0], "rounds", m.node.net.Hash.String(), r.ID+".json")
 }
+
+func (m mishap) damageRecord(r *Round) { must(r, os.WriteFile(m.recordPath(r), nil, 0o600)) }
+
+func (m mishap) removeRecord(r *Round) { must(r, os.Remove(m.recordPath(r))) }
 
 func TestADamagedRecordOfItsRoundDoesNotStopAFirstPayout(t *testing.T) {
 	withMishap(t, func(m mishap) {

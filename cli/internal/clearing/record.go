@@ -167,13 +167,8 @@ func (r *Round) Record() facts.Round {
 		}
 
 		planned := facts.Planned{
-			Debtor: d.Debtor, Creditor: d.Creditor, Invoice: d.Invoice, Pays: max(d.Pays, before.Pays),
-			Record: paid.Record{
-				Number: d.Number, Open: d.whole.listed, Credited: d.whole.credited, Unpaid: d.whole.unpaid,
-				OnTopOf: strings.Join(paid.WithMarks(d.onTopOf, d.Verdict.Booked), " "),
-			},
+			Debtor: d.Debtor, Creditor: d.Creditor, Invoice: d.Invoice, Pays: max(d.Pays, before.Pays), Record: d.record(),
 		}
-		planned.Notes, planned.NotesOpen = d.recordedNotes()
 
 		for _, p := range d.Verdict.Earlier {
 			planned.PaidBy = append(planned.PaidBy, p.Alias())
@@ -183,6 +178,16 @@ func (r *Round) Record() facts.Round {
 	}
 
 	return facts.Round{Version: facts.RecordVersion, Network: r.net.Hash.String(), ID: r.ID, Debts: debts}
+}
+
+// record returns the figures with which a debt is planned.
+func (d *Debt) record() paid.Record {
+	notes, notesOpen := d.recordedNotes()
+
+	return paid.Record{
+		Number: d.Number, Open: d.whole.listed, Credited: d.whole.credited, Unpaid: d.whole.unpaid,
+		Notes: notes, NotesOpen: notesOpen, OnTopOf: strings.Join(paid.WithMarks(d.onTopOf, d.Verdict.Booked), " "),
+	}
 }
 
 // maxRecordedNotes bounds the credit notes of a pair that the record of each of its invoices repeats.

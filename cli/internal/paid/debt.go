@@ -88,9 +88,9 @@ type Debt struct {
 	Aliases []string
 	// Records has those of all rounds that have listed the invoice, in no order, even if they have paid nothing.
 	Records []Record
-	// Origin is the record of the round whose sheet has the debt as a row, or empty.
+	// Origin is the record of the round whose sheet has the debt as a row, or else what the sheet has of it.
 	Origin Record
-	// IsOriginUnreadable reports whether the home has that record, but cannot read it.
+	// IsOriginUnreadable reports whether that record or its cell is damaged.
 	IsOriginUnreadable bool
 	// Rounds has the ids of those that listed the debt by its name. Their payments without one were for others.
 	Rounds []string

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/phantom-paradox/paradox/cli/internal/addressbook"
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/openitems"
@@ -40,6 +41,7 @@ const (
 	checkedColumn
 	takenOffColumn
 	owedColumn
+	creditsColumn
 )
 
 // A reader reads the rows of one file.
@@ -82,6 +84,7 @@ func ReadMapped(
 		{Names: []string{CheckedTitle}, Optional: true, ByTitle: true},
 		{Names: []string{TakenOffTitle}, Optional: true, ByTitle: true},
 		{Names: []string{OwedTitle}, Optional: true, ByTitle: true},
+		{Names: []string{CreditsTitle}, Optional: true, ByTitle: true},
 	}}
 	if r, err = workbook.Open(r, &o); err != nil {
 		return nil, err
@@ -264,6 +267,10 @@ func (rd *reader) readEarlier(r *Row, row *openitems.Item) {
 	if owed, isNegative, err := rd.Peek(row.Cells[owedColumn]); err == nil && !isNegative {
 		r.owed, _ = owed.BaseUnits(int(r.Mint.Decimals))
 	}
+
+	origin, err := paid.ParseCredits(row.Cells[creditsColumn])
+	r.origin = origin
+	r.isOriginUnreadable = err != nil
 }
 
 // Tokens returns the symbols and addresses of a network's mints.

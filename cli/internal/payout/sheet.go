@@ -34,6 +34,9 @@ const (
 	// OwedTitle names the column with what was owed of an invoice before the round. Releases that do not know
 	// the column must pass over it, so its title must not be one that they take for an open amount.
 	OwedTitle = "owed before"
+	// CreditsTitle names the column with the [paid.Record.CreditWords] of the row. Releases that do not know the
+	// column must pass over this one too, so its title does not speak of credits or notes.
+	CreditsTitle = "planned with"
 )
 
 // A State is how far a row has come.
@@ -92,9 +95,9 @@ type Row struct {
 	// owed is what a round's sheet says was owed of the invoice, or 0. It reflects the payments onTopOf and booked.
 	owed   uint64
 	booked []paid.Payment
-	// origin is the record of the round that has planned the row, or empty.
+	// origin is the record of the round that has planned the row, or else what the sheet has of it.
 	origin paid.Record
-	// isOriginUnreadable reports whether the home has that record, but cannot read it.
+	// isOriginUnreadable reports whether that record or its cell is damaged.
 	isOriginUnreadable bool
 	// cause is the earlier payment on which the decision about the row rests, or nil.
 	cause *paid.Payment

@@ -62,8 +62,8 @@ func (p *Payout) judge(ctx context.Context, rows []*Row) error {
 
 	for _, r := range rows {
 		planned, err := p.past.Rounds.Find(p.past.Wallet, r.To, r.Reference)
-		r.origin = planned.Record
-		r.isOriginUnreadable = err != nil // Most rows do not need the record.
+		r.origin = cmp.Or(planned.Record, r.origin)
+		r.isOriginUnreadable = r.isOriginUnreadable || err != nil // Most rows do not need the record.
 	}
 
 	debts := debtsOf(p.Sheet.Rows)
