@@ -116,7 +116,7 @@ func (c *call) mayBeReplaced(ctx context.Context, j *job, isDoubtful bool) bool 
 	// A failed wait or the end of a session stalls an uncertain wish too, so the node must confirm the stall.
 	if j.state.Stage == wish.Stalled && j.ID != nil {
 		s, err := c.node.Intent(ctx, *j.ID)
-		isDoubtful = isDoubtful || err != nil || (s.State == Pending && !s.Stalled())
+		isDoubtful = isDoubtful || err != nil || s.State == Dropped || (s.State == Pending && !s.Stalled())
 	}
 
 	return isDoubtful || j.state.Stage == wish.Uncertain || j.Signed.Expires <= time.Now().Unix()

@@ -1,7 +1,10 @@
 package lives
 
 import (
+	"encoding/json"
 	"errors"
+	"net/http"
+	"path"
 	"testing"
 	"time"
 
@@ -86,8 +89,24 @@ func TestAnUnexpiredSignatureDoesNotStandForARenewalWhoseAnswerWasLost(t *testin
 			}
 		}
 
+		transport := s.call.Transport
+		dropped := client.IntentStatus{
+			ID: *refused.ID, Intent: must(refused.Signed.JSON(s.net)),
+			State: client.Dropped, Dropped: &client.Reason{Code: intent.NonceUsed},
+		}
+
+		s.reconnect(&detour{RoundTripper: transport, answer: func(w http.ResponseWriter, r *http.Request) bool {
+			must(0, json.NewEncoder(w).Encode(dropped))
+
+			return path.Base(r.URL.Path) == refused.ID.String()
+		}}, behind.address)
+
+		if got := pay(); !errors.Is(got.Err, client.ErrUncertain) {
+			t.Errorf("once the earlier one is dropped: got the state %q and %v, want ErrUncertain", got.State, got.Err)
+		}
+
 		s.meanwhile(func() { s.archive.become(well) })
-		s.reconnect(s.call.Transport, s.archive.address)
+		s.reconnect(transport, s.archive.address)
 		pay()
 		s.expect(1)
 	})
