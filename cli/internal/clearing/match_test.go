@@ -314,6 +314,8 @@ func TestARecordNamesAPaymentUnderEachNameOfItsInvoice(t *testing.T) {
 		{first: "F-1021,R-7001", second: ",F-1021", want: "pays AB 0."},
 		{first: ",F-1021", second: "F-1021,R-7001", want: "pays AB 0."},
 		{first: "F-1021,F-1021", second: "F1021,", want: "pays AB 0."},
+		{first: "F-1021,R-7001", second: "F-1021,F-1021", want: "pays AB 0."},
+		{first: "F-1021,F-1021", second: "F-1021,R-7001", want: "pays AB 0."},
 		{first: "F-1021,R-7001", second: "F-1021,R-7002", want: "pays AB 10."},
 		{first: "F-1021,R-7001", second: "F-1022,R-7001", want: "pays AB 10."},
 		{first: "F-1021,F-1021", second: ",F-1022", want: "pays AB 10."},
@@ -330,6 +332,20 @@ func TestARecordNamesAPaymentUnderEachNameOfItsInvoice(t *testing.T) {
 
 		if got := outcome(b.follow(t, withNames+c.second, "second"), nil); got != c.want {
 			t.Errorf("%q, then %q: got %s, want %s", c.first, c.second, got, c.want)
+		}
+	}
+}
+
+func TestAnOrdersPaymentDoesNotCountForAnInvoiceWithItsNumber(t *testing.T) {
+	const withNames = "debtor,creditor,amount,reference,Invoice No\nA,B,10,"
+
+	for order, later := range map[string]string{"1001,INV-0500": ",INV-1001", "1001,500": ",1001"} {
+		b := newBooks()
+		b.settle(b.follow(t, withNames+order, "first"))
+		b.settle(b.follow(t, withNames+order, "second")) // It is not booked yet, so this plan counts the payment.
+
+		if r := b.follow(t, withNames+later, "third"); r.Debts[0].Pays == 0 && !stops(r) {
+			t.Errorf("%q, then %q: got %s, want a payment or a question", order, later, r.Debts[0].State)
 		}
 	}
 }

@@ -169,6 +169,21 @@ func TestASmallerPaidAmountProvesNoBookingBesideANewCreditNote(t *testing.T) {
 	}
 }
 
+func TestAnOldPaidAmountProvesNoBookingBesideANewCreditNote(t *testing.T) {
+	withMishap(t, func(m mishap) {
+		b := m.bill(10)
+
+		for k, cells := range []string{"10,13,3", "7,10,3"} { // Only the total falls.
+			list := fmt.Sprintf(withPaidColumn+"%s,%s,%s\n%[1]s,CN-%[4]d,-3,,", m.firm.supplier, b.Number, cells, k+1)
+			m.planAndPay(k, "[1.csv]\n--debtor "+m.firm.address.String(), list, nil)
+		}
+
+		if b.received != 3 {
+			m.t.Errorf("got %d paid, want only the first 3", b.received)
+		}
+	})
+}
+
 func TestADamagedRecordDoesNotHideANewCreditNote(t *testing.T) {
 	withMishap(t, func(m mishap) {
 		b := m.bill(10)

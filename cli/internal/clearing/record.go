@@ -128,10 +128,17 @@ func (c counted) paymentsOf(d *Debt) (aliases []string) {
 		for _, p := range c[k] {
 			// The debtor's reference is often the creditor's number, and its own number is then another.
 			haveReferences := public(d.Invoice) != "" && public(p.Invoice) != ""
-			hasOtherName := haveReferences && (differ(d.Invoice, p.Invoice) || differ(d.Number, p.Number))
+			haveOtherNumbers := differ(d.Number, p.Number)
+			quotesNumber := d.Number == p.Invoice || d.Invoice == p.Number
 
-			if !hasOtherName {
-				aliases = append(aliases, p.PaidBy...)
+			if (haveReferences && differ(d.Invoice, p.Invoice)) || (haveOtherNumbers && !quotesNumber) {
+				continue
+			}
+
+			for _, alias := range p.PaidBy {
+				if !haveOtherNumbers || !paid.IsOfRound(alias) { // A round's payment has a record of its own.
+					aliases = append(aliases, alias)
+				}
 			}
 		}
 	}
@@ -182,12 +189,17 @@ func (r *Round) Record() facts.Round {
 
 // record returns the figures with which a debt is planned.
 func (d *Debt) record() paid.Record {
-	notes, notesOpen := d.recordedNotes()
-
-	return paid.Record{
+	r := paid.Record{
 		Number: d.Number, Open: d.whole.listed, Credited: d.whole.credited, Unpaid: d.whole.unpaid,
-		Notes: notes, NotesOpen: notesOpen, OnTopOf: strings.Join(paid.WithMarks(d.onTopOf, d.Verdict.Booked), " "),
+		OnTopOf: strings.Join(paid.WithMarks(d.onTopOf, d.Verdict.Booked), " "),
 	}
+	r.Notes, r.NotesOpen = d.recordedNotes()
+
+	if r.Unpaid > 0 && d.whole.total > r.Unpaid {
+		r.Paid = d.whole.total - r.Unpaid
+	}
+
+	return r
 }
 
 // maxRecordedNotes bounds the credit notes of a pair that the record of each of its invoices repeats.

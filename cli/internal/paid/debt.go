@@ -61,6 +61,8 @@ type Record struct {
 	NotesOpen uint64 `json:"credit_notes_open,string,omitempty"`
 	// Unpaid is the [Debt.Unpaid] of the list.
 	Unpaid uint64 `json:"unpaid,string,omitempty"`
+	// Paid is what the list showed as paid, or 0 if that is not known.
+	Paid uint64 `json:"paid,string,omitempty"`
 	// OnTopOf has the marks of the payments that Open took into account, with spaces between them.
 	OnTopOf string `json:"on_top_of,omitempty"`
 }

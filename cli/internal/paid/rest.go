@@ -154,8 +154,11 @@ func (d *Debt) mayHaveNewCredits(payments, unbooked, marked []Payment) bool {
 
 	isUnbooked := func(p Payment) bool { return slices.Contains(unbooked, p) }
 	booked := slices.DeleteFunc(slices.Concat(marked, payments), isUnbooked)
-	hasRisen := r.Unpaid > 0 && r.Unpaid < last.Unpaid && last.Unpaid-r.Unpaid >= Sum(last.unbooked(booked))
-	showsBooking := hasRisen && d.Total >= d.Amount+Sum(booked) // Unpaid also falls with the invoice's total.
+	newlyBooked := Sum(last.unbooked(booked))
+	hasFallen := r.Unpaid > 0 && r.Unpaid < last.Unpaid && last.Unpaid-r.Unpaid >= newlyBooked
+
+	// Unpaid also falls with the invoice's total.
+	showsBooking := hasFallen && d.Total >= d.Amount+max(Sum(booked), last.Paid+newlyBooked)
 
 	return last.Open > 0 && !showsBooking && (r.Credited > last.Credited || areAllNew || d.IsOriginUnreadable)
 }
