@@ -42,12 +42,12 @@ async function newTrader ({ net, client, browser, faults }, name) {
       await trader.sees('#deal', 'To take the bid, connect the wallet');
       await trader.press('Ghost');
     },
-    answersSecondPrompt: (answer) => page.evaluate((declines) => {
+    answersPrompt: (nth, answer) => page.evaluate(([at, said]) => {
       const sign = window.ghostSign;
-      const second = () => (declines ? Promise.reject(new Error('the user said no')) : new Promise(() => { window.prompted = true; }));
+      const refuse = () => (said === 'never' ? new Promise(() => { window.prompted = true; }) : Promise.reject(new Error(said)));
       let prompts = 0;
-      window.ghostSign = (bytes) => (++prompts === 2 ? second() : sign(bytes));
-    }, answer === 'no'),
+      window.ghostSign = (bytes) => (++prompts === at ? refuse() : sign(bytes));
+    }, [nth, answer]),
     async copy (within) {
       await trader.press('Copy link', within);
       return page.evaluate(() => navigator.clipboard.readText());
@@ -82,7 +82,7 @@ async function issueAndOffer ({ client, ann }) {
   await ann.press('Offer');
   await ann.press('Change price', ann.row('#own li', 'for sale for 1 TUSD'));
   await ann.page.fill('#reprice input', '2');
-  await ann.answersSecondPrompt('no');
+  await ann.answersPrompt(2, 'the user said no');
   await ann.press('Change it');
   await ann.sees('#notice', 'The old offer has ended');
 
@@ -99,18 +99,31 @@ async function issueAndOffer ({ client, ann }) {
   await ann.press('Sell', ann.row('#own li', 'Sword'));
 
   // A new offer first cancels a cheaper one. If it gets no further, the page must not say that nothing was sent.
-  await client.ask({ signer: ann.signer, item, mint: 'TUSD', amount: '1.3' });
+  for (const amount of ['1.2', '1.3']) await client.ask({ signer: ann.signer, item, mint: 'TUSD', amount });
   await ann.page.fill('#sell [name=amount]', '2');
-  await ann.answersSecondPrompt('no');
+  await ann.answersPrompt(3, 'the device is locked');
   await ann.press('Offer');
-  await ann.sees('#notice', 'The cancel of your offer for 1.3 TUSD was sent. Your wallet did not sign the rest.');
+  for (const part of ['offer for 1.2 TUSD was sent.', 'offer for 1.3 TUSD was sent.', 'Your wallet did not sign the rest.', 'the device is locked']) {
+    await ann.sees('#notice', part);
+  }
 
   await client.ask({ signer: ann.signer, item, mint: 'TUSD', amount: '1.4' });
-  await ann.answersSecondPrompt('never');
+  await ann.answersPrompt(2, 'never');
   await ann.press('Offer');
   await ann.page.waitForFunction(() => window.prompted);
   await ann.page.getByRole('button', { name: 'Stop waiting' }).click();
   await ann.sees('#notice', 'Stopped. The cancel of your offer for 1.4 TUSD was sent.');
+
+  // One button cancels two offers, and the person declines the second.
+  for (const amount of ['11', '12']) {
+    await client.ask({ signer: ann.signer, item, mint: 'TUSD', amount });
+    await ann.sees('#intents li', `${amount} TUSD`);
+  }
+  await ann.answersPrompt(2, 'the user said no');
+  await ann.press('Cancel', ann.row('#own li', 'for sale for 11 TUSD'));
+  await ann.sees('#notice', /A cancel was sent for: .*11 TUSD.* Your wallet did not sign the rest/);
+  await ann.press('Cancel', ann.row('#own li', 'for sale for 12 TUSD'));
+  await ann.press('Sell', ann.row('#own li', 'Sword'));
 
   await client.ask({ signer: ann.signer, item, mint: 'TUSD', amount: '1.5' });
   await ann.page.fill('#sell [name=amount]', '2');
@@ -207,6 +220,28 @@ async function bid (trader, amount) {
   return trader.row('#made-bids li', new RegExp(`^${amount} TUSD`));
 }
 
+/** Begins a lower bid, and stops once the node has the old one's withdrawal but has not told its status. */
+async function stopWhileWithdrawing (bidder, issuer) {
+  await bidder.go(`/item/${issuer.signer.address}/Sword`);
+  await bidder.follow(/^Bid$/);
+  await bidder.sees('#balances', 'TUSD');
+  await bidder.page.fill('#bid [name=amount]', '24');
+
+  let cancel;
+  const isAwaited = new Promise((resolve) => bidder.page.route('**/api/intents**', async (route) => {
+    if (route.request().method() !== 'POST') return cancel && route.request().url().includes(cancel) ? resolve() : route.continue();
+
+    const response = await route.fetch();
+    cancel = (await response.json()).results[0].id;
+    return route.fulfill({ response });
+  }));
+  await bidder.press('Sign the bid');
+  await isAwaited;
+  await bidder.page.getByRole('button', { name: 'Stop waiting' }).click();
+  await bidder.sees('#notice', 'What you had already signed may still go through.');
+  await bidder.page.unrouteAll();
+}
+
 async function bidOnItem ({ ann, bob, cat }) {
   const bidAndSend = async (amount) => {
     await cat.go(`/item/${ann.signer.address}/Sword`);
@@ -221,6 +256,10 @@ async function bidOnItem ({ ann, bob, cat }) {
   await cat.onAnotherDevice(await bidAndSend('30'));
   await cat.press('Withdraw', cat.row('#made-bids li', '30 TUSD'));
   await bob.sees('#lots li', /30 TUSD.*Over/);
+
+  await bidAndSend('26');
+  await stopWhileWithdrawing(cat, ann);
+  await bob.sees('#lots li', /26 TUSD.*Over/);
 
   await bidAndSend('28');
   await bidAndSend('25');

@@ -2,7 +2,7 @@
 import { copies, short } from "./controls.js";
 import { at } from "./dom.js";
 import { client, node, sol } from "./network.js";
-import { showConnection } from "./notice.js";
+import { explainRefusal, showConnection } from "./notice.js";
 import { PARADOX_ERROR__SIGNER__REFUSED, isParadoxError } from "./paradox.js";
 import { poll } from "./poll.js";
 
@@ -26,7 +26,7 @@ let prompts = true;
 /** Ends the current wait for the wallet. @type {AbortController | undefined} */
 let signing;
 
-/** What the task that waits for the wallet has already done, as a sentence. It is empty while nothing was sent. */
+/** What the task that waits for the wallet has already done, in sentences. It is empty while nothing was sent. */
 let done = "";
 
 /** @type {(() => void)[]} */
@@ -117,7 +117,7 @@ export function showStep(doing, needsSignature = false) {
  * @param {string} sentence
  */
 export function noteDone(sentence) {
-  done = sentence;
+  done = `${done} ${sentence}`.trim();
 }
 
 /**
@@ -142,7 +142,7 @@ async function withWallet(task, stopped, doing) {
   } catch (error) {
     if (signal.aborted) throw new Error(await stopped());
     if (!done || !isParadoxError(error, PARADOX_ERROR__SIGNER__REFUSED)) throw error;
-    throw new Error(`${done} Your wallet did not sign the rest.`, { cause: error });
+    throw new Error(`${done} Your wallet did not sign the rest.${explainRefusal(error)}`, { cause: error });
   } finally {
     signing = undefined;
     at("signing").hidden = true;

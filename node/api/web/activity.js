@@ -1,6 +1,6 @@
 // The account's intents: those that this browser sent, and those that are pending from anywhere else.
 // Each is followed to its end, and can be cancelled until the committee has decided it.
-import { connected, onAccount, onState, readState, refresh, signIntent, signer, state } from "./account.js";
+import { connected, noteDone, onAccount, onState, readState, refresh, signIntent, signer, state } from "./account.js";
 import { button, field, formAt, link, short, showRows } from "./controls.js";
 import { at, make } from "./dom.js";
 import { goodsName, itemName } from "./names.js";
@@ -210,13 +210,16 @@ export function cancelButton(id, intent, others = []) {
   return button(
     busy ? "Cancelling…" : "Cancel",
     (pressed) =>
-      attempt(pressed, async () => {
-        for (const next of left()) {
-          const sent = await signIntent((options) => client.cancel({ signer: connected(), intent: next.ask }, options));
-          for (const row of rows) if (row.id === next.id) Object.assign(row, { announce: true, due: 0 });
-          track(sent);
-        }
-      }),
+      attempt(pressed, () =>
+        signIntent(async (options) => {
+          for (const next of left()) {
+            const sent = await client.cancel({ signer: connected(), intent: next.ask }, options);
+            for (const row of rows) if (row.id === next.id) Object.assign(row, { announce: true, due: 0 });
+            track(sent);
+            noteDone(`A cancel was sent for: ${describe(next.ask)}.`);
+          }
+        }),
+      ),
     busy,
   );
 }

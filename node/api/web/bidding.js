@@ -1,5 +1,5 @@
 // The form that bids on an item or a lot.
-import { connected, signIntent } from "./account.js";
+import { connected, signSteps } from "./account.js";
 import { showBids } from "./auctions.js";
 import { pageAddress } from "./bids.js";
 import { keptBids } from "./bidstore.js";
@@ -42,7 +42,7 @@ async function bid({ item, lot }) {
   await checkFunds(amount, mint);
 
   const terms = lot ? { lot, bids: keptBids().filter((kept) => kept.lot?.id === lot.id) } : { item, mint };
-  await signIntent(async (options) => {
+  await signSteps(async (options) => {
     await replacePrices({ kind: "bid", item, mint, amount }, options, keptBids());
     return client.bid({ signer, amount, page: pageAddress, ...terms }, options);
   });

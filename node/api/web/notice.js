@@ -86,6 +86,15 @@ function quoteWallet({ cause }) {
 }
 
 /**
+ * Returns the sentences that follow a wallet's refusal to sign an intent, if it gave a reason.
+ * @param {Error} error
+ */
+export function explainRefusal(error) {
+  const said = quoteWallet(error);
+  return said && `${said} A hardware key may be unable to pay here. You can still withdraw your balance.`;
+}
+
+/**
  * Returns an error in words for a person.
  * @param {unknown} error
  * @returns {string}
@@ -108,9 +117,7 @@ export function explain(error) {
   }
   if (isParadoxError(error, PARADOX_ERROR__CLIENT__BID)) return sentence(error.context.detail);
   if (isParadoxError(error, PARADOX_ERROR__SIGNER__REFUSED)) {
-    const said = quoteWallet(error);
-    const advice = said && " A hardware key may be unable to pay here. You can still withdraw your balance.";
-    return `Your wallet did not sign. Nothing was sent.${said}${advice}`;
+    return `Your wallet did not sign. Nothing was sent.${explainRefusal(error)}`;
   }
   if (isParadoxError(error, PARADOX_ERROR__SIGNER__FEATURE_MISSING) && error.context.feature === "solana:signMessage") {
     return cannotPay;
