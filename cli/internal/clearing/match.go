@@ -20,7 +20,7 @@ func (d *Debt) asked() paid.Debt {
 		Reference: d.Reference, Memo: d.Reference, Invoice: d.Invoice, Number: d.Number,
 		Listed: d.whole.listed, Credited: d.whole.credited, Ahead: d.ahead, Total: d.whole.total,
 		Unpaid: d.whole.unpaid, Gap: d.other.gap, Notes: d.pairNotes,
-		OnTopOf: d.onTopOf, Aliases: d.aliases, Rounds: d.rounds, Records: d.records,
+		OnTopOf: d.onTopOf, Aliases: d.aliases, Namesakes: d.namesakes, Rounds: d.rounds, Records: d.records,
 	}
 }
 

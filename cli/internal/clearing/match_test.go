@@ -311,11 +311,7 @@ func TestARecordNamesAPaymentUnderEachNameOfItsInvoice(t *testing.T) {
 		{first: "F-1021,", second: ",F-1021", want: "pays AB 0."},
 		{first: ",F-1021", second: "F-1021,F-1021", want: "pays AB 0."},
 		{first: "F-1021,R-7001", second: ",R-7001", want: "pays AB 0."},
-		{first: "F-1021,R-7001", second: ",F-1021", want: "pays AB 0."},
-		{first: ",F-1021", second: "F-1021,R-7001", want: "pays AB 0."},
 		{first: "F-1021,F-1021", second: "F1021,", want: "pays AB 0."},
-		{first: "F-1021,R-7001", second: "F-1021,F-1021", want: "pays AB 0."},
-		{first: "F-1021,F-1021", second: "F-1021,R-7001", want: "pays AB 0."},
 		{first: "F-1021,R-7001", second: "F-1021,R-7002", want: "pays AB 10."},
 		{first: "F-1021,R-7001", second: "F-1022,R-7001", want: "pays AB 10."},
 		{first: "F-1021,F-1021", second: ",F-1022", want: "pays AB 10."},
@@ -346,6 +342,44 @@ func TestAnOrdersPaymentDoesNotCountForAnInvoiceWithItsNumber(t *testing.T) {
 
 		if r := b.follow(t, withNames+later, "third"); r.Debts[0].Pays == 0 && !stops(r) {
 			t.Errorf("%q, then %q: got %s, want a payment or a question", order, later, r.Debts[0].State)
+		}
+	}
+}
+
+// F-1021 may be the creditor's number of the invoice R-7001, or the number of its order, which a later invoice has too.
+func TestAPlanAsksAboutThePaymentOfANamesake(t *testing.T) {
+	const withNames = "debtor,creditor,amount,reference,Invoice No\nA,B,10,"
+
+	for _, c := range []struct{ round, first, second string }{
+		{first: "F-1021,R-7001", second: ",F-1021"},
+		{first: ",F-1021", second: "F-1021,R-7001"},
+		{first: "F-1021,R-7001", second: "F-1021,F-1021"},
+		{first: "F-1021,F-1021", second: "F-1021,R-7001"},
+		{first: "F-1021,R-7001", second: ",f1021"},
+		{round: ",R-7001", first: "F-1021,R-7001", second: ",F-1021"},
+	} {
+		for answer, want := range map[paid.Answer]uint64{paid.SameDebt: 0, paid.OtherDebt: 1000} {
+			b := newBooks()
+			if c.round == "" {
+				b.pay(party("A"), party("B"), 1000, "")
+				b.paid[party("A")][0].Reference = "F-1021"
+			} else {
+				b.settle(b.follow(t, withNames+c.round, "earlier"))
+			}
+
+			b.settle(b.follow(t, withNames+c.first, "first"))
+			b.paid[party("A")][0].Reference = ""
+
+			r := b.follow(t, withNames+c.second, "second")
+			if !stops(r) {
+				t.Errorf("%+v: got %s, want a question", c, outcome(r, nil))
+			}
+
+			r.Debts[0].Answer(answer)
+
+			if got := r.Debts[0].due(); got != want || stops(r) {
+				t.Errorf("%+v with the answer %v: got %d due and a stop: %v, want %d and none", c, answer, got, stops(r), want)
+			}
 		}
 	}
 }

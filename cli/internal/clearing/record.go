@@ -94,7 +94,10 @@ func (r *Round) findAliases() {
 		k := key(d.Debtor, d.Creditor, d.Invoice, d.Number)
 		d.rounds = rounds[k]
 		d.records = records[k]
-		d.aliases = slices.Concat(d.aliases, aliases[k], counted.paymentsOf(d), r.records[d.serial()].PaidBy)
+
+		paidBy, namesakes := counted.paymentsOf(d)
+		d.namesakes = namesakes
+		d.aliases = slices.Concat(d.aliases, aliases[k], paidBy, r.records[d.serial()].PaidBy)
 		slices.Sort(d.aliases)
 		d.aliases = slices.Compact(d.aliases)
 	}
@@ -120,30 +123,26 @@ func countedByName(records map[string]facts.Planned) counted {
 	return c
 }
 
-// paymentsOf returns the aliases of the payments that plans counted for a debt, unless they had another name for it.
-func (c counted) paymentsOf(d *Debt) (aliases []string) {
+// paymentsOf returns the aliases of the payments that plans counted for a debt, and its [paid.Debt.Namesakes].
+func (c counted) paymentsOf(d *Debt) (aliases, namesakes []string) {
 	differ := func(a, b string) bool { return a != "" && b != "" && invoicename.Key(a) != invoicename.Key(b) }
+	quotes := func(reference, number string) bool {
+		return invoicename.Compare(reference, number) >= invoicename.Reformatted
+	}
 
 	for _, k := range uniqueNames(d.Debtor, d.Creditor, d.Invoice, d.Number) {
 		for _, p := range c[k] {
-			// The debtor's reference is often the creditor's number, and its own number is then another.
-			haveReferences := public(d.Invoice) != "" && public(p.Invoice) != ""
-			haveOtherNumbers := differ(d.Number, p.Number)
-			quotesNumber := d.Number == p.Invoice || d.Invoice == p.Number
-
-			if (haveReferences && differ(d.Invoice, p.Invoice)) || (haveOtherNumbers && !quotesNumber) {
-				continue
-			}
-
-			for _, alias := range p.PaidBy {
-				if !haveOtherNumbers || !paid.IsOfRound(alias) { // A round's payment has a record of its own.
-					aliases = append(aliases, alias)
-				}
+			switch {
+			case differ(public(d.Invoice), public(p.Invoice)):
+			case !differ(d.Number, p.Number):
+				aliases = append(aliases, p.PaidBy...)
+			case quotes(p.Invoice, d.Number), quotes(d.Invoice, p.Number):
+				namesakes = append(namesakes, p.PaidBy...)
 			}
 		}
 	}
 
-	return aliases
+	return aliases, namesakes
 }
 
 // uniqueNames returns the keys of an invoice's number and reference, as far as each tells it from others.

@@ -71,11 +71,11 @@ type Debt struct {
 	decision  paid.Decision
 	// covered is the part of Amount that payments outside the round pay.
 	covered uint64
-	// onTopOf, aliases, rounds, records, whole and ahead are for the debt's [paid.Debt].
-	onTopOf, aliases, rounds []string
-	records                  []paid.Record
-	whole                    *whole
-	ahead                    uint64
+	// onTopOf, aliases, namesakes, rounds, records, whole and ahead are for the debt's [paid.Debt].
+	onTopOf, aliases, namesakes, rounds []string
+	records                             []paid.Record
+	whole                               *whole
+	ahead                               uint64
 	// numbered is the reference that depends on the list's private numbers too. isAssumed reports whether the
 	// debt has the other one, and nothing shows that its payment was for this number.
 	numbered  string

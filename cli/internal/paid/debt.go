@@ -88,6 +88,9 @@ type Debt struct {
 	OnTopOf []string
 	// Aliases has the serials and ids under which the debt was planned or paid before.
 	Aliases []string
+	// Namesakes has those of payments for a row whose reference is this one's number, or the reverse, and whose own
+	// number is another. That row is the same invoice in the other party's books, or a bill with that order number.
+	Namesakes []string
 	// Records has those of all rounds that have listed the invoice, in no order, even if they have paid nothing.
 	Records []Record
 	// Origin is the record of the round whose sheet has the debt as a row, or else what the sheet has of it.

@@ -128,7 +128,7 @@ func (d *Debt) names() []string {
 		texts = append(texts, d.Shown.String())
 	}
 
-	return append(texts, d.Aliases...)
+	return slices.Concat(texts, d.Aliases, d.Namesakes)
 }
 
 // Keys returns the [invoicename.Key] of each name under which a debt may have been paid.

@@ -56,7 +56,14 @@ func (d *Debt) isOther(p *Payment) bool {
 }
 
 // link compares a debt with a payment to its payee.
-func (d *Debt) link(p *Payment) link { return cmp.Or(d.proof(p), d.guess(p)) }
+func (d *Debt) link(p *Payment) link {
+	l := cmp.Or(d.proof(p), d.guess(p))
+	if l < numbered && slices.Contains(d.Namesakes, p.Alias()) {
+		return partly
+	}
+
+	return l
+}
 
 // proof compares a debt with the names under which a payment was planned or signed.
 func (d *Debt) proof(p *Payment) link {
