@@ -302,6 +302,8 @@ func (w *world) nextProtocol(t *testing.T, s *shelf) {
 func (w *world) conclude(t *testing.T, p *payers) {
 	t.Helper()
 	last := len(w.nodes) - 1
+	w.awaitPooled(t, p, last)
+
 	for i := range p.acks {
 		p.acks[i].node %= last
 	}
@@ -325,4 +327,23 @@ func (w *world) conclude(t *testing.T, p *payers) {
 	w.reserves(t)
 	w.stop(t)
 	w.logs(t)
+}
+
+// awaitPooled waits until nothing that a node has acknowledged is pending there. If gossip has missed such an intent
+// around a restart, the others learn of it only when they next ask that node for its pool.
+func (w *world) awaitPooled(t *testing.T, p *payers, node int) {
+	t.Helper()
+	eventually(t, endWait, func(ctx context.Context) string {
+		for _, a := range p.acks {
+			if a.node != node {
+				continue
+			}
+
+			if s, err := w.clients[node].Intent(ctx, a.id); err == nil && s.State == client.Pending {
+				return fmt.Sprintf("%s is pending at %s: %+v", a.id, w.nodes[node].Name, s.Pending)
+			}
+		}
+
+		return ""
+	})
 }
