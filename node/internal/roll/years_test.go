@@ -149,7 +149,7 @@ func (l *life) happen(v *volunteer) {
 	case 7:
 		l.partition()
 	case 8:
-		l.forAWhile(&l.busy)
+		l.startTraffic()
 	case 9: // An endpoint fails, which other members may share.
 		for range 1 + l.IntN(3) {
 			l.stallForAWhile(l.someone())
@@ -176,6 +176,23 @@ func (l *life) stallForAWhile(v *volunteer) {
 		l.failed[i][v.Key[0]] = 0
 		l.failed[v.Key[0]][i] = 0
 	}
+}
+
+// startTraffic makes the network busy. A member that has just stalled then votes once more, which renews its answer
+// (docs/spec/members.md). So its delay begins anew.
+func (l *life) startTraffic() {
+	for _, own := range l.members {
+		for _, m := range l.members {
+			failed := &l.failed[own.Key[0]][m.Key[0]]
+			isRecent := *failed <= (len(l.members)+1)/3
+
+			if !l.busy && isRecent && l.asksForViews(l.of(own.Key), l.of(m.Key)) {
+				*failed = 0
+			}
+		}
+	}
+
+	l.forAWhile(&l.busy)
 }
 
 func (l *life) restart(v *volunteer, counts []Count) {
