@@ -10,6 +10,7 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/ledger"
 )
 
 // The advice that a user follows. After any other error, the user repeats the call.
@@ -65,11 +66,18 @@ func (l *life) runUnchecked(program Program, c Call) (got Outcome) {
 		l.checkSubmitted = func(s *intent.Signed) { l.checkStored(c.Outbox, s) }
 	}
 
+	finalCancels := l.finalCancels()
+
 	l.whileNodesAnswer(func() {
 		got = program(l.ctx, c)
 
 		synctest.Wait() // Requests that the program has abandoned may still be under way.
 	})
+
+	// Releases up to 0.9.0 end an offer if the one node that they ask is behind, and does not know it.
+	if l.isEarlier && l.finalCancels() > finalCancels {
+		l.hasReportedEnd = true
+	}
 
 	l.noteEndOfOffer(got)
 	l.callState = callState{}
@@ -77,6 +85,13 @@ func (l *life) runUnchecked(program Program, c Call) (got Outcome) {
 	backdate(c.Outbox)
 
 	return got
+}
+
+// finalCancels returns the number of cancels that announce no successor.
+func (l *life) finalCancels() int {
+	return len(l.where(func(e entry) bool {
+		return e.Signed.Kind == intent.Cancel && !ledger.AnnouncesSuccessor(l.net, &e.Signed.Intent)
+	}))
 }
 
 // noteEndOfOffer accepts the report of an unproven cancel if a node has indeed deleted the height of a cancel, and
