@@ -11,6 +11,9 @@ import (
 	"github.com/phantom-paradox/paradox/node/consensus/internal/sim"
 )
 
+// secondRepetition is when the simulator's members would repeat a vote for the second time.
+const secondRepetition = 1500 * time.Millisecond
+
 // meshSeeds returns the seeds of drawn links. The default ones have each kind of fault.
 // In 1799097991, a leader sends its proposal to nobody. In 1799098196, two slices wait for a late watcher.
 func meshSeeds(t *testing.T) iter.Seq[uint64] {
@@ -78,9 +81,11 @@ func TestRelayingAsAFallbackKeepsPaceAndEvidence(t *testing.T) {
 		// caught up. A node needs a few more to notice a link that fails silently, or a member that whispers.
 		limit := 10*s.Latency + 10*time.Millisecond
 		most := slowSlices(want, limit) + 1
+		longest := longestWait(want) + time.Second
 
 		if len(mesh.OneWay) > 0 && mesh.OneWayFrom > 0 {
 			most += 4
+			longest = max(longest, secondRepetition) // A request for the certificate waits for each silent peer.
 		}
 
 		if slices.ContainsFunc(s.Nodes, func(r sim.Role) bool { return r.Lies == sim.Whisper }) {
@@ -91,8 +96,8 @@ func TestRelayingAsAFallbackKeepsPaceAndEvidence(t *testing.T) {
 			t.Errorf("seed %d: got %d slices later than %v, want at most %d: %v", seed, slow, limit, most, got.SliceTimes)
 		}
 
-		if wait := longestWait(got); wait > longestWait(want)+time.Second {
-			t.Errorf("seed %d: got a wait of %v, want at most a second more than %v", seed, wait, longestWait(want))
+		if wait := longestWait(got); wait > longest {
+			t.Errorf("seed %d: got a wait of %v, want at most %v", seed, wait, longest)
 		}
 
 		if len(mesh.Missing)+len(mesh.OneWay) == 0 && mesh.Old == 0 && !mesh.TwoFaced {
@@ -120,11 +125,7 @@ func TestAMeshKeepsItsPromisesThroughCrashes(t *testing.T) {
 func TestLinksThatFailSilentlyCostOneRepetitionAndNoView(t *testing.T) {
 	needs.Time(t)
 
-	const (
-		members = 7
-		// secondRepetition is when the simulator's members would repeat a vote for the second time.
-		secondRepetition = 1500 * time.Millisecond
-	)
+	const members = 7
 
 	for _, seed := range []uint64{1, 3} {
 		s := sim.GenerateMesh(seed)
