@@ -50,10 +50,9 @@ fmt: ## gofmt -w, and the blank lines that wsl wants in new Go files
 	.ci/wsl --fix
 
 # Routes and metrics are read from generated pages, so the tests that compare those with the code come first.
-# Three long tests run beside the three suites of a release.
-compat: tools js-packages clients/python/.venv/made ## programs and data of the releases still work (needs Linux, Python 3.11 and the git history)
+compat: tools postgres-deps ## the documented names are there, and the frozen data of each release opens (needs Linux and Python 3.11)
 	.ci/gotest -run '^(TestMetricsPage|TestOpenAPIFile)$$' ./node ./node/api
-	.ci/gotest -tags compat -count 1 -parallel 6 -timeout 45m -run '$(or $(RUN),.)' ./internal/compat
+	.ci/postgres .ci/gotest -tags compat -count 1 -timeout 30m -run '$(or $(RUN),.)' -skip '^Test(Freeze|Upgrade)' ./internal/compat
 
 clean: ## remove what the build left
 	rm -rf bin dist

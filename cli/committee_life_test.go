@@ -11,12 +11,8 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 )
 
-const (
-	// lastWithoutRollCall is 0.8.0.
-	lastWithoutRollCall = "208c4129"
-	// dropsAbsent stands for a week. It is long enough for a node to start on a busy machine.
-	dropsAbsent = "--committee-remove-after 40s"
-)
+// dropsAbsent stands for a week. It is long enough for a node to start on a busy machine.
+const dropsAbsent = "--committee-remove-after 40s"
 
 func founderHome(n int) string { return fmt.Sprint("./net/nodes/member", n) }
 
@@ -59,9 +55,10 @@ func (o operators) admits(name string, members []string) {
 	o.awaits(name+", voting", "status --home ./%s", name)
 }
 
-// TestANetworkOutlivesItsFounders has three founders and four volunteers, of whom one runs 0.8.0 and one is on Akash.
+// TestANetworkOutlivesItsFounders has three founders and four volunteers, of whom one runs the last release, and one
+// is on Akash.
 func TestANetworkOutlivesItsFounders(t *testing.T) {
-	released := releasedBinary(t, lastWithoutRollCall)
+	released := releasedBinary(t)
 	o := newOperators(t, 3)
 	members := []string{founderHome(1), founderHome(2), founderHome(3)}
 

@@ -13,23 +13,17 @@ import (
 	"testing"
 )
 
-// firstPublicRelease is 0.5.0, the first release with public testnets.
-const firstPublicRelease = "c3f66b5b"
-
-// releasedBinary builds a release from the git history, unless RELEASED_BINARY names its program.
-func releasedBinary(t *testing.T, commit string) string {
+// releasedBinary builds the last release from the git history.
+func releasedBinary(t *testing.T) string {
 	t.Helper()
-	if path := os.Getenv("RELEASED_BINARY"); path != "" {
-		return path
-	}
 
-	dir := t.TempDir()
-	script := `git -C .. archive $1 | tar -x -C "$0" && cd "$0" && go build -o released ./cmd/paradox`
-	build := exec.CommandContext(t.Context(), "sh", "-c", script, dir, commit)
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("building %s: %v\n%s", commit, err, out)
-	}
-	return filepath.Join(dir, "released")
+	build := exec.CommandContext(t.Context(), "../.ci/released")
+	build.Stderr = os.Stderr
+
+	dir, err := build.Output()
+	must(t, err)
+
+	return filepath.Join(strings.TrimSpace(string(dir)), "bin", "paradox")
 }
 
 // A venue is where a testnet lives. The methods with a result return the line with which friends join.
@@ -143,13 +137,15 @@ func (lease) command(words string) string { return "paradox akash " + words }
 
 func (l lease) found() string {
 	l.types(`ln -sf "$RELEASED" image`)
-	l.write("$RELEASED", "0.5.0", "")
+	l.write("$RELEASED", "last", "")
 	l.twice(strings.Replace(deployLine, "paradox", "$RELEASED", 1))
 	return l.joinLine()
 }
 
 func (l lease) upgrade() {
-	l.write("paradox", "0.5.0", betterFaucet)
+	// This image stands for a release that lacks the flag.
+	l.types(`rm image; printf '#!/bin/sh\n"%s" "$@" | grep -v -e --faucet-units\n' "$RELEASED" > image; chmod +x image`)
+	l.write("paradox", "last", betterFaucet)
 	l.isRefused(exitUsage, "name a newer image", deployLine)
 	l.types("ln -sf bin/paradox image")
 	l.write("paradox", "new", "")
@@ -160,9 +156,6 @@ func (l lease) updateWrongly() {
 	l.write("paradox", "new", " --window=7s")
 	l.isRefused(exitUsage, "leave the flag out", deployLine+" --dry-run")
 	l.isRefused(exitUsage, "leave the flag out", deployLine)
-
-	// The release does not check the file, like Akash's own tools.
-	l.isRefused(exitUnhealthy, "founded without one", strings.Replace(deployLine, "paradox", "$RELEASED", 1))
 	l.write("paradox", "new", "")
 	l.twice(deployLine)
 }
@@ -196,7 +189,7 @@ func (l lease) reset() string {
 }
 
 func TestTheLifeOfAPublicTestnet(t *testing.T) {
-	released := "RELEASED=" + releasedBinary(t, firstPublicRelease)
+	released := "RELEASED=" + releasedBinary(t)
 
 	t.Run("on a host", func(t *testing.T) {
 		_, port, _ := net.SplitHostPort(freeAddress(t))

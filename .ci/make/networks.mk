@@ -13,14 +13,16 @@ hostile: ## a network that 45 hostile peers attack, and what its wallets notice 
 large: svm-deps ## four members drop and settle one large height on the Solana VM (BALANCES=20000)
 	.ci/gotest -tags large -timeout 20m -run TestALargeHeight ./node -args -balances $(or $(BALANCES),20000)
 
-upgrade: ## a network of an older release is upgraded while it runs, member by member; needs the git history
+upgrade: postgres-deps ## from the last release: a network member by member while it pays, and live stores; needs the git history
+	release=$$(.ci/released) && $(MAKE) --no-print-directory -C "$$release" js-build && \
+	  .ci/postgres .ci/gotest -tags compat -count 1 -timeout 40m -run '^TestUpgrade' ./internal/compat -args -release "$$release"
 	.ci/gotest -tags upgrade -timeout 40m -run TestUpgrade ./testnet/chaos
 
-testnet-life: ## a public testnet from its founding with 0.5.0 to its reset, on a host and on akash practice; needs the git history
+testnet-life: ## a public testnet from its founding with the last release to its reset, on a host and on akash practice; needs the git history
 	.ci/gotest -tags upgrade -timeout 30m -run TestTheLifeOfAPublicTestnet ./cli
 
-committee-life: ## seven members, one of 0.8.0 and one on akash practice, outlive their founders; needs the git history
-	.ci/gotest -tags upgrade -timeout 30m -run 'TestANetworkOutlivesItsFounders|TestCommandsInAnOlderImage' ./cli
+committee-life: ## seven members, one of the last release and one on akash practice, outlive their founders; needs the git history
+	.ci/gotest -tags upgrade -timeout 30m -run TestANetworkOutlivesItsFounders ./cli
 
 akash-life: js-build $(CHROMIUM) ## the last commit through make push to a node on akash practice, and SEEDS=200 drawn courses there
 	$(call seeds,200) .ci/gotest -tags image -count 1 -timeout 45m -run '^TestDrawnCoursesOnAkash$$' ./cli
@@ -36,9 +38,8 @@ volume: ## a million payments on a volume of 200 MiB, with the disk and memory t
 	  bin/node.test -test.run "^$$" -test.bench BoundedDisk -test.benchtime $(or $(PAYMENTS),1000000)x -test.v'
 
 years: build ## aged members on small volumes, with kills, and SEEDS=3 thinned twins, also under 0.8.0 (Linux; needs root or user namespaces)
-	$(GO) test -vet=off -tags compat -count 1 -timeout 30m -run '^TestReleasesBuild$$/208c412' ./internal/compat
 	REPLAY='make years' .ci/gotest -tags upgrade -count 1 -timeout 60m -exec 'unshare --map-root-user --mount' ./node/backend/internal/years -args \
-	  -paradox "$$PWD/bin/paradox" -release "$${XDG_CACHE_HOME:-$$HOME/.cache}/paradox/releases/$$(git rev-parse 208c4129)/bin/compat/paradox"
+	  -paradox "$$PWD/bin/paradox" -release "$$(.ci/released 208c4129)/bin/paradox"
 	$(call seeds,40) .ci/gotest -count 1 -run TestAThinnedHomeAnswersLikeItsTwin ./node
 
 autotls: ## a node gets a certificate for browsers from a local p2p-forge and a local ACME server

@@ -1,5 +1,5 @@
 ##@ Releases and deployment
-.PHONY: image push release packages publish-test cross wine qemu install-test compat-build compat-x402 stories compat-add sdl akash-pod alerts
+.PHONY: image push release packages publish-test cross wine qemu install-test freeze sdl akash-pod alerts
 
 # A release depends only on these values and the source: the version, the commit and its date. dist/ lists the results.
 VERSION           ?= 0.10.0-dev
@@ -45,18 +45,10 @@ qemu: ## that network for Linux on arm64, under qemu-user
 install-test: js-packages ## the last commit installs outside the checkout by go, pip and npm, and works there
 	.ci/install
 
-compat-build: ## only build the releases, which make compat otherwise does on its way
-	$(GO) test -vet=off -tags compat -count 1 -timeout 60m -run '^TestReleasesBuild$$' ./internal/compat
-
-compat-x402: js-build clients/python/.venv/made ## the releases' own x402 tests against the checkout, on real networks
-	.ci/gotest -tags compat -count 1 -timeout 30m -run 'TestWhatReleasesTestedStillHolds/./x402' ./internal/compat -args -x402
-
-stories: js-build clients/python/.venv/made clients/js/test/postgres/node_modules/.package-lock.json $(INITDB) $(PGBOUNCER) ## fresh stories on the releases since 0.5.0 and the checkout (SEEDS=20; SEED, KIND, SINCE=COMMIT and SHOW=1 replay a failure)
-	$(call seeds,20) FIRST=$(or $(FIRST),$$(date +%s)) .ci/postgres $(GO) test -vet=off -tags compat -count 1 -timeout 100m -v -run TestStories ./internal/compat \
-	  -args -thorough -kind '$(KIND)' -since '$(SINCE)' $(if $(SHOW),-show)
-
-compat-add: ## add COMMIT to the releases that make compat checks
-	git rev-parse --verify '$(or $(COMMIT),$(error name the release: make compat-add COMMIT=…))^{commit}' >> internal/compat/releases.txt
+freeze: tools postgres-deps ## at a release: record the documented names and the stored data of this commit as VERSION
+	@case $(VERSION) in *-dev) echo 'name the release: make freeze VERSION=…' >&2; exit 1 ;; esac
+	.ci/postgres .ci/gotest -tags compat -count 1 -timeout 20m -run '^TestFreeze' ./internal/compat -args -freeze $(VERSION) -release "$$PWD"
+	sed -i '$$ s/.*/$(REVISION)/' internal/compat/releases.txt
 
 sdl: build akash/sdl/node_modules/.package-lock.json ## the Akash deployment files, tokens and practice answers under Akash's own chain-sdk, from npm
 	node akash/sdl/check.mjs bin/paradox

@@ -20,7 +20,7 @@ jobs:
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run
 
-  # A network of an older release is upgraded while it runs. The older release is built from the history, which a clone need not have.
+  # A network of the last release is upgraded while it runs. That release is built from the history, which a clone need not have.
   upgrade:
     runs-on: ubuntu-24.04
     timeout-minutes: 45

@@ -28,24 +28,38 @@ func (f *fixture) field(t *testing.T, tr tree, line, name string) string {
 	return value
 }
 
-// ask returns the answers to command lines, by line.
-func (f *fixture) ask(t *testing.T, tr tree, lines ...string) map[string]string {
+// An exchange is a command line, and what a release has answered to it with --json.
+type exchange struct {
+	Line   string          `json:"line"`
+	Answer json.RawMessage `json:"answer"`
+}
+
+// ask returns the answers to command lines.
+func (f *fixture) ask(t *testing.T, tr tree, lines ...string) (list []exchange) {
 	t.Helper()
-	answers := map[string]string{}
+
 	for _, line := range lines {
-		answers[line] = f.paradox(t, tr, line+" --json")
+		list = append(list, exchange{Line: line, Answer: json.RawMessage(f.paradox(t, tr, line+" --json"))})
 	}
-	return answers
+
+	return list
 }
 
 // compare asks a tree what a release has answered. Its answers may have more fields, and must have all others.
-func (f *fixture) compare(t *testing.T, tr tree, answers map[string]string) {
+func (f *fixture) compare(t *testing.T, tr tree, list []exchange) {
 	t.Helper()
-	for line, want := range answers {
-		name := strings.Join(strings.Fields(line)[:2], " ")
-		got := f.paradox(t, tr, line+" --json")
-		for _, d := range differences(name+" ", decode(t, got), decode(t, want)) {
-			t.Errorf("paradox %s: %s", line, d)
+
+	for _, want := range list {
+		name := strings.Join(strings.Fields(want.Line)[:2], " ")
+
+		got, err := output(command(t.Context(), f.dir, tr.binary(), strings.Fields(want.Line+" --json")...))
+		if err != nil {
+			t.Errorf("got %v, want the answer of %s", err, f.Version)
+			continue
+		}
+
+		for _, d := range differences(name+" ", decode(t, got), decode(t, string(want.Answer))) {
+			t.Errorf("paradox %s: %s", want.Line, d)
 		}
 	}
 }

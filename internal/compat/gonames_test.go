@@ -3,62 +3,90 @@
 package compat
 
 import (
-	"slices"
+	"go/types"
 	"strings"
 	"testing"
 
-	"golang.org/x/exp/apidiff"
 	"golang.org/x/tools/go/packages"
+	"golang.org/x/tools/go/types/typeutil"
 )
 
-func TestGoProgramsStillCompile(t *testing.T) {
-	eachRelease(t, func(t *testing.T, release, current tree) {
-		old := importable(t, release)
-		now := importable(t, current)
+// importable lists the packages whose names the user docs show (docs/architecture.md).
+const importable = `./clients/go ./clients/go/draft ./clients/go/peers ./intent ./network ./ledger ./netting
+	./chain/wallet ./node ./node/config ./node/setup`
 
-		for _, change := range breaks(old.module, now.module) {
-			t.Errorf("%s; want it as in release %s", change, release.name)
-		}
-		for _, main := range old.mains {
-			if !slices.Contains(now.mains, main) {
-				t.Errorf("got no main package %s, want it as in release %s", main, release.name)
-			}
-		}
-	})
-}
-
-// goPackages has the packages of a tree that other modules can import, and those that they can install.
-type goPackages struct {
-	module *apidiff.Module
-	mains  []string
-}
-
-var importable = oncePerTree(loadPackages)
-
-func loadPackages(t *testing.T, tr tree) goPackages {
-	t.Helper()
-	config := &packages.Config{Context: t.Context(), Dir: tr.dir, Mode: packages.NeedName | packages.NeedTypes}
-	config.BuildFlags = tr.buildFlags()
-	list, err := packages.Load(config, "./...")
+// goNames returns "PACKAGE NAME SIGNATURE" for each exported name, field and method of the importable packages.
+func goNames(t *testing.T, tr tree) (facts []string) {
+	config := &packages.Config{Context: t.Context(), Dir: tr.path(), Mode: packages.NeedName | packages.NeedTypes}
+	list, err := packages.Load(config, strings.Fields(importable)...)
 	must(t, err)
 
-	var mains []string
-
-	module := &apidiff.Module{Path: modulePath}
 	for _, p := range list {
-		switch {
-		case len(p.Errors) > 0:
-			t.Fatalf("loading %s of %s: %v", p.PkgPath, tr.name, p.Errors)
-		case slices.Contains(strings.Split(p.PkgPath, "/"), "internal"):
-		case p.Name == "main":
-			mains = append(mains, p.PkgPath)
-		default:
-			module.Packages = append(module.Packages, p.Types)
+		if len(p.Errors) > 0 {
+			t.Fatalf("loading %s: %v", p.PkgPath, p.Errors)
+		}
+
+		add := func(name, signature string) {
+			facts = append(facts, strings.TrimPrefix(p.PkgPath, modulePath+"/")+" "+name+" "+signature)
+		}
+
+		for _, name := range p.Types.Scope().Names() {
+			object := p.Types.Scope().Lookup(name)
+			if !object.Exported() {
+				continue
+			}
+
+			if _, isType := object.(*types.TypeName); !isType {
+				add(name, signatureOf(object.Type()))
+				continue
+			}
+
+			add(name, "type")
+
+			for _, m := range membersOf(object.Type()) {
+				if m.Exported() {
+					add(name+"."+m.Name(), signatureOf(m.Type()))
+				}
+			}
 		}
 	}
 
-	if len(module.Packages) == 0 {
-		t.Fatalf("got no importable package in %s, want some", tr.name)
+	return facts
+}
+
+// membersOf returns the methods and fields of a type, with those of the structs that it embeds.
+func membersOf(typ types.Type) (list []types.Object) {
+	for _, method := range typeutil.IntuitiveMethodSet(typ, nil) {
+		list = append(list, method.Obj())
 	}
-	return goPackages{module: module, mains: mains}
+
+	if fields, ok := typ.Underlying().(*types.Struct); ok {
+		for field := range fields.Fields() {
+			list = append(list, field)
+
+			if field.Embedded() {
+				list = append(list, membersOf(field.Type())...)
+			}
+		}
+	}
+
+	return list
+}
+
+// signatureOf returns the text of a type. It leaves out the names of a function's parameters, which no caller needs.
+func signatureOf(typ types.Type) string {
+	if call, ok := typ.(*types.Signature); ok && call.TypeParams() == nil {
+		typ = types.NewSignatureType(nil, nil, nil, unnamed(call.Params()), unnamed(call.Results()), call.Variadic())
+	}
+
+	return types.TypeString(typ, (*types.Package).Name)
+}
+
+func unnamed(tuple *types.Tuple) *types.Tuple {
+	var list []*types.Var
+	for v := range tuple.Variables() {
+		list = append(list, types.NewParam(v.Pos(), v.Pkg(), "", v.Type()))
+	}
+
+	return types.NewTuple(list...)
 }

@@ -13,37 +13,6 @@ import (
 	"testing"
 )
 
-// A surface lists what a tree offers to programs, as one fact per line. Facts are worded so that a
-// compatible change only adds some: an argument that becomes required removes "… is optional".
-type surface func(t *testing.T, tr tree) []string
-
-func TestWhatWasOfferedStays(t *testing.T) {
-	surfaces := map[string]surface{
-		"commands": commands, "settings": settings, "variables": variables, "routes": routes, "metrics": metrics,
-		"fields": oncePerTree(jsonFields), "JavaScript": oncePerTree(javaScript), "Python": oncePerTree(python),
-	}
-
-	eachRelease(t, func(t *testing.T, release, current tree) {
-		for name, facts := range surfaces {
-			t.Run(name, func(t *testing.T) {
-				t.Parallel()
-				want, got := slices.Clone(facts(t, release)), slices.Clone(facts(t, current))
-				if len(want) == 0 {
-					t.Fatalf("got no facts of release %s, want some", release.name)
-				}
-
-				slices.Sort(want)
-				slices.Sort(got)
-				for _, fact := range slices.Compact(want) {
-					if _, found := slices.BinarySearch(got, fact); !found {
-						t.Errorf("the checkout lacks what release %s offers: %s", release.name, fact)
-					}
-				}
-			})
-		}
-	})
-}
-
 var (
 	helpCommand  = regexp.MustCompile(`(?m)^  ([a-z][a-z-]*(?: [a-z][a-z-]*)*)(?: \(([a-z, -]+)\))?(?:  |$)`)
 	helpFlag     = regexp.MustCompile(`(?m)^  (?:(-\w), |    )--(\[no-\])?([\w-]+)(=?)`)
@@ -51,13 +20,11 @@ var (
 )
 
 // commands returns the facts of a tree's help, which take a process per command.
-var commands = oncePerTree(walkHelp)
-
-func walkHelp(t *testing.T, tr tree) []string {
+func commands(t *testing.T, tr tree) []string {
 	var facts []string
 	for queue := []string{""}; len(queue) > 0; queue = queue[1:] {
 		name := strings.TrimSpace("paradox " + queue[0])
-		help := run(t, tr.dir, tr.binary(), append(strings.Fields(queue[0]), "--help")...)
+		help := run(t, tr.path(), tr.binary(), append(strings.Fields(queue[0]), "--help")...)
 		facts = append(facts, name)
 		facts = append(facts, flagsOf(name, help)...)
 
@@ -102,14 +69,14 @@ func flagsOf(name, help string) []string {
 // settings asks the binary for the key, the variable and the flag of each setting.
 func settings(t *testing.T, tr tree) []string {
 	var list []struct{ Key, Env, Flag string }
-	answer := run(t, tr.dir, tr.binary(), "config", "--json", "--home", filepath.Join(t.TempDir(), "none"))
+	answer := run(t, tr.path(), tr.binary(), "config", "--json", "--home", filepath.Join(t.TempDir(), "none"))
 	must(t, json.Unmarshal([]byte(answer), &list))
 
 	var facts []string
 	for _, s := range list {
 		for _, way := range []string{"config.toml", s.Env, s.Flag} {
 			if way != "" {
-				facts = append(facts, "setting "+s.Key+" by "+way)
+				facts = append(facts, s.Key+" by "+way)
 			}
 		}
 	}
@@ -171,11 +138,11 @@ func metrics(t *testing.T, tr tree) []string {
 	return facts
 }
 
-func javaScript(t *testing.T, tr tree) []string {
+func javaScriptNames(t *testing.T, tr tree) []string {
 	return lines(run(t, ".", "node", "../../tools/js/exports.mjs", tr.path("clients", "js", "packages")))
 }
 
-func python(t *testing.T, tr tree) []string {
+func pythonNames(t *testing.T, tr tree) []string {
 	const tools = "../../tools/python/"
 	return lines(run(t, ".", tools+".venv/bin/python", "-B", tools+"exports.py", tr.path("clients", "python")))
 }

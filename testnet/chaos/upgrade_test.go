@@ -19,27 +19,15 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 )
 
-// The test of an upgrade builds an older release from the history, so a shallow clone cannot run it. It has a build tag and a make target of its own.
-
-// The commits that the networks are founded with. When a change makes an upgrade from one impossible,
-// docs/upgrade.md has to say so.
-const (
-	secondRelease  = "5306189ae5eac5593fa3b0e3551abf14738dbc93"
-	thirdRelease   = "e5b45966f89361d6adbec88da362b77fca28ab4b"
-	fourthRelease  = "d1757d8a082cc4160adda670ce091e87cf3ddb76"
-	fifthRelease   = "c3f66b5b25c5f58e886af321266236c3c115d3c0"
-	sixthRelease   = "393c42eb3c62e6c57bb33fb8ffa223f7022b8ed4"
-	seventhRelease = "e7fdcc5ad4bbe63c5ff5ac3d642a984915dee05a"
-	eighthRelease  = "208c4129ac555810811b5fb67c594bcbde263330"
-	ninthRelease   = "1d72492ac272eaa138d6a5f8d0cd3551832614e4"
-)
+// The test of an upgrade builds the last release from the history, so a shallow clone cannot run it. It has a build tag
+// and a make target of its own.
 
 // The releases of the test, by the version that they report.
 const (
-	releaseOld   = "0.1.0-old"    // one of the commits above
-	releaseNew   = "0.10.0-dev"   // this tree
-	releaseNext  = "0.11.0-next"  // this tree, speaking protocol versions 1 to 2
-	releaseLater = "0.12.0-later" // this tree, speaking version 2 only
+	releaseOld   = "0.10.0-last"  // the last release
+	releaseNew   = "0.11.0-dev"   // this tree
+	releaseNext  = "0.12.0-next"  // this tree, speaking protocol versions 1 to 2
+	releaseLater = "0.13.0-later" // this tree, speaking version 2 only
 )
 
 // releaseWait is how long a release may take to build with nothing cached, while the machine does other things.
@@ -55,7 +43,7 @@ type shelf struct {
 }
 
 // stock builds the releases.
-func stock(t *testing.T, commit string) *shelf {
+func stock(t *testing.T) *shelf {
 	t.Helper()
 	s := &shelf{dir: t.TempDir()}
 	s.current = filepath.Join(s.dir, "bin", "paradox")
@@ -70,7 +58,7 @@ func stock(t *testing.T, commit string) *shelf {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.build(t, releaseOld, checkout(t, root, commit))
+	s.build(t, releaseOld, strings.TrimSpace(string(output(t, root, ".ci/released"))))
 	s.build(t, releaseNext, root, "-overlay", speaking(t, root, 1, 2))
 	s.build(t, releaseLater, root, "-overlay", speaking(t, root, 2, 2))
 	return s
@@ -81,8 +69,8 @@ func (s *shelf) build(t *testing.T, release, source string, flags ...string) {
 	t.Helper()
 	began := time.Now()
 	args := slices.Concat([]string{"CGO_ENABLED=0", "go", "build", "-trimpath", "-buildvcs=false", "-ldflags", "-s -w -X main.version=" + release,
-		"-o", filepath.Join(s.dir, release)}, flags, []string{"."})
-	output(t, source, nil, "env", args...)
+		"-o", filepath.Join(s.dir, release)}, flags, []string{"./cmd/paradox"})
+	output(t, source, "env", args...)
 	t.Logf("built %s in %.0f s", release, time.Since(began).Seconds())
 }
 
@@ -99,47 +87,18 @@ func (s *shelf) use(t *testing.T, release string) {
 	_ = os.Remove(fresh) // it is still there if both names were links to one file already
 }
 
-// downgradeFirst makes the old release start as docs/upgrade.md describes for going back. A node's arguments are
-// run --home DIR.
-func (s *shelf) downgradeFirst(t *testing.T) {
-	t.Helper()
-	old, binary := filepath.Join(s.dir, releaseOld), filepath.Join(s.dir, "old-binary")
-	if err := os.Rename(old, binary); err != nil {
-		t.Fatal(err)
-	}
-
-	script := fmt.Appendf(nil, "#!/bin/sh\n%q downgrade --home \"$3\" && exec %q \"$@\"\n",
-		filepath.Join(s.dir, releaseNew), binary)
-	if err := os.WriteFile(old, script, 0o700); err != nil {
-		t.Fatal(err)
-	}
-}
-
 // output runs a program in a directory and returns its output.
-func output(t *testing.T, dir string, input []byte, name string, args ...string) []byte {
+func output(t *testing.T, dir, name string, args ...string) []byte {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), releaseWait)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, name, args...)
 	var out, problems bytes.Buffer
-	cmd.Dir, cmd.Stdin, cmd.Stdout, cmd.Stderr = dir, bytes.NewReader(input), &out, &problems
+	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, &out, &problems
 	if err := cmd.Run(); err != nil {
 		t.Fatalf("%s %s: %v\n%s", name, strings.Join(args, " "), err, problems.Bytes())
 	}
 	return out.Bytes()
-}
-
-// checkout returns a directory with the source of a commit.
-func checkout(t *testing.T, root, commit string) string {
-	t.Helper()
-	err := exec.CommandContext(t.Context(), "git", "-C", root, "cat-file", "-e", commit+"^{commit}").Run()
-	if err != nil {
-		t.Fatalf("this clone has no commit %s, from which the older release is built (%v); "+
-			"get the whole history: git fetch --unshallow", commit, err)
-	}
-	dir := t.TempDir()
-	output(t, dir, output(t, root, nil, "git", "archive", commit), "tar", "x")
-	return dir
 }
 
 // speaking returns an overlay for the go command in which this tree speaks other protocol versions.
@@ -231,18 +190,12 @@ func (w *world) shows(t *testing.T, node int, state client.HealthState, words ..
 // TestUpgrade founds a network with the last release and upgrades it while payments flow: node by node, with one step back. Then one member runs
 // builds of the next protocol version: one that speaks both, and one that has dropped the common one. Nothing that a node acknowledged is lost.
 func TestUpgrade(t *testing.T) {
-	t.Run("the second release", func(t *testing.T) { upgradeFrom(t, secondRelease) })
-	t.Run("the third release, with a window", func(t *testing.T) { upgradeFrom(t, thirdRelease, "--window=2s") })
-	t.Run("the fourth release, with a window", func(t *testing.T) { upgradeFrom(t, fourthRelease, "--window=2s") })
-	t.Run("the fifth release, with a window", func(t *testing.T) { upgradeFrom(t, fifthRelease, "--window=2s") })
-	t.Run("the sixth release, with a window", func(t *testing.T) { upgradeFrom(t, sixthRelease, "--window=2s") })
-	t.Run("the seventh release, with a window", func(t *testing.T) { upgradeFrom(t, seventhRelease, "--window=2s") })
-	t.Run("the eighth release, with a window", func(t *testing.T) { upgradeFrom(t, eighthRelease, "--window=2s") })
-	t.Run("the ninth release", func(t *testing.T) { upgradeFrom(t, ninthRelease) })
+	t.Run("without a window", func(t *testing.T) { upgrade(t) })
+	t.Run("with a window", func(t *testing.T) { upgrade(t, "--window=2s") })
 }
 
-func upgradeFrom(t *testing.T, commit string, flags ...string) {
-	s := stock(t, commit)
+func upgrade(t *testing.T, flags ...string) {
+	s := stock(t)
 	t.Setenv(binaryEnv, s.current)
 	s.use(t, releaseOld)
 	r := dice(t)
@@ -254,9 +207,6 @@ func upgradeFrom(t *testing.T, commit string, flags ...string) {
 	for n := range w.nodes {
 		w.replace(t, s, n, releaseNew)
 		w.goesOn(t, "the upgrade of "+w.nodes[n].Name, w.all()...)
-	}
-	if commit == secondRelease || commit == thirdRelease { // the others have today's layout of the history
-		s.downgradeFirst(t)
 	}
 	w.replace(t, s, 0, releaseOld)
 	w.goesOn(t, "the return of member1 to "+releaseOld, w.all()...)

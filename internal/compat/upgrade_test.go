@@ -7,6 +7,46 @@ import (
 	"testing"
 )
 
+// waitsForFunds is in the status of an uncovered payment once the node has tried to select it.
+const waitsForFunds = `"next":"funds"`
+
+// TestUpgradeWithLivePayments opens what the last release has just stored, so no payment has expired.
+func TestUpgradeWithLivePayments(t *testing.T) {
+	for name, hasWindow := range map[string]bool{"with a window": true, "without": false} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+
+			f := store(t, lastRelease(t), "the last release", hasWindow)
+			f.isLive = true
+			f.open(t, checkout(t))
+		})
+	}
+}
+
+func TestUpgradeKeepsAPendingPayment(t *testing.T) {
+	t.Parallel()
+
+	release := lastRelease(t)
+	current := checkout(t)
+	f := &fixture{dir: t.TempDir()}
+
+	net := startNetwork(t, release, f.dir, "--members 2 --observers 1 --intents 0")
+	payee := f.newWallet(t, release, "payee")
+	net.await(t, "/api/wallets/"+f.newWallet(t, release, "net/you/wallet"), funded)
+
+	id := f.field(t, release, "intent pay 100 TUSD "+payee+" --yes"+wallet, "id")
+	net.await(t, "/api/intents/"+id, waitsForFunds)
+	net.stop(t)
+
+	// The release's commands go on with the nodes of the checkout.
+	net = startNetwork(t, current, f.dir, "--intents 0")
+	net.await(t, "/api/intents/"+id, waitsForFunds)
+	f.paradox(t, release, "wallet deposit 100 TUSD --yes"+wallet)
+	f.paradox(t, release, "intent show "+id+" --wait settled"+wallet)
+	f.paradox(t, release, "receipt verify "+id+wallet)
+	net.stop(t)
+}
+
 // windowFlags give a window that outlasts a restart, and the shortest delays that go with it.
 const windowFlags = "--window 20s --drop-time 100s --withdraw-delay 100s"
 
@@ -21,9 +61,13 @@ type windowStatus struct {
 	}
 }
 
-// continueWindow lets a release confirm payments and stop before their height is due. The checkout must
-// keep the same slices, and settle them in the height that they name.
-func continueWindow(t *testing.T, release, current tree) {
+// TestUpgradeWithinAWindow lets the last release confirm payments and stop before their height is due. The checkout
+// must keep the same slices, and settle them in the height that they name.
+func TestUpgradeWithinAWindow(t *testing.T) {
+	t.Parallel()
+
+	release := lastRelease(t)
+	current := checkout(t)
 	f := &fixture{dir: t.TempDir()}
 	status := func(tr tree, line string) (s windowStatus) {
 		t.Helper()
