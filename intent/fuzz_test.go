@@ -2,6 +2,7 @@ package intent
 
 import (
 	"bytes"
+	"crypto/ed25519"
 	"testing"
 )
 
@@ -128,7 +129,8 @@ func FuzzTexts(f *testing.F) {
 	})
 }
 
-// FuzzVerifySignature requires that all ways to verify a signature agree. The seeds are the crafted signatures on which implementations differ.
+// FuzzVerifySignature requires that the standard library, whose rule is laxer, accepts each valid signature.
+// The seeds are the crafted signatures on which implementations differ.
 func FuzzVerifySignature(f *testing.F) {
 	for _, c := range speccheck(f) {
 		f.Add(unhex(f, c.Public), unhex(f, c.Sig), unhex(f, c.Message))
@@ -138,11 +140,8 @@ func FuzzVerifySignature(f *testing.F) {
 		var sig Signature
 		copy(key[:], public)
 		copy(sig[:], signature)
-		want := VerifySignature(key, msg, sig)
-		for name, verify := range verifiers() {
-			if got := verify(key, msg, sig); got != want {
-				t.Fatalf("key %x, signature %x, message %x: valid %t %s, want %t", key, sig, msg, got, name, want)
-			}
+		if VerifySignature(key, msg, sig) && !ed25519.Verify(key[:], msg, sig[:]) {
+			t.Fatalf("key %x, signature %x, message %x: got valid, want invalid", key, sig, msg)
 		}
 	})
 }

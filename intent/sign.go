@@ -62,12 +62,11 @@ func (s *Signed) Verify(n *Network) error {
 	if err != nil {
 		return err
 	}
-	return s.VerifyText(text, nil)
+	return s.VerifyText(text)
 }
 
-// VerifyText does what Verify does, for callers that have rendered the text already. The cache is not
-// used, and may be nil.
-func (s *Signed) VerifyText(text []byte, _ *KeyCache) error {
+// VerifyText does what Verify does, for callers that have rendered the text already.
+func (s *Signed) VerifyText(text []byte) error {
 	key := s.SigningKey()
 	return s.explain(VerifySignature(key, s.Form.message(key, text), s.Sig))
 }

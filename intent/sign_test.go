@@ -39,24 +39,14 @@ func speccheck(t testing.TB) []speccase {
 func TestSpeccheck(t *testing.T) {
 	for _, c := range speccheck(t) {
 		msg, key, sig := unhex(t, c.Message), Key(unhex(t, c.Public)), Signature(unhex(t, c.Sig))
-		for name, verify := range verifiers() {
-			if got := verify(key, msg, sig); got != c.Strict {
-				t.Errorf("%s, %s: valid %t, want %t", c.Name, name, got, c.Strict)
-			}
+		if got := VerifySignature(key, msg, sig); got != c.Strict {
+			t.Errorf("%s: valid %t, want %t", c.Name, got, c.Strict)
 		}
 	}
 }
 
-// verifiers returns the functions that verify signatures.
-func verifiers() map[string]func(Key, []byte, Signature) bool {
-	return map[string]func(Key, []byte, Signature) bool{
-		"without a cache": VerifySignature,
-		"with a cache":    NewKeyCache(1).VerifySignature,
-	}
-}
-
 // TestKeysOfMixedOrder signs for keys that are the sum of an ordinary one and a point of small order. The equation without a cofactor holds for a few of
-// the messages only, and each way to evaluate it must find the same.
+// the messages only.
 func TestKeysOfMixedOrder(t *testing.T) {
 	priv, ordinary := testKey(1)
 	hash := sha512.Sum512(priv.Seed())
@@ -67,22 +57,15 @@ func TestKeysOfMixedOrder(t *testing.T) {
 	}
 	point, _ := decodePoint(ordinary)
 
-	valid, all := 0, verifiers()
+	valid := 0
 	for i, torsion := range curve.EIGHT_TORSION {
 		var c curve.CompressedEdwardsY
 		c.SetEdwardsPoint(curve.NewEdwardsPoint().Add(point, torsion))
 		for n := range byte(16) {
 			msg := []byte{byte(i), n}
 			sig := signFor(t, secret, Key(c), msg)
-			want := VerifySignature(Key(c), msg, sig)
-			if want {
+			if VerifySignature(Key(c), msg, sig) {
 				valid++
-			}
-
-			for name, verify := range all {
-				if got := verify(Key(c), msg, sig); got != want {
-					t.Errorf("torsion %d, message %d: valid %t %s, want %t", i, n, got, name, want)
-				}
 			}
 		}
 	}
@@ -143,10 +126,8 @@ func TestSmallOrderR(t *testing.T) {
 		if voi.VerifyWithOptions(key[:], msg, sig[:], lax) {
 			held++
 		}
-		for name, verify := range verifiers() {
-			if verify(key, msg, sig) {
-				t.Errorf("R = %s is valid %s, want invalid", r, name)
-			}
+		if VerifySignature(key, msg, sig) {
+			t.Errorf("R = %s is valid, want invalid", r)
 		}
 	}
 
@@ -197,10 +178,8 @@ func TestSmallOrderKeys(t *testing.T) {
 		for _, r := range smallOrder() {
 			var sig Signature
 			copy(sig[:], unhex(t, r))
-			for name, verify := range verifiers() {
-				if verify(k, []byte("anything"), sig) {
-					t.Errorf("the signature with A = %s, R = %s, S = 0 is valid %s, want invalid", s, r, name)
-				}
+			if VerifySignature(k, []byte("anything"), sig) {
+				t.Errorf("the signature with A = %s, R = %s, S = 0 is valid, want invalid", s, r)
 			}
 		}
 	}

@@ -21,8 +21,8 @@ type verified struct {
 }
 
 // NewVerifier returns a verifier that remembers a number of valid intents, at least one. Each takes
-// about 150 bytes beside the intent itself. The first argument is not used.
-func NewVerifier(_, intents int) *Verifier {
+// about 150 bytes beside the intent itself.
+func NewVerifier(intents int) *Verifier {
 	valid, _ := lru.New[uint64, verified](max(1, intents)) // it fails for sizes below one only
 	return &Verifier{seed: maphash.MakeSeed(), valid: valid}
 }
@@ -39,7 +39,7 @@ func (v *Verifier) ByWire(wire []byte) (id ID, s *Signed, ok bool) {
 // Verify checks the signature over the text, as Signed.Verify does, for callers that have rendered the text and hashed it: id must be TextID(text).
 // The intent must have passed Check, and must not change afterwards.
 func (v *Verifier) Verify(id ID, s *Signed, wire, text []byte) error {
-	if err := s.VerifyText(text, nil); err != nil {
+	if err := s.VerifyText(text); err != nil {
 		return err
 	}
 	v.valid.Add(maphash.Bytes(v.seed, wire), verified{id, s})

@@ -13,7 +13,7 @@ func TestVerifier(t *testing.T) {
 	var from Key
 	copy(from[:], priv[ed25519.SeedSize:])
 
-	v := NewVerifier(1, 2)
+	v := NewVerifier(2)
 	sign := func(nonce uint64) (ID, *Signed, []byte) {
 		s, err := Sign(priv, n, Intent{Kind: Pay, From: from, To: &Key{1}, Mint: &n.Mints[0].Mint, Amount: 1, Nonce: nonce, Created: 1_763_800_000, Expires: 1_763_800_060})
 		if err != nil {

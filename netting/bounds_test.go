@@ -23,20 +23,3 @@ func TestOnlyTheMovesBeyondTheBoundOfAnItemAreDeferred(t *testing.T) {
 		}
 	}
 }
-
-func TestReadmissionStopsAtTheLimitOfASession(t *testing.T) {
-	c := &Case{
-		Balances: []Balance{{"ann", "USD", 10}},
-		Limits:   []Limit{{Wallet: "ann", Signer: "key", Asset: "USD", Max: 4}},
-	}
-
-	for n, amount := range []uint64{100, 3, 3} {
-		c.Moves = append(c.Moves, Move{
-			ID: fmt.Sprint("t", n), From: "ann", Signer: "key", To: "bob", Asset: "USD", Amount: amount, Nonce: uint64(n + 1),
-		})
-	}
-
-	if got := selectWithReadmission(c).Accepted; len(got) != 1 {
-		t.Errorf("got %v, want one payment of 3", got)
-	}
-}

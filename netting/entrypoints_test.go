@@ -146,9 +146,9 @@ func keyedOf(c *Case) *Keyed {
 func numberable(c *Case) *Case {
 	d := *c
 	d.Floors, d.Used, d.Moves, d.Balances = nil, nil, nil, nil
-	ids, items, open := map[string]bool{}, map[string]bool{}, map[walletAsset]bool{}
+	ids, items, open := map[string]bool{}, map[string]bool{}, map[account]bool{}
 	for _, b := range c.Balances {
-		if a := (walletAsset{b.Wallet, b.Asset}); !open[a] {
+		if a := (account{b.Wallet, b.Asset}); !open[a] {
 			open[a] = true
 			d.Balances = append(d.Balances, b)
 		}

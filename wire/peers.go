@@ -42,11 +42,6 @@ func (p *Peer) FullAddress() string {
 	return p.Address + "/p2p/" + p.ID
 }
 
-// Whole is another name for [Peer.FullAddress].
-//
-// Deprecated: Use [Peer.FullAddress].
-func (p *Peer) Whole() string { return p.FullAddress() }
-
 // Versions is a range of versions of the node protocol.
 type Versions struct {
 	Min uint32 `json:"min"`

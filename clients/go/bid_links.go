@@ -186,7 +186,7 @@ func signBy(n *intent.Network, i *intent.Intent, sign func(string) (intent.Signa
 func formOf(key intent.Key, text string, sig intent.Signature) (intent.Form, error) {
 	for _, form := range []intent.Form{intent.PlainText, intent.Offchain} {
 		s := intent.Signed{Intent: intent.Intent{From: key}, Sig: sig, Form: form}
-		if s.VerifyText([]byte(text), nil) == nil {
+		if s.VerifyText([]byte(text)) == nil {
 			return form, nil
 		}
 	}

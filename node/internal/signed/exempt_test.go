@@ -15,7 +15,6 @@ var exempt = map[string]string{
 	`cli/internal/clearing\.\w+`:                      computes,
 	`cli/internal/execkey\.Key`:                       computes,
 	`clients/go/peers\.Peers`:                         computes,
-	`intent\.KeyCache`:                                computes,
 	`leader\.SecretKey`:                               computes,
 	`ledger\.(Tree|batchEvaluation|lattice)`:          computes,
 	`netting\.Engine`:                                 computes,

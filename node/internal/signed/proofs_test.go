@@ -103,7 +103,7 @@ func intentForms(t *testing.T) []form {
 	var wires, texts [][]byte
 	var list []*intent.Signed
 
-	cache := intent.NewVerifier(0, len(v.Valid))
+	cache := intent.NewVerifier(len(v.Valid))
 	shapes := map[string]bool{}
 	for _, sample := range v.Valid {
 		wire := unhex(sample.Wire)

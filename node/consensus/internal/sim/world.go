@@ -114,7 +114,7 @@ func Run(ctx context.Context, s Scenario, cfg Config) Result {
 	w := &world{
 		Config: cfg, dice: dice{rand.New(rand.NewPCG(s.Seed, 2))}, ctx: ctx, scenario: &s, end: s.End(),
 		trace: sha256.New(), result: Result{Reached: map[string]int{}, SliceTimes: map[int][]time.Duration{}},
-		metrics: metrics.New(), verifier: intent.NewVerifier(0, 1024), proposed: map[ledger.Instance]time.Duration{},
+		metrics: metrics.New(), verifier: intent.NewVerifier(1024), proposed: map[ledger.Instance]time.Duration{},
 	}
 	w.run()
 
