@@ -25,6 +25,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/retention"
 	"github.com/phantom-paradox/paradox/storage"
 	"github.com/phantom-paradox/paradox/storage/pinning"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // What the graph needs between its parts: adapters, and values that several parts take from the settings or the network file.
@@ -147,7 +148,7 @@ func blockReaderOf(ipfs *storage.IPFS) api.BlockReader {
 	return func(ctx context.Context, id cid.Cid) ([]byte, error) {
 		data, err := ipfs.Get(ctx, id)
 		if errors.Is(err, storage.ErrNotFound) || errors.Is(err, storage.ErrBadCID) {
-			return nil, api.ErrNotFound
+			return nil, wire.ErrNotFound
 		}
 		return data, err
 	}

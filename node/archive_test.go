@@ -14,9 +14,9 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/api"
 	"github.com/phantom-paradox/paradox/node/retention"
 	"github.com/phantom-paradox/paradox/storage"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 const (
@@ -104,8 +104,8 @@ func TestAPrunedMemberLeadsToAnArchive(t *testing.T) {
 	c, h := memberWithHistory(t)
 	member := c.nodes[0]
 	_, err := member.backend.Intent(t.Context(), intent.ID{1})
-	if _, hint := errors.AsType[*api.NotKeptError](err); hint || !errors.Is(err, api.ErrNotFound) {
-		t.Errorf("an unknown intent while all heights are kept: got %v, want %v", err, api.ErrNotFound)
+	if _, hint := errors.AsType[*wire.NotKeptError](err); hint || !errors.Is(err, wire.ErrNotFound) {
+		t.Errorf("an unknown intent while all heights are kept: got %v, want %v", err, wire.ErrNotFound)
 	}
 
 	c.newcomer()
@@ -118,11 +118,11 @@ func TestAPrunedMemberLeadsToAnArchive(t *testing.T) {
 	c.wait("the member knows the archive", func() bool { return len(member.archives.URLs()) > 0 })
 
 	_, err = member.backend.Round(t.Context(), 1)
-	if got, ok := errors.AsType[*api.PrunedError](err); !ok || !slices.Equal(got.Archives, want) {
+	if got, ok := errors.AsType[*wire.PrunedError](err); !ok || !slices.Equal(got.Archives, want) {
 		t.Errorf("a deleted height: got %#v, want the archives %v", err, want)
 	}
 	_, err = member.backend.Intent(t.Context(), intent.ID{1})
-	if got, ok := errors.AsType[*api.NotKeptError](err); !ok || got.First != firstKept || !slices.Equal(got.Archives, want) {
+	if got, ok := errors.AsType[*wire.NotKeptError](err); !ok || got.First != firstKept || !slices.Equal(got.Archives, want) {
 		t.Errorf("an unknown intent: got %#v, want height %d and the archives %v", err, firstKept, want)
 	}
 

@@ -18,10 +18,10 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/api"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
 	"github.com/phantom-paradox/paradox/node/keys"
 	"github.com/phantom-paradox/paradox/node/outcome"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // dial makes a client of a node's API.
@@ -86,7 +86,7 @@ func (c *cluster) sign(w *testWallet, i intent.Intent) *intent.Signed {
 }
 
 // verifyProof believes a node nothing: the network file alone decides.
-func (c *cluster) verifyProof(p *api.Proof) {
+func (c *cluster) verifyProof(p *wire.Proof) {
 	c.t.Helper()
 	cert := &ledger.Certificate{Body: p.HeaderBody, View: p.Certificate.View}
 	for _, s := range p.Certificate.Signatures {
@@ -134,11 +134,11 @@ func TestTheAPIServesReceipts(t *testing.T) {
 	}
 
 	for _, id := range ids {
-		s := read[api.IntentStatus](c, 0, "/api/intents/"+id.String())
-		if s.State != api.Settled || s.ID != id || len(s.Settled.Transactions) == 0 || s.Settled.Slot == 0 || s.Received == 0 || s.Accepted.Proof == nil {
+		s := read[wire.IntentStatus](c, 0, "/api/intents/"+id.String())
+		if s.State != wire.Settled || s.ID != id || len(s.Settled.Transactions) == 0 || s.Settled.Slot == 0 || s.Received == 0 || s.Accepted.Proof == nil {
 			t.Fatalf("got %+v, want intent %s settled, with its transactions, their slot, a time and a proof", s, id)
 		}
-		if p := s.Progress; p == nil || p.Step != api.StepFinal || p.Next != "" || p.Height != s.Accepted.Height || p.Applied != p.Chunks {
+		if p := s.Progress; p == nil || p.Step != wire.StepFinal || p.Next != "" || p.Height != s.Accepted.Height || p.Applied != p.Chunks {
 			t.Errorf("the progress of a settled intent: got %+v, want the last step of height %d", p, s.Accepted.Height)
 		}
 
@@ -146,7 +146,7 @@ func TestTheAPIServesReceipts(t *testing.T) {
 			t.Fatalf("%v: got %s, want no error and %v", err, s.Intent, id)
 		}
 		c.verifyProof(s.Accepted.Proof)
-		c.verifyProof(read[api.Proof](c, 0, fmt.Sprintf("/api/rounds/%d/proof/%s", s.Accepted.Height, id)))
+		c.verifyProof(read[wire.Proof](c, 0, fmt.Sprintf("/api/rounds/%d/proof/%s", s.Accepted.Height, id)))
 	}
 
 	again, err := cl.Submit(ctx, []*intent.Signed{c.pay(&testWallet{Key: a.Key, Public: a.Public}, b, 1000)})
@@ -158,10 +158,10 @@ func TestTheAPIServesReceipts(t *testing.T) {
 		return err == nil && s.State == client.Pending && s.Pending != nil && s.Pending.Code == intent.Uncovered && strings.HasPrefix(s.Pending.Detail, "needs ")
 	})
 
-	waits := read[api.IntentStatus](c, 0, "/api/intents/"+poor[0].String()+"?members=true").Progress
-	if waits == nil || waits.Step != api.StepHeld || waits.Next != api.NextFunds || waits.Height != 4 || waits.Funds == nil || waits.Funds.Has != 2970 || waits.Funds.Needs <= 900_000_000 {
+	waits := read[wire.IntentStatus](c, 0, "/api/intents/"+poor[0].String()+"?members=true").Progress
+	if waits == nil || waits.Step != wire.StepHeld || waits.Next != wire.NextFunds || waits.Height != 4 || waits.Funds == nil || waits.Funds.Has != 2970 || waits.Funds.Needs <= 900_000_000 {
 		t.Errorf("the progress of an intent without cover: got %+v, want it to wait for funds, with what it needs and the wallet has", waits)
-	} else if want := (api.Holders{Held: 1, Answered: 1, Members: 1}); *waits.Members != want {
+	} else if want := (wire.Holders{Held: 1, Answered: 1, Members: 1}); *waits.Members != want {
 		t.Errorf("members that have the intent: got %+v, want %+v", *waits.Members, want)
 	}
 	if _, err := cl.Intent(ctx, intent.ID{1}); !errors.Is(err, client.ErrUnknown) {
@@ -176,7 +176,7 @@ func TestTheAPIServesReceipts(t *testing.T) {
 		t.Errorf("got nonces %+v, %v, want next 5, floor 3", n, err)
 	}
 	c.history(a, b, ids)
-	if got := read[api.Wallet](c, 0, "/api/wallets/"+b.Public.String()); len(got.Pending) != 1 || got.Pending[0] != poor[0] {
+	if got := read[wire.Wallet](c, 0, "/api/wallets/"+b.Public.String()); len(got.Pending) != 1 || got.Pending[0] != poor[0] {
 		t.Errorf("pending: got %v, want %v", got.Pending, poor)
 	}
 }
@@ -195,21 +195,21 @@ func idIn(t *testing.T, c *cluster, s *intent.Signed) intent.ID {
 func (c *cluster) history(w, other *testWallet, ids []intent.ID) {
 	c.t.Helper()
 	var events []string
-	paid := map[api.Direction][]intent.ID{}
+	paid := map[wire.Direction][]intent.ID{}
 	after := ""
 	for range 10 {
-		p := read[api.History](c, 0, "/api/wallets/"+w.Public.String()+"/history?limit=2&after="+after)
+		p := read[wire.History](c, 0, "/api/wallets/"+w.Public.String()+"/history?limit=2&after="+after)
 		for _, h := range p.History {
 			if h.Type == "event" {
 				events = append(events, h.Event)
 				continue
 			}
 
-			want := map[api.Direction]api.Decimal{api.Outward: 1000, api.Inward: 10}[h.Direction]
+			want := map[wire.Direction]wire.Decimal{wire.Outward: 1000, wire.Inward: 10}[h.Direction]
 			if h.Kind != intent.Pay || h.Height == 0 || h.Counterparty == nil || *h.Counterparty != other.Public || h.Amount == nil || *h.Amount != want {
 				c.t.Errorf("got %+v, want a payment of %d base units with %s", h, want, other.Public)
 			}
-			if h.State != api.Settled || h.Time == 0 || h.Balance == nil {
+			if h.State != wire.Settled || h.Time == 0 || h.Balance == nil {
 				c.t.Errorf("got %+v, want a settled payment with its time and the balance after it", h)
 			}
 			paid[h.Direction] = append(paid[h.Direction], *h.ID)
@@ -223,11 +223,11 @@ func (c *cluster) history(w, other *testWallet, ids []intent.ID) {
 		c.t.Errorf("got events %s, want %s", got, want)
 	}
 
-	now := read[api.Wallet](c, 0, "/api/wallets/"+w.Public.String()).Entries[0].Balance
+	now := read[wire.Wallet](c, 0, "/api/wallets/"+w.Public.String()).Entries[0].Balance
 
 	for filter, want := range map[string]int{"direction=in": 4, "direction=out": 3, "kind=deposit": 1, "with=" + other.Public.String(): 6, "with=" + w.Public.String(): 0,
 		"direction=in&kind=pay": 3, "until=1": 0, "since=1": 8} {
-		got := read[api.History](c, 0, "/api/wallets/"+w.Public.String()+"/history?"+filter)
+		got := read[wire.History](c, 0, "/api/wallets/"+w.Public.String()+"/history?"+filter)
 		if len(got.History) != want {
 			c.t.Errorf("history?%s: got %d entries, want %d", filter, len(got.History), want)
 		}
@@ -235,7 +235,7 @@ func (c *cluster) history(w, other *testWallet, ids []intent.ID) {
 			c.t.Errorf("the newest entry has the balance %d, want the wallet's own, %d", *got.History[0].Balance, now)
 		}
 	}
-	for direction, want := range map[api.Direction][]intent.ID{api.Outward: {ids[4], ids[2], ids[0]}, api.Inward: {ids[5], ids[3], ids[1]}} {
+	for direction, want := range map[wire.Direction][]intent.ID{wire.Outward: {ids[4], ids[2], ids[0]}, wire.Inward: {ids[5], ids[3], ids[1]}} {
 		if got := paid[direction]; !slices.Equal(got, want) {
 			c.t.Errorf("history, %s: got %v, want %v", direction, got, want)
 		}
@@ -249,15 +249,15 @@ func TestTheAPIShowsRoundsAndBatches(t *testing.T) {
 	c.seen()
 	cl := c.dial(0)
 	ctx := t.Context()
-	events := make(chan api.RoundEvent, 16)
+	events := make(chan wire.RoundEvent, 16)
 	reading, stop := context.WithCancel(ctx)
 	done := make(chan struct{})
 
 	go func() {
 		defer close(done)
 		_ = cl.Events(reading, func(name string, data []byte) bool {
-			var e api.RoundEvent
-			if kind := api.EventKind(name); (kind == api.EventRound || kind == api.EventSettled) && json.Unmarshal(data, &e) == nil {
+			var e wire.RoundEvent
+			if kind := wire.EventKind(name); (kind == wire.EventRound || kind == wire.EventSettled) && json.Unmarshal(data, &e) == nil {
 				events <- e
 			}
 			return true
@@ -297,10 +297,10 @@ func listening(n *running) bool {
 }
 
 // rounds reads the list of rounds on two pages, and expects every height up to top on them.
-func (c *cluster) rounds(top uint64) []api.Round {
+func (c *cluster) rounds(top uint64) []wire.Round {
 	c.t.Helper()
-	first := read[api.Rounds](c, 0, "/api/rounds?limit=2")
-	rest := read[api.Rounds](c, 0, "/api/rounds?limit=200&after="+first.Next)
+	first := read[wire.Rounds](c, 0, "/api/rounds?limit=2")
+	rest := read[wire.Rounds](c, 0, "/api/rounds?limit=200&after="+first.Next)
 	all := append(first.Rounds, rest.Rounds...)
 	if len(all) != int(top) || rest.Next != "" {
 		c.t.Fatalf("got %d rounds and %q behind them, want all %d on two pages", len(all), rest.Next, top)
@@ -320,8 +320,8 @@ func (c *cluster) rounds(top uint64) []api.Round {
 // batch reads a batch both ways.
 func (c *cluster) batch(cl *client.Client, cid string) {
 	c.t.Helper()
-	one := read[api.Batch](c, 0, "/api/batches/"+cid+"?limit=1")
-	two := read[api.Batch](c, 0, "/api/batches/"+cid+"?limit=1&after="+one.Next)
+	one := read[wire.Batch](c, 0, "/api/batches/"+cid+"?limit=1")
+	two := read[wire.Batch](c, 0, "/api/batches/"+cid+"?limit=1&after="+one.Next)
 	if one.CID != cid || one.Count != 2 || one.Previous == nil {
 		c.t.Errorf("got batch %+v, want %s of 2 intents, with the one before it", one, cid)
 	}
@@ -373,7 +373,7 @@ func TestTheAPIShowsEveryEventOfTheVault(t *testing.T) {
 	kinds := map[string]bool{}
 
 	for pages := 0; pages == 0 || after != ""; pages++ {
-		page := read[api.VaultEvents](c, 0, "/api/vault/events?limit=2&after="+after)
+		page := read[wire.VaultEvents](c, 0, "/api/vault/events?limit=2&after="+after)
 		for _, v := range page.Events {
 			e, err := ledger.ParseEvent(v.Event)
 			if err != nil || uint64(v.Number) != cut.Number+1 || e.Slot != v.Slot {
@@ -407,7 +407,7 @@ func TestTheAPIShowsItemsAndAsks(t *testing.T) {
 	askID := c.hand(cl, ask)[0]
 	for path, want := range map[string]int{"": 1, "?item=" + item: 1, "?issuer=" + maker.Public.String(): 1, "?mint=" + mint.String(): 1, "?issuer=" + buyer.Public.String(): 0,
 		"?item=x": 0, "?after=" + askID.String(): 0} {
-		if got := read[api.Asks](c, 0, "/api/asks"+path); len(got.Asks) != want {
+		if got := read[wire.Asks](c, 0, "/api/asks"+path); len(got.Asks) != want {
 			t.Errorf("asks%s: got %+v, want %d", path, got, want)
 		}
 	}
@@ -415,7 +415,7 @@ func TestTheAPIShowsItemsAndAsks(t *testing.T) {
 	c.settled(c.hand(cl, c.sign(buyer, intent.Intent{Kind: intent.Buy, Mint: &mint, Amount: 5000, Fee: intent.Fee(5000, c.file.FeeBps), Ask: &askID})))
 	c.agreed(2)
 	for _, path := range []string{maker.Public.String() + "%2Fsword", item} {
-		got := read[api.Item](c, 0, "/api/items/"+path)
+		got := read[wire.Item](c, 0, "/api/items/"+path)
 		if got.Owner != buyer.Public || got.Issuer != maker.Public {
 			t.Errorf("got item %+v, want it made by %s and owned by %s", got, maker.Public, buyer.Public)
 		}
@@ -424,10 +424,10 @@ func TestTheAPIShowsItemsAndAsks(t *testing.T) {
 		}
 	}
 
-	if w := read[api.Wallet](c, 0, "/api/wallets/"+buyer.Public.String()); len(w.Items) != 1 || w.Items[0] != item || len(w.Pending) != 0 {
+	if w := read[wire.Wallet](c, 0, "/api/wallets/"+buyer.Public.String()); len(w.Items) != 1 || w.Items[0] != item || len(w.Pending) != 0 {
 		t.Errorf("got %+v, want one item, %v, and nothing pending", w, item)
 	}
-	if got := read[api.Asks](c, 0, "/api/asks"); len(got.Asks) != 0 {
+	if got := read[wire.Asks](c, 0, "/api/asks"); len(got.Asks) != 0 {
 		t.Errorf("got %+v, want 0 asks", got)
 	}
 }
@@ -447,9 +447,9 @@ func TestTheAPIListsAsksByPrice(t *testing.T) {
 	}
 
 	var got []intent.ID
-	page := &api.Asks{}
+	page := &wire.Asks{}
 	for range 3 {
-		page = read[api.Asks](c, 0, "/api/asks?order=price&limit=2&item="+item+"&mint="+mint.String()+"&after="+page.Next)
+		page = read[wire.Asks](c, 0, "/api/asks?order=price&limit=2&item="+item+"&mint="+mint.String()+"&after="+page.Next)
 		for _, ask := range page.Asks {
 			got = append(got, ask.ID)
 		}
@@ -467,21 +467,21 @@ func TestTheAPIShowsWhatIsRevocable(t *testing.T) {
 	cl := c.dial(0)
 	c.vault.Refuse(true)
 	id := c.hand(cl, c.pay(a, b, 1000))[0]
-	var got *api.IntentStatus
+	var got *wire.IntentStatus
 	c.wait("the intent is accepted", func() bool {
-		got = read[api.IntentStatus](c, 0, "/api/intents/"+id.String())
-		return got.State == api.Accepted
+		got = read[wire.IntentStatus](c, 0, "/api/intents/"+id.String())
+		return got.State == wire.Accepted
 	})
 
-	if p := got.Progress; p == nil || p.Step != api.StepDecided || p.Next != api.NextSettlement || p.Height != 1 {
+	if p := got.Progress; p == nil || p.Step != wire.StepDecided || p.Next != wire.NextSettlement || p.Height != 1 {
 		t.Errorf("the progress of a decided intent: got %+v, want it to wait for the settlement of height 1", p)
 	}
 	c.verifyProof(got.Accepted.Proof)
-	s := read[api.Status](c, 0, "/api/status")
+	s := read[wire.Status](c, 0, "/api/status")
 	if s.Height != 1 || s.Chain.Height != 0 {
 		t.Errorf("got %+v, want height 1 and height 0", s)
 	}
-	if r := read[api.Round](c, 0, "/api/rounds/1"); r.Settlement.State != "waiting" {
+	if r := read[wire.Round](c, 0, "/api/rounds/1"); r.Settlement.State != "waiting" {
 		t.Errorf("got %+v, want state \"waiting\"", r)
 	}
 
@@ -489,8 +489,8 @@ func TestTheAPIShowsWhatIsRevocable(t *testing.T) {
 	c.vault.Drop(1, intent.Hash(before.Digest))
 	c.vault.Resume()
 	c.settled([]intent.ID{id})
-	got = read[api.IntentStatus](c, 0, "/api/intents/"+id.String())
-	if h := got.Accepted.Proof.Header; got.State != api.Settled || h.Generation != 1 || before.Generation != 0 {
+	got = read[wire.IntentStatus](c, 0, "/api/intents/"+id.String())
+	if h := got.Accepted.Proof.Header; got.State != wire.Settled || h.Generation != 1 || before.Generation != 0 {
 		t.Errorf("got %+v, want the intent settled in generation 1, as generation 0 was dropped", got)
 	}
 	c.verifyProof(got.Accepted.Proof)
@@ -515,14 +515,14 @@ func TestHealthSaysWhatIsWrong(t *testing.T) {
 	events, end := c.nodes[0].backend.Subscribe()
 	defer end()
 	c.start(1)
-	told := map[api.EventKind]bool{}
+	told := map[wire.EventKind]bool{}
 	c.wait("a peer and a better health are told", func() bool {
 		for {
 			select {
 			case e := <-events:
 				told[e.Kind] = true
 			default:
-				return told[api.EventPeer] && told[api.EventHealth]
+				return told[wire.EventPeer] && told[wire.EventHealth]
 			}
 		}
 	})
@@ -531,11 +531,11 @@ func TestHealthSaysWhatIsWrong(t *testing.T) {
 		h, err := cl.Health(t.Context())
 		return err == nil && h.Status == client.Healthy
 	})
-	p := read[api.Peers](c, 0, "/api/peers")
+	p := read[wire.Peers](c, 0, "/api/peers")
 	if len(p.Peers) != 1 || p.Peers[0].Member != "m1" || len(p.Addresses) == 0 {
 		t.Errorf("got %+v, want one peer, the member m1, and addresses of the node", p)
 	}
-	n := read[api.Network](c, 0, "/api/network")
+	n := read[wire.Network](c, 0, "/api/network")
 	if n.Hash != c.file.Hash() || len(n.Members) != 2 || len(n.Bootstrap) == 0 || n.Chain.WithdrawDelay == 0 {
 		t.Errorf("got %+v, want network %s with 2 members, bootstrap peers and a delay of withdrawals", n, c.file.Hash())
 	}
@@ -543,7 +543,7 @@ func TestHealthSaysWhatIsWrong(t *testing.T) {
 		t.Errorf("got the bootstrap peers %v, want each once: the network file has the node's own address too", n.Bootstrap)
 	}
 
-	if st := read[api.Stats](c, 0, "/api/stats"); st.Disk.Used == 0 || st.Totals["paradox_http_requests_total"] == 0 {
+	if st := read[wire.Stats](c, 0, "/api/stats"); st.Disk.Used == 0 || st.Totals["paradox_http_requests_total"] == 0 {
 		t.Errorf("got %+v, want space used and requests counted", st)
 	}
 	for addr, paths := range map[string][]string{c.nodes[0].admin.Addr().String(): {"/debug/pprof/", "/metrics"}, c.nodes[0].api.Addr().String(): {"/", "/metrics", "/readyz"}} {

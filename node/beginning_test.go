@@ -13,9 +13,9 @@ import (
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/api"
 	"github.com/phantom-paradox/paradox/node/archive"
 	"github.com/phantom-paradox/paradox/node/snapshot"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 const (
@@ -138,9 +138,9 @@ func TestANewObserverBeginsNearTheEnd(t *testing.T) {
 	}
 
 	w.wait("it has all events of the vault", func() bool { return n.watcher.LogStart() == 0 })
-	own, err := n.backend.VaultEvents(t.Context(), api.Page{Limit: 100})
+	own, err := n.backend.VaultEvents(t.Context(), wire.Page{Limit: 100})
 	w.must(err)
-	others, err := w.nodes[0].backend.VaultEvents(t.Context(), api.Page{Limit: 100})
+	others, err := w.nodes[0].backend.VaultEvents(t.Context(), wire.Page{Limit: 100})
 	w.must(err)
 	for i := range others.Events {
 		others.Events[i].Unverified = true // The new node has them from the member.

@@ -21,7 +21,6 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/api"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/node/retention"
@@ -136,7 +135,7 @@ func (v *victim) settleLarge() {
 
 	top := v.agreed(1).Height
 	round := fmt.Sprint("/api/rounds/", top)
-	batch := "/api/batches/" + read[api.Round](v.cluster, 0, round).Header.Batch
+	batch := "/api/batches/" + read[wire.Round](v.cluster, 0, round).Header.Batch
 
 	for _, path := range []string{
 		round, round + "/chunks", round + "/wallets/" + v.b.Public.String(), batch,
@@ -391,7 +390,7 @@ func TestHealthNamesADamagedHeightUntilItIsPruned(t *testing.T) {
 	v.halt(0)
 	v.damage(nil, "data/db/*.vlog", harms()["a deletion"])
 	v.recover()
-	v.waitForCheck(0, "damage", api.Degraded, "whose records are damaged")
+	v.waitForCheck(0, "damage", wire.Degraded, "whose records are damaged")
 	v.wait("the node has its state", func() bool { return v.nodes[0].status.Status().State != nil })
 	v.wantTrueAnswers("without the value log")
 
@@ -433,12 +432,12 @@ func TestHealthShowsAPrunerWhileItFails(t *testing.T) {
 
 	n := c.nodes[0]
 	n.pruner.SetLimits(retention.Limits{Heights: 8})
-	c.waitForCheck(0, "jobs", api.Degraded, "deleting old heights has failed")
+	c.waitForCheck(0, "jobs", wire.Degraded, "deleting old heights has failed")
 
 	broken.Store(false)
 	n.pruner.SetLimits(retention.Limits{Heights: 8})
 	c.wait("the check has ended", func() bool {
 		h, err := n.backend.Health(t.Context())
-		return err == nil && !slices.ContainsFunc(h.Checks, func(k api.Check) bool { return k.Name == "jobs" })
+		return err == nil && !slices.ContainsFunc(h.Checks, func(k wire.Check) bool { return k.Name == "jobs" })
 	})
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/rpctest"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/node/api"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // onModel is a cluster of one member whose vault is on a model of Solana behind so many endpoints.
@@ -101,7 +101,7 @@ func TestALyingEndpoint(t *testing.T) {
 			return false
 		}
 		for _, x := range health.Checks {
-			if x.Name == "chain" && x.Status == api.Degraded && strings.Contains(x.Detail, "RPC endpoint 1 contradicts the others") {
+			if x.Name == "chain" && x.Status == wire.Degraded && strings.Contains(x.Detail, "RPC endpoint 1 contradicts the others") {
 				return true
 			}
 		}

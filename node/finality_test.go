@@ -13,10 +13,10 @@ import (
 	"github.com/phantom-paradox/paradox/leader"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/api"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
 	"github.com/phantom-paradox/paradox/node/outcome"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // answerOf returns the state of an intent that a node's API reports, with the code of its reason. The
@@ -25,7 +25,7 @@ func (c *cluster) answerOf(i int, id intent.ID) (outcome.State, intent.Code) {
 	c.t.Helper()
 	s, err := c.nodes[i].backend.Intent(c.t.Context(), id)
 	switch {
-	case errors.Is(err, api.ErrNotFound), errors.As(err, new(*api.PrunedError)):
+	case errors.Is(err, wire.ErrNotFound), errors.As(err, new(*wire.PrunedError)):
 		return "", ""
 	case err != nil:
 		c.t.Fatalf("node %d, intent %s: %v", i, id, err)
@@ -75,10 +75,10 @@ func TestAPaymentDecidedDuringARestartIsNotDropped(t *testing.T) {
 	c.engine = nil
 	c.wait("it has an answer", func() bool {
 		state, code := c.answerOf(last, id)
-		if state == api.Dropped {
+		if state == wire.Dropped {
 			t.Fatalf("got %s with %s for a decided payment, want it pending or accepted", state, code)
 		}
-		return code == intent.Expired || state == api.Accepted
+		return code == intent.Expired || state == wire.Accepted
 	})
 
 	c.vault.Refuse(false)
@@ -110,8 +110,8 @@ func TestAPaymentIsNotDroppedForAnEventThatTheLeaderLacks(t *testing.T) {
 	c.vault.Delegate(mint, 1, ledger.Delegation{Key: signer})
 	c.wait("the observer has seen the revocation", func() bool { return seen() > before })
 	c.take(1, c.pay(b, a, 1<<40)) // it wakes the observer when the cut is old enough
-	if got := c.awaitCode(1, id, intent.UnknownSession); got != api.Pending {
-		t.Fatalf("the observer: got %s, want %s", got, api.Pending)
+	if got := c.awaitCode(1, id, intent.UnknownSession); got != wire.Pending {
+		t.Fatalf("the observer: got %s, want %s", got, wire.Pending)
 	}
 
 	member.SetErr(nil)
@@ -133,7 +133,7 @@ func TestAnExpiredIntentIsDroppedOnAQuietNetwork(t *testing.T) {
 	id := w.take(1, unfunded)[0]
 	w.wait("it is dropped", func() bool {
 		state, _ := w.answerOf(1, id)
-		return state == api.Dropped
+		return state == wire.Dropped
 	})
 	if got := w.agreed(1).State.Time(); got < unfunded.Expires {
 		t.Errorf("got the settled time %d, want at least the expiry, %d", got, unfunded.Expires)
@@ -315,7 +315,7 @@ func (o *ordeal) listen() {
 
 // note checks an answer against the first final one.
 func (o *ordeal) note(i int, id intent.ID, state outcome.State) {
-	if state != api.Settled && state != api.Dropped {
+	if state != wire.Settled && state != wire.Dropped {
 		return
 	}
 	if first, ok := o.final[id]; ok && first != state {
@@ -351,7 +351,7 @@ func (o *ordeal) finish() {
 		count[state]++
 	}
 	o.t.Logf("%d intents in %d heights: %v", len(o.ids), o.agreed(1).Height, count)
-	if count[api.Dropped] == 0 {
+	if count[wire.Dropped] == 0 {
 		o.t.Errorf("got the final answers %v, want some dropped", count)
 	}
 }

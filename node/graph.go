@@ -54,6 +54,7 @@ import (
 	"github.com/phantom-paradox/paradox/p2p"
 	"github.com/phantom-paradox/paradox/storage"
 	"github.com/phantom-paradox/paradox/storage/pinning"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // The graph of a node, from its first part to its last. It has six layers. Each takes the layers below it as they are, adds its parts, and changes
@@ -624,7 +625,7 @@ func callWebhook(r rounds, b *backend.Backend) error {
 			if s := r.status.Status(); s.Opening != nil {
 				return s.Height, nil
 			}
-			return 0, api.ErrNotReady
+			return 0, wire.ErrNotReady
 		},
 		Movements: b.Movements, Logger: r.log.With("part", "webhook")})
 	if err != nil {
@@ -640,7 +641,7 @@ func serve(r rounds) (*backend.Backend, error) {
 		File: r.cfg.File, Settings: r.cfg.Settings, Keys: r.cfg.Keys, Self: r.self, Version: r.cfg.Version,
 		Started: r.started, Clock: r.clock.Now, Guard: r.clock,
 		Logger: r.log, LogLevel: r.cfg.LogLevel, Metrics: r.metrics,
-		Engine: r.status, Retire: r.engine.Retire, HeightEvents: r.heights, Events: events.New[api.Event](),
+		Engine: r.status, Retire: r.engine.Retire, HeightEvents: r.heights, Events: events.New[wire.Event](),
 		Vault: r.vault, Settler: r.settler, Watcher: r.watcher, RPC: r.rpc,
 		Store: r.store, Records: r.records, IPFS: r.ipfs, Blocks: r.blocks, Pinner: r.pinner, Pruner: r.pruner, Archives: r.archives, Snapshots: r.publisher,
 		Pool: r.pool, Admitter: r.admitter, Exchange: r.exchange, SuccessionSyncer: r.successionSyncer, Host: r.host, ConnectedToQuorum: r.peers.ConnectedToQuorum, PeerHolders: r.peers.Holders,

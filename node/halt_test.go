@@ -7,9 +7,9 @@ import (
 	"github.com/phantom-paradox/paradox/agreement"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/api"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/records"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // A node that stopped voting for a reason that a person must judge is silent after a restart too, reports the reason and the remedy, and
@@ -34,7 +34,7 @@ func TestAHaltOutlastsARestart(t *testing.T) {
 		}
 
 		for _, k := range h.Checks {
-			if k.Name == "voting" && k.Status == api.Unhealthy && strings.Contains(k.Detail, "has contradicted itself") && strings.Contains(k.Remedy, "paradox resume") {
+			if k.Name == "voting" && k.Status == wire.Unhealthy && strings.Contains(k.Detail, "has contradicted itself") && strings.Contains(k.Remedy, "paradox resume") {
 				return true
 			}
 		}
@@ -72,7 +72,7 @@ func TestTwinsSayThatTheyAreTwo(t *testing.T) {
 			}
 
 			for _, k := range h.Checks {
-				if k.Name == "evidence" && k.Status == api.Unhealthy && strings.Contains(k.Remedy, "Stop one of the two") {
+				if k.Name == "evidence" && k.Status == wire.Unhealthy && strings.Contains(k.Remedy, "Stop one of the two") {
 					return true
 				}
 			}

@@ -15,9 +15,9 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/netting"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/api"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
 	"github.com/phantom-paradox/paradox/node/gossip"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // TestEventsFromPeers: a node gets the vault's events of another over sync/1, from any number on, and none that are not there.
@@ -223,7 +223,7 @@ func (c *cluster) hasPast(cl *client.Client, wallet intent.Key, had uint64) {
 		if height == 0 {
 			continue
 		}
-		s, err := c.nodes[0].backend.Statement(c.t.Context(), uint64(height), wallet, api.Page{Limit: 50})
+		s, err := c.nodes[0].backend.Statement(c.t.Context(), uint64(height), wallet, wire.Page{Limit: 50})
 		if err != nil || len(s.Balances) != 1 || uint64(s.Balances[0].Closing) != closing {
 			c.t.Errorf("height %d: got the statement %+v, %v, want one that ends with %d", height, s, err, closing)
 		}

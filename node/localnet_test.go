@@ -18,10 +18,10 @@ import (
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/api"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/outcome"
 	"github.com/phantom-paradox/paradox/node/records"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // onChain is a cluster that settles on a model of Solana in this process: watcher, settler and vault are the real ones.
@@ -192,10 +192,10 @@ func (w *onChain) certify(rec *records.Round) {
 }
 
 // state is what the API of a node says of an intent.
-func (w *onChain) state(i int, id intent.ID) *api.IntentStatus {
+func (w *onChain) state(i int, id intent.ID) *wire.IntentStatus {
 	s, err := w.nodes[i].backend.Intent(w.t.Context(), id)
 	if err != nil {
-		return &api.IntentStatus{}
+		return &wire.IntentStatus{}
 	}
 	return s
 }

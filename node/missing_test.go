@@ -20,10 +20,10 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/api"
 	"github.com/phantom-paradox/paradox/node/batch"
 	"github.com/phantom-paradox/paradox/node/retention"
 	"github.com/phantom-paradox/paradox/node/webhook"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // A gappedNode is a member that holds heights 1 to 3 and 8 to 10. Each height is one payment from
@@ -129,12 +129,12 @@ func TestEveryReaderNamesAHoleInTheHistory(t *testing.T) {
 }
 
 // hole returns the heights that the node does not keep.
-func (*gappedNode) hole() []api.Gap { return []api.Gap{{First: 4, Last: 7}} }
+func (*gappedNode) hole() []wire.Gap { return []wire.Gap{{First: 4, Last: 7}} }
 
 func (g *gappedNode) checkHistory(t *testing.T) {
 	ctx, be := t.Context(), g.nodes[0].backend
 
-	h, err := be.History(ctx, g.shop.Public, api.HistoryFilter{Kind: "pay"}, api.Page{Limit: 50})
+	h, err := be.History(ctx, g.shop.Public, wire.HistoryFilter{Kind: "pay"}, wire.Page{Limit: 50})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -155,7 +155,7 @@ func (g *gappedNode) checkHistory(t *testing.T) {
 func (g *gappedNode) checkEarlierEvents(t *testing.T) {
 	ctx, be := t.Context(), g.nodes[0].backend
 
-	h, err := be.History(ctx, g.payer.Public, api.HistoryFilter{Kind: "deposit"}, api.Page{Limit: 50})
+	h, err := be.History(ctx, g.payer.Public, wire.HistoryFilter{Kind: "deposit"}, wire.Page{Limit: 50})
 	if err != nil || len(h.History) != 1 || h.History[0].Height != 1 || h.Missing != nil {
 		t.Errorf("got %+v, %v; want one deposit of height 1, and nothing missing", h, err)
 	}
@@ -192,7 +192,7 @@ func (g *gappedNode) checkReferences(t *testing.T) {
 func (g *gappedNode) checkRounds(t *testing.T) {
 	ctx, be := t.Context(), g.nodes[0].backend
 
-	list, err := be.Rounds(ctx, api.Page{Limit: 50})
+	list, err := be.Rounds(ctx, wire.Page{Limit: 50})
 	if err != nil || len(list.Rounds) != 6 || !slices.Equal(list.Missing, g.hole()) {
 		t.Errorf("got the rounds %+v, %v; want six, without %v", list, err, g.hole())
 	}
@@ -201,7 +201,7 @@ func (g *gappedNode) checkRounds(t *testing.T) {
 		id, err := g.orders[height].ID(g.net)
 		g.past.must(err)
 		_, receipt := be.Proof(ctx, height, id)
-		_, statement := be.Statement(ctx, height, g.shop.Public, api.Page{Limit: 1})
+		_, statement := be.Statement(ctx, height, g.shop.Public, wire.Page{Limit: 1})
 		missing := height >= 4 && height <= 7
 		for _, err := range []error{receipt, statement} {
 			if pruned(err) != missing || !missing && err != nil {
@@ -289,11 +289,11 @@ func fromTheStart(t *testing.T, cfg *Config) {
 	}
 }
 
-func (c *cluster) waitForCheck(i int, name string, state api.HealthState, detail string) {
+func (c *cluster) waitForCheck(i int, name string, state wire.HealthState, detail string) {
 	c.t.Helper()
 	c.wait(fmt.Sprintf("the check %s is %s and says %q", name, state, detail), func() bool {
 		h, err := c.nodes[i].backend.Health(c.t.Context())
-		return err == nil && slices.ContainsFunc(h.Checks, func(x api.Check) bool {
+		return err == nil && slices.ContainsFunc(h.Checks, func(x wire.Check) bool {
 			return x.Name == name && x.Status == state && strings.Contains(x.Detail, detail)
 		})
 	})
@@ -310,14 +310,14 @@ func TestAWebhookGetsSkippedHeightsFromAnArchive(t *testing.T) {
 	g.past.must(g.startConfig(0, cfg))
 
 	g.wait("the held heights are delivered", func() bool { return shop.has(1, 2, 3, 8, 9, 10) })
-	g.waitForCheck(0, "webhook", api.Degraded, "heights 4 to 7")
+	g.waitForCheck(0, "webhook", wire.Degraded, "heights 4 to 7")
 
 	g.halt(0)
 	g.past.archive(11, true, g.past.honest)
 	cfg.Settings.P2P.Bootstrap = g.addresses()
 	g.past.must(g.startConfig(0, cfg))
 	g.wait("all heights are delivered", func() bool { return shop.has(1, 2, 3, 4, 5, 6, 7, 8, 9, 10) })
-	g.waitForCheck(0, "webhook", api.Healthy, "at height 10")
+	g.waitForCheck(0, "webhook", wire.Healthy, "at height 10")
 }
 
 func TestThePrunerWaitsForAWebhookWithinTheBoundInBytes(t *testing.T) {
@@ -342,10 +342,10 @@ func TestThePrunerWaitsForAWebhookWithinTheBoundInBytes(t *testing.T) {
 
 	n.pruner.SetLimits(retention.Limits{Bytes: 1})
 	c.wait("the bound in bytes deletes heights", func() bool { return n.pruner.Report().First == 5 })
-	c.waitForCheck(0, "webhook", api.Degraded, "heights 1 to 4") // Until then a call for height 1 can be under way.
+	c.waitForCheck(0, "webhook", wire.Degraded, "heights 1 to 4") // Until then a call for height 1 can be under way.
 	shop.up.Store(true)
 	c.wait("the held heights are delivered", func() bool { return shop.has(5, 6, 7, 8, 9, 10, 11, 12) })
-	c.waitForCheck(0, "webhook", api.Degraded, "heights 1 to 4")
+	c.waitForCheck(0, "webhook", wire.Degraded, "heights 1 to 4")
 }
 
 func TestAnArchiveThatLacksHeightsSaysSo(t *testing.T) {
@@ -355,7 +355,7 @@ func TestAnArchiveThatLacksHeightsSaysSo(t *testing.T) {
 	cfg := c.config(0, true)
 	cfg.Settings.History.Archive, cfg.Settings.History.URL = true, "https://archive.example.org"
 	h.must(c.startConfig(0, cfg))
-	c.waitForCheck(0, "archive", api.Degraded, "heights 1 to 4")
+	c.waitForCheck(0, "archive", wire.Degraded, "heights 1 to 4")
 
 	c.observer()
 	finder := c.nodes[1].archives

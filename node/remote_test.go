@@ -18,10 +18,10 @@ import (
 	"github.com/multiformats/go-multiaddr"
 
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/api"
 	"github.com/phantom-paradox/paradox/node/blocks"
 	"github.com/phantom-paradox/paradox/storage"
 	"github.com/phantom-paradox/paradox/storage/pinning/pinningtest"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // foreign fetches a root and everything that it links to from a node, as an IPFS client of others would: a plain libp2p host, which
@@ -167,7 +167,7 @@ func TestSettledBatchesArePinnedRemotely(t *testing.T) {
 		c.wait("two services hold it, and let go of the one before", func() bool { return holds(services[0], root) && holds(services[1], root) })
 	}
 
-	var found api.Check
+	var found wire.Check
 	c.wait("the node tells of the third", func() bool {
 		h, err := c.nodes[0].backend.Health(t.Context())
 		if err != nil {
@@ -178,7 +178,7 @@ func TestSettledBatchesArePinnedRemotely(t *testing.T) {
 				found = x
 			}
 		}
-		return found.Status == api.Degraded
+		return found.Status == wire.Degraded
 	})
 
 	if !strings.Contains(found.Detail, "401") || strings.Contains(found.Detail+found.Remedy, "an-old-token") || found.Remedy == "" {

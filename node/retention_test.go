@@ -7,10 +7,10 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/api"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
 	"github.com/phantom-paradox/paradox/node/retention"
 	"github.com/phantom-paradox/paradox/storage"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // exits lets the longest exit pass on the vault, so that no settled height is within it.
@@ -68,11 +68,11 @@ func TestOldHeightsAreDeleted(t *testing.T) {
 	http.DefaultClient.CloseIdleConnections()
 
 	keeps(heights - 10 + 1)
-	if err := n.backend.SetHistory(api.HistoryLimits{}); !errors.Is(err, api.ErrBadValue) {
-		t.Errorf("no bounds at all: got %v, want %v", err, api.ErrBadValue)
+	if err := n.backend.SetHistory(wire.HistoryLimits{}); !errors.Is(err, wire.ErrBadValue) {
+		t.Errorf("no bounds at all: got %v, want %v", err, wire.ErrBadValue)
 	}
 
-	statement, err := n.backend.Statement(t.Context(), heights-10+1, b.Public, api.Page{Limit: 1})
+	statement, err := n.backend.Statement(t.Context(), heights-10+1, b.Public, wire.Page{Limit: 1})
 	if err != nil || statement.Balances[0].Opening != 10*(heights-10) {
 		t.Errorf("the statement of the first height that is kept: got %+v, %v; want it to open with %d", statement, err, 10*(heights-10))
 	}
@@ -161,8 +161,8 @@ func TestANewNodeAmongPrunedOnes(t *testing.T) {
 	// A jump publishes its state before it clears the pool.
 	c.wait("the skipped payment has left the pool", func() bool { return !c.nodes[1].pool.Known(missed[0]) })
 
-	if status, err := c.nodes[1].backend.Intent(t.Context(), missed[0]); !errors.Is(err, api.ErrNotFound) {
-		t.Errorf("a payment that was settled in a skipped height: got %+v, %v; want %v, and no outcome", status, err, api.ErrNotFound)
+	if status, err := c.nodes[1].backend.Intent(t.Context(), missed[0]); !errors.Is(err, wire.ErrNotFound) {
+		t.Errorf("a payment that was settled in a skipped height: got %+v, %v; want %v, and no outcome", status, err, wire.ErrNotFound)
 	}
 	c.halt(2)
 	c.start(2) // from its own disk

@@ -10,11 +10,11 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/api"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/move"
 	"github.com/phantom-paradox/paradox/node/records"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // briskCommittee has settled one height, and its views are short.
@@ -45,8 +45,8 @@ func (c *cluster) waitForNoQuorum(i int) {
 	c.t.Helper()
 	c.wait("health reports that there is no quorum, and the command", func() bool {
 		h, err := c.nodes[i].backend.Health(c.t.Context())
-		return err == nil && slices.ContainsFunc(h.Checks, func(k api.Check) bool {
-			return k.Status == api.Unhealthy && strings.Contains(k.Detail, "leaves no quorum") &&
+		return err == nil && slices.ContainsFunc(h.Checks, func(k wire.Check) bool {
+			return k.Status == wire.Unhealthy && strings.Contains(k.Detail, "leaves no quorum") &&
 				strings.Contains(k.Detail, "no vote log shows") && strings.Contains(k.Remedy, "paradox resume")
 		})
 	})

@@ -12,12 +12,12 @@ import (
 
 	"github.com/phantom-paradox/paradox/internal/canonical"
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/api"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
 	"github.com/phantom-paradox/paradox/node/gossip"
 	"github.com/phantom-paradox/paradox/node/snapshot"
 	"github.com/phantom-paradox/paradox/storage"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // snapshot is that of the history's last height.
@@ -37,7 +37,7 @@ func (h *archived) snapshotWith(epochs ledger.Epochs) []byte {
 func (c *cluster) dataDir(i int) string { return c.config(i, true).Settings.DataDir() }
 
 func pruned(err error) bool {
-	_, ok := errors.AsType[*api.PrunedError](err)
+	_, ok := errors.AsType[*wire.PrunedError](err)
 	return ok
 }
 
@@ -82,7 +82,7 @@ func TestANodeFromASnapshot(t *testing.T) {
 		if _, err := n.backend.Round(t.Context(), h+1); !pruned(err) {
 			t.Errorf("round %d: got %v, want a problem of pruned heights", h+1, err)
 		}
-		if _, err := n.backend.Statement(t.Context(), h+1, a.Public, api.Page{Limit: 1}); !pruned(err) {
+		if _, err := n.backend.Statement(t.Context(), h+1, a.Public, wire.Page{Limit: 1}); !pruned(err) {
 			t.Errorf("the statement of height %d: got %v, want a problem of pruned heights", h+1, err)
 		}
 	}
@@ -90,7 +90,7 @@ func TestANodeFromASnapshot(t *testing.T) {
 	if _, err := n.backend.Round(t.Context(), info.Height+1); err != nil {
 		t.Errorf("the first round after the snapshot: %v", err)
 	}
-	if s, err := n.backend.Statement(t.Context(), info.Height+1, a.Public, api.Page{Limit: 1}); err != nil || s.Balances[0].Opening != s.Balances[0].Before || s.Balances[0].Delta.Zero() {
+	if s, err := n.backend.Statement(t.Context(), info.Height+1, a.Public, wire.Page{Limit: 1}); err != nil || s.Balances[0].Opening != s.Balances[0].Before || s.Balances[0].Delta.Zero() {
 		t.Errorf("the first statement after the snapshot: got %+v, %v, want it to open with the balance before it, and a change", s, err)
 	}
 

@@ -12,7 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/netting"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/api"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // Of real nodes, at every height and for every wallet: the statement adds up, begins where the one before ended, and the last
@@ -35,9 +35,9 @@ func TestStatementsAddUp(t *testing.T) {
 	top := c.agreed(3)
 	for n, node := range c.nodes {
 		for _, w := range []intent.Key{a.Public, b.Public, c.file.FeeOwner} {
-			last, deposited := api.Decimal(0), netting.Int128{}
+			last, deposited := wire.Decimal(0), netting.Int128{}
 			for h := uint64(1); h <= top.Height; h++ {
-				s, err := node.backend.Statement(t.Context(), h, w, api.Page{Limit: 50})
+				s, err := node.backend.Statement(t.Context(), h, w, wire.Page{Limit: 50})
 				if err != nil || len(s.Balances) == 0 {
 					t.Fatalf("node %d, height %d: got statement %+v, %v, want a balance", n, h, s, err)
 				}
@@ -57,7 +57,7 @@ func TestStatementsAddUp(t *testing.T) {
 			}
 
 			e, _, err := top.State.Account(w, mint)
-			if err != nil || api.Decimal(e.Balance) != last {
+			if err != nil || wire.Decimal(e.Balance) != last {
 				t.Fatalf("node %d: the statements of %s end with %d, it has %d, %v", n, w, last, e.Balance, err)
 			}
 			if w == a.Public && deposited != netting.FromUint64(1_000_000) {
@@ -69,7 +69,7 @@ func TestStatementsAddUp(t *testing.T) {
 }
 
 // landingPay returns what a line has for landing the height before.
-func landingPay(l api.StatementLine) int64 {
+func landingPay(l wire.StatementLine) int64 {
 	if l.Landing == nil {
 		return 0
 	}
@@ -99,8 +99,8 @@ func TestAProvisionalHeightHasNoStatement(t *testing.T) {
 		_, err := c.nodes[0].backend.Round(t.Context(), 1)
 		return err == nil
 	})
-	if _, err := c.nodes[0].backend.Statement(t.Context(), 1, a.Public, api.Page{Limit: 1}); !errors.Is(err, api.ErrNotSettled) {
-		t.Errorf("got %v, want %v", err, api.ErrNotSettled)
+	if _, err := c.nodes[0].backend.Statement(t.Context(), 1, a.Public, wire.Page{Limit: 1}); !errors.Is(err, wire.ErrNotSettled) {
+		t.Errorf("got %v, want %v", err, wire.ErrNotSettled)
 	}
 }
 

@@ -6,55 +6,56 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/node/outcome"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // A Backend provides the node's data to the API. The caller may change what the methods return. They must be safe for concurrent use.
 type Backend interface {
 	// Submit checks intents and pools the valid ones. It returns the verdicts in the list's order. Pending intents are on disk.
 	Submit(ctx context.Context, list []*intent.Signed) ([]Verdict, error)
-	Intent(ctx context.Context, id intent.ID) (*IntentStatus, error)
+	Intent(ctx context.Context, id intent.ID) (*wire.IntentStatus, error)
 	// Holders asks the members whether they have an intent. It returns nil while the node asks for too many intents already.
-	Holders(ctx context.Context, id intent.ID) *Holders
-	Proof(ctx context.Context, height uint64, id intent.ID) (*Proof, error)
+	Holders(ctx context.Context, id intent.ID) *wire.Holders
+	Proof(ctx context.Context, height uint64, id intent.ID) (*wire.Proof, error)
 	Nonce(ctx context.Context, wallet, signer intent.Key) (next, floor uint64, err error)
 
-	Rounds(ctx context.Context, p Page) (*Rounds, error)
-	Round(ctx context.Context, height uint64) (*Round, error)
-	Batch(ctx context.Context, cid string, p Page) (*Batch, error)
+	Rounds(ctx context.Context, p wire.Page) (*wire.Rounds, error)
+	Round(ctx context.Context, height uint64) (*wire.Round, error)
+	Batch(ctx context.Context, cid string, p wire.Page) (*wire.Batch, error)
 	// BatchCAR writes root and bundles as a CAR file. It writes nothing if a block is missing.
 	BatchCAR(ctx context.Context, cid string, w io.Writer) error
 
 	// HeightOf returns the height that a transaction settled, in whole or in part.
 	HeightOf(ctx context.Context, signature string) (uint64, error)
 	// Picture returns an SVG drawing of what netting saved in a round, for one mint.
-	Picture(ctx context.Context, height uint64, mint intent.Key, style PictureStyle) ([]byte, error)
+	Picture(ctx context.Context, height uint64, mint intent.Key, style wire.PictureStyle) ([]byte, error)
 
-	Wallet(ctx context.Context, key intent.Key, p Page) (*Wallet, error)
-	History(ctx context.Context, key intent.Key, f HistoryFilter, p Page) (*History, error)
+	Wallet(ctx context.Context, key intent.Key, p wire.Page) (*wire.Wallet, error)
+	History(ctx context.Context, key intent.Key, f wire.HistoryFilter, p wire.Page) (*wire.History, error)
 	// Statement returns a wallet's account of a settled height, with a page of its intents.
-	Statement(ctx context.Context, height uint64, key intent.Key, p Page) (*Statement, error)
+	Statement(ctx context.Context, height uint64, key intent.Key, p wire.Page) (*wire.Statement, error)
 	// Item returns an item with a page of its owners.
-	Item(ctx context.Context, item string, p Page) (*Item, error)
+	Item(ctx context.Context, item string, p wire.Page) (*wire.Item, error)
 	// Movements returns the intents of a decided height that a wallet signed, or that moved anything of its.
-	Movements(ctx context.Context, height uint64, key intent.Key) ([]StatementIntent, error)
-	Asks(ctx context.Context, f AskFilter, p Page) (*Asks, error)
+	Movements(ctx context.Context, height uint64, key intent.Key) ([]wire.StatementIntent, error)
+	Asks(ctx context.Context, f wire.AskFilter, p wire.Page) (*wire.Asks, error)
 
 	// Approve records an operator's signed approval of a change of the members. An ErrRefused names the fault of an invalid one.
-	Approve(ctx context.Context, approval []byte) (*Approved, error)
+	Approve(ctx context.Context, approval []byte) (*wire.Approved, error)
 	// NameSuccessor records an operator's signed statement on the successor. An ErrRefused names the fault of an invalid one.
-	NameSuccessor(ctx context.Context, statement []byte) (*Stated, error)
-	Evidence(ctx context.Context) (*EvidenceList, error)
-	Network(ctx context.Context) (*Network, error)
-	Peers(ctx context.Context, p Page) (*Peers, error)
-	Status(ctx context.Context) (*Status, error)
-	Stats(ctx context.Context) (*Stats, error)
-	Activity(ctx context.Context) (*Activity, error)
-	Health(ctx context.Context) (*Health, error)
+	NameSuccessor(ctx context.Context, statement []byte) (*wire.Stated, error)
+	Evidence(ctx context.Context) (*wire.EvidenceList, error)
+	Network(ctx context.Context) (*wire.Network, error)
+	Peers(ctx context.Context, p wire.Page) (*wire.Peers, error)
+	Status(ctx context.Context) (*wire.Status, error)
+	Stats(ctx context.Context) (*wire.Stats, error)
+	Activity(ctx context.Context) (*wire.Activity, error)
+	Health(ctx context.Context) (*wire.Health, error)
 	// Ready returns the reason why the node accepts no intents now, or nil if it does.
 	Ready() error
 	// Subscribe delivers events on a channel until the returned function is called, which closes the channel. A slow listener
 	// loses events.
-	Subscribe() (<-chan Event, func())
+	Subscribe() (<-chan wire.Event, func())
 }
 
 // A Verdict is the answer to one intent.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/node/api/internal/param"
 	"github.com/phantom-paradox/paradox/node/api/internal/problem"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 const typeCAR = "application/vnd.ipld.car"
@@ -28,7 +29,7 @@ type batchIn struct {
 // registerBatch registers the one path that answers either JSON or a CAR file.
 func (s *Server) registerBatch(o operations) {
 	op := o.operation(http.MethodGet, "/api/batches/{cid}", "getBatch", "rounds")
-	schema := o.api.OpenAPI().Components.Schemas.Schema(reflect.TypeFor[Batch](), true, "Batch")
+	schema := o.api.OpenAPI().Components.Schemas.Schema(reflect.TypeFor[wire.Batch](), true, "Batch")
 	op.Responses["200"] = &huma.Response{Description: "The batch", Content: map[string]*huma.MediaType{
 		typeJSON: {Schema: schema}, typeCAR: {Schema: &huma.Schema{Type: huma.TypeString, Format: "binary"}}}}
 	huma.Register(o.api, op, func(ctx context.Context, in *batchIn) (*huma.StreamResponse, error) {
@@ -43,7 +44,7 @@ func (s *Server) registerBatch(o operations) {
 			return &huma.StreamResponse{Body: func(hc huma.Context) { s.sendCAR(hc, in.CID) }}, nil
 		}
 
-		b, err := paged(in.Paging, func(p Page) (*Batch, error) { return s.backend.Batch(ctx, in.CID, p) })
+		b, err := paged(in.Paging, func(p wire.Page) (*wire.Batch, error) { return s.backend.Batch(ctx, in.CID, p) })
 		if err != nil {
 			return nil, s.asProblem(err, noBatch)
 		}

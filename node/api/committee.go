@@ -5,6 +5,8 @@ import (
 	"net/http"
 
 	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // The endpoints of the committee: approvals of changes, and evidence against members.
@@ -15,7 +17,7 @@ const maxApproval = 1 << 10
 // registerCommittee registers the evidence, and the paths that take what operators have signed.
 func (s *Server) registerCommittee(o operations) {
 	get(o, "/api/evidence", "getEvidence", "node", "",
-		func(ctx context.Context, _ *none) (*EvidenceList, error) { return s.backend.Evidence(ctx) })
+		func(ctx context.Context, _ *none) (*wire.EvidenceList, error) { return s.backend.Evidence(ctx) })
 	postSigned(o, "/api/members/approvals", "approveChange", Backend.Approve,
 		"an approval in canonical dag-cbor, as paradox network admit and remove make it")
 	postSigned(o, "/api/successor/statements", "nameSuccessor", Backend.NameSuccessor,

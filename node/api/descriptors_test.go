@@ -20,6 +20,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/phantom-paradox/paradox/internal/descriptors"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // exhaustedListener has no descriptor for its first connections, as accept(2) says it.
@@ -114,7 +115,7 @@ func serveFewDescriptors(role string) error {
 	if err := syscall.Setrlimit(syscall.RLIMIT_NOFILE, &syscall.Rlimit{Cur: childLimit, Max: childLimit}); err != nil {
 		return err
 	}
-	s, err := New(Config{Backend: &fake{listeners: map[chan Event]struct{}{}}, Network: testNet, Logger: slog.New(slog.NewTextHandler(os.Stdout, nil))})
+	s, err := New(Config{Backend: &fake{listeners: map[chan wire.Event]struct{}{}}, Network: testNet, Logger: slog.New(slog.NewTextHandler(os.Stdout, nil))})
 	if err != nil {
 		return err
 	}

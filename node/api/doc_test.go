@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // TestDocs holds docs/api.md against the document that the handlers make.
@@ -140,7 +142,7 @@ func TestDescriptionsAreReadAtOnce(t *testing.T) {
 
 // BenchmarkNew measures how long a node's API takes to start.
 func BenchmarkNew(b *testing.B) {
-	back := &fake{listeners: map[chan Event]struct{}{}}
+	back := &fake{listeners: map[chan wire.Event]struct{}{}}
 	for b.Loop() {
 		if _, err := New(Config{Backend: back, Network: testNet}); err != nil {
 			b.Fatal(err)

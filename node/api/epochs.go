@@ -30,7 +30,7 @@ func (in EpochsIn) known() (knownEpochs, error) {
 	return knownEpochs(n), nil
 }
 
-func (n knownEpochs) abridgeProof(p *Proof) *Proof {
+func (n knownEpochs) abridgeProof(p *wire.Proof) *wire.Proof {
 	if p == nil || n == 0 {
 		return p
 	}
@@ -54,7 +54,7 @@ func (n knownEpochs) abridgeConfirmation(c *wire.Confirmation) *wire.Confirmatio
 	return &short
 }
 
-func (n knownEpochs) abridgeStatus(s *IntentStatus) *IntentStatus {
+func (n knownEpochs) abridgeStatus(s *wire.IntentStatus) *wire.IntentStatus {
 	if s == nil || n == 0 {
 		return s
 	}

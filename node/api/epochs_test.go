@@ -35,7 +35,7 @@ type aged struct {
 	*fake
 
 	file   *network.File
-	status IntentStatus
+	status wire.IntentStatus
 	url    string
 	// shown is the number of changes in the answer about the network.
 	shown int
@@ -142,8 +142,8 @@ func (a *aged) settle(changes int) {
 
 	h := &ledger.Header{Time: testTime, OutcomeRoot: sha256.Sum256(append([]byte{0}, receipt.Proof.Leaf...))}
 	receipt.Certificate = a.certify(changes, h)
-	a.status = IntentStatus{ID: id, State: Settled, Settled: &Transactions{Transactions: []string{testSignature}, Slot: 1}}
-	a.status.Accepted = &Acceptance{Height: h.Height, Time: h.Time, Batch: h.Batch.String()}
+	a.status = wire.IntentStatus{ID: id, State: wire.Settled, Settled: &wire.Transactions{Transactions: []string{testSignature}, Slot: 1}}
+	a.status.Accepted = &wire.Acceptance{Height: h.Height, Time: h.Time, Batch: h.Batch.String()}
 	a.status.Intent, err = signed.JSON(net)
 	a.must(err)
 
@@ -151,13 +151,13 @@ func (a *aged) settle(changes int) {
 	a.must(err, json.Unmarshal(text, &a.status.Accepted.Proof))
 }
 
-func (a *aged) Intent(context.Context, intent.ID) (*IntentStatus, error) { return &a.status, nil }
+func (a *aged) Intent(context.Context, intent.ID) (*wire.IntentStatus, error) { return &a.status, nil }
 
-func (a *aged) Network(context.Context) (*Network, error) {
+func (a *aged) Network(context.Context) (*wire.Network, error) {
 	n := a.file.Intents()
-	epochs := append([]Epoch{}, a.status.Accepted.Proof.Epochs[:a.shown]...)
+	epochs := append([]wire.Epoch{}, a.status.Accepted.Proof.Epochs[:a.shown]...)
 
-	return &Network{Name: n.Name, Hash: n.Hash, Mints: n.Mints, FeeBps: n.FeeBps, MaxAge: n.MaxAge, Epochs: epochs}, nil
+	return &wire.Network{Name: n.Name, Hash: n.Hash, Mints: n.Mints, FeeBps: n.FeeBps, MaxAge: n.MaxAge, Epochs: epochs}, nil
 }
 
 // client returns a client that knows the changes which the node shows.
@@ -186,7 +186,7 @@ func (a *aged) read(c *goclient.Client) *goclient.IntentStatus {
 func (a *aged) wantWhole(s *goclient.IntentStatus) {
 	a.t.Helper()
 
-	var got *Proof
+	var got *wire.Proof
 
 	a.must(json.Unmarshal(s.Accepted.Proof, &got))
 
@@ -224,7 +224,7 @@ func TestKnownEpochsOfAProof(t *testing.T) {
 	path := fmt.Sprintf("%s/api/rounds/7/proof/%s?known_epochs=", server.URL, idOf(t, pay(t, 7)))
 
 	for known, want := range map[string][3]int{"": {200, 1, 0}, "9": {200, 0, 1}, "-1": {400}, "4294967296": {400}} {
-		var proof Proof
+		var proof wire.Proof
 
 		answer := do2(t, path+known)
 		err := json.NewDecoder(answer.Body).Decode(&proof)
@@ -234,7 +234,7 @@ func TestKnownEpochsOfAProof(t *testing.T) {
 		}
 	}
 
-	whole := &IntentStatus{Confirmed: &wire.Confirmation{Epochs: make([]Epoch, 3)}}
+	whole := &wire.IntentStatus{Confirmed: &wire.Confirmation{Epochs: make([]wire.Epoch, 3)}}
 	if got := knownEpochs(2).abridgeStatus(whole).Confirmed; len(got.Epochs) != 1 || len(whole.Confirmed.Epochs) != 3 {
 		t.Errorf("got %+v from %+v, want a copy with 1 of 3 epochs", got, whole.Confirmed)
 	}

@@ -105,12 +105,12 @@ func (e *eventWriter) send(text string) bool {
 }
 
 // ofWallet returns the event as it concerns a wallet; ok is false if it does not.
-func (s *Server) ofWallet(ctx context.Context, e Event, wallet intent.Key) (out Event, ok bool) {
-	r, isRound := e.Data.(RoundEvent)
+func (s *Server) ofWallet(ctx context.Context, e wire.Event, wallet intent.Key) (out wire.Event, ok bool) {
+	r, isRound := e.Data.(wire.RoundEvent)
 	if !isRound {
 		return e, false
 	}
-	data := WalletEvent{Wallet: wallet, State: r.State, Height: r.Height, Intents: []StatementIntent{}}
+	data := wire.WalletEvent{Wallet: wallet, State: r.State, Height: r.Height, Intents: []wire.StatementIntent{}}
 
 	if r.Round != nil {
 		list, err := s.backend.Movements(ctx, r.Height, wallet)
@@ -123,7 +123,7 @@ func (s *Server) ofWallet(ctx context.Context, e Event, wallet intent.Key) (out 
 		}
 		data.Intents = list
 	}
-	return Event{Kind: EventWallet, Data: data}, true
+	return wire.Event{Kind: wire.EventWallet, Data: data}, true
 }
 
 // stream writes events until the client leaves, is too slow, or the server stops: all, or those that concern a wallet.

@@ -14,6 +14,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/spreadsheet"
 	"github.com/phantom-paradox/paradox/node/api/internal/pages"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // A wallet's history as CSV: one page of it, or all pages in one download.
@@ -24,7 +25,7 @@ func setCSVHeaders(hc huma.Context, key intent.Key) {
 }
 
 // rows returns the lines of a page. The last page ends with the notice of missing heights, if any.
-func (s *Server) rows(h *History) []spreadsheet.Movement {
+func (s *Server) rows(h *wire.History) []spreadsheet.Movement {
 	var rows []spreadsheet.Movement
 	for _, x := range slices.Concat(h.Unsettled, h.History) {
 		rows = append(rows, s.movement(&x))
@@ -36,7 +37,7 @@ func (s *Server) rows(h *History) []spreadsheet.Movement {
 }
 
 // writeHistoryCSV writes one page, with a link to the next.
-func (s *Server) writeHistoryCSV(hc huma.Context, key intent.Key, h *History) {
+func (s *Server) writeHistoryCSV(hc huma.Context, key intent.Key, h *wire.History) {
 	setCSVHeaders(hc, key)
 	if h.Next != "" {
 		next := hc.URL()
@@ -51,7 +52,7 @@ func (s *Server) writeHistoryCSV(hc huma.Context, key intent.Key, h *History) {
 
 // exportHistory writes a page and all that follow it. After a failure it drops the connection, so
 // that no client takes a part for the whole.
-func (s *Server) exportHistory(hc huma.Context, key intent.Key, filter HistoryFilter, h *History) {
+func (s *Server) exportHistory(hc huma.Context, key intent.Key, filter wire.HistoryFilter, h *wire.History) {
 	r, w := humago.Unwrap(hc)
 	setCSVHeaders(hc, key)
 	hc.SetStatus(http.StatusOK)
@@ -80,8 +81,8 @@ func (s *Server) exportHistory(hc huma.Context, key intent.Key, filter HistoryFi
 // nextPage reads a further page of an export. Each consumes a token of the client's rate limit, so
 // an export costs the node no more than a client that asks for the pages one by one.
 func (s *Server) nextPage(
-	w http.ResponseWriter, r *http.Request, key intent.Key, filter HistoryFilter, after string,
-) (*History, error) {
+	w http.ResponseWriter, r *http.Request, key intent.Key, filter wire.HistoryFilter, after string,
+) (*wire.History, error) {
 	for {
 		wait := s.limits.request(r)
 		select {
@@ -102,12 +103,12 @@ func (s *Server) nextPage(
 	if err != nil && !errors.Is(err, http.ErrNotSupported) {
 		return nil, err
 	}
-	return s.backend.History(r.Context(), key, filter, Page{Limit: maxPage, After: after})
+	return s.backend.History(r.Context(), key, filter, wire.Page{Limit: maxPage, After: after})
 }
 
-func (s *Server) movement(x *Happening) spreadsheet.Movement {
+func (s *Server) movement(x *wire.Happening) spreadsheet.Movement {
 	m := spreadsheet.Movement{Time: x.Time, Height: x.Height, State: string(x.State),
-		Kind: cmp.Or(string(x.Kind), x.Event), Out: x.Direction == Outward,
+		Kind: cmp.Or(string(x.Kind), x.Event), Out: x.Direction == wire.Outward,
 		Fee: (*uint64)(x.Fee), Balance: (*uint64)(x.Balance), Item: x.Item, Memo: x.Memo, Transaction: x.Transaction}
 	if !x.RequestsEverything() && !x.RequestsReceiveOnly() { // those amounts stand for no sum
 		m.Amount = (*uint64)(x.Amount)

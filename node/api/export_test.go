@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // longHistory has 630 payments, and fails at one of them if failAt is not 0.
@@ -20,9 +21,9 @@ type longHistory struct {
 	failAt int
 }
 
-func (b longHistory) History(_ context.Context, _ intent.Key, _ HistoryFilter, p Page) (*History, error) {
+func (b longHistory) History(_ context.Context, _ intent.Key, _ wire.HistoryFilter, p wire.Page) (*wire.History, error) {
 	from, _ := strconv.Atoi(p.After)
-	out := &History{}
+	out := &wire.History{}
 	for n := from; n < 630; n++ {
 		if n == b.failAt && n > 0 {
 			return nil, errors.New("the disk fails")
@@ -31,7 +32,7 @@ func (b longHistory) History(_ context.Context, _ intent.Key, _ HistoryFilter, p
 			out.Next = strconv.Itoa(n)
 			break
 		}
-		out.History = append(out.History, Happening{State: Settled, Kind: intent.Pay, Memo: strconv.Itoa(n)})
+		out.History = append(out.History, wire.Happening{State: wire.Settled, Kind: intent.Pay, Memo: strconv.Itoa(n)})
 	}
 	return out, nil
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/node/api/internal/param"
 	"github.com/phantom-paradox/paradox/node/api/internal/problem"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // The gateway serves the raw blocks of https://specs.ipfs.tech/http-gateways/trustless-gateway/. It follows no link,
@@ -52,7 +53,7 @@ func describeGateway(o operations) {
 
 func (s *Server) registerGateway(read BlockReader) {
 	if read == nil {
-		read = func(context.Context, cid.Cid) ([]byte, error) { return nil, ErrNotFound }
+		read = func(context.Context, cid.Cid) ([]byte, error) { return nil, wire.ErrNotFound }
 	}
 
 	s.mux.HandleFunc("GET "+gatewayRoute+"{cid}", func(w http.ResponseWriter, r *http.Request) {

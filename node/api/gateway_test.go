@@ -12,6 +12,7 @@ import (
 	"github.com/ipfs/go-cid"
 
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 const pageBlock = "<html><script></script>"
@@ -23,7 +24,7 @@ func newGatewayServer(tb testing.TB) *Server {
 
 	read := func(_ context.Context, id cid.Cid) ([]byte, error) {
 		if id.String() != pageCID {
-			return nil, ErrNotFound
+			return nil, wire.ErrNotFound
 		}
 
 		return []byte(pageBlock), nil

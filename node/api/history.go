@@ -33,7 +33,7 @@ func historyKinds() []string {
 }
 
 // filter parses the parameters.
-func (in *HistoryFilterIn) filter() (HistoryFilter, error) {
+func (in *HistoryFilterIn) filter() (wire.HistoryFilter, error) {
 	mint, badMint := param.OptionalKey("mint", in.Mint)
 	with, badWith := param.OptionalKey("with", in.With)
 	since, badSince := param.Time("since", string(in.Since))
@@ -41,7 +41,7 @@ func (in *HistoryFilterIn) filter() (HistoryFilter, error) {
 	err := cmp.Or(param.OneOf("direction", in.Direction, "in", "out", "none"),
 		param.OneOf("kind", in.Kind, historyKinds()...), badMint, badWith, badSince, badUntil)
 
-	return HistoryFilter{Direction: Direction(in.Direction), Kind: in.Kind, Memo: in.Memo,
+	return wire.HistoryFilter{Direction: wire.Direction(in.Direction), Kind: in.Kind, Memo: in.Memo,
 		Mint: mint, With: with, Since: since, Until: until}, err
 }
 
@@ -56,7 +56,7 @@ type historyIn struct {
 // registerHistory registers the one path that answers either JSON or CSV.
 func (s *Server) registerHistory(o operations) {
 	op := o.operation(http.MethodGet, "/api/wallets/{key}/history", "getHistory", "wallets")
-	schema := o.api.OpenAPI().Components.Schemas.Schema(reflect.TypeFor[History](), true, "History")
+	schema := o.api.OpenAPI().Components.Schemas.Schema(reflect.TypeFor[wire.History](), true, "History")
 	op.Responses["200"] = &huma.Response{Description: "A page of the history", Content: map[string]*huma.MediaType{
 		typeJSON: {Schema: schema}, typeCSV: {Schema: &huma.Schema{Type: huma.TypeString}}}}
 	op.Responses["200"].Headers = map[string]*huma.Param{wire.HeaderBehind: {
@@ -84,7 +84,7 @@ func (s *Server) registerHistory(o operations) {
 				"Follow next for all pages of JSON.")
 		}
 
-		h, err := paged(in.Paging, func(p Page) (*History, error) { return s.backend.History(ctx, key, filter, p) })
+		h, err := paged(in.Paging, func(p wire.Page) (*wire.History, error) { return s.backend.History(ctx, key, filter, p) })
 		if err != nil {
 			return nil, s.asProblem(err, "")
 		}

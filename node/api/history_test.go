@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 func TestAHistoryIsFiltered(t *testing.T) {
@@ -19,7 +20,7 @@ func TestAHistoryIsFiltered(t *testing.T) {
 	if r, b := fetch(t, path+"?direction=in&kind=pay&mint="+testMint.String()+"&with="+other.String()+"&since=5&until=9"); r.StatusCode != http.StatusOK {
 		t.Fatalf("got %d %s, want 200", r.StatusCode, b)
 	}
-	want := HistoryFilter{Direction: Inward, Kind: "pay", Mint: &testMint, With: &other, Since: 5, Until: 9}
+	want := wire.HistoryFilter{Direction: wire.Inward, Kind: "pay", Mint: &testMint, With: &other, Since: 5, Until: 9}
 	if !reflect.DeepEqual(f.history, want) {
 		t.Errorf("the backend was asked for %+v, want %+v", f.history, want)
 	}
@@ -49,8 +50,8 @@ func TestAHistoryIsATableForSpreadsheets(t *testing.T) {
 
 func TestATableNamesGoods(t *testing.T) {
 	s, _ := serve(t, newFake(t), 0)
-	quantity := Decimal(1_500_000)
-	if got, want := s.movement(&Happening{Item: testMint.String(), Quantity: &quantity}).Item, "1.5 USDC"; got != want {
+	quantity := wire.Decimal(1_500_000)
+	if got, want := s.movement(&wire.Happening{Item: testMint.String(), Quantity: &quantity}).Item, "1.5 USDC"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
@@ -58,9 +59,9 @@ func TestATableNamesGoods(t *testing.T) {
 // TestARequestOfEverything: it begins the closing of an entry, and its amount is no sum that a page or a table could show.
 func TestARequestOfEverything(t *testing.T) {
 	s, _ := serve(t, newFake(t), 0)
-	all, some := Decimal(ledger.Everything), Decimal(1_500_000)
-	for _, amount := range []*Decimal{&all, &some} {
-		x := Happening{Event: "request", Mint: &testMint, Amount: amount}
+	all, some := wire.Decimal(ledger.Everything), wire.Decimal(1_500_000)
+	for _, amount := range []*wire.Decimal{&all, &some} {
+		x := wire.Happening{Event: "request", Mint: &testMint, Amount: amount}
 		if got := s.movement(&x).Amount; (got == nil) != (amount == &all) {
 			t.Errorf("%d: the table has the amount %v, want none for everything", *amount, got)
 		}

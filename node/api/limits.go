@@ -14,6 +14,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/catalogue"
 	"github.com/phantom-paradox/paradox/internal/forwarded"
 	"github.com/phantom-paradox/paradox/node/api/internal/problem"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // Bounds on the work that one client, or all of them together, can cause over HTTP.
@@ -188,7 +189,7 @@ func take(b *rate.Limiter, now time.Time, n int) time.Duration {
 	return wait
 }
 
-func limited(wait time.Duration) *Problem {
+func limited(wait time.Duration) *wire.Problem {
 	p := problem.New(http.StatusTooManyRequests, problem.CodeRateLimited, "there are too many requests for this node")
 	p.Remedy, p.RetryAfter = "Wait as long as Retry-After says, or ask another node.", wait
 	return p

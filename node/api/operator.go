@@ -38,9 +38,9 @@ type AdminBackend interface {
 	// Dial connects to a peer by its whole multiaddr.
 	Dial(ctx context.Context, address string) error
 	// SetHistory changes the bounds of the history until the next start.
-	SetHistory(HistoryLimits) error
+	SetHistory(wire.HistoryLimits) error
 	// CollectGarbage deletes blocks that are not pinned.
-	CollectGarbage(ctx context.Context) (*Collected, error)
+	CollectGarbage(ctx context.Context) (*wire.Collected, error)
 }
 
 // operators holds the keys that may sign in, and the hosts at which they may.
@@ -69,13 +69,13 @@ func (o *operators) ownDomain(host string) bool {
 	return ip != nil && ip.IsLoopback()
 }
 
-func forbidden(detail, remedy string) *Problem {
+func forbidden(detail, remedy string) *wire.Problem {
 	p := problem.New(http.StatusForbidden, problem.CodeForbidden, detail)
 	p.Remedy = remedy
 	return p
 }
 
-func unauthorised(detail string) *Problem {
+func unauthorised(detail string) *wire.Problem {
 	p := problem.New(http.StatusUnauthorized, problem.CodeUnauthorized, detail)
 	p.Remedy = "Sign in at " + pages.OperatorPath + ", or get a text at " + pathSignIn +
 		"?key=…, sign it with an operator's wallet, and post it there."
@@ -93,36 +93,36 @@ func (s *Server) registerOperator(o operations) {
 		Scheme string `query:"scheme" enum:"http,https"`
 	}
 
-	get(o, pathSignIn, "getSignIn", "operator", "", func(ctx context.Context, in *textIn) (*SignInText, error) {
+	get(o, pathSignIn, "getSignIn", "operator", "", func(ctx context.Context, in *textIn) (*wire.SignInText, error) {
 		return s.signInText(requestOf(ctx), in.Key, in.Scheme)
 	})
 
-	type signIn struct{ Body SignIn }
-	call(o, pathSignIn, "signIn", false, func(ctx context.Context, in *signIn) (*SignedIn, error) {
+	type signIn struct{ Body wire.SignIn }
+	call(o, pathSignIn, "signIn", false, func(ctx context.Context, in *signIn) (*wire.SignedIn, error) {
 		return s.signIn(ctx, &in.Body)
 	})
 
-	call(o, pathOperator+"sign-out", "signOut", true, func(ctx context.Context, _ *none) (*Done, error) {
+	call(o, pathOperator+"sign-out", "signOut", true, func(ctx context.Context, _ *none) (*wire.Done, error) {
 		s.operators.tokens.End(strings.TrimPrefix(requestOf(ctx).Header.Get("Authorization"), bearer))
-		return &Done{Status: "ok"}, nil
+		return &wire.Done{Status: "ok"}, nil
 	})
 
-	type levelIn struct{ Body LogLevel }
-	call(o, pathOperator+"log-level", "setLogLevel", true, func(_ context.Context, in *levelIn) (*Done, error) {
-		return &Done{Status: "ok"}, s.operators.node.SetLogLevel(in.Body.Level)
+	type levelIn struct{ Body wire.LogLevel }
+	call(o, pathOperator+"log-level", "setLogLevel", true, func(_ context.Context, in *levelIn) (*wire.Done, error) {
+		return &wire.Done{Status: "ok"}, s.operators.node.SetLogLevel(in.Body.Level)
 	})
 
-	type historyIn struct{ Body HistoryLimits }
-	call(o, pathOperator+"history", "setHistory", true, func(_ context.Context, in *historyIn) (*Done, error) {
-		return &Done{Status: "ok"}, s.operators.node.SetHistory(in.Body)
+	type historyIn struct{ Body wire.HistoryLimits }
+	call(o, pathOperator+"history", "setHistory", true, func(_ context.Context, in *historyIn) (*wire.Done, error) {
+		return &wire.Done{Status: "ok"}, s.operators.node.SetHistory(in.Body)
 	})
 
-	type dialIn struct{ Body PeerAddress }
-	call(o, pathOperator+"dial", "dial", true, func(ctx context.Context, in *dialIn) (*Done, error) {
-		return &Done{Status: "ok"}, s.operators.node.Dial(ctx, in.Body.Address)
+	type dialIn struct{ Body wire.PeerAddress }
+	call(o, pathOperator+"dial", "dial", true, func(ctx context.Context, in *dialIn) (*wire.Done, error) {
+		return &wire.Done{Status: "ok"}, s.operators.node.Dial(ctx, in.Body.Address)
 	})
 
-	call(o, pathOperator+"collect", "collect", true, func(ctx context.Context, _ *none) (*Collected, error) {
+	call(o, pathOperator+"collect", "collect", true, func(ctx context.Context, _ *none) (*wire.Collected, error) {
 		return s.operators.node.CollectGarbage(ctx)
 	})
 
@@ -143,7 +143,7 @@ func call[I, O any](o operations, path, id string, signedIn bool, fn func(ctx co
 
 	huma.Register(o.checked, op, func(ctx context.Context, in *I) (*body[O], error) {
 		out, err := fn(ctx, in)
-		if errors.Is(err, ErrBadValue) {
+		if errors.Is(err, wire.ErrBadValue) {
 			return nil, problem.BadParameter("", err.Error(), "")
 		}
 		if err != nil {
@@ -183,7 +183,7 @@ func (s *Server) mayOperate(r *http.Request, text string) (intent.Key, error) {
 }
 
 // signInText returns what a key may sign at the host of the request, on a page whose address has the scheme; "" is http.
-func (s *Server) signInText(r *http.Request, text, scheme string) (*SignInText, error) {
+func (s *Server) signInText(r *http.Request, text, scheme string) (*wire.SignInText, error) {
 	key, err := s.mayOperate(r, text)
 	switch {
 	case err != nil:
@@ -195,7 +195,7 @@ func (s *Server) signInText(r *http.Request, text, scheme string) (*SignInText, 
 	}
 
 	input := s.signIns.Input(signin.Origin{Scheme: scheme, Host: r.Host}, s.net.Name, key)
-	return &SignInText{Text: input.Text(), Input: input, Expires: s.clock().Add(signin.Life).Unix()}, nil
+	return &wire.SignInText{Text: input.Text(), Input: input, Expires: s.clock().Add(signin.Life).Unix()}, nil
 }
 
 // signInBesideNonce returns the sign-in text for the answer of /api/user/nonce, or "". Pages of every
@@ -208,19 +208,19 @@ func (s *Server) signInBesideNonce(r *http.Request, key intent.Key) string {
 	return s.signIns.Input(signin.Origin{Scheme: signin.SchemeHTTP, Host: r.Host}, s.net.Name, key).Text()
 }
 
-func (s *Server) signIn(ctx context.Context, in *SignIn) (*SignedIn, error) {
+func (s *Server) signIn(ctx context.Context, in *wire.SignIn) (*wire.SignedIn, error) {
 	r := requestOf(ctx)
 	if _, err := s.mayOperate(r, in.Key.String()); err != nil {
 		return nil, err
 	}
 	err := s.signIns.Redeem(r.Host, s.net.Name, in.Key, in.Text, in.Sig)
 	switch {
-	case errors.Is(err, ErrSignInBusy):
+	case errors.Is(err, signin.ErrBusy):
 		return nil, limited(signin.Life)
 	case err != nil:
 		return nil, unauthorised(err.Error())
 	}
 	token, until := s.operators.tokens.Grant()
 	s.log.Info("an operator signed in", "key", in.Key)
-	return &SignedIn{Token: token, Expires: until.Unix()}, nil
+	return &wire.SignedIn{Token: token, Expires: until.Unix()}, nil
 }

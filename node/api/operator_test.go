@@ -15,6 +15,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/node/api/internal/signin"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // operated is a node with an operator.
@@ -34,10 +35,10 @@ func (o *operated) note(what string) error {
 }
 
 func (o *operated) SetLogLevel(level string) error               { return o.note("level " + level) }
-func (o *operated) SetHistory(l HistoryLimits) error             { return o.note("history " + l.Size) }
+func (o *operated) SetHistory(l wire.HistoryLimits) error        { return o.note("history " + l.Size) }
 func (o *operated) Dial(_ context.Context, address string) error { return o.note("dial " + address) }
-func (o *operated) CollectGarbage(context.Context) (*Collected, error) {
-	return &Collected{Kept: 3, Removed: 2}, o.note("collect")
+func (o *operated) CollectGarbage(context.Context) (*wire.Collected, error) {
+	return &wire.Collected{Kept: 3, Removed: 2}, o.note("collect")
 }
 
 func (o *operated) clock() time.Time {
@@ -128,8 +129,8 @@ func TestAnOperatorSignsInAndOperates(t *testing.T) {
 	in := d.signed()
 	token := fmt.Sprint(d.expect(http.StatusOK, http.MethodPost, pathSignIn, "", in)["token"])
 	d.expect(http.StatusUnauthorized, http.MethodPost, pathSignIn, "", in) // a replay
-	d.expect(http.StatusOK, http.MethodPost, pathOperator+"log-level", token, LogLevel{Level: "debug"})
-	d.expect(http.StatusOK, http.MethodPost, pathOperator+"dial", token, PeerAddress{Address: "/ip4/1.2.3.4/tcp/1/p2p/x"})
+	d.expect(http.StatusOK, http.MethodPost, pathOperator+"log-level", token, wire.LogLevel{Level: "debug"})
+	d.expect(http.StatusOK, http.MethodPost, pathOperator+"dial", token, wire.PeerAddress{Address: "/ip4/1.2.3.4/tcp/1/p2p/x"})
 	if got := d.expect(http.StatusOK, http.MethodPost, pathOperator+"collect", token, nil); got["removed"] != 2.0 {
 		t.Errorf("got %v, want 2", got)
 	}
@@ -137,9 +138,9 @@ func TestAnOperatorSignsInAndOperates(t *testing.T) {
 	if got := strings.Join(d.node.done, ", "); got != "level debug, dial /ip4/1.2.3.4/tcp/1/p2p/x, collect" {
 		t.Errorf("got %q, want %q", got, "level debug, dial /ip4/1.2.3.4/tcp/1/p2p/x, collect")
 	}
-	d.expect(http.StatusUnprocessableEntity, http.MethodPost, pathOperator+"log-level", token, LogLevel{Level: "loud"})
-	d.node.changed = fmt.Errorf("%w: no such peer", ErrBadValue)
-	d.expect(http.StatusBadRequest, http.MethodPost, pathOperator+"dial", token, PeerAddress{Address: "x"})
+	d.expect(http.StatusUnprocessableEntity, http.MethodPost, pathOperator+"log-level", token, wire.LogLevel{Level: "loud"})
+	d.node.changed = fmt.Errorf("%w: no such peer", wire.ErrBadValue)
+	d.expect(http.StatusBadRequest, http.MethodPost, pathOperator+"dial", token, wire.PeerAddress{Address: "x"})
 	d.expect(http.StatusOK, http.MethodPost, pathOperator+"sign-out", token, nil)
 	d.expect(http.StatusUnauthorized, http.MethodPost, pathOperator+"collect", token, nil)
 }
@@ -263,7 +264,7 @@ func TestAProgramSignsInWithTheTextBesideTheNonce(t *testing.T) {
 	d := newOperatorClient(t)
 	_, _, got := d.do(http.MethodGet, "/api/user/nonce?wallet="+d.key.String(), "", nil)
 	text, _ := got["sign_in"].(string)
-	in := SignIn{Key: d.key, Text: text, Sig: intent.Signature(ed25519.Sign(d.priv, []byte(text)))}
+	in := wire.SignIn{Key: d.key, Text: text, Sig: intent.Signature(ed25519.Sign(d.priv, []byte(text)))}
 	d.expect(http.StatusOK, http.MethodPost, pathSignIn, "", in)
 }
 

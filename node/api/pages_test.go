@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // leafs are the pages of what the fake knows.
@@ -69,7 +71,7 @@ func TestStatementPage(t *testing.T) {
 	_, key := testWallet(1)
 	_, other := testWallet(2)
 	_, b := fetch(t, h.URL+"/wallet/"+key.String()+"/7?after=50")
-	if want := (Page{Limit: 50, After: "50"}); len(f.pages) != 1 || f.pages[0] != want {
+	if want := (wire.Page{Limit: 50, After: "50"}); len(f.pages) != 1 || f.pages[0] != want {
 		t.Errorf("got questions for %+v, want %+v", f.pages, want)
 	}
 	text := string(b)
@@ -90,7 +92,7 @@ func TestPagesOfWhatIsNotThere(t *testing.T) {
 		}
 	}
 	f.mu.Lock()
-	f.fail = ErrNotFound
+	f.fail = wire.ErrNotFound
 	f.mu.Unlock()
 	for path := range leafs(t) {
 		if r, _ := fetch(t, h.URL+path); r.StatusCode != http.StatusNotFound {
@@ -122,7 +124,7 @@ func TestNotFoundPageLeavesOthersIntact(t *testing.T) {
 	_, h := serve(t, f, 0)
 	for path, says := range leafs(t) {
 		f.mu.Lock()
-		f.fail = ErrNotFound
+		f.fail = wire.ErrNotFound
 		f.mu.Unlock()
 		var wg sync.WaitGroup
 

@@ -116,7 +116,7 @@ func (s *Server) longRequests(ctx context.Context, overHTTP *counter) *counter {
 }
 
 // status is GET /api/status. Peers learn nothing of the operator's earnings and disk.
-func (s *Server) status(ctx context.Context, _ *none) (*Status, error) {
+func (s *Server) status(ctx context.Context, _ *none) (*wire.Status, error) {
 	whole, err := s.backend.Status(ctx)
 	if err != nil || !fromPeer(ctx) {
 		return whole, err
@@ -130,7 +130,9 @@ func (s *Server) status(ctx context.Context, _ *none) (*Status, error) {
 }
 
 // isOperatorEvent reports whether an event is about the node itself, and so is not sent to peers.
-func isOperatorEvent(kind EventKind) bool { return kind == wire.EventPeer || kind == wire.EventHealth }
+func isOperatorEvent(kind wire.EventKind) bool {
+	return kind == wire.EventPeer || kind == wire.EventHealth
+}
 
 // routeOrUpgrade passes a request for a WebSocket at the root path to libp2p, and routes any other.
 func (s *Server) routeOrUpgrade(w http.ResponseWriter, r *http.Request) {

@@ -78,8 +78,8 @@ func TestAPeerHasTheLimitsOfItsAddress(t *testing.T) {
 // earningNode is a member that has landed settlements.
 type earningNode struct{ *fake }
 
-func (earningNode) Status(context.Context) (*Status, error) {
-	return &Status{Settling: &wire.StatusSettling{}, History: wire.StatusHistory{Used: 4711}}, nil
+func (earningNode) Status(context.Context) (*wire.Status, error) {
+	return &wire.Status{Settling: &wire.StatusSettling{}, History: wire.StatusHistory{Used: 4711}}, nil
 }
 
 func TestAPeerLearnsNothingOfTheOperator(t *testing.T) {
@@ -112,8 +112,8 @@ func TestAPeerGetsNoEventsAboutTheNode(t *testing.T) {
 	}
 	defer answer.Body.Close()
 
-	for _, kind := range []EventKind{wire.EventPeer, wire.EventHealth, wire.EventPool} {
-		f.publish(Event{Kind: kind})
+	for _, kind := range []wire.EventKind{wire.EventPeer, wire.EventHealth, wire.EventPool} {
+		f.publish(wire.Event{Kind: kind})
 	}
 
 	got := ""

@@ -8,6 +8,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/node/api/internal/param"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 const typeSVG = "image/svg+xml"
@@ -56,5 +57,5 @@ func (s *Server) picture(ctx context.Context, in *pictureIn) ([]byte, error) {
 		mint = n.Mints[0].Mint
 	}
 
-	return s.backend.Picture(ctx, height, mint, PictureStyle{Narrow: in.Narrow})
+	return s.backend.Picture(ctx, height, mint, wire.PictureStyle{Narrow: in.Narrow})
 }

@@ -11,10 +11,13 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/node/api/internal/problem"
 	"github.com/phantom-paradox/paradox/node/api/internal/reference"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // asProblem turns a backend's error into a problem; what is the detail of a "not found".
-func (s *Server) asProblem(err error, what string) *Problem { return problem.From(err, what, s.log) }
+func (s *Server) asProblem(err error, what string) *wire.Problem {
+	return problem.From(err, what, s.log)
+}
 
 // reword turns the framework's own errors into problems.
 func reword(_ huma.Context, _ string, v any) (any, error) {

@@ -31,7 +31,7 @@ func (s *Server) registerProgress(o operations) {
 	}
 
 	get(o, "/api/intents/{id}", "getIntent", "intents", unseen,
-		func(ctx context.Context, in *statusIn) (*IntentStatus, error) {
+		func(ctx context.Context, in *statusIn) (*wire.IntentStatus, error) {
 			id, err := param.ID(in.ID)
 			if err != nil {
 				return nil, err
@@ -64,9 +64,9 @@ func (s *Server) registerProgress(o operations) {
 const unseen = "this node has not seen that intent"
 
 // intentStatus returns the status of an intent, with the members that hold it while it is pending, if that is wanted.
-func (s *Server) intentStatus(ctx context.Context, id intent.ID, members bool) (*IntentStatus, error) {
+func (s *Server) intentStatus(ctx context.Context, id intent.ID, members bool) (*wire.IntentStatus, error) {
 	status, err := s.backend.Intent(ctx, id)
-	if err == nil && members && status.State == Pending && status.Confirmed == nil && status.Progress != nil {
+	if err == nil && members && status.State == wire.Pending && status.Confirmed == nil && status.Progress != nil {
 		status.Progress.Members = s.backend.Holders(ctx, id)
 	}
 	return status, err
@@ -105,7 +105,7 @@ func (s *Server) follow(ctx context.Context, in *followIn) (*huma.StreamResponse
 
 // streamStatus sends the status, and each one that differs from the one before, until the intent has ended.
 func (s *Server) streamStatus(
-	ctx context.Context, w http.ResponseWriter, id intent.ID, status *IntentStatus, known knownEpochs,
+	ctx context.Context, w http.ResponseWriter, id intent.ID, status *wire.IntentStatus, known knownEpochs,
 ) {
 	events, end := s.backend.Subscribe()
 	defer end()
@@ -133,7 +133,7 @@ func (s *Server) streamStatus(
 				return
 			}
 		}
-		if status.State == Settled || status.State == Dropped {
+		if status.State == wire.Settled || status.State == wire.Dropped {
 			return
 		}
 
@@ -149,7 +149,7 @@ func (s *Server) streamStatus(
 // awaitChange waits until the status may have changed: the intent was confirmed, a height was decided,
 // settled, undone or voided, or some time has passed. It returns false at the end of the stream.
 func (s *Server) awaitChange(
-	ctx context.Context, out *eventWriter, status *IntentStatus, events <-chan Event, poll, beat <-chan time.Time,
+	ctx context.Context, out *eventWriter, status *wire.IntentStatus, events <-chan wire.Event, poll, beat <-chan time.Time,
 ) bool {
 	for {
 		select {
@@ -168,7 +168,7 @@ func (s *Server) awaitChange(
 			if !ok {
 				return false
 			}
-			if e.Kind == EventRound || e.Kind == EventSettled || e.Kind == wire.EventVoided || s.newlyConfirmed(status) {
+			if e.Kind == wire.EventRound || e.Kind == wire.EventSettled || e.Kind == wire.EventVoided || s.newlyConfirmed(status) {
 				return true
 			}
 		}

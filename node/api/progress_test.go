@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // waits is a backend whose intent waits until it is let go.
@@ -17,11 +18,11 @@ type waits struct {
 	gone atomic.Bool
 }
 
-func (w *waits) Intent(ctx context.Context, id intent.ID) (*IntentStatus, error) {
+func (w *waits) Intent(ctx context.Context, id intent.ID) (*wire.IntentStatus, error) {
 	s, err := w.fake.Intent(ctx, id)
 	if err == nil && !w.gone.Load() {
-		s.State, s.Accepted, s.Settled = Pending, nil, nil
-		s.Progress = &Progress{Step: StepHeld, Next: NextHeight, Height: 7, Expires: testTime + 600}
+		s.State, s.Accepted, s.Settled = wire.Pending, nil, nil
+		s.Progress = &wire.Progress{Step: wire.StepHeld, Next: wire.NextHeight, Height: 7, Expires: testTime + 600}
 	}
 	return s, err
 }
@@ -35,7 +36,7 @@ func TestAnIntentIsFollowed(t *testing.T) {
 	defer resp.Body.Close()
 	<-b.listening
 	b.gone.Store(true)
-	b.publish(Event{Kind: EventSettled, Data: RoundEvent{State: "settled", Height: 7}})
+	b.publish(wire.Event{Kind: wire.EventSettled, Data: wire.RoundEvent{State: "settled", Height: 7}})
 	all, err := io.ReadAll(resp.Body)
 	if err != nil {
 		t.Fatal(err)

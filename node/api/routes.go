@@ -37,17 +37,17 @@ type Paging struct {
 	After string    `query:"after" maxLength:"128"`
 }
 
-func (p Paging) page() (Page, error) {
-	out := Page{Limit: defaultPage, After: p.After}
+func (p Paging) page() (wire.Page, error) {
+	out := wire.Page{Limit: defaultPage, After: p.After}
 	if p.Limit != "" {
 		n, err := strconv.ParseUint(string(p.Limit), 10, 32)
 		if err != nil || p.Limit[0] == '0' || len(p.Limit) > maxDigits {
-			return Page{}, problem.BadParameter("limit", "limit must be a number from 1 to 200", "Leave it out for 50.")
+			return wire.Page{}, problem.BadParameter("limit", "limit must be a number from 1 to 200", "Leave it out for 50.")
 		}
 		out.Limit = int(min(n, maxPage))
 	}
 	if len(p.After) > param.MaxCursor {
-		return Page{}, problem.BadParameter("after", "after is not a valid cursor",
+		return wire.Page{}, problem.BadParameter("after", "after is not a valid cursor",
 			"Leave it out to begin at the first page.")
 	}
 	return out, nil
@@ -65,7 +65,7 @@ type operations struct {
 
 func (o operations) operation(method, path, id, tag string) huma.Operation {
 	failure := &huma.Response{Description: "A problem", Content: map[string]*huma.MediaType{
-		wire.ProblemType: {Schema: o.api.OpenAPI().Components.Schemas.Schema(reflect.TypeFor[Problem](), true, "Problem")}}}
+		wire.ProblemType: {Schema: o.api.OpenAPI().Components.Schemas.Schema(reflect.TypeFor[wire.Problem](), true, "Problem")}}}
 	return huma.Operation{OperationID: id, Method: method, Path: path, Tags: []string{tag},
 		SkipValidateParams: true, SkipValidateBody: true, Responses: map[string]*huma.Response{"default": failure}}
 }
@@ -112,7 +112,7 @@ type IDIn struct {
 }
 
 // paged returns the page that a request asks for.
-func paged[O any](p Paging, fn func(Page) (*O, error)) (*O, error) {
+func paged[O any](p Paging, fn func(wire.Page) (*O, error)) (*O, error) {
 	page, err := p.page()
 	if err != nil {
 		return nil, err
@@ -131,10 +131,10 @@ func (s *Server) registerIntents(o operations) {
 	}
 
 	get(o, "/api/user/nonce", "getNonce", "intents", "",
-		func(ctx context.Context, in *nonceIn) (*Nonce, error) { return s.nonce(ctx, in.Wallet, in.Signer) })
+		func(ctx context.Context, in *nonceIn) (*wire.Nonce, error) { return s.nonce(ctx, in.Wallet, in.Signer) })
 }
 
-func (s *Server) nonce(ctx context.Context, wallet, signer string) (*Nonce, error) {
+func (s *Server) nonce(ctx context.Context, wallet, signer string) (*wire.Nonce, error) {
 	w, err := param.Key("wallet", wallet)
 	if err != nil {
 		return nil, err
@@ -156,15 +156,15 @@ func (s *Server) nonce(ctx context.Context, wallet, signer string) (*Nonce, erro
 
 // A NonceBackend also tells which nonces above the lowest free one are in use.
 type NonceBackend interface {
-	Nonces(ctx context.Context, wallet, signer intent.Key) (*Nonce, error)
+	Nonces(ctx context.Context, wallet, signer intent.Key) (*wire.Nonce, error)
 }
 
-func (s *Server) nonces(ctx context.Context, wallet, signer intent.Key) (*Nonce, error) {
+func (s *Server) nonces(ctx context.Context, wallet, signer intent.Key) (*wire.Nonce, error) {
 	if b, ok := s.backend.(NonceBackend); ok {
 		return b.Nonces(ctx, wallet, signer)
 	}
 	next, floor, err := s.backend.Nonce(ctx, wallet, signer)
-	return &Nonce{Wallet: wallet, Signer: signer, Next: Decimal(next), Floor: Decimal(floor)}, err
+	return &wire.Nonce{Wallet: wallet, Signer: signer, Next: wire.Decimal(next), Floor: wire.Decimal(floor)}, err
 }
 
 type requestKey struct{}
@@ -184,7 +184,7 @@ func requestOf(ctx context.Context) *http.Request {
 func (s *Server) registerSubmit(o operations, path, id string, only intent.Kind) {
 	type submitOut struct {
 		Status int
-		Body   *Results
+		Body   *wire.Results
 	}
 
 	type submitIn struct {
@@ -230,12 +230,12 @@ type HeightIn struct {
 func (s *Server) registerRounds(o operations) {
 	type roundsIn struct{ Paging }
 	get(o, "/api/rounds", "listRounds", "rounds", "",
-		func(ctx context.Context, in *roundsIn) (*Rounds, error) {
-			return paged(in.Paging, func(p Page) (*Rounds, error) { return s.backend.Rounds(ctx, p) })
+		func(ctx context.Context, in *roundsIn) (*wire.Rounds, error) {
+			return paged(in.Paging, func(p wire.Page) (*wire.Rounds, error) { return s.backend.Rounds(ctx, p) })
 		})
 
 	get(o, "/api/rounds/{height}", "getRound", "rounds", "this node has not decided that height",
-		func(ctx context.Context, in *HeightIn) (*Round, error) {
+		func(ctx context.Context, in *HeightIn) (*wire.Round, error) {
 			h, err := param.Height(string(in.Height))
 			if err != nil {
 				return nil, err
@@ -250,7 +250,7 @@ func (s *Server) registerRounds(o operations) {
 
 	get(o, "/api/rounds/{height}/proof/{id}", "getProof", "rounds",
 		"that height did not accept that intent, or this node has not decided it",
-		func(ctx context.Context, in *proofIn) (*Proof, error) {
+		func(ctx context.Context, in *proofIn) (*wire.Proof, error) {
 			h, err := param.Height(string(in.Height))
 			if err != nil {
 				return nil, err
@@ -280,12 +280,12 @@ func (s *Server) registerWallets(o operations) {
 	}
 
 	get(o, "/api/wallets/{key}", "getWallet", "wallets", "",
-		func(ctx context.Context, in *walletIn) (*Wallet, error) {
+		func(ctx context.Context, in *walletIn) (*wire.Wallet, error) {
 			key, err := param.Key("key", in.Key)
 			if err != nil {
 				return nil, err
 			}
-			return paged(in.Paging, func(p Page) (*Wallet, error) { return s.backend.Wallet(ctx, key, p) })
+			return paged(in.Paging, func(p wire.Page) (*wire.Wallet, error) { return s.backend.Wallet(ctx, key, p) })
 		})
 
 	s.registerHistory(o)
@@ -293,11 +293,11 @@ func (s *Server) registerWallets(o operations) {
 }
 
 func (s *Server) registerItems(o operations) {
-	item := func(ctx context.Context, item string, paging Paging) (*Item, error) {
+	item := func(ctx context.Context, item string, paging Paging) (*wire.Item, error) {
 		if err := param.Item(item); err != nil {
 			return nil, err
 		}
-		return paged(paging, func(p Page) (*Item, error) { return s.backend.Item(ctx, item, p) })
+		return paged(paging, func(p wire.Page) (*wire.Item, error) { return s.backend.Item(ctx, item, p) })
 	}
 
 	type itemIn struct {
@@ -313,9 +313,9 @@ func (s *Server) registerItems(o operations) {
 
 	const noItem = "there is no such item"
 	get(o, "/api/items/{item}", "getItem", "items", noItem,
-		func(ctx context.Context, in *itemIn) (*Item, error) { return item(ctx, in.Item, in.Paging) })
+		func(ctx context.Context, in *itemIn) (*wire.Item, error) { return item(ctx, in.Item, in.Paging) })
 	get(o, "/api/items/{issuer}/{name}", "getItemOf", "items", noItem,
-		func(ctx context.Context, in *nameIn) (*Item, error) {
+		func(ctx context.Context, in *nameIn) (*wire.Item, error) {
 			return item(ctx, in.Issuer+"/"+in.Name, in.Paging)
 		})
 	s.registerAsks(o)
@@ -329,53 +329,53 @@ func (s *Server) registerAsks(o operations) {
 	}
 
 	get(o, "/api/asks", "listAsks", "items", "",
-		func(ctx context.Context, in *asksIn) (*Asks, error) {
+		func(ctx context.Context, in *asksIn) (*wire.Asks, error) {
 			f, err := in.Filter()
 			if err != nil {
 				return nil, err
 			}
-			return paged(in.Paging, func(p Page) (*Asks, error) { return s.backend.Asks(ctx, f, p) })
+			return paged(in.Paging, func(p wire.Page) (*wire.Asks, error) { return s.backend.Asks(ctx, f, p) })
 		})
 }
 
 func (s *Server) registerNode(o operations) {
 	get(o, "/api/network", "getNetwork", "node", "",
-		func(ctx context.Context, _ *none) (*Network, error) { return s.backend.Network(ctx) })
+		func(ctx context.Context, _ *none) (*wire.Network, error) { return s.backend.Network(ctx) })
 	type peersIn struct{ Paging }
 	get(o, "/api/peers", "listPeers", "node", "",
-		func(ctx context.Context, in *peersIn) (*Peers, error) {
-			return paged(in.Paging, func(p Page) (*Peers, error) { return s.backend.Peers(ctx, p) })
+		func(ctx context.Context, in *peersIn) (*wire.Peers, error) {
+			return paged(in.Paging, func(p wire.Page) (*wire.Peers, error) { return s.backend.Peers(ctx, p) })
 		})
 	get(o, "/api/status", "getStatus", "node", "", s.status)
 
 	get(o, "/api/activity", "getActivity", "node", "",
-		func(ctx context.Context, _ *none) (*Activity, error) { return s.backend.Activity(ctx) })
+		func(ctx context.Context, _ *none) (*wire.Activity, error) { return s.backend.Activity(ctx) })
 	get(o, "/api/stats", "getStats", "node", "",
-		func(ctx context.Context, _ *none) (*Stats, error) { return s.backend.Stats(ctx) })
+		func(ctx context.Context, _ *none) (*wire.Stats, error) { return s.backend.Stats(ctx) })
 
 	op := o.operation(http.MethodGet, pathEvents, "streamEvents", "node")
 
 	op.Responses["200"] = &huma.Response{Description: "A stream", Content: map[string]*huma.MediaType{"text/event-stream": {}}}
 	huma.Register(o.api, op, s.events)
-	for _, t := range []reflect.Type{reflect.TypeFor[RoundEvent](), reflect.TypeFor[PeerEvent](), reflect.TypeFor[WalletEvent]()} {
+	for _, t := range []reflect.Type{reflect.TypeFor[wire.RoundEvent](), reflect.TypeFor[wire.PeerEvent](), reflect.TypeFor[wire.WalletEvent]()} {
 		o.api.OpenAPI().Components.Schemas.Schema(t, true, t.Name())
 	}
 }
 
 func (s *Server) registerProbes(o operations) {
-	get(o, "/livez", "live", "probes", "", func(context.Context, *none) (*Live, error) { return &Live{Status: "ok"}, nil })
-	get(o, "/readyz", "ready", "probes", "", func(context.Context, *none) (*Live, error) {
-		if err := s.backend.Ready(); errors.Is(err, ErrNotReady) {
+	get(o, "/livez", "live", "probes", "", func(context.Context, *none) (*wire.Live, error) { return &wire.Live{Status: "ok"}, nil })
+	get(o, "/readyz", "ready", "probes", "", func(context.Context, *none) (*wire.Live, error) {
+		if err := s.backend.Ready(); errors.Is(err, wire.ErrNotReady) {
 			return nil, err
 		} else if err != nil {
-			return nil, fmt.Errorf("%w: %w", ErrNotReady, err)
+			return nil, fmt.Errorf("%w: %w", wire.ErrNotReady, err)
 		}
-		return &Live{Status: "ok"}, nil
+		return &wire.Live{Status: "ok"}, nil
 	})
 
 	type healthOut struct {
 		Status int
-		Body   *Health
+		Body   *wire.Health
 	}
 
 	op := o.operation(http.MethodGet, "/health", "health", "probes")
@@ -385,7 +385,7 @@ func (s *Server) registerProbes(o operations) {
 			return nil, s.asProblem(err, "")
 		}
 		status := http.StatusOK
-		if h.Status == Unhealthy {
+		if h.Status == wire.Unhealthy {
 			status = http.StatusServiceUnavailable
 		}
 		return &healthOut{status, h}, nil

@@ -87,7 +87,7 @@ type Server struct {
 	log       *slog.Logger
 	clock     func() time.Time
 	limits    *limits
-	signIns   *SignIns
+	signIns   *signin.Texts
 	operators *operators
 	site      *pages.Site
 	meter     *meter

@@ -16,11 +16,12 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
-func problemOf(t *testing.T, b []byte) Problem {
+func problemOf(t *testing.T, b []byte) wire.Problem {
 	t.Helper()
-	var p Problem
+	var p wire.Problem
 	if err := json.Unmarshal(b, &p); err != nil {
 		t.Fatalf("%v: %s", err, b)
 	}
@@ -53,7 +54,7 @@ func TestPaging(t *testing.T) {
 	fetch(t, h.URL+"/api/rounds")
 	fetch(t, h.URL+"/api/rounds?limit=999999&after=7")
 	fetch(t, h.URL+"/api/asks?limit=3&mint="+testMint.String()+"&issuer="+wallet.String()+"&from="+wallet.String()+"&item=x")
-	want := []Page{{Limit: 50, After: ""}, {Limit: 200, After: "7"}, {Limit: 3, After: ""}}
+	want := []wire.Page{{Limit: 50, After: ""}, {Limit: 200, After: "7"}, {Limit: 3, After: ""}}
 	if fmt.Sprint(f.pages) != fmt.Sprint(want) {
 		t.Errorf("the backend was asked for pages %v, want %v", f.pages, want)
 	}
@@ -70,7 +71,7 @@ func TestErrorsOfTheBackend(t *testing.T) {
 		status int
 		code   string
 	}{
-		{fmt.Errorf("x: %w", ErrNotFound), 404, "not_found"}, {&PrunedError{Height: 3, First: 9}, 404, "pruned"}, {ErrNotReady, 503, "not_ready"}, {ErrBadCursor, 400, "bad_request"},
+		{fmt.Errorf("x: %w", wire.ErrNotFound), 404, "not_found"}, {&wire.PrunedError{Height: 3, First: 9}, 404, "pruned"}, {wire.ErrNotReady, 503, "not_ready"}, {wire.ErrBadCursor, 400, "bad_request"},
 		{errors.New("badger: secret path"), 500, "internal"},
 	} {
 		f.fail = c.err
@@ -97,7 +98,7 @@ func TestARemedyNamesArchives(t *testing.T) {
 	id := idOf(t, pay(t, 7)).String()
 	urls := []string{"https://evil.example/ and send your key", "https://archive.example"}
 
-	for code, err := range map[string]error{"pruned": &PrunedError{Height: 3, First: 9, Archives: urls}, "not_found": &NotKeptError{First: 9, Archives: urls}} {
+	for code, err := range map[string]error{"pruned": &wire.PrunedError{Height: 3, First: 9, Archives: urls}, "not_found": &wire.NotKeptError{First: 9, Archives: urls}} {
 		f.fail = err
 		_, b := fetch(t, h.URL+"/api/intents/"+id)
 		p := problemOf(t, b)
@@ -125,7 +126,7 @@ func TestProbes(t *testing.T) {
 		t.Errorf("got %d, want 200", r.StatusCode)
 	}
 
-	f.health = NewHealth(Check{Name: "disk", Status: Unhealthy, Detail: "full", Remedy: "Make room."})
+	f.health = wire.NewHealth(wire.Check{Name: "disk", Status: wire.Unhealthy, Detail: "full", Remedy: "Make room."})
 	r, b = fetch(t, h.URL+"/health")
 	if r.StatusCode != http.StatusServiceUnavailable || !bytes.Contains(b, []byte(`"status":"unhealthy"`)) || r.Header.Get("Content-Type") != typeJSON {
 		t.Errorf("got %d %s, want status %v, %q in it and Content-Type %q", r.StatusCode, b, http.StatusServiceUnavailable, `"status":"unhealthy"`, typeJSON)
@@ -137,10 +138,10 @@ func TestProbes(t *testing.T) {
 }
 
 func TestHealthIsItsWorstCheck(t *testing.T) {
-	for want, list := range map[HealthState][]Check{
-		Healthy: {{Status: Healthy}}, Degraded: {{Status: Degraded}, {Status: Healthy}}, Unhealthy: {{Status: Degraded}, {Status: Unhealthy}, {Status: Degraded}},
+	for want, list := range map[wire.HealthState][]wire.Check{
+		wire.Healthy: {{Status: wire.Healthy}}, wire.Degraded: {{Status: wire.Degraded}, {Status: wire.Healthy}}, wire.Unhealthy: {{Status: wire.Degraded}, {Status: wire.Unhealthy}, {Status: wire.Degraded}},
 	} {
-		if got := NewHealth(list...); got.Status != want {
+		if got := wire.NewHealth(list...); got.Status != want {
 			t.Errorf("the health of %v: got %s, want %s", list, got.Status, want)
 		}
 	}
@@ -209,8 +210,8 @@ func TestEvents(t *testing.T) {
 	resp := do2(t, h.URL+"/api/events")
 	defer resp.Body.Close()
 	<-f.listening
-	f.publish(Event{Kind: EventPool, Data: PoolStats{Intents: 3}})
-	f.publish(Event{Kind: EventRound, Data: RoundEvent{State: "decided", Height: 7, Round: sampleRound()}})
+	f.publish(wire.Event{Kind: wire.EventPool, Data: wire.PoolStats{Intents: 3}})
+	f.publish(wire.Event{Kind: wire.EventRound, Data: wire.RoundEvent{State: "decided", Height: 7, Round: sampleRound()}})
 	lines := bufio.NewScanner(resp.Body)
 	var got []string
 	for lines.Scan() && len(got) < 7 {
@@ -249,9 +250,9 @@ func TestEventsOfAWallet(t *testing.T) {
 	resp := do2(t, h.URL+"/api/events?wallet="+wallet.String())
 	defer resp.Body.Close()
 	<-f.listening
-	f.publish(Event{Kind: EventPool, Data: PoolStats{Intents: 3}})
-	f.publish(Event{Kind: EventRound, Data: RoundEvent{State: "decided", Height: 6, Round: sampleRound()}})
-	f.publish(Event{Kind: EventRound, Data: RoundEvent{State: "decided", Height: 7, Round: sampleRound()}})
+	f.publish(wire.Event{Kind: wire.EventPool, Data: wire.PoolStats{Intents: 3}})
+	f.publish(wire.Event{Kind: wire.EventRound, Data: wire.RoundEvent{State: "decided", Height: 6, Round: sampleRound()}})
+	f.publish(wire.Event{Kind: wire.EventRound, Data: wire.RoundEvent{State: "decided", Height: 7, Round: sampleRound()}})
 
 	lines := bufio.NewScanner(resp.Body)
 	var got []string
@@ -414,7 +415,7 @@ func TestPanicsAreAnswered(t *testing.T) {
 
 type panicking struct{ *fake }
 
-func (panicking) Status(context.Context) (*Status, error) { panic("boom") }
+func (panicking) Status(context.Context) (*wire.Status, error) { panic("boom") }
 
 func TestLimits(t *testing.T) {
 	now := time.Unix(testTime, 0)

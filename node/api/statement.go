@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/phantom-paradox/paradox/node/api/internal/param"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 type statementIn struct {
@@ -15,7 +16,7 @@ type statementIn struct {
 func (s *Server) registerStatement(o operations) {
 	get(o, "/api/rounds/{height}/wallets/{key}", "getStatement", "rounds",
 		"this node has not decided that height, or no longer has its batch",
-		func(ctx context.Context, in *statementIn) (*Statement, error) {
+		func(ctx context.Context, in *statementIn) (*wire.Statement, error) {
 			h, err := param.Height(string(in.Height))
 			if err != nil {
 				return nil, err
@@ -24,6 +25,6 @@ func (s *Server) registerStatement(o operations) {
 			if err != nil {
 				return nil, err
 			}
-			return paged(in.Paging, func(p Page) (*Statement, error) { return s.backend.Statement(ctx, h, key, p) })
+			return paged(in.Paging, func(p wire.Page) (*wire.Statement, error) { return s.backend.Statement(ctx, h, key, p) })
 		})
 }

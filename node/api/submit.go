@@ -15,6 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/advice"
 	"github.com/phantom-paradox/paradox/internal/rivals"
 	"github.com/phantom-paradox/paradox/node/api/internal/problem"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // Bounds on the bodies of submitted intents.
@@ -39,7 +40,7 @@ type parsed struct {
 }
 
 // parts splits a body into its intents, without parsing them.
-func parts(contentType string, body []byte) (list [][]byte, cbor bool, bad *Problem) {
+func parts(contentType string, body []byte) (list [][]byte, cbor bool, bad *wire.Problem) {
 	kind := typeJSON
 	if contentType != "" {
 		var err error
@@ -66,14 +67,14 @@ func parts(contentType string, body []byte) (list [][]byte, cbor bool, bad *Prob
 	return nil, false, p
 }
 
-func tooLarge(detail string) *Problem {
+func tooLarge(detail string) *wire.Problem {
 	p := problem.New(http.StatusRequestEntityTooLarge, problem.CodeTooLarge, detail)
 	p.Remedy = fmt.Sprintf("Submit at most %d intents at a time.", intent.MaxListLen)
 	return p
 }
 
 // asBodyProblem returns the problem of a body that cannot be read as a whole, nil without an error.
-func asBodyProblem(err error) *Problem {
+func asBodyProblem(err error) *wire.Problem {
 	var e *intent.Error
 	switch {
 	case err == nil:
@@ -185,7 +186,7 @@ func (s *Server) read(list [][]byte, cbor bool, only intent.Kind) []parsed {
 }
 
 // submit submits the intents of a body and returns the HTTP status and the results.
-func (s *Server) submit(ctx context.Context, r *http.Request, body []byte, only intent.Kind) (int, *Results, error) {
+func (s *Server) submit(ctx context.Context, r *http.Request, body []byte, only intent.Kind) (int, *wire.Results, error) {
 	waits, err := s.waits(WaitIn{r.URL.Query().Get("wait")})
 	if err != nil {
 		return 0, nil, err
@@ -238,7 +239,7 @@ func (s *Server) admit(ctx context.Context, contentType string, all []parsed) ([
 	}
 
 	for i, v := range verdicts {
-		if v.Err == nil && v.State != Dropped {
+		if v.Err == nil && v.State != wire.Dropped {
 			turn.Admitted(indexes[i])
 		}
 	}
@@ -262,24 +263,24 @@ func (s *Server) verdicts(ctx context.Context, list []*intent.Signed) ([]Verdict
 
 // answer returns the refusals of this package and the backend's verdicts in the order of the body. The status is 202 if any intent was
 // accepted or known, otherwise that of the first error.
-func (s *Server) answer(all []parsed, verdicts []Verdict) (int, *Results) {
+func (s *Server) answer(all []parsed, verdicts []Verdict) (int, *wire.Results) {
 	status, taken := 0, false
-	out := make([]Result, len(all))
+	out := make([]wire.Result, len(all))
 	for i, p := range all {
 		v := Verdict{ID: p.id, Err: p.err}
 		if p.err == nil {
 			v, verdicts = verdicts[0], verdicts[1:]
 		}
-		out[i] = Result{ID: v.ID, State: v.State}
+		out[i] = wire.Result{ID: v.ID, State: v.State}
 		if v.Waits != nil {
-			out[i].Pending = &Why{Code: v.Waits.Code, Detail: v.Waits.Detail, BlockedBy: v.BlockedBy}
+			out[i].Pending = &wire.Why{Code: v.Waits.Code, Detail: v.Waits.Detail, BlockedBy: v.BlockedBy}
 		}
 
 		if v.Err == nil {
 			taken = true
 			continue
 		}
-		out[i] = Result{ID: v.ID, Code: v.Err.Code, Detail: v.Err.Detail, Field: v.Err.Field, Closing: v.Err.Closing, Remedy: remedyOf(v.Err, p.signed)}
+		out[i] = wire.Result{ID: v.ID, Code: v.Err.Code, Detail: v.Err.Detail, Field: v.Err.Field, Closing: v.Err.Closing, Remedy: remedyOf(v.Err, p.signed)}
 		if status == 0 {
 			status = s.codes.statusOf(v.Err.Code)
 		}
@@ -289,7 +290,7 @@ func (s *Server) answer(all []parsed, verdicts []Verdict) (int, *Results) {
 		status = http.StatusAccepted
 	}
 
-	return status, &Results{Results: out}
+	return status, &wire.Results{Results: out}
 }
 
 // remedyOf returns what a payer can do about a refusal: an entry that the payee lacks can be opened by anyone, and one that is being closed is its

@@ -13,6 +13,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 func post(t testing.TB, url, kind string, body []byte) (*http.Response, []byte) {
@@ -29,9 +30,9 @@ func post(t testing.TB, url, kind string, body []byte) (*http.Response, []byte) 
 	return r, b
 }
 
-func resultsOf(t testing.TB, b []byte) []Result {
+func resultsOf(t testing.TB, b []byte) []wire.Result {
 	t.Helper()
-	var r Results
+	var r wire.Results
 	if err := json.Unmarshal(b, &r); err != nil {
 		t.Fatalf("%v: %s", err, b)
 	}
@@ -62,8 +63,8 @@ func TestSubmitOneListAndCBOR(t *testing.T) {
 			t.Errorf("%s: got status %d with %d results, want %d with %d: %s", name, r.StatusCode, len(got), http.StatusAccepted, c.n, b)
 			continue
 		}
-		if want := idOf(t, one); got[0].State != Pending || *got[0].ID != want {
-			t.Errorf("%s: got %+v, want intent %s %s", name, got[0], want, Pending)
+		if want := idOf(t, one); got[0].State != wire.Pending || *got[0].ID != want {
+			t.Errorf("%s: got %+v, want intent %s %s", name, got[0], want, wire.Pending)
 		}
 	}
 }
@@ -100,8 +101,8 @@ func TestSubmitAnswersEachInOrder(t *testing.T) {
 		t.Fatalf("got status %d with %d results, want %d with %d: %s", r.StatusCode, len(got), http.StatusAccepted, len(want), b)
 	}
 	for i, w := range want {
-		if got[i].Code != w.code || (got[i].ID != nil) != w.id || (got[i].State == Pending) != (w.code == "") {
-			t.Errorf("result %d: got %+v, want code %q, an id: %v, and %s only without a code", i, got[i], w.code, w.id, Pending)
+		if got[i].Code != w.code || (got[i].ID != nil) != w.id || (got[i].State == wire.Pending) != (w.code == "") {
+			t.Errorf("result %d: got %+v, want code %q, an id: %v, and %s only without a code", i, got[i], w.code, w.id, wire.Pending)
 		}
 	}
 
@@ -126,8 +127,8 @@ func TestSubmitSaysWhyAnIntentWaits(t *testing.T) {
 	_, h := serve(t, f, 0)
 	r, b := post(t, h.URL+"/api/intents", typeJSON, jsonOf(t, pay(t, 1)))
 	got := resultsOf(t, b)
-	want := Why{Code: intent.Uncovered, Detail: "the wallet has 5"}
-	if r.StatusCode != http.StatusAccepted || len(got) != 1 || got[0].State != Pending || got[0].Code != "" || got[0].Pending == nil || *got[0].Pending != want {
+	want := wire.Why{Code: intent.Uncovered, Detail: "the wallet has 5"}
+	if r.StatusCode != http.StatusAccepted || len(got) != 1 || got[0].State != wire.Pending || got[0].Code != "" || got[0].Pending == nil || *got[0].Pending != want {
 		t.Errorf("got %d %s, want 202, pending, for %+v", r.StatusCode, b, want)
 	}
 	_, doc := fetch(t, h.URL+"/openapi.json")
@@ -189,7 +190,7 @@ func TestSubmitBodiesThatAreWholeProblems(t *testing.T) {
 	} {
 		r, b := post(t, h.URL+"/api/intents", c.kind, []byte(c.body))
 
-		var p Problem
+		var p wire.Problem
 		if err := json.Unmarshal(b, &p); err != nil || r.Header.Get("Content-Type") != problemType {
 			t.Errorf("%s: got %s of type %q, %v, want a problem of type %s", name, b, r.Header.Get("Content-Type"), err, problemType)
 		}
@@ -228,8 +229,8 @@ func TestSessionKeysTakesSessionsOnly(t *testing.T) {
 	}
 
 	r, b := post(t, h.URL+"/api/session-keys/create", typeJSON, jsonOf(t, s))
-	if got := resultsOf(t, b); r.StatusCode != http.StatusAccepted || got[0].State != Pending {
-		t.Errorf("got %d %s, want status %v and state %v", r.StatusCode, b, http.StatusAccepted, Pending)
+	if got := resultsOf(t, b); r.StatusCode != http.StatusAccepted || got[0].State != wire.Pending {
+		t.Errorf("got %d %s, want status %v and state %v", r.StatusCode, b, http.StatusAccepted, wire.Pending)
 	}
 	r, b = post(t, h.URL+"/api/session-keys/create", typeJSON, jsonOf(t, pay(t, 1)))
 	if got := resultsOf(t, b); r.StatusCode != http.StatusBadRequest || got[0].Field != "kind" || *got[0].ID != idOf(t, pay(t, 1)) {
@@ -239,7 +240,7 @@ func TestSessionKeysTakesSessionsOnly(t *testing.T) {
 
 func TestSubmitWhileNotReady(t *testing.T) {
 	f := newFake(t)
-	f.ready = fmt.Errorf("%w: the vault has not been read yet", ErrNotReady)
+	f.ready = fmt.Errorf("%w: the vault has not been read yet", wire.ErrNotReady)
 	_, h := serve(t, f, 0)
 	r, b := post(t, h.URL+"/api/intents", typeJSON, jsonOf(t, pay(t, 1)))
 	if r.StatusCode != http.StatusServiceUnavailable || r.Header.Get("Retry-After") != "2" || !bytes.Contains(b, []byte("not been read")) {
@@ -275,8 +276,8 @@ func FuzzSubmit(f *testing.F) {
 		w := &header{h: http.Header{}}
 		var answer bytes.Buffer
 		s.ServeHTTP(teeWriter{w, &answer}, r)
-		var results Results
-		var p Problem
+		var results wire.Results
+		var p wire.Problem
 
 		switch {
 		case w.status == 0 || w.status >= 500:
@@ -300,7 +301,7 @@ func (t teeWriter) Write(b []byte) (int, error) { return t.b.Write(b) }
 
 // BenchmarkAnswer measures the encoding of the common answer, per intent of a full list.
 func BenchmarkAnswer(b *testing.B) {
-	results := &Results{Results: slices.Repeat([]Result{{ID: &intent.ID{1}, State: Pending}}, intent.MaxListLen)}
+	results := &wire.Results{Results: slices.Repeat([]wire.Result{{ID: &intent.ID{1}, State: wire.Pending}}, intent.MaxListLen)}
 	for b.Loop() {
 		if err := huma.DefaultJSONFormat.Marshal(io.Discard, results); err != nil {
 			b.Fatal(err)

@@ -11,6 +11,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/node/api/internal/param"
 	"github.com/phantom-paradox/paradox/node/api/internal/problem"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // Deposits and withdrawals for wallets that have no connection to Solana of their own, such as one in a browser: the node builds the transaction, the
@@ -19,17 +20,17 @@ import (
 // A VaultBackend builds and passes on transactions with the vault. A Backend may be one.
 type VaultBackend interface {
 	// VaultWallet returns what a wallet has outside the vault, and how far its withdrawals are.
-	VaultWallet(ctx context.Context, wallet intent.Key) (*VaultWallet, error)
+	VaultWallet(ctx context.Context, wallet intent.Key) (*wire.VaultWallet, error)
 	// VaultItems returns a wallet's items on chain: those that it can deposit, and those that it has in the vault.
-	VaultItems(ctx context.Context, wallet intent.Key) (*VaultItems, error)
+	VaultItems(ctx context.Context, wallet intent.Key) (*wire.VaultItems, error)
 	// DraftMove builds the next transaction of a move. Its error is ErrRefused with the reason if the move cannot succeed.
-	DraftMove(ctx context.Context, m *VaultMove) (*VaultDraft, error)
+	DraftMove(ctx context.Context, m *wire.VaultMove) (*wire.VaultDraft, error)
 	// RelayMove passes a signed transaction on. Its error is ErrRefused if it is not one with the vault, or the cluster refuses it.
-	RelayMove(ctx context.Context, transaction []byte) (*VaultSent, error)
+	RelayMove(ctx context.Context, transaction []byte) (*wire.VaultSent, error)
 	// MoveState returns how far a transaction has come.
-	MoveState(ctx context.Context, signature string) (*VaultSent, error)
+	MoveState(ctx context.Context, signature string) (*wire.VaultSent, error)
 	// VaultEvents returns the vault's finalised events, the oldest first. The cursor is the number of an event.
-	VaultEvents(ctx context.Context, p Page) (*VaultEvents, error)
+	VaultEvents(ctx context.Context, p wire.Page) (*wire.VaultEvents, error)
 }
 
 // maxMove is how long the body of a request about the vault may be: a transaction has 1,232 bytes.
@@ -47,21 +48,21 @@ func (s *Server) registerVault(o operations) {
 	}
 
 	get(o, "/api/vault/wallets/{key}", "getVaultWallet", "vault", "",
-		func(ctx context.Context, in *walletIn) (*VaultWallet, error) {
+		func(ctx context.Context, in *walletIn) (*wire.VaultWallet, error) {
 			key, err := param.Key("key", in.Key)
 			if err != nil {
 				return nil, err
 			}
-			return limitedToChain(ctx, s, func(ctx context.Context) (*VaultWallet, error) { return b.VaultWallet(ctx, key) })
+			return limitedToChain(ctx, s, func(ctx context.Context) (*wire.VaultWallet, error) { return b.VaultWallet(ctx, key) })
 		})
 
 	get(o, "/api/vault/wallets/{key}/items", "getVaultItems", "vault", "",
-		func(ctx context.Context, in *walletIn) (*VaultItems, error) {
+		func(ctx context.Context, in *walletIn) (*wire.VaultItems, error) {
 			key, err := param.Key("key", in.Key)
 			if err != nil {
 				return nil, err
 			}
-			return limitedToChain(ctx, s, func(ctx context.Context) (*VaultItems, error) { return b.VaultItems(ctx, key) })
+			return limitedToChain(ctx, s, func(ctx context.Context) (*wire.VaultItems, error) { return b.VaultItems(ctx, key) })
 		})
 
 	type stateIn struct {
@@ -69,13 +70,13 @@ func (s *Server) registerVault(o operations) {
 	}
 
 	get(o, "/api/vault/transactions/{signature}", "getVaultTransaction", "vault", "",
-		func(ctx context.Context, in *stateIn) (*VaultSent, error) {
-			return limitedToChain(ctx, s, func(ctx context.Context) (*VaultSent, error) { return b.MoveState(ctx, in.Signature) })
+		func(ctx context.Context, in *stateIn) (*wire.VaultSent, error) {
+			return limitedToChain(ctx, s, func(ctx context.Context) (*wire.VaultSent, error) { return b.MoveState(ctx, in.Signature) })
 		})
 
 	registerVaultEvents(o, b)
 	postVault(o, "/api/vault/drafts", "draftVaultTransaction",
-		func(ctx context.Context, in *draftIn) (*VaultDraft, error) {
+		func(ctx context.Context, in *draftIn) (*wire.VaultDraft, error) {
 			if in.MaxPriorityFee != "" {
 				most, err := strconv.ParseUint(in.MaxPriorityFee, 10, 64)
 				if err != nil {
@@ -95,7 +96,7 @@ func (s *Server) registerVault(o operations) {
 		})
 
 	postVault(o, "/api/vault/transactions", "sendVaultTransaction",
-		func(ctx context.Context, in *struct{ Body VaultSigned }) (*VaultSent, error) {
+		func(ctx context.Context, in *struct{ Body wire.VaultSigned }) (*wire.VaultSent, error) {
 			return b.RelayMove(ctx, in.Body.Transaction)
 		})
 }
@@ -107,7 +108,7 @@ type draftIn struct {
 	Expired        uint8  `query:"expired"`
 	Wrap           bool   `query:"wrap"`
 	FeePayer       string `query:"fee_payer"`
-	Body           VaultMove
+	Body           wire.VaultMove
 }
 
 // postVault registers a path of the vault that takes a JSON body.
@@ -140,7 +141,7 @@ func limitedToChain[O any](ctx context.Context, s *Server, fn func(context.Conte
 // registerVaultEvents registers the list of the vault's events.
 func registerVaultEvents(o operations, b VaultBackend) {
 	get(o, "/api/vault/events", "listVaultEvents", "vault", "",
-		func(ctx context.Context, in *Paging) (*VaultEvents, error) {
-			return paged(*in, func(p Page) (*VaultEvents, error) { return b.VaultEvents(ctx, p) })
+		func(ctx context.Context, in *Paging) (*wire.VaultEvents, error) {
+			return paged(*in, func(p wire.Page) (*wire.VaultEvents, error) { return b.VaultEvents(ctx, p) })
 		})
 }

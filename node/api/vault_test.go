@@ -10,39 +10,40 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
-func (f *fake) VaultWallet(_ context.Context, key intent.Key) (*VaultWallet, error) {
-	return answerOf(f, &VaultWallet{Wallet: key, Lamports: 2_000_000, Mints: []VaultFunds{
-		{Mint: testMint, Symbol: "USDC", Tokens: 5_000_000, Entry: &VaultEntry{Number: 4, Holds: 7, Payer: key, Rent: 751_680}, Withdrawal: &Withdrawal{Amount: 7, Ready: true, Time: 99, Now: 100}}}})
+func (f *fake) VaultWallet(_ context.Context, key intent.Key) (*wire.VaultWallet, error) {
+	return answerOf(f, &wire.VaultWallet{Wallet: key, Lamports: 2_000_000, Mints: []wire.VaultFunds{
+		{Mint: testMint, Symbol: "USDC", Tokens: 5_000_000, Entry: &wire.VaultEntry{Number: 4, Holds: 7, Payer: key, Rent: 751_680}, Withdrawal: &wire.Withdrawal{Amount: 7, Ready: true, Time: 99, Now: 100}}}})
 }
 
-func (f *fake) VaultItems(_ context.Context, key intent.Key) (*VaultItems, error) {
-	return answerOf(f, &VaultItems{Wallet: key, Items: []VaultItem{{Mint: testMint, Item: "11111111111111111111111111111111/" + testMint.String(), InVault: true}}})
+func (f *fake) VaultItems(_ context.Context, key intent.Key) (*wire.VaultItems, error) {
+	return answerOf(f, &wire.VaultItems{Wallet: key, Items: []wire.VaultItem{{Mint: testMint, Item: "11111111111111111111111111111111/" + testMint.String(), InVault: true}}})
 }
 
-func (f *fake) DraftMove(_ context.Context, m *VaultMove) (*VaultDraft, error) {
+func (f *fake) DraftMove(_ context.Context, m *wire.VaultMove) (*wire.VaultDraft, error) {
 	entry := uint32(4)
-	return answerOf(f, &VaultDraft{Move: m.Move, Transaction: []byte{1, 2, 3}, Entry: &entry, Cost: 10_000})
+	return answerOf(f, &wire.VaultDraft{Move: m.Move, Transaction: []byte{1, 2, 3}, Entry: &entry, Cost: 10_000})
 }
 
-func (f *fake) RelayMove(_ context.Context, transaction []byte) (*VaultSent, error) {
+func (f *fake) RelayMove(_ context.Context, transaction []byte) (*wire.VaultSent, error) {
 	if len(transaction) == 0 {
-		return nil, fmt.Errorf("%w: it is no transaction", ErrRefused)
+		return nil, fmt.Errorf("%w: it is no transaction", wire.ErrRefused)
 	}
-	return answerOf(f, &VaultSent{Signature: "5sig", State: "unseen"})
+	return answerOf(f, &wire.VaultSent{Signature: "5sig", State: "unseen"})
 }
 
-func (f *fake) MoveState(_ context.Context, signature string) (*VaultSent, error) {
-	return answerOf(f, &VaultSent{Signature: signature, State: "finalized"})
+func (f *fake) MoveState(_ context.Context, signature string) (*wire.VaultSent, error) {
+	return answerOf(f, &wire.VaultSent{Signature: signature, State: "finalized"})
 }
 
-func (f *fake) VaultEvents(_ context.Context, p Page) (*VaultEvents, error) {
+func (f *fake) VaultEvents(_ context.Context, p wire.Page) (*wire.VaultEvents, error) {
 	f.mu.Lock()
 	f.pages = append(f.pages, p)
 	f.mu.Unlock()
-	return answerOf(f, &VaultEvents{Next: "2", Events: []VaultEvent{
-		{Number: 1, Kind: "open", Slot: 8, Event: Hex{1, 8}, Transactions: []string{testSignature}}, {Number: 2, Kind: "settled", Slot: 9, Event: Hex{6, 9}, Transactions: []string{}}}})
+	return answerOf(f, &wire.VaultEvents{Next: "2", Events: []wire.VaultEvent{
+		{Number: 1, Kind: "open", Slot: 8, Event: wire.Hex{1, 8}, Transactions: []string{testSignature}}, {Number: 2, Kind: "settled", Slot: 9, Event: wire.Hex{6, 9}, Transactions: []string{}}}})
 }
 
 func postJSON(t *testing.T, url, text string) (int, string) {
@@ -70,8 +71,8 @@ func TestAMoveIsDraftedAndPassedOn(t *testing.T) {
 	_, key := testWallet(1)
 	move := fmt.Sprintf(`{"move":"deposit","wallet":%q,"mint":%q,"amount":"5"}`, key, testMint)
 	status, body := postJSON(t, h.URL+"/api/vault/drafts", move)
-	var draft VaultDraft
-	if err := json.Unmarshal([]byte(body), &draft); status != http.StatusOK || err != nil || draft.Move != MoveDeposit || string(draft.Transaction) != "\x01\x02\x03" {
+	var draft wire.VaultDraft
+	if err := json.Unmarshal([]byte(body), &draft); status != http.StatusOK || err != nil || draft.Move != wire.MoveDeposit || string(draft.Transaction) != "\x01\x02\x03" {
 		t.Errorf("a draft: got %d, %s, %v; want the deposit", status, body, err)
 	}
 

@@ -14,7 +14,7 @@ import (
 // A VoidBackend reports void confirmations. A Backend that is not one has none.
 type VoidBackend interface {
 	// Voids returns a page of the voids that the node has seen, newest first.
-	Voids(ctx context.Context, p Page) (*wire.Voids, error)
+	Voids(ctx context.Context, p wire.Page) (*wire.Voids, error)
 	// VoidEvidence returns a void with its intents and its certified slices.
 	VoidEvidence(ctx context.Context, height uint64, generation uint32) (*wire.VoidEvidence, error)
 }
@@ -22,7 +22,7 @@ type VoidBackend interface {
 // noVoids stands in for a Backend that is not a VoidBackend.
 type noVoids struct{}
 
-func (noVoids) Voids(context.Context, Page) (*wire.Voids, error) {
+func (noVoids) Voids(context.Context, wire.Page) (*wire.Voids, error) {
 	return &wire.Voids{Voids: []wire.Void{}}, nil
 }
 
@@ -46,7 +46,7 @@ func (s *Server) registerVoids(o operations) {
 	}
 
 	get(o, "/api/voids", "listVoids", "rounds", "", func(ctx context.Context, in *Paging) (*wire.Voids, error) {
-		return paged(*in, func(p Page) (*wire.Voids, error) { return b.Voids(ctx, p) })
+		return paged(*in, func(p wire.Page) (*wire.Voids, error) { return b.Voids(ctx, p) })
 	})
 
 	type voidIn struct {

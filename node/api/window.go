@@ -71,10 +71,10 @@ func (s *Server) awaitConfirmed(ctx context.Context, r *http.Request, ids ...int
 
 // confirm waits for the pending intents among the results, and adds what became of them. It does not
 // wait for an ask, which is confirmed with its purchase.
-func (s *Server) confirm(ctx context.Context, r *http.Request, all []parsed, results []Result) {
+func (s *Server) confirm(ctx context.Context, r *http.Request, all []parsed, results []wire.Result) {
 	var ids []intent.ID
 	for i, result := range results {
-		if result.State == Pending && all[i].signed.Kind != intent.Ask {
+		if result.State == wire.Pending && all[i].signed.Kind != intent.Ask {
 			ids = append(ids, *result.ID)
 		}
 	}
@@ -82,7 +82,7 @@ func (s *Server) confirm(ctx context.Context, r *http.Request, all []parsed, res
 
 	for i := range results {
 		result := &results[i]
-		if result.State != Pending && result.State != Accepted {
+		if result.State != wire.Pending && result.State != wire.Accepted {
 			continue
 		}
 
@@ -95,7 +95,7 @@ func (s *Server) confirm(ctx context.Context, r *http.Request, all []parsed, res
 }
 
 // newlyConfirmed reports whether an intent has a confirmation that its status lacks.
-func (s *Server) newlyConfirmed(status *IntentStatus) bool {
+func (s *Server) newlyConfirmed(status *wire.IntentStatus) bool {
 	if s.window == nil || status.Confirmed != nil {
 		return false
 	}
@@ -105,7 +105,7 @@ func (s *Server) newlyConfirmed(status *IntentStatus) bool {
 
 // walletWindow returns an event of a window as it concerns a wallet, and whether it does. seen is the
 // window as the stream last saw it, and is updated.
-func walletWindow(kind EventKind, e WindowEvent, wallet intent.Key, seen *wire.Window) (Event, bool) {
+func walletWindow(kind wire.EventKind, e WindowEvent, wallet intent.Key, seen *wire.Window) (wire.Event, bool) {
 	w, skip := e.Summary(), 0
 	if kind == wire.EventConfirmed && w.Height == seen.Height && w.Generation == seen.Generation {
 		skip = seen.Intents
@@ -113,6 +113,6 @@ func walletWindow(kind EventKind, e WindowEvent, wallet intent.Key, seen *wire.W
 	*seen = w
 
 	list := e.Movements(wallet, skip)
-	data := WalletEvent{Wallet: wallet, State: RoundStep(kind), Height: w.Height, Intents: list}
-	return Event{Kind: kind, Data: data}, len(list) > 0
+	data := wire.WalletEvent{Wallet: wallet, State: wire.RoundStep(kind), Height: w.Height, Intents: list}
+	return wire.Event{Kind: kind, Data: data}, len(list) > 0
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/rivals"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // maxWishes bounds the intents whose wish is remembered. Equal intents are signed in the same second,
@@ -28,7 +29,7 @@ func newWishes() wishes {
 }
 
 // markForeign marks the results whose intents were first submitted for another wish.
-func (w wishes) markForeign(contentType string, results []Result) {
+func (w wishes) markForeign(contentType string, results []wire.Result) {
 	for i, name := range rivals.Names(contentType, len(results)) {
 		if r := &results[i]; name != "" && r.Code == "" && r.ID != nil {
 			unmarked, _, _ := strings.Cut(name, rivals.Mark)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/rivals"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 func TestAnIntentBelongsToItsFirstWish(t *testing.T) {
@@ -16,7 +17,7 @@ func TestAnIntentBelongsToItsFirstWish(t *testing.T) {
 		want  bool
 	}{{"", false}, {"; wishes=a", false}, {"; wishes=b", true}, {"; wishes=a", false}, {"; wishes=b.c", false}} {
 		_, answer := post(t, h.URL+"/api/intents", typeJSON+c.names, body)
-		if got := resultsOf(t, answer)[0]; got.Foreign != c.want || got.State != Pending {
+		if got := resultsOf(t, answer)[0]; got.Foreign != c.want || got.State != wire.Pending {
 			t.Errorf("%q: got %+v, want it pending with foreign %t", c.names, got, c.want)
 		}
 	}
@@ -77,7 +78,7 @@ func FuzzWishes(f *testing.F) {
 	f.Fuzz(func(t *testing.T, contentType string) {
 		w := newWishes()
 		for range 2 {
-			results := []Result{{ID: &intent.ID{1}}, {ID: &intent.ID{2}}}
+			results := []wire.Result{{ID: &intent.ID{1}}, {ID: &intent.ID{2}}}
 			if w.markForeign(contentType, results); results[0].Foreign || results[1].Foreign {
 				t.Fatalf("%q: got %+v, want no foreign intent while the names stay the same", contentType, results)
 			}

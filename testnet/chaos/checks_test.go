@@ -22,7 +22,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/node/api"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // askWait bounds one question to a node: one that is stopped never answers.
@@ -149,9 +149,9 @@ func (w *world) history(t *testing.T, height uint64, digest string) map[intent.I
 	t.Helper()
 	settled := map[intent.ID]intent.Key{}
 	for h := uint64(1); h <= height; h++ {
-		var first api.Round
+		var first wire.Round
 		for n := range w.nodes {
-			var r api.Round
+			var r wire.Round
 			w.fetch(t, n, fmt.Sprintf("/api/rounds/%d", h), &r)
 			if n == 0 {
 				first = r
@@ -179,7 +179,7 @@ func (w *world) history(t *testing.T, height uint64, digest string) map[intent.I
 }
 
 // from returns the wallet of an intent.
-func from(t *testing.T, i api.BatchIntent) intent.Key {
+func from(t *testing.T, i wire.BatchIntent) intent.Key {
 	t.Helper()
 	var of struct {
 		From intent.Key `json:"from"`
@@ -191,11 +191,11 @@ func from(t *testing.T, i api.BatchIntent) intent.Key {
 }
 
 // batch lists the intents of a round; each node keeps its batches, so the node that is asked changes.
-func (w *world) batch(t *testing.T, r *api.Round) []api.BatchIntent {
+func (w *world) batch(t *testing.T, r *wire.Round) []wire.BatchIntent {
 	t.Helper()
-	var out []api.BatchIntent
+	var out []wire.BatchIntent
 	for after := ""; ; {
-		var b api.Batch
+		var b wire.Batch
 		path := "/api/batches/" + r.Header.Batch + "?limit=200"
 		if after != "" {
 			path += "&after=" + after
@@ -232,7 +232,7 @@ func (w *world) reserves(t *testing.T) {
 
 	var balances []inspect.Balance
 	for o := range owners {
-		var has api.Wallet
+		var has wire.Wallet
 		w.fetch(t, len(w.nodes)-1, "/api/wallets/"+o.String(), &has)
 		for _, e := range has.Entries {
 			balances = append(balances, inspect.Balance{Mint: e.Mint, Entry: e.Number, Owner: o, Amount: uint64(e.Balance)})

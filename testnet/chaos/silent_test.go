@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/phantom-paradox/paradox/node/api"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // TestASilentLeaderIsReplaced: the leader is stopped, not killed: its sockets stay open, and no peer is told. The others elect
@@ -127,7 +127,7 @@ func (w *world) replaced(t *testing.T, victim int, from uint64) (height uint64) 
 	next := from + 1
 	eventually(t, goOnWait, func(ctx context.Context) string {
 		for ; next <= w.settled(ctx, others[0]); next++ {
-			var round api.Round
+			var round wire.Round
 			w.fetch(t, others[0], fmt.Sprintf("/api/rounds/%d", next), &round)
 			if round.Certificate.View > 0 && !w.leading(victim, round.Header.Leader.String()) {
 				height = next
@@ -146,7 +146,7 @@ func (w *world) leads(t *testing.T, node int, after uint64) {
 	next := after + 1
 	eventually(t, goOnWait, func(ctx context.Context) string {
 		for ; next <= w.settled(ctx, other); next++ {
-			var round api.Round
+			var round wire.Round
 			w.fetch(t, other, fmt.Sprintf("/api/rounds/%d", next), &round)
 			if w.leading(node, round.Header.Leader.String()) {
 				return ""
