@@ -17,10 +17,17 @@ type Backend interface {
 	// Holders asks the members whether they have an intent. It returns nil while the node asks for too many intents already.
 	Holders(ctx context.Context, id intent.ID) *wire.Holders
 	Proof(ctx context.Context, height uint64, id intent.ID) (*wire.Proof, error)
-	Nonce(ctx context.Context, wallet, signer intent.Key) (next, floor uint64, err error)
+	// Nonces returns the lowest free nonce of a key, and those above it that are in use.
+	Nonces(ctx context.Context, wallet, signer intent.Key) (*wire.Nonce, error)
 
 	Rounds(ctx context.Context, p wire.Page) (*wire.Rounds, error)
 	Round(ctx context.Context, height uint64) (*wire.Round, error)
+	// Chunks returns the certificate and the chunks of a decided height.
+	Chunks(ctx context.Context, height uint64) (*wire.Chunks, error)
+	// Voids returns a page of the voids that the node has seen, newest first.
+	Voids(ctx context.Context, p wire.Page) (*wire.Voids, error)
+	// VoidEvidence returns a void with its intents and its certified slices.
+	VoidEvidence(ctx context.Context, height uint64, generation uint32) (*wire.VoidEvidence, error)
 	Batch(ctx context.Context, cid string, p wire.Page) (*wire.Batch, error)
 	// BatchCAR writes root and bundles as a CAR file. It writes nothing if a block is missing.
 	BatchCAR(ctx context.Context, cid string, w io.Writer) error

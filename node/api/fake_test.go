@@ -157,10 +157,18 @@ func (f *fake) Proof(context.Context, uint64, intent.ID) (*wire.Proof, error) {
 	return answerOf(f, sampleProof(f.t))
 }
 
-func (f *fake) Nonce(context.Context, intent.Key, intent.Key) (next, floor uint64, err error) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	return 8, 5, f.fail
+func (f *fake) Nonces(_ context.Context, wallet, signer intent.Key) (*wire.Nonce, error) {
+	return answerOf(f, &wire.Nonce{Wallet: wallet, Signer: signer, Next: 8, Floor: 5})
+}
+
+func (*fake) Chunks(context.Context, uint64) (*wire.Chunks, error) { return nil, wire.ErrNotFound }
+
+func (*fake) Voids(context.Context, wire.Page) (*wire.Voids, error) {
+	return &wire.Voids{Voids: []wire.Void{}}, nil
+}
+
+func (*fake) VoidEvidence(context.Context, uint64, uint32) (*wire.VoidEvidence, error) {
+	return nil, wire.ErrNotFound
 }
 
 func (f *fake) page(p wire.Page) {

@@ -145,26 +145,13 @@ func (s *Server) nonce(ctx context.Context, wallet, signer string) (*wire.Nonce,
 			return nil, err
 		}
 	}
-	n, err := s.nonces(ctx, w, k)
+	n, err := s.backend.Nonces(ctx, w, k)
 	if err != nil {
 		return nil, err
 	}
 
 	n.SignIn = s.signInBesideNonce(requestOf(ctx), k)
 	return n, nil
-}
-
-// A NonceBackend also tells which nonces above the lowest free one are in use.
-type NonceBackend interface {
-	Nonces(ctx context.Context, wallet, signer intent.Key) (*wire.Nonce, error)
-}
-
-func (s *Server) nonces(ctx context.Context, wallet, signer intent.Key) (*wire.Nonce, error) {
-	if b, ok := s.backend.(NonceBackend); ok {
-		return b.Nonces(ctx, wallet, signer)
-	}
-	next, floor, err := s.backend.Nonce(ctx, wallet, signer)
-	return &wire.Nonce{Wallet: wallet, Signer: signer, Next: wire.Decimal(next), Floor: wire.Decimal(floor)}, err
 }
 
 type requestKey struct{}

@@ -11,25 +11,6 @@ import (
 	"github.com/phantom-paradox/paradox/wire"
 )
 
-// A VoidBackend reports void confirmations. A Backend that is not one has none.
-type VoidBackend interface {
-	// Voids returns a page of the voids that the node has seen, newest first.
-	Voids(ctx context.Context, p wire.Page) (*wire.Voids, error)
-	// VoidEvidence returns a void with its intents and its certified slices.
-	VoidEvidence(ctx context.Context, height uint64, generation uint32) (*wire.VoidEvidence, error)
-}
-
-// noVoids stands in for a Backend that is not a VoidBackend.
-type noVoids struct{}
-
-func (noVoids) Voids(context.Context, wire.Page) (*wire.Voids, error) {
-	return &wire.Voids{Voids: []wire.Void{}}, nil
-}
-
-func (noVoids) VoidEvidence(context.Context, uint64, uint32) (*wire.VoidEvidence, error) {
-	return nil, wire.ErrNotFound
-}
-
 // A generationText is a generation as a text, for the reason that a heightText is one.
 type generationText string
 
@@ -40,13 +21,8 @@ func (generationText) Schema(huma.Registry) *huma.Schema {
 
 // registerVoids registers the list of voids and the evidence of each.
 func (s *Server) registerVoids(o operations) {
-	b, ok := s.backend.(VoidBackend)
-	if !ok {
-		b = noVoids{}
-	}
-
 	get(o, "/api/voids", "listVoids", "rounds", "", func(ctx context.Context, in *Paging) (*wire.Voids, error) {
-		return paged(*in, func(p wire.Page) (*wire.Voids, error) { return b.Voids(ctx, p) })
+		return paged(*in, func(p wire.Page) (*wire.Voids, error) { return s.backend.Voids(ctx, p) })
 	})
 
 	type voidIn struct {
@@ -65,6 +41,6 @@ func (s *Server) registerVoids(o operations) {
 				return nil, problem.BadParameter("generation", "generation must be a number of 0 or more",
 					"GET /api/voids lists the heights with their generations.")
 			}
-			return b.VoidEvidence(ctx, height, uint32(generation))
+			return s.backend.VoidEvidence(ctx, height, uint32(generation))
 		})
 }

@@ -126,7 +126,6 @@ var (
 	_ api.Backend      = (*Backend)(nil)
 	_ api.VaultBackend = (*Backend)(nil)
 	_ api.AdminBackend = (*Backend)(nil)
-	_ api.NonceBackend = (*Backend)(nil)
 )
 
 // New makes a backend and registers the metrics that are read on demand.

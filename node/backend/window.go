@@ -13,7 +13,6 @@ import (
 
 var (
 	_ api.WindowBackend = (*Backend)(nil)
-	_ api.VoidBackend   = (*Backend)(nil)
 	_ api.WindowEvent   = query.WindowEvent{}
 	_ api.WindowEvent   = query.VoidEvent{}
 )

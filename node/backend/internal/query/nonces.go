@@ -12,15 +12,6 @@ import (
 	"github.com/phantom-paradox/paradox/wire"
 )
 
-// Nonce returns the lowest nonce that neither the state nor the pool has used.
-func (rd *Reader) Nonce(ctx context.Context, wallet, signer intent.Key) (next, floor uint64, err error) {
-	n, err := rd.Nonces(ctx, wallet, signer)
-	if err != nil {
-		return 0, 0, err
-	}
-	return uint64(n.Next), uint64(n.Floor), nil
-}
-
 // Nonces returns which nonces of a key neither the state nor the pool has used.
 func (rd *Reader) Nonces(_ context.Context, wallet, signer intent.Key) (*wire.Nonce, error) {
 	pending := rd.Pool.WalletNonces(wallet, signer) // first, because a nonce is in the state before it leaves the pool
