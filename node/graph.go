@@ -583,7 +583,7 @@ func startEngine(v chainLayer) (*consensus.Engine, error) {
 
 	if v.states != nil {
 		cfg.NewerState = func(ctx context.Context, height uint64, check func(*ledger.State) error) (*snapshot.Staged, error) {
-			return v.states.NewerWith(ctx, height, check, v.changes.Compare)
+			return v.states.Newer(ctx, height, check, v.changes.Compare)
 		}
 	}
 	if v.cfg.engine != nil {

@@ -11,9 +11,6 @@ import (
 //go:embed vault.so
 var code []byte
 
-//go:embed released/vault-1.so
-var revision1 []byte
-
 //go:embed testwallet.so
 var testWallet []byte
 
@@ -22,17 +19,6 @@ func Code() []byte { return code }
 
 // Hash is the SHA-256 of Code: what a network file pins.
 func Hash() [32]byte { return sha256.Sum256(code) }
-
-// CodeOf returns the shared object of the revision that has this hash, or false if none has it. The
-// caller must not change it.
-func CodeOf(hash [32]byte) ([]byte, bool) {
-	for _, so := range [][]byte{code, revision1} {
-		if sha256.Sum256(so) == hash {
-			return so, true
-		}
-	}
-	return nil, false
-}
 
 // TestWallet is the shared object of the program-derived wallet of tests and
 // test networks. The caller must not change it.

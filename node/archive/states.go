@@ -64,9 +64,8 @@ type States struct {
 	failed bool   // no peer gave a state for it that holds
 	quiet  time.Time
 
-	// asked has the connected peers that claimed the height at the last call; nil at the first.
-	// It is a pointer because States was released as a comparable type.
-	asked *[]peer.ID
+	// asked has the connected peers that claimed the height at the last call.
+	asked []peer.ID
 }
 
 // NewStates returns a States.
@@ -120,12 +119,8 @@ func (s *States) fromPeers(ctx context.Context, height uint64, check checks, to 
 }
 
 // Newer returns a staged state of at least the height that passes check, and nil if the height can be re-executed.
-func (s *States) Newer(ctx context.Context, height uint64, check func(*ledger.State) error) (*snapshot.Staged, error) {
-	return s.NewerWith(ctx, height, check, nil)
-}
-
-// NewerWith is Newer for a state whose changes of members must pass compare too, unless that is nil.
-func (s *States) NewerWith(
+// Its changes of members must pass compare too, unless that is nil.
+func (s *States) Newer(
 	ctx context.Context, height uint64, check func(*ledger.State) error, compare func(ledger.Epochs) error,
 ) (*snapshot.Staged, error) {
 	s.mu.Lock()
@@ -179,10 +174,10 @@ func (s *States) count(peers []Peer) {
 		}
 	}
 
-	if s.asked != nil && slices.ContainsFunc(claim, func(id peer.ID) bool { return slices.Contains(*s.asked, id) }) {
+	if slices.ContainsFunc(claim, func(id peer.ID) bool { return slices.Contains(s.asked, id) }) {
 		s.tries++
 	}
-	s.asked = &claim
+	s.asked = claim
 }
 
 // reachable returns those of Peers that are connected now.

@@ -13,7 +13,6 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/leader"
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/internal/verdict"
 	"github.com/phantom-paradox/paradox/node/membership"
 )
 
@@ -109,12 +108,6 @@ func (x *Executor) CheckSlice(
 		return nil, fmt.Errorf("checking slice %d: %w", s.Slice, err) // this node's own disk
 	}
 	return newSliceProposal(union), nil
-}
-
-// CheckSliceTime compares a fresh slice that adds intents with this node's clock when it arrived. The
-// first must make its height due one window later, and the others must come before the height is due.
-func (x *Executor) CheckSliceTime(s *ledger.Slice, op *ledger.Opening, arrived time.Time) error {
-	return verdict.OnSliceTime(s, op, arrived)
 }
 
 // Seal makes this node's header for a union that has its last slice. It ignores b.Opening and

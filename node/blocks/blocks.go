@@ -88,12 +88,8 @@ func (s *Store) Fetch(ctx context.Context, from intent.Key, admit Admit, list ..
 	return s.fetch(ctx, from, o, list)
 }
 
-// FetchFromPeers is Fetch without gateways, for blocks that a stranger names: invented CIDs would use up the requests that a gateway allows.
-func (s *Store) FetchFromPeers(ctx context.Context, from intent.Key, list ...ledger.CID) ([][]byte, error) {
-	return s.fetch(ctx, from, storage.FetchOptions{Timeout: FetchTimeout, PeersOnly: true}, list)
-}
-
-// PeekFromPeers is FetchFromPeers for one block, which it does not store.
+// PeekFromPeers gets one block that a stranger names, and does not store it. It asks no gateway, because invented
+// CIDs would use up the requests that a gateway allows.
 func (s *Store) PeekFromPeers(ctx context.Context, from peer.ID, c ledger.CID) ([]byte, error) {
 	id, err := ToCID(c)
 	if err != nil {

@@ -32,7 +32,7 @@ type ProgressSource struct {
 	CanVote func(*consensus.Status) bool
 }
 
-// ServeProgress is ServeStanding for a node that also reports its progress to those who ask for that.
+// ServeProgress answers on standing/1 with the node's standing, or with its progress if a peer asks for that.
 func (s *Peers) ServeProgress(from ProgressSource) {
 	s.Host.Handle(standingProtocol(), func(ctx context.Context, _ peer.ID, request []byte) ([]byte, error) {
 		inst, own, err := from.Standing(ctx)

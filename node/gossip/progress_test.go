@@ -75,11 +75,8 @@ func TestProgressIsAClaimAndLeavesTheTestimony(t *testing.T) {
 
 	testimony, err := asks.call(t.Context(), answers.Self, patient, nil)
 	if _, got, malformed := parseStanding(testimony); err != nil || malformed != nil || !got.Voting {
-		t.Errorf("its testimony: got %+v, %v and %v, want it voting, in the released form", got, err, malformed)
+		t.Errorf("its testimony: got %+v, %v and %v, want it voting", got, err, malformed)
 	}
-
-	answers.ServeStanding(calledStanding)
-	wantProgress("a node that ignores the request", roll.Answer{Epoch: 30, Height: 1_000_000, Voting: true})
 }
 
 func FuzzProgress(f *testing.F) {

@@ -5,8 +5,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/libp2p/go-libp2p/core/peer"
-
 	"github.com/phantom-paradox/paradox/agreement"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/canonical"
@@ -34,17 +32,6 @@ type standingResponse struct {
 	View       uint32 `cbor:"view"`
 	Prepared   uint32 `cbor:"prepared"`
 	Locked     uint32 `cbor:"locked"`
-}
-
-// ServeStanding answers peers with the instance and the standing that read returns.
-func (s *Peers) ServeStanding(read func(context.Context) (ledger.Instance, agreement.Standing, error)) {
-	s.Host.Handle(standingProtocol(), func(ctx context.Context, _ peer.ID, _ []byte) ([]byte, error) {
-		inst, own, err := read(ctx)
-		if err != nil {
-			return nil, err
-		}
-		return encodeStanding(inst, own)
-	})
 }
 
 func encodeStanding(i ledger.Instance, s agreement.Standing) ([]byte, error) {

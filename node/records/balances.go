@@ -105,16 +105,6 @@ func (s *Store) AddBalances(batch *storage.Batch, height uint64, list []ledger.B
 	return err
 }
 
-// FirstBalances returns the first height whose balances are stored and not pruned, 0 if there is none.
-func (s *Store) FirstBalances() (uint64, error) {
-	since, err := s.BalancesSince()
-	if err != nil || since == 0 {
-		return 0, err
-	}
-	first, err := s.FirstComplete()
-	return max(first, since), err
-}
-
 // BalancesSince returns the first height whose balances were stored, 0 if there is none. Every later
 // height that is in no gap has them.
 func (s *Store) BalancesSince() (uint64, error) {

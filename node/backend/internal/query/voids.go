@@ -70,15 +70,6 @@ func (rd *Reader) void(height uint64, generation uint32) (*records.Void, error) 
 	return v, err
 }
 
-// VoidMovements returns the intents of a void that a wallet signed, or that would have moved anything of its.
-func (rd *Reader) VoidMovements(height uint64, generation uint32, wallet intent.Key) ([]wire.StatementIntent, error) {
-	list, err := rd.voidBatch(height, generation)
-	if err != nil {
-		return nil, err
-	}
-	return rd.voidMovements(list, wallet), nil
-}
-
 // A voidBatch has the intents of a void, and the asks of its buys even if they have settled.
 type voidBatch struct {
 	intents []ledger.BatchIntent
