@@ -13,7 +13,6 @@ import (
 var ErrEncoding = errors.New("not a canonical message")
 
 // ErrUnsignedLock is wrapped, beside ErrEncoding, by the refusal of a lock on a message that does not sign one.
-// Nodes of earlier releases relay such messages, so the peer that delivers one is not at fault.
 var ErrUnsignedLock = errors.New("only a round change signs a lock")
 
 // wireVote is a vote as a dag-cbor map. Inside a proposal, kind, instance and view are the proposal's and left out.

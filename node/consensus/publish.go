@@ -3,7 +3,6 @@ package consensus
 import (
 	"fmt"
 
-	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
 	"github.com/phantom-paradox/paradox/node/membership"
 )
@@ -52,7 +51,7 @@ func (e *Engine) publish() {
 		s.Union, s.Objection = m.Union, f.reported
 	}
 	if m.InRound {
-		s.describeRound(&m, e.File)
+		s.describeRound(&m)
 		s.Provisional = m.Provisional() && e.journal.recorded == m.Round // a certificate can come before its batch
 	}
 	if m.IsMember() {
@@ -81,7 +80,7 @@ func (e *Engine) publish() {
 }
 
 // describeRound adds the machine's round to a status that has the rest.
-func (s *Status) describeRound(m *height.Status, file *network.File) {
+func (s *Status) describeRound(m *height.Status) {
 	s.Epoch, s.Generation, s.RoundHeight = m.Round.Epoch, m.Round.Generation, m.Round.Height
 	s.View, s.Leader, s.Phase = m.View, m.Leader, m.Phase
 	s.Started = m.Started
@@ -89,7 +88,5 @@ func (s *Status) describeRound(m *height.Status, file *network.File) {
 		s.Proposed = append(s.Proposed, executed(p).IDs())
 	}
 
-	// Members of earlier releases let a request wait for a quarter of the withdraw delay.
-	recent := s.At.Unix()-m.Started.Unix() < int64(file.WithdrawDelay/4)
-	s.Eager = m.ByRequest && s.Pool.Free == 0 && (recent || !height.HasRequests(s.Opening))
+	s.Needless = m.ByRequest && s.Pool.Free == 0 && !height.HasRequests(s.Opening)
 }

@@ -46,20 +46,22 @@ func TestRequestsStartHeightsAtABoundedRate(t *testing.T) {
 	settles(2)
 }
 
-// Members of an earlier release let a request wait for a quarter of the delay. Until then, a round
-// that they do not join is no fault.
-func TestARoundForARequestIsOverdueAfterAQuarterOfTheDelay(t *testing.T) {
+func TestARoundIsNeedlessOnlyWithoutItsRequest(t *testing.T) {
 	t.Parallel()
 	m := newMemberOf(t, 4, func(f *network.File) { f.WithdrawDelay = 3600 })
 	owner, _ := m.wallets()
 	m.vault.RequestItem(intent.Key{7}, owner.Public)
-	m.wait("the round is eager", func() bool { return m.Status.Status().Eager })
+	m.wait("the round has started", func() bool { return !m.Status.Status().Started.IsZero() })
 
 	m.do(func() {
 		status, round := *m.Status.Status(), m.machine.Status()
-		status.At = round.Started.Add(15 * time.Minute)
-		if status.describeRound(&round, m.File); status.Eager {
-			t.Error("the round is still eager after a quarter of the delay, want it overdue")
+		if status.Needless {
+			t.Error("got a needless round while its request is open, want one that can be overdue")
+		}
+
+		status.Opening = nil // It has no requests.
+		if status.describeRound(&round); !status.Needless {
+			t.Error("got a round that can be overdue without its request, want a needless one")
 		}
 	})
 }

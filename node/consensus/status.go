@@ -52,9 +52,9 @@ type Status struct {
 	Phase       agreement.Phase
 	Provisional bool      // Deciding is decided, has its record, and is not yet settled
 	Started     time.Time // when there was something to decide, as far as this node knows; zero before
-	// Eager is set while only a recent withdrawal request waits. Members of earlier releases do not
-	// start a round for one, so such a round is not overdue.
-	Eager bool
+	// Needless is set if the withdrawal request that started the round is gone, and nothing else waits. Other
+	// nodes may never have seen the request open, so such a round is not overdue.
+	Needless bool
 	// Proposed has the intents of each proposal of the round that this node has executed, sorted.
 	Proposed [][]intent.ID
 	// Union has the confirmed slices of the height after State. It is nil on a network without a window.

@@ -44,7 +44,7 @@ func eventToWire(e *ledger.Event) wireEvent {
 	}
 	w := wireEvent{Event: e.Encode(), Transactions: [][]byte{}}
 	for _, t := range texts[max(0, len(texts)-maxEventTransactions):] {
-		if b, err := base58.Decode(t); err == nil && len(b) == signatureBytes { // Releases refuse any other id.
+		if b, err := base58.Decode(t); err == nil && len(b) == signatureBytes { // Peers refuse any other id.
 			w.Transactions = append(w.Transactions, b)
 		}
 	}

@@ -82,8 +82,6 @@ func (f *RoundFilter) Admit(data []byte) (value any, verdict p2p.ValidationResul
 		switch {
 		case notEvidence == nil:
 			return ev, f.evidence(ev)
-		case errors.Is(errors.Join(err, notEvidence), agreement.ErrUnsignedLock):
-			return nil, p2p.Ignore // nodes of earlier releases relay these
 		case agreement.IsUnknownForm(data):
 			return nil, p2p.Unknown
 		}
@@ -152,7 +150,7 @@ func (f *RoundFilter) valid(m *agreement.Message) p2p.ValidationResult {
 	check := f.current
 	switch order := agreement.CompareInstances(m.Instance, f.inst); {
 	case m.Instance.Slice != 0 && !f.window:
-		return p2p.Ignore // as a release without slices does
+		return p2p.Ignore
 	case m.Instance.Slice != 0 && m.Instance.OfHeader() == f.inst:
 		check = f.checker(m.Instance, nil) // the leaders of a slice depend on the one before
 	case f.previous != nil && m.Instance == f.old:

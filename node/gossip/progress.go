@@ -14,7 +14,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/internal/roll"
 )
 
-// progressRequest asks on standing/1 for a node's progress. Releases up to 0.9.0 ignore it, and send their standing.
+// progressRequest asks on standing/1 for a node's progress.
 const progressRequest = "\x01"
 
 // A progressResponse is a claim. A member that rejoins needs the testimony that an empty request gets.
@@ -59,7 +59,7 @@ func (s *Peers) ServeProgress(from ProgressSource) {
 	})
 }
 
-// Progress asks one node how far it has come, and whether it votes. A node of 0.2.0 is treated as in [Peers.Call].
+// Progress asks one node how far it has come, and whether it votes.
 func (s *Peers) Progress(ctx context.Context, key intent.Key, timeout time.Duration) (roll.Answer, error) {
 	p := standingProtocol()
 	p.Timeout = timeout

@@ -16,7 +16,7 @@ import (
 )
 
 // directProtocol carries nothing. A node lists it among its protocols while it hears all members directly, and libp2p's
-// identify protocol tells its peers. Nodes of earlier releases never list it, so they get every vote relayed.
+// identify protocol tells its peers.
 const directProtocol = "direct/1"
 
 // runRelay keeps this node's announcement up to date, and its knowledge of its neighbours' announcements.

@@ -29,7 +29,7 @@ type Answer struct {
 	// Height is the height that it is deciding, or 0 while it is catching up.
 	Height uint64
 	Voting bool
-	// Seen is that of its [Progress]. Releases up to 0.9.0 leave it 0.
+	// Seen is that of its [Progress].
 	Seen int64
 }
 

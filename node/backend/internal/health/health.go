@@ -117,7 +117,7 @@ type tries struct {
 // last returns the time since the height's first leader failed. An observer follows no views: there
 // it is the time since the height could begin.
 func (t *tries) last(s *consensus.Status, now time.Time) time.Duration {
-	if s.Eager {
+	if s.Needless {
 		*t = tries{}
 		return 0
 	}

@@ -80,8 +80,7 @@ func (hm *Monitor) noMemberPays(ctx context.Context) bool {
 	return network.IsQuorum(weight, members)
 }
 
-// askPays asks another member whether it can pay. One that is connected and gives no answer, as earlier releases do,
-// is assumed to.
+// askPays asks another member whether it can pay. One that is connected and gives no answer is assumed to.
 func (hm *Monitor) askPays(ctx context.Context, member intent.Key) (present, pays bool) {
 	id, err := p2p.PeerID(member[:])
 	if err != nil || hm.Host.LibP2P().Network().Connectedness(id) != libnetwork.Connected {
