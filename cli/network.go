@@ -147,9 +147,6 @@ func printNetworkFile(w io.Writer, f *network.File) {
 	if p.PromptSessions != 0 {
 		fmt.Fprintln(w, "sessions   sign as soon as they are confirmed")
 	}
-	if releases := ceremony.Releases(f); releases != "" {
-		fmt.Fprintf(w, "releases   %s\n", releases)
-	}
 	fmt.Fprintf(w, "rounds     tick %d ms, longest wait %d ms, bundles held %d ms, view timeout %d to %d ms, takeover after %d ms, cut %d slots back\n\n",
 		p.Tick, p.MaxWait, p.BundleAge, p.ViewTimeout, p.ViewTimeoutMax, p.TakeoverDelay, p.CutMargin)
 

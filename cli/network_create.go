@@ -35,9 +35,9 @@ type draftFlags struct {
 
 	Window time.Duration `help:"Confirm at once, and settle the net after this time, such as 30s." placeholder:"TIME"`
 
-	PromptSessions bool `help:"With a window: a session signs as soon as it is confirmed. Needs release 0.5.0."`
+	PromptSessions bool `help:"With a window: a session signs as soon as it is confirmed."`
 	MaxItems       int  `help:"Items that one issuer can ever make; default: 1024." placeholder:"N"`
-	MaxWallets     int  `help:"Balances per height, up to 60000; default: 3000. More need release 0.5.0." placeholder:"N"`
+	MaxWallets     int  `help:"Balances per height, up to 60000; default: 3000." placeholder:"N"`
 
 	WithdrawDelay delayFlag `help:"Time or slots until a withdrawal needs no consent; default: 1h." placeholder:"TIME"`
 	DropTime      delayFlag `help:"Time or slots before a stuck height's rollback; default: 30m." placeholder:"TIME"`
@@ -113,9 +113,6 @@ func (n networkCreateCmd) Run(ctx context.Context, a *app) error {
 	}
 	for _, warning := range ceremony.Warnings(f) {
 		a.note("warning: %s\n", warning)
-	}
-	if releases := ceremony.Releases(f); releases != "" {
-		a.note("%s\n", releases)
 	}
 
 	view := map[string]any{"name": f.Name, "hash": f.Hash().String(), "file": n.Out, "draft": len(f.Members) == 0}

@@ -226,7 +226,7 @@ func (v *interview) capacities() []question {
 	p := v.template.Params
 	return []question{{
 		open: (v.flags.Window != 0 || p.Slice != 0) && !v.flags.PromptSessions && p.PromptSessions == 0,
-		text: "Sessions that sign as soon as they are confirmed, yes or no; yes needs release 0.5.0 [no]",
+		text: "Sessions that sign as soon as they are confirmed, yes or no [no]",
 		take: func(n *networkFoundCmd, answer string) error {
 			switch strings.ToLower(answer) {
 			case "y", "yes":
@@ -239,8 +239,7 @@ func (v *interview) capacities() []question {
 		},
 	}, {
 		open: v.flags.MaxWallets == 0,
-		text: fmt.Sprintf("The balances that a height may change; more than %d need release 0.5.0 [%d]",
-			network.MaxWallets, cmp.Or(p.MaxWallets, network.MaxWallets)),
+		text: fmt.Sprintf("The balances that a height may change [%d]", cmp.Or(p.MaxWallets, network.MaxWallets)),
 		take: func(n *networkFoundCmd, answer string) (err error) {
 			n.MaxWallets, err = strconv.Atoi(cmp.Or(answer, "0"))
 			if err != nil {

@@ -156,7 +156,7 @@ func TestFourFoundersRunAfterTenCommands(t *testing.T) {
 			t.Errorf("%s: got\n%s\nwant the fee, and the code %s", name, shown, want)
 		}
 
-		for _, line := range []string{"20000 entries; 50000 items", "sign as soon as they are confirmed", "0.5.0 or later"} {
+		for _, line := range []string{"20000 entries; 50000 items", "sign as soon as they are confirmed"} {
 			if !strings.Contains(shown, line) {
 				t.Errorf("%s: got\n%s\nwant %q", name, shown, line)
 			}

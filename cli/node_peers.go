@@ -92,7 +92,7 @@ func printReachability(w io.Writer, r *client.Reachability) {
 		"unknown": "no peer has confirmed an address yet",
 	}[r.State]
 	if !known {
-		return // an older node, or one that is not on the internet
+		return // a node that is not on the internet
 	}
 
 	fmt.Fprintf(w, "\nothers can connect to this node: %s\n", text)
@@ -115,10 +115,6 @@ func printReachability(w io.Writer, r *client.Reachability) {
 
 // printLimits prints the limits on inbound connections, and the refused ones.
 func printLimits(w io.Writer, l *client.PeerLimits) {
-	if l.ConnsPerAddress == 0 {
-		return // an older node
-	}
-
 	fmt.Fprintf(w, "\nlimits: %d connections, %d from one address (p2p.conns_per_address); members have places beside these\n", l.Connections, l.ConnsPerAddress)
 	for _, reason := range slices.Sorted(maps.Keys(l.Refused)) {
 		fmt.Fprintf(w, "  refused for %s: %d\n", reason, l.Refused[reason])

@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -39,9 +38,8 @@ type asksCmd struct {
 
 func (asksCmd) Help() string {
 	return `The list has all asks that can still sell. One that cannot be bought now, for example because its seller lacks
-the goods, is marked, and has "buyable": false in JSON. A node before release 0.6.0 does not say, so the field is
-then left out. With --seller, the list also has the offers that are being moved to a new nonce. An order by price
-compares the prices per unit within each mint, and lists items before tokens.
+the goods, is marked, and has "buyable": false in JSON. With --seller, the list also has the offers that are being
+moved to a new nonce. An order by price compares the prices per unit within each mint, and lists items before tokens.
 
 If the node has catalogues, the line "origin" says "from the studio" or "resale", with the domain that lists the item.
 Any other item, such as a copy of the same name, is "not listed here". If the output is not a terminal, the origins go
@@ -64,7 +62,7 @@ type openAsk struct {
 	Mint     string    `json:"mint"`
 	Seller   string    `json:"seller"`
 	Expires  int64     `json:"expires"`
-	Buyable  *bool     `json:"buyable,omitempty"` // nil if the node does not say
+	Buyable  bool      `json:"buyable"`
 
 	// origin tells a copy from an original. The table omits it if it is empty.
 	origin string
@@ -115,11 +113,14 @@ func (c asksCmd) Run(ctx context.Context, a *app, loaded *config.Loaded) error {
 
 	filter.Set("name", c.Name)
 	filter.Set("order", c.Order)
+	if c.Buyable {
+		filter.Set("show", "buyable")
+	}
 
 	list := []openAsk{}
 	for _, goods := range c.goods() {
 		filter.Set("goods", goods)
-		part, err := c.markedAsks(ctx, a, node, filter)
+		part, err := listAsks(ctx, a, node, filter)
 		if err != nil {
 			return c.explainUnreachable(err)
 		}
@@ -165,45 +166,6 @@ func (c asksCmd) goods() []string {
 	return []string{""}
 }
 
-func (o openAsk) isUnbuyable() bool { return o.Buyable != nil && !*o.Buyable }
-
-// markedAsks is listAsks for a node of any release. 0.6.0 marks no ask but can list the buyable ones, and earlier
-// releases can do neither.
-func (c asksCmd) markedAsks(ctx context.Context, a *app, node *client.Client, filter url.Values) ([]openAsk, error) {
-	onlyBuyable := maps.Clone(filter)
-	onlyBuyable.Set("show", "buyable")
-	if c.Buyable {
-		filter = onlyBuyable
-	}
-
-	list, err := listAsks(ctx, a, node, filter)
-	if err != nil || len(list) == 0 || slices.ContainsFunc(list, openAsk.isUnbuyable) {
-		return list, err
-	}
-
-	// Only a node that knows the parameter refuses a wrong value.
-	_, err = node.Asks(ctx, url.Values{"show": {"none"}, "limit": {"1"}}, "")
-	switch p, _ := errors.AsType[*client.Problem](err); {
-	case err == nil && c.Buyable:
-		return nil, badInput("--buyable needs a node of release 0.6.0 or later; name one with --node")
-	case err == nil:
-		for k := range list {
-			list[k].Buyable = nil
-		}
-		return list, nil
-	case p == nil || client.IsTemporary(err):
-		return nil, err
-	case c.Buyable:
-		return list, nil
-	}
-
-	buyable, err := listAsks(ctx, &app{err: io.Discard}, node, onlyBuyable) // The first list has warned.
-	for k, ask := range list {
-		list[k].Buyable = new(slices.ContainsFunc(buyable, func(b openAsk) bool { return b.ID == ask.ID }))
-	}
-	return list, err
-}
-
 // listAsks returns the asks that can still sell, and warns if it leaves any out.
 func listAsks(ctx context.Context, a *app, node *client.Client, filter url.Values) ([]openAsk, error) {
 	list := []openAsk{}
@@ -237,7 +199,7 @@ func listAsks(ctx context.Context, a *app, node *client.Client, filter url.Value
 }
 
 func newOpenAsk(o *client.OpenAsk) openAsk {
-	out := openAsk{ID: o.ID, Buyable: new(o.Unbuyable == "")}
+	out := openAsk{ID: o.ID, Buyable: o.Unbuyable == ""}
 	var f struct {
 		Item, Quantity, Amount, Mint, From string
 		Expires                            int64
@@ -273,7 +235,7 @@ func asksTable(w io.Writer, list []openAsk, mints []intent.Mint, book contacts) 
 			price = units(&mint, x.Price)
 		}
 
-		if x.isUnbuyable() {
+		if !x.Buyable {
 			price += " (cannot be bought now)"
 		}
 

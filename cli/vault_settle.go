@@ -105,9 +105,6 @@ func (v vaultSettleCmd) nextJob(ctx context.Context, t *vaultClient, account *va
 		return job, fmt.Errorf("asking the node for height %d: %w", height, address.explainUnreachable(err))
 	}
 	answer, err := node.Chunks(ctx, height)
-	if errors.Is(err, client.ErrUnknown) {
-		return job, errors.New("the node is of a release that does not hand out chunks; ask another node with --node")
-	}
 	if err != nil {
 		return job, address.explainUnreachable(err)
 	}

@@ -104,7 +104,7 @@ func whilePaused(ctx context.Context, home string, do func() error) error {
 			return do()
 		}
 		if !errors.Is(err, usererr.InUse) || backoff.Sleep(ctx, pausePoll) != nil {
-			return fmt.Errorf("only a public testnet of 0.6.0 or later pauses by itself: %w", err)
+			return fmt.Errorf("only a public testnet pauses by itself: %w", err)
 		}
 	}
 }

@@ -100,8 +100,6 @@ func (c Client) ask(ctx context.Context, method string, body []byte) (s Silence,
 	switch {
 	case err != nil:
 		return s, fmt.Errorf("reading the node's answer: %w", err)
-	case answer.StatusCode == http.StatusNotFound:
-		return s, errors.New("a running node can be resumed from version 0.9.0 on")
 	case answer.StatusCode != http.StatusOK:
 		return s, fmt.Errorf("the running node refuses: %s", bytes.TrimSpace(text))
 	}

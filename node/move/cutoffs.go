@@ -29,7 +29,7 @@ func WriteCutoffs(ctx context.Context, c *config.Config, f *network.File, w io.W
 
 func exportCutoffs(ctx context.Context, c *config.Config, f *network.File) ([]byte, error) {
 	data, err := export(ctx, c, "/cutoffs", func(store *storage.Store) ([]byte, error) { return cutoffs.Export(store, f) })
-	if err != nil && !errors.Is(err, errNoRoute) { // Without them, the new home asks its peers.
+	if err != nil {
 		return nil, fmt.Errorf("reading the cutoffs: %w", err)
 	}
 

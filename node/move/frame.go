@@ -17,9 +17,6 @@ import (
 
 // A frame is an optional part of the file: a magic line, a length as u32, and that many bytes.
 
-// errNoRoute means that the running node is of a version without the requested route.
-var errNoRoute = errors.New("404 page not found")
-
 // export returns the content of a frame: from the home's store or, while the node runs, from a route of its listener.
 func export(
 	ctx context.Context, c *config.Config, route string, read func(*storage.Store) ([]byte, error),

@@ -3,7 +3,6 @@ package move
 import (
 	"bufio"
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/phantom-paradox/paradox/network"
@@ -19,17 +18,9 @@ const heightMagic = "paradox/open/1\n"
 
 // exportHeight returns the unsettled height and the voids of a retired home, or nothing if it holds none.
 func exportHeight(ctx context.Context, c *config.Config, f *network.File) ([]byte, error) {
-	data, err := export(ctx, c, "/unsettled", func(store *storage.Store) ([]byte, error) {
+	return export(ctx, c, "/unsettled", func(store *storage.Store) ([]byte, error) {
 		return unsettled.Export(ctx, store, f)
 	})
-
-	switch {
-	case errors.Is(err, errNoRoute) && f.Params.Slice != 0:
-		return nil, errors.New("the running node is of a release that cannot hand over confirmed payments; stop it")
-	case errors.Is(err, errNoRoute):
-		return nil, nil
-	}
-	return data, err
 }
 
 // readHeight reads the frame of the unsettled height, and returns nil if there is none.

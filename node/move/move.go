@@ -121,9 +121,6 @@ func parseRefusal(body []byte) error {
 	if text == snapshot.ErrNothingSettled.Error() {
 		return snapshot.ErrNothingSettled
 	}
-	if text == errNoRoute.Error() {
-		return errNoRoute
-	}
 	return errors.New(text)
 }
 

@@ -3,7 +3,6 @@ package move
 import (
 	"bufio"
 	"context"
-	"errors"
 	"io"
 
 	"github.com/phantom-paradox/paradox/node/config"
@@ -20,7 +19,7 @@ const (
 // writeVotes writes the vote log of a retired home, if it is complete.
 func writeVotes(ctx context.Context, c *config.Config, w io.Writer) error {
 	data, err := export(ctx, c, "/votes", records.ExportVotes)
-	if err != nil && !errors.Is(err, errNoRoute) {
+	if err != nil {
 		return err
 	}
 	return writeFrame(w, votesMagic, data)

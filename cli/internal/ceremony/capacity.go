@@ -12,8 +12,6 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 )
 
-// This file has the two parameters that releases before 0.5.0 refuse.
-
 // largeDropTime is the least drop time in seconds with more than network.MaxWallets balances. Such a height takes
 // up to 84 transactions, and anyone can roll it back if a congested cluster has not executed them by then.
 const largeDropTime = 600
@@ -44,22 +42,6 @@ func (o *Options) applyMaxWallets(f *network.File) error {
 	return fmt.Errorf("a height of %d balances may not settle within the drop time of %s; "+
 		"give a --drop-time of at least %s, or --max-wallets %d",
 		f.Params.MaxWallets, timetext.Seconds(f.DropTime), timetext.Seconds(largeDropTime), network.MaxWallets)
-}
-
-// Releases says which releases can join a network that 0.4.0 refuses. For other networks it returns "".
-func Releases(f *network.File) string {
-	var reasons []string
-	if f.Params.PromptSessions != 0 {
-		reasons = append(reasons, "prompt sessions")
-	}
-	if f.Params.MaxWallets > network.MaxWallets {
-		reasons = append(reasons, fmt.Sprintf("more than %d balances per height", network.MaxWallets))
-	}
-
-	if len(reasons) == 0 {
-		return ""
-	}
-	return "with " + strings.Join(reasons, " and ") + ", only nodes and clients of 0.5.0 or later can join"
 }
 
 // paymentBytes is about the size of a payment without a memo, in a batch.

@@ -23,25 +23,14 @@ func draftWith(o Options) (*network.File, error) {
 	return o.Draft()
 }
 
-func TestADraftSaysWhichReleasesCanJoin(t *testing.T) {
-	const window = 30 * time.Second
-
-	for _, c := range []struct {
-		options Options
-		want    string
-	}{
-		{Options{}, ""},
-		{Options{Window: window, MaxWallets: 3000}, ""},
-		{Options{Window: window, PromptSessions: true}, "with prompt sessions, only"},
-		{Options{MaxWallets: 3001}, "with more than 3000 balances per height, only"},
-		{Options{MaxWallets: 60_000, DropTime: 10 * time.Minute}, "with more than 3000"},
+func TestADraftTakesPromptSessionsAndLargeHeights(t *testing.T) {
+	for _, o := range []Options{
+		{Window: 30 * time.Second, PromptSessions: true},
+		{MaxWallets: 3001},
+		{MaxWallets: 60_000, DropTime: 10 * time.Minute},
 	} {
-		f, err := draftWith(c.options)
-		if err != nil {
-			t.Fatalf("%+v: got %v, want a draft", c.options, err)
-		}
-		if got := Releases(f); !strings.HasPrefix(got, c.want) || (got == "") != (c.want == "") {
-			t.Errorf("%+v: got %q, want %q", c.options, got, c.want)
+		if _, err := draftWith(o); err != nil {
+			t.Errorf("%+v: got %v, want a draft", o, err)
 		}
 	}
 }

@@ -121,8 +121,4 @@ func (l Label) Print(w io.Writer, seller string) {
 
 	change("terms", l.TermsChanged)
 	change("picture or description", l.AppearanceChanged)
-
-	if l.TermsChanged == 0 && l.AppearanceChanged == 0 { // A node of 0.9.0 does not say which part has changed.
-		change("card", l.Changed)
-	}
 }
