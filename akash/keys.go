@@ -28,8 +28,6 @@ const (
 	padding = 2 << 10
 	// maxSealWork bounds the memory that a provider's answer can make scrypt use, to 1 GiB.
 	maxSealWork = 20
-	// exitUsage is the exit code for a command that the release lacks.
-	exitUsage = 2
 	// exitInUse is the exit code of a command that finds keys in the home.
 	exitInUse = 5
 	// keyRetries makes presentKeys wait for a quarter of a minute.
@@ -83,11 +81,7 @@ func (c *Container) run(ctx context.Context, in io.Reader, out io.Writer, args .
 func (c *Container) Backup(ctx context.Context, passphrase string, w io.Writer) error {
 	if c.testnet {
 		out := &keysWriter{to: w, left: maxMove}
-		err := c.run(ctx, passphraseLines(passphrase), out, "testnet", "backup", "-", "--seal", "/dev/stdin")
-		if exit, ok := errors.AsType[*ExitError](err); ok && exit.Code == exitUsage {
-			return fmt.Errorf("%w; a testnet of 0.5.0 has no backup, so first deploy a newer image without one", err)
-		}
-		return err
+		return c.run(ctx, passphraseLines(passphrase), out, "testnet", "backup", "-", "--seal", "/dev/stdin")
 	}
 	return c.fetch(ctx, passphrase, w, maxBackup, "keys", "backup")
 }

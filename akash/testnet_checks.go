@@ -60,7 +60,7 @@ func (d *Deployer) checkTestnet(ctx context.Context, s *State, lot *DeploymentIn
 }
 
 // checkKnownFlags returns an error if an update keeps the image, and adds a flag that the image's release lacks.
-// A testnet of 0.5.0 would keep exiting.
+// The testnet would keep exiting.
 func (d *Deployer) checkKnownFlags(ctx context.Context, running, next Service) error {
 	if d.SkipImageCheck || running.Image != next.Image || slices.Equal(running.Args, next.Args) {
 		return nil

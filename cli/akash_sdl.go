@@ -168,8 +168,6 @@ func deployed(c *config.Loaded, refer bool) (env, left []string) {
 
 		text, secret := f.Text(&settings)
 		switch {
-		case text == "" && strings.Contains(f.Default, ","): // Older images ignore an empty variable.
-			env = append(env, f.Env+"=,")
 		case text == "" && f.Default != "":
 			env = append(env, f.Env+"=")
 		case text == "" || strings.HasPrefix(f.Key, "expect."):

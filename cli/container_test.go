@@ -98,7 +98,7 @@ func TestAkashSDLDropsNothingInSilence(t *testing.T) {
 	if code != 0 || !strings.Contains(said, "chain.rpc") || strings.Contains(out+said, "abc123") {
 		t.Errorf("got exit %d and %q on standard error, want 0 and a warning about chain.rpc, without its key", code, said)
 	}
-	if !strings.Contains(out, "PARADOX_CLOCK_NTP=,") {
+	if !strings.Contains(out, "PARADOX_CLOCK_NTP=\n") {
 		t.Errorf("got\n%s\nwant the empty list of time servers in it", out)
 	}
 }
