@@ -121,6 +121,15 @@ func withoutUsers(text string) string {
 
 const notADuration = "%q is not a valid duration; write a number with its unit, such as 90s, 30m or 24h"
 
+// durationError explains why a text is not a duration. It repeats a bare number with a unit.
+func durationError(text string) error {
+	if _, err := strconv.ParseUint(text, 10, 64); err == nil {
+		return fmt.Errorf("%q is not a valid duration; write it with its unit, such as %ss for seconds", text, text)
+	}
+
+	return fmt.Errorf(notADuration, text)
+}
+
 // explainValues wraps the parser's decoders, whose errors are written for programmers.
 func explainValues(k *kong.Kong) error {
 	defaults := kong.NewRegistry().RegisterDefaults()
@@ -142,10 +151,13 @@ func explainValues(k *kong.Kong) error {
 			}
 
 			err := defaults.ForType(t).Decode(ctx, target)
-			if err != nil && token.IsValue() {
-				return fmt.Errorf(problem, token.String())
+			switch {
+			case err == nil || !token.IsValue():
+				return err
+			case problem == notADuration:
+				return durationError(token.String())
 			}
-			return err
+			return fmt.Errorf(problem, token.String())
 		})
 
 		if err := kong.TypeMapper(t, explain).Apply(k); err != nil {

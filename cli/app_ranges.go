@@ -80,6 +80,7 @@ func flagRanges() []flagRange {
 		{"auction", named("tries"), 1, ledger.MaxTries, byParser},
 		{"vault settle", named("price"), 0, settle.HighestPrice, byParser},
 
+		{"", named("withdraw-delay drop-time"), 1, network.MaxDelay, byCommand},
 		{"", named("members"), 1, network.MaxMembers, byCommand},
 		{"", named("min-intents max-intents"), 0, network.MaxIntents, byParser},
 		{"", named("max-batch-bytes"), network.MinBatchBytes, network.MaxBatchBytes, byCommand},

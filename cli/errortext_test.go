@@ -23,7 +23,7 @@ func TestErrorText(t *testing.T) {
 	for line, want := range map[string]string{
 		"testnet up --members x":      `--members: "x" is not a whole number`,
 		"akash cost --akt-usd x":      `--akt-usd: "x" is not a number`,
-		"status --timeout 5":          `--timeout: "5" is not a valid duration; write a number with its unit`,
+		"status --timeout 5":          `--timeout: "5" is not a valid duration; write it with its unit, such as 5s`,
 		"status --timeout -5s":        "--timeout -5s: no command takes negative numbers",
 		"status --timeout":            "--timeout needs a value",
 		"history --csv":               "--csv needs a value",

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/cli/internal/ceremony"
-	"github.com/phantom-paradox/paradox/network"
 )
 
 type networkCreateCmd struct {
@@ -39,8 +38,8 @@ type draftFlags struct {
 	MaxItems       int  `help:"Items that one issuer can ever make; default: 1024." placeholder:"N"`
 	MaxWallets     int  `help:"Balances per height, up to 60000; default: 3000." placeholder:"N"`
 
-	WithdrawDelay delayFlag `help:"Time or slots until a withdrawal needs no consent; default: 1h." placeholder:"TIME"`
-	DropTime      delayFlag `help:"Time or slots before a stuck height's rollback; default: 30m." placeholder:"TIME"`
+	WithdrawDelay time.Duration `help:"Time until a withdrawal needs no consent; default: 1h." placeholder:"TIME"`
+	DropTime      time.Duration `help:"Time before a stuck height's rollback; default: 30m." placeholder:"TIME"`
 
 	Gap       uint64 `help:"Slots that the vault stays free after a height; default: what the cluster of --rpc needs to finalise a slot." placeholder:"SLOTS"`
 	CutMargin uint64 `help:"Slots by which a leader's cut is older than its newest event; default: two seconds of the cluster of --rpc." placeholder:"SLOTS"`
@@ -59,8 +58,8 @@ func (n draftFlags) options(a *app) ceremony.Options {
 		Template: n.From, Name: n.Name, ProgramID: n.ProgramID, CodeHash: n.CodeHash, Cluster: n.Cluster,
 		Mints: n.Mint, Bootstrap: n.Bootstrap, RPC: n.RPC,
 		FeeOwner: n.FeeOwner, FeeBps: n.FeeBps, SettlerBps: n.Settlers,
-		WithdrawDelay: n.WithdrawDelay.duration(a, "--withdraw-delay", network.Version1Slot),
-		DropTime:      n.DropTime.duration(a, "--drop-time", network.Version1Slot),
+		WithdrawDelay: n.WithdrawDelay,
+		DropTime:      n.DropTime,
 		Gap:           n.Gap, CutMargin: n.CutMargin, MinIntents: n.MinIntents, MaxIntents: n.MaxIntents, TickSeconds: n.Tick,
 		PromptSessions: n.PromptSessions, MaxWallets: n.MaxWallets, MaxBatchBytes: n.MaxBatchBytes, MaxItems: n.MaxItems,
 		Window: n.Window, Now: a.now(), Note: a.note,

@@ -203,7 +203,7 @@ func (v *interview) parameters() []question {
 			v.windowOpen = false
 			n.Window, err = time.ParseDuration(answer)
 			if err != nil && answer != "" && answer != "none" {
-				return fmt.Errorf("the window: "+notADuration, answer)
+				return fmt.Errorf("the window: %w", durationError(answer))
 			}
 			return nil
 		},

@@ -68,6 +68,34 @@ func TestNumbersOfFlagsAreNeverRoundedOrWrapped(t *testing.T) {
 	}
 }
 
+func TestADelayNeedsAUnit(t *testing.T) {
+	s := newShell(t)
+	from := s.networkFile()
+	out := filepath.Join(s.home, "new.json")
+
+	// The other flags would end a command that took the number, before it founds anything.
+	for _, command := range [][]string{
+		{"network", "create", "--from", from, "-o", out},
+		{"network", "found", "--founders", "0"},
+		{"testnet", "up", "--members", "99"},
+	} {
+		for _, flag := range []string{"--withdraw-delay", "--drop-time"} {
+			s.expect(exitUsage, "such as 3600s for seconds", slices.Concat(command, []string{flag, "3600"})...)
+		}
+	}
+
+	if _, err := os.Stat(out); err == nil {
+		t.Error("got a network file, want none")
+	}
+
+	for text, want := range map[string]uint64{"3600s": 3600, "90m": 5400, "2d": 172_800} {
+		f := s.created("", "--from", from, "--withdraw-delay", text, "--drop-time", text)
+		if f.WithdrawDelay != want || f.DropTime != want {
+			t.Errorf("%s: got %d and %d seconds, want %d", text, f.WithdrawDelay, f.DropTime, want)
+		}
+	}
+}
+
 func TestAHugeFileIsRefusedUnread(t *testing.T) {
 	s := newShell(t)
 	network, home := s.networkFile(), filepath.Join(s.home, "other")

@@ -57,8 +57,8 @@ type testnetUpCmd struct {
 
 	FoundingParams bool `help:"Use the parameters that network create proposes, instead of the shorter local ones."`
 
-	WithdrawDelay delayFlag `help:"Time or slots until a withdrawal needs no node; default: 2m." placeholder:"TIME"`
-	DropTime      delayFlag `help:"Time or slots before a stuck height's rollback; default: 1m." placeholder:"TIME"`
+	WithdrawDelay time.Duration `help:"Time until a withdrawal needs no node; default: 2m." placeholder:"TIME"`
+	DropTime      time.Duration `help:"Time before a stuck height's rollback; default: 1m." placeholder:"TIME"`
 
 	LAN bool `name:"lan" help:"Also serve the pages to phones and other devices on this machine's private network."`
 
@@ -97,8 +97,8 @@ func (t testnetUpCmd) options(a *app, k *kong.Context) (*testnet.Options, error)
 
 		Catalogues:     strings.Join(t.APICatalogues, ","),
 		FoundingParams: t.FoundingParams,
-		WithdrawDelay:  t.WithdrawDelay.duration(a, "--withdraw-delay", testnetSlot),
-		DropTime:       t.DropTime.duration(a, "--drop-time", testnetSlot),
+		WithdrawDelay:  t.WithdrawDelay,
+		DropTime:       t.DropTime,
 
 		Executable: a.self, InitNode: setup.InitVoteLog, Out: a.err, TTY: a.tty, Links: a.logLinks, Now: a.now,
 	}, err

@@ -5,7 +5,6 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
@@ -71,22 +70,4 @@ func TestCreateConvertsAVersion1File(t *testing.T) {
 	if f.ProgramID != id || f.CodeHash != program.Hash() {
 		t.Errorf("got the program %s with code %s, want %s with %s", f.ProgramID, f.CodeHash, id, program.Hash())
 	}
-}
-
-func TestDelaysAreTimesOrSlots(t *testing.T) {
-	s := newShell(t)
-	from := s.networkFile()
-	for text, want := range map[string]uint64{"9000": 3600, "64": 26, "90s": 90} {
-		f := s.created("", "--from", from, "--withdraw-delay", text, "--drop-time", text)
-		if f.WithdrawDelay != want || f.DropTime != want {
-			t.Errorf("%s: got %d and %d seconds, want %d", text, f.WithdrawDelay, f.DropTime, want)
-		}
-	}
-
-	s.expect(exitUsage, "64 to 10000000 slots; for seconds, write 3s", "testnet", "up", "--withdraw-delay", "3")
-	s.expect(exitUsage, "64 to 10000000 slots", "testnet", "up", "--drop-time", "10000001")
-	s.expect(exitUsage, "not a valid duration", "testnet", "up", "--drop-time", "soon")
-	// The invalid number of members ends the command before it founds anything.
-	s.expect(exitUsage, "150 slots of 40ms are "+(6*time.Second).String(),
-		"testnet", "up", "--withdraw-delay", "150", "--members", "99")
 }
