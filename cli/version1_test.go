@@ -8,7 +8,6 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/program"
 )
 
 // version1File is a network file of f02a454, and version1Hash the hash which that release prints for it.
@@ -58,16 +57,8 @@ func (s *shell) created(says string, args ...string) *network.File {
 	return f
 }
 
-func TestCreateConvertsAVersion1File(t *testing.T) {
-	s, id := newShell(t), intent.Key{1}
-	s.expect(exitUsage, "--program-id", "network", "create", "--from", version1File, "-o", filepath.Join(s.home, "x"))
-
-	f := s.created("come to 20m and 10m", "--from", version1File, "--program-id", id.String())
-	if f.WithdrawDelay != 1200 || f.DropTime != 600 || f.Gap != network.DefaultGap {
-		t.Errorf("got delays of %d and %d s and a gap of %d, want 1200, 600 and the default",
-			f.WithdrawDelay, f.DropTime, f.Gap)
-	}
-	if f.ProgramID != id || f.CodeHash != program.Hash() {
-		t.Errorf("got the program %s with code %s, want %s with %s", f.ProgramID, f.CodeHash, id, program.Hash())
-	}
+func TestAVersion1FileIsNoTemplate(t *testing.T) {
+	s := newShell(t)
+	s.expect(exitUsage, "give the parameters as flags", "network", "create", "--from", version1File,
+		"--program-id", intent.Key{1}.String(), "-o", filepath.Join(s.home, "x"))
 }

@@ -4,7 +4,6 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"time"
 )
 
 // Version1Commit is the release of Paradox that runs networks of version 1. This one only reads them.
@@ -15,11 +14,8 @@ var ErrVersion1 error = &Error{"version", "is 1", "only commit " + Version1Commi
 	"network, and editing the file does not convert it; this release can show and verify the file and its receipts " +
 	"(docs/upgrade.md)"}
 
-// MinSlots and MaxSlots bound the withdraw delay and the drop time of version 1, which count slots.
-const MinSlots, MaxSlots = 64, 10_000_000
-
-// Version1Slot is the length of a slot for which version 1 chose its delays: 9,000 are an hour.
-const Version1Slot = 400 * time.Millisecond
+// minSlots and maxSlots bound the withdraw delay and the drop time of version 1, which count slots.
+const minSlots, maxSlots = 64, 10_000_000
 
 // A file of version 1 differs from one of version 2 in these points: the domains, delays in slots,
 // and no gap, Token-2022 mints or share for settlers.
@@ -53,22 +49,6 @@ func ParseAnyDraft(b []byte) (f *File, draft string, err error) {
 	return f, marks.Draft, nil
 }
 
-// SlotSeconds returns how long at most MaxSlots slots take, rounded up to whole seconds.
-func SlotSeconds(slots uint64, slot time.Duration) uint64 {
-	return uint64((time.Duration(slots)*slot + time.Second - 1) / time.Second)
-}
-
-// ConvertVersion1 turns a file or template of version 1 into the starting point of a new network. The
-// delays become seconds and the gap is the default. The program, its code hash and the signatures are
-// cleared: the program of version 1 cannot hold a vault of version 2.
-func (f *File) ConvertVersion1() {
-	f.Version, f.Gap, f.Signatures = Version, DefaultGap, nil
-	f.WithdrawDelay = SlotSeconds(min(f.WithdrawDelay, MaxSlots), Version1Slot)
-	f.DropTime = SlotSeconds(min(f.DropTime, MaxSlots), Version1Slot)
-	clear(f.ProgramID[:])
-	clear(f.CodeHash[:])
-}
-
 // validateVersion1 checks what is special to version 1, and all else by the rules of version 2.
 func (f *File) validateVersion1(draft bool) error {
 	later := func(field string) error {
@@ -94,8 +74,8 @@ func (f *File) validateVersion1(draft bool) error {
 		field string
 		slots uint64
 	}{{"withdraw_delay", f.WithdrawDelay}, {"drop_time", f.DropTime}} {
-		if d.slots < MinSlots || d.slots > MaxSlots {
-			return &Error{d.field, fmt.Sprintf("is %d", d.slots), fmt.Sprintf("set it to %d to %d slots", MinSlots, MaxSlots)}
+		if d.slots < minSlots || d.slots > maxSlots {
+			return &Error{d.field, fmt.Sprintf("is %d", d.slots), fmt.Sprintf("set it to %d to %d slots", minSlots, maxSlots)}
 		}
 	}
 

@@ -106,7 +106,7 @@ func ReadTemplate(path string) (*network.File, error) {
 	return network.ParseTemplate(text)
 }
 
-// base returns the defaults or the template. It converts a template of version 1.
+// base returns the defaults or the template.
 func (o *Options) base() (*network.File, error) {
 	if o.Template == "" {
 		return &network.File{
@@ -121,17 +121,10 @@ func (o *Options) base() (*network.File, error) {
 		return nil, err
 	case f.Version > network.Version:
 		return nil, f.ValidateDraft()
-	case f.Version != 1:
-		return f, nil
-	case o.ProgramID == "":
-		return nil, fmt.Errorf("%s is of version 1, whose vault program only commit %s of Paradox can use; "+
-			"name a deployment of this release's program with --program-id", o.Template, network.Version1Commit)
+	case f.Version == 1:
+		return nil, fmt.Errorf("%s is of version 1, whose delays count slots and whose vault program cannot be used; "+
+			"give the parameters as flags, without --from (paradox network show prints them)", o.Template)
 	}
-
-	f.ConvertVersion1()
-	f.CodeHash = program.Hash()
-	o.Note("%s is of version 1: its program is not taken over, and its delays in slots come to %s and %s\n",
-		o.Template, timetext.Seconds(f.WithdrawDelay), timetext.Seconds(f.DropTime))
 	return f, nil
 }
 
