@@ -103,7 +103,7 @@ linters:
             - { pkg: math/rand, desc: "a machine is a function of its inputs" }
             - { pkg: github.com/phantom-paradox/paradox/internal/drive, desc: "a machine does not know its driver" }
         cli:
-          files: ["$all", "!${base-path}/main.go", "!${base-path}/cmd/paradox/main.go"]
+          files: ["$all", "!${base-path}/cmd/paradox/main.go"]
           deny:
             - { pkg: github.com/phantom-paradox/paradox/cli$, desc: "only the program's main package imports its commands" }
         p2p:

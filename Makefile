@@ -19,7 +19,7 @@ all: lint test-all build
 ##@ Every day
 
 build: ## bin/paradox, static
-	CGO_ENABLED=0 $(GO) build -trimpath -ldflags '$(LDFLAGS)' -o bin/paradox .
+	CGO_ENABLED=0 $(GO) build -trimpath -ldflags '$(LDFLAGS)' -o bin/paradox ./cmd/paradox
 
 testnet: $(if $(filter svm,$(CHAIN)),svm-deps) ## a network of five nodes on this machine (CHAIN=svm: on a Solana VM)
 	$(GO) run ./cmd/paradox testnet up $(if $(CHAIN),--chain $(CHAIN))

@@ -577,7 +577,7 @@ for (const [name, binary] of [['PARADOX', paradox], ['AGAINST', against]]) {
   try {
     if (binary) accessSync(binary, constants.X_OK)
   } catch {
-    refuse(`${name}: ${binary} is not a program; build one with go build -o FILE .`)
+    refuse(`${name}: ${binary} is not a program; build one with go build -o FILE ./cmd/paradox`)
   }
 }
 

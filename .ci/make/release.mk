@@ -13,7 +13,7 @@ SAID               = --version $(VERSION) $(if $(REVISION),--revision $(REVISION
 
 dist/bin/%/paradox: FORCE
 	CGO_ENABLED=0 GOOS=$(firstword $(subst -, ,$*)) GOARCH=$(lastword $(subst -, ,$*)) $(GO) build -trimpath -buildvcs=false \
-	  -ldflags '$(LDFLAGS) -X main.version=$(VERSION)' -o $@ .
+	  -ldflags '$(LDFLAGS) -X main.version=$(VERSION)' -o $@ ./cmd/paradox
 
 image: $(IMAGE_ARCH:%=dist/bin/linux-%/paradox) ## dist/image, an OCI image for IMAGE_ARCH without a daemon; the same bytes wherever it is built
 	$(RELEASE) image --out dist --user $(IMAGE_USER) $(if $(NETWORK),--network $(NETWORK)) $(SAID) $(foreach a,$(IMAGE_ARCH),$(a)=dist/bin/linux-$(a)/paradox)

@@ -1,8 +1,5 @@
 // Command paradox runs a node of a Paradox network, asks one, and founds networks.
 // `paradox --help` lists the commands, which are in package cli.
-//
-// It is the same program as the main package at the top of the module. Releases have offered both
-// import paths, so both stay.
 package main
 
 import "github.com/phantom-paradox/paradox/cli"

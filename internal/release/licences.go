@@ -143,7 +143,7 @@ func linkedAnywhere() ([]module, error) {
 
 // moduleDirs returns the directories of the binary's modules on a platform, by path@version.
 func moduleDirs(env []string) (map[string]string, error) {
-	out, err := runWith(env, "go", "list", "-deps", "-json=Module", ".")
+	out, err := runWith(env, "go", "list", "-deps", "-json=Module", "./cmd/paradox")
 	if err != nil {
 		return nil, err
 	}

@@ -42,7 +42,7 @@ func run(m *testing.M) int {
 	binary := filepath.Join(dir, "paradox")
 	ctx, cancel := context.WithTimeout(context.Background(), buildWait)
 	defer cancel()
-	build := exec.CommandContext(ctx, "go", "build", "-ldflags=-s -w", "-o", binary, "../..")
+	build := exec.CommandContext(ctx, "go", "build", "-ldflags=-s -w", "-o", binary, "../../cmd/paradox")
 	if out, err := build.CombinedOutput(); err != nil {
 		fmt.Fprintf(os.Stderr, "building the binary: %v\n%s", err, out)
 		return 1
