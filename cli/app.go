@@ -78,19 +78,18 @@ type cli struct {
 	Batch     batchCmd     `cmd:"" group:"Records:" help:"Show, export and verify decided batches."`
 	Evidence  evidenceCmd  `cmd:"" group:"Records:" help:"List members that signed contradictory votes."`
 
-	Init      initCmd      `cmd:"" group:"Nodes:" help:"Create a node's home: keys, network file, settings."`
-	Run       runCmd       `cmd:"" group:"Nodes:" help:"Run a node."`
-	Status    statusCmd    `cmd:"" group:"Nodes:" help:"Show a node's state; exit 4 if it is out of step."`
-	Health    healthCmd    `cmd:"" group:"Nodes:" help:"Show a node's health; exit 4 if it is unhealthy."`
-	Peers     peersCmd     `cmd:"" group:"Nodes:" help:"List connected peers and the node's addresses."`
-	Doctor    doctorCmd    `cmd:"" group:"Nodes:" help:"Find problems and their remedies."`
-	Config    configCmd    `cmd:"" group:"Nodes:" help:"Show or change settings."`
-	Keys      keysCmd      `cmd:"" group:"Nodes:" help:"Create, show, seal, back up and restore keys."`
-	Resume    resumeCmd    `cmd:"" group:"Nodes:" help:"Let a node that has stopped voting vote again."`
-	Snapshot  snapshotCmd  `cmd:"" group:"Nodes:" help:"Start new nodes from the state of another."`
-	Move      moveCmd      `cmd:"" group:"Nodes:" help:"Move a node to another home."`
-	Downgrade downgradeCmd `cmd:"" group:"Nodes:" help:"Prepare a node's home for an earlier release."`
-	Akash     akashCmd     `cmd:"" group:"Nodes:" help:"Run a node on Akash."`
+	Init     initCmd     `cmd:"" group:"Nodes:" help:"Create a node's home: keys, network file, settings."`
+	Run      runCmd      `cmd:"" group:"Nodes:" help:"Run a node."`
+	Status   statusCmd   `cmd:"" group:"Nodes:" help:"Show a node's state; exit 4 if it is out of step."`
+	Health   healthCmd   `cmd:"" group:"Nodes:" help:"Show a node's health; exit 4 if it is unhealthy."`
+	Peers    peersCmd    `cmd:"" group:"Nodes:" help:"List connected peers and the node's addresses."`
+	Doctor   doctorCmd   `cmd:"" group:"Nodes:" help:"Find problems and their remedies."`
+	Config   configCmd   `cmd:"" group:"Nodes:" help:"Show or change settings."`
+	Keys     keysCmd     `cmd:"" group:"Nodes:" help:"Create, show, seal, back up and restore keys."`
+	Resume   resumeCmd   `cmd:"" group:"Nodes:" help:"Let a node that has stopped voting vote again."`
+	Snapshot snapshotCmd `cmd:"" group:"Nodes:" help:"Start new nodes from the state of another."`
+	Move     moveCmd     `cmd:"" group:"Nodes:" help:"Move a node to another home."`
+	Akash    akashCmd    `cmd:"" group:"Nodes:" help:"Run a node on Akash."`
 
 	Testnet testnetCmd `cmd:"" group:"Networks:" help:"Run a whole network on this machine."`
 	Network networkCmd `cmd:"" group:"Networks:" help:"Found a network, and manage its members."`

@@ -25,7 +25,7 @@ func TestRootLeavesAHomeToItsOwner(t *testing.T) {
 	must(t, errors.Join(os.Mkdir(home, 0o700), os.Chown(home, owner, -1), os.WriteFile(settings, nil, 0o644)))
 
 	for _, line := range []string{
-		"move in ./node.move --passphrase-file ./pass", "resume -y", "downgrade", "config set log.level debug",
+		"move in ./node.move --passphrase-file ./pass", "resume -y", "config set log.level debug",
 	} {
 		l.expect(exitOK, "", l.words("%s --home ./service", line)...)
 

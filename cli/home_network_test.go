@@ -96,7 +96,6 @@ func everyCommandRefuses(t *testing.T, home, says string) {
 	refuse(exitUsage, "run")
 	refuse(exitUsage, "run", "--init")
 	refuse(exitUsage, "resume")
-	refuse(exitUsage, "downgrade")
 	refuse(exitUsage, "snapshot", "export", out)
 	refuse(exitUsage, "snapshot", "import", passphrase)
 	refuse(exitUsage, "move", "out", out, "--yes", "--seal", passphrase)

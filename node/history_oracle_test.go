@@ -14,7 +14,6 @@ import (
 	"github.com/phantom-paradox/paradox/node/backend"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
 	"github.com/phantom-paradox/paradox/node/metrics"
-	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
@@ -40,9 +39,13 @@ func TestTheIndexesGiveTheRowsOfTheWalk(t *testing.T) {
 
 	testseed.Each(t, 0, 1, func(t *testing.T, seed uint64) {
 		d := newDrawnHistory(t, seed)
+		d.isKeyed = true
 
-		fillRun := func() { d.grow(260, 20) }
-		steps := []func(){fillRun, d.takeSnapshot, d.prune, d.downgrade}
+		fillRun := func() {
+			d.upgrade()
+			d.grow(260, 20)
+		}
+		steps := []func(){fillRun, d.takeSnapshot, d.prune, d.upgrade}
 		d.random.Shuffle(len(steps), func(i, j int) { steps[i], steps[j] = steps[j], steps[i] })
 
 		for _, step := range steps {
@@ -145,13 +148,8 @@ func (d *drawnHistory) prune() {
 	}
 }
 
-func (d *drawnHistory) downgrade() {
-	d.close()
-
-	_, err := records.Downgrade(d.t.Context(), d.directory())
-	d.must(err)
-	d.open()
-}
+// upgrade makes the later heights tables.
+func (d *drawnHistory) upgrade() { d.isKeyed = false }
 
 // A shortVault ends at an earlier event, so that an index of it stops there.
 type shortVault struct {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/fxamacker/cbor/v2"
 	"github.com/gagliardetto/solana-go"
 
 	"github.com/phantom-paradox/paradox/chain"
@@ -43,6 +44,8 @@ type oldHome struct {
 	follower *vault.Follower
 	// isSkipping is set while heights leave no records, until a snapshot follows.
 	isSkipping bool
+	// isKeyed is set while heights are stored as releases before 0.4.0 did: without tables, and with whole rounds.
+	isKeyed bool
 
 	// These are open while the node is stopped.
 	store   *storage.Store
@@ -222,6 +225,12 @@ func (h *oldHome) settle(list ...*intent.Signed) {
 
 	h.must(tx.Commit(storage.Buffered))
 
+	if h.isKeyed && len(p.Intents) > 0 {
+		if hasTables, err := h.records.HasTables(p.Header.Height); err != nil || hasTables {
+			h.t.Fatalf("height %d: got tables or the error %v, want keys", p.Header.Height, err)
+		}
+	}
+
 	state, err := ledger.Load(h.file, h.states)
 	h.must(err)
 
@@ -237,10 +246,16 @@ func (h *oldHome) record(tx *storage.Batch, p *batch.Proposal) {
 
 	for leaf, i := range p.LeafOrder() {
 		b := &p.Intents[i]
-		h.must(h.records.SetOutcome(tx, b.ID, records.IntentOutcome{
+		settled := records.IntentOutcome{
 			State: outcome.Settled, Height: height, Index: uint32(leaf),
 			Bundle: []byte(refs[i].Bundle), Place: uint32(refs[i].Index),
-		}))
+		}
+		h.must(h.records.SetOutcome(tx, b.ID, settled))
+
+		if h.isKeyed { // Rows that repeat cannot form tables, so each record of the height gets a key.
+			h.must(h.records.SetOutcome(tx, b.ID, settled))
+		}
+
 		histories.Add(b.Signed.From, uint32(leaf), b.ID)
 
 		if payees[i] != (intent.Key{}) {
@@ -254,7 +269,22 @@ func (h *oldHome) record(tx *storage.Batch, p *batch.Proposal) {
 	}
 
 	h.records.SetWalletIntents(tx, height, histories)
-	h.must(h.records.SetRound(tx, height, round), h.records.AddResult(tx, height, p.Result))
+	h.must(h.setRound(tx, height, round), h.records.AddResult(tx, height, p.Result))
+}
+
+func (h *oldHome) setRound(tx *storage.Batch, height uint64, round *records.Round) error {
+	if !h.isKeyed {
+		return h.records.SetRound(tx, height, round)
+	}
+
+	bucket, err := h.store.Bucket("records", storage.Retired, storage.Retired)
+	h.must(err)
+
+	whole, err := cbor.Marshal(round)
+	tx.Set(bucket, binary.BigEndian.AppendUint64([]byte("r"), height), whole)
+	tx.Set(bucket, binary.BigEndian.AppendUint64([]byte("c"), height), round.Certificate.Encode())
+
+	return err
 }
 
 // settlementOf returns the signature of the transaction that settled a height of an oldHome.

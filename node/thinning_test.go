@@ -23,7 +23,9 @@ func TestAThinnedHomeAnswersLikeItsTwin(t *testing.T) {
 
 	testseed.Each(t, 0, 1, func(t *testing.T, seed uint64) {
 		d := newDrawnHistory(t, seed)
-		steps := []func(){d.takeSnapshot, d.downgrade}
+		d.isKeyed = true
+
+		steps := []func(){d.takeSnapshot, d.upgrade}
 		d.random.Shuffle(len(steps), func(i, j int) { steps[i], steps[j] = steps[j], steps[i] })
 
 		for _, step := range steps {

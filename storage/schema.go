@@ -2,6 +2,7 @@ package storage
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 )
 
@@ -15,6 +16,13 @@ const (
 // Migration brings a bucket from one schema version to the next. It reads the old bucket and collects writes, which are
 // committed together with the new version.
 type Migration func(old *Bucket, batch *Batch) error
+
+// ErrRetiredSchema is the error of [Retired].
+var ErrRetiredSchema = errors.New("this schema cannot be migrated; run the release that wrote it (docs/upgrade.md)")
+
+// Retired is the Migration from a schema that no supported network has. It refuses the bucket, and keeps the numbers
+// of the later schemas.
+func Retired(*Bucket, *Batch) error { return ErrRetiredSchema }
 
 // Bucket opens a bucket. Its schema version is 1 + len(migrations): migration i leads from version i+1 to i+2, so the list only
 // ever grows at its end. An older bucket is migrated, each step atomically.
@@ -56,12 +64,6 @@ func (s *Store) Bucket(name string, migrations ...Migration) (*Bucket, error) {
 	}
 
 	return b, nil
-}
-
-// SetSchema sets the schema version of a bucket. It is for an owner that has undone the later migrations, so that an
-// older release can open the bucket.
-func (t *Batch) SetSchema(b *Bucket, version uint32) {
-	t.put(schemaKey(b.name), binary.BigEndian.AppendUint32(nil, version))
 }
 
 func checkName(name string) error {

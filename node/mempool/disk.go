@@ -115,7 +115,7 @@ func (l Location) durable() bool { return l.page()&gossipPage == 0 }
 
 // OpenDisk opens the pool's records in a data directory.
 func OpenDisk(cfg DiskConfig) (*DiskStore, error) {
-	bucket, err := cfg.Store.Bucket(bucketName, intoPages)
+	bucket, err := cfg.Store.Bucket(bucketName, storage.Retired) // Schema 1 belongs to networks of version 1.
 	if err != nil {
 		return nil, fmt.Errorf("opening the pool's records: %w", err)
 	}

@@ -274,25 +274,20 @@ func TestALostBundleIsRestoredFromThePoolOrForgotten(t *testing.T) {
 	}
 }
 
-// TestTheFirstSchemaIsMigrated: a node that is updated keeps the intents that it has acknowledged.
-func TestTheFirstSchemaIsMigrated(t *testing.T) {
-	h, want := &home{t: t, store: openStore(t)}, records(0, 100, 30)
-	old, err := h.store.Bucket(bucketName)
+func TestThePoolHasTheSecondSchemaAndRefusesTheFirst(t *testing.T) {
+	first := openStore(t)
+	_, err := first.Bucket(bucketName)
 	must(t, err)
-	for _, r := range want {
-		data, err := cbor.Marshal(struct {
-			Received int64
-			Wire     []byte
-		}{r.Received, r.Wire})
-		must(t, err)
-		must(t, old.Set(append([]byte{'i'}, r.ID[:]...), data, storage.Buffered))
-		must(t, old.Set(append([]byte{'b'}, r.ID[:]...), []byte("places"), storage.Buffered))
+
+	if _, err := OpenDisk(DiskConfig{Store: first}); !errors.Is(err, storage.ErrRetiredSchema) {
+		t.Errorf("the first schema: got %v, want %v", err, storage.ErrRetiredSchema)
 	}
 
-	got := h.restart()
-	for _, r := range want {
-		if r.Location = got[r.ID].Location; !reflect.DeepEqual(got[r.ID], r) {
-			t.Errorf("got %+v, want %+v", got[r.ID], r)
-		}
+	second := &home{t: t, store: openStore(t)}
+	_, err = second.store.Bucket(bucketName, storage.Retired)
+	must(t, err)
+
+	if got := second.restart(); len(got) != 0 {
+		t.Errorf("the second schema: got %d intents, want an empty pool", len(got))
 	}
 }

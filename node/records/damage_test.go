@@ -7,7 +7,6 @@ import (
 	"math"
 	"os"
 	"path/filepath"
-	"slices"
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -148,27 +147,6 @@ func TestAnUnsettledRoundThatIsDamagedIsStoredAgain(t *testing.T) {
 	h.settle((*sample).asTables, height)
 	wantWhole(t, h.Store, height)
 	wantGaps(t, "once it is settled", h.Store)
-}
-
-func TestADowngradeListsDamagedHeightsAsSkipped(t *testing.T) {
-	t.Parallel()
-
-	h := openHome(t, t.TempDir())
-	list := samples(1, 5, sized(600))
-	h.settle((*sample).asTables, list...)
-	h.flipIn(pageID{2, walletTable, 0}.key(), heightKey(roundBodyPrefix, 4))
-	check(t, h.store.Close())
-
-	_, err := Downgrade(t.Context(), h.dir)
-	check(t, err)
-	h.restart()
-
-	want := Gaps{{2, 2}, {4, 4}}
-	if got, err := h.Deleted(); err != nil || !slices.Equal(got, want) {
-		t.Errorf("got %v, %v; want %v", got, err, want)
-	}
-
-	wantWhole(t, h.Store, list[2])
 }
 
 // A start deletes a value that it cannot read, and leaves the round that names it.

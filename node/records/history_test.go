@@ -2,7 +2,6 @@ package records
 
 import (
 	"bytes"
-	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -337,69 +336,6 @@ func TestTablesAnswerAsKeysDo(t *testing.T) {
 	}
 
 	same("after a jump and pruning")
-
-	check(t, tables.store.Close())
-
-	stopped, stop := context.WithCancel(t.Context())
-	stop()
-
-	if _, err := Downgrade(stopped, tables.dir); !errors.Is(err, context.Canceled) {
-		t.Fatalf("got %v, want %v", err, context.Canceled)
-	}
-
-	tables.restart()
-	wantSame(t, "after one height of a downgrade", tables.Store, keys.Store, list[200:300])
-	wantEarlierRelease(t, tables.Store, storage.ErrNewer)
-	check(t, tables.store.Close())
-
-	if n, err := Downgrade(t.Context(), tables.dir); err != nil || n != 1599 {
-		t.Fatalf("got %d heights rewritten, %v; want 1599", n, err)
-	}
-
-	tables.restart()
-	wantEarlierRelease(t, tables.Store, nil)
-	wantSameKeys(t, tables, keys)
-}
-
-// wantSameKeys compares two homes byte by byte.
-func wantSameKeys(t *testing.T, got, want *home) {
-	t.Helper()
-
-	wanted := map[string]string{}
-
-	check(t, want.bucket.Iterate(nil, func(k, v []byte) bool { wanted[string(k)] = string(v); return true }))
-	check(t, got.bucket.Iterate(nil, func(k, v []byte) bool {
-		if w, ok := wanted[string(k)]; !ok || w != string(v) {
-			t.Errorf("key %q: got %.40x, want %.40x (present: %v)", k, v, w, ok)
-		}
-
-		delete(wanted, string(k))
-		return !t.Failed()
-	}))
-
-	if len(wanted) > 0 {
-		t.Errorf("got %d keys too few, want none", len(wanted))
-	}
-}
-
-// wantEarlierRelease opens the bucket as the releases without tables do.
-func wantEarlierRelease(t *testing.T, s *Store, want error) {
-	t.Helper()
-
-	if _, err := s.store.Bucket(bucketName, shorten); !errors.Is(err, want) {
-		t.Errorf("opening the records as an earlier release: got %v, want %v", err, want)
-	}
-}
-
-func TestAnEarlierReleaseRefusesOnlyWhatItCannotRead(t *testing.T) {
-	decided, settled, height := openHome(t, t.TempDir()), openHome(t, t.TempDir()), newSample(1, 3)
-	wantEarlierRelease(t, decided.Store, nil)
-
-	check(t, decided.PutRound(1, height.round(false)))
-	wantEarlierRelease(t, decided.Store, storage.ErrNewer)
-
-	settled.write((*sample).withoutRound, height)
-	wantEarlierRelease(t, settled.Store, storage.ErrNewer)
 }
 
 // wantWhole checks a height against its sample.

@@ -143,7 +143,6 @@ func (s *Store) SetRound(batch *storage.Batch, height uint64, r *Round) error {
 		return fmt.Errorf("encoding round %d: %w", height, err)
 	}
 	batch.Set(s.bucket, heightKey(roundPrefix, height), data)
-	batch.SetSchema(s.bucket, tablesSchema)
 	s.setCertificate(batch, height, &r.Certificate)
 	return nil
 }

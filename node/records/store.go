@@ -74,9 +74,13 @@ type Store struct {
 	uncached  bool // uncached keeps the pages that this Store reads out of the cache.
 }
 
+// allowTables migrates schema 2, which has one key per intent, wallet and balance. Those keys stay readable, so only
+// the number changes. Schema 1 belongs to networks of version 1.
+func allowTables(*storage.Bucket, *storage.Batch) error { return nil }
+
 // Open opens the records of a data directory.
 func Open(store *storage.Store) (*Store, error) {
-	bucket, err := openBucket(store)
+	bucket, err := store.Bucket(bucketName, storage.Retired, allowTables)
 	if err != nil {
 		return nil, fmt.Errorf("opening the records: %w", err)
 	}

@@ -100,7 +100,6 @@ func (s *Store) setTables(batch *storage.Batch, height uint64, tables [tableKind
 	}
 
 	batch.Set(s.bucket, heightKey(headPrefix, height), head)
-	batch.SetSchema(s.bucket, tablesSchema)
 }
 
 // deleteTables adds the deletion of a height's head and pages to a write batch.
