@@ -401,6 +401,9 @@ func (r *running) load() (err error) {
 	if err := r.listWebSockets(); err != nil {
 		return err
 	}
+	if err := r.completeSettings(); err != nil {
+		return err
+	}
 
 	wallets, err := loadWallets(r.home)
 	if err != nil {
@@ -476,7 +479,6 @@ func (r *running) startNodes(ctx context.Context) error {
 			Env: append(NodeEnvironment(), "PARADOX_API_FAUCET="+r.faucet.address),
 			Log: r.logFile(node),
 		})
-		commands[n].Env = append(commands[n].Env, r.walletEnvironment(node)...)
 		commands[n].Env = append(commands[n].Env, r.o.removalEnvironment()...)
 		commands[n].Env = append(commands[n].Env, r.o.catalogueEnvironment()...)
 		commands[n].Env = append(commands[n].Env, r.publicEnvironment(n)...)

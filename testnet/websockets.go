@@ -94,22 +94,33 @@ func (r *running) listWebSockets() error {
 	return nil
 }
 
-// walletEnvironment returns the settings for wallets that an earlier release did not write for a node. They stay out
-// of its config.toml, so that the earlier release still reads it.
-func (r *running) walletEnvironment(node *nodeRecord) []string {
-	c, err := config.Load(config.Sources{Flags: map[string]any{"home": r.nodeHome(node)}})
-	if err != nil {
-		return nil // The node reports a fault in its settings itself.
+// completeSettings writes the settings for wallets that the config.toml of a node lacks. A testnet that was founded
+// without ports for WebSockets takes them at the ports of its APIs.
+func (r *running) completeSettings() error {
+	for n := range r.settings.Nodes {
+		node := &r.settings.Nodes[n]
+		sources := config.Sources{Flags: map[string]any{"home": r.nodeHome(node)}}
+
+		c, err := config.Load(sources)
+		if err != nil {
+			continue // The node reports a fault in its settings itself.
+		}
+
+		keys := []string{"p2p.wallets"}
+		if node.WebSocket == 0 {
+			keys = append(keys, "p2p.one_port")
+		}
+
+		for _, key := range keys {
+			if c.Origin[key] != config.FromDefault {
+				continue
+			}
+
+			if _, err := config.Set(sources, key, []string{"true"}); err != nil {
+				return fmt.Errorf("adding %s to the settings of %s: %w", key, node.Name, err)
+			}
+		}
 	}
 
-	var env []string
-	if c.Origin["p2p.wallets"] == config.FromDefault {
-		env = append(env, "PARADOX_P2P_WALLETS=true")
-	}
-
-	if node.WebSocket == 0 {
-		env = append(env, "PARADOX_P2P_LISTEN="+strings.Join(append(c.P2P.Listen, node.webSocket()), ","))
-	}
-
-	return env
+	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/node/config"
 )
 
 func TestAPublicTestnetsWebSocketIsAtItsURL(t *testing.T) {
@@ -63,8 +64,18 @@ func TestAnEarlierTestnetGainsWebSockets(t *testing.T) {
 		t.Errorf("got %+v, %v, want the same network with %q", got, err, want)
 	}
 
-	want = []string{"PARADOX_P2P_WALLETS=true", "PARADOX_P2P_LISTEN=/ip4/127.0.0.1/tcp/1," + oldest.apiWebSocket()}
-	if got := r.walletEnvironment(oldest); !slices.Equal(got, want) {
-		t.Errorf("got the environment %q, want %q", got, want)
+	if err := errors.Join(r.completeSettings(), r.completeSettings()); err != nil {
+		t.Fatal(err)
+	}
+
+	for n, wantOnePort := range []bool{false, true} {
+		c, err := config.Load(config.Sources{Flags: map[string]any{"home": r.nodeHome(&s.Nodes[n])}})
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		if !c.P2P.Wallets || c.P2P.OnePort != wantOnePort {
+			t.Errorf("node %d: got %+v, want wallets, and one_port = %t", n, c.P2P, wantOnePort)
+		}
 	}
 }
