@@ -136,17 +136,18 @@ func (s *State) remember(home string, lease *Lease) error {
 	return s.save(home)
 }
 
-// ingress returns the hosts that the provider reports, or else those that it reported last. The record of a release
-// before 0.8.0 has them only among the addresses that the node was given.
-func (s *State) ingress(at *LeaseStatus) (hosts []string) {
+// ingress returns the hosts that the provider reports, or else those that it reported last.
+func (s *State) ingress(at *LeaseStatus) []string {
 	if !at.isSilent() {
 		return at.hosts()
 	}
 
-	if len(s.Hosts) > 0 {
-		return slices.Clone(s.Hosts)
-	}
+	return slices.Clone(s.Hosts)
+}
 
+// givenHosts returns the hosts among the addresses that the node was given. The record of a release before 0.8.0 has
+// them only there.
+func (s *State) givenHosts() (hosts []string) {
 	_, sent, _ := (&State{SDL: cmp.Or(s.Sent, s.SDL)}).service() // A file that does not parse names no host.
 	if public, err := url.Parse(sent.argument(publicFlag)); err == nil && public.Host != "" {
 		return []string{public.Host}

@@ -67,7 +67,17 @@ func TestSilenceDoesNotSkipTheChecksOfATestnet(t *testing.T) {
 
 func TestAnEarlierRecordNamesItsIngress(t *testing.T) {
 	want := []string{"node.provider.example", "127.0.0.1:8099"}
-	s := &State{Announce: append(webSockets(want), "/dns4/provider.example/tcp/31234")}
+	home := t.TempDir()
+	stored := &State{Stage: stageCreating, Announce: append(webSockets(want), "/dns4/provider.example/tcp/31234")}
+
+	if err := stored.save(home); err != nil {
+		t.Fatal(err)
+	}
+
+	s, err := LoadState(home)
+	if err != nil {
+		t.Fatal(err)
+	}
 
 	if got := s.ingress(nil); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)

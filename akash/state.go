@@ -118,6 +118,10 @@ func LoadState(home string) (*State, error) {
 			"fix it, or close the deployment at https://console.akash.network and remove the file", path, err)
 	}
 
+	if len(s.Hosts) == 0 {
+		s.Hosts = s.givenHosts()
+	}
+
 	return s, nil
 }
 
