@@ -9,8 +9,8 @@ import (
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
-// inputFlags belong to a command that reads one JSON document. A provider's shell never closes standard input, and
-// images of 0.9.0 need to be told its length.
+// inputFlags belong to a command that reads one JSON document. A provider's shell never closes standard input, so
+// the command that sends the document can give its length.
 type inputFlags struct {
 	InputBytes int64 `hidden:"" help:"Length of standard input."`
 }

@@ -10,7 +10,7 @@ const (
 	MaxBatchBytes = 32 << 20
 	// MinBatchBytes leaves room for a root and one list with one intent.
 	MinBatchBytes = 4 << 10
-	// MaxWallets is the default of max_wallets, and the largest value that every release accepts.
+	// MaxWallets is the default of max_wallets.
 	MaxWallets = 3_000
 	// MaxWalletsLimit is the largest value of max_wallets. With MaxVaultAccounts it keeps a settlement within the
 	// vault's 1,024 chunks.

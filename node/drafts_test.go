@@ -18,7 +18,6 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
-// Clients of earlier releases refuse a deposit with the check of its owner, and do not ask for it.
 func TestADepositChecksItsOwnerOnlyOnRequest(t *testing.T) {
 	w := onLocalnet(t, 1, true)
 	w.start(0)
@@ -51,7 +50,7 @@ func TestADepositChecksItsOwnerOnlyOnRequest(t *testing.T) {
 	}
 }
 
-// plainDeposit asks for a deposit of 5 units as clients of earlier releases do.
+// plainDeposit asks for a deposit of 5 units without the parameter extended.
 func (w *onChain) plainDeposit(cl *client.Client, owner intent.Key) (draft client.VaultDraft) {
 	w.t.Helper()
 	body := strings.NewReader(fmt.Sprintf(`{"move":"deposit","wallet":%q,"mint":%q,"amount":"5"}`, owner, w.mint))

@@ -9,8 +9,8 @@ import (
 	"github.com/phantom-paradox/paradox/node/config"
 )
 
-// peerListen returns p2p.listen, with a WebSocket at the API's address if p2p.one_port asks for one. That setting is
-// for files that may run an older image: it ignores an unknown variable, but cannot listen at one port twice.
+// peerListen returns p2p.listen, with a WebSocket at the API's address if p2p.one_port asks for one. It never
+// adds a second one, because a host cannot listen at one port twice.
 func peerListen(s *config.P2P, api netip.AddrPort) []string {
 	webSocket := fmt.Sprintf("/tcp/%d/ws", api.Port())
 	listed := slices.ContainsFunc(s.Listen, func(address string) bool { return strings.HasSuffix(address, webSocket) })

@@ -54,7 +54,7 @@ func TestANeighbourWithABadScoreIsNotDirect(t *testing.T) {
 	}
 }
 
-// An older release, or a node that has not seen a change of members yet, does not treat its neighbour as direct.
+// A node that has not seen a change of members yet does not treat its neighbour as direct.
 func TestAOneSidedDirectPeerForwardsBothWays(t *testing.T) {
 	t.Parallel()
 

@@ -15,7 +15,7 @@ import (
 )
 
 // The members of a restored testnet decide the heights after its backup a second time. A friend's node that has
-// not started over, such as one of 0.5.0, holds their first votes, and its evidence stops their voting. The
+// not started over holds their first votes, and its evidence stops their voting. The
 // restore explains that evidence, so the launcher of a public testnet lets them vote again.
 
 const (

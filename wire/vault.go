@@ -25,8 +25,7 @@ type VaultMove struct {
 	Owner  *intent.Key `json:"owner,omitempty"`
 	Amount Decimal     `json:"amount,omitempty"`
 
-	// Extended is the query parameter of that name. It is not in the body, because earlier releases
-	// refuse unknown fields.
+	// Extended is the query parameter of that name. It is not in the body.
 	Extended bool `json:"-"`
 	// MaxPriorityFee, Expired and Wrap are query parameters too. MaxPriorityFee is nil without one.
 	MaxPriorityFee *uint64 `json:"-"`

@@ -32,7 +32,7 @@ const (
 )
 
 // Names returns the names of the wishes for a list of count intents. They are a parameter of the content type, which
-// older nodes ignore and let browsers send. All are empty unless it has one for each intent.
+// browsers can send without a further permission. All are empty unless it has one for each intent.
 func Names(contentType string, count int) []string {
 	_, params, _ := mime.ParseMediaType(contentType) // An invalid type has no parameters.
 	if names := strings.Split(params[Field], "."); len(names) == count {

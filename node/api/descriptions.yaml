@@ -75,10 +75,10 @@ operations:
     description: They go to the wallet on Solana, except the token that `deposit` names. The node passes on the faucet's refusals, whose codes are `too_soon` (this wallet has had its gift), `address` (this IP address has had its gifts), `busy`, `chain`, `funds` (the faucet has no SOL left) and `unclear` (something was sent, and its result is not known). A node without the setting `api.faucet` answers 404.
   listCatalogues:
     summary: List the studios' catalogues that this node shows
-    description: They are in the operator's order, one per issuer. Only this node vouches that a domain has served its catalogue. Nodes before 0.9.0 answer 404, which means that there are none.
+    description: They are in the operator's order, one per issuer. Only this node vouches that a domain has served its catalogue.
   getCards:
     summary: Get the names and pictures of items
-    description: The items need not exist. The texts are the studio's, so show them as plain text, beside the domain and the item's own name. Nodes before 0.9.0 answer 404, which means that there are no cards.
+    description: The items need not exist. The texts are the studio's, so show them as plain text, beside the domain and the item's own name.
     parameters:
       item: An item, as ISSUER/NAME. Repeat the parameter for up to 50.
   getCatalogueFile:
@@ -365,7 +365,7 @@ schemas:
     skipped: The mints that are not given, each with the reason.
     tokens: The amounts of one gift, by symbol, in whole tokens and not in base units.
   FaucetRequest:
-    deposit: The symbol of a token to deposit into the wallet's entry, which the faucet opens if necessary. Faucets up to 0.9.0 ignore it.
+    deposit: The symbol of a token to deposit into the wallet's entry, which the faucet opens if necessary.
     request: An id of the client's choice. A repetition with the same id returns the same gift.
     wallet: The wallet that receives the gift.
   Gap:
@@ -541,11 +541,11 @@ schemas:
     hash: The hash of the network file, in base58. It identifies the network, and every intent signs it.
     max_age: The longest lifetimes of intents, in seconds.
     members: The members of the next height.
-    epochs: The certificates of all changes of members, oldest first, which prove `epoch` and `members`. Nodes of earlier releases leave it out.
+    epochs: The certificates of all changes of members, oldest first, which prove `epoch` and `members`.
     mints: The tokens in which the network pays.
     name: The network's name. Anyone can found a network with the same name.
     parameters: The parameters of the rounds, from the network file.
-    roll: Who is absent. Observers and nodes before 0.9.0 leave it out.
+    roll: Who is absent. Observers leave it out.
     successor: &successor The network to which wallets should move.
     threshold: *threshold
     time: When the network was founded, in unix seconds.

@@ -42,7 +42,7 @@ type DiskStore struct {
 	live map[pageID]uint64 // by page: its intents that are not gone, as bits
 }
 
-// Keys of the bucket. Numbers are big-endian, so that pages are loaded in the order in which they were written. Older releases ignore gossip pages.
+// Keys of the bucket. Numbers are big-endian, so that pages are loaded in the order in which they were written.
 const (
 	pagePrefix       = 'p' // page u64 -> pageRecord
 	gonePrefix       = 'g' // page u64 -> the intents of the page that are gone, as a bitmap

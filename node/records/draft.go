@@ -17,7 +17,7 @@ import (
 const partySize = walletRowSize + idSize
 
 // A draft collects the history that one write batch stores. A height becomes tables if the batch has all of it.
-// Anything else gets one key per record, the layout of earlier releases.
+// Anything else gets one key per record.
 type draft struct {
 	store   *Store
 	heights map[uint64]*heightDraft

@@ -81,7 +81,7 @@ func TestOnlyMoreThanAThirdLeavesANodeBehind(t *testing.T) {
 		"a negative time":               {[]Progress{{Seen: math.MinInt64}, {Seen: math.MinInt64}}, Finding{}},
 		"a quiet network and a liar":    {[]Progress{lie, later, later}, Finding{Trails: true}},
 		"one height on a quiet network": {[]Progress{same, paid, paid}, Finding{Trails: true, Lacks: true}},
-		"members of 0.9.0":              {[]Progress{same, old, old}, Finding{Trails: true, Lacks: true}},
+		"members without a time":        {[]Progress{same, old, old}, Finding{Trails: true, Lacks: true}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := newBench(byte(1+len(c.others)), same)

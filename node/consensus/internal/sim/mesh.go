@@ -27,7 +27,7 @@ type Mesh struct {
 	OneWayFrom time.Duration
 	// TwoFaced is set if liars prepare and commit another digest towards every second node.
 	TwoFaced bool
-	// Old has one bit per node that relays everything and announces nothing, as version 0.6.0 does.
+	// Old has one bit per node that relays everything and announces nothing.
 	Old int
 }
 
