@@ -255,7 +255,7 @@ func TestAkashWarnsOrAsksBeforeItUpdatesAMember(t *testing.T) {
 	must(t, err)
 	upgrade := func(image string, more ...string) []string {
 		file := filepath.Join(s.home, "node.yaml")
-		changed := strings.Replace(string(text), "ghcr.io/phantom-paradox/paradox:0.10.0", image, 1)
+		changed := strings.Replace(string(text), "ghcr.io/phantom-paradox/paradox:0.11.0", image, 1)
 		must(t, os.WriteFile(file, []byte(changed), 0o600))
 
 		return append([]string{"akash", "deploy", file}, more...)
