@@ -122,7 +122,8 @@ func TestAPrunedMemberLeadsToAnArchive(t *testing.T) {
 		t.Errorf("a deleted height: got %#v, want the archives %v", err, want)
 	}
 	_, err = member.backend.Intent(t.Context(), intent.ID{1})
-	if got, ok := errors.AsType[*wire.NotKeptError](err); !ok || got.First != firstKept || !slices.Equal(got.Archives, want) {
+	if got, ok := errors.AsType[*wire.NotKeptError](err); !ok || got.First != firstKept ||
+		!slices.Equal(got.Archives, want) {
 		t.Errorf("an unknown intent: got %#v, want height %d and the archives %v", err, firstKept, want)
 	}
 

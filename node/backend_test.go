@@ -135,10 +135,12 @@ func TestTheAPIServesReceipts(t *testing.T) {
 
 	for _, id := range ids {
 		s := read[wire.IntentStatus](c, 0, "/api/intents/"+id.String())
-		if s.State != wire.Settled || s.ID != id || len(s.Settled.Transactions) == 0 || s.Settled.Slot == 0 || s.Received == 0 || s.Accepted.Proof == nil {
+		if s.State != wire.Settled || s.ID != id || len(s.Settled.Transactions) == 0 || s.Settled.Slot == 0 ||
+			s.Received == 0 || s.Accepted.Proof == nil {
 			t.Fatalf("got %+v, want intent %s settled, with its transactions, their slot, a time and a proof", s, id)
 		}
-		if p := s.Progress; p == nil || p.Step != wire.StepFinal || p.Next != "" || p.Height != s.Accepted.Height || p.Applied != p.Chunks {
+		if p := s.Progress; p == nil || p.Step != wire.StepFinal || p.Next != "" || p.Height != s.Accepted.Height ||
+			p.Applied != p.Chunks {
 			t.Errorf("the progress of a settled intent: got %+v, want the last step of height %d", p, s.Accepted.Height)
 		}
 
@@ -159,7 +161,8 @@ func TestTheAPIServesReceipts(t *testing.T) {
 	})
 
 	waits := read[wire.IntentStatus](c, 0, "/api/intents/"+poor[0].String()+"?members=true").Progress
-	if waits == nil || waits.Step != wire.StepHeld || waits.Next != wire.NextFunds || waits.Height != 4 || waits.Funds == nil || waits.Funds.Has != 2970 || waits.Funds.Needs <= 900_000_000 {
+	if waits == nil || waits.Step != wire.StepHeld || waits.Next != wire.NextFunds || waits.Height != 4 ||
+		waits.Funds == nil || waits.Funds.Has != 2970 || waits.Funds.Needs <= 900_000_000 {
 		t.Errorf("the progress of an intent without cover: got %+v, want it to wait for funds, with what it needs and the wallet has", waits)
 	} else if want := (wire.Holders{Held: 1, Answered: 1, Members: 1}); *waits.Members != want {
 		t.Errorf("members that have the intent: got %+v, want %+v", *waits.Members, want)
@@ -176,7 +179,8 @@ func TestTheAPIServesReceipts(t *testing.T) {
 		t.Errorf("got nonces %+v, %v, want next 5, floor 3", n, err)
 	}
 	c.history(a, b, ids)
-	if got := read[wire.Wallet](c, 0, "/api/wallets/"+b.Public.String()); len(got.Pending) != 1 || got.Pending[0] != poor[0] {
+	if got := read[wire.Wallet](c, 0, "/api/wallets/"+b.Public.String()); len(got.Pending) != 1 ||
+		got.Pending[0] != poor[0] {
 		t.Errorf("pending: got %v, want %v", got.Pending, poor)
 	}
 }
@@ -235,7 +239,8 @@ func (c *cluster) history(w, other *testWallet, ids []intent.ID) {
 			c.t.Errorf("the newest entry has the balance %d, want the wallet's own, %d", *got.History[0].Balance, now)
 		}
 	}
-	for direction, want := range map[wire.Direction][]intent.ID{wire.Outward: {ids[4], ids[2], ids[0]}, wire.Inward: {ids[5], ids[3], ids[1]}} {
+	for direction, want := range map[wire.Direction][]intent.ID{wire.Outward: {ids[4], ids[2], ids[0]},
+		wire.Inward: {ids[5], ids[3], ids[1]}} {
 		if got := paid[direction]; !slices.Equal(got, want) {
 			c.t.Errorf("history, %s: got %v, want %v", direction, got, want)
 		}
@@ -257,7 +262,8 @@ func TestTheAPIShowsRoundsAndBatches(t *testing.T) {
 		defer close(done)
 		_ = cl.Events(reading, func(name string, data []byte) bool {
 			var e wire.RoundEvent
-			if kind := wire.EventKind(name); (kind == wire.EventRound || kind == wire.EventSettled) && json.Unmarshal(data, &e) == nil {
+			if kind := wire.EventKind(name); (kind == wire.EventRound || kind == wire.EventSettled) &&
+				json.Unmarshal(data, &e) == nil {
 				events <- e
 			}
 			return true
@@ -424,7 +430,8 @@ func TestTheAPIShowsItemsAndAsks(t *testing.T) {
 		}
 	}
 
-	if w := read[wire.Wallet](c, 0, "/api/wallets/"+buyer.Public.String()); len(w.Items) != 1 || w.Items[0] != item || len(w.Pending) != 0 {
+	if w := read[wire.Wallet](c, 0, "/api/wallets/"+buyer.Public.String()); len(w.Items) != 1 || w.Items[0] != item ||
+		len(w.Pending) != 0 {
 		t.Errorf("got %+v, want one item, %v, and nothing pending", w, item)
 	}
 	if got := read[wire.Asks](c, 0, "/api/asks"); len(got.Asks) != 0 {

@@ -101,7 +101,8 @@ func TestALyingEndpoint(t *testing.T) {
 			return false
 		}
 		for _, x := range health.Checks {
-			if x.Name == "chain" && x.Status == wire.Degraded && strings.Contains(x.Detail, "RPC endpoint 1 contradicts the others") {
+			if x.Name == "chain" && x.Status == wire.Degraded &&
+				strings.Contains(x.Detail, "RPC endpoint 1 contradicts the others") {
 				return true
 			}
 		}

@@ -34,7 +34,8 @@ func TestAHaltOutlastsARestart(t *testing.T) {
 		}
 
 		for _, k := range h.Checks {
-			if k.Name == "voting" && k.Status == wire.Unhealthy && strings.Contains(k.Detail, "has contradicted itself") && strings.Contains(k.Remedy, "paradox resume") {
+			if k.Name == "voting" && k.Status == wire.Unhealthy && strings.Contains(k.Detail, "has contradicted itself") &&
+				strings.Contains(k.Remedy, "paradox resume") {
 				return true
 			}
 		}

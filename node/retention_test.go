@@ -162,7 +162,8 @@ func TestANewNodeAmongPrunedOnes(t *testing.T) {
 	c.wait("the skipped payment has left the pool", func() bool { return !c.nodes[1].pool.Known(missed[0]) })
 
 	if status, err := c.nodes[1].backend.Intent(t.Context(), missed[0]); !errors.Is(err, wire.ErrNotFound) {
-		t.Errorf("a payment that was settled in a skipped height: got %+v, %v; want %v, and no outcome", status, err, wire.ErrNotFound)
+		t.Errorf("a payment that was settled in a skipped height: got %+v, %v; want %v, and no outcome", status, err,
+			wire.ErrNotFound)
 	}
 	c.halt(2)
 	c.start(2) // from its own disk

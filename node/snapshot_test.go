@@ -90,7 +90,8 @@ func TestANodeFromASnapshot(t *testing.T) {
 	if _, err := n.backend.Round(t.Context(), info.Height+1); err != nil {
 		t.Errorf("the first round after the snapshot: %v", err)
 	}
-	if s, err := n.backend.Statement(t.Context(), info.Height+1, a.Public, wire.Page{Limit: 1}); err != nil || s.Balances[0].Opening != s.Balances[0].Before || s.Balances[0].Delta.Zero() {
+	if s, err := n.backend.Statement(t.Context(), info.Height+1, a.Public, wire.Page{Limit: 1}); err != nil ||
+		s.Balances[0].Opening != s.Balances[0].Before || s.Balances[0].Delta.Zero() {
 		t.Errorf("the first statement after the snapshot: got %+v, %v, want it to open with the balance before it, and a change", s, err)
 	}
 

@@ -99,7 +99,8 @@ func TestAProvisionalHeightHasNoStatement(t *testing.T) {
 		_, err := c.nodes[0].backend.Round(t.Context(), 1)
 		return err == nil
 	})
-	if _, err := c.nodes[0].backend.Statement(t.Context(), 1, a.Public, wire.Page{Limit: 1}); !errors.Is(err, wire.ErrNotSettled) {
+	one := wire.Page{Limit: 1}
+	if _, err := c.nodes[0].backend.Statement(t.Context(), 1, a.Public, one); !errors.Is(err, wire.ErrNotSettled) {
 		t.Errorf("got %v, want %v", err, wire.ErrNotSettled)
 	}
 }

@@ -142,7 +142,8 @@ func newFixtureWith(t testing.TB, options storage.Options) *fixture {
 	outcomes, err := records.Open(store)
 	check(err)
 	d.store, d.outcomes = store, &countingOutcomes{Store: outcomes}
-	d.Admitter = admission.New(admission.Config{Network: d.file.Intents(), Verifier: intent.NewVerifier(4096), Pool: pool, Outcomes: d.outcomes, Ready: func() bool { return true },
+	d.Admitter = admission.New(admission.Config{Network: d.file.Intents(), Verifier: intent.NewVerifier(4096),
+		Pool: pool, Outcomes: d.outcomes, Ready: func() bool { return true },
 		Metrics: d.metrics.Admission, Clock: func() time.Time { return time.Unix(d.file.Time+1, 0) }})
 	return d
 }

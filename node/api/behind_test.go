@@ -17,7 +17,9 @@ type markedHistory struct {
 	isBehind bool
 }
 
-func (b markedHistory) History(ctx context.Context, key intent.Key, filter wire.HistoryFilter, p wire.Page) (*wire.History, error) {
+func (b markedHistory) History(
+	ctx context.Context, key intent.Key, filter wire.HistoryFilter, p wire.Page,
+) (*wire.History, error) {
 	h, err := b.fake.History(ctx, key, filter, p)
 	if err == nil {
 		h.Next = ""

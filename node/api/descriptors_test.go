@@ -115,7 +115,8 @@ func serveFewDescriptors(role string) error {
 	if err := syscall.Setrlimit(syscall.RLIMIT_NOFILE, &syscall.Rlimit{Cur: childLimit, Max: childLimit}); err != nil {
 		return err
 	}
-	s, err := New(Config{Backend: &fake{listeners: map[chan wire.Event]struct{}{}}, Network: testNet, Logger: slog.New(slog.NewTextHandler(os.Stdout, nil))})
+	s, err := New(Config{Backend: &fake{listeners: map[chan wire.Event]struct{}{}}, Network: testNet,
+		Logger: slog.New(slog.NewTextHandler(os.Stdout, nil))})
 	if err != nil {
 		return err
 	}

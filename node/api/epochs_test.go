@@ -142,7 +142,8 @@ func (a *aged) settle(changes int) {
 
 	h := &ledger.Header{Time: testTime, OutcomeRoot: sha256.Sum256(append([]byte{0}, receipt.Proof.Leaf...))}
 	receipt.Certificate = a.certify(changes, h)
-	a.status = wire.IntentStatus{ID: id, State: wire.Settled, Settled: &wire.Transactions{Transactions: []string{testSignature}, Slot: 1}}
+	a.status = wire.IntentStatus{ID: id, State: wire.Settled,
+		Settled: &wire.Transactions{Transactions: []string{testSignature}, Slot: 1}}
 	a.status.Accepted = &wire.Acceptance{Height: h.Height, Time: h.Time, Batch: h.Batch.String()}
 	a.status.Intent, err = signed.JSON(net)
 	a.must(err)
@@ -157,7 +158,8 @@ func (a *aged) Network(context.Context) (*wire.Network, error) {
 	n := a.file.Intents()
 	epochs := append([]wire.Epoch{}, a.status.Accepted.Proof.Epochs[:a.shown]...)
 
-	return &wire.Network{Name: n.Name, Hash: n.Hash, Mints: n.Mints, FeeBps: n.FeeBps, MaxAge: n.MaxAge, Epochs: epochs}, nil
+	return &wire.Network{Name: n.Name, Hash: n.Hash, Mints: n.Mints, FeeBps: n.FeeBps, MaxAge: n.MaxAge,
+		Epochs: epochs}, nil
 }
 
 // client returns a client that knows the changes which the node shows.

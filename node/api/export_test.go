@@ -21,7 +21,9 @@ type longHistory struct {
 	failAt int
 }
 
-func (b longHistory) History(_ context.Context, _ intent.Key, _ wire.HistoryFilter, p wire.Page) (*wire.History, error) {
+func (b longHistory) History(
+	_ context.Context, _ intent.Key, _ wire.HistoryFilter, p wire.Page,
+) (*wire.History, error) {
 	from, _ := strconv.Atoi(p.After)
 	out := &wire.History{}
 	for n := from; n < 630; n++ {

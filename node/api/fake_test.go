@@ -144,9 +144,11 @@ func (f *fake) Submit(_ context.Context, list []*intent.Signed) ([]Verdict, erro
 
 func (f *fake) Intent(context.Context, intent.ID) (*wire.IntentStatus, error) {
 	s := pay(f.t, 7)
-	return answerOf(f, &wire.IntentStatus{ID: idOf(f.t, s), State: wire.Settled, Intent: wire.IntentJSON(jsonOf(f.t, s)), Received: testTime + 1,
+	return answerOf(f, &wire.IntentStatus{ID: idOf(f.t, s), State: wire.Settled, Intent: wire.IntentJSON(jsonOf(f.t, s)),
+		Received: testTime + 1,
 		Accepted: &wire.Acceptance{Height: 7, View: 1, Time: testTime + 2, Batch: "bafyreibatch", Proof: sampleProof(f.t)},
-		Settled:  &wire.Transactions{Transactions: []string{"5sig"}, Slot: 99, Time: testTime}, Progress: &wire.Progress{Step: wire.StepFinal, Height: 7, Chunks: 1, Applied: 1}})
+		Settled: &wire.Transactions{Transactions: []string{"5sig"}, Slot: 99,
+			Time: testTime}, Progress: &wire.Progress{Step: wire.StepFinal, Height: 7, Chunks: 1, Applied: 1}})
 }
 
 func (f *fake) Holders(context.Context, intent.ID) *wire.Holders {
@@ -211,7 +213,8 @@ func (f *fake) Wallet(_ context.Context, key intent.Key, p wire.Page) (*wire.Wal
 	_, other := testWallet(3)
 	return answerOf(f, &wire.Wallet{Wallet: key, Entries: []wire.Entry{{Mint: testMint, Symbol: "USDC", Number: 3,
 		Balance: 1<<64 - 1, Requested: 2, Spendable: 1<<64 - 3}}, Items: []string{key.String() + "/sword"},
-		Sessions: []wire.Session{{Key: other, Mint: testMint, Symbol: "USDC", MaxVolume: 100, Used: 10, Expires: testTime + 60,
+		Sessions: []wire.Session{{Key: other, Mint: testMint, Symbol: "USDC", MaxVolume: 100, Used: 10,
+			Expires: testTime + 60,
 			Actions: []intent.Action{"buy", "pay"}}},
 		Pending: []intent.ID{idOf(f.t, pay(f.t, 7))}, Height: 7, Next: "sword"})
 }
@@ -221,13 +224,17 @@ func (f *fake) History(_ context.Context, _ intent.Key, filter wire.HistoryFilte
 	f.mu.Lock()
 	f.history = filter
 	f.mu.Unlock()
-	id, n, entry, amount, balance := idOf(f.t, pay(f.t, 7)), wire.Decimal(12), uint32(3), wire.Decimal(500), wire.Decimal(1500)
+	id := idOf(f.t, pay(f.t, 7))
+	n, entry, amount, balance := wire.Decimal(12), uint32(3), wire.Decimal(500), wire.Decimal(1500)
 	_, other := testWallet(2)
 	return answerOf(f, &wire.History{History: []wire.Happening{
-		{Type: "intent", State: wire.Settled, Time: testTime, ID: &id, Kind: intent.Pay, Height: 7, Slot: 99, Direction: wire.Inward, Counterparty: &other, Mint: &testMint, Amount: &amount,
+		{Type: "intent", State: wire.Settled, Time: testTime, ID: &id, Kind: intent.Pay, Height: 7, Slot: 99,
+			Direction: wire.Inward, Counterparty: &other, Mint: &testMint, Amount: &amount,
 			Balance: &balance, Memo: "=rent <b>for</b> May"},
-		{Type: "event", State: wire.Settled, Event: "deposit", Direction: wire.Inward, Number: &n, Mint: &testMint, Entry: &entry, Amount: &amount, Slot: 50, Transaction: "5sig", Due: 8},
-	}, Unsettled: []wire.Happening{{Type: "intent", State: wire.Pending, ID: &id, Kind: intent.Pay, Direction: wire.Outward, Mint: &testMint, Amount: &amount,
+		{Type: "event", State: wire.Settled, Event: "deposit", Direction: wire.Inward, Number: &n, Mint: &testMint,
+			Entry: &entry, Amount: &amount, Slot: 50, Transaction: "5sig", Due: 8},
+	}, Unsettled: []wire.Happening{{Type: "intent", State: wire.Pending, ID: &id, Kind: intent.Pay,
+		Direction: wire.Outward, Mint: &testMint, Amount: &amount,
 		Waits: &wire.Why{Code: intent.Uncovered, Detail: "needs <90>, has 60"}}}, Next: "12"})
 }
 
@@ -240,9 +247,11 @@ func (f *fake) HeightOf(_ context.Context, signature string) (uint64, error) {
 
 func (f *fake) Activity(context.Context) (*wire.Activity, error) {
 	gross, net := map[string]string{testMint.String(): "900"}, map[string]string{testMint.String(): "300"}
-	return answerOf(f, &wire.Activity{Since: 1, Height: 7, Intents: 40, Legs: 80, Changes: 20, Mints: []wire.Saving{{Mint: testMint,
-		Symbol: "USDC", Gross: wire.Sum(netting.FromUint64(9_000_000)), Net: wire.Sum(netting.FromUint64(3_000_000))}},
-		Heights: []wire.ActivityPoint{{Height: 6, Time: testTime - 5, Intents: 10, Gross: gross, Net: net, Decided: 300, Final: 900}, {Height: 7, Time: testTime, Intents: 30, Gross: gross, Net: net}}})
+	return answerOf(f, &wire.Activity{Since: 1, Height: 7, Intents: 40, Legs: 80, Changes: 20,
+		Mints: []wire.Saving{{Mint: testMint,
+			Symbol: "USDC", Gross: wire.Sum(netting.FromUint64(9_000_000)), Net: wire.Sum(netting.FromUint64(3_000_000))}},
+		Heights: []wire.ActivityPoint{{Height: 6, Time: testTime - 5, Intents: 10, Gross: gross, Net: net, Decided: 300,
+			Final: 900}, {Height: 7, Time: testTime, Intents: 30, Gross: gross, Net: net}}})
 }
 
 func (f *fake) Movements(_ context.Context, height uint64, key intent.Key) ([]wire.StatementIntent, error) {
@@ -250,7 +259,8 @@ func (f *fake) Movements(_ context.Context, height uint64, key intent.Key) ([]wi
 		return nil, nil
 	}
 	amount := wire.Decimal(500)
-	return []wire.StatementIntent{{ID: idOf(f.t, pay(f.t, 7)), Kind: intent.Pay, Direction: wire.Inward, Mint: &testMint, Amount: &amount, Memo: "order 12"}}, nil
+	return []wire.StatementIntent{{ID: idOf(f.t, pay(f.t, 7)), Kind: intent.Pay, Direction: wire.Inward, Mint: &testMint,
+		Amount: &amount, Memo: "order 12"}}, nil
 }
 
 func (f *fake) Item(_ context.Context, item string, p wire.Page) (*wire.Item, error) {
@@ -258,7 +268,9 @@ func (f *fake) Item(_ context.Context, item string, p wire.Page) (*wire.Item, er
 	issuer, _, _ := intent.ItemIssuer(item)
 	_, owner := testWallet(2)
 	id, price := idOf(f.t, pay(f.t, 7)), wire.Decimal(90_000_000)
-	return answerOf(f, &wire.Item{Item: item, Issuer: issuer, Owner: owner, History: []wire.ItemOwner{{Height: 7, Owner: owner, Time: testTime, ID: &id, From: &issuer, Mint: &testMint, Price: &price}, {Height: 3, Owner: issuer}}})
+	return answerOf(f, &wire.Item{Item: item, Issuer: issuer, Owner: owner,
+		History: []wire.ItemOwner{{Height: 7, Owner: owner, Time: testTime, ID: &id, From: &issuer, Mint: &testMint,
+			Price: &price}, {Height: 3, Owner: issuer}}})
 }
 
 func (f *fake) Asks(_ context.Context, a wire.AskFilter, p wire.Page) (*wire.Asks, error) {
@@ -267,13 +279,17 @@ func (f *fake) Asks(_ context.Context, a wire.AskFilter, p wire.Page) (*wire.Ask
 	f.asks = a
 	f.mu.Unlock()
 	s := pay(f.t, 7)
-	return answerOf(f, &wire.Asks{Asks: []wire.OpenAsk{{ID: idOf(f.t, s), Intent: wire.IntentJSON(jsonOf(f.t, s))}}, Next: "x"})
+	return answerOf(f, &wire.Asks{Asks: []wire.OpenAsk{{ID: idOf(f.t, s), Intent: wire.IntentJSON(jsonOf(f.t, s))}},
+		Next: "x"})
 }
 
 func (f *fake) Network(context.Context) (*wire.Network, error) {
-	return answerOf(f, &wire.Network{Name: testNet.Name, Hash: testNet.Hash, Mints: testNet.Mints, FeeBps: testNet.FeeBps, FeeOwner: testMint, MaxAge: testNet.MaxAge,
-		Members: []wire.Member{sampleMember()}, Threshold: 2, Time: testTime, Parameters: wire.Parameters{MinIntents: 1, MaxIntents: 10000},
-		Chain:     wire.NetworkChain{Cluster: intent.Hash{1}, ProgramID: testMint, Vault: testMint, WithdrawDelay: 9000, DropTime: 4500},
+	return answerOf(f, &wire.Network{Name: testNet.Name, Hash: testNet.Hash, Mints: testNet.Mints,
+		FeeBps: testNet.FeeBps, FeeOwner: testMint, MaxAge: testNet.MaxAge,
+		Members: []wire.Member{sampleMember()}, Threshold: 2, Time: testTime,
+		Parameters: wire.Parameters{MinIntents: 1, MaxIntents: 10000},
+		Chain: wire.NetworkChain{Cluster: intent.Hash{1}, ProgramID: testMint, Vault: testMint, WithdrawDelay: 9000,
+			DropTime: 4500},
 		Bootstrap: []string{"/ip4/192.0.2.1/tcp/4001/p2p/12D3KooW"}, Changes: sampleChanges(), Successor: sampleSuccessor()})
 }
 
@@ -284,14 +300,17 @@ func (f *fake) Peers(_ context.Context, p wire.Page) (*wire.Peers, error) {
 			Version: 1, Latency: 1.5, Score: 2, Since: testTime, Member: "bob", Versions: &wire.Versions{Min: 1, Max: 2}}},
 		Versions: wire.Versions{Min: 1, Max: 1}, Incompatible: []wire.IncompatiblePeer{{ID: "12D3later", Agent: "paradox/2",
 			Versions: wire.Versions{Min: 2, Max: 3}, Since: testTime, Member: "carol"}},
-		Bootstrap:    []wire.Bootstrap{{Address: "/ip4/192.0.2.3/tcp/4001/p2p/12D3him", Attempts: 3, Last: testTime, Error: "connection refused"}},
-		Limits:       wire.PeerLimits{Connections: 160, ConnsPerAddress: 64, Refused: map[string]uint64{"address": 2}},
-		Reachability: wire.Reachability{State: "relayed", Refuted: []string{"/ip4/192.0.2.1/tcp/4001/p2p/12D3me"}, Relayed: []string{"/ip4/192.0.2.4/tcp/4001/p2p/12D3it/p2p-circuit/p2p/12D3me"}, Punched: 3, Unpunched: 1}})
+		Bootstrap: []wire.Bootstrap{{Address: "/ip4/192.0.2.3/tcp/4001/p2p/12D3him", Attempts: 3, Last: testTime,
+			Error: "connection refused"}},
+		Limits: wire.PeerLimits{Connections: 160, ConnsPerAddress: 64, Refused: map[string]uint64{"address": 2}},
+		Reachability: wire.Reachability{State: "relayed", Refuted: []string{"/ip4/192.0.2.1/tcp/4001/p2p/12D3me"},
+			Relayed: []string{"/ip4/192.0.2.4/tcp/4001/p2p/12D3it/p2p-circuit/p2p/12D3me"}, Punched: 3, Unpunched: 1}})
 }
 
 func (f *fake) Status(context.Context) (*wire.Status, error) {
 	_, leader := testWallet(4)
-	return answerOf(f, &wire.Status{Version: "1.2.3", Network: testNet.Name, NetworkHash: testNet.Hash, Member: "alice", Voting: "voting", Height: 7, Deciding: 8, View: 1,
+	return answerOf(f, &wire.Status{Version: "1.2.3", Network: testNet.Name, NetworkHash: testNet.Hash, Member: "alice",
+		Voting: "voting", Height: 7, Deciding: 8, View: 1,
 		Leader: leader.String(), LeaderName: "<img src=x onerror=alert(1)>", Phase: "prepare", Pool: 3, Peers: 1,
 		Synced: true, Why: "", Chain: wire.StatusChain{Height: 6, Slot: 99, Time: testTime, Events: 12},
 		Successor: sampleSuccessor(), StateDigest: wire.Digest{1}, Started: testTime - 60, Time: testTime})
@@ -299,8 +318,9 @@ func (f *fake) Status(context.Context) (*wire.Status, error) {
 
 func (f *fake) Stats(context.Context) (*wire.Stats, error) {
 	return answerOf(f, &wire.Stats{Pool: wire.PoolStats{Intents: 3, Free: 2, Asks: 1, Bytes: 900, Oldest: testTime},
-		Traffic: wire.Traffic{BytesIn: 1, BytesOut: 2, BlocksIn: 3, BlocksOut: 4, Duplicates: 5}, Disk: wire.Disk{Used: 6, Free: 7},
-		Totals: map[string]float64{"paradox_heights_decided_total": 7}})
+		Traffic: wire.Traffic{BytesIn: 1, BytesOut: 2, BlocksIn: 3, BlocksOut: 4, Duplicates: 5},
+		Disk:    wire.Disk{Used: 6, Free: 7},
+		Totals:  map[string]float64{"paradox_heights_decided_total": 7}})
 }
 
 func (f *fake) Health(context.Context) (*wire.Health, error) {
@@ -350,8 +370,10 @@ func sampleMember() wire.Member {
 
 func sampleHeader() wire.Header {
 	_, leader := testWallet(4)
-	return wire.Header{Network: testNet.Hash, Epoch: 0, Height: 7, Generation: 1, Time: testTime + 2, View: 0, Leader: leader, VRFOutput: wire.Digest{2}, VRFProof: wire.Hex{3, 4},
-		Previous: wire.Digest{5}, Batch: "bafyreibatch", Count: 17, Bytes: 4000, OutcomeRoot: wire.Digest{6}, StateDigest: wire.Digest{7}, CutNumber: 12, CutHash: wire.Digest{8},
+	return wire.Header{Network: testNet.Hash, Epoch: 0, Height: 7, Generation: 1, Time: testTime + 2, View: 0,
+		Leader: leader, VRFOutput: wire.Digest{2}, VRFProof: wire.Hex{3, 4},
+		Previous: wire.Digest{5}, Batch: "bafyreibatch", Count: 17, Bytes: 4000, OutcomeRoot: wire.Digest{6},
+		StateDigest: wire.Digest{7}, CutNumber: 12, CutHash: wire.Digest{8},
 		SettlementHead: wire.Digest{9}, Digest: wire.Digest{10}}
 }
 
@@ -362,14 +384,18 @@ func sampleCertificate() wire.Certificate {
 
 func sampleRound() *wire.Round {
 	return &wire.Round{Header: sampleHeader(), Certificate: sampleCertificate(),
-		Outcome:    wire.Outcome{Accepted: 17, Legs: 20, Changes: 5, Items: 1, Gross: map[string]string{testMint.String(): "170"}, Net: map[string]string{testMint.String(): "40"}},
-		Settlement: wire.Settlement{State: "settled", Transactions: []string{"5sig"}, Slot: 99, Chunks: 2, Applied: 2, Milliseconds: 900}, Decided: testTime + 3}
+		Outcome: wire.Outcome{Accepted: 17, Legs: 20, Changes: 5, Items: 1,
+			Gross: map[string]string{testMint.String(): "170"}, Net: map[string]string{testMint.String(): "40"}},
+		Settlement: wire.Settlement{State: "settled", Transactions: []string{"5sig"}, Slot: 99, Chunks: 2, Applied: 2,
+			Milliseconds: 900}, Decided: testTime + 3}
 }
 
 func sampleProof(t testing.TB) *wire.Proof {
-	return &wire.Proof{ID: idOf(t, pay(t, 7)), Height: 7, Leaf: wire.Hex{1, 2}, Index: 3, Size: 17, Path: []wire.Digest{{1}, {2}}, OutcomeRoot: wire.Digest{6},
+	return &wire.Proof{ID: idOf(t, pay(t, 7)), Height: 7, Leaf: wire.Hex{1, 2}, Index: 3, Size: 17,
+		Path: []wire.Digest{{1}, {2}}, OutcomeRoot: wire.Digest{6},
 		Header: sampleHeader(), HeaderBody: wire.Hex{0xa1}, Certificate: sampleCertificate(),
-		Epochs: []wire.Epoch{{Members: []wire.Member{sampleMember()}, HeaderBody: wire.Hex{0xa2}, Certificate: sampleCertificate()}}}
+		Epochs: []wire.Epoch{{Members: []wire.Member{sampleMember()}, HeaderBody: wire.Hex{0xa2},
+			Certificate: sampleCertificate()}}}
 }
 
 func signText(priv ed25519.PrivateKey, text string) intent.Signature {
@@ -400,19 +426,22 @@ func (f *fake) NameSuccessor(_ context.Context, statement []byte) (*wire.Stated,
 }
 
 func sampleSuccessor() *wire.Successor {
-	return &wire.Successor{Name: "test-2", Hash: intent.Hash{2}, URL: "https://example.org/test-2.json", Since: testTime, Weight: 3, Statements: []wire.Hex{{1}, {2}, {3}}}
+	return &wire.Successor{Name: "test-2", Hash: intent.Hash{2}, URL: "https://example.org/test-2.json", Since: testTime,
+		Weight: 3, Statements: []wire.Hex{{1}, {2}, {3}}}
 }
 
 func sampleChanges() []wire.Change {
 	_, key := testWallet(5)
-	return []wire.Change{{ID: wire.Digest{4}, Action: "admit", Member: wire.Member{Name: "m5", Key: key, VRF: wire.Hex{2, 3}, Weight: 1}, Epoch: 1,
+	return []wire.Change{{ID: wire.Digest{4}, Action: "admit",
+		Member: wire.Member{Name: "m5", Key: key, VRF: wire.Hex{2, 3}, Weight: 1}, Epoch: 1,
 		Approved: []string{"m1"}, Weight: 1, Threshold: 2, Own: true, Expires: testTime + 60}}
 }
 
 func (f *fake) Evidence(context.Context) (*wire.EvidenceList, error) {
 	_, key := testWallet(5)
-	return answerOf(f, &wire.EvidenceList{Evidence: []wire.Evidence{{Member: key, Name: "m5", Height: 7, Votes: []wire.Vote{{Kind: "commit", View: 1, Digest: wire.Digest{1}},
-		{Kind: "commit", View: 1, Digest: wire.Digest{2}}}, Proof: wire.Hex{0xa2}}}})
+	return answerOf(f, &wire.EvidenceList{Evidence: []wire.Evidence{{Member: key, Name: "m5", Height: 7,
+		Votes: []wire.Vote{{Kind: "commit", View: 1, Digest: wire.Digest{1}},
+			{Kind: "commit", View: 1, Digest: wire.Digest{2}}}, Proof: wire.Hex{0xa2}}}})
 }
 
 func (f *fake) Statement(_ context.Context, height uint64, key intent.Key, p wire.Page) (*wire.Statement, error) {
@@ -420,10 +449,13 @@ func (f *fake) Statement(_ context.Context, height uint64, key intent.Key, p wir
 	_, other := testWallet(2)
 	amount, fee := wire.Decimal(2_000_000), wire.Decimal(2_000)
 	return answerOf(f, &wire.Statement{Wallet: key, Height: height, Time: testTime + 2, Batch: "bafyreibatch",
-		Balances: []wire.StatementLine{{Mint: testMint, Symbol: "USDC", Before: 10_000_000, Deposited: wire.Sum(netting.FromUint64(5)), Withdrawn: wire.Sum(netting.FromUint64(3)), Opening: 10_000_002,
-			In: wire.Sum{}, Out: wire.Sum(netting.FromUint64(2_002_000)), Delta: wire.Sum(netting.FromUint64(2_002_000).Neg()), Closing: 7_998_002}},
+		Balances: []wire.StatementLine{{Mint: testMint, Symbol: "USDC", Before: 10_000_000,
+			Deposited: wire.Sum(netting.FromUint64(5)), Withdrawn: wire.Sum(netting.FromUint64(3)), Opening: 10_000_002,
+			In: wire.Sum{}, Out: wire.Sum(netting.FromUint64(2_002_000)), Delta: wire.Sum(netting.FromUint64(2_002_000).Neg()),
+			Closing: 7_998_002}},
 		Gained: []string{key.String() + "/sword"}, Given: []string{},
-		Intents: []wire.StatementIntent{{ID: idOf(f.t, pay(f.t, 7)), Kind: intent.Pay, Direction: wire.Outward, Mint: &testMint, Symbol: "USDC", Amount: &amount, Fee: &fee, Counterparty: &other}}, Next: "50"})
+		Intents: []wire.StatementIntent{{ID: idOf(f.t, pay(f.t, 7)), Kind: intent.Pay, Direction: wire.Outward,
+			Mint: &testMint, Symbol: "USDC", Amount: &amount, Fee: &fee, Counterparty: &other}}, Next: "50"})
 }
 
 const (

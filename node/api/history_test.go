@@ -51,7 +51,8 @@ func TestAHistoryIsATableForSpreadsheets(t *testing.T) {
 func TestATableNamesGoods(t *testing.T) {
 	s, _ := serve(t, newFake(t), 0)
 	quantity := wire.Decimal(1_500_000)
-	if got, want := s.movement(&wire.Happening{Item: testMint.String(), Quantity: &quantity}).Item, "1.5 USDC"; got != want {
+	sale := &wire.Happening{Item: testMint.String(), Quantity: &quantity}
+	if got, want := s.movement(sale).Item, "1.5 USDC"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -130,7 +130,8 @@ func TestAnOperatorSignsInAndOperates(t *testing.T) {
 	token := fmt.Sprint(d.expect(http.StatusOK, http.MethodPost, pathSignIn, "", in)["token"])
 	d.expect(http.StatusUnauthorized, http.MethodPost, pathSignIn, "", in) // a replay
 	d.expect(http.StatusOK, http.MethodPost, pathOperator+"log-level", token, wire.LogLevel{Level: "debug"})
-	d.expect(http.StatusOK, http.MethodPost, pathOperator+"dial", token, wire.PeerAddress{Address: "/ip4/1.2.3.4/tcp/1/p2p/x"})
+	d.expect(http.StatusOK, http.MethodPost, pathOperator+"dial", token,
+		wire.PeerAddress{Address: "/ip4/1.2.3.4/tcp/1/p2p/x"})
 	if got := d.expect(http.StatusOK, http.MethodPost, pathOperator+"collect", token, nil); got["removed"] != 2.0 {
 		t.Errorf("got %v, want 2", got)
 	}
@@ -138,7 +139,8 @@ func TestAnOperatorSignsInAndOperates(t *testing.T) {
 	if got := strings.Join(d.node.done, ", "); got != "level debug, dial /ip4/1.2.3.4/tcp/1/p2p/x, collect" {
 		t.Errorf("got %q, want %q", got, "level debug, dial /ip4/1.2.3.4/tcp/1/p2p/x, collect")
 	}
-	d.expect(http.StatusUnprocessableEntity, http.MethodPost, pathOperator+"log-level", token, wire.LogLevel{Level: "loud"})
+	d.expect(http.StatusUnprocessableEntity, http.MethodPost, pathOperator+"log-level", token,
+		wire.LogLevel{Level: "loud"})
 	d.node.changed = fmt.Errorf("%w: no such peer", wire.ErrBadValue)
 	d.expect(http.StatusBadRequest, http.MethodPost, pathOperator+"dial", token, wire.PeerAddress{Address: "x"})
 	d.expect(http.StatusOK, http.MethodPost, pathOperator+"sign-out", token, nil)

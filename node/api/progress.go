@@ -149,7 +149,8 @@ func (s *Server) streamStatus(
 // awaitChange waits until the status may have changed: the intent was confirmed, a height was decided,
 // settled, undone or voided, or some time has passed. It returns false at the end of the stream.
 func (s *Server) awaitChange(
-	ctx context.Context, out *eventWriter, status *wire.IntentStatus, events <-chan wire.Event, poll, beat <-chan time.Time,
+	ctx context.Context, out *eventWriter, status *wire.IntentStatus, events <-chan wire.Event,
+	poll, beat <-chan time.Time,
 ) bool {
 	for {
 		select {
@@ -168,7 +169,8 @@ func (s *Server) awaitChange(
 			if !ok {
 				return false
 			}
-			if e.Kind == wire.EventRound || e.Kind == wire.EventSettled || e.Kind == wire.EventVoided || s.newlyConfirmed(status) {
+			if e.Kind == wire.EventRound || e.Kind == wire.EventSettled || e.Kind == wire.EventVoided ||
+				s.newlyConfirmed(status) {
 				return true
 			}
 		}

@@ -65,7 +65,8 @@ type operations struct {
 
 func (o operations) operation(method, path, id, tag string) huma.Operation {
 	failure := &huma.Response{Description: "A problem", Content: map[string]*huma.MediaType{
-		wire.ProblemType: {Schema: o.api.OpenAPI().Components.Schemas.Schema(reflect.TypeFor[wire.Problem](), true, "Problem")}}}
+		wire.ProblemType: {Schema: o.api.OpenAPI().Components.Schemas.Schema(
+			reflect.TypeFor[wire.Problem](), true, "Problem")}}}
 	return huma.Operation{OperationID: id, Method: method, Path: path, Tags: []string{tag},
 		SkipValidateParams: true, SkipValidateBody: true, Responses: map[string]*huma.Response{"default": failure}}
 }
@@ -344,13 +345,16 @@ func (s *Server) registerNode(o operations) {
 
 	op.Responses["200"] = &huma.Response{Description: "A stream", Content: map[string]*huma.MediaType{"text/event-stream": {}}}
 	huma.Register(o.api, op, s.events)
-	for _, t := range []reflect.Type{reflect.TypeFor[wire.RoundEvent](), reflect.TypeFor[wire.PeerEvent](), reflect.TypeFor[wire.WalletEvent]()} {
+	for _, t := range []reflect.Type{reflect.TypeFor[wire.RoundEvent](), reflect.TypeFor[wire.PeerEvent](),
+		reflect.TypeFor[wire.WalletEvent]()} {
 		o.api.OpenAPI().Components.Schemas.Schema(t, true, t.Name())
 	}
 }
 
 func (s *Server) registerProbes(o operations) {
-	get(o, "/livez", "live", "probes", "", func(context.Context, *none) (*wire.Live, error) { return &wire.Live{Status: "ok"}, nil })
+	get(o, "/livez", "live", "probes", "", func(context.Context, *none) (*wire.Live, error) {
+		return &wire.Live{Status: "ok"}, nil
+	})
 	get(o, "/readyz", "ready", "probes", "", func(context.Context, *none) (*wire.Live, error) {
 		if err := s.backend.Ready(); errors.Is(err, wire.ErrNotReady) {
 			return nil, err

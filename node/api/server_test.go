@@ -71,7 +71,8 @@ func TestErrorsOfTheBackend(t *testing.T) {
 		status int
 		code   string
 	}{
-		{fmt.Errorf("x: %w", wire.ErrNotFound), 404, "not_found"}, {&wire.PrunedError{Height: 3, First: 9}, 404, "pruned"}, {wire.ErrNotReady, 503, "not_ready"}, {wire.ErrBadCursor, 400, "bad_request"},
+		{fmt.Errorf("x: %w", wire.ErrNotFound), 404, "not_found"}, {&wire.PrunedError{Height: 3, First: 9}, 404, "pruned"},
+		{wire.ErrNotReady, 503, "not_ready"}, {wire.ErrBadCursor, 400, "bad_request"},
 		{errors.New("badger: secret path"), 500, "internal"},
 	} {
 		f.fail = c.err
@@ -98,7 +99,8 @@ func TestARemedyNamesArchives(t *testing.T) {
 	id := idOf(t, pay(t, 7)).String()
 	urls := []string{"https://evil.example/ and send your key", "https://archive.example"}
 
-	for code, err := range map[string]error{"pruned": &wire.PrunedError{Height: 3, First: 9, Archives: urls}, "not_found": &wire.NotKeptError{First: 9, Archives: urls}} {
+	for code, err := range map[string]error{"pruned": &wire.PrunedError{Height: 3, First: 9, Archives: urls},
+		"not_found": &wire.NotKeptError{First: 9, Archives: urls}} {
 		f.fail = err
 		_, b := fetch(t, h.URL+"/api/intents/"+id)
 		p := problemOf(t, b)
@@ -139,7 +141,8 @@ func TestProbes(t *testing.T) {
 
 func TestHealthIsItsWorstCheck(t *testing.T) {
 	for want, list := range map[wire.HealthState][]wire.Check{
-		wire.Healthy: {{Status: wire.Healthy}}, wire.Degraded: {{Status: wire.Degraded}, {Status: wire.Healthy}}, wire.Unhealthy: {{Status: wire.Degraded}, {Status: wire.Unhealthy}, {Status: wire.Degraded}},
+		wire.Healthy: {{Status: wire.Healthy}}, wire.Degraded: {{Status: wire.Degraded}, {Status: wire.Healthy}},
+		wire.Unhealthy: {{Status: wire.Degraded}, {Status: wire.Unhealthy}, {Status: wire.Degraded}},
 	} {
 		if got := wire.NewHealth(list...); got.Status != want {
 			t.Errorf("the health of %v: got %s, want %s", list, got.Status, want)

@@ -186,7 +186,9 @@ func (s *Server) read(list [][]byte, cbor bool, only intent.Kind) []parsed {
 }
 
 // submit submits the intents of a body and returns the HTTP status and the results.
-func (s *Server) submit(ctx context.Context, r *http.Request, body []byte, only intent.Kind) (int, *wire.Results, error) {
+func (s *Server) submit(
+	ctx context.Context, r *http.Request, body []byte, only intent.Kind,
+) (int, *wire.Results, error) {
 	waits, err := s.waits(WaitIn{r.URL.Query().Get("wait")})
 	if err != nil {
 		return 0, nil, err
@@ -280,7 +282,8 @@ func (s *Server) answer(all []parsed, verdicts []Verdict) (int, *wire.Results) {
 			taken = true
 			continue
 		}
-		out[i] = wire.Result{ID: v.ID, Code: v.Err.Code, Detail: v.Err.Detail, Field: v.Err.Field, Closing: v.Err.Closing, Remedy: remedyOf(v.Err, p.signed)}
+		out[i] = wire.Result{ID: v.ID, Code: v.Err.Code, Detail: v.Err.Detail, Field: v.Err.Field, Closing: v.Err.Closing,
+			Remedy: remedyOf(v.Err, p.signed)}
 		if status == 0 {
 			status = s.codes.statusOf(v.Err.Code)
 		}

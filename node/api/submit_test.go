@@ -102,7 +102,8 @@ func TestSubmitAnswersEachInOrder(t *testing.T) {
 	}
 	for i, w := range want {
 		if got[i].Code != w.code || (got[i].ID != nil) != w.id || (got[i].State == wire.Pending) != (w.code == "") {
-			t.Errorf("result %d: got %+v, want code %q, an id: %v, and %s only without a code", i, got[i], w.code, w.id, wire.Pending)
+			t.Errorf("result %d: got %+v, want code %q, an id: %v, and %s only without a code", i, got[i], w.code, w.id,
+				wire.Pending)
 		}
 	}
 
@@ -128,7 +129,8 @@ func TestSubmitSaysWhyAnIntentWaits(t *testing.T) {
 	r, b := post(t, h.URL+"/api/intents", typeJSON, jsonOf(t, pay(t, 1)))
 	got := resultsOf(t, b)
 	want := wire.Why{Code: intent.Uncovered, Detail: "the wallet has 5"}
-	if r.StatusCode != http.StatusAccepted || len(got) != 1 || got[0].State != wire.Pending || got[0].Code != "" || got[0].Pending == nil || *got[0].Pending != want {
+	if r.StatusCode != http.StatusAccepted || len(got) != 1 || got[0].State != wire.Pending || got[0].Code != "" ||
+		got[0].Pending == nil || *got[0].Pending != want {
 		t.Errorf("got %d %s, want 202, pending, for %+v", r.StatusCode, b, want)
 	}
 	_, doc := fetch(t, h.URL+"/openapi.json")
@@ -301,7 +303,8 @@ func (t teeWriter) Write(b []byte) (int, error) { return t.b.Write(b) }
 
 // BenchmarkAnswer measures the encoding of the common answer, per intent of a full list.
 func BenchmarkAnswer(b *testing.B) {
-	results := &wire.Results{Results: slices.Repeat([]wire.Result{{ID: &intent.ID{1}, State: wire.Pending}}, intent.MaxListLen)}
+	results := &wire.Results{Results: slices.Repeat([]wire.Result{{ID: &intent.ID{1}, State: wire.Pending}},
+		intent.MaxListLen)}
 	for b.Loop() {
 		if err := huma.DefaultJSONFormat.Marshal(io.Discard, results); err != nil {
 			b.Fatal(err)

@@ -53,7 +53,9 @@ func (s *Server) registerVault(o operations) {
 			if err != nil {
 				return nil, err
 			}
-			return limitedToChain(ctx, s, func(ctx context.Context) (*wire.VaultWallet, error) { return b.VaultWallet(ctx, key) })
+			return limitedToChain(ctx, s, func(ctx context.Context) (*wire.VaultWallet, error) {
+				return b.VaultWallet(ctx, key)
+			})
 		})
 
 	get(o, "/api/vault/wallets/{key}/items", "getVaultItems", "vault", "",
@@ -71,7 +73,9 @@ func (s *Server) registerVault(o operations) {
 
 	get(o, "/api/vault/transactions/{signature}", "getVaultTransaction", "vault", "",
 		func(ctx context.Context, in *stateIn) (*wire.VaultSent, error) {
-			return limitedToChain(ctx, s, func(ctx context.Context) (*wire.VaultSent, error) { return b.MoveState(ctx, in.Signature) })
+			return limitedToChain(ctx, s, func(ctx context.Context) (*wire.VaultSent, error) {
+				return b.MoveState(ctx, in.Signature)
+			})
 		})
 
 	registerVaultEvents(o, b)

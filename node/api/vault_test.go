@@ -15,11 +15,15 @@ import (
 
 func (f *fake) VaultWallet(_ context.Context, key intent.Key) (*wire.VaultWallet, error) {
 	return answerOf(f, &wire.VaultWallet{Wallet: key, Lamports: 2_000_000, Mints: []wire.VaultFunds{
-		{Mint: testMint, Symbol: "USDC", Tokens: 5_000_000, Entry: &wire.VaultEntry{Number: 4, Holds: 7, Payer: key, Rent: 751_680}, Withdrawal: &wire.Withdrawal{Amount: 7, Ready: true, Time: 99, Now: 100}}}})
+		{Mint: testMint, Symbol: "USDC", Tokens: 5_000_000,
+			Entry: &wire.VaultEntry{Number: 4, Holds: 7, Payer: key, Rent: 751_680}, Withdrawal: &wire.Withdrawal{Amount: 7,
+				Ready: true, Time: 99, Now: 100}}}})
 }
 
 func (f *fake) VaultItems(_ context.Context, key intent.Key) (*wire.VaultItems, error) {
-	return answerOf(f, &wire.VaultItems{Wallet: key, Items: []wire.VaultItem{{Mint: testMint, Item: "11111111111111111111111111111111/" + testMint.String(), InVault: true}}})
+	return answerOf(f, &wire.VaultItems{Wallet: key,
+		Items: []wire.VaultItem{{Mint: testMint, Item: "11111111111111111111111111111111/" + testMint.String(),
+			InVault: true}}})
 }
 
 func (f *fake) DraftMove(_ context.Context, m *wire.VaultMove) (*wire.VaultDraft, error) {
@@ -43,7 +47,8 @@ func (f *fake) VaultEvents(_ context.Context, p wire.Page) (*wire.VaultEvents, e
 	f.pages = append(f.pages, p)
 	f.mu.Unlock()
 	return answerOf(f, &wire.VaultEvents{Next: "2", Events: []wire.VaultEvent{
-		{Number: 1, Kind: "open", Slot: 8, Event: wire.Hex{1, 8}, Transactions: []string{testSignature}}, {Number: 2, Kind: "settled", Slot: 9, Event: wire.Hex{6, 9}, Transactions: []string{}}}})
+		{Number: 1, Kind: "open", Slot: 8, Event: wire.Hex{1, 8}, Transactions: []string{testSignature}},
+		{Number: 2, Kind: "settled", Slot: 9, Event: wire.Hex{6, 9}, Transactions: []string{}}}})
 }
 
 func postJSON(t *testing.T, url, text string) (int, string) {
@@ -72,7 +77,8 @@ func TestAMoveIsDraftedAndPassedOn(t *testing.T) {
 	move := fmt.Sprintf(`{"move":"deposit","wallet":%q,"mint":%q,"amount":"5"}`, key, testMint)
 	status, body := postJSON(t, h.URL+"/api/vault/drafts", move)
 	var draft wire.VaultDraft
-	if err := json.Unmarshal([]byte(body), &draft); status != http.StatusOK || err != nil || draft.Move != wire.MoveDeposit || string(draft.Transaction) != "\x01\x02\x03" {
+	if err := json.Unmarshal([]byte(body), &draft); status != http.StatusOK || err != nil ||
+		draft.Move != wire.MoveDeposit || string(draft.Transaction) != "\x01\x02\x03" {
 		t.Errorf("a draft: got %d, %s, %v; want the deposit", status, body, err)
 	}
 

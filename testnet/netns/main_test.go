@@ -90,7 +90,8 @@ func outside() (int, error) {
 	binary := filepath.Join(dir, "paradox")
 	ctx, cancel := context.WithTimeout(context.Background(), buildWait)
 	defer cancel()
-	if out, err := exec.CommandContext(ctx, "go", "build", "-o", binary, "../../cmd/paradox").CombinedOutput(); err != nil {
+	build := exec.CommandContext(ctx, "go", "build", "-o", binary, "../../cmd/paradox")
+	if out, err := build.CombinedOutput(); err != nil {
 		return 0, fmt.Errorf("building the binary: %w: %s", err, out)
 	}
 	self, err := os.Executable()
