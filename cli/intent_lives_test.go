@@ -10,7 +10,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/testseed"
 )
 
-// .ci/lives also compiles the part above the test into each release.
+// .ci/lives also compiles the part above the test into the last release.
 
 // ExecuteIn runs a command line in a home.
 func ExecuteIn(ctx context.Context, home string, args []string) (exit int, output string) {

@@ -69,8 +69,8 @@ func (t *Trader) makeRoom(ctx context.Context, count uint64) error {
 	return t.withOutbox(func(box *Outbox) error { return t.skipNonces(ctx, box, count) })
 }
 
-// ownNonce returns the nonce that choose finds for a lot or a bid. The clients up to 0.7.0 refuse one above bidReach,
-// so it takes such a nonce only if upkeep cannot free a lower one.
+// ownNonce returns the nonce that choose finds for a lot or a bid. It takes one above bidReach
+// only if upkeep cannot free a lower one.
 func (t *Trader) ownNonce(ctx context.Context, wallet intent.Key, choose func(*Nonce) (uint64, error)) (uint64, error) {
 	hasRoom := func(w *Nonce) bool {
 		nonce, err := choose(w)

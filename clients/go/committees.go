@@ -39,8 +39,6 @@ type committees struct {
 	surveyed time.Time
 	// changes is the longest verified chain. It only grows.
 	changes ledger.Epochs
-	// claims has, by node, the committee that a node of an earlier release names without a proof.
-	claims map[string]ledger.Committee
 	// fork is set for good once a node's chain contradicts changes, because either may be the true one.
 	fork error
 }
@@ -72,7 +70,7 @@ func (c *Client) Committee(ctx context.Context, f *network.File) (ledger.Committ
 func (c *Client) committeesOf(f *network.File) *committees {
 	hash := f.Hash()
 	c.files.LoadOrStore(hash, f)
-	kept, _ := c.committees.LoadOrStore(hash, &committees{claims: map[string]ledger.Committee{}})
+	kept, _ := c.committees.LoadOrStore(hash, new(committees))
 	return kept.(*committees)
 }
 
@@ -100,10 +98,8 @@ func (c *Client) withCommittees(ctx context.Context, f *network.File, fn func(*c
 
 // toldCommittee is the part of GET /api/network that names the committee.
 type toldCommittee struct {
-	Hash    intent.Hash      `json:"hash"`
-	Epoch   uint32           `json:"epoch"`
-	Members []network.Member `json:"members"`
-	Epochs  json.RawMessage  `json:"epochs"`
+	Hash   intent.Hash     `json:"hash"`
+	Epochs json.RawMessage `json:"epochs"`
 }
 
 // survey asks all nodes at once. The result has nil for a node that does not answer.
@@ -122,14 +118,9 @@ func (c *Client) survey(ctx context.Context) []*toldCommittee {
 
 // hear takes in a node's answer. A chain that does not verify is ignored.
 func (k *committees) hear(f *network.File, least ledger.Committee, node string, told *toldCommittee) {
-	if told == nil || told.Hash != f.Hash() {
+	if told == nil || told.Hash != f.Hash() || told.Epochs == nil {
 		return
 	}
-	if told.Epochs == nil {
-		k.claims[node] = ledger.Committee{Epoch: told.Epoch, Members: told.Members}
-		return
-	}
-	delete(k.claims, node)
 	k.isServed.Store(true)
 
 	chain, err := ledger.ParseEpochs(told.Epochs)
@@ -243,12 +234,6 @@ func (c *Client) VerifyConfirmed(
 		}
 		if end != nil {
 			return fmt.Errorf("%s: %w: epoch %d has ended", s.ID, ErrLapsed, slice.Epoch)
-		}
-
-		for node, claim := range k.claims {
-			if proof.Epochs.Reach(f, claim) != nil {
-				return fmt.Errorf("%s: %w: %s names another committee", s.ID, ErrLapsed, node)
-			}
 		}
 		return nil
 	})

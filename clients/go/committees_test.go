@@ -118,8 +118,7 @@ func TestALeastCommitteeHoldsAgainstEveryNode(t *testing.T) {
 
 func TestWhatNodesTellOfTheCommittee(t *testing.T) {
 	v := readCommittees(t)
-	members, _ := json.Marshal(v.Members) // members always encode
-	earlier := fmt.Sprintf(`{"hash":%q,"epoch":%d,"members":%s}`, v.Network.Hash(), v.Epoch, members)
+	bare := fmt.Sprintf(`{"hash":%q}`, v.Network.Hash())
 	unsigned := v.tells([]byte(strings.Replace(string(v.Fork), `"view": 0`, `"view": 1`, 1)))
 
 	for name, c := range map[string]struct {
@@ -127,12 +126,10 @@ func TestWhatNodesTellOfTheCommittee(t *testing.T) {
 		proof string
 		want  error
 	}{
-		"a fork first":          {[]string{v.tells(v.Fork), v.tells(v.Epochs)}, "a confirmation on a fork", ErrDisagree},
-		"a fork second":         {[]string{v.tells(v.Epochs), v.tells(v.Fork)}, "a current receipt", ErrDisagree},
-		"an unsigned chain":     {[]string{unsigned, v.tells(v.Epochs)}, "a current confirmation", nil},
-		"a true claim":          {[]string{earlier}, "a current confirmation", nil},
-		"a claim and a fork":    {[]string{earlier}, "a confirmation on a fork", ErrLapsed},
-		"a claim and a founder": {[]string{earlier}, "a confirmation by the founders", ErrLapsed},
+		"a fork first":      {[]string{v.tells(v.Fork), v.tells(v.Epochs)}, "a confirmation on a fork", ErrDisagree},
+		"a fork second":     {[]string{v.tells(v.Epochs), v.tells(v.Fork)}, "a current receipt", ErrDisagree},
+		"an unsigned chain": {[]string{unsigned, v.tells(v.Epochs)}, "a current confirmation", nil},
+		"no chain":          {[]string{bare, v.tells(v.Epochs)}, "a current confirmation", nil},
 	} {
 		if got := v.verify(t, clientOfNodes(t, c.nodes...), c.proof); !errors.Is(got, c.want) {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)

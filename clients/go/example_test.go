@@ -33,29 +33,25 @@ func Example() {
 
 	const payee = "7vJDrxN46rmZXKAuVyv2ZRCNRMyRn3d25B5P2pkFcvrn"
 	ctx, net, wallet := context.Background(), file.Intents(), intent.Key(key.Public().(ed25519.PublicKey))
-	sign := func(nonce uint64) (*intent.Signed, error) {
+	wish := client.Wish{Reference: "invoice 17", Wallet: wallet, Signer: wallet}
+	wish.Sign = func(i *intent.Intent) (*intent.Signed, error) { return intent.Sign(key, net, *i) }
+	wish.Draft = func(nonce uint64) (*intent.Intent, error) {
 		b := draft.Builder{From: wallet, Signer: wallet, Nonce: nonce, Now: time.Now(), Memo: "invoice 17"}
-		payment, err := b.Pay(net, "2.50", "USDC", payee)
-		if err != nil {
-			return nil, err
-		}
-		return intent.Sign(key, net, *payment)
+		return b.Pay(net, "2.50", "USDC", payee)
 	}
 
 	// With upkeep, an unsold ask of the wallet cannot use up its nonces.
-	upkeep := client.Upkeep{File: file, Sign: func(i *intent.Intent) (*intent.Signed, error) {
-		return intent.Sign(key, net, *i)
-	}}
+	outbox = outbox.WithUpkeep(client.Upkeep{File: file, Sign: wish.Sign})
 
-	result, err := outbox.WithUpkeep(upkeep).Submit(ctx, "invoice 17", wallet, wallet, sign)
-	if err != nil {
-		log.Fatal(err)
+	sent := outbox.SubmitAll(ctx, net, []client.Wish{wish})[0]
+	if sent.Err != nil {
+		log.Fatal(sent.Err)
 	}
-	if result.Code != "" {
-		log.Fatalf("refused with %s: %s", result.Code, result.Detail)
+	if sent.Code != "" {
+		log.Fatalf("refused with %s: %s", sent.Code, sent.Detail)
 	}
 
-	status, err := c.Await(ctx, *result.ID, client.Settled)
+	status, err := c.Await(ctx, *sent.ID, client.Settled)
 	if err != nil {
 		log.Fatal(err)
 	}

@@ -78,7 +78,7 @@ type Happening struct {
 
 	// Signer is the session key that has signed an intent, or nil if the wallet's key has.
 	Signer *intent.Key `json:"signer,omitempty"`
-	// Nonce belongs to the key that has signed. It is 0 for another wallet's intent, and at nodes up to 0.7.0.
+	// Nonce belongs to the key that has signed. It is 0 for another wallet's intent.
 	Nonce uint64 `json:"nonce,omitempty,string"`
 }
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 
-	"github.com/phantom-paradox/paradox/clients/go/internal/drafted"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -67,7 +66,7 @@ func (c *Client) fetchFile(ctx context.Context, fits func(*network.File) bool) *
 	return nil
 }
 
-// networkOf returns the network for which an intent was signed, or nil if neither a draft nor a node shows it.
+// networkOf returns the network for which an intent was signed, or nil if no file or node shows it.
 func (c *Client) networkOf(ctx context.Context, s *intent.Signed) *intent.Network {
 	n, _ := c.findNetwork(ctx, s)
 	return n
@@ -75,13 +74,6 @@ func (c *Client) networkOf(ctx context.Context, s *intent.Signed) *intent.Networ
 
 // findNetwork is networkOf, with the error of its last request.
 func (c *Client) findNetwork(ctx context.Context, s *intent.Signed) (*intent.Network, error) {
-	if _, isKnown := c.files.Load(s.Network); !isKnown {
-		if n := drafted.NetworkOf(s); n != nil {
-			c.rememberFile(n)
-			return n, nil
-		}
-	}
-
 	if f := c.fileOf(ctx, s.Network); f != nil {
 		return f.Intents(), nil
 	}

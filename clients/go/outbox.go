@@ -195,8 +195,8 @@ func (o *Outbox) Close() error {
 // Submit signs an intent and submits it, as [Outbox.SubmitAll] does with a [Wish]. sign gets the nonce.
 // It is also called for a known reference: other content is [ErrReferenceConflict], and of equal
 // content the first intent is sent. With [ErrUncertain], the result has the node's answer, if any.
-// Its field Resumed reports whether it is the result of an earlier call. Its ID is computed, and is nil if package
-// draft has not made the intent and no node shows its network.
+// Its field Resumed reports whether it is the result of an earlier call. Its ID is computed from the network,
+// which it learns from [Outbox.WithUpkeep] or from a node. If it has neither, the ID is nil.
 //
 // sign cannot sign a cancel, so a key that also has asks needs [Outbox.WithUpkeep] or an [Outbox.Owner].
 func (o *Outbox) Submit(

@@ -160,8 +160,8 @@ func isUndelivered(err error) bool {
 }
 
 // hiddenByPruning returns ErrUncertain if a refused intent may have settled in a height that the node
-// lacks. A node that lists its missing heights would have refused it as [intent.Pruned]; an older one
-// only names its first height.
+// lacks. A node that lists its missing heights would have refused it as [intent.Pruned], so an answer
+// that lacks heights and does not list them denies nothing.
 func (o *Outbox) hiddenByPruning(ctx context.Context, id *intent.ID) error {
 	if id == nil {
 		return uncertain(fmt.Errorf("%w: it does not show the network of the intent", ErrNoNode))

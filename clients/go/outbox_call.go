@@ -199,8 +199,8 @@ func (c *call) release() {
 	close(c.done)
 }
 
-// resume continues the record of a job's reference, if there is one. Only an older release can have
-// written one for the empty reference.
+// resume continues the record of a job's reference, if there is one. A stored outbox can have one for the
+// empty reference.
 func (c *call) resume(j *job) error {
 	*j = job{Wish: j.Wish, findRefunds: j.findRefunds} // Upkeep runs a job again that has found no nonce.
 

@@ -137,16 +137,11 @@ func TestDrawnPruningsDecideWhetherAKeptReceiptCounts(t *testing.T) {
 	eachSeed(t, func(p *payer, random *rand.Rand) {
 		p.payAndPrune()
 
-		// The receipt is of height 1. An older node only names its first height.
-		p.absent = Problem{First: 1 + random.Uint64N(2)}
-		want := p.absent.First > 1
-
-		if random.IntN(2) == 0 {
-			gap := Gap{First: 1 + random.Uint64N(2)}
-			gap.Last = gap.First + random.Uint64N(2)
-			p.absent = Problem{First: gap.Last + 1, Missing: []Gap{gap}}
-			want = gap.First == 1
-		}
+		// The receipt is of height 1.
+		gap := Gap{First: 1 + random.Uint64N(2)}
+		gap.Last = gap.First + random.Uint64N(2)
+		p.absent = Problem{First: gap.Last + 1, Missing: []Gap{gap}}
+		want := gap.First == 1
 
 		if got := p.pay("rent"); (got.State == Settled) != want {
 			p.t.Errorf("from height %d, without %v: got %+v, want settled: %t", p.absent.First, p.absent.Missing, got, want)

@@ -19,7 +19,7 @@ func (c *call) noteEqual(ctx context.Context, p *prover, j *job, u *nonceUser) {
 
 	if r.note != lostSuffix {
 		r.equal = nil
-	} else if r.equal == nil && !j.state.Renews.Lost { // Release 0.9.0 and earlier ones leave each note empty.
+	} else if r.equal == nil && !j.state.Renews.Lost { // Each note that 0.9.0 or earlier has written is empty.
 		u = p.userOf(ctx, j.Detail, intentsOf(r.attempts)...)
 	}
 

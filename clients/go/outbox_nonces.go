@@ -104,7 +104,6 @@ func (o *Outbox) load() error {
 		switch o.hold(r, true); r.suffix {
 		case openSuffix:
 			o.open[r.name] = r
-			_ = o.withhold(r) // Release 0.8.0 has not done so. A failure must stop no payment.
 		case sentSuffix:
 			o.sent[r.name] = r
 		}

@@ -237,7 +237,7 @@ func EndOffer(dir string, wallet intent.Key, nonce uint64) (latest *intent.Signe
 }
 
 // withdrawalPath returns the file which shows that the user has cancelled the ask with a nonce. It has the ask's
-// expiry, after which another offer can get the nonce. Release 0.7.0 leaves it empty.
+// expiry, after which another offer can get the nonce. A file that 0.7.0 has written is empty.
 func (o *Outbox) withdrawalPath(key nonceKey) string {
 	return filepath.Join(o.dir, fmt.Sprintf("%s-%d.withdrawn", key.wallet, key.nonce))
 }

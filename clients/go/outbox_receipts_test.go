@@ -45,7 +45,7 @@ func TestAKeptReceiptAnswersOnlyForAMissingHeight(t *testing.T) {
 		change(p, sent)
 
 		resumed, _ := p.box.Resume(t.Context())
-		repeated, _ := p.submit("rent", func() {})
+		repeated, _ := p.submit("rent")
 		awaited, err := p.box.node.AwaitProven(t.Context(), p.file, *sent.ID, Settled, nil)
 
 		got := [3]bool{resumed[0].State == Settled, repeated.State == Settled, err == nil && awaited.State == Settled}

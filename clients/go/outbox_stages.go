@@ -16,7 +16,8 @@ import (
 
 // The stage of a record is stored as the ending of its file, and as a note: a file beside it.
 
-// notesOf returns the notes of the stages that a file's ending does not show.
+// notesOf returns the notes of the stages that a file's ending does not show. Beside an open record, 0.10.0
+// also writes foreignSuffix, which means nothing there.
 func notesOf(suffix string) map[wish.Stage]string {
 	if suffix == keptSuffix {
 		return map[wish.Stage]string{wish.Barred: refusedSuffix, wish.Foreign: foreignSuffix, wish.Lost: lostSuffix}
@@ -64,10 +65,6 @@ func (o *Outbox) setNote(r *record, note string) error {
 		}
 	}
 
-	if r.note == failedSuffix {
-		_ = os.Remove(path + withheldSuffix) // If it stays, only the Resume of an older release sends less.
-	}
-
 	r.note = note
 	if note == "" {
 		return nil
@@ -78,21 +75,7 @@ func (o *Outbox) setNote(r *record, note string) error {
 		content = []byte(r.equal.String())
 	}
 
-	return errors.Join(o.withhold(r), atomicfile.Write(path+note, content, 0o600))
-}
-
-// withhold keeps older releases from sending a record unasked, if its caller was told that it has failed.
-func (o *Outbox) withhold(r *record) error {
-	if r.note != failedSuffix {
-		return nil
-	}
-
-	path := filepath.Join(o.dir, r.name+withheldSuffix)
-	if _, err := os.Stat(path); err == nil {
-		return nil
-	}
-
-	return atomicfile.Write(path, nil, 0o600)
+	return atomicfile.Write(path+note, content, 0o600)
 }
 
 // finish reports the outcomes of a call's jobs, and stores their stages.

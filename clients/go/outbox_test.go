@@ -116,11 +116,10 @@ func (p *payer) serve(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// history lists the intents without their nonces, as a node of 0.7.0 does.
 func (p *payer) history() (page History) {
 	for id, state := range p.states {
-		if state != Dropped {
-			page.History = append(page.History, Happening{ID: &id, State: state})
+		if s := p.known[id]; state != Dropped {
+			page.History = append(page.History, Happening{ID: &id, State: state, Nonce: s.Nonce, Signer: s.Signer})
 		}
 	}
 	slices.SortFunc(page.History, func(a, b Happening) int { return slices.Compare(a.ID[:], b.ID[:]) })
@@ -263,7 +262,7 @@ func TestARefusalOfAResentIntentIsUncertainWithoutAReceipt(t *testing.T) {
 	}{
 		"pruned":                       {intent.Pruned, Problem{}},
 		"expired whatever is signed":   {intent.Expired, Problem{}},
-		"an older node that pruned":    {intent.NonceUsed, Problem{First: 9}},
+		"a node that lists no gaps":    {intent.NonceUsed, Problem{First: 9}},
 		"a node that lacks other ones": {intent.NonceUsed, Problem{First: 9, Missing: []Gap{{Last: 8}}}},
 		"an archive":                   {intent.NonceUsed, Problem{}},
 	} {

@@ -93,7 +93,7 @@ func (o *Outbox) storeShown(r *record, shown *intent.Signed) error {
 }
 
 // isReplaced reports whether the last call has returned another attempt than the one with an id, which is in r.ids.
-// After a restart the newest always counts, since an older release may have returned it without a note.
+// After a restart the newest always counts, since a record of 0.9.0 or earlier has no note.
 func (o *Outbox) isReplaced(r *record, id intent.ID) bool {
 	if r.reported != nil {
 		return id != *r.reported

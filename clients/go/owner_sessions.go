@@ -31,10 +31,6 @@ func (o *Owner) readKey(ctx context.Context, draft *intent.Intent) (*keyState, e
 	}
 
 	ids := w.PendingRevokes
-	if w.PendingSessions == nil {
-		ids = w.Pending
-	}
-
 	for _, s := range w.PendingSessions {
 		if s.Key == *draft.To {
 			ids = append(ids, s.ID)

@@ -18,7 +18,7 @@ func TestASearchForANonceCountsRows(t *testing.T) {
 		step, pages int
 		want        wish.Proof
 	}{
-		"an older node":         {1, emptyPages + 1, wish.OwnReceipt},
+		"many empty pages":      {1, emptyPages + 1, wish.OwnReceipt},
 		"a cursor that repeats": {0, 2, ""},
 	} {
 		synctest.Test(t, func(t *testing.T) {

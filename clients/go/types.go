@@ -47,7 +47,7 @@ type IntentStatus struct {
 	Accepted *Acceptance     `json:"accepted,omitempty"`
 	Settled  *Settlement     `json:"settled,omitempty"`
 	Dropped  *Reason         `json:"dropped,omitempty"`
-	Progress *Progress       `json:"progress,omitempty"` // nil at a node of an older version
+	Progress *Progress       `json:"progress,omitempty"`
 
 	// Confirmed is the node's claim that a quorum has confirmed the intent. VerifyConfirmed checks it.
 	Confirmed json.RawMessage `json:"confirmed,omitempty"`
@@ -95,13 +95,13 @@ type Wallet struct {
 	Pending []intent.ID `json:"pending"`
 	Height  uint64      `json:"height"`
 
-	// PendingSessions are the unsettled intents that open sessions. It is nil at a node before version 0.6.0.
+	// PendingSessions are the unsettled intents that open sessions.
 	PendingSessions []PendingSession `json:"pending_sessions,omitzero"`
 	// PendingRevokes are the unsettled revokes.
 	PendingRevokes []intent.ID `json:"pending_revokes,omitempty"`
 	// ConfirmedItems is Items after all confirmed sales and purchases. It is nil in a network without a window.
 	ConfirmedItems []string `json:"confirmed_items,omitzero"`
-	// Issued is the number of items that the wallet has issued. It is 0 at a node up to version 0.9.0.
+	// Issued is the number of items that the wallet has issued.
 	Issued uint64 `json:"issued,omitempty"`
 }
 
@@ -153,7 +153,7 @@ type Status struct {
 	Pool       int    `json:"pool"`
 	Peers      int    `json:"peers"`
 	Synced     bool   `json:"synced"`
-	Quorum     *bool  `json:"quorum,omitempty"` // it and the members that it is connected to are a quorum; nil: an older node
+	Quorum     *bool  `json:"quorum,omitempty"` // it and the members that it is connected to are a quorum
 	Chain      struct {
 		Height uint64 `json:"height"`
 		Slot   uint64 `json:"slot"`
@@ -214,7 +214,7 @@ type Earning struct {
 
 // StatusHistory describes the settled heights that a node retains.
 type StatusHistory struct {
-	First   uint64 `json:"first"`        // 0: an older node, which keeps all
+	First   uint64 `json:"first"`        // the oldest height that it keeps
 	Archive bool   `json:"archive"`      // it keeps all heights, for others too
 	Used    uint64 `json:"used,string"`  // bytes of the data directory
 	Bound   uint64 `json:"bound,string"` // bytes above which the oldest heights are deleted; 0: none
@@ -257,7 +257,7 @@ type Network struct {
 	Epoch     uint32         `json:"epoch"`
 	Changes   []MemberChange `json:"changes,omitempty"`
 	Successor *Successor     `json:"successor,omitempty"`
-	// Roll says who is absent. It is nil unless the node is a member, of 0.9.0 or later.
+	// Roll says who is absent. It is nil unless the node is a member.
 	Roll *wire.Roll `json:"roll,omitempty"`
 }
 

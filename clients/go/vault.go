@@ -113,8 +113,7 @@ type DraftOptions struct {
 	FeePayer intent.Key
 }
 
-// DraftMoveWith is like DraftMove, for a transaction that lands under load. Nodes of earlier releases
-// ignore the options.
+// DraftMoveWith is like DraftMove, for a transaction that lands under load.
 func (c *Client) DraftMoveWith(ctx context.Context, m VaultMove, o DraftOptions) (*VaultDraft, error) {
 	query := fmt.Sprintf("extended=true&max_priority_fee=%d&expired=%d&wrap=%t", o.MaxPriorityFee, o.Expired, o.Wrap)
 	if o.FeePayer != (intent.Key{}) {

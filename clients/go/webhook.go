@@ -22,8 +22,8 @@ var ErrWebhook = errors.New("not a valid webhook call")
 // webhookTolerance is how far the time of a call may be from the clock, which bounds replays.
 const webhookTolerance = 5 * time.Minute
 
-// maxWebhookBody bounds a body in bytes. A node sends at most 64 kB, but older ones send a whole height in one call.
-const maxWebhookBody = 16 << 20
+// maxWebhookBody bounds a body in bytes. A node sends at most 64 kB.
+const maxWebhookBody = 1 << 20
 
 // The types of webhook calls.
 const (

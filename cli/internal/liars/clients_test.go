@@ -8,7 +8,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"reflect"
 	"strings"
 	"time"
 
@@ -164,7 +163,7 @@ func (s *story) callGo(c call) outcome {
 	}
 
 	sent := s.sendWithGo(ctx, box, c)
-	if lost := reflect.ValueOf(sent).FieldByName("Lost"); lost.IsValid() && lost.Bool() { // Release 0.7.0 lacks it.
+	if sent.Lost {
 		return outcome{End: unpaid}
 	}
 

@@ -11,6 +11,6 @@
 //  2. If the client calls it paid, it has moved before the liar's last submission.
 //  3. If the wallet can reach the other three members, it has moved by then too, and the last call succeeds.
 //
-// A seed determines the plot, but not the timing. The stories use only what release 0.7.0 exports, so that they also
-// run in its tree. docs/simulation.md has the commands, and the exceptions to the third promise.
+// A seed determines the plot, but not the timing. docs/simulation.md has the commands, and the exceptions
+// to the third promise.
 package liars

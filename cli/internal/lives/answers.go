@@ -79,7 +79,6 @@ func (n *node) admit(s *intent.Signed) client.Result {
 			n.taken++
 		}
 
-		n.hasRace = n.hasRace || (n.isEarlier && n.refusal(s) != nil)
 		n.sees().add(id, s)
 		n.add(id, s)
 

@@ -83,7 +83,7 @@ type Cast struct {
 	Wishes []Wish
 	// Current makes most calls, and Previous some of those among the mishaps.
 	Current, Previous Program
-	// Resumers send what the outbox has left. The last one is the current release.
+	// Resumers send what the outbox has left.
 	Resumers []Program
 	// TakesOneNode is set if the programs use only the first node of a call.
 	TakesOneNode bool

@@ -3,7 +3,7 @@
 // The network is the real ledger behind imitated nodes. Between the user's calls and within them, any node can go down,
 // become slow, lose answers or lag. Nodes also prune, and the first one may lie or forge receipts. Hours pass, funds
 // run out, heights are undone, members change, sessions end and their nonces are forgotten, and the wallet's devices
-// pay and list. Each call is a new run of the program, possibly as an earlier release, and may be killed.
+// pay and list. Each call is a new run of the program, possibly as the last release, and may be killed.
 //
 // The settled intents decide:
 //

@@ -58,9 +58,6 @@ type life struct {
 	// owed is how often the user wants to have paid.
 	owed int
 
-	// awaitsUnnoted reports whether an earlier release has returned a signature that is not the newest of its wish.
-	awaitsUnnoted bool
-
 	// unpaid is the network before the user's first call.
 	unpaid *view
 
@@ -295,8 +292,8 @@ func (l *life) expectPaid(when string) {
 	}
 }
 
-// checkOffer checks that the home's offer is open, unless a lie, an earlier release or another device's offer may have
-// ended it, or its end was reported.
+// checkOffer checks that the home's offer is open, unless a lie or another device's offer may have ended it,
+// or its end was reported.
 func (l *life) checkOffer() {
 	if l.hasListed { // The home's next payment finishes a move that a mishap has interrupted.
 		c := l.aside(Prize)
@@ -305,7 +302,7 @@ func (l *life) checkOffer() {
 	}
 
 	open := l.where(func(e entry) bool { return e.isPooled() && e.Signed.Kind == intent.Ask && e.Signed.Memo == "" })
-	mustStay := l.wish == Offer || (l.hasListed && !l.hasLiar && !l.hasRace && !l.hasListedElsewhere && !l.hasReportedEnd)
+	mustStay := l.wish == Offer || (l.hasListed && !l.hasLiar && !l.hasListedElsewhere && !l.hasReportedEnd)
 
 	if len(open) > 1 || (mustStay && len(open) == 0) {
 		l.t.Errorf("wrong offers: got %d of this home, want 1", len(open))

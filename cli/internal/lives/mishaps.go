@@ -211,8 +211,7 @@ func (l *life) release() {
 }
 
 func (l *life) restart() {
-	for k, resume := range l.Resumers {
-		l.isEarlier = k < len(l.Resumers)-1
+	for _, resume := range l.Resumers {
 		l.runProgram(resume, l.callFor(Resume, intent.ID{}))
 	}
 }

@@ -119,9 +119,6 @@ type world struct {
 	// heard has all that any node was given, and taken counts the payments that honest nodes have admitted.
 	heard []*intent.Signed
 	taken int
-	// isEarlier is set while an earlier release runs. hasRace reports whether a lagging node has then admitted what the
-	// others refuse, such as a second use of a nonce.
-	isEarlier, hasRace bool
 }
 
 // callState is what the nodes know of the running call. It is zero between calls.

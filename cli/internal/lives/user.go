@@ -2,7 +2,6 @@ package lives
 
 import (
 	"regexp"
-	"slices"
 	"strings"
 	"testing/synctest"
 	"time"
@@ -10,7 +9,6 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/ledger"
 )
 
 // The advice that a user follows. After any other error, the user repeats the call.
@@ -26,9 +24,6 @@ const paidByEarlierKey = "which is settled"
 
 // unprovenCancel is part of the report of an offer that has ended, because no node has the receipt of its cancel.
 const unprovenCancel = "has ended: the node cannot prove that the cancel has settled"
-
-// refusedSuccessor is part of the report with which releases up to 0.9.0 end an offer at a node that only lags.
-const refusedSuccessor = "has ended: the node refuses it as nonce_out_of_window"
 
 func (l *life) callFor(wish Wish, id intent.ID) Call {
 	c := l.call
@@ -46,7 +41,7 @@ func (l *life) runProgram(program Program, c Call) Outcome {
 		got.End = Paid
 	}
 
-	if got.End == Empty && !l.isEarlier {
+	if got.End == Empty {
 		l.t.Fatal("empty result: got nothing, want an error, a code or a state")
 	}
 
@@ -62,22 +57,15 @@ func (l *life) runProgram(program Program, c Call) Outcome {
 // runUnchecked makes one call with a program, and returns what that reports.
 func (l *life) runUnchecked(program Program, c Call) (got Outcome) {
 	// A wait and a submission by hand bypass the outbox.
-	if !l.isEarlier && c.Wish != Wait && c.Spare == "" {
+	if c.Wish != Wait && c.Spare == "" {
 		l.checkSubmitted = func(s *intent.Signed) { l.checkStored(c.Outbox, s) }
 	}
-
-	finalCancels := l.finalCancels()
 
 	l.whileNodesAnswer(func() {
 		got = program(l.ctx, c)
 
 		synctest.Wait() // Requests that the program has abandoned may still be under way.
 	})
-
-	// Releases up to 0.9.0 end an offer if the one node that they ask is behind, and does not know it.
-	if l.isEarlier && l.finalCancels() > finalCancels {
-		l.hasReportedEnd = true
-	}
 
 	l.noteEndOfOffer(got)
 	l.callState = callState{}
@@ -87,24 +75,11 @@ func (l *life) runUnchecked(program Program, c Call) (got Outcome) {
 	return got
 }
 
-// finalCancels returns the number of cancels that announce no successor.
-func (l *life) finalCancels() int {
-	return len(l.where(func(e entry) bool {
-		return e.Signed.Kind == intent.Cancel && !ledger.AnnouncesSuccessor(l.net, &e.Signed.Intent)
-	}))
-}
-
-// noteEndOfOffer accepts the report of an unproven cancel if a node has indeed deleted the height of a cancel, and
-// that of a refused successor from an earlier release. Releases up to 0.9.0 can end the offer of a deleted cancel
-// without a report.
+// noteEndOfOffer accepts the report of an unproven cancel if a node has indeed deleted the height of a cancel.
 func (l *life) noteEndOfOffer(got Outcome) {
-	if l.isEarlier && strings.Contains(got.Text, refusedSuccessor) {
-		l.hasReportedEnd = true
-	}
-
 	for _, n := range append(l.nodes, l.archive) {
 		deleted := l.where(func(e entry) bool { return e.Signed.Kind == intent.Cancel && n.forgotten[e.ID] })
-		if len(deleted) > 0 && (l.isEarlier || strings.Contains(got.Text, unprovenCancel)) {
+		if len(deleted) > 0 && strings.Contains(got.Text, unprovenCancel) {
 			l.hasReportedEnd = true
 		}
 	}
@@ -120,15 +95,7 @@ func (l *life) callAmongMishaps() {
 
 	if l.oneIn(4) && l.Previous != nil {
 		l.t.Log("as the previous release")
-
-		c.Renew = c.Renew && l.wish == Wage // Release 0.8.0 has no other such option.
-		l.isEarlier = true
 		l.makeCall(l.Previous, c)
-		l.isEarlier = false
-
-		if l.last.End == Paid && l.wish != Prize { // It need not have kept the receipt.
-			l.last.End = Taken
-		}
 
 		return
 	}
@@ -167,19 +134,7 @@ func (l *life) makeCall(program Program, c Call) {
 
 	if l.wish == Prize && l.last.End == Waiting && !isUnknown {
 		l.call = l.callFor(Wait, l.last.ID)
-		l.awaitsUnnoted = l.awaitsUnnoted || (l.isEarlier && c.Wish == Prize && l.wasRenewed(l.last.ID))
-	} else if l.awaitsUnnoted && l.last.End != Paid {
-		l.t.Skip("an earlier release has not noted which signature it returned, so a failed wait cannot reopen the wish")
 	}
-}
-
-// wasRenewed reports whether a later signature with the nonce of an intent has left the wallet.
-func (l *life) wasRenewed(id intent.ID) bool {
-	at := slices.IndexFunc(l.heard, func(s *intent.Signed) bool { return must(s.ID(l.net)) == id })
-
-	return at >= 0 && slices.ContainsFunc(l.heard, func(s *intent.Signed) bool {
-		return s.Kind == intent.Pay && s.Nonce == l.heard[at].Nonce && s.Created > l.heard[at].Created
-	})
 }
 
 // followFurther follows the advice that takes more than a flag.

@@ -12,7 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/phantom-paradox/paradox/clients/go/internal/drafted"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/timetext"
 	"github.com/phantom-paradox/paradox/internal/usererr"
@@ -117,7 +116,6 @@ func (f *Builder) finish(n *intent.Network, i intent.Intent) (*intent.Intent, er
 		return nil, usererr.Mark(ErrDraft, err)
 	}
 
-	drafted.Remember(n)
 	return &i, nil
 }
 

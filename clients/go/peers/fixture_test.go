@@ -59,7 +59,7 @@ type testNode struct {
 	topic   *p2p.Topic
 }
 
-// startNode starts a host that serves api to wallets. Without one, it is like a node of version 0.6.0.
+// startNode starts a host that serves api to wallets. Without one, it is like a node without p2p.wallets.
 func startNode(t *testing.T, seed byte, api http.HandlerFunc) *testNode {
 	t.Helper()
 

@@ -44,7 +44,7 @@ var (
 	// ErrNoPeers means that the network file names no peer that can be dialled.
 	ErrNoPeers = usererr.Input.Errorf("the network file's bootstrap list names no peer")
 	// ErrNotServed means that a peer answers, but not to wallets.
-	ErrNotServed = errors.New("it does not serve this network's wallets, which needs version 0.7.0 and p2p.wallets")
+	ErrNotServed = errors.New("it does not serve this network's wallets, which needs p2p.wallets")
 )
 
 // An Option changes how [Connect] finds nodes.

@@ -79,7 +79,7 @@ func TestNodesThatCannotServeArePassedOver(t *testing.T) {
 
 	_, err := Connect(ctx, fileWith(t, old.address))
 	if !errors.Is(err, ErrNotServed) || !errors.Is(err, client.ErrUnreachable) {
-		t.Errorf("with an old node alone: got %v, want %v", err, ErrNotServed)
+		t.Errorf("with only a node that serves no wallets: got %v, want %v", err, ErrNotServed)
 	}
 
 	if _, err := Connect(ctx, fileWith(t, "/future/p2p/x")); !errors.Is(err, ErrNoPeers) {

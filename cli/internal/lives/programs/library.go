@@ -1,5 +1,4 @@
-// Package programs has the user's programs for package lives. They use only what release 0.7.0 has, so that .ci/lives
-// can compile them with earlier releases too.
+// Package programs has the user's programs for package lives. .ci/lives also compiles them with the last release.
 package programs
 
 import (
@@ -9,7 +8,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"reflect"
 	"time"
 
 	"github.com/phantom-paradox/paradox/cli/internal/lives"
@@ -87,6 +85,7 @@ func (r *run) sign(i *intent.Intent) (*intent.Signed, error) {
 
 func (r *run) wish() client.Wish {
 	w := client.Wish{Reference: r.Reference, Wallet: r.Wallet, Signer: intent.Key(r.Key[ed25519.SeedSize:]), Sign: r.sign}
+	w.RenewUnpaid = r.Renew
 	w.Draft = func(nonce uint64) (*intent.Intent, error) {
 		b := draft.Builder{From: w.Wallet, Signer: w.Signer, Nonce: nonce, Now: time.Now()}
 		if r.Wish == lives.Offer {
@@ -94,10 +93,6 @@ func (r *run) wish() client.Wish {
 		}
 
 		return b.Pay(r.file.Intents(), lives.Amount, lives.Money, intent.Key(r.To).String())
-	}
-
-	if option := reflect.ValueOf(&w).Elem().FieldByName("RenewUnpaid"); option.IsValid() { // Earlier releases lack it.
-		option.SetBool(r.Renew)
 	}
 
 	return w
