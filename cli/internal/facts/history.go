@@ -28,8 +28,6 @@ const (
 	// maxHistoryPages only ends the pages of a faulty node. An honest one can give an empty page for each 4,096 events
 	// of other wallets, and these cover hundreds of millions.
 	maxHistoryPages = 100_000
-	// unsettledOfOlderNodes is the number of unsettled payments after which older nodes cut their list.
-	unsettledOfOlderNodes = 200
 	// syncWait is how long a plan waits for a node that is catching up, and syncPoll how often it asks.
 	syncWait = 10 * time.Second
 	syncPoll = 500 * time.Millisecond
@@ -106,10 +104,6 @@ func (f *Facts) update(ctx context.Context) (isForeign bool, _ error) {
 	f.noteLister()
 
 	isForeign = f.list(page.Unsettled)
-	if len(page.Unsettled) == unsettledOfOlderNodes {
-		f.Incomplete = fmt.Sprintf("the node may list only %d of the unsettled payments", unsettledOfOlderNodes)
-		f.lastMissing = math.MaxUint64
-	}
 
 	top := f.height
 	event := f.event
@@ -177,7 +171,8 @@ func (f *Facts) noteMark(page *client.History) {
 }
 
 // landmark returns the event at which a short first page has ended, or 0. A later reading can stop there, although no
-// payment marks the place. An older node that is catching up passes over events, and so gives none.
+// payment marks the place. A node that is catching up gives none, since no later reading would make up
+// for an event that it has passed over.
 func (f *Facts) landmark(ctx context.Context, first *client.History, limit int) uint64 {
 	if first.Next == "" || len(first.History) == limit || f.IsBehind || !f.isSynced(ctx) {
 		return 0

@@ -12,7 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 )
 
-// A walkingNode gives a page for every ten events, as an older node does for every 4,096.
+// A walkingNode gives a page for every ten events, even if none of them is a payment.
 type walkingNode struct {
 	sync.Mutex
 

@@ -166,7 +166,7 @@ func TestGoingBackAndForwardLosesNoCachedPayment(t *testing.T) {
 		wantVerdict(t, s, invoiceOf(intent.Key{}, "NEW-1"), true)
 	}
 
-	// Release 0.8.0 reads and writes only this file.
+	// A home can have a whole copy that is newer than its parts, as 0.8.0 left it.
 	c := readCache(path)
 	if got := len(c.Payments); got < longHistory {
 		t.Errorf("after going back: got %d payments, want at least %d", got, longHistory)

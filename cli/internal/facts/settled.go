@@ -26,8 +26,8 @@ const (
 
 // A settledIndex has copies of an outbox's settled payments, in buckets by payee and by memo. It is a cache.
 //
-// Payouts, programs and earlier releases settle payments without it. So it seals their directory with a modification
-// time in the past, which any change there replaces, and counts only while that seal is unbroken.
+// Payouts and programs settle payments without it. So it seals their directory with a modification time in the past,
+// which any change there replaces, and counts only while that seal is unbroken.
 type settledIndex struct {
 	// Seal is that time, in Unix nanoseconds.
 	Seal int64

@@ -31,11 +31,9 @@ const (
 	CheckedTitle = "checked to height"
 	// TakenOffTitle names the column with what was paid of an invoice before the round.
 	TakenOffTitle = "taken off"
-	// OwedTitle names the column with what was owed of an invoice before the round. Releases that do not know
-	// the column must pass over it, so its title must not be one that they take for an open amount.
+	// OwedTitle names the column with what was owed of an invoice before the round.
 	OwedTitle = "owed before"
-	// CreditsTitle names the column with the [paid.Record.CreditWords] of the row. Releases that do not know the
-	// column must pass over this one too, so its title does not speak of credits or notes.
+	// CreditsTitle names the column with the [paid.Record.CreditWords] of the row.
 	CreditsTitle = "planned with"
 )
 
