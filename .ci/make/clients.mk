@@ -99,9 +99,9 @@ solana: build svm-deps js-build web/solana/node_modules/.package-lock.json ## th
 .PHONY: sim-lives-js page-lives
 sim-lives: sim-lives-js page-lives
 
-sim-lives-js: js-build ## drawn lives of a JavaScript program in virtual time, with restarts as earlier releases (SEEDS=200)
-	.ci/js-releases "$$PWD/bin/js-releases" 0.7.0=e7fdcc5a 0.8.0=208c4129 0.9.0=1d72492a
-	RELEASES=bin/js-releases $(call seeds,200) node --test --test-reporter=spec clients/js/packages/client/test/lives.test.js
+sim-lives-js: js-build ## drawn lives of a JavaScript program in virtual time, with restarts as the last release (SEEDS=200)
+	.ci/js-releases "$$PWD/bin/js-release"
+	RELEASE=bin/js-release/client.mjs $(call seeds,200) node --test --test-reporter=spec clients/js/packages/client/test/lives.test.js
 
 page-lives: build js-build $(CHROMIUM) ## drawn lives at the wallet page in Chromium
 	CHROMIUM=$(CHROMIUM) node --test --test-reporter=spec clients/js/test/lives/page.test.js

@@ -21,6 +21,8 @@ const lies = [{ code: 'no_entry' }, { code: 'nonce_used' }, { code: 'expired' },
 // Half of the lives have only some kinds of events, so that those meet more often.
 const themes = [/./, /./, /lists|repeats|phone|minutes|undone/, /pays|restarts|retries|entry|session|liar/];
 
+const checkout = { name: 'the checkout', create: createParadoxClient };
+
 class Life {
   jobs = [];
   keys = [signerOf('key 0')];
@@ -29,9 +31,9 @@ class Life {
   isCalm = false;
   hasForgotten = false;
 
-  constructor (clock, seed, subject, earlier) {
+  constructor (clock, seed, last) {
     const pick = dice(seed);
-    Object.assign(this, { pick, subject, earlier, hasLiar: pick(true, false, false), hasTable: pick(true, false) });
+    Object.assign(this, { pick, last, hasLiar: pick(true, false, false), hasTable: pick(true, false) });
     this.world = new World(clock, wallet.address, pick(1, 1, 2, 4));
     for (const node of this.world.nodes) node.first = pick(1, 3); // It began at a snapshot.
     for (const node of this.world.nodes) node.marks = seed % 2 === 0;
@@ -45,10 +47,10 @@ class Life {
 
   find (kind, job) { this.findings.push(`${kind}: ${job.memo}: ${job.said}`); }
 
-  get keepsReceipts () { return !this.hasTable && this.release === this.subject; }
+  get keepsReceipts () { return !this.hasTable; }
 
   /** A liar keeps what it refuses, so only among honest nodes does a refused payment stay unpaid. */
-  mayGiveUp () { return !this.hasLiar && this.release === this.subject && this.pick(true, false); }
+  mayGiveUp () { return !this.hasLiar && this.pick(true, false); }
 
   /** Renews the session of a key, or opens one for a new key. */
   openSession (address) {
@@ -67,7 +69,6 @@ class Life {
   async restart (release) {
     this.release = release;
     this.client = this.world.client({ ...this.store }, { create: release.create });
-    const earlierIds = new Set(this.world.state.entries.keys());
     const resumed = await this.client.resume().catch(({ message }) => {
       if (this.isCalm) this.find('failed start', { memo: 'resume', said: message });
     });
@@ -76,15 +77,7 @@ class Life {
     // What a restart has sent is made, so a job without a stored reference must not make its call again.
     for (const job of this.jobs) {
       const sent = resumed?.find(({ signed }) => signed.memo === job.memo);
-      if (sent && release !== this.subject && !await this.store.get(sent.reference)) job.wish.reference = undefined;
       if (sent && !job.wish.reference) job.sent = sent;
-    }
-
-    // A failed restart of an earlier release loses track of what it has sent, so the user looks that up.
-    if (resumed !== undefined || release === this.subject) return;
-    for (const { id, intent } of this.world.state.entries.values()) {
-      const job = this.jobs.find(({ memo }) => memo === intent.memo);
-      if (job && !job.wish.reference && !earlierIds.has(id)) job.sent = { id, signed: intent };
     }
   }
 
@@ -125,7 +118,7 @@ class Life {
       lists: () => this.begin(Offer, { ...goods, lifetime: 'quantity' in goods ? lifetime : pick(lifetime, 86_400) }),
       retries: () => pick(...jobs.filter((job) => !job.isDone))?.step(),
       repeats: () => pick(...jobs)?.repeat(),
-      restarts: () => this.restart(pick(this.subject, ...this.earlier.filter((r) => r.resistsLies || !this.hasLiar))),
+      restarts: () => this.restart(pick(checkout, this.last ?? checkout)),
       'uses the phone': () => pick(() => this.phone.pay({ ...elsewhere, to: payee }), () => this.phone.ask({ ...elsewhere, item }))()
         .catch(({ message }) => this.log(message)),
     };
@@ -171,7 +164,7 @@ class Life {
 
   async run () {
     const theme = this.pick(...themes);
-    await this.restart(this.subject);
+    await this.restart(checkout);
     for (let step = 0; step < steps; step++) {
       const events = Object.entries(this.pick(this.deeds, this.mishaps)).filter(([name]) => theme.test(name));
       const [name, happen] = this.pick(...events);
@@ -185,7 +178,7 @@ class Life {
     Object.assign(this.world.state, { hasFunds: true, hasEntry: true });
     this.heal();
     this.isCalm = true;
-    if (this.release !== this.subject || this.pick(true, false)) await this.restart(this.subject);
+    if (this.release !== checkout || this.pick(true, false)) await this.restart(checkout);
     for (const pause of pauses) {
       for (const job of this.jobs.filter(({ isDone }) => !isDone)) await job.step();
       await this.world.pass(pause);
@@ -197,6 +190,5 @@ class Life {
   }
 }
 
-/** Lives one life with a release, which restarts as the earlier ones at times. It returns the `findings` and a `diary`. */
-export const live = (seed, subject = { name: 'the checkout', create: createParadoxClient }, earlier = []) =>
-  inVirtualTime((clock) => new Life(clock, seed, subject, earlier).run());
+/** Lives one life, which at times restarts as the last release if that is given. It returns the `findings` and a `diary`. */
+export const live = (seed, last) => inVirtualTime((clock) => new Life(clock, seed, last).run());
