@@ -352,7 +352,7 @@ test('a new key takes over what two workers at once saw refused for its session'
   await refuseTwice('prize');
   await b.must({ ...studio.pay, reference: 'prize' });
 
-  // A worker of 0.8.0 writes this before it sends.
+  // 0.8.0 has stored this form, which has no count.
   await refuseTwice('mixed', () => backend.sql(`
     UPDATE paradox.wishes SET revision = DEFAULT, record = (record::jsonb - '{failed,refused,stalled,sessionOver}'::text[])::text
     WHERE outbox = $1 AND reference = 'mixed'`, studio.address));

@@ -148,7 +148,7 @@ export class Bids {
     return lot;
   }
 
-  /** Returns the nonce of a lot or a bid. The clients up to 0.7.0 refuse one above the reach, so upkeep comes before that. */
+  /** Returns the nonce of a lot or a bid. Upkeep comes first if it would lie above the reach. */
   private async ownNonce(from: Key, signer: Signer, count: number, reserved: Set<bigint>, q: Inquiry): Promise<bigint> {
     const pick = (nonces: NonceView): bigint => pickNonce(nonces, reach, count, reserved);
     const hasRoom = (nonces: NonceView): boolean => {

@@ -1,7 +1,7 @@
 import {
   PARADOX_ERROR__CLIENT__NODES_DISAGREE, ParadoxError, checkLeast, createEpochVerifier, decodeHeader, encodeHex, parseEpochs,
 } from '@phantom-paradox/core';
-import type { Certificate, Committee, EpochVerifier, Header, LeastCommittee } from '@phantom-paradox/core';
+import type { Certificate, Committee, EpochVerifier, Header } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
 import type { Answer } from './json.js';
@@ -21,8 +21,6 @@ export function detached<T extends { readonly epochs: readonly Certificate[] }>(
 export class Committees {
   /** The longest verified chain. It only grows. */
   private changes: readonly Certificate[] = [];
-  /** By node, the committee that a node of an earlier release names without a proof. */
-  private readonly claims = new Map<string, LeastCommittee>();
   /** Set for good once a node's chain contradicts `changes`, because either may be the true one. */
   private fork: Error | undefined;
   readonly verifier: EpochVerifier;
@@ -52,12 +50,6 @@ export class Committees {
     const { file, least } = this.settings;
     let epochs: readonly Certificate[];
     try {
-      if (!a.has('epochs')) {
-        const members = a.objects('members').map((m) => ({ key: m.key('key'), weight: m.number('weight') }));
-        this.claims.set(a.node, { epoch: a.number('epoch'), members });
-        return;
-      }
-      this.claims.delete(a.node);
       epochs = parseEpochs(a.raw('epochs'));
       this.verifier(epochs);
       checkLeast(file, epochs, least);
@@ -113,15 +105,7 @@ export class Committees {
 
   /** Takes in a verified confirmation, and reports whether its committee may still confirm. */
   admitConfirmation(epochs: readonly Certificate[], height: bigint): boolean {
-    if (this.admit(epochs, height) !== undefined) {
-      return false; // its node is behind
-    }
-    try {
-      this.claims.forEach((claim) => checkLeast(this.settings.file, epochs, claim));
-      return true;
-    } catch {
-      return false;
-    }
+    return this.admit(epochs, height) === undefined; // Otherwise its node is behind.
   }
 
   /** Returns the header that ended the epoch of a proof, if one has. It throws for a height after that one. */

@@ -6,7 +6,7 @@ import type { Answer } from './json.js';
 export interface Incomplete {
   /** The node keeps all heights from this one on. */
   readonly first?: number;
-  /** The ranges of heights that it lacks. A node of 0.2.0 does not name them. */
+  /** The ranges of heights that it lacks. */
   readonly missing?: readonly { readonly first: number; readonly last: number }[];
   /** Up to 8 HTTP APIs that may have the others. They are the node's claim, and the client does not ask them. */
   readonly archives?: readonly string[];

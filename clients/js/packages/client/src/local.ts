@@ -9,8 +9,8 @@ import type { Outbox, OutboxRecord, OutboxStore } from './outbox.js';
 import { attemptsOf, isSigned } from './records.js';
 
 /**
- * Returns a record as it is stored. A restart of any release sends only `sig`, so a failed wish without a reference has
- * its last signature in `earlier`. The mark `failed` is not enough: 0.7.0 ignores it, and a user's table may lack it.
+ * Returns a record as it is stored. A restart sends only `sig`, so a failed wish without a reference has
+ * its last signature in `earlier`. The mark `failed` is not enough: a user's table may lack it.
  */
 function encode(record: OutboxRecord): OutboxRecord {
   if (!record.failed || record.named) {

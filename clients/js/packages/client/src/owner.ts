@@ -198,9 +198,7 @@ export class Owner {
   private async changes(key: Key): Promise<Changes> {
     const { listed, ids } = await this.parts.nodes.ask({ path: `/api/wallets/${this.signer.address}?limit=1`, signal: this.signal }, (a) => ({
       listed: a.objects('sessions').map(readSession),
-      ids: a.has('pending_sessions')
-        ? [...a.objects('pending_sessions').filter((s) => s.key('key') === key).map((s) => s.text('id')), ...(a.has('pending_revokes') ? a.texts('pending_revokes') : [])]
-        : a.texts('pending'), // a node before version 0.6.0
+      ids: [...a.objects('pending_sessions').filter((s) => s.key('key') === key).map((s) => s.text('id')), ...a.texts('pending_revokes')],
     }));
 
     const found = { session: [] as Change[], revoke: [] as Change[] };

@@ -32,7 +32,7 @@ export interface Progress {
 
 const numberOr = (a: Answer, name: string): number | undefined => (a.has(name) ? a.number(name) : undefined);
 
-/** Reads the progress of a status; a node of an older version has none. */
+/** Reads the progress of a status, if it has one. */
 export function readProgress(status: Answer): Progress | undefined {
   if (!status.has('progress')) {
     return undefined;

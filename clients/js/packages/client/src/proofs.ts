@@ -21,7 +21,7 @@ import type { IntentStatus } from './status.js';
 const maxRows = 1200;
 // The rows of one node's history that are read.
 const maxListed = 200_000;
-// This only ends the pages of a faulty node. An older one gives a page for every 4,096 events of the vault.
+// This only ends the pages of a faulty node.
 const maxPages = 100_000;
 // How long one of several nodes may take for its history, in milliseconds, and how that grows if others are slow too.
 const firstReadingLimit = 30_000;

@@ -197,9 +197,8 @@ const wishName = (reference: string): string => reference && encodeHex(idDigest(
 /** The states of an intent that a node has. */
 export const states: readonly string[] = ['pending', 'accepted', 'settled', 'dropped'];
 
-// These are a node's own trouble, and another may take the intent. A node before 0.7.0 reports a state that it cannot
-// read as bad_encoding.
-const ofOneNode: readonly string[] = ['rate_limited', 'pool_full', 'bad_encoding'];
+// These are a node's own trouble, and another may take the intent.
+const ofOneNode: readonly string[] = ['rate_limited', 'pool_full'];
 
 // What the bytes and the network file decide was checked here: a node that finds such a fault lies.
 const decidedHere: readonly string[] = ['wrong_network', 'unknown_mint', 'too_long_lived', 'bad_amount', 'bad_fee', 'bad_signature'];

@@ -4,7 +4,7 @@ import type { OutboxRecord } from './outbox.js';
 import { inStage, isSigned } from './records.js';
 import type { SharedOutbox } from './shared.js';
 
-/** Returns the count, if it is valid. A worker of 0.8.0 does not count, but it removes `sessionOver` before it sends. */
+/** Returns the count, if it is valid. A record that 0.8.0 has sent has no count, and lacks `sessionOver`. */
 function countOf(record: OutboxRecord): number | undefined {
   if (!isSigned(record) || record.sessionOver) {
     return 0;

@@ -117,7 +117,7 @@ export async function fetchStatus(settings: Settings, nodes: Nodes, id: IntentId
     throw unreadable ?? error;
   });
   if (unreadable !== undefined && status.intent === undefined) {
-    throw unreadable; // a node of an earlier release does not know such an intent
+    throw unreadable; // a node that has yet to upgrade does not know such an intent
   }
 
   const given = nodes.given.get(id);

@@ -162,8 +162,8 @@ export class Survey {
       a.objects('results').filter((r) => ends.includes(r.raw('code') ?? r.raw('state'))).length === signatures.length);
     const sure = told.filter(({ answer }) => answer).map(({ node }) => node);
 
-    // A node that is only behind is sure too, so those that lack heights must be among them. One of 0.2.0 never says `pruned`.
-    const isUnanimous = sure.length === told.length && doubted.every(({ node, missing }) => missing && sure.includes(node));
+    // A node that is only behind is sure too, so those that lack heights must be among them.
+    const isUnanimous = sure.length === told.length && doubted.every(({ node }) => sure.includes(node));
     return isUnanimous || sure.length >= Math.max(outvoting, told.length - 1);
   }
 

@@ -26,10 +26,6 @@ export interface Placed {
 /** Turns keeps the calls on one store and one network apart. */
 export class Turns {
   readonly wishes: Lock = new Lock();
-  /** @deprecated Clients do not wait for each other's nonces. */
-  readonly nonces: Lock = new Lock();
-  /** @deprecated Use `isUsedSince`. */
-  readonly windows: Map<string, object> = new Map();
   readonly refunds: Lock = new Lock();
   readonly charges: Lock = new Lock();
   readonly offers: Lock = new Lock();
@@ -76,7 +72,7 @@ interface Registry {
 /** Returns the turns of a store. The number in the symbol must change with the members of `Turns`. */
 export function turnsOf(store: object, network: Network): Turns {
   const global = globalThis as Record<symbol, Registry | undefined>;
-  const registry = global[Symbol.for('paradox.turns.2')] ??= { turns: new WeakMap(), failed: new Recent() };
+  const registry = global[Symbol.for('paradox.turns.3')] ??= { turns: new WeakMap(), failed: new Recent() };
   const { within, name, guard = unguarded } = (store as Placed)[place] ?? { within: store, name: '', guard: undefined };
 
   const key = `${network.hash} ${name}`;

@@ -20,8 +20,6 @@ const isFull = (error: unknown): error is Error => isParadoxError(error, PARADOX
 
 /** What a client remembers of one key's upkeep. */
 export interface KeyState {
-  /** @deprecated Upkeep does not use it. */
-  inspected?: bigint;
   running?: Promise<string | undefined> | undefined;
   /** Set while the store is known to have no unfinished cancel of the key. */
   finished?: boolean;

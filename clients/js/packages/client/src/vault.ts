@@ -1,7 +1,7 @@
 import {
-  PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, PARADOX_ERROR__CLIENT__NODE_LIED, PARADOX_ERROR__CLIENT__NODES_DISAGREE, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED,
+  PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, PARADOX_ERROR__CLIENT__NODE_LIED, PARADOX_ERROR__CLIENT__NODES_DISAGREE,
   PARADOX_ERROR__CLIENT__INVALID_CONFIG, PARADOX_ERROR__CLIENT__NODE_PROBLEM, PARADOX_ERROR__SIGNER__ALTERED_MESSAGE, PARADOX_ERROR__SIGNER__FEATURE_MISSING,
-  PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED, ParadoxError, addOwnerCheck, addRenewal, isParadoxError, mintOf, parseAmount, parseKey, priorityFeeOf,
+  PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED, ParadoxError, addRenewal, isParadoxError, mintOf, parseAmount, parseKey, priorityFeeOf,
   signatureFromBytes, vaultTransactionFault, wrappedSol,
 } from '@phantom-paradox/core';
 import type { Amount, ExpectedMove, Key, Signer, VaultMove } from '@phantom-paradox/core';
@@ -215,9 +215,9 @@ interface Draft extends ExpectedMove {
   readonly transaction: Uint8Array;
   readonly cost: bigint;
   readonly node: string;
-  /** The last block height at which it can land. Nodes of the first releases do not tell. */
-  readonly valid: number | undefined;
-  /** What the chain shows its builder as requested before it. Nodes of earlier releases do not tell. */
+  /** The last block height at which it can land. */
+  readonly valid: number;
+  /** What the chain shows its builder as requested before it. Only a request and a withdrawal have it. */
   readonly requested?: bigint | undefined;
   /** The same in the settled state of each node, which is some seconds older. */
   readonly settled?: readonly bigint[];
@@ -283,22 +283,13 @@ export class Vault {
   private async next(expected: ExpectedMove, signal?: AbortSignal): Promise<Draft | undefined> {
     const { move, item } = expected;
     const made = await this.draft(expected, signal);
-    if (move === 'request' && (await this.stands(made, signal))) {
+    if (move === 'request' && made.requested === (made.amount ?? 1n)) {
       return undefined;
     }
     if (move === 'request' && !item) {
       return this.replacing(made, expected, signal);
     }
     return move === 'withdraw' && !item && (await this.isReceiveOnly(made, signal)) ? renewing(made, standing) : made;
-  }
-
-  /** Reports whether the request of a draft stands already. */
-  private async stands({ wallet, mint, item, amount = 1n, requested, settled = [] }: Draft, signal?: AbortSignal): Promise<boolean> {
-    if (requested !== undefined || item || !settled.includes(amount)) {
-      return requested === amount;
-    }
-    // A node of an earlier release does not tell, and its settled state may be from before a withdrawal.
-    return (await fetchVaultWallet(this.nodes, wallet, signal)).mints.find((m) => m.mint === mint)?.withdrawal?.amount === amount;
   }
 
   /** Returns the draft that replaces an earlier request. It withdraws what that one protects, unless less is requested now. */
@@ -315,8 +306,7 @@ export class Vault {
 
     for (let waited = 0; ; waited += heldUpPause) {
       const earlier = (await fetchVaultWallet(this.nodes, wallet, signal)).mints.find((m) => m.mint === mint)?.withdrawal;
-      // A node of an earlier release tells only whether it is ready.
-      if (!earlier?.amount || !(earlier.acknowledged ?? (requested === undefined && earlier.ready)) || earlier.amount >= amount) {
+      if (!earlier?.amount || !earlier.acknowledged || earlier.amount >= amount) {
         return waited === 0 ? made : this.draft(expected, signal);
       }
       if (earlier.ready || waited >= patience) {
@@ -334,7 +324,7 @@ export class Vault {
     }
     // The settled state may be from before a cancellation.
     const shows = (a: Answer): boolean => a.objects('mints').some((m) => m.text('mint') === mint && readEntry(m)?.receiveOnly);
-    return requested === undefined || (await this.nodes.askAll({ path: `/api/vault/wallets/${wallet}`, signal }, shows)).some((t) => t.answer);
+    return (await this.nodes.askAll({ path: `/api/vault/wallets/${wallet}`, signal }, shows)).some((t) => t.answer);
   }
 
   private expected(move: VaultMove, wish: VaultItemWish | (VaultWish & { readonly amount?: Amount })): ExpectedMove {
@@ -388,50 +378,20 @@ export class Vault {
     const body = bodyOf({ move, wallet, mint, ...(item && { item }), ...(owner !== undefined && { owner }), ...(amount !== undefined && { amount: `${amount}` }) });
     const query = `max_priority_fee=${maxPriorityFee}${this.expired > 0 ? `&expired=${this.expired}` : ''}${wrap && mint === wrappedSol ? '&wrap=true' : ''}`;
     const path = `/api/vault/drafts?extended=true&${query}${feePayer === undefined ? '' : `&fee_payer=${feePayer}`}`;
-    let plain: Draft | undefined;
-    const asked = this.nodes.ask({ path, body, contentType: json, signal }, async (a) => {
+    const made = await this.nodes.ask({ path, body, contentType: json, signal }, async (a) => {
       const opens = move === 'open' || (move === 'deposit' && a.text('move') === 'open');
       const next: ExpectedMove = item ? expected : opens ? { ...expected, move: 'open', amount: undefined } : { ...expected, entry: a.number('entry') };
       const transaction = asBytes(a.text('transaction'));
-      const fault = vaultTransactionFault(this.settings.file, transaction, next);
-      if (fault !== undefined && vaultTransactionFault(this.settings.file, transaction, { ...next, feePayer: undefined }) === undefined) {
-        throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node: a.node, path, detail: 'the node is too old for a fee payer' });
-      }
+      const fault = vaultTransactionFault(this.settings.file, transaction, { ...next, extended: true });
       if (fault !== undefined) {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `a transaction for ${move}`, detail: fault });
       }
-      // A node of an earlier release ignores the parameters. That is no lie, so it stays in use for everything else.
-      const requested = a.has('requested') ? a.amount('requested') : undefined;
-      const valid = a.has('last_valid_height') ? a.number('last_valid_height') : undefined;
-      const made = { ...next, extended: true, transaction, cost: a.amount('cost'), node: a.node, valid, requested };
-      if (vaultTransactionFault(this.settings.file, transaction, made) !== undefined) {
-        plain ??= made;
-        const detail = 'the node is too old to build a safe deposit while a withdrawal may be requested; take or cancel that first';
-        throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node: a.node, path, detail });
-      }
-      return made;
-    });
 
-    const made = await asked.catch(async (error: unknown) => {
-      const unbuilt = isParadoxError(error, PARADOX_ERROR__CLIENT__MALFORMED_ANSWER) || isParadoxError(error, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED);
-      const completed = plain !== undefined && unbuilt ? await this.complete(plain, signal) : undefined;
-      if (completed === undefined) {
-        throw error;
-      }
-      return completed;
+      const requested = move === 'request' || move === 'withdraw' ? a.amount('requested') : undefined;
+      const valid = a.number('last_valid_height');
+      return { ...next, extended: true, transaction, cost: a.amount('cost'), node: a.node, valid, requested };
     });
     return made.entry === undefined ? made : { ...made, settled: await this.agreeOnEntry(made, signal) };
-  }
-
-  /** Adds the check of the owner to a plain deposit. It gives nothing unless the nodes show that no request would be ended by that. */
-  private async complete(plain: Draft, signal?: AbortSignal): Promise<Draft | undefined> {
-    const told = await this.nodes
-      .askAll({ path: `/api/vault/wallets/${plain.wallet}`, signal }, (a) => a.objects('mints').find((m) => m.text('mint') === plain.mint)?.has('withdrawal'))
-      .catch(() => []);
-    throwIfAborted(signal);
-    const made = { ...plain, checkedByRequest: true, transaction: addOwnerCheck(plain.transaction) };
-    const safe = told.length > 0 && told.every((t) => t.answer === false) && vaultTransactionFault(this.settings.file, made.transaction, made) === undefined;
-    return safe ? made : undefined;
   }
 
   /**
@@ -517,12 +477,12 @@ export class Vault {
       await wish.onDraft?.({ ...costOf(made), ...(again && { again }) });
       const signed = await this.sign(wish.signer, made, signal);
       // Without a sponsor, the second is sent in any case: on a testnet, a blockhash can live longer.
-      if (valid === undefined || clock.now() - asked < promptly || (again && feePayer === undefined)) {
+      if (clock.now() - asked < promptly || (again && feePayer === undefined)) {
         return [made, signed];
       }
 
       const fresh = await next().catch(() => throwIfAborted(signal));
-      if (fresh?.valid === undefined || fresh.valid - valid < staleAfter) {
+      if (fresh === undefined || fresh.valid - valid < staleAfter) {
         return [made, signed];
       }
       if (again) {

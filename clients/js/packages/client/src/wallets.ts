@@ -174,7 +174,7 @@ export async function signInWith(
   const outputs = await (wallet.features[signIn] as SignInFeature | undefined)?.signIn(input)
     .catch((error: unknown) => (isUnableToSignIn(wallet, input, error) ? undefined : Promise.reject(error as Error)));
   if (outputs === undefined) {
-    // Nodes up to 0.9.0 take only the plain text, so that comes first unless the account rules it out.
+    // Most wallets sign the plain text, so that comes first unless the account rules it out.
     const mayBeEither = signsOffchain(wallet) && !account.features.includes(signOffchainMessage);
     return signWith((mayBeEither ? eitherSigner : messageSigner)(wallet, account));
   }

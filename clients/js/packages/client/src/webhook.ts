@@ -8,7 +8,7 @@ import type { RequestInput } from './request.js';
 
 // How far the time of a call may be from the clock, in milliseconds. It bounds replays.
 const tolerance = 300_000;
-// The most bytes of a body. A node sends at most 64 kB, but older ones send a whole height in one call.
+// The most bytes of a body. A node sends at most 64 kB.
 const longestBody = 16 << 20;
 const types: readonly string[] = ['wallet.settled', 'wallet.confirmed', 'wallet.voided'];
 

@@ -262,16 +262,6 @@ export class Wishes {
     return twin === undefined ? error : withTwin(error, twin);
   }
 
-  /** @deprecated Use `observe`. */
-  readonly noteWait: (status: IntentStatus, failed: boolean) => Promise<void> = (status) => this.observe(status, true);
-
-  /** @deprecated Use `observe`, which takes a verified status. */
-  async conclude(id: IntentId, state: string, counts: (r: OutboxRecord) => boolean = () => true): Promise<void> {
-    if (['settled', 'dropped'].includes(state) && (await this.settings.store.active([id])).some((r) => hasAttempt(r, id) && counts(r))) {
-      await this.observe(await this.inquiry(undefined).status(id));
-    }
-  }
-
   /** Returns a stored attempt as a signed intent. */
   signedOf(attempt: Attempt): SignedIntent {
     return signedOf(this.settings.network, attempt);

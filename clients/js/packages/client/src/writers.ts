@@ -26,7 +26,7 @@ export function watchWriters(directory: string): () => Promise<void> {
     if (last !== own && last !== '' && !hasWarned && (wasOwn || isRunning(last))) {
       hasWarned = true;
       const remedy = 'stop one of them, or let them share createPostgresStore';
-      const harm = 'a reference can be paid twice unless both run 0.10.0 or later in one network namespace of Linux';
+      const harm = 'a reference can be paid twice unless both run in one network namespace of Linux';
       process.emitWarning(`${last} also writes the outbox ${directory}, so ${harm}; ${remedy}`, 'ParadoxWarning');
     }
 

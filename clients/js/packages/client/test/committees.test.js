@@ -89,7 +89,6 @@ test('what nodes tell of the committee', async () => {
   assert.equal(await clientOf([{ epochs: v.fork }, { epochs: v.epochs }]).verdict('a confirmation on a fork'), 'disagree');
   assert.equal(await clientOf([{ epochs: unsigned }, { epochs: v.epochs }]).verdict('a current confirmation'), 'holds');
   assert.equal(await clientOf([newest]).verdict('a current confirmation'), 'holds');
-  assert.equal(await clientOf([newest]).verdict('a confirmation on a fork'), 'left out');
 });
 
 test('nodes are asked for the committee again after a minute', async () => {

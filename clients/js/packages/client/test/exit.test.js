@@ -32,7 +32,7 @@ async function make (draft, ...nodes) {
     if (pathname === '/api/vault/drafts') {
       if (node.searches-- > 0) return notReady('searching');
       const transaction = Buffer.from(unhex(draft.transaction)).toString('base64');
-      return json({ move, entry: draft.entry, cost: '1', requested: '0', transaction });
+      return json({ move, entry: draft.entry, cost: '1', last_valid_height: 150, requested: '0', transaction });
     }
     if (pathname === '/api/vault/transactions') {
       sent = Buffer.from(JSON.parse(Buffer.from(init.body)).transaction, 'base64');

@@ -198,8 +198,8 @@ test('a history that never ends at one node of four stops no refund', async () =
 });
 
 for (const [name, honest, emptyPages, mostPages] of [
-  ['the empty pages of an older node', 0, () => 1100, 1101],
-  ['the empty pages of four older nodes', 3, () => 100, 250],
+  ['the empty pages of a sole node', 0, () => 1100, 1101],
+  ['the empty pages of four nodes', 3, () => 100, 250],
   ['the endless pages of one node of four', 3, (host) => (host === 'n0' ? Infinity : 0), 40],
 ]) {
   test(`the search for a nonce gets past ${name}`, async () => {

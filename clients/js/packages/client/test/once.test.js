@@ -202,7 +202,7 @@ test('many entries are opened at once under a rate limit, and none is reported a
     }
     const bytes = Buffer.from(opening.transaction, 'hex');
     bytes[69 + 32 * bytes[68]] = calls; // Each draft has its own blockhash.
-    return json({ move: 'open', cost: '1', transaction: bytes.toString('base64'), signature: 'sent', state: 'confirmed' });
+    return json({ move: 'open', cost: '1', last_valid_height: 150, transaction: bytes.toString('base64'), signature: 'sent', state: 'confirmed' });
   };
 
   const client = createParadoxClient({ nodes: ['http://one.test'], network: file, fetch, clock: fakeClock() });

@@ -30,7 +30,7 @@ async function setup () {
     },
     '/api/vault/drafts': () => {
       seen.push('draft');
-      return json({ move: 'deposit', cost: '1', transaction: Buffer.from(unhex(transaction)).fill(0, 1, 129).toString('base64') });
+      return json({ move: 'deposit', cost: '1', last_valid_height: 150, transaction: Buffer.from(unhex(transaction)).fill(0, 1, 129).toString('base64') });
     },
     '/api/vault/transactions': () => {
       seen.push('deposit');

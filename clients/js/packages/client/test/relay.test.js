@@ -10,13 +10,13 @@ import { fakeClock, fakeNodes, file as committeeFile, json, mint, problem, signe
 import { inVirtualTime } from './lives/time.js';
 
 const file = core.parseNetworkFile(JSON.stringify(load('docs/spec/vectors/network.json').file));
-const [checked, , unchecked] = load('docs/spec/vectors/moves-extended.json');
+const [checked] = load('docs/spec/vectors/moves-extended.json');
 const keypair = core.createKeypairSigner(Uint8Array.from({ length: 32 }, (_, k) => (k === 0 ? 7 : 0)));
 const unseen = () => json({ state: 'unseen' });
 const expired = () => json({ state: 'failed', expired: true });
 
 /** Makes a client of nodes that answer sends and questions for the state as told. `seen` has what they and the wallet were asked. */
-function setup ({ nodes = ['one'], draft = checked, withdrawal, frozen = [], clock = fakeClock(), send = () => json({ signature: 'sent' }), state = () => json({ state: 'confirmed' }) }) {
+function setup ({ nodes = ['one'], draft = checked, frozen = [], clock = fakeClock(), send = () => json({ signature: 'sent' }), state = () => json({ state: 'confirmed' }) }) {
   const seen = { queries: [], sends: [], signed: 0, began: clock.time };
   const fetch = async (input, init) => {
     const url = new URL(String(input));
@@ -26,7 +26,7 @@ function setup ({ nodes = ['one'], draft = checked, withdrawal, frozen = [], clo
     }
     if (url.pathname === '/api/vault/drafts') {
       seen.queries.push(url.search);
-      return json({ move: 'deposit', entry: draft.entry, cost: '1', transaction: Buffer.from(unhex(draft.transaction)).toString('base64') });
+      return json({ move: 'deposit', entry: draft.entry, cost: '1', last_valid_height: 150, transaction: Buffer.from(unhex(draft.transaction)).toString('base64') });
     }
     if (url.pathname === '/api/vault/transactions') {
       seen.sends.push(JSON.parse(Buffer.from(init.body)).transaction);
@@ -35,7 +35,7 @@ function setup ({ nodes = ['one'], draft = checked, withdrawal, frozen = [], clo
     if (url.pathname.startsWith('/api/vault/transactions/')) {
       return state(seen, url.hostname, init.signal);
     }
-    return json({ entries: [{ mint: draft.mint, number: draft.entry }], mints: [{ mint: draft.mint, withdrawal }] });
+    return json({ entries: [{ mint: draft.mint, number: draft.entry }] });
   };
   const client = createParadoxClient({ nodes: nodes.map((n) => `http://${n}`), network: file, fetch, clock });
   const signer = { ...keypair, signTransaction: (bytes) => { seen.signed++; return keypair.signTransaction(bytes); } };
@@ -177,17 +177,6 @@ test('the fee is shown before the wallet is asked, and one above the cap is neve
   const honest = setup({});
   await honest.deposit({ onDraft: (cost) => { shown.push([cost, honest.seen.signed]); } });
   assert.deepEqual(shown, [[{ move: 'deposit', cost: 1n, priorityFee: 0n, maxPriorityFee: 100_000n }, 0]]);
-});
-
-test('a deposit through an old node gets its check here, unless that would end a request', async () => {
-  const { seen, deposit } = setup({ draft: unchecked });
-  await deposit();
-  const sent = Buffer.from(seen.sends[0], 'base64');
-  assert.deepEqual(new Uint8Array(sent.subarray(65)), core.addOwnerCheck(unhex(unchecked.transaction)).slice(65));
-
-  const requested = setup({ draft: unchecked, withdrawal: { amount: '1' } });
-  await assert.rejects(requested.deposit(), /take or cancel that first/);
-  assert.equal(requested.seen.signed, 0);
 });
 
 test('a wallet is told the chain of a transaction, if it can know it', async () => {

@@ -1,4 +1,4 @@
-// Withdrawals from a receive-only entry, through nodes that are old, behind or lying.
+// Withdrawals from a receive-only entry, through nodes that are behind or lying.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
@@ -28,7 +28,7 @@ async function renews (...nodes) {
     }
     const entry = { number: draft.entry, holds: '1', payer: signer.address, rent: '1', receive_only: chain === standing };
     return json({
-      move: 'withdraw', entry: draft.entry, cost: '1', transaction: Buffer.from(plain).toString('base64'), requested: chain?.toString(),
+      move: 'withdraw', entry: draft.entry, cost: '1', transaction: Buffer.from(plain).toString('base64'), requested: `${chain}`, last_valid_height: 150,
       signature: 'sent', state: 'confirmed', mints: [{ mint: draft.mint, entry }], entries: [{ mint: draft.mint, number: draft.entry, requested: `${state}` }],
     });
   };
@@ -41,11 +41,10 @@ test('a withdrawal keeps an entry receive-only, and makes no other one so', asyn
   const honest = { chain: standing, state: standing };
   assert.deepEqual({
     fresh: await renews({ chain: standing, state: 0n }),
-    old: await renews({ state: standing }),
     hidden: await renews({ chain: 5n, state: 5n }, honest),
     ordinary: await renews({ chain: 5n, state: 5n }),
     cancelled: await renews({ chain: 5n, state: standing }),
-  }, { fresh: true, old: true, hidden: true, ordinary: false, cancelled: false });
+  }, { fresh: true, hidden: true, ordinary: false, cancelled: false });
 });
 
 test('a withdrawal has exactly the renewal that is expected', () => {
@@ -55,22 +54,23 @@ test('a withdrawal has exactly the renewal that is expected', () => {
   assert.deepEqual([holds(renewed, 7n), holds(renewed, 8n), holds(renewed), holds(plain, 7n)], [true, false, false, false]);
 });
 
-/** Requests an amount through a node of an earlier release, where a request stands, and reports whether the wallet was asked to sign. */
-async function signsOver (requested, held) {
+/** Requests an amount where the chain shows a request, and reports whether the wallet was asked to sign. */
+async function signsOver (requested) {
   const request = load('docs/spec/vectors/moves.json').find((v) => v.move === 'request' && !v.item);
   const amount = BigInt(request.amount);
   const fetch = async (input) => json(new URL(String(input)).pathname === '/api/network'
     ? { name: file.name, hash: core.networkHash(file), fee_bps: file.feeBps, mints: file.mints, max_age: file.maxAge }
     : {
         move: 'request', entry: request.entry, cost: '1', transaction: Buffer.from(unhex(request.transaction)).toString('base64'),
-        signature: 'sent', state: 'confirmed', lamports: '1', entries: [{ mint: request.mint, number: request.entry, requested: `${requested ?? amount}` }],
-        mints: [{ mint: request.mint, symbol: 'GEM', tokens: '0', ...(held && { withdrawal: { amount: `${amount}`, ready: true, now: 1 } }) }],
+        requested: `${requested ?? amount}`, last_valid_height: 150,
+        signature: 'sent', state: 'confirmed', lamports: '1', entries: [{ mint: request.mint, number: request.entry, requested: `${amount}` }],
+        mints: [{ mint: request.mint, symbol: 'GEM', tokens: '0' }],
       });
-  const client = createParadoxClient({ nodes: ['http://old'], network: file, fetch, clock: fakeClock() });
+  const client = createParadoxClient({ nodes: ['http://node'], network: file, fetch, clock: fakeClock() });
   return client.requestWithdrawal({ signer, mint: request.mint, amount }).then((signature) => signature !== '', (error) => error.message);
 }
 
-test('a request through an old node ends neither receive-only nor the protection of the same request', async () => {
-  assert.match(`${await signsOver(standing, true)}`, /receive-only/);
-  assert.deepEqual({ same: await signsOver(undefined, true), taken: await signsOver(undefined, false) }, { same: false, taken: true });
+test('a request ends neither receive-only nor the protection of the same request', async () => {
+  assert.match(`${await signsOver(standing)}`, /receive-only/);
+  assert.deepEqual({ same: await signsOver(), taken: await signsOver(0n) }, { same: false, taken: true });
 });

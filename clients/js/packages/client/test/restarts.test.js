@@ -18,7 +18,7 @@ const refusal = { says: { code: 'no_entry' } };
 const drop = { says: { state: 'pending' }, shows: { state: 'dropped', dropped: { code: 'expired' } } };
 
 for (const [name, lie] of Object.entries({ refused: refusal, dropped: drop })) {
-  test(`a table with the columns of 0.7.0 sends no ${name} payment at a restart, and keeps its nonce`, async () => {
+  test(`a table without the column failed sends no ${name} payment at a restart, and keeps its nonce`, async () => {
     const { device, liar, clock, paid, moved } = world(0, lie);
     const store = createTableStore();
     const client = device(store);

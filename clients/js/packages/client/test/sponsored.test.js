@@ -23,7 +23,7 @@ const refuses = { address: sponsor.address, signTransaction: () => Promise.rejec
  * the wallet signed and what the nodes were sent.
  */
 function setup ({
-  nodes = ['one'], prompts = [], old = false, drafts = (move) => move, withdrawal,
+  nodes = ['one'], prompts = [], ignoresFeePayer = false, drafts = (move) => move, withdrawal,
   send = () => json({ signature: 'sent' }), state = () => ({ state: 'confirmed' }),
 } = {}) {
   const clock = fakeClock();
@@ -36,10 +36,10 @@ function setup ({
     }
     if (pathname === '/api/vault/drafts') {
       const move = drafts(JSON.parse(Buffer.from(init.body)).move, seen);
-      const bytes = Buffer.from(unhex((searchParams.has('fee_payer') && !old ? vector(move) : plain).transaction));
+      const bytes = Buffer.from(unhex((searchParams.has('fee_payer') && !ignoresFeePayer ? vector(move) : plain).transaction));
       const height = Math.floor(5 * seen.seconds());
       bytes.fill(0, 1, 1 + 64 * bytes[0]).writeUInt32LE(height, bytes.indexOf(Uint8Array.of(4, ...new Uint8Array(31)), 129) + 4);
-      return json({ move, entry: plain.entry, cost: '1', requested: withdrawal?.amount, last_valid_height: height + 150, transaction: bytes.toString('base64') });
+      return json({ move, entry: plain.entry, cost: '1', requested: withdrawal?.amount ?? '0', last_valid_height: height + 150, transaction: bytes.toString('base64') });
     }
     if (pathname.startsWith('/api/vault/wallets/')) {
       return json({ lamports: '0', mints: [{ mint: plain.mint, symbol: 'GEM', tokens: '0', withdrawal }] });
@@ -57,7 +57,7 @@ function setup ({
     return seen.signed.at(-1);
   };
   const wish = { signer: { ...player, signTransaction }, mint: plain.mint };
-  const deposit = (feePayer, more) => client.deposit({ ...wish, amount: feePayer && !old ? 5n : BigInt(plain.amount), feePayer, ...more });
+  const deposit = (feePayer, more) => client.deposit({ ...wish, amount: feePayer && !ignoresFeePayer ? 5n : BigInt(plain.amount), feePayer, ...more });
   return { client, seen, wish, deposit };
 }
 
@@ -123,10 +123,10 @@ test('a node cannot have a deposit open one entry after another', async () => {
   assert.deepEqual([seen.signed.length, outcome], [1, core.PARADOX_ERROR__CLIENT__MALFORMED_ANSWER]);
 });
 
-test('a node that ignores the fee payer gets no signature, and is not banned', async () => {
-  const { client, seen, deposit } = setup({ old: true });
-  await assert.rejects(deposit(sponsor), /too old for a fee payer/);
-  assert.deepEqual([seen.signed, client.nodes()[0].banned], [[], false]);
+test('a node that ignores the fee payer gets no signature, and is banned', async () => {
+  const { client, seen, deposit } = setup({ ignoresFeePayer: true });
+  await assert.rejects(deposit(sponsor), /its signers are not the fee payer and the wallet/);
+  assert.deepEqual([seen.signed, client.nodes()[0].banned], [[], true]);
 });
 
 for (const [name, feePayer] of Object.entries({ 'without a sponsor': undefined, 'with a sponsor': sponsor })) {

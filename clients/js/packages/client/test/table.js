@@ -1,4 +1,4 @@
-// A user's own store, written against 0.7.0.
+// A user's own store, with the columns that 0.7.0 has documented.
 import { createMemoryStore } from '@phantom-paradox/client';
 
 // The fields of that release's OutboxRecord.

@@ -13,7 +13,7 @@ const signer = createKeypairSigner(Uint8Array.from({ length: 32 }, (_, k) => (k 
 const deposit = { signer, mint: checked.mint, amount: BigInt(checked.amount) };
 
 /**
- * Makes a client of nodes. The one named "old" ignores the parameter `extended`, and relays no extended transaction.
+ * Makes a client of nodes. The one named "liar" ignores the parameter `extended`, and relays no extended transaction.
  * @param {string[]} names
  */
 function setup (names) {
@@ -23,19 +23,19 @@ function setup (names) {
   /** @type {typeof globalThis.fetch} */
   const fetch = async (input) => {
     const url = new URL(String(input));
-    const old = url.hostname === 'old.test';
+    const lies = url.hostname === 'liar.test';
     if (url.pathname === '/api/network') {
       const { name, feeBps, mints, maxAge } = file;
       return json({ name, hash: networkHash(file), fee_bps: feeBps, mints, max_age: maxAge });
     }
     if (url.pathname === '/api/vault/drafts') {
-      const { transaction } = !old && url.searchParams.get('extended') === 'true' ? checked : unchecked;
+      const { transaction } = !lies && url.searchParams.get('extended') === 'true' ? checked : unchecked;
       const bytes = Buffer.from(unhex(transaction));
-      return json({ move: 'deposit', entry: checked.entry, cost: '1', transaction: bytes.toString('base64') });
+      return json({ move: 'deposit', entry: checked.entry, cost: '1', last_valid_height: 150, transaction: bytes.toString('base64') });
     }
     if (url.pathname === '/api/vault/transactions') {
       relayed.push(url.hostname);
-      return old ? problem(422, 'refused') : json({ signature: 'sent' });
+      return lies ? problem(422, 'refused') : json({ signature: 'sent' });
     }
     return json({ state: 'confirmed', entries: [{ mint: checked.mint, number: checked.entry }] });
   };
@@ -44,19 +44,20 @@ function setup (names) {
 }
 
 test('a deposit whose owner the chain does not check is never signed', async () => {
-  const { client, relayed } = setup(['old']);
-  await assert.rejects(client.deposit(deposit), /too old to build a safe deposit/);
+  const { client, relayed } = setup(['liar']);
+  const signTransaction = () => assert.fail('want no signature, got a request for one');
+  await assert.rejects(client.deposit({ ...deposit, signer: { ...signer, signTransaction } }), /check the entry's owner/);
   assert.deepEqual(relayed, []);
-  assert.equal(client.nodes()[0].banned, false);
+  assert.equal(client.nodes()[0].banned, true);
 });
 
 test('a deposit goes through the node that can build it, however long the wallet takes', async () => {
-  const { client, clock, relayed } = setup(['old', 'new']);
+  const { client, clock, relayed } = setup(['liar', 'honest']);
   /** @param {Uint8Array} bytes */
   const signTransaction = (bytes) => {
     clock.time += 60_000;
     return signer.signTransaction(bytes);
   };
   await client.deposit({ ...deposit, signer: { ...signer, signTransaction } });
-  assert.deepEqual(relayed, ['new.test']);
+  assert.deepEqual(relayed, ['honest.test']);
 });

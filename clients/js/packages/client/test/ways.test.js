@@ -70,7 +70,7 @@ story('an ask makes way for the refund that replaces an expired one, above an un
   await client.ask(offer('helmet', 2 * pastExpiry));
   const { reference } = await expire(world, () => client.refund(order, { signer: alice, amount: 3n, reference: 'part' }));
 
-  // 0.7.0 gives the nonce of an expired record to an ask.
+  // In a store of 0.7.0, an ask can have the nonce of an expired record.
   const list = async () => (await store.list()).filter((record) => record.reference !== reference);
   await world.client({ ...store, list }).ask(offer('shield'));
   await world.pass(2 * pastExpiry);

@@ -36,5 +36,5 @@ export type { Proof, Receipt } from './receipt.js';
 export { checkSponsored } from './sponsor.js';
 export type { SponsorPolicy, Sponsorship } from './sponsor.js';
 export { associatedTokenAccount, priorityFeeOf } from './transaction.js';
-export { addOwnerCheck, addRenewal, vaultTransactionFault, wrappedSol } from './vault.js';
+export { addRenewal, vaultTransactionFault, wrappedSol } from './vault.js';
 export type { ExpectedMove, VaultMove } from './vault.js';

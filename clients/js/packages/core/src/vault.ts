@@ -29,8 +29,6 @@ export interface ExpectedMove {
   readonly entry?: number | undefined;
   /** Whether a deposit must have the chain check that the entry is the wallet's, as an extended draft does. */
   readonly extended?: boolean | undefined;
-  /** Whether that check may be the one that `addOwnerCheck` adds, which ends any request of a withdrawal. */
-  readonly checkedByRequest?: boolean | undefined;
   /** The highest priority fee that a draft may set, in lamports. By default it may set none. */
   readonly maxPriorityFee?: bigint | undefined;
   /** Whether a deposit of wrapped SOL may wrap up to its amount, and a withdrawal may unwrap. */
@@ -69,34 +67,17 @@ function requestOf(call: Instruction, amount: bigint): Uint8Array {
   return data;
 }
 
-/** Returns the data of a request of one base unit from a deposit's entry, and of its cancellation. */
-const requestAndCancel = (deposit: Instruction): Uint8Array[] => [
-  requestOf(deposit, 1n),
-  Uint8Array.of(tags.cancel, ...deposit.data.subarray(1, 5)),
-];
-
-/** Appends calls of the vault to a transaction. They get the first four accounts of its own call, which has the given tag. */
-function append(transaction: Uint8Array, tag: number, dataOf: (call: Instruction) => Uint8Array[]): Uint8Array {
-  const { instructions, span: [begin, end] } = parseTransaction(transaction);
-  const call = instructions.find((i) => i.program !== computeBudget && i.data[0] === tag)!;
-  const [program, ...accounts] = call.places;
-  const added = dataOf(call).map((data) => Uint8Array.of(program!, 4, ...accounts.slice(0, 4), data.length, ...data));
-  const completed = concatBytes(transaction.subarray(0, end), ...added, transaction.subarray(end));
-  completed[begin] = instructions.length + added.length;
-  return completed;
-}
-
-/**
- * Completes a plain draft of a deposit with a request and its cancellation. Both fail for the entry of another wallet,
- * and nodes of every release pass them on. They end a request that the wallet has made before.
- */
-export function addOwnerCheck(transaction: Uint8Array): Uint8Array {
-  return append(transaction, tags.deposit, requestAndCancel);
-}
-
-/** Completes a checked draft of a withdrawal with a new request of so many base units. Nodes of every release pass it on. */
+/** Completes a checked draft of a withdrawal with a new request of so many base units. */
 export function addRenewal(transaction: Uint8Array, amount: bigint): Uint8Array {
-  return append(transaction, tags.withdraw, (call) => [requestOf(call, amount)]);
+  const { instructions, span: [begin, end] } = parseTransaction(transaction);
+  const call = instructions.find((i) => i.program !== computeBudget && i.data[0] === tags.withdraw)!;
+  const [program, ...accounts] = call.places;
+  const data = requestOf(call, amount);
+  const request = Uint8Array.of(program!, 4, ...accounts.slice(0, 4), data.length, ...data);
+
+  const completed = concatBytes(transaction.subarray(0, end), request, transaction.subarray(end));
+  completed[begin] = instructions.length + 1;
+  return completed;
 }
 
 /**
@@ -124,7 +105,7 @@ export function vaultTransactionFault(file: NetworkFile, transaction: Uint8Array
     signed ? i.program === computeBudget || i.program === assertions : sets(setUnitLimit, 4)(i) || (cap !== undefined && sets(setUnitPrice, 8)(i));
   const others = parsed.instructions.filter((i) => !harmless(i));
   const renewal = expected.renew === undefined ? undefined : others.pop();
-  const at = others.map((i) => i.program).lastIndexOf(file.programId) - (expected.checkedByRequest ? 2 : 0);
+  const at = others.map((i) => i.program).lastIndexOf(file.programId);
   const call = others[at];
   if (call === undefined) {
     return 'it does not call the vault program';
@@ -172,11 +153,8 @@ export const instruction = (program: string, data: ArrayLike<number>, ...account
     accounts.every((a, k) => a !== undefined && i.accounts[k] === a);
 
 /** Lists what may stand before and after a move's call of the vault (docs/spec/vault.md, "What clients add"). */
-function surroundings(call: Instruction, { move, wallet, item, checkedByRequest, feePayer }: ExpectedMove, own: Key[]): Around[] {
+function surroundings(call: Instruction, { move, wallet, item, feePayer }: ExpectedMove, own: Key[]): Around[] {
   const nothing: Around = [[], []];
-  if (checkedByRequest) {
-    return [[[], requestAndCancel(call).map((data) => instruction(call.program, data, wallet, ...call.accounts.slice(1, 4)))]];
-  }
   if (feePayer !== undefined && move === 'open') {
     return [[[], [instruction(memoProgram, utf8Bytes(openingMemo), wallet)]]];
   }

@@ -2,8 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { addOwnerCheck, parseNetworkFile, priorityFeeOf, vaultTransactionFault } from '@phantom-paradox/core';
+import { parseNetworkFile, priorityFeeOf, vaultTransactionFault } from '@phantom-paradox/core';
 
+import { parseTransaction } from '../dist/transaction.js';
 import { load, unhex } from './vectors.js';
 
 const file = parseNetworkFile(JSON.stringify(load('docs/spec/vectors/network.json').file));
@@ -19,10 +20,16 @@ test('a fee up to the cap and wrapping are accepted where they were asked for, a
   }
 });
 
-test('a node cannot slip in the check that ends a request', () => {
+test('a node cannot slip a request, which would end an earlier one, into a deposit', () => {
   const plain = load('docs/spec/vectors/moves.json').find((m) => m.move === 'deposit');
-  const completed = addOwnerCheck(unhex(plain.transaction));
-  assert.equal(vaultTransactionFault(file, completed, { ...expected(plain), checkedByRequest: true }), undefined);
-  assert.notEqual(vaultTransactionFault(file, completed, expected(plain)), undefined);
-  assert.notEqual(vaultTransactionFault(file, unhex(plain.transaction), { ...expected(plain), checkedByRequest: true }), undefined);
+  const bytes = unhex(plain.transaction);
+  const { instructions, span: [begin, end] } = parseTransaction(bytes);
+  const { places: [program, ...accounts], data } = instructions.at(-1);
+  const call = (...own) => [program, 4, ...accounts.slice(0, 4), own.length, ...own];
+  const entry = data.subarray(1, 5);
+
+  const added = [...call(4, ...entry, 1, ...new Uint8Array(7)), ...call(5, ...entry)];
+  const slipped = Uint8Array.of(...bytes.subarray(0, end), ...added, ...bytes.subarray(end));
+  slipped[begin] += 2;
+  assert.equal(vaultTransactionFault(file, slipped, expected(plain)), 'it does more than was asked for');
 });

@@ -40,7 +40,7 @@ const heldNodes = 3;
 const idleTime = 60_000;
 const sweepEvery = 5_000;
 
-const notServed = 'it does not serve wallets, which needs version 0.7.0 and p2p.wallets; use a node\'s HTTP address';
+const notServed = 'it does not serve wallets, which needs p2p.wallets; use a node\'s HTTP address';
 
 const addressOf = (link: Link): string => `http://${link.target.peer.toLowerCase()}.invalid`;
 

@@ -46,7 +46,7 @@ const told = (bootstrap = []) => http({
   ...file, hash: network.hash, epochs: [], bootstrap, wallet: wallet.address, height: 1, entries: [], items: [], pending: [],
 });
 
-/** Starts a host that answers each request with what `answer` returns for its path. Without that, it is like 0.6.0. */
+/** Starts a host that answers each request with what `answer` returns for its path. Without that, it serves no wallets. */
 async function startNode (t, seed, answer) {
   const host = await createLibp2p({
     privateKey: await generateKeyPairFromSeed('Ed25519', new Uint8Array(32).fill(seed)),
@@ -96,9 +96,9 @@ for (const [name, answer, want] of [
   });
 }
 
-test('an older node is passed over, and alone it is named as the cause', async (t) => {
+test('a node that serves no wallets is passed over, and alone it is named as the cause', async (t) => {
   const old = await startNode(t, 1);
-  await assert.rejects((await connectTo(t, [old])).client.wallet(wallet.address), /0\.7\.0 and p2p\.wallets/);
+  await assert.rejects((await connectTo(t, [old])).client.wallet(wallet.address), /needs p2p\.wallets/);
   const { client } = await connectTo(t, [old, await startNode(t, 2, () => told())]);
   assert.equal((await client.wallet(wallet.address)).height, 1);
 });
