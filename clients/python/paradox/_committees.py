@@ -10,7 +10,7 @@ from typing import Any
 from . import encoding as enc
 from ._forks import PerProcess
 from .errors import ParadoxError, ProofError
-from .network import Member, NetworkFile
+from .network import NetworkFile
 from .receipt import Committee, Header, _check_least, _epochs, parse_header
 
 # The seconds for which a client can miss a change of members that its node knows.
@@ -41,8 +41,6 @@ class Committees:
         self._surveyed: float | None = None
         self._changes: list[Header] = []
         self.chain: list[dict[str, Any]] = []  # the same changes as a proof has them
-        # What a node of an earlier release names without a proof.
-        self._claim: Committee | None = None
 
     def newest(self) -> Committee:
         """Returns the newest committee that was verified."""
@@ -84,14 +82,7 @@ class Committees:
 
     def admit_confirmation(self, confirmation: dict[str, Any], height: int) -> bool:
         """Takes in a verified confirmation, and reports whether its committee may still confirm."""
-        epochs = confirmation.get("epochs") or []
-        if self._admit(epochs, height):
-            return False  # the node is behind
-        try:
-            _check_least(self._file, epochs, self._claim)
-        except ProofError:
-            return False
-        return True
+        return not self._admit(confirmation.get("epochs") or [], height)  # Otherwise the node is behind.
 
     def _admit(self, epochs: list[dict[str, Any]], height: int) -> Header | None:
         """Returns the header that ended the epoch of a proof, if one has. It raises ProofError for a later height."""
@@ -122,13 +113,7 @@ class Committees:
             return
 
         try:
-            if (epochs := told.get("epochs")) is None:
-                self._claim = Committee(
-                    int(told["epoch"]), tuple(Member("", m["key"], "", m["weight"]) for m in told.get("members", []))
-                )
-                return
-            self._claim = None
-            epochs = self.chain + epochs[len(self.chain) :]  # The chain that was verified first stays in any case.
+            epochs = self.chain + told["epochs"][len(self.chain) :]  # The chain that was verified first stays.
             _epochs(self._file, epochs, self.chain)
             _check_least(self._file, epochs, self._least)
             self._learn(epochs)

@@ -150,7 +150,7 @@ def check_draft(file: NetworkFile, move: Move, transaction: bytes) -> None:
     """Raises EncodingError unless a transaction does the move and nothing else."""
     signers, calls = _parse(transaction)
     if signers != list(dict.fromkeys([move.payer, move.wallet])):
-        raise EncodingError("its signers are not the fee payer and the wallet; the node may be too old for a fee payer")
+        raise EncodingError("its signers are not the fee payer and the wallet")
     calls = _without_budget(calls, move.max_priority_fee)
     if not calls:
         raise EncodingError("it does not call the vault")

@@ -147,7 +147,7 @@ class Node:
         with reading_answer():
             if not isinstance(taken := n.get("taken", ""), str):
                 raise TypeError("taken is not a string")
-            return Nonces(int(n.get("floor", int(n["next"]) - 1)), int(n["next"]), taken)
+            return Nonces(int(n["floor"]), int(n["next"]), taken)
 
     def _history(self, wallet: str, only: dict[str, Any], unsettled: bool, doubt: str) -> Iterator[dict[str, Any]]:
         """Yields the payments in a wallet's history, and then raises if the node lacks heights that may have one."""
@@ -213,8 +213,7 @@ class Node:
         try:
             with urllib.request.urlopen(request, timeout=self.timeout) as response:
                 answer = self._read(response.read(_LONGEST + 1), path)
-                is_marked = _BEHIND in getattr(response, "headers", ())  # A program's stand-in may have none.
-                return answer | {_BEHIND: True} if is_marked else answer
+                return answer | {_BEHIND: True} if _BEHIND in response.headers else answer
         except urllib.error.HTTPError as error:
             with error:
                 data = error.read(_LONGEST + 1)

@@ -262,9 +262,7 @@ class Owner:
     def _changes(self, key: str) -> tuple[list[Session], list[Shown], list[Shown]]:
         """Returns the wallet's sessions, and its unsettled sessions and revokes of a key."""
         wallet = self.client._ask(f"/api/wallets/{self.key.address}?limit=1")
-        ids = wallet["pending"]  # all that a node before version 0.6.0 tells
-        if "pending_sessions" in wallet:
-            ids = [s["id"] for s in wallet["pending_sessions"] if s["key"] == key] + wallet.get("pending_revokes", [])
+        ids = [s["id"] for s in wallet["pending_sessions"] if s["key"] == key] + wallet.get("pending_revokes", [])
 
         own = [s for s in self._own(ids) if s.signed.get("to") == key]
         opens, revokes = ([s for s in own if s.signed["kind"] == kind] for kind in ("session", "revoke"))

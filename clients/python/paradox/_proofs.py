@@ -16,7 +16,7 @@ from .intent import MAX_LIST, Intent
 
 PATIENCE = 10  # seconds for which a repeated call waits for the end of a pending intent that has its nonce
 _SEARCH_TIME = 30  # seconds after which a search asks for no further page or status
-_MAX_ROWS = 10_000  # in one pass through a history; at an older node, other wallets' events make pages empty
+_MAX_ROWS = 10_000  # in one pass through a history
 _REUSE_TIME = 600  # seconds after an intent's expiry within which a busy key has used its nonce again
 _RIVAL_AGE = 60  # seconds by which the ask of a device that has chosen the same nonce can be older than the wish
 INTENT_ID = re.compile("bafkrei[a-z2-7]{52}")
@@ -140,15 +140,15 @@ class _Search:
         yield from self._listed({})
 
     def _listed(self, query: dict[str, Any]) -> Iterator[str]:
-        """Yields the intents in the wallet's history that may have the nonce. Older nodes list no nonces."""
+        """Yields the intents in the wallet's history that have the nonce."""
         wallet, signer, nonce = self._slot
         rows = 0
         while rows < _MAX_ROWS:
             page = self._sender._ask(f"/api/wallets/{wallet}/history?limit=200&{urllib.parse.urlencode(query)}")
             for row in page.get("unsettled", []) + page["history"]:
-                if "id" not in row or row.get("direction") == "in" or row.get("signer", wallet) != signer:
+                if "nonce" not in row or row.get("signer", wallet) != signer:  # Only the wallet's own intents have one.
                     continue
-                listed = int(row.get("nonce", nonce))
+                listed = int(row["nonce"])
                 if listed == nonce:
                     yield row["id"]
                 elif listed < nonce - WINDOW:  # The nonce was not in the window yet.

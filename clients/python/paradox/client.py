@@ -228,9 +228,9 @@ class Client(Signer):
 
     def pending_sessions(self, wallet: str) -> list[intent.Intent]:
         """Returns the sessions that a wallet has signed and that cannot sign yet."""
-        listed = self._ask(f"/api/wallets/{wallet}?limit=1").get("pending_sessions", [])
+        told = self._ask(f"/api/wallets/{wallet}?limit=1")
         with reading_answer():
-            ids = [session["id"] for session in listed if not session.get("signs")]
+            ids = [session["id"] for session in told["pending_sessions"] if not session.get("signs")]
         found = []
         for id in ids:
             with skipping_unreadable():
@@ -455,8 +455,7 @@ class Client(Signer):
         return self._begin(key, draft, reference, nonces, for_list=for_list)
 
     def _sign_first(self, key: Keypair, draft: intent.Intent, reference: str | None, nonces: Nonces, for_list: bool) -> Record:
-        keywords = {"for_list": for_list} if self.outbox._takes_for_list() else {}
-        record = self.outbox.begin(self.network, draft, reference, nonces, lambda i: intent.sign(self.network, key, i), **keywords)
+        record = self.outbox.begin(self.network, draft, reference, nonces, lambda i: intent.sign(self.network, key, i), for_list=for_list)
         if draft["kind"] not in ("cancel", "revoke"):
             self._keepers[record.attempts[-1]["sig"]] = Keeper(self, key, draft["from"])
             if len(self._keepers) > _MAX_UNSENT:

@@ -1,9 +1,7 @@
 """The outbox: what was signed for each wish, and the nonces that it holds."""
 
 import contextlib
-import functools
 import hashlib
-import inspect
 import json
 import os
 import sqlite3
@@ -23,7 +21,7 @@ from ._wish import Hint, OtherKey, Proof, Stage, Wish, step
 from .errors import NodeError, ReferenceConflictError
 from .intent import Intent, Network
 
-__all__ = ["Nonces", "Outbox", "Record", "shared", "window_full"]
+__all__ = ["Nonces", "Outbox", "Record", "window_full"]
 
 _T = TypeVar("_T")
 
@@ -192,21 +190,12 @@ class Outbox:
             rows = db.execute("SELECT signed FROM intents WHERE name = ? ORDER BY rowid", (self._name(reference),))
             return [json.loads(signed) for (signed,) in rows]
 
-    def unexpired(self, prefix: str) -> list[Intent]:
-        """Returns the intents that a height may still take, of the references that begin with a prefix."""
-        name, ended = f"reference {prefix}", int(time.time()) - MARGIN
-        with self._transaction() as db:
-            query = "SELECT signed FROM intents WHERE name >= ? AND name < ? AND expires >= ?"
-            return [json.loads(signed) for (signed,) in db.execute(query, (name, name + "\U0010ffff", ended))]
-
     @contextlib.contextmanager
     def refunding(self) -> Iterator[None]:
         """Lets one thread of one process at a time refund. Processes lock an empty database beside the outbox."""
-        # Releases up to 0.8.0 lock only beside a symbolic link, and not beside its target.
-        names = [] if self._path == ":memory:" else [self._path, os.path.realpath(self._path)]
         with self._refund_lock, contextlib.ExitStack() as locks:
-            for path in dict.fromkeys(os.path.realpath(f"{os.fsdecode(name)}-refunds") for name in names):
-                locks.enter_context(self._locking(path))
+            if self._path != ":memory:":
+                locks.enter_context(self._locking(f"{os.fsdecode(os.path.realpath(self._path))}-refunds"))
             yield
 
     @contextlib.contextmanager
@@ -238,13 +227,6 @@ class Outbox:
         with self._transaction() as db:
             query = "UPDATE intents SET named = 0, name = id, state = 'sent' WHERE name = ?"  # it still holds its nonce
             db.execute(query, (self._name(reference),))
-
-    def forget_attempts(self, id: str) -> None:
-        """Forgets the reference of an intent, unless another call has already done so."""
-        with self._transaction() as db:
-            row = db.execute("SELECT name FROM intents WHERE id = ? AND named = 1", (id,)).fetchone()
-            if row is not None:
-                db.execute("UPDATE intents SET named = 0, name = id, state = 'sent' WHERE name = ?", row)
 
     def pass_on(self, reference: str, draft: Intent, id: str, state: str) -> bool:
         """Frees a session key's reference for the same wish of another key, if it was dropped or always refused.
@@ -330,19 +312,6 @@ class Outbox:
         with self._transaction():
             self._extend(id, now + lifetime)
 
-    def conclude(self, id: str, state: str) -> None:
-        """Makes the next equal wish a new one if the caller has verified that an intent has settled."""
-        if state in ("settled", "dropped"):
-            self._observe(id, Hint("settled" if state == "settled" else "dropped"))
-
-    def delegated(self, id: str) -> list[str]:
-        """Returns the ids of all attempts of a session key's payment without a reference, given one of them."""
-        with contextlib.suppress(sqlite3.Error), self._transaction():  # a closed outbox must not fail a query
-            record = self._record_of(id)
-            if record and not record.named and record.attempts[0]["kind"] == "pay" and "signer" in record.attempts[0]:
-                return list(self._states(record.name))
-        return []
-
     def renew(self, network: Network, record: Record, signed: Intent) -> Record:
         """Adds an attempt to a record, unless another call has just done so, or a stored payment has its bytes."""
         with self._transaction():
@@ -413,11 +382,6 @@ class Outbox:
 
     def _send_abandoned(self, submit: Callable[[list[Intent]], object]) -> None:
         """Submits the payments of dead workers that the task has come across."""
-
-    def _takes_for_list(self) -> bool:
-        """Reports whether `begin` takes that keyword, which a subclass for version 0.7.0 lacks."""
-        parameters = inspect.signature(self.begin).parameters.values()
-        return any(p.name == "for_list" or p.kind is p.VAR_KEYWORD for p in parameters)
 
     def _retrying(self, task: Callable[[], _T]) -> _T:
         """Runs a task that reads and writes records, and returns the result of its last try."""
@@ -626,9 +590,3 @@ if hasattr(os, "register_at_fork"):
     os.register_at_fork(
         before=_before_fork, after_in_parent=lambda: _after_fork(False), after_in_child=lambda: _after_fork(True)
     )
-
-
-@functools.cache
-def shared(node: str) -> Outbox:
-    """Returns the outbox in memory that a process keeps under a name."""
-    return Outbox()

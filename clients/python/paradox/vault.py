@@ -107,7 +107,7 @@ class Vault:
 
         requested = draft.get("requested")
         if move.name in ("request", "withdraw") and requested is None:
-            raise TransactionError("the node is too old to tell what is requested; use another, or `paradox wallet`")
+            raise TransactionError("the node's draft does not say what is requested; use another node")
         if move.name == "request" and requested == str(move.amount or 1):
             return ""
         if move.name == "request" and requested != "0":

@@ -14,7 +14,7 @@ from .errors import EncodingError, IntentError, WebhookError
 from .request import Request
 
 _TOLERANCE = 300  # seconds by which the time of a call may differ from the clock; it bounds replays
-_LONGEST_BODY = 16 << 20  # bytes; a node sends at most 64 kB, but older ones send a whole height in one call
+_LONGEST_BODY = 16 << 20  # bytes, far above the 64 kB that a node sends
 _TYPES = ("wallet.settled", "wallet.confirmed", "wallet.voided")
 
 

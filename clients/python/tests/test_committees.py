@@ -76,10 +76,8 @@ class CommitteesTest(unittest.TestCase):
 
     def test_what_a_node_tells_of_the_committee(self) -> None:
         unsigned = [{**e, "certificate": {"view": 0, "signatures": []}} for e in V["fork"]]
-        claim = {"epoch": V["epoch"], "members": V["members"]}
         self.assertEqual(Scripted({"epochs": unsigned}).verdict("a current confirmation"), "holds")
-        self.assertEqual(Scripted(claim).verdict("a current confirmation"), "holds")
-        self.assertEqual(Scripted(claim).verdict("a confirmation on a fork"), "left out")
+        self.assertEqual(Scripted({}).verdict("a current confirmation"), "holds")
 
     def test_the_node_is_asked_again_after_a_minute(self) -> None:
         client = Scripted({"epochs": []})

@@ -52,7 +52,7 @@ class ConfirmationTest(unittest.TestCase):
         for changes, want in [({"drop_time": 1800}, 3600), (short, 1920), (plain, 1800)]:
             file = parse_network(json.dumps({**network, **changes}))
             client = Client("http://node.test", file)
-            with mock.patch.object(client, "_ask", return_value={"next": "1"}):
+            with mock.patch.object(client, "_ask", return_value={"floor": "0", "next": "1"}):
                 signed = client.pay(Keypair(bytes(32)), file.fields["fee_owner"], file.network.mints[0].symbol, "1")
             self.assertEqual(signed["expires"] - signed["created"], want)
 

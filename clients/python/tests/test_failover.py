@@ -1,10 +1,9 @@
 """Clients without an outbox of their own continue each other's calls."""
 
 import unittest
-from typing import Any
 from unittest import mock
 
-from paradox import Client, IntentError, Outbox, ReferenceConflictError, UncertainError
+from paradox import Client, IntentError, ReferenceConflictError, UncertainError
 from test_payments import FILE, KEY, PAYEE, Scripted, reset
 
 
@@ -62,20 +61,3 @@ class Failover(unittest.TestCase):
 
         with mock.patch.object(self.first, "_ask_once", freeze):
             self.assertRaises(TimeoutError, self.first.refund, KEY, "bafkrei")
-
-
-class Subclasses(unittest.TestCase):
-    def test_begin_can_have_the_parameters_of_any_release(self) -> None:
-        class Older(Outbox):
-            def begin(self, network: Any, draft: Any, reference: Any, nonces: Any, sign: Any) -> Any:
-                return super().begin(network, draft, reference, nonces, sign)
-
-        class Newer(Outbox):
-            def begin(self, *arguments: Any, for_list: bool) -> Any:
-                return super().begin(*arguments, for_list=for_list)
-
-        for outbox in Older(), Newer():
-            client = Scripted()
-            client.outbox = outbox
-            client.send(KEY, PAYEE, "USDC", "1")
-            self.assertEqual(client.pay(KEY, PAYEE, "USDC", "1")["nonce"], 2)

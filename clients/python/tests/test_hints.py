@@ -146,8 +146,9 @@ class Hints(unittest.TestCase):
 
     def test_an_answer_of_another_form_is_an_error_of_the_node(self) -> None:
         client = self.client
+        nonces = [{"next": None}, {"next": "x"}, {"next": 1e999}, {"next": "1", "taken": 1}]
         for call, answers in [
-            (lambda _: self.send(), [{"next": None}, {"next": "x"}, {"next": 1e999}, {"next": "1", "taken": 1}]),
+            (lambda _: self.send(), [{"next": "1"}, *({"floor": "0", **answer} for answer in nonces)]),
             (client.status, [{"state": "settled"}, {"state": "pending", "pending": 1}]),
             (client.balances, [{"entries": [{}]}]),
             (client.sessions, [{"sessions": [1]}]),

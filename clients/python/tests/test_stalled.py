@@ -81,7 +81,7 @@ class Stalled(unittest.TestCase):
             time.time.return_value += seconds
 
         self.enterContext(mock.patch("time.sleep", sleep))
-        self.answers[KEY.address] = {"pending": [], "sessions": []}
+        self.answers[KEY.address] = {"pending": [], "pending_sessions": [], "sessions": []}
         terms = {"mint": self.client.network.mint("USDC").mint, "max_volume": 1, "actions": ["pay"]}
         for taken, want in (("", 0), ("01", 1)):
             self.answers["nonce"] = {"floor": "0", "next": "1", "taken": taken}
@@ -91,6 +91,7 @@ class Stalled(unittest.TestCase):
 
     def test_empty_pages_do_not_end_the_search_for_a_nonce(self):
         search = _Search(self.client, self.client.sign(KEY, {"kind": "cancel", "from": KEY.address, "nonce": 1}))
-        pages = [{"history": [], "next": str(k)} for k in range(900, 0, -1)] + [{"history": [{"id": "user"}]}]
+        rows = [{"id": "incoming"}, {"id": "user", "nonce": "1"}]
+        pages = [{"history": [], "next": str(k)} for k in range(900, 0, -1)] + [{"history": rows}]
         with mock.patch.object(self.client, "_ask", side_effect=pages):
             self.assertEqual(list(search._listed({})), ["user"])

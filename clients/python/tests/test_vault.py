@@ -124,6 +124,6 @@ class Sponsors(unittest.TestCase):
 
     def test_a_node_that_does_not_tell_what_is_requested_ends_no_protection(self):
         vault = self.vault(cosign, ["confirmed"] * 2, None)
-        self.assertRaisesRegex(TransactionError, "too old", vault.request, self.mint, "0.000005")
-        self.assertRaisesRegex(TransactionError, "too old", vault.withdraw, self.mint)
+        self.assertRaisesRegex(TransactionError, "what is requested", vault.request, self.mint, "0.000005")
+        self.assertRaisesRegex(TransactionError, "what is requested", vault.withdraw, self.mint)
         self.assertEqual(self.sent, [])

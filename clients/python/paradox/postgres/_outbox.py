@@ -11,7 +11,7 @@ from dataclasses import replace
 from typing import Any
 
 from .. import intent
-from .._nonces import MARGIN, Nonces, slot_of
+from .._nonces import Nonces, slot_of
 from .._wish import Hint, Proof, Stage, Wish, step
 from ..errors import ReferenceConflictError
 from ..intent import Intent, Network
@@ -167,10 +167,6 @@ class PostgresOutbox(Outbox):
             raise ReferenceConflictError(row.reference, list(row.attempts)[-1])
         return _record_of(row) if row else None
 
-    def unexpired(self, prefix: str) -> list[Intent]:
-        rows, _ = self._table.by_prefix(prefix)
-        return [i for row in rows for i in row.attempts.values() if i["expires"] >= time.time() - MARGIN]
-
     def wishes(self, ids: list[str]) -> list[str | None]:
         return [_wish_name(row.name, row.mark) if row else "" for row in map(self._row_of, ids)]
 
@@ -232,9 +228,6 @@ class PostgresOutbox(Outbox):
             self._draws_left = _SPREAD
             raise
         return Record(row.name, (signed,), False)
-
-    def _takes_for_list(self) -> bool:
-        return True  # Without it, other workers would send what is only signed.
 
     def _free_nonce(self, draft: Intent, nonces: Nonces) -> int:
         """Returns a nonce that no row holds. A refund can name that of the expired one whose place it takes."""
@@ -362,9 +355,6 @@ class PostgresOutbox(Outbox):
 
     def forget(self, reference: str) -> None:
         self._retrying(lambda: self._drop(self._named(reference)))
-
-    def forget_attempts(self, id: str) -> None:
-        self._retrying(lambda: self._retire(id))
 
     def _retire(self, id: str) -> None:
         self._drop(self._row_of(id))

@@ -12,7 +12,7 @@ from ._database import Database, OvertakenError, StoreError, checked_text
 State = Literal["signed", "open", "taken", "refused", "lent"]
 
 _FORMAT = "python/1"
-_OPTIONAL = ("unrefused", "receipt")  # the fields of a record that each write of version 0.8.0 deletes
+_OPTIONAL = ("unrefused", "receipt")  # the fields that a record can lack
 _PAGE = 1000  # the most rows that one statement prunes
 
 _OWN = "outbox = %(store)s::text AND network = %(network)s::text"
