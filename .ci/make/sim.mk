@@ -55,8 +55,7 @@ sim-liars: js-build clients/python/.venv/made ## wallets at a node that lies: SE
 .PHONY: sim-lives-py
 sim-lives: sim-lives-py
 sim-lives-py: clients/python/.venv/made $(INITDB) $(PGBOUNCER) ## drawn lives of a Python program on each of its stores, in virtual time: SEEDS=600
-	PYTHONPATH=clients/python:clients/python/tests .ci/postgres clients/python/.venv/bin/python -B -m lives $(if $(SEED),,--known-faults) \
-	  --previous $$(tail -n 1 internal/compat/releases.txt)
+	PYTHONPATH=clients/python:clients/python/tests .ci/postgres clients/python/.venv/bin/python -B -m lives
 
 .PHONY: sim-lives sim-lives-go
 sim-lives: sim-lives-go ## payments among ordinary mishaps, in virtual time, for all clients

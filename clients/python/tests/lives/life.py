@@ -128,7 +128,7 @@ class Life:
     def call(self, job: Job, *, waits: bool = True) -> str:
         """Makes a job's call, and returns "settled" or what the program is told instead."""
         client = self.clients[job.node or self.any_node()]
-        options = {"renew": True} if job.renew and self.release is paradox else {}
+        options = {"renew": job.renew}
         was_only_refused, job.was_only_refused = job.was_only_refused, False
         status = None
         try:
@@ -272,8 +272,7 @@ class Life:
         self.restart(self.releases[0])
         self.world.sleep(WAIT)
         self.check_progress()
-        if self.release is paradox:
-            self.check_stuck_node()
+        self.check_stuck_node()
         self.check_memory()
 
     def check_progress(self) -> None:
@@ -329,9 +328,6 @@ class Life:
 @contextlib.contextmanager
 def living(seed: int, releases: list[ModuleType], store: Any) -> Iterator[Life]:
     """Yields a life that has not begun, in its virtual time."""
-    for release in releases:
-        release.outbox.shared.cache_clear()
-
     memories = mock.patch.dict("paradox._default_outbox._memories", clear=True)
     with memories, tempfile.TemporaryDirectory() as directory, warnings.catch_warnings(action="ignore"):
         life = Life(seed, releases, store, directory)

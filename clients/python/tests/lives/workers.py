@@ -29,8 +29,9 @@ def new_key_takes_over(connection: Any, rival: ModuleType, fault: str) -> bool:
         return life.call(Job(5, life.key, node="first")) == "settled"
 
 
-def check_takeovers(connection: Any, uncounting: ModuleType) -> None:
+def check_takeovers(connection: Any, releases: list[ModuleType]) -> None:
     """Checks that a key takes over only if all sendings are known to be refused."""
-    for rival, fault, want in (paradox, "", True), (paradox, "loses answers", False), (uncounting, "", False):
-        got = new_key_takes_over(connection, rival, fault)
-        assert got == want, f"a takeover beside {rival.__name__} with the fault {fault!r}: got {got}, want {want}"
+    for rival in releases:
+        for fault, want in ("", True), ("loses answers", False):
+            got = new_key_takes_over(connection, rival, fault)
+            assert got == want, f"a takeover beside {rival.__name__} with the fault {fault!r}: got {got}, want {want}"

@@ -70,7 +70,7 @@ class Node:
                 side = "to" if query.get("direction") == "in" else "from"
                 return self.history(wallet, int(query.get("since", 0)), side)
             case ["wallets", _]:
-                return {"pending": list(pending), "sessions": []}
+                return {"pending": list(pending), "pending_sessions": [], "sessions": []}
             case ["asks"]:
                 asks = {id: entry.signed["item"] for id, entry in pending.items() if entry.signed["kind"] == "ask"}
                 return {"asks": [self.status(id) for id, item in asks.items() if query.get("item", item) == item]}
