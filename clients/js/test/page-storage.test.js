@@ -16,7 +16,7 @@ test('the wallet page deletes its oldest finished records before the storage is 
   ];
   const orders = Array.from({ length: 50 }, (_, k) => record(`order ${k}`, 2 + k));
 
-  // An earlier release has filled the storage.
+  // The storage is over its limit before the page opens.
   const all = createWebStore(storage);
   for (const old of [...needed, ...orders.slice(0, 20)]) await all.set(old);
   const store = await openStore(storage, 'ours');

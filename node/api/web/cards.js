@@ -51,7 +51,7 @@ export const entryOf = (item) => entries.get(item) ?? {};
 async function read(items) {
   const query = new URLSearchParams(items.map((item) => ["item", item]));
   const answer = await fetch(`api/cards?${query}`, { signal: AbortSignal.timeout(pause) });
-  if (!answer.ok) return; // A node of 0.8.0 has no such route.
+  if (!answer.ok) return; // The next refresh asks again.
 
   /** @type {{ has_catalogues?: boolean, cards: (Entry & { item: string })[] }} */
   const { has_catalogues: hasCatalogues, cards } = await answer.json();

@@ -1,16 +1,16 @@
 // A practice wallet and test money. They exist only where the node has a faucet and the network file, which
 // the page trusts over the node, does not name Solana's mainnet.
-import { canTransact, connected, onAccount, onState, setAccount, state } from "./account.js";
+import { connected, onAccount, onState, setAccount, state } from "./account.js";
 import { requestedMint } from "./checkout.js";
 import { choose, chosen } from "./connect.js";
 import { button } from "./controls.js";
 import { at, make } from "./dom.js";
-import { client, mintNamed, money, node, storageKey } from "./network.js";
+import { client, node, storageKey } from "./network.js";
 import { attempt, report } from "./notice.js";
-import { createKeypairSigner, decodeHex, encodeHex, formatRequestLink, parseAmount } from "./paradox.js";
+import { createKeypairSigner, decodeHex, encodeHex, formatRequestLink } from "./paradox.js";
 import { newReference } from "./request.js";
 import { newShop, sale } from "./shop.js";
-import { move, readVault, refreshVault } from "./vault.js";
+import { refreshVault } from "./vault.js";
 
 /** The genesis hash of Solana's mainnet. */
 const mainnet = "5eykt4UsFv8P8NJdTREpY1vzqKqZKvdpKuc147dw2N9d";
@@ -60,24 +60,6 @@ async function askFaucet(wish) {
 const preferred = (mints) => mints.find(({ mint }) => mint === requestedMint()) ?? mints[0];
 
 /**
- * Deposits one token of a gift that has gone to the wallet, as all gifts of a faucet up to 0.9.0 do.
- * @param {Record<string, string>} given
- * @returns {Promise<boolean>} whether the wallet had any.
- */
-async function depositGift(given) {
-  if (!canTransact()) throw new Error("The test money is in your wallet, which cannot sign its deposit here.");
-  const { mints } = await readVault();
-  const held = preferred(mints.filter(({ symbol, tokens }) => symbol in given && tokens > 0n));
-  if (held === undefined) return false;
-
-  const gift = parseAmount(given[held.symbol], mintNamed(held.mint));
-  const amount = gift < held.tokens ? gift : held.tokens;
-  report(`You got ${money(amount, held.mint)} of test money.`);
-  await move("deposit", { mint: held.mint, amount });
-  return true;
-}
-
-/**
  * Gets a gift, with one of its tokens in the balance. A press after an interruption continues with the same gift.
  * @param {Record<string, string>} offered
  */
@@ -87,14 +69,12 @@ async function getTestMoney(offered) {
   const deposit = preferred(client.network.mints.filter(({ symbol }) => symbol in offered))?.symbol;
   report("Asking for test money…");
   const { tokens, deposited } = await askFaucet({ wallet: address, request: kept(key), deposit });
-
-  if (deposited) {
-    report(`You got ${tokens[deposited]} ${deposited} of test money. It counts as soon as Solana has finalised it.`);
-    refreshVault();
-  }
-  const isDeposited = deposited || (await depositGift(tokens));
   localStorage.removeItem(key);
-  if (!isDeposited) throw new Error("The faucet has answered, but your wallet has no test tokens to deposit.");
+  refreshVault();
+
+  // The faucet may have completed a gift that a command had begun without a deposit.
+  if (!deposited) throw new Error("The faucet has deposited nothing. If your wallet has test tokens, use Deposit.");
+  report(`You got ${tokens[deposited]} ${deposited} of test money. It counts as soon as Solana has finalised it.`);
 }
 
 /** @returns {Promise<{ tokens: Record<string, string> } | { why: string }>} the faucet's gifts, or why there are none. */

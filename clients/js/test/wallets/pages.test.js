@@ -75,14 +75,6 @@ test('test money whose answer was lost is deposited once', bounded, async (t) =>
   assert.deepEqual(signed, []);
 });
 
-test('the wallet deposits the gift of a faucet that ignores the wish for a deposit, as 0.9.0 does', bounded, async (t) => {
-  const { page, signed } = await open(t, 'Brave', signerOf(3));
-  await sees(page, '.practice');
-  await page.route('**/api/faucet', (route) => route.continue({ postData: { ...route.request().postDataJSON(), deposit: undefined } }));
-  await getTestMoney(page);
-  assert.deepEqual(signed, ['legacy', 'legacy']);
-});
-
 test('a joined node says why it has no practice wallet, and a hardware key signs in to it', bounded, async (t) => {
   const signer = signerOf(4);
   const command = `paradox run --init --home joined --network demo/network.json --admin-operators ${signer.address}`;
