@@ -1,7 +1,7 @@
 // The cups' cards, from which `paradox catalogue build` makes the studio's catalogue. The server
 // writes their terms, so that they name the fee which it takes.
 import { spawnSync } from 'node:child_process';
-import { cpSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join, parse, resolve, sep } from 'node:path';
 
 import { networkFile } from './settings.js';
@@ -18,7 +18,7 @@ import { networkFile } from './settings.js';
  * @property {string} file its JSON file, or else its picture
  * @property {Card} card with the game's terms
  *
- * @typedef {{ sources: Source[], keys?: Set<string> }} Cards Only the command knows all keys.
+ * @typedef {{ sources: Source[], keys: Set<string> }} Cards
  */
 
 // The command prints up to 10,000 cards.
@@ -42,7 +42,7 @@ export function writeCards(folder, copy, terms) {
   rmSync(draft, { recursive: true, force: true });
   cpSync(folder, draft, { recursive: true, dereference: true });
 
-  const cards = build({ folder, draft, cache }, terms) ?? readWithoutCommand(folder, terms);
+  const cards = build({ folder, draft, cache }, terms);
   for (const { file, card } of cards.sources) {
     const { dir, name, ext } = parse(file);
     const json = ext.toLowerCase() === '.json' ? file : join(dir, `${name}.json`);
@@ -55,11 +55,11 @@ export function writeCards(folder, copy, terms) {
 }
 
 /**
- * Returns what `paradox catalogue build` reads in the draft, or logs why it cannot with the paths of
- * the studio's own folder. The command's output stays only as a cache of converted pictures.
+ * Returns what `paradox catalogue build` reads in the draft. An error has the paths of the
+ * studio's own folder. The command's output stays only as a cache of converted pictures.
  * @param {{ folder: string, draft: string, cache: string }} paths
  * @param {string} terms
- * @returns {Cards | undefined}
+ * @returns {Cards}
  */
 function build({ folder, draft, cache }, terms) {
   const signing = ['--domain=game.example', '--key=studio.json', `--network=${networkFile}`];
@@ -67,65 +67,15 @@ function build({ folder, draft, cache }, terms) {
   const args = ['catalogue', 'build', draft, ...signing, ...flags];
   const result = spawnSync('paradox', args, { encoding: 'utf8', maxBuffer: maxOutputBytes });
 
+  if (result.error) {
+    throw new Error(`Reading the cards needs paradox on the PATH: ${result.error.message}`);
+  }
   if (result.status !== 0) {
-    const reason = result.error?.message ?? result.stderr.replaceAll(draft, folder).trim();
-    console.error(`paradox catalogue build has not read the cards: ${reason}`);
-    return undefined;
+    const reason = result.stderr.replaceAll(draft, folder).trim();
+    throw new Error(`paradox catalogue build has not read the cards: ${reason}`);
   }
 
   /** @type {Source[]} */
   const sources = JSON.parse(result.stdout).sources;
   return { sources, keys: new Set(sources.map(({ key }) => key)) };
-}
-
-/**
- * Keeps a server running on a host without the command. It understands only a plain folder.
- * @param {string} folder
- * @param {string} terms
- * @returns {Cards}
- */
-function readWithoutCommand(folder, terms) {
-  const sources = readCards(folder).map(([key, card]) => ({
-    key,
-    file: `${key}.json`,
-    card: { ...card, terms: [terms, card.terms].filter(Boolean).join(' ') || undefined },
-  }));
-  return { sources };
-}
-
-/**
- * Returns the cards of a folder, each with its file's name. A picture without a card gets one.
- * @param {string} folder
- */
-export function readCards(folder) {
-  /** @type {Map<string, Card>} */
-  const cards = new Map();
-  const files = readdirSync(folder).filter((file) => !file.startsWith('.'));
-
-  for (const file of files.filter((name) => name.endsWith('.json'))) {
-    try {
-      const text = new TextDecoder().decode(readFileSync(join(folder, file)));
-      cards.set(parse(file).name, { ...JSON.parse(text) });
-    } catch (error) {
-      throw new Error(`${join(folder, file)} is not a card: ${error}`);
-    }
-  }
-
-  const described = new Set(
-    [...cards].flatMap(([name, { image }]) => [name, parse(`${image}`).name]).map(fold),
-  );
-  for (const image of files.filter((file) => /\.(png|jpe?g|gif|webp)$/i.test(file))) {
-    const { name } = parse(image);
-    if (!described.has(fold(name))) cards.set(name, { name: name.replace(/-$/, '') });
-  }
-
-  return [...cards].filter(([name]) => fold(name) !== 'collection'); // That is the studio's own.
-}
-
-/**
- * Returns a file's name as `catalogue build` compares it.
- * @param {string} name
- */
-function fold(name) {
-  return name.replaceAll('%20', ' ').normalize().toLowerCase();
 }

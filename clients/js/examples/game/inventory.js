@@ -109,12 +109,11 @@ export async function checkItemLimit(lines) {
   await countIssued(lines);
   if (missingItems(lines).length === 0) return;
 
-  // The node also counts what was issued elsewhere. One up to release 0.9.0 reports no number.
+  // The node also counts what was issued elsewhere. It omits a count of zero.
   const { issued = 0 } = await readNodes(nodes, `wallets/${studio.address}?limit=1`);
   const owed = state.debts.filter((debt) => debt.item).length;
   const limit = Number(client.file.params.max_items);
-  const byOwnRecords = stockSize([]) + state.cups;
-  const left = Math.max(0, limit - Math.max(issued + owed, byOwnRecords));
+  const left = Math.max(0, limit - issued - owed);
 
   const needed = missingItems(lines).length;
   if (needed > left) {

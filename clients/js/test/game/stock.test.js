@@ -1,12 +1,12 @@
 // A studio fills the game's shelf from its cards and its stock file.
 import assert from 'node:assert/strict';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 
 import { writeCards } from '../../examples/game/cards.js';
 import { readNodes } from '../../examples/game/page/nodes.js';
-import { deadline, launch } from '../network.js';
+import { binary, deadline } from '../network.js';
 import { botOf, openGame, playMatch } from './bots.js';
 import { folderOf, logs, picture, seesShelf, shelfOf, writeStock } from './shelves.js';
 import { until } from './stage.js';
@@ -152,21 +152,14 @@ test('a bad card ends the start with its name, and no stack trace', bounded, asy
   assert.doesNotMatch(message, /^\s+at /m);
 });
 
-test('a bad card leaves the last copy of the cards', (t) => {
-  t.mock.method(console, 'error', () => {});
+test('cards that cannot be read leave the last copy, and the error says why', (t) => {
   const data = folderOf(t, { 'pictures/sword-.json': '{', 'cards/sword-.json': '{"name":"Sword"}' });
+  const { PATH } = process.env;
+  t.after(() => { process.env.PATH = PATH; });
 
-  assert.throws(() => writeCards(join(data, 'pictures'), join(data, 'cards'), ''), /is not a card/);
-  assert.deepEqual(cardOf({ data }, 'sword-.json'), { name: 'Sword' });
-});
-
-test('a server without the command still writes its cards and fills its shelf', bounded, async (t) => {
-  const game = await open(t, { 'sword-.json': '{"name":"Sword","price":"4"}' });
-  const env = { ...game.env, PATH: '', PORT: '0', SHELF: '1', GAME_FEE_BPS: '700', NETWORK: 'testnet/network.json', NODES: game.config.nodes[0] };
-
-  await game.withoutServer(async () => {
-    const server = await launch(process.execPath, 'http://', { cwd: game.data, env }, '../game/server.js');
-    await seesShelf(game, ['sword-1 4']).finally(server.stop);
-    assert.match(cardOf(game, 'sword-.json').terms, /7% of the price/);
-  });
+  for (const [path, want] of [[dirname(binary), /has not read the cards/], [data, /needs paradox on the PATH/]]) {
+    process.env.PATH = path;
+    assert.throws(() => writeCards(join(data, 'pictures'), join(data, 'cards'), ''), want);
+    assert.deepEqual(cardOf({ data }, 'sword-.json'), { name: 'Sword' });
+  }
 });

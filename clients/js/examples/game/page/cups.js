@@ -117,10 +117,7 @@ export function describeCup(item, details, answer = cards.poll(item)) {
  * does not name it.
  * @param {ItemCard} answer
  */
-export function termsOf({ card, changed, terms_changed: termsChanged, appearance_changed: rest }) {
-  // A node up to release 0.9.0 reports only `changed`.
-  const cardChanged = termsChanged ? rest : changed;
-
+export function termsOf({ card, terms_changed: termsChanged, appearance_changed: cardChanged }) {
   /** @param {number} time in Unix seconds */
   const day = (time) => new Date(time * 1000).toLocaleDateString();
   const lines = [

@@ -9,8 +9,7 @@
  *   { to?: string, created: number, expires: number }} intent
  *
  * @typedef {object} ItemCard What a node's catalogues say about an item.
- * @property {number} [changed] when its card has changed, if that was recently
- * @property {number} [terms_changed] the same for its terms alone
+ * @property {number} [terms_changed] when its terms have changed, if that was recently
  * @property {number} [appearance_changed] the same for the rest of the card
  * @property {{ name: string, domain?: string, terms?: string, picture?: string }} [card]
  */
@@ -93,7 +92,7 @@ export async function readCards(nodes, items) {
   for (let k = 0; k < items.length; k += cardsPerRequest) {
     const group = items.slice(k, k + cardsPerRequest).map((item) => ['item', item]);
     const answer = await readNodes(nodes, `cards?${new URLSearchParams(group)}`);
-    cards.push(...group.map((_, n) => answer?.cards[n] ?? {}));
+    cards.push(...answer.cards);
   }
   return cards;
 }
