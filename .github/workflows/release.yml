@@ -66,7 +66,7 @@ jobs:
           if [[ $VERSION == *-* ]]; then flags+=(--prerelease); fi
           gh release create "$GITHUB_REF_NAME" dist/release/* dist/image.digest "${flags[@]}" \
             --notes "Image: ghcr.io/${GITHUB_REPOSITORY,,}:$VERSION@$(cat dist/image.digest), built with $(go env GOVERSION).
-          Before you upgrade, read $GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs/upgrade.md."
+          Before you upgrade, read $GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/CHANGELOG.md."
 
   clients:
     needs: publish
