@@ -4745,24 +4745,15 @@ function requestOf(call, amount) {
   new DataView(data.buffer).setBigUint64(data.length - 8, amount, true);
   return data;
 }
-var requestAndCancel = (deposit) => [
-  requestOf(deposit, 1n),
-  Uint8Array.of(tags.cancel, ...deposit.data.subarray(1, 5))
-];
-function append(transaction, tag, dataOf) {
-  const { instructions, span: [begin, end] } = parseTransaction(transaction);
-  const call = instructions.find((i) => i.program !== computeBudget && i.data[0] === tag);
-  const [program, ...accounts] = call.places;
-  const added = dataOf(call).map((data) => Uint8Array.of(program, 4, ...accounts.slice(0, 4), data.length, ...data));
-  const completed = concatBytes(transaction.subarray(0, end), ...added, transaction.subarray(end));
-  completed[begin] = instructions.length + added.length;
-  return completed;
-}
-function addOwnerCheck(transaction) {
-  return append(transaction, tags.deposit, requestAndCancel);
-}
 function addRenewal(transaction, amount) {
-  return append(transaction, tags.withdraw, (call) => [requestOf(call, amount)]);
+  const { instructions, span: [begin, end] } = parseTransaction(transaction);
+  const call = instructions.find((i) => i.program !== computeBudget && i.data[0] === tags.withdraw);
+  const [program, ...accounts] = call.places;
+  const data = requestOf(call, amount);
+  const request = Uint8Array.of(program, 4, ...accounts.slice(0, 4), data.length, ...data);
+  const completed = concatBytes(transaction.subarray(0, end), request, transaction.subarray(end));
+  completed[begin] = instructions.length + 1;
+  return completed;
 }
 function vaultTransactionFault(file, transaction, expected, signed = false) {
   let parsed2;
@@ -4783,7 +4774,7 @@ function vaultTransactionFault(file, transaction, expected, signed = false) {
   const harmless = (i) => signed ? i.program === computeBudget || i.program === assertions : sets(setUnitLimit, 4)(i) || cap !== void 0 && sets(setUnitPrice, 8)(i);
   const others = parsed2.instructions.filter((i) => !harmless(i));
   const renewal = expected.renew === void 0 ? void 0 : others.pop();
-  const at = others.map((i) => i.program).lastIndexOf(file.programId) - (expected.checkedByRequest ? 2 : 0);
+  const at = others.map((i) => i.program).lastIndexOf(file.programId);
   const call = others[at];
   if (call === void 0) {
     return "it does not call the vault program";
@@ -4814,11 +4805,8 @@ function vaultTransactionFault(file, transaction, expected, signed = false) {
 }
 var matches = (list2, pattern) => list2.length === pattern.length && pattern.every((fits2, k) => fits2(list2[k]));
 var instruction = (program, data, ...accounts) => (i) => i.program === program && compareBytes(i.data, Uint8Array.from(data)) === 0 && accounts.every((a, k) => a !== void 0 && i.accounts[k] === a);
-function surroundings(call, { move, wallet: wallet2, item, checkedByRequest, feePayer }, own) {
+function surroundings(call, { move, wallet: wallet2, item, feePayer }, own) {
   const nothing = [[], []];
-  if (checkedByRequest) {
-    return [[[], requestAndCancel(call).map((data) => instruction(call.program, data, wallet2, ...call.accounts.slice(1, 4)))]];
-  }
   if (feePayer !== void 0 && move === "open") {
     return [[[], [instruction(memoProgram, utf8Bytes(openingMemo), wallet2)]]];
   }
@@ -4898,8 +4886,6 @@ var Committees = class {
   settings;
   /** The longest verified chain. It only grows. */
   changes = [];
-  /** By node, the committee that a node of an earlier release names without a proof. */
-  claims = /* @__PURE__ */ new Map();
   /** Set for good once a node's chain contradicts `changes`, because either may be the true one. */
   fork;
   verifier;
@@ -4926,12 +4912,6 @@ var Committees = class {
     const { file, least } = this.settings;
     let epochs;
     try {
-      if (!a.has("epochs")) {
-        const members = a.objects("members").map((m) => ({ key: m.key("key"), weight: m.number("weight") }));
-        this.claims.set(a.node, { epoch: a.number("epoch"), members });
-        return;
-      }
-      this.claims.delete(a.node);
       epochs = parseEpochs(a.raw("epochs"));
       this.verifier(epochs);
       checkLeast(file, epochs, least);
@@ -4979,15 +4959,7 @@ var Committees = class {
   }
   /** Takes in a verified confirmation, and reports whether its committee may still confirm. */
   admitConfirmation(epochs, height) {
-    if (this.admit(epochs, height) !== void 0) {
-      return false;
-    }
-    try {
-      this.claims.forEach((claim) => checkLeast(this.settings.file, epochs, claim));
-      return true;
-    } catch {
-      return false;
-    }
+    return this.admit(epochs, height) === void 0;
   }
   /** Returns the header that ended the epoch of a proof, if one has. It throws for a height after that one. */
   admit(epochs, height) {
@@ -7555,10 +7527,6 @@ var Turns = class {
   failed;
   guard;
   wishes = new Lock();
-  /** @deprecated Clients do not wait for each other's nonces. */
-  nonces = new Lock();
-  /** @deprecated Use `isUsedSince`. */
-  windows = /* @__PURE__ */ new Map();
   refunds = new Lock();
   charges = new Lock();
   offers = new Lock();
@@ -7595,7 +7563,7 @@ var Turns = class {
 };
 function turnsOf(store, network) {
   const global = globalThis;
-  const registry = global[/* @__PURE__ */ Symbol.for("paradox.turns.2")] ??= { turns: /* @__PURE__ */ new WeakMap(), failed: new Recent() };
+  const registry = global[/* @__PURE__ */ Symbol.for("paradox.turns.3")] ??= { turns: /* @__PURE__ */ new WeakMap(), failed: new Recent() };
   const { within, name, guard = unguarded } = store[place] ?? { within: store, name: "", guard: void 0 };
   const key = `${network.hash} ${name}`;
   const byName = registry.turns.get(within) ?? /* @__PURE__ */ new Map();
@@ -8412,7 +8380,7 @@ var Bids = class {
     await this.keep("lot", lot, frame);
     return lot;
   }
-  /** Returns the nonce of a lot or a bid. The clients up to 0.7.0 refuse one above the reach, so upkeep comes before that. */
+  /** Returns the nonce of a lot or a bid. Upkeep comes first if it would lie above the reach. */
   async ownNonce(from, signer, count, reserved, q) {
     const pick = (nonces) => pickNonce(nonces, reach, count, reserved);
     const hasRoom = (nonces) => {
@@ -8806,8 +8774,7 @@ var Owner = class {
   async changes(key) {
     const { listed, ids } = await this.parts.nodes.ask({ path: `/api/wallets/${this.signer.address}?limit=1`, signal: this.signal }, (a) => ({
       listed: a.objects("sessions").map(readSession),
-      ids: a.has("pending_sessions") ? [...a.objects("pending_sessions").filter((s) => s.key("key") === key).map((s) => s.text("id")), ...a.has("pending_revokes") ? a.texts("pending_revokes") : []] : a.texts("pending")
-      // a node before version 0.6.0
+      ids: [...a.objects("pending_sessions").filter((s) => s.key("key") === key).map((s) => s.text("id")), ...a.texts("pending_revokes")]
     }));
     const found = { session: [], revoke: [] };
     let unreadable3;
@@ -9049,7 +9016,7 @@ async function sendPatiently(settings, send, signal) {
 }
 var wishName = (reference) => reference && encodeHex(idDigest(textId(new TextEncoder().encode(reference)))).slice(0, 12);
 var states = ["pending", "accepted", "settled", "dropped"];
-var ofOneNode = ["rate_limited", "pool_full", "bad_encoding"];
+var ofOneNode = ["rate_limited", "pool_full"];
 var decidedHere = ["wrong_network", "unknown_mint", "too_long_lived", "bad_amount", "bad_fee", "bad_signature"];
 function readListed2(result, id) {
   try {
@@ -11117,20 +11084,13 @@ var Vault = class {
   async next(expected, signal) {
     const { move, item } = expected;
     const made = await this.draft(expected, signal);
-    if (move === "request" && await this.stands(made, signal)) {
+    if (move === "request" && made.requested === (made.amount ?? 1n)) {
       return void 0;
     }
     if (move === "request" && !item) {
       return this.replacing(made, expected, signal);
     }
     return move === "withdraw" && !item && await this.isReceiveOnly(made, signal) ? renewing(made, standing) : made;
-  }
-  /** Reports whether the request of a draft stands already. */
-  async stands({ wallet: wallet2, mint, item, amount = 1n, requested, settled = [] }, signal) {
-    if (requested !== void 0 || item || !settled.includes(amount)) {
-      return requested === amount;
-    }
-    return (await fetchVaultWallet(this.nodes, wallet2, signal)).mints.find((m) => m.mint === mint)?.withdrawal?.amount === amount;
   }
   /** Returns the draft that replaces an earlier request. It withdraws what that one protects, unless less is requested now. */
   async replacing(made, expected, signal) {
@@ -11145,7 +11105,7 @@ var Vault = class {
     }
     for (let waited = 0; ; waited += heldUpPause) {
       const earlier = (await fetchVaultWallet(this.nodes, wallet2, signal)).mints.find((m) => m.mint === mint)?.withdrawal;
-      if (!earlier?.amount || !(earlier.acknowledged ?? (requested === void 0 && earlier.ready)) || earlier.amount >= amount) {
+      if (!earlier?.amount || !earlier.acknowledged || earlier.amount >= amount) {
         return waited === 0 ? made : this.draft(expected, signal);
       }
       if (earlier.ready || waited >= patience3) {
@@ -11161,7 +11121,7 @@ var Vault = class {
       return requested === standing;
     }
     const shows = (a) => a.objects("mints").some((m) => m.text("mint") === mint && readEntry(m)?.receiveOnly);
-    return requested === void 0 || (await this.nodes.askAll({ path: `/api/vault/wallets/${wallet2}`, signal }, shows)).some((t) => t.answer);
+    return (await this.nodes.askAll({ path: `/api/vault/wallets/${wallet2}`, signal }, shows)).some((t) => t.answer);
   }
   expected(move, wish) {
     checkWish(this.settings, wish, ["feePayer", "maxPriorityFee"]);
@@ -11208,45 +11168,19 @@ var Vault = class {
     const body = bodyOf({ move, wallet: wallet2, mint, ...item && { item }, ...owner !== void 0 && { owner }, ...amount !== void 0 && { amount: `${amount}` } });
     const query = `max_priority_fee=${maxPriorityFee}${this.expired > 0 ? `&expired=${this.expired}` : ""}${wrap && mint === wrappedSol ? "&wrap=true" : ""}`;
     const path2 = `/api/vault/drafts?extended=true&${query}${feePayer === void 0 ? "" : `&fee_payer=${feePayer}`}`;
-    let plain;
-    const asked = this.nodes.ask({ path: path2, body, contentType: json, signal }, async (a) => {
+    const made = await this.nodes.ask({ path: path2, body, contentType: json, signal }, async (a) => {
       const opens = move === "open" || move === "deposit" && a.text("move") === "open";
       const next = item ? expected : opens ? { ...expected, move: "open", amount: void 0 } : { ...expected, entry: a.number("entry") };
       const transaction = asBytes(a.text("transaction"));
-      const fault = vaultTransactionFault(this.settings.file, transaction, next);
-      if (fault !== void 0 && vaultTransactionFault(this.settings.file, transaction, { ...next, feePayer: void 0 }) === void 0) {
-        throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node: a.node, path: path2, detail: "the node is too old for a fee payer" });
-      }
+      const fault = vaultTransactionFault(this.settings.file, transaction, { ...next, extended: true });
       if (fault !== void 0) {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `a transaction for ${move}`, detail: fault });
       }
-      const requested = a.has("requested") ? a.amount("requested") : void 0;
-      const valid = a.has("last_valid_height") ? a.number("last_valid_height") : void 0;
-      const made2 = { ...next, extended: true, transaction, cost: a.amount("cost"), node: a.node, valid, requested };
-      if (vaultTransactionFault(this.settings.file, transaction, made2) !== void 0) {
-        plain ??= made2;
-        const detail = "the node is too old to build a safe deposit while a withdrawal may be requested; take or cancel that first";
-        throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node: a.node, path: path2, detail });
-      }
-      return made2;
-    });
-    const made = await asked.catch(async (error) => {
-      const unbuilt = isParadoxError(error, PARADOX_ERROR__CLIENT__MALFORMED_ANSWER) || isParadoxError(error, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED);
-      const completed = plain !== void 0 && unbuilt ? await this.complete(plain, signal) : void 0;
-      if (completed === void 0) {
-        throw error;
-      }
-      return completed;
+      const requested = move === "request" || move === "withdraw" ? a.amount("requested") : void 0;
+      const valid = a.number("last_valid_height");
+      return { ...next, extended: true, transaction, cost: a.amount("cost"), node: a.node, valid, requested };
     });
     return made.entry === void 0 ? made : { ...made, settled: await this.agreeOnEntry(made, signal) };
-  }
-  /** Adds the check of the owner to a plain deposit. It gives nothing unless the nodes show that no request would be ended by that. */
-  async complete(plain, signal) {
-    const told = await this.nodes.askAll({ path: `/api/vault/wallets/${plain.wallet}`, signal }, (a) => a.objects("mints").find((m) => m.text("mint") === plain.mint)?.has("withdrawal")).catch(() => []);
-    throwIfAborted2(signal);
-    const made = { ...plain, checkedByRequest: true, transaction: addOwnerCheck(plain.transaction) };
-    const safe = told.length > 0 && told.every((t) => t.answer === false) && vaultTransactionFault(this.settings.file, made.transaction, made) === void 0;
-    return safe ? made : void 0;
   }
   /**
    * Has every node that answers name the wallet's entry: a deposit into the entry of another wallet is lost. The program checks the owner
@@ -11317,11 +11251,11 @@ var Vault = class {
       const asked = clock.now();
       await wish.onDraft?.({ ...costOf(made), ...again && { again } });
       const signed = await this.sign(wish.signer, made, signal);
-      if (valid === void 0 || clock.now() - asked < promptly || again && feePayer === void 0) {
+      if (clock.now() - asked < promptly || again && feePayer === void 0) {
         return [made, signed];
       }
       const fresh = await next().catch(() => throwIfAborted2(signal));
-      if (fresh?.valid === void 0 || fresh.valid - valid < staleAfter) {
+      if (fresh === void 0 || fresh.valid - valid < staleAfter) {
         return [made, signed];
       }
       if (again) {
@@ -11595,7 +11529,7 @@ var Survey = class _Survey {
     const question = { path: "/api/intents", body: encodeIntentList(signatures), signal, accept: refusalStatuses };
     const told = await nodes.askAll(question, (a) => a.objects("results").filter((r) => ends.includes(r.raw("code") ?? r.raw("state"))).length === signatures.length);
     const sure = told.filter(({ answer }) => answer).map(({ node }) => node);
-    const isUnanimous = sure.length === told.length && doubted.every(({ node, missing }) => missing && sure.includes(node));
+    const isUnanimous = sure.length === told.length && doubted.every(({ node }) => sure.includes(node));
     return isUnanimous || sure.length >= Math.max(outvoting, told.length - 1);
   }
   isLate(stage) {
@@ -12285,14 +12219,6 @@ var Wishes = class {
     const mayHaveTwin = intent !== void 0 && why.code !== "cancelled";
     const twin = mayHaveTwin ? await twinOf(this.inquiry(signal), [intent]).catch(() => void 0) : void 0;
     return twin === void 0 ? error : withTwin(error, twin);
-  }
-  /** @deprecated Use `observe`. */
-  noteWait = (status) => this.observe(status, true);
-  /** @deprecated Use `observe`, which takes a verified status. */
-  async conclude(id, state, counts = () => true) {
-    if (["settled", "dropped"].includes(state) && (await this.settings.store.active([id])).some((r) => hasAttempt(r, id) && counts(r))) {
-      await this.observe(await this.inquiry(void 0).status(id));
-    }
   }
   /** Returns a stored attempt as a signed intent. */
   signedOf(attempt) {
