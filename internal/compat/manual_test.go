@@ -28,7 +28,7 @@ var (
 )
 
 // A manual has, by language, the code that the user pages and the examples of a tree show. A code span counts for
-// every language.
+// every language, and a name counts as shown if each of its words is. So the list errs towards too many names.
 type manual map[string]string
 
 func readManual(t *testing.T, tr tree) manual {
@@ -87,7 +87,9 @@ func (v vocabulary) covers(text string) bool {
 func (m manual) shownInJavaScript(facts []string) []string {
 	shown := vocabulary{}.add(m[javaScript])
 
-	return slices.DeleteFunc(facts, func(fact string) bool { return !shown.covers(factWords.ReplaceAllString(fact, " ")) })
+	return slices.DeleteFunc(facts, func(fact string) bool {
+		return strings.Contains(fact, "/internal ") || !shown.covers(factWords.ReplaceAllString(fact, " "))
+	})
 }
 
 // shownInPython leaves out the names under which a class is also found in the module that defines it.
