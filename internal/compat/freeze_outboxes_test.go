@@ -86,16 +86,12 @@ func (f *fixture) storeOutboxes(t *testing.T, release tree, net *process) {
 	list := []outbox{
 		{Name: "go", Language: goLanguage, Store: "outboxes/go"},
 		{Name: "js", Language: javaScript, Store: "outboxes/js"},
+		{Name: "python", Language: python, Store: "outboxes/python.db"},
+		{Name: "command"},
+		{Name: "js-postgres", Language: javaScript},
+		{Name: "python-postgres", Language: python},
 	}
-	if f.since(3) {
-		list = append(list, outbox{Name: "python", Language: python, Store: "outboxes/python.db"}, outbox{Name: "command"})
-	}
-
-	database := ""
-	if f.since(8) {
-		list = append(list, outbox{Name: "js-postgres", Language: javaScript}, outbox{Name: "python-postgres", Language: python})
-		database = newDatabase(t, release.path("clients", "python", "paradox", "postgres", "schema.sql"))
-	}
+	database := newDatabase(t, release.path("clients", "python", "paradox", "postgres", "schema.sql"))
 
 	// A node refuses a payment to a wallet without an entry.
 	stranger := f.field(t, release, "wallet new --key outboxes/stranger.json", "wallet")
@@ -112,7 +108,7 @@ func (f *fixture) storeOutboxes(t *testing.T, release tree, net *process) {
 
 		for _, result := range []outcome{paid, refused, uncertain} {
 			for _, reference := range []string{o.Name + "-" + string(result), ""} {
-				if reference == "" && (o.Store == "" || (o.Language == goLanguage && !f.since(3))) { // PostgreSQL takes no payment without a reference.
+				if reference == "" && o.Store == "" { // PostgreSQL takes no payment without a reference.
 					continue
 				}
 
@@ -128,9 +124,7 @@ func (f *fixture) storeOutboxes(t *testing.T, release tree, net *process) {
 	// From now on, a refused payment that is sent again would settle.
 	f.paradox(t, release, "wallet open "+stranger+" TUSD --yes"+wallet)
 
-	if database != "" {
-		f.write(t, dumpName, run(t, f.dir, "pg_dump", "--no-owner", "--inserts", database)+"\n")
-	}
+	f.write(t, dumpName, run(t, f.dir, "pg_dump", "--no-owner", "--inserts", database)+"\n")
 }
 
 // storePayment brings a payment to its outcome, and returns its id.
@@ -188,12 +182,7 @@ func (f *fixture) storeSales(t *testing.T, release tree, net *process) {
 	f.Sales = map[string]string{}
 	f.SellerHost = "seller.test"
 
-	languages := []string{javaScript}
-	if f.since(5) {
-		languages = append(languages, python)
-	}
-
-	for _, language := range languages {
+	for _, language := range []string{javaScript, python} {
 		must(t, os.MkdirAll(f.path("x402/"+language), 0o700))
 		net.await(t, "/api/wallets/"+f.newWallet(t, release, "x402/"+language), funded)
 

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -15,10 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/testnet"
 )
 
-var (
-	version = flag.String("freeze", "", "the version under which TestFreeze… write the names and the data of -release")
-	window  = flag.Bool("window", true, "freeze a network with a window, which x402 needs")
-)
+var version = flag.String("freeze", "", "the version under which to freeze the names and the data of -release")
 
 const (
 	// unit is the number of base units in one TUSD.
@@ -34,19 +31,11 @@ func TestFreezeData(t *testing.T) {
 		t.Fatal("got no -freeze, want the version that `make freeze` passes")
 	}
 
-	store(t, lastRelease(t), *version, *window).freeze(t, filepath.Join("testdata", *version))
+	store(t, lastRelease(t), *version, true).freeze(t, filepath.Join("testdata", *version))
 }
 
-// since reports whether the fixture's release is 0.minor.0 or later.
-func (f *fixture) since(minor int) bool {
-	var own int
-
-	_, err := fmt.Sscanf(f.Version, "0.%d", &own)
-
-	return err != nil || own >= minor
-}
-
-// store lets a release found a network, use it, stop it, and write every kind of file that users keep.
+// store lets a release found a network, use it, stop it, and write every kind of file that users keep. The stores of
+// x402 need a window.
 func store(t *testing.T, release tree, version string, hasWindow bool) *fixture {
 	f := &fixture{record: record{Version: version}, dir: t.TempDir()}
 
@@ -55,59 +44,25 @@ func store(t *testing.T, release tree, version string, hasWindow bool) *fixture 
 		flags += " --window 1s"
 	}
 
-	if version == "0.5.0" {
-		ports, err := testnet.FreePorts(t.Context(), 4)
-		must(t, err)
-
-		flags += fmt.Sprint(" --public 127.0.0.1 --pace quick --port ", ports[0])
-	}
-
 	net := startNetwork(t, release, f.dir, flags)
 	for _, name := range []string{"net/you/wallet", "payee", "unused"} {
 		net.await(t, "/api/wallets/"+f.newWallet(t, release, name), funded)
 	}
 
-	if version == "0.9.0" {
-		net.stop(t)
-		f.thin(t, release)
+	questions := slices.Concat(f.storePayments(t, release, net), f.storePayout(t, release),
+		f.storeRound(t, release, net), f.storeTrades(t, release))
+	f.storeDeployment(t, release, net)
 
-		net = startNetwork(t, release, f.dir, "--intents 0")
-	}
-
-	questions := f.storePayments(t, release, net)
-
-	if f.since(3) {
-		questions = append(questions, f.storePayout(t, release)...)
-	}
-
-	if f.since(4) {
-		questions = append(questions, f.storeRound(t, release, net)...)
-	}
-
-	if f.since(6) {
-		questions = append(questions, f.storeTrades(t, release)...)
-	}
-
-	if version == "0.7.0" {
-		questions = append(questions, f.storeMovedAsk(t, release, net)...)
-	}
-
-	if f.since(3) {
-		f.storeDeployment(t, release, net)
-	}
-
-	if hasWindow && f.since(4) {
+	if hasWindow {
 		f.storeSales(t, release, net)
 	}
 
 	f.storeOutboxes(t, release, net)
 	f.settleAll(t, release, net)
 
-	if f.since(10) {
-		f.paradox(t, release, "batch export --all --out exports"+wallet)
+	f.paradox(t, release, "batch export --all --out exports"+wallet)
 
-		questions = append(questions, "batch verify --from exports"+wallet)
-	}
+	questions = append(questions, "batch verify --from exports"+wallet)
 
 	f.Online = f.ask(t, release, questions...)
 	f.Time = time.Now().Unix()
@@ -117,25 +72,6 @@ func store(t *testing.T, release tree, version string, hasWindow bool) *fixture 
 	f.storeFiles(t, release)
 
 	return f
-}
-
-// thin lets the observer prune and thin its heights, with a build of the release that does not spare the last week.
-func (f *fixture) thin(t *testing.T, release tree) {
-	for _, setting := range []string{"history.heights 5", "history.thin true"} {
-		f.paradox(t, release, "config set "+setting+" --home net/nodes/observer1")
-	}
-
-	impatient := tree(os.Getenv("IMPATIENT"))
-	net := startNetwork(t, impatient, f.dir, "--intents 0")
-	for range 12 {
-		f.paradox(t, release, "intent pay 0.1 TUSD "+f.address(t, release, "payee")+" --yes --wait settled --key unused.json"+wallet)
-	}
-
-	net.until(t, "thinned heights", func() bool {
-		return strings.Contains(string(f.read(t, "net/logs/observer1.log")), "old heights are thinned")
-	})
-	net.stop(t)
-	f.paradox(t, release, "config unset history.heights --home net/nodes/observer1")
 }
 
 // storePayments settles a payment, and stores its proofs. Like the methods below, it returns command lines whose
@@ -150,9 +86,8 @@ func (f *fixture) storePayments(t *testing.T, release tree, net *process) []stri
 	f.write(t, "receipt.json", net.await(t, "/api/intents/"+id, settled))
 	f.paradox(t, release, "batch export --out batch.car "+batch+wallet)
 
-	if f.since(7) { // The home keeps the addresses of the peers.
-		f.paradox(t, release, "intent pay 2 TUSD shop --yes --wait settled --node peers"+wallet)
-	}
+	// The home keeps the addresses of the peers.
+	f.paradox(t, release, "intent pay 2 TUSD shop --yes --wait settled --node peers"+wallet)
 
 	return []string{
 		"intent show " + id + wallet, "intent list" + wallet, "history" + wallet, "history " + payee + wallet,
@@ -182,23 +117,18 @@ func (f *fixture) storeRound(t *testing.T, release tree, net *process) []string 
 		net.await(t, "/api/wallets/"+address, funded)
 	}
 
-	debts := "debtor,creditor,amount,invoice no\nAnna,Ben,20,MAR-1\nBen,Anna,6,MAR-2\n"
-	flags := " --mint TUSD"
+	const (
+		debts = "debtor,creditor,owed,invoice no\nAnna,Ben,20,MAR-1\nBen,Anna,6,MAR-2\nAnna,Ben,-2,CN-1\n"
+		read  = " --mapping mapping.txt --mint TUSD" + wallet
+		march = " debts.csv --round march --funds funds.csv" + read
+	)
 
-	if f.since(5) {
-		debts += "Anna,Ben,-2,CN-1\n"
-		flags = " --mapping mapping.txt --funds funds.csv" + flags
-
-		f.write(t, "mapping.txt", "--column amount=owed\n")
-		f.write(t, "funds.csv", "party,amount\nAnna,5\n")
-
-		debts = strings.Replace(debts, "amount", "owed", 1)
-	}
-
+	f.write(t, "mapping.txt", "--column amount=owed\n")
+	f.write(t, "funds.csv", "party,amount\nAnna,5\n")
 	f.write(t, "debts.csv", debts)
-	f.paradox(t, release, "clearing plan debts.csv --round march --out round"+flags+wallet)
+	f.paradox(t, release, "clearing plan --out round"+march)
 
-	questions := []string{"clearing status debts.csv --round march" + flags + wallet}
+	questions := []string{"clearing status" + march}
 
 	for _, name := range []string{"Anna", "Ben"} {
 		line := "payout round/" + name + ".csv --yes --key " + name + ".json" + wallet
@@ -207,13 +137,9 @@ func (f *fixture) storeRound(t *testing.T, release tree, net *process) []string 
 		questions = append(questions, line)
 	}
 
-	if f.since(6) {
-		f.write(t, "april.csv", debts+"Ben,Anna,3,APR-1\n")
+	f.write(t, "april.csv", debts+"Ben,Anna,3,APR-1\n")
 
-		questions = append(questions, "clearing plan april.csv --round april --out april --mapping mapping.txt --mint TUSD"+wallet)
-	}
-
-	return questions
+	return append(questions, "clearing plan april.csv --round april --out april"+read)
 }
 
 // storeTrades sells an item to a bidder and revokes a session. Each of the two leaves a cutoff in the nodes' homes.
@@ -232,40 +158,10 @@ func (f *fixture) storeTrades(t *testing.T, release tree) []string {
 	f.paradox(t, release, "session open "+session+" 5 TUSD --action pay"+now)
 	f.paradox(t, release, "session revoke "+session+now)
 
-	if f.since(9) {
-		f.write(t, "assets/cup-.json", `{"name": "Cup"}`)
-		f.paradox(t, release, "catalogue build assets --domain studio.example --out site"+wallet)
-	}
+	f.write(t, "assets/cup-.json", `{"name": "Cup"}`)
+	f.paradox(t, release, "catalogue build assets --domain studio.example --out site"+wallet)
 
 	return []string{"bid show" + bidder, "items " + f.address(t, release, "payee") + wallet}
-}
-
-// storeMovedAsk uses up the nonces behind an ask, so that its outbox moves it, and then sells it.
-func (f *fixture) storeMovedAsk(t *testing.T, release tree, net *process) []string {
-	const seller = " --yes --key mover.json" + wallet
-
-	net.await(t, "/api/wallets/"+f.newWallet(t, release, "mover"), funded)
-
-	sink := f.newWallet(t, release, "sink")
-	f.paradox(t, release, "intent issue sword --wait settled"+seller)
-	ask := f.field(t, release, "intent ask sword 1 TUSD"+seller, "id")
-
-	sheet := "address,amount,reference\n"
-	for n := range 1030 {
-		sheet += fmt.Sprintf("%s,0.001,tip-%d\n", sink, n)
-	}
-
-	f.write(t, "tips.csv", sheet)
-	f.paradox(t, release, "payout tips.csv --mint TUSD"+seller)
-
-	successor := regexp.MustCompile(`bafk\w+`).FindString(net.await(t, "/api/asks", "/sword"))
-	if successor == ask {
-		t.Fatalf("got the ask %s, want its successor", ask)
-	}
-
-	f.paradox(t, release, "intent buy "+successor+" --yes --wait settled --key sink.json"+wallet)
-
-	return []string{"intent show " + successor + wallet, "items " + sink + wallet}
 }
 
 // storeDeployment deploys a node to the practice server of Akash, and keeps the deploying home.
@@ -314,10 +210,8 @@ func (f *fixture) storeFiles(t *testing.T, release tree) {
 		"receipt verify receipt.json --network net/network.json",
 		"receipt verify batch.car --network net/network.json")
 
-	if f.since(10) {
-		f.write(t, "stock.csv", "\ufeffname;count;price\r\nsword-;100;0,5\r\ncrown;1;250\r\nmedal-;300;\r\n")
-		f.Stock = f.readStock(t, release)
-	}
+	f.write(t, "stock.csv", "\ufeffname;count;price\r\nsword-;100;0,5\r\ncrown;1;250\r\nmedal-;300;\r\n")
+	f.Stock = f.readStock(t, release)
 
 	f.paradox(t, release, "move out member2.move --seal passphrase --yes --home "+movedMember)
 
