@@ -121,7 +121,7 @@ type app struct {
 	now             func() time.Time
 	json            bool
 	quiet           bool           // print nothing for people beside answers and errors: --json
-	hidden          []string       // URLs of which errors only show the host: the rest can contain a provider's key
+	hidden          []string       // URLs of which errors and notes only show the host: the rest can contain a key
 	set             map[string]any // configuration flags on the command line, by config.Field.Key
 	sealWork        int            // scrypt work factor of the key files and backups that it seals; keys.SealWork outside tests
 

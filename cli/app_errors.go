@@ -99,12 +99,7 @@ func errorText(err error) string {
 
 // printError prints a message on standard error, as JSON if --json is set.
 func (a *app) printError(code int, text string) {
-	longestFirst := func(x, y string) int { return len(y) - len(x) } // One URL can begin with another.
-	for _, url := range slices.SortedFunc(slices.Values(a.hidden), longestFirst) {
-		text = strings.ReplaceAll(text, url, config.RedactURL(url))
-	}
-	text = withoutUsers(text)
-	text = pasted.Hide(a.args, text)
+	text = pasted.Hide(a.args, a.withoutSecrets(text))
 
 	if !a.json {
 		fmt.Fprintln(a.err, "paradox:", sanitize.Text(text))
@@ -114,9 +109,22 @@ func (a *app) printError(code int, text string) {
 	fmt.Fprintf(a.err, "%s\n", b)
 }
 
+// withoutSecrets removes from a message what the URLs of nodes and endpoints have besides their hosts.
+func (a *app) withoutSecrets(text string) string {
+	text = withoutUsers(text) // This comes first, because package http repeats a URL with its password masked.
+
+	longestFirst := func(x, y string) int { return len(y) - len(x) } // One URL can begin with another.
+	for _, url := range slices.SortedFunc(slices.Values(a.hidden), longestFirst) {
+		url = withoutUsers(url)
+		text = strings.ReplaceAll(text, url, config.RedactURL(url))
+	}
+
+	return text
+}
+
 // withoutUsers removes the user and password from each URL in a text.
 func withoutUsers(text string) string {
-	return regexp.MustCompile(`(https?://)[^\s/?#"]+@`).ReplaceAllString(text, "$1")
+	return regexp.MustCompile(`(://)[^\s/?#"]+@`).ReplaceAllString(text, "$1")
 }
 
 const notADuration = "%q is not a valid duration; write a number with its unit, such as 90s, 30m or 24h"

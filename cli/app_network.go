@@ -42,6 +42,8 @@ func (a *app) selectNetwork(ctx context.Context) error {
 		return nil // A command that needs the settings reports their fault.
 	}
 
+	a.hide(c.RemoteNode)
+
 	// A home that has joined by an address keeps its own copy of the file.
 	if _, missing := os.Stat(c.NetworkFile()); config.IsURL(c.Network) && (hasURL || missing != nil) {
 		a.fetch = sync.OnceValues(func() (setup.Source, error) { return a.fetchNetwork(ctx, c) })

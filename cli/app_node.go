@@ -79,16 +79,41 @@ func (q nodeAddress) connect(ctx context.Context, a *app) (*client.Client, error
 	return a.connectRemote(c.RemoteNode)
 }
 
-// connectRemote returns a client of a node whose address may contain a secret.
+// connectRemote returns a client of the node that a setting names.
 func (a *app) connectRemote(address string) (*client.Client, error) {
-	if config.RedactNetwork(address) != address {
+	return a.connectTo("remote_node", address)
+}
+
+// connectTo returns a client of a node whose address may contain a secret. source is the flag or the setting that
+// has the address.
+func (a *app) connectTo(source, address string) (*client.Client, error) {
+	node, err := client.New(address)
+	if err != nil {
+		a.hide(address)
+
+		return nil, badInput("%s: %w", source, err)
+	}
+
+	a.hide(node.Address())
+
+	return node, nil
+}
+
+// hide keeps all but the host of a URL out of errors and notes. It ignores any other text.
+func (a *app) hide(address string) {
+	if config.IsURL(address) {
 		a.hidden = append(a.hidden, strings.TrimRight(address, "/"))
 	}
-	remote, err := client.New(address)
-	if err != nil {
-		return nil, badInput("remote_node: %w", err)
+}
+
+// publicURL returns a node's URL if links may lead to it, and "" if it has a user, a path or a query, which may be
+// the key to the node.
+func publicURL(address string) string {
+	if config.RedactURL(address) != address {
+		return ""
 	}
-	return remote, nil
+
+	return strings.TrimRight(address, "/")
 }
 
 // servesNetwork reports whether a node of the network in a file answers. Another program, or a node
@@ -121,12 +146,7 @@ func (q nodeAddress) connectOwn(a *app) (*client.Client, error) {
 		address = ownAddress(c)
 	}
 
-	c, err := client.New(address)
-	if err != nil {
-		return nil, badInput("--node: %w", err)
-	}
-
-	return c, nil
+	return a.connectTo("--node", address)
 }
 
 // checkHome checks that a directory is a node's home: every home contains a network file.

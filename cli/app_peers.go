@@ -7,14 +7,12 @@ import (
 	"io"
 	"path/filepath"
 	"slices"
-	"strings"
 	"text/tabwriter"
 
 	"github.com/phantom-paradox/paradox/cli/internal/holder"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/peers"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/config"
 )
 
 const (
@@ -53,18 +51,20 @@ type ownedPeers struct{ *peers.Peers }
 func (p ownedPeers) CloseIdleConnections() { _ = p.Close() }
 
 // linkedNode returns the URL of the node that links lead to, or "" if there is none. A peer has no URL, and must not
-// choose a page on which others sign. So the home's remote node stands in, unless its URL has a secret.
+// choose a page on which others sign. So the home's remote node stands in.
 func (k *intentSubmitter) linkedNode() string {
 	if k.flags.Node != viaPeers {
-		return k.node.Address()
+		return publicURL(k.node.Address())
 	}
 
-	remote := k.config.RemoteNode
-	if !config.IsURL(remote) || config.RedactNetwork(remote) != remote {
-		return ""
-	}
+	return publicURL(k.config.RemoteNode)
+}
 
-	return strings.TrimRight(remote, "/")
+// linkTo makes a text of the answer a link to one of the node's pages.
+func (k *intentSubmitter) linkTo(text, path string) {
+	if node := publicURL(k.node.Address()); node != "" {
+		k.a.links.Add(text, node+path)
+	}
 }
 
 // askPeers prints a wallet's balances as a node reports them, without reading Solana.

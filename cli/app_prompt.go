@@ -214,6 +214,6 @@ func (r byteReader) Read(p []byte) (int, error) { return r.in.Read(p[:min(len(p)
 // note prints a message for people beside the answer. With --json it prints nothing.
 func (a *app) note(format string, args ...any) {
 	if !a.quiet {
-		fmt.Fprintf(a.err, format, args...)
+		fmt.Fprint(a.err, a.withoutSecrets(fmt.Sprintf(format, args...)))
 	}
 }

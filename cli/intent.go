@@ -495,10 +495,10 @@ func (k *intentSubmitter) setStatus(ctx context.Context, h *submitResult, s *cli
 	if why := s.Dropped; why != nil {
 		h.Code, h.Detail = why.Code, why.Detail
 	}
-	k.a.links.Add(h.ID.String(), k.node.Address()+"/intent/"+h.ID.String())
+	k.linkTo(h.ID.String(), "/intent/"+h.ID.String())
 	if s.Accepted != nil {
 		h.Height, h.Batch = s.Accepted.Height, s.Accepted.Batch
-		k.a.links.Add(h.Batch, fmt.Sprintf("%s/round/%d", k.node.Address(), h.Height))
+		k.linkTo(h.Batch, fmt.Sprintf("/round/%d", h.Height))
 	}
 	if s.Settled == nil {
 		return

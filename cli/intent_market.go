@@ -82,17 +82,15 @@ func remedyForStanding(next, standing client.PriceKind) string {
 	return " paradox intent reprice changes a price."
 }
 
-// walletPage returns the page that links lead to. Other people cannot open a local address, so a node that is reached
-// by one is asked for its public page.
+// walletPage returns the page that links lead to, or "". Other people cannot open a local address, so a node that is
+// reached by one is asked for its public page.
 func (k *intentSubmitter) walletPage(ctx context.Context) string {
-	node := k.linkedNode()
-	if node == "" {
-		return ""
+	own := k.linkedNode()
+	if own != "" {
+		own += "/wallet"
 	}
 
-	own := node + "/wallet"
-
-	address, err := url.Parse(own)
+	address, err := url.Parse(k.node.Address())
 	if err != nil || k.flags.Node == viaPeers {
 		return own
 	}

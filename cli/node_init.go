@@ -84,7 +84,7 @@ func (i initCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 		if err != nil {
 			return err
 		}
-		answer := initAnswer{Home: home, RemoteNode: config.RedactNetwork(source.Node)}
+		answer := initAnswer{Home: home, RemoteNode: shownSource(source.Node)}
 		return i.printInit(a, c, f, answer, needs, fetched)
 	})
 }
@@ -95,7 +95,7 @@ func followTestnet(a *app, c *config.Config, s setup.Source) error {
 		return err
 	}
 
-	address := config.RedactNetwork(s.Address)
+	address := shownSource(s.Address)
 	return a.print(map[string]string{"home": c.Home, "moved_to": address}, func(w io.Writer) {
 		fmt.Fprintf(w, "%s now reaches %s at %s. Restart its node if that runs.\n", c.Home, s.File.Name, address)
 	})

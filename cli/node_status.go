@@ -16,6 +16,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
@@ -50,10 +51,10 @@ func (s statusCmd) Run(ctx context.Context, a *app) error {
 
 	var differs error
 	if s.With != "" {
-		view.Agreement, differs = s.compare(ctx, c)
+		view.Agreement, differs = s.compare(ctx, a, c)
 	}
 
-	a.links.Add(c.Address(), c.Address())
+	a.links.Add(c.Address(), publicURL(c.Address()))
 	synced, problem := verdict(c.Address(), st, alone, healthChecks(ctx, c))
 	err = a.print(view, func(w io.Writer) {
 		fmt.Fprintf(w, "paradox %s on %s, %s\n", st.Version, st.Network, synced)
@@ -84,7 +85,7 @@ func (s statusCmd) Run(ctx context.Context, a *app) error {
 		printSuccessor(w, st.Successor)
 
 		fmt.Fprintf(w, "state digest  %s\n", st.StateDigest)
-		fmt.Fprintf(w, "status page   %s\n", c.Address())
+		fmt.Fprintf(w, "status page   %s\n", config.RedactURL(c.Address()))
 		if v := view.Agreement; v != nil {
 			fmt.Fprintf(w, "agrees with   %s on the state at height %d: %s\n", v.With, v.Height, v.Digest)
 		}
@@ -229,10 +230,10 @@ type stateComparison struct {
 // compare asks two nodes until both report the same state at the same height. A difference may be
 // temporary, since a node learns of a settlement before it has merged it; only a lasting one
 // counts.
-func (s statusCmd) compare(ctx context.Context, mine *client.Client) (*stateComparison, error) {
-	other, err := client.New(s.With)
+func (s statusCmd) compare(ctx context.Context, a *app, mine *client.Client) (*stateComparison, error) {
+	other, err := a.connectTo("--with", s.With)
 	if err != nil {
-		return nil, badInput("--with: %w", err)
+		return nil, err
 	}
 	defer other.Close()
 	ctx, cancel := context.WithTimeout(ctx, s.Wait+compareGrace)
@@ -253,7 +254,7 @@ func (s statusCmd) compare(ctx context.Context, mine *client.Client) (*stateComp
 			return nil, badInput("--with: %s is on %s, not on %s", other.Address(), y.Network, x.Network)
 		}
 		if x.Synced && y.Synced && x.Chain.Height == y.Chain.Height && x.StateDigest == y.StateDigest {
-			return &stateComparison{other.Address(), x.Chain.Height, x.StateDigest}, nil
+			return &stateComparison{config.RedactURL(other.Address()), x.Chain.Height, x.StateDigest}, nil
 		}
 
 		select {

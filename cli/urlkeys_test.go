@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -47,17 +50,66 @@ func TestNoMessageHasTheKeyOfAnAddress(t *testing.T) {
 	}
 }
 
-func TestALinkKeepsThePasswordThatOpensItsNode(t *testing.T) {
-	const want = "https://guest:word@node.invalid/paradox"
+func TestANodeIsNamedByItsHost(t *testing.T) {
+	s := newShell(t)
+	home := s.nodeHome(s.networkFile())
+	debts := filepath.Join(home, "debts.csv")
+	must(t, os.WriteFile(debts, fmt.Appendf(nil, "%s,%s,5", payeeOf(1), payeeOf(2)), 0o600))
 
-	node, err := client.New(want)
-	must(t, err)
+	gone := httptest.NewServer(nil)
+	gone.Close()
 
-	var k intentSubmitter
+	junk := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "junk") }))
+	defer junk.Close()
 
-	k.node = node
-	if got := k.linkedNode(); got != want {
-		t.Errorf("got %s, want %s", got, want)
+	empty := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "{}") }))
+	defer empty.Close()
+
+	commands := [][]string{
+		{"status", "--node"}, {"health", "--node"}, {"history", payeeOf(1).String(), "--node"},
+		{"clearing", "status", debts, "--node"}, {"clearing", "status", debts, "--network"},
+		{"status", "--wait=1ms", "--node", empty.URL, "--with"}, {"wallet", "fund", "--to", payeeOf(1).String()},
+	}
+	forms := []string{
+		"http://HOST/SECRET", "http://me:SECRET@HOST/SECRET", "http://HOST/r?key=SECRET&path=", "ftp://HOST/SECRET",
+	}
+
+	for _, server := range []*httptest.Server{gone, junk, empty} {
+		host := server.Listener.Addr().String()
+
+		for _, form := range forms {
+			for _, command := range commands {
+				args := append(slices.Clone(command), strings.Replace(form, "HOST", host, 1), "--home", home)
+
+				if _, out, errs := s.run(args...); strings.Contains(out+errs, "SECRET") {
+					t.Errorf("%v: got %s%s, want no key", args, out, errs)
+				}
+			}
+		}
+
+		_, _, errs := s.run("clearing", "status", debts, "--home", home, "--node", host+"/SECRET")
+		if server != empty && (strings.Contains(errs, "SECRET") || !strings.Contains(errs, host)) {
+			t.Errorf("got %s, want the host %s without the key", errs, host)
+		}
+	}
+}
+
+func TestLinksLeadOnlyToANodeWhoseURLHasNoKey(t *testing.T) {
+	for address, want := range map[string]string{
+		"https://node.invalid/":             "https://node.invalid",
+		"https://guest:word@node.invalid":   "",
+		"https://node.invalid/paradox":      "",
+		"https://node.invalid/?key=k&path=": "",
+	} {
+		node, err := client.New(address)
+		must(t, err)
+
+		k := &intentSubmitter{node: node}
+		page := k.walletPage(t.Context())
+
+		if got := k.linkedNode(); got != want || strings.TrimSuffix(page, "/wallet") != want {
+			t.Errorf("%s: got %q and the page %q, want both at %q", address, got, page, want)
+		}
 	}
 }
 

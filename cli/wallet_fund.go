@@ -40,6 +40,8 @@ func (w walletFundCmd) Run(ctx context.Context, a *app, c *config.Loaded) error 
 		w.Faucet = "http://" + w.Faucet
 	}
 
+	a.hide(w.Faucet)
+
 	if w.Faucet != "" && !isHTTP(w.Faucet) {
 		return badInput("%q is not the address of a faucet or a node, which looks like http://HOST:PORT", w.Faucet)
 	}

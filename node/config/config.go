@@ -23,7 +23,7 @@ type Config struct {
 	Hash string `koanf:"hash" help:"The hash that the network file must have." placeholder:"HASH"`
 
 	//nolint:lll // A tag cannot be wrapped.
-	RemoteNode string `koanf:"remote_node" kong:"-" redact:"network" help:"The node that commands for wallets and records ask while this home's own node is not running." placeholder:"URL"`
+	RemoteNode string `koanf:"remote_node" kong:"-" redact:"url" help:"The node that commands for wallets and records ask while this home's own node is not running." placeholder:"URL"`
 
 	PassphraseFile string `koanf:"passphrase_file" help:"File whose first line opens keys that are sealed with a passphrase; /dev/fd/3 for an open descriptor. Without it a terminal is asked." placeholder:"FILE"`
 

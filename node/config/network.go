@@ -74,11 +74,11 @@ func (c *Config) EndpointRisk(f *network.File) *Error {
 func (c *Config) checkSource() []error {
 	var errs []error
 	if IsURL(c.Network) && !isHTTP(c.Network) {
-		errs = append(errs, &Error{"network", RedactNetwork(c.Network), "is not an http or https address",
+		errs = append(errs, &Error{"network", RedactURL(c.Network), "is not an http or https address",
 			"Give the address of a node, or the address or path of the network file."})
 	}
 	if c.RemoteNode != "" && !isHTTP(c.RemoteNode) {
-		errs = append(errs, &Error{"remote_node", RedactNetwork(c.RemoteNode), "is not an http or https address",
+		errs = append(errs, &Error{"remote_node", RedactURL(c.RemoteNode), "is not an http or https address",
 			"Give the address of a node, such as https://node.example.org."})
 	}
 

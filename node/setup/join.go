@@ -93,7 +93,7 @@ func FetchSource(ctx context.Context, c *config.Config) (Source, error) {
 	for i, place := range places {
 		f, err := fetchFile(ctx, place)
 		if err != nil {
-			faults = append(faults, fmt.Errorf("fetching %s: %w", config.RedactNetwork(place.String()), err))
+			faults = append(faults, fmt.Errorf("fetching %s: %w", config.RedactURL(place.String()), err))
 			// The health page of a node that serves its file can have the status 503.
 			if errors.Is(err, ErrUnreachable) && (direct == len(places) || !errors.Is(err, errBusy)) {
 				break
