@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -166,14 +165,16 @@ func (n *payingNetwork) testOffCurve(t *testing.T) {
 	n.says(t, 2, refusal, "intent", "pay", "1", "TUSD", to, "--yes")
 	n.says(t, 2, refusal, "intent", "issue", "shield", "--to", to, "--yes")
 
-	var signed, warning bytes.Buffer
-	offline := n.command("intent", "pay", "1", "TUSD", to, "--yes", "--offline", "--nonce=9000")
-	offline.Stdout, offline.Stderr = &signed, &warning
-	if err := offline.Run(); err != nil || !strings.Contains(warning.String(), "No key can sign for "+to) {
-		t.Errorf("--offline: got %v, %s, want a warning", err, &warning)
+	n.says(t, 2, []string{"the cluster has not confirmed", "--allow-off-curve"},
+		"intent", "issue", "shield", "--to", to, "--yes", "--offline", "--nonce=9000")
+
+	signed, warning := n.outputs("intent", "pay", "1", "TUSD", to, "--yes", "--offline", "--nonce=9000")
+	if !strings.Contains(warning, "No key can sign for "+to) {
+		t.Errorf("--offline: got %s, want a warning", warning)
 	}
+
 	file := filepath.Join(n.dir, "signed.json")
-	n.good(os.WriteFile(file, signed.Bytes(), 0o600))
+	n.good(os.WriteFile(file, []byte(signed), 0o600))
 	n.says(t, 2, refusal, "intent", "send", file, "--yes")
 	n.must("intent", "issue", "shield", "--to", to, "--yes", "--allow-off-curve")
 }

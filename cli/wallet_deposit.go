@@ -175,12 +175,15 @@ func (o walletOpenCmd) Run(ctx context.Context, a *app) error {
 
 // open asks, and opens the entry.
 func (o walletOpenCmd) open(ctx context.Context, t *vaultClient, owner intent.Key, m intent.Mint) (uint32, error) {
-	if err := t.wallet.CheckOwner(ctx, owner); err != nil {
+	unfit := t.wallet.CheckNewOwner(ctx, owner, t.net.Mints, func(mint intent.Key) (bool, error) {
+		acc, err := t.wallet.Account(ctx, owner, mint)
+
+		return err == nil && acc.Open, err
+	})
+	if err := o.allow(unfit); err != nil {
 		return 0, err
 	}
-	if err := o.check(ctx, t, owner); err != nil {
-		return 0, err
-	}
+
 	cost, err := t.wallet.OpenCost(ctx)
 	if err != nil {
 		return 0, err

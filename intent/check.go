@@ -77,3 +77,6 @@ func (m MaxAge) of(k Kind) int64 {
 	}
 	return m.Default
 }
+
+// Gives reports whether the intent gives money or an item to To, without that wallet's signature.
+func (i *Intent) Gives() bool { return (i.Kind == Pay || i.Kind == Issue) && i.To != nil }

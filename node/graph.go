@@ -18,6 +18,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/explorer"
 	"github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/settle"
+	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/chain/watch"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/forwarded"
@@ -305,7 +306,8 @@ func openIntake(ctx context.Context, l links) (i intake, err error) {
 	}
 	i.admitter = admission.New(admission.Config{Network: l.cfg.File.Intents(), Verifier: i.verifier, Pool: i.pool, Outcomes: l.records, Ready: l.status.Ready,
 		Added: []notify.Notifier{l.unbundled, l.wake}, Metrics: l.metrics.Admission,
-		Clock: l.clock.Now, Witness: l.clock.Witness, Window: windowOf(l.cfg.File, l.status)})
+		Clock: l.clock.Now, Witness: l.clock.Witness, Window: windowOf(l.cfg.File, l.status),
+		OfVault: wallet.OwnAddresses(l.cfg.File)})
 
 	disk, err := membership.OpenDisk(l.store)
 	if err != nil {

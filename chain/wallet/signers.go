@@ -61,6 +61,29 @@ func (c *Client) CheckPayees(
 	return unfit, nil
 }
 
+// CheckNewOwner checks an address before an entry is opened for it. It returns the error of [Client.CheckOwner], or
+// [ErrOffCurve] unless hasEntry finds an entry in one of the mints, which shows that the address is meant.
+func (c *Client) CheckNewOwner(
+	ctx context.Context, owner intent.Key, mints []intent.Mint, hasEntry func(mint intent.Key) (bool, error),
+) error {
+	if err := c.CheckOwner(ctx, owner); err != nil {
+		return err
+	}
+
+	unfit, err := c.CheckSigners(ctx, []intent.Key{owner})
+	if err != nil || unfit[owner] == nil {
+		return err
+	}
+
+	for _, m := range mints {
+		if found, err := hasEntry(m.Mint); found || (err != nil && !errors.Is(err, ErrNoVault)) {
+			return err
+		}
+	}
+
+	return unfit[owner]
+}
+
 // CheckSigners returns an error for each address that may have no signer: [ErrOffCurve],
 // or that of [Client.CheckOwner]. It asks the cluster only about the vault's program and addresses without a key.
 func (c *Client) CheckSigners(ctx context.Context, owners []intent.Key) (map[intent.Key]error, error) {

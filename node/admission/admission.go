@@ -25,7 +25,7 @@ type Outcomes interface {
 	Outcome(id intent.ID) (o records.IntentOutcome, ok bool, err error)
 }
 
-// Config has the parts that an Admitter needs. All fields but Witness are required.
+// Config has the parts that an Admitter needs. All fields but Witness and OfVault are required.
 type Config struct {
 	Network  *intent.Network
 	Verifier *intent.Verifier // shared with the checks of proposals
@@ -39,6 +39,8 @@ type Config struct {
 
 	// Witness is given the time at which each new intent was created, in unix seconds. It can be nil.
 	Witness func(created int64)
+	// OfVault has the vault's own addresses, to which no submitted intent may give anything.
+	OfVault map[intent.Key]bool
 }
 
 // An Admitter checks intents and adds them to the pool. It checks each intent once, whether it came over HTTP or by gossip. It is safe for
@@ -130,7 +132,14 @@ func isOwnFault(err error) bool { return err != nil && !errors.As(err, new(*inte
 // checkSubmitted makes the checks of new intents that gossip leaves out.
 func (a *Admitter) checkSubmitted(list []Checked) {
 	for i := range list {
-		if c := &list[i]; c.err == nil && !c.known {
+		switch c := &list[i]; {
+		case c.err != nil || c.known:
+		case c.signed.Gives() && a.OfVault[*c.signed.To]:
+			c.err = &intent.Error{
+				Code: intent.SelfTrade, Field: "to",
+				Detail: "is an account of the vault itself, so what it gets is lost; a deposit adds to your own balance",
+			}
+		default:
 			c.err = a.Pool.CheckSubmitted(c.signed)
 		}
 	}

@@ -143,3 +143,22 @@ func TestAFaultOfTheNodeIsNotARefusal(t *testing.T) {
 		t.Errorf("got %+v, want the error of the state", got)
 	}
 }
+
+func TestAPaymentToTheVaultIsRefusedOnlyWhenItIsSubmitted(t *testing.T) {
+	d := newFixture(t)
+	list := d.payments(1)
+	d.OfVault = map[intent.Key]bool{*list[0].To: true}
+
+	got, err := d.Submit(t.Context(), list)
+	if err != nil || got[0].Err == nil || got[0].Err.Code != intent.SelfTrade {
+		t.Errorf("submitted: got %+v, %v, want %s", got, err, intent.SelfTrade)
+	}
+
+	d.gossip(list)
+
+	// Once it is pooled it can settle, so its sender must not be told that it is refused.
+	got, err = d.Submit(t.Context(), list)
+	if err != nil || got[0].State != outcome.Pending {
+		t.Errorf("after gossip: got %+v, %v, want it pending", got, err)
+	}
+}

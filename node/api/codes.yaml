@@ -19,7 +19,7 @@ intents:
     - {code: action_not_allowed, status: 422, meaning: "The session does not allow this action or this mint."}
     - {code: too_many_sessions, status: 422, meaning: "The wallet has the maximum number of sessions."}
     - {code: session_exists, status: 409, meaning: "The key already has a session for the mint."}
-    - {code: self_trade, status: 422, meaning: "The payer is the payee, or the seller is the buyer."}
+    - {code: self_trade, status: 422, meaning: "The payer is the payee, the seller is the buyer, or the recipient is the vault itself."}
     - {code: bad_amount, status: 422, meaning: "An amount, quantity or volume is out of range."}
     - {code: bad_fee, status: 422, meaning: "The fee is not exactly the one that is due."}
     - {code: unknown_mint, status: 422, meaning: "A mint is not in the network file."}

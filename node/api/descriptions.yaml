@@ -940,7 +940,7 @@ schemas:
     item: Whether the mint is that of an item (a token of supply one), which moves whole, without an amount or an entry.
     mint: One of the network's mints, or the mint of an item.
     move: "`open` opens the entry that a wallet needs to be paid. What is paid to an entry stays in the vault until its owner withdraws it, so an exchange does not get it. `request` asks for a withdrawal, `cancel` revokes the request, and `withdraw` takes what is available. `close` closes an empty entry after a request of 18446744073709551615 base units, and returns the rent."
-    owner: The wallet whose entry `open` opens. The default is `wallet`.
+    owner: The wallet whose entry `open` opens. The default is `wallet`. An address that is not a wallet is refused, and so is one without a key that has neither an account on Solana nor an entry.
     wallet: The wallet that signs the transaction. It also pays for it, unless `fee_payer` is given.
   VaultSent:
     expired: The transaction never ran and never can, so a new draft is safe to sign. Only the node that built it can tell.

@@ -18,7 +18,8 @@ func (f *Faucet) checkDeposit(ctx context.Context, a *ask) (intent.Key, error) {
 		return intent.Key{}, nil
 	}
 
-	if err := f.client(f.cfg.RPC, nil).CheckOwner(ctx, a.Wallet); errors.Is(err, wallet.ErrNoWallet) {
+	err := f.client(f.cfg.RPC, nil).CheckNewOwner(ctx, a.Wallet, nil, nil)
+	if errors.Is(err, wallet.ErrNoWallet) || errors.Is(err, wallet.ErrOffCurve) {
 		return intent.Key{}, &Refusal{Status: http.StatusBadRequest, Code: CodeBad, Detail: err.Error()}
 	}
 

@@ -267,9 +267,20 @@ func (dr *Drafter) DraftMove(ctx context.Context, m *wire.VaultMove) (*wire.Vaul
 
 // draftOpen builds the opening of any wallet's entry, for which the wallet of the move pays.
 func (dr *Drafter) draftOpen(ctx context.Context, m *wire.VaultMove, owner intent.Key) (*wire.VaultDraft, error) {
-	if err := dr.wallets.CheckOwner(ctx, owner); err != nil {
+	err := dr.wallets.CheckNewOwner(ctx, owner, dr.Net.Mints, func(mint intent.Key) (bool, error) {
+		_, found, err := dr.entryOf(ctx, owner, mint)
+
+		return found, err
+	})
+	if errors.Is(err, wallet.ErrOffCurve) {
+		return nil, fmt.Errorf("%w: %w; if it is a new multisig, first send some SOL to its vault, and never to its "+
+			"settings account", wire.ErrRefused, err)
+	}
+
+	if err != nil {
 		return nil, dr.chainError(err)
 	}
+
 	cost, err := dr.wallets.OpenCost(ctx)
 	if err != nil {
 		return nil, dr.chainError(err)
