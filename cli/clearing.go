@@ -39,6 +39,7 @@ type roundFlags struct {
 
 	debtFlags   `embed:""`
 	answerFlags `embed:""`
+	doubtFlag   `embed:""`
 	nodeAddress `embed:""`
 	Timeout     time.Duration `default:"10m" help:"Time limit for the command."`
 
@@ -196,7 +197,7 @@ func (r *followedRound) decide() error {
 			return err
 		}
 	}
-	r.Warnings = slices.Concat(r.Warnings, r.Differences, r.Guesses(), r.Cautions())
+	r.Warnings = slices.Concat(r.Warnings, r.Differences, r.Notes())
 
 	r.positions = r.Positions(r.view)
 	for _, p := range r.positions {

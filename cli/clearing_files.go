@@ -78,18 +78,25 @@ func (r *followedRound) fileName(party intent.Key) string {
 	return name
 }
 
+// staleSheets returns a doubt for each file in a directory that looks like the sheet of a party which gets none.
+func (r *followedRound) staleSheets(dir string) (doubts []string) {
+	sheets := r.Sheets(r.contact)
+
+	for _, p := range r.positions {
+		path := filepath.Join(dir, r.fileName(p.Party)+".csv")
+		if _, err := os.Stat(path); err == nil && sheets[p.Party] == nil && r.checkOutput(path) == nil {
+			doubts = append(doubts, path+" is not a sheet of this plan; remove it so that nobody pays it")
+		}
+	}
+
+	return slices.Compact(doubts) // A party has a position per mint.
+}
+
 // writePlan writes the sheets, one picture per mint, the statements, the next round's list and the record.
 func (r *followedRound) writePlan(dir string) (roundFiles, error) {
 	files := map[string][]byte{}
 	for debtor, sheet := range r.Sheets(r.contact) {
 		files[filepath.Join(dir, r.fileName(debtor)+".csv")] = sheet
-	}
-
-	for _, p := range r.positions {
-		path := filepath.Join(dir, r.fileName(p.Party)+".csv")
-		if _, err := os.Stat(path); err == nil && files[path] == nil && r.checkOutput(path) == nil {
-			r.Warnings = append(r.Warnings, path+" is not a sheet of this plan; do not pay it")
-		}
 	}
 
 	for _, m := range r.net.Mints {

@@ -3,6 +3,7 @@
 package cli
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -23,7 +24,9 @@ func TestOrdinaryFiles(t *testing.T) {
 	}
 
 	run("debts, funds and payments are sheets of a workbook", n.testWorkbook)
-	run("a guess asks at a terminal, and warns a script", n.testGuess)
+	run("a guess asks at a terminal, and stops a script", n.testGuess)
+	run("a script accepts the doubts of a workbook only with their flag", n.testDoubtfulWorkbook)
+	run("a sheet that an earlier plan has left behind is a doubt", n.testStaleSheet)
 	run("a filtered workbook pays what it shows", n.testFilteredWorkbook)
 	run("credit notes can cover a whole round", n.testRoundOfCredits)
 }
@@ -85,8 +88,10 @@ func (n *payingNetwork) testGuess(t *testing.T) {
 		}
 	}
 
-	n.says(t, 0, []string{warning}, planOf(list)...)
-	n.says(t, 0, []string{warning, "1 paid"}, "payout", list, "--mint=TUSD", "--yes")
+	for _, command := range [][]string{planOf(list), {"payout", list, "--mint=TUSD", "--yes"}} {
+		n.says(t, 2, []string{warning, "--allow-doubtful"}, command...)
+		n.says(t, 0, []string{warning}, append(command, "--allow-doubtful")...)
+	}
 
 	for _, month := range []string{"01", "02"} {
 		wages := n.write("wages.csv", "to,amount,ref,document number\n%s,6,wages-2027-%s,X1234567", to, month)
@@ -96,6 +101,73 @@ func (n *payingNetwork) testGuess(t *testing.T) {
 	sums := n.write("sums.csv", "to,amount,invoice\n%s,3,Total\n%[1]s,1,N1\n%[1]s,2,N2", to)
 	n.says(t, 2, []string{"line 2: its amount is the sum"}, "payout", sums, "--mint=TUSD", "--yes")
 	n.wantBalance(to, 17e6)
+}
+
+func (n *payingNetwork) testDoubtfulWorkbook(t *testing.T) {
+	const rows = 30 // Each doubt must be listed, however many there are.
+
+	to := payeeOf("doubtful")
+	path := filepath.Join(n.dir, "doubtful.xlsx")
+	out := filepath.Join(n.dir, "doubtful")
+	f := excelize.NewFile()
+
+	struck, err := f.NewStyle(&excelize.Style{Font: &excelize.Font{Strike: true}})
+	n.good(err)
+	n.good(f.SetSheetRow("Sheet1", "A1", &[]any{"from", "to", "amount", "reference"}))
+
+	doubts := []string{"because of 29 doubts", "line 3: this row is struck through"}
+
+	for line := 2; line < 2+rows; line++ {
+		cells := []any{n.treasury.String(), to.String(), float64(line) / 100, fmt.Sprint("D-", line)}
+		n.good(f.SetSheetRow("Sheet1", fmt.Sprint("A", line), &cells))
+
+		if line > 3 {
+			n.good(f.SetRowVisible("Sheet1", line, false))
+			doubts = append(doubts, fmt.Sprintf("\nline %d: the workbook hides this row", line))
+		}
+	}
+
+	n.good(f.SetCellStyle("Sheet1", "A3", "D3", struck))
+	n.good(f.SaveAs(path))
+
+	pay := []string{"payout", path, "--mint=TUSD"}
+	plan := []string{"clearing", "plan", path, "--mint=TUSD", "--out", out}
+
+	for _, args := range [][]string{
+		plan, append(plan, "--yes"), append(pay, "--yes"), append(pay, "--dry-run"),
+		append(pay, "--yes", "--skip-problems", "--allow-similar"),
+	} {
+		n.says(t, 2, doubts, args...)
+	}
+
+	n.atTerminal("y\n").expect(2, "--allow-doubtful", append(pay, "--yes")...)
+
+	if written, _ := filepath.Glob(out + "*"); len(written) != 1 {
+		t.Errorf("got the files %q, want only the workbook", written)
+	}
+
+	n.must(append(plan, "--allow-doubtful")...)
+	n.must("clearing", "status", path, "--mint=TUSD", "--allow-doubtful")
+	n.must(append(pay, "--dry-run", "--allow-doubtful")...)
+	n.says(t, 0, []string{"30 paid;"}, append(pay, "--yes", "--allow-doubtful")...)
+
+	// A row that is paid has no doubt.
+	n.says(t, 0, []string{"30 were paid before"}, append(pay, "--yes")...)
+	n.wantBalance(to, 4.95e6)
+}
+
+func (n *payingNetwork) testStaleSheet(t *testing.T) {
+	const row = "from,to,amount,ref\n%s,%s,5,%s"
+
+	other := payeeOf("stale")
+	list := n.write("stale.csv", row, n.treasury, other, "S-1")
+	n.must(planOf(list)...)
+
+	n.write("stale.csv", row, other, n.treasury, "S-2")
+	n.says(t, 2, []string{sheetOf(list, n.treasury) + " is not a sheet of this plan"}, planOf(list)...)
+
+	n.good(os.Remove(sheetOf(list, n.treasury)))
+	n.must(planOf(list)...)
 }
 
 func (n *payingNetwork) testFilteredWorkbook(t *testing.T) {

@@ -34,6 +34,8 @@ func TestClearingALedger(t *testing.T) {
 	run("no node hides a row that was paid singly", n.testHiddenRow)
 	run("a single payment can pay a part of what a round has left", n.testInstalmentAfterARound)
 	run("a sheet sees what an older plan of its list has paid", n.testSheetOfAnOlderPlan)
+	run("a doubt that arises after the plan stops a payout", n.testLateDoubt)
+	run("a paid row that a complete history lacks fails a payout", n.testUnlistedRow)
 	run("a sheet's other columns hold back its rows", n.testSheetWithStates)
 	run("a set-off follows an attempt in full, and the rest follows it", n.testSetOffAndRest)
 }
@@ -74,7 +76,7 @@ func (n *payingNetwork) testPaidOutsideTheRound(t *testing.T) {
 	// Two spellings that would stop one list also stop a later one.
 	spelled := n.write("spelled.csv", "debtor,creditor,amount,reference\n%s,%s,6,Invoice 41", n.treasury, to)
 	n.must("pay", "6", "TUSD", to.String(), "--memo=INV-0041", "--wait=settled", "--yes")
-	n.must(planOf(spelled)...)
+	n.must(planOf(spelled, "--allow-doubtful")...)
 	n.says(t, 2, []string{"resembles the payment of 6 TUSD"}, "payout", sheetOf(spelled, n.treasury), "--yes")
 	n.wantBalance(to, 35e6)
 }
@@ -87,6 +89,14 @@ func (n *payingNetwork) testRecurringFee(t *testing.T) {
 
 	n.says(t, 2, []string{"paid earlier, with 25 TUSD on 20", `--pay-again "Management fee"`},
 		planOf(list, "--round=december")...)
+
+	// Only both flags count the earlier payment.
+	other := n.write("fee2.csv", "debtor,creditor,amount,reference\n%s,%s,25,Management fee", n.treasury, to)
+	n.says(t, 2, []string{"that much is left out as paid"}, planOf(other, "--round=b", "--yes")...)
+	n.says(t, 2, []string{`--pay-again "Management fee"`}, planOf(other, "--round=b", "--allow-doubtful")...)
+	n.elsewhere().says(t, 0, []string{"1, of which 1 are settled"},
+		planOf(other, "--round=b", "--yes", "--allow-doubtful")...)
+
 	n.must(planOf(list, "--round=december", "--pay-again=Management fee")...)
 
 	for _, want := range []string{"line 2 comes on top of the payment of 25 TUSD", "skipped  line 2: paid on 20"} {

@@ -20,7 +20,7 @@ type clearingPlanCmd struct {
 	roundFlags `embed:""`
 
 	Out string `required:"" help:"The directory for the sheets, the statements and the picture." placeholder:"DIR"`
-	Yes bool   `short:"y" help:"Count earlier payments towards the debts with their references."`
+	Yes bool   `short:"y" help:"Do not ask. With --allow-doubtful, count payments that have a debt's exact name."`
 }
 
 // Help returns the text that --help adds.
@@ -33,7 +33,7 @@ func (c clearingPlanCmd) Run(ctx context.Context, a *app) error {
 	return c.withRound(ctx, a, func(ctx context.Context, r *followedRound) error {
 		r.IsPlan = true
 
-		unanswered := c.ask(ctx, a, r)
+		doubts, unanswered := c.ask(ctx, a, r)
 		if errors.Is(unanswered, errDeclined) || errors.Is(unanswered, errInterrupted) {
 			return unanswered
 		}
@@ -42,11 +42,14 @@ func (c clearingPlanCmd) Run(ctx context.Context, a *app) error {
 			return err
 		}
 
+		doubts = slices.Concat(doubts, r.Doubts(), r.staleSheets(c.Out))
+		r.Warnings = append(r.Warnings, doubts...)
+
 		var written roundFiles
 
 		err := errors.Join(unanswered, r.Check(r.file.Params))
 		if err == nil {
-			err = c.confirmGuesses(ctx, a, r)
+			err = c.accept(ctx, a, doubts)
 		}
 
 		if err == nil {
@@ -63,11 +66,15 @@ func (c clearingPlanCmd) Run(ctx context.Context, a *app) error {
 	})
 }
 
-// ask resolves the doubts about earlier payments. Without a terminal, a guess leaves its debt on the plan.
-func (c clearingPlanCmd) ask(ctx context.Context, a *app, r *followedRound) error {
+// asks reports whether the command puts its questions to the user.
+func (c clearingPlanCmd) asks(a *app) bool { return a.readSecret != nil && !c.Yes }
+
+// ask puts the questions about earlier payments. Where nobody is asked, it returns those with a decision that the user
+// can accept as doubts, and the others as an error.
+func (c clearingPlanCmd) ask(ctx context.Context, a *app, r *followedRound) (doubts []string, _ error) {
 	var errs []error
 
-	r.Decide(c.Yes, a.readSecret != nil && !c.Yes)
+	r.Decide(c.Yes, c.asks(a))
 
 	for _, q := range r.Questions() {
 		remedy := fmt.Sprintf("pass --paid %q if that was for this debt, or else --pay-again %[1]q", q.Handle)
@@ -76,7 +83,7 @@ func (c clearingPlanCmd) ask(ctx context.Context, a *app, r *followedRound) erro
 		case q.Decision.Action == paid.Ask:
 			answer, err := a.askAboutPayment(ctx, r.describe(q.Debt))
 			if err != nil {
-				return err
+				return nil, err
 			}
 
 			q.Answer(answer)
@@ -86,22 +93,23 @@ func (c clearingPlanCmd) ask(ctx context.Context, a *app, r *followedRound) erro
 		case q.MustAsk:
 			errs = append(errs, badInput("%s; %s", r.describe(q.Debt), remedy))
 		case q.Decision.Reason == paid.Resembles:
-			r.Warnings = append(r.Warnings, fmt.Sprintf("%s; it stays on the plan; %s", r.describe(q.Debt), remedy))
-		case q.Decision.Reason == paid.MayRecur:
-			r.Warnings = append(r.Warnings, fmt.Sprintf("%s is left out as paid; if it is a new debt, pass --pay-again %q",
-				q.Place(), q.Handle))
+			doubts = append(doubts, fmt.Sprintf("%s; it stays on the plan; %s", r.describe(q.Debt), remedy))
+		default:
+			doubts = append(doubts, fmt.Sprintf("%s; that much is left out as paid; %s", r.describe(q.Debt), remedy))
 		}
 	}
 
-	return errors.Join(errs[:min(len(errs), shownProblems)]...)
+	return doubts, errors.Join(errs[:min(len(errs), shownProblems)]...)
 }
 
-// confirmGuesses asks at a terminal whether rows count although a guess speaks against them.
-func (c clearingPlanCmd) confirmGuesses(ctx context.Context, a *app, r *followedRound) error {
-	reading := openitems.Reading{Warnings: slices.Concat(r.Guesses(), r.LackingRecords())}
-	if len(reading.Warnings) == 0 || c.Yes || a.readSecret == nil {
-		return nil
+// accept returns an error unless the user accepts the doubts, with the flag or at the terminal.
+func (c clearingPlanCmd) accept(ctx context.Context, a *app, doubts []string) error {
+	err := c.refuse(doubts)
+	if err == nil || !c.asks(a) {
+		return err
 	}
+
+	reading := openitems.Reading{Warnings: doubts}
 
 	return a.confirm(ctx, false, reading.Print)
 }

@@ -36,7 +36,7 @@ func (c clearingStatusCmd) Run(ctx context.Context, a *app) error {
 			return err
 		}
 
-		r.Warnings = append(r.Warnings, r.Problems()...)
+		r.Warnings = slices.Concat(r.Warnings, r.Doubts(), r.Problems())
 
 		written, err := c.save(r)
 		if err != nil {

@@ -27,8 +27,10 @@ func (n *payingNetwork) testGuessAboutADebt(t *testing.T) {
 	n.must("pay", "20", "TUSD", to.String(), "--memo=Rent unit 4", "--wait=settled", "--yes")
 
 	list := n.write("rent.csv", "debtor,creditor,amount,reference\n%s,%s,20,Rent unit 4\n%[1]s,%[2]s,5,W", n.treasury, to)
-	n.says(t, 0, []string{"gross    25 TUSD", "it stays on the plan"}, planOf(list, "--yes")...)
-	n.says(t, 2, []string{"resembles the payment of 20 TUSD"}, "payout", sheetOf(list, n.treasury), "--yes")
+	n.says(t, 2, []string{"it stays on the plan", "--allow-doubtful"}, planOf(list, "--yes")...)
+	n.says(t, 0, []string{"gross    25 TUSD", "it stays on the plan"}, planOf(list, "--yes", "--allow-doubtful")...)
+	n.says(t, 2, []string{"resembles the payment of 20 TUSD"},
+		"payout", sheetOf(list, n.treasury), "--yes", "--allow-doubtful")
 	n.says(t, 2, []string{`no debt has the reference or the number "Rent"`}, planOf(list, "--paid=Rent")...)
 	n.says(t, 2, []string{"both name"}, planOf(list, "--paid=W", "--pay-again=w")...)
 
@@ -66,7 +68,8 @@ func (n *payingNetwork) testLateSheet(t *testing.T) {
 	n.elsewhere().says(t, 2, []string{"the payment of 6 TUSD"}, "payout", sheetOf(second, n.treasury), "--yes")
 
 	other := n.elsewhere()
-	other.says(t, 0, []string{"no record names the invoice", "gross    10 TUSD"}, planOf(second, "--round=second")...)
+	other.says(t, 2, []string{"no record names the invoice", "--earlier"}, planOf(second, "--round=second", "--yes")...)
+	other.says(t, 0, []string{"gross    10 TUSD"}, planOf(second, "--round=second", "--allow-doubtful")...)
 	other.says(t, 2, []string{"is not a round's record"}, planOf(second, "--earlier", first)...)
 	other.must(planOf(second, "--round=second", "--earlier", filepath.Join(n.dir, "first", recordFile))...)
 	other.says(t, 0, []string{"gross    4 TUSD"}, planOf(second, "--round=second")...)
@@ -130,10 +133,15 @@ func (n *payingNetwork) testHomeWithoutTheRecord(t *testing.T) {
 		n.elsewhere().atTerminal("\n").expect(1, "?", planOf(path)...)
 	}
 
+	unrecorded := n.write("unrecorded.csv", "to,amount,ref,Invoice No\n%s,3,W of May,W-1", payeeOf("Invoice No"))
+	n.elsewhere().says(t, 2, []string{"line 2 counts as a new debt, although no record", "--allow-doubtful"},
+		"payout", unrecorded, "--mint=TUSD", "--yes")
+
 	n.elsewhere().atTerminal("n\n").expect(0, "gross    2 TUSD", planOf(half)...)
 
 	for path, want := range map[string]string{equal: ",presumably settled,", half: "is the rest after this payment"} {
-		n.elsewhere().must(planOf(path, "--yes")...)
+		n.elsewhere().says(t, 2, []string{"--allow-doubtful"}, planOf(path, "--yes")...)
+		n.elsewhere().must(planOf(path, "--allow-doubtful")...)
 
 		got, err := os.ReadFile(filepath.Join(strings.TrimSuffix(path, ".csv"), statementsDir, n.treasury.String()+".csv"))
 		if err != nil || !strings.Contains(string(got), want) {
@@ -154,7 +162,8 @@ func (n *payingNetwork) testNumberAsMemo(t *testing.T) {
 	n.says(t, 0, []string{"gross    17 TUSD"}, planOf(larger, "--pay-again=M-7")...)
 
 	list := n.write("quoted.csv", rows, n.treasury, to, 10)
-	n.must(planOf(list)...)
+	n.says(t, 2, []string{"that much is left out as paid", `pass --paid "M-7"`}, planOf(list, "--yes")...)
+	n.must(planOf(list, "--paid=M-7")...)
 	n.must("payout", sheetOf(list, n.treasury), "--allow-similar", "--yes")
 	n.wantBalance(to, 13e6)
 }

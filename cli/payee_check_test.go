@@ -28,27 +28,42 @@ func (n *payingNetwork) outputs(args ...string) (stdout, stderr string) {
 	return out.String(), notes.String()
 }
 
+// noNewEntries is the default of a payout, which [payingNetwork.command] overrides without it.
+const noNewEntries = "--open-entries=false"
+
 func (n *payingNetwork) testExchangeWarning(t *testing.T) {
 	const warning = "so an exchange does not get it"
 
 	exchange := payeeOf("exchange").String()
-	sheet := n.sheet("exchange.csv", payeeOf("another exchange").String()+",1,cashing out")
 
-	for _, c := range []struct {
-		warns bool
-		args  []string
-	}{
-		{true, []string{"pay", "1", "TUSD", exchange, "--yes"}},
-		{true, []string{"wallet", "open", exchange, "TUSD", "--yes"}},
-		{true, []string{"payout", sheet, "--dry-run"}},
-		{true, []string{"payout", sheet, "--yes"}},
-		{false, []string{"payout", sheet, "--dry-run"}},
+	for _, args := range [][]string{
+		{"pay", "1", "TUSD", exchange, "--yes"}, {"wallet", "open", exchange, "TUSD", "--yes"},
 	} {
-		stdout, stderr := n.outputs(c.args...)
-		if strings.Contains(stderr, warning) != c.warns || strings.Contains(stdout, warning) {
-			t.Errorf("%s: got %q and on standard error %q, want a warning only there: %t", c.args, stdout, stderr, c.warns)
+		stdout, stderr := n.outputs(args...)
+		if !strings.Contains(stderr, warning) || strings.Contains(stdout, warning) {
+			t.Errorf("%s: got %q and on standard error %q, want a warning only there", args, stdout, stderr)
 		}
 	}
+}
+
+func (n *payingNetwork) testEntryOfAStranger(t *testing.T) {
+	known := payeeOf("known")
+	stranger := payeeOf("stranger")
+	n.fund("known", map[intent.Key]uint64{known: 1e6})
+
+	sheet := n.sheet("strangers.csv", known.String()+",2,for the known", stranger.String()+",3,for the stranger")
+	refusal := []string{"line 3: the payee has no entry", "so an exchange does not get it", "pass --open-entries"}
+
+	for _, flag := range []string{"--yes", "--dry-run", "--skip-problems", "--allow-doubtful"} {
+		n.says(t, 2, refusal, "payout", sheet, flag, noNewEntries)
+	}
+
+	n.atTerminal("y\n").expect(2, "pass --open-entries", "payout", sheet)
+	n.wantBalance(known, 1e6)
+
+	n.says(t, 0, []string{"2 paid"}, "payout", sheet, "--yes")
+	n.must("payout", n.sheet("again.csv", stranger.String()+",4,once more"), "--yes", noNewEntries)
+	n.wantBalance(stranger, 7e6)
 }
 
 func (n *payingNetwork) testVaultAsPayee(t *testing.T) {
@@ -57,10 +72,12 @@ func (n *payingNetwork) testVaultAsPayee(t *testing.T) {
 	refusal := []string{"an account of the vault's program"}
 
 	refuses := func() {
-		n.says(t, 2, refusal, "wallet", "open", to, "TUSD", "--yes")
-		n.says(t, 2, refusal, "pay", "1", "TUSD", to, "--yes")
-		n.says(t, 2, refusal, "intent", "issue", "crown", "--to", to, "--yes")
-		n.says(t, 2, refusal, "payout", n.sheet("vault.csv", to+",1,vault"), "--yes")
+		for _, flag := range []string{"--allow-off-curve=false", "--allow-off-curve"} {
+			n.says(t, 2, refusal, "wallet", "open", to, "TUSD", "--yes", flag)
+			n.says(t, 2, refusal, "pay", "1", "TUSD", to, "--yes", flag)
+			n.says(t, 2, refusal, "intent", "issue", "crown", "--to", to, "--yes", flag)
+			n.says(t, 2, refusal, "payout", n.sheet("vault.csv", to+",1,vault"), "--yes", flag)
+		}
 	}
 
 	refuses()
@@ -80,7 +97,7 @@ func (n *payingNetwork) testVaultAsPayee(t *testing.T) {
 	n.good(err)
 	refuses()
 
-	n.says(t, 0, []string{"belongs to the vault itself"}, "pay", "1", "TUSD", to, "--yes", "--offline", "--nonce=9000")
+	n.says(t, 2, refusal, "pay", "1", "TUSD", to, "--yes", "--offline", "--nonce=9000")
 	n.says(t, 0, []string{"count for nobody"}, "vault", "status")
 }
 

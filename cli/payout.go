@@ -23,6 +23,7 @@ import (
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/internal/advice"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/plural"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/internal/userfile"
@@ -48,6 +49,8 @@ type payoutCmd struct {
 
 	AllowSimilar    bool `help:"Pay rows that resemble each other or an earlier payment."`
 	AllowIncomplete bool `help:"Pay although the node's history lacks payments of the wallet."`
+	OpenEntries     bool `help:"Open the entries that payees lack. An exchange never gets that money."`
+	doubtFlag       `embed:""`
 	offCurveFlag    `embed:""`
 	waitFlags       `embed:""`
 
@@ -55,7 +58,7 @@ type payoutCmd struct {
 	keyFlags    `embed:""`
 	RPC         []string      `name:"rpc" help:"Solana RPC endpoints instead of the configured ones." placeholder:"URL"`
 	Payer       string        `help:"Key that pays the rent of new entries instead of the wallet." placeholder:"FILE"`
-	Yes         bool          `short:"y" help:"Do not ask for confirmation."`
+	Yes         bool          `short:"y" help:"Do not ask for confirmation. It accepts no doubt."`
 	Timeout     time.Duration `default:"2m" help:"Time limit for settling the next row."`
 
 	MaxPriorityFee string `default:"0.0001" help:"Cap on each transaction's priority fee." placeholder:"SOL"`
@@ -65,9 +68,9 @@ type payoutCmd struct {
 
 // Help returns the text that --help adds.
 func (payoutCmd) Help() string {
-	return `It opens the entries that payees lack, and pays each row once. A reference stands for one payment of the
-wallet, and is also its public memo, unless there is a column memo. Before it signs, the command asks the
-home and the network what the wallet has paid: after any interruption, run it again.
+	return `It pays each row once. A reference stands for one payment of the wallet, and is also its public memo,
+unless there is a column memo. Before it signs, the command asks the home and the network what the wallet
+has paid: after any interruption, run it again.
 
 Exit code 0: every row is paid, or a dry run has found nothing in the way.`
 }
@@ -116,7 +119,7 @@ func (c payoutCmd) Run(ctx context.Context, a *app) error {
 		return c.explainUnreachable(err)
 	}
 
-	if a.readSecret != nil && !c.Yes && !c.DryRun {
+	if c.asks(a) {
 		p.Ask = func(doubt string) (paid.Answer, error) { return a.askAboutPayment(ctx, doubt) }
 	}
 	p.Rounds = facts.NewRounds(t.config.Home, t.net)
@@ -131,6 +134,9 @@ func (c payoutCmd) Run(ctx context.Context, a *app) error {
 	p.Outbox = p.Outbox.WithUpkeep(upkeep)
 	return c.explainUnreachable(c.pay(ctx, a, p, book))
 }
+
+// asks reports whether the command puts its questions to the user.
+func (c payoutCmd) asks(a *app) bool { return a.readSecret != nil && !c.Yes && !c.DryRun }
 
 // read reads the file.
 func (c payoutCmd) read(ctx context.Context, p *payout.Payout, book contacts) (*payout.Sheet, error) {
@@ -168,18 +174,8 @@ func (c payoutCmd) pay(ctx context.Context, a *app, p *payout.Payout, book conta
 	if err != nil {
 		return err
 	}
-	a.note("%s", p.Unlisted())
-	p.Sheet.Reading.Warnings = p.Sheet.Guesses()
-	obstacle := errors.Join(plan.Doubt(), plan.Shortfall())
-	if n := len(p.Sheet.Problems()); n > 0 && !c.SkipProblems {
-		const remedy = "do what their lines say, or pass --skip-problems"
-		obstacle = errors.Join(obstacle, badInput("%s has problems in %s; %s", c.File, plural.Count(n, "row"), remedy))
-	}
-
-	warning := "" // It is kept out of the plan, which a dry run prints on standard output.
-	if plan.OpensEntryOfOther(p.Wallet()) {
-		warning = advice.StaysInVault + "\n"
-	}
+	p.Sheet.Reading.Warnings = p.Sheet.Doubts()
+	obstacle := c.obstacle(a, p, plan)
 
 	show := func(w io.Writer) {
 		c.showPlan(w, p.Sheet, plan, book)
@@ -188,18 +184,12 @@ func (c payoutCmd) pay(ctx context.Context, a *app, p *payout.Payout, book conta
 	if c.DryRun || obstacle != nil {
 		answer := map[string]any{"plan": plan, "columns": p.Sheet.Reading.Columns, "rows": p.Sheet.Rows}
 		answer["reading"] = p.Sheet.Reading
-		if p.Sheet.Warning != "" {
-			answer["note"] = p.Sheet.Warning
+		if len(p.Sheet.Ambiguities) > 0 {
+			answer["note"] = strings.Join(p.Sheet.Ambiguities, "; ")
 		}
-		printed := a.print(answer, show)
-		a.note("%s", warning)
-		return cmp.Or(printed, obstacle)
+		return cmp.Or(a.print(answer, show), obstacle)
 	}
-	err = a.confirm(ctx, c.Yes || len(plan.Totals) == 0, func(w io.Writer) {
-		show(w)
-		fmt.Fprint(w, warning)
-	})
-	if err != nil {
+	if err := a.confirm(ctx, c.Yes || len(plan.Totals) == 0, show); err != nil {
 		return err
 	}
 
@@ -213,6 +203,38 @@ func (c payoutCmd) pay(ctx context.Context, a *app, p *payout.Payout, book conta
 		stopped = fmt.Errorf("%w; run the same command again, which pays no row twice", stopped)
 	}
 	return errors.Join(p.Save(), c.report(a, p.Sheet, result, stopped))
+}
+
+// obstacle returns all that keeps a plan from being carried out, or nil.
+func (c payoutCmd) obstacle(a *app, p *payout.Payout, plan *payout.Plan) error {
+	errs := []error{p.Unlisted(), plan.Doubt(), plan.Shortfall()}
+
+	if n := len(p.Sheet.Problems()); n > 0 && !c.SkipProblems {
+		const remedy = "do what their lines say, or pass --skip-problems"
+
+		errs = append(errs, badInput("%s has problems in %s; %s", c.File, plural.Count(n, "row"), remedy))
+	}
+
+	if rows := plan.Strangers(); len(rows) > 0 && !c.OpenEntries {
+		errs = append(errs, lackOfEntries(rows))
+	}
+
+	if !c.asks(a) { // Otherwise the plan that the user confirms shows them.
+		errs = append(errs, c.refuse(p.Sheet.Reading.Warnings))
+	}
+
+	return errors.Join(errs...)
+}
+
+// lackOfEntries returns the error for rows whose payees have no entry.
+func lackOfEntries(rows []*payout.Row) error {
+	lines := openitems.Reading{}
+	for _, r := range rows {
+		lines.Skip(r.Line, "the payee has no entry in the vault")
+	}
+
+	return badInput("%s. %s If each payee holds its own key, pass --open-entries",
+		lines.Skipped[0], advice.StaysInVault)
 }
 
 func (c payoutCmd) writeResult(path string, s *payout.Sheet) error {
@@ -281,10 +303,6 @@ func payeeLabel(r *payout.Row, book contacts) string {
 
 // showReading prints which parts of the file were read, and which were not.
 func showReading(w io.Writer, s *payout.Sheet) {
-	if s.Warning != "" {
-		fmt.Fprintf(w, "note     %s\n", s.Warning)
-	}
-
 	s.Reading.Print(w)
 	for _, r := range s.Skipped {
 		fmt.Fprintf(w, "ignored  line %d, %s\n", r.Line, userfile.Quote(r.Text))

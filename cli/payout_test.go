@@ -49,6 +49,7 @@ func TestPayingAndBeingPaid(t *testing.T) {
 	run("a home without a journal goes on paying", n.testHomeWithoutJournal)
 	run("an address without key and entry is paid only on request", n.testOffCurve)
 	run("whoever opens an entry is told that an exchange gets nothing", n.testExchangeWarning)
+	run("a payout opens a stranger's entry only on request", n.testEntryOfAStranger)
 	run("the vault's own accounts get nothing", n.testVaultAsPayee)
 	run("a contact's lookalike is not paid, unless it is signed for", n.testLookalike)
 	run("an export between a payment and its retry changes nothing", n.testExportBeforeRetry)

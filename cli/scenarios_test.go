@@ -80,6 +80,10 @@ func (n *payingNetwork) good(err error) {
 }
 
 func (n *payingNetwork) command(args ...string) *exec.Cmd {
+	if args[0] == "payout" && !slices.Contains(args, noNewEntries) { // Nearly every test pays new wallets.
+		args = append(slices.Clone(args), "--open-entries")
+	}
+
 	cmd := paradox(n.t, args...)
 	cmd.Env = append(cmd.Env, "PARADOX_HOME="+n.home)
 	return cmd

@@ -82,7 +82,7 @@ func (r *Reader) checkOpen(item *Item) (isOpen bool) {
 
 		switch {
 		case !ok && isOpenColumn && !isYes(r.cell(k)):
-			r.noteOnce(item, k, "is not an amount, so the row counts in full")
+			r.object(item, false, k, "that is not an amount, so the row counts in full")
 		case !ok:
 		case open.abs() == item.value.abs() && hasSameSign:
 			item.Objections = before
@@ -124,12 +124,25 @@ func (r *Reader) checkState(item *Item, column int, isOpen bool) {
 	case r.Side() == DebtorSide && isIn(receivables, state), r.Side() == CreditorSide && isIn(payables, state):
 		r.object(item, true, column, "--debtor is for a company's bills and --creditor for its sales")
 	case state != "" && !item.Credit && !isIn(owed, state) && !isIn(partlyOwed, state):
-		r.noteState(item, column, state)
+		r.objectToUnknown(item, column)
 	}
 
 	if !r.layout.isMethod(column) {
 		r.checkSide(item, column)
 	}
+}
+
+// objectToUnknown doubts a state that may mean anything, because no list has all the words of all languages.
+// A method of payment says nothing about the debt, and only an export has types that are not owed.
+func (r *Reader) objectToUnknown(item *Item, column int) {
+	if r.layout.isMethod(column) || (r.layout.isType(column) && r.Side() == BothSides) {
+		r.noteOnce(item, column, "is not taken for a state")
+
+		return
+	}
+
+	r.object(item, false, column, "the row counts although that may mean anything; "+
+		"--where "+r.condition(column, "!=")+" leaves such rows out")
 }
 
 func (r *Reader) objectToCredit(item *Item, column int) {
@@ -194,7 +207,9 @@ func (r *Reader) checkPaid(item *Item) {
 		case isNumber && !paid.abs().exceeds(item.value.abs()):
 			meansYes := cell == "1"
 			r.object(item, meansYes || r.isAboutRow(item), k, "--column amount=TITLE reads what is open")
-		case isDate || isNumber:
+		case isDate:
+			r.object(item, false, k, "--where "+userfile.Quote(r.layout.titles[k]+"=")+" keeps the rows where it is empty")
+		case isNumber:
 			r.noteOnce(item, k, "is not taken for a payment of the row")
 		}
 	}

@@ -13,7 +13,8 @@ import (
 type Objections struct {
 	// Doubt rests on proof: the file's own arithmetic, or a state in a list of invoices. It stops a payment.
 	Doubt string
-	// Guess rests on a word or a resemblance that can be harmless. It causes a question or a warning.
+	// Guess rests on a word or a resemblance that can be harmless. It stops a payment unless the user
+	// accepts it.
 	Guess string
 }
 

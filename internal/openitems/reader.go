@@ -70,8 +70,6 @@ type Reader struct {
 	all, selected, visible sums
 	hiddenLines            []int
 	noted                  map[string]bool
-	// unknown has, by title, the states that are neither evidence nor known to mean an open debt.
-	unknown map[string]*unknownStates
 
 	// contrasts are by the title of their column.
 	contrasts map[string]*contrast
@@ -109,8 +107,8 @@ func newReader(in io.Reader, form Form, o Options, p policy) (*Reader, error) {
 	r := &Reader{
 		Reading: &Reading{Columns: Columns{Ignored: []string{}}, applied: map[string]bool{}},
 		view:    view{form: form, options: o, header: -1},
-		noted:   map[string]bool{}, unknown: map[string]*unknownStates{},
-		Late: map[int]Objections{}, groups: map[string]*group{}, contrasts: map[string]*contrast{}, policy: p,
+		noted:   map[string]bool{},
+		Late:    map[int]Objections{}, groups: map[string]*group{}, contrasts: map[string]*contrast{}, policy: p,
 		merged: map[int]mergedSum{}, survey: survey{mergedSums: map[int]bool{}},
 	}
 	r.amount = slices.IndexFunc(form.Columns, func(c userfile.Column) bool { return c.Amount })

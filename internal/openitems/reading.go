@@ -28,7 +28,7 @@ type Reading struct {
 	First   []string `json:"first_rows,omitempty"`
 	Skipped []*Skip  `json:"skipped,omitempty"`
 	Notes   []string `json:"notes,omitempty"`
-	// Warnings are the guesses about rows that count all the same.
+	// Warnings are the doubts about rows that count if the user accepts them.
 	Warnings []string `json:"warnings,omitempty"`
 
 	// applied says of each flag whether the file has what it names.

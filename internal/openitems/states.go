@@ -1,9 +1,7 @@
 package openitems
 
 import (
-	"fmt"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/phantom-paradox/paradox/internal/userfile"
@@ -44,9 +42,6 @@ const (
 	yes     = "yes y true x ja j oui paid bezahlt disputed"
 )
 
-// maxUnknownStates bounds the values that a note lists. A column with more does not hold states.
-const maxUnknownStates = 8
-
 // afterState matches what may follow the state in a cell, as in "Paid on 3 May" or "Disputed: price".
 // "Paid on delivery" is a term of payment.
 var afterState = regexp.MustCompile(`( (on|am) (\pL{3,9}\.? )?)?\d| by | [-–] |[:,(]`)
@@ -59,41 +54,4 @@ func stateOf(cell string) string {
 	}
 
 	return userfile.Squeeze(cell)
-}
-
-// unknownStates are the values of one column that its note lists.
-type unknownStates struct {
-	states, texts []string
-	// note is an index into the reading's notes.
-	note int
-}
-
-// noteState lists a state that may mean anything, because no list has all the words of all languages.
-func (r *Reader) noteState(item *Item, column int, state string) {
-	title := r.layout.titles[column]
-
-	u := r.unknown[title]
-	if u == nil {
-		if len(r.Reading.Notes) == maxListed {
-			return
-		}
-
-		u = &unknownStates{note: len(r.Reading.Notes)}
-		r.unknown[title] = u
-		r.Reading.Notes = append(r.Reading.Notes, "")
-	}
-
-	if len(u.states) > maxUnknownStates || slices.Contains(u.states, state) {
-		return
-	}
-
-	text := fmt.Sprintf("%s (line %d)", userfile.Quote(r.cell(column)), item.Line)
-	if len(u.states) == maxUnknownStates {
-		text = "and more"
-	}
-
-	u.states = append(u.states, state)
-	u.texts = append(u.texts, text)
-	r.Reading.Notes[u.note] = fmt.Sprintf("the rows count although the column %s says %s; --where selects rows",
-		userfile.Quote(title), strings.Join(u.texts, ", "))
 }

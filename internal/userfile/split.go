@@ -12,6 +12,9 @@ var (
 	splitTail = regexp.MustCompile(`^(\d{1,2}|\d{3}(\.\d+)?|\d{4,9})( ?\p{Sc}| [A-Z]{3,5})?$`)
 	// thousandsTail matches what is the end of an amount rather than a reference or a memo.
 	thousandsTail = regexp.MustCompile(`^(\d{3}\.\d\d|000)$`)
+	// figureTitle matches the title of a column in which a number is expected.
+	figureTitle = regexp.MustCompile(`(?i)amount|total|paid|credited|outstanding|balance|discount|shipping|quantity|` +
+		`price|\b(qty|tax|vat|fee|rate|due|open|age|days|hours|month|year|menge|betrag)\b|\d-\d`)
 )
 
 // checkSplit returns an error if a comma without quotes may have cut a row's amount in two, so that
@@ -56,9 +59,13 @@ func (t *Table) noteDoubt(cells []string, at int) {
 		return
 	}
 
+	if at+1 < len(t.titles) && figureTitle.MatchString(t.titles[at+1]) {
+		return
+	}
+
 	if t.doubts++; t.doubts == 1 {
 		t.doubt = t.rows.errorf(`the amount is read as %[1]s, and %[2]s as the next column; if it is %[1]s,%[2]s, `+
-			`put it in quotes`, head, tail).Error()
+			`put it in quotes, and otherwise write %[1]s.0`, head, tail).Error()
 	}
 }
 

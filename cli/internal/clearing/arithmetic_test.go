@@ -12,7 +12,7 @@ func wantOutcome(t *testing.T, want, mapping string, lists ...string) {
 	r, err := readMapped(mapping, lists...)
 
 	got := outcome(r, err)
-	if strings.HasPrefix(got, "pays") && len(r.Guesses()) > 0 {
+	if strings.HasPrefix(got, "pays") && len(r.Doubts()) > 0 {
 		got += " Warns."
 	}
 
@@ -126,7 +126,7 @@ func TestProofStopsAndAGuessWarns(t *testing.T) {
 }
 
 func TestAnExpectedTotalMustBeMet(t *testing.T) {
-	const list = "debtor;creditor;amount;Status\nA;B;1.300,50;Open\nA;B;-20;Open\nA;C;7;Late\nTotal;;1.287,50;"
+	const list = "debtor;creditor;amount;Status\nA;B;1.300,50;Open\nA;B;-20;Open\nA;C;7;Overdue\nTotal;;1.287,50;"
 
 	for mapping, want := range map[string]string{
 		"--expect-total 1287.5":                        "pays AB 1280.5, AC 7.",

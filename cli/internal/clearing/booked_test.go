@@ -25,8 +25,8 @@ func TestABookedCreditNoteIsNotTakenForAnEqualPart(t *testing.T) {
 			list := "debtor,creditor,reference,Total,Open Balance," + c.titles + "\nA,B,F-1,100.00," + c.cells
 
 			r := b.follow(t, list, "next")
-			if got := outcome(r, nil); got != c.want || len(r.Guesses())+len(r.Questions()) > 0 {
-				t.Errorf("%+v, %d records: got %s, %q and %v, want no doubt", c, len(b.records), got, r.Guesses(), r.Questions())
+			if got := outcome(r, nil); got != c.want || len(r.Doubts())+len(r.Questions()) > 0 {
+				t.Errorf("%+v, %d records: got %s, %q and %v, want no doubt", c, len(b.records), got, r.Doubts(), r.Questions())
 			}
 		}
 
@@ -59,7 +59,7 @@ func TestTheNumbersOfCreditNotesShowWhichAreBooked(t *testing.T) {
 		"A,B,30,F-2\nA,B,80,F-1\nA,B,-20,CN-1": "pays AB 10, AB 80. 0 notes",
 	} {
 		r := b.follow(t, header+rows, "")
-		if got := fmt.Sprintf("%s %d notes", outcome(r, nil), len(r.Cautions())); got != want {
+		if got := fmt.Sprintf("%s %d notes", outcome(r, nil), len(r.Notes())); got != want {
 			t.Errorf("%q: got %s, want %s", rows, got, want)
 		}
 	}
@@ -115,7 +115,7 @@ func TestAPartWithoutARecordIsNotPaidAgainstTheUsersWord(t *testing.T) {
 
 	b.settle(b.follow(t, numbered+"A,B,7,F-2", ""))
 
-	if got := b.follow(t, numbered+"A,B,8,F-3", "").LackingRecords(); len(got) > 0 {
+	if got := b.follow(t, numbered+"A,B,8,F-3", "").Doubts(); len(got) > 0 {
 		t.Errorf("after a recorded round: got %q, want no further question", got)
 	}
 }

@@ -37,9 +37,9 @@ func TestHiddenFundsAreQuestionedOrLeftOut(t *testing.T) {
 			Options: openitems.Options{Hidden: map[int]bool{2: true}, SkipHidden: skips},
 		}, options())
 
-		asks := strings.Contains(fmt.Sprint(r.Guesses()), "line 2: the workbook hides")
+		asks := strings.Contains(fmt.Sprint(r.Doubts()), "line 2: the workbook hides")
 		if counts := len(funds) > 0; err != nil || asks == skips || counts == skips {
-			t.Errorf("got %v, %q and %v, want funds and a question: %t", funds, r.Guesses(), err, !skips)
+			t.Errorf("got %v, %q and %v, want funds and a question: %t", funds, r.Doubts(), err, !skips)
 		}
 	}
 }

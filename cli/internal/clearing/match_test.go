@@ -238,8 +238,9 @@ func TestRoundsOfSetOffPayEachDebtExactlyOnce(t *testing.T) {
 
 		for next := list; next != ""; {
 			r := setOff(t, b.follow(t, next, ""), "A,1\nB,1\nC,1")
-			if len(r.Questions())+len(r.Problems())+len(r.Cautions()) > 0 {
-				t.Fatalf("%s\ngot %v, %v, %v, want nothing in the way", next, r.Questions(), r.Problems(), r.Cautions())
+			if len(r.Questions())+len(r.Problems())+len(r.Doubts())+len(r.Notes()) > 0 {
+				t.Fatalf("%s\ngot %v, %v, %v, %v, want nothing in the way",
+					next, r.Questions(), r.Problems(), r.Doubts(), r.Notes())
 			}
 
 			b.settle(r)
@@ -259,8 +260,8 @@ func TestARestSeesAPaymentThatItsPlanDidNotMake(t *testing.T) {
 		b := newBooks()
 		next := string(setOff(t, b.follow(t, list, ""), "").Next(true, noNames))
 
-		if r := b.follow(t, next, ""); len(r.Cautions()) != 1 {
-			t.Errorf("%q before its part is paid: got %q, want a note", name, r.Cautions())
+		if r := b.follow(t, next, ""); len(r.Doubts()) != 1 {
+			t.Errorf("%q before its part is paid: got %q, want a doubt", name, r.Doubts())
 		}
 
 		b.settle(b.follow(t, list, "")) // The parties pay in full after all.

@@ -369,4 +369,8 @@ func (openVault) CheckOwners(context.Context, []intent.Key) (map[intent.Key]erro
 	return nil, nil
 }
 
+func (openVault) CheckPayees(context.Context, []intent.Key, []intent.Mint) (map[intent.Key]error, error) {
+	return nil, nil
+}
+
 func (openVault) OpenEntriesCost(context.Context, int) (rent, fees uint64, _ error) { return 0, 0, nil }

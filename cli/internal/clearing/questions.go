@@ -41,7 +41,7 @@ type Question struct {
 	Decision paid.Decision
 	// Handle names only this debt in an answer.
 	Handle string
-	// MustAsk reports whether the plan stops for want of an answer.
+	// MustAsk reports whether only an answer lets the plan go on. Otherwise the user can accept the decision.
 	MustAsk bool
 }
 
@@ -109,62 +109,4 @@ func (r *Round) Describe(d *Debt) string {
 // IsRemarkable reports whether a debt is paid otherwise than by one payment of its amount in this round.
 func (d *Debt) IsRemarkable() bool {
 	return d.State == PaidEarlier || d.State == PaidInPart || (d.Verdict.Own != nil && d.Verdict.Own.Amount > d.Amount)
-}
-
-// LackingRecords returns the guesses that only the record of another home's round can decide. It leaves out a
-// payment that a recorded round has followed, because that round's plan has asked about it.
-func (r *Round) LackingRecords() []string {
-	return r.lackingRecords(func(d *Debt) bool {
-		checked := d.history.Checked(d.asked())
-
-		return checked == 0 || checked < d.decision.Cause.Height
-	})
-}
-
-func (r *Round) lackingRecords(counts func(*Debt) bool) (notes []string) {
-	isUnknown := func(d *Debt) bool { return d.decision.Warns(paid.NoRecord) && counts(d) }
-	if at := slices.IndexFunc(r.Debts, isUnknown); at >= 0 {
-		notes = append(notes, fmt.Sprintf("%s and others may be paid in part: %s; pass the record.json of that round "+
-			"with --earlier, or check that the lists have booked it", r.Debts[at].Place(), r.Debts[at].Verdict.Explain(r.net)))
-	}
-
-	if slices.ContainsFunc(r.Debts, func(d *Debt) bool { return d.isAssumed }) {
-		notes = append(notes, "no record shows that the payments of this round were for these invoice numbers; "+
-			"if they were for an earlier list with the same amounts, name this one with --round")
-	}
-
-	return notes
-}
-
-// Cautions returns the notes on debts that the round's other messages do not cover.
-func (r *Round) Cautions() []string {
-	notes := r.lackingRecords(func(*Debt) bool { return true })
-
-	for _, d := range r.Debts {
-		if d.conflict != "" && d.Rest == 0 {
-			notes = append(notes, d.Place()+": "+d.conflict)
-		}
-
-		if d.State == Unsigned && d.decision.Warns(paid.CountsAsNew) {
-			notes = append(notes, d.Place()+": "+d.Verdict.Explain(r.net))
-		}
-
-		if d.decision.Warns(paid.MayBeBooked) {
-			notes = append(notes, fmt.Sprintf("%s: no figure shows whether the books have taken its earlier payment off; "+
-				"if the amount is the rest after that, pass --pay-again %[1]q", d.Place()))
-		}
-
-		if d.lacksPart {
-			notes = append(notes, d.Place()+" is the rest after a part that the node does not list as paid; "+
-				"clearing status --out of the earlier round lists all that is open")
-		}
-	}
-
-	for _, d := range r.absent {
-		if d.doubt != "" {
-			notes = append(notes, "not on the next list is "+d.doubt)
-		}
-	}
-
-	return notes
 }

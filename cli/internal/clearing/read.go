@@ -154,7 +154,8 @@ func (rd *reader) readFile(f File, label string) error {
 	list.Reading.File = label
 	rd.round.Readings = append(rd.round.Readings, list.Reading)
 	paidIn := map[intent.Key]bool{}
-	guess := ""
+
+	var units payout.GuessedUnits
 
 	for {
 		item, err := list.Next()
@@ -164,7 +165,7 @@ func (rd *reader) readFile(f File, label string) error {
 
 		switch {
 		case errors.Is(err, io.EOF):
-			return rd.finishFile(list, paidIn, guess)
+			return rd.finishFile(list, paidIn, units)
 		case err != nil:
 			return err
 		case len(rd.rows) == maxDebts || len(rd.skipped) >= maxDebts:
@@ -187,7 +188,7 @@ func (rd *reader) readFile(f File, label string) error {
 
 		rd.rows = append(rd.rows, d)
 		paidIn[d.Mint] = true
-		guess = cmp.Or(guess, payout.GuessedUnit(rd.Network, m, list.Units(item.Amount), d.Line))
+		units.Add(rd.Network, m, list.Units(item.Amount), d.Line)
 
 		if len(list.Reading.First) < openitems.ShownRows {
 			list.Reading.Show(&item, rd.party(d.Debtor), rd.party(d.Creditor), intent.FormatUnits(d.Amount, m))
@@ -197,12 +198,8 @@ func (rd *reader) readFile(f File, label string) error {
 
 // finishFile warns of what is not plain about a file. It returns an error if a line that is not read names
 // a unit in which no debt is.
-func (rd *reader) finishFile(list *openitems.Debts, paidIn map[intent.Key]bool, guess string) error {
-	warn := func(text string) {
-		if text != "" {
-			rd.round.Warnings = append(rd.round.Warnings, strings.TrimSpace(list.Reading.File+" "+text))
-		}
-	}
+func (rd *reader) finishFile(list *openitems.Debts, paidIn map[intent.Key]bool, units payout.GuessedUnits) error {
+	inFile := func(text string) string { return strings.TrimSpace(list.Reading.File + " " + text) }
 
 	for _, d := range rd.rows {
 		if d.source == list.Reading {
@@ -210,11 +207,13 @@ func (rd *reader) finishFile(list *openitems.Debts, paidIn map[intent.Key]bool, 
 		}
 	}
 
-	warn(list.Warning())
-	warn(guess)
+	for _, text := range payout.Ambiguities(list.Table, units) {
+		rd.round.ambiguities = append(rd.round.ambiguities, inFile(text))
+	}
 
 	for _, line := range list.Remarks() {
-		warn(fmt.Sprintf("line %d is not read: %s", line.Line, userfile.Quote(line.Text)))
+		text := fmt.Sprintf("line %d is not read: %s", line.Line, userfile.Quote(line.Text))
+		rd.round.Warnings = append(rd.round.Warnings, inFile(text))
 
 		if err := payout.CheckRemark(list.Table, rd.Network, line, paidIn); err != nil && len(paidIn) > 0 {
 			return err

@@ -163,18 +163,24 @@ func TestAColumnThatIsNotReadCanStopThePlan(t *testing.T) {
 	}
 }
 
-func TestWhatMayChangeADebtGetsANote(t *testing.T) {
+func TestWhatMayChangeADebtIsADoubt(t *testing.T) {
 	const h = "debtor,creditor,amount,"
 
 	for list, want := range map[string]string{
-		h + "Status\nA,B,1,Open\nA,B,2,Maksettu\nA,B,3,Avoin\nA,B,4,Avoin": `the rows count although the column ` +
-			`"Status" says "Maksettu" (line 3), "Avoin" (line 4); --where selects rows`,
-		h + "Open Balance\nA,B,1,1\nA,B,2,": `line 3: "" in the column "Open Balance" is not an amount, ` +
-			"so the row counts in full",
+		h + "Status\nA,B,1,Open\nA,B,2,Maksettu":          `line 3: the column "Status" says "Maksettu"`,
+		h + "Open Balance\nA,B,1,1\nA,B,2,":               `line 3: the column "Open Balance" says ""`,
 		h + "Status,Type\nA,B,1,Overdue,Invoice\nA,B,2,,": "",
+		h + "ref\nA,B,12,50":                              "line 2: the amount is read as 12",
+		h + "Qty\nA,B,12,50":                              "",
+		"Saaja,Maksaja,Amount\nA,B,1":                     "line 1: the header's titles are not known",
+		"debtor,creditor,amount (May)\nA,B,1\nA,B,2":      `line 2 is paid in USD; "May"`,
+
+		// An invoice that a credit note covers uses that up.
+		h + "Status\nA,B,1,Maksettu\nA,B,-1,\nB,A,3,": `line 2: the column "Status"`,
 	} {
-		if got := strings.Join(mustRead(t, list, "").Readings[0].Notes, "\n"); got != want {
-			t.Errorf("%q: got the notes %q, want %q", list, got, want)
+		got := mustRead(t, list, "").Doubts()
+		if len(got) != min(len(want), 1) || !strings.HasPrefix(strings.Join(got, ""), want) {
+			t.Errorf("%q: got the doubts %q, want %q", list, got, want)
 		}
 	}
 }

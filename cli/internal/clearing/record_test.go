@@ -33,8 +33,8 @@ func TestARoundOfAnOlderReleaseKeepsItsReferences(t *testing.T) {
 	b.pay(party("A"), party("B"), 2500, old.Debts[0].Reference)
 
 	r := b.follow(t, list, "")
-	if r.Debts[0].State != client.Settled || r.Debts[1].Reference != old.Debts[1].Reference || len(r.Cautions()) != 1 {
-		t.Errorf("got %+v and %q, want the round %s, half settled, and a note", r.Debts, r.Cautions(), old.ID)
+	if r.Debts[0].State != client.Settled || r.Debts[1].Reference != old.Debts[1].Reference || len(r.Doubts()) != 1 {
+		t.Errorf("got %+v and %q, want the round %s, half settled, and a note", r.Debts, r.Doubts(), old.ID)
 	}
 
 	want := mustRead(t, header+"A,B,25,\nA,C,7,", "may").ID
@@ -81,16 +81,16 @@ func TestAHalfIsNotSilentlyTakenForTheWhole(t *testing.T) {
 
 	for _, c := range []struct {
 		list, want string
-		notes      int
+		doubts     int
 	}{
 		{list: "Betrag Haben,Betrag Soll,Saldo\nA,B,F-1,100,50,50", want: "pays AB 50."},
 		{list: "Total,Amount Due\nA,B,F-1,50,50", want: "pays AB 0."},
-		{list: "amount\nA,B,F-1,50", want: "pays AB 0.", notes: 1},
-		{list: "amount\nA,B,F-1,40", want: "pays AB 0.", notes: 1},
+		{list: "amount\nA,B,F-1,50", want: "pays AB 0.", doubts: 1},
+		{list: "amount\nA,B,F-1,40", want: "pays AB 0.", doubts: 1},
 	} {
 		r := b.follow(t, "debtor,creditor,reference,"+c.list, "")
-		if got := outcome(r, nil); got != c.want || len(r.Cautions()) != c.notes {
-			t.Errorf("%q: got %s and %q, want %s and %d notes", c.list, got, r.Cautions(), c.want, c.notes)
+		if got := outcome(r, nil); got != c.want || len(r.Doubts())+len(r.Questions()) != c.doubts {
+			t.Errorf("%q: got %s, %q and %v, want %s and %d doubts", c.list, got, r.Doubts(), r.Questions(), c.want, c.doubts)
 		}
 	}
 }
@@ -111,7 +111,7 @@ func TestALargerCreditNoteDoesNotHideAPart(t *testing.T) {
 	for range 2 {
 		for open, want := range map[string]int{"70": 1, "80": 0, "100": 0} {
 			r := b.follow(t, "debtor,creditor,reference,Total,Amount Due\nA,B,F-1,100,"+open, "next")
-			if got := r.Guesses(); len(got) != want {
+			if got := r.Doubts(); len(got) != want {
 				t.Errorf("%s open, %d records: got %q, want %d warnings", open, len(b.records), got, want)
 			}
 		}

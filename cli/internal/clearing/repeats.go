@@ -49,24 +49,6 @@ func checkRepeats(rows []*Debt) {
 	}
 }
 
-// Guesses returns what the lists may have against the rows that are not paid yet.
-func (r *Round) Guesses() []string {
-	var w openitems.Warnings
-
-	for _, d := range r.Debts {
-		if d.Rest > 0 && d.doubt == "" {
-			w.Add(d.guess)
-		}
-
-		if v := &d.Verdict; d.decision.Warns(paid.MayBeUnbooked) && d.Rest > 0 {
-			w.Add(fmt.Sprintf("%s has fallen by more than the %s paid for it, so nothing shows that this is booked; "+
-				"if it is not, book it and plan again, or it is paid twice", d.Place(), r.Format(paid.Sum(v.Booked), d.Mint)))
-		}
-	}
-
-	return w.List()
-}
-
 func doubtBoth(a, b *Debt, why string) {
 	if a.doubt != "" && b.doubt != "" {
 		return

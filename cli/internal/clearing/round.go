@@ -140,6 +140,8 @@ type Round struct {
 	Readings []*openitems.Reading
 	// Warnings name what may have been meant otherwise.
 	Warnings []string
+	// ambiguities tell how a list was read where it can be read in two ways.
+	ambiguities []string
 	// Date is the day on which the node was asked, for the statements.
 	Date string
 	// IsPlan reports whether the statements are those of a plan, which expects its debts to be open.

@@ -73,7 +73,7 @@ func (r *Round) ReadFunds(f File, o Options) (Funds, error) {
 		return funds.add(party, m, row)
 	})
 
-	// Hidden funds would pay their party's debts, so a terminal asks about those.
+	// Hidden funds would pay their party's debts, so those are in doubt.
 	for _, d := range r.Debts {
 		if warning := hidden[d.Debtor]; warning != "" {
 			d.guess = strings.TrimSuffix(warning+"; "+d.guess, "; ")

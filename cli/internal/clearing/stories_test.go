@@ -214,7 +214,7 @@ func (s story) plan(t *testing.T, o Options, layout storyLayout) *Round {
 
 // fault returns what is wrong with a story's plan, or "".
 func (s story) fault(r *Round) string {
-	said := fmt.Sprint(r.Guesses(), r.Cautions())
+	said := fmt.Sprint(r.Doubts(), r.Notes())
 	for _, reading := range r.Readings {
 		said += fmt.Sprint(reading.Notes)
 	}

@@ -84,7 +84,7 @@ func (w *world) payOut(t *testing.T, sheet []string) {
 	run("wallet", "deposit", bankFunds, "GEM", "--yes")
 	run("wallet", "deposit", bankFunds, "TUSD", "--yes")
 	until(t, "the deposits count", func() bool { return w.members[0].balance(t, bank) > 0 })
-	run("payout", path, "--allow-similar", "--yes")
+	run("payout", path, "--allow-similar", "--open-entries", "--yes")
 
 	nonce, err := w.members[0].Nonce(t.Context(), bank, bank)
 	check(t, err)

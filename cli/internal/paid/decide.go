@@ -64,10 +64,13 @@ const (
 	NoRecord    Reason = "a record is missing"
 )
 
-// These reasons are only warnings: no figure shows whether the books have taken a payment off.
+// These reasons are assumptions that no figure proves.
 const (
+	// MayBeBooked and MayBeUnbooked mean that nothing shows whether the books have taken a payment off.
 	MayBeBooked   Reason = "may be booked"
 	MayBeUnbooked Reason = "may be unbooked"
+	// Presumed means that a plan with --yes counts the payments that have the debt's exact name.
+	Presumed Reason = "presumed"
 )
 
 // A Decision is what a command does with a debt, and why.
@@ -87,9 +90,12 @@ type Decision struct {
 // Warns reports whether a reason is among the warnings.
 func (d *Decision) Warns(reason Reason) bool { return slices.Contains(d.Warnings, reason) }
 
-// IsInDoubt reports whether a plan has decided without an answer that the user could give.
+// IsInDoubt reports whether a plan or a payout has decided without an answer that the user could give.
+// The command must not act on such a decision unless the user accepts it.
 func (d *Decision) IsInDoubt() bool {
-	return slices.Contains([]Reason{MayBePaid, Resembles, MayRecur, MayBeRest}, d.Reason)
+	doubts := []Reason{MayBePaid, Resembles, MayRecur, MayBeRest, NoRecord}
+
+	return slices.Contains(doubts, d.Reason) || d.Warns(Presumed)
 }
 
 // Decide returns what a command does with a debt. The table testdata/decisions.txt shows each rule.
@@ -139,7 +145,7 @@ func (v *Verdict) decideRow(s Situation) Decision {
 		return v.decision(Skip, Signed, v.Own)
 	case sameReference != nil && v.Debt.isPublic():
 		return v.decision(Stop, Clashes, sameReference)
-	case v.Kind != New && (v.Kind != Unknown || IsOfRound(v.Debt.Reference)):
+	case v.Kind != New:
 		return v.decideDoubtfulRow(s)
 	case v.explanation != "":
 		return v.decision(Pay, CountsAsNew, &v.cause)
@@ -157,9 +163,15 @@ func (v *Verdict) decideDoubtfulRow(s Situation) Decision {
 
 	switch {
 	case s.Answer != Unanswered:
-	case s.AllowSimilar, v.mayRecur && !d.isPublic() && !invoicename.IsNumber(d.Reference):
+	case s.AllowSimilar:
 		s.Answer = OtherDebt
+	case v.mayRecur && !d.isPublic() && !invoicename.IsNumber(d.Reference):
+		return v.decision(Pay, MayRecur, cause)
 	case v.fitsRest && d.mayBeInstalment(v.Earlier):
+		if !v.isRestKnown {
+			return v.decision(Pay, MayBeRest, cause)
+		}
+
 		return v.decision(Pay, OnTop, cause)
 	case v.Kind == Paid && !v.mayRecur:
 		s.Answer = SameDebt
@@ -184,21 +196,26 @@ func (v *Verdict) decideDoubtfulRow(s Situation) Decision {
 	return v.decision(Stop, MayBePaid, cause)
 }
 
-// decidePlan decides on a debt of a round. In a script, a guess leaves the debt on the plan.
+// decidePlan decides on a debt of a round.
 func (v *Verdict) decidePlan(s Situation) Decision {
 	doubt := v.doubt()
 	hasExactName := doubt == MayBePaid || doubt == MayRecur || (doubt == Resembles && v.isQuoted)
+	isPresumed := s.Answer == Unanswered && s.Yes && hasExactName && !v.isUncertain
 
-	switch {
-	case s.Answer != Unanswered:
-		doubt = ""
-	case s.Yes && hasExactName && !v.isUncertain:
+	if isPresumed {
 		s.Answer = SameDebt
+	}
+
+	if s.Answer != Unanswered {
 		doubt = ""
 	}
 
 	d := v.answered(s.Answer).planWith(doubt, s)
 	d.Warnings = d.Verdict.warnings(s.Answer)
+
+	if isPresumed {
+		d.Warnings = append(d.Warnings, Presumed)
+	}
 
 	return d
 }

@@ -73,10 +73,10 @@ func (p *Payout) summary(plan *Plan, err error) string {
 
 	var text strings.Builder
 
-	fmt.Fprint(&text, plan.blind, plan.Shortfall() != nil)
+	fmt.Fprint(&text, plan.blind, plan.Shortfall() != nil, p.Unlisted() != nil)
 
 	for _, r := range p.Sheet.Rows {
-		fmt.Fprint(&text, r.State == Paid || r.State == Pending, r.State == Unpaid, r.held)
+		fmt.Fprint(&text, r.State == Paid || r.State == Pending, r.State == Unpaid, r.held, r.assumption != "")
 	}
 
 	return text.String()

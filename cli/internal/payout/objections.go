@@ -38,19 +38,6 @@ func (s *Sheet) takeObjections(late map[int]openitems.Objections) {
 	}
 }
 
-// Guesses returns what the file may have against the rows that are about to be paid.
-func (s *Sheet) Guesses() []string {
-	var w openitems.Warnings
-
-	for _, r := range s.Rows {
-		if r.isOpen() {
-			w.AddAt(r.Line, r.guess)
-		}
-	}
-
-	return w.List()
-}
-
 // checkRepeats objects to the open rows that seem to be another row once more.
 func (s *Sheet) checkRepeats() {
 	var seen openitems.Seen

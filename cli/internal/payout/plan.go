@@ -319,9 +319,6 @@ func (p *Payout) checkPayees(ctx context.Context, m intent.Mint, rows []*Row) ([
 
 // addKeyless adds to unfit the payees that may have no signer, and have no entry.
 func (p *Payout) addKeyless(ctx context.Context, rows []*Row, unfit map[intent.Key]error) error {
-	if p.Allow.OffCurve {
-		return nil
-	}
 	payees := map[intent.Key]bool{}
 	for _, r := range rows {
 		payees[r.To] = true
@@ -329,18 +326,27 @@ func (p *Payout) addKeyless(ctx context.Context, rows []*Row, unfit map[intent.K
 
 	keyless, err := p.Chain.CheckPayees(ctx, slices.Collect(maps.Keys(payees)), p.Network.Mints)
 	for payee, why := range keyless {
-		if errors.Is(why, wallet.ErrOffCurve) {
-			why = fmt.Errorf("%w; if it belongs to a program, such as a multisig, pass --allow-off-curve", why)
+		if !errors.Is(why, wallet.ErrOffCurve) {
+			unfit[payee] = why
+		} else if !p.Allow.OffCurve {
+			unfit[payee] = fmt.Errorf("%w; if it belongs to a program, such as a multisig, pass --allow-off-curve", why)
 		}
-		unfit[payee] = why
 	}
 	return err
 }
 
-// OpensEntryOfOther reports whether a run would open an entry for any wallet but the given one.
-func (plan *Plan) OpensEntryOfOther(own intent.Key) bool {
-	return slices.ContainsFunc(plan.Totals, func(t *Total) bool {
-		return slices.ContainsFunc(t.missing, func(k intent.Key) bool { return k != own })
+// Strangers returns the due rows for whose payees a run would open an entry.
+func (plan *Plan) Strangers() []*Row {
+	missing := map[[2]intent.Key]bool{}
+
+	for _, t := range plan.Totals {
+		for _, owner := range t.missing {
+			missing[[2]intent.Key{owner, t.Mint.Mint}] = true
+		}
+	}
+
+	return slices.DeleteFunc(slices.Clone(plan.Due), func(r *Row) bool {
+		return !missing[[2]intent.Key{r.To, r.Mint.Mint}]
 	})
 }
 

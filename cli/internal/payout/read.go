@@ -54,8 +54,7 @@ type reader struct {
 	mint string
 	// texts are the rows that have only words, such as a row of units below the header.
 	texts []userfile.Remark
-	// guess is the note on the first word that may be another unit than its row's.
-	guess string
+	units GuessedUnits
 }
 
 // Read reads a CSV file of addresses, amounts and references. mint is that of rows that name none, or
@@ -98,7 +97,8 @@ func ReadMapped(
 		cells, err := rd.Next()
 		switch {
 		case errors.Is(err, io.EOF):
-			s.Warning, s.Skipped = strings.Trim(rd.Warning()+"; "+rd.guess, "; "), rd.Remarks()
+			s.Ambiguities = Ambiguities(rd.Table, rd.units)
+			s.Skipped = rd.Remarks()
 			s.takeObjections(rd.Late)
 			return s, cmp.Or(openitems.CheckFlags(s.Reading), s.check(), rd.checkSkipped(s))
 		case err != nil:
@@ -223,9 +223,7 @@ func (rd *reader) read(r *Row, row *openitems.Item) error {
 	if r.Mint, err = MintOf(rd.net, cmp.Or(row.Cells[mintColumn], rd.mint), rd.Units(amount)); err != nil {
 		return err
 	}
-	if rd.guess == "" {
-		rd.guess = GuessedUnit(rd.net, r.Mint, rd.Units(amount), row.Line)
-	}
+	rd.units.Add(rd.net, r.Mint, rd.Units(amount), row.Line)
 	if r.Amount, err = amount.BaseUnits(int(r.Mint.Decimals)); err != nil {
 		return row.Explain(err)
 	}
@@ -308,17 +306,6 @@ func MintOf(n *intent.Network, name string, units []userfile.Unit) (intent.Mint,
 			"or pass --ignore-column %[1]s", userfile.Quote(u.Column), userfile.Quote(u.Name), m.Symbol)
 	}
 	return m, nil
-}
-
-// GuessedUnit returns a note if a word of a row may be another unit than its mint, or else "".
-func GuessedUnit(n *intent.Network, m intent.Mint, units []userfile.Unit, line int) string {
-	for _, u := range units {
-		if named, _ := mintNamed(n, u.Name); u.Guess && named.Mint != m.Mint {
-			return fmt.Sprintf("line %d is paid in %s; %s in the column %s is not taken for a unit",
-				line, m.Symbol, userfile.Quote(u.Name), userfile.Quote(u.Column))
-		}
-	}
-	return ""
 }
 
 // mintNamed returns the mint with a symbol or an address. A symbol may be in another case, unless

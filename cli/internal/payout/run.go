@@ -217,6 +217,9 @@ func (r *run) isHeldUp() bool {
 // errOtherRun ends a run whose rows are being paid from elsewhere.
 var errOtherRun = errors.New("the wallet has paid rows of this file from elsewhere since the plan was made")
 
+// errNewDoubt ends a run whose rows have a doubt that its plan has not shown.
+var errNewDoubt = errors.New("a payment that the wallet has made since the plan may be for a row of this file")
+
 // catchUp compares the unsigned and the failed rows with what the wallet has paid since the plan.
 func (r *run) catchUp(ctx context.Context) error {
 	isForeign, err := r.past.Update(ctx)
@@ -226,6 +229,7 @@ func (r *run) catchUp(ctx context.Context) error {
 	}
 
 	unpaid, failed := r.Sheet.In(Unpaid), r.Sheet.In(Failed)
+	accepted := r.Sheet.Doubts()
 	if err := r.judge(ctx, slices.Concat(unpaid, failed)); err != nil {
 		return err
 	}
@@ -233,6 +237,11 @@ func (r *run) catchUp(ctx context.Context) error {
 	if slices.ContainsFunc(unpaid, func(row *Row) bool { return row.State != Unpaid }) {
 		return errOtherRun
 	}
+
+	if len(r.Sheet.Doubts()) > len(accepted) {
+		return errNewDoubt
+	}
+
 	return nil
 }
 

@@ -87,6 +87,8 @@ type Row struct {
 	// guess is what the file may have against the row, or empty.
 	guess string
 	part  openitems.Part
+	// assumption is the row's Note if that rests on a guess about an earlier payment, and otherwise empty.
+	assumption string
 	// onTopOf, aliases, checked, total and unpaid are those of the row's [paid.Debt].
 	onTopOf, aliases       []string
 	checked, total, unpaid uint64
@@ -137,9 +139,9 @@ func (r *Row) units() string {
 // A Sheet has the rows of a file.
 type Sheet struct {
 	Rows []*Row
-	// Warning tells how an ambiguous file was read, or is empty.
-	Warning string
-	Reading *openitems.Reading
+	// Ambiguities tell how the file was read where it can be read in two ways.
+	Ambiguities []string
+	Reading     *openitems.Reading
 	// Skipped are the lines with text that are not rows: titles and comments.
 	Skipped []userfile.Remark
 }

@@ -149,8 +149,13 @@ func TestAWordIsAUnitOnlyWhereUnitsStand(t *testing.T) {
 		s, err := read(text, "USD")
 		if err != nil {
 			t.Errorf("%q: got %v, want it read", text, err)
-		} else if len(s.Problems()) > 0 || !strings.Contains(s.Warning, note) || (note == "") != (s.Warning == "") {
-			t.Errorf("%q: got %q and the note %q, want no problem and %q", text, s.Rows[0].Detail, s.Warning, note)
+
+			continue
+		}
+
+		got := strings.Join(s.Doubts(), "\n")
+		if len(s.Problems()) > 0 || !strings.Contains(got, note) || (note == "") != (got == "") {
+			t.Errorf("%q: got %q and the doubts %q, want no problem and %q", text, s.Rows[0].Detail, got, note)
 		}
 	}
 }
@@ -190,8 +195,12 @@ func TestAnAmountThatMayBeCutIsNamed(t *testing.T) {
 		"to,amount,ref,note\n@,1,50,a\n@,1.5,b,c": "",
 	} {
 		s, err := read(text, "USD")
-		if err != nil || !strings.HasPrefix(s.Warning, want) || want == "" && s.Warning != "" {
-			t.Errorf("%q: got %+v, %v, want the warning %q", text, s, err, want)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		if got := strings.Join(s.Doubts(), "\n"); !strings.HasPrefix(got, want) || (want == "") != (got == "") {
+			t.Errorf("%q: got the doubts %q, want %q", text, got, want)
 		}
 	}
 }

@@ -15,7 +15,7 @@ func (p *Payout) notePaid(taken map[*Row]bool) {
 	reading := p.Sheet.Reading
 
 	for _, r := range p.Sheet.Rows {
-		if r.Note != "" {
+		if r.Note != "" && (r.assumption == "" || !r.isOpen()) { // The doubts have the others.
 			reading.Notef("line %d %s", r.Line, r.Note)
 		}
 

@@ -106,8 +106,12 @@ func (p *Payout) apply(h *paid.History, rows []*Row) error {
 
 		r.booked = d.Verdict.Booked
 		r.cause = d.Cause
+		r.assumption = ""
 
 		switch {
+		case d.Action == paid.Pay && d.IsInDoubt():
+			r.Note = p.word(r, d)
+			r.assumption = r.Note
 		case d.Action == paid.Pay:
 			r.Note = cmp.Or(p.word(r, d), r.Note)
 		case d.Action == paid.Skip:
@@ -151,8 +155,14 @@ func (p *Payout) word(r *Row, d paid.Decision) string {
 	case paid.CountsAsNew:
 		return "counts as a new debt, although " + v.Explain(p.Network)
 	case paid.NoRecord:
-		return "counts as a new debt, although " + v.Explain(p.Network) +
-			"; if the invoice was planned again, pay only the newest sheet"
+		return fmt.Sprintf("counts as a new debt, although %s; if the invoice was planned again, pay only the newest "+
+			"sheet, and if it is new, pass --pay-again %q", v.Explain(p.Network), r.Reference)
+	case paid.MayRecur:
+		return fmt.Sprintf("counts as a new debt, although %s; pass --paid %q if that was for this row, "+
+			"or else --pay-again %[2]q", v.Explain(p.Network), r.Reference)
+	case paid.MayBeRest:
+		return fmt.Sprintf("comes on top of the payment of %s, although no figure shows that it is still owed; "+
+			"if it is, pass --pay-again %q", d.Cause.Describe(p.Network), r.Reference)
 	case paid.PaidBefore:
 		return "is not paid again: " + v.Explain(p.Network)
 	case paid.MayBePaid:

@@ -155,7 +155,7 @@ for (const [name, start] of Object.entries({ nginx: startNginx, Caddy: startCadd
       await run('clearing', 'plan', 'debts.csv', '--mint', 'TUSD', '--round', name, '--out', 'round');
       await run('deposit', '20.1', 'TUSD', '--key', Anna.key, '--yes');
       await Promise.all(parties.map(([party, { key }]) =>
-        run('payout', `round/${party}.csv`, '--wait-for-funds', '--deadline', '10m', '--key', key, '--yes')));
+        run('payout', `round/${party}.csv`, '--wait-for-funds', '--deadline', '10m', '--open-entries', '--key', key, '--yes')));
       await run('clearing', 'status', 'debts.csv', '--mint', 'TUSD', '--round', name, '--receipts', 'receipts', '--out', 'round');
       await run('receipt', 'verify', 'receipts/line-2.json');
 

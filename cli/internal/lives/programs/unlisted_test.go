@@ -20,7 +20,7 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 )
 
-// planAgain returns the state that a plan gives the row, and the plan's warning.
+// planAgain returns the state that a plan gives the row, and the plan's error.
 func planAgain(ctx context.Context, c lives.Call) lives.Outcome {
 	n := must(network.Parse(must(os.ReadFile(filepath.Join(c.Home, "network.json"))))).Intents()
 	node := must(client.New(c.Nodes[0])).WithTransport(c.Transport)
@@ -36,10 +36,10 @@ func planAgain(ctx context.Context, c lives.Call) lives.Outcome {
 	}
 	must(p.Plan(ctx))
 
-	return lives.Outcome{End: lives.Taken, Text: fmt.Sprintf("%s %s", p.Sheet.Rows[0].State, p.Unlisted())}
+	return lives.Outcome{End: lives.Taken, Text: fmt.Sprintf("%s %v", p.Sheet.Rows[0].State, p.Unlisted())}
 }
 
-func TestAPayoutWarnsOfAPaidRowThatACompleteHistoryLacks(t *testing.T) {
+func TestAPayoutFailsForAPaidRowThatACompleteHistoryLacks(t *testing.T) {
 	for name, mishap := range map[string]func(*lives.Script){
 		"well": (*lives.Script).Heal, "pruned": (*lives.Script).Prune, "marked": (*lives.Script).Stall,
 		"restored": (*lives.Script).Restore,
@@ -58,7 +58,7 @@ func TestAPayoutWarnsOfAPaidRowThatACompleteHistoryLacks(t *testing.T) {
 				want := name == "restored"
 
 				if !strings.HasPrefix(got, "paid") || strings.Contains(got, "lacks 1 row") != want {
-					t.Errorf("%s after %d runs: got %q, want it paid, with a warning: %t", name, runs, got, want)
+					t.Errorf("%s after %d runs: got %q, want it paid, with an error: %t", name, runs, got, want)
 				}
 			})
 		}

@@ -92,7 +92,7 @@ export class Backend {
     for (const node of net.nodes) {
       await until('the bank has funds', async () => (await get(`${node}/api/wallets/${backend.bank.signer.address}`)).entries?.length);
     }
-    await net.paradox('payout', sheet, '--mint', 'TUSD', '--key', backend.bank.file, '--yes');
+    await net.paradox('payout', sheet, '--mint', 'TUSD', '--key', backend.bank.file, '--open-entries', '--yes');
     await backend.settled(backend.bank.signer.address);
     return backend;
   }

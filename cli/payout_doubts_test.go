@@ -1,0 +1,61 @@
+package cli
+
+import (
+	"net/http"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+func (n *payingNetwork) testLateDoubt(t *testing.T) {
+	const memo = "clr-00000000000000aa-1"
+
+	to := payeeOf("late doubt")
+	n.fund("late doubt", map[intent.Key]uint64{to: 1e6})
+
+	other := n.elsewhere()
+	payRound := sync.OnceFunc(func() {
+		sheet := n.sheet("round.csv", to.String()+",2,"+memo)
+		if out, err := other.command("payout", sheet, "--yes").CombinedOutput(); err != nil {
+			t.Errorf("the other home: got %v and\n%s\nwant it paid", err, out)
+		}
+	})
+
+	// The plan asks for the nonces first, and the outbox second. In between, a round pays the same payee.
+	var asked atomic.Int32
+
+	node := n.reader(func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
+		if strings.HasSuffix(r.URL.Path, "/nonce") {
+			asked.Add(1)
+		}
+
+		if asked.Load() >= 2 {
+			payRound()
+		}
+
+		forward.ServeHTTP(w, r)
+	})
+
+	sheet := n.write("doubted.csv", "to,amount,mint,ref,Invoice No\n%s,5,TUSD,doubted,LD-1", to)
+	n.says(t, 1, []string{"since the plan may be for a row"}, "payout", sheet, "--yes", "--node", node)
+	n.says(t, 2, []string{"no record names the invoice", "--allow-doubtful"}, "payout", sheet, "--yes")
+	n.says(t, 0, []string{"1 paid"}, "payout", sheet, "--yes", "--pay-again=doubted")
+	n.wantBalance(to, 8e6)
+}
+
+func (n *payingNetwork) testUnlistedRow(t *testing.T) {
+	to := payeeOf("unlisted")
+	first := to.String() + ",1,unlisted"
+	home := n.elsewhere()
+	home.must("payout", n.sheet("unlisted.csv", first), "--yes")
+
+	sheet := n.sheet("unlisted.csv", first, to.String()+",2,after the unlisted")
+	home.says(t, 4, []string{"1 were paid before", "the node's history lacks 1 row"},
+		"payout", sheet, "--yes", "--allow-doubtful", "--allow-incomplete", n.hidingPayments())
+	n.wantBalance(to, 1e6)
+
+	home.says(t, 0, []string{"2 paid (1 paid now"}, "payout", sheet, "--yes")
+}
