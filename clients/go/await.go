@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/wish"
 	"github.com/phantom-paradox/paradox/network"
 )
 
@@ -20,9 +19,6 @@ const (
 
 // ErrStalled means that waiting does not help a pending intent, as when its session has run out. The intent is not
 // dropped, and may still settle. The error also wraps the reason as an *intent.Error.
-//
-// If the waiting client has the payment's outbox open, the next equal wish continues the payment. Otherwise call
-// [Outbox.Reopen] before a retry without a reference.
 var ErrStalled = errors.New("it stays pending until it is cancelled or expires")
 
 // Stalled reports whether the node says that waiting does not help the intent.
@@ -59,8 +55,6 @@ func (c *Client) await(
 ) (*IntentStatus, error) {
 	id := of.named
 	isVerifying := of.file != nil
-	c.waits.Store(&id, id)
-	defer c.waits.Delete(&id)
 
 	t := time.NewTicker(awaitEvery)
 	defer t.Stop()
@@ -86,11 +80,10 @@ func (c *Client) await(
 		switch {
 		case s.isGoal || s.isOver():
 			c.keepReceipt(s.status, isVerifying)
-			return s.status, c.endWait(ctx, s)
+			return s.status, s.stall()
 		case s.err == nil:
 			last = s.status
 		case s.status != nil || (!outlasts(s.err, last != nil) && ctx.Err() == nil):
-			_ = c.noteWait(ctx, id, wish.SaysStalled) // The caller needs the first error.
 			return last, s.err
 		}
 
@@ -105,21 +98,14 @@ func (c *Client) await(
 	}
 }
 
-// endWait tells the open outboxes how a wait has ended, and returns its error.
-func (c *Client) endWait(ctx context.Context, last sighting) error {
+// stall returns the error of a wait that has ended with neither its goal nor a drop.
+func (last sighting) stall() error {
 	s := last.status
-
-	switch {
-	case s.State == Dropped:
-		_ = c.noteWait(ctx, s.ID, wish.SaysDropped) // The status holds all the same.
-	case last.isGoal:
-		_ = c.noteWait(ctx, s.ID, wish.SaysHeld)
-	default:
-		why := &intent.Error{Code: s.Pending.Code, Detail: s.Pending.Detail}
-		return errors.Join(fmt.Errorf("%s: %w; %w", s.ID, why, ErrStalled), c.noteWait(ctx, s.ID, wish.SaysStalled))
+	if s.State == Dropped || last.isGoal {
+		return nil
 	}
 
-	return nil
+	return fmt.Errorf("%s: %w; %w", s.ID, &intent.Error{Code: s.Pending.Code, Detail: s.Pending.Detail}, ErrStalled)
 }
 
 // outlasts reports whether a wait for an intent continues after an error. Once a node has shown the

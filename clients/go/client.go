@@ -73,8 +73,6 @@ type Client struct {
 	committees *sync.Map
 	// outboxes has the open outboxes of the client and its copies, by their states.
 	outboxes *sync.Map
-	// waits has an entry for each running wait, whose value is the id of its intent.
-	waits *sync.Map
 	// files has the known network files by their hashes.
 	files *sync.Map
 	// silentUntil has, per node, the time in Unix nanoseconds up to which it is not asked for a second opinion.
@@ -102,7 +100,6 @@ func New(address string, others ...string) (*Client, error) {
 	c.retryWait, c.joiner = defaultRetryWait, new(joiner)
 	c.committees = new(sync.Map)
 	c.outboxes = new(sync.Map)
-	c.waits = new(sync.Map)
 	c.files = new(sync.Map)
 	c.opinionWait = opinionWait
 	c.slowAt = new(nodeTimes)
@@ -386,7 +383,7 @@ func (c *Client) Health(ctx context.Context) (*Health, error) {
 	h := new(Health)
 	if json.Unmarshal(b, h) != nil || h.Status == "" {
 		if status == http.StatusOK {
-			return nil, fmt.Errorf("%s: %w", c.Address(), ErrNoNode)
+			return nil, fmt.Errorf("%s: %w", c.origin(), ErrNoNode)
 		}
 		return nil, problem(status, b, header)
 	}
@@ -433,7 +430,7 @@ func (c *Client) stream(ctx context.Context, path string, take func(name string,
 
 	switch err := readEvents(resp.Body, take); {
 	case errors.Is(err, bufio.ErrTooLong):
-		return fmt.Errorf("%s: %w: %w", c.Address(), ErrNoNode, err)
+		return fmt.Errorf("%s: %w: %w", c.origin(), ErrNoNode, err)
 	case err != nil:
 		return fmt.Errorf("%w: reading events: %w", ErrUnreachable, err)
 	}
@@ -493,7 +490,7 @@ func answerOf[T any](c *Client, req *http.Request) (*T, error) {
 	}
 	v := new(T)
 	if err := json.Unmarshal(b, v); err != nil {
-		return nil, fmt.Errorf("%s%s: %w: %w", c.Address(), strings.TrimPrefix(req.URL.String(), c.nodes[0]), ErrNoNode, err)
+		return nil, fmt.Errorf("%s%s: %w: %w", c.origin(), strings.TrimPrefix(req.URL.String(), c.nodes[0]), ErrNoNode, err)
 	}
 	if page, ok := any(v).(*History); ok {
 		page.Behind = header.Get(wire.HeaderBehind) != ""

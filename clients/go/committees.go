@@ -132,7 +132,7 @@ func (k *committees) hear(f *network.File, least ledger.Committee, node string, 
 	}
 	if err := k.learn(chain); err != nil {
 		k.fork = fmt.Errorf("%w about the committee: %s: %w; keep only nodes whose members are those of "+
-			"paradox vault status", ErrDisagree, node, err)
+			"paradox vault status", ErrDisagree, originOf(node), err)
 		k.known.Store(nil)
 	}
 }

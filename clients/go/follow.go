@@ -60,7 +60,7 @@ func (c *Client) followOnce(
 	err = c.stream(ctx, omitting(known, "/api/intents/"+id.String()+"/events"), func(_ string, data []byte) bool {
 		s := new(IntentStatus)
 		if err := json.Unmarshal(data, s); err != nil || s.ID != id {
-			bad = fmt.Errorf("%s: %w: the stream of %s has another event", c.Address(), ErrNoNode, id)
+			bad = fmt.Errorf("%s: %w: the stream of %s has another event", c.origin(), ErrNoNode, id)
 			return false
 		}
 

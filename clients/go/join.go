@@ -42,9 +42,7 @@ type submitted struct {
 	results []Result
 	// doubt reports whether a node whose answer was lost may have taken what this answer refuses.
 	doubt bool
-	// refusals has those of each node that has answered.
-	refusals refusals
-	err      error
+	err   error
 }
 
 // submitJoined submits a list together with those of concurrent callers. wishes may be nil.

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -21,7 +23,7 @@ func parseNode(address string) (string, error) {
 	}
 	u, err := url.Parse(text)
 	if err != nil || u.Host == "" || (u.Scheme != "http" && u.Scheme != "https") {
-		return "", fmt.Errorf("%q is not the address of a node; an example is http://127.0.0.1:8080", address)
+		return "", fmt.Errorf("%q is not the address of a node; an example is http://127.0.0.1:8080", originOf(address))
 	}
 	return strings.TrimRight(u.String(), "/"), nil
 }
@@ -123,6 +125,12 @@ func (c *Client) roundTrip(req *http.Request) (answer, error) {
 	if err != nil {
 		return answer{}, fmt.Errorf("reading an answer: %w", err)
 	}
+
+	// A proxy's error page can repeat the path, whose beginning may be a key.
+	if node, err := url.Parse(c.nodeOf(req)); err == nil && node.Path != "" && resp.StatusCode >= http.StatusBadRequest {
+		b = bytes.ReplaceAll(b, []byte(node.EscapedPath()+"/"), []byte("/…/"))
+	}
+
 	return answer{resp.StatusCode, b, resp.Header}, nil
 }
 
@@ -145,6 +153,9 @@ func try[T any](c *Client, req *http.Request, ask func(*http.Request) (T, error)
 				c.prefer(n)
 			}
 			return got, nil
+		}
+		if failed, ok := errors.AsType[*url.Error](err); ok {
+			failed.URL = originOf(c.nodes[n]) + strings.TrimPrefix(req.URL.String(), c.nodes[0])
 		}
 		errs = append(errs, err)
 		if req.Context().Err() != nil {
@@ -185,3 +196,19 @@ func hostOf(node string) string {
 	u, _ := url.Parse(node) // New has parsed it.
 	return u.Host
 }
+
+// addressParts finds the scheme, the host and the rest of an address, also of one that is not a valid URL.
+var addressParts = regexp.MustCompile(`(?s)^([^/?#@]*://)?(?:[^/?#]*@)?([^/?#]*)(.*)`)
+
+// originOf returns an address as errors show it. Its user, path and query may be secrets.
+func originOf(address string) string {
+	parts := addressParts.FindStringSubmatch(address) // Any text matches.
+	if parts[3] == "" {
+		return parts[1] + parts[2]
+	}
+
+	return parts[1] + parts[2] + "/…"
+}
+
+// origin is [Client.Address] for an error.
+func (c *Client) origin() string { return originOf(c.Address()) }

@@ -47,3 +47,27 @@ func TestAnotherNodeIsAskedWhereOneDoesNotAnswer(t *testing.T) {
 		t.Errorf("got %v, want an error that names the wrong address", err)
 	}
 }
+
+func TestNoErrorHasTheKeyInTheAddressOfANode(t *testing.T) {
+	for name, answer := range map[string]http.HandlerFunc{
+		"no answer": func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) },
+		"a page":    func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "<html>") },
+		"an echo":   func(w http.ResponseWriter, r *http.Request) { http.Error(w, "no "+r.URL.Path, http.StatusNotFound) },
+	} {
+		server := httptest.NewServer(answer)
+		address := strings.Replace(server.URL, "//", "//SECRET:SECRET@", 1) + "/SECRET"
+
+		c, _ := New(address)
+		_, status := c.Status(t.Context())
+		_, health := c.Health(t.Context())
+		_, invalid := New(address + "/%zz")
+
+		for _, err := range []error{status, health, invalid} {
+			if err == nil || strings.Contains(err.Error(), "SECRET") {
+				t.Errorf("%s: got %v, want an error without the key", name, err)
+			}
+		}
+
+		server.Close()
+	}
+}

@@ -113,7 +113,7 @@ func TestASaleThatOnlyOneNodeHasGotIsNotGivenUp(t *testing.T) {
 		l.inFrontOf(p, "b", "c", "d")
 		p.box.node.http.Transport = delayedOthers{RoundTripper: p.box.node.http.Transport, delay: 6 * time.Second}
 
-		kept := p.pay("").Signed
+		kept := p.pay("prize").Signed
 		c := &closing{Trader: &Trader{Node: p.box.node, File: p.file}}
 
 		if _, err := c.awaitSale(t.Context(), &kept.Intent, kept); !errors.Is(err, errSlow) {
@@ -129,7 +129,7 @@ func TestAClosingEndsBesideFrozenOrSlowNodes(t *testing.T) {
 			l := liar{says: Result{State: Pending}, shows: Pending}
 			l.inFrontOf(p, "b", "c", "d")
 			p.box.node.http.Transport = delayedOthers{RoundTripper: p.box.node.http.Transport, delay: delay}
-			kept := p.pay("").Signed
+			kept := p.pay("prize").Signed
 
 			ctx, cancel := context.WithTimeout(t.Context(), limit)
 			defer cancel()

@@ -16,10 +16,6 @@ func (c *Client) submitList(ctx context.Context, list []*intent.Signed, wishes [
 
 	node := c.attribute(func(c *Client) { first = c.post(ctx, list, wishes) })
 
-	refused := refusals{}
-	refused.add(c.nodes[node], list, first.results)
-	first.refusals = refused
-
 	if !c.HasOthers() || len(list) == 0 || ctx.Err() != nil {
 		return first
 	}
@@ -33,12 +29,12 @@ func (c *Client) submitList(ctx context.Context, list []*intent.Signed, wishes [
 		ballots[k] = ballot{r}
 	}
 
-	mayHaveArrived := c.collect(ctx, c.beside(node), ballots, refused, list, wishes)
+	mayHaveArrived := c.collect(ctx, c.beside(node), ballots, list, wishes)
 	if len(ballots[0]) == 0 {
 		return submitted{err: first.err, doubt: first.doubt || mayHaveArrived}
 	}
 
-	answer := submitted{doubt: first.mayHaveArrived(), refusals: refused}
+	answer := submitted{doubt: first.mayHaveArrived()}
 
 	for _, b := range ballots {
 		result := b.result()
@@ -49,9 +45,9 @@ func (c *Client) submitList(ctx context.Context, list []*intent.Signed, wishes [
 	return answer
 }
 
-// collect adds the results of some nodes to a list's ballots and refusals. It reports whether an answer was lost.
+// collect adds the results of some nodes to a list's ballots. It reports whether an answer was lost.
 func (c *Client) collect(
-	ctx context.Context, nodes []int, ballots []ballot, refused refusals, list []*intent.Signed, wishes []string,
+	ctx context.Context, nodes []int, ballots []ballot, list []*intent.Signed, wishes []string,
 ) (isLost bool) {
 	var (
 		open  []*ballot
@@ -73,9 +69,8 @@ func (c *Client) collect(
 
 	post := func(ctx context.Context, node *Client) submitted { return node.post(ctx, part, names) }
 
-	for node, answer := range askNodes(ctx, c, nodes, post) {
+	for _, answer := range askNodes(ctx, c, nodes, post) {
 		isLost = isLost || answer.mayHaveArrived()
-		refused.add(c.nodes[node], part, answer.results)
 
 		for k, r := range answer.results {
 			*open[k] = append(*open[k], r)
@@ -91,33 +86,6 @@ func (c *Client) collect(
 
 // mayHaveArrived reports whether a node whose answer is missing may have taken the intents.
 func (s submitted) mayHaveArrived() bool { return s.doubt || (s.err != nil && !isUndelivered(s.err)) }
-
-// refusals has the results with which nodes have refused intents, or called them dropped.
-type refusals map[nodeAndIntent]Result
-
-type nodeAndIntent struct {
-	node string
-	sig  intent.Signature
-}
-
-func (all refusals) add(node string, list []*intent.Signed, results []Result) {
-	for k, r := range results {
-		if !isLive(r) {
-			all[nodeAndIntent{node: node, sig: list[k].Sig}] = r
-		}
-	}
-}
-
-// of returns a node's results for those intents of a list that it has refused.
-func (all refusals) of(node string, list []*intent.Signed) (results []Result) {
-	for _, s := range list {
-		if r, has := all[nodeAndIntent{node: node, sig: s.Sig}]; has {
-			results = append(results, r)
-		}
-	}
-
-	return results
-}
 
 // A ballot has the results of several nodes for one intent, the preferred node's first.
 type ballot []Result

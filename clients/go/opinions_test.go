@@ -40,7 +40,7 @@ func TestALostAnswerOfTheSecondNodeIsUncertain(t *testing.T) {
 		l.inFrontOf(p, "second")
 
 		p.lose = true
-		if got := p.pay("").Err; !errors.Is(got, ErrUncertain) {
+		if got := p.pay("prize").Err; !errors.Is(got, ErrUncertain) {
 			t.Errorf("got %v, want %v", got, ErrUncertain)
 		}
 	})
@@ -50,7 +50,7 @@ func TestASecondNodeEndsAWaitOnlyWithAReceipt(t *testing.T) {
 	for _, hasReceipt := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
 			p := newPayer(t)
-			sent := p.pay("")
+			sent := p.pay("prize")
 			p.set(sent.Signed, Settled)
 
 			c, _ := New("own", "spare")

@@ -8,9 +8,12 @@ import (
 	"io"
 	"net/http"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/phantom-paradox/paradox/intent"
 )
 
 // hangingUp breaks off the requests for nonces that the node "liar" gets, as many as left.
@@ -121,12 +124,51 @@ func TestANodeThatIsDownDoesNotStandInForASlowOne(t *testing.T) {
 				"slow": delayedOthers{delay: time.Hour, isUp: true},
 			}
 
-			kept := p.pay("").Signed
+			kept := p.pay("prize").Signed
 			c := &closing{Trader: &Trader{Node: p.box.node, File: p.file}}
 
 			if _, err := c.awaitSale(t.Context(), &kept.Intent, kept); !errors.Is(err, want) {
 				t.Errorf("beside %s: got %v, want %v", others, err, want)
 			}
 		})
+	}
+}
+
+// An overtakenLiar is a transport to nodes of which "liar" holds its first answer about an intent back, until the
+// client has come to prefer the next node.
+type overtakenLiar struct {
+	inner  http.RoundTripper
+	client *Client
+	once   sync.Once
+}
+
+func (o *overtakenLiar) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.URL.Host == "liar" && strings.HasPrefix(r.URL.Path, "/api/intents/") {
+		o.once.Do(o.client.PreferNext)
+	}
+
+	return o.inner.RoundTrip(r)
+}
+
+func TestALiarIsNotItsOwnWitnessForAnotherKey(t *testing.T) {
+	p := newPayer(t)
+	paid := p.renewAs(asSessionKey).Signed
+	p.set(paid, Settled)
+	p.box.Close()
+
+	l := liar{payer: p, shows: Dropped, seen: map[intent.ID]*intent.Signed{idOf(p.net, &paid.Intent): paid}}
+	node, _ := New("liar", "b")
+	p.box, _ = node.WithTransport(&overtakenLiar{inner: inMemory(l.serve), client: node}).OpenOutbox(p.dir)
+
+	draft := paid.Intent
+	draft.Signer = &intent.Key{7}
+	w := Wish{
+		Reference: "job", Wallet: draft.From, Signer: *draft.Signer,
+		Draft: func(uint64) (*intent.Intent, error) { return &draft, nil },
+		Sign:  func(*intent.Intent) (*intent.Signed, error) { return nil, errors.New("the second key is to sign") },
+	}
+
+	if got := p.box.SubmitAll(t.Context(), p.net, []Wish{w})[0]; !errors.Is(got.Err, ErrReferenceConflict) {
+		t.Errorf("got %v, want a conflict", got.Err)
 	}
 }

@@ -1,21 +1,16 @@
 package client
 
 import (
-	"cmp"
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/internal/filelock"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/internal/wish"
@@ -23,7 +18,7 @@ import (
 
 var (
 	// ErrUncertain means that an intent is signed and may settle, or may have. It is not a failure:
-	// submit the same wish again, under the same reference if it has one.
+	// submit the same wish again, under the same reference.
 	ErrUncertain = errors.New("the intent may have arrived all the same")
 	// ErrReferenceConflict means that a reference was used for an intent with other content. The
 	// error is a [*ConflictError] if an earlier call used it.
@@ -58,23 +53,17 @@ type outboxState struct {
 
 	// owners has, by nonceKey, the view of the Owner that has last submitted with a key.
 	owners sync.Map
-	// noneOpen reports whether open is known to be empty. A successful wait then takes no lock.
-	noneOpen atomic.Bool
 	// choosing lets the first wish choose among the peers. Later ones stay with the node that has proved to work.
 	choosing sync.Once
 
 	// mu guards the fields below, and is held while a wish is drafted or signed.
-	mu signingLock
+	mu sync.Mutex
 	// busy has the names of the records that a call works on. The channel is closed when it returns.
 	busy map[string]chan struct{}
-	// open has, by name, the records without a reference that no node is known to have.
-	open map[string]*record
-	// sent has the other records without a reference, which a failed wait opens again.
-	sent map[string]*record
+	// unnamed has, by name, the records for which no caller has given a reference.
+	unnamed map[string]*record
 	// held has the nonces of the intents that may still settle. It is nil until the files are read.
 	held map[nonceKey]hold
-	// network is that of the records. It is nil until a call or a wait has learned it.
-	network *intent.Network
 	// refunds has the names of the records of refunds, by the prefix that the memos of a payment's refunds share.
 	refunds map[string][]string
 	// offers has the offers by the names of their files. It is nil until they are read.
@@ -87,10 +76,9 @@ type outboxState struct {
 
 // A Wish is one intent that the caller wants, apart from its nonce and times.
 type Wish struct {
-	// Reference names the wish, such as by the number of an invoice. All calls with it are one payment.
-	// Without one, each call is a payment, unless it repeats a wish that was refused or dropped, or ended in
-	// [ErrUncertain] or [ErrStalled], before [RetryUntil]. A retry that also fails begins that time anew.
-	// A reference that is empty or only white space is none.
+	// Reference names the wish, such as by the id of an order. All calls with it are one payment. A payment or an ask
+	// without one is [ErrNoReference], and one that is only white space is none. Other kinds need none: a buy and an
+	// issue are named by their content, and each call for a session or a revoke signs its own.
 	Reference string
 	// Wallet pays, and Signer is the key that signs: the wallet's own or a session key.
 	Wallet, Signer intent.Key
@@ -198,6 +186,8 @@ func (o *Outbox) Close() error {
 // Its field Resumed reports whether it is the result of an earlier call. Its ID is computed from the network,
 // which it learns from [Outbox.WithUpkeep] or from a node. If it has neither, the ID is nil.
 //
+// Without a reference, only sign can show the kind of the intent. That signature is neither stored nor sent.
+//
 // sign cannot sign a cancel, so a key that also has asks needs [Outbox.WithUpkeep] or an [Outbox.Owner].
 func (o *Outbox) Submit(
 	ctx context.Context, reference string, wallet, signer intent.Key, sign func(nonce uint64) (*intent.Signed, error),
@@ -228,23 +218,21 @@ func (o *Outbox) Submit(
 func (o *Outbox) SubmitAll(ctx context.Context, n *intent.Network, wishes []Wish) []Sent {
 	var jobs []*job
 	for _, w := range wishes {
-		if strings.TrimSpace(w.Reference) == "" {
-			w.Reference = ""
-		}
-		jobs = append(jobs, &job{Wish: w})
+		jobs = append(jobs, o.newJob(w))
 	}
 	return o.submitJobs(ctx, n, jobs...)
 }
 
 func (o *Outbox) submitJobs(ctx context.Context, n *intent.Network, jobs ...*job) []Sent {
-	if len(jobs) > 0 {
-		o.choosing.Do(func() { o.node.preferMemberOf(ctx, jobs[0].Wallet) })
+	valid := where(jobs, func(*job) bool { return true })
+	if len(valid) > 0 {
+		o.choosing.Do(func() { o.node.preferMemberOf(ctx, valid[0].Wallet) })
 	}
 
 	o.node.rememberFile(n)
-	o.runJobs(ctx, n, jobs)
+	o.runJobs(ctx, n, valid)
 
-	for key, own := range byKey(jobs) {
+	for key, own := range byKey(valid) {
 		o.viewForUpkeep(key, own).upkeepAfter(ctx, n, key, own)
 	}
 
@@ -259,7 +247,7 @@ func (o *Outbox) submitJobs(ctx context.Context, n *intent.Network, jobs ...*job
 // Lookup returns what was last signed for a reference, or nil, and whether [Outbox.SubmitAll] has seen
 // it settled. With a draft of other content, the error is [ErrReferenceConflict]; draft may be nil.
 func (o *Outbox) Lookup(reference string, draft *intent.Intent) (signed *intent.Signed, settled bool, err error) {
-	r, err := o.read(nameOf(reference))
+	r, err := o.find(reference)
 	if r == nil {
 		return nil, false, err
 	}
@@ -267,91 +255,6 @@ func (o *Outbox) Lookup(reference string, draft *intent.Intent) (signed *intent.
 		err = r.conflict(nil, draft)
 	}
 	return r.last(), r.stage == wish.Paid, err
-}
-
-// Resume submits everything that the outbox keeps again, in the order of nonces, and returns the results. Call it at the start of a process.
-// It leaves out what was refused because its session had run out or ended, and a refused wish without a reference.
-// It signs nothing, and a refusal among its results is not final: submit that wish again.
-// A damaged record is an error, which comes with the results of the others.
-func (o *Outbox) Resume(ctx context.Context) ([]Result, error) {
-	o.mu.Lock()
-	records, damaged, err := o.readIntact()
-	err = cmp.Or(err, o.load())
-	o.mu.Unlock()
-	if err != nil {
-		return nil, err
-	}
-
-	records = slices.DeleteFunc(records, func(r *record) bool {
-		_, actions := wish.Step(r.state(), wish.Restart{})
-		return !slices.Contains(actions, wish.Send)
-	})
-	slices.SortStableFunc(records, func(a, b *record) int { return cmp.Compare(a.last().Nonce, b.last().Nonce) })
-	var out []Result
-	var list []*intent.Signed
-	for k, answer := range o.send(ctx, records) {
-		if err = answer.err; err != nil {
-			break
-		}
-		result, signed := records[k].best(answer.results)
-		out = append(out, notFinal(result))
-		list = append(list, signed)
-	}
-
-	o.node.proveResults(ctx, list, out)
-	for k := range out {
-		out[k] = o.resumedResult(ctx, records[k], list[k], out[k])
-	}
-	if err == nil && damaged != nil {
-		return out, damaged
-	}
-	return out, err
-}
-
-// resumedResult adds what the outbox knows to the result of a record's attempt.
-func (o *Outbox) resumedResult(ctx context.Context, r *record, sent *intent.Signed, result Result) Result {
-	if result.ID != nil && r.suffix == keptSuffix {
-		o.node.receiptPaths.put(*result.ID, o.receiptPath(r.name))
-	}
-
-	if result.Code != "" {
-		if paid := o.provenByKept(ctx, r); paid != nil {
-			return Result{ID: computedID(o.node.networkOf(ctx, paid), paid), State: Settled}
-		}
-	}
-
-	result, _ = o.resultOfOffer(ctx, sent, result)
-	return result
-}
-
-// Reopen makes the next equal wish continue an intent without a reference, as after [ErrUncertain],
-// until [RetryUntil] or until [Outbox.Conclude] ends it. Call it if the wait for the intent has ended
-// without a result, and the user may repeat the call.
-func (o *Outbox) Reopen(s *intent.Signed) error {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-
-	if err := o.load(); err != nil {
-		return err
-	}
-	records, _, err := o.readIntact()
-	if err != nil {
-		return err
-	}
-
-	r := &record{name: rand.Text(), attempts: []*intent.Signed{s}, written: time.Now()} // if the sent one has gone
-	for _, kept := range records {
-		if kept.has(s) {
-			r = kept
-		}
-	}
-
-	if r.suffix == keptSuffix {
-		return nil
-	}
-
-	o.hold(r, true)
-	return errors.Join(o.note(r, wish.Silence), atomicfile.SyncDir(o.dir))
 }
 
 // MarkSettled remembers that a reference's intent is settled, as a later [Outbox.SubmitAll] would find out from an
@@ -380,17 +283,30 @@ func (o *Outbox) MarkSettled(reference string, s *intent.Signed) error {
 // Forget removes what was signed for a reference. The next Submit with it signs a new intent, so
 // forget only what is settled or [Sent.Lost]. That it is refused or dropped is only a node's word.
 // An intent that is refused as [intent.Pruned] may be settled: ask an archive first.
+//
+// An intent that a node has taken goes on, and keeps its nonce.
 func (o *Outbox) Forget(reference string) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	name := nameOf(reference)
-	if r, _ := o.read(name); r != nil { // a damaged record is removed all the same
+
+	var errs []error
+
+	if r, _ := o.find(reference); r != nil { // A damaged record is removed all the same.
 		o.weaken(r)
+		errs = append(errs, o.keepNonceOf(r))
 		_ = os.Remove(o.spentPath(r.last())) // Few records have one.
 	}
-	_ = os.Remove(o.receiptPath(name)) // If it stays, it fits no other intent.
-	if err := o.remove(name); err != nil {
+
+	_ = os.Remove(o.receiptPath(nameOf(reference))) // If it stays, it fits no other intent.
+
+	for _, name := range namesOf(reference) {
+		errs = append(errs, o.remove(name))
+		delete(o.unnamed, name)
+	}
+
+	if err := errors.Join(errs...); err != nil {
 		return fmt.Errorf("forgetting %q: %w", reference, err)
 	}
+
 	return nil
 }

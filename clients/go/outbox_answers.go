@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
-	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/rivals"
@@ -16,10 +15,6 @@ import (
 
 // unprovable is the advice for a wish whose outcome none of the client's nodes can prove.
 const unprovable = "nothing here proves its outcome, so repeat the call at an archive, or ask the payee"
-
-// errEarlierPending is the doubt about a wish that [call.mayBeReplaced].
-var errEarlierPending = errors.New(
-	"the node still holds an earlier signature; repeat the same call, or ask another node")
 
 func uncertain(cause error) error { return fmt.Errorf("%w; %w", cause, ErrUncertain) }
 
@@ -56,12 +51,6 @@ func (c *call) hear(ctx context.Context, j *job, answer submitted) {
 		j.ID = computedID(c.net, j.Signed)
 	}
 
-	if answer.err == nil && c.mayBeReplaced(ctx, j, answer.doubt) {
-		answer = submitted{err: uncertain(errEarlierPending), doubt: true}
-		j.Signed = j.record.last()
-		j.Result = Result{ID: computedID(c.net, j.Signed)}
-	}
-
 	if answer.err == nil && j.Resumed {
 		if r, hasMoved := c.resultOfOffer(ctx, j.Signed, j.Result); hasMoved {
 			j.Result = r
@@ -79,7 +68,6 @@ func (c *call) hear(ctx context.Context, j *job, answer submitted) {
 	}
 
 	j.failure = answer.err
-	j.refusals = answer.refusals
 	j.isDoubtful = answer.doubt
 	j.isExplained = false
 	if answer.doubt {
@@ -101,25 +89,9 @@ func (c *call) hear(ctx context.Context, j *job, answer submitted) {
 	}
 
 	// Another node may keep its height, or this one the height of another intent with its nonce.
-	if j.Code == intent.Pruned && j.state.Named && j.next() == wish.ReportUncertain {
+	if j.Code == intent.Pruned && j.next() == wish.ReportUncertain {
 		j.actions = []wish.Action{wish.Seek, wish.ReportUncertain}
 	}
-}
-
-// mayBeReplaced reports whether a wish without a reference is pending only by an earlier signature, whose renewal other
-// nodes may have. Its caller would wait for the earlier one, see it dropped, and pay again.
-func (c *call) mayBeReplaced(ctx context.Context, j *job, isDoubtful bool) bool {
-	if j.Reference != "" || j.Signed == j.record.last() || j.State != Pending {
-		return false
-	}
-
-	// A failed wait or the end of a session stalls an uncertain wish too, so the node must confirm the stall.
-	if j.state.Stage == wish.Stalled && j.ID != nil {
-		s, err := c.node.Intent(ctx, *j.ID)
-		isDoubtful = isDoubtful || err != nil || s.State == Dropped || (s.State == Pending && !s.Stalled())
-	}
-
-	return isDoubtful || j.state.Stage == wish.Uncertain || j.Signed.Expires <= time.Now().Unix()
 }
 
 // hintOf returns what a result says, or the error in its place. A failed dial counts as a refusal, since a node that
@@ -229,13 +201,11 @@ func (j *job) wayOn() string {
 
 // passOnWord reports a node's word. A refusal is uncertain if the answer of another node was lost.
 func (j *job) passOnWord() {
-	hasLeftBefore := j.Resumed && !j.isFresh
-
 	switch {
 	case j.failure == nil && j.Code == "":
-	case j.isDoubtful || (j.failure != nil && hasLeftBefore):
+	case j.isDoubtful || (j.failure != nil && j.Resumed):
 		j.Err = j.doubt()
-	case hasLeftBefore:
+	case j.Resumed:
 		j.Result = notFinal(j.Result)
 	default:
 		j.Err = j.failure

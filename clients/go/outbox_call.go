@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -45,8 +46,6 @@ type job struct {
 	window *Nonce
 	// failure is the error of the last sending, or nil.
 	failure error
-	// refusals are those of the last sending.
-	refusals refusals
 	// unwritten reports whether the record's last attempt is in memory only.
 	unwritten bool
 	// isDoubtful reports whether a node whose answer was lost may have taken what the last answer refuses.
@@ -55,12 +54,6 @@ type job struct {
 	isExplained bool
 	// hasVacated reports whether the call has moved an ask off the nonce, which it does once.
 	hasVacated bool
-	// isFresh reports whether the caller takes the job for a new payment, although it continues a record.
-	isFresh bool
-	// lapsed reports whether the job continues an open record after its retry period.
-	lapsed bool
-	// retriedAt is the time of the draft, in Unix seconds, if the job continues an open record in time.
-	retriedAt int64
 }
 
 // apply takes the step of an event. If that has no actions, the earlier ones stay.
@@ -106,7 +99,6 @@ func (o *Outbox) runJobs(ctx context.Context, n *intent.Network, jobs []*job) {
 	// The loop ends because each signature uses up one of a job's renewals.
 	for len(c.due(wish.SignNew, wish.Renew, wish.Send, wish.Seek)) > 0 {
 		c.signNew(ctx, c.due(wish.SignNew))
-		c.doubtForgotten(ctx, c.due(wish.Renew))
 		findRefundsFor(ctx, c.due(wish.Renew))
 		c.each(c.due(wish.Renew), c.renew)
 		c.deliver(ctx, c.due(wish.Send))
@@ -168,8 +160,10 @@ func (c *call) tryClaim() (<-chan struct{}, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, j := range c.jobs {
-		if other := c.busy[nameOf(j.Reference)]; other != nil {
-			return other, nil
+		for _, name := range namesOf(j.Reference) {
+			if other := c.busy[name]; other != nil {
+				return other, nil
+			}
 		}
 	}
 
@@ -177,7 +171,9 @@ func (c *call) tryClaim() (<-chan struct{}, error) {
 		if name := nameOf(j.Reference); c.busy[name] != nil {
 			j.Err = fmt.Errorf("%w in the same list: %q", ErrReferenceConflict, j.Reference)
 		} else if j.Reference != "" {
-			c.busy[name] = c.done
+			for _, name := range namesOf(j.Reference) {
+				c.busy[name] = c.done
+			}
 		}
 	}
 
@@ -199,15 +195,14 @@ func (c *call) release() {
 	close(c.done)
 }
 
-// resume continues the record of a job's reference, if there is one. A stored outbox can have one for the
-// empty reference.
+// resume continues the record of a job's reference, if there is one.
 func (c *call) resume(j *job) error {
 	*j = job{Wish: j.Wish, findRefunds: j.findRefunds} // Upkeep runs a job again that has found no nonce.
 
-	r, err := c.read(nameOf(j.Reference))
+	r, err := c.find(j.Reference)
 	if r == nil {
 		j.actions = []wish.Action{wish.SignNew}
-		return err
+		return cmp.Or(err, checkNew(j.Reference))
 	}
 	draft, err := j.Draft(r.last().Nonce)
 	if err != nil {

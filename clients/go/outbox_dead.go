@@ -25,8 +25,7 @@ func (c *call) releaseDead(ctx context.Context, key nonceKey, w *Nonce) {
 	}
 }
 
-// weaklyHeld returns the intents of a key that hold a free nonce, and that are not known to be on their way. It
-// ends the holds of refused wishes without a reference at once.
+// weaklyHeld returns the intents of a key that hold a free nonce, and that are not known to be on their way.
 func (c *call) weaklyHeld(key nonceKey, w *Nonce) (list []*intent.Signed) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -35,11 +34,7 @@ func (c *call) weaklyHeld(key nonceKey, w *Nonce) (list []*intent.Signed) {
 		isOfKey := held.wallet == key.wallet && held.signer == key.signer
 		isFree := w.Next != 0 && held.nonce >= w.Next && !isTaken(w, held.nonce)
 
-		switch {
-		case !isOfKey || !isFree:
-		case h.isRefused():
-			delete(c.held, held)
-		case h.weak:
+		if isOfKey && isFree && h.weak {
 			list = append(list, h.record.last())
 		}
 	}

@@ -45,7 +45,7 @@ func newMishaps(t *testing.T, seed uint64) *mishaps {
 
 	c, _ := New("liar", []string{"b", "c"}[:m.random.IntN(3)]...)
 	m.box, _ = c.WithTransport(inMemory(m.answer)).OpenOutbox(m.dir)
-	m.reference = []string{"", "order"}[m.random.IntN(2)]
+	m.reference = "order"
 
 	return m
 }
@@ -75,7 +75,7 @@ func (m *mishaps) tryToPay() bool {
 		m.t.Errorf("an honest node has it: got %q, want %v", got.Err, ErrUncertain)
 	}
 
-	if got.Lost && m.reference != "" {
+	if got.Lost {
 		m.reference += " anew"
 	}
 
@@ -85,14 +85,11 @@ func (m *mishaps) tryToPay() bool {
 func (m *mishaps) letTimePass() {
 	m.settleAll()
 
-	m.now = m.now.Add(time.Second)
-	if m.reference != "" { // A late repeat without a reference is a new payment.
-		m.now = m.now.Add(time.Hour)
-	}
+	m.now = m.now.Add(oneOf(m.random, time.Second, time.Hour))
 }
 
 func (m *mishaps) acceptRival() {
-	if m.reference != "" && m.nonces[1] == "" { // Without a reference, a certified rival frees a wish by design.
+	if m.nonces[1] == "" {
 		m.hasRival = true
 		m.set(m.signedElsewhere(func(*intent.Intent) {}), Accepted)
 	}

@@ -43,7 +43,7 @@ func (p *payer) listCup(reference string) Sent {
 
 func TestDrawnWaitsOutlastOneNodesDrop(t *testing.T) {
 	eachSeed(t, func(p *payer, random *rand.Rand) {
-		sent := p.pay("")
+		sent := p.pay("prize")
 		pending := p.status(*sent.ID)
 		p.set(sent.Signed, Settled)
 
@@ -114,25 +114,6 @@ func TestDrawnReferencesShareNoBytes(t *testing.T) {
 	})
 }
 
-func TestDrawnSlowCallsLeaveTimeForTheirRetry(t *testing.T) {
-	eachSeed(t, func(p *payer, random *rand.Rand) {
-		const lifetime = 30 * time.Minute
-
-		took := time.Duration(25+random.IntN(10)) * time.Minute
-		p.now = p.now.Add(-took)
-		p.lose = true
-
-		first := p.pay("").Signed
-		p.set(first, Settled)
-		p.restart()
-
-		p.now = time.Now().Add(time.Duration(random.Int64N(int64(lifetime / lateShare))))
-		if got := p.pay("").Signed; got.Sig != first.Sig {
-			p.t.Errorf("after a call of %s: got a payment with nonce %d, want the first one", took, got.Nonce)
-		}
-	})
-}
-
 func TestDrawnPruningsDecideWhetherAKeptReceiptCounts(t *testing.T) {
 	eachSeed(t, func(p *payer, random *rand.Rand) {
 		p.payAndPrune()
@@ -151,7 +132,7 @@ func TestDrawnPruningsDecideWhetherAKeptReceiptCounts(t *testing.T) {
 
 func TestDrawnSignersGetNoOtherKeyOrNonceSent(t *testing.T) {
 	eachSeed(t, func(p *payer, random *rand.Rand) {
-		w := p.wish(oneOf(random, "", "rent"), "1")
+		w := p.wish("rent", "1")
 		w.Sign = func(draft *intent.Intent) (*intent.Signed, error) {
 			i := *draft
 			key := p.key
@@ -211,7 +192,7 @@ func TestDrawnRenewalsBringBackOnlyAnOpenAsk(t *testing.T) {
 
 		p.now = time.Now()
 		p.refuse = oneOf(random, "", "", "", intent.PoolFull)
-		ask := p.listCup("")
+		ask := p.listCup("cup")
 		isCancelled := random.IntN(4) == 0
 
 		if isCancelled {

@@ -5,6 +5,7 @@ import (
 	"os"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/network"
 )
 
 // An equal payment under the nonce of a reference is either the same debt, paid from another device, or a second one.
@@ -13,7 +14,7 @@ import (
 // noteEqual notes whether the intent that has the nonce of a job is such a payment. u may be nil.
 func (c *call) noteEqual(ctx context.Context, p *prover, j *job, u *nonceUser) {
 	r := j.record
-	if j.Reference == "" || j.isRefund() || r.last().Kind != intent.Pay {
+	if j.isRefund() || r.last().Kind != intent.Pay {
 		return
 	}
 
@@ -26,6 +27,23 @@ func (c *call) noteEqual(ctx context.Context, p *prover, j *job, u *nonceUser) {
 	if u != nil && !u.isOwn && sameWish(u.signed.Intent, r.last().Intent) && !c.hasReferenceFor(u.signed) {
 		r.equal = &u.ID
 	}
+}
+
+// EqualPayment returns a payment with the same content that has taken the nonce of a reference, or nil. It is
+// [Sent.EqualPayment] for a payment that was dropped after its call had returned.
+func (r OutboxReader) EqualPayment(ctx context.Context, node *Client, f *network.File, reference string) *intent.ID {
+	c := &call{Outbox: &Outbox{node: node, dir: r.dir, outboxState: new(outboxState)}}
+
+	stored, _ := c.find(reference) // The next call with the reference reports damage.
+	if stored == nil {
+		return nil
+	}
+
+	p := node.newProver(f)
+	user, _ := stored.findUser(ctx, p, "")
+	c.noteEqual(ctx, p, &job{record: stored}, user)
+
+	return stored.equal
 }
 
 // hasReferenceFor reports whether the outbox has signed an intent for a reference, which is then a debt of its own.

@@ -9,7 +9,6 @@ import (
 	"io"
 	"net/http"
 	"path"
-	"strconv"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -135,7 +134,7 @@ func (p *payer) payAndWait(reference string) bool {
 
 func TestNoLieMovesAWishToAnotherNonce(t *testing.T) {
 	for name, lie := range lies() {
-		for k, reference := range []string{"", "", "order 7", "order 7"} {
+		for k, reference := range []string{"order 7", "order 7"} {
 			l := lie
 			l.forwards = k%2 == 0
 			p := newPayer(t)
@@ -196,40 +195,38 @@ func TestWhatFreesARefusedWish(t *testing.T) {
 	}
 
 	for name, c := range map[string]struct {
-		other          func(*intent.Intent)
-		state          State
-		unnamed, named bool
+		other func(*intent.Intent)
+		state State
+		frees bool
 	}{
-		"a receipt":                    {payment, Settled, true, true},
-		"a height that is not final":   {payment, Accepted, true, false},
-		"a fresh ask":                  {ask(0, 600), Pending, true, false},
-		"an old ask":                   {ask(-61, 600), Pending, false, false},
-		"an expired ask":               {ask(-30, 0), Pending, false, false},
-		"a pending payment":            {payment, Pending, false, false},
-		"the receipt of another nonce": {func(i *intent.Intent) { i.Nonce = 7 }, Settled, false, false},
-		"the receipt of another key":   {asSessionKey, Settled, false, false},
+		"a receipt":                    {payment, Settled, true},
+		"a height that is not final":   {payment, Accepted, false},
+		"a fresh ask":                  {ask(0, 600), Pending, false},
+		"an old ask":                   {ask(-61, 600), Pending, false},
+		"an expired ask":               {ask(-30, 0), Pending, false},
+		"a pending payment":            {payment, Pending, false},
+		"the receipt of another nonce": {func(i *intent.Intent) { i.Nonce = 7 }, Settled, false},
+		"the receipt of another key":   {asSessionKey, Settled, false},
 	} {
-		for reference, want := range map[string]bool{"": c.unnamed, "order 7": c.named} {
-			synctest.Test(t, func(t *testing.T) {
-				p := newPayer(t)
-				other := p.signedElsewhere(c.other)
-				l := liar{says: Result{Code: intent.PoolFull}}
-				l.inFrontOf(p)
-				p.pay(reference)
+		synctest.Test(t, func(t *testing.T) {
+			p := newPayer(t)
+			other := p.signedElsewhere(c.other)
+			l := liar{says: Result{Code: intent.PoolFull}}
+			l.inFrontOf(p)
+			p.pay("order 7")
 
-				p.set(other, c.state)
-				l.says = Result{Code: intent.Equivocation, Detail: fmt.Sprintf("%s has it", idOf(p.net, &other.Intent))}
+			p.set(other, c.state)
+			l.says = Result{Code: intent.Equivocation, Detail: fmt.Sprintf("%s has it", idOf(p.net, &other.Intent))}
 
-				if got := p.pay(reference); (got.Lost || got.Signed.Nonce != 1) != want {
-					t.Errorf("%s, reference %q: got %+v, want freed: %t", name, reference, got, want)
-				}
-			})
-		}
+			if got := p.pay("order 7"); (got.Lost || got.Signed.Nonce != 1) != c.frees {
+				t.Errorf("%s: got %+v, want freed: %t", name, got, c.frees)
+			}
+		})
 	}
 }
 
 func TestAReceiptFromAnEarlierLifeOfASessionKeyFreesNothing(t *testing.T) {
-	p := &sessionPayer{payer: newPayer(t)}
+	p := newPayer(t)
 	p.set(p.signedElsewhere(func(i *intent.Intent) {
 		const year = 365 * 24 * 3600
 
@@ -240,36 +237,8 @@ func TestAReceiptFromAnEarlierLifeOfASessionKeyFreesNothing(t *testing.T) {
 	}), Settled)
 
 	l := liar{says: Result{Code: intent.Equivocation}}
-	if l.inFrontOf(p.payer); p.pay().Lost {
+	if l.inFrontOf(p); p.renewAs(asSessionKey).Lost {
 		t.Error("got a lost wish, want it to keep its nonce")
-	}
-}
-
-func TestARefusedCallIsNotResumedAndLeavesNoLastingGap(t *testing.T) {
-	p := newPayer(t)
-	p.refuse = intent.NoEntry
-	p.pay("")
-	p.refuse = ""
-	p.restart()
-
-	if got, err := p.box.Resume(t.Context()); len(got) != 0 || err != nil {
-		t.Errorf("a restart: got %+v, %v, want nothing sent", got, err)
-	}
-
-	var others []Wish
-	for k := range refusedReach + 1 {
-		others = append(others, p.wish(strconv.Itoa(k), "2"))
-	}
-
-	last := p.box.SubmitAll(t.Context(), p.net, others)[refusedReach].Signed
-	if last.Nonce != 1 {
-		t.Fatalf("got the nonce %d, want that of the refused call", last.Nonce)
-	}
-
-	p.set(last, Settled)
-
-	if got := p.pay(""); got.State != Pending || got.Resumed {
-		t.Errorf("the repeat: got %+v, want a new payment", got)
 	}
 }
 

@@ -1,7 +1,6 @@
 package client
 
 import (
-	"cmp"
 	"os"
 	"time"
 
@@ -12,10 +11,6 @@ import (
 
 // holdMargin is how long a nonce is held after its intent's lifetime, because leaders' clocks differ.
 const holdMargin = time.Minute
-
-// refusedReach is how many nonces a key goes on before a refused wish without a reference yields its own. Few of those
-// are repeated so late, and the gap must close long before the window is full.
-const refusedReach = 128
 
 // A nonceKey is one nonce of a wallet's signing key.
 type nonceKey struct {
@@ -31,11 +26,6 @@ type hold struct {
 	// weak reports whether the intent is not known to be on its way. Such a hold yields to a wish that
 	// finds no other nonce.
 	weak bool
-}
-
-// isRefused reports whether the hold is that of a refused wish without a reference, on which no call works.
-func (h hold) isRefused() bool {
-	return h.weak && h.record.suffix == openSuffix && h.record.stage == wish.Refused
 }
 
 // yields reports whether the hold gives way to a wish that finds no other nonce. So does that of a payment which the
@@ -56,7 +46,7 @@ func nonceKeyOf(s *intent.Signed) nonceKey {
 	return nonceKey{s.From, s.SigningKey(), s.Nonce}
 }
 
-// heldUntil returns the end of a record's lifetime, or for a refused one that of its retry period.
+// heldUntil returns the end of a record's lifetime, or the later time up to which 0.10.0 has kept a refused one.
 func (r *record) heldUntil() time.Time {
 	lifetime := time.Duration(r.last().Expires-r.last().Created) * time.Second
 	end := r.written.Add(lifetime + holdMargin)
@@ -70,9 +60,7 @@ func (r *record) heldUntil() time.Time {
 func (o *Outbox) hold(r *record, weak bool) {
 	h := hold{record: r, until: r.heldUntil(), weak: weak}
 	old, ok := o.held[keyOf(r)]
-	isLater := !old.until.After(h.until)
-	hasYielded := r.stage == wish.New || old.isRefused()
-	if !ok || old.record.name == r.name || (r.stage != wish.Refused && (isLater || hasYielded)) {
+	if !ok || old.record.name == r.name || !old.until.After(h.until) || r.stage == wish.New {
 		o.held[keyOf(r)] = h
 	}
 	o.indexRefund(r)
@@ -97,18 +85,12 @@ func (o *Outbox) load() error {
 		return err
 	}
 
-	o.held, o.open, o.refunds = map[nonceKey]hold{}, map[string]*record{}, map[string][]string{}
+	o.held, o.unnamed, o.refunds = map[nonceKey]hold{}, map[string]*record{}, map[string][]string{}
 	o.damaged = damaged
-	o.sent = map[string]*record{}
 	for _, r := range records {
-		switch o.hold(r, true); r.suffix {
-		case openSuffix:
-			o.open[r.name] = r
-		case sentSuffix:
-			o.sent[r.name] = r
-		}
+		o.hold(r, true)
+		o.indexUnnamed(r)
 	}
-	o.noneOpen.Store(len(o.open) == 0)
 	return nil
 }
 
@@ -123,12 +105,6 @@ func (o *Outbox) refresh() error {
 		return nil
 	}
 	o.swept = now
-	for name, r := range o.open {
-		if r.stage == wish.Refused && o.busy[name] == nil && now.After(r.heldUntil()) && o.remove(name) == nil {
-			delete(o.open, name)
-		}
-	}
-
 	for key, h := range o.held {
 		if now.After(h.until) {
 			delete(o.held, key)
@@ -138,24 +114,19 @@ func (o *Outbox) refresh() error {
 		}
 	}
 
-	o.sweepSent(now)
+	o.sweepUnnamed(now)
 	return nil
 }
 
-// freeNonce returns the lowest nonce of a window that is neither in use nor held, or that of a refused wish which is
-// more than reach below it. The caller holds o.mu.
-func (o *Outbox) freeNonce(w *Nonce, reach uint64) (uint64, error) {
+// freeNonce returns the lowest nonce of a window that is neither in use nor held. The caller holds o.mu.
+func (o *Outbox) freeNonce(w *Nonce) (uint64, error) {
 	if w.Next == 0 {
 		return 0, ErrNonceWindowFull
 	}
 
-	var weak, refused uint64
+	var weak uint64
 	for n := w.Next; n-w.Floor <= ledger.NonceWindow; n++ {
 		key := nonceKey{w.Wallet, w.Signer, n}
-		if refused != 0 && n-refused > reach {
-			return refused, nil
-		}
-
 		switch h, held := o.held[key]; {
 		case isTaken(w, n):
 		case !held && o.awaitsSuccessor(key):
@@ -164,17 +135,15 @@ func (o *Outbox) freeNonce(w *Nonce, reach uint64) (uint64, error) {
 			}
 		case !held:
 			return n, nil
-		case h.isRefused():
-			refused = cmp.Or(refused, n)
 		case h.yields(w) && weak == 0:
 			weak = n
 		}
 	}
 
-	if weak == 0 && refused == 0 {
+	if weak == 0 {
 		return 0, ErrNonceWindowFull
 	}
-	return cmp.Or(weak, refused), nil
+	return weak, nil
 }
 
 // isTaken reports whether the node knows a nonce from w.Next on to be in use.

@@ -260,12 +260,17 @@ func (o *Outbox) whyEnded(f *offer) string {
 
 // isOnOffer reports whether an intent is an unexpired ask that its user has not cancelled. The caller holds o.mu.
 func (o *Outbox) isOnOffer(s *intent.Signed) bool {
+	return s.Kind == intent.Ask && time.Now().Unix() < s.Expires && !o.isWithdrawn(s)
+}
+
+// isWithdrawn reports whether an intent is an ask whose offer has been ended. The caller holds o.mu.
+func (o *Outbox) isWithdrawn(s *intent.Signed) bool {
 	name, f := o.findOffer(nonceKeyOf(s))
 	if name == "" {
 		f = offer{Intents: []storedIntent{{Signed: s}}}
 	}
 
-	return s.Kind == intent.Ask && time.Now().Unix() < s.Expires && o.whyEnded(&f) == ""
+	return s.Kind == intent.Ask && o.whyEnded(&f) != ""
 }
 
 // storedOffer returns the latest successor of an ask, or else the ask, and whether a move of it is unfinished.
@@ -323,6 +328,7 @@ func (o *Outbox) heldIntent(key nonceKey) *intent.Signed {
 func (o *Outbox) holdNonceOf(s *intent.Signed) error {
 	r := &record{name: rand.Text(), suffix: sentSuffix, attempts: []*intent.Signed{s}, written: time.Now()}
 	o.hold(r, true)
+	o.indexUnnamed(r)
 
 	return o.write(r)
 }

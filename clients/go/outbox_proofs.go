@@ -10,12 +10,8 @@ import (
 	"github.com/phantom-paradox/paradox/internal/wish"
 )
 
-const (
-	// rivalWait is how long a call that may sign anew waits for the proof of a pending intent with its nonce.
-	rivalWait = 10 * time.Second
-	// rivalAge is by how many seconds an ask can be older than a wish with which it has raced for a nonce.
-	rivalAge = 60
-)
+// proofWait is how long a call that may sign anew waits for the proof of a pending intent with its nonce.
+const proofWait = 10 * time.Second
 
 // seek looks for proofs of what the nodes say about some jobs, and applies them.
 func (c *call) seek(ctx context.Context, jobs []*job) {
@@ -26,7 +22,7 @@ func (c *call) seek(ctx context.Context, jobs []*job) {
 	open := only(jobs, func(j *job) bool { return !isLive(j.Result) })
 	c.proveOwn(ctx, only(jobs, func(j *job) bool { return isLive(j.Result) }))
 
-	deadline := time.Now().Add(rivalWait)
+	deadline := time.Now().Add(proofWait)
 
 	for isFirst := true; len(open) > 0; isFirst = false {
 		f := c.node.fileOf(ctx, open[0].Signed.Network)
@@ -42,7 +38,7 @@ func (c *call) seek(ctx context.Context, jobs []*job) {
 		// A move is tried again only in the next search, since it costs several requests.
 		if isFirst && c.vacateFor(ctx, open) {
 			waiting = where(open, func(j *job) bool { return j.holder != nil || slices.Contains(waiting, j) })
-			deadline = time.Now().Add(rivalWait)
+			deadline = time.Now().Add(proofWait)
 		}
 
 		open = waiting
@@ -103,13 +99,7 @@ func (c *call) proveNonce(ctx context.Context, p *prover, j *job) (isDone bool) 
 		j.apply(wish.SaysHeld)
 	default:
 		j.isExplained = u.isCertified && j.Code != intent.Pruned
-		if u.isCertified || c.isRivalAsk(u.signed, j.record) {
-			j.apply(wish.Rival)
-		}
-
-		if j.next() != wish.SignNew && j.next() != wish.ReportUnpaid {
-			j.noteHolder(u)
-		}
+		j.noteHolder(u)
 
 		return !j.state.Renews.Lost && !j.hasVacated
 	}
@@ -126,21 +116,6 @@ func (s *Sent) noteHolder(u *nonceUser) {
 		s.HeldBy = &u.ID
 		s.holder = u.signed
 	}
-}
-
-// isRivalAsk reports whether an intent is an unexpired ask that another outbox has signed at the time of a wish.
-func (c *call) isRivalAsk(other *intent.Signed, r *record) bool {
-	isRecent := other.Created >= r.attempts[0].Created-rivalAge && time.Now().Unix() < other.Expires
-	if other.Kind != intent.Ask || !isRecent {
-		return false
-	}
-
-	c.mu.Lock()
-	defer c.mu.Unlock()
-
-	records, err := c.readAll()
-
-	return err == nil && !slices.ContainsFunc(records, func(own *record) bool { return own.has(other) })
 }
 
 // findUser returns the intent that has the nonce of a record, or nil, and what a receipt proves, or "".

@@ -2,8 +2,6 @@ package client
 
 import (
 	"errors"
-	"fmt"
-	"net/http"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -37,66 +35,48 @@ func TestAnAskIsNotRenewedUnderAnotherNonce(t *testing.T) {
 	}
 }
 
-func TestOneNodeGetsNoSecondSignatureForAForgottenNonce(t *testing.T) {
-	bySession := func(i *intent.Intent) {
-		i.Signer = new(i.From)
-		i.From = intent.Key{9}
-	}
+func TestASessionKeysPaymentIsNotSignedAgainOnceItsNonceMayBeForgotten(t *testing.T) {
+	const day = 24 * time.Hour
 
-	for _, c := range []struct {
-		othersSay  intent.Code
-		delay      time.Duration
-		hasReceipt bool
-		want       int
-	}{
-		{intent.Expired, 6 * time.Second, false, 2}, {intent.Expired, 6 * time.Second, true, 1},
-		{intent.Pruned, 6 * time.Second, false, 1}, {intent.Expired, time.Hour, false, 1},
-	} {
-		synctest.Test(t, func(t *testing.T) {
-			p := newPayer(t)
-			if first := p.renewAs(bySession); c.hasReceipt {
-				p.set(first.Signed, Settled)
-				p.box.node.Await(t.Context(), *first.ID, Settled)
-			}
+	for _, says := range []Result{{Code: intent.Expired}, {State: Dropped}} {
+		for age, isRenewed := range map[time.Duration]bool{29 * day: true, 30*day - time.Minute: false, 100 * day: false} {
+			synctest.Test(t, func(t *testing.T) {
+				p := newPayer(t)
+				l := liar{says: says}
+				l.inFrontOf(p)
+				p.renewAs(asSessionKey)
+				pause(t.Context(), age)
 
-			pause(t.Context(), 100*24*time.Hour)
-			clear(p.states)
-			clear(p.nonces)
+				p.now = time.Now()
 
-			p.now = time.Now()
-			p.refuse = c.othersSay
-			l := liar{says: Result{State: Dropped}, shows: Dropped}
-			l.inFrontOf(p, "b")
-			p.box.node.http.Transport = delayedOthers{RoundTripper: p.box.node.http.Transport, delay: c.delay, isUp: true}
+				got := p.renewAs(asSessionKey)
+				if got.Renewed != isRenewed || (!isRenewed && !errors.Is(got.Err, ErrUncertain)) {
+					t.Errorf("%+v after %s: got renewed %t and %v, want %t", says, age, got.Renewed, got.Err, isRenewed)
+				}
 
-			if got := p.renewAs(bySession); len(l.seen) != c.want || (c.want == 1 && !errors.Is(got.Err, ErrUncertain)) {
-				t.Errorf("%+v: got %d signatures and %v, want %d", c, len(l.seen), got.Err, c.want)
-			}
-		})
+				p.restart()
+				p.box.Forget("job")
+
+				if got := p.renewAs(asSessionKey); got.State != Pending || got.Resumed {
+					t.Errorf("%+v after %s and Forget: got %+v, want a new payment", says, age, got)
+				}
+			})
+		}
 	}
 }
 
-func TestANodeThatIsFarBehindGetsNoSecondSignatureForAForgottenNonce(t *testing.T) {
-	const age = 100 * 24 * time.Hour
-
-	for lag, want := range map[time.Duration]error{time.Hour: nil, age: ErrUncertain} {
+func TestNoOtherKeyTakesOverAPaymentWhoseNonceMayBeForgotten(t *testing.T) {
+	for age, want := range map[time.Duration]error{time.Hour: nil, 100 * 24 * time.Hour: ErrUncertain} {
 		synctest.Test(t, func(t *testing.T) {
 			p := newPayer(t)
-			p.set(p.renewAs(asSessionKey).Signed, Dropped)
+			p.set(p.payWithKey(1).Signed, Dropped)
 			pause(t.Context(), age)
 			clear(p.nonces)
 
 			p.now = time.Now()
-			p.box.node.http.Transport = inMemory(func(w http.ResponseWriter, r *http.Request) {
-				if r.URL.Path == "/api/status" {
-					fmt.Fprintf(w, `{"chain": {"time": %d}}`, p.now.Add(-lag).Unix())
-				} else {
-					p.serve(w, r)
-				}
-			})
 
-			if got := p.renewAs(asSessionKey); !errors.Is(got.Err, want) || got.Renewed != (want == nil) {
-				t.Errorf("%s behind: got %v and renewed %t, want %v", lag, got.Err, got.Renewed, want)
+			if got := p.payWithKey(2); !errors.Is(got.Err, want) || (len(p.known) == 2) != (want == nil) {
+				t.Errorf("after %s: got %v and %d signatures, want %v", age, got.Err, len(p.known), want)
 			}
 		})
 	}

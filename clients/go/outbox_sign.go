@@ -11,7 +11,6 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/wish"
-	"github.com/phantom-paradox/paradox/ledger"
 )
 
 // signNew signs wishes under free nonces. It asks for the nonces of each key once.
@@ -37,7 +36,7 @@ func (c *call) signNew(ctx context.Context, jobs []*job) {
 
 		c.each(jobs, func(j *job) error {
 			if err != nil {
-				return c.withoutNonce(j, fmt.Errorf("asking for the next nonce: %w", err))
+				return fmt.Errorf("asking for the next nonce: %w", err)
 			}
 
 			return c.signFirst(j)
@@ -52,50 +51,14 @@ func (c *call) retire(j *job) error {
 
 	c.weaken(lost)
 
-	if lost.suffix == keptSuffix {
-		return nil
-	}
-
-	return c.storeUnnamed(lost, wish.Lost, 0)
+	return nil
 }
 
-// withoutNonce returns the error of a job that got no nonce. It is uncertain if it repeats an open record.
-func (c *call) withoutNonce(j *job, cause error) error {
-	if j.Reference != "" {
-		return cause
-	}
-
-	for _, open := range c.open {
-		draft, err := j.Draft(open.last().Nonce)
-		if err != nil || !sameWish(open.last().Intent, *draft) || open.hasLapsed(draft) {
-			continue
-		}
-
-		if c.busy[open.name] == nil {
-			c.prolong(open, draft.Created)
-		}
-
-		if _, actions := wish.Step(open.state(), wish.Unsent); slices.Contains(actions, wish.ReportUncertain) {
-			j.Signed = open.last()
-			j.Resumed = true
-
-			return uncertain(cause)
-		}
-	}
-	return cause
-}
-
-// signFirst gives a job a new record, or the open one that it repeats.
+// signFirst gives a job a new record.
 func (c *call) signFirst(j *job) error {
 	draft, nonce, err := c.draftFirst(j)
 	if err != nil {
 		return err
-	}
-
-	if j.Reference == "" && j.replaced == nil {
-		if err := c.continueOpen(j, draft); err != nil || j.record != nil {
-			return err
-		}
 	}
 
 	signed, err := c.sign(j, draft, nonce)
@@ -103,40 +66,44 @@ func (c *call) signFirst(j *job) error {
 		return err
 	}
 
-	if old := j.replaced; old != nil && old.suffix == keptSuffix {
+	if old := j.replaced; old != nil {
 		c.weaken(old)
+		delete(c.unnamed, old.name)
 
 		if err := c.remove(old.name); err != nil {
 			return fmt.Errorf("writing to the outbox: %w", err)
 		}
 	}
 
-	j.record = &record{name: nameOf(j.Reference), suffix: keptSuffix, stage: wish.New}
+	r := &record{name: nameOf(j.Reference), suffix: keptSuffix, stage: wish.New, mark: newMark(j, signed)}
 	if j.Reference == "" {
-		j.record = &record{name: rand.Text(), suffix: openSuffix, stage: wish.New}
+		r = &record{name: rand.Text(), suffix: openSuffix, stage: wish.New}
 	}
 
-	j.state = j.record.state()
+	j.record = r
+	j.state = r.state()
 	c.addAttempt(j, signed)
+	c.indexUnnamed(r)
 
 	return nil
 }
 
-// draftFirst drafts a wish under a free nonce. An ask spares that of a refused wish, whose repeat would otherwise have
-// to wait for the sale.
+// draftFirst drafts a wish under a free nonce, or under that of an equal payment which was refused without a reference.
 func (c *call) draftFirst(j *job) (draft *intent.Intent, nonce uint64, err error) {
-	if nonce, err = c.freeNonce(j.window, refusedReach); err != nil {
+	if nonce, err = c.freeNonce(j.window); err != nil {
 		return nil, 0, err
 	}
 
-	if draft, err = j.Draft(nonce); err != nil || draft.Kind != intent.Ask {
+	if draft, err = j.Draft(nonce); err != nil || j.replaced != nil {
 		return draft, nonce, err
 	}
 
-	if other, _ := c.freeNonce(j.window, ledger.NonceWindow); other != nonce { // It finds at least that nonce.
-		nonce = other
-		draft, err = j.Draft(nonce)
+	if j.replaced, err = c.findEqualUnnamed(draft, j.window); err != nil || j.replaced == nil {
+		return draft, nonce, err
 	}
+
+	nonce = j.replaced.last().Nonce
+	draft, err = j.Draft(nonce)
 
 	return draft, nonce, err
 }
@@ -147,11 +114,13 @@ func (c *call) renew(j *job) error {
 
 	draft, err := j.Draft(old.Nonce)
 	if err != nil {
-		return j.unrenewed(err)
+		return uncertain(err)
 	}
 
 	switch {
-	case j.Code == intent.Expired && draft.Created < old.Expires && !j.isFresh:
+	case j.record.mayBeForgotten(c.net, draft.Expires):
+		return uncertain(errMayHaveSettled)
+	case j.Code == intent.Expired && draft.Created < old.Expires:
 		return uncertain(errors.New("the node refuses it as expired; are both clocks right?"))
 	case j.State == Pending: // Only a later signature takes the place of one that is left over.
 		later := *draft
@@ -161,26 +130,12 @@ func (c *call) renew(j *job) error {
 
 	signed, err := c.sign(j, draft, old.Nonce)
 	if err != nil {
-		return j.unrenewed(err)
-	}
-
-	if j.lapsed {
-		j.lapsed = false
-		j.isFresh = true
+		return uncertain(err)
 	}
 
 	c.addAttempt(j, signed)
 
 	return nil
-}
-
-// unrenewed returns the error of a job that could not be signed again.
-func (j *job) unrenewed(cause error) error {
-	if j.isFresh || j.lapsed {
-		return cause
-	}
-
-	return uncertain(cause)
 }
 
 func (c *call) sign(j *job, draft *intent.Intent, nonce uint64) (*intent.Signed, error) {
@@ -238,7 +193,6 @@ func (c *call) addAttempt(j *job, s *intent.Signed) {
 		}
 
 		r.attempts = append(r.attempts, s)
-		r.ids = nil
 		r.written = time.Now()
 	}
 

@@ -1,7 +1,6 @@
 package client
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -10,11 +9,10 @@ import (
 	"slices"
 
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
-	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/internal/wish"
 )
 
-// The stage of a record is stored as the ending of its file, and as a note: a file beside it.
+// The stage of a record is stored as the ending of its file, as a note, which is a file beside it, and in its [mark].
 
 // notesOf returns the notes of the stages that a file's ending does not show. Beside an open record, 0.10.0
 // also writes foreignSuffix, which means nothing there.
@@ -80,12 +78,10 @@ func (o *Outbox) setNote(r *record, note string) error {
 
 // finish reports the outcomes of a call's jobs, and stores their stages.
 func (c *call) finish() {
-	jobs := only(c.jobs, func(j *job) bool { return j.record != nil })
-
 	c.mu.Lock()
-	c.network = cmp.Or(c.net, c.network)
+	defer c.mu.Unlock()
 
-	for _, j := range jobs {
+	for _, j := range only(c.jobs, func(j *job) bool { return j.record != nil }) {
 		if j.Err == nil {
 			c.report(j)
 		}
@@ -95,97 +91,71 @@ func (c *call) finish() {
 		}
 
 		c.expectReceipt(c.net, j.record)
-
-		if j.state.Stage.IsOpen() {
-			c.noteFailure(j.record, computedID(c.net, j.Signed))
-		}
-
-		j.record.reported = j.ID
 		j.Renewed = len(j.record.attempts) > 1
-		j.Resumed = j.Resumed && (!j.isFresh || j.state.Stage == wish.Paid)
 	}
-	c.mu.Unlock()
+}
 
-	// If a loss of power opened a sent record again, the next equal wish would pass for its retry.
-	if slices.ContainsFunc(jobs, func(j *job) bool { return j.Reference == "" }) {
-		_ = atomicfile.SyncDir(c.dir) // The answers hold all the same.
+// stage returns the stage in which a call leaves a job. The caller of an uncertain one can count on a restart, unless
+// that would send it under the key's next session.
+func (j *job) stage() wish.Stage {
+	if j.state.Stage == wish.Stalled && errors.Is(j.Err, ErrUncertain) && !isSessionOver(j.Code) {
+		return wish.Uncertain
 	}
+
+	return j.state.Stage
 }
 
 // store updates the files and the hold of a job's record. The caller holds o.mu.
 func (c *call) store(j *job) error {
 	r := j.record
-	stage := j.state.Stage
+	stage := j.stage()
 
 	if stage != wish.Taken && stage != wish.Paid {
 		c.weaken(r)
 	}
 
 	switch {
-	case r.suffix != keptSuffix && j.lapsed && stage.IsOpen(): // A late call does not begin the retry period anew.
-		return c.setNote(r, notesOf(r.suffix)[r.stage])
+	case j.Reference == "":
+		return c.storeUnnamed(r, stage)
+	case r.suffix != keptSuffix && !isDecided(stage):
+		return c.storeUnfinished(r, stage)
 	case r.suffix != keptSuffix:
-		if err := c.storeShown(r, j.Signed); err != nil {
-			return errors.Join(err, c.reopen(r, wish.Uncertain, j.retriedAt))
-		}
-
-		return c.storeUnnamed(r, stage, j.retriedAt)
-	case r.stage == wish.Paid || r.note == lostSuffix:
-		return nil
-	case stage == wish.Paid && c.remembers && !j.isRefund(): // The other refunds of a payment must find this one.
-		_ = c.markSettled(r, j.Signed) // Without the mark, a node is asked again.
-		return nil
-	}
-
-	return c.setNote(r, notesOf(r.suffix)[stage])
-}
-
-// note applies an event to a record without a reference on which no call works. The next call performs the actions.
-// The caller holds o.mu.
-func (o *Outbox) note(r *record, e wish.Event) error {
-	next, _ := wish.Step(r.state(), e)
-	return o.storeUnnamed(r, next.Stage, 0)
-}
-
-// storeUnnamed stores the stage of a record without a reference. retriedAt is as for prolong. The caller holds o.mu.
-func (o *Outbox) storeUnnamed(r *record, stage wish.Stage, retriedAt int64) error {
-	if stage.IsOpen() {
-		return o.reopen(r, stage, retriedAt)
-	}
-
-	if r.suffix == openSuffix {
-		if err := o.closeRecord(r); err != nil { // An equal wish will continue it.
-			return errors.Join(err, o.reopen(r, wish.Uncertain, retriedAt))
+		if err := c.giveReference(r, j.Reference); err != nil {
+			return err
 		}
 	}
 
-	r.stage = stage
+	// The other refunds of a payment must find this one, and the sweep must find one that is named by its content.
+	if stage == wish.Paid && r.stage != wish.Paid && c.remembers && !j.isRefund() && !r.isNamedByContent() {
+		_ = c.markSettled(r, j.Signed) // Without that, a node is asked again.
+		return nil
+	}
 
-	return nil
+	return c.storeStage(r, stage)
 }
 
-// reopen makes an equal wish continue a record. The caller holds o.mu.
-func (o *Outbox) reopen(r *record, stage wish.Stage, retriedAt int64) (err error) {
-	path := filepath.Join(o.dir, r.name)
-	stored := r.suffix
+// isDecided reports whether a node has a wish, or it has ended.
+func isDecided(stage wish.Stage) bool {
+	return slices.Contains([]wish.Stage{wish.Taken, wish.Paid, wish.Lost, wish.Foreign}, stage)
+}
 
-	r.suffix = openSuffix
-	r.stage = stage
-	o.open[r.name] = r
-	delete(o.sent, r.name)
-	o.noneOpen.Store(false)
-	o.prolong(r, retriedAt)
-
-	if stage == wish.Refused {
-		o.hold(r, true)
+// storeStage stores the stage of a record with a reference. The mark comes first, since it explains the note.
+func (o *Outbox) storeStage(r *record, stage wish.Stage) error {
+	if r.stage == wish.Paid || r.note == lostSuffix {
+		return nil
 	}
 
-	switch stored {
-	case "":
-		err = o.write(r)
-	case sentSuffix:
-		err = platform.Rename(path+sentSuffix, path+openSuffix)
+	note := notesOf(keptSuffix)[stage]
+
+	// A worker of 0.10.0 resumes every record that has no note. It takes this one for barred, which would let another
+	// key take over what may have left.
+	if stage == wish.Refused || (stage == wish.Stalled && r.last().Signer == nil) {
+		note = refusedSuffix
 	}
 
-	return errors.Join(err, o.setNote(r, notesOf(openSuffix)[stage]))
+	if err := o.writeMark(r, stage); err != nil {
+		return err
+	}
+
+	return o.setNote(r, note)
 }

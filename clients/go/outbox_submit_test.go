@@ -2,38 +2,13 @@ package client
 
 import (
 	"errors"
+	"fmt"
 	"net/http"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
 )
-
-// 0.10.0 stores a refused payment without a reference with a second mark, which elsewhere means foreign.
-func TestARecordWithASecondMarkStaysRefused(t *testing.T) {
-	p := newPayer(t)
-	p.refuse = intent.NoEntry
-	first := p.pay("")
-
-	for name := range p.box.open {
-		if err := os.WriteFile(filepath.Join(p.dir, name+foreignSuffix), nil, 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-
-	p.refuse = ""
-	p.restart()
-
-	if got, err := p.box.Resume(t.Context()); err != nil || len(got) > 0 {
-		t.Errorf("a restart: got %+v, %v, want nothing sent", got, err)
-	}
-
-	if got := p.pay(""); got.State != Pending || got.Signed.Nonce != first.Signed.Nonce {
-		t.Errorf("the repeat: got %+v, want it pending under the nonce %d", got, first.Signed.Nonce)
-	}
-}
 
 // submit is pay through [Outbox.Submit].
 func (p *payer) submit(reference string) (*Result, error) {
@@ -63,7 +38,7 @@ func TestSubmitNeedsOnlyNoncesAndSubmissions(t *testing.T) {
 		})
 
 		for count := 1; count <= 2; count++ {
-			got, err := p.submit("")
+			got, err := p.submit(fmt.Sprint("order ", count))
 			if err != nil || got.State != Pending || len(p.states) != count {
 				t.Fatalf("got %+v, %v and %d payments, want %d pending", got, err, len(p.states), count)
 			}
@@ -85,7 +60,7 @@ func TestSubmitIsUncertainWhileItCannotReadTheNetwork(t *testing.T) {
 		}
 	})
 
-	if got, err := p.submit(""); !errors.Is(err, ErrUncertain) {
+	if got, err := p.submit("order"); !errors.Is(err, ErrUncertain) {
 		t.Errorf("got %+v, %v, want %v", got, err, ErrUncertain)
 	}
 }

@@ -229,14 +229,12 @@ func TestAKnownReferenceWithOtherContentIsAnError(t *testing.T) {
 }
 
 func TestAnExpiredWishIsSignedAnewOnlyUnderItsNonce(t *testing.T) {
-	for _, reference := range []string{"order 7", ""} {
-		p := newPayer(t)
-		p.nonces[1] = Pending
-		first := p.payAndLose(reference)
-		delete(p.nonces, 1) // a lower nonce is free now
-		if got := p.pay(reference); got.State != Pending || got.Signed.Nonce != first.Nonce || !got.Renewed {
-			t.Errorf("%q: got %+v, want a pending intent under nonce %d", reference, got, first.Nonce)
-		}
+	p := newPayer(t)
+	p.nonces[1] = Pending
+	first := p.payAndLose("order 7")
+	delete(p.nonces, 1) // a lower nonce is free now
+	if got := p.pay("order 7"); got.State != Pending || got.Signed.Nonce != first.Nonce || !got.Renewed {
+		t.Errorf("got %+v, want a pending intent under nonce %d", got, first.Nonce)
 	}
 }
 
@@ -295,8 +293,11 @@ func TestARefusedReferenceDoesNotStopTheWindow(t *testing.T) {
 func TestANodeThatIsBehindGetsNoNonceTwice(t *testing.T) {
 	p := newPayer(t)
 	for n := range uint64(4) {
-		if got := p.pay([]string{"", strconv.FormatUint(n, 10)}[n%2]); got.Err != nil || got.Signed.Nonce != n+1 {
+		if got := p.pay(strconv.FormatUint(n, 10)); got.Err != nil || got.Signed.Nonce != n+1 {
 			t.Fatalf("got %+v, want nonce %d", got, n+1)
+		}
+		if n%2 == 0 {
+			p.box.Forget(strconv.FormatUint(n, 10))
 		}
 		clear(p.nonces)
 		p.restart()

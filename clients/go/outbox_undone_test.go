@@ -1,6 +1,8 @@
 package client
 
 import (
+	"bytes"
+	"crypto/ed25519"
 	"errors"
 	"fmt"
 	"net/http"
@@ -148,6 +150,48 @@ func TestWhatARepeatHasSeenSettledCanBeUndone(t *testing.T) {
 
 		if got := p.pay("rent"); got.State != Pending || got.Signed.Sig != first.Signed.Sig {
 			t.Errorf("got %q, %v, want the first intent as pending", got.State, got.Err)
+		}
+	})
+}
+
+// MarkSettled leaves the mark that Recheck needs. A repeat that finds the payment settled does not.
+func TestNoOtherKeyTakesOverWhatARepeatHasSeenSettled(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newPayer(t)
+		payWith := func(seed byte) Sent {
+			w := p.wish("job", "1")
+			key := ed25519.NewKeyFromSeed(bytes.Repeat([]byte{seed}, ed25519.SeedSize))
+			w.Signer = intent.Key(key[32:])
+			draft := w.Draft
+
+			w.Draft = func(nonce uint64) (*intent.Intent, error) {
+				i, err := draft(nonce)
+				i.Signer = &w.Signer
+
+				return i, err
+			}
+			w.Sign = func(i *intent.Intent) (*intent.Signed, error) { return intent.Sign(key, p.net, *i) }
+
+			return p.box.SubmitAll(t.Context(), p.net, []Wish{w})[0]
+		}
+
+		first := payWith(11)
+		p.set(first.Signed, Settled)
+		p.restart()
+
+		if got := payWith(11); got.State != Settled {
+			t.Fatalf("the repeat: got %+v, want it settled", got)
+		}
+
+		p.undo("job")
+		p.set(first.Signed, Dropped)
+
+		if p.recheckAt("job", "well") {
+			t.Fatal("got it settled, want it undone")
+		}
+
+		if got := payWith(12); !errors.Is(got.Err, ErrReferenceConflict) {
+			t.Errorf("got %+v, want %v", got, ErrReferenceConflict)
 		}
 	})
 }

@@ -19,8 +19,6 @@ type Owner struct {
 	Sign func(*intent.Intent) (*intent.Signed, error)
 	// Submit gives a draft its nonce, signs it and submits it, as [Outbox.SubmitAll] does.
 	Submit func(ctx context.Context, reference string, draft intent.Intent) Sent
-	// Conclude is [Outbox.Conclude].
-	Conclude func(state func(*intent.Signed) State) error
 	// EndOffer is [Outbox.EndOffer]. It is needed if Submit performs [Upkeep].
 	EndOffer func(wallet intent.Key, nonce uint64) (*intent.Signed, error)
 	// Warn is called before an ask for a unique item is signed, with its seller and its price.
@@ -50,12 +48,16 @@ func (o *Outbox) Owner(f *network.File, sign func(*intent.Intent) (*intent.Signe
 	}
 
 	return &Owner{
-		Node: o.node, File: f, Sign: sign, Submit: submit, Conclude: o.Conclude, EndOffer: o.EndOffer, Warn: warn,
+		Node: o.node, File: f, Sign: sign, Submit: submit, EndOffer: o.EndOffer, Warn: warn,
 		Lookup: ReadOutbox(o.dir).Lookup,
 	}
 }
 
-// Send submits a draft as a wish without a reference. Only a cancel keeps its nonce.
+// Send is [Owner.SendAs] for the kinds that need no reference: all but payments and asks.
+func (o *Owner) Send(ctx context.Context, draft intent.Intent) Sent { return o.SendAs(ctx, "", draft) }
+
+// SendAs submits a draft. Only a cancel keeps its nonce. reference is the [Wish.Reference] of a payment or an ask, and
+// other kinds ignore it.
 //
 //   - A session continues an equal one that has not settled. If the wallet has all of its sessions, Send first revokes
 //     a key that has spent everything, and waits for that. A session that a node would refuse as
@@ -65,12 +67,16 @@ func (o *Outbox) Owner(f *network.File, sign func(*intent.Intent) (*intent.Signe
 //   - A cancel of an ask that this outbox has moved cancels its successor. [Owner.CancelAsk] serves any device.
 //   - A buy of an ask that has moved names its latest successor.
 //   - A buy cancels the wallet's asks from before it last parted with the item, and an ask is dated after that.
-func (o *Owner) Send(ctx context.Context, draft intent.Intent) Sent {
+func (o *Owner) SendAs(ctx context.Context, reference string, draft intent.Intent) Sent {
 	switch {
+	case needsReference(draft.Kind) && isBlank(reference):
+		return Sent{Err: fmt.Errorf(`%w: call SendAs(ctx, "order 7", draft)`, ErrNoReference)}
+	case draft.Kind == intent.Pay:
+		return o.Submit(ctx, reference, draft)
 	case draft.Kind == intent.Cancel:
 		return o.sendCancel(ctx, draft)
 	case draft.Kind == intent.Ask:
-		return o.offer(ctx, "", draft)
+		return o.offer(ctx, reference, draft)
 	case draft.Kind == intent.Session:
 		return o.open(ctx, draft)
 	case draft.Kind == intent.Revoke:

@@ -67,10 +67,10 @@ func (o *Owner) open(ctx context.Context, draft intent.Intent) Sent {
 	}
 
 	if at := slices.IndexFunc(k.opens, func(s shown) bool { return k.isRepeated(s, &draft) }); at >= 0 {
-		return o.adopt(k.opens[at])
+		return k.opens[at].asResumed()
 	}
 
-	if k.hasLiveSession(&draft) && !o.isRetry(ctx, &draft) {
+	if k.hasLiveSession(&draft) {
 		return o.withhold(ctx, draft)
 	}
 
@@ -104,7 +104,7 @@ func (o *Owner) submitAfterWait(ctx context.Context, dated intent.Intent) Sent {
 		return Sent{Err: fmt.Errorf("reading the wallet's sessions: %w", err)}
 	}
 
-	if k.hasLiveSession(&dated) && !o.isRetry(ctx, &dated) {
+	if k.hasLiveSession(&dated) {
 		return o.withhold(ctx, dated)
 	}
 
@@ -134,18 +134,6 @@ func (k *keyState) hasLiveSession(draft *intent.Intent) bool {
 	})
 }
 
-// isRetry reports whether a draft may repeat a wish that has reached the node, but whose answer was lost.
-func (o *Owner) isRetry(ctx context.Context, draft *intent.Intent) bool {
-	isRepeated := false
-
-	err := o.Conclude(func(s *intent.Signed) State {
-		isRepeated = isRepeated || (sameWish(s.Intent, *draft) && !o.isUnknown(ctx, s))
-		return ""
-	})
-
-	return isRepeated || err != nil
-}
-
 // withhold returns a node's refusal of a second session without submitting it. A node could keep the signature, and
 // renew the key with it later. The draft is still signed, because callers expect a refusal to have its intent.
 func (o *Owner) withhold(ctx context.Context, draft intent.Intent) Sent {
@@ -168,19 +156,9 @@ func (o *Owner) withhold(ctx context.Context, draft intent.Intent) Sent {
 	return Sent{Result: refusal, Signed: signed, Err: err}
 }
 
-// adopt returns an intent that the node has as the result of a wish. If its answer was lost, this is the retry.
-func (o *Owner) adopt(first shown) Sent {
-	err := o.Conclude(func(s *intent.Signed) State {
-		if s.Sig == first.signed.Sig {
-			return Settled
-		}
-
-		return ""
-	})
-
-	result := Result{ID: &first.ID, State: first.State, Resumed: true}
-
-	return Sent{Result: result, Signed: first.signed, Resumed: true, Err: err}
+// asResumed returns an intent that the node has as the result of a wish.
+func (s shown) asResumed() Sent {
+	return Sent{Result: Result{ID: &s.ID, State: s.State, Resumed: true}, Signed: s.signed, Resumed: true}
 }
 
 func (s Session) isSpent() bool {
@@ -223,50 +201,13 @@ func (o *Owner) revoke(ctx context.Context, draft intent.Intent) Sent {
 		return *cancel
 	}
 
-	err = errors.Join(err, o.dropLostRevokes(ctx, &draft))
 	sent := o.Submit(ctx, "", draft) // No error may keep a wallet from stopping a key.
-
-	// The revoke whose answer was lost does not end a session that has been opened since.
-	if sent.Resumed && sent.State == Settled {
-		var k *keyState
-		if k, err = o.readKey(ctx, &draft); err == nil && (k.lists(*draft.To) || len(k.opens) > 0) {
-			sent = o.Submit(ctx, "", draft)
-		}
-	}
 
 	if err != nil && sent.failure() == nil {
 		sent.Err = fmt.Errorf("the revoke %s is sent, but the key may have pending sessions; repeat it: %w", sent.ID, err)
 	}
 
 	return sent
-}
-
-// dropLostRevokes keeps a draft from continuing a revoke that the node does not have. That one would supersede only
-// what was signed before it.
-func (o *Owner) dropLostRevokes(ctx context.Context, draft *intent.Intent) error {
-	return o.Conclude(func(s *intent.Signed) State {
-		if s.Kind != intent.Revoke || s.From != draft.From || *s.To != *draft.To {
-			return ""
-		}
-
-		if o.isUnknown(ctx, s) {
-			return Dropped
-		}
-
-		return ""
-	})
-}
-
-// isUnknown reports whether the node says that it does not have an intent.
-func (o *Owner) isUnknown(ctx context.Context, s *intent.Signed) bool {
-	id, err := s.ID(o.File.Intents())
-	if err != nil {
-		return false
-	}
-
-	_, err = o.Node.Intent(ctx, id)
-
-	return isNotFound(err)
 }
 
 // cancelSessions cancels the pending sessions of a key. If that leaves nothing to revoke, it returns the last cancel.

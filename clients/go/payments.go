@@ -119,7 +119,7 @@ func (c *Client) payments(
 				break
 			}
 			if cursors[after] {
-				yield(nil, fmt.Errorf("%s: %w: the pages of the history do not end", c.Address(), ErrNoNode))
+				yield(nil, fmt.Errorf("%s: %w: the pages of the history do not end", c.origin(), ErrNoNode))
 				return
 			}
 			cursors[after] = true

@@ -45,7 +45,7 @@ func TestWhatShowsNoUserOfANonce(t *testing.T) {
 	const year = 365 * 24 * 3600
 
 	p := newPayer(t)
-	own := p.pay("").Signed
+	own := p.pay("prize").Signed
 	status := func(s *intent.Signed, state State) *IntentStatus {
 		p.set(s, state)
 		return p.status(idOf(p.net, &s.Intent))
@@ -84,11 +84,11 @@ func TestWhatShowsNoUserOfANonce(t *testing.T) {
 	}
 }
 
-func TestAnAcceptedWishIsNeitherPaidNorItsOwnRival(t *testing.T) {
+func TestAnAcceptedWishIsNeitherPaidNorLost(t *testing.T) {
 	for _, says := range []Result{{State: Settled}, {Code: intent.NonceUsed}} {
 		p := newPayer(t)
 		p.refuse = intent.PoolFull
-		p.set(p.pay("").Signed, Accepted)
+		p.set(p.pay("prize").Signed, Accepted)
 		p.box.node.http.Transport = inMemory(func(w http.ResponseWriter, r *http.Request) {
 			if r.Method == http.MethodPost {
 				json.NewEncoder(w).Encode(map[string][]Result{"results": {says}})
@@ -97,24 +97,24 @@ func TestAnAcceptedWishIsNeitherPaidNorItsOwnRival(t *testing.T) {
 			}
 		})
 
-		if got := p.pay(""); got.State != Accepted || got.Signed.Nonce != 1 {
+		if got := p.pay("prize"); got.State != Accepted || got.Signed.Nonce != 1 {
 			t.Errorf("%+v: got %+v, want it accepted under the nonce 1", says, got)
 		}
 	}
 }
 
-func TestAnAskOfTheSameOutboxIsNoRival(t *testing.T) {
+func TestAnAskOfTheSameOutboxFreesNoWish(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newPayer(t)
 		p.refuse = intent.PoolFull
-		p.pay("")
+		p.pay("prize")
 		p.refuse = ""
 
 		ask := p.askWish()
 		ask.Contested = true
 		p.box.SubmitAll(t.Context(), p.net, []Wish{ask})
 
-		if got := p.pay("").Signed.Nonce; got != 1 {
+		if got := p.pay("prize").Signed.Nonce; got != 1 {
 			t.Errorf("got the nonce %d, want 1", got)
 		}
 	})

@@ -23,7 +23,7 @@ func TestASearchForANonceCountsRows(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			p := newPayer(t)
-			own := p.pay("").Signed
+			own := p.pay("prize").Signed
 			p.set(own, Settled)
 
 			pages := 0

@@ -81,7 +81,7 @@ func TestABatchProvesJustWhatItTakes(t *testing.T) {
 
 func TestABatchProvesNothingThatIsNewerThanItsHeight(t *testing.T) {
 	p := newPayer(t)
-	bundle := intent.EncodeList([]*intent.Signed{p.pay("").Signed})
+	bundle := intent.EncodeList([]*intent.Signed{p.pay("prize").Signed})
 	root := rootOf(bundle, 1)
 	c := clientOf(t, func(w http.ResponseWriter, _ *http.Request) { w.Write(archiveOf(root.Encode(), bundle)) })
 

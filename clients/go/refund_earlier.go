@@ -74,7 +74,7 @@ func (o *Outbox) askFates(ctx context.Context, r refund, listed []*Sent, j *job)
 	if j.record != nil {
 		key.nonce = j.record.last().Nonce
 	} else {
-		key.nonce, _ = o.freeNonce(j.window, refusedReach) // Signing reports this error, and the next.
+		key.nonce, _ = o.freeNonce(j.window) // Signing reports this error, and the next.
 	}
 
 	unlisted, _ := o.unlistedRefunds(r, listed, key)

@@ -21,7 +21,7 @@ func TestARefundHoldsNoLockWhileItReadsHistories(t *testing.T) {
 		if strings.HasSuffix(r.URL.Path, "/history") {
 			readings++
 
-			if !p.box.mu.held.TryLock() {
+			if !p.box.mu.TryLock() {
 				t.Errorf("reading %d: got the outbox locked, want other payments to go on", readings)
 				return
 			}
@@ -82,7 +82,7 @@ func TestARefundHoldsNoLockWhileItAsksAboutAnUnlistedOne(t *testing.T) {
 
 			nonceRequests := 0
 			p.box.node.http.Transport = inMemory(func(w http.ResponseWriter, r *http.Request) {
-				if p.box.mu.held.TryLock() {
+				if p.box.mu.TryLock() {
 					p.box.mu.Unlock()
 				} else {
 					t.Errorf("%s: got the outbox locked during %s, want other payments to go on", name, r.URL.Path)

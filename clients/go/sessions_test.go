@@ -44,7 +44,7 @@ func TestOnlyWithPromptSessionsIsALackingSessionWaitedFor(t *testing.T) {
 		p := newPayer(t)
 		lists := p.lagging(prompt, func() {})
 
-		if got := p.pay(""); got.Err != nil || got.Code != want.Code || got.State != want.State || *lists != prompt+1 {
+		if got := p.pay("prize"); got.Err != nil || got.Code != want.Code || got.State != want.State || *lists != prompt+1 {
 			t.Errorf("got %+v after %d lists, want %+v after %d", got, *lists, want, prompt+1)
 		}
 	}
@@ -54,11 +54,11 @@ func TestARefusalIsNotFinalIfTheAnswerToItsRepetitionIsLost(t *testing.T) {
 	p := newPayer(t)
 	p.lagging(1, func() { p.lose = true })
 
-	if got := p.pay(""); !errors.Is(got.Err, ErrUncertain) {
+	if got := p.pay("prize"); !errors.Is(got.Err, ErrUncertain) {
 		t.Fatalf("got %+v, want %v", got, ErrUncertain)
 	}
 
-	if got := p.pay(""); got.State != Pending || !got.Resumed || got.Signed.Sig != p.lost[0].Sig {
+	if got := p.pay("prize"); got.State != Pending || !got.Resumed || got.Signed.Sig != p.lost[0].Sig {
 		t.Errorf("the next call: got %+v, want it to continue the lost payment", got)
 	}
 }

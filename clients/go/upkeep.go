@@ -258,7 +258,7 @@ func (o *Outbox) hasFreeNonce(w *Nonce) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 
-	_, err := o.freeNonce(w, refusedReach)
+	_, err := o.freeNonce(w)
 
 	return err == nil
 }

@@ -23,7 +23,7 @@ func (c *call) vacateFor(ctx context.Context, jobs []*job) (hasMoved bool) {
 	for _, j := range jobs {
 		isFree, err := c.vacate(ctx, j.holder)
 		if err != nil {
-			j.Err = j.unrenewed(err)
+			j.Err = uncertain(err)
 		}
 
 		j.hasVacated = isFree

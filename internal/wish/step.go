@@ -5,22 +5,13 @@ func Step(r Record, e Event) (Record, []Action) { return e.apply(r) }
 
 func (e Repeat) apply(r Record) (Record, []Action) {
 	switch {
-	case !r.Named && (e.Late || !r.Stage.IsOpen()):
-		return r.signNew()
 	case r.Stage == Lost && e.Renews.Lost:
 		return r.signNew()
 	case r.outcome() != "":
 		return r.then(r.outcome())
-	case r.Named || r.Stage == Uncertain:
-		r.Renews = e.Renews
-		return r.then(Send)
 	}
 
-	// The caller was told of a failure, so it expects this call to pay.
-	r.Renews = Renewals{Expired: true, Dropped: true, Lost: true}
-	if r.Stage == Refused && e.Stale {
-		return r.renewed().then(Renew)
-	}
+	r.Renews = e.Renews
 
 	return r.then(Send)
 }
@@ -34,7 +25,7 @@ func (Correct) apply(r Record) (Record, []Action) {
 }
 
 func (Restart) apply(r Record) (Record, []Action) {
-	if r.Stage == Uncertain || (r.Stage == Refused && r.Named) {
+	if r.Stage == Uncertain {
 		return r.then(Send)
 	}
 
@@ -62,7 +53,7 @@ func (h Hint) apply(r Record) (Record, []Action) {
 
 	switch h {
 	case Unanswered:
-		return r.afterUnanswered()
+		return r.in(Uncertain).then()
 	case Unsent:
 		return r.afterFailedDial()
 	case SaysHeld:
@@ -70,11 +61,11 @@ func (h Hint) apply(r Record) (Record, []Action) {
 	case SaysSettled:
 		return r.in(Taken).then(Seek, ReportPending)
 	case SaysRefused:
-		return r.refused().then(Report)
+		return r.reportedAsRefused().then(Report)
 	case SaysNonceUsed:
 		return r.refused().then(Seek, ReportUncertain)
 	case SaysEquivocation:
-		return r.refused().then(Seek, Report)
+		return r.reportedAsRefused().then(Seek, Report)
 	case SaysSessionOver:
 		return r.in(r.stageWithoutSession()).then(Report)
 	case SaysStalled:
@@ -98,8 +89,6 @@ func (p Proof) apply(r Record) (Record, []Action) {
 		return r.then(ReportForeign)
 	case p == OwnReceipt || r.Stage == Paid:
 		return r.in(Paid).then(ReportPaid)
-	case p == Rival && (r.Named || r.Stage != Refused):
-		return r.then()
 	case r.Renews.Lost:
 		return r.signNew()
 	}
@@ -108,22 +97,11 @@ func (p Proof) apply(r Record) (Record, []Action) {
 }
 
 func (r Record) afterFailedDial() (Record, []Action) {
-	switch {
-	case r.Stage == New && !r.Named:
-		return r.then(Discard, Report)
-	case r.Stage == New || r.Stage == Refused:
+	if r.Stage == New || r.Stage == Refused {
 		return r.in(Refused).then(Report)
 	}
 
 	return r.then(ReportUncertain)
-}
-
-func (r Record) afterUnanswered() (Record, []Action) {
-	if r.Delegated && !r.Named {
-		return r.in(Stalled).then()
-	}
-
-	return r.in(Uncertain).then()
 }
 
 func (r Record) afterExpired() (Record, []Action) {
@@ -154,7 +132,7 @@ func (r Record) afterLeftOver() (Record, []Action) {
 }
 
 func (r Record) afterForeign() (Record, []Action) {
-	if r.Stage == New || (r.Stage == Refused && !r.Named) {
+	if r.Stage == New {
 		return r.in(Foreign).then(ReportForeign)
 	}
 
@@ -170,11 +148,20 @@ func (r Record) refused() Record {
 	return r
 }
 
+// reportedAsRefused is refused for a caller that learns of the refusal. It may give the wish up, so no restart sends it.
+func (r Record) reportedAsRefused() Record {
+	if r.Stage == Uncertain {
+		return r.in(Stalled)
+	}
+
+	return r.refused()
+}
+
 func (r Record) stageWithoutSession() Stage {
 	switch {
-	case r.Named && (r.Stage == New || r.Stage == Barred):
+	case r.Stage == New || r.Stage == Barred:
 		return Barred
-	case r.Stage == New || r.Stage == Refused:
+	case r.Stage == Refused:
 		return Refused
 	}
 

@@ -12,18 +12,15 @@ type row struct {
 	Name   string
 	Record struct {
 		Stages []Stage
-		Named  *bool
 		Renews []string
-
-		Delegated, Cancel bool
+		Cancel bool
 	}
 	Event struct {
-		Call        string
-		Late, Stale bool
-		Renews      []string
-		Told        OtherKey
-		Hint        Hint
-		Proof       Proof
+		Call   string
+		Renews []string
+		Told   OtherKey
+		Hint   Hint
+		Proof  Proof
 	}
 	Want struct {
 		Stage   Stage
@@ -40,7 +37,7 @@ func renewalsOf(ends []string) Renewals {
 func (r row) event() Event {
 	switch e := r.Event; {
 	case e.Call == "repeat":
-		return Repeat{Late: e.Late, Stale: e.Stale, Renews: renewalsOf(e.Renews)}
+		return Repeat{Renews: renewalsOf(e.Renews)}
 	case e.Call == "correct":
 		return Correct{}
 	case e.Call == "restart":
@@ -56,14 +53,7 @@ func (r row) event() Event {
 
 func (r row) records() (list []Record) {
 	for _, stage := range r.Record.Stages {
-		for _, named := range []bool{false, true} {
-			if r.Record.Named == nil || *r.Record.Named == named {
-				list = append(list, Record{
-					Named: named, Stage: stage, Renews: renewalsOf(r.Record.Renews),
-					Delegated: r.Record.Delegated, Cancel: r.Record.Cancel,
-				})
-			}
-		}
+		list = append(list, Record{Stage: stage, Renews: renewalsOf(r.Record.Renews), Cancel: r.Record.Cancel})
 	}
 
 	return list

@@ -8,10 +8,8 @@ package wish
 
 // A Record is what is known of a wish that has been signed.
 type Record struct {
-	// Named reports whether the wish has a reference.
-	Named bool
-	// Delegated reports whether a session key signs it, and Cancel whether it withdraws a given nonce.
-	Delegated, Cancel bool
+	// Cancel reports whether the wish withdraws a given nonce.
+	Cancel bool
 
 	Stage  Stage
 	Renews Renewals
@@ -33,16 +31,13 @@ const (
 	New       Stage = "new"       // The running call has signed it, and nothing has left before.
 	Uncertain Stage = "uncertain" // It may have left, and no node is known to have it.
 	Refused   Stage = "refused"   // Its caller was told of a refusal or a drop.
-	Stalled   Stage = "stalled"   // It may have left, and a node says that waiting does not help.
-	Barred    Stage = "barred"    // It is named, and every sending was refused because its session was over.
+	Stalled   Stage = "stalled"   // It may have left, and a node has since refused it or called it stalled.
+	Barred    Stage = "barred"    // Every sending was refused because its session was over.
 	Taken     Stage = "taken"     // A node says that it has it.
 	Foreign   Stage = "foreign"   // A node says that another outbox has signed the same bytes.
 	Paid      Stage = "paid"      // It has settled.
 	Lost      Stage = "lost"      // Another intent has its nonce.
 )
-
-// IsOpen reports whether an equal call without a reference continues a wish in this stage.
-func (s Stage) IsOpen() bool { return s == Uncertain || s == Refused || s == Stalled }
 
 // An Event is a [Repeat], a [Correct], a [Restart], an [OtherKey], a [Hint] or a [Proof].
 type Event interface {
@@ -51,10 +46,6 @@ type Event interface {
 
 // Repeat means that the caller makes the call again.
 type Repeat struct {
-	// Late reports whether the retry period is over, and the nonce is not free.
-	Late bool
-	// Stale reports whether the last signature no longer serves the call.
-	Stale  bool
 	Renews Renewals
 }
 
@@ -103,7 +94,6 @@ type Proof string
 const (
 	OwnReceipt   Proof = "own"
 	OtherReceipt Proof = "other"
-	Rival        Proof = "rival"
 )
 
 // An Action is something that the outbox has to do.
@@ -115,7 +105,6 @@ const (
 	Seek    Action = "seek"     // If the proof that is found has actions, they replace the remaining ones.
 	Renew   Action = "renew"    // Sign under the same nonce, store, and send.
 	SignNew Action = "sign_new" // Sign under a free nonce, store, and send.
-	Discard Action = "discard"
 
 	Report          Action = "report" // Pass on the node's word as its word.
 	ReportPending   Action = "report_pending"

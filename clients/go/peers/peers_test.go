@@ -68,7 +68,7 @@ func TestTheOutboxKeepsAPaymentWhoseAnswerIsLost(t *testing.T) {
 	defer box.Close()
 
 	sign := func(nonce uint64) (*intent.Signed, error) { return payment(t, max(nonce, 1)), nil }
-	if _, err := box.Submit(testContext(t), "", public(7), public(7), sign); !errors.Is(err, client.ErrUncertain) {
+	if _, err := box.Submit(testContext(t), "order 7", public(7), public(7), sign); !errors.Is(err, client.ErrUncertain) {
 		t.Errorf("got %v, want %v", err, client.ErrUncertain)
 	}
 }

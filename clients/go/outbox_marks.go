@@ -1,0 +1,116 @@
+package client
+
+import (
+	"crypto/rand"
+	"encoding/hex"
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/internal/rivals"
+	"github.com/phantom-paradox/paradox/internal/wish"
+)
+
+const (
+	// marksDir has the mark of each reference, as JSON.
+	marksDir = "marks"
+	// wishNameLength keeps the names of a full list within the header that common proxies allow.
+	wishNameLength = 12
+)
+
+// A mark has what the files of 0.10.0 do not show of a record with a reference. A worker of that release ignores it,
+// so its stage counts only for the signature for which it was written.
+type mark struct {
+	// Name is the record's name at nodes. If it is empty, that is the beginning of the reference's hash.
+	Name string `json:"name,omitempty"`
+	// Stage is empty if the record does not show whether its last call was refused.
+	Stage wish.Stage `json:"stage"`
+	// Sig is the signature of the last attempt.
+	Sig []byte `json:"sig"`
+}
+
+// newMark returns the mark of a job's first signature. Anyone could test a guess against the hash of a reference, so
+// the name is random, unless the reference is public or other outboxes must send the same name.
+func newMark(j *job, s *intent.Signed) mark {
+	if j.Reference == s.Memo || j.WarnOfRival || j.Contested || j.Reference == referenceByContent(s.Intent) {
+		return mark{}
+	}
+
+	name := make([]byte, hex.DecodedLen(wishNameLength))
+	_, _ = rand.Read(name) // It cannot fail.
+
+	return mark{Name: hex.EncodeToString(name)}
+}
+
+// wish returns the name by which a node tells this wish from another with an equal intent.
+func (r *record) wish() string {
+	plain := r.name[:min(len(r.name), wishNameLength)]
+
+	switch {
+	case r.warnOfRival:
+		return plain + rivals.Mark + rivals.TagOf(r.judgedRival)
+	case r.mark.Name != "":
+		return r.mark.Name
+	}
+
+	return plain
+}
+
+func markFile(name string) string { return filepath.Join(marksDir, name+".json") }
+
+// readMark completes a record with its mark. A damaged mark is none, which only keeps a restart from sending it.
+func (o *Outbox) readMark(r *record) {
+	text, _ := os.ReadFile(filepath.Join(o.dir, markFile(r.name))) // Records of 0.10.0 have none.
+	if r.suffix != keptSuffix || json.Unmarshal(text, &r.mark) != nil {
+		r.mark = mark{}
+		return
+	}
+
+	if !slices.Equal(r.mark.Sig, r.last().Sig[:]) {
+		r.mark.Stage = ""
+	}
+
+	switch hasNote := r.note == refusedSuffix; {
+	case r.mark.Stage == "", r.stage == wish.Paid, r.note != "" && !hasNote:
+	case isRefusal(r.mark.Stage) == hasNote:
+		r.stage = r.mark.Stage
+	default: // A worker of 0.10.0 has sent it since, or the stage has no note.
+		r.stage = wish.Stalled
+	}
+}
+
+// isRefusal reports whether the last call of a wish in a stage was refused.
+func isRefusal(stage wish.Stage) bool {
+	return stage == wish.Refused || stage == wish.Stalled || stage == wish.Barred
+}
+
+// writeMark stores a record's mark with a stage. Only a refusal waits for the disk: a restart sends what is uncertain,
+// and a node has what is taken.
+func (o *Outbox) writeMark(r *record, stage wish.Stage) error {
+	switch {
+	case isDecided(stage): // Receipts and notes show the rest.
+		stage = wish.Taken
+	case stage == wish.New:
+		stage = wish.Uncertain
+	}
+
+	r.mark.Stage = stage
+	r.mark.Sig = r.last().Sig[:]
+
+	text, err := json.Marshal(r.mark)
+	if err != nil {
+		return err
+	}
+
+	path := filepath.Join(o.dir, markFile(r.name))
+	if !isRefusal(stage) {
+		return writeUnflushed(path, text)
+	}
+
+	_ = os.Mkdir(filepath.Dir(path), 0o700) // It usually exists.
+
+	return atomicfile.Write(path, text, 0o600)
+}

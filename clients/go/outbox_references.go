@@ -1,0 +1,64 @@
+package client
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
+)
+
+// ErrNoReference means that a payment or an ask has no reference. Only its caller knows whether an equal call is a
+// retry or a second payment.
+var ErrNoReference = usererr.Input.Errorf("a payment or an ask needs a reference, which stays the same in each retry")
+
+// needsReference reports whether the network would take two equal intents of a kind, and both could move money.
+func needsReference(kind intent.Kind) bool { return kind == intent.Pay || kind == intent.Ask }
+
+func isBlank(reference string) bool { return strings.TrimSpace(reference) == "" }
+
+// newJob returns the job of a wish. Its reference is empty only for a session, a revoke or a cancel.
+func (o *Outbox) newJob(w Wish) *job {
+	j := &job{Wish: w}
+	if !isBlank(w.Reference) {
+		return j
+	}
+
+	o.mu.Lock()
+	defer o.mu.Unlock()
+
+	draft, err := w.Draft(1) // Any nonce shows the kind.
+
+	switch {
+	case err != nil:
+		j.Err = err
+	case needsReference(draft.Kind):
+		j.Err = fmt.Errorf(`%w: pass the id of the order, as in Wish{Reference: "order 7"} or Submit(ctx, "order 7", …)`,
+			ErrNoReference)
+	default:
+		j.Reference = referenceByContent(*draft)
+		j.RenewUnpaid = j.Reference != ""
+	}
+
+	return j
+}
+
+// referenceByContent returns the reference of a buy or an issue, and "" for other kinds. The network takes one buy of
+// an ask and one issue of an item.
+func referenceByContent(i intent.Intent) string {
+	if i.Kind != intent.Buy && i.Kind != intent.Issue {
+		return ""
+	}
+
+	i.Nonce = 1
+	i.Created = 1
+	i.Expires = 1
+
+	return fmt.Sprint(i.Kind, " ", nameOf(string((&intent.Signed{Intent: i}).Encode())))
+}
+
+// isNamedByContent reports whether a record's reference is that of referenceByContent.
+func (r *record) isNamedByContent() bool {
+	reference := referenceByContent(r.last().Intent)
+	return reference != "" && r.name == nameOf(reference)
+}
