@@ -108,3 +108,28 @@ func TestADelegationOfNoEntry(t *testing.T) {
 		t.Errorf("got %v, want %v", err, ErrConflict)
 	}
 }
+
+// A key has one window of nonces for all mints, so a short delegation in one must not end it for another.
+func TestAShorterDelegationInAnotherMintKeepsTheWindow(t *testing.T) {
+	const day = 86400
+
+	w := funded(t)
+	w.fund(alice, 1, 10)
+
+	for k, end := range []uint64{startTime + 365*day, startTime + 100} {
+		mint, n := w.entryOf(alice, k)
+		w.delegate(mint, n, Delegation{Key: phone, Actions: ActionBits([]intent.Action{"pay"}), Volume: 1000, End: end})
+	}
+
+	w.run(w.pay(alice, bob, 1))
+	w.idle = 30 * day // A window that ended with the short delegation would now last for less than 100 s more.
+	w.run(w.intent(intent.Intent{Kind: intent.Cancel, From: alice, Created: w.state.Time() + w.idle}))
+
+	w.idle = 0
+	payment := w.payBy(alice, phone, bob, 5)
+	w.run(payment)
+
+	w.idle = 200
+	w.run(w.pay(alice, bob, 1))
+	w.refuses(intent.NonceUsed, payment)
+}
