@@ -14,12 +14,14 @@ type Wish string
 const (
 	Invoice Wish = "invoice" // a payment with a reference
 	Job     Wish = "job"     // the same, by a session key
-	Prize   Wish = "prize"   // a payment without a reference
+	Prize   Wish = "prize"   // a payment for which a command has no reference, and which an equal one follows
 	Refund  Wish = "refund"
 	Wage    Wish = "wage" // the row of a payout
 	Offer   Wish = "offer"
 	Wait    Wish = "wait"
 	Resume  Wish = "resume"
+	Recheck Wish = "recheck"
+	Forget  Wish = "forget"
 )
 
 const (
@@ -43,6 +45,10 @@ type Call struct {
 	// ID is the order to refund, or the intent to wait for.
 	ID    [32]byte
 	Renew bool
+	// PayAgain makes a command pay although the history may hide an equal payment.
+	PayAgain bool
+	// OtherRows has the references of the further rows of a payout, which equal the first.
+	OtherRows []string
 	// IsHasty makes a command return without a wait.
 	IsHasty bool
 
@@ -73,6 +79,8 @@ type Outcome struct {
 	End  End
 	ID   [32]byte
 	Text string
+	// Payments has the payment of each row that a payout calls paid.
+	Payments [][32]byte
 }
 
 // A Program makes calls with one release.
@@ -87,6 +95,8 @@ type Cast struct {
 	Resumers []Program
 	// TakesOneNode is set if the programs use only the first node of a call.
 	TakesOneNode bool
+	// MakesReferences is set if the programs need no reference.
+	MakesReferences bool
 	// MarksSettled is set if the programs remember a reference as paid once their wait has seen it settled.
 	MarksSettled bool
 }

@@ -17,6 +17,7 @@ type Executor func(ctx context.Context, home string, args []string) (exit int, o
 func Commands(current, previous Executor) Cast {
 	cast := Cast{
 		Wishes: []Wish{Invoice, Prize, Invoice, Job, Offer}, Current: current.call, TakesOneNode: true, MarksSettled: true,
+		MakesReferences: true,
 	}
 	if previous != nil {
 		cast.Previous = previous.call
@@ -40,6 +41,10 @@ func (execute Executor) call(ctx context.Context, c Call) Outcome {
 		return Outcome{End: Failed, Text: complaint}
 	}
 
+	if c.Wish == Forget {
+		return Outcome{End: success}
+	}
+
 	got := Outcome{End: success, Text: output[strings.LastIndex(output, "bafkrei"):]}
 	got.ID, _ = intent.ParseID(strings.Fields(got.Text)[0]) // Only that of an offer is needed.
 
@@ -55,8 +60,17 @@ func commandLine(c Call, key string) (args []string, success End) {
 	switch c.Wish {
 	case Wait:
 		return []string{"intent", "show", intent.ID(c.ID).String()}, Waiting
+	case Recheck: // The command pay rechecks by itself.
+		c.IsHasty = true
+	case Forget:
+		return []string{"intent", "forget", c.Reference}, Taken
 	case Offer:
-		return []string{"intent", "ask", Goods, Amount, Money, "--quantity=1", "--key=" + key}, Taken
+		args = []string{"intent", "ask", Goods, Amount, Money, "--quantity=1", "--key=" + key}
+		if c.Reference != "" {
+			args = append(args, "--reference="+c.Reference)
+		}
+
+		return args, Taken
 	}
 
 	args = []string{
@@ -66,6 +80,10 @@ func commandLine(c Call, key string) (args []string, success End) {
 
 	if c.Renew {
 		args = append(args, "--renew")
+	}
+
+	if c.PayAgain {
+		args = append(args, "--pay-again")
 	}
 
 	if c.IsHasty {

@@ -39,15 +39,13 @@ func (l *life) drawRequest() *interruption {
 }
 
 // drawInterruption draws what happens within the next call, and returns the program that makes the call.
-func (l *life) drawInterruption(c Call) Program {
+func (l *life) drawInterruption() Program {
 	switch {
 	case l.oneIn(3):
 		l.changeMoodAt(l.drawRequest())
 	case l.oneIn(2):
-	case c.Reference != "" || c.Wish == Refund:
+	default:
 		return l.killedAt(l.drawRequest())
-	case c.Wish != Wait: // Once a node has answered, the repeat of a call without a reference is another payment.
-		return l.killedAt(&interruption{onlySubmissions: true})
 	}
 
 	return l.Current

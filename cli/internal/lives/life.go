@@ -3,6 +3,7 @@ package lives
 import (
 	"context"
 	"crypto/ed25519"
+	"fmt"
 	"math/rand/v2"
 	"net/http"
 	"os"
@@ -58,10 +59,18 @@ type life struct {
 	// owed is how often the user wants to have paid.
 	owed int
 
+	// names counts the references that the user has made.
+	names int
+	// hasRunPrevious reports whether the last release has made a call for the wish, and beganUnnamed whether it has done
+	// so without a reference.
+	hasRunPrevious, beganUnnamed bool
+	// hasGivenUp reports whether the user has given the wish up after a refusal.
+	hasGivenUp bool
+
 	// unpaid is the network before the user's first call.
 	unpaid *view
 
-	hasPruned, hasListed, hasListedElsewhere, hasForgottenNonces, hasReportedEnd bool
+	hasPruned, hasListed, hasListedElsewhere, hasForgottenNonces, hasReportedEnd, hasAskedPayee bool
 }
 
 func newLife(t *testing.T, cast Cast, seed uint64, wish Wish) *life {
@@ -122,6 +131,12 @@ func (l *life) run() {
 	defer l.mu.Unlock()
 
 	l.begin()
+
+	if l.wish == Wage && l.oneIn(4) {
+		pick(l, l.loseRowInMissingHeights, l.shareInvoice)()
+		return
+	}
+
 	l.drawPrologue()
 	l.suffer()
 	l.calmDown()
@@ -152,6 +167,7 @@ func (l *life) begin() {
 
 	switch l.wish {
 	case Prize, Offer:
+		l.call.Reference = l.newReference()
 	case Refund:
 		l.call.ID = l.transfer(l.payee, l.wallet, Amount)
 	case Job:
@@ -164,6 +180,11 @@ func (l *life) begin() {
 		l.call.Renew = l.oneIn(2)
 	}
 
+	if l.wish == Wage {
+		l.call.OtherRows = []string{"wage", "RE-2042"}[:pick(l, 0, 0, 1, 2)]
+		l.owed += len(l.call.OtherRows)
+	}
+
 	if l.oneIn(2) {
 		l.drain()
 	}
@@ -171,9 +192,20 @@ func (l *life) begin() {
 	l.unpaid = l.clone()
 }
 
+// newReference returns the reference of another prize or offer. A command makes its own.
+func (l *life) newReference() string {
+	if l.MakesReferences {
+		return ""
+	}
+
+	l.names++
+
+	return fmt.Sprint("order ", l.names)
+}
+
 // suffer makes the user's calls among mishaps.
 func (l *life) suffer() {
-	for range 1 + l.random.IntN(troubledCalls) {
+	for calls := 1 + l.random.IntN(troubledCalls); calls > 0 && !l.isDone(); calls-- {
 		l.drawMoods()
 		l.callAmongMishaps()
 
@@ -213,12 +245,21 @@ func (l *life) finish() {
 }
 
 func (l *life) isDone() bool {
-	return l.owed == 0 || l.last.End == Paid || (l.wish == Offer && l.last.End == Taken)
+	return l.hasGivenUp || l.last.End == Paid || (l.wish == Offer && l.last.End == Taken)
 }
 
 // goOn makes the calls that follow a wish.
 func (l *life) goOn() {
 	l.restart()
+
+	if l.hasGivenUp {
+		l.expectPaid("after a restart")
+		l.t.Log("the user takes it up again")
+
+		l.hasGivenUp = false
+		l.owed++
+		l.finish()
+	}
 
 	switch l.wish {
 	case Offer:
@@ -231,6 +272,8 @@ func (l *life) goOn() {
 		l.owed++
 		l.last = Outcome{}
 		l.call.Wish = l.wish
+		l.call.Reference = l.newReference()
+		l.call.Renew = false
 		l.finish()
 	default:
 		if l.wish == Refund || l.wish == Wage {
@@ -243,7 +286,7 @@ func (l *life) goOn() {
 
 		l.pass(time.Hour)
 
-		if got := l.runProgram(l.Current, l.call); got.End != Paid {
+		if got := l.runProgram(l.Current, l.call); got.End != Paid && !l.hasAskedPayee {
 			l.t.Errorf("forgotten: got %q after a pruning, want it paid", got.Text)
 		}
 	}

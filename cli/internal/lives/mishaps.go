@@ -45,14 +45,10 @@ func (l *life) drawMoods() {
 func (l *life) drawMishap() {
 	choices := []func(){
 		l.waitForHours, l.waitForHours, l.listLater, l.drain, l.fund, l.prune, l.lag, l.restart, l.resumeChain,
-		l.changeMembers,
+		l.changeMembers, l.payElsewhere, l.listElsewhere, l.haltChain, l.haltChain,
 	}
 
-	// docs/spec/answers.md lists what a liar gains from the rival of a prize, or from a second session key.
-	if l.wish != Prize || !l.hasLiar {
-		choices = append(choices, l.payElsewhere, l.listElsewhere, l.haltChain, l.haltChain)
-	}
-
+	// docs/spec/answers.md lists what a liar gains from a second session key.
 	if l.hasLiar {
 		choices = append(choices, l.release, l.release, l.release)
 	} else if l.wish == Job {
@@ -70,10 +66,10 @@ func (l *life) pass(d time.Duration) {
 	}
 }
 
-// waitForHours lets payments expire, unless the next call has no reference and must come within its retry period.
+// waitForHours lets payments expire. The last release keeps a refused payment without a reference only until then, so
+// a liar could have settled that.
 func (l *life) waitForHours() {
-	isClear := !l.hasLiar && (l.call.Wish == Wait || l.last.End == Refused || l.last.End == Dropped)
-	if l.wish != Prize || isClear {
+	if !l.beganUnnamed || !l.hasLiar {
 		l.t.Log("an hour passes")
 		l.pass(time.Hour)
 	}
@@ -143,7 +139,7 @@ func (l *life) listLater() {
 func (l *life) aside(wish Wish) Call {
 	c := l.callFor(wish, intent.ID{})
 	c.Key = l.wallet
-	c.Reference = ""
+	c.Reference = l.newReference()
 	c.Renew = false
 	c.Nodes = []string{l.archive.address}
 

@@ -2,6 +2,7 @@ package lives
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -70,7 +71,9 @@ func (s *shop) payWage() client.Sent {
 }
 
 func (s *shop) list(lifetime time.Duration) intent.ID {
-	return *s.submit("", func(nonce uint64) (*intent.Intent, error) {
+	s.names++
+
+	return *s.submit(fmt.Sprint("offer ", s.names), func(nonce uint64) (*intent.Intent, error) {
 		b := s.builder(nonce)
 		b.Lifetime = lifetime
 

@@ -15,6 +15,10 @@ func (l *life) drawPrologue() {
 	switch {
 	case l.wish == Job && l.oneIn(2):
 		l.outlastNonces()
+	case l.wish == Job && l.oneIn(3):
+		l.recheckBeforeNewKey()
+	case l.wish == Prize && l.Previous != nil && l.oneIn(2):
+		l.beginUnnamed()
 	case keepsReceipt && l.hasLiar && !l.MarksSettled && l.oneIn(4):
 		l.undoAfterReceipt()
 	}
@@ -83,4 +87,58 @@ func (l *life) undoAfterReceipt() {
 	l.pass(time.Hour)
 	pick(l, l.fund, l.payElsewhere)()
 	l.prune()
+}
+
+// beginUnnamed lets the last release make the first call for a prize, without a reference. The program is then upgraded.
+func (l *life) beginUnnamed() {
+	c := l.call
+	c.Reference = ""
+
+	l.t.Log("as the previous release, without a reference")
+	l.beganUnnamed = true
+	l.drawMoods()
+	l.makeCall(l.Previous, c)
+
+	if l.last.End == Waiting { // A node has taken it, so its program finishes the wait.
+		l.calmDown()
+		l.makeCall(l.Previous, l.callFor(Wait, l.last.ID))
+	}
+}
+
+// recheckBeforeNewKey lets a repeat find a job settled. A node then denies that payment, the program rechecks it, and
+// the job comes back with another key. Only the outbox remembers that it was paid.
+func (l *life) recheckBeforeNewKey() {
+	l.fund()
+
+	c := l.call
+	c.Nodes = []string{l.archive.address}
+	c.IsHasty = true
+
+	for range 2 {
+		l.runProgram(l.Current, c)
+	}
+
+	l.pass(time.Minute)
+	l.t.Log("a node denies the payment")
+
+	denial := l.clone()
+	denial.ticked = time.Now().Unix()
+
+	for k, e := range denial.entries {
+		if e.Signed.Signer != nil {
+			denial.entries[k].state = client.Dropped
+		}
+	}
+
+	l.archive.frozen = denial
+	l.replaceKey()
+
+	c.Key = l.call.Key
+	for _, wish := range []Wish{Recheck, Job} {
+		c.Wish = wish
+		l.runProgram(l.Current, c)
+	}
+
+	l.archive.become(well)
+	l.expectPaid("after the change of key")
 }

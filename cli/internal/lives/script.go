@@ -88,6 +88,9 @@ func (s *Script) PayAhead() {
 	})
 }
 
+// PayRowAhead is [Script.PayAhead] for a payment that equals the user's.
+func (s *Script) PayRowAhead() { s.l.payRowElsewhere("", 1) }
+
 // List makes an offer from the user's home.
 func (s *Script) List() Outcome { return s.l.runProgram(s.l.Current, s.l.aside(Offer)) }
 
@@ -143,6 +146,15 @@ func (s *Script) Prune() { s.l.archive.prune(true) }
 
 // Stop takes the node down.
 func (s *Script) Stop() { s.l.archive.become(down) }
+
+// Mute makes the node's answers to submissions go astray.
+func (s *Script) Mute() { s.l.archive.become(mute) }
+
+// Deafen makes submissions go astray before they reach the node.
+func (s *Script) Deafen() { s.l.archive.become(deaf) }
+
+// Wait lets some time pass.
+func (s *Script) Wait(d time.Duration) { s.l.pass(d) }
 
 // Heal ends the node's mishaps, and lets a minute pass.
 func (s *Script) Heal() {

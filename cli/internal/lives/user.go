@@ -1,6 +1,7 @@
 package lives
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 	"testing/synctest"
@@ -13,14 +14,18 @@ import (
 
 // The advice that a user follows. After any other error, the user repeats the call.
 var (
-	advisesRenewal = regexp.MustCompile(`--renew|--retry-failed|RenewUnpaid`)
-	advisesArchive = regexp.MustCompile(`an archive`)
-	advisesCancel  = regexp.MustCompile(`(?i)cancel (?:the ask )?(bafk\w+)(?:, which has| --wait)`)
-	advisesSession = regexp.MustCompile(`unknown_session|session_expired`)
+	advisesRenewal   = regexp.MustCompile(`--renew|--retry-failed|RenewUnpaid`)
+	advisesArchive   = regexp.MustCompile(`an archive`)
+	advisesCancel    = regexp.MustCompile(`(?i)cancel (?:the ask )?(bafk\w+)(?:, which has| --wait)`)
+	advisesReference = regexp.MustCompile(`(?:add --reference |with the reference ")([\w-]+)`)
+	advisesNewName   = regexp.MustCompile(`make another with a new|offer it under a new`)
+	advisesPayAgain  = regexp.MustCompile(`pass --pay-again if it is unpaid`)
+	advisesForget    = regexp.MustCompile(`forget the reference only if it is unpaid`)
+	advisesSession   = regexp.MustCompile(`unknown_session|session_expired`)
 )
 
 // paidByEarlierKey is part of the error for a reference that the job's earlier session key has paid.
-const paidByEarlierKey = "which is settled"
+const paidByEarlierKey = "which is settled; another reference would pay"
 
 // unprovenCancel is part of the report of an offer that has ended, because no node has the receipt of its cancel.
 const unprovenCancel = "has ended: the node cannot prove that the cancel has settled"
@@ -49,9 +54,23 @@ func (l *life) runProgram(program Program, c Call) Outcome {
 		l.t.Fatalf("called paid: got %d payments, want %d", l.payments(), l.owed)
 	}
 
+	l.checkRows(got)
 	l.pass(0)
 
 	return got
+}
+
+// checkRows checks that each paid row has a settled payment of its own.
+func (l *life) checkRows(got Outcome) {
+	seen := map[intent.ID]bool{}
+
+	for _, id := range got.Payments {
+		if e := l.find(id); seen[id] || e == nil || e.state != client.Settled {
+			l.t.Fatalf("shared payment: got %s for a paid row, want a settled one of its own", intent.ID(id))
+		}
+
+		seen[id] = true
+	}
 }
 
 // runUnchecked makes one call with a program, and returns what that reports.
@@ -93,8 +112,12 @@ func (l *life) callAmongMishaps() {
 		c.Nodes = []string{pick(l, c.Nodes...)}
 	}
 
-	if l.oneIn(4) && l.Previous != nil {
+	// The last release continues only a payment whose reference the user has, and its ask command takes none.
+	isNamed := c.Wish == Refund || (c.Reference != "" && !l.beganUnnamed && (c.Wish != Offer || !l.MakesReferences))
+	if l.oneIn(4) && l.Previous != nil && isNamed {
 		l.t.Log("as the previous release")
+
+		l.hasRunPrevious = true
 		l.makeCall(l.Previous, c)
 
 		return
@@ -105,12 +128,22 @@ func (l *life) callAmongMishaps() {
 		c.Spare = l.archive.address
 	}
 
-	l.makeCall(l.drawInterruption(c), c)
+	l.makeCall(l.drawInterruption(), c)
 
-	if l.wish == Prize && isFirst && !l.hasLiar && l.last.End == Refused && l.taken == 0 {
+	if l.mayGiveUp(isFirst) && l.oneIn(2) {
 		l.t.Log("the user gives up")
+
+		l.hasGivenUp = true
 		l.owed = 0
 	}
+}
+
+// mayGiveUp reports whether the last call was refused, and only a restart could still pay the wish. The last release
+// resumes each reference that it has sent itself, and that of a session key if it may have left.
+func (l *life) mayGiveUp(isFirst bool) bool {
+	isKept := l.wish == Prize || l.wish == Invoice || (l.wish == Job && (isFirst || l.Previous == nil))
+
+	return isKept && l.last.End == Refused && !l.hasLiar && l.taken == 0 && !l.hasRunPrevious
 }
 
 // makeCall makes a call for the user's wish, checks its outcome, and follows the advice that costs nothing.
@@ -129,11 +162,8 @@ func (l *life) makeCall(program Program, c Call) {
 	l.call.Renew = l.call.Renew || advisesRenewal.MatchString(l.last.Text)
 	l.call.Wish = l.wish
 
-	// A second call would be a second prize, unless no node knows the first.
-	isUnknown := l.hasLiar && strings.Contains(l.last.Text, "404")
-
-	if l.wish == Prize && l.last.End == Waiting && !isUnknown {
-		l.call = l.callFor(Wait, l.last.ID)
+	if named := advisesReference.FindStringSubmatch(l.last.Text); named != nil {
+		l.call.Reference = named[1]
 	}
 }
 
@@ -150,6 +180,18 @@ func (l *life) followFurther() {
 		}
 	}
 
+	// No other home pays the payee. An offer that has lost its nonce has not sold, since nobody buys.
+	l.call.PayAgain = l.call.PayAgain || advisesPayAgain.MatchString(text)
+
+	if advisesNewName.MatchString(text) {
+		l.names++
+		l.call.Reference = fmt.Sprint("order ", l.names)
+	}
+
+	if advisesForget.MatchString(text) {
+		l.askPayee()
+	}
+
 	if advisesSession.MatchString(text) {
 		l.openSession()
 	}
@@ -163,6 +205,23 @@ func (l *life) followFurther() {
 		l.t.Log("the user turns to an archive")
 		l.call.Nodes = []string{l.archive.address}
 	}
+}
+
+// askPayee ends a doubt that no node can: the user forgets the reference if the payee has not been paid.
+func (l *life) askPayee() {
+	if !l.hasForgottenNonces {
+		l.t.Fatalf("needless doubt: got %q, want it signed again", l.last.Text)
+	}
+
+	if l.payments() < l.owed {
+		l.runProgram(l.Current, l.callFor(Forget, intent.ID{}))
+		return
+	}
+
+	l.t.Log("the payee has it")
+
+	l.last.End = Paid
+	l.hasAskedPayee = true
 }
 
 func (l *life) cancel(ask *intent.Signed) {

@@ -68,6 +68,10 @@ func (r *run) perform(ctx context.Context) lives.Outcome {
 	case lives.Resume:
 		results, err := r.box.Resume(ctx)
 		return lives.Outcome{Text: fmt.Sprint(len(results), err)}
+	case lives.Recheck:
+		return lives.Outcome{End: lives.Taken, Text: fmt.Sprint(r.box.Recheck(ctx, r.file.Intents(), r.Reference, time.Second))}
+	case lives.Forget:
+		return lives.Outcome{End: lives.Taken, Text: fmt.Sprint(r.box.Forget(r.Reference))}
 	case lives.Wait:
 		return r.wait(ctx, r.ID)
 	case lives.Wage:
@@ -105,7 +109,7 @@ func (r *run) follow(ctx context.Context, sent client.Sent) lives.Outcome {
 	switch {
 	case sent.Err == nil && sent.Code == "" && sent.State == "":
 		got.End = lives.Empty
-	case errors.Is(sent.Err, client.ErrUncertain), sent.Code != "" && sent.Resumed:
+	case errors.Is(sent.Err, client.ErrUncertain):
 	case sent.Err != nil:
 		got.End = lives.Unsent
 	case sent.Code != "" && r.Spare != "":

@@ -18,9 +18,13 @@ import (
 	"github.com/phantom-paradox/paradox/internal/openitems"
 )
 
-// payOut pays a sheet of one row, as the command does. It passes over a shortfall, as if the funds left after the plan.
+// payOut pays a sheet, as the command does. It passes over a shortfall, as if the funds left after the plan.
 func (r *run) payOut(ctx context.Context) lives.Outcome {
 	text := fmt.Sprintf("address,amount,reference\n%s,%s,%s\n", intent.Key(r.To), lives.Amount, r.Reference)
+
+	for _, reference := range r.OtherRows {
+		text += fmt.Sprintf("%s,%s,%s\n", intent.Key(r.To), lives.Amount, reference)
+	}
 
 	return r.paySheet(ctx, text)
 }
@@ -41,16 +45,28 @@ func (r *run) paySheet(ctx context.Context, text string) lives.Outcome {
 		}
 	}
 
-	row := p.Sheet.Rows[0]
-	if err == nil && row.State == payout.Paid {
-		return lives.Outcome{End: lives.Paid}
+	got := lives.Outcome{End: lives.Paid}
+
+	for _, row := range p.Sheet.Rows {
+		if row.State == payout.Paid {
+			got.Payments = append(got.Payments, *row.ID)
+			continue
+		}
+
+		if row.State == payout.Failed {
+			err = cmp.Or(err, errors.New("run again with --retry-failed"))
+		}
+
+		got.End = lives.Failed
+		got.Text += fmt.Sprint([]any{row.State, row.Detail})
 	}
 
-	if row.State == payout.Failed {
-		err = cmp.Or(err, errors.New("run again with --retry-failed"))
+	if err != nil {
+		got.End = lives.Failed
+		got.Text = fmt.Sprint(err, " ", got.Text)
 	}
 
-	return lives.Outcome{End: lives.Failed, Text: fmt.Sprint([]any{err, row.State, row.Detail})}
+	return got
 }
 
 // An openVault has an entry for each payee, so that a payout opens none.
