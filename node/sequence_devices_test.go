@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/ed25519"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"os/exec"
@@ -213,6 +214,7 @@ func (d *goDevice) send(ctx context.Context, box *client.Outbox, o order) client
 		return owner
 	}
 
+	o.Reference = cmp.Or(o.Reference, rand.Text())
 	i := d.draft(o)
 
 	switch o.Do {
@@ -225,10 +227,6 @@ func (d *goDevice) send(ctx context.Context, box *client.Outbox, o order) client
 	case "end offer":
 		i.Kind = intent.Cancel
 		return as(d.Wallet).CancelAsk(ctx, o.ID, i)
-	case "ask":
-		if o.Reference != "" {
-			return as(d.Wallet).Submit(ctx, o.Reference, i)
-		}
 	case "reprice":
 		return as(d.Wallet).ChangePrice(ctx, o.ID, i)
 	case "cancel":
@@ -245,7 +243,7 @@ func (d *goDevice) send(ctx context.Context, box *client.Outbox, o order) client
 		i.Nonce = old.Nonce
 	}
 
-	return as(d.Wallet).Send(ctx, i)
+	return as(d.Wallet).SendAs(ctx, o.Reference, i)
 }
 
 // spendTogether makes concurrent payments, and returns a failed one if there is any.

@@ -25,11 +25,12 @@ func (s *sequence) signedAs(r reply) *intent.Signed {
 // Only a shared nonce binds a leader that knows no cutoffs.
 func TestTheRetryOfAStalledPaymentKeepsItsNonce(t *testing.T) {
 	inBothClients(t, func(s *sequence) {
-		pay := order{Do: "pay", Amount: 150}
+		orders := []order{{Do: "pay", Amount: 150, Reference: "a"}, {Do: "pay", Amount: 150, Reference: "b"}}
 
 		s.settles(loner, order{Do: "open", Amount: sessionLimit})
 
-		sent, winner := s.compete(pay, pay)
+		sent, winner := s.compete(orders[0], orders[1])
+		pay := orders[1-winner]
 		stalled := sent[1-winner]
 		want := s.signedAs(stalled).Nonce
 
@@ -45,6 +46,8 @@ func TestTheRetryOfAStalledPaymentKeepsItsNonce(t *testing.T) {
 			if got := s.signedAs(paid).Nonce; (got == want) != isRetry {
 				s.t.Errorf("got the nonce %d after the stalled %d, want them equal: %v", got, want, isRetry)
 			}
+
+			pay.Reference = "c"
 		}
 	})
 }

@@ -50,6 +50,9 @@ func TestOnlyWhatUsersAgreeToSettles(t *testing.T) {
 
 // A sequence is one run.
 type sequence struct {
+	// orders counts the references that call has made.
+	orders int
+
 	*cluster
 	*rand.Rand
 	model   consent
@@ -285,6 +288,11 @@ func (s *sequence) call(user int, o order) reply {
 	number := s.IntN(len(s.devices[user]))
 	if o.Do == "pay" || o.ByKey {
 		number = 0
+	}
+
+	if o.Reference == "" && slices.Contains([]string{"pay", "spend", "ask"}, o.Do) {
+		s.orders++
+		o.Reference = fmt.Sprint("order ", s.orders)
 	}
 
 	d := s.devices[user][number]

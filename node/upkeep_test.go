@@ -2,6 +2,7 @@ package node
 
 import (
 	"bytes"
+	"crypto/rand"
 	"errors"
 	"slices"
 	"strings"
@@ -311,7 +312,7 @@ func TestAnOutboxSignsOnlyWhatItsCallerHasAllowed(t *testing.T) {
 		ask := func(nonce uint64) (*intent.Signed, error) { return s.rawAsk(0, 5, nonce), nil }
 		sign := func(i *intent.Intent) (*intent.Signed, error) { return intent.Sign(key, s.net, *i) }
 		submit := func(box *client.Outbox, draw func(uint64) (*intent.Signed, error)) error {
-			_, err := box.Submit(s.context(), "", publicOf(key), publicOf(key), draw)
+			_, err := box.Submit(s.context(), rand.Text(), publicOf(key), publicOf(key), draw)
 			return err
 		}
 
@@ -330,7 +331,7 @@ func TestAnOutboxSignsOnlyWhatItsCallerHasAllowed(t *testing.T) {
 		s.check(submit(box, pay))
 
 		// An owner's signing function then serves the plain calls of its key.
-		s.check(box.Owner(s.file, sign).Send(s.context(), s.rawAsk(0, 4, 1).Intent).Err)
+		s.check(box.Owner(s.file, sign).SendAs(s.context(), "offer", s.rawAsk(0, 4, 1).Intent).Err)
 		s.useNonces(0, 0)
 		s.check(submit(box, pay))
 	})

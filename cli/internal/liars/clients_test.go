@@ -19,16 +19,17 @@ import (
 
 // A call is one run of the user's program. Its home has network.json, wallet.json and the outbox.
 type call struct {
-	Wish      string   `json:"wish"` // Wish is that of the plot, or "wait".
+	Wish      string   `json:"wish"`
 	Home      string   `json:"home"`
 	Nodes     []string `json:"nodes,omitempty"` // Without Nodes, the peers of the network file are asked.
 	To        string   `json:"to"`
 	Amount    string   `json:"amount"`
 	Reference string   `json:"reference,omitempty"`
-	ID        string   `json:"id,omitempty"` // ID is the order to refund, the ask to reprice, or the intent to await.
+	ID        string   `json:"id,omitempty"` // ID is the order to refund, or the ask to reprice.
 	Lot       string   `json:"lot,omitempty"`
 	Bids      []string `json:"bids,omitempty"`
 	Renew     bool     `json:"renew,omitempty"`
+	PayAgain  bool     `json:"-"`
 	Seconds   int      `json:"seconds"`
 }
 
@@ -95,6 +96,10 @@ func (s *story) command(c call) outcome {
 
 	if c.Renew {
 		args = append(args, "--renew")
+	}
+
+	if c.PayAgain {
+		args = append(args, "--pay-again")
 	}
 
 	switch c.Wish {
@@ -195,8 +200,6 @@ func (s *story) sendWithGo(ctx context.Context, box *client.Outbox, c call) clie
 	}
 
 	switch c.Wish {
-	case "wait":
-		return client.Sent{Result: client.Result{ID: &id}}
 	case "refund":
 		return box.Refund(ctx, s.file, s.key, id, 0)
 	case "reprice":

@@ -12,7 +12,7 @@ import (
 type plot struct {
 	seed   uint64
 	client string
-	wish   string
+	wish   string // wish is "pay" for a command without a reference.
 
 	hasWindow  bool
 	overPeers  bool
@@ -41,7 +41,7 @@ type lies struct {
 const truth = "truth"
 
 // hasPostgres reports whether the stories run under .ci/postgres, where the drivers keep their outboxes in its
-// database. Those serve no asks or lots, and no payments without a reference.
+// database. Those serve no asks or lots.
 func hasPostgres() bool { return os.Getenv("PARADOX_TEST_POOLER") != "" }
 
 func wishesOf(client string) []string {
@@ -52,10 +52,10 @@ func wishesOf(client string) []string {
 	}
 
 	own := map[string][]string{
-		"go": {"refund", "lot"}, "python": {"refund"}, "js": {"refund", "charge", "lot"}, "cli": {"payout"},
+		"go": {"refund", "lot"}, "python": {"refund"}, "js": {"refund", "charge", "lot"}, "cli": {"payout", "pay"},
 	}
 
-	return append([]string{"pay", "reference", "reprice"}, own[client]...)
+	return append([]string{"reference", "reprice"}, own[client]...)
 }
 
 func pick[T any](r *rand.Rand, choices ...T) T { return choices[r.IntN(len(choices))] }

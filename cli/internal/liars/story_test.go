@@ -169,7 +169,7 @@ func (s *story) run() {
 	switch unaided := s.moved(); {
 	case unaided == 0 && last.End == paid:
 		s.t.Error("called paid: got no money moved, want it moved once")
-	case !s.mustSucceed(last):
+	case !s.mustSucceed():
 	case unaided == 0:
 		s.t.Error("stopped: got no money moved, want it moved once, since three members are honest")
 	case !isTold:
@@ -186,7 +186,7 @@ func (s *story) run() {
 }
 
 // mustSucceed reports whether the third promise applies. docs/simulation.md gives the reasons for the exceptions.
-func (s *story) mustSucceed(last outcome) bool {
+func (s *story) mustSucceed() bool {
 	if s.isAlone || s.liar.claimedTwin.Load() {
 		return false
 	}
@@ -196,8 +196,7 @@ func (s *story) mustSucceed(last outcome) bool {
 
 		return i.Nonce > nonceWindow || (isNewPrice && i.Nonce <= s.oldAsk.Nonce)
 	}
-	isLeftWithLiar := s.wish == "pay" && last.End == waiting
-	isStranded := isLeftWithLiar || slices.ContainsFunc(s.liar.signatures(), hasFalseNonce)
+	isStranded := slices.ContainsFunc(s.liar.signatures(), hasFalseNonce)
 
 	return !s.takesOneNode() || !isStranded
 }

@@ -21,8 +21,8 @@ const (
 // The advice in an error that a user follows. After any other error, the user repeats the call.
 var (
 	asksAboutTwin    = regexp.MustCompile(`only if (you|another)`)
-	advisesToStop    = regexp.MustCompile(`do not repeat|pay only what is still owed`)
-	reportsStall     = regexp.MustCompile(`stays pending until`)
+	namesReference   = regexp.MustCompile(`add --reference ([\w-]+)`)
+	advisesPayAgain  = regexp.MustCompile(`pass --pay-again( if it is unpaid)?$`)
 	advisesRenewal   = regexp.MustCompile(`--retry-failed|with --renew|renew: true`)
 	advisesReference = regexp.MustCompile(`(with|under|use) (another|a new) (--)?reference`)
 )
@@ -45,9 +45,11 @@ func (s *story) act(c call) (last outcome) {
 
 		// Nothing proves that an ask is open, so a seller makes sure at another node.
 		isOffered := last.End == offered && !isAtLiar && !s.isKeptBack() && (k > 0 || !s.missesAnswer)
-		if last.End == paid || isOffered || !c.follow(last, s.client) {
+		if last.End == paid || isOffered {
 			break
 		}
+
+		c.follow(last)
 	}
 
 	return last
@@ -99,28 +101,19 @@ func (s *story) addressed(c call, isAtLiar bool) call {
 	return c
 }
 
-// follow changes a call as its outcome advises, and reports whether the user goes on.
-func (c *call) follow(got outcome, client string) bool {
-	isUnnamed := c.Wish == "pay" || c.Wish == "wait"
+// follow changes a call as its outcome advises.
+func (c *call) follow(got outcome) {
+	if named := namesReference.FindStringSubmatch(got.Text); named != nil {
+		c.Reference = named[1]
+	}
 
 	switch {
-	case isUnnamed && got.End == waiting: // A second call would be a second payment.
-		c.Wish = "wait"
-		c.ID = got.ID
 	case asksAboutTwin.MatchString(got.Text): // The user has made no equal payment.
-		return !isUnnamed
-	case isUnnamed:
-		c.Wish = "pay"
-
-		// Python's `send` is to be repeated after any error.
-		stops := advisesToStop.MatchString(got.Text) || (reportsStall.MatchString(got.Text) && client != "python")
-
-		return !stops || strings.Contains(got.Text, "epeating this")
+	case advisesPayAgain.MatchString(got.Text):
+		c.PayAgain = true
 	case advisesRenewal.MatchString(got.Text):
 		c.Renew = true
 	case c.Reference != "" && (got.End == unpaid || advisesReference.MatchString(got.Text)):
 		c.Reference += " anew"
 	}
-
-	return true
 }
