@@ -35,6 +35,7 @@ type intentCmd struct {
 	Issue   intentIssueCmd   `cmd:"" help:"Issue an item of your own."`
 	Send    intentSendCmd    `cmd:"" help:"Submit intents that were signed offline."`
 	Show    intentShowCmd    `cmd:"" help:"Show the state of an intent."`
+	Forget  intentForgetCmd  `cmd:"" help:"Give up a reference whose payment has not succeeded."`
 	List    intentListCmd    `cmd:"" help:"List the pending intents of a wallet, and why they wait."`
 }
 
@@ -66,11 +67,11 @@ type signFlags struct {
 	Life        time.Duration `help:"Lifetime; default: 30m or, with a window, longer; a day for asks, a week for sessions." placeholder:"DURATION"` //nolint:lll // A tag cannot be wrapped.
 	Offline     bool          `help:"Print the signed intent for paradox intent send instead. Requires --nonce."`
 
-	// reference names the wish in the outbox. Only intent pay has a flag for it.
+	// reference names the wish in the outbox. Only intent pay and intent ask have a flag for it.
 	reference string
 	// renew signs the reference again if it has ended unpaid.
 	renew bool
-	// payAgain skips the question whether the invoice of that name is paid.
+	// payAgain pays although the reference may be paid another way.
 	payAgain bool
 	// replaces is the ask whose price intent reprice changes.
 	replaces *intent.ID
@@ -319,7 +320,6 @@ func (h submitFlags) waitAndPrint(
 	ctx context.Context, k *intentSubmitter, list []*intent.Signed, results []client.Result,
 ) error {
 	out, failed := make([]submitResult, len(list)), error(nil)
-	shown := ends{}
 	for n, r := range results {
 		id, err := list[n].ID(k.net)
 		if err != nil {
@@ -352,13 +352,8 @@ func (h submitFlags) waitAndPrint(
 			failed = errors.Join(failed, k.droppedError(&out[n], list[n].Kind == intent.Cancel))
 		}
 		k.noteIfDropped(list[n].From, &out[n])
-		shown[id] = out[n].State
-		if list[n].Kind == intent.Cancel && out[n].State != client.Dropped {
-			k.concludeCancelled(ctx, id, list[n])
-		}
 	}
 
-	k.concludeShown(ctx, shown)
 	return errors.Join(k.print(out), failed)
 }
 

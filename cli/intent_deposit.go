@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/chain/vault"
+	"github.com/phantom-paradox/paradox/cli/internal/paying"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/advice"
@@ -97,7 +98,7 @@ func (k *intentSubmitter) submitCounted(ctx context.Context, list []*intent.Sign
 		}
 
 		select {
-		case <-time.After(resendPause):
+		case <-time.After(paying.ResendPause):
 		case <-ctx.Done():
 			return results, nil
 		}

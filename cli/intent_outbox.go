@@ -1,118 +1,158 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"net/url"
-	"path/filepath"
-	"slices"
 	"time"
 
+	"github.com/phantom-paradox/paradox/cli/internal/facts"
+	"github.com/phantom-paradox/paradox/cli/internal/paying"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
-const (
-	// quietLockWait is how long a command waits for the outbox without saying so.
-	quietLockWait = 3 * time.Second
-	// resendPause is the time after which --wait submits a refused intent again.
-	resendPause = time.Second
-	// reopenWait is how long a command that has given up waits for the outbox.
-	reopenWait = 10 * time.Second
-	// recheckWait is how long a node may take to deny a settled reference. With --renew, the user doubts that it is
-	// paid, so a slow node gets renewalRecheckWait.
-	recheckWait        = time.Second
-	renewalRecheckWait = 5 * time.Second
-)
-
 // outboxDir returns the directory in which a home keeps what a wallet has signed.
 func outboxDir(home string, n *intent.Network, wallet intent.Key) string {
-	return filepath.Join(home, "outbox", n.Hash.String(), wallet.String())
+	return paying.OutboxDir(home, n, wallet)
 }
 
 // openOutbox opens an outbox, and waits while another command has it.
 func (a *app) openOutbox(
 	ctx context.Context, node *client.Client, dir string, limit time.Duration,
 ) (*client.Outbox, error) {
-	await := func(limit time.Duration) (*client.Outbox, error) {
-		ctx, cancel := context.WithTimeout(ctx, limit)
-		defer cancel()
-		return node.AwaitOutbox(ctx, dir)
-	}
-
-	box, err := await(min(limit, quietLockWait))
-	if errors.Is(err, usererr.InUse) && ctx.Err() == nil && limit > quietLockWait {
-		a.note("waiting for another command of this wallet\n")
-		box, err = await(limit - quietLockWait)
-	}
-	return box, err
+	return paying.OpenOutbox(ctx, node, dir, limit, a.note)
 }
 
-// submitOnce signs an intent through the wallet's outbox, which gives it a nonce of its own and
-// recognises a retry. It submits the intent, and waits as --wait says.
+// sources returns the places that know of a wallet's payments.
+func (k *intentSubmitter) sources(wallet intent.Key, rounds *facts.Rounds) facts.Sources {
+	return facts.Sources{
+		Node: k.node, Network: k.net, Wallet: wallet, Dir: outboxDir(k.config.Home, k.net, wallet), Rounds: rounds,
+		Now: k.a.now,
+	}
+}
+
+// payer returns the payer of a command whose intent is of a kind.
+func (h submitFlags) payer(k *intentSubmitter, kind intent.Kind) *paying.Payer {
+	return &paying.Payer{
+		Home: k.config.Home, Node: k.node, File: k.file, Now: k.a.now,
+		Timeout: h.Timeout, HeightTimeout: withWindow(h.Timeout, k.file), User: &payingUser{k: k, flags: h, kind: kind},
+	}
+}
+
+// submitOnce signs an intent through the wallet's outbox, submits it, and waits as --wait says.
 func (s signFlags) submitOnce(ctx context.Context, k *intentSubmitter, i intent.Intent) error {
-	sent := s.sendAsOwner(ctx, k, i)
-	switch {
-	case s.reference == "" && errors.Is(sent.Err, errNoOutbox):
-		return s.submitWithoutOutbox(ctx, k, i)
-	case errors.Is(sent.Err, client.ErrUncertain):
-		return k.explainUncertain(sent, s.retryLimit(sent.Signed))
-	case sent.Err != nil:
-		return k.explainUnreachable(sent.Err)
+	out := s.payer(k, i.Kind).Send(ctx, paying.Order{
+		Intent: i, Reference: s.reference, Renew: s.renew, PayAgain: s.payAgain, Replaces: s.replaces,
+	})
+
+	err := s.report(ctx, k, &i, out)
+	if reference := out.RetryReference(); err != nil && reference != "" {
+		err = usererr.Remedy(err, "when you repeat the command, add --reference %s, so that it counts once", reference)
 	}
 
-	if sent.Resumed {
-		k.a.note("This continues an earlier call, and is not a second %s (%s).\n", i.Kind, validity(&sent.Signed.Intent))
-	}
-	ctx, cancel := context.WithTimeout(ctx, withWindow(s.Timeout, k.file))
-	defer cancel()
-
-	k.wayOn = func() string {
-		// The outbox has not looked for the user of the nonce if the payment is dropped only during the wait.
-		if s.reference != "" && i.Kind == intent.Pay && sent.State != client.Dropped && sent.Code == "" {
-			sent.EqualPayment = k.findEqual(ctx, sent.Signed)
-		}
-		return s.wayOn(sent)
-	}
-	err := s.waitAndPrint(ctx, k, []*intent.Signed{sent.Signed}, []client.Result{sent.Result})
-	if err == nil && client.State(s.Wait) == client.Settled && s.reference != "" && !isRefund(&i) {
-		if err := k.rememberSettled(ctx, s.reference, sent.Signed); err != nil {
-			k.a.note("warning: this home has not recorded that it is settled, so repeat the command: %v\n", err)
-		}
+	end := paying.Succeeded
+	if err != nil {
+		end = paying.Failed
+	} else if client.State(s.Wait) == client.Settled {
+		end = paying.SeenSettled
 	}
 
-	// A stalled payment can still settle, and that one is dropped is only the node's word.
-	isDropped := errors.Is(err, errDropped) && !sent.Lost
-	isStalled := errors.Is(err, client.ErrStalled) && (i.Kind == intent.Pay || i.Quantity != 0)
-	if errors.Is(err, errUnfinished) || isDropped || isStalled {
-		return s.reopen(ctx, k, sent.Signed, err)
+	if err := out.Close(ctx, end); err != nil {
+		k.a.note("warning: this home has not recorded how the command has ended: %v\n", err)
 	}
-	if err != nil && !sent.Foreign && !sent.Lost && sent.Resumed && (sent.Renewed || sent.Code != "") {
-		return usererr.Remedy(err, "it was also sent earlier, so repeat this very command, and make no other")
-	}
+
 	return err
 }
 
-// wayOn returns what the user can do if a wish ends unpaid, or "" if the usual advice serves.
-func (s signFlags) wayOn(sent client.Sent) string {
+// report words an outcome, and waits for its intent.
+func (s signFlags) report(ctx context.Context, k *intentSubmitter, i *intent.Intent, out *paying.Outcome) error {
+	if out.Err != nil {
+		return k.explainUnsent(i, out)
+	}
+
+	if out.Resumed {
+		k.a.note("This continues an earlier call, and is not a second %s (%s).\n", i.Kind, validity(&out.Signed.Intent))
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, withWindow(s.Timeout, k.file))
+	defer cancel()
+
+	k.warning = out.Warning
+	k.wayOn = func() string { return s.wayOn(out, out.FindEqual(ctx)) }
+
+	// A stalled payment can still settle, and that one is dropped is only the node's word.
+	switch err := s.waitAndPrint(ctx, k, []*intent.Signed{out.Signed}, []client.Result{out.Result}); {
+	case err == nil, out.Lost, out.Foreign, out.RetryReference() != "", i.Kind == intent.Session, i.Kind == intent.Revoke:
+		return err
+	case errors.Is(err, errDropped):
+		return usererr.Remedy(err, "repeating this very command cannot make it count twice")
+	case errors.Is(err, errUnfinished), errors.Is(err, client.ErrStalled) && (i.Kind == intent.Pay || i.Quantity != 0):
+		return usererr.Remedy(err, "repeating this very command continues it, and it counts only once")
+	case out.Resumed && (out.Renewed || out.Code != ""):
+		return usererr.Remedy(err, "it was also sent earlier, so repeat this very command, and make no other")
+	default:
+		return err
+	}
+}
+
+// explainUnsent returns the error of an outcome, with what to do about it.
+func (k *intentSubmitter) explainUnsent(i *intent.Intent, out *paying.Outcome) error {
+	if e, ok := errors.AsType[*paying.DoubtError](out.Err); ok && e.IsUnread {
+		return badInput("--reference %w; ask a node that has the whole history, or pass --pay-again if it is unpaid", e)
+	} else if ok {
+		return badInput("--reference %w; to pay this in addition, pass --pay-again", e)
+	}
+
+	if e, ok := errors.AsType[*paying.UnfinishedError](out.Err); ok {
+		return explainUnfinished(e)
+	}
+
 	switch {
-	case sent.EqualPayment != nil:
+	case errors.Is(out.Err, paying.ErrReadOnly):
+		return usererr.Remedy(out.Err, "name a lasting directory with --home, or choose the nonce yourself with --nonce")
+	case errors.Is(out.Err, paying.ErrRetryUnanswered):
+		out.Err = fmt.Errorf("%s; %w", k.refusalError(out.Result, i).Error(), out.Err)
+	case !errors.Is(out.Err, client.ErrUncertain):
+		return k.explainUnreachable(out.Err)
+	}
+
+	return k.explainUncertain(out)
+}
+
+// explainUnfinished adds the ways on to the error of a command that may repeat another.
+func explainUnfinished(e *paying.UnfinishedError) error {
+	other := "a new --reference makes another in addition, and "
+	if e.StopsAll() {
+		other = "if both are meant, "
+	}
+
+	return badInput("%w; add --reference %s to continue it; %sparadox intent forget %[2]s gives it up",
+		e, e.Reference, other)
+}
+
+// wayOn returns what the user can do if a wish ends unpaid, or "" if the usual advice serves. equal may be nil.
+func (s signFlags) wayOn(out *paying.Outcome, equal *intent.ID) string {
+	isPayment := out.Signed.Kind == intent.Pay
+
+	switch {
+	case equal != nil:
 		return fmt.Sprintf("the equal payment %s has its nonce, and may be this very one from another home; "+
-			"only if you owe both, renew this one (see paradox pay --help)", sent.EqualPayment)
-	case s.reference != "" && !s.renew:
+			"only if you owe both, renew this one (see paradox pay --help)", equal)
+	case isPayment && !s.renew:
 		return "to pay it, repeat the command with --renew"
-	case sent.HeldBy != nil:
+	case out.HeldBy != nil:
 		return fmt.Sprintf("an ask has its nonce, so run paradox intent cancel %s --wait settled, and repeat the command",
-			sent.HeldBy)
-	case s.reference != "":
+			out.HeldBy)
+	case isPayment:
 		return "to pay it, repeat the command"
-	case s.replaces != nil && sent.State == client.Dropped:
-		return fmt.Sprintf("to offer it again, give %s to paradox intent reprice", sent.ID)
+	case s.replaces != nil && out.State == client.Dropped:
+		return fmt.Sprintf("to offer it again, give %s to paradox intent reprice", out.ID)
+	case out.Signed.Kind == intent.Ask && s.replaces == nil && (out.Lost || out.State == client.Dropped):
+		return "this offer has ended, so unless it was sold, make another with a new --reference"
 	}
 	return ""
 }
@@ -123,30 +163,6 @@ func (k *intentSubmitter) adviceIfUnpaid() string {
 		return ""
 	}
 	return k.wayOn()
-}
-
-// findEqual returns an equal payment that the node lists under the nonce of a dropped one, or nil.
-func (k *intentSubmitter) findEqual(ctx context.Context, s *intent.Signed) *intent.ID {
-	filter := url.Values{"kind": {string(intent.Pay)}, "direction": {client.Outward}, "with": {s.To.String()}}
-
-	page, err := k.node.History(ctx, s.From, filter, historyPage, "")
-	if err != nil {
-		return nil
-	}
-
-	own, _ := s.ID(k.net) // It was signed over its text.
-
-	for _, x := range slices.Concat(page.Unsettled, page.History) {
-		if x.ID == nil || *x.ID == own || x.Nonce != s.Nonce || *cmp.Or(x.Signer, &s.From) != s.SigningKey() {
-			continue
-		}
-
-		if x.Amount != nil && *x.Amount == s.Amount && x.Mint != nil && *x.Mint == *s.Mint && x.Memo == s.Memo {
-			return x.ID
-		}
-	}
-
-	return nil
 }
 
 // errUnfinished marks a wait that has ended while its intent may still settle.
@@ -162,140 +178,6 @@ func unfinishedWait(id intent.ID, cause error) error {
 		err = usererr.Unreachable.Wrap(err)
 	}
 	return usererr.Mark(errUnfinished, err)
-}
-
-// reopen makes a repetition of the command continue an intent whose wait has ended early, and adds that
-// to the error of the wait.
-func (s signFlags) reopen(ctx context.Context, k *intentSubmitter, signed *intent.Signed, cause error) error {
-	if s.reference == "" {
-		dir := outboxDir(k.config.Home, k.net, signed.From)
-		box, err := k.a.openOutbox(context.WithoutCancel(ctx), k.node, dir, reopenWait)
-		if err == nil {
-			err = errors.Join(box.Reopen(signed), box.Close())
-		}
-		if err != nil {
-			return usererr.Remedy(cause, "do not repeat the command, which would make a second intent (%v)", err)
-		}
-	}
-	if errors.Is(cause, errDropped) {
-		k.concludeNonce(ctx, signed, client.Dropped)
-		return usererr.Remedy(cause, "repeating this very command cannot make it count twice")
-	}
-	return usererr.Remedy(cause, "repeating this very command continues it, and makes no second intent%s",
-		s.retryLimit(signed))
-}
-
-// retryLimit returns the end of a sentence which says that a command can be repeated.
-func (s signFlags) retryLimit(signed *intent.Signed) string {
-	if s.reference != "" {
-		return ""
-	}
-	until := client.RetryUntil(signed, time.Now()).UTC().Format(time.DateTime)
-	return ", until " + until + " UTC or until intent show reports its end"
-}
-
-// sendRetrying sends a wish. It does so again while a deposit is under way, or with --wait while the node may
-// soon take what it refuses. Other commands can have the outbox in between. The time limit begins anew after
-// the question.
-func (s signFlags) sendRetrying(ctx context.Context, k *intentSubmitter, i intent.Intent) (client.Sent, error) {
-	limited, cancel := context.WithCancel(ctx)
-	defer cancel()
-	timeout := withWindow(s.Timeout, k.file) // This command or another may be waiting for the cancels of an upkeep.
-	limit := time.AfterFunc(timeout, cancel)
-	defer limit.Stop()
-	wish := s.wish(ctx, k, i, limit)
-	upkeep := k.a.upkeep(ctx, k.file, k.key, s.Yes)
-	sign := upkeep.Sign
-	upkeep.Sign = func(side *intent.Intent) (*intent.Signed, error) { // Upkeep asks too, and then waits for a height.
-		limit.Stop()
-		defer limit.Reset(timeout)
-		return sign(side)
-	}
-
-	for last := (client.Sent{}); ; {
-		box, err := k.a.openOutbox(limited, k.node, outboxDir(k.config.Home, k.net, i.From), timeout)
-		if err != nil {
-			return last, err
-		}
-		if last.Code == "" {
-			if err := s.recheck(limited, k, box); err != nil {
-				return last, errors.Join(err, box.Close())
-			}
-			if err := s.checkPaid(limited, k, &i, limit); err != nil {
-				return last, errors.Join(err, box.Close())
-			}
-		}
-
-		k.markRow(&i)
-
-		sent := box.WithUpkeep(upkeep).SubmitAll(limited, k.net, []client.Wish{wish})[0]
-		_ = box.Close()                       // it only releases a lock
-		if last.Code != "" && !last.Resumed { // the earlier call was this command's
-			sent.Resumed = false
-			sent.Result.Resumed = false
-		}
-
-		switch {
-		case sent.Err != nil && limited.Err() != nil && last.Code != "":
-			if errors.Is(sent.Err, client.ErrUncertain) {
-				last.Signed = sent.Signed
-				last.Err = fmt.Errorf("%s; %w", k.refusalError(last.Result, &i).Error(), client.ErrUncertain)
-			}
-			return last, nil // the earlier refusal says more than the end of the time
-		case k.askIsOver || !sent.Retryable():
-			return sent, nil
-		case s.Wait == "" && !k.awaitsEntry(limited, sent.Result, &i):
-			return sent, nil
-		case s.Wait == "" || (last.Code == sent.Code && last.Field == sent.Field): // the user has been told
-		default:
-			k.noteRetry(limited, sent.Result, &i, s.Timeout.String())
-		}
-
-		last = sent
-		select {
-		case <-time.After(resendPause):
-		case <-limited.Done():
-			return last, nil
-		}
-	}
-}
-
-// recheck makes the outbox send a settled reference again if the network has undone it.
-func (s signFlags) recheck(ctx context.Context, k *intentSubmitter, box *client.Outbox) error {
-	switch {
-	case s.reference == "":
-		return nil
-	case s.renew:
-		return box.Recheck(ctx, k.net, s.reference, renewalRecheckWait)
-	}
-	return box.Recheck(ctx, k.net, s.reference, recheckWait)
-}
-
-// wish returns the wish for an intent. Each text is shown before it is signed, and the user is asked
-// once, during which the timer limit stands still.
-func (s signFlags) wish(ctx context.Context, k *intentSubmitter, i intent.Intent, limit *time.Timer) client.Wish {
-	w := client.Wish{Reference: s.reference, Wallet: i.From, Signer: i.SigningKey(), RenewUnpaid: s.renew}
-	w.Draft = func(nonce uint64) (*intent.Intent, error) {
-		i.Nonce = nonce
-		return &i, nil
-	}
-
-	shown := uint64(0)
-	w.Sign = func(i *intent.Intent) (*intent.Signed, error) {
-		if k.askHasSold { // The retry of a buy does not come here.
-			return nil, fmt.Errorf("%w: %s: the ask has just been sold, so no buy was signed", errRefused, intent.AskTaken)
-		}
-		if i.Nonce == shown {
-			return client.SignIntent(k.key, k.net, *i)
-		}
-		if shown == 0 && limit.Stop() {
-			defer limit.Reset(s.Timeout)
-		}
-		yes := s.Yes || shown != 0
-		shown = i.Nonce
-		return k.confirmAndSign(ctx, yes, i)
-	}
-	return w
 }
 
 // confirmAndSign shows the text of an intent, asks unless yes is set, and signs it.
@@ -320,29 +202,9 @@ func (k *intentSubmitter) confirmAndSign(ctx context.Context, yes bool, i *inten
 	return client.SignIntent(k.key, k.net, *i)
 }
 
-// submitWithoutOutbox serves a home that cannot be written, as in a read-only container.
-func (s signFlags) submitWithoutOutbox(ctx context.Context, k *intentSubmitter, i intent.Intent) error {
-	k.a.note("%s cannot be written, so a retry or a concurrent command is not recognised.\n\n", k.config.Home)
-	n, err := k.node.Nonce(ctx, i.From, i.SigningKey())
-	if err != nil {
-		return k.explainUnreachable(fmt.Errorf("asking for the next nonce: %w", err))
-	}
-
-	if n.Next == 0 {
-		return usererr.Remedy(client.ErrNonceWindowFull,
-			"if an unsold ask holds the oldest one, free it: paradox intent cancel --nonce %d --wait settled", n.Floor+1)
-	}
-
-	i.Nonce = n.Next
-	signed, err := k.confirmAndSign(ctx, s.Yes, &i)
-	if err != nil {
-		return err
-	}
-	return s.submitAndWait(ctx, k, []*intent.Signed{signed})
-}
-
 // explainUncertain returns the error for an intent whose fate is not known, and prints a refusal.
-func (k *intentSubmitter) explainUncertain(sent client.Sent, retryLimit string) error {
+func (k *intentSubmitter) explainUncertain(out *paying.Outcome) error {
+	sent := out.Sent
 	k.noteSubmitted(sent.Signed)
 	id, err := sent.Signed.ID(k.net)
 	if err == nil && sent.Code != "" {
@@ -351,7 +213,11 @@ func (k *intentSubmitter) explainUncertain(sent client.Sent, retryLimit string) 
 	if sent.Code == "" { // no answer has come from a node, whatever a proxy said
 		sent.Err = usererr.Unreachable.Wrap(sent.Err)
 	}
-	doubt := fmt.Errorf("%w: paradox intent show %s tells. "+
-		"Repeating this very command is safe%s; any other would be a second intent", sent.Err, id, retryLimit)
+	doubt := fmt.Errorf("%w: paradox intent show %s tells", sent.Err, id)
+	if errors.Is(sent.Err, client.ErrNonceForgotten) {
+		doubt = fmt.Errorf("%w. Only if it is unpaid, give its reference to paradox intent forget", doubt)
+	} else if out.RetryReference() == "" {
+		doubt = fmt.Errorf("%w. Repeating this very command is safe; any other would be a second intent", doubt)
+	}
 	return errors.Join(err, k.explainUnreachable(doubt))
 }

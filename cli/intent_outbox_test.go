@@ -4,13 +4,26 @@ import (
 	"net/http"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
 )
 
-func TestARepeatedCommandContinuesAWaitThatEnded(t *testing.T) {
+// namedReference returns the reference that an error asks for.
+func namedReference(t *testing.T, said string) string {
+	t.Helper()
+
+	found := regexp.MustCompile(`add --reference (\S+?),? `).FindStringSubmatch(said)
+	if found == nil {
+		t.Fatalf("got %q, want a reference", said)
+	}
+
+	return found[1]
+}
+
+func TestAFailedCommandStopsAnEqualOneUntilItsReferenceSucceeds(t *testing.T) {
 	t.Parallel()
 
 	for _, c := range []struct {
@@ -23,46 +36,25 @@ func TestARepeatedCommandContinuesAWaitThatEnded(t *testing.T) {
 		d := newScriptedNode(t)
 		d.status = c.status
 		pay := []string{"intent", "pay", "1", "USD", intent.Key{8}.String(), "-y"}
-		d.says(c.code, "repeating this very command continues it", append(pay, "--wait=settled", "--timeout=2s")...)
+		flags := []string{"--network", filepath.Join(d.home, "net.json"), "--node", d.node.URL, "--key", d.key}
 
-		const note = "This continues an earlier call"
-		d.says(0, note, pay...)
-		if said := d.says(0, "is pending", pay...); strings.Contains(said, note) {
-			t.Errorf("%s: the third command says %q, want a payment of its own", c.why, said)
+		code, _, said := d.run(slices.Concat(pay, flags, []string{"--wait=settled", "--timeout=2s"})...)
+		if code != c.code {
+			t.Errorf("%s: got the exit code %d, want %d", c.why, code, c.code)
 		}
-	}
-}
 
-func TestAWaitIsNotContinuedOnceItsEndWasShown(t *testing.T) {
-	const pending, settled = `{"id":"ID","state":"pending"}`, `{"id":"ID",SETTLED}`
-	for name, c := range map[string]struct {
-		status  string
-		command []string
-		resumed bool
-	}{
-		"shown as pending": {pending, []string{"show"}, true},
-		"shown as settled": {settled, []string{"show"}, false},
-		"shown as dropped": {`{"id":"ID","state":"dropped"}`, []string{"show"}, false},
-		"cancelled":        {pending, []string{"cancel", "--nonce=5", "-y"}, false},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			d := newScriptedNode(t)
-			d.status = pending
-			pay := []string{"intent", "pay", "1", "USD", intent.Key{8}.String(), "-y", "--json"}
-			said := d.says(exitFailed, "intent show reports its end", append(pay, "--wait=settled", "--timeout=2s")...)
+		reference := namedReference(t, said)
+		d.says(exitUsage, "add --reference "+reference+" to continue it; a new --reference makes another", pay...)
 
-			d.setStatus(c.status)
-			if c.command[0] == "show" {
-				d.expect(0, "", "intent", "show", regexp.MustCompile(`bafkrei\w+`).FindString(said),
-					"--network", filepath.Join(d.home, "net.json"), "--node", d.node.URL)
-			} else {
-				d.says(0, "", append([]string{"intent"}, c.command...)...)
-			}
-			if said := d.says(0, "", pay...); strings.Contains(said, `"resumed":true`) != c.resumed {
-				t.Errorf("got %s, want resumed: %t", said, c.resumed)
-			}
-		})
+		const note = "an earlier command has signed it"
+
+		for range 2 {
+			d.says(0, note, append(pay, "--reference", reference)...)
+		}
+
+		if said := d.says(0, "is pending", pay...); strings.Contains(said, note) {
+			t.Errorf("%s: the last command says %q, want a payment of its own", c.why, said)
+		}
 	}
 }
 

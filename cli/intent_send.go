@@ -145,6 +145,5 @@ func (s intentShowCmd) Run(ctx context.Context, a *app) error {
 		}
 	}
 
-	k.concludeShown(ctx, ends{id: h.State})
 	return errors.Join(k.print([]submitResult{h}), failed)
 }

@@ -17,9 +17,9 @@ type intentPayCmd struct {
 	Mint      string `arg:"" help:"The mint's symbol or key."`
 	To        string `arg:"" help:"The recipient: a wallet's key, or a contact."`
 	Memo      string `help:"A public note of up to 64 ASCII characters." placeholder:"TEXT"`
-	Reference string `help:"A private name for this payment: all commands with it pay once." placeholder:"TEXT"`
+	Reference string `help:"A private name for this payment: all commands of this home with it pay once." placeholder:"TEXT"`
 	Renew     bool   `help:"Pay a reference that has ended unpaid here, even if another home has paid the same debt."`
-	PayAgain  bool   `help:"Pay although a round or a payout has paid the invoice of that name."`
+	PayAgain  bool   `help:"Pay although another home, a round or a payout may have paid this reference."`
 	signFlags `embed:""`
 
 	offCurveFlag `embed:""`
@@ -30,24 +30,24 @@ func (intentPayCmd) Help() string {
 byte. The network's fee comes on top. The command waits for a first deposit that the network has not counted yet. A
 payment that is not covered stays pending until it is, or until it expires.
 
-Each command is one payment. If its answer is lost, or --wait ends before the payment does, the next equal command
-continues it and says so, until the payment expires or intent show reports its end. A script gives --reference, with
-which it can repeat the command at any time. A blank one is none. If that payment has ended unpaid, the repeat fails
-unless it has --renew. With that, one home never pays twice. But if you have paid the same debt from another home or
-without the reference, --renew makes a second payment.`
+A script gives --reference, with which it can repeat the command at any time. A blank one is none. The command stops if
+another home has made the newest equal payment, or if the history may hide one; --pay-again pays all the same.
+
+Without a reference, each command is one payment. If one fails after it has signed, an equal command stops, or asks at a
+terminal, until a command with the reference that the error names has succeeded, or until paradox intent forget.
+
+If a payment has ended unpaid, its repeat fails unless it has --renew. With that, one home never pays twice. But if you
+have paid the same debt from another home or without the reference, --renew makes a second payment.`
 }
 
 func (p intentPayCmd) Run(ctx context.Context, a *app) error {
 	p.payAgain = p.PayAgain
 	p.renew = p.Renew
-	if strings.TrimSpace(p.Reference) != "" {
-		p.reference = p.Reference
+	if err := p.setReference(p.Reference); err != nil {
+		return err
 	}
 	if p.Renew && p.reference == "" {
-		return badInput("--renew needs the --reference of the payment; without one, just repeat the command")
-	}
-	if p.reference != "" && (p.Nonce != 0 || p.Offline) {
-		return badInput("--reference chooses the nonce itself, so it does not go with --nonce or --offline")
+		return badInput("--renew needs the --reference of the payment, which the error of its command has named")
 	}
 
 	return p.signAndSubmit(ctx, a, p.Memo, func(ctx context.Context, k *intentSubmitter) (*intent.Intent, error) {
@@ -63,6 +63,21 @@ func (p intentPayCmd) Run(ctx context.Context, a *app) error {
 	})
 }
 
+// setReference takes the flag --reference. A blank one is none.
+func (s *signFlags) setReference(reference string) error {
+	if strings.TrimSpace(reference) == "" {
+		return nil
+	}
+
+	if s.Nonce != 0 || s.Offline {
+		return badInput("--reference chooses the nonce itself, so it does not go with --nonce or --offline")
+	}
+
+	s.reference = reference
+
+	return nil
+}
+
 type intentAskCmd struct {
 	Item      string `arg:"" help:"What is offered: your item's name, ISSUER/NAME, or a mint's symbol with --quantity."`
 	Price     string `arg:"" help:"The total price, in the mint's own unit."`
@@ -70,17 +85,21 @@ type intentAskCmd struct {
 	Quantity  string `help:"How much of a mint is offered, in its own unit." placeholder:"AMOUNT"`
 	To        string `help:"The only wallet that may buy." placeholder:"KEY|CONTACT"`
 	Memo      string `help:"A public note of up to 64 ASCII characters." placeholder:"TEXT"`
+	Reference string `help:"A private name for this ask: all commands of this home with it make one." placeholder:"TEXT"`
 	signFlags `embed:""`
 }
 
 func (intentAskCmd) Help() string {
 	return `An ask stays open until it is bought, expires, or is withdrawn with paradox intent cancel. A buyer needs its
-id.`
+id. After a failure, repeat the command as paradox pay --help describes.`
 }
 
 func (s intentAskCmd) Run(ctx context.Context, a *app) error {
 	if s.Wait != "" {
 		return badInput("an ask settles only when it is bought; paradox intent show ID shows its state")
+	}
+	if err := s.setReference(s.Reference); err != nil {
+		return err
 	}
 	return s.signAndSubmit(ctx, a, s.Memo, func(ctx context.Context, k *intentSubmitter) (*intent.Intent, error) {
 		to, err := k.payee(s.To)

@@ -3,16 +3,14 @@ package cli
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"sync"
 	"time"
 
+	"github.com/phantom-paradox/paradox/cli/internal/paying"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -58,14 +56,9 @@ func (a *app) reportDisplaced(d client.Displaced) {
 	fmt.Fprintf(a.err, "%s\n", line)
 }
 
-// endOffer is [client.EndOffer] for the home's outbox. A home that cannot be written offers nothing again.
+// endOffer is [client.EndOffer] for the home's outbox.
 func (k *intentSubmitter) endOffer(wallet intent.Key, nonce uint64) (*intent.Signed, error) {
-	latest, err := client.EndOffer(outboxDir(k.config.Home, k.net, wallet), wallet, nonce)
-	if errors.Is(err, fs.ErrPermission) || errors.Is(err, platform.ErrReadOnlyVolume) {
-		return nil, nil
-	}
-
-	return latest, err
+	return paying.EndOffer(k.config.Home, k.net, wallet, nonce)
 }
 
 // noteMoved tells the user if a cancel has another nonce than the one that was named.

@@ -335,7 +335,6 @@ func (r *trial) run() {
 
 	order, before := r.order(), r.balance(r.payee)
 	conflict := regexp.MustCompile(`(?s).*a payment of (\S+ TUSD) to ` + r.payee.String() + `.*(which [a-z ]+).*`)
-	jobs := jobQueue{}
 
 	for k, step := range r.Steps {
 		if step.Elsewhere {
@@ -371,7 +370,7 @@ func (r *trial) run() {
 			pay = machine.stepThroughPeers
 		}
 
-		got := jobs.run(pay, node, step.Pay)
+		got := pay(node, step.Pay)
 		if step.Unordered {
 			slices.Sort(got)
 		}
@@ -510,6 +509,8 @@ func goEnd(ctx context.Context, c *client.Client, result *client.Result, err err
 	switch {
 	case errors.Is(err, client.ErrUncertain):
 		return "uncertain"
+	case errors.Is(err, client.ErrNoReference):
+		return "no reference"
 	case errors.Is(err, client.ErrRefund):
 		return "not refundable"
 	case is[*client.IncompleteError](err):
@@ -542,6 +543,8 @@ func (r *trial) cli(node string, to intent.Key, p scenarioPayment, more ...strin
 		return "paid"
 	case strings.Contains(said, client.ErrUncertain.Error()):
 		return "uncertain"
+	case strings.Contains(said, "an equal command of"):
+		return "unfinished"
 	case strings.Contains(said, "refused: "):
 		return "refused"
 	default:

@@ -195,6 +195,8 @@ func (j *job) wayOn() string {
 		return fmt.Sprintf("Cancel the ask %s, which has its nonce, and repeat the same call.", j.HeldBy)
 	case j.Lost && !isAsk:
 		return "To pay it, repeat the same call."
+	case isAsk && (j.Lost || j.State == Dropped):
+		return "Unless it has sold, offer it under a new reference."
 	}
 	return ""
 }

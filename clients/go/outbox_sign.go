@@ -119,7 +119,7 @@ func (c *call) renew(j *job) error {
 
 	switch {
 	case j.record.mayBeForgotten(c.net, draft.Expires):
-		return uncertain(errMayHaveSettled)
+		return uncertain(ErrNonceForgotten)
 	case j.Code == intent.Expired && draft.Created < old.Expires:
 		return uncertain(errors.New("the node refuses it as expired; are both clocks right?"))
 	case j.State == Pending: // Only a later signature takes the place of one that is left over.

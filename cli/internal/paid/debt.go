@@ -233,3 +233,6 @@ func Sum(payments []Payment) (total uint64) {
 
 	return total
 }
+
+// Equals reports whether a payment has the debt's payee, amount and memo.
+func (d *Debt) Equals(p *Payment) bool { return p.Transfer == d.Transfer && p.Memo == d.Memo }
