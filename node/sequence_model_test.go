@@ -37,6 +37,9 @@ type offer struct {
 	device int
 	// isLasting is set if it outlasts the run.
 	isLasting bool
+	// sale is the buy that has taken it, or nil, and buyer is the user who has signed that.
+	sale  *intent.ID
+	buyer int
 }
 
 // age ends what lasts about an hour at most.
@@ -138,6 +141,8 @@ func (m *consent) bought(buyer int, o *offer, r reply) error {
 	}
 
 	if r.ok() {
+		o.sale = &r.ID
+		o.buyer = buyer
 		m.handOver(buyer, r.ID)
 	}
 

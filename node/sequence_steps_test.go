@@ -192,8 +192,25 @@ func (s *sequence) cancel() {
 func (s *sequence) buy(buyer int, o *offer) {
 	s.awaitOwnAsks(buyer)
 
-	r := s.await(s.call(buyer, order{Do: "buy", ID: o.id, Amount: o.price}), "confirmed")
-	s.check(s.model.bought(buyer, o, r))
+	buy := order{Do: "buy", ID: o.id, Amount: o.price}
+	if o.sale != nil && o.buyer == buyer {
+		s.buyAgain(buyer, buy, *o.sale)
+		return
+	}
+
+	s.check(s.model.bought(buyer, o, s.await(s.call(buyer, buy), "confirmed")))
+}
+
+// buyAgain repeats a buy. The device that has made it can return that sale, or find its height deleted.
+func (s *sequence) buyAgain(buyer int, buy order, sale intent.ID) {
+	d := s.devices[buyer][s.IntN(len(s.devices[buyer]))]
+
+	r := d(buy)
+	r.device = d
+
+	if r.ID != sale && s.await(r, "confirmed").ok() {
+		s.t.Fatalf("a second buy of the offer for %d: got success, want none but the first", buy.Amount)
+	}
 }
 
 // buyBack returns the item to its former owner, one of whose old offers another user then tries.

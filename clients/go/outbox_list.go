@@ -61,6 +61,21 @@ func (r OutboxReader) Each(visit func(signed *intent.Signed, settled bool)) erro
 	return (&Outbox{dir: r.dir}).Each(visit)
 }
 
+// Unanswered returns the sessions and revokes whose calls have ended without an answer, or are running.
+func (r OutboxReader) Unanswered() (list []*intent.Signed) {
+	files, _ := os.ReadDir(r.dir) // A call reports an outbox that cannot be read.
+
+	for _, f := range files {
+		if name, isOpen := strings.CutSuffix(f.Name(), openSuffix); isOpen {
+			if stored, _ := readRecord(r.dir, name, openSuffix); stored != nil && !needsReference(stored.last().Kind) {
+				list = append(list, stored.last())
+			}
+		}
+	}
+
+	return list
+}
+
 // EachUnsettled is [OutboxReader.Each] without the settled references, which it does not read.
 func (r OutboxReader) EachUnsettled(visit func(signed *intent.Signed)) error {
 	return (&Outbox{dir: r.dir}).eachIn(func(s *intent.Signed, _ bool) { visit(s) }, r.dir)

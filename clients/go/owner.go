@@ -11,7 +11,7 @@ import (
 )
 
 // An Owner acts with a wallet's own key, and keeps its older signatures from undoing its newer ones
-// (docs/decisions/0053-superseded-intents.md). All fields but the last two are required.
+// (docs/decisions/0053-superseded-intents.md). The first four fields are required.
 type Owner struct {
 	Node *Client
 	File *network.File
@@ -25,6 +25,8 @@ type Owner struct {
 	Warn func(context.Context, intent.Key, Price)
 	// Lookup is [OutboxReader.Lookup]. With it, all ids of a moved offer lead to one new price.
 	Lookup func(reference string) (signed *intent.Signed, settled bool, err error)
+	// Unanswered is [OutboxReader.Unanswered]. With it, the retry of a session or a revoke finds the one that has arrived.
+	Unanswered func() []*intent.Signed
 }
 
 // Owner returns an owner that submits through the outbox, with [Upkeep]. It logs standing prices with [log/slog.Warn].
@@ -49,7 +51,7 @@ func (o *Outbox) Owner(f *network.File, sign func(*intent.Intent) (*intent.Signe
 
 	return &Owner{
 		Node: o.node, File: f, Sign: sign, Submit: submit, EndOffer: o.EndOffer, Warn: warn,
-		Lookup: ReadOutbox(o.dir).Lookup,
+		Lookup: ReadOutbox(o.dir).Lookup, Unanswered: ReadOutbox(o.dir).Unanswered,
 	}
 }
 

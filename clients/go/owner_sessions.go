@@ -71,7 +71,7 @@ func (o *Owner) open(ctx context.Context, draft intent.Intent) Sent {
 	}
 
 	if k.hasLiveSession(&draft) {
-		return o.withhold(ctx, draft)
+		return o.besideSession(ctx, k, draft)
 	}
 
 	key, needsRoom := k.spentKey(&draft)
@@ -105,7 +105,7 @@ func (o *Owner) submitAfterWait(ctx context.Context, dated intent.Intent) Sent {
 	}
 
 	if k.hasLiveSession(&dated) {
-		return o.withhold(ctx, dated)
+		return o.besideSession(ctx, k, dated)
 	}
 
 	return o.Submit(ctx, "", dated)
@@ -131,6 +131,72 @@ func (k *keyState) hasLiveSession(draft *intent.Intent) bool {
 	return slices.ContainsFunc(k.listed, func(s Session) bool {
 		isEnding := s.isSpent() || s.Revoke != "" || s.Expires <= draft.Created+clockTolerance
 		return s.Key == *draft.To && s.Mint == *draft.Mint && !s.Confirmed && !isEnding
+	})
+}
+
+// findArrived returns an intent that equals a draft, has had no answer, and has reached the node all the same. It
+// returns nil unless there is one that still serves.
+func (o *Owner) findArrived(ctx context.Context, draft *intent.Intent, serves func(shown) bool) *Sent {
+	if o.Unanswered == nil {
+		return nil
+	}
+
+	for _, signed := range o.Unanswered() {
+		if !sameWish(signed.Intent, *draft) {
+			continue
+		}
+
+		s, err := o.show(ctx, idOf(o.File.Intents(), &signed.Intent))
+		if err == nil && s.State != Dropped && !s.Stalled() && serves(s) {
+			sent := s.asResumed()
+			results := []Result{sent.Result}
+
+			o.Node.proveResults(ctx, []*intent.Signed{signed}, results)
+			sent.Result = results[0]
+
+			return &sent
+		}
+	}
+
+	return nil
+}
+
+// besideSession returns the result of an opening whose key has a session. That is a success only if it is the very
+// session of a call that has had no answer.
+func (o *Owner) besideSession(ctx context.Context, k *keyState, draft intent.Intent) Sent {
+	isListed := func(opening shown) bool {
+		return slices.ContainsFunc(k.listed, func(s Session) bool {
+			return s.Key == *draft.To && s.Mint == *draft.Mint && s.Expires == opening.signed.Expires
+		})
+	}
+
+	if sent := o.findArrived(ctx, &draft, isListed); sent != nil {
+		return *sent
+	}
+
+	return o.withhold(ctx, draft)
+}
+
+// findRevoke returns a revoke that has had no answer, and ends all that its key has. A second one would find no
+// session, and stay pending until it ends the next.
+func (o *Owner) findRevoke(ctx context.Context, draft *intent.Intent) *Sent {
+	return o.findArrived(ctx, draft, func(revoke shown) bool {
+		k, err := o.readKey(ctx, draft)
+		if err != nil || k.unreadable != nil {
+			return false
+		}
+
+		if revoke.State == Settled {
+			return !k.lists(*draft.To) && len(k.opens) == 0
+		}
+
+		isListed := slices.ContainsFunc(k.revokes, func(s shown) bool { return s.ID == revoke.ID })
+		isLater := func(s shown) bool {
+			age := revoke.signed.Created - s.signed.Created
+			return age < 0 || (age == 0 && s.signed.Nonce > revoke.signed.Nonce)
+		}
+
+		return isListed && !slices.ContainsFunc(k.opens, isLater)
 	})
 }
 
@@ -199,6 +265,10 @@ func (o *Owner) revoke(ctx context.Context, draft intent.Intent) Sent {
 	cancel, err := o.cancelSessions(ctx, &draft)
 	if cancel != nil {
 		return *cancel
+	}
+
+	if sent := o.findRevoke(ctx, &draft); sent != nil && err == nil {
+		return *sent
 	}
 
 	sent := o.Submit(ctx, "", draft) // No error may keep a wallet from stopping a key.

@@ -76,7 +76,8 @@ func (out *Outcome) owner(ctx context.Context, limit limit) *client.Owner {
 	main := out.order.Intent
 
 	owner := &client.Owner{Node: p.Node, File: p.File, Warn: p.User.WarnOfPrice}
-	owner.Lookup = client.ReadOutbox(p.dir(main.From)).Lookup
+	owner.Lookup = out.reader().Lookup
+	owner.Unanswered = out.reader().Unanswered
 	owner.EndOffer = func(wallet intent.Key, nonce uint64) (*intent.Signed, error) {
 		return EndOffer(p.Home, p.File.Intents(), wallet, nonce)
 	}
