@@ -105,12 +105,12 @@ func TestPayWaitsOnlyForAnEntryThatTheVaultHas(t *testing.T) {
 		c.expect(code, says, append(args, more...)...)
 	}
 
-	pay("from", exitFailed, "deposit first")
+	pay("from", exitFailed, "deposit first", "--memo=early")
 	c.wallet(exitOK, "deposited", "deposit", "5", "TUSD", "-y")
 	pay("from", exitOK, "is pending")
 	pay("from", exitOK, "is pending", "--nonce", "9")
 
-	pay("to", exitFailed, "open one with")
+	pay("to", exitFailed, "open one with", "--memo=unopened")
 	c.wallet(exitOK, "opened", "open", payee, "TUSD", "-y")
 	pay("to", exitOK, "is pending")
 

@@ -23,14 +23,14 @@ func TestAnIntentThatIsNotCoveredIsNamed(t *testing.T) {
 		t.Errorf("got %q, want no promise that it goes on", text)
 	}
 
-	d.says(1, "it waits: uncovered, it takes 100", "intent", "pay", "1", "USD", intent.Key{9}.String(),
+	d.says(1, "it waits: uncovered, it takes 100", "intent", "pay", "2", "USD", intent.Key{9}.String(),
 		"-y", "--wait", "settled", "--timeout", "2s")
 
 	first := intent.TextID([]byte("the one before"))
 	d.answer = func(int32) string {
 		return fmt.Sprintf(`{"results":[{"id":%q,"state":"pending","pending":{"code":"uncovered","detail":"it waits","blocked_by":%q}}]}`, id, first)
 	}
-	d.says(0, "paradox intent cancel "+first.String(), "intent", "pay", "1", "USD", intent.Key{9}.String(), "-y")
+	d.says(0, "paradox intent cancel "+first.String(), "intent", "pay", "3", "USD", intent.Key{9}.String(), "-y")
 
 	d.says(0, "no pending intents", "intent", "list")
 	d.pending = []intent.ID{id}

@@ -10,6 +10,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -132,8 +133,8 @@ func TestEveryKindIsShownAndHandedIn(t *testing.T) {
 			code, says = 2, "it must be another"
 		}
 
-		d.says(code, says, append(args, "-y")...)
 		_, _, shown := d.run(append(args, "--network", filepath.Join(d.home, "net.json"), "--node", d.node.URL, "--key", d.key, "-y")...)
+		d.says(code, says, append(args, "-y")...)
 		if code == 0 && (!strings.Contains(shown, "Paradox intent v1\nnetwork: cli-test ") || !strings.Contains(shown, "\n\ncreated 20")) {
 			t.Errorf("%d: got %q, want the text and its times as dates", n, shown)
 		}
@@ -202,10 +203,15 @@ func TestWhatANodeSaysOfAnIntent(t *testing.T) {
 	t.Parallel()
 
 	d := newScriptedNode(t)
-	pay := []string{"intent", "pay", "1", "USD", intent.Key{8}.String(), "-y"}
+	amount := 0
+	pay := func(more ...string) []string { // A failed command would stop an equal one.
+		amount++
+		return append([]string{"intent", "pay", fmt.Sprint(amount), "USD", intent.Key{8}.String(), "-y"}, more...)
+	}
+
 	d.submit = `{"results":[{"id":null,"code":"no_entry","detail":"no entry","field":"from"}]}`
-	d.says(1, "paradox deposit", pay...)
-	d.says(1, `"code":"no_entry"`, append(pay, "--json")...)
+	d.says(1, "paradox deposit", pay()...)
+	d.says(1, `"code":"no_entry"`, pay("--json")...)
 	refused := d.submit // with --wait it is handed in until the node has seen the deposit
 	d.answer = func(n int32) string {
 		if n < 3 {
@@ -217,14 +223,14 @@ func TestWhatANodeSaysOfAnIntent(t *testing.T) {
 	d.taken.Store(0)
 	d.submit = ""
 	d.status = `{"id":"ID",SETTLED,"settled":{"transactions":["` + strings.Repeat("1", 64) + `"],"slot":9}}`
-	d.says(0, "https://explorer.solana.com/tx/", append(pay, "--wait", "settled")...)
+	d.says(0, "https://explorer.solana.com/tx/", pay("--wait", "settled")...)
 	if got := d.taken.Load(); got != 3 {
 		t.Errorf("the intent was handed in %d times, want 3", got)
 	}
 
 	d.answer = nil
 	d.status = `{"id":"ID","state":"dropped","dropped":{"code":"expired"}}`
-	d.says(4, "was dropped as expired", append(pay, "--wait", "accepted")...)
+	d.says(4, "was dropped as expired", pay("--wait", "accepted")...)
 	d.status = `{"id":"ID","state":"pending","pending":{"code":"uncovered","detail":"needs 90, has 60"}}`
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
@@ -236,10 +242,10 @@ func TestWhatANodeSaysOfAnIntent(t *testing.T) {
 	}
 
 	d.ctx = ctx
-	d.says(1, "needs 90, has 60", append(pay, "--wait", "settled")...)
+	d.says(1, "needs 90, has 60", pay("--wait", "settled")...)
 	d.ctx = nil
 	d.node.Close()
-	d.says(3, "is a node running there", pay...)
+	d.says(3, "is a node running there", pay()...)
 	d.expect(3, "is a node running there", "intent", "show", intent.ID{1}.String(), "--network", filepath.Join(d.home, "net.json"), "--node", d.node.URL)
 }
 
@@ -422,7 +428,7 @@ func TestAPaymentWithoutAnAnswer(t *testing.T) {
 func TestRefusalsNameTheRemedy(t *testing.T) {
 	d := newScriptedNode(t)
 	pay := []string{"intent", "pay", "1", "USD", intent.Key{8}.String(), "-y"}
-	for _, c := range []struct {
+	for k, c := range []struct {
 		answer, says string
 		args         []string
 	}{
@@ -443,6 +449,9 @@ func TestRefusalsNameTheRemedy(t *testing.T) {
 		{`"code":"unknown_item","field":"item"`, "paradox intent issue NAME", []string{"intent", "ask", "sword", "1", "USD", "-y"}},
 	} {
 		d.submit = `{"results":[{"id":null,` + c.answer + `}]}`
+		if c.args[1] == "pay" { // A failed command would stop an equal one.
+			c.args = append(slices.Clip(c.args), fmt.Sprint("--memo=", string(rune('a'+k))))
+		}
 		d.says(1, c.says, c.args...)
 	}
 }

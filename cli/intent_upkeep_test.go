@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -44,6 +46,8 @@ func TestAnUnsoldAskStopsNoPayout(t *testing.T) {
 
 	n.good(json.Unmarshal([]byte(n.must("intent", "ask", "axe", "1", "TUSD", "-y", "--json")), &ask))
 	n.must("intent", "buy", ask.ID, "--key", bob.file, "--wait=confirmed", "-y")
+	n.says(t, 0, []string{"is not a second buy"}, "intent", "buy", ask.ID, "--key", bob.file, "-y")
+	n.good(os.RemoveAll(filepath.Join(n.home, "outbox", n.file.Hash().String(), bob.address)))
 	n.says(t, 1, []string{"sold"}, "intent", "buy", ask.ID, "--key", bob.file, "-y")
 }
 

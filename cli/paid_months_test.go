@@ -267,6 +267,20 @@ func (h *halfYear) payWithKills(first, home *payingNetwork, args ...string) {
 		home.must("history", "--key", args[slices.Index(args, "--key")+1], "--csv=-")
 	}
 
+	// The user knows that the command is the killed one's retry, and that no other home has paid its invoice.
+	if args[0] == "pay" {
+		switch said := home.try(args...); {
+		case strings.Contains(said, "add --reference"):
+			args = append(args, "--reference", namedReference(h.t, said))
+		case strings.Contains(said, `with the memo ""`) && strings.Contains(said, "pass --pay-again"):
+			args = append(args, "--pay-again")
+		case strings.Contains(said, "paradox: "):
+			h.t.Fatalf("%s: got %s, want it paid", args, said)
+		default:
+			return
+		}
+	}
+
 	home.must(args...)
 }
 

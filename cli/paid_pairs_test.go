@@ -81,8 +81,8 @@ func TestNoTwoWaysPayAnInvoiceTwice(t *testing.T) {
 		said := ways[second](n, to, invoice, fmt.Sprint("second-", k))
 		got := n.balance(to) - before
 
-		// A plain memo is only a guess, on which a single payment in a script does not stop.
-		if second == byMemo || (first == byMemo && second == "pay with a reference") {
+		// A plain memo is only a guess, on which a payment without a reference does not stop.
+		if second == byMemo {
 			if got != 2e6 || !strings.Contains(said, "warning: \""+invoice) {
 				t.Errorf("%s, then %s: got %d base units paid, want 2 TUSD and a warning\n%s", first, second, got, said)
 			}
