@@ -40,7 +40,7 @@ export type Wish<Input extends IntentFrame> = Omit<Input, 'from' | 'nonce' | 'cr
   readonly signer: Signer;
   /** The wallet whose funds or items move; by default the signer's. Another one means that the signer holds a session key of it. */
   readonly from?: string;
-  /** A name for this wish. Called again with it, also after a restart with a lasting store, the client never makes a second payment. A blank one is none. */
+  /** The idempotency key of this wish: all calls with it and one store make one intent. Payments and asks need one. A blank one is none. */
   readonly reference?: string;
   /**
    * Signs the reference anew, a minute after its intent has expired. With `'unpaid'` it does so at once, and also after a drop or a cancel, except for an ask.
@@ -48,6 +48,9 @@ export type Wish<Input extends IntentFrame> = Omit<Input, 'from' | 'nonce' | 'cr
    */
   readonly renew?: boolean | 'unpaid';
 };
+
+/** A wish that could be made twice, so its caller must name it. Make the reference once, outside any retry. */
+export type NamedWish<Input extends IntentFrame> = Wish<Input> & { readonly reference: string };
 
 /** A session key, its signer, a listed session, or what `openSession` has returned. */
 export type SessionKey = string | Signer | { readonly key: string } | SentIntent;
@@ -84,8 +87,7 @@ export interface WalletOptions extends Abortable {
 }
 
 /** A payment whose reference needs to be unique only for its wallet. */
-export type ChargeWish = Omit<Wish<PayInput>, 'renew'> & {
-  readonly reference: string;
+export type ChargeWish = Omit<NamedWish<PayInput>, 'renew'> & {
   /** Signs a charge anew that has ended as unpaid, even if another device has paid the same debt. At most one of its signatures can settle. */
   readonly renew?: 'unpaid' | undefined;
   /** Promises that no other outbox signs with this key, so a node that calls the payment `foreign` is not believed. */
@@ -152,7 +154,7 @@ export interface LotWish {
   readonly duration: number;
   /** 1 to 8, and 3 by default. */
   readonly tries?: number;
-  /** The page of the link; by default the first node's wallet page, at its public address if it is reached by a local one. */
+  /** The page of the link; by default the first node's wallet page, at its public address if it is reached by a local one. A node's URL with a path gives none. */
   readonly page?: string;
 }
 
@@ -200,13 +202,14 @@ export interface ParadoxClient extends BidCalls {
   readonly network: Network;
   readonly file: NetworkFile;
 
-  readonly pay: (wish: Wish<PayInput>, options?: Abortable) => Promise<SentIntent>;
+  /** Pays once for each reference. */
+  readonly pay: (wish: NamedWish<PayInput>, options?: Abortable) => Promise<SentIntent>;
   /** Takes a wallet from any state to one in which it can pay an amount, and returns the steps that it needed. It can be repeated at any time. */
   readonly ensureCanPay: (wish: CanPayWish, options?: Abortable) => Promise<readonly CanPayStep[]>;
   /** Pays at most once per wallet and reference, and waits for the outcome. What the wallet cannot afford does not stay pending. After an error, call again. */
   readonly charge: (wish: ChargeWish, options?: Abortable) => Promise<Charge>;
   /** Offers goods. If the wallet has cheaper asks for the item, they stay open: `cheaper` lists them, and `onNotice` is told before the signing. */
-  readonly ask: (wish: Omit<Wish<AskInput>, 'item'> & { readonly item: string | SentIntent }, options?: Abortable) => Promise<SentIntent & { readonly cheaper?: readonly OpenAsk[] }>;
+  readonly ask: (wish: Omit<NamedWish<AskInput>, 'item'> & { readonly item: string | SentIntent }, options?: Abortable) => Promise<SentIntent & { readonly cheaper?: readonly OpenAsk[] }>;
   /** Cancels an ask, waits for that, and offers the same at another price. It throws if the ask was sold first. A repeated call makes no further ask. */
   readonly changePrice: (wish: { readonly signer: Signer; readonly ask: Identified; readonly amount: Amount; readonly lifetime?: number }, options?: Abortable) => ReturnType<ParadoxClient['ask']>;
   /** Buys an ask. Its id needs `mint` and `amount`. A wallet's own key first cancels its asks from before it last parted with the item. */
@@ -232,7 +235,7 @@ export interface ParadoxClient extends BidCalls {
   readonly send: (signed: SignedIntent | SentIntent, options?: Abortable) => Promise<SentIntent>;
   /** Hands in many intents that were signed elsewhere, 256 with each request; each has its own result, in their order. */
   readonly sendAll: (list: readonly (SignedIntent | SentIntent)[], options?: Abortable) => Promise<readonly ListedIntent[]>;
-  /** Sends what earlier runs signed and no node is known to have. Call it at the start where the store is lasting. A refusal is a notice. */
+  /** Sends what earlier runs signed and no node is known to have. It leaves out what was refused last. A refusal now is a notice. */
   readonly resume: (options?: Abortable) => Promise<readonly SentIntent[]>;
   /** What is kept of wishes whose fate is not known, or that have a reference. */
   readonly outbox: () => Promise<readonly OutboxRecord[]>;
@@ -281,7 +284,7 @@ export interface ParadoxClient extends BidCalls {
   readonly wallet: (key: string, options?: WalletOptions) => Promise<WalletState>;
   /** Yields settled payments to a wallet, the newest first, each with its proof: a merchant finds them by the reference of a request. */
   readonly payments: (filter: PaymentFilter, options?: Abortable) => AsyncIterable<Payment>;
-  /** Makes a request: its link, for the payer, and a wait for its payment. `page` is by default the first node's wallet page. */
+  /** Makes a request: its link, for the payer, and a wait for its payment. `page` is by default the first node's wallet page, unless that node's URL has a path. */
   readonly requestPayment: (request: RequestInput & { readonly amount: Amount; readonly reference: string; readonly page?: string }) => OpenRequest;
   /** The settled payment that has a request's payee, mint and reference, and at least its amount. With `state: 'confirmed'`, a confirmed one counts too. */
   readonly findPayment: (<S extends PaidState>(request: RequestInput, options: PaidOptions<S> & { readonly state: S }) => Promise<PaymentIn<S> | undefined>) &
@@ -307,4 +310,18 @@ export interface ParadoxClient extends BidCalls {
   readonly clocks: (options?: Abortable) => Promise<readonly ClockReading[]>;
   /** What is known of the nodes, in the order of the config. */
   readonly nodes: () => readonly NodeState[];
+}
+
+/** A client that was made without a store. It cannot make the calls that could pay twice after a restart. */
+export interface ClientWithoutStore extends ParadoxClient {
+  /** Needs a `store` in the client's configuration. */
+  readonly pay: never;
+  /** Needs a `store` in the client's configuration. */
+  readonly charge: never;
+  /** Needs a `store` in the client's configuration. */
+  readonly refund: never;
+  /** Needs a `store` in the client's configuration. */
+  readonly ask: never;
+  /** Needs a `store` in the client's configuration. */
+  readonly changePrice: never;
 }

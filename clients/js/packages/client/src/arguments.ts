@@ -16,6 +16,19 @@ const membersOf = (value: unknown): Members => (typeof value === 'object' && val
 /** Returns the error of an argument. */
 export const wrongArgument = (field: string, detail: string): Error => new ParadoxError(PARADOX_ERROR__INTENT__INVALID, { code: 'bad_encoding', field, detail });
 
+/** Returns a reference unless it is blank. */
+export const referenceIn = ({ reference }: { readonly reference?: string | undefined }): string | undefined =>
+  (String(reference ?? '').trim() === '' ? undefined : reference);
+
+/** Throws unless the wish of a call has a reference. */
+export function demandReference(call: string, wish: { readonly reference?: string | undefined }): void {
+  if (referenceIn(wish) === undefined) {
+    const corrected = `${call}({ ...wish, reference: 'order 7' })`;
+    const advice = 'pass the id of the order, job or click, and make it once, outside any retry';
+    throw wrongArgument('reference', `${call} needs one to tell a retry from a further call, so nothing is signed; ${advice}: ${corrected}`);
+  }
+}
+
 /** Returns the intent that a value is or holds. */
 export function intentIn(value: unknown): Intent | undefined {
   const { signed, intent, ask } = membersOf(value);
@@ -60,7 +73,7 @@ function fits(meant: string, value: unknown, wish: Members): boolean {
   return /^\w{32,44}$/.test(key) && key !== membersOf(wish.signer).address && (meant !== 'from' || key !== wish.to);
 }
 
-// Without its reference a repeated call pays twice, and without its amount a refund returns everything.
+// Without its reference a refund is another one, and without its amount it returns everything.
 const guardsMoney: readonly string[] = ['reference', 'amount'];
 
 // The terms of a lot cannot be changed once its link is out, so any name that resembles one is an error.

@@ -137,11 +137,12 @@ export class Bids {
     const obstacle = await q.seconded((at) => at.sellerObstacle(terms));
     demand(obstacle === undefined, obstacle ?? '');
 
+    const page = await this.page(w, q);
     await warnOfStanding(q, seller, { kind: 'lot', item, mint: mint.mint, amount: terms.least });
     await this.makeRoom(w.signer, terms.tries, q);
     terms.nonce = await this.ownNonce(seller, w.signer, terms.tries, await this.reserved(seller, seller, q), q);
     const { sig } = await signText(w.signer, lotText(network, terms), { signal: q.signal });
-    const lot = readLot(network, `${await this.page(w, q)}#lot:${lotData(network, terms, sig)}`);
+    const lot = readLot(network, `${page}#lot:${lotData(network, terms, sig)}`);
 
     const frame = createCancelIntent(network, { from: seller, nonce: lot.nonce, created: ends, lifetime: Number(lot.expires - ends) });
     await this.keep('lot', lot, frame);
@@ -190,6 +191,8 @@ export class Bids {
       throw wrongArgument('lot', 'it sets the item, the mint and the lifetime');
     }
 
+    const page = await this.page(w, q);
+
     // A clock that is behind the lot's opening may also be behind the seller's last sale.
     const lot = w.lot === undefined ? undefined : this.lotIn(w.lot);
     const now = await q.now();
@@ -223,7 +226,7 @@ export class Bids {
     }
 
     const head = w.lot === undefined ? lotData(network, terms, '') : new Link(onlyLink(linkOf(w.lot), 'lot'), 'lot').data;
-    const bid = readBid(network, `${await this.page(w, q)}#bid:${head}${offerData(offer, sigs)}`);
+    const bid = readBid(network, `${page}#bid:${head}${offerData(offer, sigs)}`);
     await this.keep('bid', bid, bid.buys[0]!);
     return bid;
   }
@@ -257,7 +260,7 @@ export class Bids {
 
   /** Returns the intent that a quorum has taken with the nonce of a bid. Without that proof, the bid could still buy. */
   private async userOfNonce(bid: Bid, q: Inquiry): Promise<Finding> {
-    const found = await new Search(q, bid.buys).decisive({ stage: 'refused', named: false, renews: [] });
+    const found = await new Search(q, bid.buys).decisive(isTaken);
     demand(found !== undefined && isTaken(found.status), 'no proof shows that the bid is withdrawn; try again later');
     return found;
   }
@@ -373,9 +376,9 @@ export class Bids {
   }
 
   private async page({ page }: { readonly page?: string }, q: Inquiry): Promise<string> {
-    const own = walletPage(this.settings);
+    const own = page ?? walletPage(this.settings);
     if (page !== undefined || !localAddress.test(own)) {
-      return (page ?? own).split('#')[0]!;
+      return own.split('#')[0]!;
     }
     const named = await this.nodes.ask({ path: '/api/status', signal: q.signal }, (a) => (a.has('join') ? a.object('join').textOr('wallet', '') : '')).catch(() => '');
     return /^https?:[^#\s]{1,1000}$/.test(named) ? named : own;

@@ -6,7 +6,8 @@ import {
 import type { IntentId, Key, Mint } from '@phantom-paradox/core';
 
 import type { Abortable, Charge, ChargeOutcome, ChargeWish } from './api.js';
-import { checkWish, wrongArgument } from './arguments.js';
+import { checkWish, demandReference } from './arguments.js';
+import { demandStore } from './config.js';
 import { margin } from './nonces.js';
 import { amountText, entryOf, fundsOf } from './payable.js';
 import type { PayerParts } from './payable.js';
@@ -18,9 +19,9 @@ import type { IntentStatus, Why } from './status.js';
 /** Makes at most one payment per wallet and reference, and waits for its outcome. */
 export async function charge(parts: PayerParts, wish: ChargeWish, options?: Abortable): Promise<Charge> {
   checkWish(parts.settings, wish, ['reference', 'from', 'memo', 'lifetime'], options);
-  if (String(wish.reference ?? '').trim() === '') {
-    throw wrongArgument('reference', 'a charge needs one, so that it can be repeated');
-  }
+  demandReference('charge', wish);
+  demandStore(parts.settings);
+
   const { network, store, shared, turns } = parts.settings;
   const from = parseKey(wish.from ?? wish.signer.address);
   const reference = `${from}: ${wish.reference}`;

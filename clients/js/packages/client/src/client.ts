@@ -1,7 +1,7 @@
 import { PARADOX_ERROR__CLIENT__NODES_DISAGREE, ParadoxError, parseIntentId, parseKey } from '@phantom-paradox/core';
 import type { Key, SignedIntent } from '@phantom-paradox/core';
 
-import type { ParadoxClient, WalletOptions, WalletState } from './api.js';
+import type { ClientWithoutStore, ParadoxClient, WalletOptions, WalletState } from './api.js';
 import { idOf, intentIn } from './arguments.js';
 import { fetchAskPage, fetchAsks } from './asks.js';
 import { Bids } from './bids.js';
@@ -32,7 +32,10 @@ import { Vault, everything, fetchVaultItems, fetchVaultWallet, standing } from '
 import { readWebhook } from './webhook.js';
 import { Wishes } from './wishes.js';
 
+/** Makes a client that reads, buys, deposits and opens sessions. To pay or to ask, it needs a `store`. */
+export function createParadoxClient(config: ParadoxClientConfig & { readonly store?: undefined }): ClientWithoutStore;
 /** Makes a client of a network's nodes. It opens no connection before it is asked for something. */
+export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient;
 export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient {
   const settings = settle(config);
   const nodes = new Nodes(settings);
@@ -43,7 +46,7 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
   const show = async (id: IntentStatus['id'], { signal, members = false }: Parameters<ParadoxClient['status']>[1] = {}): Promise<IntentStatus> => {
     const glance = new Glance(settings, signal);
     const status = await fetchOffer(settings, nodes, id, signal, { members, glance });
-    await wishes.observe(status, false, glance);
+    await wishes.observe(status, glance);
     return status;
   };
   const watch = (given: Parameters<ParadoxClient['status']>[0]): IntentStatus['id'] => {
@@ -69,7 +72,7 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
     pendingSessions: (key, options) => fetchPendingSessions(nodes, parseKey(key), options?.signal),
     ensureCanPay: (w, options) => ensureCanPay(payer, w, options),
     charge: (w, options) => charge(payer, w, options),
-    send: (signed, options) => wishes.send(signedIn(signed), '', options?.signal),
+    send: (signed, options) => wishes.send(signedIn(signed), options?.signal),
     sendAll: (list, options) => wishes.sender.sendAll(list.map(signedIn), options?.signal),
     resume: intents.resume,
     outbox: async () => (await (shared?.aside() ?? store).all()).filter(isListed),

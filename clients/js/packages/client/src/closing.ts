@@ -74,7 +74,7 @@ export class Closing {
         return undefined;
       } else {
         const ask = await signIntent(inquiry.settings.network, this.signer, this.ask(bid, attempt), { signal: inquiry.signal });
-        const { node } = await this.sender.send(ask, '', inquiry.signal);
+        const { node } = await this.sender.send(ask, inquiry.signal);
         await inquiry.nodes.share(ask, inquiry.nodes.order().filter((other) => other !== node), inquiry.signal); // Each needs it to judge the buy.
       }
 
@@ -179,7 +179,7 @@ export class Closing {
 
       try {
         if (status.state === 'unknown') {
-          await this.sender.send(buy, '', inquiry.signal);
+          await this.sender.send(buy, inquiry.signal);
         }
       } catch (error) {
         if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {

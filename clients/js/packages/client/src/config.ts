@@ -21,7 +21,7 @@ export interface ParadoxClientConfig {
   readonly network: NetworkFile | string;
   /** Refuses every proof of an earlier committee, old receipts included. Take it from the vault, or from a proof that you trust. */
   readonly least?: LeastCommittee;
-  /** Keeps what is signed until its fate is known. By default in memory: give a lasting one where a restart must not forget. */
+  /** Keeps the references, and what is signed for them. Payments, asks, charges and refunds need one. */
   readonly store?: OutboxStore;
   readonly fetch?: typeof globalThis.fetch;
   /** Set by the gossip package's transport. Anyone can run many peers, so `agreement` then counts only members. */
@@ -45,7 +45,10 @@ export interface ParadoxClientConfig {
 
 /** A config whose every member is known to be usable. */
 export interface Settings {
+  /** The names of the nodes. A name is the node's URL without its path, which can hold an access key. */
   readonly nodes: readonly string[];
+  /** The URL of each name. */
+  readonly urls: ReadonlyMap<string, string>;
   readonly file: NetworkFile;
   readonly network: Network;
   readonly least: LeastCommittee | undefined;
@@ -53,6 +56,8 @@ export interface Settings {
   /** Takes the place of `fetch` for all but event streams. */
   readonly exchange?: Exchange;
   readonly store: Outbox;
+  /** Whether the caller has chosen the store. Otherwise it is in memory, and serves only what cannot be made twice. */
+  readonly hasStore: boolean;
   /** The same store, if other processes write it too. */
   readonly shared?: SharedOutbox | undefined;
   readonly turns: Turns;
@@ -81,12 +86,23 @@ function address(text: string, place: number): string {
   try {
     url = new URL(text);
   } catch {
-    throw wrong(`nodes[${place}]`, `"${text}" is not an address of a node; use a URL such as http://127.0.0.1:8080`);
+    throw wrong(`nodes[${place}]`, 'it is not an address of a node; use a URL such as http://127.0.0.1:8080');
   }
-  if ((url.protocol !== 'http:' && url.protocol !== 'https:') || url.username !== '' || url.search !== '' || url.hash !== '') {
-    throw wrong(`nodes[${place}]`, `"${text}" must be http or https, without user, query and fragment`);
+  if ((url.protocol !== 'http:' && url.protocol !== 'https:') || url.username + url.password !== '' || url.search !== '' || url.hash !== '') {
+    throw wrong(`nodes[${place}]`, 'it must be http or https, without user, query and fragment');
   }
   return url.href.replace(/\/+$/, '');
+}
+
+/** Gives each URL a name that errors and results may show. */
+function byName(urls: readonly string[]): Map<string, string> {
+  const named = new Map<string, string>();
+  for (const url of urls) {
+    const { origin } = new URL(url);
+    const namesakes = [...named.keys()].filter((name) => name.startsWith(`${origin}/`)).length;
+    named.set(url === origin ? url : `${origin}/…${namesakes > 0 ? namesakes + 1 : ''}`, url);
+  }
+  return named;
 }
 
 function milliseconds(field: string, value: number | undefined, otherwise: number): number {
@@ -98,13 +114,27 @@ function milliseconds(field: string, value: number | undefined, otherwise: numbe
 }
 
 /** Returns the default page of links. Through the peers there is none, and a discovered node is not trusted to name one. */
-export function walletPage({ nodes, keyOfNode }: Settings): string {
+export function walletPage({ nodes, urls, keyOfNode }: Settings): string {
+  if (urls.get(nodes[0]!) !== nodes[0]) {
+    const problem = "the first node's URL has a path, which may hold an access key, so no link is made from it";
+    throw wrong('page', `${problem}; name a public wallet page in the call: { ...rest, page: 'https://node.example/wallet' }`);
+  }
   return keyOfNode === undefined ? `${nodes[0]}/wallet` : '';
+}
+
+/** Throws unless the caller has said where references are kept. `maker` is the function that takes the configuration. */
+export function demandStore({ hasStore }: Settings, maker = 'createParadoxClient'): void {
+  if (!hasStore) {
+    const corrected = `${maker}({ ...config, store: createFileStore('outbox') })`;
+    const others = 'in a page use createWebStore(localStorage), on several servers createPostgresStore(pool), and in a test createMemoryStore()';
+    throw wrong('store', `without one a restart could pay twice, so nothing is signed; call ${corrected}; ${others}`);
+  }
 }
 
 /** Checks a config and fills in what it leaves out. */
 export function settle(config: ParadoxClientConfig): Settings {
-  const nodes = [...new Set(config.nodes.map(address))];
+  const urls = byName([...new Set(config.nodes.map(address))]);
+  const nodes = [...urls.keys()];
   if (nodes.length < 1 || nodes.length > mostNodes) {
     throw wrong('nodes', `name 1 to ${mostNodes} nodes`);
   }
@@ -119,10 +149,12 @@ export function settle(config: ParadoxClientConfig): Settings {
   const onWarning = config.onNotice ?? (({ error }: Notice) => console.warn(`paradox: ${error.message}`));
   return {
     nodes,
+    urls,
     file,
     network,
     least: config.least,
     store: shared ?? new LocalOutbox(store, network, onWarning),
+    hasStore: store === config.store,
     shared,
     turns: turnsOf(shared ?? store, network),
     fetch: config.fetch ?? ((input, init) => globalThis.fetch(input, init)),

@@ -1,14 +1,15 @@
 // Performs the actions of the rule for one call. Only `decide` chooses when a wish is signed again.
 import {
-  PARADOX_ERROR__CLIENT__REFUSED, PARADOX_ERROR__CLIENT__UNCERTAIN, ParadoxError, encodeHex, intentId, intentText,
+  PARADOX_ERROR__CLIENT__REFUSED, PARADOX_ERROR__CLIENT__UNCERTAIN, ParadoxError, intentId, intentText,
   isParadoxError, parseIntentText, signIntent, signingKey,
 } from '@phantom-paradox/core';
-import type { Intent, IntentId, Network, SignedIntent } from '@phantom-paradox/core';
+import type { Intent, Network, SignedIntent } from '@phantom-paradox/core';
 
-import { isTaken, tolerance } from './bidstatus.js';
+import { tolerance } from './bidstatus.js';
 import type { Inquiry } from './bidstatus.js';
 import { decide } from './fate.js';
 import type { Action, Event, Fate, Report } from './fate.js';
+import { secretName } from './names.js';
 import type { Nonces } from './nonces.js';
 import type { OutboxRecord, OutboxStore } from './outbox.js';
 import { isOf } from './plan.js';
@@ -16,7 +17,7 @@ import type { SentIntent, WishPlan } from './plan.js';
 import { Search, ownProof } from './proofs.js';
 import type { Finding } from './proofs.js';
 import { withoutUndone } from './receipts.js';
-import { attemptOf, attemptsOf, canDouble, fateOf, inStage, isSigned, retire, signaturesOf, signedOf, withAttempt } from './records.js';
+import { attemptOf, attemptsOf, fateOf, inStage, isSigned, isUnfinished, signaturesOf, signedOf, withAttempt } from './records.js';
 import { advisesRenewal, hintOfRefusal, hintOfState, isSilence, isVerdict, outcomeOf, refusalIn, uncertainError } from './reports.js';
 import type { Word } from './reports.js';
 import type { Sender } from './sender.js';
@@ -24,9 +25,8 @@ import { counted, uncount } from './sendings.js';
 import { isOvertaken } from './shared.js';
 import type { Claims, SharedOutbox, Turn } from './shared.js';
 import { abortable, timeoutSignal } from './signals.js';
-import { isStalled } from './status.js';
 import type { IntentStatus } from './status.js';
-import { Survey, conflictWith, doubtIn, forgottenUpTo, otherKeyEvent, statusesOf } from './survey.js';
+import { Survey, conflictWith, doubtIn, doubtOfAge, otherKeyEvent, statusesOf } from './survey.js';
 import type { KnownStatus } from './survey.js';
 import { twinOf, withTwin } from './twins.js';
 import { objectionTo } from './witnesses.js';
@@ -34,15 +34,12 @@ import { objectionTo } from './witnesses.js';
 // How long a call waits for nodes that only get a copy of its intent, in milliseconds.
 const spreadWait = 1_000;
 
-/** Returns a reference for a wish that has none. */
-export const newReference = (): string => encodeHex(crypto.getRandomValues(new Uint8Array(16)));
-
 /** The parts of the outbox that a course uses. */
 export interface CourseParts {
   readonly sender: Sender;
   readonly nonces: Nonces;
-  /** Is told of the record and the fate with which a call ends, and of the signature that it returns. */
-  readonly onReport: (record: OutboxRecord, fate: Fate, shown?: IntentId) => void;
+  /** Is told of the record with which a call ends. */
+  readonly onReport: (record: OutboxRecord) => void;
 }
 
 /** The result of a call, or nothing if the next action must follow. */
@@ -67,7 +64,6 @@ export class Course {
   private prepared: Outcome | undefined;
   private hasWaited = false;
   private hasTakenNonce = false;
-  private takenAtRestart: OutboxRecord[] | undefined;
   // What a shared store has of the wish, and the turn that the last draft was checked for.
   private revision: string | undefined;
   private turn: Turn | undefined;
@@ -87,23 +83,21 @@ export class Course {
 
   /** Makes the first call of a wish. */
   begin(): Outcome {
-    const { reference, renew, kind, signer, from } = this.plan!;
-    const traits = { named: reference !== undefined, delegated: signer.address !== from, cancel: kind === 'cancel' };
-    this.fate = { stage: 'new', ...traits, renews: renew === 'unpaid' ? ['lost'] : [] };
+    const { renew, kind } = this.plan!;
+    this.fate = { stage: 'new', cancel: kind === 'cancel', renews: renew === 'unpaid' ? ['lost'] : [] };
     return this.signNew();
   }
 
-  /** Sends what an earlier run has left, if the rule wants that. A wish without a reference that a node takes is added to `taken`, and not stored. */
-  restart(kept: OutboxRecord, taken?: OutboxRecord[]): Outcome {
-    this.takenAtRestart = taken;
+  /** Sends what an earlier run has left, if the rule wants that. */
+  restart(kept: OutboxRecord): Outcome {
     this.load(kept);
     return this.on({ call: 'restart' });
   }
 
-  /** Continues a stored wish. It returns nothing if the call is another payment, which needs a record of its own. */
+  /** Continues a stored wish. One without a reference of its caller counts as unfinished until a node has it. */
   async repeat(kept: OutboxRecord): Outcome {
     const plan = this.plan!;
-    this.load({ ...kept, named: kept.named || plan.reference !== undefined });
+    this.load({ ...kept, named: kept.named || !isUnfinished(kept) });
     if (!isOf(this.network, kept, plan)) {
       return this.takeOver();
     }
@@ -117,15 +111,7 @@ export class Course {
     try {
       this.survey = await Survey.of(this.inquiry, this.record, this.heard);
       await this.reviewReceipt(this.survey.statuses);
-      const event = this.survey.repeat(this.fate.stage, plan);
-      if (decide(this.fate, event).stage === 'new') {
-        await retire(this.store, kept);
-        return undefined;
-      }
-
-      // For its caller, the repeat of a refused call is a first call.
-      const other = this.fate.stage === 'refused' ? await this.prepare() : undefined;
-      return await (other === undefined ? this.on(event) : this.adopt(other));
+      return await this.on(this.survey.repeat(plan));
     } catch (error) {
       if (!isSilence(error) || this.fate.stage === 'new') {
         throw error;
@@ -150,13 +136,6 @@ export class Course {
     const key = signingKey(intent);
     return key !== intent.from && key !== this.plan!.signer.address &&
       intentId(this.network, this.plan!.build(intent.nonce, intent.created, key)) === this.record.id;
-  }
-
-  /** Whether each node has told this call about each stored signature, and lacks no height that could hide one. */
-  private get hasHeardAll(): boolean {
-    const told = this.heard.filter((s) => s.state !== 'unknown' || s.first === undefined);
-    return this.inquiry.nodes.order().every((node) =>
-      attemptsOf(this.record).every(({ id }) => told.some((s) => s.node === node && s.id === id)));
   }
 
   /** Handles a reference whose record is not of the plan. */
@@ -208,10 +187,8 @@ export class Course {
       case 'renew':
         return this.renew();
       case 'sign_new':
+        await this.refuseIfAged();
         return this.signNew();
-      case 'discard':
-        await this.store.delete(this.reference);
-        return undefined;
       case 'report_conflict':
         throw await conflictWith(this.inquiry, this.record, this.isOfOtherKey);
       default:
@@ -237,7 +214,6 @@ export class Course {
     if (this.record.sig === undefined) {
       await this.sign(await this.redraft());
     } else {
-      this.plan?.onSigned?.();
       await this.keep(this.outgoing(inStage(this.record, 'uncertain')));
     }
     return this.submit(this.fate.stage !== 'refused');
@@ -252,7 +228,7 @@ export class Course {
 
     const search = new Search(this.inquiry, signatures, this.record.omitted, refusal?.detail);
     const waits = !this.hasWaited && (this.fate.renews.includes('lost') || refusal?.code === 'nonce_used');
-    const found = await (waits ? search.decisive(this.fate) : search.find());
+    const found = await (waits ? search.decisive() : search.find());
     this.found = found;
     this.hasWaited ||= waits && found !== undefined;
 
@@ -282,12 +258,10 @@ export class Course {
       return sent;
     }
 
-    // The network can forget the nonces of a session key whose intents have expired, and a new signature drops the receipt.
-    const now = await inquiry.now();
-    const signatures = signaturesOf(this.network, this.record);
-    const [first = old] = signatures;
-    const doubted = first.created <= forgottenUpTo(this.network, now) ? signatures.filter((s) => s.expires <= now) : [];
-    const objection = this.fate.delegated && (this.record.receipt || first.expires <= now) && (await this.objection(doubted));
+    // A new signature drops the receipt, which alone shows the use of a session key's nonce for good.
+    await this.refuseIfAged();
+    const [first = old] = signaturesOf(this.network, this.record);
+    const objection = 'signer' in old && (this.record.receipt || first.expires <= (await inquiry.now())) && (await this.objection([]));
     if (objection) {
       throw uncertainError(this.record, objection);
     }
@@ -299,6 +273,15 @@ export class Course {
     return this.submit(false);
   }
 
+  /** Throws if no nonce may tie a further signature to those of the record. */
+  private async refuseIfAged(): Promise<void> {
+    const doubt = doubtOfAge(this.network, this.record, await this.inquiry.now());
+    if (doubt !== undefined) {
+      throw doubt;
+    }
+  }
+
+  /** Signs the wish under a free nonce. */
   private async signNew(): Outcome {
     const { network, reference, inquiry } = this;
     const plan = this.plan!;
@@ -309,11 +292,12 @@ export class Course {
 
     // The stored draft holds its nonce while the wallet signs. A shared store gets the signature at once, so that a
     // worker which dies leaves nothing that another cannot send.
-    const { named } = this.fate;
+    const named = plan.reference !== undefined;
+    const name = { secret: { name: secretName() }, plain: {}, none: { name: '' } }[plan.naming];
     const reserve = async (nonce: bigint): Promise<Intent> => {
       const draft = await this.draft(nonce);
       const text = intentText(network, draft);
-      const record = { reference, wish: plan.wish, named, known: false, id: intentId(network, draft), text };
+      const record = { reference, wish: plan.wish, named, ...name, known: false, id: intentId(network, draft), text };
       await (this.shared ? this.sign(draft, record, { nonce: plan.nonce === undefined }) : this.keep(record));
       return draft;
     };
@@ -324,7 +308,7 @@ export class Course {
 
     if (!isSigned(this.record)) {
       await this.sign(draft).catch(async (error: unknown) => {
-        await (named ? undefined : this.perform('discard')); // The caller cannot continue it, so its nonce is free again.
+        await (named ? undefined : this.store.delete(reference)); // The caller cannot continue it, so its nonce is free again.
         throw error;
       });
     }
@@ -339,7 +323,8 @@ export class Course {
 
   /** Lets an intent that a node has stand for the wish. */
   private async adopt(sent: SentIntent): Outcome {
-    const { reference, fate: { named } } = this;
+    const { reference } = this;
+    const named = this.plan!.reference !== undefined;
     this.record = { reference, wish: this.plan!.wish, named, known: false, ...attemptOf(this.network, sent.signed) };
     return this.on({ hint: 'held' }, sent);
   }
@@ -368,7 +353,6 @@ export class Course {
     const signing = signIntent(this.network, this.plan!.signer, draft, { signal });
     signing.catch(() => undefined);
     const signed = await abortable(signing, signal);
-    this.plan!.onSigned?.();
 
     const attempt = attemptOf(this.network, signed);
     await this.write(this.outgoing(withAttempt(this.network, record, attempt), record), { ...claims, signature: true, turn: this.turn });
@@ -376,7 +360,7 @@ export class Course {
 
   /** Returns a record as it is stored before a sending. */
   private outgoing(next: OutboxRecord, last = this.record): OutboxRecord {
-    return this.shared && this.fate.named && this.fate.delegated ? counted(next, last, 1) : next;
+    return this.shared && next.named && 'signer' in parseIntentText(this.network, next.text) ? counted(next, last, 1) : next;
   }
 
   /**
@@ -402,11 +386,12 @@ export class Course {
   /** Gives the last signature to the nodes, and their answer to the rule. */
   private submit(resumed: boolean): Outcome {
     const signed = signedOf(this.network, attemptsOf(this.record).at(-1)!);
-    return this.parts.sender.send(signed, this.reference, this.inquiry.signal).then(
+    return this.parts.sender.send(signed, this.inquiry.signal, this.record).then(
       async ({ foreign, ...taken }) => {
-        this.parts.nonces.note(signed, this.fate.named);
+        this.parts.nonces.note(signed, this.record.named);
         await this.spread(signed, taken);
-        const isForeign = foreign && decide(this.fate, { hint: 'foreign' }).stage === 'foreign';
+        const isForeign = foreign && decide(this.fate, { hint: 'foreign' }).stage === 'foreign' &&
+          (await this.parts.sender.isForeign(signed, this.record, taken.node, this.inquiry.signal));
         return this.on(isForeign ? { hint: 'foreign' } : hintOfState(taken.state), { ...taken, signed, resumed });
       },
       (error: unknown) => this.onFailure(error),
@@ -425,7 +410,7 @@ export class Course {
   private async onFailure(error: unknown): Outcome {
     if (isParadoxError(error, PARADOX_ERROR__CLIENT__UNCERTAIN)) {
       // A node that says `pruned` may still have the receipt of another intent with the nonce.
-      const sent = this.fate.named && isVerdict(error) ? await this.seek() : undefined;
+      const sent = isVerdict(error) ? await this.seek() : undefined;
       return sent ?? this.on({ hint: 'silence' }, error);
     }
     const refusal = refusalIn(error);
@@ -452,14 +437,6 @@ export class Course {
     const { id, node, state } = status;
     const signed = (status.successor ? undefined : status.intent) ?? signedOf(this.network, attemptsOf(this.record).find((a) => a.id === id)!);
 
-    // A newer signature may have arrived elsewhere. If it settles, a wait for this one ends in a drop, and the caller pays again.
-    const mayBeSuperseded = id !== this.record.id && !this.fate.named && this.fate.stage !== 'refused' && canDouble(signed);
-    const isOnlyStalled = isLeftOver || (isStalled(status) && this.hasHeardAll);
-    if (mayBeSuperseded && state === 'pending' && !isTaken(status) && !isOnlyStalled) {
-      const word = refusalIn(this.word) ? this.word : uncertainError(this.record, new Error('only an older signature is pending'));
-      return this.on({ hint: 'silence' }, word);
-    }
-
     this.settled = state === 'settled' ? status : undefined;
     const held = isLeftOver ? 'left_over' : 'held';
     const resumed = 'id' in this.word && this.word.id === id ? this.word.resumed : true;
@@ -471,25 +448,17 @@ export class Course {
     const { fate, reference } = this;
     const outcome = outcomeOf(report, this.record, this.word, fate);
     const isSent = !(outcome instanceof Error);
-    const cited = report === 'report_uncertain' && !fate.named;
-    const staged = inStage({ ...this.record, ...(isSent && { known: true }), ...(cited && { cited }) }, fate.stage);
+    const staged = inStage({ ...this.record, ...(isSent && { known: true }) }, fate.stage);
     const isSuccess = isSent && outcome.state !== 'dropped';
 
     // Other workers must not send what a caller knows as refused, whatever its stage.
-    const marked = this.shared && fate.named && refusalIn(outcome) ? { ...staged, failed: true } : staged;
+    const marked = this.shared && refusalIn(outcome) ? { ...staged, failed: true } : staged;
     const record = this.shared && fate.stage === 'stalled' ? counted(marked, this.record, 0) : marked;
 
-    // A restart can still fail at another record. Until its caller learns of this one, an equal call must continue it.
-    if (this.takenAtRestart !== undefined && isSuccess && record.known && !record.named && !this.shared) {
-      this.takenAtRestart.push(record);
-      this.parts.onReport(record, fate, outcome.id);
-      return { ...outcome, reference };
-    }
-
-    // Without a reference, what a node has is needed only while another of its signatures can settle. After a
-    // restart, the first caller may still come back with the reference that its error has named.
-    const isNeeded = record.named || !record.known || this.plan === undefined || (fate.stage === 'taken' && record.earlier !== undefined);
-    await (isNeeded ? this.keep(record, isSuccess) : this.store.delete(reference)).catch((cause: unknown) => {
+    // A generated reference is needed only by the caller whose error names it.
+    const isNeeded = record.named || this.plan === undefined || this.plan.reference !== undefined || report === 'report_uncertain';
+    const kept = isNeeded && record.known ? { ...record, named: true } : record;
+    await (isNeeded ? this.keep(kept, isSuccess) : this.store.delete(reference)).catch((cause: unknown) => {
       if (!isOvertaken(cause)) {
         throw uncertainError(record, new Error(`the store failed: ${String(cause)}`, { cause }));
       }
@@ -497,9 +466,9 @@ export class Course {
         throw cause;
       }
     });
-    this.parts.onReport(record, fate, isSent ? outcome.id : undefined);
+    this.parts.onReport(kept);
 
-    if (fate.named && advisesRenewal(outcome, report)) {
+    if (advisesRenewal(outcome, report)) {
       const twin = await twinOf(this.inquiry, signaturesOf(this.network, record), record.omitted, this.found).catch(() => undefined);
       throw twin === undefined ? outcome : withTwin(outcome, twin);
     }

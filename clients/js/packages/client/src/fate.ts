@@ -11,9 +11,6 @@ export const allEnds: readonly End[] = ['expired', 'dropped', 'lost'];
 /** All that the rule knows of a wish. */
 export interface Fate {
   readonly stage: Stage;
-  readonly named: boolean;
-  /** Whether a session key signs it. */
-  readonly delegated?: boolean;
   /** Whether it withdraws a given nonce. */
   readonly cancel?: boolean;
   readonly renews: readonly End[];
@@ -21,8 +18,6 @@ export interface Fate {
 
 interface Repeat {
   readonly call: 'repeat';
-  readonly late: boolean;
-  readonly stale: boolean;
   readonly renews: readonly End[];
 }
 
@@ -42,7 +37,7 @@ declare const verified: unique symbol;
 
 /** What the client has verified. Only proofs.ts makes one. */
 export interface Proof {
-  readonly proof: 'own' | 'other' | 'rival';
+  readonly proof: 'own' | 'other';
   readonly [verified]: true;
 }
 
@@ -50,7 +45,7 @@ export type Event = Repeat | { readonly call: 'restart' | 'correct' } | OtherKey
 
 export type Report = 'report' | `report_${'pending' | 'uncertain' | 'foreign' | 'conflict' | 'paid' | 'unpaid'}`;
 
-export type Action = 'send' | 'seek' | 'renew' | 'sign_new' | 'discard' | Report;
+export type Action = 'send' | 'seek' | 'renew' | 'sign_new' | Report;
 
 /** The next fate of a wish, and what the client must do for it. */
 export interface Decision extends Fate {
@@ -82,11 +77,11 @@ function changeOf(fate: Fate, event: Event): Change {
 
   switch (event.call) {
     case 'repeat':
-      return fate.named ? repeatNamed(fate, event) : repeatUnnamed(fate, event);
+      return afterRepeat(fate, event);
     case 'correct':
       return final === undefined ? { stage: 'refused', actions: ['seek', 'renew'] } : { actions: [final] };
     case 'restart':
-      return { actions: fate.stage === 'uncertain' || (fate.stage === 'refused' && fate.named) ? ['send'] : [] };
+      return { actions: fate.stage === 'uncertain' ? ['send'] : [] };
     case 'other_key':
       return passesOn(fate, event) ? anew : { actions: ['report_conflict'] };
   }
@@ -96,7 +91,7 @@ function passesOn({ stage }: Fate, { told }: OtherKey): boolean {
   return (told === 'dropped' && stage !== 'paid') || (told === 'unknown' && stage === 'barred');
 }
 
-function repeatNamed({ stage }: Fate, { renews }: Repeat): Change {
+function afterRepeat({ stage }: Fate, { renews }: Repeat): Change {
   if (stage === 'lost' && renews.includes('lost')) {
     return anew;
   }
@@ -104,20 +99,11 @@ function repeatNamed({ stage }: Fate, { renews }: Repeat): Change {
   return final === undefined ? { renews, actions: ['send'] } : { actions: [final] };
 }
 
-function repeatUnnamed({ stage }: Fate, { late, stale, renews }: Repeat): Change {
-  if (late || stage === 'taken' || stage in finalReports) {
-    return anew;
-  }
-  if (stage === 'refused' && stale) {
-    return { renews: ['lost'], actions: ['renew'] };
-  }
-  return { renews: stage === 'uncertain' ? renews : allEnds, actions: ['send'] };
-}
-
-function afterHint({ stage, named, renews, delegated, cancel }: Fate, { hint }: Hint): Change {
+function afterHint({ stage, renews, cancel }: Fate, { hint }: Hint): Change {
   // A refusal says nothing about an earlier sending.
   const mayHaveArrived = stage === 'uncertain' || stage === 'stalled' || stage === 'taken';
   const refused = mayHaveArrived ? stage : 'refused';
+  const withheld = stage === 'uncertain' ? 'stalled' : refused; // Its caller may give up, so no restart must send it.
   const failed: Change =
     stage === 'new' || stage === 'refused' ? { stage: 'refused', actions: ['report'] } : { actions: ['report_uncertain'] };
 
@@ -131,9 +117,9 @@ function afterHint({ stage, named, renews, delegated, cancel }: Fate, { hint }: 
 
   switch (hint) {
     case 'unanswered':
-      return { stage: delegated && !named ? 'stalled' : 'uncertain', actions: [] };
+      return { stage: 'uncertain', actions: [] };
     case 'unsent':
-      return stage === 'new' && !named ? { actions: ['discard', 'report'] } : failed;
+      return failed;
     case 'silence':
       return { stage: 'uncertain', actions: ['report_uncertain'] };
     case 'held':
@@ -141,18 +127,18 @@ function afterHint({ stage, named, renews, delegated, cancel }: Fate, { hint }: 
     case 'settled':
       return { stage: 'taken', actions: ['seek', 'report_pending'] };
     case 'refusal':
-      return { stage: refused, actions: ['report'] };
+      return { stage: withheld, actions: ['report'] };
     case 'session_over':
       if (mayHaveArrived) {
         return { stage: 'stalled', actions: ['report'] };
       }
-      return { stage: named && stage !== 'refused' ? 'barred' : 'refused', actions: ['report'] };
+      return { stage: stage === 'refused' ? stage : 'barred', actions: ['report'] };
     case 'expired':
       return renews.includes('expired') ? renewal : failed;
     case 'nonce_used':
       return { stage: refused, actions: ['seek', 'report_uncertain'] };
     case 'equivocation':
-      return { stage: refused, actions: ['seek', 'report'] };
+      return { stage: withheld, actions: ['seek', 'report'] };
     case 'dropped':
       return renews.includes('dropped')
         ? { ...renewal, stage: 'refused', actions: ['seek', 'renew'] }
@@ -162,14 +148,11 @@ function afterHint({ stage, named, renews, delegated, cancel }: Fate, { hint }: 
     case 'left_over':
       return renews.includes('expired') ? { ...renewal, stage: 'stalled' } : taken;
     case 'foreign':
-      return stage === 'new' || (stage === 'refused' && !named) ? { stage: 'foreign', actions: ['report_foreign'] } : taken;
+      return stage === 'new' ? { stage: 'foreign', actions: ['report_foreign'] } : taken;
   }
 }
 
-function afterProof({ stage, named, renews }: Fate, { proof }: Proof): Change {
-  if (proof === 'rival' && (stage !== 'refused' || named)) {
-    return { actions: [] };
-  }
+function afterProof({ stage, renews }: Fate, { proof }: Proof): Change {
   if (proof === 'own' && stage === 'foreign') {
     return { actions: ['report_foreign'] };
   }

@@ -12,6 +12,13 @@ const busyPauseMs = 20;
 
 const onWindows = (): boolean => process.platform === 'win32';
 
+/** Ignores that a file is missing, and throws any other error. */
+export function unlessMissing(error: NodeJS.ErrnoException): undefined {
+  if (error.code !== 'ENOENT') {
+    throw error;
+  }
+}
+
 async function whenFree<T>(step: () => T | Promise<T>): Promise<T> {
   for (let tries = 1; ; tries++) {
     try {

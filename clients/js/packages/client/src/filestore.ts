@@ -4,7 +4,7 @@ import { realpathSync, statSync } from 'node:fs';
 import { mkdir, readFile, readdir, unlink } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 
-import { writeDurably } from './files.js';
+import { unlessMissing, writeDurably } from './files.js';
 import { guardOf } from './guard.js';
 import { TagIndex, withFind } from './lookup.js';
 import type { Source } from './lookup.js';
@@ -12,15 +12,9 @@ import { parseRecord } from './outbox.js';
 import type { OutboxRecord, OutboxStore } from './outbox.js';
 import { place } from './turns.js';
 import type { Placed } from './turns.js';
-import { watchWriters } from './writers.js';
+import { WriterClaim } from './writers.js';
 
 const nameOf = (reference: string): string => `${createHash('sha256').update(reference).digest('hex')}.json`;
-
-function unlessMissing(error: NodeJS.ErrnoException): undefined {
-  if (error.code !== 'ENOENT') {
-    throw error;
-  }
-}
 
 /** Resolves the symbolic links in an absolute path, whose last parts need not exist yet. */
 function realPath(path: string): string {
@@ -69,6 +63,11 @@ function indexOf(path: string): DirectoryIndex {
   return (globalThis as Record<symbol, DirectoryIndex | undefined>)[Symbol.for(`paradox.index.1 ${path}`)] ??= new DirectoryIndex();
 }
 
+/** Returns the claim that all copies of this module share. */
+function claimOf(path: string): WriterClaim {
+  return (globalThis as Record<symbol, WriterClaim | undefined>)[Symbol.for(`paradox.writer.1 ${path}`)] ??= new WriterClaim(path);
+}
+
 const sourceOf = (directory: string): Source => ({
   names: async () => (await readdir(directory).catch(unlessMissing) ?? []).filter((name) => /^[0-9a-f]{64}.*\.json$/.test(name)),
   read: (name) => readFile(join(directory, name), 'utf8').then((json) => parseRecord(json, join(directory, name)), unlessMissing),
@@ -76,14 +75,14 @@ const sourceOf = (directory: string): Source => ({
 
 /**
  * A store of one file per record in a directory. A record is on disk, synced and renamed into place, before it counts as kept.
- * On one Linux host, the processes that use the directory take turns on each reference. Elsewhere, only one may use it.
+ * On one Linux host, the processes that use the directory take turns on each reference. Elsewhere, a second one gets an error.
  */
 export function createFileStore(directory: string): OutboxStore {
   const real = realPath(resolve(directory));
-  const placed: Placed = { [place]: { within: globalThis, name: real, guard: guardOf(real) } };
+  const claim = (): Promise<void> => claimOf(real).check();
+  const placed: Placed = { [place]: { within: globalThis, name: real, guard: guardOf(real, claim) } };
   const index = indexOf(real);
   const source = sourceOf(directory);
-  const claim = watchWriters(directory);
 
   let hasListed = false; // A client lists the store for each nonce, so a tool that only copies records claims nothing.
   const list = async (tags?: readonly string[]): Promise<OutboxRecord[]> => {

@@ -65,7 +65,7 @@ function gist(status: IntentStatus): string {
 
 /** The part of the outbox that learns what a follower sees. */
 interface Observer {
-  observe(status: IntentStatus, waited: boolean, glance: Glance): Promise<void>;
+  observe(status: IntentStatus, glance: Glance): Promise<void>;
   dropError(status: Extract<IntentStatus, { state: 'dropped' }>, signal?: AbortSignal): Promise<Error>;
 }
 
@@ -90,14 +90,7 @@ export class Follower {
       reported = status.void ?? reported;
       confirmed = status.confirmed ?? (voided ? undefined : confirmed);
       const ended = status.state === 'settled' || status.state === 'dropped';
-      try {
-        await (ended && this.outbox.observe(status, false, new Glance(this.settings, signal)));
-      } catch (error) {
-        if (signal?.aborted) {
-          return;
-        }
-        throw error;
-      }
+      await (ended && this.outbox.observe(status, new Glance(this.settings, signal)));
       if (now !== last) {
         last = now;
         yield voided ? { ...status, voided } : status;
@@ -117,17 +110,11 @@ export class Follower {
       if (status.state === 'dropped') {
         throw await this.outbox.dropError(status, signal);
       }
-      if (isStalled(status)) {
-        await this.outbox.observe(status, true, new Glance(this.settings, signal));
-      }
       if (status.state === 'pending' && status.why?.stalled) {
         const detail = `${status.why.detail}; it stays pending until it is cancelled or expires`;
         throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: status.node, id, code: status.why.code, field: '', detail, closing: false, unanimous: false });
       }
       if (status.state === 'settled' || status.state === state || (confirms && (status.confirmed !== undefined || status.state === 'accepted'))) {
-        if (status.state !== 'settled') { // `follow` has shown that to the outbox.
-          await this.outbox.observe(status, true, new Glance(this.settings, signal));
-        }
         return (voided ? { ...status, voided } : status) as Reached<S>;
       }
     }

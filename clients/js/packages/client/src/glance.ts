@@ -17,12 +17,6 @@ export class Glance {
     private readonly wait: number = settings.store.isBuiltIn ? Infinity : glanceWait,
   ) {}
 
-  /** Waits for a task on which the next payment depends, however long it takes. At the program's own store, the signal ends that. */
-  through(task: Promise<void>): Promise<void> {
-    task.catch(() => undefined);
-    return abortable(task, this.settings.store.isBuiltIn ? undefined : this.signal);
-  }
-
   /** Returns the result of a task, or nothing if it fails or is late. A late task goes on. */
   async at<T>(task: (store: Outbox) => Promise<T>): Promise<T | undefined> {
     const { store, shared } = this.settings;

@@ -1,7 +1,7 @@
 // Keeps the processes of one Linux host apart on the directory of a file store. A lock is an abstract socket, which
 // the kernel frees when its process dies. Where there are none, or none to spare, a call runs without one.
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { readFileSync, readlinkSync } from 'node:fs';
 import { createServer } from 'node:net';
 import type { Server } from 'node:net';
 
@@ -26,6 +26,15 @@ function readSocketLimit(): number {
     return process.platform === 'linux' ? Number(/open files +(\d+)/.exec(readFileSync('/proc/self/limits', 'utf8'))![1]) / 16 : 0;
   } catch {
     return 0;
+  }
+}
+
+/** Returns a text that is the same for the processes that share these locks, and nothing where there are none. */
+export function readLockScope(): string | undefined {
+  try {
+    return readSocketLimit() > 0 ? `${readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()} ${readlinkSync('/proc/self/ns/net')}` : undefined;
+  } catch {
+    return undefined;
   }
 }
 
@@ -109,8 +118,8 @@ function socketsFor(name: string): Sockets {
   return kinds.get(kind) ?? kinds.set(kind, new Sockets()).get(kind)!;
 }
 
-/** Returns the guard of a directory, which must be given by its real path. */
-export const guardOf = (directory: string): Guard => ({
-  run: (name, task, signal) => socketsFor(name).run(`${directory}\0${name}`, task, signal),
+/** Returns the guard of a directory, which must be given by its real path. `check` runs before each task. */
+export const guardOf = (directory: string, check: () => Promise<void>): Guard => ({
+  run: (name, task, signal) => socketsFor(name).run(`${directory}\0${name}`, () => check().then(task), signal),
   claim: (name) => socketsFor(name).claim(`${directory}\0${name}`),
 });

@@ -1,6 +1,6 @@
 export { createParadoxClient } from './client.js';
 export type {
-  Abortable, BidWish, CanPayStep, CanPayWish, Charge, ChargeWish, Entry, LotWish, ParadoxClient,
+  Abortable, BidWish, CanPayStep, CanPayWish, Charge, ChargeWish, ClientWithoutStore, Entry, LotWish, NamedWish, ParadoxClient,
   Refund, RefundOptions, SessionKey, StatusOptions, WalletOptions, WalletState, Wish,
 } from './api.js';
 export type { Bid, Linked, Lot } from './bidlinks.js';

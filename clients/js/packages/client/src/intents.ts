@@ -6,27 +6,27 @@ import {
 import type { AskIntent, CancelInput, Intent, IntentFrame, IntentId, Key, Network, Signer } from '@phantom-paradox/core';
 
 import type { Abortable, ParadoxClient, Wish } from './api.js';
-import { checkWish, idOf, intentIn, wrongArgument } from './arguments.js';
+import { checkWish, demandReference, idOf, intentIn, referenceIn, wrongArgument } from './arguments.js';
 import type { Identified } from './arguments.js';
 import type { OpenAsk } from './asks.js';
 import { Inquiry, isTaken } from './bidstatus.js';
+import { demandStore } from './config.js';
 import type { Settings } from './config.js';
 import { decide } from './fate.js';
-import { submitEscorted } from './escort.js';
 import type { Follower } from './follow.js';
 import { Lock } from './lock.js';
 import { announcesMove, followMoves } from './moved.js';
 import type { LatestAsk } from './moved.js';
+import { contentReference } from './names.js';
 import type { Nodes } from './nodes.js';
 import { askNonces, isFree, nonceWindow } from './nonces.js';
 import { Offers } from './offers.js';
 import { Owner, isTooLate } from './owner.js';
-import type { Check, SentIntent } from './plan.js';
+import type { Check, SentIntent, WishPlan } from './plan.js';
 import { Search } from './proofs.js';
 import { attemptsOf, isAmong } from './records.js';
 import { refusedError, uncertainError } from './reports.js';
 import { refusalStatuses } from './sender.js';
-import { hasSession } from './sessions.js';
 import { abortable, anySignal, throwIfAborted, timeoutSignal } from './signals.js';
 import { warnOfStanding } from './standing.js';
 import { fetchStatus } from './status.js';
@@ -54,6 +54,8 @@ interface Steps<I> {
   /** Runs for a wallet's own key. An intent that it returns stands for the wish. */
   readonly prepare?: (owner: Owner, draft: I) => Promise<SentIntent | undefined>;
   readonly check?: Check;
+  /** Set if the client has derived the reference from public data. */
+  readonly isDerived?: boolean;
 }
 
 const soldError = (id: IntentId): Error => refusedError(id, 'ask_taken', 'it was sold', '', 'ask');
@@ -64,6 +66,20 @@ function describe(kind: string, from: Key, signer: Key, nonce: bigint | undefine
     .filter(([, v]) => v !== undefined)
     .sort(([a], [b]) => (a < b ? -1 : 1));
   return `${kind} ${JSON.stringify(members, (_, v: unknown) => (typeof v === 'bigint' ? { bigint: `${v}` } : v))}`;
+}
+
+/** Returns the reference of a wish, and what goes with it. The network takes one of equal buys or issues. */
+function identify(
+  kind: Intent['kind'], wish: string, given: Pick<Wish<IntentFrame>, 'reference' | 'renew'> & { readonly memo?: string }, isDerived: boolean,
+): Pick<WishPlan, 'reference' | 'renew' | 'naming'> {
+  const { renew = false, memo } = given;
+  const reference = referenceIn(given);
+  if (reference !== undefined) {
+    return { reference, renew, naming: isDerived || reference === memo ? 'plain' : 'secret' };
+  }
+  return kind === 'buy' || kind === 'issue'
+    ? { reference: contentReference(kind, wish), renew: 'unpaid', naming: 'none' }
+    : { reference, renew, naming: 'none' };
 }
 
 /** Returns the key that a text, a signer, a listed session or the result of an opening names. */
@@ -105,7 +121,9 @@ export class Intents {
 
   readonly issue: ParadoxClient['issue'] = (w, options) => this.submit('issue', createIssueIntent, w, options);
 
-  readonly ask: ParadoxClient['ask'] = async (w, options) => {
+  readonly ask: ParadoxClient['ask'] = (w, options) => this.offer(w, options);
+
+  private async offer(w: Parameters<ParadoxClient['ask']>[0], options: Abortable | undefined, isDerived = false): ReturnType<ParadoxClient['ask']> {
     const issued = intentIn(w.item);
 
     let cheaper: OpenAsk[] | undefined;
@@ -123,11 +141,11 @@ export class Intents {
       least = parted < created + maxAskDelay ? parted + 1n : 0n;
     };
     const create: typeof createAskIntent = (network, input) => createAskIntent(network, least > (input.created ?? least) ? { ...input, created: least } : input);
-    const sent = await this.submit('ask', create, { ...w, item: issued?.kind === 'issue' ? issued.item : (w.item as string) }, options, { prepare });
+    const sent = await this.submit('ask', create, { ...w, item: issued?.kind === 'issue' ? issued.item : (w.item as string) }, options, { prepare, isDerived });
 
     cheaper ??= await findCheaper(sent.signed as AskIntent); // a repeated call prepares nothing
     return cheaper.length === 0 ? sent : { ...sent, cheaper };
-  };
+  }
 
   readonly buy: ParadoxClient['buy'] = async (w, options) => {
     const offer = intentIn(w.ask) as AskIntent | undefined;
@@ -237,6 +255,7 @@ export class Intents {
 
   readonly changePrice: ParadoxClient['changePrice'] = async ({ ask, ...w }, options) => {
     checkWish(this.settings, w, ['lifetime'], options);
+    demandStore(this.settings);
     this.settings.shared?.admit('ask');
     const { network } = this.settings;
     const old = await this.own('ask', ask, w.signer, options);
@@ -256,7 +275,7 @@ export class Intents {
       const { latest, previous = latest } = await this.findLatest(old, options);
       await this.proveUnsold(previous, reference, this.inquiry(options));
     }
-    return this.ask({ ...terms, signer: w.signer, reference }, options);
+    return this.offer({ ...terms, signer: w.signer, reference }, options, true);
   };
 
   /** Cancels an offer, and waits until it cannot sell. It returns the cancel if one was needed, and throws if the offer is sold. */
@@ -319,7 +338,7 @@ export class Intents {
     for (;;) {
       const code = await this.nodes.secondOpinion(question, (a) => a.objects('results')[0]?.textOr('code', ''), true);
       const found = code ? await new Search(inquiry, [signed]).find() : undefined;
-      if (found?.proof?.proof !== 'rival' || !isTaken(found.status)) {
+      if (found === undefined || found.isOwn || found.proof !== undefined || !isTaken(found.status)) {
         return found?.proof?.proof === 'other' && !announcesMove(this.settings.network, found.intent);
       }
       await this.settings.clock.sleep(this.settings.pollInterval, signal);
@@ -331,8 +350,8 @@ export class Intents {
     const { network } = this.settings;
     const id = intentId(network, ask);
 
-    const fate = { stage: 'taken', named: true, renews: [] } as const;
-    const found = await new Search(inquiry, [ask]).decisive(fate);
+    const fate = { stage: 'taken', renews: [] } as const;
+    const found = await new Search(inquiry, [ask]).decisive();
     const { stage } = found?.proof === undefined ? fate : decide(fate, found.proof);
 
     // The wallet has found the nonce free after the ask had expired, or in mid-move. What it signed then may rest for days.
@@ -367,16 +386,7 @@ export class Intents {
       this.settings.onNotice({ node: '', error: new Error('the pending sessions of the key may not be cancelled', { cause: error }) });
       return undefined; // nothing may keep a wallet from stopping a key
     });
-    const revoke = (): Promise<SentIntent> => this.submit('revoke', createRevokeIntent, { ...w, key }, options, { prepare });
-    const sent = await revoke();
-    if (!sent.resumed || w.reference === sent.reference) {
-      return sent;
-    }
-
-    // The revoke whose answer was lost does not end a session that has been opened since.
-    const cancel = await prepare(this.owner(w.signer, options));
-    const reopened = sent.state === 'settled' && (await hasSession(this.nodes, sent.signed.from, key, options?.signal));
-    return reopened ? revoke() : (cancel ?? sent);
+    return this.submit('revoke', createRevokeIntent, { ...w, key }, options, { prepare });
   };
 
   /** Returns the steps of a wallet's own key for one call. */
@@ -404,14 +414,18 @@ export class Intents {
     kind: I['kind'], create: (network: Network, input: Input) => I, w: Wish<Input> & { readonly nonce?: bigint }, options: Abortable | undefined, steps: Steps<I> = {},
   ): Promise<SentIntent> {
     checkWish(this.settings, w, ['reference', 'lifetime', ...optional[kind]], options);
-    const { signer, reference, renew = false, nonce, from: wallet, ...rest } = w;
-    const from = parseKey(wallet ?? signer.address);
-    const { prepare, check } = steps;
+    if (kind === 'pay' || kind === 'ask') {
+      demandReference(kind, w);
+      demandStore(this.settings);
+    }
 
-    const send = (): Promise<SentIntent> => submitEscorted(this.settings.network, this.wishes, {
-      kind, signer, from, renew, nonce, check,
-      reference: String(reference ?? '').trim() === '' ? undefined : reference,
-      wish: describe(kind, from, signer.address, nonce, rest),
+    const { signer, reference: _reference, renew: _renew, nonce, from: wallet, ...rest } = w;
+    const from = parseKey(wallet ?? signer.address);
+    const { prepare, check, isDerived = false } = steps;
+    const wish = describe(kind, from, signer.address, nonce, rest);
+
+    const send = (): Promise<SentIntent> => this.wishes.submit({
+      kind, signer, from, nonce, check, wish, ...identify(kind, wish, w, isDerived),
       build: (chosen, created, key = signer.address) => create(this.settings.network, { ...rest, from, signer: key, nonce: chosen, created } as unknown as Input),
       release: nonce === undefined ? (signatures) => this.release(signer, signatures, options) : undefined,
       prepare: prepare && from === signer.address ? (draft) => prepare(this.owner(signer, options), draft as I) : undefined,

@@ -1,9 +1,8 @@
 // The parts of a client that @phantom-paradox/x402 is built from. That package pins this one's version; other programs must not import them.
 export { Inquiry } from './bidstatus.js';
-export { settle, wrong as configError } from './config.js';
+export { demandStore, settle, wrong as configError } from './config.js';
 export type { Settings } from './config.js';
 export { readConfirmed } from './confirmed.js';
-export type { Escort } from './escort.js';
 export { writeDurably } from './files.js';
 export { exchangeNatively } from './http.js';
 export type { Answer } from './json.js';

@@ -8,20 +8,7 @@ import type { Notice } from './notices.js';
 import type { Outbox, OutboxRecord, OutboxStore } from './outbox.js';
 import { attemptsOf, isSigned } from './records.js';
 
-/**
- * Returns a record as it is stored. A restart sends only `sig`, so a failed wish without a reference has
- * its last signature in `earlier`. The mark `failed` is not enough: a user's table may lack it.
- */
-function encode(record: OutboxRecord): OutboxRecord {
-  if (!record.failed || record.named) {
-    return record;
-  }
-
-  const stored = { ...record, earlier: attemptsOf(record) };
-  delete stored.sig;
-  return stored;
-}
-
+/** Reads a failed wish without a reference. 0.10.0 has moved its last signature to `earlier`, since a user's table may lack `failed`. */
 function decode(stored: OutboxRecord): OutboxRecord {
   const last = stored.earlier?.at(-1);
   if (stored.sig !== undefined || last === undefined || last.id !== stored.id) {
@@ -65,7 +52,7 @@ export class LocalOutbox implements Outbox {
   }
 
   async set(record: OutboxRecord): Promise<void> {
-    await this.store.set(encode(record));
+    await this.store.set(record);
     this.index(record);
   }
 

@@ -78,7 +78,7 @@ export class Mover {
       const cancels: IntentId[] = [];
       for (const nonce of unused.slice(k, k + cancelsAtOnce)) {
         const cancel = await this.sign(this.cancelOf({ nonce }, await this.inquiry.now()));
-        cancels.push((await this.wishes.send(cancel, '', this.inquiry.signal)).id);
+        cancels.push((await this.wishes.send(cancel, this.inquiry.signal)).id);
       }
       for (const id of cancels) {
         await this.settles(id);
@@ -279,7 +279,7 @@ export class Mover {
   private async retract(old: Intent): Promise<void> {
     const next = successorOf(old);
     if (isFree(await awaitFloor(this.inquiry, old, this.floorLag), next.nonce)) {
-      await this.wishes.send(await this.sign(this.cancelOf(next, await this.inquiry.now())), '', this.inquiry.signal);
+      await this.wishes.send(await this.sign(this.cancelOf(next, await this.inquiry.now())), this.inquiry.signal);
     }
   }
 

@@ -115,7 +115,7 @@ export class Nodes {
   }
 
   states(): NodeState[] {
-    return this.nodes.map((n) => ({ address: n.address, banned: n.banned !== undefined, restsUntil: n.restsUntil }));
+    return this.nodes.map((n) => ({ address: this.urlOf(n.address), banned: n.banned !== undefined, restsUntil: n.restsUntil }));
   }
 
   /** The addresses in the order in which they are asked now. */
@@ -370,7 +370,8 @@ export class Nodes {
     const timer = setTimeout(() => late.abort(new Error(`${node.address} did not answer within ${this.settings.answerTimeout} ms`)), this.settings.answerTimeout);
     try {
       const init = { headers: { accept: 'text/event-stream' }, signal: anySignal(signal, late.signal) };
-      const response = await fetchFresh(this.settings, node.address + this.known.omitting(path), init);
+      const response = await fetchFresh(this.settings, this.urlOf(node.address) + this.known.omitting(path), init)
+        .catch((error: unknown) => Promise.reject(this.withoutUrl(node.address, error)));
       if (response.status === 200 && streamOf(response) !== undefined) {
         return response;
       }
@@ -393,9 +394,24 @@ export class Nodes {
     await abortable(node.checked, signal);
   }
 
+  private urlOf(address: string): string {
+    return this.settings.urls.get(address)!;
+  }
+
+  /** Returns the error of a request without the path of the node's URL. Its cause and its other members can have that too. */
+  private withoutUrl(address: string, error: unknown): unknown {
+    const url = this.urlOf(address);
+    if (url === address || isParadoxError(error)) {
+      return error;
+    }
+
+    const { name = 'Error', message = String(error) } = Object(error) as Partial<Error>;
+    return Object.assign(new Error(message.replaceAll(new URL(url).pathname, '/…')), { name });
+  }
+
   private async exchange(address: string, q: Question, milliseconds: number): Promise<Reply> {
     if (this.settings.exchange !== undefined) {
-      return this.settings.exchange(address + q.path, q, { milliseconds, bytes: longestAnswer });
+      return this.settings.exchange(this.urlOf(address) + q.path, q, { milliseconds, bytes: longestAnswer });
     }
 
     const init: RequestInit = { signal: anySignal(q.signal, timeoutSignal(milliseconds)) };
@@ -404,7 +420,7 @@ export class Nodes {
       init.body = q.body.slice();
       init.headers = { 'content-type': q.contentType ?? 'application/cbor' };
     }
-    const response = await fetchFresh(this.settings, address + q.path, init);
+    const response = await fetchFresh(this.settings, this.urlOf(address) + q.path, init);
     if (response.status === 200) {
       this.canStream = streamOf(response) !== undefined;
     }
@@ -420,7 +436,7 @@ export class Nodes {
       if (clock.now() >= lateFrom) {
         node.lateAt = clock.now();
       }
-      throw error;
+      throw q.signal?.aborted ? error : this.withoutUrl(address, error);
     });
     if (response.status < 500) { // A proxy also answers for a node that is down.
       node.heardAt = clock.now();

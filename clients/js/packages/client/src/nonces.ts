@@ -7,13 +7,13 @@ import { Lock } from './lock.js';
 import { nonceTag } from './lookup.js';
 import type { Nodes } from './nodes.js';
 import type { OutboxRecord } from './outbox.js';
-import { isOf } from './plan.js';
 import type { WishPlan } from './plan.js';
-import { hasLapsed, isTransient, retire } from './records.js';
+import { hasLapsed, isTransient, isUnfinished } from './records.js';
 import { isOvertaken } from './shared.js';
 import type { SharedWindow } from './shared.js';
 import { fetchStatus, outvoting } from './status.js';
 import type { NetworkTime } from './time.js';
+import { refuseEqual } from './unnamed.js';
 
 /** The nonces of a key that lie above its floor; the network refuses more. */
 export const nonceWindow = 1024n;
@@ -35,12 +35,12 @@ export interface KeyNonces {
 }
 
 /**
- * A stored record that needs a nonce. An `offer` never yields it, and a `live` wish only when few others are left. A `refused` one also
- * yields to the next wish, whose receipt frees it. That of an ask may never come, so asks avoid even an `expired` one.
+ * A stored record that needs a nonce. An `offer` never yields it, and a `live` wish only when few others are left. A `spare` one
+ * yields to the next wish, whose receipt frees it. That of an ask may never come, so asks avoid even that.
  */
 interface Claim {
   readonly record: OutboxRecord;
-  readonly hold: 'offer' | 'live' | 'refused' | 'expired';
+  readonly hold: 'offer' | 'live' | 'spare';
 }
 
 /** The nonces of one signing key, as the nodes and the store had them. */
@@ -57,6 +57,8 @@ interface Window {
   /** The nonces that the nodes offer and that this client has not taken since, in ascending order. */
   readonly free: bigint[];
   readonly claims: ReadonlyMap<bigint, readonly Claim[]>;
+  /** The stored wishes without a reference that may have left. A shared store has no such payment. */
+  readonly unfinished: readonly OutboxRecord[];
   /** With a shared store, it takes the place of the claims. */
   readonly shared?: SharedWindow;
 }
@@ -158,6 +160,10 @@ export class Nonces {
         this.windows.set(name, window);
       }
 
+      if (plan !== undefined) {
+        refuseEqual(this.settings.network, window.unfinished, plan);
+      }
+
       let nonce = await this.reserve(name, window, plan);
       if (nonce === undefined && !window.doubted && this.nodes.order().length > outvoting) {
         window = await this.read(from, signer, signal, true);
@@ -249,20 +255,16 @@ export class Nonces {
     }
 
     const withheld = [...this.settings.turns.withheld].filter((w) => w.name === name);
-    const lowest = (yields: (claim: Claim) => boolean, among = free): bigint | undefined => among.find((nonce) =>
+    const lowest = (yields: (claim: Claim) => boolean): bigint | undefined => free.find((nonce) =>
       withheld.every(({ limit }) => nonce >= limit) && !this.isInUse(name, nonce, uses) && (claims.get(nonce) ?? []).every(yields));
     const isOwn = ({ record }: Claim): boolean => record.reference === plan?.reference && record.sig === undefined;
     const canYield = (claim: Claim): boolean => claim.hold !== 'offer' && (isOwn(claim) || !this.active.has(claim.record.reference));
 
-    // An equal wish could get the bytes of the refused one, and the two would become one.
-    const mayInherit = ({ record }: Claim): boolean => plan === undefined || (plan.kind !== 'ask' && !isOf(this.settings.network, record, plan));
-    const isSpare = (claim: Claim): boolean => claim.hold === 'expired' || (claim.hold === 'refused' && mayInherit(claim));
-
-    const unclaimed = plan?.kind === 'ask' ? lowest(() => false, this.withoutPayments(name, free)) : undefined;
+    const unclaimed = plan?.kind === 'ask' ? lowest(() => false) : undefined;
     if (unclaimed !== undefined && unclaimed <= floor + nonceWindow / 2n) {
       return unclaimed;
     }
-    const spare = lowest((claim) => canYield(claim) && isSpare(claim));
+    const spare = lowest((claim) => canYield(claim) && claim.hold === 'spare');
     const claimed = lowest(canYield);
     return spare === undefined || spare > claimed! + maxLead ? claimed : spare;
   }
@@ -270,14 +272,6 @@ export class Nonces {
   /** Reports whether this client has sent an intent with a nonce, or any client of the store has used it since a window was read. */
   private isInUse(name: string, nonce: bigint, uses: number): boolean {
     return this.sent.get(name)?.has(nonce) === true || this.settings.turns.isUsedSince(`${name} ${nonce}`, uses);
-  }
-
-  /** Leaves out the nonces of sent payments. One that has no record needs its nonce again once its drop is seen. */
-  private withoutPayments(name: string, free: readonly bigint[]): bigint[] {
-    const needed = new Set([...this.nodes.given.values()]
-      .filter(({ signed }) => signed.kind === 'pay' && `${signed.from} ${signingKey(signed)}` === name)
-      .map(({ signed }) => signed.nonce));
-    return free.filter((nonce) => !needed.has(nonce));
   }
 
   /** Lets the repeat of a wish sign anew, once a receipt shows that the wish to which it yields has used its nonce. */
@@ -337,18 +331,20 @@ export class Nonces {
 
     const claims = new Map<bigint, Claim[]>();
     if (shared !== undefined) {
-      return { calls, uses, doubted, isHasty, floor, free, claims, shared: await shared.window(from, signer, free, past + margin) };
+      return { calls, uses, doubted, isHasty, floor, free, claims, unfinished: [], shared: await shared.window(from, signer, free, past + margin) };
     }
-    for (const record of await store.active(free.map((nonce) => nonceTag(from, signer, nonce)))) {
+
+    const records = await store.active(free.map((nonce) => nonceTag(from, signer, nonce)));
+    for (const record of records) {
       const intent = parseIntentText(network, record.text);
       if (record.wish === 'upkeep' && record.offer?.move === undefined && intent.expires < past) {
         await store.delete(record.reference);
       } else if (isTransient(record) && hasLapsed(record, intent, past) && !this.active.has(record.reference)) {
-        await retire(store, record);
+        await store.delete(record.reference);
       } else if (intent.from === from && signingKey(intent) === signer && needsNonce(record)) {
         // An ask that is being moved holds the nonce of its successor.
         const nonce = record.offer?.move?.text === record.text ? intent.nonce + nonceWindow : intent.nonce;
-        const hold = intent.expires < past ? 'expired' : holdOf(record, intent);
+        const hold = intent.expires < past ? 'spare' : holdOf(record, intent);
         claims.set(nonce, [...(claims.get(nonce) ?? []), { record, hold }]);
         if (intent.created >= past) {
           this.settings.turns.drafted.set(record.id, record.reference);
@@ -359,7 +355,8 @@ export class Nonces {
     // Another client can have sent an intent since the nodes have answered, and deleted its record before the listing.
     const isSentElsewhere = (nonce: bigint): boolean =>
       !sent?.has(nonce) && (this.settings.turns.unstored.get(`${from} ${signer} ${nonce}`)?.expires ?? 0n) >= past;
-    return { calls, uses, doubted, isHasty, floor, free: free.filter((nonce) => !isSentElsewhere(nonce)), claims };
+    const unfinished = records.filter(isUnfinished);
+    return { calls, uses, doubted, isHasty, floor, free: free.filter((nonce) => !isSentElsewhere(nonce)), claims, unfinished };
   }
 }
 
@@ -370,5 +367,7 @@ function holdOf(record: OutboxRecord, intent: Intent): Claim['hold'] {
   if (record.known && (record.sig === undefined || intent.kind === 'ask')) {
     return 'offer'; // upkeep looks after these
   }
-  return record.failed && !record.named ? 'refused' : 'live';
+
+  // If the job of a refused payment of 0.10.0 comes back with a reference, the two should not both settle.
+  return record.failed && !record.named ? 'spare' : 'live';
 }

@@ -8,32 +8,34 @@ export interface OutboxRecord {
   readonly reference: string;
   /** What was wished for, without nonce and times: a reference stands for one wish. */
   readonly wish: string;
-  /** The caller named the reference, and may come back with it. */
+  /** The record stays until it is forgotten, since the caller may come back with its reference. */
   readonly named: boolean;
+  /** The name by which nodes tell it from other wishes. Without it, that is a digest of the reference. */
+  readonly name?: string;
   readonly id: IntentId;
   /** The text that is signed. */
   readonly text: string;
-  /** The signature, once there is one. A `failed` wish without a reference stores it in `earlier` instead. */
+  /** The signature, once there is one. 0.10.0 has stored that of a `failed` wish without a reference in `earlier`. */
   readonly sig?: string;
   /** What the signature covers, where that is not the text as it is. */
   readonly form?: SignatureForm;
   /** A node has the intent. */
   readonly known: boolean;
-  /** A node refused the intent, and not all of them answered, or its session was the cause. */
+  /** Whether its last call was refused. 0.10.0 has left it out for some refusals, so only `false` denies one. */
   readonly refused?: boolean;
   /** Each time it was sent, all nodes refused it because its session had run out or ended. */
   readonly sessionOver?: boolean;
   /** Its caller was told of a refusal by all nodes, or of a drop. That is their word, so the wish keeps its nonce. */
   readonly failed?: boolean;
-  /** It has no reference of the caller, and an error has named the one that it was given. */
+  /** 0.10.0 has stored it without a reference, and an error has named the one that it was given. */
   readonly cited?: boolean;
   /** Its key had few nonces left, so the outbox has given its nonce to another wish. */
   readonly yielded?: boolean;
-  /** It may have left, and a node says that waiting does not help. */
+  /** A node has refused it, or says that waiting does not help. */
   readonly stalled?: boolean;
   /** A node said that another outbox signed the same intent for another wish. */
   readonly foreign?: boolean;
-  /** Until when, in Unix seconds, retries have kept a wish without a reference open. */
+  /** Until when, in Unix seconds, 0.10.0 may retry a wish without a reference. */
   readonly retryUntil?: number;
   /** What was signed for the wish before, under the same nonce. */
   readonly earlier?: readonly Attempt[];

@@ -27,8 +27,11 @@ export interface WishPlan {
   readonly from: Key;
   /** The wish without nonce and times, as text. */
   readonly wish: string;
+  /** Without one, the record stays only if the call ends uncertain. */
   readonly reference: string | undefined;
-  /** When a wish with a reference is signed anew, as in `Wish`. */
+  /** What a node may learn of the reference: nothing, a digest, or not even a name, if equal intents are one wish anyway. */
+  readonly naming: 'secret' | 'plain' | 'none';
+  /** When the wish is signed anew, as in `Wish`. */
   readonly renew: boolean | 'unpaid';
   /** A cancel's own; undefined where a free one is looked for. */
   readonly nonce: bigint | undefined;
@@ -39,8 +42,6 @@ export interface WishPlan {
   readonly check?: Check | undefined;
   /** Moves the outbox's own ask off the nonce of the wish's signatures, if it can. */
   readonly release?: ((signatures: readonly Intent[]) => Promise<void>) | undefined;
-  /** Runs before a signature is stored or sent again. If it throws, neither happens. */
-  readonly onSigned?: () => void;
 }
 
 /** Reports whether a record is of a wish, however its amount and its mint are spelled. */

@@ -5,11 +5,9 @@ import type { Intent, IntentId } from '@phantom-paradox/core';
 import { isTaken } from './bidstatus.js';
 import type { Inquiry } from './bidstatus.js';
 import { rests } from './blockers.js';
-import { decide } from './fate.js';
-import type { Fate, Proof } from './fate.js';
+import type { Proof } from './fate.js';
 import type { Answer } from './json.js';
 import { nonceTagOf } from './lookup.js';
-import { Offers } from './offers.js';
 import { pages } from './pages.js';
 import { recall } from './receipts.js';
 import { isAmong, shareNonce, signaturesOf } from './records.js';
@@ -26,8 +24,6 @@ const maxPages = 100_000;
 // How long one of several nodes may take for its history, in milliseconds, and how that grows if others are slow too.
 const firstReadingLimit = 30_000;
 const limitGrowth = 8;
-// How much older than a wish a rival ask may be, in seconds.
-const maxRivalAge = 60n;
 // How long a search waits for a receipt, and how much of the network's wait for a height it adds, in milliseconds.
 const receiptWait = 10_000;
 const maxHeightWait = 60_000;
@@ -65,14 +61,13 @@ export class Search {
     this.last = signatures.at(-1)!;
   }
 
-  /** Searches, and waits a while if another intent is about to decide the fate. */
-  async decisive(fate: Fate): Promise<Finding | undefined> {
+  /** Searches, and waits a while if another intent is about to get a status that `decides`. */
+  async decisive(decides = ({ state }: IntentStatus): boolean => state === 'settled'): Promise<Finding | undefined> {
     const { clock, file } = this.inquiry.settings;
     const deadline = clock.now() + receiptWait + Math.min(Number(file.params.max_wait_ms), maxHeightWait);
-    const decides = ({ proof }: Finding): boolean => proof !== undefined && decide(fate, proof).actions.length > 0;
 
     let found = await this.find();
-    while (found !== undefined && !found.isOwn && !decides(found) && isMoving(found) && clock.now() < deadline) {
+    while (found !== undefined && !found.isOwn && !decides(found.status) && isMoving(found) && clock.now() < deadline) {
       await this.inquiry.pause();
       found = (await this.inspect(found.status.id)) ?? (await this.find());
     }
@@ -211,7 +206,7 @@ export class Search {
     if (!isThorough) {
       return { status, intent, isOwn, proof: undefined };
     }
-    return { status, intent, isOwn, proof: isOwn ? ownProof(status) : await this.otherProof(status, intent) };
+    return { status, intent, isOwn, proof: status.state === 'settled' ? proofOf(isOwn ? 'own' : 'other') : undefined };
   }
 
   /** Reports whether a use of the nonce at a time excludes all signatures. The network forgets a session key's nonces. */
@@ -219,31 +214,6 @@ export class Search {
     const longest = BigInt(Math.max(...Object.values(this.inquiry.settings.network.maxAge).map(Number)));
     const isNear = (own: Intent): boolean => own.expires - longest <= time && time <= own.created + longest;
     return signingKey(this.last) === this.last.from || this.signatures.every(isNear);
-  }
-
-  private async otherProof(status: IntentStatus, other: Intent): Promise<Proof | undefined> {
-    if (status.state === 'settled') {
-      return proofOf('other');
-    }
-    return isTaken(status) || (await this.isRivalAsk(status.id, other)) ? proofOf('rival') : undefined;
-  }
-
-  /** Reports whether another device has just put an ask on the nonce. Its receipt may never come. */
-  private async isRivalAsk(id: IntentId, ask: Intent): Promise<boolean> {
-    const { settings, nodes, signal } = this.inquiry;
-    if (ask.kind !== 'ask' || ask.created + maxRivalAge < this.signatures[0]!.created) {
-      return false;
-    }
-
-    const remembered = await new Offers(settings).ownAsk(ask.from, ask.nonce);
-    const stored = (await settings.store.active([id])).flatMap((record) => [record, ...(record.earlier ?? [])]);
-    const own = [...nodes.given.keys(), ...stored.map((a) => a.id), remembered && intentId(settings.network, remembered)];
-    if (own.includes(id) || ask.expires <= (await this.inquiry.now())) {
-      return false;
-    }
-
-    const told = await nodes.askAll({ path: `/api/intents/${id}`, signal, accept: [404] }, (a) => a.raw('state'));
-    return told.filter(({ answer }) => answer === 'pending').length >= Math.min(2, told.length);
   }
 }
 

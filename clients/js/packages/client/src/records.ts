@@ -3,21 +3,22 @@ import { intentId, intentText, parseIntentText, parseSignature, signingKey } fro
 import type { Intent, Network, SignedIntent } from '@phantom-paradox/core';
 
 import type { Fate, Stage } from './fate.js';
-import type { Attempt, OutboxRecord, OutboxStore } from './outbox.js';
+import type { Attempt, OutboxRecord } from './outbox.js';
 
 // A program can repeat a refused call for hours. Its record keeps the first signature and the latest ones.
 const maxEarlier = 7;
 // Of so many others it keeps the times, which tell them from the equal payment of another wish.
 const maxOmitted = 4096;
 
-/** Returns the fate of a stored wish. A reference is not stored as paid or lost, since a height can be undone. */
+/**
+ * Returns the fate of a stored wish. It is not stored as paid or lost, since a height can be undone. A refused one
+ * counts as stalled, since its marks do not show that it has never left.
+ */
 export function fateOf(network: Network, record: OutboxRecord): Fate {
-  const intent = parseIntentText(network, record.text);
-  const delegated = 'signer' in intent;
-  return { stage: stageOf(record, delegated), named: isNamed(record), delegated, cancel: intent.kind === 'cancel', renews: [] };
+  return { stage: stageOf(record), cancel: parseIntentText(network, record.text).kind === 'cancel', renews: [] };
 }
 
-function stageOf(record: OutboxRecord, delegated: boolean): Stage {
+function stageOf(record: OutboxRecord): Stage {
   if (!isSigned(record)) {
     return 'new';
   }
@@ -30,17 +31,13 @@ function stageOf(record: OutboxRecord, delegated: boolean): Stage {
   if (record.known) {
     return 'taken';
   }
-  if (record.failed && !record.named) {
-    return 'refused';
-  }
-  const isStalled = record.refused && (record.stalled || delegated);
-  return isStalled ? 'stalled' : 'uncertain';
+  return record.failed || record.refused ? 'stalled' : 'uncertain';
 }
 
 const marks: Record<Stage, Partial<OutboxRecord>> = {
   new: {},
-  uncertain: {},
-  refused: { failed: true },
+  uncertain: { refused: false },
+  refused: { failed: true, refused: true, stalled: true }, // A user's table may lack `failed`.
   stalled: { refused: true, stalled: true },
   barred: { refused: true, sessionOver: true },
   taken: { known: true },
@@ -49,9 +46,9 @@ const marks: Record<Stage, Partial<OutboxRecord>> = {
   lost: { known: true },
 };
 
-/** Returns a record in another stage. A reference stays known, so that no restart sends it again. */
+/** Returns a record in another stage. It stays known, so that no restart sends it again. */
 export function inStage(record: OutboxRecord, stage: Stage): OutboxRecord {
-  const plain = { ...record, known: record.named && record.known };
+  const plain = { ...record };
   for (const mark of ['failed', 'refused', 'stalled', 'sessionOver'] as const) {
     delete plain[mark];
   }
@@ -61,16 +58,8 @@ export function inStage(record: OutboxRecord, stage: Stage): OutboxRecord {
   return { ...plain, ...marks[stage] };
 }
 
-/** Keeps equal wishes from continuing a record. It stays if an error may have given its reference to the caller. */
-export function retire(store: OutboxStore, record: OutboxRecord): Promise<void> {
-  return isTransient(record) && !record.cited
-    ? store.delete(record.reference)
-    : store.set({ ...inStage(record, 'taken'), named: true });
-}
-
-/** Reports whether a record serves only until its retry period is over. */
-export const isTransient = (r: OutboxRecord): boolean =>
-  !r.named && (r.known || r.failed === true || r.stalled === true || !isSigned(r));
+/** Reports whether a record has no use once it has lapsed. */
+export const isTransient = (r: OutboxRecord): boolean => !r.named && !r.cited && (r.known || r.failed === true || !isSigned(r));
 
 /** Reports whether `client.outbox` shows a record. */
 export const isListed = (r: OutboxRecord): boolean =>
@@ -81,10 +70,10 @@ const isNamed = (r: OutboxRecord): boolean => r.named && r.reference.trim() !== 
 
 export const isSigned = (r: OutboxRecord): boolean => r.sig !== undefined || r.earlier !== undefined;
 
-/** Reports whether an equal wish without a reference may be the repeat of a record. */
-export const isOpen = (r: OutboxRecord): boolean => !isNamed(r) && !r.known && isSigned(r);
+/** Reports whether a record has no reference of its caller, and may have left without a node's answer. */
+export const isUnfinished = (r: OutboxRecord): boolean => !isNamed(r) && !r.known && !r.failed && isSigned(r);
 
-/** Reports whether the retry period of a record is over. */
+/** Reports whether a record has expired, and no worker may retry it. */
 export const hasLapsed = (record: OutboxRecord, intent: Intent, now: bigint): boolean =>
   now >= intent.expires && now >= (record.retryUntil ?? 0);
 
@@ -102,13 +91,13 @@ export function attemptsOf({ earlier = [], id, text, sig, form }: OutboxRecord):
 
 /** Returns a record with a further signature. */
 export function withAttempt(network: Network, record: OutboxRecord, attempt: Attempt): OutboxRecord {
-  const { reference, wish, named, cited } = record;
+  const { reference, wish, named, name } = record;
   const [first, ...later] = attemptsOf(record);
   const earlier = first && [first, ...later.slice(1 - maxEarlier)];
   const times = later.slice(0, 1 - maxEarlier).map(({ text }) => Number(parseIntentText(network, text).created));
   const omitted = [...(record.omitted ?? []), ...times].slice(-maxOmitted);
-  const past = { ...(earlier && { earlier }), ...(omitted.length > 0 && { omitted }), ...(cited && { cited }) };
-  return { reference, wish, named, known: false, ...attempt, ...past };
+  const past = { ...(earlier && { earlier }), ...(omitted.length > 0 && { omitted }) };
+  return { reference, wish, named, ...(name !== undefined && { name }), known: false, ...marks.uncertain, ...attempt, ...past };
 }
 
 /** Reports whether an intent is among the signatures of a wish, or is one that `withAttempt` has left out. */

@@ -7,6 +7,7 @@ import type { Intent, IntentId, PayIntent, Signer } from '@phantom-paradox/core'
 
 import type { Abortable, ParadoxClient, Refund, RefundOptions } from './api.js';
 import { checkWish, idOf } from './arguments.js';
+import { demandStore } from './config.js';
 import type { Settings } from './config.js';
 import { conflictError } from './conflict.js';
 import type { Answer } from './json.js';
@@ -267,6 +268,8 @@ async function keptRefund({ settings, nodes }: Refunder, memo: string, { amount,
 export async function refund(r: Refunder, payment: string | { readonly id: string }, options: RefundOptions): Promise<Refund> {
   const { settings, nodes } = r;
   checkWish(settings, options, ['amount', 'reference']);
+  demandStore(settings);
+
   const id = idOf(settings.network, payment);
   const status = await fetchStatus(settings, nodes, id, options.signal, { final: true });
   const memo = refundMemo(id, `${options.reference ?? ''}`);

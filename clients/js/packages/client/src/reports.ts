@@ -88,7 +88,7 @@ export function outcomeOf(report: Report, record: OutboxRecord, word: Word, { ca
     case 'report_uncertain':
       return refusal !== undefined || isSilence(word) ? uncertainError(record, word as Error) : word;
     case 'report_unpaid': {
-      const when = record.named && record.wish.startsWith('ask ') ? ' after it has expired' : '';
+      const when = record.wish.startsWith('ask ') ? ' after it has expired' : '';
       const detail = `is that of another intent, so this one is not paid; to sign it anew, ${advice}${when}`;
       const isDropped = !(word instanceof Error) && word.state === 'dropped';
       return isDropped ? word : refusedError(record.id, refusal?.code ?? 'nonce_used', detail, node, 'nonce');

@@ -1,13 +1,15 @@
 // Sends signed intents to the nodes, and reads what they answer.
 import {
   PARADOX_ERROR__CLIENT__NODE_LIED, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED, PARADOX_ERROR__CLIENT__REFUSED,
-  PARADOX_ERROR__CLIENT__UNCERTAIN, ParadoxError, encodeHex, encodeIntentList, idDigest, isParadoxError, maxListLength, textId, verifyIntent,
+  PARADOX_ERROR__CLIENT__UNCERTAIN, ParadoxError, encodeIntentList, isParadoxError, maxListLength, verifyIntent,
 } from '@phantom-paradox/core';
 import type { IntentId, NodeAttempt, RefusalCode, SignedIntent } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
 import type { Answer } from './json.js';
+import { nameOf, plainName } from './names.js';
 import type { Nodes } from './nodes.js';
+import type { OutboxRecord } from './outbox.js';
 import { refusedError } from './reports.js';
 import { mayLackSession, outlastLag } from './sessions.js';
 import { abortable, throwIfAborted } from './signals.js';
@@ -58,14 +60,28 @@ export class Sender {
   ) {}
 
   /** Sends an intent until a node has it. It throws REFUSED or UNCERTAIN otherwise. */
-  async send(signed: SignedIntent, reference: string, signal?: AbortSignal): Promise<Taken & { id: IntentId }> {
+  async send(signed: SignedIntent, signal?: AbortSignal, record?: OutboxRecord): Promise<Taken & { id: IntentId }> {
     throwIfAborted(signal);
     const id = verifyIntent(this.settings.network, signed);
-    return sendPatiently(this.settings, () => this.sendOnce(id, signed, reference, signal), signal);
+    return sendPatiently(this.settings, () => this.sendOnce(id, signed, record, signal), signal);
   }
 
-  private async sendOnce(id: IntentId, signed: SignedIntent, reference: string, signal?: AbortSignal): Promise<Taken & { id: IntentId }> {
-    const taken = new Promise<Taken>((resolve, reject) => this.queue.push({ id, signed, wish: wishName(reference), signal, resolve, reject }));
+  /**
+   * Reports whether a node that has called a record foreign has had it under another name than a worker of this store
+   * would give. A worker that cannot read the record's name sends the plain one, and can have come first.
+   */
+  async isForeign(signed: SignedIntent, record: OutboxRecord, node: string, signal?: AbortSignal): Promise<boolean> {
+    const wish = plainName(record.reference);
+    if (wish === nameOf(record)) {
+      return true;
+    }
+
+    const isOwn = (a: Answer): boolean => ['pending', 'accepted', 'settled'].includes(a.text('state')) && a.raw('foreign') !== true;
+    return this.post([{ id: record.id, signed, wish }], isOwn, signal, node).then(([own]) => !own, () => true);
+  }
+
+  private async sendOnce(id: IntentId, signed: SignedIntent, record?: OutboxRecord, signal?: AbortSignal): Promise<Taken & { id: IntentId }> {
+    const taken = new Promise<Taken>((resolve, reject) => this.queue.push({ id, signed, wish: record ? nameOf(record) : '', signal, resolve, reject }));
     taken.catch(() => undefined); // the caller may have given up by then
     if (this.busy < lanes) {
       void this.runLane();
@@ -83,7 +99,7 @@ export class Sender {
       return { id, ...answer };
     } catch (error) {
       throwIfAborted(signal);
-      throw sendingError(error, id, reference);
+      throw sendingError(error, id, record?.reference ?? '');
     }
   }
 
@@ -155,10 +171,10 @@ export class Sender {
     return this.post([w], read, w.signal).then(([taken]) => taken!, (error: unknown) => dropped ?? Promise.reject(error));
   }
 
-  private post<T>(list: readonly Outgoing[], read: (a: Answer, id: IntentId) => T, signal?: AbortSignal): Promise<T[]> {
+  private post<T>(list: readonly Outgoing[], read: (a: Answer, id: IntentId) => T, signal?: AbortSignal, only = ''): Promise<T[]> {
     const body = encodeIntentList(list.map((o) => o.signed));
     const contentType = `application/cbor${list.some((o) => o.wish) ? `; wishes=${list.map((o) => o.wish).join('.')}` : ''}`;
-    return this.nodes.ask({ path: '/api/intents', body, contentType, signal, accept: refusalStatuses }, (a) => {
+    return this.nodes.ask({ path: '/api/intents', body, contentType, signal, only, accept: refusalStatuses }, (a) => {
       const results = a.objects('results');
       if (results.length !== list.length) {
         throw a.wrong('one result for each intent is wanted');
@@ -191,8 +207,6 @@ export async function sendPatiently<T>(settings: Settings, send: () => Promise<T
   const { context, cause } = last.refusal;
   throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...context, unanimous }, { cause });
 }
-
-const wishName = (reference: string): string => reference && encodeHex(idDigest(textId(new TextEncoder().encode(reference)))).slice(0, 12);
 
 /** The states of an intent that a node has. */
 export const states: readonly string[] = ['pending', 'accepted', 'settled', 'dropped'];

@@ -55,8 +55,8 @@ export interface SharedWindow {
 export interface SharedOutbox extends Outbox {
   /** Returns a view for one read, which leaves a transaction of the program as it is. The program goes on at `end`. */
   aside(end?: AbortSignal): Outbox;
-  /** Throws unless the outbox serves a kind of call with this reference. */
-  admit(kind: string, reference?: string): void;
+  /** Throws unless the outbox serves a kind of call. */
+  admit(kind: string): void;
   /** Runs a task until it is not overtaken. */
   retry<T>(task: () => Promise<T>, signal?: AbortSignal): Promise<T>;
 

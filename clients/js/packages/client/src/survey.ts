@@ -4,17 +4,17 @@ import {
 } from '@phantom-paradox/core';
 import type { Intent, Network } from '@phantom-paradox/core';
 
-import { askLags, behindError } from './behind.js';
 import { isTaken } from './bidstatus.js';
 import type { Inquiry } from './bidstatus.js';
 import { conflictError } from './conflict.js';
 import { allEnds } from './fate.js';
-import type { End, Event, Stage } from './fate.js';
+import type { End, Event } from './fate.js';
 import { incompleteError } from './incomplete.js';
 import { askNonces, isFree, margin } from './nonces.js';
 import type { OutboxRecord } from './outbox.js';
 import type { WishPlan } from './plan.js';
-import { attemptsOf, canDouble, hasLapsed, signaturesOf, signedOf } from './records.js';
+import { attemptsOf, canDouble, signaturesOf, signedOf } from './records.js';
+import { uncertainError } from './reports.js';
 import { refusalStatuses } from './sender.js';
 import { outvoting } from './status.js';
 import type { IntentStatus } from './status.js';
@@ -64,9 +64,17 @@ export function doubtIn(statuses: readonly IntentStatus[], { reference }: Outbox
   return undefined;
 }
 
-/** Returns the time up to which a session key's intents are so old that the network may have forgotten their nonces. */
-export function forgottenUpTo({ maxAge }: Network, now: bigint): bigint {
-  return now + BigInt(maxAge.default) - BigInt(Math.max(...Object.values(maxAge).map(Number)));
+/** Returns an error if a record is a session key's payment whose nonce the network may have forgotten. */
+export function doubtOfAge(network: Network, record: OutboxRecord, now: bigint): Error | undefined {
+  const { maxAge } = network;
+  const forgotten = now + BigInt(maxAge.default) - BigInt(Math.max(...Object.values(maxAge).map(Number)));
+  const [first] = signaturesOf(network, record);
+  if (first === undefined || signingKey(first) === first.from || !canDouble(first) || first.created > forgotten || first.expires > now) {
+    return undefined;
+  }
+
+  const advice = `ask the payee or an archive, and forget the reference "${record.reference}" only if it is not paid`;
+  return uncertainError(record, new Error(`the network may have forgotten its session key's nonce, so it is never signed again (${advice})`));
 }
 
 /** A Survey is one look at a stored wish. */
@@ -107,8 +115,8 @@ export class Survey {
   }
 
   /** Returns the event of the repeated call. */
-  repeat(stage: Stage, plan: WishPlan): Event {
-    return { call: 'repeat', late: this.isLate(stage), stale: this.now > this.intent.created, renews: this.renews(plan) };
+  repeat(plan: WishPlan): Event {
+    return { call: 'repeat', renews: this.renews(plan) };
   }
 
   /** Returns the error of an expired wish. */
@@ -117,12 +125,13 @@ export class Survey {
     return new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED, { reference, id, expires });
   }
 
-  /** Returns an error if a height that a node lacks may have settled the wish. */
+  /** Returns an error if the wish may have settled although no node shows that. */
   async doubt(): Promise<Error | undefined> {
     const { intent, inquiry } = this;
+    const aged = doubtOfAge(inquiry.settings.network, this.record, this.now);
     const doubt = doubtIn(this.statuses, this.record);
-    if (doubt === undefined) {
-      return this.doubtOfLag();
+    if (aged !== undefined || doubt === undefined) {
+      return aged;
     }
 
     // A wallet's nonce can decide it. A session key's cannot, because the network forgets those.
@@ -135,20 +144,7 @@ export class Survey {
         return doubt;
       }
     }
-    return this.hasExpired && (await this.isOutsideGaps()) ? this.doubtOfLag() : doubt;
-  }
-
-  /** Returns an error if the network may have forgotten a session key's nonce, and no node has reached its use. */
-  private async doubtOfLag(): Promise<Error | undefined> {
-    const { intent, inquiry: { settings: { network }, nodes, signal } } = this;
-    const forgotten = forgottenUpTo(network, this.now);
-    const isOld = ({ created }: Intent): boolean => created <= forgotten;
-    if (signingKey(intent) === intent.from || !this.hasExpired || !signaturesOf(network, this.record).some(isOld)) {
-      return undefined;
-    }
-
-    const told = await askLags(nodes, intent.expires < forgotten ? intent.expires : forgotten, signal);
-    return told.every(({ answer }) => answer) ? behindError(told[0]!.node) : undefined;
+    return this.hasExpired && (await this.isOutsideGaps()) ? undefined : doubt;
   }
 
   /** Submits the expired signatures. A node refuses one as `pruned` only if it lacks a height of its lifetime. */
@@ -167,27 +163,11 @@ export class Survey {
     return isUnanimous || sure.length >= Math.max(outvoting, told.length - 1);
   }
 
-  private isLate(stage: Stage): boolean {
-    const { record, intent, now, statuses } = this;
-
-    // An item sells once, and an expired ask cannot sell beside the next.
-    if (intent.kind === 'ask' && !canDouble(intent) && this.hasExpired && this.known === undefined) {
-      return true;
-    }
-
-    // A second revoke or cancel costs nothing, and a revoke supersedes only what was signed before it.
-    if (stage === 'refused') {
-      return intent.kind === 'revoke' || intent.kind === 'cancel' || hasLapsed(record, intent, now - margin);
-    }
-    const isOutdated = intent.kind === 'revoke' && statuses.every((s) => s.state === 'unknown');
-    return isOutdated || (hasLapsed(record, intent, now) && statuses.some((s) => 'accepted' in s));
-  }
-
   private renews({ kind, renew }: WishPlan): readonly End[] {
     const isOver = this.intent.expires + margin <= this.now;
 
     // Upkeep cancels the nonce of an ask whose offer goes on.
-    if ((renew === 'unpaid' && kind !== 'ask') || (isOver && (renew || !this.record.named))) {
+    if ((renew === 'unpaid' && kind !== 'ask') || (isOver && renew)) {
       return allEnds;
     }
     if (this.record.yielded) {

@@ -29,7 +29,7 @@ export class Turns {
   readonly refunds: Lock = new Lock();
   readonly charges: Lock = new Lock();
   readonly offers: Lock = new Lock();
-  /** The references that a call is working on. An equal wish is not a repeat of those. */
+  /** The references that a call is working on. */
   readonly active: Set<string> = new Set();
   /** By key, the nonces below which upkeep is cancelling, so that no call may take them. */
   readonly withheld: Set<{ readonly name: string; readonly limit: bigint }> = new Set();
@@ -39,18 +39,12 @@ export class Turns {
   readonly drafted: Map<IntentId, string> = new Recent();
   /** How many clients have been made for the store. */
   clients = 0;
-  /** How many calls have failed. Only a failure leaves an open record. */
-  failures = 0;
   /** How often a nonce has been stored or sent. */
   uses = 0;
   /** By key and nonce, the value of `uses` after its last use, or Infinity while a call is drafting. */
   private readonly used = new Recent<string, number>();
 
-  /** `failed` is the same for all stores. It ends the retry period of a failed intent that another client gets settled. */
-  constructor(
-    readonly failed: Map<IntentId, () => Promise<void>>,
-    readonly guard: Guard,
-  ) {}
+  constructor(readonly guard: Guard) {}
 
   /** Notes that a nonce has been stored or sent, which earlier answers of nodes and listings of the store cannot show. */
   use(slot: string, at: number = ++this.uses): void {
@@ -64,21 +58,18 @@ export class Turns {
   }
 }
 
-interface Registry {
-  readonly turns: WeakMap<object, Map<string, Turns>>;
-  readonly failed: Turns['failed'];
-}
+type Registry = WeakMap<object, Map<string, Turns>>;
 
 /** Returns the turns of a store. The number in the symbol must change with the members of `Turns`. */
 export function turnsOf(store: object, network: Network): Turns {
   const global = globalThis as Record<symbol, Registry | undefined>;
-  const registry = global[Symbol.for('paradox.turns.3')] ??= { turns: new WeakMap(), failed: new Recent() };
+  const registry = global[Symbol.for('paradox.turns.3')] ??= new WeakMap();
   const { within, name, guard = unguarded } = (store as Placed)[place] ?? { within: store, name: '', guard: undefined };
 
   const key = `${network.hash} ${name}`;
-  const byName = registry.turns.get(within) ?? new Map<string, Turns>();
-  const turns = byName.get(key) ?? new Turns(registry.failed, guard);
+  const byName = registry.get(within) ?? new Map<string, Turns>();
+  const turns = byName.get(key) ?? new Turns(guard);
   turns.clients++;
-  registry.turns.set(within, byName.set(key, turns));
+  registry.set(within, byName.set(key, turns));
   return turns;
 }

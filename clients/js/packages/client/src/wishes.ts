@@ -2,38 +2,30 @@
 import { PARADOX_ERROR__CLIENT__DROPPED, ParadoxError, parseIntentText, signingKey, verifyIntent } from '@phantom-paradox/core';
 import type { Intent, IntentId, SignedIntent } from '@phantom-paradox/core';
 
-import { Inquiry, isTaken } from './bidstatus.js';
+import { Inquiry } from './bidstatus.js';
 import type { Settings } from './config.js';
-import { Course, newReference } from './course.js';
+import { Course } from './course.js';
 import { decide } from './fate.js';
-import type { Fate, Hint, Stage } from './fate.js';
 import { Glance, glanceWait } from './glance.js';
 import type { Lock } from './lock.js';
+import { randomReference } from './names.js';
 import type { Nodes } from './nodes.js';
-import { Nonces, margin } from './nonces.js';
+import { Nonces } from './nonces.js';
 import type { Attempt, Outbox, OutboxRecord } from './outbox.js';
-import { isOf } from './plan.js';
 import type { SentIntent, WishPlan } from './plan.js';
-import { Search, ownProof } from './proofs.js';
+import { Search } from './proofs.js';
 import { deniesReceipt, withReceipt, withoutUndone } from './receipts.js';
 import { Recent } from './recent.js';
-import {
-  attemptOf, attemptsOf, canDouble, fateOf, hasLapsed, inStage, isOpen, isSigned, isTransient, retire, shareNonce, signaturesOf,
-  signedOf,
-} from './records.js';
+import { attemptsOf, fateOf, isSigned, shareNonce, signaturesOf, signedOf } from './records.js';
 import { isVerdict } from './reports.js';
 import { Sender } from './sender.js';
 import { retrying, unlessOvertaken } from './shared.js';
-import { abortable, anySignal, reasonOf, throwIfAborted, timeoutSignal } from './signals.js';
-import { isStalled } from './status.js';
+import { anySignal, reasonOf, throwIfAborted, timeoutSignal } from './signals.js';
 import type { IntentStatus } from './status.js';
 import { fetchOffer } from './successors.js';
 import { otherKeyEvent, statusesOf } from './survey.js';
 import type { NetworkTime } from './time.js';
 import { twinOf, withTwin } from './twins.js';
-
-// In the last tenth of a lifetime, a caller may have no time left to repeat a call.
-const lateShare = 10n;
 
 /** The signals that end the wait for a record while another call of this process, or another process, is working on it. */
 interface Waits {
@@ -52,10 +44,8 @@ export class Wishes {
   readonly asked = new Recent<IntentId, Intent>();
   private readonly lock: Lock;
   private readonly active: Set<string>;
-  // The store drops a wish without a reference once a node has it. It comes back from here if it is said to have failed.
-  private readonly reported = new Recent<IntentId, { readonly record: OutboxRecord; readonly shown: IntentId; stage: Stage }>();
-  // The store is not read for a success until the count of failures has changed.
-  private noneOpenAt: number | undefined;
+  // The records with which calls have ended, by their signatures. It spares a status the search of the store.
+  private readonly reported = new Recent<IntentId, OutboxRecord>();
 
   constructor(
     private readonly settings: Settings,
@@ -71,46 +61,24 @@ export class Wishes {
   /** Turns a wish into an intent that a node has. */
   async submit(plan: WishPlan, signal?: AbortSignal): Promise<SentIntent> {
     throwIfAborted(signal);
-    const { store, shared, clock, network } = this.settings;
-    shared?.admit(plan.kind, plan.reference);
-    const started = clock.now();
+    const { store, shared } = this.settings;
+    shared?.admit(plan.kind);
     this.nodes.turnTo(plan.from);
 
-    // Without a reference, a wish continues an equal one whose fate is open, so that a plain retry does not pay twice.
-    const records = plan.reference === undefined ? await store.active([], (damaged) => !damaged.named) : [];
-    const equal = records.filter((r) => isOpen(r) && !this.active.has(r.reference) && isOf(network, r, plan));
-    const open = equal.find((r) => !r.failed) ?? equal[0];
-    const reference = plan.reference ?? open?.reference ?? newReference();
-    const heirs = open?.failed ? this.callsOnNonce(open, records) : [];
-
+    const reference = plan.reference ?? randomReference();
     let settled: IntentStatus | undefined;
     const attempt = async (): Promise<SentIntent | undefined> => {
-      await abortable(Promise.all(heirs), signal);
       const kept = await store.get(reference);
       const course = new Course(this, this.inquiry(signal), reference, plan);
-      try {
-        return await (kept === undefined ? course.begin() : course.repeat(kept));
-      } catch (error) {
-        this.settings.turns.failures++;
-        if (shared === undefined || plan.reference === undefined) {
-          await this.prolong(reference, started, kept !== undefined, signal).catch(() => undefined); // the caller needs the first error
-        }
-        throw error;
-      } finally {
-        settled = course.settled;
-      }
+      const sent = await (kept === undefined ? course.begin() : course.repeat(kept));
+      settled = course.settled;
+      return sent;
     };
 
-    // A call without a reference does not end before its turn, since its retry would pass for another payment until then.
-    const waits = plan.reference === undefined ? undefined : { forCall: signal, forProcess: signal };
-    if (waits === undefined) {
-      this.active.add(reference);
-    }
-
-    const sent = await this.exclusive(reference, () => retrying(shared, attempt, signal), waits);
-    await (settled && this.observe(settled, false, new Glance(this.settings, signal, Infinity)));
+    const sent = await this.exclusive(reference, () => retrying(shared, attempt, signal), { forCall: signal, forProcess: signal });
+    await (settled && this.observe(settled, new Glance(this.settings, signal, Infinity)));
     await Promise.all(shared?.takeAbandoned().map((record) => this.finishFor(record, signal)) ?? []);
-    return sent ?? this.submit(plan, signal);
+    return sent!; // The last action of a call is a report.
   }
 
   /** Sends the payment of a worker that seems to have died. Its failure is not that of the running call. */
@@ -125,10 +93,9 @@ export class Wishes {
     const { store, shared, onWarning } = this.settings;
     const sent: (SentIntent | undefined)[] = [];
     const outages: unknown[] = [];
-    const taken: OutboxRecord[] = [];
     const forProcess = anySignal(signal, timeoutSignal(restartWait));
     for (const { reference } of (await (shared?.open(await this.time.now(signal)) ?? store.list())).filter(isUnsent)) {
-      await this.resume(reference, await this.time.now(signal), { forCall: signal, forProcess }, taken).then((one) => sent.push(one), unlessOvertaken).catch((cause: unknown) => {
+      await this.resume(reference, await this.time.now(signal), { forCall: signal, forProcess }).then((one) => sent.push(one), unlessOvertaken).catch((cause: unknown) => {
         throwIfAborted(signal);
         if (isVerdict(cause)) {
           onWarning({ node: '', error: new Error(`the outbox's record "${reference}" is not sent: ${cause.message}`, { cause }) });
@@ -141,36 +108,20 @@ export class Wishes {
     if (outages.length > 0) {
       throw outages[0];
     }
-
-    for (const record of taken) {
-      await this.storeTaken(record).catch(() => undefined); // a node has it all the same
-    }
     return sent.filter((s) => s !== undefined);
   }
 
-  /** Stores that a node has a resumed wish, unless another call has dealt with it meanwhile. */
-  private storeTaken(record: OutboxRecord): Promise<void> {
-    const { store } = this.settings;
-    const update = async (): Promise<void> => {
-      const stored = await store.get(record.reference);
-      if (stored?.id === record.id && isOpen(stored)) {
-        await store.set(record);
-      }
-    };
-    return this.exclusive(record.reference, update, { forCall: undefined, forProcess: timeoutSignal(restartWait) });
-  }
-
   /** Sends one record of an earlier run. If another process keeps it, which may be about to be killed, nothing is stored. */
-  private async resume(reference: string, now: bigint, waits: Waits, taken: OutboxRecord[]): Promise<SentIntent | undefined> {
-    const { store, network } = this.settings;
+  private async resume(reference: string, now: bigint, waits: Waits): Promise<SentIntent | undefined> {
+    const { store } = this.settings;
     const unsent = async (): Promise<OutboxRecord | undefined> => {
       const record = await store.get(reference);
-      return record !== undefined && isUnsent(record) && this.intentOf(record).expires > now ? record : undefined;
+      return record !== undefined && this.isDue(record, now) ? record : undefined;
     };
 
     try {
       const restart = (record?: OutboxRecord): Promise<SentIntent | undefined> | undefined =>
-        record && new Course(this, this.inquiry(waits.forCall), reference).restart(record, taken);
+        record && new Course(this, this.inquiry(waits.forCall), reference).restart(record);
       return await this.exclusive(reference, () => unsent().then(restart), waits);
     } catch (error) {
       throwIfAborted(waits.forCall);
@@ -180,16 +131,32 @@ export class Wishes {
     }
 
     const record = await unsent();
-    const isDue = record !== undefined && decide(fateOf(network, record), { call: 'restart' }).actions.includes('send');
-    return isDue ? { ...await this.send(this.signedOf(attemptsOf(record).at(-1)!), reference, waits.forCall), resumed: true } : undefined;
+    return record && { ...await this.send(this.signedOf(attemptsOf(record).at(-1)!), waits.forCall, record), resumed: true };
+  }
+
+  /** Reports whether a restart sends a record. One that cannot tell gets a warning. */
+  private isDue(record: OutboxRecord, now: bigint): boolean {
+    const { network, shared, onWarning } = this.settings;
+    const { actions } = decide(fateOf(network, record), { call: 'restart' });
+    if (!isUnsent(record) || !actions.includes('send') || this.intentOf(record).expires <= now) {
+      return false;
+    }
+
+    // Except in PostgreSQL, 0.10.0 has stored a reference whose repeat was refused like an uncertain one.
+    if (record.named && record.refused !== false && shared === undefined) {
+      const advice = 'it does not show whether its last call was refused; repeat that call if it is still wanted';
+      onWarning({ node: '', error: new Error(`the outbox's record "${record.reference}" is not sent: ${advice}`) });
+      return false;
+    }
+    return true;
   }
 
   /** Sends an intent that was signed elsewhere until a node has it. */
-  async send(signed: SignedIntent, reference: string, signal?: AbortSignal): Promise<SentIntent> {
-    const { id, node, state } = await this.sender.send(signed, reference, signal);
+  async send(signed: SignedIntent, signal?: AbortSignal, record?: OutboxRecord): Promise<SentIntent> {
+    const { id, node, state } = await this.sender.send(signed, signal, record);
     this.nonces.note(signed);
 
-    const sent = { id, node, state, signed, reference, resumed: false };
+    const sent = { id, node, state, signed, reference: record?.reference ?? '', resumed: false };
     if (state === 'dropped' && signed.kind === 'ask') {
       const offer = await fetchOffer(this.settings, this.nodes, id, signal);
       return { ...sent, state: offer.state === 'unknown' ? state : offer.state };
@@ -199,7 +166,7 @@ export class Wishes {
     }
     const status = await this.inquiry(signal).status(id).catch(() => undefined);
     if (status?.state === 'settled') {
-      await this.observe(status, false, new Glance(this.settings, signal));
+      await this.observe(status, new Glance(this.settings, signal));
     }
     return { ...sent, state: status !== undefined && 'accepted' in status ? status.state : 'pending' };
   }
@@ -218,39 +185,24 @@ export class Wishes {
     if (isOtherKey && !record.receipt && decide(fate, otherKeyEvent(await statusesOf(inquiry, record))).stage === 'new') {
       return true;
     }
-    const found = await new Search(inquiry, signaturesOf(network, record), record.omitted).decisive(fate);
+    const found = await new Search(inquiry, signaturesOf(network, record), record.omitted).decisive();
     return found?.proof !== undefined && decide(fate, found.proof).stage === 'lost';
   }
 
   /** Remembers how a call has ended. */
-  onReport(record: OutboxRecord, { stage }: Fate, shown = record.id): void {
-    const entry = { record, shown, stage };
-    attemptsOf(record).forEach(({ id }) => this.reported.set(id, entry));
-    this.settings.turns.failures += Number(isOpen(record));
-    if (isOpen(record) && record.failed) {
-      this.settings.turns.failed.set(record.id, concluding(this.settings, record));
-    }
+  onReport(record: OutboxRecord): void {
+    attemptsOf(record).forEach(({ id }) => this.reported.set(id, record));
   }
 
-  /** Stores what a status that the caller is shown means for the next equal call. `waited` is set if it ends a wait. */
-  async observe(status: IntentStatus, waited = false, glance: Glance = new Glance(this.settings, undefined)): Promise<void> {
+  /** Stores or removes the receipt of a status that the caller is shown, and frees the nonce of a dropped intent. */
+  async observe(status: IntentStatus, glance: Glance): Promise<void> {
+    const given = this.nodes.given.get(status.id);
+    if (status.state === 'dropped' && given !== undefined) {
+      this.nonces.forget(given.signed);
+    }
+
     if (status.state === 'settled' || deniesReceipt(status)) {
       await glance.at((store) => this.updateReceipt(store, status));
-    }
-
-    // In a shared store, only this client's calls without a reference have anything else to store. None is a payment.
-    if (this.settings.shared === undefined) {
-      await glance.through(this.noteEnd(this.settings.store, status, waited));
-    } else if (this.reported.get(status.id)?.record.named === false) {
-      await glance.at((store) => this.noteEnd(store, status, waited));
-    }
-  }
-
-  private async noteEnd(store: Outbox, status: IntentStatus, waited: boolean): Promise<void> {
-    if (status.state === 'settled' || (waited && isTaken(status))) {
-      await this.noteSuccess(store, status).catch(() => undefined); // the status holds all the same
-    } else if (status.state === 'dropped' || (waited && isStalled(status))) {
-      await this.noteFailure(store, status, { hint: status.state === 'dropped' ? 'dropped' : 'stalled' });
     }
   }
 
@@ -275,7 +227,7 @@ export class Wishes {
 
   /** Stores or removes the receipt of a reference, unless a call is working on that. */
   private async updateReceipt(store: Outbox, status: IntentStatus): Promise<void> {
-    const reported = this.reported.get(status.id)?.record;
+    const reported = this.reported.get(status.id);
     const reference = reported?.reference ?? (await store.referenceOf(status.id));
     if (reference === undefined || reported?.named === false || this.active.has(reference)) {
       return;
@@ -297,83 +249,6 @@ export class Wishes {
     await (this.active.has(reference) || this.lock.run(reference, () => guard.run(`wish ${reference}`, update, timeoutSignal(glanceWait))));
   }
 
-  /** Makes the next equal call another payment. After an uncertain call, that takes a receipt. */
-  private async noteSuccess(store: Outbox, status: IntentStatus): Promise<void> {
-    const { network } = this.settings;
-    const proof = ownProof(status);
-    const entry = this.reported.get(status.id);
-    if (entry !== undefined && proof !== undefined) {
-      entry.stage = decide({ ...fateOf(network, entry.record), stage: entry.stage }, proof).stage;
-    }
-
-    // A failover by hand sends the same bytes through a client with another store.
-    const { failures, failed } = this.settings.turns;
-    const conclude = this.nodes.given.has(status.id) ? failed.get(status.id) : undefined;
-    if (conclude !== undefined) {
-      failed.delete(status.id);
-      await conclude().catch(() => undefined); // That store may be closed.
-    }
-
-    const open = this.noneOpenAt === failures ? [] : (await store.active()).filter(isOpen);
-    if (open.length === 0) {
-      this.noneOpenAt = failures;
-    }
-    for (const record of open.filter((r) => hasAttempt(r, status.id) && !this.active.has(r.reference))) {
-      if (proof !== undefined || fateOf(network, record).stage !== 'uncertain') {
-        await retire(store, record);
-      }
-    }
-  }
-
-  /** Binds the next equal call to the nonce of an intent that is only said to have failed. */
-  private async noteFailure(store: Outbox, { id, intent: shown = this.askedFor(id) }: IntentStatus, hint: Hint): Promise<void> {
-    const { network, clock } = this.settings;
-    const entry = this.reported.get(id);
-    const ofEarlierRun = shown?.kind === 'pay'
-      ? { reference: id, wish: '', named: false, known: true, ...attemptOf(network, shown) }
-      : undefined;
-    const records = await store.active([id]);
-    const stored = records.find((r) => hasAttempt(r, id));
-    const record = stored ?? (entry === undefined ? ofEarlierRun : entry.record);
-    if (record === undefined || (record.id !== id && entry?.shown !== id) || this.active.has(record.reference)) {
-      return;
-    }
-
-    const intent = this.intentOf(record);
-    if (hint.hint === 'dropped' && this.nodes.given.has(id)) {
-      this.nonces.forget(intent);
-    }
-
-    // A stalled opening or ask for an item is superseded, and can keep its nonce from any replacement.
-    const isReplaced = hint.hint === 'stalled' && !canDouble(intent);
-    const now = Math.floor(clock.now() / 1000 + this.nodes.clockOffset);
-    const lifetime = Number(intent.expires - intent.created);
-    const isPast = stored === undefined && (entry ? entry.stage !== 'taken' : now > Number(intent.expires + margin) + lifetime);
-    const before = { ...fateOf(network, record), ...(entry && { stage: entry.stage }) };
-    const { stage } = decide(before, hint);
-    if (record.named || isReplaced || isPast || stage === before.stage) {
-      return;
-    }
-
-    const failed = { ...inStage(record, stage), retryUntil: now + lifetime };
-    await this.lock.run(record.reference, () => store.set(failed)).catch(unlessOvertaken);
-    this.onReport(failed, { ...before, stage }, id);
-
-    // A client that only reads takes no nonce, which is when old records go otherwise.
-    await this.prune(store, records, BigInt(now) - margin);
-  }
-
-  /** Removes those of some records that served only until a time. */
-  private async prune(store: Outbox, records: readonly OutboxRecord[], past: bigint): Promise<void> {
-    const isOver = (r: OutboxRecord): boolean => isTransient(r) && hasLapsed(r, this.intentOf(r), past) && !this.active.has(r.reference);
-    for (const { reference } of records.filter(isOver)) {
-      const current = await store.get(reference);
-      if (current !== undefined && isOver(current)) {
-        await retire(store, current).catch(unlessOvertaken);
-      }
-    }
-  }
-
   /** Returns the signed intent that a caller has given for an id, if it is valid. */
   private askedFor(id: IntentId): SignedIntent | undefined {
     const signed = this.asked.get(id) as SignedIntent | undefined;
@@ -384,39 +259,13 @@ export class Wishes {
     }
   }
 
-  /**
-   * Keeps an open record for another lifetime after a failed call that began at `started`: a retry that was in time, so that retries
-   * outlast an outage, or a first call that has taken nearly all of the lifetime.
-   */
-  private async prolong(reference: string, started: number, isRetry: boolean, signal?: AbortSignal): Promise<void> {
-    const { store, clock } = this.settings;
-    const record = await store.get(reference);
-    if (record === undefined || !isOpen(record)) {
-      return;
-    }
-    const intent = this.intentOf(record);
-    const lifetime = intent.expires - intent.created;
-    const took = BigInt(Math.floor((clock.now() - started) / 1000));
-    const now = isRetry ? await this.time.now(signal).catch(() => BigInt(Math.floor(clock.now() / 1000))) : intent.created + took;
-    if (isRetry ? !hasLapsed(record, intent, now - took) : took >= lifetime - lifetime / lateShare) {
-      await store.set({ ...record, retryUntil: Number(now + lifetime) });
-    }
-  }
-
-  /** Returns the ends of the running calls to which a refused wish has left its nonce. It must not overtake them. */
-  private callsOnNonce(refused: OutboxRecord, records: readonly OutboxRecord[]): Promise<void>[] {
-    return records
-      .filter((r) => this.active.has(r.reference) && shareNonce(this.intentOf(r), this.intentOf(refused)))
-      .map((r) => this.lock.run(r.reference, async () => undefined));
-  }
-
-  /** Runs a task as the only call on a record. With `guarded`, that also holds among processes. */
-  private exclusive<T>(reference: string, task: () => Promise<T>, guarded?: Waits): Promise<T> {
+  /** Runs a task as the only call on a record, also among processes. */
+  private exclusive<T>(reference: string, task: () => Promise<T>, waits: Waits): Promise<T> {
     const { guard } = this.settings.turns;
     return this.lock.run(reference, () => {
       this.active.add(reference);
-      return (guarded ? guard.run(`wish ${reference}`, task, guarded.forProcess) : task()).finally(() => this.active.delete(reference));
-    }, guarded?.forCall);
+      return guard.run(`wish ${reference}`, task, waits.forProcess).finally(() => this.active.delete(reference));
+    }, waits.forCall);
   }
 
   private intentOf(record: OutboxRecord): Intent {
@@ -428,17 +277,4 @@ export class Wishes {
   }
 }
 
-/** Returns a function that retires a failed record, unless it has changed. */
-function concluding(settings: Settings, { reference, id }: OutboxRecord): () => Promise<void> {
-  const conclude = async (store: Outbox): Promise<void> => {
-    const record = await store.get(reference);
-    if (record?.id === id && record.failed && isOpen(record) && !settings.turns.active.has(reference)) {
-      await retire(store, record);
-    }
-  };
-  return () => (settings.shared ? new Glance(settings, undefined).at(conclude) : conclude(settings.store));
-}
-
 const isUnsent = (record: OutboxRecord): boolean => record.sig !== undefined && !record.known;
-
-const hasAttempt = (record: OutboxRecord, id: IntentId): boolean => attemptsOf(record).some((a) => a.id === id);

@@ -1,36 +1,129 @@
-// Notices a second process on the directory of a file store. The file `writer` names the last one that has paid from it.
-import { readFile, writeFile } from 'node:fs/promises';
+// Keeps a process off the directory of a file store while another one uses it that does not share its locks. The file
+// `writer` names the process that uses the directory, and that process touches the file each second.
+import { mkdir, readFile, stat, utimes } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { threadId } from 'node:worker_threads';
 
-function isRunning(writer: string): boolean {
-  const [, pid, host] = /^process ([1-9]\d*)\.\d+ on (.*)$/.exec(writer) ?? [];
+import { systemClock } from './clock.js';
+import { wrong } from './config.js';
+import { unlessMissing, writeDurably } from './files.js';
+import { readLockScope } from './guard.js';
+
+// How often a writer touches the file, how long its claim lasts without that, and how often a newcomer looks at it, in
+// milliseconds.
+const heartbeat = 1_000;
+const lease = 5_000;
+const pollInterval = 100;
+
+interface Writer {
+  /** The process and its host, in words. */
+  readonly title: string;
+  readonly pid: number;
+  readonly host: string | undefined;
+  /** It is the same for processes that share locks. The file of 0.10.0 has none. */
+  readonly scope: string | undefined;
+}
+
+function parseWriter(text: string): Writer {
+  const [title = '', scope] = text.split('\n');
+  const [, pid, host] = /^process ([1-9]\d*)\.\d+ on (.*)$/.exec(title) ?? [];
+  return { title, pid: Number(pid), host, scope };
+}
+
+/** Reports whether a process of this host has ended. The ids of another container say nothing here. */
+function hasEnded({ pid, host, scope }: Writer): boolean {
   try {
-    return host === hostname() && process.kill(Number(pid), 0); // Signal 0 only tests whether it exists.
-  } catch {
-    return false;
+    return scope === undefined && host === hostname() && !process.kill(pid, 0); // Signal 0 only tests for the process.
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ESRCH';
   }
 }
 
-/** Returns a function that names this process as a directory's writer, and warns once if it is not the only one. */
-export function watchWriters(directory: string): () => Promise<void> {
-  const path = join(directory, 'writer');
-  const own = `process ${process.pid}.${threadId} on ${hostname()}`;
-  let hasClaimed = false;
-  let hasWarned = false;
+/** A WriterClaim is the claim of this process on one directory. */
+export class WriterClaim {
+  private readonly path: string;
+  private readonly title = `process ${process.pid}.${threadId} on ${hostname()}`;
+  private readonly scope = readLockScope();
+  private timer: NodeJS.Timeout | undefined;
+  private checking: Promise<void> | undefined;
+  /** Set for good once another process has taken over, because running calls have not seen its records. */
+  private loss: Error | undefined;
 
-  return async () => {
-    const wasOwn = hasClaimed;
-    const last = await readFile(path, 'utf8').catch(() => '');
-    if (last !== own && last !== '' && !hasWarned && (wasOwn || isRunning(last))) {
-      hasWarned = true;
-      const remedy = 'stop one of them, or let them share createPostgresStore';
-      const harm = 'a reference can be paid twice unless both run in one network namespace of Linux';
-      process.emitWarning(`${last} also writes the outbox ${directory}, so ${harm}; ${remedy}`, 'ParadoxWarning');
+  constructor(private readonly directory: string) {
+    this.path = join(directory, 'writer');
+  }
+
+  /** Claims the directory, or confirms the claim. It throws if a process with other locks uses the directory. */
+  check(): Promise<void> {
+    this.checking ??= this.claim().finally(() => {
+      this.checking = undefined;
+    });
+    return this.checking;
+  }
+
+  private async claim(): Promise<void> {
+    if (this.loss !== undefined) {
+      throw this.loss;
     }
 
-    // A failure here must not stop a payment.
-    hasClaimed = last === own || await writeFile(path, own, { mode: 0o600 }).then(() => true, () => false);
-  };
+    const last = await this.read();
+    if (last !== undefined && !this.sharesLocks(last)) {
+      this.loss = this.timer && this.busyError(last);
+      if (this.loss !== undefined || (!hasEnded(last) && await this.isTouched())) {
+        throw this.busyError(last);
+      }
+    }
+
+    if (last === undefined || !this.isOwn(last)) {
+      await mkdir(this.directory, { recursive: true, mode: 0o700 });
+      await writeDurably(this.path, this.scope === undefined ? this.title : `${this.title}\n${this.scope}`);
+    } else if (this.timer === undefined) {
+      await this.touch();
+    }
+    this.timer ??= setInterval(() => void this.touch(), heartbeat).unref();
+  }
+
+  private async read(): Promise<Writer | undefined> {
+    const text = await readFile(this.path, 'utf8').catch(unlessMissing);
+    return text ? parseWriter(text) : undefined;
+  }
+
+  /** Reports whether the file stands for this process, or for one with the same locks. */
+  private isOwn({ title, scope }: Writer): boolean {
+    return scope === this.scope && (scope !== undefined || title === this.title);
+  }
+
+  private sharesLocks(other: Writer): boolean {
+    return this.isOwn(other) || (this.scope !== undefined && other.scope === undefined && other.host === hostname());
+  }
+
+  /** Watches the file until it changes, or until its lease is over. */
+  private async isTouched(): Promise<boolean> {
+    const touchedAt = async (): Promise<number> => (await stat(this.path).catch(unlessMissing))?.mtimeMs ?? 0;
+    const first = await touchedAt();
+
+    // The clock of another host can differ, so only the age of a file that is far older counts.
+    const wait = Date.now() - first > 12 * lease ? 0 : lease;
+    for (let waited = 0; waited < wait; waited += pollInterval) {
+      await systemClock.sleep(pollInterval);
+      if ((await touchedAt()) !== first) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Renews the lease. After a failure it runs out, and `check` finds the process that has taken over. */
+  private async touch(): Promise<void> {
+    const last = await this.read().catch(() => undefined);
+    if (last !== undefined && this.sharesLocks(last)) {
+      await utimes(this.path, new Date(), new Date()).catch(() => undefined);
+    }
+  }
+
+  private busyError({ title }: Writer): Error {
+    const problem = `${title} uses the directory ${this.directory}, and no lock keeps it from paying the same reference`;
+    return wrong('store', `${problem}; stop it before you start this one, or let both share createPostgresStore`);
+  }
 }

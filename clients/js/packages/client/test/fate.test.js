@@ -6,12 +6,9 @@ import { decide } from '../dist/fate.js';
 
 for (const { name, record, event, want } of load('docs/spec/vectors/wishes.json').rows) {
   test(`wishes.json: ${name}`, () => {
-    const defaults = event.call === 'repeat' && { late: false, stale: false, renews: [] };
     for (const stage of record.stages) {
-      for (const named of 'named' in record ? [record.named] : [false, true]) {
-        const fate = Object.freeze({ stage, named, renews: record.renews ?? [], delegated: record.delegated, cancel: record.cancel });
-        assert.deepEqual(decide(fate, { ...defaults, ...event }), { ...fate, ...want });
-      }
+      const fate = Object.freeze({ stage, renews: record.renews ?? [], cancel: record.cancel });
+      assert.deepEqual(decide(fate, { renews: [], ...event }), { ...fate, ...want });
     }
   });
 }

@@ -79,6 +79,8 @@ export interface ParadoxErrorContexts {
     detail?: string;
   };
   [codes.PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED]: { reference: string; id: string; expires: bigint };
+  /** The generated reference and the id of the stored intent. */
+  [codes.PARADOX_ERROR__CLIENT__UNFINISHED]: { reference: string; id: string };
   [codes.PARADOX_ERROR__CLIENT__INVALID_REQUEST]: { detail: string };
   [codes.PARADOX_ERROR__CLIENT__INVALID_WEBHOOK]: { detail: string };
   [codes.PARADOX_ERROR__CLIENT__NOT_REFUNDABLE]: { id: string; detail: string };
@@ -148,9 +150,10 @@ const messages: { readonly [C in ParadoxErrorCode]: string } = {
   2010: 'the intent {id} of reference {reference} expired at {expires}; a minute later, the same call with renew: true signs it anew, and at most one of the two can settle',
   2011: 'nodes disagree about {what}: {answers}',
   2012: 'all nonces of {signer} for {wallet} are in use; wait until one of its intents is settled',
-  2013: 'the intent {id} was dropped: {code}: {detail}; that is a node\'s word, so to try again repeat the same call, with renew: \'unpaid\' if it has a reference',
+  2013: 'the intent {id} was dropped: {code}: {detail}; that is a node\'s word, so to try again repeat the same call, with renew: \'unpaid\'',
   2014: 'the transaction {signature} failed: {detail}; nothing was moved',
   2015: 'the transaction {signature} may have been sent, and the chain does not show it yet; look at the balance in two minutes, before you try again',
+  2016: 'the store has the equal intent {id}, which was made without a reference and may settle or have settled, so nothing is signed; to continue it, repeat the call with reference: "{reference}"; to make this one in addition, first call forget("{reference}")',
   2020: 'the payment request is not valid: {detail}',
   2021: 'the webhook call is not valid: {detail}',
   2022: 'the payment {id} cannot be refunded: {detail}',

@@ -1,9 +1,5 @@
 import { useCallback, useEffect, useRef, useState } from 'react';
 
-import { describe } from './arguments.js';
-import { Dispatcher } from './dispatcher.js';
-import type { State, Terms } from './dispatcher.js';
-
 /** An asynchronous function as a component sees it. */
 export interface Action<Args extends readonly unknown[], Result> {
   readonly status: 'idle' | 'running' | 'success' | 'error';
@@ -11,44 +7,74 @@ export interface Action<Args extends readonly unknown[], Result> {
   readonly data: Result | undefined;
   /** The error of the last failure, until a success. */
   readonly error: unknown;
-  /**
-   * Starts a call. One that runs is ended by its signal, and its promise rejects. If that one has signed an intent, the new call continues
-   * it by making an equal wish, whose result is then `resumed`. With other arguments, that holds only until a second after the node's answer.
-   * Otherwise the old promise reports the intent, in its result or in an error other than the abort.
-   */
+  /** Starts a call, and aborts the signal of one that runs. That one may have paid, which a call with the same reference finds out. */
   readonly dispatch: (...args: Args) => Promise<Result>;
-  /** Ends what runs and forgets results. The outcome of an intent that is signed already is still shown. */
+  /** Aborts what runs, and forgets results. */
   readonly reset: () => void;
+}
+
+type State<Result> = Pick<Action<never, Result>, 'status' | 'data' | 'error'>;
+
+/** The latest call of an action. */
+interface Call {
+  readonly stop: AbortController;
+  readonly reference: string | undefined;
 }
 
 const idle = { status: 'idle', data: undefined, error: undefined } as const;
 
 /** Makes an asynchronous function an action. The latest function is called; `dispatch` and `reset` are stable. */
 export function useAction<Args extends readonly unknown[], Result>(run: (signal: AbortSignal, ...args: Args) => Promise<Result>): Action<Args, Result> {
-  return useDispatcher(run);
+  return useNamedAction(run, () => undefined);
 }
 
-/** Implements {@link useAction}. A function that only makes one payment also passes `termsOf`. */
-export function useDispatcher<Args extends readonly unknown[], Result>(
+/** Implements {@link useAction}. Calls with one reference share a signal, so a double click does not ask the wallet again. */
+export function useNamedAction<Args extends readonly unknown[], Result>(
   run: (signal: AbortSignal, ...args: Args) => Promise<Result>,
-  termsOf?: (...args: Args) => Terms,
+  referenceOf: (...args: Args) => string | undefined,
 ): Action<Args, Result> {
   const [state, setState] = useState<State<Result>>(idle);
-  const [dispatcher] = useState(() => new Dispatcher<Result>(setState));
-  const latest = useRef({ run, termsOf });
+  const call = useRef<Call | undefined>(undefined);
+  const latest = useRef({ run, referenceOf });
   useEffect(() => {
-    latest.current = { run, termsOf };
+    latest.current = { run, referenceOf };
   });
-  // A component that is gone waits for nothing.
-  useEffect(() => () => dispatcher.abort(), [dispatcher]);
 
-  const dispatch = useCallback(
-    (...args: Args) => dispatcher.dispatch((signal) => latest.current.run(signal, ...args), describe(args), latest.current.termsOf?.(...args)),
-    [dispatcher],
-  );
+  const abort = useCallback(() => {
+    call.current?.stop.abort();
+    call.current = undefined;
+  }, []);
+  // A component that is gone waits for nothing.
+  useEffect(() => abort, [abort]);
+
+  const dispatch = useCallback(async (...args: Args) => {
+    const reference = latest.current.referenceOf(...args);
+    if (reference === undefined || reference !== call.current?.reference) {
+      abort();
+    }
+
+    const own = { stop: call.current?.stop ?? new AbortController(), reference };
+    const show = (change: (state: State<Result>) => State<Result>): void => {
+      if (call.current === own) {
+        setState(change);
+      }
+    };
+    call.current = own;
+    show((last) => ({ ...last, status: 'running' }));
+
+    try {
+      const data = await latest.current.run(own.stop.signal, ...args);
+      show(() => ({ status: 'success', data, error: undefined }));
+      return data;
+    } catch (error) {
+      show((last) => ({ ...last, status: 'error', error }));
+      throw error;
+    }
+  }, [abort]);
+
   const reset = useCallback(() => {
-    dispatcher.abort();
+    abort();
     setState(idle);
-  }, [dispatcher]);
+  }, [abort]);
   return { ...state, dispatch, reset };
 }

@@ -1,8 +1,8 @@
-import type { IntentStatus, SentIntent, WalletOptions, WalletState, Wish } from '@phantom-paradox/client';
+import type { IntentStatus, NamedWish, SentIntent, WalletOptions, WalletState } from '@phantom-paradox/client';
 import type { PayInput } from '@phantom-paradox/core';
 import { useEffect, useState } from 'react';
 
-import { useDispatcher } from './action.js';
+import { useNamedAction } from './action.js';
 import type { Action } from './action.js';
 import { useClientFor } from './context.js';
 
@@ -76,11 +76,11 @@ export function useWallet(key: string | undefined, options: Pick<WalletOptions, 
   );
 }
 
-/** Pays, once for a double click. The result is an intent that a node has: follow it with {@link useIntent}. */
-export function usePay(): Action<readonly [Wish<PayInput>], SentIntent> {
+/**
+ * Pays once for each reference, so make that when the order is shown, and not in the handler of the click.
+ * The result is an intent that a node has: follow it with {@link useIntent}.
+ */
+export function usePay(): Action<readonly [NamedWish<PayInput>], SentIntent> {
   const client = useClientFor('usePay');
-  return useDispatcher(
-    (signal, wish: Wish<PayInput>) => client.pay(wish, { signal }),
-    (wish) => [client, ...Object.entries({ ...wish }).flat()],
-  );
+  return useNamedAction((signal, wish: NamedWish<PayInput>) => client.pay(wish, { signal }), (wish) => wish?.reference);
 }

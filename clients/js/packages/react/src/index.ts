@@ -3,4 +3,3 @@ export { useAction } from './action.js';
 export type { Action } from './action.js';
 export { useIntent, usePay, useWallet } from './hooks.js';
 export type { Live } from './hooks.js';
-export { InterruptedError } from './run.js';

@@ -53,10 +53,6 @@ export const longestTimeout = 300;
 /** How long upstream may take from an offer to the sending of its payment, and how long any call may keep others back, in milliseconds. */
 export const grace = 10_000;
 
-/** The warning for a payment that does not pass the payer's fetch. */
-export const withoutFetch = 'a payment is not sent with payer.fetch, so a lost answer is charged, the seller can use a payment that bought nothing ' +
-  "for minutes, and errors have no code; pass payer.fetch to wrapFetchWithPayment, or give axios { adapter: 'fetch', env: { fetch: payer.fetch } }";
-
 // The wish of the payer's outbox records. They have no `sig`, so no client can send them.
 const wish = 'x402';
 
@@ -256,7 +252,6 @@ export class Calls {
       if (this.take(call.secret) === undefined) {
         await this.useNonce(call, this.link.proofWait, false);
       } else if (await this.close(call, this.link.proofWait)) {
-        this.link.warn(withoutFetch);
         await this.forget(call);
       }
     } catch (error) {

@@ -1,5 +1,6 @@
 // Connects the payer's rules to upstream's client.
-import type { ParadoxClientConfig } from '@phantom-paradox/client';
+import type { OutboxStore, ParadoxClientConfig } from '@phantom-paradox/client';
+import { demandStore } from '@phantom-paradox/client/internal';
 import { mintOf, parseKey } from '@phantom-paradox/core';
 import type { IntentId, Signer } from '@phantom-paradox/core';
 import type { PaymentPayload, PaymentRequirements, SchemeNetworkClient } from '@x402/core/types';
@@ -7,13 +8,18 @@ import type { PaymentPayload, PaymentRequirements, SchemeNetworkClient } from '@
 import { Aborts } from './aborts.js';
 import { Answers } from './answers.js';
 import type { UnansweredCall } from './answers.js';
-import { Calls, grace, withoutFetch } from './calls.js';
+import { Calls, longestTimeout } from './calls.js';
 import { Askers } from './delivery.js';
 import { Link } from './link.js';
 import { PaymentError, decodeHeader, networkName } from './wire.js';
 
+const withoutFetch = 'the offer has not come through payer.fetch, so nothing is signed; call wrapFetchWithPayment(payer.fetch, client), ' +
+  "or give axios { adapter: 'fetch', env: { fetch: payer.fetch } }";
+
 /** The configuration of a payer: that of a client, and these. */
 export interface PayerConfig extends ParadoxClientConfig {
+  /** Keeps the open payments, so that `resume` can cancel them or ask for their answers. */
+  readonly store: OutboxStore;
   /** The wallet's key, or a session key with the actions `pay` and `cancel`. Processes can share one only through PostgreSQL. */
   readonly signer: Signer;
   /** The wallet of a session key. */
@@ -27,7 +33,7 @@ export interface Payer {
   /** The name of the network in `register`. */
   readonly network: `paradox:${string}`;
   readonly scheme: SchemeNetworkClient;
-  /** The fetch for `wrapFetchWithPayment` or axios. It cancels a payment that bought nothing, and asks again for an answer that is paid. */
+  /** The fetch for `wrapFetchWithPayment` or axios. It cancels a payment that bought nothing, and asks again for an answer that is paid. Without it, nothing is paid. */
   readonly fetch: typeof globalThis.fetch;
   /** Cancels the payments that earlier runs left open in the store. It returns those that were charged, whose answers may be lost. */
   readonly resume: () => Promise<IntentId[]>;
@@ -38,6 +44,8 @@ export interface Payer {
 /** Makes a payer. It opens no connection before its first payment. */
 export function createPayer({ signer, from, dollars = [], ...config }: PayerConfig): Payer {
   const link = new Link(config);
+  demandStore(link.settings, 'createPayer');
+
   const { network } = link.settings;
   const calls = new Calls(link, signer, parseKey(from ?? signer.address));
   const answers = new Answers(link, calls);
@@ -61,10 +69,9 @@ export function createPayer({ signer, from, dollars = [], ...config }: PayerConf
 class Front {
   private readonly askers: Askers;
   private readonly aborts = new Aborts();
-  /** The offers that the fetch has met within `grace`, and that the scheme has not seen yet. */
+  /** The offers that the fetch has met within `longestTimeout`, and that the scheme has not seen yet. */
   private offers: { readonly realm: string; readonly until: number }[] = [];
-  private hasMetOffer = false;
-  /** The refusals of offers that came through the fetch. */
+  /** The refusals of offers that have come through the fetch. */
   private readonly refusals = new WeakSet<Error>();
 
   constructor(
@@ -77,16 +84,15 @@ class Front {
 
   async pay(offer: PaymentRequirements): Promise<Record<string, unknown>> {
     const met = this.recentOffers().findIndex(({ realm }) => realm === offer.extra?.['realm']);
-    if (met >= 0) {
-      this.offers.splice(met, 1);
-    } else if (!this.hasMetOffer) {
-      this.link.warn(withoutFetch);
+    if (met < 0) {
+      throw new PaymentError('missing_fetch', withoutFetch);
     }
+    this.offers.splice(met, 1);
 
     try {
       return await this.calls.open(offer);
     } catch (error) {
-      if (met >= 0 && error instanceof PaymentError) {
+      if (error instanceof PaymentError) {
         this.refusals.add(error);
       }
       throw error;
@@ -115,18 +121,28 @@ class Front {
 
     const asker = this.askers.of(request, payment?.accepted);
     const signal = this.aborts.signalOf(request);
-    return call === undefined ? this.answers.resend(request, asker, signal) : this.answers.buy(call, request, asker, signal);
+    if (call === undefined) {
+      return this.answers.resend(request, asker, signal);
+    }
+
+    // After a failure, a hook can have upstream pay the same offer again.
+    const response = await this.answers.buy(call, request, asker, signal);
+    this.meet(response.ok ? undefined : payment?.accepted?.extra?.['realm']);
+    return response;
   }
 
   private async fetchFree(request: Request): Promise<Response> {
-    const { clock, fetch } = this.link.settings;
+    const { fetch } = this.link.settings;
     const response = await fetch(request);
-    const realm = this.askers.note(request, response);
-    if (realm !== undefined) {
-      this.recentOffers().push({ realm, until: clock.now() + grace });
-      this.hasMetOffer = true;
-    }
+    this.meet(this.askers.note(request, response));
     return response;
+  }
+
+  /** Lets the scheme sign one payment for a realm. */
+  private meet(realm: unknown): void {
+    if (typeof realm === 'string') {
+      this.recentOffers().push({ realm, until: this.link.settings.clock.now() + longestTimeout * 1000 });
+    }
   }
 
   private recentOffers(): Front['offers'] {

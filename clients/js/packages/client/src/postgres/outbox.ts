@@ -2,7 +2,6 @@
 import { parseIntentText, signingKey } from '@phantom-paradox/core';
 import type { IntentId, Key, Network } from '@phantom-paradox/core';
 
-import { wrongArgument } from '../arguments.js';
 import type { Clock } from '../clock.js';
 import { wrong } from '../config.js';
 import type { OutboxRecord } from '../outbox.js';
@@ -73,12 +72,9 @@ export class PostgresOutbox implements SharedOutbox {
     return new PostgresOutbox(this.database.aside(end), this.network, this.clock);
   }
 
-  admit(kind: string, reference?: string): void {
+  admit(kind: string): void {
     if (!served.includes(kind)) {
       throw wrong('store', 'PostgreSQL serves no asks, buys, lots or bids; make them with another key and store');
-    }
-    if (kind === 'pay' && reference === undefined) {
-      throw wrongArgument('reference', 'a payment from a shared store needs one, so that any worker can repeat it');
     }
   }
 

@@ -1,0 +1,28 @@
+// The references that the client makes itself, and the names by which a node tells wishes with equal intents apart.
+import { encodeHex, idDigest, textId } from '@phantom-paradox/core';
+
+import type { OutboxRecord } from './outbox.js';
+
+// The lengths of a name and of a generated reference, in hexadecimal digits.
+const nameLength = 12;
+const referenceLength = 32;
+
+const random = (digits: number): string => encodeHex(crypto.getRandomValues(new Uint8Array(digits / 2)));
+
+const digestOf = (text: string): string => encodeHex(idDigest(textId(new TextEncoder().encode(text))));
+
+/** Returns a reference for a session, a revoke or a cancel that has none. */
+export const randomReference = (): string => random(referenceLength);
+
+/** Returns the reference of a buy or an issue that has none. The network takes only one of equal ones. */
+export const contentReference = (kind: string, wish: string): string =>
+  `${kind} ${digestOf(wish).slice(0, referenceLength)}`;
+
+/** Returns a name against which nobody can test a guess of its reference. */
+export const secretName = (): string => random(nameLength);
+
+/** Returns the name that all outboxes give to a reference. */
+export const plainName = (reference: string): string => reference && digestOf(reference).slice(0, nameLength);
+
+/** Returns the name under which every worker sends a record. */
+export const nameOf = ({ name, reference }: OutboxRecord): string => name ?? plainName(reference);
