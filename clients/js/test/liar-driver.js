@@ -18,7 +18,7 @@ const client = createParadoxClient({ nodes, ...gossip?.transport, network, store
 const limit = new AbortController();
 const timer = setTimeout(() => limit.abort(), seconds * 1000);
 const { signal } = limit;
-const payment = { signer, to, mint: 'TUSD', amount, ...(reference && { reference }), ...(renew && { renew }) };
+const payment = { signer, to, mint: 'TUSD', amount, reference, ...(renew && { renew }) };
 
 async function connectPeers () {
   await import('../packages/gossip/test/node20.js');

@@ -35,6 +35,7 @@ async function pay ({ amount, order, ...rest }) {
     await client.waitFor(id, 'settled', { signal: AbortSignal.timeout(bound) });
     return 'paid';
   } catch (error) {
+    if (error.context?.field === 'reference') return 'no reference';
     return ends[error.code] ?? String(error);
   }
 }

@@ -56,11 +56,6 @@ export function fetchPendingSessions(nodes: Nodes, wallet: Key, signal?: AbortSi
   )));
 }
 
-/** Reports whether a key has a session of a wallet, or a pending one. */
-export function hasSession(nodes: Nodes, wallet: Key, key: Key, signal?: AbortSignal): Promise<boolean> {
-  return nodes.ask({ path: `/api/wallets/${wallet}?limit=1`, signal }, (a) => [...a.objects('sessions'), ...unsettledIn(a)].some((s) => s.key('key') === key));
-}
-
 /** Waits until the key of a session intent can sign under it. */
 export async function waitForSession(settings: Settings, nodes: Nodes, follower: Follower, id: IntentId, signal?: AbortSignal): Promise<Reached<'confirmed'>> {
   const state = settings.file.params.prompt_sessions === undefined ? 'settled' : 'confirmed';

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { createParadoxClient } from '@phantom-paradox/client';
+import { createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
 
-import { fakeClock, fakeNodes, file, mint, signerOf } from './fake.js';
+import { fakeClock, fakeNodes, file, mint, named, signerOf } from './fake.js';
 
 const [ann, ben] = [signerOf('alice'), signerOf('bob')];
 const price = { signer: ann, mint: mint.symbol, amount: '5' };
@@ -13,13 +13,13 @@ function setup () {
   const clock = fakeClock();
   const nodes = fakeNodes(['a'], clock);
   const notices = [];
-  const client = createParadoxClient({ nodes: nodes.addresses, network: file, fetch: nodes.fetch, clock, onNotice: (n) => notices.push(n.error.message) });
+  const client = createParadoxClient({ nodes: nodes.addresses, network: file, store: createMemoryStore(), fetch: nodes.fetch, clock, onNotice: (n) => notices.push(n.error.message) });
   return { client, node: nodes.a, notices };
 }
 
 test('calls take the results of the client', async () => {
   const { client } = setup();
-  const ask = await client.ask({ ...price, item: await client.issue({ signer: ann, item: 'axe' }) });
+  const ask = await client.ask(named({ ...price, item: await client.issue({ signer: ann, item: 'axe' }) }));
   const forms = [ask, ask.signed, await client.status(ask), ...(await client.asks())];
 
   for (const intent of [...forms, ask.id]) {
@@ -37,7 +37,7 @@ test('calls take the results of the client', async () => {
 
 test('an argument that would silently change what is signed is an error', async () => {
   const { client, node } = setup();
-  const ask = await client.ask({ ...price, item: 'axe' });
+  const ask = await client.ask(named({ ...price, item: 'axe' }));
   const payment = { ...price, to: ben.address };
 
   for (const [call, message] of [
@@ -46,6 +46,7 @@ test('an argument that would silently change what is signed is an error', async 
     [() => client.cancel({ signer: ben, intent: ask }), /can withdraw it/],
     [() => client.pay({ ...payment, reference: { order: 7 } }), /must be a text/],
     [() => client.pay({ ...payment, refrence: 'order 7' }), /use reference/],
+    [() => client.pay({ ...payment, Reference: 'order 7' }), /needs one/],
     [() => client.pay(payment, { reference: 'order 7' }), /first argument/],
     [() => client.buy({ signer: ben, ask: ask.id }), /needs the mint and the amount/],
     [() => client.changePrice({ signer: ann, ask, amount: '0' }), /zero/],
@@ -56,14 +57,14 @@ test('an argument that would silently change what is signed is an error', async 
   }
   assert.equal(node.intents.size, 1);
 
-  await client.pay({ ...payment, label: 'a request', expires: new Date(), link: '', memo: undefined });
+  await client.pay(named({ ...payment, label: 'a request', expires: new Date(), link: '', memo: undefined }));
 });
 
 test('a wish may have members of the program that do not change the intent', async () => {
   const { client } = setup();
   const payment = { ...price, to: ben.address };
   for (const own of [{ demo: 'yes' }, { preference: 'fast' }, { ref: 'main' }, { wallet: payment.to }, { wallet: { name: 'Phantom' } }, { wallet: ann }, { item: { sku: 7 } }, { ttl: null }]) {
-    const { signed } = await client.pay({ ...own, ...payment });
+    const { signed } = await client.pay(named({ ...own, ...payment }));
     assert.deepEqual([signed.from, signed.to, signed.memo], [ann.address, payment.to, undefined]);
   }
 });
@@ -79,15 +80,13 @@ test('a member that resembles an optional one is ignored with a notice', async (
     ['pay', { ttl: 5 }, 'lifetime'],
     ['pay', { wallet: carol }, 'from'],
     ['pay', { memos: ['a'] }, 'memo'],
-    ['pay', { references: ['a'] }, 'reference'],
-    ['pay', { Reference: 'a' }, 'reference'],
     ['ask', { buyer: carol }, 'to'],
     ['ask', { expires: 1_800_000_060 }, 'lifetime'],
     ['issue', { life: 50 }, 'lifetime'],
     ['issue', { owner: carol }, 'to'],
   ]) {
-    const want = terms(await client[kind](wishes[kind]));
-    assert.deepEqual(terms(await client[kind]({ ...own, ...wishes[kind] })), want);
+    const want = terms(await client[kind](named(wishes[kind])));
+    assert.deepEqual(terms(await client[kind](named({ ...own, ...wishes[kind] }))), want);
     assert.match(notices.splice(0).join(), new RegExp(`use ${meant}`));
   }
 });
@@ -96,17 +95,17 @@ test('warnings go to the console if there is no onNotice', async (t) => {
   const { mock } = t.mock.method(console, 'warn', () => {});
   const clock = fakeClock();
   const nodes = fakeNodes(['a'], clock);
-  const client = createParadoxClient({ nodes: nodes.addresses, network: file, fetch: nodes.fetch, clock });
+  const client = createParadoxClient({ nodes: nodes.addresses, network: file, store: createMemoryStore(), fetch: nodes.fetch, clock });
 
-  await client.ask({ ...price, item: 'axe', amount: '1', buyer: ben.address });
-  await client.ask({ ...price, item: 'axe' });
+  await client.ask(named({ ...price, item: 'axe', amount: '1', buyer: ben.address }));
+  await client.ask(named({ ...price, item: 'axe' }));
   assert.match(mock.calls.map((call) => call.arguments[0]).join(), /use to.*a cheaper ask/s);
 });
 
 test('an ask warns of a cheaper one that stays open', async () => {
   const { client, notices } = setup();
-  await client.ask({ ...price, item: 'axe', amount: '9' });
-  const cheap = await client.ask({ ...price, item: 'axe', amount: '1' });
-  const { cheaper } = await client.ask({ ...price, item: 'axe' });
+  await client.ask(named({ ...price, item: 'axe', amount: '9' }));
+  const cheap = await client.ask(named({ ...price, item: 'axe', amount: '1' }));
+  const { cheaper } = await client.ask(named({ ...price, item: 'axe' }));
   assert.deepEqual([cheaper.map((o) => o.id), notices.length], [[cheap.id], 1]);
 });

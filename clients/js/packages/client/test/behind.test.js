@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { mint, signerOf } from './fake.js';
+import { mint, named, signerOf } from './fake.js';
 import { World } from './lives/nodes.js';
 import { inVirtualTime } from './lives/time.js';
 
@@ -21,7 +21,7 @@ const story = (name, count, tell) => test(name, () => inVirtualTime(async (clock
   const world = new World(clock, shop.address, count);
   const elsewhere = world.client(undefined, { nodes: ['http://archive'] });
   const pay = async (memo) => {
-    const sent = await elsewhere.pay({ signer: buyer, to: shop.address, mint: mint.mint, amount: 5n, memo });
+    const sent = await elsewhere.pay(named({ signer: buyer, to: shop.address, mint: mint.mint, amount: 5n, memo }));
     await world.pass();
     return sent;
   };
@@ -94,7 +94,7 @@ story('an archive that is behind still shows what the other node has deleted', 2
 
 story('of two nodes that are behind, the second shows what it has', 2, async ({ world, client, well, elsewhere }) => {
   Object.assign(well, { stale: world.state.copy(), marks: true });
-  await elsewhere.pay({ signer: buyer, to: shop.address, mint: mint.mint, amount: 5n });
+  await elsewhere.pay(named({ signer: buyer, to: shop.address, mint: mint.mint, amount: 5n }));
   await world.pass();
   assert.equal((await client.findPayment(order('new'))).intent.memo, 'new');
 });
@@ -112,5 +112,5 @@ test('a node that is far behind gets no second signature for a forgotten nonce',
   const error = await client.pay(job).catch((cause) => cause);
   await world.pass();
   assert.equal(world.paid('job'), 1);
-  assert.match(error.message, /lacks the latest settled heights/);
+  assert.match(error.message, /never signed again/);
 }));

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { createParadoxClient } from '@phantom-paradox/client';
+import { createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
 import { PARADOX_ERROR__CLIENT__REFUSED, PARADOX_ERROR__CLIENT__UNCERTAIN } from '@phantom-paradox/core';
 
 import { fakeClock, fakeNodes, file, json, mint, signerOf } from './fake.js';
@@ -13,7 +13,7 @@ const wish = { signer: signerOf('key'), from: signerOf('player').address, to: si
 async function afterLostAnswer () {
   const clock = fakeClock();
   const { a: node, addresses, fetch } = fakeNodes(['a'], clock);
-  const client = createParadoxClient({ nodes: addresses, network: file, fetch, clock, pollInterval: 5000 });
+  const client = createParadoxClient({ nodes: addresses, network: file, store: createMemoryStore(), fetch, clock, pollInterval: 5000 });
   node.submit = () => assert.fail('lost');
   await assert.rejects(client.charge(wish), { code: PARADOX_ERROR__CLIENT__UNCERTAIN });
   return { client, clock, node };

@@ -8,7 +8,7 @@ import { createMemoryStore, createParadoxClient, createWebStore, describeMissing
 import { createFileStore } from '@phantom-paradox/client/node';
 import * as core from '@phantom-paradox/core';
 
-import { FakeNode, fakeClock, fakeNodes, file, fileText, json, mint, network, problem, receiptOf, signerOf } from './fake.js';
+import { FakeNode, fakeClock, fakeNodes, file, fileText, json, mint, named, network, problem, receiptOf, signerOf } from './fake.js';
 
 const alice = signerOf('alice');
 const bob = signerOf('bob');
@@ -24,7 +24,7 @@ function setup (names = ['one', 'two'], config = {}) {
   const clock = fakeClock();
   const nodes = fakeNodes(names, clock);
   const notices = [];
-  const make = (more = {}) => createParadoxClient({ nodes: nodes.addresses, network: file, fetch: nodes.fetch, clock, onNotice: (n) => notices.push(n), ...config, ...more });
+  const make = (more = {}) => createParadoxClient({ nodes: nodes.addresses, network: file, store: createMemoryStore(), fetch: nodes.fetch, clock, onNotice: (n) => notices.push(n), ...config, ...more });
   return { clock, nodes, notices, make, client: make() };
 }
 
@@ -38,19 +38,19 @@ const counting = (signer, instead) => {
 
 test('a payment is signed once and sent as dag-cbor to the first node', async () => {
   const { client, nodes } = setup();
-  const sent = await client.pay(payment);
+  const sent = await client.pay(named(payment));
   assert.equal(sent.state, 'pending');
   assert.equal(sent.node, 'http://one.test');
   assert.equal(sent.resumed, false);
   assert.deepEqual([...nodes.one.intents.values()], [sent.signed]);
   assert.equal(nodes.two.intents.size, 0);
   assert.equal(core.verifyIntent(network, sent.signed), sent.id);
-  assert.deepEqual(await client.outbox(), [], 'a node has it: nothing is kept');
+  assert.deepEqual((await client.outbox()).map(({ reference, known }) => [reference, known]), [[sent.reference, true]]);
 });
 
 test('a wallet turns to the node that its transport names for it', async () => {
   const { client } = setup(['one', 'two'], { nodesFor: () => ['http://two.test', 'http://one.test'] });
-  assert.equal((await client.pay(payment)).node, 'http://two.test');
+  assert.equal((await client.pay(named(payment))).node, 'http://two.test');
 });
 
 test('the network file is taken as text too', () => {
@@ -59,12 +59,12 @@ test('the network file is taken as text too', () => {
 
 test('every kind of wish', async () => {
   const { client, nodes } = setup(['one']);
-  const { id, signed } = await client.ask({ signer: alice, item: 'sword', mint: mint.symbol, amount: 9n, memo: 'sharp' });
+  const { id, signed } = await client.ask(named({ signer: alice, item: 'sword', mint: mint.symbol, amount: 9n, memo: 'sharp' }));
   await client.buy({ signer: bob, ask: id, mint: signed.mint, amount: signed.amount });
   await client.cancel({ signer: alice, intent: signed });
   await client.issue({ signer: alice, item: 'shield' });
   await client.openSession({ signer: alice, key: bob.address, mint: mint.symbol, maxVolume: '10', actions: ['pay', 'buy'] });
-  await client.pay({ signer: bob, from: alice.address, to: signerOf('carol').address, mint: mint.symbol, amount: 1n });
+  await client.pay(named({ signer: bob, from: alice.address, to: signerOf('carol').address, mint: mint.symbol, amount: 1n }));
   await client.revokeSession({ signer: alice, key: bob.address });
   const all = [...nodes.one.intents.values()];
   assert.deepEqual(all.map((i) => i.kind), ['ask', 'buy', 'cancel', 'issue', 'session', 'pay', 'revoke']);
@@ -75,7 +75,7 @@ test('every kind of wish', async () => {
 
 test('an ask that does not match the filter is left out, whatever a node lists', async () => {
   const { client } = setup(['one']); // its node ignores filters
-  const { id, signed } = await client.ask({ signer: alice, item: 'sword', mint: mint.symbol, amount: 9n });
+  const { id, signed } = await client.ask(named({ signer: alice, item: 'sword', mint: mint.symbol, amount: 9n }));
   const all = { item: signed.item, issuer: alice.address, mint: signed.mint, from: alice.address, name: 'WORD', goods: 'items' };
   assert.deepEqual((await client.asks(all)).map((a) => a.id), [id]);
   for (const name of Object.keys(all)) {
@@ -87,7 +87,7 @@ test('an ask that does not match the filter is left out, whatever a node lists',
 test('a node that does not answer is passed over, and asked last for a while', async () => {
   const { client, nodes, notices, clock } = setup();
   nodes.one.handle = () => Promise.reject(new TypeError('connection refused'));
-  const sent = await client.pay(payment);
+  const sent = await client.pay(named(payment));
   assert.equal(sent.node, 'http://two.test');
   assert.ok(notices.some((n) => n.node === 'http://one.test' && /refused/.test(n.error.message)));
   const [one] = client.nodes();
@@ -103,30 +103,31 @@ test('a node that asks for a rest gets it', async () => {
 });
 
 test('a connection lost between signing and sending: the same call sends the same intent', async () => {
+  const order = { ...payment, reference: 'order 7' };
   const { client, nodes } = setup(['one']);
   const signer = counting(alice);
   const submit = nodes.one.submit;
   nodes.one.submit = function (list) { submit.call(this, list); throw new TypeError('connection reset'); }; // it arrived; the answer did not
   let lost;
-  await assert.rejects(client.pay({ ...payment, signer }), fails(core.PARADOX_ERROR__CLIENT__UNCERTAIN, (c) => { lost = c; }));
+  await assert.rejects(client.pay({ ...order, signer }), fails(core.PARADOX_ERROR__CLIENT__UNCERTAIN, (c) => { lost = c; }));
   assert.equal((await client.outbox()).length, 1);
 
   nodes.one.submit = submit;
-  const sent = await client.pay({ ...payment, signer });
+  const sent = await client.pay({ ...order, signer });
   assert.equal(sent.id, lost.id);
   assert.equal(sent.resumed, true);
   assert.equal(signer.texts.length, 1, 'signed once');
   assert.equal(ids(nodes.one).size, 1);
 
-  const next = await client.pay({ ...payment, signer });
-  assert.notEqual(next.id, lost.id, 'its fate known, an equal wish is a new one');
+  const next = await client.pay(named({ ...payment, signer }));
+  assert.notEqual(next.id, lost.id, 'another reference is another payment');
 });
 
 test('a connection lost to one node: the next one gets the same bytes', async () => {
   const { client, nodes } = setup();
   const submit = nodes.one.submit;
   nodes.one.submit = function (list) { submit.call(this, list); throw new TypeError('connection reset'); };
-  const sent = await client.pay(payment);
+  const sent = await client.pay(named(payment));
   assert.equal(sent.node, 'http://two.test');
   assert.deepEqual([...ids(nodes.one, nodes.two)], [sent.id]);
 });
@@ -155,7 +156,7 @@ test('a process that ends between signing and sending: the next one sends withou
   t.after(() => rmSync(directory, { recursive: true }));
   const { make, nodes } = setup(['one']);
   nodes.one.submit = () => { throw new TypeError('the machine lost its power'); };
-  await assert.rejects(make({ store: createFileStore(directory) }).pay(payment), fails(core.PARADOX_ERROR__CLIENT__UNCERTAIN));
+  await assert.rejects(make({ store: createFileStore(directory) }).pay(named(payment)), fails(core.PARADOX_ERROR__CLIENT__UNCERTAIN));
   delete nodes.one.submit;
   const client = make({ store: createFileStore(directory) });
   const [kept] = await client.outbox();
@@ -178,11 +179,11 @@ test('a process that ends before signing: the same reference asks for the same t
   assert.equal(signer.texts[0], signer.texts[1], 'one text, one nonce, one id');
 });
 
-test('an unsigned wish without a reference leaves nothing behind', async () => {
+test('an unsigned revoke without a reference leaves nothing behind', async () => {
   const { client, nodes } = setup(['one']);
-  await assert.rejects(client.pay({ ...payment, signer: counting(alice, () => Promise.reject(new Error('no'))) }), fails(core.PARADOX_ERROR__SIGNER__REFUSED));
+  await assert.rejects(client.revokeSession({ key: bob, signer: counting(alice, () => Promise.reject(new Error('no'))) }), fails(core.PARADOX_ERROR__SIGNER__REFUSED));
   assert.deepEqual(await client.outbox(), []);
-  assert.equal((await client.pay(payment)).signed.nonce, 1n);
+  assert.equal((await client.pay(named(payment))).signed.nonce, 1n);
   assert.equal(ids(nodes.one).size, 1);
 });
 
@@ -205,20 +206,8 @@ test('a reference whose intent is over is an error, unless a node proves that it
   assert.equal(sent.state, 'settled');
 });
 
-test('a wish without a reference whose intent is over for long is signed anew', async () => {
-  const { client, nodes, clock } = setup(['one']);
-  nodes.one.submit = () => { throw new TypeError('connection reset'); };
-  await assert.rejects(client.pay(payment), fails(core.PARADOX_ERROR__CLIENT__UNCERTAIN));
-  delete nodes.one.submit;
-  clock.time += 1_810_000; // over, but leaders' clocks differ
-  await assert.rejects(client.pay(payment), fails(core.PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED));
-  clock.time += 100_000;
-  assert.equal((await client.pay(payment)).resumed, false);
-  assert.equal(ids(nodes.one).size, 1);
-});
-
 test('an intent that is over and still pending is not signed anew', async () => {
-  for (const wish of [payment, { ...payment, reference: 'order 9' }]) {
+  for (const wish of [{ ...payment, reference: 'order 9' }, { ...payment, reference: 'order 9', renew: true }]) {
     const { client, nodes, clock } = setup(['one']);
     nodes.one.submit = () => { throw new TypeError('connection reset'); };
     await assert.rejects(client.pay(wish), fails(core.PARADOX_ERROR__CLIENT__UNCERTAIN));
@@ -247,16 +236,15 @@ test('a draft that a crash left unsigned holds its nonce until it is over, and i
     while (!stop.signal.aborted) await new Promise((resolve) => setImmediate(resolve));
     return left[0];
   };
-  const unnamed = await crash(payment);
-  const named = await crash({ ...payment, reference: 'order 10' });
-  assert.deepEqual([unnamed.sig, named.sig], [undefined, undefined]);
-  assert.equal((await make().pay({ ...payment, amount: '2' })).signed.nonce, 3n, 'both drafts hold their nonces');
+  const other = await crash({ ...payment, reference: 'order 11' });
+  const draft = await crash({ ...payment, reference: 'order 10' });
+  assert.deepEqual([other.sig, draft.sig], [undefined, undefined]);
+  assert.equal((await make().pay(named({ ...payment, amount: '2' }))).signed.nonce, 3n, 'both drafts hold their nonces');
 
   clock.time += 3_600_000;
   const sent = await make().pay({ ...payment, reference: 'order 10' });
   assert.equal(sent.signed.nonce, 1n, 'no header can hold the drafts any more');
-  assert.notEqual(sent.id, named.id);
-  assert.deepEqual((await make().outbox()).map((r) => r.reference), ['order 10']);
+  assert.notEqual(sent.id, draft.id);
   assert.equal(ids(nodes.one).size, 2);
 });
 
@@ -269,7 +257,7 @@ test('signers are not believed', async () => {
     [(r) => alice.sign({ ...r, message: r.message.fill(0) }), core.PARADOX_ERROR__SIGNER__WRONG_SIGNATURE],
   ];
   for (const [instead, code] of cases) {
-    await assert.rejects(client.pay({ ...payment, signer: counting(alice, instead) }), fails(code));
+    await assert.rejects(client.pay(named({ ...payment, signer: counting(alice, instead) })), fails(code));
   }
   assert.equal(ids(nodes.one).size, 0);
 });
@@ -277,57 +265,58 @@ test('signers are not believed', async () => {
 test('a refusal is asked about at the other nodes', async () => {
   const { client, nodes } = setup();
   nodes.one.submit = (list) => json({ results: [{ id: core.intentId(network, list[0]), code: 'no_entry', detail: 'deposit first' }] }, 422);
-  assert.equal((await client.pay(payment)).node, 'http://two.test');
+  assert.equal((await client.pay(named(payment))).node, 'http://two.test');
   assert.equal(client.nodes()[0].banned, false);
 });
 
-test('what all nodes refuse is refused, and its nonce is the next one\'s', async () => {
+test('what all nodes refuse is refused, and keeps its nonce', async () => {
   const { client, nodes } = setup();
   const refuse = (list) => json({ results: [{ id: core.intentId(network, list[0]), code: 'no_entry', field: 'from', detail: 'deposit first' }] }, 422);
   nodes.one.submit = nodes.two.submit = refuse;
-  await assert.rejects(client.pay(payment), fails(core.PARADOX_ERROR__CLIENT__REFUSED, (c) => {
+  await assert.rejects(client.pay(named(payment)), fails(core.PARADOX_ERROR__CLIENT__REFUSED, (c) => {
     assert.deepEqual([c.code, c.field, c.unanimous], ['no_entry', 'from', true]);
   }));
   delete nodes.one.submit;
-  assert.equal((await client.pay({ ...payment, amount: '2' })).signed.nonce, 1n);
+  assert.equal((await client.pay(named({ ...payment, amount: '2' }))).signed.nonce, 2n);
 });
 
 test('what one node refuses while another is away is kept: it may have arrived', async () => {
+  const order = { ...payment, reference: 'order 7' };
   const { client, nodes, clock } = setup();
   nodes.one.submit = (list) => json({ results: [{ id: core.intentId(network, list[0]), code: 'no_entry', detail: 'deposit first' }] }, 422);
   nodes.two.submit = () => { throw new TypeError('connection reset'); };
   let id;
-  await assert.rejects(client.pay(payment), fails(core.PARADOX_ERROR__CLIENT__REFUSED, (c) => { assert.equal(c.unanimous, false); id = c.id; }));
+  await assert.rejects(client.pay(order), fails(core.PARADOX_ERROR__CLIENT__REFUSED, (c) => { assert.equal(c.unanimous, false); id = c.id; }));
   delete nodes.one.submit;
-  assert.equal((await client.pay(payment)).id, id, 'the same call sends the same intent');
+  assert.equal((await client.pay(order)).id, id, 'the same call sends the same intent');
 
   nodes.one.submit = (list) => json({ results: [{ id: core.intentId(network, list[0]), code: 'no_entry', detail: 'deposit first' }] }, 422);
-  await assert.rejects(client.pay({ ...payment, amount: '3' }), fails(core.PARADOX_ERROR__CLIENT__REFUSED));
+  await assert.rejects(client.pay(named({ ...payment, amount: '3' })), fails(core.PARADOX_ERROR__CLIENT__REFUSED));
   clock.time += 3_600_000;
   delete nodes.one.submit;
-  assert.equal((await client.pay({ ...payment, amount: '4' })).signed.nonce, 2n, 'over for long, it holds no nonce');
+  assert.equal((await client.pay(named({ ...payment, amount: '4' }))).signed.nonce, 2n, 'over for long, it holds no nonce');
 });
 
 test('a node that finds a fault which is not there lies', async () => {
   const { client, nodes } = setup();
   nodes.one.submit = (list) => json({ results: [{ id: core.intentId(network, list[0]), code: 'bad_signature', detail: 'no' }] }, 400);
-  assert.equal((await client.pay(payment)).node, 'http://two.test');
+  assert.equal((await client.pay(named(payment))).node, 'http://two.test');
   assert.equal(client.nodes()[0].banned, true);
 });
 
 test('a node of another network is named and not used', async () => {
   const { make, client, nodes, notices } = setup();
   nodes.one.network = () => json({ name: network.name, hash: network.hash, fee_bps: 0, mints: file.mints, max_age: file.maxAge });
-  await client.pay(payment);
+  await client.pay(named(payment));
   assert.equal(nodes.one.intents.size, 0);
   assert.ok(notices.some((n) => core.isParadoxError(n.error, core.PARADOX_ERROR__CLIENT__WRONG_NETWORK) && n.error.context.field === 'fee_bps'));
-  await assert.rejects(make({ nodes: ['http://one.test'] }).pay(payment), fails(core.PARADOX_ERROR__CLIENT__WRONG_NETWORK, (c) => assert.equal(c.node, 'http://one.test')));
+  await assert.rejects(make({ nodes: ['http://one.test'] }).pay(named(payment)), fails(core.PARADOX_ERROR__CLIENT__WRONG_NETWORK, (c) => assert.equal(c.node, 'http://one.test')));
 });
 
 test('an intent that waits behind another names it', async () => {
   const { client, nodes } = setup();
-  const { id: first } = await client.pay(payment);
-  const { id } = await client.pay(payment);
+  const { id: first } = await client.pay(named(payment));
+  const { id } = await client.pay(named(payment));
   nodes.one.states.set(id, { state: 'pending', pending: { code: 'uncovered', detail: 'no funds', blocked_by: first } });
   const status = await client.status(id);
   assert.equal(status.why.blockedBy, first);
@@ -336,7 +325,7 @@ test('an intent that waits behind another names it', async () => {
 
 test('an intent is followed to settled, and each decision is proven', async () => {
   const { client, nodes } = setup();
-  const { id } = await client.pay(payment);
+  const { id } = await client.pay(named(payment));
   nodes.one.states.set(id, { state: 'pending', pending: { code: 'uncovered', detail: 'no funds' } });
   const seen = [];
   for await (const s of client.follow(id)) {
@@ -383,7 +372,7 @@ test('a long list goes out in parts, and a refused intent keeps no other back', 
 
 test('the progress line tells the step, the members that hold it, and what is missing', async () => {
   const { client, nodes } = setup();
-  const { id } = await client.pay(payment);
+  const { id } = await client.pay(named(payment));
   const at = async (value) => {
     nodes.one.states.set(id, { ...nodes.one.states.get(id), ...value });
     const status = await client.status(id, { members: true });
@@ -419,7 +408,7 @@ test('a pending intent is never said to be over', () => {
 
 test('a proof that the status leaves out is asked for', async () => {
   const { client, nodes } = setup();
-  const { id } = await client.pay(payment);
+  const { id } = await client.pay(named(payment));
   nodes.one.accept(id, 3);
   delete nodes.one.states.get(id).accepted.proof;
   assert.equal((await client.status(id)).accepted.height, 3);
@@ -437,7 +426,7 @@ test('a node that lies about a decision is named and not used again', async (t) 
   for (const [name, spoil] of Object.entries(lies)) {
     await t.test(name, async () => {
       const { client, make, nodes, notices } = setup();
-      const { id, signed } = await client.pay(payment);
+      const { id, signed } = await client.pay(named(payment));
       nodes.two.submit([signed]);
       for (const node of [nodes.one, nodes.two]) node.accept(id, 3);
       spoil(nodes.one.states.get(id).accepted, id);
@@ -452,8 +441,8 @@ test('a node that lies about a decision is named and not used again', async (t) 
 
 test('a node that shows another intent under an id lies', async () => {
   const { client, nodes } = setup();
-  const { id } = await client.pay(payment);
-  const other = await client.pay({ ...payment, amount: '2' });
+  const { id } = await client.pay(named(payment));
+  const other = await client.pay(named({ ...payment, amount: '2' }));
   nodes.one.intents.set(id, other.signed);
   assert.equal((await client.status(id)).state, 'unknown', 'the other node has not seen it');
   assert.equal(client.nodes()[0].banned, true);
@@ -468,7 +457,7 @@ test('an unknown intent comes with the archives that the node names', async () =
 
 test('an intent that one node does not know is asked for at the others', async () => {
   const { client, nodes } = setup();
-  const { id } = await client.pay(payment);
+  const { id } = await client.pay(named(payment));
   nodes.two.states = nodes.one.states;
   nodes.two.intents = nodes.one.intents;
   nodes.one.states = new Map();
@@ -478,7 +467,7 @@ test('an intent that one node does not know is asked for at the others', async (
 
 test('that an intent was dropped is not believed while another node holds it', async () => {
   const { client, nodes } = setup();
-  const { id, signed } = await client.pay(payment);
+  const { id, signed } = await client.pay(named(payment));
   nodes.two.submit([signed]);
   nodes.one.states.set(id, { state: 'dropped', dropped: { code: 'expired' } });
   assert.equal((await client.status(id)).state, 'pending');
@@ -488,7 +477,7 @@ test('that an intent was dropped is not believed while another node holds it', a
 
 test('a node that keeps a decision to itself does not hold up the others', async () => {
   const { client, nodes } = setup();
-  const { id, signed } = await client.pay(payment);
+  const { id, signed } = await client.pay(named(payment));
   nodes.two.submit([signed]);
   nodes.two.settle(id, 3);
   assert.equal((await client.status(id)).state, 'pending', 'the first node tells that it waits');
@@ -497,7 +486,7 @@ test('a node that keeps a decision to itself does not hold up the others', async
 
 test('a dropped intent ends the waiting with its code', async () => {
   const { client, nodes } = setup();
-  const { id } = await client.pay(payment);
+  const { id } = await client.pay(named(payment));
   nodes.one.states.set(id, { state: 'dropped', dropped: { code: 'expired' } });
   await assert.rejects(client.waitFor(id, 'settled'), fails(core.PARADOX_ERROR__CLIENT__DROPPED, (c) => assert.equal(c.code, 'expired')));
 });
@@ -510,7 +499,7 @@ test('a refusal for want of an entry tells who must open it, and the rent', asyn
     ['to', /is closing its entry.*Ask the payee to keep the entry, or to open another/, true], ['from', /is closing its entry.*Keep the entry, or deposit again/, true],
   ]) {
     nodes.one.submit = ([i]) => json({ results: [{ id: core.intentId(network, i), code: 'no_entry', field, detail: 'no entry', closing }] }, 422);
-    await assert.rejects(client.pay(payment), (error) => says.test(describeMissingEntry(error)));
+    await assert.rejects(client.pay(named(payment)), (error) => says.test(describeMissingEntry(error)));
   }
   assert.equal(describeMissingEntry(new Error('no_entry')), undefined);
 });
@@ -519,34 +508,34 @@ test('a wrong clock is noticed before anything is signed', async () => {
   const { client, nodes, make } = setup();
   const signer = counting(alice);
   nodes.one.offset = 300;
-  await client.pay({ ...payment, signer }); // the other node's clock agrees with ours
+  await client.pay(named({ ...payment, signer })); // the other node's clock agrees with ours
   nodes.two.offset = 290;
-  await assert.rejects(make().pay({ ...payment, signer }), fails(core.PARADOX_ERROR__CLIENT__CLOCK_SKEW, (c) => assert.ok(c.seconds > 289 && c.seconds < 292, `${c.seconds}`)));
+  await assert.rejects(make().pay(named({ ...payment, signer })), fails(core.PARADOX_ERROR__CLIENT__CLOCK_SKEW, (c) => assert.ok(c.seconds > 289 && c.seconds < 292, `${c.seconds}`)));
   assert.equal(signer.texts.length, 1);
-  const { signed } = await make({ correctClock: true }).pay({ ...payment, signer });
+  const { signed } = await make({ correctClock: true }).pay(named({ ...payment, signer }));
   assert.ok(signed.created >= 1_800_000_290n, `${signed.created}`);
 });
 
 test('wishes at the same time get nonces of their own', async () => {
   const { client, nodes } = setup(['one']);
-  const sent = await Promise.all(['1', '2', '3', '4', '5', '5'].map((amount) => client.pay({ ...payment, amount })));
+  const sent = await Promise.all(['1', '2', '3', '4', '5', '5'].map((amount) => client.pay(named({ ...payment, amount }))));
   assert.deepEqual(sent.map((s) => s.signed.nonce).sort(), [1n, 2n, 3n, 4n, 5n, 6n]);
   assert.equal(ids(nodes.one).size, 6);
 });
 
 test('a node that is behind hands out no nonce twice', async () => {
   const { client, nodes } = setup();
-  await client.pay(payment);
+  await client.pay(named(payment));
   nodes.one.handle = () => Promise.reject(new TypeError('connection refused'));
-  assert.equal((await client.pay({ ...payment, amount: '2' })).signed.nonce, 2n); // two.test has seen no intent yet
+  assert.equal((await client.pay(named({ ...payment, amount: '2' }))).signed.nonce, 2n); // two.test has seen no intent yet
 });
 
 test('a full window of nonces is an error, an impossible nonce the node\'s fault', async () => {
   const { client, nodes } = setup();
   nodes.one.nonce = () => json({ wallet: alice.address, signer: alice.address, floor: '3', next: '9999' });
-  assert.equal((await client.pay(payment)).signed.nonce, 1n);
+  assert.equal((await client.pay(named(payment))).signed.nonce, 1n);
   nodes.one.nonce = nodes.two.nonce = () => json({ wallet: alice.address, signer: alice.address, floor: '3', next: '0' });
-  await assert.rejects(client.pay(payment), fails(core.PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL));
+  await assert.rejects(client.pay(named(payment)), fails(core.PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL));
 });
 
 test('balances that nodes tell differently are an error that names them', async () => {
@@ -643,9 +632,9 @@ test('a stream that is silent for too long is broken, and another node is asked'
 test('a signal ends every call', async () => {
   const { client, nodes } = setup();
   const reason = new Error('enough');
-  const { id } = await client.pay(payment);
+  const { id } = await client.pay(named(payment));
   const calls = {
-    pay: (o) => client.pay(payment, o), send: async (o) => client.send((await client.status(id)).intent, o), status: (o) => client.status(id, o),
+    pay: (o) => client.pay(named(payment), o), send: async (o) => client.send((await client.status(id)).intent, o), status: (o) => client.status(id, o),
     waitFor: (o) => client.waitFor(id, 'settled', o), wallet: (o) => client.wallet(alice.address, o), agreed: (o) => client.wallet(alice.address, { ...o, agreement: 2 }),
     asks: (o) => client.asks({}, o), clocks: (o) => client.clocks(o),
   };
@@ -664,7 +653,7 @@ test('a node that never answers is given up', async () => {
   const socket = setInterval(() => {}, 1000); // a real connection keeps the process alive; the client's own bound does not
   nodes.one.handle = (path, init) => new Promise((resolve, reject) => { init.signal.addEventListener('abort', () => reject(init.signal.reason)); });
   try {
-    assert.equal((await make().pay(payment)).node, 'http://two.test');
+    assert.equal((await make().pay(named(payment))).node, 'http://two.test');
   } finally {
     clearInterval(socket);
   }

@@ -14,6 +14,11 @@ const seed = (name) => sha256(new TextEncoder().encode(name));
 
 export const signerOf = (name) => createKeypairSigner(seed(name));
 
+let wishes = 0;
+
+/** Returns a wish with a reference of its own. */
+export const named = (wish) => ({ ...wish, reference: `wish ${++wishes}` });
+
 const memberSeeds = [0, 1, 2, 3].map((k) => seed(`member ${k}`));
 
 /** The network file: that of the vectors, with members whose keys the test has. */

@@ -4,11 +4,11 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { test } from 'node:test';
 
-import { createParadoxClient } from '@phantom-paradox/client';
+import { createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
 
 import { fakeClock, fakeNodes, file, mint, signerOf } from './fake.js';
 
-const payment = { signer: signerOf('alice'), to: signerOf('bob').address, mint: mint.symbol, amount: '1.5' };
+const payment = { signer: signerOf('alice'), to: signerOf('bob').address, mint: mint.symbol, amount: '1.5', reference: 'order' };
 
 /** A clock whose short sleeps take no time, and whose long ones end only with their signal: nothing is asked again while a stream lives. */
 function patientClock () {
@@ -37,7 +37,7 @@ async function setup (clock = patientClock()) {
   const nodes = fakeNodes(['one', 'two'], clock);
   const streams = new Streams();
   nodes.one.follow = (id, signal) => streams.answer(signal);
-  const client = createParadoxClient({ nodes: nodes.addresses, network: file, fetch: nodes.fetch, clock });
+  const client = createParadoxClient({ nodes: nodes.addresses, network: file, store: createMemoryStore(), fetch: nodes.fetch, clock });
   const { id, signed } = await client.pay(payment);
   nodes.two.submit([signed]);
   const tell = async (node = nodes.one) => `event: status\ndata: ${await node.status(id).text()}\n\n`;

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { createMemoryStore } from '@phantom-paradox/client';
 import { decodeIntentList } from '@phantom-paradox/core';
 
-import { mint, signerOf } from './fake.js';
+import { mint, named, signerOf } from './fake.js';
 import { World } from './lives/nodes.js';
 import { inVirtualTime } from './lives/time.js';
 
@@ -102,7 +102,7 @@ story('a spare that has let one call wait is asked again once it is well', async
 
 /** Returns a settled payment to Alice. */
 async function order (world) {
-  const sent = await world.client().pay({ signer: bob, to: alice.address, mint: mint.mint, amount: 5n });
+  const sent = await world.client().pay(named({ signer: bob, to: alice.address, mint: mint.mint, amount: 5n }));
   await world.pass();
   return sent;
 }
@@ -180,20 +180,20 @@ story('nor does it if the node freezes while it checks that a wallet can pay', a
 story("a status heeds its signal at a program's own store that is busy", async ({ world, clock }) => {
   const rows = createMemoryStore();
   let isBusy = false;
-  const client = world.client({ ...rows, list: async () => (await (isBusy && clock.sleep(30_000)), rows.list()) });
+  const client = world.client({ ...rows, get: async (reference) => (await (isBusy && clock.sleep(30_000)), rows.get(reference)) });
   const sent = await client.pay(prize('rent'));
   await world.pass();
 
   isBusy = true;
   const began = clock.now();
-  await outcome(client.status(sent, within(2)));
-  assert.equal(clock.now() - began, 2000);
+  await outcome(client.status(sent, within(0.5)));
+  assert.equal(clock.now() - began, 500);
 });
 
 story('a frozen upkeep holds up no other client, and no payment takes its nonces', async ({ world, spare }) => {
   const store = createMemoryStore();
   const [well, sick] = clientsOf(world, store);
-  const offer = (client, item, lifetime) => client.ask({ signer: alice, item, mint: mint.mint, amount: 1n, lifetime });
+  const offer = (client, item, lifetime) => client.ask(named({ signer: alice, item, mint: mint.mint, amount: 1n, lifetime }));
 
   // The sword gets the nonce of the expired rent, and the shield leaves an unused one below it.
   await offer(sick, 'shield', 600);

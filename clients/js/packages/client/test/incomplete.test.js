@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { createParadoxClient, describeStatus } from '@phantom-paradox/client';
+import { createMemoryStore, createParadoxClient, describeStatus } from '@phantom-paradox/client';
 import * as core from '@phantom-paradox/core';
 
 import { fakeClock, fakeNodes, file, json, mint, signerOf } from './fake.js';
 
 const bob = signerOf('bob');
-const payment = { signer: signerOf('alice'), to: bob.address, mint: mint.symbol, amount: '1.5' };
+const payment = { signer: signerOf('alice'), to: bob.address, mint: mint.symbol, amount: '1.5', reference: 'order' };
 const lacks = { first: 41, archives: ['https://archive.test'] };
 const incomplete = { code: core.PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, message: /archive\.test/ };
 const uncertain = { code: core.PARADOX_ERROR__CLIENT__UNCERTAIN };
@@ -15,7 +15,7 @@ const uncertain = { code: core.PARADOX_ERROR__CLIENT__UNCERTAIN };
 function setup () {
   const clock = fakeClock();
   const nodes = fakeNodes(['one'], clock);
-  const client = createParadoxClient({ nodes: nodes.addresses, network: file, fetch: nodes.fetch, clock });
+  const client = createParadoxClient({ nodes: nodes.addresses, network: file, store: createMemoryStore(), fetch: nodes.fetch, clock });
   return { clock, node: nodes.one, client };
 }
 
@@ -54,7 +54,8 @@ test('an expired payment that a deleted height may have settled is not signed ag
     node.floor = settled ? 1n : 0n;
     node.status = () => json({ code: 'not_found', ...lacks }, 404);
     clock.time += 86_400_000;
-    await (settled ? assert.rejects(client.pay(payment), incomplete) : client.pay(payment));
+    const renewal = client.pay({ ...payment, renew: true });
+    await (settled ? assert.rejects(renewal, incomplete) : renewal);
     assert.equal(node.intents.size, settled ? 0 : 1);
   }
 });

@@ -12,8 +12,8 @@ import { inVirtualTime } from './lives/time.js';
 
 const alice = signerOf('alice');
 const bob = signerOf('bob');
-const payment = { signer: alice, to: bob.address, mint: mint.mint, amount: 5n };
-const sword = { signer: alice, item: 'sword', mint: mint.mint, amount: 9n };
+const payment = { signer: alice, to: bob.address, mint: mint.mint, amount: 5n, reference: 'order' };
+const sword = { signer: alice, item: 'sword', mint: mint.mint, amount: 9n, reference: 'offer' };
 const tokens = { ...sword, item: file.mints[1].mint, quantity: 5n };
 const uncertain = { code: core.PARADOX_ERROR__CLIENT__UNCERTAIN };
 
@@ -67,7 +67,7 @@ test('a payment that nobody waits for reaches the other nodes with a later one',
   const { client, clock, paid } = world(3, delays.pending);
   await client.pay(payment);
   clock.time += 5000;
-  await settles(client, client.pay({ ...payment, amount: 1n }));
+  await settles(client, client.pay({ ...payment, amount: 1n, reference: 'tip' }));
   assert.equal(paid(alice), 6n);
 });
 
@@ -109,7 +109,7 @@ test('settled without a receipt is pending', async () => {
 });
 
 test('a payment that is called dropped after its expiry keeps its nonce', async () => {
-  for (const wish of [payment, { ...payment, reference: 'lunch', renew: true }]) {
+  for (const wish of [{ ...payment, renew: true }, { ...payment, renew: 'unpaid' }]) {
     const { client, clock, moved } = world(0, { ...failures.dropped, forwards: true });
     const sent = await client.pay(wish);
     clock.time += 1_900_000;
@@ -122,36 +122,37 @@ test('a payment that is called dropped after its expiry keeps its nonce', async 
 test('a record stays small however often its call is refused, and still knows its own receipt', async () => {
   const { device, clock, liar, ledger, moved } = world(0, failures.no_entry);
   const store = createMemoryStore();
-  for (let k = 0; k < 11; k++, clock.time += 1000) await assert.rejects(device(store).pay(payment), /no_entry/);
-  assert.equal((await store.list())[0].earlier.length, 8);
+  const order = { ...payment, lifetime: 1, renew: 'unpaid' };
+  for (let k = 0; k < 11; k++, clock.time += 1000) await assert.rejects(device(store).pay(order), /no_entry/);
+  assert.equal((await store.list())[0].earlier.length, 7);
 
   ledger.admit([...liar.intents.values()][1]);
   liar.lie = undefined;
-  assert.deepEqual([(await device(store).pay(payment)).state, moved(alice)], ['settled', 5n]);
+  assert.deepEqual([(await device(store).pay(order)).state, moved(alice)], ['settled', 5n]);
 });
 
 test('after a refusal, a restart pays nothing, and further calls are payments of their own', async () => {
-  for (const [next, want] of [[payment, 10n], [{ ...payment, reference: 'equal' }, 10n], [{ ...payment, amount: 1n }, 6n], [sword, 5n]]) {
+  for (const [next, want] of [[{ ...payment, reference: 'equal' }, 10n], [{ ...payment, amount: 1n, reference: 'tip' }, 6n], [sword, 5n]]) {
     const { client, liar, moved } = world(0, failures.no_entry);
     await assert.rejects(client.pay(payment), /no_entry/);
     liar.lie = undefined;
-    assert.deepEqual([await client.resume(), await client.outbox()], [[], []]);
+    assert.deepEqual(await client.resume(), []);
 
     await (next === sword ? client.ask(next) : client.pay(next));
-    assert.deepEqual([(await client.pay(payment)).resumed, moved(alice)], [false, want]);
+    await client.pay(payment);
+    assert.equal(moved(alice), want);
   }
 });
 
-test('the fresh ask of another device frees a refused payment, but an old one does not, and none frees a reference', async () => {
-  for (const [wish, age, want] of [[payment, 0n, 5n], [payment, 61n, 0n], [{ ...payment, reference: 'lunch', renew: 'unpaid' }, 0n, 0n]]) {
-    const { client, liar, ledger, moved } = world(0, failures.no_entry);
-    await assert.rejects(client.pay(wish));
-    const ask = core.createAskIntent(network, { ...sword, signer: undefined, from: alice.address, nonce: 1n, created: 1_800_000_000n - age });
-    ledger.admit(await core.signIntent(network, alice, ask));
-    liar.lie = undefined;
-    await client.pay(wish).catch((error) => assert.equal(error.context.code, 'equivocation'));
-    assert.equal(moved(alice), want);
-  }
+test('the ask of another device on its nonce frees no refused payment', async () => {
+  const { client, liar, ledger, moved } = world(0, failures.no_entry);
+  const lunch = { ...payment, renew: 'unpaid' };
+  await assert.rejects(client.pay(lunch));
+  const ask = core.createAskIntent(network, { ...sword, signer: undefined, from: alice.address, nonce: 1n, created: 1_800_000_000n });
+  ledger.admit(await core.signIntent(network, alice, ask));
+  liar.lie = undefined;
+  await assert.rejects(client.pay(lunch), (error) => error.context.code === 'equivocation');
+  assert.equal(moved(alice), 0n);
 });
 
 test('the receipt of another key, or of an earlier life of a session key, frees nothing', async () => {
@@ -222,7 +223,7 @@ for (const [name, honest, emptyPages, mostPages] of [
     await device().pay({ ...payment, amount: 1n });
 
     isRefusing = false;
-    await client.pay(payment);
+    await client.pay({ ...payment, renew: 'unpaid' });
     assert.equal(paid(alice), 6n);
     assert.ok(pages <= mostPages, `got ${pages} pages, want at most ${mostPages}`);
   });
@@ -257,7 +258,7 @@ test('a bid is withdrawn only with a proof', async () => {
   const { client, liar, ledger } = world(0);
   const { handle } = ledger;
   ledger.handle = (path, init) => (path.startsWith('/api/items/') ? json({ owner: bob.address }) : handle.call(ledger, path, init));
-  const bid = await client.bid({ ...sword, item: `${bob.address}/sword` });
+  const bid = await client.bid({ ...sword, reference: undefined, item: `${bob.address}/sword` });
 
   liar.lie = { says: pending, shows: { state: 'dropped', dropped: { code: 'nonce_used' } } };
   await assert.rejects(client.withdrawBid({ signer: alice, bid }), /no proof/);
@@ -279,8 +280,9 @@ test('neither the cancel nor the new price of an expired ask ends the intent tha
     const ask = await client.ask({ ...tokens, lifetime: 20 });
     clock.time += 100_000;
     ledger.drop(ask.id, 'expired');
+    await client.forget(ask);
     ledger.rests = (intent) => intent.kind !== 'cancel';
-    const heir = await client[kind](wish);
+    const heir = await client[kind]({ ...wish, reference: 'heir' });
     ledger.states.set(heir.id, { ...pending, pending: { code: 'uncovered' } });
 
     await assert.rejects(client.cancel({ signer: alice, intent: ask }), /belongs to another intent/);

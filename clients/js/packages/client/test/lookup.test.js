@@ -9,7 +9,7 @@ import { test } from 'node:test';
 import { createMemoryStore } from '@phantom-paradox/client';
 import { createFileStore } from '@phantom-paradox/client/node';
 
-import { mint, signerOf } from './fake.js';
+import { mint, named, signerOf } from './fake.js';
 import { world } from './ledger.js';
 
 const alice = signerOf('alice');
@@ -41,7 +41,7 @@ test('payments and refunds read no more files as paid references pile up', async
     reads.resetCalls();
     const { id } = await client.waitFor(await client.pay({ ...payment, reference: `prize ${k}` }), 'settled');
     await client.refund(id, { signer: bob });
-    await client.pay(payment);
+    await client.pay(named(payment));
     counts.push(reads.callCount());
   }
   assert.deepEqual({ reads: counts[3], listings: listings.callCount() }, { reads: counts[1], listings: 1 });
@@ -56,39 +56,38 @@ test('a paid reference keeps its nonce from a node that offers it again', async 
   assert.equal(signed.nonce, 3n);
 });
 
-test('a running client continues the open payment that another program has left in its directory', async (t) => {
+test('a running client respects the nonce of the payment that another program has left in its directory', async (t) => {
   const [own, other] = [newDirectory(t), newDirectory(t)];
-  const { device, liar, paid } = world(0);
+  const { device, liar } = world(0);
   const client = device(createFileStore(own));
   await client.pay({ ...payment, reference: 'first' });
 
-  liar.lie = { status: 502, forwards: true };
+  liar.lie = { status: 502 };
   liar.floor = 1n;
-  await assert.rejects(device(createFileStore(other)).pay(payment));
+  await assert.rejects(device(createFileStore(other)).pay(named(payment)));
   liar.lie = undefined;
   fs.cpSync(other, own, { recursive: true });
   fs.utimesSync(own, 1, 1); // The file system's clock may not have moved yet.
 
   await client.forget('first');
-  await client.pay(payment);
-  assert.equal(paid(alice), 10n);
+  assert.equal((await client.pay(named(payment))).signed.nonce, 3n);
 });
 
 test('a record that could not be read is read by the next call', async (t) => {
   const { device, liar, paid } = world(0, { status: 502, forwards: true });
   const client = device(createFileStore(newDirectory(t)));
-  await assert.rejects(client.pay(payment));
+  await assert.rejects(client.pay({ ...payment, reference: 'rent' }));
   liar.lie = undefined;
 
   watch(t, 'readFile').mockImplementationOnce(() => Promise.reject(new Error('EMFILE')));
-  await assert.rejects(client.pay(payment), /EMFILE/);
-  await client.pay(payment);
+  await assert.rejects(client.pay({ ...payment, reference: 'rent' }), /EMFILE/);
+  await client.pay({ ...payment, reference: 'rent' });
   assert.equal(paid(alice), 5n);
 });
 
 test('a wrapped list is called, without arguments', async (t) => {
   const store = createMemoryStore();
   const { mock } = t.mock.method(store, 'list');
-  await world(0).device(store).pay(payment);
+  await world(0).device(store).pay(named(payment));
   assert.deepEqual(new Set(mock.calls.map((call) => call.arguments.length)), new Set([0]));
 });

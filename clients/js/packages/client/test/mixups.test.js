@@ -10,7 +10,7 @@ import { world } from './ledger.js';
 
 const alice = signerOf('alice');
 const bob = signerOf('bob');
-const payment = { signer: alice, to: bob.address, mint: mint.mint, amount: 5n };
+const payment = { signer: alice, to: bob.address, mint: mint.mint, amount: 5n, reference: 'order' };
 const pending = { state: 'pending' };
 const dropped = { state: 'dropped', dropped: { code: 'expired' } };
 const pastExpiry = 1_900_000;
@@ -48,16 +48,16 @@ test('a payment keeps its nonce if its earlier signature is reported and then ca
   const intent = JSON.parse(intentToJson(network, signed));
   const show = (state) => (id) => (id === first ? json({ id, intent, ...state }) : problem(404, 'not_found'));
 
-  clock.time += 2000;
+  clock.time += pastExpiry;
   liar.lie.says = { code: 'equivocation' };
   liar.nonce = () => onlyFree(1);
   liar.status = show(pending);
-  const sent = await client.pay(payment);
+  const sent = await client.pay({ ...payment, renew: 'unpaid' });
   liar.status = show(dropped);
   await assert.rejects(client.waitFor(sent, 'settled'), /repeat the same call/);
 
   liar.handle = (path, init) => ledger.handle(path, init);
-  await client.pay(payment);
+  await client.pay({ ...payment, renew: 'unpaid' });
   assert.equal(moved(alice), 5n);
 });
 
@@ -67,7 +67,7 @@ test('a payment keeps its nonce however late it is called dropped', async () => 
   clock.time += 3 * pastExpiry;
   await assert.rejects(client.waitFor(sent, 'settled'), /repeat the same call/);
   liar.lie = undefined;
-  await client.pay(payment);
+  await client.pay({ ...payment, renew: 'unpaid' });
   assert.equal(moved(alice), 5n);
 });
 
@@ -78,9 +78,9 @@ test('an ask leaves the nonce of an expired payment to its repeat', async () => 
   clock.time += pastExpiry;
   ledger.drop(sent.id, 'expired');
 
-  await client.ask({ signer: alice, item: 'sword', mint: mint.mint, amount: 9n });
+  await client.ask({ signer: alice, item: 'sword', mint: mint.mint, amount: 9n, reference: 'sword' });
   await client.status(sent);
-  assert.equal((await client.pay(payment)).state, 'pending');
+  assert.equal((await client.pay({ ...payment, renew: true })).state, 'pending');
 });
 
 for (const [name, lie] of Object.entries({
@@ -108,34 +108,27 @@ test('one node of four that offers only a nonce which is in use stops no payment
   liar.nonce = () => onlyFree(1);
   await client.pay(payment);
   liar.lie.forwards = true;
-  await client.pay({ ...payment, amount: 1n }, { signal: AbortSignal.timeout(60_000) });
+  await client.pay({ ...payment, amount: 1n, reference: 'tip' }, { signal: AbortSignal.timeout(60_000) });
   assert.equal(paid(alice) % payment.amount, 1n);
 });
 
 test('a call that was refused many times does not take an equal payment for its own', async () => {
   const { client, device, liar, ledger, clock, paid } = world(0, { says: { code: 'no_entry' } });
-  await assert.rejects(client.pay(payment), /no_entry/);
+  const order = { ...payment, lifetime: 1, renew: 'unpaid' };
+  await assert.rejects(client.pay(order), /no_entry/);
   clock.time += 1000;
   liar.nonce = () => onlyFree(1);
-  await assert.rejects(device().pay(payment), /no_entry/);
+  await assert.rejects(device().pay(order), /no_entry/);
   const other = [...liar.intents.values()].at(-1);
   for (let k = 0; k < 10; k++) {
     clock.time += 1000;
-    await assert.rejects(client.pay(payment), /no_entry/);
+    await assert.rejects(client.pay(order), /no_entry/);
   }
 
   ledger.admit(other);
   liar.lie = undefined;
-  await client.pay(payment);
+  await client.pay(order);
   assert.equal(paid(alice), 10n);
-});
-
-test('a client that only reads keeps no dropped payment beyond its retry period', async () => {
-  const { client, device, clock } = world(0, { says: pending, shows: dropped });
-  const store = createMemoryStore();
-  const reader = device(store);
-  for (let k = 0; k < 3; k++, clock.time += pastExpiry) await reader.status((await client.pay(payment)).id);
-  assert.equal((await store.list()).length, 1);
 });
 
 test('a charge that is called foreign is paid if its key has no other outbox', async () => {
@@ -148,20 +141,10 @@ test('a charge that is called foreign is paid if its key has no other outbox', a
 
 test('an ask for tokens that is called stalled keeps its nonce', async () => {
   const { client } = world(0, { says: pending, shows: { ...pending, pending: { code: 'ask_taken', stalled: true } } });
-  const tokens = { signer: alice, item: network.mints[1].mint, quantity: 5n, mint: mint.mint, amount: 9n };
+  const tokens = { signer: alice, item: network.mints[1].mint, quantity: 5n, mint: mint.mint, amount: 9n, reference: 'tokens' };
   const sent = await client.ask(tokens);
   await assert.rejects(client.waitFor(sent, 'settled'), /stays pending/);
   assert.equal((await client.ask(tokens)).signed.nonce, sent.signed.nonce);
-});
-
-test('after a restart, a drop that omits the intent binds the payment that the caller has kept', async () => {
-  const { client, device, liar, moved } = world(0, { says: pending, shows: dropped, omitsIntent: true, forwards: true });
-  const sent = await client.pay(payment);
-  const restarted = device();
-  await assert.rejects(restarted.waitFor(sent, 'settled'), /repeat the same call/);
-  liar.lie = undefined;
-  await restarted.pay(payment);
-  assert.equal(moved(alice), 5n);
 });
 
 test('a payment keeps its nonce if the dial fails after a rate limit or a redirect', async () => {

@@ -1,21 +1,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { createParadoxClient } from '@phantom-paradox/client';
+import { createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
 import * as core from '@phantom-paradox/core';
 
 import { load } from '../../core/test/vectors.js';
-import { fakeClock, fakeNodes, file, json, mint, network, problem, signerOf } from './fake.js';
+import { fakeClock, fakeNodes, file, json, mint, named, network, problem, signerOf } from './fake.js';
 
 const alice = signerOf('alice');
-const payment = { signer: alice, to: signerOf('bob').address, mint: mint.symbol, amount: '1.5' };
+const payment = { signer: alice, to: signerOf('bob').address, mint: mint.symbol, amount: '1.5', reference: 'order' };
 const uncertain = { code: core.PARADOX_ERROR__CLIENT__UNCERTAIN };
 const refusing = (code) => (list) => json({ results: list.map(() => ({ code })) }, 422);
 
 function setup (config) {
   const clock = fakeClock();
   const nodes = fakeNodes(['one'], clock);
-  const client = createParadoxClient({ nodes: nodes.addresses, network: file, fetch: nodes.fetch, clock, ...config });
+  const client = createParadoxClient({ nodes: nodes.addresses, network: file, store: createMemoryStore(), fetch: nodes.fetch, clock, ...config });
 
   // lose pays a wish whose answer is lost, and returns the signed intent and its record.
   const lose = async (wish) => {
@@ -40,7 +40,7 @@ test('a refusal of an intent that was sent before does not make the retry a seco
 });
 
 test('an expired intent that the node does not know is signed anew only under its nonce', async () => {
-  for (const wish of [payment, { ...payment, reference: 'order 7', renew: true }]) {
+  for (const wish of [{ ...payment, renew: true }, { ...payment, renew: 'unpaid' }]) {
     const { client, node, clock, lose } = setup();
     const first = await lose(wish);
     clock.time += 3_600_000;
@@ -58,17 +58,16 @@ test('an expired intent that the node does not know is signed anew only under it
   }
 });
 
-test('a payment whose answer was lost is continued only within its lifetime', async () => {
-  for (const [later, resumed] of [[1_700_000, true], [1_800_000, false], [7 * 86_400_000, false]]) {
-    const { client, node, clock, lose } = setup();
-    const first = await lose(payment);
-    node.intents.set(first.id, first.signed);
-    node.settle(first.id, 4);
-    node.floor = 1n;
+test('a retry gets its payment however late it comes, and however it spells the amount', async () => {
+  const { client, node, clock, lose } = setup();
+  const first = await lose(payment);
+  node.intents.set(first.id, first.signed);
+  node.settle(first.id, 4);
+  node.floor = 1n;
 
+  for (const later of [1_700_000, 1_800_000, 7 * 86_400_000]) {
     clock.time += later;
-    const sent = await client.pay(payment);
-    assert.deepEqual([sent.resumed, sent.id === first.id], [resumed, resumed], `${later} ms later`);
+    assert.equal((await client.pay({ ...payment, amount: '1.50' })).id, first.id, `${later} ms later`);
   }
 });
 
@@ -107,32 +106,10 @@ test('a call that outlasts its intent can be repeated', async () => {
   assert.equal((await client.pay(payment)).id, id);
 });
 
-test('a payment that was shown as settled is continued only by its reference', async () => {
-  for (const show of [(client, id) => client.status(id), (client, id) => client.waitFor(id, 'settled')]) {
-    const { client, node, lose } = setup();
-    const first = await lose(payment);
-    node.intents.set(first.id, first.signed);
-    node.settle(first.id, 4);
-    node.floor = 1n;
-
-    await show(client, first.id);
-    assert.notEqual((await client.pay(payment)).id, first.id);
-    assert.equal((await client.pay({ ...payment, reference: first.reference })).id, first.id);
-  }
-});
-
-test('the reference that an error names stays one payment', async () => {
-  const { client, lose } = setup();
-  const { id, reference } = await lose(payment);
-  for (const amount of ['1.5', '1.50']) {
-    assert.equal((await client.pay({ ...payment, amount, reference })).id, id);
-  }
-});
-
 test('nonces that are in use above a gap are passed over', async () => {
   const { client, node } = setup();
   node.nonce = () => json({ wallet: alice.address, floor: '0', next: '1', taken: '01101' });
-  const sent = await Promise.all([1, 2, 3].map(() => client.pay(payment)));
+  const sent = await Promise.all([1, 2, 3].map(() => client.pay(named(payment))));
   assert.deepEqual(sent.map((s) => s.signed.nonce), [1n, 4n, 6n]);
 });
 
@@ -150,7 +127,7 @@ test('concurrent payments share lists, and each gets its own answer', async () =
   assert.deepEqual(sizes, [1]);
 
   const wishes = Array.from({ length: 20 }, (_, n) => (n === 9 ? { ...payment, memo: 'refused' } : payment));
-  const ends = await Promise.allSettled(wishes.map((w) => client.pay(w)));
+  const ends = await Promise.allSettled(wishes.map((w) => client.pay(named(w))));
   assert.deepEqual(ends.map((e) => e.reason?.context.code), wishes.map((w) => w.memo && 'no_entry'));
   assert.equal(new Set(ends.map((e) => e.value?.id)).size, 20);
   assert.ok(ends.every((e) => !e.value || core.intentId(network, e.value.signed) === e.value.id));

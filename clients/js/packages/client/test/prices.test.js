@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { file, mint, signerOf } from './fake.js';
+import { file, mint, named, signerOf } from './fake.js';
 import { world } from './ledger.js';
 
 const signer = signerOf('alice');
@@ -13,7 +13,7 @@ const stalled = { state: 'pending', pending: { code: 'uncovered', detail: 'so th
 for (const [name, shows] of Object.entries({ pending, stalled })) {
   test(`a repeat outlasts the first cancel, although its own is called ${name}`, async () => {
     const { client, liar, ledger, clock } = world(3);
-    const ask = await client.ask(tokens);
+    const ask = await client.ask(named(tokens));
     const first = await client.changePrice({ signer, ask, amount: 2n });
     const [cancel] = [...ledger.intents].find(([, intent]) => intent.kind === 'cancel');
     ledger.accept(cancel, 3);
@@ -41,7 +41,7 @@ for (const [name, shows] of Object.entries({ pending, stalled })) {
 
 test('an abort during the second opinion is not reported as a refusal', async () => {
   const { client, liar, ledger } = world(3);
-  const ask = await client.ask(tokens);
+  const ask = await client.ask(named(tokens));
   const caller = new AbortController();
   const reason = new Error('the user has left');
 

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { createParadoxClient } from '@phantom-paradox/client';
+import { createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
 import { createKeypairSigner, networkHash, parseNetworkFile, intentId, intentToJson, decodeIntentList } from '@phantom-paradox/core';
 
 import { load, unhex } from '../../core/test/vectors.js';
-import { FakeNode, fakeClock, json, problem } from './fake.js';
+import { FakeNode, fakeClock, json, named, problem } from './fake.js';
 
 const file = parseNetworkFile(JSON.stringify(load('docs/spec/vectors/network.json').file));
 const { draft, transaction } = load('docs/spec/vectors/sponsored.json').cases.find((c) => c.name === 'deposit an item');
@@ -43,10 +43,10 @@ async function setup () {
     return routes[pathname]?.(searchParams, init.body) ?? node.handle(pathname + search, init);
   };
   const onNotice = ({ error }) => error.message.startsWith('old asks') && seen.push('warning');
-  const client = createParadoxClient({ nodes: ['http://one.test'], network: file, fetch, clock, onNotice });
+  const client = createParadoxClient({ nodes: ['http://one.test'], network: file, store: createMemoryStore(), fetch, clock, onNotice });
 
   for (const item of [`${'1'.repeat(32)}/${draft.mint}`, `${ann.address}/axe`]) {
-    await client.ask({ signer: ann, item, mint: file.mints[0].mint, amount: '1' });
+    await client.ask(named({ signer: ann, item, mint: file.mints[0].mint, amount: '1' }));
   }
   seen.length = 0;
   return { clock, routes, seen, deposit: (more) => client.deposit({ signer: { ...ann, ...more }, item: draft.mint, feePayer }) };

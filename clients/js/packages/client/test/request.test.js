@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { createParadoxClient, formatRequestLink, parseCheckoutLink, parseRequestLink } from '@phantom-paradox/client';
+import { createMemoryStore, createParadoxClient, formatRequestLink, parseCheckoutLink, parseRequestLink } from '@phantom-paradox/client';
 import * as core from '@phantom-paradox/core';
 
 import { load } from '../../core/test/vectors.js';
-import { fakeClock, fakeNodes, file, json, mint, problem, signerOf } from './fake.js';
+import { fakeClock, fakeNodes, file, json, mint, named, problem, signerOf } from './fake.js';
 
 test('links are read and written as the vectors have them', () => {
   const network = core.networkOf(core.parseNetworkFile(JSON.stringify(load('docs/spec/vectors/network.json').file)));
@@ -26,11 +26,11 @@ test('links are read and written as the vectors have them', () => {
 test('a request is paid by its amount, mint and reference, whatever the node lists', async () => {
   const clock = fakeClock();
   const { one, addresses, fetch } = fakeNodes(['one'], clock);
-  const client = createParadoxClient({ nodes: addresses, network: file, fetch, clock });
+  const client = createParadoxClient({ nodes: addresses, network: file, store: createMemoryStore(), fetch, clock });
   const to = signerOf('shop').address;
   const history = [];
   const pay = async (wish) => {
-    const { id } = await client.pay({ signer: signerOf('alice'), to, mint: mint.symbol, amount: '20', memo: 'order 7', ...wish });
+    const { id } = await client.pay(named({ signer: signerOf('alice'), to, mint: mint.symbol, amount: '20', memo: 'order 7', ...wish }));
     one.settle(id, 3);
     history.push({ id, kind: 'pay', direction: 'in', memo: 'order 7' });
     return id;
@@ -55,11 +55,11 @@ test('an order that was stored as JSON is found once its amount is restored', as
   const clock = fakeClock();
   const { one, addresses, fetch } = fakeNodes(['one'], clock);
   const notices = [];
-  const client = createParadoxClient({ nodes: addresses, network: file, fetch, clock, onNotice: ({ error }) => notices.push(error.message) });
+  const client = createParadoxClient({ nodes: addresses, network: file, store: createMemoryStore(), fetch, clock, onNotice: ({ error }) => notices.push(error.message) });
   const terms = { signer: signerOf('alice'), to: signerOf('shop').address, mint: mint.symbol, amount: '2' };
   const order = client.requestPayment({ ...terms, reference: 'order 7', since: new Date(clock.time), expires: new Date(clock.time) });
 
-  const { id } = await client.pay({ ...terms, memo: 'order 7' });
+  const { id } = await client.pay(named({ ...terms, memo: 'order 7' }));
   one.settle(id, 3);
   one.wallet = () => json({ history: [{ id, kind: 'pay', direction: 'in', memo: 'order 7' }] });
   for (const convert of [String, Number]) {
@@ -84,11 +84,11 @@ test('an order that was stored as JSON is found once its amount is restored', as
 test("a customer's link in an order does not lower its price", async () => {
   const clock = fakeClock();
   const { one, addresses, fetch } = fakeNodes(['one'], clock);
-  const client = createParadoxClient({ nodes: addresses, network: file, fetch, clock });
+  const client = createParadoxClient({ nodes: addresses, network: file, store: createMemoryStore(), fetch, clock });
   const terms = { to: signerOf('shop').address, mint: mint.symbol, reference: 'advert 7' };
   const order = { ...terms, amount: '50', link: client.requestPayment({ ...terms, amount: 50n }).link };
 
-  const { id } = await client.pay({ ...terms, signer: signerOf('alice'), amount: 50n, memo: 'advert 7' });
+  const { id } = await client.pay(named({ ...terms, signer: signerOf('alice'), amount: 50n, memo: 'advert 7' }));
   one.settle(id, 3);
   one.wallet = () => json({ history: [{ id, kind: 'pay', direction: 'in', memo: 'advert 7' }] });
   assert.equal((await client.findPayment(order))?.intent.amount, undefined);

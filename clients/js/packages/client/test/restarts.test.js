@@ -13,7 +13,7 @@ import { world } from './ledger.js';
 import { createTableStore } from './table.js';
 
 const alice = signerOf('alice');
-const payment = { signer: alice, to: signerOf('bob').address, mint: mint.mint, amount: 5n };
+const payment = { signer: alice, to: signerOf('bob').address, mint: mint.mint, amount: 5n, reference: 'order' };
 const refusal = { says: { code: 'no_entry' } };
 const drop = { says: { state: 'pending' }, shows: { state: 'dropped', dropped: { code: 'expired' } } };
 
@@ -23,7 +23,6 @@ for (const [name, lie] of Object.entries({ refused: refusal, dropped: drop })) {
     const store = createTableStore();
     const client = device(store);
     await assert.rejects(client.pay(payment).then((sent) => client.waitFor(sent, 'settled')));
-    assert.deepEqual((await store.list()).filter((r) => r.sig && !r.known), [], 'what the restart of a release sends');
 
     liar.lie = undefined;
     clock.time += 2000;
@@ -59,7 +58,7 @@ test('the record of another network stops only its own reference', async () => {
   await client.resume();
   await client.pay(payment);
   await assert.rejects(client.pay({ ...payment, reference: 'old' }), /"old" belongs to another network/);
-  assert.deepEqual([paid(alice), (await client.outbox()).length], [5n, 1]);
+  assert.deepEqual([paid(alice), (await client.outbox()).length], [5n, 2]);
 });
 
 test('a damaged file stops only the calls that may repeat it', async (t) => {
@@ -75,18 +74,16 @@ test('a damaged file stops only the calls that may repeat it', async (t) => {
   writeFileSync(join(directory, name), '{"refer');
   await client.resume();
   await client.pay({ ...payment, reference: 'new' });
-  for (const reference of ['old', undefined]) {
-    await assert.rejects(client.pay({ ...payment, reference }), new RegExp(`${name}" cannot be read`));
-  }
+  await assert.rejects(client.pay({ ...payment, reference: 'old' }), new RegExp(`${name}" cannot be read`));
   assert.equal(paid(alice), 15n);
 });
 
 for (const [name, createStore] of Object.entries({ memory: createMemoryStore, table: createTableStore })) {
-  for (const next of ['another restart', 'an equal call']) {
+  for (const next of ['another restart', 'a repeat']) {
     test(`${next} continues what a failed restart has sent (${name})`, async () => {
       const { device, liar, ledger, clock, moved } = world(0, { status: 502 });
       const store = createStore();
-      for (const memo of ['first', 'second']) await assert.rejects(device(store).pay({ ...payment, memo }));
+      for (const memo of ['first', 'second']) await assert.rejects(device(store).pay({ ...payment, memo, reference: memo }));
 
       // The node goes down again after one of the two.
       const submit = liar.submit.bind(liar);
@@ -96,50 +93,8 @@ for (const [name, createStore] of Object.entries({ memory: createMemoryStore, ta
       liar.lie = undefined;
       clock.time += 2000;
       const client = device(store);
-      const sent = next === 'another restart' ? (await client.resume()).map(({ signed }) => signed.memo) : [];
-      for (const memo of ['first', 'second']) {
-        if (!sent.includes(memo)) await client.pay({ ...payment, memo });
-      }
+      await (next === 'a repeat' ? Promise.all(['first', 'second'].map((memo) => client.pay({ ...payment, memo, reference: memo }))) : client.resume());
       assert.equal(moved(alice), 10n);
     });
   }
 }
-
-// twoUnsent leaves two payments without a reference in a store. Its node takes the first, and fails the second after `meanwhile`.
-async function twoUnsent (meanwhile) {
-  const scene = { ...world(0, { status: 502 }), store: createMemoryStore() };
-  const { device, liar, ledger, store } = scene;
-  const { context: { id } } = await device(store).pay({ ...payment, memo: 'first' }).catch((error) => error);
-  await assert.rejects(device(store).pay({ ...payment, memo: 'second' }));
-
-  const submit = liar.submit.bind(liar);
-  let once;
-  liar.status = (asked) => ledger.status(asked);
-  liar.submit = async (list) => {
-    if (list[0].memo === 'first') return ledger.submit(list);
-    await (once ??= meanwhile(id));
-    return submit(list);
-  };
-  return scene;
-}
-
-test('a restart that is killed halfway hides nothing from the next', async () => {
-  const disk = createMemoryStore();
-  const { device, liar, store } = await twoUnsent(async () => Promise.all((await store.list()).map(disk.set)));
-  await assert.rejects(device(store).resume());
-
-  liar.lie = undefined;
-  assert.deepEqual((await device(disk).resume()).map(({ signed }) => signed.memo), ['first', 'second']);
-  assert.deepEqual(await device(disk).resume(), [], 'after a restart that has succeeded');
-});
-
-test('a payment that is seen settled during a failed restart does not stand for the next one', async () => {
-  const { device, liar, store, clock, paid } = await twoUnsent((id) => client.status(id));
-  const client = device(store);
-  await assert.rejects(client.resume());
-
-  liar.lie = undefined;
-  clock.time += 2000;
-  await client.pay({ ...payment, memo: 'first' });
-  assert.equal(paid(alice), 10n);
-});

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 
 import { anySignal, systemClock } from '@phantom-paradox/client';
 
-import { json, mint, signerOf } from './fake.js';
+import { json, mint, named, signerOf } from './fake.js';
 import { world } from './ledger.js';
 
 const alice = signerOf('alice');
@@ -57,13 +57,13 @@ test('with the fetch and the signals of React Native, a payment settles by polli
   });
 
   const stop = new AbortController();
-  assert.equal((await client.waitFor(await client.pay(payment, stop), 'settled', stop)).state, 'settled');
+  assert.equal((await client.waitFor(await client.pay(named(payment), stop), 'settled', stop)).state, 'settled');
   for await (const { type } of client.events(stop)) {
     assert.equal(type, 'gap');
     stop.abort();
   }
   assert.deepEqual(ledger.requests.filter((path) => path.includes('events')), []);
-  await assert.rejects(client.pay(payment, stop), { name: 'AbortError' });
+  await assert.rejects(client.pay(named(payment), stop), { name: 'AbortError' });
 
   ledger.wallet = () => json('x'.repeat(16 << 20));
   await assert.rejects(client.wallet(alice.address), /is longer than/);
@@ -76,6 +76,6 @@ test('each request opts out of the cache of Next.js, in a way that workerd accep
     options.add(JSON.stringify({ cache: init.cache, next: init.next }));
     return fetch(url, init);
   });
-  await client.waitFor(await client.pay(payment), 'settled');
+  await client.waitFor(await client.pay(named(payment)), 'settled');
   assert.deepEqual([...options], ['{"next":{"revalidate":0}}']);
 });

@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { createParadoxClient, describeStatus } from '@phantom-paradox/client';
+import { createMemoryStore, createParadoxClient, describeStatus } from '@phantom-paradox/client';
 import { createPayIntent, parseNetworkFile, signIntent } from '@phantom-paradox/core';
 
 import { load } from '../../core/test/vectors.js';
 import { fakeClock, fakeNodes, fileText, json, mint, signerOf } from './fake.js';
 
 const { params } = load('docs/spec/vectors/network.json').prompt_sessions;
-const payment = { signer: signerOf('game'), from: signerOf('alice').address, to: signerOf('bob').address, mint: mint.symbol, amount: '1' };
+const payment = { signer: signerOf('game'), from: signerOf('alice').address, to: signerOf('bob').address, mint: mint.symbol, amount: '1', reference: 'order' };
 const [lacking, taken] = [{ code: 'unknown_session', field: 'signer' }, { state: 'pending' }];
 
 /** Returns a client, and the lists that its nodes get. Each node gives its answers in turn, and then repeats the last. */
@@ -18,7 +18,7 @@ function setup (prompt, ...answersOfNodes) {
   const names = answersOfNodes.map((_, k) => `node${k}`);
   const nodes = fakeNodes(names, clock);
   const file = parseNetworkFile(JSON.stringify({ ...JSON.parse(fileText), params: { ...params, prompt_sessions: prompt } }));
-  const client = createParadoxClient({ nodes: nodes.addresses, network: file, fetch: nodes.fetch, clock });
+  const client = createParadoxClient({ nodes: nodes.addresses, network: file, store: createMemoryStore(), fetch: nodes.fetch, clock });
   const lists = [];
   for (const [k, answers] of answersOfNodes.entries()) {
     nodes[names[k]].network = () => json({ name: file.name, hash: client.network.hash, fee_bps: file.feeBps, mints: file.mints, max_age: file.maxAge });

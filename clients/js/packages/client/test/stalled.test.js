@@ -2,34 +2,31 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { createParadoxClient } from '@phantom-paradox/client';
+import { createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
 
 import { fakeClock, fakeNodes, file, mint, signerOf } from './fake.js';
 
-const payment = { signer: signerOf('carol'), from: signerOf('alice').address, to: signerOf('bob').address, mint: mint.symbol, amount: '1' };
+const payment = { signer: signerOf('carol'), from: signerOf('alice').address, to: signerOf('bob').address, mint: mint.symbol, amount: '1', reference: 'order' };
 const dropped = { state: 'dropped', dropped: { code: 'nonce_used' } };
 
 async function stall () {
   const clock = fakeClock();
   const { addresses, fetch, a: node } = fakeNodes(['a'], clock);
-  const client = createParadoxClient({ nodes: addresses, network: file, fetch, clock });
+  const client = createParadoxClient({ nodes: addresses, network: file, store: createMemoryStore(), fetch, clock });
   const { id } = await client.pay(payment);
   node.states.set(id, { state: 'pending', pending: { code: 'session_expired', stalled: true } });
   await assert.rejects(client.waitFor(id, 'settled'), /stays pending/);
   return { client, node, clock, id };
 }
 
-test('a retry gets the stalled payment that has settled, unless a wait has shown that', async () => {
-  for (const shown of [false, true]) {
-    const { client, node, id } = await stall();
-    node.settle(id, 3);
-    await (shown && client.waitFor(id, 'settled'));
-    assert.equal((await client.pay(payment)).resumed, !shown);
-    assert.equal((await client.pay(payment)).resumed, false);
-  }
+test('a retry gets the stalled payment that has settled', async () => {
+  const { client, node, id } = await stall();
+  node.settle(id, 3);
+  const { id: got, state } = await client.pay(payment);
+  assert.deepEqual([got, state], [id, 'settled']);
 });
 
-test('a dropped retry is continued only if the stalled payment has settled in its place', async () => {
+test('a dropped retry is paid only if the stalled payment has settled in its place', async () => {
   for (const settles of [true, false]) {
     const { client, node, id } = await stall();
     const retry = await client.pay(payment);
@@ -38,25 +35,8 @@ test('a dropped retry is continued only if the stalled payment has settled in it
       node.settle(id, 3);
     }
     await assert.rejects(client.waitFor(retry, 'settled'), /dropped/);
-    assert.equal((await client.pay(payment)).state, settles ? 'settled' : 'pending');
+    assert.equal((await client.pay(payment)).state, settles ? 'settled' : 'dropped');
   }
-});
-
-test('the record of a stalled payment goes once it has expired', async () => {
-  const { client, clock } = await stall();
-  clock.time += 3_600_000;
-  await client.pay({ ...payment, amount: '2' });
-  assert.deepEqual(await client.outbox(), []);
-});
-
-test('a wait for a replaced attempt does not swallow the next payment', async () => {
-  const { client, node, id } = await stall();
-  const retry = await client.pay(payment);
-  node.states.set(id, dropped);
-  node.settle(retry.id, 3);
-  await client.waitFor(retry, 'settled');
-  await assert.rejects(client.waitFor(id, 'settled'), /dropped/);
-  assert.equal((await client.pay(payment)).resumed, false);
 });
 
 test('an opening below a used nonce is dated after the second of a revoke', async () => {

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { createMemoryStore } from '@phantom-paradox/client';
 import { createCancelIntent, intentId, signIntent } from '@phantom-paradox/core';
 
-import { mint, network, problem, signerOf } from './fake.js';
+import { mint, named, network, problem, signerOf } from './fake.js';
 import { World } from './lives/nodes.js';
 import { inVirtualTime } from './lives/time.js';
 
@@ -23,7 +23,7 @@ async function listSword (world, options) {
   const record = await store.get('rent');
   await store.delete('rent');
   const client = world.client(store, options);
-  await client.ask({ signer: alice, item: 'sword', memo: 'sword', mint: mint.mint, amount: 1n, lifetime: 86_400 });
+  await client.ask(named({ signer: alice, item: 'sword', memo: 'sword', mint: mint.mint, amount: 1n, lifetime: 86_400 }));
   await store.set(record);
   return client;
 }

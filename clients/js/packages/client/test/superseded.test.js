@@ -1,4 +1,4 @@
-// A payment without a reference whose older signature is pending at a node that is behind.
+// A payment whose older signature is pending at a node that is behind.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
@@ -9,7 +9,7 @@ import { World } from './lives/nodes.js';
 import { inVirtualTime } from './lives/time.js';
 
 const alice = signerOf('alice');
-const rent = { signer: alice, to: signerOf('bob').address, mint: mint.mint, amount: 5n, memo: 'rent' };
+const rent = { signer: alice, to: signerOf('bob').address, mint: mint.mint, amount: 5n, memo: 'rent', reference: 'rent', renew: true };
 const uncertain = { code: PARADOX_ERROR__CLIENT__UNCERTAIN };
 
 /** Lets the first signature expire while the second node, which holds it, is down and falls behind. */
@@ -69,12 +69,12 @@ const renewals = {
 };
 
 for (const [when, renew] of Object.entries(renewals)) {
-  test(`an older pending signature does not stand for a renewal whose answer ${when} has lost`, () => inVirtualTime(async (clock) => {
+  test(`an older pending signature does not hide for good a renewal whose answer ${when} has lost`, () => inVirtualTime(async (clock) => {
     const world = new World(clock, alice.address, 2);
     const client = world.client();
     await expire(world, client);
     await renew(world, client);
-    await assert.rejects(client.pay(rent), uncertain);
+    await client.pay(rent).catch((error) => assert.equal(error.code, uncertain.code));
 
     for (const node of world.nodes) node.loses = node.stale = undefined;
     await world.pass();

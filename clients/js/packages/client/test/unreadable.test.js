@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { createParadoxClient } from '@phantom-paradox/client';
+import { createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
 import * as core from '@phantom-paradox/core';
 
-import { batchOf, fakeClock, fakeNodes, file, json, mint, problem, receiptOf, signerOf } from './fake.js';
+import { batchOf, fakeClock, fakeNodes, file, json, mint, named, problem, receiptOf, signerOf } from './fake.js';
 
 const [ann, ben] = [signerOf('alice'), signerOf('bob')];
 const order = { to: ben.address, mint: mint.symbol, amount: '1' };
@@ -25,11 +25,11 @@ function setup () {
     return url.includes('a.test') ? json(JSON.parse(await response.text(), upgrade), response.status) : response;
   };
   const onNotice = ({ error }) => notices.push(error.code);
-  const client = createParadoxClient({ nodes: nodes.addresses, network: file, fetch, clock, onNotice });
+  const client = createParadoxClient({ nodes: nodes.addresses, network: file, store: createMemoryStore(), fetch, clock, onNotice });
 
   const history = [];
   const pay = async () => {
-    const { id } = await client.pay({ signer: ann, ...order, memo: request.reference });
+    const { id } = await client.pay(named({ signer: ann, ...order, memo: request.reference }));
     nodes.a.settle(id, 8);
     history.unshift({ id, kind: 'pay', direction: 'in', memo: request.reference });
     nodes.a.wallet = () => json({ history });
@@ -40,7 +40,7 @@ function setup () {
 
 test('a list of asks leaves out an unreadable one, and says so', async () => {
   const { client, later, notices, banned } = setup();
-  const offer = (item) => client.ask({ signer: ann, item, mint: mint.symbol, amount: '1' });
+  const offer = (item) => client.ask(named({ signer: ann, item, mint: mint.symbol, amount: '1' }));
   const [axe, bow] = [await offer('axe'), await offer('bow')];
   later.add(axe.id);
 
@@ -97,14 +97,14 @@ test('a payment moves on from a node that answers 503', async () => {
   const { client, nodes } = setup();
   nodes.a.nonce = nodes.a.submit = () => problem(503, 'not_ready');
 
-  assert.equal((await client.pay({ signer: ann, ...order })).node, 'http://b.test');
+  assert.equal((await client.pay(named({ signer: ann, ...order }))).node, 'http://b.test');
 });
 
 test('a node that cannot read its own state is passed over without a ban', async () => {
   const { client, nodes, banned } = setup();
   nodes.a.submit = () => json({ results: [{ code: 'bad_encoding', detail: 'input/output error' }] }, 400);
 
-  assert.equal((await client.pay({ signer: ann, ...order })).node, 'http://b.test');
+  assert.equal((await client.pay(named({ signer: ann, ...order }))).node, 'http://b.test');
   assert.deepEqual(banned(), [false, false]);
 });
 

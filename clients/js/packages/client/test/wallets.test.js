@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { canSignIn, canSignIntents, connectWallet, createParadoxClient, signInWith, watchWallets } from '@phantom-paradox/client';
+import { canSignIn, canSignIntents, connectWallet, createMemoryStore, createParadoxClient, signInWith, watchWallets } from '@phantom-paradox/client';
 import * as core from '@phantom-paradox/core';
 
-import { fakeClock, fakeNodes, file, mint, signerOf } from './fake.js';
+import { fakeClock, fakeNodes, file, mint, named, signerOf } from './fake.js';
 
 const alice = signerOf('alice');
 
@@ -39,9 +39,9 @@ test('wallets are found whether they or the page come first', () => {
 async function pay (wallet) {
   const clock = fakeClock();
   const nodes = fakeNodes(['one'], clock);
-  const client = createParadoxClient({ nodes: nodes.addresses, network: file, fetch: nodes.fetch, clock });
+  const client = createParadoxClient({ nodes: nodes.addresses, network: file, store: createMemoryStore(), fetch: nodes.fetch, clock });
   try {
-    return await client.pay({ signer: await connectWallet(wallet), to: signerOf('bob').address, mint: mint.symbol, amount: '1' });
+    return await client.pay(named({ signer: await connectWallet(wallet), to: signerOf('bob').address, mint: mint.symbol, amount: '1' }));
   } catch (error) {
     assert.equal(nodes.one.intents.size, 0, 'something was sent');
     throw error;

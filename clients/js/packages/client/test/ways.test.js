@@ -12,9 +12,11 @@ import { inVirtualTime } from './lives/time.js';
 const alice = signerOf('alice');
 const bob = signerOf('bob');
 const key = signerOf('key');
-const payment = { signer: alice, to: bob.address, mint: mint.mint, amount: 5n, memo: 'rent' };
+const payment = { signer: alice, to: bob.address, mint: mint.mint, amount: 5n, memo: 'rent', reference: 'rent' };
 const prize = { ...payment, signer: key, from: alice.address, reference: 'prize', renew: 'unpaid' };
-const offer = (item, lifetime = 86_400) => ({ signer: alice, item, memo: item, mint: mint.mint, amount: 9n, lifetime });
+const purchase = { ...payment, signer: bob, to: alice.address, reference: 'purchase' };
+const renewal = { ...payment, renew: 'unpaid' };
+const offer = (item, lifetime = 86_400) => ({ signer: alice, item, memo: item, reference: item, mint: mint.mint, amount: 9n, lifetime });
 const pastExpiry = 1900;
 
 const settles = async (client, sending) => client.waitFor(await sending, 'settled', { signal: AbortSignal.timeout(60_000) });
@@ -34,45 +36,48 @@ async function expire (world, call) {
   return sent;
 }
 
-for (const [name, goods, cancels] of [['an item', {}, 0], ['tokens', { item: file.mints[1].mint, quantity: 5n }, 1]]) {
-  story(`an expired offer of ${name} is listed again, although another offer has its nonce`, async ({ world, client }) => {
+/** Returns a client that gives an ask the nonce of an expired record, as it does once its key has few others. */
+function overlooking (world, store, reference) {
+  return world.client({ ...store, list: async () => (await store.list()).filter((record) => record.reference !== reference) });
+}
+
+for (const [name, goods] of [['an item', {}], ['tokens', { item: file.mints[1].mint, quantity: 5n }]]) {
+  story(`an expired offer of ${name} is listed again, although another offer has its nonce`, async ({ world, client, store }) => {
     const sword = { ...offer('sword', 60), ...goods };
     const first = await client.ask(sword);
     await world.pass(200);
-    await client.ask(offer('shield'));
+    await overlooking(world, store, 'sword').ask(offer('shield'));
     await client.status(first);
-    await client.ask(sword);
+    await client.ask({ ...sword, renew: true });
     const got = [world.offered('sword'), world.offered('shield'), world.state.having('settled').length];
-    assert.deepEqual(got, [1, 1, cancels]);
+    assert.deepEqual(got, [1, 1, 1]);
   });
 }
 
 for (const isOwn of [true, false]) {
-  story(`a payment whose nonce an own ask has taken, above ${isOwn ? 'an own' : "another device's"} ask`, async ({ world, client, restart }) => {
+  story(`a payment whose nonce an own ask has taken, above ${isOwn ? 'an own' : "another device's"} ask`, async ({ world, client, store, restart }) => {
     const helmet = await (isOwn ? client : world.client()).ask(offer('helmet'));
     const sent = await expire(world, () => client.pay(payment));
     const later = restart();
-    const shield = await later.ask(offer('shield'));
+    const shield = await overlooking(world, store, 'rent').ask(offer('shield'));
     await later.status(sent);
 
     if (!isOwn) {
-      await assert.rejects(later.pay(payment), new RegExp(`${shield.id}.*cancel it`));
+      await assert.rejects(later.pay(renewal), new RegExp(`${shield.id}.*cancel it`));
       assert.equal(world.offered('shield'), 1);
       await settles(later, later.cancel({ signer: alice, intent: shield }));
     }
-    await settles(later, later.pay(payment));
+    await settles(later, later.pay(renewal));
     assert.deepEqual([world.paid('rent'), world.offered('shield'), (await later.status(helmet)).state], [1, Number(isOwn), 'pending']);
   });
 }
 
 story('an ask makes way for the refund that replaces an expired one, above an unused nonce', async ({ world, client, store }) => {
-  const order = await settles(client, client.pay({ ...payment, signer: bob, to: alice.address }));
+  const order = await settles(client, client.pay(purchase));
   await client.ask(offer('helmet', 2 * pastExpiry));
   const { reference } = await expire(world, () => client.refund(order, { signer: alice, amount: 3n, reference: 'part' }));
 
-  // In a store of 0.7.0, an ask can have the nonce of an expired record.
-  const list = async () => (await store.list()).filter((record) => record.reference !== reference);
-  await world.client({ ...store, list }).ask(offer('shield'));
+  await overlooking(world, store, reference).ask(offer('shield'));
   await world.pass(2 * pastExpiry);
 
   const { intent } = await settles(client, client.refund(order, { signer: alice }));
@@ -107,7 +112,7 @@ story('a new session key is told to renew the earlier one, which then pays', asy
 });
 
 story('a payment, a charge and a refund that were seen settled stay so after a pruning', async ({ world, client, restart }) => {
-  const order = await settles(client, client.pay({ ...payment, signer: bob, to: alice.address }));
+  const order = await settles(client, client.pay(purchase));
   const calls = [(c) => c.pay(prize), (c) => c.charge({ ...payment, reference: 'stake' }), (c) => c.refund(order, { signer: alice })];
   const run = () => Promise.all(calls.map(async (call) => {
     const { id, accepted } = await settles(restart(), (await call(client)).id);
@@ -123,7 +128,7 @@ story('a payment, a charge and a refund that were seen settled stay so after a p
 
 story('a kept receipt does not answer for a height that was undone', async ({ world, client }) => {
   world.prune();
-  const rent = await settles(client, client.pay({ ...payment, reference: 'rent' }));
+  const rent = await settles(client, client.pay(payment));
   const won = await settles(client, client.pay(prize));
   world.state.entries.clear();
   assert.equal((await client.status(won)).state, 'unknown', 'at a node that has the height');
@@ -163,7 +168,7 @@ story("in a later generation, the vault's event of its height decides", async ({
   }
 });
 
-story("an error's reference stays one payment after a restart has sent it", async ({ world, client, restart }) => {
+story("a reference stays one payment after a restart has sent it", async ({ world, client, restart }) => {
   world.nodes[0].loses = 'request';
   const { reference } = await client.pay(payment).catch(({ context }) => context);
   world.nodes[0].loses = undefined;
@@ -207,7 +212,7 @@ story('a cancelled offer whose answer was lost does not come back', async ({ wor
 
 for (const [busy, status] of [[0, 504], [1, 429]]) {
   story(`a refund does not rest on one history while the other node answers ${status}`, async ({ world, client }) => {
-    const order = await settles(client, client.pay({ ...payment, signer: bob, to: alice.address }));
+    const order = await settles(client, client.pay(purchase));
     world.nodes[busy].wallet = () => json({ code: 'busy' }, status);
     await assert.rejects(client.refund(order, { signer: alice }), /second opinion is late/);
   }, 2);
@@ -220,7 +225,7 @@ for (const [name, trouble, want] of [
 ]) {
   for (const count of [2, 4]) {
     story(`a new client's refund ends while all but one of ${count} nodes ${name}`, async ({ world, client }) => {
-      const order = await settles(client, client.pay({ ...payment, signer: bob, to: alice.address }));
+      const order = await settles(client, client.pay(purchase));
       for (const node of world.nodes.slice(1)) Object.assign(node, trouble);
       const refund = world.client().refund(order, { signer: alice }, { signal: AbortSignal.timeout(120_000) });
       assert.match(await refund.then(() => 'made', String), want);
@@ -239,7 +244,7 @@ story('an edited draft is not signed', async ({ world, client, store }) => {
 
 for (const [name, trouble, count] of [['slow', { delay: 6000 }, 2], ['down', { loses: 'all' }, 3]]) {
   story(`one node hides no refund while the second is ${name}`, async ({ world, client }) => {
-    const order = await settles(client, client.pay({ ...payment, signer: bob, to: alice.address }));
+    const order = await settles(client, client.pay(purchase));
     const { id } = await settles(client, client.refund(order, { signer: alice }));
     const [liar, second] = world.nodes;
     const { handle } = second;
@@ -295,7 +300,7 @@ story('a false drop before the expiry does not cost a session key its receipt', 
 }, 2);
 
 story("a false drop does not void another key's refund that was seen settled", async ({ world, client }) => {
-  const order = await settles(client, client.pay({ ...payment, signer: bob, to: alice.address }));
+  const order = await settles(client, client.pay(purchase));
   const { id } = await settles(client, client.refund(order, { signer: key, amount: 3n, reference: 'part' }));
   denyAlone(world, id);
   await assert.rejects(client.refund(order, { signer: alice }), /may have settled/);
@@ -347,7 +352,7 @@ story('a draft whose time was edited is not signed for the future', async ({ wor
 });
 
 story('two clients of one store refund no more than was paid', async ({ world, client, store }) => {
-  const order = await settles(client, client.pay({ ...payment, signer: bob, to: alice.address }));
+  const order = await settles(client, client.pay(purchase));
   const refund = (signer) => world.client(store).refund(order, { signer, amount: 3n, reference: signer.address });
   const ends = await Promise.allSettled([alice, key].map(refund));
   assert.deepEqual(ends.map(({ status }) => status), ['fulfilled', 'rejected']);
@@ -356,7 +361,7 @@ story('two clients of one store refund no more than was paid', async ({ world, c
 story('a node that is behind does not give two clients of one store the same nonce', async ({ world, client, store }) => {
   world.nodes[0].nonce = () => json({ wallet: alice.address, floor: '0', next: '1', taken: '000' });
   await client.pay(payment);
-  await world.client(store).pay(payment);
+  await world.client(store).pay({ ...payment, reference: 'next rent' });
   assert.deepEqual(world.signed.map(({ nonce }) => nonce), [1n, 2n]);
 });
 
@@ -369,7 +374,7 @@ story('two clients of one store make two equal payments, although the first fail
   let second;
   const fetch = async (input, init) => {
     if (init.method !== 'POST') return world.fetch(input, init);
-    second ??= client.pay(payment);
+    second ??= client.pay({ ...payment, reference: 'next rent' });
     await world.pass();
     throw new TypeError('connection reset');
   };
@@ -388,25 +393,25 @@ story('two clients of one store agree on a charge that empties the wallet', asyn
   assert.deepEqual(charges.map(({ paid }) => paid), [true, true]);
 });
 
-story('no ask moves above an offer that has not arrived yet', async ({ world, client, restart }) => {
+story('no ask moves above an offer that has not arrived yet', async ({ world, client, store, restart }) => {
   world.nodes[0].loses = 'request';
   await assert.rejects(client.ask(offer('helmet')));
   world.nodes[0].loses = undefined;
   const sent = await expire(world, () => client.pay(payment));
   const later = restart();
-  await later.ask(offer('shield'));
+  await overlooking(world, store, 'rent').ask(offer('shield'));
   await later.status(sent);
-  await assert.rejects(later.pay(payment), /cancel it/);
+  await assert.rejects(later.pay(renewal), /cancel it/);
 });
 
 story('a refund does not rest on one history while the other is still being read', async ({ world, client }) => {
-  const order = await settles(client, client.pay({ ...payment, signer: bob, to: alice.address }));
+  const order = await settles(client, client.pay(purchase));
   Object.assign(world.nodes[1], { delay: 6000, wallet: () => json({ next: `${world.clock.now()}` }) });
   await assert.rejects(client.refund(order, { signer: alice }), /second opinion is late/);
 }, 2);
 
 story("a damaged refund stops its payment's other refunds", async ({ client, store }) => {
-  const order = await settles(client, client.pay({ ...payment, signer: bob, to: alice.address }));
+  const order = await settles(client, client.pay(purchase));
   const { reference } = await client.refund(order, { signer: alice, amount: 1n, reference: 'part' });
   await store.set({ ...await store.get(reference), reference: `${reference}0`, text: '' });
   await assert.rejects(client.refund(order, { signer: alice, amount: 4n }), /cannot be read/);

@@ -1,4 +1,4 @@
-// A session key's payment is repeated after the network has forgotten its nonce. The first node may lie about it.
+// Another session key asks for the reference of an expired payment. The first node may lie about it.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
@@ -14,7 +14,6 @@ const job = {
   from: buyer.address, signer: signerOf('session'),
 };
 
-const denial = () => problem(404, 'not_found');
 const drop = (id) => Response.json({ id, state: 'dropped', dropped: { code: 'expired' } });
 
 /** Makes a node tell a lie about the world's first intent, and call it expired when it is submitted. */
@@ -33,8 +32,8 @@ function throttle (node, only, duration = 1000) {
   node.handle = (path, init) => (isLimited(path) ? problem(429, 'rate_limited', { 'retry-after': '1' }) : handle(path, init));
 }
 
-/** Repeats the job after 100 days, and checks that it is then paid once. `arrange` prepares the nodes after the first. */
-function story (name, { nodes, lie, isUnpaid = false, arrange = () => {}, signer = job.signer }) {
+/** Repeats the job with another key after a day, and checks that it is then paid once. `arrange` prepares the nodes after the first. */
+function story (name, { nodes, lie = drop, isUnpaid = false, arrange = () => {} }) {
   test(name, () => inVirtualTime(async (clock) => {
     const world = new World(clock, shop.address, nodes);
     const client = world.client();
@@ -42,65 +41,38 @@ function story (name, { nodes, lie, isUnpaid = false, arrange = () => {}, signer
 
     await client.pay(job);
     if (isUnpaid) world.state = early.copy();
-    await world.pass(100 * 86_400);
-    world.state.forgetSessions();
-    await world.pass(10);
+    await world.pass(86_400);
     assert.equal(world.paid('job'), isUnpaid ? 0 : 1);
 
     misstate(world, world.nodes[0], lie);
     arrange(world.nodes.slice(1), world, early, client);
 
-    const outcome = await client.pay({ ...job, signer }).catch((error) => error);
+    const outcome = await client.pay({ ...job, signer: signerOf('next') }).catch((error) => error);
     await world.pass();
     assert.equal(world.paid('job'), 1, `got ${world.paid('job')} payments and ${outcome.message ?? outcome.state}, want 1`);
   }));
 }
 
 const prune = (others, world) => world.prune(others);
-const anotherKey = signerOf('next');
 
-story('a denial does not outweigh a receipt', { nodes: 2, lie: denial });
-story('a denial does not outweigh a node that has pruned', { nodes: 2, lie: denial, arrange: prune });
-story('a drop does not outweigh a node that has pruned', { nodes: 2, lie: drop, arrange: prune });
-story('a drop does not outweigh three nodes that have pruned', { nodes: 4, lie: drop, arrange: prune });
-story('such a drop gives the reference to no other key', { nodes: 4, lie: drop, arrange: prune, signer: anotherKey });
-story('a denial does not outweigh a busy node', { nodes: 2, lie: denial, arrange: ([other]) => throttle(other) });
+story('a drop does not outweigh a receipt', { nodes: 2 });
+story('a drop does not outweigh a node that has pruned', { nodes: 2, arrange: prune });
+story('a drop does not outweigh three nodes that have pruned', { nodes: 4, arrange: prune });
+story('a drop does not outweigh a busy node', { nodes: 2, arrange: ([other]) => throttle(other) });
 
-for (const [word, lie, signer] of [['denial', denial, job.signer], ['drop', drop, anotherKey]]) {
-  story(`a node that is behind does not second a ${word} beside a busy one`, {
-    nodes: 3,
-    lie,
-    signer,
-    arrange ([behind, busy], _, early) {
-      behind.stale = early;
-      throttle(busy);
-    },
-  });
-}
-
-story('a drop does not outweigh a node that has pruned, and loses submissions', {
-  nodes: 2,
-  lie: drop,
-  arrange ([other], world) {
-    world.prune([other]);
-    other.loses = 'request';
+story('a node that is behind does not second a drop beside a busy one', {
+  nodes: 3,
+  arrange ([behind, busy], _, early) {
+    behind.stale = early;
+    throttle(busy);
   },
 });
 
-story('two nodes that are behind do not outweigh a busy one', {
-  nodes: 3,
-  lie: denial,
-  arrange ([behind, busy], world, early) {
-    behind.stale = early;
-    throttle(busy);
-
-    // The liar claims a lag only after the question for nonces, with which the renewal begins.
-    const [liar] = world.nodes;
-    const handle = liar.handle.bind(liar);
-    liar.handle = (path, init) => {
-      if (path.startsWith('/api/user/nonce')) liar.stale = early;
-      return handle(path, init);
-    };
+story('a drop does not outweigh a node that has pruned, and loses submissions', {
+  nodes: 2,
+  arrange ([other], world) {
+    world.prune([other]);
+    other.loses = 'request';
   },
 });
 
@@ -114,7 +86,6 @@ function dropThenBlunder () {
 
 story('a liar that another call bans meanwhile does not stand alone', {
   nodes: 2,
-  lie: drop,
   arrange (others, world, _, client) {
     world.prune(others);
 
@@ -145,43 +116,25 @@ function catchUpLate (node, next = () => {}) {
 
 story('a node that catches up and is then busy is waited for', {
   nodes: 2,
-  lie: drop,
   arrange ([other], _, early) {
     other.stale = early;
     catchUpLate(other, () => throttle(other));
   },
 });
 
-for (const seconds of [0, 15]) {
-  story(`the only node is asked again once it has caught up, and is busy for ${seconds} s`, {
-    nodes: 1,
-    lie: denial,
-    arrange (_, { nodes: [node] }, early) {
-      delete node.status;
-      delete node.admit;
-      node.stale = early;
-      catchUpLate(node, () => throttle(node, `/api/intents/${intentId(network, node.world.signed[0])}`, 1000 * seconds));
-    },
-  });
-}
-
 const hiddenLags = { 'limits its status': (node) => throttle(node, '/api/status', Infinity), 'catches up late': catchUpLate };
 
-for (const [key, signer] of [['the same key', job.signer], ['another key', anotherKey]]) {
-  story(`a liar that is banned gets no signature of ${key}`, { nodes: 2, lie: dropThenBlunder(), arrange: prune, signer });
+story('a liar that is banned gets no signature', { nodes: 2, lie: dropThenBlunder(), arrange: prune });
 
-  for (const [fault, hide] of Object.entries(hiddenLags)) {
-    story(`a node that is behind and ${fault} does not second a drop for ${key}`, {
-      nodes: 3,
-      lie: drop,
-      signer,
-      arrange ([behind, pruned], world, early) {
-        behind.stale = early;
-        hide(behind);
-        world.prune([pruned]);
-      },
-    });
-  }
+for (const [fault, hide] of Object.entries(hiddenLags)) {
+  story(`a node that is behind and ${fault} does not second a drop`, {
+    nodes: 3,
+    arrange ([behind, pruned], world, early) {
+      behind.stale = early;
+      hide(behind);
+      world.prune([pruned]);
+    },
+  });
 }
 
 const troubles = {
@@ -193,18 +146,16 @@ const troubles = {
 
 for (const [trouble, arrange] of Object.entries(troubles)) {
   for (const nodes of [2, 4]) {
-    const unpaid = { nodes, lie: drop, isUnpaid: true, arrange };
-    story(`a true drop is renewed among ${nodes}, beside ${trouble}`, unpaid);
-    story(`a true drop passes to another key among ${nodes}, beside ${trouble}`, { ...unpaid, signer: anotherKey });
+    story(`a true drop passes to another key among ${nodes}, beside ${trouble}`, { nodes, isUnpaid: true, arrange });
   }
 }
 
 for (const path of ['/api/intents', '/api/status']) {
-  story(`a true drop is renewed beside a node that limits ${path}`, {
-    nodes: 2, lie: drop, isUnpaid: true, arrange: ([other]) => throttle(other, path, Infinity),
+  story(`a true drop passes on beside a node that limits ${path}`, {
+    nodes: 2, isUnpaid: true, arrange: ([other]) => throttle(other, path, Infinity),
   });
 }
 
 story('two witnesses outweigh a node that has pruned', {
-  nodes: 3, lie: drop, isUnpaid: true, arrange: ([other], world) => { other.first = world.state.height; },
+  nodes: 3, isUnpaid: true, arrange: ([other], world) => { other.first = world.state.height; },
 });

@@ -1,11 +1,10 @@
-// The actions with a real client: each payment that reaches a node is reported by exactly one call.
+// The actions with a real client: however its calls end, a reference is paid once.
 import assert from 'node:assert/strict';
 import { EventEmitter, once } from 'node:events';
 import { after, test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 
 import { createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
-import { PARADOX_ERROR__CLIENT__UNCERTAIN, isParadoxError } from '@phantom-paradox/core';
 import { Window } from 'happy-dom';
 
 import { fakeClock, fakeNodes, file, mint, signerOf } from '../../client/test/fake.js';
@@ -45,7 +44,7 @@ async function open (useHook) {
   const memory = createMemoryStore();
   const store = { ...memory, get: (reference) => at('read').then(() => memory.get(reference)) };
   const client = createParadoxClient({ network: file, nodes: nodes.addresses, store, clock, fetch });
-  const wish = { signer: { address: alice.address, sign }, to: bob.address, mint: mint.symbol, amount: '5' };
+  const wish = { signer: { address: alice.address, sign }, to: bob.address, mint: mint.symbol, amount: '5', reference: 'order 1' };
 
   const Page = () => void (page.action = useHook(client, at));
   const root = createRoot(window.document.createElement('div'));
@@ -78,14 +77,15 @@ const useCheckout = (client, at) => useAction(async (signal, wish) => {
 const steps = ['lookup', 'prompt', 'answer'];
 for (const [useHook, moments] of [[usePay, steps], [useOwnPay, steps], [useCheckout, ['price', ...steps, 'wait']]]) {
   for (const step of moments) {
-    test(`${useHook.name}: further clicks during the ${step} pay once`, async () => {
+    test(`${useHook.name}: further clicks during the ${step}, and after the success, pay once`, async () => {
       const page = await open(useHook);
       const got = await page.during(step, () => [page.click(), page.click({ amount: '5.0', clickedAt: 2 })]);
-      assert.deepEqual(got, ['aborted', 'aborted', ...page.paid()]);
+      assert.deepEqual([got.at(-1)], page.paid());
       assert.deepEqual([page.action.status, page.action.data.id], ['success', ...page.paid()]);
 
-      await act(() => page.click());
-      assert.equal(page.paid().length, 2, 'want another payment for a click after the success');
+      assert.deepEqual([await act(() => page.click())], page.paid());
+      await act(() => page.click({ reference: 'order 2' }));
+      assert.equal(page.paid().length, 2, 'want another payment for another reference');
     });
   }
 
@@ -93,18 +93,23 @@ for (const [useHook, moments] of [[usePay, steps], [useOwnPay, steps], [useCheck
     const page = await open(useHook);
     await page.during('answer', () => { page.isOffline = true; });
     page.isOffline = false;
-    assert.deepEqual(await page.during('read', page.click), ['aborted', ...page.paid()]);
+    assert.deepEqual([(await page.during('read', page.click)).at(-1)], page.paid());
   });
 }
 
-test('a double click on usePay asks the wallet once', async () => {
+test('a double click on usePay asks the wallet once, and both clicks get the payment', async () => {
   const page = await open(usePay);
-  assert.deepEqual(await page.during('prompt', page.click), ['aborted', ...page.paid()]);
+  assert.deepEqual(await page.during('prompt', page.click), [...page.paid(), ...page.paid()]);
   assert.equal(page.prompts, 1);
 });
 
+test('a click without a reference shows an error, and asks no wallet', async () => {
+  const page = await open(usePay);
+  await act(() => page.click({ reference: undefined }));
+  assert.deepEqual([page.action.error?.context.field, page.prompts, page.paid()], ['reference', 0, []]);
+});
+
 const interruptions = {
-  'another amount': (page) => page.click({ amount: '7' }),
   'another reference': (page) => page.click({ reference: 'order 2' }),
   'a reset': (page) => page.action.reset(),
   'the end of the component': (page) => page.unmount(),
@@ -116,80 +121,10 @@ for (const [name, interrupt] of Object.entries(interruptions)) {
     assert.deepEqual(await page.during('prompt', () => interrupt(page)), ['aborted', ...page.paid()]);
   });
 
-  test(`${name} does not hide a payment that is signed`, async () => {
+  test(`after ${name} has aborted a payment that has left, its reference finds it`, async () => {
     const page = await open(usePay);
-    assert.deepEqual(await page.during('answer', () => interrupt(page)), page.paid());
-  });
-
-  test(`${name} ends a wait with an error that has the payment`, async () => {
-    const page = await open(useCheckout);
-    const [error, ...others] = await page.during('wait', () => interrupt(page));
-    assert.deepEqual([error.name, error.sent?.[0].id, ...others], ['InterruptedError', ...page.paid()]);
-  });
-}
-
-test('a payment that a reset has come too late for is shown, also if it is uncertain', async () => {
-  const page = await open(usePay);
-  await page.during('answer', page.action.reset);
-  assert.deepEqual([page.action.status, page.action.data?.id], ['success', ...page.paid()]);
-
-  const [error] = await page.during('answer', () => {
-    page.isOffline = true;
-    page.action.reset();
-  });
-  assert.ok(isParadoxError(error, PARADOX_ERROR__CLIENT__UNCERTAIN), `want an uncertain call, got ${error}`);
-  assert.equal(page.action.error, error);
-});
-
-test('an equal click after a reset continues the payment', async () => {
-  const page = await open(usePay);
-  const got = await page.during('answer', () => {
-    page.action.reset();
-    return page.click();
-  });
-  assert.deepEqual(got, ['aborted', ...page.paid()]);
-});
-
-test('two equal payments of one run stay two, and a reset stops the second', async () => {
-  const useTwo = (client) => useAction((signal, wish) => client.pay(wish, { signal }).then(() => client.pay(wish, { signal })));
-  const page = await open(useTwo);
-  await page.during('answer', page.click);
-  assert.equal(page.paid().length, 2);
-
-  await page.during('answer', page.action.reset);
-  assert.equal(page.paid().length, 3);
-});
-
-/** A shop that hands an item over once it is paid, and then waits for the settlement until the next click. */
-const useShop = (sold) => (client) => useAction(async (signal, { signer, to, mint, amount }) => {
-  sold.emit('paid', await client.pay({ signer, to, mint, amount }, { signal }));
-  await once(sold, 'settled', { signal });
-});
-
-const clickEvent = () => new window.MouseEvent('click', { clientX: Math.random() });
-const purchases = {
-  'three items': [3000, ['sword', 'shield', 'bow'], 3],
-  'three items as plain objects': [3000, ['sword', 'shield', 'bow'].map((name) => ({ item: { name }, tags: [1n] })), 3],
-  'one item, in objects of any order': [3000, [{ a: 1, b: 2 }, { b: 2, a: 1 }], 1],
-  'later clicks with events': [3000, [clickEvent(), clickEvent()], 1],
-  'a double click with a counter': [200, [1, 2], 1],
-  'quick clicks with a counter, for longer than a second': [700, [1, 2, 3], 2],
-};
-
-for (const [name, [pause, items, want]] of Object.entries(purchases)) {
-  test(`${name}: want ${want} paid, and each other call resumed`, async (t) => {
-    t.mock.timers.enable({ apis: ['Date'] });
-    const sold = new EventEmitter();
-    const page = await open(useShop(sold));
-    const fresh = [];
-    for (const item of items) {
-      const [sent] = await act(() => {
-        page.click({ item });
-        return once(sold, 'paid');
-      });
-      fresh.push(...(sent.resumed ? [] : [sent.id]));
-      t.mock.timers.tick(pause);
-    }
-    assert.deepEqual([fresh.length, fresh], [want, page.paid()]);
+    const [outcome] = await page.during('answer', () => interrupt(page));
+    const paid = page.paid();
+    assert.deepEqual([outcome, await act(() => page.click()), page.paid()], ['aborted', paid[0], paid]);
   });
 }

@@ -1,5 +1,6 @@
 // A user who does only what the errors say.
 import { describeStatus } from '@phantom-paradox/client';
+import { PARADOX_ERROR__CLIENT__REFUSED } from '@phantom-paradox/core';
 
 import { slotOf } from './state.js';
 
@@ -33,9 +34,8 @@ class Job {
 
   /** Follows an error's advice. Some is only for an error that lasts. */
   async heed ({ message, context }, lasts) {
-    if (/call again with reference/.test(message)) this.wish.reference = context.reference;
-    if (this.wish.reference && /renew: 'unpaid'/.test(message)) this.wish.renew = 'unpaid';
-    if (this.wish.reference && /renew: true/.test(message)) this.wish.renew ||= true;
+    if (/renew: 'unpaid'/.test(message)) this.wish.renew = 'unpaid';
+    if (/renew: true/.test(message)) this.wish.renew ||= true;
     if (/after it has expired/.test(message) && this.life.isCalm) await this.world.pass(this.wish.lifetime + 100);
 
     const [, blocker] = /pending intent (\w+).*cancel it/.exec(message) ?? [];
@@ -61,21 +61,21 @@ class Job {
 
     this.sent = undefined;
     this.isDone = this.world.paid(this.memo) === this.owed;
-    if (!this.isDone && reference) await this.life.client.forget(reference);
+    if (!this.isDone) await this.life.client.forget(reference);
   }
 }
 
-/** A payment. One without a reference can be owed again once it is made. */
+/** A payment. A program can give it up after a refusal, and can owe an equal one once it is made. */
 export class Payment extends Job {
   owed = 1;
   calls = 0;
+  /** How often its signatures had been sent when the program gave it up. */
+  sendings = undefined;
 
   async attempt (client) {
-    if (this.wish.reference || !this.sent) {
-      this.sent = undefined;
-      this.calls++;
-      this.sent = await client.pay(this.wish, within(300));
-    }
+    this.sent = undefined;
+    this.calls++;
+    this.sent = await client.pay(this.wish, within(300));
     if (!this.life.isCalm && this.life.pick(true, false, false)) return;
 
     const status = await client.waitFor(this.sent, 'settled', within(9)).catch((error) => {
@@ -84,7 +84,6 @@ export class Payment extends Job {
       throw error;
     });
     if (status.state === 'dropped') this.sent = undefined;
-    if (status.state === 'unknown' && !this.wish.reference) await this.askArchive();
     if (status.state !== 'settled') throw new Error(describeStatus(status));
 
     if (this.world.paid(this.memo) < this.owed) this.life.find('called paid', this);
@@ -96,27 +95,35 @@ export class Payment extends Job {
     if (key || (error.context?.state === 'settled' && this.wish.from)) this.wish.signer = this.life.openSession(this.signatures.at(-1).signer);
 
     if (error.context?.code === 'session_volume') {
-      this.wish.signer = this.life.openSession(this.wish.reference && !this.life.hasLiar ? undefined : this.wish.signer.address);
+      this.wish.signer = this.life.openSession(this.life.hasLiar ? this.wish.signer.address : undefined);
     }
-    if (error.context?.unanimous && this.calls === 1 && !this.wish.reference && this.life.mayGiveUp()) {
-      Object.assign(this, { isDone: true, owed: 0 });
+    if (error.code === PARADOX_ERROR__CLIENT__REFUSED && !this.life.isCalm && !this.sent && this.life.mayGiveUp()) {
+      // An earlier sending may have arrived, and a liar keeps what it refuses. Otherwise nothing may be paid.
+      const isUnpaid = error.context.unanimous && this.calls === 1 && !this.life.hasLiar;
+      Object.assign(this, { isDone: true, owed: isUnpaid ? 0 : this.owed, sendings: this.signatures.length });
+      return;
     }
     await super.heed(error, lasts);
   }
 
-  /** Delivers a finished job again, or makes an equal payment if it has no reference. */
+  /** Delivers a job again, or makes an equal payment under a new reference. */
   async repeat () {
-    if (this.isDone && this.owed > 0 && !this.wish.reference) Object.assign(this, { owed: this.owed + 1, hasReceipt: false });
-    this.isDone &&= this.owed === 0;
-    if (!this.isDone) await this.step();
+    if (this.sendings !== undefined) return;
+    if (this.isDone && this.life.pick(true, false)) {
+      Object.assign(this, { owed: this.owed + 1, hasReceipt: false });
+      this.wish.reference = `${this.memo} again ${this.owed}`;
+    }
+    this.isDone = false;
+    await this.step();
   }
 
   async check () {
     const paid = this.world.paid(this.memo);
     if (paid > this.owed) this.life.find(this.owed === 0 ? 'paid unasked' : 'paid twice', this);
     if (!this.isDone) this.life.find('stuck payment', this);
+    if (this.signatures.length > this.sendings) this.life.find('sent after it was given up', this);
 
-    if (this.hasReceipt && this.wish.reference) {
+    if (this.hasReceipt) {
       const state = await this.life.client.pay(this.wish).then((sent) => sent.state, (error) => (this.said = error.message));
       if (state !== 'settled') this.life.find('lost receipt', this);
     }
@@ -128,7 +135,7 @@ export class Offer extends Job {
   async attempt (client) {
     const status = this.sent && await client.status(this.sent);
     const hasEnded = status?.state === 'dropped' || (status?.state === 'unknown' && this.life.isCalm);
-    if (hasEnded) Object.assign(this, { sent: undefined, wish: { ...this.wish, reference: undefined } });
+    if (hasEnded) Object.assign(this, { sent: undefined, wish: { ...this.wish, reference: `${this.memo} after ${this.sent.id}` } });
 
     this.sent ??= await client.ask(this.wish, within(300)).catch((error) => {
       // An item cannot sell twice, so nothing may delay it.

@@ -49,8 +49,8 @@ class Life {
 
   get keepsReceipts () { return !this.hasTable; }
 
-  /** A liar keeps what it refuses, so only among honest nodes does a refused payment stay unpaid. */
-  mayGiveUp () { return !this.hasLiar && this.pick(true, false); }
+  /** The last release sends a reference at a restart although it has seen it refused, so its programs give up none. */
+  mayGiveUp () { return this.release === checkout && this.pick(true, false); }
 
   /** Renews the session of a key, or opens one for a new key. */
   openSession (address) {
@@ -69,22 +69,15 @@ class Life {
   async restart (release) {
     this.release = release;
     this.client = this.world.client({ ...this.store }, { create: release.create });
-    const resumed = await this.client.resume().catch(({ message }) => {
+    await this.client.resume().catch(({ message }) => {
       if (this.isCalm) this.find('failed start', { memo: 'resume', said: message });
     });
     this.log(`runs as ${release.name}`);
-
-    // What a restart has sent is made, so a job without a stored reference must not make its call again.
-    for (const job of this.jobs) {
-      const sent = resumed?.find(({ signed }) => signed.memo === job.memo);
-      if (sent && !job.wish.reference) job.sent = sent;
-    }
   }
 
   begin (Kind, wish) {
     const memo = `job ${this.jobs.length}`;
-    const reference = Kind === Payment ? this.pick(memo, undefined) : undefined;
-    this.jobs.push(new Kind(this, { signer: wallet, mint: mint.mint, amount: 5n, lifetime, memo, reference, ...wish }));
+    this.jobs.push(new Kind(this, { signer: wallet, mint: mint.mint, amount: 5n, lifetime, memo, reference: memo, ...wish }));
     return this.jobs.at(-1).step();
   }
 
@@ -97,20 +90,16 @@ class Life {
     }
   }
 
-  /** Lets time pass. Without a reference, a liar's word binds a payment only for its retry period, so it is retried first. */
   async pass (seconds) {
     this.heal();
     await this.world.pass();
-    for (const job of this.hasLiar ? this.jobs : []) {
-      if (job instanceof Payment && !job.isDone && !job.sent && !job.wish.reference) await job.step();
-    }
     await this.world.pass(seconds);
   }
 
   get deeds () {
     const { pick, jobs } = this;
     const item = `item${this.diary.length}`;
-    const elsewhere = { signer: wallet, mint: mint.mint, amount: 1n, memo: 'phone' };
+    const elsewhere = { signer: wallet, mint: mint.mint, amount: 1n, memo: 'phone', reference: item };
     const goods = pick({ item }, { item }, { item: file.mints[1].mint, quantity: 5n });
     return {
       pays: () => this.begin(Payment, { to: payee }),
