@@ -16,10 +16,10 @@ const key = newKey();
 for (const flags of [['--window', '1s', '--prompt-sessions'], []]) {
   describe(`a network ${flags.length > 0 ? 'with' : 'without'} a window`, { concurrency: true, timeout: deadline }, () => {
     let net, client, studio;
-    const newClient = (config) => createParadoxClient({ network: net.file, nodes: net.nodes, pollInterval: 100, ...config });
+    const newClient = (config) => createParadoxClient({ network: net.file, nodes: net.nodes, store: createMemoryStore(), pollInterval: 100, ...config });
     const entry = async ({ address }) => (await client.wallet(address)).entries[0];
     const funds = (signer) => entry(signer).then((e) => e.confirmed ?? e.spendable);
-    const give = (signer, amount) => client.pay({ signer: studio, to: signer.address, mint, amount });
+    const give = (signer, amount) => client.pay({ signer: studio, to: signer.address, mint, amount, reference: crypto.randomUUID() });
     const ensure = (signer, more, by = newClient()) =>
       by.ensureCanPay({ signer, mint, amount: '1', feePayer: studio, session: { key, maxVolume: '2.002' }, ...more });
     const stake = (signer, reference, amount = '1') => ({ signer: key, from: signer.address, to: studio.address, mint, amount, reference });
@@ -115,7 +115,7 @@ for (const flags of [['--window', '1s', '--prompt-sessions'], []]) {
       const session = { key, maxVolume: '50' };
       const player = await newPlayer({ session });
       async function overspend (signer) {
-        const { id } = await client.pay({ ...stake(player, undefined, '9'), signer });
+        const { id } = await client.pay({ ...stake(player, 'too much', '9'), signer });
         await until(async () => (await client.status(id)).why?.code === 'uncovered');
         return id;
       }
@@ -139,7 +139,7 @@ for (const flags of [['--window', '1s', '--prompt-sessions'], []]) {
     test('a charge that loses its funds on the way is cancelled, and takes no later prize', async () => {
       const player = await newPlayer();
       const slow = intercepted(async (send) => {
-        await client.waitFor(await client.pay({ signer: player, to: studio.address, mint, amount: '4.5' }), 'settled');
+        await client.waitFor(await client.pay({ signer: player, to: studio.address, mint, amount: '4.5', reference: player.address }), 'settled');
         return send();
       });
       assert.equal((await slow.charge(stake(player, 'match 1'))).why?.code, 'uncovered');
@@ -151,7 +151,7 @@ for (const flags of [['--window', '1s', '--prompt-sessions'], []]) {
     test('a charge that its key cannot cancel ends with the reason, and is paid once when it is covered', async () => {
       const player = await newPlayer({ session: { key, maxVolume: '9', actions: ['pay'] } });
       const slow = intercepted(async (send) => {
-        await client.waitFor(await client.pay({ signer: player, to: studio.address, mint, amount: '4.5' }), 'settled');
+        await client.waitFor(await client.pay({ signer: player, to: studio.address, mint, amount: '4.5', reference: player.address }), 'settled');
         return send();
       });
       await assert.rejects(slow.charge(stake(player, 'match 1')), /uncovered.*stays pending/);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
-import { createParadoxClient } from '@phantom-paradox/client';
+import { createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
 import { createKeypairSigner } from '@phantom-paradox/core';
 import { chromium } from 'playwright-core';
 
@@ -22,7 +22,7 @@ before(async () => {
 
 after(() => net?.stop(), bounded);
 
-const clientAt = (k, config) => createParadoxClient({ network: net.file, nodes: [net.nodes[k]], pollInterval: 20, ...config });
+const clientAt = (k, config) => createParadoxClient({ network: net.file, nodes: [net.nodes[k]], store: createMemoryStore(), pollInterval: 20, ...config });
 
 /** Returns a wallet whose deposit all nodes have counted. */
 async function walletOf (name) {
@@ -50,7 +50,7 @@ test('a key pays once at a node that has just refused it, and its wallet can rev
     },
   });
 
-  const { id } = await behind.pay({ signer: key, from: signer.address, to: till, mint: 'TUSD', amount: '1' });
+  const { id } = await behind.pay({ signer: key, from: signer.address, to: till, mint: 'TUSD', amount: '1', reference: 'stake' });
   const paid = await client.waitFor(id, 'confirmed');
   assert.deepEqual([opened.state, paid.confirmed.height], ['pending', opened.confirmed.height]);
 
@@ -118,7 +118,7 @@ test('the wallet page opens a session that spends at once, and ends it', bounded
   await sees('has spent 0 TUSD of 2 TUSD');
 
   const { intent } = await client.status((await page.locator('#intents a').first().getAttribute('href')).split('/').pop());
-  const payment = { signer: key, from: intent.from, to: till, mint: 'TUSD', amount: '0.5' };
+  const payment = { signer: key, from: intent.from, to: till, mint: 'TUSD', amount: '0.5', reference: 'stake' };
   await client.waitFor((await client.pay(payment)).id, 'confirmed');
 
   await page.fill('#revoke [name=key]', key.address);

@@ -515,9 +515,15 @@ function paying ({ signer }, { relay = fetch, ...changes } = {}) {
     const header = input.headers?.get('payment-signature');
     return header ? relay(input, init, seen.push(decode(header))) : fetch(input, init);
   };
-  const payer = createPayer({ ...config, signer, dollars: ['TUSD'], fetch: outer, ...changes });
+  const payer = createPayer({ ...config, signer, store: createMemoryStore(), dollars: ['TUSD'], fetch: outer, ...changes });
   const client = new x402Client().register(payer.network, payer.scheme);
   return { payer, seen, client, fetch: wrapFetchWithPayment(payer.fetch, client) };
+}
+
+/** Has a payer meet the offer of a URL and sign its payment, which the payer then does not send. */
+async function signed (payer, url) {
+  const { accepts: [accepted] } = decode((await payer.fetch(url)).headers.get('payment-required'));
+  return { ...await payer.scheme.createPaymentPayload(2, accepted), accepted };
 }
 
 /** Asserts that a seller who kept payments can no longer use them. */
@@ -623,8 +629,7 @@ describe('the payer', () => {
   test('does not give up a pending payment because its time is over', async () => {
     const { url } = await shop();
     const store = createMemoryStore();
-    const { accepted } = await payment(url);
-    const p = { ...await paying(carol, { store }).payer.scheme.createPaymentPayload(2, accepted), accepted };
+    const p = await signed(paying(carol, { store }).payer, url);
     await present(url, p);
     await client.waitFor(idOf(p), 'settled');
 
@@ -641,10 +646,9 @@ describe('the payer', () => {
   test('ends an expired payment that no node shows only with a proof', async () => {
     const { url } = await shop();
     const store = createMemoryStore();
-    const { accepted } = await payment(url);
-    const { scheme } = paying(carol, { store }).payer;
-    const p = { ...await scheme.createPaymentPayload(2, accepted), accepted };
-    await scheme.createPaymentPayload(2, accepted); // This one is never sent.
+    const { payer } = paying(carol, { store });
+    const p = await signed(payer, url);
+    await signed(payer, url); // This one is never sent.
     await present(url, p);
     await client.waitFor(idOf(p), 'settled');
 
@@ -682,28 +686,38 @@ describe('the payer', () => {
     clock.ahead = 800_000;
     const later = spoiling((path) => path === '/api/status' ? Response.json({ time: Math.floor(clock.now() / 1000) }) : undefined);
     const { payer } = paying(alice, { store, clock, fetch: later });
-    await payer.scheme.createPaymentPayload(2, first.seen[0].accepted);
+    await signed(payer, url);
 
     const second = paying(carol, { store });
     assert.deepEqual(await second.payer.resume(), [idOf(first.seen[0])]);
     assert.deepEqual([(await second.fetch(url, init)).status, runs.length, second.payer.unanswered()], [200, 1, []]);
   });
 
-  test('without its fetch is warned once, and spends all of its funds', async (t) => {
-    const warn = t.mock.method(console, 'warn', () => {});
-    const { url } = await shop();
-    const { payer } = paying(await walletFor(4));
+  test('without its fetch signs nothing, also after a call that has used it', async () => {
+    const { url, runs } = await shop();
+    const store = createMemoryStore();
+    const { payer, fetch: paid } = paying(carol, { store });
     const plain = wrapAxiosWithPayment(axios.create({ proxy: false }), new x402Client().register(payer.network, payer.scheme));
-    for (let k = 0; k < 4; k++) assert.equal((await plain.get(url)).status, 200);
-    await assert.rejects(plain.get(url), /insufficient_funds/);
-    assert.match(warningsOf(warn), /^x402: a payment is not sent with payer.fetch, so a lost answer is charged[^\n]*$/);
+    await assert.rejects(plain.get(url), /has not come through payer.fetch/);
+    assert.equal((await paid(url)).status, 200);
+    await assert.rejects(plain.get(url), /has not come through payer.fetch/);
+    assert.deepEqual([runs.length, await store.list()], [1, []]);
+  });
+
+  test('pays an offer that a hook has taken 15 seconds to approve', async () => {
+    const { url } = await shop();
+    const clock = shiftedClock();
+    const payer = paying(carol, { clock });
+    await payer.fetch(url); // The client compares the clocks once.
+    payer.client.onBeforePaymentCreation(async () => { clock.ahead = 15_000; });
+    assert.equal((await payer.fetch(url)).status, 200);
   });
 
   test('cancels a forgotten payment whose funds another call needs', async () => {
     const { url } = await shop();
     const clock = shiftedClock();
     const payer = paying(await walletFor(1), { clock });
-    const forgotten = await payer.payer.scheme.createPaymentPayload(2, (await payment(url)).accepted);
+    const forgotten = await signed(payer.payer, url);
     clock.ahead = 10_000;
     assert.equal((await payer.fetch(url)).status, 200);
     await assertSpent(forgotten);
@@ -745,16 +759,16 @@ describe('the payer', () => {
   test('after a crash cancels what is open, and never sends it', async () => {
     const { url } = await shop();
     const store = createMemoryStore();
-    const { accepted } = await payment(url);
-    const { scheme } = paying(carol, { store }).payer;
-    const [open, paid] = [await scheme.createPaymentPayload(2, accepted), await scheme.createPaymentPayload(2, accepted)];
-    await present(url, { ...paid, accepted });
+    const { payer } = paying(carol, { store });
+    const [open, paid] = [await signed(payer, url), await signed(payer, url)];
+    await present(url, paid);
     assert.equal(intentOf(open).expires - intentOf(open).created, BigInt(300 + 2 * window));
 
     const restarted = createParadoxClient({ ...config, store });
     assert.deepEqual([await restarted.resume(), (await client.status(idOf(open))).state], [[], 'unknown']);
-    const { signed } = await restarted.pay({ signer: carol.signer, to: alice.signer.address, mint: 'TUSD', amount: 1n });
-    assert.ok(signed.nonce > intentOf(paid).nonce, 'the outbox reserves the nonce');
+    const tip = await restarted.pay({ signer: carol.signer, to: alice.signer.address, mint: 'TUSD', amount: 1n, reference: 'tip' });
+    await restarted.forget(tip);
+    assert.ok(tip.signed.nonce > intentOf(paid).nonce, 'the outbox reserves the nonce');
 
     assert.deepEqual([await paying(carol, { store }).payer.resume(), await store.list()], [[idOf(paid)], []]);
     await assertSpent(open);

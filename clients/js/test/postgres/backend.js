@@ -8,7 +8,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
-import { createParadoxClient } from '@phantom-paradox/client';
+import { createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
 import { createKeypairSigner, keyBytes } from '@phantom-paradox/core';
 
 import { deadline, startNetwork } from '../network.js';
@@ -82,7 +82,7 @@ export class Backend {
   static async start (wallets, flags = []) {
     const net = await startNetwork(['--members', '1', '--observers', '1', ...flags]);
     const config = { nodes: net.nodes, network: net.file, pollInterval: 50, answerTimeout: 120_000 };
-    const client = createParadoxClient(config);
+    const client = createParadoxClient({ ...config, store: createMemoryStore() });
     const backend = Object.assign(new Backend(), { net, config, client, bank: await net.fundedWallet('bank', 1000) });
     backend.wallets = times(wallets, () => backend.newKey());
 

@@ -74,10 +74,15 @@ test('two sellers repeat each other\'s lost answers to four payers with one key'
 test('a payer does not resume a call that another may be making', bounded, async () => {
   const studio = backend.studio();
   const [first, second] = times(2, () => payerOf(studio));
-  await first.scheme.createPaymentPayload(2, {
+  const offer = {
     network: first.network, asset: backend.net.file.mints[0].mint, amount: '1000', payTo: studio.pay.to,
     maxTimeoutSeconds: 300, extra: { realm: 'A'.repeat(22) },
-  });
+  };
+  const headers = { 'payment-required': btoa(JSON.stringify({ accepts: [offer] })) };
+  const shop = createServer((_, response) => response.writeHead(402, headers).end()).listen(0, '127.0.0.1').unref();
+  await once(shop, 'listening');
+  await first.fetch(`http://127.0.0.1:${shop.address().port}`);
+  await first.scheme.createPaymentPayload(2, offer);
 
   await second.resume();
   assert.deepEqual(await backend.sql('SELECT state FROM paradox.wishes WHERE outbox = $1', studio.address), [{ state: 'lent' }]);

@@ -41,7 +41,7 @@ address, backend.client.network.hash, first, last, state);
 
 /** Lets the bank pay orders to a wallet, and returns their ids. */
 const orders = ({ address }, count) => Promise.all(times(count, async () => {
-  const { id } = await backend.client.pay({ signer: backend.bank.signer, to: address, mint: 'TUSD', amount: '0.01' });
+  const { id } = await backend.client.pay({ signer: backend.bank.signer, to: address, mint: 'TUSD', amount: '0.01', reference: crypto.randomUUID() });
   await backend.awaitSettled(id);
   return id;
 }));

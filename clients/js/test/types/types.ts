@@ -5,6 +5,7 @@ import {
   PARADOX_ERROR__CLIENT__CLOCK_SKEW, PARADOX_ERROR__INTENT__INVALID, createBuyIntent, createPayIntent, decodeIntent, isParadoxError, parseKey, signIntent, verifyReceipt,
 } from '@phantom-paradox/core';
 import type { BuyIntent, Header, Intent, IntentId, Key, Network, NetworkFile, PayIntent, Receipt, RefusalCode, SignedIntent, Signer } from '@phantom-paradox/core';
+import { createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
 import type { IntentStatus, ParadoxClient, SentIntent } from '@phantom-paradox/client';
 import type { Gossip, Published } from '@phantom-paradox/gossip';
 import { useAction, useIntent, usePay } from '@phantom-paradox/react';
@@ -64,11 +65,28 @@ expectTypeOf(client.waitFor('id', 'settled')).resolves.toHaveProperty('settled')
 expectTypeOf(client.follow('id')).toEqualTypeOf<AsyncIterable<IntentStatus>>();
 
 // A wish has neither nonce nor times, and needs a signer.
-void client.pay({ signer, to: 'y', mint: 'USDC', amount: 1n }, { signal: new AbortController().signal });
+const tip = { to: 'y', mint: 'USDC', amount: 1n };
+void client.pay({ ...tip, signer, reference: 'r' }, { signal: new AbortController().signal });
 // @ts-expect-error without a signer
-void client.pay({ to: 'y', mint: 'USDC', amount: 1n });
+void client.pay({ ...tip, reference: 'r' });
 // @ts-expect-error the nonce is the client's affair
-void client.pay({ signer, to: 'y', mint: 'USDC', amount: 1n, nonce: 1n });
+void client.pay({ ...tip, signer, reference: 'r', nonce: 1n });
+
+// A payment and an ask need a reference and a store.
+// @ts-expect-error without a reference
+void client.pay({ ...tip, signer });
+// @ts-expect-error without a reference
+void client.ask({ signer, item: 'axe', mint: 'USDC', amount: 1n });
+// @ts-expect-error without a reference
+void usePay().dispatch({ ...tip, signer });
+
+const config = { nodes: ['x'], network: file };
+const reader = createParadoxClient(config);
+expectTypeOf(reader).toExtend<ParadoxClient>();
+void reader.issue({ signer, item: 'axe' });
+// @ts-expect-error without a store
+void reader.pay({ ...tip, signer, reference: 'r' });
+void createParadoxClient({ ...config, store: createMemoryStore() }).pay({ ...tip, signer, reference: 'r' });
 
 expectTypeOf(useIntent('id').data).toEqualTypeOf<IntentStatus | undefined>();
 expectTypeOf(usePay().data).toEqualTypeOf<SentIntent | undefined>();

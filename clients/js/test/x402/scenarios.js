@@ -219,7 +219,7 @@ export const scenarios = [
       await buy(stage, '/json');
       const item = await client.issue({ signer, item: 'axe' });
       await client.waitFor(item, 'settled');
-      const ask = await client.ask({ signer, item, mint: 'TUSD', amount: '1' });
+      const ask = await client.ask({ signer, item, mint: 'TUSD', amount: '1', reference: 'offer' });
       await fillNonces(stage, ask.signed);
       await buy(stage, '/json');
       assert.equal((await client.status(ask.id)).why.code, 'cancelled');

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 
-import { createParadoxClient } from '@phantom-paradox/client';
+import { createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
 import { intentFromJson, intentId } from '@phantom-paradox/core';
 
 import { launch } from '../network.js';
@@ -40,7 +40,7 @@ export class Stage {
   #processes = {};
 
   static async open (net, payTo, pair, wallet) {
-    const stage = Object.assign(new Stage(), { net, payTo, pair, wallet, client: createParadoxClient({ network: net.file, nodes: net.nodes }) });
+    const stage = Object.assign(new Stage(), { net, payTo, pair, wallet, client: createParadoxClient({ network: net.file, nodes: net.nodes, store: createMemoryStore() }) });
     stage.reset();
     stage.backend = await stage.#listen(async ({ url }) => {
       const goods = randomBytes(8).toString('hex');

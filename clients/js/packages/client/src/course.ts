@@ -5,7 +5,7 @@ import {
 } from '@phantom-paradox/core';
 import type { Intent, Network, SignedIntent } from '@phantom-paradox/core';
 
-import { tolerance } from './bidstatus.js';
+import { isTaken, tolerance } from './bidstatus.js';
 import type { Inquiry } from './bidstatus.js';
 import { decide } from './fate.js';
 import type { Action, Event, Fate, Report } from './fate.js';
@@ -17,7 +17,7 @@ import type { SentIntent, WishPlan } from './plan.js';
 import { Search, ownProof } from './proofs.js';
 import type { Finding } from './proofs.js';
 import { withoutUndone } from './receipts.js';
-import { attemptOf, attemptsOf, fateOf, inStage, isSigned, isUnfinished, signaturesOf, signedOf, withAttempt } from './records.js';
+import { attemptOf, attemptsOf, canDouble, fateOf, inStage, isSigned, isUnfinished, signaturesOf, signedOf, withAttempt } from './records.js';
 import { advisesRenewal, hintOfRefusal, hintOfState, isSilence, isVerdict, outcomeOf, refusalIn, uncertainError } from './reports.js';
 import type { Word } from './reports.js';
 import type { Sender } from './sender.js';
@@ -94,7 +94,7 @@ export class Course {
     return this.on({ call: 'restart' });
   }
 
-  /** Continues a stored wish. One without a reference of its caller counts as unfinished until a node has it. */
+  /** Continues a stored wish. One without a reference of its caller stays unfinished until a node has it. */
   async repeat(kept: OutboxRecord): Outcome {
     const plan = this.plan!;
     this.load({ ...kept, named: kept.named || !isUnfinished(kept) });
@@ -146,6 +146,7 @@ export class Course {
       return this.perform('report_conflict');
     }
 
+    await (statuses.some(isTaken) ? undefined : this.refuseIfAged());
     const doubted = statuses.every((s) => s.state === 'dropped') ? signaturesOf(this.network, this.record) : [];
     return (await this.objection(doubted)) ? this.perform('report_conflict') : this.on(otherKeyEvent(statuses));
   }
@@ -187,7 +188,6 @@ export class Course {
       case 'renew':
         return this.renew();
       case 'sign_new':
-        await this.refuseIfAged();
         return this.signNew();
       case 'report_conflict':
         throw await conflictWith(this.inquiry, this.record, this.isOfOtherKey);
@@ -455,9 +455,12 @@ export class Course {
     const marked = this.shared && refusalIn(outcome) ? { ...staged, failed: true } : staged;
     const record = this.shared && fate.stage === 'stalled' ? counted(marked, this.record, 0) : marked;
 
+    // The job of a payment without a reference can come back after a restart, so only a call with its reference finishes it.
+    const staysUnfinished = this.plan === undefined && record.known && isUnfinished(this.record) && canDouble(this.intent);
+
     // A generated reference is needed only by the caller whose error names it.
     const isNeeded = record.named || this.plan === undefined || this.plan.reference !== undefined || report === 'report_uncertain';
-    const kept = isNeeded && record.known ? { ...record, named: true } : record;
+    const kept = staysUnfinished ? this.record : { ...record, named: record.named || (isNeeded && record.known) };
     await (isNeeded ? this.keep(kept, isSuccess) : this.store.delete(reference)).catch((cause: unknown) => {
       if (!isOvertaken(cause)) {
         throw uncertainError(record, new Error(`the store failed: ${String(cause)}`, { cause }));

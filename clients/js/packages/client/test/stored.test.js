@@ -39,7 +39,6 @@ for (const [name, createStore, doubted] of stores) {
     await client.resume();
     assert.deepEqual(sent(), ['uncertain', 'uncertain too', 'tokens']);
     assert.deepEqual(notices.map((text) => /"(.*)" is not sent/.exec(text)[1]), doubted);
-    assert.deepEqual(await client.resume(), []);
   });
 
   test(`each stored reference of ${name} gives its stored id`, async () => {
@@ -71,7 +70,6 @@ test('a job that comes back with a reference is refused, however late, and whate
 const { reference } = stored.uncertain;
 const ways = {
   continued: [(client) => client.pay(payment('uncertain', reference)), 2],
-  resumed: [(client) => client.resume(), 2],
   forgotten: [(client) => client.forget(reference), 1],
 };
 
@@ -83,6 +81,15 @@ for (const [name, [finish, want]] of Object.entries(ways)) {
     assert.equal(sent().filter((memo) => memo === 'uncertain').length, want);
   });
 }
+
+test('a job that comes back after a restart has sent its payment is still refused', async () => {
+  const { client, clock } = await open();
+  await client.resume();
+  for (const later of [0, 86_400_000]) {
+    clock.time += later;
+    await assert.rejects(client.pay(payment('uncertain', 'job 1')), unfinished(stored.uncertain));
+  }
+});
 
 test('a payment that stays uncertain when it is continued still stops an equal one', async () => {
   const { client, liar } = await open();

@@ -80,15 +80,22 @@ export class Calls {
     this.nonces = this.wishes.nonces;
   }
 
-  /** Reserves funds and a nonce for an offer, and signs its payment. */
-  async open(offer: PaymentRequirements): Promise<Record<string, unknown>> {
-    const { clock, network, store, shared } = this.link.settings;
-    const { from, signer } = this;
+  /** Returns the realm of an offer, and throws unless the offer can be paid. */
+  realmOf(offer: PaymentRequirements): string {
+    const { network } = this.link.settings;
     const realm = offer.extra?.['realm'];
     const known = offer.network === networkName(network) && network.mints.some((m) => m.mint === offer.asset);
     if (!known || !isBytes(realm, 16) || !/^\d{1,19}$/.test(offer.amount) || !(offer.maxTimeoutSeconds > 0)) {
       throw new PaymentError('invalid_offer', `an offer needs ${networkName(network)}, one of its mints, base units, maxTimeoutSeconds and extra.realm`);
     }
+    return realm;
+  }
+
+  /** Reserves funds and a nonce for an offer, and signs its payment. */
+  async open(offer: PaymentRequirements): Promise<Record<string, unknown>> {
+    const { clock, network, store, shared } = this.link.settings;
+    const { from, signer } = this;
+    const realm = this.realmOf(offer);
 
     const secret = randomBytes(32).toString('base64url');
     const timeout = Math.ceil(Math.min(offer.maxTimeoutSeconds, longestTimeout));

@@ -85,6 +85,7 @@ class Front {
   async pay(offer: PaymentRequirements): Promise<Record<string, unknown>> {
     const met = this.recentOffers().findIndex(({ realm }) => realm === offer.extra?.['realm']);
     if (met < 0) {
+      this.calls.realmOf(offer); // The fetch notes no offer without a realm.
       throw new PaymentError('missing_fetch', withoutFetch);
     }
     this.offers.splice(met, 1);

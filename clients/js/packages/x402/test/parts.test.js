@@ -8,6 +8,7 @@ import { test } from 'node:test';
 
 import { ED25519_TORSION_SUBGROUP } from '@noble/curves/ed25519.js';
 import { createKeypairSigner, createPayIntent, intentId, intentToJson, isSmallOrder, keyFromBytes, networkOf, parseNetworkFile, signIntent } from '@phantom-paradox/core';
+import { createMemoryStore } from '@phantom-paradox/client';
 import { PaymentError, createMemorySellerStore, createPayer, createSeller, openSellerStore } from '@phantom-paradox/x402';
 
 import { load, unhex } from '../../core/test/vectors.js';
@@ -174,15 +175,17 @@ test('a directory has one realm, and keeps the files of others', async (t) => {
   await assert.rejects(openSellerStore(directory), /realm is damaged/);
 });
 
-test('both sides refuse a network without a window, and the payer a malformed offer', async () => {
+test('both sides refuse a network without a window, and the payer a missing store, a malformed offer and one without its fetch', async () => {
   const config = { nodes: ['http://127.0.0.1:1'], fetch: () => assert.fail('a node is asked'), signer, payTo: payee, store: undefined };
   const plain = { ...file, params: { ...file.params, slice_ms: undefined } };
   assert.throws(() => createPayer({ ...config, network: plain }), /needs a network with a window.*--window/);
   await assert.rejects(createSeller({ ...config, network: plain }), /needs a network with a window/);
 
-  const payer = createPayer({ ...config, network: file });
+  assert.throws(() => createPayer({ ...config, network: file }), /createPayer\(\{ \.\.\.config, store: /);
+  const payer = createPayer({ ...config, network: file, store: createMemoryStore() });
   const offer = { network: payer.network, asset: network.mints[0].mint, amount: '1', payTo: payee, maxTimeoutSeconds: 60, extra: { realm: 'r'.repeat(22) } };
   for (const change of [{ network: 'paradox:other' }, { asset: network.mints[0].symbol }, { amount: '1.5' }, { maxTimeoutSeconds: 'x' }, { extra: undefined }]) {
     await assert.rejects(payer.scheme.createPaymentPayload(2, { ...offer, ...change }), { code: 'invalid_offer' }, JSON.stringify(change));
   }
+  await assert.rejects(payer.scheme.createPaymentPayload(2, offer), { code: 'missing_fetch' });
 });
