@@ -115,7 +115,7 @@ for (const flags of [['--window', '1s', '--prompt-sessions'], []]) {
       const session = { key, maxVolume: '50' };
       const player = await newPlayer({ session });
       async function overspend (signer) {
-        const { id } = await client.pay({ ...stake(player, 'too much', '9'), signer });
+        const { id } = await client.pay({ ...stake(player, signer.address, '9'), signer });
         await until(async () => (await client.status(id)).why?.code === 'uncovered');
         return id;
       }

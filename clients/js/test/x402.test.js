@@ -685,7 +685,7 @@ describe('the payer', () => {
     // Every client deletes old records when it looks for a nonce.
     clock.ahead = 800_000;
     const later = spoiling((path) => path === '/api/status' ? Response.json({ time: Math.floor(clock.now() / 1000) }) : undefined);
-    const { payer } = paying(alice, { store, clock, fetch: later });
+    const { payer } = paying(alice, { store, clock, fetch: (input, init) => (input.url ? fetch(input) : later(input, init)) });
     await signed(payer, url);
 
     const second = paying(carol, { store });

@@ -176,7 +176,7 @@ const stories = {
   },
 
   async 'sessions, revokes and items are served, and the rest is refused unsigned' ([a, b], { pay, address }) {
-    assert.match((await a.run(pay)).error, /reference.*any worker can repeat it/);
+    assert.match((await a.run(pay)).error, /bad_encoding: reference/);
     assert.match((await a.run({ ...pay, call: 'ask' })).error, /serves no asks/);
     assert.deepEqual(await backend.sql('SELECT FROM paradox.wishes WHERE outbox = $1', address), []);
 

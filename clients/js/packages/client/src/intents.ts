@@ -24,7 +24,7 @@ import { Offers } from './offers.js';
 import { Owner, isTooLate } from './owner.js';
 import type { Check, SentIntent, WishPlan } from './plan.js';
 import { Search } from './proofs.js';
-import { attemptsOf, isAmong } from './records.js';
+import { attemptsOf, isAmong, isUnfinished } from './records.js';
 import { refusedError, uncertainError } from './reports.js';
 import { refusalStatuses } from './sender.js';
 import { abortable, anySignal, throwIfAborted, timeoutSignal } from './signals.js';
@@ -68,9 +68,16 @@ function describe(kind: string, from: Key, signer: Key, nonce: bigint | undefine
   return `${kind} ${JSON.stringify(members, (_, v: unknown) => (typeof v === 'bigint' ? { bigint: `${v}` } : v))}`;
 }
 
+/** The members of a wish that decide its reference and its name. */
+interface Identity {
+  readonly reference: string | undefined;
+  readonly renew: WishPlan['renew'] | undefined;
+  readonly memo?: string;
+}
+
 /** Returns the reference of a wish, and what goes with it. The network takes one of equal buys or issues. */
 function identify(
-  kind: Intent['kind'], wish: string, given: Pick<Wish<IntentFrame>, 'reference' | 'renew'> & { readonly memo?: string }, isDerived: boolean,
+  kind: Intent['kind'], wish: string, given: Identity, isDerived: boolean,
 ): Pick<WishPlan, 'reference' | 'renew' | 'naming'> {
   const { renew = false, memo } = given;
   const reference = referenceIn(given);
@@ -182,8 +189,10 @@ export class Intents {
 
   readonly cancel: ParadoxClient['cancel'] = async ({ intent, ...w }, options) => {
     const old = await this.own('intent', intent, w.signer, options);
-    const cancel = ({ from, nonce }: Intent): Promise<SentIntent> =>
-      this.submit<CancelInput, Intent>('cancel', createCancelIntent, { ...w, from, nonce }, options);
+    const cancel = async ({ from, nonce }: Intent): Promise<SentIntent> => {
+      const reference = referenceIn(w) ?? await this.uncertainCancel({ ...w, from, nonce }, options);
+      return this.submit<CancelInput, Intent>('cancel', createCancelIntent, { ...w, from, nonce, ...(reference && { reference }) }, options);
+    };
     if (old.from !== w.signer?.address) {
       await this.spareOthers(old, options);
       return cancel(old);
@@ -217,6 +226,20 @@ export class Intents {
       return cancel(next);
     });
   };
+
+  /** Returns the reference of an unexpired cancel of a nonce whose answer is lost. A second one would be refused as too late. */
+  private async uncertainCancel(
+    { from, nonce, signer, lifetime }: Wish<CancelInput> & { readonly from: Key; readonly nonce: bigint }, options: Abortable | undefined,
+  ): Promise<string | undefined> {
+    const { network, store } = this.settings;
+    const wish = describe('cancel', from, signer?.address, nonce, { lifetime });
+    for (const record of (await store.active()).filter((r) => isUnfinished(r) && r.wish === wish)) {
+      if (parseIntentText(network, record.text).expires > (await this.inquiry(options).now())) {
+        return record.reference;
+      }
+    }
+    return undefined;
+  }
 
   /** Throws if an intent has left its nonce to another wish. A cancel has only the nonce, so it would end that one. */
   private async spareOthers(named: Intent, options: Abortable | undefined): Promise<void> {
@@ -419,13 +442,13 @@ export class Intents {
       demandStore(this.settings);
     }
 
-    const { signer, reference: _reference, renew: _renew, nonce, from: wallet, ...rest } = w;
+    const { signer, reference, renew, nonce, from: wallet, ...rest } = w;
     const from = parseKey(wallet ?? signer.address);
     const { prepare, check, isDerived = false } = steps;
     const wish = describe(kind, from, signer.address, nonce, rest);
 
     const send = (): Promise<SentIntent> => this.wishes.submit({
-      kind, signer, from, nonce, check, wish, ...identify(kind, wish, w, isDerived),
+      kind, signer, from, nonce, check, wish, ...identify(kind, wish, { ...rest, reference, renew }, isDerived),
       build: (chosen, created, key = signer.address) => create(this.settings.network, { ...rest, from, signer: key, nonce: chosen, created } as unknown as Input),
       release: nonce === undefined ? (signatures) => this.release(signer, signatures, options) : undefined,
       prepare: prepare && from === signer.address ? (draft) => prepare(this.owner(signer, options), draft as I) : undefined,

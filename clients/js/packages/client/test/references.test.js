@@ -96,6 +96,18 @@ test('the record of an opening stays only if its call was uncertain, and a repea
   assert.equal((await client.openSession({ ...session, reference: lost.reference })).id, lost.id);
 });
 
+test('a cancel whose answer was lost is not called too late when it is repeated', async () => {
+  const { client, liar, clock } = world(0);
+  const intent = await client.ask({ ...sword, reference: 'sword' });
+  liar.lie = { status: 502, forwards: true };
+  const { context: lost } = await client.cancel({ signer: alice, intent }).catch((error) => error);
+
+  liar.lie = undefined;
+  clock.time += 5000;
+  const { id, state } = await client.cancel({ signer: alice, intent });
+  assert.deepEqual([id, state], [lost.id, 'settled']);
+});
+
 const silence = () => problem(502, 'bad_gateway');
 const refusal = (code) => () => json({ results: [{ code }] });
 const histories = {
