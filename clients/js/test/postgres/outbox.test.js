@@ -177,7 +177,7 @@ const stories = {
 
   async 'sessions, revokes and items are served, and the rest is refused unsigned' ([a, b], { pay, address }) {
     assert.match((await a.run(pay)).error, /bad_encoding: reference/);
-    assert.match((await a.run({ ...pay, call: 'ask' })).error, /serves no asks/);
+    assert.match((await a.run({ ...pay, call: 'ask', reference: 'offer' })).error, /serves no asks/);
     assert.deepEqual(await backend.sql('SELECT FROM paradox.wishes WHERE outbox = $1', address), []);
 
     const issue = { ...pay, call: 'issue', reference: 'sword' };
@@ -188,7 +188,7 @@ const stories = {
     await a.run({ ...opening, fault: 'no_entry' });
     await backend.awaitSettled(await b.must(opening));
     const rows = await backend.sql('SELECT FROM paradox.wishes WHERE outbox = $1', address);
-    assert.equal(rows.length, 2, 'the repeat of a refused opening keeps its nonce');
+    assert.equal(rows.length, 3, 'the repeat of a refused opening is a call of its own');
     await Promise.all([first, await b.must({ ...opening, call: 'revoke' })].map((id) => backend.awaitSettled(id)));
   },
 

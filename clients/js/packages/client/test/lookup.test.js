@@ -42,7 +42,7 @@ test('payments and refunds read no more files as paid references pile up', async
     const { id } = await client.waitFor(await client.pay({ ...payment, reference: `prize ${k}` }), 'settled');
     await client.refund(id, { signer: bob });
     await client.pay(named(payment));
-    counts.push(reads.callCount());
+    counts.push(reads.calls.filter(({ arguments: [path] }) => path.endsWith('.json')).length);
   }
   assert.deepEqual({ reads: counts[3], listings: listings.callCount() }, { reads: counts[1], listings: 1 });
 });

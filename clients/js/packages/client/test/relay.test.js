@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { createParadoxClient, createWalletSigner } from '@phantom-paradox/client';
+import { createMemoryStore, createParadoxClient, createWalletSigner } from '@phantom-paradox/client';
 import * as core from '@phantom-paradox/core';
 
 import { load, unhex } from '../../core/test/vectors.js';
@@ -209,8 +209,8 @@ function ledger (error) {
   const signer = createWalletSigner({ name: 'Hardware', accounts: [], features }, { address: alice.address, features: Object.keys(features) });
   const clock = fakeClock();
   const nodes = fakeNodes(['one'], clock);
-  const client = createParadoxClient({ nodes: nodes.addresses, network: committeeFile, fetch: nodes.fetch, clock });
-  return { asked, node: nodes.one, pay: (amount) => client.pay({ signer, to: signerOf('bob').address, mint: mint.symbol, amount }) };
+  const client = createParadoxClient({ nodes: nodes.addresses, network: committeeFile, store: createMemoryStore(), fetch: nodes.fetch, clock });
+  return { asked, node: nodes.one, pay: (amount) => client.pay({ signer, to: signerOf('bob').address, mint: mint.symbol, amount, reference: amount }) };
 }
 
 test('a Ledger that cannot sign the text signs the off-chain message, and is not asked for a text again', async () => {
