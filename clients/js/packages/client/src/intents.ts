@@ -8,6 +8,7 @@ import type { AskIntent, CancelInput, Intent, IntentFrame, IntentId, Key, Networ
 import type { Abortable, ParadoxClient, Wish } from './api.js';
 import { checkWish, demandReference, idOf, intentIn, referenceIn, wrongArgument } from './arguments.js';
 import type { Identified } from './arguments.js';
+import { findArrived } from './arrived.js';
 import type { OpenAsk } from './asks.js';
 import { Inquiry, isTaken } from './bidstatus.js';
 import { demandStore } from './config.js';
@@ -399,16 +400,20 @@ export class Intents {
 
   readonly openSession: ParadoxClient['openSession'] = (w, options) => {
     const key = sessionKeyIn(w.key);
+    const prepare = async (owner: Owner, draft: Intent & { kind: 'session' }): Promise<SentIntent | undefined> =>
+      (await findArrived(this.inquiry(options), draft)) ?? owner.beforeSession(draft);
     return this.keys.run(`${w.signer?.address} ${key}`, () =>
-      this.submit('session', createSessionIntent, { ...w, key }, options, { prepare: (owner, draft) => owner.beforeSession(draft) }), options?.signal);
+      this.submit('session', createSessionIntent, { ...w, key }, options, { prepare }), options?.signal);
   };
 
   readonly revokeSession: ParadoxClient['revokeSession'] = async (w, options) => {
     const key = parseKey(sessionKeyIn(w.key));
-    const prepare = (owner: Owner): Promise<SentIntent | undefined> => owner.beforeRevoke(key).catch((error: unknown) => {
+    const cancelPending = (owner: Owner): Promise<SentIntent | undefined> => owner.beforeRevoke(key).catch((error: unknown) => {
       this.settings.onNotice({ node: '', error: new Error('the pending sessions of the key may not be cancelled', { cause: error }) });
       return undefined; // nothing may keep a wallet from stopping a key
     });
+    const prepare = async (owner: Owner, draft: Intent & { kind: 'revoke' }): Promise<SentIntent | undefined> =>
+      (await findArrived(this.inquiry(options), draft)) ?? cancelPending(owner);
     return this.submit('revoke', createRevokeIntent, { ...w, key }, options, { prepare });
   };
 

@@ -96,6 +96,23 @@ test('the record of an opening stays only if its call was uncertain, and a repea
   assert.equal((await client.openSession({ ...session, reference: lost.reference })).id, lost.id);
 });
 
+for (const call of ['openSession', 'revokeSession']) {
+  test(`the repeat of ${call} finds the one whose answer was lost, while that is in effect`, async () => {
+    const { client, liar, ledger, clock } = world(0, { status: 502, forwards: true });
+    const repeat = () => client[call](call === 'openSession' ? session : { signer: alice, key });
+    const { context: lost } = await repeat().catch((error) => error);
+    const expires = Number(ledger.intents.get(lost.id).expires);
+    const listed = { key: key.address, mint: mint.mint, max_volume: '9', used: '0', expires, actions: ['pay'] };
+    liar.lie = undefined;
+    clock.time += 5000;
+
+    for (const isInEffect of [true, false]) {
+      ledger.wallet = (wallet) => json({ wallet, sessions: isInEffect === (call === 'openSession') ? [listed] : [] });
+      assert.equal((await repeat()).id === lost.id, isInEffect);
+    }
+  });
+}
+
 test('a cancel whose answer was lost is not called too late when it is repeated', async () => {
   const { client, liar, clock } = world(0);
   const intent = await client.ask({ ...sword, reference: 'sword' });
