@@ -145,7 +145,8 @@ class Owner:
                 return
 
             # Of two asks for tokens both can sell, so there a confirmation, which can become void, is not enough.
-            if self.client.wait(cancel, "settled" if "quantity" in old.signed else "confirmed").state != "dropped":
+            state = "settled" if "quantity" in old.signed else "confirmed"
+            if self.client._await_end(cancel, state).state != "dropped":
                 if "quantity" in old.signed and self.client._proven(cancel)[1].get("nonce") != old.signed["nonce"]:
                     self._check_unsold(old.signed)  # Only a node says that it has moved.
                 return

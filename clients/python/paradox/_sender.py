@@ -15,7 +15,7 @@ from ._receipts import keep, recall
 from ._status import Identified, Status
 from ._successors import Trail
 from ._wish import Hint, Proof, Stage, Wish, step
-from .errors import IntentError, NodeError, ProofError, ReferenceConflictError, UnreadableError
+from .errors import DroppedError, IntentError, NodeError, ProofError, ReferenceConflictError, UnreadableError
 from .outbox import Outbox, Record, _is_for_other_key
 from .sessions import lag_pauses, may_lack_session
 from .signature import Keypair
@@ -62,10 +62,20 @@ class Sender(Node):
         return status
 
     def wait(self, id: Identified, state: str = "settled", timeout: float | None = None) -> Status:
-        """Waits until an intent is in the state, settled or dropped. "confirmed" ends with `confirmed` set, or with a
-        later state; without a window it means accepted. The timeout is two minutes by default, plus the network's
-        window. It outlasts a node or a proxy that fails. TimeoutError names the state that it was in last, and is no
-        failure: the intent may still settle. A stalled intent raises IntentError."""
+        """Waits until an intent is in the state, or settled. "confirmed" ends with `confirmed` set, or with a later
+        state; without a window it means accepted. The timeout is two minutes by default, plus the network's window. It
+        outlasts a node or a proxy that fails. TimeoutError names the state that it was in last, and is no failure: the
+        intent may still settle. A stalled intent raises IntentError, and a dropped one its subclass DroppedError."""
+        status = self._await_end(id, state, timeout)
+        if status.state != "dropped" or state == "dropped":
+            return status
+
+        if isinstance(id, Status) and id.state == "dropped":  # `send` has added the way on to its detail.
+            status = replace(status, detail=id.detail)
+        raise DroppedError(status)
+
+    def _await_end(self, id: Identified, state: str = "settled", timeout: float | None = None) -> Status:
+        """Waits as `wait` does, and returns a drop."""
         def reached(status: Status) -> bool:
             return status.state == state or (state == "confirmed" and bool(status.confirmed or status.header))
 

@@ -23,7 +23,7 @@ from ._successors import Trail
 from ._upkeep import Keeper
 from ._unreadable import skipping_unreadable
 from ._wish import Renews
-from .errors import EncodingError, IntentError, NodeError, ProofError, ReferenceConflictError, UncertainError, UnreadableError
+from .errors import DroppedError, EncodingError, IntentError, NodeError, ProofError, ReferenceConflictError, UncertainError, UnreadableError
 from .network import NetworkFile
 from .outbox import Nonces, Outbox, Record, _is_for_other_key, window_full
 from .receipt import Committee
@@ -527,11 +527,15 @@ class Client(Signer):
         return warning_of_equal(self, record.attempts[-1], user_of(self, record.attempts[-1])) or RENEW
 
     def wait_for_session(self, id: Identified, timeout: float | None = None) -> Status:
-        """Waits as `wait` does, until the key of a session intent can sign under it or the intent is dropped. With `prompt_sessions` that is
+        """Waits as `wait` does, until the key of a session intent can sign under it. With `prompt_sessions` that is
         once it is confirmed, unless it replaces a session of the same key and mint. Otherwise it is once it is settled."""
         if not has_prompt_sessions(self.file):
             return self.wait(id, "settled", timeout)
-        return self._wait(self._id(id), "confirmed", timeout, self._signs_unsettled)
+
+        status = self._wait(self._id(id), "confirmed", timeout, self._signs_unsettled)
+        if status.state == "dropped":
+            raise DroppedError(status)
+        return status
 
     def _signs_unsettled(self, status: Status) -> bool:
         """Reports whether a session intent is proven, and the node lists its session as one that signs before it settles."""

@@ -29,6 +29,15 @@ class IntentError(ParadoxError):
         self.code, self.field, self.detail = code, field, detail
 
 
+class DroppedError(IntentError):
+    """A wait has ended because the node says that the intent is dropped. `code` is the cause, and `status` the Status."""
+
+    def __init__(self, status: Any):
+        advice = "that is the node's word, so repeat only the same call"
+        super().__init__(status.code or "dropped", "", f"{status.id} is dropped; {advice}: {status.detail}".removesuffix(": "))
+        self.status = status
+
+
 class ProofError(ParadoxError):
     """A certificate or receipt proves nothing."""
 

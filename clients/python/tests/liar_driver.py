@@ -29,13 +29,13 @@ def end(how: str, text: object = "", sent: str = "") -> None:
 
 def wait(sent: str) -> None:
     try:
-        state = client.wait(sent, timeout=call["seconds"]).state
+        client.wait(sent, timeout=call["seconds"]).state
     except paradox.IntentError as error:
         end("failed", error)
     except FAILURES as error:
         end("waiting", error, sent)
     else:
-        end("paid" if state == "settled" else "failed", state)
+        end("paid", "settled")
 
 
 def main() -> None:

@@ -29,8 +29,11 @@ def pay(payment):
         return str(error)
     except tuple(ENDS) as error:
         return next(end for kind, end in ENDS.items() if isinstance(error, kind))
-    state = client.wait(sent.id).state
-    return "paid" if state == "settled" else state
+    try:
+        client.wait(sent.id)
+    except paradox.DroppedError:
+        return "dropped"
+    return "paid"
 
 
 with ThreadPoolExecutor() as threads:

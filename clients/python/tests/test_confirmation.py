@@ -6,7 +6,16 @@ from pathlib import Path
 from typing import Any
 from unittest import mock
 
-from paradox import Client, Keypair, ParadoxError, ProofError, Status, parse_network, verify_confirmation
+from paradox import (
+    Client,
+    DroppedError,
+    Keypair,
+    ParadoxError,
+    ProofError,
+    Status,
+    parse_network,
+    verify_confirmation,
+)
 
 V = json.loads((Path(__file__).parents[3] / "docs/spec/vectors/confirmation.json").read_text())
 FILE = parse_network(json.dumps(V["network"]))
@@ -22,7 +31,10 @@ def wait(state: str, now: int, *answers: dict[str, Any]) -> Status:
         mock.patch("time.time", return_value=now),
         mock.patch("time.sleep"),
     ):
-        return client.wait(V["confirmation"]["id"], state)
+        try:
+            return client.wait(V["confirmation"]["id"], state)
+        except DroppedError as error:
+            return error.status
 
 
 class ConfirmationTest(unittest.TestCase):

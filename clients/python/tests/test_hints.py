@@ -65,7 +65,7 @@ class Hints(unittest.TestCase):
         sent = self.send()
         self.clock.return_value += FILE.lifetime + 90
         self.client.answers[sent.id] = {"state": "dropped"}
-        self.client.wait(sent)
+        self.assertRaises(IntentError, self.client.wait, sent)
         self.send()
         self.assertEqual(self.client.nonces, {1})
 
@@ -76,7 +76,7 @@ class Hints(unittest.TestCase):
         self.client.result = lambda _: next(newest_first, {"state": "pending"})
         sent = self.send()
         self.client.answers[sent.id] = {"state": "dropped"}
-        self.client.wait(sent)
+        self.assertRaises(IntentError, self.client.wait, sent)
         self.send()
         self.assertEqual(self.client.nonces, {1})
 
@@ -97,7 +97,7 @@ class Hints(unittest.TestCase):
             self.client.answers[sent.id] = {"state": "dropped"}
 
         with mock.patch("time.sleep", pay_another_much_later):
-            self.client.wait(sent, timeout=2 * FILE.lifetime)
+            self.assertRaises(IntentError, self.client.wait, sent, timeout=2 * FILE.lifetime)
         self.send()
         self.assertEqual(self.client.nonces, {1, 2})
 

@@ -11,7 +11,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from paradox import Client, FeePayer, IntentError, Keypair, NodeError, ReferenceConflictError, Vault, deposited_item, read_network
+from paradox import Client, DroppedError, FeePayer, IntentError, Keypair, NodeError, ReferenceConflictError, Vault, deposited_item, read_network
 from paradox.intent import sign
 
 BINARY = Path(os.environ.get("PARADOX", Path(__file__).resolve().parents[3] / "bin" / "paradox"))
@@ -97,12 +97,12 @@ class TakingBack(OnANetwork):
         c.wait(match(key, "1"), "confirmed")
         self.assertRaisesRegex(IntentError, "session_volume", match, key, "2")
         self.until("confirmed", session(other, 9_000_000))
-        self.assertTrue(c.wait(match(other, "2"), "confirmed").state != "dropped")
+        c.wait(match(other, "2"), "confirmed")
         self.assertRaises(ReferenceConflictError, match, other, "1")
 
         c.submit(c.sign(ann, {"kind": "revoke", "from": ann.address, "to": key.address}))
         self.until("settled", c.sign(ann, {"kind": "issue", "from": ann.address, "to": ann.address, "item": axe}))
-        self.assertEqual(c.wait(copy).code, "cancelled")
+        self.assertRaisesRegex(DroppedError, "^cancelled", c.wait, copy)
 
         cheap = c.submit(c.ask(ann, axe, "TUSD", "1"))
         with self.assertWarnsRegex(UserWarning, "cheaper"):
@@ -113,7 +113,7 @@ class TakingBack(OnANetwork):
         bow = f"{ann.address}/bow"
         issued = c.submit(c.sign(ann, {"kind": "issue", "from": ann.address, "to": ann.address, "item": bow}))
         self.assertEqual(self.until("settled", c.buy(ann, back)).state, "settled")
-        self.assertEqual(c.wait(cheap).code, "cancelled")
+        self.assertRaisesRegex(DroppedError, "^cancelled", c.wait, cheap)
         self.assertRaisesRegex(IntentError, "ask_taken", c.change_price, ann, dear, "7")
 
         with mock.patch.object(c, "_post", wraps=c._post) as post:
@@ -216,7 +216,7 @@ class Live(OnANetwork):
         self.assertEqual(self.client.status(ask).state, "pending")
 
         vault.deposit(item, item=True)
-        self.assertEqual(self.client.wait(ask, timeout=DEADLINE).code, "cancelled")
+        self.assertRaisesRegex(DroppedError, "^cancelled", self.client.wait, ask, timeout=DEADLINE)
 
     def test_a_payment_is_settled_once_and_proven(self):
         payer, payee = self.wallet("payer", 20), self.wallet("payee", 1)

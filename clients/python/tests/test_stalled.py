@@ -44,13 +44,13 @@ class Stalled(unittest.TestCase):
     def test_a_dropped_retry_is_continued_if_the_stalled_payment_has_settled(self):
         first, second = self.retry()
         self.answers |= {first: {"state": "settled"}, second: DROPPED}
-        self.client.wait(second)
+        self.assertRaises(IntentError, self.client.wait, second)
         self.pay([1, 1])
 
     def test_a_payment_keeps_its_nonce_although_all_attempts_are_called_dropped(self):
         first, second = self.retry()
         self.answers |= {first: DROPPED, second: DROPPED}
-        self.client.wait(second)
+        self.assertRaises(IntentError, self.client.wait, second)
         self.pay([1, 1])
 
     def test_an_ask_is_dated_after_the_last_sale_unless_that_lies_far_ahead(self):
@@ -62,7 +62,7 @@ class Stalled(unittest.TestCase):
     def test_a_wait_for_a_replaced_attempt_does_not_swallow_the_next_payment(self):
         first, second = self.retry()
         self.answers |= {first: DROPPED, second: {"state": "pending"}}
-        self.client.wait(first)
+        self.assertRaises(IntentError, self.client.wait, first)
         self.pay([2])
 
     def test_a_buy_cancels_an_old_ask_that_was_dated_ahead(self):

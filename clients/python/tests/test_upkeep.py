@@ -153,7 +153,7 @@ class Upkeep(test_live.OnANetwork):
         c = self.crash(c, ann, ben.address)
         c.cancel(ann, regretted)
         reports_of(lambda: c.send(ann, ben.address, "TUSD", "2"))
-        self.assertEqual(c.wait(regretted).state, "dropped")  # It is listed until its last cancel has settled.
+        self.assertEqual(c.wait(regretted, "dropped").state, "dropped")  # It is listed until its last cancel has settled.
         self.assertEqual([ask["amount"] for ask in self.offers(ann)], [50_000_000])
 
         c.change_price(ann, kept, "55")

@@ -180,7 +180,7 @@ class Calls:
         client = self._link.client
         try:
             cancel = client.submit(client.cancel(self._key, payment.intent))
-            return False if is_proven(client.wait(cancel, "confirmed", self._link.proof_wait)) else None
+            return False if is_proven(client._await_end(cancel, "confirmed", self._link.proof_wait)) else None
         except IntentError as error:
             proof = seek(client, payment.intent, error.detail, client.timeout / 2)
             if proof and is_proven(proof.status):

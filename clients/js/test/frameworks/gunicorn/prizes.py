@@ -26,7 +26,7 @@ def app(request: WSGIEnvironment, respond: StartResponse) -> Iterable[bytes]:
     client = inherited if request["PATH_INFO"] == "/inherited" else own
     [job] = parse_qs(request["QUERY_STRING"])["job"]
     sent = client.send(Keypair.read(os.environ["KEY"]), os.environ["PAY_TO"], "TUSD", "1", reference=job)
-    state = client.wait(sent).state
+    client.wait(sent)
 
-    respond("200 OK" if state == "settled" else "500 Not Settled", [])
+    respond("200 OK", [])
     return [sent.id.encode()]
