@@ -18,6 +18,13 @@ _SYNONYMS = {
 _NETWORK = re.compile(r"(\S+ )?[1-9A-HJ-NP-Za-km-z]{32,44}")  # as an intent names it: a hash, or a name and a hash
 _MIN_UNIX_TIME = 1_000_000_000  # in 2001; a smaller number is a duration, a year or a date
 
+_OUTBOXES = 'Outbox("outbox.db") keeps references in a file, and Outbox(":memory:") until the process ends'
+NO_PATH = f"is missing; {_OUTBOXES}"
+NO_OUTBOX = (
+    "is missing, so a reference would be paid again in the next run; "
+    f'write Client(node, network, outbox=Outbox("outbox.db")). {_OUTBOXES}'
+)
+
 
 def _malformed(field: str, detail: str) -> IntentError:
     return IntentError("bad_encoding", field, detail)
@@ -99,3 +106,14 @@ def named(reference: str | None) -> str | None:
     if isinstance(given, bool) or (not isinstance(given, str) and " at 0x" in str(given)):
         raise _malformed("reference", f"must be a str, not {type(given).__name__}")
     return reference if reference is not None and str(reference).strip() else None
+
+
+def required(reference: str | None, call: str) -> str:
+    """Returns the reference of a payment or an ask. `call` is the start of the call, which the error completes."""
+    if (given := named(reference)) is None:
+        example = f'client.{call}, reference=f"order {{order_id}}")'
+        raise _malformed(
+            "reference",
+            f"is missing; write {example} with the id of the order or job, and give each retry the same one",
+        )
+    return given

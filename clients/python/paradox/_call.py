@@ -1,31 +1,25 @@
 """Carries out what `_wish.step` decides for one call: it turns answers into events, and reports into results."""
 
-import contextlib
-import time
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from typing import Any
 
 from . import intent
 from ._blockers import Blockers
-from ._moved import check_reached
 from ._node import BAD_ANSWER
-from ._nonces import slot_of
 from ._owner import Signer
 from ._proofs import PATIENCE, seek_with_user
 from ._receipts import keep
 from ._sender import FOREIGN, hint_of
 from ._status import Status
 from ._wish import Action, Event, Hint, Proof, Renews, Repeat, Wish, step
-from .errors import _ASK_PAYEE, IntentError, NodeError, ProofError, UncertainError, _UnprovenRefusalError
+from .errors import _ASK_PAYEE, IntentError, NodeError, UncertainError, _ForgottenNonceError, _UnprovenRefusalError
 from .intent import MAX_LIST, Intent
 from .outbox import Record, _wish
 from .signature import Keypair
 
 # The results that stand for a wish before that of its last attempt, the best first.
 _RANKS = ("settled", "accepted", "pending", "pruned")
-# The repeats of a refused call that get a fresh signature. Later ones get one per half of a lifetime.
-_MAX_FRESH = 16
 _SAME_CALL = "; the node has the signature and it may still settle, so repeat only the same call"
 _ARCHIVE = (
     "; this node cannot prove the outcome, so repeat the call at an archive, with the same Outbox"
@@ -48,8 +42,15 @@ def warning_of_equal(sender: Signer, attempt: Intent, user: Intent | None) -> st
     )
 
 
+def check_remembered(sender: Signer, reference: str, first: Intent, draft: Intent) -> None:
+    """Raises UncertainError if a draft could outlast the network's memory of the nonce of a session key's payment.
+    Only that memory keeps two signatures from both settling."""
+    if "signer" in first and draft["expires"] - first["created"] > max(sender.network.max_age.values()):
+        raise _ForgottenNonceError(sender._id(first), reference)
+
+
 class Call:
-    """One call's work on a record. `draft` has the wish with the times that the caller asks for now."""
+    """One call's work on the record of a payment. `draft` has the wish with the times that the caller asks for now."""
 
     def __init__(self, sender: Signer, key: Keypair, draft: Intent, record: Record) -> None:
         self._sender = sender
@@ -57,7 +58,7 @@ class Call:
         self._draft = draft
         self._found = record  # as the call has found it
         self._record = record  # with the call's own signature
-        self._wish = Wish(record.stage, record.named)
+        self._wish = Wish(record.stage)
         self._id = sender._id(record.attempts[0])
         self._result: dict[str, Any] = {}  # the node's latest answer to a submission
         self._status: Status | None = None  # None after a refusal
@@ -65,16 +66,16 @@ class Call:
 
     def deliver(self, renews: Renews, upkeep: Callable[[Sequence[Intent]], None] | None = None) -> Status | None:
         """Submits the wish. It returns None if the record is over, and the wish is to be signed under a new nonce."""
-        if self._found.named and "dropped" not in renews:
+        if "dropped" not in renews:
             self._advice = RENEW
         try:
-            end = self._run(self._apply(self._repeat(renews)) if self._found.resumed else ["send"])
+            end = self._run(self._apply(Repeat(renews)) if self._found.resumed else ["send"])
             if upkeep and self._wish.stage in ("taken", "paid") and self._status:
                 upkeep(self._record.attempts)
         except BaseException as error:  # The caller learns nothing of what this call has heard.
-            self._wish, _ = step(Wish(self._found.stage, self._found.named), Hint("silence"))
+            self._wish, _ = step(Wish(self._found.stage), Hint("silence"))
             self._store()
-            if isinstance(error, BAD_ANSWER):
+            if isinstance(error, BAD_ANSWER) and not isinstance(error, _ForgottenNonceError):
                 raise UncertainError(self._id, str(error)) from error
             raise
 
@@ -82,35 +83,13 @@ class Call:
             self._sender.outbox._retire(self._id)
             return None
         self._store()
-        if self._status and self._status.id in map(self._sender._id, self._record.attempts[:-1]):
-            self._sender.outbox._note_reported(self._status.id)
-        if self._status and self._found.named:
+        if self._status:
             keep(self._sender.outbox, self._status)
         return self._report(end)
 
-    def reissue(self) -> Intent | None:
-        """Returns the signature with which a refused wish goes on, and sends nothing. None is as in `deliver`."""
-        try:
-            actions = self._apply(self._repeat(()))
-            if actions != ["sign_new"]:
-                actions = self._seek() or actions
-            if actions == ["renew"]:
-                self._renew()
-        except BaseException:
-            self._store()
-            raise
-
-        if actions == ["sign_new"]:
-            self._sender.outbox._retire(self._id)
-            return None
-        self._sender.outbox.mark(self._id, "reissued")
-        paid = (a for a in self._record.attempts if self._status and self._sender._id(a) == self._status.id)
-        return next(paid, self._record.attempts[-1])
-
     def is_resumed(self, status: Status) -> bool:
-        """Reports whether a result is an earlier call's payment. What was refused and is taken now is this call's."""
-        is_revived = self._found.stage == "refused" and not self._found.named and status.header is None
-        return self._found.resumed and not is_revived and status.id in map(self._sender._id, self._found.attempts)
+        """Reports whether a result is an earlier call's payment."""
+        return self._found.resumed and status.id in map(self._sender._id, self._found.attempts)
 
     def _run(self, actions: list[Action]) -> Action:
         """Performs actions until one ends the call, and returns that."""
@@ -118,21 +97,23 @@ class Call:
             match actions[0]:
                 case "send":
                     actions = self._apply(self._send())
-                    if self._result.get("code") == "pruned" and self._found.named:
+                    if self._result.get("code") == "pruned":
                         actions = self._seek() or actions  # The receipt of another intent may still be there.
-                case "renew" if self._would_void_proof() and (ends := self._seek()):
-                    actions = ends
-                case "renew" if self._may_be_forgotten() and self._sender._was_settled(self._record.attempts):
-                    raise ProofError(f"it was once seen settled, which the node denies{_ARCHIVE}")
                 case "renew":
-                    self._check_witness()
+                    self._check_remembered()
                     self._renew()
                     actions = ["send"]
                 case "seek":
                     self._clear_way()
                     actions = self._seek() or actions[1:]
+                case "sign_new":
+                    self._check_remembered()
+                    return "sign_new"
                 case end:
                     return end
+
+    def _check_remembered(self) -> None:
+        check_remembered(self._sender, self._record.reference, self._record.attempts[0], self._draft)
 
     def _apply(self, event: Event) -> list[Action]:
         self._wish, actions = step(self._wish, event)
@@ -140,38 +121,6 @@ class Call:
 
     def _store(self) -> None:
         self._sender.outbox._store([(self._record, self._wish.stage)], refused=self._status is None)
-        self._sender.outbox.prolong(self._id, self._draft)
-
-    def _repeat(self, renews: Renews) -> Repeat:
-        attempts, draft = self._record.attempts, self._draft
-        tolerance = 0 if len(attempts) < _MAX_FRESH else (draft["expires"] - draft["created"]) // 2
-        is_stale = abs(draft["expires"] - attempts[-1]["expires"]) > tolerance
-        return Repeat(renews, late=self._record.lapsed and not self._is_nonce_free(), stale=is_stale)
-
-    def _is_nonce_free(self) -> bool:
-        """Reports whether the node calls the nonce of an expired wish unused. It forgets those of session keys."""
-        wallet, signer, nonce = slot_of(self._record.attempts[0])
-        if signer != wallet:
-            return False
-        if self._wish.stage == "refused":
-            return self._sender._nonces(wallet, signer).is_free(nonce)
-        return all(result.get("code") == "expired" for result in self._post())
-
-    def _would_void_proof(self) -> bool:
-        """Reports whether a session key's nonce is used, and a new signature may be too late for that receipt."""
-        wallet, signer, nonce = slot_of(self._record.attempts[0])
-        return self._may_be_forgotten() and not self._sender._nonces(wallet, signer).is_free(nonce)
-
-    def _may_be_forgotten(self) -> bool:
-        """Reports whether a new signature could outlast the network's memory of a session key's nonce."""
-        age = self._draft["expires"] - self._record.attempts[0]["created"]
-        return "signer" in self._draft and age > max(self._sender.network.max_age.values())
-
-    def _check_witness(self) -> None:
-        """Raises an error if the node has not reached a height that can have used the nonce and be forgotten."""
-        if self._may_be_forgotten():
-            forgotten = self._draft["expires"] - max(self._sender.network.max_age.values())
-            check_reached(self._sender, min(self._record.attempts[-1]["expires"], forgotten))
 
     def _renew(self) -> None:
         attempts, network = self._record.attempts, self._sender.network
@@ -196,8 +145,7 @@ class Call:
         patience = PATIENCE if "lost" in self._wish.renews else 0
         attempt = self._record.attempts[-1]
         proof, user = seek_with_user(self._sender, attempt, str(self._result.get("detail", "")), patience)
-        if self._found.named:
-            self._advice = warning_of_equal(self._sender, attempt, user) or self._advice
+        self._advice = warning_of_equal(self._sender, attempt, user) or self._advice
 
         if proof and proof.shows == "own":
             self._status = proof.status
@@ -209,39 +157,21 @@ class Call:
 
     def _is_displaced(self, proof: Proof) -> bool:
         """Reports whether a payment has lost its nonce to another worker of a shared outbox."""
-        is_lost_payment = proof.shows == "other" and self._draft["kind"] == "pay"
-        return is_lost_payment and self._sender.outbox._is_of_worker(proof.status.id)
+        return proof.shows == "other" and self._sender.outbox._is_of_worker(proof.status.id)
 
     def _send(self) -> Hint | Proof:
         self._status = None
         results = self._post()
         ranked = (r for rank in _RANKS for r in reversed(results) if (r.get("code") or r["state"]) == rank)
         self._result = next(ranked, results[-1])
-        event = self._event_of(self._result)
-        if self._may_be_superseded():
-            self._status, self._result = None, results[-1]
-            return Hint("silence")
-        return event
-
-    def _may_be_superseded(self) -> bool:
-        """Reports whether the result is an older pending signature, while a newer one may have arrived elsewhere.
-        If that one settles, a wait for the older one ends in a drop, and a caller without a reference pays again."""
-        status = self._status
-        if self._found.named or self._wish.stage == "refused" or not status or status.state != "pending":
-            return False
-        if status.id not in map(self._sender._id, self._found.attempts[:-1]):
-            return False
-        shown = self._sender._fetch(status.id)
-        is_only_stalled = shown.stalled and self._found.stage != "uncertain"  # No answer to a renewal is missing.
-        return not (shown.confirmed or is_only_stalled)
+        return self._event_of(self._result)
 
     def _post(self) -> list[dict[str, Any]]:
         """Submits the attempts, and returns their results, the newest last."""
         attempts = list(self._record.attempts[-MAX_LIST:])
 
         # An older signature must not take the nonce ahead of the newest.
-        has_live_older = any(older["expires"] > time.time() for older in attempts[:-1])
-        if self._wish.stage == "refused" or (has_live_older and not self._found.named):
+        if self._wish.stage == "refused":
             return self._sender._transmit(attempts[::-1])[::-1]
 
         results = self._sender._transmit(attempts)
@@ -251,16 +181,13 @@ class Call:
 
     def _event_of(self, result: dict[str, Any]) -> Hint | Proof:
         id, hint = result["id"], hint_of(result, self._record)
-        is_delegated = "signer" in self._draft
         if result.get("code"):
-            # The network may have forgotten that a session key has used the nonce.
-            may_be_forgotten = hint.says == "expired" and is_delegated and self._found.resumed
-            return Hint("silence") if may_be_forgotten and self._may_hide(id) else hint
+            return hint
 
         if result["state"] == "pending":
             why = result.get("pending") or {}
             self._status = Status(id, "pending", why.get("code", ""), why.get("detail", ""))
-            may_be_left_over = hint.says == "held" and is_delegated and "expired" in self._wish.renews
+            may_be_left_over = hint.says == "held" and "signer" in self._draft and "expired" in self._wish.renews
             return Hint("left_over") if may_be_left_over and self._is_left_over(id) else hint
 
         self._status = self._sender._fetch(id)
@@ -281,15 +208,6 @@ class Call:
         except BAD_ANSWER as error:
             return error if isinstance(error, NodeError) and error.status == 404 else None
         return None
-
-    def _may_hide(self, id: str) -> bool:
-        """Reports whether the node leaves open that an expired intent has settled. One that names its gaps would have
-        refused it as `pruned`. Behind one address, another node can remember the intent as dropped."""
-        denial = self._denial(id)
-        if denial is None:
-            with contextlib.suppress(*BAD_ANSWER):
-                return self._sender._fetch(id).state != "dropped"
-        return denial is None or (denial.first > 0 and not denial.missing)
 
     def _report(self, report: Action) -> Status:
         if report == "report_foreign":

@@ -9,21 +9,11 @@ from typing import Generic, TypeVar
 _T = TypeVar("_T")
 
 _IMPORTER = os.getpid()
-_FORKED_WITHOUT_EXEC = 0x40  # PF_FORKNOEXEC in Linux's include/linux/sched.h
-_FLAGS = 6  # the place of the flags among the fields that follow the name, in proc_pid_stat(5)
 
 
 def has_forked() -> bool:
     """Reports whether this process has inherited the package from another."""
     return os.getpid() != _IMPORTER
-
-
-def is_forked_worker() -> bool:
-    """Reports whether a fork has made this process. Only Linux can tell if it imported the package afterwards."""
-    with contextlib.suppress(OSError, ValueError, IndexError), open("/proc/self/stat", "rb") as stat:
-        if int(stat.read().rpartition(b")")[2].split()[_FLAGS]) & _FORKED_WITHOUT_EXEC:
-            return True
-    return has_forked()
 
 
 class PerProcess(Generic[_T]):

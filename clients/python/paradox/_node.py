@@ -3,6 +3,7 @@
 import contextlib
 import http.client
 import json
+import re
 import time
 import urllib.error
 import urllib.parse
@@ -64,6 +65,14 @@ def _kept(problem: dict[str, Any]) -> tuple[int, tuple[str, ...]]:
     return first if isinstance(first, int) else 0, tuple(urls[:8])
 
 
+def _host_of(url: str) -> str:
+    with contextlib.suppress(ValueError):
+        parts = urllib.parse.urlsplit(url)
+        if parts.hostname:
+            return f"{parts.hostname}:{parts.port}" if parts.port else parts.hostname
+    return "with an invalid URL"
+
+
 class Node:
     """The part of a client that needs neither a key nor an outbox."""
 
@@ -71,6 +80,7 @@ class Node:
         self, node: str, file: NetworkFile, timeout: float, retry_wait: float, least: Committee | None
     ) -> None:
         self.node = node.rstrip("/")
+        self._host = _host_of(self.node)  # It stands for the node in errors, since the rest of a URL can be a secret.
         self.file = file
         self.network = file.network
         self.timeout = timeout
@@ -81,6 +91,15 @@ class Node:
     def committee(self) -> Committee:
         """Returns the newest committee that the client has verified, in a proof or in the node's answers."""
         return self._committees.newest()
+
+    def _wallet_page(self) -> str:
+        """Returns the address of the node's wallet page, for a link that strangers get."""
+        if not re.fullmatch(r"https?://[^/@?#]+", self.node, re.IGNORECASE):
+            raise EncodingError(
+                f"payment request: the URL of the node {self._host} has a user or a path, which may be a secret; "
+                'name a public page, as in client.request(to, mint, amount, reference, page="https://node.example/wallet")'
+            )
+        return f"{self.node}/wallet"
 
     def _id(self, given: Identified) -> str:
         if isinstance(given, dict) and "sig" in given:
@@ -107,7 +126,7 @@ class Node:
         check_readable(id, answer)
         signed = intent.from_json(self.network, json.dumps(answer.get("intent"), ensure_ascii=False))
         if intent.verify(self.network, signed) != id:
-            raise ProofError(f"the node {self.node} shows another intent than {id}")
+            raise ProofError(f"the node {self._host} shows another intent than {id}")
         return signed
 
     @reading_answer()
@@ -121,7 +140,7 @@ class Node:
         proof = self._committees.complete(proof)
         confirmed = _verify_confirmation(self.file, proof, self._least, self._committees.chain)
         if proof["id"] != id:
-            raise ProofError(f"the node {self.node} proves another intent than {id}")
+            raise ProofError(f"the node {self._host} proves another intent than {id}")
         now = time.time()
         if confirmed.is_ahead(now) or not self._committees.admit_confirmation(proof, confirmed.height):
             return status
@@ -136,7 +155,7 @@ class Node:
         proof = self._committees.complete(proof)
         header = _verify_receipt(self.file, proof, self._least, self._committees.chain)
         if proof["id"] != id:
-            raise ProofError(f"the node {self.node} proves another intent than {id}")
+            raise ProofError(f"the node {self._host} proves another intent than {id}")
         self._committees.admit_receipt(
             proof, header, lambda: self._signed(id, answer)["created"] if answer.get("intent") else 0
         )
@@ -165,7 +184,7 @@ class Node:
                 break
             query["after"] = str(page["next"])
         else:
-            raise EncodingError(f"{self.node}: the pages of the history do not end")
+            raise EncodingError(f"{self._host}: the pages of the history do not end")
         if lacking:
             raise NodeError(200, "pruned", f"it lacks heights that may have {doubt}", 0, *_kept(lacking))
         if is_behind:
@@ -182,7 +201,7 @@ class Node:
             answer = self._ask("/api/intents", body).get("results")
             is_whole = isinstance(answer, list) and len(answer) == len(part)
             if not is_whole or not all(isinstance(r, dict) and (r.get("state") or r.get("code")) for r in answer):
-                raise EncodingError(f"{self.node}/api/intents: the answer does not have one result for each intent")
+                raise EncodingError(f"{self._host}/api/intents: the answer does not have one result for each intent")
             results += answer
         return results
 
@@ -209,11 +228,19 @@ class Node:
         if body:
             wishes = body.wishes if isinstance(body, _Body) else ""
             headers["Content-Type"] = "application/json" + (f"; wishes={wishes}" if wishes.strip(".") else "")
-        request = urllib.request.Request(self.node + self._committees.omitting(path), data=body, headers=headers)
+        # The errors of urllib quote a URL that it cannot use.
+        invalid = f"the node {self._host} cannot be asked for {path!r}; its URL needs http(s), and no user or space"
+        try:
+            request = urllib.request.Request(self.node + self._committees.omitting(path), data=body, headers=headers)
+        except ValueError:
+            raise ValueError(invalid) from None
+
         try:
             with urllib.request.urlopen(request, timeout=self.timeout) as response:
                 answer = self._read(response.read(_LONGEST + 1), path)
                 return answer | {_BEHIND: True} if _BEHIND in response.headers else answer
+        except http.client.InvalidURL:
+            raise http.client.InvalidURL(invalid) from None
         except urllib.error.HTTPError as error:
             with error:
                 data = error.read(_LONGEST + 1)
@@ -235,5 +262,5 @@ class Node:
         except ValueError:
             answer = None
         if len(data) > _LONGEST or not isinstance(answer, dict):
-            raise EncodingError(f"{self.node}{path}: the answer is not the JSON of a node")
+            raise EncodingError(f"{self._host}{path}: the answer is not the JSON of a node")
         return answer

@@ -7,6 +7,7 @@ from .intent import Intent
 
 WINDOW = 1024  # the nonces of a key above its floor
 MARGIN = 60  # seconds for which a nonce is held after its intent's expiry, because leaders' clocks differ
+MAX_LEAD = WINDOW * 3 // 4  # how far a key gets ahead of a refused wish before that yields its nonce
 _GRACE = 5  # seconds after its signature in which a running call may still be sending an intent
 _LIST_GRACE = 30  # the same for a payment that is only signed; x402's payer cancels its own gaps before that
 
@@ -30,7 +31,6 @@ class Holder(NamedTuple):
     nonce: int
     kind: str
     age: int
-    named: bool
     refused: bool
 
 
@@ -61,12 +61,10 @@ def choose(nonces: Nonces, holders: list[Holder], reserved: set[int], kind: str,
             return True
         return holder.age > (_LIST_GRACE if for_list else _GRACE) and is_far_behind(nonces, holder.nonce)
 
-    # A refused call without a reference yields early, so that its gap closes before the window is full. A list can
-    # need the whole window at once. An ask would keep the repeat of that call waiting for a receipt.
-    unheld = lowest({h.nonce for h in holders})
-    gap = lowest({h.nonce for h in holders if h.named or not h.refused})
-    if gap and kind != "ask" and (for_list or unheld > gap + WINDOW // 2):
-        return gap
-
+    # A refused wish yields early, so that its gap closes before the window is full. An ask would keep the repeat of
+    # that wish waiting for a receipt.
     live = [h for h in holders if not h.refused]
-    return unheld or gap or lowest({h.nonce for h in live}) or lowest({h.nonce for h in live if not is_abandoned(h)})
+    unheld, gap = lowest({h.nonce for h in holders}), lowest({h.nonce for h in live})
+    if kind != "ask" and unheld > gap + MAX_LEAD:
+        return gap
+    return unheld or gap or lowest({h.nonce for h in live if not is_abandoned(h)})

@@ -18,7 +18,6 @@ PATIENCE = 10  # seconds for which a repeated call waits for the end of a pendin
 _SEARCH_TIME = 30  # seconds after which a search asks for no further page or status
 _MAX_ROWS = 10_000  # in one pass through a history
 _REUSE_TIME = 600  # seconds after an intent's expiry within which a busy key has used its nonce again
-_RIVAL_AGE = 60  # seconds by which the ask of a device that has chosen the same nonce can be older than the wish
 INTENT_ID = re.compile("bafkrei[a-z2-7]{52}")
 
 
@@ -38,10 +37,9 @@ def seek_with_user(
     end = time.monotonic() + patience
     while found:
         status, signed = found
-        proof = search.judge(status, signed)
-        is_decided = status.id in search.own or status.state == "settled" or (proof and status.state == "pending")
-        if is_decided or time.monotonic() >= end:
-            return proof, signed
+        rests = status.state == "pending" and (status.confirmed or signed["kind"] == "ask")  # for a window, or for days
+        if status.id in search.own or status.state == "settled" or rests or time.monotonic() >= end:
+            return search.judge(status), signed
         time.sleep(POLL)
         found = search.inspect(status.id)
     return None, None
@@ -49,7 +47,7 @@ def seek_with_user(
 
 def fate_of(sender: Sender, attempt: Intent, patience: float = PATIENCE) -> Stage:
     """Returns whether the wish of a signature that has left is paid, lost or still uncertain."""
-    wish = Wish("uncertain", named=True)
+    wish = Wish("uncertain")
     if proof := seek(sender, attempt, patience=patience):
         wish, _ = step(wish, proof)
     return wish.stage
@@ -58,7 +56,7 @@ def fate_of(sender: Sender, attempt: Intent, patience: float = PATIENCE) -> Stag
 def lost_to(sender: Sender, attempt: Intent) -> Intent | None:
     """Returns the intent to which the wish of a signature is proven to have lost its nonce."""
     proof, user = seek_with_user(sender, attempt, patience=PATIENCE)
-    return user if proof and step(Wish("uncertain", named=True), proof)[0].stage == "lost" else None
+    return user if proof and step(Wish("uncertain"), proof)[0].stage == "lost" else None
 
 
 def user_of(sender: Sender, attempt: Intent) -> Intent | None:
@@ -106,21 +104,16 @@ class _Search:
                 return self._sender._status(id, answer), signed
         return None
 
-    def judge(self, status: Status, signed: Intent) -> Proof | None:
+    def judge(self, status: Status) -> Proof | None:
         """Returns what an intent with the nonce proves."""
         # Another call may have renewed the wish since the search began.
         self._attempts += tuple(a for a in self._sender._attempts_of(self._attempts[0]) if a not in self._attempts)
         self.own = [self._sender._id(own) for own in self._attempts]
+        if status.state != "settled" or status.header is None:
+            return None
         if status.id in self.own:
-            return Proof("own", status) if status.state == "settled" else None
-        if decided := status.header or status.confirmed:
-            if not self._is_remembered(decided.time):
-                return None
-            return Proof("other" if status.state == "settled" else "rival", status)
-
-        is_current = signed["created"] >= self._attempts[0]["created"] - _RIVAL_AGE and signed["expires"] > time.time()
-        is_rival = signed["kind"] == "ask" and is_current and status.id not in self._stored
-        return Proof("rival", status) if is_rival else None
+            return Proof("own", status)
+        return Proof("other", status) if self._is_remembered(status.header.time) else None
 
     def _is_remembered(self, used: int) -> bool:
         """Reports whether a use of the nonce at some time excludes each signature. The network forgets the nonces of

@@ -14,7 +14,7 @@ from ._nonces import slot_of
 from ._receipts import keep, recall
 from ._status import Identified, Status
 from ._successors import Trail
-from ._wish import Hint, Proof, Stage, Wish, step
+from ._wish import Hint, Stage, Wish, step
 from .errors import DroppedError, IntentError, NodeError, ProofError, ReferenceConflictError, UnreadableError
 from .outbox import Outbox, Record, _is_for_other_key
 from .sessions import lag_pauses, may_lack_session
@@ -58,7 +58,7 @@ class Sender(Node):
         trail = Trail(self, self.outbox, self._id(id))
         with self.outbox._reading():
             status = trail.status(self._ask(f"/api/intents/{trail.latest}"))
-            self._note_end(status)
+            keep(self.outbox, status)
         return status
 
     def wait(self, id: Identified, state: str = "settled", timeout: float | None = None) -> Status:
@@ -82,27 +82,8 @@ class Sender(Node):
         return self._wait(self._id(id), state, timeout, reached)
 
     def _wait(self, id: str, state: str, timeout: float | None, reached: Callable[[Status], bool]) -> Status:
-        """Waits, and makes the next equal call continue a wish whose wait a node has made fail."""
-        record = self.outbox._awaited(id)
-
-        def note_failure(hint: Hint) -> None:
-            if record:
-                self.outbox._restore(self.network, record)
-            self.outbox._observe(id, hint)
-
         with self.outbox._reading():
-            try:
-                status = self._poll(id, state, timeout, reached)
-            except TimeoutError:
-                raise
-            except BAD_ANSWER:
-                if record and record.stage in ("taken", "stalled"):
-                    note_failure(Hint("stalled"))
-                raise
-
-            if status.state == "dropped":
-                note_failure(Hint("dropped"))
-        return status
+            return self._poll(id, state, timeout, reached)
 
     def _poll(self, id: str, state: str, timeout: float | None, reached: Callable[[Status], bool]) -> Status:
         params = self.file.fields["params"]
@@ -130,12 +111,9 @@ class Sender(Node):
             known = True
             voided, confirmed = voided or status.voided or status.voids(confirmed), status.confirmed or confirmed
             if status.state in ("settled", "dropped") or reached(status):
-                self._note_end(status)
-                if status.state == "accepted" or (status.state == "pending" and status.confirmed):
-                    self.outbox._observe(id, Hint("held"))
+                keep(self.outbox, status)
                 return replace(status, voided=voided)
             if status.stalled:
-                self.outbox._observe(id, Hint("stalled"))
                 text = f"{status.detail}; {id} stays pending until it is cancelled or expires"
                 raise IntentError(status.code, "", text)
             if time.monotonic() > end:
@@ -159,21 +137,16 @@ class Sender(Node):
                 return status
         return None
 
-    def _was_settled(self, attempts: Sequence[intent.Intent]) -> bool:
-        """Reports whether the outbox has ever had a receipt for a wish."""
-        return any(self.outbox._kept_receipt(self._id(attempt)) for attempt in attempts)
-
     def _may_hide_payment(self, attempts: Sequence[intent.Intent], state: str) -> bool:
         """Reports whether there is reason to doubt that a session key's wish in some state is unpaid."""
-        if self._was_settled(attempts):
+        if any(self.outbox._kept_receipt(self._id(attempt)) for attempt in attempts):
             return True
         if state != "unknown":
             return False
 
         wallet, signer, nonce = slot_of(first := attempts[0])
-        is_remembered = time.time() < first["created"] + max(self.network.max_age.values())
         with contextlib.suppress(*BAD_ANSWER):
-            if is_remembered and self._nonces(wallet, signer).is_free(nonce):
+            if self._nonces(wallet, signer).is_free(nonce):
                 return False
             lifetime = f"since={first['created']}&until={max(attempt['expires'] for attempt in attempts)}"
             return bool(self._ask(f"/api/wallets/{wallet}/history?limit=1&{lifetime}").get("first"))
@@ -183,13 +156,6 @@ class Sender(Node):
         """Returns all known signatures of a wish, given one of them."""
         (record,) = self.outbox._records([self._id(signed)])
         return record.attempts if record else (signed,)
-
-    def _note_end(self, status: Status) -> None:
-        keep(self.outbox, status)
-        if status.state == "settled":
-            self.outbox._observe(status.id, Proof("own", status))
-        elif status.state == "dropped":
-            self.outbox._observe(status.id, Hint("dropped"))
 
     def _submit(self, signed: list[intent.Intent]) -> list[dict[str, Any]]:
         """Does what `_transmit` does, and stores the next stage of each wish. The actions are left to its next call."""
@@ -204,11 +170,10 @@ class Sender(Node):
         for record, result in zip(records, results, strict=True):
             is_foreign = result.get("foreign") is True
             if record:
-                wish = Wish("taken" if record.stage == "new" and result["again"] else record.stage, record.named)
+                wish = Wish("taken" if record.stage == "new" and result["again"] else record.stage)
                 wish, _ = step(wish, hint_of(result, record))
                 is_foreign = wish.stage == "foreign"
-                # After an uncertain outcome the caller submits the same intent again, so no other call continues it.
-                if wish.stage != "uncertain" and result["id"] == self._id(record.attempts[-1]):
+                if result.get("code") or result["id"] == self._id(record.attempts[-1]):
                     (refused if result.get("code") else taken).append((record, wish.stage))
             if is_foreign:
                 result.update(state=None, code="equivocation", detail=FOREIGN)
@@ -228,6 +193,11 @@ class Sender(Node):
             later = self._post([signed[k] for k in lacking], [wishes[k] for k in lacking])
             for k, answer in zip(lacking, later, strict=True):
                 answers[k] = answer
+
+        for k, id in enumerate(ids):  # The first sender of a `foreign` intent may be a worker of this outbox.
+            if answers[k].get("foreign") is True and id not in before and (plain := self.outbox._other_name(id)):
+                (again,) = self._post([signed[k]], [plain])
+                answers[k] = answers[k] if again.get("code") else again
 
         results = [{**r, "id": id, "again": id in before} for r, id in zip(answers, ids, strict=True)]
         self.outbox._note_barred(set(ids) - {r["id"] for r in results if r.get("code") in _NOT_BARRED})

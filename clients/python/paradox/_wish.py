@@ -10,7 +10,7 @@ from ._status import Status
 Stage = Literal["new", "uncertain", "refused", "stalled", "barred", "taken", "foreign", "paid", "lost"]
 Renews = tuple[Literal["expired", "dropped", "lost"], ...]
 Action = Literal[
-    "send", "seek", "renew", "sign_new", "discard",
+    "send", "seek", "renew", "sign_new",
     "report", "report_pending", "report_uncertain", "report_foreign", "report_conflict", "report_paid", "report_unpaid",
 ]  # fmt: skip
 
@@ -20,9 +20,7 @@ class Wish:
     """What is known of a wish. `renews` has the ends after which the running call may sign again."""
 
     stage: Stage
-    named: bool
     renews: Renews = ()
-    delegated: bool = False
     cancel: bool = False
 
 
@@ -31,8 +29,6 @@ class Repeat:
     """The caller makes the call again."""
 
     renews: Renews = ()
-    late: bool = False
-    stale: bool = False
 
 
 @dataclass(frozen=True)
@@ -66,7 +62,7 @@ class Hint:
 class Proof:
     """What the client has verified about the nonce of a wish. `status` is that of the intent which has the nonce."""
 
-    shows: Literal["own", "other", "rival"]
+    shows: Literal["own", "other"]
     status: Status
 
 
@@ -87,8 +83,7 @@ def step(wish: Wish, event: Event) -> Step:
         case Correct():
             return replace(wish, stage="refused"), ["seek", "renew"]
         case Restart():
-            is_wanted = wish.stage == "uncertain" or (wish.stage == "refused" and wish.named)
-            return wish, ["send"] if is_wanted else []
+            return wish, ["send"] if wish.stage == "uncertain" else []
         case OtherKey():
             return _other_key(wish, event)
         case Hint():
@@ -98,18 +93,11 @@ def step(wish: Wish, event: Event) -> Step:
 
 
 def _repeat(wish: Wish, call: Repeat) -> Step:
-    if not wish.named and (call.late or wish.stage == "taken" or wish.stage in _FINAL):
-        return _sign_new(wish)
     if wish.stage == "lost" and "lost" in call.renews:
         return _sign_new(wish)
     if wish.stage in _FINAL:
         return wish, [_FINAL[wish.stage]]
-
-    if wish.named or wish.stage == "uncertain":
-        return replace(wish, renews=call.renews), ["send"]
-    if wish.stage == "refused" and call.stale:
-        return replace(wish, renews=("lost",)), ["renew"]
-    return replace(wish, renews=("expired", "dropped", "lost")), ["send"]
+    return replace(wish, renews=call.renews), ["send"]
 
 
 def _other_key(wish: Wish, call: OtherKey) -> Step:
@@ -124,31 +112,31 @@ def _hint(wish: Wish, hint: Hint) -> Step:
     # A refusal says nothing about an earlier sending.
     may_have_arrived = wish.stage in ("uncertain", "stalled", "taken")
     refused = wish if may_have_arrived else replace(wish, stage="refused")
+    # A caller who is told of a refusal may give the wish up, so no restart sends it.
+    told_refused = replace(wish, stage="stalled") if wish.stage == "uncertain" else refused
 
     match hint.says:
-        case "unsent" if wish.stage == "new" and not wish.named:
-            return wish, ["discard", "report"]
         case "expired" if "expired" in wish.renews:
             return _renewed(wish, wish.stage), ["renew"]
         case "unsent" | "expired":
             return (refused, ["report"]) if wish.stage in ("new", "refused") else (wish, ["report_uncertain"])
         case "unanswered":
-            return replace(wish, stage="stalled" if wish.delegated and not wish.named else "uncertain"), []
+            return replace(wish, stage="uncertain"), []
         case "silence":
             return replace(wish, stage="uncertain"), ["report_uncertain"]
 
         case "session_over" if may_have_arrived:
             return replace(wish, stage="stalled"), ["report"]
-        case "session_over" if wish.named and wish.stage != "refused":
+        case "session_over" if wish.stage != "refused":
             return replace(wish, stage="barred"), ["report"]
         case "session_over" | "refusal":
-            return refused, ["report"]
+            return told_refused, ["report"]
         case "nonce_used" | "equivocation" if wish.cancel and wish.stage == "new":
             return refused, ["report"]
         case "nonce_used":
             return refused, ["seek", "report_uncertain"]
         case "equivocation":
-            return refused, ["seek", "report"]
+            return told_refused, ["seek", "report"]
 
         case "dropped" if "dropped" in wish.renews:
             return _renewed(wish, "refused"), ["seek", "renew"]
@@ -159,7 +147,7 @@ def _hint(wish: Wish, hint: Hint) -> Step:
         case "left_over" if "expired" in wish.renews:
             return _renewed(wish, "stalled"), ["renew"]
 
-        case "foreign" if wish.stage == "new" or (wish.stage == "refused" and not wish.named):
+        case "foreign" if wish.stage == "new":
             return replace(wish, stage="foreign"), ["report_foreign"]
         case "held" | "left_over" | "foreign":
             return replace(wish, stage="taken"), ["report"]
@@ -172,8 +160,6 @@ def _proof(wish: Wish, proof: Proof) -> Step:
         return wish, ["report_foreign"]
     if proof.shows == "own" or wish.stage == "paid":
         return replace(wish, stage="paid"), ["report_paid"]
-    if proof.shows == "rival" and (wish.named or wish.stage != "refused"):
-        return wish, []
 
     if "lost" in wish.renews:
         return _sign_new(wish)

@@ -9,14 +9,15 @@ from dataclasses import dataclass, replace
 from typing import Any, Literal, overload
 
 from . import intent
-from ._arguments import named
-from ._call import RENEW, Call, warning_of_equal
-from ._default_outbox import default_outbox
-from ._moved import asks_of_offer, successor_of
+from ._arguments import named, required
+from ._call import RENEW, Call, check_remembered, warning_of_equal
+from ._moved import asks_of_offer, look_up, successor_of
 from ._node import BAD_ANSWER, CLOCK_MARGIN, NO_ANSWER, BehindError, reading_answer
+from ._nonces import slot_of
 from ._offers import Offers
 from ._owner import Owner, Shown, Signer, WithheldError
 from ._proofs import fate_of, user_of
+from ._receipts import keep
 from ._refunds import Refund, recall_refund
 from ._status import ConfirmedPayment, Identified, Payment, Status
 from ._successors import Trail
@@ -25,7 +26,7 @@ from ._unreadable import skipping_unreadable
 from ._wish import Renews
 from .errors import DroppedError, EncodingError, IntentError, NodeError, ProofError, ReferenceConflictError, UncertainError, UnreadableError
 from .network import NetworkFile
-from .outbox import Nonces, Outbox, Record, _is_for_other_key, window_full
+from .outbox import Nonces, Outbox, Record, Unchosen, _is_for_other_key, content_reference, window_full
 from .receipt import Committee
 from .request import REFUND_STEM, Request, _check_stored, make_request, refund_memo
 from .sessions import Session, has_prompt_sessions, read_session
@@ -42,6 +43,7 @@ _MAX_UNSENT = 4096
 _MAX_REFUND_ROUNDS = 8
 # How often one call frees nonces that other calls, or the successors of asks, then take.
 _MAX_UPKEEP_ROUNDS = 16
+_LIST_ANEW = "; an ask is not signed again, so if its status shows that it has ended unsold, list it under a new reference"
 _ALL_ENDS: Renews = ("expired", "dropped", "lost")
 
 
@@ -63,11 +65,11 @@ class Client(Signer):
     def __init__(
         self, node: str, file: NetworkFile, timeout: float = 10, *, outbox: Outbox | None = None, retry_wait: float = 30, least: Committee | None = None
     ):
-        """Takes the node's address, such as http://127.0.0.1:8080, and the seconds that it may take for an answer. Without an `outbox` in a file,
-        references last as long as the process. `retry_wait` bounds the seconds that one request waits for a rate limit. `least` refuses every
+        """Takes the node's address, such as http://127.0.0.1:8080, and the seconds that it may take for an answer. Payments, refunds and asks need an
+        `outbox`, which keeps their references. `retry_wait` bounds the seconds that one request waits for a rate limit. `least` refuses every
         proof of an earlier committee, old receipts included: take it from the vault, or from a proof that you trust."""
         super().__init__(node, file, timeout, retry_wait, least)
-        self.outbox = outbox or default_outbox(file.hash, self.node)
+        self.outbox = outbox or Unchosen()
         self.outbox._serve(self.network)
         self._owners: dict[str, Owner] = {}  # by signature, of the intents that `submit` has yet to make way for
         self._keepers: dict[str, Keeper] = {}  # by signature, of the intents whose submission upkeep follows
@@ -75,9 +77,10 @@ class Client(Signer):
     def pay(
         self, key: Keypair, to: str, mint: str, amount: str, *, wallet: str | None = None, memo: str | None = None, lifetime: int | None = None, reference: str | None = None
     ) -> intent.Intent:
-        """Signs a payment and sends nothing. Keep the result until its fate is known, and submit it again after an error: it is one payment, however often
-        it is submitted. Each call signs another payment, unless it has a known `reference` or repeats a refused or dropped one.
+        """Signs a payment and sends nothing. It needs a `reference`, and returns what was signed for a known one. So after an error, submit the
+        result again or repeat the call: it is one payment, however often it is submitted. Once it has expired, `send` continues it.
         `amount` is in the mint's own unit, such as "1.5"; `wallet` is the payer where the key is a session's."""
+        reference = required(reference, "pay(key, to, mint, amount")
         return self.sign(key, self._payment(wallet or key.address, to, mint, amount, memo), lifetime, reference=reference)
 
     def send(
@@ -85,43 +88,47 @@ class Client(Signer):
         renew: bool = False,
     ) -> Status:
         """Signs a payment as `pay` does, and submits it. It is paid once `wait` finds it settled. After any error or a drop, repeat the call: all calls
-        with one reference are one payment, and so is a call without one that repeats a failed one within its lifetime, unless `status` or `wait` has
-        shown its receipt. A blank reference is none.
+        with one `reference` are one payment, and a call without one is refused.
 
         With `renew`, a reference that was dropped or cancelled is signed again. It takes another nonce only with the receipt of the intent
         that has used its own, so this outbox still pays it at most once. If another outbox has paid the same debt, it is a second payment."""
-        reference = named(reference)
+        reference = required(reference, "send(key, to, mint, amount")
+        self.outbox._admit("pay")
         wish = self._payment(wallet or key.address, to, mint, amount, memo)
         tries = self.outbox._tries()
         while True:
             with next(tries):
                 return self._send(key, self._draft(key, wish, lifetime), reference, renew)
 
-    def _send(self, key: Keypair, draft: intent.Intent, reference: str | None, renew: bool) -> Status:
+    def _send(self, key: Keypair, draft: intent.Intent, reference: str, renew: bool) -> Status:
         intent.check(self.network, {**draft, "nonce": 1})
-        record = self.outbox.claim(draft) if reference is None else None
         while True:  # Only a record that an earlier call has signed can make way for a new one.
-            record = record or self._begin(key, draft, reference)
+            record = self._begin(key, draft, reference)
             call = Call(self, key, draft, record)
             usual: Renews = ("expired", "lost") if record.yielded else ("expired",)
             if status := call.deliver(_ALL_ENDS if renew else usual, self._resume_upkeep):
                 with contextlib.suppress(*BAD_ANSWER):  # The failure of another call's payment is not this call's.
                     self.outbox._send_abandoned(self._submit_once)
                 return replace(status, resumed=call.is_resumed(status))
-            record = None
 
     def _payment(self, payer: str, to: str, mint: str, amount: str, memo: str | None) -> intent.Intent:
         m = self.network.mint(mint)
         base = intent.base_units(amount, m.decimals)
         return {"kind": "pay", "from": payer, "to": to, "mint": m.mint, "amount": base, "fee": self.network.fee(base) or None, "memo": memo}
 
-    def ask(self, key: Keypair, item: str, mint: str, amount: str, *, to: str | None = None, memo: str | None = None, lifetime: int = 86_400) -> intent.Intent:
-        """Signs an offer of an item for a price, and sends nothing. `items` and `deposited_item` return the names of items; `to` is the only one who may buy."""
+    def ask(
+        self, key: Keypair, item: str, mint: str, amount: str, *, to: str | None = None, memo: str | None = None,
+        lifetime: int = 86_400, reference: str | None = None,
+    ) -> intent.Intent:
+        """Signs an offer of an item for a price, and sends nothing. It needs a `reference`, and returns what was signed for a known one.
+        `items` and `deposited_item` return the names of items; `to` is the only one who may buy."""
+        reference = required(reference, "ask(key, item, mint, amount")
+        self.outbox._admit("ask")
         m = self.network.mint(mint)
         wish = {"kind": "ask", "from": key.address, "item": item, "mint": m.mint, "amount": intent.base_units(amount, m.decimals), "to": to, "memo": memo}
         with contextlib.suppress(NodeError, ProofError, KeyError, *NO_ANSWER):  # `submit` looks again
             Owner(self, key).warn_of_cheaper(wish, stacklevel=3)
-        return self.sign(key, wish, lifetime)
+        return self.sign(key, wish, lifetime, reference=reference)
 
     def change_price(self, key: Keypair, ask: Identified, amount: str) -> intent.Intent:
         """Cancels an ask, waits for that, and submits and returns the same offer at another price. It raises IntentError with `ask_taken` if the ask
@@ -151,12 +158,12 @@ class Client(Signer):
 
     def buy(self, key: Keypair, ask: Identified, *, wallet: str | None = None, lifetime: int | None = None) -> intent.Intent:
         """Signs the purchase of what an ask offers, at its price, and sends nothing. The ask's id covers its terms, so the node cannot name another price; `wallet` is the
-        buyer where the key is a session's."""
+        buyer where the key is a session's. A repeated call returns the same buy, unless that can no longer settle."""
         ask = self._id(ask)
         answer = self._ask(f"/api/intents/{ask}")
         offer = self._signed(ask, answer)
         if offer["kind"] != "ask":
-            raise ProofError(f"the node {self.node} gives something else than the ask {ask}")
+            raise ProofError(f"the node {self._host} gives something else than the ask {ask}")
         if answer.get("state") == "dropped" and (successor := Trail(self, self.outbox, ask).status(answer).successor):
             self._check_moved(offer, successor)
             ask = successor
@@ -189,7 +196,7 @@ class Client(Signer):
         try:
             return self._signed(id, self._ask(f"/api/intents/{id}"))
         except NodeError as error:
-            record = self.outbox._awaited(id) if error.status == 404 else None
+            record = self.outbox._records([id])[0] if error.status == 404 else None
             for stored in record.attempts if record else ():
                 if self._id(stored) != id or stored["expires"] <= time.time():
                     continue
@@ -273,7 +280,7 @@ class Client(Signer):
             if status.header and status.header.time < (since or 0) and self._committees.has_ended(status.header.epoch):
                 continue  # a past committee can sign for any time within its epoch
             if status.state != "settled" and not (unsettled and listed.get("state") != "settled"):
-                raise ProofError(f"the node {self.node} lists {status.id} as a settled payment, and does not prove it")
+                raise ProofError(f"the node {self._host} lists {status.id} as a settled payment, and does not prove it")
             if (status.header or status.confirmed) and wanted.items() <= signed.items() and signed["amount"] >= least:
                 denies_memo = False
                 yield ConfirmedPayment(status.id, signed, status.state if status.header else "confirmed", status.header, status.confirmed)
@@ -286,9 +293,10 @@ class Client(Signer):
         self, to: str, mint: str, amount: str, reference: str, *, since: int | None = None, page: str | None = None,
         label: str | None = None, message: str | None = None, expires: int | None = None, return_url: str | None = None,
     ) -> Request:
-        """Makes a request for a payment. Give its `link` to the payer; `page` is by default the node's wallet page. The checkout shows `label`
+        """Makes a request for a payment. Give its `link` to the payer; `page` is by default the node's wallet page, unless the node's URL has a
+        user or a path, which may be a secret. The checkout shows `label`
         and `message` as text, takes no payment from `expires` on, and leads back to `return_url`. `since` may be five minutes ahead."""
-        page = page or f"{self.node}/wallet"
+        page = page or self._wallet_page()
         return make_request(self.network, page, to, mint, amount, reference, since, label=label, message=message, expires=expires, return_url=return_url)
 
     @overload
@@ -339,6 +347,7 @@ class Client(Signer):
         """Pays a settled payment back to its payer, once for each `reference` and once without: an earlier refund from any machine is returned
         instead. `amount` is in the mint's own unit, and by default all that was received. The refunds of a payment add up to at most that.
         `key` is the payee's or one of its session keys. The fee comes on top. A refund that has expired unpaid is signed anew."""
+        self.outbox._admit("pay")
         try:
             return self._refund(key, self._id(payment), amount, named(reference))
         except NodeError as error:
@@ -362,7 +371,7 @@ class Client(Signer):
         nonces = self._nonces(paid["to"], key.address)
         found = refund.survey()
         if isinstance(found, Status):
-            self._note_end(found)
+            keep(self.outbox, found)
             return found
 
         nonce = refund.fit(found, nonces)
@@ -377,21 +386,25 @@ class Client(Signer):
 
     def sign(self, key: Keypair, wish: intent.Intent, lifetime: int | None = None, *, reference: str | None = None) -> intent.Intent:
         """Fills in network, times and a nonce of its own, and signs. `wish` has the other fields of docs/spec/intent.md; those that are None are left out.
-        A cancel has the nonce that it withdraws. A known `reference` returns what was signed for it. `lifetime` is in seconds, by default
-        that of the network file; a wish can have `expires` instead. A session that repeats an unsettled one returns that one.
-        A payment, a session or an ask for tokens that repeats a refused or dropped one keeps its nonce."""
-        if isinstance(wish, dict) and wish.get("kind") == "session":
+        A cancel has the nonce that it withdraws. A payment and an ask need a `reference`, and a known one returns what was signed for it.
+        `lifetime` is in seconds, by default that of the network file; a wish can have `expires` instead. A session that repeats an unsettled
+        one returns that one, and so does an issue that repeats one which has settled or still can."""
+        kind = wish.get("kind") if isinstance(wish, dict) else None
+        if kind in ("pay", "ask"):
+            reference = required(reference, "sign(key, wish")
+            self.outbox._admit(kind)
+        if kind == "session":
             with contextlib.suppress(NodeError, KeyError, *NO_ANSWER):
                 Owner(self, key).await_order()  # the key may have just been revoked
 
         tries = self.outbox._tries()
         while True:
             with next(tries):
-                return self._sign_draft(key, self._draft(key, wish, lifetime), reference)
+                return self._sign_draft(key, self._draft(key, wish, lifetime), named(reference))
 
     def _sign_draft(self, key: Keypair, draft: intent.Intent, reference: str | None) -> intent.Intent:
         owner = Owner(self, key)
-        if draft["kind"] == "session" and named(reference) is None:
+        if draft["kind"] == "session" and reference is None:
             with contextlib.suppress(NodeError, KeyError, *NO_ANSWER):  # leaders leave a copy out
                 if first := owner.repeated(draft):
                     return first
@@ -403,12 +416,29 @@ class Client(Signer):
             successor = Offers(self.outbox, self.network, key.address, key.address).end(draft["nonce"])
             draft["nonce"] = (successor or draft)["nonce"]
 
-        refused = self.outbox._claim_refused(draft) if named(reference) is None else None
-        signed = Call(self, key, draft, refused).reissue() if refused else None
-        signed = signed or self._begin(key, draft, named(reference), for_list=draft["kind"] == "pay").attempts[-1]
+        if draft["kind"] in ("buy", "issue") and reference is None:
+            signed = self._sign_by_content(key, draft)
+        else:
+            signed = self._begin(key, draft, reference, for_list=draft["kind"] == "pay").attempts[-1]
         if signed["kind"] in ("ask", "buy", "session", "revoke") and "signer" not in signed:
             self._keep_owner(signed, owner)
         return signed
+
+    def _sign_by_content(self, key: Keypair, draft: intent.Intent) -> intent.Intent:
+        """Signs a buy or an issue. The network takes only one, so a node's word is enough to sign it anew."""
+        record = self._begin(key, draft, content_reference(draft))
+        if record.resumed and (record.stage == "foreign" or not self._can_settle(record.attempts[-1])):
+            self.outbox._retire(self._id(record.attempts[-1]))
+            record = self._begin(key, draft, record.reference)
+        return record.attempts[-1]
+
+    def _can_settle(self, signed: intent.Intent) -> bool:
+        """Reports whether the node says that an intent has settled, or leaves it the time and the nonce to do so."""
+        if answer := look_up(self, id := self._id(signed)):
+            status = self._status(id, answer)
+            return status.state != "dropped" and not status.stalled
+        wallet, signer, nonce = slot_of(signed)
+        return bool(signed["expires"] > time.time() and self._nonces(wallet, signer).is_free(nonce))
 
     def _keep_owner(self, signed: intent.Intent, owner: Owner) -> None:
         self._owners[signed["sig"]] = owner
@@ -449,7 +479,10 @@ class Client(Signer):
             reference = reference or error.reference
             attempts = [a for a in self.outbox.attempts(reference) if a["network"] == self.network.hash]
             conflict = self._conflict(reference, attempts, draft) if attempts else error
-            is_doubtful = attempts and _is_for_other_key(attempts[-1], draft) and self._may_hide_payment(attempts, conflict.state)
+            is_handover = attempts and _is_for_other_key(attempts[-1], draft)
+            if is_handover and conflict.state in ("dropped", "unknown"):
+                check_remembered(self, reference, attempts[0], draft)
+            is_doubtful = is_handover and self._may_hide_payment(attempts, conflict.state)
             if is_doubtful or not self.outbox.pass_on(reference, draft, conflict.id, conflict.state):
                 raise conflict from None
         return self._begin(key, draft, reference, nonces, for_list=for_list)
@@ -518,12 +551,14 @@ class Client(Signer):
         return [result["id"] for result in results]
 
     def _advice(self, refusal: dict[str, Any]) -> str:
-        """Returns the way on for a payment with a reference, if submitting it again may never help."""
+        """Returns the way on for a payment or an ask, if submitting it again may never help."""
         if refusal["code"] not in ("expired", "nonce_used", "equivocation"):
             return ""
         (record,) = self.outbox._records([refusal["id"]])
-        if not record or not record.named or record.stage == "foreign" or record.attempts[0]["kind"] != "pay":
+        if not record or not record.named or record.stage == "foreign":
             return ""
+        if (kind := record.attempts[0]["kind"]) != "pay":
+            return _LIST_ANEW if kind == "ask" else ""
         return warning_of_equal(self, record.attempts[-1], user_of(self, record.attempts[-1])) or RENEW
 
     def wait_for_session(self, id: Identified, timeout: float | None = None) -> Status:

@@ -74,6 +74,28 @@ class _UnprovenRefusalError(UncertainError, IntentError):
         self.id, self.code, self.field, self.detail = id, code, field, detail
 
 
+class _ForgottenNonceError(UncertainError):
+    """A session key's payment is so old that the network may have forgotten its nonce, so it is not signed again."""
+
+    def __init__(self, id: str, reference: str):
+        self.id, self.code = id, ""
+        self.detail = "it is not signed again, because the network may have forgotten the nonces of its session key"
+        advice = f"only the payee can tell, and if it is unpaid, call outbox.forget({reference!r}) and repeat this call"
+        ParadoxError.__init__(self, f"{id} may have gone through: {self.detail}; {advice}")
+
+
+class UnfinishedError(ParadoxError):
+    """The outbox has an equal payment without a reference, `id`, whose call has failed. Nothing is signed."""
+
+    def __init__(self, id: str, reference: str):
+        super().__init__(
+            f"the outbox has an equal payment without a reference, {id}, which may have gone through; "
+            f"if it is this one, call outbox.adopt({id!r}, {reference!r}), which continues it; "
+            f"if this one is owed in addition, call outbox.forget({id!r}); then repeat this call"
+        )
+        self.id, self.reference = id, reference
+
+
 class ReferenceConflictError(ParadoxError):
     """A reference was used for an intent with other content, `id`. `earlier` is that intent, and `state` its state or "unknown".
     `old_key` is its session key, if only the key differs."""

@@ -4,56 +4,49 @@ import contextlib
 import hashlib
 import json
 import os
+import secrets
 import sqlite3
 import threading
 import time
 import uuid
-import warnings
 import weakref
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from typing import Any, TypeVar
 
-from . import intent
-from ._forks import is_forked_worker
+from . import _unfinished, intent
+from ._arguments import NO_OUTBOX, NO_PATH, named
 from ._nonces import MARGIN, WINDOW, Holder, Nonces, choose
-from ._wish import Hint, OtherKey, Proof, Stage, Wish, step
-from .errors import NodeError, ReferenceConflictError
+from ._wish import OtherKey, Stage, Wish, step
+from .errors import IntentError, NodeError, ReferenceConflictError
 from .intent import Intent, Network
 
 __all__ = ["Nonces", "Outbox", "Record", "window_full"]
 
 _T = TypeVar("_T")
 
-_LATE_SHARE = 10  # in the last tenth of a lifetime, a caller may have no time left to repeat a call
 _REFUND_WAIT = 600  # seconds for which a refund waits for those of other processes, each of which makes a few requests
-_UNSHARED = "so a job that two workers get is paid twice; give the client an Outbox in a file, or a PostgresOutbox"
-_COPIED = f"a fork has copied this outbox in memory, {_UNSHARED}"
-_OF_ONE_WORKER = f"this outbox in memory was made after a fork, and no other worker has it, {_UNSHARED}"
 
 # The stored states, with the stages of docs/spec/wishes.md that they stand for.
 _STAGES: dict[str, Stage] = {
     "signed": "new",
-    "sent": "taken",  # also while its first call sends it, so that an equal call at that time is another payment
-    "reported": "taken",  # an earlier attempt, which the last call has returned in the place of the newest
-    "open": "uncertain",
-    "claimed": "uncertain",  # a call has taken it over
-    "stalled": "stalled",
+    "sent": "taken",  # also while it is being sent
     "failed": "refused",
-    "reissued": "refused",  # `sign` has returned it again
-    "refused": "barred",  # without a reference: no call continues it, and it holds no nonce
+    "refused": "barred",  # without a reference, it holds no nonce
     "foreign": "foreign",
-    "paid": "paid",
     "lost": "lost",
+    # Releases up to 0.10.0 have stored these, and those of _unfinished.py, for wishes without a reference.
+    "reported": "taken",
+    "reissued": "refused",
+    "paid": "paid",
 }
 _KIND = "json_extract(signed, '$.kind')"
 _SAME_WISH = "name = (SELECT name FROM intents WHERE id = ?)"
 _DOUBT_RECEIPTS = "UPDATE receipts SET receipt = json_object('id', id)"
-_CONTINUED = "state IN ('open', 'stalled', 'failed')"
 _NOT_TAKEN = "state IN ('signed', 'refused', 'failed', 'reissued')"
 
 # A row is one signed intent. The rows of a wish share its name and one nonce.
-# Retries of a wish without a reference move `expires` beyond the intent's own expiry.
+# A row of `wish_names` has the name by which nodes know the wish of an intent, unless that is its plain name.
 # A row of `offers` is a resting intent that upkeep or its user has cancelled (_offers.py).
 # A row of `receipts` proves that an intent with a reference was accepted (_receipts.py).
 _SCHEMA = """
@@ -68,6 +61,8 @@ CREATE TABLE IF NOT EXISTS offers (
     cancel TEXT, successor TEXT, ended TEXT, PRIMARY KEY (key, nonce));
 CREATE TABLE IF NOT EXISTS receipts (id TEXT PRIMARY KEY, receipt TEXT NOT NULL);
 CREATE TRIGGER IF NOT EXISTS with_receipt AFTER DELETE ON intents BEGIN DELETE FROM receipts WHERE id = OLD.id; END;
+CREATE TABLE IF NOT EXISTS wish_names (id TEXT PRIMARY KEY, wish_name TEXT NOT NULL);
+CREATE TRIGGER IF NOT EXISTS with_name AFTER DELETE ON intents BEGIN DELETE FROM wish_names WHERE id = OLD.id; END;
 """
 
 
@@ -79,14 +74,12 @@ def window_full(cause: str = "") -> NodeError:
 
 @dataclass(frozen=True)
 class Record:
-    """Everything that was signed for a wish, the newest last. `resumed` tells that an earlier call signed it,
-    and `lapsed` that this call comes too late to be its retry. `yielded` is set if a shared outbox has given its nonce
-    to another wish."""
+    """Everything that was signed for a wish, the newest last. `resumed` tells that an earlier call signed it.
+    `yielded` is set if a shared outbox has given its nonce to another wish."""
 
     name: str
     attempts: tuple[Intent, ...]
     resumed: bool
-    lapsed: bool = False
     stage: Stage = "new"
     yielded: bool = False
 
@@ -95,19 +88,17 @@ class Record:
         """Reports whether the wish has a reference."""
         return self.name.startswith("reference ")
 
-
-def _can_double(i: Intent) -> bool:
-    """Reports whether an equal intent under another nonce could move money a second time."""
-    return i["kind"] in ("pay", "session") or "quantity" in i
+    @property
+    def reference(self) -> str:
+        """Returns the wish's reference, or its random name if it has none."""
+        return self.name.removeprefix("reference ")
 
 
 def _state_of(record: Record, stage: Stage) -> str:
     """Returns the state that stores a stage. The next call with a reference learns most stages again."""
-    if record.named:
-        return {"barred": "refused", "refused": "failed", "lost": "failed", "foreign": "foreign"}.get(stage, "sent")
-    if stage == "refused":
-        return "failed" if _can_double(record.attempts[-1]) else "refused"
-    return {"uncertain": "open", "taken": "sent", "barred": "refused"}.get(stage, stage)
+    if stage in ("refused", "lost"):
+        return "failed" if record.named else "refused"
+    return {"barred": "refused", "foreign": "foreign"}.get(stage, "sent")
 
 
 def _wish(i: Intent) -> str:
@@ -120,9 +111,22 @@ def _key(i: Intent) -> str:
     return f"{i['network']} {i['from']} {i.get('signer', i['from'])}"
 
 
-def _wish_name(name: str, state: str) -> str | None:
-    reference = name.removeprefix("reference ").encode(errors="replace")
-    return None if state == "foreign" else hashlib.sha256(reference).hexdigest()[:12]
+def content_reference(i: Intent) -> str:
+    """Returns the reference of a buy or an issue. The network takes only one with the same content."""
+    return f"{i['kind']} {hashlib.sha256(_wish(i).encode()).hexdigest()[:32]}"
+
+
+def _plain_name(name: str) -> str:
+    """Returns the name of a wish that any outbox derives from its record's name, so anyone can test a guess of that."""
+    return hashlib.sha256(name.removeprefix("reference ").encode(errors="replace")).hexdigest()[:12]
+
+
+def _secret_name(record: Record) -> str | None:
+    """Draws the name of a wish that is about to leave for the first time. It returns None if its reference is public,
+    so that a node knows that wish by one name in all outboxes."""
+    first = record.attempts[0]
+    is_public = not record.named or record.reference in (first.get("memo"), content_reference(first))
+    return None if is_public else secrets.token_hex(6)
 
 
 def _is_for_other_key(old: Intent, draft: Intent) -> bool:
@@ -136,7 +140,7 @@ def _passes_on(record: Record, draft: Intent, state: str) -> bool:
         return False
 
     told = OtherKey("dropped" if state == "dropped" else "unknown" if state == "unknown" else "live")
-    _, actions = step(Wish(record.stage, named=True), told)
+    _, actions = step(Wish(record.stage), told)
     return "sign_new" in actions
 
 
@@ -155,8 +159,10 @@ class Outbox:
     and a node that gets both refuses the second. Forked workers share no outbox in memory, so they need one in a file.
     """
 
-    def __init__(self, path: str | os.PathLike[str] = ":memory:"):
-        """Opens the file, and makes it if it is not there."""
+    def __init__(self, path: str | os.PathLike[str] | None = None):
+        """Opens the file, and makes it if it is not there. With ":memory:", the references end with the process."""
+        if path is None:
+            raise IntentError("bad_encoding", "path", NO_PATH)
         if path != ":memory:":
             _create(path)
             path = os.path.abspath(path)
@@ -164,8 +170,6 @@ class Outbox:
         self._refund_lock = threading.Lock()
         self._refund_files: set[sqlite3.Connection] = set()  # those that are locked
         self._upkeep_locks: weakref.WeakValueDictionary[str, threading.RLock] = weakref.WeakValueDictionary()
-        self._maker = os.getpid()
-        self._is_of_one_worker = path == ":memory:" and is_forked_worker()
         with _opening:
             self._connect()
             self._db.executescript(_SCHEMA)
@@ -218,15 +222,51 @@ class Outbox:
     def wishes(self, ids: list[str]) -> list[str | None]:
         """Returns for each intent the name by which a node tells its wish from another with equal bytes. It is empty
         for an intent that was signed elsewhere, and None for one that pays another outbox's wish."""
+        query = (
+            "SELECT name, state,"
+            " (SELECT wish_name FROM intents JOIN wish_names USING (id) WHERE name = i.name)"
+            " FROM intents i WHERE id = ?"
+        )
         with self._transaction() as db:
-            rows = [db.execute("SELECT name, state FROM intents WHERE id = ?", (id,)).fetchone() for id in ids]
-        return [_wish_name(*row) if row else "" for row in rows]
+            rows = [db.execute(query, (id,)).fetchone() for id in ids]
+        return ["" if not row else None if row[1] == "foreign" else row[2] or _plain_name(row[0]) for row in rows]
+
+    def _other_name(self, id: str) -> str | None:
+        """Returns the plain name of a wish with a secret one, if another worker may have sent it under that name.
+        A worker of 0.10.0 knows no other name, and repeats a stored reference without a write to the file."""
+        with self._transaction() as db:
+            row = db.execute("SELECT name FROM intents JOIN wish_names USING (id) WHERE id = ?", (id,)).fetchone()
+        return _plain_name(row[0]) if row and self._path != ":memory:" else None
 
     def forget(self, reference: str) -> None:
-        """Lets a reference make a new payment. Forget only what has settled, or whose cancel has."""
+        """Lets a reference make a new payment. Forget only what has settled, or whose cancel has, or what its payee
+        has not got. It also takes an id of `unfinished`."""
         with self._transaction() as db:
             query = "UPDATE intents SET named = 0, name = id, state = 'sent' WHERE name = ?"  # it still holds its nonce
-            db.execute(query, (self._name(reference),))
+            db.execute(query, (_unfinished.name_of(db, str(reference)) or self._name(reference),))
+
+    def unfinished(self) -> dict[str, Intent]:
+        """Returns by their ids the payments that 0.10.0 or an earlier release has sent without a reference, and has
+        seen neither settled nor refused. No call sends them, unless `adopt` gives them a reference."""
+        with self._transaction() as db:
+            return _unfinished.listed(db)
+
+    def adopt(self, id: str, reference: str) -> None:
+        """Gives a reference to a stored payment that has none, so that the calls with that reference continue it."""
+        if named(reference) is None:
+            raise IntentError("bad_encoding", "reference", "is blank")
+
+        name = self._name(reference)
+        with self._transaction() as db:
+            if id in (known := self._ids(name)):
+                return
+            if known:
+                raise ReferenceConflictError(reference, known[-1])
+            if (old := _unfinished.name_of(db, id)) is None:
+                raise IntentError("bad_encoding", "id", f"{id} is not a stored payment without a reference")
+
+            db.execute("INSERT OR REPLACE INTO wish_names VALUES (?, ?)", (id, _plain_name(old)))
+            db.execute("UPDATE intents SET named = 1, name = ?, state = 'sent' WHERE name = ?", (name, old))
 
     def pass_on(self, reference: str, draft: Intent, id: str, state: str) -> bool:
         """Frees a session key's reference for the same wish of another key, if it was dropped or always refused.
@@ -242,75 +282,32 @@ class Outbox:
     def find(self, draft: Intent, reference: str) -> Record | None:
         """Returns the record of a reference, or raises ReferenceConflictError if the draft has other content."""
         with self._transaction():
-            return self._record(self._name(reference, draft), draft)
+            return self._record(self._name(reference), draft)
 
     def begin(
         self, network: Network, draft: Intent, reference: str | None, nonces: Nonces, sign: Callable[[Intent], Intent],
         *, for_list: bool = False,
     ) -> Record:
         """Signs a draft under a free nonce and keeps it, unless another call has just done so for the reference."""
-        self._warn_if_copied()
-        name = str(uuid.uuid4()) if reference is None else self._name(reference, draft)
+        name = str(uuid.uuid4()) if reference is None else self._name(reference)
         with self._transaction() as db:
             if record := self._record(name, draft):
                 return record
 
             ended = int(time.time()) - MARGIN
-            query = "DELETE FROM intents WHERE named = 0 AND state NOT IN ('open', 'claimed') AND expires < ?"
-            db.execute(query, (ended,))
+            db.execute(f"DELETE FROM intents WHERE named = 0 AND expires < ? AND NOT {_unfinished.UNCERTAIN}", (ended,))
             nonce = draft.get("nonce")
+            if reference is not None and draft["kind"] == "pay":
+                nonce = _unfinished.check_equal(db, draft, reference, nonces) or nonce
             if nonce is None and not (nonce := self._lowest_free(_key(draft), nonces, draft["kind"], for_list)):
                 raise window_full()
             signed = sign({**draft, "nonce": nonce})
-            while self._has_payment(network, signed):
+            while self._has_bytes(network, signed):
                 created = signed["created"] + 1
                 expires = max(draft["expires"], created + 1)
                 signed = sign({**draft, "nonce": nonce, "created": created, "expires": expires})
             self._insert(network, name, reference is not None, signed)
             return Record(name, (signed,), False)
-
-    def claim(self, draft: Intent) -> Record | None:
-        """Takes over an equal wish without a reference whose call has failed. A retry that comes within the wish's
-        lifetime begins that time anew, so that retries outlast an outage."""
-        return self._claim(draft, _CONTINUED)
-
-    def _claim_refused(self, draft: Intent) -> Record | None:
-        """Takes over a refused wish for a call that only signs, unless an intent that is not submitted yet has
-        got its nonce. The two may be for one list, so no receipt can come in between."""
-        unsent = (
-            f"SELECT 1 FROM intents o WHERE o.key = i.key AND o.nonce = i.nonce AND {_KIND} != 'cancel'"
-            " AND (o.state = 'reissued' OR (o.state = 'signed' AND o.rowid > i.rowid))"
-        )
-        return self._claim(draft, f"state = 'failed' AND NOT EXISTS ({unsent})")
-
-    def _claim(self, draft: Intent, condition: str) -> Record | None:
-        with self._transaction() as db:
-            query = f"SELECT name, expires FROM intents i WHERE named = 0 AND wish = ? AND {condition}"
-            query += " ORDER BY expires DESC"
-            if (row := db.execute(query, (_wish(draft),)).fetchone()) is None:
-                return None
-
-            self._warn_if_copied()
-            name, lapsed = row[0], draft["created"] >= row[1]
-            record = self._load(name)
-            query = "UPDATE intents SET state = 'claimed', expires = MAX(expires, ?) WHERE name = ?"
-            db.execute(query, (0 if lapsed else draft["expires"], name))
-            return record and replace(record, lapsed=lapsed)
-
-    def _warn_if_copied(self) -> None:
-        if self._path == ":memory:" and self._maker != os.getpid():
-            warnings.warn(_COPIED, RuntimeWarning, stacklevel=1)
-        elif self._is_of_one_worker:
-            warnings.warn(_OF_ONE_WORKER, RuntimeWarning, stacklevel=1)
-
-    def prolong(self, id: str, draft: Intent) -> None:
-        """Keeps a failed wish for another lifetime if the call that drafted it has taken nearly all of the first."""
-        now = int(time.time())
-        lifetime = draft["expires"] - draft["created"]
-        if now < draft["expires"] - lifetime // _LATE_SHARE:
-            return
-        with self._transaction():
-            self._extend(id, now + lifetime)
 
     def renew(self, network: Network, record: Record, signed: Intent) -> Record:
         """Adds an attempt to a record, unless another call has just done so, or a stored payment has its bytes."""
@@ -318,13 +315,10 @@ class Outbox:
             now = self._record(record.name, signed) or record
             if len(now.attempts) > len(record.attempts) or now.attempts[0]["nonce"] != signed["nonce"]:
                 return now
-            if self._has_payment(network, signed):
+            if self._has_bytes(network, signed):
                 return record
             self._insert(network, record.name, record.named, signed)
             self._db.execute(f"{_DOUBT_RECEIPTS} WHERE id IN (SELECT id FROM intents WHERE name = ?)", (record.name,))
-            if not record.named:  # No attempt may be deleted before the others, or its receipt would free the wish.
-                query = "UPDATE intents SET expires = (SELECT MAX(expires) FROM intents WHERE name = ?) WHERE name = ?"
-                self._db.execute(query, (record.name, record.name))
             return replace(record, attempts=(*record.attempts, signed), resumed=True)
 
     def sending(self, ids: list[str]) -> set[str]:
@@ -332,6 +326,10 @@ class Outbox:
         with self._transaction() as db:
             query = f"SELECT 1 FROM intents WHERE id = ? AND NOT {_NOT_TAKEN}"
             before = {id for id in ids if db.execute(query, (id,)).fetchone()}
+            for id in set(ids) - before:  # The first sending fixes the name of a wish.
+                if (record := self._record_of(id)) and record.stage == "new" and (secret := _secret_name(record)):
+                    db.execute("INSERT OR IGNORE INTO wish_names VALUES (?, ?)", (id, secret))
+
             query = f"UPDATE intents SET state = 'sent' WHERE {_SAME_WISH} AND {_NOT_TAKEN}"
             db.executemany(query, [(id,) for id in set(ids) - before])
             return before
@@ -346,20 +344,14 @@ class Outbox:
         """Notes that an intent is refused before it has left."""
         with self._transaction() as db:
             db.execute("UPDATE intents SET state = 'refused' WHERE id = ? AND state = 'signed'", (id,))
-            db.execute(f"UPDATE intents SET state = 'failed' WHERE {_SAME_WISH} AND state = 'reissued'", (id,))
 
-    def mark(self, id: str, state: str) -> None:
-        """Sets the state of the wish that an intent belongs to."""
-        with self._transaction() as db:
-            db.execute("UPDATE intents SET state = ? WHERE name = (SELECT name FROM intents WHERE id = ?)", (state, id))
+    def _admit(self, kind: str) -> None:
+        """Raises unless the outbox serves a kind of intent."""
 
-    # These eight do something only in an outbox without locks, as that of paradox.postgres is.
+    # These seven do something only in an outbox without locks, as that of paradox.postgres is.
 
     def _serve(self, network: Network) -> None:
         """Notes the network of a client that uses the outbox."""
-
-    def _admit(self, kind: str, reference: str | None = None) -> None:
-        """Raises unless the outbox serves a kind of intent with this reference."""
 
     def _reading(self) -> contextlib.AbstractContextManager[object]:
         """Returns the context of a status or a wait, which must not depend on the store."""
@@ -389,12 +381,6 @@ class Outbox:
         while True:
             with next(tries):
                 return task()
-
-    def _awaited(self, id: str) -> Record | None:
-        """Returns the record that a wait for an intent may have to restore."""
-        with contextlib.suppress(sqlite3.Error):  # a closed outbox must not fail a query
-            return self._records([id])[0]
-        return None
 
     def _records(self, ids: list[str]) -> list[Record | None]:
         """Returns for each intent the record of its wish, or None if it was signed elsewhere."""
@@ -430,11 +416,6 @@ class Outbox:
             for record, stage in stages:
                 self._write(record, stage)
 
-    def _note_reported(self, id: str) -> None:
-        """Notes that a call has returned an earlier attempt, so that its caller waits for that one."""
-        with self._transaction() as db:
-            db.execute("UPDATE intents SET state = 'reported' WHERE id = ? AND state = 'sent' AND NOT named", (id,))
-
     def _keep_receipt(self, id: str, receipt: dict[str, Any] | None) -> None:
         """Stores the receipt of an intent that has a reference. With None, only the id of a stored one stays."""
         with contextlib.suppress(sqlite3.Error), self._transaction() as db:  # a closed outbox must not fail a query
@@ -454,41 +435,11 @@ class Outbox:
                 return json.loads(row[0]), json.loads(row[1])
         return None
 
-    def _restore(self, network: Network, record: Record) -> None:
-        """Stores a record without a reference again if it has been deleted for its age."""
-        with contextlib.suppress(sqlite3.Error), self._transaction():  # a closed outbox must not fail a query
-            if record.named or self._record_of(intent.intent_id(network, record.attempts[-1])):
-                return
-            for attempt in record.attempts:
-                self._insert(network, record.name, False, attempt)
-            self._write(record, record.stage)
-
     def _retire(self, id: str) -> None:
         """Ends the record of an intent whose wish is to be signed under a new nonce, and frees its reference."""
         with self._transaction() as db:
             if record := self._record_of(id):
                 db.execute("UPDATE intents SET named = 0, name = id, state = 'lost' WHERE name = ?", (record.name,))
-
-    def _observe(self, id: str, event: Hint | Proof) -> None:
-        """Stores what a status means for the next equal call without a reference."""
-        with contextlib.suppress(sqlite3.Error), self._transaction():  # a closed outbox must not fail a query
-            record = self._record_of(id)
-            if record is None or record.named or not _can_double(last := record.attempts[-1]):
-                return
-            states = self._states(record.name)
-            is_current = id == list(states)[-1] or states[id] == "reported"
-            is_replaced = event in (Hint("dropped"), Hint("stalled")) and not is_current
-            if is_replaced or {"claimed", "reissued"} & set(states.values()):  # It has had its retry.
-                return
-            if event == Hint("held") and record.stage == "uncertain" and "signer" not in last:
-                return  # Its caller was told to repeat the call, and has not seen the end yet.
-
-            wish, _ = step(Wish(record.stage, named=False), event)
-            self._write(record, wish.stage)
-
-            # A node can hide a payment until it expires, so the retry period begins again when it reports the failure.
-            if wish.stage != record.stage:
-                self._extend(id, int(time.time()) + last["expires"] - last["created"])
 
     @contextlib.contextmanager
     def _transaction(self) -> Iterator[sqlite3.Connection]:
@@ -499,23 +450,22 @@ class Outbox:
                 self._db.execute("BEGIN IMMEDIATE")
                 yield self._db
 
-    def _name(self, reference: str, draft: Intent | None = None) -> str:
-        """Returns the name of a reference's record. `draft` is what a call wants to sign for it."""
+    def _name(self, reference: str) -> str:
         return f"reference {reference}"
 
     def _record(self, name: str, draft: Intent) -> Record | None:
         record = self._load(name)
         if record and _wish(record.attempts[-1]) != _wish(draft):
-            raise ReferenceConflictError(name.removeprefix("reference "), list(self._states(name))[-1])
+            raise ReferenceConflictError(record.reference, self._ids(name)[-1])
         return record
 
     def _record_of(self, id: str) -> Record | None:
         row = self._db.execute("SELECT name FROM intents WHERE id = ?", (id,)).fetchone()
         return self._load(row[0]) if row else None
 
-    def _has_payment(self, network: Network, signed: Intent) -> bool:
-        """Reports whether a stored payment has the bytes of an intent. One receipt would count for both wishes."""
-        return signed["kind"] == "pay" and self._record_of(intent.intent_id(network, signed)) is not None
+    def _has_bytes(self, network: Network, signed: Intent) -> bool:
+        """Reports whether a stored payment or ask has the bytes of an intent. One receipt would count for both."""
+        return signed["kind"] in ("pay", "ask") and self._record_of(intent.intent_id(network, signed)) is not None
 
     def _load(self, name: str) -> Record | None:
         rows = self._db.execute("SELECT signed, state FROM intents WHERE name = ? ORDER BY rowid", (name,)).fetchall()
@@ -525,17 +475,14 @@ class Outbox:
         stage = stages.pop() if len(stages) == 1 else "uncertain"  # They differ while a call renews the wish.
         return Record(name, tuple(json.loads(signed) for signed, _ in rows), True, stage=stage)
 
-    def _states(self, name: str) -> dict[str, str]:
-        """Returns the state of each attempt by its id, the newest last."""
-        return dict(self._db.execute("SELECT id, state FROM intents WHERE name = ? ORDER BY rowid", (name,)))
+    def _ids(self, name: str) -> list[str]:
+        """Returns the ids of a wish's attempts, the newest last."""
+        return [id for (id,) in self._db.execute("SELECT id FROM intents WHERE name = ? ORDER BY rowid", (name,))]
 
     def _write(self, record: Record, stage: Stage) -> None:
         state = _state_of(record, stage)
-        self._db.execute("UPDATE intents SET state = ? WHERE name = ? AND state != ?", (state, record.name, state))
-
-    def _extend(self, id: str, until: int) -> None:
-        query = f"UPDATE intents SET expires = MAX(expires, ?) WHERE {_SAME_WISH} AND NOT named AND {_CONTINUED}"
-        self._db.execute(query, (until, id))
+        query = f"UPDATE intents SET state = ? WHERE name = ? AND state != ? AND NOT {_unfinished.UNCERTAIN}"
+        self._db.execute(query, (state, record.name, state))
 
     def _insert(self, network: Network, name: str, named: bool, signed: Intent) -> None:
         row = (intent.intent_id(network, signed), name, named, _wish(signed), _key(signed), signed["nonce"])
@@ -548,7 +495,7 @@ class Outbox:
         """Returns the nonce for an intent of a kind, or 0."""
         now = int(time.time())
         query = (
-            f"SELECT nonce, {_KIND}, ? - json_extract(signed, '$.created'), named, state IN ('refused', 'failed')"
+            f"SELECT nonce, {_KIND}, ? - json_extract(signed, '$.created'), state IN ('refused', 'failed')"
             " FROM intents WHERE key = ? AND nonce >= ? AND expires >= ? AND (named OR state != 'refused')"
         )
         first = nonces.next or nonces.floor + 1  # A full window has no next nonce.
@@ -556,6 +503,17 @@ class Outbox:
         moving = "SELECT nonce FROM offers WHERE key = ? AND cancel IS NOT NULL"
         successors = {nonce + WINDOW for (nonce,) in self._db.execute(moving, (key,))}
         return choose(nonces, holders, successors, kind, for_list=for_list)
+
+
+class Unchosen(Outbox):
+    """The outbox of a client that is given none. It keeps the nonces of intents that need no reference."""
+
+    def __init__(self) -> None:
+        super().__init__(":memory:")
+
+    def _admit(self, kind: str) -> None:
+        if kind in ("pay", "ask"):
+            raise IntentError("bad_encoding", "outbox", NO_OUTBOX)
 
 
 # SQLite's connections to a file must not cross a fork, and no lock may be held during one.

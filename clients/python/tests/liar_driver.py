@@ -29,7 +29,7 @@ def end(how: str, text: object = "", sent: str = "") -> None:
 
 def wait(sent: str) -> None:
     try:
-        client.wait(sent, timeout=call["seconds"]).state
+        client.wait(sent, timeout=call["seconds"])
     except paradox.IntentError as error:
         end("failed", error)
     except FAILURES as error:

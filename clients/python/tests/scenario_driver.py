@@ -28,6 +28,8 @@ def pay(payment):
     except paradox.ReferenceConflictError as error:
         return str(error)
     except tuple(ENDS) as error:
+        if getattr(error, "field", "") == "reference":
+            return "no reference"
         return next(end for kind, end in ENDS.items() if isinstance(error, kind))
     try:
         client.wait(sent.id)

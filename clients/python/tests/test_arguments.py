@@ -7,6 +7,7 @@ import uuid
 from unittest import mock
 
 from paradox import IntentError, Keypair, TransactionError, Vault, deposited_item, intent
+from references import fresh
 from test_payments import FILE, KEY, PAYEE, Scripted
 
 MINT, AXE = FILE.network.mint("USDC").mint, f"{KEY.address}/axe"
@@ -31,9 +32,12 @@ class Arguments(unittest.TestCase):
         self.client = Remembering()
         self.addCleanup(self.client.outbox.close)
 
+    def sign(self, wish, lifetime=None):
+        return self.client.sign(KEY, wish, lifetime, reference=fresh())
+
     def test_calls_take_each_result_that_names_an_intent(self):
         client = self.client
-        ask = client.ask(KEY, AXE, "USDC", "5")
+        ask = client.ask(KEY, AXE, "USDC", "5", reference=fresh())
         ids = client.submit(ask)
         for given in (ask, ids, ids[0], client.status(ids[0])):
             with self.subTest(type(given).__name__):
@@ -45,8 +49,8 @@ class Arguments(unittest.TestCase):
             self.assertRaisesRegex(IntentError, "must be one id", client.cancel, KEY, given)
 
     def test_only_the_key_that_signed_an_intent_cancels_it(self):
-        own = self.client.pay(KEY, PAYEE, "USDC", "1")
-        delegated = self.client.pay(AGENT, PAYEE, "USDC", "1", wallet=KEY.address)
+        own = self.client.pay(KEY, PAYEE, "USDC", "1", reference=fresh())
+        delegated = self.client.pay(AGENT, PAYEE, "USDC", "1", wallet=KEY.address, reference=fresh())
         self.assertRaisesRegex(IntentError, f"only {KEY.address}", self.client.cancel, AGENT, own)
         self.assertRaisesRegex(IntentError, f"only {AGENT.address}", self.client.cancel, KEY, delegated)
         cancel = self.client.cancel(AGENT, delegated)
@@ -66,8 +70,8 @@ class Arguments(unittest.TestCase):
             ("from", ASK | {"from": None}),
         ]:
             with self.subTest(wish):
-                self.assertRaisesRegex(IntentError, f": {field} ", self.client.sign, KEY, wish)
-        self.assertRaisesRegex(IntentError, "lifetime", self.client.sign, KEY, ASK, True)
+                self.assertRaisesRegex(IntentError, f": {field} ", self.sign, wish)
+        self.assertRaisesRegex(IntentError, "lifetime", self.sign, ASK, True)
 
     def test_a_field_that_looks_like_a_mistake_is_ignored_with_a_warning(self):
         for field, value in [
@@ -77,7 +81,7 @@ class Arguments(unittest.TestCase):
         ]:
             with self.subTest(field=field, value=value):
                 with self.assertWarnsRegex(UserWarning, f"field {field} is ignored") as caught:
-                    signed = self.client.sign(KEY, ASK | {field: value})
+                    signed = self.sign(ASK | {field: value})
                 self.assertEqual(caught.filename, __file__)
                 self.assertEqual((signed.get("to"), signed["expires"] - signed["created"]), (None, FILE.lifetime))
                 self.assertLess(signed["nonce"], 700)
@@ -89,7 +93,7 @@ class Arguments(unittest.TestCase):
             {"network": f"solana:{PAYEE}"},
         ]:
             with self.subTest(more):
-                signed = self.client.sign(KEY, ASK | more)
+                signed = self.sign(ASK | more)
                 self.assertEqual((signed["amount"], signed["expires"] - signed["created"]), (5, FILE.lifetime))
 
     def test_a_session_ends_when_its_wish_says(self):
@@ -98,7 +102,7 @@ class Arguments(unittest.TestCase):
             self.assertEqual(self.client.sign(KEY, SESSION | {"expires": end}, lifetime)["expires"], end)
 
     def test_a_copy_of_a_signed_intent_gets_a_new_nonce_and_lifetime(self):
-        again = self.client.sign(KEY, self.client.sign(KEY, ASK, 60) | {"amount": 6})
+        again = self.sign(self.sign(ASK, 60) | {"amount": 6})
         self.assertEqual((again["nonce"], again["expires"] - again["created"]), (2, FILE.lifetime))
 
     def test_a_reference_must_be_the_same_in_the_next_run(self):

@@ -19,7 +19,7 @@ class Behind(unittest.TestCase):
         node.behind, node.is_stuck = self.world.book.copy(), True
 
     def order(self) -> paradox.Status:
-        return self.device.wait(self.device.send(PLAYER, WALLET.address, "USDC", "5", memo="order 7"))
+        return self.device.wait(self.device.send(PLAYER, WALLET.address, "USDC", "5", memo="order 7", reference="7"))
 
     def test_a_paid_order_is_not_called_unpaid(self) -> None:
         self.stall()

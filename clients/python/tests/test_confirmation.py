@@ -10,6 +10,7 @@ from paradox import (
     Client,
     DroppedError,
     Keypair,
+    Outbox,
     ParadoxError,
     ProofError,
     Status,
@@ -63,9 +64,10 @@ class ConfirmationTest(unittest.TestCase):
         network = {**V["network"], "max_age": {"default": 3600, "ask": 3600, "session": 3600}}
         for changes, want in [({"drop_time": 1800}, 3600), (short, 1920), (plain, 1800)]:
             file = parse_network(json.dumps({**network, **changes}))
-            client = Client("http://node.test", file)
+            client = Client("http://node.test", file, outbox=Outbox(":memory:"))
             with mock.patch.object(client, "_ask", return_value={"floor": "0", "next": "1"}):
-                signed = client.pay(Keypair(bytes(32)), file.fields["fee_owner"], file.network.mints[0].symbol, "1")
+                mint = file.network.mints[0].symbol
+                signed = client.pay(Keypair(bytes(32)), file.fields["fee_owner"], mint, "1", reference="rent")
             self.assertEqual(signed["expires"] - signed["created"], want)
 
     def test_a_void_that_the_node_reports_needs_no_earlier_confirmation(self) -> None:

@@ -7,13 +7,13 @@ import subprocess
 import sys
 import tempfile
 import unittest
-import warnings
 from pathlib import Path
 from unittest import mock
 
 from forking import forked, in_child
 from paradox import Client, Outbox
 from paradox.x402._link import Link
+from references import fresh
 from test_payments import KEY, PAYEE, Scripted
 from test_x402 import FILE
 
@@ -27,14 +27,15 @@ class Forks(unittest.TestCase):
         inherited, told = client.outbox._db, fork.Queue()
 
         def work():
-            told.put((client.pay(KEY, PAYEE, "USDC", "1")["nonce"], client.outbox._db is inherited))
+            signed = client.pay(KEY, PAYEE, "USDC", "1", reference=multiprocessing.current_process().name)
+            told.put((signed["nonce"], client.outbox._db is inherited))
 
         workers = [fork.Process(target=work) for _ in range(4)]
         for worker in workers:
             worker.start()
             self.addCleanup(worker.join)
         self.assertEqual(sorted(told.get(timeout=120) for _ in workers), [(n, False) for n in (1, 2, 3, 4)])
-        self.assertEqual(client.pay(KEY, PAYEE, "USDC", "1")["nonce"], 5)
+        self.assertEqual(client.pay(KEY, PAYEE, "USDC", "1", reference=fresh())["nonce"], 5)
 
     def file(self):
         outbox = Outbox(Path(self.enterContext(tempfile.TemporaryDirectory())) / "outbox.db")
@@ -76,28 +77,3 @@ class Forks(unittest.TestCase):
 
         asyncio.run(link.run(int))
         self.assertEqual(in_child(lambda: asyncio.run(link.run(int, "7"))), 7)
-
-    def test_only_the_copy_of_an_outbox_in_memory_warns(self):
-        client = Scripted()
-        self.addCleanup(client.outbox.close)
-
-        def pay():
-            with warnings.catch_warnings(record=True, action="always", category=RuntimeWarning) as caught:
-                client.pay(KEY, PAYEE, "USDC", "1")
-            return any("a fork has copied" in str(warning.message) for warning in caught)
-
-        self.assertEqual((pay(), in_child(pay)), (False, True))
-        client.outbox = self.file()
-        self.assertFalse(in_child(pay))
-
-    def test_an_outbox_in_memory_warns_if_it_is_made_after_a_fork(self):
-        def pay():
-            with warnings.catch_warnings(record=True, action="always", category=RuntimeWarning) as caught:
-                client = Scripted()
-                client.pay(KEY, PAYEE, "USDC", "1")
-                client.outbox.close()
-            return any("made after a fork" in str(warning.message) for warning in caught)
-
-        self.assertEqual((pay(), in_child(pay)), (False, True))
-        with mock.patch("paradox._forks.has_forked", return_value=False):  # The worker imports the package itself.
-            self.assertEqual(in_child(pay), sys.platform == "linux")

@@ -8,7 +8,7 @@ import unittest
 from typing import Any
 from unittest import mock
 
-from paradox import IntentError, Keypair, NodeError, ParadoxError, ProofError, RefusalCode, UncertainError, intent
+from paradox import IntentError, NodeError, ParadoxError, ProofError, RefusalCode, UncertainError, intent
 from paradox.intent import Intent
 from test_arguments import ASK, MINT, SESSION
 from test_payments import FILE, KEY, PAYEE, Scripted, reset
@@ -43,9 +43,9 @@ class Hints(unittest.TestCase):
         self.addCleanup(self.client.outbox.close)
         self.clock = self.enterContext(mock.patch("time.time", return_value=int(time.time())))
 
-    def send(self, **more: Any) -> Any:
+    def send(self, reference: str = "order", **more: Any) -> Any:
         self.clock.return_value += 1
-        return self.client.send(KEY, PAYEE, "USDC", "1", **more)
+        return self.client.send(KEY, PAYEE, "USDC", "1", reference=reference, **more)
 
     def refuse(self, code: str, detail: str = "") -> None:
         self.client.result = lambda _: {"code": code, "detail": detail}
@@ -57,24 +57,13 @@ class Hints(unittest.TestCase):
                 self.refuse(code)
                 self.assertRaisesRegex(ParadoxError, "the same call", self.send)
                 self.client.result = lambda _: {"state": "pending"}
-                self.assertEqual((self.send().resumed, self.client.nonces), (code == "pruned", {1}))
-                self.send()
+                self.assertEqual((self.send().resumed, self.client.nonces), (True, {1}))
+                self.send("another order")
                 self.assertEqual(self.client.nonces, {1, 2})
 
     def test_a_drop_at_the_expiry_leaves_time_for_the_repeat(self) -> None:
         sent = self.send()
         self.clock.return_value += FILE.lifetime + 90
-        self.client.answers[sent.id] = {"state": "dropped"}
-        self.assertRaises(IntentError, self.client.wait, sent)
-        self.send()
-        self.assertEqual(self.client.nonces, {1})
-
-    def test_a_drop_of_an_earlier_attempt_that_was_reported_keeps_its_nonce(self) -> None:
-        self.refuse("pool_full")
-        self.assertRaises(IntentError, self.send)
-        newest_first = iter([{"code": "equivocation"}])
-        self.client.result = lambda _: next(newest_first, {"state": "pending"})
-        sent = self.send()
         self.client.answers[sent.id] = {"state": "dropped"}
         self.assertRaises(IntentError, self.client.wait, sent)
         self.send()
@@ -101,32 +90,23 @@ class Hints(unittest.TestCase):
         self.send()
         self.assertEqual(self.client.nonces, {1, 2})
 
-    def test_what_is_signed_again_after_a_refusal_keeps_its_nonce(self) -> None:
-        for wish, want in (PAY, {1}), (SESSION, {1}), (REVOKE, {1, 2, 3}):
-            self.setUp()
-            self.refuse("pool_full")
-            for _ in range(3):
-                self.clock.return_value += 1
-                self.assertRaises(IntentError, self.client.submit, self.client.sign(KEY, wish))
-            self.assertEqual(self.client.nonces, want, wish["kind"])
+    def test_a_refused_list_that_is_signed_again_keeps_its_nonces(self) -> None:
+        def sign(amounts: str) -> list[Intent]:
+            return [self.client.pay(KEY, PAYEE, "USDC", amount, reference=f"row {amount}") for amount in amounts]
 
-    def test_a_list_that_is_signed_again_has_no_nonce_twice(self) -> None:
         self.refuse("pool_full")
-        self.assertRaises(IntentError, self.client.submit, [self.client.pay(KEY, PAYEE, "USDC", a) for a in "12"])
+        self.assertRaises(IntentError, self.client.submit, sign("12"))
         self.client.next = 1
-        self.assertEqual(sorted(self.client.pay(KEY, PAYEE, "USDC", a)["nonce"] for a in "3211"), [1, 2, 3, 4])
+        self.assertEqual([signed["nonce"] for signed in sign("321")], [3, 2, 1])
 
-    def test_what_is_signed_again_keeps_a_nonce_that_another_intent_has_without_a_receipt(self) -> None:
-        for answer in {"state": "pending"}, {"code": "pool_full"}:
+    def test_what_inherits_a_nonce_gets_bytes_of_its_own(self) -> None:
+        for wish in PAY, ASK:
             self.setUp()
             self.refuse("pool_full")
-            self.assertRaises(IntentError, self.client.submit, self.client.sign(KEY, PAY))
-            self.client.next = 1
-            self.client.result = mock.Mock(return_value=answer)
-            with contextlib.suppress(IntentError):
-                self.client.submit(self.client.sign(KEY, PAY | {"amount": 2}))
-            again = [self.client.sign(KEY, PAY | {"amount": amount})["nonce"] for amount in (1, 2)]
-            self.assertEqual((self.client.nonces, again), ({1}, [1, 2]), answer)
+            self.assertRaises(IntentError, self.client.submit, refused := self.client.sign(KEY, wish, reference="a"))
+            self.client.answers["nonce"] = {"floor": "0", "next": "1", "taken": "0" + "1" * 1023}
+            heir = self.client.sign(KEY, wish, reference="b")
+            self.assertEqual((heir["nonce"], heir["created"]), (1, refused["created"] + 1))
 
     def test_two_references_that_have_expired_on_one_nonce_are_renewed_as_two(self) -> None:
         self.client.result = lambda i: {"code": "expired"} if int(i["expires"]) < time.time() else {"state": "pending"}
@@ -136,13 +116,6 @@ class Hints(unittest.TestCase):
             self.clock.return_value += FILE.lifetime + 90
         ids = {self.client.send(KEY, PAYEE, "USDC", "1", reference=reference).id for reference in "ab"}
         self.assertEqual((len(ids), self.client.nonces), (2, {1}))
-
-    def test_a_payment_that_inherits_a_nonce_gets_bytes_of_its_own(self) -> None:
-        self.refuse("pool_full")
-        self.assertRaises(IntentError, self.client.submit, refused := self.client.sign(KEY, PAY))
-        self.client.next = 1
-        heir = self.client.sign(KEY, PAY, reference="a")
-        self.assertEqual((heir["nonce"], heir["created"]), (1, refused["created"] + 1))
 
     def test_an_answer_of_another_form_is_an_error_of_the_node(self) -> None:
         client = self.client
@@ -167,32 +140,8 @@ class Hints(unittest.TestCase):
         self.client.answers[caught.exception.id] = {"state": "confirmed"}
         self.assertRaises(TimeoutError, self.client.wait, caught.exception.id, "confirmed", -1)
 
-    def test_only_a_current_ask_of_another_outbox_is_a_rival(self) -> None:
-        now, stranger = self.clock.return_value, Keypair(bytes([5]) * 32)
-        frame = {"network": FILE.hash, "nonce": 1, "created": now, "expires": now + 600}
-        self.enterContext(mock.patch("paradox._call.PATIENCE", 0))
-        for name, key, other, want in [
-            ("a rival", KEY, ASK, {1, 2}),
-            ("a payment", KEY, PAY, {1}),
-            ("an old ask", KEY, ASK | {"created": now - 61}, {1}),
-            ("an expired ask", KEY, ASK | {"created": now - 9, "expires": now}, {1}),
-            ("another nonce", KEY, ASK | {"nonce": 2}, {1}),
-            ("another wallet", stranger, ASK | {"from": stranger.address}, {1}),
-            ("this outbox's ask", KEY, ASK, {1}),
-        ]:
-            self.setUp()
-            signed = intent.sign(FILE.network, key, frame | other)
-            if name == "this outbox's ask":
-                self.refuse("pool_full")
-                self.assertRaises(IntentError, self.client.submit, signed := self.client.sign(key, other))
-                self.client.next = 1
-            self.refuse("equivocation", f"the pending intent {self.client.show(signed, 'pending')};")
-            for _ in range(2):
-                self.assertRaises(IntentError, self.send)
-            self.assertEqual(self.client.nonces, want, name)
-
     def test_a_stored_wish_yields_the_last_free_nonce(self) -> None:
-        for leave in self.send, lambda: self.send(reference="a"), lambda: self.client.sign(KEY, PAY):
+        for leave in self.send, lambda: self.client.sign(KEY, PAY, reference="a"):
             for result in reset, lambda _: {"code": "no_entry"}:
                 self.setUp()
                 self.client.result = result
@@ -210,19 +159,19 @@ class Hints(unittest.TestCase):
     def test_a_refused_call_yields_its_nonce_before_the_window_is_full(self) -> None:
         self.refuse("no_entry")
         self.assertRaises(IntentError, self.send)
-        for used, want in (9, 11), (600, 1):
+        for used, want in (9, 11), (600, 602), (800, 1):
             self.client.answers["nonce"] = {"floor": "0", "next": "1", "taken": "0" + "1" * used}
             self.assertEqual(self.client.sign(KEY, SESSION)["nonce"], want)
 
     def test_a_cancel_spares_the_intent_that_has_inherited_its_nonce(self) -> None:
         for is_elsewhere in False, True:
             self.setUp()
-            ask = self.client.sign(KEY, ASK, 20)
+            ask = self.client.sign(KEY, ASK, 20, reference="axe")
             self.client.show(ask, "dropped")
             self.clock.return_value += 90
             if is_elsewhere:
                 self.client.next = 2
             else:
-                self.client.sign(KEY, PAY)
+                self.client.sign(KEY, PAY, reference="a")
             self.assertRaisesRegex(IntentError, "nonce_used", self.client.submit, self.client.cancel(KEY, ask))
             self.assertEqual(self.client.sent, [])

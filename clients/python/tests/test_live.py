@@ -11,8 +11,9 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from paradox import Client, DroppedError, FeePayer, IntentError, Keypair, NodeError, ReferenceConflictError, Vault, deposited_item, read_network
+from paradox import Client, DroppedError, FeePayer, IntentError, Keypair, NodeError, Outbox, ReferenceConflictError, Vault, deposited_item, read_network
 from paradox.intent import sign
+from references import fresh
 
 BINARY = Path(os.environ.get("PARADOX", Path(__file__).resolve().parents[3] / "bin" / "paradox"))
 DEADLINE = 180  # seconds; a bound, not an expectation
@@ -36,7 +37,7 @@ class OnANetwork(unittest.TestCase):
                 self.fail(f"the network does not start:\n{said.decode()}")
             time.sleep(0.2)
         config = (self.home / "you" / "config.toml").read_text()
-        self.client = Client("http://" + re.search(r'^listen = "(.*)"', config, re.M)[1], read_network(self.home / "network.json"))
+        self.client = Client("http://" + re.search(r'^listen = "(.*)"', config, re.M)[1], read_network(self.home / "network.json"), outbox=Outbox(":memory:"))
 
     def stop(self, network):
         network.send_signal(signal.SIGINT)
@@ -104,12 +105,12 @@ class TakingBack(OnANetwork):
         self.until("settled", c.sign(ann, {"kind": "issue", "from": ann.address, "to": ann.address, "item": axe}))
         self.assertRaisesRegex(DroppedError, "^cancelled", c.wait, copy)
 
-        cheap = c.submit(c.ask(ann, axe, "TUSD", "1"))
+        cheap = c.submit(c.ask(ann, axe, "TUSD", "1", reference=fresh()))
         with self.assertWarnsRegex(UserWarning, "cheaper"):
-            dear = c.submit(c.ask(ann, axe, "TUSD", "5"))
+            dear = c.submit(c.ask(ann, axe, "TUSD", "5", reference=fresh()))
         self.until("confirmed", c.buy(ben, dear))
         self.assertEqual([c.items(w.address, confirmed=True) for w in (ann, ben)], [[], [axe]])
-        back = c.change_price(ben, c.submit(c.ask(ben, axe, "TUSD", "9")), "15")
+        back = c.change_price(ben, c.submit(c.ask(ben, axe, "TUSD", "9", reference=fresh())), "15")
         bow = f"{ann.address}/bow"
         issued = c.submit(c.sign(ann, {"kind": "issue", "from": ann.address, "to": ann.address, "item": bow}))
         self.assertEqual(self.until("settled", c.buy(ann, back)).state, "settled")
@@ -120,14 +121,14 @@ class TakingBack(OnANetwork):
             second = session(other, 1)
             self.assertRaisesRegex(IntentError, "session_exists", c.submit, second)
             self.assertEqual([i for call in post.call_args_list for i in call.args[0]], [])
-        self.assertEqual(c.ask(ann, axe, "TUSD", "90")["nonce"], second["nonce"])
+        self.assertEqual(c.ask(ann, axe, "TUSD", "90", reference=fresh())["nonce"], second["nonce"])
 
         # The item comes back through a buy whose nonce is above that of the next ask.
         c.wait(issued)
-        self.until("confirmed", c.buy(ben, c.submit(c.ask(ann, bow, "TUSD", "1"))))
-        buy = c.buy(ann, c.submit(c.ask(ben, bow, "TUSD", "1")))
+        self.until("confirmed", c.buy(ben, c.submit(c.ask(ann, bow, "TUSD", "1", reference=fresh()))))
+        buy = c.buy(ann, c.submit(c.ask(ben, bow, "TUSD", "1", reference=fresh())))
         self.until("confirmed", sign(c.network, ann, {k: v for k, v in buy.items() if k != "sig"} | {"nonce": 500}))
-        self.assertTrue(self.until("confirmed", c.buy(ben, c.submit(c.ask(ann, bow, "TUSD", "2")))).confirmed)
+        self.assertTrue(self.until("confirmed", c.buy(ben, c.submit(c.ask(ann, bow, "TUSD", "2", reference=fresh())))).confirmed)
 
 
 class PromptSessions(OnANetwork):
@@ -144,7 +145,7 @@ class PromptSessions(OnANetwork):
         key, old = Keypair(bytes([1] * 32)), Keypair(bytes([2] * 32))
 
         # The node learns of the session only after it has refused the payment.
-        game, post, opened = Client(self.client.node, self.client.file), Client._post, []
+        game, post, opened = Client(self.client.node, self.client.file, outbox=self.client.outbox), Client._post, []
 
         def behind(signed, wishes):
             results = post(game, signed, wishes)
@@ -154,7 +155,7 @@ class PromptSessions(OnANetwork):
             return results
 
         with mock.patch.object(game, "_post", behind):
-            sent = game.send(key, payee.address, "TUSD", "1", wallet=owner.address)
+            sent = game.send(key, payee.address, "TUSD", "1", wallet=owner.address, reference=fresh())
         paid = game.wait(sent.id, "confirmed", DEADLINE)
         self.assertEqual((opened[0].state, paid.confirmed.height), ("pending", opened[0].confirmed.height))
 
@@ -206,7 +207,7 @@ class Live(OnANetwork):
         with mock.patch("paradox._owner.Owner._asks_for", side_effect=OSError), self.assertWarnsRegex(UserWarning, "old asks"):
             vault.deposit(item, item=True)
         self.has(ann, [item])
-        [ask] = self.client.submit([self.client.ask(ann, item, "TUSD", "1")])
+        [ask] = self.client.submit([self.client.ask(ann, item, "TUSD", "1", reference=fresh())])
         with self.assertRaisesRegex(NodeError, "in the vault already"):
             vault.deposit(item, item=True)
 
@@ -220,7 +221,7 @@ class Live(OnANetwork):
 
     def test_a_payment_is_settled_once_and_proven(self):
         payer, payee = self.wallet("payer", 20), self.wallet("payee", 1)
-        signed = self.client.pay(payer, payee.address, "TUSD", "2.5", memo="invoice 7")
+        signed = self.client.pay(payer, payee.address, "TUSD", "2.5", memo="invoice 7", reference=fresh())
         [first], [second] = self.client.submit([signed]), self.client.submit([signed])
         self.assertEqual(first, second)
         status = self.client.wait(first, timeout=DEADLINE)
@@ -235,7 +236,7 @@ class Live(OnANetwork):
 
         stranger = Keypair(bytes(range(32)))
         with self.assertRaises(IntentError) as caught:
-            self.client.submit([self.client.pay(payer, stranger.address, "TUSD", "1")])
+            self.client.submit([self.client.pay(payer, stranger.address, "TUSD", "1", reference=fresh())])
         self.assertEqual((caught.exception.code, caught.exception.field), ("no_entry", "to"))
 
     def test_a_deposited_item_is_sold(self):
@@ -245,7 +246,7 @@ class Live(OnANetwork):
         item = deposited_item(mint)
         self.has(seller, [item])
 
-        [ask] = self.client.submit([self.client.ask(seller, item, "TUSD", "2.5")])
+        [ask] = self.client.submit([self.client.ask(seller, item, "TUSD", "2.5", reference=fresh())])
         [bought] = self.client.submit([self.client.buy(buyer, ask)])
         self.assertEqual(self.client.wait(bought, timeout=DEADLINE).state, "settled")
         self.has(buyer, [item])

@@ -11,6 +11,7 @@ from lives.life import FILE_STORE, MEMORY, Job, living
 from lives.seeds import seeds
 from lives.world import LIE
 from paradox import IntentError, NodeError, ReferenceConflictError, UncertainError, _proofs
+from references import fresh
 
 HOUR = 3600
 COMMAND = "PYTHONPATH=clients/python:clients/python/tests clients/python/.venv/bin/python -m unittest test_lives.Drawn"
@@ -42,47 +43,11 @@ class Turns(unittest.TestCase):
 
     def offer(self, name: str, client: paradox.Client | None = None) -> str:
         client = client or self.client
-        return client.submit(client.ask(WALLET, f"{WALLET.address}/{name}", "USDC", "1"))[0]
+        return client.submit(client.ask(WALLET, f"{WALLET.address}/{name}", "USDC", "1", reference=fresh()))[0]
 
     def want_paid(self, count: int) -> None:
         self.world.sleep(HOUR)
         self.assertEqual(self.world.paid(5), count)
-
-    def test_an_older_pending_signature_does_not_stand_for_a_renewal_that_may_have_arrived(self) -> None:
-        self.world.book.is_funded, self.node.fault = False, "loses answers"
-        self.assertRaises(UncertainError, self.send, reference="")
-        earlier = self.world.book.copy()
-        self.world.sleep(HOUR)
-
-        self.world.book.is_funded, self.node.fault = True, ""
-        self.world.book.entries.clear()  # The node has forgotten the expired signature.
-        admit = self.node.admit
-
-        def lose_answer(i: paradox.intent.Intent) -> dict[str, Any]:
-            if (result := admit(i)).get("state") == "pending":
-                raise ConnectionResetError
-            return result
-
-        with mock.patch.object(self.node, "admit", lose_answer):
-            self.assertRaises(UncertainError, self.send, reference="")
-        (renewal,) = self.world.book.having("pending")
-
-        self.node.behind = earlier
-        status, stall = self.node.status, {"pending": {"code": "session_volume", "stalled": True}}
-        with mock.patch.object(self.node, "status", lambda id: status(id) | stall):
-            self.assertRaises(UncertainError, self.send, reference="")
-        self.assertRaises(UncertainError, self.send, reference="")
-        self.world.sleep(60)
-        self.assertEqual(self.send(reference="").id, renewal)
-        self.want_paid(1)
-
-    def test_a_repeat_offers_the_newest_signature_first(self) -> None:
-        for self.node.fault, error in ("is full", IntentError), ("loses requests", UncertainError):
-            self.assertRaises(error, self.send, reference="")
-            self.world.sleep(2)
-        self.world.heal()
-        self.assertEqual(self.send(reference="").state, "pending")
-        self.want_paid(1)
 
     def test_only_the_option_renews_a_cancelled_reference(self) -> None:
         self.client.wait(self.client.submit(self.client.cancel(WALLET, self.send())))
@@ -94,9 +59,9 @@ class Turns(unittest.TestCase):
 
     def test_own_offers_make_way_and_stay(self) -> None:
         asks = [self.offer("axe")]
-        self.client.pay(WALLET, PLAYER.address, "USDC", "1")
+        self.client.pay(WALLET, PLAYER.address, "USDC", "1", reference=fresh())
         self.expire()
-        self.client.pay(WALLET, PLAYER.address, "USDC", "1")  # It leaves a gap between the asks.
+        self.client.pay(WALLET, PLAYER.address, "USDC", "1", reference=fresh())  # It leaves a gap between the asks.
         asks.append(self.offer("bow"))
         self.assertRaisesRegex(IntentError, "renew=True", self.send)
         self.assertRaisesRegex(IntentError, "let it expire", self.send, renew=True)
@@ -109,7 +74,7 @@ class Turns(unittest.TestCase):
     def renew_above_lost_ask(self) -> tuple[str, str, str]:
         """Returns an ask that no node has, a higher one with the nonce of a payment, and the renewal's error."""
         self.node.fault = "loses requests"
-        lost = self.client.ask(WALLET, f"{WALLET.address}/axe", "USDC", "1")
+        lost = self.client.ask(WALLET, f"{WALLET.address}/axe", "USDC", "1", reference=fresh())
         self.assertRaises(OSError, self.client.submit, lost)
         self.expire()
         ask = self.offer("bow")
@@ -128,7 +93,7 @@ class Turns(unittest.TestCase):
 
     def test_the_id_of_a_lost_ask_cancels_no_other_with_its_nonce(self) -> None:
         self.node.fault = "loses requests"
-        lost = self.client.ask(WALLET, f"{WALLET.address}/axe", "USDC", "1")
+        lost = self.client.ask(WALLET, f"{WALLET.address}/axe", "USDC", "1", reference=fresh())
         self.assertRaises(OSError, self.client.submit, lost)
         self.world.heal()
 
@@ -137,7 +102,7 @@ class Turns(unittest.TestCase):
 
     def test_a_left_over_payment_stays_pending_while_its_renewals_are_refused(self) -> None:
         def send() -> paradox.Status:
-            return self.client.send(self.life.key, PLAYER.address, "USDC", "5", wallet=WALLET.address)
+            return self.client.send(self.life.key, PLAYER.address, "USDC", "5", wallet=WALLET.address, reference="job")
 
         self.world.book.is_funded = False
         first, status, admit = send(), self.node.status, self.node.admit
@@ -170,12 +135,12 @@ class Turns(unittest.TestCase):
         self.assertRaisesRegex(IntentError, f"{foreign} is in the way", self.send, renew=True)
         self.assertEqual(list(self.world.book.having("pending")), [foreign, own])
 
-    def test_an_uncertain_payment_without_a_reference_has_a_way_past_an_ask(self) -> None:
+    def test_an_uncertain_payment_has_a_way_past_an_ask(self) -> None:
         self.node.fault = "loses requests"
-        self.assertRaises(UncertainError, self.send, reference="")
+        self.assertRaises(UncertainError, self.send)
         self.world.heal()
         self.offer("axe", self.life.device)
-        self.life.finish(Job(5, WALLET, is_named=False))
+        self.life.finish(Job(5, WALLET, "rent"))
         self.want_paid(1)
 
     def test_another_device_cancels_an_offer_in_the_middle_of_its_move(self) -> None:
@@ -189,7 +154,7 @@ class Turns(unittest.TestCase):
         self.assertEqual(self.world.offers(f"{WALLET.address}/bow"), 0)
 
     def test_an_expired_part_behind_an_offer_does_not_stop_the_whole_refund(self) -> None:
-        order = self.client.wait(self.client.send(PLAYER, WALLET.address, "USDC", "5"))
+        order = self.client.wait(self.client.send(PLAYER, WALLET.address, "USDC", "5", reference=fresh()))
         self.world.book.is_funded = False
         self.client.refund(WALLET, order, "3", reference="part")
         self.world.sleep(HOUR)
@@ -215,32 +180,52 @@ class Turns(unittest.TestCase):
             self.send(renew=True)
         self.want_paid(1)
 
-    def test_only_a_gap_that_can_hold_a_session_payment_is_a_doubt(self) -> None:
-        self.node.prune()
+    def test_a_session_payment_is_renewed_while_its_nonce_is_remembered(self) -> None:
         self.expire(key := self.life.key)
-        with mock.patch.object(self.node, "gap", lambda since=0: {} if since else {"first": 3}):
-            self.assertRaisesRegex(UncertainError, "archive", self.send, key)
+        self.world.sleep(LONGEST - 2 * HOUR)
+        self.node.prune()
         self.send(key)
         self.want_paid(1)
 
+    def test_a_node_that_hides_a_payment_gets_no_signature_once_its_nonce_is_forgotten(self) -> None:
+        self.send(key := self.life.key)
+        self.want_paid(1)
         self.life.replace_key()
         self.world.sleep(2 * LONGEST)
         self.world.book.sessions[key.address] = math.inf
-        self.node.prune()
-        self.assertRaisesRegex(UncertainError, "archive", self.send, key, renew=True)
+
+        for refusal in {"code": "expired"}, {"code": "pruned"}:
+            admit = self.node.admit
+
+            def hide(i: Any, admit: Any = admit, refusal: Any = refusal) -> Any:
+                return refusal if i["expires"] < self.world.now else admit(i)
+
+            with mock.patch.multiple(self.node, admit=hide, kept=dict):
+                for signer in key, self.life.key:
+                    self.assertRaisesRegex(UncertainError, "only the payee can tell", self.send, signer, renew=True)
         self.want_paid(1)
 
-    def test_a_session_key_renews_what_lost_its_nonce_months_ago(self) -> None:
+    def test_an_unpaid_session_payment_is_uncertain_after_a_month_until_it_is_forgotten(self) -> None:
         self.expire(key := self.life.key)
         self.send(key, "another")
-        self.world.sleep(2 * LONGEST)
-        self.assertRaisesRegex(IntentError, "renew=True", self.send, key)
-        self.send(key, renew=True)
+        self.world.sleep(LONGEST)
+        for _ in range(2):
+            self.assertRaisesRegex(UncertainError, r"outbox.forget\('rent'\)", self.send, key, renew=True)
+        self.want_paid(1)
+
+        self.client.outbox.forget("rent")
+        self.send(key)
         self.want_paid(2)
+
+    def test_a_wallets_own_key_renews_after_any_time(self) -> None:
+        self.expire()
+        self.world.sleep(2 * LONGEST)
+        self.send()
+        self.want_paid(1)
 
     def test_a_new_key_is_told_to_renew_the_earlier_one(self) -> None:
         self.node.fault = "loses requests"
-        self.life.call(job := Job(5, self.life.key, node="first"))
+        self.life.call(job := Job(5, self.life.key, "rent", node="first"))
         self.world.heal()
         self.life.jobs.append(job)
         self.life.replace_key()
@@ -275,7 +260,7 @@ class Turns(unittest.TestCase):
     def test_a_receipt_that_was_undone_unseen_does_not_answer_once_its_nonce_is_reused(self) -> None:
         del self.world.book.entries[self.client.wait(self.send()).id]
         self.world.book.used.clear()
-        self.life.device.send(WALLET, PLAYER.address, "USDC", "1")
+        self.life.device.send(WALLET, PLAYER.address, "USDC", "1", reference=fresh())
         self.want_paid(0)
         self.node.prune()
         self.assertRaisesRegex(UncertainError, "archive", self.send)
@@ -299,8 +284,8 @@ class Turns(unittest.TestCase):
         self.node.behind = self.world.book.copy()
         for entries in {paid: Entry(self.world.book.entries[paid].signed, "dropped")}, {}:
             self.node.behind.entries = entries
-            self.assertRaises(ReferenceConflictError, self.send, self.life.key)
-            self.assertRaisesRegex(UncertainError, "archive", self.send, key, renew=True)
+            for signer in key, self.life.key:
+                self.assertRaisesRegex(UncertainError, "only the payee can tell", self.send, signer, renew=True)
         self.want_paid(1)
 
     def test_a_new_key_takes_over_nothing_that_a_gap_can_hide(self) -> None:

@@ -8,6 +8,7 @@ from unittest import mock
 
 from paradox import Client, IntentError, Keypair, NodeError, Outbox, ParadoxError, UncertainError, intent, parse_request
 from paradox.network import parse_network
+from references import fresh
 
 VECTORS = Path(__file__).resolve().parents[3] / "docs" / "spec" / "vectors"
 FILE = parse_network(json.dumps(json.loads((VECTORS / "network.json").read_text())["file"]))
@@ -18,7 +19,7 @@ class Scripted(Client):
     """A client whose node always offers the nonce `next`, and answers each intent with `result`."""
 
     def __init__(self):
-        super().__init__("http://node.test", FILE, outbox=Outbox())
+        super().__init__("http://node.test", FILE, outbox=Outbox(":memory:"))
         self.next, self.sent, self.first = 1, [], 0
         self.result = lambda signed: {"state": "pending"}
 
@@ -41,22 +42,17 @@ class Paying(unittest.TestCase):
         self.addCleanup(self.client.outbox.close)
 
     def test_each_payment_of_a_list_has_its_own_nonce(self):
-        signed = [self.client.pay(KEY, PAYEE, "USDC", "1") for _ in range(3)]
+        signed = [self.client.pay(KEY, PAYEE, "USDC", "1", reference=fresh()) for _ in range(3)]
         self.assertEqual([s["nonce"] for s in signed], [1, 2, 3])
 
-    def test_a_refused_payment_leaves_no_gap(self):
-        self.client.result = lambda signed: {"code": "no_entry"}
-        self.assertRaises(IntentError, self.client.send, KEY, PAYEE, "USDC", "1")
-        self.assertEqual(self.client.pay(KEY, PAYEE, "USDC", "2")["nonce"], 1)
-
     def test_a_resent_intent_that_is_refused_as_expired_is_uncertain(self):
-        signed = self.client.pay(KEY, PAYEE, "USDC", "1")
+        signed = self.client.pay(KEY, PAYEE, "USDC", "1", reference=fresh())
         self.client.submit([signed])
         self.client.result = lambda signed: {"code": "expired"}
         self.assertRaises(UncertainError, self.client.submit, [signed])
 
     def test_an_expired_wish_is_signed_anew_only_under_its_nonce(self):
-        for reference in ("order 7", None):
+        for reference in ("order 7", "order 8"):
             self.client.result = reset
             self.assertRaises(UncertainError, self.client.send, KEY, PAYEE, "USDC", "1", reference=reference)
             [first] = self.client.sent
@@ -69,54 +65,16 @@ class Paying(unittest.TestCase):
             renewed = intent.from_json(FILE.network, json.dumps(self.client.sent[1]))
             self.assertEqual(status.id, intent.verify(FILE.network, renewed))
 
-    def pay_later(self, seconds):
-        with mock.patch("time.time", return_value=time.time() + seconds):
-            return self.client.send(KEY, PAYEE, "USDC", "1")
-
-    def lose_an_answer(self):
-        """Makes a payment whose answer is lost, and returns its id. The node then takes everything."""
+    def test_a_lost_answer_is_continued_however_late(self):
         self.client.result = reset
         with self.assertRaises(UncertainError) as lost:
-            self.pay_later(0)
+            self.client.send(KEY, PAYEE, "USDC", "1", reference="order 7")
+
         self.client.next += 1
         self.client.result = lambda signed: {"state": "pending"}
-        return lost.exception.id
-
-    def test_a_lost_answer_is_continued_only_within_its_lifetime(self):
-        for seconds, resumed in ((1700, True), (1801, False), (7 * 86_400, False)):
-            self.setUp()
-            first = self.lose_an_answer()
-            status = self.pay_later(seconds)
-            self.assertEqual((status.resumed, status.id == first), (resumed, resumed), seconds)
-
-    def test_retries_outlast_an_outage_that_is_longer_than_the_lifetime(self):
-        first = self.lose_an_answer()
-        with mock.patch.object(self.client, "result", reset):
-            for seconds in range(1200, 6000, 1200):
-                self.assertRaises(UncertainError, self.pay_later, seconds)
-        self.assertEqual(self.pay_later(6000).id, first)
-
-    def test_a_call_that_outlasts_its_intent_can_be_repeated(self):
-        with mock.patch("time.time", return_value=time.time()) as now:
-
-            def hang(signed):
-                now.return_value += 3600
-                return reset(signed)
-
-            self.client.result = hang
-            with self.assertRaises(UncertainError) as lost:
-                self.client.send(KEY, PAYEE, "USDC", "1")
-            self.client.next += 1
-            self.client.result = lambda signed: {"state": "pending"}
-            self.assertEqual(self.pay_later(60).id, lost.exception.id)
-
-    def test_a_payment_is_not_continued_once_its_end_was_shown(self):
-        for state, resumed in (("pending", True), ("dropped", False)):
-            self.setUp()
-            first = self.lose_an_answer()
-            with mock.patch.object(self.client, "_ask_once", return_value={"state": state}):
-                self.client.status(first)
-            self.assertEqual(self.pay_later(0).resumed, resumed, state)
+        with mock.patch("time.time", return_value=time.time() + 7 * 86_400):
+            status = self.client.send(KEY, PAYEE, "USDC", "1", reference="order 7")
+        self.assertEqual((status.resumed, status.id), (True, lost.exception.id))
 
     def test_a_used_nonce_is_a_failure_only_with_the_whole_history(self):
         self.client.send(KEY, PAYEE, "USDC", "1", reference="order 7")

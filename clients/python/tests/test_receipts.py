@@ -10,20 +10,21 @@ from typing import Any
 from unittest import mock
 
 import test_live
-from paradox import Client, IntentError, Keypair, NodeError, Outbox, RefundError, UncertainError, Vault, intent
+from paradox import Client, IntentError, Keypair, NodeError, Outbox, RefundError, Status, UncertainError, Vault, intent
 from paradox._proofs import fate_of
 from paradox._receipts import _has_settled
 from paradox.intent import Intent
 from paradox.x402 import Payer
 from paradox.x402._calls import Call
 from paradox.x402._store import Store
+from references import fresh
 
 
 class Fooled(Client):
     """A client whose node, while it has a `refusal`, keeps each intent and hides the wallet's history."""
 
     def __init__(self, honest: Client) -> None:
-        super().__init__(honest.node, honest.file, 60, outbox=Outbox())
+        super().__init__(honest.node, honest.file, 60, outbox=Outbox(":memory:"))
         self.refusal = ""
         self.kept: list[Intent] = []
         self.dropped: list[Intent] = []
@@ -78,7 +79,7 @@ class Receipts(test_live.OnANetwork):
         return status.id
 
     def order(self, key: Keypair) -> str:
-        return self.settle(self.client.pay(self.bank, key.address, "TUSD", "5"))
+        return self.settle(self.client.pay(self.bank, key.address, "TUSD", "5", reference=fresh()))
 
     def tokens(self, key: Keypair, age: int) -> Intent:
         network, created = self.client.network, int(time.time()) - age
@@ -87,21 +88,18 @@ class Receipts(test_live.OnANetwork):
         return intent.sign(network, key, {"kind": "ask", "from": key.address, **goods, **frame})
 
     def story_a_payment_is_freed_by_another_receipt_and_paid_by_its_own(self, c: Fooled, key: Keypair) -> None:
+        def send(amount: str) -> Status:
+            return c.send(key, self.bank.address, "TUSD", amount, reference=f"order {amount}", renew=True)
+
         c.refusal = "pool_full"
         for amount in "12":
-            self.assertRaises(IntentError, c.send, key, self.bank.address, "TUSD", amount)
+            self.assertRaises(IntentError, send, amount)
         self.settle(self.client.cancel(key, c.kept[1]))
         paid = self.settle(c.kept[0])
 
         c.refusal = ""
-        self.assertEqual(c.send(key, self.bank.address, "TUSD", "1").id, paid)
-        self.assertEqual(c.wait(c.send(key, self.bank.address, "TUSD", "2")).state, "settled")
-
-        # No later word undoes the receipt, so the next equal call is another payment.
-        c.dropped = [*c._attempts_of(c.kept[0])]
-        c.status(c.dropped[-1])
-        c.dropped = []
-        self.assertNotEqual(c.send(key, self.bank.address, "TUSD", "1").id, paid)
+        self.assertEqual(send("1").id, paid)
+        self.assertEqual(c.wait(send("2")).state, "settled")
 
     def story_the_vaults_events_name_the_settled_header(self, c: Fooled, key: Keypair) -> None:
         header = c.status(self.order(key)).header
@@ -145,7 +143,7 @@ class Receipts(test_live.OnANetwork):
 
     def story_a_new_price_spares_the_heir_of_the_nonce(self, c: Fooled, key: Keypair) -> None:
         c.dropped = [self.tokens(key, 700)]
-        uncovered = self.client.send(key, self.bank.address, "TUSD", "150")
+        uncovered = self.client.send(key, self.bank.address, "TUSD", "150", reference=fresh())
         new = c.change_price(key, c.dropped[0], "2")
         self.assertEqual([c.status(i).state for i in (uncovered, new)], ["pending"] * 2)
 
@@ -153,14 +151,14 @@ class Receipts(test_live.OnANetwork):
         agent, longest = Keypair(bytes([7]) * 32), max(c.network.max_age.values())
         terms = {"to": agent.address, "mint": c.network.mint("TUSD").mint, "max_volume": 10**7, "actions": ["pay"]}
         self.settle(c.sign(key, {"kind": "session", "from": key.address, **terms}))
-        self.settle(used := c.pay(agent, self.bank.address, "TUSD", "1", wallet=key.address))
+        self.settle(used := c.pay(agent, self.bank.address, "TUSD", "1", wallet=key.address, reference=fresh()))
         for shift, want in (1, "lost"), (-2 * longest, "uncertain"), (2 * longest, "uncertain"):
             other = used | {"created": used["created"] + shift, "expires": used["expires"] + shift}
             self.assertEqual(fate_of(c, other), want, shift)
 
     def story_x402_keeps_an_expired_payment_until_a_proof(self, c: Fooled, key: Keypair) -> None:
         directory = self.home / "calls"
-        c.kept = [c.pay(key, self.bank.address, "TUSD", amount) for amount in "123"]
+        c.kept = [c.pay(key, self.bank.address, "TUSD", amount, reference=fresh()) for amount in "123"]
         for signed in c.kept:
             call = Call(c._id(signed), signed, "", "GET", "", "")
             Store(directory).add(call.record("call"), json.dumps(asdict(call)).encode())

@@ -7,6 +7,7 @@ import paradox
 from lives.book import PLAYER, WALLET
 from lives.life import FILE_STORE, living
 from paradox import IntentError
+from references import fresh
 
 HOUR = 3600
 
@@ -43,7 +44,7 @@ class Renewals(unittest.TestCase):
     def test_a_refusal_names_it_too(self) -> None:
         signed = self.client.pay(WALLET, PLAYER.address, "USDC", "5", reference="rent")
         self.world.sleep(HOUR)
-        equal = self.life.device.wait(self.life.device.send(WALLET, PLAYER.address, "USDC", "5")).id
+        equal = self.life.device.wait(self.life.device.send(WALLET, PLAYER.address, "USDC", "5", reference=fresh())).id
         self.assertRaisesRegex(IntentError, f"equal payment {equal}", self.client.submit, signed)
         self.assertRaisesRegex(IntentError, f"equal payment {equal}", self.send)
 
@@ -84,5 +85,5 @@ class Renewals(unittest.TestCase):
         self.world.sleep(2400 * HOUR)
         self.world.nodes["first"].behind = before
 
-        self.assertRaisesRegex(paradox.UncertainError, "is behind", send)
+        self.assertRaisesRegex(paradox.UncertainError, "not signed again", send)
         self.assertEqual(len(self.client.outbox.attempts("job")), 1)

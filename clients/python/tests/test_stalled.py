@@ -7,6 +7,7 @@ from unittest import mock
 from paradox import IntentError, Keypair
 from paradox._owner import Owner
 from paradox._proofs import _Search
+from references import fresh
 from test_payments import KEY, PAYEE, Scripted
 
 AGENT = Keypair(bytes([9]) * 32)
@@ -26,44 +27,24 @@ class Stalled(unittest.TestCase):
 
         self.enterContext(mock.patch.object(self.client, "_ask_once", answer))
 
-    def pay(self, want):
-        id = self.client.send(AGENT, PAYEE, "USDC", "1", wallet=KEY.address).id
-        self.assertEqual([int(s["nonce"]) for s in self.client.sent], want)
-        return id
+    def test_the_retry_of_a_stalled_or_dropped_payment_keeps_its_nonce(self):
+        def pay():
+            return self.client.send(AGENT, PAYEE, "USDC", "1", wallet=KEY.address, reference="match 7", renew=True).id
 
-    def retry(self):
-        first = self.pay([1])
-        self.answers[first] = STALLED
-        self.assertRaises(IntentError, self.client.wait, first)
-        return first, self.pay([1, 1])
-
-    def test_only_the_retry_of_a_stalled_payment_keeps_its_nonce(self):
-        self.retry()
-        self.pay([2])
-
-    def test_a_dropped_retry_is_continued_if_the_stalled_payment_has_settled(self):
-        first, second = self.retry()
-        self.answers |= {first: {"state": "settled"}, second: DROPPED}
-        self.assertRaises(IntentError, self.client.wait, second)
-        self.pay([1, 1])
-
-    def test_a_payment_keeps_its_nonce_although_all_attempts_are_called_dropped(self):
-        first, second = self.retry()
-        self.answers |= {first: DROPPED, second: DROPPED}
-        self.assertRaises(IntentError, self.client.wait, second)
-        self.pay([1, 1])
+        for answer in STALLED, DROPPED:
+            self.setUp()
+            self.answers[id := pay()] = answer
+            self.assertRaises(IntentError, self.client.wait, id)
+            self.client.next += 1
+            pay()
+            self.assertEqual({int(s["nonce"]) for s in self.client.sent}, {1})
 
     def test_an_ask_is_dated_after_the_last_sale_unless_that_lies_far_ahead(self):
         for ahead, want in ((20, True), (3600, False)):
             sold = int(time.time()) + ahead
             self.answers["axe"] = {"history": [{"owner": o, "time": sold} for o in (KEY.address, PAYEE, KEY.address)]}
-            self.assertEqual(self.client.ask(KEY, f"{KEY.address}/axe", "USDC", "1")["created"] > sold, want)
-
-    def test_a_wait_for_a_replaced_attempt_does_not_swallow_the_next_payment(self):
-        first, second = self.retry()
-        self.answers |= {first: DROPPED, second: {"state": "pending"}}
-        self.assertRaises(IntentError, self.client.wait, first)
-        self.pay([2])
+            ask = self.client.ask(KEY, f"{KEY.address}/axe", "USDC", "1", reference=fresh())
+            self.assertEqual(ask["created"] > sold, want)
 
     def test_a_buy_cancels_an_old_ask_that_was_dated_ahead(self):
         owner = Owner(self.client, KEY)

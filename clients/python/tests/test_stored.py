@@ -10,6 +10,7 @@ from lives.book import FILE, PLAYER, WALLET
 from lives.life import FILE_STORE, living
 from paradox import intent
 from paradox._offers import Offers
+from references import fresh
 
 
 class Stored(unittest.TestCase):
@@ -22,11 +23,11 @@ class Stored(unittest.TestCase):
         self.client.wait(self.client.submit(cancel))
         Offers(self.client.outbox, FILE.network, WALLET.address, WALLET.address).note(old, cancel=cancel)
         with mock.patch.object(intent, "sign", wraps=intent.sign) as sign:
-            self.assertEqual(self.client.send(WALLET, PLAYER.address, "USDC", "1").state, "pending")
+            self.assertEqual(self.client.send(WALLET, PLAYER.address, "USDC", "1", reference=fresh()).state, "pending")
         return [call.args[2].get("amount") for call in sign.call_args_list[1:]]
 
     def ask(self) -> intent.Intent:
-        return self.client.ask(WALLET, f"{WALLET.address}/axe", "USDC", "90")
+        return self.client.ask(WALLET, f"{WALLET.address}/axe", "USDC", "90", reference=fresh())
 
     def test_an_unedited_move_goes_on(self) -> None:
         ask = self.ask()
@@ -42,12 +43,12 @@ class Stored(unittest.TestCase):
         self.assertEqual(self.signed_after_move({**ask, "amount": 1}, cancel), [])
 
     def test_a_cancelled_payment_gets_no_successor(self) -> None:
-        payment = self.client.pay(WALLET, PLAYER.address, "USDC", "90")
+        payment = self.client.pay(WALLET, PLAYER.address, "USDC", "90", reference=fresh())
         self.assertEqual(self.signed_after_move(payment, self.client.cancel(WALLET, payment)), [])
 
     def test_another_receipt_does_not_pass_for_the_cancel(self) -> None:
         ask = self.ask()
-        other = {**self.client.pay(WALLET, PLAYER.address, "USDC", "2"), "nonce": ask["nonce"]}
+        other = {**self.client.pay(WALLET, PLAYER.address, "USDC", "2", reference=fresh()), "nonce": ask["nonce"]}
         self.assertEqual(self.signed_after_move(ask, intent.sign(FILE.network, WALLET, other)), [])
 
     def test_an_edited_reference_is_not_renewed(self) -> None:
@@ -59,7 +60,7 @@ class Stored(unittest.TestCase):
 
     def test_an_order_from_json_is_found_or_fails_at_once(self) -> None:
         order = self.client.request(PLAYER.address, "USDC", "2", "order 7")
-        paid = self.client.wait(self.client.send(WALLET, PLAYER.address, "USDC", "2", memo="order 7"))
+        paid = self.client.wait(self.client.send(WALLET, PLAYER.address, "USDC", "2", memo="order 7", reference="7"))
         self.enterContext(mock.patch.object(self.client, "_history", return_value=[{"id": paid.id}]))
 
         stored = json.loads(json.dumps(dataclasses.asdict(order)))

@@ -13,6 +13,7 @@ from lives.life import FILE_STORE, living
 from paradox import intent
 from paradox._moved import await_floor
 from paradox._offers import Offers
+from references import fresh
 
 ITEM = f"{WALLET.address}/bow"
 
@@ -28,7 +29,7 @@ class Successors(unittest.TestCase):
         self.send("rent")
         self.world.sleep(3600)
         self.world.heal()
-        self.client.submit(self.client.ask(WALLET, ITEM, "USDC", "1"))
+        self.client.submit(self.client.ask(WALLET, ITEM, "USDC", "1", reference=fresh()))
 
     def send(self, reference: str) -> paradox.Status:
         return self.client.send(WALLET, PLAYER.address, "USDC", "5", reference=reference, renew=True)

@@ -12,6 +12,7 @@ import paradox
 from lives.book import PLAYER, WALLET
 from lives.life import MEMORY, living
 from paradox._upkeep import Keeper
+from references import fresh
 
 BOUND = 20  # seconds after which a thread that is held up fails its test
 
@@ -41,7 +42,8 @@ class Turns(unittest.TestCase):
                 may_end.set()
 
     def pay(self) -> str:
-        return self.threads.submit(self.well.send, WALLET, PLAYER.address, "USDC", "5").result(BOUND).state
+        sending = self.threads.submit(self.well.send, WALLET, PLAYER.address, "USDC", "5", reference="rent")
+        return sending.result(BOUND).state
 
     def test_a_frozen_upkeep_holds_up_neither_a_payment_nor_another_wallet(self) -> None:
         with self.frozen_in(lambda: Keeper(self.sick, WALLET, WALLET.address).make_room("pay")):
@@ -55,6 +57,6 @@ class Turns(unittest.TestCase):
         finish.assert_not_called()
 
     def test_a_frozen_refund_holds_up_no_payment(self) -> None:
-        order = self.well.wait(self.well.send(PLAYER, WALLET.address, "USDC", "7"))
+        order = self.well.wait(self.well.send(PLAYER, WALLET.address, "USDC", "7", reference=fresh()))
         with self.frozen_in(lambda: self.sick.refund(WALLET, order)):
             self.assertEqual(self.pay(), "pending")

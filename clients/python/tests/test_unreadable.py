@@ -3,7 +3,7 @@
 import unittest
 from typing import Any
 
-from paradox import Client, Keypair, UnreadableError
+from paradox import Client, Keypair, Outbox, UnreadableError
 from test_committees import CASES, FILE, V
 
 PAYEE = V["intent"]["to"]
@@ -14,7 +14,7 @@ class Later(Client):
     """A client whose node lists some intents as settled, and shows LATER in version 4."""
 
     def __init__(self, *ids: str) -> None:
-        super().__init__("http://node.test", FILE)
+        super().__init__("http://node.test", FILE, outbox=Outbox(":memory:"))
         self.listed = [{"id": id} for id in ids]
 
     def _ask_once(self, path: str, body: bytes | None) -> Any:

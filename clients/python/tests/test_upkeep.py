@@ -9,6 +9,7 @@ from unittest import mock
 import test_live
 from paradox import Client, DisplacedWarning, IntentError, Keypair, Outbox, ProofError, intent
 from paradox.intent import Intent
+from references import fresh
 
 
 def reports_of(call: Callable[[], object]) -> list[DisplacedWarning]:
@@ -44,7 +45,7 @@ class Upkeep(test_live.OnANetwork):
         asks = self.offers(key)
         self.use_nonces(key, to, 0)
         with mock.patch.object(c, "wait", side_effect=KeyboardInterrupt), self.assertRaises(KeyboardInterrupt):
-            c.send(key, to, "TUSD", "1")
+            c.send(key, to, "TUSD", "1", reference=fresh())
         for ask in asks:
             status = self.client._wait(c._id(ask), "dropped", None, lambda s: s.successor is not None)
             self.assertEqual((status.state, status.code), ("pending", "deferred"))
@@ -56,18 +57,18 @@ class Upkeep(test_live.OnANetwork):
         axe = f"{cat.address}/axe"
         c, other = self.restart(), self.client
         c.wait(c.submit(c.sign(cat, {"kind": "issue", "from": cat.address, "to": cat.address, "item": axe})))
-        asks = [c.ask(cat, axe, "TUSD", price) for price in ("50", "40", "30", "20", "10")]
+        asks = [c.ask(cat, axe, "TUSD", price, reference=fresh()) for price in ("50", "40", "30", "20", "10")]
         c.submit(asks)
         self.use_nonces(cat, dan.address, 128)
 
         signed_before = other.cancel(cat, asks[4])
         c = self.crash(c, cat, dan.address)
         other.wait(other.submit([signed_before, other.cancel(cat, asks[3])])[-1])
-        reports_of(lambda: c.send(cat, dan.address, "TUSD", "2"))
+        reports_of(lambda: c.send(cat, dan.address, "TUSD", "2", reference=fresh()))
 
         other.wait(other.submit(other.cancel(cat, asks[2])))
         other.change_price(cat, asks[1], "45")
-        c.wait(c.send(cat, dan.address, "TUSD", "3"))
+        c.wait(c.send(cat, dan.address, "TUSD", "3", reference=fresh()))
         self.assertEqual([ask["amount"] for ask in self.offers(cat)], [45_000_000, 50_000_000])
 
     def test_an_offer_keeps_its_first_id(self) -> None:
@@ -75,12 +76,16 @@ class Upkeep(test_live.OnANetwork):
         axe = f"{eve.address}/axe"
         c, other = self.restart(), self.client
         c.wait(c.submit(c.sign(eve, {"kind": "issue", "from": eve.address, "to": eve.address, "item": axe})))
-        (id,) = c.submit(c.ask(eve, axe, "TUSD", "5"))
+        (id,) = c.submit(c.ask(eve, axe, "TUSD", "5", reference=fresh()))
 
         self.use_nonces(eve, fay.address, 1)
-        self.assertEqual(reports_of(lambda: c.send(eve, fay.address, "TUSD", "1")), [])
+        self.assertEqual(reports_of(lambda: c.send(eve, fay.address, "TUSD", "1", reference=fresh())), [])
+
+        def pay(amount: str) -> None:
+            c.send(eve, fay.address, "TUSD", amount, reference=amount)
+
         with ThreadPoolExecutor(8) as pool:
-            (report,) = reports_of(lambda: list(pool.map(lambda n: c.send(eve, fay.address, "TUSD", n), "23456789")))
+            (report,) = reports_of(lambda: list(pool.map(pay, "23456789")))
 
         status = other.status(id)
         self.assertEqual((status.id, status.state, status.successor), (id, "pending", report.successor))
@@ -90,7 +95,7 @@ class Upkeep(test_live.OnANetwork):
     def test_a_buyer_follows_an_ask_for_tokens_only_with_a_receipt(self) -> None:
         gil, c = self.wallet("gil", 1), self.client
         terms = {"item": c.network.mint("GEM").mint, "quantity": 1, "mint": c.network.mint("TUSD").mint, "amount": 1}
-        ask = c.sign(gil, {"kind": "ask", "from": gil.address, **terms})
+        ask = c.sign(gil, {"kind": "ask", "from": gil.address, **terms}, reference="tokens")
         shown = json.loads(intent.to_json(c.network, ask))
         lie = {"state": "dropped", "intent": shown, "successor": c._id({**ask, "nonce": ask["nonce"] + 1024})}
 
@@ -105,9 +110,9 @@ class Upkeep(test_live.OnANetwork):
         payee = self.wallet("ida", 1).address  # Its deposit is counted after that one.
         c, other = self.restart(), self.client
         terms = {"item": c.network.mint("TUSD").mint, "quantity": 1, "mint": c.network.mint("GEM").mint, "amount": 1}
-        (id,) = c.submit(c.sign(hal, {"kind": "ask", "from": hal.address, **terms}))
+        (id,) = c.submit(c.sign(hal, {"kind": "ask", "from": hal.address, **terms}, reference="tokens"))
         self.use_nonces(hal, payee, 0)
-        (report,) = reports_of(lambda: c.send(hal, payee, "TUSD", "1"))
+        (report,) = reports_of(lambda: c.send(hal, payee, "TUSD", "1", reference=fresh()))
 
         honest = other._ask
         unknown = c._id({**report.intent, "amount": 2})
@@ -138,9 +143,9 @@ class Upkeep(test_live.OnANetwork):
         c.submit(c.sign(ann, {**session, "from": ann.address, "to": ben.address}))
         c.wait(c.submit(c.sign(ann, {"kind": "issue", "from": ann.address, "to": ann.address, "item": axe})))
 
-        regretted, kept = c.ask(ann, axe, "TUSD", "60"), c.ask(ann, axe, "TUSD", "50")
+        regretted, kept = (c.ask(ann, axe, "TUSD", price, reference=price) for price in ("60", "50"))
         c.submit([regretted, kept])
-        (foreign,) = self.client.submit(self.client.ask(ann, axe, "TUSD", "40"))
+        (foreign,) = self.client.submit(self.client.ask(ann, axe, "TUSD", "40", reference=fresh()))
         self.use_nonces(ann, ben.address, 0)
 
         revoke = {"kind": "revoke", "from": ann.address, "to": ben.address}
@@ -152,19 +157,21 @@ class Upkeep(test_live.OnANetwork):
 
         c = self.crash(c, ann, ben.address)
         c.cancel(ann, regretted)
-        reports_of(lambda: c.send(ann, ben.address, "TUSD", "2"))
-        self.assertEqual(c.wait(regretted, "dropped").state, "dropped")  # It is listed until its last cancel has settled.
+        reports_of(lambda: c.send(ann, ben.address, "TUSD", "2", reference=fresh()))
+        self.assertEqual(c.wait(regretted, "dropped").state, "dropped")  # It is listed until its last cancel settles.
         self.assertEqual([ask["amount"] for ask in self.offers(ann)], [50_000_000])
 
         c.change_price(ann, kept, "55")
-        c.wait(c.send(ann, ben.address, "TUSD", "3"))
+        c.wait(c.send(ann, ben.address, "TUSD", "3", reference=fresh()))
         self.assertEqual([ask["amount"] for ask in self.offers(ann)], [55_000_000])
 
         # While the process is down, another one sells the item and buys it back.
         c = self.crash(c, ann, ben.address)
         other = self.client
-        other.pay(ann, ben.address, "TUSD", "1")  # It is never sent, and keeps the others from the successor's nonce.
+        # This payment is never sent, and keeps the others from the successor's nonce.
+        other.pay(ann, ben.address, "TUSD", "1", reference=fresh())
         for seller, buyer in (ann, ben), (ben, ann):
-            other.wait(other.submit(other.buy(buyer, other.submit(other.ask(seller, axe, "TUSD", "1")))))
-        reports = reports_of(lambda: c.send(ann, ben.address, "TUSD", "4"))
+            ask = other.submit(other.ask(seller, axe, "TUSD", "1", reference=fresh()))
+            other.wait(other.submit(other.buy(buyer, ask)))
+        reports = reports_of(lambda: c.send(ann, ben.address, "TUSD", "4", reference=fresh()))
         self.assertEqual(([r.reason for r in reports], self.offers(ann)), (["the item has changed hands"], []))

@@ -19,7 +19,7 @@ def event_of(e: dict[str, Any]) -> _wish.Event:
     if "proof" in e:
         return _wish.Proof(e["proof"], Status("", "settled"))
     if e["call"] == "repeat":
-        return _wish.Repeat(tuple(e.get("renews", ())), e.get("late", False), e.get("stale", False))
+        return _wish.Repeat(tuple(e.get("renews", ())))
     if e["call"] == "correct":
         return _wish.Correct()
     return _wish.Restart() if e["call"] == "restart" else _wish.OtherKey(e["told"])
@@ -28,14 +28,12 @@ def event_of(e: dict[str, Any]) -> _wish.Event:
 def failures(step: Any) -> Iterator[str]:
     for row in ROWS:
         record, wanted = row["record"], row["want"]
-        flags = record.get("delegated", False), record.get("cancel", False)
         for stage in record["stages"]:
-            for named in [record["named"]] if "named" in record else [False, True]:
-                wish = _wish.Wish(stage, named, tuple(record.get("renews", ())), *flags)
-                after = _wish.Wish(wanted.get("stage", stage), named, tuple(wanted.get("renews", wish.renews)), *flags)
-                got, want = step(wish, event_of(row["event"])), (after, wanted["actions"])
-                if got != want:
-                    yield f"{row['name']}: from {wish}: got {got}, want {want}"
+            wish = _wish.Wish(stage, tuple(record.get("renews", ())), record.get("cancel", False))
+            after = _wish.Wish(wanted.get("stage", stage), tuple(wanted.get("renews", wish.renews)), wish.cancel)
+            got, want = step(wish, event_of(row["event"])), (after, wanted["actions"])
+            if got != want:
+                yield f"{row['name']}: from {wish}: got {got}, want {want}"
 
 
 def mutations(tree: ast.AST) -> Iterator[str]:

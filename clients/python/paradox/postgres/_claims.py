@@ -1,11 +1,10 @@
 """Which nonce a worker takes, and which rows it sends for others. Time never decides whether something is paid."""
 
-from .._nonces import MARGIN, WINDOW, Nonces, is_far_behind
+from .._nonces import MARGIN, MAX_LEAD, WINDOW, Nonces, is_far_behind
 from ._table import Claim, Row
 
 _GRACE = 10  # seconds for which a wish is left to its own call
 _SHORT_GRACE = 1  # the same once its key has used half of its nonces
-_MAX_LEAD = WINDOW * 3 // 4  # how far a key gets ahead of a row before that yields its nonce
 _MAX_SKIP = 128  # how far above the lowest free nonce a worker draws its own; an older gap is filled first
 _MAX_ABANDONED = 8  # the payments of other calls that one call sends
 
@@ -25,7 +24,7 @@ def choose(nonces: Nonces, claims: list[Claim], now: int, skip: int = 0) -> int:
     held = {claim.nonce for claim in claims}
     unheld = [n for n in range(nonces.floor + 1, nonces.floor + WINDOW + 1) if nonces.is_free(n) and n not in held]
     gap = next((claim.nonce for claim in claims if can_yield(claim, nonces, now)), 0)
-    if not unheld or (gap and unheld[0] > gap + _MAX_LEAD):
+    if not unheld or (gap and unheld[0] > gap + MAX_LEAD):
         return gap
     may_skip = skip < len(unheld) and unheld[skip] <= unheld[0] + _MAX_SKIP
     return unheld[skip if may_skip else 0]

@@ -12,10 +12,10 @@ from typing import Any
 
 from .. import intent
 from .._nonces import Nonces, slot_of
-from .._wish import Hint, Proof, Stage, Wish, step
+from .._wish import Stage
 from ..errors import ReferenceConflictError
 from ..intent import Intent, Network
-from ..outbox import _STAGES, Outbox, Record, _passes_on, _state_of, _wish, _wish_name, window_full
+from ..outbox import _STAGES, Outbox, Record, _passes_on, _plain_name, _secret_name, _state_of, _wish, window_full
 from ._claims import abandoned, can_yield, choose
 from ._database import Database, OvertakenError, StoreError, UnavailableError
 from ._reads import Reads
@@ -68,8 +68,8 @@ def _with_sending(row: Row) -> int | None:
 class PostgresOutbox(Outbox):
     """Keeps signed intents in a database that has the SCHEMA. Threads, processes and machines can share it.
 
-    Every payment needs a reference. Asks and buys are refused, so upkeep has no offer to restore, and its notes about
-    running cancels stay in the process.
+    Asks and buys are refused, so upkeep has no offer to restore, and its notes about running cancels stay in the
+    process.
     """
 
     def __init__(self, connection: Any, *, name: str = "default") -> None:
@@ -80,7 +80,7 @@ class PostgresOutbox(Outbox):
         self._network = ""
         self._thread = threading.local()
         self._draws_left = 0
-        super().__init__()
+        super().__init__(":memory:")
 
     def prune(self, *, days: float) -> int:
         """Deletes what expired and was last written more than `days` ago, and counts it. Such references pay again."""
@@ -95,11 +95,9 @@ class PostgresOutbox(Outbox):
             raise StoreError("this outbox serves a client of another network; make a PostgresOutbox for each")
         self._network = network.hash
 
-    def _admit(self, kind: str, reference: str | None = None) -> None:
+    def _admit(self, kind: str) -> None:
         if kind not in _SERVED:
             raise StoreError("PostgreSQL serves no asks or buys; make them with another key and outbox")
-        if kind == "pay" and reference is None:
-            raise StoreError("a payment from a shared outbox needs a reference, so that any worker can repeat it")
 
     def _reading(self) -> contextlib.AbstractContextManager[object]:
         return self._reads.reading()
@@ -168,7 +166,8 @@ class PostgresOutbox(Outbox):
         return _record_of(row) if row else None
 
     def wishes(self, ids: list[str]) -> list[str | None]:
-        return [_wish_name(row.name, row.mark) if row else "" for row in map(self._row_of, ids)]
+        rows = map(self._row_of, ids)
+        return ["" if not r else None if r.mark == "foreign" else r.wish_name or _plain_name(r.name) for r in rows]
 
     def has_sent(self, id: str) -> bool:
         try:
@@ -179,9 +178,6 @@ class PostgresOutbox(Outbox):
 
     def _records(self, ids: list[str]) -> list[Record | None]:
         return [_record_of(row) if row else None for row in map(self._row_of, ids)]
-
-    def _awaited(self, id: str) -> Record | None:
-        return None  # No wish is deleted for its age, so a wait has none to restore.
 
     def _with_prefix(self, prefix: str) -> list[Record]:
         rows, self._view.turn = self._table.by_prefix(prefix)
@@ -214,7 +210,9 @@ class PostgresOutbox(Outbox):
         self, network: Network, draft: Intent, reference: str | None, nonces: Nonces, sign: Callable[[Intent], Intent],
         *, for_list: bool = False,
     ) -> Record:
-        self._admit(draft["kind"], reference)
+        self._admit(draft["kind"])
+        if draft["kind"] == "pay" and reference is None:
+            raise StoreError("PostgreSQL serves no x402 payer in Python; give its client no outbox, or one in a file")
         if reference is not None and (record := self.find(draft, reference)):
             return record
 
@@ -257,14 +255,6 @@ class PostgresOutbox(Outbox):
         self._put(replace(row, attempts=attempts, state="open", mark="sent", unrefused=None, receipt=doubted), id)
         return replace(record, attempts=(*record.attempts, signed), resumed=True)
 
-    def _claim_refused(self, draft: Intent) -> Record | None:
-        if draft["kind"] != "session":  # Nothing else without a reference can move money twice.
-            return None
-        for row in self._table.unnamed(draft["created"]):
-            if row.mark == "failed" and _wish(row.last) == _wish(draft):
-                return _record_of(self._view.put(row))
-        return None
-
     # Sending. A call writes before it sends, and before it reports a failure. So it never reports a refusal of
     # what another worker has sent or renewed meanwhile.
 
@@ -273,7 +263,9 @@ class PostgresOutbox(Outbox):
         for row in {row.name: row for row in rows.values()}.values():
             if row.state != "taken":
                 mark = "sent" if row.mark in _NOT_TAKEN else row.mark
-                self._put(replace(row, state="open", mark=mark, unrefused=_with_sending(row)))
+                # A worker that sends another name deletes this one first, so its write overtakes a `foreign` here.
+                wish_name = _secret_name(_record_of(row)) if row.mark == "signed" else row.wish_name
+                self._put(replace(row, state="open", mark=mark, unrefused=_with_sending(row), wish_name=wish_name))
         return {id for id, row in rows.items() if row.mark not in _NOT_TAKEN}
 
     def _note_barred(self, ids: set[str]) -> None:
@@ -313,27 +305,10 @@ class PostgresOutbox(Outbox):
 
     def refused(self, id: str) -> None:
         def note() -> None:
-            if (row := self._row_of(id)) and row.mark in ("signed", "reissued"):
-                self._put(replace(row, state="refused", mark="refused" if row.mark == "signed" else "failed"))
+            if (row := self._row_of(id)) and row.mark == "signed":
+                self._put(replace(row, state="refused", mark="refused"))
 
         self._retrying(note)
-
-    def mark(self, id: str, state: str) -> None:
-        if row := self._row_of(id):
-            self._put(replace(row, mark=state))
-
-    def _observe(self, id: str, event: Hint | Proof) -> None:
-        """Binds the next equal opening without a reference to the nonce of one that is only said to be dropped."""
-        def bind() -> None:
-            with self._trying():
-                if (row := self._row_of(id)) and not row.named and row.attempts[id] is row.last:
-                    record = _record_of(row)
-                    wish, _ = step(Wish(record.stage, named=False), event)
-                    self._store([(record, wish.stage)])
-
-        if event == Hint("dropped"):
-            with contextlib.suppress(StoreError):  # The status holds all the same.
-                self._reads.run(bind)
 
     def _keep_receipt(self, id: str, receipt: dict[str, Any] | None) -> None:
         def keep() -> None:

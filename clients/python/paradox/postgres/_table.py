@@ -12,7 +12,7 @@ from ._database import Database, OvertakenError, StoreError, checked_text
 State = Literal["signed", "open", "taken", "refused", "lent"]
 
 _FORMAT = "python/1"
-_OPTIONAL = ("unrefused", "receipt")  # the fields that a record can lack
+_OPTIONAL = ("unrefused", "receipt", "wish_name")  # the fields that a record can lack
 _PAGE = 1000  # the most rows that one statement prunes
 
 _OWN = "outbox = %(store)s::text AND network = %(network)s::text"
@@ -23,7 +23,6 @@ _SELECT = f"SELECT {_STORED} FROM paradox.wishes WHERE {_OWN}"
 _BY_REFERENCE = f"result AS ({_SELECT} AND reference = %(reference)s::text)"
 _BY_INTENT = f"""result AS (SELECT {_STORED} FROM paradox.wishes WHERE id = (
     SELECT wish FROM paradox.signatures WHERE intent = %(intent)s::text AND outbox = %(store)s::text))"""
-_UNNAMED = f"result AS ({_SELECT} AND NOT named AND reference IS NOT NULL AND expires > %(now)s::bigint)"
 
 # The rows and the last turn come from one snapshot.
 _BY_PREFIX = f"""
@@ -76,7 +75,8 @@ _PRUNE = f"""result AS (DELETE FROM paradox.wishes WHERE id = ANY (ARRAY(
 @dataclass(frozen=True)
 class Row:
     """A wish. `mark` is a state of outbox.py, and `attempts` has the signed intents by their ids, the newest last.
-    `unrefused` counts the sendings that have not ended with a refusal, and is None if that is not known."""
+    `unrefused` counts the sendings that have not ended with a refusal, and is None if that is not known.
+    `wish_name` is the name by which nodes know the wish, or None for its plain name."""
 
     reference: str
     named: bool
@@ -88,6 +88,7 @@ class Row:
     revision: str | None = None
     unrefused: int | None = None
     receipt: dict[str, Any] | None = None
+    wish_name: str | None = None
 
     @property
     def name(self) -> str:
@@ -172,10 +173,6 @@ class Table:
         """Returns the wishes whose references begin with a prefix, and the next turn if they are refunds."""
         (found,) = self._run(_BY_PREFIX, prefix=checked_text("prefix", prefix), last=prefix + "\U0010ffff")
         return list(map(_row_of, found["rows"])), Turn(prefix, found["turn"] + 1)
-
-    def unnamed(self, now: int) -> list[Row]:
-        """Returns the unexpired wishes without a reference."""
-        return list(map(_row_of, filter(_is_readable, self._run(_UNNAMED, now=now))))
 
     def claims(self, wallet: str, signer: str, nonces: Nonces) -> list[Claim]:
         """Returns the rows that hold the nonces which a node offers, the lowest first."""

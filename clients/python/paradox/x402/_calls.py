@@ -138,7 +138,7 @@ class Calls:
         end = time.monotonic() + timeout
         while True:
             try:
-                return await self._link.run(self._link.client.sign, self._key, terms, lifetime)
+                return await self._link.run(self._sign_now, terms, lifetime)
             except NodeError as error:
                 if error.code != "nonce_out_of_window" or time.monotonic() >= end:
                     raise
@@ -148,6 +148,12 @@ class Calls:
                 if hold.intent["nonce"] == lowest and hold.intent["created"] + _GRACE <= time.time():
                     await self._use_nonce(Payment(hold.id, hold.intent), self._link.proof_wait, False)
             await asyncio.sleep(self._link.poll_interval)
+
+    def _sign_now(self, terms: intent.Intent, lifetime: int) -> intent.Intent:
+        """Signs without a reference. The payer's store keeps the call, and the client's outbox only holds its nonce."""
+        client = self._link.client
+        draft = client._draft(self._key, terms, lifetime)
+        return client._begin(self._key, draft, None, for_list=True).attempts[-1]
 
     async def _use_nonce(self, payment: Payment, seconds: float, expected: bool) -> bool | PaymentError | None:
         """Reports whether the payment has used the nonce. Without a proof, it returns the cancel's refusal or None."""

@@ -111,6 +111,6 @@ class Link:
             except PaymentError:
                 raise
             except Exception as error:  # A node can fail in any way, and none ends the wait.
-                log.info("the node %s has failed: %r", self.client.node, error)
+                log.info("the node %s has failed: %r", self.client._host, error)
             await asyncio.sleep(self.poll_interval)
         return None

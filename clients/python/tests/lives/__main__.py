@@ -1,39 +1,19 @@
 """Runs many lives, which also restart as the last release. Under .ci/postgres, a third of them use the database."""
 
 import argparse
-import importlib.util
-import io
+import importlib
 import os
-import subprocess
 import sys
-import tarfile
 import tempfile
-from pathlib import Path
 from types import ModuleType
 from typing import Any
 
 import paradox
 
 from .life import FILE_STORE, MEMORY, living
+from .releases import LAST_RELEASE, load_release
 from .seeds import seeds
-from .workers import check_takeovers
-
-ROOT = Path(__file__).parents[4]
-LAST_RELEASE = (ROOT / "internal/compat/releases.txt").read_text().split()[-1]
-
-
-def load_release(commit: str, directory: str) -> ModuleType:
-    """Imports the package of a commit under a name of its own."""
-    name = f"paradox_{commit}"
-    archive = subprocess.check_output(["git", "-C", ROOT, "archive", f"{commit}:clients/python/paradox"])
-    with tarfile.open(fileobj=io.BytesIO(archive)) as files:
-        files.extractall(f"{directory}/{name}")
-
-    spec = importlib.util.spec_from_file_location(name, f"{directory}/{name}/__init__.py")
-    if name not in sys.modules:
-        sys.modules[name] = importlib.util.module_from_spec(spec)
-        spec.loader.exec_module(sys.modules[name])
-    return sys.modules[name]
+from .workers import check_refusal_beside_a_loss, check_takeovers, check_wish_names
 
 
 def replay(seed: int) -> str:
@@ -64,6 +44,8 @@ def main() -> bool:
         releases, failed = [paradox, load_release(options.previous, directory)], 0
         if url:
             check_takeovers(stores[-1], releases)
+            check_wish_names(stores[-1], releases)
+            check_refusal_beside_a_loss(stores[-1])
 
         for seed in chosen:
             if faults := faults_of(seed, releases, stores):

@@ -12,10 +12,10 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from types import ModuleType
 from typing import Any
-from unittest import mock
 
 import paradox
 from paradox import Keypair
+from references import fresh
 
 from .book import FILE, FILE_TEXT, LONGEST, PLAYER, WALLET
 from .world import FAULTS, LIE, World
@@ -23,8 +23,10 @@ from .world import FAULTS, LIE, World
 STEPS = 30
 TRIES = 8  # enough to follow each piece of advice once
 WAIT = 8  # seconds, which are four heights
-BONUS, PRIZE, TIP = 500, 1000, 2000  # the amounts of the payments without a reference, and of the other device's
+BONUS, PRIZE, TIP = 500, 1000, 2000  # the amounts of unnamed jobs, of equal ones, and of the other device's
 ORDER = 3000  # the amount of the order that a second machine refunds
+# PostgreSQL's clock is not the life's, and a row must be idle before other calls send it.
+AGE_ROWS = "UPDATE paradox.wishes SET written = written - interval '1 minute' WHERE outbox = %s"
 MEMORY, FILE_STORE = "memory", "file"
 GOODS = ({"item": f"{WALLET.address}/sword"}, {"item": FILE.network.mint("GEM").mint, "quantity": 3})
 
@@ -35,11 +37,13 @@ class Job:
 
     amount: int
     key: Keypair
+    reference: str | None
     order: str = ""
-    is_named: bool = True
+    owed: int = 1  # the payments of its amount once it is paid
     renew: bool = False
     node: str = ""  # set once an error has named it
     was_only_refused: bool = True
+    was_refused: bool = False  # in its last call
     was_seen_paid: bool = False
 
 
@@ -54,21 +58,22 @@ class Life:
         self.is_shared = store not in (MEMORY, FILE_STORE)
 
         self.jobs: list[Job] = []
+        self.given_up: list[tuple[Job, int]] = []  # each with its sendings until then
         self.bonuses: list[Job] = []
         self.prizes = 0
         self.asks: dict[str, Any] = {}  # the last one for each item
         self.listed: dict[str, int] = {}  # the expiry of each item's offer
         self.keys: dict[str, Keypair] = {}
         self.faults: list[str] = []
-        self.outbox: Any = None
-        self.device = paradox.Client("http://archive.test", FILE, outbox=paradox.Outbox())
+        self.outbox: Any = paradox.Outbox(":memory:")
+        self.device = paradox.Client("http://archive.test", FILE, outbox=paradox.Outbox(":memory:"))
         self.restart(releases[0])
         self.replace_key()
 
     def restart(self, release: ModuleType | None = None) -> None:
-        """Starts the program again. Without a store it would forget its payments, so it keeps its release."""
+        """Starts the program again. In memory it would forget its payments, so it keeps its outbox and its release."""
         self.release = self.releases[0] if self.store == MEMORY else release or self.random.choice(self.releases)
-        if self.outbox:
+        if self.outbox and self.store != MEMORY:
             self.outbox.close()
         if self.is_shared:
             postgres = importlib.import_module(f"{self.release.__name__}.postgres")
@@ -119,9 +124,9 @@ class Life:
     def use_device(self) -> None:
         with contextlib.suppress(paradox.ParadoxError):
             if self.random.randrange(2):
-                self.device.send(WALLET, PLAYER.address, "USDC", str(TIP))
+                self.device.send(WALLET, PLAYER.address, "USDC", str(TIP), reference=fresh())
             else:
-                self.device.submit(self.device.ask(WALLET, f"{WALLET.address}/shield", "USDC", "1"))
+                self.device.submit(self.device.ask(WALLET, f"{WALLET.address}/shield", "USDC", "1", reference=fresh()))
 
     # What the program does.
 
@@ -130,32 +135,37 @@ class Life:
         client = self.clients[job.node or self.any_node()]
         options = {"renew": job.renew}
         was_only_refused, job.was_only_refused = job.was_only_refused, False
-        status = None
+        status, job.was_refused = None, False
         try:
             if job.order:
                 status = client.refund(WALLET, job.order, str(job.amount))
             else:
-                options |= {"wallet": WALLET.address, "reference": f"job {job.amount}" if job.is_named else None}
+                options |= {"wallet": WALLET.address, "reference": job.reference}
                 status = client.send(job.key, PLAYER.address, "USDC", str(job.amount), **options)
             if waits and status.state != "dropped":
                 status = client.wait(status, timeout=WAIT)
         except (self.release.ParadoxError, OSError) as error:
             job.was_only_refused = was_only_refused and not status and type(error) is self.release.IntentError
+            is_uncertain = isinstance(error, self.release.UncertainError)
+            job.was_refused = isinstance(error, self.release.IntentError) and not is_uncertain
             if getattr(error, "state", "") != "settled":  # Otherwise an earlier key has paid.
                 return f"{error}{'; ask an archive' if getattr(error, 'first', 0) else ''}"
         else:
             if status.state != "settled":
+                job.was_refused = status.state == "dropped"
                 return f"{status.state}: {status.detail}"
 
         job.was_seen_paid = True
-        self.want("payments of a job that is called settled", self.world.paid(job.amount), 1)
+        self.want("payments of a job that is called settled", self.world.paid(job.amount), job.owed)
         return "settled"
 
     def begin_job(self) -> None:
-        job = Job(len(self.jobs) + 1, self.random.choice([WALLET, self.key]), renew=self.random.randrange(4) == 0)
+        amount = len(self.jobs) + len(self.given_up) + 1
+        job = Job(amount, self.random.choice([WALLET, self.key]), f"job {amount}", renew=self.random.randrange(4) == 0)
         if self.random.randrange(5) == 0:
             job.key = WALLET
-            job.order = self.device.wait(self.device.send(PLAYER, WALLET.address, "USDC", str(job.amount))).id
+            order = self.device.send(PLAYER, WALLET.address, "USDC", str(amount), reference=job.reference)
+            job.order = self.device.wait(order).id
         self.jobs.append(job)
         self.call(job, waits=self.random.randrange(2) == 0)
 
@@ -163,37 +173,44 @@ class Life:
         if self.jobs:
             self.call(self.random.choice(self.jobs))
 
+    def give_up(self) -> None:
+        """Ends a job that the program was told is refused or dropped."""
+        if refused := [job for job in self.jobs if job.was_refused]:
+            self.jobs.remove(job := self.random.choice(refused))
+            self.given_up.append((job, self.world.sent(job.amount)))
+
     def pay_bonus(self) -> None:
-        """Pays without a reference, so the repeats must follow at once."""
-        job = Job(BONUS + len(self.bonuses), self.random.choice([WALLET, self.key]), is_named=False)
+        """Pays without a reference as the last release. If that fails, the job comes back with one after an upgrade."""
+        job = Job(BONUS + len(self.bonuses), self.random.choice([WALLET, self.key]), None)
         self.bonuses.append(job)
         self.world.book.is_funded = True  # After a wait that times out, a repeat would be another payment.
         for node in self.world.nodes.values():
             node.behind = None
 
+        self.restart(self.releases[-1])
         if self.call(job) != "settled":
             self.use_device()
             self.restart(self.releases[0])
             self.world.heal()
+            job.reference = f"bonus {job.amount}"
             self.finish(job)
 
     def pay_prize(self) -> None:
-        """Pays without a reference, and gives the same intent to the second node if the first fails."""
+        """Signs one of many equal payments, and gives the same intent to the second node if the first fails."""
         first, second = self.clients["first"], self.clients["second"]
         self.prizes += 1
-        for _ in range(TRIES):
-            prize, client = first.pay(WALLET, PLAYER.address, "USDC", str(PRIZE)), first
-            try:
-                first.submit(prize)
-            except (self.release.ParadoxError, OSError):
-                client = second
+        job = Job(PRIZE, WALLET, f"prize {self.prizes}", owed=self.prizes)
+        prize, client = first.pay(WALLET, PLAYER.address, "USDC", str(PRIZE), reference=job.reference), first
+        try:
+            first.submit(prize)
+        except (self.release.ParadoxError, OSError):
+            client = second
 
-            self.world.heal()
-            with contextlib.suppress(self.release.IntentError):
-                if client.wait(client.submit(prize)).state == "settled":
-                    return
-            self.world.sleep(4000)
-        self.faults.append("a prize is stuck")
+        self.world.heal()
+        with contextlib.suppress(self.release.IntentError):
+            if client.wait(client.submit(prize)).state == "settled":
+                return
+        self.finish(job)
 
     def list_item(self) -> None:
         goods, client = self.random.choice(GOODS), self.clients[self.any_node()]
@@ -204,15 +221,10 @@ class Life:
                 client.status(self.asks[item])
 
         is_calm = not any(node.fault or node.behind for node in self.world.nodes.values())
-        try:
+        with contextlib.suppress(self.release.ParadoxError, OSError):
             terms = {"kind": "ask", "from": WALLET.address, "mint": FILE.network.mint("USDC").mint, "amount": 1}
-            self.asks[item] = client.sign(WALLET, terms | goods, 86_400)
+            self.asks[item] = client.sign(WALLET, terms | goods, 86_400, reference=fresh())
             client.submit(self.asks[item])
-        except (self.release.ParadoxError, OSError) as error:
-            # An ask for tokens keeps the nonce of a refused one until a receipt shows who has used that.
-            is_pruned = any(node.gap() for node in self.world.nodes.values())
-            if is_pruned and "quantity" in goods and getattr(error, "code", "") == "nonce_used":
-                return
         if is_calm:
             self.want("offers of an item that was just listed", self.world.offers(item), 1)
 
@@ -220,8 +232,11 @@ class Life:
 
     def obey(self, job: Job, told: str) -> None:
         job.renew |= "renew=True" in told
-        if "only the payee can tell" in told and job.node == "archive" and self.is_unprovable(job):
-            self.clients["archive"].outbox.forget(f"job {job.amount}")
+        is_last_resort = job.node == "archive" or "not signed again" in told
+        if "only the payee can tell" in told and is_last_resort and self.is_unprovable(job):
+            self.outbox.forget(job.reference)
+        if unfinished := re.search(r"outbox.adopt\('(\w+)'", told):
+            self.outbox.adopt(unfinished[1], job.reference)
         if "archive" in told:
             job.node = "archive"
         if key := re.search(r"new session for the key (\w+)", told):
@@ -238,8 +253,8 @@ class Life:
 
     def is_unprovable(self, job: Job) -> bool:
         """Reports whether a job is unpaid, and so old that the network can have forgotten its key's nonces."""
-        first = self.clients["archive"].outbox.attempts(f"job {job.amount}")[:1]
-        is_old = any("signer" in i and i["created"] + LONGEST < self.world.now for i in first)
+        first = self.outbox.attempts(job.reference)[:1]
+        is_old = any("signer" in i and i["created"] + LONGEST < self.world.now + FILE.lifetime for i in first)
         return is_old and not self.world.paid(job.amount)
 
     def finish(self, job: Job) -> None:
@@ -261,12 +276,16 @@ class Life:
             self.world.nodes["second"].prune()
 
         weights = {self.begin_job: 5, self.repeat_job: 3, self.mishap: 7, self.pass_time: 3, self.use_device: 2}
-        weights |= {self.restart: 2, self.replace_key: 1, self.world.heal: 1}
-        if not self.is_shared:  # PostgreSQL serves neither.
-            weights |= {self.pay_prize: 3, self.pay_bonus: 1, self.list_item: 3}
+        weights |= {self.restart: 2, self.replace_key: 1, self.world.heal: 1, self.give_up: 2}
+        if not self.is_shared:  # PostgreSQL serves no asks.
+            weights |= {self.pay_prize: 3, self.list_item: 3}
+        if self.store == FILE_STORE and hasattr(self.releases[-1].Outbox, "claim"):  # That needs no reference.
+            weights |= {self.pay_bonus: 2}
         for step in self.random.choices(list(weights), list(weights.values()), k=STEPS):
             step()
             self.world.now += 1
+            if self.is_shared:
+                self.store.execute(AGE_ROWS, [self.path])
 
         self.world.heal()
         self.restart(self.releases[0])
@@ -274,6 +293,7 @@ class Life:
         self.check_progress()
         self.check_stuck_node()
         self.check_memory()
+        self.check_given_up()
 
     def check_progress(self) -> None:
         resting = [entry.signed for entry in self.world.book.having("pending").values()]
@@ -289,18 +309,25 @@ class Life:
         for item, expires in self.listed.items():
             self.want("offers of a listed item", self.world.offers(item), int(expires > self.world.now))
 
+    def check_given_up(self) -> None:
+        for job, sendings in self.given_up:
+            self.want("sendings of a job after it was given up", self.world.sent(job.amount) - sendings, 0)
+            most = 0 if job.was_only_refused and not self.has_liar else 1
+            self.want("surplus payments of a job that was given up", max(0, self.world.paid(job.amount) - most), 0)
+
     def check_stuck_node(self) -> None:
         """A node stops before an order is paid, or before it is refunded. A second machine then asks that node."""
         name, stops_at = self.any_node(), self.random.choice(["order", "refund"])
         node, request = self.world.nodes[name], self.device.request(WALLET.address, "USDC", str(ORDER), "order 7")
         node.is_stuck = True
         node.behind = self.world.book.copy()
-        order = self.device.wait(self.device.send(PLAYER, WALLET.address, "USDC", str(ORDER), memo="order 7"))
+        sent = self.device.send(PLAYER, WALLET.address, "USDC", str(ORDER), memo="order 7", reference="order 7")
+        order = self.device.wait(sent)
         if stops_at == "refund":
             node.behind = self.world.book.copy()
         self.device.wait(self.device.refund(WALLET, order))
 
-        with contextlib.closing(paradox.Outbox()) as outbox:
+        with contextlib.closing(paradox.Outbox(":memory:")) as outbox:
             machine = paradox.Client(f"http://{name}.test", FILE, outbox=outbox)
             with contextlib.suppress(paradox.NodeError):
                 self.want("a paid order at a stuck node", machine.find_payment(request) is not None, True)
@@ -328,8 +355,7 @@ class Life:
 @contextlib.contextmanager
 def living(seed: int, releases: list[ModuleType], store: Any) -> Iterator[Life]:
     """Yields a life that has not begun, in its virtual time."""
-    memories = mock.patch.dict("paradox._default_outbox._memories", clear=True)
-    with memories, tempfile.TemporaryDirectory() as directory, warnings.catch_warnings(action="ignore"):
+    with tempfile.TemporaryDirectory() as directory, warnings.catch_warnings(action="ignore"):
         life = Life(seed, releases, store, directory)
         with life.world.running(), contextlib.closing(life.device.outbox):
             yield life

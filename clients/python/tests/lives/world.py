@@ -1,5 +1,6 @@
 """The clock, and nodes that lose answers, lag, lack heights or lie. They answer as node/backend/internal/query does."""
 
+import collections
 import contextlib
 import io
 import json
@@ -9,7 +10,7 @@ import urllib.parse
 import urllib.request
 import urllib.response
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 from unittest import mock
 
@@ -34,6 +35,7 @@ class Node:
     generation: int = 1  # Receipts have 0, so only an event shows that their height has settled.
     behind: Book | None = None  # what it knows while it lags
     is_stuck: bool = False  # If it lags, it marks its histories, and hours do not end that.
+    names: dict[str, str] = field(default_factory=dict)  # the first name of each intent's wish
 
     @property
     def book(self) -> Book:
@@ -115,10 +117,18 @@ class Node:
 
     def post(self, body: bytes) -> Json:
         given = [intent.from_json(FILE.network, json.dumps(i)) for i in json.loads(body)["intents"]]
+        self.world.sendings.update(i["amount"] for i in given if i["kind"] == "pay" and i["from"] == WALLET.address)
         results = [] if self.fault in ("loses requests", "is full") else list(map(self.admit, given))
         if self.fault.startswith("loses"):
             raise ConnectionResetError(f"the node {self.fault}")
         return {"results": [{"code": "pool_full"}] * len(given) if self.fault else results}
+
+    def mark_foreign(self, request: urllib.request.Request, answer: Json) -> None:
+        """Marks the intents that it has first taken under another name, as node/api/wishes.go does."""
+        names = request.get_header("Content-type").partition("wishes=")[2].split(".")
+        for i, name, result in zip(json.loads(request.data)["intents"], names, answer["results"], strict=False):
+            if name and "state" in result and self.names.setdefault(i["sig"], name) != name:
+                result["foreign"] = True
 
     def admit(self, i: intent.Intent) -> Json:
         id, now = intent.intent_id(FILE.network, i), self.world.now
@@ -141,6 +151,7 @@ class World:
         self.now: float = START
         self.book = Book([START - 86_400] * 3)
         self.nodes = {name: Node(self) for name in ("first", "second", "archive")}
+        self.sendings: collections.Counter[int] = collections.Counter()  # of the wallet's payments, by amount
 
     @contextlib.contextmanager
     def running(self) -> Iterator["World"]:
@@ -171,6 +182,8 @@ class World:
             problem = json.dumps({"code": "not_found", **node.gap()})
             raise urllib.error.HTTPError(request.full_url, 404, "", {}, io.BytesIO(problem.encode()))
 
+        if request.data:
+            node.mark_foreign(request, found)
         is_marked = node.behind and node.is_stuck and url.path.endswith("/history")
         headers = {"Paradox-Behind": "true"} if is_marked else {}
         return urllib.response.addinfourl(io.BytesIO(json.dumps(found).encode()), headers, request.full_url)
@@ -179,6 +192,10 @@ class World:
         """Counts the wallet's settled payments of so many whole units."""
         settled = (entry.signed for entry in self.book.having("settled").values())
         return sum(i["from"] == WALLET.address and i.get("amount") == amount * 10**6 for i in settled)
+
+    def sent(self, amount: int) -> int:
+        """Counts how often the nodes were sent a payment of the wallet of so many whole units."""
+        return self.sendings[amount * 10**6]
 
     def offers(self, item: str) -> int:
         return sum(entry.signed.get("item") == item for entry in self.book.having("pending").values())

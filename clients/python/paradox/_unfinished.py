@@ -1,0 +1,70 @@
+"""Reads the payments that releases up to 0.10.0 have stored without a reference.
+
+Their callers were told that repeating a failed call is safe, and such a call can come back with a reference. The rows
+stay as they are, because a worker of 0.10.0 that shares the outbox finds them by their content and state."""
+
+import json
+import sqlite3
+import time
+
+from ._nonces import Nonces, slot_of
+from .errors import UnfinishedError
+from .intent import Intent
+
+# A row that has its id as its name is forgotten.
+_PAYMENT = "named = 0 AND name != id AND json_extract(signed, '$.kind') = 'pay'"
+# Its last call has ended without an outcome, or a retry was running.
+_UNCERTAIN_STATES = "'open', 'claimed', 'stalled'"
+UNCERTAIN = f"({_PAYMENT} AND state IN ({_UNCERTAIN_STATES}))"
+# What makes two payments equal. A job can come back with another session key.
+_TERMS = ("network", "from", "to", "mint", "amount", "memo")
+
+
+def _first_attempts(db: sqlite3.Connection, states: str) -> list[tuple[str, str, str, Intent]]:
+    """Returns the id, name, state and intent of the first attempt in some states of each payment, the oldest first."""
+    query = (
+        f"SELECT id, name, state, signed, MIN(rowid) AS place FROM intents WHERE {_PAYMENT} AND state IN ({states})"
+        " GROUP BY name ORDER BY place"
+    )
+    return [(id, name, state, json.loads(signed)) for id, name, state, signed, _ in db.execute(query)]
+
+
+def listed(db: sqlite3.Connection) -> dict[str, Intent]:
+    """Returns the uncertain payments, and those whose rows do not show whether their first call has returned."""
+    return {id: signed for id, _, _, signed in _first_attempts(db, f"{_UNCERTAIN_STATES}, 'sent', 'reported'")}
+
+
+def name_of(db: sqlite3.Connection, id: str) -> str | None:
+    """Returns the name of the payment without a reference that has an attempt."""
+    row = db.execute(f"SELECT name FROM intents WHERE id = ? AND {_PAYMENT}", (id,)).fetchone()
+    return row[0] if row else None
+
+
+def check_equal(db: sqlite3.Connection, draft: Intent, reference: str, nonces: Nonces) -> int | None:
+    """Raises UnfinishedError if a new payment could settle beside an equal one whose call has failed.
+
+    A node can keep what it has refused. So the new payment takes the nonce of a refused one, which this returns."""
+    failed = _first_attempts(db, f"{_UNCERTAIN_STATES}, 'failed'")
+    equal = [row for row in failed if all(row[3].get(term) == draft.get(term) for term in _TERMS)]
+    for id, _, state, _ in equal:
+        if state != "failed":
+            raise UnfinishedError(id, reference)
+
+    for id, name, _, old in equal:
+        if slot_of(old) != slot_of({**draft, "nonce": old["nonce"]}):
+            continue
+        if not nonces.is_free(old["nonce"]) or _has_heir(db, id):
+            raise UnfinishedError(id, reference)
+
+        db.execute("UPDATE intents SET state = 'refused' WHERE name = ?", (name,))
+        return int(old["nonce"])
+    return None
+
+
+def _has_heir(db: sqlite3.Connection, id: str) -> bool:
+    """Reports whether an unexpired wish that is not refused has got the nonce of a refused one."""
+    query = (
+        "SELECT 1 FROM intents old JOIN intents heir USING (key, nonce)"
+        " WHERE old.id = ? AND heir.expires > ? AND heir.state NOT IN ('failed', 'refused')"
+    )
+    return db.execute(query, (id, int(time.time()))).fetchone() is not None
