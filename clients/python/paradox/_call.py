@@ -42,11 +42,10 @@ def warning_of_equal(sender: Signer, attempt: Intent, user: Intent | None) -> st
     )
 
 
-def check_remembered(sender: Signer, reference: str, first: Intent, draft: Intent) -> None:
-    """Raises UncertainError if a draft could outlast the network's memory of the nonce of a session key's payment.
-    Only that memory keeps two signatures from both settling."""
-    if "signer" in first and draft["expires"] - first["created"] > max(sender.network.max_age.values()):
-        raise _ForgottenNonceError(sender._id(first), reference)
+def may_be_forgotten(sender: Signer, first: Intent, draft: Intent) -> bool:
+    """Reports whether a draft could outlast the network's memory of the nonce of a session key's payment. Only that
+    memory keeps two signatures from both settling."""
+    return "signer" in first and draft["expires"] - first["created"] > max(sender.network.max_age.values())
 
 
 class Call:
@@ -99,21 +98,17 @@ class Call:
                     actions = self._apply(self._send())
                     if self._result.get("code") == "pruned":
                         actions = self._seek() or actions  # The receipt of another intent may still be there.
+                case "renew" if may_be_forgotten(self._sender, self._record.attempts[0], self._draft):
+                    if not (actions := self._seek()):  # Only a receipt can end it.
+                        raise _ForgottenNonceError(self._id, self._record.reference)
                 case "renew":
-                    self._check_remembered()
                     self._renew()
                     actions = ["send"]
                 case "seek":
                     self._clear_way()
                     actions = self._seek() or actions[1:]
-                case "sign_new":
-                    self._check_remembered()
-                    return "sign_new"
                 case end:
                     return end
-
-    def _check_remembered(self) -> None:
-        check_remembered(self._sender, self._record.reference, self._record.attempts[0], self._draft)
 
     def _apply(self, event: Event) -> list[Action]:
         self._wish, actions = step(self._wish, event)

@@ -10,7 +10,7 @@ from typing import Any, Literal, overload
 
 from . import intent
 from ._arguments import named, required
-from ._call import RENEW, Call, check_remembered, warning_of_equal
+from ._call import RENEW, Call, may_be_forgotten, warning_of_equal
 from ._moved import asks_of_offer, look_up, successor_of
 from ._node import BAD_ANSWER, CLOCK_MARGIN, NO_ANSWER, BehindError, reading_answer
 from ._nonces import slot_of
@@ -25,6 +25,7 @@ from ._upkeep import Keeper
 from ._unreadable import skipping_unreadable
 from ._wish import Renews
 from .errors import DroppedError, EncodingError, IntentError, NodeError, ProofError, ReferenceConflictError, UncertainError, UnreadableError
+from .errors import _ForgottenNonceError
 from .network import NetworkFile
 from .outbox import Nonces, Outbox, Record, Unchosen, _is_for_other_key, content_reference, window_full
 from .receipt import Committee
@@ -480,8 +481,8 @@ class Client(Signer):
             attempts = [a for a in self.outbox.attempts(reference) if a["network"] == self.network.hash]
             conflict = self._conflict(reference, attempts, draft) if attempts else error
             is_handover = attempts and _is_for_other_key(attempts[-1], draft)
-            if is_handover and conflict.state in ("dropped", "unknown"):
-                check_remembered(self, reference, attempts[0], draft)
+            if is_handover and conflict.state in ("dropped", "unknown") and may_be_forgotten(self, attempts[0], draft):
+                raise _ForgottenNonceError(conflict.id, reference) from None
             is_doubtful = is_handover and self._may_hide_payment(attempts, conflict.state)
             if is_doubtful or not self.outbox.pass_on(reference, draft, conflict.id, conflict.state):
                 raise conflict from None

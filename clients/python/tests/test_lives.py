@@ -207,14 +207,21 @@ class Turns(unittest.TestCase):
 
     def test_an_unpaid_session_payment_is_uncertain_after_a_month_until_it_is_forgotten(self) -> None:
         self.expire(key := self.life.key)
-        self.send(key, "another")
         self.world.sleep(LONGEST)
         for _ in range(2):
             self.assertRaisesRegex(UncertainError, r"outbox.forget\('rent'\)", self.send, key, renew=True)
-        self.want_paid(1)
+        self.want_paid(0)
 
         self.client.outbox.forget("rent")
         self.send(key)
+        self.want_paid(1)
+
+    def test_a_session_key_renews_what_lost_its_nonce_months_ago(self) -> None:
+        self.expire(key := self.life.key)
+        self.send(key, "another")
+        self.world.sleep(2 * LONGEST)
+        self.assertRaisesRegex(IntentError, "renew=True", self.send, key)
+        self.send(key, renew=True)
         self.want_paid(2)
 
     def test_a_wallets_own_key_renews_after_any_time(self) -> None:
