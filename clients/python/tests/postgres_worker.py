@@ -62,7 +62,7 @@ def call(client: Client) -> dict[str, Any]:
         case "issue":
             return submit(kind="issue", item=f"{wallet}/sword", to=order["to"])
         case "ask":
-            return {"id": client.submit(client.ask(key, f"{wallet}/sword", "TUSD", "1", reference="sword"))[0]}
+            return {"id": client.submit(client.ask(key, f"{wallet}/sword", "TUSD", "1", reference=reference))[0]}
         case "forget":
             return client.outbox.forget(reference) or {}
         case "prune":

@@ -187,8 +187,8 @@ const stories = {
     const opening = { ...pay, call: 'session', to: backend.newKey().address };
     await a.run({ ...opening, fault: 'no_entry' });
     await backend.awaitSettled(await b.must(opening));
-    const rows = await backend.sql('SELECT FROM paradox.wishes WHERE outbox = $1', address);
-    assert.equal(rows.length, 3, 'the repeat of a refused opening is a call of its own');
+    const rows = await backend.sql('SELECT reference FROM paradox.wishes WHERE outbox = $1 AND reference IS NOT NULL', address);
+    assert.deepEqual(rows, [{ reference: 'sword' }], 'an opening that has been answered leaves no record');
     await Promise.all([first, await b.must({ ...opening, call: 'revoke' })].map((id) => backend.awaitSettled(id)));
   },
 

@@ -170,11 +170,14 @@ class PostgresOutbox(Outbox):
         return ["" if not r else None if r.mark == "foreign" else r.wish_name or _plain_name(r.name) for r in rows]
 
     def has_sent(self, id: str) -> bool:
+        def read() -> bool:
+            row = self._row_of(id)
+            return row.mark not in _NOT_TAKEN if row else self._is_of_worker(id)
+
         try:
-            row = self._reads.run(lambda: self._row_of(id))
+            return self._reads.run(read)
         except StoreError:
             return True  # A wait outlasts the database.
-        return row is not None and row.mark not in _NOT_TAKEN
 
     def _records(self, ids: list[str]) -> list[Record | None]:
         return [_record_of(row) if row else None for row in map(self._row_of, ids)]
@@ -184,7 +187,7 @@ class PostgresOutbox(Outbox):
         return list(map(_record_of, rows))
 
     def _is_of_worker(self, id: str) -> bool:
-        return self._table.has_signature(id)
+        return self._table.row_id_of(id) is not None
 
     def _await_rival(self, refund: Intent) -> None:
         if time.time() < refund["created"] + _RIVAL_WAIT:
@@ -198,7 +201,7 @@ class PostgresOutbox(Outbox):
         claim = self._table.claim_on(slot_of(signed))
         if claim is None or claim.state == "refused" or claim.expires <= time.time():
             return False
-        return claim.row is None or id not in claim.row.attempts
+        return claim.id != self._table.row_id_of(id)
 
     def _lowest_free(self, key: str, nonces: Nonces, kind: str, for_list: bool = False) -> int:
         _, wallet, signer = key.split()
@@ -220,6 +223,9 @@ class PostgresOutbox(Outbox):
         id = intent.intent_id(network, signed)
         state: State = "open" if draft["kind"] == "pay" and not for_list else "signed"
         row = Row(str(uuid.uuid4() if reference is None else reference), reference is not None, state, "signed", {})
+        if draft["kind"] == "cancel" and not row.named:  # It claims nothing, and no call could find its row.
+            return Record(row.name, (signed,), False)
+
         try:
             self._put(replace(row, attempts={id: signed}), id)
         except OvertakenError:
@@ -284,6 +290,10 @@ class PostgresOutbox(Outbox):
         for record, stage in stages:
             row = self._view.rows.get(record.name)
             if row is None or stage == "uncertain":  # `sending` has stored that.
+                continue
+            if not row.named and stage != "foreign":  # No call continues it. Its nonce stays claimed.
+                with contextlib.suppress(OvertakenError):
+                    self._drop(row)
                 continue
             if refused and row.unrefused == 0:  # `_note_barred` has.
                 continue

@@ -165,9 +165,9 @@ class Table:
         """Returns the wish for which an intent was signed."""
         return next(map(_row_of, filter(_is_readable, self._run(_BY_INTENT, intent=id))), None)
 
-    def has_signature(self, id: str) -> bool:
-        """Reports whether an intent was signed for a wish, in any format."""
-        return bool(self._run(_BY_INTENT, intent=id))
+    def row_id_of(self, id: str) -> int | None:
+        """Returns the id of the row for which an intent was signed, in any format, and also if it is forgotten."""
+        return next((found["id"] for found in self._run(_BY_INTENT, intent=id)), None)
 
     def by_prefix(self, prefix: str) -> tuple[list[Row], Turn]:
         """Returns the wishes whose references begin with a prefix, and the next turn if they are refunds."""

@@ -13,7 +13,7 @@ import paradox
 from .life import FILE_STORE, MEMORY, living
 from .releases import LAST_RELEASE, load_release
 from .seeds import seeds
-from .workers import check_refusal_beside_a_loss, check_takeovers, check_wish_names
+from .workers import check_cancel_of_an_opening, check_refusal_beside_a_loss, check_takeovers, check_wish_names
 
 
 def replay(seed: int) -> str:
@@ -46,6 +46,7 @@ def main() -> bool:
             check_takeovers(stores[-1], releases)
             check_wish_names(stores[-1], releases)
             check_refusal_beside_a_loss(stores[-1])
+            check_cancel_of_an_opening(stores[-1])
 
         for seed in chosen:
             if faults := faults_of(seed, releases, stores):

@@ -1,5 +1,6 @@
 """Two workers that share an outbox send one job at the same time."""
 
+import contextlib
 from dataclasses import replace
 from types import ModuleType
 from typing import Any
@@ -69,3 +70,17 @@ def check_refusal_beside_a_loss(connection: Any) -> None:
             life.call(Job(6, WALLET, "later"))
             got = life.world.paid(5)
         assert got == want, f"payments of a job whose last node {fault}: got {got}, want {want}"
+
+
+def check_cancel_of_an_opening(connection: Any) -> None:
+    """Checks that a refused opening can be cancelled, although its record has gone and still claims its nonce."""
+    with living(1, [paradox], connection) as life:
+        client, life.world.nodes["first"].fault = life.clients["first"], "is full"
+        terms = {"to": life.key.address, "mint": client.network.mint("USDC").mint, "max_volume": 5, "actions": ["pay"]}
+        opening = client.sign(WALLET, {"kind": "session", "from": WALLET.address, **terms})
+        with contextlib.suppress(paradox.IntentError):
+            client.submit(opening)
+
+        life.world.heal()
+        got = client.wait(client.submit(client.cancel(WALLET, opening))).state
+    assert got == "settled", f"the cancel of a refused opening: got {got}, want settled"
