@@ -16,6 +16,8 @@ _SYNONYMS = {
     "memo": (), "quantity": (),
 }
 _NETWORK = re.compile(r"(\S+ )?[1-9A-HJ-NP-Za-km-z]{32,44}")  # as an intent names it: a hash, or a name and a hash
+# How an object without a name, an empty cell of a table, or an empty container prints.
+_NO_NAME = re.compile(r" at 0x|^(nan|NaN|<NA>|b' *'|\(\)|\[]|\{})$")
 _MIN_UNIX_TIME = 1_000_000_000  # in 2001; a smaller number is a duration, a year or a date
 
 _OUTBOXES = 'Outbox("outbox.db") keeps references in a file, and Outbox(":memory:") until the process ends'
@@ -101,9 +103,10 @@ def expiry(wish: Intent, lifetime: int | None, default: int, longest: int, now: 
 
 
 def named(reference: str | None) -> str | None:
-    """Returns None for a blank reference. It refuses one that prints its address, which differs in the next run."""
+    """Returns None for a blank reference. It refuses one that prints its address, which differs in the next run,
+    and the empty values of other types, which would make different payments one."""
     given: object = reference
-    if isinstance(given, bool) or (not isinstance(given, str) and " at 0x" in str(given)):
+    if isinstance(given, bool) or (not isinstance(given, str) and _NO_NAME.search(str(given))):
         raise _malformed("reference", f"must be a str, not {type(given).__name__}")
     return reference if reference is not None and str(reference).strip() else None
 

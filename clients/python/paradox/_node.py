@@ -229,7 +229,8 @@ class Node:
             wishes = body.wishes if isinstance(body, _Body) else ""
             headers["Content-Type"] = "application/json" + (f"; wishes={wishes}" if wishes.strip(".") else "")
         # The errors of urllib quote a URL that it cannot use.
-        invalid = f"the node {self._host} cannot be asked for {path!r}; its URL needs http(s), and no user or space"
+        needs = "http(s) and ASCII, and no user or space"
+        invalid = f"the node {self._host} cannot be asked for {path!r}; its URL needs {needs}"
         try:
             request = urllib.request.Request(self.node + self._committees.omitting(path), data=body, headers=headers)
         except ValueError:
@@ -241,6 +242,8 @@ class Node:
                 return answer | {_BEHIND: True} if _BEHIND in response.headers else answer
         except http.client.InvalidURL:
             raise http.client.InvalidURL(invalid) from None
+        except UnicodeError:
+            raise ValueError(invalid) from None
         except urllib.error.HTTPError as error:
             with error:
                 data = error.read(_LONGEST + 1)

@@ -16,6 +16,10 @@ _PAYMENT = "named = 0 AND name != id AND json_extract(signed, '$.kind') = 'pay'"
 # Its last call has ended without an outcome, or a retry was running.
 _UNCERTAIN_STATES = "'open', 'claimed', 'stalled'"
 UNCERTAIN = f"({_PAYMENT} AND state IN ({_UNCERTAIN_STATES}))"
+# Its row does not show whether its first call has returned, been killed, or lost the answer to a list.
+_LISTED_STATES = f"{_UNCERTAIN_STATES}, 'sent', 'reported'"
+# It was refused, and an equal payment has got its nonce. A node that has kept it can still make it win.
+REPLACED = f"({_PAYMENT} AND state = 'refused')"
 # What makes two payments equal. A job can come back with another session key.
 _TERMS = ("network", "from", "to", "mint", "amount", "memo")
 
@@ -31,7 +35,7 @@ def _first_attempts(db: sqlite3.Connection, states: str) -> list[tuple[str, str,
 
 def listed(db: sqlite3.Connection) -> dict[str, Intent]:
     """Returns the uncertain payments, and those whose rows do not show whether their first call has returned."""
-    return {id: signed for id, _, _, signed in _first_attempts(db, f"{_UNCERTAIN_STATES}, 'sent', 'reported'")}
+    return {id: signed for id, _, _, signed in _first_attempts(db, _LISTED_STATES)}
 
 
 def name_of(db: sqlite3.Connection, id: str) -> str | None:
@@ -41,10 +45,10 @@ def name_of(db: sqlite3.Connection, id: str) -> str | None:
 
 
 def check_equal(db: sqlite3.Connection, draft: Intent, reference: str, nonces: Nonces) -> int | None:
-    """Raises UnfinishedError if a new payment could settle beside an equal one whose call has failed.
+    """Raises UnfinishedError if a new payment could settle beside an equal one whose call may have failed.
 
     A node can keep what it has refused. So the new payment takes the nonce of a refused one, which this returns."""
-    failed = _first_attempts(db, f"{_UNCERTAIN_STATES}, 'failed'")
+    failed = _first_attempts(db, f"{_LISTED_STATES}, 'failed'")
     equal = [row for row in failed if all(row[3].get(term) == draft.get(term) for term in _TERMS)]
     for id, _, state, _ in equal:
         if state != "failed":
@@ -59,6 +63,12 @@ def check_equal(db: sqlite3.Connection, draft: Intent, reference: str, nonces: N
         db.execute("UPDATE intents SET state = 'refused' WHERE name = ?", (name,))
         return int(old["nonce"])
     return None
+
+
+def reopen(db: sqlite3.Connection, heir: str) -> None:
+    """Makes a replaced payment uncertain, given the equal one that has lost their nonce."""
+    same = "(key, nonce, wish) = (SELECT key, nonce, wish FROM intents WHERE id = ?)"
+    db.execute(f"UPDATE intents SET state = 'open' WHERE {REPLACED} AND {same}", (heir,))
 
 
 def _has_heir(db: sqlite3.Connection, id: str) -> bool:

@@ -27,7 +27,7 @@ from ._wish import Renews
 from .errors import DroppedError, EncodingError, IntentError, NodeError, ProofError, ReferenceConflictError, UncertainError, UnreadableError
 from .errors import _ForgottenNonceError
 from .network import NetworkFile
-from .outbox import Nonces, Outbox, Record, Unchosen, _is_for_other_key, content_reference, window_full
+from .outbox import Nonces, Outbox, Record, _is_for_other_key, content_reference, unchosen, window_full
 from .receipt import Committee
 from .request import REFUND_STEM, Request, _check_stored, make_request, refund_memo
 from .sessions import Session, has_prompt_sessions, read_session
@@ -70,7 +70,7 @@ class Client(Signer):
         `outbox`, which keeps their references. `retry_wait` bounds the seconds that one request waits for a rate limit. `least` refuses every
         proof of an earlier committee, old receipts included: take it from the vault, or from a proof that you trust."""
         super().__init__(node, file, timeout, retry_wait, least)
-        self.outbox = outbox or Unchosen()
+        self.outbox = outbox or unchosen(file.hash)
         self.outbox._serve(self.network)
         self._owners: dict[str, Owner] = {}  # by signature, of the intents that `submit` has yet to make way for
         self._keepers: dict[str, Keeper] = {}  # by signature, of the intents whose submission upkeep follows
@@ -390,7 +390,7 @@ class Client(Signer):
         A cancel has the nonce that it withdraws. A payment and an ask need a `reference`, and a known one returns what was signed for it.
         `lifetime` is in seconds, by default that of the network file; a wish can have `expires` instead. A session that repeats an unsettled
         one returns that one, and so does an issue that repeats one which has settled or still can."""
-        kind = wish.get("kind") if isinstance(wish, dict) else None
+        kind = wish.get("kind")
         if kind in ("pay", "ask"):
             reference = required(reference, "sign(key, wish")
             self.outbox._admit(kind)

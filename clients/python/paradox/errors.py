@@ -8,6 +8,11 @@ _ASK_PAYEE = "only the payee can tell, and Outbox.forget frees a reference that 
 class ParadoxError(Exception):
     """The base of all errors of the package."""
 
+    def __reduce__(self) -> tuple[Any, ...]:
+        """Lets a worker process pass the error on. By default, unpickling gives the message to `__init__`, and the
+        failure of that makes a multiprocessing.Pool wait forever."""
+        return Exception.__new__, (type(self), *self.args), vars(self)
+
 
 class EncodingError(ParadoxError):
     """Bytes or a text are not in the one form that a format has."""
@@ -85,7 +90,7 @@ class _ForgottenNonceError(UncertainError):
 
 
 class UnfinishedError(ParadoxError):
-    """The outbox has an equal payment without a reference, `id`, whose call has failed. Nothing is signed."""
+    """The outbox has an equal payment without a reference, `id`, whose call may have failed. Nothing is signed."""
 
     def __init__(self, id: str, reference: str):
         super().__init__(

@@ -1,6 +1,7 @@
 """The outbox: what was signed for each wish, and the nonces that it holds."""
 
 import contextlib
+import functools
 import hashlib
 import json
 import os
@@ -295,7 +296,8 @@ class Outbox:
                 return record
 
             ended = int(time.time()) - MARGIN
-            db.execute(f"DELETE FROM intents WHERE named = 0 AND expires < ? AND NOT {_unfinished.UNCERTAIN}", (ended,))
+            kept = f"{_unfinished.UNCERTAIN} OR {_unfinished.REPLACED}"
+            db.execute(f"DELETE FROM intents WHERE named = 0 AND expires < ? AND NOT ({kept})", (ended,))
             nonce = draft.get("nonce")
             if reference is not None and draft["kind"] == "pay":
                 nonce = _unfinished.check_equal(db, draft, reference, nonces) or nonce
@@ -440,6 +442,7 @@ class Outbox:
         with self._transaction() as db:
             if record := self._record_of(id):
                 db.execute("UPDATE intents SET named = 0, name = id, state = 'lost' WHERE name = ?", (record.name,))
+                _unfinished.reopen(db, id)
 
     @contextlib.contextmanager
     def _transaction(self) -> Iterator[sqlite3.Connection]:
@@ -505,15 +508,21 @@ class Outbox:
         return choose(nonces, holders, successors, kind, for_list=for_list)
 
 
-class Unchosen(Outbox):
-    """The outbox of a client that is given none. It keeps the nonces of intents that need no reference."""
+class _Unchosen(Outbox):
+    """The outbox of the clients that are given none. It keeps the nonces of intents that need no reference."""
 
-    def __init__(self) -> None:
-        super().__init__(":memory:")
+    def close(self) -> None:
+        """Leaves the records to the other clients."""
 
     def _admit(self, kind: str) -> None:
         if kind in ("pay", "ask"):
             raise IntentError("bad_encoding", "outbox", NO_OUTBOX)
+
+
+@functools.cache
+def unchosen(network: str) -> Outbox:
+    """Returns one outbox for all clients of a network that have none, so that they do not take each other's nonces."""
+    return _Unchosen(":memory:")
 
 
 # SQLite's connections to a file must not cross a fork, and no lock may be held during one.

@@ -23,7 +23,7 @@ class NodeUrls(unittest.TestCase):
         try:
             self.client(url).send(KEY, PAYEE, "USDC", "1", reference="order 7")
         except Exception as error:
-            return "".join(traceback.format_exception(error))
+            return "".join([*traceback.format_exception(error), repr(error)])
         self.fail("got a payment, want an error")
 
     def test_a_link_has_only_a_plain_url(self) -> None:
@@ -51,6 +51,7 @@ class NodeUrls(unittest.TestCase):
     def test_an_unusable_url_is_not_quoted(self) -> None:
         self.enterContext(mock.patch("urllib.request.getproxies", return_value={}))
         self.enterContext(mock.patch("socket.create_connection", side_effect=OSError))
-        for url in f"node.test/{SECRET}", f"http://shop:{SECRET}@node.test", f"http://node.test/{SECRET} ":
+        pasted = (f"http://node.test/{SECRET}{end}" for end in " \N{ZERO WIDTH SPACE}")
+        for url in f"node.test/{SECRET}", f"http://shop:{SECRET}@node.test", *pasted:
             with self.subTest(url):
                 self.assertNotIn(SECRET, self.error_of(url))

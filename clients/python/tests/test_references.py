@@ -2,8 +2,11 @@
 
 import contextlib
 import hashlib
+import math
+import pickle
 import unittest
 from collections.abc import Callable, Iterator
+from types import MappingProxyType
 from typing import Any
 from unittest import mock
 
@@ -28,6 +31,7 @@ def calls_of(client: Client) -> list[tuple[str, Callable[..., object]]]:
         ("ask", lambda **more: client.ask(WALLET, AXE, "USDC", "5", **more)),
         ("sign", lambda **more: client.sign(WALLET, PAY, **more)),
         ("sign", lambda **more: client.sign(WALLET, ASK, **more)),
+        ("sign", lambda **more: client.sign(WALLET, MappingProxyType(PAY), **more)),
     ]
 
 
@@ -62,6 +66,19 @@ class References(InALife):
             for more in {}, {"reference": ""}, {"reference": " \t"}:
                 with self.subTest(name, **more), self.signing_nothing():
                     self.assertRaisesRegex(IntentError, rf"client\.{name}\(key, .*, reference=", call, **more)
+
+    def test_an_empty_value_of_another_type_names_nothing(self) -> None:
+        for empty in math.nan, b"", b" ", (), [], {}:
+            with self.subTest(repr(empty)), self.signing_nothing():
+                self.assertRaisesRegex(IntentError, "reference must be a str", self.send, empty)
+
+    def test_the_error_of_a_worker_process_reaches_its_pool(self) -> None:
+        with self.assertRaises(IntentError) as caught:
+            self.send("")
+        dropped = paradox.DroppedError(paradox.Status("id", "dropped", "expired"))
+        for error in caught.exception, dropped, paradox.UnfinishedError("id", "prize"):
+            got = pickle.loads(pickle.dumps(error))
+            self.assertEqual((type(got), str(got), vars(got)), (type(error), str(error), vars(error)))
 
     def test_equal_tips_are_each_paid_beside_the_retry_of_one(self) -> None:
         self.node.fault = "loses answers"
@@ -160,6 +177,11 @@ class Outboxes(InALife):
         ask = device.submit(device.ask(PLAYER, f"{PLAYER.address}/bow", "USDC", "1", reference="bow"))
         signed = [client.buy(WALLET, ask), client.sign(WALLET, ISSUE), client.sign(WALLET, SESSION)]
         self.assertEqual([client.wait(id).state for id in client.submit(signed)], ["settled"] * 3)
+
+    def test_clients_without_one_share_the_nonces_of_a_key(self) -> None:
+        first, second = self.client_with(None), self.client_with(None)
+        signed = [first.sign(WALLET, {**ISSUE, "item": f"{AXE}2"}), second.sign(WALLET, {**ISSUE, "item": f"{AXE}3"})]
+        self.assertEqual([first.wait(id).state for id in first.submit(signed)], ["settled"] * 2)
 
     def test_memory_must_be_chosen(self) -> None:
         self.assertRaisesRegex(IntentError, r'Outbox\(":memory:"\)', Outbox)

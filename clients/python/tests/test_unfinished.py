@@ -112,6 +112,30 @@ class Unfinished(unittest.TestCase):
         self.assertRaises(UnfinishedError, self.send, "prize")
         self.assertEqual(self.paid(), 1)
 
+    def test_a_refused_payment_that_wins_its_nonce_back_stops_the_renewal_of_an_equal_one(self) -> None:
+        before = self.world.book.copy()
+        self.leave(LIE)
+        (id,) = self.world.book.entries
+        self.node.behind = before
+        self.send("prize")
+
+        self.world.sleep(48 * HOUR)
+        self.send("another", memo="another debt")
+        self.assertRaises(UnfinishedError, self.send, "prize", renew=True)
+        self.client().outbox.adopt(id, "prize")
+        self.assertEqual((self.send("prize", renew=True).id, self.paid()), (id, 2))
+
+    def test_a_list_whose_answer_is_lost_stops_an_equal_payment(self) -> None:
+        client = self.client(self.old)
+        self.node.fault = "loses answers"
+        self.assertRaises(OSError, client.submit, client.pay(WALLET, PLAYER.address, "USDC", "5"))
+        self.world.heal()
+
+        self.assertRaises(UnfinishedError, self.send, "prize")
+        (id,) = self.client().outbox.unfinished()
+        self.client().outbox.adopt(id, "prize")
+        self.assertEqual((self.send("prize").id, self.paid()), (id, 1))
+
     def test_the_payment_of_a_killed_call_is_listed_and_not_sent(self) -> None:
         client = self.client(self.old)
         killed = mock.patch.object(client, "_post", side_effect=KeyboardInterrupt)
@@ -120,6 +144,7 @@ class Unfinished(unittest.TestCase):
 
         self.client().send(WALLET, PLAYER.address, "USDC", "1", reference="later")
         listed = [signed["amount"] for signed in self.client().outbox.unfinished().values()]
+        self.assertRaises(UnfinishedError, self.send, "prize")
         self.assertEqual((listed, self.world.sent(5)), ([5_000_000], 0))
 
     def test_a_paid_payment_stops_nothing(self) -> None:
