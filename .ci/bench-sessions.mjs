@@ -1,11 +1,11 @@
 // The rows of bench.mjs about new players: each opens a session, and its key pays as soon as it can.
 import { execFile } from 'node:child_process'
-import { randomBytes } from 'node:crypto'
+import { randomBytes, randomUUID } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { promisify } from 'node:util'
-import { createParadoxClient } from '../clients/js/packages/client/dist/index.js'
+import { createMemoryStore, createParadoxClient } from '../clients/js/packages/client/dist/index.js'
 import { readKeypairFile, readNetworkFile } from '../clients/js/packages/client/dist/node.js'
 import { createKeypairSigner } from '../clients/js/packages/core/dist/index.js'
 import { heightsDuring } from './bench-heights.mjs'
@@ -45,7 +45,7 @@ async function openGame (binary, home) {
   /** @type {{ nodes: { api: string }[] }} */
   const settings = JSON.parse(readFileSync(join(home, 'testnet.json'), 'utf8'))
   const nodes = settings.nodes.map((node) => `http://${node.api}`)
-  const clients = nodes.map((node) => createParadoxClient({ network, nodes: [node] }))
+  const clients = nodes.map((node) => createParadoxClient({ network, nodes: [node], store: createMemoryStore() }))
 
   const players = await Promise.all(Array.from({ length: wallets }, async (_, k) => {
     const key = join(home, `player-${k}.json`)
@@ -71,7 +71,8 @@ async function openGame (binary, home) {
 async function pay ({ players }, k, key) {
   const { signer, client } = players[k % wallets]
   const to = players[(k + 1) % wallets].signer.address
-  const { id } = await client.pay({ signer: key ?? signer, from: signer.address, to, mint: 'TUSD', amount: '0.01' }, bounded())
+  const payment = { signer: key ?? signer, from: signer.address, to, mint: 'TUSD', amount: '0.01', reference: randomUUID() }
+  const { id } = await client.pay(payment, bounded())
   await client.waitFor(id, 'confirmed', bounded())
 }
 

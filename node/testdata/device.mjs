@@ -31,7 +31,7 @@ const start = () => createParadoxClient({ network: JSON.stringify(config.file), 
 let client = start();
 
 function obey (order) {
-  const { id, lifetime, reference, link, bids = [] } = order;
+  const { id, lifetime, reference = crypto.randomUUID(), link, bids = [] } = order;
   Date.now = () => trueTime() - 1000 * order.behind;
   const amount = BigInt(order.amount);
   const key = signerOf(order.key ?? config.key);
@@ -50,7 +50,7 @@ function obey (order) {
     open: () => client.openSession({ signer, key: key.address, mint, maxVolume: amount, actions: ['buy', 'cancel', 'pay'], lifetime }, options),
     revoke: () => client.revokeSession({ signer, key: key.address }, options),
     pay: () => client.pay({ signer: key, from: signer.address, to: config.shop, mint, amount, reference }, options),
-    spend: () => client.pay({ signer, to: config.shop, mint, amount }, options),
+    spend: () => client.pay({ signer, to: config.shop, mint, amount, reference }, options),
     standing: () => client.standingPrices({ wallet: signer.address, kind: link, item: config.item, mint, amount }, options)
       .then((prices) => ({ link: prices.map((p) => `${p.kind} ${p.amount};`).join('') })),
     ask: () => client.ask({ signer, ...goods, mint, amount, reference }, options),

@@ -9,7 +9,7 @@ import * as kit from '@solana/kit';
 import * as token from '@solana/spl-token';
 import * as web3 from '@solana/web3.js';
 
-import { createParadoxClient, createWalletSigner, systemClock } from '../../clients/js/packages/client/dist/index.js';
+import { createMemoryStore, createParadoxClient, createWalletSigner, systemClock } from '../../clients/js/packages/client/dist/index.js';
 import * as core from '../../clients/js/packages/core/dist/index.js';
 import { deadline, launch, startNetwork } from '../../clients/js/test/network.js';
 
@@ -29,7 +29,7 @@ before(async () => {
     require(${JSON.stringify(pathOf('program/svm/server.cjs'))});`);
   net = await startNetwork(['--chain', 'svm', '--svm-dir', vm, '--members', '1', '--observers', '0']);
   connection = new web3.Connection(net.file.rpc[0], 'confirmed');
-  client = createParadoxClient({ nodes: net.nodes, network: net.file, clock: { ...systemClock, now: () => Date.now() + late } });
+  client = createParadoxClient({ nodes: net.nodes, network: net.file, store: createMemoryStore(), clock: { ...systemClock, now: () => Date.now() + late } });
   sponsor = await net.fundedWallet('sponsor');
   ({ mint } = core.mintOf(client.network, 'TUSD'));
 }, bounded);
@@ -266,7 +266,7 @@ test('the example grants one token account to a wallet for which its game vouche
   const account = token.getAssociatedTokenAddressSync(new web3.PublicKey(mint), keypair.publicKey);
   const payer = new web3.PublicKey(sponsor.signer.address);
   await client.ensureCanPay({ signer: sponsor.signer, mint, amount: 5n });
-  await client.waitFor(await client.pay({ signer: sponsor.signer, to: wallet, mint, amount: 5n }), 'settled');
+  await client.waitFor(await client.pay({ signer: sponsor.signer, to: wallet, mint, amount: 5n, reference: crypto.randomUUID() }), 'settled');
   async function withdrawal (amount) {
     await client.requestWithdrawal({ signer: player.signer, mint, amount, feePayer: sponsor.signer });
     await until(() => fundsOf(player.signer).then(({ withdrawal: w }) => w?.ready && w.amount === amount));

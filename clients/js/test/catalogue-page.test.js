@@ -176,7 +176,7 @@ async function loseARaceAndBuyTheNext (stage) {
   await loseNextPurchase(stage, first);
   await buyer.press('Buy for 0.02 TUSD');
   await buyer.sees('#notice-text', /^The offer of .*cup-dragon.* is no longer open.$/);
-  await client.ask({ signer: rival.signer, item, mint: 'TUSD', amount: '0.019' });
+  await client.ask({ signer: rival.signer, item, mint: 'TUSD', amount: '0.019', reference: crypto.randomUUID() });
   await buyer.page.reload();
   await buyer.sees('#deal-text', /can still go through|next offer/);
   assert.deepEqual(await buyer.texts('#deal-asks button'), [], 'the buttons while the first purchase can settle');

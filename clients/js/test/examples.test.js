@@ -7,7 +7,7 @@ import { extname, join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 
-import { createParadoxClient } from '@phantom-paradox/client';
+import { createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
 import { chromium } from 'playwright-core';
 
 import { addWallet } from './ghost.js';
@@ -21,7 +21,7 @@ let net, client;
 
 before(async () => {
   net = await startNetwork();
-  client = createParadoxClient({ nodes: net.nodes, network: net.file });
+  client = createParadoxClient({ nodes: net.nodes, network: net.file, store: createMemoryStore() });
 }, bounded);
 after(() => net?.stop(), bounded);
 
@@ -103,7 +103,7 @@ test('a bot buys what it wants and no more', bounded, async (t) => {
   for (const [item, amount] of [['sword', '9'], ['castle', '11']]) {
     const issued = await client.issue({ signer: seller.signer, item });
     await client.waitFor(issued.id, 'settled', { signal: until() });
-    await client.ask({ signer: seller.signer, item, mint: 'TUSD', amount });
+    await client.ask({ signer: seller.signer, item, mint: 'TUSD', amount, reference: crypto.randomUUID() });
   }
   const bot = example(t, 'bot/bot.js', { KEY: buyer.file, ISSUER: seller.signer.address, OUTBOX: join(net.directory, 'outbox-bot') });
   await bot.says(/bought \S+\/sword in height/);

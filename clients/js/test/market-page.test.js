@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 
-import { createParadoxClient } from '@phantom-paradox/client';
+import { createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
 import { chromium } from 'playwright-core';
 
 import { addWallet } from './ghost.js';
@@ -93,13 +93,13 @@ async function issueAndOffer ({ client, ann }) {
 
   // The list shows the lowest price, and its Cancel ends all.
   const item = `${ann.signer.address}/Sword`;
-  await client.ask({ signer: ann.signer, item, mint: 'TUSD', amount: '9' });
+  await client.ask({ signer: ann.signer, item, mint: 'TUSD', amount: '9', reference: crypto.randomUUID() });
   await ann.sees('#intents li', '9 TUSD');
   await ann.press('Cancel', ann.row('#own li', 'for sale for 7 TUSD'));
   await ann.press('Sell', ann.row('#own li', 'Sword'));
 
   // A new offer first cancels a cheaper one. If it gets no further, the page must not say that nothing was sent.
-  for (const amount of ['1.2', '1.3']) await client.ask({ signer: ann.signer, item, mint: 'TUSD', amount });
+  for (const amount of ['1.2', '1.3']) await client.ask({ signer: ann.signer, item, mint: 'TUSD', amount, reference: crypto.randomUUID() });
   await ann.page.fill('#sell [name=amount]', '2');
   await ann.answersPrompt(3, 'the device is locked');
   await ann.press('Offer');
@@ -107,7 +107,7 @@ async function issueAndOffer ({ client, ann }) {
     await ann.sees('#notice', part);
   }
 
-  await client.ask({ signer: ann.signer, item, mint: 'TUSD', amount: '1.4' });
+  await client.ask({ signer: ann.signer, item, mint: 'TUSD', amount: '1.4', reference: crypto.randomUUID() });
   await ann.answersPrompt(2, 'never');
   await ann.press('Offer');
   await ann.page.waitForFunction(() => window.prompted);
@@ -116,7 +116,7 @@ async function issueAndOffer ({ client, ann }) {
 
   // One button cancels two offers, and the person declines the second.
   for (const amount of ['11', '12']) {
-    await client.ask({ signer: ann.signer, item, mint: 'TUSD', amount });
+    await client.ask({ signer: ann.signer, item, mint: 'TUSD', amount, reference: crypto.randomUUID() });
     await ann.sees('#intents li', `${amount} TUSD`);
   }
   await ann.answersPrompt(2, 'the user said no');
@@ -125,7 +125,7 @@ async function issueAndOffer ({ client, ann }) {
   await ann.press('Cancel', ann.row('#own li', 'for sale for 12 TUSD'));
   await ann.press('Sell', ann.row('#own li', 'Sword'));
 
-  await client.ask({ signer: ann.signer, item, mint: 'TUSD', amount: '1.5' });
+  await client.ask({ signer: ann.signer, item, mint: 'TUSD', amount: '1.5', reference: crypto.randomUUID() });
   await ann.page.fill('#sell [name=amount]', '2');
   await ann.sees('#sell', 'This replaces your offer for 1.5 TUSD');
   await ann.press('Offer');
@@ -142,11 +142,11 @@ async function search ({ net, client, ann, bob, cat }) {
   const issued = await Promise.all(names.map((item) => client.issue({ signer: cat.signer, item })));
   for (const [n, item] of issued.entries()) {
     await client.waitFor(item, 'settled', until());
-    await client.ask({ signer: cat.signer, item, mint: 'TUSD', amount: `${n + 1}`, lifetime: 3 * 3600 });
+    await client.ask({ signer: cat.signer, item, mint: 'TUSD', amount: `${n + 1}`, lifetime: 3 * 3600, reference: crypto.randomUUID() });
   }
   await net.paradox('wallet', 'deposit', '3', 'GEM', '--key', cat.file, '--yes');
   while ((await client.wallet(cat.signer.address, until())).entries.filter((entry) => entry.balance > 0n).length < 2);
-  await client.ask({ signer: cat.signer, item: net.file.mints[1].mint, quantity: '3', mint: 'TUSD', amount: '1' });
+  await client.ask({ signer: cat.signer, item: net.file.mints[1].mint, quantity: '3', mint: 'TUSD', amount: '1', reference: crypto.randomUUID() });
   const unitPrice = '0.333334 TUSD per GEM';
 
   await bob.tab('Market');
@@ -297,7 +297,7 @@ async function auction (stage) {
   const { client, ann, bob, cat } = stage;
   const funds = async ({ signer }) => (await client.wallet(signer.address)).entries.map((e) => e.confirmed ?? e.spendable)[0];
   const before = [await funds(ann), await funds(bob)];
-  await client.ask({ signer: cat.signer, item: `${ann.signer.address}/Sword`, mint: 'TUSD', amount: '2' });
+  await client.ask({ signer: cat.signer, item: `${ann.signer.address}/Sword`, mint: 'TUSD', amount: '2', reference: crypto.randomUUID() });
   await cat.page.selectOption('#lot [name=item]', `${ann.signer.address}/Sword`);
   await cat.page.fill('#lot [name=least]', '5');
   await cat.page.fill('#lot [name=step]', '1');
@@ -358,7 +358,7 @@ async function trade (t, flags) {
   const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', timeout: deadline, args });
   t.after(() => browser.close());
 
-  const stage = { net, browser, faults: [], client: createParadoxClient({ nodes: net.nodes, network: net.file }) };
+  const stage = { net, browser, faults: [], client: createParadoxClient({ nodes: net.nodes, network: net.file, store: createMemoryStore() }) };
   for (const name of ['ann', 'bob', 'cat']) stage[name] = await newTrader(stage, name);
   for (const step of [issueAndOffer, search, buy, bidOnItem, auction]) await step(stage);
   assert.deepEqual(stage.faults, [], 'errors of the pages, and requests that left the node');

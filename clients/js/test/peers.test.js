@@ -78,7 +78,8 @@ before(async () => {
   for (const name of Object.keys(payers)) wallets[name] = await newWallet(name);
   await page.evaluate(async (network) => {
     const { pdx } = globalThis;
-    globalThis.client = pdx.createParadoxClient({ network, ...(await pdx.connectGossip({ network })).transport });
+    const { transport } = await pdx.connectGossip({ network });
+    globalThis.client = pdx.createParadoxClient({ network, store: pdx.createMemoryStore(), ...transport });
   }, file);
 }, bounded);
 

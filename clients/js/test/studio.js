@@ -7,7 +7,7 @@ import { createServer } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import { join } from 'node:path';
 
-import { createParadoxClient } from '@phantom-paradox/client';
+import { createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
 import { chromium } from 'playwright-core';
 
 import { binary, deadline, launch, startNetwork } from './network.js';
@@ -62,7 +62,7 @@ async function prepareNode (net, at, defer) {
 }
 
 function shopOf ({ net, at, studio, node }) {
-  const client = createParadoxClient({ nodes: [`http://${node.host}`], network: net.file });
+  const client = createParadoxClient({ nodes: [`http://${node.host}`], network: net.file, store: createMemoryStore() });
   return {
     net, studio, client, host: node.host,
 
@@ -82,7 +82,7 @@ function shopOf ({ net, at, studio, node }) {
       const issued = await Promise.all(terms.map(({ item }) => client.issue({ signer, item })));
       for (const [n, item] of issued.entries()) {
         await client.waitFor(item, 'settled', until());
-        if (terms[n].amount) await client.ask({ signer, mint: 'TUSD', ...terms[n], item });
+        if (terms[n].amount) await client.ask({ signer, mint: 'TUSD', ...terms[n], item, reference: crypto.randomUUID() });
       }
     },
   };

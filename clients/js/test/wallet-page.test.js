@@ -8,7 +8,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 
-import { createParadoxClient, describeMissingEntry, formatRequestLink, systemClock } from '@phantom-paradox/client';
+import { createMemoryStore, createParadoxClient, describeMissingEntry, formatRequestLink, systemClock } from '@phantom-paradox/client';
 import { createKeypairSigner, signatureFromBytes } from '@phantom-paradox/core';
 import { chromium } from 'playwright-core';
 
@@ -23,7 +23,7 @@ let net, client, browser, payer, other, payee, saver;
 
 before(async () => {
   net = await startNetwork();
-  client = createParadoxClient({ nodes: net.nodes, network: net.file });
+  client = createParadoxClient({ nodes: net.nodes, network: net.file, store: createMemoryStore() });
   [payer, other, payee] = [await net.fundedWallet('payer', 5), await net.fundedWallet('other', 7), await net.fundedWallet('payee', 1)];
   for (const { signer } of [payer, other, payee]) {
     while ((await client.wallet(signer.address, { signal: until() })).entries.length === 0);
@@ -367,7 +367,7 @@ test('a request link opens a checkout, a hardware key pays it, and both sides se
 
 test('a checkout is not paid by too little, and signs nothing once another wallet has paid it', bounded, async (t) => {
   const send = async (amount) => {
-    const { id } = await client.pay({ signer: other.signer, to: payee.signer.address, mint: 'TUSD', amount, memo: 'order 9' });
+    const { id } = await client.pay({ signer: other.signer, to: payee.signer.address, mint: 'TUSD', amount, memo: 'order 9', reference: crypto.randomUUID() });
     await client.waitFor(id, 'settled', { signal: until() });
   };
   await send('0.000001');
@@ -428,7 +428,7 @@ test('a checkout sends nothing that is signed after another wallet has paid', bo
   await page.evaluate(() => { window.ghost = { late: true }; });
   await press(page, 'Pay');
   await page.waitForFunction(() => window.answer !== undefined);
-  await client.pay({ signer: other.signer, to: payee.signer.address, mint: 'TUSD', amount: '0.1', memo: 'order 11' });
+  await client.pay({ signer: other.signer, to: payee.signer.address, mint: 'TUSD', amount: '0.1', memo: 'order 11', reference: crypto.randomUUID() });
   await page.locator('#notice', { hasText: 'This request closed' }).waitFor();
   await page.evaluate(() => window.answer());
   await page.locator('#checkout-title', { hasText: /^Paid$/ }).waitFor();
@@ -444,7 +444,7 @@ test('a checkout does not sign again after another device of its wallet has paid
     await page.waitForFunction(() => window.answer !== undefined);
 
     const order = { signer: payer.signer, to: payee.signer.address, mint: 'TUSD', amount: '0.01', memo: reference, lifetime: 900 };
-    await client.waitFor(await client.pay(order), 'settled', { signal: until() });
+    await client.waitFor(await client.pay({ ...order, reference: crypto.randomUUID() }), 'settled', { signal: until() });
     const before = await balance(payer);
     await page.evaluate(() => { window.ghost = {}; window.answer(); });
     await page.locator('#checkout-pay:not([aria-disabled])').waitFor({ state: 'attached' });
@@ -562,7 +562,7 @@ test('a wallet deposits, is paid by reference, and takes money out again', bound
   await press(page, 'Sign again');
   await page.locator('#balances .tile', { hasText: 'TUSD' }).locator('.big', { hasText: /^3$/ }).waitFor();
 
-  const sent = await client.pay({ signer: payer.signer, to: saver.signer.address, mint: 'TUSD', amount: '0.5', memo: 'order 8' });
+  const sent = await client.pay({ signer: payer.signer, to: saver.signer.address, mint: 'TUSD', amount: '0.5', memo: 'order 8', reference: crypto.randomUUID() });
   await client.waitFor(sent.id, 'settled', { signal: until() });
   await page.getByRole('tab', { name: 'Request' }).click();
   await page.getByLabel('Find by reference').fill('order 8');
@@ -654,7 +654,7 @@ test('a person who takes 40 s at the prompt of a deposit signs a new transaction
 test('an item is offered, sold and shown; a session is opened and ended', bounded, async (t) => {
   const issued = await client.issue({ signer: payee.signer, item: 'sword' });
   await client.waitFor(issued.id, 'settled', { signal: until() });
-  await client.ask({ signer: payee.signer, item: 'sword', mint: 'TUSD', amount: '0.5' });
+  await client.ask({ signer: payee.signer, item: 'sword', mint: 'TUSD', amount: '0.5', reference: crypto.randomUUID() });
   const page = await open(t);
   await page.getByRole('tab', { name: 'Market' }).click();
   await page.getByRole('button', { name: 'Buy for 0.5 TUSD' }).click();
@@ -670,7 +670,7 @@ test('an item is offered, sold and shown; a session is opened and ended', bounde
   await page.locator('#intents li', { hasText: 'Session of 1' }).getByText('It is settled').waitFor();
 
   // The session key's payment holds back the wallet's own, until the session ends.
-  await client.pay({ signer: other.signer, from: payer.signer.address, to: payee.signer.address, mint: 'TUSD', amount: '50' });
+  await client.pay({ signer: other.signer, from: payer.signer.address, to: payee.signer.address, mint: 'TUSD', amount: '50', reference: crypto.randomUUID() });
   await page.locator('#intents li', { hasText: 'Pay 50' }).getByRole('button', { name: 'Cancel' }).click();
   await page.getByRole('button', { name: 'End them' }).click();
   await page.locator('#intents li', { hasText: 'End the sessions' }).getByText('It is settled').waitFor();
@@ -774,7 +774,7 @@ test('a payment beyond the balance is warned of, waits, and can be cancelled lik
   assert.equal(await balance(payee) - before, 100_000n);
 
   await client.waitFor((await client.issue({ signer: other.signer, item: 'lamp' })).id, 'settled', { signal: until() });
-  await client.ask({ signer: other.signer, item: 'lamp', mint: 'TUSD', amount: '9' });
+  await client.ask({ signer: other.signer, item: 'lamp', mint: 'TUSD', amount: '9', reference: crypto.randomUUID() });
   await page.locator('#own li', { hasText: 'for sale for 9 TUSD' }).getByRole('button', { name: 'Cancel' }).waitFor();
   await page.locator('#intents li', { hasText: 'Offer lamp' }).getByRole('button', { name: 'Cancel' }).click();
   await saw(page, /Cancelled: Offer lamp/);
@@ -862,7 +862,7 @@ test('an owner closes an entry that has become empty, and its rent goes back to 
   await row.getByText(new RegExp(`0.00075168 SOL of rent would go back to .*${payerEnds}`)).waitFor();
   await refused('You have an item, and this is your last entry');
 
-  const { id } = await client.ask({ signer: owner.signer, item: 'shield', mint: 'TUSD', amount: '0.5' });
+  const { id } = await client.ask({ signer: owner.signer, item: 'shield', mint: 'TUSD', amount: '0.5', reference: crypto.randomUUID() });
   await settle(await client.buy({ signer: payer.signer, ask: id, mint: 'TUSD', amount: '0.5' }));
   await refused('The entry holds 0.5 TUSD');
   await page.locator('#move [name=mint]').selectOption('TUSD');
@@ -878,7 +878,7 @@ test('an owner closes an entry that has become empty, and its rent goes back to 
   await picture(page, 'closing');
   const signal = until();
   while (await client.hasEntry(address, 'TUSD', { signal }));
-  await assert.rejects(client.pay({ signer: payer.signer, to: address, mint: 'TUSD', amount: '0.1' }), (error) => /closing its entry.*Ask the payee to keep/.test(describeMissingEntry(error)));
+  await assert.rejects(client.pay({ signer: payer.signer, to: address, mint: 'TUSD', amount: '0.1', reference: crypto.randomUUID() }), (error) => /closing its entry.*Ask the payee to keep/.test(describeMissingEntry(error)));
   const { lamports } = await client.vaultWallet(payer.signer.address);
   await pressEntry('Close it now');
   await row.waitFor({ state: 'detached' });
@@ -910,7 +910,7 @@ test('a shop makes its entry receive-only, is paid, withdraws, and lets it pay a
   await page.locator('#balances', { hasText: 'receive-only' }).waitFor();
   await assert.rejects(request('0.1'), /receive-only/);
 
-  const { id } = await client.pay({ signer: other.signer, to: signer.address, mint: 'TUSD', amount: '0.01' });
+  const { id } = await client.pay({ signer: other.signer, to: signer.address, mint: 'TUSD', amount: '0.01', reference: crypto.randomUUID() });
   await client.waitFor(id, 'settled', { signal });
   await press(page, 'Take it');
   await page.locator('#withdrawals:empty').waitFor({ state: 'attached' });
@@ -943,7 +943,7 @@ test('other networks have no practice wallet and no test money', bounded, async 
 });
 
 test('many tabs leave the browser its connections to the node', bounded, async (t) => {
-  const { id, signed } = await client.pay({ signer: payer.signer, to: payee.signer.address, mint: 'TUSD', amount: '999' });
+  const { id, signed } = await client.pay({ signer: payer.signer, to: payee.signer.address, mint: 'TUSD', amount: '999', reference: crypto.randomUUID() });
   t.after(async () => { await client.waitFor((await client.cancel({ signer: payer.signer, intent: signed })).id, 'settled', { signal: until() }); }, bounded);
   const first = await visit(t, `${net.nodes[0]}/wallet`, {});
   await press(first, 'Ghost');
@@ -961,7 +961,7 @@ test('many tabs leave the browser its connections to the node', bounded, async (
     await tab.locator('#live.on').waitFor();
   }
   const height = Number(await tab.innerText('#height'));
-  await client.pay({ signer: other.signer, to: payee.signer.address, mint: 'TUSD', amount: '0.01' });
+  await client.pay({ signer: other.signer, to: payee.signer.address, mint: 'TUSD', amount: '0.01', reference: crypto.randomUUID() });
   await tab.waitForFunction((h) => Number(document.getElementById('height').textContent) > h, height);
   assert.equal(await tab.evaluate(async () => (await fetch('livez')).status), 200);
 });

@@ -35,7 +35,7 @@ for (const version of [14, 16]) {
       const check = async () => /The order is (?<state>\w+) at height (?<height>\d+)/.exec(await (await fetch(`${url}/order/seven`)).text()).groups;
       const first = await check();
       const order = { to: site.env.PAY_TO, mint: 'TUSD', amount: '1' };
-      await site.client.pay({ ...order, signer: site.visitor, memo: 'seven' });
+      await site.client.pay({ ...order, signer: site.visitor, memo: 'seven', reference: crypto.randomUUID() });
       await site.client.waitForPayment({ ...order, reference: 'seven' });
 
       const second = await check();

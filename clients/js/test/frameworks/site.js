@@ -39,7 +39,7 @@ export class Site {
     const net = await startNetwork(['--members', '1', '--observers', '0', '--window', '2s']);
     this.#stops.push(net.stop);
     this.config = { network: net.file, nodes: net.nodes };
-    this.client = createParadoxClient(this.config);
+    this.client = createParadoxClient({ ...this.config, store: createMemoryStore() });
     this.directory = join(net.directory, 'site');
     mkdirSync(this.directory);
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-import { createParadoxClient } from '@phantom-paradox/client';
+import { createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
 import { createFileStore, readKeypairFile } from '@phantom-paradox/client/node';
 import { createKeypairSigner, encodeHex } from '@phantom-paradox/core';
 
@@ -66,7 +66,7 @@ export async function botOf(game, seed, clientConfig = {}) {
   }
 
   const steps = [];
-  const client = createParadoxClient({ nodes: config.nodes, network: config.network, ...clientConfig });
+  const client = createParadoxClient({ nodes: config.nodes, network: config.network, store: createMemoryStore(), ...clientConfig });
   async function sign(request) {
     await player.onSign?.(request.text);
     return signer.sign(request);

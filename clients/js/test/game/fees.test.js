@@ -24,7 +24,7 @@ class Trade {
 
   async sell(amount) {
     const { owner, other, item } = this;
-    const ask = await owner.client.ask({ signer: owner.signer, item, mint, amount });
+    const ask = await owner.client.ask({ signer: owner.signer, item, mint, amount, reference: crypto.randomUUID() });
     await other.client.waitFor(await other.client.buy({ signer: other.signer, ask }), 'settled');
     Object.assign(this, { owner: other, other: owner });
   }
@@ -160,7 +160,7 @@ test("the game's fee", bounded, async (t) => {
     const { owner } = trade;
     const issued = await game.client.issue({ signer: trade.other.signer, item: 'cup-1' });
     await game.client.waitFor(issued, 'settled');
-    const ask = await game.client.ask({ signer: trade.other.signer, item: issued, mint, amount: 1n });
+    const ask = await game.client.ask({ signer: trade.other.signer, item: issued, mint, amount: 1n, reference: crypto.randomUUID() });
     const { id, accepted } = await owner.client.waitFor(await owner.client.buy({ signer: owner.signer, ask }), 'settled');
 
     for (const lie of [{}, pruned, { id }, { id: issued.id }]) {

@@ -90,14 +90,14 @@ test('no stake is taken whose pot the studio cannot pay', bounded, async (t) => 
   });
 
   await t.test('a payment that waits for funds', async () => {
-    const intent = await client.pay({ ...till, to: ann.address, amount: '900' });
+    const intent = await client.pay({ ...till, to: ann.address, amount: '900', reference: crypto.randomUUID() });
     await until(async () => (await client.status(intent)).why?.code === 'uncovered');
     await refusesStake(cat, new RegExp(`cover or cancel its payment ${intent.id}`));
     await client.waitFor(await client.cancel({ ...till, intent }), 'settled');
   });
 
   await t.test('a purchase that waits for funds', async () => {
-    const ask = await client.ask({ signer: ann.signer, item: (await ann.cups())[0], mint, amount: '900' });
+    const ask = await client.ask({ signer: ann.signer, item: (await ann.cups())[0], mint, amount: '900', reference: crypto.randomUUID() });
     const intent = await client.buy({ signer: game.studio, ask });
     await until(async () => (await client.status(intent)).why?.code === 'uncovered');
     await refusesStake(cat, new RegExp(`cover or cancel its payment ${intent.id}`));
@@ -141,13 +141,13 @@ test("the studio's open offers do not hide its payment that waits for funds", bo
   const till = { signer: game.studio, mint };
   const item = await client.issue({ signer: game.studio, item: 'sword' });
   await client.waitFor(item, 'settled');
-  await Promise.all(Array.from({ length: 40 }, () => client.ask({ ...till, item, amount: '1000' })));
+  await Promise.all(Array.from({ length: 40 }, () => client.ask({ ...till, item, amount: '1000', reference: crypto.randomUUID() })));
   await playMatch(ann, ben);
   await until(() => game.state().debts.length === 0);
 
   // A node lists pending intents by id, and the payment is to be in the second half.
   const intent = await until(async () => {
-    const sent = await client.pay({ ...till, to: ann.address, amount: '900' });
+    const sent = await client.pay({ ...till, to: ann.address, amount: '900', reference: crypto.randomUUID() });
     if ((await client.wallet(game.config.studio)).pending.indexOf(sent.id) >= 20) return sent;
     await client.waitFor(await client.cancel({ ...till, intent: sent }), 'settled');
   });
@@ -252,7 +252,7 @@ test('cashing out waits for money that is confirmed and not settled', bounded, a
   await playMatch(ann, ben);
   await game.balances();
 
-  await client.waitFor(await client.pay({ signer: game.studio, to: ann.address, mint, amount: '1' }), 'confirmed');
+  await client.waitFor(await client.pay({ signer: game.studio, to: ann.address, mint, amount: '1', reference: crypto.randomUUID() }), 'confirmed');
   await ann.cashOut();
   await until(async () => (await ann.onChain()).tokens === 11_997_000n);
 });

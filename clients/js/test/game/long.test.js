@@ -82,7 +82,7 @@ async function setUp(game, players) {
   await Promise.all(
     players.map(async ({ address }) => {
       await client.openEntry({ signer, mint, owner: address });
-      await client.waitFor(await client.pay({ signer, mint, to: address, amount: '49' }), 'settled');
+      await client.waitFor(await client.pay({ signer, mint, to: address, amount: '49', reference: crypto.randomUUID() }), 'settled');
     }),
   );
 
@@ -93,7 +93,7 @@ async function setUp(game, players) {
 
   // The offer is in the server's outbox, as one of a shop in the game would be.
   const shop = createParadoxClient({ nodes: game.config.nodes, network: game.config.network, store: game.outbox });
-  await shop.ask({ signer, item, mint, amount: '1000', lifetime: 86_400 });
+  await shop.ask({ signer, item, mint, amount: '1000', lifetime: 86_400, reference: crypto.randomUUID() });
   return books;
 }
 

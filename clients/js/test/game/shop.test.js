@@ -95,10 +95,10 @@ async function resale({ ann, ben }) {
   await ann.buy(await offerOf(ann, 'sword-'));
   await settled(ann);
 
-  await ann.client.ask({ signer: ann.signer, item, mint, amount: '5.9' });
+  await ann.client.ask({ signer: ann.signer, item, mint, amount: '5.9', reference: crypto.randomUUID() });
   assert.equal((await offerOf(ben, 'sword-')).total, 6_006_000n);
 
-  await ann.client.ask({ signer: ann.signer, item, mint, amount: '5' });
+  await ann.client.ask({ signer: ann.signer, item, mint, amount: '5', reference: crypto.randomUUID() });
   const { ask, gameFee, total } = await offerOf(ben, 'sword-');
   assert.deepEqual([ask.from, gameFee, total], [ann.address, 250_000n, 5_255_250n]);
 }
@@ -144,7 +144,7 @@ async function manyOffers({ game: { client, studio }, ben }) {
   const issues = [];
   for (const item of names) issues.push(await client.issue({ signer: studio, item }));
   for (const issue of issues) await client.waitFor(issue, 'settled');
-  for (const item of names) await client.ask({ signer: studio, item, mint, amount: '0.01' });
+  for (const item of names) await client.ask({ signer: studio, item, mint, amount: '0.01', reference: crypto.randomUUID() });
 
   assert.deepEqual((await ben.offers()).map(({ kind }) => kind), ['arrow-', 'gem1', 'gem2', 'sword-', 'crown']);
 }

@@ -6,7 +6,7 @@ import { createServer } from 'node:net';
 import { delimiter, dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 
-import { createParadoxClient } from '@phantom-paradox/client';
+import { createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
 
 import { binary, deadline, launch } from '../network.js';
 
@@ -40,7 +40,7 @@ export async function startGame (command, cwd, settings) {
 
   const url = `http://127.0.0.1:${env.PORT}`;
   const config = await (await fetch(`${url}/config`)).json();
-  const client = createParadoxClient({ nodes: config.nodes, network: config.network, pollInterval: 100 });
+  const client = createParadoxClient({ nodes: config.nodes, network: config.network, pollInterval: 100, store: createMemoryStore() });
   const data = join(cwd, 'game-data');
   const state = () => JSON.parse(readFileSync(join(data, 'game.json'), 'utf8'));
   const pidOf = (program) => childrenOf(/pid (\d+)/.exec(running.said)[1]).find(({ args }) => args.includes(program)).pid;

@@ -1,13 +1,14 @@
 // The game continues in a directory that the game of an earlier release has left. It needs the history.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 
 import { createFileStore, readKeypairFile } from '@phantom-paradox/client/node';
+import { buildSync } from 'esbuild';
 
 import { binary, deadline } from '../network.js';
 import { afterSeat, beat, botOf, playMatch, startScript } from './bots.js';
@@ -18,10 +19,21 @@ const workspace = fileURLToPath(new URL('../..', import.meta.url));
 const settings = { WINDOW: '1s', AUCTION: '500' };
 const mint = 'TUSD';
 
-/** Unpacks the release's examples, and founds a small testnet with the default limit of items. */
+/** Unpacks a folder of a release into a directory. */
+function unpack(release, folder, directory, ...flags) {
+  const input = execFileSync('git', ['archive', release, folder], { cwd: workspace, maxBuffer: 64 << 20 });
+  mkdirSync(directory, { recursive: true });
+  execFileSync('tar', ['-x', ...flags], { cwd: directory, input });
+}
+
+/** Installs the release's examples and client, and founds a small testnet with the default limit of items. */
 function install(release, directory) {
-  const input = execFileSync('git', ['archive', release, 'examples'], { cwd: workspace });
-  execFileSync('tar', ['-x'], { cwd: directory, input });
+  unpack(release, 'examples', directory);
+  for (const name of ['core', 'client']) {
+    const root = join(directory, 'examples/node_modules/@phantom-paradox', name);
+    unpack(release, `packages/${name}`, root, '--strip-components=2');
+    buildSync({ absWorkingDir: root, entryPoints: ['src/**/*.ts'], outdir: 'dist', target: 'es2022', tsconfigRaw: {} });
+  }
   symlinkSync(join(workspace, 'node_modules'), join(directory, 'node_modules'));
   writeFileSync(join(directory, 'package.json'), '{ "type": "module" }');
 
@@ -115,7 +127,7 @@ test('the shelf, the cards and the offers of release 0.9.0 carry over', { timeou
   await until(async () => (await offers()).length === 16);
   const signer = await readKeypairFile(join(game.data, 'studio.json'));
   await client.waitFor(await client.issue({ signer, item: 'dragon-sword-1' }), 'settled');
-  await client.ask({ signer, item: 'dragon-sword-1', mint, amount: '4' });
+  await client.ask({ signer, item: 'dragon-sword-1', mint, amount: '4', reference: crypto.randomUUID() });
 
   const axe = (await offers()).find(({ ask }) => ask.item.endsWith('/Axe-1'));
   await ann.buy(axe);

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
-import { createParadoxClient, formatRequestLink } from '@phantom-paradox/client';
+import { createMemoryStore, createParadoxClient, formatRequestLink } from '@phantom-paradox/client';
 import { chromium } from 'playwright-core';
 
 import { dice } from '../../packages/client/test/lives/dice.js';
@@ -25,7 +25,7 @@ let net, phone, browser, shop;
 
 before(async () => {
   net = await startNetwork(['--members', '1', '--observers', '0']);
-  phone = createParadoxClient({ nodes: net.nodes, network: net.file });
+  phone = createParadoxClient({ nodes: net.nodes, network: net.file, store: createMemoryStore() });
   shop = await counted('shop');
   const args = ['--disable-gpu', '--no-first-run', '--disable-background-networking', '--no-proxy-server'];
   browser = await chromium.launch({ executablePath: CHROMIUM, timeout: deadline, args });
@@ -104,7 +104,7 @@ for (const seed of seeds(firstSeed, 12)) {
     const expiry = Date.now() + 1000 * lifetime;
     const isPaid = orders.includes(life.meanwhile);
     if (life.meanwhile !== 'nothing') {
-      await phone.waitFor(await phone.pay({ ...order, signer, ...(!isPaid && { memo: 'lunch' }) }), 'settled', until());
+      await phone.waitFor(await phone.pay({ ...order, signer, ...(!isPaid && { memo: 'lunch' }), reference: crypto.randomUUID() }), 'settled', until());
     }
     if (life.expires) await page.waitForFunction((time) => Date.now() > time, expiry, { polling: 1000 });
 
@@ -115,7 +115,7 @@ for (const seed of seeds(firstSeed, 12)) {
     await followPage(page, order.memo);
 
     // A later payment of the wallet settles after all that the page has sent.
-    await phone.waitFor(await phone.pay({ ...order, signer: anna.signer, amount: '1', memo: 'last' }), 'settled', until());
+    await phone.waitFor(await phone.pay({ ...order, signer: anna.signer, amount: '1', memo: 'last', reference: crypto.randomUUID() }), 'settled', until());
     const payments = [];
     for await (const { id } of phone.payments(order)) payments.push(id);
     assert.equal(payments.length, 1, 'the payments of the order');

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 
-import { createParadoxClient, formatRequestLink } from '@phantom-paradox/client';
+import { createMemoryStore, createParadoxClient, formatRequestLink } from '@phantom-paradox/client';
 import { chromium } from 'playwright-core';
 
 import { dice } from '../../packages/client/test/lives/dice.js';
@@ -190,12 +190,12 @@ async function newOrder ({ net, client, shop, friend }, name, inCheckout) {
   const settled = async (sent) => client.waitFor(await sent, 'settled', until());
   if (inCheckout) {
     const request = { to: shop.address, mint: 'TUSD', amount: price, reference: name };
-    const end = () => settled(client.pay({ signer: friend, to: shop.address, mint: 'TUSD', amount: price, memo: name }));
+    const end = () => settled(client.pay({ signer: friend, to: shop.address, mint: 'TUSD', amount: price, memo: name, reference: crypto.randomUUID() }));
     return { link: formatRequestLink(client.network, wallet, request), end };
   }
 
   await settled(client.issue({ signer: shop, item: name }));
-  const { id } = await client.ask({ signer: shop, item: name, mint: 'TUSD', amount: price });
+  const { id } = await client.ask({ signer: shop, item: name, mint: 'TUSD', amount: price, reference: crypto.randomUUID() });
   return { link: `${wallet}#buy:${id}`, end: () => settled(client.buy({ signer: friend, ask: id, mint: 'TUSD', amount: price })) };
 }
 
@@ -229,7 +229,7 @@ for (const flags of [[], ['--window', '2s']]) {
 
     before(async () => {
       world.net = await startNetwork(['--members', '1', '--observers', '0', ...flags]);
-      world.client = createParadoxClient({ nodes: world.net.nodes, network: world.net.file });
+      world.client = createParadoxClient({ nodes: world.net.nodes, network: world.net.file, store: createMemoryStore() });
       for (const name of ['shop', 'friend']) {
         world[name] = (await world.net.fundedWallet(name, 500)).signer;
         await books(world, world[name]);
@@ -312,7 +312,7 @@ for (const flags of [[], ['--window', '2s']]) {
       const { signer: seller, file } = await net.fundedWallet('jeweller', 1);
       await net.paradox('wallet', 'deposit', '3', 'GEM', '--key', file, '--yes');
       while ((await client.wallet(seller.address, until())).entries.filter(({ balance }) => balance > 0n).length < 2);
-      const { id } = await client.ask({ signer: seller, item: gem, quantity: '3', mint: 'TUSD', amount: price });
+      const { id } = await client.ask({ signer: seller, item: gem, quantity: '3', mint: 'TUSD', amount: price, reference: crypto.randomUUID() });
 
       const life = await newLife(t, world, 'gems', { inCheckout: true });
       await client.openEntry({ signer: life.wallet.signer, mint: gem }, until());

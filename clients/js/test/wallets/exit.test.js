@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { promisify } from 'node:util';
 
-import { connectWallet, createParadoxClient } from '@phantom-paradox/client';
+import { connectWallet, createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
 import { readKeypairFile } from '@phantom-paradox/client/node';
 
 import { walletOf } from '../../packages/client/test/devices.js';
@@ -60,9 +60,9 @@ before(async () => {
   bought = await depositItem(shop);
   await settle(shop, late);
 
-  const client = createParadoxClient({ nodes: net.nodes, network: net.file });
+  const client = createParadoxClient({ nodes: net.nodes, network: net.file, store: createMemoryStore() });
   const price = { mint: 'TUSD', amount: '1' };
-  const { id } = await client.ask({ signer: shop.signer, item: `${'1'.repeat(32)}/${bought}`, ...price });
+  const { id } = await client.ask({ signer: shop.signer, item: `${'1'.repeat(32)}/${bought}`, ...price, reference: crypto.randomUUID() });
   await client.waitFor(await client.buy({ signer: buyer.signer, ask: id, ...price }), 'settled', until());
 
   debtor = await net.fundedWallet('debtor', 30);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
-import { createParadoxClient } from '@phantom-paradox/client';
+import { createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
 import { createKitSigner, createWebCryptoSigner } from '@phantom-paradox/core';
 import { generateKeyPairSigner } from '@solana/signers';
 import { getTransactionDecoder, getTransactionEncoder } from '@solana/transactions';
@@ -32,7 +32,7 @@ const makers = {
 
 for (const [name, make] of Object.entries(makers)) {
   test(`a ${name} signer deposits, pays, and withdraws with a sponsor`, bounded, async () => {
-    const client = createParadoxClient({ nodes: net.nodes, network: net.file });
+    const client = createParadoxClient({ nodes: net.nodes, network: net.file, store: createMemoryStore() });
     const wish = { signer: await make(), mint: 'TUSD' };
     const options = until();
     const funds = async () => (await client.vaultWallet(wish.signer.address, options)).mints[0];
@@ -40,7 +40,7 @@ for (const [name, make] of Object.entries(makers)) {
 
     await client.deposit({ ...wish, amount: '10' }, options);
     await client.requestWithdrawal({ ...wish, amount: '5', feePayer: sponsor }, options);
-    await client.waitFor(await client.pay({ ...wish, to: net.file.feeOwner, amount: '1' }), 'settled', options);
+    await client.waitFor(await client.pay({ ...wish, to: net.file.feeOwner, amount: '1', reference: crypto.randomUUID() }), 'settled', options);
     while (!(await funds()).withdrawal.ready); // The node's rate limit paces this.
     await client.withdraw({ ...wish, feePayer: sponsor }, options);
     assert.equal((await funds()).entry.holds, 3_999_000n);

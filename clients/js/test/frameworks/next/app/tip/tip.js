@@ -6,9 +6,10 @@ import { ParadoxProvider, useIntent, usePay } from '@phantom-paradox/react';
 import { createElement, useEffect, useState } from 'react';
 
 function Button ({ wish }) {
+  const [reference] = useState(() => crypto.randomUUID()); // All clicks on this button are one tip.
   const { dispatch, data, status } = usePay();
   const state = useIntent(data?.id).data?.state;
-  return createElement('button', { onClick: () => dispatch(wish).catch(console.error) }, state ?? status);
+  return createElement('button', { onClick: () => dispatch({ ...wish, reference }).catch(console.error) }, state ?? status);
 }
 
 export function Tip ({ file, nodes, seed, terms }) {
