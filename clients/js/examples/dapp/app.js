@@ -27,13 +27,22 @@ async function showBalance () {
   $('balance').textContent = entries.map((e) => `${e.spendable} base units of ${e.symbol}`).join(', ') || 'nothing: deposit first';
 }
 
+// Filling in the form makes an order with a reference. The tab keeps it through a reload, so all presses of an unchanged form pay once.
+let order = JSON.parse(sessionStorage.getItem('order'));
+for (const input of $('pay').querySelectorAll('input')) input.value = order?.[input.name] ?? '';
+
+$('pay').oninput = () => {
+  order = { ...Object.fromEntries(new FormData($('pay'))), reference: crypto.randomUUID() };
+  sessionStorage.setItem('order', JSON.stringify(order));
+};
+
 $('pay').onsubmit = (event) => {
   event.preventDefault();
-  const { to, amount } = Object.fromEntries(new FormData(event.target));
   tell(async () => {
     $('progress').textContent = 'Read the text in your wallet, and sign it.';
-    const sent = await client.pay({ signer, to, mint: 'TUSD', amount });
-    for await (const status of client.follow(sent.id)) $('progress').textContent = describeStatus(status);
+    const sent = await client.pay({ signer, mint: 'TUSD', ...order, renew: 'unpaid' });
+    const earlier = sent.resumed ? ' This is the earlier payment. For another, fill in the form again.' : '';
+    for await (const status of client.follow(sent.id)) $('progress').textContent = describeStatus(status) + earlier;
     await showBalance();
   });
 };

@@ -2,7 +2,7 @@
 // it is told to forget it.
 import { parseIntentText } from '@phantom-paradox/core';
 
-import { client, outbox } from './network.js';
+import { client, outbox, token } from './network.js';
 import { state } from './state.js';
 
 // A signed bid reserves its nonce, so it stays until it has expired, an hour after its auction.
@@ -12,14 +12,27 @@ const maxBidsPerWallet = 100;
 // The nodes' clocks may be this far behind.
 const clockMarginSeconds = 60;
 
-/** Deletes the records of finished payments and of expired bids. */
+const offerPrefix = 'shelf ';
+
+/**
+ * Returns the reference under which the shelf offers an item.
+ * @param {string} name
+ * @param {string} amount in base units
+ */
+export function offerReference(name, amount) {
+  return `${offerPrefix}${name} ${amount} ${token.symbol}`;
+}
+
+/** Deletes the records of finished payments, and of expired bids and offers. */
 export async function pruneOutbox() {
   while (state.finished.length > 0) {
     await client.forget(state.finished[0]);
     state.finished.shift();
   }
 
-  for (const { reference, intent } of await storedBids()) {
+  // An offer leaves a record only if its call has failed.
+  const records = await storedWhere((r) => r.wish === 'bid' || r.reference.startsWith(offerPrefix));
+  for (const { reference, intent } of records) {
     if (intent.expires < Date.now() / 1000 - clockMarginSeconds) await client.forget(reference);
   }
 }
@@ -50,9 +63,14 @@ export async function signedBidsOn(item) {
   return records.flatMap(({ link }) => (link ? [client.readBid(link)] : []));
 }
 
-async function storedBids() {
+function storedBids() {
+  return storedWhere((record) => record.wish === 'bid');
+}
+
+/** @param {(record: import('@phantom-paradox/client').OutboxRecord) => boolean} isWanted */
+async function storedWhere(isWanted) {
   const records = await outbox.list();
   return records
-    .filter((record) => record.wish === 'bid')
+    .filter(isWanted)
     .map((record) => ({ ...record, intent: parseIntentText(client.network, record.text) }));
 }

@@ -4,6 +4,7 @@ import { PARADOX_ERROR__CLIENT__REFUSED, isParadoxError } from '@phantom-paradox
 
 import { issuedOf, listUnsold, unsold } from './inventory.js';
 import { client, studio, token } from './network.js';
+import { offerReference } from './outbox.js';
 import { readItem } from './owners.js';
 import { listOffers, readNodes } from './page/nodes.js';
 import { mint, nodes } from './settings.js';
@@ -102,8 +103,10 @@ export class Shelf {
       const standing = unsold.has(name) && (await this.#standingOf(name, listed, options));
 
       if (standing === 'free') {
-        const wish = { signer: studio, item: name, mint, amount: BigInt(kind.amount) };
-        this.#lastOffers.set(name, (await client.ask(wish, options)).id);
+        const reference = offerReference(name, kind.amount);
+        const wish = { signer: studio, item: name, mint, amount: BigInt(kind.amount), reference };
+        this.#lastOffers.set(name, (await client.ask({ ...wish, renew: 'unpaid' }, options)).id);
+        await client.forget(reference); // From here on, the node's list stands for the offer.
       } else if (standing === 'sold') {
         unsold.delete(name);
         this.#lastOffers.delete(name);
