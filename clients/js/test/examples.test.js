@@ -158,5 +158,15 @@ test('a page pays with a wallet', bounded, async (t) => {
   await page.getByRole('button', { name: 'Pay' }).click();
   await page.waitForFunction(() => /It is settled/.test(document.getElementById('progress').textContent));
   assert.equal(tusd(await client.wallet(payee.signer.address)), 2_500_000n, 'paid once');
+
+  await page.reload();
+  await page.getByRole('button', { name: 'Connect Ghost' }).click();
+  await page.getByRole('button', { name: 'Pay' }).click();
+  await page.locator('#progress', { hasText: /It is settled.*earlier payment/ }).waitFor();
+  assert.equal(tusd(await client.wallet(payee.signer.address)), 2_500_000n, 'an unchanged form pays nothing more');
+
+  await page.getByLabel('Amount').fill('1.5');
+  await page.getByRole('button', { name: 'Pay' }).click();
+  await walletUntil(payee.signer.address, (state) => tusd(state) === 4_000_000n);
   assert.deepEqual(errors, []);
 });

@@ -11,19 +11,20 @@ test('the wallet page deletes its oldest finished records before the storage is 
   const record = (reference, expires, more) =>
     ({ reference, named: true, known: true, sig: 's', wish: 'w'.repeat(100_000), text: `network: ours\nexpires: ${expires}`, ...more });
   const needed = [
-    record('uncertain', 1, { known: false }), record('lot', 1, { sig: undefined }), record('refund a', 1),
+    record('uncertain', 1, { known: false }), record('unnamed', 1, { known: false, named: false }),
+    record('lot', 1, { sig: undefined }), record('refund a', 1),
     record('unexpired', 2 ** 40), record('of another network', 1, { text: 'network: theirs\nexpires: 1' }),
   ];
-  const orders = Array.from({ length: 50 }, (_, k) => record(`order ${k}`, 2 + k));
+  const orders = Array.from({ length: 50 }, (_, k) => record(`order ${k}`, 2 + k, k % 2 && { known: false, failed: true }));
 
   // The storage is over its limit before the page opens.
   const all = createWebStore(storage);
-  for (const old of [...needed, ...orders.slice(0, 20)]) await all.set(old);
+  for (const old of [...needed, ...orders.slice(0, 19)]) await all.set(old);
   const store = await openStore(storage, 'ours');
-  for (const order of orders.slice(20)) await store.set(order);
+  for (const order of orders.slice(19)) await store.set(order);
 
   const references = (records) => records.map(({ reference }) => reference);
-  assert.deepEqual(references(await all.list()), references([...needed, ...orders.slice(-7)]));
+  assert.deepEqual(references(await all.list()), references([...needed, ...orders.slice(-6)]));
 
   storage.setItem('another page', 'a'.repeat(1_300_000));
   assert.ok(await (await openStore(storage, 'ours')).get('order 49'), 'want the newest order, got none');

@@ -817,19 +817,21 @@ test('a payee without an entry gets one from the payer, who sees the price first
   await picture(paid, 'no-sol');
 });
 
-test('the page asks before it pays an address that has neither a key nor an account', bounded, async (t) => {
+test('an address that has neither a key nor an account gets no entry, and the page asks before it pays one that has', bounded, async (t) => {
   const page = await open(t);
   const offCurve = '8opHzTAnfzRpPEx21XtnrVTX28YQuCpAjcn1PczScKh'; // y = 2 is not on the curve
   await page.getByLabel('To', { exact: true }).fill(offCurve);
   await page.locator('#pay [name=mint]').selectOption('TUSD');
   await page.locator('#pay [name=amount]').fill('0.1');
-  await page.getByRole('button', { name: 'Pay', exact: true }).click();
-  await page.locator('#entry-text', { hasText: /./ }).waitFor();
-  assert.match(await page.locator('#entry-text').textContent(), /No key can sign for/);
+  await press(page, 'Pay');
+  await sees(page, '#notice-text', /No key can sign for.*first send it some SOL/);
   assert.equal(await client.hasEntry(offCurve, 'TUSD'), false);
 
-  await page.getByRole('button', { name: 'It belongs to a program' }).click();
-  await page.getByRole('button', { name: 'Open it and pay' }).click();
+  await net.paradox('wallet', 'open', offCurve, 'TUSD', '--allow-off-curve', '--key', payer.file, '--yes');
+  while (!(await client.hasEntry(offCurve, 'TUSD', { signal: until() })));
+  await press(page, 'Pay');
+  await page.locator('#entry-text', { hasText: 'No key can sign for' }).waitFor();
+  await press(page, 'It belongs to a program');
   await settled(page);
   assert.equal(await balance({ signer: { address: offCurve } }), 100_000n);
 });

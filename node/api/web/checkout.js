@@ -21,6 +21,7 @@ import { dismiss, whenPayable } from "./pay.js";
 import { poll } from "./poll.js";
 import { quote, showQuote } from "./quote.js";
 import { preparePayback, shopAt } from "./shop.js";
+import { isOpen } from "./storage.js";
 import { depositAndPay, explainTopUp, topUpOf } from "./topup.js";
 import { onVault } from "./vault.js";
 
@@ -325,7 +326,7 @@ async function send(checkout, payment) {
       }),
   ).catch(async (error) => {
     const signed = await ownRecords(checkout).catch(() => undefined);
-    if (signed?.every((record) => record.reference !== reference)) localStorage.removeItem(linkKey(reference));
+    if (signed?.every((record) => record.reference !== reference || !isOpen(record))) localStorage.removeItem(linkKey(reference));
     throw error;
   });
   localStorage.removeItem(linkKey(reference));
@@ -367,7 +368,11 @@ async function pay() {
 /** Lets a request without a reference, such as one for tips, be paid once more. */
 async function payAgain() {
   if (current === undefined) return;
-  for (const { reference } of await ownRecords(current)) await client.forget(reference);
+  const { payment } = current;
+  for (const record of await ownRecords(current)) {
+    const isPaid = [record, ...(record.earlier ?? [])].some(({ id }) => id === payment?.id);
+    if (isPaid || !isOpen(record)) await client.forget(record.reference);
+  }
   open();
 }
 

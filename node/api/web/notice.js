@@ -11,6 +11,7 @@ import {
   PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED,
   PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN,
   PARADOX_ERROR__CLIENT__UNCERTAIN,
+  PARADOX_ERROR__CLIENT__UNFINISHED,
   PARADOX_ERROR__SIGNER__FEATURE_MISSING,
   PARADOX_ERROR__SIGNER__REFUSED,
   describeMissingEntry,
@@ -107,6 +108,12 @@ export function explain(error) {
     return (
       "You signed it, but the node has not shown what became of it. Press the button again and " +
       "change nothing: the page then sends what you already signed, and you do not pay twice."
+    );
+  }
+  if (isParadoxError(error, PARADOX_ERROR__CLIENT__UNFINISHED)) {
+    return (
+      "You have signed an equal payment before, and it may have gone through. Nothing new was signed. " +
+      "Enter it in the Pay tab of your wallet to continue it, or to forget it."
     );
   }
   if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED)) {

@@ -82,7 +82,7 @@ export const isBuying = (id) => unsettled().some(({ intent }) => intent.kind ===
  */
 export async function signedBuys(ids) {
   const stored = (await store.list()) // client.outbox() leaves out what the node has refused.
-    .filter(({ named, text }) => !named && ids.some((id) => id && text.includes(id)))
+    .filter(({ text }) => ids.some((id) => id && text.includes(id)))
     .flatMap((record) => [...(record.sig ? [record] : []), ...(record.earlier ?? [])])
     .filter(({ text }) => {
       const intent = parseIntentText(client.network, text);

@@ -1,21 +1,17 @@
 // What this browser has signed and no node is known to have. Activity shows each such record with its button, also
 // after a reload, so that nobody makes the payment a second time.
 import { connected, isSigning, onAccount, signer } from "./account.js";
-import { describe, isShownDropped, submit, track } from "./activity.js";
+import { describe, submit, track } from "./activity.js";
 import { button, showRows } from "./controls.js";
 import { at, make } from "./dom.js";
+import { isOfForm } from "./filling.js";
 import { client, storageKey, store } from "./network.js";
 import { attempt } from "./notice.js";
-import {
-  PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE,
-  PARADOX_ERROR__CLIENT__UNCERTAIN,
-  isParadoxError,
-  parseIntentText,
-} from "./paradox.js";
+import { PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, isParadoxError, parseIntentText } from "./paradox.js";
 import { poll } from "./poll.js";
+import { isOpen } from "./storage.js";
 
 /** @import { Intent, OutboxRecord, PayIntent } from "./paradox.js" */
-/** @import { Payment } from "./pay.js" */
 
 /** @typedef {OutboxRecord & { intent: Intent }} OpenRecord */
 
@@ -32,15 +28,15 @@ const asked = new Map();
 /** @returns {Promise<OpenRecord[]>} */
 const openRecords = async () =>
   (await client.outbox())
-    .filter((record) => !record.known && (record.sig ?? record.earlier) !== undefined)
+    .filter(isOpen)
     .map((record) => ({ ...record, intent: parseIntentText(client.network, record.text) }));
 
 /**
- * Reports whether the client has chosen a record's reference. Checkouts and refunds name theirs, and have checks of
- * their own before they sign again.
- * @param {OutboxRecord} record
+ * Reports whether release 0.10.0 has stored a payment without a reference. Its page had said that entering it again is
+ * safe, so the client refuses an equal payment while the record is open. Only the person ends that.
+ * @param {OpenRecord} record
  */
-const isPlain = ({ reference }) => /^[0-9a-f]{32}$/.test(reference);
+const isUnnamed = ({ named, intent }) => !named && intent.kind === "pay";
 
 /**
  * Returns the name under which a checkout keeps its link while its payment is open.
@@ -49,57 +45,13 @@ const isPlain = ({ reference }) => /^[0-9a-f]{32}$/.test(reference);
 export const linkKey = (reference) => `${reference} link`;
 
 /**
- * Returns the reference of an equal payment that Activity shows as open.
- * @param {Payment} payment
- */
-async function openReference({ signer: payer, to, mint, amount, memo = "" }) {
-  /** @param {Intent} i */
-  const isEqual = (i) =>
-    i.kind === "pay" && i.from === payer.address && i.to === to && i.mint === mint && i.amount === amount && (i.memo ?? "") === memo;
-  return (await openRecords()).find((record) => isPlain(record) && isEqual(record.intent))?.reference;
-}
-
-/**
- * The references of the payments whose answers were lost, by their content. One with an id has since been taken by
- * the node, and is continued only if the node then calls it dropped.
- * @type {Map<string, { reference: string, id?: string }>}
- */
-const uncertain = new Map();
-
-/**
- * Sends a payment, or continues an equal one whose answer was lost. The person was told to press the button
- * again, which must be safe at any time, also once Activity has seen the first one settled.
- * @param {Payment} payment
- * @param {{ signal: AbortSignal }} options
- * @param {string} [chosen] is the reference of the record whose button was pressed.
- */
-export async function payOnce(payment, options, chosen) {
-  const content = [payment.signer.address, payment.to, payment.mint, payment.amount, payment.memo].join(" ");
-  const earlier = uncertain.get(content);
-  const isOpen = earlier && (earlier.id === undefined || isShownDropped(earlier.id));
-  const reference = chosen ?? (isOpen ? earlier.reference : await openReference(payment));
-  try {
-    const sent = await client.pay(reference === undefined ? payment : { ...payment, reference, renew: "unpaid" }, options);
-    if (reference === undefined || sent.state === "settled") uncertain.delete(content);
-    else uncertain.set(content, { reference, id: sent.id });
-    return sent;
-  } catch (error) {
-    if (isParadoxError(error, PARADOX_ERROR__CLIENT__UNCERTAIN)) {
-      uncertain.set(content, { reference: error.context.reference });
-    }
-    throw error;
-  }
-}
-
-/**
  * Keeps a record from being shown or sent. Its reference still stands for it.
- * @param {OutboxRecord} record
+ * @param {{ reference: string, id: string }} record
  */
-async function close({ reference, id }) {
+export async function close({ reference, id }) {
   const stored = await store.get(reference);
-  if (stored?.id === id) await store.set({ ...stored, named: true, known: true });
+  if (stored && stored.id === id) await store.set({ ...stored, named: true, known: true });
   localStorage.removeItem(linkKey(reference));
-  for (const [content, earlier] of uncertain) if (earlier.reference === reference) uncertain.delete(content);
 }
 
 /** Sends the unexpired records, except those of a request that another payment has paid meanwhile. */
@@ -137,7 +89,7 @@ const hasExpired = ({ expires }) => Number(expires) * 1000 <= Date.now();
  */
 function payAgain(reference, { to, mint, amount, memo, created, expires }) {
   const payment = { signer: connected(), to, mint, amount, memo, lifetime: Number(expires - created) };
-  return submit((options) => payOnce(payment, options, reference));
+  return submit((options) => client.pay({ ...payment, reference, renew: "unpaid" }, options));
 }
 
 /**
@@ -148,9 +100,11 @@ function payAgain(reference, { to, mint, amount, memo, created, expires }) {
 function choicesFor(record) {
   const { intent, reference } = record;
   const link = localStorage.getItem(linkKey(reference));
-  const removal = hasExpired(intent) && { Remove: () => close(record) };
+  const removal = (hasExpired(intent) || isUnnamed(record)) && { Remove: () => close(record) };
 
-  if (intent.kind === "pay" && isPlain(record)) return { "Send again": () => payAgain(reference, intent), ...removal };
+  // Checkouts and refunds have checks of their own before they sign again.
+  const isPlain = intent.kind === "pay" && isOfForm(reference);
+  if (isPlain) return { "Send again": () => payAgain(reference, intent), ...removal };
   if (link !== null) return { "Open the request": async () => (location.hash = link), ...removal };
   return removal || { "Send again": () => sendAgain(record) };
 }
@@ -181,6 +135,7 @@ async function inquire(record) {
     const { state } = await client.status(id);
     arrived = state !== "unknown" && state !== "dropped";
     if (arrived && !had) track({ id, signed: parseIntentText(client.network, text) }, { announce: true });
+    if (state === "settled" && !isUnnamed(record)) await close(record); // The storage may then delete it in its turn.
     if (arrived) break;
   }
   asked.set(record.id, { at: Date.now(), arrived });
@@ -203,5 +158,7 @@ const look = poll(async () => {
 /** Sends what earlier visits have left, and shows the open records of each account that is connected. */
 export function startOutbox() {
   onAccount(look);
-  resume().catch(() => {}); // What cannot be sent now stays in the list.
+  openRecords()
+    .then((records) => (records.some(isUnnamed) ? undefined : resume()))
+    .catch(() => {}); // What is not sent now stays in the list.
 }

@@ -14,18 +14,21 @@ import {
 import { onActivity, submit } from "./activity.js";
 import { buttonAt, field, formAt, short } from "./controls.js";
 import { at } from "./dom.js";
+import { Filling } from "./filling.js";
 import { readAddress, readAmount, readNote } from "./input.js";
-import { client, mintNamed, money, sol } from "./network.js";
-import { attempt, onSubmit } from "./notice.js";
-import { payOnce } from "./outbox.js";
+import { client, mintNamed, money, sol, store } from "./network.js";
+import { attempt, onSubmit, report, warn } from "./notice.js";
+import { close } from "./outbox.js";
 import {
   PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT,
+  PARADOX_ERROR__CLIENT__UNFINISHED,
   formatDecimal,
   isOnCurve,
   isParadoxError,
   parseKey,
 } from "./paradox.js";
 import { quote, showQuote } from "./quote.js";
+import { isSigned } from "./storage.js";
 import { funds } from "./vault.js";
 
 /**
@@ -37,7 +40,12 @@ import { funds } from "./vault.js";
  * @property {string} [memo]
  */
 
+const wasPaid = "This payment had already gone through, so you have paid only once. For another, fill in the form again.";
+
 const form = formAt("pay");
+
+/** The form's reference. It is set by startPay. @type {Filling} */
+let filling;
 
 /** Takes back the question that `confirm` asked, because what it was about has changed. */
 export const dismiss = () => {
@@ -56,6 +64,7 @@ function confirm(below, question, answer, task) {
   at("entry-text").textContent = question;
   agree.textContent = answer;
   agree.onclick = () => attempt(agree, task);
+  at("entry-forget").hidden = true;
   below.append(at("entry"));
   at("entry").hidden = false;
   at("entry").scrollIntoView({ block: "nearest" });
@@ -69,7 +78,7 @@ function confirm(below, question, answer, task) {
  * @param {() => Promise<unknown>} pay
  */
 export async function whenPayable(below, payment, pay) {
-  const { signer: payer, to } = payment;
+  const { signer: payer, to, mint } = payment;
   const keyless = isOnCurve(parseKey(to)) ? undefined : await client.vaultWallet(to);
   if (keyless?.ofVault || to === client.file.programId) {
     throw new Error(
@@ -82,9 +91,12 @@ export async function whenPayable(below, payment, pay) {
     return;
   }
 
-  const question =
+  const doubt =
     `No key can sign for ${to}, and it has no account on Solana. It may lack a character, or be a closed ` +
-    "token account, and then the money is lost. Go on only if it belongs to a program, such as a new multisig.";
+    "token account, and then the money is lost.";
+  if (!(await client.hasEntry(to, mint))) throw new Error(`${doubt} If it is a new multisig's vault, first send it some SOL.`);
+
+  const question = `${doubt} Go on only if it belongs to a program, such as a new multisig.`;
   confirm(below, question, "It belongs to a program", async () => {
     if (signer?.address !== payer.address) throw new Error("Another account is connected now. Press Pay again.");
     await whenOpen(below, payment, pay);
@@ -127,12 +139,6 @@ async function whenOpen(below, { signer: payer, to, mint }, pay) {
 const refundMemo = /^refund ([a-z2-7]{52})$/;
 
 /**
- * The references of the refunds that follow others, by the ids of their payments.
- * @type {Map<string, string>}
- */
-const parts = new Map();
-
-/**
  * Fills in the form with the refund of what is left of a payment, and shows it. The person can lower the amount.
  * @param {import("./paradox.js").Payment} payment
  * @param {import("./paradox.js").Refund[]} earlier are its refunds. They name the next one, so that all presses and
@@ -142,9 +148,8 @@ const parts = new Map();
 export function fillRefund({ id, from, intent }, earlier, left) {
   const { symbol, decimals } = mintNamed(intent.mint);
   const memo = `refund ${id.slice("bafkrei".length)}`;
-  const values = { to: from, mint: symbol, amount: formatDecimal(left, decimals), memo };
-  const ids = earlier.map((refund) => refund.id);
-  parts.set(id, ids.sort().join(" "));
+  const refunds = [id, ...earlier.map((refund) => refund.id).sort()].join(" ");
+  const values = { to: from, mint: symbol, amount: formatDecimal(left, decimals), memo, refunds };
 
   at("tab-pay").click();
   for (const [name, value] of Object.entries(values)) field(form, name).value = value;
@@ -155,18 +160,21 @@ export function fillRefund({ id, from, intent }, earlier, left) {
 /**
  * Sends a payment of the form. One with the memo of a refund is sent as that, so at most once.
  * @param {Payment} payment
+ * @param {string} reference
  * @param {{ signal: AbortSignal }} options
  */
-async function payOrRefund(payment, options) {
+async function payOrRefund(payment, reference, options) {
   const [, digest] = refundMemo.exec(payment.memo ?? "") ?? [];
-  if (digest === undefined) return payOnce(payment, options);
+  if (digest === undefined) return filling.send(reference, (terms) => client.pay({ ...payment, ...terms }, options));
 
   const { id, intent } = await client.status(`bafkrei${digest}`, options);
   const { signer: payer, to, mint, amount } = payment;
   if (intent?.kind !== "pay" || intent.from !== to || intent.to !== payer.address || intent.mint !== mint) {
     throw new Error("A refund goes back to its payer, in the same token. Change the note to make another payment.");
   }
-  return client.refund(id, { signer: payer, amount, reference: parts.get(id), ...options }).catch((error) => {
+  const [refunded, ...others] = field(form, "refunds").value.split(" ");
+  const part = refunded === id ? others.join(" ") : undefined;
+  return client.refund(id, { signer: payer, amount, reference: part, ...options }).catch((error) => {
     if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT)) throw error;
     const { amount: earlier = 0n, state } = error.context;
     const has = `This payment already has a refund of ${money(earlier, mint)}, whose state is ${state}.`;
@@ -185,12 +193,54 @@ function showCost() {
   showQuote(at("pay-quote"), quote(amount, mint.mint));
 }
 
+/**
+ * Asks what to do about an equal payment that release 0.10.0 has left uncertain. The form stands for that one until
+ * the person forgets it, so a press after Activity has continued it pays nothing more.
+ * @param {{ reference: string, id: string }} earlier
+ */
+function askAboutEarlier(earlier) {
+  filling.rename(earlier.reference);
+  const question =
+    "You have signed an equal payment before, and it may have gone through. Nothing new was signed. " +
+    "Continue it to pay only once. Forget it only if you want to pay in addition.";
+  confirm(form, question, "Continue it", pay);
+
+  const forget = buttonAt("entry-forget");
+  forget.hidden = false;
+  forget.onclick = () =>
+    attempt(forget, async () => {
+      await close(earlier);
+      filling.rename();
+      dismiss();
+      report("It is forgotten. Press Pay to make another payment.");
+    });
+}
+
+/**
+ * Sends the form's payment, and empties the form once a node has it.
+ * @param {Payment} payment
+ * @param {string} reference
+ */
+async function sendPayment(payment, reference) {
+  try {
+    const { resumed, state } = await submit((options) => payOrRefund(payment, reference, options));
+    if (state === "dropped") return;
+
+    filling.clear("amount", "memo", "refunds");
+    if (resumed && state !== "pending") warn(wasPaid);
+  } catch (error) {
+    if (!isParadoxError(error, PARADOX_ERROR__CLIENT__UNFINISHED) || filling.update() !== reference) throw error;
+    askAboutEarlier(error.context);
+  }
+}
+
 async function pay() {
   dismiss();
   const payer = connected();
   const { mint, symbol } = mintNamed(field(form, "mint").value);
   const to = readAddress(form, "to", payer.address);
   const payment = { signer: payer, to, mint, amount: readAmount(form, mintNamed(mint)), memo: readNote(form) };
+  const reference = filling.update();
 
   const { entries } = await readState();
   if (!entries.some((entry) => entry.mint === mint)) {
@@ -199,13 +249,10 @@ async function pay() {
     throw new Error(`You have no ${symbol} here yet. Deposit some first.`);
   }
 
-  const send = () =>
-    whenPayable(form, payment, async () => {
-      await submit((options) => payOrRefund(payment, options));
-      field(form, "amount").value = field(form, "memo").value = ""; // so that a second press does not pay again
-      showCost();
-    });
-  if (!quote(payment.amount, mint).warning) {
+  // The balance may be short only because this very payment has left it.
+  const record = await store.get(reference);
+  const send = () => whenPayable(form, payment, () => sendPayment(payment, reference));
+  if ((record && isSigned(record)) || !quote(payment.amount, mint).warning) {
     await send();
     return;
   }
@@ -220,6 +267,7 @@ async function pay() {
 
 /** Wires the form. */
 export function startPay() {
+  filling = new Filling(form);
   onSubmit(form, pay);
   form.addEventListener("input", () => {
     dismiss();
@@ -228,4 +276,5 @@ export function startPay() {
   onAccount(dismiss);
   onState(showCost);
   onActivity(showCost);
+  filling.restore();
 }

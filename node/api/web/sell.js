@@ -4,6 +4,7 @@ import { submit } from "./activity.js";
 import { onCards } from "./cards.js";
 import { button, field, formAt, showRows } from "./controls.js";
 import { at, plain } from "./dom.js";
+import { Filling } from "./filling.js";
 import { FieldError, readAmount } from "./input.js";
 import { menuText } from "./labels.js";
 import { goodsName } from "./names.js";
@@ -58,15 +59,17 @@ function readOffer() {
   return { kind: "ask", item: readItem(sellForm), mint: mint.mint, amount: readAmount(sellForm, mint) };
 }
 
-async function offer() {
+/** @param {Filling} filling */
+async function offer(filling) {
   const { item, mint, amount } = readOffer();
   const lifetime = Number(field(sellForm, "lifetime").value);
+  const reference = filling.update();
   await submit(async (options) => {
     await replacePrices({ kind: "ask", item, mint, amount }, options);
-    return client.ask({ signer: connected(), item, mint, amount, lifetime }, options);
+    const ask = { signer: connected(), item, mint, amount, lifetime };
+    return filling.send(reference, (terms) => client.ask({ ...ask, ...terms }, options));
   });
-  field(sellForm, "item").value = field(sellForm, "amount").value = "";
-  sellForm.dispatchEvent(new Event("input"));
+  filling.clear("item", "amount");
 }
 
 function closePriceForm() {
@@ -138,7 +141,8 @@ async function issue() {
 /** Wires the forms. */
 export function startSell() {
   field(sellForm, "lifetime").append(...lifetimeOptions(client.file.maxAge.ask));
-  onSubmit(sellForm, offer);
+  const filling = new Filling(sellForm);
+  onSubmit(sellForm, () => offer(filling));
   watchStanding(sellForm, readOffer);
   addPreview(sellForm, () => field(sellForm, "item").value);
   addPreview(priceForm, () => priceForm.dataset.item ?? "");
@@ -147,5 +151,6 @@ export function startSell() {
   onAccount(closePriceForm);
   onAccount(drawChoices);
   onState(drawChoices);
+  onState((before) => before ?? filling.restore()); // The menu has the account's items only now.
   onCards(drawChoices);
 }

@@ -4,7 +4,7 @@
 // funds, so the visitor's payment takes both into one height, with or without a window.
 import { showFee, signTransaction } from "./account.js";
 import { client, node, storageKey } from "./network.js";
-import { anySignal, createKeypairSigner, createParadoxClient, decodeHex, encodeHex } from "./paradox.js";
+import { anySignal, createKeypairSigner, createParadoxClient, createWebStore, decodeHex, encodeHex } from "./paradox.js";
 
 /** How often and how long the page waits until the node has seen the shop's entry, in milliseconds. */
 const [entryPause, entryTime] = [300, 60_000];
@@ -54,7 +54,8 @@ export async function preparePayback({ signer, to, mint, amount }) {
     if (state.pending.length > 0) return;
 
     // A client of its own keeps the shop's payment out of the visitor's activity.
-    const till = createParadoxClient({ nodes: [node], network: client.file });
-    await till.pay({ signer: shop, to: signer.address, mint, amount: (amount * 3n) / 5n }, { signal });
+    const till = createParadoxClient({ nodes: [node], network: client.file, store: createWebStore(sessionStorage) });
+    const payback = { signer: shop, to: signer.address, mint, amount: (amount * 3n) / 5n };
+    await till.pay({ ...payback, reference: `payback ${to} ${signer.address}`, renew: "unpaid" }, { signal });
   });
 }

@@ -1,4 +1,4 @@
-// The page's outbox in the browser's storage. Each checkout and refund leaves a record, so the oldest must go in the end.
+// The page's outbox in the browser's storage. Each payment, offer and purchase leaves a record, so the oldest must go in the end.
 import { createWebStore } from "./paradox.js";
 
 /** @import { OutboxRecord, OutboxStore } from "./paradox.js" */
@@ -23,13 +23,25 @@ const expiryOf = ({ text }) => Number(/^expires: (\d+)$/m.exec(text)?.[1]);
 const isRefund = ({ reference }) => reference.startsWith("refund ");
 
 /**
- * Reports whether a record is an expired reference that a node has had, or that was never signed. Lots, bids and the
- * notes on offers are neither.
+ * Reports whether a record has a signature, which may have gone out.
+ * @param {OutboxRecord} record
+ */
+export const isSigned = (record) => (record.sig ?? record.earlier) !== undefined;
+
+/**
+ * Reports whether a record is signed, and the nodes have neither taken nor refused it.
+ * @param {OutboxRecord} record
+ */
+export const isOpen = (record) => isSigned(record) && !record.known && !record.failed;
+
+/**
+ * Reports whether a record is an expired reference that is not open. Lots, bids and the notes on offers are known and
+ * have no signature, and they stay.
  * @param {OutboxRecord} record
  */
 function isFinished(record) {
-  const isSigned = (record.sig ?? record.earlier) !== undefined;
-  return record.named && record.known === isSigned && expiryOf(record) + minAge < Date.now() / 1000;
+  const isOver = isSigned(record) ? !isOpen(record) : !record.known;
+  return record.named && isOver && expiryOf(record) + minAge < Date.now() / 1000;
 }
 
 /**
