@@ -1,10 +1,12 @@
 // The connected account: its signer, what the network says about it, and the wait for its signatures.
 import { copies, short } from "./controls.js";
 import { at } from "./dom.js";
-import { client, node, sol } from "./network.js";
+import { leadToNode } from "./links.js";
+import { client, sol } from "./network.js";
 import { explainRefusal, showConnection } from "./notice.js";
 import { PARADOX_ERROR__SIGNER__REFUSED, isParadoxError } from "./paradox.js";
 import { poll } from "./poll.js";
+import { isOpen } from "./storage.js";
 
 /** @import { Signer, VaultCost, WalletState } from "./paradox.js" */
 
@@ -94,7 +96,7 @@ export function setAccount(next, { asks = true, canPay = true } = {}) {
   at("who").textContent = next ? short(next.address) : "not connected";
   at("who").title = at("address").textContent = next?.address ?? "";
   at("who").className = next ? "pill on" : "pill off";
-  at("history").setAttribute("href", `${node}/wallet/${next?.address ?? ""}`);
+  leadToNode(at("history"), `wallet/${next?.address ?? ""}`);
   for (const id of ["funds", "wishes", "activity"]) at(id).hidden = !next;
   at("connect").hidden = Boolean(next);
 
@@ -158,7 +160,7 @@ export const signIntent = (task) =>
   withWallet(task, async () => {
     if (done) return `Stopped. ${done} Whatever else you had signed may still go through.`;
 
-    const unsent = (await client.outbox()).some((record) => record.sig !== undefined && !record.known);
+    const unsent = (await client.outbox()).some(isOpen);
     return unsent
       ? "Stopped, but what you had already signed may still go through. You can see it under Activity."
       : "Stopped. Nothing was sent, and nothing will be if you still sign it.";

@@ -1,10 +1,11 @@
 // The account's intents: those that this browser sent, and those that are pending from anywhere else.
 // Each is followed to its end, and can be cancelled until the committee has decided it.
 import { connected, noteDone, onAccount, onState, readState, refresh, signIntent, signer, state } from "./account.js";
-import { button, field, formAt, link, short, showRows } from "./controls.js";
+import { button, field, formAt, short, showRows } from "./controls.js";
 import { at, make } from "./dom.js";
+import { nodeLink } from "./links.js";
 import { goodsName, itemName } from "./names.js";
-import { client, money, node, storageKey } from "./network.js";
+import { client, money, storageKey } from "./network.js";
 import { attempt, report, warn } from "./notice.js";
 import { PARADOX_ERROR__CLIENT__UNREADABLE, describeStatus, isParadoxError, voids } from "./paradox.js";
 import { poll } from "./poll.js";
@@ -247,7 +248,7 @@ function drawStates({ state, confirmed }) {
 
 /** @param {Row} row */
 function drawRow({ id, what, intent, status }) {
-  const head = make("div", "head", make("b", "", what ?? "…"), link(short(id), `${node}/intent/${id}`, "mono"));
+  const head = make("div", "head", make("b", "", what ?? "…"), nodeLink(short(id), `intent/${id}`, "mono"));
   const row = make("li", "", head);
   if (intent?.kind === "pay" && intent.memo) row.append(make("p", "soft", `“${intent.memo}”`));
   if (status?.state === "pending" && intent && cancelsOf(intent).some((cancel) => cancel.status?.confirmed)) {

@@ -1,10 +1,11 @@
 // The forms that open an auction and take bids.
 import { connected, signIntent } from "./account.js";
-import { pageAddress, refreshBids } from "./bids.js";
+import { refreshBids } from "./bids.js";
 import { keepBid, mostBids } from "./bidstore.js";
 import { field, formAt } from "./controls.js";
 import { at } from "./dom.js";
 import { readAmount } from "./input.js";
+import { ownPage, readPublicPage } from "./links.js";
 import { client, mintNamed } from "./network.js";
 import { explain, failed, onSubmit, quiet, report } from "./notice.js";
 import { findLinks } from "./paradox.js";
@@ -21,7 +22,7 @@ const [lotForm, takeForm] = ["lot", "take"].map(formAt);
 
 /** Leaves the link that the page has opened, and shows the lists of bids. */
 export function showBids() {
-  history.replaceState(null, "", pageAddress);
+  history.replaceState(null, "", ownPage);
   window.dispatchEvent(new Event("hashchange"));
   at("tab-bids").click();
   at("wishes").scrollIntoView();
@@ -91,7 +92,7 @@ async function openLot() {
     least: price.amount,
     step: field(lotForm, "step").value.trim() === "" ? 1n : readAmount(lotForm, mint, "step"),
     duration: Number(field(lotForm, "duration").value),
-    page: pageAddress,
+    page: await readPublicPage(),
   };
   await signIntent(async (options) => {
     await replacePrices(price, options);

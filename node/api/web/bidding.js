@@ -1,11 +1,11 @@
 // The form that bids on an item or a lot.
 import { connected, signSteps } from "./account.js";
 import { showBids } from "./auctions.js";
-import { pageAddress } from "./bids.js";
 import { keptBids } from "./bidstore.js";
 import { field, formAt } from "./controls.js";
 import { at } from "./dom.js";
 import { FieldError, readAmount } from "./input.js";
+import { readPublicPage } from "./links.js";
 import { client, mintNamed, money } from "./network.js";
 import { onSubmit, report } from "./notice.js";
 import { checkFunds } from "./offers.js";
@@ -39,12 +39,13 @@ function readPrice(lot) {
 /** @param {{ item: string, lot?: Lot }} target */
 async function bid({ item, lot }) {
   const [signer, { mint, amount }] = [connected(), readPrice(lot)];
+  const page = await readPublicPage();
   await checkFunds(amount, mint);
 
   const terms = lot ? { lot, bids: keptBids().filter((kept) => kept.lot?.id === lot.id) } : { item, mint };
   await signSteps(async (options) => {
     await replacePrices({ kind: "bid", item, mint, amount }, options, keptBids());
-    return client.bid({ signer, amount, page: pageAddress, ...terms }, options);
+    return client.bid({ signer, amount, page, ...terms }, options);
   });
   showBids();
   report("Your bid is signed. Now send its link or its file to the seller.");

@@ -5,6 +5,7 @@ import { onCards } from "./cards.js";
 import { button, copies, link, short, showRows } from "./controls.js";
 import { at, make } from "./dom.js";
 import { drawArt, drawConditions, drawName, drawOrigin } from "./labels.js";
+import { publicPage } from "./links.js";
 import { itemName } from "./names.js";
 import { client, money } from "./network.js";
 import { attempt, failed, report } from "./notice.js";
@@ -15,9 +16,6 @@ import { endsIn, secondsUntil } from "./time.js";
 
 /** The pause between two polls, in milliseconds, and how many bids one asks about. Each takes some ten requests. */
 const [pause, perPoll] = [2000, 3];
-
-/** The address that the links of lots and bids lead to. */
-export const pageAddress = location.origin + location.pathname;
 
 /** What the node last said about each bid, by id. @type {Map<string, Awaited<ReturnType<ParadoxClient["bidStatus"]>>>} */
 const statuses = new Map();
@@ -58,11 +56,11 @@ const signButton = (label, task) =>
   );
 
 /**
- * Returns the buttons that pass on a lot or a bid. The link leads to this page, wherever it came from.
+ * Returns the buttons that pass on a lot or a bid. The link leads to this node's page, wherever it came from.
  * @param {Lot | Bid} signed
  */
 function shareButtons(signed) {
-  const address = `${pageAddress}#${signed.link.split("#").at(-1)}`;
+  const address = `${publicPage}#${signed.link.split("#").at(-1)}`;
   const copy = button("Copy link", () => {});
   copies(copy, () => address);
   if (!("bidder" in signed)) return [copy];

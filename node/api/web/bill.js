@@ -1,7 +1,8 @@
 // What a checkout says about its request: who is paid and for what, the ways out of the page, and the receipt.
 import { drawCode, short, showRows } from "./controls.js";
 import { at, make, plain } from "./dom.js";
-import { client, mintNamed, money, node } from "./network.js";
+import { leadToNode } from "./links.js";
+import { client, mintNamed, money } from "./network.js";
 
 /** @import { ConfirmedPayment, PaymentRequest } from "./paradox.js" */
 
@@ -83,5 +84,5 @@ export function drawDetails({ message, expires }, payment) {
   showRows(at("checkout-details"), rows(facts));
   showRows(at("checkout-keys"), rows(keys));
   at("checkout-print").hidden = at("checkout-receipt").hidden = !payment;
-  at("checkout-receipt").setAttribute("href", `${node}/intent/${payment?.id}`);
+  leadToNode(at("checkout-receipt"), `intent/${payment?.id}`);
 }

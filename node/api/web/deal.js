@@ -10,9 +10,10 @@ import { short, showRows } from "./controls.js";
 import { whereDepositIs } from "./depositnote.js";
 import { at, make, plain } from "./dom.js";
 import { drawArt, drawConditions, drawName, drawOrigin } from "./labels.js";
+import { leadToNode } from "./links.js";
 import { readMiss } from "./missed.js";
 import { goodsName, itemName, tokenOf } from "./names.js";
-import { client, money, node } from "./network.js";
+import { client, money } from "./network.js";
 import { explain } from "./notice.js";
 import { drawOffer, hasRun, isBuying, nameTokens, onBuy, readOffer } from "./offers.js";
 import { findLinks, splitItem } from "./paradox.js";
@@ -94,12 +95,12 @@ const readers = { buy: ofAsk, item: ofItem, lot: ofLot, bid: ofBid };
 const drawItem = (item, conditions) =>
   make("li", "", drawArt(item), make("div", "", drawName(item), drawOrigin(item, { seller: current?.seller }), ...conditions));
 
-/** Returns the way back from a purchase: to the site that has linked here, or else to the market. */
-function wayBack() {
+/** Draws the way back from a purchase: to the site that has linked here, or else to the market. */
+function drawWayBack() {
   const { host, href } = new URL(document.referrer || location.href);
   const isOtherSite = host !== location.host && /^https?:/.test(href);
-  if (isOtherSite) return { href, textContent: `Back to ${host}` };
-  return { href: `${node}/market`, textContent: "Back to the market" };
+  if (isOtherSite) Object.assign(at("deal-return"), { href, textContent: `Back to ${host}` });
+  else leadToNode(at("deal-return"), "market").textContent = "Back to the market";
 }
 
 function draw() {
@@ -114,7 +115,8 @@ function draw() {
   const sentences = own ? [says, "It is yours."] : [says, deposit, miss?.says];
   showRows(at("deal-text"), [make("span", "", sentences.filter(Boolean).join(" "))]);
   showRows(at("deal-asks"), offers.map((offer) => drawOffer(offer, true)));
-  Object.assign(at("deal-return"), wayBack(), { hidden: (!isOver || offers.length > 0) && !(order && isBuying(order.name)) });
+  drawWayBack();
+  at("deal-return").hidden = (!isOver || offers.length > 0) && !(order && isBuying(order.name));
   showBidForm(own ? undefined : target);
 
   // The conditions stand beside the button that accepts them. An offer's row has the whole label.

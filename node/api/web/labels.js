@@ -1,9 +1,9 @@
 // The parts of an item's label: its picture, its names, its origin and its terms. labels.html has the same.
 import { entryOf, watchCard } from "./cards.js";
-import { drawCells, link } from "./controls.js";
+import { drawCells } from "./controls.js";
 import { make } from "./dom.js";
+import { nodeLink } from "./links.js";
 import { isIssuer, itemName, mintBesideName, originOf, tokenOf } from "./names.js";
-import { node } from "./network.js";
 
 /**
  * Draws a mark of an item's full name. A picture that a stranger chose could imitate another item.
@@ -55,7 +55,7 @@ export function drawArt(item) {
 export function drawName(item, before = "") {
   const { card } = entryOf(item);
   const own = make("bdi", card && "own-name mono", itemName(item));
-  const anchor = link("", `${node}/item/${item}`);
+  const anchor = nodeLink("", `item/${item}`);
   anchor.append(card ? make("bdi", "", card.name) : own);
   return make("b", "name", before, anchor, ...(card ? [" ", own] : []));
 }

@@ -1,5 +1,6 @@
 // The network of the wallet page: its file, its client, and what this browser stores about it.
 import { at, make, plain } from "./dom.js";
+import { directory, nodes } from "./links.js";
 import { warn } from "./notice.js";
 import {
   createParadoxClient,
@@ -10,11 +11,7 @@ import {
 } from "./paradox.js";
 import { openStore } from "./storage.js";
 
-const named = document.querySelector("meta[name=nodes]")?.getAttribute("content")?.match(/\S+/g);
-const directory = new URL(".", location.href);
-const nodes = (named ?? [directory.href]).map((node) => node.replace(/\/$/, ""));
-
-/** The address of the node that links lead to. */
+/** The node that the page asks where the client has no call. */
 export const node = nodes[0];
 
 /** The client of the nodes. It is set by openNetwork. @type {import("./paradox.js").ParadoxClient} */

@@ -5,6 +5,7 @@ import { requestedMint } from "./checkout.js";
 import { choose, chosen } from "./connect.js";
 import { button } from "./controls.js";
 import { at, make } from "./dom.js";
+import { ownPage } from "./links.js";
 import { client, node, storageKey } from "./network.js";
 import { attempt, report } from "./notice.js";
 import { createKeypairSigner, decodeHex, encodeHex, formatRequestLink } from "./paradox.js";
@@ -97,7 +98,7 @@ function sampleLink(tokens, terms = { to: client.file.feeOwner, amount: "5" }) {
   const { mints } = client.network;
   const { mint } = state?.entries[0] ?? mints.find(({ symbol }) => symbol in tokens) ?? mints[0];
   const request = { ...terms, mint, reference: newReference(), label: "A sample shop" };
-  return formatRequestLink(client.network, location.origin + location.pathname, request);
+  return formatRequestLink(client.network, ownPage, request);
 }
 
 /** Adds the practice wallet and the test money to the page, if this is a test network. */

@@ -1,8 +1,9 @@
 // Payments to the account: each is announced when it arrives, and listed with a way to refund it.
 import { onAccount, onState, signer, state } from "./account.js";
-import { button, link, short, showRows } from "./controls.js";
+import { button, short, showRows } from "./controls.js";
 import { at, make } from "./dom.js";
-import { client, money, node } from "./network.js";
+import { nodeLink } from "./links.js";
+import { client, money } from "./network.js";
 import { explain, report } from "./notice.js";
 import { PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, PARADOX_ERROR__CLIENT__UNREADABLE, isParadoxError } from "./paradox.js";
 import { fillRefund } from "./pay.js";
@@ -50,13 +51,13 @@ async function drawPayment(payment) {
   /** @type {HTMLElement[]} */
   const actions = refunds.map(({ id: refund, state, signed }) => {
     const part = signed.amount < intent.amount ? ` ${money(signed.amount, intent.mint)}` : "";
-    return link(`${state === "settled" ? "Refunded" : "Refunding"}${part}`, `${node}/intent/${refund}`, "good");
+    return nodeLink(`${state === "settled" ? "Refunded" : "Refunding"}${part}`, `intent/${refund}`, "good");
   });
   if (left > 0n) actions.push(button("Refund", () => fillRefund(payment, refunds, left)));
 
   const amount = make("b", "", money(intent.amount, intent.mint));
   const what = make("div", "", amount, make("span", "soft", intent.memo ?? "no reference"));
-  return make("li", "", what, link(short(from), `${node}/intent/${id}`, "mono"), ...actions);
+  return make("li", "", what, nodeLink(short(from), `intent/${id}`, "mono"), ...actions);
 }
 
 /** @param {{ first: number, archives: readonly string[] }} missing */

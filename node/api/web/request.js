@@ -3,6 +3,7 @@ import { connected, onAccount } from "./account.js";
 import { copies, drawCode, field, formAt, short } from "./controls.js";
 import { at } from "./dom.js";
 import { readAmount, readNote } from "./input.js";
+import { readPublicPage } from "./links.js";
 import { client, mintNamed, money } from "./network.js";
 import { onSubmit } from "./notice.js";
 import { formatRequestLink } from "./paradox.js";
@@ -42,12 +43,13 @@ async function makeRequest() {
   const mint = mintNamed(field(form, "mint").value);
   const amount = readAmount(form, mint);
   const reference = readNote(form, "reference") ?? newReference();
+  const page = await readPublicPage();
   const [{ seconds: ahead }] = await client.clocks();
   const since = new Date(Date.now() + ahead * 1000 - clockMargin);
   const [label, message] = ["label", "message"].map((name) => field(form, name).value.trim());
   awaited = { to: connected().address, mint: mint.mint, amount, reference, since, label, message };
 
-  const link = formatRequestLink(client.network, location.origin + location.pathname, awaited);
+  const link = formatRequestLink(client.network, page, awaited);
   at("link").setAttribute("href", link);
   at("link").textContent = link;
   drawCode(at("code"), link);

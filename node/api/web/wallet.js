@@ -12,6 +12,7 @@ import { at } from "./dom.js";
 import { startFunds } from "./funds.js";
 import { startGoods } from "./goods.js";
 import { keepFocus, startTabs } from "./keyboard.js";
+import { readPublicPage } from "./links.js";
 import { startMarket } from "./market.js";
 import { openNetwork, showSuccessor } from "./network.js";
 import { failed, quiet } from "./notice.js";
@@ -52,8 +53,9 @@ async function start() {
   startConnect();
   startWalletApps();
 
-  // The page works without these two, and the next visit tries them again.
+  // The page works without these three, and the next visit tries them again.
   showSuccessor().catch(() => {});
+  readPublicPage().catch(() => {});
   await startPractice().catch(() => {});
   at("wallets").removeAttribute("aria-busy");
 }

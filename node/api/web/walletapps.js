@@ -1,5 +1,6 @@
 // The links that take a phone without a wallet to the same page in a wallet app.
 import { link } from "./controls.js";
+import { isPublic } from "./links.js";
 
 /** The "Browse" deeplinks of docs.phantom.com and docs.solflare.com. */
 const walletApps = { Phantom: "https://phantom.app/ul/browse/", Solflare: "https://solflare.com/ul/v1/browse/" };
@@ -9,9 +10,11 @@ const opensInApps = () =>
   location.protocol === "https:" && !/^(.*\.)?localhost$|^127\.[\d.]+$|^\[::1\]$/.test(location.hostname);
 
 function draw() {
+  // The apps' makers get the address. One with a fragment is a link that was meant to be passed on.
+  const apps = isPublic || location.hash ? Object.entries(walletApps) : [];
   const page = `${encodeURIComponent(location.href)}?ref=${encodeURIComponent(location.origin)}`;
   for (const place of document.querySelectorAll(".apps")) {
-    const links = Object.entries(walletApps).map(([name, browse]) => link(`Open in ${name}`, browse + page));
+    const links = apps.map(([name, browse]) => link(`Open in ${name}`, browse + page));
     place.replaceChildren(...links);
   }
 }
