@@ -130,7 +130,7 @@ async function signBid(wallet, auction) {
   await checkBidCapacity(wallet);
 
   const signer = await signerFor(wallet, amount);
-  const signed = await client.bid({ signer, from: wallet, lot: auction.link, amount });
+  const signed = await client.bid({ signer, from: wallet, lot: auction.link, amount, page: '' });
   const status = await client.bidStatus(signed);
   if (status.state !== 'open') throw new Error(`The bid does not count: ${status.detail}.`);
   return signed;

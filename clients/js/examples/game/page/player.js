@@ -160,7 +160,8 @@ export class Player {
   /** @param {string} item */
   async auction(item) {
     const { mint, duration } = this.config;
-    const terms = { item, mint, duration, least: '0.5', step: '0.5' };
+    const page = ''; // Only the game reads the link, so it needs no wallet page.
+    const terms = { item, mint, duration, least: '0.5', step: '0.5', page };
     const { link } = await this.client.openLot({ signer: this.signer, ...terms });
     await this.post('list', { link });
   }
