@@ -195,18 +195,23 @@ test('an unchanged form makes one offer through a lost answer and a reload', bou
   assert.deepEqual([(await client.asks({ item })).length, page.prompts], [1, 1], 'offers and signatures');
 });
 
-/** Opens the page with an uncertain payment as release 0.10.0 has stored it, and has an equal one refused. */
-async function openAfterUpgrade (t, memo, loses) {
+/**
+ * Opens the page with an uncertain payment as release 0.10.0 has stored it, and has an equal one refused. That page
+ * stored a payment as `named` once the person had pressed its button again.
+ */
+async function openAfterUpgrade (t, memo, loses, named) {
   const page = await open(t);
   await fill(page, memo);
   await page.evaluate(() => Object.defineProperty(document, 'hidden', { value: true })); // A hidden tab does not poll.
   await pressInTunnel(page, 'Pay', loses);
-  await page.evaluate(() => {
+  await page.evaluate((marks) => {
     const name = Object.keys(localStorage).find((key) => key.includes(':outbox:'));
-    const { reference, wish, id, text, sig } = JSON.parse(localStorage.getItem(name));
-    localStorage.setItem(name, JSON.stringify({ reference, wish, named: false, known: false, id, text, sig, cited: true }));
+    const { wish, id, text, sig } = JSON.parse(localStorage.getItem(name));
+    const reference = 'c0ffee00'.repeat(4);
+    localStorage.removeItem(name);
+    localStorage.setItem(`paradox:outbox:${reference}`, JSON.stringify({ reference, wish, id, text, sig, ...marks }));
     sessionStorage.clear();
-  });
+  }, { named, known: false, cited: true });
 
   await page.reload();
   await (loses === 'answer' ? sees(page, '#intents li', 'It is settled') : sees(page, '#unsent li', memo));
@@ -217,15 +222,15 @@ async function openAfterUpgrade (t, memo, loses) {
   return page;
 }
 
-for (const [loses, buttons, want] of [
-  ['request', ['Continue it'], 1],
-  ['request', ['Send again', 'Pay'], 1],
-  ['answer', ['Continue it'], 1],
-  ['answer', ['Forget it', 'Pay'], 2],
+for (const [loses, named, buttons, want] of [
+  ['request', false, ['Continue it'], 1],
+  ['request', true, ['Send again', 'Pay'], 1],
+  ['answer', true, ['Continue it'], 1],
+  ['answer', false, ['Forget it', 'Pay'], 2],
 ]) {
   test(`a payment of 0.10.0 whose ${loses} was lost refuses an equal one; then ${buttons.join(' and ')}`, bounded, async (t) => {
     const memo = `${loses} ${buttons[0]}`;
-    const page = await openAfterUpgrade(t, memo, loses);
+    const page = await openAfterUpgrade(t, memo, loses, named);
     for (const name of buttons) {
       await press(page, name);
       if (name !== buttons.at(-1)) await sees(page, '#result', /Paid|forgotten/);

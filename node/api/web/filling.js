@@ -18,13 +18,13 @@ const hasNoRecord =
 const isOfOtherAccount =
   "Another account has signed this already, as its Activity shows. To make another one, fill in the form again.";
 
-const newReference = () => encodeHex(crypto.getRandomValues(new Uint8Array(16)));
+const newReference = () => `form ${encodeHex(crypto.getRandomValues(new Uint8Array(16)))}`;
 
 /**
  * Reports whether a form has made a reference.
  * @param {string} reference
  */
-export const isOfForm = (reference) => /^[0-9a-f]{32}$/.test(reference);
+export const isOfForm = (reference) => reference.startsWith("form ");
 
 /** A Filling is what a form holds, and its reference. */
 export class Filling {

@@ -103,7 +103,7 @@ function choicesFor(record) {
   const removal = (hasExpired(intent) || isUnnamed(record)) && { Remove: () => close(record) };
 
   // Checkouts and refunds have checks of their own before they sign again.
-  const isPlain = intent.kind === "pay" && isOfForm(reference);
+  const isPlain = intent.kind === "pay" && (isOfForm(reference) || isUnnamed(record));
   if (isPlain) return { "Send again": () => payAgain(reference, intent), ...removal };
   if (link !== null) return { "Open the request": async () => (location.hash = link), ...removal };
   return removal || { "Send again": () => sendAgain(record) };

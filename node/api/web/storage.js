@@ -45,6 +45,17 @@ function isFinished(record) {
 }
 
 /**
+ * Reads an open payment of release 0.10.0's form as one without a reference, so that the client refuses an equal one.
+ * That page stored it as named, under its generated reference, once the person had pressed the button again.
+ * @param {OutboxRecord} record
+ * @returns {OutboxRecord}
+ */
+function decode(record) {
+  const isGenerated = /^[0-9a-f]{32}$/.test(record.reference) && record.text.includes("\nkind: pay\n");
+  return isGenerated && isOpen(record) ? { ...record, named: false, cited: true } : record;
+}
+
+/**
  * Deletes finished records that have so many characters together, the oldest first. Refunds go last, since they guard
  * against a node that hides one.
  * @param {OutboxStore} store
@@ -74,7 +85,13 @@ async function shrink(store, excess) {
  */
 export async function openStore(storage, hash) {
   const shared = createWebStore(storage);
-  const own = { ...shared, list: async () => (await shared.list()).filter((record) => record.text.includes(hash)) };
+
+  /** @type {OutboxStore} */
+  const own = {
+    ...shared,
+    get: (reference) => shared.get(reference).then((record) => record && decode(record)),
+    list: async () => (await shared.list()).filter((record) => record.text.includes(hash)).map(decode),
+  };
   const trim = async () => {
     const excess = sizeOf(storage) - maxSize;
     if (excess > 0) await shrink(own, excess);
