@@ -33,6 +33,8 @@ type fixture struct {
 	dir string
 	// isLive reports whether the release has stored it in this run, so that no payment has expired.
 	isLive bool
+	// hasUnnamed reports whether the release is to store payments without a reference too, as those up to 0.10.0 can.
+	hasUnnamed bool
 }
 
 // A record is the content of answers.json.

@@ -108,7 +108,7 @@ func (f *fixture) storeOutboxes(t *testing.T, release tree, net *process) {
 
 		for _, result := range []outcome{paid, refused, uncertain} {
 			for _, reference := range []string{o.Name + "-" + string(result), ""} {
-				if reference == "" && o.Store == "" { // PostgreSQL takes no payment without a reference.
+				if reference == "" && (!f.hasUnnamed || o.Store == "") { // PostgreSQL takes none.
 					continue
 				}
 

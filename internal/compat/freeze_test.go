@@ -31,14 +31,14 @@ func TestFreezeData(t *testing.T) {
 		t.Fatal("got no -freeze, want the version that `make freeze` passes")
 	}
 
-	store(t, lastRelease(t), *version, true).freeze(t, filepath.Join("testdata", *version))
+	f := &fixture{record: record{Version: *version}, dir: t.TempDir()}
+	f.store(t, lastRelease(t), true)
+	f.freeze(t, filepath.Join("testdata", *version))
 }
 
 // store lets a release found a network, use it, stop it, and write every kind of file that users keep. The stores of
 // x402 need a window.
-func store(t *testing.T, release tree, version string, hasWindow bool) *fixture {
-	f := &fixture{record: record{Version: version}, dir: t.TempDir()}
-
+func (f *fixture) store(t *testing.T, release tree, hasWindow bool) {
 	flags := "--members 2 --observers 1 --intents 30"
 	if hasWindow {
 		flags += " --window 1s"
@@ -70,8 +70,6 @@ func store(t *testing.T, release tree, version string, hasWindow bool) *fixture 
 	net.stop(t)
 
 	f.storeFiles(t, release)
-
-	return f
 }
 
 // storePayments settles a payment, and stores its proofs. Like the methods below, it returns command lines whose

@@ -34,6 +34,8 @@ type job struct {
 	To        string `json:"to"`
 	Amount    string `json:"amount"`
 	Reference string `json:"reference"`
+	// Continues makes the program take an equal payment without a reference for its own, if an error names one.
+	Continues bool `json:"continues"`
 
 	// Host is the header Host that an x402 seller sees.
 	Host string `json:"host"`

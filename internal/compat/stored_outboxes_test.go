@@ -5,8 +5,11 @@ package compat
 import (
 	"crypto/ed25519"
 	"encoding/json"
+	"errors"
+	"fmt"
 	"net/http"
 	"os"
+	"regexp"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -56,7 +59,7 @@ func (f *fixture) openOutboxes(t *testing.T, current tree, net *process) {
 }
 
 // wantResumed checks that a restart sends the uncertain payments as they are stored, and that it does not send a
-// payment which its caller has given up.
+// payment which its caller has given up. Only PostgreSQL shows which of the two a payment with a reference is.
 func (f *fixture) wantResumed(t *testing.T, current tree, o outbox, net *process, database string) {
 	if o.Language == python { // It has no such call.
 		return
@@ -70,7 +73,9 @@ func (f *fixture) wantResumed(t *testing.T, current tree, o outbox, net *process
 	sent := fr.ids()
 	for _, p := range o.Payments {
 		isSent := slices.Contains(sent, p.ID)
-		if (p.Outcome == uncertain && !isSent) || (p.Outcome == refused && p.Reference == "" && isSent) {
+		mustBeSent := p.Outcome == uncertain && (p.Reference == "" || o.Store == "")
+
+		if p.Outcome != paid && isSent != mustBeSent {
 			t.Errorf("%s, resuming: got sent = %t for %+v, want %t", o.Name, isSent, p, !isSent)
 		}
 	}
@@ -78,17 +83,30 @@ func (f *fixture) wantResumed(t *testing.T, current tree, o outbox, net *process
 	o.wantOnlyStored(t, sent)
 }
 
-// wantStoredIDs repeats each reference at the time of the freezing.
+// repeat returns the job that makes a payment again, and reports whether its program would. The job of an uncertain
+// payment without a reference comes back with one.
+func (f *fixture) repeat(o outbox, node, database string, p payment) (job, bool) {
+	j := f.job(o, node, database, p)
+	if p.Reference == "" && p.Outcome == uncertain {
+		j.Reference = "named-since"
+		j.Continues = true
+	}
+
+	return j, j.Reference != ""
+}
+
+// wantStoredIDs repeats each job at the time of the freezing.
 func (f *fixture) wantStoredIDs(t *testing.T, current tree, o outbox, net *process, database string) {
 	fr := f.front(t, net.api, rewinding)
 
 	for _, p := range o.Payments {
-		if p.Reference == "" {
+		j, isRepeated := f.repeat(o, fr.url, database, p)
+		if !isRepeated {
 			continue
 		}
 
-		if got := f.callThen(t, current, o, f.job(o, fr.url, database, p)); got != p.ID {
-			t.Errorf("%s, repeating %s: got intent %s, want %s", o.Name, p.Reference, got, p.ID)
+		if got := f.callThen(t, current, o, j); got != p.ID {
+			t.Errorf("%s, repeating %s: got intent %s, want %s", o.Name, j.Reference, got, p.ID)
 		}
 	}
 
@@ -105,24 +123,25 @@ func (o outbox) wantOnlyStored(t *testing.T, sent []string) {
 	}
 }
 
-// wantEachPaidOnce repeats each reference today, when an open one may have expired, and reads the wallet's history.
+// wantEachPaidOnce repeats each job today, when an open one may have expired, and reads the wallet's history.
 func (f *fixture) wantEachPaidOnce(t *testing.T, current tree, o outbox, net *process, database string) {
 	var ids []string
 
 	var want, got []uint64
 
 	for _, p := range o.Payments {
-		if p.Reference != "" || p.Outcome == paid {
+		j, isRepeated := f.repeat(o, net.api, database, p)
+		if isRepeated || p.Outcome == paid {
 			want = append(want, uint64(p.Amount)*unit)
 		}
 
-		if p.Reference == "" {
+		if !isRepeated {
 			continue
 		}
 
-		id := f.callNow(t, current, o, f.job(o, net.api, database, p))
+		id := f.callNow(t, current, o, j)
 		if (p.Outcome == paid || f.isLive) && id != p.ID {
-			t.Errorf("%s, repeating %s today: got intent %s, want %s", o.Name, p.Reference, id, p.ID)
+			t.Errorf("%s, repeating %s today: got intent %s, want %s", o.Name, j.Reference, id, p.ID)
 		}
 
 		ids = append(ids, id)
@@ -148,6 +167,9 @@ func (f *fixture) wantEachPaidOnce(t *testing.T, current tree, o outbox, net *pr
 	}
 }
 
+// continuation matches the advice of a command that has stopped at an equal payment without a reference.
+var continuation = regexp.MustCompile(`add --reference (\S+) to continue`)
+
 // callNow makes a call with the checkout's client or command, and returns the id of its payment.
 func (f *fixture) callNow(t *testing.T, current tree, o outbox, j job) string {
 	t.Helper()
@@ -157,6 +179,11 @@ func (f *fixture) callNow(t *testing.T, current tree, o outbox, j job) string {
 	}
 
 	id, err := f.pay(t, current, o, j)
+	if found := continuation.FindStringSubmatch(fmt.Sprint(err)); found != nil && j.Continues {
+		j.Reference = found[1]
+		id, err = f.pay(t, current, o, j)
+	}
+
 	must(t, err)
 
 	return id
@@ -210,6 +237,11 @@ func (f *fixture) callGo(t *testing.T, j job) string {
 	}
 
 	sent := box.SubmitAll(t.Context(), net, []client.Wish{wish})[0]
+	if e, ok := errors.AsType[*client.UnfinishedError](sent.Err); ok && j.Continues {
+		wish.Reference = e.Reference
+		sent = box.SubmitAll(t.Context(), net, []client.Wish{wish})[0]
+	}
+
 	if sent.Err != nil || sent.Code != "" {
 		t.Fatalf("repeating %s in %s: got %v %s, want an intent", j.Reference, j.Store, sent.Err, sent.Detail)
 	}

@@ -16,8 +16,8 @@ func TestUpgradeWithLivePayments(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 
-			f := store(t, lastRelease(t), "the last release", hasWindow)
-			f.isLive = true
+			f := &fixture{record: record{Version: "the last release"}, dir: t.TempDir(), isLive: true, hasUnnamed: true}
+			f.store(t, lastRelease(t), hasWindow)
 			f.open(t, checkout(t))
 		})
 	}

@@ -27,6 +27,10 @@ if (job.resume) {
 } else {
   const named = job.reference ? { reference: job.reference, renew: true } : {};
   const signer = await readKeypairFile(job.key);
-  const { id } = await client.pay({ signer, to: job.to, mint: 'TUSD', amount: job.amount, ...named });
+  const payment = { signer, to: job.to, mint: 'TUSD', amount: job.amount, ...named };
+  const { id } = await client.pay(payment).catch((error) => {
+    if (!job.continues) throw error;
+    return client.pay({ ...payment, reference: error.context.reference });
+  });
   console.log(id);
 }

@@ -7,7 +7,7 @@ import json
 import sys
 import time
 
-from paradox import Client, Keypair, Outbox, read_network
+from paradox import Client, Keypair, Outbox, ParadoxError, read_network
 
 job = json.loads(sys.argv[1])
 if job["clock"]:
@@ -24,5 +24,12 @@ else:
     outbox = Outbox(job["store"])
 
 client = Client(job["node"], read_network(job["network"]), outbox=outbox)
-sent = client.send(Keypair.read(job["key"]), job["to"], "TUSD", job["amount"], reference=job["reference"] or None)
+payment = Keypair.read(job["key"]), job["to"], "TUSD", job["amount"]
+try:
+    sent = client.send(*payment, reference=job["reference"] or None)
+except ParadoxError as error:
+    if not job["continues"]:
+        raise
+    outbox.adopt(error.id, job["reference"])
+    sent = client.send(*payment, reference=job["reference"])
 print(sent.id)
