@@ -43,6 +43,7 @@ var PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL = 2012;
 var PARADOX_ERROR__CLIENT__DROPPED = 2013;
 var PARADOX_ERROR__CLIENT__TRANSACTION_FAILED = 2014;
 var PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN = 2015;
+var PARADOX_ERROR__CLIENT__UNFINISHED = 2016;
 var PARADOX_ERROR__CLIENT__INVALID_REQUEST = 2020;
 var PARADOX_ERROR__CLIENT__INVALID_WEBHOOK = 2021;
 var PARADOX_ERROR__CLIENT__NOT_REFUNDABLE = 2022;
@@ -93,9 +94,10 @@ var messages = {
   2010: "the intent {id} of reference {reference} expired at {expires}; a minute later, the same call with renew: true signs it anew, and at most one of the two can settle",
   2011: "nodes disagree about {what}: {answers}",
   2012: "all nonces of {signer} for {wallet} are in use; wait until one of its intents is settled",
-  2013: "the intent {id} was dropped: {code}: {detail}; that is a node's word, so to try again repeat the same call, with renew: 'unpaid' if it has a reference",
+  2013: "the intent {id} was dropped: {code}: {detail}; that is a node's word, so to try again repeat the same call, with renew: 'unpaid'",
   2014: "the transaction {signature} failed: {detail}; nothing was moved",
   2015: "the transaction {signature} may have been sent, and the chain does not show it yet; look at the balance in two minutes, before you try again",
+  2016: 'the store has the equal intent {id}, which was made without a reference and may settle or have settled, so nothing is signed; to continue it, repeat the call with reference: "{reference}"; to make this one in addition, first call forget("{reference}")',
   2020: "the payment request is not valid: {detail}",
   2021: "the webhook call is not valid: {detail}",
   2022: "the payment {id} cannot be refunded: {detail}",
@@ -5249,7 +5251,7 @@ var Nodes = class {
     node.surveyed = { at: this.settings.clock.now(), done: Promise.resolve() };
   }
   states() {
-    return this.nodes.map((n) => ({ address: n.address, banned: n.banned !== void 0, restsUntil: n.restsUntil }));
+    return this.nodes.map((n) => ({ address: this.urlOf(n.address), banned: n.banned !== void 0, restsUntil: n.restsUntil }));
   }
   /** The addresses in the order in which they are asked now. */
   order() {
@@ -5474,7 +5476,7 @@ var Nodes = class {
     const timer = setTimeout(() => late.abort(new Error(`${node.address} did not answer within ${this.settings.answerTimeout} ms`)), this.settings.answerTimeout);
     try {
       const init = { headers: { accept: "text/event-stream" }, signal: anySignal(signal, late.signal) };
-      const response = await fetchFresh(this.settings, node.address + this.known.omitting(path2), init);
+      const response = await fetchFresh(this.settings, this.urlOf(node.address) + this.known.omitting(path2), init).catch((error) => Promise.reject(this.withoutUrl(node.address, error)));
       if (response.status === 200 && streamOf(response) !== void 0) {
         return response;
       }
@@ -5494,9 +5496,21 @@ var Nodes = class {
     }
     await abortable(node.checked, signal);
   }
+  urlOf(address2) {
+    return this.settings.urls.get(address2);
+  }
+  /** Returns the error of a request without the path of the node's URL. Its cause and its other members can have that too. */
+  withoutUrl(address2, error) {
+    const url = this.urlOf(address2);
+    if (url === address2 || isParadoxError(error)) {
+      return error;
+    }
+    const { name = "Error", message = String(error) } = Object(error);
+    return Object.assign(new Error(message.replaceAll(new URL(url).pathname, "/…")), { name });
+  }
   async exchange(address2, q, milliseconds2) {
     if (this.settings.exchange !== void 0) {
-      return this.settings.exchange(address2 + q.path, q, { milliseconds: milliseconds2, bytes: longestAnswer });
+      return this.settings.exchange(this.urlOf(address2) + q.path, q, { milliseconds: milliseconds2, bytes: longestAnswer });
     }
     const init = { signal: anySignal(q.signal, timeoutSignal(milliseconds2)) };
     if (q.body !== void 0) {
@@ -5504,7 +5518,7 @@ var Nodes = class {
       init.body = q.body.slice();
       init.headers = { "content-type": q.contentType ?? "application/cbor" };
     }
-    const response = await fetchFresh(this.settings, address2 + q.path, init);
+    const response = await fetchFresh(this.settings, this.urlOf(address2) + q.path, init);
     if (response.status === 200) {
       this.canStream = streamOf(response) !== void 0;
     }
@@ -5519,7 +5533,7 @@ var Nodes = class {
       if (clock.now() >= lateFrom) {
         node.lateAt = clock.now();
       }
-      throw error;
+      throw q.signal?.aborted ? error : this.withoutUrl(address2, error);
     });
     if (response.status < 500) {
       node.heardAt = clock.now();
@@ -5982,8 +5996,8 @@ async function* searchPayments(settings, nodes, filter, unsettled, signal, lookU
   const yielded = /* @__PURE__ */ new Set();
   const wanted = (h) => h.textOr("kind", "") === "pay" && h.textOr("direction", "") === "in" && (filter.memo === void 0 || h.textOr("memo", "") === filter.memo) && !(h.has("amount") && h.amount("amount") < least);
   const deniesOne = () => filter.memo !== void 0 && yielded.size === 0;
-  const search = { wallet: filter.to, query, unsettled, wanted, doubt, isLookUp: lookUp !== void 0, deniesOne };
-  for await (const status of searchHistory(settings, nodes, search, signal)) {
+  const search2 = { wallet: filter.to, query, unsettled, wanted, doubt, isLookUp: lookUp !== void 0, deniesOne };
+  for await (const status of searchHistory(settings, nodes, search2, signal)) {
     const { id, intent, confirmed } = status;
     if (intent?.kind !== "pay" || intent.to !== filter.to || intent.amount < least) {
       continue;
@@ -6003,27 +6017,27 @@ async function* searchPayments(settings, nodes, filter, unsettled, signal, lookU
     }
   }
 }
-async function* searchHistory(settings, nodes, search, signal) {
-  const read = (reading3) => readHistory(settings, nodes, search, reading3, signal);
+async function* searchHistory(settings, nodes, search2, signal) {
+  const read = (reading3) => readHistory(settings, nodes, search2, reading3, signal);
   const passed = /* @__PURE__ */ new Set();
-  let doubts = yield* read({ only: search.node ?? "", ...!search.isLookUp && { passed } });
-  if (search.isLookUp && doubts.behind && search.node === void 0 && nodes.order().length > 1) {
+  let doubts = yield* read({ only: search2.node ?? "", ...!search2.isLookUp && { passed } });
+  if (search2.isLookUp && doubts.behind && search2.node === void 0 && nodes.order().length > 1) {
     doubts = yield* read({ passed });
   }
   for (const only of doubts.behind ?? doubts.incomplete ? [...passed] : []) {
     const marked = yield* read({ only });
-    doubts = search.isLookUp || marked.incomplete ? doubts : marked;
+    doubts = search2.isLookUp || marked.incomplete ? doubts : marked;
   }
-  const doubt = (search.isLookUp || search.deniesOne?.() ? doubts.behind : void 0) ?? doubts.unreadable ?? doubts.incomplete;
+  const doubt = (search2.isLookUp || search2.deniesOne?.() ? doubts.behind : void 0) ?? doubts.unreadable ?? doubts.incomplete;
   if (doubt !== void 0) {
     throw doubt;
   }
 }
-async function* readHistory(settings, nodes, search, reading3, signal) {
+async function* readHistory(settings, nodes, search2, reading3, signal) {
   const cursors = /* @__PURE__ */ new Set();
   const doubts = {};
-  const query = new URLSearchParams(search.query);
-  for await (const page of pages(nodes, `/api/wallets/${search.wallet}/history`, query, signal, { ...reading3, most: Infinity })) {
+  const query = new URLSearchParams(search2.query);
+  for await (const page of pages(nodes, `/api/wallets/${search2.wallet}/history`, query, signal, { ...reading3, most: Infinity })) {
     const next = page.textOr("next", "");
     if (cursors.has(next) || cursors.size === mostHistoryPages) {
       throw page.wrong("the pages of the history do not end");
@@ -6033,16 +6047,16 @@ async function* readHistory(settings, nodes, search, reading3, signal) {
       doubts.behind = behindError(page.node);
     }
     if (page.has("first")) {
-      doubts.incomplete = incompleteError(page.node, readIncomplete(page), search.doubt);
+      doubts.incomplete = incompleteError(page.node, readIncomplete(page), search2.doubt);
     }
-    for (const h of [...search.unsettled ? page.objects("unsettled") : [], ...page.objects("history")].filter(search.wanted)) {
+    for (const h of [...search2.unsettled ? page.objects("unsettled") : [], ...page.objects("history")].filter(search2.wanted)) {
       const status = await fetchStatus(settings, nodes, h.id("id"), signal, { final: h.raw("state") === "settled" }).catch(keepUnreadable);
       if (isUnreadable(status)) {
         doubts.unreadable = status;
         continue;
       }
       if (status.state === "unknown" && status.first !== void 0) {
-        doubts.incomplete = incompleteError(status.node, status, search.doubt);
+        doubts.incomplete = incompleteError(status.node, status, search2.doubt);
       }
       yield status;
     }
@@ -6216,6 +6230,14 @@ async function waitForPayment(settings, nodes, input, options = {}) {
 // packages/client/dist/arguments.js
 var membersOf = (value) => typeof value === "object" && value !== null ? value : {};
 var wrongArgument = (field, detail) => new ParadoxError(PARADOX_ERROR__INTENT__INVALID, { code: "bad_encoding", field, detail });
+var referenceIn = ({ reference }) => String(reference ?? "").trim() === "" ? void 0 : reference;
+function demandReference(call, wish) {
+  if (referenceIn(wish) === void 0) {
+    const corrected = `${call}({ ...wish, reference: 'order 7' })`;
+    const advice = "pass the id of the order, job or click, and make it once, outside any retry";
+    throw wrongArgument("reference", `${call} needs one to tell a retry from a further call, so nothing is signed; ${advice}: ${corrected}`);
+  }
+}
 function intentIn(value) {
   const { signed, intent, ask } = membersOf(value);
   return [value, signed, intent, ask].find((i) => typeof membersOf(i).nonce === "bigint");
@@ -6596,21 +6618,13 @@ function setOrDelete(lists, key, list2) {
   }
 }
 
-// packages/client/dist/plan.js
-function isOf(network, record, plan) {
-  const { nonce, created } = parseIntentText(network, record.text);
-  return record.wish === plan.wish || intentId(network, plan.build(plan.nonce ?? nonce, created)) === record.id;
-}
-
 // packages/client/dist/records.js
 var maxEarlier = 7;
 var maxOmitted = 4096;
 function fateOf(network, record) {
-  const intent = parseIntentText(network, record.text);
-  const delegated = "signer" in intent;
-  return { stage: stageOf(record, delegated), named: isNamed(record), delegated, cancel: intent.kind === "cancel", renews: [] };
+  return { stage: stageOf(record), cancel: parseIntentText(network, record.text).kind === "cancel", renews: [] };
 }
-function stageOf(record, delegated) {
+function stageOf(record) {
   if (!isSigned(record)) {
     return "new";
   }
@@ -6623,16 +6637,13 @@ function stageOf(record, delegated) {
   if (record.known) {
     return "taken";
   }
-  if (record.failed && !record.named) {
-    return "refused";
-  }
-  const isStalled2 = record.refused && (record.stalled || delegated);
-  return isStalled2 ? "stalled" : "uncertain";
+  return record.failed || record.refused ? "stalled" : "uncertain";
 }
 var marks = {
   new: {},
-  uncertain: {},
-  refused: { failed: true },
+  uncertain: { refused: false },
+  refused: { failed: true, refused: true, stalled: true },
+  // A user's table may lack `failed`.
   stalled: { refused: true, stalled: true },
   barred: { refused: true, sessionOver: true },
   taken: { known: true },
@@ -6641,7 +6652,7 @@ var marks = {
   lost: { known: true }
 };
 function inStage(record, stage) {
-  const plain = { ...record, known: record.named && record.known };
+  const plain = { ...record };
   for (const mark of ["failed", "refused", "stalled", "sessionOver"]) {
     delete plain[mark];
   }
@@ -6650,14 +6661,11 @@ function inStage(record, stage) {
   }
   return { ...plain, ...marks[stage] };
 }
-function retire(store, record) {
-  return isTransient(record) && !record.cited ? store.delete(record.reference) : store.set({ ...inStage(record, "taken"), named: true });
-}
-var isTransient = (r) => !r.named && (r.known || r.failed === true || r.stalled === true || !isSigned(r));
+var isTransient = (r) => !r.named && !r.cited && (r.known || r.failed === true || !isSigned(r));
 var isListed = (r) => r.link === void 0 && r.wish !== "upkeep" && (r.named || !r.known && (!r.failed || r.cited === true));
 var isNamed = (r) => r.named && r.reference.trim() !== "";
 var isSigned = (r) => r.sig !== void 0 || r.earlier !== void 0;
-var isOpen = (r) => !isNamed(r) && !r.known && isSigned(r);
+var isUnfinished = (r) => !isNamed(r) && !r.known && !r.failed && isSigned(r);
 var hasLapsed = (record, intent, now) => now >= intent.expires && now >= (record.retryUntil ?? 0);
 var canDouble = (intent) => intent.kind === "pay" || intent.kind === "ask" && intent.quantity !== void 0;
 var shareNonce = (a, b) => a.nonce === b.nonce && a.from === b.from && signingKey(a) === signingKey(b);
@@ -6665,13 +6673,13 @@ function attemptsOf({ earlier = [], id, text: text3, sig, form }) {
   return sig === void 0 ? earlier : [...earlier, { id, text: text3, sig, ...form && { form } }];
 }
 function withAttempt(network, record, attempt) {
-  const { reference, wish, named, cited } = record;
+  const { reference, wish, named, name } = record;
   const [first, ...later] = attemptsOf(record);
   const earlier = first && [first, ...later.slice(1 - maxEarlier)];
   const times = later.slice(0, 1 - maxEarlier).map(({ text: text3 }) => Number(parseIntentText(network, text3).created));
   const omitted = [...record.omitted ?? [], ...times].slice(-maxOmitted);
-  const past = { ...earlier && { earlier }, ...omitted.length > 0 && { omitted }, ...cited && { cited } };
-  return { reference, wish, named, known: false, ...attempt, ...past };
+  const past = { ...earlier && { earlier }, ...omitted.length > 0 && { omitted } };
+  return { reference, wish, named, ...name !== void 0 && { name }, known: false, ...marks.uncertain, ...attempt, ...past };
 }
 function isAmong(network, signatures, intent, omitted = []) {
   const first = signatures[0];
@@ -6702,6 +6710,25 @@ function unlessOvertaken(error) {
   }
 }
 var retrying = (shared, task, signal) => shared === void 0 ? task() : shared.retry(task, signal);
+
+// packages/client/dist/unnamed.js
+function isEqual2(network, record, plan) {
+  const old = parseIntentText(network, record.text);
+  if (!canDouble(old) || old.kind !== plan.kind || old.from !== plan.from) {
+    return false;
+  }
+  const draft = plan.build(old.nonce, old.created, signingKey(old));
+  return intentId(network, { ...draft, expires: old.expires }) === record.id;
+}
+function refuseEqual(network, unfinished, plan) {
+  if (unfinished.some(({ reference }) => reference === plan.reference)) {
+    return;
+  }
+  const equal2 = unfinished.find((record) => isEqual2(network, record, plan));
+  if (equal2 !== void 0) {
+    throw new ParadoxError(PARADOX_ERROR__CLIENT__UNFINISHED, { reference: equal2.reference, id: equal2.id });
+  }
+}
 
 // packages/client/dist/nonces.js
 var nonceWindow = 1024n;
@@ -6781,6 +6808,9 @@ var Nonces = class {
       if (window === void 0 || window.calls < call || window.isHasty && signal === void 0) {
         window = await this.read(from, signer, signal);
         this.windows.set(name, window);
+      }
+      if (plan !== void 0) {
+        refuseEqual(this.settings.network, window.unfinished, plan);
       }
       let nonce = await this.reserve(name, window, plan);
       if (nonce === void 0 && !window.doubted && this.nodes.order().length > outvoting) {
@@ -6863,27 +6893,20 @@ var Nonces = class {
       return shared.choose(free.filter((nonce) => !this.settings.turns.isUsedSince(`${name} ${nonce}`, uses)));
     }
     const withheld = [...this.settings.turns.withheld].filter((w) => w.name === name);
-    const lowest = (yields, among = free) => among.find((nonce) => withheld.every(({ limit }) => nonce >= limit) && !this.isInUse(name, nonce, uses) && (claims.get(nonce) ?? []).every(yields));
+    const lowest = (yields) => free.find((nonce) => withheld.every(({ limit }) => nonce >= limit) && !this.isInUse(name, nonce, uses) && (claims.get(nonce) ?? []).every(yields));
     const isOwn = ({ record }) => record.reference === plan?.reference && record.sig === void 0;
     const canYield = (claim) => claim.hold !== "offer" && (isOwn(claim) || !this.active.has(claim.record.reference));
-    const mayInherit = ({ record }) => plan === void 0 || plan.kind !== "ask" && !isOf(this.settings.network, record, plan);
-    const isSpare = (claim) => claim.hold === "expired" || claim.hold === "refused" && mayInherit(claim);
-    const unclaimed = plan?.kind === "ask" ? lowest(() => false, this.withoutPayments(name, free)) : void 0;
+    const unclaimed = plan?.kind === "ask" ? lowest(() => false) : void 0;
     if (unclaimed !== void 0 && unclaimed <= floor + nonceWindow / 2n) {
       return unclaimed;
     }
-    const spare = lowest((claim) => canYield(claim) && isSpare(claim));
+    const spare = lowest((claim) => canYield(claim) && claim.hold === "spare");
     const claimed = lowest(canYield);
     return spare === void 0 || spare > claimed + maxLead ? claimed : spare;
   }
   /** Reports whether this client has sent an intent with a nonce, or any client of the store has used it since a window was read. */
   isInUse(name, nonce, uses) {
     return this.sent.get(name)?.has(nonce) === true || this.settings.turns.isUsedSince(`${name} ${nonce}`, uses);
-  }
-  /** Leaves out the nonces of sent payments. One that has no record needs its nonce again once its drop is seen. */
-  withoutPayments(name, free) {
-    const needed = new Set([...this.nodes.given.values()].filter(({ signed }) => signed.kind === "pay" && `${signed.from} ${signingKey(signed)}` === name).map(({ signed }) => signed.nonce));
-    return free.filter((nonce) => !needed.has(nonce));
   }
   /** Lets the repeat of a wish sign anew, once a receipt shows that the wish to which it yields has used its nonce. */
   async markYielded(claims) {
@@ -6935,17 +6958,18 @@ var Nonces = class {
     }
     const claims = /* @__PURE__ */ new Map();
     if (shared !== void 0) {
-      return { calls, uses, doubted, isHasty, floor, free, claims, shared: await shared.window(from, signer, free, past + margin) };
+      return { calls, uses, doubted, isHasty, floor, free, claims, unfinished: [], shared: await shared.window(from, signer, free, past + margin) };
     }
-    for (const record of await store.active(free.map((nonce) => nonceTag(from, signer, nonce)))) {
+    const records = await store.active(free.map((nonce) => nonceTag(from, signer, nonce)));
+    for (const record of records) {
       const intent = parseIntentText(network, record.text);
       if (record.wish === "upkeep" && record.offer?.move === void 0 && intent.expires < past) {
         await store.delete(record.reference);
       } else if (isTransient(record) && hasLapsed(record, intent, past) && !this.active.has(record.reference)) {
-        await retire(store, record);
+        await store.delete(record.reference);
       } else if (intent.from === from && signingKey(intent) === signer && needsNonce(record)) {
         const nonce = record.offer?.move?.text === record.text ? intent.nonce + nonceWindow : intent.nonce;
-        const hold = intent.expires < past ? "expired" : holdOf(record, intent);
+        const hold = intent.expires < past ? "spare" : holdOf(record, intent);
         claims.set(nonce, [...claims.get(nonce) ?? [], { record, hold }]);
         if (intent.created >= past) {
           this.settings.turns.drafted.set(record.id, record.reference);
@@ -6953,7 +6977,8 @@ var Nonces = class {
       }
     }
     const isSentElsewhere = (nonce) => !sent?.has(nonce) && (this.settings.turns.unstored.get(`${from} ${signer} ${nonce}`)?.expires ?? 0n) >= past;
-    return { calls, uses, doubted, isHasty, floor, free: free.filter((nonce) => !isSentElsewhere(nonce)), claims };
+    const unfinished = records.filter(isUnfinished);
+    return { calls, uses, doubted, isHasty, floor, free: free.filter((nonce) => !isSentElsewhere(nonce)), claims, unfinished };
   }
 };
 var needsNonce = ({ link, asks, offer }) => offer?.move !== void 0 || (link ?? asks ?? offer?.ended) === void 0;
@@ -6961,7 +6986,7 @@ function holdOf(record, intent) {
   if (record.known && (record.sig === void 0 || intent.kind === "ask")) {
     return "offer";
   }
-  return record.failed && !record.named ? "refused" : "live";
+  return record.failed && !record.named ? "spare" : "live";
 }
 
 // packages/client/dist/sessions.js
@@ -6983,9 +7008,6 @@ function fetchSessions(nodes, wallet2, signal) {
 var unsettledIn = (a) => a.has("pending_sessions") ? a.objects("pending_sessions") : [];
 function fetchPendingSessions(nodes, wallet2, signal) {
   return nodes.ask({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => unsettledIn(a).filter((s) => s.raw("signs") !== true).map((s) => ({ id: s.id("id"), key: s.key("key"), mint: s.key("mint"), maxVolume: s.amount("max_volume"), expires: s.number("expires"), actions: s.texts("actions") })));
-}
-function hasSession(nodes, wallet2, key, signal) {
-  return nodes.ask({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => [...a.objects("sessions"), ...unsettledIn(a)].some((s) => s.key("key") === key));
 }
 async function waitForSession(settings, nodes, follower, id, signal) {
   const state = settings.file.params.prompt_sessions === void 0 ? "settled" : "confirmed";
@@ -7257,7 +7279,7 @@ var Closing = class {
         return void 0;
       } else {
         const ask = await signIntent(inquiry.settings.network, this.signer, this.ask(bid, attempt), { signal: inquiry.signal });
-        const { node } = await this.sender.send(ask, "", inquiry.signal);
+        const { node } = await this.sender.send(ask, inquiry.signal);
         await inquiry.nodes.share(ask, inquiry.nodes.order().filter((other) => other !== node), inquiry.signal);
       }
       if (bid !== void 0 && await this.completes(bid, attempt)) {
@@ -7347,7 +7369,7 @@ var Closing = class {
       }
       try {
         if (status.state === "unknown") {
-          await this.sender.send(buy, "", inquiry.signal);
+          await this.sender.send(buy, inquiry.signal);
         }
       } catch (error) {
         if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
@@ -7385,14 +7407,6 @@ var systemClock = {
 };
 
 // packages/client/dist/local.js
-function encode(record) {
-  if (!record.failed || record.named) {
-    return record;
-  }
-  const stored = { ...record, earlier: attemptsOf(record) };
-  delete stored.sig;
-  return stored;
-}
 function decode(stored) {
   const last = stored.earlier?.at(-1);
   if (stored.sig !== void 0 || last === void 0 || last.id !== stored.id) {
@@ -7430,7 +7444,7 @@ var LocalOutbox = class {
     return stored && this.index(decode(stored));
   }
   async set(record) {
-    await this.store.set(encode(record));
+    await this.store.set(record);
     this.index(record);
   }
   async delete(reference) {
@@ -7524,13 +7538,12 @@ function createMemoryStore() {
 var place = /* @__PURE__ */ Symbol.for("paradox.place");
 var unguarded = { run: (_, task) => task(), claim: async () => true };
 var Turns = class {
-  failed;
   guard;
   wishes = new Lock();
   refunds = new Lock();
   charges = new Lock();
   offers = new Lock();
-  /** The references that a call is working on. An equal wish is not a repeat of those. */
+  /** The references that a call is working on. */
   active = /* @__PURE__ */ new Set();
   /** By key, the nonces below which upkeep is cancelling, so that no call may take them. */
   withheld = /* @__PURE__ */ new Set();
@@ -7540,15 +7553,11 @@ var Turns = class {
   drafted = new Recent();
   /** How many clients have been made for the store. */
   clients = 0;
-  /** How many calls have failed. Only a failure leaves an open record. */
-  failures = 0;
   /** How often a nonce has been stored or sent. */
   uses = 0;
   /** By key and nonce, the value of `uses` after its last use, or Infinity while a call is drafting. */
   used = new Recent();
-  /** `failed` is the same for all stores. It ends the retry period of a failed intent that another client gets settled. */
-  constructor(failed, guard) {
-    this.failed = failed;
+  constructor(guard) {
     this.guard = guard;
   }
   /** Notes that a nonce has been stored or sent, which earlier answers of nodes and listings of the store cannot show. */
@@ -7563,13 +7572,13 @@ var Turns = class {
 };
 function turnsOf(store, network) {
   const global = globalThis;
-  const registry = global[/* @__PURE__ */ Symbol.for("paradox.turns.3")] ??= { turns: /* @__PURE__ */ new WeakMap(), failed: new Recent() };
+  const registry = global[/* @__PURE__ */ Symbol.for("paradox.turns.3")] ??= /* @__PURE__ */ new WeakMap();
   const { within, name, guard = unguarded } = store[place] ?? { within: store, name: "", guard: void 0 };
   const key = `${network.hash} ${name}`;
-  const byName = registry.turns.get(within) ?? /* @__PURE__ */ new Map();
-  const turns = byName.get(key) ?? new Turns(registry.failed, guard);
+  const byName2 = registry.get(within) ?? /* @__PURE__ */ new Map();
+  const turns = byName2.get(key) ?? new Turns(guard);
   turns.clients++;
-  registry.turns.set(within, byName.set(key, turns));
+  registry.set(within, byName2.set(key, turns));
   return turns;
 }
 
@@ -7583,12 +7592,21 @@ function address(text3, place2) {
   try {
     url = new URL(text3);
   } catch {
-    throw wrong2(`nodes[${place2}]`, `"${text3}" is not an address of a node; use a URL such as http://127.0.0.1:8080`);
+    throw wrong2(`nodes[${place2}]`, "it is not an address of a node; use a URL such as http://127.0.0.1:8080");
   }
-  if (url.protocol !== "http:" && url.protocol !== "https:" || url.username !== "" || url.search !== "" || url.hash !== "") {
-    throw wrong2(`nodes[${place2}]`, `"${text3}" must be http or https, without user, query and fragment`);
+  if (url.protocol !== "http:" && url.protocol !== "https:" || url.username + url.password !== "" || url.search !== "" || url.hash !== "") {
+    throw wrong2(`nodes[${place2}]`, "it must be http or https, without user, query and fragment");
   }
   return url.href.replace(/\/+$/, "");
+}
+function byName(urls) {
+  const named = /* @__PURE__ */ new Map();
+  for (const url of urls) {
+    const { origin } = new URL(url);
+    const namesakes = [...named.keys()].filter((name) => name.startsWith(`${origin}/`)).length;
+    named.set(url === origin ? url : `${origin}/…${namesakes > 0 ? namesakes + 1 : ""}`, url);
+  }
+  return named;
 }
 function milliseconds(field, value, otherwise) {
   const n = value ?? otherwise;
@@ -7597,11 +7615,23 @@ function milliseconds(field, value, otherwise) {
   }
   return n;
 }
-function walletPage({ nodes, keyOfNode }) {
+function walletPage({ nodes, urls, keyOfNode }) {
+  if (urls.get(nodes[0]) !== nodes[0]) {
+    const problem2 = "the first node's URL has a path, which may hold an access key, so no link is made from it";
+    throw wrong2("page", `${problem2}; name a public wallet page in the call: { ...rest, page: 'https://node.example/wallet' }`);
+  }
   return keyOfNode === void 0 ? `${nodes[0]}/wallet` : "";
 }
+function demandStore({ hasStore }, maker = "createParadoxClient") {
+  if (!hasStore) {
+    const corrected = `${maker}({ ...config, store: createFileStore('outbox') })`;
+    const others = "in a page use createWebStore(localStorage), on several servers createPostgresStore(pool), and in a test createMemoryStore()";
+    throw wrong2("store", `without one a restart could pay twice, so nothing is signed; call ${corrected}; ${others}`);
+  }
+}
 function settle(config) {
-  const nodes = [...new Set(config.nodes.map(address))];
+  const urls = byName([...new Set(config.nodes.map(address))]);
+  const nodes = [...urls.keys()];
   if (nodes.length < 1 || nodes.length > mostNodes) {
     throw wrong2("nodes", `name 1 to ${mostNodes} nodes`);
   }
@@ -7616,10 +7646,12 @@ function settle(config) {
   const onWarning = config.onNotice ?? (({ error }) => console.warn(`paradox: ${error.message}`));
   return {
     nodes,
+    urls,
     file,
     network,
     least: config.least,
     store: shared ?? new LocalOutbox(store, network, onWarning),
+    hasStore: store === config.store,
     shared,
     turns: turnsOf(shared ?? store, network),
     fetch: config.fetch ?? ((input, init) => globalThis.fetch(input, init)),
@@ -7711,111 +7743,6 @@ async function findPending(q, from, signer, isWanted) {
   return void 0;
 }
 
-// packages/client/dist/fate.js
-var allEnds = ["expired", "dropped", "lost"];
-var finalReports = {
-  paid: "report_paid",
-  lost: "report_unpaid",
-  foreign: "report_foreign"
-};
-var anew = { stage: "new", actions: ["sign_new"] };
-function decide(fate, event) {
-  return { ...fate, ...changeOf(fate, event) };
-}
-function changeOf(fate, event) {
-  if ("proof" in event) {
-    return afterProof(fate, event);
-  }
-  const final = finalReports[fate.stage];
-  if ("hint" in event) {
-    return final === void 0 ? afterHint(fate, event) : { actions: [final] };
-  }
-  switch (event.call) {
-    case "repeat":
-      return fate.named ? repeatNamed(fate, event) : repeatUnnamed(fate, event);
-    case "correct":
-      return final === void 0 ? { stage: "refused", actions: ["seek", "renew"] } : { actions: [final] };
-    case "restart":
-      return { actions: fate.stage === "uncertain" || fate.stage === "refused" && fate.named ? ["send"] : [] };
-    case "other_key":
-      return passesOn(fate, event) ? anew : { actions: ["report_conflict"] };
-  }
-}
-function passesOn({ stage }, { told }) {
-  return told === "dropped" && stage !== "paid" || told === "unknown" && stage === "barred";
-}
-function repeatNamed({ stage }, { renews }) {
-  if (stage === "lost" && renews.includes("lost")) {
-    return anew;
-  }
-  const final = finalReports[stage];
-  return final === void 0 ? { renews, actions: ["send"] } : { actions: [final] };
-}
-function repeatUnnamed({ stage }, { late, stale, renews }) {
-  if (late || stage === "taken" || stage in finalReports) {
-    return anew;
-  }
-  if (stage === "refused" && stale) {
-    return { renews: ["lost"], actions: ["renew"] };
-  }
-  return { renews: stage === "uncertain" ? renews : allEnds, actions: ["send"] };
-}
-function afterHint({ stage, named, renews, delegated, cancel }, { hint }) {
-  const mayHaveArrived = stage === "uncertain" || stage === "stalled" || stage === "taken";
-  const refused2 = mayHaveArrived ? stage : "refused";
-  const failed = stage === "new" || stage === "refused" ? { stage: "refused", actions: ["report"] } : { actions: ["report_uncertain"] };
-  const renewal = { renews: renews.filter((end) => end === "lost"), actions: ["renew"] };
-  const taken = { stage: "taken", actions: ["report"] };
-  if (cancel && stage === "new" && (hint === "nonce_used" || hint === "equivocation")) {
-    return failed;
-  }
-  switch (hint) {
-    case "unanswered":
-      return { stage: delegated && !named ? "stalled" : "uncertain", actions: [] };
-    case "unsent":
-      return stage === "new" && !named ? { actions: ["discard", "report"] } : failed;
-    case "silence":
-      return { stage: "uncertain", actions: ["report_uncertain"] };
-    case "held":
-      return taken;
-    case "settled":
-      return { stage: "taken", actions: ["seek", "report_pending"] };
-    case "refusal":
-      return { stage: refused2, actions: ["report"] };
-    case "session_over":
-      if (mayHaveArrived) {
-        return { stage: "stalled", actions: ["report"] };
-      }
-      return { stage: named && stage !== "refused" ? "barred" : "refused", actions: ["report"] };
-    case "expired":
-      return renews.includes("expired") ? renewal : failed;
-    case "nonce_used":
-      return { stage: refused2, actions: ["seek", "report_uncertain"] };
-    case "equivocation":
-      return { stage: refused2, actions: ["seek", "report"] };
-    case "dropped":
-      return renews.includes("dropped") ? { ...renewal, stage: "refused", actions: ["seek", "renew"] } : { stage: "refused", actions: ["seek", "report"] };
-    case "stalled":
-      return { stage: "stalled", actions: ["report"] };
-    case "left_over":
-      return renews.includes("expired") ? { ...renewal, stage: "stalled" } : taken;
-    case "foreign":
-      return stage === "new" || stage === "refused" && !named ? { stage: "foreign", actions: ["report_foreign"] } : taken;
-  }
-}
-function afterProof({ stage, named, renews }, { proof }) {
-  if (proof === "rival" && (stage !== "refused" || named)) {
-    return { actions: [] };
-  }
-  if (proof === "own" && stage === "foreign") {
-    return { actions: ["report_foreign"] };
-  }
-  if (proof === "own" || stage === "paid") {
-    return { stage: "paid", actions: ["report_paid"] };
-  }
-  return renews.includes("lost") ? { ...anew, renews: [] } : { stage: "lost", actions: ["report_unpaid"] };
-}
-
 // packages/client/dist/receipts.js
 var [heightAt, digestAt, epochAt] = [9, 17, 49];
 function receiptJson({ id, proof, certificate: { body, view, signatures }, epochs }) {
@@ -7886,159 +7813,12 @@ async function hasSettled(nodes, { header: header2, receipt }, signal) {
   return nodes.ask({ path: "/api/status", signal }, (a) => (a.raw("generation") ?? 0) === header2.generation);
 }
 
-// packages/client/dist/successors.js
-var successorOf = (ask) => ({ ...ask, nonce: ask.nonce + nonceWindow });
-var offerReference = (first) => `paradox offer ${first}`;
-async function fetchOffer(settings, nodes, id, signal, options = {}) {
-  const { network } = settings;
-  const { latest } = options;
-  const { successor: announced, ...own } = await fetchStatus(settings, nodes, latest ? intentId(network, latest) : id, signal, options);
-  let status = await recall(settings, nodes, own, signal, options.glance);
-  let expected = announced;
-  for (let ask = status.intent ?? latest; ask?.kind === "ask" && mayHaveMoved(status); ask = status.intent) {
-    const successor = intentId(network, successorOf(ask));
-    const next = await fetchStatus(settings, nodes, successor, signal, { ...options, share: void 0 });
-    if (next.state !== "unknown") {
-      status = next;
-      expected = next.successor;
-    } else if (expected === successor || await isPromised(settings, id, ask)) {
-      const why = { code: "deferred", detail: movingDetail };
-      return { id, node: status.node, ...status.intent && { intent: status.intent }, state: "pending", why, successor };
-    } else {
-      break;
-    }
-  }
-  return status.id === id ? status : { ...status, id, successor: status.id };
-}
-var mayHaveMoved = (s) => s.state === "unknown" || s.state === "dropped" && s.why.code !== "expired";
-async function isPromised({ store, shared, clock }, id, ask) {
-  const offer = shared ? void 0 : (await store.get(offerReference(id)))?.offer;
-  const isOpen2 = offer !== void 0 && offer.ended === void 0 && ask.expires + margin >= clock.now() / 1e3;
-  return isOpen2 && (offer.move !== void 0 || offer.nonces.includes(`${successorOf(ask).nonce}`));
-}
-var maxMovesApart = 64n;
-async function priceReference({ network, store }, ask) {
-  const referenceOf = (nonce) => `new price of ${intentId(network, { ...ask, nonce })}`;
-  for (let moves = 0n; ask.quantity !== void 0 && moves <= maxMovesApart; moves++) {
-    for (const nonce of [ask.nonce - moves * nonceWindow, ask.nonce + moves * nonceWindow]) {
-      if (nonce > 0n && await store.get(referenceOf(nonce)) !== void 0) {
-        return referenceOf(nonce);
-      }
-    }
-  }
-  return referenceOf(ask.nonce);
-}
-
-// packages/client/dist/offers.js
-var cancelledByUser = "its user has cancelled it";
-var Offers = class {
-  settings;
-  lock;
-  constructor(settings) {
-    this.settings = settings;
-    this.lock = settings.turns.offers;
-  }
-  /** Notes that an ask is this client's own. A wallet's asks share one record, because every call lists the store. */
-  remember(ask, floor = 0n) {
-    const { network, store } = this.settings;
-    return this.lock.run("", async () => {
-      const reference = this.asksOf(ask.from);
-      const old = await store.get(reference);
-      const text3 = intentText(network, ask);
-      const open = Object.entries(old?.asks ?? {}).filter(([nonce]) => BigInt(nonce) > floor);
-      const longest = old !== void 0 && parseIntentText(network, old.text).expires > ask.expires ? old : this.frame(reference, ask);
-      await store.set({ ...longest, asks: { ...Object.fromEntries(open), [`${ask.nonce}`]: text3 } });
-    });
-  }
-  /** Returns this client's ask with a nonce, unless its user has cancelled it. */
-  async ownAsk(wallet2, nonce) {
-    const text3 = (await this.settings.store.get(this.asksOf(wallet2)))?.asks?.[`${nonce}`];
-    return text3 === void 0 ? void 0 : parseIntentText(this.settings.network, text3);
-  }
-  /** Returns a reason unless an intent is an open ask of this client. */
-  async whyNotOwn(old) {
-    const { network } = this.settings;
-    const own = await this.ownAsk(old.from, old.nonce);
-    return own && intentText(network, own) === intentText(network, old) ? void 0 : "it is not an open ask of this outbox";
-  }
-  /** Keeps an ask from being offered again. If it is this client's, it returns it or its latest successor. */
-  end(wallet2, nonce, named) {
-    const { network, store } = this.settings;
-    const isNamed2 = (i) => named?.kind === void 0 || intentId(network, { ...i, nonce }) === intentId(network, named);
-    return this.lock.run("", async () => {
-      const own = await store.get(this.asksOf(wallet2));
-      const ask = await this.ownAsk(wallet2, nonce).then((held) => held && isNamed2(held) ? held : void 0);
-      if (own?.asks !== void 0 && ask !== void 0) {
-        await store.set({ ...own, asks: Object.fromEntries(Object.entries(own.asks).filter(([other]) => other !== `${nonce}`)) });
-      }
-      const record = await this.find(wallet2, wallet2, nonce);
-      if (record === void 0 || !isNamed2(parseIntentText(network, record.text))) {
-        return ask;
-      }
-      await store.set({ ...record, offer: { ...record.offer, ended: cancelledByUser } });
-      return record.offer.nonces.length > 1 ? parseIntentText(network, record.text) : ask;
-    });
-  }
-  /** Stores the cancel of an intent. `ended` is the reason why it must not come back, if the caller knows one. */
-  begin(old, cancel, ended) {
-    const { network, store } = this.settings;
-    return this.lock.run("", async () => {
-      const text3 = intentText(network, old);
-      const record = await this.find(old.from, signingKey(old), old.nonce) ?? { ...this.frame(offerReference(intentId(network, old)), old), offer: { nonces: [`${old.nonce}`] } };
-      const { offer } = record;
-      const move = offer.move ?? { text: text3, ..."sig" in old && { ask: attemptOf(network, old) }, cancel: attemptOf(network, cancel) };
-      await store.set({ ...record, offer: { ...offer, move, ended: offer.ended ?? ended ?? await this.whyNotOwn(old) } });
-    });
-  }
-  /** Stores the successor of a cancelled ask, unless the offer has ended or another tab has stored one. */
-  succeed(reference, old, ask) {
-    return this.update(reference, (record) => {
-      const { nonces, move, ended } = record.offer;
-      if (ended !== void 0 || move === void 0 || nonces.at(-1) !== `${old.nonce}`) {
-        return record;
-      }
-      return { ...this.frame(reference, ask), offer: { nonces: [...nonces, `${ask.nonce}`], move: { ...move, successor: attemptOf(this.settings.network, ask) } } };
-    });
-  }
-  /** Changes members of an offer's history. */
-  change(reference, members) {
-    return this.update(reference, (record) => ({ ...record, offer: { ...record.offer, ...members } }));
-  }
-  /** Returns the offers of a key. */
-  async of(wallet2, signer) {
-    return (await this.settings.store.active()).filter((record) => {
-      const intent = record.offer && parseIntentText(this.settings.network, record.text);
-      return intent?.from === wallet2 && signingKey(intent) === signer;
-    });
-  }
-  async find(wallet2, signer, nonce) {
-    return (await this.of(wallet2, signer)).find(({ offer }) => offer.nonces.includes(`${nonce}`));
-  }
-  update(reference, change) {
-    return this.lock.run("", async () => {
-      const record = await this.settings.store.get(reference);
-      if (record?.offer !== void 0) {
-        await this.settings.store.set(change({ ...record, offer: record.offer }));
-      }
-    });
-  }
-  asksOf(wallet2) {
-    return `paradox asks ${this.settings.network.hash} ${wallet2}`;
-  }
-  /** Returns a record that no release sends or continues. */
-  frame(reference, intent) {
-    const { network } = this.settings;
-    return { reference, wish: "upkeep", named: true, known: true, id: intentId(network, intent), text: intentText(network, intent) };
-  }
-};
-
 // packages/client/dist/proofs.js
 var maxRows = 1200;
 var maxListed = 2e5;
 var maxPages = 1e5;
 var firstReadingLimit = 3e4;
 var limitGrowth = 8;
-var maxRivalAge = 60n;
 var receiptWait = 1e4;
 var maxHeightWait = 6e4;
 var proofOf = (proof) => ({ proof });
@@ -8060,13 +7840,12 @@ var Search = class {
     this.refusal = refusal2;
     this.last = signatures.at(-1);
   }
-  /** Searches, and waits a while if another intent is about to decide the fate. */
-  async decisive(fate) {
+  /** Searches, and waits a while if another intent is about to get a status that `decides`. */
+  async decisive(decides = ({ state }) => state === "settled") {
     const { clock, file } = this.inquiry.settings;
     const deadline = clock.now() + receiptWait + Math.min(Number(file.params.max_wait_ms), maxHeightWait);
-    const decides = ({ proof }) => proof !== void 0 && decide(fate, proof).actions.length > 0;
     let found = await this.find();
-    while (found !== void 0 && !found.isOwn && !decides(found) && isMoving(found) && clock.now() < deadline) {
+    while (found !== void 0 && !found.isOwn && !decides(found.status) && isMoving(found) && clock.now() < deadline) {
       await this.inquiry.pause();
       found = await this.inspect(found.status.id) ?? await this.find();
     }
@@ -8187,34 +7966,13 @@ var Search = class {
     if (!isThorough) {
       return { status, intent, isOwn, proof: void 0 };
     }
-    return { status, intent, isOwn, proof: isOwn ? ownProof(status) : await this.otherProof(status, intent) };
+    return { status, intent, isOwn, proof: status.state === "settled" ? proofOf(isOwn ? "own" : "other") : void 0 };
   }
   /** Reports whether a use of the nonce at a time excludes all signatures. The network forgets a session key's nonces. */
   isRemembered(time) {
     const longest = BigInt(Math.max(...Object.values(this.inquiry.settings.network.maxAge).map(Number)));
     const isNear = (own) => own.expires - longest <= time && time <= own.created + longest;
     return signingKey(this.last) === this.last.from || this.signatures.every(isNear);
-  }
-  async otherProof(status, other) {
-    if (status.state === "settled") {
-      return proofOf("other");
-    }
-    return isTaken(status) || await this.isRivalAsk(status.id, other) ? proofOf("rival") : void 0;
-  }
-  /** Reports whether another device has just put an ask on the nonce. Its receipt may never come. */
-  async isRivalAsk(id, ask) {
-    const { settings, nodes, signal } = this.inquiry;
-    if (ask.kind !== "ask" || ask.created + maxRivalAge < this.signatures[0].created) {
-      return false;
-    }
-    const remembered = await new Offers(settings).ownAsk(ask.from, ask.nonce);
-    const stored = (await settings.store.active([id])).flatMap((record) => [record, ...record.earlier ?? []]);
-    const own = [...nodes.given.keys(), ...stored.map((a) => a.id), remembered && intentId(settings.network, remembered)];
-    if (own.includes(id) || ask.expires <= await this.inquiry.now()) {
-      return false;
-    }
-    const told = await nodes.askAll({ path: `/api/intents/${id}`, signal, accept: [404] }, (a) => a.raw("state"));
-    return told.filter(({ answer }) => answer === "pending").length >= Math.min(2, told.length);
   }
 };
 function idsIn(text3) {
@@ -8243,10 +8001,10 @@ async function standingPrices(q, wallet2, next, known = []) {
   const { network } = q.settings;
   const { item } = next;
   const found = /* @__PURE__ */ new Map();
-  const add2 = async (old, isOpen2) => {
+  const add2 = async (old, isOpen) => {
     const { decimals, symbol } = mintOf(network, old.mint);
     const warning = conflict(next, old, `${formatDecimal(old.amount, decimals)} ${symbol}`);
-    if (warning !== false && await isOpen2?.() !== false) {
+    if (warning !== false && await isOpen?.() !== false) {
       found.set(old.id, { ...old, warning });
     }
   };
@@ -8371,11 +8129,12 @@ var Bids = class {
     checkTerms(network, terms);
     const obstacle = await q.seconded((at) => at.sellerObstacle(terms));
     demand(obstacle === void 0, obstacle ?? "");
+    const page = await this.page(w, q);
     await warnOfStanding(q, seller, { kind: "lot", item, mint: mint.mint, amount: terms.least });
     await this.makeRoom(w.signer, terms.tries, q);
     terms.nonce = await this.ownNonce(seller, w.signer, terms.tries, await this.reserved(seller, seller, q), q);
     const { sig } = await signText(w.signer, lotText(network, terms), { signal: q.signal });
-    const lot = readLot(network, `${await this.page(w, q)}#lot:${lotData(network, terms, sig)}`);
+    const lot = readLot(network, `${page}#lot:${lotData(network, terms, sig)}`);
     const frame = createCancelIntent(network, { from: seller, nonce: lot.nonce, created: ends2, lifetime: Number(lot.expires - ends2) });
     await this.keep("lot", lot, frame);
     return lot;
@@ -8417,6 +8176,7 @@ var Bids = class {
     if (w.lot !== void 0 && (w.item ?? w.mint ?? w.lifetime) !== void 0) {
       throw wrongArgument("lot", "it sets the item, the mint and the lifetime");
     }
+    const page = await this.page(w, q);
     const lot = w.lot === void 0 ? void 0 : this.lotIn(w.lot);
     const now = await q.now();
     const placed = lot !== void 0 && now >= lot.opened ? now : await q.openingTime(lot?.item ?? String(w.item));
@@ -8444,7 +8204,7 @@ var Bids = class {
       sigs.push((await signIntent(network, w.signer, buyOf(network, terms, offer, sigs.length), { signal: q.signal })).sig);
     }
     const head = w.lot === void 0 ? lotData(network, terms, "") : new Link2(onlyLink(linkOf(w.lot), "lot"), "lot").data;
-    const bid = readBid(network, `${await this.page(w, q)}#bid:${head}${offerData(offer, sigs)}`);
+    const bid = readBid(network, `${page}#bid:${head}${offerData(offer, sigs)}`);
     await this.keep("bid", bid, bid.buys[0]);
     return bid;
   }
@@ -8481,7 +8241,7 @@ var Bids = class {
   }
   /** Returns the intent that a quorum has taken with the nonce of a bid. Without that proof, the bid could still buy. */
   async userOfNonce(bid, q) {
-    const found = await new Search(q, bid.buys).decisive({ stage: "refused", named: false, renews: [] });
+    const found = await new Search(q, bid.buys).decisive(isTaken);
     demand(found !== void 0 && isTaken(found.status), "no proof shows that the bid is withdrawn; try again later");
     return found;
   }
@@ -8584,30 +8344,184 @@ var Bids = class {
     return BigInt(Math.min(Number(maxAge.default), Math.ceil(Number(maxAge.ask) / 2), Number(day)));
   }
   async page({ page }, q) {
-    const own = walletPage(this.settings);
+    const own = page ?? walletPage(this.settings);
     if (page !== void 0 || !localAddress.test(own)) {
-      return (page ?? own).split("#")[0];
+      return own.split("#")[0];
     }
     const named = await this.nodes.ask({ path: "/api/status", signal: q.signal }, (a) => a.has("join") ? a.object("join").textOr("wallet", "") : "").catch(() => "");
     return /^https?:[^#\s]{1,1000}$/.test(named) ? named : own;
   }
 };
 
-// packages/client/dist/escort.js
-function submitEscorted(network, outbox, plan, signal) {
-  const escort = signal && Reflect.get(signal, /* @__PURE__ */ Symbol.for("phantom-paradox.escort"));
-  if (escort === void 0) {
-    return outbox.submit(plan, signal);
+// packages/client/dist/arrived.js
+async function isInEffect({ nodes, signal }, change) {
+  const sessions = await fetchSessions(nodes, change.from, signal);
+  const live = sessions.filter(({ key, revoke }) => key === change.to && revoke === "");
+  if (change.kind === "session") {
+    return live.some((s) => s.mint === change.mint && BigInt(s.expires) === change.expires && s.used < s.maxVolume);
   }
-  const key = `${termsOf(network, plan)} ${plan.renew} ${plan.reference ?? ""}`;
-  return escort(key, (own, onSigned) => outbox.submit({ ...plan, onSigned }, own));
+  const pending = await fetchPendingSessions(nodes, change.from, signal);
+  return live.length === 0 && pending.every(({ key }) => key !== change.to);
 }
-function termsOf(network, plan) {
-  try {
-    return intentId(network, plan.build(plan.nonce ?? 1n, 1n));
-  } catch {
-    return plan.wish;
+async function search(inquiry, draft) {
+  const { network, store } = inquiry.settings;
+  const like = ({ nonce, created }) => ({ ...draft, nonce, created, expires: created + draft.expires - draft.created });
+  for (const { id, reference, text: text3 } of (await store.active()).filter(isUnfinished)) {
+    const change = like(parseIntentText(network, text3));
+    if (intentId(network, change) !== id) {
+      continue;
+    }
+    const status = await inquiry.status(id);
+    const { node, state, intent: signed } = status;
+    const hasArrived = state !== "unknown" && state !== "dropped" && signed !== void 0 && !isStalled(status);
+    if (hasArrived && await isInEffect(inquiry, change)) {
+      return { id, node, state, signed, reference, resumed: true };
+    }
   }
+  return void 0;
+}
+function findArrived(inquiry, draft) {
+  return search(inquiry, draft).catch(() => {
+    throwIfAborted2(inquiry.signal);
+    return void 0;
+  });
+}
+
+// packages/client/dist/fate.js
+var allEnds = ["expired", "dropped", "lost"];
+var finalReports = {
+  paid: "report_paid",
+  lost: "report_unpaid",
+  foreign: "report_foreign"
+};
+var anew = { stage: "new", actions: ["sign_new"] };
+function decide(fate, event) {
+  return { ...fate, ...changeOf(fate, event) };
+}
+function changeOf(fate, event) {
+  if ("proof" in event) {
+    return afterProof(fate, event);
+  }
+  const final = finalReports[fate.stage];
+  if ("hint" in event) {
+    return final === void 0 ? afterHint(fate, event) : { actions: [final] };
+  }
+  switch (event.call) {
+    case "repeat":
+      return afterRepeat(fate, event);
+    case "correct":
+      return final === void 0 ? { stage: "refused", actions: ["seek", "renew"] } : { actions: [final] };
+    case "restart":
+      return { actions: fate.stage === "uncertain" ? ["send"] : [] };
+    case "other_key":
+      return passesOn(fate, event) ? anew : { actions: ["report_conflict"] };
+  }
+}
+function passesOn({ stage }, { told }) {
+  return told === "dropped" && stage !== "paid" || told === "unknown" && stage === "barred";
+}
+function afterRepeat({ stage }, { renews }) {
+  if (stage === "lost" && renews.includes("lost")) {
+    return anew;
+  }
+  const final = finalReports[stage];
+  return final === void 0 ? { renews, actions: ["send"] } : { actions: [final] };
+}
+function afterHint({ stage, renews, cancel }, { hint }) {
+  const mayHaveArrived = stage === "uncertain" || stage === "stalled" || stage === "taken";
+  const refused2 = mayHaveArrived ? stage : "refused";
+  const withheld = stage === "uncertain" ? "stalled" : refused2;
+  const failed = stage === "new" || stage === "refused" ? { stage: "refused", actions: ["report"] } : { actions: ["report_uncertain"] };
+  const renewal = { renews: renews.filter((end) => end === "lost"), actions: ["renew"] };
+  const taken = { stage: "taken", actions: ["report"] };
+  if (cancel && stage === "new" && (hint === "nonce_used" || hint === "equivocation")) {
+    return failed;
+  }
+  switch (hint) {
+    case "unanswered":
+      return { stage: "uncertain", actions: [] };
+    case "unsent":
+      return failed;
+    case "silence":
+      return { stage: "uncertain", actions: ["report_uncertain"] };
+    case "held":
+      return taken;
+    case "settled":
+      return { stage: "taken", actions: ["seek", "report_pending"] };
+    case "refusal":
+      return { stage: withheld, actions: ["report"] };
+    case "session_over":
+      if (mayHaveArrived) {
+        return { stage: "stalled", actions: ["report"] };
+      }
+      return { stage: stage === "refused" ? stage : "barred", actions: ["report"] };
+    case "expired":
+      return renews.includes("expired") ? renewal : failed;
+    case "nonce_used":
+      return { stage: refused2, actions: ["seek", "report_uncertain"] };
+    case "equivocation":
+      return { stage: withheld, actions: ["seek", "report"] };
+    case "dropped":
+      return renews.includes("dropped") ? { ...renewal, stage: "refused", actions: ["seek", "renew"] } : { stage: "refused", actions: ["seek", "report"] };
+    case "stalled":
+      return { stage: "stalled", actions: ["report"] };
+    case "left_over":
+      return renews.includes("expired") ? { ...renewal, stage: "stalled" } : taken;
+    case "foreign":
+      return stage === "new" ? { stage: "foreign", actions: ["report_foreign"] } : taken;
+  }
+}
+function afterProof({ stage, renews }, { proof }) {
+  if (proof === "own" && stage === "foreign") {
+    return { actions: ["report_foreign"] };
+  }
+  if (proof === "own" || stage === "paid") {
+    return { stage: "paid", actions: ["report_paid"] };
+  }
+  return renews.includes("lost") ? { ...anew, renews: [] } : { stage: "lost", actions: ["report_unpaid"] };
+}
+
+// packages/client/dist/successors.js
+var successorOf = (ask) => ({ ...ask, nonce: ask.nonce + nonceWindow });
+var offerReference = (first) => `paradox offer ${first}`;
+async function fetchOffer(settings, nodes, id, signal, options = {}) {
+  const { network } = settings;
+  const { latest } = options;
+  const { successor: announced, ...own } = await fetchStatus(settings, nodes, latest ? intentId(network, latest) : id, signal, options);
+  let status = await recall(settings, nodes, own, signal, options.glance);
+  let expected = announced;
+  for (let ask = status.intent ?? latest; ask?.kind === "ask" && mayHaveMoved(status); ask = status.intent) {
+    const successor = intentId(network, successorOf(ask));
+    const next = await fetchStatus(settings, nodes, successor, signal, { ...options, share: void 0 });
+    if (next.state !== "unknown") {
+      status = next;
+      expected = next.successor;
+    } else if (expected === successor || await isPromised(settings, id, ask)) {
+      const why = { code: "deferred", detail: movingDetail };
+      return { id, node: status.node, ...status.intent && { intent: status.intent }, state: "pending", why, successor };
+    } else {
+      break;
+    }
+  }
+  return status.id === id ? status : { ...status, id, successor: status.id };
+}
+var mayHaveMoved = (s) => s.state === "unknown" || s.state === "dropped" && s.why.code !== "expired";
+async function isPromised({ store, shared, clock }, id, ask) {
+  const offer = shared ? void 0 : (await store.get(offerReference(id)))?.offer;
+  const isOpen = offer !== void 0 && offer.ended === void 0 && ask.expires + margin >= clock.now() / 1e3;
+  return isOpen && (offer.move !== void 0 || offer.nonces.includes(`${successorOf(ask).nonce}`));
+}
+var maxMovesApart = 64n;
+async function priceReference({ network, store }, ask) {
+  const referenceOf = (nonce) => `new price of ${intentId(network, { ...ask, nonce })}`;
+  for (let moves = 0n; ask.quantity !== void 0 && moves <= maxMovesApart; moves++) {
+    for (const nonce of [ask.nonce - moves * nonceWindow, ask.nonce + moves * nonceWindow]) {
+      if (nonce > 0n && await store.get(referenceOf(nonce)) !== void 0) {
+        return referenceOf(nonce);
+      }
+    }
+  }
+  return referenceOf(ask.nonce);
 }
 
 // packages/client/dist/moved.js
@@ -8644,12 +8558,126 @@ async function followMoves(q, ask) {
   return canReturn ? { latest: next, previous: ask } : { latest: ask, movable: state === "pending" };
 }
 
+// packages/client/dist/names.js
+var nameLength = 12;
+var referenceLength = 32;
+var random = (digits) => encodeHex(crypto.getRandomValues(new Uint8Array(digits / 2)));
+var digestOf = (text3) => encodeHex(idDigest(textId(new TextEncoder().encode(text3))));
+var randomReference = () => random(referenceLength);
+var contentReference = (kind, wish) => `${kind} ${digestOf(wish).slice(0, referenceLength)}`;
+var secretName = () => random(nameLength);
+var plainName = (reference) => reference && digestOf(reference).slice(0, nameLength);
+var nameOf = ({ name, reference }) => name ?? plainName(reference);
+
+// packages/client/dist/offers.js
+var cancelledByUser = "its user has cancelled it";
+var Offers = class {
+  settings;
+  lock;
+  constructor(settings) {
+    this.settings = settings;
+    this.lock = settings.turns.offers;
+  }
+  /** Notes that an ask is this client's own. A wallet's asks share one record, because every call lists the store. */
+  remember(ask, floor = 0n) {
+    const { network, store } = this.settings;
+    return this.lock.run("", async () => {
+      const reference = this.asksOf(ask.from);
+      const old = await store.get(reference);
+      const text3 = intentText(network, ask);
+      const open = Object.entries(old?.asks ?? {}).filter(([nonce]) => BigInt(nonce) > floor);
+      const longest = old !== void 0 && parseIntentText(network, old.text).expires > ask.expires ? old : this.frame(reference, ask);
+      await store.set({ ...longest, asks: { ...Object.fromEntries(open), [`${ask.nonce}`]: text3 } });
+    });
+  }
+  /** Returns this client's ask with a nonce, unless its user has cancelled it. */
+  async ownAsk(wallet2, nonce) {
+    const text3 = (await this.settings.store.get(this.asksOf(wallet2)))?.asks?.[`${nonce}`];
+    return text3 === void 0 ? void 0 : parseIntentText(this.settings.network, text3);
+  }
+  /** Returns a reason unless an intent is an open ask of this client. */
+  async whyNotOwn(old) {
+    const { network } = this.settings;
+    const own = await this.ownAsk(old.from, old.nonce);
+    return own && intentText(network, own) === intentText(network, old) ? void 0 : "it is not an open ask of this outbox";
+  }
+  /** Keeps an ask from being offered again. If it is this client's, it returns it or its latest successor. */
+  end(wallet2, nonce, named) {
+    const { network, store } = this.settings;
+    const isNamed2 = (i) => named?.kind === void 0 || intentId(network, { ...i, nonce }) === intentId(network, named);
+    return this.lock.run("", async () => {
+      const own = await store.get(this.asksOf(wallet2));
+      const ask = await this.ownAsk(wallet2, nonce).then((held) => held && isNamed2(held) ? held : void 0);
+      if (own?.asks !== void 0 && ask !== void 0) {
+        await store.set({ ...own, asks: Object.fromEntries(Object.entries(own.asks).filter(([other]) => other !== `${nonce}`)) });
+      }
+      const record = await this.find(wallet2, wallet2, nonce);
+      if (record === void 0 || !isNamed2(parseIntentText(network, record.text))) {
+        return ask;
+      }
+      await store.set({ ...record, offer: { ...record.offer, ended: cancelledByUser } });
+      return record.offer.nonces.length > 1 ? parseIntentText(network, record.text) : ask;
+    });
+  }
+  /** Stores the cancel of an intent. `ended` is the reason why it must not come back, if the caller knows one. */
+  begin(old, cancel, ended) {
+    const { network, store } = this.settings;
+    return this.lock.run("", async () => {
+      const text3 = intentText(network, old);
+      const record = await this.find(old.from, signingKey(old), old.nonce) ?? { ...this.frame(offerReference(intentId(network, old)), old), offer: { nonces: [`${old.nonce}`] } };
+      const { offer } = record;
+      const move = offer.move ?? { text: text3, ..."sig" in old && { ask: attemptOf(network, old) }, cancel: attemptOf(network, cancel) };
+      await store.set({ ...record, offer: { ...offer, move, ended: offer.ended ?? ended ?? await this.whyNotOwn(old) } });
+    });
+  }
+  /** Stores the successor of a cancelled ask, unless the offer has ended or another tab has stored one. */
+  succeed(reference, old, ask) {
+    return this.update(reference, (record) => {
+      const { nonces, move, ended } = record.offer;
+      if (ended !== void 0 || move === void 0 || nonces.at(-1) !== `${old.nonce}`) {
+        return record;
+      }
+      return { ...this.frame(reference, ask), offer: { nonces: [...nonces, `${ask.nonce}`], move: { ...move, successor: attemptOf(this.settings.network, ask) } } };
+    });
+  }
+  /** Changes members of an offer's history. */
+  change(reference, members) {
+    return this.update(reference, (record) => ({ ...record, offer: { ...record.offer, ...members } }));
+  }
+  /** Returns the offers of a key. */
+  async of(wallet2, signer) {
+    return (await this.settings.store.active()).filter((record) => {
+      const intent = record.offer && parseIntentText(this.settings.network, record.text);
+      return intent?.from === wallet2 && signingKey(intent) === signer;
+    });
+  }
+  async find(wallet2, signer, nonce) {
+    return (await this.of(wallet2, signer)).find(({ offer }) => offer.nonces.includes(`${nonce}`));
+  }
+  update(reference, change) {
+    return this.lock.run("", async () => {
+      const record = await this.settings.store.get(reference);
+      if (record?.offer !== void 0) {
+        await this.settings.store.set(change({ ...record, offer: record.offer }));
+      }
+    });
+  }
+  asksOf(wallet2) {
+    return `paradox asks ${this.settings.network.hash} ${wallet2}`;
+  }
+  /** Returns a record that no release sends or continues. */
+  frame(reference, intent) {
+    const { network } = this.settings;
+    return { reference, wish: "upkeep", named: true, known: true, id: intentId(network, intent), text: intentText(network, intent) };
+  }
+};
+
 // packages/client/dist/owner.js
 var maxSessions = 16;
 var clockTolerance2 = 30n;
 var isHeld = (s) => s.state === "accepted" || s.confirmed !== void 0;
 var isTooLate = (error) => isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && ["nonce_used", "equivocation"].includes(error.context.code);
-var termsOf2 = (i) => [i.mint, i.maxVolume, i.expires - i.created, ...i.actions].join();
+var termsOf = (i) => [i.mint, i.maxVolume, i.expires - i.created, ...i.actions].join();
 var excludes = (s, draft) => s.key === draft.to && s.mint === draft.mint && !s.confirmed && !s.revoke && s.used < s.maxVolume && s.expires > draft.created + clockTolerance2;
 var Owner = class {
   parts;
@@ -8669,7 +8697,7 @@ var Owner = class {
     const isSpent = (s) => isHeld(s) && current?.confirmed === true && current.used === current.maxVolume;
     const isRevoked = (s) => revokes.some((r) => !isStalled(r) && r.intent.created >= s.intent.created);
     const isOver = (s) => isStalled(s) || s.intent.expires <= draft.created || isSpent(s) || isRevoked(s);
-    const first = opens.find((s) => termsOf2(s.intent) === termsOf2(draft) && !isOver(s));
+    const first = opens.find((s) => termsOf(s.intent) === termsOf(draft) && !isOver(s));
     if (first !== void 0) {
       return { id: first.id, signed: first.intent, reference: "", node: first.node, state: first.state, resumed: true };
     }
@@ -8870,7 +8898,7 @@ function outcomeOf(report, record, word, { cancel }) {
     case "report_uncertain":
       return refusal2 !== void 0 || isSilence(word) ? uncertainError(record, word) : word;
     case "report_unpaid": {
-      const when = record.named && record.wish.startsWith("ask ") ? " after it has expired" : "";
+      const when = record.wish.startsWith("ask ") ? " after it has expired" : "";
       const detail = `is that of another intent, so this one is not paid; to sign it anew, ${advice}${when}`;
       const isDropped = !(word instanceof Error) && word.state === "dropped";
       return isDropped ? word : refusedError(record.id, refusal2?.code ?? "nonce_used", detail, node, "nonce");
@@ -8898,13 +8926,25 @@ var Sender = class {
     this.nodes = nodes;
   }
   /** Sends an intent until a node has it. It throws REFUSED or UNCERTAIN otherwise. */
-  async send(signed, reference, signal) {
+  async send(signed, signal, record) {
     throwIfAborted2(signal);
     const id = verifyIntent(this.settings.network, signed);
-    return sendPatiently(this.settings, () => this.sendOnce(id, signed, reference, signal), signal);
+    return sendPatiently(this.settings, () => this.sendOnce(id, signed, record, signal), signal);
   }
-  async sendOnce(id, signed, reference, signal) {
-    const taken = new Promise((resolve, reject) => this.queue.push({ id, signed, wish: wishName(reference), signal, resolve, reject }));
+  /**
+   * Reports whether a node that has called a record foreign has had it under another name than a worker of this store
+   * would give. A worker that cannot read the record's name sends the plain one, and can have come first.
+   */
+  async isForeign(signed, record, node, signal) {
+    const wish = plainName(record.reference);
+    if (wish === nameOf(record)) {
+      return true;
+    }
+    const isOwn = (a) => ["pending", "accepted", "settled"].includes(a.text("state")) && a.raw("foreign") !== true;
+    return this.post([{ id: record.id, signed, wish }], isOwn, signal, node).then(([own]) => !own, () => true);
+  }
+  async sendOnce(id, signed, record, signal) {
+    const taken = new Promise((resolve, reject) => this.queue.push({ id, signed, wish: record ? nameOf(record) : "", signal, resolve, reject }));
     taken.catch(() => void 0);
     if (this.busy < lanes) {
       void this.runLane();
@@ -8919,7 +8959,7 @@ var Sender = class {
       return { id, ...answer };
     } catch (error) {
       throwIfAborted2(signal);
-      throw sendingError(error, id, reference);
+      throw sendingError(error, id, record?.reference ?? "");
     }
   }
   noteGiven({ id, signed }) {
@@ -8982,10 +9022,10 @@ var Sender = class {
     };
     return this.post([w], read, w.signal).then(([taken]) => taken, (error) => dropped ?? Promise.reject(error));
   }
-  post(list2, read, signal) {
+  post(list2, read, signal, only = "") {
     const body = encodeIntentList(list2.map((o) => o.signed));
     const contentType = `application/cbor${list2.some((o) => o.wish) ? `; wishes=${list2.map((o) => o.wish).join(".")}` : ""}`;
-    return this.nodes.ask({ path: "/api/intents", body, contentType, signal, accept: refusalStatuses }, (a) => {
+    return this.nodes.ask({ path: "/api/intents", body, contentType, signal, only, accept: refusalStatuses }, (a) => {
       const results = a.objects("results");
       if (results.length !== list2.length) {
         throw a.wrong("one result for each intent is wanted");
@@ -9014,7 +9054,6 @@ async function sendPatiently(settings, send, signal) {
   const { context, cause } = last.refusal;
   throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...context, unanimous }, { cause });
 }
-var wishName = (reference) => reference && encodeHex(idDigest(textId(new TextEncoder().encode(reference)))).slice(0, 12);
 var states = ["pending", "accepted", "settled", "dropped"];
 var ofOneNode = ["rate_limited", "pool_full"];
 var decidedHere = ["wrong_network", "unknown_mint", "too_long_lived", "bad_amount", "bad_fee", "bad_signature"];
@@ -9111,7 +9150,7 @@ var Mover = class {
       const cancels = [];
       for (const nonce of unused.slice(k, k + cancelsAtOnce)) {
         const cancel = await this.sign(this.cancelOf({ nonce }, await this.inquiry.now()));
-        cancels.push((await this.wishes.send(cancel, "", this.inquiry.signal)).id);
+        cancels.push((await this.wishes.send(cancel, this.inquiry.signal)).id);
       }
       for (const id of cancels) {
         await this.settles(id);
@@ -9285,7 +9324,7 @@ var Mover = class {
   async retract(old) {
     const next = successorOf(old);
     if (isFree(await awaitFloor(this.inquiry, old, this.floorLag), next.nonce)) {
-      await this.wishes.send(await this.sign(this.cancelOf(next, await this.inquiry.now())), "", this.inquiry.signal);
+      await this.wishes.send(await this.sign(this.cancelOf(next, await this.inquiry.now())), this.inquiry.signal);
     }
   }
   /** Ends an offer if the wallet has named another price for its goods since the time of the cancel, or has parted with them. */
@@ -9507,6 +9546,14 @@ function describe(kind, from, signer, nonce, rest) {
   const members = Object.entries({ ...rest, from, signer, nonce }).filter(([, v]) => v !== void 0).sort(([a], [b]) => a < b ? -1 : 1);
   return `${kind} ${JSON.stringify(members, (_, v) => typeof v === "bigint" ? { bigint: `${v}` } : v)}`;
 }
+function identify(kind, wish, given, isDerived) {
+  const { renew = false, memo } = given;
+  const reference = referenceIn(given);
+  if (reference !== void 0) {
+    return { reference, renew, naming: isDerived || reference === memo ? "plain" : "secret" };
+  }
+  return kind === "buy" || kind === "issue" ? { reference: contentReference(kind, wish), renew: "unpaid", naming: "none" } : { reference, renew, naming: "none" };
+}
 function sessionKeyIn(value) {
   const intent = intentIn(value);
   const { key, address: address2 } = Object(value);
@@ -9541,7 +9588,8 @@ var Intents = class {
   /** Returns a `pay` that runs a check once the nonce is chosen. */
   payAfter = (check) => (w, options) => this.submit("pay", createPayIntent, w, options, { check });
   issue = (w, options) => this.submit("issue", createIssueIntent, w, options);
-  ask = async (w, options) => {
+  ask = (w, options) => this.offer(w, options);
+  async offer(w, options, isDerived = false) {
     const issued = intentIn(w.item);
     let cheaper;
     const findCheaper = async (ask) => {
@@ -9556,10 +9604,10 @@ var Intents = class {
       least = parted < created + maxAskDelay ? parted + 1n : 0n;
     };
     const create = (network, input) => createAskIntent(network, least > (input.created ?? least) ? { ...input, created: least } : input);
-    const sent = await this.submit("ask", create, { ...w, item: issued?.kind === "issue" ? issued.item : w.item }, options, { prepare });
+    const sent = await this.submit("ask", create, { ...w, item: issued?.kind === "issue" ? issued.item : w.item }, options, { prepare, isDerived });
     cheaper ??= await findCheaper(sent.signed);
     return cheaper.length === 0 ? sent : { ...sent, cheaper };
-  };
+  }
   buy = async (w, options) => {
     const offer = intentIn(w.ask);
     const { mint = offer?.mint, amount = offer?.amount } = w;
@@ -9589,7 +9637,10 @@ var Intents = class {
   }
   cancel = async ({ intent, ...w }, options) => {
     const old = await this.own("intent", intent, w.signer, options);
-    const cancel = ({ from, nonce }) => this.submit("cancel", createCancelIntent, { ...w, from, nonce }, options);
+    const cancel = async ({ from, nonce }) => {
+      const reference = referenceIn(w) ?? await this.uncertainCancel({ ...w, from, nonce }, options);
+      return this.submit("cancel", createCancelIntent, { ...w, from, nonce, ...reference && { reference } }, options);
+    };
     if (old.from !== w.signer?.address) {
       await this.spareOthers(old, options);
       return cancel(old);
@@ -9617,6 +9668,17 @@ var Intents = class {
       return cancel(next);
     });
   };
+  /** Returns the reference of an unexpired cancel of a nonce whose answer is lost. A second one would be refused as too late. */
+  async uncertainCancel({ from, nonce, signer, lifetime }, options) {
+    const { network, store } = this.settings;
+    const wish = describe("cancel", from, signer?.address, nonce, { lifetime });
+    for (const record of (await store.active()).filter((r) => isUnfinished(r) && r.wish === wish)) {
+      if (parseIntentText(network, record.text).expires > await this.inquiry(options).now()) {
+        return record.reference;
+      }
+    }
+    return void 0;
+  }
   /** Throws if an intent has left its nonce to another wish. A cancel has only the nonce, so it would end that one. */
   async spareOthers(named, options) {
     const { network, store } = this.settings;
@@ -9649,6 +9711,7 @@ var Intents = class {
   skipNonce = (signer, options) => this.submit("cancel", createCancelIntent, { signer }, options);
   changePrice = async ({ ask, ...w }, options) => {
     checkWish(this.settings, w, ["lifetime"], options);
+    demandStore(this.settings);
     this.settings.shared?.admit("ask");
     const { network } = this.settings;
     const old = await this.own("ask", ask, w.signer, options);
@@ -9667,7 +9730,7 @@ var Intents = class {
       const { latest, previous = latest } = await this.findLatest(old, options);
       await this.proveUnsold(previous, reference, this.inquiry(options));
     }
-    return this.ask({ ...terms, signer: w.signer, reference }, options);
+    return this.offer({ ...terms, signer: w.signer, reference }, options, true);
   };
   /** Cancels an offer, and waits until it cannot sell. It returns the cancel if one was needed, and throws if the offer is sold. */
   async withdraw(old, signer, options) {
@@ -9718,7 +9781,7 @@ var Intents = class {
     for (; ; ) {
       const code = await this.nodes.secondOpinion(question, (a) => a.objects("results")[0]?.textOr("code", ""), true);
       const found = code ? await new Search(inquiry, [signed]).find() : void 0;
-      if (found?.proof?.proof !== "rival" || !isTaken(found.status)) {
+      if (found === void 0 || found.isOwn || found.proof !== void 0 || !isTaken(found.status)) {
         return found?.proof?.proof === "other" && !announcesMove(this.settings.network, found.intent);
       }
       await this.settings.clock.sleep(this.settings.pollInterval, signal);
@@ -9728,8 +9791,8 @@ var Intents = class {
   async proveUnsold(ask, reference, inquiry, isSuccessor = false) {
     const { network } = this.settings;
     const id = intentId(network, ask);
-    const fate = { stage: "taken", named: true, renews: [] };
-    const found = await new Search(inquiry, [ask]).decisive(fate);
+    const fate = { stage: "taken", renews: [] };
+    const found = await new Search(inquiry, [ask]).decisive();
     const { stage } = found?.proof === void 0 ? fate : decide(fate, found.proof);
     const outlastsAsk = (other) => (isSuccessor ? other.expires : other.created) >= ask.expires;
     const isSucceeded = found?.isOwn === false && found.intent.kind !== "cancel" && outlastsAsk(found.intent);
@@ -9748,22 +9811,17 @@ var Intents = class {
   }
   openSession = (w, options) => {
     const key = sessionKeyIn(w.key);
-    return this.keys.run(`${w.signer?.address} ${key}`, () => this.submit("session", createSessionIntent, { ...w, key }, options, { prepare: (owner, draft) => owner.beforeSession(draft) }), options?.signal);
+    const prepare = async (owner, draft) => await findArrived(this.inquiry(options), draft) ?? owner.beforeSession(draft);
+    return this.keys.run(`${w.signer?.address} ${key}`, () => this.submit("session", createSessionIntent, { ...w, key }, options, { prepare }), options?.signal);
   };
   revokeSession = async (w, options) => {
     const key = parseKey(sessionKeyIn(w.key));
-    const prepare = (owner) => owner.beforeRevoke(key).catch((error) => {
+    const cancelPending = (owner) => owner.beforeRevoke(key).catch((error) => {
       this.settings.onNotice({ node: "", error: new Error("the pending sessions of the key may not be cancelled", { cause: error }) });
       return void 0;
     });
-    const revoke = () => this.submit("revoke", createRevokeIntent, { ...w, key }, options, { prepare });
-    const sent = await revoke();
-    if (!sent.resumed || w.reference === sent.reference) {
-      return sent;
-    }
-    const cancel = await prepare(this.owner(w.signer, options));
-    const reopened = sent.state === "settled" && await hasSession(this.nodes, sent.signed.from, key, options?.signal);
-    return reopened ? revoke() : cancel ?? sent;
+    const prepare = async (owner, draft) => await findArrived(this.inquiry(options), draft) ?? cancelPending(owner);
+    return this.submit("revoke", createRevokeIntent, { ...w, key }, options, { prepare });
   };
   /** Returns the steps of a wallet's own key for one call. */
   owner(signer, options) {
@@ -9786,18 +9844,22 @@ var Intents = class {
   }
   async submit(kind, create, w, options, steps = {}) {
     checkWish(this.settings, w, ["reference", "lifetime", ...optional[kind]], options);
-    const { signer, reference, renew = false, nonce, from: wallet2, ...rest } = w;
+    if (kind === "pay" || kind === "ask") {
+      demandReference(kind, w);
+      demandStore(this.settings);
+    }
+    const { signer, reference, renew, nonce, from: wallet2, ...rest } = w;
     const from = parseKey(wallet2 ?? signer.address);
-    const { prepare, check } = steps;
-    const send = () => submitEscorted(this.settings.network, this.wishes, {
+    const { prepare, check, isDerived = false } = steps;
+    const wish = describe(kind, from, signer.address, nonce, rest);
+    const send = () => this.wishes.submit({
       kind,
       signer,
       from,
-      renew,
       nonce,
       check,
-      reference: String(reference ?? "").trim() === "" ? void 0 : reference,
-      wish: describe(kind, from, signer.address, nonce, rest),
+      wish,
+      ...identify(kind, wish, { ...rest, reference, renew }, isDerived),
       build: (chosen, created, key = signer.address) => create(this.settings.network, { ...rest, from, signer: key, nonce: chosen, created }),
       release: nonce === void 0 ? (signatures) => this.release(signer, signatures, options) : void 0,
       prepare: prepare && from === signer.address ? (draft) => prepare(this.owner(signer, options), draft) : void 0
@@ -10029,9 +10091,8 @@ var Preparation = class {
 // packages/client/dist/charge.js
 async function charge(parts, wish, options) {
   checkWish(parts.settings, wish, ["reference", "from", "memo", "lifetime"], options);
-  if (String(wish.reference ?? "").trim() === "") {
-    throw wrongArgument("reference", "a charge needs one, so that it can be repeated");
-  }
+  demandReference("charge", wish);
+  demandStore(parts.settings);
   const { network, store, shared, turns } = parts.settings;
   const from = parseKey(wish.from ?? wish.signer.address);
   const reference = `${from}: ${wish.reference}`;
@@ -10317,11 +10378,6 @@ var Glance = class {
     this.signal = signal;
     this.wait = wait;
   }
-  /** Waits for a task on which the next payment depends, however long it takes. At the program's own store, the signal ends that. */
-  through(task) {
-    task.catch(() => void 0);
-    return abortable(task, this.settings.store.isBuiltIn ? void 0 : this.signal);
-  }
   /** Returns the result of a task, or nothing if it fails or is late. A late task goes on. */
   async at(task) {
     const { store, shared } = this.settings;
@@ -10377,14 +10433,7 @@ var Follower = class {
       reported = status.void ?? reported;
       confirmed = status.confirmed ?? (voided ? void 0 : confirmed);
       const ended = status.state === "settled" || status.state === "dropped";
-      try {
-        await (ended && this.outbox.observe(status, false, new Glance(this.settings, signal)));
-      } catch (error) {
-        if (signal?.aborted) {
-          return;
-        }
-        throw error;
-      }
+      await (ended && this.outbox.observe(status, new Glance(this.settings, signal)));
       if (now !== last) {
         last = now;
         yield voided ? { ...status, voided } : status;
@@ -10403,17 +10452,11 @@ var Follower = class {
       if (status.state === "dropped") {
         throw await this.outbox.dropError(status, signal);
       }
-      if (isStalled(status)) {
-        await this.outbox.observe(status, true, new Glance(this.settings, signal));
-      }
       if (status.state === "pending" && status.why?.stalled) {
         const detail = `${status.why.detail}; it stays pending until it is cancelled or expires`;
         throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: status.node, id, code: status.why.code, field: "", detail, closing: false, unanimous: false });
       }
       if (status.state === "settled" || status.state === state || confirms && (status.confirmed !== void 0 || status.state === "accepted")) {
-        if (status.state !== "settled") {
-          await this.outbox.observe(status, true, new Glance(this.settings, signal));
-        }
         return voided ? { ...status, voided } : status;
       }
     }
@@ -10531,9 +10574,9 @@ var Follower = class {
 
 // packages/client/dist/conflict.js
 function conflictError(network, reference, id, earlier, state, isOfOtherKey = false) {
-  const isOpen2 = isOfOtherKey && state !== "accepted" && state !== "settled";
-  const advice = isOpen2 ? `another key could pay twice, so open a new session for ${signingKey(earlier)}, and repeat the call with that key and renew: 'unpaid'` : "another reference would pay in addition to it, so pay only what is still owed";
-  const end = state === "dropped" && !isOpen2 ? "a node reports as dropped; pay in addition only if you have cancelled it, and the cancel has settled" : `${state === "unknown" ? "may be settled" : `is ${state}`}; ${advice}`;
+  const isOpen = isOfOtherKey && state !== "accepted" && state !== "settled";
+  const advice = isOpen ? `another key could pay twice, so open a new session for ${signingKey(earlier)}, and repeat the call with that key and renew: 'unpaid'` : "another reference would pay in addition to it, so pay only what is still owed";
+  const end = state === "dropped" && !isOpen ? "a node reports as dropped; pay in addition only if you have cancelled it, and the cancel has settled" : `${state === "unknown" ? "may be settled" : `is ${state}`}; ${advice}`;
   const context = { reference, id, state, detail: `of the kind ${earlier.kind}, which ${end}` };
   if (earlier.kind !== "pay") {
     return new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, context);
@@ -10566,8 +10609,8 @@ async function* findRefunds(settings, nodes, payment, signal, lookUp) {
   const query = new URLSearchParams({ kind: "pay", direction: "out", with: payment.from, since });
   const doubt = `they may have a refund of ${payment.id}: ask an archive.`;
   const wanted = (h) => h.textOr("memo", "").startsWith(stem);
-  const search = { wallet: wallet2, query, unsettled: true, wanted, doubt, node: lookUp?.only, isLookUp: lookUp !== void 0 };
-  for await (const { id, node, state, intent } of searchHistory(settings, nodes, search, signal)) {
+  const search2 = { wallet: wallet2, query, unsettled: true, wanted, doubt, node: lookUp?.only, isLookUp: lookUp !== void 0 };
+  for await (const { id, node, state, intent } of searchHistory(settings, nodes, search2, signal)) {
     const alive = state !== "dropped" && state !== "unknown" && !seen.has(id);
     if (alive && intent?.kind === "pay" && intent.from === wallet2 && intent.to === payment.from && intent.memo?.startsWith(stem)) {
       seen.add(id);
@@ -10589,7 +10632,7 @@ async function listedRefunds(r, paid, memo, signal) {
   const enough = new AbortController();
   const ends2 = anySignal(enough.signal, signal);
   let complete = 0;
-  const search = async (node) => {
+  const search2 = async (node) => {
     for await (const found of findRefunds(settings, nodes, paid, ends2, { only: node })) {
       listed.set(found.id, found);
       if (found.reference === memo) {
@@ -10600,7 +10643,7 @@ async function listedRefunds(r, paid, memo, signal) {
       enough.abort();
     }
   };
-  const doubt = await searchInTurns(r, search, ends2).catch((error) => error);
+  const doubt = await searchInTurns(r, search2, ends2).catch((error) => error);
   const suffices = enough.signal.aborted;
   enough.abort();
   throwIfAborted2(signal);
@@ -10609,14 +10652,14 @@ async function listedRefunds(r, paid, memo, signal) {
   }
   return [...listed.values()];
 }
-async function searchInTurns({ settings, nodes, began }, search, enough) {
+async function searchInTurns({ settings, nodes, began }, search2, enough) {
   const endsWithin = (turns, searching) => abortable(searching, timeoutSignal(Math.ceil(turns * settings.answerTimeout))).then(() => true, () => false);
   const since = settings.clock.now();
   const [preferred, ...others] = nodes.alive(began);
   const searches = /* @__PURE__ */ new Map();
   for (const node of [preferred, ...others]) {
     if (!enough.aborted) {
-      searches.set(node, search(node).catch((error) => error));
+      searches.set(node, search2(node).catch((error) => error));
       await endsWithin(1, searches.get(node));
     }
   }
@@ -10715,6 +10758,7 @@ async function keptRefund({ settings, nodes }, memo, { amount, signal }) {
 async function refund(r, payment, options) {
   const { settings, nodes } = r;
   checkWish(settings, options, ["amount", "reference"]);
+  demandStore(settings);
   const id = idOf(settings.network, payment);
   const status = await fetchStatus(settings, nodes, id, options.signal, { final: true });
   const memo = refundMemo(id, `${options.reference ?? ""}`);
@@ -11392,6 +11436,12 @@ async function readWebhook(network, call, now) {
   }
 }
 
+// packages/client/dist/plan.js
+function isOf(network, record, plan) {
+  const { nonce, created } = parseIntentText(network, record.text);
+  return record.wish === plan.wish || intentId(network, plan.build(plan.nonce ?? nonce, created)) === record.id;
+}
+
 // packages/client/dist/sendings.js
 function countOf(record) {
   if (!isSigned(record) || record.sessionOver) {
@@ -11444,8 +11494,15 @@ function doubtIn(statuses, { reference }) {
   }
   return void 0;
 }
-function forgottenUpTo({ maxAge }, now) {
-  return now + BigInt(maxAge.default) - BigInt(Math.max(...Object.values(maxAge).map(Number)));
+function doubtOfAge(network, record, now) {
+  const { maxAge } = network;
+  const forgotten2 = now + BigInt(maxAge.default) - BigInt(Math.max(...Object.values(maxAge).map(Number)));
+  const [first] = signaturesOf(network, record);
+  if (first === void 0 || signingKey(first) === first.from || !canDouble(first) || first.created > forgotten2 || first.expires > now) {
+    return void 0;
+  }
+  const advice = `ask the payee or an archive, and forget the reference "${record.reference}" only if it is not paid`;
+  return uncertainError(record, new Error(`the network may have forgotten its session key's nonce, so it is never signed again (${advice})`));
 }
 var Survey = class _Survey {
   inquiry;
@@ -11484,20 +11541,21 @@ var Survey = class _Survey {
     return why?.stalled === true && why.code === "session_expired" && signingKey(intent) !== intent.from;
   }
   /** Returns the event of the repeated call. */
-  repeat(stage, plan) {
-    return { call: "repeat", late: this.isLate(stage), stale: this.now > this.intent.created, renews: this.renews(plan) };
+  repeat(plan) {
+    return { call: "repeat", renews: this.renews(plan) };
   }
   /** Returns the error of an expired wish. */
   expiry() {
     const { record: { reference, id }, intent: { expires } } = this;
     return new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED, { reference, id, expires });
   }
-  /** Returns an error if a height that a node lacks may have settled the wish. */
+  /** Returns an error if the wish may have settled although no node shows that. */
   async doubt() {
     const { intent, inquiry } = this;
+    const aged = doubtOfAge(inquiry.settings.network, this.record, this.now);
     const doubt = doubtIn(this.statuses, this.record);
-    if (doubt === void 0) {
-      return this.doubtOfLag();
+    if (aged !== void 0 || doubt === void 0) {
+      return aged;
     }
     if (signingKey(intent) === intent.from) {
       const nonces = await askNonces(inquiry.nodes, intent.from, intent.from, inquiry.signal);
@@ -11508,18 +11566,7 @@ var Survey = class _Survey {
         return doubt;
       }
     }
-    return this.hasExpired && await this.isOutsideGaps() ? this.doubtOfLag() : doubt;
-  }
-  /** Returns an error if the network may have forgotten a session key's nonce, and no node has reached its use. */
-  async doubtOfLag() {
-    const { intent, inquiry: { settings: { network }, nodes, signal } } = this;
-    const forgotten2 = forgottenUpTo(network, this.now);
-    const isOld = ({ created }) => created <= forgotten2;
-    if (signingKey(intent) === intent.from || !this.hasExpired || !signaturesOf(network, this.record).some(isOld)) {
-      return void 0;
-    }
-    const told = await askLags(nodes, intent.expires < forgotten2 ? intent.expires : forgotten2, signal);
-    return told.every(({ answer }) => answer) ? behindError(told[0].node) : void 0;
+    return this.hasExpired && await this.isOutsideGaps() ? void 0 : doubt;
   }
   /** Submits the expired signatures. A node refuses one as `pruned` only if it lacks a height of its lifetime. */
   async isOutsideGaps() {
@@ -11532,20 +11579,9 @@ var Survey = class _Survey {
     const isUnanimous = sure.length === told.length && doubted.every(({ node }) => sure.includes(node));
     return isUnanimous || sure.length >= Math.max(outvoting, told.length - 1);
   }
-  isLate(stage) {
-    const { record, intent, now, statuses } = this;
-    if (intent.kind === "ask" && !canDouble(intent) && this.hasExpired && this.known === void 0) {
-      return true;
-    }
-    if (stage === "refused") {
-      return intent.kind === "revoke" || intent.kind === "cancel" || hasLapsed(record, intent, now - margin);
-    }
-    const isOutdated = intent.kind === "revoke" && statuses.every((s) => s.state === "unknown");
-    return isOutdated || hasLapsed(record, intent, now) && statuses.some((s) => "accepted" in s);
-  }
   renews({ kind, renew }) {
     const isOver = this.intent.expires + margin <= this.now;
-    if (renew === "unpaid" && kind !== "ask" || isOver && (renew || !this.record.named)) {
+    if (renew === "unpaid" && kind !== "ask" || isOver && renew) {
       return allEnds;
     }
     if (this.record.yielded) {
@@ -11638,7 +11674,6 @@ async function objectionTo(inquiry, signatures, heard, began) {
 
 // packages/client/dist/course.js
 var spreadWait = 1e3;
-var newReference = () => encodeHex(crypto.getRandomValues(new Uint8Array(16)));
 var Course = class {
   parts;
   inquiry;
@@ -11661,7 +11696,6 @@ var Course = class {
   prepared;
   hasWaited = false;
   hasTakenNonce = false;
-  takenAtRestart;
   // What a shared store has of the wish, and the turn that the last draft was checked for.
   revision;
   turn;
@@ -11678,21 +11712,19 @@ var Course = class {
   }
   /** Makes the first call of a wish. */
   begin() {
-    const { reference, renew, kind, signer, from } = this.plan;
-    const traits = { named: reference !== void 0, delegated: signer.address !== from, cancel: kind === "cancel" };
-    this.fate = { stage: "new", ...traits, renews: renew === "unpaid" ? ["lost"] : [] };
+    const { renew, kind } = this.plan;
+    this.fate = { stage: "new", cancel: kind === "cancel", renews: renew === "unpaid" ? ["lost"] : [] };
     return this.signNew();
   }
-  /** Sends what an earlier run has left, if the rule wants that. A wish without a reference that a node takes is added to `taken`, and not stored. */
-  restart(kept, taken) {
-    this.takenAtRestart = taken;
+  /** Sends what an earlier run has left, if the rule wants that. */
+  restart(kept) {
     this.load(kept);
     return this.on({ call: "restart" });
   }
-  /** Continues a stored wish. It returns nothing if the call is another payment, which needs a record of its own. */
+  /** Continues a stored wish. One without a reference of its caller stays unfinished until a node has it. */
   async repeat(kept) {
     const plan = this.plan;
-    this.load({ ...kept, named: kept.named || plan.reference !== void 0 });
+    this.load({ ...kept, named: kept.named || !isUnfinished(kept) });
     if (!isOf(this.network, kept, plan)) {
       return this.takeOver();
     }
@@ -11705,13 +11737,7 @@ var Course = class {
     try {
       this.survey = await Survey.of(this.inquiry, this.record, this.heard);
       await this.reviewReceipt(this.survey.statuses);
-      const event = this.survey.repeat(this.fate.stage, plan);
-      if (decide(this.fate, event).stage === "new") {
-        await retire(this.store, kept);
-        return void 0;
-      }
-      const other = this.fate.stage === "refused" ? await this.prepare() : void 0;
-      return await (other === void 0 ? this.on(event) : this.adopt(other));
+      return await this.on(this.survey.repeat(plan));
     } catch (error) {
       if (!isSilence(error) || this.fate.stage === "new") {
         throw error;
@@ -11733,11 +11759,6 @@ var Course = class {
     const key = signingKey(intent);
     return key !== intent.from && key !== this.plan.signer.address && intentId(this.network, this.plan.build(intent.nonce, intent.created, key)) === this.record.id;
   }
-  /** Whether each node has told this call about each stored signature, and lacks no height that could hide one. */
-  get hasHeardAll() {
-    const told = this.heard.filter((s) => s.state !== "unknown" || s.first === void 0);
-    return this.inquiry.nodes.order().every((node) => attemptsOf(this.record).every(({ id }) => told.some((s) => s.node === node && s.id === id)));
-  }
   /** Handles a reference whose record is not of the plan. */
   async takeOver() {
     const statuses = this.isOfOtherKey ? await statusesOf(this.inquiry, this.record, true, this.heard).catch(() => void 0) : void 0;
@@ -11745,6 +11766,7 @@ var Course = class {
     if (statuses === void 0) {
       return this.perform("report_conflict");
     }
+    await (statuses.some(isTaken) ? void 0 : this.refuseIfAged());
     const doubted = statuses.every((s) => s.state === "dropped") ? signaturesOf(this.network, this.record) : [];
     return await this.objection(doubted) ? this.perform("report_conflict") : this.on(otherKeyEvent(statuses));
   }
@@ -11780,9 +11802,6 @@ var Course = class {
         return this.renew();
       case "sign_new":
         return this.signNew();
-      case "discard":
-        await this.store.delete(this.reference);
-        return void 0;
       case "report_conflict":
         throw await conflictWith(this.inquiry, this.record, this.isOfOtherKey);
       default:
@@ -11805,7 +11824,6 @@ var Course = class {
     if (this.record.sig === void 0) {
       await this.sign(await this.redraft());
     } else {
-      this.plan?.onSigned?.();
       await this.keep(this.outgoing(inStage(this.record, "uncertain")));
     }
     return this.submit(this.fate.stage !== "refused");
@@ -11816,9 +11834,9 @@ var Course = class {
     if (this.fate.renews.includes("lost")) {
       await this.plan?.release?.(signatures);
     }
-    const search = new Search(this.inquiry, signatures, this.record.omitted, refusal2?.detail);
+    const search2 = new Search(this.inquiry, signatures, this.record.omitted, refusal2?.detail);
     const waits = !this.hasWaited && (this.fate.renews.includes("lost") || refusal2?.code === "nonce_used");
-    const found = await (waits ? search.decisive(this.fate) : search.find());
+    const found = await (waits ? search2.decisive() : search2.find());
     this.found = found;
     this.hasWaited ||= waits && found !== void 0;
     if (found === void 0 && refusal2?.code === "nonce_used") {
@@ -11841,11 +11859,9 @@ var Course = class {
     if (sent !== void 0) {
       return sent;
     }
-    const now = await inquiry.now();
-    const signatures = signaturesOf(this.network, this.record);
-    const [first = old] = signatures;
-    const doubted = first.created <= forgottenUpTo(this.network, now) ? signatures.filter((s) => s.expires <= now) : [];
-    const objection = this.fate.delegated && (this.record.receipt || first.expires <= now) && await this.objection(doubted);
+    await this.refuseIfAged();
+    const [first = old] = signaturesOf(this.network, this.record);
+    const objection = "signer" in old && (this.record.receipt || first.expires <= await inquiry.now()) && await this.objection([]);
     if (objection) {
       throw uncertainError(this.record, objection);
     }
@@ -11855,6 +11871,14 @@ var Course = class {
     await this.sign(await this.draft(this.plan.nonce ?? old.nonce));
     return this.submit(false);
   }
+  /** Throws if no nonce may tie a further signature to those of the record. */
+  async refuseIfAged() {
+    const doubt = doubtOfAge(this.network, this.record, await this.inquiry.now());
+    if (doubt !== void 0) {
+      throw doubt;
+    }
+  }
+  /** Signs the wish under a free nonce. */
   async signNew() {
     const { network, reference, inquiry } = this;
     const plan = this.plan;
@@ -11862,11 +11886,12 @@ var Course = class {
     if (other !== void 0) {
       return this.adopt(other);
     }
-    const { named } = this.fate;
+    const named = plan.reference !== void 0;
+    const name = { secret: { name: secretName() }, plain: {}, none: { name: "" } }[plan.naming];
     const reserve = async (nonce) => {
       const draft2 = await this.draft(nonce);
       const text3 = intentText(network, draft2);
-      const record = { reference, wish: plan.wish, named, known: false, id: intentId(network, draft2), text: text3 };
+      const record = { reference, wish: plan.wish, named, ...name, known: false, id: intentId(network, draft2), text: text3 };
       await (this.shared ? this.sign(draft2, record, { nonce: plan.nonce === void 0 }) : this.keep(record));
       return draft2;
     };
@@ -11874,7 +11899,7 @@ var Course = class {
     this.hasTakenNonce = true;
     if (!isSigned(this.record)) {
       await this.sign(draft).catch(async (error) => {
-        await (named ? void 0 : this.perform("discard"));
+        await (named ? void 0 : this.store.delete(reference));
         throw error;
       });
     }
@@ -11887,7 +11912,8 @@ var Course = class {
   }
   /** Lets an intent that a node has stand for the wish. */
   async adopt(sent) {
-    const { reference, fate: { named } } = this;
+    const { reference } = this;
+    const named = this.plan.reference !== void 0;
     this.record = { reference, wish: this.plan.wish, named, known: false, ...attemptOf(this.network, sent.signed) };
     return this.on({ hint: "held" }, sent);
   }
@@ -11911,13 +11937,12 @@ var Course = class {
     const signing = signIntent(this.network, this.plan.signer, draft, { signal });
     signing.catch(() => void 0);
     const signed = await abortable(signing, signal);
-    this.plan.onSigned?.();
     const attempt = attemptOf(this.network, signed);
     await this.write(this.outgoing(withAttempt(this.network, record, attempt), record), { ...claims, signature: true, turn: this.turn });
   }
   /** Returns a record as it is stored before a sending. */
   outgoing(next, last = this.record) {
-    return this.shared && this.fate.named && this.fate.delegated ? counted(next, last, 1) : next;
+    return this.shared && next.named && "signer" in parseIntentText(this.network, next.text) ? counted(next, last, 1) : next;
   }
   /**
    * Stores a record if it has changed. On a shared store, a call also writes before it sends and before it reports a
@@ -11940,10 +11965,10 @@ var Course = class {
   /** Gives the last signature to the nodes, and their answer to the rule. */
   submit(resumed) {
     const signed = signedOf(this.network, attemptsOf(this.record).at(-1));
-    return this.parts.sender.send(signed, this.reference, this.inquiry.signal).then(async ({ foreign, ...taken }) => {
-      this.parts.nonces.note(signed, this.fate.named);
+    return this.parts.sender.send(signed, this.inquiry.signal, this.record).then(async ({ foreign, ...taken }) => {
+      this.parts.nonces.note(signed, this.record.named);
       await this.spread(signed, taken);
-      const isForeign = foreign && decide(this.fate, { hint: "foreign" }).stage === "foreign";
+      const isForeign = foreign && decide(this.fate, { hint: "foreign" }).stage === "foreign" && await this.parts.sender.isForeign(signed, this.record, taken.node, this.inquiry.signal);
       return this.on(isForeign ? { hint: "foreign" } : hintOfState(taken.state), { ...taken, signed, resumed });
     }, (error) => this.onFailure(error));
   }
@@ -11957,7 +11982,7 @@ var Course = class {
   }
   async onFailure(error) {
     if (isParadoxError(error, PARADOX_ERROR__CLIENT__UNCERTAIN)) {
-      const sent = this.fate.named && isVerdict(error) ? await this.seek() : void 0;
+      const sent = isVerdict(error) ? await this.seek() : void 0;
       return sent ?? this.on({ hint: "silence" }, error);
     }
     const refusal2 = refusalIn(error);
@@ -11981,12 +12006,6 @@ var Course = class {
   onStatus(status, isLeftOver = false) {
     const { id, node, state } = status;
     const signed = (status.successor ? void 0 : status.intent) ?? signedOf(this.network, attemptsOf(this.record).find((a) => a.id === id));
-    const mayBeSuperseded = id !== this.record.id && !this.fate.named && this.fate.stage !== "refused" && canDouble(signed);
-    const isOnlyStalled = isLeftOver || isStalled(status) && this.hasHeardAll;
-    if (mayBeSuperseded && state === "pending" && !isTaken(status) && !isOnlyStalled) {
-      const word = refusalIn(this.word) ? this.word : uncertainError(this.record, new Error("only an older signature is pending"));
-      return this.on({ hint: "silence" }, word);
-    }
     this.settled = state === "settled" ? status : void 0;
     const held = isLeftOver ? "left_over" : "held";
     const resumed = "id" in this.word && this.word.id === id ? this.word.resumed : true;
@@ -11997,18 +12016,14 @@ var Course = class {
     const { fate, reference } = this;
     const outcome = outcomeOf(report, this.record, this.word, fate);
     const isSent = !(outcome instanceof Error);
-    const cited = report === "report_uncertain" && !fate.named;
-    const staged = inStage({ ...this.record, ...isSent && { known: true }, ...cited && { cited } }, fate.stage);
+    const staged = inStage({ ...this.record, ...isSent && { known: true } }, fate.stage);
     const isSuccess = isSent && outcome.state !== "dropped";
-    const marked = this.shared && fate.named && refusalIn(outcome) ? { ...staged, failed: true } : staged;
+    const marked = this.shared && refusalIn(outcome) ? { ...staged, failed: true } : staged;
     const record = this.shared && fate.stage === "stalled" ? counted(marked, this.record, 0) : marked;
-    if (this.takenAtRestart !== void 0 && isSuccess && record.known && !record.named && !this.shared) {
-      this.takenAtRestart.push(record);
-      this.parts.onReport(record, fate, outcome.id);
-      return { ...outcome, reference };
-    }
-    const isNeeded = record.named || !record.known || this.plan === void 0 || fate.stage === "taken" && record.earlier !== void 0;
-    await (isNeeded ? this.keep(record, isSuccess) : this.store.delete(reference)).catch((cause) => {
+    const staysUnfinished = this.plan === void 0 && record.known && isUnfinished(this.record) && canDouble(this.intent);
+    const isNeeded = record.named || this.plan === void 0 || this.plan.reference !== void 0 || report === "report_uncertain";
+    const kept = staysUnfinished ? this.record : { ...record, named: record.named || isNeeded && record.known };
+    await (isNeeded ? this.keep(kept, isSuccess) : this.store.delete(reference)).catch((cause) => {
       if (!isOvertaken(cause)) {
         throw uncertainError(record, new Error(`the store failed: ${String(cause)}`, { cause }));
       }
@@ -12016,8 +12031,8 @@ var Course = class {
         throw cause;
       }
     });
-    this.parts.onReport(record, fate, isSent ? outcome.id : void 0);
-    if (fate.named && advisesRenewal(outcome, report)) {
+    this.parts.onReport(kept);
+    if (advisesRenewal(outcome, report)) {
       const twin = await twinOf(this.inquiry, signaturesOf(this.network, record), record.omitted, this.found).catch(() => void 0);
       throw twin === void 0 ? outcome : withTwin(outcome, twin);
     }
@@ -12029,7 +12044,6 @@ var Course = class {
 };
 
 // packages/client/dist/wishes.js
-var lateShare = 10n;
 var restartWait = 1e3;
 var Wishes = class {
   settings;
@@ -12041,10 +12055,8 @@ var Wishes = class {
   asked = new Recent();
   lock;
   active;
-  // The store drops a wish without a reference once a node has it. It comes back from here if it is said to have failed.
+  // The records with which calls have ended, by their signatures. It spares a status the search of the store.
   reported = new Recent();
-  // The store is not read for a success until the count of failures has changed.
-  noneOpenAt;
   constructor(settings, nodes, time) {
     this.settings = settings;
     this.nodes = nodes;
@@ -12057,40 +12069,22 @@ var Wishes = class {
   /** Turns a wish into an intent that a node has. */
   async submit(plan, signal) {
     throwIfAborted2(signal);
-    const { store, shared, clock, network } = this.settings;
-    shared?.admit(plan.kind, plan.reference);
-    const started = clock.now();
+    const { store, shared } = this.settings;
+    shared?.admit(plan.kind);
     this.nodes.turnTo(plan.from);
-    const records = plan.reference === void 0 ? await store.active([], (damaged) => !damaged.named) : [];
-    const equal2 = records.filter((r) => isOpen(r) && !this.active.has(r.reference) && isOf(network, r, plan));
-    const open = equal2.find((r) => !r.failed) ?? equal2[0];
-    const reference = plan.reference ?? open?.reference ?? newReference();
-    const heirs = open?.failed ? this.callsOnNonce(open, records) : [];
+    const reference = plan.reference ?? randomReference();
     let settled;
     const attempt = async () => {
-      await abortable(Promise.all(heirs), signal);
       const kept = await store.get(reference);
       const course = new Course(this, this.inquiry(signal), reference, plan);
-      try {
-        return await (kept === void 0 ? course.begin() : course.repeat(kept));
-      } catch (error) {
-        this.settings.turns.failures++;
-        if (shared === void 0 || plan.reference === void 0) {
-          await this.prolong(reference, started, kept !== void 0, signal).catch(() => void 0);
-        }
-        throw error;
-      } finally {
-        settled = course.settled;
-      }
+      const sent2 = await (kept === void 0 ? course.begin() : course.repeat(kept));
+      settled = course.settled;
+      return sent2;
     };
-    const waits = plan.reference === void 0 ? void 0 : { forCall: signal, forProcess: signal };
-    if (waits === void 0) {
-      this.active.add(reference);
-    }
-    const sent = await this.exclusive(reference, () => retrying(shared, attempt, signal), waits);
-    await (settled && this.observe(settled, false, new Glance(this.settings, signal, Infinity)));
+    const sent = await this.exclusive(reference, () => retrying(shared, attempt, signal), { forCall: signal, forProcess: signal });
+    await (settled && this.observe(settled, new Glance(this.settings, signal, Infinity)));
     await Promise.all(shared?.takeAbandoned().map((record) => this.finishFor(record, signal)) ?? []);
-    return sent ?? this.submit(plan, signal);
+    return sent;
   }
   /** Sends the payment of a worker that seems to have died. Its failure is not that of the running call. */
   async finishFor(record, signal) {
@@ -12101,10 +12095,9 @@ var Wishes = class {
     const { store, shared, onWarning } = this.settings;
     const sent = [];
     const outages = [];
-    const taken = [];
     const forProcess = anySignal(signal, timeoutSignal(restartWait));
     for (const { reference } of (await (shared?.open(await this.time.now(signal)) ?? store.list())).filter(isUnsent)) {
-      await this.resume(reference, await this.time.now(signal), { forCall: signal, forProcess }, taken).then((one) => sent.push(one), unlessOvertaken).catch((cause) => {
+      await this.resume(reference, await this.time.now(signal), { forCall: signal, forProcess }).then((one) => sent.push(one), unlessOvertaken).catch((cause) => {
         throwIfAborted2(signal);
         if (isVerdict(cause)) {
           onWarning({ node: "", error: new Error(`the outbox's record "${reference}" is not sent: ${cause.message}`, { cause }) });
@@ -12116,31 +12109,17 @@ var Wishes = class {
     if (outages.length > 0) {
       throw outages[0];
     }
-    for (const record of taken) {
-      await this.storeTaken(record).catch(() => void 0);
-    }
     return sent.filter((s) => s !== void 0);
   }
-  /** Stores that a node has a resumed wish, unless another call has dealt with it meanwhile. */
-  storeTaken(record) {
-    const { store } = this.settings;
-    const update = async () => {
-      const stored = await store.get(record.reference);
-      if (stored?.id === record.id && isOpen(stored)) {
-        await store.set(record);
-      }
-    };
-    return this.exclusive(record.reference, update, { forCall: void 0, forProcess: timeoutSignal(restartWait) });
-  }
   /** Sends one record of an earlier run. If another process keeps it, which may be about to be killed, nothing is stored. */
-  async resume(reference, now, waits, taken) {
-    const { store, network } = this.settings;
+  async resume(reference, now, waits) {
+    const { store } = this.settings;
     const unsent = async () => {
       const record2 = await store.get(reference);
-      return record2 !== void 0 && isUnsent(record2) && this.intentOf(record2).expires > now ? record2 : void 0;
+      return record2 !== void 0 && this.isDue(record2, now) ? record2 : void 0;
     };
     try {
-      const restart = (record2) => record2 && new Course(this, this.inquiry(waits.forCall), reference).restart(record2, taken);
+      const restart = (record2) => record2 && new Course(this, this.inquiry(waits.forCall), reference).restart(record2);
       return await this.exclusive(reference, () => unsent().then(restart), waits);
     } catch (error) {
       throwIfAborted2(waits.forCall);
@@ -12149,14 +12128,27 @@ var Wishes = class {
       }
     }
     const record = await unsent();
-    const isDue = record !== void 0 && decide(fateOf(network, record), { call: "restart" }).actions.includes("send");
-    return isDue ? { ...await this.send(this.signedOf(attemptsOf(record).at(-1)), reference, waits.forCall), resumed: true } : void 0;
+    return record && { ...await this.send(this.signedOf(attemptsOf(record).at(-1)), waits.forCall, record), resumed: true };
+  }
+  /** Reports whether a restart sends a record. One that cannot tell gets a warning. */
+  isDue(record, now) {
+    const { network, shared, onWarning } = this.settings;
+    const { actions: actions2 } = decide(fateOf(network, record), { call: "restart" });
+    if (!isUnsent(record) || !actions2.includes("send") || this.intentOf(record).expires <= now) {
+      return false;
+    }
+    if (record.named && record.refused !== false && shared === void 0) {
+      const advice = "it does not show whether its last call was refused; repeat that call if it is still wanted";
+      onWarning({ node: "", error: new Error(`the outbox's record "${record.reference}" is not sent: ${advice}`) });
+      return false;
+    }
+    return true;
   }
   /** Sends an intent that was signed elsewhere until a node has it. */
-  async send(signed, reference, signal) {
-    const { id, node, state } = await this.sender.send(signed, reference, signal);
+  async send(signed, signal, record) {
+    const { id, node, state } = await this.sender.send(signed, signal, record);
     this.nonces.note(signed);
-    const sent = { id, node, state, signed, reference, resumed: false };
+    const sent = { id, node, state, signed, reference: record?.reference ?? "", resumed: false };
     if (state === "dropped" && signed.kind === "ask") {
       const offer = await fetchOffer(this.settings, this.nodes, id, signal);
       return { ...sent, state: offer.state === "unknown" ? state : offer.state };
@@ -12166,7 +12158,7 @@ var Wishes = class {
     }
     const status = await this.inquiry(signal).status(id).catch(() => void 0);
     if (status?.state === "settled") {
-      await this.observe(status, false, new Glance(this.settings, signal));
+      await this.observe(status, new Glance(this.settings, signal));
     }
     return { ...sent, state: status !== void 0 && "accepted" in status ? status.state : "pending" };
   }
@@ -12183,34 +12175,21 @@ var Wishes = class {
     if (isOtherKey && !record.receipt && decide(fate, otherKeyEvent(await statusesOf(inquiry, record))).stage === "new") {
       return true;
     }
-    const found = await new Search(inquiry, signaturesOf(network, record), record.omitted).decisive(fate);
+    const found = await new Search(inquiry, signaturesOf(network, record), record.omitted).decisive();
     return found?.proof !== void 0 && decide(fate, found.proof).stage === "lost";
   }
   /** Remembers how a call has ended. */
-  onReport(record, { stage }, shown = record.id) {
-    const entry = { record, shown, stage };
-    attemptsOf(record).forEach(({ id }) => this.reported.set(id, entry));
-    this.settings.turns.failures += Number(isOpen(record));
-    if (isOpen(record) && record.failed) {
-      this.settings.turns.failed.set(record.id, concluding(this.settings, record));
-    }
+  onReport(record) {
+    attemptsOf(record).forEach(({ id }) => this.reported.set(id, record));
   }
-  /** Stores what a status that the caller is shown means for the next equal call. `waited` is set if it ends a wait. */
-  async observe(status, waited = false, glance = new Glance(this.settings, void 0)) {
+  /** Stores or removes the receipt of a status that the caller is shown, and frees the nonce of a dropped intent. */
+  async observe(status, glance) {
+    const given = this.nodes.given.get(status.id);
+    if (status.state === "dropped" && given !== void 0) {
+      this.nonces.forget(given.signed);
+    }
     if (status.state === "settled" || deniesReceipt(status)) {
       await glance.at((store) => this.updateReceipt(store, status));
-    }
-    if (this.settings.shared === void 0) {
-      await glance.through(this.noteEnd(this.settings.store, status, waited));
-    } else if (this.reported.get(status.id)?.record.named === false) {
-      await glance.at((store) => this.noteEnd(store, status, waited));
-    }
-  }
-  async noteEnd(store, status, waited) {
-    if (status.state === "settled" || waited && isTaken(status)) {
-      await this.noteSuccess(store, status).catch(() => void 0);
-    } else if (status.state === "dropped" || waited && isStalled(status)) {
-      await this.noteFailure(store, status, { hint: status.state === "dropped" ? "dropped" : "stalled" });
     }
   }
   /** Returns the error of a wait whose intent is dropped. */
@@ -12231,7 +12210,7 @@ var Wishes = class {
   }
   /** Stores or removes the receipt of a reference, unless a call is working on that. */
   async updateReceipt(store, status) {
-    const reported = this.reported.get(status.id)?.record;
+    const reported = this.reported.get(status.id);
     const reference = reported?.reference ?? await store.referenceOf(status.id);
     if (reference === void 0 || reported?.named === false || this.active.has(reference)) {
       return;
@@ -12249,69 +12228,6 @@ var Wishes = class {
     const { guard } = this.settings.turns;
     await (this.active.has(reference) || this.lock.run(reference, () => guard.run(`wish ${reference}`, update, timeoutSignal(glanceWait))));
   }
-  /** Makes the next equal call another payment. After an uncertain call, that takes a receipt. */
-  async noteSuccess(store, status) {
-    const { network } = this.settings;
-    const proof = ownProof(status);
-    const entry = this.reported.get(status.id);
-    if (entry !== void 0 && proof !== void 0) {
-      entry.stage = decide({ ...fateOf(network, entry.record), stage: entry.stage }, proof).stage;
-    }
-    const { failures, failed } = this.settings.turns;
-    const conclude2 = this.nodes.given.has(status.id) ? failed.get(status.id) : void 0;
-    if (conclude2 !== void 0) {
-      failed.delete(status.id);
-      await conclude2().catch(() => void 0);
-    }
-    const open = this.noneOpenAt === failures ? [] : (await store.active()).filter(isOpen);
-    if (open.length === 0) {
-      this.noneOpenAt = failures;
-    }
-    for (const record of open.filter((r) => hasAttempt(r, status.id) && !this.active.has(r.reference))) {
-      if (proof !== void 0 || fateOf(network, record).stage !== "uncertain") {
-        await retire(store, record);
-      }
-    }
-  }
-  /** Binds the next equal call to the nonce of an intent that is only said to have failed. */
-  async noteFailure(store, { id, intent: shown = this.askedFor(id) }, hint) {
-    const { network, clock } = this.settings;
-    const entry = this.reported.get(id);
-    const ofEarlierRun = shown?.kind === "pay" ? { reference: id, wish: "", named: false, known: true, ...attemptOf(network, shown) } : void 0;
-    const records = await store.active([id]);
-    const stored = records.find((r) => hasAttempt(r, id));
-    const record = stored ?? (entry === void 0 ? ofEarlierRun : entry.record);
-    if (record === void 0 || record.id !== id && entry?.shown !== id || this.active.has(record.reference)) {
-      return;
-    }
-    const intent = this.intentOf(record);
-    if (hint.hint === "dropped" && this.nodes.given.has(id)) {
-      this.nonces.forget(intent);
-    }
-    const isReplaced = hint.hint === "stalled" && !canDouble(intent);
-    const now = Math.floor(clock.now() / 1e3 + this.nodes.clockOffset);
-    const lifetime = Number(intent.expires - intent.created);
-    const isPast = stored === void 0 && (entry ? entry.stage !== "taken" : now > Number(intent.expires + margin) + lifetime);
-    const before = { ...fateOf(network, record), ...entry && { stage: entry.stage } };
-    const { stage } = decide(before, hint);
-    if (record.named || isReplaced || isPast || stage === before.stage) {
-      return;
-    }
-    const failed = { ...inStage(record, stage), retryUntil: now + lifetime };
-    await this.lock.run(record.reference, () => store.set(failed)).catch(unlessOvertaken);
-    this.onReport(failed, { ...before, stage }, id);
-    await this.prune(store, records, BigInt(now) - margin);
-  }
-  /** Removes those of some records that served only until a time. */
-  async prune(store, records, past) {
-    const isOver = (r) => isTransient(r) && hasLapsed(r, this.intentOf(r), past) && !this.active.has(r.reference);
-    for (const { reference } of records.filter(isOver)) {
-      const current = await store.get(reference);
-      if (current !== void 0 && isOver(current)) {
-        await retire(store, current).catch(unlessOvertaken);
-      }
-    }
-  }
   /** Returns the signed intent that a caller has given for an id, if it is valid. */
   askedFor(id) {
     const signed = this.asked.get(id);
@@ -12321,35 +12237,13 @@ var Wishes = class {
       return void 0;
     }
   }
-  /**
-   * Keeps an open record for another lifetime after a failed call that began at `started`: a retry that was in time, so that retries
-   * outlast an outage, or a first call that has taken nearly all of the lifetime.
-   */
-  async prolong(reference, started, isRetry, signal) {
-    const { store, clock } = this.settings;
-    const record = await store.get(reference);
-    if (record === void 0 || !isOpen(record)) {
-      return;
-    }
-    const intent = this.intentOf(record);
-    const lifetime = intent.expires - intent.created;
-    const took = BigInt(Math.floor((clock.now() - started) / 1e3));
-    const now = isRetry ? await this.time.now(signal).catch(() => BigInt(Math.floor(clock.now() / 1e3))) : intent.created + took;
-    if (isRetry ? !hasLapsed(record, intent, now - took) : took >= lifetime - lifetime / lateShare) {
-      await store.set({ ...record, retryUntil: Number(now + lifetime) });
-    }
-  }
-  /** Returns the ends of the running calls to which a refused wish has left its nonce. It must not overtake them. */
-  callsOnNonce(refused2, records) {
-    return records.filter((r) => this.active.has(r.reference) && shareNonce(this.intentOf(r), this.intentOf(refused2))).map((r) => this.lock.run(r.reference, async () => void 0));
-  }
-  /** Runs a task as the only call on a record. With `guarded`, that also holds among processes. */
-  exclusive(reference, task, guarded2) {
+  /** Runs a task as the only call on a record, also among processes. */
+  exclusive(reference, task, waits) {
     const { guard } = this.settings.turns;
     return this.lock.run(reference, () => {
       this.active.add(reference);
-      return (guarded2 ? guard.run(`wish ${reference}`, task, guarded2.forProcess) : task()).finally(() => this.active.delete(reference));
-    }, guarded2?.forCall);
+      return guard.run(`wish ${reference}`, task, waits.forProcess).finally(() => this.active.delete(reference));
+    }, waits.forCall);
   }
   intentOf(record) {
     return parseIntentText(this.settings.network, record.text);
@@ -12358,17 +12252,7 @@ var Wishes = class {
     return new Inquiry(this.settings, this.nodes, this.time, signal);
   }
 };
-function concluding(settings, { reference, id }) {
-  const conclude2 = async (store) => {
-    const record = await store.get(reference);
-    if (record?.id === id && record.failed && isOpen(record) && !settings.turns.active.has(reference)) {
-      await retire(store, record);
-    }
-  };
-  return () => settings.shared ? new Glance(settings, void 0).at(conclude2) : conclude2(settings.store);
-}
 var isUnsent = (record) => record.sig !== void 0 && !record.known;
-var hasAttempt = (record, id) => attemptsOf(record).some((a) => a.id === id);
 
 // packages/client/dist/client.js
 function createParadoxClient(config) {
@@ -12380,7 +12264,7 @@ function createParadoxClient(config) {
   const show2 = async (id, { signal, members = false } = {}) => {
     const glance = new Glance(settings, signal);
     const status = await fetchOffer(settings, nodes, id, signal, { members, glance });
-    await wishes.observe(status, false, glance);
+    await wishes.observe(status, glance);
     return status;
   };
   const watch = (given) => {
@@ -12413,7 +12297,7 @@ function createParadoxClient(config) {
     pendingSessions: (key, options) => fetchPendingSessions(nodes, parseKey(key), options?.signal),
     ensureCanPay: (w, options) => ensureCanPay(payer, w, options),
     charge: (w, options) => charge(payer, w, options),
-    send: (signed, options) => wishes.send(signedIn(signed), "", options?.signal),
+    send: (signed, options) => wishes.send(signedIn(signed), options?.signal),
     sendAll: (list2, options) => wishes.sender.sendAll(list2.map(signedIn), options?.signal),
     resume: intents.resume,
     outbox: async () => (await (shared?.aside() ?? store).all()).filter(isListed),
@@ -13703,7 +13587,7 @@ function encodeSegments(segs, ecl, minVersion = 1, maxVersion = 40, mask = -1, b
   bb.forEach((b, i) => dataCodewords[i >>> 3] |= b << 7 - (i & 7));
   return new QrCode(version, ecl, dataCodewords, mask);
 }
-function encode2(data, options) {
+function encode(data, options) {
   const {
     ecc = "L",
     boostEcc = false,
@@ -13777,6 +13661,7 @@ export {
   PARADOX_ERROR__CLIENT__TRANSACTION_FAILED,
   PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN,
   PARADOX_ERROR__CLIENT__UNCERTAIN,
+  PARADOX_ERROR__CLIENT__UNFINISHED,
   PARADOX_ERROR__CLIENT__UNREADABLE,
   PARADOX_ERROR__SIGNER__FEATURE_MISSING,
   PARADOX_ERROR__SIGNER__REFUSED,
@@ -13791,7 +13676,7 @@ export {
   decodeHex,
   describeMissingEntry,
   describeStatus,
-  encode2 as encode,
+  encode,
   encodeHex,
   entryRent,
   feeOf,
