@@ -16,9 +16,11 @@ const membersOf = (value: unknown): Members => (typeof value === 'object' && val
 /** Returns the error of an argument. */
 export const wrongArgument = (field: string, detail: string): Error => new ParadoxError(PARADOX_ERROR__INTENT__INVALID, { code: 'bad_encoding', field, detail });
 
-/** Returns a reference unless it is blank. */
-export const referenceIn = ({ reference }: { readonly reference?: string | undefined }): string | undefined =>
-  (String(reference ?? '').trim() === '' ? undefined : reference);
+/** Returns a reference as text, unless it is blank. Callers without types pass numbers and the ids of databases. */
+export function referenceIn({ reference }: { readonly reference?: string | undefined }): string | undefined {
+  const text = String(reference ?? '');
+  return text.trim() === '' ? undefined : text;
+}
 
 /** Throws unless the wish of a call has a reference. */
 export function demandReference(call: string, wish: { readonly reference?: string | undefined }): void {

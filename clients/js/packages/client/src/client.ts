@@ -76,7 +76,7 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
     sendAll: (list, options) => wishes.sender.sendAll(list.map(signedIn), options?.signal),
     resume: intents.resume,
     outbox: async () => (await (shared?.aside() ?? store).all()).filter(isListed),
-    forget: (reference) => wishes.forget(typeof reference === 'object' ? reference.reference : reference),
+    forget: (given) => wishes.forget(String(typeof given === 'object' ? (given.reference ?? given) : given)),
     deposit: (w, options) => vault.make('deposit', w, options?.signal),
     requestWithdrawal: (w, options) => vault.make('request', w, options?.signal),
     cancelWithdrawal: (w, options) => vault.make('cancel', w, options?.signal),

@@ -190,8 +190,9 @@ export class Intents {
 
   readonly cancel: ParadoxClient['cancel'] = async ({ intent, ...w }, options) => {
     const old = await this.own('intent', intent, w.signer, options);
+    const given = referenceIn(w);
     const cancel = async ({ from, nonce }: Intent): Promise<SentIntent> => {
-      const reference = referenceIn(w) ?? await this.uncertainCancel({ ...w, from, nonce }, options);
+      const reference = given ?? await this.uncertainCancel({ ...w, from, nonce }, options);
       return this.submit<CancelInput, Intent>('cancel', createCancelIntent, { ...w, from, nonce, ...(reference && { reference }) }, options);
     };
     if (old.from !== w.signer?.address) {
@@ -200,7 +201,7 @@ export class Intents {
     }
 
     // A reference stays with the nonce that it has cancelled.
-    const kept = w.reference ? await this.settings.store.get(w.reference) : undefined;
+    const kept = given ? await this.settings.store.get(given) : undefined;
     const earlier = kept && parseIntentText(this.settings.network, kept.text);
     if (earlier !== undefined && (earlier.nonce - old.nonce) % nonceWindow === 0n && earlier.nonce >= old.nonce && old.kind === 'ask') {
       return cancel({ ...old, nonce: earlier.nonce });
@@ -221,8 +222,8 @@ export class Intents {
       if (next.nonce === latest.nonce) {
         throw error;
       }
-      if (w.reference) {
-        await this.settings.store.delete(w.reference); // its cancel was refused
+      if (given) {
+        await this.settings.store.delete(given); // its cancel was refused
       }
       return cancel(next);
     });

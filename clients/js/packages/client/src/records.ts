@@ -65,8 +65,8 @@ export const isTransient = (r: OutboxRecord): boolean => !r.named && !r.cited &&
 export const isListed = (r: OutboxRecord): boolean =>
   r.link === undefined && r.wish !== 'upkeep' && (r.named || (!r.known && (!r.failed || r.cited === true)));
 
-// Early releases have stored blank references as names.
-const isNamed = (r: OutboxRecord): boolean => r.named && r.reference.trim() !== '';
+// Early releases have stored blank references as names, and 0.10.0 has stored numbers as they were.
+const isNamed = (r: OutboxRecord): boolean => r.named && String(r.reference).trim() !== '';
 
 export const isSigned = (r: OutboxRecord): boolean => r.sig !== undefined || r.earlier !== undefined;
 
