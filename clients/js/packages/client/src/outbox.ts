@@ -35,7 +35,7 @@ export interface OutboxRecord {
   readonly stalled?: boolean;
   /** A node said that another outbox signed the same intent for another wish. */
   readonly foreign?: boolean;
-  /** Until when, in Unix seconds, 0.10.0 may retry a wish without a reference. */
+  /** Until when, in Unix seconds, 0.10.0 may retry a wish without a reference. Each failed repeat has set it. */
   readonly retryUntil?: number;
   /** What was signed for the wish before, under the same nonce. */
   readonly earlier?: readonly Attempt[];

@@ -73,6 +73,15 @@ export const isSigned = (r: OutboxRecord): boolean => r.sig !== undefined || r.e
 /** Reports whether a record has no reference of its caller, and may have left without a node's answer. */
 export const isUnfinished = (r: OutboxRecord): boolean => !isNamed(r) && !r.known && !r.failed && isSigned(r);
 
+/**
+ * Reports whether the last call of an uncertain record of 0.10.0 may have been refused. Outside PostgreSQL, that release
+ * has stored neither the refusal of a repeat, nor that of one node among several.
+ */
+export function mayHideRefusal(record: OutboxRecord, nodeCount: number): boolean {
+  const mayBeRepeated = record.named || record.retryUntil !== undefined;
+  return record.refused !== false && (mayBeRepeated || (!record.cited && nodeCount > 1));
+}
+
 /** Reports whether a record has expired, and no worker may retry it. */
 export const hasLapsed = (record: OutboxRecord, intent: Intent, now: bigint): boolean =>
   now >= intent.expires && now >= (record.retryUntil ?? 0);

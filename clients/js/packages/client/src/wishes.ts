@@ -16,7 +16,7 @@ import type { SentIntent, WishPlan } from './plan.js';
 import { Search } from './proofs.js';
 import { deniesReceipt, withReceipt, withoutUndone } from './receipts.js';
 import { Recent } from './recent.js';
-import { attemptsOf, fateOf, isSigned, shareNonce, signaturesOf, signedOf } from './records.js';
+import { attemptsOf, fateOf, isSigned, mayHideRefusal, shareNonce, signaturesOf, signedOf } from './records.js';
 import { isVerdict } from './reports.js';
 import { Sender } from './sender.js';
 import { retrying, unlessOvertaken } from './shared.js';
@@ -136,15 +136,14 @@ export class Wishes {
 
   /** Reports whether a restart sends a record. One that cannot tell gets a warning. */
   private isDue(record: OutboxRecord, now: bigint): boolean {
-    const { network, shared, onWarning } = this.settings;
+    const { network, nodes, shared, onWarning } = this.settings;
     const { actions } = decide(fateOf(network, record), { call: 'restart' });
     if (!isUnsent(record) || !actions.includes('send') || this.intentOf(record).expires <= now) {
       return false;
     }
 
-    // Except in PostgreSQL, 0.10.0 has stored a reference whose repeat was refused like an uncertain one.
-    if (record.named && record.refused !== false && shared === undefined) {
-      const advice = 'it does not show whether its last call was refused; repeat that call if it is still wanted';
+    if (shared === undefined && mayHideRefusal(record, nodes.length)) {
+      const advice = 'it does not show whether its last call was refused; repeat that call with this reference if it is still wanted';
       onWarning({ node: '', error: new Error(`the outbox's record "${record.reference}" is not sent: ${advice}`) });
       return false;
     }

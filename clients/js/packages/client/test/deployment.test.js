@@ -63,3 +63,13 @@ for (const [first, second] of [['last', 'next'], ['next', 'last']]) {
     assert.equal(paid(alice), 0n);
   });
 }
+
+test('the next release sends no payment without a reference whose repeat the last has seen refused', withRelease, async (t) => {
+  const { start, paid } = await setup(t);
+  const tip = { ...payment, reference: undefined };
+  await assert.rejects(start('last', () => problem(502, 'lost')).pay(tip));
+  await assert.rejects(start('last', () => json({ results: [{ code: 'no_entry' }] })).pay(tip), /no_entry/);
+
+  await start('next').resume();
+  assert.equal(paid(alice), 0n);
+});

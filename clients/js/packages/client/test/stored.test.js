@@ -118,3 +118,32 @@ test('the job of a refused payment is paid once, even if a node has kept the old
   ledger.admit(signedIn(stored.refused));
   assert.deepEqual([id === stored.refused.id, paid(alice)], [false, 5n]);
 });
+
+// 0.10.0 has written the same for a refusal and for silence in these two cases.
+const { cited, ...uncited } = stored.uncertain;
+const doubts = {
+  'whose repeat has failed': [{ ...uncited, cited, retryUntil: 1 }, 0],
+  'that one of two nodes may have refused': [uncited, 1],
+};
+
+for (const [name, [record, honest]] of Object.entries(doubts)) {
+  test(`a restart lists a payment ${name}, and its reference still pays it`, async () => {
+    const { device, paid } = world(honest);
+    const [store, notices] = [createMemoryStore(), []];
+    await store.set(record);
+    const client = device(store, { onNotice: ({ error }) => notices.push(error.message) });
+
+    await client.resume();
+    assert.deepEqual([paid(alice), notices.join().includes(reference)], [0n, true]);
+    await assert.rejects(client.pay(payment('uncertain', 'job 1')), unfinished(record));
+    assert.equal((await client.pay(payment('uncertain', reference))).id, record.id);
+  });
+}
+
+test("a restart sends the payment of a program that was killed before its only node's answer", async () => {
+  const { device, paid } = world(0);
+  const store = createMemoryStore();
+  await store.set(uncited);
+  await device(store).resume();
+  assert.equal(paid(alice), 5n);
+});
