@@ -22,7 +22,7 @@ import { advisesRenewal, hintOfRefusal, hintOfState, isSilence, isVerdict, outco
 import type { Word } from './reports.js';
 import type { Sender } from './sender.js';
 import { counted, uncount } from './sendings.js';
-import { isOvertaken } from './shared.js';
+import { Overtaken, isOvertaken } from './shared.js';
 import type { Claims, SharedOutbox, Turn } from './shared.js';
 import { abortable, timeoutSignal } from './signals.js';
 import type { IntentStatus } from './status.js';
@@ -64,6 +64,8 @@ export class Course {
   private prepared: Outcome | undefined;
   private hasWaited = false;
   private hasTakenNonce = false;
+  // The id that the store had when this call last read or wrote the record.
+  private storedId: string | undefined;
   // What a shared store has of the wish, and the turn that the last draft was checked for.
   private revision: string | undefined;
   private turn: Turn | undefined;
@@ -122,6 +124,7 @@ export class Course {
 
   private load(record: OutboxRecord): void {
     this.record = record;
+    this.storedId = record.id;
     this.revision = record.revision;
     this.fate = fateOf(this.network, record);
   }
@@ -376,11 +379,21 @@ export class Course {
   private async write(record: OutboxRecord, claims?: Claims): Promise<void> {
     const { shared, revision } = this;
     if (shared === undefined) {
+      await this.refuseIfReplaced();
       await this.store.set(record);
+      this.storedId = record.id;
     } else {
       this.revision = (await shared.write({ ...record, ...(revision && { revision }) }, claims)).revision;
     }
     this.record = record;
+  }
+
+  /** Throws if the reference has got another intent since it was read. No lock keeps the tabs of a web store apart. */
+  private async refuseIfReplaced(): Promise<void> {
+    const stored = this.inquiry.settings.store.isBuiltIn ? undefined : await this.store.get(this.reference);
+    if (stored !== undefined && stored.id !== this.storedId) {
+      throw new Overtaken();
+    }
   }
 
   /** Gives the last signature to the nodes, and their answer to the rule. */

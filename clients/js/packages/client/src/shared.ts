@@ -3,6 +3,7 @@ import type { IntentId, Key, Network } from '@phantom-paradox/core';
 
 import type { Clock } from './clock.js';
 import type { Outbox, OutboxRecord, OutboxStore } from './outbox.js';
+import { unavailableError } from './reports.js';
 
 /** The member of a store that opens its shared outbox. It is the same in all copies of this package. */
 export const openShared: unique symbol = Symbol.for('paradox.sharedOutbox');
@@ -26,9 +27,24 @@ export function unlessOvertaken(error: unknown): void {
   }
 }
 
-/** Runs a task, and on a shared outbox repeats it while it is overtaken. */
-export const retrying = <T>(shared: SharedOutbox | undefined, task: () => Promise<T>, signal?: AbortSignal): Promise<T> =>
-  (shared === undefined ? task() : shared.retry(task, signal));
+// In any other store, only a further signature of the same reference overtakes a call.
+const maxLocalTries = 4;
+
+/** Runs a task, and repeats it while it is overtaken. */
+export async function retrying<T>(shared: SharedOutbox | undefined, task: () => Promise<T>, signal?: AbortSignal): Promise<T> {
+  if (shared !== undefined) {
+    return shared.retry(task, signal);
+  }
+
+  for (let tries = 0; tries < maxLocalTries; tries++) {
+    try {
+      return await task();
+    } catch (error) {
+      unlessOvertaken(error);
+    }
+  }
+  throw unavailableError(`another tab or process has written first ${maxLocalTries} times`);
+}
 
 /** The place of a signature among those of all refunds of a payment. `stem` is the prefix of their memos. */
 export interface Turn {
