@@ -1,10 +1,10 @@
 // An opening or a revoke without a reference is signed anew at each call, unless one whose answer was lost is in effect.
 import { intentId, parseIntentText } from '@phantom-paradox/core';
-import type { Intent, RevokeIntent, SessionIntent } from '@phantom-paradox/core';
+import type { Intent, Key, RevokeIntent, SessionIntent } from '@phantom-paradox/core';
 
 import type { Inquiry } from './bidstatus.js';
 import type { SentIntent } from './plan.js';
-import { isUnfinished } from './records.js';
+import { inStage, isUnfinished } from './records.js';
 import { fetchPendingSessions, fetchSessions } from './sessions.js';
 import { throwIfAborted } from './signals.js';
 import { isStalled } from './status.js';
@@ -50,4 +50,21 @@ export function findArrived(inquiry: Inquiry, draft: Change): Promise<SentIntent
     throwIfAborted(inquiry.signal);
     return undefined;
   });
+}
+
+/**
+ * Keeps a restart from sending the lost calls that a later change of a key has replaced, since they could undo what
+ * follows it. A revoke replaces them all, and an opening those of its mint.
+ */
+export async function closeEarlier({ settings }: Inquiry, key: Key, { id, signed, state }: SentIntent): Promise<void> {
+  const { network, store, turns } = settings;
+  const isReplaced = (old: Intent): boolean =>
+    (old.kind === 'session' || old.kind === 'revoke') && old.from === signed.from && old.to === key &&
+    old.created <= signed.created && (signed.kind !== 'session' || (old.kind === 'session' && old.mint === signed.mint));
+
+  for (const record of state === 'dropped' ? [] : (await store.active()).filter(isUnfinished)) {
+    if (record.id !== id && !turns.active.has(record.reference) && isReplaced(parseIntentText(network, record.text))) {
+      await store.set(inStage(record, 'taken'));
+    }
+  }
 }

@@ -8,7 +8,7 @@ import type { AskIntent, CancelInput, Intent, IntentFrame, IntentId, Key, Networ
 import type { Abortable, ParadoxClient, Wish } from './api.js';
 import { checkWish, demandReference, idOf, intentIn, referenceIn, wrongArgument } from './arguments.js';
 import type { Identified } from './arguments.js';
-import { findArrived } from './arrived.js';
+import { closeEarlier, findArrived } from './arrived.js';
 import type { OpenAsk } from './asks.js';
 import { Inquiry, isTaken } from './bidstatus.js';
 import { demandStore } from './config.js';
@@ -404,7 +404,8 @@ export class Intents {
     const prepare = async (owner: Owner, draft: Intent & { kind: 'session' }): Promise<SentIntent | undefined> =>
       (await findArrived(this.inquiry(options), draft)) ?? owner.beforeSession(draft);
     return this.keys.run(`${w.signer?.address} ${key}`, () =>
-      this.submit('session', createSessionIntent, { ...w, key }, options, { prepare }), options?.signal);
+      this.submit('session', createSessionIntent, { ...w, key }, options, { prepare })
+        .then((sent) => this.afterChange(parseKey(key), sent)), options?.signal);
   };
 
   readonly revokeSession: ParadoxClient['revokeSession'] = async (w, options) => {
@@ -415,8 +416,14 @@ export class Intents {
     });
     const prepare = async (owner: Owner, draft: Intent & { kind: 'revoke' }): Promise<SentIntent | undefined> =>
       (await findArrived(this.inquiry(options), draft)) ?? cancelPending(owner);
-    return this.submit('revoke', createRevokeIntent, { ...w, key }, options, { prepare });
+    return this.afterChange(key, await this.submit('revoke', createRevokeIntent, { ...w, key }, options, { prepare }));
   };
+
+  /** Closes the lost calls that an opening or a revoke has replaced. A node has it, so a failure is only a notice. */
+  private async afterChange(key: Key, sent: SentIntent): Promise<SentIntent> {
+    await closeEarlier(this.inquiry(undefined), key, sent).catch((error: Error) => this.settings.onNotice({ node: '', error }));
+    return sent;
+  }
 
   /** Returns the steps of a wallet's own key for one call. */
   owner(signer: Signer, options: Abortable | undefined): Owner {

@@ -113,6 +113,24 @@ for (const call of ['openSession', 'revokeSession']) {
   });
 }
 
+for (const [first, then] of [['revokeSession', 'openSession'], ['openSession', 'revokeSession']]) {
+  test(`a restart does not undo ${then} with an earlier ${first} that was lost`, async () => {
+    const { device, liar, ledger, clock } = world(0, { status: 502 });
+    const store = createMemoryStore();
+    const call = (name, terms) => device(store)[name]({ ...(name === 'openSession' ? session : { signer: alice, key }), ...terms });
+    await assert.rejects(call(first), uncertain);
+    const { context: ofOtherKey } = await call(first, { key: bob }).catch((error) => error);
+
+    liar.lie = undefined;
+    for (const name of [first, then]) {
+      clock.time += 5000;
+      await call(name);
+    }
+    const resumed = (await device(store).resume()).map(({ id }) => id);
+    assert.deepEqual([resumed, ledger.intents.size], [[ofOtherKey.id], 3]);
+  });
+}
+
 test('a cancel whose answer was lost is not called too late when it is repeated', async () => {
   const { client, liar, clock } = world(0);
   const intent = await client.ask({ ...sword, reference: 'sword' });
