@@ -406,7 +406,13 @@ export class Nodes {
     }
 
     const { name = 'Error', message = String(error) } = Object(error) as Partial<Error>;
-    return Object.assign(new Error(message.replaceAll(new URL(url).pathname, '/…')), { name });
+    return Object.assign(new Error(this.withoutPath(address, message)), { name });
+  }
+
+  /** Returns a text without the path of a node's URL. */
+  private withoutPath(address: string, text: string): string {
+    const url = this.urlOf(address);
+    return url === address ? text : text.replaceAll(new URL(url).pathname, '/…');
   }
 
   private async exchange(address: string, q: Question, milliseconds: number): Promise<Reply> {
@@ -454,7 +460,10 @@ export class Nodes {
     const good = response.status === 200 || response.status === 202 || (q.accept?.includes(response.status) ?? false);
     const limited = response.status === 429 && (value as { results?: unknown } | null | undefined)?.results === undefined;
     if (!good || limited) {
-      throw problem(address, response, value);
+      // A gateway can repeat the path that it was asked for.
+      const told = Object.entries(typeof value === 'object' && !Array.isArray(value) ? value ?? {} : {})
+        .map(([name, v]) => [name, typeof v === 'string' ? this.withoutPath(address, v) : v]);
+      throw problem(address, response, Object.fromEntries(told));
     }
     if (value === undefined) {
       throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node: address, path: q.path, detail: 'it is not JSON' });

@@ -19,6 +19,7 @@ const whole = (value) => inspect(value, { depth: Infinity, maxStringLength: Infi
 const faults = {
   'a fetch that names its URL': (url) => Promise.reject(Object.assign(new Error(`${url} is down`), { path: url })),
   'a problem': () => problem(500, 'internal'),
+  'a problem that repeats the path': (url) => json({ code: 'not_found', detail: `no route ${new URL(url).pathname}` }, 404),
   'a page': () => new Response('<html>'),
   'a refusal': () => json({ results: [{ code: 'no_entry' }] }),
 };
