@@ -81,9 +81,11 @@ const guardsMoney: readonly string[] = ['reference', 'amount'];
 // The terms of a lot cannot be changed once its link is out, so any name that resembles one is an error.
 const lotTerms: readonly string[] = ['step', 'tries'];
 
-/** Reports whether a name has a typo inside. One that only ends differently, such as `amounts`, is another word. */
-const isMisspelled = (name: string, meant: string): boolean =>
-  isTypo(name, meant) && name.at(-1) === meant.at(-1) && name !== meant;
+/** Reports whether a name has other capitals, or a typo inside. One that only ends differently, such as `amounts`, is another word. */
+function isMisspelled(name: string, meant: string): boolean {
+  const lower = name.toLowerCase();
+  return isTypo(lower, meant) && lower.at(-1) === meant.at(-1) && name !== meant;
+}
 
 /**
  * Sends a notice for each member of a wish that may have been meant as one of the optional ones. It throws if a value

@@ -46,11 +46,13 @@ test('an argument that would silently change what is signed is an error', async 
     [() => client.cancel({ signer: ben, intent: ask }), /can withdraw it/],
     [() => client.pay({ ...payment, reference: { order: 7 } }), /must be a text/],
     [() => client.pay({ ...payment, refrence: 'order 7' }), /use reference/],
-    [() => client.pay({ ...payment, Reference: 'order 7' }), /needs one/],
+    [() => client.pay({ ...payment, Reference: 'order 7' }), /use reference/],
     [() => client.pay(payment, { reference: 'order 7' }), /first argument/],
     [() => client.buy({ signer: ben, ask: ask.id }), /needs the mint and the amount/],
     [() => client.changePrice({ signer: ann, ask, amount: '0' }), /zero/],
     [() => client.refund(ask, { signer: ann, ammount: '1' }), /use amount/],
+    [() => client.refund(ask, { signer: ann, Amount: '1' }), /use amount/],
+    [() => client.refund(ask, { signer: ann, amount: '1', Reference: 'cold coffee' }), /use reference/],
     [() => client.requestWithdrawal({ signer: ann, mint: mint.symbol }), /missing/],
   ]) {
     await assert.rejects(call, message);
