@@ -30,7 +30,7 @@ const tickMs = 200;
 
 /** What the page needs to know before a player signs in. */
 export const config = {
-  nodes: settings.nodes,
+  nodes: settings.pageNodes,
   network: await readFile(settings.networkFile, 'utf8'),
   sponsor: settings.sponsorAddress,
   key: firstKey.address,

@@ -67,6 +67,14 @@ export const origin = env.ORIGIN ?? `http://127.0.0.1:${port}`;
 export const networkFile = env.NETWORK ?? 'network.json';
 export const nodes = (env.NODES ?? '').split(',');
 
+/** The nodes that every player gets. The path of a URL can be an access key, so none is passed on unasked. */
+export const pageNodes = env.PAGE_NODES ? env.PAGE_NODES.split(',') : nodes;
+if (!env.PAGE_NODES && nodes.some((node) => /\/\/[^/]+\/./.test(node))) {
+  throw new Error(
+    'a URL in NODES has a path, which may hold an access key; set PAGE_NODES to the URLs that players may see',
+  );
+}
+
 export const sponsorAddress = env.SPONSOR ?? '';
 export const sponsorUrl = env.SPONSOR_URL ?? '';
 
