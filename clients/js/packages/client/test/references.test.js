@@ -202,6 +202,18 @@ for (const wasPaid of [true, false]) {
     }));
 }
 
+test("a session key's job whose last signature is still live is not renewed after the month either", async () => {
+  const { client, liar, clock } = world(0, { status: 502 });
+  await assert.rejects(client.pay(prize), uncertain);
+  clock.time += 1000 * (month - Number(file.maxAge.default) - 60);
+  await assert.rejects(client.pay(prize), uncertain);
+
+  clock.time += 120_000;
+  liar.lie = { says: { code: 'expired' } };
+  await assert.rejects(client.pay(prize), /never signed again/);
+  assert.equal(liar.intents.size, 2);
+});
+
 test("a wallet's own payment is renewed at any age, and a session key's within the month", async () => {
   for (const [signer, seconds] of [[alice, 3 * month], [key, month / 2]]) {
     const { client, liar, clock, paid } = world(0, { status: 502 });
