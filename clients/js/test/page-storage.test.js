@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 
 import { createWebStore } from '@phantom-paradox/client';
 
 import { openStore } from '../../../node/api/web/storage.js';
+import { network, signerOf } from '../packages/client/test/fake.js';
+import { world } from '../packages/client/test/ledger.js';
 import { createStorage } from '../packages/client/test/storage.js';
 
 test('the wallet page deletes its oldest finished records before the storage is full, and no others', async () => {
@@ -28,4 +31,16 @@ test('the wallet page deletes its oldest finished records before the storage is 
 
   storage.setItem('another page', 'a'.repeat(1_300_000));
   assert.ok(await (await openStore(storage, 'ours')).get('order 49'), 'want the newest order, got none');
+});
+
+test("a restart does not send a payment for which 0.10.0's button was pressed again, since that may have been refused", async () => {
+  const [uncertain] = JSON.parse(readFileSync(new URL('../packages/client/test/testdata/outbox-0.10.0.json', import.meta.url), 'utf8'));
+  for (const [named, want] of [[false, 5n], [true, 0n]]) {
+    const storage = createStorage(2_600_000);
+    await createWebStore(storage).set({ ...uncertain, named });
+
+    const { device, paid } = world(0);
+    await device(await openStore(storage, network.hash)).resume();
+    assert.equal(paid(signerOf('alice')), want);
+  }
 });

@@ -47,12 +47,15 @@ function isFinished(record) {
 /**
  * Reads an open payment of release 0.10.0's form as one without a reference, so that the client refuses an equal one.
  * That page stored it as named, under its generated reference, once the person had pressed the button again.
+ * That press may have been refused, so `retryUntil` marks it as a failed repeat, which no restart sends.
  * @param {OutboxRecord} record
  * @returns {OutboxRecord}
  */
 function decode(record) {
   const isGenerated = /^[0-9a-f]{32}$/.test(record.reference) && record.text.includes("\nkind: pay\n");
-  return isGenerated && isOpen(record) ? { ...record, named: false, cited: true } : record;
+  if (!isGenerated || !isOpen(record)) return record;
+
+  return { ...(record.named && { retryUntil: 0 }), ...record, named: false, cited: true };
 }
 
 /**
