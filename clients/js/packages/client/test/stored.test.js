@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { createMemoryStore } from '@phantom-paradox/client';
 import { PARADOX_ERROR__CLIENT__UNFINISHED, parseIntentText } from '@phantom-paradox/core';
 
-import { file, mint, network, signerOf } from './fake.js';
+import { file, json, mint, network, signerOf } from './fake.js';
 import { world } from './ledger.js';
 import { createTableStore } from './table.js';
 
@@ -65,6 +65,13 @@ test('a job that comes back with a reference is refused, however late, and whate
 
   await client.pay({ ...job, amount: 6n });
   assert.deepEqual(sent(), ['uncertain']);
+});
+
+test('the error of an equal charge names the call that continues the old payment', async () => {
+  const { client, ledger } = await open();
+  const entry = { mint: mint.mint, balance: '100', spendable: '100', requested: '0' };
+  ledger.wallet = (wallet) => json({ wallet, height: 1, entries: [entry], items: [], pending: [] });
+  await assert.rejects(client.charge(payment('uncertain', 'job 1')), /to continue it, call pay or ask with its terms and reference: "\w+"/);
 });
 
 const { reference } = stored.uncertain;

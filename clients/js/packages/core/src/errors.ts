@@ -153,7 +153,7 @@ const messages: { readonly [C in ParadoxErrorCode]: string } = {
   2013: 'the intent {id} was dropped: {code}: {detail}; that is a node\'s word, so to try again repeat the same call, with renew: \'unpaid\'',
   2014: 'the transaction {signature} failed: {detail}; nothing was moved',
   2015: 'the transaction {signature} may have been sent, and the chain does not show it yet; look at the balance in two minutes, before you try again',
-  2016: 'the store has the equal intent {id}, which was made without a reference and may settle or have settled, so nothing is signed; to continue it, repeat the call with reference: "{reference}"; to make this one in addition, first call forget("{reference}")',
+  2016: 'the store has the equal intent {id}, which was made without a reference and may settle or have settled, so nothing is signed; to continue it, call pay or ask with its terms and reference: "{reference}"; to make this one in addition, first call forget("{reference}")',
   2020: 'the payment request is not valid: {detail}',
   2021: 'the webhook call is not valid: {detail}',
   2022: 'the payment {id} cannot be refunded: {detail}',
