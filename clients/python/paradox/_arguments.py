@@ -104,9 +104,9 @@ def expiry(wish: Intent, lifetime: int | None, default: int, longest: int, now: 
 
 def named(reference: str | None) -> str | None:
     """Returns None for a blank reference. It refuses one that prints its address, which differs in the next run,
-    and the empty values of other types, which would make different payments one."""
+    and those that would make different payments one: the empty values of other types, and a function such as `id`."""
     given: object = reference
-    if isinstance(given, bool) or (not isinstance(given, str) and _NO_NAME.search(str(given))):
+    if isinstance(given, bool) or callable(given) or (not isinstance(given, str) and _NO_NAME.search(str(given))):
         raise _malformed("reference", f"must be a str, not {type(given).__name__}")
     return reference if reference is not None and str(reference).strip() else None
 

@@ -18,8 +18,8 @@ class Status:
     has become void, also when the intent is confirmed again or has ended. `void` is the node's claim about that, with
     `height`, `generation` and `cause`.
 
-    `resumed` is set by `send` if an earlier call has signed the payment, so that this one has made none. `stalled` is
-    set if waiting does not help a pending intent, as when its session has run out. It may still settle.
+    `resumed` is set by `send` and `refund` if an earlier call has signed the payment, so that this one has made none.
+    `stalled` is set if waiting does not help a pending intent, as when its session has run out. It may still settle.
 
     `successor` is set if upkeep has moved an ask. All fields but `id` then describe its latest successor. In the middle
     of a move, the offer is pending."""

@@ -19,7 +19,9 @@ UNCERTAIN = f"({_PAYMENT} AND state IN ({_UNCERTAIN_STATES}))"
 # Its row does not show whether its first call has returned, been killed, or lost the answer to a list.
 _LISTED_STATES = f"{_UNCERTAIN_STATES}, 'sent', 'reported'"
 # It was refused, and an equal payment has got its nonce. A node that has kept it can still make it win.
-REPLACED = f"({_PAYMENT} AND state = 'refused')"
+_REPLACED = f"({_PAYMENT} AND state = 'refused')"
+# It outlasts its expiry, since its job can come back at any time.
+KEPT = f"({_PAYMENT} AND state IN ({_LISTED_STATES}, 'refused'))"
 # What makes two payments equal. A job can come back with another session key.
 _TERMS = ("network", "from", "to", "mint", "amount", "memo")
 
@@ -68,7 +70,7 @@ def check_equal(db: sqlite3.Connection, draft: Intent, reference: str, nonces: N
 def reopen(db: sqlite3.Connection, heir: str) -> None:
     """Makes a replaced payment uncertain, given the equal one that has lost their nonce."""
     same = "(key, nonce, wish) = (SELECT key, nonce, wish FROM intents WHERE id = ?)"
-    db.execute(f"UPDATE intents SET state = 'open' WHERE {REPLACED} AND {same}", (heir,))
+    db.execute(f"UPDATE intents SET state = 'open' WHERE {_REPLACED} AND {same}", (heir,))
 
 
 def _has_heir(db: sqlite3.Connection, id: str) -> bool:

@@ -353,7 +353,7 @@ class Client(Signer):
             return self._refund(key, self._id(payment), amount, named(reference))
         except NodeError as error:
             if error.first and (status := recall_refund(self, refund_memo(self._id(payment), named(reference)), amount, error)):
-                return status
+                return replace(status, resumed=True)
             raise
 
     def _refund(self, key: Keypair, payment: str, amount: str | None, reference: str | None) -> Status:
@@ -373,7 +373,7 @@ class Client(Signer):
         found = refund.survey()
         if isinstance(found, Status):
             keep(self.outbox, found)
-            return found
+            return replace(found, resumed=True)
 
         nonce = refund.fit(found, nonces)
         draft = self._draft(key, self._payment(paid["to"], paid["from"], paid["mint"], refund.amount, refund.memo), None)
@@ -383,7 +383,10 @@ class Client(Signer):
             self._make_room(key, paid["to"], "pay", nonces)
             if self._nonces(paid["to"], key.address).floor > nonces.floor:
                 return None
-        return Call(self, key, draft, self._begin(key, draft, refund.memo, nonces)).deliver(_ALL_ENDS)
+
+        call = Call(self, key, draft, self._begin(key, draft, refund.memo, nonces))
+        status = call.deliver(_ALL_ENDS)
+        return replace(status, resumed=call.is_resumed(status)) if status else None
 
     def sign(self, key: Keypair, wish: intent.Intent, lifetime: int | None = None, *, reference: str | None = None) -> intent.Intent:
         """Fills in network, times and a nonce of its own, and signs. `wish` has the other fields of docs/spec/intent.md; those that are None are left out.

@@ -1,7 +1,6 @@
 """The outbox: what was signed for each wish, and the nonces that it holds."""
 
 import contextlib
-import functools
 import hashlib
 import json
 import os
@@ -296,8 +295,7 @@ class Outbox:
                 return record
 
             ended = int(time.time()) - MARGIN
-            kept = f"{_unfinished.UNCERTAIN} OR {_unfinished.REPLACED}"
-            db.execute(f"DELETE FROM intents WHERE named = 0 AND expires < ? AND NOT ({kept})", (ended,))
+            db.execute(f"DELETE FROM intents WHERE named = 0 AND expires < ? AND NOT {_unfinished.KEPT}", (ended,))
             nonce = draft.get("nonce")
             if reference is not None and draft["kind"] == "pay":
                 nonce = _unfinished.check_equal(db, draft, reference, nonces) or nonce
@@ -519,10 +517,16 @@ class _Unchosen(Outbox):
             raise IntentError("bad_encoding", "outbox", NO_OUTBOX)
 
 
-@functools.cache
+_unchosen: dict[str, Outbox] = {}  # by the hash of the network
+
+
 def unchosen(network: str) -> Outbox:
     """Returns one outbox for all clients of a network that have none, so that they do not take each other's nonces."""
-    return _Unchosen(":memory:")
+    if network not in _unchosen:
+        made = _Unchosen(":memory:")
+        if _unchosen.setdefault(network, made) is not made:  # Another thread was faster.
+            Outbox.close(made)
+    return _unchosen[network]
 
 
 # SQLite's connections to a file must not cross a fork, and no lock may be held during one.

@@ -4,8 +4,12 @@ import contextlib
 import hashlib
 import math
 import pickle
+import threading
 import unittest
+import uuid
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
 from types import MappingProxyType
 from typing import Any
 from unittest import mock
@@ -71,6 +75,27 @@ class References(InALife):
         for empty in math.nan, b"", b" ", (), [], {}:
             with self.subTest(repr(empty)), self.signing_nothing():
                 self.assertRaisesRegex(IntentError, "reference must be a str", self.send, empty)
+
+    def test_a_function_or_a_class_names_nothing(self) -> None:
+        for uncalled in id, hash, int, uuid.UUID:
+            with self.subTest(repr(uncalled)), self.signing_nothing():
+                self.assertRaisesRegex(IntentError, "reference must be a str", self.send, uncalled)
+
+    def test_a_repeated_refund_is_resumed(self) -> None:
+        order = self.life.device.wait(self.life.device.send(PLAYER, WALLET.address, "USDC", "5", reference="order"))
+
+        def is_resumed(client: Client, reference: str | None) -> bool:
+            return client.refund(WALLET, order, "1", reference=reference).resumed
+
+        for reference in None, "cold":
+            got = [is_resumed(client, reference) for client in (self.client, self.client, self.life.device)]
+            self.assertEqual(got, [False, True, True])
+            self.world.sleep(60)
+
+        self.node.fault = "loses requests"
+        self.assertRaises(UncertainError, is_resumed, self.client, "late")
+        self.world.heal()
+        self.assertTrue(is_resumed(self.client, "late"))
 
     def test_the_error_of_a_worker_process_reaches_its_pool(self) -> None:
         with self.assertRaises(IntentError) as caught:
@@ -182,6 +207,18 @@ class Outboxes(InALife):
         first, second = self.client_with(None), self.client_with(None)
         signed = [first.sign(WALLET, {**ISSUE, "item": f"{AXE}2"}), second.sign(WALLET, {**ISSUE, "item": f"{AXE}3"})]
         self.assertEqual([first.wait(id).state for id in first.submit(signed)], ["settled"] * 2)
+
+    def test_clients_without_one_share_it_also_if_threads_make_them_at_once(self) -> None:
+        file = replace(FILE, network=replace(FILE.network, hash="a network without a client"))
+        both, connect = threading.Barrier(2, timeout=60), Outbox.__init__
+
+        def connect_together(outbox: Outbox, path: str) -> None:
+            both.wait()
+            connect(outbox, path)
+
+        with mock.patch.object(Outbox, "__init__", connect_together), ThreadPoolExecutor(2) as threads:
+            first, second = threads.map(lambda url: Client(url, file), ["http://first.test"] * 2)
+        self.assertIs(first.outbox, second.outbox)
 
     def test_memory_must_be_chosen(self) -> None:
         self.assertRaisesRegex(IntentError, r'Outbox\(":memory:"\)', Outbox)

@@ -136,6 +136,18 @@ class Unfinished(unittest.TestCase):
         self.client().outbox.adopt(id, "prize")
         self.assertEqual((self.send("prize").id, self.paid()), (id, 1))
 
+    def test_a_list_whose_answer_is_lost_stops_an_equal_payment_however_late(self) -> None:
+        client = self.client(self.old)
+        self.node.fault = "loses answers"
+        self.assertRaises(OSError, client.submit, client.pay(WALLET, PLAYER.address, "USDC", "5"))
+        self.world.heal()
+
+        self.world.sleep(48 * HOUR)
+        self.assertRaises(UnfinishedError, self.send, "prize")
+        (id,) = self.client().outbox.unfinished()
+        self.client().outbox.adopt(id, "prize")
+        self.assertEqual((self.send("prize").id, self.paid()), (id, 1))
+
     def test_the_payment_of_a_killed_call_is_listed_and_not_sent(self) -> None:
         client = self.client(self.old)
         killed = mock.patch.object(client, "_post", side_effect=KeyboardInterrupt)
