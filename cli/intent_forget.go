@@ -26,7 +26,7 @@ type intentForgetCmd struct {
 
 func (intentForgetCmd) Help() string {
 	return `The reference then stops no equal command, and the next command with it signs anew. This withdraws nothing:
-what was signed may have settled, or may still settle. So first read paradox wallet history, or ask the payee.`
+what was signed may have settled, or may still settle. So first read paradox history, or ask the payee.`
 }
 
 func (f intentForgetCmd) Run(ctx context.Context, a *app) error {
