@@ -139,6 +139,10 @@ type Sent struct {
 
 // OpenOutbox opens the outbox in a directory, which it makes if it is not there. Another process that has it open is an error.
 func (c *Client) OpenOutbox(dir string) (*Outbox, error) {
+	if dir == "" {
+		return nil, usererr.Input.Errorf(`an outbox needs a directory that outlasts the process, as in OpenOutbox("outbox")`)
+	}
+
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("opening an outbox: %w", err)
 	}
