@@ -43,8 +43,8 @@ func isRefundMemo(memo string, payment intent.ID) bool {
 	return strings.HasPrefix(memo, RefundMemo(payment)[:refundStem])
 }
 
-// Refund pays a settled payment back to its payer, once. amount is in base units, and 0 means all. key is
-// the payee's or one of its session keys. The fee comes on top.
+// Refund pays a settled payment back to its payer, once. amount is in base units, and 0 means all. Less than all is
+// [ErrNoReference], and needs [Outbox.RefundPart]. key is the payee's or one of its session keys. The fee comes on top.
 //
 // It first asks the node for an earlier refund, from any machine, and returns that as Resumed. If it has
 // another amount, the error is a [*ConflictError]. If the node lacks heights that may have one, the error
@@ -91,6 +91,10 @@ func (o *Outbox) RefundBy(
 		return *earlier
 	}
 
+	if err := o.checkNamed(r); err != nil {
+		return Sent{Err: err}
+	}
+
 	o = o.signingWith(f, func(i *intent.Intent) (*intent.Signed, error) { return SignIntent(key, f.Intents(), *i) })
 
 	// An earlier refund counts until its nonce has a receipt, so each ask that has taken such a nonce is moved.
@@ -107,6 +111,21 @@ func (o *Outbox) RefundBy(
 			return sent
 		}
 	}
+}
+
+// checkNamed refuses a new refund of a part without a reference, since an equal call could be another part. One that
+// the outbox has can go on.
+func (o *Outbox) checkNamed(r refund) error {
+	if r.memo != RefundMemo(r.payment.ID) || r.amount == r.payment.Intent.Amount {
+		return nil
+	}
+
+	if stored, _, err := o.Lookup(r.memo, nil); stored != nil || err != nil {
+		return err
+	}
+
+	return fmt.Errorf(`%w, and so does a partial refund: call RefundPart(ctx, f, key, payment, amount, "return 7")`,
+		ErrNoReference)
 }
 
 // A refund is what one call is to pay back.

@@ -5,6 +5,7 @@ import time
 from collections.abc import Iterator
 
 from . import intent
+from ._arguments import required
 from ._blockers import Blockers
 from ._node import CLOCK_MARGIN
 from ._nonces import MARGIN, Nonces, slot_of
@@ -59,6 +60,12 @@ class Refund:
             else:
                 return status
         return others
+
+    def check_named(self) -> None:
+        """Refuses a new refund of a part without a reference, since an equal call could be another part."""
+        is_unnamed = self.memo == refund_memo(self._payment, None)
+        if is_unnamed and self._base < self.paid["amount"] and not self._client.outbox.attempts(self.memo):
+            required(None, "refund(key, payment, amount")
 
     def fit(self, listed: list[Intent], nonces: Nonces) -> int | None:
         """Raises RefundError unless the refund fits beside those of the history and the outbox. If it fits only in

@@ -345,8 +345,8 @@ class Client(Signer):
     def refund(
         self, key: Keypair, payment: Identified, amount: str | None = None, *, reference: str | None = None
     ) -> Status:
-        """Pays a settled payment back to its payer, once for each `reference` and once without: an earlier refund from any machine is returned
-        instead. `amount` is in the mint's own unit, and by default all that was received. The refunds of a payment add up to at most that.
+        """Pays a settled payment back to its payer, once for each `reference`, which only a full refund can do without. An earlier refund from any
+        machine is returned instead. `amount` is in the mint's own unit, and by default all that was received. The refunds of a payment add up to at most that.
         `key` is the payee's or one of its session keys. The fee comes on top. A refund that has expired unpaid is signed anew."""
         self.outbox._admit("pay")
         try:
@@ -375,6 +375,7 @@ class Client(Signer):
             keep(self.outbox, found)
             return replace(found, resumed=True)
 
+        refund.check_named()
         nonce = refund.fit(found, nonces)
         draft = self._draft(key, self._payment(paid["to"], paid["from"], paid["mint"], refund.amount, refund.memo), None)
         if nonce:

@@ -82,13 +82,11 @@ class References(InALife):
                 self.assertRaisesRegex(IntentError, "reference must be a str", self.send, uncalled)
 
     def test_a_repeated_refund_is_resumed(self) -> None:
-        order = self.life.device.wait(self.life.device.send(PLAYER, WALLET.address, "USDC", "5", reference="order"))
-
-        def is_resumed(client: Client, reference: str | None) -> bool:
-            return client.refund(WALLET, order, "1", reference=reference).resumed
-
-        for reference in None, "cold":
-            got = [is_resumed(client, reference) for client in (self.client, self.client, self.life.device)]
+        device = self.life.device
+        for amount, reference in ("5", None), ("1", "cold"):
+            order = device.wait(device.send(PLAYER, WALLET.address, "USDC", "5", reference=f"order {amount}"))
+            clients = self.client, self.client, device
+            got = [client.refund(WALLET, order, amount, reference=reference).resumed for client in clients]
             self.assertEqual(got, [False, True, True])
             self.world.sleep(60)
 

@@ -173,11 +173,12 @@ async function payOrRefund(payment, reference, options) {
     throw new Error("A refund goes back to its payer, in the same token. Change the note to make another payment.");
   }
   const [refunded, ...others] = field(form, "refunds").value.split(" ");
-  const part = refunded === id ? others.join(" ") : undefined;
+  const earlier = refunded === id ? others.join(" ") : "";
+  const part = earlier === "" && amount !== intent.amount ? id : earlier;
   return client.refund(id, { signer: payer, amount, reference: part, ...options }).catch((error) => {
     if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT)) throw error;
-    const { amount: earlier = 0n, state } = error.context;
-    const has = `This payment already has a refund of ${money(earlier, mint)}, whose state is ${state}.`;
+    const { amount: paid = 0n, state } = error.context;
+    const has = `This payment already has a refund of ${money(paid, mint)}, whose state is ${state}.`;
     throw new Error(`${has} For another one, press Refund beside the payment again.`);
   });
 }

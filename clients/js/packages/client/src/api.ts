@@ -132,7 +132,7 @@ export interface RefundOptions {
   readonly signer: Signer;
   /** By default, all that was received. The refunds of a payment add up to at most that. */
   readonly amount?: Amount | undefined;
-  /** Names one of several refunds of the payment. All calls with one reference pay once, and so do all without one. */
+  /** Names a partial refund, which needs it. All calls with one reference pay once. */
   readonly reference?: string | undefined;
   readonly signal?: AbortSignal | undefined;
 }

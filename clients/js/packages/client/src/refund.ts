@@ -6,7 +6,7 @@ import {
 import type { Intent, IntentId, PayIntent, Signer } from '@phantom-paradox/core';
 
 import type { Abortable, ParadoxClient, Refund, RefundOptions } from './api.js';
-import { checkWish, idOf } from './arguments.js';
+import { checkWish, idOf, wrongArgument } from './arguments.js';
 import { demandStore } from './config.js';
 import type { Settings } from './config.js';
 import { conflictError } from './conflict.js';
@@ -213,6 +213,19 @@ async function judge(r: Call, paid: Payment, memo: string, amount: bigint, signa
   return { turn: shared?.turn, rivals: draft !== undefined || fitsBeside ? [] : others };
 }
 
+/** Throws for a new refund of a part without a reference, since an equal call could be another part. */
+async function demandName({ settings }: Refunder, paid: Payment, memo: string, amount: bigint): Promise<void> {
+  if (memo !== wholeMemo(paid.id) || amount === paid.intent.amount) {
+    return;
+  }
+
+  const stored = await settings.store.get(memo);
+  if (stored === undefined || !isSigned(stored)) {
+    const corrected = "refund(payment, { signer, amount, reference: 'return 7' })";
+    throw wrongArgument('reference', `a partial refund needs one to tell a retry from a further part, so nothing is signed: ${corrected}`);
+  }
+}
+
 /** Signs a refund, or continues the one that has the memo. */
 async function submit(r: Call, paid: Payment, memo: string, amount: bigint, { signer, signal }: RefundOptions): Promise<Refund> {
   const found = new Error('the payment has this refund');
@@ -223,6 +236,7 @@ async function submit(r: Call, paid: Payment, memo: string, amount: bigint, { si
     if (earlier !== undefined) {
       throw found;
     }
+    await demandName(r, paid, memo, amount);
     for (const rival of verdict.rivals ?? []) {
       await r.release(signer, [rival], { signal });
     }
