@@ -59,3 +59,20 @@ func (n *payingNetwork) testUnlistedRow(t *testing.T) {
 
 	home.says(t, 0, []string{"2 paid (1 paid now"}, "payout", sheet, "--yes")
 }
+
+func (n *payingNetwork) testRowGivenUp(t *testing.T) {
+	e := n.employer("given up")
+	payout := func(state string, flags ...string) []string {
+		sheet := n.write("given-up.csv", "to,amount,mint,ref,status\n%s,5,TUSD,given up,%s", e.employee, state)
+
+		return append([]string{"payout", sheet, "--yes", "--key", e.key}, flags...)
+	}
+
+	n.says(t, 3, []string{"1 pending"}, payout("open", "--timeout=1ms", "--node", n.withFault("lose the request"))...)
+	n.says(t, 2, []string{`says "cancelled"`, "may still settle", "--allow-doubtful"}, payout("cancelled")...)
+	n.says(t, 2, []string{`says "paid"`, "may still settle"}, payout("paid", "--allow-doubtful")...)
+	n.wantBalance(e.employee, 1e6)
+
+	n.says(t, 0, []string{"1 paid"}, payout("open")...)
+	n.says(t, 0, []string{"1 were paid before"}, payout("paid")...)
+}

@@ -9,7 +9,7 @@ import (
 )
 
 // Doubts returns all that speaks against the rows that are about to be paid, without proving them wrong.
-// The plan must be made first, since a row that is signed or paid has no doubt.
+// The plan must be made first, since a row that a height has taken has no doubt.
 func (s *Sheet) Doubts() (doubts []string) {
 	if !slices.ContainsFunc(s.Rows, (*Row).isOpen) {
 		return nil
@@ -19,7 +19,7 @@ func (s *Sheet) Doubts() (doubts []string) {
 
 	for _, r := range s.Rows {
 		if r.isOpen() && r.guess != "" {
-			doubts = append(doubts, fmt.Sprintf("line %d: %s", r.Line, r.guess))
+			doubts = append(doubts, fmt.Sprintf("line %d: %s", r.Line, r.against(r.guess)))
 		}
 
 		if r.isOpen() && r.assumption != "" {

@@ -9,19 +9,34 @@ import (
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
-// isOpen reports whether nothing that can settle is signed for a row, and nothing is in its way so far.
-func (r *Row) isOpen() bool { return r.State == Unpaid || (r.State == Failed && !r.held) }
+// isOpen reports whether a run may sign or send a row's payment, and nothing is in its way so far.
+func (r *Row) isOpen() bool {
+	return r.State == Unpaid || (!r.held && (r.State == Failed || r.isUntaken()))
+}
+
+// isUntaken reports whether this home has signed a row that no height has taken. A run sends it again, and signs it
+// anew once it has expired.
+func (r *Row) isUntaken() bool { return r.State == Pending && !r.adopted && !r.taken }
+
+// against returns an objection to a row, with a caution if leaving the row out does not withdraw it.
+func (r *Row) against(objection string) string {
+	if r.isUntaken() {
+		return objection + "; an earlier run has signed it, and that payment may still settle unless it is cancelled"
+	}
+
+	return objection
+}
 
 // checkRows objects to the open rows that another column, another row or the contacts speak against. A row
 // that is paid needs no such care: its file may have been marked since.
 func (p *Payout) checkRows() {
 	for _, r := range p.Sheet.Rows {
 		if r.isOpen() && r.doubt != "" {
-			r.object(nil, r.doubt)
+			r.object(nil, r.against(r.doubt))
 		}
 
 		if r.isOpen() && p.isDue(r) && r.lookalike != nil {
-			r.object(nil, r.lookalike.Error())
+			r.object(nil, r.against(r.lookalike.Error()))
 		}
 	}
 

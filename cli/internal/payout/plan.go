@@ -163,8 +163,13 @@ func (p *Payout) plan(ctx context.Context, earlier ...*facts.Facts) (*Plan, erro
 	if err := p.judge(ctx, p.Sheet.Rows); err != nil {
 		return nil, err
 	}
-	p.checkRows()
+
 	covered = p.taken(covered)
+	for _, r := range p.Sheet.Rows {
+		r.taken = covered[r]
+	}
+
+	p.checkRows()
 	p.notePaid(covered)
 
 	plan := &Plan{Totals: []*Total{}, Taken: len(covered), Incomplete: p.past.Incomplete, waits: p.Wait != nil}

@@ -111,6 +111,8 @@ type Row struct {
 	recorded *intent.ID
 	// adopted reports whether ID is a payment that the outbox does not have for the row.
 	adopted bool
+	// taken reports whether the plan has found the row's payment in a height.
+	taken bool
 	// uncovered reports whether the node last said that the row's payment waits for funds.
 	uncovered bool
 	// held reports whether the row is signed, and has a problem for which it is not sent again.
