@@ -76,3 +76,15 @@ func (n *payingNetwork) testRowGivenUp(t *testing.T) {
 	n.says(t, 0, []string{"1 paid"}, payout("open")...)
 	n.says(t, 0, []string{"1 were paid before"}, payout("paid")...)
 }
+
+func (n *payingNetwork) testUnknownRest(t *testing.T) {
+	e := n.employer("unknown rest")
+	sheet := n.sheet("rest.csv", e.employee.String()+",6,clr-00000000000000bb-1 UR-1")
+	n.elsewhere().must("payout", sheet, "--yes", "--key", e.key)
+
+	pay := []string{"pay", "2", "TUSD", e.employee.String(), "--reference=UR-1", "--wait=settled", "--yes", "--key", e.key}
+	n.says(t, 2, []string{"no figure shows that it is still owed", "--pay-again"}, pay...)
+	n.must(append(pay, "--pay-again")...)
+	n.must(pay...)
+	n.wantBalance(e.employee, 9e6)
+}

@@ -90,7 +90,7 @@ type Decision struct {
 // Warns reports whether a reason is among the warnings.
 func (d *Decision) Warns(reason Reason) bool { return slices.Contains(d.Warnings, reason) }
 
-// IsInDoubt reports whether a plan or a payout has decided without an answer that the user could give.
+// IsInDoubt reports whether a command has decided without an answer that the user could give.
 // The command must not act on such a decision unless the user accepts it.
 func (d *Decision) IsInDoubt() bool {
 	doubts := []Reason{MayBePaid, Resembles, MayRecur, MayBeRest, NoRecord}
@@ -125,6 +125,8 @@ func (v *Verdict) decidePayment(s Situation) Decision {
 
 	switch {
 	case s.Answer == OtherDebt:
+	case v.fitsRest && !v.isRestKnown && v.Debt.Reference != "":
+		return v.decision(Pay, MayBeRest, &v.cause)
 	case v.fitsRest:
 		return v.decision(Pay, OnTop, &v.cause)
 	case isOnRecord && v.Debt.Reference != "":

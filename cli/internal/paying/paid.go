@@ -128,7 +128,7 @@ func (c *check) run(ctx context.Context) error {
 // warn sets the warning for a decision to pay.
 func (c *check) warn(d *paid.Decision, unread error) {
 	switch n := c.known.Network; {
-	case d.Reason == paid.OnTop:
+	case d.Reason == paid.OnTop, d.Reason == paid.MayBeRest:
 		c.Warning = fmt.Sprintf("%q: it comes on top of the payment of %s", c.name, d.Cause.Describe(n))
 	case d.Reason == paid.Resembles:
 		c.Warning = fmt.Sprintf("%q: it resembles the payment of %s", c.name, d.Cause.Describe(n))
@@ -159,6 +159,9 @@ func (c *check) doubtEqual(d *paid.Decision) error {
 		if c.order.Renew || (cause != nil && cause.State == client.Settled && cause.Time < c.own.Created) {
 			cause = nil
 		}
+	case d.Reason == paid.MayBeRest:
+		return &DoubtError{Reference: c.name, Reason: "no figure shows that it is still owed after the payment of " +
+			d.Cause.Describe(c.known.Network)}
 	case d.Reason == paid.OnTop:
 	case v.Own != nil && (v.Own.Amount == c.debt.Amount || c.debt.Memo == c.debt.Reference):
 		cause = v.Own
