@@ -102,9 +102,9 @@ func (s signFlags) report(ctx context.Context, k *intentSubmitter, i *intent.Int
 // explainUnsent returns the error of an outcome, with what to do about it.
 func (k *intentSubmitter) explainUnsent(i *intent.Intent, out *paying.Outcome) error {
 	if e, ok := errors.AsType[*paying.DoubtError](out.Err); ok && e.IsUnread {
-		return badInput("--reference %w; ask a node that has the whole history, or pass --pay-again if it is unpaid", e)
+		return badInput("%w; ask a node that has the whole history, or pass --pay-again if it is unpaid", e)
 	} else if ok {
-		return badInput("--reference %w; to pay this in addition, pass --pay-again", e)
+		return badInput("%w; to pay this in addition, pass --pay-again", e)
 	}
 
 	if e, ok := errors.AsType[*paying.UnfinishedError](out.Err); ok {

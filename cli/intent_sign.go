@@ -19,7 +19,7 @@ type intentPayCmd struct {
 	Memo      string `help:"A public note of up to 64 ASCII characters." placeholder:"TEXT"`
 	Reference string `help:"A private name for this payment: all commands of this home with it pay once." placeholder:"TEXT"`
 	Renew     bool   `help:"Pay a reference that has ended unpaid here, even if another home has paid the same debt."`
-	PayAgain  bool   `help:"Pay although another home, a round or a payout may have paid this reference."`
+	PayAgain  bool   `help:"Pay although another home, a round or a payout may have paid this invoice."`
 	signFlags `embed:""`
 
 	offCurveFlag `embed:""`

@@ -81,8 +81,8 @@ func TestNoTwoWaysPayAnInvoiceTwice(t *testing.T) {
 		said := ways[second](n, to, invoice, fmt.Sprint("second-", k))
 		got := n.balance(to) - before
 
-		// A plain memo is only a guess, on which a payment without a reference does not stop.
-		if second == byMemo {
+		// A plain memo is only a guess, so two commands without a reference are two payments.
+		if first == byMemo && second == byMemo {
 			if got != 2e6 || !strings.Contains(said, "warning: \""+invoice) {
 				t.Errorf("%s, then %s: got %d base units paid, want 2 TUSD and a warning\n%s", first, second, got, said)
 			}

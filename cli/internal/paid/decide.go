@@ -119,7 +119,8 @@ func (v *Verdict) decision(action Action, reason Reason, cause *Payment) Decisio
 	return d
 }
 
-// decidePayment stops only on proof, and only a payment with a reference. The outbox itself knows that reference.
+// decidePayment stops only on proof. The outbox itself knows the payment's reference. Without one, its memo names the
+// invoice, unless that is a phrase which may recur.
 func (v *Verdict) decidePayment(s Situation) Decision {
 	isOnRecord := len(v.Earlier) > 0 || v.Kind == Conflicting || v.isUncertain
 
@@ -129,7 +130,7 @@ func (v *Verdict) decidePayment(s Situation) Decision {
 		return v.decision(Pay, MayBeRest, &v.cause)
 	case v.fitsRest:
 		return v.decision(Pay, OnTop, &v.cause)
-	case isOnRecord && v.Debt.Reference != "":
+	case isOnRecord && (v.Debt.Reference != "" || invoicename.IsUnique(v.Debt.Invoice)):
 		return v.decision(Stop, PaidBefore, &v.cause)
 	case v.Own != nil:
 		return v.decision(Pay, Resembles, v.Own)

@@ -17,7 +17,7 @@ import (
 // progressEvery is the time between two notes about the reading of a history.
 const progressEvery = 5 * time.Second
 
-// A DoubtError means that the debt of a reference may be paid already, so nothing was signed.
+// A DoubtError means that the debt of a reference, or else of a memo, may be paid already, so nothing was signed.
 type DoubtError struct {
 	Reference, Reason string
 	// IsUnread reports whether another node could end the doubt, because this one has not shown the whole history.
@@ -56,7 +56,7 @@ type check struct {
 }
 
 // checkPaid returns an error if the payment's invoice is on record as paid another way. A mere doubt only keeps it from
-// being signed, since what is signed already can be sent again. Without the user's reference, either is a warning.
+// being signed, since what is signed already can be sent again. Without the user's reference, it is a warning.
 // The caller holds the outbox.
 func (s *sending) checkPaid(ctx context.Context) error {
 	i := &s.intent
@@ -200,7 +200,7 @@ func (c *check) doubtHistory(ctx context.Context, unread error) error {
 }
 
 // readPayee reads the wallet's payments to the payee. Strangers decide how long that takes, so for a reference the
-// time limit begins anew afterwards. A memo can only cause a warning, and gets a quarter of the time.
+// time limit begins anew afterwards. A memo gets a quarter of the time, since an unread history does not stop it.
 func (c *check) readPayee(ctx context.Context) (*facts.Facts, error) {
 	p := c.payer
 	sources := p.sources(c.intent.From)
