@@ -106,17 +106,19 @@ func (c payoutCmd) Run(ctx context.Context, a *app) error {
 	if p.Key, p.RentPayer, err = c.loadWithPayer(ctx, a, t.config, c.Payer); err != nil {
 		return err
 	}
-	book, err := addressbook.Read(t.config.Home)
-	if err != nil {
-		a.note("warning: %v\n", err) // A sheet of addresses needs no contacts.
-	}
+	book, unread := addressbook.Read(t.config.Home)
 
 	if p.Node, err = c.connect(ctx, a); err != nil {
 		return err
 	}
 	defer p.Node.Close()
 	if p.Sheet, err = c.read(ctx, p, book); err != nil {
-		return c.explainUnreachable(err)
+		return errors.Join(unread, c.explainUnreachable(err))
+	}
+
+	if unread != nil { // A sheet of addresses needs the contacts only to find their lookalikes.
+		doubt := fmt.Sprint("the addresses are not compared with the contacts: ", unread)
+		p.Sheet.Ambiguities = append(p.Sheet.Ambiguities, doubt)
 	}
 
 	if c.asks(a) {

@@ -2,11 +2,14 @@ package cli
 
 import (
 	"net/http"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 
+	"github.com/phantom-paradox/paradox/cli/internal/addressbook"
 	"github.com/phantom-paradox/paradox/intent"
 )
 
@@ -87,4 +90,13 @@ func (n *payingNetwork) testUnknownRest(t *testing.T) {
 	n.must(append(pay, "--pay-again")...)
 	n.must(pay...)
 	n.wantBalance(e.employee, 9e6)
+}
+
+func (n *payingNetwork) testDamagedContacts(t *testing.T) {
+	e := n.employer("damaged contacts")
+	home := n.elsewhere()
+	n.good(os.WriteFile(filepath.Join(home.home, addressbook.File), []byte("{"), 0o600))
+
+	home.says(t, 2, []string{"not compared with the contacts", "--allow-doubtful"}, e.payroll(n, "May")...)
+	home.says(t, 0, []string{"1 paid"}, e.payroll(n, "May", "--allow-doubtful")...)
 }

@@ -40,6 +40,7 @@ func TestPayingAndBeingPaid(t *testing.T) {
 	run("a failed row is paid anew only on request", n.testFailedRow)
 	run("a signed row is not sent again once its file speaks against it", n.testRowGivenUp)
 	run("pay doubts an instalment of an unknown rest", n.testUnknownRest)
+	run("contacts that cannot be read are a doubt", n.testDamagedContacts)
 	run("a payout from another home pays no row again", n.testOtherHome)
 	run("a payout notices a run elsewhere before it signs", n.testRunElsewhere)
 	run("a payout says that the history is incomplete", n.testIncompleteHistory)
