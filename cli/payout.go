@@ -20,6 +20,7 @@ import (
 	"github.com/phantom-paradox/paradox/cli/internal/facts"
 	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	"github.com/phantom-paradox/paradox/cli/internal/payout"
+	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/internal/advice"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
@@ -200,11 +201,22 @@ func (c payoutCmd) pay(ctx context.Context, a *app, p *payout.Payout, book conta
 	if err := p.Save(); err != nil { // before anything is paid, so that it is known to work
 		return err
 	}
-	stopped := p.Run(ctx, plan)
-	if stopped != nil {
-		stopped = fmt.Errorf("%w; run the same command again, which pays no row twice", stopped)
-	}
+	stopped := explainStop(p.Run(ctx, plan))
 	return errors.Join(p.Save(), c.report(a, p.Sheet, result, stopped))
+}
+
+// explainStop adds the way on to the error of a payout's run, which may be nil.
+func explainStop(err error) error {
+	switch e, isUnfinished := errors.AsType[*client.UnfinishedError](err); {
+	case err == nil:
+		return nil
+	case isUnfinished:
+		return badInput("a row to %s equals a payment without a reference that may count; if they are the same debt, "+
+			"repeat that paradox pay with --reference %s, and remove the row; if both are owed, "+
+			"run paradox intent forget %[2]s", e.Earlier.To, e.Reference)
+	}
+
+	return fmt.Errorf("%w; run the same command again, which pays no row twice", err)
 }
 
 // obstacle returns all that keeps a plan from being carried out, or nil.

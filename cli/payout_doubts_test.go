@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"crypto/rand"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -99,4 +100,20 @@ func (n *payingNetwork) testDamagedContacts(t *testing.T) {
 
 	home.says(t, 2, []string{"not compared with the contacts", "--allow-doubtful"}, e.payroll(n, "May")...)
 	home.says(t, 0, []string{"1 paid"}, e.payroll(n, "May", "--allow-doubtful")...)
+}
+
+func (n *payingNetwork) testRowBesideAnUnnamedPayment(t *testing.T) {
+	e := n.employer("unnamed")
+	pay := []string{"pay", "1", "TUSD", e.employee.String(), "--memo=May", "--yes", "--key", e.key}
+	n.says(t, 3, []string{"may have arrived"}, append(pay, "--node", n.withFault("lose the request"))...)
+
+	dir := outboxDir(n.home, n.file.Intents(), e.address)
+	files, _ := filepath.Glob(filepath.Join(dir, "*.intent"))
+	name := rand.Text()
+	n.good(os.Rename(files[0], filepath.Join(dir, name+".open"))) // That is how 0.10.0 stores it.
+
+	n.says(t, 2, []string{"paradox pay", "paradox intent forget unnamed-" + name}, e.payroll(n, "May")...)
+	n.must(append(pay, "--reference=unnamed-"+name, "--wait=settled")...)
+	n.says(t, 0, []string{"1 were paid before"}, e.payroll(n, "May")...)
+	n.wantBalance(e.employee, 2e6)
 }

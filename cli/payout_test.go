@@ -41,6 +41,7 @@ func TestPayingAndBeingPaid(t *testing.T) {
 	run("a signed row is not sent again once its file speaks against it", n.testRowGivenUp)
 	run("pay doubts an instalment of an unknown rest", n.testUnknownRest)
 	run("contacts that cannot be read are a doubt", n.testDamagedContacts)
+	run("a row beside an unnamed payment names the ways on", n.testRowBesideAnUnnamedPayment)
 	run("a payout from another home pays no row again", n.testOtherHome)
 	run("a payout notices a run elsewhere before it signs", n.testRunElsewhere)
 	run("a payout says that the history is incomplete", n.testIncompleteHistory)
