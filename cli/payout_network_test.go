@@ -182,12 +182,13 @@ func (n *payingNetwork) testOffCurve(t *testing.T) {
 func (n *payingNetwork) testExportBeforeRetry(t *testing.T) {
 	e := n.employer("weekly")
 	weekly := []string{"intent", "pay", "1", "TUSD", e.employee.String(), "--yes", "--key", e.key}
-	n.says(t, 3, []string{"may have arrived"}, append(weekly, "--node", n.withFault("lose the answer"))...)
+	_, said := n.outputs(append(weekly, "--node", n.withFault("lose the answer"))...)
 	n.awaitQuiet(e.address)
 
 	n.must("history", "--key", e.key, "--csv", filepath.Join(n.dir, "books.csv"))
 	n.must("statement", "--key", e.key)
-	n.must(append(weekly, "--wait=settled")...)
+	n.says(t, 2, []string{"an equal command"}, weekly...)
+	n.must(append(weekly, "--wait=settled", "--reference", namedReference(t, said))...)
 	if got := n.balance(e.employee); got != 2e6 {
 		t.Errorf("the payee has %d base units, want 2 TUSD", got)
 	}
