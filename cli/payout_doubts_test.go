@@ -105,15 +105,36 @@ func (n *payingNetwork) testDamagedContacts(t *testing.T) {
 func (n *payingNetwork) testRowBesideAnUnnamedPayment(t *testing.T) {
 	e := n.employer("unnamed")
 	pay := []string{"pay", "1", "TUSD", e.employee.String(), "--memo=May", "--yes", "--key", e.key}
+	reference := n.loseUnnamed(t, e, pay)
+
+	n.says(t, 2, []string{"paradox pay", "paradox intent forget " + reference}, e.payroll(n, "May")...)
+	n.must(append(pay, "--reference="+reference, "--wait=settled")...)
+	n.says(t, 0, []string{"1 were paid before"}, e.payroll(n, "May")...)
+	n.wantBalance(e.employee, 2e6)
+}
+
+// loseUnnamed loses the request of a payment, and stores that as 0.10.0 does. It returns its generated reference.
+func (n *payingNetwork) loseUnnamed(t *testing.T, e employer, pay []string) string {
 	n.says(t, 3, []string{"may have arrived"}, append(pay, "--node", n.withFault("lose the request"))...)
 
 	dir := outboxDir(n.home, n.file.Intents(), e.address)
 	files, _ := filepath.Glob(filepath.Join(dir, "*.intent"))
 	name := rand.Text()
-	n.good(os.Rename(files[0], filepath.Join(dir, name+".open"))) // That is how 0.10.0 stores it.
+	n.good(os.Rename(files[0], filepath.Join(dir, name+".open")))
 
-	n.says(t, 2, []string{"paradox pay", "paradox intent forget unnamed-" + name}, e.payroll(n, "May")...)
-	n.must(append(pay, "--reference=unnamed-"+name, "--wait=settled")...)
-	n.says(t, 0, []string{"1 were paid before"}, e.payroll(n, "May")...)
-	n.wantBalance(e.employee, 2e6)
+	return "unnamed-" + name
+}
+
+func (n *payingNetwork) testFailedContinuation(t *testing.T) {
+	e := n.employer("continued")
+	uncovered := []string{"pay", "25", "TUSD", e.employee.String(), "--yes", "--key", e.key}
+	reference := n.loseUnnamed(t, e, uncovered)
+	stop := []string{"add --reference " + reference}
+
+	n.says(t, 2, stop, append(uncovered, "--reference=job")...)
+	n.says(t, 1, []string{"pending"}, append(uncovered, "--reference", reference, "--wait=settled", "--timeout=2s")...)
+	n.says(t, 2, stop, append(uncovered, "--reference=job")...)
+
+	n.must(append(uncovered, "--reference", reference)...)
+	n.must(append(uncovered, "--reference=second job")...)
 }

@@ -42,6 +42,7 @@ func TestPayingAndBeingPaid(t *testing.T) {
 	run("pay doubts an instalment of an unknown rest", n.testUnknownRest)
 	run("contacts that cannot be read are a doubt", n.testDamagedContacts)
 	run("a row beside an unnamed payment names the ways on", n.testRowBesideAnUnnamedPayment)
+	run("an unnamed payment stops others until its command succeeds", n.testFailedContinuation)
 	run("a payout from another home pays no row again", n.testOtherHome)
 	run("a payout notices a run elsewhere before it signs", n.testRunElsewhere)
 	run("a payout says that the history is incomplete", n.testIncompleteHistory)

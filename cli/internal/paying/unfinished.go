@@ -145,8 +145,10 @@ func (out *Outcome) name(ctx context.Context) error {
 	given := out.order.Reference
 
 	needsReference := i.Kind == intent.Pay || (i.Kind == intent.Ask && out.order.Replaces == nil)
-	if !needsReference || (given != "" && !client.IsGenerated(given)) {
+	if !needsReference {
 		return nil
+	} else if given != "" && !client.IsGenerated(given) {
+		return out.checkContinued()
 	}
 
 	box, err := out.payer.open(ctx, i.From, out.payer.HeightTimeout)
@@ -168,6 +170,34 @@ func (out *Outcome) name(ctx context.Context) error {
 	}
 
 	return note.Close()
+}
+
+// checkContinued returns an [*UnfinishedError] if a new reference equals a payment of 0.10.0 that a command has
+// continued without success. The outbox no longer stops it then, although that job can still come back.
+func (out *Outcome) checkContinued() error {
+	files, err := os.ReadDir(string(out.payer.notes(out.order.Intent.From)))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("looking for an unfinished command: %w", err)
+	}
+
+	if own, _, _ := out.reader().Lookup(out.order.Reference); own != nil { // Sending reports errors.
+		return nil
+	}
+
+	for _, file := range files {
+		if !client.IsGenerated(file.Name()) {
+			continue
+		}
+
+		signed, _, err := out.reader().Lookup(file.Name())
+		if err != nil {
+			return fmt.Errorf("looking for an unfinished command: %w", err)
+		} else if signed != nil && client.AreEqual(signed.Intent, out.order.Intent) {
+			return &UnfinishedError{Reference: file.Name(), Earlier: signed}
+		}
+	}
+
+	return nil
 }
 
 // choose continues an equal payment if the user wants that, and otherwise makes a reference.
