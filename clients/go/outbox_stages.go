@@ -119,7 +119,7 @@ func (c *call) store(j *job) error {
 		return c.storeUnnamed(r, stage)
 	case r.suffix != keptSuffix && !isDecided(stage):
 		return c.storeUnfinished(r, stage)
-	case r.suffix != keptSuffix:
+	case IsGenerated(j.Reference) && isDecided(stage):
 		if err := c.giveReference(r, j.Reference); err != nil {
 			return err
 		}

@@ -186,20 +186,22 @@ func (o *Outbox) storeUnfinished(r *record, stage wish.Stage) error {
 }
 
 // giveReference stores an unnamed record under its generated reference, which then lasts like any other.
-// The caller holds o.mu.
+// It also finishes that after a kill, which can leave both records. The caller holds o.mu.
 func (o *Outbox) giveReference(r *record, reference string) error {
-	old := r.name
-	named := record{
-		name: nameOf(reference), suffix: keptSuffix, attempts: r.attempts, written: r.written, stage: wish.Uncertain,
-		equal: r.equal, mark: mark{Name: r.wish()},
+	if r.suffix != keptSuffix {
+		named := record{
+			name: nameOf(reference), suffix: keptSuffix, attempts: r.attempts, written: r.written, stage: wish.Uncertain,
+			equal: r.equal, mark: mark{Name: r.wish()},
+		}
+
+		if err := o.write(&named); err != nil {
+			return err
+		}
+
+		*r = named
 	}
 
-	if err := o.write(&named); err != nil {
-		return err
-	}
-
-	*r = named
-
+	old := namesOf(reference)[1]
 	delete(o.unnamed, old)
 
 	return o.remove(old)

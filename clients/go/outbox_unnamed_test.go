@@ -144,3 +144,18 @@ func TestAnUnnamedPaymentThatANodeHasTakenOnlyHoldsItsNonce(t *testing.T) {
 		t.Errorf("got %+v, want it pending under another nonce", got)
 	}
 }
+
+func TestAKillBeforeAnUnnamedRecordIsRemovedStopsNothingForGood(t *testing.T) {
+	p := newPayer(t)
+	old := p.storeUnnamed(openSuffix)
+	reference := p.wantUnfinished("at first")
+
+	p.pay(reference)
+	os.WriteFile(filepath.Join(p.dir, namesOf(reference)[1]+openSuffix), old.Encode(), 0o600)
+	p.restart()
+	p.pay(p.wantUnfinished("after the kill"))
+
+	if got := p.pay("order 7"); got.State != Pending || len(p.known) != 2 {
+		t.Errorf("got %+v and %d payments, want it pending beside the continued one", got, len(p.known))
+	}
+}
