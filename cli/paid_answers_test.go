@@ -97,7 +97,7 @@ func (n *payingNetwork) testPayAfterARound(t *testing.T) {
 	n.says(t, 0, []string{"continues an earlier call"}, args...)
 	n.wantBalance(to, 2e6)
 
-	n.elsewhere().says(t, 0, []string{"was compared with only a part"}, append(args, n.prunedNow())...)
+	n.elsewhere().says(t, 2, []string{"may have paid it unseen"}, append(args, n.prunedNow())...)
 }
 
 func (n *payingNetwork) testSheetOfAnOlderPlan(t *testing.T) {
