@@ -98,7 +98,8 @@ func (c *call) draftFirst(j *job) (draft *intent.Intent, nonce uint64, err error
 		return draft, nonce, err
 	}
 
-	if j.replaced, err = c.findEqualUnnamed(draft, j.window); err != nil || j.replaced == nil {
+	j.replaced, err = c.findEqualUnnamed(draft, j.window)
+	if err != nil || j.replaced == nil {
 		return draft, nonce, err
 	}
 

@@ -48,7 +48,9 @@ func (l limit) pause() (restart func()) {
 // Send submits an order, together with the intents that make way for it. The caller must close the outcome.
 func (p *Payer) Send(ctx context.Context, order Order) *Outcome {
 	out := &Outcome{payer: p, order: order}
-	if out.Err = out.name(ctx); out.Err != nil {
+
+	out.Err = out.name(ctx)
+	if out.Err != nil {
 		return out
 	}
 
