@@ -97,7 +97,7 @@ var messages = {
   2013: "the intent {id} was dropped: {code}: {detail}; that is a node's word, so to try again repeat the same call, with renew: 'unpaid'",
   2014: "the transaction {signature} failed: {detail}; nothing was moved",
   2015: "the transaction {signature} may have been sent, and the chain does not show it yet; look at the balance in two minutes, before you try again",
-  2016: 'the store has the equal intent {id}, which was made without a reference and may settle or have settled, so nothing is signed; to continue it, repeat the call with reference: "{reference}"; to make this one in addition, first call forget("{reference}")',
+  2016: 'the store has the equal intent {id}, which was made without a reference and may settle or have settled, so nothing is signed; to continue it, call pay or ask with its terms and reference: "{reference}"; to make this one in addition, first call forget("{reference}")',
   2020: "the payment request is not valid: {detail}",
   2021: "the webhook call is not valid: {detail}",
   2022: "the payment {id} cannot be refunded: {detail}",
@@ -5506,7 +5506,12 @@ var Nodes = class {
       return error;
     }
     const { name = "Error", message = String(error) } = Object(error);
-    return Object.assign(new Error(message.replaceAll(new URL(url).pathname, "/…")), { name });
+    return Object.assign(new Error(this.withoutPath(address2, message)), { name });
+  }
+  /** Returns a text without the path of a node's URL. */
+  withoutPath(address2, text3) {
+    const url = this.urlOf(address2);
+    return url === address2 ? text3 : text3.replaceAll(new URL(url).pathname, "/…");
   }
   async exchange(address2, q, milliseconds2) {
     if (this.settings.exchange !== void 0) {
@@ -5550,7 +5555,8 @@ var Nodes = class {
     const good = response.status === 200 || response.status === 202 || (q.accept?.includes(response.status) ?? false);
     const limited = response.status === 429 && value?.results === void 0;
     if (!good || limited) {
-      throw problem(address2, response, value);
+      const told = Object.entries(typeof value === "object" && !Array.isArray(value) ? value ?? {} : {}).map(([name, v]) => [name, typeof v === "string" ? this.withoutPath(address2, v) : v]);
+      throw problem(address2, response, Object.fromEntries(told));
     }
     if (value === void 0) {
       throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node: address2, path: q.path, detail: "it is not JSON" });
@@ -6230,7 +6236,10 @@ async function waitForPayment(settings, nodes, input, options = {}) {
 // packages/client/dist/arguments.js
 var membersOf = (value) => typeof value === "object" && value !== null ? value : {};
 var wrongArgument = (field, detail) => new ParadoxError(PARADOX_ERROR__INTENT__INVALID, { code: "bad_encoding", field, detail });
-var referenceIn = ({ reference }) => String(reference ?? "").trim() === "" ? void 0 : reference;
+function referenceIn({ reference }) {
+  const text3 = String(reference ?? "");
+  return text3.trim() === "" ? void 0 : text3;
+}
 function demandReference(call, wish) {
   if (referenceIn(wish) === void 0) {
     const corrected = `${call}({ ...wish, reference: 'order 7' })`;
@@ -6280,7 +6289,10 @@ function fits(meant, value, wish) {
 }
 var guardsMoney = ["reference", "amount"];
 var lotTerms = ["step", "tries"];
-var isMisspelled = (name, meant) => isTypo(name, meant) && name.at(-1) === meant.at(-1) && name !== meant;
+function isMisspelled(name, meant) {
+  const lower = name.toLowerCase();
+  return isTypo(lower, meant) && lower.at(-1) === meant.at(-1) && name !== meant;
+}
 function checkWish(settings, wish, optional2, options) {
   const given = membersOf(wish);
   if (typeof membersOf(given.signer).address !== "string") {
@@ -6663,9 +6675,13 @@ function inStage(record, stage) {
 }
 var isTransient = (r) => !r.named && !r.cited && (r.known || r.failed === true || !isSigned(r));
 var isListed = (r) => r.link === void 0 && r.wish !== "upkeep" && (r.named || !r.known && (!r.failed || r.cited === true));
-var isNamed = (r) => r.named && r.reference.trim() !== "";
+var isNamed = (r) => r.named && String(r.reference).trim() !== "";
 var isSigned = (r) => r.sig !== void 0 || r.earlier !== void 0;
 var isUnfinished = (r) => !isNamed(r) && !r.known && !r.failed && isSigned(r);
+function mayHideRefusal(record, nodeCount) {
+  const mayBeRepeated = record.named || record.retryUntil !== void 0;
+  return record.refused !== false && (mayBeRepeated || !record.cited && nodeCount > 1);
+}
 var hasLapsed = (record, intent, now) => now >= intent.expires && now >= (record.retryUntil ?? 0);
 var canDouble = (intent) => intent.kind === "pay" || intent.kind === "ask" && intent.quantity !== void 0;
 var shareNonce = (a, b) => a.nonce === b.nonce && a.from === b.from && signingKey(a) === signingKey(b);
@@ -6698,6 +6714,74 @@ function signedOf(network, { text: text3, sig, form }) {
 }
 var signaturesOf = (network, record) => attemptsOf(record).map((attempt) => signedOf(network, attempt));
 
+// packages/client/dist/reports.js
+var hints = /* @__PURE__ */ new Map([
+  ["session_volume", "session_over"],
+  ["session_expired", "session_over"],
+  ["unknown_session", "session_over"],
+  ["expired", "expired"],
+  ["nonce_used", "nonce_used"],
+  ["equivocation", "equivocation"]
+]);
+var hintOfRefusal = (code) => ({ hint: hints.get(code) ?? "refusal" });
+var hintOfState = (state) => ({ hint: { pending: "held", accepted: "settled", settled: "settled", dropped: "dropped" }[state] });
+var silences = [
+  PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED,
+  PARADOX_ERROR__CLIENT__NODE_PROBLEM,
+  PARADOX_ERROR__CLIENT__MALFORMED_ANSWER
+];
+var isSilence = (error) => isParadoxError(error) && silences.includes(error.code);
+var refusalIn = (value) => isParadoxError(value, PARADOX_ERROR__CLIENT__REFUSED) ? value.context : void 0;
+function isVerdict(error) {
+  if (error instanceof AggregateError) {
+    return error.errors.some(isVerdict);
+  }
+  const isAnswer = refusalIn(error) !== void 0 || isParadoxError(error, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE);
+  return isAnswer || isParadoxError(error) && isVerdict(error.cause);
+}
+var refusedError = (id, code, detail, node = "", field = "") => new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node, id, code, field, detail, closing: false, unanimous: true });
+var noReceipt = "no receipt shows what has used the nonce (if that lasts, ask an archive, and forget the reference only if it is not paid)";
+function uncertainError({ id, reference }, cause) {
+  const refusal2 = refusalIn(cause);
+  const reason = refusal2 ? `it answers ${refusal2.code}, and ${noReceipt}` : cause.message;
+  const attempts = [{ node: refusal2?.node ?? "", reason }];
+  return new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts }, { cause });
+}
+function unavailableError(reason, cause) {
+  const context = { id: "", reference: "", attempts: [{ node: "", reason }] };
+  const error = new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, context, { cause });
+  error.message = `${reason}; repeat the same call, and pay in no other way (Paradox error ${error.code})`;
+  return error;
+}
+var foreignDetail = "a node says that another process with this key has signed the same intent, which can settle; pay in addition only if you have made an equal payment elsewhere, and give each process a session key of its own";
+var advisesRenewal = (outcome, report) => isParadoxError(outcome, PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED) || refusalIn(outcome) !== void 0 && (report === "report_unpaid" || report === "report" && refusalIn(outcome).code === "equivocation");
+function outcomeOf(report, record, word, { cancel }) {
+  const refusal2 = refusalIn(word);
+  const node = word instanceof Error ? refusal2?.node : word.node;
+  const advice = record.named ? "call again with renew: 'unpaid'" : "call again";
+  switch (report) {
+    case "report_foreign":
+      return refusedError(record.id, "equivocation", foreignDetail, node);
+    case "report_pending":
+      return word instanceof Error ? word : { ...word, state: "pending" };
+    case "report_uncertain":
+      return refusal2 !== void 0 || isSilence(word) ? uncertainError(record, word) : word;
+    case "report_unpaid": {
+      const when = record.wish.startsWith("ask ") ? " after it has expired" : "";
+      const detail = `is that of another intent, so this one is not paid; to sign it anew, ${advice}${when}`;
+      const isDropped = !(word instanceof Error) && word.state === "dropped";
+      return isDropped ? word : refusedError(record.id, refusal2?.code ?? "nonce_used", detail, node, "nonce");
+    }
+    default: {
+      if (refusal2?.code !== "equivocation" || cancel) {
+        return word;
+      }
+      const detail = `${refusal2.detail.split(";")[0]}; ${advice}, and if that intent stays pending, cancel it first`;
+      return new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...refusal2, detail }, { cause: word.cause });
+    }
+  }
+}
+
 // packages/client/dist/shared.js
 var openShared = /* @__PURE__ */ Symbol.for("paradox.sharedOutbox");
 var Overtaken = class extends Error {
@@ -6709,7 +6793,20 @@ function unlessOvertaken(error) {
     throw error;
   }
 }
-var retrying = (shared, task, signal) => shared === void 0 ? task() : shared.retry(task, signal);
+var maxLocalTries = 4;
+async function retrying(shared, task, signal) {
+  if (shared !== void 0) {
+    return shared.retry(task, signal);
+  }
+  for (let tries = 0; tries < maxLocalTries; tries++) {
+    try {
+      return await task();
+    } catch (error) {
+      unlessOvertaken(error);
+    }
+  }
+  throw unavailableError(`another tab or process has written first ${maxLocalTries} times`);
+}
 
 // packages/client/dist/unnamed.js
 function isEqual2(network, record, plan) {
@@ -8386,6 +8483,15 @@ function findArrived(inquiry, draft) {
     return void 0;
   });
 }
+async function closeEarlier({ settings }, key, { id, signed, state }) {
+  const { network, store, turns } = settings;
+  const isReplaced = (old) => (old.kind === "session" || old.kind === "revoke") && old.from === signed.from && old.to === key && old.created <= signed.created && (signed.kind !== "session" || old.kind === "session" && old.mint === signed.mint);
+  for (const record of state === "dropped" ? [] : (await store.active()).filter(isUnfinished)) {
+    if (record.id !== id && !turns.active.has(record.reference) && isReplaced(parseIntentText(network, record.text))) {
+      await store.set(inStage(record, "taken"));
+    }
+  }
+}
 
 // packages/client/dist/fate.js
 var allEnds = ["expired", "dropped", "lost"];
@@ -8850,68 +8956,6 @@ var Owner = class {
     return fetchStatus(this.parts.settings, this.parts.nodes, id, this.signal);
   }
 };
-
-// packages/client/dist/reports.js
-var hints = /* @__PURE__ */ new Map([
-  ["session_volume", "session_over"],
-  ["session_expired", "session_over"],
-  ["unknown_session", "session_over"],
-  ["expired", "expired"],
-  ["nonce_used", "nonce_used"],
-  ["equivocation", "equivocation"]
-]);
-var hintOfRefusal = (code) => ({ hint: hints.get(code) ?? "refusal" });
-var hintOfState = (state) => ({ hint: { pending: "held", accepted: "settled", settled: "settled", dropped: "dropped" }[state] });
-var silences = [
-  PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED,
-  PARADOX_ERROR__CLIENT__NODE_PROBLEM,
-  PARADOX_ERROR__CLIENT__MALFORMED_ANSWER
-];
-var isSilence = (error) => isParadoxError(error) && silences.includes(error.code);
-var refusalIn = (value) => isParadoxError(value, PARADOX_ERROR__CLIENT__REFUSED) ? value.context : void 0;
-function isVerdict(error) {
-  if (error instanceof AggregateError) {
-    return error.errors.some(isVerdict);
-  }
-  const isAnswer = refusalIn(error) !== void 0 || isParadoxError(error, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE);
-  return isAnswer || isParadoxError(error) && isVerdict(error.cause);
-}
-var refusedError = (id, code, detail, node = "", field = "") => new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node, id, code, field, detail, closing: false, unanimous: true });
-var noReceipt = "no receipt shows what has used the nonce (if that lasts, ask an archive, and forget the reference only if it is not paid)";
-function uncertainError({ id, reference }, cause) {
-  const refusal2 = refusalIn(cause);
-  const reason = refusal2 ? `it answers ${refusal2.code}, and ${noReceipt}` : cause.message;
-  const attempts = [{ node: refusal2?.node ?? "", reason }];
-  return new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts }, { cause });
-}
-var foreignDetail = "a node says that another process with this key has signed the same intent, which can settle; pay in addition only if you have made an equal payment elsewhere, and give each process a session key of its own";
-var advisesRenewal = (outcome, report) => isParadoxError(outcome, PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED) || refusalIn(outcome) !== void 0 && (report === "report_unpaid" || report === "report" && refusalIn(outcome).code === "equivocation");
-function outcomeOf(report, record, word, { cancel }) {
-  const refusal2 = refusalIn(word);
-  const node = word instanceof Error ? refusal2?.node : word.node;
-  const advice = record.named ? "call again with renew: 'unpaid'" : "call again";
-  switch (report) {
-    case "report_foreign":
-      return refusedError(record.id, "equivocation", foreignDetail, node);
-    case "report_pending":
-      return word instanceof Error ? word : { ...word, state: "pending" };
-    case "report_uncertain":
-      return refusal2 !== void 0 || isSilence(word) ? uncertainError(record, word) : word;
-    case "report_unpaid": {
-      const when = record.wish.startsWith("ask ") ? " after it has expired" : "";
-      const detail = `is that of another intent, so this one is not paid; to sign it anew, ${advice}${when}`;
-      const isDropped = !(word instanceof Error) && word.state === "dropped";
-      return isDropped ? word : refusedError(record.id, refusal2?.code ?? "nonce_used", detail, node, "nonce");
-    }
-    default: {
-      if (refusal2?.code !== "equivocation" || cancel) {
-        return word;
-      }
-      const detail = `${refusal2.detail.split(";")[0]}; ${advice}, and if that intent stays pending, cancel it first`;
-      return new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...refusal2, detail }, { cause: word.cause });
-    }
-  }
-}
 
 // packages/client/dist/sender.js
 var refusalStatuses = [400, 409, 413, 422, 429];
@@ -9637,15 +9681,16 @@ var Intents = class {
   }
   cancel = async ({ intent, ...w }, options) => {
     const old = await this.own("intent", intent, w.signer, options);
+    const given = referenceIn(w);
     const cancel = async ({ from, nonce }) => {
-      const reference = referenceIn(w) ?? await this.uncertainCancel({ ...w, from, nonce }, options);
+      const reference = given ?? await this.uncertainCancel({ ...w, from, nonce }, options);
       return this.submit("cancel", createCancelIntent, { ...w, from, nonce, ...reference && { reference } }, options);
     };
     if (old.from !== w.signer?.address) {
       await this.spareOthers(old, options);
       return cancel(old);
     }
-    const kept = w.reference ? await this.settings.store.get(w.reference) : void 0;
+    const kept = given ? await this.settings.store.get(given) : void 0;
     const earlier = kept && parseIntentText(this.settings.network, kept.text);
     if (earlier !== void 0 && (earlier.nonce - old.nonce) % nonceWindow === 0n && earlier.nonce >= old.nonce && old.kind === "ask") {
       return cancel({ ...old, nonce: earlier.nonce });
@@ -9662,8 +9707,8 @@ var Intents = class {
       if (next.nonce === latest.nonce) {
         throw error;
       }
-      if (w.reference) {
-        await this.settings.store.delete(w.reference);
+      if (given) {
+        await this.settings.store.delete(given);
       }
       return cancel(next);
     });
@@ -9812,7 +9857,7 @@ var Intents = class {
   openSession = (w, options) => {
     const key = sessionKeyIn(w.key);
     const prepare = async (owner, draft) => await findArrived(this.inquiry(options), draft) ?? owner.beforeSession(draft);
-    return this.keys.run(`${w.signer?.address} ${key}`, () => this.submit("session", createSessionIntent, { ...w, key }, options, { prepare }), options?.signal);
+    return this.keys.run(`${w.signer?.address} ${key}`, () => this.submit("session", createSessionIntent, { ...w, key }, options, { prepare }).then((sent) => this.afterChange(parseKey(key), sent)), options?.signal);
   };
   revokeSession = async (w, options) => {
     const key = parseKey(sessionKeyIn(w.key));
@@ -9821,8 +9866,13 @@ var Intents = class {
       return void 0;
     });
     const prepare = async (owner, draft) => await findArrived(this.inquiry(options), draft) ?? cancelPending(owner);
-    return this.submit("revoke", createRevokeIntent, { ...w, key }, options, { prepare });
+    return this.afterChange(key, await this.submit("revoke", createRevokeIntent, { ...w, key }, options, { prepare }));
   };
+  /** Closes the lost calls that an opening or a revoke has replaced. A node has it, so a failure is only a notice. */
+  async afterChange(key, sent) {
+    await closeEarlier(this.inquiry(void 0), key, sent).catch((error) => this.settings.onNotice({ node: "", error }));
+    return sent;
+  }
   /** Returns the steps of a wallet's own key for one call. */
   owner(signer, options) {
     const { settings, nodes, follower } = this;
@@ -10713,6 +10763,16 @@ async function judge(r, paid, memo, amount, signal, draft) {
   const fitsBeside = others.reduce((sum, other) => sum + other.amount, amount) <= left;
   return { turn: shared?.turn, rivals: draft !== void 0 || fitsBeside ? [] : others };
 }
+async function demandName({ settings }, paid, memo, amount) {
+  if (memo !== wholeMemo(paid.id) || amount === paid.intent.amount) {
+    return;
+  }
+  const stored = await settings.store.get(memo);
+  if (stored === void 0 || !isSigned(stored)) {
+    const corrected = "refund(payment, { signer, amount, reference: 'return 7' })";
+    throw wrongArgument("reference", `a partial refund needs one to tell a retry from a further part, so nothing is signed: ${corrected}`);
+  }
+}
 async function submit(r, paid, memo, amount, { signer, signal }) {
   const found = new Error("the payment has this refund");
   let earlier;
@@ -10722,6 +10782,7 @@ async function submit(r, paid, memo, amount, { signer, signal }) {
     if (earlier !== void 0) {
       throw found;
     }
+    await demandName(r, paid, memo, amount);
     for (const rival of verdict.rivals ?? []) {
       await r.release(signer, [rival], { signal });
     }
@@ -11696,6 +11757,8 @@ var Course = class {
   prepared;
   hasWaited = false;
   hasTakenNonce = false;
+  // The id that the store had when this call last read or wrote the record.
+  storedId;
   // What a shared store has of the wish, and the turn that the last draft was checked for.
   revision;
   turn;
@@ -11747,6 +11810,7 @@ var Course = class {
   }
   load(record) {
     this.record = record;
+    this.storedId = record.id;
     this.revision = record.revision;
     this.fate = fateOf(this.network, record);
   }
@@ -11956,11 +12020,20 @@ var Course = class {
   async write(record, claims) {
     const { shared, revision } = this;
     if (shared === void 0) {
+      await this.refuseIfReplaced();
       await this.store.set(record);
+      this.storedId = record.id;
     } else {
       this.revision = (await shared.write({ ...record, ...revision && { revision } }, claims)).revision;
     }
     this.record = record;
+  }
+  /** Throws if the reference has got another intent since it was read. No lock keeps the tabs of a web store apart. */
+  async refuseIfReplaced() {
+    const stored = this.inquiry.settings.store.isBuiltIn ? void 0 : await this.store.get(this.reference);
+    if (stored !== void 0 && stored.id !== this.storedId) {
+      throw new Overtaken();
+    }
   }
   /** Gives the last signature to the nodes, and their answer to the rule. */
   submit(resumed) {
@@ -12132,13 +12205,13 @@ var Wishes = class {
   }
   /** Reports whether a restart sends a record. One that cannot tell gets a warning. */
   isDue(record, now) {
-    const { network, shared, onWarning } = this.settings;
+    const { network, nodes, shared, onWarning } = this.settings;
     const { actions: actions2 } = decide(fateOf(network, record), { call: "restart" });
     if (!isUnsent(record) || !actions2.includes("send") || this.intentOf(record).expires <= now) {
       return false;
     }
-    if (record.named && record.refused !== false && shared === void 0) {
-      const advice = "it does not show whether its last call was refused; repeat that call if it is still wanted";
+    if (shared === void 0 && mayHideRefusal(record, nodes.length)) {
+      const advice = "it does not show whether its last call was refused; repeat that call with this reference if it is still wanted";
       onWarning({ node: "", error: new Error(`the outbox's record "${record.reference}" is not sent: ${advice}`) });
       return false;
     }
@@ -12301,7 +12374,7 @@ function createParadoxClient(config) {
     sendAll: (list2, options) => wishes.sender.sendAll(list2.map(signedIn), options?.signal),
     resume: intents.resume,
     outbox: async () => (await (shared?.aside() ?? store).all()).filter(isListed),
-    forget: (reference) => wishes.forget(typeof reference === "object" ? reference.reference : reference),
+    forget: (given) => wishes.forget(String(typeof given === "object" ? given.reference ?? given : given)),
     deposit: (w, options) => vault.make("deposit", w, options?.signal),
     requestWithdrawal: (w, options) => vault.make("request", w, options?.signal),
     cancelWithdrawal: (w, options) => vault.make("cancel", w, options?.signal),
