@@ -40,7 +40,7 @@ func TestHistoryWarnsOfANodeThatIsBehind(t *testing.T) {
 	}
 }
 
-func TestPayWarnsOfANodeThatIsBehindAndCachesNothing(t *testing.T) {
+func TestPayStopsAtANodeThatIsBehindAndCachesNothing(t *testing.T) {
 	payInvoice := func(number string) lives.Program {
 		return func(ctx context.Context, c lives.Call) (got lives.Outcome) {
 			c.Reference = number
@@ -59,8 +59,8 @@ func TestPayWarnsOfANodeThatIsBehindAndCachesNothing(t *testing.T) {
 		s.Copy()
 		s.Stall()
 
-		if got := s.Run(payInvoice("RE-1")); !strings.Contains(got.Text, wire.BehindNotice) || s.Payments() != 1 {
-			t.Errorf("got %q and %d payments, want one with a warning", got.Text, s.Payments())
+		if got := s.Run(payInvoice("RE-1")); !strings.Contains(got.Text, wire.BehindNotice) || s.Payments() != 0 {
+			t.Errorf("got %q and %d payments, want none, and the reason", got.Text, s.Payments())
 		}
 
 		s.Heal()
