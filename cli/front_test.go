@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
@@ -79,14 +80,19 @@ func TestInitTakesAnyPageOfANode(t *testing.T) {
 
 	d := newScriptedNode(t)
 	for _, prefix := range []string{"", "/market/eu"} {
-		node := frontOf(t, d, prefix).URL + prefix
+		host := frontOf(t, d, prefix).URL
+		node := host + prefix
 		for _, page := range []string{
 			"", "/#top", "/network.json", "/wallet", "/wallet/", "/wallet?try", "/wallet#pay?amount=5", "/round/7",
 			"/wallet/" + d.me.String() + "/7", "/item/" + d.me.String() + "/a.json", "/rounds?after=3", "/health",
 		} {
 			s := newShell(t)
-			s.expect(exitOK, "this home asks "+node+" ", "init", "--network", node+page, "--hash", d.net.Hash.String())
-			s.expect(exitOK, fmt.Sprintf("remote_node = %q", node), "config")
+			s.expect(exitOK, "this home asks "+host, "init", "--network", node+page, "--hash", d.net.Hash.String())
+
+			settings, err := os.ReadFile(filepath.Join(s.home, ".paradox", "config.toml"))
+			if want := fmt.Sprintf("remote_node = %q", node); !strings.Contains(string(settings), want) {
+				t.Errorf("%s: got the settings %s, %v, want %s", page, settings, err, want)
+			}
 		}
 
 		newShell(t).expect(exitUsage, "another hash", "init", "--network", node+"/wallet", "--hash", intent.Hash{1}.String())

@@ -309,6 +309,10 @@ func TestOneCallIsOnePayment(t *testing.T) {
 				fmt.Sprintf("%s,%d,payee %d", r.payee, 1+s.Order, len(trials)))
 		}
 	}
+
+	n.must("testnet", "fund", n.treasury.String(), "--home", filepath.Dir(n.home))
+	n.must("wallet", "deposit", "1000", "TUSD", "--yes")
+	n.await("the second deposit is counted", func() bool { return n.balance(n.treasury) == 2000e6 })
 	n.must("payout", n.sheet("wallets.csv", rows...), "--yes")
 
 	// The trials mostly wait for heights, so several run at once, whatever the number of processors.
