@@ -26,7 +26,7 @@ type akashSDLCmd struct {
 	Class  string  `default:"beta3" help:"The volume's class: beta1 (hard disk), beta2 (SSD), beta3 (NVMe) or default."`
 	Window string  `name:"min-window" help:"The notice that a provider must give before it takes its resources back, such as 168h for a member's node. Only providers that grant it bid." placeholder:"TIME"`
 	TEE    string  `name:"tee" help:"cpu: run where the provider cannot read the memory. Only providers with such hardware bid, and the image needs a base system." placeholder:"KIND"`
-	Secret bool    `name:"secrets" help:"Refer to the configuration's secrets (ac-secret://NAME) instead of leaving them out; paradox akash deploy seals their values for Akash's Console."`
+	Secret bool    `name:"secrets" help:"Refer to the configuration's secrets (ac-secret://NAME), which the provider can then read; paradox akash deploy seals their values for Akash's Console."`
 	Denom  string  `default:"uact" help:"The currency: uact. Akash's chain refuses a new deployment in uakt."`
 	Price  float64 `help:"Price limit per block (six seconds); default: twice the usual price." placeholder:"AMOUNT"`
 	AKT    float64 `name:"akt-usd" help:"Price of an AKT in US dollars: with --denom uakt the default price needs it." placeholder:"USD"`
@@ -49,7 +49,7 @@ func (c akashSDLCmd) Run(a *app, k *kong.Context, loaded *config.Loaded) error {
 		image = "ghcr.io/phantom-paradox/paradox:" + a.version
 	}
 
-	env, left := deployed(loaded, c.Secret)
+	env, secrets := deployed(loaded)
 	node := akash.Node{Image: image, Env: env, AwaitKeys: c.Await, IP: c.IP, CPU: c.CPU, Memory: c.Memory, Disk: c.Disk, Class: c.Class,
 		MinWindow: c.Window, TEE: c.TEE, Denom: c.Denom, Amount: c.Price}
 	if c.Testnet {
@@ -57,6 +57,9 @@ func (c akashSDLCmd) Run(a *app, k *kong.Context, loaded *config.Loaded) error {
 	}
 	if given := givenTestnetFlags(k); len(given) > 0 {
 		return badInput("%s is for a whole testnet; add --testnet", given[0])
+	}
+	if err := c.checkComplete(&loaded.Config, secrets); err != nil {
+		return err
 	}
 	if c.Price == 0 {
 		var err error
@@ -75,14 +78,10 @@ func (c akashSDLCmd) Run(a *app, k *kong.Context, loaded *config.Loaded) error {
 		return err
 	}
 
-	c.warn(a, &loaded.Config, left)
+	c.warn(a, &loaded.Config)
 	c.warnOfFlags(a, sdl)
-	return a.print(map[string]any{"sdl": string(text), "left_out": left}, func(w io.Writer) {
+	return a.print(map[string]any{"sdl": string(text)}, func(w io.Writer) {
 		fmt.Fprintln(w, "# A node on Akash, made by `paradox akash sdl`.")
-		for _, name := range left {
-			fmt.Fprintf(w, "# Left out: %s, which may carry a secret. --secrets includes it.\n", name)
-		}
-
 		if !c.IP {
 			fmt.Fprintln(w, "# The provider picks the ports for peers: `paradox akash deploy` sets PARADOX_P2P_ANNOUNCE to what the lease shows. Without it, do so yourself.")
 		}
@@ -91,14 +90,22 @@ func (c akashSDLCmd) Run(a *app, k *kong.Context, loaded *config.Loaded) error {
 	})
 }
 
-// warn says on standard error what the file lacks, since standard output goes into the file unread.
-func (c akashSDLCmd) warn(a *app, settings *config.Config, left []string) {
-	for _, name := range left {
-		a.note("warning: %s is left out, because it may carry a secret; --secrets includes it\n", name)
+// checkComplete refuses to make a file that would lack a setting, or would give the provider a secret unasked.
+func (c akashSDLCmd) checkComplete(settings *config.Config, secrets []string) error {
+	if len(secrets) > 0 && !c.Secret {
+		return badInput("%s may carry a secret, which the provider could read; pass --secrets to include it, "+
+			"or make the file from a home and an environment without it", strings.Join(secrets, ", "))
 	}
 	if slices.ContainsFunc(settings.Catalogues.Sites, filepath.IsAbs) {
-		a.note("warning: the folders of api.catalogues are left out, because they are on this machine; list domains\n")
+		return badInput("api.catalogues names a folder of this machine, which the node would lack; " +
+			"pass --api-catalogues with domains alone, or --api-catalogues= for none")
 	}
+
+	return nil
+}
+
+// warn says on standard error what the file needs, since standard output goes into the file unread.
+func (c akashSDLCmd) warn(a *app, settings *config.Config) {
 	if !config.IsURL(settings.Network) {
 		a.note("warning: the node needs an image that contains its network file, and the project's image does not; " +
 			"pass --network URL --hash HASH\n")
@@ -143,14 +150,11 @@ func priceLimit(n akash.Node, p akash.Prices, usd float64) (amount float64, err 
 }
 
 // deployed returns the configured settings as a container's environment, except those of this machine, which
-// the deployment says itself. It refers to secrets if refer is set, and only returns their names otherwise.
-func deployed(c *config.Loaded, refer bool) (env, left []string) {
-	settings := c.Config
-	settings.Catalogues.Sites = slices.DeleteFunc(slices.Clone(c.Catalogues.Sites), filepath.IsAbs)
-
+// the deployment says itself. It refers to secrets, and also returns their keys.
+func deployed(c *config.Loaded) (env, secrets []string) {
 	for _, f := range config.Fields() {
 		switch f.Key {
-		case "home", "passphrase_file", "api.listen", "admin.listen", "p2p.listen", "log.format":
+		case "home", "passphrase_file", "api.listen", "admin.listen", "p2p.listen", "log.format", "remote_node":
 			continue
 		}
 
@@ -162,25 +166,28 @@ func deployed(c *config.Loaded, refer bool) (env, left []string) {
 			continue
 		}
 
+		if strings.HasPrefix(f.Key, "join.") { // These lines name this machine's addresses.
+			continue
+		}
+
 		if origin := c.Origin[f.Key]; origin == config.FromDefault || origin == "" {
 			continue
 		}
 
-		text, secret := f.Text(&settings)
+		text, secret := f.Text(&c.Config)
 		switch {
 		case text == "" && f.Default != "":
 			env = append(env, f.Env+"=")
-		case text == "" || strings.HasPrefix(f.Key, "expect."):
-		case secret && refer:
+		case text == "":
+		case secret && !strings.HasPrefix(f.Key, "expect."): // Those have no flag, and no secret either.
 			env = append(env, f.Env+"="+akash.SecretReference(f.Env))
-		case secret:
-			left = append(left, f.Key)
+			secrets = append(secrets, f.Key)
 		default:
 			env = append(env, f.Env+"="+text)
 		}
 	}
 
-	return env, left
+	return env, secrets
 }
 
 // secretValues returns what the names of secrets in a deployment file may stand for: the environment, and the settings by their variables.

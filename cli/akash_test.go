@@ -39,8 +39,8 @@ func TestAkashSDLIsTheFileThatShips(t *testing.T) {
 func TestAkashSDLFollowsTheConfiguration(t *testing.T) {
 	s := newShell(t)
 	s.env = []string{"PARADOX_API_RATE=50", "PARADOX_API_LISTEN=127.0.0.1:9", "SOLANA_RPC_URL=https://rpc.example.com/?api-key=abc123", "SENTRY_DSN=https://abc123@sentry.example.com/1"}
-	out := s.expect(0, "PARADOX_API_RATE=50", "akash", "sdl", "--no-ip", "--disk", "20Gi", "--log-level", "warn")
-	for _, want := range []string{"PARADOX_LOG_LEVEL=warn", "PARADOX_API_LISTEN=0.0.0.0:8080", "size: 20Gi", "Left out: chain.rpc", "Left out: sentry.dsn", "PARADOX_P2P_ANNOUNCE"} {
+	out := s.expect(0, "PARADOX_API_RATE=50", "akash", "sdl", "--no-ip", "--disk", "20Gi", "--log-level", "warn", "--secrets")
+	for _, want := range []string{"PARADOX_LOG_LEVEL=warn", "PARADOX_API_LISTEN=0.0.0.0:8080", "size: 20Gi", "CHAIN_RPC=ac-secret://", "PARADOX_P2P_ANNOUNCE"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("got\n%s\nwant %q in it", out, want)
 		}
@@ -58,9 +58,11 @@ func TestAkashSDLFollowsTheConfiguration(t *testing.T) {
 	s.expect(0, "holds what a node needs", "akash", "validate", path)
 
 	s.expect(0, "reclamation.min_window is not set", "akash", "validate", path)
+	s.expect(0, "- PARADOX_SENTRY_DSN=ac-secret://PARADOX_SENTRY_DSN", "akash", "sdl", "--secrets")
+
+	s.env = nil
 	s.expect(0, "- --await-keys", "akash", "sdl", "--await-keys")
 	s.expect(0, "min_window: 168h", "akash", "sdl", "--min-window", "168h", "--tee", "cpu")
-	s.expect(0, "- PARADOX_SENTRY_DSN=ac-secret://PARADOX_SENTRY_DSN", "akash", "sdl", "--secrets")
 	s.expect(2, "168h", "akash", "sdl", "--min-window", "7d")
 	s.expect(2, "class", "akash", "sdl", "--class", "gold")
 	s.expect(2, "no-such", "akash", "validate", "no-such")

@@ -38,8 +38,11 @@ func TestADeploymentGetsTheCataloguesDomains(t *testing.T) {
 	s := newShell(t)
 	sdl := []string{"akash", "sdl", "--api-catalogues", "studio.example," + t.TempDir() + ",other.example"}
 
-	s.expect(0, "PARADOX_API_CATALOGUES=studio.example,other.example\n", sdl...)
-	s.expect(0, "the folders of api.catalogues are left out", sdl...)
+	s.expect(2, "names a folder of this machine", sdl...)
+
+	s.env = []string{"PARADOX_API_CATALOGUES=" + t.TempDir()}
+	s.expect(0, "PARADOX_API_CATALOGUES=studio.example\n", "akash", "sdl", "--api-catalogues", "studio.example")
+	s.expect(0, "PARADOX_HOME", "akash", "sdl", "--api-catalogues=")
 	s.expect(2, "neither a domain nor an absolute path", "config", "show", "--api-catalogues", "./site")
 	s.expect(2, "at least 1 MiB", "config", "show", "--api-catalogue-size", "256")
 }

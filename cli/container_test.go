@@ -93,12 +93,28 @@ func TestValidateAsksTheNetwork(t *testing.T) {
 
 func TestAkashSDLDropsNothingInSilence(t *testing.T) {
 	s := newShell(t)
-	s.env = []string{"PARADOX_CHAIN_RPC=https://rpc.example.org/?api-key=abc123", "PARADOX_CLOCK_NTP=,"}
-	code, out, said := s.run("akash", "sdl")
-	if code != 0 || !strings.Contains(said, "chain.rpc") || strings.Contains(out+said, "abc123") {
-		t.Errorf("got exit %d and %q on standard error, want 0 and a warning about chain.rpc, without its key", code, said)
+	s.env = []string{
+		"PARADOX_CLOCK_NTP=,", "PARADOX_EXPECT_MIN_INTENTS=3",
+		"PARADOX_REMOTE_NODE=https://node.example.org", "PARADOX_JOIN_NODE=paradox run",
 	}
-	if !strings.Contains(out, "PARADOX_CLOCK_NTP=\n") {
-		t.Errorf("got\n%s\nwant the empty list of time servers in it", out)
+
+	out := s.expect(0, "PARADOX_CLOCK_NTP=\n", "akash", "sdl")
+	if !strings.Contains(out, "MIN_INTENTS=3") || strings.Contains(out, "REMOTE_NODE") || strings.Contains(out, "JOIN") {
+		t.Errorf("got\n%s\nwant the expectation in it, and no setting of this machine", out)
+	}
+
+	s.env = []string{
+		"PARADOX_CHAIN_RPC=https://rpc.example.org/?api-key=abc123", "PARADOX_WEBHOOK_URL=https://shop.example.org/paradox",
+		"PARADOX_WEBHOOK_SECRET=whsec_" + strings.Repeat("A", 32), "PARADOX_WEBHOOK_WALLETS=" + intent.Key{1}.String(),
+	}
+
+	code, out, said := s.run("akash", "sdl")
+	if code != exitUsage || out != "" || !strings.Contains(said, "chain.rpc") || strings.Contains(said, "abc123") {
+		t.Errorf("got exit %d, %q and %q, want 2, no file, and the setting without its key", code, out, said)
+	}
+
+	out = s.expect(0, "PARADOX_CHAIN_RPC=ac-secret://", "akash", "sdl", "--secrets")
+	if !strings.Contains(out, "PARADOX_WEBHOOK_URL=") || strings.Contains(out, "abc123") {
+		t.Errorf("got\n%s\nwant the webhook in it, and no key", out)
 	}
 }
