@@ -165,6 +165,7 @@ func (d *Deployer) update(ctx context.Context, s *State, lot *DeploymentInfo) (s
 	s.SDL, s.Sent, s.Announce, s.Replaces = storable(d.SDL), storable(want), addresses, ""
 	s.Digests = d.digests(s)
 	s.TakenUp = ""
+	s.drifted = false
 	return true, s.save(d.Home)
 }
 
@@ -173,21 +174,58 @@ func (d *Deployer) beforeUpdate(ctx context.Context, s *State, lot *DeploymentIn
 	if err := d.checkUpdate(ctx, s, lot); err != nil {
 		return err
 	}
-	if d.differs(s) {
-		if err := d.Operator.Update(ctx, s.DSeq); err != nil {
+	if d.restartsOld {
+		d.restartsOld = false
+
+		if err := d.prepareRestart(ctx, s, lot); err != nil {
 			return err
 		}
 	}
-	if !d.backupDue {
+	if !d.differs(s) {
+		return nil
+	}
+	if s.drifted {
+		d.Operator.Note("warning: " + changedElsewhere + ", and this file replaces that change")
+	}
+
+	return d.Operator.Update(ctx, s.DSeq)
+}
+
+// prepareRestart calls CheckMember and BeforeRestart.
+func (d *Deployer) prepareRestart(ctx context.Context, s *State, lot *DeploymentInfo) error {
+	if d.CheckMember == nil && d.BeforeRestart == nil {
 		return nil
 	}
 
-	d.backupDue = false
-	if h := d.Console.Health(ctx, s, lot); d.Console.mayBeMember(ctx, h) {
-		return d.Backup(ctx, h.Condition != NotStarted)
+	node, err := d.checkRestart(ctx, s, lot)
+	if err != nil || d.BeforeRestart == nil {
+		return err
 	}
 
-	return nil
+	return d.BeforeRestart(ctx, node)
+}
+
+// checkRestart surveys the node that an update would replace, and calls CheckMember where it applies.
+func (d *Deployer) checkRestart(ctx context.Context, s *State, lot *DeploymentInfo) (Survey, error) {
+	h := d.Console.Health(ctx, s, lot)
+	node := d.Console.Survey(ctx, s, lot, h)
+
+	name, next, err := (&State{SDL: d.SDL}).service()
+	if err != nil || d.CheckMember == nil {
+		return node, err
+	}
+
+	running := s.running[name]
+	next = withValues(next, running, d.Secrets)
+	getsKeys := next.AwaitsKeys() && (node.Role == NoKeys || next.homeOnVolume() != running.homeOnVolume())
+
+	if !node.Role.MayBeMember() && !getsKeys {
+		return node, nil
+	}
+
+	served, _ := d.Console.NetworkFile(ctx, h) // CheckMember can fetch it from the file's address.
+
+	return node, d.CheckMember(ctx, next, served)
 }
 
 // announcing returns the operator's file with the addresses that the node is to announce. Addresses in

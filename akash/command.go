@@ -39,3 +39,9 @@ func HasNode(home string) bool {
 
 	return err == nil && !svc.RunsTestnet()
 }
+
+// BackupCheaply is Backup of one node with a random passphrase, which needs no memory-hard key derivation. An image
+// before 0.11.0 refuses it with an [ExitError] of code 2.
+func (c *Container) BackupCheaply(ctx context.Context, randomPassphrase string, w io.Writer) error {
+	return c.fetch(ctx, randomPassphrase, w, maxBackup, "keys", "backup", "--random-seal")
+}

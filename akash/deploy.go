@@ -67,9 +67,13 @@ type Deployer struct {
 	// CheckTestnet, if set, returns an error unless a testnet that runs with the arguments current can continue with
 	// next. networkFile is what it serves as its network file, or nil. The update is then refused with ErrFixed.
 	CheckTestnet func(current, next []string, networkFile []byte) error
-	// Backup, if set, is called before a run first restarts a node from an earlier run that may be a
-	// member. If running is set, its keys can be fetched. An error ends the run before the update.
-	Backup func(ctx context.Context, running bool) error
+	// CheckMember, if set, returns an error unless a member can run as next, which has the values of its secrets.
+	// It is called before a deployment is created that waits for keys, and before a run first restarts a node from an
+	// earlier run that may be a member or waits for keys. networkFile is what that node serves, or nil.
+	CheckMember func(ctx context.Context, next Service, networkFile []byte) error
+	// BeforeRestart, if set, is called before a run first restarts a node from an earlier run. An error ends the run
+	// before the update.
+	BeforeRestart func(ctx context.Context, node Survey) error
 
 	Poll       time.Duration // between two requests
 	Window     time.Duration // in which bids are collected before one is accepted
@@ -77,7 +81,7 @@ type Deployer struct {
 	LostWindow time.Duration // see ErrLost
 	Now        func() time.Time
 
-	backupDue bool // backupDue is set while this run has yet to call Backup.
+	restartsOld bool // restartsOld is set while the next update would be the first to restart an earlier run's node.
 
 	builds map[string]string // builds has the digests that the last check of the images found, by name.
 }
@@ -128,8 +132,8 @@ func (d *Deployer) Deploy(ctx context.Context) (*Result, error) {
 		return r, err
 	}
 
-	d.backupDue = d.Backup != nil && r.State.Stage == stageLeased
-	for _, step := range []func(context.Context, *State) error{d.create, d.unchanged, d.lease} {
+	d.restartsOld = r.State.Stage == stageLeased
+	for _, step := range []func(context.Context, *State) error{d.checkWaiting, d.create, d.reconcile, d.lease} {
 		if err := step(ctx, r.State); err != nil {
 			return r, err
 		}
@@ -138,19 +142,14 @@ func (d *Deployer) Deploy(ctx context.Context) (*Result, error) {
 	return r, d.await(ctx, r, true)
 }
 
-// unchanged refuses a file that changes what was fixed when the deployment was created. The record of a lease that
-// was taken up does not show that, so the provider is asked, and the Console refuses other resources by itself.
-func (d *Deployer) unchanged(ctx context.Context, s *State) error {
-	if s.TakenUp == "" {
-		return checkFixed(s.SDL, d.SDL)
-	}
-
-	lot, err := d.deployment(ctx, s)
-	if err != nil {
+// checkWaiting calls CheckMember for a file that waits for keys, unless it has its lease.
+func (d *Deployer) checkWaiting(ctx context.Context, s *State) error {
+	_, next, err := (&State{SDL: d.SDL}).service()
+	if err != nil || d.CheckMember == nil || s.Stage == stageLeased || !next.AwaitsKeys() {
 		return err
 	}
 
-	return d.compareWithRunning(ctx, s, lot)
+	return d.CheckMember(ctx, withValues(next, Service{}, d.Secrets), nil)
 }
 
 // leased returns the home's deployment, which must have a lease.
@@ -486,7 +485,7 @@ func (d *Deployer) offers(ctx context.Context, s *State) ([]Offer, error) {
 	}
 
 	offers, err := rankBids(sdl, bids, d.USD)
-	if _, svc, _ := s.service(); err == nil && svc.awaitsKeys() && d.Provider == "" {
+	if _, svc, _ := s.service(); err == nil && svc.AwaitsKeys() && d.Provider == "" {
 		err = d.skipOldProviders(ctx, s, offers)
 	}
 

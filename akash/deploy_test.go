@@ -125,8 +125,9 @@ func TestDeploy(t *testing.T) {
 	}
 	// once more: nothing is asked, made or changed
 	w.must()
-	if d := w.one(); d.Updates != 1 || len(w.op.asked) != 2 || w.server.Calls("POST") != 2 {
-		t.Errorf("after a second run: got %d updates, %d POST requests, the operator asked %q; want 1, 2 and nothing new", d.Updates, w.server.Calls("POST"), w.op.asked)
+	posts := w.server.Calls("POST") - w.server.Calls("POST /v1/create-jwt-token")
+	if d := w.one(); d.Updates != 1 || len(w.op.asked) != 2 || posts != 2 {
+		t.Errorf("after a second run: got %d updates, %d POST requests, the operator asked %q; want 1, 2 and nothing new", d.Updates, posts, w.op.asked)
 	}
 }
 

@@ -88,7 +88,7 @@ func (c *Console) condition(ctx context.Context, svc Service, lease *Lease, urls
 		return h
 	}
 
-	if svc.awaitsKeys() {
+	if svc.AwaitsKeys() {
 		lines, _ := c.lastLog(ctx, lease.ID, 1) // Without its log the node counts as unreachable.
 		if len(lines) > 0 && strings.Contains(lines[0], "waiting for keys") {
 			if svc.RunsTestnet() {

@@ -17,7 +17,7 @@ func (d *Deployer) checkHome(ctx context.Context, s *State, lot *DeploymentInfo,
 	words := slices.Concat(next.Command, next.Args)
 	waits := slices.Contains(words, "--await-keys") && !slices.Contains(words, "--init")
 	was, now := running.homeOnVolume(), next.homeOnVolume()
-	if !d.KeepHome || was == now || waits || !d.Console.mayBeMember(ctx, d.Console.Health(ctx, s, lot)) {
+	if !d.KeepHome || was == now || waits || !d.Console.role(ctx, d.Console.Health(ctx, s, lot)).MayBeMember() {
 		return nil
 	}
 

@@ -32,7 +32,7 @@ func (d *Deployer) checkImages(ctx context.Context) error {
 // checkUpdate returns an error unless the provider can start the containers of the operator's file in the place of
 // those that it runs. A program that is missing loses the keys as an image does that cannot be pulled.
 func (d *Deployer) checkUpdate(ctx context.Context, s *State, lot *DeploymentInfo) error {
-	_, running, err := s.service()
+	name, running, err := s.service()
 	if err != nil {
 		return err
 	}
@@ -44,7 +44,9 @@ func (d *Deployer) checkUpdate(ctx context.Context, s *State, lot *DeploymentInf
 	if err := d.checkTestnet(ctx, s, lot, running, next); err != nil {
 		return fmt.Errorf("%w: %w; the file was not sent", ErrFixed, err)
 	}
-	if err := d.checkHome(ctx, s, lot, running, next); err != nil {
+
+	held := s.running[name] // The path of a home may be a secret.
+	if err := d.checkHome(ctx, s, lot, withValues(running, held, nil), withValues(next, held, d.Secrets)); err != nil {
 		return err
 	}
 	if p := next.program(); p != imageProgram && p != running.program() && !d.SkipImageCheck {

@@ -130,30 +130,28 @@ func TestFaultsInCredentialsDoNotQuoteThem(t *testing.T) {
 	}
 }
 
-func TestABackupComesBeforeTheUpdateOfAMember(t *testing.T) {
+func TestAFailureBeforeARestartKeepsTheContainer(t *testing.T) {
 	w := newWorld(t)
-	deploy := func(tag, voting string, answer error) (offers int, err error) {
-		w.server.On(http.MethodGet, "/api/status", akashtest.Says(http.StatusOK, `{"voting":"`+voting+`"}`))
+	deploy := func(tag string, answer error) (calls int, err error) {
 		d := w.deployer(w.withImage("example.com/paradox:" + tag))
-		d.Backup = func(context.Context, bool) error { offers++; return answer }
+		d.BeforeRestart = func(context.Context, Survey) error { calls++; return answer }
 		_, _, err = d.Run(t.Context())
 
-		return offers, err
+		return calls, err
 	}
 
-	w.must()
-	if offers, err := deploy("2", "observer", errNo); offers != 0 || err != nil {
-		t.Errorf("an observer: got %d offers, %v, want none", offers, err)
+	if calls, err := deploy("1", errNo); calls != 0 || err != nil {
+		t.Errorf("a new node: got %d calls, %v, want none", calls, err)
 	}
 
 	before := w.one().Updates
-	_, err := deploy("3", "voting", errNo)
+	_, err := deploy("2", errNo)
 	wantError(t, err, errNo)
 	if got := w.one().Updates; got != before {
-		t.Errorf("after a failed backup: got %d updates, want %d", got, before)
+		t.Errorf("after a failure: got %d updates, want %d", got, before)
 	}
-	if offers, err := deploy("3", "silent", nil); offers != 1 || err != nil {
-		t.Errorf("a member: got %d offers, %v, want 1", offers, err)
+	if calls, err := deploy("2", nil); calls != 1 || err != nil {
+		t.Errorf("an update: got %d calls, %v, want 1", calls, err)
 	}
 }
 

@@ -3,7 +3,6 @@ package akash
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"io"
 	"net/http"
 	"slices"
@@ -85,21 +84,4 @@ func (c *Console) NetworkFile(ctx context.Context, h *Health) ([]byte, error) {
 
 	_, body, err := c.getFromNode(ctx, h.URLs[0]+"/network.json")
 	return body, err
-}
-
-// mayBeMember reports whether a node may have keys that a committee needs. One that does not answer may.
-func (c *Console) mayBeMember(ctx context.Context, h *Health) bool {
-	if h.Condition == AwaitingKeys {
-		return false
-	}
-	if len(h.URLs) == 0 {
-		return true
-	}
-
-	var status struct {
-		Voting string `json:"voting"`
-	}
-	_, body, err := c.getFromNode(ctx, h.URLs[0]+"/api/status")
-
-	return err != nil || json.Unmarshal(body, &status) != nil || status.Voting != "observer"
 }

@@ -58,14 +58,20 @@ func (c *Console) runningServices(ctx context.Context, of LeaseID) (map[string]S
 	return parseManifest(body)
 }
 
-// parseManifest returns a manifest's containers, mounts and leased addresses (chain-sdk: go/manifest/v2beta3).
+// parseManifest returns a manifest's containers, mounts, ports and credentials (chain-sdk: go/manifest/v2beta3).
 func parseManifest(b []byte) (map[string]Service, error) {
 	var groups []struct {
 		Services []struct {
 			Name, Image        string
 			Command, Args, Env []string
-			Expose             []To
-			Params             struct {
+			Credentials        *Credentials
+			Expose             []struct {
+				To
+				Port, ExternalPort int
+				Proto              string
+				Hosts              []string
+			}
+			Params struct {
 				Storage []struct {
 					Name string
 					Mount
@@ -85,9 +91,14 @@ func parseManifest(b []byte) (map[string]Service, error) {
 			mounts[volume.Name] = volume.Mount
 		}
 
+		var ports []Expose
+		for _, e := range s.Expose {
+			ports = append(ports, Expose{Port: e.Port, As: e.ExternalPort, Proto: e.Proto, Accept: e.Hosts, To: []To{e.To}})
+		}
+
 		services[s.Name] = Service{
 			Image: s.Image, Command: s.Command, Args: s.Args, Env: s.Env,
-			Expose: []Expose{{To: s.Expose}}, Params: Params{Storage: mounts},
+			Expose: ports, Params: Params{Storage: mounts}, Credentials: s.Credentials,
 		}
 	}
 

@@ -41,8 +41,8 @@ func withSuffix(text, suffix string) (string, error) {
 	return string(b), err
 }
 
-// awaitsKeys reports whether the service's node waits for the keys of another one.
-func (svc Service) awaitsKeys() bool {
+// AwaitsKeys reports whether the service's node waits for the keys of another one.
+func (svc Service) AwaitsKeys() bool {
 	return slices.ContainsFunc(slices.Concat(svc.Command, svc.Args), func(word string) bool {
 		return word == "--await-keys" || word == "--await-keys=true"
 	})

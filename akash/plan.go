@@ -13,7 +13,7 @@ type Plan struct {
 
 	// Candidates is the number of providers with the capacity for a new deployment; nil if it is not known.
 	Candidates *int
-	// Warnings name the checks that did not run, why no bid may come, and a tag that has moved.
+	// Warnings name the checks that did not run, why no bid may come, a tag that has moved, and a changed lease.
 	Warnings []string
 }
 
@@ -26,6 +26,9 @@ func (d *Deployer) Plan(ctx context.Context) (*Plan, error) {
 	}
 	s, err := d.recorded()
 	if err != nil {
+		return nil, err
+	}
+	if err := d.checkWaiting(ctx, s); err != nil {
 		return nil, err
 	}
 	if s.DSeq == "" {
@@ -46,7 +49,7 @@ func (d *Deployer) Plan(ctx context.Context) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := d.unchanged(ctx, s); err != nil {
+	if err := d.reconcile(ctx, s); err != nil {
 		return nil, err
 	}
 
@@ -56,8 +59,18 @@ func (d *Deployer) Plan(ctx context.Context) (*Plan, error) {
 			return nil, err
 		}
 	}
+	if changed && s.Stage == stageLeased && d.CheckMember != nil {
+		if _, err := d.checkRestart(ctx, s, lot); err != nil {
+			return nil, err
+		}
+	}
 	if lease := lot.ActiveLease(); lease != nil {
-		return &Plan{DSeq: s.DSeq, Provider: lease.ID.Provider, Update: changed, Warnings: d.ImageWarnings(ctx)}, nil
+		p := &Plan{DSeq: s.DSeq, Provider: lease.ID.Provider, Update: changed, Warnings: d.ImageWarnings(ctx)}
+		if s.drifted {
+			p.Warnings = append(p.Warnings, changedElsewhere)
+		}
+
+		return p, nil
 	}
 
 	offers, err := d.offers(ctx, s)

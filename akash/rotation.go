@@ -13,7 +13,7 @@ func digest(value string) string { return fmt.Sprintf("sha256:%x", sha256.Sum256
 
 // differs reports whether the operator's file, or the value of one of its secrets, may not be the deployment's.
 func (d *Deployer) differs(s *State) bool {
-	return s.TakenUp != "" || storable(d.SDL) != s.SDL || len(d.rotated(s)) > 0
+	return s.TakenUp != "" || s.drifted || storable(d.SDL) != s.SDL || len(d.rotated(s)) > 0
 }
 
 // rotated returns the names of the secrets that are set to another value than the one that was sent.

@@ -15,7 +15,8 @@ import (
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
-// StateFile is the name of a home's file about its deployment. It contains no secret.
+// StateFile is the name of a home's file about its deployment. It has the variables of the deployment's file as
+// they are written there, and only digests of credentials and of the secrets that the file refers to.
 const StateFile = "akash.json"
 
 const (
@@ -80,6 +81,11 @@ type State struct {
 	Reported int64    `json:"reported,omitempty"`
 	// Unconfirmed is set from when a file is sent until the provider reports that its containers are ready.
 	Unconfirmed bool `json:"unconfirmed,omitempty"`
+
+	// running has the services of the provider's manifest, with the values of their secrets, once a run has read it.
+	running map[string]Service
+	// drifted is set from when a run finds that running is not what the home has sent, until it has sent the file.
+	drifted bool
 }
 
 // service returns the service of the deployment's file that runs the node: the first by name.

@@ -47,7 +47,11 @@ func (d *Deployer) TakeUp(ctx context.Context, agree func(lease LeaseID, unfit e
 		TakenUp: digest(storable(d.SDL)), Hosts: lease.Status.hosts(), Reported: lease.Status.generation(),
 	}
 
-	unfit := d.compareWithRunning(ctx, s, info)
+	unfit := d.readManifest(ctx, s)
+	if unfit == nil {
+		unfit = d.compareWithRunning(s, info)
+	}
+
 	if errors.Is(unfit, errOtherServices) || ctx.Err() != nil {
 		return errors.Join(unfit, ctx.Err())
 	}
@@ -102,11 +106,8 @@ var errOtherServices = usererr.Input.Errorf("the lease runs other services than 
 
 // compareWithRunning makes s describe the containers that the provider runs. It returns an error unless the operator's
 // file keeps their homes, their mounts, the names of their leased addresses, and the lease's min_window and tee.
-func (d *Deployer) compareWithRunning(ctx context.Context, s *State, info *DeploymentInfo) error {
-	running, err := d.Console.runningServices(ctx, *s.Lease)
-	if err != nil {
-		return fmt.Errorf("the file's home and mounts are not checked, so it is not sent: %w; try again later", err)
-	}
+func (d *Deployer) compareWithRunning(s *State, info *DeploymentInfo) error {
+	running := s.running
 
 	file, err := Parse([]byte(d.SDL))
 	if err != nil {
@@ -126,7 +127,7 @@ func (d *Deployer) compareWithRunning(ctx context.Context, s *State, info *Deplo
 		now := d.asRunning(next, running[name])
 		file.Services[name] = now
 
-		faults = append(faults, checkSameVolume(now, next))
+		faults = append(faults, checkSameVolume(running[name], withValues(next, running[name], d.Secrets)))
 	}
 
 	suffix, suffixErr := suffixOf(file.Services, running)

@@ -46,7 +46,7 @@ func (d *Deployer) checkTestnet(ctx context.Context, s *State, lot *DeploymentIn
 	}
 
 	if running.homeOnVolume() != next.homeOnVolume() {
-		if next.awaitsKeys() {
+		if next.AwaitsKeys() {
 			return nil
 		}
 		return errors.New("in another home the testnet would be founded anew: undo that, or add --await-keys")

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/akash"
+	"github.com/phantom-paradox/paradox/cli/internal/akashkeys"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/node/config"
 )
@@ -55,6 +56,11 @@ func (f akashFlags) console(a *app, c *config.Loaded, chain string) (_ *akash.Co
 		API: c.Akash.API, Key: key, Timeout: f.Timeout, Chain: chain, Pause: a.akashPause,
 	})
 	return console, errInput.Wrap(err)
+}
+
+// keyKeeper returns the keeper of a home's copy of its deployed node's keys.
+func (a *app) keyKeeper(console *akash.Console, home string) akashkeys.Keeper {
+	return akashkeys.Keeper{Console: console, Home: home, Note: a.note}
 }
 
 const maxKeyFile = 4 << 10 // bytes; a key has some sixty

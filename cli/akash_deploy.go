@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/akash"
+	"github.com/phantom-paradox/paradox/cli/internal/akashkeys"
+	"github.com/phantom-paradox/paradox/cli/internal/akashstart"
 	"github.com/phantom-paradox/paradox/node/config"
 )
 
@@ -30,6 +32,7 @@ type akashDeployCmd struct {
 	DryRun     bool          `help:"Check the file, the key and the account, print what would be done and what it costs, and change nothing."`
 
 	SkipImageCheck bool `help:"Do not check the image. An update to one that cannot be pulled loses the keys."`
+	WithoutCopy    bool `help:"Update a working member even if its keys cannot be copied into this home."`
 
 	Chain string `name:"chain-api" help:"Akash's chain (REST), to verify the provider's certificate." placeholder:"URL"`
 
@@ -40,8 +43,9 @@ func (akashDeployCmd) Help() string {
 	return `Speaks to Akash's Console API, whose wallet pays, with the key in PARADOX_AKASH_KEY, akash.key or akash.key_file. The home remembers
 the deployment, in akash.json: run it again after it was interrupted, after the provider has changed its ports, or with a new
 file, for instance with another image. Price, resources and min_window cannot change. No file is sent unless its
-image can be pulled for linux/amd64. Before a member's node restarts, the command offers a backup of its keys, or warns
-if it cannot ask. The exit code is 4 if the node does not become healthy; the lease then keeps costing money.
+image can be pulled for linux/amd64. The file is compared with what the provider runs, so the command fails if the
+provider does not answer. Before a member's node restarts, its endpoints are checked, and its keys are copied into the
+home. The exit code is 4 if the node does not become healthy; the lease then keeps costing money.
 It ends by dialling the node as a peer would, and warns if that fails.
 
 In a home without a deployment, --dseq takes up that running lease, and changes nothing at the provider.`
@@ -76,9 +80,24 @@ func (c akashDeployCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) err
 		Operator: prompter, SkipImageCheck: c.SkipImageCheck, KeepHome: true, CheckTestnet: checkTestnetUpdate,
 		Poll: a.akashPause, LostWindow: a.akashPause,
 	}
-	d.Backup = func(ctx context.Context, running bool) error { return prompter.offerBackup(ctx, d, running) }
+	d.CheckMember = func(ctx context.Context, next akash.Service, networkFile []byte) error {
+		return akashstart.CheckMember(ctx, next, parseDeployedRun, networkFile)
+	}
+
+	keeper := a.keyKeeper(console, cfg.Home)
+	d.BeforeRestart = func(ctx context.Context, node akash.Survey) error {
+		// The update may be the repair of a node that does not work.
+		_, warning, err := keeper.BeforeRisk(ctx, node, node.Works && !c.WithoutCopy)
+		prompter.warn(warning)
+
+		return err
+	}
+
 	if d.TakesUp() {
 		return c.takeUp(ctx, a, d)
+	}
+	if err := keeper.CheckNewLease(ctx, sdl, func() bool { return hasMoved(ctx, cfg) }); err != nil {
+		return err
 	}
 
 	warnings, err := checkDeployed(ctx, sdl, !console.Practice())
@@ -110,14 +129,21 @@ func (c akashDeployCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) err
 		return err
 	}
 
-	return a.printDeployed(ctx, d.Console, r, usd, slices.Concat(prompter.warnings, moved)...)
+	kept, err := keeper.Refresh(ctx, r)
+	if err != nil {
+		prompter.warn(err.Error())
+	}
+
+	return a.printDeployed(ctx, d.Console, r, usd, kept, slices.Concat(prompter.warnings, moved)...)
 }
 
 // printDeployed prints a deployment whose node works or waits for keys.
 func (a *app) printDeployed(
-	ctx context.Context, console *akash.Console, r *akash.Result, usd map[string]float64, warnings ...string,
+	ctx context.Context, console *akash.Console, r *akash.Result, usd map[string]float64, kept *akashkeys.Copy,
+	warnings ...string,
 ) error {
 	view, threats := a.statusOf(ctx, console, r, usd)
+	view.Keys = kept
 	for _, threat := range threats {
 		view.Warnings = append(view.Warnings, threat.Error())
 	}
@@ -242,6 +268,14 @@ type akashPrompter struct {
 
 func (q *akashPrompter) Note(text string) { q.a.note("%s\n", text) }
 
+// warn reports a warning, unless it is empty.
+func (q *akashPrompter) warn(text string) {
+	if text != "" {
+		q.warnings = append(q.warnings, text)
+		q.a.note("warning: %s\n", text)
+	}
+}
+
 func (q *akashPrompter) Create(ctx context.Context, s *akash.SDL, _ float64) error {
 	cost, err := akash.CostOf(s, q.prices)
 	if err != nil {
@@ -258,7 +292,7 @@ func (q *akashPrompter) describeCreation(w io.Writer, cost *akash.Cost) {
 	}
 	fmt.Fprintln(w, ". You see the bids before one is taken.")
 	fmt.Fprintln(w, "Price, resources and min_window cannot change later.")
-	fmt.Fprintln(w, "On a trial account it ends after 24 hours, and the node's keys are deleted with it.")
+	fmt.Fprintln(w, "On a trial account it ends after 24 hours, and the node's volume is deleted with it.")
 }
 
 func (q *akashPrompter) Lease(ctx context.Context, offers []akash.Offer, chosen *akash.Offer) error {

@@ -116,7 +116,8 @@ func TestAkashAsksBeforeItSpends(t *testing.T) {
 func TestAkashDryRun(t *testing.T) {
 	s, server := tenant(t)
 	changes := func() int {
-		return server.Calls("POST") - server.Calls("POST /v1/deployments/validate") - server.Calls("POST /v1/bid-screening")
+		return server.Calls("POST") - server.Calls("POST /v1/deployments/validate") - server.Calls("POST /v1/bid-screening") -
+			server.Calls("POST /v1/create-jwt-token")
 	}
 	posts := func(want int) {
 		t.Helper()
@@ -198,7 +199,7 @@ func TestAkashKey(t *testing.T) {
 	}
 
 	var all strings.Builder
-	for _, args := range [][]string{deployArgs("--yes"), {"akash", "status"}, {"akash", "logs"}, {"config"}, {"akash", "sdl"}} {
+	for _, args := range [][]string{deployArgs("--yes"), {"akash", "status"}, {"akash", "logs"}, {"config"}, {"akash", "sdl", "--secrets"}} {
 		code, out, err := s.run(args...)
 		if code != 0 {
 			t.Errorf("%v: got exit %d, want 0:\n%s%s", args, code, out, err)
@@ -213,7 +214,7 @@ func TestAkashKey(t *testing.T) {
 	if strings.Contains(all.String()+string(state), akashtest.Key) {
 		t.Error("the key is shown or kept")
 	}
-	if strings.Contains(all.String(), "Left out: akash") {
+	if strings.Contains(all.String(), "=ac-secret") {
 		t.Error("the account's settings are taken for the node's")
 	}
 }
@@ -247,10 +248,10 @@ func TestAkashPaysNothingForAFileThatCannotStart(t *testing.T) {
 	}
 }
 
-func TestAkashWarnsOrAsksBeforeItUpdatesAMember(t *testing.T) {
+func TestAkashChecksTheImageBeforeItUpdates(t *testing.T) {
 	t.Parallel()
 
-	s, server := tenant(t)
+	s, _ := tenant(t)
 	text, err := os.ReadFile(deployFile)
 	must(t, err)
 	upgrade := func(image string, more ...string) []string {
@@ -261,35 +262,20 @@ func TestAkashWarnsOrAsksBeforeItUpdatesAMember(t *testing.T) {
 		return append([]string{"akash", "deploy", file}, more...)
 	}
 
-	if _, _, told := s.run(deployArgs("--yes")...); strings.Contains(told, "backup") {
-		t.Errorf("a first deployment: got\n%s\nwant no word of a backup", told)
-	}
+	s.expect(0, "runs", deployArgs("--yes")...)
 	missing := registrytest.New(t).Host + "/paradox:2"
 	s.expect(2, "its registry does not have it", upgrade(missing, "--yes")...)
-	if _, _, told := s.run(upgrade(missing, "--yes", "--skip-image-check")...); !strings.Contains(told, "akash backup") {
-		t.Errorf("a script: got\n%s\nwant a warning", told)
-	}
-	s.expect(0, `"warnings":["if the new container`, upgrade("example.com/paradox:3", "--yes", "--json")...)
-
-	// The invented node has no shell, so the backup fails.
-	before := server.Deployments()[0].Updates
-	s.secret, s.in = func(string) (string, error) { return "some words that only you know", nil }, "y\n\n"
-	s.expect(1, "without the backup, the update was not sent", upgrade("example.com/paradox:4")...)
-	if got := server.Deployments()[0].Updates; got != before {
-		t.Errorf("got %d updates, want %d", got, before)
-	}
-
-	s.in = "y\nn\n"
-	s.expect(0, "Deployment 1001 runs.", upgrade("example.com/paradox:4")...)
+	s.expect(0, "runs", upgrade(missing, "--yes", "--skip-image-check")...)
 }
 
 func TestAkashKeepsAMembersHome(t *testing.T) {
-	s, _ := tenant(t)
+	s, server := tenant(t)
 	text, err := os.ReadFile(deployFile)
 	must(t, err)
 	file := filepath.Join(s.home, "node.yaml")
 	must(t, os.WriteFile(file, []byte(strings.Replace(string(text), "/data/paradox", "/data/node", 1)), 0o600))
 
 	s.expect(0, "runs", deployArgs("--yes")...)
+	server.On(http.MethodGet, "/api/status", akashtest.Says(http.StatusOK, `{"voting":"voting"}`))
 	s.expect(2, "--init would make new keys", "akash", "deploy", file, "--yes")
 }

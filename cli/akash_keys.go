@@ -7,8 +7,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
-	"strings"
 	"time"
 
 	"github.com/phantom-paradox/paradox/akash"
@@ -117,6 +115,10 @@ func (f akashShellFlags) give(ctx context.Context, a *app, path, passphraseFile 
 	}
 
 	return f.withContainer(a, func(d *akash.Deployer, node *akash.Container) error {
+		if err := a.keyKeeper(d.Console, d.Home).CheckRestore(ctx, path); err != nil {
+			return err
+		}
+
 		pass, err := ask(path)
 		if err != nil {
 			return err
@@ -136,7 +138,12 @@ func (f akashShellFlags) give(ctx context.Context, a *app, path, passphraseFile 
 			return err
 		}
 
-		return a.printDeployed(ctx, d.Console, r, usdPerUnit(0))
+		kept, err := a.keyKeeper(d.Console, d.Home).Refresh(ctx, r)
+		if err != nil {
+			return err
+		}
+
+		return a.printDeployed(ctx, d.Console, r, usdPerUnit(0), kept)
 	})
 }
 
@@ -168,41 +175,6 @@ func (c akashBackupCmd) Run(ctx context.Context, a *app) error {
 		})
 	})
 }
-
-// offerBackup offers to save a member's keys before an update, and warns where it cannot ask.
-func (q *akashPrompter) offerBackup(ctx context.Context, d *akash.Deployer, running bool) error {
-	const risk = "if the new container does not start, the provider deletes the volume and a member's keys"
-	if q.yes || q.a.readSecret == nil || !running {
-		q.warnings = append(q.warnings, risk+"; keep a backup from `paradox akash backup`")
-		q.a.note("warning: %s\n", q.warnings[0])
-		return nil
-	}
-
-	fmt.Fprintf(q.a.err, "An update cannot be undone: %s.\nWrite a backup of the keys first? [Y/n] ", risk)
-	line, err := q.a.readAnswer(ctx)
-	if err != nil {
-		return err
-	}
-	if line == "" || strings.HasPrefix(strings.ToLower(strings.TrimSpace(line)), "n") {
-		return nil
-	}
-
-	node, err := d.Container()
-	if err != nil {
-		return err
-	}
-	path := filepath.Join(d.Home, fmt.Sprintf("backup-%s-%s.txt", node.DSeq(), time.Now().Format("20060102-150405")))
-	flags := akashShellFlags{Wait: backupWait}
-	if err := flags.fetch(ctx, q.a, path, "", func() error { return nil }, node.Backup); err != nil {
-		return fmt.Errorf("%w; without the backup, the update was not sent", err)
-	}
-
-	fmt.Fprintf(q.a.err, "%s has the keys. Keep it and its passphrase.\n", path)
-	return nil
-}
-
-// backupWait is the time limit for the backup before an update, which has gigabytes for a busy testnet.
-const backupWait = 30 * time.Minute
 
 type akashRestoreCmd struct {
 	akashShellFlags `embed:""`
@@ -239,12 +211,16 @@ command fails, run it again. The lease costs money until paradox akash close.`
 }
 
 func (c akashMoveOutCmd) Run(ctx context.Context, a *app) error {
-	return c.withContainer(a, func(_ *akash.Deployer, node *akash.Container) error {
+	return c.withContainer(a, func(d *akash.Deployer, node *akash.Container) error {
 		agree := func() error {
-			return a.confirm(ctx, c.Yes, func(w io.Writer) {
+			if err := a.confirm(ctx, c.Yes, func(w io.Writer) {
 				fmt.Fprintf(w, "The node of deployment %s never votes again. ", node.DSeq())
 				fmt.Fprintln(w, "Its keys vote from the home that takes in the file.")
-			})
+			}); err != nil {
+				return err
+			}
+
+			return a.keyKeeper(d.Console, d.Home).BeforeMove()
 		}
 		if err := a.warnAround(func() error { return c.fetch(ctx, a, c.File, c.Seal, agree, node.MoveOut) }); err != nil {
 			return err

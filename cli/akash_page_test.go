@@ -74,7 +74,7 @@ func TestTheAkashPage(t *testing.T) {
 		"Its last log lines:", "still costs money", "deploy exits with 4", "status exits with 4",
 		"start: ", "/no/cert", "rescued.txt has the keys",
 		"Deployment 1002 is closed", "does not open it", "the backup runs", "other keys are refused",
-		"Leased from " + practice.Dear, "keep a backup", "knows 2 providers", "/ws: the node answers", "can connect through",
+		"Leased from " + practice.Dear, "knows 2 providers", "/ws: the node answers", "can connect through",
 	}, differ}.run(t)
 
 	api.stop()

@@ -46,7 +46,7 @@ func (r *remoteCommand) forward(ctx context.Context) error {
 
 	shell := akashShellFlags{akashFlags: akashFlags{Timeout: consoleWait}, Chain: r.command.deployed().ChainAPI}
 
-	return shell.withContainer(r.a, func(_ *akash.Deployer, node *akash.Container) error {
+	return shell.withContainer(r.a, func(d *akash.Deployer, node *akash.Container) error {
 		if node.RunsTestnet() {
 			return badInput("--akash: this home has deployed a whole testnet; see `paradox akash status`")
 		}
@@ -59,6 +59,10 @@ func (r *remoteCommand) forward(ctx context.Context) error {
 		switch command := r.command.(type) {
 		case snapshotExportCmd:
 			return r.export(ctx, node, command)
+		case networkJoinCmd, testnetAskCmd:
+			if err := r.a.keyKeeper(d.Console, d.Home).BeforeRequest(ctx); err != nil {
+				return err
+			}
 		case resumeCmd:
 			return r.resume(ctx, node, command, line)
 		}

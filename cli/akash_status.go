@@ -14,6 +14,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/akash"
 	"github.com/phantom-paradox/paradox/cli/internal/akashdial"
+	"github.com/phantom-paradox/paradox/cli/internal/akashkeys"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/node/config"
@@ -22,6 +23,8 @@ import (
 type akashStatusCmd struct {
 	akashFlags `embed:""`
 	AKT        float64 `name:"akt-usd" help:"Price of an AKT in US dollars, for a lease that is paid in AKT." placeholder:"USD"`
+
+	Chain string `name:"chain-api" help:"Akash's chain (REST), to verify the provider's certificate." placeholder:"URL"`
 }
 
 func (akashStatusCmd) Help() string {
@@ -29,7 +32,7 @@ func (akashStatusCmd) Help() string {
 are what others put into p2p.bootstrap. The exit code is 4 if it is closed, if the node is unhealthy or does not
 answer, or if the lease is about to end: its provider has given notice or has been offline for two days, its funds or
 its runtime limit leave less than 20 hours, or the account is on trial. It also dials the node, and shows whether peers
-and pages can reach it.`
+and pages can reach it. If the home lacks a copy of a member's keys, the command makes one, or exits with 4.`
 }
 
 // healthUnreachable is the state of a node that does not answer.
@@ -59,7 +62,7 @@ type akashNode struct {
 }
 
 func (c akashStatusCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) error {
-	console, s, err := c.deployment(a, cfg)
+	console, s, err := c.deployment(a, cfg, c.Chain)
 	if err != nil {
 		return err
 	}
@@ -74,7 +77,13 @@ func (c akashStatusCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) err
 	}
 
 	health := console.Health(ctx, s, lot)
-	view, threats := a.statusOf(ctx, console, &akash.Result{State: s, Deployment: lot, Health: health}, usdPerUnit(c.AKT))
+	r := &akash.Result{State: s, Deployment: lot, Health: health}
+	view, threats := a.statusOf(ctx, console, r, usdPerUnit(c.AKT))
+
+	if view.Keys, err = a.keyKeeper(console, cfg.Home).Refresh(ctx, r); err != nil {
+		threats = append(threats, err)
+	}
+
 	a.linkNodes(view.akashView)
 	if err := a.print(view, view.write); err != nil {
 		return err
@@ -94,6 +103,8 @@ func (c akashStatusCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) err
 type akashStatus struct {
 	*akashView
 	Node *akashNode `json:"node,omitempty"`
+
+	Keys *akashkeys.Copy `json:"key_copy,omitempty"` // Keys is nil if the home has no copy.
 
 	Warnings []string `json:"warnings,omitempty"`
 }
@@ -155,6 +166,9 @@ func (s *akashStatus) write(w io.Writer) {
 	s.akashView.write(w)
 	if s.Node != nil {
 		s.Node.write(w)
+	}
+	if s.Keys != nil {
+		fmt.Fprintf(w, "%-11s %s\n", "keys", s.Keys)
 	}
 
 	writeWarnings(w, s.Warnings)
@@ -259,7 +273,7 @@ func (c akashLogsCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) error
 		return badInput("--tail %d: give a number of lines, or 0 for none", c.Tail)
 	}
 
-	console, s, err := c.deployment(a, cfg)
+	console, s, err := c.deployment(a, cfg, "")
 	if err != nil {
 		return err
 	}
@@ -284,10 +298,14 @@ type akashCloseCmd struct {
 
 	Forget bool   `help:"Remove the home's record even if the API key does not show the deployment."`
 	DSeq   string `name:"dseq" help:"This home's deployment, if Akash's answer was lost." placeholder:"NUMBER"`
+
+	WithoutCopy bool `help:"Close even if a member's keys cannot be copied into this home, and lose them."`
+
+	Chain string `name:"chain-api" help:"Akash's chain (REST), to verify the provider's certificate." placeholder:"URL"`
 }
 
 func (c akashCloseCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) error {
-	console, s, err := c.deployment(a, cfg)
+	console, s, err := c.deployment(a, cfg, c.Chain)
 	if err != nil {
 		return err
 	}
@@ -297,14 +315,22 @@ func (c akashCloseCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) erro
 		return badInput("--dseq %s: this home's deployment is %s; leave --dseq out to close it", c.DSeq, s.DSeq)
 	}
 
+	kept, warnings, err := c.keepKeys(ctx, a.keyKeeper(console, cfg.Home), s)
+	if err != nil {
+		return err
+	}
+
 	if err := a.confirm(ctx, c.Yes, func(w io.Writer) {
-		if s.Lease == nil {
+		switch {
+		case s.Lease == nil:
 			fmt.Fprintf(w, "Ends deployment %s, which no provider runs yet.\n", cmp.Or(s.DSeq, "that was asked for"))
-			return
+		case kept != nil:
+			fmt.Fprintf(w, "Ends deployment %s. The provider deletes its volume. Its keys stay in %s.\n", s.DSeq, kept)
+		default:
+			fmt.Fprintf(w, "Ends deployment %s. The provider deletes its volume: "+
+				"keys and vote log of the node are lost, unless you have them (docs/akash.md).\n", s.DSeq)
+			writeWarnings(w, warnings)
 		}
-		fmt.Fprintf(w, "Ends deployment %s. The provider deletes its volume: "+
-			"keys and vote log of the node are lost, unless you have them (docs/akash.md).\n",
-			cmp.Or(s.DSeq, "that was asked for"))
 	}); err != nil {
 		return err
 	}
@@ -326,13 +352,14 @@ func (c akashCloseCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) erro
 	}
 
 	view := struct {
-		Closed   string   `json:"closed"`
-		Warnings []string `json:"warnings,omitempty"`
-	}{Closed: dseq}
+		Closed   string          `json:"closed"`
+		Keys     *akashkeys.Copy `json:"key_copy,omitempty"`
+		Warnings []string        `json:"warnings,omitempty"`
+	}{Closed: dseq, Keys: kept, Warnings: warnings}
 
 	if s.Lease != nil {
 		if err := console.CheckStopped(ctx, s.Lease.Provider); err != nil {
-			view.Warnings = []string{err.Error()}
+			view.Warnings = append(view.Warnings, err.Error())
 		}
 	}
 
@@ -347,9 +374,27 @@ func (c akashCloseCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) erro
 	})
 }
 
+// keepKeys copies the keys of a node that may be a member. A node that does not answer can be closed without a copy.
+func (c akashCloseCmd) keepKeys(
+	ctx context.Context, keeper akashkeys.Keeper, s *akash.State,
+) (kept *akashkeys.Copy, warnings []string, err error) {
+	if !akash.HasNode(keeper.Home) {
+		return nil, nil, nil
+	}
+
+	node := keeper.Console.SurveyRecorded(ctx, s)
+
+	kept, warning, err := keeper.BeforeRisk(ctx, node, node.Role.IsMember() && !c.WithoutCopy)
+	if warning != "" {
+		warnings = []string{warning}
+	}
+
+	return kept, warnings, err
+}
+
 // deployment returns a client of Akash's API, and what the home remembers of its deployment.
-func (f akashFlags) deployment(a *app, c *config.Loaded) (*akash.Console, *akash.State, error) {
-	console, err := f.console(a, c, "")
+func (f akashFlags) deployment(a *app, c *config.Loaded, chain string) (*akash.Console, *akash.State, error) {
+	console, err := f.console(a, c, chain)
 	if err != nil {
 		return nil, nil, err
 	}

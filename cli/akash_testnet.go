@@ -73,7 +73,7 @@ func (c akashSDLCmd) printTestnet(a *app, k *kong.Context, node akash.Node) (err
 
 	warnOfCapacity(a, o)
 	c.warnOfFlags(a, sdl)
-	return a.print(map[string]any{"sdl": string(text), "left_out": nil}, func(w io.Writer) {
+	return a.print(map[string]any{"sdl": string(text)}, func(w io.Writer) {
 		fmt.Fprintf(w, "# A public testnet on Akash, made by `paradox akash sdl --testnet`.\n"+
 			"# `paradox akash deploy` sets --public and --p2p-announce to what the lease shows.\n%s", text)
 	})
@@ -205,7 +205,13 @@ func (f akashShellFlags) runTestnet(ctx context.Context, a *app, args ...string)
 	ctx, cancel := context.WithTimeout(ctx, f.Wait)
 	defer cancel()
 
-	return f.withContainer(a, func(_ *akash.Deployer, container *akash.Container) error {
+	return f.withContainer(a, func(d *akash.Deployer, container *akash.Container) error {
+		if args[0] == "ask" {
+			if err := a.keyKeeper(d.Console, d.Home).BeforeRequest(ctx); err != nil {
+				return err
+			}
+		}
+
 		var answer strings.Builder
 		if err := container.Testnet(ctx, &answer, args...); err != nil {
 			return err

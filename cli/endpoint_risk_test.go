@@ -27,9 +27,4 @@ func TestCommandsNameTheRiskOfOneProviderOnMainnet(t *testing.T) {
 	if strings.Contains(said, risk) {
 		t.Errorf("init with two hosts: got %q, want no warning", said)
 	}
-
-	s.expect(0, "", "config", "set", "chain.rpc", one, other)
-	text := s.expect(0, "", append([]string{"akash", "sdl", "--chain-rpc", one}, join...)...)
-	s.validates(0, risk, text, "", "")
-	s.validates(0, risk, text, one, "ac-secret://RPC")
 }

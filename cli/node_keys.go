@@ -115,6 +115,8 @@ type keysBackupCmd struct {
 	Home           string `help:"The node's home." placeholder:"DIR"`
 	PassphraseFile string `help:"File with the keys' passphrase; default: ask at the terminal." placeholder:"FILE"`
 	Seal           string `help:"File with the backup's passphrase; default: ask at the terminal." placeholder:"FILE"`
+
+	RandomSeal bool `hidden:"" help:"The backup's passphrase is random, so seal with little memory."`
 }
 
 func (keysBackupCmd) Help() string {
@@ -132,7 +134,15 @@ func (k keysBackupCmd) Run(ctx context.Context, a *app, c *config.Loaded) error 
 	if err != nil {
 		return err
 	}
-	text, err := keys.Backup(c.KeyDir(), a.passphrase(ctx, c.PassphraseFile), pass, a.sealWork)
+
+	work := a.sealWork
+	if k.RandomSeal {
+		if work, err = keys.RandomSealWork(pass); err != nil {
+			return err
+		}
+	}
+
+	text, err := keys.Backup(c.KeyDir(), a.passphrase(ctx, c.PassphraseFile), pass, work)
 	if err != nil {
 		return err
 	}

@@ -40,6 +40,10 @@ func (c *Console) manifest(w http.ResponseWriter, r *http.Request) {
 		"expose": ports, "count": 1, "params": map[string]any{"storage": mountsOf(d.SDL, running.Name)},
 	}
 
+	if login := loginOf(d); login.Host != "" {
+		service["credentials"] = map[string]any{"host": login.Host, "username": login.Username, "password": login.Password}
+	}
+
 	_ = json.NewEncoder(w).Encode([]any{map[string]any{"services": []any{service}}}) // The client may be gone.
 }
 

@@ -21,7 +21,7 @@ const NodePeer = "12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA"
 func handleNode(mux *http.ServeMux) {
 	for path, body := range map[string]string{
 		"/health":     `{"status":"healthy","checks":[{"name":"practice","status":"healthy","detail":"no node runs here"}]}`,
-		"/api/status": `{"height":7,"peers":4}`,
+		"/api/status": `{"height":7,"peers":4,"voting":"observer"}`,
 		"/api/peers":  fmt.Sprintf(`{"id":%q,"addresses":[],"peers":[],"bootstrap":[]}`, NodePeer),
 	} {
 		mux.HandleFunc("GET "+path, func(w http.ResponseWriter, _ *http.Request) {

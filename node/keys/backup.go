@@ -101,6 +101,10 @@ func openBackup(backup []byte, ask Passphrase, work int) (map[string]string, err
 			errors.New("the backup is not what `paradox keys backup` printed, from its first line to its last"))
 	}
 
+	if err := CheckUnmoved(backup); err != nil {
+		return nil, err
+	}
+
 	text, err := unseal("the backup", backup, ask, work)
 	if err != nil {
 		return nil, err

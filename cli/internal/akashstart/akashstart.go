@@ -121,17 +121,8 @@ func checkNetworkOf(
 		return nil, err
 	}
 
-	const needs = "a member needs endpoints of two different providers in PARADOX_CHAIN_RPC"
-	risk := c.EndpointRisk(f)
-	if slices.Contains(secrets, "PARADOX_CHAIN_RPC") || slices.Contains(secrets, "SOLANA_RPC_URL") {
-		if risk != nil {
-			warnings = append(warnings, "The endpoints are a secret, so they were not checked; "+needs+
-				", because a provider that fools a quorum can steal funds")
-		}
-		return warnings, nil
-	}
-	if risk != nil {
-		warnings = append(warnings, risk.Field+" "+risk.Problem+"; "+needs)
+	if hidesEndpoints(secrets) {
+		return nil, nil
 	}
 
 	warning, err := checkEndpointsOf(ctx, c, f, practice)
@@ -139,6 +130,55 @@ func checkNetworkOf(
 		warnings = append(warnings, warning)
 	}
 	return warnings, err
+}
+
+// hidesEndpoints reports whether the Solana endpoints are among the variables that refer to secrets.
+func hidesEndpoints(secrets []string) bool {
+	return slices.Contains(secrets, "PARADOX_CHAIN_RPC") || slices.Contains(secrets, "SOLANA_RPC_URL")
+}
+
+// CheckMember returns an error if a member would refuse to start as a service, because of its endpoints. served is
+// the network file of the deployed node, or nil. A network that nobody serves passes, since the file may be the repair.
+func CheckMember(ctx context.Context, svc akash.Service, parse RunParser, served []byte) error {
+	if svc.RunsTestnet() {
+		return nil
+	}
+
+	c, secrets, err := settingsOf(svc, parse)
+	if err != nil {
+		return usererr.Input.Errorf("the file was not sent, because its node would not start: %w", err)
+	}
+
+	if hidesEndpoints(secrets) {
+		return nil // No file is sent without the values of its secrets.
+	}
+
+	f := networkOf(ctx, &c.Config, served)
+	if f == nil {
+		return nil
+	}
+
+	if risk := c.EndpointRisk(f); risk != nil {
+		return usererr.Input.Errorf("the file was not sent, because its node may be a member, which would not start: "+
+			"%s %s; set PARADOX_CHAIN_RPC to endpoints of two or more different providers", risk.Field, risk.Problem)
+	}
+
+	return nil
+}
+
+// networkOf returns the network of a node's settings, or nil if it is not known.
+func networkOf(ctx context.Context, c *config.Config, served []byte) *network.File {
+	if f, err := network.Parse(served); err == nil && (c.Hash == "" || c.Hash == f.Hash().String()) {
+		return f
+	}
+
+	if config.IsURL(c.Network) {
+		if f, err := setup.Fetch(ctx, c); err == nil {
+			return f
+		}
+	}
+
+	return nil
 }
 
 // checkEndpointsOf checks that a deployed node has a Solana endpoint of its network's cluster.
