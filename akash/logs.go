@@ -31,11 +31,6 @@ type LogOptions struct {
 
 // Logs calls each for every line of a lease's containers until the logs end, each fails, or ctx ends. The Console API has no logs:
 // the provider streams them to the bearer of a token that the API signs.
-//
-// Logs hold no keys and are needed most when things fail, so they do not depend on the chain's record of
-// the provider's certificate. The connection is encrypted but not authenticated:
-// an attacker in between can read the logs, and can use the token to read this deployment's logs
-// for an hour. The token permits nothing else.
 func (c *Console) Logs(ctx context.Context, of LeaseID, o LogOptions, each func(service, line string) error) error {
 	conn, release, err := c.open(ctx, stream{
 		lease: of, scope: "logs", life: tokenLife, refusal: ErrStream,

@@ -21,7 +21,7 @@ func (c *Console) runningServices(ctx context.Context, of LeaseID) (map[string]S
 		return nil, err
 	}
 
-	s := stream{lease: of, scope: "get-manifest", life: shellTokenLife, verified: true}
+	s := stream{lease: of, scope: "get-manifest", life: shellTokenLife}
 
 	token, err := c.token(ctx, s)
 	if err != nil {

@@ -29,13 +29,12 @@ var ErrImpostor = errors.New("the provider's certificate cannot be verified")
 
 // A stream is a request for one of a provider's WebSockets.
 type stream struct {
-	lease    LeaseID
-	scope    string // scope is the last element of the path, and the one permission of the token.
-	service  string // service is the name in the token, if the caller knows it.
-	query    url.Values
-	life     time.Duration // life is how long the token is valid.
-	verified bool          // verified demands a certificate that proves the provider's identity.
-	refusal  error         // refusal is the sentinel of a provider that does not open the stream.
+	lease   LeaseID
+	scope   string // scope is the last element of the path, and the one permission of the token.
+	service string // service is the name in the token, if the caller knows it.
+	query   url.Values
+	life    time.Duration // life is how long the token is valid.
+	refusal error         // refusal is the sentinel of a provider that does not open the stream.
 }
 
 // open opens a stream. The connection is closed when ctx ends or release is called.
@@ -87,14 +86,12 @@ func (c *Console) open(ctx context.Context, s stream) (conn *websocket.Conn, rel
 
 // providerTLS returns the configuration for a connection to a stream's provider at host.
 func (c *Console) providerTLS(ctx context.Context, s stream, host *url.URL) *tls.Config {
-	config := &tls.Config{InsecureSkipVerify: true} // Most providers sign their own certificates.
-	if s.verified {
-		config.VerifyConnection = func(state tls.ConnectionState) error {
+	return &tls.Config{
+		InsecureSkipVerify: true, // Most providers sign their own certificates.
+		VerifyConnection: func(state tls.ConnectionState) error {
 			return c.verifyProvider(ctx, s.lease.Provider, host.Hostname(), state.PeerCertificates)
-		}
+		},
 	}
-
-	return config
 }
 
 // token returns a JWT that the account's wallet has signed, and that permits one stream's scope for one

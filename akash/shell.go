@@ -66,7 +66,7 @@ func (c *Console) shell(
 	}
 
 	conn, release, err := c.open(ctx, stream{
-		lease: of, scope: "shell", service: service, query: query, life: shellTokenLife, verified: true, refusal: ErrShell,
+		lease: of, scope: "shell", service: service, query: query, life: shellTokenLife, refusal: ErrShell,
 	})
 	if err != nil {
 		return err

@@ -105,6 +105,7 @@ func TestNoPassphraseGoesToAnUnprovenProvider(t *testing.T) {
 
 	w.server.Publish([]byte("another certificate"))
 	wantError(t, node.Backup(t.Context(), "some words", io.Discard), ErrImpostor, "has not published")
+	wantError(t, w.client.Logs(t.Context(), node.lease, LogOptions{}, nil), ErrImpostor)
 	if n := shells.Load(); n != 0 {
 		t.Errorf("the provider got %d requests, want none", n)
 	}

@@ -266,6 +266,8 @@ type akashLogsCmd struct {
 	akashFlags `embed:""`
 	Follow     bool `short:"f" help:"Keep printing until interrupted, for an hour at most."`
 	Tail       int  `default:"100" help:"Number of earlier lines to show." placeholder:"N"`
+
+	Chain string `name:"chain-api" help:"Akash's chain (REST), to verify the provider's certificate." placeholder:"URL"`
 }
 
 func (c akashLogsCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) error {
@@ -273,7 +275,7 @@ func (c akashLogsCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) error
 		return badInput("--tail %d: give a number of lines, or 0 for none", c.Tail)
 	}
 
-	console, s, err := c.deployment(a, cfg, "")
+	console, s, err := c.deployment(a, cfg, c.Chain)
 	if err != nil {
 		return err
 	}
