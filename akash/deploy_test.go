@@ -127,7 +127,8 @@ func TestDeploy(t *testing.T) {
 	w.must()
 	posts := w.server.Calls("POST") - w.server.Calls("POST /v1/create-jwt-token")
 	if d := w.one(); d.Updates != 1 || len(w.op.asked) != 2 || posts != 2 {
-		t.Errorf("after a second run: got %d updates, %d POST requests, the operator asked %q; want 1, 2 and nothing new", d.Updates, posts, w.op.asked)
+		t.Errorf("after a second run: got %d updates, %d POST requests, the questions %q; want 1, 2 and nothing new",
+			d.Updates, posts, w.op.asked)
 	}
 }
 

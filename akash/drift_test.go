@@ -55,6 +55,7 @@ func TestADeployUndoesWhatAnotherHomeHasSent(t *testing.T) {
 			}
 
 			w.deployWith(strings.Replace(file, c.old, c.replacement, 1), c.token)
+
 			w.home = first
 
 			if plan := w.deployWith(file, "one"); !plan.Update || !slices.Contains(plan.Warnings, changedElsewhere) {

@@ -21,7 +21,7 @@ const leastHours = 20
 const withdrawalHours = 24
 
 // ErrEnding means that the account is about to end a lease, and the volume with it.
-var ErrEnding = usererr.Check.Errorf("the lease ends soon, and the node's keys are deleted with it")
+var ErrEnding = usererr.Check.Errorf("the lease ends soon, and the node's volume is deleted with it")
 
 // An Outlook describes what is about to end a lease.
 type Outlook struct {

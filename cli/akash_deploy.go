@@ -31,7 +31,7 @@ type akashDeployCmd struct {
 	Yes        bool          `short:"y" help:"Do not ask for confirmation."`
 	DryRun     bool          `help:"Check the file, the key and the account, print what would be done and what it costs, and change nothing."`
 
-	SkipImageCheck bool `help:"Do not check the image. An update to one that cannot be pulled loses the keys."`
+	SkipImageCheck bool `help:"Do not check the image. An update to one that cannot be pulled loses the volume."`
 	WithoutCopy    bool `help:"Update a working member even if its keys cannot be copied into this home."`
 
 	Chain string `name:"chain-api" help:"Akash's chain (REST), to verify the provider's certificate." placeholder:"URL"`

@@ -199,7 +199,9 @@ func TestAkashKey(t *testing.T) {
 	}
 
 	var all strings.Builder
-	for _, args := range [][]string{deployArgs("--yes"), {"akash", "status"}, {"akash", "logs"}, {"config"}, {"akash", "sdl", "--secrets"}} {
+	for _, args := range [][]string{
+		deployArgs("--yes"), {"akash", "status"}, {"akash", "logs"}, {"config"}, {"akash", "sdl", "--secrets"},
+	} {
 		code, out, err := s.run(args...)
 		if code != 0 {
 			t.Errorf("%v: got exit %d, want 0:\n%s%s", args, code, out, err)

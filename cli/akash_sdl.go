@@ -26,7 +26,7 @@ type akashSDLCmd struct {
 	Class  string  `default:"beta3" help:"The volume's class: beta1 (hard disk), beta2 (SSD), beta3 (NVMe) or default."`
 	Window string  `name:"min-window" help:"The notice that a provider must give before it takes its resources back, such as 168h for a member's node. Only providers that grant it bid." placeholder:"TIME"`
 	TEE    string  `name:"tee" help:"cpu: run where the provider cannot read the memory. Only providers with such hardware bid, and the image needs a base system." placeholder:"KIND"`
-	Secret bool    `name:"secrets" help:"Refer to the configuration's secrets (ac-secret://NAME), which the provider can then read; paradox akash deploy seals their values for Akash's Console."`
+	Secret bool    `name:"secrets" help:"Include secrets as ac-secret://NAME; the provider can read their values."`
 	Denom  string  `default:"uact" help:"The currency: uact. Akash's chain refuses a new deployment in uakt."`
 	Price  float64 `help:"Price limit per block (six seconds); default: twice the usual price." placeholder:"AMOUNT"`
 	AKT    float64 `name:"akt-usd" help:"Price of an AKT in US dollars: with --denom uakt the default price needs it." placeholder:"USD"`

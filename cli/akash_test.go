@@ -39,8 +39,12 @@ func TestAkashSDLIsTheFileThatShips(t *testing.T) {
 func TestAkashSDLFollowsTheConfiguration(t *testing.T) {
 	s := newShell(t)
 	s.env = []string{"PARADOX_API_RATE=50", "PARADOX_API_LISTEN=127.0.0.1:9", "SOLANA_RPC_URL=https://rpc.example.com/?api-key=abc123", "SENTRY_DSN=https://abc123@sentry.example.com/1"}
-	out := s.expect(0, "PARADOX_API_RATE=50", "akash", "sdl", "--no-ip", "--disk", "20Gi", "--log-level", "warn", "--secrets")
-	for _, want := range []string{"PARADOX_LOG_LEVEL=warn", "PARADOX_API_LISTEN=0.0.0.0:8080", "size: 20Gi", "CHAIN_RPC=ac-secret://", "PARADOX_P2P_ANNOUNCE"} {
+	out := s.expect(0, "PARADOX_API_RATE=50",
+		"akash", "sdl", "--no-ip", "--disk", "20Gi", "--log-level", "warn", "--secrets")
+	for _, want := range []string{
+		"PARADOX_LOG_LEVEL=warn", "PARADOX_API_LISTEN=0.0.0.0:8080", "size: 20Gi", "CHAIN_RPC=ac-secret://",
+		"PARADOX_P2P_ANNOUNCE",
+	} {
 		if !strings.Contains(out, want) {
 			t.Errorf("got\n%s\nwant %q in it", out, want)
 		}

@@ -199,6 +199,7 @@ func backup(ctx context.Context, container *akash.Container, passphrase string, 
 		}
 
 		sealed.Reset()
+
 		err = container.Backup(ctx, passphrase, &sealed)
 	}
 
