@@ -8,7 +8,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/clusters"
 )
 
-func TestCommandsNameTheRiskOfOneProviderOnMainnet(t *testing.T) {
+func TestCommandsRefuseOneProviderOnMainnet(t *testing.T) {
 	const risk = "fools a quorum"
 	mainnet, err := intent.ParseHash(clusters.Mainnet)
 	must(t, err)
@@ -21,10 +21,6 @@ func TestCommandsNameTheRiskOfOneProviderOnMainnet(t *testing.T) {
 	server := serveTexts(t, map[string]string{"/network.json": string(f.JSON())})
 	join := []string{"--network", server.URL, "--hash", f.Hash().String()}
 
-	s.expect(0, risk, append([]string{"init"}, join...)...)
-	newShell(t).expect(0, risk, append([]string{"init", "--json", "--rpc", one}, join...)...)
-	said := newShell(t).expect(0, "", append([]string{"init", "--rpc", one, "--rpc", other}, join...)...)
-	if strings.Contains(said, risk) {
-		t.Errorf("init with two hosts: got %q, want no warning", said)
-	}
+	s.expect(0, "is a home", append([]string{"init"}, join...)...)
+	s.expect(exitUsage, risk, "network", "join", "--name", "carol")
 }

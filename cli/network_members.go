@@ -83,6 +83,9 @@ func (n networkJoinCmd) Run(ctx context.Context, a *app, c *config.Loaded) error
 	if err != nil {
 		return err
 	}
+	if risk := c.EndpointRisk(f); risk != nil {
+		return risk
+	}
 
 	k, err := keys.Load(c.KeyDir(), a.passphrase(ctx, c.PassphraseFile))
 	if err != nil {

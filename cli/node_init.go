@@ -46,8 +46,6 @@ type initAnswer struct {
 	RemoteNode string `json:"remote_node,omitempty"`
 	// NeedsRPC says why the node cannot start before chain.rpc is set. It is empty if it can.
 	NeedsRPC string `json:"needs_rpc,omitempty"`
-	// Warning names the risk of the node's endpoints if it becomes a member. It is empty if there is none.
-	Warning string `json:"warning,omitempty"`
 }
 
 func (i initCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
@@ -124,9 +122,6 @@ func (i initCmd) printInit(
 	if needs != nil {
 		answer.NeedsRPC = needs.Error()
 	}
-	if risk := c.EndpointRisk(f); risk != nil {
-		answer.Warning = risk.Field + " " + risk.Problem + ". " + risk.Remedy
-	}
 
 	return a.print(answer, func(w io.Writer) {
 		printHome(w, answer.Home, c.Hash != "")
@@ -138,9 +133,6 @@ func (i initCmd) printInit(
 
 		if fetched && needs == nil && len(c.Chain.RPC) == 0 {
 			printFetchedEndpoints(w, f)
-		}
-		if answer.Warning != "" {
-			fmt.Fprintf(w, "Warning: %s\n  paradox config set --home %s chain.rpc URL URL\n", answer.Warning, c.Home)
 		}
 		printNextSteps(w, &c.Config, f, needs)
 		if answer.RemoteNode != "" {

@@ -165,6 +165,9 @@ func (k keysRestoreCmd) Run(ctx context.Context, a *app, c *config.Loaded) error
 	if err := refuseFinished(&c.Config); err != nil {
 		return err
 	}
+	if err := refuseOneProvider(&c.Config); err != nil {
+		return err
+	}
 
 	text, err := k.read(a)
 	if err != nil {
@@ -194,6 +197,16 @@ func refuseFinished(c *config.Config) error {
 		return nil
 	}
 	return fmt.Errorf("%s: %w; a key that has voted must not be replaced: take another home", c.KeyDir(), keys.ErrExists)
+}
+
+// refuseOneProvider returns an error if a member would not start with a home's endpoints. It holds for all keys,
+// because a home without a state cannot tell whether they are a member's.
+func refuseOneProvider(c *config.Config) error {
+	// Keys may come before the network file. The start then checks the endpoints.
+	if f, err := setup.LoadNetwork(c); err == nil && c.EndpointRisk(f) != nil {
+		return fmt.Errorf("no keys were stored: %w", c.EndpointRisk(f))
+	}
+	return nil
 }
 
 // restoreKeys restores a backup, or returns the keys that a killed command has restored from it.

@@ -139,6 +139,9 @@ func (m moveInCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 	if err := refuseFinished(&c.Config); err != nil {
 		return err
 	}
+	if err := refuseOneProvider(&c.Config); err != nil {
+		return err
+	}
 	rest := bufio.NewReader(in)
 	sealed, err := move.ReadKeys(rest)
 	if err != nil {

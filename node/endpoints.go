@@ -15,7 +15,10 @@ import (
 	"github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/standby"
+	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/records"
+	"github.com/phantom-paradox/paradox/node/snapshot"
 )
 
 const (
@@ -50,6 +53,36 @@ func openEndpoints(ctx context.Context, g resources) (*rpc.Pool, error) {
 		return g.rpc, g.recheckEndpoints(ctx)
 	}
 	return g.rpc, g.awaitEndpoints(ctx)
+}
+
+// refuseOneProvider returns the risk of the settings' endpoints if the settled state names this node as a member.
+func (g resources) refuseOneProvider(settings *config.Config) error {
+	risk := settings.EndpointRisk(g.cfg.File)
+	if risk == nil {
+		return nil
+	}
+
+	settled, err := snapshot.Settled(g.store, g.cfg.File)
+	if err != nil || network.IndexOf(settled.Members(), g.self) < 0 {
+		return err
+	}
+	return risk
+}
+
+// refuseOneProviderLeft is refuseOneProvider without the endpoints that have shown another cluster, because the pool
+// believes the others without them.
+func (g resources) refuseOneProviderLeft() error {
+	var left []string
+	for i, h := range g.rpc.Health() {
+		if !h.WrongCluster {
+			left = append(left, endpointsOf(g.cfg)[i])
+		}
+	}
+
+	if err := g.refuseOneProvider(g.cfg.Settings.WithEndpoints(left)); err != nil {
+		return fmt.Errorf("%s Without it, %w", strings.Join(g.rpc.LeftOut(), " "), err)
+	}
+	return nil
 }
 
 func (g resources) checkEndpoints(ctx context.Context) error {

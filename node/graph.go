@@ -176,9 +176,15 @@ func openResources(ctx context.Context, c *core) (g resources, err error) {
 	}
 	g.clock = openGuard(c, g.store)
 
+	if err := g.refuseOneProvider(c.cfg.Settings); err != nil {
+		return g, err
+	}
 	if c.cfg.vault == nil {
 		if g.rpc, err = openEndpoints(ctx, g); err != nil {
 			return g, fmt.Errorf("chain: %w", err)
+		}
+		if err := g.refuseOneProviderLeft(); err != nil {
+			return g, err
 		}
 	}
 

@@ -66,8 +66,17 @@ func (c *Config) EndpointRisk(f *network.File) *Error {
 	}
 	return &Error{
 		Field: "chain.rpc", Problem: problem + ", and an RPC provider that fools a quorum of the members can steal funds",
-		Remedy: "A member needs two or more endpoints of your own choice in chain.rpc, each of a different provider.",
+		Remedy: "A member needs two or more endpoints of your own choice in chain.rpc, each of a different provider: " +
+			"`paradox config set chain.rpc URL URL`.",
 	}
+}
+
+// WithEndpoints returns a copy of the settings in which chain.rpc has other endpoints.
+func (c *Config) WithEndpoints(urls []string) *Config {
+	changed := *c
+	changed.Chain.RPC = urls
+
+	return &changed
 }
 
 // checkSource returns the faults of the settings network, remote_node and hash.

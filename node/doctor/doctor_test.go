@@ -208,6 +208,12 @@ func TestOneProviderOnMainnetIsARisk(t *testing.T) {
 	if err := os.WriteFile(p.c.NetworkFile(), p.file.JSON(), 0o600); err != nil {
 		t.Fatal(err)
 	}
+	p.expect(p.look(), "endpoints", Fail, "fools a quorum")
+
+	p.file.Members = p.file.Members[1:] // The home is now an observer's.
+	if err := os.WriteFile(p.c.NetworkFile(), p.file.JSON(), 0o600); err != nil {
+		t.Fatal(err)
+	}
 	p.expect(p.look(), "endpoints", Warn, "fools a quorum")
 }
 

@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"fmt"
@@ -96,11 +97,33 @@ func (v *visit) rpc(ctx context.Context) []Finding {
 	}
 
 	if v.file != nil {
-		if risk := v.c.EndpointRisk(v.file); risk != nil {
-			out = append(out, warn("endpoints", risk.Remedy, "%s %s", risk.Field, risk.Problem))
+		left := slices.Clone(v.c.Chain.RPC)
+		for _, i := range foreign {
+			left = slices.DeleteFunc(left, func(text string) bool { return text == v.endpoints()[i] })
+		}
+
+		if risk := cmp.Or(v.c.EndpointRisk(v.file), v.c.WithEndpoints(left).EndpointRisk(v.file)); risk != nil {
+			finding := warn("endpoints", risk.Remedy, "%s %s", risk.Field, risk.Problem)
+			if v.isMember() {
+				finding.Status = Fail // Its node does not start.
+			}
+			out = append(out, finding)
 		}
 	}
 	return out
+}
+
+// isMember reports whether the running node is a member, or the keys of a stopped one are a founder's.
+func (v *visit) isMember() bool {
+	if v.status != nil {
+		return v.status.Member != ""
+	}
+	if v.keys == nil {
+		return false
+	}
+
+	public, err := v.keys.Public()
+	return err == nil && network.IndexOf(v.file.Members, public.Member) >= 0
 }
 
 // chain checks the vault, the fee payer and the mints.

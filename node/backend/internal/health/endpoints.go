@@ -6,8 +6,8 @@ import (
 	"github.com/phantom-paradox/paradox/wire"
 )
 
-// endpointChecks warns a member whose view of a vault with real money rests on one party. Other
-// nodes have no such check.
+// endpointChecks warns a member whose view of a vault with real money rests on one party. Such a node has become a
+// member since its start, and will not start again. Other nodes have no such check.
 func endpointChecks(c *config.Config, f *network.File, member bool) []wire.Check {
 	risk := c.EndpointRisk(f)
 	if risk == nil || !member {
