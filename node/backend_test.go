@@ -560,6 +560,9 @@ func TestHealthSaysWhatIsWrong(t *testing.T) {
 			}
 		}
 	}
+	if got := status(t, "http://"+c.nodes[0].admin.Addr().String()+"/debug/pprof/cmdline"); got != http.StatusNotFound {
+		t.Errorf("the command line, which can have a key: got %d, want %d", got, http.StatusNotFound)
+	}
 	if got := status(t, "http://"+c.nodes[0].api.Addr().String()+"/debug/pprof/"); got != http.StatusNotFound {
 		t.Errorf("profiles on the public address: got status %d, want %d", got, http.StatusNotFound)
 	}
