@@ -30,9 +30,12 @@ type draftFlags struct {
 	Settlers  *int64   `name:"settler-share" help:"Part of the fees that goes to those who land settlements, in hundredths of a percent." placeholder:"N"`
 	Mint      []string `sep:"none" help:"SYMBOL:MINT:DECIMALS, once for each; :token-2022 follows for a mint of that program, and then the extensions that you accept, as in :token-2022,pausable." placeholder:"MINT"`
 	Bootstrap []string `help:"Multiaddrs of first peers, each with /p2p/ID, or /dnsaddr/DOMAIN; founders' cards bring their own." placeholder:"MULTIADDR"`
-	RPC       []string `name:"rpc" help:"Solana RPC endpoints." placeholder:"URL"`
+	RPC       []string `name:"rpc" help:"Solana RPC endpoints; the file gets those that cannot have a key." placeholder:"URL"`
 
-	Window time.Duration `help:"Confirm at once, and settle the net after this time, such as 30s." placeholder:"TIME"`
+	Window time.Duration `help:"Confirm at once, and settle the net after this time; default on mainnet, without --tick: 30s." placeholder:"TIME"` //nolint:lll // A tag cannot be wrapped.
+
+	// NoWindow is set if the founder has answered the question for the window with none.
+	NoWindow bool `kong:"-"`
 
 	PromptSessions bool `help:"With a window: a session signs as soon as it is confirmed."`
 	MaxItems       int  `help:"Items that one issuer can ever make; default: 1024." placeholder:"N"`
@@ -62,7 +65,7 @@ func (n draftFlags) options(a *app) ceremony.Options {
 		DropTime:      n.DropTime,
 		Gap:           n.Gap, CutMargin: n.CutMargin, MinIntents: n.MinIntents, MaxIntents: n.MaxIntents, TickSeconds: n.Tick,
 		PromptSessions: n.PromptSessions, MaxWallets: n.MaxWallets, MaxBatchBytes: n.MaxBatchBytes, MaxItems: n.MaxItems,
-		Window: n.Window, Now: a.now(), Note: a.note,
+		Window: n.Window, NoWindow: n.NoWindow, Now: a.now(), Note: a.note,
 	}
 }
 

@@ -102,7 +102,7 @@ func (n networkFoundCmd) host(ctx context.Context, me *participant, card *networ
 	}
 
 	// From here on the guests go on waiting if this command fails, and the next one continues.
-	if err := me.store(f, nil); err != nil {
+	if err := me.store(f); err != nil {
 		return err
 	}
 	if err := v.createVault(ctx, f); err != nil {

@@ -32,7 +32,7 @@ const testMintDecimals = 6
 // so that no founder signs in vain.
 func (n networkFoundCmd) prepare(ctx context.Context, me *participant) (_ *vaultClient, err error) {
 	if len(n.RPC) == 0 {
-		return nil, badInput("--rpc is missing: give an endpoint of the cluster, or a template that has one as --from")
+		return nil, badInput("--rpc is missing: give an endpoint of the cluster, or on mainnet two of different providers")
 	}
 	if err := n.ensureWallet(me); err != nil {
 		return nil, err
@@ -49,7 +49,6 @@ func (n networkFoundCmd) prepare(ctx context.Context, me *participant) (_ *vault
 	}()
 
 	o := n.options(me.a)
-	o.Cluster = cmp.Or(o.Cluster, v.pool.Genesis().String())
 	o.FeeOwner = cmp.Or(o.FeeOwner, signerAddress(v.payer).String())
 
 	mint := newKey()
@@ -58,6 +57,9 @@ func (n networkFoundCmd) prepare(ctx context.Context, me *participant) (_ *vault
 	}
 	if v.file, err = o.Draft(); err != nil {
 		return nil, errInput.Wrap(err)
+	}
+	if err := me.checkOwnEndpoints(v.file); err != nil {
+		return nil, err
 	}
 
 	for _, warning := range ceremony.Warnings(v.file) {

@@ -15,6 +15,7 @@ import (
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/cli/internal/ceremony"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/clusters"
 	"github.com/phantom-paradox/paradox/network"
 )
 
@@ -49,14 +50,14 @@ func (n *networkFoundCmd) interview(ctx context.Context, me *participant, founde
 			return 0, badInput("--from: %w", err)
 		}
 	}
-	if len(n.RPC) == 0 {
-		n.RPC = v.template.RPC
-	}
 	if n.Cluster == "" && v.template.Cluster != (intent.Hash{}) {
 		n.Cluster = v.template.Cluster.String()
 	}
 	if founders > network.MaxMembers {
 		return 0, badInput("the number of founders is %d; it must be 1 to %d", founders, network.MaxMembers)
+	}
+	if err := v.firstEndpoints(ctx); err != nil {
+		return 0, err
 	}
 	if _, err := v.trial(n); err != nil {
 		return 0, errInput.Wrap(err)
@@ -69,6 +70,68 @@ func (n *networkFoundCmd) interview(ctx context.Context, me *participant, founde
 		return 0, err
 	}
 	return v.founders, v.ask(ctx, v.capacities())
+}
+
+// firstEndpoints takes the endpoints of --rpc, or else those of the template. It leaves the flag empty if the founder
+// has to be asked.
+func (v *interview) firstEndpoints(ctx context.Context) error {
+	n := v.flags
+	if len(n.RPC) > 0 {
+		return v.takeEndpoints(ctx, n)
+	}
+
+	n.RPC = v.template.RPC
+	if err := v.learnCluster(ctx, n); err != nil {
+		return err
+	}
+
+	switch {
+	case len(v.me.config.Chain.RPC) > 0:
+	case n.Cluster == clusters.Mainnet: // The template's endpoints are not the founder's own choice.
+		n.RPC = nil
+	default:
+		v.me.rpc = n.RPC
+	}
+	return nil
+}
+
+// takeEndpoints makes the endpoints of some flags the founder's own, and checks that its node would start with them.
+// A home keeps the chain.rpc that it has if the network file can have all of them.
+func (v *interview) takeEndpoints(ctx context.Context, n *networkFoundCmd) error {
+	if err := v.learnCluster(ctx, n); err != nil {
+		return err
+	}
+
+	v.me.rpc = n.RPC
+	if len(v.me.config.Chain.RPC) > 0 && slices.Equal(clusters.Keyless(n.RPC), n.RPC) {
+		v.me.rpc = nil
+	}
+
+	f, err := v.trial(n)
+	if err != nil {
+		return errInput.Wrap(err)
+	}
+	return v.me.checkOwnEndpoints(f)
+}
+
+// learnCluster asks the endpoints of some flags for their cluster, unless it is known. Defaults depend on it.
+func (v *interview) learnCluster(ctx context.Context, n *networkFoundCmd) error {
+	if err := checkEndpoints(n.RPC); err != nil || n.Cluster != "" || len(n.RPC) == 0 {
+		return err
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, n.Timeout)
+	defer cancel()
+
+	v.me.a.hidden = n.RPC
+	pool, err := chainrpc.New(ctx, chainrpc.Config{Endpoints: n.RPC})
+	if err != nil {
+		return err
+	}
+	defer pool.Close()
+
+	n.Cluster = pool.Genesis().String()
+	return nil
 }
 
 func (v *interview) ask(ctx context.Context, questions []question) error {
@@ -101,6 +164,7 @@ func (v *interview) trial(n *networkFoundCmd) (*network.File, error) {
 	o.Cluster = cmp.Or(o.Cluster, standIn)
 	o.FeeOwner = cmp.Or(o.FeeOwner, standIn)
 	o.PromptSessions = o.PromptSessions && !v.windowOpen
+	o.NoWindow = o.NoWindow || v.windowOpen
 
 	if v.template.ProgramID == (intent.Key{}) {
 		o.ProgramID = cmp.Or(o.ProgramID, standIn)
@@ -144,11 +208,14 @@ func (v *interview) essentials(ctx context.Context) []question {
 			return needed(n.Name)
 		},
 	}, {
-		open: len(v.flags.RPC) == 0, text: "Solana RPC endpoints, with spaces between them",
+		open: len(v.flags.RPC) == 0, text: endpointsQuestion,
 		take: func(n *networkFoundCmd, answer string) error {
 			n.RPC = strings.Fields(answer)
 			answers := func(context.Context, *network.File, *chainrpc.Pool) error { return nil }
-			return cmp.Or(needed(answer), v.onCluster(ctx, n, answers))
+			if err := cmp.Or(needed(answer), v.takeEndpoints(ctx, n)); err != nil {
+				return err
+			}
+			return v.onCluster(ctx, n, answers)
 		},
 	}, {
 		open: v.flags.ProgramID == "" && v.template.ProgramID == intent.Key{},
@@ -198,15 +265,8 @@ func (v *interview) parameters() []question {
 			return nil
 		},
 	}, {
-		open: v.windowOpen, text: "The window in which payments are confirmed at once, such as 30s [none]",
-		take: func(n *networkFoundCmd, answer string) (err error) {
-			v.windowOpen = false
-			n.Window, err = time.ParseDuration(answer)
-			if err != nil && answer != "" && answer != "none" {
-				return fmt.Errorf("the window: %w", durationError(answer))
-			}
-			return nil
-		},
+		open: v.windowOpen, take: v.takeWindow,
+		text: "The window in which payments are confirmed at once, such as 30s, or none [" + v.defaultWindow() + "]",
 	}, {
 		open: v.flags.FeeBps == nil, text: fmt.Sprintf("The fee in hundredths of a percent [%d]", v.template.FeeBps),
 		take: func(n *networkFoundCmd, answer string) error {
@@ -221,11 +281,37 @@ func (v *interview) parameters() []question {
 	}}
 }
 
+// defaultWindow returns the window that the network gets if the founder names none.
+func (v *interview) defaultWindow() string {
+	switch p := v.template.Params; {
+	case p.Slice != 0:
+		return (time.Duration(p.MaxWait) * time.Millisecond).String()
+	case v.flags.Cluster == clusters.Mainnet && v.flags.Tick == 0 && !v.flags.NoWindow:
+		return ceremony.DefaultWindow.String()
+	}
+	return "none"
+}
+
+// takeWindow takes the answer about the window. An empty one leaves the default.
+func (v *interview) takeWindow(n *networkFoundCmd, answer string) (err error) {
+	v.windowOpen = false
+	n.Window, err = time.ParseDuration(answer)
+	if err != nil && answer != "" && answer != "none" {
+		return fmt.Errorf("the window: %w", durationError(answer))
+	}
+
+	n.NoWindow = answer != "" && n.Window == 0
+	if n.NoWindow && v.template.Params.Slice != 0 {
+		return errors.New("the template of --from has a window; for a network without one, take another template")
+	}
+	return nil
+}
+
 // capacities returns the questions for prompt sessions, which depend on the window, and for the limits.
 func (v *interview) capacities() []question {
 	p := v.template.Params
 	return []question{{
-		open: (v.flags.Window != 0 || p.Slice != 0) && !v.flags.PromptSessions && p.PromptSessions == 0,
+		open: (v.flags.Window != 0 || v.defaultWindow() != "none") && !v.flags.PromptSessions && p.PromptSessions == 0,
 		text: "Sessions that sign as soon as they are confirmed, yes or no [no]",
 		take: func(n *networkFoundCmd, answer string) error {
 			switch strings.ToLower(answer) {

@@ -15,6 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/cli/internal/ceremony"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/internal/clusters"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/internal/timetext"
 	"github.com/phantom-paradox/paradox/network"
@@ -55,6 +56,8 @@ type participant struct {
 	with []intent.Key
 	// founded is the home's network file, if an earlier attempt has got that far.
 	founded *network.File
+	// rpc has the endpoints that become the home's chain.rpc. While it is empty, that setting stays as it is.
+	rpc []string
 }
 
 // open makes the keys of a new home, or reads those that it has. alone is set if there is no other founder.
@@ -218,8 +221,8 @@ func (me *participant) agree(ctx context.Context, f *network.File, code, more st
 }
 
 // store makes the home one that paradox run starts. The network file comes last, and marks the founding as done.
-func (me *participant) store(f *network.File, rpc []string) error {
-	settings := map[string][]string{"chain.rpc": rpc}
+func (me *participant) store(f *network.File) error {
+	settings := map[string][]string{"chain.rpc": me.rpc}
 	if me.APIListen != "" {
 		settings["api.listen"] = []string{me.APIListen}
 	}
@@ -260,8 +263,6 @@ type foundedAnswer struct {
 	Lamports uint64 `json:"fee_payer_needs,string"`
 	// Missing are the founders who have not confirmed that they have the network file.
 	Missing []string `json:"unconfirmed,omitempty"`
-	// Warning names the risk of the node's endpoints. It is empty if there is none.
-	Warning string `json:"warning,omitempty"`
 }
 
 // print reports the finished home.
@@ -281,18 +282,12 @@ func (me *participant) print(missing []string) error {
 		Dir: c.Home, Network: f.Name, Hash: f.Hash(), Member: true, Signed: len(f.Signatures), Members: len(f.Members),
 		Public: public,
 	}}
-	if risk := c.EndpointRisk(f); risk != nil {
-		answer.Warning = risk.Field + " " + risk.Problem + ". " + risk.Remedy
-	}
 
 	return me.a.print(answer, func(w io.Writer) {
 		fmt.Fprintf(w, "%s signed: %s is a home for %s (%s)\n", signedBy(len(f.Members)), c.Home, f.Name, f.Hash())
 		if len(missing) > 0 {
 			fmt.Fprintf(w, "%s not confirmed that the file has arrived. Repeat this command and theirs, "+
 				"or have them copy %s into their homes.\n", namesHave(missing), c.NetworkFile())
-		}
-		if answer.Warning != "" {
-			fmt.Fprintf(w, "Warning: %s\n", answer.Warning)
 		}
 
 		fmt.Fprintf(w, "Your fee payer %s needs %s to submit settlements.\n", public.FeePayer, formatSOL(feePayerNeeds))
@@ -306,4 +301,24 @@ func (me *participant) endpointsOf(f *network.File, flag []string) ([]string, er
 		return flag, nil
 	}
 	return me.config.Endpoints(f)
+}
+
+// endpointsQuestion asks a founder for endpoints of its own.
+const endpointsQuestion = "Solana RPC endpoints, with spaces between them; on mainnet, two or more of different providers"
+
+// checkOwnEndpoints returns an error if the founder's node would not start on a network.
+func (me *participant) checkOwnEndpoints(f *network.File) error {
+	c := &me.config.Config
+	if len(me.rpc) > 0 {
+		c = c.WithEndpoints(me.rpc)
+	}
+
+	if risk := c.EndpointRisk(f); risk != nil {
+		risk.Remedy = "On mainnet, pass two or more endpoints of your own choice as --rpc, each of a different provider."
+		return risk
+	}
+	if _, err := c.Endpoints(f); err != nil {
+		return badInput("--rpc is missing: give an endpoint of %s", clusters.Describe(f.Cluster))
+	}
+	return nil
 }

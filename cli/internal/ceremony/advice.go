@@ -10,7 +10,6 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/plural"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/program"
 )
 
@@ -76,13 +75,6 @@ func FinalityWarning(f *network.File, p inspect.Pace) string {
 
 // Warnings returns what the author of a draft has probably not intended.
 func Warnings(f *network.File) (warnings []string) {
-	for _, endpoint := range f.RPC {
-		if shown := config.RedactURL(endpoint); shown != endpoint {
-			warnings = append(warnings, "the network file is public, and its endpoint "+shown+" may contain a secret key; "+
-				"if it does, start again with a public endpoint as --rpc, and put your own into your node's chain.rpc")
-		}
-	}
-
 	if warning := CapacityWarning(f.Params); warning != "" {
 		warnings = append(warnings, warning)
 	}

@@ -59,13 +59,12 @@ func TestAShortDropTimeIsAcceptedForSmallHeightsAndOnTheModel(t *testing.T) {
 	}
 }
 
-func TestADraftWarnsOfLimitsThatBindAndOfKeys(t *testing.T) {
+func TestADraftWarnsOfLimitsThatBind(t *testing.T) {
 	for want, o := range map[string]Options{
 		"max_intents allows 20000, and max_batch_bytes": {MaxWallets: 60_000},
 		"at least --max-batch-bytes 9600000]":           {MaxWallets: 60_000, MaxIntents: 30_000},
-		"https://rpc.example/… may contain a secret":    {RPC: []string{"https://rpc.example/?api-key=abc"}},
 
-		"[]": {MaxWallets: 60_000, MaxIntents: 30_000, MaxBatchBytes: 9_600_000, RPC: []string{"https://rpc.example"}},
+		"[]": {MaxWallets: 60_000, MaxIntents: 30_000, MaxBatchBytes: 9_600_000},
 	} {
 		f, err := draftWith(o)
 		if err != nil {

@@ -17,6 +17,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/internal/clusters"
+	"github.com/phantom-paradox/paradox/internal/plural"
 	"github.com/phantom-paradox/paradox/internal/timetext"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
@@ -41,8 +42,10 @@ type Options struct {
 	TickSeconds             int64
 
 	// Window is how long a height collects confirmed intents before it is settled. It sets the tick
-	// too, unless TickSeconds does.
-	Window time.Duration
+	// too, unless TickSeconds does. On mainnet it is DefaultWindow unless NoWindow, TickSeconds or the template
+	// says otherwise.
+	Window   time.Duration
+	NoWindow bool
 
 	// PromptSessions lets a session sign in the height that opens it. It needs a window.
 	PromptSessions bool
@@ -57,6 +60,10 @@ type Options struct {
 	Now  time.Time
 	Note func(format string, args ...any)
 }
+
+// DefaultWindow is the window of a network on mainnet. Every height costs the members SOL and disk space, and without
+// a window any payment of one base unit begins a height. With it, the 10 GiB of the sizing guide last for decades.
+const DefaultWindow = 30 * time.Second
 
 // DefaultMaxAge returns how long the intents of a new network are valid at most.
 func DefaultMaxAge() intent.MaxAge {
@@ -78,6 +85,8 @@ func (o *Options) Draft() (*network.File, error) {
 	if err := cmp.Or(o.applyKeys(f), o.applyLists(f)); err != nil {
 		return nil, err
 	}
+
+	o = o.withDefaultWindow(f)
 	if o.Window != 0 && o.Window < max(network.MinWindow*time.Millisecond, time.Duration(o.TickSeconds)*time.Second) {
 		return nil, fmt.Errorf("--window is %s; it must be at least 1s, and at least --tick", o.Window)
 	}
@@ -87,6 +96,20 @@ func (o *Options) Draft() (*network.File, error) {
 		return nil, err
 	}
 	return f, f.ValidateDraft()
+}
+
+// withDefaultWindow returns the options with the window that a draft gets by default.
+func (o *Options) withDefaultWindow(f *network.File) *Options {
+	isChosen := o.Window != 0 || o.NoWindow || o.TickSeconds > 0 || f.Params.Slice != 0
+	if isChosen || f.Cluster.String() != clusters.Mainnet {
+		return o
+	}
+
+	o.Note("the network gets mainnet's default window of %s; --window sets another, and --tick none\n", DefaultWindow)
+
+	changed := *o
+	changed.Window = DefaultWindow
+	return &changed
 }
 
 // checkDelay refuses a delay that the network file would have to round.
@@ -175,6 +198,12 @@ func (o *Options) applyLists(f *network.File) error {
 	if len(o.RPC) > 0 {
 		f.RPC = o.RPC
 	}
+	if public := clusters.Keyless(f.RPC); len(public) < len(f.RPC) {
+		o.Note("the network file is public, so it leaves out %s that may contain a key; "+
+			"nodes name their own in chain.rpc\n", plural.Count(len(f.RPC)-len(public), "endpoint"))
+		f.RPC = public
+	}
+
 	f.Bootstrap = o.Bootstrap // The template's peers belong to another network.
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/phantom-paradox/paradox/internal/clusters"
 	"github.com/phantom-paradox/paradox/network"
 )
 
@@ -29,11 +30,10 @@ const (
 	yearDays = 365
 	// assumedMembers is the committee of a draft that has none yet.
 	assumedMembers = 7
-	// advisedWindow lets the 10 GiB of the sizing guide last for decades.
-	advisedWindow = 30 * time.Second
 )
 
 // BusyYear describes what a year costs in which payments never pause, and advises a window if that would save much.
+// On mainnet it advises none, because the founders have turned the default down.
 func BusyYear(f *network.File) string {
 	interval := time.Duration(max(f.Params.Tick, 1)) * time.Millisecond
 	if f.Params.Slice > 0 {
@@ -41,12 +41,12 @@ func BusyYear(f *network.File) string {
 	}
 
 	text := fmt.Sprintf("a busy year, with a height every %s, takes about\n%s", interval, yearCosts(f, interval))
-	if interval >= advisedWindow {
+	if interval >= DefaultWindow || f.Cluster.String() == clusters.Mainnet {
 		return text
 	}
 
 	return text + fmt.Sprintf("consider --window %s, with which it takes about\n%s",
-		advisedWindow, yearCosts(f, advisedWindow))
+		DefaultWindow, yearCosts(f, DefaultWindow))
 }
 
 // yearCosts returns indented lines about a year with a height in each interval.
