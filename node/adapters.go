@@ -71,7 +71,8 @@ func storeOptionsOf(cfg Config, log *slog.Logger) storage.Options {
 	if !limited {
 		files = math.MaxUint64
 	}
-	return storage.Options{Logger: log, MaxBytes: retention.LimitsOf(&cfg.Settings.History).Bytes, MaxFiles: files / 4}
+	limits := retention.LimitsOf(&cfg.Settings.History)
+	return storage.Options{Logger: log, MaxBytes: limits.Bytes, MayGrow: limits.MayGrow, MaxFiles: files / 4}
 }
 
 // endpointsOf returns the URLs of the Solana endpoints: those of the settings, or else those of the network file.

@@ -159,7 +159,7 @@ func waitingCluster(t testing.TB, members, size int) *cluster {
 	})
 	for i := range c.nodes {
 		cfg := c.config(i, true)
-		cfg.Settings.History.Size = "6GiB" // the default, on which the sizes of the database's files depend
+		cfg.Settings.History.Size = "6GiB" // the bound, on which the sizes of the database's files depend
 		if err := c.startConfig(i, cfg); err != nil {
 			t.Fatal(err)
 		}

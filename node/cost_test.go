@@ -32,7 +32,7 @@ func TestTheCostOfAPayment(t *testing.T) {
 
 	for i := range c.nodes {
 		cfg := c.config(i, true)
-		cfg.Settings.History.Size = "6GiB" // the default, on which the size of a transaction depends
+		cfg.Settings.History.Size = "6GiB" // the bound, on which the size of a transaction depends
 
 		if err := c.startConfig(i, cfg); err != nil {
 			t.Fatal(err)

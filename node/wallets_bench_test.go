@@ -51,7 +51,7 @@ func (w walletFlood) run(b *testing.B) {
 
 	for i := range c.nodes {
 		cfg := c.config(i, true)
-		cfg.Settings.History.Size = "6GiB" // the default, on which the sizes of the database's files depend
+		cfg.Settings.History.Size = "6GiB" // the bound, on which the sizes of the database's files depend
 		if err := c.startConfig(i, cfg); err != nil {
 			b.Fatal(err)
 		}

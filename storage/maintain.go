@@ -257,11 +257,21 @@ type Usage struct {
 	Values uint64 // bytes on disk of the value log
 	Free   uint64 // free bytes of the file system, measured some seconds ago at most
 	Min    uint64 // free bytes below which writes are refused
+	Volume uint64 // bytes of the file system when the store was opened; math.MaxUint64 if unknown
+}
+
+// Margin returns the least number of bytes that make a difference on the volume. The database's logs take about as much.
+func (u Usage) Margin() uint64 { return u.Min / 4 }
+
+// IsWorthFreeing reports whether deleting a number of bytes would give the store room to write. It does not if other
+// files fill the volume, and the store has little.
+func (u Usage) IsWorthFreeing(bytes uint64) bool {
+	return bytes > u.Margin() && u.Free+bytes > u.Min+u.Margin()
 }
 
 // Usage measures the directory.
 func (s *Store) Usage() (Usage, error) {
-	u := Usage{Free: s.space.available(), Min: s.opts.MinFree}
+	u := Usage{Free: s.space.available(), Min: s.opts.MinFree, Volume: s.opts.volume}
 	err := filepath.WalkDir(filepath.Join(s.dir, dbName), func(path string, d fs.DirEntry, err error) error {
 		if errors.Is(err, fs.ErrNotExist) || (err == nil && d.IsDir()) {
 			return nil // compaction removes files during the walk

@@ -38,6 +38,10 @@ type fileSizes struct {
 // chooseSizes returns the sizes for the database at path. They can differ from those of the last start.
 func chooseSizes(path string, o Options) fileSizes {
 	s := fileSizes{memTable: memTableSize, table: baseTableSize, valueLog: valueLogSize, tableFactor: 2}
+	if o.MayGrow {
+		o.MaxBytes = max(o.MaxBytes, o.volume/5*4)
+	}
+
 	switch {
 	case o.volume < smallVolume:
 		s = fileSizes{memTable: evenMemTableSize / 2, table: evenTableSize / 2, valueLog: smallValueLogSize, tableFactor: 1}

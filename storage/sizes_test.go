@@ -11,9 +11,10 @@ func TestTablesGrowOnlyWhereTheyWouldBeTooMany(t *testing.T) {
 		options Options
 		factor  int
 	}{
-		"the default bound":    {Options{MaxBytes: 6 << 30, MaxFiles: 4096}, 1},
+		"a small bound":        {Options{MaxBytes: 6 << 30, MaxFiles: 4096}, 1},
 		"few file descriptors": {Options{MaxBytes: 6 << 30, MaxFiles: 256}, 2},
 		"a large bound":        {Options{MaxBytes: 100 << 30, MaxFiles: 1 << 20}, 2},
+		"a bound that grows":   {Options{MaxBytes: 6 << 30, MayGrow: true, MaxFiles: 1 << 20}, 2},
 		"an archive":           {Options{MaxFiles: 1 << 20}, 2},
 	} {
 		c.options.volume = 1 << 40

@@ -42,6 +42,8 @@ type Options struct {
 	// MaxBytes is the size to which the owner prunes the database, 0 if it grows without a bound. MaxFiles is the number of files that it may hold
 	// open. Where they allow small tables, its memory does not grow with its size.
 	MaxBytes, MaxFiles uint64
+	// MayGrow is set if the owner lets the database exceed MaxBytes while the volume has room.
+	MayGrow bool
 
 	isScratch bool // isScratch is set for a copy that links to the files of another store, and must not delete any.
 

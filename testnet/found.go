@@ -176,6 +176,9 @@ func makeNetwork(home string, s *settings, members []network.Member, wallets map
 	return f, errors.Join(errs...)
 }
 
+// historySize bounds the history of each node, which is of play money.
+const historySize = "6GiB"
+
 // writeConfig writes a node's config.toml, with the settings that an operator would write by hand.
 func writeConfig(home, networkPath string, r *nodeRecord) error {
 	text := fmt.Sprintf(`network = %q
@@ -191,7 +194,10 @@ wallets = true
 
 [clock]
 ntp = []
-`, networkPath, r.API, r.P2P, r.P2P, r.WebSocket)
+
+[history]
+size = %q
+`, networkPath, r.API, r.P2P, r.P2P, r.WebSocket, historySize)
 	path := filepath.Join(home, nodeDir, r.Name, "config.toml")
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		return fmt.Errorf("writing the configuration of %s: %w", r.Name, err)

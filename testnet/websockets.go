@@ -2,6 +2,7 @@ package testnet
 
 import (
 	"fmt"
+	"maps"
 	"net/netip"
 	"net/url"
 	"path/filepath"
@@ -94,8 +95,8 @@ func (r *running) listWebSockets() error {
 	return nil
 }
 
-// completeSettings writes the settings for wallets that the config.toml of a node lacks. A testnet that was founded
-// without ports for WebSockets takes them at the ports of its APIs.
+// completeSettings writes the settings that the config.toml of a node lacks. A testnet that was founded without ports
+// for WebSockets takes them at the ports of its APIs. The nodes share one disk, so their histories have a fixed bound.
 func (r *running) completeSettings() error {
 	for n := range r.settings.Nodes {
 		node := &r.settings.Nodes[n]
@@ -106,17 +107,17 @@ func (r *running) completeSettings() error {
 			continue // The node reports a fault in its settings itself.
 		}
 
-		keys := []string{"p2p.wallets"}
+		values := map[string]string{"p2p.wallets": "true", "history.size": historySize}
 		if node.WebSocket == 0 {
-			keys = append(keys, "p2p.one_port")
+			values["p2p.one_port"] = "true"
 		}
 
-		for _, key := range keys {
+		for _, key := range slices.Sorted(maps.Keys(values)) {
 			if c.Origin[key] != config.FromDefault {
 				continue
 			}
 
-			if _, err := config.Set(sources, key, []string{"true"}); err != nil {
+			if _, err := config.Set(sources, key, []string{values[key]}); err != nil {
 				return fmt.Errorf("adding %s to the settings of %s: %w", key, node.Name, err)
 			}
 		}

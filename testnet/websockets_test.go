@@ -77,5 +77,9 @@ func TestAnEarlierTestnetGainsWebSockets(t *testing.T) {
 		if !c.P2P.Wallets || c.P2P.OnePort != wantOnePort {
 			t.Errorf("node %d: got %+v, want wallets, and one_port = %t", n, c.P2P, wantOnePort)
 		}
+
+		if got := c.History.Size; got != historySize {
+			t.Errorf("node %d: got history.size %q, want %q", n, got, historySize)
+		}
 	}
 }

@@ -21,6 +21,14 @@ func newThinner(c *Config, index thinning.Index) *thinning.Thinner {
 		cfg.Clock = c.Guard.Earliest
 	}
 
+	if c.Pruner != nil {
+		cfg.CanPrune = func() bool {
+			r := c.Pruner.Report()
+
+			return r.Limits.Bytes > 0 && !r.Tight
+		}
+	}
+
 	if c.Webhook != nil {
 		cfg.Needed = c.Webhook.Needed
 	}

@@ -79,7 +79,8 @@ func details(key string) string {
 		return " At least 24h, or 1s on the model chain. A smaller committee needs fewer keys to steal;" +
 			" see docs/committee.md."
 	case "history.size":
-		return " At least 200 MiB, and less than 16 EiB."
+		return " At least 200 MiB, and less than 16 EiB. With auto, heights are deleted beyond 6 GiB only while less than" +
+			" a fifth of the volume is free."
 	case "p2p.autotls":
 		return " Without p2p.tls_cert, the node asks for one after an hour in which others have confirmed that they" +
 			" reach it, and listens for secure WebSockets at the TCP ports too. The services are libp2p.direct," +

@@ -13,9 +13,16 @@ import (
 // leastHistory is the least bound in bytes. The database writes blocks to files of 64 MB, of which the newest counts whatever is deleted in it.
 const leastHistory = 200 << 20
 
+const (
+	// autoSize is the value of history.size with which the volume decides.
+	autoSize = "auto"
+	// autoBytes is the size up to which a node with autoSize deletes nothing for the sake of other programs.
+	autoBytes = 6 << 30
+)
+
 // History has the bounds of the settled heights that a node keeps. The tightest one counts.
 type History struct {
-	Size    string `koanf:"size" default:"6GiB" help:"Size of the data directory from which on the oldest settled heights are deleted; at most four fifths of the volume apply. Empty: no such bound." placeholder:"SIZE"`
+	Size    string `koanf:"size" default:"auto" help:"Size of the data directory from which on the oldest settled heights are deleted; at most four fifths of the volume apply. Empty: no such bound." placeholder:"SIZE"` //nolint:lll // A tag cannot be wrapped.
 	Heights int    `koanf:"heights" help:"How many settled heights are kept; 0: no such bound." placeholder:"N"`
 	Days    int    `koanf:"days" help:"For how many days settled heights are kept; 0: no such bound." placeholder:"N"`
 	Archive bool   `koanf:"archive" help:"Keep all heights whatever the other bounds, and tell the network so: other nodes, auditors and wallets come here for old ones."`
@@ -26,9 +33,16 @@ type History struct {
 
 // Bytes returns the bound in bytes, 0 if there is none. Check has found the setting good.
 func (h *History) Bytes() uint64 {
+	if h.IsAuto() {
+		return autoBytes
+	}
+
 	n, _ := parseSize(h.Size)
 	return n
 }
+
+// IsAuto reports whether Bytes applies only while the volume is short of space.
+func (h *History) IsAuto() bool { return h.Size == autoSize }
 
 // parseSize reads a size such as 6GiB or 1,5 GB. It returns 0 with an error that continues a
 // sentence about the size.
@@ -66,9 +80,9 @@ func (h *History) Check() error { return errors.Join(h.check()...) }
 
 func (h *History) check() []error {
 	errs := []error{checkRange("history.heights", h.Heights), checkRange("history.days", h.Days)}
-	if n, err := parseSize(h.Size); h.Size != "" && n < leastHistory {
+	if n, err := parseSize(h.Size); h.Size != "" && !h.IsAuto() && n < leastHistory {
 		errs = append(errs, &Error{"history.size", h.Size, cmp.Or(err, errNoSize).Error(),
-			"Use for example 6GiB, or nothing for no such bound."})
+			"Use for example 6GiB, auto, or nothing for no such bound."})
 	}
 	if u, err := url.Parse(h.URL); h.URL != "" && (err != nil || u.Host == "" || !oneOf(u.Scheme, "http", "https")) {
 		errs = append(errs, &Error{"history.url", h.URL, "is not an http or https address",

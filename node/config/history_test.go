@@ -10,6 +10,7 @@ func TestHistorySettings(t *testing.T) {
 	}{
 		{History{Size: "6GiB"}, 6 << 30, true},
 		{History{Size: "200 MiB", Heights: 1, Days: 1, URL: "https://archive.example.org"}, 200 << 20, true},
+		{History{Size: "auto"}, 6 << 30, true},
 		{History{}, 0, true},
 		{History{Size: "100MiB"}, 100 << 20, false},
 		{History{Size: "much"}, 0, false},

@@ -38,7 +38,7 @@ func (k *Pruner) bySize(l Limits, first uint64, holes ...records.Gap) (bound, to
 	if err != nil || l.Bytes == 0 {
 		return 0, first, err
 	}
-	if bound = boundOn(u, l.Bytes); u.Tree+u.Values <= bound {
+	if bound = boundOn(u, l); u.Tree+u.Values <= bound {
 		return bound, first, nil
 	}
 
@@ -88,15 +88,23 @@ func (k *Pruner) measure() (storage.Usage, error) {
 	return u, nil
 }
 
-// boundOn returns the operator's bound, or less on a small volume. Writes go on during a compaction, so it gets room of its own: as much as
-// must stay free anyway, or as the database has if that is less.
-func boundOn(u storage.Usage, bytes uint64) uint64 {
-	volume := u.Tree + u.Values + u.Free
-	if volume <= u.Min {
-		return 0
+// boundOn returns the operator's bound, or less on a small volume. Writes go on during a compaction, so it gets room of
+// its own: as much as must stay free anyway, or as the database has if that is less.
+func boundOn(u storage.Usage, l Limits) uint64 {
+	used := u.Tree + u.Values
+	available := used + u.Free // Other files take the rest of the volume.
+
+	bytes := l.Bytes
+	if l.MayGrow {
+		bytes = max(bytes, available-min(available, u.Volume/100*(100-volumeShare)))
 	}
-	usable := volume - u.Min
-	return min(bytes, usable*volumeShare/100, usable-min(u.Min, usable/2))
+
+	usable := available - min(available, u.Min)
+	fitting := min(usable*volumeShare/100, usable-min(u.Min, usable/2))
+	if !u.IsWorthFreeing(used) {
+		fitting = max(fitting, used, u.Margin())
+	}
+	return min(bytes, fitting)
 }
 
 // spared returns the first height up to wanted that must stay: one of the newest, or one that was settled within the longest exit. Within that

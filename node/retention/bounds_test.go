@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/storage"
@@ -38,16 +39,48 @@ func TestBoundInBytes(t *testing.T) {
 		"below the bound": {disk: fakeDisk{used: 90 * mb, free: 9000 * mb}, bytes: 100 * mb, bound: 100 * mb, to: 1},
 		"garbage only":    {disk: fakeDisk{used: 150 * mb, garbage: 60 * mb, free: 9000 * mb}, bytes: 100 * mb, bound: 100 * mb, to: 1, reclaimed: 1},
 
-		"twice the bound":       {disk: fakeDisk{used: 200 * mb, free: 9000 * mb}, bytes: 100 * mb, bound: 100 * mb, to: 1 + 55 + 1, reclaimed: 1},
-		"a volume of 500 MB":    {disk: fakeDisk{used: 400 * mb, free: 100 * mb}, bytes: 6000 * mb, bound: 300 * mb, to: 1 + 32 + 1, reclaimed: 1},
-		"a volume of 190 MB":    {disk: fakeDisk{used: 40 * mb, free: 150 * mb}, bytes: 6000 * mb, bound: 45 * mb, to: 1},
-		"a volume of less than": {disk: fakeDisk{used: 40 * mb, free: 10 * mb}, bytes: 6000 * mb, bound: 0, to: 1 + 100 + 1, reclaimed: 1},
+		"twice the bound":    {disk: fakeDisk{used: 200 * mb, free: 9000 * mb}, bytes: 100 * mb, bound: 100 * mb, to: 1 + 55 + 1, reclaimed: 1},
+		"a volume of 500 MB": {disk: fakeDisk{used: 400 * mb, free: 100 * mb}, bytes: 6000 * mb, bound: 300 * mb, to: 1 + 32 + 1, reclaimed: 1},
+		"a volume of 190 MB": {disk: fakeDisk{used: 40 * mb, free: 150 * mb}, bytes: 6000 * mb, bound: 45 * mb, to: 1},
+
+		"full of other files":    {disk: fakeDisk{used: 40 * mb, free: 10 * mb}, bytes: 6000 * mb, bound: 40 * mb, to: 1},
+		"nearly full of others":  {disk: fakeDisk{used: 10 * mb, free: 105 * mb}, bytes: 6000 * mb, bound: 25 * mb, to: 1},
+		"full, and a tiny bound": {disk: fakeDisk{used: 40 * mb}, bytes: 20 * mb, bound: 20 * mb, to: 57, reclaimed: 1},
 	} {
 		k := &Pruner{Config: Config{Disk: &c.disk, Status: func() *consensus.Status { return &consensus.Status{Height: 100} }}}
 
 		bound, to, err := k.bySize(Limits{Bytes: c.bytes}, 1)
 		if err != nil || bound != c.bound || to != c.to || c.disk.reclaimed != c.reclaimed {
 			t.Errorf("%s: got a bound of %d MB, heights from %d on, %d compactions, %v; want %d MB, %d, %d", name, bound/mb, to, c.disk.reclaimed, err, c.bound/mb, c.to, c.reclaimed)
+		}
+	}
+}
+
+func TestByDefaultOnlyTheVolumeForcesADeletion(t *testing.T) {
+	const gb = 1 << 30
+
+	settings, err := config.LoadWithoutFile(config.Sources{UserDir: t.TempDir()}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	byDefault, fixed := LimitsOf(&settings.History), LimitsOf(&config.History{Size: "6GiB"})
+
+	for name, c := range map[string]struct {
+		limits             Limits
+		used, free, volume uint64 // GiB
+		want               bool
+	}{
+		"a large disk":                {byDefault, 500, 400, 1000, false},
+		"the same with history.size":  {fixed, 7, 900, 1000, true},
+		"a fifth is free":             {byDefault, 9, 21, 100, false},
+		"less than a fifth is free":   {byDefault, 9, 19, 100, true},
+		"the same, within 6 GiB":      {byDefault, 5, 10, 100, false},
+		"four fifths of a small disk": {byDefault, 5, 1, 6, true},
+	} {
+		u := storage.Usage{Tree: c.used * gb, Free: c.free * gb, Volume: c.volume * gb, Min: storage.DefaultMinFree}
+		if bound := boundOn(u, c.limits); (u.Tree > bound) != c.want {
+			t.Errorf("%s: got a bound of %d MB, want heights deleted: %t", name, bound/mb, c.want)
 		}
 	}
 }

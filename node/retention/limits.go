@@ -15,6 +15,9 @@ type Limits struct {
 	Bytes   uint64        // of the whole data directory
 	Heights uint64        // settled heights
 	Age     time.Duration // of a height, by its header's time
+
+	// MayGrow is set if the data directory may exceed Bytes while a fifth of the volume is free.
+	MayGrow bool
 }
 
 // LimitsOf returns the bounds of the settings. An archive has none.
@@ -22,7 +25,9 @@ func LimitsOf(h *config.History) Limits {
 	if h.Archive {
 		return Limits{}
 	}
-	return Limits{Bytes: h.Bytes(), Heights: uint64(h.Heights), Age: time.Duration(h.Days) * 24 * time.Hour}
+	return Limits{
+		Bytes: h.Bytes(), MayGrow: h.IsAuto(), Heights: uint64(h.Heights), Age: time.Duration(h.Days) * 24 * time.Hour,
+	}
 }
 
 // None reports whether nothing is bounded, so that the node is an archive.
@@ -31,7 +36,9 @@ func (l Limits) None() bool { return l == Limits{} }
 // String returns the bounds for people.
 func (l Limits) String() string {
 	var words []string
-	if l.Bytes > 0 {
+	if l.MayGrow {
+		words = append(words, humanize.IBytes(l.Bytes)+" or more while a fifth of the volume is free")
+	} else if l.Bytes > 0 {
 		words = append(words, humanize.IBytes(l.Bytes))
 	}
 	if l.Heights > 0 {

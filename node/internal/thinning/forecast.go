@@ -43,7 +43,8 @@ const (
 	Yields
 )
 
-// DaysLeft estimates when the store refuses writes at the present pace. It is infinite on an idle network.
+// DaysLeft estimates when the store refuses writes at the present pace, or when WhenFull deletes certificates to
+// prevent that. It is infinite on an idle network.
 func (f *Forecast) DaysLeft(u storage.Usage, history History) float64 {
 	if f.PerDay == 0 {
 		return math.Inf(1)
@@ -52,6 +53,10 @@ func (f *Forecast) DaysLeft(u storage.Usage, history History) float64 {
 	used := u.Tree + u.Values
 	heights := used - min(used, f.Lasting+f.State)
 	room := float64(u.Free - min(u.Free, u.Min))
+
+	if f.Mode == WhenFull {
+		room = max(0, room-float64(u.Margin()))
+	}
 
 	if history == Yields {
 		room += float64(heights) / 2 // The newest heights and the database's logs stay.
@@ -62,7 +67,7 @@ func (f *Forecast) DaysLeft(u storage.Usage, history History) float64 {
 	switch {
 	case history == Grows && f.Lasting > leastReclaim: // In a smaller home, the logs outweigh the heights.
 		return days * float64(f.Lasting) / float64(f.Lasting+heights)
-	case f.Mode == Never, f.AwaitsWebhook:
+	case f.Mode == Never, f.Mode == WhenFull, f.AwaitsWebhook:
 		return days
 	case float64(f.Unthinned)+room < float64(f.PerDay)*float64(sparedAge/day): // The volume cannot hold the last week.
 		return days

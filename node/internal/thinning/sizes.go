@@ -39,5 +39,5 @@ func (t *Thinner) certificateBytes(height uint64) (uint64, error) {
 
 // lastingBytes returns the size of what pruning leaves: the certificates, the log of events and its index.
 func (t *Thinner) lastingBytes() (uint64, error) {
-	return t.cfg.Store.TreeBytes(map[string]string{"book": "c", logBucket: "w/", "eventindex": ""})
+	return t.cfg.Volume.TreeBytes(map[string]string{"book": "c", logBucket: "w/", "eventindex": ""})
 }

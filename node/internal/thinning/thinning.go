@@ -52,6 +52,13 @@ type Index interface {
 	Thin(batch *storage.Batch, events []*ledger.Event, last uint64) ([]*ledger.Event, error)
 }
 
+// A Volume reports a store's age and its use of the disk. *storage.Store implements it.
+type Volume interface {
+	PredatesThinning() (bool, error)
+	Usage() (storage.Usage, error)
+	TreeBytes(prefixByBucket map[string]string) (uint64, error)
+}
+
 // Config has the parts that a Thinner works with.
 type Config struct {
 	Settings *config.History
@@ -59,6 +66,10 @@ type Config struct {
 	Records  *records.Store
 	Log      Log
 	Index    Index
+	// Volume measures Store. If it is nil, Store does.
+	Volume Volume
+	// CanPrune reports whether the pruner still has heights to delete when the volume is short. It may be nil.
+	CanPrune func() bool
 	// Height returns the newest settled height.
 	Height func() uint64
 	// Needed returns the first height that the webhook has not delivered. It may be nil.
@@ -82,6 +93,14 @@ func New(cfg Config) *Thinner {
 		cfg.Needed = func() uint64 { return math.MaxUint64 }
 	}
 
+	if cfg.CanPrune == nil {
+		cfg.CanPrune = func() bool { return false }
+	}
+
+	if cfg.Volume == nil {
+		cfg.Volume = cfg.Store
+	}
+
 	return &Thinner{cfg: cfg}
 }
 
@@ -101,7 +120,7 @@ func (t *Thinner) Run(ctx context.Context) error {
 
 // Pass thins as much as the home's mode asks for, and renews the forecast.
 func (t *Thinner) Pass(ctx context.Context) error {
-	mode, err := ModeOf(t.cfg.Settings, t.cfg.Store)
+	mode, err := ModeOf(t.cfg.Settings, t.cfg.Volume)
 	if err != nil {
 		return err
 	}
@@ -129,18 +148,26 @@ func (t *Thinner) excess(mode Mode) (uint64, error) {
 		return math.MaxUint64, nil
 	}
 
-	if mode == Never {
+	if mode == Never || (mode == WhenFull && t.cfg.CanPrune()) {
 		return 0, nil
 	}
 
-	u, err := t.cfg.Store.Usage()
+	u, err := t.cfg.Volume.Usage()
 	if err != nil {
 		return 0, err
 	}
 
 	size, err := t.lastingBytes()
+	if err != nil || !u.IsWorthFreeing(size) {
+		return 0, err
+	}
 
-	return size - min(size, allowance(u)+t.unreclaimed), err
+	excess := size - min(size, allowance(u))
+	if mode == WhenFull {
+		excess = shortfall(u)
+	}
+
+	return excess - min(excess, t.unreclaimed), nil
 }
 
 // thin deletes about a number of bytes, or all that it may, the oldest first.
@@ -179,7 +206,7 @@ func (t *Thinner) reclaim(ctx context.Context, share uint64) error {
 		return ctx.Err()
 	}
 
-	u, err := t.cfg.Store.Usage()
+	u, err := t.cfg.Volume.Usage()
 	if err != nil || t.unreclaimed < min((u.Tree+u.Values)/share, t.cfg.Store.Spare()) {
 		return err
 	}

@@ -119,6 +119,52 @@ func TestWhichCertificatesGo(t *testing.T) {
 	}
 }
 
+// A fakeVolume has 10 GiB. Its sizes are in MiB, and lasting is the part of used that pruning leaves.
+type fakeVolume struct {
+	isOld               bool
+	used, lasting, free uint64
+}
+
+func (v fakeVolume) PredatesThinning() (bool, error) { return v.isOld, nil }
+
+func (v fakeVolume) TreeBytes(map[string]string) (uint64, error) { return v.lasting << 20, nil }
+
+func (v fakeVolume) Usage() (storage.Usage, error) {
+	return storage.Usage{Tree: v.used << 20, Free: v.free << 20, Min: storage.DefaultMinFree, Volume: 10 << 30}, nil
+}
+
+func TestAnUpgradedHomeKeepsItsCertificatesUntilItsVolumeIsFull(t *testing.T) {
+	for name, c := range map[string]struct {
+		volume   fakeVolume
+		canPrune bool
+		want     bool
+	}{
+		"a new home, half full":       {fakeVolume{false, 5000, 4900, 5000}, false, true},
+		"an old home, half full":      {fakeVolume{true, 5000, 4900, 5000}, false, false},
+		"an old home, 97 % full":      {fakeVolume{true, 9700, 9600, 300}, false, false},
+		"an old home about to stop":   {fakeVolume{true, 9800, 9700, 200}, false, true},
+		"an old home that can prune":  {fakeVolume{true, 9800, 2000, 200}, true, false},
+		"an old home among big files": {fakeVolume{true, 30, 20, 100}, false, false},
+		"a new home among big files":  {fakeVolume{false, 30, 20, 0}, false, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			settings, err := config.LoadWithoutFile(config.Sources{UserDir: t.TempDir()}, nil)
+			must(t, err)
+
+			cfg := newHome(t)
+			cfg.Settings = &settings.History
+			cfg.Volume = c.volume
+			cfg.CanPrune = func() bool { return c.canPrune }
+			must(t, New(cfg).Pass(t.Context()))
+
+			oldest, err := cfg.Records.Certificate(1)
+			if got := oldest == nil; got != c.want || err != nil {
+				t.Errorf("the oldest certificate is deleted: got %t, %v; want %t", got, err, c.want)
+			}
+		})
+	}
+}
+
 func TestTheForecastHasThePaceOfTheLastDay(t *testing.T) {
 	cfg := newHome(t)
 	cfg.Clock = func() time.Time { return timeOf(heights) }

@@ -70,6 +70,9 @@ func growthRemedy(f *thinning.Forecast, r retention.Report) string {
 		return "Heights that the webhook has not delivered are not thinned: fix the webhook, or use a larger volume."
 	case f.Mode == thinning.Always:
 		return "history.thin is on already, so what is left needs a larger volume."
+	case f.Mode == thinning.WhenFull:
+		return "Just before the volume is full, the node deletes certificates of pruned heights. To keep them, move it " +
+			"to a larger volume. To make room now, run `paradox config set history.thin true` and restart the node."
 	}
 
 	return "To make room for certificates and events, run `paradox config set history.thin true` and restart the node, " +

@@ -32,6 +32,10 @@ func TestAFullVolumeIsAnnounced(t *testing.T) {
 			thinning.Forecast{Mode: thinning.Always, Thinned: 9, PerDay: 200 * mb, ThinnedPerDay: 20 * mb},
 			wire.Degraded, []string{"in 5 days", "larger volume"},
 		},
+		"an old home": {
+			thinning.Forecast{Mode: thinning.WhenFull, PerDay: 100 * mb, ThinnedPerDay: 10 * mb},
+			wire.Degraded, []string{"in 9 days", "deletes certificates", "larger volume"},
+		},
 		"held up": {
 			thinning.Forecast{Mode: thinning.Always, AwaitsWebhook: true, PerDay: 100 * mb, ThinnedPerDay: 10 * mb},
 			wire.Degraded, []string{"in 10 days", "fix the webhook"},
@@ -44,6 +48,15 @@ func TestAFullVolumeIsAnnounced(t *testing.T) {
 			if got.Status != c.status || !strings.Contains(got.Detail+got.Remedy, want) {
 				t.Errorf("%s: got %+v, want %s with %q", name, got, c.status, want)
 			}
+		}
+	}
+}
+
+func TestTheDiskCheckAlwaysNamesTheOldestHeight(t *testing.T) {
+	for _, free := range []uint64{50, 200, 5000} {
+		got := spaceCheck(storage.Usage{Free: free << 20, Min: 100 << 20}, retention.Report{First: 77}, nil)
+		if want := "heights from 77 on are kept"; !strings.Contains(got.Detail, want) {
+			t.Errorf("%d MB free: got %q, want %q", free, got.Detail, want)
 		}
 	}
 }

@@ -386,18 +386,19 @@ func spaceCheck(u storage.Usage, r retention.Report, err error) wire.Check {
 	const name, remedy = "disk", "Free some space on the volume of the home directory, or move it to a larger one."
 	used := u.Tree + u.Values
 	fits := r.Bytes > 0 && r.Bytes-min(used, r.Bytes)+u.Min < u.Free // also when it has grown to its bound
+	kept := fmt.Sprintf("heights from %d on are kept", r.First)
 	switch {
 	case err != nil:
 		return check(name, wire.Unhealthy, err.Error(), remedy)
 	case u.Free < u.Min:
-		return check(name, wire.Unhealthy, fmt.Sprintf("%d MB free; below %d MB nothing is written", u.Free>>20, u.Min>>20),
-			remedy)
+		return check(name, wire.Unhealthy,
+			fmt.Sprintf("%d MB free; below %d MB nothing is written; %s", u.Free>>20, u.Min>>20, kept), remedy)
 	case u.Free < diskLow*u.Min && !fits:
 		return check(name, wire.Degraded,
-			fmt.Sprintf("%d MB free; below %d MB nothing will be written", u.Free>>20, u.Min>>20), remedy)
+			fmt.Sprintf("%d MB free; below %d MB nothing will be written; %s", u.Free>>20, u.Min>>20, kept), remedy)
 	}
 
-	detail := fmt.Sprintf("%d MB used, %d MB free, heights from %d on are kept", used>>20, u.Free>>20, r.First)
+	detail := fmt.Sprintf("%d MB used, %d MB free, %s", used>>20, u.Free>>20, kept)
 	if r.Bytes > 0 {
 		detail += fmt.Sprintf(", at most %d MB", r.Bytes>>20)
 	}
