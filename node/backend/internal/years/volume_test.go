@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	// bound is three fifths of the volume, as the default is of Akash's.
+	// bound is three fifths of the volume, as 6 GiB are of Akash's.
 	volumeSize = "400m"
 	bound      = "--history-size 240MiB"
 	// fatalHeights is a number of pruned heights that 0.8.0 does not survive on that volume.
@@ -139,11 +139,20 @@ func TestAHomeThatTheReleaseHasCrashedLivesOn(t *testing.T) {
 	n.down()
 	n.inHome(func(h *home) {
 		if got := h.header(1000).Height; got != 1000 {
-			t.Errorf("without history.thin: got no certificate from height 1000 to %d, want all kept", got)
+			t.Errorf("on a volume with room: got no certificate from height 1000 to %d, want all kept", got)
 		}
 	})
 
 	filler := n.fill(40 << 20) // The store then takes only the writes that free space.
+	n.up(*current, bound)
+	n.until(n.member, "thinning without the setting", func() bool { return n.thinned() > 0 })
+	n.pay()
+
+	if got := n.thinned(); got >= fatalHeights-1 {
+		t.Errorf("on a full volume: got %d heights thinned, want only as many as give room", got)
+	}
+
+	n.down()
 	n.run(*current, "config set history.thin true --home "+memberHome)
 	n.up(*current, bound)
 	n.until(n.member, "thinned heights", func() bool { return n.thinned() >= fatalHeights-1 })
