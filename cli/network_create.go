@@ -30,7 +30,7 @@ type draftFlags struct {
 	Settlers  *int64   `name:"settler-share" help:"Part of the fees that goes to those who land settlements, in hundredths of a percent." placeholder:"N"`
 	Mint      []string `sep:"none" help:"SYMBOL:MINT:DECIMALS, once for each; :token-2022 follows for a mint of that program, and then the extensions that you accept, as in :token-2022,pausable." placeholder:"MINT"`
 	Bootstrap []string `help:"Multiaddrs of first peers, each with /p2p/ID, or /dnsaddr/DOMAIN; founders' cards bring their own." placeholder:"MULTIADDR"`
-	RPC       []string `name:"rpc" help:"Solana RPC endpoints; the file gets those that cannot have a key." placeholder:"URL"`
+	RPC       []string `name:"rpc" help:"Solana RPC endpoints; the file gets only keyless ones." placeholder:"URL"`
 
 	Window time.Duration `help:"Confirm at once, and settle the net after this time; default on mainnet, without --tick: 30s." placeholder:"TIME"` //nolint:lll // A tag cannot be wrapped.
 

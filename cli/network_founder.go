@@ -304,7 +304,7 @@ func (me *participant) endpointsOf(f *network.File, flag []string) ([]string, er
 }
 
 // endpointsQuestion asks a founder for endpoints of its own.
-const endpointsQuestion = "Solana RPC endpoints, with spaces between them; on mainnet, two or more of different providers"
+const endpointsQuestion = "Solana RPC endpoints, with spaces between them; on mainnet, of two providers or more"
 
 // checkOwnEndpoints returns an error if the founder's node would not start on a network.
 func (me *participant) checkOwnEndpoints(f *network.File) error {

@@ -51,6 +51,7 @@ func newMainnet(t *testing.T) *mainnet {
 
 	key := m.path("payer.json")
 	m.does(exitOK, "", "wallet new --key "+key)
+
 	mint := strings.TrimSpace(m.does(exitOK, "", "testnet mint --decimals 6 --rpc "+m.rpc+" --key "+key))
 	m.parameters = " --program-id " + template.ProgramID.String() + " --code-hash " + template.CodeHash.String() +
 		" --mint USD:" + mint + ":6 --key " + key + " --gap 2 --cut-margin 2"
@@ -96,7 +97,8 @@ func TestMainnetFoundersNeedTwoProvidersAndKeepTheirKeys(t *testing.T) {
 
 	m := newMainnet(t)
 	aliceKey, bobKey := m.memberKey("alice"), m.memberKey("bob")
-	found := "network found --name garden --as alice --yes --with " + bobKey + " --address " + freeAddress(t) + m.parameters
+	found := "network found --name garden --as alice --yes --with " + bobKey + " --address " + freeAddress(t) +
+		m.parameters
 	own := " --rpc " + m.first + "/?api-key=of-alice," + m.second
 
 	m.at("alice", found+" --rpc "+m.first).ends(exitUsage, oneProviderRisk)

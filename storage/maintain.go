@@ -260,7 +260,7 @@ type Usage struct {
 	Volume uint64 // bytes of the file system when the store was opened; math.MaxUint64 if unknown
 }
 
-// Margin returns the least number of bytes that make a difference on the volume. The database's logs take about as much.
+// Margin returns the fewest bytes that make a difference on the volume. The database's logs take about as much.
 func (u Usage) Margin() uint64 { return u.Min / 4 }
 
 // IsWorthFreeing reports whether deleting a number of bytes would give the store room to write. It does not if other

@@ -39,13 +39,12 @@ func TestBoundInBytes(t *testing.T) {
 		"below the bound": {disk: fakeDisk{used: 90 * mb, free: 9000 * mb}, bytes: 100 * mb, bound: 100 * mb, to: 1},
 		"garbage only":    {disk: fakeDisk{used: 150 * mb, garbage: 60 * mb, free: 9000 * mb}, bytes: 100 * mb, bound: 100 * mb, to: 1, reclaimed: 1},
 
-		"twice the bound":    {disk: fakeDisk{used: 200 * mb, free: 9000 * mb}, bytes: 100 * mb, bound: 100 * mb, to: 1 + 55 + 1, reclaimed: 1},
-		"a volume of 500 MB": {disk: fakeDisk{used: 400 * mb, free: 100 * mb}, bytes: 6000 * mb, bound: 300 * mb, to: 1 + 32 + 1, reclaimed: 1},
-		"a volume of 190 MB": {disk: fakeDisk{used: 40 * mb, free: 150 * mb}, bytes: 6000 * mb, bound: 45 * mb, to: 1},
-
-		"full of other files":    {disk: fakeDisk{used: 40 * mb, free: 10 * mb}, bytes: 6000 * mb, bound: 40 * mb, to: 1},
-		"nearly full of others":  {disk: fakeDisk{used: 10 * mb, free: 105 * mb}, bytes: 6000 * mb, bound: 25 * mb, to: 1},
-		"full, and a tiny bound": {disk: fakeDisk{used: 40 * mb}, bytes: 20 * mb, bound: 20 * mb, to: 57, reclaimed: 1},
+		"twice the bound":       {disk: fakeDisk{used: 200 * mb, free: 9000 * mb}, bytes: 100 * mb, bound: 100 * mb, to: 1 + 55 + 1, reclaimed: 1},
+		"a volume of 500 MB":    {disk: fakeDisk{used: 400 * mb, free: 100 * mb}, bytes: 6000 * mb, bound: 300 * mb, to: 1 + 32 + 1, reclaimed: 1},
+		"a volume of 190 MB":    {disk: fakeDisk{used: 40 * mb, free: 150 * mb}, bytes: 6000 * mb, bound: 45 * mb, to: 1},
+		"other files leave 10":  {disk: fakeDisk{used: 40 * mb, free: 10 * mb}, bytes: 6000 * mb, bound: 40 * mb, to: 1},
+		"other files leave 105": {disk: fakeDisk{used: 10 * mb, free: 105 * mb}, bytes: 6000 * mb, bound: 25 * mb, to: 1},
+		"full, and a low bound": {disk: fakeDisk{used: 40 * mb}, bytes: 20 * mb, bound: 20 * mb, to: 57, reclaimed: 1},
 	} {
 		k := &Pruner{Config: Config{Disk: &c.disk, Status: func() *consensus.Status { return &consensus.Status{Height: 100} }}}
 
