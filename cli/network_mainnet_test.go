@@ -96,7 +96,8 @@ func TestMainnetFoundersNeedTwoProvidersAndKeepTheirKeys(t *testing.T) {
 	t.Parallel()
 
 	m := newMainnet(t)
-	aliceKey, bobKey := m.memberKey("alice"), m.memberKey("bob")
+	aliceKey := m.memberKey("alice")
+	bobKey := m.memberKey("bob")
 	found := "network found --name garden --as alice --yes --with " + bobKey + " --address " + freeAddress(t) +
 		m.parameters
 	own := " --rpc " + m.first + "/?api-key=of-alice," + m.second
@@ -199,7 +200,9 @@ func TestKeysEnterAMainnetHomeOnlyWithTwoProviders(t *testing.T) {
 	f := s.someNetwork("http://127.0.0.1:1")
 	must(t, f.Cluster.UnmarshalText([]byte(clusters.Mainnet)))
 
-	file, backup, moved := filepath.Join(s.home, "file"), filepath.Join(s.home, "backup"), filepath.Join(s.home, "moved")
+	file := filepath.Join(s.home, "file")
+	backup := filepath.Join(s.home, "backup")
+	moved := filepath.Join(s.home, "moved")
 	must(t, os.WriteFile(file, f.JSON(), 0o600))
 
 	old := s.nodeHome(file)

@@ -71,7 +71,9 @@ func TestMainnetHasAWindowUnlessTheFoundersChooseOtherwise(t *testing.T) {
 }
 
 func TestDustCostsAMainnetCommitteeLittleByDefault(t *testing.T) {
-	if got, want := BusyYear(draftOnMainnet(t, func(*Options) {})), " 5.8 SOL"; !strings.Contains(got, want) {
+	const want = " 5.8 SOL"
+
+	if got := BusyYear(draftOnMainnet(t, func(*Options) {})); !strings.Contains(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 
