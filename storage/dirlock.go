@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/internal/filelock"
 )
 
@@ -36,6 +37,13 @@ func lockDir(dir string) (*dirLock, error) {
 	}
 
 	return &dirLock{f}, nil
+}
+
+// Holder returns the number of the process that has last opened the store of a directory, or "" if it is not known.
+func Holder(dir string) string {
+	text, _ := bounded.ReadFile(filepath.Join(dir, lockName), 32)
+
+	return strings.TrimSpace(string(text))
 }
 
 // release keeps the file: if it were removed, a third process could lock a new file while a second waits for this one.

@@ -271,8 +271,19 @@ func (u Usage) IsWorthFreeing(bytes uint64) bool {
 
 // Usage measures the directory.
 func (s *Store) Usage() (Usage, error) {
-	u := Usage{Free: s.space.available(), Min: s.opts.MinFree, Volume: s.opts.volume}
-	err := filepath.WalkDir(filepath.Join(s.dir, dbName), func(path string, d fs.DirEntry, err error) error {
+	return addFiles(Usage{Free: s.space.available(), Min: s.opts.MinFree, Volume: s.opts.volume}, s.dir)
+}
+
+// DiskBytes returns the space that the database of a directory takes. Its store may be open.
+func DiskBytes(dir string) (uint64, error) {
+	u, err := addFiles(Usage{}, dir)
+
+	return u.Tree + u.Values, err
+}
+
+// addFiles adds the files of a directory's database to u.
+func addFiles(u Usage, dir string) (Usage, error) {
+	err := filepath.WalkDir(filepath.Join(dir, dbName), func(path string, d fs.DirEntry, err error) error {
 		if errors.Is(err, fs.ErrNotExist) || (err == nil && d.IsDir()) {
 			return nil // compaction removes files during the walk
 		}
@@ -297,7 +308,7 @@ func (s *Store) Usage() (Usage, error) {
 		return nil
 	})
 	if err != nil {
-		return Usage{}, fmt.Errorf("measure %s: %w", s.dir, err)
+		return Usage{}, fmt.Errorf("measure %s: %w", dir, err)
 	}
 
 	return u, nil

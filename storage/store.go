@@ -127,6 +127,8 @@ func Open(dir string, o Options) (*Store, error) {
 		return nil, explainOpenError(dir, err)
 	}
 
+	removeAbandoned(dir)
+
 	o = o.withDefaults(dir)
 	room := &freeSpace{dir: dir, min: o.MinFree, free: o.free}
 	lock, err := lockWithSpace(dir, room)
