@@ -22,10 +22,21 @@ const (
 	// missedSuffix names the file of the missed heights, beside that of the last height. It has one
 	// line per gap, with its first and last height.
 	missedSuffix = ".missed"
+	// firstSuffix names the file of the height at which the calls began.
+	firstSuffix = ".first"
 	// maxMissed bounds the gaps that are remembered. Beyond it the last one grows, and the heights
 	// that it then includes are delivered a second time.
 	maxMissed = 1024
 )
+
+// HomeFile is the name of the progress in a node's home.
+const HomeFile = "webhook"
+
+// HomeFiles returns the names of all files that a webhook keeps in a home. A copy of a running webhook loses no call
+// if it reads them in this order.
+func HomeFiles() []string {
+	return []string{HomeFile, HomeFile + missedSuffix, HomeFile + promisesSuffix, HomeFile + firstSuffix}
+}
 
 // Progress records which heights the service has taken. The pruner and the health check read it
 // while a Caller writes it. It is safe for concurrent use.
@@ -42,6 +53,8 @@ type Progress struct {
 
 // Status is the state of the deliveries.
 type Status struct {
+	// First is the height at which the calls began, or 0 if that is not known. Earlier heights are never delivered.
+	First uint64
 	// Height is the height up to which all are delivered or missed.
 	Height uint64
 	// Missed are the heights that the node did not hold when their turn came, in ascending order.
@@ -75,6 +88,10 @@ func OpenProgress(file string, log *slog.Logger) *Progress {
 	}
 	if p.begun = err == nil; !p.begun && !errors.Is(err, fs.ErrNotExist) {
 		log.Warn("the last height that the webhook took cannot be read; calls begin with the next height", "err", err)
+	}
+
+	if b, err = readFile(file + firstSuffix); err == nil && p.begun {
+		p.status.First, _ = strconv.ParseUint(strings.TrimSpace(string(b)), 10, 64) // No call depends on it.
 	}
 
 	if b, err = readFile(file + missedSuffix); err == nil {
@@ -131,8 +148,22 @@ func (p *Progress) begin(settled uint64) (last uint64, first bool) {
 		return last, false
 	}
 
+	p.beginAt(settled + 1)
 	p.advance(settled) // at once: the service may refuse until the node starts again
 	return settled, true
+}
+
+// beginAt notes that the service hears of no height before this one.
+func (p *Progress) beginAt(height uint64) {
+	p.mu.Lock()
+	p.status.First = height
+	p.mu.Unlock()
+
+	p.log.Info("the webhook's calls begin; it hears of no earlier height", "height", height)
+
+	if err := atomicfile.Write(p.file+firstSuffix, fmt.Appendln(nil, height), 0o600); err != nil {
+		p.log.Warn("the height at which the webhook's calls began cannot be stored", "err", err)
+	}
 }
 
 // advance stores the last height that is delivered or missed. A full disk is no reason to stop,

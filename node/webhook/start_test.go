@@ -20,16 +20,16 @@ func TestEveryHeightAfterTheCatchUpIsOwed(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				want := []wire.Gap{{First: 5, Last: 6}}
-				if got := missedAfterQuickStart(t, atFirstLook); !slices.Equal(got, want) {
-					t.Errorf("got the missed heights %v, want %v", got, want)
+				if got := storedAfterQuickStart(t, atFirstLook); !slices.Equal(got.Missed, want) || got.First != 5 {
+					t.Errorf("got the missed heights %v and a beginning at %d, want %v and 5", got.Missed, got.First, want)
 				}
 			})
 		})
 	}
 }
 
-// missedAfterQuickStart lets a node that holds no heights catch up at height 4 and reach height 6 between two looks.
-func missedAfterQuickStart(t *testing.T, atFirstLook error) []wire.Gap {
+// storedAfterQuickStart lets a node that holds no heights catch up at height 4 and reach height 6 between two looks.
+func storedAfterQuickStart(t *testing.T, atFirstLook error) Status {
 	node := consensus.NewLatestStatus()
 
 	c, err := New(Config{
@@ -64,5 +64,5 @@ func missedAfterQuickStart(t *testing.T, atFirstLook error) []wire.Gap {
 		t.Fatal(err)
 	}
 
-	return c.cfg.Progress.Status().Missed
+	return OpenProgress(c.cfg.File, c.cfg.Logger).Status()
 }

@@ -214,6 +214,9 @@ func (c *Caller) step(ctx context.Context, height, settled, older uint64, known 
 	if !ok || ctx.Err() != nil {
 		return height, err
 	}
+	if gap.First <= older {
+		c.cfg.Progress.beginAt(min(gap.Last, older) + 1)
+	}
 	if gap.First = max(gap.First, older+1); gap.First > gap.Last {
 		return gap.Last, nil
 	}

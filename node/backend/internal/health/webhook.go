@@ -20,6 +20,9 @@ func (hm *Monitor) webhookChecks(now time.Time) []wire.Check {
 
 	s := hm.Webhook.Status()
 	state, detail, remedy := wire.Healthy, fmt.Sprintf("the webhook is at height %d", s.Height), ""
+	if s.First > 0 {
+		detail += fmt.Sprintf("; its calls began at height %d", s.First)
+	}
 	if len(s.Missed) > 0 {
 		state, remedy = wire.Degraded, "Connect the node to an archive; docs/runbooks/webhook.md has the steps."
 		detail += "; it has not delivered " + wire.DescribeGaps(s.Missed) + ", which this node does not keep"
