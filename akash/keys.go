@@ -21,7 +21,7 @@ import (
 const (
 	// maxBackup bounds a backup of keys, which has some 1,300 bytes.
 	maxBackup = 8 << 10
-	// maxMove bounds what a provider can make this machine store: far more than any node's state.
+	// maxMove bounds what a provider can make this machine store, beside the history that a move has announced.
 	maxMove = 64 << 30
 	// padding is how many line ends follow a passphrase. Some versions of the node read a passphrase's
 	// file up to its end or to 1 kB, and a shell's input has no end.
@@ -48,6 +48,7 @@ type Container struct {
 	program string
 	testnet bool
 	flags   []string // flags are those of the node's arguments that select its home.
+	move    Move
 }
 
 // Container returns the node of the home's deployment. It needs Console and Home alone.
@@ -73,7 +74,7 @@ func (c *Container) DSeq() string { return c.lease.DSeq }
 func (c *Container) RunsTestnet() bool { return c.testnet }
 
 func (c *Container) run(ctx context.Context, in io.Reader, out io.Writer, args ...string) error {
-	return c.Run(ctx, Command{Words: args, In: in, Out: out, Notes: io.Discard, MaxOut: maxMove})
+	return c.Run(ctx, Command{Words: args, In: in, Out: out, Notes: io.Discard, MaxOut: c.move.maxOut()})
 }
 
 // Backup writes the node's keys, sealed with a passphrase, as `paradox keys backup` prints them.
@@ -86,13 +87,13 @@ func (c *Container) Backup(ctx context.Context, passphrase string, w io.Writer) 
 	return c.fetch(ctx, passphrase, w, maxBackup, "keys", "backup")
 }
 
-// MoveOut ends the node's votes for good, and writes its keys and state as `paradox move out` does.
+// MoveOut ends the node's votes for good, and writes its keys and database as `paradox move out` does.
 // If it fails it can be called again.
 func (c *Container) MoveOut(ctx context.Context, passphrase string, w io.Writer) error {
 	if c.testnet {
 		return errTestnetMove
 	}
-	return c.fetch(ctx, passphrase, w, maxMove, "move", "out", "-", "--yes")
+	return c.fetch(ctx, passphrase, w, c.move.maxOut(), c.move.words("move", "out", "-", "--yes")...)
 }
 
 // fetch runs a command that prints sealed keys, and at most limit bytes.
@@ -146,7 +147,7 @@ func (c *Container) MoveIn(ctx context.Context, passphrase string, file io.Reade
 	}
 
 	in := io.MultiReader(strings.NewReader(passphrase+"\n"), bytes.NewReader(head), file)
-	return c.give(ctx, passphrase, keys, in, "move", "in", "-")
+	return c.give(ctx, passphrase, keys, in, c.move.words("move", "in", "-")...)
 }
 
 // give runs a command that stores the sealed keys in its input. It also succeeds if the node has these very

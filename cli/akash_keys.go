@@ -3,6 +3,7 @@ package cli
 import (
 	"bufio"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/akash"
+	"github.com/phantom-paradox/paradox/cli/internal/transfer"
 	"github.com/phantom-paradox/paradox/node/move"
 	"github.com/phantom-paradox/paradox/testnet"
 )
@@ -20,7 +22,9 @@ type akashShellFlags struct {
 
 	Chain string `name:"chain-api" help:"Akash's chain (REST), to verify the provider's certificate." placeholder:"URL"`
 
-	Wait time.Duration `default:"30m" help:"Time limit for the transfer." placeholder:"TIME"`
+	Wait time.Duration `default:"10m" help:"How long the transfer may stall." placeholder:"TIME"`
+
+	expected int64 // expected is about the size of the file that fetch gets, or 0.
 }
 
 // withContainer calls do with the node of the home's deployment.
@@ -64,10 +68,11 @@ func (f akashShellFlags) fetch(
 		return err
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, f.Wait)
-	defer cancel()
-
-	if err = errors.Join(from(ctx, pass, out), out.Sync()); err == nil {
+	watch := a.transferOf("receiving", f.expected, f.Wait)
+	err = transfer.Run(ctx, watch, func(ctx context.Context, meter *transfer.Meter) error {
+		return from(ctx, pass, meter.Writer(out))
+	})
+	if err = errors.Join(err, out.Sync()); err == nil {
 		err = checkReceived(path, pass)
 	}
 
@@ -124,9 +129,11 @@ func (f akashShellFlags) give(ctx context.Context, a *app, path, passphraseFile 
 			return err
 		}
 
-		transfer, cancel := context.WithTimeout(ctx, f.Wait)
-		defer cancel()
-		if err := take(node, transfer, pass, file); errors.Is(err, akash.ErrNoKeys) {
+		watch := a.transferOf("sending", sizeOf(file), f.Wait)
+		err = transfer.Run(ctx, watch, func(ctx context.Context, meter *transfer.Meter) error {
+			return take(node, ctx, pass, meter.Reader(file))
+		})
+		if errors.Is(err, akash.ErrNoKeys) {
 			return badInput("%s: %w", path, err)
 		} else if err != nil {
 			return err
@@ -193,12 +200,13 @@ func (c akashRestoreCmd) Run(ctx context.Context, a *app) error {
 }
 
 type akashMoveCmd struct {
-	Out akashMoveOutCmd `cmd:"" help:"Stop the deployed node's voting, and write its keys and state to a file."`
+	Out akashMoveOutCmd `cmd:"" help:"Stop the deployed node's voting, and write its keys and data to a file."`
 	In  akashMoveInCmd  `cmd:"" help:"Send such a file to a deployed node that waits for keys."`
 }
 
 type akashMoveOutCmd struct {
 	akashShellFlags `embed:""`
+	leavingFlags    `embed:""`
 
 	File string `arg:"" help:"The file to write; it must not exist."`
 	Seal string `help:"File with the passphrase; default: ask at the terminal." placeholder:"FILE"`
@@ -207,34 +215,63 @@ type akashMoveOutCmd struct {
 
 func (akashMoveOutCmd) Help() string {
 	return `Runs paradox move out in the node's container, through its provider. That node never votes again. If the
-command fails, run it again. The lease costs money until paradox akash close.`
+command fails, run it again. The lease costs money until paradox akash close; keep it until the new node runs.`
 }
 
 func (c akashMoveOutCmd) Run(ctx context.Context, a *app) error {
 	return c.withContainer(a, func(d *akash.Deployer, node *akash.Container) error {
+		room, err := c.measure(ctx, node)
+		if err != nil {
+			return err
+		}
+		if c.DryRun {
+			return a.print(room, func(w io.Writer) { c.describe(w, room) })
+		}
+		if err := c.checkTarget(c.File, room); err != nil {
+			return err
+		}
+
+		c.expected = c.fileBytes(room)
+		node = node.With(akash.Move{WithoutHistory: c.WithoutHistory, Bytes: c.expected})
 		agree := func() error {
 			if err := a.confirm(ctx, c.Yes, func(w io.Writer) {
 				fmt.Fprintf(w, "The node of deployment %s never votes again. ", node.DSeq())
 				fmt.Fprintln(w, "Its keys vote from the home that takes in the file.")
+				c.describe(w, room)
 			}); err != nil {
 				return err
 			}
 
 			return a.keyKeeper(d.Console, d.Home).BeforeMove()
 		}
-		if err := a.warnAround(func() error { return c.fetch(ctx, a, c.File, c.Seal, agree, node.MoveOut) }); err != nil {
+		if err := c.fetch(ctx, a, c.File, c.Seal, agree, node.MoveOut); err != nil {
 			return err
 		}
 
 		return a.print(map[string]string{"file": c.File, "dseq": node.DSeq()}, func(w io.Writer) {
-			fmt.Fprintf(w, "%s has the keys and the state. End deployment %s with `paradox akash close`,\n", c.File, node.DSeq())
-			fmt.Fprintln(w, "and give the file to the new node: `paradox akash move in`, or `paradox move in` at home.")
+			fmt.Fprintf(w, "%s has the keys and the state. Give it to the new node: `paradox akash move in`,\n", c.File)
+			fmt.Fprintln(w, "or `paradox move in` at home.")
+			fmt.Fprintf(w, "Once that node runs, end deployment %s with `paradox akash close`.\n", node.DSeq())
 		})
 	})
 }
 
+// measure asks the container how much room its move needs.
+func (c akashMoveOutCmd) measure(ctx context.Context, node *akash.Container) (room move.Room, _ error) {
+	ctx, cancel := context.WithTimeout(ctx, c.Wait)
+	defer cancel()
+
+	answer, err := node.MoveRoom(ctx)
+	if err == nil && json.Unmarshal(answer, &room) != nil {
+		err = fmt.Errorf("%w: the size of the database is unreadable; keep the lease, and run this again", akash.ErrShell)
+	}
+
+	return room, err
+}
+
 type akashMoveInCmd struct {
 	akashShellFlags `embed:""`
+	arrivingFlags   `embed:""`
 
 	File           string `arg:"" help:"A file written by akash move out or move out."`
 	PassphraseFile string `help:"File with the passphrase; default: ask at the terminal." placeholder:"FILE"`
@@ -247,5 +284,9 @@ start, or the other members need its vote.`
 }
 
 func (c akashMoveInCmd) Run(ctx context.Context, a *app) error {
-	return c.give(ctx, a, c.File, c.PassphraseFile, (*akash.Container).MoveIn)
+	take := func(node *akash.Container, ctx context.Context, pass string, file io.Reader) error {
+		return node.With(akash.Move{WithoutHistory: c.WithoutHistory}).MoveIn(ctx, pass, file)
+	}
+
+	return c.give(ctx, a, c.File, c.PassphraseFile, take)
 }

@@ -22,7 +22,12 @@ func answerShells(t *testing.T, text string) http.HandlerFunc {
 		}
 		defer conn.Close()
 
-		_, _, _ = conn.ReadMessage() // The passphrase.
+		text := text
+		if strings.Contains(r.URL.RawQuery, "--dry-run") {
+			text = `{"file_bytes":1000}`
+		} else {
+			_, _, _ = conn.ReadMessage() // The passphrase.
+		}
 		for _, frame := range []string{"d" + text, `f{"exit_code":0}`} {
 			_ = conn.WriteMessage(websocket.BinaryMessage, []byte(frame)) // A failure fails the client.
 		}
@@ -41,7 +46,7 @@ func TestAkashChecksTheFileThatItReceives(t *testing.T) {
 		lines := strings.SplitAfter(string(b), "\n")
 		return strings.Join(lines[:6], "") + strings.Join(lines[7:], "")
 	}
-	withoutEnd := strings.TrimSuffix(string(moved), "paradox/no-state\n")
+	withoutEnd := string(moved[:len(moved)-9])
 
 	s, server := tenant(t)
 	s.expect(exitOK, "runs", deployArgs("--yes")...)
@@ -50,14 +55,14 @@ func TestAkashChecksTheFileThatItReceives(t *testing.T) {
 		command, text, pass string
 		whole               bool
 	}{
-		"a backup":            {"backup", string(backup), l.pass, true},
-		"a damaged backup":    {"backup", withoutALine(backup), l.pass, false},
-		"another passphrase":  {"backup", string(backup), other, false},
-		"a move":              {"move out --yes", string(moved), l.pass, true},
-		"damaged keys":        {"move out --yes", withoutALine(moved), l.pass, false},
-		"a cut vote log":      {"move out --yes", string(moved[:len(backup)+25]), l.pass, false},
-		"a cut last line":     {"move out --yes", string(moved[:len(moved)-3]), l.pass, false},
-		"nothing after votes": {"move out --yes", withoutEnd, l.pass, false},
+		"a backup":           {"backup", string(backup), l.pass, true},
+		"a damaged backup":   {"backup", withoutALine(backup), l.pass, false},
+		"another passphrase": {"backup", string(backup), other, false},
+		"a move":             {"move out --yes", string(moved), l.pass, true},
+		"damaged keys":       {"move out --yes", withoutALine(moved), l.pass, false},
+		"a cut vote log":     {"move out --yes", string(moved[:len(backup)+25]), l.pass, false},
+		"a cut end":          {"move out --yes", string(moved[:len(moved)-3]), l.pass, false},
+		"no end":             {"move out --yes", withoutEnd, l.pass, false},
 	} {
 		server.Provider.Config.Handler = answerShells(t, c.text)
 
@@ -67,9 +72,6 @@ func TestAkashChecksTheFileThatItReceives(t *testing.T) {
 		_, err := os.Stat(file)
 		if c.whole && (code != exitOK || err != nil) {
 			t.Errorf("%s: got exit %d, %v, want the file: %s", name, code, err, said)
-		}
-		if warns := strings.Contains(said, moveWarning); warns != strings.HasPrefix(c.command, "move") {
-			t.Errorf("%s: got %q, want the warning of the events for a move only", name, said)
 		}
 		if !c.whole && (code == exitOK || !errors.Is(err, fs.ErrNotExist) || !strings.Contains(said, "keep the lease")) {
 			t.Errorf("%s: got exit %d, %v, %q, want a failure, no file and advice", name, code, err, out+said)

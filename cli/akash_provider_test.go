@@ -178,7 +178,7 @@ rm() { echo "ran rm" >&2; }
 	list := blocks(string(text))
 	move := list[slices.IndexFunc(list, func(b block) bool { return strings.Contains(b.commands, "akash move out") })]
 
-	for _, step := range []string{"sdl", "deploy", "move out", "close", "move in"} {
+	for _, step := range []string{"sdl", "deploy", "move out", "move in", "close"} {
 		cmd := exec.Command("sh", "-c", stubs+move.commands)
 		cmd.Dir = t.TempDir()
 		cmd.Env = []string{"FAILS=akash " + step}

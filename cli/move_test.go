@@ -5,6 +5,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/phantom-paradox/paradox/node/move"
+	"github.com/phantom-paradox/paradox/node/records"
 )
 
 func TestANodeMovesInAFile(t *testing.T) {
@@ -38,4 +41,30 @@ func TestANodeMovesInAFile(t *testing.T) {
 	s.expect(0, "is silent until", "move", "in", "-", "--home", third)
 	s.in = strings.ToLower(text)
 	s.expect(2, "paradox move out", "move", "in", "-", "--home", filepath.Join(s.home, "fourth"))
+}
+
+func TestMoveOutRetiresNoNodeWhoseFileCannotBeWritten(t *testing.T) {
+	t.Parallel()
+
+	s := newShell(t)
+	s.env = []string{"PARADOX_NETWORK=" + s.networkFile()}
+	must(t, os.WriteFile(filepath.Join(s.home, "pass"), []byte("some words\n"), 0o600))
+	s.expect(exitOK, "", s.words("keys new --home ./old")...)
+
+	const out = "move out %s --home ./old --seal ./pass --yes %s"
+
+	s.expect(exitOK, `"volume_bytes":`, s.words(out, "./node.move", "--dry-run --json")...)
+	s.expect(exitUsage, "delete it if an interrupted move", s.words(out, "./pass", "")...)
+
+	err := leavingFlags{}.checkTarget(filepath.Join(s.home, "node.move"), move.Room{File: 1 << 60})
+	if err == nil || !strings.Contains(err.Error(), "--without-history") {
+		t.Errorf("a file that is too large: got %v, want an error with the offer", err)
+	}
+
+	if halt, _, err := records.Silence(filepath.Join(s.home, "old", "data")); halt.Moved || err != nil {
+		t.Errorf("got %+v, %v, want a node that votes", halt, err)
+	}
+
+	s.expect(exitOK, "The history stays behind", s.words(out, "./node.move", "--without-history")...)
+	s.expect(exitOK, "The keys of", s.words("move in ./node.move --home ./new --passphrase-file ./pass --without-history")...)
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/phantom-paradox/paradox/cli/internal/transfer"
 	"github.com/phantom-paradox/paradox/internal/attempt"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
@@ -21,41 +22,25 @@ import (
 )
 
 type moveCmd struct {
-	Out moveOutCmd `cmd:"" help:"Stop a node's voting, and write its keys and state to a file."`
-	In  moveInCmd  `cmd:"" help:"Import the keys and state of such a file into a new home."`
+	Out moveOutCmd `cmd:"" help:"Stop a node's voting, and write its keys and data to a file."`
+	In  moveInCmd  `cmd:"" help:"Import the keys and data of such a file into a new home."`
 }
 
 type moveOutCmd struct {
+	leavingFlags `embed:""`
+
 	Home           string        `help:"The node's home; the node may run if admin.listen is set." placeholder:"DIR"`
 	File           string        `arg:"" help:"The file to write, which must not exist; - for standard output."`
 	PassphraseFile string        `help:"File with the keys' passphrase; default: ask at the terminal." placeholder:"FILE"`
 	Seal           string        `help:"File with the output's passphrase; default: ask." placeholder:"FILE"`
 	Yes            bool          `short:"y" help:"Do not ask for confirmation."`
-	Timeout        time.Duration `default:"30m" help:"Time limit for the command."`
+	Timeout        time.Duration `default:"10m" help:"How long the transfer may stall."`
 }
 
 func (moveOutCmd) Help() string {
 	return `The node of this home never votes again, also after a restart: the key cannot contradict itself in
-the new home, whatever becomes of the old one. It continues to follow and to serve until it is stopped. If the
-command fails, run it again.`
-}
-
-// moveWarning is for every move, since a node cannot tell whether it is the last one with all events.
-const moveWarning = "The vault's earlier events do not move along, and receipts need them. Keep this node's data, " +
-	"and move or close no other node, until `paradox health` of the new one is in sync and has no check `events`. " +
-	"It needs another node that has them."
-
-// warnAround runs a move, and warns of the events that stay behind. With --json the warning follows a success, since
-// standard error is otherwise for the error alone.
-func (a *app) warnAround(move func() error) error {
-	a.note("Warning: %s\n", moveWarning)
-
-	err := move()
-	if err == nil && a.quiet {
-		fmt.Fprintf(a.err, "{\"warning\":%q}\n", moveWarning)
-	}
-
-	return err
+the new home, whatever becomes of the old one. If it runs, it leaves the network and takes no more intents. The
+file has the whole database, and the home keeps its own. If the command fails, run it again.`
 }
 
 func (m moveOutCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
@@ -67,11 +52,24 @@ func (m moveOutCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 		return fmt.Errorf("%s: %w; --home names another home", c.KeyDir(), keys.ErrMissing)
 	}
 
-	return a.warnAround(func() error { return m.write(ctx, a, c, f) })
+	room, err := move.Measure(&c.Config)
+	if err != nil {
+		return err
+	}
+	if m.DryRun {
+		return a.print(room, func(w io.Writer) { m.describe(w, room) })
+	}
+	if m.File != "-" {
+		if err := m.checkTarget(m.File, room); err != nil {
+			return err
+		}
+	}
+
+	return m.write(ctx, a, c, f, room)
 }
 
 // write asks for the passphrases and the confirmation, and writes the file.
-func (m moveOutCmd) write(ctx context.Context, a *app, c *config.Loaded, f *network.File) error {
+func (m moveOutCmd) write(ctx context.Context, a *app, c *config.Loaded, f *network.File, room move.Room) error {
 	setup.TightenGroup(&c.Config)
 	pass, err := a.newPassphrase(ctx, "--seal", m.Seal)
 	if err != nil {
@@ -79,30 +77,43 @@ func (m moveOutCmd) write(ctx context.Context, a *app, c *config.Loaded, f *netw
 	}
 	if err := a.confirm(ctx, m.Yes, func(w io.Writer) {
 		fmt.Fprintf(w, "The node of %s never votes again. Its keys vote from the home that takes in the file.\n", c.Home)
+		m.describe(w, room)
 	}); err != nil {
 		return err
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, m.Timeout)
-	defer cancel()
-	sealing := move.Sealing{Ask: a.passphrase(ctx, c.PassphraseFile), Passphrase: pass, Work: a.sealWork}
+	leave := move.Out
+	if m.WithoutHistory {
+		leave = move.OutWithoutHistory
+	}
+	send := func(w io.Writer) error {
+		watch := a.transferOf("moving out", m.fileBytes(room), m.Timeout)
+		return transfer.Run(ctx, watch, func(ctx context.Context, meter *transfer.Meter) error {
+			sealing := move.Sealing{Ask: a.passphrase(ctx, c.PassphraseFile), Passphrase: pass, Work: a.sealWork}
+			return leave(ctx, &c.Config, f, sealing, meter.Writer(w))
+		})
+	}
+
 	if m.File == "-" {
-		return move.Out(ctx, &c.Config, f, sealing, a.out)
+		return send(a.out)
 	}
 	out, err := newFile(m.File, 0o600)
 	if err != nil {
 		return err
 	}
-	if err := finishFile(out, errors.Join(move.Out(ctx, &c.Config, f, sealing, out), out.Sync())); err != nil {
+	if err := finishFile(out, errors.Join(send(out), out.Sync())); err != nil {
 		return err
 	}
 
 	return a.print(map[string]string{"file": m.File}, func(w io.Writer) {
-		fmt.Fprintf(w, "%s has the keys and the state. Stop this node, and run `paradox move in` in the new home.\n", m.File)
+		fmt.Fprintf(w, "%s has the keys and the state. Run `paradox move in` in the new home.\n", m.File)
+		fmt.Fprintln(w, "Keep this home's data until the new node runs.")
 	})
 }
 
 type moveInCmd struct {
+	arrivingFlags `embed:""`
+
 	Home           string `help:"The new home, which must have no keys." placeholder:"DIR"`
 	File           string `arg:"" help:"The output of move out; - for standard input, optionally after the passphrase."`
 	PassphraseFile string `help:"File with the passphrase; default: ask at the terminal." placeholder:"FILE"`
@@ -112,7 +123,7 @@ func (moveInCmd) Help() string {
 	return `Take a file into one home only, and only once: its vote log lacks what the key signs later. The node
 is silent until a height has settled that began after its start, or the other members need its vote.
 A node that waits for its keys (paradox run --await-keys) starts by itself. The command gives up if
-standard input is silent for a minute.`
+standard input is silent for a minute. If it fails, run it again: the keys are stored last.`
 }
 
 func (m moveInCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
@@ -122,6 +133,7 @@ func (m moveInCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 	}
 
 	var in io.Reader
+	var size int64
 	pass := a.passphrase(ctx, m.PassphraseFile)
 	if m.File == "-" {
 		if in, pass, err = withPassphrase(&stallingReader{ctx: ctx, in: a.in}, pass); err != nil {
@@ -134,6 +146,7 @@ func (m moveInCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 		}
 		defer file.Close()
 		in = file
+		size = sizeOf(file)
 	}
 
 	if err := refuseFinished(&c.Config); err != nil {
@@ -148,6 +161,11 @@ func (m moveInCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 		return err
 	}
 
+	arrive := move.In
+	if m.WithoutHistory {
+		arrive = move.InWithoutHistory
+	}
+
 	identity := []any{"move in", sealed}
 	repeats := attempt.IsNoted(c.KeyDir(), identity)
 
@@ -155,7 +173,10 @@ func (m moveInCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 		var k *keys.Keys
 		var info *snapshot.Info
 		if !killed {
-			k, info, err = move.In(&c.Config, f, io.MultiReader(bytes.NewReader(sealed), rest), pass)
+			err = transfer.Run(ctx, a.transferOf("moving in", size, 0), func(_ context.Context, meter *transfer.Meter) error {
+				k, info, err = arrive(&c.Config, f, meter.Reader(io.MultiReader(bytes.NewReader(sealed), rest)), pass)
+				return err
+			})
 		}
 		// The earlier attempt may have gone on until now. The keys come last, so the rest of the file is in the home too.
 		if killed || (repeats && errors.Is(err, keys.ErrExists)) {

@@ -21,13 +21,14 @@ type operators struct {
 	hash string
 }
 
-func newOperators(t *testing.T, founders int) operators {
+func newOperators(t *testing.T, founders int, flags ...string) operators {
 	t.Helper()
 	needs.Time(t)
 
 	o := operators{shell: newShell(t)}
 	o.akashPause = 100 * time.Millisecond
-	o.starts("testnet up --home ./net --observers 0 --intents 0 --once --members %d", founders).awaitEnd()
+	o.starts("testnet up --home ./net --observers 0 --intents 0 --once --members %d %s",
+		founders, strings.Join(flags, " ")).awaitEnd()
 	o.starts("testnet chain --home ./net").until("no node runs")
 
 	console := freeAddress(t)

@@ -38,7 +38,7 @@ func TestAFreshArchiveBringsBackEventsThatNoNodeHas(t *testing.T) {
 	w.halt(0)
 
 	got := w.eventsCheck(n)
-	for _, want := range []string{"Move or close no other node yet", "history.archive = true"} {
+	for _, want := range []string{"Close no other node yet", "history.archive = true"} {
 		if got.Status != wire.Degraded || !strings.Contains(got.Remedy, want) {
 			t.Errorf("got %+v, want it degraded, with %q in the remedy", got, want)
 		}

@@ -93,7 +93,7 @@ func TestAMemberMovesToAnotherHome(t *testing.T) {
 	line, sender := io.Pipe()
 	broken := make(chan error, 1)
 	go func() {
-		_, _, err := move.In(volume, c.file, line, wrong)
+		_, _, err := move.In(volume, c.file, line, func(string) (string, error) { return "some words", nil })
 		broken <- errors.Join(err, line.Close())
 	}()
 	defer func() {

@@ -13,11 +13,20 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/move"
+	"github.com/phantom-paradox/paradox/node/outcome"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
+// inBothScopes runs a test of a move with the history, and of one without.
+func inBothScopes(t *testing.T, test func(t *testing.T, withHistory bool)) {
+	t.Parallel()
+
+	t.Run("whole", func(t *testing.T) { test(t, true) })
+	t.Run("without history", func(t *testing.T) { test(t, false) })
+}
+
 // moveHome moves a node to an empty home and starts it there. If stopped is set, it stops before the file is written.
-func (c *cluster) moveHome(i int, stopped bool) {
+func (c *cluster) moveHome(i int, stopped, withHistory bool) {
 	c.t.Helper()
 	old := &config.Config{Home: filepath.Join(c.dir, fmt.Sprint(i))}
 	old.Admin.Listen = c.nodes[i].admin.Addr().String()
@@ -35,7 +44,11 @@ func (c *cluster) moveHome(i int, stopped bool) {
 	cfg := c.config(i, false)
 	cfg.Settings.Home = filepath.Join(c.t.TempDir(), "volume")
 	pass := func(string) (string, error) { return "some words", nil }
-	if _, _, err := move.In(cfg.Settings, c.file, &file, pass); err != nil {
+	in := move.In
+	if !withHistory {
+		in = move.InWithoutHistory
+	}
+	if _, _, err := in(cfg.Settings, c.file, &file, pass); err != nil {
 		c.t.Fatal(err)
 	}
 	if err := c.startConfig(i, cfg); err != nil {
@@ -44,6 +57,10 @@ func (c *cluster) moveHome(i int, stopped bool) {
 }
 
 func TestTheOnlyMemberMovesWithItsConfirmations(t *testing.T) {
+	inBothScopes(t, theOnlyMemberMovesWithItsConfirmations)
+}
+
+func theOnlyMemberMovesWithItsConfirmations(t *testing.T, withHistory bool) {
 	for name, stopped := range map[string]bool{"running": false, "stopped": true} {
 		t.Run(name, func(t *testing.T) {
 			c := newClusterWith(t, 1, func(f *network.File) { f.Params.SetWindow(5*time.Second, 1) })
@@ -57,7 +74,7 @@ func TestTheOnlyMemberMovesWithItsConfirmations(t *testing.T) {
 				heights[id] = c.confirmedAt(0, id)
 			}
 
-			c.moveHome(0, stopped)
+			c.moveHome(0, stopped, withHistory)
 			c.vault.Resume()
 			c.settledIn(heights)
 			c.settled(c.take(0, c.pay(b, a, 10)))
@@ -66,6 +83,10 @@ func TestTheOnlyMemberMovesWithItsConfirmations(t *testing.T) {
 }
 
 func TestTheOnlyMemberMovesWithADecidedHeight(t *testing.T) {
+	inBothScopes(t, theOnlyMemberMovesWithADecidedHeight)
+}
+
+func theOnlyMemberMovesWithADecidedHeight(t *testing.T, withHistory bool) {
 	c := newCluster(t, 1)
 	c.start(0)
 	a, b := c.wallet(0, 1_000_000), c.wallet(1, 0)
@@ -78,12 +99,16 @@ func TestTheOnlyMemberMovesWithADecidedHeight(t *testing.T) {
 		return s.Provisional && s.RoundHeight == 2
 	})
 
-	c.moveHome(0, false)
+	c.moveHome(0, false, withHistory)
 	c.vault.Resume()
 	c.settledIn(map[intent.ID]uint64{id: 2})
 }
 
 func TestAVoidOfASettledHeightIsReportedAfterAMove(t *testing.T) {
+	inBothScopes(t, aVoidOfASettledHeightIsReportedAfterAMove)
+}
+
+func aVoidOfASettledHeightIsReportedAfterAMove(t *testing.T, withHistory bool) {
 	c := newClusterWith(t, 1, func(f *network.File) {
 		f.WithdrawDelay, f.DropTime = 36_000, 36_000
 		f.Params.SetWindow(2*time.Second, 1)
@@ -110,7 +135,7 @@ func TestAVoidOfASettledHeightIsReportedAfterAMove(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	c.moveHome(0, false)
+	c.moveHome(0, false, withHistory)
 	if got, err := c.nodes[0].backend.VoidEvidence(t.Context(), height, 0); !reflect.DeepEqual(got, want) {
 		t.Fatalf("got the void %+v, %v, want %+v", got, err, want)
 	}
@@ -118,12 +143,20 @@ func TestAVoidOfASettledHeightIsReportedAfterAMove(t *testing.T) {
 		s, err := c.nodes[0].backend.Intent(t.Context(), waits)
 		return err == nil && s.Voided != nil
 	})
-	if s, err := c.nodes[0].backend.Intent(t.Context(), settles); !errors.Is(err, wire.ErrNotFound) {
+	s, err := c.nodes[0].backend.Intent(t.Context(), settles)
+	if withHistory && (err != nil || s.State != outcome.Settled) {
+		t.Errorf("the payment that has settled since: got %+v, %v, want it settled", s, err)
+	}
+	if !withHistory && !errors.Is(err, wire.ErrNotFound) {
 		t.Errorf("the payment that has settled since: got %+v, %v, want %v", s, err, wire.ErrNotFound)
 	}
 }
 
 func TestAVoidIsReportedAcrossAMove(t *testing.T) {
+	inBothScopes(t, aVoidIsReportedAcrossAMove)
+}
+
+func aVoidIsReportedAcrossAMove(t *testing.T, withHistory bool) {
 	for name, voidFirst := range map[string]bool{"before the move": true, "after the move": false} {
 		t.Run(name, func(t *testing.T) {
 			c := newClusterWith(t, 1, func(f *network.File) {
@@ -146,12 +179,12 @@ func TestAVoidIsReportedAcrossAMove(t *testing.T) {
 			}
 
 			if !voidFirst {
-				c.moveHome(0, true)
+				c.moveHome(0, true, withHistory)
 			}
 			c.vault.Withdraw(mint, entry.Number, 1_000_000)
 			c.wait("the void is reported", told)
 			if voidFirst {
-				c.moveHome(0, true)
+				c.moveHome(0, true, withHistory)
 				c.wait("the new home reports the void", told)
 			}
 			if !c.nodes[0].pool.Known(id) {

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"net/http"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -15,6 +14,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
 	"github.com/phantom-paradox/paradox/node/gossip"
+	"github.com/phantom-paradox/paradox/node/move"
 	"github.com/phantom-paradox/paradox/node/snapshot"
 	"github.com/phantom-paradox/paradox/storage"
 	"github.com/phantom-paradox/paradox/wire"
@@ -53,16 +53,15 @@ func TestANodeFromASnapshot(t *testing.T) {
 		c.settled(c.take(0, c.pay(a, b, 1000)))
 		c.agreed(uint64(h) + 1)
 	}
-	answer, err := http.Get("http://" + c.nodes[0].admin.Addr().String() + "/snapshot")
-	if err != nil {
+	home := c.config(0, false).Settings
+	home.Admin.Listen = c.nodes[0].admin.Addr().String()
+	c.writeKeys(0, home.KeyDir())
+
+	var exported bytes.Buffer
+	if err := move.Snapshot(t.Context(), home, c.file, &exported); err != nil {
 		t.Fatal(err)
 	}
-
-	snap, err := io.ReadAll(answer.Body)
-	if err = errors.Join(err, answer.Body.Close()); err != nil || answer.StatusCode != http.StatusOK {
-		t.Fatalf("downloading a snapshot: got status %s, %v, want %d", answer.Status, err, http.StatusOK)
-	}
-	http.DefaultClient.CloseIdleConnections()
+	snap := exported.Bytes()
 	c.settled(c.take(1, c.pay(a, b, 1000)))
 	c.newcomer()
 

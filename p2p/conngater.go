@@ -2,6 +2,7 @@ package p2p
 
 import (
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/control"
@@ -19,6 +20,8 @@ func now() time.Time { return time.Now() }
 type connGater struct {
 	mu   sync.Mutex
 	bans map[peer.ID]ban
+
+	hasLeft atomic.Bool // hasLeft bans every peer.
 }
 
 type ban struct {
@@ -45,6 +48,10 @@ func (g *connGater) ban(p peer.ID, d time.Duration, reason string) {
 
 // banned returns the reason of a peer's ban, or "".
 func (g *connGater) banned(p peer.ID) string {
+	if g.hasLeft.Load() {
+		return "this node has left the network"
+	}
+
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	b, ok := g.bans[p]

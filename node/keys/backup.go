@@ -59,14 +59,7 @@ func restoreAfter(dir string, backup []byte, ask Passphrase, work int, prepare f
 		return nil, err
 	}
 
-	var k *Keys
-	err = exclusively(dir, func() (err error) {
-		if err = prepare(); err == nil {
-			k, err = replace(dir, all)
-		}
-		return err
-	})
-	return k, err
+	return (&Opened{files: all}).RestoreAfter(dir, prepare)
 }
 
 // CheckBackup returns an error unless a backup opens and holds a node's keys. It writes nothing.

@@ -2,17 +2,14 @@ package move
 
 import (
 	"bufio"
-	"errors"
-	"fmt"
 	"io"
 
+	"github.com/phantom-paradox/paradox/node/internal/movefile"
 	"github.com/phantom-paradox/paradox/node/keys"
-	"github.com/phantom-paradox/paradox/node/records"
-	"github.com/phantom-paradox/paradox/node/snapshot"
 )
 
 // Check returns an error unless what Out has written opens with the passphrase and is whole. It writes
-// nothing. It needs no network file, so it does not verify the signatures of certificates.
+// nothing. It needs no network file, so it does not verify the state.
 func Check(r io.Reader, pass keys.Passphrase) error {
 	in := bufio.NewReader(r)
 	text, err := ReadKeys(in)
@@ -23,24 +20,18 @@ func Check(r io.Reader, pass keys.Passphrase) error {
 		return err
 	}
 
-	votes, err := readVotes(in)
-	if err != nil {
-		return err
+	if isVersion1(in) {
+		return checkVersion1(in)
 	}
-	if votes != nil {
-		if err := records.CheckVotes(votes); err != nil {
-			return fmt.Errorf("%w: its vote log: %w", keys.ErrDamaged, err)
-		}
-	}
-	height, err := readHeight(in)
+
+	body, err := movefile.NewReader(in)
 	if err != nil {
 		return err
 	}
 
-	// The snapshot's reader reports a failure to read. A release without frames may end with the keys.
-	next, err := in.Peek(len(noState))
-	if string(next) == noState || len(next) == 0 && errors.Is(err, io.EOF) && votes == nil && height == nil {
-		return nil
+	skip := func([]byte) error { return nil }
+	if err := body.Essentials(skip); err != nil {
+		return err
 	}
-	return snapshot.Check(in)
+	return body.History(skip)
 }

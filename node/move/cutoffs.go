@@ -19,21 +19,12 @@ const cutoffsMagic = "paradox/cutoff/1\n"
 
 // WriteCutoffs writes the cutoffs of a home as a frame, if it has any. The node may run.
 func WriteCutoffs(ctx context.Context, c *config.Config, f *network.File, w io.Writer) error {
-	data, err := exportCutoffs(ctx, c, f)
+	data, err := export(ctx, c, "/cutoffs", func(store *storage.Store) ([]byte, error) { return cutoffs.Export(store, f) })
 	if err != nil {
-		return err
+		return fmt.Errorf("reading the cutoffs: %w", err)
 	}
 
 	return writeFrame(w, cutoffsMagic, data)
-}
-
-func exportCutoffs(ctx context.Context, c *config.Config, f *network.File) ([]byte, error) {
-	data, err := export(ctx, c, "/cutoffs", func(store *storage.Store) ([]byte, error) { return cutoffs.Export(store, f) })
-	if err != nil {
-		return nil, fmt.Errorf("reading the cutoffs: %w", err)
-	}
-
-	return data, nil
 }
 
 // ImportCutoffs adds the output of WriteCutoffs to a home that has imported a snapshot. Its node still asks its peers.
@@ -50,7 +41,7 @@ func ImportCutoffs(c *config.Config, f *network.File, r io.Reader) error {
 	return importCutoffs(c, f, data, false)
 }
 
-// importCutoffs stores the result of exportCutoffs. isOwn is set if that ran on the node's previous home.
+// importCutoffs stores the result of cutoffs.Export. isOwn is set if that ran on the node's previous home.
 func importCutoffs(c *config.Config, f *network.File, data []byte, isOwn bool) error {
 	if data == nil {
 		return nil

@@ -99,14 +99,24 @@ func BindNetwork(store *storage.Store, hash intent.Hash) error {
 }
 
 // IsBound reports whether BindNetwork has named the network of a store.
-func IsBound(store *storage.Store) bool { return markedNetwork(store.Dir()) != intent.Hash{} }
+func IsBound(store *storage.Store) bool { return IsBoundDir(store.Dir()) }
+
+// IsBoundDir is IsBound for a data directory.
+func IsBoundDir(dir string) bool { return markedNetwork(dir) != intent.Hash{} }
 
 // HasNetworkData reports whether a store holds a certificate or the state of a watcher. Without being
 // bound, it does after an import, and after a release that wrote no mark.
 func HasNetworkData(store *storage.Store) (bool, error) {
 	var found contents
 	err := store.Peek(found.read)
-	return found.network != intent.Hash{} || len(found.watcher.Vault) > 0, err
+	return found.hasData(), err
+}
+
+// DirHasNetworkData is HasNetworkData for the data directory of a stopped node. It need not exist.
+func DirHasNetworkData(dir string) (bool, error) {
+	var found contents
+	err := storage.Peek(dir, found.read)
+	return found.hasData(), err
 }
 
 // markedNetwork returns the hash in a directory's mark. It returns zero if the mark is missing or
@@ -161,6 +171,8 @@ func (c *contents) read(r storage.Reader) error {
 	})
 	return errors.Join(watched, certified)
 }
+
+func (c *contents) hasData() bool { return c.network != intent.Hash{} || len(c.watcher.Vault) > 0 }
 
 func (c *contents) isVersion1() bool {
 	return len(c.watcher.Vault) > vaultVersionAt && c.watcher.Vault[vaultVersionAt] == 1

@@ -3,34 +3,17 @@ package unsettled
 import (
 	"bytes"
 	"reflect"
+	"slices"
 	"testing"
-
-	"github.com/phantom-paradox/paradox/storage"
 )
 
-func TestAnAttachmentTravelsInBlocksThatAnyReleaseCanPin(t *testing.T) {
+func TestAnAttachmentIsTakenFromAmongTheBlocks(t *testing.T) {
 	want := &Height{Number: 7, Blocks: [][]byte{[]byte("a batch")}}
-	data := bytes.Repeat([]byte("cutoffs"), storage.MaxBlock/3)
-
-	file, err := want.encode()
-	if err == nil {
-		file, err = Attach(file, Label{1}, data)
-	}
-
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	h, err := Parse(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	for _, block := range h.Blocks {
-		if len(block) > storage.MaxBlock {
-			t.Errorf("got a block of %d bytes, want at most %d", len(block), storage.MaxBlock)
-		}
-	}
+	label := Label{1}
+	data := []byte("cutoffs")
+	h := &Height{Number: 7, Blocks: [][]byte{
+		want.Blocks[0], slices.Concat(label[:], data[:3]), slices.Concat(label[:], data[3:]),
+	}}
 
 	if got := h.Detach(Label{2}); got != nil {
 		t.Errorf("another label: got %d bytes, want none", len(got))

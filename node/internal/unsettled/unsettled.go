@@ -1,11 +1,10 @@
-// Package unsettled carries the height above a node's settled state to another home: the certificates of its slices,
-// its decided header, and the blocks that the member has promised to keep by voting. A vote log is useless without them
-// if no other member has a copy. It also carries the voids of all heights. A snapshot has none of these.
+// Package unsettled reads a part of the move files of version 1 (docs/spec/move.md): the height above a node's settled
+// state, with the certificates of its slices, its decided header, and the blocks that the member has promised to keep
+// by voting. It also has the voids of all heights.
 package unsettled
 
 import (
 	"bytes"
-	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -36,64 +35,7 @@ type Height struct {
 	Voids  []Void
 }
 
-// Export returns the encoded height above the settled state, or nil if there is nothing to carry. The node may run.
-// A snapshot that is taken afterwards is either of the height before, or makes all but the voids unnecessary.
-func Export(ctx context.Context, store *storage.Store, f *network.File) ([]byte, error) {
-	return ExportFrom(ctx, store, store, f)
-}
-
-// Blocks has the pinned blocks of a home. *storage.Store implements it.
-type Blocks interface {
-	PinnedBlocks(ctx context.Context, owner string) ([][]byte, error)
-	AddPinnedBlock(owner string, data []byte) error
-}
-
-// ExportFrom is Export for a store that keeps its blocks elsewhere.
-func ExportFrom(ctx context.Context, store *storage.Store, blocks Blocks, f *network.File) ([]byte, error) {
-	settled, err := snapshot.SettledHeight(store, f)
-	if err != nil {
-		return nil, err
-	}
-	recs, err := records.Open(store)
-	if err != nil {
-		return nil, err
-	}
-
-	// A node pins blocks before it stores the certificate that names them, and stores a void before it unpins them.
-	h := Height{Number: settled + 1}
-	if h.Round, err = recs.Round(h.Number); err != nil {
-		return nil, err
-	}
-	if h.Slices, err = recs.EncodedSlicesOf(h.Number); err != nil {
-		return nil, err
-	}
-	if h.Blocks, err = blocks.PinnedBlocks(ctx, batch.PinOwner(h.Number)); err != nil {
-		return nil, err
-	}
-	if h.Voids, err = voidsOf(recs, h.Number); err != nil {
-		return nil, err
-	}
-
-	if h.Round == nil && len(h.Slices) == 0 && len(h.Blocks) == 0 && len(h.Voids) == 0 {
-		return nil, nil
-	}
-	return h.encode()
-}
-
-func (h *Height) encode() ([]byte, error) {
-	data, err := cbor.Marshal(h)
-	if err != nil {
-		return nil, fmt.Errorf("encoding height %d: %w", h.Number, err)
-	}
-	if len(data)+sha256.Size > MaxBytes {
-		return nil, fmt.Errorf("height %d has more than %d bytes; wait until it is settled", h.Number, MaxBytes)
-	}
-
-	sum := sha256.Sum256(data)
-	return append(data, sum[:]...), nil
-}
-
-// Parse decodes the output of Export. The node verifies the certificates when it replays them.
+// Parse decodes a height. The node verifies the certificates when it replays them.
 func Parse(data []byte) (*Height, error) {
 	end := max(0, len(data)-sha256.Size)
 	if sum := sha256.Sum256(data[:end]); !bytes.Equal(sum[:], data[end:]) {
@@ -116,11 +58,11 @@ func (h *Height) Import(dir string, f *network.File) (err error) {
 	}
 	defer func() { err = errors.Join(err, store.Close()) }()
 
-	return h.ImportInto(store, store, f, time.Now())
+	return h.importInto(store, f, time.Now())
 }
 
-// ImportInto is Import for an open store. The intents count as received at now.
-func (h *Height) ImportInto(store *storage.Store, blocks Blocks, f *network.File, now time.Time) error {
+// importInto is Import for an open store. The intents count as received at now.
+func (h *Height) importInto(store *storage.Store, f *network.File, now time.Time) error {
 	settled, err := snapshot.SettledHeight(store, f)
 	if err != nil {
 		return err
@@ -133,7 +75,7 @@ func (h *Height) ImportInto(store *storage.Store, blocks Blocks, f *network.File
 	if err := writeVoids(recs, h.Voids); err != nil || h.Number <= settled {
 		return err
 	}
-	if err := h.pin(blocks); err != nil {
+	if err := h.pin(store); err != nil {
 		return fmt.Errorf("storing the blocks of the unsettled height %d: %w", h.Number, err)
 	}
 	if err := h.write(store, recs, f, now); err != nil {
@@ -142,9 +84,9 @@ func (h *Height) ImportInto(store *storage.Store, blocks Blocks, f *network.File
 	return nil
 }
 
-func (h *Height) pin(blocks Blocks) error {
+func (h *Height) pin(store *storage.Store) error {
 	for _, block := range h.Blocks {
-		if err := blocks.AddPinnedBlock(batch.PinOwner(h.Number), block); err != nil {
+		if err := store.AddPinnedBlock(batch.PinOwner(h.Number), block); err != nil {
 			return err
 		}
 	}

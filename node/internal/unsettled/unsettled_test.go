@@ -5,7 +5,16 @@ import (
 	"crypto/sha256"
 	"reflect"
 	"testing"
+
+	"github.com/fxamacker/cbor/v2"
 )
+
+func (h *Height) encode() ([]byte, error) {
+	data, err := cbor.Marshal(h)
+	sum := sha256.Sum256(data)
+
+	return append(data, sum[:]...), err
+}
 
 func TestADamagedHeightIsRefused(t *testing.T) {
 	want := &Height{Number: 7, Slices: [][]byte{{1, 2}}, Blocks: [][]byte{[]byte("a bundle")}}

@@ -3,6 +3,7 @@ package admin
 import (
 	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/pprof"
 	"time"
@@ -10,13 +11,16 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/phantom-paradox/paradox/node/internal/cutoffs"
-	"github.com/phantom-paradox/paradox/node/internal/unsettled"
-	"github.com/phantom-paradox/paradox/node/records"
+	"github.com/phantom-paradox/paradox/node/internal/homeproof"
+	"github.com/phantom-paradox/paradox/node/internal/movefile"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
 // maxHistoryBody bounds the body of serveHistory: three short fields.
 const maxHistoryBody = 1 << 10
+
+// maxStall is how long an export waits for its reader. The database keeps all old versions meanwhile.
+const maxStall = 10 * time.Minute
 
 // AdminHandler returns what the operator's own listener serves: profiles, metrics and snapshots, changes of the bounds of the history, and the end
 // of the node's votes.
@@ -26,14 +30,25 @@ func (op *Operator) AdminHandler() http.Handler {
 	mux.HandleFunc("/debug/pprof/profile", pprof.Profile)
 	mux.HandleFunc("/debug/pprof/symbol", pprof.Symbol)
 	mux.HandleFunc("/debug/pprof/trace", pprof.Trace)
-	mux.HandleFunc("GET /snapshot", op.serveSnapshot)
+	mux.HandleFunc("GET /snapshot", op.fromHome(op.serveSnapshot))
 	mux.HandleFunc("POST /history", op.serveHistory)
-	mux.HandleFunc("POST /retire", op.serveRetire)
-	mux.HandleFunc("GET /votes", op.serveVotes)
-	mux.HandleFunc("GET /unsettled", op.serveUnsettled)
-	mux.HandleFunc("GET /cutoffs", op.serveCutoffs)
+	mux.HandleFunc("POST /move/retire", op.fromHome(op.serveRetire))
+	mux.HandleFunc("GET /move", op.fromHome(op.serveMove))
+	mux.HandleFunc("GET /cutoffs", op.fromHome(op.serveCutoffs))
 	mux.Handle("/metrics", promhttp.HandlerFor(op.Metrics.Registry, promhttp.HandlerOpts{}))
 	return mux
+}
+
+// fromHome refuses a request unless its sender has read this node's home.
+func (op *Operator) fromHome(next http.HandlerFunc) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if !homeproof.Holds(op.Settings, r) {
+			http.Error(w, "this node obeys only a `paradox` of its release in its own home; "+
+				"if admin.listen leads to the node of another home, give each node a port of its own", http.StatusForbidden)
+			return
+		}
+		next(w, r)
+	}
 }
 
 // fromPage refuses requests of pages in a browser: browsers name the origin of what a page posts.
@@ -47,9 +62,6 @@ func fromPage(w http.ResponseWriter, r *http.Request) bool {
 
 // serveRetire ends the node's votes for good, before its keys move to another home.
 func (op *Operator) serveRetire(w http.ResponseWriter, r *http.Request) {
-	if fromPage(w, r) {
-		return
-	}
 	if err := op.Retire(r.Context()); err != nil {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		return
@@ -77,55 +89,52 @@ func (op *Operator) serveHistory(w http.ResponseWriter, r *http.Request) {
 	fmt.Fprintln(w, "history:", op.Pruner.Report().Limits)
 }
 
-// serveSnapshot writes a snapshot of the running node. One that fails on its way lacks its end, which an import
+// serveSnapshot writes a snapshot of the running node.
+func (op *Operator) serveSnapshot(w http.ResponseWriter, r *http.Request) {
+	op.serveStream(w, r, func(out io.Writer) error {
+		_, err := op.Changes.Export(out)
+		return err
+	})
+}
+
+// serveMove writes what follows the keys in the move file of a retired node.
+func (op *Operator) serveMove(w http.ResponseWriter, r *http.Request) {
+	home := movefile.Home{Dir: op.Settings.Home, Store: op.Store, File: op.File}
+	withHistory := !r.URL.Query().Has(movefile.WithoutHistory)
+
+	op.serveStream(w, r, func(out io.Writer) error { return home.Write(out, withHistory) })
+}
+
+// serveStream answers with an export of any length. One that fails on its way lacks its end, which an import
 // notices, and the connection breaks.
-func (op *Operator) serveSnapshot(w http.ResponseWriter, _ *http.Request) {
-	if err := http.NewResponseController(w).SetWriteDeadline(time.Time{}); err != nil {
-		op.Logger.Warn("a snapshot has to be written within the deadline of profiles", "err", err)
-	}
+func (op *Operator) serveStream(w http.ResponseWriter, r *http.Request, export func(io.Writer) error) {
 	w.Header().Set("Content-Type", "application/octet-stream")
-	out := &countingWriter{ResponseWriter: w}
-	if _, err := op.Changes.Export(out); err != nil {
-		op.Logger.Warn("a snapshot was not written", "err", err)
-		if out.n > 0 {
+	out := &streamWriter{to: w}
+	if err := export(out); err != nil {
+		op.Logger.Warn("an export was not written", "route", r.URL.Path, "err", err)
+		if out.hasBegun {
 			panic(http.ErrAbortHandler)
 		}
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 	}
 }
 
-// countingWriter counts the bytes of a response's body.
-type countingWriter struct {
-	http.ResponseWriter
-	n int64
+// A streamWriter limits the time of each write instead of the whole response's.
+type streamWriter struct {
+	to       http.ResponseWriter
+	hasBegun bool
 }
 
-func (c *countingWriter) Write(b []byte) (int, error) {
-	n, err := c.ResponseWriter.Write(b)
-	c.n += int64(n)
-	return n, err
-}
+func (s *streamWriter) Write(b []byte) (int, error) {
+	s.hasBegun = true
+	_ = http.NewResponseController(s.to).SetWriteDeadline(time.Now().Add(maxStall)) // A broken connection fails below.
 
-// serveVotes writes the vote log of a retired node, or nothing if the log is incomplete.
-func (op *Operator) serveVotes(w http.ResponseWriter, _ *http.Request) {
-	data, err := records.ExportVotes(op.Store)
-	op.serveBytes(w, data, err)
-}
-
-// serveUnsettled writes what the node holds of the height above its settled state, if anything.
-func (op *Operator) serveUnsettled(w http.ResponseWriter, r *http.Request) {
-	data, err := unsettled.Export(r.Context(), op.Store, op.File)
-	op.serveBytes(w, data, err)
+	return s.to.Write(b)
 }
 
 // serveCutoffs writes the node's cutoffs, if it has any.
 func (op *Operator) serveCutoffs(w http.ResponseWriter, _ *http.Request) {
 	data, err := cutoffs.Export(op.Store, op.File)
-	op.serveBytes(w, data, err)
-}
-
-// serveBytes answers with the result of an export.
-func (op *Operator) serveBytes(w http.ResponseWriter, data []byte, err error) {
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		return
@@ -133,6 +142,6 @@ func (op *Operator) serveBytes(w http.ResponseWriter, data []byte, err error) {
 
 	w.Header().Set("Content-Type", "application/octet-stream")
 	if _, err := w.Write(data); err != nil {
-		op.Logger.Warn("a part of a move was not written", "err", err)
+		op.Logger.Warn("the cutoffs were not written", "err", err)
 	}
 }

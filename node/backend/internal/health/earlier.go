@@ -7,7 +7,7 @@ import (
 )
 
 // earlierRemedy names the way back for a network in which no node has the events.
-const earlierRemedy = "Move or close no other node yet: it may be the last that has these events, which receipts " +
+const earlierRemedy = "Close no other node yet: it may be the last that has these events, which receipts " +
 	"need. Exports and pins do not have them. " +
 	"If no peer has them, start a fresh node with history.archive = true and, in chain.rpc, endpoints that " +
 	"have all history. It reads them from Solana and passes them on; docs/history.md has the steps."

@@ -139,7 +139,8 @@ func (s *story) ask(binary, twin string) (answers []string) {
 		try(line + " --json --key anna.json")
 	}
 
-	answers = append(answers, s.get(s.api+"/api/network"), fmt.Sprintf("%x", s.get("http://"+s.admin+"/snapshot")))
+	state := s.run(binary, "snapshot export - --stdout --home "+memberHome)
+	answers = append(answers, s.get(s.api+"/api/network"), fmt.Sprintf("%x", state))
 
 	for i, id := range s.paid {
 		answers = append(answers, s.get(s.api+"/api/intents/"+id))

@@ -155,28 +155,6 @@ func (s *blockStore) DeleteUnpinned(_ context.Context, list ...ledger.CID) error
 	return tx.Commit(storage.Buffered)
 }
 
-// PinnedBlocks implements unsettled.Blocks.
-func (s *blockStore) PinnedBlocks(_ context.Context, owner string) (list [][]byte, err error) {
-	err = s.Pins(owner, func(c ledger.CID) bool {
-		if data := s.held(c); data != nil {
-			list = append(list, data)
-		}
-
-		return true
-	})
-
-	return list, err
-}
-
-// AddPinnedBlock implements unsettled.Blocks.
-func (s *blockStore) AddPinnedBlock(owner string, data []byte) error {
-	if _, err := s.Put(s.node.w.ctx, owner, data); err != nil {
-		return err
-	}
-
-	return s.store.Sync()
-}
-
 // collect deletes all blocks that are not pinned, as a node does now and then.
 func (s *blockStore) collect() {
 	var all []ledger.CID

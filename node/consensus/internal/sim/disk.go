@@ -79,6 +79,21 @@ func diskOf(tree *btree.BTreeG[pair]) *disk {
 // flushedCopy returns another disk with what would survive a power cut.
 func (d *disk) flushedCopy() *disk { return diskOf(d.flushed.tree.Clone()) }
 
+// copyWithout returns a disk with the present content of d, except for some keys.
+func (d *disk) copyWithout(keys storage.Keys) *disk {
+	tree := d.tree.Clone()
+
+	for _, prefix := range keys {
+		d.present.Scan(storage.Range{Prefix: prefix}, func(key, _ []byte) bool {
+			tree.Delete(pair{key: key})
+
+			return true
+		})
+	}
+
+	return diskOf(tree)
+}
+
 // beforeWrite returns why a write or a flush does not happen, or nil.
 func (d *disk) beforeWrite() error {
 	if !d.survives() {

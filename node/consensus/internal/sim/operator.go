@@ -1,15 +1,11 @@
 package sim
 
 import (
-	"bytes"
-	"errors"
 	"math"
 	"slices"
 	"time"
 
-	"github.com/phantom-paradox/paradox/node/internal/unsettled"
 	"github.com/phantom-paradox/paradox/node/records"
-	"github.com/phantom-paradox/paradox/node/snapshot"
 	"github.com/phantom-paradox/paradox/storage"
 )
 
@@ -73,31 +69,15 @@ func (n *node) resume() {
 
 // move does what `paradox move out` and `paradox move in` do, without the keys and the frames of their file.
 func (n *node) move() {
-	w := n.w
 	old := storage.OpenOn(n.disk)
 	must(sure(records.OpenVoteLogOn(old, n.key.public, n.mark)).Retire())
 
 	votes := sure(records.ExportVotesOn(old, n.mark))
-	height := sure(unsettled.ExportFrom(w.ctx, old, openBlocks(n, old), w.file))
-
-	var state bytes.Buffer
-	if _, err := snapshot.Export(old, w.file, &state); !errors.Is(err, snapshot.ErrNothingSettled) {
-		must(err)
-	}
 
 	n.mark = &markFile{}
-	n.replaceDisk(newDisk())
-	w.wallets.forgottenBy(n)
+	n.replaceDisk(n.disk.copyWithout(records.VoteKeys()))
 
 	store := storage.OpenOn(n.disk)
-	if state.Len() > 0 {
-		_, _, err := sure(snapshot.Stage(store, w.file, &state)).Commit()
-		must(err)
-	}
-
-	if height != nil {
-		must(sure(unsettled.Parse(height)).ImportInto(store, openBlocks(n, store), w.file, n.clock()))
-	}
 
 	if votes == nil {
 		n.loseVotes(0)

@@ -1,0 +1,68 @@
+package akash
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+)
+
+const (
+	// maxRoomAnswer bounds the answer of a dry run, which has two numbers.
+	maxRoomAnswer = 4 << 10
+	// exitUsage is the exit code of a command that does not know a flag.
+	exitUsage = 2
+)
+
+// A Move has the options of MoveOut and MoveIn.
+type Move struct {
+	WithoutHistory bool
+	// Bytes is about the size of the file that MoveOut gets, or 0 if that is not known.
+	Bytes int64
+}
+
+// With returns the container with other options for moves.
+func (c *Container) With(m Move) *Container {
+	with := *c
+	with.move = m
+
+	return &with
+}
+
+// words returns the command line of a move in the container.
+func (m Move) words(words ...string) []string {
+	if m.WithoutHistory {
+		return append(words, "--without-history")
+	}
+
+	return words
+}
+
+// maxOut bounds what a provider can make this machine store. Tables share the beginnings of keys, and a file does not.
+func (m Move) maxOut() int64 {
+	const maxBytes = 1 << 50
+
+	return maxMove + 2*min(m.Bytes, maxBytes)
+}
+
+// MoveRoom returns what `paradox move out --dry-run --json` prints in the container. It changes nothing.
+func (c *Container) MoveRoom(ctx context.Context) ([]byte, error) {
+	if c.testnet {
+		return nil, errTestnetMove
+	}
+
+	var answer bytes.Buffer
+
+	err := c.Run(ctx, Command{
+		Words: []string{"move", "out", "-", "--dry-run", "--json"},
+		In:    strings.NewReader(""), Out: &answer, Notes: io.Discard, MaxOut: maxRoomAnswer,
+	})
+	if exit, ok := errors.AsType[*ExitError](err); ok && exit.Code == exitUsage {
+		return nil, fmt.Errorf("%w; nothing has changed; if the node runs an older release, which would leave its "+
+			"history behind, upgrade it first", err)
+	}
+
+	return answer.Bytes(), err
+}

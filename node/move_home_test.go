@@ -1,0 +1,153 @@
+package node
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/config"
+	"github.com/phantom-paradox/paradox/node/move"
+	"github.com/phantom-paradox/paradox/node/snapshot"
+	"github.com/phantom-paradox/paradox/storage"
+	"github.com/phantom-paradox/paradox/wire"
+)
+
+var quickSealing = move.Sealing{Passphrase: "some words", Work: 4}
+
+func someWords(string) (string, error) { return "some words", nil }
+
+// homeOf returns the settings of a running node's home, and puts its keys there.
+func (c *cluster) homeOf(i int) *config.Config {
+	home := c.config(i, false).Settings
+	home.Admin.Listen = c.nodes[i].admin.Addr().String()
+	c.writeKeys(i, home.KeyDir())
+
+	return home
+}
+
+func TestTheListenerObeysOnlyItsOwnHome(t *testing.T) {
+	c := newCluster(t, 1)
+	c.start(0)
+	c.observer()
+
+	member := c.homeOf(0)
+	observer := c.homeOf(1)
+	observer.Admin.Listen = member.Admin.Listen
+
+	for _, whose := range []string{"its own keys", "the member's keys, as after a move"} {
+		var file bytes.Buffer
+
+		for _, err := range []error{
+			move.Out(t.Context(), observer, c.file, quickSealing, &file),
+			move.Snapshot(t.Context(), observer, c.file, &file),
+			move.WriteCutoffs(t.Context(), observer, c.file, &file),
+		} {
+			if err == nil || !strings.Contains(err.Error(), "another home") || file.Len() > 0 {
+				t.Errorf("with %s: got %d bytes, %v, want a refusal", whose, file.Len(), err)
+			}
+		}
+
+		// Outside tests, the two nodes are processes of their own.
+		otherProcess := os.WriteFile(filepath.Join(observer.DataDir(), "LOCK"), []byte("1\n"), 0o600)
+		if err := errors.Join(otherProcess, os.RemoveAll(observer.KeyDir())); err != nil {
+			t.Fatal(err)
+		}
+
+		c.writeKeys(0, observer.KeyDir())
+	}
+
+	a, b := c.wallet(0, 1000), c.wallet(1, 0)
+	c.seen()
+	c.settled(c.take(0, c.pay(a, b, 10)))
+}
+
+func TestARetiredNodeLeavesItsPeersAndTakesNoIntents(t *testing.T) {
+	c := newCluster(t, 1)
+	c.start(0)
+	c.observer()
+
+	a, b := c.wallet(0, 1000), c.wallet(1, 0)
+	c.seen()
+	c.settled(c.take(1, c.pay(a, b, 10)))
+
+	if err := move.Out(t.Context(), c.homeOf(1), c.file, quickSealing, new(bytes.Buffer)); err != nil {
+		t.Fatal(err)
+	}
+
+	c.wait("the member has no peer", func() bool {
+		return c.nodes[1].status.Status().Moved && len(c.nodes[0].host.LibP2P().Network().Peers()) == 0
+	})
+
+	if _, err := c.nodes[1].backend.Submit(t.Context(), []*intent.Signed{c.pay(a, b, 10)}); !errors.Is(err, wire.ErrNotReady) {
+		t.Errorf("got %v, want %v", err, wire.ErrNotReady)
+	}
+}
+
+func TestAMoveRefusesWhatWouldDoHarm(t *testing.T) {
+	c := newCluster(t, 1)
+	c.start(0)
+
+	a, b := c.wallet(0, 0x0123_4567), c.wallet(1, 0)
+	c.seen()
+	c.settled(c.take(0, c.pay(a, b, 1000)))
+
+	old := c.homeOf(0)
+	entry, _, err := c.nodes[0].status.Status().State.Account(a.Public, c.file.Mints[0].Mint)
+	c.halt(0)
+	c.raiseBalance(old, entry.Balance)
+
+	var file bytes.Buffer
+	if err := errors.Join(err, move.Out(t.Context(), old, c.file, quickSealing, &file)); err != nil {
+		t.Fatal(err)
+	}
+
+	home := &config.Config{Home: t.TempDir()}
+	if _, _, err := move.In(home, c.file, bytes.NewReader(file.Bytes()), someWords); !errors.Is(err, ledger.ErrSnapshot) {
+		t.Errorf("a state that its certificate does not sign: got %v, want %v", err, ledger.ErrSnapshot)
+	}
+
+	if left, _ := filepath.Glob(filepath.Join(home.Home, "*", "*")); len(left) > 0 {
+		t.Errorf("got %q, want neither keys nor data", left)
+	}
+
+	if err := os.RemoveAll(old.KeyDir()); err != nil {
+		t.Fatal(err)
+	}
+
+	if _, _, err := move.In(old, c.file, &file, someWords); !errors.Is(err, usererr.Input) {
+		t.Errorf("a home with the data of a node: got %v, want %v", err, usererr.Input)
+	}
+}
+
+// raiseBalance adds one to a balance in the settled state of a stopped node.
+func (c *cluster) raiseBalance(home *config.Config, balance uint64) {
+	store, err := storage.Open(home.DataDir(), storage.Options{})
+	if err != nil {
+		c.t.Fatal(err)
+	}
+
+	states, _, err := snapshot.OpenState(store)
+	if err != nil {
+		c.t.Fatal(err)
+	}
+
+	from := binary.LittleEndian.AppendUint64(nil, balance)
+	to := binary.LittleEndian.AppendUint64(nil, balance+1)
+	batch := store.Batch()
+
+	err = states.Iterate(nil, func(key, value []byte) bool {
+		batch.Set(states, key, bytes.ReplaceAll(value, from, to))
+
+		return true
+	})
+	if err := errors.Join(err, batch.Commit(storage.Durable), store.Close()); err != nil {
+		c.t.Fatal(err)
+	}
+}
