@@ -160,6 +160,19 @@ func TestOnlyAnAbandonedIncomingIsDeleted(t *testing.T) {
 	}
 }
 
+func TestAnIncomingKeepsALinkToAnotherVolume(t *testing.T) {
+	link := filepath.Join(t.TempDir(), "data")
+	if err := os.Symlink(t.TempDir(), link); err != nil {
+		t.Skip(err)
+	}
+
+	sure(0, sure(Receive(link, Options{})).Discard())
+
+	if _, err := os.Readlink(link); err != nil {
+		t.Errorf("got %v, want the link", err)
+	}
+}
+
 func FuzzDumpRecord(f *testing.F) {
 	f.Add([]byte("\x08\x00\x00\x00\x00\x00\x00\x00\x0a\x06\x0a\x01k\x12\x01v"))
 	f.Add([]byte("\x02\x00\x00\x00\x00\x00\x00\x00\x0a\x00"))

@@ -147,7 +147,10 @@ func (in *Incoming) Discard() error {
 	}
 
 	err := errors.Join(in.claim.release(), os.RemoveAll(in.work))
-	_ = os.Remove(in.target) // It goes only if it is empty.
+
+	if info, unknown := os.Lstat(in.target); unknown == nil && info.IsDir() { // A link to another volume stays.
+		_ = os.Remove(in.target) // It goes only if it is empty.
+	}
 
 	return err
 }
