@@ -66,5 +66,6 @@ func TestMoveOutRetiresNoNodeWhoseFileCannotBeWritten(t *testing.T) {
 	}
 
 	s.expect(exitOK, "The history stays behind", s.words(out, "./node.move", "--without-history")...)
-	s.expect(exitOK, "The keys of", s.words("move in ./node.move --home ./new --passphrase-file ./pass --without-history")...)
+	s.expect(exitOK, "The keys of",
+		s.words("move in ./node.move --home ./new --passphrase-file ./pass --without-history")...)
 }

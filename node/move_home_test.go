@@ -85,16 +85,35 @@ func TestARetiredNodeLeavesItsPeersAndTakesNoIntents(t *testing.T) {
 		return c.nodes[1].status.Status().Moved && len(c.nodes[0].host.LibP2P().Network().Peers()) == 0
 	})
 
-	if _, err := c.nodes[1].backend.Submit(t.Context(), []*intent.Signed{c.pay(a, b, 10)}); !errors.Is(err, wire.ErrNotReady) {
+	_, err := c.nodes[1].backend.Submit(t.Context(), []*intent.Signed{c.pay(a, b, 10)})
+	if !errors.Is(err, wire.ErrNotReady) {
 		t.Errorf("got %v, want %v", err, wire.ErrNotReady)
 	}
+}
+
+func TestAMemberMovesAfterTheMembersHaveChanged(t *testing.T) {
+	inBothScopes(t, func(t *testing.T, withHistory bool) {
+		c, a, b := started(t, 1, 1)
+		early := c.take(0, c.pay(a, b, 10))
+		c.settled(early)
+		c.approve(0, 0, c.admitting(1))
+		c.epoch(1)
+		c.moves(0, a, b)
+
+		c.moveHome(0, false, withHistory)
+		c.moves(0, a, b)
+
+		if _, has, err := c.nodes[0].records.Outcome(early[0]); has != withHistory || err != nil {
+			t.Errorf("got the first payment: %t, %v, want %t", has, err, withHistory)
+		}
+	})
 }
 
 func TestAMoveRefusesWhatWouldDoHarm(t *testing.T) {
 	c := newCluster(t, 1)
 	c.start(0)
 
-	a, b := c.wallet(0, 0x0123_4567), c.wallet(1, 0)
+	a, b := c.wallet(0, 19_088_743), c.wallet(1, 0)
 	c.seen()
 	c.settled(c.take(0, c.pay(a, b, 1000)))
 
