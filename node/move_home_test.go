@@ -63,7 +63,8 @@ func TestTheListenerObeysOnlyItsOwnHome(t *testing.T) {
 		c.writeKeys(0, observer.KeyDir())
 	}
 
-	a, b := c.wallet(0, 1000), c.wallet(1, 0)
+	a := c.wallet(0, 1000)
+	b := c.wallet(1, 0)
 	c.seen()
 	c.settled(c.take(0, c.pay(a, b, 10)))
 }
@@ -73,7 +74,8 @@ func TestARetiredNodeLeavesItsPeersAndTakesNoIntents(t *testing.T) {
 	c.start(0)
 	c.observer()
 
-	a, b := c.wallet(0, 1000), c.wallet(1, 0)
+	a := c.wallet(0, 1000)
+	b := c.wallet(1, 0)
 	c.seen()
 	c.settled(c.take(1, c.pay(a, b, 10)))
 
@@ -88,6 +90,31 @@ func TestARetiredNodeLeavesItsPeersAndTakesNoIntents(t *testing.T) {
 	_, err := c.nodes[1].backend.Submit(t.Context(), []*intent.Signed{c.pay(a, b, 10)})
 	if !errors.Is(err, wire.ErrNotReady) {
 		t.Errorf("got %v, want %v", err, wire.ErrNotReady)
+	}
+}
+
+func TestARetiredHomeThatStartsAgainYieldsToTheNewOne(t *testing.T) {
+	c := newCluster(t, 1)
+	c.start(0)
+	c.observer()
+	c.seen()
+	c.moveHome(1, true, true)
+
+	c.keys = append(c.keys, c.keys[1])
+	c.nodes = append(c.nodes, nil)
+
+	if err := c.startConfig(2, c.config(1, false)); err != nil {
+		t.Fatal(err)
+	}
+
+	c.wait("the old home has met the new one, and left", func() bool {
+		_, hasMet := c.nodes[2].host.DuplicateProcess()
+
+		return hasMet && len(c.nodes[2].host.LibP2P().Network().Peers()) == 0
+	})
+
+	if got := c.nodes[1].host.LibP2P().Network().Peers(); len(got) != 1 {
+		t.Errorf("the new home: got the peers %v, want the member", got)
 	}
 }
 
@@ -113,7 +140,8 @@ func TestAMoveRefusesWhatWouldDoHarm(t *testing.T) {
 	c := newCluster(t, 1)
 	c.start(0)
 
-	a, b := c.wallet(0, 19_088_743), c.wallet(1, 0)
+	a := c.wallet(0, 19_088_743)
+	b := c.wallet(1, 0)
 	c.seen()
 	c.settled(c.take(0, c.pay(a, b, 1000)))
 

@@ -149,7 +149,8 @@ func (d *dumper) flush() (err error) {
 	list := &pb.KVList{Kv: d.entries}
 	length := binary.LittleEndian.AppendUint64(d.record[:0], uint64(proto.Size(list)))
 
-	if d.record, err = (proto.MarshalOptions{}).MarshalAppend(length, list); err != nil {
+	d.record, err = proto.MarshalOptions{}.MarshalAppend(length, list)
+	if err != nil {
 		return fmt.Errorf("encode a record of the database: %w", err)
 	}
 

@@ -43,7 +43,9 @@ func Receive(dir string, o Options) (*Incoming, error) {
 	}
 
 	in := &Incoming{target: dir, work: work, claim: claim}
-	if in.Store, err = Open(filepath.Join(work, "new"), o); err == nil {
+
+	in.Store, err = Open(filepath.Join(work, "new"), o)
+	if err == nil {
 		err = in.commitSmall([]op{{key: schemaKey(thinnableName)}}) // The dump has it, unless its store is older.
 	}
 

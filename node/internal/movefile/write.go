@@ -76,14 +76,19 @@ func (w *chunkWriter) writePart(part, end byte, moment *storage.Snapshot, only, 
 }
 
 // header returns the encoded header.
-func (h Home) header(withHistory bool) (_ []byte, err error) {
-	header := Header{Network: h.File.Hash(), HasHistory: withHistory, Webhook: map[string][]byte{}}
-	if header.Votes, err = records.ExportVotes(h.Store); err != nil {
+func (h Home) header(withHistory bool) ([]byte, error) {
+	votes, err := records.ExportVotes(h.Store)
+	if err != nil {
 		return nil, err
 	}
 
-	if header.Bytes, err = storage.DiskBytes(h.Store.Dir()); err != nil {
+	size, err := storage.DiskBytes(h.Store.Dir())
+	if err != nil {
 		return nil, err
+	}
+
+	header := Header{
+		Network: h.File.Hash(), HasHistory: withHistory, Bytes: size, Votes: votes, Webhook: map[string][]byte{},
 	}
 
 	for _, name := range webhook.HomeFiles() {
