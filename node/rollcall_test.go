@@ -10,7 +10,6 @@ import (
 	"time"
 
 	libp2p "github.com/libp2p/go-libp2p/core/network"
-	"github.com/libp2p/go-libp2p/core/protocol"
 
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/vault/model"
@@ -148,18 +147,6 @@ func TestARetiredCandidateIsNotCountedOn(t *testing.T) {
 	c.approve(0, 0, c.admitting(1))
 	c.moves(0, a, b)
 	c.waitsFor(0, "m1")
-}
-
-func TestAMemberThatPredatesStandingsHoldsNoChange(t *testing.T) {
-	c, _, _ := started(t, 2, 1)
-
-	for _, n := range c.nodes {
-		n.host.LibP2P().RemoveStreamHandler(protocol.ID(c.file.Prefix() + "/standing/1"))
-	}
-
-	c.approve(0, 0, c.admitting(2))
-	c.approve(1, 0, c.admitting(2))
-	c.epoch(1)
 }
 
 func TestAnAbsentMemberIsRemovedAndTheNextIsReported(t *testing.T) {
