@@ -17,7 +17,7 @@ type intentPayCmd struct {
 	Mint      string `arg:"" help:"The mint's symbol or key."`
 	To        string `arg:"" help:"The recipient: a wallet's key, or a contact."`
 	Memo      string `help:"A public note of up to 64 ASCII characters." placeholder:"TEXT"`
-	Reference string `help:"A private name for this payment: all commands of this home with it pay once." placeholder:"TEXT"`
+	Reference string `help:"A name for this payment: all commands of this home with it pay once." placeholder:"TEXT"`
 	Renew     bool   `help:"Pay a reference that has ended unpaid here, even if another home has paid the same debt."`
 	PayAgain  bool   `help:"Pay although another home, a round or a payout may have paid this invoice."`
 	signFlags `embed:""`
@@ -85,7 +85,7 @@ type intentAskCmd struct {
 	Quantity  string `help:"How much of a mint is offered, in its own unit." placeholder:"AMOUNT"`
 	To        string `help:"The only wallet that may buy." placeholder:"KEY|CONTACT"`
 	Memo      string `help:"A public note of up to 64 ASCII characters." placeholder:"TEXT"`
-	Reference string `help:"A private name for this ask: all commands of this home with it make one." placeholder:"TEXT"`
+	Reference string `help:"A name for this ask: all commands of this home with it make one." placeholder:"TEXT"`
 	signFlags `embed:""`
 }
 

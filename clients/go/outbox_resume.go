@@ -11,7 +11,8 @@ import (
 	"github.com/phantom-paradox/paradox/internal/wish"
 )
 
-// NotResumed is the code of a wish that [Outbox.Resume] has not sent, and that the node does not have. No node gives it.
+// NotResumed is the code of a wish that [Outbox.Resume] has not sent, and that the node does not have. No node gives
+// it.
 const NotResumed intent.Code = "not_resumed"
 
 // Resume sends the intents whose last calls were uncertain again, and returns their results in the order of nonces.

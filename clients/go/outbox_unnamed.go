@@ -16,9 +16,9 @@ import (
 	"github.com/phantom-paradox/paradox/internal/wish"
 )
 
-// A session, a revoke and a cancel have records with random names, which go once they have expired. 0.10.0 and earlier
-// releases have stored payments and asks in the same way. Their files are read in place, and each gets a generated
-// reference: unnamedPrefix and the name.
+// unnamedPrefix and the name of a record make its generated reference. A session, a revoke and a cancel have records
+// with random names, which go once they have expired. 0.10.0 and earlier releases have stored payments and asks in the
+// same way, and their files are read in place.
 const unnamedPrefix = "unnamed-"
 
 var generatedReference = regexp.MustCompile(`^` + unnamedPrefix + `([A-Z2-7]{26})$`)

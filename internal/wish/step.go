@@ -148,7 +148,8 @@ func (r Record) refused() Record {
 	return r
 }
 
-// reportedAsRefused is refused for a caller that learns of the refusal. It may give the wish up, so no restart sends it.
+// reportedAsRefused is refused for a caller that learns of the refusal. It may give the wish up, so no restart
+// sends it.
 func (r Record) reportedAsRefused() Record {
 	if r.Stage == Uncertain {
 		return r.in(Stalled)

@@ -6,7 +6,7 @@ import "net/url"
 type Join struct {
 	Node   string `koanf:"node" help:"The command that runs a node of this network, for the status page."`
 	Akash  string `koanf:"akash" help:"The command that deploys such a node on Akash, for the status page."`
-	Wallet string `koanf:"wallet" help:"The public address of a wallet page, for the status page and for links made under a path prefix."`
+	Wallet string `koanf:"wallet" help:"The public wallet page, for the status page and for links under a path prefix."`
 }
 
 func (j *Join) check() []error {

@@ -44,7 +44,8 @@ func heightOf(p *paid.Payment) uint64 {
 	return p.Height
 }
 
-// hasMadeOneOf reports whether the journal or the outbox has one of some payments. Damage only makes one count as foreign.
+// hasMadeOneOf reports whether the journal or the outbox has one of some payments. Damage only makes one count as
+// foreign.
 func (f *Facts) hasMadeOneOf(list []*paid.Payment) bool {
 	made, _ := journal.Read(f.Dir)
 

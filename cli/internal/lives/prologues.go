@@ -89,7 +89,8 @@ func (l *life) undoAfterReceipt() {
 	l.prune()
 }
 
-// beginUnnamed lets the last release make the first call for a prize, without a reference. The program is then upgraded.
+// beginUnnamed lets the last release make the first call for a prize, without a reference. The program is then
+// upgraded.
 func (l *life) beginUnnamed() {
 	c := l.call
 	c.Reference = ""

@@ -142,7 +142,8 @@ func (c *check) warn(d *paid.Decision, unread error) {
 // isOwnTwin reports whether a reference only resembles a payment that this home has made for another, such as last
 // month's rent. Of equal payments only the newest counts.
 func (c *check) isOwnTwin(d *paid.Decision) bool {
-	if c.debt.Reference == "" || d.Verdict.Kind != paid.Similar || !c.debt.Equals(d.Cause) || paid.IsOfRound(d.Cause.Memo) {
+	isTwin := d.Verdict.Kind == paid.Similar && c.debt.Equals(d.Cause)
+	if c.debt.Reference == "" || !isTwin || paid.IsOfRound(d.Cause.Memo) {
 		return false
 	}
 

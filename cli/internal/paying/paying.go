@@ -1,7 +1,8 @@
-// Package paying sends a command's intent through the outbox of its wallet, so that no repeat of the command pays twice.
+// Package paying sends a command's intent through the outbox of its wallet, so that no repeat of the command pays
+// twice.
 //
-// [Payer.Send] gives a payment a reference if its user has not, stops at a doubt whether it is paid, and submits it. The
-// command words the [Outcome], waits for the intent if it wants to, and then calls [Outcome.Close].
+// [Payer.Send] gives a payment a reference if its user has not, stops at a doubt whether it is paid, and submits it.
+// The command words the [Outcome], waits for the intent if it wants to, and then calls [Outcome.Close].
 package paying
 
 import (
@@ -23,7 +24,8 @@ import (
 const quietLockWait = 3 * time.Second
 
 // ErrReadOnly means that the home cannot store what would be signed.
-var ErrReadOnly = usererr.Input.Errorf("the home cannot be written, so a repeat could count twice, and nothing was signed")
+var ErrReadOnly = usererr.Input.Errorf(
+	"the home cannot be written, so a repeat could count twice, and nothing was signed")
 
 // A Payer sends intents for a home. All fields are required.
 type Payer struct {

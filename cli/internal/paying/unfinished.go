@@ -43,7 +43,8 @@ func (e *UnfinishedError) Error() string {
 		time.Unix(e.Earlier.Created, 0).UTC().Format(time.DateTime))
 }
 
-// StopsAll reports whether it also stops equal commands with other references, as an intent does that 0.10.0 has stored.
+// StopsAll reports whether it also stops equal commands with other references, as an intent does that 0.10.0 has
+// stored.
 func (e *UnfinishedError) StopsAll() bool { return client.IsGenerated(e.Reference) }
 
 // notes is the directory that has an empty file for each unfinished reference of a wallet.

@@ -91,9 +91,9 @@ class References(InALife):
             self.world.sleep(60)
 
         self.node.fault = "loses requests"
-        self.assertRaises(UncertainError, is_resumed, self.client, "late")
+        self.assertRaises(UncertainError, self.client.refund, WALLET, order, "1", reference="late")
         self.world.heal()
-        self.assertTrue(is_resumed(self.client, "late"))
+        self.assertTrue(self.client.refund(WALLET, order, "1", reference="late").resumed)
 
     def test_the_error_of_a_worker_process_reaches_its_pool(self) -> None:
         with self.assertRaises(IntentError) as caught:

@@ -6714,72 +6714,12 @@ function signedOf(network, { text: text3, sig, form }) {
 }
 var signaturesOf = (network, record) => attemptsOf(record).map((attempt) => signedOf(network, attempt));
 
-// packages/client/dist/reports.js
-var hints = /* @__PURE__ */ new Map([
-  ["session_volume", "session_over"],
-  ["session_expired", "session_over"],
-  ["unknown_session", "session_over"],
-  ["expired", "expired"],
-  ["nonce_used", "nonce_used"],
-  ["equivocation", "equivocation"]
-]);
-var hintOfRefusal = (code) => ({ hint: hints.get(code) ?? "refusal" });
-var hintOfState = (state) => ({ hint: { pending: "held", accepted: "settled", settled: "settled", dropped: "dropped" }[state] });
-var silences = [
-  PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED,
-  PARADOX_ERROR__CLIENT__NODE_PROBLEM,
-  PARADOX_ERROR__CLIENT__MALFORMED_ANSWER
-];
-var isSilence = (error) => isParadoxError(error) && silences.includes(error.code);
-var refusalIn = (value) => isParadoxError(value, PARADOX_ERROR__CLIENT__REFUSED) ? value.context : void 0;
-function isVerdict(error) {
-  if (error instanceof AggregateError) {
-    return error.errors.some(isVerdict);
-  }
-  const isAnswer = refusalIn(error) !== void 0 || isParadoxError(error, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE);
-  return isAnswer || isParadoxError(error) && isVerdict(error.cause);
-}
-var refusedError = (id, code, detail, node = "", field = "") => new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node, id, code, field, detail, closing: false, unanimous: true });
-var noReceipt = "no receipt shows what has used the nonce (if that lasts, ask an archive, and forget the reference only if it is not paid)";
-function uncertainError({ id, reference }, cause) {
-  const refusal2 = refusalIn(cause);
-  const reason = refusal2 ? `it answers ${refusal2.code}, and ${noReceipt}` : cause.message;
-  const attempts = [{ node: refusal2?.node ?? "", reason }];
-  return new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts }, { cause });
-}
+// packages/client/dist/unavailable.js
 function unavailableError(reason, cause) {
   const context = { id: "", reference: "", attempts: [{ node: "", reason }] };
   const error = new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, context, { cause });
   error.message = `${reason}; repeat the same call, and pay in no other way (Paradox error ${error.code})`;
   return error;
-}
-var foreignDetail = "a node says that another process with this key has signed the same intent, which can settle; pay in addition only if you have made an equal payment elsewhere, and give each process a session key of its own";
-var advisesRenewal = (outcome, report) => isParadoxError(outcome, PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED) || refusalIn(outcome) !== void 0 && (report === "report_unpaid" || report === "report" && refusalIn(outcome).code === "equivocation");
-function outcomeOf(report, record, word, { cancel }) {
-  const refusal2 = refusalIn(word);
-  const node = word instanceof Error ? refusal2?.node : word.node;
-  const advice = record.named ? "call again with renew: 'unpaid'" : "call again";
-  switch (report) {
-    case "report_foreign":
-      return refusedError(record.id, "equivocation", foreignDetail, node);
-    case "report_pending":
-      return word instanceof Error ? word : { ...word, state: "pending" };
-    case "report_uncertain":
-      return refusal2 !== void 0 || isSilence(word) ? uncertainError(record, word) : word;
-    case "report_unpaid": {
-      const when = record.wish.startsWith("ask ") ? " after it has expired" : "";
-      const detail = `is that of another intent, so this one is not paid; to sign it anew, ${advice}${when}`;
-      const isDropped = !(word instanceof Error) && word.state === "dropped";
-      return isDropped ? word : refusedError(record.id, refusal2?.code ?? "nonce_used", detail, node, "nonce");
-    }
-    default: {
-      if (refusal2?.code !== "equivocation" || cancel) {
-        return word;
-      }
-      const detail = `${refusal2.detail.split(";")[0]}; ${advice}, and if that intent stays pending, cancel it first`;
-      return new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...refusal2, detail }, { cause: word.cause });
-    }
-  }
 }
 
 // packages/client/dist/shared.js
@@ -8956,6 +8896,68 @@ var Owner = class {
     return fetchStatus(this.parts.settings, this.parts.nodes, id, this.signal);
   }
 };
+
+// packages/client/dist/reports.js
+var hints = /* @__PURE__ */ new Map([
+  ["session_volume", "session_over"],
+  ["session_expired", "session_over"],
+  ["unknown_session", "session_over"],
+  ["expired", "expired"],
+  ["nonce_used", "nonce_used"],
+  ["equivocation", "equivocation"]
+]);
+var hintOfRefusal = (code) => ({ hint: hints.get(code) ?? "refusal" });
+var hintOfState = (state) => ({ hint: { pending: "held", accepted: "settled", settled: "settled", dropped: "dropped" }[state] });
+var silences = [
+  PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED,
+  PARADOX_ERROR__CLIENT__NODE_PROBLEM,
+  PARADOX_ERROR__CLIENT__MALFORMED_ANSWER
+];
+var isSilence = (error) => isParadoxError(error) && silences.includes(error.code);
+var refusalIn = (value) => isParadoxError(value, PARADOX_ERROR__CLIENT__REFUSED) ? value.context : void 0;
+function isVerdict(error) {
+  if (error instanceof AggregateError) {
+    return error.errors.some(isVerdict);
+  }
+  const isAnswer = refusalIn(error) !== void 0 || isParadoxError(error, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE);
+  return isAnswer || isParadoxError(error) && isVerdict(error.cause);
+}
+var refusedError = (id, code, detail, node = "", field = "") => new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node, id, code, field, detail, closing: false, unanimous: true });
+var noReceipt = "no receipt shows what has used the nonce (if that lasts, ask an archive, and forget the reference only if it is not paid)";
+function uncertainError({ id, reference }, cause) {
+  const refusal2 = refusalIn(cause);
+  const reason = refusal2 ? `it answers ${refusal2.code}, and ${noReceipt}` : cause.message;
+  const attempts = [{ node: refusal2?.node ?? "", reason }];
+  return new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts }, { cause });
+}
+var foreignDetail = "a node says that another process with this key has signed the same intent, which can settle; pay in addition only if you have made an equal payment elsewhere, and give each process a session key of its own";
+var advisesRenewal = (outcome, report) => isParadoxError(outcome, PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED) || refusalIn(outcome) !== void 0 && (report === "report_unpaid" || report === "report" && refusalIn(outcome).code === "equivocation");
+function outcomeOf(report, record, word, { cancel }) {
+  const refusal2 = refusalIn(word);
+  const node = word instanceof Error ? refusal2?.node : word.node;
+  const advice = record.named ? "call again with renew: 'unpaid'" : "call again";
+  switch (report) {
+    case "report_foreign":
+      return refusedError(record.id, "equivocation", foreignDetail, node);
+    case "report_pending":
+      return word instanceof Error ? word : { ...word, state: "pending" };
+    case "report_uncertain":
+      return refusal2 !== void 0 || isSilence(word) ? uncertainError(record, word) : word;
+    case "report_unpaid": {
+      const when = record.wish.startsWith("ask ") ? " after it has expired" : "";
+      const detail = `is that of another intent, so this one is not paid; to sign it anew, ${advice}${when}`;
+      const isDropped = !(word instanceof Error) && word.state === "dropped";
+      return isDropped ? word : refusedError(record.id, refusal2?.code ?? "nonce_used", detail, node, "nonce");
+    }
+    default: {
+      if (refusal2?.code !== "equivocation" || cancel) {
+        return word;
+      }
+      const detail = `${refusal2.detail.split(";")[0]}; ${advice}, and if that intent stays pending, cancel it first`;
+      return new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...refusal2, detail }, { cause: word.cause });
+    }
+  }
+}
 
 // packages/client/dist/sender.js
 var refusalStatuses = [400, 409, 413, 422, 429];

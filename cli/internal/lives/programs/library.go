@@ -69,7 +69,8 @@ func (r *run) perform(ctx context.Context) lives.Outcome {
 		results, err := r.box.Resume(ctx)
 		return lives.Outcome{Text: fmt.Sprint(len(results), err)}
 	case lives.Recheck:
-		return lives.Outcome{End: lives.Taken, Text: fmt.Sprint(r.box.Recheck(ctx, r.file.Intents(), r.Reference, time.Second))}
+		err := r.box.Recheck(ctx, r.file.Intents(), r.Reference, time.Second)
+		return lives.Outcome{End: lives.Taken, Text: fmt.Sprint(err)}
 	case lives.Forget:
 		return lives.Outcome{End: lives.Taken, Text: fmt.Sprint(r.box.Forget(r.Reference))}
 	case lives.Wait:

@@ -22,8 +22,8 @@ const maxHistoryBody = 1 << 10
 // maxStall is how long an export waits for its reader. The database keeps all old versions meanwhile.
 const maxStall = 10 * time.Minute
 
-// AdminHandler returns what the operator's own listener serves: profiles, metrics and snapshots, changes of the bounds of the history, and the end
-// of the node's votes.
+// AdminHandler returns what the operator's own listener serves: profiles, metrics and snapshots, changes of the
+// bounds of the history, and the end of the node's votes.
 func (op *Operator) AdminHandler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("/debug/pprof/", pprof.Index)

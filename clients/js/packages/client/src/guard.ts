@@ -6,7 +6,7 @@ import { createServer } from 'node:net';
 import type { Server } from 'node:net';
 
 import { systemClock } from './clock.js';
-import { unavailableError } from './reports.js';
+import { unavailableError } from './unavailable.js';
 import type { Guard } from './turns.js';
 
 // Versions of Node.js pad a shorter name differently, so each has the full length of a socket's address.

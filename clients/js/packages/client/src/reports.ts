@@ -57,14 +57,6 @@ export function uncertainError({ id, reference }: Pick<OutboxRecord, 'id' | 'ref
   return new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts }, { cause });
 }
 
-/** Returns the error of a call that cannot tell what its store has. */
-export function unavailableError(reason: string, cause?: unknown): Error {
-  const context = { id: '', reference: '', attempts: [{ node: '', reason }] };
-  const error = new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, context, { cause });
-  error.message = `${reason}; repeat the same call, and pay in no other way (Paradox error ${error.code})`;
-  return error;
-}
-
 const foreignDetail =
   'a node says that another process with this key has signed the same intent, which can settle; pay in addition only if you ' +
   'have made an equal payment elsewhere, and give each process a session key of its own';

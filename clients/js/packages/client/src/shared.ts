@@ -3,7 +3,7 @@ import type { IntentId, Key, Network } from '@phantom-paradox/core';
 
 import type { Clock } from './clock.js';
 import type { Outbox, OutboxRecord, OutboxStore } from './outbox.js';
-import { unavailableError } from './reports.js';
+import { unavailableError } from './unavailable.js';
 
 /** The member of a store that opens its shared outbox. It is the same in all copies of this package. */
 export const openShared: unique symbol = Symbol.for('paradox.sharedOutbox');

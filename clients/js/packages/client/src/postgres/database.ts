@@ -1,6 +1,6 @@
 // Runs single statements through the caller's driver, and turns their failures into errors with a remedy.
 import { wrong } from '../config.js';
-import { unavailableError } from '../reports.js';
+import { unavailableError } from '../unavailable.js';
 import { Overtaken } from '../shared.js';
 import { Aside, entryAside } from './aside.js';
 import { driverOf, insideTransaction } from './drivers.js';

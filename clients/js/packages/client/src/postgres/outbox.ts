@@ -5,7 +5,7 @@ import type { IntentId, Key, Network } from '@phantom-paradox/core';
 import type { Clock } from '../clock.js';
 import { wrong } from '../config.js';
 import type { OutboxRecord } from '../outbox.js';
-import { unavailableError } from '../reports.js';
+import { unavailableError } from '../unavailable.js';
 import { Overtaken, unlessOvertaken } from '../shared.js';
 import type { Claims, SharedOutbox, SharedWindow, Turn } from '../shared.js';
 import { checkedText } from './database.js';
