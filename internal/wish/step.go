@@ -159,14 +159,14 @@ func (r Record) reportedAsRefused() Record {
 }
 
 func (r Record) stageWithoutSession() Stage {
-	switch {
-	case r.Stage == New || r.Stage == Barred:
+	switch r.Stage {
+	case New, Barred:
 		return Barred
-	case r.Stage == Refused:
+	case Refused:
 		return Refused
+	default:
+		return Stalled
 	}
-
-	return Stalled
 }
 
 // outcome returns the report of a record that no hint can change, or "".
