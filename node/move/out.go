@@ -12,6 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/internal/movefile"
 	"github.com/phantom-paradox/paradox/node/keys"
 	"github.com/phantom-paradox/paradox/node/records"
+	"github.com/phantom-paradox/paradox/node/retention"
 	"github.com/phantom-paradox/paradox/storage"
 )
 
@@ -26,7 +27,7 @@ type Sealing struct {
 type Room struct {
 	// File is about the size of the file.
 	File uint64 `json:"file_bytes"`
-	// Volume is the free space that the new home needs.
+	// Volume is the free space that the new home needs to keep the whole history.
 	Volume uint64 `json:"volume_bytes"`
 }
 
@@ -34,7 +35,7 @@ type Room struct {
 func Measure(c *config.Config) (Room, error) {
 	size, err := storage.DiskBytes(c.DataDir())
 
-	return Room{File: size, Volume: size + storage.DefaultMinFree}, err
+	return Room{File: size, Volume: retention.RoomFor(size)}, err
 }
 
 // Out ends the votes of a home's node for good, and writes its keys and its whole database. The node may run.

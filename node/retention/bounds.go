@@ -107,6 +107,13 @@ func boundOn(u storage.Usage, l Limits) uint64 {
 	return min(bytes, fitting)
 }
 
+// RoomFor returns the free space that a database needs on a volume of its own, so that no height is deleted.
+func RoomFor(size uint64) uint64 {
+	usable := (size*100 + volumeShare - 1) / volumeShare
+
+	return storage.DefaultMinFree + max(usable, size+min(size, storage.DefaultMinFree))
+}
+
 // spared returns the first height up to wanted that must stay: one of the newest, or one that was settled within the longest exit. Within that
 // time a wallet may want to prove what it owns, and a node that was off comes back without a snapshot.
 func (k *Pruner) spared(first, wanted uint64) (uint64, error) {

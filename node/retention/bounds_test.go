@@ -84,6 +84,19 @@ func TestByDefaultOnlyTheVolumeForcesADeletion(t *testing.T) {
 	}
 }
 
+func TestAVolumeWithTheStatedRoomKeepsTheWholeHistory(t *testing.T) {
+	limits := LimitsOf(&config.History{Size: "auto"})
+
+	for _, size := range []uint64{100 * mb, 500 * mb, 2000*mb + 1, 9500 * mb, 70_000 * mb} {
+		room := RoomFor(size)
+
+		u := storage.Usage{Tree: size, Free: room - size, Volume: room, Min: storage.DefaultMinFree}
+		if bound := boundOn(u, limits); bound < size {
+			t.Errorf("on a volume of %d MB: got a bound of %d MB, want at least %d", room/mb, bound/mb, size/mb)
+		}
+	}
+}
+
 // fakeClock is of a cluster with two slots a second.
 type fakeClock struct{ slot uint64 }
 
