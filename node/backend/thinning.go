@@ -10,7 +10,8 @@ import (
 func newThinner(c *Config, index thinning.Index) *thinning.Thinner {
 	cfg := thinning.Config{
 		Store: c.Store, Records: c.Records, Log: c.Vault, Index: index, Clock: c.Clock, Logger: c.Logger,
-		Height: func() uint64 { return c.Engine.Status().Height },
+		Height:    func() uint64 { return c.Engine.Status().Height },
+		IsRetired: func() bool { return c.Engine.Status().Moved },
 	}
 
 	if c.Settings != nil {

@@ -90,3 +90,28 @@ func TestHeightsBeforeAJumpGoByTheBoundsAlone(t *testing.T) {
 		}
 	}
 }
+
+func TestARetiredHomeDeletesNoHeight(t *testing.T) {
+	for moved, want := range map[bool]bool{false: true, true: false} {
+		recs := jumpedRecords(t)
+
+		k, err := New(Config{
+			File: &network.File{}, Records: recs, Blocks: absentBlocks{}, Vault: fakeClock{slot: 2000},
+			Disk:   &fakeDisk{used: 900 * mb, free: 50 * mb}, // The move's file has filled the volume.
+			Status: func() *consensus.Status { return &consensus.Status{Height: 110, Moved: moved} },
+			Limits: Limits{Bytes: 6000 * mb}, Clock: time.Now, Logger: slog.New(slog.DiscardHandler),
+		})
+		if err == nil {
+			err = k.Apply(t.Context())
+		}
+
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		gaps, err := recs.Deleted()
+		if _, got := gaps.Find(1); got != want || err != nil {
+			t.Errorf("moved is %t: got the first height deleted: %t, %v, want %t", moved, got, err, want)
+		}
+	}
+}

@@ -145,8 +145,12 @@ func passInterval(bound uint64) time.Duration {
 	return max(time.Second, time.Duration(min(bound/100*slack/fastestGrowth, uint64(passEvery/time.Second)))*time.Second)
 }
 
-// Apply deletes the heights that exceed the bounds now.
+// Apply deletes the heights that exceed the bounds now. A home that has moved out deletes none.
 func (k *Pruner) Apply(ctx context.Context) error {
+	if k.Status().Moved { // The move's file may fill the volume, and a failed move is repeated from this home.
+		return nil
+	}
+
 	limits := k.Report().Limits
 	gaps, err := k.Records.Deleted() // damaged heights go in their turn
 	if err != nil {

@@ -70,6 +70,8 @@ type Config struct {
 	Volume Volume
 	// CanPrune reports whether the pruner still has heights to delete when the volume is short. It may be nil.
 	CanPrune func() bool
+	// IsRetired reports whether the node has moved out, after which its home deletes nothing. It may be nil.
+	IsRetired func() bool
 	// Height returns the newest settled height.
 	Height func() uint64
 	// Needed returns the first height that the webhook has not delivered. It may be nil.
@@ -144,6 +146,10 @@ func unlessEarly(err error) error {
 
 // excess returns how many bytes are to be deleted.
 func (t *Thinner) excess(mode Mode) (uint64, error) {
+	if t.cfg.IsRetired != nil && t.cfg.IsRetired() {
+		return 0, nil
+	}
+
 	if mode == Always {
 		return math.MaxUint64, nil
 	}

@@ -165,6 +165,18 @@ func TestAnUpgradedHomeKeepsItsCertificatesUntilItsVolumeIsFull(t *testing.T) {
 	}
 }
 
+func TestARetiredHomeKeepsItsCertificatesOnAFullVolume(t *testing.T) {
+	cfg := newHome(t)
+	cfg.Settings = &config.History{Size: "auto"}
+	cfg.Volume = fakeVolume{true, 9800, 2000, 200}
+	cfg.IsRetired = func() bool { return true }
+	must(t, New(cfg).Pass(t.Context()))
+
+	if oldest, err := cfg.Records.Certificate(1); oldest == nil || err != nil {
+		t.Errorf("got %v, %v, want the oldest certificate", oldest, err)
+	}
+}
+
 func TestTheForecastHasThePaceOfTheLastDay(t *testing.T) {
 	cfg := newHome(t)
 	cfg.Clock = func() time.Time { return timeOf(heights) }
