@@ -2,6 +2,7 @@ package cli
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"os"
@@ -316,6 +317,38 @@ func TestTheCopyOfANodeThatRunsOrHasMovedIsNotRestored(t *testing.T) {
 	_, unmarked, _ := strings.Cut(string(text), "\n")
 	must(t, os.WriteFile(n.file(".txt"), []byte(unmarked), 0o600))
 	n.wantCopy()
+}
+
+func TestAMarkedCopyIsRefusedFromAPipeAndInUTF16(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("a pipe has no path")
+	}
+
+	n := newLeasedNode(t)
+	n.set(func() { n.voting = "voting" })
+	n.expect(exitOK, n.file(".txt"), "akash", "status")
+	n.set(func() { n.noShell = true })
+
+	sealed, err := os.ReadFile(n.file(".txt"))
+	must(t, err)
+
+	marked := keys.MovedMark + "\n" + string(sealed)
+	wide := "\xff\xfe" + strings.Join(strings.Split(marked, ""), "\x00") + "\x00"
+
+	for _, text := range []string{marked, wide} {
+		pipe, w, err := os.Pipe()
+		must(t, err)
+
+		_, err = w.WriteString(text)
+		must(t, errors.Join(err, w.Close()))
+
+		path := fmt.Sprint("/dev/fd/", pipe.Fd())
+		n.expect(exitUsage, "second voter", "akash", "restore", path, "--passphrase-file", n.file(".pass"))
+		must(t, pipe.Close())
+	}
+
+	must(t, os.WriteFile(n.file(".txt"), []byte(wide), 0o600))
+	n.restores(exitUsage, "second voter", n.file(".txt"))
 }
 
 func TestARetiredNodesKeysAreNotCopied(t *testing.T) {

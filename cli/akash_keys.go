@@ -120,7 +120,10 @@ func (f akashShellFlags) give(ctx context.Context, a *app, path, passphraseFile 
 	}
 
 	return f.withContainer(a, func(d *akash.Deployer, node *akash.Container) error {
-		if err := a.keyKeeper(d.Console, d.Home).CheckRestore(ctx, path); err != nil {
+		in := bufio.NewReaderSize(file, maxBackup)
+
+		head, _ := in.Peek(maxBackup) // The transfer reports a failure to read.
+		if err := a.keyKeeper(d.Console, d.Home).CheckRestore(ctx, path, head); err != nil {
 			return err
 		}
 
@@ -131,7 +134,7 @@ func (f akashShellFlags) give(ctx context.Context, a *app, path, passphraseFile 
 
 		watch := a.transferOf("sending", sizeOf(file), f.Wait)
 		err = transfer.Run(ctx, watch, func(ctx context.Context, meter *transfer.Meter) error {
-			return take(node, ctx, pass, meter.Reader(file))
+			return take(node, ctx, pass, meter.Reader(in))
 		})
 		if errors.Is(err, akash.ErrNoKeys) {
 			return badInput("%s: %w", path, err)

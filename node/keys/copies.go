@@ -5,6 +5,7 @@ import (
 	"regexp"
 
 	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
 // This file has what is special about the backups that a command makes by itself.
@@ -25,7 +26,7 @@ var randomText = regexp.MustCompile(`^[A-Z2-7]{26,}$`)
 
 // CheckUnmoved returns ErrMovedBackup if a text has MovedMark.
 func CheckUnmoved(backup []byte) error {
-	if bytes.Contains(backup, []byte(MovedMark)) {
+	if bytes.Contains(userfile.Decode(backup), []byte(MovedMark)) {
 		return ErrMovedBackup
 	}
 

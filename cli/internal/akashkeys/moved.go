@@ -4,9 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 
@@ -67,8 +65,9 @@ func (k Keeper) CheckNewLease(ctx context.Context, file *akash.SDL, ownNodeMoved
 }
 
 // CheckRestore refuses a file that is a marked copy, or another home's copy of a node that still answers.
-func (k Keeper) CheckRestore(ctx context.Context, path string) error {
-	if err := checkUnmarked(path); err != nil {
+// head is the beginning of the file.
+func (k Keeper) CheckRestore(ctx context.Context, path string, head []byte) error {
+	if err := keys.CheckUnmoved(head); err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}
 
@@ -89,24 +88,4 @@ func (k Keeper) CheckRestore(ctx context.Context, path string) error {
 	}
 
 	return nil
-}
-
-// checkUnmarked returns keys.ErrMovedBackup for a marked copy. It does not read a pipe, whose text would be gone.
-func checkUnmarked(path string) error {
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
-		return err
-	}
-
-	file, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	defer file.Close()
-
-	head, err := io.ReadAll(io.LimitReader(file, maxFile))
-	if err != nil {
-		return err
-	}
-
-	return keys.CheckUnmoved(head)
 }
