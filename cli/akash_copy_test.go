@@ -404,4 +404,6 @@ func TestAMemberOutlivesTheCloseOfItsLease(t *testing.T) {
 	o.does("akash restore ./cloud/backup-1001.txt --passphrase-file ./cloud/backup-1001.pass --home ./cloud")
 	o.does("pay 1 TUSD %s --key ./anna.json --home ./net/you --wait settled --yes", shop)
 	o.gets(exitOK, "backup-1002.txt", "akash status --home ./cloud")
+	o.gets(exitUsage, "second voter",
+		"keys restore ./cloud/backup-1001.txt --passphrase-file ./cloud/backup-1001.pass --home ./second")
 }

@@ -143,6 +143,10 @@ func (f akashShellFlags) give(ctx context.Context, a *app, path, passphraseFile 
 		}
 
 		a.note("The node has the keys. Give them to no other node.\n")
+		if err := a.keyKeeper(d.Console, d.Home).AfterRestore(path, node.DSeq()); err != nil {
+			a.note("warning: %s could not be marked as moved, so do not restore it again: %v\n", path, err)
+		}
+
 		r, err := d.Await(ctx)
 		if err != nil {
 			return err
