@@ -32,6 +32,7 @@ type leasedNode struct {
 	peer     string
 	oldImage bool // oldImage is set if the container lacks --random-seal.
 	noShell  bool
+	noMove   bool     // noMove is set if the shell fails for a move, but not for its dry run.
 	backups  []string // backups has the command lines that have sealed the keys.
 }
 
@@ -97,7 +98,7 @@ func (n *leasedNode) serveShell(w http.ResponseWriter, r *http.Request) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 
-	if n.noShell {
+	if n.noShell || (n.noMove && strings.Contains(r.URL.RawQuery, "--yes")) {
 		http.NotFound(w, r)
 		return
 	}
@@ -298,12 +299,19 @@ func TestTheCopyOfANodeThatRunsOrHasMovedIsNotRestored(t *testing.T) {
 
 	n.set(func() { n.noShell = true })
 	n.expect(exitFailed, "shell failed", move...)
+	n.wantCopy() // The move has failed before it could retire the node.
+
+	n.set(func() {
+		n.noShell = false
+		n.noMove = true
+	})
+	n.expect(exitFailed, "shell failed", move...)
 	n.restores(exitUsage, "second voter", n.file(".txt")) // The node may be retired.
 	n.expect(exitOK, "with the passphrase in", "akash", "status")
 
 	n.set(func() {
 		n.voting = "silent"
-		n.noShell = false
+		n.noMove = false
 	})
 	n.expect(exitOK, "", move...)
 	n.expect(exitOK, `"moved":true`, "akash", "close", "--yes", "--json")
