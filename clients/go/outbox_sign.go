@@ -80,6 +80,12 @@ func (c *call) signFirst(j *job) error {
 		r = &record{name: rand.Text(), suffix: openSuffix, stage: wish.New}
 	}
 
+	// A node can have kept the refused payment. If that wins their nonce, it has paid this wish.
+	if old := j.replaced; old != nil && old.suffix == openSuffix {
+		r.attempts = old.attempts
+		r.stage = wish.Refused
+	}
+
 	j.record = r
 	j.state = r.state()
 	c.addAttempt(j, signed)

@@ -136,6 +136,21 @@ func TestAnEqualPaymentTakesTheNonceOfARefusedUnnamedOne(t *testing.T) {
 	}
 }
 
+func TestARefusedUnnamedPaymentThatWinsItsNonceBackPaysTheEqualOne(t *testing.T) {
+	p := newPayer(t)
+	old := p.storeUnnamed(openSuffix, failedSuffix, foreignSuffix)
+
+	p.set(p.pay("order 7").Signed, Dropped)
+	p.set(old, Settled) // The refusal was a lie.
+
+	renewal := p.wish("order 7", "1")
+	renewal.RenewUnpaid = true
+
+	if got := p.send(renewal); got.State != Settled || got.Signed.Sig != old.Sig {
+		t.Errorf("got %+v, want the earlier payment, settled", got)
+	}
+}
+
 func TestAnUnnamedPaymentThatANodeHasTakenOnlyHoldsItsNonce(t *testing.T) {
 	p := newPayer(t)
 	old := p.storeUnnamed(sentSuffix)
