@@ -79,6 +79,7 @@ func (n *node) admit(s *intent.Signed) client.Result {
 			n.taken++
 		}
 
+		n.hasRace = n.hasRace || (n.isPrevious && n.refusal(s) != nil)
 		n.sees().add(id, s)
 		n.add(id, s)
 

@@ -64,6 +64,8 @@ type life struct {
 	// hasRunPrevious reports whether the last release has made a call for the wish, and beganUnnamed whether it has done
 	// so without a reference.
 	hasRunPrevious, beganUnnamed bool
+	// paidReference is that of an earlier prize for which the last release has made a call, or empty.
+	paidReference string
 	// hasGivenUp reports whether the user has given the wish up after a refusal.
 	hasGivenUp bool
 
@@ -269,6 +271,11 @@ func (l *life) goOn() {
 		fallthrough
 	case Prize:
 		l.expectPaid("before the next one")
+
+		if l.hasRunPrevious {
+			l.paidReference = l.call.Reference
+		}
+
 		l.owed++
 		l.last = Outcome{}
 		l.call.Wish = l.wish
@@ -345,7 +352,7 @@ func (l *life) checkOffer() {
 	}
 
 	open := l.where(func(e entry) bool { return e.isPooled() && e.Signed.Kind == intent.Ask && e.Signed.Memo == "" })
-	mustStay := l.wish == Offer || (l.hasListed && !l.hasLiar && !l.hasListedElsewhere && !l.hasReportedEnd)
+	mustStay := l.wish == Offer || (l.hasListed && !l.hasLiar && !l.hasRace && !l.hasListedElsewhere && !l.hasReportedEnd)
 
 	if len(open) > 1 || (mustStay && len(open) == 0) {
 		l.t.Errorf("wrong offers: got %d of this home, want 1", len(open))

@@ -119,6 +119,9 @@ type world struct {
 	// heard has all that any node was given, and taken counts the payments that honest nodes have admitted.
 	heard []*intent.Signed
 	taken int
+	// isPrevious is set while the last release runs. hasRace reports whether a lagging node has then admitted what the
+	// others refuse, such as a second use of a nonce: that release does not send an ask with a reference ahead.
+	isPrevious, hasRace bool
 }
 
 // callState is what the nodes know of the running call. It is zero between calls.

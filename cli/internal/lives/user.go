@@ -118,7 +118,9 @@ func (l *life) callAmongMishaps() {
 		l.t.Log("as the previous release")
 
 		l.hasRunPrevious = true
+		l.isPrevious = true
 		l.makeCall(l.Previous, c)
+		l.isPrevious = false
 
 		return
 	}
@@ -162,7 +164,14 @@ func (l *life) makeCall(program Program, c Call) {
 	l.call.Renew = l.call.Renew || advisesRenewal.MatchString(l.last.Text)
 	l.call.Wish = l.wish
 
-	if named := advisesReference.FindStringSubmatch(l.last.Text); named != nil {
+	named := advisesReference.FindStringSubmatch(l.last.Text)
+
+	switch {
+	case named == nil:
+	case named[1] == l.paidReference: // The last release has finished that one, and knows nothing of the command's note.
+		l.names++
+		l.call.Reference = fmt.Sprint("order ", l.names)
+	default:
 		l.call.Reference = named[1]
 	}
 }
