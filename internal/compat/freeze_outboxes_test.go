@@ -168,7 +168,7 @@ func newDatabase(t *testing.T, file string) string {
 		t.Fatal("got no PARADOX_TEST_POSTGRES, want to run under .ci/postgres, as `make compat` does")
 	}
 
-	name := fmt.Sprintf("compat_%x", sha256.Sum224([]byte(t.Name())))
+	name := fmt.Sprintf("compat_%x", sha256.Sum224([]byte(t.Name()+file)))
 	run(t, ".", "psql", "--no-psqlrc", "--command", "CREATE DATABASE "+name, server.String())
 
 	server.Path = "/" + name
