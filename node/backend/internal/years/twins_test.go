@@ -139,8 +139,8 @@ func (s *story) ask(binary, twin string) (answers []string) {
 		try(line + " --json --key anna.json")
 	}
 
-	state := s.run(binary, "snapshot export - --stdout --home "+memberHome)
-	answers = append(answers, s.get(s.api+"/api/network"), fmt.Sprintf("%x", state))
+	s.run(binary, "snapshot export net/state --home "+memberHome)
+	answers = append(answers, s.get(s.api+"/api/network"), fmt.Sprintf("%x", s.read("net/state")))
 
 	for i, id := range s.paid {
 		answers = append(answers, s.get(s.api+"/api/intents/"+id))
