@@ -24,7 +24,7 @@ type akashShellFlags struct {
 
 	Wait time.Duration `default:"10m" help:"How long the transfer may stall." placeholder:"TIME"`
 
-	expected int64 // expected is about the size of the file that fetch gets, or 0.
+	expected int64 // expected is about the size of the file that saveOutput gets, or 0.
 }
 
 // withContainer calls do with the node of the home's deployment.
@@ -51,9 +51,9 @@ func (f akashShellFlags) withContainer(a *app, do func(*akash.Deployer, *akash.C
 // A keyFetcher is a method of [akash.Container] that writes sealed keys.
 type keyFetcher func(ctx context.Context, passphrase string, w io.Writer) error
 
-// fetch writes a new file with what a node hands out, after the operator has agreed, and checks it. A
+// saveOutput writes a new file with what a node hands out, after the operator has agreed, and checks it. A
 // failure leaves no file.
-func (f akashShellFlags) fetch(
+func (f akashShellFlags) saveOutput(
 	ctx context.Context, a *app, path, seal string, agree func() error, from keyFetcher,
 ) error {
 	pass, err := a.newPassphrase(ctx, "--seal", seal)
@@ -176,7 +176,7 @@ nodes, which pause while they are copied.`
 
 func (c akashBackupCmd) Run(ctx context.Context, a *app) error {
 	return c.withContainer(a, func(_ *akash.Deployer, node *akash.Container) error {
-		if err := c.fetch(ctx, a, c.File, c.Seal, func() error { return nil }, node.Backup); err != nil {
+		if err := c.saveOutput(ctx, a, c.File, c.Seal, func() error { return nil }, node.Backup); err != nil {
 			return err
 		}
 
@@ -251,7 +251,7 @@ func (c akashMoveOutCmd) Run(ctx context.Context, a *app) error {
 
 			return a.keyKeeper(d.Console, d.Home).BeforeMove()
 		}
-		if err := c.fetch(ctx, a, c.File, c.Seal, agree, node.MoveOut); err != nil {
+		if err := c.saveOutput(ctx, a, c.File, c.Seal, agree, node.MoveOut); err != nil {
 			return err
 		}
 

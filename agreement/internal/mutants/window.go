@@ -83,7 +83,7 @@ func windowFaults() []windowMutant {
 				}
 			}`},
 			aSeed()},
-		{mutant{"move-without-slices", "node/move/move.go", "if height != nil {", "if height != nil && false {"},
+		{mutant{"move-without-slices", "node/records/essential.go", "certificatePrefix, slicePrefix}", "certificatePrefix}"},
 			witness{"node", "TestTheOnlyMemberMovesWithItsConfirmations"}},
 		{mutant{"confirmed-hold-back", sliceRules, " || s.window.awaited", ""},
 			inEngine("TestAWalletNearALimitOfThePoolClosesItsHeightAfterTheTick")},

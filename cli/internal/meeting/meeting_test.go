@@ -56,7 +56,7 @@ func emptyDraft() *network.File {
 	key := intent.Key{1}.String()
 	o := ceremony.Options{
 		Name: "garden", ProgramID: key, Cluster: key, FeeOwner: key, Mints: []string{"USD:" + key + ":6"},
-		RPC: []string{"https://honest.example"}, Now: time.Unix(1_800_000_000, 0),
+		RPC: []string{"https://192.0.2.1"}, Now: time.Unix(1_800_000_000, 0),
 	}
 	return must(o.Draft())
 }
@@ -324,7 +324,7 @@ func TestAGuestStoresOnlyWhatItHasSigned(t *testing.T) {
 			}))
 			if want != "" {
 				wantError(t, "bob", got.err, want)
-			} else if got.err != nil || got.file.RPC[0] != "https://honest.example" {
+			} else if got.err != nil || got.file.RPC[0] != "https://192.0.2.1" {
 				t.Errorf("got %+v, want the file with the endpoint that bob has seen", got)
 			}
 		})

@@ -7,6 +7,8 @@ var exempt = map[string]string{
 	`chain/vault\.(followState|kept\w+)`:              ownDisk,
 	`chain/internal/watching\.kept\w+`:                ownDisk,
 	`chain/wallet\.notes`:                             ownDisk,
+	`cli/internal/akashkeys\.files`:                   computes,
+	`node/internal/movefile\.\w+`:                     ownDisk,
 	`clients/go\.mark`:                                ownDisk,
 	`node/archive\.Published`:                         ownDisk,
 	`node/(mempool|records|internal/unsettled)\.\w+`:  ownDisk,
