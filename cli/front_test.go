@@ -90,7 +90,7 @@ func TestInitTakesAnyPageOfANode(t *testing.T) {
 			s.expect(exitOK, "this home asks "+host, "init", "--network", node+page, "--hash", d.net.Hash.String())
 
 			settings, err := os.ReadFile(filepath.Join(s.home, ".paradox", "config.toml"))
-			if want := fmt.Sprintf("remote_node = %q", node); !strings.Contains(string(settings), want) {
+			if want := "remote_node = '" + node + "'"; !strings.Contains(string(settings), want) {
 				t.Errorf("%s: got the settings %s, %v, want %s", page, settings, err, want)
 			}
 		}
