@@ -91,8 +91,8 @@ func (k Keeper) CheckRestore(ctx context.Context, path string, head []byte) erro
 	return nil
 }
 
-// AfterRestore marks a file that has given its keys to the home's node, if it is the copy of another deployment. Its own
-// home does not learn where the keys run now, so nothing else would keep it from being restored again.
+// AfterRestore marks a file that has given its keys to the home's node, if it is the copy of another deployment. Its
+// own home does not learn where the keys run now, so nothing else would keep it from being restored again.
 func (k Keeper) AfterRestore(path, dseq string) error {
 	source := filesOf(filepath.Dir(path), strings.TrimSuffix(strings.TrimPrefix(filepath.Base(path), prefix), keysSuffix))
 	if source.dseq == dseq || source.path(keysSuffix) != filepath.Clean(path) || source.copyOf("") == nil {
