@@ -14,7 +14,8 @@ if (!paradox) {
 }
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const read = (name) => readFileSync(root + name, 'utf8')
-const made = (...args) => execFileSync(paradox, ['akash', 'sdl', ...args], { encoding: 'utf8', env: { PATH: process.env.PATH, HOME: '/nowhere', SENTRY_DSN: 'https://key@sentry.example.com/1' } })
+const secretFor = (args) => args.includes('--secrets') ? { SENTRY_DSN: 'https://key@sentry.example.com/1' } : {}
+const made = (...args) => execFileSync(paradox, ['akash', 'sdl', ...args], { encoding: 'utf8', env: { PATH: process.env.PATH, HOME: '/nowhere', ...secretFor(args) } })
 
 // check gives what Akash's SDK finds wrong with a file, and the manifest that it makes of it otherwise.
 function check(text) {
