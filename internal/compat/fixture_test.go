@@ -48,6 +48,9 @@ type record struct {
 	Online  []exchange `json:"online"`
 
 	Outboxes []outbox `json:"outboxes,omitempty"`
+	// ShowsRefusals reports whether all outboxes tell a refused reference from an uncertain one. Up to 0.10.0, only
+	// PostgreSQL does.
+	ShowsRefusals bool `json:"shows_refusals,omitempty"`
 	// SellerHost is the header Host of the requests whose answers the seller in JavaScript has stored.
 	SellerHost string `json:"seller_host,omitempty"`
 	// Sales has, by language, the id of an x402 payment whose answer never reached its payer.

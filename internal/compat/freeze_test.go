@@ -31,7 +31,7 @@ func TestFreezeData(t *testing.T) {
 		t.Fatal("got no -freeze, want the version that `make freeze` passes")
 	}
 
-	f := &fixture{record: record{Version: *version}, dir: t.TempDir()}
+	f := &fixture{record: record{Version: *version, ShowsRefusals: true}, dir: t.TempDir()}
 	f.store(t, lastRelease(t), true)
 	f.freeze(t, filepath.Join("testdata", *version))
 }

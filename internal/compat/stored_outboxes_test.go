@@ -59,7 +59,7 @@ func (f *fixture) openOutboxes(t *testing.T, current tree, net *process) {
 }
 
 // wantResumed checks that a restart sends the uncertain payments as they are stored, and that it does not send a
-// payment which its caller has given up. Only PostgreSQL shows which of the two a payment with a reference is.
+// payment which its caller has given up. If a record does not show which of the two it is, it is not sent.
 func (f *fixture) wantResumed(t *testing.T, current tree, o outbox, net *process, database string) {
 	if o.Language == python { // It has no such call.
 		return
@@ -73,7 +73,7 @@ func (f *fixture) wantResumed(t *testing.T, current tree, o outbox, net *process
 	sent := fr.ids()
 	for _, p := range o.Payments {
 		isSent := slices.Contains(sent, p.ID)
-		mustBeSent := p.Outcome == uncertain && (p.Reference == "" || o.Store == "")
+		mustBeSent := p.Outcome == uncertain && (p.Reference == "" || o.Store == "" || f.ShowsRefusals)
 
 		if p.Outcome != paid && isSent != mustBeSent {
 			t.Errorf("%s, resuming: got sent = %t for %+v, want %t", o.Name, isSent, p, !isSent)
