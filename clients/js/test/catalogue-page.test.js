@@ -258,15 +258,17 @@ async function openACopyOfThePage ({ base, buyer, faults }) {
 test('a player finds, buys and bids on pictured items beside a copy', { timeout: 5 * deadline }, () => withShop(async (shop) => {
   const { net, studio } = shop;
   const [player, stranger] = [await net.fundedWallet('player', 100), await net.fundedWallet('stranger', 1)];
+  const port = await freePort();
+  const base = `http://127.0.0.1:${port}/paradox`;
+  await net.paradox('config', 'set', '--home', `${net.directory}/shop`, 'join.wallet', `${base}/wallet`);
   await shop.publish({ 'cup-dragon-': { name: 'Dragon Sword', terms }, 'cup-ember-': { terms } });
   await Promise.all([
     shop.stock(studio, [...series('cup-bronze-', 6, 0.1), ...series('cup-dragon-', 2, 6), { item: 'cup-frost-1' }, { item: 'cup-ember-1' }]),
     shop.stock(stranger, [{ item: 'cup-dragon-1', amount: '0.05', memo: domain }, { item: 'cup-moon-1', amount: '0.01', to: player.signer.address }]),
   ]);
 
-  const port = await freePort();
   shop.defer((await startProxy(net.directory, port, shop.host)).stop);
-  const stage = { ...shop, rival: stranger, base: `http://127.0.0.1:${port}/paradox`, faults: [] };
+  const stage = { ...shop, rival: stranger, base, faults: [] };
   stage.buyer = await onPhone(stage, player);
   stage.seller = await onPhone(stage, studio);
 
