@@ -80,7 +80,8 @@ func (c akashStatusCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) err
 	r := &akash.Result{State: s, Deployment: lot, Health: health}
 	view, threats := a.statusOf(ctx, console, r, usdPerUnit(c.AKT))
 
-	if view.Keys, err = a.keyKeeper(console, cfg.Home).Refresh(ctx, r); err != nil {
+	view.Keys, err = a.keyKeeper(console, cfg.Home).Refresh(ctx, r)
+	if err != nil {
 		threats = append(threats, err)
 	}
 

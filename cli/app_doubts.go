@@ -10,7 +10,7 @@ import (
 // doubtFlag is the flag of commands that pay or plan the rows of a file.
 //
 // A doubt is anything that speaks against a row without proving it wrong. A terminal shows the doubts and asks.
-// Where nobody is asked they stop the command, and --yes does not accept them.
+// Without a terminal they stop the command, and --yes does not accept them.
 type doubtFlag struct {
 	AllowDoubtful bool `help:"Accept the doubts that the command lists, such as hidden or struck rows."`
 }

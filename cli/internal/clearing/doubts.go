@@ -8,7 +8,7 @@ import (
 )
 
 // Doubts returns all that speaks against the plan without proving it wrong, apart from its [Round.Questions].
-// Each says what the plan assumes.
+// Each states what the plan assumes.
 func (r *Round) Doubts() (doubts []string) {
 	if slices.ContainsFunc(r.Debts, func(d *Debt) bool { return d.Rest > 0 }) {
 		doubts = slices.Clone(r.ambiguities)
