@@ -94,6 +94,10 @@ func (n networkFoundCmd) equip(ctx context.Context, v *vaultClient, mint ed25519
 	}
 
 	v.wallet = v.client(v.file)
+	if err := v.wallet.CheckNotLost(ctx, v.file.FeeOwner); err != nil {
+		return fmt.Errorf("the network's fee owner: %w", err)
+	}
+
 	if !mainnet {
 		_ = v.airdropBelow(ctx, v.payer, vaultInitCost+mintCost) // canPay reports a shortfall.
 	}

@@ -12,7 +12,7 @@ import (
 
 // offCurveFlag is the flag of commands that give something to an address.
 type offCurveFlag struct {
-	AllowOffCurve bool `help:"Allow an address without key, account or entry, as of a new multisig."`
+	AllowOffCurve bool `help:"Allow an address without key, account or entry, as a new multisig's vault."`
 }
 
 // recipientWait bounds the question to the cluster about an intent's recipient.
@@ -27,7 +27,7 @@ func (f offCurveFlag) allow(unfit error) error {
 		return nil
 	}
 
-	return fmt.Errorf("%w; if it belongs to a program, such as a multisig, pass --allow-off-curve", unfit)
+	return fmt.Errorf("%w; if it belongs to a program, such as a multisig's vault, pass --allow-off-curve", unfit)
 }
 
 // checkRecipient checks the wallet to which an intent gives money or an item. It asks the cluster only
@@ -63,7 +63,7 @@ func (f offCurveFlag) checkRecipient(ctx context.Context, k *intentSubmitter, i 
 	// Unlike an item, money reaches only an address with an entry, and that shows that the address is meant.
 	if !f.AllowOffCurve {
 		k.a.note("No key can sign for %s, and the cluster has not confirmed an account there. Unless it belongs to a "+
-			"program, such as a multisig, what it gets is lost.\n\n", i.To)
+			"program, such as a multisig's vault, what it gets is lost.\n\n", i.To)
 	}
 
 	return nil

@@ -124,6 +124,10 @@ func (d walletDelegateCmd) printInstruction(ctx context.Context, t *vaultClient)
 	if err != nil {
 		return err
 	}
+	if err := t.checkKeyless(ctx, owner); err != nil {
+		return fmt.Errorf("--for: %w", err)
+	}
+
 	m, err := draft.Mint(t.net, d.Mint)
 	if err != nil {
 		return err

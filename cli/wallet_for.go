@@ -18,7 +18,7 @@ import (
 type ownerFlags struct {
 	transactionFlags `embed:""`
 
-	For *string `help:"Print the next transaction for this multisig to import, and send nothing." placeholder:"ADDRESS"`
+	For *string `help:"Send nothing, and print the next transaction for this multisig's vault." placeholder:"ADDRESS"`
 }
 
 // A messageView is the answer of a command with --for.
@@ -35,6 +35,25 @@ type firstStep struct {
 	next string    // next tells the user how to get the second.
 }
 
+// checkKeyless refuses an address of --for whose account shows that nothing can sign for it.
+func (t *vaultClient) checkKeyless(ctx context.Context, owner intent.Key) error {
+	unfit, err := t.wallet.CheckSigners(ctx, []intent.Key{owner})
+	if errors.Is(unfit[owner], wallet.ErrNoWallet) {
+		return unfit[owner]
+	}
+
+	return err
+}
+
+// fundingAdvice returns a remedy that sends something to the wallet, unless no key has proved the wallet's address.
+func (t *vaultClient) fundingAdvice(format string, args ...any) string {
+	if wallet.IsKeyless(t.key) {
+		return "check that --for names the account that holds the multisig's funds, which Squads calls the vault"
+	}
+
+	return fmt.Sprintf(format, args...)
+}
+
 // withOwner calls fn as withKeys does. With --for it loads no key, and fn ends at its first transaction, which is
 // printed instead of sent.
 func (o ownerFlags) withOwner(
@@ -45,7 +64,7 @@ func (o ownerFlags) withOwner(
 	}
 
 	if *o.For == "" {
-		return badInput("--for is empty; give the multisig's address, or leave the flag out to sign with a key")
+		return badInput("--for is empty; give the multisig's vault, or leave the flag out to sign with a key")
 	}
 
 	if o.Payer != "" {
@@ -54,6 +73,10 @@ func (o ownerFlags) withOwner(
 
 	return o.withVault(ctx, a, func(ctx context.Context, t *vaultClient) error {
 		owner, err := lookUpAddress(t.config.Home, *o.For)
+		if err == nil {
+			err = t.checkKeyless(ctx, owner)
+		}
+
 		if err != nil {
 			return fmt.Errorf("--for: %w", err)
 		}

@@ -108,7 +108,7 @@ func Fund(ctx context.Context, home string, to intent.Key) (*Gift, error) {
 		return nil, err
 	}
 
-	if err := b.client.CheckNotVault(ctx, to); err != nil {
+	if err := b.client.CheckNotLost(ctx, to); err != nil {
 		return nil, err
 	}
 

@@ -79,6 +79,10 @@ type VaultWallet struct {
 
 	// OfVault is set if the address is the vault's program or one of its accounts, and so must not be paid.
 	OfVault bool `json:"of_vault,omitempty"`
+	// OfMultisig is set if the address is an account of Squads, which must not be paid either. MultisigVault is then
+	// the multisig's default vault, if the account holds its settings.
+	OfMultisig    bool        `json:"of_multisig,omitempty"`
+	MultisigVault *intent.Key `json:"multisig_vault,omitempty"`
 
 	// Unfinished is set if the amounts may include a part of a pending height.
 	Unfinished *UnfinishedHeight `json:"unfinished,omitempty"`

@@ -101,7 +101,7 @@ func TestAccountsOfTheVaultAreNotWallets(t *testing.T) {
 		unfit, err := w.client.CheckSigners(t.Context(), []intent.Key{owner})
 		must(t, err)
 
-		for _, err := range []error{unfit[owner], w.client.CheckNotVault(t.Context(), owner)} {
+		for _, err := range []error{unfit[owner], w.client.CheckNotLost(t.Context(), owner)} {
 			if !errors.Is(err, wallet.ErrVaultAccount) || !errors.Is(err, wallet.ErrNoWallet) {
 				t.Errorf("the %s: got %v, want %v", name, err, wallet.ErrVaultAccount)
 			}
@@ -112,5 +112,5 @@ func TestAccountsOfTheVaultAreNotWallets(t *testing.T) {
 	must(t, err)
 	must(t, w.client.Airdrop(t.Context(), solana.LAMPORTS_PER_SOL, multisig))
 	must(t, w.client.CheckOwner(t.Context(), intent.Key(multisig)))
-	must(t, w.client.CheckNotVault(t.Context(), intent.Key(w.at.Associated(w.owner.PublicKey(), w.mint))))
+	must(t, w.client.CheckNotLost(t.Context(), intent.Key(w.at.Associated(w.owner.PublicKey(), w.mint))))
 }

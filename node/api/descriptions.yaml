@@ -952,6 +952,8 @@ schemas:
   VaultWallet:
     lamports: The wallet's SOL for fees and rent, in lamports.
     mints: The funds by mint, in the order of the network file.
+    multisig_vault: The default vault of the multisig whose settings the address holds. It is the address to pay instead.
+    of_multisig: Whether the address is an account of Squads, such as a multisig's settings. It cannot sign, so what is paid to it is lost.
     of_vault: Whether the address is the vault's program or one of its accounts. What is paid to it is lost.
     unfinished: A pending height that may have changed these amounts. They can change again when it is completed or rolled back.
     wallet: The wallet's key.

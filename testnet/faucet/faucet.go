@@ -189,7 +189,7 @@ func (f *Faucet) give(ctx context.Context, a *ask, from string) (*Gift, error) {
 		return nil, &Refusal{http.StatusServiceUnavailable, CodeBusy, "too many ask at once", 10 * time.Second}
 	}
 
-	if err := f.client(f.cfg.RPC, nil).CheckNotVault(ctx, a.Wallet); errors.Is(err, wallet.ErrVaultAccount) {
+	if err := f.client(f.cfg.RPC, nil).CheckNotLost(ctx, a.Wallet); wallet.LosesFunds(err) {
 		return nil, &Refusal{Status: http.StatusBadRequest, Code: CodeBad, Detail: err.Error()}
 	}
 	mint, err := f.checkDeposit(ctx, a)
