@@ -125,6 +125,10 @@ type Faults struct {
 	Drop      float64       // share of requests whose connection is closed without an answer
 	Stale     uint64        // slots by which every answer is behind, at most maxStale
 	Seed      uint64        // of the choice
+
+	// StaleAccounts is by how many further slots accounts are behind statuses and slots, as when another server shows
+	// them. Together with Stale it is at most maxStale.
+	StaleAccounts uint64
 }
 
 // maxStale is how far back old versions of accounts are kept.

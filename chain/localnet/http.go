@@ -173,7 +173,8 @@ func (s *Server) call(q *rpcRequest) *rpcResponse {
 	if !ok {
 		return failed(q.ID, &rpcError{Code: codeNoMethod, Message: "Method not found"})
 	}
-	result, err := m(&query{s: s, ledger: s.ledger, params: q.Params, stale: s.currentFaults().Stale, from: q.from})
+	stale := s.currentFaults().lagOf(q.Method)
+	result, err := m(&query{s: s, ledger: s.ledger, params: q.Params, stale: stale, from: q.from})
 	if err != nil {
 		return failed(q.ID, err)
 	}
@@ -181,6 +182,17 @@ func (s *Server) call(q *rpcRequest) *rpcResponse {
 		result = null{}
 	}
 	return &rpcResponse{Version: "2.0", ID: idOf(q.ID), Result: result}
+}
+
+// lagOf returns by how many slots the answers to a method are behind.
+func (f Faults) lagOf(method string) uint64 {
+	switch method {
+	case "getAccountInfo", "getMultipleAccounts", "getBalance", "getProgramAccounts", "getTokenAccountBalance",
+		"getTokenAccountsByOwner":
+		return f.Stale + f.StaleAccounts
+	default:
+		return f.Stale
+	}
 }
 
 func failed(id json.RawMessage, err error) *rpcResponse {

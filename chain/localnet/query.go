@@ -1,6 +1,7 @@
 package localnet
 
 import (
+	"cmp"
 	"encoding/base64"
 	"encoding/binary"
 	"encoding/json"
@@ -88,6 +89,7 @@ func (q *query) opts(i int) (options, error) {
 	if err := q.param(i, &o); err != nil {
 		return o, err
 	}
+	o.Commitment = cmp.Or(o.Commitment, o.PreflightCommitment) // A send has only the latter.
 	if o.MinContextSlot != nil && q.view(o.Commitment) < *o.MinContextSlot {
 		return o, &rpcError{Code: codeMinContext, Message: "Minimum context slot has not been reached", Data: map[string]uint64{"contextSlot": q.view(o.Commitment)}}
 	}

@@ -74,6 +74,8 @@ func (p *Proxy) mutate(c *call, result json.RawMessage, f Faults) json.RawMessag
 			return json.RawMessage("null")
 		}
 	case "getAccountInfo", "getMultipleAccounts":
+		result = addAccounts(c, result, f.Accounts)
+
 		if f.Forge != nil {
 			return p.forgeIn(c, result, f.Forge)
 		}

@@ -41,6 +41,11 @@ type Faults struct {
 	Plan    Plan   // Plan limits the requests. Those beyond its rate get Refusal.
 	Refusal Answer // Refusal is status 429 with a plain text if it is zero.
 
+	// AccountLag is for how long an answer about accounts is repeated, with its old slot, while statuses move on.
+	AccountLag time.Duration
+	// Accounts are shown besides those of the chain.
+	Accounts map[solana.PublicKey]Account
+
 	Stale   bool           // reads are answered as they were when this began
 	Unfinal bool           // the same of reads at finalized, and no transaction is shown finalised
 	Pruned  uint64         // transactions before this slot are not known any more
@@ -71,6 +76,7 @@ type Proxy struct {
 	rng     *rand.Rand
 	frozen  map[string]json.RawMessage
 	calls   map[string]int
+	lagging map[string]laggingAnswer // lagging has the answers that AccountLag repeats, by request.
 	sockets map[*websocket.Conn]bool
 	held    []byte // a send that waits for the next one
 	forged  forged
@@ -111,6 +117,7 @@ func (p *Proxy) Set(f Faults) {
 	defer p.mu.Unlock()
 	p.faults, p.rng, p.frozen = f, rand.New(rand.NewPCG(f.Seed, 1)), map[string]json.RawMessage{}
 	p.admitted = map[string][]time.Time{}
+	p.lagging = map[string]laggingAnswer{}
 }
 
 // Calls is how often a method was asked for.
@@ -270,7 +277,7 @@ func (p *Proxy) answer(ctx context.Context, c *call, body []byte, f Faults, happ
 			return raw, nil //nolint:nilerr // it is the target's own answer, whatever it is
 		}
 
-		kept = p.mutate(c, a.Result, f)
+		kept = p.mutate(c, p.lag(c, a.Result, f.AccountLag), f)
 		if key != "" {
 			p.mu.Lock()
 			p.frozen[key] = kept

@@ -404,6 +404,8 @@ func mixed(r *rand.Rand, w *weather) {
 	for i, p := range w.ends {
 		f := rpctest.Faults{Refuse: r.Float64() / 10, RetryAfter: 0, Cut: r.Float64() / 5, Forget: r.Float64() / 2, Double: r.Float64(),
 			Answerless: r.Float64() / 3, Swap: r.Float64() / 3, Hang: r.Float64() / 50, Silent: r.IntN(3) == 0, Seed: r.Uint64()}
+		f.AccountLag = time.Duration(f.Seed%3) * 100 * time.Millisecond
+
 		switch {
 		case i == liar:
 			f.Forge = w.forgedDeposit()

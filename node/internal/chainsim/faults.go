@@ -16,6 +16,8 @@ const (
 	Prunes Fault = "endpoint that has pruned its history"
 	Hides  Fault = "endpoint that lists transactions and does not show them"
 	Drops  Fault = "endpoint that drops transactions"
+
+	LagsAccounts Fault = "endpoint whose accounts lag behind its statuses"
 )
 
 // Lies to a watcher.
@@ -44,7 +46,7 @@ const (
 )
 
 func mishaps() []Fault {
-	return []Fault{Down, Hangs, Flaky, Limits, Lags, Stands, Prunes, Hides, Drops}
+	return []Fault{Down, Hangs, Flaky, Limits, Lags, Stands, Prunes, Hides, Drops, LagsAccounts}
 }
 
 func liesToWatchers() []Fault {

@@ -49,13 +49,13 @@ func (e *Endpoint) slot() uint64 {
 func (e *Endpoint) vaultAndClock(level rpc.CommitmentType) *rpc.GetMultipleAccountsResult {
 	const clockSize, timeAt = 40, 32 // of the Clock sysvar
 
-	b := e.cluster.blocks[e.tip()]
+	b := e.accountsAt(e.tip())
 
 	switch level {
 	case rpc.CommitmentFinalized:
 		b = e.finalBlock()
 	case rpc.CommitmentConfirmed:
-		b = e.cluster.blocks[max(e.final(), e.tip()-1)]
+		b = e.accountsAt(max(e.final(), e.tip()-1))
 	default:
 	}
 
@@ -70,6 +70,15 @@ func (e *Endpoint) vaultAndClock(level rpc.CommitmentType) *rpc.GetMultipleAccou
 	return r
 }
 
+// accountsAt returns the block whose accounts the endpoint shows in place of those of a height.
+func (e *Endpoint) accountsAt(height int) block {
+	if e.fault == LagsAccounts {
+		height = max(e.since, height-lagBlocks)
+	}
+
+	return e.cluster.blocks[height]
+}
+
 // finalBlock returns what the endpoint shows as the newest final block.
 func (e *Endpoint) finalBlock() block {
 	if e.Polled != nil {
@@ -80,7 +89,7 @@ func (e *Endpoint) finalBlock() block {
 		e.env.Reach(FalseMoment)
 	}
 
-	b := e.cluster.blocks[e.final()]
+	b := e.accountsAt(e.final())
 
 	switch e.fault {
 	case Garbles:
