@@ -22,6 +22,8 @@ _RECEIVE_ONLY = 2**63 - 1
 # How often a transaction is sent and asked for, and the seconds between. Together they outlast its blockhash.
 _POLLS = 90
 _PAUSE = 1.0
+# For how many seconds an opening that has landed rules out another while the node does not show its entry.
+_OPENING_MEMORY = 600
 _UNSIGNED = bytes(64)
 _DEPOSITED = deposited_item("")
 
@@ -46,6 +48,7 @@ class Vault:
         """With a `fee_payer`, the wallet needs no SOL. `max_priority_fee` is in lamports, for each transaction."""
         self._client, self._key, self._max_priority_fee = client, key, max_priority_fee
         self._sponsor = fee_payer if fee_payer and fee_payer.address != key.address else None
+        self._unseen: dict[bytes, float] = {}  # When the openings landed that no draft has shown, by mint.
 
     def open(self, mint: str) -> str:
         """Opens the wallet's entry, without which it cannot be paid."""
@@ -99,11 +102,10 @@ class Vault:
         draft = self._draft(move)  # A node refuses to draft the deposit of an item that is in the vault.
         if move.name == "deposit" and move.item:
             Owner(self._client, self._key).before_deposit(_DEPOSITED + base58(move.mint))
+        if move.name == "open":
+            return self._open(move, draft)
         if move.name == "deposit" and not move.item and draft.get("move") == "open":
-            self._send(replace(move, name="open", amount=0), draft)
-            draft = self._draft(move)
-        if move.name == "deposit" and draft.get("move") == "open":
-            raise TransactionError("the entry is open, but the node does not show it yet; deposit again")
+            return self._deposit_after(self._open(move, draft), move)
 
         requested = draft.get("requested")
         if move.name in ("request", "withdraw") and requested is None:
@@ -116,13 +118,35 @@ class Vault:
             raise TransactionError("the entry is receive-only; `paradox withdraw` keeps it so")
         return self._send(move, draft)
 
+    def _open(self, move: Move, draft: Any) -> str:
+        signature = self._send(replace(move, name="open", amount=0), draft)
+        self._unseen[move.mint] = time.monotonic()
+        return signature
+
+    def _deposit_after(self, opening: str, move: Move) -> str:
+        """Deposits into an entry that has just been opened. Its errors name the opening."""
+        landed = f"already landed: transaction {opening}, which opened the entry"
+        try:
+            return self._send(move, self._draft(move))
+        except TransactionUncertainError as error:
+            raise TransactionUncertainError(f"{error}; {landed}") from error
+        except (TransactionError, NodeError, *NO_ANSWER) as error:
+            raise TransactionError(f"nothing was deposited: {error}; {landed}") from error
+
     def _draft(self, move: Move) -> Any:
         body = {"move": move.name, "wallet": self._key.address, "mint": base58(move.mint)}
         more = ({"item": True} if move.item else {}) | ({"amount": str(move.amount)} if move.amount else {})
         query = f"extended=true&max_priority_fee={move.max_priority_fee}"
         if self._sponsor:
             query += f"&fee_payer={self._sponsor.address}"
-        return self._client._ask(f"/api/vault/drafts?{query}", json.dumps(body | more).encode())
+        draft = self._client._ask(f"/api/vault/drafts?{query}", json.dumps(body | more).encode())
+
+        # The program opens any number of entries for one wallet, and each costs rent.
+        if move.name != "open" and draft.get("move") != "open":
+            self._unseen.pop(move.mint, None)
+        elif move.mint in self._unseen and time.monotonic() - self._unseen[move.mint] < _OPENING_MEMORY:
+            raise TransactionError("the entry is open, but the node does not show it yet; try again")
+        return draft
 
     def _send(self, move: Move, draft: Any) -> str:
         """Checks and signs a draft, has the sponsor sign it, and follows it."""

@@ -115,6 +115,18 @@ class Sponsors(unittest.TestCase):
             self.assertEqual(self.sent, [signed, signed])
             self.assertRaises(TransactionUncertainError, self.deposit, sign)
 
+    def test_an_opening_that_has_landed_is_named_and_never_repeated(self):
+        vault = self.vault(cosign, ["confirmed"] * 3)
+        transaction = base64.b64encode(bytes.fromhex(CASES["open"]["transaction"])).decode()
+        opening = {"move": "open", "transaction": transaction}
+        ask = vault._client._ask
+        vault._client._ask = lambda path, body=None: opening if "drafts" in path else ask(path, body)
+
+        self.assertRaisesRegex(TransactionError, "already landed: transaction", vault.deposit, self.mint, "0.000005")
+        self.assertRaisesRegex(TransactionError, "the entry is open", vault.deposit, self.mint, "0.000005")
+        self.assertRaisesRegex(TransactionError, "the entry is open", vault.open, self.mint)
+        self.assertEqual(len(self.sent), 1)
+
     def test_no_protection_is_ended_by_the_way(self):
         self.assertEqual(self.vault(cosign, [], "5").request(self.mint, "0.000005"), "")
         self.assertRaisesRegex(TransactionError, "stands", self.vault(cosign, [], "4").request, self.mint, "0.000005")

@@ -61,3 +61,49 @@ test('a deposit goes through the node that can build it, however long the wallet
   await client.deposit({ ...deposit, signer: { ...signer, signTransaction } });
   assert.deepEqual(relayed, ['honest.test']);
 });
+
+/**
+ * Makes a client of a node that drafts one transaction of moves.json whatever it is asked for, and never shows an entry.
+ * @param {string} move
+ * @param {object} [told] What the node's answers have besides.
+ */
+function behind (move, told = {}) {
+  const { transaction, entry } = load('docs/spec/vectors/moves.json').find((/** @type {{ move: string }} */ m) => m.move === move);
+  const draft = { move, entry, cost: '1', last_valid_height: 150, transaction: Buffer.from(unhex(transaction)).toString('base64') };
+  const sent = new Set();
+  /** @type {typeof globalThis.fetch} */
+  const fetch = async (input, init) => {
+    const { pathname } = new URL(String(input));
+    if (pathname === '/api/network') {
+      return json({ name: file.name, hash: networkHash(file), fee_bps: file.feeBps, mints: file.mints, max_age: file.maxAge });
+    }
+    if (pathname === '/api/vault/transactions') {
+      sent.add(init);
+    }
+    return json({ ...draft, signature: 'sent', state: 'confirmed', entries: [], lamports: '1', mints: [], ...told });
+  };
+  return { sent, client: createParadoxClient({ nodes: ['http://behind.test'], network: file, fetch, clock: fakeClock() }) };
+}
+
+test('an opening that has landed is named, and never repeated', async () => {
+  const { client, sent } = behind('open');
+  await assert.rejects(client.deposit(deposit), /already landed: transaction \w+, which opened the entry/);
+  await assert.rejects(client.deposit(deposit), /the entry is open/);
+  await assert.rejects(client.openEntry({ signer, mint: deposit.mint }), /the entry is open/);
+  assert.equal(sent.size, 1);
+});
+
+test('a request is not replaced while the funds lack what its draft shows as requested', async () => {
+  const { client, sent } = behind('request', { requested: '300' });
+  await assert.rejects(client.requestWithdrawal({ ...deposit, amount: 700n }), /300 in its draft/);
+  assert.equal(sent.size, 0);
+});
+
+test("a multisig's vault is passed on only if it derives from the settings", async () => {
+  const settings = 'EEPqJbpYrwqisgoPt3Vu74YBqRji8mFrRxQdARVfDuNG';
+  const vaults = ['6soQChwEoXXbAo17wNPdfLFaxzrAjiAxPif9nbJkDXCm', '8xV2YucwApe4dULr5Lx6A2RqRKbDu5zf2hrsehcweKyy', '2hne75KCE1bSLbihTnJfGq3e1MtoDfCKbCShHdyNWjjJ'];
+  for (const named of [...vaults, signer.address]) {
+    const { ofMultisig, multisigVault } = await behind('open', { of_multisig: true, multisig_vault: named }).client.vaultWallet(settings);
+    assert.deepEqual([ofMultisig, multisigVault], [true, vaults.includes(named) ? named : undefined]);
+  }
+});
