@@ -22,7 +22,10 @@ const lastTriedVersion = 8
 func fetchParts(ctx context.Context, c Client, id TransactionID) (*vault.Transaction, error) {
 	transport := direct(c)
 	if transport == nil {
-		return fetchTransaction(ctx, c, id.Key(), solana.EncodingJSON, highestVersion)
+		return fetchTransaction(ctx, c, id.Key(), &rpc.GetTransactionOpts{
+			Encoding: solana.EncodingJSON, Commitment: rpc.CommitmentFinalized,
+			MaxSupportedTransactionVersion: new(highestVersion),
+		})
 	}
 
 	text, err := askForParts(ctx, transport, id, highestVersion)

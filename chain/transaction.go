@@ -45,7 +45,7 @@ func FetchListed(ctx context.Context, c Client, id TransactionID) (*vault.Transa
 
 	first := fmt.Errorf("%w as bytes", ErrUnsupportedTransaction)
 	if id.IsSignature() {
-		tx, err := fetchTransaction(ctx, c, id.Key(), solana.EncodingBase64, decodedVersion)
+		tx, err := FetchAt(ctx, c, id.Key(), rpc.CommitmentFinalized)
 		if !errors.Is(err, ErrUnsupportedTransaction) {
 			return tx, err
 		}
@@ -65,9 +65,20 @@ func FetchListed(ctx context.Context, c Client, id TransactionID) (*vault.Transa
 	}
 }
 
+// FetchAt reads the bytes of a transaction that succeeded, at a commitment.
+func FetchAt(
+	ctx context.Context, c Client, sig solana.Signature, commitment rpc.CommitmentType,
+) (*vault.Transaction, error) {
+	return fetchTransaction(ctx, c, sig, &rpc.GetTransactionOpts{
+		Encoding: solana.EncodingBase64, Commitment: commitment, MaxSupportedTransactionVersion: new(decodedVersion),
+	})
+}
+
 // fetchTransaction reads a transaction in one encoding.
-func fetchTransaction(ctx context.Context, c Client, sig solana.Signature, e solana.EncodingType, version uint64) (*vault.Transaction, error) {
-	r, err := c.GetTransaction(ctx, sig, &rpc.GetTransactionOpts{Encoding: e, Commitment: rpc.CommitmentFinalized, MaxSupportedTransactionVersion: &version})
+func fetchTransaction(
+	ctx context.Context, c Client, sig solana.Signature, opts *rpc.GetTransactionOpts,
+) (*vault.Transaction, error) {
+	r, err := c.GetTransaction(ctx, sig, opts)
 	if err != nil {
 		return nil, fetchError(txid.OfKey(sig), err)
 	}

@@ -56,6 +56,8 @@ func TestPayingAndBeingPaid(t *testing.T) {
 	run("whoever opens an entry is told that an exchange gets nothing", n.testExchangeWarning)
 	run("a payout opens a stranger's entry only on request", n.testEntryOfAStranger)
 	run("the vault's own accounts get nothing", n.testVaultAsPayee)
+	run("a multisig's settings get nothing, and its vault is named", n.testSquadAsPayee)
+	run("a lagging endpoint gets one opening for each payee", n.testPayoutAtALaggingEndpoint)
 	run("a contact's lookalike is not paid, unless it is signed for", n.testLookalike)
 	run("an export between a payment and its retry changes nothing", n.testExportBeforeRetry)
 	run("a deposit keeps its date", n.testDepositDate)

@@ -83,6 +83,7 @@ func (v vaultInitCmd) Run(ctx context.Context, a *app) error {
 
 // createVault creates the vault of a network and its purses, as far as they do not exist.
 func (t *vaultClient) createVault(ctx context.Context, f *network.File) error {
+	ctx = wallet.Begin(ctx)
 	w := t.client(f)
 	if err := w.CreateVaultBy(ctx, t.payer, chain.Founding(f)); err != nil {
 		return withTransaction(err)
@@ -183,7 +184,7 @@ func (f clusterFlags) withCluster(
 	}
 
 	a.hidden = f.RPC
-	ctx, cancel := context.WithTimeout(ctx, f.Timeout)
+	ctx, cancel := context.WithTimeout(wallet.Begin(ctx), f.Timeout)
 	defer cancel()
 	pool, err := chainrpc.New(ctx, chainrpc.Config{Endpoints: f.RPC})
 	if err != nil {

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -27,13 +28,22 @@ type rollbackView struct {
 
 func (c vaultRollbackCmd) Run(ctx context.Context, a *app) error {
 	return c.withKeys(ctx, a, func(ctx context.Context, t *vaultClient) error {
-		if err := c.rollBack(ctx, t); err != nil {
-			return withTransaction(err)
-		}
-
-		v, _, err := t.wallet.Vault(ctx)
+		v, now, err := t.wallet.Vault(ctx)
 		if err != nil {
 			return err
+		}
+
+		if v.Pending != nil {
+			if err := c.rollBack(ctx, t, v, now); err != nil {
+				return withTransaction(err)
+			}
+
+			wallet.TryRead(ctx, func(ctx context.Context) error { // Others may have completed the height instead.
+				after, _, err := t.wallet.Vault(ctx)
+				v = cmp.Or(after, v)
+
+				return err
+			})
 		}
 
 		view := rollbackView{Height: v.Height, Transactions: append([]transactionView{}, t.landed...)}
@@ -45,12 +55,7 @@ func (c vaultRollbackCmd) Run(ctx context.Context, a *app) error {
 	})
 }
 
-func (c vaultRollbackCmd) rollBack(ctx context.Context, t *vaultClient) error {
-	v, now, err := t.wallet.Vault(ctx)
-	if err != nil || v.Pending == nil {
-		return err
-	}
-
+func (c vaultRollbackCmd) rollBack(ctx context.Context, t *vaultClient, v *vault.Vault, now vault.Clock) error {
 	// A pending height holds up every request that came after it.
 	later := vault.Entry{Requested: 1, Request: v.Pending.Cut + 1}
 	if s := wallet.NextStep(v, later, now); s.Step != wallet.StepDrop {
@@ -60,7 +65,7 @@ func (c vaultRollbackCmd) rollBack(ctx context.Context, t *vaultClient) error {
 
 	fee := t.wallet.Fees(ctx)
 
-	err = t.approve(ctx, c.Yes, fee, func(w io.Writer) {
+	err := t.approve(ctx, c.Yes, fee, func(w io.Writer) {
 		fmt.Fprintf(w, "roll back  height %d of %s, which was not completed\n", v.Pending.Height, t.net.Name)
 		fmt.Fprintf(w, "costs      about %s for each of its chunks, paid by %s\n", formatSOL(fee), signerAddress(t.payer))
 	})

@@ -127,6 +127,9 @@ func (d walletDelegateCmd) printInstruction(ctx context.Context, t *vaultClient)
 	if err := t.checkKeyless(ctx, owner); err != nil {
 		return fmt.Errorf("--for: %w", err)
 	}
+	if ctx, err = t.wallet.Current(ctx); err != nil {
+		return err
+	}
 
 	m, err := draft.Mint(t.net, d.Mint)
 	if err != nil {

@@ -83,6 +83,11 @@ func (o ownerFlags) withOwner(
 
 		t.key = wallet.Keyless(owner)
 		t.payer = t.key
+
+		if ctx, err = t.wallet.Current(ctx); err != nil {
+			return err
+		}
+
 		err = fn(ctx, t)
 
 		unsent, ok := errors.AsType[*wallet.UnsentError](err)

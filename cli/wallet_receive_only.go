@@ -35,6 +35,13 @@ func (c walletReceiveOnlyCmd) Run(ctx context.Context, a *app) error {
 		if err != nil {
 			return err
 		}
+
+		if isReceiveOnly := e.Requested == vault.ReceiveOnly; isReceiveOnly != c.Off { // There seems to be nothing to send.
+			if e, err = t.wallet.EntryToRequest(ctx, m.Mint, e, e.Requested); err != nil {
+				return err
+			}
+		}
+
 		if c.Off {
 			return c.end(ctx, t, m, e)
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/gagliardetto/solana-go"
 
 	"github.com/phantom-paradox/paradox/chain/vault"
+	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/cli/internal/holder"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
@@ -45,7 +46,7 @@ func (r walletRequestCmd) Run(ctx context.Context, a *app) error {
 			return err
 		}
 
-		base, err := requestable(r.Amount, m, e)
+		e, base, err := t.toRequest(ctx, r.Amount, m, e)
 		if err != nil {
 			return err
 		}
@@ -57,8 +58,26 @@ func (r walletRequestCmd) Run(ctx context.Context, a *app) error {
 		if err != nil {
 			return err
 		}
-		return r.answer(ctx, t, m, e.Number, taken)
+		return r.answer(ctx, t, m, e, base, taken)
 	})
+}
+
+// toRequest is requestable, with the entry as it is once an equal request has been rechecked.
+func (t *vaultClient) toRequest(
+	ctx context.Context, amount string, m intent.Mint, e *vault.Entry,
+) (*vault.Entry, uint64, error) {
+	base, err := requestable(amount, m, e)
+	if err != nil {
+		return nil, 0, err
+	}
+
+	if e, err = t.wallet.EntryToRequest(ctx, m.Mint, e, base); err != nil {
+		return nil, 0, err
+	}
+
+	base, err = requestable(amount, m, e)
+
+	return e, base, err
 }
 
 // requestable returns an amount, or all, in base units if it can be requested of an entry.
@@ -133,23 +152,33 @@ func printTaken(w io.Writer, m intent.Mint, taken uint64) {
 	}
 }
 
-// answer prints from when the money can be taken.
-func (r walletRequestCmd) answer(ctx context.Context, t *vaultClient, m intent.Mint, entry uint32, taken uint64) error {
-	_, e, err := t.entry(ctx, r.Mint, &entry)
-	if err != nil {
-		return err
-	}
+// answer prints what is requested of an entry and, if a read shows it, from when the money can be taken.
+func (walletRequestCmd) answer(
+	ctx context.Context, t *vaultClient, m intent.Mint, e *vault.Entry, base, taken uint64,
+) error {
+	var s holder.Status
 
-	s, err := t.holder().Status(ctx, *e)
-	if err != nil {
-		return err
-	}
+	requested, unlock := base-taken, uint64(0)
+	wallet.TryRead(ctx, func(ctx context.Context) error {
+		now, err := t.wallet.EntryAt(ctx, m.Mint, e.Number)
+		if err != nil {
+			return err
+		}
+		if now.Requested == 0 || (len(t.landed) > 0 && now.Request == e.Request) {
+			return wallet.ErrStale
+		}
 
-	view := t.transferView(m, e.Requested, entry)
-	view.Time, view.Expected, view.Withdrawn = e.Unlock, s.Expected, taken
+		requested, unlock = now.Requested, now.Unlock
+		s, err = t.holder().Status(ctx, *now)
+
+		return err
+	})
+
+	view := t.transferView(m, requested, e.Number)
+	view.Time, view.Expected, view.Withdrawn = unlock, s.Expected, taken
 	return t.a.print(view, func(w io.Writer) {
 		printTaken(w, m, taken)
-		fmt.Fprintf(w, "requested %s\n", holder.FormatRequest(e.Requested, m))
+		fmt.Fprintf(w, "requested %s\n", holder.FormatRequest(requested, m))
 		t.printTransactions(w)
 		fmt.Fprintf(w, "It can be taken %s\nNext: paradox withdraw %s --wait\n", s.When(), m.Symbol)
 	})

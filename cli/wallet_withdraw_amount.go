@@ -21,7 +21,7 @@ const progressPause = 10 * time.Second
 func (c walletWithdrawCmd) requestAndWithdraw(
 	ctx context.Context, t *vaultClient, m intent.Mint, e *vault.Entry,
 ) error {
-	base, err := requestable(c.Amount, m, e)
+	e, base, err := t.toRequest(ctx, c.Amount, m, e)
 	if err != nil {
 		return err
 	}
@@ -54,7 +54,7 @@ func (c walletWithdrawCmd) requestAndWithdraw(
 		return usererr.Remedy(err, "paradox withdraw %s --wait takes what is still requested", m.Symbol)
 	}
 
-	return t.printWithdrawn(h, m, taken+paid, e.Number)
+	return t.printWithdrawn(h, m, taken, paid, e.Number)
 }
 
 // approveAmount asks once for both the request and the withdrawal.

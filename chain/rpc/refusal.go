@@ -70,6 +70,9 @@ func IsRejection(err error) bool { return answered(err) }
 // was asked to list. It has pruned that transaction, or has not seen it yet.
 func IsUnknownBound(err error) bool { return hasCode(err, codeUnknownBound) }
 
+// IsBelowMinSlot reports whether an endpoint has not reached the minContextSlot of a request.
+func IsBelowMinSlot(err error) bool { return hasCode(err, codeMinSlot) }
+
 // IsTooManyAccounts reports whether an endpoint's plan allows fewer accounts in one request.
 func IsTooManyAccounts(err error) bool { return hasCode(err, codeAccountLimit) }
 

@@ -417,13 +417,21 @@ func (f *Follower) acknowledged(request uint64) bool {
 // moved is the amount of the TransferChecked that follows.
 func (s *step) moved() (uint64, error) {
 	if s.at+1 < len(s.trace) {
-		in := s.trace[s.at+1]
-		token := in.Program == solana.TokenProgramID || in.Program == solana.Token2022ProgramID
-		if token && len(in.Data) == 10 && in.Data[0] == 12 {
-			return binary.LittleEndian.Uint64(in.Data[1:]), nil
+		if amount, ok := s.trace[s.at+1].Transferred(); ok {
+			return amount, nil
 		}
 	}
 	return 0, fmt.Errorf("%w: its token transfer is not shown", ErrFollow)
+}
+
+// Transferred returns the amount of a token program's TransferChecked, and false for any other instruction.
+func (in Instruction) Transferred() (uint64, bool) {
+	token := in.Program == solana.TokenProgramID || in.Program == solana.Token2022ProgramID
+	if !token || len(in.Data) != 10 || in.Data[0] != 12 {
+		return 0, false
+	}
+
+	return binary.LittleEndian.Uint64(in.Data[1:]), true
 }
 
 func (s *step) certify() (*ledger.Event, error) {

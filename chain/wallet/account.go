@@ -2,7 +2,6 @@ package wallet
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -30,6 +29,8 @@ type Account struct {
 
 // Account returns a wallet's account of a mint. It reads all entries, unless the client is [Client.Remembering].
 func (c *Client) Account(ctx context.Context, owner, mint intent.Key) (*Account, error) {
+	ctx = c.After(ctx, solana.PublicKey(owner))
+
 	purse, _ := c.cfg.Addresses.Purse(mint)
 	if there, err := c.exists(ctx, purse); err != nil {
 		return nil, err
@@ -58,19 +59,16 @@ func (c *Client) Account(ctx context.Context, owner, mint intent.Key) (*Account,
 
 // Lamports returns a wallet's balance for fees and rent.
 func (c *Client) Lamports(ctx context.Context, owner solana.PublicKey) (uint64, error) {
-	r, err := c.cfg.RPC.GetAccountInfoWithOpts(ctx, owner, &rpc.GetAccountInfoOpts{Encoding: solana.EncodingBase64, Commitment: c.cfg.Commitment})
-	if errors.Is(err, rpc.ErrNotFound) {
-		return 0, nil
+	a, err := c.accountAt(c.After(ctx, owner), intent.Key(owner))
+	if a == nil {
+		return 0, err
 	}
-	if err != nil {
-		return 0, fmt.Errorf("reading account %s: %w", owner, err)
-	}
-	return r.Value.Lamports, nil
+	return a.Lamports, nil
 }
 
 // Vault returns the network's vault and the moment at which it was read.
 func (c *Client) Vault(ctx context.Context) (*vault.Vault, vault.Clock, error) {
-	v, now, err := chain.ReadVault(ctx, c.cfg.RPC, c.cfg.Addresses.Vault, c.cfg.Commitment)
+	v, now, err := chain.ReadVault(ctx, c.reader(), c.cfg.Addresses.Vault, c.cfg.Commitment)
 	if err == nil && v == nil {
 		err = fmt.Errorf("%w: there is nothing at %s", ErrNoVault, c.cfg.Addresses.Vault)
 	}

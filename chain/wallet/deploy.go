@@ -97,6 +97,11 @@ func (c *Client) DeployCost(ctx context.Context, d *Deployment) (uint64, error) 
 // Deploy deploys the program in such a way that it can never be replaced, and returns when that is final. It returns nil if it has been done already. It calls written with the number
 // of bytes of the code that are on chain, of those that the chain lacked at the beginning.
 func (c *Client) Deploy(ctx context.Context, d *Deployment, written func(bytes int)) error {
+	ctx, err := c.Current(ctx, d.payer.PublicKey())
+	if err != nil {
+		return err
+	}
+
 	if there, err := c.deployed(ctx, d); err != nil {
 		return err
 	} else if there {

@@ -115,7 +115,8 @@ func (x *EntryIndex) extend(ctx context.Context, first, newest uint32) error {
 		numbers[i] = first + uint32(i)
 	}
 
-	entries, err := x.client.entriesOn(ctx, x.mint, numbers)
+	// Other searches wait for the turn, so this read does not wait for the slot of one operation.
+	entries, err := x.client.through(x.client.cfg.RPC).entriesOn(ctx, x.mint, numbers)
 	if err != nil {
 		return err
 	}

@@ -141,6 +141,10 @@ func (c *Client) TransactionState(ctx context.Context, sig solana.Signature) (rp
 	case hasFailed(s):
 		return "", failure(sig, "the transaction failed", s.Err)
 	case s != nil:
+		if known && reached(s.ConfirmationStatus, c.cfg.Commitment) {
+			c.rememberLanding(f.mover, s.Slot)
+		}
+
 		return s.ConfirmationStatus, nil
 	case life != nil && seen.height > life.valid && seen.furthest-life.valid <= remembered:
 		return c.stateAfterExpiry(ctx, sig, f)

@@ -164,5 +164,5 @@ func (c *Client) complete(ctx context.Context, owner intent.Key, list []*Item) (
 
 // accounts returns at most 100 accounts; nil for one that does not exist.
 func (c *Client) accounts(ctx context.Context, keys []solana.PublicKey) ([]*rpc.Account, error) {
-	return chain.ReadAccounts(ctx, c.cfg.RPC, keys, c.cfg.Commitment)
+	return chain.ReadAccounts(ctx, c.reader(), keys, c.cfg.Commitment)
 }

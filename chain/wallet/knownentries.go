@@ -68,7 +68,7 @@ func (c *Client) entryInPlace(ctx context.Context, key entryKey) *vault.Entry {
 	page, _ := c.cfg.Addresses.Page(purse, key.entry/vault.PageEntries)
 	offset := vault.PageHeaderSize + uint64(place)*vault.EntrySize
 
-	r, err := c.cfg.RPC.GetMultipleAccountsWithOpts(ctx, []solana.PublicKey{page}, &rpc.GetMultipleAccountsOpts{
+	r, err := c.reader().GetMultipleAccountsWithOpts(ctx, []solana.PublicKey{page}, &rpc.GetMultipleAccountsOpts{
 		Encoding: solana.EncodingBase64, Commitment: c.cfg.Commitment,
 		DataSlice: &rpc.DataSlice{Offset: &offset, Length: new(uint64(vault.EntrySize))},
 	})

@@ -25,7 +25,7 @@ func (c *Client) CheckOwners(ctx context.Context, owners []intent.Key) (map[inte
 		for k, owner := range some {
 			keys[k] = solana.PublicKey(owner)
 		}
-		accounts, err := chain.ReadAccounts(ctx, c.cfg.RPC, keys, c.cfg.Commitment)
+		accounts, err := chain.ReadAccounts(ctx, c.reader(), keys, c.cfg.Commitment)
 		if err != nil {
 			return nil, fmt.Errorf("reading the accounts of %d wallets: %w", len(keys), err)
 		}

@@ -57,10 +57,10 @@ func (c *Client) VouchedMembers(ctx context.Context, vouch func([]vault.Member) 
 	return lists[agreed], err
 }
 
-// through returns a client that reads from another endpoint.
+// through returns a client that reads from another endpoint, whatever slot that shows.
 func (c *Client) through(at chain.Client) *Client {
 	other := *c
-	other.cfg.RPC = at
+	other.cfg.RPC, other.acceptsStale = at, true
 	return &other
 }
 

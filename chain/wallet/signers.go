@@ -93,7 +93,7 @@ func (c *Client) CheckSigners(ctx context.Context, owners []intent.Key) (map[int
 		for k, owner := range some {
 			keys[k] = solana.PublicKey(owner)
 		}
-		accounts, err := chain.ReadAccounts(ctx, c.cfg.RPC, keys, c.cfg.Commitment)
+		accounts, err := chain.ReadAccounts(ctx, c.reader(), keys, c.cfg.Commitment)
 		if err != nil {
 			return nil, fmt.Errorf("reading the accounts of %d wallets: %w", len(keys), err)
 		}

@@ -55,15 +55,19 @@ func squadsProgramOf(program solana.PublicKey, account intent.Key) (squadsProgra
 	switch program.String() {
 	case "SQDS4ep65T869zMMBKyuUq6aD6EgTu8psMjkvj52pCf":
 		// v4 at c14a6d6: state/multisig.rs, and getVaultPda in sdk/multisig/src/pda.ts.
-		return squadsProgram{"Multisig", [][]byte{[]byte("multisig"), account[:], []byte("vault"), {0}}}, true
+		return squadsProgram{
+			settings: "Multisig", vaultSeeds: [][]byte{[]byte("multisig"), account[:], []byte("vault"), {0}},
+		}, true
 	case "SMPLecH534NA9acpos4G6x7uf3LWbCAwZQE9e8ZekMu":
 		// squads-mpl, which is version 3, at 3440b74: state.rs, and the SDK's getAuthorityPDA. Authority 1 is the vault.
-		return squadsProgram{"Ms", [][]byte{[]byte("squad"), account[:], {1, 0, 0, 0}, []byte("authority")}}, true
+		return squadsProgram{
+			settings: "Ms", vaultSeeds: [][]byte{[]byte("squad"), account[:], {1, 0, 0, 0}, []byte("authority")},
+		}, true
 	case "SMRTzfY6DfH5ik3TKiyLFfXexV8uSG3d2UksSCYdunG":
 		// smart-account-program at 3997434: state/settings.rs, state/seeds.rs, and the SDK's getSmartAccountPda.
 		seed := []byte("smart_account")
 
-		return squadsProgram{"Settings", [][]byte{seed, account[:], seed, {0}}}, true
+		return squadsProgram{settings: "Settings", vaultSeeds: [][]byte{seed, account[:], seed, {0}}}, true
 	default:
 		return squadsProgram{}, false
 	}

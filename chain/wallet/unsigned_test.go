@@ -46,6 +46,12 @@ type world struct {
 func newWorld(t *testing.T) *world {
 	t.Helper()
 	_, client := start(t)
+
+	return newWorldAt(t, client)
+}
+
+func newWorldAt(t *testing.T, client *rpc.Client) *world {
+	t.Helper()
 	program, f := localnet.DefaultVaultProgram(), founding()
 	w := &world{at: vault.NewAddresses(intent.Key(program), f.Hash(program)), owner: key(7), mint: intent.Key(key(2).PublicKey())}
 	w.client = wallet.New(wallet.Config{RPC: client, Addresses: w.at})

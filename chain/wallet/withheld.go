@@ -21,6 +21,8 @@ const maxSearched = 8
 // A followed is a transaction whose expiry the client can report.
 type followed struct {
 	lifetime lifetime
+	// mover is the wallet whose move it is.
+	mover solana.PublicKey
 
 	// wallet and signed are the wallet and its signature. They are zero without a sponsor.
 	wallet solana.PublicKey
@@ -38,7 +40,7 @@ func (c *Client) follow(sig solana.Signature, tx *solana.Transaction) {
 		return
 	}
 
-	f := followed{lifetime: lifetime{hash, valid}}
+	f := followed{lifetime: lifetime{hash, valid}, mover: walletOf(&tx.Message)}
 	if len(tx.Signatures) > 1 {
 		f.wallet = walletOf(&tx.Message)
 		f.signed = tx.Signatures[1]

@@ -14,7 +14,7 @@ func TestAWithheldConfirmationNeverTurnsIntoAnExpiry(t *testing.T) {
 		ConfirmationStatus: rpc.ConfirmationStatusProcessed, Confirmations: new(endpoints.WithheldConfirmations),
 	}
 
-	left, _, err := c.sift([]underWay{{}}, sighting{statuses: []*rpc.SignatureStatusesResult{withheld}})
+	left, _, err := c.sift(t.Context(), []underWay{{}}, sighting{statuses: []*rpc.SignatureStatusesResult{withheld}})
 	if err != nil || len(left) != 1 || !left[0].seen {
 		t.Errorf("got %+v and %v, want a transaction that is under way and has been seen", left, err)
 	}

@@ -17,6 +17,11 @@ const feeEntry = 0
 
 // Run takes every part to the successor, and reports each step to note as a line for people.
 func (m *Move) Run(ctx context.Context, note func(format string, args ...any)) error {
+	ctx, err := m.from.current(ctx)
+	if err != nil {
+		return err
+	}
+
 	m.note, m.races = note, map[Part]*race{}
 	for _, p := range m.Parts {
 		m.races[p] = new(race)

@@ -69,14 +69,22 @@ var errContradiction = errors.New("the endpoints disagree about the entry's requ
 // Request asks the vault for an amount of an entry in all, as [Replace] says, and returns what it
 // has withdrawn on the way. For that it waits until the vault is free, or races for a free slot.
 func (h *Holder) Request(ctx context.Context, mint intent.Key, entry uint32, amount uint64) (uint64, error) {
+	ctx, err := h.current(ctx)
+	if err != nil {
+		return 0, err
+	}
+
 	var r Replacement
 	var taken, earlier uint64 // earlier is the number of the request that r replaces.
 	request := func(amount uint64) error {
 		return h.Vault.RequestBy(ctx, h.Payer, mint, h.Key, entry, amount)
 	}
 
-	err := h.persist(ctx, func() (Status, error) {
+	err = h.persist(ctx, func() (Status, error) {
 		e, err := h.Vault.EntryAt(ctx, mint, entry)
+		if err == nil {
+			e, err = h.Vault.EntryToRequest(ctx, mint, e, amount)
+		}
 		if err != nil {
 			return Status{}, err
 		}

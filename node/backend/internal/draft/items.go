@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/gagliardetto/solana-go"
+
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
@@ -18,6 +20,8 @@ func (dr *Drafter) VaultItems(ctx context.Context, owner intent.Key) (*wire.Vaul
 	if dr.wallets == nil {
 		return nil, errNoChain
 	}
+	ctx = dr.wallets.After(ctx, solana.PublicKey(owner))
+
 	var known []intent.Key
 	if view, _, err := dr.State(); err == nil { // Without a state, the chain shows those that the wallet has deposited.
 		if known, err = view.DepositedItemsOf(owner, wallet.MaxItems); err != nil {
@@ -63,6 +67,11 @@ func (dr *Drafter) draftItem(ctx context.Context, m *wire.VaultMove) (*wire.Vaul
 	}
 
 	i, err := dr.wallets.Item(ctx, m.Wallet, m.Mint)
+	if err == nil && m.Move == wire.MoveRequest && i.Vault != nil && i.Vault.Requested() { // A client would send nothing.
+		if ctx, err = dr.wallets.Recheck(ctx); err == nil {
+			i, err = dr.wallets.Item(ctx, m.Wallet, m.Mint)
+		}
+	}
 	if err != nil {
 		return nil, dr.chainError(err)
 	}
