@@ -265,7 +265,11 @@ func TestARequestSeemsToStandOnlyAfterASecondRead(t *testing.T) {
 		t.Errorf("got %+v, %v, want the entry without its request", e, err)
 	}
 
-	l.proxy.Set(rpctest.Faults{Stale: true})
+	l.proxy.Set(rpctest.Faults{Stale: true}) // It keeps its next answers, for the entry and for its page.
+	_, err = l.client.EntryAt(t.Context(), l.mint, of[me])
+	must(t, err)
+	_, err = l.client.Entries(t.Context(), l.mint)
+	must(t, err)
 
 	if _, err := l.client.EntryToRequest(t.Context(), l.mint, old, 5); !errors.Is(err, wallet.ErrStale) {
 		t.Errorf("at a halted endpoint: got %v, want %v", err, wallet.ErrStale)
