@@ -87,8 +87,8 @@ func (c *Confirmation) MarshalJSON() ([]byte, error) {
 	})
 }
 
-// UnmarshalJSON reads the Confirmation object of the API. It ignores height, slice and time, which are
-// copies from the body.
+// UnmarshalJSON reads the Confirmation object of the API. It returns [ErrAltered] if height, slice, time or the
+// members of an epoch differ from the signed bodies.
 func (c *Confirmation) UnmarshalJSON(b []byte) error {
 	var in jsonConfirmation
 	err := json.Unmarshal(b, &in)
@@ -103,6 +103,9 @@ func (c *Confirmation) UnmarshalJSON(b []byte) error {
 	if c.Certificate, err = in.Certificate.certificate("slice_body", in.SliceBody); err != nil {
 		return err
 	}
-	c.Epochs, err = epochsFromJSON(in.Epochs)
-	return err
+	if c.Epochs, err = epochsFromJSON(in.Epochs); err != nil {
+		return err
+	}
+
+	return checkCopies(b, c)
 }

@@ -149,8 +149,8 @@ func (r *Receipt) MarshalJSON() ([]byte, error) {
 	})
 }
 
-// UnmarshalJSON reads the Proof object of the API. It ignores the copies of what the header body contains (height, header,
-// outcome root, members): Verify takes these from the body.
+// UnmarshalJSON reads the Proof object of the API. It returns [ErrAltered] if a copy of what a header body
+// contains (height, header, outcome root, members) differs from that body.
 func (r *Receipt) UnmarshalJSON(b []byte) error {
 	var in jsonReceipt
 	if err := json.Unmarshal(b, &in); err != nil {
@@ -168,8 +168,11 @@ func (r *Receipt) UnmarshalJSON(b []byte) error {
 	if r.Certificate, err = in.Certificate.certificate("header_body", in.HeaderBody); err != nil {
 		return err
 	}
-	r.Epochs, err = epochsFromJSON(in.Epochs)
-	return err
+	if r.Epochs, err = epochsFromJSON(in.Epochs); err != nil {
+		return err
+	}
+
+	return checkCopies(b, r)
 }
 
 func pathToJSON(path []intent.Hash) []string {

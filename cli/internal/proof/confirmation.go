@@ -28,11 +28,11 @@ func confirmationIn(data []byte) (confirmation, signed json.RawMessage) {
 	return in.Confirmed, in.Intent
 }
 
-// verifyConfirmation checks a confirmation, and the intent beside it if there is one.
-func verifyConfirmation(f *network.File, confirmation, signed json.RawMessage) (*Report, error) {
+// verifyConfirmation checks the confirmation of a file, and the intent beside it if there is one.
+func verifyConfirmation(f *network.File, file, confirmation, signed json.RawMessage) (*Report, error) {
 	var c ledger.Confirmation
-	if err := json.Unmarshal(confirmation, &c); err != nil {
-		return nil, usererr.Input.Errorf("it is not a confirmation: %w", err)
+	if err := decode("confirmation", confirmation, &c); err != nil {
+		return nil, err
 	}
 	s, err := c.Verify(f)
 	if err != nil {
@@ -47,6 +47,16 @@ func verifyConfirmation(f *network.File, confirmation, signed json.RawMessage) (
 	p.Epoch, p.epochs, p.slice = s.Epoch, c.Epochs, s
 	p.signedBy(&c.Certificate, members)
 	p.prove("the committee confirmed this intent in slice %d of height %d", s.Slice, s.Height)
+
+	var proved any = &c
+	if len(confirmation) < len(file) {
+		proved = p.statusOf(nil, &c)
+	}
+
+	if err := p.compareFile(file, proved); err != nil {
+		return nil, err
+	}
+
 	return p, p.addIntent(f.Intents(), signed)
 }
 

@@ -19,7 +19,6 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/plural"
 	"github.com/phantom-paradox/paradox/internal/usererr"
-	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/storage"
@@ -42,6 +41,9 @@ type Report struct {
 	Final        *bool            `json:"final,omitempty"` // nil: no endpoint was asked
 	Proved       []string         `json:"proved"`
 	NotProved    []string         `json:"not_proved"`
+
+	// Uncovered has the paths of the file's fields that this release does not know. NotProved names them too.
+	Uncovered []string `json:"uncovered,omitempty"`
 
 	// Slice and Until are set for a confirmation, which counts before Until, in unix seconds. Lapsed
 	// reports whether that time has passed.
@@ -83,8 +85,15 @@ func Verify(f *network.File, data []byte) (*Report, error) {
 	}
 
 	if confirmation, signed := confirmationIn(data); confirmation != nil {
-		return verifyConfirmation(f, confirmation, signed)
+		return verifyConfirmation(f, data, confirmation, signed)
 	}
+
+	return verifyReceipt(f, data)
+}
+
+// verifyReceipt checks a file that is a receipt, or an intent's status with one.
+func verifyReceipt(f *network.File, file []byte) (*Report, error) {
+	data := file
 
 	var status struct {
 		Intent   json.RawMessage `json:"intent"`
@@ -100,8 +109,8 @@ func Verify(f *network.File, data []byte) (*Report, error) {
 	}
 
 	var r ledger.Receipt
-	if err := json.Unmarshal(data, &r); err != nil {
-		return nil, usererr.Input.Errorf("it is not a receipt: %w", userfile.Explain(err))
+	if err := decode("receipt", data, &r); err != nil {
+		return nil, err
 	}
 	if len(r.Certificate.Body) == 0 {
 		return nil, usererr.Input.Errorf("it is not a receipt: it has no header; " +
@@ -116,6 +125,18 @@ func Verify(f *network.File, data []byte) (*Report, error) {
 		return nil, err
 	}
 	report.prove("the committee accepted this intent in height %d", report.Height)
+
+	var proved any = &r
+	if status.Accepted != nil {
+		proved = report.statusOf(map[string]any{
+			"height": report.Height, "view": r.Certificate.View, "time": report.Time, "batch": report.Batch, "proof": &r,
+		}, nil)
+	}
+
+	if err := report.compareFile(file, proved); err != nil {
+		return nil, err
+	}
+
 	return report, report.addIntent(f.Intents(), status.Intent)
 }
 

@@ -179,6 +179,12 @@ func (w *proofWorld) texts() []proofVector {
 		{Name: "an intent of another amount beside the receipt", Text: strings.Replace(w.status(receipt), `"1500000"`, `"1600000"`, 1),
 			Refused: "check failed: the intent beside the receipt: "},
 
+		{Name: "a receipt with a later release's field", Text: strings.Replace(receipt, `{`, `{"amount":"9",`, 1)},
+		{Name: "a receipt whose copies are edited", Text: strings.ReplaceAll(receipt, `"height":3`, `"height":4`),
+			Refused: notHeld + "it has been altered: what was signed differs from the fields header.height, height"},
+		{Name: "an answer with another height", Text: strings.Replace(w.status(receipt), `"height":3`, `"height":4`, 1),
+			Refused: "check failed: the answer beside the receipt: what was signed differs from the field accepted.height"},
+
 		{Name: "an answer without a proof", Text: `{"accepted":{"height":3}}`, Refused: "bad input: it names a height and has no proof"},
 		{Name: "a receipt that is cut", Text: receipt[:len(receipt)/2], Refused: "bad input: it is not a receipt: "},
 	}

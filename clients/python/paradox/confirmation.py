@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from . import encoding as enc
+from ._copies import check_copies
 from .errors import EncodingError, ProofError
 from .network import NetworkFile
 from .receipt import Committee, _check_commits, _check_least, _epochs, _little, merkle_path
@@ -73,6 +74,7 @@ def _verify_confirmation(
         path = [enc.unhex(p, 32) for p in confirmation["path"]]
         if merkle_path(leaf, confirmation["index"], confirmation["size"], path) != f["root"]:
             raise ProofError("the path does not lead to the slice")
+        check_copies(confirmation, {name: f[name] for name in ("height", "slice", "time")})
     except (KeyError, TypeError, AttributeError) as error:
         raise ProofError(f"the confirmation has another form: {error!r}") from error
 

@@ -3,10 +3,11 @@
 import functools
 import hashlib
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from typing import Any
 
 from . import encoding as enc
+from ._copies import check_copies
 from .errors import EncodingError, ProofError
 from .network import Member, NetworkFile, threshold
 from .signature import verify_signature
@@ -118,7 +119,8 @@ def _check_commits(members: tuple[Member, ...], certificate: dict[str, Any], pro
 
 def verify_receipt(file: NetworkFile, receipt: dict[str, Any], *, least: Committee | None = None) -> Header:
     """Checks the proof object of the HTTP API and returns the header that accepted the intent. That the height was settled, only the vault shows.
-    The header has the epoch; without `least`, every past committee passes."""
+    The header has the epoch; without `least`, every past committee passes.
+    A readable field that differs from the signed one is a ProofError. Unknown fields are not checked."""
     return _verify_receipt(file, receipt, least, ())
 
 
@@ -134,9 +136,25 @@ def _verify_receipt(file: NetworkFile, receipt: dict[str, Any], least: Committee
             raise ProofError("the leaf is not that of the intent")
         if merkle_path(leaf, receipt["index"], receipt["size"], [enc.unhex(p, 32) for p in receipt["path"]]) != header.outcome_root:
             raise ProofError("the path does not lead to the header")
+        copies = _readable(header)
+        check_copies(receipt, {"height": header.height, "outcome_root": copies["outcome_root"], "header": copies})
     except (KeyError, TypeError, AttributeError) as error:
         raise ProofError(f"the receipt has another form: {error!r}") from error
     return header
+
+
+def _readable(header: Header) -> dict[str, Any]:
+    """Returns a header as a receipt shows it to readers."""
+    fields = {name: value.hex() if isinstance(value, bytes) else value for name, value in header.fields.items()}
+    del fields["v"]
+    return fields | {
+        "network": enc.base58(header.network),
+        "leader": enc.base58(header.leader),
+        "batch": enc.cid(enc.DAG_CBOR, header.batch.digest),
+        "cut_number": str(header.cut_number),
+        "members": [asdict(m) for m in header.fields.get("members", ())],
+        "digest": header.digest.hex(),
+    }
 
 
 @functools.lru_cache(maxsize=16)  # Nearly all proofs are of the latest epochs.
@@ -160,6 +178,7 @@ def _epochs(file: NetworkFile, epochs: list[dict[str, Any]], known: Sequence[dic
         header = verify_certificate(file.hash, members, enc.unhex(e["header_body"]), e["certificate"])
         if "members" not in header.fields or header.epoch != epoch or header.height <= height:
             raise ProofError(f"the certificate of epoch {epoch + 1} does not change the members of epoch {epoch}")
+        check_copies(e, {"members": [asdict(m) for m in header.members]}, f"epochs[{epoch}].")
         members, height = header.members, header.height
     return members, len(epochs)
 

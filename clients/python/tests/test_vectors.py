@@ -198,7 +198,7 @@ class Receipts(unittest.TestCase):
                     want = case["report"]
                     got = (header.height, header.time, header.digest.hex(), encoding.cid(encoding.DAG_CBOR, header.batch.digest), found["id"])
                     self.assertEqual(got, (want["height"], want["time"], want["header_digest"], want["batch"], want["id"]))
-        self.assertEqual(judged, {True: 4, False: 6})
+        self.assertEqual(judged, {True: 6, False: 7})
 
     def test_receipt(self):
         v = load("docs/spec/vectors/receipt.json")

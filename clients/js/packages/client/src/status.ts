@@ -296,7 +296,10 @@ async function fetchProof(
 }
 
 // What a receipt is made of.
-const receiptMembers = ['id', 'leaf', 'index', 'size', 'path', 'header_body', 'certificate', 'epochs', 'epochs_omitted'] as const;
+const receiptMembers = [
+  'id', 'height', 'leaf', 'index', 'size', 'path', 'outcome_root', 'header', 'header_body', 'certificate', 'epochs',
+  'epochs_omitted',
+] as const;
 
 function proven(
   settings: Settings, committees: Committees, a: Answer, value: unknown, id: IntentId, created: () => bigint | undefined,

@@ -54,9 +54,12 @@ export interface ConfirmationOptions {
   readonly epochVerifier?: EpochVerifier;
 }
 
-/** Reads the Confirmation object of the HTTP API. */
+/** Reads the Confirmation object of the HTTP API. It throws if a readable field differs from the signed one. */
 export function parseConfirmation(value: unknown): Confirmation {
-  return parseProof(value, 'slice_body');
+  return parseProof(value, 'slice_body', (body) => {
+    const { height, number, time } = decodeSlice(body);
+    return { height: Number(height), slice: number, time: Number(time) };
+  });
 }
 
 /** Checks a confirmation with the network file alone, and returns its slice. The caller compares `until` with the clock. */

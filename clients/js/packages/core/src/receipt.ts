@@ -4,6 +4,8 @@ import { compareBytes, concatBytes, decodeHex, encodeHex, idDigest, parseIntentI
 import { checkLeast, verifyDecision } from './certificate.js';
 import type { Certificate, LeastCommittee } from './certificate.js';
 import { PARADOX_ERROR__ENCODING__INVALID_JSON, PARADOX_ERROR__RECEIPT__INVALID_PROOF } from './codes.js';
+import { compareCopies, fieldPhrase, headerCopies, sharedFields } from './copies.js';
+import type { Fields } from './copies.js';
 import type { EpochVerifier } from './epochs.js';
 import { ParadoxError } from './errors.js';
 import { maxHeaderBytes } from './header.js';
@@ -164,18 +166,20 @@ function parseCertificate(holder: Json, body: string): Certificate {
 }
 
 /**
- * Reads the proof object of the HTTP API. What the header body repeats (height, header, outcome root, members) is not read:
- * {@link verifyReceipt} takes it from the body.
+ * Reads the proof object of the HTTP API. Throws PARADOX_ERROR__RECEIPT__INVALID_PROOF if a copy of what a header body
+ * contains (height, header, outcome root, members) differs from that body.
  */
 export function parseReceipt(value: unknown): Receipt {
-  return parseProof(value, 'header_body');
+  return parseProof(value, 'header_body', headerCopies);
 }
 
 /** Reads a receipt or, by the name of its body, a confirmation, whose leaf follows from its id. */
-export function parseProof(value: unknown, body: 'header_body' | 'slice_body'): Receipt {
+export function parseProof(
+  value: unknown, body: 'header_body' | 'slice_body', copiesOf: (body: Uint8Array) => Fields,
+): Receipt {
   const r = object(value, 'receipt');
   const id = parseIntentId(text(r['id'], 'id'));
-  return {
+  const proof = {
     id,
     proof: {
       leaf: body === 'slice_body' ? acceptedLeaf(id) : hex(r['leaf'], 'leaf', longestLeaf),
@@ -186,6 +190,20 @@ export function parseProof(value: unknown, body: 'header_body' | 'slice_body'): 
     certificate: parseCertificate(r, body),
     epochs: parseEpochs(r['epochs'] ?? []),
   };
+
+  let signed: Fields;
+  try {
+    signed = { ...sharedFields(proof), ...copiesOf(proof.certificate.body) };
+  } catch {
+    return proof; // A body that does not decode has nothing to compare with, and never verifies.
+  }
+
+  const { differing } = compareCopies(r, signed);
+  if (differing.length > 0) {
+    const detail = `it has been altered: what was signed differs from ${fieldPhrase(differing)}`;
+    throw new ParadoxError(PARADOX_ERROR__RECEIPT__INVALID_PROOF, { id, detail });
+  }
+  return proof;
 }
 
 /** Reads the list `epochs` of the HTTP API. */

@@ -1,6 +1,9 @@
 import { encodeHex } from '../bytes.js';
 import { verifyDecision } from '../certificate.js';
-import { PARADOX_ERROR__PROOF__INVALID, PARADOX_ERROR__PROOF__UNREADABLE } from '../codes.js';
+import {
+  PARADOX_ERROR__PROOF__INVALID, PARADOX_ERROR__PROOF__UNREADABLE, PARADOX_ERROR__RECEIPT__INVALID_PROOF,
+} from '../codes.js';
+import { compareCopies, fieldPhrase, headerCopies, sharedFields } from '../copies.js';
 import { ParadoxError, getErrorMessage, isParadoxError } from '../errors.js';
 import { jsonText } from '../filetext.js';
 import { readJson } from '../json.js';
@@ -46,6 +49,8 @@ export interface ProofReport {
   readonly totalWeight: number;
   readonly proved: readonly string[];
   readonly notProved: readonly string[];
+  /** The paths of the file's fields that this release does not know, if it has any. `notProved` names them too. */
+  readonly uncovered?: readonly string[];
 }
 
 function unreadable(detail: string): Error {
@@ -91,8 +96,16 @@ function decided(file: NetworkFile, { certificate, epochs }: Decision): Decided 
 
 const notFinal = (height: bigint): string => `that height ${height} is final on chain: only the vault on Solana shows it; \`paradox receipt verify --rpc URL\` asks an endpoint`;
 
+/** A file's JSON and what it has. `isAnswer` is set for a node's answer about an intent. */
+interface ReceiptFile {
+  readonly value: unknown;
+  readonly isAnswer: boolean;
+  readonly receipt: Receipt;
+  readonly intent: unknown;
+}
+
 /** Reads a receipt, or a node's answer about an intent, which has the receipt and the intent. */
-function readReceipt(data: Uint8Array): { receipt: Receipt; intent: unknown } {
+function readReceipt(data: Uint8Array): ReceiptFile {
   if (data.length > maxReceiptBytes) {
     throw unreadable(`it is larger than ${maxReceiptBytes >> 20} MiB, which no receipt is`);
   }
@@ -110,8 +123,12 @@ function readReceipt(data: Uint8Array): { receipt: Receipt; intent: unknown } {
     throw unreadable('it names a height and has no proof');
   }
   try {
-    return { receipt: parseReceipt(answer === undefined ? value : answer.proof), intent: status.intent };
+    const receipt = parseReceipt(answer === undefined ? value : answer.proof);
+    return { value, isAnswer: answer !== undefined, receipt, intent: status.intent };
   } catch (cause) {
+    if (isParadoxError(cause, PARADOX_ERROR__RECEIPT__INVALID_PROOF)) {
+      throw invalid(`the receipt does not hold: ${cause.context.detail}`);
+    }
     throw unreadable(`it is not a receipt: ${reasonOf(cause)}`);
   }
 }
@@ -138,21 +155,44 @@ function provenText(file: NetworkFile, id: IntentId, value: unknown): string {
   return text;
 }
 
+/** The fields of a node's answer that are hints, or are checked apart. */
+const hints = [
+  'intent', 'state', 'received', 'pending', 'confirmed', 'settled', 'dropped', 'progress', 'voided', 'successor',
+];
+
+/** Compares a whole file with what it proves, and returns the fields that no signature covers. */
+function compareFile({ value, isAnswer, receipt }: ReceiptFile, { height, time, batch }: Decided): string[] {
+  const proof = { ...sharedFields(receipt), ...headerCopies(receipt.certificate.body) };
+  const accepted = { height: Number(height), view: receipt.certificate.view, time: Number(time), batch, proof };
+  const answer = { ...Object.fromEntries(hints.map((name) => [name, null])), id: receipt.id, accepted };
+
+  const { differing, extra } = compareCopies(value, isAnswer ? answer : proof);
+  if (differing.length > 0) {
+    throw invalid(`the answer beside the receipt: what was signed differs from ${fieldPhrase(differing)}`);
+  }
+  return extra;
+}
+
 function verifyReceiptFile(file: NetworkFile, data: Uint8Array): ProofReport {
-  const { receipt, intent } = readReceipt(data);
+  const found = readReceipt(data);
+  const { receipt, intent } = found;
   try {
     verifyReceipt(file, receipt);
   } catch (cause) {
     throw invalid('the receipt does not hold', cause);
   }
-  const report = decided(file, receipt);
+  const decision = decided(file, receipt);
+  const uncovered = compareFile(found, decision);
+  const report = { id: receipt.id, ...decision, ...(uncovered.length > 0 && { uncovered }) };
+  const open = uncovered.length > 0 ? [`${fieldPhrase(uncovered)}, which this check does not cover`] : [];
   const accepted = `the committee accepted this intent in height ${report.height}`;
   if (intent === undefined) {
     const unknown = 'what the intent says: a receipt has only its hash; `paradox intent show` prints its text';
-    return { id: receipt.id, ...report, proved: [accepted], notProved: [unknown, notFinal(report.height)] };
+    return { ...report, proved: [accepted], notProved: [...open, unknown, notFinal(report.height)] };
   }
   const signed = 'the intent is signed by its wallet, or by a key that the wallet let sign';
-  return { id: receipt.id, intent: provenText(file, receipt.id, intent), ...report, proved: [accepted, signed], notProved: [notFinal(report.height)] };
+  const text = provenText(file, receipt.id, intent);
+  return { ...report, intent: text, proved: [accepted, signed], notProved: [...open, notFinal(report.height)] };
 }
 
 function* verifyArchive(file: NetworkFile, data: Uint8Array): Generator<ProofProgress, ProofReport, void> {

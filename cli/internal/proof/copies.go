@@ -1,0 +1,58 @@
+package proof
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/phantom-paradox/paradox/internal/jsoncopy"
+	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/internal/userfile"
+	"github.com/phantom-paradox/paradox/ledger"
+)
+
+// decode reads a receipt or a confirmation. An altered one fails the check, and any other fault is the input's.
+func decode(what string, data []byte, proof any) error {
+	err := json.Unmarshal(data, proof)
+
+	switch {
+	case errors.Is(err, ledger.ErrAltered):
+		return fmt.Errorf("%w: the %s does not hold: %w", usererr.Check, what, err)
+	case err != nil:
+		return usererr.Input.Errorf("it is not a %s: %w", what, userfile.Explain(err))
+	}
+
+	return nil
+}
+
+// statusOf returns the fields of a node's answer about an intent. Those that are nil are hints, or are checked apart.
+func (p *Report) statusOf(accepted, confirmed any) map[string]any {
+	return map[string]any{
+		"id": p.ID, "accepted": accepted, "confirmed": confirmed, "intent": nil, "state": nil, "received": nil,
+		"pending": nil, "settled": nil, "dropped": nil, "progress": nil, "voided": nil, "successor": nil,
+	}
+}
+
+// compareFile compares a whole file with what it proves, and notes the fields that no signature covers.
+func (p *Report) compareFile(file []byte, proved any) error {
+	signed, err := json.Marshal(proved)
+	if err != nil {
+		return fmt.Errorf("encoding the proof: %w", err)
+	}
+
+	r, err := jsoncopy.Compare(file, signed)
+	if err != nil {
+		return usererr.Input.Wrap(err)
+	}
+
+	if err := r.Err(); err != nil {
+		return fmt.Errorf("%w: the answer beside the receipt: %w", usererr.Check, err)
+	}
+
+	if p.Uncovered = slices.Compact(r.Extra); len(p.Uncovered) > 0 {
+		p.LeaveOpen("%s, which this check does not cover", jsoncopy.Phrase(p.Uncovered))
+	}
+
+	return nil
+}
