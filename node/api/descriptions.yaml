@@ -697,8 +697,8 @@ schemas:
     results: One result per submitted intent, in the same order.
   Roll:
     absent: The members that have missed at least two of this member's roll calls in a row.
-    margin: How many more members can fail, the heaviest first, before the quorum ends.
-    quorum: Whether the members that are not absent are a quorum.
+    margin: How many more members can fail, the heaviest first, before the quorum ends. Only those with a link count.
+    quorum: Whether the members that have a link to this node and are not absent are a quorum.
   Round:
     certificate: The commits of a quorum for the header.
     decided: When this node learned of the decision, in unix seconds.

@@ -26,6 +26,11 @@ type Report struct {
 	// Quorum reports whether the others are a quorum, and Margin how many of them can still fail, the heaviest first.
 	Quorum bool
 	Margin int
+	// Unlinked has the names of those that Quorum and Margin leave out although they are not absent.
+	Unlinked []string
+
+	// members is the whole committee, and present those of it that are not absent.
+	members, present []network.Member
 }
 
 // Report returns who is absent. It is nil on an observer, which makes no calls.
@@ -34,23 +39,41 @@ func (r *Roll) Report() *Report {
 		return nil
 	}
 
-	var (
-		out     Report
-		present []network.Member
-	)
+	out := Report{members: r.facts.Members}
 
 	for _, m := range r.facts.Members {
 		if s := r.seats[m.Key]; s.Missed >= absentAfter*r.every {
 			out.Absent = append(out.Absent, Absence{Count: s.Count, Name: m.Name, Answers: s.reply.answers})
 		} else {
-			present = append(present, m)
+			out.present = append(out.present, m)
 		}
 	}
 
-	slices.SortFunc(present, func(a, b network.Member) int { return int(b.Weight) - int(a.Weight) })
+	return out.Within(func(intent.Key) bool { return true })
+}
 
-	out.Quorum = network.IsQuorum(network.Total(present), r.facts.Members)
-	for out.Quorum && network.IsQuorum(network.Total(present[out.Margin+1:]), r.facts.Members) {
+// Within returns a copy of the report whose quorum and margin count only the linked members. It returns nil for nil.
+func (r *Report) Within(isLinked func(intent.Key) bool) *Report {
+	if r == nil {
+		return nil
+	}
+
+	out := Report{Absent: r.Absent, members: r.members, present: r.present}
+
+	var counted []network.Member
+
+	for _, m := range r.present {
+		if isLinked(m.Key) {
+			counted = append(counted, m)
+		} else {
+			out.Unlinked = append(out.Unlinked, m.Name)
+		}
+	}
+
+	slices.SortFunc(counted, func(a, b network.Member) int { return int(b.Weight) - int(a.Weight) })
+
+	out.Quorum = network.IsQuorum(network.Total(counted), r.members)
+	for out.Quorum && network.IsQuorum(network.Total(counted[out.Margin+1:]), r.members) {
 		out.Margin++
 	}
 

@@ -4,6 +4,9 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/network"
 )
 
 func (w *world) wantAbsent(when string, want ...string) {
@@ -65,6 +68,20 @@ func TestTheHeaviestFailFirstInTheMargin(t *testing.T) {
 
 		if got := w.all[0].roll.Report(); got.Margin != c.margin || got.Quorum != c.quorum {
 			t.Errorf("got margin %d and quorum %t, want %+v", got.Margin, got.Quorum, c)
+		}
+	}
+}
+
+func TestNoMarginExceedsTheLinks(t *testing.T) {
+	w := newWorld(t, Every, 0, equals(7)...)
+	w.pass(2 * Every)
+
+	for lost, want := range []Report{{Quorum: true, Margin: 2}, {Quorum: true, Margin: 1}, {Quorum: true}, {}} {
+		own := w.all[0].roll
+		got := own.Report().Within(func(key intent.Key) bool { return network.IndexOf(own.facts.Members, key) < 7-lost })
+
+		if got.Quorum != want.Quorum || got.Margin != want.Margin || len(got.Unlinked) != lost || len(got.Absent) > 0 {
+			t.Errorf("without %d links: got %+v, want %+v and no absence", lost, got, want)
 		}
 	}
 }

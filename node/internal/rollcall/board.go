@@ -43,6 +43,8 @@ type findings struct {
 	report  *roll.Report
 	verdict roll.Verdict
 	missing map[intent.Key]bool
+	// isLinked reports whether a member is this node or has a link to it now.
+	isLinked func(intent.Key) bool
 }
 
 // NewBoard returns a board that clears no change yet.
@@ -109,7 +111,13 @@ func (b *Board) hasJoined(members int) bool {
 }
 
 // Report returns who is absent. It is nil on an observer, before the vault has been read, and for a nil board.
-func (b *Board) Report() *roll.Report { return b.findings().report }
+//
+// An absence takes two calls to show, so the quorum and the margin count only the members that have a link now.
+func (b *Board) Report() *roll.Report {
+	f := b.findings()
+
+	return f.report.Within(f.isLinked)
+}
 
 // WaitsFor returns the names of the missing nodes without which a change cannot be made: those of its members if the
 // others are no quorum, or else those of its approvers if the others' approvals are too few.

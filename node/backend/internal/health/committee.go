@@ -34,7 +34,7 @@ func (hm *Monitor) committeeChecks() []wire.Check {
 
 // committeeCheck is never unhealthy, because a restart of this node brings nobody back.
 func committeeCheck(r *roll.Report, removeAfter string) wire.Check {
-	if len(r.Absent) == 0 {
+	if len(r.Absent) == 0 && len(r.Unlinked) == 0 {
 		return check(committeeName, wire.Healthy, "no member is absent; "+marginText(r), "")
 	}
 
@@ -49,6 +49,10 @@ func committeeCheck(r *roll.Report, removeAfter string) wire.Check {
 		findings = append(findings, text)
 	}
 
+	if len(r.Unlinked) > 0 {
+		findings = append(findings, "there is no link to "+strings.Join(r.Unlinked, ", "))
+	}
+
 	detail := strings.Join(append(findings, marginText(r)), "; ")
 	if removeAfter != "" {
 		detail += "; committee.remove_after is " + removeAfter
@@ -58,6 +62,7 @@ func committeeCheck(r *roll.Report, removeAfter string) wire.Check {
 	case !r.Quorum:
 		return check(committeeName, wire.Degraded, detail, "If the check `peers` shows no fault of this node, ask their "+
 			"operators to bring those nodes back. Without a quorum the members cannot change.")
+	case len(r.Absent) == 0: // A restart, or a member that is heard through others, needs nobody's action.
 	case r.Margin == 0, slices.ContainsFunc(r.Absent, func(a roll.Absence) bool { return a.Missed >= longAbsence }):
 		return check(committeeName, wire.Degraded, detail, "Ask each absent member's operator to bring its node back. "+
 			"If one is gone for good, act while there is a quorum: every operator runs `paradox network remove NAME`, "+

@@ -23,6 +23,8 @@ func TestAnAbsenceDegradesWithoutAMarginOrAfterADay(t *testing.T) {
 		{roll.Report{Quorum: true, Margin: 1, Absent: absent(23 * time.Hour)}, wire.Healthy, "1 more member can fail"},
 		{roll.Report{Quorum: true, Margin: 1, Absent: absent(24 * time.Hour)}, wire.Degraded, "network remove"},
 		{roll.Report{Quorum: true, Absent: absent(time.Minute)}, wire.Degraded, "dave has been absent since 1970-01-01"},
+		{roll.Report{Quorum: true, Unlinked: []string{"dave"}}, wire.Healthy, "no link to dave; one more failure"},
+		{roll.Report{Unlinked: []string{"carol", "dave"}}, wire.Degraded, "not a quorum"},
 		{roll.Report{Absent: absent(time.Minute)}, wire.Degraded, "not a quorum"},
 	} {
 		if got := committeeCheck(&c.report, ""); got.Status != c.want || !strings.Contains(got.Detail+got.Remedy, c.text) {

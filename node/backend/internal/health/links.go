@@ -86,6 +86,14 @@ func (hm *Monitor) fewLinksCheck(detail string, peers []p2p.PeerInfo, deciding b
 		"Wait for the other members, or dial them by p2p.bootstrap; "+hm.DialSummary())
 }
 
+// observerLinksCheck rates an observer whose links form no quorum. It is never unhealthy, because the observer still
+// serves what has settled, and a restart brings no member back.
+func (hm *Monitor) observerLinksCheck(detail string, peers []p2p.PeerInfo) wire.Check {
+	return check("peers", wire.Degraded, "the linked members form no quorum, so the network may have stopped: "+detail+
+		"; there is no link to "+strings.Join(hm.unlinked(hm.Members(), peers), ", "),
+		"Look at a member's health. If heights are decided, name those members in p2p.bootstrap; "+hm.DialSummary())
+}
+
 // unlinked returns the names of the other members that are not among the peers.
 func (hm *Monitor) unlinked(committee []network.Member, peers []p2p.PeerInfo) (names []string) {
 	for _, m := range committee {
