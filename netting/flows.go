@@ -16,10 +16,17 @@ type Flows struct {
 	Asset    string
 	Payments int // those between different wallets
 	Gross    Int128
-	number   map[string]uint32
-	names    []string
-	out, in  []Int128
-	pairs    map[uint64]Int128 // nil: not kept
+
+	// FeeAccount has received the Fees, which are a part of Gross. It is empty if there are none.
+	FeeAccount string
+	Fees       Int128
+	// isFeeAccountParty is set if the fee account also pays, or is paid something other than fees.
+	isFeeAccountParty bool
+
+	number  map[string]uint32
+	names   []string
+	out, in []Int128
+	pairs   map[uint64]Int128 // nil: not kept
 }
 
 // NewFlows returns empty flows. With pairs they also keep the sums by payer and payee.
@@ -46,6 +53,17 @@ func (f *Flows) wallet(name string) uint32 {
 // Add adds one payment. One that a wallet makes to itself is submitted volume and moves nothing.
 func (f *Flows) Add(from, to string, amount uint64) { f.add(from, to, FromUint64(amount)) }
 
+// AddFee adds the fee of a payment, which is owed but is not a payment of its own. All fees go to one account.
+func (f *Flows) AddFee(from, account string, amount uint64) {
+	_, isKnown := f.number[account]
+	isParty := f.isFeeAccountParty || (isKnown && f.FeeAccount == "")
+	payments := f.Payments
+
+	f.Add(from, account, amount)
+	f.Payments, f.isFeeAccountParty = payments, isParty
+	f.FeeAccount, f.Fees = account, f.Fees.Add(FromUint64(amount))
+}
+
 // add is Add for any amount. It returns the numbers of the two wallets.
 func (f *Flows) add(from, to string, amount Int128) (a, b uint32) {
 	a, b = f.wallet(from), f.wallet(to)
@@ -54,6 +72,9 @@ func (f *Flows) add(from, to string, amount Int128) (a, b uint32) {
 	f.in[b] = f.in[b].Add(amount)
 	if a != b {
 		f.Payments++
+	}
+	if f.FeeAccount != "" && (from == f.FeeAccount || to == f.FeeAccount) {
+		f.isFeeAccountParty = true
 	}
 	if f.pairs != nil {
 		f.addToPair(pairOf(a, b), amount)
@@ -72,17 +93,27 @@ func (f *Flows) addToPair(pair uint64, amount Int128) {
 func FlowsOf(c *Case, o *Outcome, asset string) *Flows {
 	f := NewFlows(asset, true)
 	for _, m := range c.AcceptedMoves(o) {
-		m.legs(c.FeeAccount, func(from, to, a string, amount uint64) {
-			if a == asset && amount > 0 {
-				f.Add(from, to, amount)
-			}
-		})
+		if m.Asset == asset && m.Amount > 0 {
+			f.Add(m.From, m.To, m.Amount)
+		}
+		if m.Asset == asset && m.Fee > 0 {
+			f.AddFee(m.From, c.FeeAccount, m.Fee)
+		}
+		if m.Kind == Sale && m.Item == asset && m.Quantity > 0 {
+			f.Add(m.To, m.From, m.Quantity)
+		}
 	}
 	return f
 }
 
-// Wallets is the number of wallets that pay or are paid.
-func (f *Flows) Wallets() int { return len(f.names) }
+// Wallets is the number of wallets that pay or are paid. An account that only receives fees is not one.
+func (f *Flows) Wallets() int {
+	if f.FeeAccount != "" && !f.isFeeAccountParty {
+		return len(f.names) - 1
+	}
+
+	return len(f.names)
+}
 
 // A Position has the gross amounts that one wallet pays and receives.
 type Position struct {

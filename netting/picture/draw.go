@@ -61,8 +61,7 @@ func (d *drawing) headline() {
 		title = "Netting"
 	}
 	d.write(d.margin, d.at(68), 28, ink(), "start", "600", title)
-	payments := plural(d.flows.Payments, "payment")
-	d.write(d.margin, d.at(96), 15, faint(), "start", "400", fmt.Sprintf("%s between %s", payments, plural(d.flows.Wallets(), "wallet")))
+	d.write(d.margin, d.at(96), 15, faint(), "start", "400", d.subtitle())
 
 	caption := d.at(98)
 	if d.labels.Narrow {
@@ -77,6 +76,20 @@ func (d *drawing) headline() {
 		d.write(d.width-d.margin, d.at(76), 46, saved(), "end", "700", saving)
 		d.write(d.width-d.margin, caption, 15, faint(), "end", "400", "of the money need not move")
 	}
+}
+
+// subtitle counts the payments and their wallets, and names the fees apart.
+func (d *drawing) subtitle() string {
+	text := plural(d.flows.Payments, "payment") + " between " + plural(d.flows.Wallets(), "wallet")
+
+	switch {
+	case d.flows.Fees.Sign() == 0:
+		return text
+	case d.labels.Narrow:
+		return text + ", plus fees"
+	}
+
+	return text + ", plus " + d.amount(d.flows.Fees) + " in fees"
 }
 
 // comparison is the saving as two bars of one scale.

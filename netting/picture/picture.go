@@ -166,6 +166,9 @@ func (d *drawing) choose() {
 	}
 	for i, p := range positions[:named] {
 		n := node{label: d.labels.Name(p.Wallet), colour: palette()[i]}
+		if p.Wallet == d.flows.FeeAccount {
+			n.label = "fee account"
+		}
 		if d.labels.Link != nil {
 			n.link = d.labels.Link(p.Wallet)
 		}

@@ -50,6 +50,26 @@ func TestPictureOfALoopSaysThatNothingIsLeft(t *testing.T) {
 	}
 }
 
+func TestFeesAreNotPayments(t *testing.T) {
+	f := netting.NewFlows("USDC", true)
+	for _, pair := range [][2]string{{"Alice", "Bob"}, {"Bob", "Alice"}} {
+		f.Add(pair[0], pair[1], 100)
+		f.AddFee(pair[0], "Fred", 1)
+	}
+
+	for _, want := range []string{"2 payments between 2 wallets, plus 2 USDC in fees", "Alice to fee account"} {
+		if got := string(SVG(f, Labels{})); !strings.Contains(got, want) {
+			t.Errorf("got %s, want %q in it", got, want)
+		}
+	}
+
+	f.Add("Alice", "Fred", 5)
+
+	if f.Payments != 3 || f.Wallets() != 3 {
+		t.Errorf("after a payment to the fee account: got %d payments and %d wallets, want 3 and 3", f.Payments, f.Wallets())
+	}
+}
+
 func TestPictureFitsAnyNumberOfWallets(t *testing.T) {
 	for _, n := range []int{0, 1, 2, 3, 11, 12, 13, 14, 300, 3000} {
 		f := netting.NewFlows("", true)

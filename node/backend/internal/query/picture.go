@@ -109,7 +109,9 @@ func roundFlows(list []ledger.BatchIntent, feeOwner, mint intent.Key) *netting.F
 			continue
 		}
 
-		pay(i.From, feeOwner, *i.Mint, i.Fee)
+		if *i.Mint == mint && i.Fee > 0 {
+			flows.AddFee(i.From.String(), feeOwner.String(), i.Fee)
+		}
 	}
 	return flows
 }
