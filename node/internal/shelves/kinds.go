@@ -3,6 +3,7 @@ package shelves
 import (
 	"cmp"
 	"iter"
+	"slices"
 	"strconv"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -17,7 +18,7 @@ const maxStale = 1024
 type Query struct {
 	wire.Page
 
-	// Words must all occur in the name of the card or of the item.
+	// Words must all occur in the name of the card or of the item. If no kind has them, those of its studio count too.
 	Words        string
 	Issuer, Mint *intent.Key
 	Descending   bool
@@ -66,8 +67,14 @@ func (x *Index) Kinds(q Query) (page []Kind, next string, err error) {
 // selected yields the shelves that a query selects, each once.
 func (x *Index) selected(q Query) iter.Seq[*shelf] {
 	words := newPhrase(q.Words)
+
+	finds := words.finds
+	if !slices.ContainsFunc(x.stock.listed, finds) {
+		finds = func(s *shelf) bool { return words.isIn(s.name, s.studio) }
+	}
+
 	selects := func(s *shelf) bool {
-		return (q.Issuer == nil || intent.Key(s.kind.Studio.Signed.Issuer) == *q.Issuer) && words.finds(s)
+		return (q.Issuer == nil || intent.Key(s.kind.Studio.Signed.Issuer) == *q.Issuer) && finds(s)
 	}
 
 	walk := x.stock.fronts.Ascend

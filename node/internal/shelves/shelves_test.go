@@ -240,7 +240,7 @@ func TestASearchFindsCardsInAnyScript(t *testing.T) {
 	m := newMarket(setOf(t, map[string]string{"ds-": "Dragon Sword", "k1": "Épée", "k2": "Меч дракона", "k3": "竜の剣"}))
 
 	for words, want := range map[string]string{"dragon sword": "ds-", "SWORD  drag": "ds-", "ds-17": "ds-",
-		"ｄｒａｇｏｎ": "ds-", "epee": "k1", "МЕЧ": "k2", "竜\u3000剣": "k3", "dragon axe": ""} {
+		"ｄｒａｇｏｎ": "ds-", "epee": "k1", "МЕЧ": "k2", "竜\u3000剣": "k3", "dragon axe": "", "studio sword": "ds-"} {
 		got := ""
 		for _, kind := range m.allKinds(t, Query{Words: words}) {
 			got += kind.Key

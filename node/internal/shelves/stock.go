@@ -30,6 +30,7 @@ type shelf struct {
 	kind   catalogue.Match
 	name   string                // name is the card's name, folded for searches.
 	key    string                // key is the kind's key, also folded.
+	studio string                // studio has the name and the domain of the kind's studio, also folded.
 	offers *btree.BTreeG[*Offer] // offers is nil until the first one comes.
 	counts map[int]int           // counts has the number of offers by the rank of their mint, and no zeros.
 }
@@ -82,7 +83,8 @@ func newStock(set *catalogue.Set) *stock {
 // openShelf returns the shelf of a kind, which it adds if there is none.
 func (s *stock) openShelf(kind catalogue.Match) *shelf {
 	if s.shelves[kind] == nil {
-		s.shelves[kind] = &shelf{kind: kind, name: fold(kind.Card.Name), key: fold(kind.Key)}
+		s.shelves[kind] = &shelf{kind: kind, name: fold(kind.Card.Name), key: fold(kind.Key),
+			studio: fold(kind.Studio.Collection.Name + " " + kind.Studio.Domain)}
 	}
 
 	return s.shelves[kind]
