@@ -26,7 +26,7 @@ func TestPagesAreText(t *testing.T) {
 	_, h := serve(t, newFake(t), 0)
 	for path, says := range leafs(t) {
 		r, b := fetch(t, h.URL+path)
-		text := string(b)
+		text := strings.Replace(string(b), `<script src="/assets/page.js" type="module">`, "", 1)
 		if r.StatusCode != http.StatusOK || !strings.Contains(text, says) || !strings.Contains(text, testNet.Name) {
 			t.Errorf("%s: got %d %s, want status %v, %q in it and %q in it", path, r.StatusCode, text, http.StatusOK, says, testNet.Name)
 		}
@@ -42,6 +42,19 @@ func TestPagesAreText(t *testing.T) {
 	}
 	if _, b := fetch(t, h.URL+"/intent/"+idOf(t, pay(t, 7)).String()); !strings.Contains(string(b), "rent &lt;b&gt;for&lt;/b&gt; May") {
 		t.Errorf("the memo is not there: got %s, want %q in it", b, "rent &lt;b&gt;for&lt;/b&gt; May")
+	}
+}
+
+func TestHealthShowsWhatPeersSayAsText(t *testing.T) {
+	s, _ := serve(t, newFake(t), 0)
+	r := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/health", nil)
+	r.Header.Set("Accept", "text/html")
+
+	w := httptest.NewRecorder()
+	s.ServeHTTP(w, r)
+
+	if got, want := w.Body.String(), "paradox/1 &lt;script&gt;"; !strings.Contains(got, want) {
+		t.Errorf("got %s, want %q in it", got, want)
 	}
 }
 

@@ -64,6 +64,9 @@ async function buyBesideACopy ({ buyer }) {
   await buyer.sees('#asks li:only-child:not(:has(img, .domain))', /cup-dragon-1\s+issued by .*not listed here[^]*The seller writes: studio.example/);
   await buyer.fits('others');
 
+  await buyer.page.fill('.find input', domain);
+  await buyer.press('Show');
+  await buyer.sees('#kinds li', 'Dragon Sword');
   await buyer.page.fill('.find input', 'dragon sword');
   await buyer.press('Show');
   await buyer.sees('#kinds li:only-child', '2 offers from 6 TUSD');
@@ -192,6 +195,8 @@ async function loseARaceAndBuyTheNext (stage) {
   await buyer.go(kind);
   assert.deepEqual((await buyer.texts('#asks .sale')).slice(0, 2), ['resale', 'from the studio']);
   await buyer.fits('resale');
+  await buyer.follow('Buy');
+  await buyer.sees('#deal-asks', /Total.*What the studio's terms ask is not in the total/);
 
   await buyer.go(paidLink); // A buyer who came by a link shops on below it.
   await buyer.tab('Market');

@@ -1,8 +1,11 @@
-// The pages Status, Heights and Health, each with the parts that it has. Everything that the network says becomes a text
-// node, never markup.
+// The parts of the pages Status and Heights that a script draws from the event stream. page.js follows the rest of
+// Status. Everything that the network says becomes a text node, never markup.
 import { newestPayments, showJoin } from "./front.js";
+import { NotLive, answerTimeout, follow } from "./live.js";
 import { showNetting } from "./netting.js";
-import { poll } from "./poll.js";
+import { refreshPage } from "./page.js";
+import { patchChildren } from "./patch.js";
+import { ratesOf } from "./rate.js";
 import { shareStream } from "./stream.js";
 
 (() => {
@@ -32,36 +35,12 @@ import { shareStream } from "./stream.js";
     return e;
   };
 
-  // patch makes an element like another one and changes only what differs: focus, selection and scrolling stay.
-  const patch = (old, now) => {
-    if (old.nodeType !== now.nodeType || old.nodeName !== now.nodeName) return old.replaceWith(now);
-    if (old.nodeType === Node.TEXT_NODE) { if (old.data !== now.data) old.data = now.data; return; }
-    for (const name of old.getAttributeNames()) if (!now.hasAttribute(name)) old.removeAttribute(name);
-    for (const name of now.getAttributeNames()) if (old.getAttribute(name) !== now.getAttribute(name)) old.setAttribute(name, now.getAttribute(name));
-    const kids = [...now.childNodes];
-    while (old.childNodes.length > kids.length) old.lastChild.remove();
-    kids.forEach((kid, i) => (old.childNodes[i] ? patch(old.childNodes[i], kid) : old.append(kid)));
-  };
-  // list shows items by their keys. An item that is there already is patched and stays where it is; of two with one key only one is.
-  const list = (parent, items) => {
-    if (!parent) return;
-    const had = new Map([...parent.children].map((e) => [e.dataset.key, e]));
-    const keys = new Set(items.map((e) => e.dataset.key));
-    for (const e of [...parent.children]) if (had.get(e.dataset.key) !== e || !keys.has(e.dataset.key)) e.remove();
-    let at = parent.firstElementChild;
-    for (const item of items) {
-      const old = item.dataset.key && had.get(item.dataset.key);
-      if (!old) { parent.insertBefore(item, at); continue; }
-      had.delete(item.dataset.key);
-      patch(old, item);
-      if (old === at) at = at.nextElementSibling; else parent.insertBefore(old, at);
-    }
-  };
+  const list = (parent, items) => parent && patchChildren(parent, items);
   const keyed = (key, e) => { e.dataset.key = plain(key); return e; };
   const short = (s) => (s.length <= 12 ? s : s.slice(0, 6) + "…" + s.slice(-4));
   const named = (key) => names.get(key) || short(key);
-  const states = ["healthy", "degraded", "unhealthy", "waiting", "certifying", "applying", "undoing", "settled", "dropped", "passed", "undone"];
-  const known = (s) => (states.includes(s) ? s : "unhealthy");
+  const states = ["waiting", "certifying", "applying", "undoing", "settled", "dropped", "passed", "undone"];
+  const known = (s) => (states.includes(s) ? s : "");
   const seconds = (ms) => (ms < 1 ? "<1 ms" : ms < 950 ? Math.round(ms) + " ms" : (ms / 1000).toFixed(1) + " s");
   const ago = (t) => {
     const s = Math.max(0, Math.round(Date.now() / 1000 - t));
@@ -71,52 +50,17 @@ import { shareStream } from "./stream.js";
     return Math.floor(s / 86400) + " d ago";
   };
 
+  // A batch can have been deleted. Any other refusal means that the page no longer knows the state.
   async function ask(path) {
-    const r = await fetch("." + path, { cache: "no-store", signal: AbortSignal.timeout(10_000) });
+    const r = await fetch("." + path, { cache: "no-store", signal: AbortSignal.timeout(answerTimeout) });
     const answer = await r.json();
-    live(true); // the node answers again, if it did not
+    if (!r.ok && !path.startsWith("/api/batches/")) throw new NotLive("The node cannot answer now");
     return answer;
   }
 
   function showStatus(s) {
-    if (typeof s.height !== "number" || !s.chain) return;
-    say("height", s.height);
-    say("height-more", s.chain.height === s.height ? "settled" : "settled " + s.chain.height);
-    say("leader", s.leader_name || (s.leader ? short(s.leader) : "–"));
-    say("leader-more", "height " + s.deciding + " · view " + s.view + (s.phase ? " · " + s.phase : ""));
-    say("pool", s.pool);
-    say("peers", s.peers);
-    say("events", s.chain.events);
-    say("role", s.member || "observer");
-    say("role-more", s.voting === "observer" ? (s.synced ? "in sync" : "catching up") : s.voting);
-    say("why", s.why || "");
-    say("digest", s.state_digest);
     windowed ||= Boolean(s.window);
-    if (s.window) showWindow(s.window);
     if (at("join")) showJoin(s);
-  }
-
-  function showWindow(w) {
-    const left = Math.max(0, Math.round(w.due - Date.now() / 1000));
-    say("window", w.intents);
-    say("window-more", w.closed ? "height " + w.height + " is settling" : w.due ? "height " + w.height + " closes in " + left + " s" : "for height " + w.height);
-  }
-
-  function showPool(p) {
-    say("pool", p.intents);
-    say("pool-more", p.free + " waiting · " + p.asks + (p.asks === 1 ? " ask" : " asks"));
-  }
-
-  function showHealth(h) {
-    if (!Array.isArray(h.checks) || !at("banner")) return;
-    at("banner").className = "banner " + known(h.status);
-    const ill = h.checks.filter((c) => c.status !== "healthy").map((c) => c.name);
-    say("verdict", ill.length ? h.status + ": " + ill.join(", ") : h.status);
-    list(at("checks"), h.checks.map((c) => {
-      const li = make("li", known(c.status), make("b", "", c.name), make("span", "", c.detail || c.status));
-      if (c.remedy) li.append(make("em", "", c.remedy));
-      return keyed(c.name, li);
-    }));
   }
 
   // netted shows, for each mint of a height, how much of what was owed did not have to move.
@@ -139,6 +83,7 @@ import { shareStream } from "./stream.js";
     const leader = make("td", names.has(r.header.leader) ? "" : "mono", named(r.header.leader));
     leader.title = plain(r.header.leader);
     const state = make("span", "state " + known(s.state), s.state === "applying" ? "applying " + s.applied + "/" + s.chunks : s.state);
+    state.toggleAttribute("data-live", s.state !== "settled");
     if (s.error) state.title = plain(s.error);
     const when = make("td", "num", ago(r.decided));
     when.dataset.time = r.decided;
@@ -159,18 +104,22 @@ import { shareStream } from "./stream.js";
     Object.assign(at("older"), { href: "?after=" + last, hidden: newest.length < shown || last <= 1 });
   }
 
+  const walletLink = (key) =>
+    Object.assign(make("a", "", short(key)), { href: "wallet/" + encodeURIComponent(key), title: plain(key) });
+
   function paymentRow({ id, intent, time }) {
     const mint = mints.get(intent.mint);
     const link = make("a", "", units(number(intent.amount), mint?.decimals || 0) + " " + (mint?.symbol ?? ""));
     link.href = "intent/" + encodeURIComponent(id);
+    const parties = make("span", "mono", walletLink(intent.from), " → ", walletLink(intent.to));
     const when = make("span", "soft", ago(time));
     when.dataset.time = Number(time);
-    return keyed(id, make("li", "", make("span", "", link), make("span", "mono", short(intent.from) + " → " + short(intent.to)), when));
+    return keyed(id, make("li", "", make("span", "", link), parties, when));
   }
 
   // The list is read at most every two seconds, so that a person can follow it.
   let listing = 0;
-  const showPayments = poll(async () => {
+  const showPayments = follow(async () => {
     if (!at("payments")) return;
     await new Promise((resume) => setTimeout(resume, Math.max(0, listing + 2000 - Date.now())));
     listing = Date.now();
@@ -178,7 +127,7 @@ import { shareStream } from "./stream.js";
     showNetting(newest, [...mints.keys()]);
     const payments = await newestPayments(newest, ask);
     list(at("payments"), payments.length ? payments.map(paymentRow) : [make("li", "empty", "The last heights have no payment.")]);
-  }, () => live(false));
+  });
 
   // A list is older than what the stream has said since it was asked for.
   function showList(answer, mine) {
@@ -195,26 +144,6 @@ import { shareStream } from "./stream.js";
     else if (e.round) rounds.set(e.height, e.round);
     showRounds(e.height);
     soon();
-  }
-
-  const range = (v) => (v.min === v.max ? "version " + v.min : "versions " + v.min + " to " + v.max);
-
-  function showPeers(p) {
-    if (!Array.isArray(p.peers)) return;
-    const items = p.peers.map((q) => {
-      const how = [q.latency_ms ? seconds(q.latency_ms) : "", q.inbound ? "in" : "out"].filter(Boolean).join(" · ");
-      return make("li", "", make("span", q.member ? "" : "mono", q.member || short(q.id)), make("span", "soft", how), make("span", "wide", q.agent + " · " + q.address));
-    }).map((li, i) => keyed(p.peers[i].id, li));
-    for (const q of p.incompatible || []) {
-      items.push(keyed(q.id, make("li", "", make("span", q.member ? "" : "mono", q.member || short(q.id)), make("span", "error", "refused: speaks protocol " + range(q.versions) + ", this node " + range(p.versions)), make("span", "wide", q.agent))));
-    }
-    for (const b of p.bootstrap) {
-      if (!b.connected) items.push(keyed(b.address, make("li", "", make("span", "mono", b.address), make("span", "error", "bootstrap peer, " + b.attempts + " attempts: " + (b.error || "not tried yet")))));
-    }
-    if (!items.length) items.push(make("li", "empty", "No peers, and no bootstrap address to dial."));
-    list(at("peer-list"), items);
-    say("peers", p.peers.length);
-    say("peers-more", several(p.peers.filter((q) => q.member).length, "member"));
   }
 
   // units writes base units as a decimal number of whole units, with narrow spaces between thousands.
@@ -256,6 +185,18 @@ import { shareStream } from "./stream.js";
       line(values, title + " over the last " + values.length + " heights: " + range), make("p", "more", range)));
   }
 
+  function rateChart(heights) {
+    const rates = ratesOf(heights);
+    if (!rates) return null;
+    const title = "Intents a second";
+    const until = make("span", "", ago(rates.until));
+    until.dataset.time = Number(rates.until);
+    const mean = make("p", "big", rates.mean < 10 ? Number(rates.mean.toPrecision(2)) : Math.round(rates.mean));
+    const period = "the mean of the last " + several(heights.length, "height");
+    const more = make("p", "more", period + ", until ", until);
+    return keyed("rate", make("div", "tile", make("h3", "", title), mean, line(rates.series, title), more));
+  }
+
   function savingRow(m, heights) {
     const gross = number(m.gross), net = number(m.net), decimals = mints.get(m.mint)?.decimals || 0;
     if (gross <= net) return figureRow(m.mint, rounded(gross, decimals), m.symbol + " paid, and all of it had to move");
@@ -284,8 +225,6 @@ import { shareStream } from "./stream.js";
     at("saved-why").hidden = hasSaved;
     if (a.legs) say("saved-more", "This counts " + several(a.intents, "intent") + " since height " + a.since + ".");
 
-    // A rate needs the height before; heights within one second share it.
-    const rate = a.heights.map((p, i) => (i === 0 ? null : p.intents / Math.max(1, p.time - a.heights[i - 1].time)));
     const time = (field) => a.heights.map((p) => p[field] || null);
     const final = a.heights.map((p) => (p.decided_ms && p.final_ms ? p.decided_ms + p.final_ms : null));
     // Without a window, the decision of a height is what confirms its payments.
@@ -295,74 +234,51 @@ import { shareStream } from "./stream.js";
     list(at("charts"), [
       windowed ? confirmed : chart("confirmed", title, time("decided_ms"), seconds),
       chart("final", "Time to settle on Solana", final, seconds),
-      chart("rate", "Intents a second", rate, (v) => (v < 10 ? v.toFixed(1) : String(Math.round(v))))
+      rateChart(a.heights)
     ].filter(Boolean));
   }
 
-  // Refreshing is asked for by events and done at most once a second.
-  let waiting = false;
-  function soon() {
-    if (waiting) return;
-    waiting = true;
-    setTimeout(() => { waiting = false; refresh(); }, 1000);
+  // throttled returns a function that calls another after a pause, once for all calls in that pause.
+  function throttled(call, pause) {
+    let timer;
+    return () => { timer ??= setTimeout(() => { timer = undefined; call(); }, pause); };
   }
-  // The charts change with each settled height and are asked for at most every two seconds.
-  let counting = false;
-  function later() {
-    if (counting) return;
-    counting = true;
-    setTimeout(() => { counting = false; count(); }, 2000);
-  }
-  async function refresh() {
-    try { showStatus(await ask("/api/status")); } catch (e) { live(false); }
-  }
-  async function count() {
-    if (!at("charts")) return;
-    try { showActivity(await ask("/api/activity")); } catch (e) { live(false); }
-  }
-  async function look() {
-    await refresh();
-    try { showHealth(await ask("/health")); } catch (e) { live(false); }
-  }
-  async function all() {
-    try {
-      const mine = ++asked;
-      const own = at("peer-list") ? [null, "/api/peers?limit=200", "/api/stats"] : ["/api/rounds?limit=" + shown, null, null];
-      const [network, status, health, newest, peers, stats] = await Promise.all(
-        ["/api/network", "/api/status", "/health", ...own].map((path) => (path ? ask(path) : {})));
+
+  const count = follow(async () => {
+    if (at("charts")) showActivity(await ask("/api/activity"));
+  });
+  const soon = throttled(refreshPage, 1000);
+  const later = throttled(count, 2000);
+
+  // A stream has no history, so the list is read when one opens, and for as long as none is open.
+  let opened = 0;
+  let listed = -1; // what opened was when the list was last asked for
+  const update = follow(async () => {
+    showStatus(await ask("/api/status"));
+    if (!streaming() || listed !== opened) {
+      const [mine, stream] = [++asked, opened];
+      const [network, newest] = await Promise.all([ask("/api/network"), ask("/api/rounds?limit=" + shown)]);
       for (const m of network.members || []) names.set(m.key, m.name);
       for (const m of network.mints || []) mints.set(m.mint, m);
-      showStatus(status);
-      showHealth(health);
       showList(newest.rounds, mine);
-      showRounds();
-      showPeers(peers);
-      if (stats.pool) showPool(stats.pool);
-      await count();
-    } catch (e) { live(false); }
-  }
-
-  function live(on) {
-    at("live").className = "pill " + (on ? "on" : "off");
-    say("live", on ? "live" : "not live");
-  }
+      listed = stream;
+      count();
+    }
+    showRounds();
+    return 3000;
+  });
 
   const streaming = shareStream("api/events", (events) => {
-    events.onopen = () => { live(true); all(); };
-    events.onerror = () => live(false);
     const on = (kind, fn) => events.addEventListener(kind, (e) => { try { fn(JSON.parse(e.data)); } catch (err) { console.error(kind, err); } });
+    events.onopen = () => { opened++; update(); };
+    events.onerror = update;
     on("round", onRound);
     on("settled", (e) => { onRound(e); later(); });
-    on("confirmed", (w) => { showWindow(w); later(); });
-    on("voided", (w) => say("window-void", "Confirmations of height " + w.height + " are void."));
-    on("pool", (p) => { showPool(p); soon(); });
-    if (at("peer-list")) on("peer", async () => { try { showPeers(await ask("/api/peers?limit=200")); } catch (e) { live(false); } });
-    on("health", showHealth);
+    on("confirmed", later);
+    on("voided", soon);
+    on("health", soon);
   });
-  poll(async () => {
-    await (streaming() ? look() : all());
-    return streaming() ? 5000 : 3000;
-  })();
+  update();
 
   setInterval(() => { for (const e of document.querySelectorAll("[data-time]")) e.textContent = ago(Number(e.dataset.time)); }, 1000);
 })();

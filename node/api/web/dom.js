@@ -15,6 +15,19 @@ export const make = (tag, cls, ...kids) => {
 };
 
 /**
+ * Returns the parts of a text for terminals, in which the commands between backticks are code.
+ * @param {string} text
+ */
+export const withCode = (text) =>
+  text.split(/`([^`]+)`/).map((part, i) => (i % 2 ? make("code", "", part) : plain(part)));
+
+/**
+ * Gives an error's text a capital letter and a full stop.
+ * @param {string} text
+ */
+export const sentence = (text) => `${text.charAt(0).toUpperCase()}${text.slice(1).replace(/\.$/, "")}.`;
+
+/**
  * Replaces the advice to install a wallet where that would not help: Phantom does not load on a page
  * that another machine serves by plain HTTP.
  * @returns {void}

@@ -52,7 +52,7 @@ function draw() {
   const texts = { verdict: plain(reason), detail: `This page shows the state of ${liveAt.toLocaleString()}.` };
   for (const element of document.querySelectorAll("[data-live]")) {
     say(element, texts[`${element.getAttribute("data-live")}`] ?? "unknown");
-    element.closest(".banner, .state")?.classList.remove(...moods);
+    element.closest(".banner, .state, .checks li")?.classList.remove(...moods);
   }
 }
 

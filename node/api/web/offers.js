@@ -5,7 +5,7 @@ import { entryOf } from "./cards.js";
 import { button, short } from "./controls.js";
 import { make, plain } from "./dom.js";
 import { drawArt, drawConditions, drawName, drawOrigin } from "./labels.js";
-import { goodsName, tokenNames, tokenOf } from "./names.js";
+import { goodsName, isIssuer, tokenNames, tokenOf } from "./names.js";
 import { client, mintNamed, money, sol, store } from "./network.js";
 import { attempt } from "./notice.js";
 import { PARADOX_ERROR__CLIENT__REFUSED, entryRent, formatDecimal, isParadoxError, parseIntentText } from "./paradox.js";
@@ -193,15 +193,18 @@ function actionsOf(offer, withBill) {
 
   const quoted = quote(ask.amount, ask.mint);
   const has = quoted.balance === undefined ? "" : `you have ${money(quoted.balance, ask.mint)}`;
+  const mayCostMore = Boolean(entryOf(ask.item).card?.terms) && !isIssuer(ask.from, ask.item);
   if (!withBill) {
     const total = `${money(quoted.total, ask.mint)} with a fee of ${money(quoted.fee, ask.mint)}`;
-    return [has ? `${total}; ${has}` : total, buys];
+    return [[total + (mayCostMore ? ", plus what the studio's terms ask" : ""), has].filter(Boolean).join("; "), buys];
   }
 
   const bill = make("div", topUp > 0n ? "quote with-deposit" : "quote");
   const next = topUp > 0n ? explainTopUp(topUp, ask.mint) : quoted.warning;
   const remedy = has && `In the vault, ${has}. ${next}`;
   showQuote(bill, { ...quoted, balance: undefined }, { withPrice: true, remedy });
+  const added = "This is a resale. What the studio's terms ask is not in the total, and is paid apart.";
+  if (mayCostMore) bill.firstElementChild?.after(make("p", "terms", added));
   return ["", bill, buys];
 }
 

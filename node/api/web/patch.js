@@ -1,6 +1,9 @@
 // Changes a part of a page into a newer version of it. Whatever is in both stays in place, and with it the focus, the
 // selection and the scrolling. Forms, and the elements with the attribute data-keep, are left as they are.
 
+/** The length from which a list that holds its rows in place takes no new ones. */
+const maxHeldRows = 200;
+
 /** @param {Node} node */
 const isKept = (node) => node instanceof Element && node.matches("form, [data-keep]");
 
@@ -42,7 +45,7 @@ export function patchChildren(parent, children) {
 
 /**
  * Updates a list whose rows have actions. Its rows keep their order while they are the same ones. While the pointer
- * or the focus is on the list, no row comes or goes, and one that has gone is disabled in its place.
+ * or the focus is on the list, no row moves: one that has gone is disabled in its place, and new ones come last.
  * @param {Element} list
  * @param {Element} now
  */
@@ -56,7 +59,9 @@ function patchSteadily(list, now) {
     const newer = rows.get(keyOf(row));
     if (newer) patch(row, newer);
     else row.setAttribute("inert", "");
+    rows.delete(keyOf(row));
   }
+  if (list.children.length < maxHeldRows) list.append(...rows.values());
 }
 
 /**

@@ -1,12 +1,13 @@
 // The page that checks receipts and exported batches, as `paradox receipt verify` does: in this browser, by the network file alone.
-import { at, make, plain } from "./dom.js";
+import { at, make, plain, sentence, withCode } from "./dom.js";
 import { maxProofBytes, networkHash, parseNetworkFile, proofSteps } from "./paradox.js";
 
 // How long the check works before the page may draw and hear a click, in milliseconds.
 const slice = 40;
 
 let network; // the file by which is checked
-let last; // the file that was checked last
+let own; // the hash of this node's network, whose intents and heights have pages here
+let last; // the name and the bytes of the file that was checked last
 let running = new AbortController();
 
 function trust(text, origin) {
@@ -32,30 +33,51 @@ async function run(data, signal) {
 
 const when = (seconds) => new Date(Number(seconds) * 1000).toISOString().replace("T", " ").replace(".000Z", " UTC");
 
-function show(mood, verdict, name, ...sections) {
-  const banner = make("section", `banner ${mood}`, make("h2", "", verdict), make("p", "", name));
+/**
+ * Returns what has failed and its first cause as sentences, without the steps between them.
+ * @param {any} error
+ */
+function explain(error) {
+  let cause = error;
+  while (cause.cause) cause = cause.cause;
+
+  const textOf = (/** @type {any} */ e) => `${e.context?.detail ?? e.message}`.replace(/ \(Paradox error \d+\)$/, "");
+  const [what, ...rest] = textOf(error).split(": ");
+  const why = cause === error ? rest.join(": ") : textOf(cause);
+  const problem = what.endsWith("beside the receipt") ? `${what} does not hold` : what;
+  return [problem, why].filter(Boolean).map(sentence).join(" ");
+}
+
+function show(mood, verdict, text, ...sections) {
+  const banner = make("section", `banner ${mood}`, make("h2", "", verdict), make("p", "", ...withCode(text)));
   banner.id = "verdict";
   at("result").replaceChildren(banner, ...sections);
 }
 
 function list(title, id, lines) {
-  const items = make("ul", "", ...lines.map((line) => make("li", "", line)));
+  const items = make("ul", "", ...lines.map((line) => make("li", "", ...withCode(line))));
   items.id = id;
   return make("section", "", make("h2", "", title), items);
 }
 
 function showReport(name, report) {
   const { signers } = report;
-  const facts = [["Intent", report.id], ["Batch", report.batch], ["Height", `${report.height}${report.time === undefined ? "" : `, decided ${when(report.time)}`}`]];
+  const link = (/** @type {string} */ page, /** @type {unknown} */ key) =>
+    report.network === own ? Object.assign(make("a", "", `${key}`), { href: `${page}/${key}` }) : `${key}`;
+  const dated = report.time === undefined ? "" : `, dated ${when(report.time)}`;
+  const height = make("span", "", link("round", report.height), dated);
+  const facts = [["Intent", report.id && link("intent", report.id)], ["Batch", report.batch], ["Height", height]];
   if (signers.length > 0) facts.push(["Signed by", `${signers.map((m) => m.name).join(", ")}: weight ${report.weight} of ${report.totalWeight}`]);
   const rows = facts.filter(([, value]) => value !== undefined).flatMap(([term, value]) => [make("dt", "", term), make("dd", "", value)]);
   const found = make("section", "", make("h2", "", "What the file has"), make("dl", "", ...rows));
   if (report.intent !== undefined) found.append(make("pre", "mono", report.intent));
 
   const [mood, verdict] = signers.length > 0 ? ["healthy", "The committee accepted it"] : ["degraded", "It has no certificate of the committee, so it proves only that its intents are signed"];
-  show(mood, verdict, name, list("Proved", "proved", report.proved), list("Not proved", "not-proved", report.notProved), found);
+  const extra = report.uncovered ? `. The verdict does not cover ${report.notProved[0].split(", which")[0]}.` : "";
+  show(mood, verdict, name + extra, list("Proved", "proved", report.proved), list("Not proved", "not-proved", report.notProved), found);
 }
 
+/** @param {{ name: string, bytes: Promise<ArrayBuffer> }} file */
 async function check(file) {
   running.abort();
   const { signal } = running = new AbortController();
@@ -64,39 +86,62 @@ async function check(file) {
   at("progress").textContent = "Reading…";
   at("stop").hidden = false;
   try {
-    const data = new Uint8Array(await file.slice(0, maxProofBytes + 1).arrayBuffer()); // one byte more than allowed is refused
+    const data = new Uint8Array(await file.bytes);
     const report = await run(data, signal);
     if (!signal.aborted) showReport(file.name, report);
   } catch (error) {
-    if (!signal.aborted) show("unhealthy", "It proves nothing", `${file.name}: ${error.message}`);
+    if (!signal.aborted) show("unhealthy", "It proves nothing", `${file.name}: ${explain(error)}`);
   }
   if (signal !== running.signal) return; // another file is being checked
   at("progress").textContent = signal.aborted ? "Stopped." : "";
   at("stop").hidden = true;
 }
 
-at("file").onchange = ({ target }) => { if (target.files.length > 0) check(target.files[0]); };
+/**
+ * Checks a file as it is now. One byte more than allowed is read, and refused.
+ * @param {File} file
+ */
+const checkFile = (file) => check({ name: file.name, bytes: file.slice(0, maxProofBytes + 1).arrayBuffer() });
+
+/**
+ * Calls a function with each file that is chosen in a field. It empties the field, because a browser reports no change
+ * when a file is chosen again under the same name.
+ * @param {string} id
+ * @param {(file: File) => void} use
+ */
+function onChoice(id, use) {
+  const input = /** @type {HTMLInputElement} */ (at(id));
+  input.onchange = () => {
+    const [file] = input.files ?? [];
+    input.value = "";
+    if (file) use(file);
+  };
+}
+
 at("stop").onclick = () => running.abort();
-at("network").onchange = async ({ target }) => {
-  if (target.files.length === 0) return;
+onChoice("file", checkFile);
+onChoice("network", async (file) => {
+  running.abort();
+  at("result").replaceChildren();
   try {
-    trust(await target.files[0].text(), "which you chose");
+    trust(await file.text(), `from ${plain(file.name)}`);
     if (last !== undefined) await check(last);
-  } catch (error) { show("unhealthy", "That is not a network file", error.message); }
-};
+  } catch (error) { show("unhealthy", "That is not a network file", `${file.name}: ${explain(error)}`); }
+});
 
 // A file that is dropped beside the field must not take the place of the page.
 document.addEventListener("dragover", (event) => event.preventDefault());
 document.addEventListener("drop", (event) => {
   event.preventDefault();
   const [file] = event.dataTransfer.files;
-  if (file !== undefined && network !== undefined) check(file);
+  if (file !== undefined && network !== undefined) checkFile(file);
 });
 
 try {
   const answer = await fetch("network.json", { cache: "no-store" });
-  if (!answer.ok) throw new Error("This node gives no network file. Choose yours.");
-  if (network === undefined) trust(await answer.text(), "which this node gives: compare its hash with one from another source, or choose your own file");
-} catch (error) {
-  if (network === undefined) at("trusted").textContent = plain(error.message);
+  const text = await answer.text();
+  own = networkHash(parseNetworkFile(text));
+  if (network === undefined) trust(text, "which this node gives: compare its hash with one from another source, or choose your own file");
+} catch {
+  if (network === undefined) at("trusted").textContent = "This node gives no network file. Choose yours.";
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -13,6 +14,51 @@ import (
 	"github.com/phantom-paradox/paradox/node/api/internal/param"
 	"github.com/phantom-paradox/paradox/wire"
 )
+
+const (
+	// maxSought is the length of the search box.
+	maxSought = 256
+
+	copyAgain = "A character may be missing, extra or mistyped. Copy it again, in full."
+)
+
+// addressLike matches a wallet's address with a few characters more or less, and one that a page has shortened.
+var addressLike = regexp.MustCompile(`^([[:alnum:]]{38,48}|[[:alnum:]]{4,8}(…|\.\.\.)[[:alnum:]]{4,8})$`)
+
+// explainMiss returns why a search has found nothing, and what to do.
+func explainMiss(q string) (problem, remedy string) {
+	quoted := "“" + q + "”"
+
+	switch {
+	case strings.HasPrefix(q, "bafkre"):
+		return quoted + " looks like the id of an intent, but is not a valid one", copyAgain
+	case strings.HasPrefix(q, "bafyre"):
+		return "this node knows no batch " + quoted, copyAgain
+	case addressLike.MatchString(q):
+		return quoted + " looks like a wallet's address, but is not a valid one", copyAgain
+	}
+
+	return quoted + " is not a height, intent, wallet, item, batch or transaction",
+		"The market has nothing of that name. " +
+			"A height is a number; an intent begins with bafkrei, a batch with bafyrei; an item is ISSUER/NAME."
+}
+
+// subjectOf returns what the page of a request is about, and the text by which the search finds it.
+func subjectOf(r *http.Request) (what, sought string) {
+	switch value := r.PathValue; {
+	case value("id") != "":
+		what, sought = "intent", value("id")
+	case value("name") != "":
+		what, sought = "item", value("issuer")+"/"+value("name")
+	case value("key") != "" && value("height") != "": // Either can be at fault.
+	case value("key") != "":
+		what, sought = "address", value("key")
+	default:
+		what, sought = "height", value("height")
+	}
+
+	return what, sought[:min(len(sought), maxSought)]
+}
 
 // find redirects from a search text to its page: a height, an intent, a wallet, an item, a batch or a transaction.
 // Other words lead to the market, if it has goods of that name.
@@ -28,9 +74,8 @@ func (s *Site) find(w http.ResponseWriter, r *http.Request) {
 
 	l := s.newLeaf()
 	status := http.StatusBadRequest
-	l.Problem = "that is not a height, intent, wallet, item, batch or transaction"
-	l.Remedy = "The market has nothing of that name. " +
-		"A height is a number; an intent begins with bafkrei, a batch with bafyrei; an item is ISSUER/NAME."
+	l.Sought = q[:min(len(q), maxSought)]
+	l.Problem, l.Remedy = explainMiss(l.Sought)
 	if _, err := intent.ParseSignature(q); err == nil {
 		status = http.StatusNotFound
 		l.Problem = "this node knows no settlement with that transaction"
@@ -63,7 +108,7 @@ func (s *Site) pageOf(ctx context.Context, q string) string {
 	if height, err := s.heightOf(ctx, q); err == nil {
 		return roundPath(height)
 	}
-	if s.marketFinds(ctx, q) {
+	if !addressLike.MatchString(q) && s.marketFinds(ctx, q) {
 		return "/market?name=" + url.QueryEscape(q)
 	}
 	return ""

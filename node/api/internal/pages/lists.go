@@ -1,7 +1,9 @@
 package pages
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"net/http"
 	"strings"
 
@@ -22,7 +24,8 @@ func (s *Site) roundsPage(ctx context.Context, r *http.Request, l *leaf) error {
 	l.Next = list.Next
 	l.Paged = cursor(r) != ""
 	l.Notice = list.Notice
-	l.Live = !l.Paged
+	l.Live = l.Paged
+	l.Streams = !l.Paged
 	return nil
 }
 
@@ -37,7 +40,13 @@ func (s *Site) membersPage(ctx context.Context, _ *http.Request, l *leaf) error 
 	l.Members = l.network.Members
 	l.Changes = l.network.Changes
 	l.Evidence = list.Evidence
-	l.Online, err = s.online(ctx)
+	l.Live = true
+
+	if l.Status, err = s.Source.Status(ctx); err != nil {
+		return err
+	}
+
+	l.Online, err = s.online(ctx, l.Status)
 	return err
 }
 
@@ -45,12 +54,7 @@ func (s *Site) membersPage(ctx context.Context, _ *http.Request, l *leaf) error 
 const allPeers = 1 << 16
 
 // online returns the names of the members that this node is, or is connected to.
-func (s *Site) online(ctx context.Context) (map[string]bool, error) {
-	status, err := s.Source.Status(ctx)
-	if err != nil {
-		return nil, err
-	}
-
+func (s *Site) online(ctx context.Context, status *wire.Status) (map[string]bool, error) {
 	peers, err := s.Source.Peers(ctx, wire.Page{Limit: allPeers})
 	if err != nil {
 		return nil, err
@@ -100,6 +104,41 @@ func Wanted(r *http.Request) bool {
 	return r.Method == http.MethodGet && strings.HasPrefix(r.Header.Get("Accept"), "text/html")
 }
 
+// orNil returns an answer, or nil if it has failed.
+func orNil[T any](answer *T, err error) *T {
+	if err != nil {
+		return nil
+	}
+
+	return answer
+}
+
+// listedPeers is how many peers Health lists.
+const listedPeers = 200
+
+// LinkedMembers counts the members among the listed peers.
+func (l *leaf) LinkedMembers() (n uint64) {
+	for _, p := range l.Peers.Peers {
+		if p.Member != "" {
+			n++
+		}
+	}
+
+	return n
+}
+
+// WindowNote returns what happens next to the height that is being confirmed.
+func (l *leaf) WindowNote() string {
+	switch w := l.Status.Window; {
+	case w.Closed:
+		return fmt.Sprintf("height %d is settling", w.Height)
+	case w.Due > 0:
+		return fmt.Sprintf("height %d closes in %d s", w.Height, max(0, w.Due-l.Status.Time))
+	default:
+		return fmt.Sprintf("for height %d", w.Height)
+	}
+}
+
 // Health shows the node's health to a person. The status is the one that programs get.
 func (s *Site) Health(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(r.Context(), pageTime)
@@ -118,10 +157,11 @@ func (s *Site) Health(w http.ResponseWriter, r *http.Request) {
 	l.Again = h.Status != wire.Healthy
 	l.Live = true
 
-	l.Status, err = s.Source.Status(ctx)
-	if err != nil {
-		l.Status = nil // the checks say why
-	}
+	// The page leaves out what the node does not report, and the checks say why.
+	l.Status = orNil(s.Source.Status(ctx))
+	l.Stats = orNil(s.Source.Stats(ctx))
+	l.Peers = orNil(s.Source.Peers(ctx, wire.Page{Limit: listedPeers}))
+	l.network = cmp.Or(orNil(s.Source.Network(ctx)), l.network)
 
 	status := http.StatusOK
 	if h.Status == wire.Unhealthy {

@@ -33,6 +33,7 @@ type listedAsk struct {
 func (s *Site) marketPage(ctx context.Context, r *http.Request, l *leaf) (err error) {
 	l.Title = "Market"
 	l.Raw = "/api/asks"
+	l.Live = true
 
 	l.Search, err = readSearch(r, "/market")
 	if err != nil {
@@ -88,6 +89,11 @@ func (s *Site) itemPage(ctx context.Context, r *http.Request, l *leaf) error {
 	l.Title = "Item " + r.PathValue("name")
 	l.Raw = "/api/items/" + name
 	l.Notice = item.Notice
+	l.Live = true
+
+	for i, owner := range item.History {
+		item.History[i].Time = s.timeOf(ctx, owner.Height, owner.Time)
+	}
 
 	if mint, ok := ledger.DepositedMint(name); ok && s.TokenExplorer != nil {
 		l.Link = s.TokenExplorer(mint)

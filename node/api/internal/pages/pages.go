@@ -31,8 +31,10 @@ type leaf struct {
 	Subject              string // Subject comes before Title in the name of the browser's tab.
 	Raw                  string // the same as JSON
 	Paged                bool   // not the first page of a list
-	Again                bool   // it will change soon
-	Live                 bool   // Live is set if the page's script keeps it up to date.
+	Again                bool   // Again is set if it will change soon, so that a browser without scripts reloads it.
+	Live                 bool   // Live is set if it shows a state that can change, which web/page.js then follows.
+	Streams              bool   // Streams is set if web/app.js draws its changes instead.
+	Sought               string // Sought stays in the search box.
 	Problem, Remedy      string
 	Link                 string // where else to look
 	Notice               string // Notice names the heights that a list lacks.
@@ -49,6 +51,8 @@ type leaf struct {
 	Faucet   bool   // Faucet is set if the wallet page has test money.
 	Status   *wire.Status
 	Health   *wire.Health
+	Stats    *wire.Stats
+	Peers    *wire.Peers
 	Activity *wire.Activity
 	Rounds   []wire.Round
 	Asks     []listedAsk
@@ -73,6 +77,8 @@ type leaf struct {
 	Next      string
 	Intent    *wire.IntentStatus
 	Fields    []field
+	Purchase  *purchase
+	Time      int64 // Time is that of the page's height, by [Site.timeOf].
 	Mood      wire.HealthState
 	Why       string
 	Steps     []step
@@ -94,10 +100,9 @@ type listed struct {
 	What string
 }
 
-// field is one line of an intent; Key means that its value is a wallet's key.
+// field is one line of an intent; Link is the page of its value, or empty.
 type field struct {
-	Name, Value string
-	Key         bool
+	Name, Value, Link string
 }
 
 // plain is text from the network that is shown in one line.
@@ -232,9 +237,24 @@ func (s *Site) newLeaf() *leaf {
 
 // Problem answers with a page that names the problem and what to do.
 func (s *Site) Problem(w http.ResponseWriter, r *http.Request, err error) {
-	p := problem.From(err, "this node does not know it", s.Logger)
+	const unknown = "this node does not know it"
+
+	p := problem.From(err, unknown, s.Logger)
 	l := s.newLeaf()
 	l.Problem, l.Remedy = p.Detail, p.Remedy
+
+	// A page's own subject is what a person has sought, and it can still come into being.
+	what, sought := subjectOf(r)
+	l.Sought = sought
+
+	switch {
+	case sought == "":
+	case p.Status == http.StatusNotFound && p.Detail == unknown:
+		l.Problem, l.Live = "this node knows no "+what+" “"+sought+"”", true
+	case p.Field == "id" || p.Field == "key":
+		l.Problem, l.Remedy = "“"+sought+"” is not a valid "+what, copyAgain
+	}
+
 	s.writePage(w, r, p.Status, "problem", l)
 }
 
@@ -267,6 +287,8 @@ func (s *Site) roundPage(ctx context.Context, r *http.Request, l *leaf) error {
 
 	l.Title, l.Raw = fmt.Sprintf("Height %d", height), fmt.Sprintf("/api/rounds/%d", height)
 	l.Again = !l.Round.Settlement.Final()
+	l.Live = l.Again
+	l.Time = s.timeOf(ctx, height, l.Round.Header.Time)
 
 	l.Flows = s.flows(ctx, l, height)
 	l.Previous = height - 1
@@ -362,6 +384,7 @@ func (s *Site) statementPage(ctx context.Context, r *http.Request, l *leaf) erro
 		return err
 	}
 	l.Title, l.Raw, l.Next = fmt.Sprintf("Statement of height %d", height), fmt.Sprintf("/api/rounds/%d/wallets/%s", height, key), l.Statement.Next
+	l.Time = s.timeOf(ctx, height, l.Statement.Time)
 	return nil
 }
 
@@ -378,24 +401,12 @@ func (s *Site) intentPage(ctx context.Context, r *http.Request, l *leaf) error {
 	l.Title, l.Raw, l.Fields = "Intent "+short(id), "/api/intents/"+id.String(), l.fields(l.Intent.Intent)
 	l.Again = l.Intent.State == wire.Pending || l.Intent.State == wire.Accepted
 	l.Steps = progressLine(l.Intent, s.Window)
+	l.Live = l.Again
+	l.Mood, l.Why = l.explain(l.Intent)
+	l.Purchase = s.purchaseOf(ctx, l)
 
-	switch i := l.Intent; {
-	case i.State == wire.Settled:
-		l.Mood, l.Why = wire.Healthy, "Solana has finalised its height"
-	case i.State == wire.Accepted:
-		l.Mood, l.Why = wire.Degraded, "the committee has accepted it; it is settled once Solana has finalised its height"
-	case i.Confirmed != nil:
-		l.Mood, l.Why = wire.Healthy, fmt.Sprintf("confirmed by a quorum; it settles with height %d", i.Confirmed.Height)
-	case i.Pending != nil:
-		l.Mood, l.Why = wire.Degraded, string(i.Pending.Code)+": "+i.Pending.Detail
-	case i.Dropped != nil:
-		l.Mood, l.Why = wire.Unhealthy, string(i.Dropped.Code)+" "+i.Dropped.Detail
-	default:
-		l.Mood, l.Why = wire.Degraded, "waits in the pool"
-	}
-
-	if v := l.Intent.Voided; v != nil && l.Intent.Pending == nil { // the reason of a pending one has it
-		l.Why += fmt.Sprintf("; its confirmation in height %d became void, because %s", v.Height, v.Cause.Explain())
+	if a := l.Intent.Accepted; a != nil {
+		l.Time = s.timeOf(ctx, a.Height, a.Time)
 	}
 
 	return nil
@@ -406,7 +417,6 @@ type fieldForm uint8
 
 const (
 	asText    fieldForm = iota
-	asKey               // with a link to the wallet
 	asAmount            // in the units of the intent's mint
 	asSeconds           // as a time
 )
@@ -419,7 +429,8 @@ type shownField struct {
 
 // shownFields are the fields of an intent in the order of the spec.
 func shownFields() []shownField {
-	return []shownField{{"kind", asText}, {"from", asKey}, {"signer", asText}, {"to", asKey}, {"amount", asAmount}, {"fee", asAmount}, {"mint", asText},
+	return []shownField{{"kind", asText}, {"from", asText}, {"signer", asText}, {"to", asText}, {"amount", asAmount},
+		{"fee", asAmount}, {"mint", asText},
 		{"item", asText}, {"quantity", asText}, {"ask", asText}, {"max_volume", asAmount}, {"actions", asText}, {"nonce", asText},
 		{"created", asSeconds}, {"expires", asSeconds}, {"memo", asText}}
 }
@@ -447,7 +458,7 @@ func (l *leaf) fields(raw wire.IntentJSON) []field {
 			continue
 		}
 
-		f := field{Name: shown.name, Value: fmt.Sprint(v), Key: shown.form == asKey}
+		f := field{Name: shown.name, Value: fmt.Sprint(v), Link: linkOf(shown.name, fmt.Sprint(v))}
 		switch {
 		case shown.form == asAmount && mint != nil:
 			f.Value = l.Amount(mint, v) + " " + l.Symbol(mint)

@@ -45,7 +45,7 @@ func TestAmountsInUnits(t *testing.T) {
 }
 
 // What the page shows before its script runs: one intent is no "intents", an observer is told by
-// whether it is in step, and that the list of peers needs scripts is for those who have none.
+// whether it is in step.
 func TestPageBeforeItsScript(t *testing.T) {
 	p, err := New(Config{Files: os.DirFS("../..")})
 	if err != nil {
@@ -71,7 +71,7 @@ func TestPageBeforeItsScript(t *testing.T) {
 		}
 
 		for _, text := range []string{`class="more">` + c.more + `</p></div>`, `<td class="num one">1</td>`,
-			`<td class="num">17</td>`, `<td class="num">2</td>`, `class="peers"><noscript>`} {
+			`<td class="num">17</td>`, `<td class="num">2</td>`} {
 			if !strings.Contains(out.String(), text) {
 				t.Errorf("%+v: got a page without %s, want it there:\n%s", c, text, out.String())
 			}

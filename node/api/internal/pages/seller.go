@@ -54,6 +54,7 @@ func (s *Site) sellerPage(ctx context.Context, r *http.Request, l *leaf) error {
 
 	l.Title = "Offers of " + short(key)
 	l.Raw = "/api/asks?from=" + key.String()
+	l.Live = true
 	l.Search = search{Path: "/offers/" + key.String(), after: cursor(r)}
 
 	next, err := s.listAsks(ctx, l, wire.AskFilter{From: &key}, cursor(r))

@@ -131,6 +131,7 @@ func (s *Site) cataloguePage(_ context.Context, r *http.Request, l *leaf) error 
 
 	l.Title = "Market"
 	l.Raw = "/api/asks"
+	l.Live = true
 	l.Search.filter.Issuer = &issuer
 	l.Shop.Studio = studioLabel(studio)
 	l.Subject = l.Shop.Studio.Title()

@@ -5,6 +5,7 @@
 package pages
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -17,6 +18,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	lru "github.com/hashicorp/golang-lru/v2"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/catalogue"
@@ -46,6 +49,7 @@ type Source interface {
 	Network(ctx context.Context) (*wire.Network, error)
 	Peers(ctx context.Context, p wire.Page) (*wire.Peers, error)
 	Status(ctx context.Context) (*wire.Status, error)
+	Stats(ctx context.Context) (*wire.Stats, error)
 	Activity(ctx context.Context) (*wire.Activity, error)
 	Health(ctx context.Context) (*wire.Health, error)
 }
@@ -77,17 +81,26 @@ type Site struct {
 	Config
 	templates *template.Template
 	assets    map[string]asset // by name
+
+	// settlements has the times at which heights have settled, in unix seconds.
+	settlements *lru.Cache[uint64, int64]
 }
 
 // New parses the templates and reads the assets.
 func New(c Config) (*Site, error) {
-	funcs := template.FuncMap{"when": when, "plain": plain, "seconds": seconds, "ends": short, "count": countOf}
+	funcs := template.FuncMap{"when": when, "plain": plain, "seconds": seconds, "ends": short, "count": countOf,
+		"abridged": abridged, "prose": prose, "sentence": sentence}
 	templates, err := template.New("index.html").Funcs(funcs).ParseFS(c.Files, "web/*.html")
 	if err != nil {
 		return nil, err
 	}
 
-	s := &Site{Config: c, templates: templates, assets: map[string]asset{}}
+	settlements, err := lru.New[uint64, int64](keptSettlements)
+	if err != nil {
+		return nil, err
+	}
+
+	s := &Site{Config: c, templates: templates, assets: map[string]asset{}, settlements: settlements}
 	kinds := map[string]string{".js": "text/javascript; charset=utf-8", ".css": "text/css; charset=utf-8",
 		".svg": "image/svg+xml"}
 	return s, fs.WalkDir(c.Files, "web", func(name string, d fs.DirEntry, err error) error {
@@ -162,12 +175,15 @@ func countOf(n uint64, singular string) string {
 }
 
 // short shows the ends of a long name.
-func short(s fmt.Stringer) string {
-	t := s.String()
+func short(s fmt.Stringer) string { return abridged(s.String()) }
+
+// abridged shows the ends of a long text.
+func abridged(text string) string {
+	t := []rune(text)
 	if len(t) <= 12 {
-		return t
+		return text
 	}
-	return t[:6] + "…" + t[len(t)-4:]
+	return string(t[:6]) + "…" + string(t[len(t)-4:])
 }
 
 // writeFile serves the network file, by which the wallet page checks all that nodes say.
@@ -198,21 +214,11 @@ func (s *Site) showPage(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(r.Context(), pageTime)
 	defer cancel()
 	l := s.newLeaf()
-	l.Hash, l.Faucet = s.Network.Hash.String(), s.Faucet
-	var err error
-	if l.Status, err = s.Source.Status(ctx); err != nil {
-		l.Status = nil // the page says that the node does not say
-	}
-	if l.Health, err = s.Source.Health(ctx); err != nil {
-		l.Health = nil
-	}
+	l.Hash, l.Faucet, l.Raw = s.Network.Hash.String(), s.Faucet, "/"
+	l.Status = orNil(s.Source.Status(ctx))
+	l.Health = orNil(s.Source.Health(ctx))
+	l.Activity = orNil(s.Source.Activity(ctx))
+	l.network = cmp.Or(orNil(s.Source.Network(ctx)), l.network)
 
-	if l.Activity, err = s.Source.Activity(ctx); err != nil {
-		l.Activity = nil
-	}
-
-	if n, err := s.Source.Network(ctx); err == nil {
-		l.network = n
-	}
 	s.writePage(w, r, http.StatusOK, "index.html", l)
 }

@@ -1,0 +1,121 @@
+package pages
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/phantom-paradox/paradox/wire"
+)
+
+// An outlook is what a finding means for payments. A greater one is worse.
+type outlook int
+
+const (
+	paymentsWork outlook = iota
+	paymentsSlow
+	nodeUnreliable
+	mayNotSettle
+	notSettling
+)
+
+func (o outlook) String() string {
+	return [...]string{
+		paymentsWork:   "payments still work",
+		paymentsSlow:   "payments can take longer",
+		nodeUnreliable: "payments through this node can fail",
+		mayNotSettle:   "payments may not settle",
+		notSettling:    "payments are not settling",
+	}[o]
+}
+
+// A finding is a fault as a visitor reads it.
+type finding struct {
+	outlook outlook
+	reason  string
+}
+
+// findingOf explains a check that is not healthy. The check itself has the details for the operator.
+func findingOf(c wire.Check) finding {
+	isUnhealthy := c.Status == wire.Unhealthy
+	if isUnhealthy && c.Name == "rounds" {
+		return finding{notSettling, "This node sees no height being decided."}
+	}
+
+	behind := finding{nodeUnreliable, "This node is behind the network, so what it shows can be old."}
+
+	f := cmp.Or(map[string]finding{
+		"chain":      {paymentsSlow, "This node has trouble reading Solana."},
+		"clock":      {paymentsWork, "The clocks of this node and the network disagree."},
+		"committee":  {paymentsWork, "A member is absent, so the network tolerates fewer failures."},
+		"confirming": {paymentsSlow, "This node confirms no payments before they settle."},
+		"disk":       {paymentsWork, "This node is short of disk space."},
+		"evidence":   {paymentsWork, "A member's key has signed twice, or runs twice."},
+		"payers":     {mayNotSettle, "No member that this node reaches can pay Solana's fees."},
+		"peers":      {paymentsWork, "This node has few connections."},
+		"rounds":     behind,
+		"settler":    {paymentsSlow, "This member has trouble sending settlements to Solana."},
+		"spread":     {paymentsWork, "The failure of one provider could stop the network."},
+		"sync":       behind,
+		"versions":   {paymentsWork, "The members run different releases."},
+		"voids":      {paymentsWork, "Some recent confirmations became void, so check that those payments have settled."},
+		"voting":     {paymentsWork, "This member does not vote, so the network tolerates fewer failures."},
+	}[c.Name], finding{paymentsWork, "This node needs its operator's attention."})
+
+	if isUnhealthy {
+		f.outlook = max(f.outlook, nodeUnreliable)
+	}
+
+	return f
+}
+
+// A condition is the banner of the status page and of Health.
+type condition struct {
+	Mood            wire.HealthState
+	Verdict, Reason string
+}
+
+// Condition returns the worst of the node's findings, and whether payments still work.
+func (l *leaf) Condition() condition {
+	if l.Health == nil {
+		return condition{Mood: wire.Unhealthy, Verdict: "the node did not report its health"}
+	}
+
+	var findings []finding
+
+	if !l.HasQuorum() {
+		findings = append(findings,
+			finding{mayNotSettle, "Nothing can settle without a quorum of the members, and this node finds none."})
+	}
+
+	for _, c := range l.Failing() {
+		findings = append(findings, findingOf(c))
+	}
+
+	if len(findings) == 0 {
+		return condition{Mood: l.Health.Status, Verdict: string(l.Health.Status)}
+	}
+
+	mood := wire.Degraded // The checks can be a second older than the links.
+	if l.Health.Status == wire.Unhealthy {
+		mood = wire.Unhealthy
+	}
+
+	worst := slices.MaxFunc(findings, func(a, b finding) int { return cmp.Compare(a.outlook, b.outlook) })
+
+	return condition{mood, string(mood) + ": " + worst.outlook.String(), worst.reason}
+}
+
+// HasQuorum reports whether neither the node's links nor its roll call lack a quorum.
+func (l *leaf) HasQuorum() bool {
+	return (l.Status == nil || l.Status.Quorum) && (l.Roll() == nil || l.Roll().Quorum)
+}
+
+// Failing returns the checks that are not healthy, the unhealthy ones first.
+func (l *leaf) Failing() []wire.Check {
+	return slices.Concat(l.ChecksThatAre(wire.Unhealthy), l.ChecksThatAre(wire.Degraded))
+}
+
+// ChecksThatAre returns the checks of one state.
+func (l *leaf) ChecksThatAre(state wire.HealthState) []wire.Check {
+	return slices.DeleteFunc(slices.Clone(l.Health.Checks), func(c wire.Check) bool { return c.Status != state })
+}

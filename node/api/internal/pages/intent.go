@@ -1,0 +1,96 @@
+package pages
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/wire"
+)
+
+// What the page of an intent says beside its signed fields.
+
+// A purchase is what the ask of a buy offers.
+type purchase struct {
+	Seller intent.Key
+	// Label is nil for tokens, of which Tokens has the amount.
+	Label  *label
+	Tokens string
+}
+
+// purchaseOf returns what an intent buys, or nil if it is not a buy or this node lacks its ask.
+func (s *Site) purchaseOf(ctx context.Context, l *leaf) *purchase {
+	buy, err := intent.ParseJSON(l.Intent.Intent, s.Network)
+	if err != nil || buy.Kind != intent.Buy {
+		return nil
+	}
+
+	status, err := s.Source.Intent(ctx, *buy.Ask)
+	if err != nil {
+		return nil
+	}
+
+	ask, err := intent.ParseJSON(status.Intent, s.Network)
+	if err != nil || ask.Kind != intent.Ask {
+		return nil
+	}
+
+	if token, ok := intent.ItemMint(ask.Item); ok {
+		return &purchase{Seller: ask.From, Tokens: l.Amount(token, ask.Quantity) + " " + l.Symbol(&token)}
+	}
+
+	return &purchase{Seller: ask.From, Label: l.Label(ask.Item)}
+}
+
+// explain returns the colour of an intent's state, and the sentences that go with it.
+func (l *leaf) explain(i *wire.IntentStatus) (wire.HealthState, string) {
+	mood, why := wire.Degraded, "it waits for a height"
+
+	switch {
+	case i.State == wire.Settled:
+		mood, why = wire.Healthy, "Solana has finalised its height"
+	case i.State == wire.Accepted:
+		why = "the committee has accepted it. It is settled once Solana has finalised its height"
+	case i.Confirmed != nil:
+		mood, why = wire.Healthy, fmt.Sprintf("a quorum has confirmed it. It settles with height %d", i.Confirmed.Height)
+	case i.Pending != nil && i.Progress != nil && i.Progress.Funds != nil && i.Voided == nil:
+		f := i.Progress.Funds
+		why = fmt.Sprintf("it waits for funds: it needs %s %s, and the wallet has %s",
+			l.Amount(f.Mint, f.Needs), l.Symbol(&f.Mint), l.Amount(f.Mint, f.Has))
+	case i.Pending != nil:
+		why = reasonOf("it waits", i.Pending)
+	case i.Dropped != nil:
+		mood, why = wire.Unhealthy, reasonOf("it will not settle", i.Dropped)
+	}
+
+	if v := i.Voided; v != nil && i.Pending == nil { // The reason of a pending one has it.
+		why += fmt.Sprintf(". Its confirmation in height %d became void, because %s", v.Height, v.Cause.Explain())
+	}
+
+	return mood, sentence(why)
+}
+
+func reasonOf(outcome string, why *wire.Why) string {
+	detail := cmp.Or(why.Detail, strings.ReplaceAll(string(why.Code), "_", " "))
+
+	return fmt.Sprintf("%s: %s (`%s`)", outcome, detail, why.Code)
+}
+
+// linkOf returns the page of a field's value, or "".
+func linkOf(name, value string) string {
+	if _, _, isItem := intent.ItemIssuer(value); isItem && name == "item" {
+		return "/item/" + value
+	}
+
+	switch {
+	case name == "ask":
+		return "/intent/" + value
+	case slices.Contains([]string{"from", "to"}, name):
+		return "/wallet/" + value
+	}
+
+	return ""
+}
