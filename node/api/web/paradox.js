@@ -4563,6 +4563,79 @@ function isEqual(a, b) {
   return a.view === b?.view && compareBytes(a.body, b.body) === 0 && JSON.stringify(a.signatures) === JSON.stringify(b.signatures);
 }
 
+// packages/core/dist/copies.js
+var maxNames = 8;
+var maxNameLength = 40;
+var isObject = (value) => typeof value === "object" && !Array.isArray(value);
+var isEmpty = (value) => value === null || Array.isArray(value) && value.length === 0;
+function compareCopies(value, signed) {
+  const differing = [];
+  const extra = [];
+  function compare(path2, given, want) {
+    if (given === null || given === void 0 || want === null) {
+      return;
+    }
+    if (Array.isArray(want) && Array.isArray(given) && given.length === want.length) {
+      given.forEach((item, k) => compare(`${path2}[${k}]`, item, want[k]));
+    } else if (isObject(want) && isObject(given)) {
+      const prefix2 = path2 && `${path2}.`;
+      for (const [name, item] of Object.entries(given)) {
+        if (Object.hasOwn(want, name)) {
+          compare(prefix2 + name, item, want[name]);
+        } else if (!isEmpty(item)) {
+          extra.push(prefix2 + name.replace(/[^\w-]/gu, "?").slice(0, maxNameLength));
+        }
+      }
+    } else if (given !== want) {
+      differing.push(path2);
+    }
+  }
+  compare("", value, signed);
+  return { differing: differing.sort(), extra: [...new Set(extra)].sort() };
+}
+function fieldPhrase(paths) {
+  const more = paths.length > maxNames ? ` and ${paths.length - maxNames} more` : "";
+  return `the field${paths.length === 1 ? "" : "s"} ${paths.slice(0, maxNames).join(", ")}${more}`;
+}
+function headerCopies(body) {
+  const h = decodeHeader(body);
+  const header2 = {
+    network: h.network,
+    epoch: h.epoch,
+    height: Number(h.height),
+    generation: h.generation,
+    time: Number(h.time),
+    view: h.view,
+    leader: h.leader,
+    vrf_output: h.vrfOutput,
+    vrf_proof: h.vrfProof,
+    previous: h.previous,
+    batch: h.batch,
+    count: Number(h.count),
+    bytes: Number(h.bytes),
+    outcome_root: h.outcomeRoot,
+    state_digest: h.stateDigest,
+    cut_number: String(h.cutNumber),
+    cut_hash: h.cutHash,
+    settlement_head: h.settlementHead,
+    members: h.members ?? [],
+    digest: encodeHex(headerDigest(body))
+  };
+  return { height: header2.height, outcome_root: h.outcomeRoot, header: header2, header_body: null, leaf: null };
+}
+function sharedFields(proof) {
+  const fieldsOf = ({ signatures }) => ({
+    view: null,
+    signatures: signatures.map(() => ({ member: null, sig: null }))
+  });
+  const epochs = proof.epochs.map((change) => ({
+    members: decodeHeader(change.body).members ?? null,
+    header_body: null,
+    certificate: fieldsOf(change)
+  }));
+  return { id: null, index: null, size: null, path: null, certificate: fieldsOf(proof.certificate), epochs };
+}
+
 // packages/core/dist/receipt.js
 var longestPath = 53;
 var mostEpochs = 4096;
@@ -4652,12 +4725,12 @@ function parseCertificate(holder, body) {
   };
 }
 function parseReceipt(value) {
-  return parseProof(value, "header_body");
+  return parseProof(value, "header_body", headerCopies);
 }
-function parseProof(value, body) {
+function parseProof(value, body, copiesOf) {
   const r = object(value, "receipt");
   const id = parseIntentId(text2(r["id"], "id"));
-  return {
+  const proof = {
     id,
     proof: {
       leaf: body === "slice_body" ? acceptedLeaf(id) : hex(r["leaf"], "leaf", longestLeaf),
@@ -4668,6 +4741,18 @@ function parseProof(value, body) {
     certificate: parseCertificate(r, body),
     epochs: parseEpochs(r["epochs"] ?? [])
   };
+  let signed;
+  try {
+    signed = { ...sharedFields(proof), ...copiesOf(proof.certificate.body) };
+  } catch {
+    return proof;
+  }
+  const { differing } = compareCopies(r, signed);
+  if (differing.length > 0) {
+    const detail = `it has been altered: what was signed differs from ${fieldPhrase(differing)}`;
+    throw new ParadoxError(PARADOX_ERROR__RECEIPT__INVALID_PROOF, { id, detail });
+  }
+  return proof;
 }
 function parseEpochs(value) {
   return list(value, "epochs", mostEpochs).map((v) => parseCertificate(object(v, "epoch"), "header_body"));
@@ -4677,7 +4762,10 @@ function parseEpochs(value) {
 var maxSliceBytes = 8 << 10;
 var clockTolerance = 30n;
 function parseConfirmation(value) {
-  return parseProof(value, "slice_body");
+  return parseProof(value, "slice_body", (body) => {
+    const { height, number, time } = decodeSlice(body);
+    return { height: Number(height), slice: number, time: Number(time) };
+  });
 }
 function verifyConfirmation(file, { id, proof, certificate, epochs }, options = {}) {
   const { least, now, verify, hash = networkHash(file) } = options;
@@ -5902,7 +5990,20 @@ async function fetchProof(nodes, a, height, id, verify, signal) {
     throw error;
   }
 }
-var receiptMembers = ["id", "leaf", "index", "size", "path", "header_body", "certificate", "epochs", "epochs_omitted"];
+var receiptMembers = [
+  "id",
+  "height",
+  "leaf",
+  "index",
+  "size",
+  "path",
+  "outcome_root",
+  "header",
+  "header_body",
+  "certificate",
+  "epochs",
+  "epochs_omitted"
+];
 function proven(settings, committees, a, value, id, created) {
   const claim = `the acceptance of ${id}`;
   let receipt;
@@ -12986,8 +13087,12 @@ function readReceipt(data) {
     throw unreadable2("it names a height and has no proof");
   }
   try {
-    return { receipt: parseReceipt(answer === void 0 ? value : answer.proof), intent: status.intent };
+    const receipt = parseReceipt(answer === void 0 ? value : answer.proof);
+    return { value, isAnswer: answer !== void 0, receipt, intent: status.intent };
   } catch (cause) {
+    if (isParadoxError(cause, PARADOX_ERROR__RECEIPT__INVALID_PROOF)) {
+      throw invalid5(`the receipt does not hold: ${cause.context.detail}`);
+    }
     throw unreadable2(`it is not a receipt: ${reasonOf2(cause)}`);
   }
 }
@@ -13010,21 +13115,48 @@ function provenText(file, id, value) {
   }
   return text3;
 }
+var hints2 = [
+  "intent",
+  "state",
+  "received",
+  "pending",
+  "confirmed",
+  "settled",
+  "dropped",
+  "progress",
+  "voided",
+  "successor"
+];
+function compareFile({ value, isAnswer, receipt }, { height, time, batch }) {
+  const proof = { ...sharedFields(receipt), ...headerCopies(receipt.certificate.body) };
+  const accepted = { height: Number(height), view: receipt.certificate.view, time: Number(time), batch, proof };
+  const answer = { ...Object.fromEntries(hints2.map((name) => [name, null])), id: receipt.id, accepted };
+  const { differing, extra } = compareCopies(value, isAnswer ? answer : proof);
+  if (differing.length > 0) {
+    throw invalid5(`the answer beside the receipt: what was signed differs from ${fieldPhrase(differing)}`);
+  }
+  return extra;
+}
 function verifyReceiptFile(file, data) {
-  const { receipt, intent } = readReceipt(data);
+  const found = readReceipt(data);
+  const { receipt, intent } = found;
   try {
     verifyReceipt(file, receipt);
   } catch (cause) {
     throw invalid5("the receipt does not hold", cause);
   }
-  const report = decided(file, receipt);
+  const decision = decided(file, receipt);
+  const uncovered = compareFile(found, decision);
+  const report = { id: receipt.id, ...decision, ...uncovered.length > 0 && { uncovered } };
+  const open = uncovered.length > 0 ? [`${fieldPhrase(uncovered)}, which this check does not cover`] : [];
   const accepted = `the committee accepted this intent in height ${report.height}`;
   if (intent === void 0) {
     const unknown = "what the intent says: a receipt has only its hash; `paradox intent show` prints its text";
-    return { id: receipt.id, ...report, proved: [accepted], notProved: [unknown, notFinal2(report.height)] };
+    return { ...report, proved: [accepted], notProved: [...open, unknown, notFinal2(report.height)] };
   }
   const signed = "the intent is signed by its wallet, or by a key that the wallet let sign";
-  return { id: receipt.id, intent: provenText(file, receipt.id, intent), ...report, proved: [accepted, signed], notProved: [notFinal2(report.height)] };
+  const text3 = provenText(file, receipt.id, intent);
+  return { ...report, intent: text3, proved: [accepted, signed], notProved: [...open, notFinal2(report.height)] };
 }
 function* verifyArchive(file, data) {
   const blocks = readCar(data);
