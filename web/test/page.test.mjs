@@ -212,7 +212,7 @@ async function inject (page, keepPolicy) {
     const headers = response.headers()
     if (!keepPolicy) delete headers[policy]
     const smuggled = '<script>window.injected = 1</script><img src="/hostile.png" onerror="window.handled = 1"><style>#height { display: none }</style>'
-    await route.fulfill({ response, headers, body: (await response.text()).replace('<main>', smuggled + '<main>') })
+    await route.fulfill({ response, headers, body: (await response.text()).replace('<main', smuggled + '<main') })
   })
   await page.route('**/hostile.png', (route) => route.fulfill({ status: 404 }))
   await page.goto(address, { waitUntil: 'load' })

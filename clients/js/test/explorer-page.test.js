@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, afterEach, before, test } from 'node:test';
+import { after, before, test } from 'node:test';
 
 import { changes, copyPath } from '../packages/core/test/changes.js';
 import { startExplorer } from './explorer.js';
@@ -30,12 +30,14 @@ before(async () => {
   receipt = (await api(member, `/api/intents/${payment.id}`)).accepted.proof;
 }, bounded);
 
-afterEach(async () => {
-  await world.closeTabs();
+after(() => world?.stop(), bounded);
+
+/** Declares a test whose tabs are closed after it, and whose scripts must not fail. */
+const browserTest = (name, body) => test(name, bounded, async (t) => {
+  t.after(world.closeTabs);
+  await body(t);
   assert.deepEqual(world.faults.splice(0), []);
 });
-
-after(() => world?.stop(), bounded);
 
 /** Opens the page that checks receipts. `check` gives it one, and returns the verdict. */
 async function openChecker () {
@@ -57,7 +59,7 @@ async function offer (name, amount) {
   return world.client.ask({ signer: alice, item, mint: 'TUSD', amount, reference: name });
 }
 
-test('a file that is chosen again under its name gets a new verdict', bounded, async () => {
+browserTest('a file that is chosen again under its name gets a new verdict', async () => {
   const { page, sees, isReadable } = await openChecker();
   const file = join(world.net.directory, 'receipt.json');
 
@@ -79,7 +81,7 @@ test('a file that is chosen again under its name gets a new verdict', bounded, a
   await isReadable('receipt-refused');
 });
 
-test('each field of a receipt is changed in turn, and an added one is not covered', bounded, async () => {
+browserTest('each field of a receipt is changed in turn, and an added one is not covered', async () => {
   const { page, check, isReadable } = await openChecker();
   const edited = structuredClone(receipt);
   let count = 0;
@@ -97,7 +99,7 @@ test('each field of a receipt is changed in turn, and an added one is not covere
   await isReadable('receipt');
 });
 
-test('the front page has the true rate of four heights a second', bounded, async () => {
+browserTest('the front page has the true rate of four heights a second', async () => {
   const { page, sees, isReadable } = await world.open(`${member}/receipt`);
   const json = await api(member, '/api/activity');
   const start = Math.floor(Date.now() / 1000) - 15;
@@ -111,14 +113,14 @@ test('the front page has the true rate of four heights a second', bounded, async
   await isReadable('front');
 });
 
-test('the picture of a height has its fees apart from its payments', bounded, async () => {
+browserTest('the picture of a height has its fees apart from its payments', async () => {
   const { page, sees, isReadable } = await world.open(`${member}/round/${receipt.height}`);
   await sees('.narrow svg', '1 payment between 2 wallets, plus fees');
   assert.match(await page.textContent('.wide svg'), /2 wallets, plus 0.002 TUSD in fees[^]*fee account/);
   await isReadable('round');
 });
 
-test('a search that finds nothing repeats what was sought', bounded, async () => {
+browserTest('a search that finds nothing repeats what was sought', async () => {
   const { page, sees, isReadable } = await world.open(member);
   for (const [sought, says] of [
     [alice.address.slice(0, -3), "looks like a wallet's address"],
@@ -137,7 +139,7 @@ test('a search that finds nothing repeats what was sought', bounded, async () =>
   assert.deepEqual((await page.locator('main :is(p, dd)').allTextContents()).filter((text) => text.includes('`')), []);
 });
 
-test('a sale shows without a reload, and moves neither typed text nor a row under the pointer', bounded, async () => {
+browserTest('a sale shows without a reload, and moves neither typed text nor a row under the pointer', async () => {
   const [cheap] = [await offer('cup', '1'), await offer('mug', '2')];
   const ask = await world.open(`${member}/intent/${cheap.id}`);
   const market = await world.open(`${member}/market`);
@@ -166,7 +168,7 @@ test('a sale shows without a reload, and moves neither typed text nor a row unde
   await ask.isReadable('purchase');
 });
 
-test('the open pages follow a member\'s end, the loss of the quorum, and the node\'s end', bounded, async (t) => {
+browserTest('the open pages follow a member\'s end, the loss of the quorum, and the node\'s end', async (t) => {
   const pending = await offer('jug', '3');
   const statusPages = async (node) => ({
     front: await world.open(node), health: await world.open(`${node}/health`),
@@ -183,7 +185,8 @@ test('the open pages follow a member\'s end, the loss of the quorum, and the nod
   await t.test('all is well', async () => {
     await own.members.sees('#margin', '1 more of the members can fail');
     for (const { front, health, members } of [own, other]) {
-      await Promise.all([front.sees('#verdict', /^healthy$/), health.sees('#verdict', /^healthy$/), online(members, 4)]);
+      for (const tab of [front, health]) await tab.sees('#verdict', /^healthy$/);
+      await online(members, 4);
     }
   });
 

@@ -74,7 +74,8 @@ function showReport(name, report) {
 
   const [mood, verdict] = signers.length > 0 ? ["healthy", "The committee accepted it"] : ["degraded", "It has no certificate of the committee, so it proves only that its intents are signed"];
   const extra = report.uncovered ? `. The verdict does not cover ${report.notProved[0].split(", which")[0]}.` : "";
-  show(mood, verdict, name + extra, list("Proved", "proved", report.proved), list("Not proved", "not-proved", report.notProved), found);
+  const lists = [list("Proved", "proved", report.proved), list("Not proved", "not-proved", report.notProved)];
+  show(mood, verdict, name + extra, ...lists, found);
 }
 
 /** @param {{ name: string, bytes: Promise<ArrayBuffer> }} file */
@@ -141,7 +142,8 @@ try {
   const answer = await fetch("network.json", { cache: "no-store" });
   const text = await answer.text();
   own = networkHash(parseNetworkFile(text));
-  if (network === undefined) trust(text, "which this node gives: compare its hash with one from another source, or choose your own file");
+  const origin = "which this node gives: compare its hash with one from another source, or choose your own file";
+  if (network === undefined) trust(text, origin);
 } catch {
   if (network === undefined) at("trusted").textContent = "This node gives no network file. Choose yours.";
 }

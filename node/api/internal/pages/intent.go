@@ -47,15 +47,18 @@ func (s *Site) purchaseOf(ctx context.Context, l *leaf) *purchase {
 
 // explain returns the colour of an intent's state, and the sentences that go with it.
 func (l *leaf) explain(i *wire.IntentStatus) (wire.HealthState, string) {
-	mood, why := wire.Degraded, "it waits for a height"
+	mood := wire.Degraded
+	why := "it waits for a height"
 
 	switch {
 	case i.State == wire.Settled:
-		mood, why = wire.Healthy, "Solana has finalised its height"
+		mood = wire.Healthy
+		why = "Solana has finalised its height"
 	case i.State == wire.Accepted:
 		why = "the committee has accepted it. It is settled once Solana has finalised its height"
 	case i.Confirmed != nil:
-		mood, why = wire.Healthy, fmt.Sprintf("a quorum has confirmed it. It settles with height %d", i.Confirmed.Height)
+		mood = wire.Healthy
+		why = fmt.Sprintf("a quorum has confirmed it. It settles with height %d", i.Confirmed.Height)
 	case i.Pending != nil && i.Progress != nil && i.Progress.Funds != nil && i.Voided == nil:
 		f := i.Progress.Funds
 		why = fmt.Sprintf("it waits for funds: it needs %s %s, and the wallet has %s",
@@ -63,7 +66,8 @@ func (l *leaf) explain(i *wire.IntentStatus) (wire.HealthState, string) {
 	case i.Pending != nil:
 		why = reasonOf("it waits", i.Pending)
 	case i.Dropped != nil:
-		mood, why = wire.Unhealthy, reasonOf("it will not settle", i.Dropped)
+		mood = wire.Unhealthy
+		why = reasonOf("it will not settle", i.Dropped)
 	}
 
 	if v := i.Voided; v != nil && i.Pending == nil { // The reason of a pending one has it.

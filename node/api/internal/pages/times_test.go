@@ -38,7 +38,7 @@ func TestAnOwnerIsNotYoungerThanItsSettlement(t *testing.T) {
 	w := httptest.NewRecorder()
 	mux.ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/item/"+testMint.String()+"/cup", nil))
 
-	if got, want := w.Body.String(), when(7); !strings.Contains(got, want) {
-		t.Errorf("got %s, want %q in it", got, want)
+	if got := w.Body.String(); !strings.Contains(got, when(7)) {
+		t.Errorf("got %s, want %q in it", got, when(7))
 	}
 }

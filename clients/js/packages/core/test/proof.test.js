@@ -16,8 +16,8 @@ const refuses = (e) => isParadoxError(e, PARADOX_ERROR__PROOF__UNREADABLE) || is
 /** A report as the command writes it. That a height is final is the command's own question to the chain. */
 const asCommand = (r) => JSON.parse(JSON.stringify({
   id: r.id, intent: r.intent, batch: r.batch, intents: r.intents, network: r.network, epoch: r.epoch || undefined, height: Number(r.height), time: r.time === undefined ? undefined : Number(r.time),
-  header_digest: r.headerDigest, signers: r.signers, weight: r.weight, total_weight: r.totalWeight, uncovered: r.uncovered,
-  proved: r.proved, not_proved: r.notProved.filter((n) => !n.includes('is final on chain')),
+  header_digest: r.headerDigest, signers: r.signers, weight: r.weight, total_weight: r.totalWeight,
+  uncovered: r.uncovered, proved: r.proved, not_proved: r.notProved.filter((n) => !n.includes('is final on chain')),
 }));
 
 test('proofs.json: the same reports and refusals as the command', async (t) => {
