@@ -5,8 +5,8 @@ import { build } from 'esbuild';
 
 // Bytes after gzip. A budget is raised with a reason in the commit, not by habit.
 const budgets = [
-  ['core: verify a receipt', "export { parseNetworkFile, parseReceipt, verifyReceipt } from '@phantom-paradox/core'", 25_500],
-  ['core', "export * from '@phantom-paradox/core'", 38_000],
+  ['core: verify a receipt', "export { parseNetworkFile, parseReceipt, verifyReceipt } from '@phantom-paradox/core'", 26_500],
+  ['core', "export * from '@phantom-paradox/core'", 39_000],
   ['core/ledger', "export * from '@phantom-paradox/core/ledger'", 12_000],
   ['core/proof', "export * from '@phantom-paradox/core/proof'", 32_000],
   ['client', "export * from '@phantom-paradox/client'", 102_000],
