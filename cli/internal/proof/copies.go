@@ -50,7 +50,8 @@ func (p *Report) compareFile(file []byte, proved any) error {
 		return fmt.Errorf("%w: the answer beside the receipt: %w", usererr.Check, err)
 	}
 
-	if p.Uncovered = slices.Compact(r.Extra); len(p.Uncovered) > 0 {
+	p.Uncovered = slices.Compact(r.Extra)
+	if len(p.Uncovered) > 0 {
 		p.LeaveOpen("%s, which this check does not cover", jsoncopy.Phrase(p.Uncovered))
 	}
 

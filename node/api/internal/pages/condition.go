@@ -38,34 +38,47 @@ type finding struct {
 func findingOf(c wire.Check) finding {
 	isUnhealthy := c.Status == wire.Unhealthy
 	if isUnhealthy && c.Name == "rounds" {
-		return finding{notSettling, "This node sees no height being decided."}
+		return finding{outlook: notSettling, reason: "This node sees no height being decided."}
 	}
 
-	behind := finding{nodeUnreliable, "This node is behind the network, so what it shows can be old."}
+	f := finding{outlook: paymentsWork, reason: reasonOfCheck(c.Name)}
 
-	f := cmp.Or(map[string]finding{
-		"chain":      {paymentsSlow, "This node has trouble reading Solana."},
-		"clock":      {paymentsWork, "The clocks of this node and the network disagree."},
-		"committee":  {paymentsWork, "A member is absent, so the network tolerates fewer failures."},
-		"confirming": {paymentsSlow, "This node confirms no payments before they settle."},
-		"disk":       {paymentsWork, "This node is short of disk space."},
-		"evidence":   {paymentsWork, "A member's key has signed twice, or runs twice."},
-		"payers":     {mayNotSettle, "No member that this node reaches can pay Solana's fees."},
-		"peers":      {paymentsWork, "This node has few connections."},
-		"rounds":     behind,
-		"settler":    {paymentsSlow, "This member has trouble sending settlements to Solana."},
-		"spread":     {paymentsWork, "The failure of one provider could stop the network."},
-		"sync":       behind,
-		"versions":   {paymentsWork, "The members run different releases."},
-		"voids":      {paymentsWork, "Some recent confirmations became void, so check that those payments have settled."},
-		"voting":     {paymentsWork, "This member does not vote, so the network tolerates fewer failures."},
-	}[c.Name], finding{paymentsWork, "This node needs its operator's attention."})
+	switch c.Name {
+	case "chain", "confirming", "settler":
+		f.outlook = paymentsSlow
+	case "rounds", "sync":
+		f.outlook = nodeUnreliable
+	case "payers":
+		f.outlook = mayNotSettle
+	}
 
 	if isUnhealthy {
 		f.outlook = max(f.outlook, nodeUnreliable)
 	}
 
 	return f
+}
+
+func reasonOfCheck(name string) string {
+	const behind = "This node is behind the network, so what it shows can be old."
+
+	return cmp.Or(map[string]string{
+		"chain":      "This node has trouble reading Solana.",
+		"clock":      "The clocks of this node and the network disagree.",
+		"committee":  "A member is absent, so the network tolerates fewer failures.",
+		"confirming": "This node confirms no payments before they settle.",
+		"disk":       "This node is short of disk space.",
+		"evidence":   "A member's key has signed twice, or runs twice.",
+		"payers":     "No member that this node reaches can pay Solana's fees.",
+		"peers":      "This node has few connections.",
+		"rounds":     behind,
+		"settler":    "This member has trouble sending settlements to Solana.",
+		"spread":     "The failure of one provider could stop the network.",
+		"sync":       behind,
+		"versions":   "The members run different releases.",
+		"voids":      "Some recent confirmations became void, so check that those payments have settled.",
+		"voting":     "This member does not vote, so the network tolerates fewer failures.",
+	}[name], "This node needs its operator's attention.")
 }
 
 // A condition is the banner of the status page and of Health.
@@ -83,8 +96,8 @@ func (l *leaf) Condition() condition {
 	var findings []finding
 
 	if !l.HasQuorum() {
-		findings = append(findings,
-			finding{mayNotSettle, "Nothing can settle without a quorum of the members, and this node finds none."})
+		findings = append(findings, finding{outlook: mayNotSettle,
+			reason: "Nothing can settle without a quorum of the members, and this node finds none."})
 	}
 
 	for _, c := range l.Failing() {
@@ -102,7 +115,7 @@ func (l *leaf) Condition() condition {
 
 	worst := slices.MaxFunc(findings, func(a, b finding) int { return cmp.Compare(a.outlook, b.outlook) })
 
-	return condition{mood, string(mood) + ": " + worst.outlook.String(), worst.reason}
+	return condition{Mood: mood, Verdict: string(mood) + ": " + worst.outlook.String(), Reason: worst.reason}
 }
 
 // HasQuorum reports whether neither the node's links nor its roll call lack a quorum.

@@ -42,7 +42,8 @@ func (s *Site) membersPage(ctx context.Context, _ *http.Request, l *leaf) error 
 	l.Evidence = list.Evidence
 	l.Live = true
 
-	if l.Status, err = s.Source.Status(ctx); err != nil {
+	l.Status, err = s.Source.Status(ctx)
+	if err != nil {
 		return err
 	}
 
