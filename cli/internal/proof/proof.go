@@ -296,6 +296,24 @@ func FetchReceipt(ctx context.Context, node *client.Client, id intent.ID) ([]byt
 		return nil, id, fmt.Errorf("%w: %s has no receipt, because it was not accepted; its state is %s: "+
 			"`paradox intent show` has the reason", usererr.Check, id, s.State)
 	}
-	data, err := json.Marshal(s.Latest())
-	return data, s.Latest().ID, err
+
+	// The node's hints are left out, since the report shows none of them.
+	s = s.Latest()
+	answer := map[string]any{"id": s.ID}
+
+	if len(s.Intent) > 0 {
+		answer["intent"] = s.Intent
+	}
+
+	switch {
+	case s.Accepted == nil:
+		answer["confirmed"] = s.Confirmed
+	case len(s.Accepted.Proof) == 0:
+		answer["accepted"] = struct{}{}
+	default:
+		answer["accepted"] = map[string]any{"proof": s.Accepted.Proof}
+	}
+
+	data, err := json.Marshal(answer)
+	return data, s.ID, err
 }
