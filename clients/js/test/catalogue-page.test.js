@@ -196,7 +196,7 @@ async function loseARaceAndBuyTheNext (stage) {
   assert.deepEqual((await buyer.texts('#asks .sale')).slice(0, 2), ['resale', 'from the studio']);
   await buyer.fits('resale');
   await buyer.follow('Buy');
-  await buyer.sees('#deal-asks', /Total.*What the studio's terms ask is not in the total/);
+  await buyer.sees('#deal-asks', /Total.*the issuer's terms can add to this total/);
 
   await buyer.go(paidLink); // A buyer who came by a link shops on below it.
   await buyer.tab('Market');

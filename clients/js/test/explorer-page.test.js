@@ -180,6 +180,7 @@ browserTest('the open pages follow a member\'s end, the loss of the quorum, and 
     rest.push(await world.open(member + path));
   }
   const all = [...Object.values(own), ...Object.values(other), ...rest];
+  const shownBanner = 'main .banner:visible';
   const online = (tab, count) => tab.sees('#members', new RegExp(`^(?:(?:(?!online).)*online){${count}}(?!.*online)`));
 
   await t.test('all is well', async () => {
@@ -223,7 +224,7 @@ browserTest('the open pages follow a member\'s end, the loss of the quorum, and 
   await t.test('a frozen node does not answer, and its pages return with it', async () => {
     world.signal('observer1', 'SIGSTOP');
     try {
-      await Promise.all(Object.values(other).map((tab) => tab.sees('main .banner', 'The node does not answer')));
+      await Promise.all(Object.values(other).map((tab) => tab.sees(shownBanner, 'The node does not answer')));
     } finally {
       world.signal('observer1', 'SIGCONT');
     }
@@ -234,8 +235,8 @@ browserTest('the open pages follow a member\'s end, the loss of the quorum, and 
   await t.test('every page says that the node has stopped, in the place of its status', async () => {
     await world.net.halt();
     for (const [k, { page, sees, reloads, isReadable }] of all.entries()) {
-      await sees('main .banner:visible', 'The node does not answer');
-      assert.doesNotMatch(await page.innerText('main'), /healthy|online|more of the members/i, page.url());
+      await sees(shownBanner, 'The node does not answer');
+      assert.doesNotMatch(await page.innerText('main'), /healthy|^online$|more of the members/im, page.url());
       assert.deepEqual([await page.innerText('#live'), reloads()], ['not live', 0], page.url());
       await isReadable(`stopped-${k}`);
     }

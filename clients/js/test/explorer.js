@@ -23,6 +23,7 @@ const phone = { width: 390, height: 664 };
 async function openTab (browser, address, faults) {
   const page = await browser.newPage({ viewport: phone });
   page.setDefaultTimeout(showTimeout);
+  page.setDefaultNavigationTimeout(deadline);
   page.on('pageerror', (error) => faults.push(`${address}: ${error}`));
   await page.goto(address);
 

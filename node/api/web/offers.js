@@ -193,18 +193,18 @@ function actionsOf(offer, withBill) {
 
   const quoted = quote(ask.amount, ask.mint);
   const has = quoted.balance === undefined ? "" : `you have ${money(quoted.balance, ask.mint)}`;
-  const mayCostMore = Boolean(entryOf(ask.item).card?.terms) && !isIssuer(ask.from, ask.item);
+  const hasTerms = Boolean(entryOf(ask.item).card?.terms) && !isIssuer(ask.from, ask.item);
   if (!withBill) {
-    const total = `${money(quoted.total, ask.mint)} with a fee of ${money(quoted.fee, ask.mint)}`;
-    return [[total + (mayCostMore ? ", plus what the studio's terms ask" : ""), has].filter(Boolean).join("; "), buys];
+    const terms = hasTerms ? ", plus whatever the issuer's terms add" : "";
+    const total = `${money(quoted.total, ask.mint)} with a fee of ${money(quoted.fee, ask.mint)}${terms}`;
+    return [has ? `${total}; ${has}` : total, buys];
   }
 
   const bill = make("div", topUp > 0n ? "quote with-deposit" : "quote");
   const next = topUp > 0n ? explainTopUp(topUp, ask.mint) : quoted.warning;
   const remedy = has && `In the vault, ${has}. ${next}`;
   showQuote(bill, { ...quoted, balance: undefined }, { withPrice: true, remedy });
-  const added = "This is a resale. What the studio's terms ask is not in the total, and is paid apart.";
-  if (mayCostMore) bill.firstElementChild?.after(make("p", "terms", added));
+  if (hasTerms) bill.append(make("p", "remedy", "This is a resale, so the issuer's terms can add to this total."));
   return ["", bill, buys];
 }
 
