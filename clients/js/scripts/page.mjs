@@ -32,7 +32,7 @@ const types = `export type {
 export type { AskIntent, Intent, Mint, PayIntent, Signer } from '@phantom-paradox/core';
 `;
 // The licences ask that their texts go along with the code.
-const bundled = ['@noble/curves', '@noble/hashes', 'uqr'];
+const bundled = ['@noble/curves', '@noble/hashes', '@scure/base', 'uqr'];
 const licences = bundled.map((name) => {
   const text = readFileSync(new URL(`../node_modules/${name}/LICENSE`, import.meta.url), 'utf8').trim();
   return `/*! ${name}\n\n${text}\n*/\n`;
@@ -40,7 +40,7 @@ const licences = bundled.map((name) => {
 
 const { outputFiles } = await build({
   stdin: { contents, resolveDir: new URL('../test', import.meta.url).pathname }, bundle: true, format: 'esm', target: 'es2022', charset: 'utf8', legalComments: 'inline', write: false, logLevel: 'error',
-  banner: { js: '// Made by clients/js/scripts/page.mjs of @phantom-paradox/core and client, @noble/curves, @noble/hashes and uqr (their licences: at the end). Do not edit.' },
+  banner: { js: '// Made by clients/js/scripts/page.mjs of @phantom-paradox/core and client, @noble/curves, @noble/hashes, @scure/base and uqr (their licences: at the end). Do not edit.' },
   footer: { js: licences.join('') },
 });
 // The page's scripts are checked against the packages' own types.

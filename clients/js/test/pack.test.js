@@ -27,7 +27,7 @@ test('packed packages install and import', (t) => {
   writeFileSync(join(directory, 'package.json'), JSON.stringify({ name: 'empty', private: true, type: 'module' }));
   npm(directory, 'install', '--no-audit', '--no-fund', '--prefer-offline', 'react@19.3.1', ...list.map((p) => `./${p.filename}`));
   const core = JSON.parse(readFileSync(join(directory, 'node_modules/@phantom-paradox/core/package.json'), 'utf8'));
-  assert.deepEqual(Object.keys(core.dependencies), ['@noble/curves', '@noble/hashes']);
+  assert.deepEqual(Object.keys(core.dependencies), ['@noble/curves', '@noble/hashes', '@scure/base']);
   for (const p of list) {
     const { dependencies } = JSON.parse(readFileSync(join(directory, 'node_modules', p.name, 'package.json'), 'utf8'));
     assert.ok(Object.values(dependencies).every((v) => /^\d+\.\d+\.\d+$/.test(v)), `dependencies of ${p.name} are pinned`);

@@ -13,7 +13,7 @@ from cryptography.hazmat.primitives.hashes import SHA256
 from cryptography.hazmat.primitives.kdf.hkdf import HKDF
 from cryptography.hazmat.primitives.kdf.scrypt import Scrypt
 
-from ._files import file_text, is_blank
+from ._files import is_blank
 from .encoding import unbase58
 from .errors import EncodingError, ParadoxError
 
@@ -24,6 +24,12 @@ _AGE_HEADER = re.compile(
     rb"(age-encryption\.org/v1\n-> scrypt ([A-Za-z0-9+/]{22}) ([1-9]\d?)\n([A-Za-z0-9+/]{43})\n---) "
     rb"([A-Za-z0-9+/]{43})\n"
 )
+# A line with a code fence or the prompt of a shell.
+_COPIED_LINE = re.compile(
+    r'^[ \t]*(?:```|~~~|[$%\u276f](?: |$)|(?:PS |[A-Z]:\\)[^>"\n]*>|\[?[\w.-]+@[\w.-]+[: ][^$#%",;\n]*[$#%](?: |$)).*',
+    re.MULTILINE,
+)
+_COLOUR_CODE = re.compile(r"\x1b\[[0-9;]*[mK]")
 
 
 def parse_seed(data: bytes, passphrase: str | None) -> bytes:
@@ -31,7 +37,7 @@ def parse_seed(data: bytes, passphrase: str | None) -> bytes:
     if len(data) > MAX_BYTES:
         raise ParadoxError(f"it is too large: the limit is {MAX_BYTES >> 10} KiB")
     sealed = _unarmour(data)
-    content = file_text(data if sealed is None else _unseal(sealed, passphrase))
+    content = _text(data if sealed is None else _unseal(sealed, passphrase))
     text = "".join(" " if is_blank(c) or c in "\"'`“”\u2018\u2019" else c for c in content).strip()
 
     found = _readings(text)
@@ -46,6 +52,15 @@ def parse_seed(data: bytes, passphrase: str | None) -> bytes:
     if any(len(raw) == 64 for raw in found):
         raise ParadoxError("damaged: the public half does not belong to the secret half")
     raise ParadoxError(f"it is not {_WANTED}")
+
+
+def _text(data: bytes) -> str:
+    """Returns the text of a key file without what copying has added. A stored key must open, so no form may go."""
+    little = data[:1] == b"\xff" or data[1:2] == b"\0"
+    big = data[:1] in (b"\xfe", b"\0")
+    text = data.decode("utf-16-le" if little else "utf-16-be" if big else "utf-8", errors="replace")
+    text = text.lstrip("\ufeff").replace("\r\n", "\n").replace("\r", "\n")
+    return _COPIED_LINE.sub("", _COLOUR_CODE.sub("", text))
 
 
 def _readings(text: str) -> list[bytes]:
@@ -80,7 +95,7 @@ def _unarmour(data: bytes) -> bytes | None:
     """Returns the file of age in the data, and None if the key is not sealed."""
     if data.startswith(b"age-encryption.org/"):
         return data
-    _, begin, rest = re.sub("[^A-Za-z0-9+/=]", "", file_text(data)).partition("BEGINAGEENCRYPTEDFILE")
+    _, begin, rest = re.sub("[^A-Za-z0-9+/=]", "", _text(data)).partition("BEGINAGEENCRYPTEDFILE")
     body, end, _ = rest.partition("ENDAGEENCRYPTEDFILE")
     if begin and not end:
         raise ParadoxError("damaged: its last line is missing; copy all of it")

@@ -35,15 +35,20 @@ class Files(unittest.TestCase):
                 self.assertEqual("damaged" in str(caught.exception), v["form"].startswith("damaged"))
 
     def test_a_network_file_is_read_in_every_saved_form(self):
-        note = "```json\n" + TEXT.replace("  ", "\u00a0\u00a0").replace('"name"', "“name”") + "\n```\n"
-        for content in (
-            TEXT.encode("utf-8-sig"),
-            TEXT.replace("\n", "\r\n").encode("utf-16"),
-            TEXT.encode("utf-16-be"),
-            f"$ cat file\n\x1b[1m{TEXT}\x1b[0m\nanna@box:~$ ".encode(),
-            note.encode(),
-        ):
+        for content in TEXT.encode("utf-8-sig"), TEXT.replace("\n", "\r\n").encode("utf-16"):
             self.assertEqual(read_network(self.saved(content)).hash, NETWORK["hash"])
+
+    def test_another_form_of_a_network_file_is_named(self):
+        for content, want in (
+            (f"```json\n{TEXT}\n```\n".encode(), "line 1, column 1: this line is a code fence"),
+            (TEXT.replace('"name"', "“name”").encode(), "line 3, column 3: a typographic quote"),
+            (TEXT.replace("  ", "\u00a0").encode(), "line 2, column 1: this is a no-break space"),
+            (TEXT.replace('"', '"ë', 1).encode("cp1252"), "line 2, column 4: this is not UTF-8"),
+            (f"\x1b[1m{TEXT}".encode(), "colour code"),
+            (TEXT.encode("utf-16-be"), "byte order mark"),
+        ):
+            with self.assertRaisesRegex(EncodingError, want):
+                read_network(self.saved(content))
 
     def test_faults_of_a_network_file_are_named(self):
         for text, want in (

@@ -88,7 +88,7 @@ const contentTypes = { html: 'text/html', css: 'text/css', js: 'text/javascript'
 
 // A file of the page, or of a package in its import map. No such path can leave its directory.
 const filePath =
-  /^((?<module>@(phantom-paradox|noble)\/\w+)\/)?(?<file>\w[\w/-]*\.(?<extension>html|css|js))$/;
+  /^((?<module>@(phantom-paradox|noble|scure)\/\w+)\/)?(?<file>\w[\w/-]*\.(?<extension>html|css|js))$/;
 
 /** @param {string} path */
 async function serveFile(path) {

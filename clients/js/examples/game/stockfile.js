@@ -45,7 +45,7 @@ export function numberIn(name, item) {
  */
 export function parseStock(bytes, token, keys) {
   const encoding = { 0xff: 'utf-16le', 0xfe: 'utf-16be' }[bytes[0]] ?? 'utf-8';
-  const text = new TextDecoder(encoding).decode(bytes);
+  const text = new TextDecoder(encoding).decode(bytes); // A comment may be in any code page.
 
   /** @type {Line[]} */
   const lines = [];
@@ -55,6 +55,7 @@ export function parseStock(bytes, token, keys) {
     if (withoutStock.test(fields.join())) continue;
 
     try {
+      checkText(row);
       const line = parseLine(fields, separator, token);
       checkName(line, lines, keys);
       lines.push(line);
@@ -66,6 +67,16 @@ export function parseStock(bytes, token, keys) {
   const total = lines.reduce((sum, { count }) => sum + count, 0);
   if (total > maxItems) throw new Error(`it has ${total} items, at most ${maxItems} are allowed`);
   return lines;
+}
+
+/**
+ * Names what saving or copying has done to a row.
+ * @param {string} row
+ */
+function checkText(row) {
+  if (/[\0\ufffd]/.test(row)) throw new Error('this is not UTF-8 text; save as CSV UTF-8');
+  if (/^\s*(```|~~~)/.test(row)) throw new Error('this line is a code fence; remove it');
+  if (/[“”„]/.test(row)) throw new Error('it has a typographic quote; remove that');
 }
 
 /**

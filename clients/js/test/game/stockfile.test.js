@@ -49,6 +49,15 @@ test('a fault names its line and its remedy', () => {
   }
 });
 
+test('only a comment may be in a legacy code page, and what copying leaves is named', () => {
+  const saved = (text) => parseStock(Buffer.from(text, 'latin1'), token);
+
+  assert.deepEqual(saved('# f\xfcr Zo\xeb\na-,12,0.5\n'), saved('a-,12,0.5\n'));
+  assert.throws(() => saved('a-,12,0.5\n\xe9p\xe9e,1,2\n'), /line 2: .*save as CSV UTF-8/);
+  assert.throws(() => parse('```\na-,12,0.5\n```'), /line 1: .*code fence/);
+  assert.throws(() => parse('“a-”,12,0.5'), /line 1: .*typographic quote/);
+});
+
 test('a damaged file is refused, or has valid items that are all different', () => {
   const alphabet = Buffer.from('-,;\n"#0123 .\xff', 'latin1');
   for (let round = 0; round < 2000; round++) {

@@ -1,8 +1,9 @@
 // The forms of a key file that the command line reads (docs/spec/files.md). No error shows any of the file.
-import { createDecipheriv, createHmac, createPrivateKey, hkdfSync, scrypt, sign } from 'node:crypto';
+import { createDecipheriv, createPrivateKey, scrypt, sign } from 'node:crypto';
 
-import { PARADOX_ERROR__SIGNER__INVALID_SECRET, ParadoxError, createKeypairSigner, fileText, signatureBytes } from '@phantom-paradox/core';
+import { PARADOX_ERROR__SIGNER__INVALID_SECRET, ParadoxError, createKeypairSigner, signatureBytes } from '@phantom-paradox/core';
 import type { Signer } from '@phantom-paradox/core';
+import type { Stanza } from 'age-encryption';
 
 /** Thrown with what is wrong with a key file; the caller adds the path. */
 class KeyFault extends Error {}
@@ -12,6 +13,20 @@ export const maxKeyFileBytes = 64 << 10;
 
 const wanted = 'a Solana keypair (a JSON list of 64 bytes, or their base58 text)';
 const blanks = /[\s\p{Cf}]+/gu;
+
+// A line with a code fence or the prompt of a shell.
+const copiedLine =
+  /^[ \t]*(?:```|~~~|[$%❯](?: |$)|(?:PS |[A-Z]:\\)[^>"\n]*>|\[?[\w.-]+@[\w.-]+[: ][^$#%",;\n]*[$#%](?: |$)).*/gm;
+// eslint-disable-next-line no-control-regex -- A colour code begins with the escape character.
+const colourCode = /\x1b\[[0-9;]*[mK]/g;
+
+/** Returns the text of a key file without what copying has added. A stored key must open, so no form may be dropped. */
+function fileText(data: Uint8Array): string {
+  const [a, b] = data;
+  const encoding = a === 0xff || b === 0 ? 'utf-16le' : a === 0xfe || a === 0 ? 'utf-16be' : 'utf-8';
+  const text = new TextDecoder(encoding).decode(data);
+  return text.replace(/^\ufeff+/, '').replace(/\r\n?/g, '\n').replace(colourCode, '').replace(copiedLine, '');
+}
 
 /** Returns the signer of the content of a key file. */
 export async function parseKeyFile(path: string, data: Buffer, passphrase?: string): Promise<Signer> {
@@ -108,24 +123,17 @@ function unarmour(data: Buffer): Buffer | undefined {
   return body === undefined ? undefined : Buffer.from(body, 'base64');
 }
 
-/** Opens a box of ChaCha20-Poly1305 whose nonce is zero but for its last byte. */
-function openBox(key: Uint8Array, last: number, box: Buffer): Buffer | undefined {
-  try {
-    const cipher = createDecipheriv('chacha20-poly1305', key, Buffer.alloc(12).fill(last, 11), { authTagLength: 16 });
-    cipher.setAuthTag(box.subarray(-16));
-    return Buffer.concat([cipher.update(box.subarray(0, -16)), cipher.final()]);
-  } catch {
-    return undefined;
+/**
+ * Returns the key of a file of age (https://c2sp.org/age, "scrypt"). The library's own scrypt would block the process for
+ * seconds, and refuses the work factor 20 with some releases of @noble/hashes.
+ */
+async function unwrap(stanzas: Stanza[], passphrase: string | undefined): Promise<Uint8Array> {
+  const { args: [type, salt = '', work = ''] = [], body = new Uint8Array() } = stanzas[0] ?? {};
+  if (type !== 'scrypt') {
+    throw new KeyFault('it is encrypted to a recipient, not a passphrase; open it with age -d -i');
   }
-}
-
-/** Decrypts a file of one chunk with a passphrase, by https://c2sp.org/age ("Header", "scrypt", "Payload"). */
-async function unseal(file: Buffer, passphrase: string | undefined): Promise<Buffer> {
-  const text = file.toString('latin1');
-  const [header, signed = '', salt = '', work = '', wrapped = '', mac = ''] =
-    /^(age-encryption\.org\/v1\n-> scrypt (\S{22}) ([1-9]\d?)\n(\S{43})\n---) (\S{43})\n/.exec(text) ?? [];
-  if (header === undefined || Number(work) > 20) { // 20 takes a gigabyte.
-    throw new KeyFault(/\n-> (?:X25519|ssh-)/.test(text) ? 'it is encrypted to a recipient, not a passphrase; open it with age -d -i' : 'damaged: its header cannot be read, or asks for too much work');
+  if (stanzas.length > 1 || !/^(?:[1-9]|1\d|20)$/.test(work)) { // 20 takes a gigabyte.
+    throw new KeyFault('damaged: its header cannot be read, or asks for too much work');
   }
   if (passphrase === undefined) {
     throw new KeyFault('the key is sealed with a passphrase; pass it as the option passphrase');
@@ -137,18 +145,26 @@ async function unseal(file: Buffer, passphrase: string | undefined): Promise<Buf
     const key = await new Promise<Buffer>((resolve, reject) => {
       scrypt(spelling, label, 32, { N: 2 ** Number(work), r: 8, p: 1, maxmem: 2 ** 31 }, (error, out) => (error ? reject(error) : resolve(out)));
     });
-    const fileKey = openBox(key, 0, Buffer.from(wrapped, 'base64'));
-    if (fileKey === undefined) {
-      continue;
+    const cipher = createDecipheriv('chacha20-poly1305', key, Buffer.alloc(12), { authTagLength: 16 });
+    cipher.setAuthTag(body.subarray(16));
+    try {
+      return Buffer.concat([cipher.update(body.subarray(0, 16)), cipher.final()]);
+    } catch {
+      // It is not this spelling.
     }
-
-    const derive = (nonce: Uint8Array, info: string): Buffer => Buffer.from(hkdfSync('sha256', fileKey, nonce, info, 32));
-    const payload = file.subarray(header.length);
-    const plain = openBox(derive(payload.subarray(0, 16), 'payload'), 1, payload.subarray(16));
-    if (plain === undefined || !createHmac('sha256', derive(Buffer.alloc(0), 'header')).update(signed).digest().equals(Buffer.from(mac, 'base64'))) {
-      throw new KeyFault('damaged: characters are missing or changed; copy it again');
-    }
-    return plain;
   }
   throw new KeyFault('the passphrase does not open it');
+}
+
+/** Decrypts a file of age with a passphrase. */
+async function unseal(file: Buffer, passphrase: string | undefined): Promise<Uint8Array> {
+  const { Decrypter } = await import('age-encryption'); // Most programs have no sealed key, and need not load it.
+  const decrypter = new Decrypter();
+  decrypter.addIdentity({ unwrapFileKey: (stanzas) => unwrap(stanzas, passphrase) });
+
+  try {
+    return await decrypter.decrypt(file);
+  } catch (error) {
+    throw error instanceof KeyFault ? error : new KeyFault('damaged: characters are missing or changed; copy it again');
+  }
 }

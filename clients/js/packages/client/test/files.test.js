@@ -25,8 +25,14 @@ const forms = (json) => ({
   BOM: `\ufeff${json}`,
   'UTF-16': Buffer.from(`\ufeff${json.replaceAll('\n', '\r\n')}`, 'utf16le'),
   'UTF-16 big-endian': Buffer.from(`\ufeff${json}`, 'utf16le').swap16(),
-  terminal: `$ cat file\n\x1b[1m${json}\x1b[0m\nanna@box:~$ `,
-  note: `\`\`\`json\n${json.replaceAll('  ', '\u00a0\u00a0').replace(/"(\w+)"/, '“$1”')}\n\`\`\`\n`,
+});
+const refusedForms = (json) => ({
+  'line 1, column 1: this line is a code fence': `\`\`\`json\n${json}\n\`\`\`\n`,
+  'line 2, column 3: a typographic quote': json.replace(/"(\w+)"/, '“$1”'),
+  'line 2, column 1: this is a no-break space': json.replaceAll('  ', '\u00a0\u00a0'),
+  'line 2, column 4: this is not UTF-8': Buffer.from(json.replace('"', '"\xeb'), 'latin1'),
+  'colour code': `\x1b[1m${json}\x1b[0m`,
+  'byte order mark': Buffer.from(json, 'utf16le'),
 });
 
 test('key files are read as the command line reads them', async () => {
@@ -59,6 +65,9 @@ test('a network file is read as people save it', async () => {
   for (const [form, content] of Object.entries(forms(text))) {
     assert.equal(networkHash(await readNetworkFile(await saved(content))), network.hash, form);
   }
+  for (const [cause, content] of Object.entries(refusedForms(text))) {
+    await assert.rejects(readNetworkFile(await saved(content)), new RegExp(cause));
+  }
   await assert.rejects(readNetworkFile(await saved('{\n  "version": 2,\n}')), /line 3, column 1/);
 });
 
@@ -66,6 +75,9 @@ test('a receipt is recognised as people save it, and is bounded', async () => {
   const file = await readNetworkFile(await saved(text));
   for (const content of Object.values(forms('{\n  "accepted": {}\n}'))) {
     assert.throws(() => verifyProof(file, Buffer.from(content)), /has no proof/);
+  }
+  for (const [cause, content] of Object.entries(refusedForms('{\n  "accepted": {}\n}'))) {
+    assert.throws(() => verifyProof(file, Buffer.from(content)), new RegExp(cause));
   }
   assert.throws(() => verifyProof(file, Buffer.from(`{"epochs":[${'{},'.repeat(300_000)}{}]}`)), /too many values/);
   assert.throws(() => verifyProof(file, Buffer.from(`{${' '.repeat(16 << 20)}}`)), /16 MiB/);

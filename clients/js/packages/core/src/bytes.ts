@@ -1,3 +1,5 @@
+import { base32nopad, base58, hex } from '@scure/base';
+
 import {
   PARADOX_ERROR__ENCODING__INVALID_HASH,
   PARADOX_ERROR__ENCODING__INVALID_HEX,
@@ -7,9 +9,6 @@ import {
 } from './codes.js';
 import { ParadoxError } from './errors.js';
 import type { Hash, IntentId, Key, Signature } from './types.js';
-
-const base58Alphabet = '123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz';
-const base32Alphabet = 'abcdefghijklmnopqrstuvwxyz234567';
 
 // The longest base58 texts of 32 and of 64 bytes: they bound the work on what comes from outside.
 const longestKeyText = 44;
@@ -64,11 +63,7 @@ export function readLittleEndian(bytes: Uint8Array, at: number, size: number): b
 
 /** Lower-case hexadecimal. */
 export function encodeHex(bytes: Uint8Array): string {
-  let out = '';
-  for (const b of bytes) {
-    out += b.toString(16).padStart(2, '0');
-  }
-  return out;
+  return hex.encode(bytes);
 }
 
 /** Reads lower-case hexadecimal, of `size` bytes if that is given. */
@@ -76,36 +71,12 @@ export function decodeHex(text: string, size?: number): Uint8Array {
   if (typeof text !== 'string' || text.length % 2 !== 0 || !/^[0-9a-f]*$/.test(text) || (size !== undefined && text.length !== 2 * size)) {
     throw new ParadoxError(PARADOX_ERROR__ENCODING__INVALID_HEX, { text: String(text) });
   }
-  const out = new Uint8Array(text.length / 2);
-  for (let k = 0; k < out.length; k++) {
-    out[k] = parseInt(text.slice(2 * k, 2 * k + 2), 16);
-  }
-  return out;
+  return hex.decode(text);
 }
 
 /** Bitcoin's base58: one `1` for each leading zero byte, then the digits of the number. */
 export function encodeBase58(bytes: Uint8Array): string {
-  // Five digits at a time, the lowest first: numbers of this size need no allocation, unlike a bigint.
-  const groups: number[] = [];
-  for (let carry of bytes) {
-    for (let k = 0; k < groups.length || carry > 0; k++) {
-      const value = (groups[k] ?? 0) * 256 + carry;
-      carry = Math.floor(value / 58 ** 5);
-      groups[k] = value - carry * 58 ** 5;
-    }
-  }
-
-  let digits = '';
-  groups.forEach((group, k) => {
-    for (let n = 0; k + 1 < groups.length ? n < 5 : group > 0; n++, group = Math.floor(group / 58)) {
-      digits = base58Alphabet[group % 58] + digits;
-    }
-  });
-  let zeros = 0;
-  while (zeros < bytes.length && bytes[zeros] === 0) {
-    zeros++;
-  }
-  return '1'.repeat(zeros) + digits;
+  return base58.encode(bytes);
 }
 
 /** Reads base58 of exactly `size` bytes; undefined if the text is not that. */
@@ -113,65 +84,26 @@ export function decodeBase58(text: string, size: 32 | 64): Uint8Array | undefine
   if (typeof text !== 'string' || text.length > (size === 32 ? longestKeyText : longestSignatureText)) {
     return undefined;
   }
-  const out = new Uint8Array(size);
-  let at = size; // the first byte of the number
-  for (const c of text) {
-    let carry = base58Alphabet.indexOf(c);
-    if (carry < 0) {
-      return undefined;
-    }
-    let k = size;
-    while (k > at || carry > 0) {
-      if (--k < 0) {
-        return undefined;
-      }
-      carry += 58 * out[k]!;
-      out[k] = carry & 255;
-      carry >>= 8;
-    }
-    at = k;
+  try {
+    const bytes = base58.decode(text);
+    return bytes.length === size ? bytes : undefined;
+  } catch {
+    return undefined;
   }
-  let zeros = 0;
-  while (text[zeros] === '1') {
-    zeros++;
-  }
-  // What is left of the array are the leading zero bytes, no more and no less.
-  return at === zeros ? out : undefined;
 }
 
 /** Multibase base32, lower case without padding. */
 export function encodeBase32(bytes: Uint8Array): string {
-  let out = '';
-  let held = 0;
-  let bits = 0;
-  for (const b of bytes) {
-    held = ((held << 8) | b) & 0xfff;
-    for (bits += 8; bits >= 5; bits -= 5) {
-      out += base32Alphabet[(held >> (bits - 5)) & 31];
-    }
-  }
-  return bits > 0 ? out + base32Alphabet[(held << (5 - bits)) & 31] : out;
+  return base32nopad.encode(bytes).toLowerCase();
 }
 
 /** Reads base32 in its one form, unused bits zero; undefined if the text is not that. */
 export function decodeBase32(text: string): Uint8Array | undefined {
-  const out = new Uint8Array(Math.floor((text.length * 5) / 8));
-  let held = 0;
-  let bits = 0;
-  let at = 0;
-  for (const c of text) {
-    const digit = base32Alphabet.indexOf(c);
-    if (digit < 0) {
-      return undefined;
-    }
-    held = ((held << 5) | digit) & 0xfff;
-    bits += 5;
-    if (bits >= 8) {
-      out[at++] = (held >> (bits - 8)) & 255;
-      bits -= 8;
-    }
+  try {
+    return /^[a-z2-7]*$/.test(text) ? base32nopad.decode(text.toUpperCase()) : undefined;
+  } catch {
+    return undefined;
   }
-  return encodeBase32(out) === text ? out : undefined;
 }
 
 /** Reads a key's text. */

@@ -5,7 +5,7 @@ import {
 } from '../codes.js';
 import { compareCopies, fieldPhrase, headerCopies, sharedFields } from '../copies.js';
 import { ParadoxError, getErrorMessage, isParadoxError } from '../errors.js';
-import { jsonText } from '../filetext.js';
+import { jsonText, mayBeJson } from '../filetext.js';
 import { readJson } from '../json.js';
 import { headerDigest } from '../header.js';
 import { intentFromJson } from '../intent/json.js';
@@ -243,7 +243,7 @@ export function* proofSteps(file: NetworkFile, data: Uint8Array): Generator<Proo
   if (data.length > maxProofBytes) {
     throw unreadable(`it is larger than ${maxProofBytes >> 20} MiB, which no receipt or batch is`);
   }
-  return /^\s*\{/.test(jsonText(data.subarray(0, 4096))) ? verifyReceiptFile(file, data) : yield* verifyArchive(file, data);
+  return mayBeJson(data) ? verifyReceiptFile(file, data) : yield* verifyArchive(file, data);
 }
 
 /** Checks a file as {@link proofSteps} does, without a pause. */
