@@ -1,4 +1,4 @@
-// Made by clients/js/scripts/page.mjs of @phantom-paradox/core and client, @noble/curves, @noble/hashes and uqr (their licences: at the end). Do not edit.
+// Made by clients/js/scripts/page.mjs of @phantom-paradox/core and client, @noble/curves, @noble/hashes, @scure/base and uqr (their licences: at the end). Do not edit.
 
 // packages/core/dist/codes.js
 var PARADOX_ERROR__ENCODING__INVALID_KEY = 1e3;
@@ -141,9 +141,331 @@ function isParadoxError(error, code) {
   return named && (code === void 0 || error.code === code);
 }
 
+// node_modules/@scure/base/index.js
+/*! scure-base - MIT License (c) 2022 Paul Miller (paulmillr.com) */
+var freeze = (fn) => Object.freeze(fn());
+function isBytes(a) {
+  return a instanceof Uint8Array || ArrayBuffer.isView(a) && a.constructor.name === "Uint8Array" && "BYTES_PER_ELEMENT" in a && a.BYTES_PER_ELEMENT === 1;
+}
+function abytes(b) {
+  if (!isBytes(b))
+    throw new TypeError("Uint8Array expected");
+}
+function afn(input) {
+  if (typeof input !== "function")
+    throw new TypeError("function expected");
+  return true;
+}
+function astr(label, input) {
+  if (typeof input !== "string")
+    throw new TypeError(`${label}: string expected`);
+  return true;
+}
+function anumber(n, title = "number") {
+  if (typeof n !== "number")
+    throw new TypeError(`${title}: expected number, got ${typeof n}`);
+  if (!Number.isSafeInteger(n))
+    throw new RangeError(`${title}: expected safe integer, got ${n}`);
+}
+function chain(...args) {
+  const id = (a) => a;
+  const wrap = (a, b) => (c) => a(b(c));
+  const encode2 = args.map((x) => x.encode).reduceRight(wrap, id);
+  const decode3 = args.map((x) => x.decode).reduce(wrap, id);
+  return { encode: encode2, decode: decode3 };
+}
+function bytesChain(...args) {
+  const res = chain(...args);
+  return res;
+}
+function normalize(fn) {
+  afn(fn);
+  return { encode: (from) => from, decode: (to) => fn(to) };
+}
+var powers = /* @__PURE__ */ (() => {
+  let res = [];
+  for (let i = 0; i < 40; i++)
+    res.push(2 ** i);
+  return res;
+})();
+var asciiDecoder = /* @__PURE__ */ (() => {
+  try {
+    const decoder = new TextDecoder();
+    return decoder.decode(Uint8Array.of(65, 48, 43, 127)) === "A0+" ? decoder : void 0;
+  } catch (e) {
+    return void 0;
+  }
+})();
+var B2S_CHUNK = 8192;
+function charcodesToString(codes) {
+  const len = codes.length;
+  if (asciiDecoder !== void 0 && len >= 12)
+    return asciiDecoder.decode(codes);
+  if (len <= B2S_CHUNK)
+    return String.fromCharCode.apply(null, codes);
+  let res = "";
+  for (let i = 0; i < len; i += B2S_CHUNK)
+    res += String.fromCharCode.apply(null, codes.subarray(i, i + B2S_CHUNK));
+  return res;
+}
+function radix2(bits) {
+  anumber(bits);
+  if (bits <= 0 || bits > 8)
+    throw new RangeError("radix2: bits should be in (0..8]");
+  const mask = powers[bits] - 1;
+  return {
+    encode: (bytes) => {
+      abytes(bytes);
+      const len = bytes.length;
+      const res = new Uint8Array(Math.ceil(len * 8 / bits));
+      let carry = 0;
+      let pos = 0;
+      let j = 0;
+      for (let i = 0; i < len; ) {
+        if (i + 2 < len) {
+          carry = carry << 24 | bytes[i] << 16 | bytes[i + 1] << 8 | bytes[i + 2];
+          pos += 24;
+          i += 3;
+        } else {
+          carry = (carry << 8 | bytes[i]) & 65535;
+          pos += 8;
+          i++;
+        }
+        for (; ; ) {
+          pos -= bits;
+          res[j++] = carry >> pos & mask;
+          if (pos < bits)
+            break;
+        }
+      }
+      if (pos > 0)
+        res[j] = carry << bits - pos & mask;
+      return res;
+    },
+    decode: (digits) => {
+      const len = digits.length;
+      const res = new Uint8Array(Math.floor(len * bits / 8));
+      let carry = 0;
+      let pos = 0;
+      let j = 0;
+      for (let i = 0; i < len; i++) {
+        carry = (carry << bits | digits[i]) & 65535;
+        pos += bits;
+        for (; pos >= 8; pos -= 8)
+          res[j++] = carry >> pos - 8 & 255;
+      }
+      carry = carry << 8 - pos & 255;
+      if (pos >= bits)
+        throw new Error("Excess padding");
+      if (carry > 0)
+        throw new Error(`Non-zero padding: ${carry}`);
+      return res;
+    }
+  };
+}
+function alphabet(letters, aliases) {
+  const len = letters.length;
+  if (len > 128)
+    throw new Error("alphabet: max 128 letters");
+  const encTable = new Uint8Array(len);
+  const decTable = new Int8Array(128).fill(-1);
+  for (let i = 0; i < len; i++) {
+    const code = letters.charCodeAt(i);
+    if (letters.codePointAt(i) !== code || code > 127)
+      throw new Error("alphabet: single-char ASCII letters only");
+    encTable[i] = code;
+    decTable[code] = i;
+  }
+  if (aliases !== void 0) {
+    for (const alias of Object.keys(aliases)) {
+      const code = alias.charCodeAt(0);
+      const target = decTable[aliases[alias].charCodeAt(0)];
+      if (alias.length !== 1 || code > 127 || target === void 0 || target === -1)
+        throw new Error(`alphabet: invalid alias ${alias}`);
+      decTable[code] = target;
+    }
+  }
+  return {
+    encode: (digits) => {
+      const codes = new Uint8Array(digits.length);
+      for (let i = 0; i < digits.length; i++) {
+        const d = digits[i];
+        const code = encTable[d];
+        if (code === void 0)
+          throw new Error(`alphabet.encode: invalid digit ${d}`);
+        codes[i] = code;
+      }
+      return charcodesToString(codes);
+    },
+    decode: (input) => {
+      astr("decode", input);
+      const slen = input.length;
+      const digits = new Uint8Array(slen);
+      for (let i = 0; i < slen; i++) {
+        const code = input.charCodeAt(i);
+        const digit = code < 128 ? decTable[code] : -1;
+        if (digit === -1)
+          throw new Error(`Unknown letter "${input[i]}". Allowed: ${letters}`);
+        digits[i] = digit;
+      }
+      return digits;
+    }
+  };
+}
+var base32nopad = /* @__PURE__ */ freeze(() => bytesChain(radix2(5), alphabet("ABCDEFGHIJKLMNOPQRSTUVWXYZ234567")));
+var B58_GROUP = 656356768;
+var RADIX_BASE_N_MAX_LENGTH = 65536;
+var BASE_N_MAX_BYTES = 2048;
+var BASE_N_MAX_CHARS = 4096;
+var radixBaseN = (BASE, GROUP) => ({
+  encode: (bytes) => {
+    abytes(bytes);
+    const blen = bytes.length;
+    if (blen === 0)
+      return new Uint8Array(0);
+    if (blen >= RADIX_BASE_N_MAX_LENGTH)
+      throw new Error("invalid length");
+    let zeros = 0;
+    while (zeros < blen - 1 && bytes[zeros] === 0)
+      zeros++;
+    const nlimbs = Math.ceil(blen / 2);
+    const limbs = new Uint16Array(nlimbs);
+    const odd = blen & 1;
+    if (odd)
+      limbs[0] = bytes[0];
+    for (let i = odd, j2 = odd; i < blen; i += 2, j2++)
+      limbs[j2] = bytes[i] << 8 | bytes[i + 1];
+    const groups = [];
+    let pos = 0;
+    while (pos < nlimbs) {
+      let carry = 0;
+      for (let i = pos; i < nlimbs; i++) {
+        const cur = carry * 65536 + limbs[i];
+        const q = Math.floor(cur / GROUP);
+        carry = cur - q * GROUP;
+        limbs[i] = q;
+        if (q === 0 && i === pos)
+          pos++;
+      }
+      groups.push(carry);
+    }
+    const top = groups.length - 1;
+    let sig = top * 5;
+    for (let v = groups[top]; ; v = Math.floor(v / BASE)) {
+      sig++;
+      if (v < BASE)
+        break;
+    }
+    const res = new Uint8Array(zeros + sig);
+    let j = res.length - 1;
+    for (let g = 0; g < top; g++) {
+      let v = groups[g];
+      for (let k = 0; k < 5; k++) {
+        res[j--] = v % BASE;
+        v = Math.floor(v / BASE);
+      }
+    }
+    for (let v = groups[top]; j >= zeros; v = Math.floor(v / BASE))
+      res[j--] = v % BASE;
+    return res;
+  },
+  decode: (digits) => {
+    abytes(digits);
+    const dlen = digits.length;
+    if (dlen === 0)
+      return new Uint8Array(0);
+    if (dlen >= RADIX_BASE_N_MAX_LENGTH)
+      throw new Error("invalid length");
+    let zeros = 0;
+    while (zeros < dlen - 1 && digits[zeros] === 0)
+      zeros++;
+    const limbs = new Uint16Array(Math.ceil(dlen * 6 / 16) + 1);
+    let used = 0;
+    let i = 0;
+    let group = dlen % 5 || 5;
+    while (i < dlen) {
+      let gval = 0;
+      let factor = 1;
+      for (const end = i + group; i < end; i++) {
+        const d = digits[i];
+        if (d >= BASE)
+          throw new Error(`invalid integer: ${d}`);
+        gval = gval * BASE + d;
+        factor *= BASE;
+      }
+      group = 5;
+      let carry = gval;
+      for (let k = 0; k < used; k++) {
+        const cur = limbs[k] * factor + carry;
+        carry = Math.floor(cur / 65536);
+        limbs[k] = cur - carry * 65536;
+      }
+      for (; carry > 0; carry = Math.floor(carry / 65536))
+        limbs[used++] = carry % 65536;
+    }
+    const valueBytes = used === 0 ? 1 : used * 2 - (limbs[used - 1] < 256 ? 1 : 0);
+    const res = new Uint8Array(zeros + valueBytes);
+    let j = res.length - 1;
+    for (let k = 0; k < used; k++) {
+      const limb = limbs[k];
+      res[j--] = limb & 255;
+      if (j >= zeros)
+        res[j--] = limb >> 8;
+    }
+    return res;
+  }
+});
+var genBaseN = (radix, abc) => {
+  const letters = alphabet(abc);
+  return {
+    encode(bytes) {
+      abytes(bytes);
+      if (bytes.length > BASE_N_MAX_BYTES)
+        throw new Error("invalid length");
+      return letters.encode(radix.encode(bytes));
+    },
+    decode(str) {
+      astr("baseN.decode", str);
+      if (str.length > BASE_N_MAX_CHARS)
+        throw new Error("invalid length");
+      return radix.decode(letters.decode(str));
+    }
+  };
+};
+var radix58 = /* @__PURE__ */ radixBaseN(58, B58_GROUP);
+var genBase58 = (abc) => genBaseN(radix58, abc);
+var base58 = /* @__PURE__ */ freeze(() => genBase58("123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz"));
+var hexFallback = /* @__PURE__ */ freeze(() => bytesChain(
+  radix2(4),
+  // Case-insensitive decode via table aliases instead of a toLowerCase pass.
+  alphabet("0123456789abcdef", { A: "a", B: "b", C: "c", D: "d", E: "e", F: "f" }),
+  normalize((s) => {
+    astr("hex", s);
+    if (s.length % 2 !== 0)
+      throw new TypeError(`hex.decode: odd-length string (${s.length})`);
+    return s;
+  })
+));
+var hasHexBuiltin = /* @__PURE__ */ (() => (
+  // Require both directions before enabling the native hex path so encode/decode stay symmetric.
+  typeof Uint8Array.from([]).toHex === "function" && typeof Uint8Array.fromHex === "function"
+))();
+var hexBuiltin = {
+  // Keep local type guards so the native path preserves library-level input errors.
+  // Native toHex emits lowercase hex, matching the fallback alphabet and Node's hex strings.
+  encode(data) {
+    abytes(data);
+    return data.toHex();
+  },
+  // Native fromHex accepts either hex case and rejects odd-length / non-hex syntax.
+  decode(s) {
+    astr("hex", s);
+    return Uint8Array.fromHex(s);
+  }
+};
+var hex = /* @__PURE__ */ freeze(() => hasHexBuiltin ? hexBuiltin : hexFallback);
+
 // packages/core/dist/bytes.js
-var base58Alphabet = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz";
-var base32Alphabet = "abcdefghijklmnopqrstuvwxyz234567";
 var longestKeyText = 44;
 var longestSignatureText = 88;
 function concatBytes(...parts) {
@@ -184,101 +506,37 @@ function readLittleEndian(bytes, at, size) {
   return value;
 }
 function encodeHex(bytes) {
-  let out = "";
-  for (const b of bytes) {
-    out += b.toString(16).padStart(2, "0");
-  }
-  return out;
+  return hex.encode(bytes);
 }
 function decodeHex(text3, size) {
   if (typeof text3 !== "string" || text3.length % 2 !== 0 || !/^[0-9a-f]*$/.test(text3) || size !== void 0 && text3.length !== 2 * size) {
     throw new ParadoxError(PARADOX_ERROR__ENCODING__INVALID_HEX, { text: String(text3) });
   }
-  const out = new Uint8Array(text3.length / 2);
-  for (let k = 0; k < out.length; k++) {
-    out[k] = parseInt(text3.slice(2 * k, 2 * k + 2), 16);
-  }
-  return out;
+  return hex.decode(text3);
 }
 function encodeBase58(bytes) {
-  const groups = [];
-  for (let carry of bytes) {
-    for (let k = 0; k < groups.length || carry > 0; k++) {
-      const value = (groups[k] ?? 0) * 256 + carry;
-      carry = Math.floor(value / 58 ** 5);
-      groups[k] = value - carry * 58 ** 5;
-    }
-  }
-  let digits = "";
-  groups.forEach((group, k) => {
-    for (let n = 0; k + 1 < groups.length ? n < 5 : group > 0; n++, group = Math.floor(group / 58)) {
-      digits = base58Alphabet[group % 58] + digits;
-    }
-  });
-  let zeros = 0;
-  while (zeros < bytes.length && bytes[zeros] === 0) {
-    zeros++;
-  }
-  return "1".repeat(zeros) + digits;
+  return base58.encode(bytes);
 }
 function decodeBase58(text3, size) {
   if (typeof text3 !== "string" || text3.length > (size === 32 ? longestKeyText : longestSignatureText)) {
     return void 0;
   }
-  const out = new Uint8Array(size);
-  let at = size;
-  for (const c of text3) {
-    let carry = base58Alphabet.indexOf(c);
-    if (carry < 0) {
-      return void 0;
-    }
-    let k = size;
-    while (k > at || carry > 0) {
-      if (--k < 0) {
-        return void 0;
-      }
-      carry += 58 * out[k];
-      out[k] = carry & 255;
-      carry >>= 8;
-    }
-    at = k;
+  try {
+    const bytes = base58.decode(text3);
+    return bytes.length === size ? bytes : void 0;
+  } catch {
+    return void 0;
   }
-  let zeros = 0;
-  while (text3[zeros] === "1") {
-    zeros++;
-  }
-  return at === zeros ? out : void 0;
 }
 function encodeBase32(bytes) {
-  let out = "";
-  let held = 0;
-  let bits = 0;
-  for (const b of bytes) {
-    held = (held << 8 | b) & 4095;
-    for (bits += 8; bits >= 5; bits -= 5) {
-      out += base32Alphabet[held >> bits - 5 & 31];
-    }
-  }
-  return bits > 0 ? out + base32Alphabet[held << 5 - bits & 31] : out;
+  return base32nopad.encode(bytes).toLowerCase();
 }
 function decodeBase32(text3) {
-  const out = new Uint8Array(Math.floor(text3.length * 5 / 8));
-  let held = 0;
-  let bits = 0;
-  let at = 0;
-  for (const c of text3) {
-    const digit = base32Alphabet.indexOf(c);
-    if (digit < 0) {
-      return void 0;
-    }
-    held = (held << 5 | digit) & 4095;
-    bits += 5;
-    if (bits >= 8) {
-      out[at++] = held >> bits - 8 & 255;
-      bits -= 8;
-    }
+  try {
+    return /^[a-z2-7]*$/.test(text3) ? base32nopad.decode(text3.toUpperCase()) : void 0;
+  } catch {
+    return void 0;
   }
-  return encodeBase32(out) === text3 ? out : void 0;
 }
 function parseKey(text3) {
   keyBytes(text3);
@@ -350,21 +608,6 @@ function idDigest(id) {
   return bytes.slice(4);
 }
 
-// packages/core/dist/filetext.js
-var copiedLine = /^[ \t]*(?:```|~~~|[$%❯](?: |$)|(?:PS |[A-Z]:\\)[^>"\n]*>|\[?[\w.-]+@[\w.-]+[: ][^$#%",;\n]*[$#%](?: |$)).*/gm;
-var colourCode = /\x1b\[[0-9;]*[mK]/g;
-function fileText(source) {
-  let text3 = source;
-  if (typeof text3 !== "string") {
-    const [a, b] = text3;
-    text3 = new TextDecoder(a === 255 || b === 0 ? "utf-16le" : a === 254 || a === 0 ? "utf-16be" : "utf-8").decode(text3);
-  }
-  return text3.replace(/^\ufeff+/, "").replace(/\r\n?/g, "\n").replace(colourCode, "").replace(copiedLine, "");
-}
-function jsonText(source) {
-  return fileText(source).replace(/"(?:[^"\\\n]+|\\.)*"?|[“”„]([^"“”„\n]*)["“”„]|[\p{Cf}\p{Zs}]/gu, (token, inner) => token[0] === '"' ? token : inner === void 0 ? " " : `"${inner}"`);
-}
-
 // node_modules/@noble/hashes/_u64.js
 var U32_MASK64 = /* @__PURE__ */ (() => BigInt(2 ** 32 - 1))();
 var _32n = /* @__PURE__ */ BigInt(32);
@@ -409,23 +652,23 @@ var add5L = (Al, Bl, Cl, Dl, El) => (Al >>> 0) + (Bl >>> 0) + (Cl >>> 0) + (Dl >
 var add5H = (low, Ah, Bh, Ch, Dh, Eh) => Ah + Bh + Ch + Dh + Eh + (low / 2 ** 32 | 0) | 0;
 
 // node_modules/@noble/hashes/utils.js
-function isBytes(a) {
+function isBytes2(a) {
   return a instanceof Uint8Array || ArrayBuffer.isView(a) && a.constructor.name === "Uint8Array" && "BYTES_PER_ELEMENT" in a && a.BYTES_PER_ELEMENT === 1;
 }
 var atitle = (title) => title ? `"${title}" ` : "";
-function anumber(n, title = "") {
+function anumber2(n, title = "") {
   if (typeof n !== "number")
     throw new TypeError(atitle(title) + "expected number, got " + typeof n);
   if (!Number.isSafeInteger(n) || n < 0)
     throw new RangeError(atitle(title) + "expected integer >= 0, got " + n);
   return n;
 }
-function abytes(value, length, title = "") {
-  if (isBytes(value) && (length === void 0 || value.length === length))
+function abytes2(value, length, title = "") {
+  if (isBytes2(value) && (length === void 0 || value.length === length))
     return value;
   if (length !== void 0)
-    anumber(length, "length");
-  const bytes = isBytes(value);
+    anumber2(length, "length");
+  const bytes = isBytes2(value);
   const ofLen = length !== void 0 ? ` of length ${length}` : "";
   const got = bytes ? `length=${value.length}` : `type=${typeof value}`;
   const message = atitle(title) + "expected Uint8Array" + ofLen + ", got " + got;
@@ -444,7 +687,7 @@ function aexists(instance, checkFinished = true) {
     throw new Error("digest() was already called");
 }
 function aoutput(out, instance) {
-  abytes(out, void 0, "output");
+  abytes2(out, void 0, "output");
   const min = instance.outputLen;
   if (!(out.length >= min)) {
     throw new RangeError('"output" expected length >= ' + min);
@@ -461,46 +704,46 @@ function createView(arr) {
 function rotr(word, shift) {
   return word << 32 - shift | word >>> shift;
 }
-var hasHexBuiltin = /* @__PURE__ */ (() => (
+var hasHexBuiltin2 = /* @__PURE__ */ (() => (
   // @ts-ignore
   typeof Uint8Array.from([]).toHex === "function" && typeof Uint8Array.fromHex === "function"
 ))();
 var hexes = /* @__PURE__ */ Array.from({ length: 256 }, (_, i) => i.toString(16).padStart(2, "0"));
 function bytesToHex(bytes) {
-  abytes(bytes);
-  if (hasHexBuiltin)
+  abytes2(bytes);
+  if (hasHexBuiltin2)
     return bytes.toHex();
-  let hex2 = "";
+  let hex3 = "";
   for (let i = 0; i < bytes.length; i++) {
-    hex2 += hexes[bytes[i]];
+    hex3 += hexes[bytes[i]];
   }
-  return hex2;
+  return hex3;
 }
 function asciiToBase16(ch) {
   return ch >= 48 && ch <= 57 ? ch - 48 : ch >= 65 && ch <= 70 ? ch - (65 - 10) : ch >= 97 && ch <= 102 ? ch - (97 - 10) : void 0;
 }
-function hexToBytes(hex2) {
-  if (typeof hex2 !== "string")
-    throw new TypeError("hex string expected, got " + typeof hex2);
-  if (hasHexBuiltin) {
+function hexToBytes(hex3) {
+  if (typeof hex3 !== "string")
+    throw new TypeError("hex string expected, got " + typeof hex3);
+  if (hasHexBuiltin2) {
     try {
-      return Uint8Array.fromHex(hex2);
+      return Uint8Array.fromHex(hex3);
     } catch (error) {
       if (error instanceof SyntaxError)
         throw new RangeError(error.message);
       throw error;
     }
   }
-  const hl = hex2.length;
+  const hl = hex3.length;
   const al = hl / 2;
   if (hl % 2)
     throw new RangeError("hex string expected, got unpadded hex of length " + hl);
   const array = new Uint8Array(al);
   for (let ai = 0, hi = 0; ai < al; ai++, hi += 2) {
-    const n1 = asciiToBase16(hex2.charCodeAt(hi));
-    const n2 = asciiToBase16(hex2.charCodeAt(hi + 1));
+    const n1 = asciiToBase16(hex3.charCodeAt(hi));
+    const n2 = asciiToBase16(hex3.charCodeAt(hi + 1));
     if (n1 === void 0 || n2 === void 0) {
-      const char = hex2[hi] + hex2[hi + 1];
+      const char = hex3[hi] + hex3[hi + 1];
       throw new RangeError('hex string expected, got non-hex character "' + char + '" at index ' + hi);
     }
     array[ai] = n1 * 16 + n2;
@@ -511,7 +754,7 @@ function concatBytes2(...arrays) {
   let sum = 0;
   for (let i = 0; i < arrays.length; i++) {
     const a = arrays[i];
-    abytes(a);
+    abytes2(a);
     sum += a.length;
   }
   const res = new Uint8Array(sum);
@@ -543,7 +786,7 @@ function createHasher(hashCons, info = {}) {
   return Object.freeze(hashC);
 }
 function randomBytes(bytesLength = 32) {
-  anumber(bytesLength, "bytesLength");
+  anumber2(bytesLength, "bytesLength");
   const cr = typeof globalThis === "object" ? globalThis.crypto : null;
   if (typeof cr?.getRandomValues !== "function")
     throw new Error("crypto.getRandomValues must be defined");
@@ -587,7 +830,7 @@ var HashMD = class {
   }
   update(data) {
     aexists(this);
-    abytes(data);
+    abytes2(data);
     const { view, buffer, blockLen } = this;
     const len = data.length;
     let processed = false;
@@ -1095,8 +1338,8 @@ function aarray(item, title, inner = () => {
     inner(item[i], `${title}[${i}]`);
   return item;
 }
-var abytes2 = (value, length, title) => abytes(value, length, title);
-var anumber2 = anumber;
+var abytes3 = (value, length, title) => abytes2(value, length, title);
+var anumber3 = anumber2;
 function aobject2(value, title = "object") {
   if (value === null || typeof value !== "object" || Array.isArray(value))
     throw new TypeError(title === "object" ? "expected valid options object" : `"${title}" expected object, got type=${typeof value}`);
@@ -1109,8 +1352,8 @@ function afunction(value, title) {
 }
 var bytesToHex2 = bytesToHex;
 var concatBytes3 = (...arrays) => concatBytes2(...arrays);
-var hexToBytes2 = (hex2) => hexToBytes(hex2);
-var isBytes2 = isBytes;
+var hexToBytes2 = (hex3) => hexToBytes(hex3);
+var isBytes3 = isBytes2;
 var randomBytes2 = (bytesLength) => randomBytes(bytesLength);
 var _0n = /* @__PURE__ */ BigInt(0);
 var _1n = /* @__PURE__ */ BigInt(1);
@@ -1125,7 +1368,7 @@ function abignumber(n) {
     if (!isPosBig(n))
       throw new RangeError("positive bigint expected, got " + n);
   } else
-    anumber2(n);
+    anumber3(n);
   return n;
 }
 function asafenumber(value, title = "") {
@@ -1138,33 +1381,33 @@ function asafenumber(value, title = "") {
     throw new RangeError(prefix2 + "expected safe integer, got " + value);
   }
 }
-function hexToNumber(hex2) {
-  if (typeof hex2 !== "string")
-    throw new TypeError("hex string expected, got " + typeof hex2);
-  return hex2 === "" ? _0n : BigInt("0x" + hex2);
+function hexToNumber(hex3) {
+  if (typeof hex3 !== "string")
+    throw new TypeError("hex string expected, got " + typeof hex3);
+  return hex3 === "" ? _0n : BigInt("0x" + hex3);
 }
 function bytesToNumberBE(bytes) {
   return hexToNumber(bytesToHex(bytes));
 }
 function bytesToNumberLE(bytes) {
-  return hexToNumber(bytesToHex(copyBytes(abytes(bytes)).reverse()));
+  return hexToNumber(bytesToHex(copyBytes(abytes2(bytes)).reverse()));
 }
 function numberToBytesBE(n, len) {
-  anumber(len);
+  anumber2(len);
   if (len === 0)
     throw new Error("zero output length is invalid");
   n = abignumber(n);
   const expectedLen = len * 2;
-  const hex2 = n.toString(16);
-  if (hex2.length > expectedLen)
+  const hex3 = n.toString(16);
+  if (hex3.length > expectedLen)
     throw new RangeError("number is too large");
-  return hexToBytes(hex2.padStart(expectedLen, "0"));
+  return hexToBytes(hex3.padStart(expectedLen, "0"));
 }
 function numberToBytesLE(n, len) {
   return numberToBytesBE(n, len).reverse();
 }
 function copyBytes(bytes) {
-  return Uint8Array.from(abytes2(bytes));
+  return Uint8Array.from(abytes3(bytes));
 }
 function isPosBig(n) {
   return typeof n === "bigint" && _0n <= n;
@@ -1488,7 +1731,7 @@ function FpIsSquare(Fp2, n) {
 }
 function nLength(n, nBitLength) {
   if (nBitLength !== void 0)
-    anumber2(nBitLength);
+    anumber3(nBitLength);
   if (n <= _0n2)
     throw new Error("invalid n length: expected positive n, got " + n);
   if (nBitLength !== void 0 && nBitLength < 1)
@@ -1603,7 +1846,7 @@ var _Field = class {
     return this.isLE ? numberToBytesLE(num, this.BYTES) : numberToBytesBE(num, this.BYTES);
   }
   fromBytes(bytes, skipValidation = false) {
-    abytes2(bytes);
+    abytes3(bytes);
     const { _lengths: allowedLengths, BYTES, isLE, ORDER, _mod: modFromBytes } = this;
     if (allowedLengths) {
       if (bytes.length < 1 || !allowedLengths.includes(bytes.length) || bytes.length > BYTES) {
@@ -1682,7 +1925,7 @@ function probeRandomBytes(randomBytes3, length) {
   afunction(randomBytes3, "randomBytes");
   try {
     const probe = randomBytes3(length);
-    if (!isBytes2(probe) || probe.length !== length)
+    if (!isBytes3(probe) || probe.length !== length)
       return void 0;
   } catch {
     return void 0;
@@ -1892,7 +2135,7 @@ var ScalarMultiplier = class {
       throw new Error("randomBytes is required for scalar blinding");
     const bits = this.Point.Fn.BITS + BLIND_BITS;
     const blind = this.randomBytes(BLIND_BYTES);
-    if (!isBytes2(blind) || blind.length !== BLIND_BYTES)
+    if (!isBytes3(blind) || blind.length !== BLIND_BYTES)
       throw new Error("randomBytes returned invalid byte array");
     blind[0] = blind[0] & 63 | 128;
     const n = scalar + bytesToNumberBE(blind) * this.Point.Fn.ORDER;
@@ -2116,7 +2359,7 @@ function edwards(params, extraOpts = {}) {
     static fromBytes(bytes, zip215 = false) {
       const len = Fp2.BYTES;
       const { a, d } = CURVE;
-      bytes = copyBytes(abytes2(bytes, len, "point"));
+      bytes = copyBytes(abytes3(bytes, len, "point"));
       abool(zip215, "zip215");
       const normed = copyBytes(bytes);
       const lastByte = bytes[len - 1];
@@ -2138,8 +2381,8 @@ function edwards(params, extraOpts = {}) {
         x = Fp2.neg(x);
       return Point.fromAffine({ x, y });
     }
-    static fromHex(hex2, zip215 = false) {
-      return Point.fromBytes(hexToBytes2(hex2), zip215);
+    static fromHex(hex3, zip215 = false) {
+      return Point.fromBytes(hexToBytes2(hex3), zip215);
     }
     get x() {
       return this.toAffine().x;
@@ -2241,8 +2484,8 @@ function edwards(params, extraOpts = {}) {
     multiply(scalar) {
       if (!Fn.isValidNot0(scalar))
         throw new RangeError("invalid scalar: expected 1 <= sc < curve.n");
-      const { p, f } = wnaf.mulSecret(this, scalar, cofactor, normalize);
-      return normalize([p, f])[0];
+      const { p, f } = wnaf.mulSecret(this, scalar, cofactor, normalize2);
+      return normalize2([p, f])[0];
     }
     // Non-constant-time multiplication. Uses double-and-add algorithm.
     // It's faster, but should only be used when you don't care about
@@ -2256,7 +2499,7 @@ function edwards(params, extraOpts = {}) {
         return Point.ZERO;
       if (this.is0() || scalar === _1n4)
         return this;
-      return wnaf.mulUnsafe(this, scalar, normalize);
+      return wnaf.mulUnsafe(this, scalar, normalize2);
     }
     // Checks if point is of small order.
     // If you add something to small order point, you will have "dirty"
@@ -2314,7 +2557,7 @@ function edwards(params, extraOpts = {}) {
       return `<Point ${this.is0() ? "ZERO" : this.toHex()}>`;
     }
   }
-  const normalize = (points) => normalizeZ(Point, points);
+  const normalize2 = (points) => normalizeZ(Point, points);
   const wnaf = new ScalarMultiplier(Point, randomBytes3);
   if (wnaf.bits >= 6)
     Point.BASE.precompute(6);
@@ -2362,8 +2605,8 @@ function eddsa(Point, cHash, eddsaOpts = {}) {
   }
   function getPrivateScalar(key) {
     const len = lengths.secretKey;
-    abytes2(key, lengths.secretKey, "secretKey");
-    const hashed = abytes2(hash(key), 2 * len, "hashedSecretKey");
+    abytes3(key, lengths.secretKey, "secretKey");
+    const hashed = abytes3(hash(key), 2 * len, "hashedSecretKey");
     const head = adjustScalarBytes2(hashed.slice(0, len));
     const prefix2 = hashed.slice(len, 2 * len);
     const scalar = modN_LE(head);
@@ -2380,11 +2623,11 @@ function eddsa(Point, cHash, eddsaOpts = {}) {
   }
   function hashDomainToScalar(context = Uint8Array.of(), ...msgs) {
     const msg = concatBytes3(...msgs);
-    return modN_LE(hash(domain(msg, abytes2(context, void 0, "context"), !!prehash)));
+    return modN_LE(hash(domain(msg, abytes3(context, void 0, "context"), !!prehash)));
   }
   function sign(msg, secretKey, options = {}) {
     validateObject(options, {}, {}, "options");
-    msg = abytes2(msg, void 0, "message");
+    msg = abytes3(msg, void 0, "message");
     if (prehash)
       msg = prehash(msg);
     const { prefix: prefix2, scalar, pointBytes } = getExtendedPublicKey(secretKey);
@@ -2395,7 +2638,7 @@ function eddsa(Point, cHash, eddsaOpts = {}) {
     if (!Fn.isValid(s))
       throw new Error("sign failed: invalid s");
     const rs = concatBytes3(R, Fn.toBytes(s));
-    return abytes2(rs, lengths.signature, "result");
+    return abytes3(rs, lengths.signature, "result");
   }
   const verifyOpts = {
     zip215: opts.zip215
@@ -2405,9 +2648,9 @@ function eddsa(Point, cHash, eddsaOpts = {}) {
     const { context } = options;
     const zip215 = options.zip215 === void 0 ? !!verifyOpts.zip215 : options.zip215;
     const len = lengths.signature;
-    sig = abytes2(sig, len, "signature");
-    msg = abytes2(msg, void 0, "message");
-    publicKey = abytes2(publicKey, lengths.publicKey, "publicKey");
+    sig = abytes3(sig, len, "signature");
+    msg = abytes3(msg, void 0, "message");
+    publicKey = abytes3(publicKey, lengths.publicKey, "publicKey");
     if (zip215 !== void 0)
       abool(zip215, "zip215");
     if (prehash)
@@ -2438,10 +2681,10 @@ function eddsa(Point, cHash, eddsaOpts = {}) {
   };
   function randomSecretKey(seed) {
     seed = seed === void 0 ? randomBytes3(lengths.seed) : seed;
-    return abytes2(seed, lengths.seed, "seed");
+    return abytes3(seed, lengths.seed, "seed");
   }
   function isValidSecretKey(key) {
-    return isBytes2(key) && key.length === lengths.secretKey;
+    return isBytes3(key) && key.length === lengths.secretKey;
   }
   function isValidPublicKey(key, zip215) {
     try {
@@ -2548,7 +2791,7 @@ function toMontgomery(point) {
 }
 function toMontgomerySecret(secretKey) {
   const size = ed25519_Point.Fp.BYTES;
-  abytes(secretKey, size);
+  abytes2(secretKey, size);
   return adjustScalarBytes(sha512(secretKey.subarray(0, size))).subarray(0, size);
 }
 function ed(opts) {
@@ -2932,6 +3175,44 @@ var JsonReader = class {
 function sticky(pattern, text3, at) {
   pattern.lastIndex = at;
   return pattern.exec(text3)?.[0];
+}
+
+// packages/core/dist/filetext.js
+var token = /"(?:[^"\\\n]+|\\.)*("?)|```|~~~|[\0\x1b“”„]|(?! )[\p{Cf}\p{Zs}]/gu;
+var causes = [
+  [/^(```|~~~)/, "this line is a code fence; remove it"],
+  [/[“”„]/, 'a typographic quote stands where JSON needs a plain one; write "'],
+  [/\0/, "a zero byte: this is not UTF-8 or UTF-16 text with a byte order mark; save it as UTF-8"],
+  // eslint-disable-next-line no-control-regex -- A colour code begins with the escape character.
+  [/^\x1b/, "this is a terminal's colour code; save the file as plain UTF-8"],
+  [/^[^"]/, "this is a no-break space or another invisible character; replace it by a plain space"]
+];
+function faultAt(text3, index, problem2) {
+  const lines = text3.slice(0, index).split(/\r\n?|\n/);
+  return new JsonFault(`line ${lines.length}, column ${(lines.at(-1)?.length ?? 0) + 1}: ${problem2}`);
+}
+function decode(bytes) {
+  const encoding = { "255,254": "utf-16le", "254,255": "utf-16be" }[bytes.subarray(0, 2).join()] ?? "utf-8";
+  try {
+    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+  } catch {
+    const text3 = new TextDecoder(encoding).decode(bytes);
+    throw faultAt(text3, text3.indexOf("�"), "this is not UTF-8 text; save the file as UTF-8");
+  }
+}
+function jsonText(source) {
+  const text3 = (typeof source === "string" ? source.replace(/^\ufeff/, "") : decode(source)).replace(/\r\n?/g, "\n");
+  for (const { 0: found, 1: closingQuote, index } of text3.matchAll(token)) {
+    const cause = closingQuote ? void 0 : causes.find(([pattern]) => pattern.test(found));
+    if (cause !== void 0) {
+      throw faultAt(text3, index, cause[1]);
+    }
+  }
+  return text3;
+}
+function mayBeJson(bytes) {
+  const cborMap = 162;
+  return !bytes.subarray(1, 4).includes(cborMap) && bytes.subarray(0, 4096).includes("{".charCodeAt(0));
 }
 
 // packages/core/dist/networkfile.js
@@ -4694,7 +4975,7 @@ function text2(value, name) {
   }
   return value;
 }
-function hex(value, name, longest) {
+function hex2(value, name, longest) {
   const digits = text2(value, name);
   if (digits.length > 2 * longest) {
     throw wrong(`${name} must have at most ${longest} bytes`);
@@ -4716,7 +4997,7 @@ function list(value, name, most) {
 function parseCertificate(holder, body) {
   const c = object(holder["certificate"], "certificate");
   return {
-    body: hex(holder[body], body, maxHeaderBytes),
+    body: hex2(holder[body], body, maxHeaderBytes),
     view: whole(c["view"], "view", 4294967295),
     signatures: list(c["signatures"], "signatures", maxMembers).map((v) => {
       const s = object(v, "signature");
@@ -4733,7 +5014,7 @@ function parseProof(value, body, copiesOf) {
   const proof = {
     id,
     proof: {
-      leaf: body === "slice_body" ? acceptedLeaf(id) : hex(r["leaf"], "leaf", longestLeaf),
+      leaf: body === "slice_body" ? acceptedLeaf(id) : hex2(r["leaf"], "leaf", longestLeaf),
       index: whole(r["index"], "index"),
       size: whole(r["size"], "size"),
       path: list(r["path"], "path", longestPath).map((p) => decodeHex(text2(p, "path"), 32))
@@ -7545,7 +7826,7 @@ var systemClock = {
 };
 
 // packages/client/dist/local.js
-function decode(stored) {
+function decode2(stored) {
   const last = stored.earlier?.at(-1);
   if (stored.sig !== void 0 || last === void 0 || last.id !== stored.id) {
     return stored;
@@ -7579,7 +7860,7 @@ var LocalOutbox = class {
     if (stored && fault) {
       throw storeError(stored, problems[fault]);
     }
-    return stored && this.index(decode(stored));
+    return stored && this.index(decode2(stored));
   }
   async set(record) {
     await this.store.set(record);
@@ -7593,14 +7874,14 @@ var LocalOutbox = class {
     const stored = await this.store.list();
     known.forEach((id) => this.references.delete(id));
     this.hasListed = true;
-    return stored.map((record) => this.index(decode(record)));
+    return stored.map((record) => this.index(decode2(record)));
   }
   async list() {
     return this.usable(await this.all());
   }
   async active(tags2 = [], isNeeded) {
     const wanted = /* @__PURE__ */ new Set([activeTag, ...tags2]);
-    const found = (await this.find?.([...wanted]))?.map(decode);
+    const found = (await this.find?.([...wanted]))?.map(decode2);
     return this.usable(found ?? (await this.all()).filter((record) => tagsOf(record).some((tag) => wanted.has(tag))), isNeeded);
   }
   async referenceOf(id) {
@@ -7811,8 +8092,8 @@ var linkPattern = /(?:#(?:lot|bid):|(?:lot|bid):network=|&bid_nonce=)[\w=&./:-]*
 var linkEnd = /^(?:lot:.*?&sig=[A-Za-z\d]+|bid:.*?&buys=[A-Za-z\d]+(?:\.[A-Za-z\d]{64,})*)/;
 var escapePattern = /(?:%|\\u00|&#x0*)([2-5][\da-f]);?|&#0*(\d\d);/gi;
 function unescaped(text3, depth = 3) {
-  const plain = text3.replace(/&amp;/g, "&").replace(/\\([/_&])/g, "$1").replace(escapePattern, (escape, hex2, decimal3) => {
-    const character = String.fromCharCode(Number(decimal3 ?? `0x${hex2}`));
+  const plain = text3.replace(/&amp;/g, "&").replace(/\\([/_&])/g, "$1").replace(escapePattern, (escape, hex3, decimal3) => {
+    const character = String.fromCharCode(Number(decimal3 ?? `0x${hex3}`));
     return "#%&-./:;=_".includes(character) ? character : escape;
   });
   return depth > 1 ? unescaped(plain, depth - 1) : plain;
@@ -12736,9 +13017,9 @@ function isUnableToSignIn(wallet2, input, error) {
 }
 function transactionSigner(wallet2, account) {
   const wanted = feature(wallet2, signTransaction);
-  return async (transaction, { chain } = {}) => {
-    const known = chain !== void 0 && (chain !== "solana:localnet" || !account.chains?.length || account.chains.includes(chain));
-    const [output] = await wanted.signTransaction({ account, transaction, ...known && { chain } });
+  return async (transaction, { chain: chain2 } = {}) => {
+    const known = chain2 !== void 0 && (chain2 !== "solana:localnet" || !account.chains?.length || account.chains.includes(chain2));
+    const [output] = await wanted.signTransaction({ account, transaction, ...known && { chain: chain2 } });
     if (output?.signedTransaction === void 0) {
       throw new ParadoxError(PARADOX_ERROR__SIGNER__REFUSED, { signer: wallet2.name });
     }
@@ -12747,9 +13028,9 @@ function transactionSigner(wallet2, account) {
 }
 function transactionSender(wallet2, account) {
   const wanted = feature(wallet2, signAndSend);
-  return async (transaction, { chain }) => {
+  return async (transaction, { chain: chain2 }) => {
     try {
-      const [output] = await wanted.signAndSendTransaction({ account, transaction, chain, options: { preflightCommitment: "confirmed" } });
+      const [output] = await wanted.signAndSendTransaction({ account, transaction, chain: chain2, options: { preflightCommitment: "confirmed" } });
       signatureFromBytes(output.signature);
       return output.signature;
     } catch (cause) {
@@ -13196,7 +13477,7 @@ function* proofSteps(file, data) {
   if (data.length > maxProofBytes) {
     throw unreadable2(`it is larger than ${maxProofBytes >> 20} MiB, which no receipt or batch is`);
   }
-  return /^\s*\{/.test(jsonText(data.subarray(0, 4096))) ? verifyReceiptFile(file, data) : yield* verifyArchive(file, data);
+  return mayBeJson(data) ? verifyReceiptFile(file, data) : yield* verifyArchive(file, data);
 }
 
 // node_modules/uqr/dist/index.mjs
@@ -13935,6 +14216,30 @@ OUT OF OR IN CONNECTION WITH THE SOFTWARE OR THE USE OR OTHER DEALINGS IN
 THE SOFTWARE.
 */
 /*! @noble/hashes
+
+The MIT License (MIT)
+
+Copyright (c) 2022 Paul Miller (https://paulmillr.com)
+
+Permission is hereby granted, free of charge, to any person obtaining a copy
+of this software and associated documentation files (the “Software”), to deal
+in the Software without restriction, including without limitation the rights
+to use, copy, modify, merge, publish, distribute, sublicense, and/or sell
+copies of the Software, and to permit persons to whom the Software is
+furnished to do so, subject to the following conditions:
+
+The above copyright notice and this permission notice shall be included in
+all copies or substantial portions of the Software.
+
+THE SOFTWARE IS PROVIDED “AS IS”, WITHOUT WARRANTY OF ANY KIND, EXPRESS OR
+IMPLIED, INCLUDING BUT NOT LIMITED TO THE WARRANTIES OF MERCHANTABILITY,
+FITNESS FOR A PARTICULAR PURPOSE AND NONINFRINGEMENT. IN NO EVENT SHALL THE
+AUTHORS OR COPYRIGHT HOLDERS BE LIABLE FOR ANY CLAIM, DAMAGES OR OTHER
+LIABILITY, WHETHER IN AN ACTION OF CONTRACT, TORT OR OTHERWISE, ARISING FROM,
+OUT OF OR IN CONNECTION WITH THE SOFTWARE OR THE USE OR OTHER DEALINGS IN
+THE SOFTWARE.
+*/
+/*! @scure/base
 
 The MIT License (MIT)
 
