@@ -16,8 +16,7 @@ func TestADeploymentFileIsReadAsPeopleSaveIt(t *testing.T) {
 
 	for form, saved := range map[string]string{
 		"BOM and CRLF":    "\ufeff" + strings.ReplaceAll(text, "\n", "\r\n"),
-		"Windows-1252":    "# Zo\xeb\n" + text,
-		"from a web page": "```yaml\n" + strings.ReplaceAll(text, "  ", "\u00a0\u00a0") + "```\n",
+		"from a web page": strings.ReplaceAll(text, "  ", "\u00a0\u00a0"),
 	} {
 		if got, err := Parse([]byte(saved)); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: got %+v, %v, want the same file", form, got, err)
@@ -32,6 +31,9 @@ func TestFaultsOfYAMLHaveLineAndColumn(t *testing.T) {
 	}
 
 	for text, want := range map[string]string{
+		"# Zo\xeb": "line 1, column 5: this is not UTF-8",
+		"```yaml":  "line 1, column 1: this line is a code fence",
+
 		"version: '2.0'\nservices:\n\tnode: {}\n": "line 3, column 1: YAML is indented with spaces",
 		"a: 1\nb: c: d\ne: 2\n":                   "line 2, column 5: mapping values are not allowed",
 		"a: 1\nb: 2\na: 3\n":                      `line 3, column 1: the key "a" is there twice`,

@@ -16,10 +16,8 @@ func inUTF16(text string) string {
 func TestFilesAreReadAsPeopleSaveThem(t *testing.T) {
 	f, card, signature := example(), exampleCard(t), example().Sign(founder(1))
 	for form, save := range map[string]func(string) string{
-		"BOM":             func(s string) string { return "\ufeff" + s },
-		"UTF-16":          inUTF16,
-		"no-break spaces": func(s string) string { return strings.ReplaceAll(s, "  ", "\u00a0\u00a0") },
-		"terminal":        func(s string) string { return "$ cat file\n" + s + "$ " },
+		"BOM":    func(s string) string { return "\ufeff" + s },
+		"UTF-16": inUTF16,
 	} {
 		if got, err := Parse([]byte(save(string(f.JSON())))); err != nil || got.Hash() != f.Hash() {
 			t.Errorf("network file, %s: got %v, want the same hash", form, err)

@@ -142,6 +142,11 @@ func (r *Reader) Next() (Item, error) {
 			r.takeHeader()
 		}
 
+		err = cmp.Or(r.options.checkGuessed(r.header, r.Header()), r.options.checkGuessed(row.Line, r.Cells()))
+		if err != nil {
+			return Item{}, err
+		}
+
 		r.line = row.Line
 
 		item := Item{Row: row}

@@ -6,6 +6,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/internal/userfile"
@@ -25,6 +26,8 @@ type Flags struct {
 type Rules struct {
 	Flags
 	sections []*section
+	// isGuessed reports whether the mapping file is not UTF-8.
+	isGuessed bool
 }
 
 // A section has the flags for the files whose names match a pattern.
@@ -36,11 +39,12 @@ type section struct {
 // Load adds the rules of a mapping file: one flag per line. Those below a line [PATTERN] apply only to
 // files with such a name.
 func (r *Rules) Load(file []byte) error {
-	text, err := userfile.Text(file)
+	text, err := userfile.StoredText(file)
 	if err != nil {
 		return err
 	}
 
+	r.isGuessed = !utf8.Valid(userfile.DecodeStored(file))
 	flags := &r.Flags
 
 	for k, line := range strings.Split(string(text), "\n") {
@@ -117,6 +121,9 @@ type Options struct {
 	IsContact func(name string) bool
 	// WithSkipped also returns the invoices that are not selected or have nothing open, as [Item.Skipped].
 	WithSkipped bool
+
+	// guessed is set by noteGuessed, and is usually empty.
+	guessed map[string]bool
 }
 
 // A Condition holds for the rows that have a value in a column or, with Not, for the others.
@@ -142,6 +149,10 @@ func (r *Rules) For(files ...string) ([]Options, error) {
 
 		if err := all[k].apply(r.Flags, files, k); err != nil {
 			return nil, usererr.Input.Wrap(err)
+		}
+
+		if r.isGuessed {
+			all[k].noteGuessed()
 		}
 	}
 

@@ -4,11 +4,12 @@ import (
 	"bytes"
 	"errors"
 	"io"
-	"unicode/utf8"
+
+	"github.com/go-json-experiment/json/jsontext"
 )
 
-// documentDepth exceeds the depth that any reader of a document accepts.
-const documentDepth = 64
+// documentPart is how much of a document is read at once.
+const documentPart = 32 << 10
 
 // Document returns the bytes of an input with one JSON object, of at most limit bytes. It does not wait for a pipe to
 // be closed: it returns all that has arrived once the object is whole, or a line cannot be part of one.
@@ -16,7 +17,7 @@ func Document(r io.Reader, limit int64) ([]byte, error) {
 	var text []byte
 
 	r = Limit(r, limit)
-	part := make([]byte, bufferSize)
+	part := make([]byte, documentPart)
 
 	for {
 		n, err := r.Read(part)
@@ -31,17 +32,24 @@ func Document(r io.Reader, limit int64) ([]byte, error) {
 	}
 }
 
-// needsNoMore reports whether a text has a whole object, or something else before the end of a line. It scans a copy,
-// because a scanner looks ahead, and would wait for a stream.
+// needsNoMore reports whether a text has a whole object, or something else before the end of a line.
 func needsNoMore(text []byte) bool {
-	if len(text) < utf8.UTFMax && bytes.IndexByte(text, 0) >= 0 { // Its encoding is not known yet.
-		return false
+	text = Decode(text)
+	d := jsontext.NewDecoder(bytes.NewReader(text), allowHalfPairs)
+	isObject := d.PeekKind() == '{'
+	err := d.SkipValue()
+
+	end := d.InputOffset()
+	if e, ok := errors.AsType[*jsontext.SyntacticError](err); ok {
+		end = e.ByteOffset
 	}
 
-	limits := Limits{Depth: documentDepth, Values: len(text), String: len(text)}
-	s := NewScanner(bytes.NewReader(Decode(text)), limits)
-	isObject := s.Peek() == Object
-	_, err := s.Value(nil)
+	switch {
+	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
+		return false
+	case isObject && err == nil:
+		return true
+	}
 
-	return (isObject && err == nil) || bytes.ContainsAny(s.ahead(bufferSize), "\r\n")
+	return bytes.ContainsAny(text[end:], "\r\n")
 }

@@ -21,7 +21,7 @@ func TestADocumentEndsWithItsObject(t *testing.T) {
 	const object = "{\n \"a\": [true, \"}é\"],\n \"b\": {}\n}"
 
 	options := Options{Limits: Limits{Depth: 5, Values: 100, String: 100}}
-	forms := []string{object, "$ cat request.json\n" + object, "```json\n" + object + "\n```", "{\"a\":1\x1b[1m}"}
+	forms := []string{object}
 
 	for _, text := range savedForms(object + "\n") {
 		forms = append(forms, text)
@@ -46,7 +46,7 @@ func TestADocumentEndsWithItsObject(t *testing.T) {
 }
 
 func TestADocumentLeavesItsFaultsToTheParser(t *testing.T) {
-	for _, text := range []string{"{} {}", "no JSON\n", "{\"a\": ?}\n", "12\n"} {
+	for _, text := range []string{"{} {}", "no JSON\n", "{\"a\": ?}\n", "12\n", "```json\n"} {
 		if got, err := Document(unending(text), 100); err != nil || string(got) != text {
 			t.Errorf("got %q, %v, want %q", got, err, text)
 		}

@@ -39,6 +39,23 @@ func readDebts(text string) (string, error) {
 	}
 }
 
+func TestTableNamesAFormThatItDoesNotRead(t *testing.T) {
+	const list = "debtor,creditor,amount\nZoë,Ben,1\n"
+
+	for text, want := range map[string]string{
+		list + "\x8f\xbc\x93c,Ben,1\n":                            "line 3, column 1: " + tableNotUTF8,
+		"in T\x80\r" + list:                                       "line 1, column 5: " + tableNotUTF8,
+		list + strings.Repeat("Zoë,Ben,1\n", 9000) + "Zo\xeb,a,1": "line 9003, column 3: " + tableNotUTF8,
+		inUTF16(list)[2:]:                                         "byte order mark",
+		"```csv\n" + list + "```\n":                               "line 1: this line is a code fence",
+		list + "anna@box:~$ ":                                     "line 3: this line is a shell prompt",
+		"\x1b[1m" + list:                                          "colour code",
+	} {
+		_, err := readDebts(text)
+		wantError(t, text, err, want)
+	}
+}
+
 func TestTableReadsWhatSpreadsheetsSave(t *testing.T) {
 	const want = "Zoë>Ben:120050 Ben>Zoë:100000"
 	forms := savedForms("debtor,creditor,amount\nZoë,Ben,1200.50\nBen,Zoë,1000\n")
@@ -58,7 +75,6 @@ func TestTableReadsWhatSpreadsheetsSave(t *testing.T) {
 		"title":            "\"Debts\" of May, 2026\n,,\ndebtor;creditor;amount\nZoë;Ben;1200,50\n;;\n \nBen;Zoë;1000;\n",
 		"more numbers":     "debtor,creditor,amount,days\nZoë,Ben,1200.50,30\nBen,Zoë,1000,14\n",
 		"padding":          "debtor, creditor, amount\n Zoë , \"Ben\" , 1200.50\nBen\u00a0,Zoë,=\"1000\"\n",
-		"Windows-1252":     "Zo\xeb,Ben,1200.50\nBen,Zo\xeb,\x801000\n",
 		"two files":        "debtor,creditor,amount\nZoë,Ben,1200.50\n\ufeffcreditor,debtor,amount\nZoë,Ben,1000\n",
 		"full-width digit": "Zoë,Ben,１２００.５\nBen,Zoë,1000",
 	} {

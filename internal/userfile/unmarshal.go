@@ -2,16 +2,18 @@ package userfile
 
 import (
 	"bytes"
-	"cmp"
 	"encoding"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
 	"reflect"
-	"slices"
 	"strconv"
 	"strings"
+
+	jsonv2 "github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+	jsonv1 "github.com/go-json-experiment/json/v1"
 )
 
 // Options say how [Unmarshal] reads a text.
@@ -24,87 +26,136 @@ type Options struct {
 	Typed bool
 }
 
-// Unmarshal reads a text with one JSON value into the value that v points to. It differs from
-// json.Unmarshal in what a [Scanner] accepts and refuses, and in that names must match exactly.
-// Every error is an [*Error] that has the place, and no name of a Go type.
+// Unmarshal reads a text with one JSON value into the zero value that v points to. It refuses a name that occurs
+// twice, or that is in another letter case. Every error is an [*Error] that has no name of a Go type.
 func Unmarshal(b []byte, v any, o Options) error {
-	const slack = 64 // With it a small text fits into the buffer together with its end.
-	b = Decode(b)
-	s := &Scanner{r: bytes.NewReader(b), limits: o.Limits, buf: make([]byte, 0, min(len(b)+slack, bufferSize)), line: 1}
-
-	d := decoder{Scanner: s, Options: o, fields: map[reflect.Type]map[string]field{}}
-	if err := d.value(reflect.ValueOf(v).Elem(), false); err != nil {
-		return err
-	}
-	return s.End()
-}
-
-// A decoder fills Go values from a scanner.
-type decoder struct {
-	*Scanner
-	Options
-	fields map[reflect.Type]map[string]field
-}
-
-// A field is a field of a struct. It is quoted if its tag has the option "string".
-type field struct {
-	index  []int
-	quoted bool
-}
-
-// value reads the next value into v.
-func (d *decoder) value(v reflect.Value, quoted bool) error {
-	if d.Peek() == Null {
-		if !d.Lenient && !d.Typed {
-			return d.Errorf("it is null; leave it out or give it a value")
-		}
-		_, err := d.Word()
-		return err
-	}
-
-	switch own := v.Addr().Interface().(type) {
-	case json.Unmarshaler:
-		return d.leaf(own)
-	case encoding.TextUnmarshaler:
-		text, err := d.String()
-		if err == nil {
-			err = d.wrap(own.UnmarshalText(text))
-		}
-		return err
-	case *[]byte:
-		if d.Peek() != String {
-			return d.Want("a string in base64")
-		}
-		return d.leaf(own)
-	}
-
-	switch v.Kind() {
-	case reflect.Pointer:
-		v.Set(reflect.New(v.Type().Elem()))
-		return d.value(v.Elem(), quoted)
-	case reflect.Struct:
-		return d.structure(v)
-	case reflect.Map:
-		return d.mapping(v)
-
-	case reflect.Slice:
-		v.Set(reflect.MakeSlice(v.Type(), 0, 0))
-		return d.List(func() error {
-			v.Grow(1)
-			v.SetLen(v.Len() + 1)
-			return d.value(v.Index(v.Len()-1), false)
-		})
-	default:
-		return d.scalar(v, quoted)
-	}
-}
-
-// wrap gives an error the place of the latest value.
-func (d *decoder) wrap(err error) error {
+	text, err := Text(b)
 	if err != nil {
-		return d.Errorf("%v", Explain(err))
+		return err
+	}
+
+	d := NewDecoder(bytes.NewReader(b), o.Limits)
+	if err := d.skip(); err != nil {
+		return err
+	}
+	if err := d.End(); err != nil {
+		return err
+	}
+
+	if err := jsonv2.Unmarshal(text, v, o.forLibrary()); err != nil {
+		return located(text, err)
+	}
+	if o.Lenient && !o.Typed {
+		return checkCase(text, v, o)
 	}
 	return nil
+}
+
+// forLibrary returns the options as the library takes them.
+func (o Options) forLibrary() jsonv2.Options {
+	options := jsonv2.JoinOptions(allowHalfPairs, jsonv2.RejectUnknownMembers(!o.Lenient),
+		jsonv2.MatchCaseInsensitiveNames(o.Typed), jsonv1.MatchCaseSensitiveDelimiter(true),
+		jsonv1.FormatDurationAsNano(true), jsonv1.FormatByteArrayAsArray(true))
+	if o.Lenient || o.Typed {
+		return options
+	}
+
+	return jsonv2.JoinOptions(options, jsonv2.WithUnmarshalers(jsonv2.UnmarshalFromFunc(refuseNull)))
+}
+
+// refuseNull returns an error for null, and leaves any other value to the library.
+func refuseNull(d *jsontext.Decoder, _ any) error {
+	if d.PeekKind() == 'n' {
+		return errors.New("it is null; leave it out or give it a value")
+	}
+	return errors.ErrUnsupported
+}
+
+// checkCase returns an error if a name that was skipped as unknown is a field of v in another letter case, since
+// other parsers would read it.
+func checkCase(text []byte, v any, o Options) error {
+	o.Typed = true
+	other := reflect.New(reflect.TypeOf(v).Elem()).Interface()
+
+	if jsonv2.Unmarshal(text, other, o.forLibrary()) != nil || !reflect.DeepEqual(v, other) {
+		return &Error{Problem: "a name with a capital letter is not a field; write it in lower case"}
+	}
+	return nil
+}
+
+// located turns the library's error about a value into an [*Error].
+func located(text []byte, err error) *Error {
+	if e, ok := errors.AsType[*jsontext.SyntacticError](err); ok { // Two names differ only in their case.
+		found := ErrorAt(text, int(e.ByteOffset), "the field is there twice")
+		found.Path = pathOf(e.JSONPointer)
+		return found
+	}
+
+	e, ok := errors.AsType[*jsonv2.SemanticError](err)
+	if !ok {
+		return &Error{Problem: err.Error()}
+	}
+
+	found := ErrorAt(text, int(e.ByteOffset), "")
+	found.Path = pathOf(e.JSONPointer)
+	name := e.JSONPointer.LastToken()
+
+	switch isUnknown := errors.Is(e, jsonv2.ErrUnknownName); {
+	case isUnknown && hasField(e.GoType, strings.ToLower(name)):
+		found.Problem = "this is not a field; write " + strings.ToLower(name)
+	case isUnknown:
+		found.Problem = "unknown field " + Quote(name)
+	case e.JSONValue != nil && (errors.Is(e, strconv.ErrSyntax) || errors.Is(e, strconv.ErrRange)):
+		found.Problem = fmt.Sprintf("%s is not a whole number %s, in digits alone",
+			Quote(strings.Trim(string(e.JSONValue), `"`)), rangeOf(e.GoType))
+	case e.Err == nil || e.JSONKind != '"' && readsText(e.GoType) && e.JSONKind != 0:
+		found.Have = kindOf(e.JSONKind)
+		found.Problem = fmt.Sprintf("want %s, have %s", wanted(e), found.Have)
+	default:
+		found.Problem = Explain(e.Err).Error()
+	}
+	return found
+}
+
+// hasField reports whether the library reads a name into a struct.
+func hasField(t reflect.Type, name string) bool {
+	object, _ := json.Marshal(map[string]any{name: nil})
+	return jsonv2.Unmarshal(object, reflect.New(t).Interface(), jsonv2.RejectUnknownMembers(true)) == nil
+}
+
+// readsText reports whether a type parses itself from a string.
+func readsText(t reflect.Type) bool {
+	return reflect.PointerTo(t).Implements(reflect.TypeFor[encoding.TextUnmarshaler]())
+}
+
+// rangeOf words the range of an integer type.
+func rangeOf(t reflect.Type) string {
+	switch zero := reflect.Zero(t); {
+	case zero.CanUint():
+		return fmt.Sprintf("from 0 to %d", uint64(math.MaxUint64)>>(64-t.Bits()))
+	case zero.CanInt():
+		return fmt.Sprintf("up to %d", int64(math.MaxInt64)>>(64-t.Bits()))
+	}
+	return "in range"
+}
+
+// wanted words the kind of value that an error is about.
+func wanted(e *jsonv2.SemanticError) string {
+	switch t := e.GoType; {
+	case readsText(t), t.Kind() == reflect.String:
+		return "a string"
+	case t.Kind() == reflect.Bool:
+		return "true or false"
+	case t.Kind() == reflect.Struct, t.Kind() == reflect.Map:
+		return "an object"
+	case t == reflect.TypeFor[[]byte]():
+		return "a string in base64"
+	case t.Kind() == reflect.Slice, t.Kind() == reflect.Array:
+		return "a list"
+	case e.JSONKind == '0': // The field has the option "string".
+		return "a string"
+	}
+	return "a whole number without quotes"
 }
 
 // Explain returns an error that wraps one of encoding/json without the names of Go types.
@@ -115,121 +166,4 @@ func Explain(err error) error {
 	}
 	kind, _, _ := strings.Cut(e.Value, " ")
 	return &Error{Path: e.Field, Problem: "this JSON " + kind + " does not fit here"}
-}
-
-// leaf leaves the next value to encoding/json.
-func (d *decoder) leaf(into any) error {
-	b, err := d.Value(nil)
-	if err != nil {
-		return err
-	}
-	if raw, ok := into.(*json.RawMessage); ok {
-		*raw = b
-		return nil
-	}
-	return d.wrap(json.Unmarshal(b, into))
-}
-
-// structure reads an object into a struct.
-func (d *decoder) structure(v reflect.Value) error {
-	fields, ok := d.fields[v.Type()]
-	if !ok {
-		fields = fieldsOf(v.Type())
-		d.fields[v.Type()] = fields
-	}
-
-	var seen []string
-	return d.Object(func(text []byte) error {
-		name := string(text)
-		if _, ok := fields[name]; !ok {
-			name = strings.ToLower(name)
-		}
-
-		switch f, ok := fields[name]; {
-		case ok && name != string(text) && !d.Typed:
-			return d.Errorf("this is not a field; write %s", name)
-		case ok && slices.Contains(seen, name):
-			return d.Errorf("the field is there twice")
-		case ok:
-			seen = append(seen, name)
-			return d.value(v.FieldByIndex(f.index), f.quoted)
-		case !d.Lenient:
-			return d.Errorf("unknown field %s", Quote(string(text)))
-		}
-
-		_, err := d.Value(nil)
-		return err
-	})
-}
-
-// fieldsOf returns the fields of a struct by their JSON names. Embedded structs must not be
-// pointers, and have no tag.
-func fieldsOf(t reflect.Type) map[string]field {
-	fields := map[string]field{}
-	for _, f := range reflect.VisibleFields(t) {
-		name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
-		if f.IsExported() && !f.Anonymous && name != "-" {
-			fields[cmp.Or(name, f.Name)] = field{f.Index, strings.Contains(options, "string")}
-		}
-	}
-	return fields
-}
-
-// mapping reads an object into a map whose keys are strings.
-func (d *decoder) mapping(v reflect.Value) error {
-	v.Set(reflect.MakeMap(v.Type()))
-	return d.Object(func(name []byte) error {
-		key, element := reflect.ValueOf(string(name)).Convert(v.Type().Key()), reflect.New(v.Type().Elem()).Elem()
-		err := d.value(element, false)
-		v.SetMapIndex(key, element)
-		return err
-	})
-}
-
-// scalar reads a value that has no parts.
-func (d *decoder) scalar(v reflect.Value, quoted bool) error {
-	switch {
-	case v.Kind() == reflect.String:
-		text, err := d.String()
-		v.SetString(string(text))
-		return err
-	case v.CanInt() || v.CanUint():
-		return d.integer(v, quoted)
-	case v.Kind() == reflect.Bool && d.Peek() != Boolean:
-		return d.Want(string(Boolean))
-	}
-	return d.leaf(v.Addr().Interface())
-}
-
-// integer reads a whole number that fits into v. If it is quoted, it stands in a string.
-func (d *decoder) integer(v reflect.Value, quoted bool) error {
-	read := d.Word
-	if quoted {
-		read = d.String
-	} else if d.Peek() != Number {
-		return d.Want("a whole number without quotes")
-	}
-	text, err := read()
-	if err != nil {
-		return err
-	}
-
-	bits := v.Type().Bits()
-	most := uint64(math.MaxUint64) >> (64 - bits)
-	want := fmt.Sprintf("from 0 to %d", most)
-	if v.CanUint() {
-		var n uint64
-		n, err = strconv.ParseUint(string(text), 10, bits)
-		v.SetUint(n)
-	} else {
-		var n int64
-		n, err = strconv.ParseInt(string(text), 10, bits)
-		v.SetInt(n)
-		want = fmt.Sprintf("up to %d", most/2)
-	}
-
-	if err != nil {
-		return d.Errorf("%s is not a whole number %s, in digits alone", Quote(string(text)), want)
-	}
-	return nil
 }

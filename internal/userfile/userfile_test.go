@@ -2,9 +2,11 @@ package userfile
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"reflect"
 	"strings"
 	"testing"
@@ -22,20 +24,26 @@ func inUTF16(text string) string {
 	return string(b)
 }
 
-// savedForms returns a text in the forms in which people save and copy it.
+// savedForms returns a text in the forms in which people save it.
 func savedForms(text string) map[string]string {
 	return map[string]string{
-		"plain":               text,
-		"BOM":                 "\ufeff" + text,
-		"CRLF":                strings.ReplaceAll(text, "\n", "\r\n"),
-		"CR":                  strings.ReplaceAll(text, "\n", "\r"),
-		"UTF-16":              inUTF16(text),
-		"UTF-16 without mark": inUTF16(text)[2:],
-		"UTF-16 big-endian":   "\xfe\xff\x00" + strings.TrimSuffix(inUTF16(text)[2:], "\x00"),
-		"fence":               "```text\n" + text + "```\n",
-		"prompt":              "anna@box:~/net$ cat file\n" + text + "anna@box:~/net$ ",
-		"PowerShell prompt":   "PS C:\\Users\\Anna> type file\n" + text,
-		"colours":             "\x1b[1;32m" + text + "\x1b[0m",
+		"plain":             text,
+		"BOM":               "\ufeff" + text,
+		"CRLF":              strings.ReplaceAll(text, "\n", "\r\n"),
+		"CR":                strings.ReplaceAll(text, "\n", "\r"),
+		"UTF-16":            inUTF16(text),
+		"UTF-16 big-endian": "\xfe\xff\x00" + strings.TrimSuffix(inUTF16(text)[2:], "\x00"),
+	}
+}
+
+// storedForms returns a text in forms that only a stored file may have, each under the cause that other files get.
+func storedForms(text string) map[string]string {
+	return map[string]string{
+		"line 1, column 2: a zero byte": inUTF16(text)[2:],
+		"code fence":                    "```text\n" + text + "```\n",
+		"shell prompt":                  "anna@box:~/net$ cat file\n" + text + "anna@box:~/net$ ",
+		"this line is a shell prompt":   text + "PS C:\\Users\\Anna> ",
+		"colour code":                   "\x1b[1;32m" + text + "\x1b[0m",
 	}
 }
 
@@ -49,9 +57,22 @@ func wantError(t *testing.T, input string, err error, want string) {
 func TestTextReadsEverySavedForm(t *testing.T) {
 	const want = "name = Zoë\n# a comment\n"
 	forms := savedForms(want)
-	forms["Windows-1252"] = "name = Zo\xeb\n# a comment\n"
 	for form, text := range forms {
-		if got, err := Text([]byte(text)); err != nil || Trim(string(got)) != Trim(want) {
+		if got, err := Text([]byte(text)); err != nil || string(got) != want {
+			t.Errorf("%s: got %q, %v, want %q", form, got, err, want)
+		}
+	}
+
+	stored := storedForms(want)
+	stored["line 1, column 10: this is not UTF-8 text"] = "name = Zo\xeb\n# a comment\n"
+	for cause, text := range stored {
+		_, err := Text([]byte(text))
+		wantError(t, text, err, cause)
+	}
+
+	maps.Copy(forms, stored)
+	for form, text := range forms {
+		if got, err := StoredText([]byte(text)); err != nil || Trim(string(got)) != Trim(want) {
 			t.Errorf("%s: got %q, %v, want %q", form, got, err, want)
 		}
 		if got, err := FirstLine(strings.NewReader(text), 1<<10); err != nil || got != "name = Zoë" {
@@ -97,8 +118,19 @@ func TestUnmarshalReadsEverySavedForm(t *testing.T) {
 	const text = "{\n \"members\": [{\"name\": \"Zoë\", \"weight\": 2}],\n \"big\": \"7\", \"ages\": {\"a\": -1}\n}\n"
 	want := club{Members: []member{{"Zoë", 2}}, Big: 7, Ages: map[string]int{"a": -1}}
 	forms := savedForms(text)
-	forms["no-break spaces"] = strings.ReplaceAll(text, " ", "\u00a0\u200b")
-	forms["typographic quotes"] = strings.Replace(text, `"Zoë"`, "“Zoë”", 1)
+	stored := storedForms(text)
+	stored["line 2, column 1: U+00A0 is a no-break space"] = strings.ReplaceAll(text, " ", "\u00a0\u200b")
+	stored["line 2, column 23: members[0].name: a typographic quote"] = strings.Replace(text, `"Zoë"`, "“Zoë”", 1)
+	stored["a typographic quote"] = strings.Replace(text, `"big"`, `„big"`, 1)
+	stored["line 4, column 2: this line is a shell prompt"] = strings.TrimSpace(text) + "anna@box:~$ "
+
+	for cause, text := range stored {
+		wantError(t, text, Unmarshal([]byte(text), new(club), Options{Limits: small}), cause)
+		forms[cause] = string(StoredJSON([]byte(text)))
+
+		d := NewDecoder(iotest.OneByteReader(strings.NewReader(text)), small)
+		wantError(t, text, cmp.Or(d.skip(), d.End()), cause[strings.LastIndex(cause, ":")+1:])
+	}
 
 	for form, text := range forms {
 		var got club
@@ -106,6 +138,25 @@ func TestUnmarshalReadsEverySavedForm(t *testing.T) {
 			t.Errorf("%s: got %+v, %v, want %+v", form, got, err, want)
 		}
 	}
+}
+
+func TestOnlyATypedFileHasNamesInAnyCase(t *testing.T) {
+	const text = `{"Big": "7", "more": null}`
+
+	wantError(t, text, Unmarshal([]byte(text), new(club), Options{Limits: small, Lenient: true}), "lower case")
+
+	typed := Options{Limits: small, Lenient: true, Typed: true}
+	if got := new(club); Unmarshal([]byte(text), got, typed) != nil || got.Big != 7 {
+		t.Errorf("got %+v, want 7", got)
+	}
+
+	const twice = `{"Big": "7", "big": "8"}`
+	wantError(t, twice, Unmarshal([]byte(twice), new(club), typed), "twice")
+}
+
+func TestADecoderDoesNotBufferAnEndlessString(t *testing.T) {
+	_, err := NewDecoder(unending(`"`+strings.Repeat("a", 4<<20)), small).String()
+	wantError(t, "a long string", err, "too long")
 }
 
 func TestUnmarshalNamesPlaceAndCause(t *testing.T) {
@@ -117,14 +168,14 @@ func TestUnmarshalNamesPlaceAndCause(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                                          "it is empty",
 		"{\"big\":\"1\",\r\n}":                      "line 1, column 11: a comma follows the last element",
-		"{\n\"ages\":{\"é\":1 \"b\":2}}":            "line 2, column 15: ages: want a comma",
+		"{\n\"ages\":{\"é\":1 \"b\":2}}":            "line 2, column 15: ages: this is not JSON",
 		`{"members":[{"weight":65536}]}`:            `members[0].weight: "65536" is not a whole number from 0 to 65535`,
 		`{"members":[{"weight":1.5}]}`:              "is not a whole number",
 		`{"members":[{"weight":"1"}]}`:              "want a whole number without quotes, have a string",
-		`{"members":[{"weight":01}]}`:               "not a JSON number",
+		`{"members":[{"weight":01}]}`:               "line 1, column 24: members[0]: this is not JSON",
 		`{"members":{}}`:                            "members: want a list, have an object",
 		`{"open":1}`:                                "open: want true or false",
-		`{"open":True}`:                             "want true or false, have 'T'",
+		`{"open":True}`:                             "open: this is not JSON: invalid character 'T'",
 		`{"open":null}`:                             "open: it is null",
 		`{"Open":true}`:                             "line 1, column 2: Open: this is not a field; write open",
 		`{"ages":{"bob":1,"b\u006fb":2}}`:           "ages.bob: the field is there twice",
@@ -146,28 +197,30 @@ func TestUnmarshalNamesPlaceAndCause(t *testing.T) {
 	wantError(t, deep, Unmarshal([]byte(deep), new(club), Options{Limits: small, Lenient: true}), "the limit is 3 levels")
 }
 
-// FuzzScanner checks that the scanner reads JSON as encoding/json does, and writes only valid JSON.
-func FuzzScanner(f *testing.F) {
-	for _, text := range savedForms(`{"a":[1e3,true,null,"é\ud83d\ude00\ud83d\n"],"b":{}}` + "\n") {
-		f.Add([]byte(text))
+// FuzzUnmarshal checks that just the valid JSON is read, and that a stored file keeps its meaning.
+func FuzzUnmarshal(f *testing.F) {
+	const seed = `{"a":[1e3,true,null,"é“\ud83d\ude00\ud83d\n"],"b":{}}` + "\n"
+	for _, forms := range []map[string]string{savedForms(seed), storedForms(seed)} {
+		for _, text := range forms {
+			f.Add([]byte(text))
+		}
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
-		limits := Limits{Depth: 20, Values: 1000, String: 1000}
-		_ = Unmarshal(b, new(club), Options{Limits: limits, Lenient: true})
-		s := NewScanner(iotest.OneByteReader(bytes.NewReader(b)), limits)
-		out, err := s.Value(nil)
-		if err == nil {
-			err = s.End()
-		}
+		o := Options{Limits: Limits{Depth: 20, Values: 1000, String: 1000}, Lenient: true}
+		_ = Unmarshal(StoredJSON(b), new(club), o)
+		_, _ = Values(bytes.NewReader(b), o.Limits)
+
+		var out json.RawMessage
+		err := Unmarshal(b, &out, o)
 
 		var got, want any
 		valid := utf8.Valid(b) && json.Unmarshal(b, &want) == nil
 		switch {
-		case err == nil && !json.Valid(out):
-			t.Fatalf("got %q, want valid JSON", out)
+		case err == nil && !json.Valid(Decode(b)):
+			t.Fatalf("got %q, want an error", out)
 		case valid && err != nil && len(b) < 40 && !strings.Contains(err.Error(), "twice"):
 			t.Fatalf("got %v, want valid JSON to be read", err)
-		case valid && err == nil && (json.Unmarshal(out, &got) != nil || !reflect.DeepEqual(got, want)):
+		case valid && (json.Unmarshal(StoredJSON(b), &got) != nil || !reflect.DeepEqual(got, want)):
 			t.Fatalf("got %v, want %v", got, want)
 		}
 	})

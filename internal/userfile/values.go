@@ -1,29 +1,41 @@
 package userfile
 
 import (
+	"bytes"
 	"encoding/json"
 	"io"
+
+	"github.com/go-json-experiment/json/jsontext"
 )
 
 // Values returns the JSON values of an input, which stand one after the other or in lists, as
-// strict JSON. With an error it returns those before the fault. The caller bounds the size of r.
-func Values(r io.Reader, limits Limits) ([]json.RawMessage, error) {
-	s := NewScanner(r, limits)
-	var values []json.RawMessage
+// compact JSON. With an error it returns those before the fault. The caller bounds the size of r.
+func Values(r io.Reader, limits Limits) (values []json.RawMessage, _ error) {
+	b, err := io.ReadAll(r)
+	if err != nil {
+		return nil, err
+	}
+
+	text := Decode(b)
+	d := NewDecoder(bytes.NewReader(b), limits)
 	read := func() error {
-		value, err := s.Value(nil)
-		if err == nil {
-			values = append(values, value)
+		start := d.input.offset
+		if err := d.skip(); err != nil {
+			return err
 		}
+
+		value := jsontext.Value(text[start:d.tokens.InputOffset()]).Clone()
+		err := value.Format(allowHalfPairs)
+		values = append(values, json.RawMessage(value))
 		return err
 	}
 
-	for kind := s.Peek(); kind != End; kind = s.Peek() {
-		before, err := len(values), s.count()
+	for kind := d.peek(); kind != 0; kind = d.peek() {
+		before, err := len(values), d.count()
 		switch {
 		case err != nil:
-		case kind == List:
-			err = s.List(read)
+		case kind == '[':
+			err = d.List(read)
 		default:
 			err = read()
 		}
@@ -35,5 +47,5 @@ func Values(r io.Reader, limits Limits) ([]json.RawMessage, error) {
 			values = append(values, json.RawMessage("[]"))
 		}
 	}
-	return values, nil
+	return values, d.End()
 }

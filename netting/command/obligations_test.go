@@ -18,7 +18,7 @@ func TestObligationsAsPeopleSaveThem(t *testing.T) {
 
 		header + "Anna,Ben,100\n,,\n":                          "gross    100\nnet      100\n",
 		"debtor,creditor,amount,note\nAnna,Ben,100,rent\n":     "gross    100\nnet      100\n",
-		header + "Zo\xeb,Ben,100\n":                            "Zoë pays Ben 100\n",
+		header + "Zoë,Ben,100\n":                               "Zoë pays Ben 100\n",
 		header + "A,B,18446744073709551615\nB,A,0.000000001\n": "A pays B 18446744073709551614.999999999\n",
 	} {
 		out, warnings, err := run(t, Args{Obligations: "-", Payments: true}, text)

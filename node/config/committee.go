@@ -4,6 +4,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/internal/hosted"
 )
@@ -58,7 +59,7 @@ func (c *Config) knownNetwork() *network.File {
 		return nil
 	}
 
-	f, _ := network.Parse(data) // The start reports a bad file.
+	f, _ := network.Parse(userfile.StoredJSON(data)) // The start reports a bad file.
 
 	return f
 }

@@ -114,13 +114,13 @@ func (f *Field) toml(values []string) (string, error) {
 
 // editFile is edit for the bytes of a file. The result is UTF-8, with the line ends of the file.
 func editFile(old []byte, key, value string) ([]byte, error) {
-	b, err := userfile.Text(old)
+	b, err := userfile.StoredText(old)
 	if err != nil {
 		return nil, err
 	}
 
 	text, err := edit(string(b), key, value)
-	if bytes.Contains(userfile.Decode(old), []byte("\r\n")) {
+	if bytes.Contains(userfile.DecodeStored(old), []byte("\r\n")) {
 		text = strings.ReplaceAll(text, "\n", "\r\n")
 	}
 	return []byte(text), err

@@ -180,7 +180,7 @@ func (l *loader) defaults(home string) {
 
 // file reads the bytes of config.toml.
 func (l *loader) file(b []byte) error {
-	text, err := userfile.Text(b)
+	text, err := userfile.StoredText(b)
 	if err != nil {
 		return err
 	}

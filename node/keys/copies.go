@@ -26,7 +26,7 @@ var randomText = regexp.MustCompile(`^[A-Z2-7]{26,}$`)
 
 // CheckUnmoved returns ErrMovedBackup if a text has MovedMark.
 func CheckUnmoved(backup []byte) error {
-	if bytes.Contains(userfile.Decode(backup), []byte(MovedMark)) {
+	if bytes.Contains(userfile.DecodeStored(backup), []byte(MovedMark)) {
 		return ErrMovedBackup
 	}
 

@@ -21,7 +21,7 @@ const maxKeyText = 200
 // keyText returns the text of a key file without the blanks and quotes around it, and "" for a
 // file that is not text.
 func keyText(b []byte) string {
-	text, _ := userfile.Text(b)
+	text, _ := userfile.StoredText(b)
 	return strings.TrimFunc(string(text), func(r rune) bool {
 		return userfile.IsBlank(r) || strings.ContainsRune("\"'`“”‘’", r)
 	})
@@ -43,7 +43,7 @@ func parseKeypair(b []byte) (ed25519.PrivateKey, error) {
 	}
 
 	const wanted = "a Solana keypair (a JSON list of 64 bytes, or their base58 text)"
-	_, notText := userfile.Text(b)
+	_, notText := userfile.StoredText(b)
 	switch form := otherForm(text); {
 	case form != "":
 		return nil, fmt.Errorf("%w: it is %s, and %s is wanted", ErrForm, form, wanted)

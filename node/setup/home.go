@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/phantom-paradox/paradox/internal/bounded"
+	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/records"
@@ -15,7 +16,7 @@ import (
 func CheckHome(c *config.Config) error {
 	var f *network.File
 	if b, err := bounded.ReadFile(c.NetworkFile(), network.MaxFileBytes); err == nil {
-		if f, err = network.Parse(b); errors.Is(err, network.ErrVersion1) {
+		if f, err = network.Parse(userfile.StoredJSON(b)); errors.Is(err, network.ErrVersion1) {
 			return badFile("%s: %w", c.NetworkFile(), err)
 		}
 	}

@@ -22,6 +22,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node"
 	"github.com/phantom-paradox/paradox/node/config"
@@ -279,7 +280,7 @@ func LoadNetwork(c *config.Config) (*network.File, error) {
 	if err != nil {
 		return nil, fmt.Errorf("network: %w", err)
 	}
-	f, err := founded(b)
+	f, err := founded(userfile.StoredJSON(b))
 	if err != nil {
 		return nil, badFile("%s: %w", c.NetworkFile(), err)
 	}

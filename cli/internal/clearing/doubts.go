@@ -108,5 +108,5 @@ func (r *Round) Notes() (notes []string) {
 		}
 	}
 
-	return notes
+	return append(notes, r.garbledNotes()...)
 }

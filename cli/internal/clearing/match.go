@@ -21,6 +21,7 @@ func (d *Debt) asked() paid.Debt {
 		Listed: d.whole.listed, Credited: d.whole.credited, Ahead: d.ahead, Total: d.whole.total,
 		Unpaid: d.whole.unpaid, Gap: d.other.gap, Notes: d.pairNotes,
 		OnTopOf: d.onTopOf, Aliases: d.aliases, Namesakes: d.namesakes, Rounds: d.rounds, Records: d.records,
+		Renamed: d.renamed,
 	}
 }
 
@@ -61,6 +62,7 @@ func (r *Round) match(payments map[intent.Key][]*paid.Payment, records map[strin
 	r.records = records
 	r.chooseReferences(payments)
 	r.findAliases()
+	r.findGarbled(payments)
 
 	for debtor, debts := range r.byParty() {
 		history := paid.NewHistory(payments[debtor], askedOf(debts))

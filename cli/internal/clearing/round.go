@@ -76,6 +76,8 @@ type Debt struct {
 	records                             []paid.Record
 	whole                               *whole
 	ahead                               uint64
+	// renamed is the debt's [paid.Debt.Renamed].
+	renamed []string
 	// numbered is the reference that depends on the list's private numbers too. isAssumed reports whether the
 	// debt has the other one, and nothing shows that its payment was for this number.
 	numbered  string
@@ -161,6 +163,8 @@ type Round struct {
 
 	// numberedID is the id that depends on private numbers too, or empty if there are none.
 	numberedID string
+	// garbledRounds has the ids of those that have planned this list's invoices under garbled names.
+	garbledRounds []string
 	// isIncomplete reports whether the node may lack payments of a debtor.
 	isIncomplete bool
 	// records has the debts that rounds have planned, by their serials.

@@ -91,6 +91,8 @@ type Debt struct {
 	// Namesakes has those of payments for a row whose reference is this one's number, or the reverse, and whose own
 	// number is another. That row is the same invoice in the other party's books, or a bill with that order number.
 	Namesakes []string
+	// Renamed has the serials under which a round may have paid the debt while other names of its list were garbled.
+	Renamed []string
 	// Records has those of all rounds that have listed the invoice, in no order, even if they have paid nothing.
 	Records []Record
 	// Origin is the record of the round whose sheet has the debt as a row, or else what the sheet has of it.
@@ -104,6 +106,8 @@ type Debt struct {
 	// Shown is the payment that the file itself names, as a result file does, or nil.
 	Shown *intent.ID
 
+	// forms is the result of garbledNames while the debt is judged.
+	forms []string
 	// distrustsMemos reports whether the user has called the debt a new one, so that no memo counts for it.
 	distrustsMemos bool
 	// trustsUncertain reports whether the user has said that the uncertain payments have settled.

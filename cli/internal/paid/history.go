@@ -15,6 +15,9 @@ type History struct {
 	byMemo     map[string][]*Payment
 	byName     map[name][]*Payment
 	byTransfer map[Transfer]*twins
+	byPayee    map[intent.Key][]*Payment
+	// byReference has the payments whose name in the outbox is known.
+	byReference map[string]*Payment
 	// unrecorded has, by payee, a round's latest payment whose debt is not known.
 	unrecorded map[intent.Key]*Payment
 	// recordedTo has, by payee, the height of a round's latest payment whose record says more than its memo.
@@ -42,6 +45,7 @@ func NewHistory(payments []*Payment, debts []Debt) *History {
 	h := &History{
 		byMemo: map[string][]*Payment{}, byName: map[name][]*Payment{}, byTransfer: map[Transfer]*twins{},
 		unrecorded: map[intent.Key]*Payment{}, recordedTo: map[intent.Key]uint64{}, references: map[name]bool{},
+		byPayee: map[intent.Key][]*Payment{}, byReference: map[string]*Payment{},
 	}
 	for _, d := range debts {
 		h.references[name{to: d.To, text: d.Reference}] = d.Reference != ""
@@ -69,6 +73,12 @@ func (h *History) claim(p *Payment) string {
 }
 
 func (h *History) index(p *Payment) {
+	h.byPayee[p.To] = append(h.byPayee[p.To], p)
+
+	if p.Reference != "" {
+		h.byReference[p.Reference] = p
+	}
+
 	t := h.byTransfer[p.Transfer]
 	if t == nil {
 		t = &twins{byMemo: map[string]*Payment{}}
@@ -128,13 +138,13 @@ func (d *Debt) names() []string {
 		texts = append(texts, d.Shown.String())
 	}
 
-	return slices.Concat(texts, d.Aliases, d.Namesakes)
+	return slices.Concat(texts, d.Aliases, d.Namesakes, d.Renamed, d.forms)
 }
 
 // Keys returns the [invoicename.Key] of each name under which a debt may have been paid.
 func (d *Debt) Keys() map[string]bool {
 	keys := map[string]bool{}
-	for _, text := range d.names() {
+	for _, text := range append(d.names(), d.garbledNames()...) {
 		keys[invoicename.Key(text)] = true
 	}
 
@@ -175,6 +185,10 @@ func (h *History) named(d *Debt) (found []*Payment) {
 		found = append(found, h.byName[name{to: d.To, text: invoicename.Key(text)}]...)
 	}
 
+	if d.hasLostName() {
+		found = append(found, h.byPayee[d.To]...)
+	}
+
 	slices.SortFunc(found, compareAge)
 
 	return slices.Compact(found)
@@ -186,6 +200,10 @@ func (h *History) twin(d *Debt) *Payment {
 		if p.To != d.To && d.Memo == d.Reference && !d.isOnTopOf(p) {
 			return p // The address may have been corrected.
 		}
+	}
+
+	if p := h.garbledTwin(d); p != nil {
+		return p
 	}
 
 	t := h.byTransfer[d.Transfer]

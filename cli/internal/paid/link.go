@@ -62,7 +62,7 @@ func (d *Debt) link(p *Payment) link {
 		return partly
 	}
 
-	return l
+	return max(l, d.garbledLink(p))
 }
 
 // proof compares a debt with the names under which a payment was planned or signed.

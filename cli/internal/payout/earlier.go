@@ -110,6 +110,8 @@ func (p *Payout) conflict(r *Row, e *paid.Payment) {
 	remedy := "restore the row, and pay only what is still owed in a row with a new reference"
 	if e.State == client.Dropped {
 		remedy = "give the row a new reference only if you trust that node"
+	} else if paid.IsGarbled(r.number, e.Number) {
+		remedy = "that payment's file was not UTF-8, which garbled the invoice number; if it is this invoice, remove the row"
 	} else if paid.OtherNumber(r.number, e.Number) {
 		remedy = fmt.Sprintf("that was for the invoice %q, so give the row a new reference, or its round a name", e.Number)
 	}

@@ -79,7 +79,6 @@ func TestFoldersAsStudiosHaveThem(t *testing.T) {
 		"a wrong extension":    {files{"a.jpeg": art}, "a=a"},
 		"a byte order mark":    {files{"a.JSON": "\ufeff" + cupWith("a.png") + "\r\n", "a.png": art}, "a=Cup"},
 		"UTF-16":               {files{"a.json": inUTF16, "a.png": art}, "a=Cup"},
-		"Windows-1252":         {files{"a.json": "{\"name\": \"\xc9p\xe9e\"}", "a.png": art}, "a=Épée"},
 		"capitalised fields":   {files{"a.json": `{"Name": "Cup", "Image": "b.png"}`, "b.png": art}, "a=Cup"},
 		"another case":         {files{"a.json": cupWith("./cup.png"), "Cup.PNG": art}, "a=Cup"},
 		"an escaped space":     {files{"a.json": cupWith("my%20cup.png"), "my cup.png": art}, "a=Cup"},
