@@ -34,9 +34,8 @@ func savedReceipt(t testing.TB) (*network.File, string) {
 func TestAReceiptIsReadAsPeopleSaveIt(t *testing.T) {
 	f, text := savedReceipt(t)
 	for form, saved := range map[string]string{
-		"BOM":      "\ufeff" + text,
-		"UTF-16":   "\xff\xfe" + strings.Join(strings.Split(text, ""), "\x00") + "\x00",
-		"terminal": "$ paradox intent show ID --json\n" + text + "\n$ ",
+		"BOM":    "\ufeff" + text,
+		"UTF-16": "\xff\xfe" + strings.Join(strings.Split(text, ""), "\x00") + "\x00",
 	} {
 		data, err := Read(strings.NewReader(saved))
 		if err == nil {
@@ -54,8 +53,9 @@ func TestAnOversizedOrBrokenReceiptIsRefused(t *testing.T) {
 		`{"epochs":[` + strings.Repeat("{},", maxReceiptValues) + "{}]}": "too many values",
 		`{"header":` + strings.Repeat("[", 100_000):                      "nested too deep",
 		"{" + strings.Repeat(" ", maxReceiptBytes) + "}":                 "the limit is 16 MiB",
-		"{\n\"id\": 1,\n}":             "line 2, column 8",
-		`{"certificate":{"view":"x"}}`: "certificate.view: this JSON string does not fit",
+		"$ paradox intent show ID --json\n{}":                            "line 1, column 1: this line is a shell prompt",
+		"{\n\"id\": 1,\n}":                                               "line 2, column 8",
+		`{"certificate":{"view":"x"}}`:                                   "certificate.view: this JSON string does not fit",
 	} {
 		data, err := Read(strings.NewReader(text))
 		if err == nil {

@@ -124,8 +124,8 @@ function unarmour(data: Buffer): Buffer | undefined {
 }
 
 /**
- * Returns the key of a file of age (https://c2sp.org/age, "scrypt"). The library's own scrypt would block the process for
- * seconds, and refuses the work factor 20 with some releases of @noble/hashes.
+ * Returns the key of a file of age (https://c2sp.org/age, "scrypt"). The library's own scrypt would block the process
+ * for seconds, and refuses the work factor 20 with some releases of @noble/hashes.
  */
 async function unwrap(stanzas: Stanza[], passphrase: string | undefined): Promise<Uint8Array> {
   const { args: [type, salt = '', work = ''] = [], body = new Uint8Array() } = stanzas[0] ?? {};
