@@ -187,7 +187,8 @@ func (d *Decoder) token() error {
 
 // count counts one more value.
 func (d *Decoder) count() error {
-	if d.values++; d.values > d.limits.Values {
+	d.values++
+	if d.values > d.limits.Values {
 		return d.Errorf("there are too many values: the limit is %d", d.limits.Values)
 	}
 

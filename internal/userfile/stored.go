@@ -135,7 +135,7 @@ func FirstLine(r io.Reader, limit int64) (string, error) {
 
 	head, err := in.Peek(utf8.UTFMax)
 	if err != nil {
-		in = bufio.NewReader(io.MultiReader(bytes.NewReader(head), failing{err}))
+		in = bufio.NewReader(io.MultiReader(bytes.NewReader(head), failing{err: err}))
 	}
 
 	if wide := wideEncoding(head); wide != nil {
