@@ -29,8 +29,8 @@ const (
 	// proxy's. A browser opens six, and a node that catches up some dozens.
 	gatewayConns = 1024
 	addressConns = 64
-	// refusedConns bounds the further connections that are being answered 429.
-	refusedConns = 128
+	// gatewayBytes bounds the bodies and answers that those hold.
+	gatewayBytes = 64 << 20
 	// gatewayHeader bounds the header of a request.
 	gatewayHeader = 16 << 10
 )
@@ -44,10 +44,6 @@ type gateway struct {
 	server    *http.Server
 	transport *http.Transport
 	serving   sync.WaitGroup
-
-	mu    sync.Mutex
-	all   int
-	conns map[netip.Prefix]int // conns counts the connections of each address.
 }
 
 // newGateway takes the port, and checks that those for peers are free. It answers once serve is called.
@@ -63,11 +59,11 @@ func newGateway(ctx context.Context, a *publicAddresses) (*gateway, error) {
 	}
 
 	g := &gateway{
-		publicAddresses: a, peerPorts: ports, listener: listener, conns: map[netip.Prefix]int{},
+		publicAddresses: a, peerPorts: ports, listener: listener,
 		transport: outward.NewTransport(outward.Options{IdleConnTimeout: lanReadTime}),
 	}
 	g.server = &http.Server{
-		ReadTimeout: lanReadTime, IdleTimeout: time.Minute, MaxHeaderBytes: gatewayHeader, ConnState: g.count,
+		ReadTimeout: lanReadTime, IdleTimeout: time.Minute, MaxHeaderBytes: gatewayHeader,
 		ErrorLog: slog.NewLogLogger(slog.DiscardHandler, slog.LevelDebug), // Strangers must not fill the screen.
 	}
 	return g, nil
@@ -90,59 +86,20 @@ func (g *gateway) serve(node string, file, rpc, requests http.Handler) {
 	mux.Handle("/", &httputil.ReverseProxy{Transport: g.transport, ErrorLog: g.server.ErrorLog, Rewrite: rewrite})
 
 	g.server.Handler = mux
-	door := gatewayListener{Listener: g.listener, gateway: g, refuser: overload.NewRefuser(refusedConns)}
-	g.serving.Go(func() { _ = g.server.Serve(door) }) // It ends with close.
+	budget := overload.NewBudget(gatewayConns, gatewayBytes)
+	limit := overload.AddressLimit{Conns: addressConns, Of: g.clientAt}
+
+	g.serving.Go(func() { _ = budget.Serve(g.server, g.listener, limit) }) // It ends with close.
 }
 
-// A gatewayListener refuses the connections beyond a gateway's bounds.
-type gatewayListener struct {
-	net.Listener
-
-	gateway *gateway
-	refuser *overload.Refuser
-}
-
-// Accept implements net.Listener. The server counts each connection before it accepts the next.
-func (l gatewayListener) Accept() (net.Conn, error) {
-	for {
-		c, err := l.Listener.Accept()
-		if err != nil || l.gateway.hasRoomFor(c) {
-			return c, err
-		}
-
-		l.refuser.Refuse(c)
+// clientAt returns the client at a remote address, or the zero value for a proxy.
+func (g *gateway) clientAt(address net.Addr) netip.Prefix {
+	remote, _ := netip.ParseAddrPort(address.String())
+	if g.proxies.Has(remote.Addr()) {
+		return netip.Prefix{}
 	}
-}
 
-func (g *gateway) hasRoomFor(c net.Conn) bool {
-	remote, _ := netip.ParseAddrPort(c.RemoteAddr().String())
-	who := forwarded.Household(remote.Addr().Unmap())
-
-	g.mu.Lock()
-	defer g.mu.Unlock()
-
-	return g.all < gatewayConns && (g.conns[who] < addressConns || g.proxies.Has(remote.Addr()))
-}
-
-// count counts connections.
-func (g *gateway) count(c net.Conn, state http.ConnState) {
-	remote, _ := netip.ParseAddrPort(c.RemoteAddr().String())
-	who := forwarded.Household(remote.Addr().Unmap())
-
-	g.mu.Lock()
-	defer g.mu.Unlock()
-
-	switch state {
-	case http.StateNew:
-		g.all++
-		g.conns[who]++
-	case http.StateClosed, http.StateHijacked:
-		g.all--
-		if g.conns[who]--; g.conns[who] == 0 {
-			delete(g.conns, who)
-		}
-	case http.StateActive, http.StateIdle:
-	}
+	return forwarded.Household(remote.Addr().Unmap())
 }
 
 // close ends all connections, and returns when nothing listens any more.

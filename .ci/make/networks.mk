@@ -7,8 +7,8 @@ netns: ## networks of hosts in Linux network namespaces; needs iproute2, nftable
 half-alive: ## a member loses its endpoint, then its peers, and then all lose their provider; needs what netns needs
 	.ci/gotest -timeout 20m -run TestHalfAlive ./testnet/netns -args -hosts
 
-hostile: ## a network that 45 hostile peers attack, and what its wallets notice (KINDS=1: each kind of them alone as well)
-	HOSTILE_KINDS=$(KINDS) $(GO) test -tags hostile -count 1 -timeout 15m -run AmongHostilePeers -v ./testnet
+hostile: ## a network that 45 hostile peers or 2,048 stalled clients attack, and what its wallets notice (KINDS=1: each kind of them alone as well)
+	HOSTILE_KINDS=$(KINDS) $(GO) test -tags hostile -count 1 -timeout 15m -run 'AmongHostilePeers|AmongStalledClients' -v ./testnet
 
 large: svm-deps ## four members drop and settle one large height on the Solana VM (BALANCES=20000)
 	.ci/gotest -tags large -timeout 20m -run TestALargeHeight ./node -args -balances $(or $(BALANCES),20000)

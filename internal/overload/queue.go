@@ -1,4 +1,5 @@
-// Package overload keeps a server's limits from looking like its death: a client beyond them waits, or gets a 429.
+// Package overload keeps a server's limits from looking like its death: a client beyond them replaces a slower one,
+// waits, or gets a 429.
 package overload
 
 import (

@@ -7,10 +7,19 @@ import (
 	"net"
 	"net/http"
 	"time"
+
+	"github.com/phantom-paradox/paradox/internal/overload"
 )
 
-// requestWait bounds a request.
-const requestWait = 5 * time.Second
+const (
+	// requestWait bounds a request.
+	requestWait = 5 * time.Second
+	// maxConns and maxBytes bound what strangers can make a node hold while it starts. Probes need little of either.
+	maxConns = 256
+	maxBytes = 8 << 20
+	// maxHeader bounds the header of a request, as the API does.
+	maxHeader = 16 << 10
+)
 
 // A Reason is why the node does not serve, and what its operator can do. Both texts are public.
 type Reason struct{ Detail, Remedy string }
@@ -51,13 +60,14 @@ func answer(w http.ResponseWriter, status int, kind string, body any) {
 // Serve serves a TCP listener until stop is called. The listener stays open, for the node to take over.
 func Serve(listener net.Listener, h http.Handler) (stop func()) {
 	port := borrowed{listener.(*net.TCPListener)}
-	server := &http.Server{Handler: h, ReadTimeout: requestWait, WriteTimeout: requestWait}
+	server := &http.Server{Handler: h, ReadTimeout: requestWait, WriteTimeout: requestWait, MaxHeaderBytes: maxHeader}
 	server.SetKeepAlivesEnabled(false)
 
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		_ = server.Serve(port) // The node starts also if nobody could be answered meanwhile.
+		// The node starts also if nobody could be answered meanwhile.
+		_ = overload.NewBudget(maxConns, maxBytes).Serve(server, port, overload.AddressLimit{})
 	}()
 	return func() {
 		_ = server.Close() // A probe that is cut off is repeated.

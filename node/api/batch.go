@@ -78,15 +78,6 @@ func (c *carWriter) Write(b []byte) (int, error) {
 // sendCAR sends a batch's blocks. An error in the middle breaks the connection: half a file must not look whole.
 func (s *Server) sendCAR(hc huma.Context, cid string) {
 	r, w := humago.Unwrap(hc)
-	if fromPeer(r.Context()) { // Slow readers must not take all the requests that peers share.
-		leave, ok := s.peerWaits.enterAs(s.limits.clientOf(r))
-		if !ok {
-			problem.Write(w, limited(time.Second))
-			return
-		}
-		defer leave()
-	}
-
 	out := http.NewResponseController(w)
 	until := time.Now().Add(carTime)
 	if out.SetWriteDeadline(until) != nil || out.SetReadDeadline(until) != nil {

@@ -7,14 +7,16 @@ import (
 	"sync"
 
 	"github.com/phantom-paradox/paradox/internal/descriptors"
-	"github.com/phantom-paradox/paradox/internal/forwarded"
 	"github.com/phantom-paradox/paradox/internal/overload"
 )
 
 const (
-	// maxConns bounds the open connections of a listener where the process may open many descriptors: more clients than one node
-	// serves well.
+	// maxConns bounds the API's connections and streams where the process may open many descriptors: more clients than
+	// one node serves well.
 	maxConns = 2048
+	// maxHeldBytes bounds the headers, bodies and answers that those hold. With the values behind an answer and the
+	// collector's garbage, they take up to four times as much memory.
+	maxHeldBytes = 64 << 20
 	// connShare is the part of the process's descriptors that the connections of the HTTP API may take: one in connShare. Peers, the
 	// files of the store and the RPC endpoints need the rest, and the store cannot go on without.
 	connShare = 4
@@ -24,8 +26,6 @@ const (
 	maxClientConns = 128
 	// maxAdminConns bounds those of the operator's listener: profiles, a scraper and a snapshot at once.
 	maxAdminConns = 32
-	// refusalShare bounds the connections that are being answered 429: one for every so many that are served.
-	refusalShare = 8
 )
 
 // connsWithin returns how many connections the HTTP API may hold where the process may open limit descriptors.
@@ -42,21 +42,28 @@ func apiConns() int {
 	return connsWithin(limit)
 }
 
-// A boundedListener refuses connections beyond its bounds. If they waited, honest clients would wait with them.
-type boundedListener struct {
+// limitOfAddress returns a bound on the connections of one public address. A proxy holds those of all its clients.
+func (s *Server) limitOfAddress(conns int) overload.AddressLimit {
+	return overload.AddressLimit{Conns: conns, Of: func(remote net.Addr) netip.Prefix {
+		if from := peerAt(remote.String(), s.limits.proxies); from.alone() {
+			return from.who
+		}
+
+		return netip.Prefix{}
+	}}
+}
+
+// A reportingListener logs when the process has no descriptor left for a connection.
+type reportingListener struct {
 	net.Listener
-	count counter
-	log   *slog.Logger
 
-	refuser *overload.Refuser
-
+	log       *slog.Logger
 	exhausted bool // the last Accept found no descriptor left; Accept alone uses it
 }
 
 // counter counts what clients hold: all together, and each single client.
 type counter struct {
 	most, mostEach int
-	proxies        forwarded.Proxies
 
 	mu   sync.Mutex
 	all  int
@@ -67,12 +74,7 @@ func newCounter(most, mostEach int) counter {
 	return counter{most: most, mostEach: mostEach, each: map[netip.Prefix]int{}}
 }
 
-// enter takes a place for an address; leave gives it back. ok is false where there is none.
-func (c *counter) enter(addr string) (leave func(), ok bool) {
-	return c.enterAs(peerAt(addr, c.proxies))
-}
-
-// enterAs is enter for a client.
+// enterAs takes a slot for a client, which leave frees. ok is false if there is none.
 func (c *counter) enterAs(from client) (leave func(), ok bool) {
 	who, known := from.who, from.alone() // a proxy holds the connections of all its clients
 
@@ -102,34 +104,18 @@ func (c *counter) leave(who netip.Prefix, known bool) {
 	}
 }
 
-func bounded(l net.Listener, most, mostEach int, log *slog.Logger) *boundedListener {
-	refuser := overload.NewRefuser(most / refusalShare)
-
-	return &boundedListener{Listener: l, count: newCounter(most, mostEach), log: log, refuser: refuser}
-}
-
 // Accept implements net.Listener. It returns errors as they are: net/http waits and tries again where one is temporary, which it
 // sees on the error itself and not on what it wraps.
-func (b *boundedListener) Accept() (net.Conn, error) {
-	for {
-		c, err := b.Listener.Accept()
-		b.noticeExhaustion(err)
-		if err != nil {
-			return nil, err
-		}
+func (b *reportingListener) Accept() (net.Conn, error) {
+	c, err := b.Listener.Accept()
+	b.noticeExhaustion(err)
 
-		leave, ok := b.count.enter(c.RemoteAddr().String())
-		if !ok {
-			b.refuser.Refuse(c)
-			continue
-		}
-		return &countedConn{c, leave}, nil
-	}
+	return c, err
 }
 
 // noticeExhaustion logs when the process runs out of descriptors, and when connections are accepted again: two lines, however many
 // attempts fail between.
-func (b *boundedListener) noticeExhaustion(err error) {
+func (b *reportingListener) noticeExhaustion(err error) {
 	now := descriptors.Exhausted(err)
 	switch {
 	case now && !b.exhausted:
@@ -141,16 +127,4 @@ func (b *boundedListener) noticeExhaustion(err error) {
 		return
 	}
 	b.exhausted = now
-}
-
-// countedConn gives its place back when it closes.
-type countedConn struct {
-	net.Conn
-	leave func()
-}
-
-// Close implements net.Conn.
-func (c *countedConn) Close() error {
-	c.leave()
-	return c.Conn.Close()
 }

@@ -248,7 +248,7 @@ func TestIdleConnectionsLeaveDescriptors(t *testing.T) {
 	}
 
 	closed := 0
-	for _, c := range idle[connsWithin(childLimit):] {
+	for _, c := range idle[:len(idle)-connsWithin(childLimit)] {
 		if err := c.SetReadDeadline(time.Now().Add(time.Minute)); err != nil {
 			t.Fatal(err)
 		}
@@ -257,7 +257,7 @@ func TestIdleConnectionsLeaveDescriptors(t *testing.T) {
 		}
 	}
 	if want := 2*childLimit - connsWithin(childLimit); closed != want {
-		t.Errorf("connections beyond the bound that were closed: got %d, want %d", closed, want)
+		t.Errorf("oldest connections that were closed: got %d, want %d", closed, want)
 	}
 
 	for _, c := range idle {

@@ -20,6 +20,8 @@ const (
 	pathEvents = "/api/events"
 	// maxStreams bounds event streams: each holds a connection and a goroutine for as long as a page is open.
 	maxStreams = 256
+	// streamShare is the part of the connections that they may hold if descriptors are few: one in streamShare.
+	streamShare = 4
 	// maxClientStreams bounds those of one address: some tabs of some people behind it.
 	maxClientStreams = 16
 	// heartbeat keeps proxies from closing a stream that has nothing to say.

@@ -13,6 +13,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/ipfs/go-cid"
 
+	"github.com/phantom-paradox/paradox/internal/overload"
 	"github.com/phantom-paradox/paradox/node/api/internal/param"
 	"github.com/phantom-paradox/paradox/node/api/internal/problem"
 	"github.com/phantom-paradox/paradox/wire"
@@ -109,6 +110,7 @@ func (s *Server) serveBlock(w http.ResponseWriter, r *http.Request, read BlockRe
 		r.Header.Del("Range")
 	}
 
+	overload.Hold(r.Context(), len(data))
 	http.ServeContent(&blockWriter{ResponseWriter: w}, r, "", time.Time{}, bytes.NewReader(data))
 }
 

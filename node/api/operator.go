@@ -135,7 +135,6 @@ func call[I, O any](o operations, path, id string, signedIn bool, fn func(ctx co
 	op := o.operation(http.MethodPost, path, id, "operator")
 	op.SkipValidateBody = false
 	op.MaxBodyBytes = operatorBody
-	op.BodyReadTimeout = bodyTime
 	if signedIn {
 		op.Security = []map[string][]string{{bearerScheme: {}}}
 		op.Middlewares = huma.Middlewares{o.s.onlyOperators}

@@ -10,8 +10,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
-	"time"
 
 	"github.com/phantom-paradox/paradox/wire"
 )
@@ -126,10 +124,10 @@ func TestAPeerGetsNoEventsAboutTheNode(t *testing.T) {
 	}
 }
 
-func TestEventStreamsLeaveHalfOfAnAddressesRequests(t *testing.T) {
+func TestEventStreamsLeaveAnAddressItsOtherRequests(t *testing.T) {
 	s := behindProxy(t, "")
-	for range maxAddressRequests / 2 {
-		s.peerWaits.enter("192.0.2.1:0")
+	for range maxAddressWaits {
+		s.peerWaits.enterAs(peerAt("192.0.2.1:0", nil))
 	}
 
 	for path, want := range map[string]int{pathEvents: http.StatusServiceUnavailable, "/api/status": http.StatusOK} {
@@ -156,30 +154,5 @@ func TestAWebSocketsClientIsNamedOnlyByATrustedProxy(t *testing.T) {
 		if got := askAsPeer(upgrading, http.MethodGet, "/", from).Body.String(); got != want {
 			t.Errorf("from %s: got the client %.40q, want %s", from, got, want)
 		}
-	}
-}
-
-func TestRequestsBeyondTheLimitsWaitOrGetA429(t *testing.T) {
-	s := behindProxy(t, "")
-	slow := http.HandlerFunc(func(http.ResponseWriter, *http.Request) { <-time.After(peerQueueTime * 2 / 3) })
-
-	for from, slots := range map[string]int{"192.0.2.1": maxAddressRequests, "10.0.0.1": maxPeerRequests} {
-		synctest.Test(t, func(t *testing.T) {
-			h := s.queued(slow)
-			codes := make(chan int)
-
-			for range 3 * slots {
-				go func() { codes <- askAsPeer(h, http.MethodGet, "/", from).Code }()
-			}
-
-			got := map[int]int{}
-			for range 3 * slots {
-				got[<-codes]++
-			}
-
-			if got[http.StatusOK] != 2*slots || got[http.StatusTooManyRequests] != slots {
-				t.Errorf("%s: got %v, want %d times 200 and %d times 429", from, got, 2*slots, slots)
-			}
-		})
 	}
 }

@@ -63,17 +63,10 @@ func TestLimitsPerClientHoldBehindATrustedProxy(t *testing.T) {
 }
 
 func TestATrustedProxyMayHoldTheConnectionsOfAllItsClients(t *testing.T) {
-	l := behindProxy(t, "").bound(&net.TCPListener{})
-	for address, want := range map[string]int{"203.0.113.1:9": maxClientConns + 1, "203.0.113.2:9": maxClientConns} {
-		l.count.most = 4 * maxClientConns
-		got := 0
-		for range maxClientConns + 1 {
-			if _, ok := l.count.enter(address); ok {
-				got++
-			}
-		}
-		if got != want {
-			t.Errorf("%s: got %d connections, want %d", address, got, want)
+	limit := behindProxy(t, "").limitOfAddress(maxClientConns)
+	for address, want := range map[string]bool{"203.0.113.1:9": false, "203.0.113.2:9": true} {
+		if got := limit.Of(net.TCPAddrFromAddrPort(netip.MustParseAddrPort(address))).IsValid(); got != want {
+			t.Errorf("%s has a limit of its own: got %t, want %t", address, got, want)
 		}
 	}
 }

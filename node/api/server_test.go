@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"log/slog"
 	"net"
 	"net/http"
 	"net/netip"
@@ -293,7 +292,7 @@ func TestEventStreamsAreBounded(t *testing.T) {
 	f := newFake(t)
 	s, h := serve(t, f, 0)
 	for range maxStreams {
-		if _, ok := s.streams.enter("127.0.0.1:1"); !ok {
+		if _, ok := s.streams.enterAs(client{}); !ok {
 			t.Fatal("the bound is less than it says")
 		}
 	}
@@ -307,22 +306,22 @@ func TestCounter(t *testing.T) {
 	c := newCounter(5, 2)
 	var leaves []func()
 	for _, addr := range []string{"192.0.2.1:1", "192.0.2.1:2", "192.0.2.2:1"} {
-		leave, ok := c.enter(addr)
+		leave, ok := c.enterAs(peerAt(addr, nil))
 		if !ok {
 			t.Fatalf("the connection from %s: got no place, want one", addr)
 		}
 		leaves = append(leaves, leave)
 	}
-	if _, ok := c.enter("192.0.2.1:3"); ok {
+	if _, ok := c.enterAs(peerAt("192.0.2.1:3", nil)); ok {
 		t.Error("the third connection of an address with two places: got a place, want none")
 	}
 
 	for range 2 {
-		if _, ok := c.enter("127.0.0.1:3"); !ok {
+		if _, ok := c.enterAs(peerAt("127.0.0.1:3", nil)); !ok {
 			t.Error("a connection of this machine: got no place, want one")
 		}
 	}
-	if _, ok := c.enter("192.0.2.3:1"); ok {
+	if _, ok := c.enterAs(peerAt("192.0.2.3:1", nil)); ok {
 		t.Error("the sixth connection of five places: got a place, want none")
 	}
 	for _, leave := range leaves {
@@ -332,55 +331,6 @@ func TestCounter(t *testing.T) {
 	if c.all != 2 || len(c.each) != 0 {
 		t.Errorf("after all have left: %d places taken, %v per address, want the 2 of this machine and none", c.all, c.each)
 	}
-}
-
-// TestListenerClosesWhatIsTooMuch: a connection beyond the bound is closed, and one that closes makes room.
-func TestListenerClosesWhatIsTooMuch(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	b := bounded(l, 1, 1, slog.New(slog.DiscardHandler))
-	dial := func() net.Conn {
-		c, err := net.Dial("tcp", l.Addr().String())
-		if err != nil {
-			t.Fatal(err)
-		}
-		return c
-	}
-
-	one, two := dial(), dial()
-	defer one.Close()
-	first, err := b.Accept()
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	accepted := make(chan net.Conn)
-	go func() {
-		c, err := b.Accept()
-		if err != nil {
-			close(accepted)
-			return
-		}
-		accepted <- c
-	}()
-	if _, err := two.Read(make([]byte, 1)); err == nil {
-		t.Error("a second connection where one has room: got no error, want it closed")
-	}
-
-	two.Close()
-	if err := first.Close(); err != nil {
-		t.Error(err)
-	}
-	three := dial()
-	defer three.Close()
-	c, ok := <-accepted
-	if !ok {
-		t.Fatal("no room was made")
-	}
-	c.Close()
 }
 
 // TestServeEnds: a server that stops ends its streams and leaves no goroutine.

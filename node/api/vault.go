@@ -119,7 +119,7 @@ type draftIn struct {
 func postVault[I, O any](o operations, path, id string, fn func(context.Context, *I) (*O, error)) {
 	op := o.operation(http.MethodPost, path, id, "vault")
 	op.SkipValidateBody = false
-	op.MaxBodyBytes, op.BodyReadTimeout = maxMove, bodyTime
+	op.MaxBodyBytes = maxMove
 	huma.Register(o.checked, op, func(ctx context.Context, in *I) (*body[O], error) {
 		out, err := limitedToChain(ctx, o.s, func(ctx context.Context) (*O, error) { return fn(ctx, in) })
 		if err != nil {

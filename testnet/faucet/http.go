@@ -15,6 +15,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/forwarded"
+	"github.com/phantom-paradox/paradox/internal/overload"
 )
 
 // Bounds of the HTTP side.
@@ -24,6 +25,8 @@ const (
 	giveTime   = 2 * time.Minute // for one gift: some blockhashes of a slow cluster
 	readTime   = 10 * time.Second
 	maxHeader  = 8 << 10
+	maxConns   = 256     // open at once; a newcomer replaces the slowest
+	maxHeld    = 8 << 20 // bytes that those hold
 )
 
 // An ask is the body of POST /.
@@ -62,7 +65,9 @@ func (f *Faucet) Serve(ctx context.Context, ln net.Listener) error {
 		defer cancel()
 		stopped <- s.Shutdown(late)
 	}()
-	if err := s.Serve(ln); !errors.Is(err, http.ErrServerClosed) {
+
+	budget := overload.NewBudget(maxConns, maxHeld)
+	if err := budget.Serve(s, ln, overload.AddressLimit{}); !errors.Is(err, http.ErrServerClosed) {
 		return fmt.Errorf("faucet: serving: %w", err)
 	}
 	return <-stopped

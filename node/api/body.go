@@ -1,0 +1,108 @@
+package api
+
+import (
+	"errors"
+	"io"
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/phantom-paradox/paradox/internal/overload"
+)
+
+const (
+	// chunkBytes is the unit in which bodies are kept. One chunk holds a single payment.
+	chunkBytes = 8 << 10
+	// streamWindow is how many bytes libp2p accepts for a stream before the node reads them.
+	streamWindow = 256 << 10
+)
+
+type chunk [chunkBytes]byte
+
+// bodyFirst receives the body of a POST before its handler runs. The framework reads bodies into pooled buffers of any
+// size, so a stalled upload of one byte could otherwise hold a megabyte that the budget does not see. The chunks are
+// reused, so that evicted uploads leave no garbage.
+func bodyFirst(next http.Handler) http.Handler {
+	chunks := &sync.Pool{New: func() any { return new(chunk) }}
+
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if fromPeer(r.Context()) && (r.ContentLength < 0 || r.ContentLength > chunkBytes) {
+			overload.Hold(r.Context(), streamWindow)
+		}
+
+		if r.Method != http.MethodPost || r.ContentLength == 0 {
+			next.ServeHTTP(w, r)
+
+			return
+		}
+
+		body := &receivedBody{Closer: r.Body, control: http.NewResponseController(w), pool: chunks}
+		defer body.discard()
+
+		body.receive(io.LimitReader(r.Body, MaxBody+1)) // Every route refuses a body of that length.
+
+		r = r.WithContext(r.Context())
+		r.Body = body
+
+		next.ServeHTTP(w, r)
+	})
+}
+
+// A receivedBody repeats a body, or the error with which it has broken off.
+type receivedBody struct {
+	io.Closer
+
+	control *http.ResponseController
+	pool    *sync.Pool
+
+	unread [][]byte // unread has the chunks, of which only the last can be short.
+	offset int      // offset is how much of the first one has been read.
+	end    error
+}
+
+func (b *receivedBody) receive(from io.Reader) {
+	_ = b.control.SetReadDeadline(time.Now().Add(bodyTime)) // If this fails, the server's own deadline holds.
+
+	for b.end == nil {
+		next, filled := b.pool.Get().(*chunk), 0
+		for n := 0; filled < chunkBytes && b.end == nil; filled += n {
+			n, b.end = from.Read(next[filled:])
+		}
+
+		b.unread = append(b.unread, next[:filled])
+	}
+
+	if !errors.Is(b.end, io.EOF) {
+		b.discard()
+	}
+}
+
+func (b *receivedBody) Read(p []byte) (int, error) {
+	if len(b.unread) == 0 {
+		if errors.Is(b.end, io.EOF) {
+			// The framework has set a deadline for the body since it arrived, which would end the request's context.
+			_ = b.control.SetReadDeadline(time.Time{})
+		}
+
+		return 0, b.end
+	}
+
+	n := copy(p, b.unread[0][b.offset:])
+	if b.offset += n; b.offset == len(b.unread[0]) {
+		b.dropFirst()
+	}
+
+	return n, nil
+}
+
+func (b *receivedBody) dropFirst() {
+	b.pool.Put((*chunk)(b.unread[0][:chunkBytes]))
+	b.unread[0] = nil
+	b.unread, b.offset = b.unread[1:], 0
+}
+
+func (b *receivedBody) discard() {
+	for len(b.unread) > 0 {
+		b.dropFirst()
+	}
+}
