@@ -393,7 +393,8 @@ schemas:
     quantity: &quantity The quantity of fungible goods, in base units of their mint.
     slot: The slot of the event, or of the intent's settlement.
     state: An `accepted` intent is decided, but revocable until it is settled. Only the list `voided` has `dropped` ones.
-    time: A time in unix seconds. For an intent, the header's time, or when this node received it. For an event, the time of its block, which never changes. If the node's endpoints lack the block, it is an estimate, or the time of the height that counted the event.
+    time: A time in unix seconds. For an intent, the header's time, or when this node received it. For an event, the time of its block. If the node's endpoints lack the block, it is an estimate, or the time of the height that counted the event. It never changes, unless `estimated` is set.
+    estimated: Set if the event's `time` is a guess for now, because no endpoint has answered. A later request can have the time of its block, also for `since` and `until`.
     transaction: The signature of the event's transaction, or of one that settled the intent.
     type: Whether this is an intent or an event of the vault.
     signer: The session key that signed the intent. It is absent if the wallet's own key did.
@@ -644,7 +645,7 @@ schemas:
     field: &field The parameter or field at fault.
     first: The first height that the node keeps. It is set with `pruned`, and with `not_found` for an intent if the node lacks old heights.
     missing: The heights that the node lacks, if `first` is set.
-    reason: A stable name that narrows the code. `searching` comes with `not_ready` while the node searches a large vault for an entry, and each request continues that search.
+    reason: A stable name that narrows the code. `searching` comes with `not_ready` while the node searches a large vault for an entry, and each request continues that search. `busy` comes with it when other long reads leave no capacity for this one; ask again after `Retry-After`.
     remedy: *remedy
     status: The HTTP status code.
     title: The text of the HTTP status.

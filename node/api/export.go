@@ -12,12 +12,19 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/overload"
 	"github.com/phantom-paradox/paradox/internal/spreadsheet"
 	"github.com/phantom-paradox/paradox/node/api/internal/pages"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
 // A wallet's history as CSV: one page of it, or all pages in one download.
+
+// rowBytes is the memory of one entry of a history, with its line.
+const rowBytes = 1 << 10
+
+// busyPause is how long an export waits before it asks again for a page that the backend could not give yet.
+const busyPause = time.Second
 
 func setCSVHeaders(hc huma.Context, key intent.Key) {
 	hc.SetHeader("Content-Type", typeCSV+"; charset=utf-8")
@@ -39,6 +46,8 @@ func (s *Server) rows(h *wire.History) []spreadsheet.Movement {
 // writeHistoryCSV writes one page, with a link to the next.
 func (s *Server) writeHistoryCSV(hc huma.Context, key intent.Key, h *wire.History) {
 	setCSVHeaders(hc, key)
+	overload.Hold(hc.Context(), rowBytes*(len(h.Unsettled)+len(h.History)))
+
 	if h.Next != "" {
 		next := hc.URL()
 		q := next.Query()
@@ -59,6 +68,8 @@ func (s *Server) exportHistory(hc huma.Context, key intent.Key, filter wire.Hist
 	if r.Method == http.MethodHead {
 		return
 	}
+
+	overload.Hold(r.Context(), rowBytes*(len(h.Unsettled)+maxPage))
 
 	err := spreadsheet.Write(w, s.rows(h))
 	for err == nil && h.Next != "" {
@@ -83,33 +94,55 @@ func (s *Server) exportHistory(hc huma.Context, key intent.Key, filter wire.Hist
 func (s *Server) nextPage(
 	w http.ResponseWriter, r *http.Request, key intent.Key, filter wire.HistoryFilter, after string,
 ) (*wire.History, error) {
-	for {
+	for end := time.Now().Add(writeTime); ; {
 		wait := s.limits.request(r)
-		select {
-		case <-r.Context().Done():
-			return nil, context.Cause(r.Context())
-		case <-s.closing:
-			return nil, http.ErrServerClosed
-		case <-time.After(wait):
+		if err := s.pause(r.Context(), wait); err != nil {
+			return nil, err
 		}
-		if wait == 0 {
-			break
-		}
-	}
 
-	out := http.NewResponseController(w)
-	// The request's read deadline would end its context.
-	err := errors.Join(out.SetReadDeadline(time.Time{}), out.SetWriteDeadline(time.Now().Add(writeTime)), out.Flush())
-	if err != nil && !errors.Is(err, http.ErrNotSupported) {
-		return nil, err
+		if wait > 0 {
+			continue
+		}
+
+		out := http.NewResponseController(w)
+		// The request's read deadline would end its context.
+		err := errors.Join(out.SetReadDeadline(time.Time{}), out.SetWriteDeadline(time.Now().Add(writeTime)), out.Flush())
+		if err != nil && !errors.Is(err, http.ErrNotSupported) {
+			return nil, err
+		}
+
+		h, err := s.backend.History(r.Context(), key, filter, wire.Page{Limit: maxPage, After: after})
+		if !errors.Is(err, wire.ErrBusy) || time.Now().After(end) {
+			return h, err
+		}
+
+		if err := s.pause(r.Context(), busyPause); err != nil {
+			return nil, err
+		}
 	}
-	return s.backend.History(r.Context(), key, filter, wire.Page{Limit: maxPage, After: after})
+}
+
+// pause holds an export back. The time counts against its client, since an export can last for hours.
+func (s *Server) pause(ctx context.Context, wait time.Duration) error {
+	defer overload.Await(ctx)()
+
+	select {
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	case <-s.closing:
+		return http.ErrServerClosed
+	case <-time.After(wait):
+		return nil
+	}
 }
 
 func (s *Server) movement(x *wire.Happening) spreadsheet.Movement {
 	m := spreadsheet.Movement{Time: x.Time, Height: x.Height, State: string(x.State),
 		Kind: cmp.Or(string(x.Kind), x.Event), Out: x.Direction == wire.Outward,
 		Fee: (*uint64)(x.Fee), Balance: (*uint64)(x.Balance), Item: x.Item, Memo: x.Memo, Transaction: x.Transaction}
+	if x.Estimated {
+		m.Time = 0 // A sheet has no mark for a time that can change.
+	}
 	if !x.RequestsEverything() && !x.RequestsReceiveOnly() { // those amounts stand for no sum
 		m.Amount = (*uint64)(x.Amount)
 	}

@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"strconv"
 	"testing"
+	"testing/synctest"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/wire"
@@ -37,6 +38,36 @@ func (b longHistory) History(
 		out.History = append(out.History, wire.Happening{State: wire.Settled, Kind: intent.Pay, Memo: strconv.Itoa(n)})
 	}
 	return out, nil
+}
+
+// busyHistory is busy for every second request.
+type busyHistory struct {
+	longHistory
+
+	requests int
+}
+
+func (b *busyHistory) History(
+	ctx context.Context, key intent.Key, filter wire.HistoryFilter, p wire.Page,
+) (*wire.History, error) {
+	if b.requests++; b.requests%2 == 0 {
+		return nil, wire.ErrBusy
+	}
+
+	return b.longHistory.History(ctx, key, filter, p)
+}
+
+func TestAnExportWaitsForABusyNode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := behindProxy(t, "")
+		s.backend = &busyHistory{longHistory: longHistory{fake: newFake(t)}}
+		_, wallet := testWallet(1)
+
+		answer := askAsPeer(s, http.MethodGet, "/api/wallets/"+wallet.String()+"/history?format=csv&all=true", "192.0.2.1")
+		if rows, err := csv.NewReader(answer.Body).ReadAll(); err != nil || len(rows) != 631 {
+			t.Errorf("got %d lines, %v, want the titles and 630 payments", len(rows), err)
+		}
+	})
 }
 
 func TestTheLinkOfAWalletsPageExportsAllOrFails(t *testing.T) {

@@ -124,6 +124,10 @@ func notReady(err error) *wire.Problem {
 	p.RetryAfter = retryNotReady
 	p.Remedy = "Wait a moment, or ask another node; /health shows what this one is waiting for."
 
+	if errors.Is(err, wire.ErrBusy) {
+		p.Reason = wire.ReasonBusy
+	}
+
 	if errors.Is(err, wire.ErrSearching) {
 		p.Reason = reasonSearching
 		p.Remedy = "Ask again. Each request continues the search."

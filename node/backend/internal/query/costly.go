@@ -2,7 +2,6 @@ package query
 
 import (
 	"context"
-	"fmt"
 	"runtime"
 	"time"
 
@@ -29,8 +28,8 @@ func (s slots) acquire(ctx context.Context) error {
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
-	case <-time.After(slotWait): // The command line asks again on these words.
-		return fmt.Errorf("%w: it is busy with other long reads", wire.ErrNotReady)
+	case <-time.After(slotWait):
+		return wire.ErrBusy
 	}
 }
 
