@@ -78,8 +78,8 @@ function shiftedClock () {
   return clock;
 }
 
-async function listen (handler) {
-  const server = createServer({ keepAliveTimeout: 0 }, handler).listen(0, '127.0.0.1');
+async function listen (handler, maxHeaderSize = 2 * maxHeaderBytes) {
+  const server = createServer({ keepAliveTimeout: 0, maxHeaderSize }, handler).listen(0, '127.0.0.1');
   await once(server, 'listening');
   stops.push(() => server.close().closeAllConnections());
   return `http://127.0.0.1:${server.address().port}`;
@@ -101,26 +101,26 @@ function service () {
 }
 
 /** A seller in this process. Paths below /upfront are paid first. */
-async function shop ({ middleware = true, handler, ...changes } = {}) {
+async function shop ({ middleware = true, handler, route, maxHeaderSize, ...changes } = {}) {
   const seller = await createSeller({ ...config, payTo: till.signer.address, store: createMemorySellerStore(), ...changes });
   stops.push(seller.close);
   const accepts = { scheme: 'exact', network: seller.network, payTo: changes.payTo ?? till.signer.address, price: '0.001 TUSD' };
-  const routes = { '/upfront/*': { accepts: { ...accepts, extra: { paymentFlow: 'upfront' } } }, '/*': { accepts } };
+  const routes = { '/upfront/*': { accepts: { ...accepts, extra: { paymentFlow: 'upfront' } } }, '/*': { accepts, ...route } };
   const { handle, ...rest } = service();
   const app = express().use(express.json(), ...(middleware ? [seller.middleware] : []));
   const server = new x402ResourceServer(seller.facilitator).register(seller.network, seller.scheme);
   app.use(paymentMiddleware(routes, server), handler ?? handle);
-  return { ...rest, seller, routes, server, url: await listen(app) };
+  return { ...rest, seller, routes, server, url: await listen(app, maxHeaderSize) };
 }
 
 /** Signs a payment by docs/spec/x402.md, without the package. */
 async function payment (url, { signer = alice.signer, from = signer.address, ...changes } = {}) {
-  const { accepts: [accepted], resource } = decode((await fetch(url)).headers.get('payment-required'));
+  const { accepts: [accepted], resource, extensions } = decode((await fetch(url)).headers.get('payment-required'));
   const secret = randomBytes(32).toString('base64url');
   const memo = `x402 ${createHash('sha256').update(`paradox/x402/1 ${accepted.extra.realm} ${secret}`).digest('base64url')}`;
   const terms = { to: accepted.payTo, mint: accepted.asset, amount: BigInt(accepted.amount), memo, nonce: ++nonce, created: BigInt(Math.floor(Date.now() / 1000)) };
   const signed = await signIntent(client.network, signer, createPayIntent(client.network, { ...terms, from, signer: signer.address, lifetime: 300, ...changes }));
-  return { x402Version: 2, resource, accepted, payload: { intent: JSON.parse(intentToJson(client.network, signed)), secret } };
+  return { x402Version: 2, resource, extensions, accepted, payload: { intent: JSON.parse(intentToJson(client.network, signed)), secret } };
 }
 
 const intentOf = ({ payload }) => intentFromJson(client.network, JSON.stringify(payload.intent));
@@ -161,7 +161,19 @@ async function liarBeforeOutages (seen = () => {}) {
   return { nodes: [await liar(), net.nodes[0]], fetch: flaky };
 }
 
+const longText = 'x'.repeat(8500);
+const longBazaar = { bazaar: { info: { input: { type: 'http', method: 'GET' }, output: { type: 'json', example: { longText } } }, schema: { type: 'object' } } };
+const longRoutes = [{ description: longText }, { extensions: longBazaar }];
+
 describe('the seller', () => {
+  test('takes a payment that echoes a long description', async () => {
+    for (const route of longRoutes) {
+      const { url } = await shop({ route, maxHeaderSize: 16 << 10 });
+      const p = await payment(url);
+      assert.deepEqual([encode(p).length > 12 << 10, (await present(url, p)).status], [true, 200]);
+    }
+  });
+
   test('answers once the payment is confirmed, and gives the same request the same answer', async () => {
     const { url, runs } = await shop();
     for (const [path, status] of [['/a', 200], ['/bytes', 201]]) {
@@ -536,6 +548,15 @@ async function assertSpent (...payments) {
 const goodsOf = async (calls) => (await Promise.allSettled(calls)).filter((c) => c.value?.ok).length;
 
 describe('the payer', () => {
+  test('pays a route with a long description through a server that takes only 8 KiB of headers', async () => {
+    for (const route of longRoutes) {
+      const { url, runs } = await shop({ route, maxHeaderSize: 8 << 10 });
+      const payer = paying(carol);
+      assert.deepEqual([(await payer.fetch(url, { method: 'POST', body: 'question' })).status, runs], [200, ['/']]);
+      await assertPaid(1, ...payer.seen);
+    }
+  });
+
   test('fetches a lost or broken answer again, and pays once', async () => {
     const { url, runs } = await shop();
     const broken = () => new Response(new ReadableStream({ pull: (stream) => stream.error(new Error('reset')) }));

@@ -21,7 +21,7 @@ from paradox.x402._funds import Funds, Hold
 from paradox.x402._link import Link
 from paradox.x402._store import Store
 from paradox.x402._voids import VoidWatch
-from paradox.x402._wire import Payment, decode_header, encode_header, memo_of, read_payment
+from paradox.x402._wire import Payment, decode_header, encode_header, memo_of, payment_header, read_payment
 from x402 import x402Client, x402ResourceServer
 from x402.http.clients.httpx import x402AsyncTransport
 from x402.http.types import PaymentOption, RouteConfig
@@ -68,6 +68,24 @@ class Parts(unittest.IsolatedAsyncioTestCase):
                 self.assertEqual(read(bad), want, bad)
             except PaymentError as error:
                 self.assertLess(len(str(error)), 400, bad)
+
+    def test_a_payer_echoes_only_a_short_description(self):
+        def payment(text):
+            extensions = {"bazaar": {"info": {"description": text}}, "other": {"info": {"id": 7}}}
+            return {"resource": {"url": "u", "description": text}, "extensions": extensions, "payload": {"secret": "s"}}
+
+        self.assertEqual(decode_header(payment_header(payment("short"))), payment("short"))
+        want = {"resource": {"url": "u"}, "extensions": {"other": {"info": {"id": 7}}}, "payload": {"secret": "s"}}
+        self.assertEqual(decode_header(payment_header(payment("x" * 8500))), want)
+
+    async def test_a_seller_reads_a_long_echo_within_its_bound(self):
+        def read(length):
+            payment = {"x402Version": 2, "accepted": {"network": "other"}, "extensions": {"bazaar": "x" * length}}
+            return self.seller()._read(encode_header(payment), {}, None)
+
+        self.assertEqual(await read(12_000), (None, None))
+        with self.assertRaisesRegex(PaymentError, "at most 32768 bytes"):
+            await read(25_000)
 
     def test_a_store_writes_a_record_once_and_deletes_only_its_own(self):
         store = Store(self.directory)

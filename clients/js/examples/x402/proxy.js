@@ -1,8 +1,10 @@
 // Puts a price on any HTTP service. NETWORK is the network file, NODES lists nodes with commas, and STORE is a directory.
 //
 //   NETWORK=network.json NODES=http://127.0.0.1:8080 STORE=sales PAY_TO=… PRICE='0.001 TUSD' UPSTREAM=http://127.0.0.1:3000 PORT=4020 node proxy.js
+import { createServer, maxHeaderSize } from 'node:http';
+
 import { readNetworkFile } from '@phantom-paradox/client/node';
-import { createSeller, openSellerStore } from '@phantom-paradox/x402';
+import { createSeller, maxHeaderBytes, openSellerStore } from '@phantom-paradox/x402';
 import { paymentMiddleware, x402ResourceServer } from '@x402/express';
 import express from 'express';
 
@@ -50,8 +52,9 @@ app.use(async (request, response) => {
     response.status(502).json({ error: 'the service did not answer' });
   }
 });
-const listener = app.listen(Number(setting('PORT')), process.env.LISTEN ?? '127.0.0.1', (error) => {
-  if (error) throw error;
+// Node's limit is for all headers together, so the payment gets room of its own.
+const listener = createServer({ maxHeaderSize: maxHeaderSize + maxHeaderBytes }, app);
+listener.listen(Number(setting('PORT')), process.env.LISTEN ?? '127.0.0.1', () => {
   console.log(`selling ${upstream} for ${price} a request, on port ${Object(listener.address()).port}`);
 });
 listener.keepAliveTimeout = 65_000; // the default of 5 s closes connections that a busy payer is about to use

@@ -15,8 +15,10 @@ from .. import intent
 from ..errors import IntentError, ParadoxError
 
 # The longest PAYMENT-SIGNATURE header, and the longest body that is sold or bought, which both sides hold in memory.
-MAX_HEADER_BYTES = 12 << 10
+MAX_HEADER_BYTES = 32 << 10
 MAX_ANSWER_BYTES = 32 << 20
+# The longest header that a payer sends with the route's description. nginx and Apache refuse a line of 8 KiB.
+_MAX_ECHOING_BYTES = 6 << 10
 # The seconds by which a seller's records outlive their intent, and so for which a payer asks for a paid answer.
 RETENTION = 600
 
@@ -79,6 +81,18 @@ def as_object(value: object) -> dict[str, Any]:
 def encode_header(value: object) -> str:
     """Writes one of x402's headers, which are JSON objects in base64."""
     return base64.b64encode(json.dumps(value, separators=(",", ":")).encode()).decode()
+
+
+def payment_header(payment: dict[str, Any]) -> str:
+    """Writes a payment's header, without the route's description if that makes it long. No seller needs the echo."""
+    if len(header := encode_header(payment)) <= _MAX_ECHOING_BYTES:
+        return header
+
+    extensions = {name: value for name, value in as_object(payment.get("extensions")).items() if name != "bazaar"}
+    short = payment | {"extensions": extensions}
+    if resource := as_object(payment.get("resource")):
+        short["resource"] = {"url": resource.get("url")}
+    return encode_header(short)
 
 
 def decode_header(header: str | None) -> dict[str, Any]:

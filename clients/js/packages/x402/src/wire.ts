@@ -7,8 +7,14 @@ import type { PaymentPayload } from '@x402/core/types';
 
 import { verifyNatively } from './signature.js';
 
-/** The longest PAYMENT-SIGNATURE header, in bytes. Node.js allows 16 KiB for all headers of a request together. */
-export const maxHeaderBytes = 12 << 10;
+/**
+ * The longest PAYMENT-SIGNATURE header, in bytes. Clients echo a route's description in it, and this is twice the
+ * longest offer that Node.js reads by default.
+ */
+export const maxHeaderBytes = 32 << 10;
+
+/** The longest header that a payer sends with the route's description. nginx and Apache refuse a line of 8 KiB. */
+const maxEchoingBytes = 6 << 10;
 
 /** The longest body that is sold or bought, in bytes. Both sides hold it in memory. */
 export const maxAnswerBytes = 32 << 20;
@@ -60,6 +66,18 @@ export function decodeHeader<T = PaymentPayload>(header: string | null): Partial
   } catch {
     return undefined;
   }
+}
+
+/** Returns a payment's header, without the route's description if that makes it long. No seller needs the echo. */
+export function withoutLongEcho(header: string): string {
+  const payment = header.length > maxEchoingBytes ? decodeHeader(header) : undefined;
+  if (payment === undefined) {
+    return header;
+  }
+
+  const resource = payment.resource && { url: payment.resource.url };
+  const extensions = { ...payment.extensions, bazaar: undefined };
+  return Buffer.from(JSON.stringify({ ...payment, resource, extensions })).toString('base64');
 }
 
 /** Checks all of a payload that needs neither an offer nor a node. */
