@@ -76,7 +76,7 @@ type batchExportCmd struct {
 	Out         string `required:"" short:"o" help:"The CAR file to write, which must not exist; with --all, the folder." placeholder:"FILE"`
 }
 
-// exportAll completes a folder. It fails if heights are still missing, after it has added all others.
+// exportAll completes a folder. It fails if heights are or may be missing, after it has added all others.
 func (b batchExportCmd) exportAll(ctx context.Context, a *app) error {
 	c, err := b.connect(ctx, a)
 	if err != nil {
@@ -92,12 +92,14 @@ func (b batchExportCmd) exportAll(ctx context.Context, a *app) error {
 	if r.Repaired > 0 {
 		a.note("Replaced %s.\n", count(r.Repaired, "damaged file"))
 	}
-	if !r.Synced {
-		a.note("The node is not in sync, so the network may have later heights.\n")
-	}
 	if len(r.Missing) > 0 {
 		return errMismatch.Errorf("%s: added %s, but the folder lacks %s, which the node does not keep; "+
 			"repeat this with an archive as --node", b.Out, count(r.Added, "file"), wire.DescribeGaps(r.Missing))
+	}
+
+	if !r.Synced {
+		return errMismatch.Errorf("%s: added %s, up to height %d, but the node is behind and may lack later heights; "+
+			"repeat this once it has caught up, or with another --node", b.Out, count(r.Added, "file"), r.Height)
 	}
 
 	return a.print(r, func(w io.Writer) {
