@@ -55,14 +55,16 @@ func TestIdleStrangersCutNoLinkOnTheAPIsPort(t *testing.T) {
 
 	for i := range c.nodes {
 		cfg := c.config(i, true)
-		cfg.Settings.P2P.Listen, cfg.Settings.P2P.OnePort = nil, true
+		cfg.Settings.P2P.Listen = nil
+		cfg.Settings.P2P.OnePort = true
 
 		if err := c.startConfig(i, cfg); err != nil {
 			t.Fatal(err)
 		}
 	}
 
-	payer, payee := c.wallet(0, 1_000_000), c.wallet(1, 0)
+	payer := c.wallet(0, 1_000_000)
+	payee := c.wallet(1, 0)
 	c.seen()
 	c.settled(c.take(0, c.pay(payer, payee, 1000)))
 

@@ -47,7 +47,9 @@ func (l *streamListener) Accept() (net.Conn, error) {
 		l.host.noteUse(stream.Conn().RemotePeer())
 
 		if ip := ipOf(stream.Conn().RemoteMultiaddr()); ip.IsValid() {
-			return streamConn{&clientConn{Conn: c, in: c, remote: netip.AddrPortFrom(ip, 0)}, stream}, nil
+			client := &clientConn{Conn: c, in: c, remote: netip.AddrPortFrom(ip, 0)}
+
+			return streamConn{Conn: client, stream: stream}, nil
 		}
 
 		_ = stream.Reset()

@@ -5,6 +5,7 @@ import (
 	"crypto/ed25519"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -119,6 +120,8 @@ func openGateway(t *testing.T, clients <-chan string, requests http.Handler) str
 func TestTheGatewayLimitsEachAddressAndBelievesNoHeader(t *testing.T) {
 	clients := make(chan string, 1)
 	address := openGateway(t, clients, http.NotFoundHandler())
+	var conns []net.Conn
+
 	clientSeen := func(from string) string {
 		clients <- from
 
@@ -127,6 +130,7 @@ func TestTheGatewayLimitsEachAddressAndBelievesNoHeader(t *testing.T) {
 			return "closed"
 		}
 		t.Cleanup(func() { conn.Close() })
+		conns = append(conns, conn)
 
 		fmt.Fprintf(conn, "GET / HTTP/1.1\r\nHost: a\r\n%s: 192.0.2.1\r\n\r\n", forwarded.Header)
 		answer, err := http.ReadResponse(bufio.NewReader(conn), nil)
@@ -145,8 +149,16 @@ func TestTheGatewayLimitsEachAddressAndBelievesNoHeader(t *testing.T) {
 		}
 	}
 
-	if got := clientSeen("127.0.0.2") + " " + clientSeen("127.0.0.3"); got != "refused 127.0.0.3" {
-		t.Errorf("one more of that address, and one of another: got %q, want only the first refused", got)
+	// On a slow machine, the oldest connection has been idle for so long that one more replaces it.
+	if got := clientSeen("127.0.0.2"); got != "refused" {
+		_ = conns[0].SetReadDeadline(time.Now().Add(lanReadTime))
+		if _, err := io.Copy(io.Discard, conns[0]); err != nil {
+			t.Errorf("one more of that address: got %q and %v, want it refused or the oldest closed", got, err)
+		}
+	}
+
+	if got := clientSeen("127.0.0.3"); got != "127.0.0.3" {
+		t.Errorf("one of another address: got %q, want it served", got)
 	}
 }
 

@@ -41,7 +41,9 @@ func TestAMemberStaysSmallAmongStalledClients(t *testing.T) {
 	var out bytes.Buffer
 
 	o := upOptions(asNodes(t), filepath.Join(t.TempDir(), "home"), 1)
-	o.Members, o.Observers, o.Out = 1, 0, &out
+	o.Members = 1
+	o.Observers = 0
+	o.Out = &out
 	o.ended = func(ctx context.Context, r *running, _ *driver) error {
 		people := r.settings.wallets().Traders
 		s := &siege{t: t, running: r, from: people[0], to: people[1]}

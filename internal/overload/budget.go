@@ -84,7 +84,7 @@ func (b *Budget) admit(raw net.Conn, from address, perAddress int) *conn {
 	isAddressFull := from.prefix.IsValid() && b.addresses[from] >= perAddress
 	if isAddressFull || len(b.conns) >= b.maxConns {
 		victim = b.evict(func(c *conn) bool {
-			return !isAddressFull || c.from == from && time.Since(c.since) >= addressGrace
+			return !isAddressFull || (c.from == from && time.Since(c.since) >= addressGrace)
 		})
 		if victim == nil {
 			return nil
@@ -134,7 +134,8 @@ func (b *Budget) apply(c *conn, change func(*state)) (victims []*conn) {
 	}
 
 	if before.phase != c.phase {
-		c.since, c.waited = time.Now(), 0
+		c.since = time.Now()
+		c.waited = 0
 	}
 
 	// An answer is built already, so closing its connection gains nothing until the client has shown itself to be slow.
@@ -199,7 +200,8 @@ func (b *Budget) remove(c *conn) {
 	delete(b.conns, c)
 	b.count(c.state, -1)
 
-	if b.addresses[c.from]--; b.addresses[c.from] <= 0 {
+	b.addresses[c.from]--
+	if b.addresses[c.from] <= 0 {
 		delete(b.addresses, c.from)
 	}
 }

@@ -135,7 +135,8 @@ func TestANewcomerReplacesTheLongestWaiter(t *testing.T) {
 
 func TestATrickleGainsNothingAndARequestStartsAnew(t *testing.T) {
 	onStage(t, 3, 1<<20, AddressLimit{}, func(s *stage) {
-		regular, trickling := s.send(""), s.send(post("/", 1, 100))
+		regular := s.send("")
+		trickling := s.send(post("/", 1, 100))
 		s.send("")
 
 		trickling.Send("x")
@@ -191,7 +192,8 @@ func TestWorkIsNeverClosed(t *testing.T) {
 		for i := range spareShare {
 			s.send(get("/work"))
 
-			if got, want := s.budget.IsBusy(), i == spareShare-1; got != want {
+			want := i == spareShare-1
+			if got := s.budget.IsBusy(); got != want {
 				t.Errorf("with %d at work: got busy %t, want %t", i+1, got, want)
 			}
 		}

@@ -86,10 +86,16 @@ func (c *conn) abort() {
 
 // await counts the time until done is called as a wait for the client, which holds so many bytes of an answer.
 func (c *conn) await(answer int) (done func()) {
-	c.budget.update(c, func(s *state) { s.blocked, s.answer = s.blocked+1, s.answer+answer })
+	c.budget.update(c, func(s *state) {
+		s.blocked++
+		s.answer += answer
+	})
 
 	return func() {
-		c.budget.update(c, func(s *state) { s.blocked, s.answer = s.blocked-1, s.answer-answer })
+		c.budget.update(c, func(s *state) {
+			s.blocked--
+			s.answer -= answer
+		})
 	}
 }
 

@@ -25,7 +25,10 @@ func (b *Budget) Serve(server *http.Server, l net.Listener, limit AddressLimit) 
 
 		switch now {
 		case http.StateIdle:
-			b.update(c, func(s *state) { s.phase, s.held = arriving, 0 })
+			b.update(c, func(s *state) {
+				s.phase = arriving
+				s.held = 0
+			})
 		case http.StateHijacked:
 			b.release(c)
 			limitUnsent(c.Conn, 0)

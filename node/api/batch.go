@@ -10,6 +10,7 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 	"github.com/ipfs/go-cid"
 
+	"github.com/phantom-paradox/paradox/internal/overload"
 	"github.com/phantom-paradox/paradox/node/api/internal/param"
 	"github.com/phantom-paradox/paradox/node/api/internal/problem"
 	"github.com/phantom-paradox/paradox/wire"
@@ -19,6 +20,9 @@ const typeCAR = "application/vnd.ipld.car"
 
 // carTime is how long a batch may take to be sent: 32 MiB over a slow line.
 const carTime = 10 * time.Minute
+
+// carBytes is what a download holds beside the block that it is sending: the batch's root, and its certificates.
+const carBytes = 256 << 10
 
 type batchIn struct {
 	CID    string `path:"cid" example:"bafyreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy"`
@@ -83,6 +87,8 @@ func (s *Server) sendCAR(hc huma.Context, cid string) {
 	if out.SetWriteDeadline(until) != nil || out.SetReadDeadline(until) != nil {
 		panic(http.ErrAbortHandler)
 	}
+
+	overload.Hold(r.Context(), carBytes)
 
 	c := &carWriter{w: w, cid: cid}
 	err := s.backend.BatchCAR(r.Context(), cid, c)

@@ -64,7 +64,9 @@ func (b *receivedBody) receive(from io.Reader) {
 	_ = b.control.SetReadDeadline(time.Now().Add(bodyTime)) // If this fails, the server's own deadline holds.
 
 	for b.end == nil {
-		next, filled := b.pool.Get().(*chunk), 0
+		next := b.pool.Get().(*chunk)
+
+		filled := 0
 		for n := 0; filled < chunkBytes && b.end == nil; filled += n {
 			n, b.end = from.Read(next[filled:])
 		}
@@ -88,7 +90,9 @@ func (b *receivedBody) Read(p []byte) (int, error) {
 	}
 
 	n := copy(p, b.unread[0][b.offset:])
-	if b.offset += n; b.offset == len(b.unread[0]) {
+
+	b.offset += n
+	if b.offset == len(b.unread[0]) {
 		b.dropFirst()
 	}
 
@@ -98,7 +102,8 @@ func (b *receivedBody) Read(p []byte) (int, error) {
 func (b *receivedBody) dropFirst() {
 	b.pool.Put((*chunk)(b.unread[0][:chunkBytes]))
 	b.unread[0] = nil
-	b.unread, b.offset = b.unread[1:], 0
+	b.unread = b.unread[1:]
+	b.offset = 0
 }
 
 func (b *receivedBody) discard() {
