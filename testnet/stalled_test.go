@@ -191,7 +191,6 @@ func (s *siege) beside(ctx context.Context, name string, leave func()) {
 		s.t.Fatal(err)
 	}
 
-	s.t.Log(regexp.MustCompile(`Rss.*`).FindAllString(string(status), -1)) // TEMP
 	peak, _ := strconv.Atoi(string(regexp.MustCompile(`VmHWM:\s*(\d+)`).FindSubmatch(status)[1]))
 	s.t.Logf("after %s: at most %d MiB", name, peak>>10)
 
