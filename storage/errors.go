@@ -24,6 +24,9 @@ var (
 	ErrFailed     = errors.New("an earlier write did not reach the disk; restart the node")
 )
 
+// IsFull reports whether a write was refused for lack of space. It has then changed nothing, and can be repeated.
+func IsFull(err error) bool { return errors.Is(err, ErrDiskFull) && !errors.Is(err, ErrFailed) }
+
 // explainOpenError turns an error from opening path into one of the errors above, with its remedy.
 func explainOpenError(path string, err error) error {
 	if err == nil {

@@ -34,11 +34,25 @@ type FallibleView interface {
 	BeforeRead() error
 }
 
+// A BoundedMedium is a Medium that can fill. Its store leaves DefaultMinFree, as on a large volume.
+type BoundedMedium interface {
+	Medium
+	// FreeBytes is called before each write.
+	FreeBytes() uint64
+}
+
 // OpenOn returns a store on a medium. It has buckets, batches and snapshots, starts no goroutine and needs no Close.
 // It has no directory, so it supports neither IPFS nor Usage, Verify and the reclaiming of space.
 // Deferred writes wait for the next commit, however long that takes.
 func OpenOn(m Medium) *Store {
-	o := Options{MinFree: 1, volume: math.MaxInt64, free: func(string) (uint64, error) { return math.MaxInt64, nil }}
+	o := Options{MinFree: DefaultMinFree, volume: math.MaxInt64}
+	o.free = func(string) (uint64, error) {
+		if bounded, ok := m.(BoundedMedium); ok {
+			return bounded.FreeBytes(), nil
+		}
+
+		return math.MaxInt64, nil
+	}
 	o.MaxDelay = math.MaxInt64
 	o = o.withDefaults("")
 

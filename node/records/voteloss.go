@@ -169,7 +169,7 @@ func (l *VoteLog) resume() (why string, err error) {
 	case halt.Moved:
 		return halt.Reason, ErrMoved
 	case halt.Reason != "":
-		return halt.Reason, l.bucket.Delete([]byte(votesHalt), storage.Durable)
+		return halt.Reason, l.writeHalt("")
 	case !l.Incomplete():
 		return "", nil
 	}

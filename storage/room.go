@@ -1,0 +1,50 @@
+package storage
+
+import (
+	"errors"
+	"time"
+)
+
+// roomPoll is how often a write that waits for space measures the volume.
+const roomPoll = 250 * time.Millisecond
+
+// CheckRoom measures the volume, and returns ErrDiskFull if the store refuses writes.
+func (s *Store) CheckRoom() error { return s.space.measure() }
+
+// CanOpen reports whether the volume of a directory has the free space that Open needs with the default options.
+// If that cannot be measured, it reports true, and Open names the cause.
+func CanOpen(dir string) bool {
+	room := &freeSpace{dir: dir, min: MinFreeOn(dir), free: FreeBytes}
+	err := room.measure()
+
+	return !errors.Is(err, ErrDiskFull) || room.freeable(err)
+}
+
+// admitWrite is CheckRoom for a write, which has more rights before Options.Started.
+func (s *Store) admitWrite() error {
+	err := s.CheckRoom()
+
+	for errors.Is(err, ErrDiskFull) && s.isStarting() {
+		if s.space.freeable(err) {
+			return nil
+		}
+
+		select {
+		case <-s.opts.Started:
+		case <-time.After(roomPoll):
+		}
+
+		err = s.CheckRoom()
+	}
+
+	return err
+}
+
+func (s *Store) isStarting() bool {
+	select {
+	case <-s.opts.Started:
+		return false
+	default:
+		return s.opts.Started != nil
+	}
+}
