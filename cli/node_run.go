@@ -13,12 +13,14 @@ import (
 	"time"
 
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
+	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/gcpace"
 	"github.com/phantom-paradox/paradox/internal/standby"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/setup"
+	"github.com/phantom-paradox/paradox/storage"
 )
 
 type runCmd struct {
@@ -101,7 +103,7 @@ func (r runCmd) tighten(c *config.Config) (wasOpen bool) {
 
 // runNode starts a node, and runs it until ctx ends.
 func runNode(ctx context.Context, c *config.Loaded, parts node.Config) error {
-	n, err := node.New(ctx, parts)
+	n, err := newNodeWhenRoom(ctx, c, parts)
 	switch {
 	case err != nil && ctx.Err() != nil:
 		return nil // The start was told to stop.
@@ -117,6 +119,33 @@ func runNode(ctx context.Context, c *config.Loaded, parts node.Config) error {
 	defer withdraw()
 
 	return n.Run(ctx)
+}
+
+// newNodeWhenRoom is node.New, but waits while the volume is too full to open the database. A supervisor would
+// restart a process that exits ever more rarely, or give up.
+func newNodeWhenRoom(ctx context.Context, c *config.Loaded, parts node.Config) (*node.Node, error) {
+	for isFirst := true; ; isFirst = false {
+		n, err := node.New(ctx, parts)
+		if !storage.IsFull(err) || ctx.Err() != nil {
+			return n, err
+		}
+
+		if isFirst {
+			parts.Logger.Error("the disk is full; the node starts once there is room", "err", err)
+		}
+
+		stop := answerProbes(ctx, c.API.Listen, standby.Reason{
+			Detail: "the disk is full; the node starts once there is room",
+			Remedy: "Free some space on the volume of the home directory, or enlarge it.",
+		})
+		for backoff.Sleep(ctx, time.Second) == nil {
+			if storage.CanOpen(c.DataDir()) {
+				break
+			}
+		}
+
+		stop()
+	}
 }
 
 // stopWait bounds the stop of a node. It is shorter than the 30 s after which Kubernetes and the
@@ -167,7 +196,9 @@ func waitForKeys(ctx context.Context, a *app, c *config.Config) (there bool, err
 		}
 		if !said {
 			a.note("waiting for keys in %s: paradox keys restore\n", dir)
-			stop := answerProbes(ctx, c.API.Listen)
+			stop := answerProbes(ctx, c.API.Listen, standby.Reason{
+				Detail: "the node waits for its keys", Remedy: "Run `paradox keys restore` or `paradox move in`.",
+			})
 			defer stop()
 		}
 
@@ -180,7 +211,7 @@ func waitForKeys(ctx context.Context, a *app, c *config.Config) (there bool, err
 }
 
 // answerProbes answers in the place of a node that waits for its keys, until stop is called.
-func answerProbes(ctx context.Context, address string) (stop func()) {
+func answerProbes(ctx context.Context, address string, why standby.Reason) (stop func()) {
 	if address == "" {
 		return func() {}
 	}
@@ -189,8 +220,6 @@ func answerProbes(ctx context.Context, address string) (stop func()) {
 		return func() {} // The node reports it when it starts.
 	}
 
-	why := standby.Reason{Detail: "the node waits for its keys",
-		Remedy: "Run `paradox keys restore` or `paradox move in`."}
 	stopServing := standby.Serve(listener, standby.Handler(func() standby.Reason { return why }))
 	return func() {
 		stopServing()

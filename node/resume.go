@@ -25,5 +25,8 @@ func withResume(r rounds, admin http.Handler) http.Handler {
 		}
 	}
 
-	return resuming.Server{Home: r.cfg.Settings.Home, Silence: silence, Restart: r.cfg.Resume}.Before(admin)
+	// A store that is closed on a full disk stays locked until its process ends.
+	return resuming.Server{
+		Home: r.cfg.Settings.Home, Silence: silence, Restart: r.cfg.Resume, CheckRestart: r.store.CheckRoom,
+	}.Before(admin)
 }

@@ -53,6 +53,8 @@ type Server struct {
 	Silence func() Silence
 	// Restart asks for the node to be stopped, resumed from this halt or from none, and started. It does not wait.
 	Restart func(halt string)
+	// CheckRestart returns why the node could not start again now. It may be nil.
+	CheckRestart func() error
 }
 
 // Before returns a handler that serves the package's routes, and leaves all others to next.
@@ -81,7 +83,18 @@ func (s Server) serveResume(w http.ResponseWriter, r *http.Request) {
 	case now != asked.Seen, now.Moved, !now.NeedsOperator():
 		http.Error(w, "its state has changed; run this again", http.StatusConflict)
 	default:
-		s.serveSilence(w, r)
-		s.Restart(now.Halt)
+		s.restart(w, r, now.Halt)
 	}
+}
+
+func (s Server) restart(w http.ResponseWriter, r *http.Request, halt string) {
+	if s.CheckRestart != nil {
+		if err := s.CheckRestart(); err != nil {
+			http.Error(w, err.Error(), http.StatusConflict)
+			return
+		}
+	}
+
+	s.serveSilence(w, r)
+	s.Restart(halt)
 }

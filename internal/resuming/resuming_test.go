@@ -1,6 +1,7 @@
 package resuming
 
 import (
+	"errors"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -62,4 +63,18 @@ func FuzzARequestWithoutATokenIsRefused(f *testing.F) {
 			t.Errorf("got the status %d, want 403", answer.Code)
 		}
 	})
+}
+
+func TestANodeThatCouldNotStartAgainIsNotStopped(t *testing.T) {
+	home, halted, full := t.TempDir(), Silence{Halt: "a twin", Run: "1"}, errors.New("the disk is full")
+	node := httptest.NewServer(Server{
+		Home: home, Silence: func() Silence { return halted }, CheckRestart: func() error { return full },
+		Restart: func(string) { t.Error("got a restart, want none") },
+	}.Before(http.NotFoundHandler()))
+	t.Cleanup(node.Close)
+
+	err := Client{Home: home, Listen: node.Listener.Addr().String()}.Resume(t.Context(), halted)
+	if err == nil || !strings.Contains(err.Error(), full.Error()) {
+		t.Errorf("got %v, want %v", err, full)
+	}
 }

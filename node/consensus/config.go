@@ -51,6 +51,8 @@ type Config struct {
 	Executor      *batch.Executor
 	// StateMemory bounds the part of the settled state that is held in memory, in bytes. Zero means 256 MiB.
 	StateMemory int
+	// EndsWhenFull makes a full disk end Run, for a command that must not wait for room.
+	EndsWhenFull bool
 
 	// The chain.
 	Vault   Vault

@@ -17,17 +17,17 @@ func (e *Engine) addEvidence(ev agreement.Evidence) {
 	if err != nil {
 		e.Logger.Warn("evidence could not be kept", "err", err)
 	}
-	if err != nil || !fresh {
-		return
-	}
 
 	v := &ev.A
-	e.Metrics.Evidence.Inc()
-	e.Logger.Warn("a member contradicted itself",
-		"member", v.From, "height", v.Instance.Height, "view", v.View, "kind", v.Kind)
-	e.BroadcastEvidence(ev)
+	if fresh && err == nil {
+		e.Metrics.Evidence.Inc()
+		e.Logger.Warn("a member contradicted itself",
+			"member", v.From, "height", v.Instance.Height, "view", v.View, "kind", v.Kind)
+		e.BroadcastEvidence(ev)
+	}
 
-	if e.Key != nil && v.From == e.Self && v.Instance.Height >= e.liableFrom {
+	// Evidence stops the key even if the disk has not taken it.
+	if fresh && e.Key != nil && v.From == e.Self && v.Instance.Height >= e.liableFrom {
 		e.halt(fmt.Sprintf("%s (%s at height %d view %d): another process has the key, or had it",
 			contradictedItself, v.Kind, v.Instance.Height, v.View))
 	}

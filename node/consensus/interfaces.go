@@ -77,4 +77,7 @@ type VoteLog interface {
 	Incomplete() bool
 	IncompleteReason() string
 	MarkComplete(key intent.Key) error
+
+	// WritePending repeats the writes of Halt and MarkIncomplete that have failed. Both are in force meanwhile.
+	WritePending() error
 }

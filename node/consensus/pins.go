@@ -9,6 +9,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/batch"
+	"github.com/phantom-paradox/paradox/storage"
 )
 
 // readTimeout bounds the read of one block of this node's own.
@@ -49,20 +50,26 @@ func (p *pins) keep(blocks []ledger.CID) error {
 	return nil
 }
 
-// keepForGood pins a settled batch, which receipts and auditors need, and exempts it from release.
-func (p *pins) keepForGood(settled *batch.Proposal) {
+// keepForGood pins a settled batch, which receipts and auditors need, and exempts it from release. It fails
+// only on a full disk, which may have room again for the height's state, and would then lose the batch.
+func (p *pins) keepForGood(settled *batch.Proposal) error {
 	at, blocks := settled.Header.Height, settled.Blocks()
-	if err := p.Blocks.Pin(batch.PinOwner(at), blocks...); p.Store.Jobs().Report("pinning batches", err) != nil {
+	err := p.Blocks.Pin(batch.PinOwner(at), blocks...)
+	if storage.IsFull(err) {
+		return fmt.Errorf("pinning its batch: %w", err)
+	}
+	if p.Store.Jobs().Report("pinning batches", err) != nil {
 		p.Logger.Warn("the batch could not be pinned", "height", at, "err", err)
 	}
 	if at != p.at { // the node has skipped the height of its pins
-		return
+		return nil
 	}
 
 	p.built = slices.DeleteFunc(p.built, func(c ledger.CID) bool { return c == settled.Header.Batch })
 	for _, c := range blocks {
 		delete(p.held, c)
 	}
+	return nil
 }
 
 // abandon exempts the height's blocks from release. They stay pinned until the height is pruned.

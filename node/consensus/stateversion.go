@@ -191,3 +191,11 @@ func (s *stateVersions) prepare(changes []ledger.Change) error {
 
 	return nil
 }
+
+// cancel takes back the last prepare, whose changes were not written. before is the version that it has ended, which
+// would otherwise expire after keptVersions attempts.
+func (s *stateVersions) cancel(before *stateVersion) {
+	before.end.Store(nil)
+	s.newest = before
+	s.older = s.older[:len(s.older)-1]
+}

@@ -24,6 +24,10 @@ func (w *world) perform(a Act) {
 		w.nodes[a.Who].badReads.extend(w.now + a.For)
 	case FailWrites:
 		w.nodes[a.Who].badWrites.extend(w.now + a.For)
+	case FillDisk, CrowdDisk:
+		w.nodes[a.Who].fillDisk(a)
+	case CopyKey:
+		w.nodes[a.Who].proveCopy()
 	case StepClock, LeapClock:
 		w.nodes[a.Who].stepClock(a)
 	case Overload:

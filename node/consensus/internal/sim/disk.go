@@ -28,6 +28,8 @@ type disk struct {
 	present, flushed diskView
 	// survives reports whether the process lives to make another write.
 	survives func() bool
+	// free returns the free bytes that the next write finds.
+	free func() uint64
 	failures
 }
 
@@ -70,7 +72,7 @@ func newDisk() *disk {
 
 // diskOf returns a disk of no process, on which a tree is flushed.
 func diskOf(tree *btree.BTreeG[pair]) *disk {
-	d := &disk{tree: tree, survives: func() bool { return true }}
+	d := &disk{tree: tree, survives: func() bool { return true }, free: func() uint64 { return ampleSpace }}
 	d.present = diskView{tree.Clone(), d}
 	d.flushed = d.present
 	return d
@@ -130,6 +132,9 @@ func (d *disk) Flush() error {
 	d.flushed = d.present
 	return nil
 }
+
+// FreeBytes implements storage.BoundedMedium.
+func (d *disk) FreeBytes() uint64 { return d.free() }
 
 // View implements storage.Medium.
 func (d *disk) View() storage.MediumView { return d.present }

@@ -23,7 +23,8 @@
 // "Durable" means that a power cut at that moment would leave it.
 //
 //   - A vote is durable, contradicts no earlier one, and is of no earlier round or view. A standing accounts for all
-//     votes, a member knows of those that it has lost, and it rejoins only as the others' testimony allows (votes.go).
+//     votes, a member knows of those that it has lost, and it rejoins only as the others' testimony allows, with a
+//     lock as new as every witness's (votes.go).
 //   - What a node prepares, acknowledges or announces is durable, with the pins of its blocks. In a new height or
 //     generation, its pool has nothing that has settled or that an earlier round holds. The pool reserves the
 //     intents of each slice that the node confirms or replays (promises.go).
@@ -34,6 +35,7 @@
 //     (sessionpromises.go).
 //   - It objects to confirmations while a request is old (books.go), and keeps the bundles of a slice until it knows
 //     whether that is void (voids.go).
+//   - A full disk only pauses its engine, which then shows that it does not vote (fulldisk.go).
 //   - It passes on evidence only against a member that has contradicted itself.
 //
 // A run also fails if the vault refuses a decided height, if a filter rejects an honest message or accepts an altered

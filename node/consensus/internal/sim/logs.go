@@ -4,6 +4,8 @@ import (
 	"context"
 	"log/slog"
 	"slices"
+
+	"github.com/phantom-paradox/paradox/storage"
 )
 
 // logger returns a logger that writes the node's lines into the story.
@@ -54,7 +56,7 @@ func (h engineHandler) Handle(ctx context.Context, r slog.Record) error {
 	}
 
 	for a := range r.Attrs {
-		if a.Key == "err" {
+		if cause, _ := a.Value.Any().(error); a.Key == "err" && !storage.IsFull(cause) {
 			n.w.fail("%v logs a failure that no fault explains: %s: %v", n, r.Message, a.Value)
 		}
 	}

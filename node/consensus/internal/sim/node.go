@@ -41,6 +41,10 @@ type node struct {
 	badReads, badWrites period
 	hadBadDisk          bool
 	stepped             clockStep
+	// shortage is the last time that other files have filled its disk.
+	shortage shortage
+	// mustHalt is set once its process has got evidence that another one has its key.
+	mustHalt bool
 	// clusterLag is what the guard of its clock has stored.
 	clusterLag time.Duration
 
@@ -92,6 +96,7 @@ func (n *node) replaceDisk(d *disk) {
 	n.settler = &settler{node: n}
 	n.clusterLag = clock.UnknownLag
 	n.disk.survives, n.mark.disk = n.survives, n.disk
+	n.disk.free = n.freeBytes
 	n.view.log = &chainsim.Store{}
 }
 

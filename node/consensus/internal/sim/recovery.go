@@ -24,6 +24,8 @@ func (c *oracle) unrecovered() string {
 		p := n.process
 
 		switch s := p.status(); {
+		case p.engine.Paused():
+			return n.String() + " waits for room"
 		case s.Halted != "":
 			return n.String() + " has stopped voting"
 		case s.Objection != nil && c.w.scenario.ClusterLag == 0 && n.role.Skew.Abs() < time.Second:
@@ -109,7 +111,7 @@ func (c *oracle) couldExecute(p *process) (ledger.Instance, bool) {
 		return ledger.Instance{}, false
 	}
 
-	if p.seen.lateAnswer.covers(c.w.now) {
+	if p.seen.lateAnswer.covers(c.w.now) || p.shortage.covers(c.w.now) || p.engine.Paused() {
 		return ledger.Instance{}, false
 	}
 

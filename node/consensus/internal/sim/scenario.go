@@ -120,6 +120,9 @@ const (
 const (
 	FailReads  ActKind = "reads that fail"
 	FailWrites ActKind = "writes that fail"
+	FillDisk   ActKind = "disk without a free byte"
+	CrowdDisk  ActKind = "disk with room only for deletions"
+	CopyKey    ActKind = "evidence of a second process with the key"
 	Overload   ActKind = "slow workers"
 	StepClock  ActKind = "step of a clock"
 	LeapClock  ActKind = "clock that leaps hours ahead"

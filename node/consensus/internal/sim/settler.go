@@ -26,7 +26,7 @@ type settler struct {
 // start makes the settler of a new process.
 func (s *settler) start(v *view) {
 	n := s.node
-	s.journal.Fails = v.failsWhenDying
+	s.journal.Fails = v.writeFailure
 	s.running = sure(settle.New(settle.Config{
 		File: n.w.file, RPC: v.pool, Store: &s.journal, Payer: solana.PrivateKey(v.feePayer.private), Watcher: v.Watcher,
 		Poll: slotTime, Logger: n.logger(), Driver: v.driver,

@@ -29,6 +29,7 @@ const (
 	Evidence         = "evidence"
 
 	StoppedByDisk        = "node that its disk has stopped"
+	RoomAgain            = "engine that has gone on after a full disk"
 	OnCue                = "fault at the moment of a vote"
 	RejoinWithLock       = "rejoin with the lock of a witness"
 	ExcusedContradiction = "contradiction of a lost vote"
@@ -50,7 +51,7 @@ func Situations() []string {
 		ForcedWithdrawal, DroppedHeight, UndoneHeight, Void, VoidAfterCrash, SettledAfterVoid, DroppedIntent,
 		SessionPayment, Revocation, Cancellation, Sale, CrashWithinStep, Silence, Rejoin, CatchUp, FetchedSlice,
 		Evidence, StoppedByDisk, OnCue, RejoinWithLock, OldHomeNoticed, Pruned, NewerState, Replayed,
-		ForgedEvidence, FullOfPages,
+		ForgedEvidence, FullOfPages, RoomAgain,
 	}
 	all = append(all, sessionSituations()...)
 
@@ -63,7 +64,7 @@ func Situations() []string {
 		Request, Crash, PowerCut, LoseMark, LoseDisk, Partition, Outage, Loss, Blind, Stale, Admit, Remove,
 		Halt, SlowFinality, SlowClock, Crowd, Unpaid,
 		Meddle, FailReads, FailWrites, StepClock, LeapClock, BackUp, OldDisk, OldHome, LoseSlices, Resume, Move,
-		Improvise, Overload,
+		Improvise, Overload, FillDisk, CrowdDisk,
 	} {
 		all = append(all, string(kind))
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/watch"
 	"github.com/phantom-paradox/paradox/internal/notify"
 	"github.com/phantom-paradox/paradox/node/internal/chainsim"
+	"github.com/phantom-paradox/paradox/storage"
 )
 
 // idlePoll is the time between two polls of a quiet vault. A poll in every slot would hide an alarm that the engine
@@ -87,7 +88,7 @@ func (v *view) restart() {
 	w := n.w
 
 	v.checked = 0
-	v.log.Fails = v.failsWhenDying
+	v.log.Fails = v.writeFailure
 	v.driver = &chainsim.Process{Env: w.cluster.env, Clock: v.steadyClock, Stepped: v.stepped}
 	v.pool = v.driver.NewPool(w.ctx, v.endpoints)
 	v.Watcher = sure(watch.New(watch.Config{
@@ -105,9 +106,14 @@ func (v *view) steadyClock() time.Time { return v.node.w.time().Add(v.node.role.
 // stop ends the watcher and the settler.
 func (v *view) stop() { v.driver.Kill() }
 
-func (v *view) failsWhenDying() error {
+// writeFailure returns why the next write of the watcher or the settler fails, or nil.
+func (v *view) writeFailure() error {
 	if v.node.dying() {
 		return errCrashed
+	}
+
+	if v.node.freeBytes() < storage.DefaultMinFree {
+		return storage.ErrDiskFull
 	}
 
 	return nil

@@ -48,7 +48,7 @@ func (c *oracle) voted(p *process, m *agreement.Message) {
 
 	// Even a silent member repeats what its log has, and a crash may have kept that from being sent before.
 	isNew := !p.restored.contains(m.Sig[:])
-	if isNew && p.VoteLog.Halted() != "" {
+	if isNew && (p.mustHalt || p.VoteLog.Halted() != "") {
 		c.w.fail("%v has stopped voting, and sends a %v", p.node, m.Kind)
 	}
 
@@ -163,7 +163,8 @@ func hidesLock(commit, v *agreement.Vote) bool {
 }
 
 // checkRejoin checks the testimony on which a member with an incomplete log begins to vote in an instance. A liar's
-// standing can only add to what it must respect, so those of the honest witnesses must allow the rejoin by themselves.
+// standing can only add to what it must respect, so those of the honest witnesses must allow the rejoin by themselves,
+// and the member's lock must be as new as each of theirs.
 func (c *oracle) checkRejoin(p *process, inst ledger.Instance) {
 	if p.seen.rejoin.inst == inst || p.votes.Loss().Waiver != records.NoWaiver {
 		return
@@ -189,6 +190,10 @@ func (c *oracle) checkRejoin(p *process, inst ledger.Instance) {
 
 	if prepared > lowest {
 		c.w.fail("%v rejoins %s while a witness can still commit in view %d", p.node, describe(inst), lowest)
+	}
+
+	if at, own := p.engine.Standing(); at == inst && own.Locked < locked {
+		c.w.fail("%v rejoins %s with an older lock than a witness's of view %d", p.node, describe(inst), locked-1)
 	}
 
 	if locked > 0 {
@@ -298,6 +303,10 @@ func (c *oracle) accused(p *process, e *agreement.Evidence) {
 // halted fails the run, unless the operator has let the member vote without its votes. That one resumes it.
 func (c *oracle) halted(p *process, reason string) {
 	p.seen.halted = true
+	if p.mustHalt {
+		return
+	}
+
 	if !p.waived {
 		c.w.fail("%v has stopped voting: %s", p.node, reason)
 	}

@@ -1,0 +1,74 @@
+package consensus
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"testing"
+
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
+	"github.com/phantom-paradox/paradox/storage"
+)
+
+// A fullLog takes no vote.
+type fullLog struct{ VoteLog }
+
+func (fullLog) Append(ledger.Instance, []byte) error { return storage.ErrDiskFull }
+
+func TestAHaltBehindARefusedVoteHolds(t *testing.T) {
+	const reason = "another process votes with this key"
+
+	x := newTraitor(t)
+	x.do(func() {
+		x.Engine.VoteLog = fullLog{x.Engine.VoteLog}
+		x.perform([]height.Effect{height.Persist{}, height.Halt{Reason: reason}})
+
+		if got := x.Engine.VoteLog.Halted(); got != reason {
+			t.Errorf("got the halt %q, want %q", got, reason)
+		}
+	})
+}
+
+func TestOnlyAFullDiskLetsTheLoopGoOn(t *testing.T) {
+	broken := errors.New("input/output error")
+	halfWritten := fmt.Errorf("%w (%w)", storage.ErrFailed, storage.ErrDiskFull)
+
+	for name, c := range map[string]struct {
+		failures     []error
+		endsWhenFull bool
+		want         error
+	}{
+		"full":              {failures: []error{storage.ErrDiskFull}},
+		"full, then broken": {failures: []error{storage.ErrDiskFull, broken}, want: broken},
+		"broken, then full": {failures: []error{broken, storage.ErrDiskFull}, want: broken},
+		"half written":      {failures: []error{halfWritten}, want: storage.ErrFailed},
+		"an audit":          {failures: []error{storage.ErrDiskFull}, endsWhenFull: true, want: storage.ErrDiskFull},
+	} {
+		e := &Engine{Config: Config{Logger: slog.New(slog.DiscardHandler), EndsWhenFull: c.endsWhenFull}}
+		for _, err := range c.failures {
+			e.fail(err)
+		}
+
+		if got := e.fatal(); !errors.Is(got, c.want) {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestAStateStaysReadableHoweverOftenItsSuccessorIsRefused(t *testing.T) {
+	versions := newStateVersions(&ledger.MemStore{})
+	current := versions.newest
+
+	for range 2 * keptVersions {
+		if err := versions.prepare([]ledger.Change{{Key: []byte("key"), Value: []byte("value")}}); err != nil {
+			t.Fatal(err)
+		}
+
+		versions.cancel(current)
+	}
+
+	if value, err := current.Get([]byte("key")); value != nil || err != nil {
+		t.Errorf("got %q and %v, want no value and no error", value, err)
+	}
+}
