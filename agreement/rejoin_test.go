@@ -290,18 +290,3 @@ func TestAnOlderLockIsNotEnoughToRejoin(t *testing.T) {
 		t.Errorf("got %v, want %v", err, agreement.ErrLockUnknown)
 	}
 }
-
-func TestAnOlderLockIsNotEnoughToRejoin(t *testing.T) {
-	d, s := four(t, 3, silent)
-	h := s[0].Fresh(0, 1)
-	accept(t, d, s[0].Change(1, h, at.Prepared(0, h.Digest(), s[0], s[1], s[3])))
-
-	err := rejoin(d, map[intent.Key]agreement.Standing{
-		s[0].Key: {Voting: true, Witness: true, View: 2, Prepared: 2, Locked: 1},
-		s[1].Key: {Voting: true, Witness: true, View: 2, Prepared: 2, Locked: 2},
-		s[2].Key: {},
-	})
-	if !errors.Is(err, agreement.ErrLockUnknown) {
-		t.Errorf("got %v, want %v", err, agreement.ErrLockUnknown)
-	}
-}

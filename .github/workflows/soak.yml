@@ -13,6 +13,6 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/tools
-      - run: make soak
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      - run: make soak DURATION=1h
       - run: make volume

@@ -151,6 +151,10 @@ func (w *world) history(t *testing.T, height uint64, digest string) map[intent.I
 	for h := uint64(1); h <= height; h++ {
 		var first wire.Round
 		for n := range w.nodes {
+			if w.pruning[n] {
+				continue
+			}
+
 			var r wire.Round
 			w.fetch(t, n, fmt.Sprintf("/api/rounds/%d", h), &r)
 			if n == 0 {
@@ -201,7 +205,7 @@ func (w *world) batch(t *testing.T, r *wire.Round) []wire.BatchIntent {
 			path += "&after=" + after
 		}
 
-		w.fetch(t, int(r.Header.Height)%len(w.nodes), path, &b)
+		w.fetch(t, w.keeper(int(r.Header.Height)%len(w.nodes)), path, &b)
 		out = append(out, b.Intents...)
 		if after = b.Next; after == "" {
 			break
@@ -213,8 +217,17 @@ func (w *world) batch(t *testing.T, r *wire.Round) []wire.BatchIntent {
 	return out
 }
 
+// keeper returns a node, or the first one if that may have deleted heights.
+func (w *world) keeper(node int) int {
+	if w.pruning[node] {
+		return 0
+	}
+
+	return node
+}
+
 // reserves checks that the vault holds what it owes, and that every balance of the state is what the vault has.
-func (w *world) reserves(t *testing.T) {
+func (w *world) reserves(t *testing.T) *inspect.ReserveReport {
 	t.Helper()
 	c := rpc.New(w.file.RPC[0])
 	defer c.Close()
@@ -249,6 +262,8 @@ func (w *world) reserves(t *testing.T) {
 	if len(report.Problems) > 0 {
 		t.Errorf("vault and state: got problems %v, want none", report.Problems)
 	}
+
+	return report
 }
 
 // logs fails on what no node may ever say, however it was killed.
@@ -260,6 +275,10 @@ func (w *world) logs(t *testing.T) {
 			t.Fatal(err)
 		}
 		for line := range strings.Lines(string(b)) {
+			if w.expectedError != "" && strings.Contains(line, w.expectedError) {
+				continue
+			}
+
 			for _, bad := range []string{"panic", "goroutine ", "level=ERROR", "contradicted itself", "computes otherwise", "DATA RACE"} {
 				if strings.Contains(line, bad) {
 					t.Errorf("the log of %s has %q, want no line with %q", n.Name, line, bad)

@@ -105,6 +105,11 @@ type world struct {
 	file     *network.File
 	nodes    []nodeRecord
 	clients  []*client.Client
+
+	// pruning has the nodes that may have deleted heights. The first node is never one of them.
+	pruning map[int]bool
+	// expectedError is a text that excuses an error in a node's log, or "".
+	expectedError string
 }
 
 // nodeRecord is a node as the launcher's testnet.json has it.

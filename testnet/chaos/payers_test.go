@@ -46,11 +46,15 @@ type payers struct {
 	keys  []ed25519.PrivateKey
 	mint  intent.Mint
 	every time.Duration // between two payments of one payer
+	// deposited is what each payer has put into the vault.
+	deposited uint64
 
 	mu   sync.Mutex
 	acks []acknowledgement
-	odd  []string // refusals; there is no reason for any
-	last string   // of what was not settled when kept looked
+	// signed has all payments, also those that no node has acknowledged.
+	signed []*intent.Signed
+	odd    []string // refusals; there is no reason for any
+	last   string   // of what was not settled when kept looked
 }
 
 func public(k ed25519.PrivateKey) intent.Key {
@@ -61,17 +65,32 @@ func public(k ed25519.PrivateKey) intent.Key {
 func newPayers(t *testing.T, w *world, r *rand.Rand) *payers {
 	t.Helper()
 	p := &payers{w: w, mint: w.file.Mints[0], every: payEvery}
-	var owners []intent.Key
 	for range payerCount {
 		var seed [ed25519.SeedSize]byte
 		for i := range seed {
 			seed[i] = byte(r.Uint32())
 		}
 
-		k := ed25519.NewKeyFromSeed(seed[:])
-		p.keys = append(p.keys, k)
+		p.keys = append(p.keys, ed25519.NewKeyFromSeed(seed[:]))
+	}
+
+	p.deposit(t, payerMoney)
+
+	return p
+}
+
+// deposit gives every payer an amount in the vault.
+func (p *payers) deposit(t *testing.T, amount uint64) {
+	t.Helper()
+
+	w := p.w
+	p.deposited += amount
+
+	var owners []intent.Key
+	for _, k := range p.keys {
 		owners = append(owners, public(k))
 	}
+
 	payer, err := keys.LoadSolana(filepath.Join(w.home, "wallets", "payer.json"), nil)
 	if err != nil {
 		t.Fatal(err)
@@ -90,8 +109,9 @@ func newPayers(t *testing.T, w *world, r *rand.Rand) *payers {
 	var grants []wallet.Grant
 	var deposits []wallet.EntryAmount
 	for n, o := range owners {
-		grants = append(grants, wallet.Grant{Owner: solana.PublicKey(o), Amount: payerMoney})
-		deposits = append(deposits, wallet.EntryAmount{Owner: solana.PrivateKey(p.keys[n]), Entry: numbers[o], Amount: payerMoney})
+		grants = append(grants, wallet.Grant{Owner: solana.PublicKey(o), Amount: amount})
+		deposits = append(deposits,
+			wallet.EntryAmount{Owner: solana.PrivateKey(p.keys[n]), Entry: numbers[o], Amount: amount})
 	}
 	if err := bank.Mint(t.Context(), solana.PrivateKey(payer), p.mint.Mint, grants); err != nil {
 		t.Fatal(err)
@@ -99,7 +119,6 @@ func newPayers(t *testing.T, w *world, r *rand.Rand) *payers {
 	if err := bank.Deposit(t.Context(), solana.PrivateKey(payer), p.mint.Mint, deposits); err != nil {
 		t.Fatal(err)
 	}
-	return p
 }
 
 // run lets every payer pay until the function that it returns is called.
@@ -135,6 +154,10 @@ func (p *payers) pay(ctx context.Context, n int, r *rand.Rand) {
 
 		if next == nil {
 			next = p.sign(n, nonce, r)
+
+			p.mu.Lock()
+			p.signed = append(p.signed, next)
+			p.mu.Unlock()
 		}
 		if p.submit(ctx, next, r.IntN(len(p.w.clients))) {
 			next, nonce = nil, nonce+1
@@ -196,7 +219,7 @@ func (p *payers) kept(ctx context.Context, t *testing.T) (pending int) {
 	t.Helper()
 	for _, a := range p.acks {
 		ask, cancel := context.WithTimeout(ctx, askWait)
-		s, err := p.w.clients[a.node].Intent(ask, a.id)
+		s, err := p.w.clients[p.w.keeper(a.node)].Intent(ask, a.id)
 		cancel()
 
 		switch {

@@ -15,18 +15,23 @@ import (
 	"testing"
 	"time"
 
+	"github.com/phantom-paradox/paradox/chain/rpctest"
 	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
-// The soak takes an hour, so it has a build tag and a make target of its own.
+// The soak is long, and mounts volumes in a namespace of its own, so it has a build tag and a make target.
 
 const (
-	// soakTime is how long nodes come and go; SOAK_DURATION replaces it.
-	soakTime = time.Hour
+	// soakTime is how long the faults last; SOAK_DURATION replaces it.
+	soakTime = 10 * time.Minute
+	// soakRate is the number of intents per second that the launcher generates, of all kinds.
+	soakRate = 10
 	// soakPayEvery is how often a payer pays: six of them make three payments a second.
 	soakPayEvery = 2 * time.Second
 	// soakGap is the longest quiet between two changes. It keeps the supervisor's pause before a restart at its shortest most of the time.
-	soakGap = 20 * time.Second
+	soakGap = 8 * time.Second
 	// soakReport is how often memory and disk are logged.
 	soakReport = 5 * time.Minute
 	// soakObservers is how many observers there are at most, besides the launcher's own.
@@ -38,6 +43,7 @@ type soak struct {
 	w         *world
 	r         *rand.Rand
 	payers    *payers
+	endpoints []*rpctest.Proxy         // endpoints has one per node.
 	observers [soakObservers]*stranger // nil: none has come yet, or its home is deleted
 	joined    int                      // observers so far
 	counts    map[string]int           // of each kind of change
@@ -45,8 +51,9 @@ type soak struct {
 	reported  time.Time
 }
 
-// TestSoak lets members restart, freeze and be killed, and observers come and go, while wallets pay each other. At the end every acknowledged payment
-// is settled once, and all nodes have one state, which the vault covers.
+// TestSoak runs four members under mixed load while nodes restart, freeze and are killed, disks fill, endpoints lag,
+// slow clients hold connections, and observers come and go. At the end every acknowledged payment is settled once,
+// all nodes have one state, and every unit is where it belongs.
 func TestSoak(t *testing.T) {
 	lasts := soakTime
 	if text := os.Getenv("SOAK_DURATION"); text != "" {
@@ -57,13 +64,19 @@ func TestSoak(t *testing.T) {
 	}
 
 	r := dice(t)
-	w := launch(t, "--members=4", "--observers=1", "--intents=0")
-	s := &soak{w: w, r: r, payers: newPayers(t, w, r), counts: map[string]int{}, began: time.Now()}
+	w := launch(t, "--members=4", "--observers=1", "--window=2s", "--intents=0")
+	s := &soak{w: w, r: r, counts: map[string]int{}}
+
+	w.stop(t)
+	s.mountVolumes(t)
+	s.proxyEndpoints(t)
+	w.up(t, fmt.Sprint("--rate=", soakRate), fmt.Sprint("--seed=", r.Uint32()))
+
+	s.payers, s.began = newPayers(t, w, r), time.Now()
 	s.payers.every = soakPayEvery
 	stop := s.payers.run(t, r)
 	for time.Since(s.began) < lasts {
-		s.change(t)
-		s.report(t, false)
+		s.changeAll(t, lasts)
 	}
 
 	stop()
@@ -73,26 +86,56 @@ func TestSoak(t *testing.T) {
 	s.conclude(t)
 }
 
-// change waits a moment, then does one thing to the network, and waits until it has gone on.
-func (s *soak) change(t *testing.T) {
+// changeAll makes each kind of change once, in a drawn order, and each time waits until the network has gone on.
+// Only the first call outlasts the soak's time.
+func (s *soak) changeAll(t *testing.T, lasts time.Duration) {
 	t.Helper()
-	<-time.After(time.Duration(s.r.Int64N(int64(soakGap))))
-	node := s.r.IntN(len(s.w.nodes))
-	kind := "killed"
 
-	switch x := s.r.IntN(10); {
-	case x < 2:
-		s.w.strike(t, s.r, s.counts[kind])
-	case x < 4:
-		kind = "restarted"
-		s.away(t, node, syscall.SIGTERM, 0)
-	case x < 6:
-		kind = "frozen"
-		s.away(t, node, syscall.SIGSTOP, syscall.SIGCONT)
-	default:
-		kind = s.visit(t, s.r.IntN(soakObservers))
+	node := func() int { return s.r.IntN(len(s.w.nodes)) }
+	changes := []struct {
+		kind string
+		make func()
+	}{
+		{"kill", func() { s.w.strike(t, s.r, s.counts["kill"]) }},
+		{"restart", func() { s.away(t, node(), syscall.SIGTERM, 0) }},
+		{"freeze", func() { s.away(t, node(), syscall.SIGSTOP, syscall.SIGCONT) }},
+		{"observer", func() { s.counts[s.visit(t, s.r.IntN(soakObservers))]++ }},
+		{"deposit", func() { s.payers.deposit(t, 1+s.r.Uint64N(payerMoney)) }},
+		{"full disk", func() { s.fillDisk(t, false) }},
+		{"start on a full disk", func() { s.fillDisk(t, true) }},
+		{"lagging endpoints", func() { s.lagEndpoints(t) }},
+		{"slow clients", func() { s.stallClients(t, node()) }},
 	}
-	s.counts[kind]++
+
+	isFirst := len(s.counts) == 0
+
+	for _, i := range s.r.Perm(len(changes)) {
+		if !isFirst && time.Since(s.began) >= lasts {
+			return
+		}
+
+		<-time.After(time.Duration(s.r.Int64N(int64(min(soakGap, lasts/60)) + 1)))
+		changes[i].make()
+		s.counts[changes[i].kind]++
+		s.report(t, false)
+	}
+}
+
+// goesOn waits until some nodes have settled further heights.
+func (s *soak) goesOn(t *testing.T, nodes ...int) {
+	t.Helper()
+
+	want := s.w.settled(t.Context(), s.w.all()...) + anew
+
+	eventually(t, goOnWait, func(ctx context.Context) string {
+		for _, n := range nodes {
+			if st, err := status(ctx, s.w.clients[n]); err != nil || st.Chain.Height < want {
+				return fmt.Sprintf("%s has not settled height %d; %s", s.w.nodes[n].Name, want, s.w.standing(ctx))
+			}
+		}
+
+		return ""
+	})
 }
 
 // away takes a node from the network until the others have settled further heights, and waits until it takes part again. A node that is sent
@@ -236,6 +279,10 @@ func (s *soak) conclude(t *testing.T) {
 		return ""
 	})
 
+	w.stop(t) // That ends the launcher's traffic. What it has left in the pools settles or expires.
+	w.up(t, "--intents=0")
+	s.drain(t)
+
 	height, digest := w.agree(t, backWait)
 	for _, o := range s.observers {
 		if o != nil && o.process.running() {
@@ -252,7 +299,70 @@ func (s *soak) conclude(t *testing.T) {
 		}
 	}
 	t.Logf("%d acknowledged payments, all settled in %d heights; all nodes have the state %s", len(p.acks), height, digest)
-	w.reserves(t)
+	s.checkBalances(t, settled)
+
+	for _, purse := range w.reserves(t).Purses {
+		if purse.Tokens != purse.Available {
+			t.Errorf("mint %s: the vault has %d units, want the %d of its entries", purse.Mint, purse.Tokens, purse.Available)
+		}
+	}
+
 	w.stop(t)
 	w.logs(t)
+}
+
+// drain waits until no height has settled for a while, and none is being decided.
+func (s *soak) drain(t *testing.T) {
+	t.Helper()
+
+	const quiet = 10 * time.Second
+
+	last, since := uint64(0), time.Now()
+
+	eventually(t, endWait, func(ctx context.Context) string {
+		if height := s.w.settled(ctx, s.w.all()...); height != last {
+			last, since = height, time.Now()
+		}
+
+		if time.Since(since) < quiet {
+			return "heights still settle; " + s.w.standing(ctx)
+		}
+
+		return ""
+	})
+}
+
+// checkBalances holds the payers' balances at every node against their deposits and the payments that they have
+// signed. Nobody else pays them.
+func (s *soak) checkBalances(t *testing.T, settled map[intent.ID]intent.Key) {
+	t.Helper()
+
+	p, want := s.payers, map[intent.Key]uint64{}
+	for _, k := range p.keys {
+		want[public(k)] = p.deposited
+	}
+
+	for _, payment := range p.signed {
+		id, err := payment.ID(s.w.file.Intents())
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		if _, ok := settled[id]; ok {
+			want[payment.From] -= payment.Amount + payment.Fee
+			want[*payment.To] += payment.Amount
+		}
+	}
+
+	for n, node := range s.w.nodes {
+		for owner, units := range want {
+			var got wire.Wallet
+
+			s.w.fetch(t, n, "/api/wallets/"+owner.String(), &got)
+
+			if len(got.Entries) != 1 || uint64(got.Entries[0].Balance) != units {
+				t.Errorf("%s at %s: got the entries %+v, want one with %d units", owner, node.Name, got.Entries, units)
+			}
+		}
+	}
 }
