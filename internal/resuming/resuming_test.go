@@ -66,7 +66,9 @@ func FuzzARequestWithoutATokenIsRefused(f *testing.F) {
 }
 
 func TestANodeThatCouldNotStartAgainIsNotStopped(t *testing.T) {
-	home, halted, full := t.TempDir(), Silence{Halt: "a twin", Run: "1"}, errors.New("the disk is full")
+	home := t.TempDir()
+	halted := Silence{Halt: "a twin", Run: "1"}
+	full := errors.New("the disk is full")
 	node := httptest.NewServer(Server{
 		Home: home, Silence: func() Silence { return halted }, CheckRestart: func() error { return full },
 		Restart: func(string) { t.Error("got a restart, want none") },

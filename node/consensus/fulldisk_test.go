@@ -76,7 +76,7 @@ func TestAHaltThatAFullDiskRefusesStillHolds(t *testing.T) {
 func TestAPausedMemberFreesTheIntentsOfADroppedHeight(t *testing.T) {
 	t.Parallel()
 	playFullDisk(t, 4, 12, sim.RoomAgain,
-		sim.Act{Kind: sim.Crowd, For: 16 * time.Second},
+		sim.Act{Kind: sim.Crowd, For: 20 * time.Second},
 		sim.Act{Kind: sim.Pay, At: time.Second},
 		sim.Act{
 			Kind: sim.CrowdDisk, At: time.Second, For: 15 * time.Second,

@@ -31,15 +31,21 @@ func (e *Engine) pause(now time.Time) {
 
 // publishPause keeps the last status, so that the node answers for the heights and the slices that it has.
 func (e *Engine) publishPause() {
-	s, halt := *e.Status.Status(), e.VoteLog.HaltState()
+	s := *e.Status.Status()
 	if s.Opening == nil { // It has met the full disk at its start.
 		e.follower.openBeforeShown()
+
 		s = *e.describe()
 	}
 
-	s.Synced, s.Abstains, s.Why = false, true, whyPaused
-	s.Halted, s.Moved = halt.Reason, halt.Moved
-	s.Pool, s.At = e.Pool.Stats(), e.Clock()
+	halt := e.VoteLog.HaltState()
+	s.Synced = false
+	s.Abstains = true
+	s.Why = whyPaused
+	s.Halted = halt.Reason
+	s.Moved = halt.Moved
+	s.Pool = e.Pool.Stats()
+	s.At = e.Clock()
 	s.Turnout = Turnout{}
 
 	if s.Member = e.Key != nil && network.IndexOf(s.Members(e.File), e.Self) >= 0; s.Member {
@@ -58,7 +64,8 @@ func (e *Engine) resumeIfRoom() {
 		}
 	}
 
-	e.failed, e.paused = nil, false
+	e.failed = nil
+	e.paused = false
 	e.begin(e.ctx)
 	e.Pool.UnparkAll() // The verdicts were those of the discarded machine.
 	e.Logger.Info("the disk has room again; the node goes on")

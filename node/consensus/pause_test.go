@@ -30,6 +30,28 @@ func TestAHaltBehindARefusedVoteHolds(t *testing.T) {
 	})
 }
 
+// fullBlocks take no pin.
+type fullBlocks struct{ Blocks }
+
+func (fullBlocks) Pin(string, ...ledger.CID) error { return storage.ErrDiskFull }
+
+// The disk has room again for the state. A batch without its pins would be collected, even by an archive.
+func TestAHeightIsNotMergedIfAFullDiskRefusesItsPins(t *testing.T) {
+	x := newTraitor(t)
+	d := &height.Decision{
+		Certificate: x.certifiedBy(x.keys[1:], x.good.Header), Digest: x.good.Digest, Proposal: (*height.Proposal)(x.good),
+	}
+
+	x.do(func() {
+		x.pins.Blocks = fullBlocks{x.pins.Blocks}
+		x.merge(&ledger.Event{Height: 1, Digest: d.Digest}, d, false)
+
+		if got := x.Engine.settled.Height(); got != 0 || !x.lacksRoom() {
+			t.Errorf("got height %d and the failure %v, want 0 and %v", got, x.failed, storage.ErrDiskFull)
+		}
+	})
+}
+
 func TestOnlyAFullDiskLetsTheLoopGoOn(t *testing.T) {
 	broken := errors.New("input/output error")
 	halfWritten := fmt.Errorf("%w (%w)", storage.ErrFailed, storage.ErrDiskFull)

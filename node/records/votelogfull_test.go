@@ -22,7 +22,8 @@ func (m *fillingMedium) FreeBytes() uint64 { return m.free }
 func TestWhatAFullDiskRefusesHoldsAndIsWrittenLater(t *testing.T) {
 	const reason = "another process has the key"
 
-	key, medium := intent.Key{1}, &fillingMedium{hookedMedium{keys: keyMap{}}, math.MaxInt64}
+	key := intent.Key{1}
+	medium := &fillingMedium{hookedMedium{keys: keyMap{}}, math.MaxInt64}
 
 	mark, err := os.Create(filepath.Join(t.TempDir(), MarkFile))
 	check(t, err)

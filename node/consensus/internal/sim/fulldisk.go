@@ -38,8 +38,10 @@ func (g *generator) fullDisks() {
 
 	for range 1 + d.IntN(3) {
 		at := d.between(0, g.s.End())
-		kind, lasts := pick(d, FillDisk, CrowdDisk), d.between(10*time.Millisecond, pick(d, time.Second, dropTime))
-		victim, hitsAll := d.IntN(len(g.s.Nodes)), d.oneIn(5)
+		kind := pick(d, FillDisk, CrowdDisk)
+		lasts := d.between(10*time.Millisecond, pick(d, time.Second, dropTime))
+		victim := d.IntN(len(g.s.Nodes))
+		hitsAll := d.oneIn(5)
 
 		g.add(Pay, at, 0, d.IntN(fundedWallets))
 
@@ -56,7 +58,10 @@ func (g *generator) fullDisks() {
 func (n *node) fillDisk(a Act) {
 	s := &n.shortage
 	s.extend(n.w.now + a.For)
-	s.left, s.spared, s.refusals = 0, n.w.IntN(maxFuse), math.MaxInt
+
+	s.left = 0
+	s.spared = n.w.IntN(maxFuse)
+	s.refusals = math.MaxInt
 
 	if a.Kind == CrowdDisk {
 		s.left = storage.DefaultMinFree - 1
@@ -91,7 +96,8 @@ func (c *oracle) checkPause(p *process, s *consensus.Status) {
 			c.w.reach(RoomAgain)
 		}
 
-		p.seen.paused, p.seen.ready = false, p.Status.Ready()
+		p.seen.paused = false
+		p.seen.ready = p.Status.Ready()
 
 		return
 	}
@@ -125,7 +131,8 @@ func (n *node) proveCopy() {
 
 	evidence := agreement.NewEvidence(vote(1), vote(2))
 	n.shortage.spared = 0
-	n.mustHalt, n.contradicted = true, true
+	n.mustHalt = true
+	n.contradicted = true
 
 	p.step(func() { p.engine.Receive(consensus.Arrival{Evidence: &evidence}) })
 }

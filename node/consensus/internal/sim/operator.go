@@ -63,7 +63,8 @@ func (n *node) resume() {
 	if why := sure(records.ResumeOn(storage.OpenOn(n.disk), n.mark)); why != "" {
 		n.w.note("the operator resumes %v: %s", n, why)
 		n.w.reach(Resumed)
-		n.waived, n.mustHalt = true, false
+		n.waived = true
+		n.mustHalt = false
 	}
 }
 

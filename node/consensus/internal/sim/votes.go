@@ -163,8 +163,7 @@ func hidesLock(commit, v *agreement.Vote) bool {
 }
 
 // checkRejoin checks the testimony on which a member with an incomplete log begins to vote in an instance. A liar's
-// standing can only add to what it must respect, so those of the honest witnesses must allow the rejoin by themselves,
-// and the member's lock must be as new as each of theirs.
+// standing can only add to what it must respect, so those of the honest witnesses must allow the rejoin by themselves.
 func (c *oracle) checkRejoin(p *process, inst ledger.Instance) {
 	if p.seen.rejoin.inst == inst || p.votes.Loss().Waiver != records.NoWaiver {
 		return
@@ -192,15 +191,25 @@ func (c *oracle) checkRejoin(p *process, inst ledger.Instance) {
 		c.w.fail("%v rejoins %s while a witness can still commit in view %d", p.node, describe(inst), lowest)
 	}
 
-	if at, own := p.engine.Standing(); at == inst && own.Locked < locked {
-		c.w.fail("%v rejoins %s with an older lock than a witness's of view %d", p.node, describe(inst), locked-1)
-	}
+	c.checkLockIsNewest(p, t)
 
 	if locked > 0 {
 		c.w.reach(RejoinWithLock)
 	}
 
 	p.seen.rejoin = rejoin{inst: inst, locked: locked}
+}
+
+// checkLockIsNewest checks that a member which rejoins has a lock as new as every witness's. It cannot tell which of
+// them lie. A later check would notice an older lock only if the round goes on to decide otherwise.
+func (c *oracle) checkLockIsNewest(p *process, t testimony) {
+	inst, own := p.engine.Standing()
+
+	for _, n := range c.w.nodes {
+		if s := t.standings[n.key.public]; inst == t.inst && s.Witness && own.Locked < s.Locked {
+			c.w.fail("%v rejoins %s without the lock of view %d that %v testifies", p.node, describe(inst), s.Locked-1, n)
+		}
+	}
 }
 
 // checkStanding checks that an honest member that calls itself a witness accounts for all its votes of the instance.
