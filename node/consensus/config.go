@@ -85,8 +85,8 @@ type Config struct {
 	Wake         notify.Notifier
 }
 
-// machine returns the configuration of the height machine.
-func (c *Config) machine() height.Config {
+// forMachine returns the configuration of the height machine.
+func (c *Config) forMachine() height.Config {
 	cfg := height.Config{
 		File: c.File, Network: c.Network, Self: c.Self, Verify: c.Verify, Timing: height.TimingOf(&c.File.Params),
 	}

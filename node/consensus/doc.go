@@ -6,7 +6,7 @@
 // is agreed is decided in package agreement, what is valid in packages ledger and batch. The package has
 // no sockets and no HTTP.
 //
-// The engine's files call one way: engine.go (the loop), pause.go (a full disk), follow.go (settled heights),
-// rejoin.go, perform.go (effects), work.go (slow effects), publish.go. Below them are its parts, each with
-// its own state, which do not know the engine: follower, catchUp, upkeep, silence, journal, voids and pins.
+// The engine's files call one way: engine.go (the loop), follow.go (settled heights), rejoin.go,
+// perform.go (effects), work.go (slow effects), publish.go. Below them are its parts, each with its own
+// state, which do not know the engine: follower, catchUp, upkeep, silence, journal, voids, pins and pause.
 package consensus

@@ -41,7 +41,7 @@ func NewStepper(ctx context.Context, cfg Config, spawn func(run func() (done fun
 }
 
 func (s *Stepper) input(fn func()) {
-	if s.e.fatal() == nil {
+	if s.Err() == nil {
 		fn()
 		s.e.step()
 	}
@@ -52,8 +52,14 @@ func (s *Stepper) VaultChanged()     { s.input(s.e.follow) }
 func (s *Stepper) PoolChanged()      { s.input(s.e.upkeep.poolChanged) }
 func (s *Stepper) Tick()             { s.input(func() {}) }
 func (s *Stepper) Alarm() time.Time  { return s.e.alarm }
-func (s *Stepper) Err() error        { return s.e.fatal() }
-func (s *Stepper) Paused() bool      { return s.e.paused }
+func (s *Stepper) Paused() bool      { return s.e.pause.isActive }
 func (s *Stepper) Stop()             { s.e.end() }
 
 func (s *Stepper) Standing() (ledger.Instance, agreement.Standing) { return s.e.machine.Standing() }
+
+func (s *Stepper) Err() error {
+	if s.e.endsWith(s.e.failed) {
+		return s.e.failed
+	}
+	return nil
+}

@@ -182,6 +182,24 @@ func (c *Config) forVoids() voidsConfig {
 	}
 }
 
+type pauseConfig struct {
+	timedLog
+	File   *network.File
+	Self   intent.Key
+	HasKey bool
+
+	Store   *storage.Store
+	VoteLog VoteLog
+	Pool    *mempool.Pool
+}
+
+func (c *Config) forPause() pauseConfig {
+	return pauseConfig{
+		timedLog: c.timedLog(), File: c.File, Self: c.Self, HasKey: c.Key != nil,
+		Store: c.Store, VoteLog: c.VoteLog, Pool: c.Pool,
+	}
+}
+
 type workerConfig struct {
 	File    *network.File
 	Network intent.Hash

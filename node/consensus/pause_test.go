@@ -46,7 +46,7 @@ func TestAHeightIsNotMergedIfAFullDiskRefusesItsPins(t *testing.T) {
 		x.pins.Blocks = fullBlocks{x.pins.Blocks}
 		x.merge(&ledger.Event{Height: 1, Digest: d.Digest}, d, false)
 
-		if got := x.Engine.settled.Height(); got != 0 || !x.lacksRoom() {
+		if got := x.Engine.settled.Height(); got != 0 || !x.pausesFor(x.failed) {
 			t.Errorf("got height %d and the failure %v, want 0 and %v", got, x.failed, storage.ErrDiskFull)
 		}
 	})
@@ -72,7 +72,7 @@ func TestOnlyAFullDiskLetsTheLoopGoOn(t *testing.T) {
 			e.fail(err)
 		}
 
-		if got := e.fatal(); !errors.Is(got, c.want) {
+		if got := (&Stepper{e: e}).Err(); !errors.Is(got, c.want) {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}

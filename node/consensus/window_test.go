@@ -507,7 +507,7 @@ func (s *slicer) restart() { s.whileOff(func() { s.Pool.Release(s.Engine.settled
 func (s *slicer) whileOff(fn func()) {
 	s.do(func() {
 		s.perform(s.machine.Stop())
-		cfg := s.Config.machine()
+		cfg := s.Config.forMachine()
 		cfg.Timing = s.timing
 		s.machine = height.New(cfg)
 		s.pins.held, s.voids.from = map[ledger.CID]bool{}, 0

@@ -31,7 +31,7 @@ type shortage struct {
 func (g *generator) fullDisks() {
 	const stream = 11
 
-	d := dice{rand.New(rand.NewPCG(g.s.Seed, stream))}
+	d := dice{Rand: rand.New(rand.NewPCG(g.s.Seed, stream))}
 	if g.s.isTimed() || !d.oneIn(4) {
 		return
 	}
