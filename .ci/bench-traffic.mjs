@@ -130,11 +130,13 @@ export function trafficRows ({ generator, paradox }, whileUp, load) {
       usageText(m, 'idle'),
       usageText(m, 'busy'),
       `${rounded(m((r) => r.busy.slices))} slices a second, of ${rounded(m((r) => r.busy.sent / r.busy.slices) / 1000)} kB each`,
+      `a slice writes ${rounded(m((r) => r.busy.written / r.busy.slices) / 1000)} kB`,
       `a slice takes ${rounded(1000 * m((r) => r.busy.processor / r.busy.slices))} ms of processor time`
     ],
     // Members that lack processor time put several payments into a slice, so the rates of slices can differ.
     ratios: (/** @type {Ratio} */ ratio) => `${ratio((r) => r.busy.sent)} of its bytes at ${ratio((r) => r.busy.processor)} of its processor time, ` +
-      `and per slice ${ratio((r) => r.busy.sent / r.busy.slices)} at ${ratio((r) => r.busy.processor / r.busy.slices)}`
+      `and per slice ${ratio((r) => r.busy.sent / r.busy.slices)} at ${ratio((r) => r.busy.processor / r.busy.slices)}; ` +
+      `a slice has ${ratio((r) => r.busy.written / r.busy.slices)} of its writes`
   })
 
   return {

@@ -113,11 +113,7 @@ func (t *Batch) write(how Durability) error {
 	}
 
 	s := t.store
-	acquire := s.acquireWrite
-	if t.frees {
-		acquire = s.acquireFreeing
-	}
-	if err := acquire(); err != nil {
+	if err := t.acquire(); err != nil {
 		return fmt.Errorf("write a batch: %w", err)
 	}
 	defer s.users.Done()
@@ -136,6 +132,14 @@ func (t *Batch) write(how Durability) error {
 	}
 
 	return nil
+}
+
+// acquire registers a user of the store, unless the store is closed or has no room for the batch.
+func (t *Batch) acquire() error {
+	if t.frees {
+		return t.store.acquireFreeing()
+	}
+	return t.store.acquireWrite()
 }
 
 // commitAtOnce writes the batch as one Badger transaction. If it does not fit it writes nothing and returns ErrTxnTooBig.

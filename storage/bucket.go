@@ -32,6 +32,10 @@ func (b *Bucket) key(key []byte) []byte {
 
 // Get returns a copy of the value, nil if the key is absent. A present, empty value is not nil.
 func (b *Bucket) Get(key []byte) ([]byte, error) {
+	if value, found := b.store.deferred.lookUp(b.prefix, key); found {
+		return value, nil
+	}
+
 	snap, err := b.store.Snapshot()
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", b.name, err)
@@ -59,6 +63,10 @@ func (b *Bucket) IterateFrom(prefix, from []byte, fn func(key, value []byte) boo
 
 // Scan is Iterate with a start key and a direction.
 func (b *Bucket) Scan(r Range, fn func(key, value []byte) bool) error {
+	if err := b.store.commitDeferredUnder(b.key(r.Prefix)); err != nil {
+		return fmt.Errorf("read %s: %w", b.name, err)
+	}
+
 	snap, err := b.store.Snapshot()
 	if err != nil {
 		return fmt.Errorf("read %s: %w", b.name, err)

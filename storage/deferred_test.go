@@ -48,7 +48,7 @@ func TestDeferredWritesGoWithTheNextCommit(t *testing.T) {
 	s, b := openPatient(t, Options{})
 	before := s.Commits()
 	check(t, errors.Join(deferSet(b, "kept", nil), deferSet(b, "deleted", nil)))
-	wantKey(t, b, "kept", false)
+	wantKey(t, afterKill(t, b), "kept", false)
 
 	check(t, b.Delete([]byte("deleted"), Buffered))
 	check(t, deferSet(b, "late", nil))
@@ -123,7 +123,7 @@ func TestDeferredWritesAreFlushedOnceOnRequest(t *testing.T) {
 func TestSyncAndCloseCommitDeferredWrites(t *testing.T) {
 	s, b := openPatient(t, Options{})
 	check(t, errors.Join(deferSet(b, "synced", nil), s.Sync()))
-	wantKey(t, b, "synced", true)
+	wantKey(t, afterKill(t, b), "synced", true)
 
 	check(t, errors.Join(deferSet(b, "closed", nil), s.Close()))
 	wantKey(t, bucket(t, open(t, s.dir), "a"), "closed", true)
@@ -139,11 +139,10 @@ func TestAnIdleStoreCommitsDeferredWrites(t *testing.T) {
 	for _, key := range []string{"first", "second"} {
 		check(t, deferSet(b, key, nil))
 
-		for has := false; !has; runtime.Gosched() { // Without the timer, the test runs into its time limit.
-			var err error
-			has, err = b.Has([]byte(key))
-			check(t, err)
+		for len(s.deferred.waiting()) > 0 { // Without the timer, the test runs into its time limit.
+			runtime.Gosched()
 		}
+		wantKey(t, b, key, true)
 	}
 }
 
@@ -174,6 +173,6 @@ func TestAFullDiskKeepsDeferredWritesAndTakesNoMore(t *testing.T) {
 
 	free.Store(1 << 40)
 	check(t, s.CommitDeferred(Durable))
-	wantKey(t, b, "before", true)
+	wantKey(t, afterKill(t, b), "before", true)
 	wantKey(t, b, "after", false)
 }

@@ -157,7 +157,7 @@ func CIDOf(data []byte) cid.Cid {
 // Put stores a dag-cbor block and serves it. Without a pin it survives the next garbage collection and is removed by the one
 // after.
 func (f *IPFS) Put(ctx context.Context, data []byte) (cid.Cid, error) {
-	ids, err := f.put(ctx, "", data)
+	ids, err := f.put(ctx, "", commitBuffered, data)
 	if err != nil {
 		return cid.Undef, err
 	}
@@ -169,10 +169,18 @@ func (f *IPFS) PutPinned(ctx context.Context, owner string, data ...[]byte) ([]c
 	if owner == "" {
 		return nil, errors.New("pin a block: no owner was named")
 	}
-	return f.put(ctx, owner, data...)
+	return f.put(ctx, owner, commitBuffered, data...)
 }
 
-func (f *IPFS) put(ctx context.Context, owner string, data ...[]byte) ([]cid.Cid, error) {
+// PutDeferred does what PutPinned does, but leaves a small block to the store's next commit, as [Batch.Defer] does.
+func (f *IPFS) PutDeferred(ctx context.Context, owner string, data []byte) ([]cid.Cid, error) {
+	if len(data) >= LargeValue {
+		return f.PutPinned(ctx, owner, data)
+	}
+	return f.put(ctx, owner, (*Batch).Defer, data)
+}
+
+func (f *IPFS) put(ctx context.Context, owner string, commit func(*Batch) error, data ...[]byte) ([]cid.Cid, error) {
 	list, ids := make([]blocks.Block, len(data)), make([]cid.Cid, len(data))
 	for i, d := range data {
 		if len(d) > MaxBlock {
@@ -195,7 +203,7 @@ func (f *IPFS) put(ctx context.Context, owner string, data ...[]byte) ([]cid.Cid
 		}
 	}
 
-	if err := f.storeBlocks(ctx, batch, list); err != nil {
+	if err := f.storeBlocks(ctx, batch, list, commit); err != nil {
 		return nil, err
 	}
 
@@ -203,8 +211,8 @@ func (f *IPFS) put(ctx context.Context, owner string, data ...[]byte) ([]cid.Cid
 }
 
 // storeBlocks commits a batch with blocks added, and offers them to peers that have asked for them.
-func (f *IPFS) storeBlocks(ctx context.Context, batch *Batch, list []blocks.Block) error {
-	if err := f.blocks.commitWith(ctx, batch, list); err != nil {
+func (f *IPFS) storeBlocks(ctx context.Context, batch *Batch, list []blocks.Block, commit func(*Batch) error) error {
+	if err := f.blocks.commitWith(ctx, batch, list, commit); err != nil {
 		return fmt.Errorf("put %d blocks: %w", len(list), err)
 	}
 	if err := f.bitswap.NotifyNewBlocks(ctx, list...); err != nil {

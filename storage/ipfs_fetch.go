@@ -220,7 +220,7 @@ func (f *IPFS) accept(ctx context.Context, missing map[cid.Cid]bool, b blocks.Bl
 	}
 
 	defer f.gcLock.PinLock(ctx).Unlock(ctx)
-	if err := f.storeBlocks(ctx, f.cfg.Store.Batch(), []blocks.Block{b}); err != nil {
+	if err := f.storeBlocks(ctx, f.cfg.Store.Batch(), []blocks.Block{b}, commitBuffered); err != nil {
 		return err
 	}
 	delete(missing, b.Cid())

@@ -17,13 +17,13 @@ const (
 )
 
 // Pin protects blocks from garbage collection for owner, whether they are stored yet or not. A block may have many owners.
-// Links are not followed: bundles and batches are pinned one by one.
+// Links are not followed: bundles and batches are pinned one by one. The pins go to the disk with the store's next commit.
 func (f *IPFS) Pin(owner string, ids ...cid.Cid) error {
 	batch := f.cfg.Store.Batch()
 	if err := f.addPins(batch, owner, ids); err != nil {
 		return err
 	}
-	if err := batch.Commit(Buffered); err != nil {
+	if err := batch.Defer(); err != nil {
 		return fmt.Errorf("pin %d blocks: %w", len(ids), err)
 	}
 	return nil
@@ -225,12 +225,16 @@ func (g *trackedBlocks) Put(ctx context.Context, b blocks.Block) error {
 }
 
 func (g *trackedBlocks) PutMany(ctx context.Context, list []blocks.Block) error {
-	return g.commitWith(ctx, g.store.Batch(), list)
+	return g.commitWith(ctx, g.store.Batch(), list, commitBuffered)
 }
+
+func commitBuffered(batch *Batch) error { return batch.Commit(Buffered) }
 
 // commitWith adds the blocks that are not stored yet to a batch and commits it, so that blocks and their
 // pins wait for the disk once. It records them first: a collection in between must not remove them.
-func (g *trackedBlocks) commitWith(ctx context.Context, batch *Batch, list []blocks.Block) error {
+func (g *trackedBlocks) commitWith(
+	ctx context.Context, batch *Batch, list []blocks.Block, commit func(*Batch) error,
+) error {
 	if err := g.store.acquireWrite(); err != nil {
 		return err
 	}
@@ -254,7 +258,7 @@ func (g *trackedBlocks) commitWith(ctx context.Context, batch *Batch, list []blo
 	}
 
 	defer g.changed.add(added...)
-	return batch.Commit(Buffered)
+	return commit(batch)
 }
 
 // blockKey returns the key under which the blockstore reads a block.
@@ -268,6 +272,9 @@ func (g *trackedBlocks) DeleteBlock(ctx context.Context, id cid.Cid) error {
 		return err
 	}
 	defer g.store.users.Done()
+	if err := g.store.commitDeferredUnder(blockKey(id)); err != nil { // The deletion must not overtake the block.
+		return err
+	}
 	return g.Blockstore.DeleteBlock(ctx, id)
 }
 

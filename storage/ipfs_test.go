@@ -402,7 +402,7 @@ func TestCollectionRemovesOnlyUnreferencedBlocks(t *testing.T) {
 	var pinned, loose []cid.Cid
 	for i := range 600 {
 		data := bytestring(100, uint64(i))
-		ids, err := f.put(ctx, []string{"", "pool"}[i%2], data)
+		ids, err := f.put(ctx, []string{"", "pool"}[i%2], commitBuffered, data)
 		check(t, err)
 		if i%2 == 0 {
 			loose = append(loose, ids...)
@@ -567,5 +567,5 @@ func (f *IPFS) importBlock(ctx context.Context, b blocks.Block, owner string) er
 			return err
 		}
 	}
-	return f.storeBlocks(ctx, f.cfg.Store.Batch(), []blocks.Block{b})
+	return f.storeBlocks(ctx, f.cfg.Store.Batch(), []blocks.Block{b}, commitBuffered)
 }

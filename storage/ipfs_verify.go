@@ -20,6 +20,10 @@ const (
 
 // Get returns a block that matches its CID. It deletes one that does not, and reports it as absent.
 func (g *trackedBlocks) Get(ctx context.Context, id cid.Cid) (blocks.Block, error) {
+	if data := g.deferredBlock(id); data != nil {
+		return blocks.NewBlockWithCid(data, id)
+	}
+
 	b, err := g.Blockstore.Get(ctx, id)
 	if err != nil || intact(b) {
 		return b, err
@@ -46,6 +50,24 @@ func (g *trackedBlocks) Has(ctx context.Context, id cid.Cid) (bool, error) {
 		return false, nil
 	}
 	return err == nil, err
+}
+
+// GetSize returns the size of a block, which bitswap asks for before it offers one.
+func (g *trackedBlocks) GetSize(ctx context.Context, id cid.Cid) (int, error) {
+	if data := g.deferredBlock(id); data != nil {
+		return len(data), nil
+	}
+	return g.Blockstore.GetSize(ctx, id)
+}
+
+// deferredBlock returns a block that waits for the store's next commit, or nil.
+func (g *trackedBlocks) deferredBlock(id cid.Cid) []byte {
+	if len(g.store.deferred.waiting()) == 0 {
+		return nil
+	}
+
+	data, _ := g.store.deferred.lookUp(nil, blockKey(id))
+	return data
 }
 
 func intact(b blocks.Block) bool {

@@ -61,8 +61,10 @@ func (s *Store) Put(ctx context.Context, owner string, data []byte) (ledger.CID,
 
 // PutUnannounced does what Put does, but tells the DHT nothing. It is for bundles: every node stores each of them, and an announcement is a walk
 // through the DHT. A node that has found a batch's root asks the same peer for its bundles.
+//
+// A small block reaches the disk with the store's next commit, and so no later than a vote for it.
 func (s *Store) PutUnannounced(ctx context.Context, owner string, data []byte) (ledger.CID, error) {
-	ids, err := s.ipfs.PutPinned(ctx, owner, data)
+	ids, err := s.ipfs.PutDeferred(ctx, owner, data)
 	if err != nil {
 		return "", err
 	}

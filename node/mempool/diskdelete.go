@@ -46,10 +46,6 @@ func (d *DiskStore) deleted(gone map[pageID]uint64) {
 // Delete deletes what is left of intents that the pool has forgotten, and the records of bundles that carry no pooled intent any more. An intent's
 // record is left if it was pooled while the write that ends the intent was under way. Delete is not durable.
 func (d *DiskStore) Delete(records []Location, bundles []ledger.CID) error {
-	if err := d.Store.CommitDeferred(storage.Buffered); err != nil { // The search below must see all records.
-		return err
-	}
-
 	batch := d.Store.FreeingBatch()
 	for _, b := range bundles {
 		err := d.bucket.Scan(storage.Range{Prefix: bundleKey(b), KeysOnly: true}, func(k, _ []byte) bool {

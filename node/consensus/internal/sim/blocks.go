@@ -44,12 +44,16 @@ func (s *blockStore) Get(_ context.Context, c ledger.CID) ([]byte, error) {
 
 // Put implements batch.Blocks.
 func (s *blockStore) Put(_ context.Context, owner string, data []byte) (ledger.CID, error) {
+	return s.put(owner, data, func(tx *storage.Batch) error { return tx.Commit(storage.Buffered) })
+}
+
+func (s *blockStore) put(owner string, data []byte, commit func(*storage.Batch) error) (ledger.CID, error) {
 	c := ledger.BlockCID(data)
 	tx := s.store.Batch()
 	tx.Set(s.blocks, []byte(c), data)
 	tx.Set(s.pins, pinKey(c, owner), []byte(c))
 
-	if err := tx.Commit(storage.Buffered); err != nil {
+	if err := commit(tx); err != nil {
 		return "", err
 	}
 
@@ -57,8 +61,8 @@ func (s *blockStore) Put(_ context.Context, owner string, data []byte) (ledger.C
 }
 
 // PutUnannounced implements admission.Blocks.
-func (s *blockStore) PutUnannounced(ctx context.Context, owner string, data []byte) (ledger.CID, error) {
-	return s.Put(ctx, owner, data)
+func (s *blockStore) PutUnannounced(_ context.Context, owner string, data []byte) (ledger.CID, error) {
+	return s.put(owner, data, (*storage.Batch).Defer)
 }
 
 // Fetch implements batch.Blocks.
@@ -112,7 +116,7 @@ func (s *blockStore) Pin(owner string, list ...ledger.CID) error {
 		tx.Set(s.pins, pinKey(c, owner), []byte(c))
 	}
 
-	return tx.Commit(storage.Buffered)
+	return tx.Defer()
 }
 
 // Unpin implements consensus.Blocks.
