@@ -366,6 +366,7 @@ const committeeText = (m) => [
 const rows = {
   lists: rateRow('payments in lists of 250', 250, 256),
   singles: rateRow('single payments of 64 callers, plain HTTP', 1, 64),
+  'singles-16': rateRow('single payments of 16 callers, plain HTTP', 1, 16),
   joined: rateRow('single payments of 64 callers, Go client', 1, 64, true),
   'solana-10k': crowdedRow(10_000),
   'solana-100k': crowdedRow(100_000),

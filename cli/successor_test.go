@@ -32,7 +32,7 @@ func (p *person) succeed(name string) (path, api string) {
 	f, err := readNetwork(filepath.Join(p.home, "network.json"))
 	must(p.t, err)
 
-	f.Name, f.Bootstrap = name, nil
+	f.Version, f.Name, f.Bootstrap = network.Version, name, nil
 	f.Members = []network.Member{{Name: "next", Key: public.Member, VRF: public.VRF, Weight: 1}}
 	path = filepath.Join(dir, "network.json")
 	must(p.t, os.WriteFile(path, f.JSON(), 0o600))
@@ -88,12 +88,13 @@ func (p *person) announces(next string, members ...string) {
 }
 
 // TestAWalletMovesWhileBothNetworksRun: a committee announces its successor, and a wallet with money of two mints, an item and a session moves. The command is killed in the middle and repeated. The
-// session's key then pays in the successor.
+// session's key then pays in the successor. The old network is of version 2, and its successor of version 3.
 func TestAWalletMovesWhileBothNetworksRun(t *testing.T) {
 	t.Parallel()
 
 	p := &person{t: t, home: t.TempDir()}
-	p.up("--members", "4", "--observers", "0", "--intents=-1", "--rate", "5", "--withdraw-delay", "1h") // only a settled height gives the money in time
+	p.up("--members", "4", "--observers", "0", "--intents=-1", "--rate", "5", "--network-version", "2",
+		"--withdraw-delay", "1h") // only a settled height gives the money in time
 	p.wallets("alice", "bob")
 	var gift struct{ Item intent.Key }
 	must(t, json.Unmarshal([]byte(p.does(0, "", "testnet", "fund", p.address("alice"), "--home", p.home, "--item", "--json")), &gift))

@@ -25,6 +25,7 @@ type testnetFlags struct {
 	MaxItems       int  `help:"Items that one issuer can ever make; default: 1024." placeholder:"N"`
 	MaxIntents     int  `help:"Intents per height; default: 10000." placeholder:"N"`
 	MaxBatchBytes  int  `help:"Size of a batch; default: 4194304." placeholder:"BYTES"`
+	NetworkVersion int  `help:"The version of the network file, 2 or 3; default: 3." placeholder:"N"`
 
 	FaucetSOL   string         `name:"faucet-sol" help:"SOL per gift; default: 5, or 1 if public." placeholder:"N"`
 	FaucetUnits *uint64        `help:"Tokens of each mint per gift; default: 1000." placeholder:"N"`
@@ -34,7 +35,9 @@ type testnetFlags struct {
 
 // givenTestnetFlags returns the testnetFlags of a command line as arguments.
 func givenTestnetFlags(k *kong.Context) (args []string) {
-	names := []string{"name", "window", "prompt-sessions", "max-wallets", "max-items", "max-intents", "max-batch-bytes"}
+	names := []string{
+		"name", "window", "prompt-sessions", "max-wallets", "max-items", "max-intents", "max-batch-bytes", "network-version",
+	}
 	for _, f := range k.Flags() {
 		if isGiven(k, f.Name) && (slices.Contains(names, f.Name) || strings.HasPrefix(f.Name, "faucet-")) {
 			args = append(args, fmt.Sprintf("--%s=%v", f.Name, reflect.Indirect(f.Target)))

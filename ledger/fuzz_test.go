@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"reflect"
 	"testing"
+
+	"github.com/phantom-paradox/paradox/intent"
 )
 
 // What one decoder reads, its encoder writes again: no two encodings of one thing.
@@ -101,7 +103,7 @@ func FuzzReadBundle(f *testing.F) {
 			return list[0].BatchIntent, true
 		}
 
-		d := BundleDecoder{Network: w.net, Known: knowsFirst, Verify: func(BatchIntent, []byte, []byte) error { return nil }}
+		d := BundleDecoder{Network: w.net, Known: knowsFirst, Verify: func([]intent.Unverified) []error { return nil }}
 		if _, other := d.Decode(BundleRef{}, b); (other == nil) != (err == nil) {
 			t.Fatalf("with nothing taken: got %v, want %v", other, err)
 		}

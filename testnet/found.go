@@ -133,7 +133,7 @@ func keyOf(k ed25519.PrivateKey) intent.Key {
 // makeNetwork writes the network file and each node's configuration.
 func makeNetwork(home string, s *settings, members []network.Member, wallets map[string]ed25519.PrivateKey, g ground, now time.Time) (*network.File, error) {
 	f := &network.File{
-		Version: network.Version, Name: cmp.Or(s.name, networkName),
+		Version: cmp.Or(s.networkVersion, network.Version), Name: cmp.Or(s.name, networkName),
 		ProgramID: g.program, CodeHash: g.code, Cluster: g.cluster,
 		Members:       members,
 		WithdrawDelay: network.LocalWithdrawDelay, DropTime: network.LocalDropTime, Gap: g.gap,

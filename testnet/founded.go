@@ -44,6 +44,8 @@ func (o *Options) checkFounded(s *settings, f *network.File, remedy string) erro
 		return differs("--max-intents", but+"with %d", o.MaxIntents, p.MaxIntents)
 	case o.MaxBatchBytes != 0 && o.MaxBatchBytes != p.MaxBatchBytes:
 		return differs("--max-batch-bytes", but+"with %d", o.MaxBatchBytes, p.MaxBatchBytes)
+	case o.NetworkVersion != 0 && o.NetworkVersion != f.Version:
+		return differs("--network-version", but+"with %d", o.NetworkVersion, f.Version)
 	case o.Members != 0 && o.Members != s.members():
 		return differs("--members", but+"with %d", o.Members, s.members())
 	case o.Observers >= 0 && o.Observers != observers:

@@ -60,6 +60,9 @@ type Options struct {
 	// PromptSessions lets a session of a new network sign in the height that opens it. It needs a Window.
 	PromptSessions bool
 
+	// NetworkVersion is the version of a new network's file. 0 means network.Version.
+	NetworkVersion int
+
 	// MaxWallets is the number of balances that a height of a new network may change. 0 means network.MaxWallets.
 	MaxWallets int
 	// MaxIntents and MaxBatchBytes bound a batch of a new network. 0 means the default.
@@ -166,7 +169,7 @@ func (o *Options) Validate() error {
 		return &OptionError{"--rate", fmt.Sprintf("%g is not %g to %g", o.Rate, minRate, float64(maxRate)),
 			"give the number of intents per second; 0 is as fast as it goes"}
 	}
-	return cmp.Or(o.checkName(), o.checkWindow(), o.checkMaxWallets(), o.checkBatch(),
+	return cmp.Or(o.checkName(), o.checkWindow(), o.checkMaxWallets(), o.checkBatch(), o.checkNetworkVersion(),
 		o.checkPublic(), o.checkIntents(), o.checkRemoveAfter(nil), o.checkCatalogues())
 }
 

@@ -88,7 +88,7 @@ func (t *Trader) OpenLot(ctx context.Context, l Lot, duration time.Duration) (*L
 	}
 
 	if err == nil {
-		_, err = formOf(t.Key, l.Text(n), l.Sig)
+		_, err = formOf(n, t.Key, l.Text(n), l.Sig)
 	}
 
 	if err != nil {

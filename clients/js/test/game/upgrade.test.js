@@ -37,7 +37,7 @@ function install(release, directory) {
   symlinkSync(join(workspace, 'node_modules'), join(directory, 'node_modules'));
   writeFileSync(join(directory, 'package.json'), '{ "type": "module" }');
 
-  const flags = '--members=1 --observers=0 --intents=0 --once --window=1s --prompt-sessions';
+  const flags = '--members=1 --observers=0 --intents=0 --once --window=1s --prompt-sessions --network-version=2';
   const args = ['testnet', 'up', '--home=game-data/testnet', ...flags.split(' ')];
   execFileSync(binary, args, { cwd: directory, stdio: 'pipe' });
 }

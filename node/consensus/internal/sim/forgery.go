@@ -166,7 +166,11 @@ func (f *forgery) theft() ledger.Candidate {
 	payment.Nonce = ledger.NonceWindow/2 + uint64(len(u.orders)) // one that the victim will not use
 
 	o := optional(u.sign(victim, payment))
-	o.Sig[0]++
+	if f.w.net.Cofactored || o.number%2 == 0 {
+		o.Sig[0]++
+	} else {
+		u.craft(victim.keyPair, o.Signed) // The strict rule refuses it, although the key has made it.
+	}
 	o.forged = true
 	return f.candidateOf(o)
 }

@@ -229,6 +229,10 @@ func (u *wallets) signBy(key keyPair, i intent.Intent) *order {
 	}
 
 	signed := sure(intent.Sign(key.private, u.w.net, i))
+	if u.w.net.Cofactored && len(u.orders)%craftEvery == 0 {
+		u.craft(key, signed)
+	}
+
 	o := &order{Signed: signed, id: sure(signed.ID(u.w.net)), number: len(u.orders), optional: brief}
 	o.signedAt = u.w.now
 
