@@ -1,4 +1,4 @@
-"""Ed25519 by the network's rule (docs/spec/intent.md), which is Solana's."""
+"""Ed25519 by the network's rules (docs/spec/intent.md)."""
 
 import os
 import stat
@@ -28,12 +28,29 @@ def _small(point: bytes) -> bool:
 
 
 def verify_signature(key: bytes, message: bytes, signature: bytes) -> bool:
-    """Reports whether a signature holds. The library checks the equation without a cofactor; it lacks the rule on points of small order."""
+    """Reports whether a signature holds by the strict rule. The library checks all of it except the order of the points."""
     if len(signature) != 64 or _small(key) or _small(signature[:32]):
         return False
     try:
         Ed25519PublicKey.from_public_bytes(key).verify(signature, message)
     except (InvalidSignature, ValueError):
+        return False
+    return True
+
+
+def verify_cofactored(key: bytes, message: bytes, signature: bytes) -> bool:
+    """Reports whether a signature holds by the cofactored rule, which multiplies the equation by 8."""
+    if verify_signature(key, message, signature):
+        return True
+    if _small(key) or _small(signature[:32]):
+        return False
+
+    # Only a crafted or a wrong signature gets here, so most programs never load this second library.
+    from Crypto.Signature import eddsa
+
+    try:
+        eddsa.new(eddsa.import_public_key(key), "rfc8032").verify(message, signature)
+    except ValueError:
         return False
     return True
 

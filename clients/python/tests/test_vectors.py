@@ -116,6 +116,20 @@ class Intents(unittest.TestCase):
                 key, message, sig = (bytes.fromhex(c[f]) for f in ("public", "message", "sig"))
                 self.assertEqual(verify_signature(key, message, sig), c["strict"])
 
+    def test_crafted_payments_under_both_rules(self):
+        tables = load("docs/spec/vectors/signatures.json")
+        self.assertEqual([t["file"]["version"] for t in tables], [2, 3])
+        for table in tables:
+            n = network.parse_network(json.dumps(table["file"])).network
+            self.assertEqual(n.hash, table["hash"])
+            for c in table["cases"]:
+                with self.subTest(c["name"], version=table["file"]["version"]):
+                    signed = intent.decode(bytes.fromhex(c["wire"]))
+                    if c["valid"]:
+                        self.assertEqual(intent.verify(n, signed), intent.intent_id(n, signed))
+                    else:
+                        self.assertRaises(IntentError, intent.verify, n, signed)
+
 
 class Receipts(unittest.TestCase):
     def test_network(self):

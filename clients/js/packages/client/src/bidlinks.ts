@@ -1,7 +1,7 @@
 // Lots and bids as links, and the intents that they stand for (docs/spec/bids.md).
 import {
   PARADOX_ERROR__CLIENT__BID, ParadoxError, createAskIntent, createBuyIntent, formatAmount, formatDecimal, intentId, intentText,
-  messageToSign, mintOf, parseKey, parseSignature, signatureBytes, splitItem, textId, verifySignature,
+  messageToSign, mintOf, parseKey, parseSignature, signatureBytes, splitItem, textId, verifyIntentSignature,
 } from '@phantom-paradox/core';
 import type { AskIntent, BuyIntent, IntentId, Key, Network, SignedIntent } from '@phantom-paradox/core';
 
@@ -171,10 +171,11 @@ export class Link {
   }
 }
 
-/** Verifies a signature, and returns it with the form in which it holds. */
-function verified(key: Key, text: string, signature: string): Pick<SignedIntent, 'sig' | 'form'> {
+/** Verifies a signature by the network's rule for intents, and returns it with the form in which it holds. */
+function verified(network: Network, key: Key, text: string, signature: string): Pick<SignedIntent, 'sig' | 'form'> {
   const sig = parseSignature(signature);
-  const holds = (form?: 'offchain'): boolean => verifySignature(key, messageToSign(key, new TextEncoder().encode(text), form), signatureBytes(sig));
+  const holds = (form?: 'offchain'): boolean =>
+    verifyIntentSignature(network, key, messageToSign(key, new TextEncoder().encode(text), form), signatureBytes(sig));
   if (holds()) {
     return { sig };
   }
@@ -197,7 +198,7 @@ export function readLot(network: Network, given: Linked): Lot {
     const link = linkOf(given);
     const parts = new Link(link, 'lot');
     const terms = parts.terms(network);
-    const { sig } = verified(terms.seller, lotText(network, terms), parts.text('sig'));
+    const { sig } = verified(network, terms.seller, lotText(network, terms), parts.text('sig'));
     demand(terms.opened < terms.ends, 'a lot must end after it opens');
     demand(parts.data === lotData(network, terms, sig), 'the link was altered');
     return { ...terms, link, id: termsId(network, terms) };
@@ -224,7 +225,7 @@ export function readBid(network: Network, given: Linked): Bid {
     demand(sigs.length === terms.tries, 'the link needs one signature for each try; copy all of it');
     const buys = sigs.map((sig, attempt) => {
       const buy = buyOf(network, terms, offer, attempt);
-      return { ...buy, ...verified(offer.signer, intentText(network, buy), sig) };
+      return { ...buy, ...verified(network, offer.signer, intentText(network, buy), sig) };
     });
     demand(parts.data === head + offerData(offer, buys.map((b) => b.sig)), 'the link was altered');
 

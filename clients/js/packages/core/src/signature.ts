@@ -2,6 +2,7 @@ import { ed25519 } from '@noble/curves/ed25519.js';
 import { sha512 } from '@noble/hashes/sha2.js';
 
 import { compareBytes, concatBytes, keyBytes, readLittleEndian } from './bytes.js';
+import type { Network } from './types.js';
 
 type Point = InstanceType<typeof ed25519.Point>;
 
@@ -16,7 +17,7 @@ function decodePoint(bytes: Uint8Array): Point | undefined {
 }
 
 /**
- * Reports whether a signature holds by the one rule of the network (docs/spec/intent.md), that of Solana: S is less than the
+ * Reports whether a signature holds by the strict rule (docs/spec/intent.md), that of Solana: S is less than the
  * order, A and R decode and are not of small order, R is in its canonical form, and `[S]B = R + [k]A` holds without a cofactor.
  * WebCrypto is not asked: its implementations differ on crafted input, and nodes would then differ from the page.
  */
@@ -37,6 +38,21 @@ export function verifySignature(key: string, message: Uint8Array, signature: Uin
 
   // Equal bytes mean that R decodes, to this point, from its canonical form.
   return compareBytes(expected.toBytes(), r) === 0 && !expected.isSmallOrder();
+}
+
+/**
+ * Reports whether a signature holds by a network's rule for intents. The cofactored rule multiplies the equation by 8, so it
+ * accepts every signature that anyone can make under the strict rule, and some crafted ones besides.
+ */
+export function verifyIntentSignature(network: Network, key: string, message: Uint8Array, signature: Uint8Array): boolean {
+  if (verifySignature(key, message, signature)) {
+    return true;
+  }
+  if (network.cofactored !== true || signature.length !== 64 || decodePoint(signature.subarray(0, 32))?.isSmallOrder()) {
+    return false;
+  }
+  // Without ZIP 215, the library checks all of the rule except the order of R.
+  return ed25519.verify(signature, message, keyBytes(key), { zip215: false });
 }
 
 /** Reports whether a key is the encoding of a point, so that it can sign at all. */

@@ -1,7 +1,9 @@
 // The format of a payment (docs/spec/x402.md).
 import { createHash } from 'node:crypto';
 
-import { checkIntent, intentFromJson, intentTextBytes, isParadoxError, messageToSign, signatureBytes, signingKey, textId } from '@phantom-paradox/core';
+import {
+  checkIntent, intentFromJson, intentTextBytes, isParadoxError, messageToSign, signatureBytes, signingKey, textId, verifyIntentSignature,
+} from '@phantom-paradox/core';
 import type { IntentId, Network, PayIntent, SignedIntent } from '@phantom-paradox/core';
 import type { PaymentPayload } from '@x402/core/types';
 
@@ -104,7 +106,8 @@ export function readPayment(network: Network, realm: string, payload: unknown, v
 
   const text = intentTextBytes(network, intent);
   const key = signingKey(intent);
-  if (!verify(key, messageToSign(key, text, intent.form), signatureBytes(intent.sig))) {
+  const signed = [key, messageToSign(key, text, intent.form), signatureBytes(intent.sig)] as const;
+  if (!verify(...signed) && !(network.cofactored && verifyIntentSignature(network, ...signed))) {
     throw new PaymentError('bad_signature', `the signature is not that of ${key} over the intent`);
   }
   return { id: textId(text), intent };
