@@ -37,6 +37,10 @@ func (t *Trader) reserved(wallet intent.Key) (map[uint64]bool, error) {
 		add(&r.last().Intent)
 	}
 
+	for nonce := range readSettledHolds(t.Dir, nonceKey{wallet: wallet, signer: t.Key}).all() {
+		nonces[nonce] = true
+	}
+
 	bids, bidsErr := t.Bids()
 	for _, b := range bids {
 		add(&b.Buys[0].Intent)

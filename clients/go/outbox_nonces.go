@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"os"
 	"time"
 
@@ -124,6 +125,8 @@ func (o *Outbox) freeNonce(w *Nonce) (uint64, error) {
 		return 0, ErrNonceWindowFull
 	}
 
+	settled := readSettledHolds(o.dir, nonceKey{wallet: w.Wallet, signer: w.Signer})
+
 	var weak uint64
 	for n := w.Next; n-w.Floor <= ledger.NonceWindow; n++ {
 		key := nonceKey{w.Wallet, w.Signer, n}
@@ -133,6 +136,8 @@ func (o *Outbox) freeNonce(w *Nonce) (uint64, error) {
 			if o.upkeep == nil && weak == 0 { // This caller may never finish the move.
 				weak = n
 			}
+		case !held && settled.has(n):
+			weak = cmp.Or(weak, n) // A restored network has it free again.
 		case !held:
 			return n, nil
 		case h.yields(w) && weak == 0:

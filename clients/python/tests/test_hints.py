@@ -61,6 +61,15 @@ class Hints(unittest.TestCase):
                 self.send("another order")
                 self.assertEqual(self.client.nonces, {1, 2})
 
+    def test_a_node_that_is_behind_gets_no_used_nonce_again(self) -> None:
+        self.send()
+        self.client.outbox.forget("order")
+        self.client.submit(self.client.sign(KEY, ASK, reference="ask"))
+        self.client.submit(self.client.sign(KEY, REVOKE))
+        self.client.answers["nonce"] = {"floor": "0", "next": "1"}
+        self.send("another order")
+        self.assertEqual(self.client.nonces, {1, 2, 3, 4})
+
     def test_a_drop_at_the_expiry_leaves_time_for_the_repeat(self) -> None:
         sent = self.send()
         self.clock.return_value += FILE.lifetime + 90

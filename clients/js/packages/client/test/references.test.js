@@ -92,7 +92,7 @@ test('the record of an opening stays only if its call was uncertain, and a repea
   const { context: lost } = await client.openSession(session).catch((error) => error);
   liar.lie = undefined;
   assert.notEqual((await client.openSession(session)).id, lost.id);
-  assert.deepEqual((await store.list()).map(({ reference }) => reference), [lost.reference]);
+  assert.deepEqual((await store.list()).filter(({ wish }) => wish !== 'hold').map(({ reference }) => reference), [lost.reference]);
   assert.equal((await client.openSession({ ...session, reference: lost.reference })).id, lost.id);
 });
 
