@@ -43,7 +43,7 @@ class NodeUrls(unittest.TestCase):
     def test_an_error_names_the_host(self) -> None:
         url = f"http://node.test:8080/{SECRET}"
         failure = urllib.error.HTTPError(url, 502, "Bad Gateway", {}, io.BytesIO(b"<html>"))
-        with mock.patch("urllib.request.urlopen", side_effect=failure):
+        with mock.patch("paradox._connections.urlopen", side_effect=failure):
             told = self.error_of(url)
         self.assertIn("node.test:8080", told)
         self.assertNotIn(SECRET, told)

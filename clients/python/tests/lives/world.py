@@ -156,7 +156,8 @@ class World:
     @contextlib.contextmanager
     def running(self) -> Iterator["World"]:
         clock = mock.patch.multiple("time", time=lambda: self.now, monotonic=lambda: self.now, sleep=self.sleep)
-        with clock, mock.patch("urllib.request.urlopen", self.answer):
+        released = mock.patch("urllib.request.urlopen", self.answer)  # Earlier releases call it.
+        with clock, released, mock.patch("paradox._connections.urlopen", self.answer):
             yield self
 
     def sleep(self, seconds: float) -> None:
