@@ -10,6 +10,7 @@ import { dirname, join, resolve } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
+import { clientRows } from './bench-clients.mjs'
 import { heightsDuring, sustained } from './bench-heights.mjs'
 import { mixedRatio, processorSeconds, statusOf, withMembers } from './bench-members.mjs'
 import { referenceRows } from './bench-references.mjs'
@@ -478,6 +479,7 @@ const rows = {
   'pause-towerbft': pauseRow('at 13 s of finality', 'towerbft'),
   'pause-sessions': pauseRow('at 13 s of finality, while a session opens every 15 s', 'towerbft', openSessions),
   ...walletRows(paradox, paced),
+  ...clientRows(paradox, whileUp),
   ...referenceRows(paradox, whileUp, goBenchmark),
   ...sessionRows(generator, whileUp, founding('solana')),
   peers: {

@@ -1,6 +1,6 @@
 // Files that are whole or absent after a crash.
 import { randomUUID } from 'node:crypto';
-import { closeSync, fsync, openSync, writeFile } from 'node:fs';
+import { closeSync, fsync, openSync, writeFileSync } from 'node:fs';
 import { link, rename, unlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
@@ -33,12 +33,24 @@ async function whenFree<T>(step: () => T | Promise<T>): Promise<T> {
   }
 }
 
+/** Writes an open file, syncs it and closes it. Only the wait for the disk is worth a task in the thread pool. */
+async function flush(file: number, data?: string | Uint8Array): Promise<void> {
+  try {
+    if (data !== undefined) {
+      writeFileSync(file, data);
+    }
+    await promisify(fsync)(file);
+  } finally {
+    closeSync(file);
+  }
+}
+
 /** Writes and syncs a draft, gives it its name, and syncs that name. With `exclusive`, it fails with EEXIST if the name is taken. */
 export async function writeDurably(path: string, data: string | Uint8Array, { exclusive = false } = {}): Promise<void> {
   const draft = `${path}.${randomUUID()}.tmp`;
   const discard = (): Promise<void> => unlink(draft).catch(() => undefined);
   try {
-    await promisify(writeFile)(draft, data, { flag: 'wx', mode: 0o600, flush: true });
+    await flush(openSync(draft, 'wx', 0o600), data);
     await whenFree(() => (exclusive ? link(draft, path).then(discard) : rename(draft, path)));
   } catch (error) {
     await discard();
@@ -47,5 +59,5 @@ export async function writeDurably(path: string, data: string | Uint8Array, { ex
 
   // Windows flushes only what is open for writing, and the flush of a file includes its metadata.
   const holder = onWindows() ? await whenFree(() => openSync(path, 'r+')) : openSync(dirname(path), 'r');
-  await promisify(fsync)(holder).finally(() => closeSync(holder));
+  await flush(holder);
 }

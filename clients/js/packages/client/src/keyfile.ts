@@ -1,5 +1,5 @@
 // The forms of a key file that the command line reads (docs/spec/files.md). No error shows any of the file.
-import { createDecipheriv, createPrivateKey, scrypt, sign } from 'node:crypto';
+import { createDecipheriv, scrypt } from 'node:crypto';
 
 import { PARADOX_ERROR__SIGNER__INVALID_SECRET, ParadoxError, createKeypairSigner, signatureBytes } from '@phantom-paradox/core';
 import type { Signer } from '@phantom-paradox/core';
@@ -66,14 +66,6 @@ function readings(text: string): Uint8Array[] {
   return found;
 }
 
-/** A keypair signer whose messages Node.js signs. Ed25519 is deterministic, so only the speed differs. */
-function nativeSigner(secret: Uint8Array): Signer {
-  const signer = createKeypairSigner(secret);
-  const pkcs8 = Buffer.concat([Buffer.from('302e020100300506032b657004220420', 'hex'), secret.subarray(0, 32)]); // RFC 8410
-  const key = createPrivateKey({ key: pkcs8, format: 'der', type: 'pkcs8' });
-  return Object.freeze<Signer>({ ...signer, sign: async ({ message }) => new Uint8Array(sign(null, message, key)) });
-}
-
 /** Reads the 64 bytes of seed and public key, or a list of the 32 bytes of a seed. */
 function parseKeypair(content: string): Signer {
   const text = content.replace(/["'`“”‘’]/g, ' ').trim();
@@ -82,7 +74,7 @@ function parseKeypair(content: string): Signer {
   const whole = text.startsWith('[') && text.endsWith(']');
   for (const bytes of found.filter((b) => b.length === 64 || (b.length === 32 && whole))) {
     try {
-      return nativeSigner(bytes);
+      return createKeypairSigner(bytes);
     } catch {
       // The public half shows that this is not the notation.
     }

@@ -6,6 +6,7 @@ import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 
 import { exchangeNatively } from '../dist/http.js';
+import { hasPlainFetch, openNatively } from '../dist/native.js';
 
 const limits = { milliseconds: 180_000, bytes: 100 };
 
@@ -71,4 +72,49 @@ test('the repeat of an exchange has only the time that is left', async (t) => {
   await exchangeNatively(url, {}, limits);
   await setImmediate(); // the connection returns to the pool
   await assert.rejects(exchangeNatively(url, {}, limits), /no answer within/);
+});
+
+test('a submission that fails on a kept connection is not repeated', async (t) => {
+  const methods = [];
+  const url = await listen(t, ({ socket, method }, response) => methods.push(method) > 1 ? socket.destroy() : response.end());
+  await exchangeNatively(url, {}, limits);
+  await setImmediate(); // the connection returns to the pool
+  await assert.rejects(exchangeNatively(url, { body: Buffer.from('intent') }, limits), { code: 'ECONNRESET' });
+  assert.deepEqual(methods, ['GET', 'POST']);
+});
+
+test('a stream yields its bytes until it is cancelled, and follows no redirect', async (t) => {
+  let closed;
+  const url = await listen(t, (request, response) => {
+    closed = once(response, 'close');
+    return request.url === '/moved' ? response.writeHead(302, { location: '/' }).end() : response.write('data');
+  });
+  const { signal } = new AbortController();
+  await assert.rejects(openNatively(`${url}/moved`, signal), /redirects/);
+
+  const { status, reader } = await openNatively(url, signal);
+  assert.deepEqual([status, `${(await reader.read()).value}`], [200, 'data']);
+  const pending = reader.read();
+  await reader.cancel();
+  await Promise.allSettled([pending, closed]);
+});
+
+test('node:http stands in only for the fetch of Node.js with its default dispatcher', (t) => {
+  const name = Symbol.for('undici.globalDispatcher.1');
+  assert.equal(hasPlainFetch(), true);
+  assert.ok(new Response(), 'it makes the dispatcher');
+  assert.equal(hasPlainFetch(), true);
+
+  const usual = globalThis[name];
+  t.after(() => { globalThis[name] = usual; });
+  for (const dispatcher of [new usual.constructor({ connect: { ca: 'own' } }), new (class ProxyAgent {})()]) {
+    globalThis[name] = dispatcher;
+    assert.equal(hasPlainFetch(), false);
+  }
+
+  globalThis[name] = usual;
+  const { fetch } = globalThis;
+  t.after(() => { globalThis.fetch = fetch; });
+  globalThis.fetch = (...request) => fetch(...request);
+  assert.equal(hasPlainFetch(), false);
 });

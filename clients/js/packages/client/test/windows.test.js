@@ -21,8 +21,8 @@ test('on Windows a record outwaits a reader, and is flushed under its name', asy
   const opened = t.mock.method(fs, 'openSync');
   const flushed = [];
   t.mock.method(fs, 'fsync', (fd, done) => {
-    const [path, flags] = opened.mock.calls.findLast((call) => call.result === fd)?.arguments ?? ['the draft'];
-    flushed.push(path);
+    const [path, flags] = opened.mock.calls.findLast((call) => call.result === fd).arguments;
+    flushed.push(path.endsWith('.tmp') ? 'the draft' : path);
     done(flags === 'r' ? denied : null);
   });
   t.mock.method(fs.promises, 'rename').mock.mockImplementationOnce(() => Promise.reject(denied));
