@@ -32,7 +32,11 @@ func (t *Trader) reserved(wallet intent.Key) (map[uint64]bool, error) {
 		}
 	}
 
-	records, recordsErr := (&Outbox{dir: t.Dir}).readAll()
+	records, damaged, recordsErr := (&Outbox{dir: t.Dir}).readAll()
+	if len(damaged) > 0 {
+		recordsErr = damaged
+	}
+
 	for _, r := range records {
 		add(&r.last().Intent)
 	}

@@ -77,10 +77,11 @@ func (v *veteran) sign(nonce uint64) (*intent.Signed, error) {
 	return intent.Sign(v.key, v.net, *i)
 }
 
-// fill writes yesterday's records. Each has a memo and a nonce of its own, and nothing reads its signature.
-func (v *veteran) fill(dir string) {
+// fill writes yesterday's records into some folders of the outbox in turn. Each has a memo and a nonce of its own, and
+// nothing reads its signature.
+func (v *veteran) fill(folders ...string) {
 	s, err := v.sign(1)
-	v.must(err, os.MkdirAll(dir, 0o700))
+	v.must(err, os.MkdirAll(filepath.Join(v.outbox, settledDir), 0o700))
 
 	yesterday := time.Now().AddDate(0, 0, -1)
 	s.Created = yesterday.Unix()
@@ -88,7 +89,7 @@ func (v *veteran) fill(dir string) {
 
 	for ; s.Nonce <= uint64(v.references); s.Nonce++ {
 		s.Memo = fmt.Sprint("OLD-", s.Nonce)
-		path := filepath.Join(dir, nameOf(s.Memo)+keptSuffix)
+		path := filepath.Join(v.outbox, folders[s.Nonce%uint64(len(folders))], nameOf(s.Memo)+keptSuffix)
 		v.must(os.WriteFile(path, s.Encode(), 0o600), os.Chtimes(path, yesterday, yesterday))
 	}
 }
@@ -129,33 +130,51 @@ func BenchmarkReferencesOfAClient(b *testing.B) {
 	payers := []*veteran{newVeteran(b, "go", 100), newVeteran(b, "go", 100_000)}
 	boxes := make([]*Outbox, len(payers))
 
-	for side, v := range payers {
-		v.fill(v.outbox)
+	restart := func(side int) {
+		v := payers[side]
+		if old := boxes[side]; old != nil {
+			v.must(old.Close())
+			old.node.Close()
+		}
 
 		c, err := New(*runningNode)
 		v.must(err)
 
 		boxes[side], err = c.OpenOutbox(v.outbox)
 		v.must(err)
-		b.Cleanup(c.Close)
 	}
 
-	comparePayments(b, "same", syscall.RUSAGE_SELF, func(side, turn int) {
+	for side, v := range payers {
+		v.fill(".")
+		restart(side)
+		b.Cleanup(func() { boxes[side].node.Close() })
+	}
+
+	invoice := 0
+	pay := func(side, _ int) {
+		invoice++
 		v := payers[side]
-		sent, err := boxes[side].Submit(b.Context(), fmt.Sprint("NEW-", turn+1), v.wallet, v.wallet, v.sign)
+		sent, err := boxes[side].Submit(b.Context(), fmt.Sprint("NEW-", invoice), v.wallet, v.wallet, v.sign)
 		v.must(err)
 
 		if got, err := boxes[side].node.Await(b.Context(), *sent.ID, Settled); err != nil || got.State != Settled {
 			b.Fatalf("got %+v, %v, want it settled", got, err)
 		}
+	}
+
+	comparePayments(b, "same", syscall.RUSAGE_SELF, pay)
+	comparePayments(b, "restart", syscall.RUSAGE_SELF, func(side, turn int) {
+		restart(side)
+		pay(side, turn)
 	})
 }
 
 // BenchmarkReferencesOfTheCommand pays the payee of all stored references, and then a new payee in each turn.
+// Half of the references are settled, and the others only confirmed.
 func BenchmarkReferencesOfTheCommand(b *testing.B) {
 	payers := []*veteran{newVeteran(b, "pay", 100), newVeteran(b, "pay", 100_000)}
 	for _, v := range payers {
-		v.fill(filepath.Join(v.outbox, settledDir))
+		v.fill(".", settledDir)
 	}
 
 	invoice := 0

@@ -32,13 +32,3 @@ func (d damage) among(suffix string) error {
 
 	return nil
 }
-
-// readIntact is readAll, with the damage apart from other errors.
-func (o *Outbox) readIntact() ([]*record, damage, error) {
-	records, err := o.readAll()
-	if damaged, ok := errors.AsType[damage](err); ok {
-		return records, damaged, nil
-	}
-
-	return records, nil, err
-}

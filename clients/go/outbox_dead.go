@@ -5,14 +5,15 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/ledger"
 )
 
 // releaseDead ends the holds that dead intents have on the free nonces of a key. Another outbox knows nothing of
 // these holds, so it would give a contested wish another nonce, and both intents could settle.
 //
 // A node that lies about an intent gains nothing: the network takes at most one intent per nonce.
-func (c *call) releaseDead(ctx context.Context, key nonceKey, w *Nonce) {
-	for _, s := range c.weaklyHeld(key, w) {
+func (c *call) releaseDead(ctx context.Context, key nonceKey, w *Nonce, wishes int) {
+	for _, s := range c.weaklyHeld(key, w, wishes) {
 		if !c.isDead(ctx, s) {
 			continue
 		}
@@ -25,17 +26,24 @@ func (c *call) releaseDead(ctx context.Context, key nonceKey, w *Nonce) {
 	}
 }
 
-// weaklyHeld returns the intents of a key that hold a free nonce, and that are not known to be on their way.
-func (c *call) weaklyHeld(key nonceKey, w *Nonce) (list []*intent.Signed) {
+// weaklyHeld returns the intents of a key that hold a free nonce, and that are not known to be on their way. It leaves
+// out those beyond the nonces that a number of wishes can get.
+func (c *call) weaklyHeld(key nonceKey, w *Nonce, wishes int) (list []*intent.Signed) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	for held, h := range c.held {
-		isOfKey := held.wallet == key.wallet && held.signer == key.signer
-		isFree := w.Next != 0 && held.nonce >= w.Next && !isTaken(w, held.nonce)
+	settled := readSettledHolds(c.dir, key)
 
-		if isOfKey && isFree && h.weak {
+	for key.nonce = w.Next; w.Next != 0 && key.nonce-w.Floor <= ledger.NonceWindow && wishes > 0; key.nonce++ {
+		if isTaken(w, key.nonce) {
+			continue
+		}
+
+		switch h, isHeld := c.holdOn(key); {
+		case isHeld && h.weak:
 			list = append(list, h.record.last())
+		case !isHeld && !settled.has(key.nonce) && !c.awaitsSuccessor(key):
+			wishes--
 		}
 	}
 

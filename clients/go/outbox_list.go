@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
+	"github.com/phantom-paradox/paradox/clients/go/internal/dirindex"
 	"github.com/phantom-paradox/paradox/intent"
 )
 
@@ -14,13 +16,9 @@ import (
 // [Outbox.SubmitAll] has seen it settled. It must not run beside other calls of the outbox.
 // It visits all that can be read, and returns the first error.
 func (o *Outbox) Each(visit func(signed *intent.Signed, settled bool)) error {
-	return o.eachIn(visit, o.dir, filepath.Join(o.dir, settledDir))
-}
-
-func (o *Outbox) eachIn(visit func(signed *intent.Signed, settled bool), dirs ...string) error {
 	var first error
 
-	for _, dir := range dirs {
+	for _, dir := range []string{o.dir, filepath.Join(o.dir, settledDir)} {
 		files, err := os.ReadDir(dir)
 		first = cmp.Or(first, unlessMissing(err))
 
@@ -76,7 +74,48 @@ func (r OutboxReader) Unanswered() (list []*intent.Signed) {
 	return list
 }
 
-// EachUnsettled is [OutboxReader.Each] without the settled references, which it does not read.
-func (r OutboxReader) EachUnsettled(visit func(signed *intent.Signed)) error {
-	return (&Outbox{dir: r.dir}).eachIn(func(s *intent.Signed, _ bool) { visit(s) }, r.dir)
+// EachWith is [OutboxReader.Each] for at least the payments with a payee or a memo, until visit returns false. It
+// reads few other records, and the newest first. It builds the outbox's index if that is outdated.
+func (r OutboxReader) EachWith(term []byte, visit func(signed *intent.Signed, settled bool) bool) error {
+	all := newIndexes(r.dir)
+	dirs := [2]string{r.dir, filepath.Join(r.dir, settledDir)}
+
+	var (
+		files [2][]string
+		first error
+	)
+
+	for side, index := range []*dirindex.Index{all.open, all.settled} {
+		active, activeErr := index.Find(dirindex.Active) // These include the records that cannot be read.
+		tagged, err := index.Find(termTag(string(term)))
+		files[side] = append(active, tagged...)
+		first = cmp.Or(first, activeErr, err)
+	}
+
+	seen := map[string]bool{}
+
+	// The directories take turns, since either can have the newest payment.
+	for turn := 0; turn < 2*max(len(files[0]), len(files[1])); turn++ {
+		side := turn % 2
+		at := len(files[side]) - 1 - turn/2
+
+		if at < 0 || filepath.Ext(files[side][at]) != keptSuffix || seen[dirs[side]+files[side][at]] {
+			continue
+		}
+
+		seen[dirs[side]+files[side][at]] = true
+		stored, err := readFile(dirs[side], files[side][at])
+		first = cmp.Or(first, err)
+
+		isLast := func(s *intent.Signed) bool { return !visit(s, side == 1) }
+		if stored != nil && slices.ContainsFunc(stored.attempts, isLast) {
+			break
+		}
+	}
+
+	if first != nil {
+		return fmt.Errorf("reading an outbox: %w", first)
+	}
+
+	return nil
 }

@@ -2,9 +2,10 @@ package client
 
 import (
 	"cmp"
-	"os"
+	"maps"
 	"time"
 
+	"github.com/phantom-paradox/paradox/clients/go/internal/dirindex"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/wish"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -12,6 +13,9 @@ import (
 
 // holdMargin is how long a nonce is held after its intent's lifetime, because leaders' clocks differ.
 const holdMargin = time.Minute
+
+// maxLoaded is the number of nonces beyond which an outbox forgets that it has read those without a hold.
+const maxLoaded = 16 * ledger.NonceWindow
 
 // A nonceKey is one nonce of a wallet's signing key.
 type nonceKey struct {
@@ -60,7 +64,7 @@ func (r *record) heldUntil() time.Time {
 // hold holds a record's nonce, unless another that may still settle holds it for longer. The caller holds o.mu.
 func (o *Outbox) hold(r *record, weak bool) {
 	h := hold{record: r, until: r.heldUntil(), weak: weak}
-	old, ok := o.held[keyOf(r)]
+	old, ok := o.holdOn(keyOf(r))
 	if !ok || old.record.name == r.name || !old.until.After(h.until) || r.stage == wish.New {
 		o.held[keyOf(r)] = h
 	}
@@ -69,29 +73,71 @@ func (o *Outbox) hold(r *record, weak bool) {
 
 // weaken lets a record's hold yield. The caller holds o.mu.
 func (o *Outbox) weaken(r *record) {
-	if h, ok := o.held[keyOf(r)]; ok && h.record.name == r.name {
+	if h, ok := o.held[keyOf(r)]; ok && h.record.name == r.name { // One that is loaded later is weak.
 		h.weak = true
 		o.held[keyOf(r)] = h
 	}
 }
 
-// load reads the holds from the files at the first call. The caller holds o.mu.
+// holdOn returns the hold on a nonce. The caller holds o.mu.
+func (o *Outbox) holdOn(key nonceKey) (_ hold, isHeld bool) {
+	_ = o.loadNonce(key) // The choice of a nonce reports that.
+	h, isHeld := o.held[key]
+
+	return h, isHeld
+}
+
+// loadNonce reads the hold on a nonce from the files, unless it has done so before. The caller holds o.mu.
+func (o *Outbox) loadNonce(key nonceKey) error {
+	if o.held == nil || o.loaded[key] {
+		return nil
+	}
+
+	records, err := o.readSharing(key)
+	if err != nil {
+		return err
+	}
+
+	o.loaded[key] = true
+
+	for _, r := range records {
+		isKnown := o.held[key].record != nil && o.held[key].record.name == r.name
+		if !isKnown && r.heldUntil().After(o.swept) {
+			o.hold(r, true)
+		}
+	}
+
+	return nil
+}
+
+// load reads the active files at the first call. The caller holds o.mu.
 func (o *Outbox) load() error {
 	if o.held != nil {
 		return nil
 	}
 
-	records, damaged, err := o.readIntact()
+	files, err := o.findFiles(dirindex.Active)
+	if err != nil {
+		return err
+	}
+
+	records, damaged, err := o.readFiles(files)
 	if err != nil {
 		return err
 	}
 
 	o.held, o.unnamed, o.refunds = map[nonceKey]hold{}, map[string]*record{}, map[string][]string{}
-	o.damaged = damaged
+	o.loaded, o.damaged = map[nonceKey]bool{}, damaged
+
 	for _, r := range records {
 		o.hold(r, true)
 		o.indexUnnamed(r)
 	}
+
+	for _, key := range withdrawalsAmong(files) { // The end of its ask's hold removes such a file.
+		_ = o.loadNonce(key) // The next process tries again.
+	}
+
 	return nil
 }
 
@@ -110,12 +156,17 @@ func (o *Outbox) refresh() error {
 		if now.After(h.until) {
 			delete(o.held, key)
 			if h.record.last().Kind == intent.Ask {
-				_ = os.Remove(o.withdrawalPath(key)) // most asks have none
+				_ = o.removeFiles(withdrawalFile(key)) // most asks have none
 			}
 		}
 	}
 
+	if len(o.loaded) > maxLoaded {
+		maps.DeleteFunc(o.loaded, func(key nonceKey, _ bool) bool { return o.held[key].record == nil })
+	}
+
 	o.sweepUnnamed(now)
+
 	return nil
 }
 
@@ -129,9 +180,16 @@ func (o *Outbox) freeNonce(w *Nonce) (uint64, error) {
 
 	var weak uint64
 	for n := w.Next; n-w.Floor <= ledger.NonceWindow; n++ {
+		if isTaken(w, n) {
+			continue
+		}
+
 		key := nonceKey{w.Wallet, w.Signer, n}
+		if err := o.loadNonce(key); err != nil {
+			return 0, err
+		}
+
 		switch h, held := o.held[key]; {
-		case isTaken(w, n):
 		case !held && o.awaitsSuccessor(key):
 			if o.upkeep == nil && weak == 0 { // This caller may never finish the move.
 				weak = n

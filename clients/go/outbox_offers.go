@@ -12,8 +12,10 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
+	"github.com/phantom-paradox/paradox/clients/go/internal/dirindex"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -21,6 +23,9 @@ import (
 
 // offerSuffix is the ending of a file that holds an offer as JSON.
 const offerSuffix = ".offer"
+
+// withdrawalSuffix is the ending of a [withdrawalFile].
+const withdrawalSuffix = ".withdrawn"
 
 // cancelledByUser is the reason why an offer has ended that its user has withdrawn.
 const cancelledByUser = "its user has cancelled it"
@@ -92,16 +97,18 @@ func readOffer(path string) (f offer, err error) {
 // loadOffers reads the offers at the first call, and removes those that have expired. The caller holds o.mu.
 func (o *Outbox) loadOffers() error {
 	if o.offers == nil {
-		files, err := os.ReadDir(o.dir)
+		files, err := o.findFiles(dirindex.Active)
 		if err != nil {
 			return err
 		}
 
 		offers := map[string]offer{}
 
-		for _, file := range only(files, func(e os.DirEntry) bool { return filepath.Ext(e.Name()) == offerSuffix }) {
-			offers[file.Name()], err = readOffer(filepath.Join(o.dir, file.Name()))
-			if err != nil {
+		for _, file := range only(files, func(file string) bool { return filepath.Ext(file) == offerSuffix }) {
+			switch f, err := readOffer(filepath.Join(o.dir, file)); {
+			case err == nil:
+				offers[file] = f
+			case !errors.Is(err, fs.ErrNotExist): // The index also has an offer whose first write has failed.
 				return err
 			}
 		}
@@ -112,7 +119,7 @@ func (o *Outbox) loadOffers() error {
 	for name, f := range o.offers {
 		if f.Cancel == nil && !mayStillSettle(f.current().Expires) {
 			delete(o.offers, name)
-			_ = os.Remove(filepath.Join(o.dir, name)) // The next process tries again.
+			_ = o.removeFiles(name) // The next process tries again.
 		}
 	}
 
@@ -143,7 +150,7 @@ func (o *Outbox) updateOffer(of *intent.Signed, change func(*offer) error) error
 		return err
 	}
 
-	if err := atomicfile.Write(filepath.Join(o.dir, name), text, 0o600); err != nil {
+	if err := o.writeActive(name, text); err != nil {
 		return fmt.Errorf("writing to the outbox: %w", err)
 	}
 
@@ -211,7 +218,7 @@ func (o *Outbox) EndOffer(wallet intent.Key, nonce uint64) (latest *intent.Signe
 		return nil, nil
 	}
 
-	if err := atomicfile.Write(o.withdrawalPath(key), fmt.Append(nil, latest.Expires), 0o600); err != nil {
+	if err := o.writeWithdrawal(key, latest); err != nil {
 		return nil, fmt.Errorf("writing to the outbox: %w", err)
 	}
 
@@ -230,16 +237,52 @@ func (o *Outbox) EndOffer(wallet intent.Key, nonce uint64) (latest *intent.Signe
 
 // EndOffer is [Outbox.EndOffer] for the outbox in a directory, which another process may have open.
 func EndOffer(dir string, wallet intent.Key, nonce uint64) (latest *intent.Signed, err error) {
-	unlocked := &Outbox{dir: dir, outboxState: &outboxState{swept: time.Now()}}
+	unlocked := &Outbox{dir: dir, outboxState: &outboxState{swept: time.Now(), indexes: newIndexes(dir)}}
 	latest, err = unlocked.EndOffer(wallet, nonce)
 
 	return latest, unlessMissing(err)
 }
 
-// withdrawalPath returns the file which shows that the user has cancelled the ask with a nonce. It has the ask's
+// withdrawalFile returns the file which shows that the user has cancelled the ask with a nonce. It has the ask's
 // expiry, after which another offer can get the nonce. A file that 0.7.0 has written is empty.
+func withdrawalFile(key nonceKey) string {
+	return fmt.Sprintf("%s-%d%s", key.wallet, key.nonce, withdrawalSuffix)
+}
+
 func (o *Outbox) withdrawalPath(key nonceKey) string {
-	return filepath.Join(o.dir, fmt.Sprintf("%s-%d.withdrawn", key.wallet, key.nonce))
+	return filepath.Join(o.dir, withdrawalFile(key))
+}
+
+// withdrawalsAmong returns the nonces of the withdrawal files among some.
+func withdrawalsAmong(files []string) (keys []nonceKey) {
+	for _, file := range files {
+		name, isWithdrawal := strings.CutSuffix(file, withdrawalSuffix)
+		address, digits, _ := strings.Cut(name, "-")
+		wallet, keyErr := intent.ParseKey(address)
+		nonce, nonceErr := strconv.ParseUint(digits, 10, 64)
+
+		if isWithdrawal && keyErr == nil && nonceErr == nil {
+			keys = append(keys, nonceKey{wallet: wallet, signer: wallet, nonce: nonce})
+		}
+	}
+
+	return keys
+}
+
+// writeWithdrawal writes the withdrawal file of a nonce. Only the holder of the lock may seal the index afterwards.
+func (o *Outbox) writeWithdrawal(key nonceKey, latest *intent.Signed) error {
+	text := fmt.Append(nil, latest.Expires)
+	if o.lock == nil {
+		return atomicfile.Write(o.withdrawalPath(key), text, 0o600)
+	}
+
+	return o.writeActive(withdrawalFile(key), text)
+}
+
+// writeActive stores a file that each process reads.
+func (o *Outbox) writeActive(file string, text []byte) error {
+	write := func() error { return atomicfile.Write(filepath.Join(o.dir, file), text, 0o600) }
+	return o.indexes.open.Change(write, activeEntry(file))
 }
 
 // whyEnded returns the reason why an offer must not be made again, or an empty text.
@@ -292,8 +335,8 @@ func (o *Outbox) heldAsk(key nonceKey) *intent.Signed {
 		return f.withNonce(key)
 	}
 
-	if r := o.held[key].record; r != nil && r.last().Kind == intent.Ask {
-		return r.last()
+	if h, isHeld := o.holdOn(key); isHeld && h.record.last().Kind == intent.Ask {
+		return h.record.last()
 	}
 
 	return nil
@@ -317,8 +360,8 @@ func (o *Outbox) heldIntent(key nonceKey) *intent.Signed {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 
-	if r := o.held[key].record; r != nil {
-		return r.last()
+	if h, isHeld := o.holdOn(key); isHeld {
+		return h.record.last()
 	}
 
 	return nil

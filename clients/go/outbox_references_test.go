@@ -96,7 +96,7 @@ func TestTheRecordsThatNoCallerHasNamedGoOnceTheyHaveExpired(t *testing.T) {
 	p.lose = true
 	p.send(p.unnamed(p.approval(intent.Key{8})))
 
-	records, _ := p.box.readAll()
+	records, _, _ := p.box.readAll()
 	for _, r := range records {
 		os.Chtimes(filepath.Join(p.dir, r.name+r.suffix), time.Time{}, time.Now().Add(-time.Hour))
 	}
@@ -104,7 +104,7 @@ func TestTheRecordsThatNoCallerHasNamedGoOnceTheyHaveExpired(t *testing.T) {
 	p.restart()
 	p.pay("rent")
 
-	if left, err := p.box.readAll(); len(records) != 3 || len(left) != 1 || err != nil {
+	if left, _, err := p.box.readAll(); len(records) != 3 || len(left) != 1 || err != nil {
 		t.Errorf("got %d records, and then %d, %v; want 3, and then only the rent", len(records), len(left), err)
 	}
 }

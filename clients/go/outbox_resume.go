@@ -53,7 +53,7 @@ func (o *Outbox) Resume(ctx context.Context) ([]Result, error) {
 		results[k] = o.resumedResult(ctx, r, list[k], results[k])
 	}
 
-	if err == nil && damaged != nil {
+	if err == nil && len(damaged) > 0 {
 		return results, damaged
 	}
 
@@ -72,7 +72,7 @@ func (c *call) claimResumable() ([]*record, damage, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	records, damaged, err := c.readIntact()
+	records, damaged, err := c.readAll()
 	if err := cmp.Or(err, c.load()); err != nil {
 		return nil, nil, err
 	}

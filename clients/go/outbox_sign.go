@@ -20,7 +20,7 @@ func (c *call) signNew(ctx context.Context, jobs []*job) {
 	for key, jobs := range byKey(jobs) {
 		_, w, err := c.node.agreedNonces(ctx, key, len(jobs))
 		if err == nil && slices.ContainsFunc(jobs, func(j *job) bool { return j.Contested }) {
-			c.releaseDead(ctx, key, w)
+			c.releaseDead(ctx, key, w, len(jobs))
 		}
 
 		if err == nil {
@@ -171,21 +171,19 @@ func (c *call) isOfAnotherWish(j *job, s *intent.Signed) bool {
 		return true
 	}
 
-	holder := c.held[nonceKeyOf(s)].record
-	if holder == nil && j.record == nil {
+	holder, isHeld := c.holdOn(nonceKeyOf(s))
+	if !isHeld && j.record == nil {
 		return false
 	}
 
-	if c.stored == nil {
-		c.stored, _ = c.readAll() // The outbox has read them before, and the holder is checked in any case.
-	}
+	stored, _ := c.readSharing(nonceKeyOf(s)) // The outbox has read them before, and the holder is checked in any case.
 
 	isOther := func(r *record) bool {
 		isOwn := r == nil || (j.record != nil && r.name == j.record.name)
 		return !isOwn && r.has(s) && r.name != nameOf(j.Reference)
 	}
 
-	return isOther(holder) || slices.ContainsFunc(c.stored, isOther) ||
+	return isOther(holder.record) || slices.ContainsFunc(stored, isOther) ||
 		slices.ContainsFunc(c.jobs, func(other *job) bool { return isOther(other.record) })
 }
 

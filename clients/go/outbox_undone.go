@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/phantom-paradox/paradox/clients/go/internal/dirindex"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/internal/wish"
@@ -41,7 +42,10 @@ func (o *Outbox) Recheck(ctx context.Context, n *intent.Network, reference strin
 	// The mark keeps another session key from taking the reference over on a node's word.
 	if err = writeUnflushed(o.spentPath(r.last()), nil); err == nil {
 		name := r.name + keptSuffix
-		err = unlessMissing(platform.Rename(filepath.Join(o.dir, settledDir, name), filepath.Join(o.dir, name)))
+		rename := func() error {
+			return platform.Rename(filepath.Join(o.dir, settledDir, name), filepath.Join(o.dir, name))
+		}
+		err = unlessMissing(o.changeBoth(rename, []dirindex.Entry{r.entry()}, nil))
 	}
 
 	if err != nil {

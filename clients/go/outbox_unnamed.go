@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/phantom-paradox/paradox/clients/go/internal/dirindex"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/internal/usererr"
@@ -131,8 +132,8 @@ func (o *Outbox) findEqualUnnamed(draft *intent.Intent, w *Nonce) (refused *reco
 	slices.SortFunc(equal, func(a, b *record) int { return a.written.Compare(b.written) })
 
 	for _, r := range equal {
-		holder := o.held[keyOf(r)].record
-		isSpare := isOfKey(r.last(), draft) && isFree(w, r.last().Nonce) && (holder == nil || holder.name == r.name)
+		holder, isHeld := o.holdOn(keyOf(r))
+		isSpare := isOfKey(r.last(), draft) && isFree(w, r.last().Nonce) && (!isHeld || holder.record.name == r.name)
 
 		if r.isUnfinished() || !isSpare || o.busy[r.name] != nil {
 			return nil, &UnfinishedError{Reference: unnamedPrefix + r.name, Earlier: r.last()}
@@ -156,7 +157,9 @@ func (o *Outbox) storeUnnamed(r *record, stage wish.Stage) error {
 		r.suffix = sentSuffix
 		r.stage = wish.Taken
 
-		return platform.Rename(path+openSuffix, path+sentSuffix)
+		rename := func() error { return platform.Rename(path+openSuffix, path+sentSuffix) }
+
+		return o.indexes.open.Change(rename, []dirindex.Entry{r.entry()}, r.name+openSuffix)
 	}
 
 	if h := o.held[keyOf(r)]; h.record != nil && h.record.name == r.name {
@@ -226,5 +229,7 @@ func (o *Outbox) keepNonceOf(r *record) error {
 		o.indexUnnamed(held)
 	}
 
-	return platform.Rename(from, filepath.Join(o.dir, held.name+sentSuffix))
+	rename := func() error { return platform.Rename(from, filepath.Join(o.dir, held.name+sentSuffix)) }
+
+	return o.changeBoth(rename, []dirindex.Entry{held.entry()}, nil, r.name+r.suffix)
 }

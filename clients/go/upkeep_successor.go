@@ -149,7 +149,7 @@ func (f *offer) hasSuccessor() bool { return f.current().Nonce != f.cancelled().
 func (k *keeper) signSuccessor(f *offer, w *Nonce) error {
 	draft := ledger.SuccessorOf(&f.current().Intent)
 
-	if _, isHeld := k.held[k.keyAt(draft.Nonce)]; isHeld || !isFree(w, draft.Nonce) {
+	if _, isHeld := k.holdOn(k.keyAt(draft.Nonce)); isHeld || !isFree(w, draft.Nonce) {
 		f.end("its new nonce is not free, for example because another device has cancelled it")
 		return nil
 	}

@@ -67,9 +67,10 @@ func (o *Outbox) reclaim(asks ...*intent.Signed) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 
-	records, _ := o.readAll() // An ask whose record cannot be read stays where it is.
-
 	for _, ask := range asks {
+		_ = o.loadNonce(nonceKeyOf(ask))             // Loading it later would replace the hold.
+		records, _ := o.readSharing(nonceKeyOf(ask)) // An ask whose record cannot be read stays where it is.
+
 		at := slices.IndexFunc(records, func(r *record) bool { return r.last().Sig == ask.Sig })
 		if at < 0 {
 			return false

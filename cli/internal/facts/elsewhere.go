@@ -44,8 +44,8 @@ func heightOf(p *paid.Payment) uint64 {
 	return p.Height
 }
 
-// hasMadeOneOf reports whether the journal or the outbox has one of some payments. Damage only makes one count as
-// foreign.
+// hasMadeOneOf reports whether the journal or the outbox has one of some payments to one payee. Damage only makes
+// one count as foreign.
 func (f *Facts) hasMadeOneOf(list []*paid.Payment) bool {
 	made, _ := journal.Read(f.Dir)
 
@@ -58,10 +58,15 @@ func (f *Facts) hasMadeOneOf(list []*paid.Payment) bool {
 		return true
 	}
 
-	own := map[intent.ID]bool{}
-	_ = f.eachOwn(func(s *intent.Signed, _ bool) { own[f.paymentOf(s).ID] = true })
+	isFound := false
+	_ = f.outbox.EachWith(list[0].To[:], func(s *intent.Signed, _ bool) bool {
+		id := f.paymentOf(s).ID
+		isFound = slices.ContainsFunc(list, func(p *paid.Payment) bool { return p.ID == id })
 
-	return slices.ContainsFunc(list, func(p *paid.Payment) bool { return own[p.ID] })
+		return !isFound
+	})
+
+	return isFound
 }
 
 // clearanceFile is in the directory of the wallet's outbox. It is apart from the memory, because what a user rules out

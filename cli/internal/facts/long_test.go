@@ -75,25 +75,34 @@ func TestADamagedOlderPartHidesNoPayment(t *testing.T) {
 	wantVerdict(t, s, d, false)
 }
 
-// ownPayment returns the payment of an invoice, and a function that stores it as settled under a private reference.
-func ownPayment(s Sources, payee byte, number int) (*intent.Signed, func() error) {
+// storedPayments is the number of payments of an indexedHome.
+const storedPayments = 100
+
+// storePayment stores the payment of an invoice under a private reference, as another program does.
+func storePayment(t *testing.T, dir string, payee byte, number int) *intent.Signed {
+	t.Helper()
+
 	signed := &intent.Signed{Form: 1, Intent: intent.Intent{
 		Kind: intent.Pay, From: intent.Key{1, 1}, To: &intent.Key{payee}, Mint: new(intent.Key), Amount: 5,
 		Memo: fmt.Sprint("OWN-", number), Nonce: uint64(number), Created: 1, Expires: 2,
 	}}
-	path := filepath.Join(s.Dir, settledDir, fmt.Sprintf("%x.intent", sha256.Sum256(signed.Encode())))
+	path := filepath.Join(dir, fmt.Sprintf("%x.intent", sha256.Sum256(signed.Encode())))
 
-	return signed, func() error { return appendTo(path, signed.Encode()) }
+	if err := errors.Join(os.MkdirAll(dir, 0o700), os.WriteFile(path, signed.Encode(), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+
+	return signed
 }
 
-// indexedHome has paid one payee often enough for an index. Its node has deleted all heights.
+// indexedHome has paid one payee, and has seen half of the payments settled. Its node has deleted all heights.
 func indexedHome(t *testing.T) Sources {
 	s := (&listingNode{height: 9, pruned: 9}).sources(t, t.TempDir())
 	s.Network.Name = "test"
 	s.Network.Mints = []intent.Mint{{Symbol: "T"}}
 
-	for number := range minIndexed {
-		s.Settle(ownPayment(s, 1, number+1))
+	for number := range storedPayments {
+		storePayment(t, filepath.Join(s.Dir, []string{"settled", ""}[number%2]), 1, number+1)
 	}
 
 	wantVerdict(t, s, invoiceOf(intent.Key{1}, "own-1"), false)
@@ -103,54 +112,25 @@ func indexedHome(t *testing.T) Sources {
 
 func TestAPaymentReadsFewRecordsOfOtherPayees(t *testing.T) {
 	s := indexedHome(t)
-	s.Settle(ownPayment(s, 2, 1000))
+	storePayment(t, filepath.Join(s.Dir, "settled"), 2, 1000)
 
 	got := []int{
 		wantVerdict(t, s, invoiceOf(intent.Key{2}, "own-1000"), false),
 		wantVerdict(t, s, invoiceOf(intent.Key{3}, "OWN-7"), false), // It was paid to another address.
 		wantVerdict(t, s, invoiceOf(intent.Key{3}, "NEW-7"), true),
 	}
-	if want := minIndexed / 10; slices.Max(got) > want {
+	if want := storedPayments / 10; slices.Max(got) > want {
 		t.Errorf("got %d records read, want at most %d each", got, want)
 	}
 }
 
 func TestAnIndexHidesNoUnsettledPayment(t *testing.T) {
 	s := indexedHome(t)
-
-	signed, _ := ownPayment(s, 2, 1000)
-	path := filepath.Join(s.Dir, fmt.Sprintf("%x.intent", sha256.Sum256(signed.Encode())))
-
-	cancel := &intent.Signed{Intent: intent.Intent{Kind: intent.Cancel}} // It has no payee to index.
-	if err := errors.Join(appendTo(path, signed.Encode()), s.Settle(cancel, func() error { return nil })); err != nil {
-		t.Fatal(err)
-	}
+	signed := storePayment(t, s.Dir, 2, 1000)
 
 	f, err := s.ReadPayee(t.Context(), *signed.To)
-	if err != nil || f.own[f.paymentOf(signed).ID] == nil || len(f.own) >= minIndexed {
-		t.Errorf("got %d records, %v, want the unsettled one among few", len(f.own), err)
-	}
-}
-
-func TestAnOutdatedIndexHidesNoPayment(t *testing.T) {
-	for name, pay := range map[string]func(Sources, *intent.Signed, func() error) error{
-		"another program has paid": func(s Sources, _ *intent.Signed, mark func() error) error {
-			return errors.Join(mark(), s.Settle(ownPayment(s, 1, 2000)))
-		},
-		"a bucket is lost": func(s Sources, signed *intent.Signed, mark func() error) error {
-			return errors.Join(s.Settle(signed, mark), os.Remove(openIndex(s.Dir).path(bucketOf(signed.To[:]))))
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			s := indexedHome(t)
-
-			signed, mark := ownPayment(s, 2, 1000)
-			if err := pay(s, signed, mark); err != nil {
-				t.Fatal(err)
-			}
-
-			wantVerdict(t, s, invoiceOf(intent.Key{2}, "own-1000"), false)
-		})
+	if err != nil || f.own[f.paymentOf(signed).ID] == nil || len(f.own) > 1 {
+		t.Errorf("got %d records, %v, want only the unsettled one", len(f.own), err)
 	}
 }
 

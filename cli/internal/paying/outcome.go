@@ -122,8 +122,5 @@ func (out *Outcome) rememberSettled(ctx context.Context) error {
 
 	p.markRow(&out.Signed.Intent)
 
-	mark := func() error { return box.MarkSettled(out.order.Reference, out.Signed) }
-	err = p.sources(out.Signed.From).Settle(out.Signed, mark)
-
-	return errors.Join(err, box.Close())
+	return errors.Join(box.MarkSettled(out.order.Reference, out.Signed), box.Close())
 }

@@ -1,0 +1,115 @@
+package dirindex
+
+import (
+	"errors"
+	"hash/crc32"
+	"os"
+	"strconv"
+	"strings"
+)
+
+const (
+	// bucketCount gives each bucket about a thousand tags of 100,000 records.
+	bucketCount = 256
+	// groupDigits is the number of a tag's last characters that do not choose its bucket, so that a window of nonces
+	// needs few buckets.
+	groupDigits = 3
+)
+
+// A bucket has, by tag, the rest of each line with that tag: names, with spaces between them.
+type bucket map[string][]string
+
+func (b bucket) add(tag, names string) { b[tag] = append(b[tag], names) }
+
+// A sum covers the beginning of a bucket's file. Buckets are therefore written without waiting for the disk.
+type sum struct{ Length, CRC uint32 }
+
+func (s sum) with(text []byte) sum {
+	return sum{Length: s.Length + uint32(len(text)), CRC: crc32.Update(s.CRC, crc32.IEEETable, text)}
+}
+
+func bucketOf(tag string) int {
+	return int(crc32.ChecksumIEEE([]byte(tag[:max(0, len(tag)-groupDigits)])) % bucketCount)
+}
+
+// readBucket reads a bucket unless it is in memory, and reports whether it is intact.
+func (x *Index) readBucket(number int) bool {
+	if x.isInMemory || x.buckets[number] != nil {
+		return true
+	}
+
+	want := x.seal.Sums[number]
+	text, _ := os.ReadFile(x.path(strconv.Itoa(number))) // An empty bucket has no file.
+	text = text[:min(len(text), int(want.Length))]
+
+	if (sum{}).with(text) != want {
+		return false
+	}
+
+	x.buckets[number] = bucket{}
+
+	for line := range strings.Lines(string(text)) {
+		tag, names, _ := strings.Cut(line, " ")
+		x.buckets[number].add(tag, names)
+	}
+
+	return true
+}
+
+// appendLine gives a file a tag.
+func (x *Index) appendLine(tag, name string) error {
+	number := bucketOf(tag)
+	if x.isInMemory && x.buckets[number] == nil {
+		x.buckets[number] = bucket{}
+	}
+
+	if b := x.buckets[number]; b != nil {
+		b.add(tag, name)
+	}
+
+	if x.isInMemory {
+		return nil
+	}
+
+	line := []byte(tag + " " + name + "\n")
+	old := x.seal.Sums[number]
+	x.seal.Sums[number] = old.with(line)
+
+	return writeAt(x.path(strconv.Itoa(number)), line, int64(old.Length))
+}
+
+// writeBuckets replaces the files of all buckets.
+func (x *Index) writeBuckets() error {
+	for number := range bucketCount {
+		var text []byte
+		for tag, names := range x.buckets[number] {
+			text = append(text, tag+" "+strings.Join(names, " ")+"\n"...)
+		}
+
+		x.seal.Sums[number] = sum{}.with(text)
+		path := x.path(strconv.Itoa(number))
+		_ = os.Remove(path) // It may not exist, and no sum covers what stays.
+
+		if len(text) == 0 {
+			continue
+		}
+
+		if err := writeAt(path, text, 0); err != nil {
+			return err
+		}
+	}
+
+	return nil
+}
+
+// writeAt writes into a file without truncating it, which would make some file systems wait for the disk.
+func writeAt(path string, text []byte, offset int64) error {
+	file, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY, 0o600)
+	if err != nil {
+		return err
+	}
+
+	_, err = file.WriteAt(text, offset)
+
+	return errors.Join(err, file.Close())
+}
