@@ -1,9 +1,8 @@
-// Finds records by tags, so that a payment does not read all paid references. Nothing of this is stored: the records stay
-// where every release looks for them.
+// Finds records by tags, so that a payment does not read all paid references. The records stay where every release looks
+// for them. A file store keeps its tags in dirindex/.
 import { signingKey } from '@phantom-paradox/core';
 import type { Intent } from '@phantom-paradox/core';
 
-import { Lock } from './lock.js';
 import type { OutboxRecord, OutboxStore } from './outbox.js';
 
 /** Returns the records that have any of some tags. */
@@ -50,68 +49,25 @@ export interface Source {
 // How many records are read at once. A process may have only 256 files open.
 const maxReads = 32;
 
-async function* readEach(source: Source, names: string[]): AsyncGenerator<readonly [string, OutboxRecord | undefined]> {
+/** Yields the records of some names, and nothing for one that is gone. */
+export async function* readEach(source: Source, names: string[]): AsyncGenerator<readonly [string, OutboxRecord | undefined]> {
   for (let first = 0; first < names.length; first += maxReads) {
     yield* await Promise.all(names.slice(first, first + maxReads).map(async (name) => [name, await source.read(name)] as const));
   }
 }
 
-/** A TagIndex has the tags of a store's records in memory. Its first lookup reads them all. */
+/** A TagIndex has the tags of the records of a store in memory. */
 export class TagIndex {
   private readonly namesByTag = new Map<string, string[]>();
   private readonly tagsByName = new Map<string, string[]>();
-  // The names whose tags are outdated. Without it, all are.
-  private changed: Set<string> | undefined;
-  // The update that has not begun yet. Concurrent lookups share it.
-  private nextUpdate: Promise<void> | undefined;
-  private readonly lock = new Lock();
 
-  /** Notes that a record has been written or deleted. */
-  touch(name: string): void {
-    this.changed?.add(name);
-  }
-
-  /** Notes that any record may have changed. */
-  reset(): void {
-    this.changed = undefined;
-  }
-
-  /** Returns some records, and notes those that were edited or damaged in place. */
-  async read(source: Source, names: string[]): Promise<OutboxRecord[]> {
-    const records: OutboxRecord[] = [];
-    for await (const [name, record] of readEach(source, names)) {
-      records.push(...(record ? [record] : []));
-      if (record && this.changed && tagsOf(record).join() !== this.tagsByName.get(name)?.join()) {
-        this.touch(name);
-      }
-    }
-    return records;
-  }
-
-  /** Returns the records that have any of some tags. */
-  async find(source: Source, tags: readonly string[]): Promise<OutboxRecord[]> {
-    await (this.nextUpdate ??= this.lock.run('', () => this.update(source)));
-    return this.read(source, [...new Set(tags.flatMap((tag) => this.namesByTag.get(tag) ?? []))]);
-  }
-
-  private async update(source: Source): Promise<void> {
-    const { changed } = this;
-    this.changed = new Set();
-    this.nextUpdate = undefined;
-
-    try {
-      const names = changed ?? new Set([...this.tagsByName.keys(), ...await source.names()]);
-      for await (const [name, record] of readEach(source, [...names])) {
-        this.retag(name, record ? tagsOf(record) : []);
-      }
-    } catch (error) {
-      this.reset();
-      throw error;
-    }
+  /** Returns the names that have any of some tags. */
+  find(tags: readonly string[]): string[] {
+    return [...new Set(tags.flatMap((tag) => this.namesByTag.get(tag) ?? []))];
   }
 
   /** Replaces the tags of a name. It keeps its position under those that stay. */
-  private retag(name: string, tags: string[]): void {
+  retag(name: string, tags: string[]): void {
     const old = this.tagsByName.get(name) ?? [];
     for (const tag of old.filter((t) => !tags.includes(t))) {
       setOrDelete(this.namesByTag, tag, this.namesByTag.get(tag)!.filter((other) => other !== name));

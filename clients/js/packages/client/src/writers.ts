@@ -1,6 +1,7 @@
 // Keeps a process off the directory of a file store while another one uses it that does not share its locks. The file
 // `writer` names the process that uses the directory, and that process touches the file each second.
-import { mkdir, readFile, stat, utimes } from 'node:fs/promises';
+import { readFileSync } from 'node:fs';
+import { mkdir, stat, utimes } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { threadId } from 'node:worker_threads';
@@ -50,7 +51,8 @@ export class WriterClaim {
   /** Set for good once another process has taken over, because running calls have not seen its records. */
   private loss: Error | undefined;
 
-  constructor(private readonly directory: string) {
+  /** `change` runs the task that replaces a file of the directory. */
+  constructor(private readonly directory: string, private readonly change: (name: string, task: () => Promise<void>) => Promise<void>) {
     this.path = join(directory, 'writer');
   }
 
@@ -77,7 +79,7 @@ export class WriterClaim {
 
     if (last === undefined || !this.isOwn(last)) {
       await mkdir(this.directory, { recursive: true, mode: 0o700 });
-      await writeDurably(this.path, this.scope === undefined ? this.title : `${this.title}\n${this.scope}`);
+      await this.change('writer', () => writeDurably(this.path, this.scope === undefined ? this.title : `${this.title}\n${this.scope}`));
     } else if (this.timer === undefined) {
       await this.touch();
     }
@@ -85,8 +87,12 @@ export class WriterClaim {
   }
 
   private async read(): Promise<Writer | undefined> {
-    const text = await readFile(this.path, 'utf8').catch(unlessMissing);
-    return text ? parseWriter(text) : undefined;
+    try {
+      const text = readFileSync(this.path, 'utf8'); // Each write reads it, and the thread pool would cost ten times as much.
+      return text ? parseWriter(text) : undefined;
+    } catch (error) {
+      return unlessMissing(error as NodeJS.ErrnoException);
+    }
   }
 
   /** Reports whether the file stands for this process, or for one with the same locks. */

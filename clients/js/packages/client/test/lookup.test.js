@@ -67,7 +67,6 @@ test('a running client respects the nonce of the payment that another program ha
   await assert.rejects(device(createFileStore(other)).pay(named(payment)));
   liar.lie = undefined;
   fs.cpSync(other, own, { recursive: true });
-  fs.utimesSync(own, 1, 1); // The file system's clock may not have moved yet.
 
   await client.forget('first');
   assert.equal((await client.pay(named(payment))).signed.nonce, 3n);
