@@ -1,6 +1,19 @@
 package facts
 
-import "github.com/phantom-paradox/paradox/intent"
+import (
+	"os"
+	"path/filepath"
+
+	"github.com/phantom-paradox/paradox/cli/internal/journal"
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+// MakeFiles creates what a first payment would add to the directory of an outbox, which outdates the outbox's index.
+// Each later writer tries again, and reports its failure.
+func MakeFiles(dir string) {
+	_ = os.Mkdir(filepath.Join(dir, cacheDir), 0o700)
+	_ = journal.Create(dir)
+}
 
 // eachOwn visits the intents of the outbox. For a single payee, it can leave out the payments to others.
 func (f *Facts) eachOwn(visit func(s *intent.Signed, settled bool)) error {

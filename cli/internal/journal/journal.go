@@ -69,6 +69,16 @@ func Append(dir string, e Entry) error {
 	return errors.Join(err, f.Close())
 }
 
+// Create makes an empty journal unless there is one.
+func Create(dir string) error {
+	f, err := os.OpenFile(filepath.Join(dir, fileName), os.O_CREATE|os.O_WRONLY, 0o600)
+	if err != nil {
+		return err
+	}
+
+	return f.Close()
+}
+
 // Read returns the entries by their ids. It leaves out damaged lines, whose nonces are then unexplained.
 func Read(dir string) (map[intent.ID]Entry, error) {
 	text, err := os.ReadFile(filepath.Join(dir, fileName))

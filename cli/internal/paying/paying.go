@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/phantom-paradox/paradox/cli/internal/facts"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/platform"
@@ -93,6 +94,10 @@ func OpenOutbox(
 		note("waiting for another command of this wallet\n")
 
 		box, err = await(limit - quietLockWait)
+	}
+
+	if err == nil {
+		facts.MakeFiles(dir)
 	}
 
 	return box, err
