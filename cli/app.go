@@ -16,6 +16,7 @@ import (
 	kongcompletion "github.com/jotaen/kong-completion"
 	"golang.org/x/term"
 
+	"github.com/phantom-paradox/paradox/cli/internal/console"
 	"github.com/phantom-paradox/paradox/internal/hyperlink"
 	"github.com/phantom-paradox/paradox/internal/logqueue"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
@@ -128,6 +129,9 @@ type app struct {
 	args    []string      // args is the command line.
 	timeout time.Duration // timeout is its --timeout, or 0.
 
+	// console is standard input, and signerConsole is where a signing program asks. Each is nil without a terminal.
+	console, signerConsole *console.Console
+
 	// fetch downloads the network file once. It is nil if the file is on disk.
 	fetch func() (setup.Source, error)
 
@@ -141,9 +145,7 @@ func newSystemApp(version string) *app {
 	if err != nil {
 		self = os.Args[0]
 	}
-	readSecret, restore := terminalSecret()
 	a := &app{
-		readSecret: readSecret, restoreTerminal: restore,
 		in: os.Stdin, out: os.Stdout, err: os.Stderr, environ: os.Environ(), userDir: config.UserDir(),
 		tty: term.IsTerminal(int(os.Stderr.Fd())), columns: func() int { return columns(os.Stdout) }, self: self, version: version, now: time.Now, sealWork: keys.SealWork,
 	}

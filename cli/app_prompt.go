@@ -11,8 +11,7 @@ import (
 	"sync"
 	"unicode/utf8"
 
-	"golang.org/x/term"
-
+	"github.com/phantom-paradox/paradox/cli/internal/console"
 	"github.com/phantom-paradox/paradox/node/keys"
 )
 
@@ -133,30 +132,30 @@ func interruptible(ctx context.Context, read func() (string, error), restore fun
 	}
 }
 
-// terminalSecret returns a function that reads a line from the terminal without echo, and one that turns the echo on again after an
-// interrupt. Both are nil if standard input is not a terminal.
-func terminalSecret() (read func(string) (string, error), restore func()) {
-	fd := int(os.Stdin.Fd())
-	before, err := term.GetState(fd)
-	if err != nil {
-		return nil, nil
-	}
+// openTerminal lets the command ask at the process's terminal, if there is one. The returned function must be called
+// however the command ends: it keeps the rest of a secret from the shell.
+func (a *app) openTerminal() (closeTerminal func()) {
+	a.console, a.signerConsole = console.New(os.Stdin), console.Controlling()
 
-	read = func(prompt string) (string, error) {
-		fmt.Fprint(os.Stderr, prompt)
-		b, err := term.ReadPassword(fd)
-		fmt.Fprintln(os.Stderr)
-		if errors.Is(err, io.EOF) {
-			return "", badInput("nothing was typed")
+	if a.console != nil {
+		a.in = a.console
+		a.restoreTerminal = func() {
+			a.console.Restore()
+			fmt.Fprintln(os.Stderr)
 		}
-		return string(b), err
+		a.readSecret = func(prompt string) (string, error) {
+			line, err := a.console.ReadSecret(os.Stderr, prompt)
+			if errors.Is(err, io.EOF) {
+				return "", badInput("nothing was typed")
+			}
+			return line, err
+		}
 	}
 
-	restore = func() {
-		_ = term.Restore(fd, before) // nothing can be done if it fails
-		fmt.Fprintln(os.Stderr)
+	return func() {
+		a.console.Close()
+		a.signerConsole.Close()
 	}
-	return read, restore
 }
 
 // errDeclined means that the user did not confirm.

@@ -38,6 +38,10 @@ func Main(version string) {
 func run(a *app) int {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
+
+	closeTerminal := a.openTerminal()
+	defer closeTerminal()
+
 	return executeProcess(ctx, a, os.Args[1:])
 }
 

@@ -70,7 +70,9 @@ func (k keyFlags) loadWithPayer(
 func (k keyFlags) signer(ctx context.Context, a *app, c *config.Loaded, ask keys.Passphrase) (wallet.Signer, error) {
 	if program, ok := programOf(k.Key); ok {
 		timeout := cmp.Or(a.timeout, signingWait)
-		return execkey.Open(ctx, execkey.Config{Program: program, Env: a.environ, Stderr: a.err, Timeout: timeout})
+		return execkey.Open(ctx, execkey.Config{
+			Program: program, Env: a.environ, Stderr: a.err, Timeout: timeout, Console: a.signerConsole,
+		})
 	}
 
 	key, err := loadWallet(k.path(c), ask)

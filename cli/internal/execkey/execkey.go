@@ -20,6 +20,7 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2"
 
 	"github.com/phantom-paradox/paradox/chain/wallet"
+	"github.com/phantom-paradox/paradox/cli/internal/console"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -38,6 +39,8 @@ type Config struct {
 	Env     []string      // Env is its environment. With nil, it is that of this process.
 	Stderr  io.Writer     // Stderr gets what it tells the user.
 	Timeout time.Duration // Timeout bounds each run.
+
+	Console *console.Console // Console is the terminal at which it can ask for a PIN, or nil.
 }
 
 // A Key is the signer of one command. It runs one program at a time, and does not ask twice for the same bytes.
@@ -144,8 +147,14 @@ func (k *Key) run(argument string, input []byte, size int) ([]byte, error) {
 	// The wrapper makes exec copy through a pipe. Given the file itself, a child of the program could keep it open.
 	cmd.Stderr = io.MultiWriter(k.cfg.Stderr)
 	cmd.WaitDelay = orphanWait
+	cmd.Cancel = func() error { return killTree(cmd.Process) }
 
-	switch err := cmd.Run(); {
+	takeBack := k.cfg.Console.Lend()
+	err := cmd.Run()
+
+	takeBack(err != nil)
+
+	switch {
 	case len(out.text) > maxOutput:
 		return nil, fmt.Errorf("it printed more than %d bytes, want one line of base58", maxOutput)
 	case errors.Is(ctx.Err(), context.DeadlineExceeded):

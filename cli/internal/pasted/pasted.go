@@ -1,4 +1,4 @@
-// Package pasted keeps a secret out of messages when a user has put it on a command line in place of a file's name.
+// Package pasted keeps a secret out of messages when a user has put it anywhere on a command line.
 package pasted
 
 import (
@@ -32,7 +32,8 @@ var (
 	seedShape = regexp.MustCompile(`^[^\w/.]*([[:alnum:]][[:alnum:]\s]{39,}|[[:alnum:]+/]{43}=)\W*$`)
 )
 
-// Hide returns the message of a command line's error without the values that seem to be secrets.
+// Hide returns the message of a command line's error without the arguments that may be secrets. It is strictest with
+// the flags that name a key or an address, and explains a secret there even if the message does not repeat it.
 func Hide(args []string, message string) string {
 	explanation := ""
 
@@ -57,11 +58,16 @@ func Hide(args []string, message string) string {
 		}
 	}
 
-	if explanation == "" {
-		return message
+	hidden := hideArguments(args, message)
+	if explanation == "" && hidden != message {
+		explanation = "An argument" + advice
 	}
 
-	return message + "\n" + explanation
+	if hidden == "" || explanation == "" {
+		return hidden + explanation
+	}
+
+	return hidden + "\n" + explanation
 }
 
 // flagAt returns the first argument as a flag, and what follows it up to the next flag.

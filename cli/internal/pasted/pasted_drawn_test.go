@@ -18,7 +18,10 @@ import (
 )
 
 // A value is what follows a flag, with the flags after which it counts as a secret.
-type value struct{ args, secretAfter []string }
+type value struct {
+	args, secretAfter []string
+	isHiddenAnywhere  bool
+}
 
 // randomValues returns one value of each shape. It creates a file whose name looks like a secret.
 func randomValues(t *testing.T, random *rand.Rand) []value {
@@ -33,18 +36,19 @@ func randomValues(t *testing.T, random *rand.Rand) []value {
 	}
 
 	words := slices.Repeat([]string{"zoo", "abandon", "ábaco"}, 4+random.IntN(5))
+	block := pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})
 	all := []string{"--key", "--payer", "--recover", "--for"}
 
 	return []value{
-		{args: []string{base58.Encode(key)}, secretAfter: all},
-		{args: []string{hex.EncodeToString(key)}, secretAfter: all},
-		{args: []string{base64.StdEncoding.EncodeToString(key)}, secretAfter: all},
-		{args: strings.Fields(fmt.Sprintf("%d", key)), secretAfter: all},
-		{args: []string{strings.Join(words, " ")}, secretAfter: all},
-		{args: []string{string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key}))}, secretAfter: all},
-		{args: words, secretAfter: all},
+		{args: []string{base58.Encode(key)}, secretAfter: all, isHiddenAnywhere: true},
+		{args: []string{hex.EncodeToString(key)}, secretAfter: all, isHiddenAnywhere: true},
+		{args: []string{base64.StdEncoding.EncodeToString(key)}, secretAfter: all, isHiddenAnywhere: true},
+		{args: strings.Fields(fmt.Sprintf("%d", key)), secretAfter: all, isHiddenAnywhere: true},
+		{args: []string{strings.Join(words, " ")}, secretAfter: all, isHiddenAnywhere: true},
+		{args: []string{string(block)}, secretAfter: all, isHiddenAnywhere: true},
+		{args: words, secretAfter: all, isHiddenAnywhere: true},
 		{args: []string{base58.Encode(key[:32])}, secretAfter: []string{"--key", "--payer"}},
-		{args: []string{base58.Encode(key) + ".json"}},
+		{args: []string{base58.Encode(key) + ".json"}, isHiddenAnywhere: true},
 		{args: []string{file}},
 		{args: []string{"exec:" + file}},
 		{args: append([]string{"alice", "--memo"}, words...)},
@@ -71,8 +75,12 @@ func TestOnlyASecretIsHiddenInAnySpelling(t *testing.T) {
 					t.Fatalf("%q: got %q, want the flag without its value", args, got)
 				}
 
-				if !isSecret && got != message {
+				if !isSecret && !v.isHiddenAnywhere && got != message {
 					t.Fatalf("%q: got %q, want %q", args, got, message)
+				}
+
+				if v.isHiddenAnywhere && strings.Contains(got, v.args[0]) {
+					t.Fatalf("%q: got %q, want it without the value", args, got)
 				}
 			}
 		}

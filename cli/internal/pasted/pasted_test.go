@@ -55,6 +55,23 @@ func TestUsualNamesAreShown(t *testing.T) {
 	}
 }
 
+func TestAnErrorStaysWholeBesideHarmlessArguments(t *testing.T) {
+	const memo = "for the work that you did in May, and the rest of the old invoice"
+
+	for _, args := range [][]string{
+		{"pay", "1", "TUSD", key.PublicKey().String()},
+		{"init", "--hash", strings.Repeat("5e", 32)},
+		{"intent", "show", "bafkrei" + strings.Repeat("a2", 26)},
+		{"bid", "show", "https://node.example/wallet#bid:" + strings.Repeat("Ab1", 40)},
+		{"payout", "/" + strings.Repeat("Long", 20) + "/salaries.csv"},
+	} {
+		want := "the payment may have settled; check " + args[len(args)-1]
+		if got := Hide(append(args, "--memo", memo), want); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
 func TestOnlyAWholeSecretIsCertain(t *testing.T) {
 	for _, name := range slices.Concat(secrets(), lookalikes()) {
 		want := slices.Contains(secrets(), name)

@@ -17,46 +17,83 @@ import (
 	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
-// accounts is how many accounts of a wallet app are searched.
-const accounts = 100
+const (
+	// MaxInput bounds a phrase with its passphrase and notes, in bytes.
+	MaxInput = 4 << 10
+	// accounts is how many accounts of a wallet app are searched.
+	accounts = 100
+
+	// A phrase has one of the lengths from minWords to maxWords that are multiples of wordsStep.
+	minWords, maxWords, wordsStep = 12, 24, 3
+)
 
 // ErrOtherWallet means that a phrase does not lead to the address.
 var ErrOtherWallet = usererr.Input.Errorf("the phrase does not lead to that address")
 
-// Split separates a phrase from the passphrase on its second line. A text whose first line is too short for a phrase is
-// all phrase.
-func Split(text string) (phrase, passphrase string) {
-	first, rest, _ := strings.Cut(text, "\n")
-	if !hasValidLength(words(first)) {
-		return text, ""
-	}
-
-	second, _, _ := strings.Cut(rest, "\n")
-
-	return first, strings.TrimSuffix(second, "\r")
+// A reading is one way to take the first words of a text as a phrase.
+type reading struct {
+	phrase  string
+	endsRow bool     // endsRow is set if no word follows the phrase in its last row.
+	rest    []string // rest has the later rows that are not empty.
 }
 
-// Find returns the key of an address. It ignores the phrase's case, numbering and punctuation.
-func Find(phrase, passphrase string, address intent.Key) (ed25519.PrivateKey, error) {
-	list := words(phrase)
-	if !hasValidLength(list) {
-		return nil, usererr.Input.Errorf("a recovery phrase has 12, 15, 18, 21 or 24 words, and this has %d", len(list))
-	}
+// Find returns the key of an address from a text that begins with its phrase, in any number of rows. A passphrase has
+// a row of its own, which is the next or the last. Find ignores the phrase's case, numbering and punctuation, and notes
+// after it. The address is known, so it is safe to try each reading.
+func Find(text string, address intent.Key) (ed25519.PrivateKey, error) {
+	all := readings(text)
 
-	phrase = strings.Join(list, " ")
-
-	// BIP-39 normalises the passphrase, but not every implementation does.
-	for _, pass := range slices.Compact([]string{norm.NFKD.String(passphrase), passphrase}) {
-		if key := search(bip39.NewSeed(phrase, pass), address); key != nil {
-			return key, nil
+	for _, r := range all {
+		for _, passphrase := range r.passphrases() {
+			if key := search(bip39.NewSeed(r.phrase, passphrase), address); key != nil {
+				return key, nil
+			}
 		}
 	}
 
-	if !bip39.IsMnemonicValid(phrase) { // Only now, because phrases in other languages fail it too.
+	// The checksum counts only now, because phrases in other languages fail it too.
+	switch {
+	case slices.ContainsFunc(all, func(r reading) bool { return r.endsRow && bip39.IsMnemonicValid(r.phrase) }):
+		return nil, fmt.Errorf("%w in its first %d accounts; check the address and the passphrase", ErrOtherWallet, accounts)
+	case slices.ContainsFunc(all, func(r reading) bool { return r.endsRow }):
 		return nil, fmt.Errorf("%w: if it is in English, a word is misspelt or out of order", ErrOtherWallet)
 	}
 
-	return nil, fmt.Errorf("%w in its first %d accounts; check the address and the passphrase", ErrOtherWallet, accounts)
+	return nil, usererr.Input.Errorf("a recovery phrase has 12, 15, 18, 21 or 24 words, and this has %d", len(words(text)))
+}
+
+// readings returns one reading for each length that a phrase can have.
+func readings(text string) []reading {
+	var (
+		all  []reading
+		list []string
+	)
+
+	rows := strings.FieldsFunc(text, func(r rune) bool { return r == '\n' || r == '\r' })
+	for i, row := range rows {
+		inRow := words(row)
+		for j, word := range inRow {
+			list = append(list, word)
+			if n := len(list); n >= minWords && n <= maxWords && n%wordsStep == 0 {
+				all = append(all, reading{phrase: strings.Join(list, " "), endsRow: j == len(inRow)-1, rest: rows[i+1:]})
+			}
+		}
+	}
+
+	return all
+}
+
+// passphrases returns those to try. BIP-39 normalises a passphrase, but not every implementation does.
+func (r reading) passphrases() []string {
+	list := []string{""}
+
+	for i, row := range r.rest {
+		if i == 0 || i == len(r.rest)-1 {
+			list = append(list, norm.NFKD.String(row), row)
+		}
+	}
+
+	return slices.Compact(list)
 }
 
 // search tries the bare seed, which solana-keygen uses, and the paths of wallet apps and devices.
@@ -82,8 +119,4 @@ func search(seed []byte, address intent.Key) ed25519.PrivateKey {
 func words(text string) []string {
 	separates := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsMark(r) }
 	return strings.FieldsFunc(strings.ToLower(norm.NFKD.String(text)), separates)
-}
-
-func hasValidLength(list []string) bool {
-	return len(list) >= 12 && len(list) <= 24 && len(list)%3 == 0
 }

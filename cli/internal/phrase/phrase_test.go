@@ -13,8 +13,7 @@ import (
 func FuzzFind(f *testing.F) {
 	f.Add(strings.Repeat("abandon ", 11) + "about\npassphrase")
 	f.Fuzz(func(t *testing.T, text string) {
-		words, passphrase := phrase.Split(text)
-		if key, err := phrase.Find(words, passphrase, intent.Key{1}); key != nil || !errors.Is(err, usererr.Input) {
+		if key, err := phrase.Find(text, intent.Key{1}); key != nil || !errors.Is(err, usererr.Input) {
 			t.Errorf("got %x, %v for another address, want an error about the input", key, err)
 		}
 	})

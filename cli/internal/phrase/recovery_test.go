@@ -5,7 +5,9 @@ import (
 	"crypto/ed25519"
 	"errors"
 	"fmt"
+	"io"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
@@ -15,6 +17,7 @@ import (
 	"github.com/phantom-paradox/paradox/cli/internal/phrase"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/testseed"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // randomWallet returns a phrase of some length, and one of the keys that wallets derive from it.
@@ -43,24 +46,71 @@ func randomWallet(t *testing.T, random *rand.Rand, length int, passphrase string
 }
 
 func TestAPhraseOfAnyLengthRecoversItsKey(t *testing.T) {
-	for seed := range testseed.Range(t, 0, 3) {
+	for seed := range testseed.Range(t, 0, 2) {
 		random := rand.New(rand.NewPCG(seed, 0))
 
 		for _, length := range []int{12, 15, 18, 21, 24} {
 			passphrase := []string{"", "Two words", "café"}[random.IntN(3)]
 			words, want := randomWallet(t, random, length, passphrase)
 
-			separators := []string{" ", ", ", " 7. "}
-			if passphrase == "" {
-				separators = append(separators, "\n")
-			}
+			address := intent.Key(want.PublicKey())
 
-			typed := strings.ReplaceAll(words, " ", separators[random.IntN(len(separators))]) + "\r\n" + passphrase
-			words, passphrase = phrase.Split(typed)
-
-			if got, err := phrase.Find(words, passphrase, intent.Key(want.PublicKey())); !bytes.Equal(got, want) {
-				t.Fatalf("%q: got %x, %v, want the key of %s", typed, got, err, want.PublicKey())
+			for _, perRow := range []int{12, 1 + random.IntN(length)} {
+				typed := layOut(random, words, perRow) + passphrase + []string{"", "\n", "\n\nmy savings\n"}[random.IntN(3)]
+				if got, err := phrase.Find(typed, address); !bytes.Equal(got, want) {
+					t.Fatalf("%q: got %x, %v, want the key of %s", typed, got, err, address)
+				}
 			}
+		}
+	}
+}
+
+// layOut writes a phrase in rows, each with its end.
+func layOut(random *rand.Rand, words string, perRow int) string {
+	separator := []string{" ", ", ", " 7. "}[random.IntN(3)]
+	rowEnd := []string{"\n", "\r\n", "\r", "\n\n"}[random.IntN(4)]
+
+	var text strings.Builder
+	for row := range slices.Chunk(strings.Fields(words), perRow) {
+		text.WriteString(strings.Join(row, separator) + rowEnd)
+	}
+
+	return text.String()
+}
+
+func TestAskEndsAtTheRowThatDecides(t *testing.T) {
+	const passphrase = "Tr0ub4dor"
+
+	words, key := randomWallet(t, rand.New(rand.NewPCG(1, 0)), 24, passphrase)
+	list := strings.Fields(words)
+	halves := []string{strings.Join(list[:12], " "), strings.Join(list[12:], " ")}
+
+	for name, c := range map[string]struct {
+		rows   []string
+		pasted int // pasted is how many of the rows arrive at once.
+		want   error
+	}{
+		"typed word by word":         {rows: append(slices.Clone(list), passphrase)},
+		"typed in two rows":          {rows: []string{halves[0], halves[1], passphrase}},
+		"pasted with blank and note": {rows: []string{halves[0], "", halves[1], "", "savings", passphrase}, pasted: 5},
+		"a wrong passphrase":         {rows: []string{words, "Tr0ub4dour"}, want: phrase.ErrOtherWallet},
+		"no passphrase":              {rows: []string{words, ""}, want: phrase.ErrOtherWallet},
+		"too few words":              {rows: []string{list[0], list[1], ""}, want: usererr.Input},
+	} {
+		read := 0
+
+		_, err := phrase.Ask(phrase.Prompter{
+			HasMore: func() bool { return read < c.pasted },
+			ReadLine: func(string) (string, error) {
+				if read++; read > len(c.rows) {
+					return "", io.EOF
+				}
+
+				return c.rows[read-1], nil
+			},
+		}, intent.Key(key.PublicKey()))
+		if !errors.Is(err, c.want) || read != len(c.rows) {
+			t.Errorf("%s: got %v after %d rows, want %v after %d", name, err, read, c.want, len(c.rows))
 		}
 	}
 }
