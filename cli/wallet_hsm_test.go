@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/gagliardetto/solana-go"
@@ -44,6 +45,52 @@ func setUpSoftHSM(t *testing.T) string {
 	}
 
 	return "--key=exec:" + program
+}
+
+// runHSMProgram runs the program without a terminal, as cron does.
+func runHSMProgram(t *testing.T, key, request string, env ...string) (string, error) {
+	cmd := exec.CommandContext(t.Context(), strings.TrimPrefix(key, "--key=exec:"), request)
+	cmd.Env = append(os.Environ(), env...)
+	cmd.Stdin = strings.NewReader("a message\n")
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
+	out, err := cmd.CombinedOutput()
+
+	return strings.TrimSpace(string(out)), err
+}
+
+func TestNoMessageIsTriedAsAPINInSoftHSM(t *testing.T) {
+	out, err := runHSMProgram(t, setUpSoftHSM(t), "text", "HSM_PIN=")
+	if err == nil || !strings.Contains(out, "set HSM_PIN") {
+		t.Errorf("got %v and %q, want a refusal that names HSM_PIN", err, out)
+	}
+
+	slots, err := exec.CommandContext(t.Context(), "pkcs11-tool", "--module", os.Getenv("HSM_MODULE"), "-L").Output()
+	if err != nil || strings.Contains(string(slots), "count low") {
+		t.Errorf("got %v and\n%s\nwant no failed attempt", err, slots)
+	}
+}
+
+func TestAKeyWithTwoLabelsInSoftHSM(t *testing.T) {
+	const relabel = `import os, PyKCS11 as p
+m = p.PyKCS11Lib(); m.load(os.environ["HSM_MODULE"])
+s = m.openSession(m.getSlotList(tokenPresent=True)[0], p.CKF_RW_SESSION); s.login(os.environ["HSM_PIN"])
+s.setAttributeValue(s.findObjects([(p.CKA_CLASS, p.CKO_PRIVATE_KEY)])[0], [(p.CKA_LABEL, "Private key")])`
+
+	key := setUpSoftHSM(t)
+	if out, err := exec.CommandContext(t.Context(), "/usr/bin/python3", "-c", relabel).CombinedOutput(); err != nil {
+		t.Fatalf("changing the label: %v\n%s", err, out)
+	}
+
+	for _, label := range []string{"HSM_KEY=paradox", "HSM_KEY=Private key"} {
+		address, _ := runHSMProgram(t, key, "address", label)
+		answer, _ := runHSMProgram(t, key, "text", label)
+		public, _ := solana.PublicKeyFromBase58(address)
+		signature, _ := solana.SignatureFromBase58(answer)
+
+		if public.IsZero() || !signature.Verify(public, []byte("a message\n")) {
+			t.Errorf("%s: got %q and %q, want an address and its signature", label, address, answer)
+		}
+	}
 }
 
 func TestAKeyInSoftHSM(t *testing.T) {
