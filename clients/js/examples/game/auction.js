@@ -6,6 +6,8 @@ import { cannotAfford } from './bank.js';
 import { news } from './history.js';
 import { accountOf, client, formatMoney, studio, token, withFee } from './network.js';
 import { checkBidCapacity, signedBidsOn } from './outbox.js';
+import { readItem } from './owners.js';
+import { nameOf } from './page/kinds.js';
 import { signerFor, signerOf } from './sessions.js';
 import { save, state } from './state.js';
 import { startTask } from './tasks.js';
@@ -15,6 +17,7 @@ import { startTask } from './tasks.js';
 
 // These bound the size of the state, and the requests that keep the bids up to date.
 const maxAuctions = 50;
+const maxAuctionsPerCup = 3;
 const maxBidders = 20;
 const maxMinutes = 10;
 const minStep = parseAmount('0.5', token);
@@ -36,9 +39,42 @@ function canWin(bid) {
   return !bid.obstacle;
 }
 
+/** @type {WeakMap<Auction, number>} */
+const expiries = new WeakMap();
+
+/**
+ * Returns until when an auction's bids stand. Reading a lot verifies it, so that is done once.
+ * @param {Auction} auction
+ */
+function expiryOf(auction) {
+  const expires = expiries.get(auction) ?? 1000 * Number(client.readLot(auction.link).expires);
+  expiries.set(auction, expires);
+  return expires;
+}
+
+function listed() {
+  return state.auctions.filter((auction) => !auction.delisted);
+}
+
 /** Returns the auctions as players see them: with only the bids that can win. */
 export function auctionsView() {
-  return state.auctions.map((auction) => ({ ...auction, bids: auction.bids.filter(canWin) }));
+  return listed().map((auction) => ({
+    ...auction,
+    bids: auction.bids.filter(canWin),
+    expires: expiryOf(auction),
+  }));
+}
+
+/**
+ * Returns a wallet's bids that the seller can still take, although it has ended their auctions.
+ * @param {string} wallet
+ */
+export function standingBidsOf(wallet) {
+  return state.auctions.flatMap((auction) => {
+    const own = auction.bids.find(({ bidder }) => bidder === wallet);
+    if (!auction.delisted || !own || own.obstacle === 'over') return [];
+    return [{ item: auction.item, amount: own.amount, expires: expiryOf(auction) }];
+  });
 }
 
 /**
@@ -63,14 +99,36 @@ export async function list(wallet, { link }) {
   if (lot.step < minStep) {
     throw new Error(`The step is too small. It must be at least ${formatMoney(minStep)}.`);
   }
-  if (state.auctions.some((auction) => auction.item === item)) {
+  if (listed().some((auction) => auction.item === item)) {
     throw new Error('This cup is on offer already. Its auction must end first.');
+  }
+
+  const ended = state.auctions.filter((auction) => auction.item === item);
+  if (ended.length >= maxAuctionsPerCup || ended.some((auction) => auction.id === id)) {
+    throw new Error(
+      'Bids of auctions that you have ended still stand on this cup. Try again later.',
+    );
   }
   if (state.auctions.length >= maxAuctions) {
     throw new Error(`The game runs ${maxAuctions} auctions at once. An auction must end first.`);
   }
 
   state.auctions.push({ id, link, seller, item, ends, next: `${lot.least}`, bids: [] });
+  save();
+}
+
+/**
+ * Takes an auction off the list. Its seller has the links of the bids, so those still stand.
+ * @param {string} wallet
+ * @param {{ id: string }} request
+ */
+export function endAuction(wallet, { id }) {
+  const auction = state.auctions.find((candidate) => candidate.id === id);
+  if (!auction) throw new Error('The auction is over already.');
+  if (auction.seller !== wallet) throw new Error('Only its seller can end an auction.');
+
+  auction.delisted = true;
+  if (auction.bids.length === 0) remove(auction);
   save();
 }
 
@@ -103,7 +161,7 @@ export async function bid(wallet, { id, amount }) {
  * @param {string} amount
  */
 function auctionAt(id, amount) {
-  const auction = state.auctions.find((candidate) => candidate.id === id);
+  const auction = listed().find((candidate) => candidate.id === id);
   if (!auction || auction.next !== amount || Date.now() >= auction.ends) {
     throw new Error('The auction has ended, or someone was faster.');
   }
@@ -161,7 +219,7 @@ export function advanceAuctions() {
 }
 
 /**
- * Asks the network which bids can win. It removes an auction that has sold, or that has ended
+ * Asks the network which bids can win. It removes an auction whose cup is sold, or that has ended
  * without such a bid.
  * @param {Auction} auction
  * @param {Abortable} options
@@ -170,19 +228,26 @@ async function review(auction, options) {
   const hasEnded = Date.now() > auction.ends;
   let hasBest = false;
 
+  const found = await readItem(auction.item);
+  const owner = found?.confirmed_owner ?? found?.owner;
+  if (owner && owner !== auction.seller) {
+    await closeSold(auction, owner, options);
+    return;
+  }
+
   for (const bid of auction.bids) {
     if (hasBest && Date.now() < (checkedAt.get(bid) ?? 0) + recheckMs) continue;
 
     const status = await client.bidStatus(bid.link, options);
     checkedAt.set(bid, Date.now());
     if (status.state === 'won') {
-      removeSold(auction, bid.bidder);
+      removeSold(auction, bid);
       return;
     }
 
     const obstacle = ['open', 'closing'].includes(status.state) ? undefined : status.state;
     if (obstacle !== bid.obstacle) {
-      if (obstacle && !hasEnded) news.set(bid.bidder, `Your bid cannot win now: ${status.detail}.`);
+      reportObstacle(auction, bid, obstacle && !hasEnded ? status.detail : '');
       bid.obstacle = obstacle;
       rankBids(auction, auction.bids);
       save();
@@ -190,7 +255,52 @@ async function review(auction, options) {
     if (canWin(bid)) hasBest = true;
   }
 
-  if (hasEnded && !hasBest) await closeUnsold(auction, options);
+  // Withdrawing the bids of a delisted auction would also end those of the cup's next one.
+  if (auction.delisted) {
+    if (Date.now() > expiryOf(auction)) remove(auction);
+  } else if (hasEnded && !hasBest) {
+    await closeUnsold(auction, options);
+  }
+}
+
+/**
+ * Tells a bidder why a bid cannot win, or takes that message back.
+ * @param {Auction} auction
+ * @param {Bid} bid
+ * @param {string} reason is empty if there is nothing to tell
+ */
+function reportObstacle({ item }, { bidder }, reason) {
+  const start = `Your bid on ${nameOf(item)} cannot win now: `;
+  if (reason) news.set(bidder, `${start}${reason}.`);
+  else if (news.get(bidder)?.startsWith(start)) news.set(bidder, '');
+}
+
+/**
+ * Removes an auction whose cup has a new owner. No bid from before a sale can buy it any more.
+ * @param {Auction} auction
+ * @param {string} owner
+ * @param {Abortable} options
+ */
+async function closeSold(auction, owner, options) {
+  for (const bid of await signedBidsOf(auction)) {
+    if (bid.bidder !== owner) continue;
+
+    const status = await client.bidStatus(bid, options);
+    if (status.state === 'closing') return; // The next review decides.
+    if (status.state === 'won') {
+      removeSold(auction, bid);
+      return;
+    }
+  }
+
+  if (!auction.delisted) {
+    const closed = `The auction of ${nameOf(auction.item)} is closed: the cup was sold elsewhere.`;
+    news.set(auction.seller, closed);
+    for (const { bidder } of auction.bids) {
+      news.set(bidder, `${closed} You pay nothing for your bid.`);
+    }
+  }
+  remove(auction);
 }
 
 /**
@@ -200,11 +310,11 @@ async function review(auction, options) {
  * @param {Abortable} options
  */
 async function closeUnsold(auction, options) {
-  const bids = (await signedBidsOn(auction.item)).filter(({ lot }) => lot?.id === auction.id);
+  const bids = await signedBidsOf(auction);
 
   for (const bid of bids) {
     if ((await client.bidStatus(bid, options)).state === 'won') {
-      removeSold(auction, bid.bidder);
+      removeSold(auction, bid);
       return;
     }
   }
@@ -217,24 +327,28 @@ async function closeUnsold(auction, options) {
       await client.withdrawBid({ signer: signerOf(bid.signer), bid }, options);
     }
   }
-  remove(auction, 'Your cup was not sold.');
+  news.set(auction.seller, `Your cup ${nameOf(auction.item)} was not sold.`);
+  remove(auction);
+}
+
+/** @param {Auction} auction */
+async function signedBidsOf({ id, item }) {
+  return (await signedBidsOn(item)).filter(({ lot }) => lot?.id === id);
 }
 
 /**
  * @param {Auction} auction
- * @param {string} buyer
+ * @param {{ bidder: string, amount: bigint | string }} bid the one that has won
  */
-function removeSold(auction, buyer) {
-  news.set(buyer, 'You bought a cup.');
-  remove(auction, 'You sold your cup.');
+function removeSold(auction, { bidder, amount }) {
+  const deal = `${nameOf(auction.item)} for ${formatMoney(BigInt(amount))}`;
+  news.set(bidder, `You bought ${deal}.`);
+  news.set(auction.seller, `You sold ${deal}.`);
+  remove(auction);
 }
 
-/**
- * @param {Auction} auction
- * @param {string} message for the seller
- */
-function remove(auction, message) {
-  news.set(auction.seller, message);
+/** @param {Auction} auction */
+function remove(auction) {
   state.auctions = state.auctions.filter((other) => other !== auction);
   save();
 }

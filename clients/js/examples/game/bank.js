@@ -54,7 +54,10 @@ export function owePot(match, winner) {
     state.cups += 1;
     item = `cup-${state.cups}`;
   }
-  state.debts.push({ id: `pot ${match.id}`, to: winner, amount: match.prize ?? `${prize}`, item });
+
+  const debt = { id: `pot ${match.id}`, to: winner, amount: match.prize ?? `${prize}`, item };
+  state.debts.push(debt);
+  return debt;
 }
 
 /**

@@ -20,6 +20,15 @@ export const news = new RecentMap('news.jsonl', 500);
  */
 export const book = new RecentMap('book.jsonl', 300);
 
+/**
+ * Removes a message that a player has read, unless a newer one has replaced it.
+ * @param {string} wallet
+ * @param {{ text: string }} request
+ */
+export function dismissNews(wallet, { text }) {
+  if (text && news.get(wallet) === text) news.set(wallet, '');
+}
+
 /** Moves the history out of a game.json of release 0.6.0. */
 export function importHistory() {
   for (const [index, payment] of (state.book ?? []).entries()) {

@@ -3,7 +3,7 @@
 import { owePot, oweRefund, prize, stakeOf } from './bank.js';
 import { cupsAt } from './display.js';
 import { news } from './history.js';
-import { stake } from './network.js';
+import { formatMoney, stake } from './network.js';
 import { turnSeconds } from './settings.js';
 import { save, state } from './state.js';
 
@@ -118,8 +118,28 @@ function finishRound(match) {
   match.moves = ['', ''];
   match.since = Date.now();
 
+  if (isDecided(match)) finishMatch(match, leaderOf(match));
+}
+
+/** @param {Match} match */
+function isDecided(match) {
   const isWon = Math.max(winsOf(match, 0), winsOf(match, 1)) === winsNeeded;
-  if (isWon || match.rounds.length === maxRounds) finishMatch(match, leaderOf(match));
+  return isWon || match.rounds.length === maxRounds;
+}
+
+/**
+ * Tells one side how a match has ended. The page's board is gone by then.
+ * @param {Match} match
+ * @param {number} side
+ */
+function describeEnding(match, side) {
+  const score = `${winsOf(match, side)} : ${winsOf(match, 1 - side)}`;
+  if (!isDecided(match)) {
+    return `${match.moves[side] ? "Your opponent's" : 'Your'} time ran out at ${score}.`;
+  }
+
+  const hands = match.rounds[match.rounds.length - 1];
+  return `Your ${hands[side]} met ${hands[1 - side]}, which makes it ${score}.`;
 }
 
 /**
@@ -131,14 +151,16 @@ function finishMatch(match, winner) {
   state.matches = state.matches.filter((other) => other !== match);
 
   for (const [side, player] of match.players.entries()) {
+    const ending = describeEnding(match, side);
     if (!winner) {
       oweRefund(`${match.id} ${side}`, player, stakeOf(match));
-      news.set(player, 'Nobody won, so your stake comes back.');
+      news.set(player, `${ending} Nobody won, so your stake comes back.`);
     } else if (player === winner) {
-      owePot(match, player);
-      news.set(player, 'You won the match!');
+      const { amount, item } = owePot(match, player);
+      const winnings = formatMoney(BigInt(amount)) + (item && ` and ${item}`);
+      news.set(player, `${ending} You won the match! You get ${winnings}.`);
     } else {
-      news.set(player, 'You lost the match.');
+      news.set(player, `${ending} You lost the match.`);
     }
   }
 }

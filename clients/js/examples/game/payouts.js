@@ -1,5 +1,7 @@
 // Pays the studio's debts. A debt's id is its reference in the outbox, so it is paid once however
 // often it is tried. It stays in the state until it has settled.
+import { setTimeout } from 'node:timers/promises';
+
 import {
   PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL,
   PARADOX_ERROR__CLIENT__REFUSED,
@@ -27,7 +29,11 @@ import { startTask } from './tasks.js';
 export const payouts = new Map();
 
 // The reasons for which an intent is given up. 'cancelled' shows after a crash in `abandon`.
-const lastingReasons = ['no_entry', 'too_large', 'item_exists', 'cancelled'];
+const lastingReasons = ['too_large', 'item_exists', 'cancelled'];
+
+// A node shows a new entry a moment before it takes payments to it, so a refusal is tried again soon.
+const entryRetryMs = 250;
+const maxEntryTries = 20;
 
 let parkedTurn = 0;
 
@@ -68,7 +74,7 @@ async function payDebt(debt, options) {
   payouts.set(id, payout);
 
   const wish = { signer: studio, to, mint, amount: BigInt(amount), reference: id, renew: true };
-  const { sent } = await confirm(payout, client.pay(wish, options), id, options);
+  const { sent } = await confirm(payout, () => client.pay(wish, options), wish, options);
   if (!sent) {
     await abandon(id, options);
     return;
@@ -98,7 +104,7 @@ async function payDebt(debt, options) {
  */
 async function issueCup(payout, item, to, options) {
   const wish = { signer: studio, to, item, reference: item, renew: true };
-  const { sent, why } = await confirm(payout, client.issue(wish, options), item, options);
+  const { sent, why } = await confirm(payout, () => client.issue(wish, options), wish, options);
   if (sent) {
     // The first owner pays no fee, also once the nodes have deleted the issue.
     const { accepted } = await client.waitFor(sent, 'settled', options);
@@ -117,16 +123,51 @@ async function issueCup(payout, item, to, options) {
 }
 
 /**
- * Waits until an intent is confirmed, or returns the lasting reason why it is not.
- * @param {Payout} payout
- * @param {Promise<SentIntent>} sending
- * @param {string} reference
+ * Reports whether a reason ends an intent. `no_entry` passes by itself if both wallets have their
+ * entries: a leader counts a new one later than a node shows it. A cancel would cost a whole window.
+ * @param {string} code
+ * @param {string} to
  * @param {Abortable} options
  */
-async function confirm(payout, sending, reference, options) {
+async function isLasting(code, to, options) {
+  if (code !== 'no_entry') return lastingReasons.includes(code);
+
+  const entries = [to, studio.address].map((wallet) => client.hasEntry(wallet, mint, options));
+  return (await Promise.all(entries)).includes(false);
+}
+
+/**
+ * Sends an intent, and repeats that while it is refused for an entry that exists.
+ * @param {() => Promise<SentIntent>} send
+ * @param {string} to
+ * @param {Abortable} options
+ */
+async function sendPatiently(send, to, options) {
+  for (let tries = 1; ; tries++) {
+    try {
+      return await send();
+    } catch (error) {
+      const lacksEntry =
+        isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && error.context.code === 'no_entry';
+      if (!lacksEntry || tries === maxEntryTries || (await isLasting('no_entry', to, options))) {
+        throw error;
+      }
+    }
+    await setTimeout(entryRetryMs, undefined, options);
+  }
+}
+
+/**
+ * Waits until an intent is confirmed, or returns the lasting reason why it is not.
+ * @param {Payout} payout
+ * @param {() => Promise<SentIntent>} send
+ * @param {{ to: string, reference: string }} wish
+ * @param {Abortable} options
+ */
+async function confirm(payout, send, { to, reference }, options) {
   let sent;
   try {
-    sent = await sending;
+    sent = await sendPatiently(send, to, options);
   } catch (error) {
     if (isParadoxError(error, PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL)) {
       payout.obstacle = error.message;
@@ -135,7 +176,7 @@ async function confirm(payout, sending, reference, options) {
 
     payout.obstacle = undefined;
     const { code, detail, unanimous } = error.context;
-    if (lastingReasons.includes(code)) return { why: { code, detail } };
+    if (await isLasting(code, to, options)) return { why: { code, detail } };
 
     // The client reports this only with the other intent's receipt. The next try signs anew.
     if (code === 'nonce_used' && unanimous) await client.forget(reference);
@@ -148,7 +189,7 @@ async function confirm(payout, sending, reference, options) {
     payout.obstacle = why?.code === 'uncovered' ? 'it must first deposit what it owes' : undefined;
 
     if (status.confirmed || 'accepted' in status) return { sent };
-    if (why && lastingReasons.includes(why.code)) return { why };
+    if (why && (await isLasting(why.code, to, options))) return { why };
     if (status.state === 'unknown') break;
   }
   throw new Error(`${sent.id} is not confirmed, and will be tried again`);

@@ -4,12 +4,12 @@ import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 
-import { advanceAuctions, auctionsView, bid, list } from './auction.js';
+import { advanceAuctions, auctionsView, bid, endAuction, list, standingBidsOf } from './auction.js';
 import { cannotAfford, gift, hasCupsLeft, prize } from './bank.js';
 import { writeCards } from './cards.js';
 import { advanceDisplays } from './display.js';
 import { advanceFees, gameFee, quoteCup, terms, useCup } from './fees.js';
-import { importHistory, netting, news } from './history.js';
+import { dismissNews, importHistory, netting, news, players } from './history.js';
 import { advanceMatches, matchView, move } from './match.js';
 import { stake, studio } from './network.js';
 import { pruneOutbox } from './outbox.js';
@@ -59,7 +59,9 @@ export function view(wallet) {
     owed: state.debts.filter((debt) => debt.to === wallet && debt.item).length,
     delay: payoutObstacle(),
     hasCupsLeft: hasCupsLeft(),
+    hasPlayed: players.get(wallet) === true,
     auctions: auctionsView(),
+    standingBids: standingBidsOf(wallet),
     netting: netting(),
   };
 }
@@ -79,6 +81,8 @@ const actions = {
   move,
   list,
   bid,
+  endAuction,
+  dismissNews,
   quoteCup,
   useCup,
 };

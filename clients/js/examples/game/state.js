@@ -44,6 +44,7 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
  * @property {number} ends
  * @property {string} next the amount of the next bid
  * @property {Bid[]} bids one per bidder, the highest first
+ * @property {boolean} [delisted] set once its seller has ended it; it stays while its bids stand
  *
  * @typedef {object} Bid
  * @property {string} link

@@ -157,11 +157,10 @@ function checkLastPrice(bytes, last) {
  * @returns {Line[]}
  */
 function lineOfCard({ key, file, card: { price } }) {
-  if (!price || !/^[\w.-]+-$/.test(key) || key === 'cup-') return []; // `cup-` is for winners.
+  if (!price || key === 'cup-') return []; // `cup-` is for winners.
 
-  // An item cannot be deleted, so SHELF issues only names that the studio has written itself.
-  if (file !== `${key}.json`) {
-    console.error(`${file} is not sold by SHELF; to sell it, list ${key} in the stock file`);
+  if (!/^[\w.-]+-$/.test(key)) {
+    console.error(`${file} is not a series, so SHELF skips it; list ${key} in the stock file`);
     return [];
   }
 

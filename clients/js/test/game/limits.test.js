@@ -288,7 +288,7 @@ test('renewals go round the keys and keep a bid, and only bids that can win are 
   await ben.cashOut();
   await until(async () => (await auction()).bids.length === 0);
   assert.equal((await auction()).next, '500000');
-  assert.match((await ben.view()).news, /bid cannot win now: the balance/);
+  assert.match((await ben.view()).news, /bid on cup-1 cannot win now: the balance/);
 
   await client.deposit({ signer: ben.signer, mint, amount: '1', feePayer: game.sponsor });
   await until(async () => (await auction()).bids.length === 1);
@@ -392,7 +392,7 @@ test('the store and the outbox are bounded', bounded, async (t) => {
     writeFileSync(file, `${old}${readFileSync(file, 'utf8')}["torn`);
     await game.crash();
 
-    assert.equal((await afterSeat(ann)).news, 'You won the match!');
+    assert.match((await afterSeat(ann)).news, /You won the match!/);
     assert.equal(readFileSync(file, 'utf8').trim().split('\n').length, 500);
   });
 });
@@ -415,7 +415,7 @@ test('no bid can be taken once its cup is called unsold', bounded, async (t) => 
   const [auction] = (await ann.view()).auctions;
 
   await client.requestWithdrawal({ ...move, amount });
-  await until(async () => (await ann.view()).news === 'Your cup was not sold.');
+  await until(async () => (await ann.view()).news === 'Your cup cup-1 was not sold.');
   await client.cancelWithdrawal(move);
   await until(async () => (await ben.balance()).funds === amount);
 

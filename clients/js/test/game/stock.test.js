@@ -127,11 +127,6 @@ test('the game takes the cards that catalogue build takes, with its keys', bound
     '_metadata.json': '[',
   }, { SHELF: '1' });
 
-  await logs(game, /Stock: \d+ of/);
-  assert.match(game.output(), /Stock: \d of 1 items/, 'SHELF sells only the cards whose files have the names of items');
-  assert.match(game.output(), /Épée-.JSON is not sold by SHELF.*kings-epee-/);
-
-  writeStock(game, 'kings-epee-,1,2');
   await seesShelf(game, ['kings-epee-1 2', 'sword-1 4']);
   assert.deepEqual(cardOf(game, 'sword-.json'), { name: 'Sword', terms: `${game.config.terms} Sharp.`, price: '4' });
   assert.equal(cardOf(game, 'shield-.json').terms, game.config.terms);

@@ -4,8 +4,10 @@ import { canSignIntents, watchWallets } from '@phantom-paradox/client';
 import { feeOf, formatDecimal } from '@phantom-paradox/core';
 
 import { Answers, cards, describeCup, isSteady, termsOf } from './cups.js';
-import { button, byId, element, show } from './dom.js';
-import { sentenceFor } from './errors.js';
+import { button, byId, element, show, showStatus } from './dom.js';
+import { nameOf } from './kinds.js';
+import { follow } from './live.js';
+import { startingPrice } from './player.js';
 import { NotBought } from './purchases.js';
 import { config, signIn, storagePrefix } from './wallet.js';
 
@@ -14,10 +16,6 @@ import { config, signIn, storagePrefix } from './wallet.js';
 
 const pollMs = 500;
 const offersPollMs = 3000;
-
-// A Buy button that has just changed its kind or price is disabled for this time, since a player
-// may be about to press the old one.
-const steadyMs = 1000;
 
 // A node reads Solana ten times a second for all its clients, and cashing out needs some of that.
 // So a player's own tokens are read only when the balance changes, or after this time.
@@ -39,6 +37,9 @@ const stepTexts = {
   awaitWithdrawal: 'Your money is released with the next settlement…',
   withdraw: 'Sending your money to your own account…',
 };
+
+// The sponsor pays for a token account only once a wallet has staked.
+const cashNote = 'To cash out without SOL, you must first play a match.';
 
 const cupTexts = {
   notOwned: 'Yours. You can use it after the next settlement.',
@@ -62,14 +63,20 @@ let offers = [];
 let unbought;
 
 /**
- * What each position in the shop sells, and since when.
- * @type {Map<number | 'next', { deal: string, since: number }>}
+ * The order of the cups' rows. A row keeps its place when its cup is auctioned.
+ * @type {string[]}
  */
-const positions = new Map();
+let order = [];
+
+/** The server's message that the page shows. */
+let shownNews = '';
 
 const quotes = new Answers((item) => player.quote(item), isSteady);
 
-let lastTokensRead = { balance: '', next: 0 };
+/** Changes whenever the player's money on Solana may have. */
+let balanceVersion = '';
+
+let lastTokensRead = { version: '', next: 0 };
 
 const holdings = { funds: 0n, tokens: 0n };
 
@@ -79,6 +86,11 @@ let hasSeenDeposit = false;
 /** @param {bigint | string} amount in base units */
 function money(amount) {
   return `${formatDecimal(BigInt(amount), player.token.decimals)} ${player.token.symbol}`;
+}
+
+/** @param {number} time in Unix milliseconds */
+function clockTime(time) {
+  return new Date(time).toLocaleTimeString();
 }
 
 /** @param {Step} step */
@@ -92,14 +104,14 @@ function onStep(step) {
       'This needs a deposit from your own account. Check the button, and press again.',
     );
   }
-  show('status', stepTexts[step]);
+  showStatus(stepTexts[step]);
 }
 
 /**
  * Makes a button that spends an amount, and names the deposit that it needs.
  * @param {string} verb
  * @param {string} amount in base units
- * @param {(deposit: bigint) => Promise<void>} spend
+ * @param {(deposit: bigint) => Promise<unknown>} spend
  * @param {{ value?: string, shown?: bigint | string }} [options] what it acts on, and the amount
  *   on its label
  */
@@ -147,7 +159,8 @@ function board({ turn, hand: chosen, score, rounds, cups: brought }) {
 /** @param {View} view */
 function drawTable(view) {
   const { seat, match, news } = view;
-  show('news', seat || match ? '' : news);
+  shownNews = seat || match ? '' : news;
+  show('news', shownNews);
 
   if (match) {
     const seconds = Math.max(0, Math.round((match.ends - Date.now()) / 1000));
@@ -172,14 +185,38 @@ function drawTable(view) {
  */
 function cupRow(item, text, ...actions) {
   const answer = cards.poll(item);
-  if (!answer) return element('li', ...describeCup(item, [text]));
-  return element('li', ...describeCup(item, [text, ...termsOf(answer)]), ...actions);
+  if (!answer) return row(item, ...describeCup(item, [text]));
+  return row(item, ...describeCup(item, [text, ...termsOf(answer)]), ...actions);
+}
+
+/**
+ * @param {string} key names what the row's buttons act on
+ * @param {(Node | string)[]} children
+ */
+function row(key, ...children) {
+  const created = element('li', ...children);
+  created.dataset.key = key;
+  return created;
+}
+
+/**
+ * Waits for an action and then for the view that shows it, so that its button is not pressed again.
+ * @param {Promise<unknown>} action
+ * @param {string} [result] what to tell the player
+ */
+async function untilShown(action, result) {
+  await action;
+  await refreshGame().catch(console.warn); // The poll reports a server that is down.
+  return result;
 }
 
 /** @param {string} item */
 function ownCupRow(item) {
   const quote = quotes.poll(item);
-  const offer = button('Auction', () => player.auction(item));
+  const least = `${startingPrice} ${player.token.symbol}`;
+  const offer = button(`Auction from ${least}`, () =>
+    untilShown(player.auction(item), `You are auctioning ${nameOf(item)} from ${least}.`),
+  );
 
   if (quote?.state === 'due') return feeRow(item, quote, offer);
   if (quote?.state !== 'usable')
@@ -210,9 +247,9 @@ function feeRow(item, due, offer) {
 
 /**
  * @param {Offer} offer
- * @param {number | 'next'} position
+ * @param {string} verb
  */
-function offerRow(offer, position) {
+function offerRow(offer, verb) {
   const { item, amount, from } = offer.ask;
   const fees = offer.gameFee > 0n ? "the game's and the network's fees" : "the network's fee";
   const details = [
@@ -223,16 +260,9 @@ function offerRow(offer, position) {
 
   /** @param {bigint} deposit */
   const buy = (deposit) => showPurchase(player.buy(offer, deposit), offer);
-  const verb = position === 'next' ? 'Buy the next for' : 'Buy for';
   const action = spendButton(verb, `${amount}`, buy, { value: offer.id });
 
-  const deal = `${offer.kind} ${offer.total}`;
-  const last = positions.get(position);
-  const since = last?.deal === deal ? last.since : Date.now();
-  positions.set(position, { deal, since });
-  action.disabled = Date.now() < since + steadyMs;
-
-  return element('li', ...describeCup(item, details, offer), action);
+  return row(`${offer.kind} ${offer.total}`, ...describeCup(item, details, offer), action);
 }
 
 /**
@@ -244,17 +274,19 @@ async function showPurchase(purchase, offer) {
   const panel = byId('offers').closest('fieldset');
   panel?.toggleAttribute('disabled', true);
   await closeUnbought();
-  show('status', offer ? 'Buying…' : 'Checking your purchases…');
+  showStatus(offer ? 'Buying…' : 'Checking your purchases…');
 
   try {
     await purchase;
+    return offer && `You bought ${nameOf(offer.ask.item)} for ${money(offer.ask.amount)}.`;
   } catch (error) {
     if (!(error instanceof NotBought)) throw error;
     unbought = { error, offer };
+    return undefined;
   } finally {
     await refreshOffers().catch(drawUnbought);
     panel?.toggleAttribute('disabled', false);
-    show('status', '');
+    showStatus('');
   }
 }
 
@@ -276,14 +308,14 @@ function drawUnbought() {
   } else if (error.outcome === 'lost') {
     const next = offers.find(({ id, kind }) => kind === offer?.kind && id !== offer.id);
     const none = element('p', 'No other one is on offer right now.');
-    parts.push(next ? element('ul', offerRow(next, 'next')) : none);
+    parts.push(next ? element('ul', offerRow(next, 'Buy the next for')) : none);
   }
   show('unbought', ...parts, button('Close', closeUnbought, { className: 'quiet' }));
 }
 
 /** The shop needs only a node, so it stays open while the game's server is down. */
 function drawShop() {
-  show('offers', ...offers.map(offerRow));
+  show('offers', ...offers.map((offer) => offerRow(offer, 'Buy for')));
   drawUnbought();
 }
 
@@ -293,33 +325,60 @@ function auctionRow(auction) {
   const isSeller = auction.seller === player.address;
   const isLeading = best?.bidder === player.address;
   const whose = isLeading ? 'Your' : 'Best';
-  const price = best ? `${whose} bid: ${money(best.amount)}` : 'No bids';
+  const price = best
+    ? `${whose} bid: ${money(best.amount)}`
+    : `No bids, starting at ${money(auction.next)}`;
 
   if (Date.now() > auction.ends) {
     if (!best) return cupRow(auction.item, 'Ended without a bid that can win. Closing…', '');
     if (!isSeller) return cupRow(auction.item, `${price}, ended. It waits for the seller.`, '');
 
-    const sell = button('Sell', () => player.sell(auction), { value: best.link });
-    return cupRow(auction.item, `${price}, ended. Press Sell to take it.`, sell);
+    const label = `Sell for ${money(best.amount)}`;
+    const sell = button(label, () => untilShown(player.sell(auction)), { value: best.link });
+    const decline = endButton('Decline', auction);
+    return cupRow(auction.item, `${price}, ended. Press Sell to take it.`, sell, decline);
   }
 
-  const end = new Date(auction.ends).toLocaleTimeString();
-  if (isSeller) return cupRow(auction.item, `${price}, until ${end}. Then press Sell here.`, '');
+  const end = clockTime(auction.ends);
+  if (isSeller) {
+    const text = `${price}, until ${end}. Then press Sell here.`;
+    return cupRow(auction.item, text, endButton('End the auction', auction));
+  }
 
-  const raise = spendButton('Bid', auction.next, (seen) => player.bid(auction, seen), {
-    value: auction.id,
-  });
+  /** @param {bigint} deposit */
+  const bid = (deposit) => untilShown(player.bid(auction, deposit));
+  const raise = spendButton('Bid', auction.next, bid, { value: auction.id });
   return cupRow(auction.item, `${price}, until ${end}`, isLeading ? '' : raise);
 }
 
-/** @param {View} view */
-function drawCups({ auctions, owed }) {
-  const rows = auctions.map(auctionRow);
+/**
+ * @param {string} label
+ * @param {Auction} auction
+ */
+function endButton(label, { id, item, bids, expires }) {
+  const ended = `You ended the auction of ${nameOf(item)}, and keep the cup.`;
+  const standing = bids.length > 0 ? ` Its bids stand until ${clockTime(expires)}.` : '';
+  const end = () => untilShown(player.post('endAuction', { id }), ended + standing);
+  return button(label, end, { value: id + standing });
+}
 
-  for (const item of cups) {
-    if (auctions.some((auction) => auction.item === item)) continue;
-    rows.push(ownCupRow(item));
-  }
+/** @param {View['standingBids'][number]} bid */
+function standingBidRow({ item, amount, expires }) {
+  const standing = `Your bid of ${money(amount)} stands until ${clockTime(expires)}`;
+  return cupRow(item, `The seller ended this auction. ${standing}, and can still be taken.`);
+}
+
+/** @param {View} view */
+function drawCups({ auctions, standingBids, owed }) {
+  const items = new Set([...cups, ...[...auctions, ...standingBids].map(({ item }) => item)]);
+  order = [...new Set([...order.filter((item) => items.has(item)), ...items])];
+
+  const rows = order.flatMap((item) => {
+    const standing = standingBids.filter((bid) => bid.item === item).map(standingBidRow);
+    const auction = auctions.find((other) => other.item === item);
+    if (auction) return [auctionRow(auction), ...standing];
+    return cups.includes(item) ? [ownCupRow(item)] : standing;
+  });
   if (owed > 0) {
     rows.push(element('li', element('span', 'Your new cup comes with the next settlement…')));
   }
@@ -338,11 +397,11 @@ async function refreshGame() {
   drawTable(view);
   drawCups(view);
   drawNetting(view);
+  show('cash-note', view.hasPlayed ? '' : cashNote);
 }
 
 async function refreshOffers() {
   offers = await player.offers();
-  show('shop-status', '');
   drawShop();
 }
 
@@ -351,27 +410,28 @@ async function refreshWallet() {
   if (`${items}` !== `${cups}`) quotes.clear();
   cups = items;
   holdings.funds = funds;
-  await refreshTokens(`${funds} ${requested}`);
+  balanceVersion = `${funds} ${requested}`;
 
-  const label = requested > 0n ? 'Finish cashing out' : 'Cash out';
-  const disabled = funds === 0n && requested === 0n;
+  const all = funds > 0n ? `Cash out ${money(funds)}` : 'Cash out';
+  const label = requested > 0n ? 'Finish cashing out' : all;
   show('balance', money(funds));
-  show(
-    'cash',
-    button(label, () => player.cashOut(), { disabled }),
-  );
+  show('cash', button(label, cashOut, { disabled: funds === 0n && requested === 0n }));
 }
 
-/**
- * Shows the player's money on Solana. Both amounts come from one read, so none is missed or doubled.
- * @param {string} balance changes whenever they may have
- */
-async function refreshTokens(balance) {
-  if (balance === lastTokensRead.balance && Date.now() < lastTokensRead.next) return;
+async function cashOut() {
+  const amount = await player.cashOut();
+  lastTokensRead.next = 0;
+  return `You cashed out ${money(amount)} to your own account.`;
+}
 
-  lastTokensRead = { balance, next: Date.now() + tokensRetryMs };
+/** Shows the player's money on Solana. Both amounts come from one read, so none is missed or doubled. */
+async function refreshTokens() {
+  const version = balanceVersion;
+  const isFresh = version === lastTokensRead.version && Date.now() < lastTokensRead.next;
+  if (!version || isFresh) return;
+
   const { tokens = 0n, withdrawal } = await player.onChain();
-  lastTokensRead.next = Date.now() + tokensMaxAgeMs;
+  lastTokensRead = { version, next: Date.now() + tokensMaxAgeMs };
 
   holdings.tokens = tokens;
   show('tokens', money(tokens));
@@ -379,15 +439,6 @@ async function refreshTokens(balance) {
     'leaving',
     ...(withdrawal ? ['Being cashed out ', element('b', money(withdrawal.amount))] : []),
   );
-}
-
-/**
- * @param {() => Promise<void>} refresh
- * @param {string} errorId the element that shows a failure until the next success
- */
-async function poll(refresh, errorId, pauseMs = pollMs) {
-  await refresh().catch((error) => show(errorId, `Reconnecting: ${sentenceFor(error)}`));
-  setTimeout(poll, pauseMs, refresh, errorId, pauseMs);
 }
 
 /**
@@ -403,9 +454,10 @@ function offerWallet(name, app) {
     show('address', player.address);
 
     // The polls are separate, so that a node which is down does not keep a player from moving.
-    poll(refreshGame, 'clock');
-    poll(refreshWallet, 'cash');
-    poll(refreshOffers, 'shop-status', offersPollMs);
+    follow('game', refreshGame, pollMs);
+    follow('wallet', refreshWallet, pollMs);
+    follow('tokens', refreshTokens, pollMs, tokensRetryMs);
+    follow('offers', refreshOffers, offersPollMs);
     setInterval(drawShop, pollMs);
     showPurchase(player.purchases.finish());
   });
@@ -414,6 +466,14 @@ function offerWallet(name, app) {
   if (localStorage[lastChoice] === name) join.click();
 }
 
+// A message has been read once the player goes on to something else.
+document.addEventListener('click', ({ target }) => {
+  if (shownNews && target instanceof HTMLButtonElement) {
+    player.post('dismissNews', { text: shownNews }).catch(console.warn);
+  }
+});
+
+byId('table').append(element('p', cashNote));
 byId('network').setAttribute('href', config.nodes[0]);
 byId('market').setAttribute('href', `${config.nodes[0]}/market`);
 offerWallet('a practice wallet');

@@ -1,5 +1,6 @@
 // What the page knows of cups: their cards from the game's node, and their fees from its server.
 import { element } from './dom.js';
+import { nameOf } from './kinds.js';
 import { readCards } from './nodes.js';
 import { config } from './wallet.js';
 
@@ -106,7 +107,7 @@ function pictureOf(cid) {
  */
 export function describeCup(item, details, answer = cards.poll(item)) {
   const card = answer?.card;
-  const name = item.split('/')[1];
+  const name = nameOf(item);
   const picture = card?.picture ? pictureOf(card.picture) : element('i');
   const names = card ? [element('b', card.name), element('small', name)] : [element('b', name)];
   return [picture, element('span', ...names, ...details)];

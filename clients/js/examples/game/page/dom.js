@@ -1,5 +1,21 @@
 // Builds and updates the page's elements. Strings always stay text.
 import { sentenceFor } from './errors.js';
+import { changeSteadily } from './steady.js';
+
+// The result of an action is shown for this time. An error stays until the next press.
+const resultMs = 30_000;
+
+/** @type {ReturnType<typeof setTimeout> | undefined} */
+let resultTimer;
+
+/**
+ * A copy of each shown node as it was made, since its buttons may be disabled for a moment.
+ * @type {WeakMap<Node, Node>}
+ */
+const originals = new WeakMap();
+
+// The copies belong to a document that loads no pictures.
+const inert = document.implementation.createHTMLDocument();
 
 /** @param {string} id */
 export function byId(id) {
@@ -25,15 +41,33 @@ export function show(id, ...children) {
   const old = [...byId(id).childNodes];
   const fresh = [...element('div', ...children.filter(Boolean)).childNodes];
 
-  for (const [k, child] of fresh.entries()) {
-    if (!old[k]) byId(id).append(child);
-    else if (!old[k].isEqualNode(child)) old[k].replaceWith(child);
-  }
-  for (const child of old.slice(fresh.length)) child.remove();
+  const isSame = fresh.map((child, k) => child.isEqualNode(originals.get(old[k]) ?? null));
+  if (old.length === fresh.length && isSame.every(Boolean)) return;
+
+  changeSteadily(() => {
+    for (const [k, child] of fresh.entries()) {
+      if (isSame[k]) continue;
+
+      originals.set(child, inert.importNode(child, true));
+      if (old[k]) old[k].replaceWith(child);
+      else byId(id).append(child);
+    }
+    for (const child of old.slice(fresh.length)) child.remove();
+  });
 }
 
 /**
- * Makes a button that disables its panel while it acts, and then shows the action's error, if any.
+ * Shows a step or an error.
+ * @param {string} text
+ */
+export function showStatus(text) {
+  clearTimeout(resultTimer);
+  show('status', text);
+}
+
+/**
+ * Makes a button that disables its panel while it acts, and then shows the action's error, or the
+ * sentence that it returns.
  * `show` keeps a button whose HTML is the same, so give it a `value` that names what it acts on.
  * @param {string} label
  * @param {() => Promise<unknown>} action
@@ -45,12 +79,14 @@ export function button(label, action, properties) {
   created.addEventListener('click', async () => {
     const panel = created.closest('fieldset');
     panel?.toggleAttribute('disabled', true);
+    showStatus('');
     try {
-      await action();
-      show('status', '');
+      const result = await action();
+      showStatus(typeof result === 'string' ? result : '');
+      resultTimer = setTimeout(showStatus, resultMs, '');
     } catch (error) {
       console.warn(error);
-      show('status', sentenceFor(error));
+      showStatus(sentenceFor(error));
     }
     panel?.toggleAttribute('disabled', false);
   });

@@ -1,4 +1,12 @@
-// The rules that the page and the server share: an item's card, and the game's fee.
+// The rules that the page and the server share: an item's name and card, and the game's fee.
+
+/**
+ * Returns an item's name without its issuer.
+ * @param {string} item
+ */
+export function nameOf(item) {
+  return item.split('/')[1];
+}
 
 /**
  * Returns the key of the card that describes an item: the item's name if that is a key, or else

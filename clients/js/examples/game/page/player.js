@@ -25,6 +25,9 @@ const withdrawalTimeoutMs = 900_000;
 // With this many lamports, a wallet can pay for any of its transactions without the sponsor.
 const selfPayingLamports = 4_000_000n;
 
+/** The least bid of an auction, and the step by which bids rise. */
+export const startingPrice = '0.5';
+
 /** Begins the server's answer if the sponsor has refused, and has not just been slow or down. */
 export const refusalPrefix = 'The sponsor does not pay for this: ';
 
@@ -161,7 +164,7 @@ export class Player {
   async auction(item) {
     const { mint, duration } = this.config;
     const page = ''; // Only the game reads the link, so it needs no wallet page.
-    const terms = { item, mint, duration, least: '0.5', step: '0.5', page };
+    const terms = { item, mint, duration, least: startingPrice, step: startingPrice, page };
     const { link } = await this.client.openLot({ signer: this.signer, ...terms });
     await this.post('list', { link });
   }
@@ -177,7 +180,10 @@ export class Player {
     if (!sale) throw new Error(`The bid has failed: ${skipped[0].reason}.`);
   }
 
-  /** Moves the balance to the player's own token account, or finishes an earlier withdrawal. */
+  /**
+   * Moves the balance to the player's own token account, or finishes an earlier withdrawal.
+   * It returns the amount.
+   */
   async cashOut() {
     // The sponsor is asked first, so that no money is set aside which the player cannot take.
     const feePayer = await this.post('checkCashOut').then(
@@ -196,10 +202,11 @@ export class Player {
     }
 
     this.onStep('awaitWithdrawal');
-    await this.#awaitWithdrawal();
+    const released = await this.#awaitWithdrawal();
 
     this.onStep('withdraw');
     await this.client.withdraw(wish);
+    return released.amount;
   }
 
   /** Returns the balance once the vault holds it. Fresh winnings cannot be requested before. */
@@ -220,7 +227,7 @@ export class Player {
       if (wasSeen && !withdrawal) throw new Error('The withdrawal was cancelled or taken already.');
 
       wasSeen = withdrawal !== undefined;
-      return withdrawal?.ready;
+      return withdrawal?.ready ? withdrawal : undefined;
     });
   }
 
