@@ -346,8 +346,7 @@ async function auction (stage) {
 
   // A device that knows only the loser's bid sells nothing more.
   await cat.onAnotherDevice(link);
-  await cat.press('Close and sell');
-  await cat.sees('#notice-text', /./);
+  await cat.sees('#lots li:not(:has(button))', 'you no longer own the item');
   assert.equal(await funds(ann), before[0], 'the funds of the loser');
 }
 

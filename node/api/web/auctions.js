@@ -6,7 +6,7 @@ import { field, formAt } from "./controls.js";
 import { at } from "./dom.js";
 import { readAmount } from "./input.js";
 import { ownPage, readPublicPage } from "./links.js";
-import { client, mintNamed } from "./network.js";
+import { client, mintNamed, money } from "./network.js";
 import { explain, failed, onSubmit, quiet, report } from "./notice.js";
 import { findLinks } from "./paradox.js";
 import { addPreview } from "./preview.js";
@@ -101,7 +101,7 @@ async function openLot() {
 
   lotForm.reset();
   showBids();
-  report("The auction is open. Now send its link to bidders.");
+  report(`The auction is open from ${money(price.amount, price.mint)}. Now send its link to bidders.`);
 }
 
 /** Wires the forms. */

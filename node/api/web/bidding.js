@@ -48,7 +48,7 @@ async function bid({ item, lot }) {
     return client.bid({ signer, amount, page, ...terms }, options);
   });
   showBids();
-  report("Your bid is signed. Now send its link or its file to the seller.");
+  report(`Your bid of ${money(amount, mint)} is signed. Now send its link or its file to the seller.`);
 }
 
 /** @param {Lot} [lot] */

@@ -1,6 +1,6 @@
 // The lists of the account's bids, of its lots, and of the bids that it has received.
-import { connected, onAccount, refresh, signSteps, signer } from "./account.js";
-import { keptBids, lastDamaged, removeBid, signedBy } from "./bidstore.js";
+import { connected, onAccount, ownItems, refresh, signSteps, signer, state } from "./account.js";
+import { endLot, endedLots, keptBids, lastDamaged, removeBid, signedBy } from "./bidstore.js";
 import { onCards } from "./cards.js";
 import { button, copies, link, short, showRows } from "./controls.js";
 import { at, make } from "./dom.js";
@@ -10,6 +10,7 @@ import { itemName } from "./names.js";
 import { client, money } from "./network.js";
 import { attempt, failed, report } from "./notice.js";
 import { poll } from "./poll.js";
+import { changeSteadily } from "./steady.js";
 import { endsIn, secondsUntil } from "./time.js";
 
 /** @import { Bid, Lot, ParadoxClient } from "./paradox.js" */
@@ -21,6 +22,8 @@ const [pause, perPoll] = [2000, 3];
 const statuses = new Map();
 /** The time of each bid's next turn in a poll, by id. @type {Map<string, number>} */
 const due = new Map();
+/** The ids of the bids whose last poll has failed. @type {Set<string>} */
+const unanswered = new Set();
 
 const words = { open: "Open", uncovered: "Not covered", closing: "Closing", won: "Won", over: "Over" };
 
@@ -94,6 +97,7 @@ function drawItemRow(signed, { before, after, state }, buttons) {
 /** @param {Bid} bid */
 function describeState(bid) {
   const status = statuses.get(bid.id);
+  if (unanswered.has(bid.id) && status?.state !== "won") return "Not known now: the node does not answer";
   if (status === undefined) return "Checking…";
   return status.state === "open" ? `Open, ${endsIn(bid.expires)}` : `${words[status.state]}: ${status.detail}`;
 }
@@ -102,7 +106,7 @@ function describeState(bid) {
 function drawMade(bid) {
   const withdraw = signButton("Withdraw", async (options) => {
     await client.withdrawBid({ signer: connected(), bid }, options);
-    return `Your bid on ${itemName(bid.item)} is withdrawn.`;
+    return `Your bid of ${money(bid.amount, bid.mint)} on ${itemName(bid.item)} is withdrawn.`;
   });
   const auction = bid.lot ? `; the auction ${endsIn(bid.lot.ends)}` : "";
   const after = `sold by ${short(bid.seller)}${auction}`;
@@ -150,6 +154,24 @@ function describeDamaged(lot) {
 }
 
 /**
+ * Describes a lot that its seller has ended. No node carries lots, so only the seller can tell the bidders.
+ * @param {Lot} lot
+ */
+const describeEnded = (lot) =>
+  `You ended the auction of ${itemName(lot.item)}, and nothing is sold. Tell the bidders that their bids stand until ` +
+  `${new Date(Number(lot.expires) * 1000).toLocaleString()}, unless they withdraw them.`;
+
+/** @param {Lot} lot */
+const endButton = (lot) =>
+  button("End the auction", (pressed) =>
+    attempt(pressed, async () => {
+      endLot(lot);
+      report(describeEnded(lot));
+      refreshBids();
+    }),
+  );
+
+/**
  * Returns how far a lot is, followed by its buttons.
  * @param {Lot} lot
  * @param {Bid[]} bids
@@ -158,7 +180,11 @@ function describeDamaged(lot) {
 function stageOf(lot, bids) {
   const winner = bids.find((bid) => stateOf(bid) === "won");
   if (winner) return [describeSale(winner)];
-  if (secondsUntil(lot.ends) > 0) return ["Send its link to bidders, and close it when it ends.", ...shareButtons(lot)];
+  if (endedLots().includes(lot.id)) return [describeEnded(lot)];
+  if (state && !ownItems().includes(lot.item)) return ["It is closed, because you no longer own the item."];
+  if (secondsUntil(lot.ends) > 0) {
+    return ["Send its link to bidders, and close it when it ends.", ...shareButtons(lot), endButton(lot)];
+  }
 
   const { slice_ms: slices, max_wait_ms: wait } = client.file.params;
   const last = lot.expires - BigInt(slices ? Math.ceil(wait / 1000) : 0); // the sale must settle in time
@@ -167,7 +193,7 @@ function stageOf(lot, bids) {
   const best = bids.find((bid) => !hasEnded(bid) && stateOf(bid) !== "uncovered");
   const price = best ? `The best bid is ${money(best.amount, best.mint)}.` : "No bid in the list can pay now.";
   const sell = signButton("Close and sell", (options) => close(lot, options));
-  return [`${price}${describeDamaged(lot)} The time to close it ${endsIn(last)}.`, sell];
+  return [`${price}${describeDamaged(lot)} The time to close it ${endsIn(last)}.`, sell, endButton(lot)];
 }
 
 /** @param {Lot} lot @param {Bid[]} received */
@@ -179,7 +205,10 @@ function drawLot(lot, received) {
 }
 
 /** @param {Bid[]} bids @param {readonly Lot[]} opened */
-function draw(bids, opened) {
+const draw = (bids, opened) => changeSteadily(at("bids"), () => drawLists(bids, opened));
+
+/** @param {Bid[]} bids @param {readonly Lot[]} opened */
+function drawLists(bids, opened) {
   const made = bids.filter((bid) => bid.bidder === signer?.address).sort((a, b) => Number(b.placed - a.placed));
   showRows(at("made-bids"), made.map(drawMade), "To bid, open an item's page or the link of an auction.");
 
@@ -193,7 +222,12 @@ function draw(bids, opened) {
 /** @param {Bid} bid */
 async function update(bid) {
   due.set(bid.id, Date.now() + (hasEnded(bid) ? 15 * pause : 0));
-  statuses.set(bid.id, await client.bidStatus(bid));
+  try {
+    statuses.set(bid.id, await client.bidStatus(bid));
+    unanswered.delete(bid.id);
+  } catch {
+    unanswered.add(bid.id);
+  }
 }
 
 /** Reads the lists as soon as possible. */
@@ -205,7 +239,7 @@ export const refreshBids = poll(async () => {
   if (signer?.address === address) draw(bids, lots);
 
   const next = bids.toSorted((a, b) => (due.get(a.id) ?? 0) - (due.get(b.id) ?? 0) || Number(b.amount - a.amount));
-  await Promise.allSettled(next.slice(0, perPoll).map(update)); // the page has its own notice of a silent node
+  await Promise.all(next.slice(0, perPoll).map(update));
   if (signer?.address === address) draw(bids, lots);
   return pause;
 }, failed);

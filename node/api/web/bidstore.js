@@ -42,6 +42,14 @@ export function keptBids() {
   return [...verified.values()].filter((bid) => secondsUntil(bid.expires) > -keptFor);
 }
 
+const endedKey = () => `${storageKey("ended-lots")}:${connected().address}`;
+
+/** Returns the ids of the lots that the account has ended in this browser. @returns {string[]} */
+export const endedLots = () => JSON.parse(localStorage.getItem(endedKey()) ?? "[]");
+
+/** Marks a lot as ended. Only the newest marks are kept, since a lot expires within days. @param {Lot} lot */
+export const endLot = ({ id }) => localStorage.setItem(endedKey(), JSON.stringify([...endedLots(), id].slice(-mostBids)));
+
 const damagedKey = () => `${storageKey("damaged-bid")}:${connected().address}`;
 
 /** Returns when the account last tried to add a link that could not be read, in Unix milliseconds, or 0. */
