@@ -17,7 +17,8 @@ import (
 )
 
 // atShell runs its arguments as an interactive shell would, and then reads and shows the next line.
-const atShell = `trap : INT; sh -c 'echo "pid $$."; exec "$@"' - "$@"; echo "ended $?."; read line; echo "shell got <$line>"`
+const atShell = `trap : INT; sh -c 'echo "pid $$."; exec "$@"' - "$@"
+echo "ended $?."; read line; echo "shell got <$line>"`
 
 // A sitting is a command at a pseudo-terminal, which a shell reads after it.
 type sitting struct {
@@ -37,7 +38,9 @@ func sit(t *testing.T, dir, ahead string, args ...string) *sitting {
 	cmd := exec.CommandContext(t.Context(), "sh", append([]string{"-c", atShell, "-"}, args...)...)
 	cmd.Dir = dir
 	cmd.Env = append(os.Environ(), asParadox+"=1", "PARADOX_HOME="+dir)
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = s.tty, s.tty, s.tty
+	cmd.Stdin = s.tty
+	cmd.Stdout = s.tty
+	cmd.Stderr = s.tty
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	must(t, cmd.Start())

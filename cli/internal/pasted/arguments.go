@@ -43,7 +43,8 @@ func hideArguments(args []string, message string) string {
 	for i, arg := range args {
 		flag, value, hasValue := strings.Cut(arg, "=")
 		if !hasValue || !strings.HasPrefix(flag, "--") || strings.HasPrefix(flag, "---") {
-			flag, value = args[max(0, i-1)], arg
+			flag = args[max(0, i-1)]
+			value = arg
 		}
 
 		isFile := exists(strings.TrimPrefix(value, "exec:")) && !IsSecret(value)
@@ -139,7 +140,8 @@ func hasListedWords(text string) bool {
 // repeatsWords reports whether a message has some consecutive words or numbers of a list.
 func repeatsWords(message, list string, together int) bool {
 	unescaped := strings.NewReplacer(`\n`, " ", `\r`, " ", `\t`, " ").Replace(message)
-	said, words := wordsOf(unescaped), wordsOf(list)
+	said := wordsOf(unescaped)
+	words := wordsOf(list)
 
 	for i := range len(said) - together + 1 {
 		for j := range len(words) - together + 1 {

@@ -59,7 +59,8 @@ func Ask(p Prompter, address intent.Key) (ed25519.PrivateKey, error) {
 			prompt = "more words, or Enter to stop: "
 		}
 
-		answer, wasComplete = "", isComplete
+		answer = ""
+		wasComplete = isComplete
 	}
 
 	return nil, usererr.Input.Errorf("a recovery phrase has at most %d rows and %d bytes", maxRows, MaxInput)
