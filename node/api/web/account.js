@@ -3,9 +3,8 @@ import { copies, short } from "./controls.js";
 import { at } from "./dom.js";
 import { leadToNode } from "./links.js";
 import { client, sol } from "./network.js";
-import { explainRefusal, showConnection } from "./notice.js";
+import { explainRefusal, followNode, quiet } from "./notice.js";
 import { PARADOX_ERROR__SIGNER__REFUSED, isParadoxError } from "./paradox.js";
-import { poll } from "./poll.js";
 import { isOpen } from "./storage.js";
 
 /** @import { Signer, VaultCost, WalletState } from "./paradox.js" */
@@ -74,15 +73,11 @@ export async function readState() {
 }
 
 /** Polls the account as soon as possible. */
-export const refresh = poll(
-  async () => {
-    if (signer === undefined) return undefined;
-    await readState();
-    showConnection(true);
-    return pause;
-  },
-  (error) => showConnection(signer === undefined, error),
-);
+export const refresh = followNode(async () => {
+  if (signer === undefined) return undefined;
+  await readState();
+  return pause;
+});
 
 /**
  * Connects another account, or none. That ends the wait for the one before.
@@ -91,6 +86,7 @@ export const refresh = poll(
 export function setAccount(next, { asks = true, canPay = true } = {}) {
   if (next?.address === signer?.address) return;
   signing?.abort();
+  if (signer) quiet(); // What was said was about the account before.
   [signer, state, prompts, signsIntents] = [next, undefined, asks, canPay];
 
   at("who").textContent = next ? short(next.address) : "not connected";

@@ -31,6 +31,10 @@ function drawTile(mint, amount, more) {
 
 /** @param {Entry} entry */
 function drawCounted({ mint, balance, requested, spendable, confirmed = spendable }) {
+  // The node counts a withdrawal once it is finalised, but the page shows it outside the vault once it is confirmed.
+  const holds = onChain().find((entry) => entry.mint === mint)?.holds ?? balance;
+  if (requested > 0n && holds < balance) return drawTile(mint, holds, requested === standing ? "receive-only" : "");
+
   const after = confirmed === spendable ? "" : ", after confirmed payments";
   const free = confirmed === balance ? "" : `${money(confirmed, mint)} can be spent now${after}`;
   return drawTile(mint, balance, requested === standing ? "receive-only" : free);
@@ -81,5 +85,6 @@ const checkNode = poll(async () => {
 export function startBalances() {
   onAccount(draw);
   onState(draw);
+  onVault(draw);
   onVault(checkNode);
 }

@@ -3,14 +3,12 @@ import { drawCode, short, showRows } from "./controls.js";
 import { at, make, plain } from "./dom.js";
 import { leadToNode } from "./links.js";
 import { client, mintNamed, money } from "./network.js";
+import { dateOf } from "./time.js";
 
 /** @import { ConfirmedPayment, PaymentRequest } from "./paradox.js" */
 
 /** The longest link that a QR code holds, in bytes. */
 const longestCode = 2953;
-
-/** @param {Date} date */
-const when = (date) => date.toLocaleString(undefined, { dateStyle: "medium", timeStyle: "short" });
 
 /** @param {string | undefined} address */
 function drawReturn(address) {
@@ -72,11 +70,11 @@ export function drawDetails({ message, expires }, payment) {
     facts.push(
       ["Paid", money(amount, mint)],
       ["Network fee", money(fee, mint)],
-      ["Date", when(new Date(Number(created) * 1000))],
+      ["Date", dateOf(created)],
     );
     keys.push(["Paid by", payment.from, "mono"], ["Receipt", payment.id, "mono"]);
   } else if (expires) {
-    facts.push(["Pay by", when(expires)]);
+    facts.push(["Pay by", dateOf(+expires / 1000)]);
   }
 
   /** @param {typeof facts} list */

@@ -1,6 +1,7 @@
 // The elements that the parts of the wallet page share.
 import { at, make } from "./dom.js";
 import { encode } from "./paradox.js";
+import { changeSteadily } from "./steady.js";
 
 /** How long a copy button shows its result, in milliseconds. */
 const copiedTime = 2000;
@@ -19,6 +20,27 @@ export const buttonAt = (id) => /** @type {HTMLButtonElement} */ (at(id));
 
 /** @param {HTMLFormElement} form @param {string} name */
 export const field = (form, name) => /** @type {HTMLInputElement} */ (form.elements.namedItem(name));
+
+/**
+ * Returns a form's values, by the names of its fields.
+ * @param {HTMLFormElement} form
+ */
+export const valuesOf = (form) => Object.fromEntries([...new FormData(form)].map(([name, value]) => [name, `${value}`]));
+
+/**
+ * Returns a function that empties some fields once a press has done its work. It leaves a form that the person has
+ * changed since this call, because they are filling it in for the next press.
+ * @param {HTMLFormElement} form
+ * @param {string[]} names
+ */
+export function clearLater(form, ...names) {
+  const pressed = JSON.stringify(valuesOf(form));
+  return () => {
+    if (JSON.stringify(valuesOf(form)) !== pressed) return;
+    for (const name of names) field(form, name).value = "";
+    form.dispatchEvent(new Event("input"));
+  };
+}
 
 /** @param {string} text @param {(button: HTMLButtonElement) => unknown} press */
 export function button(text, press, disabled = false) {
@@ -90,9 +112,11 @@ export function showRows(list, rows, empty) {
     return kept ?? row;
   });
 
-  for (const row of [...list.children]) if (!next.includes(row)) row.remove();
-  next.forEach((row, i) => {
-    if (list.children[i] !== row) list.insertBefore(row, list.children[i] ?? null);
+  changeSteadily(list, () => {
+    for (const row of [...list.children]) if (!next.includes(row)) row.remove();
+    next.forEach((row, i) => {
+      if (list.children[i] !== row) list.insertBefore(row, list.children[i] ?? null);
+    });
   });
 }
 

@@ -58,6 +58,20 @@ export function isUnderWay(mint) {
 }
 
 /**
+ * Returns why the page waits for a transaction that is under way. Whether it has left this browser is not known.
+ * @param {string} mint
+ */
+export function explainUnderWay(mint) {
+  const { move, amount, time } = /** @type {Note} */ (readNote(mint));
+  const what = move === "open" ? "the opening of your entry" : `your deposit of ${money(BigInt(amount), mint)}`;
+  const end = new Date(time + lifetime).toLocaleTimeString();
+  return (
+    `Solana does not show ${what}, which may never have been sent. It can still arrive until ${end}, ` +
+    "so the page waits that long before it asks you to sign again."
+  );
+}
+
+/**
  * Returns the sentence that says where the deposit for an unpaid order is, or "" if there was none.
  * @param {{ name: string, mint: string }} order
  */

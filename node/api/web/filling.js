@@ -1,6 +1,6 @@
 // The reference of a form that pays or offers. It is made when the form is filled in, and the tab keeps it with the
 // form's values through a reload. So all presses of an unchanged form are one payment.
-import { field } from "./controls.js";
+import { field, valuesOf } from "./controls.js";
 import { client, recordListeners, storageKey, store } from "./network.js";
 import { PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, encodeHex, isParadoxError } from "./paradox.js";
 import { isSigned } from "./storage.js";
@@ -56,23 +56,14 @@ export class Filling {
 
   /** Makes a new reference if the form has changed, and returns the form's reference. */
   update() {
-    const isUnchanged = this.#saved !== null && JSON.stringify(this.#saved.values) === JSON.stringify(this.#values());
+    const isUnchanged = this.#saved !== null && JSON.stringify(this.#saved.values) === JSON.stringify(valuesOf(this.#form));
     return isUnchanged ? /** @type {Saved} */ (this.#saved).reference : this.rename();
   }
 
   /** Gives the form another reference, and returns it. */
   rename(reference = newReference()) {
-    this.#save({ values: this.#values(), reference });
+    this.#save({ values: valuesOf(this.#form), reference });
     return reference;
-  }
-
-  /**
-   * Empties some fields, so that the next payment needs the form filled in anew.
-   * @param {string[]} names
-   */
-  clear(...names) {
-    for (const name of names) field(this.#form, name).value = "";
-    this.#form.dispatchEvent(new Event("input"));
   }
 
   /**
@@ -94,10 +85,6 @@ export class Filling {
       if (record && !isSigned(record)) await client.forget(reference);
       throw isParadoxError(error, PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT) ? new Error(isOfOtherAccount) : error;
     }
-  }
-
-  #values() {
-    return Object.fromEntries([...new FormData(this.#form)].map(([name, value]) => [name, `${value}`]));
   }
 
   /** @param {Saved} saved */

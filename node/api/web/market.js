@@ -9,7 +9,7 @@ import { readAddress } from "./input.js";
 import { readMiss } from "./missed.js";
 import { itemName } from "./names.js";
 import { client } from "./network.js";
-import { explain, onSubmit } from "./notice.js";
+import { explain, followNode, onSubmit } from "./notice.js";
 import { drawAsk, nameTokens, onBuy } from "./offers.js";
 import { poll } from "./poll.js";
 import { spread } from "./spread.js";
@@ -80,18 +80,21 @@ async function followChosen() {
   if (isNews && chosen?.miss) at("asks").firstElementChild?.scrollIntoView({ block: "center" });
 }
 
-const look = poll(
-  async () => {
-    if (signer === undefined || at("market").hidden) return undefined;
-    const asked = view;
-    asked.page = await readOffers(asked.filter, asked.cursors.at(-1));
-    draw();
-    await Promise.all([nameTokens(asked.page.asks), followChosen()]);
-    draw();
-    return pause;
-  },
-  (error) => view.page ?? showRows(at("asks"), [], explain(error)),
-);
+const look = followNode(async () => {
+  if (signer === undefined || at("market").hidden) return undefined;
+  const asked = view;
+  asked.page = await readOffers(asked.filter, asked.cursors.at(-1)).catch((error) => {
+    if (view.page) throw error;
+    showRows(at("asks"), [], explain(error));
+    return undefined;
+  });
+  if (asked.page === undefined) return pause;
+
+  draw();
+  await Promise.all([nameTokens(asked.page.asks), followChosen()]);
+  draw();
+  return pause;
+});
 
 /** Shows the kinds of the node's catalogues above the first page of offers. Without any, it rests until woken. */
 const lookAtKinds = poll(async () => {

@@ -1,5 +1,5 @@
 // An open offer as a row of a list, and its purchase.
-import { connected, ownItems, readState, showFee, signTransaction, signer, state } from "./account.js";
+import { connected, ownItems, readState, signer, state } from "./account.js";
 import { cancelButton, purchases, submit, unsettled } from "./activity.js";
 import { entryOf } from "./cards.js";
 import { button, short } from "./controls.js";
@@ -13,6 +13,7 @@ import { quote, showQuote } from "./quote.js";
 import { priceButton } from "./sell.js";
 import { endsIn } from "./time.js";
 import { depositAndPay, explainTopUp, topUpOf } from "./topup.js";
+import { openOwnEntry } from "./vault.js";
 
 /** @import { IntentStatus, OpenAsk } from "./paradox.js" */
 
@@ -144,13 +145,6 @@ const depositAndBuy = (offer, topUp) =>
     throw isOfferGone(cause) ? new Error(`The offer of ${goodsOf(offer)} is no longer open.`, { cause }) : cause;
   });
 
-/** @param {string} mint */
-async function openEntry(mint) {
-  const entry = { signer: connected(), owner: connected().address, mint, onDraft: showFee };
-  await signTransaction("Opening the entry takes a few seconds.", (options) => client.openEntry(entry, options));
-  await readState();
-}
-
 /**
  * Returns the price of one whole token, rounded up, with at least four digits.
  * @param {OpenAsk["ask"]} ask
@@ -180,7 +174,7 @@ function actionsOf(offer, withBill) {
     const { symbol } = mintNamed(ask.item);
     return [
       `${price}; you first need an entry for ${symbol} in the vault, with a rent of at most ${sol(entryRent.most)}`,
-      button(`Open an entry for ${symbol}`, (pressed) => attempt(pressed, () => openEntry(ask.item))),
+      button(`Open an entry for ${symbol}`, (pressed) => attempt(pressed, () => openOwnEntry(ask.item))),
     ];
   }
 

@@ -12,12 +12,12 @@ import {
   signsIntents,
 } from "./account.js";
 import { onActivity, submit } from "./activity.js";
-import { buttonAt, field, formAt, short } from "./controls.js";
+import { buttonAt, clearLater, field, formAt, short } from "./controls.js";
 import { at } from "./dom.js";
 import { Filling } from "./filling.js";
 import { readAddress, readAmount, readNote } from "./input.js";
 import { client, mintNamed, money, sol, store } from "./network.js";
-import { attempt, onSubmit, report, warn } from "./notice.js";
+import { attempt, onSubmit, report } from "./notice.js";
 import { close } from "./outbox.js";
 import {
   PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT,
@@ -39,8 +39,6 @@ import { funds } from "./vault.js";
  * @property {bigint} amount
  * @property {string} [memo]
  */
-
-const wasPaid = "This payment had already gone through, so you have paid only once. For another, fill in the form again.";
 
 const form = formAt("pay");
 
@@ -140,7 +138,7 @@ const refundMemo = /^refund ([a-z2-7]{52})$/;
 
 /**
  * Fills in the form with the refund of what is left of a payment, and shows it. The person can lower the amount.
- * @param {import("./paradox.js").Payment} payment
+ * @param {import("./paradox.js").ConfirmedPayment} payment
  * @param {import("./paradox.js").Refund[]} earlier are its refunds. They name the next one, so that all presses and
  * tabs which have seen the same ones make one refund.
  * @param {bigint} left
@@ -151,6 +149,7 @@ export function fillRefund({ id, from, intent }, earlier, left) {
   const refunds = [id, ...earlier.map((refund) => refund.id).sort()].join(" ");
   const values = { to: from, mint: symbol, amount: formatDecimal(left, decimals), memo, refunds };
 
+  if (document.body.dataset.checkout) location.hash = ""; // a checkout hides the form
   at("tab-pay").click();
   for (const [name, value] of Object.entries(values)) field(form, name).value = value;
   form.dispatchEvent(new Event("input"));
@@ -221,14 +220,12 @@ function askAboutEarlier(earlier) {
  * Sends the form's payment, and empties the form once a node has it.
  * @param {Payment} payment
  * @param {string} reference
+ * @param {() => void} clear
  */
-async function sendPayment(payment, reference) {
+async function sendPayment(payment, reference, clear) {
   try {
-    const { resumed, state } = await submit((options) => payOrRefund(payment, reference, options));
-    if (state === "dropped") return;
-
-    filling.clear("amount", "memo", "refunds");
-    if (resumed && state !== "pending") warn(wasPaid);
+    const { state } = await submit((options) => payOrRefund(payment, reference, options));
+    if (state !== "dropped") clear();
   } catch (error) {
     if (!isParadoxError(error, PARADOX_ERROR__CLIENT__UNFINISHED) || filling.update() !== reference) throw error;
     askAboutEarlier(error.context);
@@ -242,6 +239,7 @@ async function pay() {
   const to = readAddress(form, "to", payer.address);
   const payment = { signer: payer, to, mint, amount: readAmount(form, mintNamed(mint)), memo: readNote(form) };
   const reference = filling.update();
+  const clear = clearLater(form, "amount", "memo", "refunds");
 
   const { entries } = await readState();
   if (!entries.some((entry) => entry.mint === mint)) {
@@ -252,7 +250,7 @@ async function pay() {
 
   // The balance may be short only because this very payment has left it.
   const record = await store.get(reference);
-  const send = () => whenPayable(form, payment, () => sendPayment(payment, reference));
+  const send = () => whenPayable(form, payment, () => sendPayment(payment, reference, clear));
   if ((record && isSigned(record)) || !quote(payment.amount, mint).warning) {
     await send();
     return;

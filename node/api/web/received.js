@@ -1,18 +1,20 @@
 // Payments to the account: each is announced when it arrives, and listed with a way to refund it.
 import { onAccount, onState, signer, state } from "./account.js";
-import { button, short, showRows } from "./controls.js";
+import { addReceived } from "./activity.js";
+import { short, showRows } from "./controls.js";
 import { at, make } from "./dom.js";
-import { nodeLink } from "./links.js";
 import { client, money } from "./network.js";
 import { explain, report } from "./notice.js";
 import { PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, PARADOX_ERROR__CLIENT__UNREADABLE, isParadoxError } from "./paradox.js";
-import { fillRefund } from "./pay.js";
 import { poll } from "./poll.js";
+import { drawPayment, withRefunds } from "./refunds.js";
 
-/** @import { Payment, Refund } from "./paradox.js" */
+/** @import { Payment } from "./paradox.js" */
 
 /** How many payments the list shows. */
 const listed = 20;
+/** How many earlier payments Activity gets when an account connects. Each takes a request. */
+const recalled = 10;
 /** How far back the search for new payments goes, in milliseconds. It covers a slow settlement and a wrong clock. */
 const recent = 3_600_000;
 
@@ -24,41 +26,29 @@ const search = /** @type {HTMLInputElement} */ (at("reference"));
 /** The height up to which payments are known. @type {number | undefined} */
 let known;
 
-/** The refunds of the payments that are refunded in full and for good, by their ids. @type {Map<string, Refund[]>} */
-const refunded = new Map();
+/** When the last search for new payments began. A hidden tab does not search. */
+let lastSearch = 0;
+
+/** @type {((payments: Payment[]) => void)[]} */
+const listeners = [];
 
 /**
- * Returns the refunds of a payment. Where the node cannot tell, the attempt to refund it says so.
- * @param {Payment} payment
+ * Calls a function whenever payments to the account have settled.
+ * @param {(payments: Payment[]) => void} listener
  */
-async function refundsOf(payment) {
-  const found = [];
-  try {
-    for await (const refund of client.refunds(payment)) found.push(refund);
-  } catch {
-    // Those that were found are shown.
-  }
-  return found;
-}
+export const onReceived = (listener) => listeners.push(listener);
 
-/** @param {Payment} payment */
-async function drawPayment(payment) {
-  const { id, from, intent } = payment;
-  const refunds = refunded.get(id) ?? (await refundsOf(payment));
-  const left = refunds.reduce((rest, { signed }) => rest - signed.amount, intent.amount);
-  if (left <= 0n && refunds.every(({ state }) => state === "settled")) refunded.set(id, refunds);
-
-  /** @type {HTMLElement[]} */
-  const actions = refunds.map(({ id: refund, state, signed }) => {
-    const part = signed.amount < intent.amount ? ` ${money(signed.amount, intent.mint)}` : "";
-    return nodeLink(`${state === "settled" ? "Refunded" : "Refunding"}${part}`, `intent/${refund}`, "good");
+/**
+ * Draws payments, and marks those that share a reference, since they may pay one request.
+ * @param {import("./refunds.js").ListedPayment[]} payments
+ */
+const drawPayments = (payments) =>
+  payments.map((payment) => {
+    const { memo } = payment.intent;
+    const count = payments.filter(({ intent }) => intent.memo === memo).length;
+    const mark = count > 1 ? ` (one of ${count} payments with this reference)` : "";
+    return drawPayment(payment, memo === undefined ? "no reference" : memo + mark);
   });
-  if (left > 0n) actions.push(button("Refund", () => fillRefund(payment, refunds, left)));
-
-  const amount = make("b", "", money(intent.amount, intent.mint));
-  const what = make("div", "", amount, make("span", "soft", intent.memo ?? "no reference"));
-  return make("li", "", what, nodeLink(short(from), `intent/${id}`, "mono"), ...actions);
-}
 
 /** @param {{ first: number, archives: readonly string[] }} missing */
 function drawMissing({ first, archives }) {
@@ -77,10 +67,11 @@ const list = poll(
   async () => {
     if (signer === undefined || at("receive").hidden) return undefined;
     const [to, memo] = [signer.address, search.value.trim()];
+    const payments = [];
     const rows = [];
     try {
       for await (const payment of client.payments({ to, ...(memo && { memo }) })) {
-        if (rows.push(await drawPayment(payment)) === listed) break;
+        if (payments.push(await withRefunds({ ...payment, state: "settled" })) === listed) break;
       }
     } catch (error) {
       if (isParadoxError(error, PARADOX_ERROR__CLIENT__UNREADABLE)) {
@@ -92,21 +83,22 @@ const list = poll(
       }
     }
 
-    if (signer?.address === to)
-      showRows(at("received"), rows, memo ? "No settled payment has this reference." : "Nothing yet.");
-    const links = rows.flatMap((row) => [...row.querySelectorAll(".good")]);
-    return links.some(({ textContent }) => textContent?.startsWith("Refunding")) ? refundPause : undefined;
+    if (signer?.address !== to || search.value.trim() !== memo) return undefined; // Another run follows.
+    const empty = memo ? "No settled payment has this reference." : "Nothing yet.";
+    showRows(at("received"), [...drawPayments(payments), ...rows], empty);
+    return payments.some(({ refunds }) => refunds?.some((refund) => refund.state !== "settled")) ? refundPause : undefined;
   },
   (error) => showRows(at("received"), [], explain(error)),
 );
 
 const announce = poll(async () => {
-  if (state === undefined || known === undefined || state.height <= known) return undefined;
+  if (state === undefined || (known !== undefined && state.height <= known)) return undefined;
   const [{ wallet: to, height }, before] = [state, known];
-  const fresh = [];
+  const [since, most] = before === undefined ? [undefined, recalled] : [new Date(Math.min(lastSearch, Date.now()) - recent), listed];
+  const [fresh, begun] = [/** @type {Payment[]} */ ([]), Date.now()];
   try {
-    for await (const payment of client.payments({ to, since: new Date(Date.now() - recent) })) {
-      if (payment.accepted.height <= before || fresh.push(payment) === listed) break;
+    for await (const payment of client.payments({ to, since })) {
+      if (payment.accepted.height <= (before ?? 0) || fresh.push(payment) === most) break;
     }
   } catch (error) {
     const isUnreadable = isParadoxError(error, PARADOX_ERROR__CLIENT__UNREADABLE);
@@ -115,26 +107,31 @@ const announce = poll(async () => {
   if (signer?.address !== to) return undefined;
 
   known = Math.max(height, fresh[0]?.accepted.height ?? 0);
-  if (fresh.length === 0) return undefined;
-  const [{ from, intent }] = fresh;
-  const more = fresh.length > 1 ? ", and more: see Request" : "";
+  lastSearch = begun;
+  addReceived(fresh);
+
+  const news = fresh.filter(({ accepted }) => accepted.height > (before ?? height));
+  if (news.length === 0) return undefined;
+  const [{ from, intent }] = news;
+  const more = news.length > 1 ? ", and more: see Activity" : "";
   const note = intent.memo ? ` for “${intent.memo}”` : "";
   report(`Received ${money(intent.amount, intent.mint)} from ${short(from)}${note}${more}.`);
   list();
+  for (const listener of listeners) listener(news);
   return undefined;
 });
 
 /** Follows the payments to each account that is connected. */
 export function startReceived() {
-  search.oninput = list;
+  search.oninput = () => {
+    showRows(at("received"), [], "Searching…");
+    list();
+  };
   at("tab-request").addEventListener("click", list);
   onAccount(() => {
     known = undefined;
     showRows(at("received"), []);
     list();
   });
-  onState(() => {
-    known ??= state?.height;
-    announce();
-  });
+  onState(announce);
 }

@@ -1,74 +1,99 @@
-// The form that makes a request link, and the wait for its payment.
-import { connected, onAccount } from "./account.js";
-import { copies, drawCode, field, formAt, short } from "./controls.js";
+// The form that makes a request link. Each request has a reference that no other request or payment has.
+import { canTransact, connected, onAccount, onState, state } from "./account.js";
+import { buttonAt, field, formAt } from "./controls.js";
 import { at } from "./dom.js";
-import { readAmount, readNote } from "./input.js";
+import { FieldError, readAmount, readNote } from "./input.js";
 import { readPublicPage } from "./links.js";
-import { client, mintNamed, money } from "./network.js";
-import { onSubmit } from "./notice.js";
-import { formatRequestLink } from "./paradox.js";
-import { poll } from "./poll.js";
+import { client, mintNamed } from "./network.js";
+import { attempt, onSubmit } from "./notice.js";
+import { PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, formatRequestLink, isParadoxError } from "./paradox.js";
+import { hideRequest, showRequest, startRequestList } from "./requestlist.js";
+import { keepRequest, keptRequests } from "./requeststore.js";
+import { openOwnEntry } from "./vault.js";
 
-/** The pause between two searches for the payment, in milliseconds. */
-const pause = 2000;
 /** How long before the request a payment may be dated, in milliseconds: the clocks of nodes differ. */
 const clockMargin = 60_000;
+/** The amount of the request that closes an entry. */
+const everything = 2n ** 64n - 1n;
 
 const form = formAt("request");
-
-/** The request that is shown and not paid yet. @type {import("./paradox.js").PaymentRequest | undefined} */
-let awaited;
 
 /** Returns a reference that no other request has. Without one, no page can tell whether a request is paid. */
 export const newReference = () => `request ${crypto.getRandomValues(new Uint32Array(2)).join("").slice(0, 10)}`;
 
-const look = poll(async () => {
-  const request = awaited;
-  const payment = request && (await client.findPayment(request, { state: "confirmed" }));
-  if (request !== awaited) return awaited && pause;
+/**
+ * Reports whether a wallet has a payment with a reference, of any amount and in any mint. A node may have deleted
+ * an old one, which the link's `since` keeps from paying the request.
+ * @param {string} to
+ * @param {string} reference
+ */
+async function hasPayment(to, reference) {
+  const payments = client.network.mints.map(({ mint }) =>
+    client.findPayment({ to, mint, reference }, { state: "confirmed" }).catch((error) => {
+      if (!isParadoxError(error, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE)) throw error;
+    }),
+  );
+  return (await Promise.all(payments)).some(Boolean);
+}
 
-  if (payment && payment.state !== "accepted") {
-    if (payment.state === "settled") awaited = undefined;
-    at("requested").className = "paid";
-    const amount = money(payment.intent.amount, payment.intent.mint);
-    at("request-state").textContent = `${awaited ? "Confirmed" : "Paid"}: ${amount} from ${short(payment.from)}`;
-  } else if (!payment && request && at("requested").className === "paid") {
-    at("request-state").textContent = "The payment is pending again. Wait until it is confirmed or settled.";
-    at("requested").className = "";
-  }
-  return awaited && pause;
-});
+/**
+ * Throws if a reference is in use. The caller must keep its request at once, before another tab can.
+ * @param {string} to
+ * @param {string} reference
+ */
+async function checkUnused(to, reference) {
+  const isPaid = await hasPayment(to, reference);
+  if (!isPaid && keptRequests(to).every(({ request }) => request.reference !== reference)) return;
+
+  const user = isPaid ? "a payment that you have received" : "an earlier request, whose link can still be paid";
+  const message = `The reference “${reference}” is already used by ${user}. Enter another one, or leave it empty.`;
+  throw new FieldError(field(form, "memo"), message);
+}
 
 async function makeRequest() {
+  const to = connected().address;
   const mint = mintNamed(field(form, "mint").value);
   const amount = readAmount(form, mint);
-  const reference = readNote(form, "reference") ?? newReference();
+  const typed = readNote(form, "reference");
+  const [label, message] = ["label", "message"].map((name) => field(form, name).value.trim());
+  hideRequest();
+
   const page = await readPublicPage();
   const [{ seconds: ahead }] = await client.clocks();
   const since = new Date(Date.now() + ahead * 1000 - clockMargin);
-  const [label, message] = ["label", "message"].map((name) => field(form, name).value.trim());
-  awaited = { to: connected().address, mint: mint.mint, amount, reference, since, label, message };
+  const request = { to, mint: mint.mint, amount, reference: typed ?? newReference(), since, label, message };
+  const link = formatRequestLink(client.network, page, request);
 
-  const link = formatRequestLink(client.network, page, awaited);
-  at("link").setAttribute("href", link);
-  at("link").textContent = link;
-  drawCode(at("code"), link);
-  at("request-state").textContent = `Waiting for ${money(amount, mint.mint)} with the reference “${reference}”`;
-  at("requested").className = "";
-  at("requested").hidden = false;
-  at("requested").scrollIntoView({ block: "nearest" });
-  look();
+  if (typed !== undefined) await checkUnused(to, typed);
+  keepRequest(to, link);
+  showRequest(link, true);
 }
 
-function hideRequest() {
-  awaited = undefined;
-  at("requested").hidden = true;
+/** Tells a payee that cannot be paid in the chosen mint. */
+function drawEntry() {
+  const { mint, symbol } = mintNamed(field(form, "mint").value);
+  const entry = state?.entries.find((other) => other.mint === mint);
+  const text = entry
+    ? `You are closing your entry for ${symbol}, so nobody can pay you in it. Keep it open under Deposit or withdraw.`
+    : `You have no entry for ${symbol} in the vault, so you cannot be paid in it yet. Open one, which costs a ` +
+      "little SOL. Otherwise your payer must open it for you.";
+
+  at("request-entry").hidden = state === undefined || (entry !== undefined && entry.requested !== everything);
+  at("request-entry-open").hidden = entry !== undefined || !canTransact();
+  if (at("request-entry-text").textContent !== text) at("request-entry-text").textContent = text;
 }
 
 /** Wires the form. */
 export function startRequest() {
+  startRequestList();
   onSubmit(form, makeRequest);
-  form.addEventListener("input", hideRequest);
-  onAccount(hideRequest);
-  copies(at("copy-link"), () => at("link").textContent ?? "");
+  form.addEventListener("input", () => {
+    hideRequest();
+    drawEntry();
+  });
+
+  const open = buttonAt("request-entry-open");
+  open.onclick = () => attempt(open, () => openOwnEntry(mintNamed(field(form, "mint").value).mint));
+  onAccount(drawEntry);
+  onState(drawEntry);
 }

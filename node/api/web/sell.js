@@ -2,7 +2,7 @@
 import { connected, onAccount, onState, ownItems, signSteps } from "./account.js";
 import { submit } from "./activity.js";
 import { onCards } from "./cards.js";
-import { button, field, formAt, showRows } from "./controls.js";
+import { button, clearLater, field, formAt, showRows } from "./controls.js";
 import { at, plain } from "./dom.js";
 import { Filling } from "./filling.js";
 import { FieldError, readAmount } from "./input.js";
@@ -64,12 +64,13 @@ async function offer(filling) {
   const { item, mint, amount } = readOffer();
   const lifetime = Number(field(sellForm, "lifetime").value);
   const reference = filling.update();
+  const clear = clearLater(sellForm, "amount", "item");
   await submit(async (options) => {
     await replacePrices({ kind: "ask", item, mint, amount }, options);
     const ask = { signer: connected(), item, mint, amount, lifetime };
     return filling.send(reference, (terms) => client.ask({ ...ask, ...terms }, options));
   });
-  filling.clear("item", "amount");
+  clear();
 }
 
 function closePriceForm() {
@@ -80,6 +81,7 @@ function closePriceForm() {
 /** @param {string} id @param {AskIntent} ask */
 async function changePrice(id, ask) {
   const wish = { signer: connected(), ask: id, amount: readAmount(priceForm, mintNamed(ask.mint)) };
+  const [shown, typed] = [priceForm.onsubmit, field(priceForm, "amount").value];
 
   /** @param {{ signal: AbortSignal }} options */
   const replace = async (options) => {
@@ -103,7 +105,9 @@ async function changePrice(id, ask) {
       cause: error,
     });
   }
-  closePriceForm();
+
+  // The person may have begun to change another price meanwhile.
+  if (priceForm.onsubmit === shown && field(priceForm, "amount").value === typed) closePriceForm();
 }
 
 /**
@@ -134,8 +138,9 @@ async function issue() {
   if (splitItem(item) === undefined) {
     throw new FieldError(name, "A name has 1 to 64 English letters, digits, dots, hyphens or underscores.");
   }
+  const clear = clearLater(issueForm, "name");
   await submit((options) => client.issue({ signer, item }, options));
-  issueForm.reset();
+  clear();
 }
 
 /** Wires the forms. */

@@ -1,58 +1,76 @@
-// Keeps a press from reaching another action than the one that a person has aimed at.
+// Keeps a click from reaching an action that the person has not aimed at. A button that has just taken the place of
+// another ignores the pointer for a moment. The keyboard is not affected, because the focus does not move with a row.
 
-/** @typedef {{ button: HTMLButtonElement, action: string, box: DOMRect }} Place */
+/** How long such a button ignores the pointer, in milliseconds. It covers a slow double click. */
+const holdTime = 1000;
 
-/** How long a person may still press a place after its button has gone, in milliseconds. */
-const steadyTime = 1000;
+/** The timer that releases each held button. @type {WeakMap<Element, ReturnType<typeof setTimeout>>} */
+const timers = new WeakMap();
 
-/** @type {Set<Place[]>} */
-const recentLayouts = new Set();
+/** Where the pointer is, or last touched the screen. @type {[number, number] | undefined} */
+let point;
 
-/** The timer that enables each held button. @type {WeakMap<HTMLButtonElement, ReturnType<typeof setTimeout>>} */
-const holds = new WeakMap();
+/** The action that the person last had under the pointer, or "". */
+let aimed = "";
 
 /**
- * Returns where the buttons are. An action is a label in a row, which has its name in `data-id`.
- * @param {HTMLElement} panel
- * @returns {Place[]}
+ * Returns what identifies a button's action: its label, and the subject of its row.
+ * @param {Element | null | undefined} button
  */
-const layoutOf = (panel) =>
-  [...panel.querySelectorAll("button")].map((button) => ({
-    button,
-    action: `${button.closest("li")?.dataset.id} ${button.textContent}`,
-    box: button.getBoundingClientRect(),
-  }));
+function actionOf(button) {
+  if (!button) return "";
+  const row = button.closest("li");
+  const title = row?.querySelector("[title]")?.getAttribute("title");
+  return JSON.stringify([button.id, button.textContent, row?.dataset.id ?? [title, row?.querySelector("b")?.textContent]]);
+}
 
-/** @param {DOMRect} a @param {DOMRect} b */
-const overlap = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+const buttonUnderPointer = () => point && document.elementFromPoint(...point)?.closest("button");
 
-/** @param {HTMLButtonElement} button */
+function aim() {
+  aimed = actionOf(buttonUnderPointer());
+}
+
+/** @param {Element} button */
 function hold(button) {
-  if (button.disabled && !holds.has(button)) return;
-
-  clearTimeout(holds.get(button));
-  button.disabled = true;
   const release = () => {
-    button.disabled = false;
-    holds.delete(button);
+    button.removeAttribute("data-held");
+    aim();
   };
-  holds.set(button, setTimeout(release, steadyTime));
+
+  button.setAttribute("data-held", "");
+  clearTimeout(timers.get(button));
+  timers.set(button, setTimeout(release, holdTime));
 }
 
 /**
- * Changes a panel, and disables for a moment each button that takes the place of another action.
- * @param {HTMLElement} panel
+ * Changes a list, and holds the buttons of each place that now has other actions. A finger is not seen before it
+ * touches the screen, so this does not depend on the pointer.
+ * @param {Element} list
  * @param {() => void} change
  */
-export function changeSteadily(panel, change) {
-  const before = layoutOf(panel);
-  recentLayouts.add(before);
-  setTimeout(() => recentLayouts.delete(before), steadyTime);
+export function changeSteadily(list, change) {
+  const read = () => [...list.children].map((row) => [...row.querySelectorAll("button")]);
+  const before = read().map((buttons) => buttons.map(actionOf).join());
   change();
+  if (!before.some(Boolean)) return;
 
-  const recent = [...recentLayouts].flat();
-  for (const { button, action, box } of layoutOf(panel)) {
-    const stays = before.some((old) => old.button === button && old.box.x === box.x && old.box.y === box.y);
-    if (!stays && recent.some((old) => old.action !== action && overlap(old.box, box))) hold(button);
+  for (const [index, buttons] of read().slice(0, before.length).entries()) {
+    if (buttons.map(actionOf).join() !== before[index]) buttons.forEach(hold);
   }
+}
+
+/** Holds any button that a change of the page moves under the pointer, such as Pay after a press of Refund. */
+export function watchPointer() {
+  /** @param {PointerEvent} event */
+  const track = ({ clientX, clientY }) => {
+    point = [clientX, clientY];
+    aim();
+  };
+  document.addEventListener("pointermove", track, { passive: true });
+  document.addEventListener("pointerdown", track, { passive: true });
+
+  new MutationObserver(() => {
+    const button = buttonUnderPointer();
+    if (button && actionOf(button) !== aimed && (aimed !== "" || button.closest("li"))) hold(button);
+  }).observe(document.body, { subtree: true, childList: true, attributeFilter: ["hidden", "class", "data-checkout"] });
 }

@@ -21,6 +21,13 @@ export function endsIn(time) {
 }
 
 /**
+ * Returns a date and a time of day.
+ * @param {bigint | number} time is in unix seconds.
+ */
+export const dateOf = (time) =>
+  new Date(Number(time) * 1000).toLocaleString(undefined, { dateStyle: "medium", timeStyle: "short" });
+
+/**
  * Returns a duration exactly, such as "7 days" or "90 min".
  * @param {number} seconds
  */
@@ -31,13 +38,14 @@ function describeDuration(seconds) {
 }
 
 /**
- * Returns the options for how long an offer lasts. A day is chosen, as in the clients.
+ * Returns the options for how long an offer or a session lasts.
  * @param {number} longest is the network's limit, in seconds.
+ * @param {number} days is the choice, which is the default of the clients.
  */
-export function lifetimeOptions(longest) {
+export function lifetimeOptions(longest, days = 1) {
   const usual = [hour, 6 * hour, day, 3 * day, 7 * day, 14 * day, 30 * day, 90 * day];
   return [...usual.filter((seconds) => seconds < longest), longest].map((seconds) => {
-    const isChosen = seconds === Math.min(day, longest);
+    const isChosen = seconds === Math.min(days * day, longest);
     return new Option(describeDuration(seconds), `${seconds}`, isChosen, isChosen);
   });
 }

@@ -1,7 +1,7 @@
 // "Deposit and pay": one press deposits what a payment lacks, waits until the network counts it, and pays.
 import { canTransact, connected, readState, showFee, showStep, signTransaction, signsIntents, state } from "./account.js";
 import { readUnsettled } from "./activity.js";
-import { isFresh, isUnderWay, lifetime, noteKey, readNote, whereDepositIs, writeNote } from "./depositnote.js";
+import { explainUnderWay, isFresh, isUnderWay, lifetime, noteKey, readNote, whereDepositIs, writeNote } from "./depositnote.js";
 import { client, money, recordListeners, sol } from "./network.js";
 import {
   PARADOX_ERROR__CLIENT__NODE_PROBLEM,
@@ -150,9 +150,9 @@ async function deposit(order, amount, signal) {
 
 /**
  * Returns the status of an order. The chain is read before the node's state, so a deposit that the chain shows is
- * either in the balance already, or makes the result "waits".
+ * either in the balance already, or makes the result a wait.
  * @param {Order} order
- * @returns {Promise<"own" | "ended" | "covered" | "waits" | "short">}
+ * @returns {Promise<"own" | "ended" | "covered" | "short" | { waits: string }>}
  */
 async function inspect(order) {
   await readVault();
@@ -163,12 +163,16 @@ async function inspect(order) {
   if (isCovered(order)) return "covered";
 
   const counted = state?.entries.find(({ mint }) => mint === order.mint);
-  const nodeLags = heldOf(order.mint)?.entry?.holds !== counted?.balance;
-  return nodeLags || isUnderWay(order.mint) ? "waits" : "short";
+  if (isUnderWay(order.mint)) return { waits: explainUnderWay(order.mint) };
+  if (heldOf(order.mint)?.entry?.holds === counted?.balance) return "short";
+
+  const note = readNote(order.mint);
+  const what = isFresh(note) && note?.move !== "open" ? "your deposit" : "what Solana shows in your entry";
+  return { waits: `Waiting for the network to count ${what}. The payment comes next.` };
 }
 
 /**
- * Polls an order until its status is no longer "waits", and returns that status. It throws after `depositTimeout`.
+ * Polls an order until its status is no longer a wait, and returns that status. It throws after `depositTimeout`.
  * @param {Order} order
  * @param {AbortSignal} signal
  */
@@ -176,12 +180,13 @@ async function settle(order, signal) {
   for (const end = performance.now() + depositTimeout; performance.now() < end; ) {
     const found = await inspect(order).catch((error) => {
       if (!isFresh(readNote(order.mint))) throw error;
-      return /** @type {const} */ ("waits"); // A lost answer must not end the wait for a deposit.
+      // A lost answer must not end the wait for a deposit.
+      return { waits: "The node does not answer, so the page cannot tell whether your deposit has arrived. It keeps trying." };
     });
     signal.throwIfAborted();
-    if (found !== "waits") return found;
+    if (typeof found === "string") return found;
 
-    showStep("Waiting for the network to count your deposit. The payment comes next.");
+    showStep(found.waits);
     for (let polls = 0; polls === 0 || (polls < pollsPerChainRead && !isCovered(order)); polls++) {
       await new Promise((resume) => setTimeout(resume, pollInterval));
       signal.throwIfAborted();

@@ -5,41 +5,28 @@ import {
   connected,
   onAccount,
   onState,
+  readState,
   refresh,
   showFee,
+  showStep,
   signTransaction,
   signer,
   state,
 } from "./account.js";
 import { button } from "./controls.js";
 import { at, plain } from "./dom.js";
+import { describeMove } from "./moves.js";
 import { tokenNames } from "./names.js";
-import { client } from "./network.js";
+import { client, mintNamed } from "./network.js";
 import { attempt, explain, report } from "./notice.js";
 import { wrappedSol } from "./paradox.js";
 import { poll } from "./poll.js";
 
-/** @import { VaultFunds, VaultItem, VaultWallet } from "./paradox.js" */
+/** @import { Move, Plan, Subject } from "./moves.js" */
+/** @import { VaultCost, VaultFunds, VaultItem, VaultWallet } from "./paradox.js" */
 
 /** The pause between two polls while a withdrawal, a closing or a settlement waits, in milliseconds. */
 const pause = 3000;
-
-/** What each move shows while it is under way, and when it is done. */
-const moves = {
-  deposit: [
-    "Depositing. A first deposit takes two transactions.",
-    "Deposited. It counts as soon as Solana has finalised it.",
-  ],
-  requestWithdrawal: ["Requesting the withdrawal.", "Withdrawal requested. Press “Take it” when it is ready."],
-  withdraw: ["Withdrawing.", "Withdrawn. It is in your Solana wallet."],
-  cancelWithdrawal: ["Cancelling the request.", "The request is cancelled."],
-  requestClosing: ["Requesting to close the entry.", "Closing requested. Press “Close it now” when it is ready."],
-  receiveOnly: ["Making the entry receive-only.", "The entry is receive-only. Refunds need another wallet."],
-  close: ["Closing the entry.", "The entry is closed."],
-};
-
-/** @typedef {keyof typeof moves} Move */
-/** @typedef {{ mint: string, amount?: bigint } | { item: string }} Subject */
 
 /** What a wallet without SOL must know to get its money out. */
 export const withoutSol =
@@ -71,6 +58,7 @@ export async function readVault() {
   if (signer?.address !== address) throw new Error("Another account is connected now. Check it, and try again.");
 
   [funds, tokens] = [wallet, items];
+  at("vault-stale").hidden = true;
   for (const { item, name } of items) tokenNames.set(item, name);
   for (const listener of listeners) listener();
   return wallet;
@@ -89,6 +77,7 @@ export const refreshVault = poll(
   },
   (error) => {
     at("outside").textContent = plain(explain(error));
+    at("vault-stale").hidden = at("withdrawals").childElementCount === 0;
   },
 );
 
@@ -99,18 +88,45 @@ export const refreshVault = poll(
  */
 export async function move(name, subject) {
   const wrap = "mint" in subject && subject.mint === wrappedSol && (name === "deposit" || name === "withdraw");
-  const wish = { signer: connected(), ...subject, wrap, onDraft: showFee };
-  if (!funds?.lamports && (await readVault()).lamports === 0n) throw new Error(withoutSol);
+  const wallet = connected();
 
-  const [doing, done] = moves[name];
+  // Payments change what a withdrawal pays out. The callers of the other moves with amounts have just read the chain.
+  const mayPayOut = "mint" in subject && (name === "withdraw" || name === "receiveOnly");
+  const { lamports, mints } = funds?.lamports && !mayPayOut ? funds : await readVault();
+  if (lamports === 0n) throw new Error(withoutSol);
+
+  /** @type {Plan} */
+  const plan = { name, subject, held: mints.find(({ mint }) => "mint" in subject && mint === subject.mint) };
+
+  /** @param {VaultCost} draft */
+  const onDraft = (draft) => {
+    plan.paysOut = draft.move === "withdraw";
+    showStep(describeMove(plan)[0], true);
+    showFee(draft);
+  };
+
+  const wish = { signer: wallet, ...subject, wrap, onDraft };
   const send = /** @type {(wish: Subject, options: { signal: AbortSignal }) => Promise<string>} */ (client[name]);
   try {
-    await signTransaction(doing, (options) => send(wish, options));
+    const signature = await signTransaction(describeMove(plan)[0], (options) => send(wish, options));
+    report(signature === "" ? "That is requested already, so nothing was signed." : describeMove(plan)[1]);
   } finally {
     refreshVault();
     refresh();
   }
-  report(done);
+}
+
+/**
+ * Opens the connected account's entry for a mint.
+ * @param {string} mint
+ */
+export async function openOwnEntry(mint) {
+  const { symbol } = mintNamed(mint);
+  const entry = { signer: connected(), mint, onDraft: showFee };
+  await signTransaction(`Opening your entry for ${symbol} takes a few seconds.`, (options) => client.openEntry(entry, options));
+  report(`Your entry for ${symbol} is open.`);
+  refreshVault();
+  await readState();
 }
 
 /**

@@ -23,11 +23,13 @@ import { startReceived } from "./received.js";
 import { startRequest } from "./request.js";
 import { startSell } from "./sell.js";
 import { startSessions } from "./sessions.js";
+import { watchPointer } from "./steady.js";
 import { startVault } from "./vault.js";
 import { startWalletApps } from "./walletapps.js";
 
 startTabs();
 keepFocus();
+watchPointer();
 at("notice-close").onclick = quiet;
 
 async function start() {

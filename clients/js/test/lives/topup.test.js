@@ -29,7 +29,7 @@ const mishaps = {
     const transaction = await held;
     await life.reload();
     await life.press();
-    await life.sees('Waiting for the network to count');
+    await life.sees('Solana does not show your deposit');
     await life.send(transaction);
   },
 
@@ -299,7 +299,7 @@ for (const flags of [[], ['--window', '2s']]) {
       const transaction = await held;
       await life.reload();
       await life.press();
-      await life.sees('Waiting for the network to count');
+      await life.sees('Solana does not show your deposit');
       await life.send(transaction);
       await life.follow();
 
