@@ -5100,6 +5100,16 @@ function decodeSlice(body) {
   });
 }
 
+// packages/core/dist/squads.js
+function isSquadsVault(vault, settings) {
+  const [own, smart] = [keyBytes(settings), utf8Bytes("smart_account")];
+  return [
+    programAddress("SQDS4ep65T869zMMBKyuUq6aD6EgTu8psMjkvj52pCf", utf8Bytes("multisig"), own, utf8Bytes("vault"), Uint8Array.of(0)),
+    programAddress("SMPLecH534NA9acpos4G6x7uf3LWbCAwZQE9e8ZekMu", utf8Bytes("squad"), own, Uint8Array.of(1, 0, 0, 0), utf8Bytes("authority")),
+    programAddress("SMRTzfY6DfH5ik3TKiyLFfXexV8uSG3d2UksSCYdunG", smart, own, smart, Uint8Array.of(0))
+  ].includes(vault);
+}
+
 // packages/core/dist/vault.js
 var wrappedSol = "So11111111111111111111111111111111111111112";
 var tags = { open: 2, deposit: 3, request: 4, cancel: 5, withdraw: 6, close: 17 };
@@ -11478,6 +11488,8 @@ async function fetchVaultWallet(nodes, key, signal) {
     lamports: a.amount("lamports"),
     mints: a.objects("mints").map((m) => ({ mint: m.key("mint"), symbol: m.text("symbol"), tokens: m.amount("tokens"), entry: readEntry(m), withdrawal: readWithdrawal(m) })),
     ...a.raw("of_vault") === true && { ofVault: true },
+    ...a.raw("of_multisig") === true && { ofMultisig: true },
+    ...a.has("multisig_vault") && isSquadsVault(a.key("multisig_vault"), key) && { multisigVault: a.key("multisig_vault") },
     ...a.has("unfinished") && { unfinished: { time: a.object("unfinished").number("time"), now: a.object("unfinished").number("now") } }
   }));
 }
