@@ -8,6 +8,8 @@ import { createMemoryStore, createParadoxClient, formatRequestLink } from '@phan
 import { createKeypairSigner } from '@phantom-paradox/core';
 import { chromium } from 'playwright-core';
 
+import { keyBytes, utf8Bytes } from '../packages/core/dist/bytes.js';
+import { programAddress } from '../packages/core/dist/transaction.js';
 import { addWallet } from './ghost.js';
 import { deadline, startNetwork } from './network.js';
 
@@ -256,6 +258,28 @@ describe('a payment', () => {
     await sees(page, '#activity li', /Received 0.25 TUSD.*lunch/);
   });
 
+  test("to a Squads multisig's settings is refused with or without an entry, and the vault is named", bounded, async (t) => {
+    const squads = 'SQDS4ep65T869zMMBKyuUq6aD6EgTu8psMjkvj52pCf';
+    const settings = programAddress(squads, utf8Bytes('multisig'));
+    const vault = programAddress(squads, utf8Bytes('multisig'), keyBytes(settings), utf8Bytes('vault'), Uint8Array.of(0));
+    const refusal = new RegExp(`settings of a Squads multisig.*${vault}`);
+
+    // The test's chain has no Squads, so the node's answer gets what it says of such an account.
+    const page = await open(t, ann);
+    const json = { lamports: '2000000', mints: [], of_multisig: true, multisig_vault: vault };
+    await page.route(`**/api/vault/wallets/${settings}`, (route) => route.fulfill({ json }));
+    await fill(page, 'pay', { to: settings, amount: '1' });
+    await press(page, 'Pay');
+    await sees(page, '#notice-text', refusal);
+
+    await net.paradox('wallet', 'open', settings, 'TUSD', '--allow-off-curve', '--key', ann.file, '--yes');
+    while (!(await client.hasEntry(settings, 'TUSD', until())));
+    await page.goto(linkOf({ to: settings, amount: '1' }));
+    await press(page, 'Pay');
+    await sees(page, '#notice-text', refusal);
+    await fits(page, 'squads');
+  });
+
   test('to the sample shop leads to its own height', bounded, async (t) => {
     const page = await open(t, ann, `${net.nodes[0]}/wallet?try`, { connects: false });
     await sees(page, '#checkout-amount', '5 TUSD');
@@ -335,7 +359,7 @@ describe('the vault', () => {
     await sees(page, '#signing-text', /Solana does not show your deposit of 9.01 TUSD, which may never have been sent.*until \d/);
   });
 
-  test("shows a node's refusal in sentences", bounded, async (t) => {
+  test("shows a node's refusal in sentences, until the form changes", bounded, async (t) => {
     const page = await open(t, ann);
     const json = { code: 'refused', detail: 'it is not acceptable: the vault is held up: a height is pending; run `paradox vault rollback`' };
     await page.route('**/api/vault/drafts?*', (route) => route.fulfill({ status: 422, json }));
@@ -344,6 +368,9 @@ describe('the vault', () => {
     await press(page, 'Deposit');
     await sees(page, '#notice-text', /./);
     assert.equal(await page.innerText('#notice-text'), 'The vault is held up. A height is pending. Run “paradox vault rollback”.');
+
+    await fill(page, 'move', { amount: '2' });
+    assert.equal(await page.locator('#notice').isVisible(), false, 'the refusal of another amount');
   });
 });
 

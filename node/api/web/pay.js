@@ -69,8 +69,8 @@ function confirm(below, question, answer, task) {
 }
 
 /**
- * Calls `pay` once the payee can be paid. It refuses the vault's own accounts, and asks first if nobody may be able
- * to sign for the payee. An entry proves nothing about that, because anyone can open one.
+ * Calls `pay` once the payee can be paid. It refuses the accounts of the vault and of Squads, and asks first if nobody
+ * may be able to sign for the payee. An entry proves nothing about that, because anyone can open one.
  * @param {HTMLFormElement} below
  * @param {Payment} payment
  * @param {() => Promise<unknown>} pay
@@ -82,6 +82,14 @@ export async function whenPayable(below, payment, pay) {
     throw new Error(
       `This address is not a wallet: ${short(to)} belongs to the vault itself, and what it is paid is lost. ` +
         "To add to your own balance, use Deposit.",
+    );
+  }
+  if (keyless?.ofMultisig) {
+    const { multisigVault: vault } = keyless;
+    const what = vault ? "holds the settings of a Squads multisig" : "is an account of Squads";
+    throw new Error(
+      `This address is not a wallet: ${short(to)} ${what}, and what it is paid is lost. ` +
+        `Pay the multisig's vault instead, ${vault ? `which by default is ${vault}` : "whose address Squads shows"}.`,
     );
   }
   if (keyless === undefined || keyless.lamports > 0n) {
