@@ -128,6 +128,7 @@ test('a form that is filled in anew after a lost answer is a second payment', bo
   await pressInTunnel(page, 'Pay', 'answer');
 
   await fill(page, 'tip', '');
+  assert.doesNotMatch(await page.innerText('.dock'), /Press the button again/);
   await fill(page, 'tip');
   await press(page, 'Pay');
   await isEmptied(page, 'pay');

@@ -15,7 +15,7 @@ import { keepFocus, startTabs } from "./keyboard.js";
 import { readPublicPage } from "./links.js";
 import { startMarket } from "./market.js";
 import { openNetwork, showSuccessor } from "./network.js";
-import { failed, quiet } from "./notice.js";
+import { failed, quiet, reviewNotice } from "./notice.js";
 import { startOutbox } from "./outbox.js";
 import { startPay } from "./pay.js";
 import { startPractice } from "./practice.js";
@@ -31,6 +31,7 @@ startTabs();
 keepFocus();
 watchPointer();
 at("notice-close").onclick = quiet;
+document.addEventListener("input", reviewNotice);
 
 async function start() {
   await openNetwork();
