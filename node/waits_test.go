@@ -93,3 +93,25 @@ func TestAPaymentIsNotUncoveredOnceTheBalanceShowsItsDeposit(t *testing.T) {
 		}
 	}
 }
+
+func TestAPaymentDoesNotLackAnEntryThatTheNodeShows(t *testing.T) {
+	c := newClusterWith(t, 1, func(f *network.File) { f.Params.CutMargin = network.MaxCutMargin })
+	c.start(0)
+
+	payer := c.wallet(0, 1000)
+	c.vault.Pass(network.MaxCutMargin)
+
+	payment := c.pay(payer, c.wallet(1, 0), 10)
+	c.seen()
+
+	cl := c.dial(0)
+	id := c.hand(cl, payment)[0]
+	c.wait("a selection has passed it over", func() bool {
+		e, _ := c.nodes[0].pool.Get(id)
+		return e.Code == intent.NoEntry
+	})
+
+	if s, err := cl.Intent(t.Context(), id); err != nil || s.Pending == nil || s.Pending.Code != intent.Deferred {
+		t.Fatalf("got %+v, %v, want it %s", s, err, intent.Deferred)
+	}
+}

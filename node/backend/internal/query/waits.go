@@ -151,6 +151,11 @@ func (rd *Reader) whyPending(e *mempool.Entry) *wire.Why {
 		return &wire.Why{Code: intent.Deferred, Detail: "its funds have just arrived, and count in a moment"}
 	}
 
+	// A leader counts a new entry only after the cut margin, and clients cancel a payment that is said to lack one.
+	if e.Code == intent.NoEntry && rd.Pool.CheckCheap(e.Signed) == nil {
+		return &wire.Why{Code: intent.Deferred, Detail: "an entry that it needs has just been opened, and counts in a moment"}
+	}
+
 	why := &wire.Why{Code: e.Code, Detail: e.Detail}
 	if i := &e.Signed.Intent; e.Code == intent.Uncovered && spends(i) {
 		if q := rd.queueOf(i); q.holdsUp(i) {
