@@ -2,7 +2,7 @@
 import { connected, signIntent } from "./account.js";
 import { refreshBids } from "./bids.js";
 import { keepBid, mostBids } from "./bidstore.js";
-import { field, formAt } from "./controls.js";
+import { clearLater, field, formAt } from "./controls.js";
 import { at } from "./dom.js";
 import { readAmount } from "./input.js";
 import { ownPage, readPublicPage } from "./links.js";
@@ -85,6 +85,7 @@ function readLeast() {
 async function openLot() {
   const price = readLeast();
   const mint = mintNamed(price.mint);
+  const clear = clearLater(lotForm, "item", "least", "step");
   const lot = {
     signer: connected(),
     item: price.item,
@@ -99,7 +100,7 @@ async function openLot() {
     return client.openLot(lot, options);
   });
 
-  lotForm.reset();
+  clear();
   showBids();
   report(`The auction is open from ${money(price.amount, price.mint)}. Now send its link to bidders.`);
 }

@@ -10,7 +10,6 @@ import { itemName } from "./names.js";
 import { client, money } from "./network.js";
 import { attempt, failed, report } from "./notice.js";
 import { poll } from "./poll.js";
-import { changeSteadily } from "./steady.js";
 import { endsIn, secondsUntil } from "./time.js";
 
 /** @import { Bid, Lot, ParadoxClient } from "./paradox.js" */
@@ -205,10 +204,7 @@ function drawLot(lot, received) {
 }
 
 /** @param {Bid[]} bids @param {readonly Lot[]} opened */
-const draw = (bids, opened) => changeSteadily(at("bids"), () => drawLists(bids, opened));
-
-/** @param {Bid[]} bids @param {readonly Lot[]} opened */
-function drawLists(bids, opened) {
+function draw(bids, opened) {
   const made = bids.filter((bid) => bid.bidder === signer?.address).sort((a, b) => Number(b.placed - a.placed));
   showRows(at("made-bids"), made.map(drawMade), "To bid, open an item's page or the link of an auction.");
 

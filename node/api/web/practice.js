@@ -117,7 +117,12 @@ export async function startPractice() {
 
   const practice = button(name, (pressed) => attempt(pressed, async () => usePracticeWallet()));
   practice.append(
-    make("span", "", "Needs no extension. Its key stays in this browser, so never send real money to it."),
+    make(
+      "span",
+      "",
+      "Needs no extension. Its key stays in this browser, so never send real money to it. " +
+        "The practice wallet of another site, such as a game, is a different wallet.",
+    ),
   );
   at("wallets").append(practice);
   if (isSecureContext) at("no-wallet").hidden = true; // otherwise it says why the person's own wallet is missing
