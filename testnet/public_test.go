@@ -130,6 +130,7 @@ func TestTheGatewayLimitsEachAddressAndBelievesNoHeader(t *testing.T) {
 			return "closed"
 		}
 		t.Cleanup(func() { conn.Close() })
+
 		conns = append(conns, conn)
 
 		fmt.Fprintf(conn, "GET / HTTP/1.1\r\nHost: a\r\n%s: 192.0.2.1\r\n\r\n", forwarded.Header)

@@ -148,6 +148,7 @@ func (c *Client) Recheck(ctx context.Context) (context.Context, error) {
 	}
 
 	op.require(first+1, false)
+
 	_, err = c.Newest(ctx)
 
 	op.mu.Lock()

@@ -1551,9 +1551,9 @@ function assertIsSquare(Fp2, root, n) {
   if (!F.eql(F.sqr(root), n))
     throw new Error("Cannot find square root");
 }
-function aoddModulus(order2, fnName) {
-  if ((order2 & _1n2) === _0n2)
-    throw new Error(fnName + ": expected odd modulus, got " + order2);
+function aoddModulus(order3, fnName) {
+  if ((order3 & _1n2) === _0n2)
+    throw new Error(fnName + ": expected odd modulus, got " + order3);
 }
 function sqrt3mod4(Fp2, n) {
   const F = Fp2;
@@ -1677,19 +1677,19 @@ var FIELD_FIELDS = [
   "mulN",
   "sqrN"
 ];
-function validateField(field) {
-  aobject2(field, "field");
-  if (typeof field.ORDER !== "bigint")
-    throw new TypeError('param "ORDER" is invalid: expected bigint, got ' + typeof field.ORDER);
-  asafenumber(field.BYTES, "BYTES");
-  asafenumber(field.BITS, "BITS");
+function validateField(field2) {
+  aobject2(field2, "field");
+  if (typeof field2.ORDER !== "bigint")
+    throw new TypeError('param "ORDER" is invalid: expected bigint, got ' + typeof field2.ORDER);
+  asafenumber(field2.BYTES, "BYTES");
+  asafenumber(field2.BITS, "BITS");
   for (const name of FIELD_FIELDS)
-    afunction(field[name], "field." + name);
-  if (field.BYTES < 1 || field.BITS < 1)
+    afunction(field2[name], "field." + name);
+  if (field2.BYTES < 1 || field2.BITS < 1)
     throw new Error("invalid field: expected BYTES/BITS > 0");
-  if (field.ORDER <= _1n2)
-    throw new Error("invalid field: expected ORDER > 1, got " + field.ORDER);
-  return field;
+  if (field2.ORDER <= _1n2)
+    throw new Error("invalid field: expected ORDER > 1, got " + field2.ORDER);
+  return field2;
 }
 function FpInvertBatch(Fp2, nums, passZero = false) {
   validateField(Fp2);
@@ -1939,11 +1939,11 @@ function validateMSMPoints(points, c) {
       throw new Error("invalid point at index " + i);
   });
 }
-function validateMSMScalars(scalars, field, maxScalar) {
+function validateMSMScalars(scalars, field2, maxScalar) {
   if (!Array.isArray(scalars))
     throw new Error("array of scalars expected");
   scalars.forEach((s, i) => {
-    const ok = maxScalar === void 0 ? field.isValid(s) : isPosBig(s) && s < maxScalar;
+    const ok = maxScalar === void 0 ? field2.isValid(s) : isPosBig(s) && s < maxScalar;
     if (!ok)
       throw new Error("invalid scalar at index " + i);
   });
@@ -2230,14 +2230,14 @@ function mulAddUnsafe(c, points, scalars, allowOversized = false) {
   const digits = scalars.map((n) => wnafDigits(n, 4));
   return wnafWalk(c.ZERO, tables, digits);
 }
-function createField(order2, field, isLE) {
-  if (field) {
-    if (field.ORDER !== order2)
+function createField(order3, field2, isLE) {
+  if (field2) {
+    if (field2.ORDER !== order3)
       throw new Error("Field.ORDER must match order: Fp == p, Fn == n");
-    validateField(field);
-    return field;
+    validateField(field2);
+    return field2;
   } else {
-    return Field(order2, { isLE });
+    return Field(order3, { isLE });
   }
 }
 function createCurveFields(type, CURVE, curveOpts = {}, FpFnLE) {
@@ -2799,8 +2799,69 @@ function ed(opts) {
 }
 var ed25519 = /* @__PURE__ */ ed({});
 
+// packages/core/dist/platform.js
+var field = 2n ** 255n - 19n;
+var order = 2n ** 252n + 27742317777372353535851937790883648493n;
+var ofOrder8 = ["26e8958fc2b227b045c3f489f2ef98f0d5dfac05d3c63339b13802886d53fc05", "c7176a703d4dd84fba3c0b760d10670f2a2053fa2c39ccc64ec7fd7792ac037a"];
+var pkcs8 = "302e020100300506032b657004220420";
+function isPlainPoint(point) {
+  const bytes = Uint8Array.from(point.subarray(0, 32));
+  bytes[31] &= 127;
+  const y = readLittleEndian(bytes, 0, 32);
+  return y > 1n && y < field - 1n && !ofOrder8.includes(encodeHex(bytes));
+}
+var isPlain = (key, signature) => signature.length === 64 && isPlainPoint(key) && isPlainPoint(signature) && readLittleEndian(signature, 32, 32) < order;
+var checkCrafted = (check) => check(decodeHex("cdb267ce40c5cd45306fa5d2f29731459387dbf9eb933b7bd5aed9a765b88d4d"), decodeHex("e47d62c63f830dc7a6851a0b1f33ae4bb2f507fb6cffec4011eaccd55b53f56c"), decodeHex("160a1cb0dc9c0258cd0a7d23e94d8fa878bcb1925f2c64246b2dee1796bed5125ec6bc982a269b723e0668e540911a9a6a58921d6925e434ab10aa7940551a09"));
+function nodeCrypto() {
+  const { process: process2 } = globalThis;
+  return process2?.getBuiltinModule?.("node:crypto");
+}
+var checkInNode = (key, message, signature) => {
+  const x = btoa(String.fromCharCode(...key)).replaceAll("+", "-").replaceAll("/", "_").replace("=", "");
+  return nodeCrypto().verify(null, message, { key: { kty: "OKP", crv: "Ed25519", x }, format: "jwk" }, signature);
+};
+var checkInWebCrypto = async (key, message, signature) => crypto.subtle.verify("Ed25519", await crypto.subtle.importKey("raw", key.slice(), "Ed25519", false, ["verify"]), signature.slice(), message.slice());
+var isNodeStrict;
+var isWebCryptoStrict;
+function holdsInNode(key, message, signature) {
+  try {
+    isNodeStrict ??= nodeCrypto() !== void 0 && !checkCrafted(checkInNode);
+    return isNodeStrict && isPlain(key, signature) && checkInNode(key, message, signature);
+  } catch {
+    return false;
+  }
+}
+async function holdsInWebCrypto(key, message, signature) {
+  if (nodeCrypto() !== void 0 || !isPlain(key, signature)) {
+    return false;
+  }
+  isWebCryptoStrict ??= checkCrafted(checkInWebCrypto).then((holds2) => !holds2, () => false);
+  return await isWebCryptoStrict && checkInWebCrypto(key, message, signature).catch(() => false);
+}
+function signerInNode(seed) {
+  try {
+    const node = nodeCrypto();
+    const key = node.createPrivateKey({ key: concatBytes(decodeHex(pkcs8), seed), format: "der", type: "pkcs8" });
+    const sign = (message) => new Uint8Array(node.sign(null, message, key));
+    sign(Uint8Array.of(0));
+    return sign;
+  } catch {
+    return void 0;
+  }
+}
+
 // packages/core/dist/signature.js
-var order = ed25519.Point.Fn.ORDER;
+var order2 = ed25519.Point.Fn.ORDER;
+var maxRemembered = 1024;
+var remembered = /* @__PURE__ */ new Map();
+var nameOf = (key, signature) => key + String.fromCharCode(32, ...signature);
+function remember(key, message, signature) {
+  remembered.set(nameOf(key, signature), new Uint8Array(message));
+  if (remembered.size > maxRemembered) {
+    remembered.delete(remembered.keys().next().value);
+  }
+  return true;
+}
 function decodePoint(bytes) {
   try {
     return ed25519.Point.fromBytes(bytes, true);
@@ -2812,16 +2873,35 @@ function verifySignature(key, message, signature) {
   if (signature.length !== 64) {
     return false;
   }
+  const known = remembered.get(nameOf(key, signature));
+  if (known !== void 0 && compareBytes(known, message) === 0) {
+    return true;
+  }
   const publicKey = keyBytes(key);
+  return (holdsInNode(publicKey, message, signature) || holdsStrictly(publicKey, message, signature)) && remember(key, message, signature);
+}
+function holdsStrictly(publicKey, message, signature) {
   const a = decodePoint(publicKey);
   const s = readLittleEndian(signature, 32, 32);
-  if (a === void 0 || s >= order || a.isSmallOrder()) {
+  if (a === void 0 || s >= order2 || a.isSmallOrder()) {
     return false;
   }
   const r = signature.subarray(0, 32);
-  const k = readLittleEndian(sha512(concatBytes(r, publicKey, message)), 0, 64) % order;
+  const k = readLittleEndian(sha512(concatBytes(r, publicKey, message)), 0, 64) % order2;
   const expected = ed25519.Point.BASE.multiplyUnsafe(s).subtract(a.multiplyUnsafe(k));
   return compareBytes(expected.toBytes(), r) === 0 && !expected.isSmallOrder();
+}
+function verifyIntentSignature(network, key, message, signature) {
+  if (verifySignature(key, message, signature)) {
+    return true;
+  }
+  if (network.cofactored !== true || signature.length !== 64 || decodePoint(signature.subarray(0, 32))?.isSmallOrder()) {
+    return false;
+  }
+  return ed25519.verify(signature, message, keyBytes(key), { zip215: false });
+}
+async function verifyAnswer(key, message, signature) {
+  return await holdsInWebCrypto(keyBytes(key), message, signature) ? remember(key, message, signature) : verifySignature(key, message, signature);
 }
 function isOnCurve(key) {
   return decodePoint(keyBytes(key)) !== void 0;
@@ -3234,8 +3314,8 @@ var paramBounds = {
 // packages/core/dist/network.js
 var maxNetworkFileBytes = 256 << 10;
 var maxMembers = 21;
-function invalid(field, problem2, remedy) {
-  return new ParadoxError(PARADOX_ERROR__NETWORK__INVALID_FILE, { field, problem: problem2, remedy });
+function invalid(field2, problem2, remedy) {
+  return new ParadoxError(PARADOX_ERROR__NETWORK__INVALID_FILE, { field: field2, problem: problem2, remedy });
 }
 var Section = class {
   path;
@@ -3322,9 +3402,12 @@ function readFile(s) {
       throw invalid(mark, "is there: this file founds no network yet", "use the file that the founders signed");
     }
   }
-  s.integer("version", 2, 2);
+  const version = s.integer("version", 1, Number.MAX_SAFE_INTEGER);
+  if (version !== 2 && version !== 3) {
+    throw invalid("version", `is ${version}`, "this release reads versions 2 and 3; use the release that made the file");
+  }
   const file = {
-    version: 2,
+    version,
     name: s.text("name", /^[a-z0-9-]{3,32}$/, "use 3-32 of a-z 0-9 -"),
     programId: s.digest("program_id"),
     codeHash: s.digest("code_hash"),
@@ -3402,14 +3485,14 @@ function readMembers(list2) {
   return members;
 }
 function isVrfKey(text3) {
-  const field = Field((1n << 256n) - (1n << 224n) + (1n << 192n) + (1n << 96n) - 1n);
+  const field2 = Field((1n << 256n) - (1n << 224n) + (1n << 192n) + (1n << 96n) - 1n);
   const b = 0x5ac635d8aa3a93e7b3ebbd55769886bc651d06b0cc53b0f63bce3c3e27d2604bn;
   const x = BigInt(`0x${text3.slice(2)}`);
-  if (!/^0[23]/.test(text3) || !field.isValid(x)) {
+  if (!/^0[23]/.test(text3) || !field2.isValid(x)) {
     return false;
   }
-  const y2 = field.add(field.sub(field.mul(field.sqr(x), x), field.mul(3n, x)), b);
-  return FpIsSquare(field, y2);
+  const y2 = field2.add(field2.sub(field2.mul(field2.sqr(x), x), field2.mul(3n, x)), b);
+  return FpIsSquare(field2, y2);
 }
 function readProgram(s) {
   const token2022 = s.has("token_2022") ? s.take("token_2022") : false;
@@ -3510,6 +3593,7 @@ function networkOf(file) {
     mints: file.mints,
     feeBps: BigInt(file.feeBps),
     maxAge: { default: BigInt(file.maxAge.default), ask: BigInt(file.maxAge.ask), session: BigInt(file.maxAge.session) },
+    ...file.version === 3 && { cofactored: true },
     // A payment should outlast the delays after which the vault can void its confirmation.
     ...file.params.slice_ms !== void 0 && { lifetime: Math.min(Math.max(file.dropTime, file.withdrawDelay) + 1800, file.maxAge.default) }
   };
@@ -3557,11 +3641,11 @@ var textFields = [
   "memo"
 ];
 var maxInteger = (1n << 63n) - 1n;
-function refused(code, field, detail) {
-  return new ParadoxError(PARADOX_ERROR__INTENT__INVALID, { code, field, detail });
+function refused(code, field2, detail) {
+  return new ParadoxError(PARADOX_ERROR__INTENT__INVALID, { code, field: field2, detail });
 }
-function malformed(field, detail) {
-  return refused("bad_encoding", field, detail);
+function malformed(field2, detail) {
+  return refused("bad_encoding", field2, detail);
 }
 var common = ["v", "sig", "from", "kind", "nonce", "created", "expires", "network"];
 var kinds = {
@@ -3670,9 +3754,9 @@ function checkShape(i) {
 }
 function checkTypes(i) {
   const keys = [["network", i.network], ["from", i.from], ["signer", i.signer], ["to", i.to], ["mint", i.mint]];
-  for (const [field, value] of keys) {
+  for (const [field2, value] of keys) {
     if (value !== void 0 && !isKey(value)) {
-      throw malformed(field, "must be base58 of 32 bytes");
+      throw malformed(field2, "must be base58 of 32 bytes");
     }
   }
   const numbers = [
@@ -3684,9 +3768,9 @@ function checkTypes(i) {
     ["created", i.created],
     ["expires", i.expires]
   ];
-  for (const [field, value] of numbers) {
+  for (const [field2, value] of numbers) {
     if (typeof value !== "bigint") {
-      throw malformed(field, "must be a bigint");
+      throw malformed(field2, "must be a bigint");
     }
   }
 }
@@ -3739,10 +3823,10 @@ function intentMints(network, i) {
   if (i.network !== network.hash) {
     throw refused("wrong_network", "network", `is ${i.network}; this network is ${network.name} ${network.hash}`);
   }
-  const known = (key, field) => {
+  const known = (key, field2) => {
     const mint2 = network.mints.find((m) => m.mint === key);
     if (mint2 === void 0) {
-      throw refused("unknown_mint", field, `${key} is not in the network file`);
+      throw refused("unknown_mint", field2, `${key} is not in the network file`);
     }
     return mint2;
   };
@@ -3772,9 +3856,9 @@ function checkIntent(network, intent) {
 function checkAmounts(network, i) {
   const have = presentFields(i);
   const amounts = [["amount", i.amount ?? 0n], ["quantity", i.quantity ?? 0n], ["max_volume", i.maxVolume ?? 0n]];
-  for (const [field, value] of amounts) {
-    if (have.has(field) && (value < 1n || value > maxInteger)) {
-      throw refused("bad_amount", field, "must be 1 to 2^63-1 base units");
+  for (const [field2, value] of amounts) {
+    if (have.has(field2) && (value < 1n || value > maxInteger)) {
+      throw refused("bad_amount", field2, "must be 1 to 2^63-1 base units");
     }
   }
   if (i.kind !== "pay" && i.kind !== "buy") {
@@ -3802,20 +3886,20 @@ function intentText(network, intent) {
   const { mint, unit } = intentMints(network, i);
   const have = presentFields(i);
   const lines = [firstLine];
-  for (const field of textFields) {
-    if (have.has(field)) {
-      lines.push(`${field}: ${valueOf(network, i, field, mint, unit)}`);
+  for (const field2 of textFields) {
+    if (have.has(field2)) {
+      lines.push(`${field2}: ${valueOf(network, i, field2, mint, unit)}`);
     }
   }
   return lines.join("\n");
 }
-function valueOf(network, i, field, mint, unit) {
-  switch (field) {
+function valueOf(network, i, field2, mint, unit) {
+  switch (field2) {
     case "network":
       return `${network.name} ${i.network}`;
     case "amount":
     case "fee":
-      return formatAmount(i[field] ?? 0n, mint);
+      return formatAmount(i[field2] ?? 0n, mint);
     case "max_volume":
       return formatAmount(i.maxVolume ?? 0n, mint);
     case "quantity":
@@ -3823,7 +3907,7 @@ function valueOf(network, i, field, mint, unit) {
     case "actions":
       return i.actions.join(" ");
     default:
-      return `${i[field]}`;
+      return `${i[field2]}`;
   }
 }
 function intentTextBytes(network, intent) {
@@ -4046,11 +4130,11 @@ var Draft = class {
     }
   }
   /** Takes a number; undefined stands for one that is negative or too large for any field. */
-  number(field, value) {
+  number(field2, value) {
     if (value === void 0) {
-      this.late ??= refused(numberCodes[field] ?? "bad_encoding", field, "must be 1 to 2^63-1");
+      this.late ??= refused(numberCodes[field2] ?? "bad_encoding", field2, "must be 1 to 2^63-1");
     }
-    this[numberFields[field]] = value ?? 1n;
+    this[numberFields[field2]] = value ?? 1n;
   }
   /** Checks what was read as a whole. */
   finish() {
@@ -4094,8 +4178,8 @@ function encodeIntent(signed) {
   }
   return encodeCbor(map);
 }
-function wireValue(i, field, signed) {
-  switch (field) {
+function wireValue(i, field2, signed) {
+  switch (field2) {
     case "v":
       return versionOf(signed.form);
     case "sig":
@@ -4107,14 +4191,14 @@ function wireValue(i, field, signed) {
     case "to":
     case "mint":
     case "network":
-      return keyBytes(i[field]);
+      return keyBytes(i[field2]);
     case "max_volume":
       return i.maxVolume ?? 0n;
     case "amount":
     case "quantity":
-      return i[field] ?? 0n;
+      return i[field2] ?? 0n;
     default:
-      return i[field];
+      return i[field2];
   }
 }
 function encodeIntentList(list2) {
@@ -4153,11 +4237,11 @@ function readListed(reader, place2) {
     throw error;
   }
 }
-function guarded(field, step) {
+function guarded(field2, step) {
   try {
     return step();
   } catch (error) {
-    throw error instanceof CborFault ? malformed(field, error.message) : error;
+    throw error instanceof CborFault ? malformed(field2, error.message) : error;
   }
 }
 function readIntent(reader) {
@@ -4170,26 +4254,26 @@ function readIntent(reader) {
   for (let k = 0n; k < count; k++) {
     const bytes = guarded("", () => reader.string(cborMajor.text, "a field's name", 10));
     const at = wireFields.indexOf(String.fromCharCode(...bytes));
-    const field = wireFields[at];
-    if (field === void 0) {
+    const field2 = wireFields[at];
+    if (field2 === void 0) {
       throw malformed("", `0x${encodeHex(bytes)} is not a field of an intent`);
     }
     if (at < next) {
-      throw malformed(field, "stands twice or out of order; shorter names first, then as bytes");
+      throw malformed(field2, "stands twice or out of order; shorter names first, then as bytes");
     }
     next = at + 1;
-    draft.have.add(field);
-    guarded(field, () => readField(reader, draft, field));
+    draft.have.add(field2);
+    guarded(field2, () => readField(reader, draft, field2));
   }
   return draft.finish();
 }
-function readField(reader, draft, field) {
-  switch (field) {
+function readField(reader, draft, field2) {
+  switch (field2) {
     case "from":
     case "signer":
     case "to":
     case "mint":
-      draft[field] = keyFromBytes(fixed(reader, 32));
+      draft[field2] = keyFromBytes(fixed(reader, 32));
       return;
     case "network":
       draft.network = hashFromBytes(fixed(reader, 32));
@@ -4205,7 +4289,7 @@ function readField(reader, draft, field) {
       return;
     case "created":
     case "expires":
-      draft[field] = seconds(reader);
+      draft[field2] = seconds(reader);
       return;
     case "kind":
       draft.kind = text(reader, 7);
@@ -4223,7 +4307,7 @@ function readField(reader, draft, field) {
       draft.actions = actions(reader);
       return;
     default:
-      draft.number(field, integer(reader));
+      draft.number(field2, integer(reader));
   }
 }
 function fixed(reader, size) {
@@ -4280,15 +4364,15 @@ function intentFromJsonValue(network, value) {
   const draft = new Draft();
   let name = "";
   for (const [member, v] of value.members) {
-    const field = wireFields.find((f) => f === member);
-    if (field === void 0) {
+    const field2 = wireFields.find((f) => f === member);
+    if (field2 === void 0) {
       throw malformed("", `${JSON.stringify(member.slice(0, 100))} is not a field of an intent`);
     }
-    if (draft.have.has(field)) {
-      throw malformed(field, "stands twice");
+    if (draft.have.has(field2)) {
+      throw malformed(field2, "stands twice");
     }
-    draft.have.add(field);
-    name = readField2(draft, field, v) ?? name;
+    draft.have.add(field2);
+    name = readField2(draft, field2, v) ?? name;
   }
   draft.have.add("v");
   const signed = draft.finish();
@@ -4297,86 +4381,86 @@ function intentFromJsonValue(network, value) {
   }
   return signed;
 }
-function readField2(draft, field, value) {
-  switch (field) {
+function readField2(draft, field2, value) {
+  switch (field2) {
     case "v":
       draft.version(value instanceof JsonNumber ? value.text : "");
       return void 0;
     case "created":
     case "expires":
-      draft[field] = seconds2(field, value);
+      draft[field2] = seconds2(field2, value);
       return void 0;
     case "actions":
       draft.actions = readActions(value);
       return void 0;
     default:
       if (typeof value !== "string") {
-        throw malformed(field, "must be a string");
+        throw malformed(field2, "must be a string");
       }
-      return readText(draft, field, value);
+      return readText(draft, field2, value);
   }
 }
-function readText(draft, field, text3) {
-  switch (field) {
+function readText(draft, field2, text3) {
+  switch (field2) {
     case "from":
     case "signer":
     case "to":
     case "mint":
       if (decodeBase58(text3, 32) === void 0) {
-        throw malformed(field, "must be a key: base58 of 32 bytes");
+        throw malformed(field2, "must be a key: base58 of 32 bytes");
       }
-      draft[field] = text3;
+      draft[field2] = text3;
       return void 0;
     case "ask":
-      draft.ask = parsed(field, () => parseIntentId(text3));
+      draft.ask = parsed(field2, () => parseIntentId(text3));
       return void 0;
     case "sig":
-      draft.sig = parsed(field, () => parseSignature(text3));
+      draft.sig = parsed(field2, () => parseSignature(text3));
       return void 0;
     case "network": {
       const at = text3.indexOf(" ");
       if (at < 0) {
-        throw malformed(field, "must be the network's name, one space, and the base58 of its hash");
+        throw malformed(field2, "must be the network's name, one space, and the base58 of its hash");
       }
-      draft.network = parsed(field, () => parseHash(text3.slice(at + 1)));
+      draft.network = parsed(field2, () => parseHash(text3.slice(at + 1)));
       return text3.slice(0, at);
     }
     case "kind":
     case "memo":
-      draft[field] = text3;
+      draft[field2] = text3;
       return void 0;
     case "item":
       if (text3 === "") {
-        throw malformed(field, "is empty; leave it out");
+        throw malformed(field2, "is empty; leave it out");
       }
       draft.item = text3;
       return void 0;
     default:
-      draft.number(field, decimal(field, text3));
+      draft.number(field2, decimal(field2, text3));
       return void 0;
   }
 }
-function parsed(field, parse) {
+function parsed(field2, parse) {
   try {
     return parse();
   } catch (error) {
-    throw isParadoxError(error) ? malformed(field, error.message) : error;
+    throw isParadoxError(error) ? malformed(field2, error.message) : error;
   }
 }
-function decimal(field, text3) {
+function decimal(field2, text3) {
   if (!/^-?(0|[1-9][0-9]*)$/.test(text3)) {
-    throw malformed(field, "must be a plain decimal string without leading zeros");
+    throw malformed(field2, "must be a plain decimal string without leading zeros");
   }
   const value = BigInt(text3);
   return text3.startsWith("-") || value > maxUint642 ? void 0 : value;
 }
-function seconds2(field, value) {
+function seconds2(field2, value) {
   if (!(value instanceof JsonNumber) || !/^(0|[1-9][0-9]*)$/.test(value.text)) {
-    throw malformed(field, "must be a plain whole number of unix seconds");
+    throw malformed(field2, "must be a plain whole number of unix seconds");
   }
   const n = BigInt(value.text);
   if (n > maxInteger) {
-    throw malformed(field, "must be 1 to 2^63-1, in unix seconds");
+    throw malformed(field2, "must be 1 to 2^63-1, in unix seconds");
   }
   return n;
 }
@@ -4402,7 +4486,7 @@ function verifyIntent(network, signed) {
   checkIntent(network, signed);
   const text3 = intentTextBytes(network, signed);
   const key = signingKey(signed);
-  if (!verifySignature(key, messageToSign(key, text3, signed.form), signatureBytes(signed.sig))) {
+  if (!verifyIntentSignature(network, key, messageToSign(key, text3, signed.form), signatureBytes(signed.sig))) {
     throw refused("bad_signature", "sig", `is not ${key}'s over the ${signed.form === "offchain" ? "off-chain message (v 3) that holds the " : ""}text of this intent`);
   }
   return textId(text3);
@@ -4503,10 +4587,11 @@ async function signText(signer, text3, options = {}) {
     throw cause instanceof ParadoxError ? cause : new ParadoxError(PARADOX_ERROR__SIGNER__REFUSED, { signer: signer.address }, { cause });
   }
   throwIfAborted(options);
-  if (!(signature instanceof Uint8Array) || !(options.verify ?? verifySignature)(expected, request(form).message, signature)) {
+  const answer = signature instanceof Uint8Array && signature.length === 64 ? Uint8Array.from(signature) : void 0;
+  if (answer === void 0 || !await (options.verify ?? verifyAnswer)(expected, request(form).message, answer)) {
     throw new ParadoxError(PARADOX_ERROR__SIGNER__WRONG_SIGNATURE, { signer: expected });
   }
-  return { sig: signatureFromBytes(signature), ...form && { form } };
+  return { sig: signatureFromBytes(answer), ...form && { form } };
 }
 async function addSignature(transaction, address2, sign) {
   const signed = Uint8Array.from(transaction);
@@ -4532,14 +4617,15 @@ function createKeypairSigner(secret) {
   if (bytes.length === 64 && keyFromBytes(bytes.slice(32)) !== address2) {
     throw new ParadoxError(PARADOX_ERROR__SIGNER__INVALID_SECRET, { detail: "its public half does not belong to its secret half" });
   }
+  const sign = signerInNode(seed) ?? ((message) => ed25519.sign(message, seed));
   return Object.freeze({
     address: address2,
-    sign: async ({ message }) => ed25519.sign(message, seed),
+    sign: async ({ message }) => sign(message),
     signTransaction: async (transaction) => {
       if (transaction[0] !== 2) {
-        return concatBytes(Uint8Array.of(1), ed25519.sign(transaction.subarray(65), seed), transaction.subarray(65));
+        return concatBytes(Uint8Array.of(1), sign(transaction.subarray(65)), transaction.subarray(65));
       }
-      return addSignature(transaction, address2, async ({ message }) => ed25519.sign(message, seed));
+      return addSignature(transaction, address2, async ({ message }) => sign(message));
     }
   });
 }
@@ -5491,6 +5577,85 @@ var Answer = class _Answer {
   }
 };
 
+// packages/client/dist/native.js
+var agent = { "user-agent": "node" };
+function hasPlainFetch() {
+  if (!String(globalThis.fetch).includes("internal/deps/undici") || !globalThis.process?.getBuiltinModule) {
+    return false;
+  }
+  return [1, 2].every((version) => {
+    const dispatcher = globalThis[/* @__PURE__ */ Symbol.for(`undici.globalDispatcher.${version}`)];
+    if (dispatcher === void 0) {
+      return true;
+    }
+    const member = (name) => dispatcher[Object.getOwnPropertySymbols(dispatcher).find(({ description }) => description === name) ?? ""];
+    const options = Object.values(member("options") ?? { unknown: true });
+    return dispatcher.constructor.name === "Agent" && dispatcher["dispatch"] === Object.getPrototypeOf(dispatcher).dispatch && member("factory")?.name === "defaultFactory" && options.every((value) => value === void 0 || value === Infinity);
+  });
+}
+var builtIn = (url) => process.getBuiltinModule(url.startsWith("https:") ? "node:https" : "node:http").request;
+function openNatively(url, signal) {
+  return new Promise((resolve, reject) => {
+    const request = builtIn(url)(url, { headers: { ...agent, accept: "text/event-stream" }, signal });
+    request.on("error", reject);
+    request.on("upgrade", (_, socket) => socket.destroy());
+    request.on("close", () => reject(new Error(`${url}: the connection is closed`)));
+    request.on("response", (response) => {
+      const status = response.statusCode ?? 0;
+      const parts = response.on("error", () => void 0)[Symbol.asyncIterator]();
+      const reader = { read: () => parts.next(), cancel: async () => void response.destroy() };
+      if (status >= 300 && status < 400) {
+        response.destroy();
+        reject(new Error(`${url}: it redirects`));
+      }
+      resolve({ status, retryAfter: response.headers["retry-after"], reader });
+    });
+    request.end();
+  });
+}
+var exchangeOver = (requestOf2) => (url, question, limits) => {
+  const { body, contentType = "application/cbor", signal } = question;
+  const options = body ? { method: "POST", headers: { ...agent, "content-type": contentType } } : { headers: agent };
+  let timer;
+  return new Promise((resolve, reject) => {
+    let request;
+    let repeatable = body === void 0;
+    const fail = (reason) => {
+      repeatable = false;
+      reject(new Error(`${url}: ${reason}`));
+      request?.destroy();
+    };
+    timer = setTimeout(fail, limits.milliseconds, `no answer within ${limits.milliseconds} ms`);
+    const send = () => {
+      const sent = requestOf2(url)(url, { ...options, signal });
+      request = sent;
+      sent.on("error", (error) => repeatable && sent.reusedSocket && error.code === "ECONNRESET" ? send() : reject(error));
+      sent.on("upgrade", (_, socket) => {
+        socket.destroy();
+        fail("it switches protocols");
+      });
+      sent.on("response", (response) => {
+        const status = response.statusCode ?? 0;
+        const parts = [];
+        let size = 0;
+        repeatable = false;
+        response.on("error", reject);
+        response.on("data", (part) => {
+          size += part.length;
+          return size > limits.bytes ? fail(`the answer is longer than ${limits.bytes} bytes`) : parts.push(part);
+        });
+        const mark = response.headers[behindHeader] === "true" && { isBehind: true };
+        response.on("end", () => resolve({ status, retryAfter: response.headers["retry-after"], ...mark, text: Buffer.concat(parts).toString() }));
+        if (status >= 300 && status < 400) {
+          fail("it redirects");
+        }
+      });
+      sent.end(body);
+    };
+    send();
+  }).finally(() => clearTimeout(timer));
+};
+
 // packages/client/dist/recent.js
 var capacity = 4096;
 var Recent = class extends Map {
@@ -5638,8 +5803,8 @@ var Nodes = class {
   }
   /** Takes the transport's order for the first wallet that signs, so that all devices of a wallet meet at one node. */
   turnTo(wallet2) {
-    const order2 = this.preference ?? this.settings.nodesFor?.(wallet2);
-    this.preference = this.nodes.every((n) => order2?.includes(n.address)) ? order2 : [];
+    const order3 = this.preference ?? this.settings.nodesFor?.(wallet2);
+    this.preference = this.nodes.every((n) => order3?.includes(n.address)) ? order3 : [];
   }
   /** Reports whether an intent of this client has gone unproven for so long that all nodes should be asked. */
   isOverdue(id) {
@@ -5831,7 +5996,7 @@ var Nodes = class {
     const errors = [];
     for (const node of this.usable()) {
       try {
-        return { node: node.address, response: await this.openNode(node, path2, signal) };
+        return { node: node.address, reader: await this.openNode(node, path2, signal) };
       } catch (error) {
         throwIfAborted2(signal);
         if (!isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM)) {
@@ -5854,16 +6019,26 @@ var Nodes = class {
     const late = new AbortController();
     const timer = setTimeout(() => late.abort(new Error(`${node.address} did not answer within ${this.settings.answerTimeout} ms`)), this.settings.answerTimeout);
     try {
-      const init = { headers: { accept: "text/event-stream" }, signal: anySignal(signal, late.signal) };
-      const response = await fetchFresh(this.settings, this.urlOf(node.address) + this.known.omitting(path2), init).catch((error) => Promise.reject(this.withoutUrl(node.address, error)));
-      if (response.status === 200 && streamOf(response) !== void 0) {
-        return response;
+      const { reader, ...opened } = await this.openStream(this.urlOf(node.address) + this.known.omitting(path2), anySignal(signal, late.signal)).catch((error) => Promise.reject(this.withoutUrl(node.address, error)));
+      if (opened.status === 200 && reader !== void 0) {
+        return reader;
       }
-      await streamOf(response)?.cancel();
-      throw problem(node.address, { status: response.status, retryAfter: response.headers.get("retry-after") }, void 0);
+      await reader?.cancel();
+      throw problem(node.address, opened, void 0);
     } finally {
       clearTimeout(timer);
     }
+  }
+  async openStream(url, signal) {
+    if (this.isNative()) {
+      return openNatively(url, signal);
+    }
+    const response = await fetchFresh(this.settings, url, { headers: { accept: "text/event-stream" }, signal });
+    return { status: response.status, retryAfter: response.headers.get("retry-after"), reader: streamOf(response)?.getReader() };
+  }
+  /** Reports whether `node:http` can stand in for `fetch`. A program can change that at any time. */
+  isNative() {
+    return !this.settings.hasFetch && hasPlainFetch();
   }
   /** Checks once that a node is of the network. A check that could not be made is made again. */
   async check(node, signal) {
@@ -5893,8 +6068,9 @@ var Nodes = class {
     return url === address2 ? text3 : text3.replaceAll(new URL(url).pathname, "/…");
   }
   async exchange(address2, q, milliseconds2) {
-    if (this.settings.exchange !== void 0) {
-      return this.settings.exchange(this.urlOf(address2) + q.path, q, { milliseconds: milliseconds2, bytes: longestAnswer });
+    const exchange = this.settings.exchange ?? (this.isNative() ? exchangeOver(builtIn) : void 0);
+    if (exchange !== void 0) {
+      return exchange(this.urlOf(address2) + q.path, q, { milliseconds: milliseconds2, bytes: longestAnswer });
     }
     const init = { signal: anySignal(q.signal, timeoutSignal(milliseconds2)) };
     if (q.body !== void 0) {
@@ -5980,9 +6156,9 @@ function sameNetwork(settings, a) {
     ["mints", mints(network.mints), mints(a.objects("mints").map((m) => ({ mint: m.text("mint"), symbol: m.text("symbol"), decimals: m.number("decimals") })))],
     ["max_age", `${network.maxAge.default} ${network.maxAge.ask} ${network.maxAge.session}`, `${age.number("default")} ${age.number("ask")} ${age.number("session")}`]
   ];
-  for (const [field, expected, actual] of pairs) {
+  for (const [field2, expected, actual] of pairs) {
     if (expected !== actual) {
-      throw new ParadoxError(PARADOX_ERROR__CLIENT__WRONG_NETWORK, { node: a.node, field, expected, actual });
+      throw new ParadoxError(PARADOX_ERROR__CLIENT__WRONG_NETWORK, { node: a.node, field: field2, expected, actual });
     }
   }
 }
@@ -6627,7 +6803,7 @@ async function waitForPayment(settings, nodes, input, options = {}) {
 
 // packages/client/dist/arguments.js
 var membersOf = (value) => typeof value === "object" && value !== null ? value : {};
-var wrongArgument = (field, detail) => new ParadoxError(PARADOX_ERROR__INTENT__INVALID, { code: "bad_encoding", field, detail });
+var wrongArgument = (field2, detail) => new ParadoxError(PARADOX_ERROR__INTENT__INVALID, { code: "bad_encoding", field: field2, detail });
 function referenceIn({ reference }) {
   const text3 = String(reference ?? "");
   return text3.trim() === "" ? void 0 : text3;
@@ -6726,7 +6902,7 @@ function selects(filter, { item, mint, from }) {
   const parts = splitItem(item);
   const signed = { item, mint, from, issuer: parts?.issuer, goods: parts ? "items" : "tokens" };
   const named = (parts?.name ?? "").toLowerCase().includes(filter.name?.toLowerCase() ?? "");
-  return named && Object.keys(signed).every((field) => !filter[field] || filter[field] === signed[field]);
+  return named && Object.keys(signed).every((field2) => !filter[field2] || filter[field2] === signed[field2]);
 }
 function readAsks(settings, page, filter) {
   const unreadable3 = [];
@@ -6864,9 +7040,9 @@ var Link2 = class {
     return terms;
   }
 };
-function verified(key, text3, signature) {
+function verified(network, key, text3, signature) {
   const sig = parseSignature(signature);
-  const holds2 = (form) => verifySignature(key, messageToSign(key, new TextEncoder().encode(text3), form), signatureBytes(sig));
+  const holds2 = (form) => verifyIntentSignature(network, key, messageToSign(key, new TextEncoder().encode(text3), form), signatureBytes(sig));
   if (holds2()) {
     return { sig };
   }
@@ -6885,7 +7061,7 @@ function readLot(network, given) {
     const link = linkOf(given);
     const parts = new Link2(link, "lot");
     const terms = parts.terms(network);
-    const { sig } = verified(terms.seller, lotText(network, terms), parts.text("sig"));
+    const { sig } = verified(network, terms.seller, lotText(network, terms), parts.text("sig"));
     demand(terms.opened < terms.ends, "a lot must end after it opens");
     demand(parts.data === lotData(network, terms, sig), "the link was altered");
     return { ...terms, link, id: termsId(network, terms) };
@@ -6911,27 +7087,13 @@ function readBid(network, given) {
     demand(sigs.length === terms.tries, "the link needs one signature for each try; copy all of it");
     const buys = sigs.map((sig, attempt) => {
       const buy = buyOf(network, terms, offer, attempt);
-      return { ...buy, ...verified(offer.signer, intentText(network, buy), sig) };
+      return { ...buy, ...verified(network, offer.signer, intentText(network, buy), sig) };
     });
     demand(parts.data === head + offerData(offer, buys.map((b) => b.sig)), "the link was altered");
     const { seller, item, mint, expires } = terms;
     return { ...offer, seller, item, mint, expires, link, id: intentId(network, buys[0]), lot, terms, buys };
   });
 }
-
-// packages/client/dist/lock.js
-var Lock = class {
-  tails = /* @__PURE__ */ new Map();
-  /** Runs a task after the earlier ones. If the signal is aborted before that, it throws at once, and the task never runs. */
-  async run(name, task, signal) {
-    const before = this.tails.get(name) ?? Promise.resolve();
-    const mine = abortable(before, signal).then(() => throwIfAborted2(signal) ?? task());
-    const forget = () => this.tails.get(name) === tail && this.tails.delete(name);
-    const tail = Promise.allSettled([before, mine]).then(forget);
-    this.tails.set(name, tail);
-    return mine;
-  }
-};
 
 // packages/client/dist/lookup.js
 var lookup = /* @__PURE__ */ Symbol.for("paradox.lookup.1");
@@ -6948,57 +7110,12 @@ function tagsOf({ reference, named, known, sig, id, text: text3, earlier }) {
   const ids = /* @__PURE__ */ new Set([id, ...(earlier ?? []).map((attempt) => attempt.id)]);
   return [...ids, ...refund2, isSent ? nonceTag(from, signer, nonce) : activeTag];
 }
-var maxReads = 32;
-async function* readEach(source, names) {
-  for (let first = 0; first < names.length; first += maxReads) {
-    yield* await Promise.all(names.slice(first, first + maxReads).map(async (name) => [name, await source.read(name)]));
-  }
-}
 var TagIndex = class {
   namesByTag = /* @__PURE__ */ new Map();
   tagsByName = /* @__PURE__ */ new Map();
-  // The names whose tags are outdated. Without it, all are.
-  changed;
-  // The update that has not begun yet. Concurrent lookups share it.
-  nextUpdate;
-  lock = new Lock();
-  /** Notes that a record has been written or deleted. */
-  touch(name) {
-    this.changed?.add(name);
-  }
-  /** Notes that any record may have changed. */
-  reset() {
-    this.changed = void 0;
-  }
-  /** Returns some records, and notes those that were edited or damaged in place. */
-  async read(source, names) {
-    const records = [];
-    for await (const [name, record] of readEach(source, names)) {
-      records.push(...record ? [record] : []);
-      if (record && this.changed && tagsOf(record).join() !== this.tagsByName.get(name)?.join()) {
-        this.touch(name);
-      }
-    }
-    return records;
-  }
-  /** Returns the records that have any of some tags. */
-  async find(source, tags2) {
-    await (this.nextUpdate ??= this.lock.run("", () => this.update(source)));
-    return this.read(source, [...new Set(tags2.flatMap((tag) => this.namesByTag.get(tag) ?? []))]);
-  }
-  async update(source) {
-    const { changed } = this;
-    this.changed = /* @__PURE__ */ new Set();
-    this.nextUpdate = void 0;
-    try {
-      const names = changed ?? /* @__PURE__ */ new Set([...this.tagsByName.keys(), ...await source.names()]);
-      for await (const [name, record] of readEach(source, [...names])) {
-        this.retag(name, record ? tagsOf(record) : []);
-      }
-    } catch (error) {
-      this.reset();
-      throw error;
-    }
+  /** Returns the names that have any of some tags. */
+  find(tags2) {
+    return [...new Set(tags2.flatMap((tag) => this.namesByTag.get(tag) ?? []))];
   }
   /** Replaces the tags of a name. It keeps its position under those that stay. */
   retag(name, tags2) {
@@ -7105,6 +7222,40 @@ function signedOf(network, { text: text3, sig, form }) {
   return { ...parseIntentText(network, text3), sig: parseSignature(sig), ...form && { form } };
 }
 var signaturesOf = (network, record) => attemptsOf(record).map((attempt) => signedOf(network, attempt));
+
+// packages/client/dist/holds.js
+var maxHolds = 16n;
+var maxHoldTime = 3600n;
+var isHold = (record) => record.wish === "hold";
+var isEndedHold = (record, intent, now) => isHold(record) && now >= intent.created + maxHoldTime;
+async function keepNonceOf({ network, store, shared }, record) {
+  const attempt = attemptsOf(record).at(-1);
+  if (shared !== void 0 || attempt === void 0) {
+    return;
+  }
+  const intent = parseIntentText(network, attempt.text);
+  const slot = (intent.nonce + BigInt(signingKey(intent).charCodeAt(1))) % maxHolds;
+  const hold = { reference: `paradox hold ${slot}`, wish: "hold", named: false, known: true, ...attempt };
+  try {
+    const isHeld2 = intent.kind === "cancel" && (await store.active([nonceTagOf(intent)])).some((other) => other.named && nonceTagOf(parseIntentText(network, other.text)) === nonceTagOf(intent));
+    await (isHeld2 || store.set(hold));
+  } catch {
+  }
+}
+
+// packages/client/dist/lock.js
+var Lock = class {
+  tails = /* @__PURE__ */ new Map();
+  /** Runs a task after the earlier ones. If the signal is aborted before that, it throws at once, and the task never runs. */
+  async run(name, task, signal) {
+    const before = this.tails.get(name) ?? Promise.resolve();
+    const mine = abortable(before, signal).then(() => throwIfAborted2(signal) ?? task());
+    const forget = () => this.tails.get(name) === tail && this.tails.delete(name);
+    const tail = Promise.allSettled([before, mine]).then(forget);
+    this.tails.set(name, tail);
+    return mine;
+  }
+};
 
 // packages/client/dist/unavailable.js
 function unavailableError(reason, cause) {
@@ -7301,7 +7452,7 @@ var Nonces = class {
   /** Returns a wallet's free nonces below one, or nothing if an unexpired intent may still use any of them. */
   async unusedBelow(wallet2, limit, signal) {
     const { free, claims, uses } = await this.read(wallet2, wallet2, signal);
-    const isHeld2 = (nonce) => this.isInUse(`${wallet2} ${wallet2}`, nonce, uses) || (claims.get(nonce) ?? []).some(({ hold, record }) => hold === "offer" || hold === "live" || this.active.has(record.reference));
+    const isHeld2 = (nonce) => this.isInUse(`${wallet2} ${wallet2}`, nonce, uses) || (claims.get(nonce) ?? []).some(({ hold, record }) => hold !== "spare" && !isHold(record) || this.active.has(record.reference));
     const unused = free.filter((nonce) => nonce < limit);
     return unused.some(isHeld2) ? void 0 : unused;
   }
@@ -7330,7 +7481,7 @@ var Nonces = class {
       return unclaimed;
     }
     const spare = lowest((claim) => canYield(claim) && claim.hold === "spare");
-    const claimed = lowest(canYield);
+    const claimed = lowest((claim) => canYield(claim) && claim.hold !== "used") ?? lowest(canYield);
     return spare === void 0 || spare > claimed + maxLead ? claimed : spare;
   }
   /** Reports whether this client has sent an intent with a nonce, or any client of the store has used it since a window was read. */
@@ -7339,7 +7490,7 @@ var Nonces = class {
   }
   /** Lets the repeat of a wish sign anew, once a receipt shows that the wish to which it yields has used its nonce. */
   async markYielded(claims) {
-    for (const claim of claims.filter(({ hold }) => hold === "live")) {
+    for (const claim of claims.filter(({ hold }) => hold === "live" || hold === "used")) {
       const record = await this.settings.store.get(claim.record.reference);
       if (record !== void 0 && !this.active.has(record.reference)) {
         await this.settings.store.set({ ...record, yielded: true });
@@ -7389,10 +7540,11 @@ var Nonces = class {
     if (shared !== void 0) {
       return { calls, uses, doubted, isHasty, floor, free, claims, unfinished: [], shared: await shared.window(from, signer, free, past + margin) };
     }
-    const records = await store.active(free.map((nonce) => nonceTag(from, signer, nonce)));
+    const keyTag = nonceTag(from, signer, "");
+    const records = await store.active(free.map((nonce) => keyTag + nonce));
     for (const record of records) {
       const intent = parseIntentText(network, record.text);
-      if (record.wish === "upkeep" && record.offer?.move === void 0 && intent.expires < past) {
+      if (isEndedHold(record, intent, past) || record.wish === "upkeep" && record.offer?.move === void 0 && intent.expires < past) {
         await store.delete(record.reference);
       } else if (isTransient(record) && hasLapsed(record, intent, past) && !this.active.has(record.reference)) {
         await store.delete(record.reference);
@@ -7407,13 +7559,17 @@ var Nonces = class {
     }
     const isSentElsewhere = (nonce) => !sent?.has(nonce) && (this.settings.turns.unstored.get(`${from} ${signer} ${nonce}`)?.expires ?? 0n) >= past;
     const unfinished = records.filter(isUnfinished);
-    return { calls, uses, doubted, isHasty, floor, free: free.filter((nonce) => !isSentElsewhere(nonce)), claims, unfinished };
+    const left = this.settings.turns.unstored.size > 0 ? free.filter((nonce) => !isSentElsewhere(nonce)) : free;
+    return { calls, uses, doubted, isHasty, floor, free: left, claims, unfinished };
   }
 };
 var needsNonce = ({ link, asks, offer }) => offer?.move !== void 0 || (link ?? asks ?? offer?.ended) === void 0;
 function holdOf(record, intent) {
-  if (record.known && (record.sig === void 0 || intent.kind === "ask")) {
+  if (record.known && !isHold(record) && (record.sig === void 0 || intent.kind === "ask")) {
     return "offer";
+  }
+  if (record.receipt) {
+    return "used";
   }
   return record.failed && !record.named ? "spare" : "live";
 }
@@ -7948,18 +8104,17 @@ var LocalOutbox = class {
 function createMemoryStore() {
   const records = /* @__PURE__ */ new Map();
   const index = new TagIndex();
-  const source = { names: async () => [...records.keys()], read: async (reference) => records.get(reference) };
   return {
-    get: source.read,
+    get: async (reference) => records.get(reference),
     set: async (record) => {
+      index.retag(record.reference, tagsOf(record));
       records.set(record.reference, record);
-      index.touch(record.reference);
     },
     delete: async (reference) => {
+      index.retag(reference, []);
       records.delete(reference);
-      index.touch(reference);
     },
-    list: withFind(async () => [...records.values()], (tags2) => index.find(source, tags2))
+    list: withFind(async () => [...records.values()], async (tags2) => index.find(tags2).map((reference) => records.get(reference)))
   };
 }
 
@@ -8013,8 +8168,8 @@ function turnsOf(store, network) {
 
 // packages/client/dist/config.js
 var mostNodes = 16;
-function wrong2(field, detail) {
-  return new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field, detail });
+function wrong2(field2, detail) {
+  return new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: field2, detail });
 }
 function address(text3, place2) {
   let url;
@@ -8037,10 +8192,10 @@ function byName(urls) {
   }
   return named;
 }
-function milliseconds(field, value, otherwise) {
+function milliseconds(field2, value, otherwise) {
   const n = value ?? otherwise;
   if (!(n > 0 && Number.isFinite(n))) {
-    throw wrong2(field, `${n} must be a number of milliseconds above zero`);
+    throw wrong2(field2, `${n} must be a number of milliseconds above zero`);
   }
   return n;
 }
@@ -8084,6 +8239,7 @@ function settle(config) {
     shared,
     turns: turnsOf(shared ?? store, network),
     fetch: config.fetch ?? ((input, init) => globalThis.fetch(input, init)),
+    hasFetch: config.fetch !== void 0,
     keyOfNode: config.keyOfNode,
     nodesFor: config.nodesFor,
     clock,
@@ -8318,8 +8474,8 @@ var Search = class {
     yield* this.signatures.map((own) => intentId(settings.network, own)).reverse();
     yield* idsIn(this.refusal);
     yield* [...nodes.given].filter(([, { signed }]) => shareNonce(signed, this.last)).map(([id]) => id);
-    const order2 = nodes.order();
-    yield* this.listedByEach(order2, order2.length > 1 ? firstReadingLimit : Infinity);
+    const order3 = nodes.order();
+    yield* this.listedByEach(order3, order3.length > 1 ? firstReadingLimit : Infinity);
     for (const record of await settings.store.active([nonceTagOf(this.last)])) {
       if (record.receipt && signaturesOf(settings.network, record).some((paid) => shareNonce(paid, this.last))) {
         yield record.receipt.id;
@@ -8327,9 +8483,9 @@ var Search = class {
     }
   }
   /** Reads the histories of some nodes. One slow node may be faulty, but two show that the history is long. */
-  async *listedByEach(order2, limit) {
+  async *listedByEach(order3, limit) {
     const slow = [];
-    for (const node of order2) {
+    for (const node of order3) {
       try {
         if ((yield* this.listedBy(node, limit)) === "slow") {
           slow.push(node);
@@ -9005,7 +9161,7 @@ var randomReference = () => random(referenceLength);
 var contentReference = (kind, wish) => `${kind} ${digestOf(wish).slice(0, referenceLength)}`;
 var secretName = () => random(nameLength);
 var plainName = (reference) => reference && digestOf(reference).slice(0, nameLength);
-var nameOf = ({ name, reference }) => name ?? plainName(reference);
+var nameOf2 = ({ name, reference }) => name ?? plainName(reference);
 
 // packages/client/dist/offers.js
 var cancelledByUser = "its user has cancelled it";
@@ -9314,7 +9470,7 @@ function isVerdict(error) {
   const isAnswer = refusalIn(error) !== void 0 || isParadoxError(error, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE);
   return isAnswer || isParadoxError(error) && isVerdict(error.cause);
 }
-var refusedError = (id, code, detail, node = "", field = "") => new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node, id, code, field, detail, closing: false, unanimous: true });
+var refusedError = (id, code, detail, node = "", field2 = "") => new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node, id, code, field: field2, detail, closing: false, unanimous: true });
 var noReceipt = "no receipt shows what has used the nonce (if that lasts, ask an archive, and forget the reference only if it is not paid)";
 function uncertainError({ id, reference }, cause) {
   const refusal2 = refusalIn(cause);
@@ -9375,14 +9531,14 @@ var Sender = class {
    */
   async isForeign(signed, record, node, signal) {
     const wish = plainName(record.reference);
-    if (wish === nameOf(record)) {
+    if (wish === nameOf2(record)) {
       return true;
     }
     const isOwn = (a) => ["pending", "accepted", "settled"].includes(a.text("state")) && a.raw("foreign") !== true;
     return this.post([{ id: record.id, signed, wish }], isOwn, signal, node).then(([own]) => !own, () => true);
   }
   async sendOnce(id, signed, record, signal) {
-    const taken = new Promise((resolve, reject) => this.queue.push({ id, signed, wish: record ? nameOf(record) : "", signal, resolve, reject }));
+    const taken = new Promise((resolve, reject) => this.queue.push({ id, signed, wish: record ? nameOf2(record) : "", signal, resolve, reject }));
     taken.catch(() => void 0);
     if (this.busy < lanes) {
       void this.runLane();
@@ -9502,8 +9658,8 @@ function readListed2(result, id) {
     if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
       throw error;
     }
-    const { code, field, detail } = error.context;
-    return { id, refused: { code, field, detail } };
+    const { code, field: field2, detail } = error.context;
+    return { id, refused: { code, field: field2, detail } };
   }
 }
 function readOne(a, id) {
@@ -9519,14 +9675,14 @@ function readOne(a, id) {
     return { node: a.node, state, foreign: state !== "dropped" && a.raw("foreign") === true };
   }
   const code = a.text("code");
-  const [field, detail] = [a.textOr("field", ""), a.textOr("detail", "")];
-  if (decidedHere.includes(code) || code === "too_large" && field !== "item") {
+  const [field2, detail] = [a.textOr("field", ""), a.textOr("detail", "")];
+  if (decidedHere.includes(code) || code === "too_large" && field2 !== "item") {
     throw lie2(`it refuses it as ${code}, and it is not: ${detail}`);
   }
   if (ofOneNode.includes(code)) {
     throw a.wrong(`${code}: ${detail}`);
   }
-  throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: a.node, id, code, field, detail, closing: a.has("closing") && a.raw("closing") === true, unanimous: true });
+  throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: a.node, id, code, field: field2, detail, closing: a.has("closing") && a.raw("closing") === true, unanimous: true });
 }
 function sendingError(error, id, reference) {
   const all = error instanceof Error && error.cause instanceof AggregateError ? error.cause.errors : [error];
@@ -10275,11 +10431,11 @@ var Intents = class {
     return new Owner({ settings, nodes, follower, cancel, revoke }, signer, options?.signal);
   }
   /** Returns the intent that an argument names. Each key has its own nonces, so it must be the signer's. */
-  async own(field, given, signer, options) {
+  async own(field2, given, signer, options) {
     const { settings, nodes } = this;
     const intent = intentIn(given) ?? (await fetchStatus(settings, nodes, idOf(settings.network, given), options?.signal)).intent;
     if (intent === void 0) {
-      throw wrongArgument(field, "no node knows it; pass the signed intent");
+      throw wrongArgument(field2, "no node knows it; pass the signed intent");
     }
     if ("kind" in intent && signingKey(intent) !== signer?.address) {
       throw wrongArgument("signer", `only ${signingKey(intent)}, which has signed the intent, can withdraw it`);
@@ -10699,7 +10855,7 @@ async function* streamOrPoll(settings, nodes, signal) {
       if (!first || poller.hasPolled) {
         yield { node, type: "gap" };
       }
-      const messages2 = readMessages(node, path, opened.response.body, settings.streamTimeout, signal);
+      const messages2 = readMessages(node, path, opened.reader, settings.streamTimeout, signal);
       yield* poller.until(messages2.next());
       for await (const { name, data } of messages2) {
         const event = readEvent(node, name, data);
@@ -10729,8 +10885,8 @@ async function* streamOrPoll(settings, nodes, signal) {
 async function readWithin(node, path2, reader, timeout2) {
   let timer;
   const silence = new Promise((_, reject) => {
-    const error = new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node, path: path2, detail: `nothing came for ${timeout2} ms` });
-    timer = setTimeout(() => reject(error), timeout2);
+    const detail = `nothing came for ${timeout2} ms`;
+    timer = setTimeout(() => reject(new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node, path: path2, detail })), timeout2);
   });
   try {
     return await Promise.race([reader.read(), silence]);
@@ -10738,8 +10894,7 @@ async function readWithin(node, path2, reader, timeout2) {
     clearTimeout(timer);
   }
 }
-async function* readMessages(node, path2, body, timeout2, signal) {
-  const reader = body.getReader();
+async function* readMessages(node, path2, reader, timeout2, signal) {
   const cancel = () => void reader.cancel().catch(() => void 0);
   signal?.addEventListener("abort", cancel, { once: true });
   const decoder = new TextDecoder();
@@ -10762,15 +10917,15 @@ async function* readMessages(node, path2, body, timeout2, signal) {
       const lines = rest.split(/\r\n|\n|\r(?!$)/);
       rest = lines.pop();
       for (const line of lines) {
-        const [, field, text3 = ""] = /^([^:]*)(?:: ?(.*))?$/.exec(line) ?? [];
+        const [, field2, text3 = ""] = /^([^:]*)(?:: ?(.*))?$/.exec(line) ?? [];
         if (line === "") {
           if (data.length > 0) {
             yield { name, data: data.join("\n") };
           }
           [name, data] = ["message", []];
-        } else if (field === "event") {
+        } else if (field2 === "event") {
           name = text3;
-        } else if (field === "data") {
+        } else if (field2 === "data") {
           data.push(text3);
         }
       }
@@ -10958,7 +11113,7 @@ var Follower = class {
     try {
       const opened = await this.nodes.open(path2, ends2);
       node = opened.node;
-      const messages2 = readMessages(node, path2, opened.response.body, this.settings.streamTimeout, left.signal);
+      const messages2 = readMessages(node, path2, opened.reader, this.settings.streamTimeout, left.signal);
       const read = () => {
         const next = messages2.next();
         next.catch(() => void 0);
@@ -11471,12 +11626,14 @@ async function cosign(feePayer, signed, wait, signal) {
 // packages/client/dist/vault.js
 var defaultMaxPriorityFee = 100000n;
 var patience3 = 9e4;
+var openingMemory = 6e5;
 var openLanes = 4;
 var pageFilled = (error) => isParadoxError(error) && "detail" in error.context && error.context.detail.includes("vault error 6010");
 var lacksState = (error) => isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.code === "not_ready";
 var everything = 2n ** 64n - 1n;
 var standing = 2n ** 63n - 1n;
 var heldUpPause = 1e3;
+var staleWait = 15e3;
 var promptly = 2e4;
 var briefly = 3e3;
 var staleAfter = 140;
@@ -11537,6 +11694,8 @@ function allowance({ signer, maxPriorityFee = defaultMaxPriorityFee, wrap, feePa
   return { maxPriorityFee, wrap, feePayer: feePayer === void 0 || feePayer.address === signer.address ? void 0 : parseKey(feePayer.address) };
 }
 var costOf = ({ move, cost, transaction, maxPriorityFee = 0n }) => ({ move, cost, priorityFee: priorityFeeOf(transaction), maxPriorityFee });
+var entryOf2 = ({ owner, wallet: wallet2, mint }) => `${owner ?? wallet2}/${mint}`;
+var secondOpening = ({ node }) => new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node, path: "/api/vault/drafts", detail: "the entry is open, but the node drafts another opening" });
 var renewing = (made, renew) => ({ ...made, renew, transaction: addRenewal(made.transaction, renew) });
 var addsUpIfHeld = ({ move, item, feePayer, renew = standing }) => feePayer !== void 0 && !item && (move === "deposit" || renew < standing);
 var Vault = class {
@@ -11547,6 +11706,8 @@ var Vault = class {
   expired = 0;
   lanes = new Lock();
   openings = 0;
+  /** The times at which openings have landed whose entries the nodes do not show yet, by owner and mint. */
+  unseen = /* @__PURE__ */ new Map();
   constructor(settings, nodes, beforeItem) {
     this.settings = settings;
     this.nodes = nodes;
@@ -11557,29 +11718,46 @@ var Vault = class {
     const expected = this.expected(move, wish);
     let opened = false;
     const next = async () => {
-      const made = await this.next(expected, signal);
-      if (opened && made?.move === "open") {
-        const detail = "the entry is open, but the node drafts another opening";
-        throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node: made.node, path: "/api/vault/drafts", detail });
+      const made2 = await this.next(expected, signal);
+      if (opened && made2?.move === "open") {
+        throw secondOpening(made2);
       }
-      return made;
+      return made2;
     };
-    for (; ; opened = true) {
+    const step = async () => {
       let first = await next();
       if (move === "deposit" && expected.item) {
         const drafted = this.settings.clock.now();
         await this.beforeItem(wish.signer, `${"1".repeat(32)}/${expected.mint}`, signal);
         first = this.settings.clock.now() - drafted < briefly ? first : await next();
       }
-      if (first === void 0) {
-        return "";
-      }
-      const [made, signature] = await this.land(wish, first, next, signal);
-      if (made.move !== "open") {
-        return signature;
-      }
-      await this.untilOpen(wish.signer.address, expected.mint, signal);
+      return first === void 0 ? [void 0, ""] : this.land(wish, first, next, signal);
+    };
+    const [made, signature] = await step();
+    if (made?.move !== "open") {
+      return signature;
     }
+    opened = true;
+    this.noteOpening(made);
+    try {
+      await this.untilOpen(wish.signer.address, expected.mint, signal);
+      return (await step())[1];
+    } catch (error) {
+      if (isParadoxError(error)) {
+        error.message += `; already landed: transaction ${signature}, which opened the entry`;
+      }
+      throw error;
+    }
+  }
+  /** Remembers an opening that has landed, and forgets old ones. */
+  noteOpening(made) {
+    const now = this.settings.clock.now();
+    for (const [entry, time] of this.unseen) {
+      if (now - time >= openingMemory) {
+        this.unseen.delete(entry);
+      }
+    }
+    this.unseen.set(entryOf2(made), now);
   }
   /** Returns the next transaction of a move, or nothing for a request that stands already. */
   async next(expected, signal) {
@@ -11595,7 +11773,8 @@ var Vault = class {
   }
   /** Returns the draft that replaces an earlier request. It withdraws what that one protects, unless less is requested now. */
   async replacing(made, expected, signal) {
-    const { wallet: wallet2, mint, amount = 0n, requested, settled = [] } = made;
+    const { wallet: wallet2, mint, amount = 0n, settled = [] } = made;
+    let { requested } = made;
     const endless = amount === everything || amount === standing;
     if (!endless && await this.isReceiveOnly(made, signal)) {
       const detail = "the entry is receive-only, so all of it is requested; withdraw it, or cancel that request first";
@@ -11606,6 +11785,16 @@ var Vault = class {
     }
     for (let waited = 0; ; waited += heldUpPause) {
       const earlier = (await fetchVaultWallet(this.nodes, wallet2, signal)).mints.find((m) => m.mint === mint)?.withdrawal;
+      if (requested && (earlier === void 0 || earlier.amount > requested)) {
+        if (waited >= staleWait) {
+          const answers = [{ node: made.node, answer: `${requested} in its draft, and ${earlier?.amount ?? 0n} in the wallet's funds` }];
+          throw new ParadoxError(PARADOX_ERROR__CLIENT__NODES_DISAGREE, { what: `what ${wallet2} has requested`, answers });
+        }
+        await this.settings.clock.sleep(heldUpPause, signal);
+        made = await this.draft(expected, signal);
+        ({ requested } = made);
+        continue;
+      }
       if (!earlier?.amount || !earlier.acknowledged || earlier.amount >= amount) {
         return waited === 0 ? made : this.draft(expected, signal);
       }
@@ -11642,7 +11831,11 @@ var Vault = class {
     const expected = this.opening(wish);
     throwIfAborted2(signal);
     const next = () => this.draft(expected, signal);
-    const attempt = async () => (await this.land(wish, await next(), next, signal))[1];
+    const attempt = async () => {
+      const [made, signature2] = await this.land(wish, await next(), next, signal);
+      this.noteOpening(made);
+      return signature2;
+    };
     const run = this.lanes.run(`${this.openings++ % openLanes}`, () => attempt().catch((e) => pageFilled(e) ? attempt() : Promise.reject(e)));
     const signature = await abortable(run, signal);
     await this.untilOpen(expected.owner ?? expected.wallet, expected.mint, signal).catch(() => throwIfAborted2(signal));
@@ -11681,6 +11874,11 @@ var Vault = class {
       const valid = a.number("last_valid_height");
       return { ...next, extended: true, transaction, cost: a.amount("cost"), node: a.node, valid, requested };
     });
+    if (made.entry !== void 0) {
+      this.unseen.delete(entryOf2(made));
+    } else if (made.move === "open" && this.settings.clock.now() - (this.unseen.get(entryOf2(made)) ?? -Infinity) < openingMemory) {
+      throw secondOpening(made);
+    }
     return made.entry === void 0 ? made : { ...made, settled: await this.agreeOnEntry(made, signal) };
   }
   /**
@@ -11804,6 +12002,7 @@ var Vault = class {
     for (let waited = 0; waited < patience3; waited += this.settings.pollInterval) {
       const told = await this.nodes.askAll({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => a.objects("entries").some((e) => e.text("mint") === mint));
       if (told.every((t) => t.answer)) {
+        this.unseen.delete(entryOf2({ wallet: wallet2, mint }));
         return;
       }
       await this.settings.clock.sleep(this.settings.pollInterval, signal);
@@ -12492,6 +12691,7 @@ var Course = class {
     const staysUnfinished = this.plan === void 0 && record.known && isUnfinished(this.record) && canDouble(this.intent);
     const isNeeded = record.named || this.plan === void 0 || this.plan.reference !== void 0 || report === "report_uncertain";
     const kept = staysUnfinished ? this.record : { ...record, named: record.named || isNeeded && record.known };
+    await (!isNeeded && isSuccess && keepNonceOf(this.inquiry.settings, record));
     await (isNeeded ? this.keep(kept, isSuccess) : this.store.delete(reference)).catch((cause) => {
       if (!isOvertaken(cause)) {
         throw uncertainError(record, new Error(`the store failed: ${String(cause)}`, { cause }));
@@ -12565,7 +12765,7 @@ var Wishes = class {
     const sent = [];
     const outages = [];
     const forProcess = anySignal(signal, timeoutSignal(restartWait));
-    for (const { reference } of (await (shared?.open(await this.time.now(signal)) ?? store.list())).filter(isUnsent)) {
+    for (const { reference } of (await (shared?.open(await this.time.now(signal)) ?? store.active())).filter(isUnsent)) {
       await this.resume(reference, await this.time.now(signal), { forCall: signal, forProcess }).then((one) => sent.push(one), unlessOvertaken).catch((cause) => {
         throwIfAborted2(signal);
         if (isVerdict(cause)) {
@@ -12674,7 +12874,12 @@ var Wishes = class {
   }
   /** Deletes a record. A receipt that is being stored must not bring it back. */
   forget(reference) {
-    const remove = () => this.settings.store.delete(reference);
+    const { store, shared } = this.settings;
+    const remove = async () => {
+      const record = shared ? void 0 : await store.get(reference).catch(() => void 0);
+      await (record?.receipt && keepNonceOf(this.settings, record));
+      await store.delete(reference);
+    };
     return this.active.has(reference) ? remove() : this.lock.run(reference, remove);
   }
   /** Stores or removes the receipt of a reference, unless a call is working on that. */
@@ -12862,7 +13067,7 @@ async function agreed(settings, nodes, key, agreement, signal) {
   throw new ParadoxError(PARADOX_ERROR__CLIENT__NODES_DISAGREE, { what: `the wallet ${key}: fewer than ${agreement} tell the same of one height`, answers });
 }
 function vouchedFor({ wallet: wallet2, height, entries, items, pending }, all, agreement) {
-  const atLeast = (mint, field) => all.flatMap((s) => s.entries.find((e) => e.mint === mint)?.[field] ?? []).sort((a, b) => Number(b - a))[agreement - 1];
+  const atLeast = (mint, field2) => all.flatMap((s) => s.entries.find((e) => e.mint === mint)?.[field2] ?? []).sort((a, b) => Number(b - a))[agreement - 1];
   const vouched = entries.map(({ mint, symbol, balance, requested }) => {
     const confirmed = atLeast(mint, "confirmed");
     return { mint, symbol, balance, requested, spendable: atLeast(mint, "spendable") ?? 0n, ...confirmed !== void 0 && { confirmed } };

@@ -171,6 +171,7 @@ func (f *forgery) theft() ledger.Candidate {
 	} else {
 		u.craft(victim.keyPair, o.Signed) // The strict rule refuses it, although the key has made it.
 	}
+
 	o.forged = true
 	return f.candidateOf(o)
 }
