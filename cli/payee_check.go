@@ -42,16 +42,15 @@ func (f offCurveFlag) checkRecipient(ctx context.Context, k *intentSubmitter, i 
 			wallet.ErrVaultAccount, i.To)
 	}
 
-	if k.node != nil {
-		ctx, cancel := context.WithTimeout(ctx, recipientWait)
-		defer cancel()
+	if k.node != nil && len(k.config.Chain.RPC)+len(k.file.RPC) > 0 {
+		unfit, err := askAboutPayee(ctx, k.a, *i.To)
+		if err == nil {
+			return f.allow(unfit[*i.To])
+		}
 
-		if t, err := (vaultFlags{}).open(ctx, k.a); err == nil {
-			defer t.pool.Close()
-
-			if unfit, err := t.wallet.CheckPayees(ctx, []intent.Key{*i.To}, t.net.Mints); err == nil {
-				return f.allow(unfit[*i.To])
-			}
+		if !f.AllowOffCurve { // An entry is no proof, since anyone can open one for the settings of a multisig.
+			return fmt.Errorf("%s has no key, and the cluster has not shown whether a program can sign for it, "+
+				"so nothing was signed or sent; try again: %w", i.To, err)
 		}
 	}
 
@@ -67,4 +66,18 @@ func (f offCurveFlag) checkRecipient(ctx context.Context, k *intentSubmitter, i 
 	}
 
 	return nil
+}
+
+// askAboutPayee is [wallet.Client.CheckPayees] at the home's endpoints.
+func askAboutPayee(ctx context.Context, a *app, payee intent.Key) (map[intent.Key]error, error) {
+	ctx, cancel := context.WithTimeout(ctx, recipientWait)
+	defer cancel()
+
+	t, err := vaultFlags{}.open(ctx, a)
+	if err != nil {
+		return nil, err
+	}
+	defer t.pool.Close()
+
+	return t.wallet.CheckPayees(ctx, []intent.Key{payee}, t.net.Mints)
 }

@@ -54,6 +54,21 @@ func (n *payingNetwork) testSquadAsPayee(t *testing.T) {
 	n.good(err)
 	refuses()
 
+	// Only the cluster can tell this entry from that of a vault.
+	silent := proxyOf(t, n.file.RPC[0], rpctest.Faults{Rewrite: func(method string, answer []byte) []byte {
+		if method == "getMultipleAccounts" {
+			return []byte(`{"jsonrpc":"2.0","id":1,"error":{"code":-32602,"message":"not now"}}`)
+		}
+
+		return answer
+	}})
+	cmd := n.command("pay", "1", "TUSD", to, "--yes")
+	cmd.Env = append(cmd.Env, "PARADOX_CHAIN_RPC="+silent.URL())
+
+	if out, err := cmd.CombinedOutput(); err == nil || !strings.Contains(string(out), "nothing was signed or sent") {
+		t.Errorf("pay without the cluster's answer: got %v and %q, want a refusal", err, out)
+	}
+
 	n.says(t, 0, []string{"1 paid"}, "payout", n.sheet("squad.csv", vault.String()+",1,vault"), "--yes", "--rpc", endpoint)
 	n.wantBalance(intent.Key(vault), 1e6)
 }
