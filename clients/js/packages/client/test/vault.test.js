@@ -65,7 +65,7 @@ test('a deposit goes through the node that can build it, however long the wallet
 /**
  * Makes a client of a node that drafts one transaction of moves.json whatever it is asked for, and never shows an entry.
  * @param {string} move
- * @param {object} [told] What the node's answers have besides.
+ * @param {object} [told] What the node's answers have besides. Its getters run for each answer.
  */
 function behind (move, told = {}) {
   const { transaction, entry } = load('docs/spec/vectors/moves.json').find((/** @type {{ move: string }} */ m) => m.move === move);
@@ -96,6 +96,28 @@ test('an opening that has landed is named, and never repeated', async () => {
 test('a request is not replaced while the funds lack what its draft shows as requested', async () => {
   const { client, sent } = behind('request', { requested: '300' });
   await assert.rejects(client.requestWithdrawal({ ...deposit, amount: 700n }), /300 in its draft/);
+  assert.equal(sent.size, 0);
+});
+
+/**
+ * Returns the funds of a wallet with an acknowledged request.
+ * @param {string} amount
+ */
+const requesting = (amount) => [{
+  mint: deposit.mint, symbol: 'T', tokens: '0', entry: { number: 1, holds: '5000', payer: signer.address, rent: '1' },
+  withdrawal: { amount, acknowledged: true, ready: true, time: 1, now: 2 },
+}];
+
+test('a request is not repeated once its draft has caught up', async () => {
+  let answers = 0;
+  const { client, sent } = behind('request', { mints: requesting('700'), get requested () { return answers++ === 0 ? '300' : '700'; } });
+  assert.equal(await client.requestWithdrawal({ ...deposit, amount: 700n }), '');
+  assert.equal(sent.size, 0);
+});
+
+test('no rest is requested by funds that show less than the draft', async () => {
+  const { client, sent } = behind('request', { mints: requesting('100'), requested: '300' });
+  await assert.rejects(client.requestWithdrawal({ ...deposit, amount: 700n }), /300 in its draft, and 100/);
   assert.equal(sent.size, 0);
 });
 
