@@ -1,6 +1,7 @@
 package wallet
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -70,27 +71,62 @@ func (f freshClient) GetAccountInfoWithOpts(
 // GetMultipleAccountsWithOpts implements [chain.Client].
 func (f freshClient) GetMultipleAccountsWithOpts(
 	ctx context.Context, keys []solana.PublicKey, opts *rpc.GetMultipleAccountsOpts,
-) (*rpc.GetMultipleAccountsResult, error) {
+) (r *rpc.GetMultipleAccountsResult, err error) {
+	err = f.reach(ctx, func(ctx context.Context) (uint64, error) {
+		if r, err = f.Client.GetMultipleAccountsWithOpts(ctx, keys, opts); err != nil {
+			return 0, err
+		}
+
+		return r.Context.Slot, nil
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	return r, nil
+}
+
+// GetProgramAccountsWithOpts implements [chain.Client].
+func (f freshClient) GetProgramAccountsWithOpts(
+	ctx context.Context, program solana.PublicKey, opts *rpc.GetProgramAccountsOpts,
+) (rpc.GetProgramAccountsResult, error) {
+	var list rpc.GetProgramAccountsResult
+
+	err := f.reach(ctx, func(ctx context.Context) (uint64, error) {
+		r, err := f.GetProgramAccountsWithContext(ctx, program, opts)
+		if err != nil || r == nil {
+			return 0, cmp.Or(err, rpc.ErrNotFound)
+		}
+
+		list = r.Value
+
+		return r.Context.Slot, nil
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	return list, nil
+}
+
+// reach repeats a read, which returns the slot of its answer, until that is as new as the operation requires.
+func (f freshClient) reach(ctx context.Context, read func(context.Context) (uint64, error)) error {
 	op := operationOf(ctx)
 	pause := backoff.Pause{First: shortestPause, Longest: longPause / 2}
 
 	for attempt, turn := 1, op.lastTurn(); ; attempt++ {
-		r, err := f.Client.GetMultipleAccountsWithOpts(endpoints.Turn(ctx, turn), keys, opts)
+		slot, err := read(endpoints.Turn(ctx, turn))
 		if err != nil {
-			return nil, err
+			return err
 		}
 
-		waited, stale := op.noteAnswer(r.Context.Slot, turn)
-		if stale == nil {
-			return r, nil
-		}
-
-		if waited >= f.maxLag {
-			return nil, stale
+		waited, stale := op.noteAnswer(slot, turn)
+		if stale == nil || waited >= f.maxLag {
+			return stale
 		}
 
 		if err := pause.Wait(ctx); err != nil {
-			return nil, fmt.Errorf("%w: %w", stale, err)
+			return fmt.Errorf("%w: %w", stale, err)
 		}
 
 		if attempt >= ownAttempts {

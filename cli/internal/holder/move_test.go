@@ -1,12 +1,17 @@
 package holder_test
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/gagliardetto/solana-go/rpc"
+
 	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/rpctest"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/cli/internal/holder"
@@ -177,5 +182,45 @@ func TestOnlyNamedSessionsContinueWithWhatIsLeftOfThem(t *testing.T) {
 		if len(events) != 1 || events[0].Amount != want {
 			t.Errorf("%s has the delegations %+v, want one of %d", h.Network.Name, events, want)
 		}
+	}
+}
+
+func TestAMoveFindsAnItemThatWasJustDeposited(t *testing.T) {
+	s := newSiege(t)
+	next := s.found("second")
+	mint := intent.Key(key('i').PublicKey())
+	must(t, s.member.CreateItem(t.Context(), key('q'), key('i'), s.Key.PublicKey()))
+
+	proxy, err := rpctest.Start(s.cluster.URL())
+	must(t, err)
+
+	through := rpc.New(proxy.URL())
+
+	t.Cleanup(func() { must(t, errors.Join(through.Close(), proxy.Close())) })
+
+	// The list from before the deposit is given once more.
+	var lists [][]byte
+
+	proxy.Set(rpctest.Faults{Rewrite: func(method string, answer []byte) []byte {
+		if method != "getProgramAccounts" {
+			return answer
+		}
+
+		if lists = append(lists, bytes.Clone(answer)); len(lists) == 2 {
+			return lists[0]
+		}
+
+		return answer
+	}})
+
+	s.Vault = wallet.New(wallet.Config{RPC: through, Addresses: s.at})
+	before := len(s.plan(s.Holder, next).Parts)
+
+	item, err := s.Vault.Item(t.Context(), s.Address(), mint)
+	must(t, err)
+	must(t, s.Vault.DepositItemBy(t.Context(), s.Payer, s.Key, item))
+
+	if got := s.plan(s.Holder, next).Parts; len(got) != before+1 {
+		t.Errorf("got the parts %v, want the entry and item %s", got, mint)
 	}
 }
