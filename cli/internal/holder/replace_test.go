@@ -95,3 +95,26 @@ func TestOneEndpointOfTwoCannotPretendThatARequestIsMade(t *testing.T) {
 	must(t, err)
 	s.has(s.Holder, 100, 0, 90)
 }
+
+// The witness shows a request of 10 that one of 50 has replaced, until the holder has polled twice.
+func TestNothingIsWithdrawnForARequestThatOnlyALaggingEndpointShows(t *testing.T) {
+	s, past := newSiege(t), startSiege(t)
+	past.protect(10)
+	s.protect(10)
+	s.protect(60)
+
+	endpoint := &misled{s, past.Client}
+	polls := 0
+	s.Vault = wallet.New(wallet.Config{RPC: endpoint, Addresses: s.at})
+	s.beforePoll = func() {
+		if polls++; polls == 2 {
+			endpoint.witness = s.Client
+		}
+	}
+
+	if taken, err := s.Request(t.Context(), s.mint.Mint, owner, 30); err != nil || taken != 0 {
+		t.Errorf("got %d withdrawn, %v, want 0", taken, err)
+	}
+
+	s.has(s.Holder, 90, 10, 30)
+}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
@@ -43,7 +44,29 @@ func Replace(e vault.Entry, s Status, amount uint64) Replacement {
 // Earlier returns the entry and the status that a request for an amount has to respect. e is one
 // endpoint's word, so another's counts instead if it shows a protection that would be given up. The
 // program refuses to withdraw one that does not exist, but nothing would notice a hidden one.
+//
+// It waits for an endpoint that still shows the request before e's, and then fails with [wallet.ErrStale].
 func (h *Holder) Earlier(
+	ctx context.Context, mint intent.Key, e vault.Entry, amount uint64,
+) (vault.Entry, Status, error) {
+	for waited := time.Duration(0); ; waited += pollInterval {
+		old, s, err := h.protectedAnywhere(ctx, mint, e, amount)
+
+		// The program would pay out the newer request, and the rest would be computed from the older one.
+		isReplaced := e.Requested != 0 && old.Request < e.Request && old.Requested != e.Requested
+		if err != nil || !isReplaced || amount >= vault.ReceiveOnly || Replace(old, s, amount).Take == 0 {
+			return old, s, err
+		}
+
+		if waited >= wallet.DefaultMaxLag || pause(ctx) != nil {
+			return e, s, fmt.Errorf("%w: one of the endpoints shows a request that another shows as replaced",
+				wallet.ErrStale)
+		}
+	}
+}
+
+// protectedAnywhere is [Holder.Earlier] by the endpoints' present answers.
+func (h *Holder) protectedAnywhere(
 	ctx context.Context, mint intent.Key, e vault.Entry, amount uint64,
 ) (vault.Entry, Status, error) {
 	s, err := h.Status(ctx, e)
