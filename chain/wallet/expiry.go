@@ -142,7 +142,9 @@ func (c *Client) TransactionState(ctx context.Context, sig solana.Signature) (rp
 		return "", failure(sig, "the transaction failed", s.Err)
 	case s != nil:
 		if known && reached(s.ConfirmationStatus, c.cfg.Commitment) {
-			c.rememberLanding(f.mover, s.Slot)
+			for _, wallet := range f.moved {
+				c.rememberLanding(wallet, s.Slot)
+			}
 		}
 
 		return s.ConfirmationStatus, nil

@@ -275,3 +275,28 @@ func TestARequestSeemsToStandOnlyAfterASecondRead(t *testing.T) {
 		t.Errorf("at a halted endpoint: got %v, want %v", err, wallet.ErrStale)
 	}
 }
+
+func TestAnotherPayerOfTheSameHomeDoesNotRepeatAnOpening(t *testing.T) {
+	l := newLagging(t)
+	notes := t.TempDir()
+	must(t, l.direct.Airdrop(t.Context(), solana.LAMPORTS_PER_SOL, key(9).PublicKey()))
+
+	slot := regexp.MustCompile(`"result":\d+`)
+
+	l.proxy.Set(rpctest.Faults{AccountLag: time.Hour, Rewrite: func(method string, answer []byte) []byte {
+		if method == "getSlot" {
+			return slot.ReplaceAll(answer, []byte(`"result":1`))
+		}
+
+		return answer
+	}})
+
+	for _, payer := range []solana.PrivateKey{l.owner, key(9)} {
+		_, err := l.over(l.through).Remembering(notes).OpenEntries(t.Context(), payer, l.mint, strangers(3))
+		if !errors.Is(err, wallet.ErrStale) {
+			t.Errorf("got %v, want %v", err, wallet.ErrStale)
+		}
+	}
+
+	l.wantOpened(3)
+}

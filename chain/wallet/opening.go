@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/gagliardetto/solana-go"
+
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
 )
@@ -23,7 +25,7 @@ func (c *Client) OpenEntriesBy(
 ) (map[intent.Key]uint32, error) {
 	o := &entryOpening{client: c, payer: payer, mint: mint, owners: owners, opened: map[intent.Key]bool{}}
 
-	ctx, err := c.Newest(ctx, payer.PublicKey())
+	ctx, err := c.Newest(ctx, payer.PublicKey(), solana.PublicKey(mint))
 	if err == nil {
 		err = o.read(ctx)
 	}
@@ -136,6 +138,10 @@ func (o *entryOpening) sendPage(ctx context.Context) error {
 			o.opened[owner] = units[i].hasLanded
 		}
 	}
+
+	// Another payer may come to open the same entries. One note of the mint stands for all their owners.
+	_, slot := operationOf(ctx).slots()
+	o.client.rememberLanding(solana.PublicKey(o.mint), slot)
 
 	return err
 }

@@ -249,26 +249,37 @@ func (c *Client) purse(ctx context.Context, mint intent.Key) (*vault.Purse, erro
 // ErrNoEntry is returned for an entry that is not open: it is closed, or was never opened.
 var ErrNoEntry = errors.New("the entry is not open")
 
-// FindNewest looks for an owner's entry on the newest page of a mint. It finds one that was opened a moment ago, without reading all pages.
-func (c *Client) FindNewest(ctx context.Context, owner, mint intent.Key) (number uint32, found bool, err error) {
+// FindNewest looks for an owner's entry among those of a mint that the caller may not know yet. It reads from the
+// newest page back to the first that has an entry for which isKnown is true.
+func (c *Client) FindNewest(
+	ctx context.Context, owner, mint intent.Key, isKnown func(vault.Entry) bool,
+) (number uint32, found bool, err error) {
 	purse, err := c.purse(ctx, mint)
 	if err != nil || purse.Entries == 0 {
 		return 0, false, err
 	}
 
-	page := (purse.Entries - 1) / vault.PageEntries
-	entries, err := c.pageOf(ctx, mint, page)
-	if err != nil {
-		return 0, false, err
-	}
-	for i := range entries {
-		if entries[i].Owner == owner {
+	pages := (purse.Entries-1)/vault.PageEntries + 1
+	for back := range min(pages, newestPages) {
+		entries, err := c.pageOf(ctx, mint, pages-1-back)
+		if err != nil {
+			return 0, false, err
+		}
+
+		if i := slices.IndexFunc(entries, func(e vault.Entry) bool { return e.Owner == owner }); i >= 0 {
 			return entries[i].Number, true, nil
+		}
+
+		if slices.ContainsFunc(entries, isKnown) {
+			break
 		}
 	}
 
 	return 0, false, nil
 }
+
+// newestPages bounds what FindNewest reads for a stranger. Nobody fills so many before the chain finalises one.
+const newestPages = 8
 
 func (c *Client) pageOf(ctx context.Context, mint intent.Key, index uint32) ([]vault.Entry, error) {
 	purse, _ := c.cfg.Addresses.Purse(mint)
@@ -314,6 +325,8 @@ func (c *Client) Relay(ctx context.Context, raw []byte) (solana.Signature, error
 		return tx.Signatures[1], nil
 	}
 	c.follow(u.sig, tx)
+
+	ctx = c.After(ctx, walletOf(&tx.Message))
 
 	switch err := c.relay(ctx, &u); {
 	case err != nil:

@@ -90,7 +90,7 @@ func TestTransactionsThatAreSignedElsewhere(t *testing.T) {
 
 	w := newWorld(t)
 	ctx, me := t.Context(), intent.Key(w.owner.PublicKey())
-	if n, found, err := w.client.FindNewest(ctx, me, w.mint); err != nil || found {
+	if n, found, err := w.client.FindNewest(ctx, me, w.mint, func(vault.Entry) bool { return true }); err != nil || found {
 		t.Fatalf("before the entry is open: got entry %d, %v, %v; want none", n, found, err)
 	}
 
@@ -100,7 +100,7 @@ func TestTransactionsThatAreSignedElsewhere(t *testing.T) {
 	}
 	u, err := build(wallet.Move{Tag: vault.TagOpenEntry, Owner: me})
 	must(t, w.relay(t, u, err))
-	entry, found, err := w.client.FindNewest(ctx, me, w.mint)
+	entry, found, err := w.client.FindNewest(ctx, me, w.mint, func(vault.Entry) bool { return true })
 	if err != nil || !found || entry == 0 {
 		t.Fatalf("after it is open: got entry %d, %v, %v; want one behind that of the fees", entry, found, err)
 	}

@@ -1,6 +1,7 @@
 package wallet
 
 import (
+	"bytes"
 	"context"
 	"slices"
 
@@ -8,6 +9,7 @@ import (
 	"github.com/gagliardetto/solana-go/rpc"
 
 	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/vault"
 )
 
 // Solana knows a transaction by its fee payer's signature. A sponsor can make many valid ones of one
@@ -21,8 +23,8 @@ const maxSearched = 8
 // A followed is a transaction whose expiry the client can report.
 type followed struct {
 	lifetime lifetime
-	// mover is the wallet whose move it is.
-	mover solana.PublicKey
+	// moved has the wallet whose move it is, and those whose entries it opens.
+	moved []solana.PublicKey
 
 	// wallet and signed are the wallet and its signature. They are zero without a sponsor.
 	wallet solana.PublicKey
@@ -40,7 +42,7 @@ func (c *Client) follow(sig solana.Signature, tx *solana.Transaction) {
 		return
 	}
 
-	f := followed{lifetime: lifetime{hash, valid}, mover: walletOf(&tx.Message)}
+	f := followed{lifetime: lifetime{hash, valid}, moved: movedBy(&tx.Message, c.cfg.Addresses.Program)}
 	if len(tx.Signatures) > 1 {
 		f.wallet = walletOf(&tx.Message)
 		f.signed = tx.Signatures[1]
@@ -48,6 +50,22 @@ func (c *Client) follow(sig solana.Signature, tx *solana.Transaction) {
 	}
 
 	c.relayed.Add(sig, f)
+}
+
+// movedBy returns the wallet of a message, and the owners of the entries that it opens.
+func movedBy(m *solana.Message, vaultProgram solana.PublicKey) []solana.PublicKey {
+	moved := []solana.PublicKey{walletOf(m)}
+
+	for _, ix := range m.Instructions {
+		program, _ := m.Program(ix.ProgramIDIndex) // Relay has checked that there is one.
+
+		owner, opens := bytes.CutPrefix(ix.Data, []byte{byte(vault.TagOpenEntry)})
+		if opens && program == vaultProgram && len(owner) == solana.PublicKeyLength {
+			moved = append(moved, solana.PublicKey(owner))
+		}
+	}
+
+	return moved
 }
 
 // pastSlot returns a slot that every endpoint has finalised, or 0.
