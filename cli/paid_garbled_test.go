@@ -38,6 +38,7 @@ func TestGarbledNamesAreNotPaidAgain(t *testing.T) {
 		test func(*testing.T)
 	}{
 		{"a sheet that was paid in part", n.testGarbledSheet},
+		{"a sheet whose code page lacked characters", n.testReplacedCharacters},
 		{"a round that was paid in part", n.testGarbledRound},
 		{"an old sheet that is paid after the new one", n.testGarbledSheetComesLate},
 		{"two parties that were one", n.testGarbledParties},
@@ -70,6 +71,18 @@ func (n *payingNetwork) testGarbledSheet(t *testing.T) {
 		n.says(t, 0, []string{"2 paid"}, "payout", sheet, "--yes", "--paid", word+"-1")
 		n.wantBalance(to, 2e6)
 	}
+}
+
+func (n *payingNetwork) testReplacedCharacters(t *testing.T) {
+	const rows = "to,amount,mint,reference,memo\n%s,1,TUSD,%s,thanks\n"
+
+	to := payeeOf("replaced")
+	n.must("payout", n.write("replaced.csv", rows, to, "??-31"), "--yes")
+
+	sheet := n.write("restored.csv", rows, to, "請求-31")
+	n.says(t, 2, []string{garbledDoubt}, "payout", sheet, "--yes")
+	n.must("payout", sheet, "--yes", "--paid", "請求-31")
+	n.wantBalance(to, 1e6)
 }
 
 func (n *payingNetwork) testGarbledRound(t *testing.T) {

@@ -15,7 +15,6 @@ import (
 	"golang.org/x/text/encoding/korean"
 	"golang.org/x/text/encoding/simplifiedchinese"
 	"golang.org/x/text/encoding/traditionalchinese"
-	"golang.org/x/text/unicode/norm"
 
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
@@ -32,25 +31,19 @@ var pages = []encoding.Encoding{
 	charmap.ISO8859_13, charmap.ISO8859_15, charmap.ISO8859_16,
 }
 
-// asInWindows replaces the characters for which other converters from Shift-JIS differ from that of Windows.
-var asInWindows = strings.NewReplacer("〜", "～", "−", "－", "‖", "∥", "—", "―", "¢", "￠", "£", "￡", "¬", "￢",
-	"¥", `\`, "‾", "~")
-
 // Of returns what may have been made of a name, without the name itself. ASCII was never garbled.
 func Of(name string) (forms []string) {
 	if isASCII(name) {
 		return nil
 	}
 
-	for _, page := range pages {
-		for _, saved := range savedAs(page, name) {
-			// Bytes that are valid UTF-8 by chance were taken for that, unless the rest of their line was not.
-			misread, _ := charmap.Windows1252.NewDecoder().String(saved) // It replaces what has no character.
-			forms = append(forms, userfile.Trim(misread))
+	for _, saved := range savedAs(name) {
+		// Bytes that are valid UTF-8 by chance were taken for that, unless the rest of their line was not.
+		misread, _ := charmap.Windows1252.NewDecoder().String(saved) // It replaces what has no character.
+		forms = append(forms, userfile.Trim(misread))
 
-			if utf8.ValidString(saved) {
-				forms = append(forms, userfile.Trim(saved))
-			}
+		if utf8.ValidString(saved) {
+			forms = append(forms, userfile.Trim(saved))
 		}
 	}
 
@@ -58,22 +51,6 @@ func Of(name string) (forms []string) {
 	misread, _ := charmap.Windows1252.NewDecoder().String(name)
 
 	return without(name, append(forms, userfile.Trim(misread)))
-}
-
-// savedAs returns the bytes that a name has in a code page. It returns none if the page lacks a character.
-func savedAs(page encoding.Encoding, name string) (saved []string) {
-	spellings := []string{name, norm.NFC.String(name)}
-	if page == japanese.ShiftJIS || page == japanese.EUCJP {
-		spellings = append(spellings, asInWindows.Replace(name))
-	}
-
-	for _, spelling := range slices.Compact(spellings) {
-		if text, err := page.NewEncoder().String(spelling); err == nil {
-			saved = append(saved, text)
-		}
-	}
-
-	return saved
 }
 
 // Originals returns the names of which a text may be a garbled form. It finds none for a text that [IsLossy].

@@ -34,6 +34,34 @@ func TestOfFindsWhatWasMadeOfASavedName(t *testing.T) {
 	}
 }
 
+func TestOfFindsWhatTheSavingProgramHasChanged(t *testing.T) {
+	for _, c := range []struct{ how, name, saved string }{
+		{"question marks", "請求-1", "??-1"},
+		{"a question mark in Shift-JIS", "請求é-1", "\x90\xbf\x8b\x81?-1"},
+		{"a question mark for each half of a pair", "𠮷田-1", "??\x93c-1"},
+		{"one question mark for a pair", "𠮷田-1", "?\x93c-1"},
+		{"underscores", "Счет 7", "____ 7"},
+		{"the closest letters", "Łódź/7", "L\xf3dz/7"},
+		{"narrow digits", "請求１２", "??12"},
+		{"IBM's codes, as in Windows", "髙﨑Ⅰ-1", "\xfb\xfc\xfa\xb1\x87\x54-1"},
+		{"Big5 without Hong Kong's codes", "港十包-1", "\xb4\xe4\xa4\x51\xa5\x5d-1"},
+		{"a wide space in GBK", "发票\u30007", "\xb7\xa2\xc6\xb1\xa1\xa17"},
+		{"NEC's codes", "髙-1", "\xee\xe0-1"},
+		{"a wide space at the end", "松田-1", "\x8f\xbc\x93c-1\x81@"},
+	} {
+		want := string(userfile.FromWindows([]byte(c.saved)))
+		if got := Of(c.name); !slices.Contains(got, want) {
+			t.Errorf("%s: got %q, want %q among them", c.how, got, want)
+		}
+	}
+}
+
+func BenchmarkOf(b *testing.B) {
+	for b.Loop() {
+		Of("請求書-2027-0001")
+	}
+}
+
 func FuzzForms(f *testing.F) {
 	f.Add("請求-1")
 	f.Fuzz(func(t *testing.T, name string) {

@@ -44,8 +44,11 @@ func isStoredAs(number, stored string) bool {
 	return stored != "" && (number == stored || invoicename.Key(number) == stored)
 }
 
-// hasLostName reports whether a name of the debt is garbled beyond repair.
-func (d *Debt) hasLostName() bool { return garbled.IsLossy(d.Invoice + d.Number) }
+// hasLostName reports whether a name of the debt is garbled beyond repair. A spreadsheet writes a question mark for a
+// character that its code page lacks.
+func (d *Debt) hasLostName() bool {
+	return garbled.IsLossy(d.Invoice+d.Number) || strings.Contains(d.Invoice+d.Number, "?")
+}
 
 // mayBeRestoredIn reports whether a payment may have the name that the debt has lost. Garbling keeps the digits.
 func (d *Debt) mayBeRestoredIn(p *Payment) bool {
