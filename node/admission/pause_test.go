@@ -10,7 +10,8 @@ import (
 )
 
 func TestOnlyAdmittedCompanyMakesACallerWait(t *testing.T) {
-	admitted := []*shortList{{verdicts: []outcome.Verdict{{State: outcome.Pending}, {State: outcome.Pending}}}}
+	pending := []outcome.Verdict{{State: outcome.Pending}, {State: outcome.Pending}}
+	admitted := []*shortList{{intents: make([]Checked, len(pending)), verdicts: pending}}
 	refused := []*shortList{{verdicts: []outcome.Verdict{{Err: &intent.Error{Code: intent.BadSignature}}}}}
 
 	for _, c := range []struct {
