@@ -71,11 +71,11 @@ func (n *net) freeAddress() string {
 }
 
 // found returns a stopped net whose homes a binary has created.
-func found(tb testing.TB, binary string) *net {
+func found(tb testing.TB, binary string, flags ...string) *net {
 	tb.Helper()
 
 	n := &net{tb: tb, dir: tb.TempDir()}
-	n.run(binary, "testnet up --home net --members 1 --observers 0 --intents 3 --once")
+	n.run(binary, "testnet up --home net --members 1 --observers 0 --intents 3 --once "+strings.Join(flags, " "))
 
 	var settings struct{ Nodes []struct{ API string } }
 

@@ -166,7 +166,7 @@ func (s *story) ask(binary, twin string) (answers []string) {
 }
 
 func TestNodesJoinFromAThinnedHome(t *testing.T) {
-	n := found(t, *current)
+	n := found(t, *current, "--network-version 2") // The release runs no other.
 	n.age(10_000, longAgo)
 	n.inHome((*home).thin)
 	n.up(*current, "")
