@@ -1,6 +1,8 @@
 package consensus
 
 import (
+	"time"
+
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
 	"github.com/phantom-paradox/paradox/storage"
@@ -86,6 +88,13 @@ func (p *pause) describe(now, last *Status) *Status {
 	s.Moved = now.Moved
 	s.Pool = now.Pool
 	s.At = now.At
+	s.Events = now.Events
+	s.Slot = now.Slot
+	s.ClusterTime = now.ClusterTime
+
+	// The others may have decided the round long ago.
+	s.View = 0
+	s.Started = time.Time{}
 	s.Turnout = Turnout{}
 
 	s.Member = p.HasKey && network.IndexOf(s.Members(p.File), p.Self) >= 0

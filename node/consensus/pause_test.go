@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"testing"
+	"time"
 
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
@@ -92,5 +93,48 @@ func TestAStateStaysReadableHoweverOftenItsSuccessorIsRefused(t *testing.T) {
 
 	if value, err := current.Get([]byte("key")); value != nil || err != nil {
 		t.Errorf("got %q and %v, want no value and no error", value, err)
+	}
+}
+
+// A fullMedium has no free byte, so its store never gets to write to it.
+type fullMedium struct{ storage.Medium }
+
+func (fullMedium) FreeBytes() uint64 { return 0 }
+
+// An archive fills its disk while it catches up, and it is a worker that cannot store the next batch.
+func TestANodeThatStartedBehindAnswersOnAFullDisk(t *testing.T) {
+	s := newSlicer(t, 4)
+	s.payment(1)
+	rival := s.rivalHeader()
+
+	s.do(func() {
+		s.vault.Settle(rival)
+		s.follow()
+		s.follower.gate = nil // as after a start
+		s.publish()
+
+		s.Store = storage.OpenOn(fullMedium{})
+		s.pause.Store = s.Store
+		s.caughtUp(s.follower.shown, progress{err: storage.ErrDiskFull})
+		s.step()
+
+		if got := s.Status.Status(); !s.Status.Ready() || got.Why != whyPaused {
+			t.Errorf("got ready %t and the reason %q, want true and %q", s.Status.Ready(), got.Why, whyPaused)
+		}
+	})
+}
+
+// Health would blame the committee for a round that stands still, and the endpoints for a slot that does.
+func TestAPausedNodeShowsNoStallOfOthers(t *testing.T) {
+	last := &Status{Opening: &ledger.Opening{}, View: 2, Started: time.Unix(1, 0)}
+	p := pause{}
+
+	got := p.describe(&Status{Slot: 7}, last)
+	if got.View != 0 || !got.Started.IsZero() {
+		t.Errorf("got view %d of a round that started at %v, want neither", got.View, got.Started)
+	}
+
+	if got.Slot != 7 {
+		t.Errorf("got slot %d, want 7", got.Slot)
 	}
 }
