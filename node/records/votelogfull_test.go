@@ -58,3 +58,22 @@ func TestWhatAFullDiskRefusesHoldsAndIsWrittenLater(t *testing.T) {
 		}
 	}
 }
+
+// An operator may go back to an earlier release, which knows only the key of the full reason.
+func TestAHaltWithoutItsReasonBecomesAnOrdinaryOne(t *testing.T) {
+	store := storage.OpenOn(&hookedMedium{keys: keyMap{}})
+	votes, err := store.Bucket(votesBucket)
+	check(t, err)
+	check(t, votes.SetVital([]byte(votesBrief), []byte(unwrittenReason)))
+
+	mark, err := os.Create(filepath.Join(t.TempDir(), MarkFile))
+	check(t, err)
+
+	l, err := OpenVoteLogOn(store, intent.Key{1}, mark)
+	check(t, err)
+	check(t, l.Close())
+
+	if got, err := votes.Get([]byte(votesHalt)); string(got) != unwrittenReason || err != nil {
+		t.Errorf("got the halt %q and %v, want %q", got, err, unwrittenReason)
+	}
+}
