@@ -24,9 +24,13 @@ func CanOpen(dir string) bool {
 func (s *Store) admitWrite() error {
 	err := s.CheckRoom()
 
-	for errors.Is(err, ErrDiskFull) && s.isStarting() {
+	for isFirst := true; errors.Is(err, ErrDiskFull) && s.isStarting(); isFirst = false {
 		if s.space.freeable(err) {
 			return nil
+		}
+
+		if isFirst {
+			s.log.Error("the start waits for room", "error", err)
 		}
 
 		select {

@@ -1,6 +1,8 @@
 package storage
 
 import (
+	"log/slog"
+	"strings"
 	"sync/atomic"
 	"testing"
 )
@@ -74,5 +76,26 @@ func TestAWriteOfAStartWaitsForRoomOrForItsEnd(t *testing.T) {
 		if err := <-result; (err == nil) != getsRoom || IsFull(err) == getsRoom {
 			t.Errorf("with room %t: got %v, want %v exactly without room", getsRoom, err, ErrDiskFull)
 		}
+	}
+}
+
+func TestAStartThatWaitsSaysWhy(t *testing.T) {
+	var log strings.Builder
+
+	started := make(chan struct{})
+	measurements := 0
+	s := OpenOn(nil)
+	s.log = slog.New(slog.NewTextHandler(&log, nil))
+	s.opts.Started = started
+	s.space.free = func(string) (uint64, error) {
+		if measurements++; measurements == 3 {
+			close(started)
+		}
+
+		return 0, nil
+	}
+
+	if err := s.admitWrite(); !IsFull(err) || strings.Count(log.String(), ErrDiskFull.Error()) != 1 {
+		t.Errorf("got %v and the log %q, want %v in both, once", err, &log, ErrDiskFull)
 	}
 }
