@@ -139,10 +139,8 @@ func (a *app) openTerminal() (closeTerminal func()) {
 
 	if a.console != nil {
 		a.in = a.console
-		a.restoreTerminal = func() {
-			a.console.Restore()
-			fmt.Fprintln(os.Stderr)
-		}
+		// The modes are restored only at the end, because the abandoned read turns the echo off if it gets a line.
+		a.restoreTerminal = func() { fmt.Fprintln(os.Stderr) }
 		a.readSecret = func(prompt string) (string, error) {
 			line, err := a.console.ReadSecret(os.Stderr, prompt)
 			if errors.Is(err, io.EOF) {

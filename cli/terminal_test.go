@@ -167,6 +167,19 @@ func TestNoRestOfASecretReachesTheShell(t *testing.T) {
 	}
 }
 
+func TestALineAfterAnInterruptLeavesTheEchoOn(t *testing.T) {
+	t.Parallel()
+
+	s := sit(t, t.TempDir(), "", self(t), "wallet", "new", "--recover", pastedAccount)
+	s.answers("recovery phrase", "\x03")
+	s.answers("interrupted", "\r")
+	s.between("ended ", ".")
+
+	if got := s.currentModes(); got != s.modes {
+		t.Errorf("got the modes %+v, want %+v", got, s.modes)
+	}
+}
+
 // writeSigner writes a script that runs a second one as its child, and returns their directory.
 func writeSigner(t *testing.T, child string) string {
 	dir := t.TempDir()
