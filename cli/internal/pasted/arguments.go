@@ -26,8 +26,8 @@ var (
 	hashShape = regexp.MustCompile(`^([[:alnum:]]{50,}|[[:alnum:]+/]{43}=)$`)
 	// publicID matches the beginning of a CID or a peer's id.
 	publicID = regexp.MustCompile(`^(baf|12D3Koo)`)
-	// hashFlag matches the flags whose values are often hashes.
-	hashFlag = regexp.MustCompile(`^--.*(hash|digest|reference|memo|image)`)
+	// textFlag matches the flags whose values are often hashes or sentences.
+	textFlag = regexp.MustCompile(`^--[^=]*(hash|digest|reference|memo|image)[^=]*$`)
 
 	bytesShape = regexp.MustCompile(`(\d{1,3}[,\s]+){24}`)
 	// wordsShape matches an argument that can be part of a phrase or of a list of bytes.
@@ -49,13 +49,17 @@ func hideArguments(args []string, message string) string {
 
 		isFile := exists(strings.TrimPrefix(value, "exec:")) && !IsSecret(value)
 		if !isFile {
-			message = hideList(value, hideKey(flag, value, message))
+			message = hideList(flag, value, hideKey(flag, value, message))
 		}
 
 		if !isFile && len(value) <= 2*longestWord && wordsShape.MatchString(value) {
 			unquotedWords = append(unquotedWords, value)
 		} else {
 			unquotedWords = nil
+		}
+
+		if textFlag.MatchString(flag) { // Its value counts only together with further words.
+			continue
 		}
 
 		if list := strings.Join(unquotedWords, " "); isList(list) && repeatsWords(message, list, 1) {
@@ -69,8 +73,9 @@ func hideArguments(args []string, message string) string {
 // hideKey replaces the words of a message that have part of a key in a value. A link has only signatures.
 func hideKey(flag, value, message string) string {
 	key := strings.Join(keyShape.FindAllString(value, -1), " ")
-	if hashShape.MatchString(value) && !publicID.MatchString(value) && !hashFlag.MatchString(flag) {
-		key = value
+	if bare := strings.Trim(value, " \t\r\n\"'"); hashShape.MatchString(bare) && !publicID.MatchString(bare) &&
+		!textFlag.MatchString(flag) {
+		key = bare
 	}
 
 	if key == "" || strings.Contains(value, "#") {
@@ -92,7 +97,7 @@ func hideKey(flag, value, message string) string {
 }
 
 // hideList removes a value that is a phrase or a list of bytes from a message. It returns "" if a part remains.
-func hideList(value, message string) string {
+func hideList(flag, value, message string) string {
 	if !isList(value) {
 		return message
 	}
@@ -102,7 +107,9 @@ func hideList(value, message string) string {
 
 	// A long memo shares single words with any message, and must not hide what became of its payment.
 	together := 3
-	if hasListedWords(value) || bytesShape.MatchString(value) || !strings.ContainsFunc(value, unicode.IsSpace) {
+	isLikely := hasListedWords(value) || bytesShape.MatchString(value) || !strings.ContainsFunc(value, unicode.IsSpace)
+
+	if isLikely && !textFlag.MatchString(flag) {
 		together = 1
 	}
 

@@ -72,6 +72,29 @@ func TestAnErrorStaysWholeBesideHarmlessArguments(t *testing.T) {
 	}
 }
 
+func TestAnErrorStaysWholeBesideAMemoThatLooksLikeAList(t *testing.T) {
+	const want = "the payment of 5 TUSD may have settled; check it before you pay again"
+
+	for _, memo := range []string{
+		"thank you very much again, good work on the roof", "thank you very much again may",
+		"rooms 5," + strings.Repeat("7,", 25),
+	} {
+		if got := Hide([]string{"pay", "5", "TUSD", "ann", "--memo", memo}, want); got != want {
+			t.Errorf("%q: got %q, want %q", memo, got, want)
+		}
+	}
+}
+
+func TestSpaceAroundASeedDoesNotShowIt(t *testing.T) {
+	seed := hex.EncodeToString(key[:32])
+
+	for _, arg := range []string{seed + "\r", " " + seed, "'" + seed + "'"} {
+		if got := Hide([]string{"wallet", arg}, "unexpected argument "+arg); strings.Contains(got, seed[:8]) {
+			t.Errorf("got %q, want it without the seed", got)
+		}
+	}
+}
+
 func TestOnlyAWholeSecretIsCertain(t *testing.T) {
 	for _, name := range slices.Concat(secrets(), lookalikes()) {
 		want := slices.Contains(secrets(), name)
