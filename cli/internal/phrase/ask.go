@@ -28,7 +28,7 @@ type Prompter struct {
 func Ask(p Prompter, address intent.Key) (ed25519.PrivateKey, error) {
 	var (
 		text, answer string // answer is the part of text that has followed the last prompt.
-		wasComplete  bool   // wasComplete is set if the last prompt has asked for the passphrase.
+		wasComplete  bool   // wasComplete is set if the last prompt has asked for an English phrase's passphrase.
 	)
 
 	prompt := "recovery phrase: "
@@ -60,7 +60,7 @@ func Ask(p Prompter, address intent.Key) (ed25519.PrivateKey, error) {
 		}
 
 		answer = ""
-		wasComplete = isComplete
+		wasComplete = isComplete && areListed(words(text)[:minWords]) // Other languages have no list to go by.
 	}
 
 	return nil, usererr.Input.Errorf("a recovery phrase has at most %d rows and %d bytes", maxRows, MaxInput)

@@ -114,3 +114,28 @@ func TestAskEndsAtTheRowThatDecides(t *testing.T) {
 		}
 	}
 }
+
+func TestAskTakesAPhraseInAnotherLanguageRowByRow(t *testing.T) {
+	const passphrase = "Tr0ub4dor"
+
+	rows := slices.Repeat([]string{"abeja bosque cielo dedo enero fuego"}, 4)
+	want := ed25519.NewKeyFromSeed(bip39.NewSeed(strings.Join(rows, " "), passphrase)[:ed25519.SeedSize])
+	rows = append(rows, passphrase)
+
+	got, err := phrase.Ask(phrase.Prompter{
+		HasMore: func() bool { return false },
+		ReadLine: func(string) (string, error) {
+			if len(rows) == 0 {
+				return "", io.EOF
+			}
+
+			row := rows[0]
+			rows = rows[1:]
+
+			return row, nil
+		},
+	}, intent.Key(want[ed25519.SeedSize:]))
+	if !bytes.Equal(got, want) {
+		t.Errorf("got %v with %d rows unread, want the key", err, len(rows))
+	}
+}
