@@ -179,8 +179,8 @@ const endButton = (lot) =>
 function stageOf(lot, bids) {
   const winner = bids.find((bid) => stateOf(bid) === "won");
   if (winner) return [describeSale(winner)];
-  if (endedLots().includes(lot.id)) return [describeEnded(lot)];
   if (state && !ownItems().includes(lot.item)) return ["It is closed, because you no longer own the item."];
+  if (endedLots().includes(lot.id)) return [describeEnded(lot)];
   if (secondsUntil(lot.ends) > 0) {
     return ["Send its link to bidders, and close it when it ends.", ...shareButtons(lot), endButton(lot)];
   }

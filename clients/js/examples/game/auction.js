@@ -228,9 +228,8 @@ async function review(auction, options) {
   const hasEnded = Date.now() > auction.ends;
   let hasBest = false;
 
-  const found = await readItem(auction.item);
-  const owner = found?.confirmed_owner ?? found?.owner;
-  if (owner && owner !== auction.seller) {
+  const owner = await newOwnerOf(auction);
+  if (owner) {
     await closeSold(auction, owner, options);
     return;
   }
@@ -261,6 +260,20 @@ async function review(auction, options) {
   } else if (hasEnded && !hasBest) {
     await closeUnsold(auction, options);
   }
+}
+
+/**
+ * Returns who has got an auction's cup since it was opened, if anyone. A node that is behind names
+ * an owner from before that.
+ * @param {Auction} auction
+ */
+async function newOwnerOf({ item, seller, link }) {
+  const found = await readItem(item);
+  const owner = found?.confirmed_owner ?? found?.owner;
+  if (!found || owner === seller) return undefined;
+
+  const changed = found.history[0]?.time ?? 0;
+  return found.confirmed_owner || changed >= client.readLot(link).opened ? owner : undefined;
 }
 
 /**
@@ -297,7 +310,8 @@ async function closeSold(auction, owner, options) {
     const closed = `The auction of ${nameOf(auction.item)} is closed: the cup was sold elsewhere.`;
     news.set(auction.seller, closed);
     for (const { bidder } of auction.bids) {
-      news.set(bidder, `${closed} You pay nothing for your bid.`);
+      // The new owner may have paid with a bid of an ended auction.
+      if (bidder !== owner) news.set(bidder, `${closed} You pay nothing for your bid.`);
     }
   }
   remove(auction);

@@ -13,7 +13,8 @@ import { replaceFile, writeOrExit } from './state.js';
  * @typedef {object} Item A node's answer about an item.
  * @property {string} owner
  * @property {string} [confirmed_owner]
- * @property {{ id?: string, owner: string, from?: string, mint?: string, price?: string }[]} history
+ * @property {{ id?: string, owner: string, from?: string, mint?: string, price?: string,
+ *   time?: number }[]} history
  *
  * @typedef {object} Ownership A wallet's time with a cup, from one change of owner to the next.
  * @property {string} wallet

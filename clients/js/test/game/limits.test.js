@@ -421,3 +421,28 @@ test('no bid can be taken once its cup is called unsold', bounded, async (t) => 
 
   await assert.rejects(ann.sell(auction), /withdrawn/);
 });
+
+test('an auction closes only for a sale, and its buyer does not read that it was free', bounded, async (t) => {
+  const NODE_OPTIONS = `--import=${new URL('behind.js', import.meta.url)}`;
+  const { game, ann, ben } = await gameFor(t, { AUCTION: '15', NODE_OPTIONS });
+  await playMatch(ann, ben);
+  await game.balances(ann.address);
+  const cup = await until(async () => (await ann.cups())[0]);
+
+  await ann.auction(cup);
+  await until(() => game.output().includes('behind:'));
+  assert.equal((await ann.view()).auctions.length, 1, 'the auctions after a stale answer');
+
+  // The seller takes the bid of an auction that it has ended, while the next one runs.
+  await ben.bid((await ann.view()).auctions[0]);
+  const [ended] = (await ann.view()).auctions;
+  await ann.post('endAuction', { id: ended.id });
+  await until(() => Date.now() > ended.ends + 1000);
+  await ann.auction(cup);
+  await ben.bid((await ann.view()).auctions[0]);
+  await ann.sell(ended);
+
+  await until(() => game.state().auctions.length === 0);
+  assert.equal((await ben.view()).news, 'You bought cup-1 for 0.5 TUSD.');
+  assert.doesNotMatch((await ann.view()).news, /not sold/);
+});
