@@ -63,16 +63,12 @@ func (b *Bucket) IterateFrom(prefix, from []byte, fn func(key, value []byte) boo
 
 // Scan is Iterate with a start key and a direction.
 func (b *Bucket) Scan(r Range, fn func(key, value []byte) bool) error {
-	if err := b.store.commitDeferredUnder(b.key(r.Prefix)); err != nil {
-		return fmt.Errorf("read %s: %w", b.name, err)
-	}
-
-	snap, err := b.store.Snapshot()
+	snap, waiting, err := b.store.snapshotWithDeferred()
 	if err != nil {
 		return fmt.Errorf("read %s: %w", b.name, err)
 	}
 	defer snap.Close()
-	return snap.Scan(b, r, fn)
+	return snap.scanWith(newestIn(waiting, b, r), b, r, fn)
 }
 
 // Set writes one key. With Durable it returns once the write survives a loss of power.

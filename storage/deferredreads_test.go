@@ -3,6 +3,10 @@ package storage
 import (
 	"bytes"
 	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -11,7 +15,8 @@ func TestReadsSeeDeferredWrites(t *testing.T) {
 	s, b := openPatient(t, Options{})
 	check(t, b.Set([]byte("deleted"), nil, Buffered))
 
-	before, batch := s.Commits(), s.Batch()
+	before := s.Commits()
+	batch := s.Batch()
 	batch.Delete(b, []byte("deleted"))
 	check(t, errors.Join(deferSet(b, "key", []byte("old")), deferSet(b, "key", []byte("new")), batch.Defer()))
 
@@ -22,26 +27,81 @@ func TestReadsSeeDeferredWrites(t *testing.T) {
 		t.Errorf("got %q and %v, want the newest value", got, err)
 	}
 
-	for _, c := range []struct {
-		prefix  string
-		keys    int
-		commits uint64
-	}{{"x", 0, 0}, {"k", 1, 1}, {"", 1, 1}} {
-		keys := 0
+	if commits := s.Commits() - before; commits != 0 {
+		t.Errorf("got %d commits, want none", commits)
+	}
+}
 
-		check(t, b.Iterate([]byte(c.prefix), func(_, _ []byte) bool { keys++; return true }))
+func scanned(t *testing.T, b *Bucket, r Range, most int) (pairs []string) {
+	t.Helper()
 
-		if commits := s.Commits() - before; keys != c.keys || commits != c.commits {
-			t.Errorf("under %q: got %d keys after %d commits, want %d after %d", c.prefix, keys, commits, c.keys, c.commits)
+	check(t, b.Scan(r, func(key, value []byte) bool {
+		pairs = append(pairs, fmt.Sprintf("%s=%s", key, value))
+		return len(pairs) < most
+	}))
+
+	return pairs
+}
+
+// TestAScanOnAFullDiskSeesWhatACommitWouldLeave applies drawn writes to two stores, and defers some in one.
+func TestAScanOnAFullDiskSeesWhatACommitWouldLeave(t *testing.T) {
+	var free atomic.Uint64
+
+	free.Store(1 << 40)
+
+	s, b := openPatient(t, Options{free: func(string) (uint64, error) { return free.Load(), nil }})
+	model, committed := openPatient(t, Options{})
+	random := rand.New(rand.NewPCG(1, 2))
+	drawKey := func() []byte { return []byte{"ab"[random.IntN(2)], "0123"[random.IntN(4)]} }
+
+	for step := range 200 {
+		free.Store(1 << 40)
+
+		key := drawKey()
+		value := fmt.Append(nil, step)
+
+		if random.IntN(3) == 0 {
+			value = nil
+		}
+
+		batch := s.Batch()
+		batch.add(b, key, value)
+
+		modelBatch := model.Batch()
+		modelBatch.add(committed, key, value)
+		check(t, errors.Join(batch.Defer(), modelBatch.Commit(Buffered)))
+
+		if step%9 == 0 {
+			check(t, s.CommitDeferred(Buffered))
+		}
+
+		free.Store(0)
+
+		from := drawKey()
+		r := Range{Prefix: from[:random.IntN(2)], Reverse: random.IntN(2) == 0, KeysOnly: random.IntN(4) == 0}
+
+		if random.IntN(2) == 0 {
+			r.From = from
+		}
+
+		most := 1 + random.IntN(8)
+
+		want := scanned(t, committed, r, most)
+		if got := scanned(t, b, r, most); !slices.Equal(got, want) {
+			t.Fatalf("step %d, %+v: got %v, want %v", step, r, got, want)
 		}
 	}
+
+	free.Store(1 << 40)
 }
 
 func TestADeferredBlockIsServedAndKeptWithoutACommitOfItsOwn(t *testing.T) {
 	f := newIPFS(t, newHost(t), nil)
-	s, data := f.cfg.Store, bytestring(300, 1)
+	s := f.cfg.Store
+	data := bytestring(300, 1)
 	s.opts.MaxDelay = time.Hour
-	before, id := s.Commits(), CIDOf(data)
+	before := s.Commits()
+	id := CIDOf(data)
 
 	_, err := f.PutDeferred(t.Context(), "pool", data)
 	check(t, errors.Join(err, f.Pin("height", id)))

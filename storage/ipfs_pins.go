@@ -272,8 +272,10 @@ func (g *trackedBlocks) DeleteBlock(ctx context.Context, id cid.Cid) error {
 		return err
 	}
 	defer g.store.users.Done()
-	if err := g.store.commitDeferredUnder(blockKey(id)); err != nil { // The deletion must not overtake the block.
-		return err
+	if g.deferredBlock(id) != nil { // The deletion must not overtake the block.
+		if err := g.store.CommitDeferred(Buffered); err != nil {
+			return err
+		}
 	}
 	return g.Blockstore.DeleteBlock(ctx, id)
 }
