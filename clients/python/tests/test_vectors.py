@@ -4,6 +4,7 @@ import copy
 import json
 import unittest
 from pathlib import Path
+from unittest import mock
 
 from paradox import encoding, intent, network, receipt
 from paradox.errors import IntentError, ParadoxError, ProofError
@@ -129,6 +130,12 @@ class Intents(unittest.TestCase):
                         self.assertEqual(intent.verify(n, signed), intent.intent_id(n, signed))
                     else:
                         self.assertRaises(IntentError, intent.verify, n, signed)
+
+    def test_version_3_names_a_missing_library_at_once(self):
+        strict, cofactored = (json.dumps(t["file"]) for t in load("docs/spec/vectors/signatures.json"))
+        with mock.patch.object(network, "find_spec", return_value=None):
+            self.assertFalse(network.parse_network(strict).network.cofactored)
+            self.assertRaisesRegex(ParadoxError, "pip install pycryptodome", network.parse_network, cofactored)
 
 
 class Receipts(unittest.TestCase):
