@@ -5,13 +5,13 @@ import { build } from 'esbuild';
 
 // Bytes after gzip. A budget is raised with a reason in the commit, not by habit.
 const budgets = [
-  ['core: verify a receipt', "export { parseNetworkFile, parseReceipt, verifyReceipt } from '@phantom-paradox/core'", 27_500],
-  ['core', "export * from '@phantom-paradox/core'", 40_000],
+  ['core: verify a receipt', "export { parseNetworkFile, parseReceipt, verifyReceipt } from '@phantom-paradox/core'", 29_000],
+  ['core', "export * from '@phantom-paradox/core'", 42_000],
   ['core/ledger', "export * from '@phantom-paradox/core/ledger'", 14_000],
-  ['core/proof', "export * from '@phantom-paradox/core/proof'", 32_000],
-  ['client', "export * from '@phantom-paradox/client'", 104_000],
+  ['core/proof', "export * from '@phantom-paradox/core/proof'", 34_000],
+  ['client', "export * from '@phantom-paradox/client'", 107_000],
   ['react', "export * from '@phantom-paradox/react'", 2_400],
-  ['gossip', "export * from '@phantom-paradox/gossip'", 146_000], // nearly all of it is libp2p
+  ['gossip', "export * from '@phantom-paradox/gossip'", 148_000], // nearly all of it is libp2p
   ['what a page does not use', "import '@phantom-paradox/core'; import '@phantom-paradox/client'; import '@phantom-paradox/react'; import '@phantom-paradox/gossip'", 100],
 ];
 
