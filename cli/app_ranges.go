@@ -85,6 +85,7 @@ func flagRanges() []flagRange {
 		{"", named("min-intents max-intents"), 0, network.MaxIntents, byParser},
 		{"", named("max-batch-bytes"), network.MinBatchBytes, network.MaxBatchBytes, byCommand},
 		{"", named("max-items"), 1, network.MaxItems, byCommand},
+		{"", named("network-version"), network.StrictVersion, network.Version, byCommand},
 		{"", named("max-wallets"), 2, network.MaxWalletsLimit, byCommand},
 		{"", named("akt-usd deposit limit per-ip faucet-per-ip"), 0, many, byParser},
 		{"", named("faucet-units"), 1, many, byParser},

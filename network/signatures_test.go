@@ -188,10 +188,12 @@ func checkList(t *testing.T, n *intent.Network, cases []signatureCase) {
 }
 
 func TestVersion3ChangesOnlyTheDigestOfTheRest(t *testing.T) {
-	strict, cofactored := example(), example()
+	strict := example()
+	cofactored := example()
 	cofactored.Version = 3
 
-	if got, want := cofactored.Hash(), layout(cofactored, cofactored.Rest()); got != want || got == strict.Hash() {
+	want := layout(cofactored, cofactored.Rest())
+	if got := cofactored.Hash(); got != want || got == strict.Hash() {
 		t.Errorf("got the hash %s, want %s, which version 2 does not have", got, want)
 	}
 

@@ -46,7 +46,8 @@ func (p Point) Bytes() [32]byte {
 // Sign returns a signature with a chosen R, for which the equation holds when it is multiplied by 8. isExact reports
 // whether it also holds without that factor. Two signatures with one R reveal the key's secret.
 func Sign(key, r Point, message []byte) (sig [64]byte, isExact bool) {
-	keyBytes, rBytes := key.Bytes(), r.Bytes()
+	keyBytes := key.Bytes()
+	rBytes := r.Bytes()
 	hash := sha512.Sum512(slices.Concat(rBytes[:], keyBytes[:], message))
 
 	// The library fails only for other lengths than these.

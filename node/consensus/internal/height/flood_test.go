@@ -7,11 +7,12 @@ import (
 
 func TestAHeightFillsDuringAFlood(t *testing.T) {
 	n := newNode(t, 3)
-	p, decided := n.File.Params, n.facts.Now
+	p := n.File.Params
 	p.MinIntents = 1
 	n.height.params = &p
 
-	due, eighth := decided.Add(ms(p.Tick)), ms(p.ViewTimeout)/8
+	due := n.facts.Now.Add(ms(p.Tick))
+	eighth := ms(p.ViewTimeout) / 8
 	now := due.UnixMilli()
 
 	for name, c := range map[string]struct {
@@ -25,7 +26,8 @@ func TestAHeightFillsDuringAFlood(t *testing.T) {
 		"a height that could fill": {Pool{BurstBegan: now, Payers: (p.MaxWallets + 1) / 2}, due},
 	} {
 		n.facts.Pool = c.pool
-		n.facts.Pool.Free, n.facts.Pool.Oldest = 1, now
+		n.facts.Pool.Free = 1
+		n.facts.Pool.Oldest = now
 		n.pass(0)
 
 		if !n.wake.Equal(c.want) {
