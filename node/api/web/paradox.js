@@ -11696,6 +11696,10 @@ function allowance({ signer, maxPriorityFee = defaultMaxPriorityFee, wrap, feePa
 var costOf = ({ move, cost, transaction, maxPriorityFee = 0n }) => ({ move, cost, priorityFee: priorityFeeOf(transaction), maxPriorityFee });
 var entryOf2 = ({ owner, wallet: wallet2, mint }) => `${owner ?? wallet2}/${mint}`;
 var secondOpening = ({ node }) => new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node, path: "/api/vault/drafts", detail: "the entry is open, but the node drafts another opening" });
+function showsRequest(funds, requested) {
+  const shown = funds?.withdrawal?.amount;
+  return shown !== void 0 && (shown === requested || shown < requested && shown >= (funds?.entry?.holds ?? 0n));
+}
 var renewing = (made, renew) => ({ ...made, renew, transaction: addRenewal(made.transaction, renew) });
 var addsUpIfHeld = ({ move, item, feePayer, renew = standing }) => feePayer !== void 0 && !item && (move === "deposit" || renew < standing);
 var Vault = class {
@@ -11760,21 +11764,20 @@ var Vault = class {
     this.unseen.set(entryOf2(made), now);
   }
   /** Returns the next transaction of a move, or nothing for a request that stands already. */
-  async next(expected, signal) {
+  async next(expected, signal, staleFor = 0) {
     const { move, item } = expected;
     const made = await this.draft(expected, signal);
     if (move === "request" && made.requested === (made.amount ?? 1n)) {
       return void 0;
     }
     if (move === "request" && !item) {
-      return this.replacing(made, expected, signal);
+      return this.replacing(made, expected, staleFor, signal);
     }
     return move === "withdraw" && !item && await this.isReceiveOnly(made, signal) ? renewing(made, standing) : made;
   }
   /** Returns the draft that replaces an earlier request. It withdraws what that one protects, unless less is requested now. */
-  async replacing(made, expected, signal) {
-    const { wallet: wallet2, mint, amount = 0n, settled = [] } = made;
-    let { requested } = made;
+  async replacing(made, expected, staleFor, signal) {
+    const { wallet: wallet2, mint, amount = 0n, requested, settled = [] } = made;
     const endless = amount === everything || amount === standing;
     if (!endless && await this.isReceiveOnly(made, signal)) {
       const detail = "the entry is receive-only, so all of it is requested; withdraw it, or cancel that request first";
@@ -11784,16 +11787,15 @@ var Vault = class {
       return made;
     }
     for (let waited = 0; ; waited += heldUpPause) {
-      const earlier = (await fetchVaultWallet(this.nodes, wallet2, signal)).mints.find((m) => m.mint === mint)?.withdrawal;
-      if (requested && (earlier === void 0 || earlier.amount > requested)) {
-        if (waited >= staleWait) {
+      const funds = (await fetchVaultWallet(this.nodes, wallet2, signal)).mints.find((m) => m.mint === mint);
+      const earlier = funds?.withdrawal;
+      if (requested && !showsRequest(funds, requested)) {
+        if (staleFor >= staleWait) {
           const answers = [{ node: made.node, answer: `${requested} in its draft, and ${earlier?.amount ?? 0n} in the wallet's funds` }];
           throw new ParadoxError(PARADOX_ERROR__CLIENT__NODES_DISAGREE, { what: `what ${wallet2} has requested`, answers });
         }
         await this.settings.clock.sleep(heldUpPause, signal);
-        made = await this.draft(expected, signal);
-        ({ requested } = made);
-        continue;
+        return this.next(expected, signal, staleFor + heldUpPause);
       }
       if (!earlier?.amount || !earlier.acknowledged || earlier.amount >= amount) {
         return waited === 0 ? made : this.draft(expected, signal);
