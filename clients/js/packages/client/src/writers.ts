@@ -64,6 +64,11 @@ export class WriterClaim {
     return this.checking;
   }
 
+  /** Reports whether the directory's file names this process at this moment. */
+  isHeld(): boolean {
+    return this.isOwn(parseWriter(readFileSync(this.path, 'utf8')));
+  }
+
   private async claim(): Promise<void> {
     if (this.loss !== undefined) {
       throw this.loss;

@@ -6,8 +6,11 @@ import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import timers from 'node:timers/promises';
 
 import { DirectoryIndex } from '../dist/dirindex/index.js';
+import { createFileStore } from '../dist/filestore.js';
+import { findOf } from '../dist/lookup.js';
 
 /** @typedef {import('node:test').TestContext} TestContext */
 
@@ -36,6 +39,20 @@ function replace (/** @type {TestContext} */ t, /** @type {object} */ holder, /*
   syncBuiltinESMExports();
   t.after(() => syncBuiltinESMExports(mock.restore()));
   return mock;
+}
+
+/** Lets a test run as on another system. */
+function pretend (/** @type {TestContext} */ t, /** @type {string} */ platform) {
+  const real = Object.getOwnPropertyDescriptor(process, 'platform');
+  Object.defineProperty(process, 'platform', { value: platform });
+  t.after(() => Object.defineProperty(process, 'platform', real));
+}
+
+/** Lets a test run as on NFS, where another host writes the record `theirs` and the kernel does not report that. */
+function pretendNfs (/** @type {TestContext} */ t) {
+  const { watch } = fs;
+  replace(t, fs, 'statfsSync', () => ({ type: 0x6969n }));
+  replace(t, fs, 'watch', (path, options, report) => watch(path, options, (type, name) => name.startsWith(nameOf('theirs')) || report(type, name)));
 }
 
 test('a new process finds records without listing the directory', async (t) => {
@@ -86,9 +103,7 @@ for (const [name, watch] of Object.entries({
 // The lives have no pauses, so most writes fall into the tick of the seal before them.
 for (const platform of new Set([process.platform, 'darwin'])) {
   test(`no mishap hides a record on ${platform}`, async (t) => {
-    const real = Object.getOwnPropertyDescriptor(process, 'platform');
-    Object.defineProperty(process, 'platform', { value: platform });
-    t.after(() => Object.defineProperty(process, 'platform', real));
+    pretend(t, platform);
 
     for (let seed = 1; seed <= 8; seed++) {
       let state = seed;
@@ -125,4 +140,105 @@ test('a process that is killed during a write leaves no index that lacks it', as
     void open().change(nameOf('rent'), () => new Promise(() => resolve(write('rent'))));
   });
   assert.deepEqual(await open().find(['rent']), [nameOf('rent')]);
+});
+
+test('a directory that is replaced by a newer copy hides no record', onLinux, async (t) => {
+  const { directory, write, open } = folder(t);
+  write('old');
+  const index = open();
+  await index.find([]);
+
+  // Most file systems give the new directory the inode of the deleted one.
+  const { statSync } = fs;
+  const { ino } = statSync(directory, { bigint: true });
+  replace(t, fs, 'statSync', (path, options) => Object.assign(statSync(path, options), { ino }));
+  fs.rmSync(directory, { recursive: true });
+  fs.mkdirSync(join(directory, 'index'), { recursive: true });
+  ['old', 'refund'].forEach((reference) => write(reference));
+
+  assert.deepEqual(await index.find(['refund']), [nameOf('refund')]);
+});
+
+test('a record is found whose event was lost among those of other stores', onLinux, async (t) => {
+  const stores = Array.from({ length: 4 }, () => folder(t));
+  const [index, ...others] = stores.map(({ open }) => open());
+  await Promise.all([index, ...others].map((one) => one.find([])));
+
+  // The process is frozen meanwhile. All its watches share one queue, which holds 16,384 events.
+  stores[0].write('early');
+  for (let k = 0; k < 3 * 3000; k++) {
+    const path = join(stores[1 + (k % 3)].directory, 'draft');
+    fs.closeSync(fs.openSync(path, 'w', 0o600));
+    fs.unlinkSync(path);
+  }
+  stores[0].write('refund');
+  await timers.setImmediate();
+  await timers.setImmediate();
+
+  assert.deepEqual(await index.find(['refund']), [nameOf('refund')]);
+  assert.deepEqual(await stores[0].open().find(['refund']), [nameOf('refund')]);
+});
+
+/** Stores the record `ours`, and runs `other` in the middle of that. */
+async function setBeside (/** @type {TestContext} */ t, /** @type {import('@phantom-paradox/client').OutboxStore} */ store, /** @type {() => void} */ other) {
+  const { rename } = fs.promises;
+  const mock = replace(t, fs.promises, 'rename', (from, to) => rename(from, to).then(() => to.endsWith('.json') && other()));
+  await store.set({ reference: 'ours', id: 'ours', text: '' });
+  syncBuiltinESMExports(mock.restore());
+}
+
+for (const [name, hasClaim] of [['has not claimed the directory', false], ['loses the directory to 0.10.0', true]]) {
+  test(`a process on macOS that ${name} hides no record of the other writer`, async (t) => {
+    pretend(t, 'darwin');
+    const { directory, write, open } = folder(t);
+    await open().find([]);
+
+    const store = createFileStore(directory);
+    await (hasClaim && store.list());
+    await setBeside(t, store, () => {
+      fs.writeFileSync(join(directory, 'writer'), 'process 1.0 on another');
+      write('theirs');
+    });
+    assert.deepEqual(await open().find(['theirs']), [nameOf('theirs')]);
+  });
+}
+
+test('the only writer on macOS keeps the stored index', async (t) => {
+  pretend(t, 'darwin');
+  const { directory, open } = folder(t);
+  await open().find([]);
+
+  const listings = replace(t, fs.promises, 'readdir');
+  const store = createFileStore(directory);
+  await store.list();
+  await setBeside(t, store, () => undefined);
+  assert.deepEqual(await open().find(['ours']), [nameOf('ours')]);
+  assert.equal(listings.callCount(), 1);
+});
+
+test('a reader on a network file system hides no record that another host writes during its listing', onLinux, async (t) => {
+  const { write, open } = folder(t);
+  const { readdir } = fs.promises;
+  pretendNfs(t);
+
+  const listing = replace(t, fs.promises, 'readdir', (path) => readdir(path).finally(() => write('theirs')));
+  await open().find([]);
+  syncBuiltinESMExports(listing.restore());
+
+  assert.deepEqual(await open().find(['theirs']), [nameOf('theirs')]);
+});
+
+test('a process reads the directory again when it takes that over', onLinux, async (t) => {
+  const { directory, write } = folder(t);
+  pretendNfs(t);
+
+  const store = createFileStore(directory);
+  const find = findOf(store.list);
+  await find([]);
+  write('theirs');
+  fs.writeFileSync(join(directory, 'notes'), ''); // This seems to explain the directory's new time.
+  await find([]);
+
+  await store.set({ reference: 'ours', id: 'ours', text: '' });
+  assert.deepEqual((await find(['theirs'])).map(({ reference }) => reference), ['theirs']);
 });

@@ -11,7 +11,7 @@ import { Recent } from '../recent.js';
 import { Buckets, DamagedIndex, bucketCount } from './buckets.js';
 import { inodeOf, readSeal, readStamp, showsChanges, writeSeal, writeStamp } from './seal.js';
 import type { Seal } from './seal.js';
-import { Watch, nextTurn } from './watch.js';
+import { Watch, isLocal, nextTurn } from './watch.js';
 
 // So many removed files are never a reason to build the index again.
 const minWaste = 1024;
@@ -53,7 +53,8 @@ export class DirectoryIndex {
   // The update that has not begun yet. Concurrent calls share it.
   private nextUpdate: Promise<View | undefined> | undefined;
 
-  constructor(private readonly directory: string) {
+  /** `isClaimed` reports whether this process is the directory's writer, which matters where there is no watch. */
+  constructor(private readonly directory: string, private readonly isClaimed = (): boolean => true) {
     this.folder = join(directory, 'index');
   }
 
@@ -94,6 +95,11 @@ export class DirectoryIndex {
       this.written.add(name);
       await this.update().catch(() => undefined);
     }
+  }
+
+  /** Forgets what this process has seen of the directory, since a watch may have missed the writer before it. */
+  reset(): Promise<void> {
+    return this.lock.run('', async () => this.discard());
   }
 
   /** Returns a view that has all earlier changes, or nothing if there is no directory or nobody wants one. */
@@ -171,6 +177,8 @@ export class DirectoryIndex {
   /** Stamps the directory, takes in all changes before that, and stores the seal. It reports false if some may be lost. */
   private async refresh(view: View): Promise<boolean> {
     const { seal, watch } = view;
+    await watch.drain();
+    const earlierEvents = watch.total;
     if (!watch.hasOverflowed) { // Otherwise the seal of another process may still serve.
       this.stamp(view);
       await watch.drain();
@@ -178,8 +186,8 @@ export class DirectoryIndex {
     if (watch.hasOverflowed) {
       return false;
     }
-    if (watch.isWorking && view.isExact && !watch.hasNews) { // It has not even reported the stamp.
-      this.hasDeafWatch = true;
+    if (watch.isWorking && view.isExact && watch.total === earlierEvents) { // It has not even reported the stamp.
+      this.hasDeafWatch = earlierEvents === 0; // Otherwise its directory was deleted, and a new one has the inode.
       return false;
     }
 
@@ -187,7 +195,11 @@ export class DirectoryIndex {
     this.written.clear();
     view.isExplained = watch.isWorking && readStamp(this.directory) !== seal.stamp;
     await this.readInto(view, [...names]);
-    this.storeSeal(view);
+
+    // Another writer takes the claim before its first record, so the stamp has hidden none if the claim is still ours.
+    if (watch.isWorking || attempt(this.isClaimed)) {
+      this.storeSeal(view);
+    }
     return true;
   }
 
@@ -241,7 +253,7 @@ export class DirectoryIndex {
 
   /** Reports whether this process would know of another one's write during its own. Only Linux allows a second writer. */
   private maySeal(watch: Watch): boolean {
-    return watch.isWorking || process.platform !== 'linux';
+    return process.platform !== 'linux' || (watch.isWorking && attempt(() => isLocal(this.directory)) === true);
   }
 
   /** Discards the view, and returns the watch of the next one. */
