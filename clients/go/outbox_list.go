@@ -93,18 +93,33 @@ func (r OutboxReader) EachWith(term []byte, visit func(signed *intent.Signed, se
 	}
 
 	seen := map[string]bool{}
+	readOnce := func(dir, file string) (*record, error) {
+		if seen[dir+file] {
+			return nil, nil
+		}
+
+		seen[dir+file] = true
+
+		return readFile(dir, file)
+	}
 
 	// The directories take turns, since either can have the newest payment.
 	for turn := 0; turn < 2*max(len(files[0]), len(files[1])); turn++ {
 		side := turn % 2
 		at := len(files[side]) - 1 - turn/2
 
-		if at < 0 || filepath.Ext(files[side][at]) != keptSuffix || seen[dirs[side]+files[side][at]] {
+		if at < 0 || filepath.Ext(files[side][at]) != keptSuffix {
 			continue
 		}
 
-		seen[dirs[side]+files[side][at]] = true
-		stored, err := readFile(dirs[side], files[side][at])
+		file := files[side][at]
+
+		stored, err := readOnce(dirs[side], file)
+		if stored == nil && err == nil && side == 0 { // It may have settled since the lookup.
+			side = 1
+			stored, err = readOnce(dirs[side], file)
+		}
+
 		first = cmp.Or(first, err)
 
 		isLast := func(s *intent.Signed) bool { return !visit(s, side == 1) }

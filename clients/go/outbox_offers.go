@@ -225,6 +225,7 @@ func (o *Outbox) EndOffer(wallet intent.Key, nonce uint64) (latest *intent.Signe
 	// Upkeep stores a successor before it looks for that file, so of two processes at least one sees the other.
 	if o.lock == nil {
 		o.offers = nil
+		o.indexes = newIndexes(o.dir) // One that is only in memory does not notice other processes.
 		err = o.loadOffers()
 	}
 
