@@ -5,7 +5,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -133,10 +132,6 @@ func TestNoMishapHidesAFile(t *testing.T) {
 }
 
 func TestABackupThatIsRestoredOverTheDirectoryHidesNoNewerFile(t *testing.T) {
-	if runtime.GOOS == "windows" {
-		t.Skip("Windows has no time of change")
-	}
-
 	f := newFolder(t)
 	x := f.open()
 	f.wantFound(x, "red")

@@ -55,7 +55,7 @@ func readStamp(dir string) stamp {
 	return stamp{Modified: info.ModTime().UnixNano(), Changed: platform.ChangeTime(dir)}
 }
 
-// writeStamp fails on a file system that does not store microseconds.
+// writeStamp fails on a file system that does not store microseconds, or that has no time of change.
 func writeStamp(dir string) (stamp, error) {
 	past := time.Now().Add(-time.Minute - rand.N(time.Hour)).Truncate(time.Microsecond)
 	if err := os.Chtimes(dir, time.Time{}, past); err != nil {
@@ -63,7 +63,7 @@ func writeStamp(dir string) (stamp, error) {
 	}
 
 	written := readStamp(dir)
-	if written.Modified != past.UnixNano() {
+	if written.Modified != past.UnixNano() || written.Changed == 0 {
 		return stamp{}, errors.ErrUnsupported
 	}
 
