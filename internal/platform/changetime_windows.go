@@ -22,7 +22,7 @@ func ChangeTime(path string) int64 {
 		Attributes, _                       uint32
 	}
 
-	buffer := (*byte)(unsafe.Pointer(&info)) //nolint:gosec // The call takes any of several structures.
+	buffer := (*byte)(unsafe.Pointer(&info))
 
 	err = windows.GetFileInformationByHandleEx(
 		windows.Handle(file.Fd()), windows.FileBasicInfo, buffer, uint32(unsafe.Sizeof(info)))

@@ -92,10 +92,13 @@ func (x *Index) firstStamp() (stamp, error) {
 }
 
 // reseal seals the index after changes that it has taken in.
-func (x *Index) reseal() (err error) {
-	if x.seal.Stamp, err = writeStamp(x.dir); err != nil {
+func (x *Index) reseal() error {
+	written, err := writeStamp(x.dir)
+	if err != nil {
 		return err
 	}
+
+	x.seal.Stamp = written
 
 	return x.writeSeal()
 }
