@@ -26,16 +26,6 @@ type streamListener struct {
 	host *Host
 }
 
-// A streamConn is a stream as a connection.
-type streamConn struct {
-	net.Conn
-
-	stream network.Stream
-}
-
-// Reset ends the stream in both directions, and leaves its link open.
-func (c streamConn) Reset() error { return c.stream.Reset() }
-
 func (l *streamListener) Accept() (net.Conn, error) {
 	for {
 		c, err := l.Listener.Accept()
@@ -47,9 +37,7 @@ func (l *streamListener) Accept() (net.Conn, error) {
 		l.host.noteUse(stream.Conn().RemotePeer())
 
 		if ip := ipOf(stream.Conn().RemoteMultiaddr()); ip.IsValid() {
-			client := &clientConn{Conn: c, in: c, remote: netip.AddrPortFrom(ip, 0)}
-
-			return streamConn{Conn: client, stream: stream}, nil
+			return newStreamConn(stream, c.LocalAddr(), net.TCPAddrFromAddrPort(netip.AddrPortFrom(ip, 0))), nil
 		}
 
 		_ = stream.Reset()

@@ -60,6 +60,14 @@ func (b *Budget) IsBusy() bool {
 	return b.working > b.maxConns-b.maxConns/spareShare
 }
 
+// IsOverdrawn reports whether more bytes are held than the budget has. That lasts while handlers at work hold them.
+func (b *Budget) IsOverdrawn() bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
+	return b.bytes > b.maxBytes
+}
+
 // Evictions returns how many connections the budget has closed.
 func (b *Budget) Evictions() uint64 {
 	b.mu.Lock()

@@ -56,6 +56,8 @@ func act(w http.ResponseWriter, r *http.Request) {
 		<-r.Context().Done()
 	case "/large":
 		_, _ = w.Write(make([]byte, large))
+	case "/pooled":
+		_, _ = w.Write(make([]byte, 1, large))
 	case "/pieces":
 		Hold(r.Context(), large)
 
@@ -157,7 +159,6 @@ func TestBytesAreTakenFromTheirLongestHolder(t *testing.T) {
 		"bodies":            post("/", large, large+1),
 		"answers":           get("/large"),
 		"answers in pieces": get("/pieces"),
-		"lines of headers":  "GET / HTTP/1.1\r\n" + strings.Repeat("a:\r\n", large/lineBytes),
 	} {
 		onStage(t, 100, 2*large, AddressLimit{}, func(s *stage) {
 			s.send(post("/", 1000, 1<<20))
@@ -169,6 +170,95 @@ func TestBytesAreTakenFromTheirLongestHolder(t *testing.T) {
 			s.wantClosed(name, 1, 2)
 		})
 	}
+}
+
+func TestAHeaderHasFewLinesAndABodyAnyNumber(t *testing.T) {
+	header := func(lines int) string {
+		return "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 600\r\n" + strings.Repeat("a:\r\n", lines-3)
+	}
+	rest := "\n" + strings.Repeat("a\n", 300)
+
+	onStage(t, 100, 1<<20, AddressLimit{}, func(s *stage) {
+		c := s.send("")
+
+		for range 2 {
+			c.Send(header(maxHeadLines) + "\r")
+			c.Send(rest)
+
+			if got := c.Status(); got != http.StatusOK {
+				t.Errorf("%d lines: got %d, want 200", maxHeadLines, got)
+			}
+		}
+
+		if got := s.send(header(maxHeadLines+1) + "\r" + rest).Status(); got != http.StatusBadRequest {
+			t.Errorf("one line more: got %d, want 400", got)
+		}
+	})
+}
+
+func TestLinesBehindAnEarlierRequestAreCharged(t *testing.T) {
+	onStage(t, 100, 2*large, AddressLimit{}, func(s *stage) {
+		for range 4 {
+			s.send(get("/") + "GET / HTTP/1.1\r\n" + strings.Repeat("a:\r\n", large/lineBytes)).Status()
+		}
+
+		s.wantClosed("four headers", 0, 1)
+	})
+}
+
+func TestAShortAnswerInALargeBufferHoldsNoBytes(t *testing.T) {
+	onStage(t, 100, 2*large, AddressLimit{}, func(s *stage) {
+		s.send(get("/large"))
+		s.send(get("/large"))
+		s.send(get("/pooled"))
+		s.wantClosed("beside a short answer")
+	})
+}
+
+type testStream struct{ net.Conn }
+
+func (s testStream) Reset() error { return s.Close() }
+
+func TestAStalledStreamIsChargedItsWindow(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := NewBudget(100, 2*StreamWindow)
+
+		for range 5 {
+			near, far := net.Pipe()
+			defer near.Close()
+
+			go b.admit(testStream{far}, address{}, 0).Write([]byte("a")) //nolint:errcheck // Nobody reads it.
+
+			synctest.Wait()
+		}
+
+		if got := b.Evictions(); got != 3 {
+			t.Errorf("got %d evictions, want 3", got)
+		}
+	})
+}
+
+type streamPort struct{ net.Listener }
+
+func (p streamPort) Accept() (net.Conn, error) {
+	c, err := p.Listener.Accept()
+
+	return testStream{c}, err
+}
+
+func TestAStreamWithAnUnreadUploadEndsWithItsAnswer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		port := overloadtest.NewPort(t)
+		server := &http.Server{Handler: http.NotFoundHandler()}
+
+		go NewBudget(100, 1<<20).Serve(server, streamPort{port}, AddressLimit{}) //nolint:errcheck // It ends with Close.
+		defer server.Close()
+
+		c := port.Dial("192.0.2.1", post("/", 1, 1<<20))
+		if got := c.Status(); got != http.StatusNotFound || !c.IsClosed() {
+			t.Errorf("got status %d and closed %t, want 404 and true", got, c.IsClosed())
+		}
+	})
 }
 
 func TestWorkThatHoldsAllBytesLeavesRoomForPaymentsAndAnswers(t *testing.T) {

@@ -2,6 +2,7 @@ package overload
 
 import (
 	"bytes"
+	"errors"
 	"net"
 	"net/netip"
 	"sync/atomic"
@@ -9,11 +10,17 @@ import (
 )
 
 const (
-	// lineBytes is what a parsed line of a header takes beside its text. 16 KiB of short lines become 500 KiB of maps.
-	lineBytes = 256
+	// lineBytes is what a parsed line of a header takes beside its text.
+	lineBytes = 128
+	// maxHeadLines bounds the lines of a header, as Apache does. 16 KiB of short lines would become 500 KiB of maps.
+	maxHeadLines = 100
 	// maxHeadBytes bounds the charge for what arrives before a handler runs. It exceeds the cost of any header.
 	maxHeadBytes = 1 << 20
+	// StreamWindow is how many bytes libp2p accepts for a stream that nobody reads.
+	StreamWindow = 256 << 10
 )
+
+var errHeadLines = errors.New("the header has too many lines")
 
 // A phase is a part of a request. The time that the server has waited starts at zero in each.
 type phase int
@@ -30,6 +37,31 @@ type state struct {
 	blocked int // blocked counts the handler's calls that wait for the client.
 	held    int // held is the bytes that the request keeps until it ends.
 	answer  int // answer is the bytes of the write in progress.
+
+	head  lineCounter
+	ahead int // ahead is the cost of the last read's lines, which can belong to the next request.
+}
+
+// A lineCounter counts the lines of a header that arrives in pieces.
+type lineCounter struct {
+	lines    int
+	isInLine bool // isInLine reports whether the unfinished line has any text.
+}
+
+// add counts the lines of a piece up to an empty one, which a body can follow.
+func (l *lineCounter) add(piece []byte) {
+	for _, b := range piece {
+		switch {
+		case b == '\r':
+		case b != '\n':
+			l.isInLine = true
+		case l.isInLine:
+			l.lines++
+			l.isInLine = false
+		default:
+			return
+		}
+	}
 }
 
 func (s state) isWaiting() bool { return s.phase != handling || s.blocked > 0 }
@@ -41,6 +73,7 @@ type conn struct {
 
 	budget    *Budget
 	from      address
+	writing   atomic.Int64 // writing is the bytes that the handler's current write keeps.
 	isEvicted atomic.Bool
 	hasLeft   atomic.Bool // hasLeft is set once the connection is closed or hijacked.
 
@@ -48,21 +81,63 @@ type conn struct {
 	waited time.Duration // waited is the same sum while the server does not wait.
 }
 
-// Read implements net.Conn. It charges for headers, because the server parses them before any handler runs.
+// A stream is a connection that libp2p carries on a link.
+type stream interface{ Reset() error }
+
+// Read implements net.Conn. It bounds headers and charges for them, because the server parses them before any handler.
 func (c *conn) Read(p []byte) (int, error) {
 	if c.isEvicted.Load() { // Its bytes do not count any more, and the reset of a stream may be still to come.
 		return 0, net.ErrClosed
 	}
 
+	isForBuffer := len(p) > 1 // net/http also reads single bytes, to notice a client that leaves.
+
+	if answer := int(c.writing.Load()); answer > 0 && isForBuffer { // It discards the body before it answers.
+		defer c.await(answer)()
+	}
+
 	n, err := c.Conn.Read(p)
+	if c.hasLeft.Load() {
+		return n, err
+	}
+
+	cost := min(lineBytes*bytes.Count(p[:n], []byte("\n")), maxHeadBytes)
 
 	c.budget.update(c, func(s *state) {
-		if s.phase == arriving {
-			s.held = min(s.held+n+lineBytes*bytes.Count(p[:n], []byte("\n")), maxHeadBytes)
+		if isForBuffer {
+			s.ahead = cost
+		}
+
+		if s.phase != arriving {
+			return
+		}
+
+		s.head.add(p[:n])
+
+		if s.head.lines > maxHeadLines {
+			n, err = 0, errHeadLines
+		} else {
+			s.held = min(s.held+n+cost, maxHeadBytes)
 		}
 	})
 
 	return n, err
+}
+
+// Write implements net.Conn. An answer counts only here, so that a short one in the server's buffer is never evicted.
+func (c *conn) Write(p []byte) (int, error) {
+	defer c.await(int(c.writing.Load()) + c.unread())()
+
+	return c.Conn.Write(p)
+}
+
+// unread returns how many bytes a client can put into the process while the server does not read.
+func (c *conn) unread() int {
+	if _, ok := c.Conn.(stream); ok {
+		return StreamWindow
+	}
+
+	return 0
 }
 
 // Close implements net.Conn.
@@ -72,11 +147,24 @@ func (c *conn) Close() error {
 	return c.Conn.Close()
 }
 
+// CloseWrite is called by net/http before it pauses, so that a reset of TCP cannot overtake its answer to an unread
+// request. A stream has no such reset, and would fill its window meanwhile, so it is closed at once.
+func (c *conn) CloseWrite() error {
+	switch raw := c.Conn.(type) {
+	case stream:
+		return c.Close()
+	case *net.TCPConn:
+		return raw.CloseWrite()
+	}
+
+	return nil
+}
+
 // abort ends an evicted connection, and so the calls that are blocked on it.
 func (c *conn) abort() {
-	if stream, ok := c.Conn.(interface{ Reset() error }); ok {
+	if s, ok := c.Conn.(stream); ok {
 		// A stream of libp2p ends at once, but telling its peer can block until the link's own timeout.
-		go stream.Reset() //nolint:errcheck // The stream has ended in any case.
+		go s.Reset() //nolint:errcheck // The stream has ended in any case.
 
 		return
 	}

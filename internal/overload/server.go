@@ -27,7 +27,8 @@ func (b *Budget) Serve(server *http.Server, l net.Listener, limit AddressLimit) 
 		case http.StateIdle:
 			b.update(c, func(s *state) {
 				s.phase = arriving
-				s.held = 0
+				s.held = s.ahead
+				s.head = lineCounter{}
 			})
 		case http.StateHijacked:
 			b.release(c)
@@ -47,10 +48,10 @@ func Hold(ctx context.Context, bytes int) {
 }
 
 // Await counts the time until done is called as a wait for the client of a context's request. It is for a handler that
-// pauses because of the client's own limits.
+// pauses because of the client's own limits, or queues behind other long requests.
 func Await(ctx context.Context) (done func()) {
 	if c, ok := ctx.Value(connKey{}).(*conn); ok {
-		return c.await(0)
+		return c.await(c.unread())
 	}
 
 	return func() {}
@@ -104,7 +105,8 @@ type meteredWriter struct {
 
 // Write charges for the capacity of p, because a short answer can lie in a large buffer from a pool.
 func (w meteredWriter) Write(p []byte) (int, error) {
-	defer w.conn.await(cap(p))()
+	w.conn.writing.Store(int64(cap(p)))
+	defer w.conn.writing.Store(0)
 
 	return w.ResponseWriter.Write(p)
 }

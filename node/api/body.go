@@ -1,7 +1,6 @@
 package api
 
 import (
-	"errors"
 	"io"
 	"net/http"
 	"sync"
@@ -10,12 +9,8 @@ import (
 	"github.com/phantom-paradox/paradox/internal/overload"
 )
 
-const (
-	// chunkBytes is the unit in which bodies are kept. One chunk holds a single payment.
-	chunkBytes = 8 << 10
-	// streamWindow is how many bytes libp2p accepts for a stream before the node reads them.
-	streamWindow = 256 << 10
-)
+// chunkBytes is the unit in which bodies are kept. One chunk holds a single payment.
+const chunkBytes = 8 << 10
 
 type chunk [chunkBytes]byte
 
@@ -27,7 +22,7 @@ func bodyFirst(next http.Handler) http.Handler {
 
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if fromPeer(r.Context()) && (r.ContentLength < 0 || r.ContentLength > chunkBytes) {
-			overload.Hold(r.Context(), streamWindow)
+			overload.Hold(r.Context(), overload.StreamWindow)
 		}
 
 		if r.Method != http.MethodPost || r.ContentLength == 0 {
@@ -74,14 +69,19 @@ func (b *receivedBody) receive(from io.Reader) {
 		b.unread = append(b.unread, next[:filled])
 	}
 
-	if !errors.Is(b.end, io.EOF) {
+	if !b.isWhole() {
 		b.discard()
 	}
 }
 
+// isWhole reports whether the body has arrived. The error of a stream whose link has ended wraps io.EOF.
+func (b *receivedBody) isWhole() bool {
+	return b.end == io.EOF //nolint:errorlint // Only the bare value ends a body.
+}
+
 func (b *receivedBody) Read(p []byte) (int, error) {
 	if len(b.unread) == 0 {
-		if errors.Is(b.end, io.EOF) {
+		if b.isWhole() {
 			// The framework has set a deadline for the body since it arrived, which would end the request's context.
 			_ = b.control.SetReadDeadline(time.Time{})
 		}

@@ -15,8 +15,8 @@ const (
 	// one node serves well.
 	maxConns = 2048
 	// maxHeldBytes bounds the headers, bodies and answers that those hold. With the values behind an answer and the
-	// collector's garbage, they take up to four times as much memory.
-	maxHeldBytes = 64 << 20
+	// collector's garbage, they take several times as much memory.
+	maxHeldBytes = 32 << 20
 	// connShare is the part of the process's descriptors that the connections of the HTTP API may take: one in connShare. Peers, the
 	// files of the store and the RPC endpoints need the rest, and the store cannot go on without.
 	connShare = 4
