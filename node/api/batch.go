@@ -21,7 +21,7 @@ const typeCAR = "application/vnd.ipld.car"
 // carTime is how long a batch may take to be sent: 32 MiB over a slow line.
 const carTime = 10 * time.Minute
 
-// carBytes is what a download holds beside the block that it is sending: the batch's root, and its certificates.
+// carBytes is what a download holds beside the block that it is sending and the root, for which the backend charges.
 const carBytes = 256 << 10
 
 type batchIn struct {
@@ -89,6 +89,11 @@ func (s *Server) sendCAR(hc huma.Context, cid string) {
 	}
 
 	overload.Hold(r.Context(), carBytes)
+
+	if s.budget.IsOverdrawn() { // Downloads that are reading their blocks cannot be evicted.
+		problem.Write(w, limited(time.Second))
+		return
+	}
 
 	c := &carWriter{w: w, cid: cid}
 	err := s.backend.BatchCAR(r.Context(), cid, c)

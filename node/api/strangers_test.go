@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"fmt"
+	"io"
 	"net/http"
 	"regexp"
 	"strings"
@@ -33,6 +34,12 @@ type crowdedNode struct {
 func newCrowdedNode(t *testing.T, b Backend) crowdedNode {
 	t.Helper()
 
+	return crowdedNodeOf(t, b, 5*blockSize/2)
+}
+
+func crowdedNodeOf(t *testing.T, b Backend, bytes int) crowdedNode {
+	t.Helper()
+
 	block := func(context.Context, cid.Cid) ([]byte, error) { return make([]byte, blockSize), nil }
 
 	s, err := New(Config{Backend: b, Network: testNet, Clock: testClock, Blocks: block, File: []byte("{}")})
@@ -40,7 +47,7 @@ func newCrowdedNode(t *testing.T, b Backend) crowdedNode {
 		t.Fatal(err)
 	}
 
-	s.budget = overload.NewBudget(fewConns, 5*blockSize/2)
+	s.budget = overload.NewBudget(fewConns, bytes)
 	n := crowdedNode{s, overloadtest.NewPort(t), overloadtest.NewPort(t), overloadtest.NewPort(t)}
 
 	go func() { _ = s.Serve(t.Context(), n.http) }()
@@ -163,6 +170,23 @@ func (slowNode) Stats(ctx context.Context) (*wire.Stats, error) { return new(wir
 
 func (slowNode) Approve(ctx context.Context, _ []byte) (*wire.Approved, error) {
 	return new(wire.Approved), work(ctx)
+}
+
+func (slowNode) BatchCAR(ctx context.Context, _ string, _ io.Writer) error { return work(ctx) }
+
+func TestDownloadsAtWorkStayWithinTheBytes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := crowdedNodeOf(t, slowNode{newFake(t)}, 2*carBytes)
+		request := requestText(http.MethodGet, "/api/batches/"+knownCID+"?format=car", 0, "")
+
+		for range 2 {
+			n.http.Dial(payerIP, request)
+		}
+
+		if got := n.http.Dial(payerIP, request).Status(); got != http.StatusTooManyRequests {
+			t.Errorf("the third download: got %d, want 429", got)
+		}
+	})
 }
 
 func TestProbesAreAnsweredWhileWorkFillsTheNode(t *testing.T) {

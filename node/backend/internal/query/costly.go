@@ -5,6 +5,7 @@ import (
 	"runtime"
 	"time"
 
+	"github.com/phantom-paradox/paradox/internal/overload"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
@@ -13,6 +14,10 @@ const (
 	cheapRead = 64
 	// slotWait bounds the wait for a slot, below the time that the API has for an answer.
 	slotWait = 20 * time.Second
+	// rootBytesPerRead is how much of a batch's root counts as one read. So a root of some hundred bundles never waits.
+	rootBytesPerRead = 512
+	// rootFactor is the memory of a CAR download per byte of its root. BenchmarkStalledCAR measures it.
+	rootFactor = 8
 )
 
 // slots bounds how many reads run at once. The others wait in the order of their arrival, and the API's limit on
@@ -22,7 +27,12 @@ type slots chan struct{}
 // newCostlySlots returns slots for half of the processors, which leaves the others to the rounds.
 func newCostlySlots() slots { return make(slots, max(1, runtime.GOMAXPROCS(0)/2)) }
 
+// acquire takes a slot. The API may evict a request that waits for one, or a queue of those would keep payments out.
 func (s slots) acquire(ctx context.Context) error {
+	if len(s) == cap(s) {
+		defer overload.Await(ctx)()
+	}
+
 	select {
 	case s <- struct{}{}:
 		return nil

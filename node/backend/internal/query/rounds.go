@@ -15,6 +15,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/chain/settle"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/overload"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/backend/internal/view"
 	"github.com/phantom-paradox/paradox/node/blocks"
@@ -268,7 +269,7 @@ func (rd *Reader) proofOf(k *kept, id intent.ID) (*wire.Proof, error) {
 }
 
 // root reads a batch's root block from this node's store.
-func (rd *Reader) root(ctx context.Context, text string) (*ledger.BatchRoot, cid.Cid, error) {
+func (rd *Reader) root(ctx context.Context, text string, work *meter) (*ledger.BatchRoot, cid.Cid, error) {
 	c, err := ledger.ParseCID(text)
 	if err != nil {
 		return nil, cid.Undef, wire.ErrNotFound
@@ -282,6 +283,13 @@ func (rd *Reader) root(ctx context.Context, text string) (*ledger.BatchRoot, cid
 	if err != nil {
 		return nil, cid.Undef, fmt.Errorf("%w: %w", rd.notKept(), err)
 	}
+
+	overload.Hold(ctx, rootFactor*len(block))
+
+	if err := work.spend(ctx, len(block)/rootBytesPerRead); err != nil {
+		return nil, cid.Undef, err
+	}
+
 	root, err := ledger.ParseBatchRoot(block)
 	if err != nil {
 		return nil, cid.Undef, fmt.Errorf("%w: %w", wire.ErrNotFound, err) // for example, the CID is a bundle's
@@ -291,7 +299,10 @@ func (rd *Reader) root(ctx context.Context, text string) (*ledger.BatchRoot, cid
 
 // Batch returns a batch's root and a page of the intents that it accepts.
 func (rd *Reader) Batch(ctx context.Context, text string, p wire.Page) (*wire.Batch, error) {
-	root, id, err := rd.root(ctx, text)
+	work := meter{slots: rd.costly}
+	defer work.release()
+
+	root, id, err := rd.root(ctx, text, &work)
 	if err != nil {
 		return nil, err
 	}
@@ -366,7 +377,10 @@ func (rd *Reader) bundleIntents(
 // BatchCAR writes the root and its bundles as a CAR, and after them the certificate of the height with those of
 // the changes of the members before it. It checks that all blocks are stored here before it writes the first byte.
 func (rd *Reader) BatchCAR(ctx context.Context, text string, w io.Writer) error {
-	root, id, err := rd.root(ctx, text)
+	work := meter{slots: rd.costly}
+	defer work.release()
+
+	root, id, err := rd.root(ctx, text, &work)
 	if err != nil {
 		return err
 	}
@@ -393,6 +407,9 @@ func (rd *Reader) BatchCAR(ctx context.Context, text string, w io.Writer) error 
 	if err != nil {
 		return err
 	}
+
+	work.release() // The client sets the pace from here on.
+
 	if err := rd.IPFS.ExportCAR(ctx, w, id, 1, skip...); err != nil {
 		return err
 	}
