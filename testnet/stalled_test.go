@@ -5,6 +5,7 @@ package testnet
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -12,6 +13,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -22,6 +24,11 @@ import (
 	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/protocol"
+
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/clients/go/draft"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/gcpace"
 )
 
 const (
@@ -33,10 +40,21 @@ const (
 	stallTime = 3 * time.Second
 )
 
+// pacedRole is the role of a node whose collector runs as that of `paradox run` does.
+const pacedRole = "paced node"
+
+func init() {
+	if os.Getenv(role) == pacedRole {
+		go gcpace.Run(context.Background())
+	}
+}
+
 // TestAMemberStaysSmallAmongStalledClients prints the figures of docs/performance.md with -v.
 func TestAMemberStaysSmallAmongStalledClients(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), hostileTime)
 	defer cancel()
+
+	t.Setenv(role, pacedRole)
 
 	var out bytes.Buffer
 
@@ -48,7 +66,9 @@ func TestAMemberStaysSmallAmongStalledClients(t *testing.T) {
 		people := r.settings.wallets().Traders
 		s := &siege{t: t, running: r, from: people[0], to: people[1]}
 
-		for _, c := range stalledRequests() {
+		requests := append(stalledRequests(), stalledRequest{"unread CAR files", s.largeDownload(ctx)})
+
+		for _, c := range requests {
 			s.beside(ctx, c.name, s.stallHTTP(ctx, c.text))
 		}
 
@@ -79,12 +99,72 @@ func stalledRequests() []stalledRequest {
 	return []stalledRequest{
 		{"uploads of 1 MiB", upload + strings.Repeat(" ", 1<<20-1)},
 		{"headers of many lines", "GET /api/status" + head + lines},
+		{"lines behind a request", "GET /livez" + head + "\r\nGET /livez" + head + lines[:4000]},
 		{"uploads of 12 KiB", upload + strings.Repeat(" ", 12<<10)},
 		{"no bytes", ""},
 		{"idle connections", "GET /api/status" + head + "\r\n"},
 		{"unread assets", "GET /assets/paradox.js" + head + "\r\n"},
 		{"unread lists", strings.Repeat("GET /api/rounds?limit=200"+head+"\r\n", 10)},
 	}
+}
+
+// largeDownload settles full bundles of payments, and returns the request for the largest CAR file among their batches.
+func (s *siege) largeDownload(ctx context.Context) (request string) {
+	check := func(err error) {
+		if err != nil {
+			s.t.Fatal(err)
+		}
+	}
+
+	node, net, from := s.nodes[0], s.file.Intents(), s.from.Public()
+	nonce, err := node.Nonce(ctx, from, from)
+	check(err)
+
+	var list []*intent.Signed
+
+	for i := range uint64(3 * intent.MaxListLen) {
+		b := &draft.Builder{From: from, Signer: from, Nonce: nonce.Next + i, Now: time.Now()}
+		made, err := b.Pay(net, "0.01", net.Mints[0].Symbol, s.to.Public().String())
+		check(err)
+
+		signed, err := intent.Sign(s.from.Key, net, *made)
+		check(err)
+
+		list = append(list, signed)
+	}
+
+	var last client.Result
+
+	for part := range slices.Chunk(list, intent.MaxListLen) {
+		results, err := node.Submit(ctx, part)
+		check(err)
+
+		if last = results[len(part)-1]; last.ID == nil {
+			s.t.Fatalf("got %+v, want the payment taken", last)
+		}
+	}
+
+	_, err = node.Await(ctx, *last.ID, client.Settled)
+	check(err)
+
+	var largest int64
+
+	for _, id := range blocks(ctx, node) {
+		file, err := node.Batch(ctx, id.String(), true)
+		check(err)
+
+		size, err := io.Copy(io.Discard, file)
+		check(errors.Join(err, file.Close()))
+
+		if size > largest {
+			largest = size
+			request = "GET /api/batches/" + id.String() + "?format=car HTTP/1.1\r\nHost: node\r\n\r\n"
+		}
+	}
+
+	s.t.Logf("the CAR file has %d KiB", largest>>10)
+
+	return strings.Repeat(request, 10)
 }
 
 // A stalledConn is a connection or a stream.
