@@ -116,7 +116,10 @@ func (s *siege) largeDownload(ctx context.Context) (request string) {
 		}
 	}
 
-	node, net, from := s.nodes[0], s.file.Intents(), s.from.Public()
+	node := s.nodes[0]
+	net := s.file.Intents()
+	from := s.from.Public()
+
 	nonce, err := node.Nonce(ctx, from, from)
 	check(err)
 

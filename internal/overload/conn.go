@@ -115,7 +115,8 @@ func (c *conn) Read(p []byte) (int, error) {
 		s.head.add(p[:n])
 
 		if s.head.lines > maxHeadLines {
-			n, err = 0, errHeadLines
+			n = 0
+			err = errHeadLines
 		} else {
 			s.held = min(s.held+n+cost, maxHeadBytes)
 		}
