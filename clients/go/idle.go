@@ -29,7 +29,9 @@ func (c *Client) tripPastIdle(req *http.Request) (a answer, isRepeat bool, err e
 	}
 
 	again := req.Clone(req.Context())
-	if again.Body, err = req.GetBody(); err != nil {
+
+	again.Body, err = req.GetBody()
+	if err != nil {
 		return answer{}, true, err
 	}
 

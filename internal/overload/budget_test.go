@@ -145,6 +145,8 @@ func TestATrickleGainsNothingAndARequestStartsAnew(t *testing.T) {
 		regular.Send(get("/"))
 		regular.Status()
 
+		<-time.After(time.Millisecond) // Otherwise it would be as old as the next connection.
+
 		s.send("")
 		s.wantClosed("the first newcomer", 1)
 		s.send("")
