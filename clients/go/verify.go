@@ -52,6 +52,10 @@ func (s *IntentStatus) receipt(
 		err = fmt.Errorf("the receipt is of height %d, the answer tells %d", h.Height, s.Accepted.Height)
 	case s.Accepted.Batch != "" && s.Accepted.Batch != h.Batch.String():
 		err = fmt.Errorf("the receipt is of batch %s, and the answer names another", h.Batch)
+	case s.Accepted.Time != 0 && s.Accepted.Time != h.Time:
+		err = fmt.Errorf("accepted.time is %d, and the receipt has %d", s.Accepted.Time, h.Time)
+	case s.Accepted.View != 0 && s.Accepted.View != r.Certificate.View:
+		err = fmt.Errorf("accepted.view is %d, and the receipt has %d", s.Accepted.View, r.Certificate.View)
 	default:
 		return r, h, nil
 	}

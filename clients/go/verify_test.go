@@ -39,6 +39,11 @@ func TestAStatusIsVerifiedWithTheNetworkFile(t *testing.T) {
 		t.Errorf("got %+v, %v, want the header of height %d", h, err, receipt.Height)
 	}
 
+	redated := status(receipt.ID, receipt.Height, string(golden.Receipt))
+	redated.Accepted.Time = 1
+	otherView := status(receipt.ID, receipt.Height, string(golden.Receipt))
+	otherView.Accepted.View = 99
+
 	for name, c := range map[string]struct {
 		status *IntentStatus
 		says   string
@@ -47,6 +52,8 @@ func TestAStatusIsVerifiedWithTheNetworkFile(t *testing.T) {
 		"no receipt":     {status(receipt.ID, receipt.Height, ""), "no receipt"},
 		"another intent": {status(intent.TextID([]byte("x")), receipt.Height, string(golden.Receipt)), "the receipt is of " + receipt.ID.String()},
 		"another height": {status(receipt.ID, 9, string(golden.Receipt)), "tells 9"},
+		"another time":   {redated, "accepted.time"},
+		"another view":   {otherView, "accepted.view"},
 		"a forged leaf":  {status(receipt.ID, receipt.Height, strings.Replace(string(golden.Receipt), `"leaf": "`, `"leaf": "00`, 1)), "leaf"},
 	} {
 		if _, err := c.status.Verify(&golden.Network); !errors.Is(err, ErrUnproven) || !strings.Contains(err.Error(), c.says) {

@@ -13,19 +13,16 @@ import (
 // confirmationIn returns the confirmation that a file is or has, or nil. A receipt beside it proves
 // more, and is checked in its place.
 func confirmationIn(data []byte) (confirmation, signed json.RawMessage) {
-	var in struct {
-		Intent    json.RawMessage `json:"intent"`
-		Accepted  json.RawMessage `json:"accepted"`
-		Confirmed json.RawMessage `json:"confirmed"`
-		SliceBody string          `json:"slice_body"`
-	}
-	switch err := json.Unmarshal(data, &in); {
-	case err != nil || in.Accepted != nil:
+	fields := fieldsOf(data)
+
+	switch {
+	case fields["accepted"] != nil:
 		return nil, nil
-	case in.SliceBody != "":
-		return data, nil
+	case fields["slice_body"] != nil:
+		return data, fields["intent"]
 	}
-	return in.Confirmed, in.Intent
+
+	return fields["confirmed"], fields["intent"]
 }
 
 // verifyConfirmation checks the confirmation of a file, and the intent beside it if there is one.
@@ -50,7 +47,7 @@ func verifyConfirmation(f *network.File, file, confirmation, signed json.RawMess
 
 	var proved any = &c
 	if len(confirmation) < len(file) {
-		proved = p.statusOf(nil, &c)
+		proved = map[string]any{"id": c.ID, "confirmed": &c}
 	}
 
 	if err := p.compareFile(file, proved); err != nil {

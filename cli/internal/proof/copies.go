@@ -26,12 +26,15 @@ func decode(what string, data []byte, proof any) error {
 	return nil
 }
 
-// statusOf returns the fields of a node's answer about an intent. Those that are nil are hints, or are checked apart.
-func (p *Report) statusOf(accepted, confirmed any) map[string]any {
-	return map[string]any{
-		"id": p.ID, "accepted": accepted, "confirmed": confirmed, "intent": nil, "state": nil, "received": nil,
-		"pending": nil, "settled": nil, "dropped": nil, "progress": nil, "voided": nil, "successor": nil,
+// fieldsOf returns the fields of a JSON object, or none for another value. A struct would also match names in
+// another case, which the comparison does not.
+func fieldsOf(data []byte) map[string]json.RawMessage {
+	var fields map[string]json.RawMessage
+	if json.Unmarshal(data, &fields) != nil {
+		return nil
 	}
+
+	return fields
 }
 
 // compareFile compares a whole file with what it proves, and notes the fields that no signature covers.
@@ -50,7 +53,8 @@ func (p *Report) compareFile(file []byte, proved any) error {
 		return fmt.Errorf("%w: the answer beside the receipt: %w", usererr.Check, err)
 	}
 
-	p.Uncovered = slices.Compact(r.Extra)
+	// addIntent checks the intent.
+	p.Uncovered = slices.DeleteFunc(slices.Compact(r.Extra), func(path string) bool { return path == "intent" })
 	if len(p.Uncovered) > 0 {
 		p.LeaveOpen("%s, which this check does not cover", jsoncopy.Phrase(p.Uncovered))
 	}

@@ -89,6 +89,23 @@ func TestNoFieldOfAProofCanBeChanged(t *testing.T) {
 	}
 }
 
+func TestAFieldIsEitherProvedOrNamedAsUncovered(t *testing.T) {
+	w := newProofWorld(t)
+	receipt := w.receipt(w.certify(w.header(0), 1, 2, 3))
+
+	for file, want := range map[string][]string{
+		w.claims(receipt): {"confirmed", "received", "settled", "state"},
+		w.beside(receipt): nil,
+	} {
+		report, err := Verify(w.file, []byte(file))
+		must(t, err)
+
+		if !slices.Equal(report.Uncovered, want) || report.Signed == nil {
+			t.Errorf("got %v uncovered and the intent %v, want %v and the intent", report.Uncovered, report.Signed, want)
+		}
+	}
+}
+
 func TestTheReceiptOfEveryReleaseVerifies(t *testing.T) {
 	releases, err := filepath.Glob("../../../internal/compat/testdata/*/files.zip")
 	if err != nil || len(releases) < 10 {
@@ -113,8 +130,15 @@ func TestTheReceiptOfEveryReleaseVerifies(t *testing.T) {
 		receipt, err := fs.ReadFile(files, "receipt.json")
 		must(t, err)
 
-		if report, err := Verify(f, receipt); err != nil || len(report.Uncovered) > 0 {
-			t.Errorf("%s: got %+v and %v, want a report that covers all fields", release, report, err)
+		report, err := Verify(f, receipt)
+		if err != nil {
+			t.Fatalf("%s: got %v, want a report", release, err)
+		}
+
+		for _, path := range report.Uncovered {
+			if !slices.Contains([]string{"confirmed", "progress", "received", "settled", "state"}, path) {
+				t.Errorf("%s: got %s uncovered, want only the node's own claims", release, path)
+			}
 		}
 	}
 }

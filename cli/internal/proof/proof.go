@@ -42,7 +42,7 @@ type Report struct {
 	Proved       []string         `json:"proved"`
 	NotProved    []string         `json:"not_proved"`
 
-	// Uncovered has the paths of the file's fields that this release does not know. NotProved names them too.
+	// Uncovered has the paths of the file's fields that the check does not cover. NotProved names them too.
 	Uncovered []string `json:"uncovered,omitempty"`
 
 	// Slice and Until are set for a confirmation, which counts before Until, in unix seconds. Lapsed
@@ -95,14 +95,11 @@ func Verify(f *network.File, data []byte) (*Report, error) {
 func verifyReceipt(f *network.File, file []byte) (*Report, error) {
 	data := file
 
-	var status struct {
-		Intent   json.RawMessage `json:"intent"`
-		Accepted *struct {
-			Proof json.RawMessage `json:"proof"`
-		} `json:"accepted"`
-	}
-	if json.Unmarshal(data, &status) == nil && status.Accepted != nil {
-		if data = status.Accepted.Proof; len(data) == 0 {
+	fields := fieldsOf(file)
+
+	accepted := fieldsOf(fields["accepted"])
+	if accepted != nil {
+		if data = accepted["proof"]; len(data) == 0 {
 			return nil, usererr.Input.Errorf("it names a height and has no proof; " +
 				"`paradox receipt verify ID` asks a node for it")
 		}
@@ -127,17 +124,17 @@ func verifyReceipt(f *network.File, file []byte) (*Report, error) {
 	report.prove("the committee accepted this intent in height %d", report.Height)
 
 	var proved any = &r
-	if status.Accepted != nil {
-		proved = report.statusOf(map[string]any{
+	if accepted != nil {
+		proved = map[string]any{"id": r.ID, "accepted": map[string]any{
 			"height": report.Height, "view": r.Certificate.View, "time": report.Time, "batch": report.Batch, "proof": &r,
-		}, nil)
+		}}
 	}
 
 	if err := report.compareFile(file, proved); err != nil {
 		return nil, err
 	}
 
-	return report, report.addIntent(f.Intents(), status.Intent)
+	return report, report.addIntent(f.Intents(), fields["intent"])
 }
 
 // addIntent adds what the intent says, if the file has it. A receipt alone contains only the hash of it.

@@ -147,6 +147,19 @@ func (w *proofWorld) status(receipt string) string {
 	return `{"id":"` + w.ids[0].String() + `","state":"settled","intent":` + string(text) + `,"accepted":{"height":3,"proof":` + receipt + `}}`
 }
 
+// claims returns a status with fields that the receipt does not prove.
+func (w *proofWorld) claims(receipt string) string {
+	return `{"received":1,"confirmed":{"time":2},"settled":{"time":3},` + w.status(receipt)[1:]
+}
+
+// beside returns a receipt with the first payment as a further field.
+func (w *proofWorld) beside(receipt string) string {
+	text, err := w.signed[1].JSON(w.file.Intents())
+	must(w.t, err)
+
+	return `{"intent":` + string(text) + `,` + receipt[1:]
+}
+
 // archive returns a CAR of a batch root, blocks and certificates.
 func (w *proofWorld) archive(root *ledger.BatchRoot, blocks [][]byte, certificates ...ledger.Certificate) []byte {
 	out := bytes.NewBuffer(carOf(w.t, root.Encode()))
@@ -184,6 +197,10 @@ func (w *proofWorld) texts() []proofVector {
 			Refused: notHeld + "it has been altered: what was signed differs from the fields header.height, height"},
 		{Name: "an answer with another height", Text: strings.Replace(w.status(receipt), `"height":3`, `"height":4`, 1),
 			Refused: "check failed: the answer beside the receipt: what was signed differs from the field accepted.height"},
+		{Name: "an answer with the node's own claims", Text: w.claims(receipt)},
+		{Name: "an intent beside a bare receipt", Text: w.beside(receipt)},
+		{Name: "an answer with a capitalised field", Text: strings.Replace(w.status(receipt), `"accepted":{"height":3`,
+			`"Accepted":{"height":4`, 1), Refused: "bad input: it is not a receipt: "},
 
 		{Name: "an answer without a proof", Text: `{"accepted":{"height":3}}`, Refused: "bad input: it names a height and has no proof"},
 		{Name: "a receipt that is cut", Text: receipt[:len(receipt)/2], Refused: "bad input: it is not a receipt: "},

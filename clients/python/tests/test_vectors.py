@@ -219,7 +219,7 @@ class Receipts(unittest.TestCase):
                     want = case["report"]
                     got = (header.height, header.time, header.digest.hex(), encoding.cid(encoding.DAG_CBOR, header.batch.digest), found["id"])
                     self.assertEqual(got, (want["height"], want["time"], want["header_digest"], want["batch"], want["id"]))
-        self.assertEqual(judged, {True: 6, False: 7})
+        self.assertEqual(judged, {True: 8, False: 8})
 
     def test_receipt(self):
         v = load("docs/spec/vectors/receipt.json")

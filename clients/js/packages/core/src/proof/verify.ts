@@ -49,7 +49,7 @@ export interface ProofReport {
   readonly totalWeight: number;
   readonly proved: readonly string[];
   readonly notProved: readonly string[];
-  /** The paths of the file's fields that this release does not know, if it has any. `notProved` names them too. */
+  /** The paths of the file's fields that the check does not cover, if it has any. `notProved` names them too. */
   readonly uncovered?: readonly string[];
 }
 
@@ -155,18 +155,13 @@ function provenText(file: NetworkFile, id: IntentId, value: unknown): string {
   return text;
 }
 
-/** The fields of a node's answer that are hints, or are checked apart. */
-const hints = [
-  'intent', 'state', 'received', 'pending', 'confirmed', 'settled', 'dropped', 'progress', 'voided', 'successor',
-];
-
 /** Compares a whole file with what it proves, and returns the fields that no signature covers. */
 function compareFile({ value, isAnswer, receipt }: ReceiptFile, { height, time, batch }: Decided): string[] {
   const proof = { ...sharedFields(receipt), ...headerCopies(receipt.certificate.body) };
   const accepted = { height: Number(height), view: receipt.certificate.view, time: Number(time), batch, proof };
-  const answer = { ...Object.fromEntries(hints.map((name) => [name, null])), id: receipt.id, accepted };
+  const signed = isAnswer ? { id: receipt.id, accepted } : proof;
 
-  const { differing, extra } = compareCopies(value, isAnswer ? answer : proof);
+  const { differing, extra } = compareCopies(value, { ...signed, intent: null }); // provenText checks the intent.
   if (differing.length > 0) {
     throw invalid(`the answer beside the receipt: what was signed differs from ${fieldPhrase(differing)}`);
   }
