@@ -17,7 +17,7 @@ import (
 func newHeartbeat(v chainLayer) *admission.Heartbeat {
 	opener, ok := v.settler.(entryOpener) // a vault in memory has no endpoints
 	if !ok {
-		opener = chainOpener{v.resources}
+		opener = newChainOpener(v.cfg, v.rpc)
 	}
 
 	return admission.NewHeartbeat(admission.HeartbeatConfig{
@@ -38,7 +38,15 @@ type entryOpener interface {
 }
 
 // A chainOpener opens entries at the expense of the node's fee payer.
-type chainOpener struct{ resources }
+type chainOpener struct {
+	cfg Config
+	// client serves all attempts, because it remembers an opening that a lagging endpoint does not show yet.
+	client *wallet.Client
+}
+
+func newChainOpener(cfg Config, endpoints chain.Client) chainOpener {
+	return chainOpener{cfg: cfg, client: wallet.New(wallet.Config{RPC: endpoints, Addresses: chain.Addresses(cfg.File)})}
+}
 
 // OpenEntry implements entryOpener.
 func (o chainOpener) OpenEntry(ctx context.Context, owner intent.Key) error {
@@ -46,8 +54,7 @@ func (o chainOpener) OpenEntry(ctx context.Context, owner intent.Key) error {
 		return errors.New("chain.submit is off")
 	}
 
-	client := wallet.New(wallet.Config{RPC: o.rpc, Addresses: chain.Addresses(o.cfg.File)})
 	payer := solana.PrivateKey(o.cfg.Keys.FeePayer)
-	_, err := client.OpenEntries(ctx, payer, o.cfg.File.Mints[0].Mint, []intent.Key{owner})
+	_, err := o.client.OpenEntries(ctx, payer, o.cfg.File.Mints[0].Mint, []intent.Key{owner})
 	return err
 }

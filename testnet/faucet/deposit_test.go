@@ -1,6 +1,7 @@
 package faucet
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -9,11 +10,14 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/rpctest"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/network"
 )
 
-func TestAGiftIsDepositedOnceOnRequest(t *testing.T) {
+func newWorldWithVault(t *testing.T) *world {
+	t.Helper()
+
 	w := newWorld(t)
 	w.file.Members = []network.Member{{Key: walletOf('k'), Weight: 1}}
 	w.file.FeeOwner = walletOf('k')
@@ -23,6 +27,38 @@ func TestAGiftIsDepositedOnceOnRequest(t *testing.T) {
 	w.chain = wallet.New(wallet.Config{RPC: w.pool, Addresses: chain.Addresses(w.file)})
 	w.good(w.chain.CreateVault(t.Context(), seeded('k'), chain.Founding(w.file)))
 	w.good(w.chain.AddPurse(t.Context(), seeded('k'), walletOf('m')))
+
+	return w
+}
+
+func TestARetryAtALaggingEndpointOpensNoSecondEntry(t *testing.T) {
+	w := newWorldWithVault(t)
+	f := w.open()
+
+	t.Cleanup(func() { w.good(f.Close()) })
+
+	attempts := make(chan context.CancelFunc, 1)
+
+	w.proxy.Set(rpctest.Behind(func() { (<-attempts)() }))
+
+	for range 2 {
+		ctx, cancel := context.WithCancel(t.Context())
+		attempts <- cancel
+
+		if err := f.payIntoVault(ctx, &record{Wallet: walletOf('a')}, 0, walletOf('m')); err == nil {
+			t.Fatal("got a gift, want an error")
+		}
+	}
+
+	w.proxy.Set(rpctest.Faults{})
+
+	if all, err := w.chain.Entries(t.Context(), walletOf('m')); err != nil || len(all) != 2 {
+		t.Errorf("got %d entries, %v, want that of the fees and one more", len(all), err)
+	}
+}
+
+func TestAGiftIsDepositedOnceOnRequest(t *testing.T) {
+	w := newWorldWithVault(t)
 
 	for _, step := range []struct {
 		who              byte

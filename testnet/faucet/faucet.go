@@ -54,6 +54,9 @@ type Faucet struct {
 	named  map[string]string // symbol -> how many in its own unit
 	skips  []string
 
+	// opener opens all entries, because it remembers an opening that a lagging endpoint does not show yet.
+	opener *wallet.Client
+
 	waiting chan struct{} // a place each for those who wait
 	mu      sync.Mutex
 	gifts   *giftLog
@@ -104,6 +107,8 @@ func Open(ctx context.Context, cfg Config) (*Faucet, error) {
 		return nil, ErrMainnet
 	}
 	f := &Faucet{cfg: cfg, named: map[string]string{}, waiting: make(chan struct{}, queue)}
+	f.opener = f.client(cfg.RPC, nil)
+
 	if err := f.mints(ctx); err != nil {
 		return nil, err
 	}
