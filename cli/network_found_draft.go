@@ -93,7 +93,6 @@ func (n networkFoundCmd) equip(ctx context.Context, v *vaultClient, mint ed25519
 		return err
 	}
 
-	ctx = wallet.Begin(ctx)
 	v.wallet = v.client(v.file)
 	if err := v.wallet.CheckNotLost(ctx, v.file.FeeOwner); err != nil {
 		return fmt.Errorf("the network's fee owner: %w", err)

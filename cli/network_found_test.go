@@ -211,6 +211,10 @@ func TestABrokenOffFoundingIsRepeated(t *testing.T) {
 	bob.ends(exitFailed, "nothing was signed")
 	alice.ends(exitFailed, "bob has declined; the same commands repeat")
 
+	if said := alice.said.String(); !strings.Contains(said, "already landed: transaction") {
+		t.Errorf("got\n%s\nwant the transaction of the test mint", said)
+	}
+
 	// Then bob signs and is gone, and alice's wallet is empty when the vault is due.
 	bob = g.at("bob", accept)
 	bob.until("does not answer")

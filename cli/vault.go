@@ -83,7 +83,6 @@ func (v vaultInitCmd) Run(ctx context.Context, a *app) error {
 
 // createVault creates the vault of a network and its purses, as far as they do not exist.
 func (t *vaultClient) createVault(ctx context.Context, f *network.File) error {
-	ctx = wallet.Begin(ctx)
 	w := t.client(f)
 	if err := w.CreateVaultBy(ctx, t.payer, chain.Founding(f)); err != nil {
 		return withTransaction(err)
@@ -194,7 +193,7 @@ func (f clusterFlags) withCluster(
 
 	err = fn(ctx, pool, solana.PrivateKey(key))
 	if errors.Is(err, context.DeadlineExceeded) {
-		return fmt.Errorf("gave up after %s (--timeout): %w", timetext.Duration(f.Timeout), err)
+		err = fmt.Errorf("gave up after %s (--timeout): %w", timetext.Duration(f.Timeout), err)
 	}
-	return err
+	return wallet.WithLanded(ctx, err)
 }

@@ -8,12 +8,14 @@ import (
 	"net/http/httptest"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/gagliardetto/solana-go"
 	"github.com/gagliardetto/solana-go/rpc"
 
+	"github.com/phantom-paradox/paradox/chain/rpctest"
 	"github.com/phantom-paradox/paradox/chain/svm"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/internal/needs"
@@ -49,6 +51,23 @@ func TestVaultDeploy(t *testing.T) {
 	if err := faucet.Airdrop(t.Context(), namedSOL(t, said), payer.PublicKey()); err != nil {
 		t.Fatal(err)
 	}
+
+	// The endpoint fails once the buffer is open.
+	var hasLanded atomic.Bool
+
+	failing := proxyOf(t, machine.URL(), rpctest.Faults{Rewrite: func(method string, answer []byte) []byte {
+		if method == "sendTransaction" && hasLanded.Load() {
+			return []byte(`{"jsonrpc":"2.0","id":1,"error":{"code":-32602,"message":"not now"}}`)
+		}
+
+		if method == "getSignatureStatuses" && strings.Contains(string(answer), `"confirmationStatus"`) {
+			hasLanded.Store(true)
+		}
+
+		return answer
+	}})
+	s.expect(exitFailed, "already landed: transaction", "vault", "deploy", "--key", file, "--rpc", failing.URL(), "--yes")
+
 	first := deploy(0, `"code_hash"`, "--yes", "--json")
 	if again := deploy(0, `"program"`, "--json"); again != first {
 		t.Errorf("deployed twice: got %s, want %s, as before", again, first)

@@ -121,7 +121,12 @@ func (c *Client) Deploy(ctx context.Context, d *Deployment, written func(bytes i
 	if err := c.send(ctx, []unit{last}); err != nil {
 		return fmt.Errorf("deploying the program %s: %w", d.Program(), err)
 	}
-	return c.untilFinal(ctx, d.Program())
+
+	if err := c.untilFinal(ctx, d.Program()); err != nil {
+		return fmt.Errorf("the program is deployed: %w", err)
+	}
+
+	return nil
 }
 
 // untilFinal waits until an account that exists is final: nodes and founders look at nothing else.
