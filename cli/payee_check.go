@@ -7,12 +7,13 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/chain/wallet"
+	"github.com/phantom-paradox/paradox/cli/internal/payout"
 	"github.com/phantom-paradox/paradox/intent"
 )
 
 // offCurveFlag is the flag of commands that give something to an address.
 type offCurveFlag struct {
-	AllowOffCurve bool `help:"Allow an address without key, account or entry, as a new multisig's vault."`
+	AllowOffCurve bool `help:"Allow an address without key, account or entry, if a program can sign for it."`
 }
 
 // recipientWait bounds the question to the cluster about an intent's recipient.
@@ -27,7 +28,7 @@ func (f offCurveFlag) allow(unfit error) error {
 		return nil
 	}
 
-	return fmt.Errorf("%w; if it belongs to a program, such as a multisig's vault, pass --allow-off-curve", unfit)
+	return payout.ExplainOffCurve(unfit)
 }
 
 // checkRecipient checks the wallet to which an intent gives money or an item. It asks the cluster only

@@ -146,7 +146,7 @@ func (n *payingNetwork) testIncompleteHistory(t *testing.T) {
 func (n *payingNetwork) testOffCurve(t *testing.T) {
 	derived, _, err := solana.FindProgramAddress([][]byte{[]byte("closed")}, solana.TokenProgramID)
 	n.good(err)
-	to, refusal := derived.String(), []string{"off the curve and has no account", "--allow-off-curve"}
+	to, refusal := derived.String(), []string{"off the curve and has no account", "--allow-off-curve", "not a multisig"}
 
 	n.says(t, 2, refusal, "payout", n.sheet("keyless.csv", to+",1,keyless"), "--yes")
 	n.says(t, 2, refusal, "wallet", "open", to, "TUSD", "--yes")

@@ -53,3 +53,8 @@ func (m Move) Sponsored(at vault.Addresses, pays solana.PublicKey, x Extras) ([]
 	}
 	return m.build(at, pays, all)
 }
+
+// RenewalOf returns the amount that a withdrawal requests anew.
+func (c *Client) RenewalOf(ctx context.Context, mint intent.Key, entry uint32) (uint64, error) {
+	return c.renewalOf(ctx, mint, entry)
+}

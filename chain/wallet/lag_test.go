@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"regexp"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -157,6 +158,76 @@ func TestAnOpeningThatOnlyTheSecondEndpointShowsIsNotRepeated(t *testing.T) {
 	}
 
 	l.wantOpened(3)
+}
+
+// withSecond returns a client that has the proxy and another one, in this order or the reverse.
+func (l *lagging) withSecond(isPreferred bool) (*wallet.Client, *rpctest.Proxy) {
+	second, err := rpctest.Start(l.cluster.URL())
+	must(l.t, err)
+
+	urls := []string{l.proxy.URL(), second.URL()}
+	if isPreferred {
+		slices.Reverse(urls)
+	}
+
+	pool, err := endpoints.New(l.t.Context(), endpoints.Config{Endpoints: urls})
+	must(l.t, err)
+	l.t.Cleanup(func() { must(l.t, errors.Join(pool.Close(), second.Close())) })
+
+	return wallet.New(wallet.Config{RPC: pool, Addresses: l.at, MaxLag: 3 * time.Second}), second
+}
+
+func TestASquadThatOnlyTheSecondEndpointShowsIsRefused(t *testing.T) {
+	l := newLagging(t)
+	settings, _, accounts := rpctest.Squad()
+	address := intent.Key(settings)
+	client, second := l.withSecond(false)
+
+	l.proxy.Set(rpctest.Faults{AccountLag: time.Hour})
+
+	_, err := client.CheckSigners(t.Context(), []intent.Key{address}) // The first endpoint keeps this answer.
+	must(t, err)
+	must(t, l.cluster.Advance(2))
+	second.Set(rpctest.Faults{Accounts: accounts})
+
+	unfit, err := client.CheckSigners(t.Context(), []intent.Key{address})
+	if err != nil || !wallet.LosesFunds(unfit[address]) {
+		t.Errorf("got %v, %v, want the refusal of a Squad", unfit, err)
+	}
+}
+
+func TestAStaleSecondEndpointDoesNotRenewReceiveOnly(t *testing.T) {
+	l := newLagging(t)
+	me := intent.Key(l.owner.PublicKey())
+	client, _ := l.withSecond(true)
+
+	of, err := client.OpenEntries(t.Context(), l.owner, l.mint, []intent.Key{me})
+	must(t, err)
+
+	ctx := wallet.Begin(t.Context())
+	must(t, client.RequestBy(ctx, nil, l.mint, l.owner, of[me], vault.ReceiveOnly))
+	l.proxy.Set(rpctest.Faults{AccountLag: time.Hour})
+
+	// The lagging endpoint keeps these answers, in each form of the request.
+	for _, ctx := range []context.Context{ctx, t.Context()} {
+		_, err = l.client.EntryAt(ctx, l.mint, of[me])
+		must(t, err)
+		_, err = l.client.Entries(ctx, l.mint)
+		must(t, err)
+	}
+
+	must(t, l.cluster.Advance(2))
+	must(t, client.CancelBy(ctx, nil, l.mint, l.owner, of[me]))
+
+	if got, err := client.RenewalOf(ctx, l.mint, of[me]); !errors.Is(err, wallet.ErrStale) {
+		t.Errorf("while it lags: got a renewal of %d, %v, want %v", got, err, wallet.ErrStale)
+	}
+
+	l.proxy.Set(rpctest.Faults{})
+
+	if got, err := client.RenewalOf(ctx, l.mint, of[me]); got != 0 || err != nil {
+		t.Errorf("once it has caught up: got a renewal of %d, %v, want none", got, err)
+	}
 }
 
 // A rejecting endpoint answers some sends itself, with the error that reject returns.

@@ -3,6 +3,7 @@ package wallet
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/phantom-paradox/paradox/chain"
@@ -20,7 +21,7 @@ func (c *Client) Renewing(amount uint64) *Client {
 
 // renewalOf returns the amount that a withdrawal from an entry requests anew, or 0. The entry counts
 // as receive-only if any endpoint says so: a needless request can be cancelled, but a missing one
-// would go unnoticed.
+// would go unnoticed. If that endpoint stays behind, the error is [ErrStale].
 func (c *Client) renewalOf(ctx context.Context, mint intent.Key, entry uint32) (uint64, error) {
 	if c.renewal > 0 {
 		return c.renewal, nil
@@ -35,13 +36,29 @@ func (c *Client) renewalOf(ctx context.Context, mint intent.Key, entry uint32) (
 		return vault.ReceiveOnly, nil
 	}
 
-	stands := askEach(ctx, c, surveyWait, func(ctx context.Context, at chain.Client) bool {
-		other, err := c.through(at).EntryAt(ctx, mint, entry)
-		return err == nil && other.Requested == vault.ReceiveOnly
+	dissenters := askEach(ctx, c, surveyWait, func(ctx context.Context, at chain.Client) *Client {
+		other := c.through(at)
+		if e, err := other.EntryAt(ctx, mint, entry); err != nil || e.Requested != vault.ReceiveOnly {
+			return nil
+		}
+
+		return other
 	})
-	if slices.Contains(stands, true) {
-		return vault.ReceiveOnly, nil
+
+	// One that is behind is not ignored, since the first endpoint may have invented the slot that it lacks.
+	for _, other := range slices.DeleteFunc(dissenters, func(other *Client) bool { return other == nil }) {
+		other.acceptsStale = false
+
+		e, err := other.EntryAt(ctx, mint, entry)
+		if err != nil {
+			return 0, fmt.Errorf("asking an endpoint that still shows entry %d as receive-only: %w", entry, err)
+		}
+
+		if e.Requested == vault.ReceiveOnly {
+			return vault.ReceiveOnly, nil
+		}
 	}
+
 	return 0, nil
 }
 

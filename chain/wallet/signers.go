@@ -87,6 +87,8 @@ func (c *Client) CheckNewOwner(
 // CheckSigners returns an error for each address that may have no signer: [ErrOffCurve],
 // or that of [Client.CheckOwner]. It asks the cluster only about the vault's program and addresses without a key.
 func (c *Client) CheckSigners(ctx context.Context, owners []intent.Key) (map[intent.Key]error, error) {
+	ctx = Begin(ctx)
+
 	unfit := map[intent.Key]error{}
 	for some := range slices.Chunk(slices.DeleteFunc(slices.Clone(owners), c.isSigner), ownersPerRead) {
 		keys := make([]solana.PublicKey, len(some))
@@ -94,6 +96,12 @@ func (c *Client) CheckSigners(ctx context.Context, owners []intent.Key) (map[int
 			keys[k] = solana.PublicKey(owner)
 		}
 		accounts, err := chain.ReadAccounts(ctx, c.reader(), keys, c.cfg.Commitment)
+		if err == nil && slices.Contains(accounts, nil) { // A lagging endpoint lacks the settings of a new multisig.
+			if _, err = c.Newest(ctx); err == nil {
+				accounts, err = chain.ReadAccounts(ctx, c.reader(), keys, c.cfg.Commitment)
+			}
+		}
+
 		if err != nil {
 			return nil, fmt.Errorf("reading the accounts of %d wallets: %w", len(keys), err)
 		}

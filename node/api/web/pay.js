@@ -102,7 +102,7 @@ export async function whenPayable(below, payment, pay) {
     "token account, and then the money is lost.";
   if (!(await client.hasEntry(to, mint))) throw new Error(`${doubt} If it is a new multisig's vault, first send it some SOL.`);
 
-  const question = `${doubt} Go on only if it belongs to a program, such as a new multisig.`;
+  const question = `${doubt} Go on only if it belongs to a program, and is not a multisig's settings account.`;
   confirm(below, question, "It belongs to a program", async () => {
     if (signer?.address !== payer.address) throw new Error("Another account is connected now. Press Pay again.");
     await whenOpen(below, payment, pay);
