@@ -37,13 +37,15 @@ func TestAHeartbeatsRetryAtALaggingEndpointOpensNoSecondEntry(t *testing.T) {
 	proxy, err := rpctest.Start(cluster.URL())
 	good(err)
 
-	direct, lagging := rpc.New(cluster.URL()), rpc.New(proxy.URL())
+	direct := rpc.New(cluster.URL())
+	lagging := rpc.New(proxy.URL())
 
 	t.Cleanup(func() { good(errors.Join(direct.Close(), lagging.Close(), proxy.Close(), cluster.Close())) })
 
 	payer := solana.PrivateKey(ed25519.NewKeyFromSeed(bytes.Repeat([]byte{1}, ed25519.SeedSize)))
 	mint := solana.PrivateKey(ed25519.NewKeyFromSeed(bytes.Repeat([]byte{2}, ed25519.SeedSize)))
-	founder, token := intent.Key(payer.PublicKey()), intent.Key(mint.PublicKey())
+	founder := intent.Key(payer.PublicKey())
+	token := intent.Key(mint.PublicKey())
 	file := &network.File{
 		ProgramID: intent.Key(localnet.DefaultVaultProgram()), Mints: []intent.Mint{{Mint: token, Symbol: "TUSD"}},
 		Members: []network.Member{{Key: founder, Weight: 1}}, FeeOwner: founder, WithdrawDelay: 60, DropTime: 60, Gap: 2,
