@@ -94,7 +94,7 @@ func TestANetworksAddressIsAlsoItsNode(t *testing.T) {
 	d := newScriptedNode(t)
 	address := frontOf(t, d, "").URL
 	hash := d.net.Hash.String()
-	pay := []string{"pay", "1", "USD", intent.Key{8}.String(), "--yes", "--key", d.key}
+	pay := []string{"pay", "1", "USD", intent.Key{10}.String(), "--yes", "--key", d.key}
 
 	d.expect(exitUsage, "compare the hash", append(pay, "--network", address)...)
 	d.expect(exitOK, "is pending", append(pay, "--network", address, "--hash", hash)...)
@@ -118,7 +118,7 @@ func TestRecordsComeFromTheNamedNetwork(t *testing.T) {
 func TestAWaitNamesTheMissingEntryAndGoesOn(t *testing.T) {
 	t.Parallel()
 
-	payee := intent.Key{8}.String()
+	payee := intent.Key{10}.String()
 
 	for field, want := range map[string]string{"from": "deposit AMOUNT USD", "to": "wallet open " + payee + " USD"} {
 		for _, flag := range []string{"--reference=order", "--nonce=5"} {

@@ -35,7 +35,7 @@ func TestAFailedCommandStopsAnEqualOneUntilItsReferenceSucceeds(t *testing.T) {
 	} {
 		d := newScriptedNode(t)
 		d.status = c.status
-		pay := []string{"intent", "pay", "1", "USD", intent.Key{8}.String(), "-y"}
+		pay := []string{"intent", "pay", "1", "USD", intent.Key{10}.String(), "-y"}
 		flags := []string{"--network", filepath.Join(d.home, "net.json"), "--node", d.node.URL, "--key", d.key}
 
 		code, _, said := d.run(slices.Concat(pay, flags, []string{"--wait=settled", "--timeout=2s"})...)
@@ -61,5 +61,5 @@ func TestAFailedCommandStopsAnEqualOneUntilItsReferenceSucceeds(t *testing.T) {
 func TestALostAnswerToASignedIntentIsNoFailure(t *testing.T) {
 	d := newScriptedNode(t)
 	d.submit = http.StatusText(http.StatusBadGateway)
-	d.says(exitUnreachable, "may have arrived", "intent", "pay", "1", "USD", intent.Key{8}.String(), "-y", "--nonce=5")
+	d.says(exitUnreachable, "may have arrived", "intent", "pay", "1", "USD", intent.Key{10}.String(), "-y", "--nonce=5")
 }

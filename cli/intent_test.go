@@ -115,7 +115,7 @@ func (d *scriptedNode) says(code int, says string, args ...string) string {
 
 func TestEveryKindIsShownAndHandedIn(t *testing.T) {
 	d := newScriptedNode(t)
-	to := intent.Key{8}.String()
+	to := intent.Key{10}.String()
 
 	for n, args := range [][]string{
 		{"intent", "pay", "1.5", "USD", to, "--memo", "rent for May"},
@@ -144,7 +144,7 @@ func TestEveryKindIsShownAndHandedIn(t *testing.T) {
 
 func TestNothingIsSignedWithoutAYes(t *testing.T) {
 	d := newScriptedNode(t)
-	pay := []string{"intent", "pay", "1", "USD", intent.Key{8}.String()}
+	pay := []string{"intent", "pay", "1", "USD", intent.Key{10}.String()}
 	d.says(2, "pass --yes", pay...)
 	d.secret = func(string) (string, error) { return "", nil }
 	d.in = "no\n"
@@ -161,7 +161,7 @@ func TestNothingIsSignedWithoutAYes(t *testing.T) {
 
 func TestOfflineAndLater(t *testing.T) {
 	d := newScriptedNode(t)
-	pay := []string{"intent", "pay", "1", "USD", intent.Key{8}.String(), "-y", "--offline"}
+	pay := []string{"intent", "pay", "1", "USD", intent.Key{10}.String(), "-y", "--offline"}
 	d.says(2, "--nonce", pay...)
 	d.says(2, "cannot --wait", append(pay, "--nonce", "9", "--wait", "settled")...)
 	signed := d.says(0, `"kind":"pay"`, append(pay, "--nonce", "9")...)
@@ -206,7 +206,7 @@ func TestWhatANodeSaysOfAnIntent(t *testing.T) {
 	amount := 0
 	pay := func(more ...string) []string { // A failed command would stop an equal one.
 		amount++
-		return append([]string{"intent", "pay", fmt.Sprint(amount), "USD", intent.Key{8}.String(), "-y"}, more...)
+		return append([]string{"intent", "pay", fmt.Sprint(amount), "USD", intent.Key{10}.String(), "-y"}, more...)
 	}
 
 	d.submit = `{"results":[{"id":null,"code":"no_entry","detail":"no entry","field":"from"}]}`
@@ -251,7 +251,7 @@ func TestWhatANodeSaysOfAnIntent(t *testing.T) {
 
 func TestWhatIsWrongWithAnIntent(t *testing.T) {
 	d := newScriptedNode(t)
-	to, id := intent.Key{8}.String(), intent.ID{1}.String()
+	to, id := intent.Key{10}.String(), intent.ID{1}.String()
 
 	for _, c := range []struct {
 		says string
@@ -321,7 +321,7 @@ func TestANodeThatLiesAboutAnAsk(t *testing.T) {
 	d.says(2, "own ask", "intent", "buy", id.String(), "-y")
 	d.status = fmt.Sprintf(`{"id":"ID","state":"pending","intent":%s}`, strings.Replace(ask, `"90000000"`, `"95000000"`, 1))
 	d.says(2, "bad_signature", "intent", "buy", id.String(), "-y")
-	d.status = fmt.Sprintf(`{"id":"ID","state":"pending","intent":%s}`, d.says(0, "pay", "intent", "pay", "1", "USD", intent.Key{8}.String(), "--nonce", "3", "--offline", "-y"))
+	d.status = fmt.Sprintf(`{"id":"ID","state":"pending","intent":%s}`, d.says(0, "pay", "intent", "pay", "1", "USD", intent.Key{10}.String(), "--nonce", "3", "--offline", "-y"))
 	d.says(4, "another intent", "intent", "buy", id.String(), "-y")
 	if d.taken.Load() != 0 {
 		t.Error("something was handed in")
@@ -370,13 +370,13 @@ func TestTheWaitEndsWhileANodeHangs(t *testing.T) {
 		}
 		return `{"results":[{"id":null,"code":"no_entry","detail":"no entry","field":"from"}]}`
 	}
-	d.says(1, `"code":"no_entry"`, "intent", "pay", "1", "USD", intent.Key{8}.String(), "-y", "--wait", "settled", "--json")
+	d.says(1, `"code":"no_entry"`, "intent", "pay", "1", "USD", intent.Key{10}.String(), "-y", "--wait", "settled", "--json")
 	close(release)
 }
 
 func TestCancellingWhatIsDecided(t *testing.T) {
 	d := newScriptedNode(t)
-	pay := strings.TrimSpace(d.says(0, "pay", "intent", "pay", "1", "USD", intent.Key{8}.String(), "--nonce", "3", "--offline", "-y"))
+	pay := strings.TrimSpace(d.says(0, "pay", "intent", "pay", "1", "USD", intent.Key{10}.String(), "--nonce", "3", "--offline", "-y"))
 	signed, err := intent.ParseJSON([]byte(pay), d.net)
 	if err != nil {
 		t.Fatal(err)
@@ -408,7 +408,7 @@ func TestCancellingWhatIsDecided(t *testing.T) {
 // TestAPaymentWithoutAnAnswer: the node may have it, and a second one with another nonce would be paid too.
 func TestAPaymentWithoutAnAnswer(t *testing.T) {
 	d := newScriptedNode(t)
-	pay := []string{"intent", "pay", "1", "USD", intent.Key{8}.String(), "-y"}
+	pay := []string{"intent", "pay", "1", "USD", intent.Key{10}.String(), "-y"}
 	signed := d.says(0, "pay", append(pay, "--nonce", "9", "--offline")...)
 	d.answer = func(int32) string { panic(http.ErrAbortHandler) }
 	d.says(3, "may have arrived all the same: paradox intent show bafkrei", pay...)
@@ -427,7 +427,7 @@ func TestAPaymentWithoutAnAnswer(t *testing.T) {
 // TestRefusalsNameTheRemedy that helps in this case, and mints by their symbols.
 func TestRefusalsNameTheRemedy(t *testing.T) {
 	d := newScriptedNode(t)
-	pay := []string{"intent", "pay", "1", "USD", intent.Key{8}.String(), "-y"}
+	pay := []string{"intent", "pay", "1", "USD", intent.Key{10}.String(), "-y"}
 	for k, c := range []struct {
 		answer, says string
 		args         []string
@@ -435,7 +435,7 @@ func TestRefusalsNameTheRemedy(t *testing.T) {
 		{`"code":"no_entry","field":"to","detail":"W has no entry for mint ` + d.net.Mints[0].Mint.String() +
 			` in the vault"`,
 			"no entry for USD in the vault; open one with paradox wallet open " +
-				intent.Key{8}.String() + " USD,", pay},
+				intent.Key{10}.String() + " USD,", pay},
 		{`"code":"no_entry","field":"from","detail":"W has no entry"`, "paradox deposit AMOUNT USD;", pay},
 		{`"code":"no_entry","field":"to","detail":"W is closing its entry","closing":true`,
 			"is closing its entry; repeat the command once the payee has done one of the two", pay},

@@ -28,7 +28,7 @@ func TestAnswersHaveLinks(t *testing.T) {
 	d := newScriptedNode(t)
 	sig := strings.Repeat("1", 64)
 	d.status = `{"id":"ID",SETTLED,"settled":{"transactions":["` + sig + `"],"slot":9}}`
-	pay := []string{"intent", "pay", "1", "USD", intent.Key{8}.String(), "-y", "--wait", "settled"}
+	pay := []string{"intent", "pay", "1", "USD", intent.Key{10}.String(), "-y", "--wait", "settled"}
 	d.links = new(hyperlink.Links)
 	page := "https://explorer.solana.com/tx/" + sig + "?cluster=custom&customUrl=http%3A%2F%2F127.0.0.1%3A1"
 	d.says(0, "transaction "+link(page, sig)+"\n  "+link(page, page)+"\n", pay...)

@@ -58,7 +58,7 @@ func (r walletRequestCmd) Run(ctx context.Context, a *app) error {
 		if err != nil {
 			return err
 		}
-		return r.answer(ctx, t, m, e, base, taken)
+		return r.printRequest(ctx, t, m, e, base, taken)
 	})
 }
 
@@ -152,8 +152,8 @@ func printTaken(w io.Writer, m intent.Mint, taken uint64) {
 	}
 }
 
-// answer prints what is requested of an entry and, if a read shows it, from when the money can be taken.
-func (walletRequestCmd) answer(
+// printRequest prints what is requested of an entry and, if a read shows it, from when the money can be taken.
+func (walletRequestCmd) printRequest(
 	ctx context.Context, t *vaultClient, m intent.Mint, e *vault.Entry, base, taken uint64,
 ) error {
 	var s holder.Status

@@ -63,13 +63,16 @@ func (s *Store) snapshotWithDeferred() (*Snapshot, []op, error) {
 
 		// If a commit has taken the writes meanwhile, the snapshot may have newer values. That takes a flush of the
 		// disk each time, so the loop ends.
-		if now := s.deferred.waiting(); len(before) == 0 || len(now) > 0 && &now[0].key[0] == &before[0].key[0] {
+		if len(before) == 0 || beginAlike(before, s.deferred.waiting()) {
 			return snap, before, nil
 		}
 
 		snap.Close()
 	}
 }
+
+// beginAlike reports whether two lists begin with the very same write. The first is not empty.
+func beginAlike(a, b []op) bool { return len(b) > 0 && &a[0].key[0] == &b[0].key[0] }
 
 // scanWith is Scan with some writes applied, which newestIn has selected. It writes nothing, so it works on a full
 // disk.

@@ -15,13 +15,14 @@ func TestReadsSeeDeferredWrites(t *testing.T) {
 	s, b := openPatient(t, Options{})
 	check(t, b.Set([]byte("deleted"), nil, Buffered))
 
+	other := bucket(t, s, "other")
 	before := s.Commits()
 	batch := s.Batch()
 	batch.Delete(b, []byte("deleted"))
 	check(t, errors.Join(deferSet(b, "key", []byte("old")), deferSet(b, "key", []byte("new")), batch.Defer()))
 
 	wantKey(t, b, "deleted", false)
-	wantKey(t, bucket(t, s, "other"), "key", false)
+	wantKey(t, other, "key", false)
 
 	if got, err := b.Get([]byte("key")); err != nil || string(got) != "new" {
 		t.Errorf("got %q and %v, want the newest value", got, err)

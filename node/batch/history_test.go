@@ -182,8 +182,10 @@ func (m *history) followHeight() {
 
 // invariants holds the pool's counts against a walk over it.
 func (m *history) invariants() {
-	var want mempool.Stats
+	want, payers := mempool.Stats{BurstBegan: m.pool.Stats().BurstBegan}, map[intent.Key]bool{}
 	for _, e := range m.pool.All() {
+		payers[e.Signed.From] = true
+		want.Payers = len(payers)
 		want.Intents, want.Bytes = want.Intents+1, want.Bytes+int64(e.Size)
 		if e.ReservedBy != 0 {
 			continue

@@ -13615,23 +13615,11 @@ function provenText(file, id, value) {
   }
   return text3;
 }
-var hints2 = [
-  "intent",
-  "state",
-  "received",
-  "pending",
-  "confirmed",
-  "settled",
-  "dropped",
-  "progress",
-  "voided",
-  "successor"
-];
 function compareFile({ value, isAnswer, receipt }, { height, time, batch }) {
   const proof = { ...sharedFields(receipt), ...headerCopies(receipt.certificate.body) };
   const accepted = { height: Number(height), view: receipt.certificate.view, time: Number(time), batch, proof };
-  const answer = { ...Object.fromEntries(hints2.map((name) => [name, null])), id: receipt.id, accepted };
-  const { differing, extra } = compareCopies(value, isAnswer ? answer : proof);
+  const signed = isAnswer ? { id: receipt.id, accepted } : proof;
+  const { differing, extra } = compareCopies(value, { ...signed, intent: null });
   if (differing.length > 0) {
     throw invalid5(`the answer beside the receipt: what was signed differs from ${fieldPhrase(differing)}`);
   }
