@@ -179,12 +179,16 @@ test('many entries are opened at once under a rate limit, and none is reported a
     }
     const bytes = Buffer.from(opening.transaction, 'hex');
     bytes[69 + 32 * bytes[68]] = calls; // Each draft has its own blockhash.
+    if (pathname === '/api/vault/drafts') {
+      bytes.set(core.keyBytes(JSON.parse(Buffer.from(init.body)).owner), bytes.length - 32); // The owner ends the instruction.
+    }
     return json({ move: 'open', cost: '1', last_valid_height: 150, transaction: bytes.toString('base64'), signature: 'sent', state: 'confirmed' });
   };
 
   const client = createParadoxClient({ nodes: ['http://one.test'], network: file, fetch, clock: fakeClock() });
   const signer = core.createKeypairSigner(Uint8Array.from({ length: 32 }, (_, k) => (k === 0 ? 7 : 0)));
-  const all = Array.from({ length: 20 }, () => client.openEntry({ signer, mint: opening.mint, owner: opening.owner }));
+  const owners = Array.from({ length: 20 }, (_, k) => core.createKeypairSigner(new Uint8Array(32).fill(k + 1)).address);
+  const all = owners.map((owner) => client.openEntry({ signer, mint: opening.mint, owner }));
   assert.deepEqual([new Set(await Promise.all(all)), landed.size], [landed, 20]);
   assert.ok(mostUnsent <= 4, `got ${mostUnsent} drafts that wait to be sent, want at most 4`);
 });
