@@ -112,7 +112,7 @@ type app struct {
 	tty             bool                         // standard error is a terminal
 	outTTY          bool                         // outTTY is set if standard output is a terminal.
 	readSecret      func(string) (string, error) // reads from the terminal at standard input without echo; nil: standard input is not a terminal
-	restoreTerminal func()                       // ends the prompt's line after an interrupted readSecret; nil: nothing to do
+	restoreTerminal func()                       // ends the line of an interrupted readSecret; it can be nil
 	columns         func() int                   // width of the output terminal; nil: wordwrap.DefaultColumns
 	links           *hyperlink.Links             // of the answers; nil: standard output is no terminal that has links
 	logLinks        bool                         // standard error is a terminal that has links

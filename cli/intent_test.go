@@ -321,7 +321,8 @@ func TestANodeThatLiesAboutAnAsk(t *testing.T) {
 	d.says(2, "own ask", "intent", "buy", id.String(), "-y")
 	d.status = fmt.Sprintf(`{"id":"ID","state":"pending","intent":%s}`, strings.Replace(ask, `"90000000"`, `"95000000"`, 1))
 	d.says(2, "bad_signature", "intent", "buy", id.String(), "-y")
-	d.status = fmt.Sprintf(`{"id":"ID","state":"pending","intent":%s}`, d.says(0, "pay", "intent", "pay", "1", "USD", intent.Key{10}.String(), "--nonce", "3", "--offline", "-y"))
+	d.status = fmt.Sprintf(`{"id":"ID","state":"pending","intent":%s}`,
+		d.says(0, "pay", "intent", "pay", "1", "USD", intent.Key{10}.String(), "--nonce", "3", "--offline", "-y"))
 	d.says(4, "another intent", "intent", "buy", id.String(), "-y")
 	if d.taken.Load() != 0 {
 		t.Error("something was handed in")
@@ -370,13 +371,15 @@ func TestTheWaitEndsWhileANodeHangs(t *testing.T) {
 		}
 		return `{"results":[{"id":null,"code":"no_entry","detail":"no entry","field":"from"}]}`
 	}
-	d.says(1, `"code":"no_entry"`, "intent", "pay", "1", "USD", intent.Key{10}.String(), "-y", "--wait", "settled", "--json")
+	d.says(1, `"code":"no_entry"`, "intent", "pay", "1", "USD", intent.Key{10}.String(),
+		"-y", "--wait", "settled", "--json")
 	close(release)
 }
 
 func TestCancellingWhatIsDecided(t *testing.T) {
 	d := newScriptedNode(t)
-	pay := strings.TrimSpace(d.says(0, "pay", "intent", "pay", "1", "USD", intent.Key{10}.String(), "--nonce", "3", "--offline", "-y"))
+	pay := strings.TrimSpace(d.says(0, "pay", "intent", "pay", "1", "USD", intent.Key{10}.String(),
+		"--nonce", "3", "--offline", "-y"))
 	signed, err := intent.ParseJSON([]byte(pay), d.net)
 	if err != nil {
 		t.Fatal(err)

@@ -93,9 +93,9 @@ func (t testnetUpCmd) options(a *app, k *kong.Context) (*testnet.Options, error)
 		Members: members, Observers: t.Observers, Intents: t.intents(k), Rate: t.Rate, Seed: t.Seed,
 		IntentsFile: t.IntentsFile, Once: t.Once, Wait: t.Wait, Window: t.Window, LAN: t.LAN, Public: public,
 		Name: t.Name, PromptSessions: t.PromptSessions, MaxWallets: t.MaxWallets, Faucet: limits, AwaitBackup: t.AwaitKeys,
-		NetworkVersion: t.NetworkVersion,
-		MaxIntents:     t.MaxIntents, MaxBatchBytes: t.MaxBatchBytes, MaxItems: t.MaxItems, RemoveAfter: t.CommitteeRemoveAfter,
+		MaxIntents: t.MaxIntents, MaxBatchBytes: t.MaxBatchBytes, MaxItems: t.MaxItems, RemoveAfter: t.CommitteeRemoveAfter,
 
+		NetworkVersion: t.NetworkVersion,
 		Catalogues:     strings.Join(t.APICatalogues, ","),
 		FoundingParams: t.FoundingParams,
 		WithdrawDelay:  t.WithdrawDelay,

@@ -42,7 +42,7 @@ func newestIn(ops []op, b *Bucket, r Range) []op {
 	for _, o := range slices.Backward(ops) {
 		key, ok := bytes.CutPrefix(o.key, b.prefix)
 		if ok && bytes.HasPrefix(key, r.Prefix) && (r.From == nil || r.order(r.From, key) <= 0) {
-			found = append(found, op{key, o.value})
+			found = append(found, op{key: key, value: o.value})
 		}
 	}
 

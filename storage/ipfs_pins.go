@@ -17,7 +17,8 @@ const (
 )
 
 // Pin protects blocks from garbage collection for owner, whether they are stored yet or not. A block may have many owners.
-// Links are not followed: bundles and batches are pinned one by one. The pins go to the disk with the store's next commit.
+// Links are not followed: bundles and batches are pinned one by one.
+// The pins go to the disk with the store's next commit.
 func (f *IPFS) Pin(owner string, ids ...cid.Cid) error {
 	batch := f.cfg.Store.Batch()
 	if err := f.addPins(batch, owner, ids); err != nil {

@@ -12,8 +12,12 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/gcpace"
 	"github.com/phantom-paradox/paradox/testnet/traffic"
 )
+
+// pacedRole is the role of a node whose collector runs as that of `paradox run` does.
+const pacedRole = "paced node"
 
 // libp2p's meters share one goroutine that runs as long as the process.
 func TestMain(m *testing.M) {
@@ -21,6 +25,9 @@ func TestMain(m *testing.M) {
 		os.Setenv(role, "node")
 		goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/libp2p/go-flow-metrics.(*sweeper).run"))
 		return
+	}
+	if os.Getenv(role) == pacedRole {
+		go gcpace.Run(context.Background())
 	}
 	if err := runNode(os.Args[len(os.Args)-1]); err != nil {
 		fmt.Fprintln(os.Stderr, err)

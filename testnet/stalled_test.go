@@ -28,7 +28,6 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/gcpace"
 )
 
 const (
@@ -39,15 +38,6 @@ const (
 	// stallTime is how long a client tries to send its request.
 	stallTime = 3 * time.Second
 )
-
-// pacedRole is the role of a node whose collector runs as that of `paradox run` does.
-const pacedRole = "paced node"
-
-func init() {
-	if os.Getenv(role) == pacedRole {
-		go gcpace.Run(context.Background())
-	}
-}
 
 // TestAMemberStaysSmallAmongStalledClients prints the figures of docs/performance.md with -v.
 func TestAMemberStaysSmallAmongStalledClients(t *testing.T) {

@@ -33,7 +33,9 @@ func KeyOf(key ed25519.PrivateKey) Point {
 }
 
 // Multiple returns the point [n]B + [torsion]T.
-func Multiple(n uint64, torsion int) Point { return Point{scalar.NewFromUint64(n), torsion} }
+func Multiple(n uint64, torsion int) Point {
+	return Point{Secret: scalar.NewFromUint64(n), Torsion: torsion}
+}
 
 // Bytes returns the canonical encoding of the point.
 func (p Point) Bytes() [32]byte {

@@ -20,6 +20,8 @@ import (
 )
 
 // pages are the code pages in which spreadsheets and accounting programs save CSV.
+//
+//nolint:gochecknoglobals // It never changes.
 var pages = []encoding.Encoding{
 	japanese.ShiftJIS, japanese.EUCJP, korean.EUCKR, simplifiedchinese.GBK, simplifiedchinese.GB18030,
 	traditionalchinese.Big5, charmap.Windows874, charmap.Windows1250, charmap.Windows1251, charmap.Windows1252,

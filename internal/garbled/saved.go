@@ -24,13 +24,19 @@ const wideSpace = '\u3000'
 const lacking = "\x00"
 
 // asInWindows replaces the characters for which other converters from Shift-JIS differ from that of Windows.
+//
+//nolint:gochecknoglobals // It never changes.
 var asInWindows = strings.NewReplacer("〜", "～", "−", "－", "‖", "∥", "—", "―", "¢", "￠", "£", "￡", "¬", "￢",
 	"¥", `\`, "‾", "~")
 
 // withoutStrokes replaces the letters that Unicode does not decompose, but for which Windows has a closest one.
+//
+//nolint:gochecknoglobals // It never changes.
 var withoutStrokes = strings.NewReplacer("Ł", "L", "ł", "l", "Đ", "D", "đ", "d", "Ø", "O", "ø", "o", "ı", "i")
 
 // substitutes return what programs write for a character that the code page lacks.
+//
+//nolint:gochecknoglobals // It never changes.
 var substitutes = []func(rune) string{
 	func(rune) string { return "?" },
 	func(rune) string { return "_" },
@@ -39,6 +45,8 @@ var substitutes = []func(rune) string{
 }
 
 // windowsCodes has the codes that Windows writes for characters with two, such as 髙 and 港. x/text can write the other.
+//
+//nolint:gochecknoglobals // It never changes.
 var windowsCodes = sync.OnceValue(func() map[encoding.Encoding]map[rune]string {
 	return map[encoding.Encoding]map[rune]string{
 		japanese.ShiftJIS:       codesIn(japanese.ShiftJIS, "\xfa\x40\xfa\x49", "\xfa\x55\xfa\x57", "\xfa\x5c\xfc\x4b"),

@@ -58,7 +58,7 @@ func (r *Result) compare(path string, given, signed any) {
 		return
 	}
 
-	isEqual := false
+	var isEqual bool
 
 	switch signed := signed.(type) {
 	case map[string]any:

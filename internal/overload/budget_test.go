@@ -33,7 +33,7 @@ func onStage(t *testing.T, conns, bytes int, limit AddressLimit, test func(*stag
 		s := &stage{t: t, budget: NewBudget(conns, bytes), port: overloadtest.NewPort(t)}
 		server := &http.Server{Handler: http.HandlerFunc(act)}
 
-		go s.budget.Serve(server, s.port, limit) //nolint:errcheck // It ends with Close.
+		go s.budget.Serve(server, s.port, limit) // It ends with Close.
 
 		test(s)
 		server.Close()
@@ -229,7 +229,7 @@ func TestAStalledStreamIsChargedItsWindow(t *testing.T) {
 			near, far := net.Pipe()
 			defer near.Close()
 
-			go b.admit(testStream{far}, address{}, 0).Write([]byte("a")) //nolint:errcheck // Nobody reads it.
+			go b.admit(testStream{far}, address{}, 0).Write([]byte("a")) // Nobody reads it.
 
 			synctest.Wait()
 		}
@@ -253,7 +253,7 @@ func TestAStreamWithAnUnreadUploadEndsWithItsAnswer(t *testing.T) {
 		port := overloadtest.NewPort(t)
 		server := &http.Server{Handler: http.NotFoundHandler()}
 
-		go NewBudget(100, 1<<20).Serve(server, streamPort{port}, AddressLimit{}) //nolint:errcheck // It ends with Close.
+		go NewBudget(100, 1<<20).Serve(server, streamPort{port}, AddressLimit{}) // It ends with Close.
 		defer server.Close()
 
 		c := port.Dial("192.0.2.1", post("/", 1, 1<<20))

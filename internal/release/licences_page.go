@@ -57,7 +57,8 @@ Besides them:
 |---|---|---|
 | Go's standard library and runtime | the binary | BSD-3-Clause |
 | Rust's core library | the vault program, program/vault.so, which the binary carries | MIT, Apache-2.0 |
-| @noble/curves, @noble/hashes, @scure/base and uqr, from npm | the wallet page's script, node/api/web/paradox.js, which has their texts at its end | MIT |
+| @noble/curves, @noble/hashes, @scure/base and uqr, from npm | ` +
+		`the wallet page's script, node/api/web/paradox.js, which has their texts at its end | MIT |
 | Mozilla's root certificates, through golang.org/x/crypto/x509roots | the image | MPL-2.0 |
 
 The tools and packages that only builds and tests use are not distributed. The JavaScript and Python clients list

@@ -28,6 +28,8 @@ func kindOf(k jsontext.Kind) Kind {
 }
 
 // allowHalfPairs reads the escape of half a surrogate pair as U+FFFD. The bytes of a string are checked separately.
+//
+//nolint:gochecknoglobals // It never changes.
 var allowHalfPairs = jsontext.AllowInvalidUTF8(true)
 
 // A Decoder reads JSON from a stream, one value at a time, in memory that does not grow with the stream. It adds

@@ -62,8 +62,10 @@ func (b *receivedBody) receive(from io.Reader) {
 		next := b.pool.Get().(*chunk)
 
 		filled := 0
-		for n := 0; filled < chunkBytes && b.end == nil; filled += n {
-			n, b.end = from.Read(next[filled:])
+		for filled < chunkBytes && b.end == nil {
+			n, err := from.Read(next[filled:])
+			filled += n
+			b.end = err
 		}
 
 		b.unread = append(b.unread, next[:filled])

@@ -54,7 +54,7 @@ FORMS = {
 
 EXEMPT = {
     # The readers above call these.
-    "decode_cbor", "parse_header", "parse_strict", "verify_certificate", "verify_signature",
+    "decode_cbor", "parse_header", "parse_strict", "verify_certificate", "verify_cofactored", "verify_signature",
     "parse_request",  # A link is not signed.
 }  # fmt: skip
 

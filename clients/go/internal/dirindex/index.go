@@ -179,7 +179,7 @@ func (x *Index) build() error {
 
 	x.isInMemory = unsealable != nil || x.writeBuckets() != nil || x.writeSeal() != nil
 
-	return nil
+	return nil //nolint:nilerr // An index that cannot be stored serves from memory.
 }
 
 func (x *Index) describeAll() ([]Entry, error) {

@@ -80,7 +80,7 @@ func TestTheReadersOfALargeRootAreChargedForIt(t *testing.T) {
 	defer server.Close()
 
 	port := must(new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0"))
-	go budget.Serve(server, port, overload.AddressLimit{}) //nolint:errcheck // It ends with Close.
+	go budget.Serve(server, port, overload.AddressLimit{}) // It ends with Close.
 
 	for range 5 {
 		c := must(new(net.Dialer).DialContext(t.Context(), "tcp", port.Addr().String()))
@@ -111,7 +111,7 @@ func TestAQueueOfCostlyReadsDoesNotFillTheAPI(t *testing.T) {
 			_ = taken.acquire(r.Context())
 		})}
 
-		go budget.Serve(server, port, overload.AddressLimit{}) //nolint:errcheck // It ends with Close.
+		go budget.Serve(server, port, overload.AddressLimit{}) // It ends with Close.
 		defer server.Close()
 
 		for range conns + 1 {
