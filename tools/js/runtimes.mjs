@@ -35,6 +35,8 @@ const lackingInReactNative = /^api\.(AbortSignal\.(throwIfAborted|\w+_static)|st
 /** The features that a file uses only if its caller has them. */
 const optional = new Map([
   ['clients/js/packages/core/src/signer.ts', /\.ed25519$/],
+  ['clients/js/packages/core/src/platform.ts', /\.ed25519$/],
+  ['node/api/web/paradox.js', /\.ed25519$/], // It bundles platform.ts.
   ['clients/js/packages/client/src/webstore.ts', /^api\.Storage\./],
 ]);
 

@@ -79,6 +79,7 @@ const forms = {
 const exempt = [
   ...['decodeHex', 'parseAmount', 'parseHash', 'parseIntentId', 'parseKey', 'parseSignature'], // single values
   'parseIntentText', // The text is what is signed.
+  'verifyIntentSignature', // verifyIntent calls it.
   'verifyProof', // It unpacks a file, and passes the parts to the readers above.
 ];
 const used = [verify, intent, ...Object.values(forms)].join();
