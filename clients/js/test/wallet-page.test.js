@@ -1014,6 +1014,7 @@ test('behind the Caddyfile of the docs', bounded, async (t) => {
     const reopened = status.waitForResponse((r) => r.url().endsWith('/api/events') && r.ok());
     await node.start();
     await Promise.all([reopened, ready(), status.locator('#live.on').waitFor(), wallet.locator('#offline').waitFor({ state: 'hidden' })]);
+    assert.equal(await wallet.locator('.stale-notice:visible').count(), 0, 'notices that the page is not live');
     await pay(wallet, '0.1');
     await settled(wallet);
 
