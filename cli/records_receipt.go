@@ -207,7 +207,7 @@ func printProof(w io.Writer, p *proof.Report, f *network.File) {
 	for _, list := range []struct {
 		title string
 		lines []string
-	}{{"Proved:", p.Proved}, {"Not proved:", p.NotProved}} {
+	}{{"Proved:", p.Proved}, {"Not proved:", p.Limits()}} {
 		if len(list.lines) == 0 {
 			continue
 		}

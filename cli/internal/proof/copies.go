@@ -55,9 +55,15 @@ func (p *Report) compareFile(file []byte, proved any) error {
 
 	// addIntent checks the intent.
 	p.Uncovered = slices.DeleteFunc(slices.Compact(r.Extra), func(path string) bool { return path == "intent" })
-	if len(p.Uncovered) > 0 {
-		p.LeaveOpen("%s, which this check does not cover", jsoncopy.Phrase(p.Uncovered))
-	}
 
 	return nil
+}
+
+// Limits returns all that a reader must not take as proved: the uncovered fields, and then NotProved.
+func (p *Report) Limits() []string {
+	if len(p.Uncovered) == 0 {
+		return p.NotProved
+	}
+
+	return append([]string{jsoncopy.Phrase(p.Uncovered) + ", which this check does not cover"}, p.NotProved...)
 }

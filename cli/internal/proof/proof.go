@@ -42,7 +42,7 @@ type Report struct {
 	Proved       []string         `json:"proved"`
 	NotProved    []string         `json:"not_proved"`
 
-	// Uncovered has the paths of the file's fields that the check does not cover. NotProved names them too.
+	// Uncovered has the paths of the file's fields that the check does not cover.
 	Uncovered []string `json:"uncovered,omitempty"`
 
 	// Slice and Until are set for a confirmation, which counts before Until, in unix seconds. Lapsed

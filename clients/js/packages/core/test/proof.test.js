@@ -17,7 +17,7 @@ const refuses = (e) => isParadoxError(e, PARADOX_ERROR__PROOF__UNREADABLE) || is
 const asCommand = (r) => JSON.parse(JSON.stringify({
   id: r.id, intent: r.intent, batch: r.batch, intents: r.intents, network: r.network, epoch: r.epoch || undefined, height: Number(r.height), time: r.time === undefined ? undefined : Number(r.time),
   header_digest: r.headerDigest, signers: r.signers, weight: r.weight, total_weight: r.totalWeight,
-  uncovered: r.uncovered, proved: r.proved, not_proved: r.notProved.filter((n) => !n.includes('is final on chain')),
+  uncovered: r.uncovered, proved: r.proved, not_proved: r.notProved.filter((n) => !/is final on chain|this check does not cover/.test(n)),
 }));
 
 test('proofs.json: the same reports and refusals as the command', async (t) => {
@@ -26,6 +26,7 @@ test('proofs.json: the same reports and refusals as the command', async (t) => {
       if (c.refused === undefined) {
         const report = verifyProof(file, bytesOf(c));
         assert.deepEqual(asCommand(report), { ...c.report, not_proved: c.report.not_proved ?? [] });
+        assert.equal(report.notProved.some((n) => n.includes('does not cover')), report.uncovered !== undefined);
         assert.equal(report.notProved.some((n) => n.includes('is final on chain')), report.signers.length > 0);
         return;
       }
