@@ -112,8 +112,8 @@ func (a *app) askSecret(ctx context.Context, prompt string) (string, error) {
 // goroutine then stays blocked until the process exits. restore, if any, resets the terminal that read left behind.
 func interruptible(ctx context.Context, read func() (string, error), restore func()) (string, error) {
 	type line struct {
-		text string
-		err  error
+		typed string
+		err   error
 	}
 	done := make(chan line, 1)
 	go func() {
@@ -123,7 +123,7 @@ func interruptible(ctx context.Context, read func() (string, error), restore fun
 
 	select {
 	case l := <-done:
-		return l.text, l.err
+		return l.typed, l.err
 	case <-ctx.Done():
 		if restore != nil {
 			restore()
