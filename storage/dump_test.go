@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"sync/atomic"
 	"testing"
 
 	"github.com/dgraph-io/badger/v4"
@@ -116,7 +117,14 @@ func TestALoadNeedsRoomForOneCopy(t *testing.T) {
 	old := storeToDump(t, 1<<20)
 	record := dumpOf(old, BucketKeys("book"), nil)[0]
 	dir := t.TempDir()
+
+	var isOver atomic.Bool // A store that is closed on a full volume leaves Badger running.
+
 	used := func() (bytes uint64) {
+		if isOver.Load() {
+			return 0
+		}
+
 		for _, work := range sure(filepath.Glob(filepath.Join(dir, incomingPrefix+"*", "new"))) {
 			bytes += sure(DiskBytes(work))
 		}
@@ -126,6 +134,7 @@ func TestALoadNeedsRoomForOneCopy(t *testing.T) {
 
 	in := sure(Receive(dir, Options{volume: volume, free: func(string) (uint64, error) { return volume - used(), nil }}))
 	defer in.Discard()
+	defer isOver.Store(true)
 
 	loaded := 0
 
