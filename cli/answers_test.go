@@ -258,7 +258,10 @@ func TestTextsNameCommands(t *testing.T) {
 func TestWhatWaitsHasATimeout(t *testing.T) {
 	t.Parallel()
 
-	local := map[string]bool{"network show": true, "network sign": true, "keys restore": true, "bench settlement": true} // they call methods of the same names
+	local := map[string]bool{ // They use methods and fields of the same names.
+		"network show": true, "network sign": true, "keys restore": true, "bench settlement": true,
+		"wallet new": true, "akash sdl": true, "akash validate": true,
+	}
 	calls := callsOf(t)
 	var c cli
 	k, err := newParser(&c)
