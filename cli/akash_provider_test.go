@@ -193,7 +193,7 @@ rm() { echo "ran rm" >&2; }
 func TestTheGuidesShellOverwritesNoBackup(t *testing.T) {
 	needs.Unix(t)
 
-	text, err := os.ReadFile("../docs/akash.md")
+	text, err := os.ReadFile("../docs/akash-without-console.md")
 	must(t, err)
 
 	setup := regexp.MustCompile(`(?m)^(    .*\n)*    node_shell\(\).*\n`).Find(text)
