@@ -1,8 +1,11 @@
 ##@ Speed
-.PHONY: bench benchmarks peer
+.PHONY: bench bench-rows benchmarks peer
 
 bench: build bin/peer js-build clients/python/.venv/made clients/js/test/bench/node_modules/.package-lock.json ## the figures of docs/performance.md (ROWS=lists,idle; TURNS=3; AGAINST=another binary, to compare)
 	node .ci/bench.mjs
+
+bench-rows: ## list the rows of make bench that have no figure in docs/performance.md
+	@cat .ci/bench-rows.txt
 
 bin/peer: FORCE
 	CGO_ENABLED=0 $(GO) -C tools/peer build -trimpath -o ../../$@ .
