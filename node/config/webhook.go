@@ -10,7 +10,7 @@ import (
 
 // Webhook has the service that the node calls when a settled height concerns one of the operator's wallets.
 type Webhook struct {
-	URL     string   `koanf:"url" redact:"url" help:"Address that is called when a settled height moved something of webhook.wallets; empty: none. See docs/operator.md." placeholder:"URL"`
+	URL     string   `koanf:"url" redact:"url" help:"Address that is called when a settled height moved something of webhook.wallets; empty: none. See docs/webhooks.md." placeholder:"URL"` //nolint:lll // A tag cannot be wrapped.
 	Wallets []string `koanf:"wallets" help:"Wallets whose movements are told to webhook.url." placeholder:"KEY"`
 	Secret  string   `koanf:"secret" kong:"-" redact:"secret" help:"Secret that signs the calls, as Standard Webhooks writes it: whsec_ and base64; file:PATH reads it from a file."`
 
