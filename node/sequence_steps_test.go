@@ -109,7 +109,7 @@ func (s *sequence) revoke(user int) {
 func (s *sequence) regret() {
 	user := s.IntN(sequenceUsers)
 
-	// Once the cancel is deleted, an equal opening is uncertain (docs/build/sessions.md), so later ones must differ.
+	// Once the cancel is deleted, an equal opening is uncertain, so later ones must differ.
 	volume := uint64(sessionLimit)
 	if s.prunes {
 		volume += s.nodes[0].status.Status().Height + 1

@@ -80,7 +80,7 @@ func storeWithGarbage(t *testing.T) (*Store, string) {
 		check(t, b.Set([]byte("dead"), make([]byte, 1<<20), Buffered))
 	}
 
-	for range numMemTables + 1 { // only a compaction finds dead values, and so many tables cause one
+	for range smallLevelZeroTables + 1 { // only a compaction finds dead values, and so many tables cause one
 		check(t, b.Delete([]byte("dead"), Buffered))
 		check(t, s.flushTree())
 	}

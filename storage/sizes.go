@@ -23,6 +23,13 @@ const (
 	// maxEvenTables bounds the number of tables: each takes a file descriptor, and one of the 65,530 mappings that Linux allows a process.
 	maxEvenTables = 16 << 10
 
+	// levelZeroTables is the number of tables in level 0 that causes a compaction, which rewrites the whole next level.
+	// Fewer take more processor time, and more need more free space at once.
+	levelZeroTables      = 5
+	smallLevelZeroTables = 2
+	// levelZeroSlack is the number of further tables at which writes wait.
+	levelZeroSlack = 6
+
 	// smallVolume is the size of a volume below which the files are smaller, and less space stays free.
 	smallVolume       = 1 << 30
 	smallValueLogSize = 8 << 20
@@ -33,6 +40,7 @@ const (
 type fileSizes struct {
 	memTable, table, valueLog int64
 	tableFactor               int // by which tables grow from one level to the next
+	levelZero                 int // levelZero is the number of tables in level 0 that causes a compaction.
 }
 
 // chooseSizes returns the sizes for the database at path. They can differ from those of the last start.
@@ -47,6 +55,11 @@ func chooseSizes(path string, o Options) fileSizes {
 		s = fileSizes{memTable: evenMemTableSize / 2, table: evenTableSize / 2, valueLog: smallValueLogSize, tableFactor: 1}
 	case o.MaxBytes > 0 && o.MaxBytes/evenTableSize <= min(o.MaxFiles, maxEvenTables):
 		s = fileSizes{memTable: evenMemTableSize, table: evenTableSize, valueLog: valueLogSize, tableFactor: 1}
+	}
+
+	s.levelZero = levelZeroTables
+	if o.volume < smallVolume {
+		s.levelZero = smallLevelZeroTables
 	}
 
 	if !logsFit(path, s.memTable) {
