@@ -6,6 +6,7 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"sync/atomic"
 	"testing"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
@@ -24,10 +25,11 @@ func TestAnOutboxPaysOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	lost, through := false, httputil.NewSingleHostReverseProxy(target)
+	// The client repeats a request that fails on a reused connection, so every answer is lost until the restart.
+	var restarted atomic.Bool
+	through := httputil.NewSingleHostReverseProxy(target)
 	line := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !lost && r.Method == http.MethodPost {
-			lost = true
+		if !restarted.Load() && r.Method == http.MethodPost {
 			through.ServeHTTP(httptest.NewRecorder(), r) // the node has the intent, and the wallet does not hear of it
 			panic(http.ErrAbortHandler)
 		}
@@ -62,6 +64,7 @@ func TestAnOutboxPaysOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	restarted.Store(true)
 	if box, err = cl.OpenOutbox(dir); err != nil {
 		t.Fatal(err)
 	}
