@@ -12,7 +12,17 @@ const mostRedirects = 20;
 // The redirected offers that are remembered. A wallet has at most 1,024 open payments.
 const remembered = 4096;
 
-const isPaid = (response: Response): boolean => decodeHeader<SettleResponse>(response.headers.get('payment-response'))?.success === true;
+/** Returns what the seller says of the payment in a reply. */
+export const outcomeIn = (reply: Reply): Partial<SettleResponse> | undefined =>
+  (reply instanceof Response ? decodeHeader<SettleResponse>(reply.headers.get('payment-response')) : undefined);
+
+/** Returns the reason of a refusal, and an empty text for any other reply. */
+export function reasonIn(reply: Reply): string {
+  const reason = outcomeIn(reply)?.errorReason ?? (reply instanceof Response && decodeHeader<PaymentRequired>(reply.headers.get('payment-required'))?.error);
+  return typeof reason === 'string' ? reason : '';
+}
+
+const isPaid = (response: Response): boolean => outcomeIn(response)?.success === true;
 
 // The responses to which a redirect has led, and that name no payment. A gateway's status page is one.
 const detours = new WeakSet<Response>();
@@ -61,9 +71,17 @@ export class Delivery {
     private readonly fetch: typeof globalThis.fetch,
     private request: Request,
     /** The only origin that is shown the payment, with whose secret another could take the answer. */
-    readonly asker: string,
+    private readonly asker: string,
     private readonly seconds: number,
   ) {}
+
+  /** Replaces the payment of later sendings. */
+  paying(header: string | undefined): this {
+    if (header !== undefined) {
+      this.request.headers.set('payment-signature', header);
+    }
+    return this;
+  }
 
   /** Reads all of the response, because a body that breaks off is no answer. */
   async send(signal: AbortSignal | undefined, { first = false } = {}): Promise<Reply> {

@@ -13,8 +13,11 @@ import { holdAnswer } from './held.js';
 import { Link } from './link.js';
 import { guardAllCopies, guardRoutes } from './routing.js';
 import { Sales, digestsOf } from './sales.js';
-import type { KeptAnswer, PaidRequest } from './sales.js';
+import type { BookedSale, KeptAnswer, PaidRequest } from './sales.js';
 import type { SellerStore } from './store.js';
+import { sellTool } from './toolseller.js';
+import type { ToolTerms } from './toolseller.js';
+import type { ToolError, ToolResult } from './toolwire.js';
 import { VoidWatch } from './voids.js';
 import type { VoidSale } from './voids.js';
 import { Wrappers } from './web.js';
@@ -28,6 +31,8 @@ export interface SellerConfig extends Omit<ParadoxClientConfig, 'store'> {
   readonly store: SellerStore;
   /** The mint of prices such as `$0.01`, by its symbol or its key. */
   readonly dollar?: string;
+  /** Called before a payment is submitted, at least once for each. If it fails, nothing is submitted. A sale counts once the payee's history has its id. */
+  readonly onSale?: (sale: BookedSale) => unknown;
   /** Called once for each sale of this process whose confirmation or receipt becomes void. By default it writes a warning. */
   readonly onVoid?: (sale: VoidSale) => void;
   /** The `x402HTTPResourceServer` of `@x402/express` or `@x402/hono`, if that package has a copy of `@x402/core` of its own. */
@@ -42,7 +47,14 @@ export interface Seller {
   /** The name of the network in routes and in `register`. */
   readonly network: `paradox:${string}`;
   readonly facilitator: FacilitatorClient;
+  /** The scheme `exact`. */
   readonly scheme: SchemeNetworkServer;
+  /** The scheme `upto`, under which a handler names its price with upstream's `setSettlementOverrides`. */
+  readonly upto: SchemeNetworkServer;
+  /** Puts a price on the handler of an MCP tool: `server.registerTool(name, config, seller.tool({ name, price }, handler))`. */
+  readonly tool: <Args extends unknown[], Result extends ToolResult>(
+    terms: ToolTerms, handler: (...args: Args) => Result | Promise<Result>,
+  ) => (...args: Args) => Promise<Result | ToolError>;
   /** Returns the response to a PAYMENT-SIGNATURE header that is malformed, has bought its answer already, or finds no node; otherwise undefined. */
   readonly repeat: (header: string, request: PaidRequest) => Promise<KeptAnswer | undefined>;
   /** `repeat` for Express. It goes after the body parser and before `paymentMiddleware`. */
@@ -60,7 +72,7 @@ const watchEvery = 10;
 const sweepEvery = 60_000;
 
 /** Makes a seller. It fails unless the network has a window and the payee has an entry. */
-export async function createSeller({ payTo, store, dollar, onVoid = warnOfVoid, httpServer, ...config }: SellerConfig): Promise<Seller> {
+export async function createSeller({ payTo, store, dollar, onSale, onVoid = warnOfVoid, httpServer, ...config }: SellerConfig): Promise<Seller> {
   await guardAllCopies();
   if (httpServer !== undefined) {
     guardRoutes(httpServer);
@@ -68,7 +80,7 @@ export async function createSeller({ payTo, store, dollar, onVoid = warnOfVoid, 
 
   const link = new Link(config);
   const watch = new VoidWatch(link, onVoid);
-  const sales = new Sales(link, store, watch);
+  const sales = new Sales(link, store, watch, onSale);
   const { network } = link.settings;
   if (!(await Promise.all(network.mints.map((m) => sales.hasEntry(parseKey(payTo), m.mint)))).includes(true)) {
     throw configError('payTo', `${payTo} has no entry in the vault, so it cannot be paid; deposit once, or run \`paradox wallet open\`. What is paid stays in the vault, so an exchange does not get it`);
@@ -83,11 +95,13 @@ export async function createSeller({ payTo, store, dollar, onVoid = warnOfVoid, 
   every(sweepEvery, async () => store.sweep(Number(await link.time.now())));
 
   const wrappers = new Wrappers((header, digests) => adapter.repeat(header, digests));
-  const adapter = new Adapter(link, sales, store.realm, wrappers);
+  const adapter = new Adapter(link, sales, wrappers);
   return {
     network: networkName(network),
     facilitator: adapter.facilitator(),
-    scheme: adapter.scheme(dollar),
+    scheme: adapter.scheme('exact', dollar),
+    upto: adapter.scheme('upto', dollar),
+    tool: (terms, handler) => sellTool({ link, sales, payTo, dollar }, terms, handler),
     repeat: (header, request) => adapter.repeat(header, async () => digestsOf(request), { probe: true }),
     middleware: (request, response, next) => {
       const { headers, method = 'GET', protocol, originalUrl, body } = request;

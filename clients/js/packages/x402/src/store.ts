@@ -3,7 +3,7 @@ import { statSync } from 'node:fs';
 import { mkdir, readFile, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { configError, writeDurably } from '@phantom-paradox/client/internal';
+import { configError, unlessMissing, writeDurably } from '@phantom-paradox/client/internal';
 
 import { isBytes } from './wire.js';
 
@@ -39,16 +39,23 @@ export function createMemorySellerStore(): SellerStore {
   };
 }
 
+/** Opens or creates a directory of records that are written once. */
+export async function openRecords(directory: string): Promise<Pick<SellerStore, 'add'> & { get(name: string): Promise<Buffer | undefined> }> {
+  await mkdir(directory, { recursive: true, mode: 0o700 });
+  return {
+    add: (name, value) => writeDurably(join(directory, name), value, { exclusive: true }).then(
+      () => true,
+      (error: NodeJS.ErrnoException) => (error.code === 'EEXIST' ? false : Promise.reject(error)),
+    ),
+
+    // Most names that are asked for are absent, and a stat finds that out without an exception. Another process may delete one after it.
+    get: async (name) => statSync(join(directory, name), { throwIfNoEntry: false }) && readFile(join(directory, name)).catch(unlessMissing),
+  };
+}
+
 /** Opens or creates a store in a directory, which processes may share. Its file system must have hard links. */
 export async function openSellerStore(directory: string): Promise<SellerStore> {
-  // Most names that are asked for are absent, and a stat finds that out without an exception.
-  const get = async (name: string): Promise<Buffer | undefined> =>
-    statSync(join(directory, name), { throwIfNoEntry: false }) && readFile(join(directory, name));
-
-  const add = (name: string, value: Uint8Array): Promise<boolean> => writeDurably(join(directory, name), value, { exclusive: true }).then(
-    () => true,
-    (error: NodeJS.ErrnoException) => (error.code === 'EEXIST' ? false : Promise.reject(error)),
-  );
+  const { add, get } = await openRecords(directory);
 
   const sweep = async (now: number): Promise<void> => {
     for (const name of (await readdir(directory)).filter((n) => isOver(n, now))) {
@@ -56,7 +63,6 @@ export async function openSellerStore(directory: string): Promise<SellerStore> {
     }
   };
 
-  await mkdir(directory, { recursive: true, mode: 0o700 });
   await add('realm', Buffer.from(newRealm()));
   const realm = (await get('realm'))?.toString();
   if (!isBytes(realm, 16)) {

@@ -49,6 +49,8 @@ export class PaymentError extends Error {
 export interface Payment {
   readonly id: IntentId;
   readonly intent: SignedIntent<PayIntent>;
+  /** What the payer has sent as the signature of the final payment. It is not checked yet. */
+  readonly final?: unknown;
 }
 
 /** Returns the name that x402 has for a network. CAIP-2 allows 32 characters after the colon. */
@@ -70,6 +72,8 @@ export function decodeHeader<T = PaymentPayload>(header: string | null): Partial
   }
 }
 
+export const encodeHeader = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64');
+
 /** Returns a payment's header, without the route's description if that makes it long. No seller needs the echo. */
 export function withoutLongEcho(header: string): string {
   const payment = header.length > maxEchoingBytes ? decodeHeader(header) : undefined;
@@ -79,12 +83,12 @@ export function withoutLongEcho(header: string): string {
 
   const resource = payment.resource && { url: payment.resource.url };
   const extensions = { ...payment.extensions, bazaar: undefined };
-  return Buffer.from(JSON.stringify({ ...payment, resource, extensions })).toString('base64');
+  return encodeHeader({ ...payment, resource, extensions });
 }
 
 /** Checks all of a payload that needs neither an offer nor a node. */
 export function readPayment(network: Network, realm: string, payload: unknown, verify = verifyNatively): Payment {
-  const { intent: json, secret } = Object(payload) as Record<string, unknown>;
+  const { intent: json, secret, final } = Object(payload) as Record<string, unknown>;
   if (!isBytes(secret, 32)) {
     throw new PaymentError('invalid_payload', 'payload.secret must be 32 bytes in base64url');
   }
@@ -105,10 +109,15 @@ export function readPayment(network: Network, realm: string, payload: unknown, v
   }
 
   const text = intentTextBytes(network, intent);
+  if (!isSignedOver(network, intent, text, verify)) {
+    throw new PaymentError('bad_signature', `the signature is not that of ${signingKey(intent)} over the intent`);
+  }
+  return { id: textId(text), intent, ...(final !== undefined && { final }) };
+}
+
+/** Reports whether the network accepts the signature of an intent with this text. */
+export function isSignedOver(network: Network, intent: SignedIntent, text: Uint8Array, verify = verifyNatively): boolean {
   const key = signingKey(intent);
   const signed = [key, messageToSign(key, text, intent.form), signatureBytes(intent.sig)] as const;
-  if (!verify(...signed) && !(network.cofactored && verifyIntentSignature(network, ...signed))) {
-    throw new PaymentError('bad_signature', `the signature is not that of ${key} over the intent`);
-  }
-  return { id: textId(text), intent };
+  return verify(...signed) || (Boolean(network.cofactored) && verifyIntentSignature(network, ...signed));
 }

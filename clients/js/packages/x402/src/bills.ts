@@ -1,0 +1,52 @@
+// The bill of `upto`, and the final payment that takes the place of a ceiling (docs/spec/x402.md).
+import { createPayIntent, intentTextBytes, parseSignature, signingKey, textId } from '@phantom-paradox/core';
+import type { IntentId, Network, PayIntent } from '@phantom-paradox/core';
+
+import type { verifyNatively } from './signature.js';
+import { PaymentError, isSignedOver, memoOf } from './wire.js';
+import type { Payment } from './wire.js';
+
+/** A Bill asks for less than the ceiling `id`. `due` is in base units. */
+export class Bill extends PaymentError {
+  constructor(id: IntentId, readonly due: string) {
+    super('payment_due', `the price is ${due} base units; send the request again with the final payment`, id);
+  }
+}
+
+/** Reports whether a value is a number of base units in its only spelling. */
+export const isBaseUnits = (value: unknown): value is string => typeof value === 'string' && /^(0|[1-9]\d{0,19})$/.test(value);
+
+/** Returns the memo of a ceiling's final payment. No realm is `bill`, so that payment can buy nothing else. */
+export const finalMemoOf = (ceiling: IntentId): string => memoOf('bill', ceiling);
+
+/** Returns the final payment of a bill. It has the ceiling's nonce, so the network takes at most one of the two. */
+export function finalOf(network: Network, ceiling: { readonly id: IntentId; readonly intent: PayIntent }, due: string): PayIntent {
+  const { from, to, mint, nonce, created, expires } = ceiling.intent;
+  const frame = { from, signer: signingKey(ceiling.intent), nonce, created, lifetime: Number(expires - created) };
+  return createPayIntent(network, { ...frame, to, mint, amount: BigInt(due), memo: finalMemoOf(ceiling.id) });
+}
+
+/** Returns the signed final payment that has come with a ceiling, or throws the bill. */
+export function readFinal(network: Network, ceiling: Payment, due: string, verify?: typeof verifyNatively): Payment {
+  const { form } = ceiling.intent;
+  const sig = signatureIn(ceiling.final);
+  if (sig !== undefined) {
+    const intent = { ...finalOf(network, ceiling, due), sig, ...(form && { form }) };
+    const text = intentTextBytes(network, intent);
+    if (isSignedOver(network, intent, text, verify)) {
+      return { id: textId(text), intent };
+    }
+  }
+  throw new Bill(ceiling.id, due);
+}
+
+// The length of 64 bytes in base58. Decoding takes quadratic time, so a longer text is not read.
+const maxSignatureLength = 88;
+
+function signatureIn(value: unknown): ReturnType<typeof parseSignature> | undefined {
+  try {
+    return typeof value === 'string' && value.length <= maxSignatureLength ? parseSignature(value) : undefined;
+  } catch {
+    return undefined;
+  }
+}

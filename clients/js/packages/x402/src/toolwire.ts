@@ -1,0 +1,64 @@
+// The messages of x402's transport for MCP (docs/spec/x402.md). They are plain objects, so no SDK is needed.
+import type { PaymentRequired } from '@x402/core/types';
+
+/** The keys in `_meta`: the payment in a call, the outcome in a result, and the price that a handler names in its result. */
+export const paymentKey = 'x402/payment';
+export const outcomeKey = 'x402/payment-response';
+export const amountKey = 'paradox/amount';
+
+/** The parameters of `tools/call`. */
+export interface ToolCall {
+  readonly name: string;
+  readonly arguments?: Record<string, unknown> | undefined;
+  readonly _meta?: Record<string, unknown> | undefined;
+}
+
+/** The result of `tools/call`. */
+export interface ToolResult {
+  readonly [field: string]: unknown;
+  readonly content?: readonly unknown[] | undefined;
+  readonly structuredContent?: Record<string, unknown> | undefined;
+  readonly isError?: boolean | undefined;
+  readonly _meta?: Record<string, unknown> | undefined;
+}
+
+/** A result that reports an offer, a refusal or a failure. */
+export type ToolError = {
+  isError: true;
+  content: { type: 'text'; text: string }[];
+  structuredContent?: Record<string, unknown>;
+  _meta?: Record<string, unknown>;
+};
+
+export const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null && !Array.isArray(value);
+
+/** Reports whether a result is no answer: an error, or a request for more input. */
+export const isFailure = (result: ToolResult): boolean => Boolean(result.isError) || result['resultType'] === 'input_required';
+
+export const errorResult = (text: string): ToolError => ({ isError: true, content: [{ type: 'text', text }] });
+
+export const offerResult = (offer: PaymentRequired): ToolError => ({ ...errorResult(JSON.stringify(offer)), structuredContent: offer });
+
+/** Returns the offer in a result, from its structured content or else from its first text. */
+export function offerIn(result: ToolResult): object | undefined {
+  const isOffer = (value: unknown): value is object => isObject(value) && 'x402Version' in value && 'accepts' in value;
+  if (!result.isError) {
+    return undefined;
+  }
+  if (isOffer(result.structuredContent)) {
+    return result.structuredContent;
+  }
+
+  try {
+    const parsed: unknown = JSON.parse((result.content![0] as { text: string }).text);
+    return isOffer(parsed) ? parsed : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns JSON in which the order of an object's keys does not show. A parser of arguments may have made a bigint. */
+export function sortedJson(value: unknown): string {
+  const sorted = (object: object): object => Object.fromEntries(Object.entries(object).sort(([a], [b]) => (a < b ? -1 : 1)));
+  return JSON.stringify(value, (_, part: unknown) => (typeof part === 'bigint' ? `${part}` : isObject(part) ? sorted(part) : part));
+}
