@@ -515,7 +515,8 @@ const rows = {
       `a request costs ${number(m((r) => r.paradox.lamports))} lamports against ${number(m((r) => r.svm.lamports))}`,
       `one after the other takes ${number(m((r) => r.paradox.median_ms))} ms against ${number(m((r) => r.svm.median_ms))} ms (medians)`,
       `${number(m((r) => r.paradox.processor_ms), 1)} ms of processor time each against ${number(m((r) => r.svm.processor_ms), 1)} ms`,
-      `a scheme that checks nothing takes ${number(m((r) => r.none.processor_ms), 1)} ms of it`
+      `a scheme that checks nothing takes ${number(m((r) => r.none.processor_ms), 1)} ms of it`,
+      `a metered request takes ${number(m((r) => r.metered.intents), 2)} intents, and ${number(m((r) => r.metered.processor_ms / r.paradox.processor_ms), 2)} times the processor time`
     ]
   }
 }

@@ -115,7 +115,7 @@ func TestAHistorySaysWhatItLeavesOut(t *testing.T) {
 			t.Errorf("%q: got %d payments, incomplete: %v, more: %v; want %+v\n%s",
 				flags, payments, incomplete, more, want, errs)
 		}
-		if flags == "--csv -" && !strings.HasSuffix(out, ",incomplete,,,,,,,,Ask an archive.,,\n") {
+		if flags == "--csv -" && !strings.HasSuffix(out, ",incomplete,,,,,,,,Ask an archive.,,,\n") {
 			t.Errorf("got the table %s, want a last line that calls it incomplete", out)
 		}
 	}

@@ -23,7 +23,7 @@ js-quick-live:
 	cd clients/js && CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) node --test --test-reporter=spec --test-concurrency=1 test/sessions.test.js test/wallet-page.test.js test/page-references.test.js test/x402.test.js
 	node --test --test-reporter=spec --test-concurrency=1 clients/js/test/payable.test.js clients/js/test/game-server.test.js
 	QUICK=1 CHROMIUM=$(CHROMIUM) NGINX=$(NGINX) node --test --test-reporter=spec clients/js/test/peers.test.js
-	QUICK=1 node --test --test-reporter=spec clients/js/test/x402/table.js
+	QUICK=1 node --test --test-reporter=spec --test-concurrency=1 clients/js/test/x402/table.js clients/js/test/x402/metered.js
 
 js-quick-driven:
 	SCENARIO_CLIENTS=js,js/peers $(SCENARIOS)
@@ -57,9 +57,9 @@ python: build clients/python/.venv/made ## the Python package in clients/python:
 	PYTHONPATH="$$PWD/clients/python" PYTHONDONTWRITEBYTECODE=1 PATH="$$PWD/clients/python/.venv/bin:$$PATH" SIGNED_CLIENT=python $(SIGNED)
 	PYTHONPATH="$$PWD/clients/python" PYTHONDONTWRITEBYTECODE=1 PATH="$$PWD/clients/python/.venv/bin:$$PATH" REFUSAL_CLIENT=python $(REFUSALS)
 
-x402: build js-build clients/python/.venv/made $(NEXT)/node_modules/.package-lock.json ## the table of x402 scenarios for all adapters, with a real Next server (PAIRS=pattern to choose)
+x402: build js-build clients/python/.venv/made $(NEXT)/node_modules/.package-lock.json ## the tables of x402 scenarios for all adapters, with a real Next server (PAIRS=pattern to choose), and CALLS=2000 calls with kills (SEED=1)
 	NEXT_TELEMETRY_DISABLED=1 node $(NEXT)/node_modules/next/dist/bin/next build $(NEXT)
-	node --test --test-reporter=spec clients/js/test/x402/table.js
+	node --test --test-reporter=spec --test-concurrency=1 $(addprefix clients/js/test/x402/,table.js metered.js kills.js)
 
 frameworks: build js-packages $(CHROMIUM) $(INITDB) $(PGBOUNCER) ## the packed clients in Next.js, Express and gunicorn, with each job delivered twice (PACKAGES_FROM=another checkout)
 	CHROMIUM=$(CHROMIUM) .ci/postgres node --test --test-reporter=spec --test-concurrency=1 clients/js/test/frameworks/*.test.js

@@ -29,6 +29,7 @@ type Movement struct {
 	Item, Memo   string
 	ID           string // of the intent
 	Transaction  string
+	Signer       string // the session key that has signed the intent; empty if a wallet's own key has
 }
 
 // Mint is the token of a movement's amounts. A whole unit is 10^Decimals base units.
@@ -41,7 +42,7 @@ type Mint struct {
 // its memo the notice, and it has no amount.
 func Incomplete(notice string) Movement { return Movement{State: "incomplete", Memo: notice} }
 
-const titles = "time (UTC),height,state,kind,amount,fee,mint,balance,counterparty,item,memo,intent,transaction\n"
+const titles = "time (UTC),height,state,kind,amount,fee,mint,balance,counterparty,item,memo,intent,transaction,signer\n"
 
 // Write writes the movements under a line of titles. Texts from the network cannot become formulas.
 func Write(w io.Writer, list []Movement) error {
@@ -66,7 +67,8 @@ func Append(w io.Writer, list []Movement) error {
 		}
 
 		_ = out.Write([]string{when, height, text(m.State), text(m.Kind), amount(m.Amount, m.Mint, m.Out), amount(m.Fee, m.Mint, true), text(m.Mint.Symbol),
-			amount(m.Balance, m.Mint, false), text(m.Counterparty), text(m.Item), text(m.Memo), text(m.ID), text(m.Transaction)})
+			amount(m.Balance, m.Mint, false), text(m.Counterparty), text(m.Item), text(m.Memo), text(m.ID),
+			text(m.Transaction), text(m.Signer)})
 	}
 
 	out.Flush()

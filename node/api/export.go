@@ -158,6 +158,9 @@ func (s *Server) movement(x *wire.Happening) spreadsheet.Movement {
 	if x.Counterparty != nil {
 		m.Counterparty = x.Counterparty.String()
 	}
+	if x.Signer != nil {
+		m.Signer = x.Signer.String()
+	}
 	if x.ID != nil {
 		m.ID = x.ID.String()
 	}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/internal/spreadsheet"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
@@ -45,6 +46,23 @@ func TestAHistoryIsATableForSpreadsheets(t *testing.T) {
 	}
 	if link := r.Header.Get("Link"); !strings.Contains(link, "after=12") || !strings.Contains(link, "direction=in") || !strings.HasSuffix(link, `rel="next"`) {
 		t.Errorf("got the link %q, want that of the next page", link)
+	}
+}
+
+func TestATableNamesTheSessionKeyInItsLastColumn(t *testing.T) {
+	s, _ := serve(t, newFake(t), 0)
+	_, agent := testWallet(2)
+
+	var b strings.Builder
+	if err := spreadsheet.Write(&b, s.rows(&wire.History{History: []wire.Happening{{Signer: &agent}, {}}})); err != nil {
+		t.Fatal(err)
+	}
+
+	lines := strings.Split(b.String(), "\n")
+	for i, want := range []string{",transaction,signer", "," + agent.String(), ",,"} {
+		if !strings.HasSuffix(lines[i], want) {
+			t.Errorf("got the line %q, want it to end with %q", lines[i], want)
+		}
 	}
 }
 

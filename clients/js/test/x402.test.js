@@ -13,10 +13,11 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
 import { createMemoryStore, createParadoxClient, systemClock } from '@phantom-paradox/client';
-import { createKeypairSigner, createPayIntent, intentFromJson, intentId, intentToJson, networkOf, signIntent } from '@phantom-paradox/core';
-import { createMemorySellerStore, createPayer, createSeller, maxHeaderBytes, openSellerStore } from '@phantom-paradox/x402';
+import { createFileStore } from '@phantom-paradox/client/node';
+import { createKeypairSigner, createPayIntent, intentFromJson, intentId, intentToJson, signIntent } from '@phantom-paradox/core';
+import { createMemoryPurchaseStore, createMemorySellerStore, createPayer, createSeller, maxHeaderBytes, openSellerStore } from '@phantom-paradox/x402';
 import { wrapAxiosWithPayment } from '@x402/axios';
-import { paymentMiddleware, x402ResourceServer } from '@x402/express';
+import { paymentMiddleware, setSettlementOverrides, x402ResourceServer } from '@x402/express';
 import { wrapFetchWithPayment, x402Client } from '@x402/fetch';
 import { paymentMiddleware as honoMiddleware } from '@x402/hono';
 import axios from 'axios';
@@ -90,7 +91,8 @@ function service () {
   const [runs, gate] = [[], new EventEmitter()];
   const handle = async (request, response) => {
     runs.push(request.url);
-    if (request.url === '/held') await Promise.all([once(gate, 'open'), gate.emit('held')]);
+    if (request.url.endsWith('/held')) await Promise.all([once(gate, 'open'), gate.emit('held')]);
+    if (request.url.startsWith('/upto')) setSettlementOverrides(response, { amount: '400' });
     if (request.url === '/moved') return response.redirect('/a');
     const bytes = request.url === '/bytes';
     response.statusCode = request.url.includes('fail') ? 500 : bytes ? 201 : 200;
@@ -100,15 +102,15 @@ function service () {
   return { runs, gate, handle };
 }
 
-/** A seller in this process. Paths below /upfront are paid first. */
+/** A seller in this process. Paths below /upfront are paid first, and those below /upto cost 400 of the 1,000 base units. */
 async function shop ({ middleware = true, handler, route, maxHeaderSize, ...changes } = {}) {
   const seller = await createSeller({ ...config, payTo: till.signer.address, store: createMemorySellerStore(), ...changes });
   stops.push(seller.close);
   const accepts = { scheme: 'exact', network: seller.network, payTo: changes.payTo ?? till.signer.address, price: '0.001 TUSD' };
-  const routes = { '/upfront/*': { accepts: { ...accepts, extra: { paymentFlow: 'upfront' } } }, '/*': { accepts, ...route } };
+  const routes = { '/upfront/*': { accepts: { ...accepts, extra: { paymentFlow: 'upfront' } } }, '/upto/*': { accepts: { ...accepts, scheme: 'upto' } }, '/*': { accepts, ...route } };
   const { handle, ...rest } = service();
   const app = express().use(express.json(), ...(middleware ? [seller.middleware] : []));
-  const server = new x402ResourceServer(seller.facilitator).register(seller.network, seller.scheme);
+  const server = new x402ResourceServer(seller.facilitator).register(seller.network, seller.scheme).register(seller.network, seller.upto);
   app.use(paymentMiddleware(routes, server), handler ?? handle);
   return { ...rest, seller, routes, server, url: await listen(app, maxHeaderSize) };
 }
@@ -181,7 +183,7 @@ describe('the seller', () => {
       const first = await present(url + path, p);
       assert.notEqual((await client.status(idOf(p))).state, 'unknown');
       await assertPaid(1, p);
-      assert.deepEqual(first.told, { success: true, network: `paradox:${client.network.hash.slice(0, 32)}`, transaction: idOf(p), payer: alice.signer.address });
+      assert.deepEqual(first.told, { success: true, network: `paradox:${client.network.hash.slice(0, 32)}`, transaction: idOf(p), payer: alice.signer.address, amount: '1000' });
       assert.deepEqual([first.status, await present(url + path, p)], [status, first]);
       assert.equal((await present(`${url}${path}?other`, p)).reason, 'duplicate_payment');
       assert.equal((await present(url + path, { ...p, payload: { ...p.payload, secret: 'A'.repeat(43) } })).reason, 'wrong_memo');
@@ -528,7 +530,7 @@ function paying ({ signer }, { relay = fetch, ...changes } = {}) {
     return header ? relay(input, init, seen.push(decode(header))) : fetch(input, init);
   };
   const payer = createPayer({ ...config, signer, store: createMemoryStore(), dollars: ['TUSD'], fetch: outer, ...changes });
-  const client = new x402Client().register(payer.network, payer.scheme);
+  const client = new x402Client().register(payer.network, payer.scheme).register(payer.network, payer.upto);
   return { payer, seen, client, fetch: wrapFetchWithPayment(payer.fetch, client) };
 }
 
@@ -833,6 +835,200 @@ describe('the payer', () => {
   });
 });
 
+/** Returns the options of a payer that runs so many seconds later. */
+function later (seconds) {
+  const clock = { ...systemClock, now: () => Date.now() + seconds * 1000 };
+  return { clock, fetch: (input, init) => `${input}`.endsWith('/api/status') ? Response.json({ time: Math.floor(clock.now() / 1000) }) : fetch(input, init) };
+}
+
+/** Makes a call whose payer stops until the tests end, once its request number `count` has reached the seller. It returns the seller's outcome. */
+async function abandoned (wallet, url, init, count, changes) {
+  const gateway = new EventEmitter();
+  const relay = async (request, options, k) => {
+    const response = await fetch(request, options);
+    if (k < count) return response;
+    gateway.emit('stopped', decode(response.headers.get('payment-response')));
+    await once(gateway, 'end');
+    return response;
+  };
+  const call = paying(wallet, { ...changes, relay }).fetch(url, init);
+  stops.unshift(() => gateway.emit('end') && call);
+  return (await once(gateway, 'stopped'))[0];
+}
+
+describe('prices by use', () => {
+  test('upto is refused before the handler without the middleware, and with upfront', async (t) => {
+    const warn = t.mock.method(console, 'warn', () => {});
+    const bare = await shop({ middleware: false });
+    assert.deepEqual([(await paying(carol).fetch(`${bare.url}/upto/a`)).status, bare.runs], [503, []]);
+    assert.match(warningsOf(warn), /upto needs seller.middleware/);
+
+    const offer = { ...decode((await fetch(`${bare.url}/upto/a`)).headers.get('payment-required')).accepts[0], extra: { paymentFlow: 'upfront' } };
+    assert.throws(() => bare.server.getPaymentFlow({ x402Version: 2, accepted: offer }, offer), /upfront/);
+  });
+
+  test('a restart finds the final payment after it has expired', async () => {
+    const { url } = await shop();
+    const store = createMemoryStore();
+    const { transaction } = await abandoned(carol, `${url}/upto/a`, {}, 2, { store });
+    await client.waitFor(transaction, 'settled');
+
+    const { payer } = paying(carol, { store, ...later(400) });
+    assert.deepEqual([await payer.resume(), payer.unanswered().map(({ id }) => id)], [[transaction], [transaction]]);
+  });
+
+  test('the payer warns of a ceiling that was billed lower', async () => {
+    const { url } = await shop();
+    const notices = [];
+    const relay = async (request, init, count) => {
+      if (count === 1) return fetch(request, init);
+      await client.waitFor((await client.sendAll([intentOf(payer.seen[0])]))[0].id, 'confirmed');
+      return new Response('goods');
+    };
+    const payer = paying(carol, { relay, onNotice: ({ error }) => notices.push(error.message) });
+    await payer.fetch(`${url}/upto/a`);
+    assert.match(notices.join(), new RegExp(`${idOf(payer.seen[0])} has paid the ceiling of 1000 base units, although the bill was for 400`));
+  });
+
+  test('a paid answer is returned in the turn in which its record is deleted', async () => {
+    const { url } = await shop();
+    const directory = join(net.directory, 'turns');
+    const payer = paying(carol, { store: createFileStore(directory) });
+    let [isReturned, isLost] = [false, false];
+    (function watch () {
+      isLost ||= !isReturned && payer.seen.length > 0 && !readdirSync(directory).some((name) => name.endsWith('.json'));
+      if (!isReturned) setImmediate(watch);
+    })();
+    await payer.fetch(url).finally(() => { isReturned = true; });
+    assert.equal(isLost, false);
+  });
+});
+
+describe('tools', () => {
+  /** Returns the `callTool` of a payer, whose client calls a handler directly. `change` stands between them. */
+  async function toolOf (handler, change = (result) => result) {
+    const { seller } = await shop();
+    const sold = seller.tool({ name: 'ask', price: '0.001 TUSD' }, handler);
+    const { payer, fetch: paid } = paying(carol);
+    const payments = [];
+    const request = async ({ params: { _meta } }) => {
+      if (_meta['x402/payment']) payments.push(_meta['x402/payment']);
+      return change(await sold({ _meta })); // as for a tool without an input schema
+    };
+    return { payments, call: () => payer.tools('shop', { request }, paid)({ name: 'ask' }) };
+  }
+
+  test('the payer reads an offer from the first text', async () => {
+    const { call, payments } = await toolOf(() => ({ content: [] }), (result) => ({ ...result, structuredContent: undefined }));
+    assert.equal((await call())._meta['x402/payment-response'].transaction, idOf(payments[0]));
+  });
+
+  test('a request for more input, and a price under exact, cost nothing', async (t) => {
+    t.mock.method(console, 'warn', () => {});
+    const results = [{ resultType: 'input_required' }, { content: [], _meta: { 'paradox/amount': 400 } }];
+    const { call, payments } = await toolOf(() => results.shift());
+    assert.deepEqual([(await call()).resultType, (await call()).structuredContent.error], ['input_required', 'unexpected_error']);
+    await assertSpent(...payments);
+  });
+
+  test("upstream's own wrappers are refused with the names of ours", async () => {
+    const { seller, url } = await shop();
+    const p = await payment(url);
+    assert.match((await seller.facilitator.verify(p, p.accepted)).invalidMessage, /seller\.tool/);
+    await assert.rejects(paying(carol).payer.scheme.createPaymentPayload(2, p.accepted), /payer\.tools/);
+  });
+});
+
+describe('references', () => {
+  const job = { headers: { 'paradox-reference': 'job' } };
+  const paymentOf = (response) => decode(response.headers.get('payment-response')).transaction;
+
+  test('a purchase outlives its outbox, a new access token and its answer, until it is forgotten', async () => {
+    const { url, runs } = await shop();
+    const purchases = createMemoryPurchaseStore();
+    const { transaction: id } = await abandoned(carol, `${url}/upto/a`, job, 2, { purchases });
+
+    const { payer, fetch: paid } = paying(carol, { purchases });
+    assert.equal(paymentOf(await paid(`${url}/upto/a`, { headers: { ...job.headers, authorization: 'new' } })), id);
+    await assert.rejects(paying(carol, { purchases, ...later(1000) }).fetch(`${url}/upto/a`, job), { code: 'paid_without_answer', id });
+
+    const [{ time, mint, ...purchase }] = await payer.purchases();
+    const want = { reference: 'job', state: 'paid', method: 'GET', url: `${url}/upto/a`, payee: till.signer.address, amount: 400n, fee: (await client.status(id)).intent.fee ?? 0n, id };
+    assert.deepEqual([purchase, mint, time > 0, runs.length], [want, net.file.mints.find((m) => m.symbol === 'TUSD').mint, true, 1]);
+    assert.deepEqual(await paying(alice, { purchases }).payer.purchases(), []);
+
+    await payer.forget('job');
+    assert.deepEqual([await payer.purchase('job'), await purchases.names()], [undefined, []]);
+    assert.notEqual(paymentOf(await paid(`${url}/upto/a`, job)), id);
+  });
+
+  test('a final payment whose record is not seen does not count as another intent', async () => {
+    const { url } = await shop();
+    const purchases = createMemoryPurchaseStore();
+    const { transaction: id } = await abandoned(carol, `${url}/upto/a`, job, 2, { purchases });
+    await client.waitFor(id, 'settled');
+
+    const blind = { ...purchases, get: async (name) => name.endsWith('.final') ? undefined : purchases.get(name) };
+    const { payer } = paying(carol, { purchases: blind, ...later(400) });
+    assert.deepEqual([await payer.resume(), (await payer.purchase('job')).amount], [[id], 400n]);
+  });
+
+  test('a claim whose signer hangs is abandoned, and its signature never leaves', async () => {
+    const { url, runs } = await shop();
+    const [purchases, gate] = [createMemoryPurchaseStore(), new EventEmitter()];
+    let signatures = 0;
+    const sign = async (request) => {
+      if (signatures++ === 0) await Promise.all([once(gate, 'open'), gate.emit('held')]);
+      return carol.signer.sign(request);
+    };
+    const [first] = [paying({ signer: { address: carol.signer.address, sign } }, { purchases }).fetch(url, job), await once(gate, 'held')];
+    const second = await paying(carol, { purchases, ...later(11) }).fetch(url, job);
+    gate.emit('open');
+    assert.deepEqual([paymentOf(await first), runs.length], [paymentOf(second), 1]);
+  });
+
+  test('payers that share only their purchases choose different nonces', async () => {
+    const { url, gate } = await shop();
+    const purchases = createMemoryPurchaseStore();
+    const [held] = [paying(carol, { purchases }).fetch(`${url}/held`, job), await once(gate, 'held')];
+    const other = await paying(carol, { purchases }).fetch(url, { headers: { 'paradox-reference': 'other' } });
+    gate.emit('open');
+    assert.deepEqual([other.status, (await held).status], [200, 200]);
+  });
+
+  test('a revoked key leaves its attempt open, and another key does not pay it anew', async () => {
+    const { url, gate, runs } = await shop();
+    const [from, purchases] = [carol.signer.address, createMemoryPurchaseStore()];
+    const session = { signer: carol.signer, key: stranger(5).address, mint: 'TUSD' };
+    await client.waitFor((await client.openSession({ ...session, maxVolume: 9000n, actions: ['cancel', 'pay'] })).id, 'settled');
+
+    const agent = paying({ signer: stranger(5) }, { from, purchases });
+    const [call] = [agent.fetch(`${url}/upto/held`, job).catch((error) => error), await once(gate, 'held')];
+    await client.waitFor((await client.revokeSession(session)).id, 'settled');
+    gate.emit('open');
+    assert.deepEqual([(await call).code, (await call).cause.code], ['settlement_pending', 'unknown_session']);
+
+    const owner = paying(carol, { purchases, ...later(400) });
+    await assert.rejects(owner.fetch(`${url}/upto/held`, job), { code: 'settlement_pending' });
+    assert.deepEqual([(await owner.payer.purchase('job')).state, runs.length], ['open', 1]);
+  });
+
+  test('a reference that cannot be kept, a damaged record and a foreign payment send nothing', async () => {
+    const { url, runs } = await shop();
+    await assert.rejects(paying(carol).fetch(url, job), { code: 'invalid_reference' });
+
+    const purchases = createMemoryPurchaseStore();
+    const { payer, fetch: paid } = paying(carol, { purchases });
+    const foreign = encode({ x402Version: 2, accepted: { network: 'solana:1' }, payload: {} });
+    await assert.rejects(payer.fetch(url, { headers: { ...job.headers, 'payment-signature': foreign } }), { code: 'invalid_reference' });
+
+    await paid(url, job);
+    const damaged = { ...purchases, get: async (name) => name.endsWith('.end') ? Buffer.from('{"state"') : purchases.get(name) };
+    await assert.rejects(paying(carol, { purchases: damaged }).fetch(url, job), /\.end is damaged/);
+    assert.equal(runs.length, 1);
+  });
+});
+
 test('the examples: two proxies with one store, a crash, and 200 requests', async ({ signal }) => {
   const { runs, gate, handle } = service();
   const env = { ...process.env, NETWORK: join(net.home, 'network.json'), NODES: net.nodes.join() };
@@ -892,22 +1088,23 @@ test('a forced withdrawal voids a sale, whether a confirmation or only a receipt
 
   const reports = new EventEmitter();
   const options = { network: own.file, nodes: own.nodes, payTo: payee.signer.address, store: createMemorySellerStore() };
-  const { url } = await shop({ ...options, onVoid: (sale) => reports.emit('confirmation', sale) });
-  const relay = (request, init) => {
-    id = intentId(networkOf(own.file), intentFromJson(networkOf(own.file), JSON.stringify(buyer.seen[0].payload.intent)));
-    return fetch(request, init);
-  };
-  const buyer = paying(payer, { network: own.file, nodes: own.nodes, relay });
-  assert.equal((await buyer.fetch(url)).status, 200);
+  const { url } = await shop({ ...options, onSale: (sale) => { id = sale.id; }, onVoid: (sale) => reports.emit('confirmation', sale) });
+  const buyer = paying(payer, { network: own.file, nodes: own.nodes, purchases: createMemoryPurchaseStore() });
+  const job = { headers: { 'paradox-reference': 'job' } };
+  assert.equal((await buyer.fetch(`${url}/upto/a`, job)).status, 200);
 
   const blind = async (input, init) => new Response(JSON.stringify(await ask(input, init), (key, value) => key === 'confirmed' ? undefined : value));
   const { seller } = await shop({ ...options, fetch: blind, onVoid: (sale) => reports.emit('receipt', sale) });
-  assert.equal((await seller.repeat(encode(buyer.seen[0]), { method: 'GET', url: `${url}/` })).status, 200);
+  assert.equal((await seller.repeat(encode(buyer.seen[1]), { method: 'GET', url: `${url}/upto/a` })).status, 200);
 
   const { height } = (await ask(`${own.nodes[0]}/api/intents/${id}`)).accepted;
   const reported = Promise.all([once(reports, 'confirmation'), once(reports, 'receipt')]);
   await own.paradox('wallet', 'request', 'all', 'TUSD', '--key', payer.file, '--yes');
   await own.paradox('wallet', 'withdraw', 'TUSD', '--key', payer.file, '--yes', '--wait');
-  const want = { id, payer: payer.signer.address, mint: buyer.seen[0].accepted.asset, amount: 1000n, height };
+  const want = { id, payer: payer.signer.address, mint: buyer.seen[0].accepted.asset, amount: 400n, height };
   assert.deepEqual(await reported, [[want], [want]]);
+
+  // The payment may still settle, so its reference is not paid again.
+  await buyer.fetch(`${url}/upto/a`, { ...job, signal: AbortSignal.timeout(1000) }).catch((error) => assert.equal(error.id, id));
+  assert.deepEqual([new Set(buyer.seen.map(({ payload }) => payload.intent.sig)).size, (await buyer.payer.purchase('job')).id], [1, id]);
 });

@@ -1,4 +1,5 @@
 // The row x402 of `make bench`: one handler behind Paradox, behind @x402/svm, and behind a scheme that checks nothing.
+// The side `metered` is Paradox under upto, with a bill for each request.
 //   node x402.js HOME [SIDE]    HOME is that of a running testnet with a window of 30 s. The figures are printed as JSON.
 // Each side has a process of its own, with payer, seller and facilitator, so that none warms up code for another.
 import { execFileSync } from 'node:child_process';
@@ -12,7 +13,7 @@ import { createFileStore, readKeypairFile, readNetworkFile } from '@phantom-para
 import { createPayer, createSeller, openSellerStore } from '@phantom-paradox/x402';
 import { createKeyPairSignerFromBytes, createSolanaRpc } from '@solana/kit';
 import { x402Facilitator } from '@x402/core/facilitator';
-import { paymentMiddleware, x402ResourceServer } from '@x402/express';
+import { paymentMiddleware, setSettlementOverrides, x402ResourceServer } from '@x402/express';
 import { decodePaymentResponseHeader, wrapFetchWithPayment, x402Client } from '@x402/fetch';
 import { SOLANA_DEVNET_CAIP2, toFacilitatorSvmSigner } from '@x402/svm';
 import { ExactSvmScheme as SvmPayer } from '@x402/svm/exact/client';
@@ -45,16 +46,21 @@ async function wallet (name) {
   return { signer, kit: await createKeyPairSignerFromBytes(Uint8Array.from(JSON.parse(readFileSync(file, 'utf8')))) };
 }
 
-async function paradox (alice, payTo) {
-  const seller = await createSeller({ ...config, payTo, store: await openSellerStore(join(home, 'sales')) });
-  const payer = createPayer({ ...config, signer: alice.signer, store: createFileStore(join(home, 'outbox')) });
+async function paradox (alice, payTo, plugIn = 'scheme') {
+  const seller = await createSeller({ ...config, payTo, store: await openSellerStore(join(home, `${chosen}-sales`)) });
+  const payer = createPayer({ ...config, signer: alice.signer, store: createFileStore(join(home, `${chosen}-outbox`)) });
   const statuses = await Promise.all(config.nodes.map(async (node) => (await fetch(`${node}/api/status`)).json()));
   return {
-    network: seller.network, facilitator: seller.facilitator, seller: seller.scheme, before: [seller.middleware], payer: payer.scheme, fetch: payer.fetch,
+    network: seller.network, facilitator: seller.facilitator, seller: seller[plugIn], before: [seller.middleware], payer: payer[plugIn], fetch: payer.fetch,
     feePayers: statuses.map((status) => status.settling.payer),
     settled: (id) => client.waitFor(id, 'settled'),
+
+    // Each intent uses one nonce, and the floor counts them once they have settled.
+    intents: async () => Number((await (await fetch(`${config.nodes[0]}/api/user/nonce?wallet=${alice.signer.address}`)).json()).floor),
   };
 }
+
+const metered = async (alice, payTo) => ({ ...await paradox(alice, payTo, 'upto'), scheme: 'upto' });
 
 // Upstream knows only public clusters by name. Each of its three parts gets the testnet's address in place of the cluster's.
 async function svm (alice) {
@@ -89,8 +95,12 @@ async function measure (open) {
   const payTo = (await wallet('till')).signer.address;
   const side = await open(await wallet('payer'), payTo);
   const server = new x402ResourceServer(side.facilitator).register(side.network, side.seller);
-  const priced = paymentMiddleware({ accepts: { scheme: 'exact', network: side.network, payTo, price } }, server);
-  const listener = express().use(...side.before, priced, (request, response) => response.json({ forecast: 'sunny' })).listen(0, '127.0.0.1');
+  const priced = paymentMiddleware({ accepts: { scheme: side.scheme ?? 'exact', network: side.network, payTo, price } }, server);
+  const answer = (request, response) => {
+    if (side.scheme === 'upto') setSettlementOverrides(response, { amount: '400' });
+    response.json({ forecast: 'sunny' });
+  };
+  const listener = express().use(...side.before, priced, answer).listen(0, '127.0.0.1');
   listener.keepAliveTimeout = 0; // on a busy machine, it would close a connection that the payer is about to use
   await once(listener, 'listening');
   const paying = wrapFetchWithPayment(side.fetch, x402Client.fromConfig({ schemes: [{ network: side.network, client: side.payer }], spendControls: false }));
@@ -119,6 +129,7 @@ async function measure (open) {
   const sequence = [];
   while (sequence.length < inSequence) sequence.push(await buy());
   const before = await lamports(sequence);
+  const intentsBefore = await side.intents?.();
 
   const start = process.cpuUsage();
   const sales = [];
@@ -129,9 +140,10 @@ async function measure (open) {
     median_ms: sequence.map((sale) => sale.ms).sort((a, b) => a - b)[inSequence >> 1],
     processor_ms: (user + system) / 1000 / paced,
     lamports: Number(before - await lamports(sales)) / paced,
+    ...(side.intents && { intents: (await side.intents() - intentsBefore) / paced }),
   };
 }
 
-const sides = { paradox, svm, none };
+const sides = { paradox, metered, svm, none };
 const apart = (name) => [name, JSON.parse(execFileSync(process.execPath, [script, home, name]))];
 console.log(JSON.stringify(chosen ? await measure(sides[chosen]) : Object.fromEntries(Object.keys(sides).map(apart))));

@@ -1,14 +1,15 @@
 import { pipeline } from 'node:stream/promises';
 
-import { paymentMiddleware, x402ResourceServer } from '@x402/express';
+import { paymentMiddleware, setSettlementOverrides, x402ResourceServer } from '@x402/express';
 import express from 'express';
 
-import { goodsOf, openShop, parts, pricesOf, repeatedHeaders, routesOf } from './shop.js';
+import { goodsOf, openShop, parts, pricesOf, repeatedHeaders, routesOf, work } from './shop.js';
 
 const { seller, accepts, routes, server } = await openShop(x402ResourceServer);
 const app = express().use(express.raw({ type: () => true, limit: '8mb' }), seller.middleware, paymentMiddleware(routes, server));
 app.use(async ({ path, body }, response) => {
-  const goods = await goodsOf(path);
+  const { goods, price } = await work(path);
+  if (price !== undefined) setSettlementOverrides(response, { amount: price });
   response.set('x-goods', goods);
   repeatedHeaders.forEach(([name, value]) => response.append(name, value));
   switch (path) {

@@ -3,16 +3,29 @@ import { createServer } from 'node:http';
 import { Readable } from 'node:stream';
 import { json } from 'node:stream/consumers';
 
+import { createMemoryStore } from '@phantom-paradox/client';
 import { createFileStore, readKeypairFile, readNetworkFile } from '@phantom-paradox/client/node';
-import { createPayer } from '@phantom-paradox/x402';
+import { createPostgresStore } from '@phantom-paradox/client/postgres';
+import { createPayer, openPostgresPurchaseStore, openPurchaseStore } from '@phantom-paradox/x402';
 import { x402Client } from '@x402/core/client';
 
-const { NETWORK, NODE, STORE, KEY, FROM } = process.env;
+const { NETWORK, NODE, STORE, KEY, FROM, REFERENCES } = process.env;
+
+/** With REFERENCES set to `only`, the outbox is in memory, as in processes that share nothing but their purchases. */
+async function openStores () {
+  if (STORE.startsWith('postgresql:')) {
+    const pool = (await import('../postgres/pool.js')).openPool();
+    return { store: createPostgresStore(pool), purchases: await openPostgresPurchaseStore(pool) };
+  }
+  const purchases = REFERENCES && await openPurchaseStore(`${STORE}.purchases`);
+  return { store: REFERENCES === 'only' ? createMemoryStore() : createFileStore(STORE), purchases };
+}
+
 const payer = createPayer({
   network: await readNetworkFile(NETWORK), nodes: [NODE], pollInterval: 50, answerTimeout: Number(process.env.ANSWER_TIMEOUT),
-  store: createFileStore(STORE), signer: await readKeypairFile(KEY), from: FROM, dollars: ['TUSD'],
+  ...await openStores(), signer: await readKeypairFile(KEY), from: FROM, dollars: ['TUSD'],
 });
-const client = new x402Client().register(payer.network, payer.scheme);
+const client = new x402Client().register(payer.network, payer.scheme).register(payer.network, payer.upto);
 
 const shown = (status, headers, body) => ({ status, headers: Object.fromEntries(headers), body: Buffer.from(body).toString('base64') });
 const show = async (response) => shown(response.status, response.headers, await response.arrayBuffer());
@@ -33,6 +46,26 @@ const callers = {
 };
 const call = await callers[process.argv[2]]();
 
+/** Connects the official SDK's client to a URL, or to a command that it starts. */
+async function connect ({ url, command, env }) {
+  const sdk = (name) => import(`@modelcontextprotocol/sdk/client/${name}.js`);
+  const transport = url === undefined
+    ? new (await sdk('stdio')).StdioClientTransport({ command: command[0], args: command.slice(1), env: { ...process.env, ...env } })
+    : new (await sdk('streamableHttp')).StreamableHTTPClientTransport(new URL(url));
+  const mcp = new (await sdk('index')).Client({ name: 'payer', version: '1' });
+  await mcp.connect(transport);
+  await mcp.listTools(); // From here on, its callTool would check results against the output schemas.
+  return mcp;
+}
+
+const connections = new Map();
+
+async function toolsOf ({ url, command, env }) {
+  const name = url ?? command.join(' ');
+  if (!connections.has(name)) connections.set(name, await connect({ url, command, env }));
+  return payer.tools('shop', connections.get(name), (await import('@x402/fetch')).wrapFetchWithPayment(payer.fetch, client));
+}
+
 let stop, failure;
 const orders = {
   call: ({ url, body, chunked, headers }) => {
@@ -41,6 +74,11 @@ const orders = {
     const text = headers?.['content-type'] === 'text/plain'; // the fetch of Node.js 20 cannot send bytes again after a redirect
     return call(url, text ? `${bytes}` : bytes, chunked, { method: body ? 'POST' : 'GET', headers, signal: stop.signal });
   },
+  tool: async ({ name, arguments: input, reference, ...server }) => {
+    const { signal } = stop = new AbortController();
+    return { result: await (await toolsOf(server))({ name, arguments: input }, { reference, signal }) };
+  },
+  purchases: async () => ({ purchases: (await payer.purchases()).map(({ reference, state, id, amount, url }) => ({ reference, state, id, amount: `${amount}`, url })) }),
   abort: async () => {
     globalThis.gc(); // which cuts clones of a request off from their signal
     stop.abort();
@@ -53,7 +91,7 @@ const orders = {
 const server = createServer(async (request, response) => {
   const outcome = await orders[request.url.slice(1)](await json(request)).catch((error) => {
     failure = error.cause?.name === 'PaymentError' ? error.cause : error; // axios wraps it
-    return { error: error.message, code: failure.code };
+    return { error: error.message, code: failure.code, id: failure.id };
   });
   response.end(JSON.stringify(outcome));
 }).listen(0, '127.0.0.1', () => console.log(`http://127.0.0.1:${server.address().port} Ready`));

@@ -40,7 +40,7 @@ async function buy (stage, path, details) {
 }
 
 /** Asserts that a seller who has kept the first payment can no longer use it. */
-async function assertCancelled (stage) {
+export async function assertCancelled (stage) {
   const [{ id, refused }] = await stage.client.sendAll([stage.intentOf()]);
   if (refused?.code !== 'nonce_used') await assert.rejects(stage.client.waitFor(id, 'settled'), /nonce_used|cancelled/);
 }

@@ -14,12 +14,14 @@ import { launch } from '../network.js';
 const path = (name) => fileURLToPath(new URL(name, import.meta.url));
 const python = (name) => [path('../../../python/.venv/bin/python'), '-B', path(`../../../python/tests/${name}.py`)];
 
-const commands = {
+export const commands = {
   express: [process.execPath, path('express.js')],
   hono: [process.execPath, path('hono.js')],
   'hono with the standard Response': [process.execPath, path('hono.js'), 'standard'],
   next: [process.execPath, path('next/node_modules/next/dist/bin/next'), 'start', path('next'), '--hostname', '127.0.0.1', '--port', '0'],
   fastapi: python('x402_seller'),
+  tools: [process.execPath, path('tools.js')],
+  'Python tools': python('x402_tools'),
   fetch: [process.execPath, '--expose-gc', path('payer.js'), 'fetch'],
   axios: [process.execPath, '--expose-gc', path('payer.js'), 'axios'],
   httpx: python('x402_payer'),
@@ -34,7 +36,16 @@ async function forward (origin, { method, url, headers, body }) {
   return { status: response.statusCode, headers: response.headers, body: await buffer(response) };
 }
 
-/** A Stage runs one pair. A scenario can replace `relay` and `work`, and set `nodeIsDown`. */
+/** Returns the payment of a request as a header, also that of an MCP call. */
+function paymentOf ({ url, headers, body }) {
+  const payment = url === '/mcp' && body.length > 0 && JSON.parse(body).params?._meta?.['x402/payment'];
+  return payment ? btoa(JSON.stringify(payment)) : headers['payment-signature'];
+}
+
+/**
+ * A Stage runs one pair, whose `env` has further variables. A scenario can replace `relay`, `work` and `priceOf`, and set `nodeIsDown` and
+ * `booksAreDown`. Further processes, such as a second payer, have their programs in the pair under roles that begin with `seller` or `payer`.
+ */
 export class Stage {
   #stops = [];
   #processes = {};
@@ -46,35 +57,43 @@ export class Stage {
       const goods = randomBytes(8).toString('hex');
       stage.runs.push(goods);
       await stage.work(url);
-      return { status: 200, body: goods };
+      const price = stage.priceOf(goods, url);
+      return { status: 200, headers: price === undefined ? {} : { 'x-price': price }, body: goods };
     });
+    stage.bookkeeper = await stage.#listen(async ({ body }) => ({ status: !stage.booksAreDown && stage.books.push(JSON.parse(body)) ? 200 : 500 }));
     stage.node = await stage.#listen((request) => stage.nodeIsDown ? Promise.reject(new Error('down')) : forward(net.nodes[0], request));
     stage.url = await stage.#listen((request) => {
-      const payment = request.headers['payment-signature'];
-      const pass = (changes) => forward(stage.#processes.seller.url, { ...request, ...changes });
-      return payment === undefined ? pass() : stage.relay(pass, stage.payments.push(payment));
+      const payment = paymentOf(request);
+      const seller = (request.url === '/mcp' && stage.#processes.sellerOfTools) || stage.#processes.seller;
+      const pass = (changes) => forward(seller.url, { ...request, ...changes });
+      return payment === undefined ? pass() : stage.relay(pass, stage.payments.push(payment), request);
     });
     stage.front = await stage.#listen(async ({ url }) => ({ status: 307, headers: { location: stage.url + url } }));
     stage.statusPage = await stage.#listen(async () => ({ status: 200, body: 'back soon' }));
     return stage;
   }
 
-  /** `runs` lists the goods of each run of the handler, and `payments` the header of each request that has one. */
+  /** `runs` lists the goods of each run of the handler, `payments` the header of each request that has one, and `books` the sales of `onSale`. */
   reset () {
     Object.assign(this, { runs: [], payments: [], relay: (pass) => pass(), work: () => {}, nodeIsDown: false });
+    Object.assign(this, { books: [], priceOf: () => undefined, booksAreDown: false });
   }
 
   /** Starts the seller or the payer, after it has killed the one that runs. `changes` replace variables. */
   async start (role, changes = {}) {
     await this.kill(role);
     const [command, ...args] = commands[this.pair[role]];
-    const env = {
-      ...process.env, NEXT_TELEMETRY_DISABLED: '1', PYTHONPATH: path('../../../python'), ANSWER_TIMEOUT: `${answerTimeout}`,
-      NETWORK: join(this.net.home, 'network.json'), NODE: role === 'seller' ? this.node : this.net.nodes[0], STORE: `${this.wallet.file}.${role}`,
-      KEY: this.wallet.file, FROM: this.wallet.signer.address, PAY_TO: this.payTo, BACKEND: this.backend, ...changes,
-    };
+    const env = { ...process.env, ...this.variablesOf(role.startsWith('seller') ? 'seller' : 'payer'), ...changes };
     const { said, kill } = await launch(command, 'Ready', { env }, ...args);
     this.#processes[role] = { kill, url: /http:\/\/127\.0\.0\.1:\d+/.exec(said)[0] };
+  }
+
+  variablesOf (side) {
+    return {
+      NEXT_TELEMETRY_DISABLED: '1', PYTHONPATH: path('../../../python'), ANSWER_TIMEOUT: `${answerTimeout}`,
+      NETWORK: join(this.net.home, 'network.json'), NODE: side === 'seller' ? this.node : this.net.nodes.at(-1), STORE: `${this.wallet.file}.${side}`,
+      KEY: this.wallet.file, FROM: this.wallet.signer.address, PAY_TO: this.payTo, BACKEND: this.backend, BOOKS: this.bookkeeper, ...this.pair.env,
+    };
   }
 
   async kill (role) {
@@ -82,8 +101,8 @@ export class Stage {
   }
 
   /** Gives the payer an order. The outcome has `status`, `headers` and `body`, or `error` and `code`. */
-  async order (name, details = {}) {
-    const outcome = JSON.parse((await forward(this.#processes.payer.url, { method: 'POST', url: `/${name}`, body: JSON.stringify(details) })).body);
+  async order (name, details = {}, role = 'payer') {
+    const outcome = JSON.parse((await forward(this.#processes[role].url, { method: 'POST', url: `/${name}`, body: JSON.stringify(details) })).body);
     return { ...outcome, body: Buffer.from(outcome.body ?? '', 'base64') };
   }
 
@@ -109,7 +128,7 @@ export class Stage {
   }
 
   async close () {
-    await Promise.all([this.kill('seller'), this.kill('payer')]);
+    await Promise.all(Object.keys(this.#processes).map((role) => this.kill(role)));
     this.#stops.forEach((stop) => stop());
   }
 

@@ -1,0 +1,26 @@
+// Compares what both sides have recorded with what the network has taken.
+import assert from 'node:assert/strict';
+
+/** Returns the proven payments of the stage's wallet, the oldest first. `id` and `amount` are texts. */
+export async function ledgerOf ({ net, wallet }) {
+  const rows = new Map();
+  for (let after = ''; after !== undefined;) {
+    const response = await fetch(`${net.nodes[0]}/api/wallets/${wallet.signer.address}/history?kind=pay&limit=100${after && `&after=${encodeURIComponent(after)}`}`);
+    assert.equal(response.status, 200, 'want a page of the history');
+    const page = await response.json();
+    [...page.unsettled ?? [], ...page.history].filter((row) => row.confirmed || row.state === 'accepted' || row.state === 'settled').forEach((row) => rows.set(row.id, row));
+    after = page.next || undefined;
+  }
+  return [...rows.values()].sort((a, b) => a.nonce - b.nonce);
+}
+
+/** Asserts that the seller's hook has heard of each payment, with its terms. */
+export function assertBooked ({ books, wallet }, payments) {
+  const sales = new Map(books.map((sale) => [sale.id, sale]));
+  const payer = wallet.signer.address;
+  for (const { id, amount, mint, signer = payer } of payments) {
+    const { method, url, ...got } = sales.get(id) ?? {};
+    assert.deepEqual(got, { id, payer, signer, mint, amount }, "want the payment in the seller's books");
+    assert.match(`${method} ${url}`, /^(GET http:\/\/127\.0\.0\.1:\d+\/(json|upto)\?|tools\/call mcp:\/\/tool\/(exact|upto)$)/);
+  }
+}

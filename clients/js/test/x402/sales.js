@@ -1,0 +1,327 @@
+// The table of books, prices by use and references. Each row runs over HTTP and MCP unless it names one. It says how many runs of the handler
+// its calls must cause, and which amounts the ledger must show for them. The ceiling is 10,000 base units, and `exact` costs 1,000.
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { EventEmitter, once } from 'node:events';
+import { readdirSync } from 'node:fs';
+
+import { intentId, intentToJson } from '@phantom-paradox/core';
+
+import { assertCancelled } from './scenarios.js';
+import { commands } from './stage.js';
+import { decode, mcp } from './transports.js';
+
+const lost = () => Promise.reject(new Error('lost'));
+const ceilingOf = (stage) => intentId(stage.client.network, stage.intentOf());
+
+/** Asserts that a call has got the goods of the latest run at an amount, and returns the id of its payment. */
+function assertBought (stage, got, amount) {
+  assert.equal(got.goods, stage.runs.at(-1) ?? 'a run', `got ${got.error ?? got.text}, want the goods`);
+  assert.deepEqual([got.outcome.success, got.outcome.amount], [true, `${amount}`]);
+  assert.doesNotMatch(got.text, /settlement-overrides|paradox\/amount/i);
+  return got.outcome.transaction;
+}
+
+/** Asserts that a call has got no part of any goods, and that its payment can no longer be used. */
+async function assertUnsold (stage, got, reason) {
+  assert.ok(!stage.runs.some((goods) => got.text.includes(goods)), `got ${got.text}, want no goods`);
+  assert.equal(got.outcome.errorReason, reason, got.error ?? got.text);
+  await assertCancelled(stage);
+}
+
+/** Asserts what the payer lists for a reference. */
+async function assertListed (stage, reference, want) {
+  const { state, id, amount } = (await stage.order('purchases')).purchases.find((purchase) => purchase.reference === reference) ?? {};
+  assert.deepEqual({ state, id: id ?? undefined, amount }, { id: undefined, ...want });
+}
+
+/** Holds the next run until `open` is called. `held` resolves once it has begun. */
+function holdRun (stage) {
+  const gate = new EventEmitter();
+  stage.work = () => {
+    stage.work = () => {};
+    return Promise.all([once(gate, 'open'), gate.emit('held')]);
+  };
+  return { held: once(gate, 'held'), open: () => gate.emit('open') };
+}
+
+/** Resolves once the seller has told a copy of a payment that its run is taken. */
+function duplicateSeen (stage, over) {
+  return new Promise((resolve) => {
+    stage.relay = async (pass) => {
+      const reply = await pass();
+      if (over.outcomeOf(reply).errorReason === 'duplicate_payment') resolve();
+      return reply;
+    };
+  });
+}
+
+const prices = [
+  ...[['2500', 2500], ['1', 1], ['9999', 9999], ['10000', 10_000], [undefined, 10_000], ['12.5%', 1250], ['$0.002', 2000]].map(([price, amount]) => ({
+    name: `the price ${price ?? 'that no handler names'} costs ${amount}`, price, runs: 1, charged: [amount],
+    play: async (stage, over) => {
+      assertBought(stage, await over.buy(stage), amount);
+      assert.equal(stage.payments.length, amount === 10_000 ? 1 : 2);
+      if (amount === 2500) {
+        const [{ refused }] = await stage.client.sendAll([stage.intentOf()]);
+        assert.match(`${refused?.code}`, /equivocation|nonce_used/, "want the final payment to have used the ceiling's nonce");
+      }
+    },
+  })),
+  {
+    name: 'the price 0 costs nothing', price: '0', runs: 1, charged: [],
+    play: async (stage, over) => {
+      assert.equal(assertBought(stage, await over.buy(stage), 0), '');
+      await assertCancelled(stage);
+    },
+  },
+  ...['10001', '-1', '1e3'].map((price) => ({
+    name: `the price ${price} sells nothing`, price, runs: 1, charged: [],
+    play: async (stage, over) => assertUnsold(stage, await over.buy(stage), 'unexpected_error'),
+  })),
+  { name: 'a fixed price is booked', price: undefined, runs: 1, charged: [1000], play: async (stage, over) => assertBought(stage, await over.buy(stage, { scheme: 'exact' }), 1000) },
+  ...['exact', 'upto'].map((scheme) => ({
+    name: `books that fail stop a sale under ${scheme}`, price: scheme === 'upto' ? '2500' : undefined, runs: 1, charged: [],
+    play: async (stage, over) => {
+      stage.booksAreDown = true;
+      const got = await over.buy(stage, { scheme });
+      assert.equal(got.status ?? 503, 503);
+      await assertUnsold(stage, got, 'unexpected_error');
+    },
+  })),
+];
+
+const bills = [
+  ...['10001', '10000', '1e3', '0', 2500].map((amount) => ({
+    name: `a bill of ${JSON.stringify(amount)} gets no signature`, runs: 1, charged: [], slow: amount === '10001' || amount === 2500,
+    play: async (stage, over) => {
+      stage.relay = async (pass) => over.withOutcome(await pass(), { amount });
+      await assertUnsold(stage, await over.buy(stage), 'payment_due');
+      assert.equal(stage.payments.length, 1);
+    },
+  })),
+  {
+    name: 'a bill that is raised on its way is billed again, and not paid twice', runs: 1, charged: [],
+    play: async (stage, over) => {
+      stage.relay = async (pass, count) => count === 1 ? over.withOutcome(await pass(), { amount: '3000' }) : pass();
+      await assertUnsold(stage, await over.buy(stage), 'payment_due');
+      assert.equal(stage.payments.length, 2);
+    },
+  },
+  {
+    name: 'a bill that is lowered on its way buys nothing', runs: 1, charged: [],
+    play: async (stage, over) => {
+      stage.relay = async (pass, count) => count === 1 ? over.withOutcome(await pass(), { amount: '1' }) : pass();
+      await assertUnsold(stage, await over.buy(stage), 'payment_due');
+    },
+  },
+  {
+    name: 'a bill in answer to exact gets no signature', runs: 0, charged: [],
+    play: async (stage, over) => {
+      stage.relay = (pass, count, request) => over.refusal(request, { errorReason: 'payment_due', amount: '500' });
+      await assertUnsold(stage, await over.buy(stage, { scheme: 'exact' }), 'payment_due');
+      assert.equal(stage.payments.length, 1);
+    },
+  },
+  {
+    name: 'a missing, malformed or wrong final payment gets the same bill', runs: 1, charged: [2500],
+    play: async (stage, over) => {
+      const got = [];
+      stage.relay = async (pass, count, request) => {
+        const good = decode(stage.payments.at(-1));
+        for (const final of count === 2 ? [undefined, 7, '0', '1'.repeat(3000), good.payload.intent.sig] : []) {
+          const reply = await pass(over.repaid(request, { ...good, payload: { ...good.payload, final } }));
+          const { errorReason, amount, transaction } = over.outcomeOf(reply);
+          got.push([errorReason, amount, transaction, `${reply.body}`.includes(stage.runs[0])]);
+        }
+        return pass();
+      };
+      assertBought(stage, await over.buy(stage), 2500);
+      assert.deepEqual(got, Array(5).fill(['payment_due', '2500', ceilingOf(stage), false]));
+    },
+  },
+  {
+    name: 'a final payment buys no other request', runs: 1, charged: [],
+    play: async (stage, over) => {
+      let refusal;
+      stage.relay = async (pass, count, request) => count === 1 ? pass() : (refusal = await pass(over.another(request)));
+      const got = await over.buy(stage);
+      assert.deepEqual([over.outcomeOf(refusal).errorReason, got.text.includes(stage.runs[0])], ['duplicate_payment', false]);
+      await assertCancelled(stage);
+    },
+  },
+  {
+    name: 'a final payment is no new payment', price: '1000', runs: 1, charged: [1000],
+    play: async (stage, over) => {
+      let again;
+      stage.relay = (pass, count, request) => {
+        again = (payment) => pass(over.repaid(request, payment, 'exact'));
+        return pass();
+      };
+      const { intent } = await stage.client.status(assertBought(stage, await over.buy(stage), 1000));
+      const { accepted, payload: { secret, final }, ...rest } = decode(stage.payments[1]);
+      const payload = { secret, intent: JSON.parse(intentToJson(stage.client.network, { ...intent, sig: final })) };
+      assert.equal(over.outcomeOf(await again({ ...rest, accepted: { ...accepted, scheme: 'exact', amount: '1000' }, payload })).errorReason, 'wrong_memo');
+    },
+  },
+  {
+    name: 'a bill is no record from which 0.10.0 would collect the ceiling', runs: 1, charged: [2500], onFiles: true,
+    play: async (stage, over) => {
+      assertBought(stage, await over.buy(stage), 2500);
+      const records = readdirSync(stage.variablesOf('seller').STORE).filter((name) => name.includes(ceilingOf(stage)));
+      assert.deepEqual(records.map((name) => name.split('.').at(-1)).sort(), ['bill', 'run']);
+    },
+  },
+  {
+    name: 'a lost bill is not paid', runs: 1, charged: [],
+    play: async (stage, over) => {
+      stage.relay = (pass) => pass().then(lost);
+      assert.ok((await over.buy(stage)).error, 'got no error, want one');
+      await assertCancelled(stage);
+    },
+  },
+  {
+    name: 'a lost answer comes again, and is paid once', runs: 1, charged: [2500],
+    play: async (stage, over) => {
+      stage.relay = (pass, count) => count === 2 ? pass().then(lost) : pass();
+      assertBought(stage, await over.buy(stage), 2500);
+    },
+  },
+  {
+    name: 'a ceiling that is submitted before the final payment is charged once, and buys the answer', runs: 1, charged: [10_000], slow: true,
+    play: async (stage, over) => {
+      stage.relay = async (pass, count) => {
+        if (count === 2) await stage.client.waitFor((await stage.client.sendAll([stage.intentOf()]))[0].id, 'confirmed');
+        return pass();
+      };
+      assert.equal(assertBought(stage, await over.buy(stage), 10_000), ceilingOf(stage));
+    },
+  },
+  {
+    name: 'a seller that crashes after the final payment has booked it, and repeats the answer', runs: 1, charged: [2500], slow: true,
+    play: async (stage, over) => {
+      stage.relay = (pass, count) => count === 2 ? pass().then(() => stage.start('seller')).then(lost) : pass();
+      assertBought(stage, await over.buy(stage), 2500);
+    },
+  },
+  {
+    name: 'a payer that crashes after the final payment finds it, and gets the answer', runs: 1, charged: [2500], onFiles: true,
+    play: async (stage, over) => {
+      stage.relay = (pass, count) => count === 2 ? pass().then(() => stage.kill('payer')).then(lost) : pass();
+      await assert.rejects(over.buy(stage));
+      await stage.start('payer');
+      const { charged, unanswered } = await stage.order('resume');
+      assert.deepEqual([charged, unanswered.length], [[assertBought(stage, await over.buy(stage), 2500)], 1]);
+    },
+  },
+];
+
+const references = [
+  ...[['exact', undefined, 1000], ['upto', '2500', 2500]].map(([scheme, price, amount]) => ({
+    name: `a reference under ${scheme} is paid once, and only for its request`, price, runs: 1, charged: [amount],
+    play: async (stage, over, reference) => {
+      const shown = [];
+      stage.relay = (pass, count, request) => shown.push(JSON.stringify(request.headers) + request.body) && pass();
+      const id = assertBought(stage, await over.buy(stage, { scheme, reference }), amount);
+      assert.equal(assertBought(stage, await over.buy(stage, { scheme, reference }), amount), id);
+
+      const other = await over.buy(stage, { scheme, reference, question: 'how' });
+      assert.deepEqual([other.code, other.id, shown.join().includes(reference)], ['reference_conflict', id, false]);
+      await assertListed(stage, reference, { state: 'paid', id, amount: `${amount}` });
+    },
+  })),
+  {
+    name: 'a reference pays anew after its cancel', runs: 2, charged: [2500],
+    play: async (stage, over, reference) => {
+      stage.relay = (pass, count) => count === 1 ? pass().then(lost) : pass();
+      assert.ok((await over.buy(stage, { reference })).error, 'got no error, want one');
+      await assertListed(stage, reference, { state: 'unpaid', amount: '0' });
+      assertBought(stage, await over.buy(stage, { reference }), 2500);
+      await assertCancelled(stage);
+    },
+  },
+  {
+    name: 'a paid reference whose answer is gone names its payment', runs: 1, charged: [2500],
+    play: async (stage, over, reference) => {
+      const id = assertBought(stage, await over.buy(stage, { reference }), 2500);
+      stage.relay = (pass, count, request) => over.refusal(request, { errorReason: 'duplicate_payment' });
+      for (const got of [await over.buy(stage, { reference }), await over.buy(stage, { reference })]) assert.deepEqual([got.code, got.id], ['paid_without_answer', id]);
+    },
+  },
+  {
+    name: 'a malformed reference signs nothing', runs: 0, charged: [],
+    play: async (stage, over) => assert.deepEqual([(await over.buy(stage, { reference: 'x'.repeat(257) })).code, stage.payments], ['invalid_reference', []]),
+  },
+  {
+    name: 'two workers with one reference pay once', runs: 3, charged: [2500, 2500, 2500],
+    play: async (stage, over, reference) => {
+      await stage.start('payer2');
+      const together = (name) => Promise.all(['payer', 'payer2', 'payer', 'payer2'].map((role) => over.buy(stage, { reference: name, role })));
+      for (const name of [`${reference} a`, `${reference} b`]) assert.equal(new Set((await together(name)).map((got) => assertBought(stage, got, 2500))).size, 1);
+
+      // The second one starts while the handler runs, and must leave that call alone.
+      const [run, joined] = [holdRun(stage), duplicateSeen(stage, over)];
+      const [first] = [over.buy(stage, { reference }), await run.held];
+      assert.deepEqual((await stage.order('resume', {}, 'payer2')).charged, []);
+      const [second] = [over.buy(stage, { reference, role: 'payer2' }), await joined];
+      run.open();
+      assert.equal(assertBought(stage, await first, 2500), assertBought(stage, await second, 2500));
+      await stage.kill('payer2');
+    },
+  },
+  ...['bill', 'answer'].map((message, k) => ({
+    name: `a payer that is killed before its ${message} arrives gets the answer by its reference`, runs: 1, charged: [2500], slow: k === 1,
+    play: async (stage, over, reference) => {
+      stage.relay = (pass, count) => count === k + 1 ? pass().then(() => stage.kill('payer')).then(lost) : pass();
+      await assert.rejects(over.buy(stage, { reference }));
+      await stage.start('payer');
+      await stage.order('resume');
+      await assertListed(stage, reference, { state: 'paid', id: assertBought(stage, await over.buy(stage, { reference }), 2500), amount: '2500' });
+    },
+  })),
+];
+
+const tools = [
+  ...['fail', 'throw', 'misfit'].map((question) => ({
+    name: `a tool that is told to ${question} costs nothing`, runs: 1, charged: [],
+    play: async (stage) => {
+      const got = await mcp.buy(stage, { question });
+      assert.equal(got.result?.isError, true, got.error ?? got.text);
+      await assertUnsold(stage, got, undefined);
+    },
+  })),
+  {
+    name: 'an unknown tool costs nothing', runs: 0, charged: [],
+    play: async (stage) => assert.deepEqual([(await mcp.buy(stage, { scheme: 'unknown' })).goods, stage.payments], [undefined, []]),
+  },
+  {
+    name: 'a refusal has the offer in both forms', runs: 1, charged: [2500],
+    play: async (stage) => {
+      let bill;
+      stage.relay = async (pass, count) => count === 1 ? (bill = await pass()) : pass();
+      assertBought(stage, await mcp.buy(stage), 2500);
+      const { isError, structuredContent: offer, content } = JSON.parse(bill.body).result;
+      assert.deepEqual([isError, content.map(({ text }) => JSON.parse(text))], [true, [offer]]);
+      assert.deepEqual([offer.x402Version, offer.error, offer.resource.url, offer.accepts[0].amount], [2, 'payment_due', 'mcp://tool/upto', '10000']);
+    },
+  },
+  {
+    name: 'both schemes are sold over stdio', runs: 2, charged: [2500, 1000],
+    play: async (stage, over, reference) => {
+      const server = { command: [...commands[stage.pair.seller], 'stdio'], env: stage.variablesOf('seller') };
+      assertBought(stage, await mcp.buy(stage, { server, reference }), 2500);
+      stage.priceOf = () => undefined;
+      assertBought(stage, await mcp.buy(stage, { server, scheme: 'exact' }), 1000);
+      assert.deepEqual(stage.payments, []);
+    },
+  },
+].map((row) => ({ ...row, only: mcp }));
+
+/** The rows. Unless one has a `price`, its handlers name 2,500. `play` gets the stage, the transport and a new reference. */
+export const sales = [...prices, ...bills, ...references, ...tools].map(({ play, ...row }) => ({
+  ...row,
+  play: (stage, over) => {
+    stage.priceOf = () => ('price' in row ? row.price : '2500');
+    return play(stage, over, randomUUID());
+  },
+}));
