@@ -982,7 +982,9 @@ describe('references', () => {
       return carol.signer.sign(request);
     };
     const [first] = [paying({ signer: { address: carol.signer.address, sign } }, { purchases }).fetch(url, job), await once(gate, 'held')];
-    const second = await paying(carol, { purchases, ...later(11) }).fetch(url, job);
+    const aged = (record) => record && Buffer.from(JSON.stringify({ ...JSON.parse(record), time: JSON.parse(record).time - 11 }));
+    const get = (name) => purchases.get(name).then((record) => name.endsWith('.1.claim') ? aged(record) : record);
+    const second = await paying(carol, { purchases: { ...purchases, get } }).fetch(url, job);
     gate.emit('open');
     assert.deepEqual([paymentOf(await first), runs.length], [paymentOf(second), 1]);
   });
