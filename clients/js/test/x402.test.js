@@ -1015,6 +1015,20 @@ describe('references', () => {
     assert.deepEqual([(await owner.payer.purchase('job')).state, runs.length], ['open', 1]);
   });
 
+  test('a payment that is stalled at the node does not prolong the wait for a refused cancel', async () => {
+    const { url } = await shop();
+    const purchases = createMemoryPurchaseStore();
+    const stalled = { state: 'pending', pending: { code: 'unknown_session', detail: 'it is revoked', stalled: true } };
+    let cancels = 0;
+    const node = spoiling((path, init) => {
+      if (path === '/api/intents' && init.method === 'POST') return ++cancels > 2 ? undefined : Response.json({ results: [{ code: 'action_not_allowed', detail: 'it is revoked' }] });
+      return path.startsWith('/api/intents/') && cancels <= 2 ? Response.json({ id: path.split('/').at(-1), ...stalled }) : undefined;
+    });
+    const payer = paying(carol, { purchases, fetch: (input, init) => input.url ? fetch(input, init) : node(input, init) });
+    await assert.rejects(payer.fetch(`${url}/fail`, job), { code: 'settlement_pending' });
+    assert.equal((await payer.fetch(`${url}/fail`, job)).status, 500);
+  });
+
   test('a reference that cannot be kept, a damaged record and a foreign payment send nothing', async () => {
     const { url, runs } = await shop();
     await assert.rejects(paying(carol).fetch(url, job), { code: 'invalid_reference' });
