@@ -21,7 +21,7 @@ js-quick: js-checks clients/python/.venv/made $(CHROMIUM) $(CADDY) $(NGINX) ## m
 # The two halves of js-quick mostly wait for their networks, so they run at once.
 js-quick-live:
 	cd clients/js && CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) node --test --test-reporter=spec --test-concurrency=1 test/sessions.test.js test/wallet-page.test.js test/page-references.test.js test/x402.test.js
-	node --test --test-reporter=spec --test-concurrency=1 clients/js/test/payable.test.js clients/js/test/game-server.test.js
+	node --test --test-reporter=spec --test-concurrency=1 clients/js/test/payable.test.js clients/js/test/game-server.test.js clients/js/test/agent-wallet.test.js
 	QUICK=1 CHROMIUM=$(CHROMIUM) NGINX=$(NGINX) node --test --test-reporter=spec clients/js/test/peers.test.js
 	QUICK=1 node --test --test-reporter=spec --test-concurrency=1 clients/js/test/x402/table.js clients/js/test/x402/metered.js
 
@@ -33,6 +33,12 @@ js-quick-driven:
 
 game: build js-packages ## a testnet, a sponsor and the example game for two, with their data in dist/game (needs Node 20.19)
 	PATH="$$PWD/bin:$$PATH" DATA=dist/game SHELF="$${SHELF:-3}" node clients/js/examples/game/start.js
+
+.PHONY: agent
+x402: agent
+agent: build js-packages ## docs/build/agents.md on a testnet: an agent pays for a tool by use, and both sides print their books (needs Node 20.19 and curl)
+	@echo "This takes a minute or two, and prints its output at the end."
+	@node --test-reporter=dot clients/js/test/agent-guide.test.js
 
 game-life: build js-build svm-deps tools/js/node_modules/.package-lock.json $(CHROMIUM) ## the game at its limits, after an upgrade, cashing out on the Solana VM, and over MATCHES=2000 matches (SEED=1)
 	tools/js/node_modules/.bin/prettier --check clients/js/examples/game clients/js/examples/sponsor

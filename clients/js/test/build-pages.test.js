@@ -53,7 +53,7 @@ const followed = {
 };
 
 test('each page of docs/build is followed', () => {
-  assert.deepEqual(readdirSync(pages).sort(), [...Object.keys(followed), 'game.md', 'servers.md', 'studio.md', 'x402.md'].sort());
+  assert.deepEqual(readdirSync(pages).sort(), [...Object.keys(followed), 'agents.md', 'game.md', 'servers.md', 'studio.md', 'x402.md'].sort());
 });
 
 test('a page names each file that the reader has to save', () => {
