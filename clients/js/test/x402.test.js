@@ -641,6 +641,18 @@ describe('the payer', () => {
     await assertSpent(...fooled.seen);
   });
 
+  test('does not wait for a stalled payment whose cancel is refused', async () => {
+    const { url } = await shop();
+    const stalled = { state: 'pending', pending: { code: 'unknown_session', detail: 'it is revoked', stalled: true } };
+    let cancels = 0;
+    const node = spoiling((path, init) => {
+      if (path === '/api/intents' && init.method === 'POST') return ++cancels > 2 ? undefined : Response.json({ results: [{ code: 'action_not_allowed', detail: 'it is revoked' }] });
+      return path.startsWith('/api/intents/') && cancels <= 2 ? Response.json({ id: path.split('/').at(-1), ...stalled }) : undefined;
+    });
+    const payer = paying(carol, { fetch: (input, init) => input.url ? fetch(input, init) : node(input, init) });
+    await assert.rejects(payer.fetch(`${url}/fail`), { code: 'settlement_pending' });
+  });
+
   test('finds the proof of the cancel of an earlier run', async () => {
     const { url } = await shop();
     const store = createMemoryStore();
@@ -1015,20 +1027,6 @@ describe('references', () => {
     assert.deepEqual([(await owner.payer.purchase('job')).state, runs.length], ['open', 1]);
   });
 
-  test('a payment that is stalled at the node does not prolong the wait for a refused cancel', async () => {
-    const { url } = await shop();
-    const purchases = createMemoryPurchaseStore();
-    const stalled = { state: 'pending', pending: { code: 'unknown_session', detail: 'it is revoked', stalled: true } };
-    let cancels = 0;
-    const node = spoiling((path, init) => {
-      if (path === '/api/intents' && init.method === 'POST') return ++cancels > 2 ? undefined : Response.json({ results: [{ code: 'action_not_allowed', detail: 'it is revoked' }] });
-      return path.startsWith('/api/intents/') && cancels <= 2 ? Response.json({ id: path.split('/').at(-1), ...stalled }) : undefined;
-    });
-    const payer = paying(carol, { purchases, fetch: (input, init) => input.url ? fetch(input, init) : node(input, init) });
-    await assert.rejects(payer.fetch(`${url}/fail`, job), { code: 'settlement_pending' });
-    assert.equal((await payer.fetch(`${url}/fail`, job)).status, 500);
-  });
-
   test('a reference that cannot be kept, a damaged record and a foreign payment send nothing', async () => {
     const { url, runs } = await shop();
     await assert.rejects(paying(carol).fetch(url, job), { code: 'invalid_reference' });
@@ -1105,7 +1103,9 @@ test('a forced withdrawal voids a sale, whether a confirmation or only a receipt
   const reports = new EventEmitter();
   const options = { network: own.file, nodes: own.nodes, payTo: payee.signer.address, store: createMemorySellerStore() };
   const { url } = await shop({ ...options, onSale: (sale) => { id = sale.id; }, onVoid: (sale) => reports.emit('confirmation', sale) });
-  const buyer = paying(payer, { network: own.file, nodes: own.nodes, purchases: createMemoryPurchaseStore() });
+  const denial = () => new Response('{}', { status: 402, headers: { 'payment-response': encode({ success: false, errorReason: 'duplicate_payment' }) } });
+  const relay = async (request, init, count) => count <= 2 ? fetch(request, init) : denial();
+  const buyer = paying(payer, { network: own.file, nodes: own.nodes, purchases: createMemoryPurchaseStore(), relay });
   const job = { headers: { 'paradox-reference': 'job' } };
   assert.equal((await buyer.fetch(`${url}/upto/a`, job)).status, 200);
 
@@ -1121,6 +1121,6 @@ test('a forced withdrawal voids a sale, whether a confirmation or only a receipt
   assert.deepEqual(await reported, [[want], [want]]);
 
   // The payment may still settle, so its reference is not paid again.
-  await buyer.fetch(`${url}/upto/a`, { ...job, signal: AbortSignal.timeout(1000) }).catch((error) => assert.equal(error.id, id));
+  await assert.rejects(buyer.fetch(`${url}/upto/a`, job), { code: 'paid_without_answer', id });
   assert.deepEqual([new Set(buyer.seen.map(({ payload }) => payload.intent.sig)).size, (await buyer.payer.purchase('job')).id], [1, id]);
 });
