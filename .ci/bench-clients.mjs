@@ -74,11 +74,14 @@ export async function payInProcess (client, { home, node, payees }, { key, store
 export function clientRows (paradox, whileUp) {
   const other = process.env.PACKAGES_FROM && resolve(process.env.PACKAGES_FROM)
 
+  // The clients of 0.10.0 refuse a network file of version 3.
+  const flags = ['--members', 4, '--observers', 0, ...(other ? ['--network-version', 2] : [])]
+
   /** @type {(client: 'js' | 'python', title: string) => object} */
   const row = (client, title) => ({
     title: `${title}: the processor time of a payment that is followed until it has settled`,
     /** @param {string} home */
-    measure: (home) => whileUp(home, ['--members', 4, '--observers', 0], async () => {
+    measure: (home) => whileUp(home, flags, async () => {
       const stage = await prepare(paradox, home, { client, payeeCount: 1 })
       /** @type {(store: string, from?: string) => Promise<number>} */
       const mean = async (store, from) => (await payInProcess(client, stage, { key: `${client}-100.json`, store, count: payments, from }))[1]
