@@ -36,9 +36,11 @@ export function compareBytes(a: Uint8Array, b: Uint8Array): number {
   return a.length - b.length;
 }
 
+let encoder: InstanceType<typeof TextEncoder> | undefined;
+
 /** The bytes of a text in UTF-8. */
 export function utf8Bytes(text: string): Uint8Array {
-  return new TextEncoder().encode(text);
+  return (encoder ??= new TextEncoder()).encode(text);
 }
 
 /** A little-endian unsigned integer of so many bytes. */

@@ -201,10 +201,12 @@ export class CborReader {
   }
 }
 
+let decoder: InstanceType<typeof TextDecoder> | undefined;
+
 /** Reads UTF-8 and refuses what is not. */
 export function decodeUtf8(bytes: Uint8Array): string {
   try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
+    return (decoder ??= new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })).decode(bytes);
   } catch {
     throw new CborFault('has a text that is not UTF-8');
   }

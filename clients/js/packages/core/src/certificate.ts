@@ -2,7 +2,7 @@ import { keyBytes, keyFromBytes, signatureBytes, signatureFromBytes } from './by
 import { CborFault, encodeCbor } from './cbor.js';
 import { PARADOX_ERROR__CERTIFICATE__INVALID } from './codes.js';
 import { ParadoxError } from './errors.js';
-import { commitMessage, decodeHeader, headerDigest, maxHeaderBytes } from './header.js';
+import { commitMessage, decodeHeader, digestOf, maxHeaderBytes } from './header.js';
 import type { Header } from './header.js';
 import { maxMembers, networkHash, quorumThreshold, totalWeight } from './network.js';
 import type { NetworkFile } from './network.js';
@@ -66,7 +66,7 @@ export function verifyCertificate(network: Hash, members: readonly Member[], cer
   if (header.network !== network) {
     throw invalid(`it is of network ${header.network}`);
   }
-  checkCommits(members, certificate, header.view, commitMessage(network, header, certificate.view, headerDigest(certificate.body)), verify);
+  checkCommits(members, certificate, header.view, commitMessage(network, header, certificate.view, digestOf(header, certificate.body)), verify);
   return header;
 }
 
@@ -100,8 +100,9 @@ export function checkCommits(members: readonly Member[], certificate: Certificat
  */
 export function verifyDecision(
   file: NetworkFile, epochs: readonly Certificate[], certificate: Certificate, { members, epoch } = verifyEpochs(file, epochs),
+  network = networkHash(file),
 ): { header: Header; members: readonly Member[] } {
-  const header = verifyCertificate(networkHash(file), members, certificate);
+  const header = verifyCertificate(network, members, certificate);
   if (header.epoch !== epoch) {
     throw invalid(`its header is of epoch ${header.epoch}, the members known are of ${epoch}`);
   }

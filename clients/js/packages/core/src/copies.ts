@@ -2,7 +2,7 @@
 // that is absent or null claims nothing, so it is not compared.
 import { encodeHex } from './bytes.js';
 import type { Certificate } from './certificate.js';
-import { decodeHeader, headerDigest } from './header.js';
+import { decodeHeader, digestOf } from './header.js';
 
 // A stranger writes the names of extra fields, so a sentence quotes only so many, of so many plain characters.
 const maxNames = 8;
@@ -64,7 +64,7 @@ export function headerCopies(body: Uint8Array): Fields {
     view: h.view, leader: h.leader, vrf_output: h.vrfOutput, vrf_proof: h.vrfProof, previous: h.previous,
     batch: h.batch, count: Number(h.count), bytes: Number(h.bytes), outcome_root: h.outcomeRoot,
     state_digest: h.stateDigest, cut_number: String(h.cutNumber), cut_hash: h.cutHash,
-    settlement_head: h.settlementHead, members: h.members ?? [], digest: encodeHex(headerDigest(body)),
+    settlement_head: h.settlementHead, members: h.members ?? [], digest: encodeHex(digestOf(h, body)),
   };
   return { height: header.height, outcome_root: h.outcomeRoot, header, header_body: null, leaf: null };
 }

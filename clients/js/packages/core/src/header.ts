@@ -1,10 +1,9 @@
-import { sha256 } from '@noble/hashes/sha2.js';
-
 import { concatBytes, decodeHex, encodeHex, hashFromBytes, keyBytes, keyFromBytes, littleEndian, utf8Bytes } from './bytes.js';
 import { CborFault, Link, encodeCbor } from './cbor.js';
 import type { CborValue } from './cbor.js';
 import { cidFromHash, linkCid, parseCid } from './cid.js';
 import { maxMembers } from './network.js';
+import { sha256 } from './platform.js';
 import { readRecord } from './record.js';
 import type { RecordReader } from './record.js';
 import type { Hash, Key, Member } from './types.js';
@@ -111,7 +110,11 @@ function readMembers(r: RecordReader, value: CborValue): Member[] {
 
 /** The header digest of a body: what commits sign, and what the vault can compute from the body's hash. */
 export function headerDigest(body: Uint8Array): Uint8Array {
-  const h = decodeHeader(body);
+  return digestOf(decodeHeader(body), body);
+}
+
+/** Returns the digest of a body that is already decoded. */
+export function digestOf(h: Header, body: Uint8Array): Uint8Array {
   return sha256(
     concatBytes(
       utf8Bytes('paradox/header/1'),

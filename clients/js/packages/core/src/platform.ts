@@ -1,10 +1,14 @@
 // The platform's Ed25519, which takes a twentieth of the time of BigInt arithmetic. Implementations differ on crafted
 // input. So one is used only if it has no cofactor, gets only plain signatures, and its refusal decides nothing.
+// Its SHA-256 is used too.
+import { sha256 as portableSha256 } from '@noble/hashes/sha2.js';
+
 import { concatBytes, decodeHex, encodeHex, readLittleEndian } from './bytes.js';
 
 /** The part of `node:crypto` that is used. */
 interface NodeCrypto {
   createPrivateKey(key: { key: Uint8Array; format: 'der'; type: 'pkcs8' }): object;
+  hash?(algorithm: 'sha256', data: Uint8Array, form: 'buffer'): Uint8Array;
   sign(algorithm: null, message: Uint8Array, key: object): Uint8Array;
   verify(algorithm: null, message: Uint8Array, key: { key: object; format: 'jwk' }, signature: Uint8Array): boolean;
 }
@@ -41,6 +45,15 @@ const checkCrafted = <R>(check: Check<R>): R => check(
 function nodeCrypto(): NodeCrypto | undefined {
   const { process } = globalThis as { process?: { getBuiltinModule?(name: string): NodeCrypto | undefined } };
   return process?.getBuiltinModule?.('node:crypto');
+}
+
+// Looking the module up takes longer than a digest.
+let hashing: Pick<NodeCrypto, 'hash'> | undefined;
+
+/** Returns the SHA-256 of some bytes. */
+export function sha256(data: Uint8Array): Uint8Array {
+  const digest = (hashing ??= nodeCrypto() ?? {}).hash?.('sha256', data, 'buffer');
+  return digest === undefined ? portableSha256(data) : new Uint8Array(digest);
 }
 
 const checkInNode: Check<boolean> = (key, message, signature) => {

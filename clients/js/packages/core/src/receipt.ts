@@ -1,5 +1,3 @@
-import { sha256 } from '@noble/hashes/sha2.js';
-
 import { compareBytes, concatBytes, decodeHex, encodeHex, idDigest, parseIntentId, parseKey, parseSignature } from './bytes.js';
 import { checkLeast, verifyDecision } from './certificate.js';
 import type { Certificate, LeastCommittee } from './certificate.js';
@@ -12,7 +10,8 @@ import { maxHeaderBytes } from './header.js';
 import type { Header } from './header.js';
 import { maxMembers } from './network.js';
 import type { NetworkFile } from './network.js';
-import type { IntentId } from './types.js';
+import { sha256 } from './platform.js';
+import type { Hash, IntentId } from './types.js';
 
 /** An inclusion proof of RFC 6962 (SHA-256). */
 export interface Proof {
@@ -93,12 +92,13 @@ export function merkleRoot(leaves: readonly Uint8Array[]): Uint8Array {
 /**
  * Checks a receipt with nothing but the network file, and gives the header that accepted the intent. That the height was settled,
  * only the vault on Solana shows. The header has the epoch; without `least`, every past committee passes.
+ * `hash` is the file's hash, if the caller has computed it already.
  */
 export function verifyReceipt(
   file: NetworkFile, receipt: Receipt,
-  { least, epochVerifier }: { readonly least?: LeastCommittee | undefined; readonly epochVerifier?: EpochVerifier } = {},
+  { least, epochVerifier, hash }: { readonly least?: LeastCommittee | undefined; readonly epochVerifier?: EpochVerifier; readonly hash?: Hash } = {},
 ): Header {
-  const { header } = verifyDecision(file, receipt.epochs, receipt.certificate, epochVerifier?.(receipt.epochs));
+  const { header } = verifyDecision(file, receipt.epochs, receipt.certificate, epochVerifier?.(receipt.epochs), hash);
   checkLeast(file, receipt.epochs, least);
   const fault =
     compareBytes(receipt.proof.leaf, acceptedLeaf(receipt.id)) === 0

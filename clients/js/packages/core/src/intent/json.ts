@@ -1,9 +1,9 @@
-import { decodeBase58, parseHash, parseIntentId, parseSignature, utf8Bytes } from '../bytes.js';
+import { parseHash, parseIntentId, parseSignature, utf8Bytes } from '../bytes.js';
 import { isParadoxError } from '../errors.js';
 import { JsonFault, JsonNumber, JsonObject, readJson } from '../json.js';
 import type { JsonValue } from '../json.js';
 import type { Action, Key, Network, SignedIntent } from '../types.js';
-import { checkShape, intentMints, isAction } from './check.js';
+import { checkShape, intentMints, isAction, isKey } from './check.js';
 import { Draft } from './draft.js';
 import { versionOf } from './form.js';
 import { malformed, maxInteger, presentFields, refused, textFields, wireFields } from './fields.js';
@@ -121,7 +121,7 @@ function readText(draft: Draft, field: Field, text: string): string | undefined 
     case 'signer':
     case 'to':
     case 'mint':
-      if (decodeBase58(text, 32) === undefined) {
+      if (!isKey(text)) {
         throw malformed(field, 'must be a key: base58 of 32 bytes');
       }
       draft[field] = text as Key;

@@ -1,8 +1,7 @@
-import { sha256 } from '@noble/hashes/sha2.js';
-
 import { idFromDigest, utf8Bytes } from '../bytes.js';
 import { PARADOX_ERROR__INTENT__MALFORMED_TEXT } from '../codes.js';
 import { ParadoxError } from '../errors.js';
+import { sha256 } from '../platform.js';
 import type { Action, Hash, Intent, IntentId, Key, Mint, Network } from '../types.js';
 import { checkShape, intentMints } from './check.js';
 import { presentFields, textFields } from './fields.js';
