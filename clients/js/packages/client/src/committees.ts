@@ -1,7 +1,7 @@
 import {
   PARADOX_ERROR__CLIENT__NODES_DISAGREE, ParadoxError, checkLeast, createEpochVerifier, decodeHeader, encodeHex, parseEpochs,
 } from '@phantom-paradox/core';
-import type { Certificate, Committee, EpochVerifier, Header } from '@phantom-paradox/core';
+import type { Certificate, Committee, EpochVerifier, Header, Receipt } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
 import type { Answer } from './json.js';
@@ -11,10 +11,12 @@ const createdAhead = 30n;
 // The paths whose answers can have a receipt or a confirmation.
 const hasProofs = /^\/api\/(intents[/?]|rounds\/\d+\/proof\/)/;
 
-/** Returns a proof that shares no certificate with the client, so that its holder may alter it or transfer its bytes. */
-export function detached<T extends { readonly epochs: readonly Certificate[] }>(proof: T): T {
-  const copy = (c: Certificate): Certificate => ({ ...c, body: c.body.slice(), signatures: c.signatures.map((s) => ({ ...s })) });
-  return { ...proof, epochs: proof.epochs.map(copy) };
+const copy = (c: Certificate): Certificate => ({ ...c, body: c.body.slice(), signatures: c.signatures.map((s) => ({ ...s })) });
+
+/** Returns a proof that shares nothing with the client, so that its holder may alter it or transfer its bytes. */
+export function detached<T extends Receipt>(whole: T): T {
+  const proof = { ...whole.proof, leaf: whole.proof.leaf.slice(), path: whole.proof.path.map((hash) => hash.slice()) };
+  return { ...whole, proof, certificate: copy(whole.certificate), epochs: whole.epochs.map(copy) };
 }
 
 /** Committees keeps what a client has verified about the changes of a network's members (docs/spec/answers.md). */
@@ -24,6 +26,8 @@ export class Committees {
   /** Set for good once a node's chain contradicts `changes`, because either may be the true one. */
   private fork: Error | undefined;
   readonly verifier: EpochVerifier;
+  /** The latest receipt that has verified, with its JSON. A stream shows it when the intent is accepted, and again when it has settled. */
+  lastReceipt: { readonly json: string; readonly receipt: Receipt; readonly header: Header } | undefined;
 
   constructor(private readonly settings: Settings) {
     this.verifier = createEpochVerifier(settings.file, settings.verify, settings.network.hash);

@@ -1,10 +1,9 @@
 // Files that are whole or absent after a crash.
 import { randomUUID } from 'node:crypto';
-import { closeSync, fsync, openSync, writeFileSync } from 'node:fs';
-import { link, rename, unlink } from 'node:fs/promises';
+import { closeSync, fsync, openSync, renameSync, writeFileSync } from 'node:fs';
+import { link, unlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { promisify } from 'node:util';
 
 // Windows refuses a file that a reader or a virus scanner has open, so a step is repeated for up to five seconds.
 const busyTries = 250;
@@ -39,7 +38,7 @@ async function flush(file: number, data?: string | Uint8Array): Promise<void> {
     if (data !== undefined) {
       writeFileSync(file, data);
     }
-    await promisify(fsync)(file);
+    await new Promise<void>((resolve, reject) => fsync(file, (error) => (error ? reject(error) : resolve())));
   } finally {
     closeSync(file);
   }
@@ -51,7 +50,7 @@ export async function writeDurably(path: string, data: string | Uint8Array, { ex
   const discard = (): Promise<void> => unlink(draft).catch(() => undefined);
   try {
     await flush(openSync(draft, 'wx', 0o600), data);
-    await whenFree(() => (exclusive ? link(draft, path).then(discard) : rename(draft, path)));
+    await whenFree(() => (exclusive ? link(draft, path).then(discard) : renameSync(draft, path)));
   } catch (error) {
     await discard();
     throw error;

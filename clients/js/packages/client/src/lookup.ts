@@ -40,6 +40,12 @@ export function tagsOf({ reference, named, known, sig, id, text, earlier }: Outb
   return [...ids, ...refund, isSent ? nonceTag(from, signer, nonce) : activeTag];
 }
 
+/** Returns the records that have any of some tags. */
+export function withTags(records: readonly OutboxRecord[], tags: readonly string[]): OutboxRecord[] {
+  let wanted: Set<string> | undefined; // Most lookups have a thousand tags, and no record.
+  return records.filter((record) => tagsOf(record).some((tag) => (wanted ??= new Set(tags)).has(tag)));
+}
+
 /** The records of a store, by the names under which it keeps them. */
 export interface Source {
   names(): Promise<string[]>;

@@ -29,8 +29,8 @@ export function timeoutSignal(milliseconds: number): AbortSignal {
 /** Returns a signal that is aborted with the first of some others, as `AbortSignal.any` does on newer runtimes. */
 export function anySignal(...signals: readonly (AbortSignal | undefined)[]): AbortSignal {
   const sources = signals.filter((signal) => !!signal);
-  if (sources.length === 1) {
-    return sources[0]!;
+  if (sources.length < 2) {
+    return sources[0] ?? new AbortController().signal;
   }
   if (typeof AbortSignal.any === 'function') {
     return AbortSignal.any(sources);

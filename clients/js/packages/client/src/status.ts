@@ -205,7 +205,7 @@ export async function readStatus(settings: Settings, nodes: Nodes, a: Answer, id
     throw lie(a, 'an intent', `it was asked for ${id} and told of ${a.text('id')}`);
   }
   const progress = readProgress(a);
-  const base = { id, node: a.node, ...readIntent(settings, a, id), ...(await readConfirmed(settings, nodes, a, id, signal)), ...readVoid(a), ...(progress && { progress }) };
+  const base = { id, node: a.node, ...readIntent(settings, nodes, a, id), ...(await readConfirmed(settings, nodes, a, id, signal)), ...readVoid(a), ...(progress && { progress }) };
   const state = a.text('state');
   switch (state) {
     case 'pending':
@@ -228,11 +228,16 @@ function readWhy(a: Answer): Why {
 }
 
 /** Reads an intent that a node shows, which must be signed and have the id. */
-function readIntent(settings: Settings, a: Answer, id: IntentId): { intent?: SignedIntent } {
+function readIntent(settings: Settings, nodes: Nodes, a: Answer, id: IntentId): { intent?: SignedIntent } {
   if (!a.has('intent')) {
     return {};
   }
-  return { intent: provenIntent(settings, a, JSON.stringify(a.raw('intent')), id) };
+
+  const json = JSON.stringify(a.raw('intent'));
+  const last = nodes.shown.get(id);
+  const intent = last?.json === json ? last.intent : provenIntent(settings, a, json, id);
+  nodes.shown.set(id, { json, intent });
+  return { intent: { ...intent, ...('actions' in intent && { actions: [...intent.actions] }) } }; // Its holder may alter it.
 }
 
 /** Reads an intent from a node's JSON and checks its signature and its id. */
@@ -261,7 +266,7 @@ async function readAcceptance(settings: Settings, nodes: Nodes, a: Answer, id: I
   const height = accepted.number('height');
   const batch = accepted.text('batch');
   const committees = await nodes.committees(signal);
-  const created = (): bigint | undefined => readIntent(settings, a, id).intent?.created;
+  const created = (): bigint | undefined => readIntent(settings, nodes, a, id).intent?.created;
   const verify = (source: Answer, value: unknown): Proof => proven(settings, committees, source, value, id, created);
 
   const { node, header, receipt } = accepted.has('proof')
@@ -308,8 +313,11 @@ function proven(
   let receipt: Receipt | undefined;
   let header: Header;
   try {
-    receipt = committees.complete(value, parseReceipt);
-    header = verifyReceipt(settings.file, receipt, { least: settings.least, epochVerifier: committees.verifier });
+    const json = JSON.stringify(value);
+    const last = committees.lastReceipt?.json === json ? committees.lastReceipt : undefined;
+    receipt = last?.receipt ?? committees.complete(value, parseReceipt);
+    header = last?.header ?? verifyReceipt(settings.file, receipt, { least: settings.least, epochVerifier: committees.verifier, hash: settings.network.hash });
+    committees.lastReceipt = { json, receipt, header };
     committees.admitReceipt(receipt.epochs, header, committees.hasEnded(header.epoch) ? created() : undefined);
   } catch (cause) {
     const detail = cause instanceof Error ? cause.message : String(cause);
@@ -318,7 +326,8 @@ function proven(
   if (receipt.id !== id) {
     throw lie(a, claim, `its proof is that of ${receipt.id}`);
   }
-  return { node: a.node, header, receipt: detached(receipt) };
+  const members = header.members?.map((member) => ({ ...member }));
+  return { node: a.node, header: { ...header, ...(members && { members }) }, receipt: detached(receipt) };
 }
 
 const sentences: { readonly [code: string]: string } = {

@@ -181,8 +181,8 @@ test('a record is found whose event was lost among those of other stores', onLin
 
 /** Stores the record `ours`, and runs `other` in the middle of that. */
 async function setBeside (/** @type {TestContext} */ t, /** @type {import('@phantom-paradox/client').OutboxStore} */ store, /** @type {() => void} */ other) {
-  const { rename } = fs.promises;
-  const mock = replace(t, fs.promises, 'rename', (from, to) => rename(from, to).then(() => to.endsWith('.json') && other()));
+  const { renameSync } = fs;
+  const mock = replace(t, fs, 'renameSync', (from, to) => renameSync(from, to) ?? (to.endsWith('.json') && !to.includes(nameOf('theirs')) && other()));
   await store.set({ reference: 'ours', id: 'ours', text: '' });
   syncBuiltinESMExports(mock.restore());
 }

@@ -58,6 +58,19 @@ test('a stream tells what became of an intent, and nothing is polled', async () 
   assert.deepEqual([streams.all.length, streams.open], [1, 0]);
 });
 
+test('a wait for a payment that was just sent begins with its stream, and a later one with a poll', async () => {
+  for (const [age, want] of [[0, 0], [500, 1]]) {
+    const clock = patientClock();
+    const { nodes, streams, client, id, tell, polls } = await setup(clock);
+    clock.time += age;
+    const waiting = client.waitFor(id, 'settled');
+    while (streams.open === 0) await new Promise(setImmediate);
+    nodes.one.settle(id, 3);
+    streams.all[0].send(await tell());
+    assert.deepEqual([(await waiting).state, polls(), streams.open], ['settled', want, 0]);
+  }
+});
+
 test('a stream that breaks is no end: another node is asked', async () => {
   const { nodes, streams, client, id } = await setup();
   const seen = [];

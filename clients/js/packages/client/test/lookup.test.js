@@ -23,7 +23,7 @@ function newDirectory (t) {
 }
 
 function watch (t, name) {
-  const { mock } = t.mock.method(fs.promises, name);
+  const { mock } = t.mock.method(name.endsWith('Sync') ? fs : fs.promises, name);
   syncBuiltinESMExports();
   t.after(() => syncBuiltinESMExports(mock.restore()));
   return mock;
@@ -32,17 +32,17 @@ function watch (t, name) {
 test('payments and refunds read no more files as paid references pile up', async (t) => {
   const directory = newDirectory(t);
   const { device } = world(0);
-  const reads = watch(t, 'readFile');
+  const reads = [watch(t, 'readFile'), watch(t, 'readFileSync')];
   const listings = watch(t, 'readdir');
 
   const counts = [];
   for (let k = 0; k < 4; k++) {
     const client = device(createFileStore(directory));
-    reads.resetCalls();
+    reads.forEach((mock) => mock.resetCalls());
     const { id } = await client.waitFor(await client.pay({ ...payment, reference: `prize ${k}` }), 'settled');
     await client.refund(id, { signer: bob });
     await client.pay(named(payment));
-    counts.push(reads.calls.filter(({ arguments: [path] }) => path.endsWith('.json')).length);
+    counts.push(reads.flatMap(({ calls }) => calls).filter(({ arguments: [path] }) => path.endsWith('.json')).length);
   }
   assert.deepEqual({ reads: counts[3], listings: listings.callCount() }, { reads: counts[1], listings: 1 });
 });
@@ -78,7 +78,13 @@ test('a record that could not be read is read by the next call', async (t) => {
   await assert.rejects(client.pay({ ...payment, reference: 'rent' }));
   liar.lie = undefined;
 
-  watch(t, 'readFile').mockImplementationOnce(() => Promise.reject(new Error('EMFILE')));
+  const { readFileSync } = fs;
+  const reads = watch(t, 'readFileSync');
+  reads.mockImplementation((path, ...rest) => {
+    if (!path.endsWith('.json')) return readFileSync(path, ...rest);
+    reads.mockImplementation(readFileSync);
+    throw new Error('EMFILE');
+  });
   await assert.rejects(client.pay({ ...payment, reference: 'rent' }), /EMFILE/);
   await client.pay({ ...payment, reference: 'rent' });
   assert.equal(paid(alice), 5n);

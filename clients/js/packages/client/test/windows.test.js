@@ -25,7 +25,7 @@ test('on Windows a record outwaits a reader, and is flushed under its name', asy
     flushed.push(path.endsWith('.tmp') ? 'the draft' : path);
     done(flags === 'r' ? denied : null);
   });
-  t.mock.method(fs.promises, 'rename').mock.mockImplementationOnce(() => Promise.reject(denied));
+  t.mock.method(fs, 'renameSync').mock.mockImplementationOnce(() => { throw denied; });
   syncBuiltinESMExports();
   Object.defineProperty(process, 'platform', { value: 'win32' });
 
