@@ -4,13 +4,12 @@ import atexit
 import functools
 import http.client
 import io
-import selectors
+import select
 import ssl
 import threading
 import time
 import urllib.error
 import urllib.request
-import urllib.response
 from typing import Any, NamedTuple
 
 from ._forks import PerProcess
@@ -29,11 +28,23 @@ class _Idle(NamedTuple):
     connection: http.client.HTTPConnection
 
 
+class _Answer(io.BytesIO):
+    """An answer that is read, with the members that urllib's handlers use."""
+
+    def __init__(self, body: bytes, response: http.client.HTTPResponse) -> None:
+        super().__init__(body)
+        self.status = response.status
+        self.headers = response.headers
+
+
 def _is_quiet(connection: http.client.HTTPConnection) -> bool:
     """Reports whether the node has neither closed an idle connection nor sent anything on it."""
-    with getattr(selectors, "PollSelector", selectors.SelectSelector)() as selector:
-        selector.register(connection.sock, selectors.EVENT_READ)
-        return not selector.select(0)
+    if not hasattr(select, "poll"):
+        return not select.select([connection.sock], [], [], 0)[0]
+
+    poll = select.poll()  # It has no limit on the number of a socket.
+    poll.register(connection.sock, select.POLLIN)
+    return not poll.poll(0)
 
 
 class _Pool:
@@ -68,7 +79,7 @@ _pool = PerProcess(_Pool)
 atexit.register(lambda: _pool.get().close())
 
 
-def _exchange(connection: http.client.HTTPConnection, request: urllib.request.Request) -> urllib.response.addinfourl:
+def _exchange(connection: http.client.HTTPConnection, request: urllib.request.Request) -> _Answer:
     """Sends a request, reads its answer, and returns the connection to the pool if it can serve another."""
     try:
         try:
@@ -88,7 +99,7 @@ def _exchange(connection: http.client.HTTPConnection, request: urllib.request.Re
     else:
         connection.close()
 
-    return urllib.response.addinfourl(io.BytesIO(body), response.headers, request.full_url, response.status)
+    return _Answer(body, response)
 
 
 @functools.lru_cache(maxsize=64)
@@ -109,7 +120,7 @@ def _opener() -> urllib.request.OpenerDirector:
     return urllib.request.build_opener()
 
 
-def _send(request: urllib.request.Request, timeout: float) -> urllib.response.addinfourl:
+def _send(request: urllib.request.Request, timeout: float) -> _Answer:
     if kept := _pool.get().take((request.type, request.host)):
         kept.sock.settimeout(timeout)
         try:
@@ -130,7 +141,7 @@ def urlopen(request: urllib.request.Request, timeout: float) -> Any:
         return _opener().open(request, timeout=timeout)
 
     answer = _send(request, timeout)
-    if answer.status is not None and 200 <= answer.status < 300:
+    if 200 <= answer.status < 300:
         return answer
 
     request.timeout = timeout  # A redirect takes it over.

@@ -122,7 +122,8 @@ class Offers:
                 return "its new nonce is not free, for example because another device has cancelled it"
 
             ask = sign(successor_of(old))
-            self.outbox._insert(self.network, intent.intent_id(self.network, ask), False, ask)
+            id = intent.intent_id(self.network, ask)
+            self.outbox._insert(id, id, False, ask)
             query = "UPDATE offers SET successor = ? WHERE key = ? AND nonce = ?"
             db.execute(query, (json.dumps(ask), self._key, old["nonce"]))
             return ask

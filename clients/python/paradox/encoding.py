@@ -61,7 +61,7 @@ def cid_digest(codec: int, text: str) -> bytes:
 
 def unhex(text: str, size: int | None = None) -> bytes:
     """Reads lower-case hexadecimal."""
-    if not isinstance(text, str) or not re.fullmatch("([0-9a-f]{2})*", text) or size not in (None, len(text) // 2):
+    if not isinstance(text, str) or len(text) % 2 or not re.fullmatch("[0-9a-f]*", text) or size not in (None, len(text) // 2):
         raise EncodingError(f"{str(text)[:100]!r} is not lower-case hexadecimal of the wanted length")
     return bytes.fromhex(text)
 

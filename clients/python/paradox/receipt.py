@@ -9,6 +9,7 @@ from typing import Any
 from . import encoding as enc
 from ._copies import check_copies
 from .errors import EncodingError, ProofError
+from .intent import _key_bytes
 from .network import Member, NetworkFile, threshold
 from .signature import verify_signature
 
@@ -110,7 +111,7 @@ def _check_commits(members: tuple[Member, ...], certificate: dict[str, Any], pro
         at = places.get(s["member"], -1)
         if at <= last:
             raise ProofError(f"{s['member']} is not a member, or not in the members' order, or signed twice")
-        if not verify_signature(enc.unbase58(s["member"], 32), vote, enc.unbase58(s["sig"], 64)):
+        if not verify_signature(_key_bytes(s["member"]), vote, enc.unbase58(s["sig"], 64)):
             raise ProofError(f"the signature of {s['member']} is wrong")
         last, weight = at, weight + members[at].weight
     if weight <= threshold(members):

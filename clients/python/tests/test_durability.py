@@ -7,8 +7,11 @@ import tempfile
 import unittest
 from unittest import mock
 
-from paradox.outbox import Outbox
+from paradox import Client
+from paradox.intent import Intent
+from paradox.outbox import Nonces, Outbox
 from paradox.x402._store import Store
+from test_payments import FILE, KEY, PAYEE
 
 F_FULLFSYNC = 51  # sys/fcntl.h of macOS
 
@@ -40,6 +43,23 @@ class Durability(unittest.TestCase):
             self.store.add("a", b"1")
 
         self.assertEqual(self.flushed, ["draft", "record"])
+
+    def test_a_payment_is_on_disk_as_sent_before_it_leaves(self) -> None:
+        path = self.store.directory / "outbox"
+        client = Client("http://node.test", FILE, outbox=Outbox(path))
+        other = Outbox(path)
+        self.addCleanup(client.outbox.close)
+        self.addCleanup(other.close)
+
+        def post(signed: list[Intent], wishes: list[str | None]) -> list[dict[str, str]]:
+            id = client._id(signed[0])
+            self.assertEqual((other.has_sent(id), other.wishes([id])), (True, wishes))
+            self.assertIsNotNone(other._other_name(id), "want a secret name")
+            return [{"state": "pending"}]
+
+        nonces = mock.patch.object(client, "_nonces", return_value=Nonces(0, 1, ""))
+        with nonces, mock.patch.object(client, "_post", post):
+            self.assertEqual(client.send(KEY, PAYEE, "USDC", "1", reference="rent").state, "pending")
 
     def test_an_outbox_asks_sqlite_for_full_flushes(self) -> None:
         outbox = Outbox(self.store.directory / "outbox")

@@ -7,8 +7,33 @@ import paradox
 from lives.book import FILE, PLAYER, WALLET
 from lives.life import FILE_STORE, living
 from paradox import DroppedError, IntentError
+from paradox._node import POLL
 
 HOUR = 3600
+
+
+class Polls(unittest.TestCase):
+    def setUp(self) -> None:
+        life = self.enterContext(living(1, [paradox], FILE_STORE))
+        self.world, self.client = life.world, life.clients["first"]
+        self.world.book.is_funded = False
+        self.sent = self.client.send(WALLET, PLAYER.address, "USDC", "5", reference="prize")
+
+    def pause_before_poll(self, timeout: float) -> float:
+        first_poll = mock.patch.object(self.client, "_ask", side_effect=KeyboardInterrupt)
+        with mock.patch("time.sleep") as sleep, first_poll, self.assertRaises(KeyboardInterrupt):
+            self.client.wait(self.sent, timeout=timeout)
+        return sum(call.args[0] for call in sleep.call_args_list)
+
+    def test_the_answer_to_a_submission_is_its_first_poll(self) -> None:
+        self.assertAlmostEqual(self.pause_before_poll(60), POLL, 2)
+
+    def test_an_older_payment_is_polled_at_once(self) -> None:
+        self.world.sleep(POLL)
+        self.assertAlmostEqual(self.pause_before_poll(60), 0, 2)
+
+    def test_the_pause_ends_with_the_timeout(self) -> None:
+        self.assertAlmostEqual(self.pause_before_poll(0.1), 0.1, 2)
 
 
 class Drops(unittest.TestCase):
