@@ -190,8 +190,8 @@ var powers = /* @__PURE__ */ (() => {
 })();
 var asciiDecoder = /* @__PURE__ */ (() => {
   try {
-    const decoder = new TextDecoder();
-    return decoder.decode(Uint8Array.of(65, 48, 43, 127)) === "A0+" ? decoder : void 0;
+    const decoder2 = new TextDecoder();
+    return decoder2.decode(Uint8Array.of(65, 48, 43, 127)) === "A0+" ? decoder2 : void 0;
   } catch (e) {
     return void 0;
   }
@@ -486,8 +486,9 @@ function compareBytes(a, b) {
   }
   return a.length - b.length;
 }
+var encoder;
 function utf8Bytes(text3) {
-  return new TextEncoder().encode(text3);
+  return (encoder ??= new TextEncoder()).encode(text3);
 }
 function littleEndian(value, size) {
   const out = new Uint8Array(size);
@@ -2816,6 +2817,11 @@ function nodeCrypto() {
   const { process: process2 } = globalThis;
   return process2?.getBuiltinModule?.("node:crypto");
 }
+var hashing;
+function sha2562(data) {
+  const digest = (hashing ??= nodeCrypto() ?? {}).hash?.("sha256", data, "buffer");
+  return digest === void 0 ? sha256(data) : new Uint8Array(digest);
+}
 var checkInNode = (key, message, signature) => {
   const x = btoa(String.fromCharCode(...key)).replaceAll("+", "-").replaceAll("/", "_").replace("=", "");
   return nodeCrypto().verify(null, message, { key: { kty: "OKP", crv: "Ed25519", x }, format: "jwk" }, signature);
@@ -3078,9 +3084,10 @@ var CborReader = class {
     return new Link(bytes.slice(1));
   }
 };
+var decoder;
 function decodeUtf8(bytes) {
   try {
-    return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
+    return (decoder ??= new TextDecoder("utf-8", { fatal: true, ignoreBOM: true })).decode(bytes);
   } catch {
     throw new CborFault("has a text that is not UTF-8");
   }
@@ -3727,8 +3734,16 @@ function splitItem(item) {
   const name = item.slice(at + 1);
   return at >= 0 && /^[A-Za-z0-9\-_.]{1,64}$/.test(name) && isKey(issuer) ? { issuer, name } : void 0;
 }
+var maxKnownKeys = 1024;
+var knownKeys = /* @__PURE__ */ new Set();
 function isKey(text3) {
-  return typeof text3 === "string" && decodeBase58(text3, 32) !== void 0;
+  if (!knownKeys.has(text3) && typeof text3 === "string" && decodeBase58(text3, 32) !== void 0) {
+    if (knownKeys.size === maxKnownKeys) {
+      knownKeys.clear();
+    }
+    knownKeys.add(text3);
+  }
+  return knownKeys.has(text3);
 }
 function checkShape(i) {
   checkFields(i.kind, presentFields(i), i.item);
@@ -3917,7 +3932,7 @@ function intentId(network, intent) {
   return textId(intentTextBytes(network, intent));
 }
 function textId(text3) {
-  return idFromDigest(sha256(text3));
+  return idFromDigest(sha2562(text3));
 }
 function parseIntentText(network, text3) {
   const lines = text3.split("\n");
@@ -4406,7 +4421,7 @@ function readText(draft, field2, text3) {
     case "signer":
     case "to":
     case "mint":
-      if (decodeBase58(text3, 32) === void 0) {
+      if (!isKey(text3)) {
         throw malformed(field2, "must be a key: base58 of 32 bytes");
       }
       draft[field2] = text3;
@@ -4607,6 +4622,10 @@ async function addSignature(transaction, address2, sign) {
   slot.set(signature);
   return signed;
 }
+var keypairSigners = /* @__PURE__ */ new WeakSet();
+function isKeypairSigner(signer) {
+  return keypairSigners.has(signer);
+}
 function createKeypairSigner(secret) {
   const bytes = Uint8Array.from(secret);
   if (bytes.length !== 32 && bytes.length !== 64) {
@@ -4618,7 +4637,7 @@ function createKeypairSigner(secret) {
     throw new ParadoxError(PARADOX_ERROR__SIGNER__INVALID_SECRET, { detail: "its public half does not belong to its secret half" });
   }
   const sign = signerInNode(seed) ?? ((message) => ed25519.sign(message, seed));
-  return Object.freeze({
+  const signer = Object.freeze({
     address: address2,
     sign: async ({ message }) => sign(message),
     signTransaction: async (transaction) => {
@@ -4628,6 +4647,8 @@ function createKeypairSigner(secret) {
       return addSignature(transaction, address2, async ({ message }) => sign(message));
     }
   });
+  keypairSigners.add(signer);
+  return signer;
 }
 
 // packages/core/dist/cid.js
@@ -4806,8 +4827,10 @@ function readMembers2(r, value) {
   });
 }
 function headerDigest(body) {
-  const h = decodeHeader(body);
-  return sha256(concatBytes(utf8Bytes("paradox/header/1"), sha256(body), littleEndian(h.epoch, 4), littleEndian(h.height, 8), littleEndian(h.generation, 4), littleEndian(h.cutNumber, 8), decodeHex(h.settlementHead, 32)));
+  return digestOf(decodeHeader(body), body);
+}
+function digestOf(h, body) {
+  return sha2562(concatBytes(utf8Bytes("paradox/header/1"), sha2562(body), littleEndian(h.epoch, 4), littleEndian(h.height, 8), littleEndian(h.generation, 4), littleEndian(h.cutNumber, 8), decodeHex(h.settlementHead, 32)));
 }
 function voteMessage(domain, network, i, view, digest) {
   return concatBytes(utf8Bytes(domain), keyBytes(network), littleEndian(i.epoch, 4), littleEndian(i.height, 8), littleEndian(i.generation, 4), littleEndian(view, 4), digest);
@@ -4816,7 +4839,7 @@ function commitMessage(network, instance, view, digest) {
   return voteMessage("paradox/commit/1", network, instance, view, digest);
 }
 function blockCid(block) {
-  return cidFromHash(sha256(block));
+  return cidFromHash(sha2562(block));
 }
 
 // packages/core/dist/certificate.js
@@ -4847,7 +4870,7 @@ function verifyCertificate(network, members, certificate, verify = verifySignatu
   if (header2.network !== network) {
     throw invalid2(`it is of network ${header2.network}`);
   }
-  checkCommits(members, certificate, header2.view, commitMessage(network, header2, certificate.view, headerDigest(certificate.body)), verify);
+  checkCommits(members, certificate, header2.view, commitMessage(network, header2, certificate.view, digestOf(header2, certificate.body)), verify);
   return header2;
 }
 function checkCommits(members, certificate, proposed, message, verify = verifySignature) {
@@ -4871,8 +4894,8 @@ function checkCommits(members, certificate, proposed, message, verify = verifySi
     throw invalid2(`weight ${weight} of ${totalWeight(members)} is not a quorum`);
   }
 }
-function verifyDecision(file, epochs, certificate, { members, epoch } = verifyEpochs(file, epochs)) {
-  const header2 = verifyCertificate(networkHash(file), members, certificate);
+function verifyDecision(file, epochs, certificate, { members, epoch } = verifyEpochs(file, epochs), network = networkHash(file)) {
+  const header2 = verifyCertificate(network, members, certificate);
   if (header2.epoch !== epoch) {
     throw invalid2(`its header is of epoch ${header2.epoch}, the members known are of ${epoch}`);
   }
@@ -4986,7 +5009,7 @@ function headerCopies(body) {
     cut_hash: h.cutHash,
     settlement_head: h.settlementHead,
     members: h.members ?? [],
-    digest: encodeHex(headerDigest(body))
+    digest: encodeHex(digestOf(h, body))
   };
   return { height: header2.height, outcome_root: h.outcomeRoot, header: header2, header_body: null, leaf: null };
 }
@@ -5008,10 +5031,10 @@ var longestPath = 53;
 var mostEpochs = 4096;
 var longestLeaf = 256;
 function leafHash(leaf) {
-  return sha256(concatBytes(Uint8Array.of(0), leaf));
+  return sha2562(concatBytes(Uint8Array.of(0), leaf));
 }
 function nodeHash(left, right) {
-  return sha256(concatBytes(Uint8Array.of(1), left, right));
+  return sha2562(concatBytes(Uint8Array.of(1), left, right));
 }
 function acceptedLeaf(id) {
   return concatBytes(Uint8Array.of(1), idDigest(id));
@@ -5037,8 +5060,8 @@ function proofFault(proof, root) {
   }
   return compareBytes(hash, root) === 0 ? void 0 : `it leads to ${encodeHex(hash)}, not ${encodeHex(root)}`;
 }
-function verifyReceipt(file, receipt, { least, epochVerifier } = {}) {
-  const { header: header2 } = verifyDecision(file, receipt.epochs, receipt.certificate, epochVerifier?.(receipt.epochs));
+function verifyReceipt(file, receipt, { least, epochVerifier, hash } = {}) {
+  const { header: header2 } = verifyDecision(file, receipt.epochs, receipt.certificate, epochVerifier?.(receipt.epochs), hash);
   checkLeast(file, receipt.epochs, least);
   const fault = compareBytes(receipt.proof.leaf, acceptedLeaf(receipt.id)) === 0 ? proofFault(receipt.proof, decodeHex(header2.outcomeRoot, 32)) : "its leaf is not that of the intent";
   if (fault !== void 0) {
@@ -5345,9 +5368,10 @@ function moveFault(file, vault, { accounts, data }, { move, wallet: wallet2, min
 // packages/client/dist/committees.js
 var createdAhead = 30n;
 var hasProofs = /^\/api\/(intents[/?]|rounds\/\d+\/proof\/)/;
-function detached(proof) {
-  const copy = (c) => ({ ...c, body: c.body.slice(), signatures: c.signatures.map((s) => ({ ...s })) });
-  return { ...proof, epochs: proof.epochs.map(copy) };
+var copy = (c) => ({ ...c, body: c.body.slice(), signatures: c.signatures.map((s) => ({ ...s })) });
+function detached(whole2) {
+  const proof = { ...whole2.proof, leaf: whole2.proof.leaf.slice(), path: whole2.proof.path.map((hash) => hash.slice()) };
+  return { ...whole2, proof, certificate: copy(whole2.certificate), epochs: whole2.epochs.map(copy) };
 }
 var Committees = class {
   settings;
@@ -5356,6 +5380,8 @@ var Committees = class {
   /** Set for good once a node's chain contradicts `changes`, because either may be the true one. */
   fork;
   verifier;
+  /** The latest receipt that has verified, with its JSON. A stream shows it when the intent is accepted, and again when it has settled. */
+  lastReceipt;
   constructor(settings) {
     this.settings = settings;
     this.verifier = createEpochVerifier(settings.file, settings.verify, settings.network.hash);
@@ -5474,7 +5500,7 @@ async function readText2(node, path2, response) {
   return text3;
 }
 async function readStream(stream) {
-  const decoder = new TextDecoder();
+  const decoder2 = new TextDecoder();
   const reader = stream.getReader();
   let text3 = "";
   let size = 0;
@@ -5484,9 +5510,9 @@ async function readStream(stream) {
       await reader.cancel();
       return void 0;
     }
-    text3 += decoder.decode(part.value, { stream: true });
+    text3 += decoder2.decode(part.value, { stream: true });
   }
-  return text3 + decoder.decode();
+  return text3 + decoder2.decode();
 }
 
 // packages/client/dist/json.js
@@ -5688,8 +5714,8 @@ function timeoutSignal(milliseconds2) {
 }
 function anySignal(...signals) {
   const sources = signals.filter((signal) => !!signal);
-  if (sources.length === 1) {
-    return sources[0];
+  if (sources.length < 2) {
+    return sources[0] ?? new AbortController().signal;
   }
   if (typeof AbortSignal.any === "function") {
     return AbortSignal.any(sources);
@@ -5758,6 +5784,8 @@ var Nodes = class {
   clockOffset = 0;
   /** The intents that a node has taken from this client. One with `since` is unproven, and was sent or last checked then. */
   given = new Recent();
+  /** The verified intents that statuses have shown. Each further status of an intent repeats its JSON. */
+  shown = new Recent();
   constructor(settings) {
     this.settings = settings;
     this.nodes = settings.nodes.map((address2) => ({ address: address2, banned: void 0, restsUntil: 0, overdue: 0, checked: void 0 }));
@@ -5805,6 +5833,12 @@ var Nodes = class {
   turnTo(wallet2) {
     const order3 = this.preference ?? this.settings.nodesFor?.(wallet2);
     this.preference = this.nodes.every((n) => order3?.includes(n.address)) ? order3 : [];
+  }
+  /** Returns an intent of this client if a node has taken it within the last poll's time. */
+  justGiven(id) {
+    const { clock, pollInterval } = this.settings;
+    const { signed, since = -Infinity } = this.given.get(id) ?? {};
+    return clock.now() < since + pollInterval ? signed : void 0;
   }
   /** Reports whether an intent of this client has gone unproven for so long that all nodes should be asked. */
   isOverdue(id) {
@@ -6387,7 +6421,7 @@ async function readStatus(settings, nodes, a, id, signal) {
     throw lie(a, "an intent", `it was asked for ${id} and told of ${a.text("id")}`);
   }
   const progress = readProgress(a);
-  const base = { id, node: a.node, ...readIntent2(settings, a, id), ...await readConfirmed(settings, nodes, a, id, signal), ...readVoid(a), ...progress && { progress } };
+  const base = { id, node: a.node, ...readIntent2(settings, nodes, a, id), ...await readConfirmed(settings, nodes, a, id, signal), ...readVoid(a), ...progress && { progress } };
   const state = a.text("state");
   switch (state) {
     case "pending":
@@ -6407,11 +6441,15 @@ async function readStatus(settings, nodes, a, id, signal) {
 function readWhy(a) {
   return { code: a.text("code"), detail: a.textOr("detail", ""), ...a.has("blocked_by") && { blockedBy: a.id("blocked_by") }, ...a.raw("stalled") === true && { stalled: true } };
 }
-function readIntent2(settings, a, id) {
+function readIntent2(settings, nodes, a, id) {
   if (!a.has("intent")) {
     return {};
   }
-  return { intent: provenIntent(settings, a, JSON.stringify(a.raw("intent")), id) };
+  const json2 = JSON.stringify(a.raw("intent"));
+  const last = nodes.shown.get(id);
+  const intent = last?.json === json2 ? last.intent : provenIntent(settings, a, json2, id);
+  nodes.shown.set(id, { json: json2, intent });
+  return { intent: { ...intent, ..."actions" in intent && { actions: [...intent.actions] } } };
 }
 function provenIntent(settings, a, json2, id) {
   const unreadable3 = unreadableIn(a, id);
@@ -6436,7 +6474,7 @@ async function readAcceptance(settings, nodes, a, id, signal) {
   const height = accepted.number("height");
   const batch = accepted.text("batch");
   const committees = await nodes.committees(signal);
-  const created = () => readIntent2(settings, a, id).intent?.created;
+  const created = () => readIntent2(settings, nodes, a, id).intent?.created;
   const verify = (source, value) => proven(settings, committees, source, value, id, created);
   const { node, header: header2, receipt } = accepted.has("proof") ? verify(a, accepted.raw("proof")) : await fetchProof(nodes, a, height, id, verify, signal);
   if (header2.height !== BigInt(height) || header2.batch !== batch) {
@@ -6476,8 +6514,11 @@ function proven(settings, committees, a, value, id, created) {
   let receipt;
   let header2;
   try {
-    receipt = committees.complete(value, parseReceipt);
-    header2 = verifyReceipt(settings.file, receipt, { least: settings.least, epochVerifier: committees.verifier });
+    const json2 = JSON.stringify(value);
+    const last = committees.lastReceipt?.json === json2 ? committees.lastReceipt : void 0;
+    receipt = last?.receipt ?? committees.complete(value, parseReceipt);
+    header2 = last?.header ?? verifyReceipt(settings.file, receipt, { least: settings.least, epochVerifier: committees.verifier, hash: settings.network.hash });
+    committees.lastReceipt = { json: json2, receipt, header: header2 };
     committees.admitReceipt(receipt.epochs, header2, committees.hasEnded(header2.epoch) ? created() : void 0);
   } catch (cause) {
     const detail = cause instanceof Error ? cause.message : String(cause);
@@ -6486,7 +6527,8 @@ function proven(settings, committees, a, value, id, created) {
   if (receipt.id !== id) {
     throw lie(a, claim, `its proof is that of ${receipt.id}`);
   }
-  return { node: a.node, header: header2, receipt: detached(receipt) };
+  const members = header2.members?.map((member) => ({ ...member }));
+  return { node: a.node, header: { ...header2, ...members && { members } }, receipt: detached(receipt) };
 }
 var sentences = {
   uncovered: "The funds are not there yet: it waits for a payment or a deposit until it expires.",
@@ -7110,6 +7152,10 @@ function tagsOf({ reference, named, known, sig, id, text: text3, earlier }) {
   const ids = /* @__PURE__ */ new Set([id, ...(earlier ?? []).map((attempt) => attempt.id)]);
   return [...ids, ...refund2, isSent ? nonceTag(from, signer, nonce) : activeTag];
 }
+function withTags(records, tags2) {
+  let wanted;
+  return records.filter((record) => tagsOf(record).some((tag) => (wanted ??= new Set(tags2)).has(tag)));
+}
 var TagIndex = class {
   namesByTag = /* @__PURE__ */ new Map();
   tagsByName = /* @__PURE__ */ new Map();
@@ -7214,9 +7260,13 @@ function isAmong(network, signatures, intent, omitted = []) {
   const id = intentId(network, intent);
   return [...signatures, ...leftOut].some((own) => intentId(network, own) === id);
 }
+function draftOf(network, intent) {
+  const text3 = intentText(network, intent);
+  return { id: textId(new TextEncoder().encode(text3)), text: text3 };
+}
 function attemptOf(network, signed) {
   const { sig, form } = signed;
-  return { id: intentId(network, signed), text: intentText(network, signed), sig, ...form && { form } };
+  return { ...draftOf(network, signed), sig, ...form && { form } };
 }
 function signedOf(network, { text: text3, sig, form }) {
   return { ...parseIntentText(network, text3), sig: parseSignature(sig), ...form && { form } };
@@ -7315,6 +7365,7 @@ var nonceWindow = 1024n;
 var margin = 60n;
 var maxLead = 768n;
 var maxChecked = 8;
+var shortWindow = 32;
 var pathOf = (from, signer) => `/api/user/nonce?wallet=${from}${signer === from ? "" : `&signer=${signer}`}`;
 function readNonces(a, from) {
   const [floor, next, above] = [a.amount("floor"), a.amount("next"), a.textOr("taken", "")];
@@ -7328,10 +7379,10 @@ function askNonces(nodes, from, signer, signal, first = "", only = "") {
   return nodes.ask({ path: pathOf(from, signer), first, only, signal }, (a) => readNonces(a, from));
 }
 var isFree = ({ floor, next, taken }, nonce) => next !== 0n && nonce >= next && nonce <= floor + nonceWindow && !taken.has(nonce);
-function freeIn(views, votes) {
+function freeIn(views, votes, most = Infinity) {
   for (const { floor, next } of [...views].sort((a, b) => Number(a.floor - b.floor))) {
     const free = [];
-    for (let nonce = next; next !== 0n && nonce <= floor + nonceWindow; nonce++) {
+    for (let nonce = next; next !== 0n && nonce <= floor + nonceWindow && free.length < most; nonce++) {
       if (views.reduce((sum, view) => sum + Number(isFree(view, nonce)), 0) >= votes) {
         free.push(nonce);
       }
@@ -7345,13 +7396,13 @@ function freeIn(views, votes) {
 function freeWithoutOne(views) {
   return views.flatMap((left) => freeIn(views.filter((view) => view !== left), views.length - 1) ?? []).sort((a, b) => b.free.length - a.free.length)[0];
 }
-async function agreedNonces(nodes, from, signer, signal, doubted) {
+async function agreedNonces(nodes, from, signer, signal, doubted, most) {
   const question = { path: pathOf(from, signer), signal };
   const read = (a) => ({ ...readNonces(a, from), node: a.node });
   const isBrief = signal !== void 0;
   const [first, other] = await Promise.all([nodes.ask(question, read), nodes.secondOpinion(question, read, isBrief)]);
   const second = other?.node === first.node ? await nodes.secondOpinion({ ...question, first: first.node }, read, isBrief) : other;
-  let agreed2 = second === void 0 ? freeIn([first], 1) : freeIn([first, second], 2);
+  let agreed2 = second === void 0 ? freeIn([first], 1, most) : freeIn([first, second], 2, most);
   if (doubted || agreed2 === void 0 && second !== void 0) {
     const views = (await nodes.askAll(question, read)).map(({ answer }) => answer);
     agreed2 = doubted && views.length >= outvoting ? freeWithoutOne(views) : agreed2;
@@ -7385,14 +7436,20 @@ var Nonces = class {
     this.nodes.turnTo(from);
     return this.lock.run(signal === void 0 ? name : `${name} brief`, async () => {
       let window = this.windows.get(name);
-      if (window === void 0 || window.calls < call || window.isHasty && signal === void 0) {
-        window = await this.read(from, signer, signal);
+      if (window === void 0 || window.calls < call || window.isShort || window.isHasty && signal === void 0) {
+        const isLone = call === this.calls && plan?.kind === "pay" && this.settings.shared === void 0;
+        window = await this.read(from, signer, signal, false, isLone ? shortWindow : Infinity);
         this.windows.set(name, window);
       }
       if (plan !== void 0) {
         refuseEqual(this.settings.network, window.unfinished, plan);
       }
       let nonce = await this.reserve(name, window, plan);
+      if (nonce === void 0 && window.isShort) {
+        window = await this.read(from, signer, signal);
+        this.windows.set(name, window);
+        nonce = await this.reserve(name, window, plan);
+      }
       if (nonce === void 0 && !window.doubted && this.nodes.order().length > outvoting) {
         window = await this.read(from, signer, signal, true);
         this.windows.set(name, window);
@@ -7416,7 +7473,7 @@ var Nonces = class {
       turns.use(`${name} ${nonce}`);
       contested ??= nonce;
     }
-    return contested;
+    return window.isShort ? void 0 : contested;
   }
   /** Calls `keep` with a reserved nonce, and ends the reservation. */
   async hold(name, window, nonce, keep) {
@@ -7468,7 +7525,7 @@ var Nonces = class {
     return this.windows.get(`${from} ${signer}`)?.floor;
   }
   /** Returns the lowest nonce that no stored wish needs, or else the lowest that one can yield. */
-  choose(name, { floor, free, claims, shared, uses }, plan) {
+  choose(name, { floor, free, claims, shared, uses, isShort }, plan) {
     if (shared !== void 0) {
       return shared.choose(free.filter((nonce) => !this.settings.turns.isUsedSince(`${name} ${nonce}`, uses)));
     }
@@ -7481,6 +7538,9 @@ var Nonces = class {
       return unclaimed;
     }
     const spare = lowest((claim) => canYield(claim) && claim.hold === "spare");
+    if (spare === void 0 && isShort) {
+      return void 0;
+    }
     const claimed = lowest((claim) => canYield(claim) && claim.hold !== "used") ?? lowest(canYield);
     return spare === void 0 || spare > claimed + maxLead ? claimed : spare;
   }
@@ -7525,11 +7585,12 @@ var Nonces = class {
       this.settings.turns.unstored.delete(`${intent.from} ${signingKey(intent)} ${intent.nonce}`);
     }
   }
-  async read(from, signer, signal, doubted = false) {
+  async read(from, signer, signal, doubted = false, most = Infinity) {
     const { network, store, shared, turns: { uses } } = this.settings;
     const { calls } = this;
     const past = await this.time.now(signal) - margin;
-    const { floor, free, second } = await agreedNonces(this.nodes, from, signer, signal, doubted);
+    const { floor, free, second } = await agreedNonces(this.nodes, from, signer, signal, doubted, most);
+    const isShort = free.length === most;
     const isHasty = signal !== void 0 && second === void 0 && this.nodes.order().length > 1;
     const sent = this.sent.get(`${from} ${signer}`);
     sent?.forEach(({ expires }, nonce) => (nonce <= floor || expires < past) && sent.delete(nonce));
@@ -7538,7 +7599,7 @@ var Nonces = class {
     }
     const claims = /* @__PURE__ */ new Map();
     if (shared !== void 0) {
-      return { calls, uses, doubted, isHasty, floor, free, claims, unfinished: [], shared: await shared.window(from, signer, free, past + margin) };
+      return { calls, uses, doubted, isHasty, isShort, floor, free, claims, unfinished: [], shared: await shared.window(from, signer, free, past + margin) };
     }
     const keyTag = nonceTag(from, signer, "");
     const records = await store.active(free.map((nonce) => keyTag + nonce));
@@ -7560,7 +7621,7 @@ var Nonces = class {
     const isSentElsewhere = (nonce) => !sent?.has(nonce) && (this.settings.turns.unstored.get(`${from} ${signer} ${nonce}`)?.expires ?? 0n) >= past;
     const unfinished = records.filter(isUnfinished);
     const left = this.settings.turns.unstored.size > 0 ? free.filter((nonce) => !isSentElsewhere(nonce)) : free;
-    return { calls, uses, doubted, isHasty, floor, free: left, claims, unfinished };
+    return { calls, uses, doubted, isHasty, isShort, floor, free: left, claims, unfinished };
   }
 };
 var needsNonce = ({ link, asks, offer }) => offer?.move !== void 0 || (link ?? asks ?? offer?.ended) === void 0;
@@ -8046,9 +8107,9 @@ var LocalOutbox = class {
     return this.usable(await this.all());
   }
   async active(tags2 = [], isNeeded) {
-    const wanted = /* @__PURE__ */ new Set([activeTag, ...tags2]);
-    const found = (await this.find?.([...wanted]))?.map(decode2);
-    return this.usable(found ?? (await this.all()).filter((record) => tagsOf(record).some((tag) => wanted.has(tag))), isNeeded);
+    const wanted = [activeTag].concat(tags2);
+    const found = (await this.find?.(wanted))?.map(decode2);
+    return this.usable(found ?? withTags(await this.all(), wanted), isNeeded);
   }
   async referenceOf(id) {
     if (this.find !== void 0) {
@@ -9156,11 +9217,11 @@ async function followMoves(q, ask) {
 var nameLength = 12;
 var referenceLength = 32;
 var random = (digits) => encodeHex(crypto.getRandomValues(new Uint8Array(digits / 2)));
-var digestOf = (text3) => encodeHex(idDigest(textId(new TextEncoder().encode(text3))));
+var digestOf2 = (text3) => encodeHex(idDigest(textId(new TextEncoder().encode(text3))));
 var randomReference = () => random(referenceLength);
-var contentReference = (kind, wish) => `${kind} ${digestOf(wish).slice(0, referenceLength)}`;
+var contentReference = (kind, wish) => `${kind} ${digestOf2(wish).slice(0, referenceLength)}`;
 var secretName = () => random(nameLength);
-var plainName = (reference) => reference && digestOf(reference).slice(0, nameLength);
+var plainName = (reference) => reference && digestOf2(reference).slice(0, nameLength);
 var nameOf2 = ({ name, reference }) => name ?? plainName(reference);
 
 // packages/client/dist/offers.js
@@ -10897,7 +10958,7 @@ async function readWithin(node, path2, reader, timeout2) {
 async function* readMessages(node, path2, reader, timeout2, signal) {
   const cancel = () => void reader.cancel().catch(() => void 0);
   signal?.addEventListener("abort", cancel, { once: true });
-  const decoder = new TextDecoder();
+  const decoder2 = new TextDecoder();
   let rest = "";
   let name = "message";
   let data = [];
@@ -10910,7 +10971,7 @@ async function* readMessages(node, path2, reader, timeout2, signal) {
       if (first) {
         yield { name: "open", data: "{}" };
       }
-      rest += decoder.decode(value, { stream: true });
+      rest += decoder2.decode(value, { stream: true });
       if (rest.length > longestEvent) {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node, path: path2, detail: "an event is too long" });
       }
@@ -10991,6 +11052,7 @@ var Glance = class {
 var everyNode = 4;
 var patience = 20;
 var mostStreams = 1;
+var streamLeft = /* @__PURE__ */ new Error("the stream is no longer read");
 function voids(status, earlier) {
   if (earlier === void 0) {
     return false;
@@ -11022,17 +11084,17 @@ var Follower = class {
     this.outbox = outbox;
   }
   /** Yields what became of an intent whenever that or its progress changes, until it is settled or dropped or the signal ends it. */
-  async *follow(id, { signal, members = false, wait = false, exact = false }) {
+  async *follow(id, options) {
     let last = "";
     let confirmed;
     let reported;
-    for await (const { voided: _, ...status } of this.looks(id, members, wait, exact, signal)) {
+    for await (const { voided: _, ...status } of this.looks(id, options)) {
       const news = status.void !== void 0 && (status.void.height !== reported?.height || status.void.generation !== reported.generation);
       const [now, voided] = [gist(status), news || voids(status, confirmed)];
       reported = status.void ?? reported;
       confirmed = status.confirmed ?? (voided ? void 0 : confirmed);
       const ended = status.state === "settled" || status.state === "dropped";
-      await (ended && this.outbox.observe(status, new Glance(this.settings, signal)));
+      await (ended && this.outbox.observe(status, new Glance(this.settings, options.signal)));
       if (now !== last) {
         last = now;
         yield voided ? { ...status, voided } : status;
@@ -11046,7 +11108,7 @@ var Follower = class {
   async waitFor(id, state, signal, exact = false) {
     const confirms = state === "confirmed";
     let voided = false;
-    for await (const status of this.follow(id, { signal, exact, wait: confirms && this.settings.file.params.slice_ms !== void 0 })) {
+    for await (const status of this.follow(id, { signal, exact, patient: true, wait: confirms && this.settings.file.params.slice_ms !== void 0 })) {
       voided ||= status.voided === true;
       if (status.state === "dropped") {
         throw await this.outbox.dropError(status, signal);
@@ -11063,8 +11125,13 @@ var Follower = class {
     throw new Error(`unreachable: the iteration over ${id} ended by itself`);
   }
   /** Yields each look at an intent. A signal ends it; that is no failure. */
-  async *looks(id, members, wait, exact, signal) {
+  async *looks(id, { signal, members = false, wait = false, exact = false, patient }) {
     let streamFrom = 1;
+    const given = patient && !wait && this.streams < mostStreams ? this.nodes.justGiven(id) : void 0;
+    if (given?.kind === "pay") {
+      yield* this.listen(id, members, given, signal);
+      streamFrom += patience;
+    }
     let final = false;
     let share;
     let latest;
@@ -11122,11 +11189,14 @@ var Follower = class {
       const { clock, pollInterval } = this.settings;
       let told = "";
       let checked2 = clock.now();
+      let pause;
       for (let next = read(); ; ) {
-        const news = clock.now() < checked2 + patience * pollInterval ? await this.orPause(next, ends2) : void 0;
+        const isDue = clock.now() >= checked2 + patience * pollInterval;
+        const news = isDue ? void 0 : await Promise.race([next, pause ??= clock.sleep(patience * pollInterval, ends2)]);
         if (news === void 0) {
           const status2 = await fetchStatus(this.settings, this.nodes, id, signal, { final: true, share, members });
           checked2 = clock.now();
+          pause = void 0;
           if (status2.state === "dropped" && status2.intent?.kind === "ask") {
             return;
           }
@@ -11156,17 +11226,7 @@ var Follower = class {
       }
     } finally {
       this.streams--;
-      left.abort();
-    }
-  }
-  /** Waits for news; undefined where none come for a while. */
-  async orPause(news, signal) {
-    const came = new AbortController();
-    try {
-      const pause = this.settings.clock.sleep(patience * this.settings.pollInterval, anySignal(signal, came.signal));
-      return await Promise.race([news, pause]);
-    } finally {
-      came.abort();
+      left.abort(streamLeft);
     }
   }
 };
@@ -12548,12 +12608,12 @@ var Course = class {
       return this.adopt(other);
     }
     const named = plan.reference !== void 0;
+    const signsAtOnce = this.shared || named && inquiry.settings.store.isBuiltIn && isKeypairSigner(plan.signer);
     const name = { secret: { name: secretName() }, plain: {}, none: { name: "" } }[plan.naming];
     const reserve = async (nonce) => {
       const draft2 = await this.draft(nonce);
-      const text3 = intentText(network, draft2);
-      const record = { reference, wish: plan.wish, named, ...name, known: false, id: intentId(network, draft2), text: text3 };
-      await (this.shared ? this.sign(draft2, record, { nonce: plan.nonce === void 0 }) : this.keep(record));
+      const record = { reference, wish: plan.wish, named, ...name, known: false, ...draftOf(network, draft2) };
+      await (signsAtOnce ? this.sign(draft2, record, { nonce: plan.nonce === void 0 }) : this.keep(record));
       return draft2;
     };
     const draft = await (plan.nonce === void 0 ? this.parts.nonces.take(plan.from, plan.signer.address, reserve, inquiry.signal, plan) : reserve(plan.nonce));
@@ -12901,8 +12961,12 @@ var Wishes = class {
       const next = record && (withReceipt(record, status) ?? (JSON.stringify(record) === JSON.stringify(denied) ? undone : void 0));
       await (next && store.set(next));
     };
-    const { guard } = this.settings.turns;
-    await (this.active.has(reference) || this.lock.run(reference, () => guard.run(`wish ${reference}`, update, timeoutSignal(glanceWait))));
+    const guarded2 = () => {
+      const late = new AbortController();
+      const timer = setTimeout(() => late.abort(), glanceWait);
+      return this.settings.turns.guard.run(`wish ${reference}`, update, late.signal).finally(() => clearTimeout(timer));
+    };
+    await (this.active.has(reference) || this.lock.run(reference, guarded2));
   }
   /** Returns the signed intent that a caller has given for an id, if it is valid. */
   askedFor(id) {
