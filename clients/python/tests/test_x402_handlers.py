@@ -28,7 +28,7 @@ class Handlers(unittest.IsolatedAsyncioTestCase):
             seller = Seller(Client("http://node.test", FILE), PAYEE, store)
         self.enterContext(mock.patch("time.time", return_value=signed_payment()["created"]))
         self.enterContext(mock.patch.object(seller._sales, "begin"))
-        self.charge = self.enterContext(mock.patch.object(seller._sales, "collect"))
+        self.charge = self.enterContext(mock.patch.object(seller._sales, "collect", return_value=None))
 
         app, price = FastAPI(), {"asset": MINT.symbol, "amount": "1"}
         option = PaymentOption(scheme="exact", network=seller.network, pay_to=PAYEE, price=price)

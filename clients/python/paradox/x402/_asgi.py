@@ -1,6 +1,5 @@
 """Reads requests and answers of ASGI. Upstream's middleware shows neither body to a facilitator."""
 
-import json
 import re
 from collections import deque
 from collections.abc import Callable
@@ -11,12 +10,14 @@ from starlette.routing import Match, Route, Router
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 from ._sales import Answer
-from ._wire import MAX_ANSWER_BYTES, PaymentError, digest
+from ._wire import MAX_ANSWER_BYTES, PaymentError, decode_object, request_digest
 
 # How many bytes of an upload tell two requests apart. They stay in memory until the handler reads them.
 _MAX_COMPARED_BYTES = 32 << 20
 # The headers that belong to one connection or one client, and are not repeated.
 _LOCAL = re.compile("connection|content-length|date|set-cookie|transfer-encoding")
+# The header in which upstream's `set_settlement_overrides` names a price.
+_OVERRIDES = "settlement-overrides"
 
 
 def slash_redirect(router: Router, scope: Scope) -> RedirectResponse | None:
@@ -60,12 +61,23 @@ async def read_request(scope: Scope, receive: Receive) -> tuple[str, Receive]:
         return messages.popleft() if messages else await receive()
 
     target = (scope["raw_path"] + (scope["query_string"] and b"?" + scope["query_string"])).decode("latin-1")
-    head = json.dumps([scope["method"], target], separators=(",", ":"))
-    return digest(head.encode() + body[:_MAX_COMPARED_BYTES]), replay
+    return request_digest(scope["method"], target, bytes(body[:_MAX_COMPARED_BYTES])), replay
 
 
-async def run_whole(app: ASGIApp, scope: Scope, receive: Receive, send: Send, see: Callable[[Answer], None]) -> None:
-    """Runs a handler, and passes its answer on only when it is whole. Upstream would sell a stream that breaks off."""
+def _named_price(overrides: str | None) -> object:
+    """Returns a header without an amount as it is, so that it is refused. Upstream would charge the ceiling."""
+    if overrides is None or overrides == "{}":
+        return None
+    return str(decode_object(overrides).get("amount", overrides))
+
+
+async def run_whole(
+    app: ASGIApp, scope: Scope, receive: Receive, send: Send, see: Callable[[Answer, object], None]
+) -> None:
+    """Runs a handler, and passes its answer on only when it is whole. Upstream would sell a stream that breaks off.
+
+    `see` gets the answer first, with the price that the handler has named.
+    """
     start: Message = {}
     body = bytearray()
     answer: Answer | None = None
@@ -85,8 +97,9 @@ async def run_whole(app: ASGIApp, scope: Scope, receive: Receive, send: Send, se
         if not message.get("more_body") or len(body) > MAX_ANSWER_BYTES:
             sent = Headers(raw=[(name.lower(), value) for name, value in start.get("headers", ())])
             headers = {name: ", ".join(sent.getlist(name)) for name in sent if not _LOCAL.fullmatch(name)}
+            price = _named_price(headers.pop(_OVERRIDES, None))
             answer = Answer(start["status"], headers, bytes(body))
-            see(answer)
+            see(answer, price)
             await send(start)
             await send({"type": "http.response.body", "body": answer.body})
 

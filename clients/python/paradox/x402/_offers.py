@@ -1,12 +1,14 @@
-"""The seller's scheme, with which upstream makes offers."""
+"""The seller's schemes, with which upstream makes offers."""
 
 from collections.abc import Mapping
 from types import MappingProxyType
 
+from x402.http import x402HTTPResourceServer
 from x402.interfaces import PaymentFlowConfig
 from x402.schemas import AssetAmount, PaymentRequirements, Price, SupportedKind
 
 from .. import intent
+from ._wire import base_units_of
 
 
 class Offers:
@@ -27,7 +29,10 @@ class Offers:
         """Returns why the server must not start."""
         if self.protected:
             return None
-        return "upstream's middleware alone would charge for lost answers; call seller.protect(app, routes, server)"
+        return (
+            "upstream's middleware and its MCP wrappers would charge for lost answers; "
+            "call seller.protect(app, routes, server), or decorate a tool with seller.tool(price)"
+        )
 
     def parse_price(self, price: Price, network: str) -> AssetAmount:
         """Reads a price such as "0.001 TUSD" or "$0.001", or one in base units."""
@@ -42,8 +47,36 @@ class Offers:
         mint = self._network.mint(name)
         return AssetAmount(asset=mint.mint, amount=str(intent.base_units(amount, mint.decimals)))
 
+    def get_asset_decimals(self, asset: str, network: str) -> int:
+        """Returns the decimals of a mint, without which upstream refuses a handler's price in dollars."""
+        return self._network.mint(asset).decimals
+
+    def resolve(self, named: object, offer: PaymentRequirements) -> int:
+        """Returns in base units the price that a handler has named, or the offer's amount for None."""
+        ceiling = int(offer.amount)
+        if named is None:
+            return ceiling
+
+        dollar = self._network.mint(self._dollar) if self._dollar else None
+        decimals = dollar.decimals if dollar and dollar.mint == offer.asset else None
+        price = base_units_of(x402HTTPResourceServer.resolve_settlement_override_amount(str(named), offer, decimals))
+        if price is None or price > ceiling:
+            raise ValueError(f"the handler's price {named!r:.40} is not a number of base units from 0 to {ceiling}")
+        if price < ceiling and offer.scheme != "upto":
+            raise ValueError(f"the handler's price {named!r:.40} is below the offer's, which needs the scheme upto")
+        return price
+
     def enhance_payment_requirements(
         self, requirements: PaymentRequirements, supported_kind: SupportedKind, extensions: list[str]
     ) -> PaymentRequirements:
         """Adds the realm to an offer."""
         return requirements.model_copy(update={"extra": {**requirements.extra, "realm": self._realm}})
+
+
+class UptoOffers(Offers):
+    """Makes offers whose amount is a ceiling. The price is known only after the run, so none is paid upfront."""
+
+    scheme = "upto"
+    payment_flows: Mapping[str, PaymentFlowConfig] = MappingProxyType(
+        {"default": {"supported": ("authorization",), "default": "authorization"}}
+    )

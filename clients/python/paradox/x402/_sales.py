@@ -1,17 +1,23 @@
 """The seller's rules: one payment buys one run of the handler, and an answer is stored before its payment is sent."""
 
+import contextlib
 import json
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from x402.schemas import PaymentRequirements
 
+from .. import intent
+from ..client import Status
+from ..errors import IntentError
+from ._books import Books
 from ._funds import Funds, Hold
-from ._link import Link, is_taken
+from ._link import Link, is_proven, is_taken
+from ._outcomes import Bill
 from ._store import SellerStore
 from ._voids import VoidWatch
-from ._wire import MAX_ANSWER_BYTES, Payment, PaymentError
+from ._wire import MAX_ANSWER_BYTES, Payment, PaymentError, final_of
 
 # In seconds: how long a payee's entry is believed, and how far nodes let a signer's clock be ahead.
 _ENTRY_HOLDS = 60
@@ -27,79 +33,151 @@ class Answer:
     status: int
     headers: dict[str, str]
     body: bytes
+    due: int | None = None  # the price in base units, if it is below the ceiling
 
 
 @dataclass(frozen=True)
-class Sale(Payment):
+class Order(Payment):
     """A payment that is presented with a request, whose digest is `request`."""
 
     request: str
     hold: Hold
+    method: str
+    url: str
+    final: object  # the unchecked signature of the final payment, which a payer adds after a bill
 
 
-def _duplicate(sale: Sale) -> PaymentError:
-    return PaymentError("duplicate_payment", f"{sale.id} has bought a run already", sale.id)
+def _duplicate(order: Order) -> PaymentError:
+    return PaymentError("duplicate_payment", f"{order.id} has bought a run already", order.id)
+
+
+def _pending(payment: Payment) -> PaymentError:
+    return PaymentError("settlement_pending", f"no node has proved {payment.id} yet; send it again", payment.id)
+
+
+def _check_terms(order: Order, offer: PaymentRequirements) -> None:
+    i = order.intent
+    terms = [("payee", i["to"], offer.pay_to), ("asset", i["mint"], offer.asset)]
+    for name, got, want in [*terms, ("amount", str(i["amount"]), offer.amount)]:
+        if got != want:
+            raise PaymentError(f"wrong_{name}", f"the {name} is {got}, and the offer has {want}", order.id)
 
 
 class Sales:
     """Takes payments through their steps. Every method raises a PaymentError to refuse."""
 
-    def __init__(self, link: Link, store: SellerStore, watch: VoidWatch) -> None:
-        self._link, self._store, self._watch = link, store, watch
+    def __init__(self, link: Link, store: SellerStore, watch: VoidWatch, books: Books) -> None:
+        self._link, self._store, self._watch, self._books = link, store, watch, books
         self.funds = Funds(link, {"pay"})
         self._entries: dict[tuple[str, str], float] = {}  # until when a payee is known to have an entry of a mint
 
-    async def begin(self, sale: Sale, offer: PaymentRequirements, kind: str = "run") -> None:
+    async def begin(self, order: Order, offer: PaymentRequirements, kind: str = "run") -> None:
         """Checks a new payment, and claims its one run or its admission."""
+        _check_terms(order, offer)
         try:
-            await self._check(sale, offer)
+            await self._check(order, offer)
         except PaymentError as error:
-            if await self._get(sale, "run") is not None:  # A copy finds its nonce taken by the original.
-                raise _duplicate(sale) from error
+            if await self._get(order, "run") is not None:  # A copy finds its nonce taken by the original.
+                raise _duplicate(order) from error
             raise
-        await self._claim(sale, kind)
+        await self._claim(order, kind)
 
-    async def begin_paid(self, sale: Sale, offer: PaymentRequirements) -> None:
+    async def begin_paid(self, order: Order, offer: PaymentRequirements) -> None:
         """Collects a payment, and then claims its one run. So a request with an unknown outcome can be repeated."""
-        admitted = await self._get(sale, "admitted")
-        if await self._get(sale, "run") is not None or admitted not in (None, sale.request.encode()):
-            raise _duplicate(sale)
+        _check_terms(order, offer)
+        admitted = await self._get(order, "admitted")
+        if await self._get(order, "run") is not None or admitted not in (None, order.request.encode()):
+            raise _duplicate(order)
         if admitted is None:
-            await self.begin(sale, offer, "admitted")
-        await self.collect(sale)
-        await self._claim(sale, "run")
+            await self.begin(order, offer, "admitted")
+        await self.collect(order)
+        await self._claim(order, "run")
 
-    async def keep(self, sale: Sale, answer: Answer) -> None:
-        """Stores the answer that a payment buys."""
+    async def sell(self, order: Order, answer: Answer, price: int) -> Payment | None:
+        """Stores the answer of a run with its price, and then does what `collect` does."""
         if len(answer.body) > MAX_ANSWER_BYTES:
-            raise PaymentError("answer_too_large", f"at most {MAX_ANSWER_BYTES} bytes are sold", sale.id)
-        head = json.dumps({"raw": sale.request, "status": answer.status, "headers": answer.headers})
-        await self._link.run(self._store.add, sale.record("answer"), f"{head}\n".encode() + answer.body)
+            raise PaymentError("answer_too_large", f"at most {MAX_ANSWER_BYTES} bytes are sold", order.id)
 
-    async def kept(self, sale: Sale) -> Answer | None:
+        # A process of 0.10.0 collects the ceiling for any record of the kind `answer`, and does not read a `bill`.
+        due = price if price < order.intent["amount"] else None
+        kind, billed = ("answer", {}) if due is None else ("bill", {"due": str(due)})
+        head = json.dumps({"raw": order.request, "status": answer.status, "headers": answer.headers, **billed})
+        await self._link.run(self._store.add, order.record(kind), f"{head}\n".encode() + answer.body)
+        return await self.collect(order, due)
+
+    async def kept(self, order: Order) -> Answer | None:
         """Returns the answer that a payment has bought for this request. Only `collect` allows its release."""
-        line, _, body = (await self._get(sale, "answer") or b"{}").partition(b"\n")
+
+        def read() -> bytes:
+            return self._store.get(order.record("answer")) or self._store.get(order.record("bill")) or b"{}"
+
+        line, _, body = (await self._link.run(read)).partition(b"\n")
         head: dict[str, Any] = json.loads(line)
-        return Answer(head["status"], head["headers"], body) if head.get("raw") == sale.request else None
+        if head.get("raw") != order.request:
+            return None
+        answer = Answer(head["status"], head["headers"], body)
+        return replace(answer, due=int(head["due"])) if "due" in head else answer
 
-    async def collect(self, sale: Sale) -> None:
-        """Submits a payment, and returns once its confirmation or its receipt is verified."""
-        proof = await self._link.persist(self._link.proof_wait, lambda: self._link.submit(sale.intent))
-        self.funds.release(sale.hold)
+    async def collect(self, order: Order, due: int | None = None) -> Payment | None:
+        """Returns the payment of an answer once its confirmation or its receipt is verified, and None if it is free.
+
+        It raises a Bill if the price `due` is below the ceiling, and the order lacks the final payment.
+        """
+        if due is None:
+            return await self._submit(order, order)
+        if due == 0:
+            return None
+
+        final = self._read_final(order, due)
+        try:
+            return await self._submit(order, final)
+        except PaymentError as error:
+            if error.code == "settlement_pending" or (proof := await self._proof_of_ceiling(order)) is None:
+                raise
+
+        await self._books.enter(order, order.method, order.url)
+        self._watch.add(order, proof)
+        return order
+
+    def _read_final(self, order: Order, due: int) -> Payment:
+        network = self._link.network
+        with contextlib.suppress(IntentError):
+            if isinstance(order.final, str):
+                text = intent.to_json(network, final_of(network, order, due) | {"sig": order.final})
+                signed = intent.from_json(network, text)
+                return Payment(intent.verify(network, signed), signed)
+        raise Bill(order.id, due)
+
+    async def _submit(self, order: Order, payment: Payment) -> Payment:
+        await self._books.enter(payment, order.method, order.url)
+        proof = await self._link.persist(self._link.proof_wait, lambda: self._link.submit(payment.intent))
+        self.funds.release(order.hold)
         if proof is None:
-            raise PaymentError("settlement_pending", f"no node has proved {sale.id} yet; send it again", sale.id)
-        self._watch.add(sale, proof)
+            raise _pending(payment)
+        self._watch.add(payment, proof)
+        return payment
 
-    async def _get(self, sale: Sale, kind: str) -> bytes | None:
-        return await self._link.run(self._store.get, sale.record(kind))
+    async def _proof_of_ceiling(self, order: Order) -> Status | None:
+        """Looks for a billed ceiling, which anyone who has seen it can have submitted."""
+        status = await self._link.status(order.id)
+        if status.state == "pending" and not is_proven(status):
+            status = await self._link.status(order.id, wait=True)
+        if is_proven(status):
+            return status
+        if status.state == "pending":
+            raise _pending(order)
+        return None
 
-    async def _claim(self, sale: Sale, kind: str) -> None:
-        if not await self._link.run(self._store.add, sale.record(kind), sale.request.encode()):
-            raise _duplicate(sale)
+    async def _get(self, order: Order, kind: str) -> bytes | None:
+        return await self._link.run(self._store.get, order.record(kind))
 
-    async def _check(self, sale: Sale, offer: PaymentRequirements) -> None:
+    async def _claim(self, order: Order, kind: str) -> None:
+        if not await self._link.run(self._store.add, order.record(kind), order.request.encode()):
+            raise _duplicate(order)
+
+    async def _check(self, order: Order, offer: PaymentRequirements) -> None:
         """Checks that the network would confirm a payment now, and reserves its funds."""
-        i, now = sale.intent, time.time()
+        i, now = order.intent, time.time()
         if i["expires"] < now + self._link.window + 2:
             raise PaymentError("expired", f"the intent must live for at least {self._link.window + 2} more seconds")
         if i["created"] > now + _CLOCK_TOLERANCE:
@@ -112,7 +190,7 @@ class Sales:
                 raise PaymentError("no_entry", f"the payee {offer.pay_to} has no entry for this mint")
             self._entries[offer.pay_to, offer.asset] = now + _ENTRY_HOLDS
 
-        await self.funds.reserve(sale.hold, self._link.proof_wait)
+        await self.funds.reserve(order.hold, self._link.proof_wait)
         nonces = await self._link.nonces(i)
         if i["nonce"] > nonces.floor + _NONCE_WINDOW:
             raise PaymentError("nonce_out_of_window", f"the nonce {i['nonce']} is too far above the floor")

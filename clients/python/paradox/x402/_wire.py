@@ -21,6 +21,9 @@ MAX_ANSWER_BYTES = 32 << 20
 _MAX_ECHOING_BYTES = 6 << 10
 # The seconds by which a seller's records outlive their intent, and so for which a payer asks for a paid answer.
 RETENTION = 600
+# The fields of `_meta` in which an MCP call has its payment, and its result the outcome.
+PAYMENT_META = "x402/payment"
+OUTCOME_META = "x402/payment-response"
 
 
 class PaymentError(ParadoxError, UpstreamError):  # Upstream would wrap an error of any other class.
@@ -68,9 +71,31 @@ def digest(data: bytes) -> str:
     return base64.urlsafe_b64encode(hashlib.sha256(data).digest()).decode().rstrip("=")
 
 
+def request_digest(method: str, target: str, body: bytes) -> str:
+    """Returns what tells two requests apart, whatever their headers."""
+    return digest(json.dumps([method, target], separators=(",", ":")).encode() + body)
+
+
 def memo_of(realm: str, secret: str) -> str:
     """Returns the memo that binds a payment to a seller's store and to the holder of a secret."""
     return "x402 " + digest(f"paradox/x402/1 {realm} {secret}".encode())
+
+
+def final_memo(ceiling: Payment) -> str:
+    """Returns the memo of a final payment. With the ceiling's own memo, it could buy another request as well."""
+    return memo_of("bill", ceiling.id)
+
+
+def final_of(network: intent.Network, ceiling: Payment, amount: int) -> intent.Intent:
+    """Returns the unsigned payment that replaces a ceiling. The network takes only one, because they share a nonce."""
+    terms = {name: value for name, value in ceiling.intent.items() if name not in ("fee", "sig")}
+    fee = network.fee(amount)
+    return terms | {"amount": amount, "memo": final_memo(ceiling)} | ({"fee": fee} if fee else {})
+
+
+def base_units_of(value: object) -> int | None:
+    """Reads an amount in its one decimal form."""
+    return int(value) if isinstance(value, str) and re.fullmatch("0|[1-9][0-9]{0,18}", value) else None
 
 
 def as_object(value: object) -> dict[str, Any]:
@@ -98,7 +123,15 @@ def payment_header(payment: dict[str, Any]) -> str:
 def decode_header(header: str | None) -> dict[str, Any]:
     """Reads one of x402's headers. A missing or malformed one is empty."""
     try:
-        return as_object(json.loads(base64.b64decode(header or "", validate=True)))
+        return decode_object(base64.b64decode(header or "", validate=True))
+    except ValueError:
+        return {}
+
+
+def decode_object(text: object) -> dict[str, Any]:
+    """Reads the JSON of an object. Any other value is empty."""
+    try:
+        return as_object(json.loads(text)) if isinstance(text, str | bytes) else {}
     except (ValueError, RecursionError):
         return {}
 
