@@ -12,6 +12,7 @@ from unittest import mock
 
 import paradox
 import psycopg
+import test_x402_upto
 from forking import in_child
 from lives.book import PLAYER, WALLET
 from lives.life import living
@@ -160,6 +161,17 @@ class Reads(unittest.TestCase):
         self.client.status(self.id)
         self.life.world.nodes["first"].prune()
         self.assertEqual(self.client.status(self.id).state, "settled")
+
+
+class Bills(test_x402_upto.BadInput):
+    """The seller's bills, in the database and on a real network."""
+
+    async def asyncSetUp(self) -> None:
+        self.store = store_on(self.enterContext(ConnectionPool(URL, open=False, min_size=2)))
+        await super().asyncSetUp()
+
+    def seller_store(self) -> PostgresSellerStore:
+        return self.store
 
 
 if __name__ == "__main__":

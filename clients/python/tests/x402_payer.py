@@ -10,7 +10,7 @@ from typing import Any
 import httpx
 import uvicorn
 from paradox import Client, Keypair, read_network
-from paradox.x402 import Payer, PaymentError
+from paradox.x402 import Payer
 from starlette.applications import Starlette
 from starlette.requests import Request
 from starlette.responses import JSONResponse
@@ -21,7 +21,8 @@ from x402.http.clients.httpx import x402AsyncTransport
 env = os.environ
 client = Client(env["NODE"], read_network(env["NETWORK"]), int(env["ANSWER_TIMEOUT"]) / 1000)
 payer = Payer(client, Keypair.read(env["KEY"]), env["STORE"], wallet=env["FROM"], dollars=["TUSD"], poll_interval=0.05)
-transport = x402AsyncTransport(x402Client().register(payer.network, payer.scheme), payer.transport())
+schemes = x402Client().register(payer.network, payer.scheme).register(payer.network, payer.upto)
+transport = x402AsyncTransport(schemes, payer.transport())
 paying = httpx.AsyncClient(transport=transport, timeout=None)
 latest: dict[str, Any] = {}
 
@@ -43,6 +44,38 @@ async def call(url: str, body: str = "", chunked: bool = False, headers: dict[st
     return await show(await paying.request(method, url, content=content, headers=headers, follow_redirects=follow))
 
 
+class Reconnecting:
+    """An MCP client that connects for each call, because a broken connection ends the SDK's session."""
+
+    def __init__(self, server: Any) -> None:
+        self._server = server
+
+    async def call_tool(self, *call: Any, **options: Any) -> Any:
+        import mcp
+
+        async with mcp.Client(self._server) as connected:
+            return await connected.call_tool(*call, **options)
+
+
+async def tool(name: str, arguments: Any, url: str = "", command: Any = None, env: Any = None, **options: Any) -> Any:
+    import mcp  # Most rows do without it, and it is slow to load.
+
+    async def buy(server: Any) -> Any:
+        result = await payer.tools("shop", server, paying)(name, arguments, **options)
+        return {"result": result.model_dump(by_alias=True, mode="json", exclude_none=True)}
+
+    latest["call"] = asyncio.current_task()
+    if url:
+        return await buy(Reconnecting(url))
+    program = mcp.StdioServerParameters(command=command[0], args=command[1:], env={**os.environ, **(env or {})})
+    async with mcp.Client(program) as server:
+        return await buy(server)
+
+
+async def purchases() -> Any:
+    return {"purchases": [vars(p) | {"amount": str(p.amount), "fee": str(p.fee)} for p in await payer.purchases()]}
+
+
 async def abort() -> Any:
     return {"aborted": latest["call"].cancel()}
 
@@ -56,12 +89,13 @@ async def resume() -> Any:
 
 
 async def obey(request: Request) -> JSONResponse:
-    order = {"call": call, "abort": abort, "askAgain": ask_again, "resume": resume}[request.path_params["order"]]
+    orders = {"call": call, "tool": tool, "abort": abort, "askAgain": ask_again, "resume": resume}
+    order = (orders | {"purchases": purchases})[request.path_params["order"]]
     try:
         return JSONResponse(await asyncio.create_task(order(**await request.json())))
     except (Exception, asyncio.CancelledError) as error:
         latest["error"] = error
-        return JSONResponse({"error": repr(error), "code": error.code if isinstance(error, PaymentError) else None})
+        return JSONResponse({"error": repr(error), "code": vars(error).get("code"), "id": vars(error).get("id")})
 
 
 listener = socket.create_server(("127.0.0.1", 0))

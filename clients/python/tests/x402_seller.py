@@ -2,29 +2,17 @@
 
 import json
 import os
-import socket
 from collections.abc import AsyncIterator
 from pathlib import Path
 
-import httpx
-import uvicorn
 from fastapi import FastAPI, Request, Response
 from fastapi.responses import JSONResponse, RedirectResponse, StreamingResponse
-from paradox import Client, read_network
-from paradox.postgres import PostgresSellerStore
-from paradox.x402 import Seller
 from x402 import x402ResourceServer
+from x402.http.middleware.fastapi import set_settlement_overrides
 from x402.http.types import PaymentOption, RouteConfig
+from x402_shop import TIMEOUT, backend, seller, serve
 
 env = os.environ
-client = Client(env["NODE"], read_network(env["NETWORK"]), int(env["ANSWER_TIMEOUT"]) / 1000)
-store = env["STORE"]
-if store.startswith("postgresql:"):
-    import psycopg
-
-    store = PostgresSellerStore(psycopg.connect(store, autocommit=True))
-seller = Seller(client, env["PAY_TO"], store, poll_interval=0.05)
-backend = httpx.AsyncClient(base_url=env["BACKEND"], timeout=None, trust_env=False)
 
 
 def route(price: str = "0.001 TUSD", **extra: str) -> RouteConfig:
@@ -32,8 +20,10 @@ def route(price: str = "0.001 TUSD", **extra: str) -> RouteConfig:
 
 
 app = FastAPI()
-routes = {"GET /dear": route("0.9 TUSD"), "/upfront": route(paymentFlow="upfront"), "/*": route()}
+upto = RouteConfig(accepts=PaymentOption("upto", env["PAY_TO"], "0.01 TUSD", seller.network, TIMEOUT))
+routes = {"GET /dear": route("0.9 TUSD"), "/upfront": route(paymentFlow="upfront"), "/upto": upto, "/*": route()}
 server = x402ResourceServer(seller.facilitator).register(seller.network, seller.scheme)
+server.register(seller.network, seller.upto)
 seller.protect(app, routes, server)
 
 
@@ -46,7 +36,8 @@ async def parts(goods: str, name: str) -> AsyncIterator[bytes]:
 
 @app.api_route("/{name}", methods=["GET", "POST"])
 async def answer(name: str, request: Request) -> Response:
-    goods = (await backend.get(name)).text
+    fetched = await backend.get(name)
+    goods = fetched.text
     headers = {"x-goods": goods}
     match name:
         case "echo":
@@ -64,6 +55,8 @@ async def answer(name: str, request: Request) -> Response:
     response = JSONResponse(goods, headers=headers)
     response.raw_headers += [(b"set-cookie", b"a=1; Secure"), (b"set-cookie", b"b=2; Secure")]
     response.raw_headers += [(b"link", b"</a>"), (b"link", b"</b>")]
+    if "x-price" in fetched.headers:
+        set_settlement_overrides(response, {"amount": fetched.headers["x-price"]})
     return response
 
 
@@ -86,6 +79,4 @@ def routed(mount: str | None = None) -> FastAPI:
     return part
 
 
-listener = socket.create_server(("127.0.0.1", 0))
-print(f"http://127.0.0.1:{listener.getsockname()[1]} Ready", flush=True)
-uvicorn.Server(uvicorn.Config(routed() if "ROUTED" in env else app, log_level="warning")).run([listener])
+serve(routed() if "ROUTED" in env else app)
