@@ -52,8 +52,13 @@ let hashing: Pick<NodeCrypto, 'hash'> | undefined;
 
 /** Returns the SHA-256 of some bytes. */
 export function sha256(data: Uint8Array): Uint8Array {
-  const digest = (hashing ??= nodeCrypto() ?? {}).hash?.('sha256', data, 'buffer');
-  return digest === undefined ? portableSha256(data) : new Uint8Array(digest);
+  try {
+    const digest = (hashing ??= nodeCrypto() ?? {}).hash?.('sha256', data, 'buffer');
+    return digest === undefined ? portableSha256(data) : new Uint8Array(digest);
+  } catch {
+    hashing = {}; // A sandbox can have these functions only as stubs that throw.
+    return portableSha256(data);
+  }
 }
 
 const checkInNode: Check<boolean> = (key, message, signature) => {

@@ -37,6 +37,18 @@ test('a platform that verifies with the cofactor is not used', async (t) => {
   assert.deepEqual(await accepted(t, { verify }), []);
 });
 
+test('SHA-256 works on a platform that refuses node:crypto, or has only a stub of it', async (t) => {
+  const refuse = () => { throw new Error('not supported'); };
+  const want = new Uint8Array(crypto.createHash('sha256').update(seed).digest());
+
+  for (const getBuiltinModule of [refuse, () => ({ hash: refuse })]) {
+    const { sha256 } = await import(`../dist/platform.js?${++copies}`);
+    const { mock } = t.mock.method(process, 'getBuiltinModule', getBuiltinModule);
+    assert.deepEqual([sha256(seed), sha256(seed)], [want, want]);
+    mock.restore();
+  }
+});
+
 test('the answer of a signer is checked once, and counts only for its key and its message', async (t) => {
   const signer = createKeypairSigner(seed);
   await signText(signer, 'warm up');
