@@ -3,6 +3,8 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { test } from 'node:test';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 
 import { createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
 
@@ -69,6 +71,33 @@ test('a wait for a payment that was just sent begins with its stream, and a late
     streams.all[0].send(await tell());
     assert.deepEqual([(await waiting).state, polls(), streams.open], ['settled', want, 0]);
   }
+});
+
+test('a wait keeps none of the events that it has read', async () => {
+  setFlagsFromString('--expose-gc');
+  const collect = runInNewContext('gc');
+  const memoryInUse = () => {
+    collect();
+    const { heapUsed, external } = process.memoryUsage();
+    return heapUsed + external;
+  };
+
+  const { nodes, streams, client, id, tell } = await setup();
+  const waiting = client.waitFor(id, 'settled');
+  while (streams.open === 0) await new Promise(setImmediate);
+
+  const [count, size] = [400, 50_000];
+  const before = memoryInUse();
+  for (let k = 0; k < count; k++) {
+    streams.all[0].send(`event: other\ndata: ${'x'.repeat(size)}\n\n`);
+    await new Promise(setImmediate);
+  }
+  const kept = memoryInUse() - before;
+
+  nodes.one.settle(id, 3);
+  streams.all[0].send(await tell());
+  await waiting;
+  assert.ok(kept < count * size / 2, `want less than half of the ${count * size} bytes kept, got ${kept}`);
 });
 
 test('a stream that breaks is no end: another node is asked', async () => {
