@@ -2819,8 +2819,13 @@ function nodeCrypto() {
 }
 var hashing;
 function sha2562(data) {
-  const digest = (hashing ??= nodeCrypto() ?? {}).hash?.("sha256", data, "buffer");
-  return digest === void 0 ? sha256(data) : new Uint8Array(digest);
+  try {
+    const digest = (hashing ??= nodeCrypto() ?? {}).hash?.("sha256", data, "buffer");
+    return digest === void 0 ? sha256(data) : new Uint8Array(digest);
+  } catch {
+    hashing = {};
+    return sha256(data);
+  }
 }
 var checkInNode = (key, message, signature) => {
   const x = btoa(String.fromCharCode(...key)).replaceAll("+", "-").replaceAll("/", "_").replace("=", "");
@@ -11052,7 +11057,7 @@ var Glance = class {
 var everyNode = 4;
 var patience = 20;
 var mostStreams = 1;
-var streamLeft = /* @__PURE__ */ new Error("the stream is no longer read");
+var waitEnded = /* @__PURE__ */ new Error("the client no longer waits");
 function voids(status, earlier) {
   if (earlier === void 0) {
     return false;
@@ -11189,14 +11194,11 @@ var Follower = class {
       const { clock, pollInterval } = this.settings;
       let told = "";
       let checked2 = clock.now();
-      let pause;
       for (let next = read(); ; ) {
-        const isDue = clock.now() >= checked2 + patience * pollInterval;
-        const news = isDue ? void 0 : await Promise.race([next, pause ??= clock.sleep(patience * pollInterval, ends2)]);
+        const news = clock.now() < checked2 + patience * pollInterval ? await this.orPause(next, ends2) : void 0;
         if (news === void 0) {
           const status2 = await fetchStatus(this.settings, this.nodes, id, signal, { final: true, share, members });
           checked2 = clock.now();
-          pause = void 0;
           if (status2.state === "dropped" && status2.intent?.kind === "ask") {
             return;
           }
@@ -11226,7 +11228,17 @@ var Follower = class {
       }
     } finally {
       this.streams--;
-      left.abort(streamLeft);
+      left.abort(waitEnded);
+    }
+  }
+  /** Waits for news; undefined where none come for a while. One pause for many races would keep all their news in memory. */
+  async orPause(news, signal) {
+    const came = new AbortController();
+    try {
+      const pause = this.settings.clock.sleep(patience * this.settings.pollInterval, anySignal(signal, came.signal));
+      return await Promise.race([news, pause]);
+    } finally {
+      came.abort(waitEnded);
     }
   }
 };
