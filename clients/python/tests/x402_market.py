@@ -34,10 +34,10 @@ Relay = Callable[[Pass, dict[str, Any]], Awaitable[httpx.Response]]
 
 
 @functools.cache
-def shared_network() -> SimpleNamespace:
+def shared_network(flags: tuple[str, ...]) -> SimpleNamespace:
     """Starts the network with a payer's and a seller's wallet. MEMBERS sets its size."""
     live = test_live.OnANetwork()
-    live.flags = ("--members", os.environ.get("MEMBERS", "1"), "--observers", "0", "--window", "1s")
+    live.flags = ("--members", os.environ.get("MEMBERS", "1"), "--observers", "0", *flags)
     atexit.register(live.doCleanups)
     live.setUp()
     return SimpleNamespace(live=live, key=live.wallet("payer", 10), pay_to=live.wallet("shop", 1).address)
@@ -63,8 +63,10 @@ class Killed(BaseException):
 class Market(unittest.IsolatedAsyncioTestCase):
     """A test can replace `relay`, which gets each paid request, and `work`, which each run awaits."""
 
+    flags: tuple[str, ...] = ("--window", "1s")
+
     def run(self, result: Any = None) -> Any:
-        self.network = shared_network()
+        self.network = shared_network(self.flags)
         return super().run(result)
 
     async def asyncSetUp(self) -> None:

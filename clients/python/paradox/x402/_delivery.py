@@ -120,7 +120,7 @@ class Delivery:
                 await self._calls.lower(call, _outcome_of(reply).get("amount"))
                 if await self._calls.header(call) == header:
                     return reply
-            elif reason == "duplicate_payment" and is_shared:
+            elif reason == "duplicate_payment" and is_shared and not await self._calls.is_revoked(call):
                 tries += 1
                 await self._pause(tries)
             else:

@@ -1,12 +1,14 @@
 """Keeps the open payments of a wallet within its confirmed funds and its session's limit."""
 
 import asyncio
+import contextlib
 import time
 from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any
 
 from .. import intent
+from .._node import BAD_ANSWER
 from ..sessions import Session, has_prompt_sessions, lag_pauses, read_session
 from ._link import Link, is_proven, is_taken, signing_key
 from ._wire import PaymentError
@@ -75,6 +77,13 @@ class Funds:
     def release(self, hold: Hold) -> None:
         """Ends a reservation, if it is one."""
         self._holds.discard(hold)
+
+    async def is_revoked(self, i: intent.Intent) -> bool:
+        """Reports whether the node says that the key of a payment has no session left."""
+        with contextlib.suppress(*BAD_ANSWER):
+            shortage = self._shortage(Hold(i), await self._read(i), set()) if "signer" in i else None
+            return shortage is not None and shortage.code == "unknown_session"
+        return False
 
     async def _read(self, i: intent.Intent) -> dict[str, Any]:
         """Reads a payment's wallet. Another node may have confirmed its session a moment ago, so that is waited for."""

@@ -77,7 +77,10 @@ class Link:
         return await self.run(self.client._status, id, answer)
 
     async def submit(self, signed: intent.Intent) -> Status | None:
-        """Submits an intent, and returns its proof if that comes within seconds. A refusal is a PaymentError."""
+        """Submits an intent, and returns its proof if that comes within seconds.
+
+        A refusal is a PaymentError. So is a stalled intent, which can still settle, but is not worth a wait.
+        """
         id = intent.intent_id(self.network, signed)
         body = f'{{"intents":[{intent.to_json(self.network, signed)}]}}'.encode()
         (result,) = (await self.ask("/api/intents?wait=confirmed", body))["results"]
@@ -94,6 +97,8 @@ class Link:
 
         if is_proven(status):
             return status
+        if status.stalled:
+            raise PaymentError("settlement_pending", f"{id} is stalled: {status.detail[:300]}", id)
         if result.get("code") in ("rate_limited", "pool_full"):
             return None  # The node's own bounds pass.
         if result.get("code") or result.get("state") == "dropped":
