@@ -183,6 +183,15 @@ class BadInput(Market):
         id = intent.intent_id(self.client.network, self.intent_of(self.payments[0]))
         self.assertEqual((told["transaction"], told["amount"], self.books[-1].id), (id, str(CEILING), id))
 
+    async def test_a_final_that_cannot_be_stored_is_cancelled(self) -> None:
+        def add(name: str, value: bytes) -> bool:
+            if name.endswith(".final"):
+                raise OSError("the disk is full")
+            return store(name, value)
+
+        store, self.payer._calls._store.add = self.payer._calls._store.add, add
+        self.assertIn("the disk is full", (await self.check(charged=0, finals=0)).text)
+
     async def test_a_bill_under_exact_is_not_paid(self) -> None:
         async def relay(send: Pass, payment: dict[str, Any]) -> httpx.Response:
             await self.goods()

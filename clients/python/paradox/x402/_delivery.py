@@ -117,7 +117,10 @@ class Delivery:
 
             reason = _reason_of(reply)
             if reason == "payment_due" and header == call.header:
-                await self._calls.lower(call, _outcome_of(reply).get("amount"))
+                try:
+                    await self._calls.lower(call, _outcome_of(reply).get("amount"))
+                except OSError as error:  # The seller has the ceiling, so that must still be cancelled.
+                    return error
                 if await self._calls.header(call) == header:
                     return reply
             elif reason == "duplicate_payment" and is_shared and not await self._calls.is_revoked(call):
