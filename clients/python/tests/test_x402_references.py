@@ -108,6 +108,23 @@ class References(Market):
         self.work = work
         self.assertEqual((await self.buy(reference="job")).text, "goods 1")
 
+    async def test_a_worker_that_outlasts_forget_leaves_nothing_for_the_next_purchase(self) -> None:
+        async def relay(send: Pass, payment: dict[str, Any]) -> httpx.Response:
+            self.relay = lambda send, payment: send()
+            response = await send()
+            await self.buy(price, reference=price, paying=self.open_payer()[1])
+            await self.payer.forget(price)
+            if price == str(CEILING):  # This time, the next purchase comes first.
+                await self.buy(price, reference=price, paying=self.open_payer()[1])
+            return response
+
+        for price in ("1234", str(CEILING)):
+            self.relay = relay
+            late, got = [await self.buy(price, reference=price) for _ in range(2)]
+            self.assertNotEqual(outcome_of(late)["transaction"], outcome_of(got)["transaction"])
+            self.assertEqual((got.text, outcome_of(got)["transaction"]), (f"goods {self.runs}", self.books[-1].id))
+        self.assertEqual(self.runs, 4)
+
     async def test_workers_with_one_key_choose_different_nonces(self) -> None:
         before, workers = self.funds(), [self.paying, self.open_payer()[1]]
         got = await asyncio.gather(*(self.buy(reference=f"job {k}", paying=workers[k % 2]) for k in range(8)))

@@ -129,6 +129,11 @@ class Purchases:
             detail = f"{self._store.directory / stem}.* are damaged; restore them, or forget their reference"
             raise PaymentError("invalid_reference", detail) from error
 
+    def of(self, call: SharedCall) -> Attempt | None:
+        """Returns the attempt of a call, unless it is forgotten. Another purchase can have its stem by then."""
+        attempt = self.read(call.stem)
+        return attempt if attempt and attempt.call and attempt.call.id == call.id else None
+
     def has_end(self, stem: str) -> bool:
         """Reports whether an attempt has ended."""
         return self._store.get(f"{stem}.end") is not None
@@ -147,12 +152,16 @@ class Purchases:
     def abandon(self, stem: str) -> None:
         """Ends an attempt as unpaid, unless its payment may have left."""
         if self._add(stem, "sent", {}):
-            self.end(stem, None)
+            self._add(stem, "end", {"state": "unpaid"})
 
-    def end(self, stem: str, charge: Charge | None) -> None:
-        """Stores the proven end of an attempt."""
+    def end(self, call: SharedCall, charge: Charge | None) -> None:
+        """Stores the proven end of a call. If it is forgotten, no record stays for the next purchase to find."""
         paid = charge and {"state": "paid", "id": charge.id, "amount": str(charge.amount), "fee": str(charge.fee)}
-        self._add(stem, "end", paid or {"state": "unpaid"})
+        if self.of(call):
+            self._add(call.stem, "end", paid or {"state": "unpaid"})
+        if self._store.get(call.record("claim")) is None:
+            self._store.delete(call.record("end"))
+            self._store.delete(call.record("final"))
 
     def forget(self, reference: str) -> None:
         """Deletes the attempts of a reference. In this order, a crash leaves no record for a new attempt to find."""

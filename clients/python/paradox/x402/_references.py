@@ -79,12 +79,12 @@ class References:
     async def close(self, call: Call, seconds: float, *, expected: bool = False) -> Charge | None:
         """Uses up the nonce of a call, unless another caller has, and stores the end."""
         assert isinstance(call, SharedCall)
-        if (attempt := await self._link.run(self._purchases.read, call.stem)) and attempt.state != "open":
+        if (attempt := await self._link.run(self._purchases.of, call)) and attempt.state != "open":
             self._calls.untrack(call)
             return attempt.charge
 
         charge = await self._calls.close(call, seconds, expected=expected)
-        await self._link.run(self._purchases.end, call.stem, charge)
+        await self._link.run(self._purchases.end, call, charge)
         return charge
 
     async def may_be_running(self, call: Call) -> bool:
