@@ -64,8 +64,8 @@ export class Stage {
     stage.node = await stage.#listen((request) => stage.nodeIsDown ? Promise.reject(new Error('down')) : forward(net.nodes[0], request));
     stage.url = await stage.#listen((request) => {
       const payment = paymentOf(request);
-      const seller = (request.url === '/mcp' && stage.#processes.sellerOfTools) || stage.#processes.seller;
-      const pass = (changes) => forward(seller.url, { ...request, ...changes });
+      const seller = () => (request.url === '/mcp' && stage.#processes.sellerOfTools) || stage.#processes.seller; // A relay may restart it.
+      const pass = (changes) => forward(seller().url, { ...request, ...changes });
       return payment === undefined ? pass() : stage.relay(pass, stage.payments.push(payment), request);
     });
     stage.front = await stage.#listen(async ({ url }) => ({ status: 307, headers: { location: stage.url + url } }));
