@@ -12,6 +12,7 @@ import { after, before, describe, test as unbounded } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
+import { CallToolResultSchema } from '@modelcontextprotocol/sdk/types.js';
 import { createMemoryStore, createParadoxClient, systemClock } from '@phantom-paradox/client';
 import { createFileStore } from '@phantom-paradox/client/node';
 import { createKeypairSigner, createPayIntent, intentFromJson, intentId, intentToJson, signIntent } from '@phantom-paradox/core';
@@ -941,6 +942,20 @@ describe('tools', () => {
     const { call, payments } = await toolOf(() => results.shift());
     assert.deepEqual([(await call()).resultType, (await call()).structuredContent.error], ['input_required', 'unexpected_error']);
     await assertSpent(...payments);
+  });
+
+  test('a result whose content the SDK would reject costs nothing', async () => {
+    const resource = (fields) => ({ type: 'resource', resource: { uri: 'file:///a', ...fields } });
+    const whole = [{ type: 'text', text: '' }, { type: 'audio', data: 'AA==', mimeType: 'audio/wav' }, { type: 'resource_link', uri: 'file:///a', name: 'a' }, resource({ blob: 'AA==' })];
+    const broken = ['goods', { type: 'text', text: undefined }, { type: 'image', data: 'data:image/png;base64,AA==', mimeType: 'image/png' }, resource({})];
+    const results = [{ content: whole }, { content: [], structuredContent: [] }, ...broken.map((block) => ({ content: [block] }))];
+    let next = 0;
+    const { call, payments } = await toolOf(() => results[next++]);
+    for (const result of results) {
+      const isSold = (await call())._meta?.['x402/payment-response'].success === true;
+      assert.equal(isSold, CallToolResultSchema.safeParse(result).success, JSON.stringify(result));
+    }
+    await assertSpent(...payments.slice(1));
   });
 
   test("upstream's own wrappers are refused with the names of ours", async () => {

@@ -32,6 +32,38 @@ export type ToolError = {
 
 export const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null && !Array.isArray(value);
 
+const isText = (value: unknown): value is string => typeof value === 'string';
+
+function isBase64(value: unknown): boolean {
+  try {
+    return isText(value) && isText(atob(value));
+  } catch {
+    return false;
+  }
+}
+
+/** Reports whether a block of content has the fields that MCP requires of its type. */
+function isContent(block: unknown): boolean {
+  const { type, text, data, mimeType, uri, name, resource } = Object(block) as Record<string, unknown>;
+  switch (type) {
+    case 'text':
+      return isText(text);
+    case 'image':
+    case 'audio':
+      return isBase64(data) && isText(mimeType);
+    case 'resource_link':
+      return isText(uri) && isText(name);
+    default:
+      return type === 'resource' && isObject(resource) && isText(resource['uri']) && (isText(resource['text']) || isBase64(resource['blob']));
+  }
+}
+
+/** Reports whether a value has the form of a result. It checks no optional field of a block. */
+export function isResult(value: unknown): boolean {
+  const { content = [], structuredContent = {} } = Object(value) as Record<string, unknown>;
+  return isObject(value) && Array.isArray(content) && content.every(isContent) && isObject(structuredContent);
+}
+
 /** Reports whether a result is no answer: an error, or a request for more input. */
 export const isFailure = (result: ToolResult): boolean => Boolean(result.isError) || result['resultType'] === 'input_required';
 
