@@ -213,6 +213,7 @@ test('a cancellation that crosses the answer keeps it for the repeat, but only o
   const lost = await crossed();
   assert.equal(await crossed(), lost);
   assert.notEqual(goodsOf(await second.call('shop__fixed', { question: 'crossed' })), lost);
+  await until(() => keptAnswers() === 0);
 }));
 
 test('a paid answer that the seller withholds is reported with its payment before another is bought', () => charging(2n * fixedCost, async () => {
@@ -223,6 +224,20 @@ test('a paid answer that the seller withholds is reported with its payment befor
 
   assertFails(await first.call('shop__lost', { question: 'lost' }), reported);
   assert.equal(runsOf('lost'), 2);
+}));
+
+test('a copy that the seller denies does not replace the answer that another has kept', () => charging(fixedCost, async () => {
+  await until(() => keptAnswers() === 0);
+  const denials = shop.hold('denials');
+  const release = await giveUp(first, 'shop__once', { question: 'once' });
+  const joined = shop.nextPayment();
+  const repeat = second.call('shop__once', { question: 'once' });
+  await joined;
+  release();
+
+  await until(() => keptAnswers() === 1);
+  denials.release();
+  goodsOf(await repeat);
 }));
 
 test('nothing is signed beyond the limits of the configuration', () => charging(0n, async () => {
@@ -260,7 +275,7 @@ test("a seller's tools stay under its name, and sellers that fail hide no others
   const wallet = await start({ seller: Object.entries({ shop, ...others }).map(([name, { url }]) => `${name},${url},${till.signer.address}`) });
   const { tools } = await wallet.host.listTools();
 
-  const sold = ['fixed', 'metered', 'dear', 'upfront', 'foreign', 'lost', 'huge', 'wallet_budget'].map((name) => `shop__${name}`);
+  const sold = ['fixed', 'metered', 'dear', 'upfront', 'foreign', 'lost', 'once', 'huge', 'wallet_budget'].map((name) => `shop__${name}`);
   assert.deepEqual(tools.map(({ name }) => name), ['wallet_budget', 'wallet_purchases', ...sold]);
   assert.deepEqual(Object.keys(tools.at(-1)).sort(), ['description', 'inputSchema', 'name']);
   assert.match(tools.at(-1).description, /^A tool of the seller shop\. A call costs at most 0\.01 TUSD.*: d{2000}$/);

@@ -90,6 +90,13 @@ export class Shop {
       const result = await sell('lost', { price: '0.001 TUSD' })(args, extra);
       return result.isError ? result : { ...text('it is gone'), isError: true };
     });
+    mcp.registerTool('once', { inputSchema }, async (args, extra) => {
+      let hasRun = false;
+      const result = await this.seller.tool({ name: 'once', price: '0.001 TUSD' }, () => (hasRun = true) && work(args))(args, extra);
+      if (result.isError || hasRun) return result;
+      await this.#gates.get('denials');
+      return { ...text('it is gone'), isError: true };
+    });
     mcp.registerTool('huge', { inputSchema }, async () => text('x'.repeat(9 << 20)));
     mcp.registerTool('wallet_budget', { title: 'Budget', description: 'd'.repeat(9000), annotations: { readOnlyHint: true } }, async () => text('no limit'));
     mcp.registerTool('dotted.name', {}, async () => text('unreachable'));
