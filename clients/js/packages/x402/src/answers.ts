@@ -141,8 +141,9 @@ export class Answers {
     }
   }
 
-  private async mayBeRunning({ shared, intent }: Call): Promise<boolean> {
-    return shared !== undefined && (await this.link.time.now()) <= intent.expires && !(await shared.hasEnded());
+  private async mayBeRunning(call: Call): Promise<boolean> {
+    const { shared, intent } = call;
+    return shared !== undefined && (await this.link.time.now()) <= intent.expires && !(await shared.hasEnded()) && !(await this.calls.isRevoked(call));
   }
 
   private pause(k: number, signal: AbortSignal | undefined): Promise<void> {

@@ -96,6 +96,12 @@ export class Funds {
     });
   }
 
+  /** Reports whether a node says that a key has no session left. */
+  async isRevoked(key: Pick<Charge, 'from' | 'signer' | 'mint'>): Promise<boolean> {
+    const charge = { ...key, cost: 0n };
+    return key.signer !== key.from && this.shortage(charge, await this.readFor(charge), [])?.code === 'unknown_session';
+  }
+
   /** Reads what a charge needs. Another node may have confirmed its session a moment ago, so one that is missing is waited for. */
   private async readFor({ from, mint, signer }: Charge): Promise<Reading> {
     const read = (): Promise<Reading> => this.read(from, mint, signer);

@@ -1,6 +1,6 @@
 // What both sides ask of the nodes. Only a proof makes an intent count.
 import type { IntentStatus, ParadoxClientConfig } from '@phantom-paradox/client';
-import { NetworkTime, Nodes, configError, exchangeNatively, fetchStatus, readConfirmed, readResult, sendPatiently, sendingError, settle } from '@phantom-paradox/client/internal';
+import { NetworkTime, Nodes, configError, exchangeNatively, fetchStatus, isStalled, readConfirmed, readResult, sendPatiently, sendingError, settle } from '@phantom-paradox/client/internal';
 import type { Answer, Settings } from '@phantom-paradox/client/internal';
 import { PARADOX_ERROR__CLIENT__REFUSED, ParadoxError, encodeIntentList, isParadoxError } from '@phantom-paradox/core';
 import type { IntentId, Key, RefusalCode, SignedIntent, Slice } from '@phantom-paradox/core';
@@ -65,7 +65,8 @@ export class Link {
 
   /**
    * Submits an intent and waits a few seconds for its proof. It throws a PaymentError if every node refuses the intent and none has a proof.
-   * Each attempt begins at another node, because one may keep the intent to itself.
+   * Each attempt begins at another node, because one may keep the intent to itself. Once each has had its turn, it also throws for a stalled
+   * intent, which can still settle, but is not worth a wait.
    */
   async submit(id: IntentId, intent: SignedIntent, attempt: number, signal: AbortSignal): Promise<Proven | undefined> {
     const { nodes } = this.settings;
@@ -77,8 +78,16 @@ export class Link {
     const send = (): Promise<Proven | undefined> => this.nodes.ask(question, (a) => this.read(admitted(a, id), id, signal))
       .catch((error: unknown) => Promise.reject(sendingError(error, id, id)));
     const confirmed = await sendPatiently(this.settings, send, signal).catch((error: Error) => void (failure = error));
+    if (confirmed !== undefined) {
+      return confirmed;
+    }
 
-    const proven = confirmed ?? provenBy(await this.status(id, signal));
+    const status = await this.status(id, signal);
+    const proven = provenBy(status);
+    if (proven === undefined && status.state === 'pending' && isStalled(status) && attempt >= nodes.length - 1) {
+      const cause = new PaymentError(status.why!.code.slice(0, 40), status.why!.detail.slice(0, 300), id);
+      throw new PaymentError('settlement_pending', `${id} is stalled: ${cause.detail}`, id, { cause });
+    }
     if (proven !== undefined || failure === undefined) {
       return proven;
     }
