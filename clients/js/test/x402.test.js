@@ -989,6 +989,43 @@ describe('references', () => {
     assert.notEqual(paymentOf(await paid(`${url}/upto/a`, job)), id);
   });
 
+  test('a worker that outlasts forget leaves nothing for the next purchase', async () => {
+    for (const isNextFirst of [false, true]) {
+      const { url } = await shop();
+      const purchases = createMemoryPurchaseStore();
+      const [target, other] = [`${url}${isNextFirst ? '' : '/upto'}/a`, paying(carol, { purchases })];
+      let first;
+      const relay = async (request, init, count) => {
+        const response = await fetch(request, init);
+        if (count > 1) return response;
+        first = paymentOf(await other.fetch(target, job));
+        await other.payer.forget('job');
+        if (isNextFirst) await abandoned(carol, target, job, 1, { purchases });
+        return response;
+      };
+      const late = await paying(carol, { purchases, relay }).fetch(target, job).then(paymentOf, ({ id }) => id);
+      assert.equal(late, first);
+
+      const next = paymentOf(await other.fetch(target, job));
+      assert.deepEqual([next === first, (await other.payer.purchase('job')).id], [false, next]);
+    }
+  });
+
+  test('a signer that outlasts forget does not leave its payment in the store', async () => {
+    const { url, runs } = await shop();
+    const purchases = createMemoryPurchaseStore();
+    let signatures = 0;
+    const sign = async (request) => {
+      if (signatures++ === 0) {
+        await assert.rejects(paying(carol, { purchases }).payer.forget('job'), { code: 'settlement_pending' });
+        await paying(carol, { purchases, ...later(100) }).payer.forget('job');
+      }
+      return carol.signer.sign(request);
+    };
+    const { payer, fetch: paid } = paying({ signer: { address: carol.signer.address, sign } }, { purchases });
+    assert.deepEqual([paymentOf(await paid(url, job)), runs.length], [(await payer.purchase('job'))?.id, 1]);
+  });
+
   test('a final payment whose record is not seen does not count as another intent', async () => {
     const { url } = await shop();
     const purchases = createMemoryPurchaseStore();
@@ -1040,6 +1077,12 @@ describe('references', () => {
     const owner = paying(carol, { purchases, ...later(400) });
     await assert.rejects(owner.fetch(`${url}/upto/held`, job), { code: 'settlement_pending' });
     assert.deepEqual([(await owner.payer.purchase('job')).state, runs.length], ['open', 1]);
+
+    // Its payment lives for 304 s, and clocks may differ by a minute.
+    const refusal = { code: 'settlement_pending', id: (await agent.payer.purchase('job')).id, message: /repeat its call/ };
+    await assert.rejects(paying(carol, { purchases, ...later(305) }).payer.forget('job'), refusal);
+    await owner.payer.forget('job');
+    assert.equal(await agent.payer.purchase('job'), undefined);
   });
 
   test('a reference that cannot be kept, a damaged record and a foreign payment send nothing', async () => {
@@ -1055,6 +1098,9 @@ describe('references', () => {
     const damaged = { ...purchases, get: async (name) => name.endsWith('.end') ? Buffer.from('{"state"') : purchases.get(name) };
     await assert.rejects(paying(carol, { purchases: damaged }).fetch(url, job), /\.end is damaged/);
     assert.equal(runs.length, 1);
+
+    await paying(carol, { purchases: damaged }).payer.forget('job');
+    assert.deepEqual(await purchases.names(), []);
   });
 });
 

@@ -125,6 +125,38 @@ class References(Market):
             self.assertEqual((got.text, outcome_of(got)["transaction"]), (f"goods {self.runs}", self.books[-1].id))
         self.assertEqual(self.runs, 4)
 
+    async def test_an_open_purchase_is_not_forgotten_while_its_payment_can_settle(self) -> None:
+        await self.die(1, arrives=False)
+        with self.assertRaisesRegex(PaymentError, "settlement_pending.*repeat its call") as refusal:
+            await self.payer.forget("job")
+        self.assertEqual(refusal.exception.id, (await self.payer.purchase("job")).id)
+
+        signed = self.intent_of(self.payments[0])
+        self.addCleanup(self.submit, signed)  # The next test needs the nonce used.
+        with mock.patch("paradox.x402._references.time", time=lambda: signed["expires"] + 60):
+            with self.assertRaisesRegex(PaymentError, "settlement_pending"):
+                await self.payer.forget("job")
+        with mock.patch("paradox.x402._references.time", time=lambda: signed["expires"] + 61):
+            await self.payer.forget("job")
+        self.assertIsNone(await self.payer.purchase("job"))
+
+    async def test_a_signer_that_outlasts_forget_does_not_leave_its_payment_in_the_store(self) -> None:
+        async def slowly(*arguments: Any) -> str:
+            self.payer._calls.sign = sign
+            with self.assertRaisesRegex(PaymentError, "settlement_pending"):
+                await self.payer.forget("job")
+            with mock.patch("paradox.x402._references.MARGIN", -3600):
+                await self.payer.forget("job")
+            return await sign(*arguments)
+
+        sign, self.payer._calls.sign = self.payer._calls.sign, slowly
+        id = outcome_of(await self.buy(reference="job"))["transaction"]
+        self.assertEqual([purchase.id for purchase in await self.payer.purchases()], [id])
+
+        self.record("end").write_text("{")  # Forgetting is the remedy for a damaged record.
+        await self.payer.forget("job")
+        self.assertEqual(await self.payer.purchases(), [])
+
     async def test_workers_with_one_key_choose_different_nonces(self) -> None:
         before, workers = self.funds(), [self.paying, self.open_payer()[1]]
         got = await asyncio.gather(*(self.buy(reference=f"job {k}", paying=workers[k % 2]) for k in range(8)))

@@ -112,8 +112,11 @@ class Payer:
         return [attempt.purchase() for attempt in await self._link.run(self._purchases.all)]
 
     async def forget(self, reference: str) -> None:
-        """Deletes a purchase, so that its reference can pay again. Forget only what no caller will repeat."""
-        await self._link.run(self._purchases.forget, check_reference(reference))
+        """Deletes a purchase, so that its reference can pay again. Forget only what no caller will repeat.
+
+        It raises `settlement_pending` while the purchase is open and its payment can still settle.
+        """
+        await self._link.run(self._references.forget_purchase, check_reference(reference))
 
     async def _handle(self, inner: httpx.AsyncBaseTransport, request: httpx.Request) -> httpx.Response:
         await request.aread()

@@ -147,7 +147,11 @@ class Purchases:
 
     def send(self, call: SharedCall) -> bool:
         """Stores the payment of an attempt, and reports whether it may leave. It may not if that is abandoned."""
-        return self._add(call.stem, "sent", {"id": call.id, "header": call.header})
+        is_stored = self._add(call.stem, "sent", {"id": call.id, "header": call.header})
+        if is_stored and self._store.get(call.record("claim")) is None:  # It is forgotten.
+            self._store.delete(call.record("sent"))
+            return False
+        return is_stored
 
     def abandon(self, stem: str) -> None:
         """Ends an attempt as unpaid, unless its payment may have left."""

@@ -98,6 +98,22 @@ class References:
     def forget(self, call: Call) -> None:
         """Does nothing, because a purchase outlives its answer."""
 
+    def forget_purchase(self, reference: str) -> None:
+        """Deletes a purchase, unless that would drop a payment which can still settle. It blocks."""
+        try:
+            attempt = self._purchases.latest(reference)
+        except PaymentError:  # Forgetting is the remedy for a damaged record.
+            attempt = None
+
+        if attempt and attempt.state == "open":
+            call = attempt.call
+            left = (call.intent["expires"] if call else attempt.claim.time) + MARGIN - int(time.time())
+            if left >= 0:
+                remedy = f"repeat its call with the same key to end it, or forget it in {left + 1} s"
+                detail = f"the purchase {reference!r} is open, and its payment can still settle; {remedy}"
+                raise PaymentError("settlement_pending", detail, call.id if call else "")
+        self._purchases.forget(reference)
+
     async def _latest(self, reference: Reference) -> Attempt | None:
         attempt = await self._link.run(self._purchases.latest, reference.name)
         if attempt and attempt.claim.digest != reference.digest:

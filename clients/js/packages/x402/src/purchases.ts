@@ -69,12 +69,18 @@ export class Attempt {
     private readonly number: number,
   ) {}
 
-  /** Writes a record, and reports false if another call has written it first. */
-  add<Kind extends keyof Records>(kind: Kind, record: Records[Kind]): Promise<boolean> {
+  /** Writes a record, and reports false if another call has written it first, or if the attempt is forgotten. */
+  async add<Kind extends keyof Records>(kind: Kind, record: Records[Kind]): Promise<boolean> {
     if (this.number > mostAttempts) {
       throw new PaymentError('invalid_reference', `${mostAttempts} attempts with this reference have ended unpaid; use another one`);
     }
-    return this.store.add(this.name(kind), Buffer.from(JSON.stringify(record)));
+
+    const isAdded = await this.store.add(this.name(kind), Buffer.from(JSON.stringify(record)));
+    if (isAdded && kind !== 'claim' && !(await this.isClaimed())) {
+      await this.store.delete(this.name(kind)); // The next purchase would take it for its own.
+      return false;
+    }
+    return isAdded;
   }
 
   /** Reads a record. A damaged one must not count as missing, because its reference would pay again. */
@@ -147,12 +153,6 @@ export class Purchases {
       const claim = await this.ownClaim(attempt);
       return claim && task(attempt, claim);
     });
-  }
-
-  async forget(reference: string): Promise<void> {
-    for (const attempt of (await this.attempts(reference)).reverse()) {
-      await attempt.delete();
-    }
   }
 
   /** Finds the latest attempt of every reference in the store, from the names alone. */

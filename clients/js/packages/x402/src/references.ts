@@ -1,6 +1,6 @@
 // The payer's rules for a call with a reference: one attempt at a time, which any process can join, and a new one only after it has ended unpaid.
 import { margin } from '@phantom-paradox/client/internal';
-import { signingKey } from '@phantom-paradox/core';
+import { PARADOX_ERROR__CLIENT__INVALID_CONFIG, isParadoxError, signingKey } from '@phantom-paradox/core';
 import type { IntentId, Key, PayIntent } from '@phantom-paradox/core';
 
 import { digestOf } from './answers.js';
@@ -12,6 +12,7 @@ import type { Link } from './link.js';
 import type { NonceHolds } from './nonceholds.js';
 import type { Attempt, Purchases, Records } from './purchases.js';
 import { PaymentError, decodeHeader, readPayment } from './wire.js';
+import type { Payment } from './wire.js';
 
 /** An offer that upstream's client has approved for a request. */
 export interface Order {
@@ -91,6 +92,35 @@ export class References {
     });
   }
 
+  /** Deletes a purchase, unless that would drop a payment which can still settle. */
+  async forget(reference: string): Promise<void> {
+    const attempts = (await this.purchases.attempts(reference)).reverse();
+
+    // Forgetting is the remedy for a damaged record.
+    const isDamage = (error: unknown): boolean => error instanceof PaymentError || isParadoxError(error, PARADOX_ERROR__CLIENT__INVALID_CONFIG);
+    const open = await (attempts[0] && this.openPayment(attempts[0]).catch((error: Error) => (isDamage(error) ? undefined : Promise.reject(error))));
+    const left = open === undefined ? -1n : open.expires + margin - (await this.link.time.now());
+    if (left >= 0n) {
+      const remedy = `repeat its call with the same key to end it, or forget it in ${left + 1n} s`;
+      throw new PaymentError('settlement_pending', `the purchase "${reference}" is open, and its payment can still settle; ${remedy}`, open?.id);
+    }
+
+    for (const attempt of attempts) {
+      await attempt.delete();
+    }
+  }
+
+  /** Returns the payment of an open attempt. Until that is stored, the time of the claim stands for its expiry. */
+  private async openPayment(attempt: Attempt): Promise<{ id?: IntentId; expires: bigint } | undefined> {
+    const claim = await attempt.get('claim');
+    if (claim === undefined || (await attempt.get('end')) !== undefined) {
+      return undefined;
+    }
+
+    const sent = await attempt.get('sent');
+    return sent?.id === undefined ? { expires: BigInt(claim.time) } : { id: sent.id, expires: this.paymentIn(sent.header).intent.expires };
+  }
+
   /** Claims an attempt, and pays. It gives undefined if another call has the attempt. */
   private async begin({ reference, request, digest, signal }: Wish, attempt: Attempt, order: Order): Promise<Response | undefined> {
     const { method, url } = request;
@@ -122,9 +152,14 @@ export class References {
     // After a failed write the record may exist all the same, so the payment is cancelled, not discarded.
     const { call, header } = signed;
     const { asker } = order;
-    Object.assign(call, { sent: { method, url, digest, asker, header }, shared: this.share(attempt, call.intent, true) });
+    Object.assign(call, { sent: { method, url, digest, asker, header }, shared: this.share(attempt, call, true) });
     const cancel = (): Promise<unknown> => this.calls.close(call, this.link.proofWait);
-    if (!(await attempt.add('sent', { id: call.id, header, asker }).catch((error: Error) => cancel().then(() => Promise.reject(error))))) {
+    const isStored = await attempt.add('sent', { id: call.id, header, asker }).catch(async (error: unknown) => {
+      await cancel();
+      await this.abandon(attempt);
+      throw error;
+    });
+    if (!isStored) {
       await cancel();
       return undefined;
     }
@@ -173,28 +208,40 @@ export class References {
 
   /** Returns the call of a stored payment. That is verified, so an edited record cannot get the key to sign anything. */
   private async restore(attempt: Attempt, { method, url, digest }: Records['claim'], { header, asker }: Sent): Promise<Call> {
-    const { network, verify } = this.link.settings;
-    const payment = decodeHeader(header);
-    const { id, intent } = readPayment(network, String(payment?.accepted?.extra?.['realm']), payment?.payload, verify);
+    const { network } = this.link.settings;
+    const { id, intent } = this.paymentIn(header);
 
     // The network forgets the nonces of a session key, and would then take a cancel of one that has paid.
     const longestAge = BigInt(Math.max(...Object.values(network.maxAge).map(Number)));
     const isRemembered = this.key === intent.from || (await this.link.time.now()) < intent.created + longestAge;
     const isOwn = signingKey(intent) === this.key && intent.from === this.purchases.owner.wallet;
 
-    const call = { id, intent, timeout: longestTimeout, sent: { method, url, digest, asker, header }, shared: this.share(attempt, intent, isOwn && isRemembered) };
+    const call = { id, intent, timeout: longestTimeout, sent: { method, url, digest, asker, header }, shared: this.share(attempt, { id, intent }, isOwn && isRemembered) };
     await this.calls.refresh(call);
     return call;
   }
 
-  private share(attempt: Attempt, intent: PayIntent, canSign: boolean): Shared {
+  private paymentIn(header: string): Payment {
+    const { network, verify } = this.link.settings;
+    const payment = decodeHeader(header);
+    return readPayment(network, String(payment?.accepted?.extra?.['realm']), payment?.payload, verify);
+  }
+
+  private share(attempt: Attempt, { id, intent }: Pick<Call, 'id' | 'intent'>, canSign: boolean): Shared {
+    // Once a purchase is forgotten, the next one has the same names for its records.
+    const isOwn = async (): Promise<boolean> => (await attempt.get('sent'))?.id === id;
     return {
       canSign,
-      addFinal: (final) => attempt.add('final', final),
-      final: () => attempt.get('final'),
-      hasEnded: async () => (await attempt.get('end')) !== undefined,
+      addFinal: async (final) => (await isOwn()) && attempt.add('final', final),
+      final: async () => {
+        const final = await attempt.get('final');
+        return final && (await isOwn()) ? final : undefined;
+      },
+      hasEnded: async () => (await attempt.get('end')) !== undefined || !(await isOwn()),
       end: async (paid) => {
-        await attempt.add('end', paid === undefined ? { state: 'unpaid' } : { state: 'paid', id: paid.id, amount: `${paid.amount}`, fee: `${paid.fee}` });
+        if (await isOwn()) {
+          await attempt.add('end', paid === undefined ? { state: 'unpaid' } : { state: 'paid', id: paid.id, amount: `${paid.amount}`, fee: `${paid.fee}` });
+        }
         await this.holds.release(intent);
       },
     };
