@@ -249,13 +249,19 @@ test('nothing is signed beyond the limits of the configuration', () => charging(
     shop__upfront: /paid before it answers/,
     moved__fixed: /redirects to another URL/,
     stranger__fixed: /no such tool/,
-    shop__huge: /more than 8 MiB/,
+    shop__huge: /more than 9 MiB/,
   };
   for (const [name, pattern] of Object.entries(refusals)) assertFails(await first.call(name, { question: 'limits' }), pattern);
   assertFails(await first.call('shop__fixed', { question: 'x'.repeat(1 << 20) }), /more than 1 MiB/);
 
   assert.equal(shop.payments, payments, 'the payments that the seller has seen');
   assert.equal(redirected, 0, 'the requests that have followed a redirect');
+}));
+
+test('the largest result that is sold arrives, and a larger one costs nothing', () => charging(fixedCost, async () => {
+  const most = (8 << 20) - JSON.stringify({ content: [{ type: 'text', text: '' }], _meta: {} }).length;
+  assert.equal((await first.call('shop__sized', { question: `${most}` })).content[0].text.length, most);
+  assertFails(await first.call('shop__sized', { question: `${most + 1}` }), /answer_too_large.*Nothing was charged/);
 }));
 
 test('a seller that breaks off or restarts costs nothing, and is used again', () => charging(fixedCost, async () => {
@@ -275,7 +281,7 @@ test("a seller's tools stay under its name, and sellers that fail hide no others
   const wallet = await start({ seller: Object.entries({ shop, ...others }).map(([name, { url }]) => `${name},${url},${till.signer.address}`) });
   const { tools } = await wallet.host.listTools();
 
-  const sold = ['fixed', 'metered', 'dear', 'upfront', 'foreign', 'lost', 'once', 'huge', 'wallet_budget'].map((name) => `shop__${name}`);
+  const sold = ['fixed', 'metered', 'dear', 'upfront', 'foreign', 'lost', 'once', 'huge', 'sized', 'wallet_budget'].map((name) => `shop__${name}`);
   assert.deepEqual(tools.map(({ name }) => name), ['wallet_budget', 'wallet_purchases', ...sold]);
   assert.deepEqual(Object.keys(tools.at(-1)).sort(), ['description', 'inputSchema', 'name']);
   assert.match(tools.at(-1).description, /^A tool of the seller shop\. A call costs at most 0\.01 TUSD.*: d{2000}$/);

@@ -11,7 +11,7 @@ from typing import Annotated, Any
 import httpx
 import mcp
 from mcp.server.mcpserver import Context, MCPServer
-from mcp.types import CallToolResult, InputRequiredResult, TextContent
+from mcp.types import CallToolResult, ImageContent, InputRequiredResult, TextContent
 from paradox import intent
 from paradox.x402 import PaymentError
 from paradox.x402._wire import memo_of
@@ -120,6 +120,28 @@ class Tools(Market):
             self.assertEqual((await call_tool("write", {"price": 0})).structured_content, {"goods": "goods 9"})
         self.assertEqual(self.books, [])
         self.check_charge(before)
+
+    async def test_a_result_that_cannot_reach_its_client_costs_nothing(self) -> None:
+        results = {
+            "list": CallToolResult(content=[], structured_content=["goods"]),  # Before 2026, MCP has only objects.
+            "url": ImageContent(data="data:image/png;base64,AA==", mime_type="image/png"),
+            "large": "x" * (8 << 20),
+            "image": ImageContent(data="AA==", mime_type="image/png"),
+            "dict": {"content": [{"type": "text"}]},  # The SDK sends it as JSON in a text.
+        }
+
+        @self.server.tool(structured_output=False)
+        @self.seller.tool("0.001 TUSD")
+        def give(name: str) -> Any:
+            return results[name]
+
+        before = self.funds()
+        async with mcp.Client(self.server, mode="legacy") as client:
+            call_tool = self.payer.tools("shop", client, self.paying)
+            for name in results:
+                with self.subTest(name):
+                    self.assertEqual((await call_tool("give", {"name": name})).is_error, name not in ("image", "dict"))
+        self.check_charge(before, PRICE, PRICE)
 
     async def test_an_offer_is_read_from_the_text_and_a_lost_answer_comes_again(self) -> None:
         def change(result: Any) -> Any:

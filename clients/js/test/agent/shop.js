@@ -98,6 +98,7 @@ export class Shop {
       return { ...text('it is gone'), isError: true };
     });
     mcp.registerTool('huge', { inputSchema }, async () => text('x'.repeat(9 << 20)));
+    mcp.registerTool('sized', { inputSchema }, this.seller.tool({ name: 'sized', price: '0.001 TUSD' }, ({ question }) => text('x'.repeat(Number(question)))));
     mcp.registerTool('wallet_budget', { title: 'Budget', description: 'd'.repeat(9000), annotations: { readOnlyHint: true } }, async () => text('no limit'));
     mcp.registerTool('dotted.name', {}, async () => text('unreachable'));
 

@@ -93,10 +93,10 @@ class Sales:
         await self.collect(order)
         await self._claim(order, "run")
 
-    async def sell(self, order: Order, answer: Answer, price: int) -> Payment | None:
+    async def sell(self, order: Order, answer: Answer, price: int, max_bytes: int = MAX_ANSWER_BYTES) -> Payment | None:
         """Stores the answer of a run with its price, and then does what `collect` does."""
-        if len(answer.body) > MAX_ANSWER_BYTES:
-            raise PaymentError("answer_too_large", f"at most {MAX_ANSWER_BYTES} bytes are sold", order.id)
+        if len(answer.body) > max_bytes:
+            raise PaymentError("answer_too_large", f"at most {max_bytes} bytes are sold", order.id)
 
         # A process of 0.10.0 collects the ceiling for any record of the kind `answer`, and does not read a `bill`.
         due = price if price < order.intent["amount"] else None

@@ -30,6 +30,9 @@ export type ToolError = {
   _meta?: Record<string, unknown>;
 };
 
+/** The longest result that is sold, in bytes of JSON. Over stdio, the official SDK disconnects at a message of 10 MiB. */
+export const maxResultBytes = 8 << 20;
+
 export const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null && !Array.isArray(value);
 
 const isText = (value: unknown): value is string => typeof value === 'string';

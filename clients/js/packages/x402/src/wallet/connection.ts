@@ -4,10 +4,11 @@ import { StreamableHTTPClientTransport, StreamableHTTPError } from '@modelcontex
 import type { Transport } from '@modelcontextprotocol/sdk/shared/transport.js';
 import type { Implementation } from '@modelcontextprotocol/sdk/types.js';
 
+import { maxResultBytes } from '../toolwire.js';
 import { PaymentError } from '../wire.js';
 
-// A host with the official SDK disconnects at a message of 10 MiB.
-const maxResponseBytes = 8 << 20;
+// Beside its result, a response has the outcome, the envelope and any notifications.
+const maxResponseBytes = maxResultBytes + (1 << 20);
 
 // In milliseconds. A tool gets 300 s, and its seller then waits for a proof.
 const responseTimeout = 360_000;
