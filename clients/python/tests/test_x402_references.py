@@ -133,11 +133,12 @@ class References(Market):
 
         signed = self.intent_of(self.payments[0])
         self.addCleanup(self.submit, signed)  # The next test needs the nonce used.
-        with mock.patch("paradox.x402._references.time", time=lambda: signed["expires"] + 60):
-            with self.assertRaisesRegex(PaymentError, "settlement_pending"):
-                await self.payer.forget("job")
-        with mock.patch("paradox.x402._references.time", time=lambda: signed["expires"] + 61):
+        clock = self.enterContext(mock.patch("paradox.x402._references.time")).time
+        clock.return_value = signed["expires"] + 60
+        with self.assertRaisesRegex(PaymentError, "settlement_pending"):
             await self.payer.forget("job")
+        clock.return_value += 1
+        await self.payer.forget("job")
         self.assertIsNone(await self.payer.purchase("job"))
 
     async def test_a_signer_that_outlasts_forget_does_not_leave_its_payment_in_the_store(self) -> None:

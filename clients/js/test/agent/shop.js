@@ -92,7 +92,11 @@ export class Shop {
     });
     mcp.registerTool('once', { inputSchema }, async (args, extra) => {
       let hasRun = false;
-      const result = await this.seller.tool({ name: 'once', price: '0.001 TUSD' }, () => (hasRun = true) && work(args))(args, extra);
+      const run = () => {
+        hasRun = true;
+        return work(args);
+      };
+      const result = await this.seller.tool({ name: 'once', price: '0.001 TUSD' }, run)(args, extra);
       if (result.isError || hasRun) return result;
       await this.#gates.get('denials');
       return { ...text('it is gone'), isError: true };
