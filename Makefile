@@ -42,7 +42,7 @@ test-all: $(if $(filter ./... ./chain% ./testnet% ./cli%,$(or $(PKG),./...)),svm
 lint: formatted lint-new ## formatting, linters and types of every language but Rust (needs Python 3.11, shellcheck and the git history)
 	.ci/dense
 	.ci/wsl
-	$(LINT) run --config .golangci.new.yml
+	.ci/new-lines
 	$(LINT) run --build-tags $(TAGS)
 
 fmt: ## gofmt -w, and the blank lines that wsl wants in new Go files
