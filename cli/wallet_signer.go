@@ -15,6 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/cli/internal/execkey"
 	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/clients/go/textsigner"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
@@ -47,7 +48,7 @@ func givenTimeout(parsed *kong.Context) time.Duration {
 // load returns a signer that signs texts, such as intents, with the wallet's key.
 func (k keyFlags) load(ctx context.Context, a *app, c *config.Loaded) (client.Signer, error) {
 	key, err := k.signer(ctx, a, c, a.passphrase(ctx, c.PassphraseFile))
-	return execkey.Texts(key), err
+	return textsigner.Of(key), err
 }
 
 // loadWithPayer returns the wallet's signer and the signer of --payer. Without --payer, the wallet is the payer.

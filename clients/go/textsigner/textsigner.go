@@ -1,4 +1,5 @@
-package execkey
+// Package textsigner lets a key that signs Solana transactions sign intents too.
+package textsigner
 
 import (
 	"github.com/gagliardetto/solana-go"
@@ -8,8 +9,8 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 )
 
-// Texts returns the signer of texts that has the key of a signer of transactions.
-func Texts(s wallet.Signer) client.Signer {
+// Of returns the signer of texts that has the key of a signer of transactions.
+func Of(s wallet.Signer) client.Signer {
 	switch s := s.(type) {
 	case client.Signer:
 		return s
