@@ -56,7 +56,7 @@ func TestTransfersSettleEveryPosition(t *testing.T) {
 
 	net, transfers, paid := f.Net(), f.Transfers(), Int128{}
 	for _, tr := range transfers {
-		f.add(tr.To, tr.From, tr.Amount)
+		f.AddSum(tr.To, tr.From, tr.Amount)
 		paid = paid.Add(tr.Amount)
 	}
 	if f.Net() != (Int128{}) || paid != net || len(transfers) >= f.Wallets() {

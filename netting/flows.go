@@ -51,7 +51,7 @@ func (f *Flows) wallet(name string) uint32 {
 }
 
 // Add adds one payment. One that a wallet makes to itself is submitted volume and moves nothing.
-func (f *Flows) Add(from, to string, amount uint64) { f.add(from, to, FromUint64(amount)) }
+func (f *Flows) Add(from, to string, amount uint64) { f.AddSum(from, to, FromUint64(amount)) }
 
 // AddFee adds the fee of a payment, which is owed but is not a payment of its own. All fees go to one account.
 func (f *Flows) AddFee(from, account string, amount uint64) {
@@ -64,8 +64,8 @@ func (f *Flows) AddFee(from, account string, amount uint64) {
 	f.FeeAccount, f.Fees = account, f.Fees.Add(FromUint64(amount))
 }
 
-// add is Add for any amount. It returns the numbers of the two wallets.
-func (f *Flows) add(from, to string, amount Int128) (a, b uint32) {
+// AddSum is Add for any amount. It returns the indices of the two wallets in [Flows.Names].
+func (f *Flows) AddSum(from, to string, amount Int128) (a, b uint32) {
 	a, b = f.wallet(from), f.wallet(to)
 	f.Gross = f.Gross.Add(amount)
 	f.out[a] = f.out[a].Add(amount)
@@ -77,12 +77,15 @@ func (f *Flows) add(from, to string, amount Int128) (a, b uint32) {
 		f.isFeeAccountParty = true
 	}
 	if f.pairs != nil {
-		f.addToPair(pairOf(a, b), amount)
+		f.AddToPair(a, b, amount)
 	}
 	return a, b
 }
 
-func (f *Flows) addToPair(pair uint64, amount Int128) {
+// AddToPair adds to the sum of a pair alone, for a payment that was added before [Flows.KeepPairs]. from and to are
+// the indices that [Flows.AddSum] has returned.
+func (f *Flows) AddToPair(from, to uint32, amount Int128) {
+	pair := pairOf(from, to)
 	if sum, ok := f.pairs[pair]; ok || len(f.pairs) < MaxPairs {
 		f.pairs[pair] = sum.Add(amount)
 	}

@@ -57,7 +57,7 @@ func (d *Debts) addFund(amounts map[string]userfile.Amount, f openitems.Fund) er
 		return fmt.Errorf("%s has a row already; add up its funds", userfile.Quote(party))
 	}
 
-	if _, isParty := d.Flows.number[party]; !isParty {
+	if !d.Flows.Has(party) {
 		d.warnOfFunds(f, "names "+userfile.Quote(party)+", which is not in the list")
 		return nil
 	}
@@ -68,7 +68,7 @@ func (d *Debts) addFund(amounts map[string]userfile.Amount, f openitems.Fund) er
 	}
 
 	for ; d.Decimals < f.Amount.Places; d.Decimals++ {
-		if d.Flows.timesTen(); d.Flows.isTooLarge() {
+		if d.Flows.TimesTen(); isTooLarge(d.Flows) {
 			return errTooManyDigits
 		}
 	}

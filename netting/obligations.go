@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math/bits"
 	"strings"
 	"unicode"
 
@@ -83,7 +82,7 @@ func ReadList(r io.Reader, options ListOptions) (*Debts, error) {
 		return nil, err
 	}
 	if !options.Pairs {
-		o.Flows.pairs = nil
+		o.Flows.DropPairs()
 	}
 
 	o.warnOfAlikeNames()
@@ -223,10 +222,10 @@ func (o *obligations) add(row *openitems.Item) error {
 		flows = o.credits
 	}
 
-	for ; o.Decimals < row.Amount.Places && !o.Flows.isTooLarge() && !o.credits.isTooLarge(); o.Decimals++ {
-		o.Flows.timesTen()
+	for ; o.Decimals < row.Amount.Places && !isTooLarge(o.Flows) && !isTooLarge(o.credits); o.Decimals++ {
+		o.Flows.TimesTen()
 		if o.credits != nil {
-			o.credits.timesTen()
+			o.credits.TimesTen()
 		}
 	}
 
@@ -234,11 +233,11 @@ func (o *obligations) add(row *openitems.Item) error {
 	if o.Rows++; o.Rows <= openitems.ShownRows {
 		o.table.Reading.Show(row, row.Cells[debtorColumn], row.Cells[creditorColumn], o.Format(units))
 	}
-	debtor, creditor := flows.add(row.Cells[debtorColumn], row.Cells[creditorColumn], units)
+	debtor, creditor := flows.AddSum(row.Cells[debtorColumn], row.Cells[creditorColumn], units)
 	o.logPair(debtor, creditor, row.Amount)
 
 	switch {
-	case o.Flows.isTooLarge() || o.credits.isTooLarge():
+	case isTooLarge(o.Flows) || isTooLarge(o.credits):
 		return errTooManyDigits
 	case flows.Wallets() > MaxObligationWallets:
 		return fmt.Errorf("more than %d different names", MaxObligationWallets)
@@ -251,32 +250,15 @@ var errTooManyDigits = errors.New("the sum has more than 36 digits; round the am
 
 // isTooLarge reports whether the sums have reached 2^122. Below that, neither ten times one of them nor one
 // more amount overflows. f may be nil.
-func (f *Flows) isTooLarge() bool { return f != nil && f.Gross.Hi >= 1<<58 }
+func isTooLarge(f *Flows) bool { return f != nil && f.Gross.Hi >= 1<<58 }
 
 // scaled returns an amount in units of the list's last decimal place, which must not be before its own.
 func (d *Debts) scaled(amount userfile.Amount) Int128 {
 	units := FromUint64(amount.Digits)
 	for range d.Decimals - amount.Places {
-		units = units.timesTen()
+		units = units.TimesTen()
 	}
 	return units
-}
-
-// timesTen returns ten times an amount that is not negative.
-func (a Int128) timesTen() Int128 {
-	carry, lo := bits.Mul64(a.Lo, 10)
-	return Int128{Hi: a.Hi*10 + int64(carry), Lo: lo} //nolint:gosec // The carry is less than ten.
-}
-
-// timesTen adds a decimal place to all sums.
-func (f *Flows) timesTen() {
-	f.Gross = f.Gross.timesTen()
-	for i := range f.names {
-		f.out[i], f.in[i] = f.out[i].timesTen(), f.in[i].timesTen()
-	}
-	for pair, sum := range f.pairs {
-		f.pairs[pair] = sum.timesTen()
-	}
 }
 
 // plainName returns one spelling for names that look the same: accents are composed, and words
@@ -300,8 +282,8 @@ func (o *obligations) warnOfAlikeNames() {
 		return unicode.ToLower(unicode.ToUpper(r))
 	}
 
-	first, found := make(map[string]string, len(o.Flows.names)), 0
-	for _, name := range o.Flows.names {
+	first, found := make(map[string]string, len(o.Flows.Names())), 0
+	for _, name := range o.Flows.Names() {
 		folded := strings.Map(fold, norm.NFKD.String(name))
 		other, ok := first[folded]
 		if !ok {

@@ -47,14 +47,14 @@ func (o *obligations) applyCredits() error {
 
 	gross := o.Flows.Gross
 
-	if len(o.Flows.pairs) >= MaxPairs || len(o.credits.pairs) >= MaxPairs {
+	if o.Flows.PairCount() >= MaxPairs || o.credits.PairCount() >= MaxPairs {
 		return fmt.Errorf("a list with credit notes has fewer than %d pairs of debtor and creditor; split it", MaxPairs)
 	}
 
-	for _, pair := range slices.Sorted(maps.Keys(o.credits.pairs)) {
-		debtor := o.credits.names[pair>>32]
-		creditor := o.credits.names[uint32(pair)]
-		credit := o.credits.pairs[pair]
+	for _, pair := range o.credits.Pairs() {
+		debtor := pair.From
+		creditor := pair.To
+		credit := pair.Amount
 
 		if owed := o.Flows.Between(debtor, creditor); credit.Cmp(owed) > 0 {
 			o.objections.Add(fmt.Sprintf("the credit notes are %s more than %s owes %s; that much stays unused",
@@ -67,7 +67,7 @@ func (o *obligations) applyCredits() error {
 		}
 
 		payments := o.Flows.Payments
-		o.Flows.add(debtor, creditor, credit.Neg())
+		o.Flows.AddSum(debtor, creditor, credit.Neg())
 		o.Flows.Payments = payments
 	}
 

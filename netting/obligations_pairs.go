@@ -12,7 +12,7 @@ const maxPairLog = 16 << 20
 // logPair remembers a debt in some nine bytes. A credit note needs the sum of its pair, but most lists have
 // none, and keeping those sums takes five times the memory.
 func (o *obligations) logPair(debtor, creditor uint32, amount userfile.Amount) {
-	if o.Flows.pairs != nil || !o.fractions { // ReadObligations takes no credit notes.
+	if o.Flows.KeepsPairs() || !o.fractions { // ReadObligations takes no credit notes.
 		return
 	}
 
@@ -28,9 +28,7 @@ func (o *obligations) logPair(debtor, creditor uint32, amount userfile.Amount) {
 
 // keepPairs turns the log into sums by pair, which the flows keep from then on.
 func (o *obligations) keepPairs() {
-	if o.Flows.pairs == nil {
-		o.Flows.pairs = map[uint64]Int128{}
-	}
+	o.Flows.KeepPairs()
 
 	for log := o.pairLog; len(log) > 0; log = log[1:] {
 		var fields [3]uint64
@@ -41,7 +39,8 @@ func (o *obligations) keepPairs() {
 			log = log[size:]
 		}
 
-		o.Flows.addToPair(fields[0]<<32|fields[1], o.scaled(userfile.Amount{Digits: fields[2], Places: int(log[0])}))
+		amount := o.scaled(userfile.Amount{Digits: fields[2], Places: int(log[0])})
+		o.Flows.AddToPair(uint32(fields[0]), uint32(fields[1]), amount)
 	}
 
 	o.pairLog = nil

@@ -42,7 +42,7 @@ func (f *Flows) SetOff(funds map[string]Int128) (*Flows, error) {
 
 	for k, pair := range pairs {
 		if amount := g.capacityLeft(k); amount.Sign() > 0 {
-			paid.add(names[pair>>32], names[uint32(pair)], amount)
+			paid.AddSum(names[pair>>32], names[uint32(pair)], amount)
 		}
 	}
 
