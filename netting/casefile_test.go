@@ -65,16 +65,6 @@ func TestTransfersSettleEveryPosition(t *testing.T) {
 	}
 }
 
-func FuzzReadDebts(f *testing.F) {
-	f.Add("Title\ncreditor;debtor;amount\nA;B;1.200,50 €\nB;a;3\n")
-	f.Fuzz(func(t *testing.T, text string) {
-		d, err := ReadDebts(strings.NewReader(text), true, nil)
-		if err == nil && (d.Flows.Net().Sign() < 0 || d.Flows.Net().Cmp(d.Flows.Gross) > 0) {
-			t.Fatalf("got net %s, want it from 0 to the gross, %s", d.Flows.Net(), d.Flows.Gross)
-		}
-	})
-}
-
 func BenchmarkReadCase(b *testing.B) {
 	text := largeCase(100_000, 10_000).JSON()
 	b.SetBytes(int64(len(text)))

@@ -7,8 +7,8 @@
 // the same input, on any machine, gives the same bytes. What an intent is, whether it is signed, and what an outcome
 // does to the state belong to packages intent and ledger.
 //
-// Beside the engine it reads and writes cases (JSON) and lists of obligations (CSV) from a reader, sums up who owes whom (Flows) and finds
-// who owes each other in circles (Loop). Opening files and talking to a terminal belong to netting/command.
+// Beside the engine it reads and writes cases (JSON) from a reader, sums up who owes whom (Flows) and finds who owes
+// each other in circles (Loop). Lists of debts, files and the terminal belong to the packages in sheets/.
 //
 // Strings here are raw bytes (wallets, assets, ids, signers) and are ordered as bytes. The rules are written down in
 // docs/spec/netting.md, the shape of the engine in docs/decisions/.

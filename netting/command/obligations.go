@@ -17,11 +17,12 @@ import (
 	"github.com/phantom-paradox/paradox/internal/workbook"
 	"github.com/phantom-paradox/paradox/netting"
 	"github.com/phantom-paradox/paradox/netting/picture"
+	"github.com/phantom-paradox/paradox/sheets/obligations"
 )
 
 // runObligations nets a list of obligations.
 func runObligations(ctx context.Context, a Args, stdin io.Reader, stdout, stderr io.Writer) error {
-	in, size, err := open(ctx, a.Obligations, stdin, netting.MaxObligationBytes)
+	in, size, err := open(ctx, a.Obligations, stdin, obligations.MaxObligationBytes)
 	if err != nil {
 		return err
 	}
@@ -65,21 +66,21 @@ func runObligations(ctx context.Context, a Args, stdin io.Reader, stdout, stderr
 }
 
 // readList reads debts from CSV or a workbook.
-func readList(in io.Reader, o netting.ListOptions) (*netting.Debts, error) {
+func readList(in io.Reader, o obligations.ListOptions) (*obligations.Debts, error) {
 	text, err := workbook.Open(in, &o.File)
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", netting.ErrObligations, err)
+		return nil, fmt.Errorf("%w: %w", obligations.ErrObligations, err)
 	}
 
 	if o.File.IsWorkbook {
 		o.Progress = nil // It would count the bytes of the text, not of the file.
 	}
 
-	return netting.ReadList(text, o)
+	return obligations.ReadList(text, o)
 }
 
 // readFunds reads funds from CSV or a workbook.
-func readFunds(d *netting.Debts, in io.Reader, list ListArgs) (map[string]netting.Int128, error) {
+func readFunds(d *obligations.Debts, in io.Reader, list ListArgs) (map[string]netting.Int128, error) {
 	list.File.Sheet = list.FundsSheet
 
 	text, err := workbook.Open(in, &list.File)
@@ -91,10 +92,10 @@ func readFunds(d *netting.Debts, in io.Reader, list ListArgs) (map[string]nettin
 }
 
 // setOff returns the part of the debts that the funds can discharge.
-func setOff(ctx context.Context, d *netting.Debts, list ListArgs, stdin io.Reader) (*netting.Flows, error) {
+func setOff(ctx context.Context, d *obligations.Debts, list ListArgs, stdin io.Reader) (*netting.Flows, error) {
 	var funds map[string]netting.Int128
 	if list.Funds != "" {
-		in, _, err := open(ctx, list.Funds, stdin, netting.MaxObligationBytes)
+		in, _, err := open(ctx, list.Funds, stdin, obligations.MaxObligationBytes)
 		if err != nil {
 			return nil, fmt.Errorf("--funds: %w", err)
 		}
@@ -132,7 +133,7 @@ type debtSummary struct {
 }
 
 // printDebts prints the result in the form that the flags select. paid is d.Flows, or a set-off of them.
-func printDebts(stdout io.Writer, d *netting.Debts, paid *netting.Flows, a Args) error {
+func printDebts(stdout io.Writer, d *obligations.Debts, paid *netting.Flows, a Args) error {
 	f := d.Flows
 	s := debtSummary{
 		Rows: d.Rows, Wallets: f.Wallets(), Gross: d.Format(f.Gross), Net: d.Format(f.Net()), Saving: f.Saving(),

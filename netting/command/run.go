@@ -15,6 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/netting"
 	"github.com/phantom-paradox/paradox/netting/picture"
+	"github.com/phantom-paradox/paradox/sheets/obligations"
 )
 
 // ErrInput marks what is wrong with what a command was given, beside what netting finds wrong with a file's text.
@@ -38,7 +39,7 @@ type Args struct {
 
 // ListArgs are the flags for a list of obligations.
 type ListArgs struct {
-	netting.ListOptions
+	obligations.ListOptions
 	// SetOff discharges only what the file Funds allows or, without one, what needs no money.
 	SetOff bool
 	Funds  string

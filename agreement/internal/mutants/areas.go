@@ -18,7 +18,8 @@ func moneyAreas() []moneyArea {
 	exports := witness{pkg: "cli/internal/exporting", test: ".*Export.*"}
 
 	return []moneyArea{
-		{dir: "netting", patterns: "fixpoint funds items static"},
+		{dir: "netting", patterns: "fixpoint items static"},
+		{dir: "sheets/obligations", patterns: "funds"},
 		{dir: "ledger", patterns: "checker evaluate execute moves nonces", simulator: permissions},
 		{dir: "ledger", patterns: "bids* cutoff leftover superseded", simulator: permissions},
 		{dir: "internal/wish", patterns: "*"},

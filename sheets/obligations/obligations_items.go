@@ -1,4 +1,4 @@
-package netting
+package obligations
 
 import (
 	"cmp"
@@ -8,6 +8,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/userfile"
+	"github.com/phantom-paradox/paradox/netting"
 )
 
 // noteObjections keeps what the list has against a row. No money moves, so the row counts all the same.
@@ -47,8 +48,9 @@ func (o *obligations) applyCredits() error {
 
 	gross := o.Flows.Gross
 
-	if o.Flows.PairCount() >= MaxPairs || o.credits.PairCount() >= MaxPairs {
-		return fmt.Errorf("a list with credit notes has fewer than %d pairs of debtor and creditor; split it", MaxPairs)
+	if o.Flows.PairCount() >= netting.MaxPairs || o.credits.PairCount() >= netting.MaxPairs {
+		return fmt.Errorf("a list with credit notes has fewer than %d pairs of debtor and creditor; split it",
+			netting.MaxPairs)
 	}
 
 	for _, pair := range o.credits.Pairs() {
@@ -62,7 +64,7 @@ func (o *obligations) applyCredits() error {
 			credit = owed
 		}
 
-		if credit == (Int128{}) {
+		if credit == (netting.Int128{}) {
 			continue
 		}
 

@@ -1,4 +1,4 @@
-package netting
+package obligations
 
 import (
 	"cmp"
@@ -7,14 +7,15 @@ import (
 
 	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/userfile"
+	"github.com/phantom-paradox/paradox/netting"
 )
 
 // maxFundWarnings bounds the warnings about funds. Further ones would only repeat them.
 const maxFundWarnings = 100
 
-// ReadFunds reads a CSV of party and amount for [Flows.SetOff]. If an amount has more decimal places than
+// ReadFunds reads a CSV of party and amount for [netting.Flows.SetOff]. If an amount has more decimal places than
 // the list, the list's sums get them too. Rows in another currency are skipped with a warning.
-func (d *Debts) ReadFunds(r io.Reader, o ListOptions) (map[string]Int128, error) {
+func (d *Debts) ReadFunds(r io.Reader, o ListOptions) (map[string]netting.Int128, error) {
 	amounts := map[string]userfile.Amount{}
 	unit := d.Unit
 
@@ -42,7 +43,7 @@ func (d *Debts) ReadFunds(r io.Reader, o ListOptions) (map[string]Int128, error)
 		return nil, err
 	}
 
-	funds := make(map[string]Int128, len(amounts))
+	funds := make(map[string]netting.Int128, len(amounts))
 	for party, amount := range amounts {
 		funds[party] = d.scaled(amount)
 	}

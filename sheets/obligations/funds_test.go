@@ -1,4 +1,4 @@
-package netting
+package obligations
 
 import (
 	"strings"

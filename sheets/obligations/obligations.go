@@ -1,4 +1,4 @@
-package netting
+package obligations
 
 import (
 	"errors"
@@ -12,6 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/internal/userfile"
+	"github.com/phantom-paradox/paradox/netting"
 )
 
 // Bounds of a list of obligations: it streams, so only names take memory, and these are for a list that a person made.
@@ -30,7 +31,7 @@ var ErrObligations = usererr.Input.Errorf("obligations")
 // Debts are the sums of a list of obligations.
 type Debts struct {
 	// Flows counts in units of the last decimal place.
-	Flows *Flows
+	Flows *netting.Flows
 	// Decimals is the most decimal places that an amount of the list has.
 	Decimals int
 	// Rows is the number of obligations.
@@ -56,7 +57,7 @@ type ListOptions struct {
 }
 
 // Format returns an amount of Flows as a decimal number.
-func (d *Debts) Format(amount Int128) string {
+func (d *Debts) Format(amount netting.Int128) string {
 	digits := amount.String()
 	if d.Decimals == 0 {
 		return digits
@@ -90,7 +91,7 @@ func ReadList(r io.Reader, options ListOptions) (*Debts, error) {
 }
 
 // ReadObligations is ReadDebts for amounts in whole base units. It refuses fractions.
-func ReadObligations(r io.Reader, pairs bool, progress func(rows, bytes int64)) (*Flows, error) {
+func ReadObligations(r io.Reader, pairs bool, progress func(rows, bytes int64)) (*netting.Flows, error) {
 	return newObligations(r, pairs).read(progress)
 }
 
@@ -112,7 +113,7 @@ type obligations struct {
 	seen       openitems.Fingerprints
 	objections openitems.Warnings
 	// credits are the sums of the credit notes, or nil.
-	credits *Flows
+	credits *netting.Flows
 	// pairLog has the debts so far while Flows keeps no pairs.
 	pairLog []byte
 
@@ -130,7 +131,7 @@ type obligations struct {
 
 // newObligations returns the reader of a list of whole amounts.
 func newObligations(r io.Reader, pairs bool) *obligations {
-	return &obligations{Debts: Debts{Flows: NewFlows("", pairs)}, in: r}
+	return &obligations{Debts: Debts{Flows: netting.NewFlows("", pairs)}, in: r}
 }
 
 // Read counts and bounds the bytes of the list.
@@ -143,7 +144,7 @@ func (o *obligations) Read(b []byte) (int, error) {
 }
 
 // read reads the whole list.
-func (o *obligations) read(progress func(rows, bytes int64)) (_ *Flows, err error) {
+func (o *obligations) read(progress func(rows, bytes int64)) (_ *netting.Flows, err error) {
 	if progress == nil {
 		progress = func(int64, int64) {}
 	}
@@ -216,7 +217,7 @@ func (o *obligations) add(row *openitems.Item) error {
 	flows := o.Flows
 	if row.Credit {
 		if o.credits == nil {
-			o.credits = NewFlows("", true)
+			o.credits = netting.NewFlows("", true)
 			o.keepPairs()
 		}
 		flows = o.credits
@@ -250,11 +251,11 @@ var errTooManyDigits = errors.New("the sum has more than 36 digits; round the am
 
 // isTooLarge reports whether the sums have reached 2^122. Below that, neither ten times one of them nor one
 // more amount overflows. f may be nil.
-func isTooLarge(f *Flows) bool { return f != nil && f.Gross.Hi >= 1<<58 }
+func isTooLarge(f *netting.Flows) bool { return f != nil && f.Gross.Hi >= 1<<58 }
 
 // scaled returns an amount in units of the list's last decimal place, which must not be before its own.
-func (d *Debts) scaled(amount userfile.Amount) Int128 {
-	units := FromUint64(amount.Digits)
+func (d *Debts) scaled(amount userfile.Amount) netting.Int128 {
+	units := netting.FromUint64(amount.Digits)
 	for range d.Decimals - amount.Places {
 		units = units.TimesTen()
 	}

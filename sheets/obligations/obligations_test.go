@@ -1,4 +1,4 @@
-package netting
+package obligations
 
 import (
 	"errors"
@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/phantom-paradox/paradox/netting"
 )
 
 func TestObligations(t *testing.T) {
@@ -17,38 +19,41 @@ func TestObligations(t *testing.T) {
 	}
 
 	// A: -100 +5 +1 +90 = -4; B: +20; C: -10; C, Inc: -5; say "x": -1
-	if f.Gross != FromUint64(283) || f.Net() != FromUint64(20) || f.Saving() != "0.929328" {
+	if f.Gross != netting.FromUint64(283) || f.Net() != netting.FromUint64(20) || f.Saving() != "0.929328" {
 		t.Fatalf("got gross %s, net %s, saving %s, want 283, 20, 0.929328", f.Gross, f.Net(), f.Saving())
 	}
-	if rows != 6 || f.Wallets() != 5 || f.Between("A", "B") != FromUint64(100) {
+	if rows != 6 || f.Wallets() != 5 || f.Between("A", "B") != netting.FromUint64(100) {
 		t.Fatalf("got %d rows, %d wallets, %s from A to B, want 6, 5, 100", rows, f.Wallets(), f.Between("A", "B"))
 	}
 	loop, err := ReadObligations(strings.NewReader("A,B,9\nB,A,9\n"), false, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if loop.Saving() != "1.000000" || loop.Net() != (Int128{}) {
+	if loop.Saving() != "1.000000" || loop.Net() != (netting.Int128{}) {
 		t.Fatalf("a loop: got saving %s, net %s, want 1.000000, 0", loop.Saving(), loop.Net())
 	}
 }
 
+func name(prefix string, i int) string { return prefix + strconv.Itoa(i) }
+
 func TestObligationsAgreeWithNet(t *testing.T) {
-	c := &Case{}
+	c := &netting.Case{}
 	var text strings.Builder
 	for i := range 500 {
-		m := Move{ID: name("t", i), From: name("w", i%17), To: name("w", i*i%19), Asset: "U", Amount: uint64(i), Nonce: uint64(i + 1)}
+		m := netting.Move{ID: name("t", i), From: name("w", i%17), To: name("w", i*i%19), Asset: "U", Amount: uint64(i),
+			Nonce: uint64(i + 1)}
 		c.Moves = append(c.Moves, m)
 		text.WriteString(m.From + "," + m.To + "," + strconv.Itoa(i) + "\n")
 	}
 
 	for i := range 19 {
-		c.Balances = append(c.Balances, Balance{name("w", i), "U", 1 << 40})
+		c.Balances = append(c.Balances, netting.Balance{Wallet: name("w", i), Asset: "U", Amount: 1 << 40})
 	}
 	f, err := ReadObligations(strings.NewReader(text.String()), false, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := Net(c)
+	o := netting.Net(c)
 	if o.Gross[0].Amount != f.Gross {
 		t.Fatalf("got gross %s, want %s, as Net has it", f.Gross, o.Gross[0].Amount)
 	}
@@ -115,6 +120,16 @@ func FuzzObligations(f *testing.F) {
 	})
 }
 
+func FuzzReadDebts(f *testing.F) {
+	f.Add("Title\ncreditor;debtor;amount\nA;B;1.200,50 €\nB;a;3\n")
+	f.Fuzz(func(t *testing.T, text string) {
+		d, err := ReadDebts(strings.NewReader(text), true, nil)
+		if err == nil && (d.Flows.Net().Sign() < 0 || d.Flows.Net().Cmp(d.Flows.Gross) > 0) {
+			t.Fatalf("got net %s, want it from 0 to the gross, %s", d.Flows.Net(), d.Flows.Gross)
+		}
+	})
+}
+
 // BenchmarkObligations reads the 300,000 rows that must take less than two seconds.
 func BenchmarkObligations(b *testing.B) {
 	var text strings.Builder
@@ -135,7 +150,7 @@ func TestTheReadersAddUpWhateverOtherColumnsSay(t *testing.T) {
 		t.Errorf("ReadDebts: got %+v, %v, want three warnings", d, err)
 	}
 
-	if f, err := ReadObligations(strings.NewReader(list), false, nil); err != nil || f.Gross != FromUint64(20) {
+	if f, err := ReadObligations(strings.NewReader(list), false, nil); err != nil || f.Gross != netting.FromUint64(20) {
 		t.Errorf("ReadObligations: got %+v, %v, want a gross of 20", f, err)
 	}
 }
