@@ -15,6 +15,7 @@ import (
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/svm"
 	"github.com/phantom-paradox/paradox/chain/svm/settlementbench"
+	"github.com/phantom-paradox/paradox/netting/bench"
 	"github.com/phantom-paradox/paradox/netting/command"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/roundbench"
@@ -78,7 +79,7 @@ type benchNettingCmd struct {
 }
 
 func (b benchNettingCmd) Run(ctx context.Context, a *app) error {
-	return command.Bench(ctx, command.BenchArgs{MaxMoves: b.MaxMoves, JSON: a.json}, a.out)
+	return bench.Bench(ctx, bench.BenchArgs{MaxMoves: b.MaxMoves, JSON: a.json}, a.out)
 }
 
 type benchRoundsCmd struct {

@@ -1,5 +1,5 @@
-// Package command is what `paradox netting run` and `paradox bench netting` do: it reads files, shows progress, writes
-// pictures and tables. Flags are cli's, rules are netting's; neither is here.
+// Package command is what `paradox netting run` does: it reads files, shows progress, and writes pictures and tables.
+// The flags are in package cli, and the rules in package netting.
 package command
 
 import (

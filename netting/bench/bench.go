@@ -1,4 +1,5 @@
-package command
+// Package bench is what `paradox bench netting` does: it measures the engine beside a plain version with maps.
+package bench
 
 import (
 	"cmp"
@@ -95,6 +96,8 @@ times   map / keys; median: of the rounds' own ratios, which the machine's other
 
 // largeBatch is from how many moves on the summary counts.
 const largeBatch = 100_000
+
+func printf(w io.Writer, format string, args ...any) { _, _ = fmt.Fprintf(w, format, args...) }
 
 func summary(large []Measurement) string {
 	if len(large) == 0 {
