@@ -16,10 +16,10 @@ import (
 	"github.com/phantom-paradox/paradox/chain/svm"
 	"github.com/phantom-paradox/paradox/chain/svm/settlementbench"
 	"github.com/phantom-paradox/paradox/netting/bench"
-	"github.com/phantom-paradox/paradox/netting/command"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/roundbench"
 	"github.com/phantom-paradox/paradox/program"
+	"github.com/phantom-paradox/paradox/sheets/nettingrun"
 )
 
 type nettingCmd struct {
@@ -39,7 +39,7 @@ type nettingRunCmd struct {
 }
 
 func (n nettingRunCmd) Run(ctx context.Context, a *app) error {
-	args := command.Args{
+	args := nettingrun.Args{
 		File: n.File, Obligations: n.Obligations, Explain: n.Explain, Wallet: n.Wallet, SVG: n.SVG,
 		Asset: n.Asset, JSON: a.json, Payments: true, CSV: n.CSV,
 	}
@@ -48,7 +48,7 @@ func (n nettingRunCmd) Run(ctx context.Context, a *app) error {
 		if err != nil {
 			return err
 		}
-		args.List = &command.ListArgs{SetOff: n.SetOff, Funds: n.Funds, FundsSheet: n.FundsSheet}
+		args.List = &nettingrun.ListArgs{SetOff: n.SetOff, Funds: n.Funds, FundsSheet: n.FundsSheet}
 		args.List.File = options[0]
 		args.List.AllowSimilar = n.AllowSimilar
 	}
@@ -64,7 +64,7 @@ func (n nettingRunCmd) Run(ctx context.Context, a *app) error {
 	if n.File == "" && n.Obligations == "" && a.readSecret != nil {
 		a.note("Type a case, and end it with Ctrl-D; paradox netting run FILE reads a file.\n")
 	}
-	return command.Run(ctx, args, a.in, a.out, a.err)
+	return nettingrun.Run(ctx, args, a.in, a.out, a.err)
 }
 
 type benchCmd struct {

@@ -1,6 +1,6 @@
-// Package command is what `paradox netting run` does: it reads files, shows progress, and writes pictures and tables.
-// The flags are in package cli, and the rules in package netting.
-package command
+// Package nettingrun is what `paradox netting run` does: it reads files, shows progress, and writes pictures and
+// tables. The flags are in package cli, and the rules in package netting.
+package nettingrun
 
 import (
 	"context"
