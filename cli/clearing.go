@@ -12,13 +12,13 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"github.com/phantom-paradox/paradox/cli/internal/addressbook"
-	"github.com/phantom-paradox/paradox/cli/internal/clearing"
-	"github.com/phantom-paradox/paradox/cli/internal/facts"
-	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
+	"github.com/phantom-paradox/paradox/sheets/addressbook"
+	"github.com/phantom-paradox/paradox/sheets/clearing"
+	"github.com/phantom-paradox/paradox/sheets/facts"
+	"github.com/phantom-paradox/paradox/sheets/openitems"
+	"github.com/phantom-paradox/paradox/sheets/paid"
 )
 
 type clearingCmd struct {

@@ -12,11 +12,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/phantom-paradox/paradox/cli/internal/clearing"
-	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
-	"github.com/phantom-paradox/paradox/internal/openitems"
+	"github.com/phantom-paradox/paradox/sheets/clearing"
+	"github.com/phantom-paradox/paradox/sheets/openitems"
+	"github.com/phantom-paradox/paradox/sheets/paid"
 )
 
 type clearingStatusCmd struct {

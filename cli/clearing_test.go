@@ -17,12 +17,12 @@ import (
 	"github.com/phantom-paradox/paradox/chain"
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/wallet"
-	"github.com/phantom-paradox/paradox/cli/internal/clearing"
-	"github.com/phantom-paradox/paradox/cli/internal/facts"
-	"github.com/phantom-paradox/paradox/cli/internal/paid"
-	"github.com/phantom-paradox/paradox/cli/internal/payout"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/sheets/clearing"
+	"github.com/phantom-paradox/paradox/sheets/facts"
+	"github.com/phantom-paradox/paradox/sheets/paid"
+	"github.com/phantom-paradox/paradox/sheets/payout"
 )
 
 func TestTheClearingGuide(t *testing.T) {

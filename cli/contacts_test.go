@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/phantom-paradox/paradox/cli/internal/addressbook"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/sheets/addressbook"
 )
 
 func TestContacts(t *testing.T) {

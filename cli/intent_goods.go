@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/phantom-paradox/paradox/cli/internal/addressbook"
 	"github.com/phantom-paradox/paradox/cli/internal/labels"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/sheets/addressbook"
 )
 
 // hasReader reports whether a person reads what a command shows before it signs or sends.

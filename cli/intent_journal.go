@@ -1,9 +1,9 @@
 package cli
 
 import (
-	"github.com/phantom-paradox/paradox/cli/internal/journal"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/sheets/journal"
 )
 
 // noteSubmitted adds intents that a node has, or may have, to the journals of their wallets.

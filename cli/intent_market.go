@@ -7,11 +7,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/phantom-paradox/paradox/cli/internal/addressbook"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
+	"github.com/phantom-paradox/paradox/sheets/addressbook"
 )
 
 // itemNamed resolves what a seller has typed for its goods. A bare name means the wallet's own issue. If there is no

@@ -6,7 +6,7 @@ import (
 	"reflect"
 
 	"github.com/phantom-paradox/paradox/internal/bounded"
-	"github.com/phantom-paradox/paradox/internal/openitems"
+	"github.com/phantom-paradox/paradox/sheets/openitems"
 )
 
 // listFlags say how the columns and rows of a table are read.

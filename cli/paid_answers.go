@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/phantom-paradox/paradox/cli/internal/paid"
-	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/internal/userfile"
+	"github.com/phantom-paradox/paradox/sheets/openitems"
+	"github.com/phantom-paradox/paradox/sheets/paid"
 )
 
 // answerFlags answer, for single rows, whether an earlier payment was theirs.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/phantom-paradox/paradox/internal/truebooks"
+	"github.com/phantom-paradox/paradox/sheets/truebooks"
 )
 
 // A trueInvoice is an invoice as it really stands. Its amounts are whole TUSD.

@@ -16,7 +16,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/testseed"
-	"github.com/phantom-paradox/paradox/internal/truebooks"
+	"github.com/phantom-paradox/paradox/sheets/truebooks"
 )
 
 // months is how many rounds the companies clear. The last one pays all that is open.

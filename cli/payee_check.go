@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/chain/wallet"
-	"github.com/phantom-paradox/paradox/cli/internal/payout"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/sheets/payout"
 )
 
 // offCurveFlag is the flag of commands that give something to an address.

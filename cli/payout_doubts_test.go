@@ -10,8 +10,8 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/phantom-paradox/paradox/cli/internal/addressbook"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/sheets/addressbook"
 )
 
 func (n *payingNetwork) testLateDoubt(t *testing.T) {

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/phantom-paradox/paradox/cli/internal/payout"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/sheets/payout"
 )
 
 // deadlineGrace is how long a payout's rows outlive its deadline on a network without a window.

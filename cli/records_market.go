@@ -12,7 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/phantom-paradox/paradox/cli/internal/addressbook"
 	"github.com/phantom-paradox/paradox/cli/internal/labels"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
@@ -21,6 +20,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/config"
+	"github.com/phantom-paradox/paradox/sheets/addressbook"
 	"github.com/phantom-paradox/paradox/wire"
 )
 

@@ -11,11 +11,11 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/phantom-paradox/paradox/cli/internal/addressbook"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/node/config"
+	"github.com/phantom-paradox/paradox/sheets/addressbook"
 )
 
 type statementCmd struct {

@@ -5,9 +5,9 @@ import (
 	"io"
 	"text/tabwriter"
 
-	"github.com/phantom-paradox/paradox/cli/internal/addressbook"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/node/config"
+	"github.com/phantom-paradox/paradox/sheets/addressbook"
 )
 
 type contactsCmd struct {

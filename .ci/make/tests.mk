@@ -29,7 +29,7 @@ fuzz-api: build ## the HTTP API of a running node under schemathesis, from PyPI 
 	node .ci/fuzz-api.mjs $(or $(CASES),40)
 
 workbooks: $(SOFFICE) tools/workbooks/.venv/made ## drawn workbooks against what LibreOffice shows (LISTS=100, SEED; BENCH=. measures 50,000 rows)
-	FIRST=$(or $(FIRST),$$(date +%s)) $(GO) test -tags workbooks -count 1 -v -run LibreOffice -bench '$(BENCH)' ./internal/workbook -args \
+	FIRST=$(or $(FIRST),$$(date +%s)) $(GO) test -tags workbooks -count 1 -v -run LibreOffice -bench '$(BENCH)' ./sheets/workbook -args \
 		-python $(CURDIR)/tools/workbooks/.venv/bin/python -lists $(or $(LISTS),100)
 
 lint-new: tools js-build ## the part of make lint that is not for Go

@@ -11,13 +11,13 @@ import (
 	"io"
 	"unicode/utf8"
 
-	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/internal/spreadsheet"
-	"github.com/phantom-paradox/paradox/internal/workbook"
 	"github.com/phantom-paradox/paradox/netting"
 	"github.com/phantom-paradox/paradox/netting/picture"
 	"github.com/phantom-paradox/paradox/sheets/obligations"
+	"github.com/phantom-paradox/paradox/sheets/openitems"
+	"github.com/phantom-paradox/paradox/sheets/workbook"
 )
 
 // runObligations nets a list of obligations.

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/netting"
+	"github.com/phantom-paradox/paradox/sheets/openitems"
 )
 
 // maxFundWarnings bounds the warnings about funds. Further ones would only repeat them.

@@ -9,10 +9,10 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/netting"
+	"github.com/phantom-paradox/paradox/sheets/openitems"
 )
 
 // Bounds of a list of obligations: it streams, so only names take memory, and these are for a list that a person made.

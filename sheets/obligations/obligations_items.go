@@ -6,9 +6,9 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/netting"
+	"github.com/phantom-paradox/paradox/sheets/openitems"
 )
 
 // noteObjections keeps what the list has against a row. No money moves, so the row counts all the same.

@@ -11,7 +11,7 @@ type moneyArea struct {
 
 // moneyAreas returns the areas of a sample. A file belongs to the first one that matches it.
 func moneyAreas() []moneyArea {
-	debts := witness{pkg: "cli/internal/clearing", test: "TestSeeds"}
+	debts := witness{pkg: "sheets/clearing", test: "TestSeeds"}
 	permissions := witness{pkg: "node", test: "TestSequencesInVirtualTime"}
 	lives := witness{pkg: "cli/internal/lives/programs", test: "TestLives"}
 	histories := witness{pkg: "node", test: "(TestTheIndexesGiveTheRowsOfTheWalk|TestAThinnedHomeAnswersLikeItsTwin)"}
@@ -23,8 +23,8 @@ func moneyAreas() []moneyArea {
 		{dir: "ledger", patterns: "checker evaluate execute moves nonces", simulator: permissions},
 		{dir: "ledger", patterns: "bids* cutoff leftover superseded", simulator: permissions},
 		{dir: "internal/wish", patterns: "*"},
-		{dir: "cli/internal/paid", patterns: "*", simulator: debts},
-		{dir: "cli/internal/facts", patterns: "*", simulator: debts},
+		{dir: "sheets/paid", patterns: "*", simulator: debts},
+		{dir: "sheets/facts", patterns: "*", simulator: debts},
 		{dir: "cli/internal/execkey", patterns: "*"},
 		{dir: "cli/internal/pasted", patterns: "*"},
 		{dir: "cli/internal/phrase", patterns: "*"},

@@ -3,17 +3,17 @@ package main
 // debtMutants weaken the rules by which an invoice is paid once.
 func debtMutants() []trial {
 	const (
-		rest    = "cli/internal/paid/rest.go"
-		part    = "cli/internal/paid/instalment.go"
-		unseen  = "cli/internal/facts/unseen.go"
-		verdict = "cli/internal/paid/verdict.go"
-		account = "cli/internal/facts/account.go"
-		memory  = "cli/internal/facts/memory.go"
+		rest    = "sheets/paid/rest.go"
+		part    = "sheets/paid/instalment.go"
+		unseen  = "sheets/facts/unseen.go"
+		verdict = "sheets/paid/verdict.go"
+		account = "sheets/facts/account.go"
+		memory  = "sheets/facts/memory.go"
 	)
 
-	seeds := witness{pkg: "cli/internal/clearing", test: "TestSeeds"}
-	killed := witness{pkg: "cli/internal/clearing", test: "TestAPrunedPaymentOfAKilledPayoutIsNotRepeated"}
-	tables := witness{pkg: "cli/internal/paid", test: "TestTheTablesHold"}
+	seeds := witness{pkg: "sheets/clearing", test: "TestSeeds"}
+	killed := witness{pkg: "sheets/clearing", test: "TestAPrunedPaymentOfAKilledPayoutIsNotRepeated"}
+	tables := witness{pkg: "sheets/paid", test: "TestTheTablesHold"}
 
 	weaken := func(name, file, old, weaker string, by witness) trial {
 		return trial{mutant: mutant{name: name, file: file, old: old, new: weaker}, find: by.find}

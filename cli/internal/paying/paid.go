@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/phantom-paradox/paradox/cli/internal/facts"
-	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/invoicename"
 	"github.com/phantom-paradox/paradox/internal/plural"
+	"github.com/phantom-paradox/paradox/sheets/facts"
+	"github.com/phantom-paradox/paradox/sheets/invoicename"
+	"github.com/phantom-paradox/paradox/sheets/paid"
 )
 
 // progressEvery is the time between two notes about the reading of a history.

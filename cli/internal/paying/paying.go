@@ -13,12 +13,12 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/phantom-paradox/paradox/cli/internal/facts"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/sheets/facts"
 )
 
 // quietLockWait is how long a command waits for the outbox without saying so.

@@ -11,11 +11,11 @@ import (
 	"github.com/gagliardetto/solana-go"
 
 	"github.com/phantom-paradox/paradox/chain/vault"
-	"github.com/phantom-paradox/paradox/cli/internal/facts"
 	"github.com/phantom-paradox/paradox/cli/internal/lives"
-	"github.com/phantom-paradox/paradox/cli/internal/payout"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/openitems"
+	"github.com/phantom-paradox/paradox/sheets/facts"
+	"github.com/phantom-paradox/paradox/sheets/openitems"
+	"github.com/phantom-paradox/paradox/sheets/payout"
 )
 
 // payOut pays a sheet, as the command does. It passes over a shortfall, as if the funds left after the plan.

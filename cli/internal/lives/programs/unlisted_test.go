@@ -11,13 +11,13 @@ import (
 
 	"github.com/gagliardetto/solana-go"
 
-	"github.com/phantom-paradox/paradox/cli/internal/facts"
 	"github.com/phantom-paradox/paradox/cli/internal/lives"
-	"github.com/phantom-paradox/paradox/cli/internal/payout"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/sheets/facts"
+	"github.com/phantom-paradox/paradox/sheets/openitems"
+	"github.com/phantom-paradox/paradox/sheets/payout"
 )
 
 // planAgain returns the state that a plan gives the row, and the plan's error.
