@@ -94,14 +94,14 @@ linters:
             - github.com/phantom-paradox/paradox/network$
             - github.com/phantom-paradox/paradox/node/internal/verdict$
         machines:
-          files: ["${base-path}/chain/internal/*/*.go", "${base-path}/internal/routine/*.go", "!$test"]
+          files: ["${base-path}/chain/internal/*/*.go", "${base-path}/chain/routine/*.go", "!$test"]
           deny:
             - { pkg: sync, desc: "a machine runs one routine at a time" }
             - { pkg: golang.org/x/sync, desc: "a machine runs one routine at a time" }
             - { pkg: net, desc: "a machine asks by a request" }
             - { pkg: os, desc: "a machine writes by a request" }
             - { pkg: math/rand, desc: "a machine is a function of its inputs" }
-            - { pkg: github.com/phantom-paradox/paradox/internal/drive, desc: "a machine does not know its driver" }
+            - { pkg: github.com/phantom-paradox/paradox/chain/drive, desc: "a machine does not know its driver" }
         cli:
           files: ["$all", "!${base-path}/cmd/paradox/main.go"]
           deny:
@@ -177,7 +177,7 @@ linters:
       - path: ^testnet/hostile_test\.go$
         linters: [gochecknoinits]
       # Only the pure packages do without a clock; their commands and simulators may measure.
-      - path-except: ^(intent|network|netting|ledger|leader|agreement|node/consensus/internal/height|node/internal/verdict|node/internal/roll|chain/internal/\w+|internal/routine|internal/wish|sheets/paid)/[^/]+\.go$
+      - path-except: ^(intent|network|netting|ledger|leader|agreement|node/consensus/internal/height|node/internal/verdict|node/internal/roll|chain/internal/\w+|chain/routine|clients/go/internal/wish|sheets/paid)/[^/]+\.go$
         linters: [forbidigo]
       - path: _test\.go
         linters: [forbidigo]

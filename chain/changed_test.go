@@ -16,10 +16,10 @@ import (
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/rpctest"
 	"github.com/phantom-paradox/paradox/chain/settle"
+	"github.com/phantom-paradox/paradox/chain/txform/future"
+	"github.com/phantom-paradox/paradox/chain/txid"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
-	"github.com/phantom-paradox/paradox/internal/txform/future"
-	"github.com/phantom-paradox/paradox/internal/txid"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 

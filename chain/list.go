@@ -9,8 +9,8 @@ import (
 	"github.com/gagliardetto/solana-go/rpc"
 
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
-	"github.com/phantom-paradox/paradox/internal/txform"
-	"github.com/phantom-paradox/paradox/internal/txid"
+	"github.com/phantom-paradox/paradox/chain/txform"
+	"github.com/phantom-paradox/paradox/chain/txid"
 )
 
 // A TransactionID names a transaction of any version. It is opaque, and need not be a signature.

@@ -11,8 +11,8 @@ import (
 	"github.com/gagliardetto/solana-go/rpc"
 	"github.com/gagliardetto/solana-go/rpc/jsonrpc"
 
+	"github.com/phantom-paradox/paradox/chain/txform"
 	"github.com/phantom-paradox/paradox/chain/vault"
-	"github.com/phantom-paradox/paradox/internal/txform"
 )
 
 // lastTriedVersion bounds the requests for one transaction at an endpoint that refuses versions which it does not know.

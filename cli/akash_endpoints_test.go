@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/akash/akashtest"
+	"github.com/phantom-paradox/paradox/chain/clusters"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/clusters"
 )
 
 func TestADeployChecksTheEndpointsOfAMemberOnMainnet(t *testing.T) {

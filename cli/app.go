@@ -17,8 +17,8 @@ import (
 	"golang.org/x/term"
 
 	"github.com/phantom-paradox/paradox/cli/internal/console"
+	"github.com/phantom-paradox/paradox/cli/internal/logqueue"
 	"github.com/phantom-paradox/paradox/internal/hyperlink"
-	"github.com/phantom-paradox/paradox/internal/logqueue"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"

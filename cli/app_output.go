@@ -9,7 +9,7 @@ import (
 
 	golog "github.com/ipfs/go-log/v2"
 
-	"github.com/phantom-paradox/paradox/internal/logqueue"
+	"github.com/phantom-paradox/paradox/cli/internal/logqueue"
 )
 
 // queueLog makes the process independent of the reader of its standard error: what a.err cannot

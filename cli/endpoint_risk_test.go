@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/phantom-paradox/paradox/chain/clusters"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/clusters"
 )
 
 func TestCommandsRefuseOneProviderOnMainnet(t *testing.T) {

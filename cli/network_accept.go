@@ -10,10 +10,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/phantom-paradox/paradox/chain/clusters"
 	"github.com/phantom-paradox/paradox/cli/internal/ceremony"
 	"github.com/phantom-paradox/paradox/cli/internal/meeting"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
-	"github.com/phantom-paradox/paradox/internal/clusters"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"

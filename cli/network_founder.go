@@ -12,10 +12,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/phantom-paradox/paradox/chain/clusters"
 	"github.com/phantom-paradox/paradox/cli/internal/ceremony"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
-	"github.com/phantom-paradox/paradox/internal/clusters"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/internal/timetext"
 	"github.com/phantom-paradox/paradox/network"

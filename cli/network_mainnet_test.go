@@ -11,9 +11,9 @@ import (
 
 	"github.com/gagliardetto/solana-go"
 
+	"github.com/phantom-paradox/paradox/chain/clusters"
 	"github.com/phantom-paradox/paradox/chain/rpctest"
 	"github.com/phantom-paradox/paradox/cli/internal/ceremony"
-	"github.com/phantom-paradox/paradox/internal/clusters"
 	"github.com/phantom-paradox/paradox/network"
 )
 

@@ -7,10 +7,10 @@ import (
 	"io"
 	"strings"
 
+	"github.com/phantom-paradox/paradox/chain/clusters"
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/internal/attempt"
 	"github.com/phantom-paradox/paradox/internal/bounded"
-	"github.com/phantom-paradox/paradox/internal/clusters"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"

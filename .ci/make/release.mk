@@ -8,7 +8,7 @@ SOURCE_DATE_EPOCH ?= $(or $(shell git log -1 --format=%ct 2>/dev/null),0)
 IMAGE_ARCH        ?= amd64 arm64
 IMAGE_USER        ?= 65532
 PLATFORMS         ?= linux-amd64 linux-arm64 darwin-amd64 darwin-arm64 windows-amd64 windows-arm64
-RELEASE           := $(GO) run ./internal/release
+RELEASE           := $(GO) run ./cmd/release
 SAID               = --version $(VERSION) $(if $(REVISION),--revision $(REVISION)) --epoch $(SOURCE_DATE_EPOCH)
 
 dist/bin/%/paradox: FORCE
@@ -56,7 +56,7 @@ sdl: build akash/sdl/node_modules/.package-lock.json ## the Akash deployment fil
 
 akash-pod: build akash/sdl/node_modules/.package-lock.json $(NGINX) $(RUNC) ## the image under runc and behind nginx, as an Akash provider runs it (Linux; needs iproute2, and root or sudo)
 	$(MAKE) --no-print-directory image IMAGE_ARCH=$$($(GO) env GOARCH)
-	$(GO) build -o bin/release ./internal/release
+	$(GO) build -o bin/release ./cmd/release
 	$$([ "$$(id -u)" = 0 ] || echo sudo) unshare --net env ARCH=$$($(GO) env GOARCH) NGINX=$(NGINX) RUNC=$(RUNC) \
 	  "$$(command -v node)" --test --test-reporter=spec akash/sdl/pod.test.mjs
 

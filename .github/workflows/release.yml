@@ -56,7 +56,7 @@ jobs:
           TOKEN: ${{ github.token }}
         run: |
           echo "$TOKEN" | skopeo login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
-          go run ./internal/release layout dist/image dist/layout
+          go run ./cmd/release layout dist/image dist/layout
           skopeo copy --all --preserve-digests oci:dist/layout "docker://ghcr.io/${GITHUB_REPOSITORY,,}:$VERSION"
       - name: Publish the archives
         env:

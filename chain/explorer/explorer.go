@@ -8,9 +8,9 @@ import (
 
 	"github.com/gagliardetto/solana-go"
 
+	"github.com/phantom-paradox/paradox/chain/clusters"
+	"github.com/phantom-paradox/paradox/chain/txid"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/clusters"
-	"github.com/phantom-paradox/paradox/internal/txid"
 )
 
 const site = "https://explorer.solana.com/"

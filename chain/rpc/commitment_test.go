@@ -18,8 +18,8 @@ import (
 	"github.com/gagliardetto/solana-go/rpc/jsonrpc"
 
 	"github.com/phantom-paradox/paradox/chain/rpc"
+	"github.com/phantom-paradox/paradox/chain/txform/future"
 	"github.com/phantom-paradox/paradox/internal/memnet"
-	"github.com/phantom-paradox/paradox/internal/txform/future"
 )
 
 // A picky endpoint refuses some commitments, and notes those at which it is asked.

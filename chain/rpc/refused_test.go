@@ -19,8 +19,8 @@ import (
 	"github.com/gagliardetto/solana-go/rpc/jsonrpc"
 
 	"github.com/phantom-paradox/paradox/chain/rpc"
+	"github.com/phantom-paradox/paradox/chain/txform/future"
 	"github.com/phantom-paradox/paradox/internal/memnet"
-	"github.com/phantom-paradox/paradox/internal/txform/future"
 )
 
 // A refuser is an endpoint that refuses the requests with a word, and answers 7 to the others.

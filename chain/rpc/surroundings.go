@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/phantom-paradox/paradox/internal/poolenv"
+	"github.com/phantom-paradox/paradox/chain/rpc/poolenv"
 )
 
 // surroundings is the only way in which the rules of a pool read the time or wait. Its zero value uses the machine's.

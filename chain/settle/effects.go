@@ -7,10 +7,10 @@ import (
 	"github.com/gagliardetto/solana-go/rpc"
 
 	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/drive"
 	"github.com/phantom-paradox/paradox/chain/internal/settling"
+	"github.com/phantom-paradox/paradox/chain/routine"
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
-	"github.com/phantom-paradox/paradox/internal/drive"
-	"github.com/phantom-paradox/paradox/internal/routine"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 

@@ -12,10 +12,10 @@ import (
 	"github.com/gagliardetto/solana-go"
 
 	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/drive"
 	"github.com/phantom-paradox/paradox/chain/internal/settling"
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/vault"
-	"github.com/phantom-paradox/paradox/internal/drive"
 	"github.com/phantom-paradox/paradox/internal/lifecycle"
 	"github.com/phantom-paradox/paradox/internal/notify"
 	"github.com/phantom-paradox/paradox/ledger"

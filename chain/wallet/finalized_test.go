@@ -13,8 +13,8 @@ import (
 	"github.com/gagliardetto/solana-go/rpc"
 
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
+	"github.com/phantom-paradox/paradox/chain/txform/future"
 	"github.com/phantom-paradox/paradox/chain/wallet"
-	"github.com/phantom-paradox/paradox/internal/txform/future"
 )
 
 // without returns the address of an endpoint that refuses some commitments, and passes other requests on.

@@ -10,7 +10,7 @@ import (
 	"github.com/gagliardetto/solana-go/rpc"
 
 	"github.com/phantom-paradox/paradox/chain"
-	"github.com/phantom-paradox/paradox/internal/txform/future"
+	"github.com/phantom-paradox/paradox/chain/txform/future"
 )
 
 // withoutProcessed is an endpoint whose confirmed slot grows by step with each request.

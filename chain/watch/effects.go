@@ -8,8 +8,8 @@ import (
 
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/internal/watching"
+	"github.com/phantom-paradox/paradox/chain/routine"
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
-	"github.com/phantom-paradox/paradox/internal/routine"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 

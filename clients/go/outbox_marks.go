@@ -8,10 +8,10 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/phantom-paradox/paradox/clients/go/internal/wish"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/internal/rivals"
-	"github.com/phantom-paradox/paradox/internal/wish"
 )
 
 const (

@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/phantom-paradox/paradox/clients/go/internal/wish"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/wish"
 )
 
 // NotResumed is the code of a wish that [Outbox.Resume] has not sent, and that the node does not have. No node gives

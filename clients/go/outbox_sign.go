@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/phantom-paradox/paradox/clients/go/internal/wish"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/wish"
 )
 
 // signNew signs wishes under free nonces. It asks for the nonces of each key once.

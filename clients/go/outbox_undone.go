@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/clients/go/internal/dirindex"
+	"github.com/phantom-paradox/paradox/clients/go/internal/wish"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/platform"
-	"github.com/phantom-paradox/paradox/internal/wish"
 )
 
 // Recheck takes back [Outbox.MarkSettled] if the network has undone the reference's height. The next call then sends

@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/clients/go/internal/dirindex"
+	"github.com/phantom-paradox/paradox/clients/go/internal/wish"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/internal/usererr"
-	"github.com/phantom-paradox/paradox/internal/wish"
 )
 
 // unnamedPrefix and the name of a record make its generated reference. A session, a revoke and a cancel have records

@@ -10,8 +10,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/phantom-paradox/paradox/clients/go/internal/wish"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/wish"
 )
 
 // signedBySession returns a payment with the nonce 1 that another key has signed for the payer's wallet.

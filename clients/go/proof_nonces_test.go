@@ -8,7 +8,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/phantom-paradox/paradox/internal/wish"
+	"github.com/phantom-paradox/paradox/clients/go/internal/wish"
 )
 
 func TestASearchForANonceCountsRows(t *testing.T) {

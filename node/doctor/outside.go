@@ -13,11 +13,11 @@ import (
 	"github.com/gagliardetto/solana-go/rpc"
 
 	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/clusters"
 	"github.com/phantom-paradox/paradox/chain/inspect"
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/clusters"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/p2p"
 )

@@ -5,8 +5,8 @@ import (
 	"math"
 
 	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/routine"
 	"github.com/phantom-paradox/paradox/chain/vault"
-	"github.com/phantom-paradox/paradox/internal/routine"
 )
 
 // A stranger can fill the vault's share of each block with transactions that pay more than a settler, until the height

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/routine"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/internal/lifecycle"
-	"github.com/phantom-paradox/paradox/internal/routine"
 )
 
 // A pool asks its first endpoint for as long as that answers. But an endpoint can answer and still drop transactions,

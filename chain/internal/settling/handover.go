@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/phantom-paradox/paradox/chain/routine"
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
-	"github.com/phantom-paradox/paradox/internal/routine"
 )
 
 // A transaction can outlive the turn in which it was built, and a lying endpoint can exploit that in two ways. It can

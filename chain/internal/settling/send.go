@@ -11,9 +11,9 @@ import (
 	"github.com/gagliardetto/solana-go/rpc"
 	"github.com/gagliardetto/solana-go/rpc/jsonrpc"
 
+	"github.com/phantom-paradox/paradox/chain/routine"
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/vault"
-	"github.com/phantom-paradox/paradox/internal/routine"
 )
 
 // sendAll sends what can go at once, on one blockhash, at a price of at most limit. The chain lacks so many calls.

@@ -7,8 +7,8 @@ import (
 	"github.com/gagliardetto/solana-go"
 	"github.com/gagliardetto/solana-go/rpc"
 
+	"github.com/phantom-paradox/paradox/chain/routine"
 	"github.com/phantom-paradox/paradox/chain/vault"
-	"github.com/phantom-paradox/paradox/internal/routine"
 )
 
 // track updates what is under way: confirmed, failed, expired, or to be sent again.

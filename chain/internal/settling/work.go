@@ -6,9 +6,9 @@ import (
 
 	"github.com/gagliardetto/solana-go/rpc"
 
+	"github.com/phantom-paradox/paradox/chain/routine"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/internal/lifecycle"
-	"github.com/phantom-paradox/paradox/internal/routine"
 )
 
 // Bounds of sending.

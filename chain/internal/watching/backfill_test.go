@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/phantom-paradox/paradox/internal/routine"
+	"github.com/phantom-paradox/paradox/chain/routine"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 

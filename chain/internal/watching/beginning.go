@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/routine"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/routine"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/phantom-paradox/paradox/internal/routine"
+	"github.com/phantom-paradox/paradox/chain/routine"
 )
 
 // A replayer brings the event log up to the accounts that the sources show.

@@ -9,10 +9,10 @@ import (
 
 	"golang.org/x/time/rate"
 
+	"github.com/phantom-paradox/paradox/chain/routine"
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
+	"github.com/phantom-paradox/paradox/chain/txid"
 	"github.com/phantom-paradox/paradox/chain/vault"
-	"github.com/phantom-paradox/paradox/internal/routine"
-	"github.com/phantom-paradox/paradox/internal/txid"
 )
 
 // Bounds of reading transactions from one endpoint.

@@ -3,8 +3,8 @@ package watching
 import (
 	"errors"
 
+	"github.com/phantom-paradox/paradox/chain/routine"
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
-	"github.com/phantom-paradox/paradox/internal/routine"
 )
 
 // A replay that is interrupted can hold hours of reading. A source whose history begins after it would continue it with

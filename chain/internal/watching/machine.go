@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/chain"
-	"github.com/phantom-paradox/paradox/internal/routine"
+	"github.com/phantom-paradox/paradox/chain/routine"
 	"github.com/phantom-paradox/paradox/network"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/phantom-paradox/paradox/internal/routine"
+	"github.com/phantom-paradox/paradox/chain/routine"
 )
 
 // poll reads the account from every source and replays what led to it. The result counts only if enough sources agree

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/routine"
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/vault"
-	"github.com/phantom-paradox/paradox/internal/routine"
 )
 
 // A request that fails is repeated at once. If it ended the poll, an endpoint that fails one request in ten would

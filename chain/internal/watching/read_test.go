@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/phantom-paradox/paradox/chain/routine"
 	"github.com/phantom-paradox/paradox/chain/vault"
-	"github.com/phantom-paradox/paradox/internal/routine"
 )
 
 // readBesideAQuickSource reads from source 0, whose answers take a latency, while source 1 answers at once.

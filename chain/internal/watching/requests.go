@@ -2,10 +2,10 @@ package watching
 
 import (
 	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/routine"
+	"github.com/phantom-paradox/paradox/chain/txid"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/routine"
-	"github.com/phantom-paradox/paradox/internal/txid"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 

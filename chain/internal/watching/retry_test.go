@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/phantom-paradox/paradox/internal/routine"
+	"github.com/phantom-paradox/paradox/chain/routine"
 )
 
 // A poll begins with the retry. If a slow repair were due again at once, every poll would wait for one.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/phantom-paradox/paradox/internal/clusters"
+	"github.com/phantom-paradox/paradox/chain/clusters"
 	"github.com/phantom-paradox/paradox/network"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/phantom-paradox/paradox/internal/routine"
+	"github.com/phantom-paradox/paradox/chain/routine"
 )
 
 // A call is a coroutine that performs one request after the other. It is also the context of its request.

@@ -11,9 +11,9 @@ import (
 	"github.com/gagliardetto/solana-go/rpc"
 
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
-	"github.com/phantom-paradox/paradox/internal/txform"
-	"github.com/phantom-paradox/paradox/internal/txform/future"
-	"github.com/phantom-paradox/paradox/internal/txid"
+	"github.com/phantom-paradox/paradox/chain/txform"
+	"github.com/phantom-paradox/paradox/chain/txform/future"
+	"github.com/phantom-paradox/paradox/chain/txid"
 )
 
 // The situations of a run in which Solana changes.

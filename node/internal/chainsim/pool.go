@@ -7,7 +7,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/chain"
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
-	"github.com/phantom-paradox/paradox/internal/poolenv"
+	"github.com/phantom-paradox/paradox/chain/rpc/poolenv"
 )
 
 // queuePoll is how often a request that waits for others looks whether they are done.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/phantom-paradox/paradox/internal/drive"
-	"github.com/phantom-paradox/paradox/internal/routine"
+	"github.com/phantom-paradox/paradox/chain/drive"
+	"github.com/phantom-paradox/paradox/chain/routine"
 )
 
 var errKilled = errors.New("the process has ended")

@@ -9,9 +9,9 @@ import (
 	"github.com/gagliardetto/solana-go/rpc/jsonrpc"
 
 	"github.com/phantom-paradox/paradox/chain/localnet/bank"
+	"github.com/phantom-paradox/paradox/chain/txform"
+	"github.com/phantom-paradox/paradox/chain/txid"
 	"github.com/phantom-paradox/paradox/chain/vault"
-	"github.com/phantom-paradox/paradox/internal/txform"
-	"github.com/phantom-paradox/paradox/internal/txid"
 )
 
 // inventedPages is the length of the list of an endpoint that Invents. Reading it would take many minutes.

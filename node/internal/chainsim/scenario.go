@@ -6,7 +6,7 @@ import (
 
 	"github.com/gagliardetto/solana-go"
 
-	"github.com/phantom-paradox/paradox/internal/txform/future"
+	"github.com/phantom-paradox/paradox/chain/txform/future"
 )
 
 // The situations that Result.Reached counts beside faults and lies.

@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/phantom-paradox/paradox/chain/txid"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/txid"
 	"github.com/phantom-paradox/paradox/node/api/internal/param"
 	"github.com/phantom-paradox/paradox/wire"
 )

@@ -9,7 +9,7 @@ import (
 	"github.com/gagliardetto/solana-go/rpc/jsonrpc"
 
 	"github.com/phantom-paradox/paradox/chain/rpc"
-	"github.com/phantom-paradox/paradox/internal/poolenv"
+	"github.com/phantom-paradox/paradox/chain/rpc/poolenv"
 	"github.com/phantom-paradox/paradox/wire"
 )
 

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/phantom-paradox/paradox/internal/txform"
-	"github.com/phantom-paradox/paradox/internal/txid"
+	"github.com/phantom-paradox/paradox/chain/txform"
+	"github.com/phantom-paradox/paradox/chain/txid"
 )
 
 func FuzzAnEntryNeverLosesItsPage(f *testing.F) {

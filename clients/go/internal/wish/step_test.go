@@ -62,7 +62,7 @@ func (r row) records() (list []Record) {
 func readRows(t *testing.T) []row {
 	t.Helper()
 
-	text, err := os.ReadFile("../../docs/spec/vectors/wishes.json")
+	text, err := os.ReadFile("../../../../docs/spec/vectors/wishes.json")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,8 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/phantom-paradox/paradox/internal/drive"
-	"github.com/phantom-paradox/paradox/internal/routine"
+	"github.com/phantom-paradox/paradox/chain/drive"
+	"github.com/phantom-paradox/paradox/chain/routine"
 )
 
 // The owner of a partial answer may free it as soon as report returns.

@@ -43,7 +43,7 @@ func TestLicencesPage(t *testing.T) {
 		}
 	}
 	if have, err := os.ReadFile(path); err != nil || !bytes.Equal(have, page) {
-		t.Errorf("docs/licences.md is old (%v); write it with: go run ./internal/release licences", err)
+		t.Errorf("docs/licences.md is old (%v); write it with: go run ./cmd/release licences", err)
 	}
 }
 
@@ -71,7 +71,7 @@ func program(t *testing.T) string {
 	needs.Time(t)
 
 	out := filepath.Join(t.TempDir(), "paradox")
-	cmd := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-o", out, "./internal/release/testdata/program")
+	cmd := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-o", out, "./cmd/release/testdata/program")
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux", "GOARCH=amd64")
 	if b, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, b)

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/phantom-paradox/paradox/internal/routine"
+	"github.com/phantom-paradox/paradox/chain/routine"
 )
 
 var start = time.Unix(1_800_000_000, 0)

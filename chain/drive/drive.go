@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/phantom-paradox/paradox/internal/routine"
+	"github.com/phantom-paradox/paradox/chain/routine"
 )
 
 // A Program is a machine with the effects of its requests.

@@ -30,7 +30,8 @@ func licencesPage() ([]byte, error) {
 	var b bytes.Buffer
 	b.WriteString(`# Licences
 
-Generated (` + "`go run ./internal/release licences`" + `); a test says when it is old. Paradox is under [Apache-2.0](../LICENSE). Its binary is
+Generated (` + "`go run ./cmd/release licences`" + `); a test says when it is old.
+Paradox is under [Apache-2.0](../LICENSE). Its binary is
 linked from these Go modules, on one platform or another; the licences are those whose text a module's root holds (where it is
 more than one, the module's own files say which holds for what). The texts go along with every image and archive, as
 THIRD-PARTY-LICENCES.txt, and the bill of materials (paradox.cdx.json) repeats the list for programs.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/gagliardetto/solana-go/rpc"
 
-	"github.com/phantom-paradox/paradox/internal/txid"
+	"github.com/phantom-paradox/paradox/chain/txid"
 )
 
 // A List is the answer to getSignaturesForAddress.
