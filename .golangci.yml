@@ -59,7 +59,7 @@ linters:
     depguard:
       rules:
         pure:
-          files: ["**/intent/*.go", "**/network/*.go", "**/netting/*.go", "**/ledger/*.go", "**/leader/*.go", "**/agreement/*.go", "**/sheets/paid/*.go", "**/invoicename/*.go", "**/node/internal/roll/*.go", "!$test"]
+          files: ["**/intent/*.go", "**/network/*.go", "**/netting/*.go", "**/ledger/*.go", "**/leader/*.go", "**/agreement/*.go", "**/sheets/paid/*.go", "**/invoicename/*.go", "**/node/committee/roll/*.go", "!$test"]
           list-mode: lax
           allow:
             - github.com/gagliardetto/solana-go/base58 # text alone
@@ -79,7 +79,7 @@ linters:
             - { pkg: github.com/phantom-paradox/paradox/chain, desc: "arrows point one way" }
             - { pkg: github.com/phantom-paradox/paradox/testnet, desc: "arrows point one way" }
         height:
-          files: ["${base-path}/node/consensus/internal/height/*.go", "${base-path}/node/internal/verdict/*.go", "!$test"]
+          files: ["${base-path}/node/consensus/height/*.go", "${base-path}/node/consensus/verdict/*.go", "!$test"]
           list-mode: strict # no clock, goroutine, lock or disk: it imports nothing that has one
           allow:
             - errors$
@@ -92,7 +92,7 @@ linters:
             - github.com/phantom-paradox/paradox/leader$
             - github.com/phantom-paradox/paradox/ledger$
             - github.com/phantom-paradox/paradox/network$
-            - github.com/phantom-paradox/paradox/node/internal/verdict$
+            - github.com/phantom-paradox/paradox/node/consensus/verdict$
         machines:
           files: ["${base-path}/chain/internal/*/*.go", "${base-path}/chain/routine/*.go", "!$test"]
           deny:
@@ -177,7 +177,7 @@ linters:
       - path: ^testnet/hostile_test\.go$
         linters: [gochecknoinits]
       # Only the pure packages do without a clock; their commands and simulators may measure.
-      - path-except: ^(intent|network|netting|ledger|leader|agreement|node/consensus/internal/height|node/internal/verdict|node/internal/roll|chain/internal/\w+|chain/routine|clients/go/internal/wish|sheets/paid)/[^/]+\.go$
+      - path-except: ^(intent|network|netting|ledger|leader|agreement|node/consensus/height|node/consensus/verdict|node/committee/roll|chain/internal/\w+|chain/routine|clients/go/internal/wish|sheets/paid)/[^/]+\.go$
         linters: [forbidigo]
       - path: _test\.go
         linters: [forbidigo]

@@ -15,7 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/plural"
 	"github.com/phantom-paradox/paradox/internal/timetext"
 	"github.com/phantom-paradox/paradox/internal/wordwrap"
-	"github.com/phantom-paradox/paradox/node/doctor"
+	"github.com/phantom-paradox/paradox/node/monitor/doctor"
 )
 
 // count returns a number with its noun, in the plural unless n is 1.

@@ -19,7 +19,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/membership"
+	"github.com/phantom-paradox/paradox/node/committee/membership"
 )
 
 // A flagRange has the values that flags with a number can have. Those of settings are in package config.

@@ -17,7 +17,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/svm/settlementbench"
 	"github.com/phantom-paradox/paradox/netting/bench"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/roundbench"
+	"github.com/phantom-paradox/paradox/node/consensus/roundbench"
 	"github.com/phantom-paradox/paradox/program"
 	"github.com/phantom-paradox/paradox/sheets/nettingrun"
 )

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/phantom-paradox/paradox/node/move"
 	"github.com/phantom-paradox/paradox/node/records"
+	"github.com/phantom-paradox/paradox/node/statesync/move"
 )
 
 func TestANodeMovesInAFile(t *testing.T) {

@@ -12,8 +12,8 @@ import (
 	"testing/cryptotest"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/node/committee/membership"
 	"github.com/phantom-paradox/paradox/node/keys"
-	"github.com/phantom-paradox/paradox/node/membership"
 )
 
 // memberHome makes a home of a network of which it is a member, and a node's API for it, which remembers the last approval; what is handed in there

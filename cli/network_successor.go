@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/committee/succession"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
-	"github.com/phantom-paradox/paradox/node/succession"
 )
 
 type networkSuccessorCmd struct {

@@ -8,7 +8,7 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/node/config"
-	"github.com/phantom-paradox/paradox/node/doctor"
+	"github.com/phantom-paradox/paradox/node/monitor/doctor"
 )
 
 type healthCmd struct {

@@ -11,7 +11,7 @@ import (
 	"github.com/dustin/go-humanize"
 
 	"github.com/phantom-paradox/paradox/cli/internal/transfer"
-	"github.com/phantom-paradox/paradox/node/move"
+	"github.com/phantom-paradox/paradox/node/statesync/move"
 	"github.com/phantom-paradox/paradox/storage"
 )
 

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
-	"github.com/phantom-paradox/paradox/node/doctor"
+	"github.com/phantom-paradox/paradox/node/monitor/doctor"
 )
 
 type peersCmd struct {

@@ -15,7 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/setup"
-	"github.com/phantom-paradox/paradox/node/snapshot"
+	"github.com/phantom-paradox/paradox/node/statesync/snapshot"
 )
 
 type snapshotCmd struct {

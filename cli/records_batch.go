@@ -13,8 +13,8 @@ import (
 	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/audit"
 	"github.com/phantom-paradox/paradox/node/config"
+	"github.com/phantom-paradox/paradox/node/history/audit"
 	"github.com/phantom-paradox/paradox/node/setup"
 	"github.com/phantom-paradox/paradox/wire"
 )

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/phantom-paradox/paradox/node/audit"
 	"github.com/phantom-paradox/paradox/node/consensus"
+	"github.com/phantom-paradox/paradox/node/history/audit"
 )
 
 func TestAnAuditsExitCodeTellsADifferenceFromSilence(t *testing.T) {

@@ -13,9 +13,9 @@ import (
 
 	"github.com/phantom-paradox/paradox/akash"
 	"github.com/phantom-paradox/paradox/cli/internal/hosting"
+	"github.com/phantom-paradox/paradox/node/committee/membership"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
-	"github.com/phantom-paradox/paradox/node/membership"
 	"github.com/phantom-paradox/paradox/testnet"
 )
 

@@ -11,7 +11,7 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/succession"
+	"github.com/phantom-paradox/paradox/node/committee/succession"
 )
 
 type walletMoveCmd struct {

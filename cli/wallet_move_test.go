@@ -21,7 +21,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/succession"
+	"github.com/phantom-paradox/paradox/node/committee/succession"
 )
 
 // A crossing is a wallet with money of three mints and an item in a vault, beside the vault of a successor that accepts two of them.

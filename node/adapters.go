@@ -22,7 +22,7 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/api"
-	"github.com/phantom-paradox/paradox/node/retention"
+	"github.com/phantom-paradox/paradox/node/history/retention"
 	"github.com/phantom-paradox/paradox/storage"
 	"github.com/phantom-paradox/paradox/storage/pinning"
 	"github.com/phantom-paradox/paradox/wire"

@@ -7,7 +7,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/audit"
+	"github.com/phantom-paradox/paradox/node/history/audit"
 	"github.com/phantom-paradox/paradox/node/internal/meter"
 )
 

@@ -22,8 +22,8 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/audit"
-	"github.com/phantom-paradox/paradox/node/membership"
+	"github.com/phantom-paradox/paradox/node/committee/membership"
+	"github.com/phantom-paradox/paradox/node/history/audit"
 	"github.com/phantom-paradox/paradox/storage"
 	"github.com/phantom-paradox/paradox/wire"
 )

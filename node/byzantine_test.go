@@ -16,9 +16,9 @@ import (
 	"github.com/phantom-paradox/paradox/leader"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/batch"
-	"github.com/phantom-paradox/paradox/node/blocks"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/gossip"
+	"github.com/phantom-paradox/paradox/node/history/blocks"
 	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/p2p"
 )

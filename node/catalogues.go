@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/phantom-paradox/paradox/node/internal/catalogues"
+	"github.com/phantom-paradox/paradox/node/market/catalogues"
 )
 
 // keepCatalogues adds the task that copies the catalogues of api.catalogues.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/committee/membership"
 	"github.com/phantom-paradox/paradox/node/consensus"
-	"github.com/phantom-paradox/paradox/node/membership"
 )
 
 // approvalTime is how long the tests' approvals hold, in seconds.

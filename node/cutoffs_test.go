@@ -10,10 +10,10 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/memnet"
 	"github.com/phantom-paradox/paradox/internal/needs"
-	"github.com/phantom-paradox/paradox/node/move"
 	"github.com/phantom-paradox/paradox/node/outcome"
 	"github.com/phantom-paradox/paradox/node/records"
-	"github.com/phantom-paradox/paradox/node/snapshot"
+	"github.com/phantom-paradox/paradox/node/statesync/move"
+	"github.com/phantom-paradox/paradox/node/statesync/snapshot"
 	"github.com/phantom-paradox/paradox/storage"
 )
 

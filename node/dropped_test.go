@@ -13,8 +13,8 @@ import (
 	"github.com/phantom-paradox/paradox/agreement"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/blocks"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
+	"github.com/phantom-paradox/paradox/node/history/blocks"
 )
 
 // undecided is a committee of one, which has decided height 1, and the vault does not settle it.

@@ -25,9 +25,9 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/needs"
+	"github.com/phantom-paradox/paradox/node/committee/membership"
+	"github.com/phantom-paradox/paradox/node/committee/succession"
 	"github.com/phantom-paradox/paradox/node/internal/cataloguetest"
-	"github.com/phantom-paradox/paradox/node/membership"
-	"github.com/phantom-paradox/paradox/node/succession"
 	"github.com/phantom-paradox/paradox/testnet/faucet"
 	"github.com/phantom-paradox/paradox/wire"
 )

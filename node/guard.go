@@ -3,7 +3,7 @@ package node
 import (
 	"time"
 
-	"github.com/phantom-paradox/paradox/node/clock"
+	"github.com/phantom-paradox/paradox/node/monitor/clock"
 	"github.com/phantom-paradox/paradox/storage"
 )
 

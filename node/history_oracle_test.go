@@ -13,7 +13,7 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/backend"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
-	"github.com/phantom-paradox/paradox/node/metrics"
+	"github.com/phantom-paradox/paradox/node/monitor/metrics"
 	"github.com/phantom-paradox/paradox/wire"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/node/records"
-	"github.com/phantom-paradox/paradox/node/snapshot"
+	"github.com/phantom-paradox/paradox/node/statesync/snapshot"
 )
 
 // refusesAnotherNetwork opens the home of node 0 with a renamed network file in every way.

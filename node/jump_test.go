@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/phantom-paradox/paradox/node/archive"
 	"github.com/phantom-paradox/paradox/node/consensus"
+	"github.com/phantom-paradox/paradox/node/history/archive"
+	"github.com/phantom-paradox/paradox/node/history/retention"
 	"github.com/phantom-paradox/paradox/node/records"
-	"github.com/phantom-paradox/paradox/node/retention"
 )
 
 // TestARestoredHomeFindsItsVotesInSkippedHeights has the member commit in the first height only, so

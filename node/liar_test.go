@@ -11,9 +11,9 @@ import (
 
 	"github.com/phantom-paradox/paradox/internal/canonical"
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/archive"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
 	"github.com/phantom-paradox/paradox/node/gossip"
+	"github.com/phantom-paradox/paradox/node/history/archive"
 	"github.com/phantom-paradox/paradox/p2p"
 )
 

@@ -10,7 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/phantom-paradox/paradox/internal/memnet"
-	"github.com/phantom-paradox/paradox/node/errorreport"
+	"github.com/phantom-paradox/paradox/node/monitor/errorreport"
 )
 
 // A lifecycle holds a node's background tasks and the functions that close its parts. The parts add to it while the graph is made.

@@ -21,7 +21,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/batch"
-	"github.com/phantom-paradox/paradox/node/retention"
+	"github.com/phantom-paradox/paradox/node/history/retention"
 	"github.com/phantom-paradox/paradox/node/webhook"
 	"github.com/phantom-paradox/paradox/wire"
 )

@@ -9,8 +9,8 @@ import (
 
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
-	"github.com/phantom-paradox/paradox/node/move"
 	"github.com/phantom-paradox/paradox/node/records"
+	"github.com/phantom-paradox/paradox/node/statesync/move"
 )
 
 // A member has moved twice, and its operator picks the file of the first move before that of the second.

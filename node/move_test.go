@@ -19,8 +19,8 @@ import (
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/keys"
-	"github.com/phantom-paradox/paradox/node/move"
 	"github.com/phantom-paradox/paradox/node/records"
+	"github.com/phantom-paradox/paradox/node/statesync/move"
 )
 
 // writeKeys writes the keys of a cluster's node to its home, which a cluster does without.

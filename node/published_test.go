@@ -13,8 +13,8 @@ import (
 	"github.com/ipfs/go-cid"
 
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/archive"
-	"github.com/phantom-paradox/paradox/node/snapshot"
+	"github.com/phantom-paradox/paradox/node/history/archive"
+	"github.com/phantom-paradox/paradox/node/statesync/snapshot"
 	"github.com/phantom-paradox/paradox/storage"
 )
 

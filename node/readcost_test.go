@@ -93,7 +93,7 @@ func (h *readHome) routes() (list []string) {
 		}
 	}
 
-	site, err := os.ReadFile("api/internal/pages/site.go")
+	site, err := os.ReadFile("api/pages/site.go")
 	h.must(err)
 
 	for _, found := range regexp.MustCompile(`"GET (/[^"]+)",`).FindAllSubmatch(site, -1) {

@@ -18,7 +18,7 @@ import (
 	"github.com/multiformats/go-multiaddr"
 
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/blocks"
+	"github.com/phantom-paradox/paradox/node/history/blocks"
 	"github.com/phantom-paradox/paradox/storage"
 	"github.com/phantom-paradox/paradox/storage/pinning/pinningtest"
 	"github.com/phantom-paradox/paradox/wire"

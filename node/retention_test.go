@@ -8,7 +8,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
-	"github.com/phantom-paradox/paradox/node/retention"
+	"github.com/phantom-paradox/paradox/node/history/retention"
 	"github.com/phantom-paradox/paradox/storage"
 	"github.com/phantom-paradox/paradox/wire"
 )

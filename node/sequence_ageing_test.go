@@ -6,7 +6,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/retention"
+	"github.com/phantom-paradox/paradox/node/history/retention"
 )
 
 // In these steps a permission ends, time passes, and its conditions return. They need virtual time.

@@ -2,8 +2,8 @@ package node
 
 import (
 	"github.com/phantom-paradox/paradox/node/backend"
-	"github.com/phantom-paradox/paradox/node/internal/catalogues"
-	"github.com/phantom-paradox/paradox/node/internal/shelves"
+	"github.com/phantom-paradox/paradox/node/market/catalogues"
+	"github.com/phantom-paradox/paradox/node/market/shelves"
 )
 
 // keepShelves adds the task that sorts the pool's offers by kind. It returns nil if the node lists no catalogues.

@@ -12,8 +12,8 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/consensus"
-	"github.com/phantom-paradox/paradox/node/move"
 	"github.com/phantom-paradox/paradox/node/records"
+	"github.com/phantom-paradox/paradox/node/statesync/move"
 	"github.com/phantom-paradox/paradox/wire"
 )
 

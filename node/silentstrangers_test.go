@@ -9,7 +9,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"github.com/phantom-paradox/paradox/internal/notify"
-	"github.com/phantom-paradox/paradox/node/internal/exchange"
+	"github.com/phantom-paradox/paradox/node/gossip/exchange"
 	"github.com/phantom-paradox/paradox/p2p"
 )
 

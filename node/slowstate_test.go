@@ -11,7 +11,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/snapshot"
+	"github.com/phantom-paradox/paradox/node/statesync/snapshot"
 	"github.com/phantom-paradox/paradox/storage"
 )
 

@@ -16,7 +16,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/forwarded"
 	"github.com/phantom-paradox/paradox/leader"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/membership"
+	"github.com/phantom-paradox/paradox/node/committee/membership"
 )
 
 func TestTheAddressesOfAPublicTestnet(t *testing.T) {

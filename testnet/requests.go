@@ -23,7 +23,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/outward"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/membership"
+	"github.com/phantom-paradox/paradox/node/committee/membership"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/admission"
 	"github.com/phantom-paradox/paradox/node/mempool"
-	"github.com/phantom-paradox/paradox/node/metrics"
+	"github.com/phantom-paradox/paradox/node/monitor/metrics"
 )
 
 // nowhere stores neither records nor blocks: Badger's goroutines cannot share the clock of a test.

@@ -12,7 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/notify"
 	"github.com/phantom-paradox/paradox/node/admission"
 	"github.com/phantom-paradox/paradox/node/mempool"
-	"github.com/phantom-paradox/paradox/node/metrics"
+	"github.com/phantom-paradox/paradox/node/monitor/metrics"
 	"github.com/phantom-paradox/paradox/storage"
 )
 

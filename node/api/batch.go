@@ -11,8 +11,8 @@ import (
 	"github.com/ipfs/go-cid"
 
 	"github.com/phantom-paradox/paradox/internal/overload"
-	"github.com/phantom-paradox/paradox/node/api/internal/param"
-	"github.com/phantom-paradox/paradox/node/api/internal/problem"
+	"github.com/phantom-paradox/paradox/node/api/param"
+	"github.com/phantom-paradox/paradox/node/api/problem"
 	"github.com/phantom-paradox/paradox/wire"
 )
 

@@ -3,7 +3,7 @@ package api
 import (
 	"context"
 
-	"github.com/phantom-paradox/paradox/node/api/internal/param"
+	"github.com/phantom-paradox/paradox/node/api/param"
 	"github.com/phantom-paradox/paradox/wire"
 )
 

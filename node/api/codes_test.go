@@ -13,7 +13,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"go.yaml.in/yaml/v3"
 
-	"github.com/phantom-paradox/paradox/node/api/internal/reference"
+	"github.com/phantom-paradox/paradox/node/api/reference"
 )
 
 // TestCodesAreGenerated keeps the lists of codes in each language equal to codes.yaml.
@@ -66,7 +66,7 @@ func TestTheReferenceExplainsEveryCode(t *testing.T) {
 	_, markdown := fetch(t, h.URL+"/api.md")
 	_, page := fetch(t, h.URL+"/api")
 
-	for _, file := range []string{"../../intent/types.go", "internal/problem/problem.go"} {
+	for _, file := range []string{"../../intent/types.go", "problem/problem.go"} {
 		source, err := os.ReadFile(file)
 		found := regexp.MustCompile(`\bCode\w* += "(\w+)"`).FindAllSubmatch(source, -1)
 		if err != nil || len(found) == 0 {

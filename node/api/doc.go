@@ -9,6 +9,6 @@
 //	return server.Serve(ctx, listener)
 //
 // The types of requests and answers are those of package wire. The pages, the sign-in and the
-// reference are internal packages, and descriptions.yaml has the words of the OpenAPI document.
+// reference are packages below it, and descriptions.yaml has the words of the OpenAPI document.
 // There is no package-level state, so many nodes can serve from one process.
 package api

@@ -3,7 +3,7 @@ package api
 import (
 	"strconv"
 
-	"github.com/phantom-paradox/paradox/node/api/internal/problem"
+	"github.com/phantom-paradox/paradox/node/api/problem"
 	"github.com/phantom-paradox/paradox/wire"
 )
 

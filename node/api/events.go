@@ -11,8 +11,8 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/node/api/internal/param"
-	"github.com/phantom-paradox/paradox/node/api/internal/problem"
+	"github.com/phantom-paradox/paradox/node/api/param"
+	"github.com/phantom-paradox/paradox/node/api/problem"
 	"github.com/phantom-paradox/paradox/wire"
 )
 

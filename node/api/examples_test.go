@@ -10,7 +10,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/phantom-paradox/paradox/node/api/internal/reference"
+	"github.com/phantom-paradox/paradox/node/api/reference"
 )
 
 func TestEveryRouteHasAnExampleThatFitsTheDocument(t *testing.T) {

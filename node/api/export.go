@@ -14,7 +14,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/overload"
 	"github.com/phantom-paradox/paradox/internal/spreadsheet"
-	"github.com/phantom-paradox/paradox/node/api/internal/pages"
+	"github.com/phantom-paradox/paradox/node/api/pages"
 	"github.com/phantom-paradox/paradox/wire"
 )
 

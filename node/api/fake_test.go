@@ -12,7 +12,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/netting"
-	"github.com/phantom-paradox/paradox/node/api/internal/pages"
+	"github.com/phantom-paradox/paradox/node/api/pages"
 	"github.com/phantom-paradox/paradox/wire"
 )
 

@@ -12,10 +12,10 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/node/api/internal/pages"
-	"github.com/phantom-paradox/paradox/node/api/internal/param"
-	"github.com/phantom-paradox/paradox/node/api/internal/problem"
-	"github.com/phantom-paradox/paradox/node/api/internal/signin"
+	"github.com/phantom-paradox/paradox/node/api/pages"
+	"github.com/phantom-paradox/paradox/node/api/param"
+	"github.com/phantom-paradox/paradox/node/api/problem"
+	"github.com/phantom-paradox/paradox/node/api/signin"
 	"github.com/phantom-paradox/paradox/wire"
 )
 

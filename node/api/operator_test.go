@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/node/api/internal/signin"
+	"github.com/phantom-paradox/paradox/node/api/signin"
 	"github.com/phantom-paradox/paradox/wire"
 )
 

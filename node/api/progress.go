@@ -11,7 +11,7 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/node/api/internal/param"
+	"github.com/phantom-paradox/paradox/node/api/param"
 	"github.com/phantom-paradox/paradox/wire"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/phantom-paradox/paradox/node/api/internal/pages"
-	"github.com/phantom-paradox/paradox/node/api/internal/problem"
-	"github.com/phantom-paradox/paradox/node/api/internal/reference"
+	"github.com/phantom-paradox/paradox/node/api/pages"
+	"github.com/phantom-paradox/paradox/node/api/problem"
+	"github.com/phantom-paradox/paradox/node/api/reference"
 )
 
 // web has the templates, scripts and styles of the pages.

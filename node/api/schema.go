@@ -12,7 +12,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/node/api/internal/reference"
+	"github.com/phantom-paradox/paradox/node/api/reference"
 )
 
 func newSchemas() huma.Registry {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/node/api/internal/param"
+	"github.com/phantom-paradox/paradox/node/api/param"
 	"github.com/phantom-paradox/paradox/wire"
 )
 

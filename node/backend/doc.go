@@ -1,6 +1,6 @@
 // Package backend answers the HTTP API from the parts of a running node.
 //
-// [New] puts a [Backend] together from one internal package per job, and gives each only the parts
+// [New] puts a [Backend] together from one package per job, and gives each only the parts
 // that it needs: query (intents, rounds, wallets), overview (status, peers, committee), draft
 // (transactions with the vault), admin (the operator's calls), health and samples (metrics).
 package backend

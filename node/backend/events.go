@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/backend/internal/query"
-	"github.com/phantom-paradox/paradox/node/backend/internal/view"
+	"github.com/phantom-paradox/paradox/node/backend/query"
+	"github.com/phantom-paradox/paradox/node/backend/view"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/p2p"
 	"github.com/phantom-paradox/paradox/wire"

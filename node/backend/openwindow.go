@@ -2,7 +2,7 @@ package backend
 
 import (
 	"github.com/phantom-paradox/paradox/node/api"
-	"github.com/phantom-paradox/paradox/node/backend/internal/query"
+	"github.com/phantom-paradox/paradox/node/backend/query"
 )
 
 // OpenWindow returns what is confirmed and not settled. It is nil without a window, while the node

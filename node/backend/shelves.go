@@ -2,8 +2,8 @@ package backend
 
 import (
 	"github.com/phantom-paradox/paradox/internal/catalogue"
-	"github.com/phantom-paradox/paradox/node/backend/internal/query"
-	"github.com/phantom-paradox/paradox/node/internal/shelves"
+	"github.com/phantom-paradox/paradox/node/backend/query"
+	"github.com/phantom-paradox/paradox/node/market/shelves"
 )
 
 // NewShelves returns an index of the pool's offers for the market's pages. A node can have only one.

@@ -3,7 +3,7 @@ package backend
 import (
 	"context"
 
-	"github.com/phantom-paradox/paradox/node/internal/thinning"
+	"github.com/phantom-paradox/paradox/node/history/thinning"
 )
 
 // newThinner returns the thinner of a node. The backend runs it, because it owns the index of events.

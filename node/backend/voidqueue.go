@@ -3,7 +3,7 @@ package backend
 import (
 	"log/slog"
 
-	"github.com/phantom-paradox/paradox/node/backend/internal/query"
+	"github.com/phantom-paradox/paradox/node/backend/query"
 	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/wire"
 )

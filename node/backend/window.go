@@ -6,7 +6,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/node/api"
-	"github.com/phantom-paradox/paradox/node/backend/internal/query"
+	"github.com/phantom-paradox/paradox/node/backend/query"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/wire"
 )

@@ -6,7 +6,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/node/batch"
-	"github.com/phantom-paradox/paradox/node/metrics"
+	"github.com/phantom-paradox/paradox/node/monitor/metrics"
 )
 
 // executor returns an executor at the moment at which everything pooled up to a time has become proposable.

@@ -13,7 +13,7 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/batch"
 	"github.com/phantom-paradox/paradox/node/mempool"
-	"github.com/phantom-paradox/paradox/node/metrics"
+	"github.com/phantom-paradox/paradox/node/monitor/metrics"
 )
 
 type fundsGate struct{ *ledger.Opening }

@@ -11,7 +11,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/batch"
-	"github.com/phantom-paradox/paradox/node/metrics"
+	"github.com/phantom-paradox/paradox/node/monitor/metrics"
 )
 
 // selection returns what the leader of the first height selects.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/internal/hosted"
+	"github.com/phantom-paradox/paradox/node/hosted"
 )
 
 const (

@@ -10,8 +10,8 @@ import (
 	"github.com/phantom-paradox/paradox/leader"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/batch"
-	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
-	"github.com/phantom-paradox/paradox/node/snapshot"
+	"github.com/phantom-paradox/paradox/node/consensus/height"
+	"github.com/phantom-paradox/paradox/node/statesync/snapshot"
 )
 
 // A node that is behind gets certificates from peers, batches by CID, and re-executes: what a liar sends fails its check

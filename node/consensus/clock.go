@@ -3,7 +3,7 @@ package consensus
 import (
 	"time"
 
-	"github.com/phantom-paradox/paradox/node/clock"
+	"github.com/phantom-paradox/paradox/node/monitor/clock"
 )
 
 // A timekeeper tells the guard what the node learns of the time, and takes back what a wrong clock has left.

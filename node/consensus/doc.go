@@ -2,7 +2,7 @@
 // brings decided heights on chain and follows the vault. Others read its Status, subscribe to its
 // HeightEvents, and send it Arrivals.
 //
-// The rules of a height are the pure machine of internal/height, whose effects the engine performs. What
+// The rules of a height are the pure machine of package height, whose effects the engine performs. What
 // is agreed is decided in package agreement, what is valid in packages ledger and batch. The package has
 // no sockets and no HTTP.
 //

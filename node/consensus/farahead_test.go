@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/agreement"
-	"github.com/phantom-paradox/paradox/node/clock"
+	"github.com/phantom-paradox/paradox/node/monitor/clock"
 )
 
 func TestThePreparesOfOthersExcuseNoSliceThatIsFarAhead(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/grace"
-	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
-	"github.com/phantom-paradox/paradox/node/membership"
+	"github.com/phantom-paradox/paradox/node/committee/membership"
+	"github.com/phantom-paradox/paradox/node/consensus/height"
 )
 
 // A round does not walk through views while its pool has only what no batch can take: here a payment without funds.

@@ -10,7 +10,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/snapshot"
+	"github.com/phantom-paradox/paradox/node/statesync/snapshot"
 )
 
 // A node that is behind re-executes what the vault shows settled. Where no peer keeps the next height any more, or a new node lacks too many,

@@ -7,7 +7,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
-	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
+	"github.com/phantom-paradox/paradox/node/consensus/height"
 )
 
 // lag makes the cluster's clock stand half of the withdraw delay behind the member's.

@@ -12,12 +12,12 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/admission"
 	"github.com/phantom-paradox/paradox/node/batch"
-	"github.com/phantom-paradox/paradox/node/clock"
 	"github.com/phantom-paradox/paradox/node/events"
 	"github.com/phantom-paradox/paradox/node/mempool"
-	"github.com/phantom-paradox/paradox/node/metrics"
+	"github.com/phantom-paradox/paradox/node/monitor/clock"
+	"github.com/phantom-paradox/paradox/node/monitor/metrics"
 	"github.com/phantom-paradox/paradox/node/records"
-	"github.com/phantom-paradox/paradox/node/snapshot"
+	"github.com/phantom-paradox/paradox/node/statesync/snapshot"
 	"github.com/phantom-paradox/paradox/storage"
 )
 

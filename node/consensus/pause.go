@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
+	"github.com/phantom-paradox/paradox/node/consensus/height"
 	"github.com/phantom-paradox/paradox/storage"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
+	"github.com/phantom-paradox/paradox/node/consensus/height"
 	"github.com/phantom-paradox/paradox/storage"
 )
 

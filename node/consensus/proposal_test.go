@@ -14,7 +14,7 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/batch"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
-	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
+	"github.com/phantom-paradox/paradox/node/consensus/height"
 )
 
 // A traitor leads view 0 of height 1 with a good key and a good proof, and proposes what it likes to one honest member.

@@ -8,7 +8,7 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/batch"
-	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
+	"github.com/phantom-paradox/paradox/node/consensus/height"
 )
 
 // forge lets the member's events differ from those that the vault has hashed, and waits until it says so.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/agreement"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
+	"github.com/phantom-paradox/paradox/node/consensus/height"
 )
 
 // poll asks the other members for their standings, because this one is silent or the round stalls.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/node/snapshot"
+	"github.com/phantom-paradox/paradox/node/statesync/snapshot"
 )
 
 // The node has decided a height with a payment, and takes a state in which that has not settled.

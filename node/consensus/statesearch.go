@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/phantom-paradox/paradox/node/snapshot"
+	"github.com/phantom-paradox/paradox/node/statesync/snapshot"
 )
 
 // headStart is how long re-execution waits for searches for a newer state, in all, each time that the node has

@@ -8,7 +8,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
-	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
+	"github.com/phantom-paradox/paradox/node/consensus/height"
 )
 
 // A wallet's clock may be ahead. Its payment settles when its time has come, although nothing else happens.

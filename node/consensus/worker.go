@@ -8,7 +8,7 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/batch"
-	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
+	"github.com/phantom-paradox/paradox/node/consensus/height"
 )
 
 // A worker does the slow work of a round beside the loop. It has copies of what the loop may change.

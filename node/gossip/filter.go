@@ -11,7 +11,7 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus"
-	"github.com/phantom-paradox/paradox/node/internal/sigcache"
+	"github.com/phantom-paradox/paradox/node/consensus/sigcache"
 	"github.com/phantom-paradox/paradox/p2p"
 )
 

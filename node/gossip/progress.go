@@ -10,8 +10,8 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/canonical"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/committee/roll"
 	"github.com/phantom-paradox/paradox/node/consensus"
-	"github.com/phantom-paradox/paradox/node/internal/roll"
 )
 
 // progressRequest asks on standing/1 for a node's progress.

@@ -11,7 +11,7 @@ import (
 	"github.com/phantom-paradox/paradox/agreement"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/node/consensus"
-	"github.com/phantom-paradox/paradox/node/internal/relay"
+	"github.com/phantom-paradox/paradox/node/gossip/relay"
 	"github.com/phantom-paradox/paradox/p2p"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node"
-	"github.com/phantom-paradox/paradox/node/audit"
 	"github.com/phantom-paradox/paradox/node/config"
+	"github.com/phantom-paradox/paradox/node/history/audit"
 )
 
 // An Audit re-executes a network's history. Its fields select the heights, the peers and the endpoints.

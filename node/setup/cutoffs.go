@@ -9,7 +9,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/node/config"
-	"github.com/phantom-paradox/paradox/node/move"
+	"github.com/phantom-paradox/paradox/node/statesync/move"
 )
 
 // cutoffsSuffix follows the name of a snapshot in that of the file with its cutoffs.

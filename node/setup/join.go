@@ -22,7 +22,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
-	"github.com/phantom-paradox/paradox/node/internal/hosted"
+	"github.com/phantom-paradox/paradox/node/hosted"
 )
 
 // ErrUnreachable means that the address of a network file does not answer.

@@ -8,10 +8,10 @@ import (
 	"os"
 
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/archive"
 	"github.com/phantom-paradox/paradox/node/config"
-	"github.com/phantom-paradox/paradox/node/move"
-	"github.com/phantom-paradox/paradox/node/snapshot"
+	"github.com/phantom-paradox/paradox/node/history/archive"
+	"github.com/phantom-paradox/paradox/node/statesync/move"
+	"github.com/phantom-paradox/paradox/node/statesync/snapshot"
 	"github.com/phantom-paradox/paradox/storage"
 )
 

@@ -26,7 +26,7 @@ const groups = [
   { files: packages('core', 'client', 'react'), oldest: { ...browsers, nodejs }, mobile: true },
   { files: packages('gossip'), oldest: { safari: '17.4', safari_ios: '17.4', chrome: '119', firefox: '124', nodejs: '22.0.0' } },
   { files: packages('x402'), oldest: { nodejs } },
-  { files: find('node/api/web', 'node/api/internal/pages', 'clients/js/examples/game/page', 'clients/js/examples/dapp'), oldest: browsers },
+  { files: find('node/api/web', 'node/api/pages', 'clients/js/examples/game/page', 'clients/js/examples/dapp'), oldest: browsers },
 ];
 
 // MDN has no data on React Native, whose fetch is the package whatwg-fetch, and whose signals are abort-controller's.

@@ -15,7 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/internal/filelock"
 	"github.com/phantom-paradox/paradox/internal/usererr"
-	"github.com/phantom-paradox/paradox/node/audit"
+	"github.com/phantom-paradox/paradox/node/history/audit"
 	"github.com/phantom-paradox/paradox/wire"
 )
 

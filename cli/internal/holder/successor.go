@@ -13,7 +13,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/succession"
+	"github.com/phantom-paradox/paradox/node/committee/succession"
 )
 
 // ErrNotAnnounced means that the committee has not announced a successor.

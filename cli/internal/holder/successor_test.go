@@ -15,7 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/succession"
+	"github.com/phantom-paradox/paradox/node/committee/succession"
 )
 
 func TestOnlyTheVaultsMembersAnnounceASuccessor(t *testing.T) {

@@ -15,9 +15,9 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/node/committee/membership"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
-	"github.com/phantom-paradox/paradox/node/membership"
 	"github.com/phantom-paradox/paradox/testnet"
 )
 

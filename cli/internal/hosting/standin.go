@@ -10,8 +10,8 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/internal/backoff"
+	"github.com/phantom-paradox/paradox/node/committee/membership"
 	"github.com/phantom-paradox/paradox/node/config"
-	"github.com/phantom-paradox/paradox/node/membership"
 	"github.com/phantom-paradox/paradox/node/setup"
 	"github.com/phantom-paradox/paradox/testnet"
 	"github.com/phantom-paradox/paradox/testnet/supervise"

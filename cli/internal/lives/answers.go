@@ -15,7 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/wire"
 )
 
-// An honest node answers as node/backend/internal/query does. Its file retention.go has the rules of missing heights.
+// An honest node answers as node/backend/query does. Its file retention.go has the rules of missing heights.
 
 // read returns the answer to a GET, or nil if the node does not know what that names.
 func (n *node) read(r *http.Request) any {

@@ -153,7 +153,7 @@ import { shareStream } from "./stream.js";
     const part = digits.slice(digits.length - decimals).replace(/0+$/, "");
     return part && decimals ? whole + "." + part : whole;
   };
-  // rounded is units for a glance. It follows the function of that name in internal/pages/netted.go.
+  // rounded is units for a glance. It follows the function of that name in node/api/pages/netted.go.
   const rounded = (n, decimals) => {
     const digits = String(n).length;
     const groups = Math.min(Math.floor((digits - decimals - 1) / 3), 4);

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/internal/catalogue"
-	"github.com/phantom-paradox/paradox/node/internal/catalogues"
+	"github.com/phantom-paradox/paradox/node/market/catalogues"
 )
 
 // catalogueForm returns what a studio signs. It is read as from a folder, so that only the signature covers the domain.

@@ -6,9 +6,9 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/committee/membership"
+	"github.com/phantom-paradox/paradox/node/committee/succession"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
-	"github.com/phantom-paradox/paradox/node/membership"
-	"github.com/phantom-paradox/paradox/node/succession"
 )
 
 // committeeForms returns what founders, operators and candidates sign.
@@ -32,7 +32,7 @@ func committeeForms(t *testing.T) []form {
 		succession.Sign(operator, c.net, succession.Statement{Made: founded}).Encode(),
 	}
 
-	packages := []string{"node/membership", "node/succession"}
+	packages := []string{"node/committee/membership", "node/committee/succession"}
 	return append(c.foundingForms(t),
 		form{name: "an approval", codec: asCBOR, packages: packages, samples: approvals,
 			read: func(_, data []byte) (any, error) {

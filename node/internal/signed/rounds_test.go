@@ -12,8 +12,8 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
+	"github.com/phantom-paradox/paradox/node/consensus/sigcache"
 	"github.com/phantom-paradox/paradox/node/gossip"
-	"github.com/phantom-paradox/paradox/node/internal/sigcache"
 	"github.com/phantom-paradox/paradox/p2p"
 )
 

@@ -1,4 +1,4 @@
-"""The clock, and nodes that lose answers, lag, lack heights or lie. They answer as node/backend/internal/query does."""
+"""The clock, and nodes that lose answers, lag, lack heights or lie. They answer as node/backend/query does."""
 
 import collections
 import contextlib

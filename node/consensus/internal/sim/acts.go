@@ -3,7 +3,7 @@ package sim
 import (
 	"time"
 
-	"github.com/phantom-paradox/paradox/node/membership"
+	"github.com/phantom-paradox/paradox/node/committee/membership"
 )
 
 // perform does an act of the scenario.

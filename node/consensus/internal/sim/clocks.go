@@ -4,7 +4,7 @@ import (
 	"time"
 	"unsafe"
 
-	"github.com/phantom-paradox/paradox/node/clock"
+	"github.com/phantom-paradox/paradox/node/monitor/clock"
 )
 
 // A clockStep sets a wall clock wrong until a time of the run.

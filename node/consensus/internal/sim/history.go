@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/retention"
-	"github.com/phantom-paradox/paradox/node/snapshot"
+	"github.com/phantom-paradox/paradox/node/history/retention"
+	"github.com/phantom-paradox/paradox/node/statesync/snapshot"
 	"github.com/phantom-paradox/paradox/storage"
 )
 

@@ -1,4 +1,4 @@
-// Nodes over one state. What they say of missing heights follows node/backend/internal/query/retention.go.
+// Nodes over one state. What they say of missing heights follows node/backend/query/retention.go.
 import { createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
 import { intentId, intentToJson } from '@phantom-paradox/core';
 

@@ -1,0 +1,503 @@
+package pages
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"html/template"
+	"maps"
+	"math/big"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/catalogue"
+	"github.com/phantom-paradox/paradox/internal/sanitize"
+	"github.com/phantom-paradox/paradox/node/api/param"
+	"github.com/phantom-paradox/paradox/node/api/problem"
+	"github.com/phantom-paradox/paradox/node/api/reference"
+	"github.com/phantom-paradox/paradox/wire"
+)
+
+// pageIntents is how many intents or history entries a page lists.
+const pageIntents = 50
+
+// A leaf is a page below the status page.
+type leaf struct {
+	Title, Name, Version string
+	Subject              string // Subject comes before Title in the name of the browser's tab.
+	Raw                  string // the same as JSON
+	Paged                bool   // not the first page of a list
+	Again                bool   // Again is set if it will change soon, so that a browser without scripts reloads it.
+	Live                 bool   // Live is set if it shows a state that can change, which web/page.js then follows.
+	Streams              bool   // Streams is set if web/app.js draws its changes instead.
+	Sought               string // Sought stays in the search box.
+	Problem, Remedy      string
+	Link                 string // where else to look
+	Notice               string // Notice names the heights that a list lacks.
+	Behind               bool   // Behind is set if the page's history lacks the latest settled heights.
+
+	network  *wire.Network
+	explorer func(signature string) string
+
+	catalogues *catalogue.Set
+	Shop       shop
+	OpenOffers uint64 // OpenOffers counts a wallet's offers, if they are folded into one line.
+
+	Hash     string // of the network
+	Faucet   bool   // Faucet is set if the wallet page has test money.
+	Status   *wire.Status
+	Health   *wire.Health
+	Stats    *wire.Stats
+	Peers    *wire.Peers
+	Activity *wire.Activity
+	Rounds   []wire.Round
+	Asks     []listedAsk
+	Search   search
+	Item     *wire.Item
+	Members  []wire.Member
+	Online   map[string]bool // Online has the names of this node and the members that it is connected to.
+	Changes  []wire.Change
+	Evidence []wire.Evidence
+
+	Round     *wire.Round
+	Previous  uint64 // height; 0: none
+	Following uint64 // height; 0: none yet
+	Flows     []flow
+	Intents   []listed
+	Wallet    *wire.Wallet
+	History   []wire.Happening
+	Unsettled []wire.Happening
+	Voided    []wire.Happening
+	Filter    struct{ Direction, Mint string }
+	Statement *wire.Statement
+	Next      string
+	Intent    *wire.IntentStatus
+	Fields    []field
+	Purchase  *purchase
+	Time      int64 // Time is that of the page's height, by [Site.timeOf].
+	Mood      wire.HealthState
+	Why       string
+	Steps     []step
+	Reference *reference.Reference
+}
+
+// flow is a round's volume in a mint, with its drawing for wide and for narrow screens.
+type flow struct {
+	Symbol, Net  string
+	Wide, Narrow template.HTML
+}
+
+// listed is an intent in a list.
+type listed struct {
+	ID   intent.ID
+	Kind string
+	From intent.Key
+	To   *intent.Key
+	What string
+}
+
+// field is one line of an intent; Link is the page of its value, or empty.
+type field struct {
+	Name, Value, Link string
+}
+
+// plain is text from the network that is shown in one line.
+func plain(v any) string { return sanitize.Line(fmt.Sprint(v)) }
+
+func seconds(ms int64) string { return strconv.FormatFloat(float64(ms)/1000, 'f', 1, 64) + " s" }
+
+// Named returns a member's name, or the ends of a key.
+func (l *leaf) Named(key intent.Key) string {
+	for _, m := range l.network.Members {
+		if m.Key == key {
+			return m.Name
+		}
+	}
+	return short(key)
+}
+
+// A transaction is a signature with the address of its page for people; "" if there is none.
+type transaction struct{ Signature, Link string }
+
+// Transaction returns a signature as pages show it.
+func (l *leaf) Transaction(signature string) transaction {
+	return transaction{signature, l.Explorer(signature)}
+}
+
+// Explorer returns the address of a page that shows a transaction; "" if there is none.
+func (l *leaf) Explorer(signature string) string {
+	if l.explorer == nil {
+		return ""
+	}
+	return l.explorer(signature)
+}
+
+func (l *leaf) mint(key intent.Key) intent.Mint {
+	for _, m := range l.network.Mints {
+		if m.Mint == key {
+			return m
+		}
+	}
+	return intent.Mint{Mint: key, Symbol: short(key)}
+}
+
+// Symbol returns the symbol of a mint.
+func (l *leaf) Symbol(key *intent.Key) string { return l.mint(*key).Symbol }
+
+// Amount returns base units as an amount in the mint's own unit.
+func (l *leaf) Amount(key any, n any) string {
+	var mint intent.Mint
+	switch k := key.(type) {
+	case intent.Key:
+		mint = l.mint(k)
+	case *intent.Key:
+		mint = l.mint(*k)
+	}
+	switch v := n.(type) {
+	case wire.Decimal:
+		return inUnits(strconv.FormatUint(uint64(v), 10), mint.Decimals)
+	case *wire.Decimal:
+		return inUnits(strconv.FormatUint(uint64(*v), 10), mint.Decimals)
+	default:
+		return inUnits(fmt.Sprint(n), mint.Decimals)
+	}
+}
+
+// Goods returns what an intent delivers or makes: an item by its name, or an amount of a mint.
+func (l *leaf) Goods(x wire.StatementIntent) string {
+	if x.Quantity != nil {
+		if key, err := intent.ParseKey(x.Item); err == nil {
+			return l.Amount(key, *x.Quantity) + " " + l.mint(key).Symbol
+		}
+	}
+	if _, name, found := strings.Cut(x.Item, "/"); found {
+		return name
+	}
+	return x.Item
+}
+
+// inUnits formats a number of base units as a decimal number of whole units.
+func inUnits(text string, decimals uint8) string {
+	n, ok := new(big.Int).SetString(text, 10)
+	if !ok {
+		return text
+	}
+
+	s := n.String()
+	if d := int(decimals); d > 0 {
+		s = strings.Repeat("0", max(0, d+1-len(s))) + s
+		s = strings.TrimRight(strings.TrimRight(s[:len(s)-d]+"."+s[len(s)-d:], "0"), ".")
+	}
+
+	whole, part, found := strings.Cut(s, ".")
+	for at := len(whole) - 3; at > 0; at -= 3 {
+		whole = whole[:at] + "\u202f" + whole[at:] // a narrow space between thousands
+	}
+
+	if found {
+		return whole + "." + part
+	}
+
+	return whole
+}
+
+// leaf returns the handler of one kind of page. What is not there has a page too. The handler serves many requests at once, so it
+// changes nothing that it shares with them.
+func (s *Site) leaf(name string, fill func(ctx context.Context, r *http.Request, l *leaf) error) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		ctx, cancel := context.WithTimeout(r.Context(), pageTime)
+		defer cancel()
+
+		l := s.newLeaf()
+		n, err := s.Source.Network(ctx)
+		if err == nil {
+			l.network = n
+			err = fill(ctx, r, l)
+		}
+		if err != nil {
+			s.Problem(w, r, err)
+			return
+		}
+
+		if l.Behind {
+			w.Header().Set(wire.HeaderBehind, "true")
+		}
+		s.writePage(w, r, http.StatusOK, name, l)
+	}
+}
+
+func (s *Site) newLeaf() *leaf {
+	return &leaf{Name: s.Network.Name, Version: s.Version, Title: "Not here",
+		network: &wire.Network{Mints: s.Network.Mints}, explorer: s.Explorer, catalogues: s.Catalogues()}
+}
+
+// Problem answers with a page that names the problem and what to do.
+func (s *Site) Problem(w http.ResponseWriter, r *http.Request, err error) {
+	const unknown = "this node does not know it"
+
+	p := problem.From(err, unknown, s.Logger)
+	l := s.newLeaf()
+	l.Problem, l.Remedy = p.Detail, p.Remedy
+
+	// A page's own subject is what a person has sought, and it can still come into being.
+	what, sought := subjectOf(r)
+	l.Sought = sought
+
+	switch {
+	case sought == "":
+	case p.Status == http.StatusNotFound && p.Detail == unknown:
+		l.Problem, l.Live = "this node knows no "+what+" “"+sought+"”", true
+	case p.Field == "id" || p.Field == "key":
+		l.Problem, l.Remedy = "“"+sought+"” is not a valid "+what, copyAgain
+	}
+
+	s.writePage(w, r, p.Status, "problem", l)
+}
+
+// writePage renders a template completely before it sends the first byte.
+func (s *Site) writePage(w http.ResponseWriter, r *http.Request, status int, name string, v any) {
+	var b bytes.Buffer
+	if err := s.templates.ExecuteTemplate(&b, name, v); err != nil {
+		s.Logger.Error("a page could not be made", "page", name, "err", err)
+		problem.Write(w, problem.New(http.StatusInternalServerError, problem.CodeInternal,
+			"the page could not be made; the node's log has the reason"))
+		return
+	}
+	h := w.Header()
+	h.Del("Access-Control-Allow-Origin") // the page is for people, not for other pages
+	h.Set("Content-Type", "text/html; charset=utf-8")
+	h.Set("Content-Security-Policy", Policy)
+	h.Set("X-Frame-Options", "DENY")
+	w.WriteHeader(status)
+	_, _ = w.Write(rebase(b.Bytes(), Root(r))) // the client has gone if this fails
+}
+
+func (s *Site) roundPage(ctx context.Context, r *http.Request, l *leaf) error {
+	height, err := param.Height(r.PathValue("height"))
+	if err != nil {
+		return err
+	}
+	if l.Round, err = s.Source.Round(ctx, height); err != nil {
+		return err
+	}
+
+	l.Title, l.Raw = fmt.Sprintf("Height %d", height), fmt.Sprintf("/api/rounds/%d", height)
+	l.Again = !l.Round.Settlement.Final()
+	l.Live = l.Again
+	l.Time = s.timeOf(ctx, height, l.Round.Header.Time)
+
+	l.Flows = s.flows(ctx, l, height)
+	l.Previous = height - 1
+	if status, err := s.Source.Status(ctx); err == nil && status.Height > height {
+		l.Following = height + 1
+	}
+
+	batch, err := s.Source.Batch(ctx, l.Round.Header.Batch, wire.Page{Limit: pageIntents, After: cursor(r)})
+	if err != nil {
+		return nil //nolint:nilerr // a node from a snapshot has the round and not its batch; the page says so
+	}
+
+	l.Next = batch.Next
+	for _, i := range batch.Intents {
+		l.Intents = append(l.Intents, l.list(i))
+	}
+
+	return nil
+}
+
+// flows returns what a round moves of each mint, with its drawings where this node has the batch.
+func (s *Site) flows(ctx context.Context, l *leaf, height uint64) []flow {
+	var out []flow
+	for _, text := range slices.Sorted(maps.Keys(l.Round.Outcome.Gross)) {
+		key, err := intent.ParseKey(text)
+		if err != nil {
+			continue
+		}
+
+		f := flow{Symbol: l.mint(key).Symbol, Net: l.Amount(key, l.Round.Outcome.Net[text])}
+		for _, p := range []struct {
+			to     *template.HTML
+			narrow bool
+		}{{&f.Wide, false}, {&f.Narrow, true}} {
+			svg, err := s.Source.Picture(ctx, height, key, wire.PictureStyle{Narrow: p.narrow, Embedded: true})
+			if err != nil {
+				continue // a node from a snapshot has the round and not its batch
+			}
+			*p.to = template.HTML(svg) //nolint:gosec // the drawing escapes the names that it shows
+		}
+
+		out = append(out, f)
+	}
+
+	return out
+}
+
+// cursor is the position from which a list continues.
+func cursor(r *http.Request) string {
+	after := r.URL.Query().Get("after")
+	return after[:min(len(after), param.MaxCursor)]
+}
+
+// list makes a line of an intent.
+func (l *leaf) list(i wire.BatchIntent) listed {
+	out := listed{ID: i.ID}
+	var f struct {
+		Kind         string
+		From         intent.Key
+		To, Mint     *intent.Key
+		Amount, Item string
+	}
+
+	if json.Unmarshal(i.Intent, &f) != nil {
+		return out
+	}
+
+	out.Kind, out.From, out.To = f.Kind, f.From, f.To
+	switch {
+	case f.Mint != nil && f.Amount != "":
+		out.What = l.Amount(f.Mint, f.Amount) + " " + l.mint(*f.Mint).Symbol
+	case f.Item != "":
+		_, name, found := strings.Cut(f.Item, "/")
+		if out.What = f.Item; found {
+			out.What = name
+		}
+	}
+
+	return out
+}
+
+func (s *Site) statementPage(ctx context.Context, r *http.Request, l *leaf) error {
+	key, err := param.Key("key", r.PathValue("key"))
+	if err != nil {
+		return err
+	}
+	height, err := param.Height(r.PathValue("height"))
+	if err != nil {
+		return err
+	}
+	if l.Statement, err = s.Source.Statement(ctx, height, key,
+		wire.Page{Limit: pageIntents, After: cursor(r)}); err != nil {
+		return err
+	}
+	l.Title, l.Raw, l.Next = fmt.Sprintf("Statement of height %d", height), fmt.Sprintf("/api/rounds/%d/wallets/%s", height, key), l.Statement.Next
+	l.Time = s.timeOf(ctx, height, l.Statement.Time)
+	return nil
+}
+
+func (s *Site) intentPage(ctx context.Context, r *http.Request, l *leaf) error {
+	id, err := param.ID(r.PathValue("id"))
+	if err != nil {
+		return err
+	}
+	l.Intent, err = s.latestStatus(ctx, id)
+	if err != nil {
+		return err
+	}
+
+	l.Title, l.Raw, l.Fields = "Intent "+short(id), "/api/intents/"+id.String(), l.fields(l.Intent.Intent)
+	l.Again = l.Intent.State == wire.Pending || l.Intent.State == wire.Accepted
+	l.Steps = progressLine(l.Intent, s.Window)
+	l.Live = l.Again
+	l.Mood, l.Why = l.explain(l.Intent)
+	l.Purchase = s.purchaseOf(ctx, l)
+
+	if a := l.Intent.Accepted; a != nil {
+		l.Time = s.timeOf(ctx, a.Height, a.Time)
+	}
+
+	return nil
+}
+
+// A fieldForm is how a page shows the value of a field.
+type fieldForm uint8
+
+const (
+	asText    fieldForm = iota
+	asAmount            // in the units of the intent's mint
+	asSeconds           // as a time
+)
+
+// A shownField is a field of an intent, by its name in the JSON.
+type shownField struct {
+	name string
+	form fieldForm
+}
+
+// shownFields are the fields of an intent in the order of the spec.
+func shownFields() []shownField {
+	return []shownField{{"kind", asText}, {"from", asText}, {"signer", asText}, {"to", asText}, {"amount", asAmount},
+		{"fee", asAmount}, {"mint", asText},
+		{"item", asText}, {"quantity", asText}, {"ask", asText}, {"max_volume", asAmount}, {"actions", asText}, {"nonce", asText},
+		{"created", asSeconds}, {"expires", asSeconds}, {"memo", asText}}
+}
+
+// fields are an intent's own, as the page shows them.
+func (l *leaf) fields(raw wire.IntentJSON) []field {
+	var all map[string]any
+	dec := json.NewDecoder(bytes.NewReader(raw))
+	dec.UseNumber()
+	if dec.Decode(&all) != nil {
+		return nil
+	}
+
+	var mint *intent.Key
+	if text, ok := all["mint"].(string); ok {
+		if key, err := intent.ParseKey(text); err == nil {
+			mint = &key
+		}
+	}
+
+	var out []field
+	for _, shown := range shownFields() {
+		v, ok := all[shown.name]
+		if !ok {
+			continue
+		}
+
+		f := field{Name: shown.name, Value: fmt.Sprint(v), Link: linkOf(shown.name, fmt.Sprint(v))}
+		switch {
+		case shown.form == asAmount && mint != nil:
+			f.Value = l.Amount(mint, v) + " " + l.Symbol(mint)
+		case shown.form == asSeconds:
+			if n, err := strconv.ParseInt(f.Value, 10, 64); err == nil {
+				f.Value = when(n)
+			}
+		}
+		out = append(out, f)
+	}
+
+	return out
+}
+
+// A step is a part of the progress line of a page; its state is done or open.
+type step struct{ Text, State string }
+
+// progressLine returns the states of an intent: pending, confirmed if the network has a window, accepted and settled.
+func progressLine(i *wire.IntentStatus, window bool) []step {
+	names := []string{"pending", "accepted", "settled"}
+	if window {
+		names = slices.Insert(names, 1, "confirmed")
+	}
+
+	reached := string(i.State)
+	if i.State == wire.Pending && i.Confirmed != nil {
+		reached = "confirmed"
+	}
+	last := slices.Index(names, reached)
+	if last < 0 {
+		return nil
+	}
+
+	out := make([]step, len(names))
+	for k, name := range names {
+		out[k] = step{Text: name, State: "open"}
+		if k <= last {
+			out[k].State = "done"
+		}
+	}
+	return out
+}

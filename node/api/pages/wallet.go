@@ -1,0 +1,143 @@
+package pages
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"net/url"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/counted"
+	"github.com/phantom-paradox/paradox/internal/holdings"
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/api/param"
+	"github.com/phantom-paradox/paradox/wire"
+)
+
+// The page of a wallet: what it has, and its history with a filter.
+
+func (s *Site) walletPage(ctx context.Context, r *http.Request, l *leaf) error {
+	key, err := param.Key("key", r.PathValue("key"))
+	if err != nil {
+		return err
+	}
+	q := r.URL.Query()
+	l.Filter.Direction, l.Filter.Mint = q.Get("direction"), q.Get("mint")
+	filter := wire.HistoryFilter{Direction: wire.Direction(l.Filter.Direction)}
+	filter.Mint, err = param.OptionalKey("mint", l.Filter.Mint)
+	if err := cmp.Or(param.OneOf("direction", l.Filter.Direction, "in", "out", "none"), err); err != nil {
+		return err
+	}
+
+	if l.Wallet, err = s.Source.Wallet(ctx, key, wire.Page{Limit: pageIntents}); err != nil {
+		return err
+	}
+	history, err := s.Source.History(ctx, key, filter, wire.Page{Limit: pageIntents, After: cursor(r)})
+	if err != nil {
+		return err
+	}
+	l.Title, l.Raw = "Wallet "+short(key), "/api/wallets/"+key.String()
+	l.Unsettled, l.Next = history.Unsettled, history.Next
+	l.History = counted.Sorted(history.History, func(x *wire.Happening) uint64 { return cmp.Or(x.Height, x.Due) })
+	l.Voided = history.Voided
+	l.Notice = history.Notice
+	l.Behind = history.Behind
+	l.Live = true
+
+	for _, list := range [][]wire.Happening{l.History, l.Unsettled} {
+		for i := range list {
+			list[i].Time = s.timeOf(ctx, list[i].Height, list[i].Time)
+		}
+	}
+
+	return s.foldOffers(ctx, l)
+}
+
+// Holdings returns the wallet's items, with a note for those whose sale or purchase has not settled.
+func (l *leaf) Holdings() map[string]string {
+	return holdings.Notes(l.Wallet.Items, l.Wallet.ConfirmedItems)
+}
+
+// Mints returns the network's mints.
+func (l *leaf) Mints() []intent.Mint { return l.network.Mints }
+
+// FilterMint returns the key of the mint that the history is filtered by, "" for all.
+func (l *leaf) FilterMint() string { return l.Filter.Mint }
+
+// Filtered reports whether the history is only a part.
+func (l *leaf) Filtered() bool { return len(l.filterQuery()) > 0 }
+
+func (l *leaf) filterQuery() url.Values {
+	q := url.Values{}
+	if l.Filter.Direction != "" {
+		q.Set("direction", l.Filter.Direction)
+	}
+	if l.Filter.Mint != "" {
+		q.Set("mint", l.Filter.Mint)
+	}
+	return q
+}
+
+// NextPage returns the address of the older part of the history, "" if there is none.
+func (l *leaf) NextPage() string {
+	if l.Next == "" {
+		return ""
+	}
+	q := l.filterQuery()
+	q.Set("after", l.Next)
+	return "?" + q.Encode()
+}
+
+// CSV returns the address of the history as a table for spreadsheets.
+func (l *leaf) CSV() string {
+	q := l.filterQuery()
+	q.Set("format", "csv")
+	q.Set("all", "true")
+	return l.Raw + "/history?" + q.Encode()
+}
+
+// ReceiveOnly reports whether an entry can only be paid.
+func (l *leaf) ReceiveOnly(e wire.Entry) bool { return e.Requested == ledger.ReceiveOnly }
+
+// Asked returns what a wallet has asked the vault for.
+func (l *leaf) Asked(e wire.Entry) string {
+	if e.Requested == ledger.Everything {
+		return "everything"
+	}
+	return l.Amount(e.Mint, e.Requested)
+}
+
+// A historyLine is a line of a wallet's history, with its amounts in the mint's own unit.
+type historyLine struct {
+	wire.Happening
+	Wallet     intent.Key
+	Sum, After string
+	Goods      string
+	PaidFee    string // PaidFee is what the wallet pays on top of Sum, or empty.
+}
+
+// Line returns a line of the wallet's history.
+func (l *leaf) Line(x wire.Happening) historyLine {
+	out := historyLine{Happening: x, Wallet: l.Wallet.Wallet,
+		Goods: l.Goods(wire.StatementIntent{Item: x.Item, Quantity: x.Quantity})}
+	if x.Mint == nil {
+		return out
+	}
+	switch {
+	case x.RequestsEverything():
+		out.Sum = "everything"
+	case x.RequestsReceiveOnly():
+		out.Sum = "receive-only"
+
+	case x.Amount != nil:
+		sign := map[wire.Direction]string{wire.Inward: "+", wire.Outward: "−"}[x.Direction]
+		out.Sum = sign + l.Amount(x.Mint, x.Amount) + " " + l.Symbol(x.Mint)
+	}
+	if x.Fee != nil {
+		out.PaidFee = l.Amount(x.Mint, x.Fee)
+	}
+	if x.Balance != nil {
+		out.After = l.Amount(x.Mint, x.Balance)
+	}
+	return out
+}
