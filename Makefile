@@ -6,7 +6,7 @@ TAGS    := compat,hostile,hsm,image,large,soak,upgrade,validator,workbooks
 LDFLAGS := -s -w
 
 # Many tests wait for timers, so make test runs two more packages at once than there are processors. It begins with
-# those of testnet, which would otherwise wait alone at the end.
+# the networks, the simulators and the sheets, which would otherwise run alone at the end.
 TEST_JOBS = $$(($$(nproc 2> /dev/null || getconf _NPROCESSORS_ONLN) + 2))
 
 .PHONY: help all build testnet check test test-all lint fmt compat clean FORCE
@@ -30,12 +30,12 @@ check: ## linters and short tests of the Go packages that differ from BASE=origi
 test: ## the short Go tests, which need Go alone (PKG=./netting RUN=TestX chooses from all tests)
 ifeq ($(PKG)$(RUN)$(RACE),)
 	@echo "Each package prints a line when it is done. The first run compiles for a few minutes."
-	$(GO) test -short -vet=off -p $(TEST_JOBS) $(TESTFLAGS) ./testnet/... ./...
+	$(GO) test -short -vet=off -p $(TEST_JOBS) $(TESTFLAGS) ./testnet/... ./test/e2e/... ./test/sim/... ./sheets/... ./...
 else
 	@$(MAKE) --no-print-directory test-all
 endif
 
-test-all: $(if $(filter ./... ./chain% ./testnet% ./cli%,$(or $(PKG),./...)),svm-deps) ## all Go tests without a build tag, except make netns (needs Node 20 and curl)
+test-all: $(if $(filter ./... ./chain% ./test% ./cli%,$(or $(PKG),./...)),svm-deps) ## all Go tests without a build tag, except make netns (needs Node 20 and curl)
 	@.ci/test-all
 
 # The linter reads the packages that `go list` compiles, so formatting and the other languages come first: they answer in seconds.
@@ -52,7 +52,7 @@ fmt: ## gofmt -w, and the blank lines that wsl wants in new Go files
 # Routes and metrics are read from generated pages, so the tests that compare those with the code come first.
 compat: tools postgres-deps ## the documented names are there, and the frozen data of each release opens (needs Linux and Python 3.11)
 	.ci/gotest -run '^(TestMetricsPage|TestOpenAPIFile)$$' ./node ./node/api
-	.ci/postgres .ci/gotest -tags compat -count 1 -timeout 30m -run '$(or $(RUN),.)' -skip '^Test(Freeze|Upgrade)' ./internal/compat
+	.ci/postgres .ci/gotest -tags compat -count 1 -timeout 30m -run '$(or $(RUN),.)' -skip '^Test(Freeze|Upgrade)' ./test/compat
 
 clean: ## remove what the build left
 	rm -rf bin dist

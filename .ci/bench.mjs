@@ -408,7 +408,7 @@ const rows = {
   },
   'old-start': {
     title: 'from start to first receipt at a million thinned heights, against 10,000',
-    measure: () => goBenchmark(['-tags', 'upgrade', './node/backend/internal/years'], 'Start', 9, '-paradox', paradox),
+    measure: () => goBenchmark(['-tags', 'upgrade', './test/e2e/years'], 'Start', 9, '-paradox', paradox),
     text: (m) => [
       `${number(m((r) => r['start-s']), 2)} s, ${number(m((r) => r.ratio), 2)} times as long`,
       `a thinned height takes ${number(m((r) => r['B/height']))} bytes`

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/phantom-paradox/paradox/cli/internal/lives"
 	"github.com/phantom-paradox/paradox/internal/testseed"
+	"github.com/phantom-paradox/paradox/test/sim/lives"
 )
 
 // .ci/lives also compiles the part above the test into the last release.

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/phantom-paradox/paradox/cli/internal/lives"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/test/sim/lives"
 )
 
 // scripted runs a script with the command pay.

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/phantom-paradox/paradox/cli/internal/lives"
+	"github.com/phantom-paradox/paradox/test/sim/lives"
 )
 
 // A commandRun changes the call of a script, and can answer at a terminal.

@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/phantom-paradox/paradox/cli/internal/lives"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/sheets/facts"
+	"github.com/phantom-paradox/paradox/test/sim/lives"
 	"github.com/phantom-paradox/paradox/wire"
 )
 

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/crafted"
+	"github.com/phantom-paradox/paradox/test/crafted"
 )
 
 const signaturesPath = "../docs/spec/vectors/signatures.json"

@@ -8,7 +8,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/history/audit"
-	"github.com/phantom-paradox/paradox/node/internal/meter"
+	"github.com/phantom-paradox/paradox/test/meter"
 )
 
 // BenchmarkFolderAudit compares the audits of 1,000 and 10,000 heights. Each height has a payment and a new wallet, so

@@ -14,7 +14,7 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus"
-	"github.com/phantom-paradox/paradox/node/internal/meter"
+	"github.com/phantom-paradox/paradox/test/meter"
 )
 
 // BenchmarkBatch decides and settles 100,000 intents of 250 wallets in one batch at four members over loopback sockets, and

@@ -10,8 +10,8 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/internal/meter"
 	"github.com/phantom-paradox/paradox/node/mempool"
+	"github.com/phantom-paradox/paradox/test/meter"
 	"github.com/phantom-paradox/paradox/testnet/load"
 )
 

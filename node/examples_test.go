@@ -27,7 +27,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/node/committee/membership"
 	"github.com/phantom-paradox/paradox/node/committee/succession"
-	"github.com/phantom-paradox/paradox/node/internal/cataloguetest"
+	"github.com/phantom-paradox/paradox/test/cataloguetest"
 	"github.com/phantom-paradox/paradox/testnet/faucet"
 	"github.com/phantom-paradox/paradox/wire"
 )

@@ -18,8 +18,8 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
-	"github.com/phantom-paradox/paradox/node/internal/meter"
 	"github.com/phantom-paradox/paradox/node/statesync/snapshot"
+	"github.com/phantom-paradox/paradox/test/meter"
 )
 
 var population = flag.Int("population", 10_000, "the wallets of BenchmarkPopulation, a multiple of 10,000")

@@ -23,8 +23,8 @@ import (
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/internal/meter"
 	"github.com/phantom-paradox/paradox/storage"
+	"github.com/phantom-paradox/paradox/test/meter"
 	"github.com/phantom-paradox/paradox/wire"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/internal/meter"
+	"github.com/phantom-paradox/paradox/test/meter"
 )
 
 // BenchmarkRestingPool measures what one member spends on a slice, and on a height without a window, that has one

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/node/internal/cataloguetest"
-	"github.com/phantom-paradox/paradox/node/internal/meter"
+	"github.com/phantom-paradox/paradox/test/cataloguetest"
+	"github.com/phantom-paradox/paradox/test/meter"
 )
 
 // startShop starts the first node with a catalogue of the same cards for each studio.

@@ -29,7 +29,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/p2p"
-	"github.com/phantom-paradox/paradox/testnet/hostile"
+	"github.com/phantom-paradox/paradox/test/e2e/hostile"
 	"github.com/phantom-paradox/paradox/testnet/traffic"
 )
 

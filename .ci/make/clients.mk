@@ -4,11 +4,11 @@
 # make test-all runs clients/testdata/scenarios.json against the Go client and the command line.
 SCENARIOS = .ci/gotest -count 1 -timeout 20m -run '^TestOneCallIsOnePayment$$' ./cli
 # make test-all alters every signed field for Go. This gives the same variants to another client.
-SIGNED = .ci/gotest -tags compat -count 1 -run '^TestNoClientBelieves' ./node/internal/signed
+SIGNED = .ci/gotest -tags compat -count 1 -run '^TestNoClientBelieves' ./test/e2e/signed
 # make test-all provokes a node's refusals with the Go client. This does so with another.
 REFUSALS = .ci/gotest -count 1 -run '^TestEveryRefusalLeaves' ./node
 # make test-all lets a node lie to the Go client and the command line. This can also run the other clients.
-LIARS = PYTHONPATH="$$PWD/clients/python" PYTHONDONTWRITEBYTECODE=1 PATH="$$PWD/clients/python/.venv/bin:$$PATH" .ci/gotest -count 1 ./cli/internal/liars
+LIARS = PYTHONPATH="$$PWD/clients/python" PYTHONDONTWRITEBYTECODE=1 PATH="$$PWD/clients/python/.venv/bin:$$PATH" .ci/gotest -count 1 ./test/sim/liars
 
 NEXT = clients/js/test/x402/next
 
@@ -83,24 +83,24 @@ postgres-life: postgres-deps js-packages ## eight workers through kills, freezes
 	.ci/postgres node --test --test-reporter=spec --test-concurrency=1 clients/js/test/postgres/chaos.js clients/js/test/postgres/guide.js
 	.ci/postgres node clients/js/test/postgres/rates.js
 
-web: build $(CHROMIUM) web/test/node_modules/.package-lock.json ## the status page of a network in headless Chromium
-	CHROMIUM=$(CHROMIUM) npm test --prefix web/test
+web: build $(CHROMIUM) test/browser/node_modules/.package-lock.json ## the status page of a network in headless Chromium
+	CHROMIUM=$(CHROMIUM) npm test --prefix test/browser
 
-firefox: build $(FIREFOX) web/test/node_modules/.package-lock.json ## the wallet page in Firefox at a phone's widths, with axe-core (SCREENSHOTS=DIR keeps pictures)
-	FIREFOX=$(FIREFOX) node --test --test-reporter=spec web/test/phone.test.mjs
+firefox: build $(FIREFOX) test/browser/node_modules/.package-lock.json ## the wallet page in Firefox at a phone's widths, with axe-core (SCREENSHOTS=DIR keeps pictures)
+	FIREFOX=$(FIREFOX) node --test --test-reporter=spec test/browser/phone.test.mjs
 
-screenshot: build $(CHROMIUM) web/test/node_modules/.package-lock.json ## docs/img/status.png, the picture of a running testnet in the README
-	CHROMIUM=$(CHROMIUM) node web/test/screenshot.mjs
+screenshot: build $(CHROMIUM) test/browser/node_modules/.package-lock.json ## docs/img/status.png, the picture of a running testnet in the README
+	CHROMIUM=$(CHROMIUM) node test/browser/screenshot.mjs
 
 .PHONY: screenshot-market
 screenshot-market: build js-build $(CHROMIUM) ## docs/img/market.jpg, the picture of the market in the README
 	CHROMIUM=$(CHROMIUM) node clients/js/test/market-screenshot.js
 
-openapi: web/openapi/node_modules/.package-lock.json ## docs/openapi.json under Redocly's linter, from npm
-	npm test --silent --prefix web/openapi
+openapi: test/interop/openapi/node_modules/.package-lock.json ## docs/openapi.json under Redocly's linter, from npm
+	npm test --silent --prefix test/interop/openapi
 
-solana: build svm-deps js-build web/solana/node_modules/.package-lock.json ## the localnet and the Solana VM under Solana's own JavaScript libraries, from npm
-	npm test --silent --prefix web/solana
+solana: build svm-deps js-build test/interop/solana/node_modules/.package-lock.json ## the localnet and the Solana VM under Solana's own JavaScript libraries, from npm
+	npm test --silent --prefix test/interop/solana
 
 .PHONY: sim-lives-js page-lives
 sim-lives: sim-lives-js page-lives

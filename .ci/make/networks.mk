@@ -2,10 +2,10 @@
 .PHONY: netns half-alive hostile large upgrade testnet-life committee-life akash-life soak volume years autotls
 
 netns: ## networks of hosts in Linux network namespaces; needs iproute2, nftables, and root or user namespaces
-	.ci/gotest -timeout 15m -skip TestHalfAlive ./testnet/netns -args -hosts
+	.ci/gotest -timeout 15m -skip TestHalfAlive ./test/e2e/netns -args -hosts
 
 half-alive: ## a member loses its endpoint, then its peers, and then all lose their provider; needs what netns needs
-	.ci/gotest -timeout 20m -run TestHalfAlive ./testnet/netns -args -hosts
+	.ci/gotest -timeout 20m -run TestHalfAlive ./test/e2e/netns -args -hosts
 
 hostile: ## a network that 45 hostile peers or 2,048 stalled clients attack, and what its wallets notice (KINDS=1: each kind of them alone as well)
 	HOSTILE_KINDS=$(KINDS) $(GO) test -tags hostile -count 1 -timeout 15m -run 'AmongHostilePeers|AmongStalledClients' -v ./testnet
@@ -15,8 +15,8 @@ large: svm-deps ## four members drop and settle one large height on the Solana V
 
 upgrade: postgres-deps ## from the last release: a network member by member while it pays, and live stores; needs the git history
 	release=$$(.ci/released) && $(MAKE) --no-print-directory -C "$$release" js-build && \
-	  .ci/postgres .ci/gotest -tags compat -count 1 -timeout 40m -run '^TestUpgrade' ./internal/compat -args -release "$$release"
-	.ci/gotest -tags upgrade -timeout 40m -run TestUpgrade ./testnet/chaos
+	  .ci/postgres .ci/gotest -tags compat -count 1 -timeout 40m -run '^TestUpgrade' ./test/compat -args -release "$$release"
+	.ci/gotest -tags upgrade -timeout 40m -run TestUpgrade ./test/e2e/chaos
 
 testnet-life: ## a public testnet from its founding with the last release to its reset, on a host and on akash practice; needs the git history
 	.ci/gotest -tags upgrade -timeout 30m -run TestTheLifeOfAPublicTestnet ./cli
@@ -30,7 +30,7 @@ akash-life: js-build $(CHROMIUM) ## the last commit through make push to a node 
 
 soak: ## four members under mixed load, with kills, full disks, lagging endpoints and slow clients (DURATION=10m, SEED; Linux; needs root or user namespaces)
 	SOAK_DURATION=$(DURATION) $(GO) test -tags soak -count 1 -timeout 0 -exec 'unshare --map-root-user --mount' \
-	  -run '^(TestSoak|TestAHaltIsKeptOnAVolumeWithoutAFreeByte)$$' -v ./testnet/chaos
+	  -run '^(TestSoak|TestAHaltIsKeptOnAVolumeWithoutAFreeByte)$$' -v ./test/e2e/chaos
 
 volume: ## a million payments on a volume of 200 MiB, with the disk and memory that they take (Linux; needs root or user namespaces)
 	$(GO) test -c -o bin/node.test ./node
@@ -39,7 +39,7 @@ volume: ## a million payments on a volume of 200 MiB, with the disk and memory t
 	  bin/node.test -test.run "^$$" -test.bench BoundedDisk -test.benchtime $(or $(PAYMENTS),1000000)x -test.v'
 
 years: build ## aged members on small volumes, with kills, and SEEDS=3 thinned twins, also under 0.8.0 (Linux; needs root or user namespaces)
-	REPLAY='make years' .ci/gotest -tags upgrade -count 1 -timeout 60m -exec 'unshare --map-root-user --mount' ./node/backend/internal/years -args \
+	REPLAY='make years' .ci/gotest -tags upgrade -count 1 -timeout 60m -exec 'unshare --map-root-user --mount' ./test/e2e/years -args \
 	  -paradox "$$PWD/bin/paradox" -release "$$(.ci/released 208c4129)/bin/paradox"
 	$(call seeds,40) .ci/gotest -count 1 -run TestAThinnedHomeAnswersLikeItsTwin ./node
 

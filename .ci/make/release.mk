@@ -34,7 +34,7 @@ publish-test: build packages ## publish those to registries on the loopback, ins
 	.ci/publish-test $(VERSION)
 
 cross: ## type-check all packages and tests for Windows, macOS and Linux on Arm; make release compiles for them
-	$(GO) run ./internal/typecheck windows/amd64 darwin/arm64 linux/arm64
+	$(GO) run ./test/repo/typecheck windows/amd64 darwin/arm64 linux/arm64
 
 wine: ## the README's network with kills and a restart, and the tests of storage, for Windows under Wine
 	.ci/emulate wine
@@ -47,8 +47,8 @@ install-test: js-packages ## the last commit installs outside the checkout by go
 
 freeze: tools postgres-deps ## at a release: record the documented names and the stored data of this commit as VERSION
 	@case $(VERSION) in *-dev) echo 'name the release: make freeze VERSION=…' >&2; exit 1 ;; esac
-	.ci/postgres .ci/gotest -tags compat -count 1 -timeout 20m -run '^TestFreeze' ./internal/compat -args -freeze $(VERSION) -release "$$PWD"
-	sed -i '$$ s/.*/$(REVISION)/' internal/compat/releases.txt
+	.ci/postgres .ci/gotest -tags compat -count 1 -timeout 20m -run '^TestFreeze' ./test/compat -args -freeze $(VERSION) -release "$$PWD"
+	sed -i '$$ s/.*/$(REVISION)/' test/compat/releases.txt
 
 sdl: build akash/sdl/node_modules/.package-lock.json ## the Akash deployment files, tokens and practice answers under Akash's own chain-sdk, from npm
 	node akash/sdl/check.mjs bin/paradox

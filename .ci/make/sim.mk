@@ -21,11 +21,11 @@ sim: ## committees of real engines in virtual time: SEEDS=1000, and N=7 for one 
 	@mkdir -p bin
 	$(call seeds,1000) $(GO) test ./node/consensus -run '^TestSeeds$$' -v -count=1 -timeout 0 $(SIM_PROFILE) $(if $(N),-members $(N))
 	$(if $(SEED)$(N),,@$(MAKE) --no-print-directory sim-chain)
-	$(if $(SEED),,$(GO) run ./node/consensus/internal/sim/unreached -list $(SIM_LIST) $(SIM_LENIENT) bin/sim.cover $(if $(N),,bin/sim-chain.cover))
+	$(if $(SEED),,$(GO) run ./test/sim/unreached -list $(SIM_LIST) $(SIM_LENIENT) bin/sim.cover $(if $(N),,bin/sim-chain.cover))
 
 sim-chain: ## watchers and settlers alone, among endpoints and peers that fail and lie: SEEDS=1000
 	@mkdir -p bin
-	$(call seeds,1000) $(GO) test ./node/internal/chainsim -run '^TestSeeds$$' -v -count=1 -timeout 0 $(SIM_PROFILE)
+	$(call seeds,1000) $(GO) test ./test/sim/chainsim -run '^TestSeeds$$' -v -count=1 -timeout 0 $(SIM_PROFILE)
 
 sim-agreement: ## the agreement alone among many kinds of liars: SEEDS=1000 committees of four and fewer of each larger size, N as in make sim
 	$(call seeds,1000) $(GO) test ./agreement/sim -run 'TestSeeds' -v -count=1 -timeout 0 $(if $(N),-members $(N))
@@ -36,7 +36,7 @@ sim-debts: ## companies that clear their debts: SEEDS=1000, and all stories of u
 	STORY_STEPS=$(or $(STEPS),5) $(GO) test ./sheets/clearing -run '^TestEveryStoryOfOneInvoice$$'
 	SEEDS= $(GO) test ./sheets/paid ./sheets/facts ./sheets/payout $(DEBT_COVERS) -coverprofile bin/$@-tables.cover
 	$(call seeds,1000) $(GO) test ./sheets/clearing -run '^TestSeeds$$|^TestOneOfSeveralNodes|^TestNoNode|BetweenTwoNodes' -timeout 0 $(DEBT_COVERS) -coverprofile bin/$@.cover
-	$(GO) run ./node/consensus/internal/sim/unreached -list sheets/clearing/testdata/unreached.txt $(SIM_LENIENT) \
+	$(GO) run ./test/sim/unreached -list sheets/clearing/testdata/unreached.txt $(SIM_LENIENT) \
 		bin/$@.cover bin/$@-tables.cover
 
 # A seed runs a whole node, so there are fewer. The report is on the files of cutoffs and bids.
@@ -45,7 +45,7 @@ sim-permissions: ## users who open sessions, offer and bid: SEEDS=300
 	@mkdir -p bin
 	$(call seeds,300) $(GO) test ./node -run '^TestSequencesInVirtualTime$$' -timeout 0 -coverpkg ./ledger,./clients/go -coverprofile bin/$@-all.cover
 	grep -E '$(PERMISSION_FILES)' bin/$@-all.cover > bin/$@.cover
-	$(GO) run ./node/consensus/internal/sim/unreached -list node/testdata/unreached.txt $(SIM_LENIENT) bin/$@.cover
+	$(GO) run ./test/sim/unreached -list node/testdata/unreached.txt $(SIM_LENIENT) bin/$@.cover
 
 # These seeds run real networks in real time.
 CLIENTS ?= go,cli,js,python
@@ -65,7 +65,7 @@ sim-lives-go: ## those of the Go client and the commands, with the last two rele
 sim-rpc: ## a pool of RPC endpoints that fail: SEEDS=1000
 	@mkdir -p bin
 	$(call seeds,1000) $(GO) test ./chain/rpc -timeout 0 -coverprofile bin/$@.cover
-	$(GO) run ./node/consensus/internal/sim/unreached -list chain/rpc/testdata/unreached.txt $(SIM_LENIENT) bin/$@.cover
+	$(GO) run ./test/sim/unreached -list chain/rpc/testdata/unreached.txt $(SIM_LENIENT) bin/$@.cover
 
 sim-roll: ## years of a committee whose members come and go: SEEDS=50
 	$(call seeds,50) $(GO) test ./node/committee/roll -timeout 0 -run TestYears -years 3

@@ -51,4 +51,4 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/tools
-      - run: go test -timeout 30m ./internal/platform ./storage ./storage/internal/mapped ./testnet/internal/firstrun
+      - run: go test -timeout 30m ./internal/platform ./storage ./storage/internal/mapped ./test/e2e/firstrun

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/internal/catalogue"
-	"github.com/phantom-paradox/paradox/node/internal/cataloguetest"
+	"github.com/phantom-paradox/paradox/test/cataloguetest"
 	"github.com/phantom-paradox/paradox/wire"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	goclient "github.com/phantom-paradox/paradox/clients/go"
-	cpu "github.com/phantom-paradox/paradox/node/internal/meter"
+	cpu "github.com/phantom-paradox/paradox/test/meter"
 )
 
 var allClients = flag.Bool("all-clients", false, "BenchmarkEpochs also measures JavaScript and Python")

@@ -12,8 +12,8 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/needs"
-	"github.com/phantom-paradox/paradox/node/internal/meter"
 	"github.com/phantom-paradox/paradox/storage"
+	"github.com/phantom-paradox/paradox/test/meter"
 )
 
 // grow writes heights of one size and merges the index after each. It returns some ids of each height.

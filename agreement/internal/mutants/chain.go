@@ -6,7 +6,7 @@ const (
 )
 
 // aChainSeed returns the simulator of watchers and settlers.
-func aChainSeed() witness { return witness{"node/internal/chainsim", "TestSeeds"} }
+func aChainSeed() witness { return witness{"test/sim/chainsim", "TestSeeds"} }
 
 // chainMutants weaken the watcher and the settler. A seed of their simulator must find each.
 func chainMutants() []mutant {

@@ -107,7 +107,7 @@ func TestAFieldIsEitherProvedOrNamedAsUncovered(t *testing.T) {
 }
 
 func TestTheReceiptOfEveryReleaseVerifies(t *testing.T) {
-	releases, err := filepath.Glob("../../../internal/compat/testdata/*/files.zip")
+	releases, err := filepath.Glob("../../../test/compat/testdata/*/files.zip")
 	if err != nil || len(releases) < 10 {
 		t.Fatalf("got %d releases and %v, want at least 10", len(releases), err)
 	}

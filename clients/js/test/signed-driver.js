@@ -1,4 +1,4 @@
-// Reads the variants of node/internal/signed, which describes the exchange, with the JavaScript client.
+// Reads the variants of test/e2e/signed, which describes the exchange, with the JavaScript client.
 import { createInterface } from 'node:readline';
 
 import * as core from '@phantom-paradox/core';

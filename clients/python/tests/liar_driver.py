@@ -1,4 +1,4 @@
-"""Makes one call of a story of cli/internal/liars, and prints its outcome. clients_test.go there defines both.
+"""Makes one call of a story of test/sim/liars, and prints its outcome. clients_test.go there defines both.
 
 python liar_driver.py CALL
 """

@@ -1,4 +1,4 @@
-"""Reads the variants of node/internal/signed, which describes the exchange, with the Python client."""
+"""Reads the variants of test/e2e/signed, which describes the exchange, with the Python client."""
 
 import inspect
 import json

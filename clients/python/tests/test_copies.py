@@ -45,7 +45,7 @@ class Copies(unittest.TestCase):
                     verify(file, proof)
 
     def test_the_receipt_of_every_release_verifies(self) -> None:
-        releases = sorted(ROOT.glob("internal/compat/testdata/*/files.zip"))[1:]  # The package reads no 0.1.0 network.
+        releases = sorted(ROOT.glob("test/compat/testdata/*/files.zip"))[1:]  # The package reads no 0.1.0 network.
         self.assertGreaterEqual(len(releases), 9)
         for release in releases:
             with self.subTest(release.parent.name), zipfile.ZipFile(release) as files:

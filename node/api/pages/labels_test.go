@@ -14,7 +14,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/catalogue"
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/internal/cataloguetest"
+	"github.com/phantom-paradox/paradox/test/cataloguetest"
 	"github.com/phantom-paradox/paradox/wire"
 )
 

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/phantom-paradox/paradox/node/internal/cataloguetest"
+	"github.com/phantom-paradox/paradox/test/cataloguetest"
 )
 
 type cards = map[string]cataloguetest.Card

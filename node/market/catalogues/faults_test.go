@@ -13,7 +13,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/catalogue"
-	"github.com/phantom-paradox/paradox/node/internal/cataloguetest"
+	"github.com/phantom-paradox/paradox/test/cataloguetest"
 )
 
 // A fault spoils the edition "new", which is already published.

@@ -20,7 +20,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/catalogue"
 	"github.com/phantom-paradox/paradox/internal/memnet"
-	"github.com/phantom-paradox/paradox/node/internal/cataloguetest"
+	"github.com/phantom-paradox/paradox/test/cataloguetest"
 )
 
 // The certificate of package httptest covers these domains.

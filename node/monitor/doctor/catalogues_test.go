@@ -11,8 +11,8 @@ import (
 
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
-	"github.com/phantom-paradox/paradox/node/internal/cataloguetest"
 	"github.com/phantom-paradox/paradox/node/market/catalogues"
+	"github.com/phantom-paradox/paradox/test/cataloguetest"
 )
 
 func TestTheDoctorReportsEachSitesLatestPoll(t *testing.T) {

@@ -9,7 +9,7 @@ from pathlib import Path
 from types import ModuleType
 
 ROOT = Path(__file__).parents[4]
-LAST_RELEASE = (ROOT / "internal/compat/releases.txt").read_text().split()[-1]
+LAST_RELEASE = (ROOT / "test/compat/releases.txt").read_text().split()[-1]
 
 
 def load_release(commit: str, directory: str) -> ModuleType:

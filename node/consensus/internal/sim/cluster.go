@@ -11,7 +11,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/vault/model"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/internal/chainsim"
+	"github.com/phantom-paradox/paradox/test/sim/chainsim"
 )
 
 // slotTime is the length of a slot.

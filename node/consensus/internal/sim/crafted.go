@@ -2,7 +2,7 @@ package sim
 
 import (
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/crafted"
+	"github.com/phantom-paradox/paradox/test/crafted"
 )
 
 // craftEvery is the number of intents of which one has a crafted signature, on a network that accepts those.

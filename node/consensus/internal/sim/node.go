@@ -8,10 +8,10 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/committee/membership"
-	"github.com/phantom-paradox/paradox/node/internal/chainsim"
 	"github.com/phantom-paradox/paradox/node/monitor/clock"
 	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/storage"
+	"github.com/phantom-paradox/paradox/test/sim/chainsim"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/node/internal/chainsim"
+	"github.com/phantom-paradox/paradox/test/sim/chainsim"
 )
 
 // Keys of Result.Reached that only premises have.

@@ -9,7 +9,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/settle"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/node/internal/chainsim"
+	"github.com/phantom-paradox/paradox/test/sim/chainsim"
 )
 
 // feeFunds is what a node's fee payer has while it is not Unpaid, in lamports.

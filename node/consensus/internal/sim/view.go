@@ -7,8 +7,8 @@ import (
 	"github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/watch"
 	"github.com/phantom-paradox/paradox/internal/notify"
-	"github.com/phantom-paradox/paradox/node/internal/chainsim"
 	"github.com/phantom-paradox/paradox/storage"
+	"github.com/phantom-paradox/paradox/test/sim/chainsim"
 )
 
 // idlePoll is the time between two polls of a quiet vault. A poll in every slot would hide an alarm that the engine

@@ -30,7 +30,7 @@ test('no field of a receipt or a confirmation can be changed', () => {
 });
 
 test('the receipts in the answers of every release are read', () => {
-  const releases = new URL('../../../../../internal/compat/testdata/', import.meta.url);
+  const releases = new URL('../../../../../test/compat/testdata/', import.meta.url);
   const proofs = readdirSync(releases).filter((name) => /^\d/.test(name))
     .flatMap((name) => JSON.parse(readFileSync(new URL(`${name}/answers.json`, releases), 'utf8')).online ?? [])
     .flatMap(({ answer }) => answer?.accepted?.proof ?? []);
