@@ -14,7 +14,7 @@ SIM_COVERS += ./chain/internal/settling
 SIM_COVERS += ./chain/internal/watching
 SIM_COVERS += ./node/consensus
 SIM_COVERS += ./node/consensus/height
-SIM_LIST    = node/consensus/internal/sim/unreached.txt
+SIM_LIST    = test/sim/enginesim/unreached.txt
 SIM_PROFILE = $(if $(SEED),,-coverprofile bin/$@.cover -coverpkg $$(echo $(SIM_COVERS) | tr ' ' ,))
 SIM_LENIENT = $(if $(SEED)$(FIRST)$(N)$(shell [ $(or $(SEEDS),1000) -ge 1000 ] || echo few),-lenient)
 sim: ## committees of real engines in virtual time: SEEDS=1000, and N=7 for one size only

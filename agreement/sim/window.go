@@ -7,7 +7,7 @@ import (
 )
 
 // With Scenario.Window the machines decide some slices before each header. That tests them across the instances of
-// one height. The slices mean nothing here: node/consensus/internal/sim runs the real rules of a window.
+// one height. The slices mean nothing here: test/sim/enginesim runs the real rules of a window.
 
 // maxSlices is the number of slices that the longest heights have.
 const maxSlices = 4

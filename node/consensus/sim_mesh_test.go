@@ -8,7 +8,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/internal/testseed"
-	"github.com/phantom-paradox/paradox/node/consensus/internal/sim"
+	"github.com/phantom-paradox/paradox/test/sim/enginesim"
 )
 
 // secondRepetition is when the simulator's members would repeat a vote for the second time.
@@ -26,7 +26,7 @@ func meshSeeds(t *testing.T) iter.Seq[uint64] {
 }
 
 // slowestMedian returns the median time from a proposal to its confirmation, at the node where that is longest.
-func slowestMedian(r sim.Result) (slowest time.Duration) {
+func slowestMedian(r enginesim.Result) (slowest time.Duration) {
 	for _, waits := range r.SliceTimes {
 		slowest = max(slowest, slices.Sorted(slices.Values(waits))[len(waits)/2])
 	}
@@ -35,7 +35,7 @@ func slowestMedian(r sim.Result) (slowest time.Duration) {
 }
 
 // longestWait returns the longest time from a proposal to its confirmation at any node.
-func longestWait(r sim.Result) (longest time.Duration) {
+func longestWait(r enginesim.Result) (longest time.Duration) {
 	for _, waits := range r.SliceTimes {
 		longest = max(longest, slices.Max(waits))
 	}
@@ -44,7 +44,7 @@ func longestWait(r sim.Result) (longest time.Duration) {
 }
 
 // slowSlices returns the most slices that one node has confirmed later than a limit after their proposals.
-func slowSlices(r sim.Result, limit time.Duration) (most int) {
+func slowSlices(r enginesim.Result, limit time.Duration) (most int) {
 	for _, waits := range r.SliceTimes {
 		most = max(most, len(slices.DeleteFunc(slices.Clone(waits), func(d time.Duration) bool { return d <= limit })))
 	}
@@ -59,7 +59,7 @@ func TestRelayingAsAFallbackKeepsPaceAndEvidence(t *testing.T) {
 	var relayed, relayedBefore int
 
 	for seed := range meshSeeds(t) {
-		s := sim.GenerateMesh(seed)
+		s := enginesim.GenerateMesh(seed)
 		mesh := *s.Mesh
 		got := simulate(t.Context(), s, nil)
 
@@ -67,13 +67,13 @@ func TestRelayingAsAFallbackKeepsPaceAndEvidence(t *testing.T) {
 		want := simulate(t.Context(), s, nil)
 
 		t.Logf("seed %d, %d nodes, %+v: %v against %v, %d relays against %d", seed, len(s.Nodes), mesh,
-			slowestMedian(got), slowestMedian(want), got.Reached[sim.RelayedVote], want.Reached[sim.RelayedVote])
+			slowestMedian(got), slowestMedian(want), got.Reached[enginesim.RelayedVote], want.Reached[enginesim.RelayedVote])
 
 		if got.Err != nil || want.Err != nil {
 			t.Fatalf("seed %d: got %v, and %v if all relay; want no failure", seed, got.Err, want.Err)
 		}
 
-		if mesh.TwoFaced && got.Reached[sim.Evidence] == 0 {
+		if mesh.TwoFaced && got.Reached[enginesim.Evidence] == 0 {
 			t.Errorf("seed %d: got no evidence of contradicting votes, want some", seed)
 		}
 
@@ -88,7 +88,7 @@ func TestRelayingAsAFallbackKeepsPaceAndEvidence(t *testing.T) {
 			longest = max(longest, secondRepetition) // A request for the certificate waits for each silent peer.
 		}
 
-		if slices.ContainsFunc(s.Nodes, func(r sim.Role) bool { return r.Lies == sim.Whisper }) {
+		if slices.ContainsFunc(s.Nodes, func(r enginesim.Role) bool { return r.Lies == enginesim.Whisper }) {
 			most += 2
 		}
 
@@ -101,8 +101,8 @@ func TestRelayingAsAFallbackKeepsPaceAndEvidence(t *testing.T) {
 		}
 
 		if len(mesh.Missing)+len(mesh.OneWay) == 0 && mesh.Old == 0 && !mesh.TwoFaced {
-			relayed += got.Reached[sim.RelayedVote]
-			relayedBefore += want.Reached[sim.RelayedVote]
+			relayed += got.Reached[enginesim.RelayedVote]
+			relayedBefore += want.Reached[enginesim.RelayedVote]
 		}
 	}
 
@@ -115,7 +115,7 @@ func TestAMeshKeepsItsPromisesThroughCrashes(t *testing.T) {
 	needs.Time(t)
 
 	for seed := range meshSeeds(t) {
-		if got := simulate(t.Context(), sim.GenerateMeshWithCrashes(seed), nil); got.Err != nil {
+		if got := simulate(t.Context(), enginesim.GenerateMeshWithCrashes(seed), nil); got.Err != nil {
 			t.Errorf("seed %d: got %v, want no failure", seed, got.Err)
 		}
 	}
@@ -128,9 +128,9 @@ func TestLinksThatFailSilentlyCostOneRepetitionAndNoView(t *testing.T) {
 	const members = 7
 
 	for _, seed := range []uint64{1, 3} {
-		s := sim.GenerateMesh(seed)
-		s.Nodes = slices.Repeat([]sim.Role{{Weight: 1}}, members)
-		s.Mesh = &sim.Mesh{OneWayFrom: 5*time.Second + time.Duration(seed)*130*time.Millisecond}
+		s := enginesim.GenerateMesh(seed)
+		s.Nodes = slices.Repeat([]enginesim.Role{{Weight: 1}}, members)
+		s.Mesh = &enginesim.Mesh{OneWayFrom: 5*time.Second + time.Duration(seed)*130*time.Millisecond}
 
 		for a := range members {
 			for b := range a - 1 {
@@ -139,9 +139,9 @@ func TestLinksThatFailSilentlyCostOneRepetitionAndNoView(t *testing.T) {
 		}
 
 		got := simulate(t.Context(), s, nil)
-		if got.Err != nil || got.Reached[sim.LateSlice] > 0 || longestWait(got) >= secondRepetition {
+		if got.Err != nil || got.Reached[enginesim.LateSlice] > 0 || longestWait(got) >= secondRepetition {
 			t.Errorf("seed %d: got %v, %d slices of later views and a wait of %v; want no failure, none, and less than %v",
-				seed, got.Err, got.Reached[sim.LateSlice], longestWait(got), secondRepetition)
+				seed, got.Err, got.Reached[enginesim.LateSlice], longestWait(got), secondRepetition)
 		}
 	}
 }

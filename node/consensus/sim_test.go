@@ -16,7 +16,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/internal/testseed"
 	"github.com/phantom-paradox/paradox/node/consensus"
-	"github.com/phantom-paradox/paradox/node/consensus/internal/sim"
+	"github.com/phantom-paradox/paradox/test/sim/enginesim"
 )
 
 // defaultSeeds is the number of seeds that reach every situation.
@@ -27,18 +27,20 @@ var (
 	maxFailed = flag.Int("failures", 1, "the number of failed seeds after which the simulator stops")
 )
 
-func simulate(ctx context.Context, s sim.Scenario, story *strings.Builder) sim.Result {
-	cfg := sim.Config{NewStepper: func(ctx context.Context, cfg consensus.Config, spawn sim.Spawn) (sim.Stepper, error) {
+func simulate(ctx context.Context, s enginesim.Scenario, story *strings.Builder) enginesim.Result {
+	cfg := enginesim.Config{NewStepper: func(
+		ctx context.Context, cfg consensus.Config, spawn enginesim.Spawn,
+	) (enginesim.Stepper, error) {
 		return consensus.NewStepper(ctx, cfg, spawn)
 	}}
 	if story != nil {
 		cfg.Story = story
 	}
-	return sim.Run(ctx, s, cfg)
+	return enginesim.Run(ctx, s, cfg)
 }
 
 // report runs a failed seed again, and returns how to replay it with the end of its story.
-func report(ctx context.Context, s sim.Scenario, err error) string {
+func report(ctx context.Context, s enginesim.Scenario, err error) string {
 	const lastLines = 60
 
 	var story strings.Builder
@@ -65,7 +67,7 @@ type tally struct {
 }
 
 // add counts a result, and reports whether more seeds should run.
-func (t *tally) add(seed uint64, r sim.Result) bool {
+func (t *tally) add(seed uint64, r enginesim.Result) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
@@ -94,7 +96,7 @@ func TestSeeds(t *testing.T) {
 	if testseed.IsReplay() {
 		var story strings.Builder
 
-		r := simulate(t.Context(), sim.Generate(first, *members), &story)
+		r := simulate(t.Context(), enginesim.Generate(first, *members), &story)
 		t.Logf("hash %x\n%s", r.Hash[:8], &story)
 		if r.Err != nil {
 			t.Errorf("seed %d: %v", first, r.Err)
@@ -116,7 +118,7 @@ func TestSeeds(t *testing.T) {
 	for range runtime.GOMAXPROCS(0) {
 		workers.Go(func() {
 			for i := next.Add(1) - 1; i < seeds; i = next.Add(1) - 1 {
-				s := sim.Generate(first+i, *members)
+				s := enginesim.Generate(first+i, *members)
 				r := simulate(t.Context(), s, nil)
 				if !total.add(s.Seed, r) {
 					next.Store(seeds)
@@ -132,11 +134,11 @@ func TestSeeds(t *testing.T) {
 	t.Logf("%d seeds from %d on, %d failed; the slowest recovery took %v of virtual time (seed %d)",
 		total.seeds, first, total.failed, total.slowest.Round(time.Second/10), total.slowestSeed)
 
-	for _, what := range sim.RareSituations() {
+	for _, what := range enginesim.RareSituations() {
 		t.Logf("%6d seeds: %s", total.reached[what], what)
 	}
 
-	for _, what := range sim.Situations() {
+	for _, what := range enginesim.Situations() {
 		t.Logf("%6d seeds: %s", total.reached[what], what)
 		if total.reached[what] == 0 && total.seeds >= defaultSeeds && first == 0 && *members == 0 {
 			t.Errorf("%s: got no seed that reaches it, want some", what)
@@ -150,9 +152,9 @@ func TestSeeds(t *testing.T) {
 func (t *tally) checkPremises(test *testing.T) {
 	const enough = 1000
 
-	least := t.seeds * sim.LeastPerMille / 1000
+	least := t.seeds * enginesim.LeastPerMille / 1000
 
-	for _, p := range sim.Premises() {
+	for _, p := range enginesim.Premises() {
 		for _, what := range p.Situations {
 			test.Logf("%6d seeds: %s: %s", t.reached[what], p.Invariant, what)
 
@@ -168,7 +170,7 @@ func TestASeedReplaysItsRunExactly(t *testing.T) {
 
 	var hashes []string
 	for seed := range testseed.Range(t, 0, 40) {
-		s := sim.Generate(seed, 0)
+		s := enginesim.Generate(seed, 0)
 		first, again := simulate(t.Context(), s, nil), simulate(t.Context(), s, &strings.Builder{})
 		if again.Hash != first.Hash {
 			t.Errorf("seed %d, run again with its story: got the hash %x, want %x", seed, again.Hash, first.Hash)
@@ -185,17 +187,17 @@ func TestASeedReplaysItsRunExactly(t *testing.T) {
 func TestTheSimulatorNoticesTooManyLiars(t *testing.T) {
 	needs.Time(t)
 
-	honest := sim.Role{Weight: 1}
-	liar := sim.Role{Weight: 1, Lies: sim.FalseStanding} // every liar votes for everything
+	honest := enginesim.Role{Weight: 1}
+	liar := enginesim.Role{Weight: 1, Lies: enginesim.FalseStanding} // every liar votes for everything
 
 	for seed := range uint64(20) {
-		s := sim.Scenario{
-			Seed: seed, Nodes: []sim.Role{honest, honest, liar, liar}, MaxIntents: 100, Latency: 10 * time.Millisecond,
-			Acts: []sim.Act{ // the liars decide with one honest member, and then with the other
-				{Kind: sim.Unpaid, For: 25 * time.Second},
-				{Kind: sim.Partition, For: 5 * time.Second, Who: 1 << 1},
-				{Kind: sim.Burst, At: time.Second},
-				{Kind: sim.Partition, At: 5 * time.Second, For: 20 * time.Second, Who: 1 << 0},
+		s := enginesim.Scenario{
+			Seed: seed, Nodes: []enginesim.Role{honest, honest, liar, liar}, MaxIntents: 100, Latency: 10 * time.Millisecond,
+			Acts: []enginesim.Act{ // the liars decide with one honest member, and then with the other
+				{Kind: enginesim.Unpaid, For: 25 * time.Second},
+				{Kind: enginesim.Partition, For: 5 * time.Second, Who: 1 << 1},
+				{Kind: enginesim.Burst, At: time.Second},
+				{Kind: enginesim.Partition, At: 5 * time.Second, For: 20 * time.Second, Who: 1 << 0},
 			},
 		}
 		if r := simulate(t.Context(), s, nil); r.Err != nil && strings.Contains(r.Err.Error(), "another node has decided") {
@@ -209,19 +211,20 @@ func TestTheSimulatorNoticesTooManyLiars(t *testing.T) {
 // restarted one then sees no quorum in its view, and the silent one cannot rejoin before that view has ended.
 func TestAMemberRejoinsAlthoughAnotherHasRestartedWithinAView(t *testing.T) {
 	for seed := range uint64(12) {
-		s := sim.Scenario{
-			Seed: seed, Nodes: []sim.Role{{Weight: 1}, {Weight: 1}, {Weight: 1}},
+		s := enginesim.Scenario{
+			Seed: seed, Nodes: []enginesim.Role{{Weight: 1}, {Weight: 1}, {Weight: 1}},
 			MaxIntents: 100, Latency: 400 * time.Millisecond,
-			Acts: []sim.Act{
-				{Kind: sim.Blind, For: 3 * time.Second, Who: 1}, // so that view 0 ends without a decision
-				{Kind: sim.Pay, At: time.Second},
-				{Kind: sim.Outage, At: 3500*time.Millisecond + time.Duration(seed)*300*time.Millisecond, For: 2 * time.Second},
+			Acts: []enginesim.Act{
+				{Kind: enginesim.Blind, For: 3 * time.Second, Who: 1}, // so that view 0 ends without a decision
+				{Kind: enginesim.Pay, At: time.Second},
+				{Kind: enginesim.Outage, At: 3500*time.Millisecond + time.Duration(seed)*300*time.Millisecond,
+					For: 2 * time.Second},
 			},
 		}
 		at := s.Acts[2].At
 		s.Acts = append(s.Acts,
-			sim.Act{Kind: sim.Crash, At: at + time.Second, For: time.Second, Who: 1},
-			sim.Act{Kind: sim.LoseDisk, At: at + time.Second, For: time.Second, Who: 2})
+			enginesim.Act{Kind: enginesim.Crash, At: at + time.Second, For: time.Second, Who: 1},
+			enginesim.Act{Kind: enginesim.LoseDisk, At: at + time.Second, For: time.Second, Who: 2})
 
 		if r := simulate(t.Context(), s, nil); r.Err != nil {
 			t.Errorf("an outage from %v on: %v", at, r.Err)

@@ -42,7 +42,8 @@ var exempt = map[string]string{
 	`akash(/practice)?\.\w+`:                          "Akash's formats, which are not those of a network",
 	`agreement/(agreementtest|sim)\.\w+`:              forTests,
 	`chain/localnet(/bank)?\.\w+`:                     forTests,
-	`node/consensus/(internal/sim|roundbench)\.\w+`:   forTests,
+	`test/sim/enginesim\.\w+`:                         forTests,
+	`node/consensus/roundbench\.\w+`:                  forTests,
 	`(cmd/release|testnet/tour|tools/peer)\.\w+`:      forTests,
 }
 

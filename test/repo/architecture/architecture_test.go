@@ -70,7 +70,7 @@ func inside(dir string) func([]string) string {
 		if elements[0] != dir || len(elements) > 1 && elements[1] == "internal" {
 			return ""
 		}
-		if strings.HasPrefix(path.Join(elements...), "node/consensus/internal/sim") {
+		if strings.HasPrefix(path.Join(elements...), "test/sim/enginesim") {
 			return ""
 		}
 		return path.Join(elements[:min(2, len(elements))]...)
