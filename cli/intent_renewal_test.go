@@ -5,15 +5,15 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/test/sim/lives"
+	"github.com/phantom-paradox/paradox/test/sim/scenarios"
 )
 
 // scripted runs a script with the command pay.
-func scripted(t *testing.T, wish lives.Wish, script func(*lives.Script)) {
-	lives.Follow(t, lives.Commands(ExecuteIn, nil).Current, wish, script)
+func scripted(t *testing.T, wish scenarios.Wish, script func(*scenarios.Script)) {
+	scenarios.Follow(t, scenarios.Commands(ExecuteIn, nil).Current, wish, script)
 }
 
-func wantEqualNamed(t *testing.T, got lives.Outcome, equal intent.ID) {
+func wantEqualNamed(t *testing.T, got scenarios.Outcome, equal intent.ID) {
 	t.Helper()
 
 	if !strings.Contains(got.Text, "equal payment "+equal.String()) || strings.Contains(got.Text, "--renew") {
@@ -22,27 +22,27 @@ func wantEqualNamed(t *testing.T, got lives.Outcome, equal intent.ID) {
 }
 
 func TestPayNamesAnEqualPaymentThatHasItsNonce(t *testing.T) {
-	scripted(t, lives.Invoice, func(s *lives.Script) {
+	scripted(t, scenarios.Invoice, func(s *scenarios.Script) {
 		s.Expire()
 
-		equal := s.PayElsewhere(lives.Amount)
+		equal := s.PayElsewhere(scenarios.Amount)
 		wantEqualNamed(t, s.Call(), equal)
 
-		if got := s.Renew(); got.End != lives.Paid || s.Payments() != 2 {
+		if got := s.Renew(); got.End != scenarios.Paid || s.Payments() != 2 {
 			t.Errorf("the renewal of a second debt: got %q and %d payments, want 2", got.Text, s.Payments())
 		}
 	})
 }
 
 func TestPayNamesAnEqualPaymentThatWinsDuringItsWait(t *testing.T) {
-	scripted(t, lives.Invoice, func(s *lives.Script) {
+	scripted(t, scenarios.Invoice, func(s *scenarios.Script) {
 		got, equal := s.Race()
 		wantEqualNamed(t, got, equal)
 	})
 }
 
 func TestPayAdvisesARenewalAfterAnotherPayment(t *testing.T) {
-	scripted(t, lives.Invoice, func(s *lives.Script) {
+	scripted(t, scenarios.Invoice, func(s *scenarios.Script) {
 		s.Expire()
 		s.PayElsewhere("1")
 
@@ -53,8 +53,8 @@ func TestPayAdvisesARenewalAfterAnotherPayment(t *testing.T) {
 }
 
 func TestPayPaysAnUndonePaymentOnce(t *testing.T) {
-	for _, wish := range []lives.Wish{lives.Invoice, lives.Job} {
-		scripted(t, wish, func(s *lives.Script) {
+	for _, wish := range []scenarios.Wish{scenarios.Invoice, scenarios.Job} {
+		scripted(t, wish, func(s *scenarios.Script) {
 			s.Copy()
 			s.Call()
 			s.Restore()
@@ -63,7 +63,7 @@ func TestPayPaysAnUndonePaymentOnce(t *testing.T) {
 				t.Errorf("%s: got %q, want it pending", wish, got.Text)
 			}
 
-			if got := s.Renew(); got.End != lives.Paid || s.Payments() != 1 {
+			if got := s.Renew(); got.End != scenarios.Paid || s.Payments() != 1 {
 				t.Errorf("%s: got %q and %d payments, want 1", wish, got.Text, s.Payments())
 			}
 		})
@@ -71,7 +71,7 @@ func TestPayPaysAnUndonePaymentOnce(t *testing.T) {
 }
 
 func TestPayRenewsAnUndonePaymentThatHasLostItsNonce(t *testing.T) {
-	scripted(t, lives.Invoice, func(s *lives.Script) {
+	scripted(t, scenarios.Invoice, func(s *scenarios.Script) {
 		s.Copy()
 		s.Call()
 		s.Restore()
@@ -81,23 +81,23 @@ func TestPayRenewsAnUndonePaymentThatHasLostItsNonce(t *testing.T) {
 			t.Errorf("got %q, want the advice to renew", got.Text)
 		}
 
-		if got := s.Renew(); got.End != lives.Paid || s.Payments() != 2 {
+		if got := s.Renew(); got.End != scenarios.Paid || s.Payments() != 2 {
 			t.Errorf("got %q and %d payments, want it paid beside the other", got.Text, s.Payments())
 		}
 	})
 }
 
 func TestASettledPaymentStaysSoAtANodeThatCannotTell(t *testing.T) {
-	for name, mishap := range map[string]func(*lives.Script){
-		"offline": (*lives.Script).Stop, "lagging": (*lives.Script).Lag, "pruned": (*lives.Script).Prune,
+	for name, mishap := range map[string]func(*scenarios.Script){
+		"offline": (*scenarios.Script).Stop, "lagging": (*scenarios.Script).Lag, "pruned": (*scenarios.Script).Prune,
 	} {
-		scripted(t, lives.Invoice, func(s *lives.Script) {
+		scripted(t, scenarios.Invoice, func(s *scenarios.Script) {
 			s.Copy()
 			s.Call()
 			s.Heal()
 			mishap(s)
 
-			if got := s.Glance(); got.End != lives.Taken || !strings.Contains(got.Text, "settled") || s.Payments() != 1 {
+			if got := s.Glance(); got.End != scenarios.Taken || !strings.Contains(got.Text, "settled") || s.Payments() != 1 {
 				t.Errorf("%s: got %q and %d payments, want it settled once", name, got.Text, s.Payments())
 			}
 		})

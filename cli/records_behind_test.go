@@ -8,13 +8,13 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/sheets/facts"
-	"github.com/phantom-paradox/paradox/test/sim/lives"
+	"github.com/phantom-paradox/paradox/test/sim/scenarios"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
 func TestHistoryWarnsOfANodeThatIsBehind(t *testing.T) {
 	for flag, want := range map[string]string{"--limit=5": wire.BehindNotice, "--json": `"behind":true`} {
-		history := func(ctx context.Context, c lives.Call) lives.Outcome {
+		history := func(ctx context.Context, c scenarios.Call) scenarios.Outcome {
 			args := []string{"history", intent.Key(c.Wallet).String(), "--node", c.Nodes[0], flag}
 
 			exit, output := ExecuteIn(ctx, c.Home, args)
@@ -22,10 +22,10 @@ func TestHistoryWarnsOfANodeThatIsBehind(t *testing.T) {
 				t.Errorf("%s: got exit %d and %q, want 0", flag, exit, output)
 			}
 
-			return lives.Outcome{Text: output}
+			return scenarios.Outcome{Text: output}
 		}
 
-		scripted(t, lives.Invoice, func(s *lives.Script) {
+		scripted(t, scenarios.Invoice, func(s *scenarios.Script) {
 			if got := s.Run(history); strings.Contains(got.Text, want) {
 				t.Errorf("at a node that is in step: got %q, want no %s", got.Text, want)
 			}
@@ -41,12 +41,12 @@ func TestHistoryWarnsOfANodeThatIsBehind(t *testing.T) {
 }
 
 func TestPayStopsAtANodeThatIsBehindAndCachesNothing(t *testing.T) {
-	payInvoice := func(number string) lives.Program {
-		return func(ctx context.Context, c lives.Call) (got lives.Outcome) {
+	payInvoice := func(number string) scenarios.Program {
+		return func(ctx context.Context, c scenarios.Call) (got scenarios.Outcome) {
 			c.Reference = number
 			c.IsHasty = true
 
-			lives.Commands(func(ctx context.Context, home string, args []string) (exit int, _ string) {
+			scenarios.Commands(func(ctx context.Context, home string, args []string) (exit int, _ string) {
 				exit, got.Text = ExecuteIn(ctx, home, args)
 				return exit, got.Text
 			}, nil).Current(ctx, c)
@@ -55,7 +55,7 @@ func TestPayStopsAtANodeThatIsBehindAndCachesNothing(t *testing.T) {
 		}
 	}
 
-	scripted(t, lives.Invoice, func(s *lives.Script) {
+	scripted(t, scenarios.Invoice, func(s *scenarios.Script) {
 		s.Copy()
 		s.Stall()
 
@@ -73,10 +73,10 @@ func TestPayStopsAtANodeThatIsBehindAndCachesNothing(t *testing.T) {
 
 // TestAMarkedHistoryIsIncomplete covers the commands of a clearing round, which print that reason.
 func TestAMarkedHistoryIsIncomplete(t *testing.T) {
-	scripted(t, lives.Invoice, func(s *lives.Script) {
+	scripted(t, scenarios.Invoice, func(s *scenarios.Script) {
 		s.Copy()
 		s.Stall()
-		s.Run(func(ctx context.Context, c lives.Call) lives.Outcome {
+		s.Run(func(ctx context.Context, c scenarios.Call) scenarios.Outcome {
 			node, _ := client.New(c.Nodes[0])
 
 			known, err := facts.Sources{Node: node.WithTransport(c.Transport), Wallet: c.Wallet, Dir: c.Outbox}.Read(ctx)
@@ -84,7 +84,7 @@ func TestAMarkedHistoryIsIncomplete(t *testing.T) {
 				t.Errorf("got %+v and %v, want %q", known, err, wire.BehindNotice)
 			}
 
-			return lives.Outcome{}
+			return scenarios.Outcome{}
 		})
 	})
 }

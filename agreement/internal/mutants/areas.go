@@ -13,7 +13,7 @@ type moneyArea struct {
 func moneyAreas() []moneyArea {
 	debts := witness{pkg: "sheets/clearing", test: "TestSeeds"}
 	permissions := witness{pkg: "node", test: "TestSequencesInVirtualTime"}
-	lives := witness{pkg: "test/sim/lives/programs", test: "TestLives"}
+	lives := witness{pkg: "test/sim/scenarios/programs", test: "TestLives"}
 	histories := witness{pkg: "node", test: "(TestTheIndexesGiveTheRowsOfTheWalk|TestAThinnedHomeAnswersLikeItsTwin)"}
 	exports := witness{pkg: "cli/internal/exporting", test: ".*Export.*"}
 
