@@ -16,9 +16,9 @@ import (
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/sheets/addressbook"
 	"github.com/phantom-paradox/paradox/sheets/clearing"
-	"github.com/phantom-paradox/paradox/sheets/facts"
 	"github.com/phantom-paradox/paradox/sheets/openitems"
 	"github.com/phantom-paradox/paradox/sheets/paid"
+	"github.com/phantom-paradox/paradox/sheets/paymenthistory"
 )
 
 type clearingCmd struct {
@@ -56,7 +56,7 @@ type followedRound struct {
 	positions []*clearing.Position
 	book      addressbook.Book
 	names     map[intent.Key]string
-	rounds    *facts.Rounds
+	rounds    *paymenthistory.Rounds
 	// answers has those for the rows of each list, by its path.
 	answers map[string]paid.Answers
 }
@@ -91,7 +91,7 @@ func (f roundFlags) withRound(ctx context.Context, a *app, fn func(context.Conte
 
 // follow judges the debts, and applies the answers that flags and the mapping file give.
 func (r *followedRound) follow(ctx context.Context) (err error) {
-	r.rounds = facts.NewRounds(r.config.Home, r.net)
+	r.rounds = paymenthistory.NewRounds(r.config.Home, r.net)
 	for _, path := range r.flags.Earlier {
 		if err := r.rounds.Import(path); err != nil {
 			return badInput("--earlier: %w", err)

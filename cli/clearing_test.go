@@ -20,8 +20,8 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/sheets/clearing"
-	"github.com/phantom-paradox/paradox/sheets/facts"
 	"github.com/phantom-paradox/paradox/sheets/paid"
+	"github.com/phantom-paradox/paradox/sheets/paymenthistory"
 	"github.com/phantom-paradox/paradox/sheets/payout"
 )
 
@@ -205,7 +205,8 @@ func (n *payingNetwork) endAll(companies []company, out string, flags ...string)
 
 // paymentsOf returns what the node lists of a wallet's payments.
 func (n *payingNetwork) paymentsOf(wallet intent.Key) []*paid.Payment {
-	s := facts.Sources{Node: n.node, Wallet: wallet, Dir: n.dir, Rounds: facts.NewRounds(n.dir, n.file.Intents())}
+	s := paymenthistory.Sources{Node: n.node, Wallet: wallet, Dir: n.dir,
+		Rounds: paymenthistory.NewRounds(n.dir, n.file.Intents())}
 	known, err := s.Read(n.t.Context())
 	n.good(err)
 	payments, err := known.Payments(n.t.Context(), nil)
@@ -260,7 +261,7 @@ func (n *payingNetwork) testRenewal(t *testing.T) {
 		Chain:    wallet.New(wallet.Config{RPC: pool, Addresses: chain.Addresses(n.file)}),
 		Wait:     &payout.Wait{Deadline: time.Now().Add(patience), Grace: time.Minute, Reason: seen},
 		Progress: func(string, int, int) {}, Save: func() error { return nil }, Dir: t.TempDir(),
-		Rounds: facts.NewRounds(t.TempDir(), net),
+		Rounds: paymenthistory.NewRounds(t.TempDir(), net),
 	}
 	plan, err := p.Plan(t.Context())
 	n.good(err)

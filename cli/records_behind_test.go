@@ -7,7 +7,7 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/sheets/facts"
+	"github.com/phantom-paradox/paradox/sheets/paymenthistory"
 	"github.com/phantom-paradox/paradox/test/sim/scenarios"
 	"github.com/phantom-paradox/paradox/wire"
 )
@@ -79,7 +79,8 @@ func TestAMarkedHistoryIsIncomplete(t *testing.T) {
 		s.Run(func(ctx context.Context, c scenarios.Call) scenarios.Outcome {
 			node, _ := client.New(c.Nodes[0])
 
-			known, err := facts.Sources{Node: node.WithTransport(c.Transport), Wallet: c.Wallet, Dir: c.Outbox}.Read(ctx)
+			known, err := paymenthistory.Sources{Node: node.WithTransport(c.Transport), Wallet: c.Wallet,
+				Dir: c.Outbox}.Read(ctx)
 			if err != nil || known.Incomplete != wire.BehindNotice {
 				t.Errorf("got %+v and %v, want %q", known, err, wire.BehindNotice)
 			}

@@ -30,11 +30,11 @@ sim-chain: ## watchers and settlers alone, among endpoints and peers that fail a
 sim-agreement: ## the agreement alone among many kinds of liars: SEEDS=1000 committees of four and fewer of each larger size, N as in make sim
 	$(call seeds,1000) $(GO) test ./agreement/sim -run 'TestSeeds' -v -count=1 -timeout 0 $(if $(N),-members $(N))
 
-DEBT_COVERS = -coverpkg ./sheets/paid,./sheets/facts
+DEBT_COVERS = -coverpkg ./sheets/paid,./sheets/paymenthistory
 sim-debts: ## companies that clear their debts: SEEDS=1000, and all stories of up to STEPS=5 steps
 	@mkdir -p bin
 	STORY_STEPS=$(or $(STEPS),5) $(GO) test ./sheets/clearing -run '^TestEveryStoryOfOneInvoice$$'
-	SEEDS= $(GO) test ./sheets/paid ./sheets/facts ./sheets/payout $(DEBT_COVERS) -coverprofile bin/$@-tables.cover
+	SEEDS= $(GO) test ./sheets/paid ./sheets/paymenthistory ./sheets/payout $(DEBT_COVERS) -coverprofile bin/$@-tables.cover
 	$(call seeds,1000) $(GO) test ./sheets/clearing -run '^TestSeeds$$|^TestOneOfSeveralNodes|^TestNoNode|BetweenTwoNodes' -timeout 0 $(DEBT_COVERS) -coverprofile bin/$@.cover
 	$(GO) run ./test/sim/unreached -list sheets/clearing/testdata/unreached.txt $(SIM_LENIENT) \
 		bin/$@.cover bin/$@-tables.cover

@@ -11,8 +11,8 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/sheets/facts"
 	"github.com/phantom-paradox/paradox/sheets/paid"
+	"github.com/phantom-paradox/paradox/sheets/paymenthistory"
 )
 
 const (
@@ -28,14 +28,14 @@ type View struct {
 	// Incomplete is the reason why some debtor may have paid more than the node shows, or empty.
 	Incomplete string
 
-	debtors map[intent.Key]*facts.Facts
+	debtors map[intent.Key]*paymenthistory.Facts
 }
 
 // Sources returns the places that know of a wallet's payments.
-type Sources func(intent.Key, *facts.Rounds) facts.Sources
+type Sources func(intent.Key, *paymenthistory.Rounds) paymenthistory.Sources
 
 // Follow sets the state of each debt from what is known of its debtor, and returns the parties' funds.
-func (r *Round) Follow(ctx context.Context, sources Sources, rounds *facts.Rounds) (*View, error) {
+func (r *Round) Follow(ctx context.Context, sources Sources, rounds *paymenthistory.Rounds) (*View, error) {
 	owed := r.byParty()
 
 	// A height that settles meanwhile would be in some parties' balances, and not in others' payments.
@@ -99,17 +99,17 @@ func (r *Round) byParty() map[intent.Key][]*Debt {
 
 // readParties reads each party once, and reports whether no height has settled meanwhile.
 func readParties(
-	ctx context.Context, sources Sources, rounds *facts.Rounds, owed map[intent.Key][]*Debt,
+	ctx context.Context, sources Sources, rounds *paymenthistory.Rounds, owed map[intent.Key][]*Debt,
 ) (*View, bool, error) {
 	var mu sync.Mutex
-	v := &View{Wallets: map[intent.Key]*client.Wallet{}, debtors: map[intent.Key]*facts.Facts{}}
+	v := &View{Wallets: map[intent.Key]*client.Wallet{}, debtors: map[intent.Key]*paymenthistory.Facts{}}
 	parties := slices.Collect(maps.Keys(owed))
 	g, reading := errgroup.WithContext(ctx)
 	g.SetLimit(readers)
 
 	for _, party := range parties {
 		g.Go(func() error {
-			var known *facts.Facts
+			var known *paymenthistory.Facts
 			s := sources(party, rounds)
 			w, err := s.Node.Wallet(reading, party)
 			if err == nil && len(owed[party]) > 0 {

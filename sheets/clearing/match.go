@@ -8,9 +8,9 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/sheets/facts"
 	"github.com/phantom-paradox/paradox/sheets/invoicename"
 	"github.com/phantom-paradox/paradox/sheets/paid"
+	"github.com/phantom-paradox/paradox/sheets/paymenthistory"
 )
 
 // asked returns the debt as package paid takes it.
@@ -58,7 +58,7 @@ func (r *Round) addUp() {
 }
 
 // match judges each debt by its debtor's payments, the settled and older ones first, and by the records of rounds.
-func (r *Round) match(payments map[intent.Key][]*paid.Payment, records map[string]facts.Planned) {
+func (r *Round) match(payments map[intent.Key][]*paid.Payment, records map[string]paymenthistory.Planned) {
 	r.records = records
 	r.chooseReferences(payments)
 	r.findAliases()

@@ -9,20 +9,20 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/sheets/facts"
 	"github.com/phantom-paradox/paradox/sheets/paid"
+	"github.com/phantom-paradox/paradox/sheets/paymenthistory"
 )
 
 // books has the settled payments of each wallet.
 type books struct {
 	paid    map[intent.Key][]paid.Payment
-	records map[string]facts.Planned
+	records map[string]paymenthistory.Planned
 	count   int
 	height  uint64
 }
 
 func newBooks() *books {
-	return &books{paid: map[intent.Key][]paid.Payment{}, records: map[string]facts.Planned{}, height: 1}
+	return &books{paid: map[intent.Key][]paid.Payment{}, records: map[string]paymenthistory.Planned{}, height: 1}
 }
 
 func (b *books) pay(from, to intent.Key, amount uint64, memo string) {

@@ -11,8 +11,8 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/sheets/facts"
 	"github.com/phantom-paradox/paradox/sheets/paid"
+	"github.com/phantom-paradox/paradox/sheets/paymenthistory"
 )
 
 // A mishap is an economy in which the test directs one firm.
@@ -48,9 +48,9 @@ func (m mishap) planFor(b *bill, home int) *Round {
 	o := Options{Network: m.node.net, Mint: m.node.net.Mints[0].Symbol, Name: fmt.Sprint(m.rounds)}
 	r := must(readWith(o, "", fmt.Sprintf("%s%s,%s,%d,%s", header, m.firm.address, m.firm.supplier, b.Total, b.Number)))
 
-	must(r.Follow(m.t.Context(), func(wallet intent.Key, _ *facts.Rounds) facts.Sources {
+	must(r.Follow(m.t.Context(), func(wallet intent.Key, _ *paymenthistory.Rounds) paymenthistory.Sources {
 		return m.sources(m.homes[home], wallet, func(*http.Request) {})
-	}, facts.NewRounds(m.homes[home], m.node.net)))
+	}, paymenthistory.NewRounds(m.homes[home], m.node.net)))
 	m.takePlan(r)
 
 	return r

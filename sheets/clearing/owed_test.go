@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/sheets/facts"
 	"github.com/phantom-paradox/paradox/sheets/paid"
+	"github.com/phantom-paradox/paradox/sheets/paymenthistory"
 )
 
 // decideInstalment returns what pay --reference would do in a home.
@@ -113,7 +113,7 @@ func TestAPayoutDoesNotTakeANewCreditNoteForABookedPayment(t *testing.T) {
 				return newBooks().match(must(readWith(o, "", list)))
 			}
 			pay := func(r *Round) {
-				must(r, facts.NewRounds(m.homes[0], m.node.net).Store(r.Record()))
+				must(r, paymenthistory.NewRounds(m.homes[0], m.node.net).Store(r.Record()))
 				m.takePlan(r)
 				m.payIn(0)
 				m.enterPayments()
@@ -225,15 +225,15 @@ func TestOneRiseOfThePaidAmountProvesOnlyOneBooking(t *testing.T) {
 			list := fmt.Sprintf(withPaidColumn+"%s,%s,%s", m.firm.supplier, b.Number, cells)
 			r := must(readWith(o, "[1.csv]\n--debtor "+m.firm.address.String(), list))
 
-			must(r.Follow(m.t.Context(), func(wallet intent.Key, _ *facts.Rounds) facts.Sources {
+			must(r.Follow(m.t.Context(), func(wallet intent.Key, _ *paymenthistory.Rounds) paymenthistory.Sources {
 				return m.sources(planner, wallet, func(*http.Request) {})
-			}, facts.NewRounds(m.homes[0], m.node.net)))
+			}, paymenthistory.NewRounds(m.homes[0], m.node.net)))
 
 			if round < 2 {
 				r.Debts[0].Pays = 3 * unit
 			}
 
-			must(r, facts.NewRounds(m.homes[0], m.node.net).Store(r.Record()))
+			must(r, paymenthistory.NewRounds(m.homes[0], m.node.net).Store(r.Record()))
 			m.takePlan(r)
 			m.payIn(0)
 			m.enterPayments()
@@ -324,7 +324,7 @@ func (m mishap) planAndPay(round int, mapping, list string, meanwhile func(*Roun
 		r.Debts[0].Pays = 3 * unit
 	}
 
-	must(r, facts.NewRounds(m.homes[0], m.node.net).Store(r.Record()))
+	must(r, paymenthistory.NewRounds(m.homes[0], m.node.net).Store(r.Record()))
 
 	if meanwhile != nil {
 		meanwhile(r)
@@ -348,7 +348,7 @@ func TestADamagedRecordOfItsRoundDoesNotStopAFirstPayout(t *testing.T) {
 		b := m.bill(10)
 		r := m.planFor(b, 0)
 
-		must(r, facts.NewRounds(m.homes[0], m.node.net).Store(r.Record()))
+		must(r, paymenthistory.NewRounds(m.homes[0], m.node.net).Store(r.Record()))
 		m.damageRecord(r)
 
 		m.payIn(0)

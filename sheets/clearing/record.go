@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/sheets/facts"
 	"github.com/phantom-paradox/paradox/sheets/invoicename"
 	"github.com/phantom-paradox/paradox/sheets/paid"
+	"github.com/phantom-paradox/paradox/sheets/paymenthistory"
 )
 
 // chooseReferences decides between the two sets of references of a list with private numbers.
@@ -105,9 +105,9 @@ func (r *Round) findAliases() {
 
 // counted has the records whose plans counted payments outside their rounds, under each name of their invoices. Which
 // names a row has depends on whose books still list it.
-type counted map[invoice][]facts.Planned
+type counted map[invoice][]paymenthistory.Planned
 
-func countedByName(records map[string]facts.Planned) counted {
+func countedByName(records map[string]paymenthistory.Planned) counted {
 	c := counted{}
 
 	for _, p := range records {
@@ -159,8 +159,8 @@ func uniqueNames(debtor, creditor intent.Key, reference, number string) (names [
 }
 
 // Record returns what the round has planned. A debt that is signed keeps the figures of its first plan.
-func (r *Round) Record() facts.Round {
-	debts := map[string]facts.Planned{}
+func (r *Round) Record() paymenthistory.Round {
+	debts := map[string]paymenthistory.Planned{}
 
 	for _, d := range slices.Concat(r.Debts, r.absent) {
 		before, wasPlanned := r.records[d.serial()]
@@ -172,7 +172,7 @@ func (r *Round) Record() facts.Round {
 			continue
 		}
 
-		planned := facts.Planned{
+		planned := paymenthistory.Planned{
 			Debtor: d.Debtor, Creditor: d.Creditor, Invoice: d.Invoice, Pays: max(d.Pays, before.Pays), Record: d.record(),
 		}
 
@@ -183,7 +183,8 @@ func (r *Round) Record() facts.Round {
 		debts[d.serial()] = planned
 	}
 
-	return facts.Round{Version: facts.RecordVersion, Network: r.net.Hash.String(), ID: r.ID, Debts: debts}
+	return paymenthistory.Round{Version: paymenthistory.RecordVersion, Network: r.net.Hash.String(), ID: r.ID,
+		Debts: debts}
 }
 
 // record returns the figures with which a debt is planned.

@@ -15,8 +15,8 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/testseed"
-	"github.com/phantom-paradox/paradox/sheets/facts"
 	"github.com/phantom-paradox/paradox/sheets/paid"
+	"github.com/phantom-paradox/paradox/sheets/paymenthistory"
 )
 
 // mislabelling is a connection that alters the rows of histories, and may withhold receipts.
@@ -148,7 +148,7 @@ func TestAReceiptRefutesAnInventedMemo(t *testing.T) {
 
 // misremember pays an invoice in the first home, and gives a home a memory with an altered version of the payment, as
 // 0.7.0 stored a node's word. It returns that home's sources, and the true payment.
-func (m mishap) misremember(home int, alter func(*paid.Payment)) (facts.Sources, paid.Payment) {
+func (m mishap) misremember(home int, alter func(*paid.Payment)) (paymenthistory.Sources, paid.Payment) {
 	m.bill(10)
 	m.payIn(0)
 
@@ -194,7 +194,7 @@ func TestTheOutboxCorrectsAFalseMemory(t *testing.T) {
 	}
 }
 
-func wantPayment(t *testing.T, lie string, f *facts.Facts, want paid.Payment) {
+func wantPayment(t *testing.T, lie string, f *paymenthistory.Facts, want paid.Payment) {
 	t.Helper()
 
 	got := f.Payment(want.ID)

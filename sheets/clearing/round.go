@@ -17,10 +17,10 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/usererr"
-	"github.com/phantom-paradox/paradox/sheets/facts"
 	"github.com/phantom-paradox/paradox/sheets/invoicename"
 	"github.com/phantom-paradox/paradox/sheets/openitems"
 	"github.com/phantom-paradox/paradox/sheets/paid"
+	"github.com/phantom-paradox/paradox/sheets/paymenthistory"
 )
 
 // These are the states of a debt beside those of its payment.
@@ -168,7 +168,7 @@ type Round struct {
 	// isIncomplete reports whether the node may lack payments of a debtor.
 	isIncomplete bool
 	// records has the debts that rounds have planned, by their serials.
-	records map[string]facts.Planned
+	records map[string]paymenthistory.Planned
 }
 
 // name gives the round its id and each debt its reference, and checks the debts as a whole.

@@ -25,9 +25,9 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
-	"github.com/phantom-paradox/paradox/sheets/facts"
 	"github.com/phantom-paradox/paradox/sheets/openitems"
 	"github.com/phantom-paradox/paradox/sheets/paid"
+	"github.com/phantom-paradox/paradox/sheets/paymenthistory"
 	"github.com/phantom-paradox/paradox/sheets/payout"
 	"github.com/phantom-paradox/paradox/sheets/truebooks"
 )
@@ -271,11 +271,11 @@ func (e *economy) prune(*firm) {
 	}
 }
 
-func (e *economy) sources(home string, wallet intent.Key, between func(*http.Request)) facts.Sources {
-	return facts.Sources{
+func (e *economy) sources(home string, wallet intent.Key, between func(*http.Request)) paymenthistory.Sources {
+	return paymenthistory.Sources{
 		Node:    must(client.New("http://node.invalid")).WithTransport(connection{node: e.node, between: between}),
 		Network: e.node.net, Wallet: wallet, Dir: filepath.Join(home, wallet.String()),
-		Rounds: facts.NewRounds(home, e.node.net), Now: time.Now,
+		Rounds: paymenthistory.NewRounds(home, e.node.net), Now: time.Now,
 	}
 }
 
@@ -337,9 +337,9 @@ func (e *economy) plan(funds Funds) bool {
 	}
 
 	home := pick(e, e.homes...)
-	must(r.Follow(e.t.Context(), func(wallet intent.Key, _ *facts.Rounds) facts.Sources {
+	must(r.Follow(e.t.Context(), func(wallet intent.Key, _ *paymenthistory.Rounds) paymenthistory.Sources {
 		return e.sources(home, wallet, func(*http.Request) {})
-	}, facts.NewRounds(home, e.node.net)))
+	}, paymenthistory.NewRounds(home, e.node.net)))
 	r.MoveCredits()
 
 	if stops(r) {
@@ -360,7 +360,7 @@ func (e *economy) plan(funds Funds) bool {
 	}
 
 	for _, home := range e.homes {
-		must(r, facts.NewRounds(home, e.node.net).Store(r.Record()))
+		must(r, paymenthistory.NewRounds(home, e.node.net).Store(r.Record()))
 	}
 
 	e.takePlan(r)

@@ -7,8 +7,8 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/sheets/facts"
 	"github.com/phantom-paradox/paradox/sheets/paid"
+	"github.com/phantom-paradox/paradox/sheets/paymenthistory"
 )
 
 func TestNoDebtIsSettledWithoutAReceipt(t *testing.T) {
@@ -17,9 +17,9 @@ func TestNoDebtIsSettledWithoutAReceipt(t *testing.T) {
 		m.payIn(0)
 		m.node.member = m.firm.key // Its receipts are false from now on.
 
-		_, err := r.Follow(m.t.Context(), func(wallet intent.Key, _ *facts.Rounds) facts.Sources {
+		_, err := r.Follow(m.t.Context(), func(wallet intent.Key, _ *paymenthistory.Rounds) paymenthistory.Sources {
 			return m.sources(m.homes[1], wallet, func(*http.Request) {})
-		}, facts.NewRounds(m.homes[1], m.node.net))
+		}, paymenthistory.NewRounds(m.homes[1], m.node.net))
 		if !errors.Is(err, client.ErrUnproven) {
 			m.t.Errorf("got %v, want %v", err, client.ErrUnproven)
 		}

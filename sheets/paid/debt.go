@@ -1,4 +1,4 @@
-// Package paid decides whether a debt is paid. It reads nothing itself: package facts gathers what is known.
+// Package paid decides whether a debt is paid. It reads nothing itself: package paymenthistory gathers what is known.
 //
 // A debt is its debtor, payee, mint and invoice number. A payment belongs to it by proof or by a guess. Proof is
 // a record of this very debt: a round's, or the reference under which the home signed. A plan also counts

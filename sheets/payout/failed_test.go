@@ -6,7 +6,7 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/sheets/facts"
+	"github.com/phantom-paradox/paradox/sheets/paymenthistory"
 )
 
 func TestALostRowNamesAnEqualPayment(t *testing.T) {
@@ -38,7 +38,7 @@ func TestALostRowIsRetriedOnlyWithAWholeHistory(t *testing.T) {
 		want               State
 	}{{true, false, Failed}, {true, true, Unpaid}, {false, false, Unpaid}} {
 		row := &Row{Reference: "rent"}
-		p := &Payout{Outbox: box, past: &facts.Facts{Blind: c.isBlind}, Allow: Allow{Incomplete: c.isAllowed}}
+		p := &Payout{Outbox: box, past: &paymenthistory.Facts{Blind: c.isBlind}, Allow: Allow{Incomplete: c.isAllowed}}
 		r := &run{Payout: p, retry: map[*Row]bool{row: true}}
 
 		err := r.note(row, client.Sent{Lost: true})

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/phantom-paradox/paradox/sheets/facts"
 	"github.com/phantom-paradox/paradox/sheets/paid"
+	"github.com/phantom-paradox/paradox/sheets/paymenthistory"
 )
 
 // maxPlans bounds the nodes that are asked for a plan. Among four, two honest ones agree unless rows settle meanwhile.
@@ -29,7 +29,7 @@ func (p *Payout) Plan(ctx context.Context) (*Plan, error) {
 	restore := p.Sheet.snapshot()
 
 	// readings has what each node has shown, by the summary of its plan. A plan that fails early has none.
-	readings := map[string]*facts.Facts{}
+	readings := map[string]*paymenthistory.Facts{}
 	began := time.Now()
 
 	// slow is set while a node has only agreed with itself, in the place of a slow one.

@@ -17,8 +17,8 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/sheets/facts"
 	"github.com/phantom-paradox/paradox/sheets/openitems"
+	"github.com/phantom-paradox/paradox/sheets/paymenthistory"
 )
 
 // nodeAt starts a node that lists no payments, and claims a height.
@@ -43,7 +43,7 @@ func TestAPlanStoresTheLowerHeightOfTwoNodes(t *testing.T) {
 		dir := t.TempDir()
 		network := new(intent.Network)
 		p := &Payout{
-			Node: node, Network: network, Dir: dir, Rounds: facts.NewRounds(dir, network), Now: time.Now,
+			Node: node, Network: network, Dir: dir, Rounds: paymenthistory.NewRounds(dir, network), Now: time.Now,
 			Key:   solana.PrivateKey(ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))),
 			Sheet: &Sheet{Reading: new(openitems.Reading)},
 		}
@@ -104,7 +104,7 @@ func readBeside(t *testing.T, nodes slowSecond, want error) {
 		dir := t.TempDir()
 		network := new(intent.Network)
 		p := &Payout{
-			Node: node.WithTransport(nodes), Network: network, Dir: dir, Rounds: facts.NewRounds(dir, network),
+			Node: node.WithTransport(nodes), Network: network, Dir: dir, Rounds: paymenthistory.NewRounds(dir, network),
 			Key:   solana.PrivateKey(ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))),
 			Sheet: &Sheet{Reading: new(openitems.Reading)}, Now: time.Now,
 		}
@@ -113,7 +113,7 @@ func readBeside(t *testing.T, nodes slowSecond, want error) {
 			t.Errorf("a plan: got %v, want %v", err, want)
 		}
 
-		sources := facts.Sources{Node: p.Node, Network: network, Dir: dir, Now: time.Now}
+		sources := paymenthistory.Sources{Node: p.Node, Network: network, Dir: dir, Now: time.Now}
 
 		for range 2 {
 			if f, _ := sources.ReadPayee(t.Context(), intent.Key{}); !errors.Is(f.Unwitnessed, want) {

@@ -18,8 +18,8 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/advice"
 	"github.com/phantom-paradox/paradox/internal/usererr"
-	"github.com/phantom-paradox/paradox/sheets/facts"
 	"github.com/phantom-paradox/paradox/sheets/paid"
+	"github.com/phantom-paradox/paradox/sheets/paymenthistory"
 )
 
 // lookups is the number of requests for the states of rows that are on their way at once.
@@ -48,7 +48,7 @@ type Payout struct {
 	Chain   Vault
 	// Dir is the outbox's directory, in which the home also keeps what else it knows of the wallet.
 	Dir    string
-	Rounds *facts.Rounds
+	Rounds *paymenthistory.Rounds
 	// Key is the wallet's. RentPayer pays for the entries that are opened.
 	Key, RentPayer wallet.Signer
 
@@ -72,7 +72,7 @@ type Payout struct {
 	// on record as unsent once it may be paid.
 	Save func() error
 
-	past *facts.Facts // past is set by Plan.
+	past *paymenthistory.Facts // past is set by Plan.
 }
 
 // Allow has the doubts that the user has ruled out.
@@ -135,14 +135,14 @@ func (p *Payout) OnlyMint(ctx context.Context) (string, error) {
 }
 
 // plan is [Payout.Plan] by the word of the preferred node, and by what earlier readings prove.
-func (p *Payout) plan(ctx context.Context, earlier ...*facts.Facts) (*Plan, error) {
+func (p *Payout) plan(ctx context.Context, earlier ...*paymenthistory.Facts) (*Plan, error) {
 	// The funds are read first: a row that settles meanwhile must not count as both paid for and due.
 	funds, err := p.Node.Wallet(ctx, p.Wallet())
 	if err != nil {
 		return nil, err
 	}
 
-	sources := facts.Sources{
+	sources := paymenthistory.Sources{
 		Node: p.Node, Network: p.Network, Wallet: p.Wallet(), Dir: p.Dir, Rounds: p.Rounds, Now: p.Now,
 	}
 	p.past, err = sources.Account(ctx, debtsOf(p.Sheet.Rows), p.Timeout)

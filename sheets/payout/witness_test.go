@@ -16,8 +16,8 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/sheets/facts"
 	"github.com/phantom-paradox/paradox/sheets/openitems"
+	"github.com/phantom-paradox/paradox/sheets/paymenthistory"
 )
 
 // sharedPages has nodes with a history of two empty pages. The node "slow" hangs at the first. The node "quitter"
@@ -58,7 +58,7 @@ func TestAListThatTwoNodesShareIsNotSecondedByEither(t *testing.T) {
 			dir := t.TempDir()
 			network := new(intent.Network)
 			p := &Payout{
-				Node: connect(), Network: network, Dir: dir, Rounds: facts.NewRounds(dir, network),
+				Node: connect(), Network: network, Dir: dir, Rounds: paymenthistory.NewRounds(dir, network),
 				Key:   solana.PrivateKey(ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))),
 				Sheet: &Sheet{Reading: new(openitems.Reading)}, Now: time.Now,
 			}
@@ -67,7 +67,7 @@ func TestAListThatTwoNodesShareIsNotSecondedByEither(t *testing.T) {
 				t.Errorf("a plan at %s: got %v, want %v", names, err, want)
 			}
 
-			sources := facts.Sources{Node: connect(), Network: network, Dir: dir, Now: time.Now}
+			sources := paymenthistory.Sources{Node: connect(), Network: network, Dir: dir, Now: time.Now}
 			if f, _ := sources.ReadPayee(t.Context(), intent.Key{}); !errors.Is(f.Unwitnessed, want) {
 				t.Errorf("a single payment at %s: got %v, want %v", names, f.Unwitnessed, want)
 			}

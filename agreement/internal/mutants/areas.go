@@ -24,7 +24,7 @@ func moneyAreas() []moneyArea {
 		{dir: "ledger", patterns: "bids* cutoff leftover superseded", simulator: permissions},
 		{dir: "clients/go/internal/wish", patterns: "*"},
 		{dir: "sheets/paid", patterns: "*", simulator: debts},
-		{dir: "sheets/facts", patterns: "*", simulator: debts},
+		{dir: "sheets/paymenthistory", patterns: "*", simulator: debts},
 		{dir: "cli/internal/execkey", patterns: "*"},
 		{dir: "cli/internal/pasted", patterns: "*"},
 		{dir: "cli/internal/phrase", patterns: "*"},

@@ -5,10 +5,10 @@ func debtMutants() []trial {
 	const (
 		rest    = "sheets/paid/rest.go"
 		part    = "sheets/paid/instalment.go"
-		unseen  = "sheets/facts/unseen.go"
+		unseen  = "sheets/paymenthistory/unseen.go"
 		verdict = "sheets/paid/verdict.go"
-		account = "sheets/facts/account.go"
-		memory  = "sheets/facts/memory.go"
+		account = "sheets/paymenthistory/account.go"
+		memory  = "sheets/paymenthistory/memory.go"
 	)
 
 	seeds := witness{pkg: "sheets/clearing", test: "TestSeeds"}

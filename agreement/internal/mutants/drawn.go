@@ -18,13 +18,13 @@ func wishMutants() []trial {
 func historyMutants() []trial {
 	indexes := witness{pkg: "node/records", test: "TestDrawnIndexesHideNoHeight"}.mustFind
 	reports := witness{pkg: "node/statesync/cutoffs", test: "TestStaleReportsEndNoRecovery"}.mustFind
-	prunings := witness{pkg: "sheets/facts", test: "TestDifferentPruningsHideNoPayment"}.mustFind
+	prunings := witness{pkg: "sheets/paymenthistory", test: "TestDifferentPruningsHideNoPayment"}.mustFind
 	repairs := witness{pkg: "chain", test: "TestDrawnRepairsNeedOnlyRecentTransactions"}.mustFind
 
 	return []trial{
 		indexes("index-lag-hides-heights", "node/records/walletindex.go", "height > st.last() || ", ""),
 		reports("lagging-report-counts", "node/statesync/cutoffs/recovery.go", "p.Height < r.missing.Height", "false"),
-		prunings("shared-progress-takes-higher", "sheets/facts/progress.go",
+		prunings("shared-progress-takes-higher", "sheets/paymenthistory/progress.go",
 			"min(p.Height"+also+"min(p.Floor", "max(p.Height"+also+"max(p.Floor"),
 		repairs("verified-unread-not-repaired", watching+"retry.go", "again = again || verified", ""),
 		repairs("anchor-repeats-slot", watching+"rewind.go", "at.slot = e.Slot + 1", "at.slot = e.Slot"),

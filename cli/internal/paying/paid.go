@@ -9,9 +9,9 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/plural"
-	"github.com/phantom-paradox/paradox/sheets/facts"
 	"github.com/phantom-paradox/paradox/sheets/invoicename"
 	"github.com/phantom-paradox/paradox/sheets/paid"
+	"github.com/phantom-paradox/paradox/sheets/paymenthistory"
 )
 
 // progressEvery is the time between two notes about the reading of a history.
@@ -28,11 +28,11 @@ type DoubtError struct {
 func (e *DoubtError) Error() string { return fmt.Sprintf("%q: %s", e.Reference, e.Reason) }
 
 // sources returns the places that know of a wallet's payments.
-func (p *Payer) sources(wallet intent.Key) facts.Sources {
+func (p *Payer) sources(wallet intent.Key) paymenthistory.Sources {
 	n := p.File.Intents()
 
-	return facts.Sources{
-		Node: p.Node, Network: n, Wallet: wallet, Dir: p.dir(wallet), Rounds: facts.NewRounds(p.Home, n), Now: p.Now,
+	return paymenthistory.Sources{
+		Node: p.Node, Network: n, Wallet: wallet, Dir: p.dir(wallet), Rounds: paymenthistory.NewRounds(p.Home, n), Now: p.Now,
 	}
 }
 
@@ -48,7 +48,7 @@ type check struct {
 	*sending
 
 	debt  paid.Debt
-	known *facts.Facts
+	known *paymenthistory.Facts
 	// name is the user's reference, or else the memo.
 	name string
 	// own is what the outbox has for the reference, or nil.
@@ -202,7 +202,7 @@ func (c *check) doubtHistory(ctx context.Context, unread error) error {
 
 // readPayee reads the wallet's payments to the payee. Strangers decide how long that takes, so for a reference the
 // time limit begins anew afterwards. A memo gets a quarter of the time, since an unread history does not stop it.
-func (c *check) readPayee(ctx context.Context) (*facts.Facts, error) {
+func (c *check) readPayee(ctx context.Context) (*paymenthistory.Facts, error) {
 	p := c.payer
 	sources := p.sources(c.intent.From)
 

@@ -18,7 +18,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/sheets/facts"
+	"github.com/phantom-paradox/paradox/sheets/paymenthistory"
 )
 
 // quietLockWait is how long a command waits for the outbox without saying so.
@@ -97,7 +97,7 @@ func OpenOutbox(
 	}
 
 	if err == nil {
-		facts.MakeFiles(dir)
+		paymenthistory.MakeFiles(dir)
 	}
 
 	return box, err

@@ -12,8 +12,8 @@ import (
 
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/sheets/facts"
 	"github.com/phantom-paradox/paradox/sheets/openitems"
+	"github.com/phantom-paradox/paradox/sheets/paymenthistory"
 	"github.com/phantom-paradox/paradox/sheets/payout"
 	"github.com/phantom-paradox/paradox/test/sim/scenarios"
 )
@@ -33,9 +33,11 @@ func (r *run) paySheet(ctx context.Context, text string) scenarios.Outcome {
 	n := r.file.Intents()
 	p := &payout.Payout{
 		Sheet:   must(payout.ReadMapped(strings.NewReader(text), n, scenarios.Money, openitems.Options{}, nil)),
-		Network: n, Node: r.node, Outbox: r.box, Chain: openVault{}, Dir: r.Outbox, Rounds: facts.NewRounds(r.Home, n),
-		Key: solana.PrivateKey(r.Key), Allow: payout.Allow{OffCurve: true}, RetryFailed: r.Renew, Timeout: scenarios.Timeout,
-		Now: time.Now, Progress: func(string, int, int) {}, Save: func() error { return nil },
+		Network: n, Node: r.node, Outbox: r.box, Chain: openVault{}, Dir: r.Outbox,
+		Rounds: paymenthistory.NewRounds(r.Home, n),
+		Key:    solana.PrivateKey(r.Key), Allow: payout.Allow{OffCurve: true}, RetryFailed: r.Renew,
+		Timeout: scenarios.Timeout,
+		Now:     time.Now, Progress: func(string, int, int) {}, Save: func() error { return nil },
 	}
 
 	plan, err := p.Plan(ctx)

@@ -14,8 +14,8 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/sheets/facts"
 	"github.com/phantom-paradox/paradox/sheets/openitems"
+	"github.com/phantom-paradox/paradox/sheets/paymenthistory"
 	"github.com/phantom-paradox/paradox/sheets/payout"
 	"github.com/phantom-paradox/paradox/test/sim/scenarios"
 )
@@ -31,7 +31,7 @@ func planAgain(ctx context.Context, c scenarios.Call) scenarios.Outcome {
 	text := fmt.Sprintf("address,amount,reference\n%s,%s,rent\n", intent.Key(c.To), scenarios.Amount)
 	p := &payout.Payout{
 		Sheet:   must(payout.ReadMapped(strings.NewReader(text), n, scenarios.Money, openitems.Options{}, nil)),
-		Network: n, Node: node, Outbox: box, Dir: c.Outbox, Rounds: facts.NewRounds(c.Home, n),
+		Network: n, Node: node, Outbox: box, Dir: c.Outbox, Rounds: paymenthistory.NewRounds(c.Home, n),
 		Key: solana.PrivateKey(c.Key), Timeout: scenarios.Timeout, Now: time.Now,
 	}
 	must(p.Plan(ctx))

@@ -1,9 +1,9 @@
-// Package facts gathers what a node and a home know of a wallet's payments, for package paid to judge.
+// Package paymenthistory gathers what a node and a home know of a wallet's payments, for package paid to judge.
 //
 // The node has the payments and their memos. The home adds what is private or what nodes have deleted: the
 // outbox, the numbers of invoices, the records and sheets of rounds, and the payments that it has seen. Reading
 // takes no lock and changes only the outbox's index; [Sources.Account] and the methods that say so write.
-package facts
+package paymenthistory
 
 import (
 	"cmp"

@@ -1,4 +1,4 @@
-package facts
+package paymenthistory
 
 import (
 	"math/rand/v2"
