@@ -12,7 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/node/api/param"
 	"github.com/phantom-paradox/paradox/node/api/problem"
-	"github.com/phantom-paradox/paradox/node/market/shelves"
+	"github.com/phantom-paradox/paradox/node/market/listings"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
@@ -65,8 +65,8 @@ func readSearch(r *http.Request, path string) (s search, err error) {
 }
 
 // query returns the search as the shelves take it.
-func (s *search) query(limit int) shelves.Query {
-	return shelves.Query{Page: wire.Page{Limit: limit, After: s.after}, Words: s.Words, Issuer: s.filter.Issuer,
+func (s *search) query(limit int) listings.Query {
+	return listings.Query{Page: wire.Page{Limit: limit, After: s.after}, Words: s.Words, Issuer: s.filter.Issuer,
 		Mint: s.filter.Mint, Descending: s.filter.Descending}
 }
 

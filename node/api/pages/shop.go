@@ -9,7 +9,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/node/api/param"
 	"github.com/phantom-paradox/paradox/node/api/problem"
-	"github.com/phantom-paradox/paradox/node/market/shelves"
+	"github.com/phantom-paradox/paradox/node/market/listings"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
@@ -36,7 +36,7 @@ type tile struct {
 	Prices []string
 }
 
-func (l *leaf) tileOf(kind shelves.Kind) tile {
+func (l *leaf) tileOf(kind listings.Kind) tile {
 	issuer := intent.Key(kind.Studio.Signed.Issuer)
 	if kind.IsMint {
 		issuer = intent.Key{}
@@ -104,7 +104,7 @@ func (s *Site) listKinds(l *leaf) error {
 	return nil
 }
 
-func (s *Site) addListing(l *leaf, listing *shelves.Listing) {
+func (s *Site) addListing(l *leaf, listing *listings.Listing) {
 	l.Search.linkPages(listing.Next)
 
 	for _, o := range listing.Offers {

@@ -25,7 +25,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/catalogue"
 	"github.com/phantom-paradox/paradox/node/api/problem"
 	"github.com/phantom-paradox/paradox/node/api/reference"
-	"github.com/phantom-paradox/paradox/node/market/shelves"
+	"github.com/phantom-paradox/paradox/node/market/listings"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
@@ -71,7 +71,7 @@ type Config struct {
 	// TokenExplorer does the same for a mint.
 	TokenExplorer func(mint intent.Key) string
 	// Shelves has the offers by the kinds of the catalogues. Without it, the market is one list.
-	Shelves *shelves.Index
+	Shelves *listings.Index
 	// Catalogues returns the catalogues that the node shows now.
 	Catalogues func() *catalogue.Set
 }

@@ -4,13 +4,13 @@ import (
 	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/node/market/shelves"
+	"github.com/phantom-paradox/paradox/node/market/listings"
 )
 
 // spread shuffles the offers of equal cost in a page of one kind, so that simultaneous buyers do not all choose the
 // same. A card's terms can charge for a resale, so with terms the studio's offers come first among those of a price.
-func spread(page *shelves.Listing, shuffle func(n int, swap func(i, j int))) {
-	tier := func(o *shelves.Offer) int {
+func spread(page *listings.Listing, shuffle func(n int, swap func(i, j int))) {
+	tier := func(o *listings.Offer) int {
 		if page.Kind.Card.Terms == "" || o.From == intent.Key(page.Kind.Studio.Signed.Issuer) {
 			return 0
 		}
@@ -28,6 +28,6 @@ func spread(page *shelves.Listing, shuffle func(n int, swap func(i, j int))) {
 		rest = rest[n:]
 
 		shuffle(n, func(i, j int) { equal[i], equal[j] = equal[j], equal[i] })
-		slices.SortStableFunc(equal, func(a, b *shelves.Offer) int { return tier(a) - tier(b) })
+		slices.SortStableFunc(equal, func(a, b *listings.Offer) int { return tier(a) - tier(b) })
 	}
 }

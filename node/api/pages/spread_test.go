@@ -9,7 +9,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/catalogue"
-	"github.com/phantom-paradox/paradox/node/market/shelves"
+	"github.com/phantom-paradox/paradox/node/market/listings"
 )
 
 func TestBuyersSpreadOverTheOffersOfEqualCost(t *testing.T) {
@@ -27,12 +27,12 @@ func TestBuyersSpreadOverTheOffersOfEqualCost(t *testing.T) {
 		firsts := map[string]bool{}
 
 		for range 50 {
-			page := new(shelves.Listing)
+			page := new(listings.Listing)
 			page.Kind.Studio = studio
 			page.Kind.Card = &catalogue.Card{Terms: terms}
 
 			for _, ask := range asks {
-				page.Offers = append(page.Offers, &shelves.Offer{Signed: &intent.Signed{Intent: ask}})
+				page.Offers = append(page.Offers, &listings.Offer{Signed: &intent.Signed{Intent: ask}})
 			}
 
 			spread(page, random.Shuffle)

@@ -3,11 +3,11 @@ package node
 import (
 	"github.com/phantom-paradox/paradox/node/backend"
 	"github.com/phantom-paradox/paradox/node/market/catalogues"
-	"github.com/phantom-paradox/paradox/node/market/shelves"
+	"github.com/phantom-paradox/paradox/node/market/listings"
 )
 
 // keepShelves adds the task that sorts the pool's offers by kind. It returns nil if the node lists no catalogues.
-func keepShelves(r rounds, b *backend.Backend, keeper *catalogues.Keeper) *shelves.Index {
+func keepShelves(r rounds, b *backend.Backend, keeper *catalogues.Keeper) *listings.Index {
 	if len(r.cfg.Settings.Catalogues.Sites) == 0 {
 		return nil
 	}

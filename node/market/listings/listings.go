@@ -1,4 +1,4 @@
-// Package shelves sorts a node's public offers of items by the kinds that its catalogues describe.
+// Package listings sorts a node's public offers of items by the kinds that its catalogues describe.
 //
 // Anyone can sign an ask for any item, so a count or a lowest price means something only among the asks that can be
 // bought. Checking all of them for each page would cost as much as the market is large. An Index therefore remembers
@@ -9,7 +9,7 @@
 //   - and in its turn, since the state can change while the ask stays in the pool.
 //
 // Only the last can lag, by a second for every thousand offers. Nothing but the pages depends on an Index.
-package shelves
+package listings
 
 import (
 	"context"

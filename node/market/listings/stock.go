@@ -1,4 +1,4 @@
-package shelves
+package listings
 
 import (
 	"bytes"
