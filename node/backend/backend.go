@@ -21,7 +21,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/backend/query"
 	"github.com/phantom-paradox/paradox/node/backend/samples"
 	"github.com/phantom-paradox/paradox/node/backend/view"
-	"github.com/phantom-paradox/paradox/node/committee/changes"
+	"github.com/phantom-paradox/paradox/node/committee/epochs"
 	"github.com/phantom-paradox/paradox/node/committee/lag"
 	"github.com/phantom-paradox/paradox/node/committee/membership"
 	"github.com/phantom-paradox/paradox/node/committee/rollcall"
@@ -131,7 +131,7 @@ var (
 // New makes a backend and registers the metrics that are read on demand.
 func New(c Config) *Backend {
 	n := &view.Node{File: c.File, Net: c.File.Intents(), Self: c.Self, Engine: c.Engine, Records: c.Records, Roll: c.Roll,
-		Lag: c.Lag, Changes: changes.New(changes.Config{File: c.File, Store: c.Store, Records: c.Records, Vault: c.Vault})}
+		Lag: c.Lag, Changes: epochs.New(epochs.Config{File: c.File, Store: c.Store, Records: c.Records, Vault: c.Vault})}
 	indexes := &indexer.Indexer{Node: n, Vault: c.Vault, Events: eventindex.New(c.Store, c.Vault), Logger: c.Logger}
 	thinner := newThinner(&c, indexes.Events)
 	monitor := health.New(health.Config{Node: n, Settings: c.Settings, Keys: c.Keys, Version: c.Version, Clock: c.Clock,

@@ -11,7 +11,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/committee/changes"
+	"github.com/phantom-paradox/paradox/node/committee/epochs"
 	"github.com/phantom-paradox/paradox/p2p"
 	"github.com/phantom-paradox/paradox/wire"
 )
@@ -93,7 +93,7 @@ func (n *Node) Epochs(epoch uint32, settled uint64) ([]wire.Epoch, error) {
 	}
 
 	proved, err := n.Changes.Through(epoch, settled)
-	if errors.Is(err, changes.ErrUnproved) {
+	if errors.Is(err, epochs.ErrUnproved) {
 		return nil, fmt.Errorf("%w: %w", wire.ErrNotReady, err)
 	}
 	if err != nil {

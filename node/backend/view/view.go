@@ -9,7 +9,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/committee/changes"
+	"github.com/phantom-paradox/paradox/node/committee/epochs"
 	"github.com/phantom-paradox/paradox/node/committee/lag"
 	"github.com/phantom-paradox/paradox/node/committee/rollcall"
 	"github.com/phantom-paradox/paradox/node/consensus"
@@ -51,7 +51,7 @@ type Node struct {
 	Self    intent.Key
 	Engine  Engine
 	Records *records.Store
-	Changes *changes.Keeper
+	Changes *epochs.Keeper
 	Roll    *rollcall.Board // Roll can be nil.
 	Lag     *lag.Monitor    // Lag decides what the node claims about its progress. It can be nil.
 

@@ -15,7 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/canonical"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/committee/changes"
+	"github.com/phantom-paradox/paradox/node/committee/epochs"
 	"github.com/phantom-paradox/paradox/node/committee/membership"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/records"
@@ -102,7 +102,7 @@ func (d *Finder) info() (Info, error) {
 func (d *Finder) ServeStates(export func(io.Writer) (*snapshot.Info, error)) {
 	d.Host.HandleDownload(snapshotProtocol(), func(_ context.Context, w io.Writer) error {
 		_, err := export(w)
-		if errors.Is(err, snapshot.ErrNothingSettled) || errors.Is(err, changes.ErrUnproved) {
+		if errors.Is(err, snapshot.ErrNothingSettled) || errors.Is(err, epochs.ErrUnproved) {
 			return &p2p.Refusal{Text: err.Error()}
 		}
 		return err

@@ -1,5 +1,5 @@
 // Package doctor checks that a machine has what a node needs, before and while the node runs. Each check gives a finding, with a remedy if
-// something is wrong. The package changes nothing, and sends only requests that a node would send too.
+// something is wrong. The package epochs nothing, and sends only requests that a node would send too.
 package doctor
 
 import (

@@ -1,9 +1,9 @@
-// Package changes keeps the certificates that changed the members, and hands out only those that are proved.
+// Package epochs keeps the certificates that changed the members, and hands out only those that are proved.
 //
 // A change that the node has merged is proved. One that came with a snapshot is not: past members keep their
 // keys, and can sign a change with any height, time or members. It counts once the vault's settled event has
 // its digest, which is compared again at each start.
-package changes
+package epochs
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package changes
+package epochs
 
 import (
 	"crypto/elliptic"
