@@ -59,7 +59,7 @@ linters:
     depguard:
       rules:
         pure:
-          files: ["**/intent/*.go", "**/network/*.go", "**/netting/*.go", "**/ledger/*.go", "**/leader/*.go", "**/agreement/*.go", "**/sheets/paid/*.go", "**/invoicename/*.go", "**/node/committee/roll/*.go", "!$test"]
+          files: ["**/intent/*.go", "**/network/*.go", "**/netting/*.go", "**/ledger/*.go", "**/leader/*.go", "**/agreement/*.go", "**/sheets/paid/*.go", "**/invoicename/*.go", "**/node/committee/liveness/*.go", "!$test"]
           list-mode: lax
           allow:
             - github.com/gagliardetto/solana-go/base58 # text alone
@@ -177,7 +177,7 @@ linters:
       - path: ^testnet/hostile_test\.go$
         linters: [gochecknoinits]
       # Only the pure packages do without a clock; their commands and simulators may measure.
-      - path-except: ^(intent|network|netting|ledger|leader|agreement|node/consensus/height|node/consensus/verdict|node/committee/roll|chain/internal/\w+|chain/routine|clients/go/internal/wish|sheets/paid)/[^/]+\.go$
+      - path-except: ^(intent|network|netting|ledger|leader|agreement|node/consensus/height|node/consensus/verdict|node/committee/liveness|chain/internal/\w+|chain/routine|clients/go/internal/wish|sheets/paid)/[^/]+\.go$
         linters: [forbidigo]
       - path: _test\.go
         linters: [forbidigo]

@@ -68,8 +68,8 @@ sim-rpc: ## a pool of RPC endpoints that fail: SEEDS=1000
 	$(GO) run ./test/sim/unreached -list chain/rpc/testdata/unreached.txt $(SIM_LENIENT) bin/$@.cover
 
 sim-roll: ## years of a committee whose members come and go: SEEDS=50
-	$(call seeds,50) $(GO) test ./node/committee/roll -timeout 0 -run TestYears -years 3
-	SEEDS=1 $(GO) test ./node/committee/roll -timeout 0 -run TestYears -every 30s
+	$(call seeds,50) $(GO) test ./node/committee/liveness -timeout 0 -run TestYears -years 3
+	SEEDS=1 $(GO) test ./node/committee/liveness -timeout 0 -run TestYears -every 30s
 
 mutants: ## each listed check weakened once: a test or a simulator must find it (PART=1/4)
 	$(GO) run ./agreement/internal/mutants -part $(or $(PART),1/1)

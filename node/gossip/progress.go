@@ -10,7 +10,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/canonical"
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/committee/roll"
+	"github.com/phantom-paradox/paradox/node/committee/liveness"
 	"github.com/phantom-paradox/paradox/node/consensus"
 )
 
@@ -60,23 +60,23 @@ func (s *Peers) ServeProgress(from ProgressSource) {
 }
 
 // Progress asks one node how far it has come, and whether it votes.
-func (s *Peers) Progress(ctx context.Context, key intent.Key, timeout time.Duration) (roll.Answer, error) {
+func (s *Peers) Progress(ctx context.Context, key intent.Key, timeout time.Duration) (liveness.Answer, error) {
 	p := standingProtocol()
 	p.Timeout = timeout
 
 	answer, err := s.call(ctx, key, p, []byte(progressRequest))
 	if err != nil {
-		return roll.Answer{}, err
+		return liveness.Answer{}, err
 	}
 
 	return parseProgress(answer)
 }
 
-func parseProgress(b []byte) (roll.Answer, error) {
+func parseProgress(b []byte) (liveness.Answer, error) {
 	var r progressResponse
 	if err := canonical.Decode(b, &r, streamLimits()); err != nil {
-		return roll.Answer{}, err
+		return liveness.Answer{}, err
 	}
 
-	return roll.Answer{Epoch: r.Epoch, Height: r.Height, Voting: r.Voting, Seen: r.Seen}, nil
+	return liveness.Answer{Epoch: r.Epoch, Height: r.Height, Voting: r.Voting, Seen: r.Seen}, nil
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/canonical"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/committee/roll"
+	"github.com/phantom-paradox/paradox/node/committee/liveness"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/p2p"
 )
@@ -54,7 +54,7 @@ func TestProgressIsAClaimAndLeavesTheTestimony(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	wantProgress := func(whose string, want roll.Answer) {
+	wantProgress := func(whose string, want liveness.Answer) {
 		t.Helper()
 
 		if got, err := asks.Progress(t.Context(), answers.Self, time.Minute); err != nil || got != want {
@@ -62,13 +62,13 @@ func TestProgressIsAClaimAndLeavesTheTestimony(t *testing.T) {
 		}
 	}
 
-	wantProgress("a member", roll.Answer{Epoch: 30, Height: 1_000_000, Voting: true, Seen: calledSeen})
+	wantProgress("a member", liveness.Answer{Epoch: 30, Height: 1_000_000, Voting: true, Seen: calledSeen})
 
 	answers.Status.Publish(&consensus.Status{Abstains: true})
-	wantProgress("a candidate that abstains", roll.Answer{Epoch: 30})
+	wantProgress("a candidate that abstains", liveness.Answer{Epoch: 30})
 
 	answers.Status.Publish(&consensus.Status{Member: true, Abstains: true, ClusterTime: calledSeen})
-	wantProgress("a member that abstains", roll.Answer{Epoch: 30, Height: 1_000_000, Seen: calledSeen})
+	wantProgress("a member that abstains", liveness.Answer{Epoch: 30, Height: 1_000_000, Seen: calledSeen})
 
 	patient := standingProtocol()
 	patient.Timeout = time.Minute
@@ -89,12 +89,12 @@ func FuzzProgress(f *testing.F) {
 
 	f.Fuzz(func(t *testing.T, b []byte) {
 		got, err := parseProgress(b)
-		if err != nil && got != (roll.Answer{}) {
+		if err != nil && got != (liveness.Answer{}) {
 			t.Fatalf("got %+v with the error %v, want nothing", got, err)
 		}
 
 		if inst, s, malformed := parseStanding(b); malformed == nil {
-			if want := (roll.Answer{Epoch: inst.Epoch, Height: inst.Height, Voting: s.Voting}); err != nil || got != want {
+			if want := (liveness.Answer{Epoch: inst.Epoch, Height: inst.Height, Voting: s.Voting}); err != nil || got != want {
 				t.Fatalf("a standing: got %+v and %v, want %+v", got, err, want)
 			}
 		}

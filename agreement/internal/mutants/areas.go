@@ -39,8 +39,9 @@ func moneyAreas() []moneyArea {
 		{dir: "node/history/audit", patterns: "export folder", simulator: exports},
 		{dir: "node/history/audit", patterns: "settlements state"},
 		{dir: "node/committee/lag", patterns: "*"},
-		{dir: "node/committee/roll", patterns: "gauge progress", tests: "Gauge|Node|Behind|Progress|Question|Lack|Evidence"},
-		{dir: "node/committee/roll", patterns: "*"},
+		{dir: "node/committee/liveness", patterns: "gauge progress",
+			tests: "Gauge|Node|Behind|Progress|Question|Lack|Evidence"},
+		{dir: "node/committee/liveness", patterns: "*"},
 		{dir: "node/committee/rollcall", patterns: "*"},
 		{dir: "node/history/thinning", patterns: "*", simulator: histories},
 	}

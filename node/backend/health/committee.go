@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/internal/plural"
-	"github.com/phantom-paradox/paradox/node/committee/roll"
+	"github.com/phantom-paradox/paradox/node/committee/liveness"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
@@ -33,7 +33,7 @@ func (hm *Monitor) committeeChecks() []wire.Check {
 }
 
 // committeeCheck is never unhealthy, because a restart of this node brings nobody back.
-func committeeCheck(r *roll.Report, removeAfter string) wire.Check {
+func committeeCheck(r *liveness.Report, removeAfter string) wire.Check {
 	if len(r.Absent) == 0 && len(r.Unlinked) == 0 {
 		return check(committeeName, wire.Healthy, "no member is absent; "+marginText(r), "")
 	}
@@ -63,7 +63,7 @@ func committeeCheck(r *roll.Report, removeAfter string) wire.Check {
 		return check(committeeName, wire.Degraded, detail, "If the check `peers` shows no fault of this node, ask their "+
 			"operators to bring those nodes back. Without a quorum the members cannot change.")
 	case len(r.Absent) == 0: // A restart, or a member that is heard through others, needs nobody's action.
-	case r.Margin == 0, slices.ContainsFunc(r.Absent, func(a roll.Absence) bool { return a.Missed >= longAbsence }):
+	case r.Margin == 0, slices.ContainsFunc(r.Absent, func(a liveness.Absence) bool { return a.Missed >= longAbsence }):
 		return check(committeeName, wire.Degraded, detail, "Ask each absent member's operator to bring its node back. "+
 			"If one is gone for good, act while there is a quorum: every operator runs `paradox network remove NAME`, "+
 			"and `paradox network admit` for a replacement.")
@@ -72,7 +72,7 @@ func committeeCheck(r *roll.Report, removeAfter string) wire.Check {
 	return check(committeeName, wire.Healthy, detail, "")
 }
 
-func marginText(r *roll.Report) string {
+func marginText(r *liveness.Report) string {
 	switch {
 	case !r.Quorum:
 		return "the others are not a quorum"

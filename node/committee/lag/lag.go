@@ -1,5 +1,5 @@
-// Package lag drives a [roll.Gauge] in a node, and corrects what the node claims about itself when the network has gone
-// on without it. The engine's status stays as it is, so votes, gossip and admission never see the finding.
+// Package lag drives a [liveness.Gauge] in a node, and corrects what the node claims about itself when the network has
+// gone on without it. The engine's status stays as it is, so votes, gossip and admission never see the finding.
 // docs/spec/members.md has the rules.
 package lag
 
@@ -12,7 +12,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/committee/roll"
+	"github.com/phantom-paradox/paradox/node/committee/liveness"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/wire"
 )
@@ -24,7 +24,7 @@ const answerTimeout = time.Minute
 // Peers reaches the members. *gossip.Peers implements it.
 type Peers interface {
 	Connected(key intent.Key) bool
-	Progress(ctx context.Context, key intent.Key, timeout time.Duration) (roll.Answer, error)
+	Progress(ctx context.Context, key intent.Key, timeout time.Duration) (liveness.Answer, error)
 }
 
 // Config has the parts that a Monitor needs. All are required.
@@ -47,17 +47,17 @@ type Monitor struct {
 
 	// mu guards gauge.
 	mu    sync.Mutex
-	gauge *roll.Gauge
+	gauge *liveness.Gauge
 }
 
 // New returns a monitor without evidence. Run gathers it.
 func New(cfg Config) *Monitor {
-	return &Monitor{cfg: cfg, began: time.Now(), gauge: roll.NewGauge(cfg.Self)}
+	return &Monitor{cfg: cfg, began: time.Now(), gauge: liveness.NewGauge(cfg.Self)}
 }
 
 // A Claim is what a node may say about its progress.
 type Claim struct {
-	roll.Finding
+	liveness.Finding
 
 	// Synced and Why replace the fields of the same names in the engine's status.
 	Synced bool
@@ -67,7 +67,7 @@ type Claim struct {
 // Claim returns the engine's status s, corrected if the node has fallen behind. A nil monitor corrects nothing.
 func (m *Monitor) Claim(s *consensus.Status) Claim {
 	c := Claim{Finding: m.find(s), Synced: s.Synced, Why: s.Why}
-	if !s.Synced || c.Finding == (roll.Finding{}) {
+	if !s.Synced || c.Finding == (liveness.Finding{}) {
 		return c
 	}
 
@@ -87,20 +87,20 @@ func (m *Monitor) Claim(s *consensus.Status) Claim {
 
 // CanVote reports whether the node, with status s, could vote on a new proposal. It does not check membership.
 func (m *Monitor) CanVote(s *consensus.Status) bool {
-	return !s.Abstains && !s.Stranded && !m.cfg.DiskFull() && m.find(s) == roll.Finding{}
+	return !s.Abstains && !s.Stranded && !m.cfg.DiskFull() && m.find(s) == liveness.Finding{}
 }
 
 // Front returns the furthest progress that members with more than a third of the voting weight have reported.
-func (m *Monitor) Front() roll.Progress {
+func (m *Monitor) Front() liveness.Progress {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
 	return m.gauge.Front()
 }
 
-func (m *Monitor) find(s *consensus.Status) roll.Finding {
+func (m *Monitor) find(s *consensus.Status) liveness.Finding {
 	if m == nil {
-		return roll.Finding{}
+		return liveness.Finding{}
 	}
 
 	m.mu.Lock()
@@ -109,14 +109,14 @@ func (m *Monitor) find(s *consensus.Status) roll.Finding {
 	return m.gauge.Find(time.Since(m.began), progressOf(s))
 }
 
-func progressOf(s *consensus.Status) roll.Progress {
-	return roll.Progress{Height: s.Height + 1, Seen: s.ClusterTime}
+func progressOf(s *consensus.Status) liveness.Progress {
+	return liveness.Progress{Height: s.Height + 1, Seen: s.ClusterTime}
 }
 
 // A reply is the outcome of one request for a member's progress: an answer or an error.
 type reply struct {
 	from   intent.Key
-	answer roll.Answer
+	answer liveness.Answer
 	err    error
 }
 
@@ -126,7 +126,7 @@ func (m *Monitor) Run(ctx context.Context) error {
 	var requests sync.WaitGroup
 	defer requests.Wait()
 
-	ticker := time.NewTicker(roll.Tick)
+	ticker := time.NewTicker(liveness.Tick)
 	defer ticker.Stop()
 
 	replies := make(chan reply)
@@ -192,10 +192,10 @@ func (m *Monitor) take(r reply) []intent.Key {
 	return m.gauge.Take(p, r.from, r.answer.Progress())
 }
 
-func (m *Monitor) position() roll.Position {
+func (m *Monitor) position() liveness.Position {
 	s := m.cfg.Status.Status()
 
-	return roll.Position{
+	return liveness.Position{
 		Now: time.Since(m.began), Own: progressOf(s), Settled: m.cfg.Settled(),
 		Members: s.Members(m.cfg.File), Linked: m.cfg.Peers.Connected,
 	}

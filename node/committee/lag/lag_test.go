@@ -10,7 +10,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/committee/roll"
+	"github.com/phantom-paradox/paradox/node/committee/liveness"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/wire"
 )
@@ -20,15 +20,15 @@ type slowPeers map[intent.Key]time.Duration
 
 func (slowPeers) Connected(intent.Key) bool { return true }
 
-func (p slowPeers) Progress(ctx context.Context, key intent.Key, timeout time.Duration) (roll.Answer, error) {
+func (p slowPeers) Progress(ctx context.Context, key intent.Key, timeout time.Duration) (liveness.Answer, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
 	select {
 	case <-time.After(p[key]):
-		return roll.Answer{Height: 20}, nil
+		return liveness.Answer{Height: 20}, nil
 	case <-ctx.Done():
-		return roll.Answer{}, ctx.Err()
+		return liveness.Answer{}, ctx.Err()
 	}
 }
 

@@ -10,8 +10,8 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/committee/liveness"
 	"github.com/phantom-paradox/paradox/node/committee/membership"
-	"github.com/phantom-paradox/paradox/node/committee/roll"
 	"github.com/phantom-paradox/paradox/node/consensus"
 )
 
@@ -40,8 +40,8 @@ type Board struct {
 
 // findings are the results of a step. They do not change once they are posted.
 type findings struct {
-	report  *roll.Report
-	verdict roll.Verdict
+	report  *liveness.Report
+	verdict liveness.Verdict
 	missing map[intent.Key]bool
 	// isLinked reports whether a member is this node or has a link to it now.
 	isLinked func(intent.Key) bool
@@ -113,7 +113,7 @@ func (b *Board) hasJoined(members int) bool {
 // Report returns who is absent. It is nil on an observer, before the vault has been read, and for a nil board.
 //
 // An absence takes two calls to show, so the quorum and the margin count only the members that have a link now.
-func (b *Board) Report() *roll.Report {
+func (b *Board) Report() *liveness.Report {
 	f := b.findings()
 
 	return f.report.Within(f.isLinked)

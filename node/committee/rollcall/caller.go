@@ -1,5 +1,5 @@
-// Package rollcall drives package roll in a node: it asks the members, stores the counts, signs the removals that are
-// due, and keeps the engine from proposing a change that would end the quorum.
+// Package rollcall drives package liveness in a node: it asks the members, stores the counts, signs the removals that
+// are due, and keeps the engine from proposing a change that would end the quorum.
 package rollcall
 
 import (
@@ -15,8 +15,8 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/committee/lag"
+	"github.com/phantom-paradox/paradox/node/committee/liveness"
 	"github.com/phantom-paradox/paradox/node/committee/membership"
-	"github.com/phantom-paradox/paradox/node/committee/roll"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/storage"
 )
@@ -63,8 +63,8 @@ type Caller struct {
 	self    intent.Key
 	every   time.Duration
 	began   time.Time
-	roll    *roll.Roll
-	remover roll.Remover
+	roll    *liveness.Roll
+	remover liveness.Remover
 	disk    *disk
 	// busy reports whether a change was wanted at the last step.
 	busy bool
@@ -74,7 +74,7 @@ type Caller struct {
 func New(cfg Config) *Caller {
 	d, stored := openDisk(cfg.Store, cfg.Logger)
 
-	every := roll.Every
+	every := liveness.Every
 	if cfg.RemoveAfter > 0 {
 		every = min(every, cfg.RemoveAfter/fewestCalls)
 	}
@@ -83,7 +83,7 @@ func New(cfg Config) *Caller {
 
 	return &Caller{
 		Config: cfg, self: self, every: every, began: time.Now(), disk: d,
-		roll: roll.New(self, every, stored.Epoch, stored.Counts), remover: stored.Remover,
+		roll: liveness.New(self, every, stored.Epoch, stored.Counts), remover: stored.Remover,
 	}
 }
 
@@ -147,29 +147,29 @@ func (c *Caller) step(ctx context.Context) {
 // earliest returns a time that both this node's clock and Solana's have reached, in unix seconds.
 func (c *Caller) earliest() int64 { return min(c.Clock().Unix(), c.ClusterTime()) }
 
-func (c *Caller) facts(s *consensus.Status, now membership.Committee) roll.Facts {
+func (c *Caller) facts(s *consensus.Status, now membership.Committee) liveness.Facts {
 	votes := s.Voting == consensus.Voter && c.Lag.CanVote(s)
-	f := roll.Facts{
+	f := liveness.Facts{
 		Now: time.Since(c.began), Clock: c.Clock().Unix(), Members: now.Members, Synced: s.Synced,
-		Own:   roll.Answer{Epoch: now.Epoch, Height: s.RoundHeight, Voting: votes, Seen: s.ClusterTime},
+		Own:   liveness.Answer{Epoch: now.Epoch, Height: s.RoundHeight, Voting: votes, Seen: s.ClusterTime},
 		Front: c.Lag.Front(), Linked: c.Peers.Connected, Voted: c.Board.takeVotes(),
 	}
 
 	for _, change := range c.Board.Wanted(now, f.Clock) {
-		f.Wanted = append(f.Wanted, roll.Change{ID: change.ID, Members: change.Members})
+		f.Wanted = append(f.Wanted, liveness.Change{ID: change.ID, Members: change.Members})
 	}
 
 	return f
 }
 
 // ask asks some nodes at once, and returns the answers that come in time.
-func (c *Caller) ask(ctx context.Context, keys []intent.Key) map[intent.Key]roll.Answer {
+func (c *Caller) ask(ctx context.Context, keys []intent.Key) map[intent.Key]liveness.Answer {
 	var (
 		mu     sync.Mutex
 		asking sync.WaitGroup
 	)
 
-	answers := map[intent.Key]roll.Answer{}
+	answers := map[intent.Key]liveness.Answer{}
 
 	for _, key := range keys {
 		asking.Go(func() {
@@ -193,13 +193,13 @@ func (c *Caller) ask(ctx context.Context, keys []intent.Key) map[intent.Key]roll
 }
 
 // logAbsences logs the absences that have begun between two reports.
-func (c *Caller) logAbsences(before, after *roll.Report) {
+func (c *Caller) logAbsences(before, after *liveness.Report) {
 	if before == nil || after == nil {
 		return
 	}
 
 	for _, a := range after.Absent {
-		if !slices.ContainsFunc(before.Absent, func(b roll.Absence) bool { return a.Key == b.Key }) {
+		if !slices.ContainsFunc(before.Absent, func(b liveness.Absence) bool { return a.Key == b.Key }) {
 			c.Logger.Info("a member is absent", "member", a.Name, "margin", after.Margin)
 		}
 	}

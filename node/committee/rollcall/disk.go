@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/phantom-paradox/paradox/node/committee/roll"
+	"github.com/phantom-paradox/paradox/node/committee/liveness"
 	"github.com/phantom-paradox/paradox/storage"
 )
 
@@ -20,15 +20,17 @@ const (
 
 // A record is what a node stores of the roll, as JSON.
 type record struct {
-	Epoch   uint32       `json:"epoch"`
-	Counts  []roll.Count `json:"counts"`
-	Remover roll.Remover `json:"remover"`
+	Epoch   uint32           `json:"epoch"`
+	Counts  []liveness.Count `json:"counts"`
+	Remover liveness.Remover `json:"remover"`
 }
 
 // extends reports whether a record differs from an older one only by counts that have grown.
 func (r record) extends(old record) bool {
 	for _, was := range old.Counts {
-		hasGrown := func(c roll.Count) bool { return c.Key == was.Key && c.Since == was.Since && c.Counted >= was.Counted }
+		hasGrown := func(c liveness.Count) bool {
+			return c.Key == was.Key && c.Since == was.Since && c.Counted >= was.Counted
+		}
 		if r.Epoch != old.Epoch || !slices.ContainsFunc(r.Counts, hasGrown) {
 			return false
 		}

@@ -8,22 +8,22 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/committee/liveness"
 	"github.com/phantom-paradox/paradox/node/committee/membership"
-	"github.com/phantom-paradox/paradox/node/committee/roll"
 )
 
 // decideRemovals stores the roll, and then signs the approvals and withdrawals that are due.
 func (c *Caller) decideRemovals(now membership.Committee, settled uint64) {
-	history := sync.OnceValues(func() (roll.History, bool) {
+	history := sync.OnceValues(func() (liveness.History, bool) {
 		past, err := c.pastCommittees(now.Epoch, settled)
 		if err != nil {
 			c.Logger.Debug("no removal is approved without the past committees", "err", err)
 		}
 
-		return roll.History{Past: past, Clock: c.earliest()}, err == nil
+		return liveness.History{Past: past, Clock: c.earliest()}, err == nil
 	})
 
-	removals := c.remover.Decide(c.roll, roll.Policy{After: c.RemoveAfter, Held: c.held(now.Epoch), History: history})
+	removals := c.remover.Decide(c.roll, liveness.Policy{After: c.RemoveAfter, Held: c.held(now.Epoch), History: history})
 	stored := c.disk.update(record{Epoch: now.Epoch, Counts: c.roll.Counts(), Remover: c.remover})
 
 	for _, r := range removals {
@@ -34,19 +34,19 @@ func (c *Caller) decideRemovals(now membership.Committee, settled uint64) {
 }
 
 // held returns the approvals of removals that this node's key has signed.
-func (c *Caller) held(epoch uint32) map[intent.Key]roll.Term {
-	held := map[intent.Key]roll.Term{}
+func (c *Caller) held(epoch uint32) map[intent.Key]liveness.Term {
+	held := map[intent.Key]liveness.Term{}
 
 	for _, a := range c.Board.All(epoch) {
 		if a.From == c.self && a.Change.Remove != nil {
-			held[*a.Change.Remove] = roll.Term{Made: a.Made, Expires: a.Expires}
+			held[*a.Change.Remove] = liveness.Term{Made: a.Made, Expires: a.Expires}
 		}
 	}
 
 	return held
 }
 
-func (c *Caller) sign(now membership.Committee, r roll.Removal) {
+func (c *Caller) sign(now membership.Committee, r liveness.Removal) {
 	name := now.Members[network.IndexOf(now.Members, r.Key)].Name
 
 	err := c.Approve(membership.Sign(c.Key, c.File.Hash(), membership.Approval{
@@ -66,7 +66,7 @@ func (c *Caller) sign(now membership.Committee, r roll.Removal) {
 }
 
 // pastCommittees returns the committees of all epochs before one.
-func (c *Caller) pastCommittees(epoch uint32, settled uint64) ([]roll.PastCommittee, error) {
+func (c *Caller) pastCommittees(epoch uint32, settled uint64) ([]liveness.PastCommittee, error) {
 	changes, err := c.Epochs(epoch, settled)
 	if err != nil {
 		return nil, err
@@ -76,7 +76,7 @@ func (c *Caller) pastCommittees(epoch uint32, settled uint64) ([]roll.PastCommit
 		return nil, fmt.Errorf("%d of %d changes are proved", len(changes), epoch)
 	}
 
-	past := make([]roll.PastCommittee, len(changes))
+	past := make([]liveness.PastCommittee, len(changes))
 	members := c.File.Members
 
 	for i := range changes {
@@ -85,7 +85,7 @@ func (c *Caller) pastCommittees(epoch uint32, settled uint64) ([]roll.PastCommit
 			return nil, fmt.Errorf("change %d of the members: %w", i+1, err)
 		}
 
-		past[i] = roll.PastCommittee{Weight: network.Total(members), Ended: h.Time}
+		past[i] = liveness.PastCommittee{Weight: network.Total(members), Ended: h.Time}
 		members = h.Members
 	}
 

@@ -10,7 +10,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/committee/roll"
+	"github.com/phantom-paradox/paradox/node/committee/liveness"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
 	"github.com/phantom-paradox/paradox/storage"
 )
@@ -41,7 +41,7 @@ func TestOnlyGrowingCountsWaitToBeStored(t *testing.T) {
 		}
 	}
 
-	absent := record{Counts: []roll.Count{{Key: intent.Key{1}, Since: 5, Missed: time.Hour, Counted: time.Hour}}}
+	absent := record{Counts: []liveness.Count{{Key: intent.Key{1}, Since: 5, Missed: time.Hour, Counted: time.Hour}}}
 	must(t, d.update(absent))
 	wantAfterCrash("within the hour", record{})
 
@@ -52,7 +52,7 @@ func TestOnlyGrowingCountsWaitToBeStored(t *testing.T) {
 	must(t, d.update(record{}))
 	wantAfterCrash("after the member's return", record{})
 
-	signs := record{Remover: roll.Remover{Signed: []roll.Removal{{Key: intent.Key{1}}}}}
+	signs := record{Remover: liveness.Remover{Signed: []liveness.Removal{{Key: intent.Key{1}}}}}
 	for range 2 {
 		signs.Remover.Signed[0].Term.Made++
 
@@ -78,7 +78,7 @@ func TestTheFloorNeedsEveryPastCommittee(t *testing.T) {
 	proved := ledger.Epochs{change(100, 6), change(200, 5)}
 	c := &Caller{Config: Config{File: file, Epochs: func(uint32, uint64) (ledger.Epochs, error) { return proved, nil }}}
 
-	want := []roll.PastCommittee{{Weight: 7, Ended: 100}, {Weight: 6, Ended: 200}}
+	want := []liveness.PastCommittee{{Weight: 7, Ended: 100}, {Weight: 6, Ended: 200}}
 	if got, err := c.pastCommittees(2, 9); err != nil || !slices.Equal(got, want) {
 		t.Errorf("got %v and %v, want %v", got, err, want)
 	}

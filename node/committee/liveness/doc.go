@@ -1,4 +1,4 @@
-// Package roll decides who of a committee is present, which changes of the members must wait, and which removals a
+// Package liveness decides who of a committee is present, which changes of the members must wait, and which removals a
 // node approves by itself. It has no clock, goroutine or I/O; the packages rollcall and lag drive it.
 // docs/spec/members.md has the rules.
 //
@@ -15,4 +15,4 @@
 // A [Gauge] has a schedule of its own, on observers too. It finds out whether this node is the one that is behind.
 //
 // A node never takes one member's word about another.
-package roll
+package liveness

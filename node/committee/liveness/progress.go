@@ -1,4 +1,4 @@
-package roll
+package liveness
 
 const (
 	// maxLag is by how many heights a node that is in step can be behind, since nodes read the vault at different times.
