@@ -1,6 +1,6 @@
-// Package lag drives a [liveness.Gauge] in a node, and corrects what the node claims about itself when the network has
-// gone on without it. The engine's status stays as it is, so votes, gossip and admission never see the finding.
-// docs/spec/members.md has the rules.
+// Package lag drives a [liveness.LagDetector] in a node, and corrects what the node claims about itself when the
+// network has gone on without it. The engine's status stays as it is, so votes, gossip and admission never see the
+// finding. docs/spec/members.md has the rules.
 package lag
 
 import (
@@ -43,16 +43,16 @@ type Config struct {
 // A Monitor compares a node's progress with the members' and the vault's. It is safe for concurrent use.
 type Monitor struct {
 	cfg   Config
-	began time.Time // The gauge's monotonic times count from began.
+	began time.Time // The detector's monotonic times count from began.
 
-	// mu guards gauge.
-	mu    sync.Mutex
-	gauge *liveness.Gauge
+	// mu guards detector.
+	mu       sync.Mutex
+	detector *liveness.LagDetector
 }
 
 // New returns a monitor without evidence. Run gathers it.
 func New(cfg Config) *Monitor {
-	return &Monitor{cfg: cfg, began: time.Now(), gauge: liveness.NewGauge(cfg.Self)}
+	return &Monitor{cfg: cfg, began: time.Now(), detector: liveness.NewLagDetector(cfg.Self)}
 }
 
 // A Claim is what a node may say about its progress.
@@ -95,7 +95,7 @@ func (m *Monitor) Front() liveness.Progress {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	return m.gauge.Front()
+	return m.detector.Front()
 }
 
 func (m *Monitor) find(s *consensus.Status) liveness.Finding {
@@ -106,7 +106,7 @@ func (m *Monitor) find(s *consensus.Status) liveness.Finding {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	return m.gauge.Find(time.Since(m.began), progressOf(s))
+	return m.detector.Find(time.Since(m.began), progressOf(s))
 }
 
 func progressOf(s *consensus.Status) liveness.Progress {
@@ -166,17 +166,17 @@ func (m *Monitor) ask(ctx context.Context, key intent.Key, replies chan<- reply)
 	}
 }
 
-// tick advances the gauge, and returns the members to ask next.
+// tick advances the detector, and returns the members to ask next.
 func (m *Monitor) tick() []intent.Key {
 	p := m.position()
 
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	return m.gauge.Tick(p)
+	return m.detector.Tick(p)
 }
 
-// take passes a reply to the gauge, and returns the members to ask next.
+// take passes a reply to the detector, and returns the members to ask next.
 func (m *Monitor) take(r reply) []intent.Key {
 	if r.err != nil {
 		m.cfg.Logger.Debug("a member does not report its progress", "key", r.from, "err", r.err)
@@ -189,7 +189,7 @@ func (m *Monitor) take(r reply) []intent.Key {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	return m.gauge.Take(p, r.from, r.answer.Progress())
+	return m.detector.Take(p, r.from, r.answer.Progress())
 }
 
 func (m *Monitor) position() liveness.Position {

@@ -12,7 +12,8 @@
 //
 // After each step, [Remover.Decide] turns the counts into approvals and withdrawals.
 //
-// A [Gauge] has a schedule of its own, on observers too. It finds out whether this node is the one that is behind.
+// A [LagDetector] has a schedule of its own, on observers too. It finds out whether this node is the one that is
+// behind.
 //
 // A node never takes one member's word about another.
 package liveness

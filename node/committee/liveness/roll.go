@@ -27,7 +27,7 @@ type Facts struct {
 	// Own is what this node would answer, and Synced whether it follows the vault.
 	Own    Answer
 	Synced bool
-	// Front is that of the node's [Gauge]. By it, a node that is behind knows who else is.
+	// Front is that of the node's [LagDetector]. By it, a node that is behind knows who else is.
 	Front Progress
 
 	// Linked reports whether there is a connection to a key.

@@ -24,10 +24,10 @@ const (
 type volunteer struct {
 	network.Member
 
-	roll    *Roll
-	gauge   *Gauge
-	remover Remover
-	after   time.Duration
+	roll     *Roll
+	detector *LagDetector
+	remover  Remover
+	after    time.Duration
 	// held has the approvals of removals that its key has signed in this epoch.
 	held map[intent.Key]Term
 
@@ -38,7 +38,7 @@ type volunteer struct {
 	// stalled is where a node stands still that answers as a voter, or nil. One that abstains says so.
 	stalled  *Progress
 	abstains bool
-	// ticked is the time by its gauge, which has at most six ticks per call.
+	// ticked is the time by its detector, which has at most six ticks per call.
 	ticked time.Duration
 	// side is its side of a partition.
 	side int
@@ -93,7 +93,7 @@ func equals(members int) []uint16 { return slices.Repeat([]uint16{1}, members) }
 func (w *world) add(weight uint16) *volunteer {
 	m := network.Member{Name: fmt.Sprint("m", len(w.all)), Key: intent.Key{byte(len(w.all))}, Weight: weight}
 	v := &volunteer{Member: m, roll: New(m.Key, w.every, 0, nil), after: w.after, held: map[intent.Key]Term{}}
-	v.gauge = NewGauge(m.Key)
+	v.detector = NewLagDetector(m.Key)
 	w.all = append(w.all, v)
 
 	return v
@@ -188,7 +188,7 @@ func (w *world) step(d time.Duration) {
 
 	for _, m := range w.members {
 		if v := w.of(m.Key); v.runs() {
-			w.stepGauge(v, d)
+			w.stepLagDetector(v, d)
 			w.stepNode(v)
 		}
 	}
@@ -202,7 +202,7 @@ func (w *world) pass(d time.Duration) {
 
 func (w *world) facts(v *volunteer) Facts {
 	f := Facts{
-		Now: w.now, Clock: w.clock(), Members: w.members, Own: w.answer(v), Synced: !v.unsynced, Front: v.gauge.Front(),
+		Now: w.now, Clock: w.clock(), Members: w.members, Own: w.answer(v), Synced: !v.unsynced, Front: v.detector.Front(),
 		Linked: func(key intent.Key) bool { return linked(v, w.of(key)) },
 	}
 
@@ -220,8 +220,8 @@ func (w *world) facts(v *volunteer) Facts {
 	return f
 }
 
-// stepGauge lets some time pass for a node's gauge. To save time, that of a node in step gets one tick.
-func (w *world) stepGauge(v *volunteer, d time.Duration) {
+// stepLagDetector lets some time pass for a node's detector. To save time, that of a node in step gets one tick.
+func (w *world) stepLagDetector(v *volunteer, d time.Duration) {
 	if v.stalled == nil {
 		d = min(d, Tick)
 	}
@@ -234,9 +234,9 @@ func (w *world) stepGauge(v *volunteer, d time.Duration) {
 		v.ticked += Tick
 		p.Now = v.ticked
 
-		for asked := v.gauge.Tick(p); len(asked) > 0; asked = asked[1:] {
+		for asked := v.detector.Tick(p); len(asked) > 0; asked = asked[1:] {
 			if other := w.of(asked[0]); other.runs() && !other.deaf {
-				asked = append(asked, v.gauge.Take(p, other.Key, w.answer(other).Progress())...)
+				asked = append(asked, v.detector.Take(p, other.Key, w.answer(other).Progress())...)
 			}
 		}
 	}

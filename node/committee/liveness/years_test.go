@@ -198,7 +198,7 @@ func (l *life) startTraffic() {
 func (l *life) restart(v *volunteer, counts []Count) {
 	v.roll = New(v.Key, l.every, v.roll.facts.Own.Epoch, counts)
 	v.roll.nextCall += l.now
-	v.gauge = NewGauge(v.Key)
+	v.detector = NewLagDetector(v.Key)
 
 	clear(l.unseen[v.Key[0]][:])
 	clear(l.failed[v.Key[0]][:])
@@ -467,7 +467,7 @@ func (l *life) checkClaims() {
 			l.t.Fatalf("at %s %s reports %+v, want a margin of at most %d", l.now, at.Name, got, want)
 		}
 
-		isBehind := at.gauge.Find(at.ticked, l.answer(at).Progress()).Trails
+		isBehind := at.detector.Find(at.ticked, l.answer(at).Progress()).Trails
 		mustKnow := l.isFarBehind(at) && !at.silent && !at.abstains && l.failed[at.Key[0]][at.Key[0]] > longestTurn
 
 		if (isBehind && at.stalled == nil) || (mustKnow && !isBehind) {

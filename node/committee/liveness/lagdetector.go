@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// Tick is the interval between two calls of [Gauge.Tick].
+	// Tick is the interval between two calls of [LagDetector.Tick].
 	Tick = 5 * time.Second
 	// stillTicks and movingTicks lie between two questions of a node that stands still or is left behind, and of
 	// any other. The longer pause keeps a node in step below 0.5 GB a month, with its answers to others.
@@ -20,7 +20,7 @@ const (
 	grace = 15 * time.Second
 )
 
-// A Position is what a node knows of itself when it uses its gauge.
+// A Position is what a node knows of itself when it uses its detector.
 type Position struct {
 	// Now is a monotonic time.
 	Now time.Duration
@@ -33,30 +33,30 @@ type Position struct {
 	Linked func(intent.Key) bool
 }
 
-// A Finding is what a gauge has proved about its node. The zero value is that of a node in step.
+// A Finding is what a detector has proved about its node. The zero value is that of a node in step.
 type Finding struct {
-	// Trails is set while the members have gone on without the node.
+	// Trails is set while members with more than a third of the weight are ahead of the node.
 	Trails bool
-	// Lacks is set while the node lacks a settled height.
+	// Lacks is set while a height is settled that the node does not have.
 	Lacks bool
 }
 
-// A sighting is what a node has been shown from a time on.
-type sighting struct {
+// A sample is the progress of the members and of the vault that a node has known since a time.
+type sample struct {
 	at time.Duration
 	// front is what more than a third of the weight, and so an honest member, has reached.
 	front   Progress
 	settled uint64
 }
 
-// A Gauge finds out whether the network has gone on without a node. Silence proves nothing to it. It is not safe for
-// concurrent use.
-type Gauge struct {
+// A LagDetector finds out whether the network has gone on without a node. Silence proves nothing to it. It is not safe
+// for concurrent use.
+type LagDetector struct {
 	self intent.Key
 	// answers has each member's last answer, however old. Age can only make it understate that member's progress.
 	answers map[intent.Key]Progress
-	// sightings is in the order of time and never empty. Only the first can be older than grace at the last note.
-	sightings []sighting
+	// samples is in the order of time and never empty. Only the first can be older than grace at the last note.
+	samples []sample
 	// seen is the node's own time at the last tick that had one.
 	seen int64
 	// trailed is Finding.Trails at the last note.
@@ -72,94 +72,94 @@ type Gauge struct {
 	polledAt Progress
 }
 
-// NewGauge returns a gauge that has no evidence, and asks at its first tick.
-func NewGauge(self intent.Key) *Gauge {
-	return &Gauge{
-		self: self, answers: map[intent.Key]Progress{}, sightings: []sighting{{}},
+// NewLagDetector returns a detector that has no evidence, and asks at its first tick.
+func NewLagDetector(self intent.Key) *LagDetector {
+	return &LagDetector{
+		self: self, answers: map[intent.Key]Progress{}, samples: []sample{{}},
 		turn: int(self[0]), ticks: movingTicks,
 	}
 }
 
 // Tick notes a position, and returns whom to ask: one member when a turn is due.
-func (g *Gauge) Tick(p Position) []intent.Key {
-	if p.Own.Seen != 0 && p.Own.Seen < g.seen {
-		g.forgetTimes()
+func (d *LagDetector) Tick(p Position) []intent.Key {
+	if p.Own.Seen != 0 && p.Own.Seen < d.seen {
+		d.forgetTimes()
 	}
 
-	g.seen = cmp.Or(p.Own.Seen, g.seen)
-	g.note(p, g.Front())
+	d.seen = cmp.Or(p.Own.Seen, d.seen)
+	d.note(p, d.Front())
 
-	g.polled = false
-	g.ticks++
+	d.polled = false
+	d.ticks++
 
-	if g.ticks < stillTicks || (g.ticks < movingTicks && p.Own != g.askedAt && !g.trailed) {
+	if d.ticks < stillTicks || (d.ticks < movingTicks && p.Own != d.askedAt && !d.trailed) {
 		return nil
 	}
 
-	linked := g.linked(p, g.self)
+	linked := d.linked(p, d.self)
 	if len(linked) == 0 {
 		return nil
 	}
 
-	g.turn++
-	g.ticks = 0
-	g.askedAt = p.Own
+	d.turn++
+	d.ticks = 0
+	d.askedAt = p.Own
 
-	return []intent.Key{linked[g.turn%len(linked)]}
+	return []intent.Key{linked[d.turn%len(linked)]}
 }
 
 // forgetTimes is for a node that has taken back an endpoint's false time, which the members may have stated too.
-func (g *Gauge) forgetTimes() {
-	for key, a := range g.answers {
-		g.answers[key] = Progress{Height: a.Height}
+func (d *LagDetector) forgetTimes() {
+	for key, a := range d.answers {
+		d.answers[key] = Progress{Height: a.Height}
 	}
 
-	for i := range g.sightings {
-		g.sightings[i].front.Seen = 0
+	for i := range d.samples {
+		d.samples[i].front.Seen = 0
 	}
 }
 
 // Take notes a member's answer, and returns whom to ask: all others if it raises a new doubt. So neither a node that
 // stands still nor a member that keeps boasting causes more than one question per turn.
-func (g *Gauge) Take(p Position, from intent.Key, a Progress) []intent.Key {
-	was := g.answers[from]
+func (d *LagDetector) Take(p Position, from intent.Key, a Progress) []intent.Key {
+	was := d.answers[from]
 
 	// A member that has just restarted knows no progress yet, which takes nothing back.
 	a = Progress{Height: cmp.Or(a.Height, was.Height), Seen: cmp.Or(a.Seen, was.Seen)}
-	g.answers[from] = a
+	d.answers[from] = a
 
-	maps.DeleteFunc(g.answers, func(key intent.Key, _ Progress) bool { return network.IndexOf(p.Members, key) < 0 })
+	maps.DeleteFunc(d.answers, func(key intent.Key, _ Progress) bool { return network.IndexOf(p.Members, key) < 0 })
 
-	front := g.reached(p.Members)
-	g.note(p, front)
+	front := d.reached(p.Members)
+	d.note(p, front)
 
 	isNews := func(shows func(Progress) bool) bool { return shows(a) && !shows(was) && !shows(front) }
 	isHigher := func(other Progress) bool { return other.Height > p.Own.Height }
 	isDoubt := isNews(p.Own.Trails) || (p.Own.Trails(front) && isNews(isHigher))
 
 	// A node that follows at a distance would overtake the old answers.
-	isFollowing := g.trailed && p.Own != g.polledAt && p.Own.Trails(a)
+	isFollowing := d.trailed && p.Own != d.polledAt && p.Own.Trails(a)
 
-	if g.polled || (!isDoubt && !isFollowing) {
+	if d.polled || (!isDoubt && !isFollowing) {
 		return nil
 	}
 
-	g.polled = true
-	g.polledAt = p.Own
+	d.polled = true
+	d.polledAt = p.Own
 
-	return g.linked(p, from)
+	return d.linked(p, from)
 }
 
 // Front returns the progress that more than a third of the weight has stated.
-func (g *Gauge) Front() Progress { return g.sightings[len(g.sightings)-1].front }
+func (d *LagDetector) Front() Progress { return d.samples[len(d.samples)-1].front }
 
 // Find returns what is proved at a time about a node that has some progress.
-func (g *Gauge) Find(now time.Duration, own Progress) Finding {
-	due := g.sightings[g.due(now)]
-	front := g.Front()
+func (d *LagDetector) Find(now time.Duration, own Progress) Finding {
+	due := d.samples[d.due(now)]
+	front := d.Front()
 
 	// A node that was left behind gets no new grace, or one that follows at a distance would keep changing its claim.
-	isCatchingUp := g.trailed && (own.Trails(front) || own.Height < due.front.Height)
+	isCatchingUp := d.trailed && (own.Trails(front) || own.Height < due.front.Height)
 	trails := own.Trails(due.front) || isCatchingUp
 
 	isShown := due.settled > 0 && due.settled >= own.Height
@@ -167,33 +167,33 @@ func (g *Gauge) Find(now time.Duration, own Progress) Finding {
 	return Finding{Trails: trails, Lacks: isShown || (trails && front.Height > own.Height)}
 }
 
-// due returns the index of the newest sighting whose grace has passed.
-func (g *Gauge) due(now time.Duration) (i int) {
-	for i+1 < len(g.sightings) && now-g.sightings[i+1].at >= grace {
+// due returns the index of the newest sample whose grace has passed.
+func (d *LagDetector) due(now time.Duration) (i int) {
+	for i+1 < len(d.samples) && now-d.samples[i+1].at >= grace {
 		i++
 	}
 
 	return i
 }
 
-func (g *Gauge) note(p Position, front Progress) {
-	g.trailed = g.Find(p.Now, p.Own).Trails
-	g.sightings = g.sightings[g.due(p.Now):]
+func (d *LagDetector) note(p Position, front Progress) {
+	d.trailed = d.Find(p.Now, p.Own).Trails
+	d.samples = d.samples[d.due(p.Now):]
 
-	if last := g.sightings[len(g.sightings)-1]; last.front != front || last.settled != p.Settled {
-		g.sightings = append(g.sightings, sighting{at: p.Now, front: front, settled: p.Settled})
+	if last := d.samples[len(d.samples)-1]; last.front != front || last.settled != p.Settled {
+		d.samples = append(d.samples, sample{at: p.Now, front: front, settled: p.Settled})
 	}
 }
 
 // reached returns the highest height and the latest time that the answers of more than a third of the weight reach.
-func (g *Gauge) reached(members []network.Member) (front Progress) {
+func (d *LagDetector) reached(members []network.Member) (front Progress) {
 	total := network.Total(members)
 
-	for _, a := range g.answers {
+	for _, a := range d.answers {
 		var byHeight, bySeen uint32
 
 		for _, m := range members {
-			other := g.answers[m.Key]
+			other := d.answers[m.Key]
 			if other.Height >= a.Height {
 				byHeight += uint32(m.Weight)
 			}
@@ -216,9 +216,9 @@ func (g *Gauge) reached(members []network.Member) (front Progress) {
 }
 
 // linked returns the other members to which there is a connection, except one.
-func (g *Gauge) linked(p Position, except intent.Key) (keys []intent.Key) {
+func (d *LagDetector) linked(p Position, except intent.Key) (keys []intent.Key) {
 	for _, m := range p.Members {
-		if m.Key != g.self && m.Key != except && p.Linked(m.Key) {
+		if m.Key != d.self && m.Key != except && p.Linked(m.Key) {
 			keys = append(keys, m.Key)
 		}
 	}

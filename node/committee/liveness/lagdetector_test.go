@@ -9,17 +9,17 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 )
 
-// A bench has the gauge of the first of some equal members. Those without an entry in others do not answer.
+// A bench has the detector of the first of some equal members. Those without an entry in others do not answer.
 type bench struct {
 	Position
 
-	gauge     *Gauge
+	detector  *LagDetector
 	others    map[byte]Progress
 	questions int
 }
 
 func newBench(members byte, own Progress) *bench {
-	b := &bench{gauge: NewGauge(intent.Key{}), others: map[byte]Progress{}}
+	b := &bench{detector: NewLagDetector(intent.Key{}), others: map[byte]Progress{}}
 	b.Own = own
 	b.Linked = func(intent.Key) bool { return true }
 
@@ -40,16 +40,16 @@ func (b *bench) pass(d time.Duration) Finding {
 	for range d / Tick {
 		b.Now += Tick
 
-		for asked := b.gauge.Tick(b.Position); len(asked) > 0; asked = asked[1:] {
+		for asked := b.detector.Tick(b.Position); len(asked) > 0; asked = asked[1:] {
 			b.questions++
 
 			if a, ok := b.others[asked[0][0]]; ok {
-				asked = append(asked, b.gauge.Take(b.Position, asked[0], a)...)
+				asked = append(asked, b.detector.Take(b.Position, asked[0], a)...)
 			}
 		}
 	}
 
-	return b.gauge.Find(b.Now, b.Own)
+	return b.detector.Find(b.Now, b.Own)
 }
 
 func (b *bench) want(t *testing.T, after time.Duration, when string, want Finding) {

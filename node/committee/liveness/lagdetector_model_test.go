@@ -17,7 +17,7 @@ type gaugeModel struct {
 	Position
 
 	answers map[intent.Key]Progress
-	history []sighting
+	history []sample
 	// isBehind is the finding at the last tick or answer.
 	isBehind bool
 
@@ -25,8 +25,8 @@ type gaugeModel struct {
 	ownAtTurn, ownAtPoll Progress
 }
 
-func newGaugeModel(random *rand.Rand) *gaugeModel {
-	m := &gaugeModel{answers: map[intent.Key]Progress{}, history: []sighting{{}}, lastTurn: -time.Hour}
+func newLagDetectorModel(random *rand.Rand) *gaugeModel {
+	m := &gaugeModel{answers: map[intent.Key]Progress{}, history: []sample{{}}, lastTurn: -time.Hour}
 	unlinked := intent.Key{byte(2 + random.IntN(8))}
 	m.Linked = func(key intent.Key) bool { return key != unlinked }
 
@@ -64,7 +64,7 @@ func (m *gaugeModel) front() Progress {
 }
 
 func (m *gaugeModel) finding() Finding {
-	var old sighting
+	var old sample
 
 	for _, s := range m.history {
 		if s.at+15*time.Second <= m.Now {
@@ -82,7 +82,7 @@ func (m *gaugeModel) finding() Finding {
 // tick returns the number of members to ask.
 func (m *gaugeModel) tick() int {
 	m.isBehind = m.finding().Trails
-	m.history = append(m.history, sighting{at: m.Now, front: m.front(), settled: m.Settled})
+	m.history = append(m.history, sample{at: m.Now, front: m.front(), settled: m.Settled})
 
 	interval := 20 * time.Second
 	if m.isBehind || m.Own == m.ownAtTurn {
@@ -108,7 +108,7 @@ func (m *gaugeModel) take(from intent.Key, a Progress) (asked []intent.Key) {
 	m.answers[from] = a
 
 	front := m.front()
-	m.history = append(m.history, sighting{at: m.Now, front: front, settled: m.Settled})
+	m.history = append(m.history, sample{at: m.Now, front: front, settled: m.Settled})
 
 	known := Progress{Height: max(was.Height, front.Height), Seen: max(was.Seen, front.Seen)}
 	showsLag := m.trails(a) && !m.trails(known)
@@ -153,11 +153,11 @@ func progressNear(random *rand.Rand, own Progress) Progress {
 	return Progress{Height: heights[random.IntN(len(heights))], Seen: times[random.IntN(len(times))]}
 }
 
-func TestAGaugeFindsAndAsksAsSpecified(t *testing.T) {
+func TestALagDetectorFindsAndAsksAsSpecified(t *testing.T) {
 	for seed := range testseed.Range(t, 0, 50) {
 		random := rand.New(rand.NewPCG(seed, 0))
-		m := newGaugeModel(random)
-		g := NewGauge(m.Members[0].Key)
+		m := newLagDetectorModel(random)
+		g := NewLagDetector(m.Members[0].Key)
 
 		for range 100 {
 			m.advance(random)
