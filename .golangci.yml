@@ -177,7 +177,7 @@ linters:
       - path: ^testnet/hostile_test\.go$
         linters: [gochecknoinits]
       # Only the pure packages do without a clock; their commands and simulators may measure.
-      - path-except: ^(intent|network|netting|ledger|leader|agreement|node/consensus/height|node/consensus/verdict|node/committee/liveness|chain/internal/\w+|chain/routine|clients/go/internal/wish|sheets/paid)/[^/]+\.go$
+      - path-except: ^(intent|network|netting|ledger|leader|agreement|node/consensus/height|node/consensus/verdict|node/committee/liveness|chain/internal/\w+|chain/routine|clients/go/internal/outboxstate|sheets/paid)/[^/]+\.go$
         linters: [forbidigo]
       - path: _test\.go
         linters: [forbidigo]

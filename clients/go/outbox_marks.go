@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/phantom-paradox/paradox/clients/go/internal/wish"
+	"github.com/phantom-paradox/paradox/clients/go/internal/outboxstate"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/internal/rivals"
@@ -27,7 +27,7 @@ type mark struct {
 	// Name is the record's name at nodes. If it is empty, that is the beginning of the reference's hash.
 	Name string `json:"name,omitempty"`
 	// Stage is empty if the record does not show whether its last call was refused.
-	Stage wish.Stage `json:"stage"`
+	Stage outboxstate.Stage `json:"stage"`
 	// Sig is the signature of the last attempt.
 	Sig []byte `json:"sig"`
 }
@@ -74,27 +74,27 @@ func (o *Outbox) readMark(r *record) {
 	}
 
 	switch hasNote := r.note == refusedSuffix; {
-	case r.mark.Stage == "", r.stage == wish.Paid, r.note != "" && !hasNote:
+	case r.mark.Stage == "", r.stage == outboxstate.Paid, r.note != "" && !hasNote:
 	case isRefusal(r.mark.Stage) == hasNote:
 		r.stage = r.mark.Stage
 	default: // A worker of 0.10.0 has sent it since, or the stage has no note.
-		r.stage = wish.Stalled
+		r.stage = outboxstate.Stalled
 	}
 }
 
 // isRefusal reports whether the last call of a wish in a stage was refused.
-func isRefusal(stage wish.Stage) bool {
-	return stage == wish.Refused || stage == wish.Stalled || stage == wish.Barred
+func isRefusal(stage outboxstate.Stage) bool {
+	return stage == outboxstate.Refused || stage == outboxstate.Stalled || stage == outboxstate.Barred
 }
 
 // writeMark stores a record's mark with a stage. Only a refusal waits for the disk: a restart sends what is uncertain,
 // and a node has what is taken.
-func (o *Outbox) writeMark(r *record, stage wish.Stage) error {
+func (o *Outbox) writeMark(r *record, stage outboxstate.Stage) error {
 	switch {
 	case isDecided(stage): // Receipts and notes show the rest.
-		stage = wish.Taken
-	case stage == wish.New:
-		stage = wish.Uncertain
+		stage = outboxstate.Taken
+	case stage == outboxstate.New:
+		stage = outboxstate.Uncertain
 	}
 
 	r.mark.Stage = stage

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/clients/go/internal/dirindex"
-	"github.com/phantom-paradox/paradox/clients/go/internal/wish"
+	"github.com/phantom-paradox/paradox/clients/go/internal/outboxstate"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 )
@@ -55,7 +55,7 @@ func nonceKeyOf(s *intent.Signed) nonceKey {
 func (r *record) heldUntil() time.Time {
 	lifetime := time.Duration(r.last().Expires-r.last().Created) * time.Second
 	end := r.written.Add(lifetime + holdMargin)
-	if retry := time.Unix(r.retryUntil, 0); r.stage == wish.Refused && retry.After(end) {
+	if retry := time.Unix(r.retryUntil, 0); r.stage == outboxstate.Refused && retry.After(end) {
 		return retry
 	}
 	return end
@@ -65,7 +65,7 @@ func (r *record) heldUntil() time.Time {
 func (o *Outbox) hold(r *record, weak bool) {
 	h := hold{record: r, until: r.heldUntil(), weak: weak}
 	old, ok := o.holdOn(keyOf(r))
-	if !ok || old.record.name == r.name || !old.until.After(h.until) || r.stage == wish.New {
+	if !ok || old.record.name == r.name || !old.until.After(h.until) || r.stage == outboxstate.New {
 		o.held[keyOf(r)] = h
 	}
 	o.indexRefund(r)

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/phantom-paradox/paradox/clients/go/internal/wish"
+	"github.com/phantom-paradox/paradox/clients/go/internal/outboxstate"
 	"github.com/phantom-paradox/paradox/intent"
 )
 
@@ -62,9 +62,9 @@ func (o *Outbox) Resume(ctx context.Context) ([]Result, error) {
 
 // isSentAtRestart reports whether a record is known to be uncertain.
 func (r *record) isSentAtRestart() bool {
-	_, actions := wish.Step(r.state(), wish.Restart{})
+	_, actions := outboxstate.Step(r.state(), outboxstate.Restart{})
 
-	return slices.Contains(actions, wish.Send) && (r.suffix != keptSuffix || r.mark.Stage == wish.Uncertain)
+	return slices.Contains(actions, outboxstate.Send) && (r.suffix != keptSuffix || r.mark.Stage == outboxstate.Uncertain)
 }
 
 // claimResumable takes the records that a restart sends or lists, apart from those on which a call works.
@@ -84,7 +84,7 @@ func (c *call) claimResumable() ([]*record, damage, error) {
 	for _, r := range records {
 		c.readMark(r)
 
-		isOpen := r.stage == wish.Uncertain || (r.stage == wish.Taken && r.suffix == keptSuffix)
+		isOpen := r.stage == outboxstate.Uncertain || (r.stage == outboxstate.Taken && r.suffix == keptSuffix)
 		if isOpen && r.note != lostSuffix && c.busy[r.name] == nil && !c.isWithdrawn(r.last()) {
 			claimed = append(claimed, r)
 		}
@@ -113,7 +113,7 @@ func (c *call) resend(ctx context.Context, records []*record) (map[*record][]Res
 		answers[r] = answer.results
 
 		best, _ := r.best(answer.results)
-		if next, _ := wish.Step(r.state(), hintOf(best, nil)); !answer.doubt {
+		if next, _ := outboxstate.Step(r.state(), hintOf(best, nil)); !answer.doubt {
 			if err := c.storeResumed(r, next.Stage); err != nil {
 				return answers, fmt.Errorf("writing to the outbox: %w", err)
 			}
@@ -125,7 +125,7 @@ func (c *call) resend(ctx context.Context, records []*record) (map[*record][]Res
 
 // storeResumed stores the stage of a record that a restart has sent. A payment without a reference stays unfinished,
 // because its job can still come back.
-func (c *call) storeResumed(r *record, stage wish.Stage) error {
+func (c *call) storeResumed(r *record, stage outboxstate.Stage) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/phantom-paradox/paradox/clients/go/internal/wish"
+	"github.com/phantom-paradox/paradox/clients/go/internal/outboxstate"
 	"github.com/phantom-paradox/paradox/intent"
 )
 
@@ -75,15 +75,15 @@ func (c *call) signFirst(j *job) error {
 		}
 	}
 
-	r := &record{name: nameOf(j.Reference), suffix: keptSuffix, stage: wish.New, mark: newMark(j, signed)}
+	r := &record{name: nameOf(j.Reference), suffix: keptSuffix, stage: outboxstate.New, mark: newMark(j, signed)}
 	if j.Reference == "" {
-		r = &record{name: rand.Text(), suffix: openSuffix, stage: wish.New}
+		r = &record{name: rand.Text(), suffix: openSuffix, stage: outboxstate.New}
 	}
 
 	// A node can have kept the refused payment. If that wins their nonce, it has paid this wish.
 	if old := j.replaced; old != nil && old.suffix == openSuffix {
 		r.attempts = old.attempts
-		r.stage = wish.Refused
+		r.stage = outboxstate.Refused
 	}
 
 	j.record = r
@@ -204,7 +204,7 @@ func (c *call) addAttempt(j *job, s *intent.Signed) {
 	j.Signed = s
 	j.Result = Result{}
 	j.noteHolder(nil)
-	j.actions = []wish.Action{wish.Send}
+	j.actions = []outboxstate.Action{outboxstate.Send}
 
 	c.busy[r.name] = c.done
 	c.hold(r, false)

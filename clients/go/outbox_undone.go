@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/clients/go/internal/dirindex"
-	"github.com/phantom-paradox/paradox/clients/go/internal/wish"
+	"github.com/phantom-paradox/paradox/clients/go/internal/outboxstate"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/platform"
 )
@@ -23,7 +23,7 @@ import (
 // nothing, and is no error.
 func (o *Outbox) Recheck(ctx context.Context, n *intent.Network, reference string, wait time.Duration) error {
 	r, err := o.read(nameOf(reference))
-	if r == nil || r.stage != wish.Paid {
+	if r == nil || r.stage != outboxstate.Paid {
 		return err
 	}
 
@@ -57,7 +57,7 @@ func (o *Outbox) Recheck(ctx context.Context, n *intent.Network, reference strin
 
 // wasSettled reports whether a record has ever been marked as settled.
 func (o *Outbox) wasSettled(r *record) bool {
-	return r.stage == wish.Paid || slices.ContainsFunc(r.attempts, func(s *intent.Signed) bool {
+	return r.stage == outboxstate.Paid || slices.ContainsFunc(r.attempts, func(s *intent.Signed) bool {
 		_, err := os.Stat(o.spentPath(s))
 		return err == nil
 	})

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/clients/go/internal/dirindex"
-	"github.com/phantom-paradox/paradox/clients/go/internal/wish"
+	"github.com/phantom-paradox/paradox/clients/go/internal/outboxstate"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/internal/usererr"
@@ -98,7 +98,7 @@ func (o *Outbox) indexUnnamed(r *record) {
 
 // isUnfinished reports whether a record is that of a payment or an ask without a reference that may have left.
 func (r *record) isUnfinished() bool {
-	return r.suffix == openSuffix && needsReference(r.last().Kind) && r.stage != wish.Refused
+	return r.suffix == openSuffix && needsReference(r.last().Kind) && r.stage != outboxstate.Refused
 }
 
 // sweepUnnamed removes the unnamed records whose holds have ended, unless they are unfinished. The caller holds o.mu.
@@ -147,15 +147,15 @@ func (o *Outbox) findEqualUnnamed(draft *intent.Intent, w *Nonce) (refused *reco
 
 // storeUnnamed stores the stage of a session, a revoke or a cancel. A taken one only holds its nonce, and a refused one
 // leaves it to the next intent. The caller holds o.mu.
-func (o *Outbox) storeUnnamed(r *record, stage wish.Stage) error {
+func (o *Outbox) storeUnnamed(r *record, stage outboxstate.Stage) error {
 	switch stage {
-	case wish.Uncertain:
+	case outboxstate.Uncertain:
 		r.stage = stage
 		return nil
-	case wish.Taken, wish.Paid:
+	case outboxstate.Taken, outboxstate.Paid:
 		path := filepath.Join(o.dir, r.name)
 		r.suffix = sentSuffix
-		r.stage = wish.Taken
+		r.stage = outboxstate.Taken
 
 		rename := func() error { return platform.Rename(path+openSuffix, path+sentSuffix) }
 
@@ -173,14 +173,14 @@ func (o *Outbox) storeUnnamed(r *record, stage wish.Stage) error {
 
 // storeUnfinished stores the stage of a payment or an ask without a reference that no node is known to have. It stays
 // unfinished whatever a node says. The caller holds o.mu.
-func (o *Outbox) storeUnfinished(r *record, stage wish.Stage) error {
+func (o *Outbox) storeUnfinished(r *record, stage outboxstate.Stage) error {
 	if r.suffix == sentSuffix {
 		return nil
 	}
 
-	r.stage = wish.Uncertain
+	r.stage = outboxstate.Uncertain
 	if isRefusal(stage) {
-		r.stage = wish.Stalled
+		r.stage = outboxstate.Stalled
 	}
 
 	o.indexUnnamed(r)
@@ -193,7 +193,7 @@ func (o *Outbox) storeUnfinished(r *record, stage wish.Stage) error {
 func (o *Outbox) giveReference(r *record, reference string) error {
 	if r.suffix != keptSuffix {
 		named := record{
-			name: nameOf(reference), suffix: keptSuffix, attempts: r.attempts, written: r.written, stage: wish.Uncertain,
+			name: nameOf(reference), suffix: keptSuffix, attempts: r.attempts, written: r.written, stage: outboxstate.Uncertain,
 			equal: r.equal, mark: mark{Name: r.wish()},
 		}
 
@@ -212,17 +212,18 @@ func (o *Outbox) giveReference(r *record, reference string) error {
 
 // keepNonceOf turns a record that a node has taken into one that only holds its nonce. The caller holds o.mu.
 func (o *Outbox) keepNonceOf(r *record) error {
-	if (r.stage != wish.Taken && r.stage != wish.Paid) || time.Now().After(r.heldUntil()) {
+	if (r.stage != outboxstate.Taken && r.stage != outboxstate.Paid) || time.Now().After(r.heldUntil()) {
 		return nil
 	}
 
 	from := filepath.Join(o.dir, r.name+r.suffix)
-	if r.stage == wish.Paid {
+	if r.stage == outboxstate.Paid {
 		from = filepath.Join(o.dir, settledDir, r.name+r.suffix)
 	}
 
 	held := &record{
-		name: rand.Text(), suffix: sentSuffix, attempts: []*intent.Signed{r.last()}, written: r.written, stage: wish.Taken,
+		name: rand.Text(), suffix: sentSuffix, attempts: []*intent.Signed{r.last()}, written: r.written,
+		stage: outboxstate.Taken,
 	}
 	if o.held != nil {
 		o.hold(held, true)

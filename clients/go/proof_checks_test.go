@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/phantom-paradox/paradox/clients/go/internal/wish"
+	"github.com/phantom-paradox/paradox/clients/go/internal/outboxstate"
 	"github.com/phantom-paradox/paradox/intent"
 )
 
@@ -130,8 +130,8 @@ func TestAFullRecordKnowsTheAttemptsThatItHasLost(t *testing.T) {
 	}
 
 	prover := p.box.node.newProver(p.file)
-	if _, got := r.findUser(t.Context(), prover, ""); got != wish.OwnReceipt || r.isLost(t.Context(), prover) {
-		t.Errorf("got the proof %q or a lost wish, want %q", got, wish.OwnReceipt)
+	if _, got := r.findUser(t.Context(), prover, ""); got != outboxstate.OwnReceipt || r.isLost(t.Context(), prover) {
+		t.Errorf("got the proof %q or a lost wish, want %q", got, outboxstate.OwnReceipt)
 	}
 }
 

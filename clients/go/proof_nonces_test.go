@@ -8,7 +8,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/phantom-paradox/paradox/clients/go/internal/wish"
+	"github.com/phantom-paradox/paradox/clients/go/internal/outboxstate"
 )
 
 func TestASearchForANonceCountsRows(t *testing.T) {
@@ -16,9 +16,9 @@ func TestASearchForANonceCountsRows(t *testing.T) {
 
 	for name, c := range map[string]struct {
 		step, pages int
-		want        wish.Proof
+		want        outboxstate.Proof
 	}{
-		"many empty pages":      {1, emptyPages + 1, wish.OwnReceipt},
+		"many empty pages":      {1, emptyPages + 1, outboxstate.OwnReceipt},
 		"a cursor that repeats": {0, 2, ""},
 	} {
 		synctest.Test(t, func(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/phantom-paradox/paradox/clients/go/internal/wish"
+	"github.com/phantom-paradox/paradox/clients/go/internal/outboxstate"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
@@ -151,7 +151,7 @@ func (c *Client) AskToBuy(ctx context.Context, f *network.File, ask intent.ID) (
 	// Of two asks for tokens both can sell, so a seller's node could get a repeated call to buy each.
 	p := c.newProver(f)
 	for _, old := range t.passed {
-		if old.Quantity != 0 && p.userOf(ctx, "", old).receipt() != wish.OtherReceipt {
+		if old.Quantity != 0 && p.userOf(ctx, "", old).receipt() != outboxstate.OtherReceipt {
 			return ask, fmt.Errorf("%w: no receipt shows that %s has moved; "+
 				"unless you have tried to buy it before, buy %s", ErrUnproven, ask, s.Successor)
 		}
@@ -183,7 +183,7 @@ func (o *Outbox) resultOfOffer(ctx context.Context, ask *intent.Signed, r Result
 
 	// What this outbox has moved ends only with a receipt for its latest nonce.
 	canSell := hasSuccessor && mayStillSettle(ask.Expires)
-	if isMoving || (canSell && o.node.newProver(f).userOf(ctx, "", &latest.Intent).receipt() != wish.OtherReceipt) {
+	if isMoving || (canSell && o.node.newProver(f).userOf(ctx, "", &latest.Intent).receipt() != outboxstate.OtherReceipt) {
 		return moved, true
 	}
 

@@ -22,7 +22,7 @@ func moneyAreas() []moneyArea {
 		{dir: "sheets/obligations", patterns: "funds"},
 		{dir: "ledger", patterns: "checker evaluate execute moves nonces", simulator: permissions},
 		{dir: "ledger", patterns: "bids* cutoff leftover superseded", simulator: permissions},
-		{dir: "clients/go/internal/wish", patterns: "*"},
+		{dir: "clients/go/internal/outboxstate", patterns: "*"},
 		{dir: "sheets/paid", patterns: "*", simulator: debts},
 		{dir: "sheets/paymenthistory", patterns: "*", simulator: debts},
 		{dir: "cli/internal/execkey", patterns: "*"},

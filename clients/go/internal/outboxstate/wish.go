@@ -1,10 +1,10 @@
-// Package wish decides the fate of a wish: an intent that a caller wants, apart from its nonce and times.
+// Package outboxstate decides the fate of a wish: an intent that a caller wants, apart from its nonce and times.
 //
 // It has one rule: a wish keeps its nonce until a receipt shows who used it. [Step] is pure. An outbox gives it each
 // call, each [Hint] of a node and each verified [Proof], stores the next record, and performs the actions.
 //
 // docs/spec/wishes.md explains the values, and the rows of docs/spec/vectors/wishes.json define the function.
-package wish
+package outboxstate
 
 // A Record is what is known of a wish that has been signed.
 type Record struct {

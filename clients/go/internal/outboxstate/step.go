@@ -1,4 +1,4 @@
-package wish
+package outboxstate
 
 // Step returns the record that follows an event, and the actions to perform in their order.
 func Step(r Record, e Event) (Record, []Action) { return e.apply(r) }
