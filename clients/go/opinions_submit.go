@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/rivals"
+	"github.com/phantom-paradox/paradox/internal/duplicates"
 )
 
 // submitList submits a list to one node after the other, until two agree about each intent.
@@ -22,7 +22,8 @@ func (c *Client) submitList(ctx context.Context, list []*intent.Signed, wishes [
 
 	ballots := make([]ballot, len(list))
 	for k, r := range first.results {
-		if r.Field == rivals.Field && !strings.Contains(wishes[k], rivals.Mark) { // Its caller cannot judge a warning.
+		// A caller that has not asked for a warning cannot judge one.
+		if r.Field == duplicates.Field && !strings.Contains(wishes[k], duplicates.Mark) {
 			r.Field = ""
 		}
 
@@ -91,7 +92,7 @@ func (s submitted) mayHaveArrived() bool { return s.doubt || (s.err != nil && !i
 type ballot []Result
 
 // isWarning reports whether the first node knows an equal payment. The others may not, so they do not get the intent.
-func (b ballot) isWarning() bool { return len(b) > 0 && b[0].Field == rivals.Field }
+func (b ballot) isWarning() bool { return len(b) > 0 && b[0].Field == duplicates.Field }
 
 func (b ballot) isDecided() bool { return b.isWarning() || slices.ContainsFunc(b, b.isSeconded) }
 

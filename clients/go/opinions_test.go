@@ -12,13 +12,13 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/rivals"
+	"github.com/phantom-paradox/paradox/internal/duplicates"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
 func TestAMarkOnARefusalStopsNoPayment(t *testing.T) {
 	for name, says := range map[string]Result{
-		"a warning that was not asked for": {Code: intent.Equivocation, Field: rivals.Field},
+		"a warning that was not asked for": {Code: intent.Equivocation, Field: duplicates.Field},
 		"foreign and refused":              {Code: intent.NoEntry, Foreign: true},
 		"foreign and dropped":              {State: Dropped, Foreign: true},
 	} {

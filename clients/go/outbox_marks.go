@@ -11,7 +11,7 @@ import (
 	"github.com/phantom-paradox/paradox/clients/go/internal/outboxstate"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
-	"github.com/phantom-paradox/paradox/internal/rivals"
+	"github.com/phantom-paradox/paradox/internal/duplicates"
 )
 
 const (
@@ -51,7 +51,7 @@ func (r *record) wish() string {
 
 	switch {
 	case r.warnOfRival:
-		return plain + rivals.Mark + rivals.TagOf(r.judgedRival)
+		return plain + duplicates.Mark + duplicates.TagOf(r.judgedRival)
 	case r.mark.Name != "":
 		return r.mark.Name
 	}

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/rivals"
+	"github.com/phantom-paradox/paradox/internal/duplicates"
 )
 
 // unnamed returns the wish for a draft without a reference, which is created anew in each call.
@@ -137,7 +137,7 @@ func (p *payer) namesSent(wishes ...Wish) (names []string) {
 		p.restart()
 		p.box.node.http.Transport = inMemory(func(w http.ResponseWriter, r *http.Request) {
 			if r.Method == http.MethodPost {
-				names = append(names, rivals.Names(r.Header.Get("Content-Type"), 1)...)
+				names = append(names, duplicates.Names(r.Header.Get("Content-Type"), 1)...)
 			}
 
 			p.serve(w, r)
@@ -156,7 +156,7 @@ func TestOnlyAPublicOrGuardedReferenceIsSentAsItsHash(t *testing.T) {
 		want    string
 	}{
 		"private": {func(*payer, *Wish) {}, ""},
-		"guarded": {func(_ *payer, w *Wish) { w.WarnOfRival = true }, plain + rivals.Mark},
+		"guarded": {func(_ *payer, w *Wish) { w.WarnOfRival = true }, plain + duplicates.Mark},
 		"the memo": {func(_ *payer, w *Wish) {
 			draft := w.Draft
 			w.Draft = func(nonce uint64) (*intent.Intent, error) {

@@ -13,7 +13,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/advice"
-	"github.com/phantom-paradox/paradox/internal/rivals"
+	"github.com/phantom-paradox/paradox/internal/duplicates"
 	"github.com/phantom-paradox/paradox/node/api/problem"
 	"github.com/phantom-paradox/paradox/wire"
 )
@@ -228,7 +228,7 @@ func (s *Server) admit(ctx context.Context, contentType string, all []parsed) ([
 	var indexes []int
 	for i, p := range all {
 		if warning := turn.Warning(i); warning != "" {
-			all[i].err = &intent.Error{Code: intent.Equivocation, Field: rivals.Field, Detail: warning}
+			all[i].err = &intent.Error{Code: intent.Equivocation, Field: duplicates.Field, Detail: warning}
 		} else if p.err == nil {
 			good = append(good, p.signed)
 			indexes = append(indexes, i)

@@ -7,7 +7,7 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/rivals"
+	"github.com/phantom-paradox/paradox/internal/duplicates"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
@@ -20,19 +20,19 @@ const maxWishes = 1 << 15
 type wishes struct {
 	seed   maphash.Seed
 	first  *lru.Cache[intent.ID, uint64]
-	rivals *rivals.Watch
+	rivals *duplicates.Watch
 }
 
 func newWishes() wishes {
 	first, _ := lru.New[intent.ID, uint64](maxWishes) // it fails only for a size below 1
-	return wishes{seed: maphash.MakeSeed(), first: first, rivals: rivals.NewWatch()}
+	return wishes{seed: maphash.MakeSeed(), first: first, rivals: duplicates.NewWatch()}
 }
 
 // markForeign marks the results whose intents were first submitted for another wish.
 func (w wishes) markForeign(contentType string, results []wire.Result) {
-	for i, name := range rivals.Names(contentType, len(results)) {
+	for i, name := range duplicates.Names(contentType, len(results)) {
 		if r := &results[i]; name != "" && r.Code == "" && r.ID != nil {
-			unmarked, _, _ := strings.Cut(name, rivals.Mark)
+			unmarked, _, _ := strings.Cut(name, duplicates.Mark)
 			own := maphash.String(w.seed, unmarked)
 			first, known, _ := w.first.PeekOrAdd(*r.ID, own)
 			r.Foreign = known && first != own
@@ -41,8 +41,8 @@ func (w wishes) markForeign(contentType string, results []wire.Result) {
 }
 
 // paymentsOf returns the payments of a list, with nil in the place of anything else.
-func paymentsOf(all []parsed) []*rivals.Payment {
-	payments := make([]*rivals.Payment, len(all))
+func paymentsOf(all []parsed) []*duplicates.Payment {
+	payments := make([]*duplicates.Payment, len(all))
 
 	for i, p := range all {
 		s := p.signed
@@ -50,8 +50,8 @@ func paymentsOf(all []parsed) []*rivals.Payment {
 			continue
 		}
 
-		terms := rivals.Terms{From: s.From, To: *s.To, Mint: *s.Mint, Amount: s.Amount, Memo: s.Memo}
-		payments[i] = &rivals.Payment{Terms: terms, Nonce: s.Nonce, Created: s.Created}
+		terms := duplicates.Terms{From: s.From, To: *s.To, Mint: *s.Mint, Amount: s.Amount, Memo: s.Memo}
+		payments[i] = &duplicates.Payment{Terms: terms, Nonce: s.Nonce, Created: s.Created}
 	}
 
 	return payments

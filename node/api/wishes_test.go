@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/rivals"
+	"github.com/phantom-paradox/paradox/internal/duplicates"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
@@ -60,8 +60,8 @@ func TestAMarkedWishIsRefusedUntilItNamesItsRival(t *testing.T) {
 			t.Errorf("step %d: got %+v, want the code %q", step, got, c.want)
 		}
 
-		if got.Field == rivals.Field {
-			tag = rivals.TagOf(got.Detail)
+		if got.Field == duplicates.Field {
+			tag = duplicates.TagOf(got.Detail)
 		}
 	}
 

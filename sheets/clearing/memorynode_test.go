@@ -19,7 +19,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/vault"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/rivals"
+	"github.com/phantom-paradox/paradox/internal/duplicates"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
@@ -32,7 +32,7 @@ type memoryNode struct {
 	t      *testing.T
 	net    *intent.Network
 	member ed25519.PrivateKey
-	rivals *rivals.Watch
+	rivals *duplicates.Watch
 
 	mu      sync.Mutex
 	opening *ledger.Opening
@@ -63,7 +63,8 @@ func must[T any](value T, err error) T {
 }
 
 func newMemoryNode(t *testing.T, f *network.File, owners []intent.Key) *memoryNode {
-	n := &memoryNode{t: t, net: f.Intents(), rivals: rivals.NewWatch(), opening: must(must(ledger.Genesis(f)).Open(nil))}
+	n := &memoryNode{t: t, net: f.Intents(), rivals: duplicates.NewWatch(),
+		opening: must(must(ledger.Genesis(f)).Open(nil))}
 	n.member = consensustest.NewMember(t, "member", 0).Key
 
 	for k, owner := range append([]intent.Key{f.FeeOwner}, owners...) {
@@ -178,12 +179,12 @@ func (n *memoryNode) submitAll(contentType string, body []byte) any {
 
 	list := must(intent.DecodeList(body))
 
-	payments := make([]*rivals.Payment, len(list))
+	payments := make([]*duplicates.Payment, len(list))
 
 	for k, s := range list {
 		if s.Kind == intent.Pay {
-			terms := rivals.Terms{From: s.From, To: *s.To, Mint: *s.Mint, Amount: s.Amount, Memo: s.Memo}
-			payments[k] = &rivals.Payment{Terms: terms, Nonce: s.Nonce, Created: s.Created}
+			terms := duplicates.Terms{From: s.From, To: *s.To, Mint: *s.Mint, Amount: s.Amount, Memo: s.Memo}
+			payments[k] = &duplicates.Payment{Terms: terms, Nonce: s.Nonce, Created: s.Created}
 		}
 	}
 
@@ -191,7 +192,7 @@ func (n *memoryNode) submitAll(contentType string, body []byte) any {
 	defer turn.End()
 
 	for k, s := range list {
-		result := client.Result{Code: intent.Equivocation, Field: rivals.Field, Detail: turn.Warning(k)}
+		result := client.Result{Code: intent.Equivocation, Field: duplicates.Field, Detail: turn.Warning(k)}
 		if result.Detail == "" {
 			result = n.submit(s)
 		}

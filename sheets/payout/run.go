@@ -14,7 +14,7 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/textsigner"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/rivals"
+	"github.com/phantom-paradox/paradox/internal/duplicates"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/sheets/paid"
 	"github.com/phantom-paradox/paradox/wire"
@@ -346,7 +346,7 @@ func (r *run) note(row *Row, sent client.Sent) error {
 	}
 
 	switch {
-	case sent.Field == rivals.Field:
+	case sent.Field == duplicates.Field:
 		r.rivalled = append(r.rivalled, row)
 		r.isWarnedAgain = r.isWarnedAgain || r.warnings[row] != ""
 		r.warnings[row] = sent.Detail

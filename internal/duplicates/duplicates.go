@@ -1,10 +1,10 @@
-// Package rivals lets a node warn a client that another process may just have made its payment.
+// Package duplicates lets a node warn a client that another process may just have made its payment.
 //
 // Two homes that pay one sheet at the same moment both find it unpaid. They usually choose the same nonces, so only
 // one of them pays. If their nonces differ, the node is the first to see both payments. It then refuses the later
 // one with a tag for the rival, until the client has read the history again and repeats that tag. A lost answer
 // therefore does not use the warning up. A client asks for all this by marking the name of its wish.
-package rivals
+package duplicates
 
 import (
 	"fmt"
