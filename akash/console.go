@@ -19,7 +19,7 @@ import (
 	"github.com/failsafe-go/failsafe-go"
 	"github.com/failsafe-go/failsafe-go/retrypolicy"
 
-	"github.com/phantom-paradox/paradox/internal/outward"
+	"github.com/phantom-paradox/paradox/internal/httpclient"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
@@ -167,7 +167,8 @@ func NewConsole(c ConsoleConfig) (*Console, error) {
 		Timeout: c.Timeout,
 		// A redirect would send the key to another host.
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-		Transport:     outward.NewTransport(outward.Options{Proxy: http.ProxyFromEnvironment, IdleConnTimeout: time.Minute}),
+		Transport: httpclient.NewTransport(httpclient.Options{Proxy: http.ProxyFromEnvironment,
+			IdleConnTimeout: time.Minute}),
 	}}, nil
 }
 

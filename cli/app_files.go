@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/internal/bounded"
-	"github.com/phantom-paradox/paradox/internal/outward"
+	"github.com/phantom-paradox/paradox/internal/httpclient"
 	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/node/config"
 )
@@ -94,12 +94,12 @@ func openFileOrURL(ctx context.Context, name string) (*source, error) {
 
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, name, nil)
 	if err != nil {
-		return nil, badInput("the address is not a valid URL: %w", outward.WithoutURL(err))
+		return nil, badInput("the address is not a valid URL: %w", httpclient.WithoutURL(err))
 	}
 	req.Close = true
 	req.Header.Set("Accept-Encoding", "identity") // The length must be that of the file.
 
-	res, err := outward.Do(req)
+	res, err := httpclient.Do(req)
 	if err != nil {
 		return nil, err
 	}

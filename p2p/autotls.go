@@ -20,7 +20,7 @@ import (
 	"github.com/multiformats/go-multibase"
 	"go.uber.org/zap"
 
-	"github.com/phantom-paradox/paradox/internal/outward"
+	"github.com/phantom-paradox/paradox/internal/httpclient"
 )
 
 // AutoTLS gets a certificate for the host's WebSocket listeners, so that pages on https can connect without any work of the operator. A service of
@@ -62,7 +62,7 @@ func (h *Host) prepareCertificates() error {
 	options := []forge.P2PForgeCertMgrOptions{
 		forge.WithCertificateStorage(&certmagic.FileStorage{Path: c.Dir}),
 		forge.WithUserAgent(h.cfg.Agent),
-		forge.WithHTTPClient(&http.Client{Transport: outward.Once(http.ProxyFromEnvironment)}),
+		forge.WithHTTPClient(&http.Client{Transport: httpclient.Once(http.ProxyFromEnvironment)}),
 		forge.WithLogger(zap.New(slogCore{slog.New(libraryLog{h.log.Handler()})}).Sugar()),
 	}
 	if c.Domain == "" {

@@ -13,7 +13,7 @@ import (
 	"github.com/ipfs/go-cid"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/phantom-paradox/paradox/internal/outward"
+	"github.com/phantom-paradox/paradox/internal/httpclient"
 )
 
 const (
@@ -61,8 +61,9 @@ func newGateways(bases []string, client *http.Client) (*gateways, error) {
 
 	g := &gateways{client: client, timeout: gatewayTimeout, headStart: peersHeadStart, pause: gatewayPause}
 	if client == nil {
-		transport := outward.NewTransport(outward.Options{Proxy: outward.Proxy(), MaxIdleConnsPerHost: gatewayRequests})
-		g.client = &http.Client{Transport: transport, CheckRedirect: outward.NoReferer}
+		transport := httpclient.NewTransport(httpclient.Options{Proxy: httpclient.Proxy(),
+			MaxIdleConnsPerHost: gatewayRequests})
+		g.client = &http.Client{Transport: transport, CheckRedirect: httpclient.NoReferer}
 		g.ownsClient = true
 	}
 

@@ -16,7 +16,7 @@ import (
 
 	"github.com/ipfs/go-cid"
 
-	"github.com/phantom-paradox/paradox/internal/outward"
+	"github.com/phantom-paradox/paradox/internal/httpclient"
 )
 
 // A gateway is one trustless IPFS gateway. Its URL can contain an API key in the userinfo, the path or the query, so
@@ -82,14 +82,14 @@ func (g *gateway) fetch(ctx context.Context, client *http.Client, id cid.Cid) (d
 func (g *gateway) request(ctx context.Context, client *http.Client, route *url.URL, id cid.Cid) ([]byte, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, route.JoinPath(id.String()).String(), nil)
 	if err != nil {
-		return nil, outward.WithoutURL(err)
+		return nil, httpclient.WithoutURL(err)
 	}
 
 	req.Header.Set("Accept", "application/vnd.ipld.raw")
 
 	res, err := client.Do(req)
 	if err != nil {
-		return nil, outward.WithoutURL(err)
+		return nil, httpclient.WithoutURL(err)
 	}
 	defer res.Body.Close()
 
@@ -99,7 +99,7 @@ func (g *gateway) request(ctx context.Context, client *http.Client, route *url.U
 
 	data, err := io.ReadAll(io.LimitReader(res.Body, MaxBlock+1))
 	if err != nil {
-		return nil, outward.WithoutURL(err)
+		return nil, httpclient.WithoutURL(err)
 	}
 
 	return data, verify(id, data)

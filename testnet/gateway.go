@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/internal/forwarded"
-	"github.com/phantom-paradox/paradox/internal/outward"
+	"github.com/phantom-paradox/paradox/internal/httpclient"
 	"github.com/phantom-paradox/paradox/internal/overload"
 )
 
@@ -60,7 +60,7 @@ func newGateway(ctx context.Context, a *publicAddresses) (*gateway, error) {
 
 	g := &gateway{
 		publicAddresses: a, peerPorts: ports, listener: listener,
-		transport: outward.NewTransport(outward.Options{IdleConnTimeout: lanReadTime}),
+		transport: httpclient.NewTransport(httpclient.Options{IdleConnTimeout: lanReadTime}),
 	}
 	g.server = &http.Server{
 		ReadTimeout: lanReadTime, IdleTimeout: time.Minute, MaxHeaderBytes: gatewayHeader,

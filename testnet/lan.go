@@ -15,7 +15,7 @@ import (
 
 	"golang.org/x/net/netutil"
 
-	"github.com/phantom-paradox/paradox/internal/outward"
+	"github.com/phantom-paradox/paradox/internal/httpclient"
 )
 
 const (
@@ -97,7 +97,7 @@ type lanServer struct {
 
 // serveLAN serves a node at a port of each host.
 func serveLAN(ctx context.Context, node netip.AddrPort, hosts []netip.Addr, port uint16) (*lanServer, error) {
-	s := &lanServer{transport: outward.NewTransport(outward.Options{IdleConnTimeout: lanReadTime})}
+	s := &lanServer{transport: httpclient.NewTransport(httpclient.Options{IdleConnTimeout: lanReadTime})}
 	quiet := slog.NewLogLogger(slog.DiscardHandler, slog.LevelDebug) // The launcher reports a node that is down.
 	proxy := &httputil.ReverseProxy{Transport: s.transport, ErrorLog: quiet, Rewrite: func(r *httputil.ProxyRequest) {
 		r.SetURL(&url.URL{Scheme: "http", Host: node.String()})

@@ -20,7 +20,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/internal/forwarded"
-	"github.com/phantom-paradox/paradox/internal/outward"
+	"github.com/phantom-paradox/paradox/internal/httpclient"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/committee/membership"
@@ -185,7 +185,7 @@ func Ask(ctx context.Context, f *network.File, request *membership.Request) erro
 	}
 
 	post.Close = true
-	answer, err := outward.Do(post)
+	answer, err := httpclient.Do(post)
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrNotRunning, err)
 	}

@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"sync"
 
-	"github.com/phantom-paradox/paradox/internal/outward"
+	"github.com/phantom-paradox/paradox/internal/httpclient"
 )
 
 const (
@@ -57,7 +57,7 @@ func newIngress(backend func() int, withTLS bool) (*ingress, error) {
 			r.Out.URL.Host = "127.0.0.1:" + strconv.Itoa(backend())
 			r.SetXForwarded()
 		},
-		Transport:    outward.NewTransport(outward.Options{DisableKeepAlives: true}),
+		Transport:    httpclient.NewTransport(httpclient.Options{DisableKeepAlives: true}),
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) },
 	}
 

@@ -22,8 +22,8 @@ import (
 	"github.com/gagliardetto/solana-go"
 	"github.com/gorilla/websocket"
 
+	"github.com/phantom-paradox/paradox/internal/httpclient"
 	"github.com/phantom-paradox/paradox/internal/memnet"
-	"github.com/phantom-paradox/paradox/internal/outward"
 )
 
 // Faults are the failures to inject, from the next request on. Shares are from 0 to 1.
@@ -96,7 +96,7 @@ func StartContext(ctx context.Context, target string) (*Proxy, error) {
 		return nil, fmt.Errorf("rpctest: %w", err)
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	client := &http.Client{Transport: outward.NewTransport(outward.Options{DialContext: network.Dialer(0)})}
+	client := &http.Client{Transport: httpclient.NewTransport(httpclient.Options{DialContext: network.Dialer(0)})}
 	p := &Proxy{target: target, addr: ln.Addr().String(), client: client, cancel: cancel,
 		calls: map[string]int{}, sockets: map[*websocket.Conn]bool{}}
 	p.Set(Faults{})

@@ -21,7 +21,7 @@ import (
 
 	"github.com/gagliardetto/solana-go"
 
-	"github.com/phantom-paradox/paradox/internal/outward"
+	"github.com/phantom-paradox/paradox/internal/httpclient"
 )
 
 // ErrNotInstalled is returned where Node or the server's packages are missing.
@@ -99,7 +99,7 @@ func Start(ctx context.Context, cfg Config) (*Server, error) {
 	if cfg.Journal != "" {
 		patience = replayTimeout
 	}
-	client := &http.Client{Transport: outward.NewTransport(outward.Options{})}
+	client := &http.Client{Transport: httpclient.NewTransport(httpclient.Options{})}
 	s := &Server{http: client, stderr: &tail{}, exited: make(chan struct{})}
 	s.cmd = exec.CommandContext(ctx, "node", cfg.arguments()...)
 	s.cmd.Stderr = s.stderr

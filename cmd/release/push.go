@@ -17,7 +17,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 	"github.com/google/go-containerregistry/pkg/v1/remote/transport"
 
-	"github.com/phantom-paradox/paradox/internal/outward"
+	"github.com/phantom-paradox/paradox/internal/httpclient"
 	"github.com/phantom-paradox/paradox/internal/registry"
 )
 
@@ -70,7 +70,7 @@ func (c pushCmd) push(ctx context.Context, out io.Writer, as account) error {
 		return fmt.Errorf("the image %q: a deployment needs a tag of its own, such as a version", c.Image)
 	}
 
-	network := outward.NewTransport(outward.Options{
+	network := httpclient.NewTransport(httpclient.Options{
 		Proxy: http.ProxyFromEnvironment, ResponseHeaderTimeout: answerTimeout,
 	})
 	defer network.CloseIdleConnections()

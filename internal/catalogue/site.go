@@ -16,7 +16,7 @@ import (
 
 	"golang.org/x/net/idna"
 
-	"github.com/phantom-paradox/paradox/internal/outward"
+	"github.com/phantom-paradox/paradox/internal/httpclient"
 )
 
 const (
@@ -73,8 +73,8 @@ func ParseSite(text string, transport http.RoundTripper) (Site, error) {
 
 // NewTransport returns a transport for sites. The caller closes its idle connections.
 func NewTransport() *http.Transport {
-	return outward.NewTransport(outward.Options{
-		Proxy: outward.Proxy(), MaxResponseHeaderBytes: maxHeaderSize, MaxIdleConnsPerHost: parallelFetches,
+	return httpclient.NewTransport(httpclient.Options{
+		Proxy: httpclient.Proxy(), MaxResponseHeaderBytes: maxHeaderSize, MaxIdleConnsPerHost: parallelFetches,
 		TLSHandshakeTimeout: fetchTimeout, IdleConnTimeout: fetchTimeout,
 	})
 }

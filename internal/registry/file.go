@@ -13,7 +13,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 
-	"github.com/phantom-paradox/paradox/internal/outward"
+	"github.com/phantom-paradox/paradox/internal/httpclient"
 )
 
 // maxFile bounds a layer and a file in it, in bytes. It is several times the size of the node's program.
@@ -29,7 +29,7 @@ func ReadFile(ctx context.Context, image, arch string, login Login, file string)
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
 
-	network := outward.NewTransport(outward.Options{Proxy: http.ProxyFromEnvironment})
+	network := httpclient.NewTransport(httpclient.Options{Proxy: http.ProxyFromEnvironment})
 	defer network.CloseIdleConnections()
 
 	pulled, err := remote.Image(ref, login.option(ref), remote.WithContext(ctx),

@@ -21,7 +21,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 	"github.com/google/go-containerregistry/pkg/v1/remote/transport"
 
-	"github.com/phantom-paradox/paradox/internal/outward"
+	"github.com/phantom-paradox/paradox/internal/httpclient"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 )
@@ -101,7 +101,7 @@ func Digest(ctx context.Context, image, arch string, login Login) (string, error
 
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
-	network := outward.NewTransport(outward.Options{Proxy: http.ProxyFromEnvironment})
+	network := httpclient.NewTransport(httpclient.Options{Proxy: http.ProxyFromEnvironment})
 	defer network.CloseIdleConnections()
 	puller, err := remote.NewPuller(
 		login.option(ref), remote.WithTransport(guard{network, OnLoopback(image), maxDocument}))

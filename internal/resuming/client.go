@@ -15,7 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/bounded"
-	"github.com/phantom-paradox/paradox/internal/outward"
+	"github.com/phantom-paradox/paradox/internal/httpclient"
 )
 
 const (
@@ -87,7 +87,7 @@ func (c Client) ask(ctx context.Context, method string, body []byte) (s Silence,
 		return s, fmt.Errorf("admin.listen: %w", err)
 	}
 
-	direct := http.Client{Timeout: requestWait, Transport: outward.Once(nil)}
+	direct := http.Client{Timeout: requestWait, Transport: httpclient.Once(nil)}
 
 	answer, err := direct.Do(r)
 	if err != nil {

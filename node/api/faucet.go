@@ -14,7 +14,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/forwarded"
-	"github.com/phantom-paradox/paradox/internal/outward"
+	"github.com/phantom-paradox/paradox/internal/httpclient"
 	"github.com/phantom-paradox/paradox/node/api/problem"
 	"github.com/phantom-paradox/paradox/wire"
 )
@@ -141,7 +141,7 @@ func (s *Server) askFaucet(r *http.Request, address string, body []byte) (*fauce
 
 	client, _ := s.limits.proxies.Client(r)
 	request.Header.Set(forwarded.Header, client.String())
-	answer, err := outward.Once(http.ProxyFromEnvironment).RoundTrip(request) // it follows no redirect
+	answer, err := httpclient.Once(http.ProxyFromEnvironment).RoundTrip(request) // it follows no redirect
 	if err != nil {
 		return nil, err
 	}

@@ -18,7 +18,7 @@ import (
 	manet "github.com/multiformats/go-multiaddr/net"
 
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
-	"github.com/phantom-paradox/paradox/internal/outward"
+	"github.com/phantom-paradox/paradox/internal/httpclient"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
@@ -160,13 +160,13 @@ func download(ctx context.Context, at *url.URL) ([]byte, *origin, error) {
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, at.String(), nil)
 	if err != nil {
-		return nil, nil, usererr.Mark(ErrNetworkFile, outward.WithoutURL(err))
+		return nil, nil, usererr.Mark(ErrNetworkFile, httpclient.WithoutURL(err))
 	}
 	req.Close = true
 
-	answer, err := outward.Do(req)
+	answer, err := httpclient.Do(req)
 	if err != nil {
-		return nil, nil, fmt.Errorf("%w: %w", ErrUnreachable, outward.WithoutURL(err))
+		return nil, nil, fmt.Errorf("%w: %w", ErrUnreachable, httpclient.WithoutURL(err))
 	}
 	defer answer.Body.Close()
 

@@ -26,7 +26,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/grace"
-	"github.com/phantom-paradox/paradox/internal/outward"
+	"github.com/phantom-paradox/paradox/internal/httpclient"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
@@ -112,8 +112,8 @@ func New(cfg Config) (*Caller, error) {
 		cfg.Progress = OpenProgress(cfg.File, cfg.Logger)
 	}
 
-	transport := outward.NewTransport(outward.Options{
-		Proxy: outward.Proxy(), MaxIdleConns: 1, IdleConnTimeout: time.Minute,
+	transport := httpclient.NewTransport(httpclient.Options{
+		Proxy: httpclient.Proxy(), MaxIdleConns: 1, IdleConnTimeout: time.Minute,
 	})
 	client := &http.Client{Timeout: callTime, Transport: transport,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}

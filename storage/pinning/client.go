@@ -17,7 +17,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/multiformats/go-multiaddr"
 
-	"github.com/phantom-paradox/paradox/internal/outward"
+	"github.com/phantom-paradox/paradox/internal/httpclient"
 )
 
 // Bounds of a service's responses.
@@ -73,7 +73,7 @@ type client struct {
 
 // newClient wraps boxo's generated client in bounds: by itself it reads any length and follows redirects.
 func newClient(s Service, name string, inner http.RoundTripper, timeout time.Duration, now func() time.Time) *client {
-	own := outward.NewTransport(outward.Options{Proxy: outward.Proxy(), MaxIdleConnsPerHost: 1})
+	own := httpclient.NewTransport(httpclient.Options{Proxy: httpclient.Proxy(), MaxIdleConnsPerHost: 1})
 	if inner == nil {
 		inner = own
 	}

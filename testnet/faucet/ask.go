@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/outward"
+	"github.com/phantom-paradox/paradox/internal/httpclient"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
@@ -48,7 +48,7 @@ func askOnce(ctx context.Context, url string, body []byte) (*Gift, error) {
 		return nil, fmt.Errorf("%w: %w", ErrUnreachable, err)
 	}
 	r.Header.Set("Content-Type", "application/json")
-	resp, err := outward.Do(r)
+	resp, err := httpclient.Do(r)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUnreachable, err)
 	}

@@ -11,8 +11,8 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/httpclient"
 	"github.com/phantom-paradox/paradox/internal/memnet"
-	"github.com/phantom-paradox/paradox/internal/outward"
 )
 
 const (
@@ -30,9 +30,10 @@ type poster struct {
 
 // newPoster returns a poster that keeps a connection to each node for each of its concurrent callers.
 func newPoster(ctx context.Context, callers int) poster {
-	direct := outward.NewTransport(outward.Options{DialContext: memnet.From(ctx).Dialer(0), MaxIdleConnsPerHost: callers})
+	direct := httpclient.NewTransport(httpclient.Options{DialContext: memnet.From(ctx).Dialer(0),
+		MaxIdleConnsPerHost: callers})
 
-	return poster{http: &http.Client{Transport: outward.NewNodeTransport(direct, http.ProxyFromEnvironment)}}
+	return poster{http: &http.Client{Transport: httpclient.NewNodeTransport(direct, http.ProxyFromEnvironment)}}
 }
 
 // post submits a list to the node at the base URL node, and does not retry. It returns a [client.Problem] if the

@@ -11,7 +11,7 @@ import (
 	"github.com/prometheus/common/expfmt"
 	"github.com/prometheus/common/model"
 
-	"github.com/phantom-paradox/paradox/internal/outward"
+	"github.com/phantom-paradox/paradox/internal/httpclient"
 )
 
 const (
@@ -89,7 +89,7 @@ func metricsOf(ctx context.Context, node string) (map[string]*dto.MetricFamily, 
 	if err != nil {
 		return nil, err
 	}
-	answer, err := outward.Do(request)
+	answer, err := httpclient.Do(request)
 	if err != nil {
 		return nil, fmt.Errorf("reading the metrics of %s: %w", node, err)
 	}

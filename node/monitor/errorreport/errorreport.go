@@ -16,7 +16,7 @@ import (
 
 	"github.com/getsentry/sentry-go"
 
-	"github.com/phantom-paradox/paradox/internal/outward"
+	"github.com/phantom-paradox/paradox/internal/httpclient"
 )
 
 const (
@@ -50,7 +50,7 @@ type Reporter struct {
 func New(c Config) (*Reporter, error) {
 	client, err := sentry.NewClient(sentry.ClientOptions{Dsn: c.DSN, Release: "paradox@" + c.Release, Environment: c.Network, AttachStacktrace: true,
 		ServerName: "node", Integrations: func([]sentry.Integration) []sentry.Integration { return nil },
-		HTTPTransport: outward.Once(http.ProxyFromEnvironment),
+		HTTPTransport: httpclient.Once(http.ProxyFromEnvironment),
 		BeforeSend:    func(e *sentry.Event, _ *sentry.EventHint) *sentry.Event { return scrubEvent(e) }})
 	if err != nil {
 		return nil, fmt.Errorf("sentry.dsn: %w; copy it from the project's settings, or leave it out", scrubError(err))

@@ -16,7 +16,7 @@ import (
 
 	"filippo.io/age/armor"
 
-	"github.com/phantom-paradox/paradox/internal/outward"
+	"github.com/phantom-paradox/paradox/internal/httpclient"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
@@ -61,7 +61,7 @@ func ask(ctx context.Context, c *config.Config, method, path string, w io.Writer
 		return err
 	}
 
-	answer, err := outward.Do(request)
+	answer, err := httpclient.Do(request)
 	if err != nil {
 		return fmt.Errorf("asking the running node: %w", err)
 	}

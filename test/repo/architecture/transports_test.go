@@ -9,7 +9,7 @@ import (
 )
 
 // A transport without pings keeps a dead HTTP/2 connection for a quarter of an hour.
-func TestOnlyOutwardBuildsTransports(t *testing.T) {
+func TestOnlyHTTPClientBuildsTransports(t *testing.T) {
 	const files = `{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}`
 
 	out, err := exec.Command("go", "list", "-f", files, module+"...").Output()
@@ -28,7 +28,7 @@ func TestOnlyOutwardBuildsTransports(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		if strings.HasSuffix(file, "outward/transport.go") {
+		if strings.HasSuffix(file, "httpclient/transport.go") {
 			continue
 		}
 
@@ -39,7 +39,7 @@ func TestOnlyOutwardBuildsTransports(t *testing.T) {
 			}
 
 			if found := own.FindStringSubmatch(code); found != nil {
-				t.Errorf("%s: got %s, want a transport of package outward, or rpc.Direct", file, found[1])
+				t.Errorf("%s: got %s, want a transport of package httpclient, or rpc.Direct", file, found[1])
 			}
 		}
 	}

@@ -1,6 +1,6 @@
-// Package outward builds the transports of all HTTP clients, and decides whether a request goes through the proxy of
+// Package httpclient builds the transports of all HTTP clients, and decides whether a request goes through the proxy of
 // HTTPS_PROXY, HTTP_PROXY and NO_PROXY.
-package outward
+package httpclient
 
 import (
 	"context"
