@@ -17,7 +17,7 @@ import (
 	"github.com/gagliardetto/solana-go/rpc/jsonrpc"
 
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
-	"github.com/phantom-paradox/paradox/internal/grace"
+	"github.com/phantom-paradox/paradox/internal/failurelog"
 )
 
 // Codes of Solana's JSON-RPC errors.
@@ -75,7 +75,7 @@ type FailureLog struct {
 	Logger  *slog.Logger
 	Message string
 
-	failures grace.Failures
+	failures failurelog.Failures
 }
 
 // Record logs err unless it is nil, of the kind logged last, or results from the end of ctx.

@@ -15,7 +15,7 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 
 	"github.com/phantom-paradox/paradox/internal/backoff"
-	"github.com/phantom-paradox/paradox/internal/grace"
+	"github.com/phantom-paradox/paradox/internal/failurelog"
 )
 
 const (
@@ -193,14 +193,14 @@ type isolation struct {
 	told  bool
 }
 
-// lasts reports, once in a row, that there have been no peers for grace.Time.
+// lasts reports, once in a row, that there have been no peers for failurelog.Time.
 func (i *isolation) lasts(peers int, at time.Time) bool {
 	switch {
 	case peers > 0:
 		*i = isolation{}
 	case i.since.IsZero():
 		i.since = at
-	case !i.told && at.Sub(i.since) >= grace.Time:
+	case !i.told && at.Sub(i.since) >= failurelog.Time:
 		i.told = true
 		return true
 	}

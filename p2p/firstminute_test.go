@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/phantom-paradox/paradox/internal/grace"
+	"github.com/phantom-paradox/paradox/internal/failurelog"
 )
 
 // TestTheFirstMinuteWithoutPeers: a host that starts before its peers says once that it waits for each.
@@ -40,7 +40,11 @@ func TestAHostThatStaysAlone(t *testing.T) {
 		after time.Duration
 		peers int
 		want  bool
-	}{{0, 0, false}, {grace.Time / 2, 0, false}, {grace.Time, 0, true}, {grace.Time * 3 / 2, 0, false}, {2 * grace.Time, 1, false}, {2*grace.Time + time.Second, 0, false}, {3*grace.Time + time.Second, 0, true}} {
+	}{
+		{0, 0, false}, {failurelog.Time / 2, 0, false}, {failurelog.Time, 0, true}, {failurelog.Time * 3 / 2, 0, false},
+		{2 * failurelog.Time, 1, false}, {2*failurelog.Time + time.Second, 0, false},
+		{3*failurelog.Time + time.Second, 0, true},
+	} {
 		if got := alone.lasts(c.peers, start.Add(c.after)); got != c.want {
 			t.Errorf("after %v with %d peers: got %v, want %v", c.after, c.peers, got, c.want)
 		}

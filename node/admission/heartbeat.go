@@ -9,7 +9,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/backoff"
-	"github.com/phantom-paradox/paradox/internal/grace"
+	"github.com/phantom-paradox/paradox/internal/failurelog"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -55,7 +55,7 @@ type Heartbeat struct {
 	due time.Time
 	// opened is true from the opening of the member's entry until the state shows it.
 	opened   bool
-	failures grace.Failures
+	failures failurelog.Failures
 }
 
 // NewHeartbeat returns a Heartbeat; Run runs it.
@@ -150,7 +150,7 @@ func (h *Heartbeat) openEntry(ctx context.Context, now time.Time) error {
 	err := h.cfg.OpenEntry(ctx, h.self)
 	h.opened, h.due = err == nil, now
 	if err != nil {
-		h.due = now.Add(min(h.interval, grace.Time/2))
+		h.due = now.Add(min(h.interval, failurelog.Time/2))
 		return fmt.Errorf("opening an entry for its key (anyone can, with `paradox wallet open %s`): %w", h.self, err)
 	}
 	return nil

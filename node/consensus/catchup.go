@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/phantom-paradox/paradox/internal/grace"
+	"github.com/phantom-paradox/paradox/internal/failurelog"
 	"github.com/phantom-paradox/paradox/leader"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/batch"
@@ -23,7 +23,7 @@ type catchUp struct {
 	// worker is active exactly while an attempt runs. The next begins no earlier than after.
 	worker   scope
 	after    time.Time
-	failures grace.Failures
+	failures failurelog.Failures
 	// misses counts the attempts in a row at the next height in which a quorum had no certificate.
 	misses int
 	// unexecutable is the newest settled height that this node has found invalid, or 0.

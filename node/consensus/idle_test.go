@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/grace"
+	"github.com/phantom-paradox/paradox/internal/failurelog"
 	"github.com/phantom-paradox/paradox/node/committee/membership"
 	"github.com/phantom-paradox/paradox/node/consensus/height"
 )
@@ -122,7 +122,7 @@ func (m *member) approve(places ...int) {
 // What fails at every attempt while its cause lasts, such as a disk that cannot be read, makes one line.
 func TestARepeatedFailureMakesFewLines(t *testing.T) {
 	var log bytes.Buffer
-	var failures grace.Failures
+	var failures failurelog.Failures
 	c := timedLog{Clock: time.Now, Logger: slog.New(slog.NewTextHandler(&log, nil))}
 	for range 40 {
 		c.logRepeated(t.Context(), &failures, "no proposal could be built", errors.New("the disk cannot be read"))

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/grace"
+	"github.com/phantom-paradox/paradox/internal/failurelog"
 	"github.com/phantom-paradox/paradox/leader"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
@@ -34,7 +34,7 @@ func (c *Config) timedLog() timedLog { return timedLog{Clock: c.Clock, Logger: c
 
 // logRepeated logs the result of an operation that can fail again and again: once, and as a warning if
 // the failure lasts.
-func (l timedLog) logRepeated(ctx context.Context, f *grace.Failures, message string, err error) {
+func (l timedLog) logRepeated(ctx context.Context, f *failurelog.Failures, message string, err error) {
 	if err == nil {
 		f.Passed()
 		return

@@ -11,7 +11,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/agreement"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/grace"
+	"github.com/phantom-paradox/paradox/internal/failurelog"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/admission"
 	"github.com/phantom-paradox/paradox/node/consensus"
@@ -85,8 +85,8 @@ type Gossip struct {
 
 	mu       sync.Mutex // guards the fields below
 	seq      agreement.Sequence
-	signed   uint64         // the latest slot in which seq was used
-	unstored grace.Failures // of gossiped bundles
+	signed   uint64              // the latest slot in which seq was used
+	unstored failurelog.Failures // of gossiped bundles
 }
 
 // Join joins the topics and serves the request protocols.

@@ -25,7 +25,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/backoff"
-	"github.com/phantom-paradox/paradox/internal/grace"
+	"github.com/phantom-paradox/paradox/internal/failurelog"
 	"github.com/phantom-paradox/paradox/internal/httpclient"
 	"github.com/phantom-paradox/paradox/wire"
 )
@@ -71,7 +71,7 @@ type Caller struct {
 	cfg    Config
 	signer *standardwebhooks.Webhook
 	client *http.Client
-	failed grace.Failures
+	failed failurelog.Failures
 
 	calling   sync.Mutex // calling is held during a call, so that the service gets one at a time.
 	notBefore time.Time  // notBefore is the end of the pause that the service asked for. calling guards it.

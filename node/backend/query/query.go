@@ -15,7 +15,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/grace"
+	"github.com/phantom-paradox/paradox/internal/failurelog"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/admission"
 	"github.com/phantom-paradox/paradox/node/backend/eventindex"
@@ -60,7 +60,7 @@ type Reader struct {
 	holdersLimit *rate.Limiter // questions to the members
 
 	storing  sync.Mutex // guards unstored
-	unstored grace.Failures
+	unstored failurelog.Failures
 }
 
 // New returns a Reader.

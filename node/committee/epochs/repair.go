@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/internal/backoff"
-	"github.com/phantom-paradox/paradox/internal/grace"
+	"github.com/phantom-paradox/paradox/internal/failurelog"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
@@ -18,7 +18,7 @@ const pollEvery = time.Second
 func (k *Keeper) Run(ctx context.Context) error {
 	var (
 		repaired uint64
-		failures grace.Failures
+		failures failurelog.Failures
 	)
 
 	for {

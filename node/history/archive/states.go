@@ -13,7 +13,7 @@ import (
 
 	"github.com/libp2p/go-libp2p/core/peer"
 
-	"github.com/phantom-paradox/paradox/internal/grace"
+	"github.com/phantom-paradox/paradox/internal/failurelog"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/statesync/snapshot"
@@ -56,7 +56,7 @@ type States struct {
 
 	mu       sync.Mutex
 	proven   *snapshot.Staged // the vault's events begin at it: the node takes it next
-	failures grace.Failures
+	failures failurelog.Failures
 	sought   time.Time // when Settled first asked peers
 
 	height uint64 // of the newest call

@@ -1,6 +1,6 @@
-// Package grace decides how a failure that repeats is logged. Much fails in the first minute of a node and passes by itself, since its peers
-// start too; a warning about it would only alarm its operator. What lasts is a warning.
-package grace
+// Package failurelog decides how a failure that repeats is logged. Much fails in the first minute of a node and passes
+// by itself, since its peers start too; a warning about it would only alarm its operator. What lasts is a warning.
+package failurelog
 
 import (
 	"log/slog"

@@ -1,4 +1,4 @@
-package grace
+package failurelog
 
 import (
 	"log/slog"
