@@ -29,7 +29,7 @@ func moneyAreas() []moneyArea {
 		{dir: "cli/internal/pasted", patterns: "*"},
 		{dir: "cli/internal/phrase", patterns: "*"},
 		{dir: "chain/wallet", patterns: "entryindex keyless signer", tests: "AnIndex|Signer|WithoutConfirmed"},
-		{dir: "clients/go", patterns: "outbox_equal", tests: "EqualPayment|UsersOfTheNonce"},
+		{dir: "clients/go", patterns: "outbox_duplicates", tests: "EqualPayment|UsersOfTheNonce"},
 		{dir: "clients/go", patterns: "outbox_undone", tests: "Undo"},
 		{dir: "clients/go", patterns: "signer", tests: "Signer"},
 		{dir: "clients/go", patterns: "opinions* outbox* proof_*", simulator: lives},

@@ -8,19 +8,25 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 )
 
-// An equal payment under the nonce of a reference is either the same debt, paid from another device, or a second one.
-// Only the user can tell, so the outbox names that payment.
+// A payment is lost when another intent takes its nonce. If that intent has the same content, it is a possible
+// duplicate: either the same debt, paid from another device, or a second debt. Only the user can tell, so the outbox
+// reports its id as [Sent.EqualPayment].
 
-// noteEqual notes whether the intent that has the nonce of a job is such a payment. u may be nil.
-func (c *call) noteEqual(ctx context.Context, p *prover, j *job, u *nonceUser) {
+// noteDuplicate sets the field equal of a job's record, if the intent that has taken its nonce is a possible duplicate.
+// u is that intent, or nil if it is not known.
+func (c *call) noteDuplicate(ctx context.Context, p *prover, j *job, u *nonceUser) {
 	r := j.record
 	if j.isRefund() || r.last().Kind != intent.Pay {
 		return
 	}
 
-	if r.note != lostSuffix {
+	isStoredAsLost := r.note == lostSuffix
+	maySignAgain := j.state.Renews.Lost // The caller allows a new nonce for a lost payment.
+
+	if !isStoredAsLost {
 		r.equal = nil
-	} else if r.equal == nil && !j.state.Renews.Lost { // Each note that 0.9.0 or earlier has written is empty.
+	} else if r.equal == nil && !maySignAgain {
+		// 0.9.0 and earlier releases have not stored the id of a duplicate, so the nodes are asked for it.
 		u = p.userOf(ctx, j.Detail, intentsOf(r.attempts)...)
 	}
 
@@ -41,7 +47,7 @@ func (r OutboxReader) EqualPayment(ctx context.Context, node *Client, f *network
 
 	p := node.newProver(f)
 	user, _ := stored.findUser(ctx, p, "")
-	c.noteEqual(ctx, p, &job{record: stored}, user)
+	c.noteDuplicate(ctx, p, &job{record: stored}, user)
 
 	return stored.equal
 }
@@ -59,8 +65,8 @@ func (c *call) hasReferenceFor(s *intent.Signed) bool {
 	return c.named[s.Sig]
 }
 
-// readEqual returns the id in the note of a lost record, or nil.
-func readEqual(path string) *intent.ID {
+// readDuplicate returns the id in the file that marks a record as lost, or nil.
+func readDuplicate(path string) *intent.ID {
 	text, _ := os.ReadFile(path) // Without an id, the nodes are asked again.
 
 	id, err := intent.ParseID(string(text))
