@@ -26,14 +26,15 @@ func Document(r io.Reader, limit int64) ([]byte, error) {
 		switch {
 		case err != nil && !errors.Is(err, io.EOF):
 			return nil, err
-		case errors.Is(err, io.EOF), needsNoMore(text):
+		case errors.Is(err, io.EOF), canStopReading(text):
 			return text, nil
 		}
 	}
 }
 
-// needsNoMore reports whether a text has a whole object, or something else before the end of a line.
-func needsNoMore(text []byte) bool {
+// canStopReading reports whether more input cannot help. That is so if the text begins with a complete JSON object.
+// It is also so after a syntax error or a value of another kind, once that line has ended.
+func canStopReading(text []byte) bool {
 	text = Decode(text)
 	d := jsontext.NewDecoder(bytes.NewReader(text), allowHalfPairs)
 	isObject := d.PeekKind() == '{'
