@@ -35,7 +35,7 @@ import { objectionTo } from './witnesses.js';
 // How long a call waits for nodes that only get a copy of its intent, in milliseconds.
 const spreadWait = 1_000;
 
-/** The parts of the outbox that a course uses. */
+/** The parts of the outbox that a call uses. */
 export interface CourseParts {
   readonly sender: Sender;
   readonly nonces: Nonces;
@@ -46,8 +46,8 @@ export interface CourseParts {
 /** The result of a call, or nothing if the next action must follow. */
 type Outcome = Promise<SentIntent | undefined>;
 
-/** A Course takes a wish from a call to its report. */
-export class Course {
+/** A Call takes one wish from its arguments to its report. */
+export class Call {
   /** The status that has proven the wish paid. */
   settled: KnownStatus | undefined;
   private readonly network: Network;
