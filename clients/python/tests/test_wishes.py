@@ -8,29 +8,31 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from paradox import Status, _wish
+from paradox import Status, _outboxstate
 
 ROWS = json.loads((Path(__file__).parents[3] / "docs/spec/vectors/wishes.json").read_text())["rows"]
 
 
-def event_of(e: dict[str, Any]) -> _wish.Event:
+def event_of(e: dict[str, Any]) -> _outboxstate.Event:
     if "hint" in e:
-        return _wish.Hint(e["hint"])
+        return _outboxstate.Hint(e["hint"])
     if "proof" in e:
-        return _wish.Proof(e["proof"], Status("", "settled"))
+        return _outboxstate.Proof(e["proof"], Status("", "settled"))
     if e["call"] == "repeat":
-        return _wish.Repeat(tuple(e.get("renews", ())))
+        return _outboxstate.Repeat(tuple(e.get("renews", ())))
     if e["call"] == "correct":
-        return _wish.Correct()
-    return _wish.Restart() if e["call"] == "restart" else _wish.OtherKey(e["told"])
+        return _outboxstate.Correct()
+    return _outboxstate.Restart() if e["call"] == "restart" else _outboxstate.OtherKey(e["told"])
 
 
 def failures(step: Any) -> Iterator[str]:
     for row in ROWS:
         record, wanted = row["record"], row["want"]
         for stage in record["stages"]:
-            wish = _wish.Wish(stage, tuple(record.get("renews", ())), record.get("cancel", False))
-            after = _wish.Wish(wanted.get("stage", stage), tuple(wanted.get("renews", wish.renews)), wish.cancel)
+            wish = _outboxstate.Wish(stage, tuple(record.get("renews", ())), record.get("cancel", False))
+            after = _outboxstate.Wish(
+                wanted.get("stage", stage), tuple(wanted.get("renews", wish.renews)), wish.cancel
+            )
             got, want = step(wish, event_of(row["event"])), (after, wanted["actions"])
             if got != want:
                 yield f"{row['name']}: from {wish}: got {got}, want {want}"
@@ -60,15 +62,15 @@ def mutations(tree: ast.AST) -> Iterator[str]:
 
 class Wishes(unittest.TestCase):
     def test_every_row_holds(self) -> None:
-        self.assertEqual(list(failures(_wish.step)), [])
+        self.assertEqual(list(failures(_outboxstate.step)), [])
 
     def test_each_condition_has_a_row_that_fails_without_it(self) -> None:
-        tree = ast.parse(inspect.getsource(_wish))
+        tree = ast.parse(inspect.getsource(_outboxstate))
         tree.body = [node for node in tree.body if isinstance(node, ast.FunctionDef)]
 
         unnoticed = []
         for mutation in mutations(tree):
-            names = dict(vars(_wish))
+            names = dict(vars(_outboxstate))
             exec(compile(tree, "mutant", "exec"), names)
             try:
                 if not any(failures(names["step"])):

@@ -7,12 +7,12 @@ import type { Intent, Network, SignedIntent } from '@phantom-paradox/core';
 
 import { isTaken, tolerance } from './bidstatus.js';
 import type { Inquiry } from './bidstatus.js';
-import { decide } from './fate.js';
-import type { Action, Event, Fate, Report } from './fate.js';
 import { keepNonceOf } from './holds.js';
 import { secretName } from './names.js';
 import type { Nonces } from './nonces.js';
 import type { OutboxRecord, OutboxStore } from './outbox.js';
+import { decide } from './outboxstate.js';
+import type { Action, Event, Fate, Report } from './outboxstate.js';
 import { isOf } from './plan.js';
 import type { SentIntent, WishPlan } from './plan.js';
 import { Search, ownProof } from './proofs.js';

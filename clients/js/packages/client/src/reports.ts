@@ -6,8 +6,8 @@ import {
 } from '@phantom-paradox/core';
 import type { RefusalCode } from '@phantom-paradox/core';
 
-import type { Fate, Hint, Report } from './fate.js';
 import type { OutboxRecord } from './outbox.js';
+import type { Fate, Hint, Report } from './outboxstate.js';
 import type { SentIntent } from './plan.js';
 
 /** The last that the nodes have said of a wish: the signature that one of them has, or an error. */

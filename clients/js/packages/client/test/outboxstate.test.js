@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { load } from '../../core/test/vectors.js';
-import { decide } from '../dist/fate.js';
+import { decide } from '../dist/outboxstate.js';
 
 for (const { name, record, event, want } of load('docs/spec/vectors/wishes.json').rows) {
   test(`wishes.json: ${name}`, () => {
