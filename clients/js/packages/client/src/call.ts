@@ -7,6 +7,7 @@ import type { Intent, Network, SignedIntent } from '@phantom-paradox/core';
 
 import { isTaken, tolerance } from './bidstatus.js';
 import type { Inquiry } from './bidstatus.js';
+import { duplicateOf, withDuplicate } from './duplicates.js';
 import { keepNonceOf } from './holds.js';
 import { secretName } from './names.js';
 import type { Nonces } from './nonces.js';
@@ -29,7 +30,6 @@ import { abortable, timeoutSignal } from './signals.js';
 import type { IntentStatus } from './status.js';
 import { Survey, conflictWith, doubtIn, doubtOfAge, otherKeyEvent, statusesOf } from './survey.js';
 import type { KnownStatus } from './survey.js';
-import { twinOf, withTwin } from './twins.js';
 import { objectionTo } from './witnesses.js';
 
 // How long a call waits for nodes that only get a copy of its intent, in milliseconds.
@@ -488,8 +488,8 @@ export class Call {
     this.parts.onReport(kept);
 
     if (advisesRenewal(outcome, report)) {
-      const twin = await twinOf(this.inquiry, signaturesOf(this.network, record), record.omitted, this.found).catch(() => undefined);
-      throw twin === undefined ? outcome : withTwin(outcome, twin);
+      const twin = await duplicateOf(this.inquiry, signaturesOf(this.network, record), record.omitted, this.found).catch(() => undefined);
+      throw twin === undefined ? outcome : withDuplicate(outcome, twin);
     }
     if (outcome instanceof Error) {
       throw outcome;

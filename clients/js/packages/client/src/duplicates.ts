@@ -16,7 +16,7 @@ const areEqual = (a: Intent, b: Intent): boolean =>
  * outbox. `signatures` are the signed versions of the payment, the newest last, and `omitted` has the times of those
  * that the outbox has not kept. `found` is the intent that uses the nonce, if the caller knows it already.
  */
-export async function twinOf(
+export async function duplicateOf(
   inquiry: Inquiry, signatures: readonly Intent[], omitted?: readonly number[], found?: Finding,
 ): Promise<IntentId | undefined> {
   const { settings, nodes, signal } = inquiry;
@@ -34,7 +34,7 @@ export async function twinOf(
 }
 
 /** Returns an error of the same kind that names the twin, and advises a renewal only if the user owes both payments. */
-export function withTwin(error: ParadoxError, twin: IntentId): Error {
+export function withDuplicate(error: ParadoxError, twin: IntentId): Error {
   const advice = `is that of the equal payment ${twin}, which may be this very one from another device; only if you owe both, renew this one`;
   const refusal = refusalIn(error);
   if (refusal !== undefined) {
