@@ -59,7 +59,17 @@ linters:
     depguard:
       rules:
         pure:
-          files: ["**/intent/*.go", "**/network/*.go", "**/netting/*.go", "**/ledger/*.go", "**/leader/*.go", "**/agreement/*.go", "**/sheets/paid/*.go", "**/invoicename/*.go", "**/node/committee/liveness/*.go", "!$test"]
+          files:
+            - "${base-path}/intent/*.go"
+            - "${base-path}/network/*.go"
+            - "${base-path}/netting/*.go"
+            - "${base-path}/ledger/*.go"
+            - "${base-path}/leader/*.go"
+            - "${base-path}/agreement/*.go"
+            - "${base-path}/sheets/paid/*.go"
+            - "${base-path}/sheets/invoicename/*.go"
+            - "${base-path}/node/committee/liveness/*.go"
+            - "!$test"
           list-mode: lax
           allow:
             - github.com/gagliardetto/solana-go/base58 # text alone
@@ -107,19 +117,19 @@ linters:
           deny:
             - { pkg: github.com/phantom-paradox/paradox/cli$, desc: "only the program's main package imports its commands" }
         p2p:
-          files: ["**/p2p/**/*.go", "!$test"]
+          files: ["${base-path}/p2p/**.go", "!$test"]
           deny:
             - { pkg: github.com/phantom-paradox/paradox/storage, desc: "node hands p2p what it needs" }
             - { pkg: github.com/phantom-paradox/paradox/chain, desc: "node hands p2p what it needs" }
             - { pkg: github.com/phantom-paradox/paradox/node, desc: "arrows point one way" }
         storage:
-          files: ["**/storage/**/*.go", "!$test"]
+          files: ["${base-path}/storage/**.go", "!$test"]
           deny:
             - { pkg: github.com/phantom-paradox/paradox/p2p, desc: "node hands storage what it needs" }
             - { pkg: github.com/phantom-paradox/paradox/chain, desc: "node hands storage what it needs" }
             - { pkg: github.com/phantom-paradox/paradox/node, desc: "arrows point one way" }
         chain:
-          files: ["${base-path}/chain/**/*.go", "!$test"]
+          files: ["${base-path}/chain/**.go", "!$test"]
           deny:
             - { pkg: github.com/phantom-paradox/paradox/p2p, desc: "node hands chain what it needs" }
             - { pkg: github.com/phantom-paradox/paradox/storage, desc: "node hands chain what it needs" }
@@ -135,7 +145,7 @@ linters:
           files: ["${base-path}/chain/watch/*.go", "${base-path}/chain/settle/*.go", "${base-path}/chain/inspect/*.go", "${base-path}/chain/wallet/*.go", "!$test"]
           deny: *chainJobs
         chain-vault:
-          files: ["${base-path}/chain/vault/**/*.go", "${base-path}/chain/rpc/*.go", "!$test"]
+          files: ["${base-path}/chain/vault/**.go", "${base-path}/chain/rpc/*.go", "!$test"]
           deny:
             - { pkg: github.com/phantom-paradox/paradox/chain$, desc: "bytes of the vault and endpoints know no reader" }
         helpers:
@@ -144,7 +154,7 @@ linters:
           allow:
             - github.com/phantom-paradox/paradox/internal/
           deny:
-            - { pkg: github.com/phantom-paradox/paradox, desc: "every folder imports internal/, so it imports none; a workflow belongs in cli/internal" }
+            - { pkg: github.com/phantom-paradox/paradox, desc: "every folder imports internal/, so it imports none; a package goes beside its subject" }
         akash:
           files: ["${base-path}/akash/*.go", "${base-path}/akash/*/*.go", "!$test"]
           deny:
@@ -153,7 +163,7 @@ linters:
             - { pkg: github.com/phantom-paradox/paradox/chain, desc: "akash stands beside node, and knows text only" }
             - { pkg: github.com/phantom-paradox/paradox/node, desc: "akash stands beside node, and knows text only" }
         node:
-          files: ["**/node/**/*.go", "!$test"]
+          files: ["${base-path}/node/**.go", "!$test"]
           deny:
             - { pkg: github.com/phantom-paradox/paradox/testnet, desc: "arrows point one way" }
         node-parts:
@@ -164,6 +174,22 @@ linters:
           files: ["${base-path}/wire/*.go", "${base-path}/clients/go/*.go", "!$test"]
           deny:
             - { pkg: github.com/phantom-paradox/paradox/node, desc: "clients need nothing of a node" }
+        sheets:
+          files: ["${base-path}/sheets/**.go", "!$test"]
+          deny:
+            - { pkg: github.com/phantom-paradox/paradox/node, desc: "sheets reach a network only as a client" }
+            - { pkg: github.com/phantom-paradox/paradox/p2p, desc: "sheets reach a network only as a client" }
+            - { pkg: github.com/phantom-paradox/paradox/storage, desc: "sheets reach a network only as a client" }
+            - { pkg: github.com/phantom-paradox/paradox/testnet, desc: "sheets reach a network only as a client" }
+            - { pkg: github.com/phantom-paradox/paradox/akash, desc: "sheets reach a network only as a client" }
+        below-sheets:
+          files: ["$all", "!${base-path}/cli/**.go", "!${base-path}/sheets/**.go", "!${base-path}/test/**.go", "!$test"]
+          deny:
+            - { pkg: github.com/phantom-paradox/paradox/sheets/, desc: "the core reads no spreadsheets" }
+        product:
+          files: ["$all", "!${base-path}/test/**.go", "!$test"]
+          deny:
+            - { pkg: github.com/phantom-paradox/paradox/test/, desc: "only tests import test/" }
   exclusions:
     presets: [std-error-handling]
     rules:
