@@ -15,7 +15,7 @@ import (
 	"testing"
 )
 
-var update = flag.Bool("update", false, "draw the pictures of docs/architecture.md again")
+var update = flag.Bool("update", false, "draw the picture of docs/architecture.md again")
 
 const module = "github.com/phantom-paradox/paradox/"
 
@@ -57,23 +57,22 @@ func graph(t *testing.T, group func(elements []string) string) map[string][]stri
 
 // top groups the product's packages by their top directory.
 func top(elements []string) string {
-	if slices.Contains([]string{"internal", "ops", "tools", "web"}, elements[0]) {
+	if slices.Contains([]string{"internal", "ops", "test", "tools"}, elements[0]) {
 		return ""
 	}
 	return elements[0]
 }
 
-// inside groups the packages of a top directory by the next one. It leaves out the simulator of the engine, which
-// assembles nodes for tests.
+// inside groups the packages of a directory by the next one.
 func inside(dir string) func([]string) string {
 	return func(elements []string) string {
-		if elements[0] != dir || len(elements) > 1 && elements[1] == "internal" {
+		rest, isInside := strings.CutPrefix(path.Join(elements...), dir+"/")
+		if !isInside {
 			return ""
 		}
-		if strings.HasPrefix(path.Join(elements...), "test/sim/enginesim") {
-			return ""
-		}
-		return path.Join(elements[:min(2, len(elements))]...)
+
+		folder, _, _ := strings.Cut(rest, "/")
+		return folder
 	}
 }
 
@@ -92,16 +91,29 @@ func TestThePageListsEveryTopDirectory(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := graph(t, top)
 
-	for _, row := range regexp.MustCompile("(?m)^\\| `([\\w/]+)` \\|").FindAllSubmatch(page, -1) {
-		if _, err := os.Stat("../../../" + string(row[1])); err != nil {
-			t.Errorf("docs/architecture.md has a row for %s, want only packages that exist", row[1])
+	_, tree, _ := strings.Cut(string(page), "```text\n")
+	tree, _, _ = strings.Cut(tree, "```")
+
+	parent := ""
+	for _, line := range regexp.MustCompile(`(?m)^( *)(\w+/) `).FindAllStringSubmatch(tree, -1) {
+		folder := parent + line[2]
+		if line[1] == "" {
+			folder = line[2]
+			parent = folder
 		}
-		delete(want, string(row[1]))
+
+		if _, err := os.Stat("../../../" + folder); err != nil {
+			t.Errorf("the tree in docs/architecture.md has %s, want only folders that exist", folder)
+		}
 	}
-	for name := range want {
-		t.Errorf("docs/architecture.md has no row for %s, want one", name)
+
+	for _, group := range []func([]string) string{top, inside("node")} {
+		for folder := range graph(t, group) {
+			if !regexp.MustCompile(`(?m)(^| )` + folder + "/ ").MatchString(tree) {
+				t.Errorf("the tree in docs/architecture.md lacks %s/, want it there", folder)
+			}
+		}
 	}
 }
 
@@ -111,26 +123,27 @@ func TestThePageMapsEveryFolderOfInternal(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for folder := range graph(t, inside("internal")) {
-		if !strings.Contains(string(page), "`"+path.Base(folder)+"`") {
-			t.Errorf("docs/architecture.md lacks %s, want it in the table of internal", folder)
+	for _, dir := range []string{"internal", "cli/internal"} {
+		for folder := range graph(t, inside(dir)) {
+			if !strings.Contains(string(page), "`"+folder+"`") {
+				t.Errorf("docs/architecture.md lacks %s, want it in the table of %s", folder, dir)
+			}
 		}
 	}
 }
 
 func TestTheDrawingsShowTheImports(t *testing.T) {
-	for file, want := range map[string]string{
-		"../../../docs/img/packages.svg": draw("Paradox", graph(t, top)),
-		"../../../docs/img/node.svg":     draw("node", graph(t, inside("node"))),
-	} {
-		if *update {
-			if err := os.WriteFile(file, []byte(want), 0o644); err != nil {
-				t.Fatal(err)
-			}
+	const file = "../../../docs/img/packages.svg"
+
+	want := draw("Paradox", graph(t, top))
+	if *update {
+		if err := os.WriteFile(file, []byte(want), 0o644); err != nil {
+			t.Fatal(err)
 		}
-		if got, err := os.ReadFile(file); err != nil || string(got) != want {
-			t.Errorf("%s differs from go list (%v); run go test ./test/repo/architecture -update", file, err)
-		}
+	}
+
+	if got, err := os.ReadFile(file); err != nil || string(got) != want {
+		t.Errorf("%s differs from go list (%v); run go test ./test/repo/architecture -update", file, err)
 	}
 }
 
