@@ -9047,100 +9047,6 @@ async function closeEarlier({ settings }, key, { id, signed, state }) {
   }
 }
 
-// packages/client/dist/fate.js
-var allEnds = ["expired", "dropped", "lost"];
-var finalReports = {
-  paid: "report_paid",
-  lost: "report_unpaid",
-  foreign: "report_foreign"
-};
-var anew = { stage: "new", actions: ["sign_new"] };
-function decide(fate, event) {
-  return { ...fate, ...changeOf(fate, event) };
-}
-function changeOf(fate, event) {
-  if ("proof" in event) {
-    return afterProof(fate, event);
-  }
-  const final = finalReports[fate.stage];
-  if ("hint" in event) {
-    return final === void 0 ? afterHint(fate, event) : { actions: [final] };
-  }
-  switch (event.call) {
-    case "repeat":
-      return afterRepeat(fate, event);
-    case "correct":
-      return final === void 0 ? { stage: "refused", actions: ["seek", "renew"] } : { actions: [final] };
-    case "restart":
-      return { actions: fate.stage === "uncertain" ? ["send"] : [] };
-    case "other_key":
-      return passesOn(fate, event) ? anew : { actions: ["report_conflict"] };
-  }
-}
-function passesOn({ stage }, { told }) {
-  return told === "dropped" && stage !== "paid" || told === "unknown" && stage === "barred";
-}
-function afterRepeat({ stage }, { renews }) {
-  if (stage === "lost" && renews.includes("lost")) {
-    return anew;
-  }
-  const final = finalReports[stage];
-  return final === void 0 ? { renews, actions: ["send"] } : { actions: [final] };
-}
-function afterHint({ stage, renews, cancel }, { hint }) {
-  const mayHaveArrived = stage === "uncertain" || stage === "stalled" || stage === "taken";
-  const refused2 = mayHaveArrived ? stage : "refused";
-  const withheld = stage === "uncertain" ? "stalled" : refused2;
-  const failed = stage === "new" || stage === "refused" ? { stage: "refused", actions: ["report"] } : { actions: ["report_uncertain"] };
-  const renewal = { renews: renews.filter((end) => end === "lost"), actions: ["renew"] };
-  const taken = { stage: "taken", actions: ["report"] };
-  if (cancel && stage === "new" && (hint === "nonce_used" || hint === "equivocation")) {
-    return failed;
-  }
-  switch (hint) {
-    case "unanswered":
-      return { stage: "uncertain", actions: [] };
-    case "unsent":
-      return failed;
-    case "silence":
-      return { stage: "uncertain", actions: ["report_uncertain"] };
-    case "held":
-      return taken;
-    case "settled":
-      return { stage: "taken", actions: ["seek", "report_pending"] };
-    case "refusal":
-      return { stage: withheld, actions: ["report"] };
-    case "session_over":
-      if (mayHaveArrived) {
-        return { stage: "stalled", actions: ["report"] };
-      }
-      return { stage: stage === "refused" ? stage : "barred", actions: ["report"] };
-    case "expired":
-      return renews.includes("expired") ? renewal : failed;
-    case "nonce_used":
-      return { stage: refused2, actions: ["seek", "report_uncertain"] };
-    case "equivocation":
-      return { stage: withheld, actions: ["seek", "report"] };
-    case "dropped":
-      return renews.includes("dropped") ? { ...renewal, stage: "refused", actions: ["seek", "renew"] } : { stage: "refused", actions: ["seek", "report"] };
-    case "stalled":
-      return { stage: "stalled", actions: ["report"] };
-    case "left_over":
-      return renews.includes("expired") ? { ...renewal, stage: "stalled" } : taken;
-    case "foreign":
-      return stage === "new" ? { stage: "foreign", actions: ["report_foreign"] } : taken;
-  }
-}
-function afterProof({ stage, renews }, { proof }) {
-  if (proof === "own" && stage === "foreign") {
-    return { actions: ["report_foreign"] };
-  }
-  if (proof === "own" || stage === "paid") {
-    return { stage: "paid", actions: ["report_paid"] };
-  }
-  return renews.includes("lost") ? { ...anew, renews: [] } : { stage: "lost", actions: ["report_unpaid"] };
-}
-
 // packages/client/dist/successors.js
 var successorOf = (ask) => ({ ...ask, nonce: ask.nonce + nonceWindow });
 var offerReference = (first) => `paradox offer ${first}`;
@@ -9331,6 +9237,100 @@ var Offers = class {
     return { reference, wish: "upkeep", named: true, known: true, id: intentId(network, intent), text: intentText(network, intent) };
   }
 };
+
+// packages/client/dist/outboxstate.js
+var allEnds = ["expired", "dropped", "lost"];
+var finalReports = {
+  paid: "report_paid",
+  lost: "report_unpaid",
+  foreign: "report_foreign"
+};
+var anew = { stage: "new", actions: ["sign_new"] };
+function decide(fate, event) {
+  return { ...fate, ...changeOf(fate, event) };
+}
+function changeOf(fate, event) {
+  if ("proof" in event) {
+    return afterProof(fate, event);
+  }
+  const final = finalReports[fate.stage];
+  if ("hint" in event) {
+    return final === void 0 ? afterHint(fate, event) : { actions: [final] };
+  }
+  switch (event.call) {
+    case "repeat":
+      return afterRepeat(fate, event);
+    case "correct":
+      return final === void 0 ? { stage: "refused", actions: ["seek", "renew"] } : { actions: [final] };
+    case "restart":
+      return { actions: fate.stage === "uncertain" ? ["send"] : [] };
+    case "other_key":
+      return passesOn(fate, event) ? anew : { actions: ["report_conflict"] };
+  }
+}
+function passesOn({ stage }, { told }) {
+  return told === "dropped" && stage !== "paid" || told === "unknown" && stage === "barred";
+}
+function afterRepeat({ stage }, { renews }) {
+  if (stage === "lost" && renews.includes("lost")) {
+    return anew;
+  }
+  const final = finalReports[stage];
+  return final === void 0 ? { renews, actions: ["send"] } : { actions: [final] };
+}
+function afterHint({ stage, renews, cancel }, { hint }) {
+  const mayHaveArrived = stage === "uncertain" || stage === "stalled" || stage === "taken";
+  const refused2 = mayHaveArrived ? stage : "refused";
+  const withheld = stage === "uncertain" ? "stalled" : refused2;
+  const failed = stage === "new" || stage === "refused" ? { stage: "refused", actions: ["report"] } : { actions: ["report_uncertain"] };
+  const renewal = { renews: renews.filter((end) => end === "lost"), actions: ["renew"] };
+  const taken = { stage: "taken", actions: ["report"] };
+  if (cancel && stage === "new" && (hint === "nonce_used" || hint === "equivocation")) {
+    return failed;
+  }
+  switch (hint) {
+    case "unanswered":
+      return { stage: "uncertain", actions: [] };
+    case "unsent":
+      return failed;
+    case "silence":
+      return { stage: "uncertain", actions: ["report_uncertain"] };
+    case "held":
+      return taken;
+    case "settled":
+      return { stage: "taken", actions: ["seek", "report_pending"] };
+    case "refusal":
+      return { stage: withheld, actions: ["report"] };
+    case "session_over":
+      if (mayHaveArrived) {
+        return { stage: "stalled", actions: ["report"] };
+      }
+      return { stage: stage === "refused" ? stage : "barred", actions: ["report"] };
+    case "expired":
+      return renews.includes("expired") ? renewal : failed;
+    case "nonce_used":
+      return { stage: refused2, actions: ["seek", "report_uncertain"] };
+    case "equivocation":
+      return { stage: withheld, actions: ["seek", "report"] };
+    case "dropped":
+      return renews.includes("dropped") ? { ...renewal, stage: "refused", actions: ["seek", "renew"] } : { stage: "refused", actions: ["seek", "report"] };
+    case "stalled":
+      return { stage: "stalled", actions: ["report"] };
+    case "left_over":
+      return renews.includes("expired") ? { ...renewal, stage: "stalled" } : taken;
+    case "foreign":
+      return stage === "new" ? { stage: "foreign", actions: ["report_foreign"] } : taken;
+  }
+}
+function afterProof({ stage, renews }, { proof }) {
+  if (proof === "own" && stage === "foreign") {
+    return { actions: ["report_foreign"] };
+  }
+  if (proof === "own" || stage === "paid") {
+    return { stage: "paid", actions: ["report_paid"] };
+  }
+  return renews.includes("lost") ? { ...anew, renews: [] } : { stage: "lost", actions: ["report_unpaid"] };
+}
 
 // packages/client/dist/owner.js
 var maxSessions = 16;
@@ -12166,6 +12166,31 @@ async function readWebhook(network, call, now) {
   }
 }
 
+// packages/client/dist/duplicates.js
+var areEqual = (a, b) => a.kind === "pay" && b.kind === "pay" && a.to === b.to && a.mint === b.mint && a.amount === b.amount && a.memo === b.memo;
+async function duplicateOf(inquiry, signatures, omitted, found) {
+  const { settings, nodes, signal } = inquiry;
+  const own = signatures.at(-1);
+  if (own?.kind !== "pay") {
+    return void 0;
+  }
+  const holder = found ?? await new Search(inquiry, signatures, omitted).holder();
+  if (holder === void 0 || holder.isOwn || !areEqual(holder.intent, own) || nodes.given.has(holder.status.id)) {
+    return void 0;
+  }
+  const { id } = holder.status;
+  return await new Glance(settings, signal).at((store) => store.referenceOf(id)) === void 0 ? id : void 0;
+}
+function withDuplicate(error, twin) {
+  const advice = `is that of the equal payment ${twin}, which may be this very one from another device; only if you owe both, renew this one`;
+  const refusal2 = refusalIn(error);
+  if (refusal2 !== void 0) {
+    return new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...refusal2, field: "nonce", detail: advice }, { cause: error.cause });
+  }
+  const [fact] = error.message.split(";");
+  return Object.assign(error, { message: `${fact}; its nonce ${advice} (Paradox error ${error.code})` });
+}
+
 // packages/client/dist/plan.js
 function isOf(network, record, plan) {
   const { nonce, created } = parseIntentText(network, record.text);
@@ -12321,31 +12346,6 @@ var Survey = class _Survey {
   }
 };
 
-// packages/client/dist/twins.js
-var areEqual = (a, b) => a.kind === "pay" && b.kind === "pay" && a.to === b.to && a.mint === b.mint && a.amount === b.amount && a.memo === b.memo;
-async function twinOf(inquiry, signatures, omitted, found) {
-  const { settings, nodes, signal } = inquiry;
-  const own = signatures.at(-1);
-  if (own?.kind !== "pay") {
-    return void 0;
-  }
-  const holder = found ?? await new Search(inquiry, signatures, omitted).holder();
-  if (holder === void 0 || holder.isOwn || !areEqual(holder.intent, own) || nodes.given.has(holder.status.id)) {
-    return void 0;
-  }
-  const { id } = holder.status;
-  return await new Glance(settings, signal).at((store) => store.referenceOf(id)) === void 0 ? id : void 0;
-}
-function withTwin(error, twin) {
-  const advice = `is that of the equal payment ${twin}, which may be this very one from another device; only if you owe both, renew this one`;
-  const refusal2 = refusalIn(error);
-  if (refusal2 !== void 0) {
-    return new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...refusal2, field: "nonce", detail: advice }, { cause: error.cause });
-  }
-  const [fact] = error.message.split(";");
-  return Object.assign(error, { message: `${fact}; its nonce ${advice} (Paradox error ${error.code})` });
-}
-
 // packages/client/dist/witnesses.js
 var objections = ["pruned", "pending", "accepted", "settled"];
 async function lags(inquiry, only, { expires }, retryWait) {
@@ -12402,9 +12402,9 @@ async function objectionTo(inquiry, signatures, heard, began) {
   return testimonies.includes("unchecked") && !testimonies.includes("unpaid") ? slowError(saying("unchecked")) : nodes.slowBeside(saying("unpaid", "unchecked"), began, signal);
 }
 
-// packages/client/dist/course.js
+// packages/client/dist/call.js
 var spreadWait = 1e3;
-var Course = class {
+var Call = class {
   parts;
   inquiry;
   reference;
@@ -12776,8 +12776,8 @@ var Course = class {
     });
     this.parts.onReport(kept);
     if (advisesRenewal(outcome, report)) {
-      const twin = await twinOf(this.inquiry, signaturesOf(this.network, record), record.omitted, this.found).catch(() => void 0);
-      throw twin === void 0 ? outcome : withTwin(outcome, twin);
+      const twin = await duplicateOf(this.inquiry, signaturesOf(this.network, record), record.omitted, this.found).catch(() => void 0);
+      throw twin === void 0 ? outcome : withDuplicate(outcome, twin);
     }
     if (outcome instanceof Error) {
       throw outcome;
@@ -12819,9 +12819,9 @@ var Wishes = class {
     let settled;
     const attempt = async () => {
       const kept = await store.get(reference);
-      const course = new Course(this, this.inquiry(signal), reference, plan);
-      const sent2 = await (kept === void 0 ? course.begin() : course.repeat(kept));
-      settled = course.settled;
+      const call = new Call(this, this.inquiry(signal), reference, plan);
+      const sent2 = await (kept === void 0 ? call.begin() : call.repeat(kept));
+      settled = call.settled;
       return sent2;
     };
     const sent = await this.exclusive(reference, () => retrying(shared, attempt, signal), { forCall: signal, forProcess: signal });
@@ -12831,7 +12831,7 @@ var Wishes = class {
   }
   /** Sends the payment of a worker that seems to have died. Its failure is not that of the running call. */
   async finishFor(record, signal) {
-    await new Course(this, this.inquiry(signal), record.reference).restart(record).catch(unlessOvertaken).catch((error) => this.settings.onNotice({ node: "", error }));
+    await new Call(this, this.inquiry(signal), record.reference).restart(record).catch(unlessOvertaken).catch((error) => this.settings.onNotice({ node: "", error }));
   }
   /** Sends what earlier runs of the program signed and no node is known to have. It tries each record before it fails. */
   async resumeAll(signal) {
@@ -12862,7 +12862,7 @@ var Wishes = class {
       return record2 !== void 0 && this.isDue(record2, now) ? record2 : void 0;
     };
     try {
-      const restart = (record2) => record2 && new Course(this, this.inquiry(waits.forCall), reference).restart(record2);
+      const restart = (record2) => record2 && new Call(this, this.inquiry(waits.forCall), reference).restart(record2);
       return await this.exclusive(reference, () => unsent().then(restart), waits);
     } catch (error) {
       throwIfAborted2(waits.forCall);
@@ -12939,8 +12939,8 @@ var Wishes = class {
   async dropError({ id, why, intent = this.askedFor(id) }, signal) {
     const error = new ParadoxError(PARADOX_ERROR__CLIENT__DROPPED, { id, ...why });
     const mayHaveTwin = intent !== void 0 && why.code !== "cancelled";
-    const twin = mayHaveTwin ? await twinOf(this.inquiry(signal), [intent]).catch(() => void 0) : void 0;
-    return twin === void 0 ? error : withTwin(error, twin);
+    const twin = mayHaveTwin ? await duplicateOf(this.inquiry(signal), [intent]).catch(() => void 0) : void 0;
+    return twin === void 0 ? error : withDuplicate(error, twin);
   }
   /** Returns a stored attempt as a signed intent. */
   signedOf(attempt) {
