@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/internal/spreadsheet"
+	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
