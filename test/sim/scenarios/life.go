@@ -85,7 +85,7 @@ func newLife(t *testing.T, cast Cast, seed uint64, wish Wish) *life {
 
 	l.hasLiar = l.oneIn(2) && wish != Offer // Nothing proves that an ask is open.
 	nonceMemory := []time.Duration{longSession, 30 * 24 * time.Hour}[seed%2]
-	l.world = newWorld(t, nonceMemory, map[intent.Key]uint64{
+	l.world = newWorld(t, cast.Previous != nil, nonceMemory, map[intent.Key]uint64{
 		public(l.wallet): 50 * unit, public(l.payee): 50 * unit, public(l.bank): 10_000 * unit,
 	})
 

@@ -134,8 +134,12 @@ type callState struct {
 }
 
 // newWorld returns a network that remembers the nonces of a session key for nonceMemory after its last session.
-func newWorld(t *testing.T, nonceMemory time.Duration, funds map[intent.Key]uint64) *world {
+func newWorld(t *testing.T, hasLastRelease bool, nonceMemory time.Duration, funds map[intent.Key]uint64) *world {
 	file, members := consensustest.NewNetwork(t, 1, func(f *network.File) {
+		if hasLastRelease {
+			f.Version = 2 // The last release reads no other.
+		}
+
 		f.FeeBps = 10
 		f.MaxAge.Session = int64(nonceMemory.Seconds())
 		f.MaxAge.Ask = min(f.MaxAge.Ask, f.MaxAge.Session)
