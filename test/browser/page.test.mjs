@@ -404,7 +404,7 @@ test('pages are accessible', bounded, async (t) => {
       await page.goto(address + path)
       if (path === '/') await page.waitForSelector('#charts .tile')
       if (path === '/wallet') await page.getByRole('button', { name: 'Practice wallet' }).click()
-      if (path === checkout) await page.waitForSelector('#checkout .warning')
+      if (path === checkout) await page.waitForSelector('#checkout .warning:not(.stale-notice)')
       await page.evaluate(axe)
       const wrong = await page.evaluate(async () => {
         const { violations } = await window.axe.run({ runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa'] })
