@@ -35,11 +35,11 @@ else
 	@$(MAKE) --no-print-directory test-all
 endif
 
-test-all: $(if $(filter ./... ./chain% ./test% ./cli%,$(or $(PKG),./...)),svm-deps) ## all Go tests without a build tag, except make netns (needs Node 20 and curl)
+test-all: $(if $(filter ./... ./chain% ./test% ./cli%,$(or $(PKG),./...)),svm-deps) ## all Go tests without a build tag, except make netns (needs Node 26 and curl)
 	@.ci/test-all
 
 # The linter reads the packages that `go list` compiles, so formatting and the other languages come first: they answer in seconds.
-lint: formatted lint-new ## formatting, linters and types of every language but Rust (needs Python 3.11, shellcheck and the git history)
+lint: formatted lint-new ## formatting, linters and types of every language but Rust (needs Python 3.15, shellcheck and the git history)
 	.ci/dense
 	.ci/wsl
 	.ci/new-lines
@@ -50,7 +50,7 @@ fmt: ## gofmt -w, and the blank lines that wsl wants in new Go files
 	.ci/wsl --fix
 
 # Routes and metrics are read from generated pages, so the tests that compare those with the code come first.
-compat: tools postgres-deps ## the documented names are there, and the frozen data of each release opens (needs Linux and Python 3.11)
+compat: tools postgres-deps ## the documented names are there, and the frozen data of each release opens (needs Linux and Python 3.15)
 	.ci/gotest -run '^(TestMetricsPage|TestOpenAPIFile)$$' ./node ./node/api
 	.ci/postgres .ci/gotest -tags compat -count 1 -timeout 30m -run '$(or $(RUN),.)' -skip '^Test(Freeze|Upgrade)' ./test/compat
 

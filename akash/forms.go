@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strconv"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 )
 
 // Akash's schema allows several forms of some values (chain-sdk: go/sdl/sdl-input.schema.yaml). The types

@@ -4,7 +4,7 @@ import (
 	"context"
 	"encoding/json"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 )
 
 // A Role is a deployed node's part in its committee, as the node reports it at its ingress.

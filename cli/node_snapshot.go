@@ -47,8 +47,7 @@ func (s snapshotExportCmd) Run(ctx context.Context, a *app, c *config.Loaded) er
 	}
 
 	bar := a.bytesBar("writing ", 0)
-	out := bar.ProxyWriter(f)
-	err = setup.ExportSnapshot(ctx, &c.Config, out)
+	err = setup.ExportSnapshot(ctx, &c.Config, io.MultiWriter(f, bar))
 	bar.end(err)
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return errors.Join(err, os.Remove(s.File))
@@ -88,7 +87,7 @@ func (s snapshotImportCmd) Run(ctx context.Context, a *app, c *config.Loaded) er
 	var info *snapshot.Info
 	err := s.read(ctx, c.Config, func(r io.Reader, size int64) (err error) {
 		bar := a.bytesBar("importing ", size)
-		info, err = setup.ImportSnapshot(ctx, &c.Config, bar.ProxyReader(r))
+		info, err = setup.ImportSnapshot(ctx, &c.Config, io.TeeReader(r, bar))
 		bar.end(err)
 		if err != nil {
 			return fmt.Errorf("%s: %w", shownSource(s.File), err)
@@ -152,4 +151,11 @@ func (b *bytesBar) end(err error) {
 		b.Abort(true)
 	}
 	b.all.Wait()
+}
+
+// Write counts the bytes. A bar that has ended ignores them.
+func (b *bytesBar) Write(p []byte) (int, error) {
+	b.IncrBy(len(p))
+
+	return len(p), nil
 }

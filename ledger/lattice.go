@@ -66,7 +66,7 @@ func expand(key string, value []byte, out *[latticeBytes]byte) {
 
 	// A single chunk is its own root. The library's reader would start goroutines for 2 KiB of output.
 	const half = guts.MaxSIMD * guts.BlockSize
-	n := guts.CompressChunk(b, &guts.IV, 0, 0)
+	n := guts.CompressSlice(b, &guts.IV, 0, 0)
 	n.Flags |= guts.FlagRoot
 	n.Counter = 0
 	guts.CompressBlocks((*[half]byte)(out[:half]), n)

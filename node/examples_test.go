@@ -21,7 +21,7 @@ import (
 	"time"
 
 	"github.com/gagliardetto/solana-go"
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/needs"

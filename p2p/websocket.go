@@ -27,8 +27,8 @@ func anyCertificate() ws.Option {
 	return ws.WithTLSClientConfig(&tls.Config{InsecureSkipVerify: true})
 }
 
-// withoutHTTP2 returns a configuration that offers only HTTP/1.1, or nil for nil. WebSockets need nothing else, and in
-// Go before 1.26.9 any client can crash an HTTP/2 server (GO-2026-6617).
+// withoutHTTP2 returns a configuration that offers only HTTP/1.1, or nil for nil. WebSockets need nothing else, and
+// without the patch for GO-2026-6617, any client can crash an HTTP/2 server of Go.
 func withoutHTTP2(base *tls.Config) *tls.Config {
 	if base == nil {
 		return nil

@@ -31,12 +31,12 @@ js-quick-driven:
 	REFUSAL_CLIENT=js $(REFUSALS)
 	$(LIARS) -clients js,python
 
-game: build js-packages ## a testnet, a sponsor and the example game for two, with their data in dist/game (needs Node 20.19)
+game: build js-packages ## a testnet, a sponsor and the example game for two, with their data in dist/game (needs Node 26)
 	PATH="$$PWD/bin:$$PATH" DATA=dist/game SHELF="$${SHELF:-3}" node clients/js/examples/game/start.js
 
 .PHONY: agent
 x402: agent
-agent: build js-packages ## docs/build/agents.md on a testnet: an agent pays for a tool by use, and both sides print their books (needs Node 20.19 and curl)
+agent: build js-packages ## docs/build/agents.md on a testnet: an agent pays for a tool by use, and both sides print their books (needs Node 26 and curl)
 	@echo "This takes a minute or two, and prints its output at the end."
 	@node --test-reporter=dot clients/js/test/agent-guide.test.js
 
@@ -57,7 +57,7 @@ js-packages: js-build ## dist/js: the JavaScript packages, built and packed
 js-build: clients/js/node_modules/.package-lock.json
 	npm run build --prefix clients/js
 
-python: build clients/python/.venv/made ## the Python package in clients/python: the golden vectors, and a payment on a real network (needs Python 3.11)
+python: build clients/python/.venv/made ## the Python package in clients/python: the golden vectors, and a payment on a real network (needs Python 3.15)
 	PYTHONPATH=clients/python PYTHONDONTWRITEBYTECODE=1 clients/python/.venv/bin/python -m unittest discover --start-directory clients/python/tests
 	PYTHONPATH="$$PWD/clients/python" PYTHONDONTWRITEBYTECODE=1 PATH="$$PWD/clients/python/.venv/bin:$$PATH" SCENARIO_CLIENTS=python $(SCENARIOS)
 	PYTHONPATH="$$PWD/clients/python" PYTHONDONTWRITEBYTECODE=1 PATH="$$PWD/clients/python/.venv/bin:$$PATH" SIGNED_CLIENT=python $(SIGNED)

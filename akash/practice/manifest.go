@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 )
 
 // manifest answers with a lease's container, mounts and ports (provider: getManifestHandler in gateway/rest/router.go;

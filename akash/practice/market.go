@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 )
 
 // Traits are the ways in which a provider falls short. The zero value has all that a file can require.

@@ -142,7 +142,7 @@ func Installed(dir string) error {
 	}
 
 	if _, err := exec.LookPath("node"); err != nil {
-		return fmt.Errorf("%w: Node 20 or newer is not in the PATH", ErrNotInstalled)
+		return fmt.Errorf("%w: Node 26 or newer is not in the PATH", ErrNotInstalled)
 	}
 
 	if _, err := os.Stat(filepath.Join(dir, "server.cjs")); err != nil {

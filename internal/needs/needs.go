@@ -44,7 +44,7 @@ func SVM(t testing.TB) {
 	Unix(t)
 
 	if _, err := exec.LookPath("node"); err != nil {
-		t.Skip("Node 20 is missing: apt-get install nodejs npm, or brew install node; then make svm-deps")
+		t.Skip("Node 26 is missing: install it from nodejs.org, and run make svm-deps")
 	}
 
 	for dir, _ := os.Getwd(); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {

@@ -11,9 +11,8 @@ import (
 	"strconv"
 	"strings"
 
-	jsonv2 "github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
-	jsonv1 "github.com/go-json-experiment/json/v1"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 )
 
 // Options say how [Unmarshal] reads a text.
@@ -54,8 +53,8 @@ func Unmarshal(b []byte, v any, o Options) error {
 // forLibrary returns the options as the library takes them.
 func (o Options) forLibrary() jsonv2.Options {
 	options := jsonv2.JoinOptions(allowHalfPairs, jsonv2.RejectUnknownMembers(!o.Lenient),
-		jsonv2.MatchCaseInsensitiveNames(o.Typed), jsonv1.MatchCaseSensitiveDelimiter(true),
-		jsonv1.FormatDurationAsNano(true), jsonv1.FormatByteArrayAsArray(true))
+		jsonv2.MatchCaseInsensitiveNames(o.Typed), json.MatchCaseSensitiveDelimiter(true),
+		json.FormatDurationAsNano(true), json.FormatByteArrayAsArray(true))
 	if o.Lenient || o.Typed {
 		return options
 	}

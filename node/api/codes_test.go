@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/danielgtaylor/huma/v2"
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/phantom-paradox/paradox/node/api/reference"
 )

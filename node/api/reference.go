@@ -8,7 +8,7 @@ import (
 	"sync"
 	"text/template"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/phantom-paradox/paradox/node/api/pages"
 	"github.com/phantom-paradox/paradox/node/api/problem"

@@ -11,13 +11,13 @@ runs:
   steps:
     - uses: actions/setup-go@v6
       with:
-        go-version: "1.26.x"
+        go-version: "1.27.x"
         check-latest: true # patches fix advisories, and the runner's own copy may be weeks old
         cache: ${{ inputs.cache }}
         cache-dependency-path: "**/go.sum"
     - uses: actions/setup-node@v6
       with:
-        node-version: "24.11.1"
+        node-version: "26.15.1"
     - uses: actions/setup-python@v6
       with:
-        python-version: "3.11.9"
+        python-version-file: .python-version

@@ -17,7 +17,7 @@ func TestCheck(t *testing.T) {
 
 	dir := t.TempDir()
 	for name, text := range map[string]string{
-		"go.mod":                       "module example\n\ngo 1.26\n",
+		"go.mod":                       "module example\n\ngo 1.27\n",
 		"main.go":                      "package main\n\nfunc main() { here() }\n",
 		"here_" + runtime.GOOS + ".go": "package main\n\nfunc here() {}\n",
 		"main_freebsd_test.go":         "package main\n\nfunc here() { nowhere() }\n",
