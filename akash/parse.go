@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"regexp"
-	"sort"
 	"strings"
 
 	"go.yaml.in/yaml/v4"
@@ -75,25 +74,28 @@ func checkYAML(b []byte) error {
 		return checkNode(&root, maxDepth, &left)
 	}
 
-	// The library has no column, and its line is often where the enclosing block begins. The fault
-	// is where a prefix of the text begins to fail in the same way.
-	at := sort.Search(len(b), func(n int) bool {
-		other := yaml.Unmarshal(b[:n+1], new(yaml.Node))
-		return other != nil && other.Error() == err.Error()
-	})
-	problem := yamlPrefix.ReplaceAllString(err.Error(), "")
-	switch {
-	case at < len(b) && b[at] == '\t':
+	fault, ok := errors.AsType[*yaml.LoadError](err)
+	if !ok {
+		return &userfile.Error{Problem: notYAML}
+	}
+
+	problem := fault.Message
+	text := bytes.Runes(b)
+
+	switch at := fault.Mark.Index; {
+	case at < len(text) && text[at] == '\t':
 		problem = "YAML is indented with spaces, not tabs"
 	case userfile.MayBeSecret(problem), strings.Contains(problem, "anchor"): // A password may begin with *.
-		problem = "this is not valid YAML"
+		problem = notYAML
 	}
-	return userfile.ErrorAt(b, at, "%s", problem)
+
+	return &userfile.Error{Line: fault.Mark.Line, Column: fault.Mark.Column, Problem: problem}
 }
 
+// notYAML stands for a syntax error whose own words cannot be shown.
+const notYAML = "this is not valid YAML"
+
 var (
-	// yamlPrefix matches what the library puts before a syntax error.
-	yamlPrefix = regexp.MustCompile(`^yaml: (line \d+: )?`)
 	// wholeNumber matches a number that all readers of YAML understand alike.
 	wholeNumber = regexp.MustCompile(`^-?(0|[1-9]\d*)(\.0*)?$`)
 	// unclearNumber matches an octal number, infinity and NaN.
@@ -161,7 +163,7 @@ const maxFaults = 3
 // What the YAML library tells about Go types that the reader does not know.
 var (
 	unknownField = regexp.MustCompile(`field (\S+) not found in type \S+`)
-	wrongKind    = regexp.MustCompile(`cannot unmarshal !!\S+( ` + "`" + `[^` + "`" + `]*` + "`" + `)? into \S+`)
+	wrongKind    = regexp.MustCompile(`cannot construct !!\S+( ` + "`" + `[^` + "`" + `]*` + "`" + `)? into \S+`)
 )
 
 // explainYAML returns the faults that a decoder found, without the names of types.
