@@ -48,7 +48,7 @@ class _Call(NamedTuple):
     data: bytes
     accounts: tuple[bytes, ...]
 
-    def begins(self, other: "_Call") -> bool:
+    def begins(self, other: _Call) -> bool:
         """Reports whether another call is this one, perhaps with further accounts."""
         return self == other._replace(accounts=other.accounts[: len(self.accounts)])
 
@@ -157,5 +157,5 @@ def check_draft(file: NetworkFile, move: Move, transaction: bytes) -> None:
 
     # With the wrong one of the two token programs, a transaction fails.
     forms = [form for token in (_TOKEN, _TOKEN_2022) for form in _forms(file, move, token, calls)]
-    if not any(len(form) == len(calls) and all(map(_Call.begins, form, calls)) for form in forms):
+    if not any(len(form) == len(calls) and all(map(_Call.begins, form, calls, strict=True)) for form in forms):
         raise EncodingError(f"it does something other than the requested {move.name}")

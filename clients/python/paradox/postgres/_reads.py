@@ -4,12 +4,9 @@ import contextlib
 import threading
 from collections.abc import Callable, Iterator
 from concurrent.futures import Future
-from typing import TypeVar
 
 from .._forks import PerProcess
 from ._database import Database, UnavailableError
-
-_T = TypeVar("_T")
 
 _PATIENCE = 1.0  # seconds for which a read waits for a task. After one has taken longer, it waits for no other.
 _MAX_TASKS = 256  # each has a thread, and the tasks of a busy pool stay for as long as its timeout
@@ -33,7 +30,7 @@ class Reads:
         finally:
             self._thread.patience = outer
 
-    def run(self, task: Callable[[], _T]) -> _T:
+    def run[T](self, task: Callable[[], T]) -> T:
         """Returns the result of a task. During a read, it raises UnavailableError if that is late."""
         patience = getattr(self._thread, "patience", None)
         if patience is None:
@@ -51,7 +48,7 @@ class Reads:
         # A program's wrapper may have a connection only for the calling thread.
         return self._run_aside(task, threading.Event())
 
-    def _await(self, task: Callable[[], _T], patience: float) -> _T:
+    def _await[T](self, task: Callable[[], T], patience: float) -> T:
         switched = threading.Event()
         outcome = self._start(task, switched)
         try:
@@ -61,7 +58,7 @@ class Reads:
                 raise
         return outcome.result()  # Until then, the program's own statements could commit at once.
 
-    def _run_aside(self, task: Callable[[], _T], switched: threading.Event) -> _T:
+    def _run_aside[T](self, task: Callable[[], T], switched: threading.Event) -> T:
         outer = getattr(self._thread, "patience", None)
         self._thread.patience = None  # The tasks within a task need no further thread.
         try:
@@ -70,8 +67,8 @@ class Reads:
         finally:
             self._thread.patience = outer
 
-    def _start(self, task: Callable[[], _T], switched: threading.Event) -> Future[_T]:
-        outcome: Future[_T] = Future()
+    def _start[T](self, task: Callable[[], T], switched: threading.Event) -> Future[T]:
+        outcome: Future[T] = Future()
         slots = self._slots.get()
 
         def work() -> None:

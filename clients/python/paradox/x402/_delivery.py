@@ -5,7 +5,7 @@ import contextlib
 import re
 import time
 from collections.abc import Coroutine
-from typing import Any, Protocol, TypeVar
+from typing import Any, Protocol
 
 import httpx
 
@@ -16,7 +16,6 @@ from ._toolcalls import is_tool_error
 from ._wire import MAX_ANSWER_BYTES, PaymentError, decode_header, encode_header
 
 Reply = httpx.Response | Exception
-Opened = TypeVar("Opened", bound=Call | None)
 
 # The pauses before a paid request is sent again, in poll intervals. The last one is repeated.
 _PAUSES = (0, 2, 4, 8)
@@ -49,7 +48,7 @@ class Delivery:
     ) -> None:
         self._link, self._calls, self._records, self._inner, self.request = link, calls, records, inner, request
 
-    async def open(self, signing: Coroutine[Any, Any, Opened]) -> Opened:
+    async def open[Opened: Call | None](self, signing: Coroutine[Any, Any, Opened]) -> Opened:
         """Runs the work that signs and stores a call. If the caller is cancelled, it ends, and the call is closed."""
         task = self._calls.spawn(signing)
 

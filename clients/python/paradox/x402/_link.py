@@ -6,7 +6,7 @@ import math
 import time
 from collections.abc import Awaitable, Callable
 from concurrent.futures import ThreadPoolExecutor
-from typing import Any, TypeVar
+from typing import Any
 
 from .. import intent
 from .._forks import PerProcess
@@ -15,8 +15,6 @@ from ..errors import NodeError
 from ..outbox import Nonces
 from ..sessions import lag_pauses, may_lack_session
 from ._wire import PaymentError
-
-T = TypeVar("T")
 
 log = logging.getLogger("paradox.x402")
 
@@ -53,7 +51,7 @@ class Link:
         self.proof_wait = 1.5 * client.timeout
         self._threads = PerProcess(lambda: ThreadPoolExecutor(_THREADS, "paradox-x402"))
 
-    async def run(self, function: Callable[..., T], *args: object) -> T:
+    async def run[T](self, function: Callable[..., T], *args: object) -> T:
         """Runs a function that blocks, outside the event loop."""
         return await asyncio.get_running_loop().run_in_executor(self._threads.get(), function, *args)
 
@@ -106,7 +104,7 @@ class Link:
             raise PaymentError(str(result.get("code") or "dropped")[:40], detail[:300], id)
         return None
 
-    async def persist(self, seconds: float, step: Callable[[], Awaitable[T | None]]) -> T | None:
+    async def persist[T](self, seconds: float, step: Callable[[], Awaitable[T | None]]) -> T | None:
         """Repeats a step until it has a result or raises a PaymentError. It returns None once the time is up."""
         end = time.monotonic() + seconds
         while (left := end - time.monotonic()) > 0:

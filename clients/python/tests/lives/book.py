@@ -55,7 +55,7 @@ class Book:
     is_funded: bool = True
     has_entry: bool = True  # of the payee
 
-    def copy(self) -> "Book":
+    def copy(self) -> Book:
         return replace(self, **{name: getattr(self, name).copy() for name in ("times", "entries", "used", "sessions")})
 
     def having(self, *states: str) -> dict[str, Entry]:

@@ -29,7 +29,7 @@ LIE = "refuses and passes on"
 
 @dataclass
 class Node:
-    world: "World"
+    world: World
     first: int = 0  # It lacks the heights below.
     fault: str = ""
     generation: int = 1  # Receipts have 0, so only an event shows that their height has settled.
@@ -154,7 +154,7 @@ class World:
         self.sendings: collections.Counter[int] = collections.Counter()  # of the wallet's payments, by amount
 
     @contextlib.contextmanager
-    def running(self) -> Iterator["World"]:
+    def running(self) -> Iterator[World]:
         clock = mock.patch.multiple("time", time=lambda: self.now, monotonic=lambda: self.now, sleep=self.sleep)
         released = mock.patch("urllib.request.urlopen", self.answer)  # Earlier releases call it.
         with clock, released, mock.patch("paradox._connections.urlopen", self.answer):
