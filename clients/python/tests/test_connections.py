@@ -8,7 +8,7 @@ import threading
 import unittest
 from typing import Any
 
-from paradox import Client, NodeError, Outbox, UncertainError, _connections
+from paradox import Client, EncodingError, NodeError, Outbox, UncertainError, _connections
 from test_payments import FILE, KEY, PAYEE
 
 
@@ -37,7 +37,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
             return
 
         answer = {"results": [{"state": "pending"}]} if self.command == "POST" else {"floor": "0", "next": "1"}
-        body = json.dumps(answer).encode()
+        body = b"[" * 1_000_000 if self.path == "/deep" else json.dumps(answer).encode()
         self.send_response({"/moved": 302, "/missing": 404}.get(self.path, 200))
         self.send_header("Location", "/")
         self.send_header("Content-Length", str(len(body)))
@@ -91,6 +91,9 @@ class Connections(unittest.TestCase):
         with self.assertRaises(NodeError) as caught:
             self.client._ask("/missing")
         self.assertEqual(caught.exception.status, 404)
+
+    def test_an_answer_that_is_nested_too_deep_is_not_that_of_a_node(self) -> None:
+        self.assertRaisesRegex(EncodingError, "not the JSON of a node", self.client._ask, "/deep")
 
     @unittest.skipUnless(hasattr(os, "fork"), "needs fork")
     def test_a_forked_process_has_connections_of_its_own(self) -> None:
