@@ -1,10 +1,12 @@
 """Records reach the disk by the means of each system."""
 
+import gc
 import os
 import stat
 import sys
 import tempfile
 import unittest
+import warnings
 from unittest import mock
 
 from paradox import Client
@@ -66,3 +68,12 @@ class Durability(unittest.TestCase):
         self.addCleanup(outbox.close)
 
         self.assertEqual(outbox._db.execute("PRAGMA fullfsync").fetchone(), (1,))
+
+    def test_an_outbox_needs_no_closing(self) -> None:
+        outbox = Outbox(self.store.directory / "outbox")
+        gc.collect()
+
+        with warnings.catch_warnings(record=True, action="always") as caught:
+            del outbox
+            gc.collect()
+        self.assertEqual([str(warning.message) for warning in caught], [])
