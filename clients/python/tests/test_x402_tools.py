@@ -1,6 +1,7 @@
 """Paid tools with the official MCP SDK, on a real network."""
 
 import contextlib
+import functools
 import json
 import os
 import sys
@@ -28,6 +29,16 @@ class Goods(BaseModel):
     goods: str
 
 
+def wrapped(tool: Any) -> Any:
+    """Stands for a program's own decorator, such as one that logs."""
+
+    @functools.wraps(tool)
+    async def wrapper(**arguments: Any) -> Any:
+        return await tool(**arguments)
+
+    return wrapper
+
+
 class Tools(Market):
     async def asyncSetUp(self) -> None:
         await super().asyncSetUp()
@@ -53,6 +64,7 @@ class Tools(Market):
             return CallToolResult(content=content, structured_content=fields, meta=meta, is_error=price == "fail")
 
         @server.tool()
+        @wrapped
         @self.seller.tool("0.001 TUSD")
         def plain() -> str:
             return "plain"
