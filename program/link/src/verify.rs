@@ -1,6 +1,5 @@
 //! Agave's loader and verifier with every sBPF version but 3 switched off.
 
-use std::ptr::NonNull;
 use std::sync::Arc;
 
 use anyhow::{Result, anyhow};
@@ -20,7 +19,7 @@ impl ContextObject for NeverRun {
         0
     }
 
-    fn active_mapping_ptr(&mut self) -> NonNull<MemoryMapping> {
+    fn active_mapping(&mut self) -> &mut MemoryMapping {
         unreachable!("the program is verified, not run")
     }
 }
