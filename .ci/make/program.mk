@@ -1,7 +1,7 @@
 ##@ The vault program
 .PHONY: program rust miri program-mutants svm-deps svm-test validator validator-test
 
-NIGHTLY  ?= nightly-2026-05-20
+NIGHTLY  ?= nightly-2026-11-11
 VALIDATOR = program/validator/bin/solana-test-validator
 
 program: ## build the vault program and pin program/vault.so (CHECK=--check to compare instead)
