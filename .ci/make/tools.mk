@@ -18,7 +18,7 @@ tools: tools/js/node_modules/.package-lock.json tools/python/.venv/made
 	npm ci --prefix $* --no-fund --no-audit
 
 tools/python/.venv/made: clients/python/requirements.txt
-%/.venv/made: %/requirements.txt
+%/.venv/made: %/requirements.txt .python-version
 	python3 -m venv --clear $(@D)
 	$(@D)/bin/pip install --quiet --disable-pip-version-check --requirement $<
 	touch $@
