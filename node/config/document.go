@@ -209,7 +209,7 @@ func (d *document) syntaxError(err error) *userfile.Error {
 		if cause := valueFault(d.text[s.from:s.to], s.value-s.from); cause != "" {
 			return userfile.ErrorAt(text, max(s.value, s.from), "%s", cause)
 		}
-		if !placed {
+		if strings.HasPrefix(problem, "key ") || strings.HasPrefix(problem, "table ") { // The library quotes the name.
 			return userfile.ErrorAt(text, s.from, "this key or table is there twice")
 		}
 	}

@@ -97,6 +97,7 @@ func TestFaultsOfTheFileShowNoSecret(t *testing.T) {
 	for _, form := range []string{
 		"%s", "akash.key = %s", "akash.key = x%s", "akash.key = ['%s']", "api.rate = '%s'", "%s = 1", "[%s]\n[%[1]s]",
 		"admin.operators = ['%s']", "webhook.secret = { a = '%s' }", "ipfs.pinning_tokens = [%s]",
+		"%s = 1\n%[1]s = 2", "%s = 1\n[%[1]s]", "a = { %s = 1, %[1]s = 2 }",
 	} {
 		if _, err := loadText(t, fmt.Sprintf(form, secret), nil); err == nil || strings.Contains(err.Error(), "77773") {
 			t.Errorf("%s: got %v, want an error without the secret", form, err)
