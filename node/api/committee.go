@@ -30,7 +30,7 @@ func postSigned[O any](
 ) {
 	op := o.operation(http.MethodPost, path, id, "node")
 	op.DefaultStatus = http.StatusAccepted
-	op.MaxBodyBytes = maxApproval + 1 // the framework refuses what reaches its limit
+	op.MaxBodyBytes = maxApproval
 	huma.Register(o.api, op, func(ctx context.Context, in *rawIn) (*body[O], error) {
 		out, err := add(o.s.backend, ctx, in.RawBody)
 		if err != nil {
