@@ -8,4 +8,6 @@ export default defineConfig(
   js.configs.recommended,
   { files: ['**/*.{ts,tsx,mts,cts}'], extends: [typescript.configs.recommended] },
   { languageOptions: { globals: { ...globals.node, ...globals.browser } } },
+  // These files are older than the rule.
+  { files: ['clients/js/examples/game/page/player.js', 'node/api/web/account.js'], rules: { 'preserve-caught-error': 'off' } },
 );

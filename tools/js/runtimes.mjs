@@ -13,7 +13,7 @@ import { usesInScript, usesInStyles } from './features.mjs';
 const data = createRequire(import.meta.url)('@mdn/browser-compat-data');
 
 const browsers = { safari: '16', safari_ios: '16', chrome: '110', firefox: '121' };
-const nodejs = '20.19.0';
+const nodejs = '26.0.0';
 
 /** @param {string[]} globs */
 const find = (...globs) => ts.sys.readDirectory('.', ['.ts', '.js', '.css'], ['**/*.d.ts'], globs);
@@ -24,7 +24,7 @@ const packages = (...names) => find(...names.map((name) => `clients/js/packages/
 /** @type {Group[]} */
 const groups = [
   { files: packages('core', 'client', 'react'), oldest: { ...browsers, nodejs }, mobile: true },
-  { files: packages('gossip'), oldest: { safari: '17.4', safari_ios: '17.4', chrome: '119', firefox: '124', nodejs: '22.0.0' } },
+  { files: packages('gossip'), oldest: { safari: '17.4', safari_ios: '17.4', chrome: '119', firefox: '124', nodejs } },
   { files: packages('x402'), oldest: { nodejs } },
   { files: find('node/api/web', 'node/api/pages', 'clients/js/examples/game/page', 'clients/js/examples/dapp'), oldest: browsers },
 ];

@@ -12,7 +12,7 @@ const files = {
     'export const stop = (signal?: AbortSignal) => signal?.throwIfAborted();',
     'AbortSignal.timeout(1);',
   ],
-  'clients/js/packages/x402/src/a.ts': ['AbortSignal.any([]);', 'Promise.withResolvers();'],
+  'clients/js/packages/x402/src/a.ts': ['Promise.withResolvers();', 'navigator.onLine;'],
   'node/api/web/a.css': ['a:has(b) { color: rgb(0 0 0); }', 'a { & b { top: 0; } }', 'a { color: light-dark(red, blue); }'],
   'node/api/web/a.js': [
     'export const own = [{ union() {} }.union(), [].toSorted(), AbortSignal.timeout(1)];',
