@@ -1,5 +1,4 @@
 // Intents that reach a real network by gossip alone: from this process, and from the example's page in headless Chromium by each transport that it has.
-import '../packages/gossip/test/node20.js';
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';

@@ -21,7 +21,6 @@ const { signal } = limit;
 const payment = { signer, to, mint: 'TUSD', amount, reference, ...(renew && { renew }) };
 
 async function connectPeers () {
-  await import('../packages/gossip/test/node20.js');
   const { connectGossip } = await import('@phantom-paradox/gossip/node');
   return connectGossip({ network, dialTimeout: 120_000 });
 }

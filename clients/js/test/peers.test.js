@@ -41,8 +41,7 @@ const payers = {
   cli: (amount, reference) =>
     cli(wallets.cli, 'pay', amount, 'TUSD', shop.address, '--reference', reference, '--wait', 'settled', '--yes'),
   go: (...wish) => program(wallets.go, [join(net.directory, 'pay')], ...wish),
-  node: (...wish) => program(wallets.node,
-    [process.execPath, '--import', here('../packages/gossip/test/node20.js'), here('../examples/peers/pay.js')], ...wish),
+  node: (...wish) => program(wallets.node, [process.execPath, here('../examples/peers/pay.js')], ...wish),
   page: (amount, reference) => page.evaluate(async ([wish, key]) => {
     const { pdx, client } = globalThis;
     const { id } = await client.pay({ ...wish, signer: pdx.createKeypairSigner(Uint8Array.from(key).slice(0, 32)) });

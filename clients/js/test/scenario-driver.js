@@ -22,7 +22,6 @@ const ends = {
 };
 
 async function connectPeers () {
-  await import('../packages/gossip/test/node20.js');
   const { connectGossip } = await import('@phantom-paradox/gossip/node');
   return connectGossip({ network: await readNetworkFile(node), dialTimeout: bound });
 }

@@ -5737,9 +5737,7 @@ function throwIfAborted2(signal) {
 }
 function timeoutSignal(milliseconds2) {
   if (typeof AbortSignal.timeout === "function") {
-    const signal = AbortSignal.timeout(milliseconds2);
-    signal.addEventListener("abort", () => void 0, { once: true });
-    return signal;
+    return AbortSignal.timeout(milliseconds2);
   }
   const late = new AbortController();
   setTimeout(() => late.abort(namedError("TimeoutError", `no answer within ${milliseconds2} ms`)), milliseconds2);

@@ -1,4 +1,4 @@
-// Pays through the peers of a network file, and waits for a verified receipt. It needs Node 22, and no node's URL.
+// Pays through the peers of a network file, and waits for a verified receipt. It needs no node's URL.
 //
 //   node pay.js network.json key.json 1.5 TUSD PAYEE "order 7"
 //

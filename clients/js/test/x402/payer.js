@@ -71,8 +71,7 @@ const orders = {
   call: ({ url, body, chunked, headers }) => {
     stop = new AbortController();
     const bytes = body && Buffer.from(body, 'base64');
-    const text = headers?.['content-type'] === 'text/plain'; // the fetch of Node.js 20 cannot send bytes again after a redirect
-    return call(url, text ? `${bytes}` : bytes, chunked, { method: body ? 'POST' : 'GET', headers, signal: stop.signal });
+    return call(url, bytes, chunked, { method: body ? 'POST' : 'GET', headers, signal: stop.signal });
   },
   tool: async ({ name, arguments: input, reference, ...server }) => {
     const { signal } = stop = new AbortController();

@@ -16,9 +16,7 @@ export function throwIfAborted(signal: AbortSignal | undefined): undefined {
 /** Returns a signal that is aborted after so many milliseconds. */
 export function timeoutSignal(milliseconds: number): AbortSignal {
   if (typeof AbortSignal.timeout === 'function') {
-    const signal = AbortSignal.timeout(milliseconds);
-    signal.addEventListener('abort', () => undefined, { once: true }); // Node 20 collects one that only a joined signal follows.
-    return signal;
+    return AbortSignal.timeout(milliseconds);
   }
 
   const late = new AbortController();

@@ -111,7 +111,7 @@ function targetsOf(file: NetworkFile, learned: readonly string[]): Target[] {
 /** Checks a config and fills in what it leaves out. */
 export function settle(config: GossipConfig): Settings {
   if (!('withResolvers' in Promise)) {
-    throw wrong('runtime', 'libp2p needs Node 22, or a browser of 2024 or later; send over HTTP from an older one');
+    throw wrong('runtime', 'libp2p needs a browser of 2024 or later; send over HTTP from an older one');
   }
   const file = typeof config.network === 'string' ? parseNetworkFile(config.network) : config.network;
   const network = networkOf(file);

@@ -13,8 +13,8 @@ export type { PeerTransport } from './transport.js';
 
 /**
  * Connects to the gossip of a network, by TCP or WebSocket, and returns once a node takes bundles. Throws PARADOX_ERROR__GOSSIP__NO_NODE, with
- * the reason of each node, where none does. Node 20 has no WebSocket, and dials TCP only.
+ * the reason of each node, where none does.
  */
 export function connectGossip(config: GossipConfig, options?: Abortable): Promise<Peers> {
-  return openGossip('WebSocket' in globalThis ? [tcp(), webSockets()] : [tcp()], config, options);
+  return openGossip([tcp(), webSockets()], config, options);
 }

@@ -1,5 +1,4 @@
 // What needs no node: bundles, configs, and addresses at which no node answers. test/gossip.test.js of the workspace has the rest.
-import './node20.js';
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:net';

@@ -1,5 +1,4 @@
 // The transport against libp2p hosts with scripted answers. test/peers.test.js of the workspace has real nodes.
-import './node20.js';
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -236,7 +235,7 @@ test('an answer reads the same however it is cut, and a damaged one ends its str
 test('a program outlasts a close during which libp2p has no socket left', async (t) => {
   const { address } = await startNode(t, 1);
   // This transport waits as libp2p does for a connection: with a timer that does not keep Node running.
-  const program = `import './node20.js';
+  const program = `
     const { once } = await import('node:events');
     const { connectGossip } = await import('@phantom-paradox/gossip/node');
     const slow = () => ({

@@ -6,7 +6,7 @@ import { Window } from 'happy-dom';
 
 const window = new Window({ url: 'http://page.test' });
 Object.assign(globalThis, { window, document: window.document, IS_REACT_ACT_ENVIRONMENT: true });
-Object.defineProperty(globalThis, 'navigator', { value: window.navigator, configurable: true }); // Node 22's is read-only.
+Object.defineProperty(globalThis, 'navigator', { value: window.navigator, configurable: true }); // Node's is read-only.
 after(() => window.happyDOM.close());
 
 const { createElement, act } = await import('react');
@@ -93,7 +93,7 @@ test('useWallet looks again when a height is settled, and keeps what it had on a
 });
 
 test('usePay runs, succeeds and fails', async () => {
-  const answers = [Promise.withResolvers?.() ?? withResolvers(), withResolvers()];
+  const answers = [Promise.withResolvers(), Promise.withResolvers()];
   let calls = 0;
   const client = { pay: () => answers[calls++].promise };
   const { shown, unmount } = await render(client, () => usePay());
@@ -113,12 +113,6 @@ test('usePay runs, succeeds and fails', async () => {
   assert.deepEqual([shown.seen.status, shown.seen.data], ['idle', undefined]);
   await unmount();
 });
-
-function withResolvers () {
-  let resolve, reject;
-  const promise = new Promise((a, b) => { resolve = a; reject = b; });
-  return { promise, resolve, reject };
-}
 
 test('a second dispatch ends the first, and so does the end of the component', async () => {
   const signals = [];
