@@ -5642,15 +5642,13 @@ function hasPlainFetch() {
   if (!String(globalThis.fetch).includes("internal/deps/undici") || !globalThis.process?.getBuiltinModule) {
     return false;
   }
-  return [1, 2].every((version) => {
-    const dispatcher = globalThis[/* @__PURE__ */ Symbol.for(`undici.globalDispatcher.${version}`)];
-    if (dispatcher === void 0) {
-      return true;
-    }
-    const member = (name) => dispatcher[Object.getOwnPropertySymbols(dispatcher).find(({ description }) => description === name) ?? ""];
-    const options = Object.values(member("options") ?? { unknown: true });
-    return dispatcher.constructor.name === "Agent" && dispatcher["dispatch"] === Object.getPrototypeOf(dispatcher).dispatch && member("factory")?.name === "defaultFactory" && options.every((value) => value === void 0 || value === Infinity);
-  });
+  const dispatcher = globalThis[/* @__PURE__ */ Symbol.for("undici.globalDispatcher.2")];
+  if (dispatcher === void 0) {
+    return true;
+  }
+  const member = (name) => dispatcher[Object.getOwnPropertySymbols(dispatcher).find(({ description }) => description === name) ?? ""];
+  const options = Object.values(member("options") ?? { unknown: true });
+  return dispatcher.constructor.name === "Agent" && dispatcher["dispatch"] === Object.getPrototypeOf(dispatcher).dispatch && member("factory")?.name === "defaultFactory" && options.every((value) => value === void 0 || value === Infinity);
 }
 var builtIn = (url) => process.getBuiltinModule(url.startsWith("https:") ? "node:https" : "node:http").request;
 function openNatively(url, signal) {

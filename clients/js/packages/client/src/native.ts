@@ -18,17 +18,15 @@ export function hasPlainFetch(): boolean {
   }
 
   // Node.js makes its default dispatcher once a program has used any part of fetch.
-  return [1, 2].every((version) => {
-    const dispatcher = (globalThis as Record<symbol, Record<symbol | string, unknown> | undefined>)[Symbol.for(`undici.globalDispatcher.${version}`)];
-    if (dispatcher === undefined) {
-      return true;
-    }
+  const dispatcher = (globalThis as Record<symbol, Record<symbol | string, unknown> | undefined>)[Symbol.for('undici.globalDispatcher.2')];
+  if (dispatcher === undefined) {
+    return true;
+  }
 
-    const member = (name: string): unknown => dispatcher[Object.getOwnPropertySymbols(dispatcher).find(({ description }) => description === name) ?? ''];
-    const options = Object.values(member('options') ?? { unknown: true });
-    return dispatcher.constructor.name === 'Agent' && dispatcher['dispatch'] === Object.getPrototypeOf(dispatcher).dispatch &&
-      (member('factory') as { name?: string } | undefined)?.name === 'defaultFactory' && options.every((value) => value === undefined || value === Infinity);
-  });
+  const member = (name: string): unknown => dispatcher[Object.getOwnPropertySymbols(dispatcher).find(({ description }) => description === name) ?? ''];
+  const options = Object.values(member('options') ?? { unknown: true });
+  return dispatcher.constructor.name === 'Agent' && dispatcher['dispatch'] === Object.getPrototypeOf(dispatcher).dispatch &&
+    (member('factory') as { name?: string } | undefined)?.name === 'defaultFactory' && options.every((value) => value === undefined || value === Infinity);
 }
 
 /** The modules of Node.js, for a caller that has seen `hasPlainFetch`. */

@@ -100,14 +100,14 @@ test('a stream yields its bytes until it is cancelled, and follows no redirect',
 });
 
 test('node:http stands in only for the fetch of Node.js with its default dispatcher', (t) => {
-  const name = Symbol.for('undici.globalDispatcher.1');
+  const name = Symbol.for('undici.globalDispatcher.2');
   assert.equal(hasPlainFetch(), true);
   assert.ok(new Response(), 'it makes the dispatcher');
   assert.equal(hasPlainFetch(), true);
 
   const usual = globalThis[name];
   t.after(() => { globalThis[name] = usual; });
-  for (const dispatcher of [new usual.constructor({ connect: { ca: 'own' } }), new (class ProxyAgent {})()]) {
+  for (const dispatcher of [new usual.constructor({ connect: { ca: 'own' } }), new (class ProxyAgent {})(), usual.compose((dispatch) => (options, handler) => dispatch(options, handler))]) {
     globalThis[name] = dispatcher;
     assert.equal(hasPlainFetch(), false);
   }
