@@ -467,10 +467,11 @@ describe('the seller', () => {
     const copy = load('@x402/express');
     forget();
 
-    for (const [httpServer, head] of [[undefined, 200], [copy.x402HTTPResourceServer, 402]]) {
+    for (const [httpServer, mounted] of [[undefined, 200], [copy.x402HTTPResourceServer, 402]]) {
       const { seller, routes, server } = await shop({ httpServer });
-      const url = await listen(express().use(seller.middleware, copy.paymentMiddleware({ 'GET /': routes['/*'] }, server), service().handle));
-      assert.deepEqual([(await present(url, await payment(url))).status, (await fetch(url, { method: 'HEAD' })).status], [200, head]);
+      const priced = copy.paymentMiddleware({ 'GET /': routes['/*'], 'GET /v1/a': routes['/*'] }, server);
+      const url = await listen(express().use(seller.middleware).use(['/v1', '/'], priced).use(service().handle));
+      assert.deepEqual([(await present(url, await payment(url))).status, (await fetch(`${url}/v1/a`)).status], [200, mounted]);
     }
     assert.match(warningsOf(warn), /^x402: the middleware has its own copy[^\n]*$/);
   });
