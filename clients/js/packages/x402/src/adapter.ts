@@ -12,7 +12,7 @@ import { answeredStatus, holdAnswer } from './held.js';
 import type { Link } from './link.js';
 import { failureOf, isOutage, reasonOf, refusalOf, successOf } from './outcomes.js';
 import { isUnguarded } from './routing.js';
-import { checkTerms, duplicate, goesOn } from './sales.js';
+import { badPrice, checkTerms, duplicate, goesOn } from './sales.js';
 import type { Digests, Kept, KeptAnswer, Sale, Sales } from './sales.js';
 import { correctHonoStatus, statusOf } from './web.js';
 import type { Passage, Wrappers } from './web.js';
@@ -92,7 +92,15 @@ export class Adapter {
         onBeforeSettle: async ({ paymentPayload, transportContext, phase }) => {
           Object.assign(this.visit(paymentPayload), { transport: transportContext, upfront: phase === 'before-handler' });
         },
-        onVerifiedPaymentCanceled: async ({ paymentPayload }) => this.visit(paymentPayload).sale?.release?.(),
+        onVerifiedPaymentCanceled: async ({ paymentPayload, reason, error, transportContext }) => {
+          const visit = this.visit(paymentPayload);
+          visit.sale?.release?.();
+
+          // Upstream rejects some prices before it calls any hook or the facilitator, and sends its error's message as the reason.
+          if (reason === 'settlement_preflight_failed' && visit.upfront === undefined && isPriceError(error, transportContext)) {
+            error.message = this.refuse(visit, this.sales.fault(badPrice)).code;
+          }
+        },
       },
     };
   }
@@ -239,6 +247,12 @@ export class Adapter {
     }
     return refusal;
   }
+}
+
+/** Reports whether an error before the settlement is about the handler's price. The abort of a program's hook has an `errorReason`. */
+function isPriceError(error: unknown, transport: unknown): error is Error {
+  const { responseHeaders = {} } = (transport ?? {}) as Partial<HTTPTransportContext>;
+  return error instanceof Error && !('errorReason' in error) && Object.keys(responseHeaders).some((name) => /^settlement-overrides$/i.test(name));
 }
 
 /** Returns the handler's answer. Upstream does not pass its status, which only Express and the wrappers show. */
