@@ -3,9 +3,9 @@
 // state after the newest slot that is over, and finalized that of as many slots
 // before as the machine's finality takes.
 
+const { zstdCompressSync } = require('zlib');
 const base58 = require('./base58.cjs');
 const wire = require('./wire.cjs');
-const zstd = require('./zstd.cjs');
 const { RpcError, invalid, textOf } = require('./errors.cjs');
 const { feeOf, priceOf } = require('./fees.cjs');
 const { BLOCKHASH_AGE } = require('./machine.cjs');
@@ -67,7 +67,7 @@ function accountJSON(machine, a, config = {}) {
   const slice = config.dataSlice ? a.data.subarray(config.dataSlice.offset, config.dataSlice.offset + config.dataSlice.length) : a.data;
   const encoded = {
     base64: () => [slice.toString('base64'), 'base64'],
-    'base64+zstd': () => [zstd.store(slice).toString('base64'), 'base64+zstd'],
+    'base64+zstd': () => [zstdCompressSync(slice).toString('base64'), 'base64+zstd'],
     base58: () => [base58.encode(slice), 'base58'],
     jsonParsed: () => accountParsed(a, (mint) => machine.account(mint)?.data[44] ?? 0) ?? [slice.toString('base64'), 'base64'],
   };
