@@ -10,13 +10,6 @@ import { createHeliaLight } from 'helia';
 import { deadline } from '../../../../clients/js/test/network.js';
 import { cidsOf, startHistory } from './history.js';
 
-// Helia needs this function of Node 22.
-Promise.withResolvers ??= () => {
-  const parts = {};
-  parts.promise = new Promise((resolve, reject) => { Object.assign(parts, { resolve, reject }); });
-  return parts;
-};
-
 test("Helia's verified-fetch reads a whole history from a node's gateway", { timeout: 2 * deadline }, async (t) => {
   const { gateway, roots, blocks } = await startHistory(t);
 
