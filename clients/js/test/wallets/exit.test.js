@@ -80,12 +80,13 @@ after(async () => {
   await net?.stop();
 }, bounded);
 
-/** Starts a new node as the guide does, and connects a Ledger to its page. */
-async function openOwnNode (t, { signer }, flags = '') {
+/** Starts a new node as the guide does, and connects a Ledger to its page. `prepare` gets the page before it loads. */
+async function openOwnNode (t, { signer }, flags = '', prepare) {
   rmSync(join(net.directory, 'own'), { recursive: true, force: true });
   const node = await startNode(t, net.directory, `${runNode} ${flags}`);
   const page = await newPage(t, phone);
   await addDevice(page, 'Ledger 1.9.0', signer);
+  await prepare?.(page);
   await connect(page, `${node}/wallet`);
 
   const client = createParadoxClient({ nodes: [node], network: net.file });
@@ -190,9 +191,18 @@ test('an owner withdraws from a vault that takes several requests to search', bo
   // The node reads nine pages at once, and a request searches for five seconds.
   const latencyOf = ({ method, params }) => (method === 'getMultipleAccounts' && params[0].length === 9 ? 5000 : 0);
   const endpoint = await startEndpoint(t, net.file.rpc[0], {}, latencyOf);
-  const { page, outside } = await openOwnNode(t, last, `--chain-rpc ${endpoint}`);
-  await page.waitForResponse(async (answer) => answer.status() === 503 && (await answer.json()).reason === 'searching');
+
+  // Chromium does not always keep a body for Playwright, so the answers are read on their way to the page.
+  const reasons = [];
+  const record = (page) => page.route('**/api/vault/wallets/**', async (route) => {
+    const response = await route.fetch({ timeout: deadline });
+    if (response.status() === 503) reasons.push((await response.json()).reason);
+    await route.fulfill({ response });
+  });
+  const { page, outside } = await openOwnNode(t, last, `--chain-rpc ${endpoint}`, record);
   await sees(page, '#balances .big', /^20$/);
+  await page.unrouteAll({ behavior: 'wait' });
+  assert.ok(reasons.includes('searching'), `want an answer with the reason searching, got ${reasons}`);
 
   const had = await outside();
   await withdraw(page, '20');
