@@ -5644,7 +5644,7 @@ function hasPlainFetch() {
   }
   const dispatcher = globalThis[/* @__PURE__ */ Symbol.for("undici.globalDispatcher.2")];
   if (dispatcher === void 0) {
-    return true;
+    return !(/* @__PURE__ */ Symbol.for("undici.globalDispatcher.1") in globalThis);
   }
   const member = (name) => dispatcher[Object.getOwnPropertySymbols(dispatcher).find(({ description }) => description === name) ?? ""];
   const options = Object.values(member("options") ?? { unknown: true });

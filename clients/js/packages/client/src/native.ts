@@ -20,7 +20,7 @@ export function hasPlainFetch(): boolean {
   // Node.js makes its default dispatcher once a program has used any part of fetch.
   const dispatcher = (globalThis as Record<symbol, Record<symbol | string, unknown> | undefined>)[Symbol.for('undici.globalDispatcher.2')];
   if (dispatcher === undefined) {
-    return true;
+    return !(Symbol.for('undici.globalDispatcher.1') in globalThis); // That may be a proxy, which no request must bypass.
   }
 
   const member = (name: string): unknown => dispatcher[Object.getOwnPropertySymbols(dispatcher).find(({ description }) => description === name) ?? ''];

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
@@ -117,4 +118,12 @@ test('node:http stands in only for the fetch of Node.js with its default dispatc
   t.after(() => { globalThis.fetch = fetch; });
   globalThis.fetch = (...request) => fetch(...request);
   assert.equal(hasPlainFetch(), false);
+});
+
+test('node:http does not bypass a dispatcher of the first version', () => {
+  const program = `import { hasPlainFetch } from '${import.meta.resolve('../dist/native.js')}';
+    globalThis[Symbol.for('undici.globalDispatcher.1')] = new (class ProxyAgent {})();
+    process.stdout.write(String(hasPlainFetch()));`;
+
+  assert.equal(execFileSync(process.execPath, ['--input-type=module', '--eval', program], { encoding: 'utf8' }), 'false');
 });
