@@ -4,8 +4,10 @@ package compat
 
 import (
 	"encoding/json"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -58,7 +60,7 @@ func (f *fixture) open(t *testing.T, current tree) {
 	f.openDeployment(t)
 
 	net := startNetwork(t, current, f.dir, "--intents 0")
-	f.compare(t, current, f.Online)
+	f.compare(t, current, f.onlineToday(t))
 	f.openSales(t, current, net)
 	f.openOutboxes(t, current, net)
 
@@ -73,6 +75,22 @@ func (f *fixture) open(t *testing.T, current tree) {
 
 	f.startFromSnapshot(t, current, last)
 	net.stop(t)
+}
+
+// onlineToday returns the answers that need a network. A home forgets its bids a day after they expire, so the line that
+// lists frozen ones names their files.
+func (f *fixture) onlineToday(t *testing.T) []exchange {
+	bids, err := fs.Glob(os.DirFS(f.dir), "net/you/outbox/*/*/bids/*.bid")
+	must(t, err)
+
+	list := slices.Clone(f.Online)
+	for i, e := range list {
+		if !f.isLive && strings.HasPrefix(e.Line, "bid show ") {
+			list[i].Line += " " + strings.Join(bids, " ")
+		}
+	}
+
+	return list
 }
 
 // openFiles opens the files that need no running network.
