@@ -29,6 +29,8 @@ func (f followed) SendRawTransactionWithOpts(
 	if r := f.o.follow("by the wallet", raw); r.Failed() {
 		return solana.Signature{}, &jsonrpc.RPCError{Message: string(r.Err)}
 	}
+
+	f.o.pass(1, 0) // Reads show a transaction once its slot is over.
 	return solana.Signature{}, nil
 }
 
