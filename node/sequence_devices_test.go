@@ -71,6 +71,8 @@ type reply struct {
 
 	device       device
 	deviceNumber int
+	// isRepeat is set if the call was repeated after a lost answer.
+	isRepeat bool
 }
 
 type displaced struct {

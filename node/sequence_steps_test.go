@@ -84,7 +84,9 @@ func (s *sequence) approve(user, times int, volume uint64) (sent []reply) {
 func (s *sequence) open(user, times int) {
 	opened := false
 	for _, r := range s.approve(user, times, sessionLimit) {
-		opened = s.await(r, "usable").ok() || opened
+		// A session whose answer was lost can settle before the repeat. Later steps pay with it.
+		hasSettled := r.isRepeat && r.Code == intent.SessionExists
+		opened = s.await(r, "usable").ok() || hasSettled || opened
 	}
 
 	if !opened && s.model.left[user] == 0 {

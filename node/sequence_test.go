@@ -301,6 +301,7 @@ func (s *sequence) call(user int, o order) reply {
 	r := d(o)
 	if loses && r.Error != "" {
 		r = d(o)
+		r.isRepeat = true
 		s.model.lost[r.ID] = true
 	}
 

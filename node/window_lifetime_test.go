@@ -1,6 +1,7 @@
 package node
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -25,7 +26,8 @@ func TestWhatEndsWithinTheWindowIsRefusedAtOnce(t *testing.T) {
 	admitter := *c.nodes[0].admitter // a copy, whose clock the test may set
 	refused := func(what string, s *intent.Signed, want intent.Code) {
 		t.Helper()
-		verdicts, err := admitter.Submit(t.Context(), []*intent.Signed{s})
+		// A short list would join the group of the original, with its clock.
+		verdicts, err := admitter.Submit(t.Context(), slices.Repeat([]*intent.Signed{s}, 100))
 		if err != nil {
 			t.Fatal(err)
 		}
