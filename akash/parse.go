@@ -171,7 +171,7 @@ func explainYAML(err error) string {
 	if errors.Is(err, io.EOF) {
 		return "it is empty"
 	}
-	typed, ok := errors.AsType[*yaml.TypeError](err)
+	typed, ok := errors.AsType[*yaml.LoadErrors](err)
 	if !ok {
 		return strings.TrimPrefix(err.Error(), "yaml: ")
 	}
@@ -182,8 +182,9 @@ func explainYAML(err error) string {
 			faults = append(faults, "…")
 			break
 		}
-		fault = unknownField.ReplaceAllString(fault, "$1 does not belong there")
-		faults = append(faults, wrongKind.ReplaceAllStringFunc(fault, wantedKind))
+		problem := unknownField.ReplaceAllString(fault.Message, "$1 does not belong there")
+		problem = wrongKind.ReplaceAllStringFunc(problem, wantedKind)
+		faults = append(faults, fmt.Sprintf("line %d: %s", fault.Mark.Line, problem))
 	}
 	return strings.Join(faults, ", ")
 }

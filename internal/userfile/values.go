@@ -26,7 +26,7 @@ func Values(r io.Reader, limits Limits) (values []json.RawMessage, _ error) {
 
 		value := jsontext.Value(text[start:d.tokens.InputOffset()]).Clone()
 		err := value.Format(allowHalfPairs)
-		values = append(values, json.RawMessage(value))
+		values = append(values, value)
 		return err
 	}
 
