@@ -21,6 +21,7 @@ export function assertBooked ({ books, wallet }, payments) {
   for (const { id, amount, mint, signer = payer } of payments) {
     const { method, url, ...got } = sales.get(id) ?? {};
     assert.deepEqual(got, { id, payer, signer, mint, amount }, "want the payment in the seller's books");
-    assert.match(`${method} ${url}`, /^(GET http:\/\/127\.0\.0\.1:\d+\/(json|upto)\?|tools\/call mcp:\/\/tool\/(exact|upto)$)/);
+    // Next calls the loopback address localhost.
+    assert.match(`${method} ${url}`, /^(GET http:\/\/(127\.0\.0\.1|localhost):\d+\/(json|upto)\?|tools\/call mcp:\/\/tool\/(exact|upto)$)/);
   }
 }

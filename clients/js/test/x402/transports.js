@@ -23,7 +23,10 @@ export const http = {
     return { ...got, goods: got.status === 200 ? JSON.parse(got.body) : undefined, outcome: decode(got.headers?.['payment-response']), text: JSON.stringify([got.headers, `${got.body}`]) };
   },
 
-  repaid: (request, payment, scheme = 'upto') => ({ url: request.url.replace('/upto', http.paths[scheme]), headers: { ...request.headers, 'payment-signature': encode(payment) } }),
+  repaid: (request, payment, scheme = 'upto') => ({
+    url: request.url.replace('/upto', http.paths[scheme]),
+    headers: { ...request.headers, 'payment-signature': encode(payment), 'accept-encoding': 'identity' }, // Next would compress the reply.
+  }),
   another: (request) => ({ url: `${request.url}not` }),
   outcomeOf: (reply) => ({ errorReason: reply.status === 400 ? JSON.parse(reply.body).error : decode(reply.headers['payment-required']).error, ...decode(reply.headers['payment-response']) }),
   withOutcome: (reply, changes) => ({ ...reply, headers: { ...reply.headers, 'payment-response': encode({ ...decode(reply.headers['payment-response']), ...changes }) } }),
@@ -39,13 +42,17 @@ export const mcp = {
     return { ...got, result, goods, outcome: result?._meta?.['x402/payment-response'] ?? {}, text: JSON.stringify(result ?? null) };
   },
 
-  repaid: (request, payment, scheme = 'upto') => withBody(request, ({ params }) => Object.assign(params, { name: scheme, _meta: { ...params._meta, 'x402/payment': payment } })),
+  // The revision of MCP that Python's SDK speaks with itself repeats a tool's name in a header, and gives each result a type.
+  repaid: (request, payment, scheme = 'upto') => withBody(
+    { ...request, headers: { ...request.headers, 'mcp-name': scheme } },
+    ({ params }) => Object.assign(params, { name: scheme, _meta: { ...params._meta, 'x402/payment': payment } }),
+  ),
   another: (request) => withBody(request, ({ params }) => { params.arguments.question += 'not'; }),
   outcomeOf: (reply) => JSON.parse(reply.body).result._meta['x402/payment-response'],
   withOutcome: (reply, changes) => withBody(reply, ({ result }) => Object.assign(result._meta['x402/payment-response'], changes)),
   refusal: (request, outcome) => {
     const offer = { x402Version: 2, error: outcome.errorReason, accepts: [] };
-    const result = { isError: true, structuredContent: offer, content: [{ type: 'text', text: JSON.stringify(offer) }], _meta: { 'x402/payment-response': { success: false, ...outcome } } };
+    const result = { resultType: 'complete', isError: true, structuredContent: offer, content: [{ type: 'text', text: JSON.stringify(offer) }], _meta: { 'x402/payment-response': { success: false, ...outcome } } };
     return { status: 200, headers: { 'content-type': 'application/json' }, body: JSON.stringify({ jsonrpc: '2.0', id: JSON.parse(request.body).id, result }) };
   },
 };
