@@ -13,8 +13,8 @@ import (
 const (
 	// ownStreams is how many inbound streams a stranger can always have: gossip, bitswap, the DHT and requests.
 	ownStreams = 8
-	// sharedStreams is how many more all strangers can have together.
-	sharedStreams = 256
+	// sharedStreams is how many more all strangers can have together. Each can hold 256 KiB until a busy node reads it.
+	sharedStreams = 128
 )
 
 var errStreams = fmt.Errorf("strangers have too many streams open: %w", network.ErrResourceLimitExceeded)

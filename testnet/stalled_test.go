@@ -32,7 +32,7 @@ import (
 
 const (
 	stalledClients = 2048
-	// stalledWallets is how many peers share those clients. A node accepts about half of their streams.
+	// stalledWallets is how many peers share those clients. A node accepts about a third of their streams.
 	stalledWallets = 64
 	stalledBound   = 512 << 20
 	// stallTime is how long a client tries to send its request.
