@@ -77,8 +77,8 @@ func (f *fixture) open(t *testing.T, current tree) {
 	net.stop(t)
 }
 
-// onlineToday returns the answers that need a network. A home forgets its bids a day after they expire, so the line that
-// lists frozen ones names their files.
+// onlineToday returns the answers that need a network. A home forgets its bids a day after they expire, so the line
+// that lists frozen ones names their files.
 func (f *fixture) onlineToday(t *testing.T) []exchange {
 	bids, err := fs.Glob(os.DirFS(f.dir), "net/you/outbox/*/*/bids/*.bid")
 	must(t, err)
