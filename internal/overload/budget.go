@@ -13,6 +13,9 @@ const (
 	// addressGrace is how long a connection may keep the server waiting before a newcomer of the same address replaces
 	// it. The wallets of a classroom connect at one moment, and those that are too many must get a 429, not a reset.
 	addressGrace = time.Second
+	// idleGrace is how long a connection must have been without a request before it goes ahead of all that have one.
+	// A younger one may be about to send its first.
+	idleGrace = time.Second
 	// spareShare is the part of the connections that is spare, one in spareShare. So many stay free of the server's own
 	// work, and so many more can be open while they are answered 429.
 	spareShare = 8
@@ -20,8 +23,10 @@ const (
 
 // A Budget bounds the connections of HTTP servers, and the bytes of the requests and answers that these hold.
 //
-// When either runs out, the budget closes the connection that has kept a server waiting longest, and for bytes the
-// longest among their holders. A stranger must therefore outrun honest clients to harm them, which takes a flood.
+// When either runs out, the budget closes the connection that has been idle longest, or else the one that has kept a
+// server waiting longest. For bytes it chooses among their holders. A stranger must therefore outrun honest clients to
+// harm them, which takes a flood.
+//
 // A server waits for a client whenever no handler runs, and while a handler reads the body or writes the answer.
 // The waits of one request add up, so a trickle gains nothing. The handler's own work does not count, and is never
 // interrupted. A connection that a handler hijacks leaves the budget.
@@ -173,13 +178,15 @@ func (b *Budget) count(s state, sign int) {
 	}
 }
 
-// evict removes and returns the longest waiter among the candidates, or nil. The caller holds the lock, and aborts the
-// connection after it has unlocked.
+// evict removes and returns the candidate that goes first, or nil. The caller holds the lock, and aborts the connection
+// after it has unlocked.
 func (b *Budget) evict(isCandidate func(*conn) bool) *conn {
 	var longest *conn
 
+	now := time.Now()
+
 	for c := range b.conns {
-		if c.isWaiting() && (longest == nil || c.since.Before(longest.since)) && isCandidate(c) {
+		if c.isWaiting() && (longest == nil || c.goesBefore(longest, now)) && isCandidate(c) {
 			longest = c
 		}
 	}

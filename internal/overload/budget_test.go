@@ -135,6 +135,34 @@ func TestANewcomerReplacesTheLongestWaiter(t *testing.T) {
 	}
 }
 
+func TestAnIdleConnectionGoesBeforeAnOlderTransfer(t *testing.T) {
+	for name, transfer := range map[string]string{
+		"a download": get("/large"),
+		"an upload":  post("/", 1, 2),
+		"a header":   "GET / HTTP/1.1\r\nHo",
+	} {
+		onStage(t, 3, 1<<20, AddressLimit{}, func(s *stage) {
+			s.send(transfer)
+
+			if got := s.send(get("/")).Status(); got != http.StatusOK {
+				t.Fatalf("%s: a visitor got %d, want 200", name, got)
+			}
+
+			s.send("")
+			<-time.After(idleGrace)
+
+			s.send(get("/work"))
+			s.wantClosed(name+", the older idle one", 1)
+
+			s.send("")
+			s.wantClosed(name+", the other idle one", 1, 2)
+
+			s.send("")
+			s.wantClosed(name+", with none that is idle for a second", 0, 1, 2)
+		})
+	}
+}
+
 func TestATrickleGainsNothingAndARequestStartsAnew(t *testing.T) {
 	onStage(t, 3, 1<<20, AddressLimit{}, func(s *stage) {
 		regular := s.send("")

@@ -81,6 +81,20 @@ type conn struct {
 	waited time.Duration // waited is the same sum while the server does not wait.
 }
 
+// isIdle reports whether no request has begun for idleGrace, so that closing the connection costs its client nothing.
+func (c *conn) isIdle(now time.Time) bool {
+	return c.phase == arriving && c.head == (lineCounter{}) && now.Sub(c.since) >= idleGrace
+}
+
+// goesBefore reports whether a waiting connection is closed before another one.
+func (c *conn) goesBefore(other *conn, now time.Time) bool {
+	if isIdle := c.isIdle(now); isIdle != other.isIdle(now) {
+		return isIdle
+	}
+
+	return c.since.Before(other.since)
+}
+
 // A stream is a connection that libp2p carries on a link.
 type stream interface{ Reset() error }
 
