@@ -212,7 +212,7 @@ func (h *Host) dialBootstrap(ctx context.Context, p peer.AddrInfo) error {
 		return fmt.Errorf("refused: %s", reason)
 	}
 	h.private.vouchConfigured(p)
-	return h.connectWithoutBackoff(ctx, p)
+	return h.dialer.Connect(ctx, h.host, p)
 }
 
 // Dial connects once to the peer of an address that ends in /p2p/ID, without the back-off of earlier failures.
@@ -224,13 +224,4 @@ func (h *Host) Dial(ctx context.Context, address string) error {
 	ctx, cancel := context.WithTimeout(ctx, bootTimeout)
 	defer cancel()
 	return h.dialBootstrap(ctx, infos[0])
-}
-
-// connectWithoutBackoff connects even if a dial has just failed: libp2p would back off for minutes from a process that restarts
-// in seconds. Callers limit their own rate.
-func (h *Host) connectWithoutBackoff(ctx context.Context, p peer.AddrInfo) error {
-	if s, ok := h.host.Network().(*swarm.Swarm); ok {
-		s.Backoff().Clear(p.ID)
-	}
-	return h.host.Connect(ctx, p)
 }

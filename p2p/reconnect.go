@@ -197,7 +197,7 @@ func (h *Host) dial(p peer.AddrInfo) error {
 	ctx, cancel := context.WithTimeout(h.ctx, lookupTimeout)
 	defer cancel()
 	if len(p.Addrs) > 0 {
-		if err := h.connectWithoutBackoff(ctx, p); err == nil || ctx.Err() != nil {
+		if err := h.dialer.Connect(ctx, h.host, p); err == nil || ctx.Err() != nil {
 			return err
 		}
 	}
@@ -205,7 +205,7 @@ func (h *Host) dial(p peer.AddrInfo) error {
 	if err != nil {
 		return fmt.Errorf("look up its addresses: %w", err)
 	}
-	return h.connectWithoutBackoff(ctx, found)
+	return h.dialer.Connect(ctx, h.host, found)
 }
 
 // measureLatencies pings all connected peers.
@@ -240,7 +240,7 @@ func (h *Host) ConnectFound(ctx context.Context, p peer.AddrInfo) error {
 	if reason := h.gater.banned(p.ID); reason != "" {
 		return fmt.Errorf("connect to %s: refused: %s", p.ID, reason)
 	}
-	if err := h.connectWithoutBackoff(ctx, p); err != nil {
+	if err := h.dialer.Connect(ctx, h.host, p); err != nil {
 		return fmt.Errorf("connect to %s: %w", p.ID, err)
 	}
 	return nil

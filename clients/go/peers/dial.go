@@ -14,6 +14,7 @@ import (
 	"github.com/multiformats/go-multiaddr"
 
 	"github.com/phantom-paradox/paradox/internal/backoff"
+	"github.com/phantom-paradox/paradox/internal/peerdial"
 )
 
 const (
@@ -25,22 +26,19 @@ const (
 
 // A nameKeeper resolves hosts, but also has a WebSocket dialled by its name where that is needed. Without TLS, libp2p
 // would send a reverse proxy the IP address as Host. And in an office, only the forward proxy may know the name.
-type nameKeeper struct{ swarm.ResolverFromMaDNS }
+type nameKeeper struct{ *peerdial.Dialer }
 
 // ResolveDNSComponent implements network.MultiaddrDNSResolver.
 func (r nameKeeper) ResolveDNSComponent(
 	ctx context.Context, a multiaddr.Multiaddr, limit int,
 ) ([]multiaddr.Multiaddr, error) {
-	ctx, cancel := context.WithTimeout(ctx, domainTimeout)
-	defer cancel()
-
 	has := func(code int) bool {
 		return slices.ContainsFunc(a, func(c multiaddr.Component) bool { return c.Code() == code })
 	}
 
-	found, err := r.ResolverFromMaDNS.ResolveDNSComponent(ctx, a, limit)
+	found, err := r.Dialer.ResolveDNSComponent(ctx, a, limit)
 
-	carriesName := has(multiaddr.P_SNI) && len(found) > 0
+	carriesName := has(multiaddr.P_SNI) && err == nil
 	if has(multiaddr.P_WS) && !carriesName {
 		return append(found, a), nil
 	}
@@ -51,12 +49,7 @@ func (r nameKeeper) ResolveDNSComponent(
 // dial connects to the node. A node cuts the handshakes of an address that has too many at once, so it may redial.
 func (n *node) dial(ctx context.Context) error {
 	for redials := 0; ; redials++ {
-		// libp2p would pass over a node that has just restarted. The client paces its own attempts.
-		if s, ok := n.host.Network().(*swarm.Swarm); ok {
-			s.Backoff().Clear(n.info.ID)
-		}
-
-		err := n.host.Connect(ctx, n.info)
+		err := n.dialer.Connect(ctx, n.host, n.info)
 
 		failed, ok := errors.AsType[*swarm.DialError](err)
 		if !ok {

@@ -1,13 +1,16 @@
 package peers
 
 import (
+	"context"
 	"fmt"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	madns "github.com/multiformats/go-multiaddr-dns"
 
@@ -67,6 +70,53 @@ func TestAProxyIsDialledByItsName(t *testing.T) {
 
 			file := fileWith(t, "/dnsaddr/seeds.invalid")
 			p, err := Connect(testContext(t), file, func(b *addressBook) { b.resolver = resolver })
+			check(t, err)
+			check(t, p.Close())
+		})
+	}
+}
+
+// slowServer answers for late.invalid only to a caller that waits longer than domainHeadStart, and never for a name
+// that begins with silent.
+type slowServer struct{ madns.MockResolver }
+
+func (s *slowServer) LookupTXT(ctx context.Context, name string) ([]string, error) {
+	deadline, _ := ctx.Deadline()
+	if strings.Contains(name, "silent") || (strings.Contains(name, "late") && time.Until(deadline) <= domainHeadStart) {
+		<-ctx.Done()
+		return nil, ctx.Err()
+	}
+
+	return s.MockResolver.LookupTXT(ctx, name)
+}
+
+func (s *slowServer) LookupIPAddr(ctx context.Context, name string) ([]net.IPAddr, error) {
+	if strings.Contains(name, "silent") {
+		<-ctx.Done()
+		return nil, ctx.Err()
+	}
+
+	return s.MockResolver.LookupIPAddr(ctx, name)
+}
+
+func TestASilentNameServerHidesNoNode(t *testing.T) {
+	address := nodeAtName(t, "ws", 0)
+	_, id, _ := strings.Cut(address, "/p2p/")
+	record := []string{"dnsaddr=" + address}
+	server := &slowServer{madns.MockResolver{TXT: map[string][]string{"_dnsaddr.seeds.invalid": record, "_dnsaddr.late.invalid": record}}}
+
+	resolver, err := madns.NewResolver(madns.WithDefaultResolver(server))
+	check(t, err)
+
+	for name, bootstrap := range map[string][]string{
+		"behind silent names":    {"/dns4/silent1.invalid/tcp/1/p2p/" + id, "/dns4/silent2.invalid/tcp/1/p2p/" + id, address},
+		"behind a silent domain": {"/dnsaddr/silent.invalid", "/dnsaddr/seeds.invalid"},
+		"in a slow domain":       {"/dnsaddr/late.invalid"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+
+			p, err := Connect(testContext(t), fileWith(t, bootstrap...), func(b *addressBook) { b.resolver = resolver })
 			check(t, err)
 			check(t, p.Close())
 		})

@@ -13,6 +13,8 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/protocol/ping"
 	msmux "github.com/multiformats/go-multistream"
 	"golang.org/x/sync/semaphore"
+
+	"github.com/phantom-paradox/paradox/internal/peerdial"
 )
 
 const (
@@ -31,9 +33,10 @@ const (
 
 // A node is one peer, with the state of the connection to it.
 type node struct {
-	host host.Host
-	info peer.AddrInfo
-	name string
+	host   host.Host
+	dialer *peerdial.Dialer
+	info   peer.AddrInfo
+	name   string
 
 	requests   *semaphore.Weighted
 	waits      *semaphore.Weighted
@@ -45,9 +48,9 @@ type node struct {
 	answered time.Time // answered is zero if the last exchange got no answer.
 }
 
-func newNode(h host.Host, info peer.AddrInfo) *node {
+func newNode(h host.Host, dialer *peerdial.Dialer, info peer.AddrInfo) *node {
 	return &node{
-		host: h, info: info, name: "http://" + info.ID.String() + ".invalid",
+		host: h, dialer: dialer, info: info, name: "http://" + info.ID.String() + ".invalid",
 		requests: semaphore.NewWeighted(maxRequests), waits: semaphore.NewWeighted(maxWaits),
 		connecting: semaphore.NewWeighted(1),
 	}
