@@ -13,6 +13,7 @@ import (
 
 	"github.com/gagliardetto/solana-go"
 	"github.com/gagliardetto/solana-go/rpc"
+	"github.com/gagliardetto/solana-go/rpc/jsonrpc"
 
 	"github.com/phantom-paradox/paradox/chain/inspect"
 	"github.com/phantom-paradox/paradox/chain/localnet"
@@ -37,7 +38,13 @@ const (
 	mostSlots = 6
 	// measureFor is how long founding watches the cluster's slots.
 	measureFor = 3 * time.Second
+	// codeNoMethod is JSON-RPC's answer to a method that the server lacks.
+	codeNoMethod = -32601
 )
+
+// errServesNoReads means that the validator lacks the RPC methods that read the chain, which Agave 5.0 removes.
+var errServesNoReads = errors.New("it does not serve getSlot, as Agave 5.0 and later serve no reads; " +
+	"name one of Agave 4 with --validator, or run `make validator`, which builds it")
 
 // A validator is a Solana validator in a process that is started again when it dies. Its ledger brings its chain back.
 type validator struct {
@@ -108,6 +115,10 @@ func (v *validator) ready(ctx context.Context) error {
 	defer t.Stop()
 	for before := uint64(0); ; {
 		slot, err := client.GetSlot(ctx, rpc.CommitmentFinalized)
+		if answer, ok := errors.AsType[*jsonrpc.RPCError](err); ok && answer.Code == codeNoMethod {
+			return errServesNoReads
+		}
+
 		if err == nil && before > 0 && slot > before && slot-before <= mostSlots {
 			v.genesis, err = client.GetGenesisHash(ctx)
 			return err
