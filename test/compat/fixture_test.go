@@ -33,8 +33,6 @@ type fixture struct {
 	dir string
 	// isLive reports whether the release has stored it in this run, so that no payment has expired.
 	isLive bool
-	// hasUnnamed reports whether the release is to store payments without a reference too, as those up to 0.10.0 can.
-	hasUnnamed bool
 }
 
 // A record is the content of answers.json.
@@ -55,6 +53,14 @@ type record struct {
 	SellerHost string `json:"seller_host,omitempty"`
 	// Sales has, by language, the id of an x402 payment whose answer never reached its payer.
 	Sales map[string]string `json:"sales,omitempty"`
+	// Purchases are the x402 calls that were made with a reference.
+	Purchases []purchase `json:"purchases,omitempty"`
+	// Agent has the payments of an agent's two calls whose results its host has not received.
+	Agent []string `json:"agent,omitempty"`
+	// Unfinished is the reference that a failed command has made for itself.
+	Unfinished string `json:"unfinished,omitempty"`
+	// Webhook is how far the member that has moved had come with its calls.
+	Webhook *webhookProgress `json:"webhook,omitempty"`
 	// Stock is what the game has read from stock.csv.
 	Stock string `json:"stock,omitempty"`
 }

@@ -39,7 +39,7 @@ const (
 	uncertain outcome = "uncertain" // It never reached the node.
 )
 
-// dumpName is the fixture's dump of the database in which two outboxes are.
+// dumpName is the fixture's dump of the database that has two outboxes and a payer's purchases.
 const dumpName = "outboxes/postgres.sql"
 
 func (o outbox) key() string { return "outboxes/" + o.Name + ".json" }
@@ -79,8 +79,8 @@ func (f *fixture) pay(t *testing.T, tr tree, o outbox, j job) (string, error) {
 	return fmt.Sprint(decode(t, out).(map[string]any)["id"]), nil
 }
 
-// storeOutboxes lets each client of a release store a payment with each outcome, with a reference and without.
-func (f *fixture) storeOutboxes(t *testing.T, release tree, net *process) {
+// storeOutboxes lets each client of a release store a payment with each outcome.
+func (f *fixture) storeOutboxes(t *testing.T, release tree, net *process, database string) {
 	must(t, os.Mkdir(f.path("outboxes"), 0o700))
 
 	list := []outbox{
@@ -91,7 +91,6 @@ func (f *fixture) storeOutboxes(t *testing.T, release tree, net *process) {
 		{Name: "js-postgres", Language: javaScript},
 		{Name: "python-postgres", Language: python},
 	}
-	database := newDatabase(t, release.path("clients", "python", "paradox", "postgres", "schema.sql"))
 
 	// A node refuses a payment to a wallet without an entry.
 	stranger := f.field(t, release, "wallet new --key outboxes/stranger.json", "wallet")
@@ -107,15 +106,10 @@ func (f *fixture) storeOutboxes(t *testing.T, release tree, net *process) {
 		}
 
 		for _, result := range []outcome{paid, refused, uncertain} {
-			for _, reference := range []string{o.Name + "-" + string(result), ""} {
-				if reference == "" && (!f.hasUnnamed || o.Store == "") { // PostgreSQL takes none.
-					continue
-				}
-
-				p := payment{Reference: reference, To: payees[result], Amount: len(o.Payments) + 1, Outcome: result}
-				p.ID = f.storePayment(t, release, o, net, database, p)
-				o.Payments = append(o.Payments, p)
-			}
+			p := payment{Reference: o.Name + "-" + string(result), To: payees[result], Outcome: result}
+			p.Amount = len(o.Payments) + 1
+			p.ID = f.storePayment(t, release, o, net, database, p)
+			o.Payments = append(o.Payments, p)
 		}
 
 		f.Outboxes = append(f.Outboxes, o)
@@ -123,8 +117,6 @@ func (f *fixture) storeOutboxes(t *testing.T, release tree, net *process) {
 
 	// From now on, a refused payment that is sent again would settle.
 	f.paradox(t, release, "wallet open "+stranger+" TUSD --yes"+wallet)
-
-	f.write(t, dumpName, run(t, f.dir, "pg_dump", "--no-owner", "--inserts", database)+"\n")
 }
 
 // storePayment brings a payment to its outcome, and returns its id.
@@ -145,10 +137,8 @@ func (f *fixture) storePayment(t *testing.T, release tree, o outbox, net *proces
 			net.await(t, "/api/intents/"+id, settled)
 
 			// The repeat lets the outbox keep the receipt.
-			if p.Reference != "" {
-				_, err := f.pay(t, release, o, f.job(o, net.api, database, p))
-				must(t, err)
-			}
+			_, err := f.pay(t, release, o, f.job(o, net.api, database, p))
+			must(t, err)
 		}
 
 		return id

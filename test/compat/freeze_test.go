@@ -31,7 +31,7 @@ func TestFreezeData(t *testing.T) {
 		t.Fatal("got no -freeze, want the version that `make freeze` passes")
 	}
 
-	f := &fixture{record: record{Version: *version, ShowsRefusals: true}, dir: t.TempDir()}
+	f := &fixture{record: record{Version: *version}, dir: t.TempDir()}
 	f.store(t, lastRelease(t), true)
 	f.freeze(t, filepath.Join("testdata", *version))
 }
@@ -44,7 +44,13 @@ func (f *fixture) store(t *testing.T, release tree, hasWindow bool) {
 		flags += " --window 1s"
 	}
 
-	net := startNetwork(t, release, f.dir, flags)
+	f.paradox(t, release, "testnet up --home net --once "+flags)
+	f.ShowsRefusals = true
+
+	service := f.addWebhook(t, release)
+	database := newDatabase(t, release.path("clients", "python", "paradox", "postgres", "schema.sql"))
+
+	net := startNetwork(t, release, f.dir, "--intents 0")
 	for _, name := range []string{"net/you/wallet", "payee", "unused"} {
 		net.await(t, "/api/wallets/"+f.newWallet(t, release, name), funded)
 	}
@@ -55,9 +61,15 @@ func (f *fixture) store(t *testing.T, release tree, hasWindow bool) {
 
 	if hasWindow {
 		f.storeSales(t, release, net)
+		f.storePurchases(t, release, net, database)
+		f.storeAgent(t, release, net)
 	}
 
-	f.storeOutboxes(t, release, net)
+	f.storeOutboxes(t, release, net, database)
+	f.write(t, dumpName, run(t, f.dir, "pg_dump", "--no-owner", "--inserts", database)+"\n")
+
+	f.storeUnfinished(t, release, net)
+	f.storeWebhookProgress(t, release, net, service)
 	f.settleAll(t, release, net)
 
 	f.paradox(t, release, "batch export --all --out exports"+wallet)

@@ -41,6 +41,12 @@ type job struct {
 	Host string `json:"host"`
 	// Crash makes an x402 program end between the seller's answer and its arrival.
 	Crash bool `json:"crash"`
+	// Metered makes an x402 seller charge half of its ceiling, under the scheme upto.
+	Metered bool `json:"metered"`
+	// Database is the URL of the database that has an x402 payer's purchases, unless those are in Store.
+	Database string `json:"database"`
+	// Wallet is the address for which an agent's key pays.
+	Wallet string `json:"wallet"`
 }
 
 // program returns the command that runs a program of testdata/programs against the client of a tree.

@@ -42,12 +42,7 @@ func (f *fixture) openSales(t *testing.T, current tree, net *process) {
 }
 
 // openOutboxes opens each outbox at the time of its freezing, and then today.
-func (f *fixture) openOutboxes(t *testing.T, current tree, net *process) {
-	database := ""
-	if f.has(dumpName) {
-		database = newDatabase(t, f.path(dumpName))
-	}
-
+func (f *fixture) openOutboxes(t *testing.T, current tree, net *process, database string) {
 	for _, o := range f.Outboxes {
 		if !f.isLive {
 			f.wantResumed(t, current, o, net, database)

@@ -58,11 +58,20 @@ func (f *fixture) openVersion1(t *testing.T, current tree) {
 func (f *fixture) open(t *testing.T, current tree) {
 	f.openFiles(t, current)
 	f.openDeployment(t)
+	f.openMovedMember(t, current)
+
+	database := ""
+	if f.has(dumpName) {
+		database = newDatabase(t, f.path(dumpName))
+	}
 
 	net := startNetwork(t, current, f.dir, "--intents 0")
 	f.compare(t, current, f.onlineToday(t))
 	f.openSales(t, current, net)
-	f.openOutboxes(t, current, net)
+	f.openPurchases(t, current, net, database)
+	f.openAgent(t, current, net)
+	f.openOutboxes(t, current, net, database)
+	f.openUnfinished(t, current, net)
 
 	// Both members must vote for this payment, so the one that has moved does.
 	last := f.field(t, current, "intent pay 5 TUSD shop --yes --wait settled"+wallet, "id")

@@ -16,7 +16,7 @@ func TestUpgradeWithLivePayments(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 
-			f := &fixture{record: record{Version: "released"}, dir: t.TempDir(), isLive: true, hasUnnamed: true}
+			f := &fixture{record: record{Version: "released"}, dir: t.TempDir(), isLive: true}
 			f.store(t, lastRelease(t), hasWindow)
 			f.open(t, checkout(t))
 		})

@@ -1,9 +1,11 @@
 // An x402 seller and its payer in one process. It prints the id of each payment that an earlier run was charged for,
-// and then the answer. A run that crashes prints the id of its payment. Its argument is a job of programs_test.go.
+// and then the answer. A run that crashes prints the id of its payment. With a reference, a run prints the answer and
+// the purchase. Its argument is a job of programs_test.go.
 import { once } from 'node:events';
+import { createRequire } from 'node:module';
 import { createFileStore, readKeypairFile, readNetworkFile } from '@phantom-paradox/client/node';
-import { createPayer, createSeller, openSellerStore } from '@phantom-paradox/x402';
-import { paymentMiddleware, x402ResourceServer } from '@x402/express';
+import { createPayer, createSeller, openPostgresPurchaseStore, openPurchaseStore, openSellerStore } from '@phantom-paradox/x402';
+import { paymentMiddleware, setSettlementOverrides, x402ResourceServer } from '@x402/express';
 import { wrapFetchWithPayment, x402Client } from '@x402/fetch';
 import express from 'express';
 
@@ -16,8 +18,8 @@ if (job.clock) {
 
 const config = { network: await readNetworkFile(job.network), nodes: [job.node] };
 const seller = await createSeller({ ...config, payTo: job.to, store: await openSellerStore(`${job.store}/sales`) });
-const server = new x402ResourceServer(seller.facilitator).register(seller.network, seller.scheme);
-const accepts = { scheme: 'exact', network: seller.network, payTo: job.to, price: '0.5 TUSD' };
+const server = new x402ResourceServer(seller.facilitator).register(seller.network, seller.scheme).register(seller.network, seller.upto);
+const accepts = { scheme: job.metered ? 'upto' : 'exact', network: seller.network, payTo: job.to, price: '0.5 TUSD' };
 
 const listener = express()
   .use((request, response, next) => {
@@ -25,7 +27,10 @@ const listener = express()
     next();
   })
   .use(seller.middleware, paymentMiddleware({ 'GET /weather': { accepts } }, server))
-  .get('/weather', (request, response) => response.json(job.crash ? 'stored' : 'fresh'))
+  .get('/weather', (request, response) => {
+    if (job.metered) setSettlementOverrides(response, { amount: '50%' });
+    response.json(job.clock ? 'fresh' : 'stored');
+  })
   .listen(0, '127.0.0.1');
 await once(listener, 'listening');
 
@@ -45,11 +50,26 @@ globalThis.fetch = async (input, init) => {
   return new Response(response.body, response);
 };
 
+function openPurchases() {
+  if (!job.database) return openPurchaseStore(`${job.store}/purchases`);
+
+  const { Pool } = createRequire(`${process.cwd()}/`)('pg');
+  return openPostgresPurchaseStore(new Pool({ connectionString: job.database }));
+}
+
 const signer = await readKeypairFile(job.key);
-const payer = createPayer({ ...config, signer, store: createFileStore(`${job.store}/calls`), dollars: ['TUSD'] });
-for (const id of await payer.resume()) console.log(id);
+const purchases = job.reference ? await openPurchases() : undefined;
+const payer = createPayer({ ...config, signer, store: createFileStore(`${job.store}/calls`), purchases, dollars: ['TUSD'] });
+const charged = await payer.resume();
+if (!job.reference) charged.forEach((id) => console.log(id));
 if (job.resume) process.exit();
 
-const paying = wrapFetchWithPayment(payer.fetch, new x402Client().register(payer.network, payer.scheme));
-console.log(await (await paying(`${origin}/weather`)).json());
+const paying = wrapFetchWithPayment(payer.fetch, new x402Client().register(payer.network, payer.scheme).register(payer.network, payer.upto));
+const headers = job.reference ? { 'Paradox-Reference': job.reference } : {};
+console.log(await (await paying(`${origin}/weather`, { headers })).json());
+
+if (job.reference) {
+  const { state, amount, id } = await payer.purchase(job.reference);
+  console.log(`${state} ${amount} ${id}`);
+}
 process.exit();

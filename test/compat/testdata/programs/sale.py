@@ -8,11 +8,12 @@ import sys
 import time
 
 import httpx
-from fastapi import FastAPI
+from fastapi import FastAPI, Response
 from paradox import Client, Keypair, read_network
 from paradox.x402 import Payer, Seller
 from x402 import x402Client, x402ResourceServer
 from x402.http.clients.httpx import x402AsyncTransport
+from x402.http.middleware.fastapi import set_settlement_overrides
 from x402.http.types import PaymentOption, RouteConfig
 
 job = json.loads(sys.argv[1])
@@ -23,16 +24,18 @@ if job["clock"]:
 
 client = Client(job["node"], read_network(job["network"]))
 seller = Seller(client, job["to"], job["store"] + "/sales")
-server = x402ResourceServer(seller.facilitator).register(seller.network, seller.scheme)
-accepts = PaymentOption(scheme="exact", network=seller.network, pay_to=job["to"], price="0.5 TUSD")
+server = x402ResourceServer(seller.facilitator).register(seller.network, seller.scheme).register(seller.network, seller.upto)
+accepts = PaymentOption(scheme="upto" if job["metered"] else "exact", network=seller.network, pay_to=job["to"], price="0.5 TUSD")
 
 app = FastAPI()
 seller.protect(app, {"GET /weather": RouteConfig(accepts=accepts)}, server)
 
 
 @app.get("/weather")
-def weather():
-    return "stored" if job["crash"] else "fresh"
+def weather(response: Response):
+    if job["metered"]:
+        set_settlement_overrides(response, {"amount": "50%"})
+    return "fresh" if job["clock"] else "stored"
 
 
 class Crashing(httpx.ASGITransport):
@@ -46,12 +49,19 @@ class Crashing(httpx.ASGITransport):
 
 async def main():
     payer = Payer(client, Keypair.read(job["key"]), job["store"] + "/calls", dollars=["TUSD"])
+    reference = job["reference"]
     for charged in await payer.resume():
-        print(charged)
+        if not reference:
+            print(charged)
 
-    paid = x402AsyncTransport(x402Client().register(payer.network, payer.scheme), payer.transport(Crashing(app)))
-    async with httpx.AsyncClient(transport=paid, timeout=60) as paying:
-        print((await paying.get("http://seller.test/weather")).json())
+    schemes = x402Client().register(payer.network, payer.scheme).register(payer.network, payer.upto)
+    async with httpx.AsyncClient(transport=x402AsyncTransport(schemes, payer.transport(Crashing(app))), timeout=60) as paying:
+        headers = {"Paradox-Reference": reference} if reference else {}
+        print((await paying.get("http://seller.test/weather", headers=headers)).json())
+
+    if reference:
+        purchase = await payer.purchase(reference)
+        print(purchase.state, purchase.amount, purchase.id)
 
 
 asyncio.run(main())
