@@ -1,8 +1,11 @@
 """Checks the arguments that decide what is signed. Python does not enforce their annotations."""
 
 import difflib
+import numbers
 import re
+import uuid
 import warnings
+from typing import Protocol
 
 from .errors import IntentError
 from .intent import Intent
@@ -11,13 +14,10 @@ _TEXTS = ("kind", "from", "signer", "to", "mint", "item", "ask", "memo")
 _NUMBERS = ("amount", "fee", "quantity", "max_volume")
 _OTHERS = ("network", "nonce", "actions", "created", "expires", "v", "sig")
 # The fields that a wish can lack without an error, each with the names that other calls have for it.
-_SYNONYMS = {
-    "to": ("buyer", "recipient"), "expires": ("lifetime", "life", "ttl", "expires_in", "expires_at"),
-    "memo": (), "quantity": (),
-}
-_NETWORK = re.compile(r"(\S+ )?[1-9A-HJ-NP-Za-km-z]{32,44}")  # as an intent names it: a hash, or a name and a hash
-# How an object without a name, an empty cell of a table, or an empty container prints.
-_NO_NAME = re.compile(r" at 0x|^(nan|NaN|<NA>|b' *'|\(\)|\[]|\{})$")
+_SYNONYMS = {"expires": ("lifetime", "life", "ttl", "expires_in", "expires_at"), "memo": (), "quantity": ()}
+_BASE58 = "[1-9A-HJ-NP-Za-km-z]"
+_ADDRESS = f"{_BASE58}{{32,44}}"
+_NETWORK = re.compile(rf"(\S+ )?{_ADDRESS}")  # as an intent names it: a hash, or a name and a hash
 _MIN_UNIX_TIME = 1_000_000_000  # in 2001; a smaller number is a duration, a year or a date
 
 _OUTBOXES = 'Outbox("outbox.db") keeps references in a file, and Outbox(":memory:") until the process ends'
@@ -26,6 +26,26 @@ NO_OUTBOX = (
     "is missing, so a reference would be paid again in the next run; "
     f'write Client(node, network, outbox=Outbox("outbox.db")). {_OUTBOXES}'
 )
+
+
+class ObjectId(Protocol):
+    """MongoDB's id, from the package bson."""
+
+    @property
+    def binary(self) -> bytes: ...
+
+
+# Each value of these types prints as a text of its own, and as the same one in every run.
+type Reference = str | int | uuid.UUID | ObjectId
+
+
+class ReferenceTypeError(IntentError):
+    """A reference has another type. `text` is how it prints."""
+
+    def __init__(self, reference: object) -> None:
+        detail = f"must be a str, an int, a UUID or an ObjectId, not {type(reference).__name__}"
+        super().__init__("bad_encoding", "reference", detail)
+        self.text = f"{reference}"
 
 
 def _malformed(field: str, detail: str) -> IntentError:
@@ -46,20 +66,43 @@ def _is_misnamed(name: str, fields: Intent) -> bool:
     """Reports whether an unknown field may be meant for the intent. Programs also keep their own data in a wish."""
     if name in ("reference", "intent"):
         return fields[name] != fields.get("memo") and "nonce" not in fields
-    optional = {"ask": ("to", "memo", "quantity"), "pay": ("memo",)}.get(str(fields.get("kind")), ())
+    optional = {"ask": ("memo", "quantity"), "pay": ("memo",)}.get(str(fields.get("kind")), ())
     lacking = [meant for meant in (*optional, "expires") if meant not in fields]
     alike = difflib.get_close_matches(name.lower(), lacking, cutoff=0.75)
     return any(name in _SYNONYMS[meant] for meant in lacking) or any(meant[0] == name[0].lower() for meant in alike)
 
 
+def _party_meant(name: str, fields: Intent) -> str | None:
+    """Returns `to` or `from` if a wish lacks it, and has an unknown field that resembles it."""
+    plain = name.lower().replace("_", "")
+    if "from" not in fields:
+        return "from" if plain in ("wallet", "payer", "sender") or _is_alike(plain, "from") else None
+    if "to" in fields or fields.get("kind") != "ask":  # Only an ask can do without it, and is then public.
+        return None
+
+    # A program's own data can have these names too, but then not with another wallet's address.
+    value = str(getattr(fields[name], "address", fields[name]))
+    is_party = re.fullmatch(_ADDRESS, value) and value != fields["from"]
+    may_be_party = plain in ("owner", "toaddress", "towallet") or _is_alike(plain, "to", "buyer", "recipient")
+    return "to" if plain in ("to", "buyer", "recipient") or (is_party and may_be_party) else None
+
+
+def _is_alike(name: str, *meant: str) -> bool:
+    return bool(difflib.get_close_matches(name, meant, cutoff=0.75))
+
+
 def checked_wish(wish: Intent, network: str, signer: str) -> Intent:
-    """Returns a wish without the fields that are None. It warns of an ignored field that looks like a mistake.
+    """Returns a wish without the fields that are None. It refuses a field that resembles `to` or `from`, and warns of
+    another ignored one that looks like a mistake.
 
     A wish may be a copy of a signed intent, whose nonce and signer are then replaced, except in a cancel.
     """
     fields = {name: value for name, value in wish.items() if value is not None}
     for name, value in fields.items():
-        if name not in (*_TEXTS, *_NUMBERS, *_OTHERS) and _is_misnamed(str(name), fields):
+        is_unknown = name not in (*_TEXTS, *_NUMBERS, *_OTHERS)
+        if is_unknown and isinstance(name, str) and (meant := _party_meant(name, fields)):
+            raise _malformed(name, f"is not a field of an intent; write {meant}, or leave it out")
+        if is_unknown and _is_misnamed(str(name), fields):
             _warn_ignored(str(name), "docs/spec/intent.md lists the fields of an intent")
         if name in _NUMBERS and value:
             _check_number(name, value)
@@ -102,16 +145,27 @@ def expiry(wish: Intent, lifetime: int | None, default: int, longest: int, now: 
     return min(ends, default=now + default)
 
 
-def named(reference: str | None) -> str | None:
-    """Returns None for a blank reference. It refuses one that prints its address, which differs in the next run,
-    and those that would make different payments one: the empty values of other types, and a function such as `id`."""
-    given: object = reference
-    if isinstance(given, bool) or callable(given) or (not isinstance(given, str) and _NO_NAME.search(str(given))):
-        raise _malformed("reference", f"must be a str, not {type(given).__name__}")
-    return reference if reference is not None and str(reference).strip() else None
+def parse_after(after: str | None) -> tuple[int, str]:
+    """Returns the height of an outbox's option `after`, and the beginning of its network's hash."""
+    if after is None or after == "":
+        return 0, ""
+    if not isinstance(after, str) or not (parts := re.fullmatch(rf"([0-9]{{1,20}})@({_BASE58}{{8}})", after)):
+        raise _malformed("after", 'must be the text that EarlierPaymentsError has named, such as "812@GxWxJQ6H"')
+    return int(parts[1]), parts[2]
 
 
-def required(reference: str | None, call: str) -> str:
+def named(reference: object) -> str | None:
+    """Returns the text of a reference, or None for a blank one. It raises ReferenceTypeError for another type."""
+    if reference is None:
+        return None
+
+    is_object_id = any(base.__name__ == "ObjectId" for base in type(reference).__mro__)
+    if isinstance(reference, bool) or not (isinstance(reference, str | numbers.Integral | uuid.UUID) or is_object_id):
+        raise ReferenceTypeError(reference)
+    return text if (text := f"{reference}").strip() else None
+
+
+def required(reference: object, call: str) -> str:
     """Returns the reference of a payment or an ask. `call` is the start of the call, which the error completes."""
     if (given := named(reference)) is None:
         example = f'client.{call}, reference=f"order {{order_id}}")'

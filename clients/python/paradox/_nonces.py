@@ -24,14 +24,17 @@ class Nonces:
         """Reports whether the node knows no intent with a nonce."""
         return 0 < self.next <= nonce and not self.taken.startswith("1", nonce - self.next)
 
+    def is_unused(self) -> bool:
+        """Reports whether the node knows no intent of the key."""
+        return self.floor == 0 and self.next == 1 and "1" not in self.taken
+
 
 class Holder(NamedTuple):
-    """A stored signature whose nonce the node may still offer. `age` is in seconds."""
+    """A stored signature that is not refused, and whose nonce the node may still offer. `age` is in seconds."""
 
     nonce: int
     kind: str
     age: int
-    refused: bool
 
 
 def slot_of(i: Intent) -> tuple[str, str, int]:
@@ -45,8 +48,11 @@ def is_far_behind(nonces: Nonces, nonce: int) -> bool:
     return highest > nonce + WINDOW // 2
 
 
-def choose(nonces: Nonces, holders: list[Holder], reserved: set[int], kind: str, *, for_list: bool) -> int:
-    """Returns the nonce for an intent of a kind, or 0. `for_list` marks a payment that its call only signs.
+def choose(
+    nonces: Nonces, holders: list[Holder], refused: set[int], reserved: set[int], kind: str, *, for_list: bool
+) -> int:
+    """Returns the nonce for an intent of a kind, or 0. `refused` has the nonces of the refused wishes, and `for_list`
+    marks a payment that its call only signs.
 
     An unused nonce stops the key's window, so stored wishes yield theirs. They stay bound to them all the same."""
 
@@ -63,8 +69,8 @@ def choose(nonces: Nonces, holders: list[Holder], reserved: set[int], kind: str,
 
     # A refused wish yields early, so that its gap closes before the window is full. An ask would keep the repeat of
     # that wish waiting for a receipt.
-    live = [h for h in holders if not h.refused]
-    unheld, gap = lowest({h.nonce for h in holders}), lowest({h.nonce for h in live})
+    held = {h.nonce for h in holders}
+    unheld, gap = lowest(held | refused), lowest(held)
     if kind != "ask" and unheld > gap + MAX_LEAD:
         return gap
-    return unheld or gap or lowest({h.nonce for h in live if not is_abandoned(h)})
+    return unheld or gap or lowest({h.nonce for h in holders if not is_abandoned(h)})

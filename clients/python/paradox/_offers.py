@@ -37,7 +37,7 @@ class Offers:
         """Returns the outbox's latest intent with a nonce, apart from cancels. A repeat does not hide an ask."""
         with self.outbox._transaction() as db:
             query = (
-                "SELECT signed FROM intents WHERE key = ? AND nonce = ?"
+                "SELECT signed FROM attempts WHERE key = ? AND nonce = ?"
                 f" ORDER BY {_KIND} = 'ask' AND state = 'sent' AND expires > ? DESC,"
                 f" state IN ('failed', 'lost') AND {_KIND} != 'ask', rowid DESC"
             )

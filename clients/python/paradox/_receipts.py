@@ -18,8 +18,11 @@ _SETTLED = struct.Struct("<9xQ32s4x")  # the height and the header's digest in t
 
 
 def keep(outbox: Outbox, status: Status) -> None:
-    """Stores the receipt of a settled intent, or withdraws one that the chain is said to have undone."""
+    """Stores the receipt of a settled intent, or withdraws one that the chain is said to have undone.
+    It also notes the failure of an opening."""
     id = status.successor or status.id
+    if status.state == "dropped" or status.stalled:
+        outbox._doubt_opening(id)
     if status.state == "settled" and status.receipt:
         short = {name: value for name, value in status.receipt.items() if name != "epochs"}
         if epochs := status.receipt.get("epochs"):  # No node deletes these, and they outgrow all else.

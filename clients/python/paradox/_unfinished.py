@@ -1,7 +1,6 @@
 """Reads the payments that releases up to 0.10.0 have stored without a reference.
 
-Their callers were told that repeating a failed call is safe, and such a call can come back with a reference. The rows
-stay as they are, because a worker of 0.10.0 that shares the outbox finds them by their content and state."""
+Their callers were told that repeating a failed call is safe, and such a call can come back with a reference."""
 
 import json
 import sqlite3
@@ -29,7 +28,7 @@ _TERMS = ("network", "from", "to", "mint", "amount", "memo")
 def _first_attempts(db: sqlite3.Connection, states: str) -> list[tuple[str, str, str, Intent]]:
     """Returns the id, name, state and intent of the first attempt in some states of each payment, the oldest first."""
     query = (
-        f"SELECT id, name, state, signed, MIN(rowid) AS place FROM intents WHERE {_PAYMENT} AND state IN ({states})"
+        f"SELECT id, name, state, signed, MIN(rowid) AS place FROM attempts WHERE {_PAYMENT} AND state IN ({states})"
         " GROUP BY name ORDER BY place"
     )
     return [(id, name, state, json.loads(signed)) for id, name, state, signed, _ in db.execute(query)]
@@ -42,7 +41,7 @@ def listed(db: sqlite3.Connection) -> dict[str, Intent]:
 
 def name_of(db: sqlite3.Connection, id: str) -> str | None:
     """Returns the name of the payment without a reference that has an attempt."""
-    row = db.execute(f"SELECT name FROM intents WHERE id = ? AND {_PAYMENT}", (id,)).fetchone()
+    row = db.execute(f"SELECT name FROM attempts WHERE id = ? AND {_PAYMENT}", (id,)).fetchone()
     return row[0] if row else None
 
 
@@ -62,21 +61,21 @@ def check_equal(db: sqlite3.Connection, draft: Intent, reference: str, nonces: N
         if not nonces.is_free(old["nonce"]) or _has_heir(db, id):
             raise UnfinishedError(id, reference)
 
-        db.execute("UPDATE intents SET state = 'refused' WHERE name = ?", (name,))
+        db.execute("UPDATE attempts SET state = 'refused' WHERE name = ?", (name,))
         return int(old["nonce"])
     return None
 
 
 def reopen(db: sqlite3.Connection, heir: str) -> None:
     """Makes a replaced payment uncertain, given the equal one that has lost their nonce."""
-    same = "(key, nonce, wish) = (SELECT key, nonce, wish FROM intents WHERE id = ?)"
-    db.execute(f"UPDATE intents SET state = 'open' WHERE {_REPLACED} AND {same}", (heir,))
+    same = "(key, nonce, wish) = (SELECT key, nonce, wish FROM attempts WHERE id = ?)"
+    db.execute(f"UPDATE attempts SET state = 'open' WHERE {_REPLACED} AND {same}", (heir,))
 
 
 def _has_heir(db: sqlite3.Connection, id: str) -> bool:
     """Reports whether an unexpired wish that is not refused has got the nonce of a refused one."""
     query = (
-        "SELECT 1 FROM intents old JOIN intents heir USING (key, nonce)"
-        " WHERE old.id = ? AND heir.expires > ? AND heir.state NOT IN ('failed', 'refused')"
+        "SELECT 1 FROM attempts old JOIN attempts heir USING (key, nonce)"
+        " WHERE old.id = ? AND heir.expires > ? AND heir.state NOT IN ('failed', 'refused', 'barred')"
     )
     return db.execute(query, (id, int(time.time()))).fetchone() is not None

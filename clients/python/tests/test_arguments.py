@@ -73,9 +73,21 @@ class Arguments(unittest.TestCase):
                 self.assertRaisesRegex(IntentError, f": {field} ", self.sign, wish)
         self.assertRaisesRegex(IntentError, "lifetime", self.sign, ASK, True)
 
+    def test_a_field_that_resembles_a_party_is_refused(self):
+        for field, value in [
+            ("buyer", PAYEE), ("Buyer", "Ben"), ("recipient", AGENT), ("To", PAYEE), ("to_", PAYEE), ("owner", PAYEE),
+            ("to_address", PAYEE), ("byer", PAYEE),
+        ]:
+            with self.subTest(field):
+                self.assertRaisesRegex(IntentError, f": {field} .* write to,", self.sign, ASK | {field: value})
+        for field in "wallet", "from_", "form":
+            with self.subTest(field):
+                wish = ASK | {"from": None, field: KEY.address}
+                self.assertRaisesRegex(IntentError, f": {field} .* write from,", self.sign, wish)
+
     def test_a_field_that_looks_like_a_mistake_is_ignored_with_a_warning(self):
         for field, value in [
-            ("buyer", PAYEE), ("quantities", [3]), ("reference", "order 7"), ("intent", "sale"), ("life", 50),
+            ("quantities", [3]), ("reference", "order 7"), ("intent", "sale"), ("life", 50),
             ("nonce", 700), ("nonce", "c0ffee"), ("expires_at", 5), ("expires", "2031-05-01"), ("expires", 30),
             ("expires", True), ("expires", time.time() * 1000), ("expires", float("inf")),
         ]:
@@ -90,7 +102,7 @@ class Arguments(unittest.TestCase):
         for more in [
             {"order": 7, "demo": True}, {"buyer": "Ben", "to": PAYEE}, {"reference": "7", "memo": "7"}, {"memo": False},
             {"network": FILE.network.name}, {"created": time.time()}, {"created": 1, "expires": 1_700_000_000},
-            {"network": f"solana:{PAYEE}"},
+            {"network": f"solana:{PAYEE}"}, {"owner": KEY.address}, {"owner": "Ann", "top": 3},
         ]:
             with self.subTest(more):
                 signed = self.sign(ASK | more)

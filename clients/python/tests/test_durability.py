@@ -11,7 +11,7 @@ from unittest import mock
 
 from paradox import Client
 from paradox.intent import Intent
-from paradox.outbox import Nonces, Outbox
+from paradox.outbox import Nonces, Outbox, _plain_name
 from paradox.x402._store import Store
 from test_payments import FILE, KEY, PAYEE
 
@@ -56,7 +56,7 @@ class Durability(unittest.TestCase):
         def post(signed: list[Intent], wishes: list[str | None]) -> list[dict[str, str]]:
             id = client._id(signed[0])
             self.assertEqual((other.has_sent(id), other.wishes([id])), (True, wishes))
-            self.assertIsNotNone(other._other_name(id), "want a secret name")
+            self.assertNotEqual(other.wishes([id]), [_plain_name("rent")], "want a secret name")
             return [{"state": "pending"}]
 
         nonces = mock.patch.object(client, "_nonces", return_value=Nonces(0, 1, ""))

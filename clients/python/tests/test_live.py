@@ -105,9 +105,9 @@ class TakingBack(OnANetwork):
         self.until("settled", c.sign(ann, {"kind": "issue", "from": ann.address, "to": ann.address, "item": axe}))
         self.assertRaisesRegex(DroppedError, "^cancelled", c.wait, copy)
 
+        dear = c.submit(c.ask(ann, axe, "TUSD", "5", reference=fresh()))
         cheap = c.submit(c.ask(ann, axe, "TUSD", "1", reference=fresh()))
-        with self.assertWarnsRegex(UserWarning, "cheaper"):
-            dear = c.submit(c.ask(ann, axe, "TUSD", "5", reference=fresh()))
+        self.assertRaisesRegex(IntentError, "change_price", c.ask, ann, axe, "TUSD", "3", reference=fresh())
         self.until("confirmed", c.buy(ben, dear))
         self.assertEqual([c.items(w.address, confirmed=True) for w in (ann, ben)], [[], [axe]])
         back = c.change_price(ben, c.submit(c.ask(ben, axe, "TUSD", "9", reference=fresh())), "15")

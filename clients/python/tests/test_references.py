@@ -170,10 +170,8 @@ class OtherKinds(InALife):
                 mishap()
                 self.assertEqual(self.client.wait(self.client.submit(call())).state, "settled")
 
-    def test_an_opening_whose_answer_is_lost_is_signed_again_unless_the_node_shows_it(self) -> None:
-        self.node.fault = "loses answers"
-        self.assertRaises(OSError, self.client.submit, first := self.client.sign(WALLET, SESSION))
-        self.assertNotEqual(self.client.sign(WALLET, SESSION), first)
+    def test_an_opening_that_the_node_shows_is_not_signed_again(self) -> None:
+        self.client.submit(first := self.client.sign(WALLET, SESSION))
 
         shown = {"pending_sessions": [{"id": self.client._id(first), "key": PLAYER.address}], "sessions": []}
         get = self.node.get

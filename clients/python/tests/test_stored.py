@@ -53,7 +53,7 @@ class Stored(unittest.TestCase):
 
     def test_an_edited_reference_is_not_renewed(self) -> None:
         self.client.pay(WALLET, PLAYER.address, "USDC", "5", reference="prize")
-        self.client.outbox._db.execute("UPDATE intents SET signed = json_set(signed, '$.amount', 90000000)")
+        self.client.outbox._db.execute("UPDATE attempts SET signed = json_set(signed, '$.amount', 90000000)")
         self.world.sleep(3600)
         with self.assertRaises(paradox.ReferenceConflictError):
             self.client.send(WALLET, PLAYER.address, "USDC", "5", reference="prize", renew=True)

@@ -1,4 +1,4 @@
-"""An outbox that 0.10.0 has written, and that its workers may still share. That release writes each record here."""
+"""An outbox that 0.10.0 has written. That release writes each record here."""
 
 import contextlib
 import hashlib
@@ -12,7 +12,6 @@ import paradox
 from lives.book import PLAYER, WALLET
 from lives.life import FILE_STORE, living
 from lives.releases import load_release
-from lives.workers import check_wish_names
 from lives.world import LIE
 from paradox import IntentError, ReferenceConflictError, UnfinishedError
 
@@ -28,7 +27,7 @@ class Unfinished(unittest.TestCase):
         cls.old = load_release(RELEASE, cls.enterClassContext(tempfile.TemporaryDirectory()))
 
     def setUp(self) -> None:
-        self.life = self.enterContext(living(1, [paradox, self.old], FILE_STORE))
+        self.life = self.enterContext(living(1, [self.old], FILE_STORE))
         self.world, self.node = self.life.world, self.life.world.nodes["first"]
 
     def client(self, release: ModuleType = paradox) -> Any:
@@ -82,13 +81,8 @@ class Unfinished(unittest.TestCase):
         self.send("second prize")
         self.assertEqual((self.paid(), self.client().outbox.unfinished()), (2, {}))
 
-    def test_a_worker_of_that_release_still_finds_it(self) -> None:
-        id = self.leave("loses answers")
-        self.assertRaises(UnfinishedError, self.send, "prize")
-        self.assertEqual((self.send(None, self.old).id, self.paid()), (id, 1))
-
     def test_only_such_a_payment_is_adopted_and_only_by_a_free_reference(self) -> None:
-        named, id = self.send("rent").id, self.leave("loses answers")
+        named, id = self.send("rent", self.old).id, self.leave("loses answers")
         outbox = self.client().outbox
         self.assertRaises(ReferenceConflictError, outbox.adopt, id, "rent")
         self.assertRaisesRegex(IntentError, "blank", outbox.adopt, id, " ")
@@ -169,7 +163,3 @@ class Unfinished(unittest.TestCase):
         id = self.leave("loses requests", "rent")
         self.assertEqual((self.send("rent").id, self.paid()), (id, 1))
         self.assertEqual(list(self.node.names.values()), [hashlib.sha256(b"rent").hexdigest()[:12]])
-
-    def test_workers_of_both_releases_send_one_job_at_once(self) -> None:
-        self.doCleanups()
-        check_wish_names(FILE_STORE, [paradox, self.old])

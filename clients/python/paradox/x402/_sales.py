@@ -98,7 +98,7 @@ class Sales:
         if len(answer.body) > max_bytes:
             raise PaymentError("answer_too_large", f"at most {max_bytes} bytes are sold", order.id)
 
-        # A process of 0.10.0 collects the ceiling for any record of the kind `answer`, and does not read a `bill`.
+        # A record of the kind `answer` costs the ceiling, and a `bill` names a lower price.
         due = price if price < order.intent["amount"] else None
         kind, billed = ("answer", {}) if due is None else ("bill", {"due": str(due)})
         head = json.dumps({"raw": order.request, "status": answer.status, "headers": answer.headers, **billed})

@@ -28,7 +28,7 @@ class UnansweredCall:
 
 
 class Unanswered:
-    """The records of the kind `call`. Releases up to 0.10.0 read them too, so they get no further field."""
+    """The records of the kind `call`."""
 
     def __init__(self, link: Link, calls: Calls, store: Store) -> None:
         self._link, self._calls, self._store = link, calls, store

@@ -5,6 +5,7 @@ import importlib
 import os
 import sys
 import tempfile
+import unittest
 from types import ModuleType
 from typing import Any
 
@@ -14,6 +15,9 @@ from .life import FILE_STORE, MEMORY, living
 from .releases import LAST_RELEASE, load_release
 from .seeds import seeds
 from .workers import check_cancel_of_an_opening, check_refusal_beside_a_loss, check_takeovers, check_wish_names
+
+# `make python` runs the first three on a file.
+STORE_TESTS = ["test_new_outbox", "test_paid_once", "test_repeats", "postgres_marks"]
 
 
 def replay(seed: int) -> str:
@@ -47,6 +51,9 @@ def main() -> bool:
             check_wish_names(stores[-1], releases)
             check_refusal_beside_a_loss(stores[-1])
             check_cancel_of_an_opening(stores[-1])
+            tests = unittest.defaultTestLoader.loadTestsFromNames(STORE_TESTS)
+            if not unittest.TextTestRunner().run(tests).wasSuccessful():
+                return False
 
         for seed in chosen:
             if faults := faults_of(seed, releases, stores):

@@ -9,7 +9,7 @@ import tempfile
 import uuid
 import warnings
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from types import ModuleType
 from typing import Any
 
@@ -53,12 +53,16 @@ class Life:
     def __init__(self, seed: int, releases: list[ModuleType], store: Any, directory: str) -> None:
         self.random = random.Random(seed)
         self.releases, self.store, self.path = releases, store, f"{directory}/{uuid.uuid4()}"
+        self.after: str | None = None  # the outbox's option
+        self.losses = 0
+        self.is_lost = False  # set until the user has noticed the loss of the outbox
         self.world = World()
         self.has_liar = seed % 4 == 0
         self.is_shared = store not in (MEMORY, FILE_STORE)
 
         self.jobs: list[Job] = []
         self.given_up: list[tuple[Job, int]] = []  # each with its sendings until then
+        self.closed: list[Job] = []  # the history has shown them as paid after a loss
         self.bonuses: list[Job] = []
         self.prizes = 0
         self.asks: dict[str, Any] = {}  # the last one for each item
@@ -67,19 +71,23 @@ class Life:
         self.faults: list[str] = []
         self.outbox: Any = paradox.Outbox(":memory:")
         self.device = paradox.Client("http://archive.test", FILE, outbox=paradox.Outbox(":memory:"))
-        self.restart(releases[0])
+        self.restart(releases[seed % 5 % len(releases)] if store == FILE_STORE else releases[0])
         self.replace_key()
 
     def restart(self, release: ModuleType | None = None) -> None:
-        """Starts the program again. In memory it would forget its payments, so it keeps its outbox and its release."""
-        self.release = self.releases[0] if self.store == MEMORY else release or self.random.choice(self.releases)
+        """Starts the program again. In memory it would forget its payments, so it keeps its outbox and its release.
+        Only PostgreSQL serves an earlier release after a later one."""
+        self.release = release or (self.random.choice(self.releases) if self.is_shared else self.releases[0])
+        if self.store == MEMORY:
+            self.release = self.releases[0]
+        options = {"after": self.after} if self.release is paradox else {}
         if self.outbox and self.store != MEMORY:
             self.outbox.close()
         if self.is_shared:
             postgres = importlib.import_module(f"{self.release.__name__}.postgres")
-            self.outbox = postgres.PostgresOutbox(self.store, name=self.path)
+            self.outbox = postgres.PostgresOutbox(self.store, name=self.path, **options)
         elif self.store == FILE_STORE:
-            self.outbox = self.release.Outbox(self.path)
+            self.outbox = self.release.Outbox(self.path, **options)
             self.outbox._db.execute("PRAGMA synchronous = OFF")  # No life loses power.
 
         file = self.release.parse_network(FILE_TEXT)
@@ -118,6 +126,45 @@ class Life:
                 self.world.sleep(2)
                 book.undo()
 
+    def lose_outbox(self) -> None:
+        """Starts the program with an empty outbox, where it repeats its jobs. The user then goes back to the old one,
+        or compares the jobs with the history.
+
+        It repeats no job that meets a limit of docs/spec/new-outbox.md: its node knows a payment of its key."""
+        old, self.losses = self.path, self.losses + 1
+        self.path, self.is_lost = f"{old}-{self.losses}", True
+        self.restart(paradox)
+
+        accepted = int(self.after.partition("@")[0]) if self.after else 0
+        for job in self.jobs:
+            node = job.node or self.any_node()
+            if not job.order and self.world.nodes[node].shows_payment_of(job.key.address, accepted):
+                self.call(replace(job, node=node))
+                self.want("signatures of a job in a lost outbox", len(self.outbox.attempts(job.reference)), 0)
+
+        self.is_lost = False
+        if self.random.randrange(2):
+            self.path = old
+            self.restart(paradox)
+            return
+
+        self.world.sleep(4000)  # The user waits for the end of the pending payments.
+        self.closed += [job for job in self.jobs if self.world.paid(job.amount)]
+        self.jobs = [job for job in self.jobs if not self.world.paid(job.amount)]
+
+    def accept_earlier_payments(self, error: Exception) -> bool:
+        """Passes the `after` of an error, unless the user has yet to compare the jobs. It reports whether it has."""
+        if not isinstance(error, paradox.EarlierPaymentsError) or self.is_lost:
+            return False
+
+        if not self.losses:  # Only the other device has paid without this outbox.
+            self.want("the key that stops an outbox which was never lost", error.key, WALLET.address)
+        if error.after in (None, self.after):
+            return False
+        self.after = error.after
+        self.restart(paradox)
+        return True
+
     def pass_time(self) -> None:
         self.world.sleep(self.random.choice([40, 4000, 4000, 90_000, 2 * LONGEST]))
 
@@ -145,7 +192,10 @@ class Life:
             if waits and status.state != "dropped":
                 status = client.wait(status, timeout=WAIT)
         except (self.release.ParadoxError, OSError) as error:
-            job.was_only_refused = was_only_refused and not status and type(error) is self.release.IntentError
+            is_refusal = type(error) in (self.release.IntentError, paradox.EarlierPaymentsError)
+            job.was_only_refused = was_only_refused and not status and is_refusal
+            if self.accept_earlier_payments(error):
+                return self.call(job, waits=waits)
             is_uncertain = isinstance(error, self.release.UncertainError)
             job.was_refused = isinstance(error, self.release.IntentError) and not is_uncertain
             if getattr(error, "state", "") != "settled":  # Otherwise an earlier key has paid.
@@ -160,7 +210,7 @@ class Life:
         return "settled"
 
     def begin_job(self) -> None:
-        amount = len(self.jobs) + len(self.given_up) + 1
+        amount = len(self.jobs) + len(self.given_up) + len(self.closed) + 1
         job = Job(amount, self.random.choice([WALLET, self.key]), f"job {amount}", renew=self.random.randrange(4) == 0)
         if self.random.randrange(5) == 0:
             job.key = WALLET
@@ -181,13 +231,15 @@ class Life:
 
     def pay_bonus(self) -> None:
         """Pays without a reference as the last release. If that fails, the job comes back with one after an upgrade."""
+        if self.release is not self.releases[-1]:
+            return
+
         job = Job(BONUS + len(self.bonuses), self.random.choice([WALLET, self.key]), None)
         self.bonuses.append(job)
         self.world.book.is_funded = True  # After a wait that times out, a repeat would be another payment.
         for node in self.world.nodes.values():
             node.behind = None
 
-        self.restart(self.releases[-1])
         if self.call(job) != "settled":
             self.use_device()
             self.restart(self.releases[0])
@@ -200,7 +252,13 @@ class Life:
         first, second = self.clients["first"], self.clients["second"]
         self.prizes += 1
         job = Job(PRIZE, WALLET, f"prize {self.prizes}", owed=self.prizes)
-        prize, client = first.pay(WALLET, PLAYER.address, "USDC", str(PRIZE), reference=job.reference), first
+        try:
+            prize, client = first.pay(WALLET, PLAYER.address, "USDC", str(PRIZE), reference=job.reference), first
+        except (paradox.EarlierPaymentsError, paradox.NodeError, paradox.IntentError):  # The outbox is new to the key.
+            self.world.heal()
+            self.finish(job)
+            return
+
         try:
             first.submit(prize)
         except (self.release.ParadoxError, OSError):
@@ -279,6 +337,8 @@ class Life:
         weights |= {self.restart: 2, self.replace_key: 1, self.world.heal: 1, self.give_up: 2}
         if not self.is_shared:  # PostgreSQL serves no asks.
             weights |= {self.pay_prize: 3, self.list_item: 3}
+        if self.store != MEMORY:
+            weights |= {self.lose_outbox: 1}
         if self.store == FILE_STORE and hasattr(self.releases[-1].Outbox, "claim"):  # That needs no reference.
             weights |= {self.pay_bonus: 2}
         for step in self.random.choices(list(weights), list(weights.values()), k=STEPS):
@@ -303,6 +363,8 @@ class Life:
                 self.want("payments of a refused job that nobody has repeated", self.world.paid(job.amount), 0)
             self.finish(job)
 
+        for job in self.closed:
+            self.want("payments of a job that the history has shown", self.world.paid(job.amount), 1)
         for job in self.bonuses:
             self.want("payments of a bonus", self.world.paid(job.amount), 1)
         self.want("paid prizes", self.world.paid(PRIZE), self.prizes)

@@ -5,6 +5,7 @@ import contextlib
 import io
 import json
 import struct
+import sys
 import urllib.error
 import urllib.parse
 import urllib.request
@@ -61,7 +62,7 @@ class Node:
                 return {"hash": FILE.hash, "epochs": []}
             case ["status"]:
                 seen = self.behind.times[-1] if self.behind else int(self.world.now)
-                return {"generation": self.generation, "chain": {"time": seen}}
+                return {"height": len(self.book.times) - 1, "generation": self.generation, "chain": {"time": seen}}
             case ["vault", "events"]:
                 return self.events(int(query["after"]))
             case ["user", "nonce"]:
@@ -70,7 +71,7 @@ class Node:
                 return self.status(id)
             case ["wallets", wallet, "history"]:
                 side = "to" if query.get("direction") == "in" else "from"
-                return self.history(wallet, int(query.get("since", 0)), side)
+                return self.history(wallet, int(query.get("since", 0)), side, query.get("kind"))
             case ["wallets", _]:
                 return {"pending": list(pending), "pending_sessions": [], "sessions": []}
             case ["asks"]:
@@ -107,13 +108,24 @@ class Node:
             return {**answer, "accepted": {"proof": receipt_of(id, entry.height, self.book.times[entry.height])}}
         return {**answer, entry.state: {"code": entry.code, "stalled": entry.code == "unknown_session"}}
 
-    def history(self, wallet: str, since: int, side: str) -> Json:
+    def history(self, wallet: str, since: int, side: str, kind: str | None) -> Json:
         page: Json = {"history": [], "unsettled": [], **self.gap(since)}
         for id, entry in sorted(self.kept().items(), key=lambda pair: -pair[1].height):
-            if entry.signed.get(side) == wallet and entry.state != "dropped":
+            if entry.signed.get(side) == wallet and entry.state != "dropped" and kind in (None, entry.signed["kind"]):
                 row = {name: entry.signed[name] for name in ("nonce", "signer", "memo") if name in entry.signed}
+                row |= {"state": entry.state, "height": entry.height}
                 page["history" if entry.state == "settled" else "unsettled"].append({"id": id, **row})
         return page
+
+    def shows_payment_of(self, signer: str, above: int) -> bool:
+        """Reports whether it knows a payment of a key that is pending or above a height, and has kept its nonce."""
+        return any(
+            entry.signed["kind"] == "pay"
+            and slot_of(entry.signed)[:2] == (WALLET.address, signer)
+            and not 0 < entry.height <= above
+            and (entry.state != "settled" or slot_of(entry.signed) in self.book.used)
+            for entry in self.book.having("pending", "accepted", "settled").values()
+        )
 
     def post(self, body: bytes) -> Json:
         given = [intent.from_json(FILE.network, json.dumps(i)) for i in json.loads(body)["intents"]]
@@ -155,9 +167,13 @@ class World:
 
     @contextlib.contextmanager
     def running(self) -> Iterator[World]:
-        clock = mock.patch.multiple("time", time=lambda: self.now, monotonic=lambda: self.now, sleep=self.sleep)
-        released = mock.patch("urllib.request.urlopen", self.answer)  # Earlier releases call it.
-        with clock, released, mock.patch("paradox._connections.urlopen", self.answer):
+        """Replaces the clock, and the transport of each loaded release. Those before 0.11.0 call urllib."""
+        transports = [name for name in sys.modules if name.startswith("paradox") and name.endswith("._connections")]
+        with contextlib.ExitStack() as patches:
+            times = {"time": lambda: self.now, "monotonic": lambda: self.now, "sleep": self.sleep}
+            patches.enter_context(mock.patch.multiple("time", **times))
+            for name in "urllib.request", *transports:
+                patches.enter_context(mock.patch.object(sys.modules[name], "urlopen", self.answer))
             yield self
 
     def sleep(self, seconds: float) -> None:

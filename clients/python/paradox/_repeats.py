@@ -1,0 +1,102 @@
+"""Lets the repeat of an opening, a buy or an issue keep its nonce after a node's word against it.
+
+Their callers give no reference, so the outbox names them by their content (docs/spec/wishes.md)."""
+
+import hashlib
+import time
+
+from . import intent
+from ._moved import look_up
+from ._nonces import slot_of
+from ._proofs import PATIENCE, seek_with_user, user_of
+from ._sender import Sender
+from .intent import Intent
+from .outbox import OPENING, Record
+from .signature import Keypair
+
+
+def _digest(*parts: object) -> str:
+    return hashlib.sha256(" ".join(map(str, parts)).encode()).hexdigest()[:16]
+
+
+def _openings_of(i: Intent) -> str:
+    """Returns the prefix of the references of a wallet's openings for the key that an opening or a revoke names."""
+    return f"{OPENING}{_digest(i['network'], i['from'], i.get('to'))} "
+
+
+def opening_reference(draft: Intent) -> str:
+    """Returns the reference that all equal openings have, whatever their times."""
+    return _openings_of(draft) + _digest(draft["mint"], draft["max_volume"], *sorted(draft["actions"]))
+
+
+def continued_opening(client: Sender, key: Keypair, draft: Intent) -> Intent | None:
+    """Returns the opening that a draft continues, or frees its reference and returns None.
+
+    Each opening grants its whole limit, and a node can use one that it has refused. So after a failure, only the
+    receipt of another intent moves an equal opening to another nonce."""
+    outbox = client.outbox
+    record = next(iter(outbox._with_prefix(opening_reference(draft))), None)
+    if record is None:
+        return None
+
+    if _is_in_doubt(client, record):
+        proof, user = seek_with_user(client, record.attempts[-1], patience=PATIENCE)
+        if user and (own := next((i for i in record.attempts if i["sig"] == user["sig"]), None)):
+            return own
+        if proof is None:
+            signed = _under_its_nonce(client, key, record, draft)
+            outbox._doubt_opening(client._id(signed))
+            return signed
+
+    outbox.forget(record.reference)
+    return None
+
+
+def end_openings(client: Sender, revoke: Intent) -> None:
+    """Makes the next opening for a revoked key a new one."""
+    for record in client.outbox._with_prefix(_openings_of(revoke)):
+        if _is_in_doubt(client, record):
+            client.outbox.forget(record.reference)
+
+
+def _is_in_doubt(client: Sender, opening: Record) -> bool:
+    """Reports whether an opening can still count, and the last that its caller has heard of it is a failure."""
+    if opening.stage in ("new", "taken", "foreign") or all(i["expires"] <= time.time() for i in opening.attempts):
+        return False
+    return not any(client.outbox._kept_receipt(client._id(i)) for i in opening.attempts)
+
+
+def continued_trade(client: Sender, key: Keypair, record: Record, draft: Intent) -> Intent | None:
+    """Returns the buy or the issue that a draft continues, or None if it needs another nonce.
+
+    The network takes only one of each, so it needs no receipt of the intent that has the nonce."""
+    last = record.attempts[-1]
+    if record.stage == "foreign":
+        return None
+
+    if answer := look_up(client, id := client._id(last)):
+        status = client._status(id, answer)
+        if status.state != "dropped":
+            return None if status.stalled else last
+    elif last["expires"] > time.time() and _is_free(client, last):
+        return last
+
+    if user := user_of(client, last):
+        return next((i for i in record.attempts if i["sig"] == user["sig"]), None)
+    return _under_its_nonce(client, key, record, draft) if last["expires"] > time.time() else None
+
+
+def _is_free(client: Sender, signed: Intent) -> bool:
+    wallet, signer, nonce = slot_of(signed)
+    return client._nonces(wallet, signer).is_free(nonce)
+
+
+def _under_its_nonce(client: Sender, key: Keypair, record: Record, draft: Intent) -> Intent:
+    """Signs a wish again with the times of a draft. If the node calls its nonce used, a new signature would only
+    prolong the doubt, so it returns the last one."""
+    last = record.attempts[-1]
+    if draft["created"] <= last["created"] or not _is_free(client, last):
+        return last
+
+    signed = intent.sign(client.network, key, {**last, "created": draft["created"], "expires": draft["expires"]})
+    return client.outbox.renew(client.network, record, signed).attempts[-1]
