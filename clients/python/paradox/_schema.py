@@ -23,7 +23,7 @@ _TABLES = (
     "INDEX IF NOT EXISTS by_nonce ON attempts (key, nonce)",
     "INDEX IF NOT EXISTS by_age ON attempts (named, state, expires)",
     f"INDEX by_hold ON attempts (key, nonce, expires) WHERE NOT {REFUSED}",
-    f"INDEX by_refusal ON attempts (key, expires, nonce, named, state) WHERE {REFUSED}",
+    f"INDEX by_refusal ON attempts (key, nonce, expires) WHERE {REFUSED}",
     """TABLE IF NOT EXISTS offers (
         key TEXT NOT NULL, nonce INTEGER NOT NULL, expires INTEGER NOT NULL, signed TEXT NOT NULL,
         cancel TEXT, successor TEXT, ended TEXT, PRIMARY KEY (key, nonce))""",

@@ -38,6 +38,10 @@ def wait(sent: str) -> None:
         end("paid", "settled")
 
 
+def submit(wish: dict[str, object]) -> None:
+    wait(client.submit(client.sign(key, {"from": key.address, **wish}))[0])
+
+
 def main() -> None:
     if call["wish"] in ("refund", "reprice"):  # These take no time limit, so the user kills the program.
         killer = threading.Timer(call["seconds"] + 1, end, ["failed", "killed"])
@@ -52,6 +56,14 @@ def main() -> None:
         case "reprice":
             client.change_price(key, call["id"], "2")
             end("offered")
+        case "open-session":
+            mint = client.network.mint("TUSD")
+            limit = paradox.intent.base_units(call["amount"], mint.decimals)
+            submit({"kind": "session", "to": call["to"], "mint": mint.mint, "max_volume": limit, "actions": ["pay"]})
+        case "issue":
+            submit({"kind": "issue", "to": key.address, "item": f"{key.address}/cup"})
+        case "buy":
+            wait(client.submit(client.buy(key, call["id"]))[0])
         case _:
             wait(client.send(key, call["to"], "TUSD", call["amount"], reference=call.get("reference")).id)
 

@@ -53,7 +53,7 @@ class Releases(unittest.TestCase):
 
 
 class Costs(unittest.TestCase):
-    def steps_beside(self, copies: int) -> int:
+    def steps_beside(self, copies: int, age: int) -> int:
         """Counts SQLite's instructions for a start and a payment, beside settled and refused references."""
         with living(1, [paradox], FILE_STORE) as life:
             client = life.clients["first"]
@@ -61,7 +61,7 @@ class Costs(unittest.TestCase):
             life.world.book.has_entry = False
             self.assertRaises(IntentError, send, client, "refused")
             life.world.heal()
-            life.world.sleep(3600)
+            life.world.sleep(age)
             client.outbox._db.execute(COPIES, [copies])
 
             steps, connect = mock.Mock(return_value=0), Outbox._connect
@@ -76,4 +76,5 @@ class Costs(unittest.TestCase):
             return steps.call_count
 
     def test_neither_a_start_nor_a_payment_reads_the_references_that_have_ended(self) -> None:
-        self.assertEqual(self.steps_beside(1000), self.steps_beside(10))
+        for age in 2, 3600:  # A refused reference holds its nonce until it has expired.
+            self.assertEqual(self.steps_beside(1000, age), self.steps_beside(10, age))
