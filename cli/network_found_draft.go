@@ -49,7 +49,7 @@ func (n networkFoundCmd) prepare(ctx context.Context, me *participant) (_ *vault
 	}()
 
 	o := n.options(me.a)
-	o.FeeOwner = cmp.Or(o.FeeOwner, signerAddress(v.payer).String())
+	o.DefaultFeeOwner = signerAddress(v.payer)
 
 	mint := newKey()
 	if n.TestMint != "" {
