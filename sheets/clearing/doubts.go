@@ -26,6 +26,8 @@ func (r *Round) Doubts() (doubts []string) {
 		doubts = append(doubts, r.paymentDoubts(d)...)
 	}
 
+	doubts = append(doubts, r.otherNetworkDoubts()...)
+
 	if slices.ContainsFunc(r.Debts, func(d *Debt) bool { return d.isAssumed }) {
 		doubts = append(doubts, "no record shows that the payments of this round were for these invoice numbers, and "+
 			"they count as paid; if they were for an earlier list with the same amounts, name this one with --round")

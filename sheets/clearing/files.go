@@ -199,7 +199,7 @@ func (r *Round) Report(node string, name Names) []byte {
 		if d.ID != nil {
 			id = d.ID.String()
 		}
-		if list := d.Payments(); len(list) > 0 && list[0].State == client.Settled {
+		if list := d.Payments(); len(list) > 0 && list[0].State == client.Settled && list[0].Network == "" {
 			height, receipt = strconv.FormatUint(d.Height, 10), receiptLink(node, id)
 		}
 

@@ -176,7 +176,7 @@ func (r *Round) addLine(s *Section, d *Debt, other intent.Key, node string, name
 	}
 
 	for _, p := range slices.Backward(d.Payments()) {
-		if id := p.ID.String(); p.State == client.Settled {
+		if id := p.ID.String(); p.State == client.Settled && p.Network == "" {
 			line.Receipts = append(line.Receipts,
 				Receipt{ID: id, Date: p.Date(), Height: strconv.FormatUint(p.Height, 10), Link: receiptLink(node, id)})
 		}

@@ -38,6 +38,8 @@ type Payment struct {
 	// IsBySession reports whether the node has listed the payment as a session key's, which has nonces of its own.
 	IsBySession bool `json:"by_session,omitempty"`
 
+	// Network names the other network of the home in which the payment was made, or is empty.
+	Network string `json:"-"`
 	// IsUncertain reports whether the payment may have settled, although neither the node nor the home shows that.
 	IsUncertain bool `json:"-"`
 	// IsLocal reports whether the home's outbox has the payment. Reference is its name there, if that is known.
@@ -221,7 +223,16 @@ func (p Payment) Describe(n *intent.Network) string {
 		state = fmt.Sprintf("is %s and may still settle", p.State)
 	}
 
-	m, _ := n.MintOf(p.Mint) // Only the network's mints can be paid.
+	m, isKnown := n.MintOf(p.Mint)
+	if !isKnown { // Only another network has other mints.
+		m.Symbol = "base units of " + p.Mint.String()
+	}
+
+	if p.Network != "" && p.IsUncertain {
+		state = "was signed in " + p.Network + ", and may count"
+	} else if p.Network != "" {
+		state += " in " + p.Network
+	}
 
 	return fmt.Sprintf("%s to %s with the memo %q of %s, which %s",
 		intent.FormatUnits(p.Amount, m), p.To, p.Memo, p.Date(), state)

@@ -21,6 +21,7 @@ import (
 	"github.com/phantom-paradox/paradox/sheets/garbled"
 	"github.com/phantom-paradox/paradox/sheets/invoicename"
 	"github.com/phantom-paradox/paradox/sheets/lookalike"
+	"github.com/phantom-paradox/paradox/sheets/networks"
 	"github.com/phantom-paradox/paradox/sheets/paid"
 )
 
@@ -32,6 +33,8 @@ type Sources struct {
 	// Dir is the directory of the wallet's outbox, which need not exist.
 	Dir    string
 	Rounds *Rounds
+	// Others are the home's other networks, whose payments count too.
+	Others []networks.Network
 	Now    func() time.Time
 	// Patience, unless it is 0, limits the wait for the node's first answer about the history. Later pages get at least
 	// pageTime, and a busy node is asked again.
@@ -60,6 +63,8 @@ type Facts struct {
 
 	outbox  client.OutboxReader
 	numbers numbers
+	// otherNumbers has those that were read of other networks.
+	otherNumbers map[intent.Hash]numbers
 	// listers are the nodes that have served pages of the history, in the order of their first.
 	listers []string
 	// cited has the arguments of [Facts.Cite].
@@ -104,14 +109,14 @@ type Facts struct {
 }
 
 func (s Sources) open() (*Facts, error) {
-	numbers, err := readNumbers(s.Dir)
+	own, err := readNumbers(s.Dir)
 
 	return &Facts{
-		Sources: s, outbox: client.ReadOutbox(s.Dir), numbers: numbers, maxRows: maxHistoryRows,
+		Sources: s, outbox: client.ReadOutbox(s.Dir), numbers: own, maxRows: maxHistoryRows,
 		listed: map[intent.ID]*paid.Payment{}, own: map[intent.ID]*paid.Payment{}, gaps: gaps{},
 		intents: map[intent.ID]*intent.Signed{}, cachedUnseen: map[entry]bool{}, sheets: map[string]sheet{},
-		remembered: map[intent.ID]bool{},
-		filter:     url.Values{"kind": {string(intent.Pay)}, "direction": {client.Outward}},
+		remembered: map[intent.ID]bool{}, otherNumbers: map[intent.Hash]numbers{},
+		filter: url.Values{"kind": {string(intent.Pay)}, "direction": {client.Outward}},
 	}, err
 }
 
@@ -263,20 +268,17 @@ func (f *Facts) Payments(ctx context.Context, debts []paid.Debt) ([]*paid.Paymen
 	}
 
 	for _, p := range list {
-		planned, err := f.Rounds.Find(f.Wallet, p.To, p.Memo)
-		if err != nil {
+		if err := f.addRecords(p); err != nil {
 			return nil, err
 		}
-
-		owed, err := f.sheetOf(paid.RoundOf(p.Memo))
-		if err != nil {
-			return nil, err
-		}
-
-		p.Owed = owed[paid.Serial(p.Memo)]
-		p.Record = planned.Record
-		p.Number = cmp.Or(f.numbers[entry{payee: p.To, text: cmp.Or(p.Reference, p.Memo)}], p.Number)
 	}
+
+	others, err := f.paymentsInOthers(debts)
+	if err != nil {
+		return nil, err
+	}
+
+	list = append(list, others...)
 
 	rank := map[client.State]int{client.Settled: -2, client.Accepted: -1}
 
@@ -285,6 +287,25 @@ func (f *Facts) Payments(ctx context.Context, debts []paid.Debt) ([]*paid.Paymen
 	})
 
 	return list, nil
+}
+
+// addRecords gives a payment what the home has written down about its debt.
+func (f *Facts) addRecords(p *paid.Payment) error {
+	planned, err := f.Rounds.Find(f.Wallet, p.To, p.Memo)
+	if err != nil {
+		return err
+	}
+
+	owed, err := f.sheetOf(paid.RoundOf(p.Memo))
+	if err != nil {
+		return err
+	}
+
+	p.Owed = owed[paid.Serial(p.Memo)]
+	p.Record = planned.Record
+	p.Number = cmp.Or(f.numbers[entry{payee: p.To, text: cmp.Or(p.Reference, p.Memo)}], p.Number)
+
+	return nil
 }
 
 // lookUp adds what the outbox has under the names of debts. It returns those payments that the node does

@@ -15,6 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/sheets/invoicename"
+	"github.com/phantom-paradox/paradox/sheets/networks"
 	"github.com/phantom-paradox/paradox/sheets/paid"
 )
 
@@ -44,6 +45,9 @@ type Planned struct {
 	Pays uint64 `json:"pays,string"`
 	// PaidBy has the aliases of the payments outside the round that the plan has counted.
 	PaidBy []string `json:"paid_by,omitempty"`
+
+	// Network names the other network in which the round was planned, or is empty.
+	Network string `json:"-"`
 }
 
 // isFor reports whether a name stands for the debt's invoice alone.
@@ -51,9 +55,14 @@ func (p Planned) isFor(name string) bool {
 	return invoicename.IsUnique(name) && name == cmp.Or(p.Number, p.Invoice)
 }
 
-// Rounds are the records that a home has of one network's rounds. They are not safe for concurrent use.
+// Rounds are the records that a home has of the rounds of a network, and of its other networks. They are not safe for
+// concurrent use.
 type Rounds struct {
-	dir, network string
+	// dirs has the directory of the network, and then those of the others.
+	dirs    []string
+	network string
+	// others has the names of the other networks by their hashes.
+	others map[string]string
 	// byID has the records that were asked for. One that the home lacks is empty.
 	byID map[string]Round
 	// imported are those from outside the home.
@@ -61,9 +70,18 @@ type Rounds struct {
 }
 
 // NewRounds returns the records of a home. Each is read when it is first needed.
-func NewRounds(home string, n *intent.Network) *Rounds {
-	hash := n.Hash.String()
-	return &Rounds{dir: filepath.Join(home, "rounds", hash), network: hash, byID: map[string]Round{}}
+func NewRounds(home string, n *intent.Network, others ...networks.Network) *Rounds {
+	r := &Rounds{
+		dirs: []string{networks.RoundsDir(home, n.Hash)}, network: n.Hash.String(), others: map[string]string{},
+		byID: map[string]Round{},
+	}
+
+	for _, other := range others {
+		r.dirs = append(r.dirs, networks.RoundsDir(home, other.Hash))
+		r.others[other.Hash.String()] = other.String()
+	}
+
+	return r
 }
 
 // roundID matches the id of a round, which names its file.
@@ -80,24 +98,38 @@ func (r *Rounds) read(path string) (round Round, _ error) {
 		return round, usererr.Input.Errorf("%s was written by a newer release; upgrade paradox", path)
 	case err != nil || round.Version < 1 || !roundID.MatchString(round.ID):
 		return round, usererr.Input.Errorf("%s is not a round's record; replace it with record.json of that plan", path)
-	case round.Network != r.network:
+	case round.Network == r.network:
+		return round, nil
+	case r.others[round.Network] == "":
 		return round, usererr.Input.Errorf("%s is the record of a round in another network", path)
+	}
+
+	for serial, d := range round.Debts {
+		d.Network = r.others[round.Network]
+		round.Debts[serial] = d
 	}
 
 	return round, nil
 }
 
 func (r *Rounds) get(id string) (Round, error) {
-	if _, isRead := r.byID[id]; !isRead {
-		round, err := r.read(filepath.Join(r.dir, id+".json"))
-		if err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return Round{}, err
-		}
-
-		r.byID[id] = round
+	if round, isRead := r.byID[id]; isRead {
+		return round, nil
 	}
 
-	return r.byID[id], nil
+	for _, dir := range r.dirs {
+		round, err := r.read(filepath.Join(dir, id+".json"))
+		if err == nil {
+			r.byID[id] = round
+			return round, nil
+		} else if !errors.Is(err, fs.ErrNotExist) {
+			return Round{}, err
+		}
+	}
+
+	r.byID[id] = Round{}
+
+	return Round{}, nil
 }
 
 // Import adds the record in a file. It replaces the home's record of the same round.
@@ -128,10 +160,12 @@ func (r *Rounds) Find(debtor, creditor intent.Key, reference string) (Planned, e
 
 // All returns the debts of all rounds by their serials.
 func (r *Rounds) All() (map[string]Planned, error) {
-	files, _ := fs.Glob(os.DirFS(r.dir), "*.json") // The pattern is valid.
-	for _, file := range files {
-		if _, err := r.get(strings.TrimSuffix(file, ".json")); err != nil {
-			return nil, err
+	for _, dir := range r.dirs {
+		files, _ := fs.Glob(os.DirFS(dir), "*.json") // The pattern is valid.
+		for _, file := range files {
+			if _, err := r.get(strings.TrimSuffix(file, ".json")); err != nil {
+				return nil, err
+			}
 		}
 	}
 
@@ -145,10 +179,10 @@ func (r *Rounds) All() (map[string]Planned, error) {
 
 // Store writes a record to the home, and those that were imported.
 func (r *Rounds) Store(round Round) error {
-	err := os.MkdirAll(r.dir, 0o700)
+	err := os.MkdirAll(r.dirs[0], 0o700)
 
 	for _, record := range append(r.imported, round) {
-		err = cmp.Or(err, writeJSON(filepath.Join(r.dir, record.ID+".json"), record))
+		err = cmp.Or(err, writeJSON(filepath.Join(r.dirs[0], record.ID+".json"), record))
 	}
 
 	return err

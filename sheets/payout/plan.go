@@ -18,6 +18,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/advice"
 	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/sheets/networks"
 	"github.com/phantom-paradox/paradox/sheets/paid"
 	"github.com/phantom-paradox/paradox/sheets/paymenthistory"
 )
@@ -49,6 +50,8 @@ type Payout struct {
 	// Dir is the outbox's directory, in which the home also keeps what else it knows of the wallet.
 	Dir    string
 	Rounds *paymenthistory.Rounds
+	// Others are the home's other networks.
+	Others []networks.Network
 	// Key is the wallet's. RentPayer pays for the entries that are opened.
 	Key, RentPayer wallet.Signer
 
@@ -143,7 +146,7 @@ func (p *Payout) plan(ctx context.Context, earlier ...*paymenthistory.Facts) (*P
 	}
 
 	sources := paymenthistory.Sources{
-		Node: p.Node, Network: p.Network, Wallet: p.Wallet(), Dir: p.Dir, Rounds: p.Rounds, Now: p.Now,
+		Node: p.Node, Network: p.Network, Wallet: p.Wallet(), Dir: p.Dir, Rounds: p.Rounds, Others: p.Others, Now: p.Now,
 	}
 	p.past, err = sources.Account(ctx, debtsOf(p.Sheet.Rows), p.Timeout)
 	if err != nil {
@@ -153,6 +156,10 @@ func (p *Payout) plan(ctx context.Context, earlier ...*paymenthistory.Facts) (*P
 	p.past.AddCited(ctx, earlier)
 
 	if err := p.recall(ctx); err != nil {
+		return nil, err
+	}
+
+	if err := p.recallOthers(); err != nil {
 		return nil, err
 	}
 

@@ -75,6 +75,8 @@ type Row struct {
 	Note string `json:"note,omitempty"`
 	// PaidBefore is the date of the row's payment if that was made before this run, and otherwise empty.
 	PaidBefore string `json:"paid_before,omitempty"`
+	// Network names the other network of the home in which the row was paid, or is empty.
+	Network string `json:"network,omitempty"`
 
 	// debtor is the wallet that the file expects to pay the row, or nil.
 	debtor *intent.Key
@@ -111,6 +113,8 @@ type Row struct {
 	recorded *intent.ID
 	// adopted reports whether ID is a payment that the outbox does not have for the row.
 	adopted bool
+	// other is the row's payment in another network, or nil. The row is then either paid or not sent.
+	other *paid.Payment
 	// taken reports whether the plan has found the row's payment in a height.
 	taken bool
 	// uncovered reports whether the node last said that the row's payment waits for funds.

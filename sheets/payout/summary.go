@@ -19,6 +19,13 @@ func (p *Payout) notePaid(taken map[*Row]bool) {
 			reading.Notef("line %d %s", r.Line, r.Note)
 		}
 
+		if r.Network != "" {
+			r.PaidBefore = r.other.Date()
+			reading.Skip(r.Line, fmt.Sprintf("paid on %s in %s", r.PaidBefore, r.Network))
+
+			continue
+		}
+
 		if r.State == Paid || taken[r] {
 			r.PaidBefore = p.past.Payment(*r.ID).Date()
 		}

@@ -10,7 +10,9 @@ import (
 // Unlisted returns an error if the node's complete history lacks rows that [Payout.Plan] has found paid.
 // The rows stay paid, because a node that lags or lies must not reopen them.
 func (p *Payout) Unlisted() error {
-	rows := slices.DeleteFunc(p.Sheet.In(Paid), func(r *Row) bool { return p.past.Listed(*r.ID) != nil })
+	rows := slices.DeleteFunc(p.Sheet.In(Paid), func(r *Row) bool {
+		return r.other != nil || p.past.Listed(*r.ID) != nil
+	})
 	if len(rows) == 0 || p.past.Incomplete != "" {
 		return nil
 	}

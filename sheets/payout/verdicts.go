@@ -54,7 +54,8 @@ func (r *Row) Names() []string {
 // judge finds the rows that earlier payments have paid, and objects to those that they may have paid.
 func (p *Payout) judge(ctx context.Context, rows []*Row) error {
 	rows = slices.DeleteFunc(slices.Clone(rows), func(r *Row) bool {
-		return r.State == Paid || (r.State == Invalid && r.ID != nil) || (r.State == Pending && p.past.Listed(*r.ID) != nil)
+		return r.other != nil || r.State == Paid || (r.State == Invalid && r.ID != nil) ||
+			(r.State == Pending && p.past.Listed(*r.ID) != nil)
 	})
 	if len(rows) == 0 {
 		return nil
@@ -78,7 +79,7 @@ func (p *Payout) judge(ctx context.Context, rows []*Row) error {
 	}
 
 	for _, r := range rows {
-		if r.cause != nil {
+		if r.cause != nil && r.cause.Network == "" {
 			p.past.Cite(r.cause.ID)
 		}
 	}
@@ -114,6 +115,10 @@ func (p *Payout) apply(h *paid.History, rows []*Row) error {
 			r.assumption = r.Note
 		case d.Action == paid.Pay:
 			r.Note = cmp.Or(p.word(r, d), r.Note)
+		case d.Action == paid.Skip && d.Cause.Network != "":
+			r.Note = cmp.Or(p.word(r, d), r.Note)
+			p.skipForOther(r, d.Cause)
+			taken[d.Cause.ID] = true
 		case d.Action == paid.Skip:
 			r.Note = cmp.Or(p.word(r, d), r.Note)
 			r.adopt(d.Cause)
