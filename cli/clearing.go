@@ -16,6 +16,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/sheets/addressbook"
 	"github.com/phantom-paradox/paradox/sheets/clearing"
+	"github.com/phantom-paradox/paradox/sheets/networks"
 	"github.com/phantom-paradox/paradox/sheets/openitems"
 	"github.com/phantom-paradox/paradox/sheets/paid"
 	"github.com/phantom-paradox/paradox/sheets/paymenthistory"
@@ -91,7 +92,11 @@ func (f roundFlags) withRound(ctx context.Context, a *app, fn func(context.Conte
 
 // follow judges the debts, and applies the answers that flags and the mapping file give.
 func (r *followedRound) follow(ctx context.Context) (err error) {
-	r.rounds = paymenthistory.NewRounds(r.config.Home, r.net)
+	if r.others, err = networks.Others(r.config.Home, r.file); err != nil {
+		return err
+	}
+
+	r.rounds = paymenthistory.NewRounds(r.config.Home, r.net, r.others...)
 	for _, path := range r.flags.Earlier {
 		if err := r.rounds.Import(path); err != nil {
 			return badInput("--earlier: %w", err)

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -16,6 +17,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/netting/picture"
+	"github.com/phantom-paradox/paradox/sheets/networks"
 )
 
 // These lie in directories of their own, so that every CSV file in the plan's directory is a sheet.
@@ -107,7 +109,7 @@ func (r *followedRound) writePlan(dir string) (roundFiles, error) {
 	}
 
 	record := r.Record()
-	if err := r.rounds.Store(record); err != nil { // A home may be read-only.
+	if err := cmp.Or(r.rounds.Store(record), networks.Keep(r.config.Home, r.file)); err != nil { // A home may be read-only.
 		r.Warnings = append(r.Warnings, fmt.Sprintf("%v; give the next plan %s with --earlier", err, recordFile))
 	}
 

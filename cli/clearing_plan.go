@@ -12,6 +12,7 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/sheets/clearing"
+	"github.com/phantom-paradox/paradox/sheets/networks"
 	"github.com/phantom-paradox/paradox/sheets/openitems"
 	"github.com/phantom-paradox/paradox/sheets/paid"
 )
@@ -32,6 +33,10 @@ sheet with paradox payout SHEET --wait-for-funds --deadline TIME. The sums leave
 func (c clearingPlanCmd) Run(ctx context.Context, a *app) error {
 	return c.withRound(ctx, a, func(ctx context.Context, r *followedRound) error {
 		r.IsPlan = true
+
+		if err := r.checkPartiesStay(); err != nil {
+			return err
+		}
 
 		doubts, unanswered := c.ask(ctx, a, r)
 		if errors.Is(unanswered, errDeclined) || errors.Is(unanswered, errInterrupted) {
@@ -64,6 +69,28 @@ func (c clearingPlanCmd) Run(ctx context.Context, a *app) error {
 
 		return cmp.Or(a.print(answer, func(w io.Writer) { c.show(w, r, written) }), err)
 	})
+}
+
+// checkPartiesStay returns an error if a party of an open debt has moved from this home to another network.
+func (r *followedRound) checkPartiesStay() error {
+	moves, err := networks.ReadMoves(r.config.Home)
+	if err != nil {
+		return err
+	}
+
+	for _, m := range moves {
+		for _, mint := range r.net.Mints {
+			concerns := func(d *clearing.Debt) bool {
+				return d.Rest > 0 && d.Mint == mint.Mint && (d.Debtor == m.Wallet || d.Creditor == m.Wallet)
+			}
+
+			if slices.ContainsFunc(r.Debts, concerns) {
+				err = cmp.Or(err, r.a.checkStays(r.config, r.file, m.Wallet, &mint.Mint))
+			}
+		}
+	}
+
+	return err
 }
 
 // asks reports whether the command puts its questions to the user.

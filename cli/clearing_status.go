@@ -96,7 +96,7 @@ func (c clearingStatusCmd) saveReceipts(ctx context.Context, r *followedRound) (
 
 	for _, d := range r.Debts {
 		for k, p := range d.Payments() {
-			if p.State != client.Settled {
+			if p.State != client.Settled || p.Network != "" { // Only that network's nodes have its receipt.
 				continue
 			}
 

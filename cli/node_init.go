@@ -35,7 +35,9 @@ func (initCmd) Help() string {
 the file's RPC endpoints; --rpc replaces them. A --bootstrap address ends in /p2p/ID, or is /dnsaddr/DOMAIN.
 
 The address can be that of any page of a node. The home remembers that node as remote_node, and payments go through
-it while you run no node of your own.`
+it while you run no node of your own.
+
+After paradox wallet move, run it in the same home with the successor. The home keeps its keys and its references.`
 }
 
 // initAnswer is what init prints.
@@ -49,6 +51,20 @@ type initAnswer struct {
 }
 
 func (i initCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
+	if isMove, err := i.followMove(ctx, a, c); isMove || err != nil {
+		return err
+	}
+
+	given := *c
+	if err := i.create(ctx, a, c); err != nil {
+		return explainPossibleSuccessor(ctx, &given, err)
+	}
+
+	return nil
+}
+
+// create makes a new home.
+func (i initCmd) create(ctx context.Context, a *app, c *config.Loaded) error {
 	source, moved, err := i.source(ctx, a, &c.Config)
 	if err != nil {
 		return err

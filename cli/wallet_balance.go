@@ -83,30 +83,23 @@ func (b walletBalanceCmd) Run(ctx context.Context, a *app) error {
 		}
 		return a.print(has, func(w io.Writer) {
 			has.text(w, t)
-			b.mentionSuccessor(ctx, w, t)
+			b.mentionSuccessor(ctx, w, t, who)
 		})
 	})
 }
 
-// successorWait bounds the question for a successor, which follows the balances.
+// successorWait bounds the question for a successor, which commands can do without.
 const successorWait = 2 * time.Second
 
-// mentionSuccessor prints the successor that a quorum of the vault's members has signed. A balance needs no node, so a failure prints nothing.
-func (b walletBalanceCmd) mentionSuccessor(ctx context.Context, w io.Writer, t *vaultClient) {
-	node, err := nodeAddress{Home: b.Home, Node: b.Node}.connect(ctx, t.a)
-	if err != nil {
-		return
-	}
-	defer node.Close()
-
-	wait, cancel := context.WithTimeout(ctx, successorWait)
-	defer cancel()
-	is, err := node.Network(wait)
-	if err != nil || is.Successor == nil {
+// mentionSuccessor prints where a wallet has moved, or else the announced successor. A balance needs no node, so a
+// failure prints nothing.
+func (b walletBalanceCmd) mentionSuccessor(ctx context.Context, w io.Writer, t *vaultClient, who intent.Key) {
+	if left, _ := departureOf(t.config, t.file, who); left != nil {
+		fmt.Fprintf(w, "\n%s; %s\n", left, left.wayThere())
 		return
 	}
 
-	if s, err := t.announced(ctx, node, is.Successor.Statements); err == nil {
+	if s, _ := t.askForSuccessor(ctx, nodeAddress{Home: b.Home, Node: b.Node}); s != nil {
 		fmt.Fprintln(w)
 		printSuccessor(w, &client.Successor{Name: s.Name, Hash: s.Hash, Since: s.Since})
 	}

@@ -32,6 +32,9 @@ free slot does the money pass through the wallet's token account, where a stop c
 With --to it needs an RPC endpoint and the two network files, but no node. Only nodes know sessions. Because a node
 could name a stranger's key, no session continues without --session.
 
+The home records the move, also if nothing is left to move. Its commands then stop before they deposit or pay in the old
+network, and paradox init takes it to the successor.
+
 Here --hash is the successor's. If --network is an address, PARADOX_HASH gives the hash of that network.`
 }
 
@@ -58,7 +61,7 @@ func (c walletMoveCmd) Run(ctx context.Context, a *app) error {
 			return err
 		}
 		if len(m.Parts) == 0 {
-			return t.printMove(m)
+			return c.confirmLink(ctx, t, m, to)
 		}
 
 		cost, err := m.Cost(ctx)
@@ -69,11 +72,30 @@ func (c walletMoveCmd) Run(ctx context.Context, a *app) error {
 		if err := t.approve(ctx, c.Yes, cost, func(w io.Writer) { t.showMove(w, m, cost) }); err != nil {
 			return err
 		}
+
+		t.recordMove(to) // Before the first transaction, since the command can be killed after any.
 		if err := m.Run(ctx, a.note); err != nil {
 			return withTransaction(err)
 		}
 		return t.printMove(m)
 	})
+}
+
+// confirmLink records the move of a wallet that has nothing left to move.
+func (c walletMoveCmd) confirmLink(ctx context.Context, t *vaultClient, m *holder.Move, to *holder.Holder) error {
+	show := func(w io.Writer) {
+		fmt.Fprintf(w, "record   that the wallet has moved from %s to %s, %s\n",
+			m.Report.From.Name, m.Report.To.Name, m.Report.To.Hash)
+	}
+
+	// Nothing is signed, so only a downloaded file without a hash needs the user's check.
+	if err := t.a.confirm(ctx, c.Hash != "" || !isHTTP(c.To), show); err != nil {
+		return err
+	}
+
+	t.recordMove(to)
+
+	return t.printMove(m)
 }
 
 // successor returns the wallet in the successor's vault, after checking its file and program.
@@ -221,5 +243,9 @@ func (t *vaultClient) printMove(m *holder.Move) error {
 		}
 		showStays(w, m)
 		t.printTransactions(w)
+
+		if left, _ := departureOf(t.config, t.file, r.Wallet); left != nil {
+			fmt.Fprintf(w, "Keep this home, which knows what it has paid; %s\n", left.wayThere())
+		}
 	})
 }
