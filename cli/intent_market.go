@@ -63,7 +63,9 @@ func (k *intentSubmitter) warnOfStanding(ctx context.Context, t *client.Trader, 
 	standing, _ := t.StandingPrices(ctx, p, known...) // The submission reports a node that does not answer.
 
 	for _, s := range standing {
-		k.a.note("Warning: %s.%s\n\n", s.Warning, remedyForStanding(p.Kind, s.Kind))
+		if p.Kind != client.AskPrice || s.Kind != client.AskPrice { // checkCheaper stops at those that matter.
+			k.a.note("Warning: %s.%s\n\n", s.Warning, remedyForStanding(p.Kind, s.Kind))
+		}
 	}
 }
 
@@ -75,11 +77,9 @@ func remedyForStanding(next, standing client.PriceKind) string {
 		return " Run paradox bid withdraw first to replace it."
 	case next == client.BidPrice:
 		return " paradox intent buy buys it."
-	case next == client.LotPrice:
-		return " paradox intent cancel ends it."
 	}
 
-	return " paradox intent reprice changes a price."
+	return " paradox intent cancel ends it."
 }
 
 // walletPage returns the page that links lead to, or "". Other people cannot open a local address, so a node that is

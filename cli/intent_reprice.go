@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
 )
@@ -32,7 +33,12 @@ func (r intentRepriceCmd) Run(ctx context.Context, a *app) error {
 	r.replaces = &id
 
 	return r.signAndSubmit(ctx, a, "", func(ctx context.Context, k *intentSubmitter) (*intent.Intent, error) {
-		old, err := k.fetchIntent(ctx, id)
+		status, err := k.node.AgreedIntent(ctx, k.file, id)
+		if err != nil {
+			return nil, err
+		}
+
+		old, err := k.verifyIntent(status, id)
 		if err != nil {
 			return nil, err
 		}
@@ -54,6 +60,10 @@ func (r intentRepriceCmd) Run(ctx context.Context, a *app) error {
 
 		if err := ask.Check(k.net); err != nil {
 			return nil, errInput.Wrap(err)
+		}
+
+		if status.State == client.Pending { // The old ask must not be cancelled for a new one that is then stopped.
+			return &ask, k.checkCheaper(ctx, &ask)
 		}
 
 		return &ask, nil

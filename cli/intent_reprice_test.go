@@ -15,8 +15,9 @@ func TestAPriceIsChangedOnce(t *testing.T) {
 	n.good(json.Unmarshal([]byte(n.must("intent", "ask", "axe", "1", "TUSD", "-y", "--json")), &first))
 
 	n.says(t, 2, []string{"is not an amount"}, "intent", "reprice", first.ID, "five", "-y")
-	n.says(t, 0, []string{"cheaper ask " + first.ID}, "intent", "ask", "axe", "5", "TUSD", "-y")
+	n.says(t, 2, []string{"cheaper ask " + first.ID}, "intent", "ask", "axe", "5", "TUSD", "-y")
 	n.must("intent", "reprice", first.ID, "5", "-y")
+	n.must("intent", "ask", "axe", "5", "TUSD", "-y")
 	n.await("the cancel has settled", func() bool {
 		w, err := n.node.Wallet(t.Context(), n.treasury)
 		return err == nil && len(w.Pending) == 2
@@ -31,15 +32,15 @@ func TestAPriceIsChangedOnce(t *testing.T) {
 		t.Errorf("got %+v, want two asks for 5 TUSD", listed)
 	}
 
-	n.must("intent", "ask", "axe", "9", "TUSD", "--life=3d", "-y")
+	n.must("intent", "ask", "axe", "3", "TUSD", "--life=3d", "-y")
 	n.says(t, 0, []string{"Nothing is offered"}, "asks", "--name=sword")
 	n.says(t, 0, []string{"Nothing is offered"}, "asks", "--goods=tokens")
 
-	for order, dearest := range map[string]int{"price": 2, "price_desc": 0} {
+	for order, cheapest := range map[string]int{"price": 0, "price_desc": 2} {
 		n.good(json.Unmarshal([]byte(n.must("asks", "--name=AX", "--order", order, "--json")), &listed))
 
-		if len(listed) != 3 || listed[dearest].Price != "9000000" {
-			t.Errorf("by %s: got %+v, want three asks, with that for 9 TUSD at index %d", order, listed, dearest)
+		if len(listed) != 3 || listed[cheapest].Price != "3000000" {
+			t.Errorf("by %s: got %+v, want three asks, with that for 3 TUSD at index %d", order, listed, cheapest)
 		}
 	}
 }

@@ -35,6 +35,9 @@ func (s intentSendCmd) Run(ctx context.Context, a *app) error {
 	}
 
 	for _, i := range list {
+		if err := k.checkStays(&i.Intent); err != nil {
+			return err
+		}
 		if err := s.checkRecipient(ctx, k, &i.Intent); err != nil {
 			return err
 		}

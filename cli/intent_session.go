@@ -29,7 +29,10 @@ func (sessionOpenCmd) Help() string {
 issue or open sessions, and spends no more than the volume until the session expires (--life) or is revoked.
 
 The key can sign once the session is settled. On a network with prompt_sessions, --wait confirmed is enough: it ends
-at the confirmation, or at the settlement if the session replaces one of the same key and mint.`
+at the confirmation, or at the settlement if the session replaces one of the same key and mint.
+
+After a failure, repeat the command. Until it has succeeded, each opening of this home for the key and the mint takes
+the same nonce, so only one of them can count.`
 }
 
 func (s sessionOpenCmd) Run(ctx context.Context, a *app) error {

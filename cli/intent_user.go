@@ -92,7 +92,12 @@ func (u *payingUser) Retries(ctx context.Context, i *intent.Intent, refusal, las
 	return true
 }
 
-// WarnOfPrice warns of the seller's standing prices.
+// CheckAsk stops at a cheaper ask.
+func (u *payingUser) CheckAsk(ctx context.Context, ask *intent.Intent) error {
+	return u.k.checkCheaper(ctx, ask)
+}
+
+// WarnOfPrice warns of the seller's lots.
 func (u *payingUser) WarnOfPrice(ctx context.Context, seller intent.Key, price client.Price) {
 	k := u.k
 	dir := outboxDir(k.config.Home, k.net, seller)

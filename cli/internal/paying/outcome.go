@@ -10,6 +10,7 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/filelock"
+	"github.com/phantom-paradox/paradox/sheets/networks"
 )
 
 // closeWait is how long a command that has ended waits for the outbox.
@@ -21,6 +22,11 @@ type Outcome struct {
 
 	// Warning names an earlier payment that this one may repeat, or is empty.
 	Warning string
+	// PaidIn is the record with which another network has paid the order, or nil. Nothing was sent then.
+	PaidIn *networks.Record
+
+	// barrier is the reason why another network keeps a stored order from being signed again, or nil.
+	barrier error
 
 	payer *Payer
 	// order has the reference that is in use. isUnnamed reports whether the user has not given it.
@@ -55,6 +61,9 @@ func (out *Outcome) RetryReference() string {
 	return out.order.Reference
 }
 
+// KeepsOpening reports whether the outbox has an opening whose nonce a repeat of the command would take.
+func (out *Outcome) KeepsOpening() bool { return out.storedOpening() != nil }
+
 // FindEqual returns [client.Sent.EqualPayment], also for a payment that was dropped only during the command's wait.
 func (out *Outcome) FindEqual(ctx context.Context) *intent.ID {
 	if out.State == client.Dropped || out.Code != "" || out.Signed.Kind != intent.Pay {
@@ -81,6 +90,10 @@ func (out *Outcome) Close(ctx context.Context, end End) error {
 		return filelock.Release(out.note) // The next command removes the note if nothing was signed.
 	case end == Failed:
 		return nil
+	case out.PaidIn != nil:
+		return notesOf(out.PaidIn.Network.OutboxDir(out.order.Intent.From)).remove(reference)
+	case out.order.Intent.Kind == intent.Session, out.order.Intent.Kind == intent.Revoke:
+		return out.forgetOpenings(ctx)
 	case end == SeenSettled && reference != "" && !isRefund(&out.order.Intent):
 		if err := out.rememberSettled(ctx); err != nil {
 			return err

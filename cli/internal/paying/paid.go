@@ -32,7 +32,8 @@ func (p *Payer) sources(wallet intent.Key) paymenthistory.Sources {
 	n := p.File.Intents()
 
 	return paymenthistory.Sources{
-		Node: p.Node, Network: n, Wallet: wallet, Dir: p.dir(wallet), Rounds: paymenthistory.NewRounds(p.Home, n), Now: p.Now,
+		Node: p.Node, Network: n, Wallet: wallet, Dir: p.dir(wallet), Now: p.Now,
+		Rounds: paymenthistory.NewRounds(p.Home, n, p.Others...), Others: p.Others,
 	}
 }
 

@@ -10,7 +10,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"path/filepath"
 	"time"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
@@ -18,6 +17,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/sheets/networks"
 	"github.com/phantom-paradox/paradox/sheets/paymenthistory"
 )
 
@@ -33,7 +33,9 @@ type Payer struct {
 	Home string
 	Node *client.Client
 	File *network.File
-	Now  func() time.Time
+	// Others are the home's other networks, of which there may be none.
+	Others []networks.Network
+	Now    func() time.Time
 	// Timeout limits each step that waits for a node, and HeightTimeout each that can wait for a height.
 	Timeout, HeightTimeout time.Duration
 
@@ -54,6 +56,9 @@ type User interface {
 	// Retries reports whether to send an intent again whose refusal may pass soon. last is the refusal before, if any.
 	Retries(ctx context.Context, i *intent.Intent, refusal, last client.Result) bool
 
+	// CheckAsk returns an error if an ask that the outbox does not have yet must not be signed.
+	CheckAsk(ctx context.Context, ask *intent.Intent) error
+
 	// WarnOfPrice is [client.Owner.Warn].
 	WarnOfPrice(ctx context.Context, seller intent.Key, price client.Price)
 	// Note reports progress or a warning, as a line.
@@ -73,9 +78,14 @@ type Order struct {
 	Replaces *intent.ID
 }
 
+// needsReference reports whether the order is named by its user, or else by its command.
+func (o *Order) needsReference() bool {
+	return o.Intent.Kind == intent.Pay || (o.Intent.Kind == intent.Ask && o.Replaces == nil)
+}
+
 // OutboxDir returns the directory in which a home keeps what a wallet has signed.
 func OutboxDir(home string, n *intent.Network, wallet intent.Key) string {
-	return filepath.Join(home, "outbox", n.Hash.String(), wallet.String())
+	return networks.OutboxDir(home, n.Hash, wallet)
 }
 
 // OpenOutbox opens an outbox, and waits up to a limit while another command has it. It notes a long wait.

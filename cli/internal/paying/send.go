@@ -1,6 +1,7 @@
 package paying
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/backoff"
+	"github.com/phantom-paradox/paradox/sheets/networks"
 )
 
 const (
@@ -49,6 +51,13 @@ func (l limit) pause() (restart func()) {
 func (p *Payer) Send(ctx context.Context, order Order) *Outcome {
 	out := &Outcome{payer: p, order: order}
 
+	out.Err = out.checkOthers()
+	if out.Err != nil || out.PaidIn != nil {
+		return out
+	}
+
+	_ = networks.Keep(p.Home, p.File) // Without the file, a testnet that is founded anew counts as a successor.
+
 	out.Err = out.name(ctx)
 	if out.Err != nil {
 		return out
@@ -79,7 +88,7 @@ func (out *Outcome) owner(ctx context.Context, limit limit) *client.Owner {
 
 	owner := &client.Owner{Node: p.Node, File: p.File, Warn: p.User.WarnOfPrice}
 	owner.Lookup = out.reader().Lookup
-	owner.Unanswered = out.reader().Unanswered
+	owner.Unanswered = out.unanswered
 	owner.EndOffer = func(wallet intent.Key, nonce uint64) (*intent.Signed, error) {
 		return EndOffer(p.Home, p.File.Intents(), wallet, nonce)
 	}
@@ -100,6 +109,9 @@ func (out *Outcome) owner(ctx context.Context, limit limit) *client.Owner {
 		}
 
 		s := &sending{Outcome: out, intent: next, reference: reference}
+		if next.Kind == intent.Session {
+			s.reference = out.order.Reference
+		}
 
 		return s.run(ctx)
 	}
@@ -168,14 +180,31 @@ func (s *sending) submit(ctx context.Context, upkeep client.Upkeep, wish client.
 			return client.Sent{Err: err}
 		}
 
-		if err := s.checkPaid(ctx); err != nil {
+		if err := cmp.Or(s.checkPaid(ctx), s.checkAsk(ctx)); err != nil {
 			return client.Sent{Err: err}
 		}
+	}
+
+	if s.intent.Kind == intent.Session {
+		return s.submitOpening(ctx, box.WithUpkeep(upkeep), wish)
 	}
 
 	s.payer.markRow(&s.intent)
 
 	return box.WithUpkeep(upkeep).SubmitAll(ctx, s.payer.File.Intents(), []client.Wish{wish})[0]
+}
+
+// checkAsk lets the user check a new ask. The repeat of a stored one goes on.
+func (s *sending) checkAsk(ctx context.Context) error {
+	if s.intent.Kind != intent.Ask {
+		return nil
+	}
+
+	if stored, _, _ := s.reader().Lookup(s.reference); stored != nil { // Sending reports errors.
+		return nil
+	}
+
+	return s.payer.User.CheckAsk(ctx, &s.intent)
 }
 
 // recheck makes the outbox send a settled reference again if the network has undone it.
@@ -198,8 +227,8 @@ func (s *sending) wish(ctx context.Context) client.Wish {
 		return i, nil
 	}
 	w.Sign = func(draft *intent.Intent) (*intent.Signed, error) {
-		if s.doubt != nil {
-			return nil, s.doubt
+		if err := cmp.Or(s.barrier, s.doubt); err != nil {
+			return nil, err
 		}
 
 		shown := s.shown

@@ -50,7 +50,9 @@ func (e *UnfinishedError) StopsAll() bool { return client.IsGenerated(e.Referenc
 // notes is the directory that has an empty file for each unfinished reference of a wallet.
 type notes string
 
-func (p *Payer) notes(wallet intent.Key) notes { return notes(filepath.Join(p.dir(wallet), notesDir)) }
+func notesOf(outbox string) notes { return notes(filepath.Join(outbox, notesDir)) }
+
+func (p *Payer) notes(wallet intent.Key) notes { return notesOf(p.dir(wallet)) }
 
 // canHaveNote reports whether a reference is not a user's own, which could be any path.
 func canHaveNote(reference string) bool {
@@ -140,13 +142,16 @@ func (n notes) findEqual(box *client.Outbox, i intent.Intent) (*UnfinishedError,
 	return nil, nil
 }
 
-// name gives a payment or an ask its reference.
+// name gives a payment, an ask or an opening its reference.
 func (out *Outcome) name(ctx context.Context) error {
 	i := out.order.Intent
 	given := out.order.Reference
 
-	needsReference := i.Kind == intent.Pay || (i.Kind == intent.Ask && out.order.Replaces == nil)
-	if !needsReference {
+	if i.Kind == intent.Session {
+		out.order.Reference = OpeningReference(*i.To, *i.Mint)
+	}
+
+	if !out.order.needsReference() {
 		return nil
 	} else if given != "" && !client.IsGenerated(given) {
 		return out.checkContinued()
