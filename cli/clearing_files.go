@@ -109,7 +109,9 @@ func (r *followedRound) writePlan(dir string) (roundFiles, error) {
 	}
 
 	record := r.Record()
-	if err := cmp.Or(r.rounds.Store(record), networks.Keep(r.config.Home, r.file)); err != nil { // A home may be read-only.
+
+	// A home may be read-only.
+	if err := cmp.Or(r.rounds.Store(record), networks.Keep(r.config.Home, r.file)); err != nil {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("%v; give the next plan %s with --earlier", err, recordFile))
 	}
 

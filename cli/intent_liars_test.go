@@ -86,8 +86,8 @@ func (n *payingNetwork) release(k *keeper) {
 	n.must("intent", "show", results[0].ID.String(), "--wait=settled")
 }
 
-// payer returns a key for the sessions of a new wallet, and the flag for that wallet's key. A kept intent leaves a gap in
-// its wallet's nonces, so the rows of a test do not share one.
+// payer returns a key for the sessions of a new wallet, and the flag for that wallet's key. A kept intent leaves a gap
+// in its wallet's nonces, so the rows of a test do not share one.
 func (n *payingNetwork) payer(name string) (game sessionKey, flag string) {
 	owner := n.company(name)
 	n.fund(name, map[intent.Key]uint64{owner.address: 20e6})
@@ -118,7 +118,7 @@ func TestCommandsAtALyingNode(t *testing.T) {
 		"refused": refusal, "dropped": drop, "expired": `"code":"expired"`, "used": `"code":"nonce_used"`,
 		"pending": `"state":"pending"`,
 	} {
-		run("an opening that is called "+name+" gives its volume once", func(t *testing.T) { n.testKeptOpening(t, name, lie) })
+		run("an opening that is called "+name+" counts once", func(t *testing.T) { n.testKeptOpening(t, name, lie) })
 	}
 
 	run("an opening with other terms takes the same nonce", n.testCorrectedOpening)

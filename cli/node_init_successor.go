@@ -47,11 +47,11 @@ func otherNetwork(ctx context.Context, c *config.Loaded, own *network.File) (s s
 
 	if config.IsURL(c.Network) {
 		s, err = setup.FetchSource(ctx, &given)
-	} else if s.File, err = readFounded(c.Network, network.Parse); err == nil {
-		err = given.CheckNetwork(s.File)
+	} else {
+		s.File, err = readFounded(c.Network, network.Parse)
 	}
 
-	if err != nil || s.File.Cluster != own.Cluster || s.File.Hash() == own.Hash() {
+	if err != nil || given.CheckNetwork(s.File) != nil || s.File.Cluster != own.Cluster || s.File.Hash() == own.Hash() {
 		return setup.Source{}
 	}
 

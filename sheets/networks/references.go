@@ -46,7 +46,7 @@ func (r *Record) Pays(i *intent.Intent) bool {
 	return r.IsSettled && r.Network.IsLinked && i != nil && i.Kind == intent.Pay && AreEqual(r.Signed.Intent, *i)
 }
 
-// Explain returns why the reference cannot be signed, with the remedy. It is for an intent that the record has not paid.
+// Explain returns why the reference cannot be signed, with the remedy, for an intent that the record has not paid.
 func (r *Record) Explain() string {
 	switch n := r.Network; {
 	case r.Signed.Kind != intent.Pay:

@@ -41,8 +41,8 @@ func (out *Outcome) checkOthers() error {
 	return nil
 }
 
-// checkUnfinishedInOthers returns an error if the order may be the retry of a command that has had no reference, and has
-// not succeeded in another network.
+// checkUnfinishedInOthers returns an error if the order may be the retry of a command that has had no reference, and
+// has not succeeded in another network.
 func (out *Outcome) checkUnfinishedInOthers() error {
 	i := out.order.Intent
 
