@@ -144,13 +144,18 @@ func (t *Trader) freeDirectNonce(ctx context.Context, nonce uint64) error {
 
 // withOutbox runs a task with the wallet's outbox, unless another program has that open.
 func (t *Trader) withOutbox(task func(*Outbox) error) error {
+	dir, err := filepath.Abs(t.Dir)
+	if err != nil {
+		return err
+	}
+
 	for _, open := range t.Node.outboxes.Range {
-		if box, ok := open.(*Outbox); ok && filepath.Clean(box.dir) == filepath.Clean(t.Dir) {
+		if box, ok := open.(*Outbox); ok && box.dir == dir {
 			return task(box)
 		}
 	}
 
-	box, err := t.Node.OpenOutbox(t.Dir)
+	box, err := t.Node.OpenOutbox(dir)
 	if errors.Is(err, filelock.ErrHeld) {
 		return nil // That program is paying, which raises the floor too.
 	} else if err != nil {

@@ -25,7 +25,7 @@ func (t *Trader) lock(ctx context.Context) (*Outbox, error) {
 		return nil, err
 	}
 
-	return t.Node.AwaitOutbox(ctx, filepath.Join(t.Dir, bidsDir))
+	return t.Node.AwaitOutbox(ctx, filepath.Join(t.Dir, bidsDir), OutboxOptions{})
 }
 
 func (t *Trader) keep(link, suffix string) error {

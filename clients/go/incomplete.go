@@ -37,3 +37,13 @@ func (h *History) Incomplete() error {
 	}
 	return &IncompleteError{Missing: h.Missing, Archives: h.Archives, Notice: h.Notice}
 }
+
+// lastMissing returns the highest height that the node lacks and that may belong to a history, or 0.
+func (h *History) lastMissing() uint64 {
+	last := max(h.First, 1) - 1
+	for _, gap := range h.Missing {
+		last = max(last, gap.Last)
+	}
+
+	return last
+}

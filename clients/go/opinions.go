@@ -35,7 +35,7 @@ func (c *Client) only(n int) *Client {
 	return &Client{
 		nodes: c.nodes[n : n+1], current: new(atomic.Int32), http: c.http, wait: c.wait, joiner: new(joiner), files: c.files,
 		least: c.least, committees: c.committees,
-		slowAt: c.slowAt, heardAt: c.heardAt, downAt: c.downAt, receiptPaths: c.receiptPaths,
+		slowAt: c.slowAt, heardAt: c.heardAt, downAt: c.downAt, receiptPaths: c.receiptPaths, dropPaths: c.dropPaths,
 	}
 }
 

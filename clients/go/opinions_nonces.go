@@ -13,13 +13,23 @@ import (
 
 // agreedNonce is [Client.Nonce] with the view that other nodes confirm.
 func (c *Client) agreedNonce(ctx context.Context, wallet, signer intent.Key) (*Nonce, error) {
-	view, _, err := c.agreedNonces(ctx, nonceKey{wallet: wallet, signer: signer}, 1)
-	return view, err
+	agreed, err := c.agreedNonces(ctx, nonceKey{wallet: wallet, signer: signer}, 1)
+	return agreed.view, err
 }
 
-// agreedNonces returns the first view of a key's nonces that a second node confirms for a number of wishes, and what is
-// free in both. A wish stays bound to its nonce, so it takes one of the latter.
-func (c *Client) agreedNonces(ctx context.Context, key nonceKey, wishes int) (view, shared *Nonce, err error) {
+// nonceOpinions is what the nodes say of a key's nonces.
+type nonceOpinions struct {
+	// view is the first view that a second node confirms, and shared has what is free in both. A wish stays bound to its
+	// nonce, so it takes one of the latter.
+	view, shared *Nonce
+	// isUnused reports whether no node that has answered knows an intent of the key.
+	isUnused bool
+}
+
+func showsUse(w *Nonce) bool { return w.Floor != 0 || w.Next != 1 || strings.Contains(w.Taken, "1") }
+
+// agreedNonces asks for a key's nonces until a second node confirms a view for a number of wishes.
+func (c *Client) agreedNonces(ctx context.Context, key nonceKey, wishes int) (_ nonceOpinions, err error) {
 	var (
 		first *Nonce
 		views []*Nonce
@@ -47,18 +57,20 @@ func (c *Client) agreedNonces(ctx context.Context, key nonceKey, wishes int) (vi
 	}
 
 	if len(views) == 0 {
-		return nil, nil, err
+		return nonceOpinions{}, err
 	}
+
+	isUnused := !slices.ContainsFunc(views, showsUse)
 
 	for _, w := range views {
 		if part := confirmedPart(w, views, wishes); part != nil {
-			return w, part, nil
+			return nonceOpinions{view: w, shared: part, isUnused: isUnused}, nil
 		}
 	}
 
-	view = c.likeliestView(ctx, key, views)
+	view := c.likeliestView(ctx, key, views)
 
-	return view, view, nil
+	return nonceOpinions{view: view, shared: view, isUnused: isUnused}, nil
 }
 
 // confirmedPart returns what w shares with the first view that confirms it, or nil. The two must share enough nonces

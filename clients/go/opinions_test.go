@@ -90,7 +90,7 @@ func (p *payer) offerNonces(view Nonce, nodes ...string) {
 		} else {
 			p.serve(w, r)
 		}
-	})).OpenOutbox(p.dir)
+	})).OpenOutboxWith(p.dir, OutboxOptions{Exempt: true})
 }
 
 func TestEachNonceOfAListNeedsASecondNode(t *testing.T) {

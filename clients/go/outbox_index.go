@@ -21,16 +21,21 @@ type indexes struct {
 }
 
 func newIndexes(dir string) indexes {
-	indexOf := func(dir string) *dirindex.Index {
-		return dirindex.New(dir, func(file string) dirindex.Entry { return describe(dir, file) })
+	indexOf := func(dir string, entryOf func(*record) dirindex.Entry) *dirindex.Index {
+		return dirindex.New(dir, func(file string) dirindex.Entry { return describe(dir, file, entryOf) })
 	}
 
-	return indexes{open: indexOf(dir), settled: indexOf(filepath.Join(dir, settledDir))}
+	withMark := func(r *record) dirindex.Entry {
+		r.readMark(dir)
+		return r.openEntry()
+	}
+
+	return indexes{open: indexOf(dir, withMark), settled: indexOf(filepath.Join(dir, settledDir), (*record).entry)}
 }
 
 // makeFolders creates the folders of an outbox ahead of their first files, since each new one outdates the index.
 func makeFolders(dir string) {
-	for _, folder := range []string{settledDir, marksDir, receiptsDir, holdsDir} {
+	for _, folder := range []string{settledDir, marksDir, receiptsDir, holdsDir, keysDir} {
 		_ = os.Mkdir(filepath.Join(dir, folder), 0o700) // It usually exists, and its first file tries again.
 	}
 }
@@ -71,13 +76,28 @@ func (r *record) entry() dirindex.Entry {
 	return dirindex.Entry{Name: r.name + r.suffix, Tags: slices.Compact(tags), Written: r.written}
 }
 
+// openEntry is entry for a record in the outbox's own directory, where a restart looks for those that have not ended.
+func (r *record) openEntry() dirindex.Entry {
+	e := r.entry()
+	if r.suffix == keptSuffix && !r.hasEnded() {
+		e.Tags = append(e.Tags, dirindex.Open)
+	}
+
+	return e
+}
+
+// reopened returns what the index has to learn when an ended reference goes on.
+func (r *record) reopened() []dirindex.Entry {
+	return []dirindex.Entry{{Name: r.name + keptSuffix, Tags: []string{dirindex.Open}}}
+}
+
 // activeEntry returns the entry of a file that each process reads.
 func activeEntry(file string) []dirindex.Entry {
 	return []dirindex.Entry{{Name: file, Tags: []string{dirindex.Active}}}
 }
 
 // describe returns the entry of any file of an outbox. One that cannot be read is active, so that it is reported.
-func describe(dir, file string) dirindex.Entry {
+func describe(dir, file string, entryOf func(*record) dirindex.Entry) dirindex.Entry {
 	if suffix := filepath.Ext(file); suffix == offerSuffix || suffix == withdrawalSuffix {
 		return activeEntry(file)[0]
 	}
@@ -88,7 +108,7 @@ func describe(dir, file string) dirindex.Entry {
 	case r == nil:
 		return dirindex.Entry{}
 	default:
-		return r.entry()
+		return entryOf(r)
 	}
 }
 

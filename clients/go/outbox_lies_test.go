@@ -293,6 +293,23 @@ func TestOneNodeOfFourPassesNoReferenceToAnotherKey(t *testing.T) {
 	})
 }
 
+func TestOnlyTheEndOfASessionPassesARefusedReferenceToAnotherKey(t *testing.T) {
+	for code, wantPassed := range map[intent.Code]bool{
+		intent.SessionVolume: true, intent.PoolFull: false, intent.ActionNotAllowed: false, "of_a_later_release": false,
+	} {
+		p := newPayer(t)
+		p.refuse = code
+		p.payWithKey(1)
+
+		p.refuse = ""
+		p.restart()
+
+		if got := p.payWithKey(2); errors.Is(got.Err, ErrReferenceConflict) == wantPassed || (len(p.known) > 0) != wantPassed {
+			t.Errorf("after %s: got %+v, want it paid by the second key: %t", code, got, wantPassed)
+		}
+	}
+}
+
 // payWithKey pays one reference with a session key.
 func (p *payer) payWithKey(seed byte) Sent {
 	p.key = ed25519.NewKeyFromSeed(bytes.Repeat([]byte{seed}, ed25519.SeedSize))

@@ -21,8 +21,8 @@ const (
 	wishNameLength = 12
 )
 
-// A mark has what the files of 0.10.0 do not show of a record with a reference. A worker of that release ignores it,
-// so its stage counts only for the signature for which it was written.
+// A mark has the name, the stage and the end of a record with a reference. It is written apart from the record, so the
+// last two count only for the signature for which they were written.
 type mark struct {
 	// Name is the record's name at nodes. If it is empty, that is the beginning of the reference's hash.
 	Name string `json:"name,omitempty"`
@@ -30,6 +30,9 @@ type mark struct {
 	Stage outboxstate.Stage `json:"stage"`
 	// Sig is the signature of the last attempt.
 	Sig []byte `json:"sig"`
+	// End is Settled once a verified receipt has shown that, and Dropped once a restart has reported that the expired
+	// intent has no receipt. It only keeps restarts from asking again, and a repeat does not rely on it.
+	End State `json:"end,omitempty"`
 }
 
 // newMark returns the mark of a job's first signature. Anyone could test a guess against the hash of a reference, so
@@ -62,8 +65,8 @@ func (r *record) wish() string {
 func markFile(name string) string { return filepath.Join(marksDir, name+".json") }
 
 // readMark completes a record with its mark. A damaged mark is none, which only keeps a restart from sending it.
-func (o *Outbox) readMark(r *record) {
-	text, _ := os.ReadFile(filepath.Join(o.dir, markFile(r.name))) // Records of 0.10.0 have none.
+func (r *record) readMark(dir string) {
+	text, _ := os.ReadFile(filepath.Join(dir, markFile(r.name))) // Records of 0.10.0 have none.
 	if r.suffix != keptSuffix || json.Unmarshal(text, &r.mark) != nil {
 		r.mark = mark{}
 		return
@@ -71,33 +74,52 @@ func (o *Outbox) readMark(r *record) {
 
 	if !slices.Equal(r.mark.Sig, r.last().Sig[:]) {
 		r.mark.Stage = ""
+		r.mark.End = ""
 	}
 
 	switch hasNote := r.note == refusedSuffix; {
 	case r.mark.Stage == "", r.stage == outboxstate.Paid, r.note != "" && !hasNote:
 	case isRefusal(r.mark.Stage) == hasNote:
 		r.stage = r.mark.Stage
-	default: // A worker of 0.10.0 has sent it since, or the stage has no note.
+	default: // The stage has no note, or only one of the two was written.
 		r.stage = outboxstate.Stalled
 	}
 }
+
+// hasEnded reports whether a restart has nothing to do for a reference.
+func (r *record) hasEnded() bool { return r.note != "" || r.mark.hasEnded() }
+
+func (m mark) hasEnded() bool { return m.End != "" || isRefusal(m.Stage) }
 
 // isRefusal reports whether the last call of a wish in a stage was refused.
 func isRefusal(stage outboxstate.Stage) bool {
 	return stage == outboxstate.Refused || stage == outboxstate.Stalled || stage == outboxstate.Barred
 }
 
-// writeMark stores a record's mark with a stage. Only a refusal waits for the disk: a restart sends what is uncertain,
-// and a node has what is taken.
+// writeMark stores a record's mark with a stage.
 func (o *Outbox) writeMark(r *record, stage outboxstate.Stage) error {
+	next := mark{Name: r.mark.Name, Stage: stage}
+
 	switch {
-	case isDecided(stage): // Receipts and notes show the rest.
-		stage = outboxstate.Taken
+	case stage == outboxstate.Paid:
+		next.Stage = outboxstate.Taken
+		next.End = Settled
+	case isDecided(stage): // Notes show the rest.
+		next.Stage = outboxstate.Taken
 	case stage == outboxstate.New:
-		stage = outboxstate.Uncertain
+		next.Stage = outboxstate.Uncertain
 	}
 
-	r.mark.Stage = stage
+	if r.mark.hasEnded() && !next.hasEnded() {
+		return o.indexes.open.Change(func() error { return o.replaceMark(r, next) }, r.reopened())
+	}
+
+	return o.replaceMark(r, next)
+}
+
+// replaceMark waits for the disk only at a refusal: a restart sends what is uncertain, and a node has what is taken.
+func (o *Outbox) replaceMark(r *record, next mark) error {
+	r.mark = next
 	r.mark.Sig = r.last().Sig[:]
 
 	text, err := json.Marshal(r.mark)
@@ -106,7 +128,7 @@ func (o *Outbox) writeMark(r *record, stage outboxstate.Stage) error {
 	}
 
 	path := filepath.Join(o.dir, markFile(r.name))
-	if !isRefusal(stage) {
+	if !isRefusal(next.Stage) {
 		return writeUnflushed(path, text)
 	}
 

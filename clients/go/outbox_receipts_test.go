@@ -48,9 +48,13 @@ func TestAKeptReceiptAnswersOnlyForAMissingHeight(t *testing.T) {
 		repeated, _ := p.submit("rent")
 		awaited, err := p.box.node.AwaitProven(t.Context(), p.file, *sent.ID, Settled, nil)
 
-		got := [3]bool{resumed[0].State == Settled, repeated.State == Settled, err == nil && awaited.State == Settled}
-		if want := name == ""; got != [3]bool{want, want, want} {
-			t.Errorf("%q: got settled %v from a restart, a repeat and a wait, want %t", name, got, want)
+		got := [2]bool{repeated.State == Settled, err == nil && awaited.State == Settled}
+		if want := name == ""; got != [2]bool{want, want} {
+			t.Errorf("%q: got settled %v from a repeat and a wait, want %t", name, got, want)
+		}
+
+		if len(resumed) > 0 && resumed[0].State == Settled {
+			t.Errorf("%q: got it settled from a restart, want it left out or unproven", name)
 		}
 	}
 }

@@ -35,6 +35,9 @@ func (o *Outbox) newJob(w Wish) *job {
 	case needsReference(draft.Kind):
 		j.Err = fmt.Errorf(`%w: pass the id of the order, as in Wish{Reference: "order 7"} or Submit(ctx, "order 7", …)`,
 			ErrNoReference)
+	case draft.Kind == intent.Session:
+		j.Reference = ""
+		j.opening = new(*draft)
 	default:
 		j.Reference = referenceByContent(*draft)
 		j.RenewUnpaid = j.Reference != ""

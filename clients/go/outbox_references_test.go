@@ -109,24 +109,20 @@ func TestTheRecordsThatNoCallerHasNamedGoOnceTheyHaveExpired(t *testing.T) {
 	}
 }
 
-func TestASessionKeepsItsRecordOnlyIfItIsUncertain(t *testing.T) {
+func TestARestartSendsOnlyAnUncertainOpening(t *testing.T) {
 	p := newPayer(t)
 	p.refuse = intent.PoolFull
 	p.send(p.unnamed(p.approval(intent.Key{7})))
 
 	p.refuse = ""
 	p.lose = true
-	lost := p.send(p.unnamed(p.approval(intent.Key{8})))
-
-	if second := p.send(p.unnamed(p.approval(intent.Key{8}))); lost.Signed.Nonce != 1 || second.Resumed {
-		t.Errorf("got the nonce %d and %+v, want that of the refused one, and a second opening", lost.Signed.Nonce, second)
-	}
+	p.send(p.unnamed(p.approval(intent.Key{8})))
 
 	for _, want := range []int{1, 0} {
 		p.restart()
 
-		if got, err := p.box.Resume(t.Context()); len(got) != want || err != nil || len(p.known) != 2 {
-			t.Errorf("got %+v, %v and %d intents at the node, want %d results and 2", got, err, len(p.known), want)
+		if got, err := p.box.Resume(t.Context()); len(got) != want || err != nil || len(p.known) != 1 {
+			t.Errorf("got %+v, %v and %d intents at the node, want %d results and 1", got, err, len(p.known), want)
 		}
 	}
 }

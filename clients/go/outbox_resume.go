@@ -21,6 +21,9 @@ const NotResumed intent.Code = "not_resumed"
 // It also lists, without sending them, the references that a node has taken, and those whose records do not show
 // whether they were refused, as 0.10.0 has stored them. If the node lacks one, its code is [NotResumed].
 //
+// It leaves out a reference whose settlement a call, a wait or an earlier Resume has seen, and an expired one that an
+// earlier Resume has reported without a receipt. Repeat the call of such a reference to learn its state.
+//
 // It signs nothing, and a refusal among its results is not final: submit that wish again.
 // A damaged record is an error, which comes with the results of the others.
 func (o *Outbox) Resume(ctx context.Context) ([]Result, error) {
@@ -31,6 +34,8 @@ func (o *Outbox) Resume(ctx context.Context) ([]Result, error) {
 	if err != nil {
 		return nil, err
 	}
+
+	records = c.endByKeptReceipts(ctx, records)
 
 	answers, err := c.resend(ctx, only(records, (*record).isSentAtRestart))
 	if err == nil {
@@ -51,6 +56,7 @@ func (o *Outbox) Resume(ctx context.Context) ([]Result, error) {
 
 	for k, r := range records {
 		results[k] = o.resumedResult(ctx, r, list[k], results[k])
+		c.endByResult(r, results[k])
 	}
 
 	if err == nil && len(damaged) > 0 {
@@ -72,7 +78,7 @@ func (c *call) claimResumable() ([]*record, damage, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	records, damaged, err := c.readAll()
+	records, damaged, err := c.readOpen()
 	if err := cmp.Or(err, c.load()); err != nil {
 		return nil, nil, err
 	}
@@ -82,10 +88,8 @@ func (c *call) claimResumable() ([]*record, damage, error) {
 	var claimed []*record
 
 	for _, r := range records {
-		c.readMark(r)
-
 		isOpen := r.stage == outboxstate.Uncertain || (r.stage == outboxstate.Taken && r.suffix == keptSuffix)
-		if isOpen && r.note != lostSuffix && c.busy[r.name] == nil && !c.isWithdrawn(r.last()) {
+		if isOpen && c.busy[r.name] == nil && !c.isWithdrawn(r.last()) {
 			claimed = append(claimed, r)
 		}
 	}

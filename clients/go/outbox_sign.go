@@ -18,7 +18,9 @@ func (c *call) signNew(ctx context.Context, jobs []*job) {
 	c.each(where(jobs, func(j *job) bool { return j.record != nil }), c.retire)
 
 	for key, jobs := range byKey(jobs) {
-		_, w, err := c.node.agreedNonces(ctx, key, len(jobs))
+		agreed, err := c.node.agreedNonces(ctx, key, len(jobs))
+		w := agreed.shared
+
 		if err == nil && slices.ContainsFunc(jobs, func(j *job) bool { return j.Contested }) {
 			c.releaseDead(ctx, key, w, len(jobs))
 		}
@@ -29,25 +31,44 @@ func (c *call) signNew(ctx context.Context, jobs []*job) {
 
 			for _, j := range jobs {
 				j.window = w
+				j.isKeyUnused = agreed.isUnused
 			}
 
 			findRefundsFor(ctx, jobs)
 		}
 
-		c.each(jobs, func(j *job) error {
-			if err != nil {
-				return fmt.Errorf("asking for the next nonce: %w", err)
-			}
-
-			return c.signFirst(j)
-		})
+		if err != nil {
+			c.each(jobs, func(*job) error { return fmt.Errorf("asking for the next nonce: %w", err) })
+		} else if unsearched := c.signInOrder(jobs); unsearched != nil {
+			c.searched[*unsearched] = c.searchEarlier(ctx, *unsearched)
+		}
 	}
+}
+
+// signInOrder signs jobs up to the first whose key needs a search for earlier payments, and returns that key, or nil.
+// The remaining jobs stay due, and get fresh nonces after the search.
+func (c *call) signInOrder(jobs []*job) (unsearched *signingKey) {
+	c.each(jobs, func(j *job) error {
+		if unsearched != nil {
+			return nil
+		}
+
+		err := c.signFirst(j)
+		if e, ok := errors.AsType[unsearchedError](err); ok {
+			unsearched = &e.key
+			return nil
+		}
+
+		return err
+	})
+
+	return unsearched
 }
 
 // retire separates a job from a record that has lost its nonce.
 func (c *call) retire(j *job) error {
 	lost := j.record
-	*j = job{Wish: j.Wish, findRefunds: j.findRefunds, actions: j.actions, replaced: lost}
+	*j = job{Wish: j.Wish, findRefunds: j.findRefunds, opening: j.opening, actions: j.actions, replaced: lost}
 
 	c.weaken(lost)
 
@@ -81,7 +102,7 @@ func (c *call) signFirst(j *job) error {
 	}
 
 	// A node can have kept the refused payment. If that wins their nonce, it has paid this wish.
-	if old := j.replaced; old != nil && old.suffix == openSuffix {
+	if old := j.replaced; old != nil && old.suffix == openSuffix && !old.isOpening() {
 		r.attempts = old.attempts
 		r.stage = outboxstate.Refused
 	}
@@ -100,7 +121,11 @@ func (c *call) draftFirst(j *job) (draft *intent.Intent, nonce uint64, err error
 		return nil, 0, err
 	}
 
-	if draft, err = j.Draft(nonce); err != nil || j.replaced != nil {
+	if draft, err = j.Draft(nonce); err != nil {
+		return nil, 0, err
+	}
+
+	if err = c.checkKey(j, draft); err != nil || j.replaced != nil {
 		return draft, nonce, err
 	}
 

@@ -45,7 +45,7 @@ func (o *Outbox) Recheck(ctx context.Context, n *intent.Network, reference strin
 		rename := func() error {
 			return platform.Rename(filepath.Join(o.dir, settledDir, name), filepath.Join(o.dir, name))
 		}
-		err = unlessMissing(o.changeBoth(rename, []dirindex.Entry{r.entry()}, nil))
+		err = unlessMissing(o.changeBoth(rename, []dirindex.Entry{r.openEntry()}, nil))
 	}
 
 	if err != nil {

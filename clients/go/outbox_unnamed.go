@@ -2,6 +2,7 @@ package client
 
 import (
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -109,6 +110,7 @@ func (o *Outbox) sweepUnnamed(now time.Time) {
 
 			_ = o.remove(name)                 // A file that stays holds nothing, and the next process tries again.
 			_ = os.Remove(o.receiptPath(name)) // Only a buy or an issue has one.
+			_ = os.Remove(o.dropPath(name))    // Only an opening has one.
 		}
 	}
 }
@@ -145,21 +147,19 @@ func (o *Outbox) findEqualUnnamed(draft *intent.Intent, w *Nonce) (refused *reco
 	return refused, o.damaged.among(openSuffix)
 }
 
-// storeUnnamed stores the stage of a session, a revoke or a cancel. A taken one only holds its nonce, and a refused one
-// leaves it to the next intent. The caller holds o.mu.
+// storeUnnamed stores the stage of a session, a revoke or a cancel. A taken one only holds its nonce. A refused revoke
+// or cancel leaves it to the next intent. The caller holds o.mu.
 func (o *Outbox) storeUnnamed(r *record, stage outboxstate.Stage) error {
-	switch stage {
-	case outboxstate.Uncertain:
+	switch {
+	case stage == outboxstate.Uncertain:
 		r.stage = stage
 		return nil
-	case outboxstate.Taken, outboxstate.Paid:
-		path := filepath.Join(o.dir, r.name)
-		r.suffix = sentSuffix
+	case stage == outboxstate.Taken, stage == outboxstate.Paid:
 		r.stage = outboxstate.Taken
-
-		rename := func() error { return platform.Rename(path+openSuffix, path+sentSuffix) }
-
-		return o.indexes.open.Change(rename, []dirindex.Entry{r.entry()}, r.name+openSuffix)
+		return errors.Join(o.setNote(r, ""), o.renameUnnamed(r, sentSuffix))
+	case isRefusal(stage) && r.isOpening():
+		r.stage = outboxstate.Refused
+		return o.setNote(r, failedSuffix)
 	}
 
 	if h := o.held[keyOf(r)]; h.record != nil && h.record.name == r.name {
@@ -169,6 +169,25 @@ func (o *Outbox) storeUnnamed(r *record, stage outboxstate.Stage) error {
 	delete(o.unnamed, r.name)
 
 	return o.remove(r.name)
+}
+
+// renameUnnamed gives a record without a reference another ending, and removes the note of a drop.
+// The caller holds o.mu.
+func (o *Outbox) renameUnnamed(r *record, suffix string) error {
+	if old := r.suffix; old != suffix {
+		path := filepath.Join(o.dir, r.name)
+		entry := r.entry()
+		entry.Name = r.name + suffix
+
+		rename := func() error { return platform.Rename(path+old, path+suffix) }
+		if err := o.indexes.open.Change(rename, []dirindex.Entry{entry}, r.name+old); err != nil {
+			return err
+		}
+
+		r.suffix = suffix
+	}
+
+	return unlessMissing(os.Remove(o.dropPath(r.name)))
 }
 
 // storeUnfinished stores the stage of a payment or an ask without a reference that no node is known to have. It stays

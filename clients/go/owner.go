@@ -27,9 +27,13 @@ type Owner struct {
 	Lookup func(reference string) (signed *intent.Signed, settled bool, err error)
 	// Unanswered is [OutboxReader.Unanswered]. With it, the retry of a session or a revoke finds the one that has arrived.
 	Unanswered func() []*intent.Signed
+
+	// box is the outbox of [Outbox.Owner], or nil.
+	box *Outbox
 }
 
-// Owner returns an owner that submits through the outbox, with [Upkeep]. It logs standing prices with [log/slog.Warn].
+// Owner returns an owner that submits through the outbox, with [Upkeep]. Its asks stop at [ErrCheaperAsk], and it logs
+// other standing prices with [log/slog.Warn].
 // Once it has submitted an intent, sign also serves the upkeep for a plain [Outbox.Submit] that an ask blocks.
 func (o *Outbox) Owner(f *network.File, sign func(*intent.Intent) (*intent.Signed, error)) *Owner {
 	o = o.signingWith(f, sign)
@@ -51,7 +55,7 @@ func (o *Outbox) Owner(f *network.File, sign func(*intent.Intent) (*intent.Signe
 
 	return &Owner{
 		Node: o.node, File: f, Sign: sign, Submit: submit, EndOffer: o.EndOffer, Warn: warn,
-		Lookup: ReadOutbox(o.dir).Lookup, Unanswered: ReadOutbox(o.dir).Unanswered,
+		Lookup: ReadOutbox(o.dir).Lookup, Unanswered: ReadOutbox(o.dir).Unanswered, box: o,
 	}
 }
 
@@ -78,9 +82,18 @@ func (o *Owner) SendAs(ctx context.Context, reference string, draft intent.Inten
 	case draft.Kind == intent.Cancel:
 		return o.sendCancel(ctx, draft)
 	case draft.Kind == intent.Ask:
+		if err := o.checkCheaper(ctx, reference, &draft, nil); err != nil {
+			return Sent{Err: err}
+		}
+
 		return o.offer(ctx, reference, draft)
 	case draft.Kind == intent.Session:
-		return o.open(ctx, draft)
+		sent := o.open(ctx, draft)
+		if o.box != nil && sent.Resumed && sent.Err == nil && isLive(sent.Result) {
+			o.box.noteContinued(sent.Signed)
+		}
+
+		return sent
 	case draft.Kind == intent.Revoke:
 		return o.revoke(ctx, draft)
 	case draft.Kind == intent.Buy && draft.Ask != nil:

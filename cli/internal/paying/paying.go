@@ -86,7 +86,7 @@ func OpenOutbox(
 		ctx, cancel := context.WithTimeout(ctx, limit)
 		defer cancel()
 
-		return node.AwaitOutbox(ctx, dir)
+		return node.AwaitOutbox(ctx, dir, client.OutboxOptions{Exempt: true}) // The commands search the history.
 	}
 
 	box, err := await(min(limit, quietLockWait))

@@ -9,8 +9,11 @@ import (
 )
 
 const (
-	// bucketCount gives each bucket about a thousand tags of 100,000 records.
-	bucketCount = 256
+	// hashedBuckets gives each bucket about a thousand tags of 100,000 records.
+	hashedBuckets = 256
+	// openBucket has only the tag Open.
+	openBucket  = hashedBuckets
+	bucketCount = hashedBuckets + 1
 	// groupDigits is the number of a tag's last characters that do not choose its bucket, so that a window of nonces
 	// needs few buckets.
 	groupDigits = 3
@@ -29,7 +32,11 @@ func (s sum) with(text []byte) sum {
 }
 
 func bucketOf(tag string) int {
-	return int(crc32.ChecksumIEEE([]byte(tag[:max(0, len(tag)-groupDigits)])) % bucketCount)
+	if tag == Open {
+		return openBucket
+	}
+
+	return int(crc32.ChecksumIEEE([]byte(tag[:max(0, len(tag)-groupDigits)])) % hashedBuckets)
 }
 
 // readBucket reads a bucket unless it is in memory, and reports whether it is intact.
@@ -81,25 +88,29 @@ func (x *Index) appendLine(tag, name string) error {
 // writeBuckets replaces the files of all buckets.
 func (x *Index) writeBuckets() error {
 	for number := range bucketCount {
-		var text []byte
-		for tag, names := range x.buckets[number] {
-			text = append(text, tag+" "+strings.Join(names, " ")+"\n"...)
-		}
-
-		x.seal.Sums[number] = sum{}.with(text)
-		path := x.path(strconv.Itoa(number))
-		_ = os.Remove(path) // It may not exist, and no sum covers what stays.
-
-		if len(text) == 0 {
-			continue
-		}
-
-		if err := writeAt(path, text, 0); err != nil {
+		if err := x.writeBucket(number); err != nil {
 			return err
 		}
 	}
 
 	return nil
+}
+
+func (x *Index) writeBucket(number int) error {
+	var text []byte
+	for tag, names := range x.buckets[number] {
+		text = append(text, tag+" "+strings.Join(names, " ")+"\n"...)
+	}
+
+	x.seal.Sums[number] = sum{}.with(text)
+	path := x.path(strconv.Itoa(number))
+	_ = os.Remove(path) // It may not exist, and no sum covers what stays.
+
+	if len(text) == 0 {
+		return nil
+	}
+
+	return writeAt(path, text, 0)
 }
 
 // writeAt writes into a file without truncating it, which would make some file systems wait for the disk.

@@ -1,5 +1,5 @@
 // Package dirindex finds the files of a directory by tags, without listing that directory. docs/spec/outbox-index.md
-// has the design, which JavaScript's file store shares.
+// has the design.
 //
 // The index is a cache. It counts only while the directory has the times that its seal names, and any program that
 // adds, replaces or removes a file changes those. Otherwise it is built again from the files.
@@ -21,6 +21,10 @@ import (
 
 // Active is the tag of the few files that each process reads. The seal lists them, so that a name can leave it.
 const Active = "active"
+
+// Open is the tag of the files that only some processes read, and that may be many. It has a bucket of its own, from
+// which [Index.Untag] takes names.
+const Open = "open"
 
 // minWaste is the number of removed files that are never a reason to build an index again.
 const minWaste = 1024
@@ -108,6 +112,25 @@ func (x *Index) Change(task func() error, added []Entry, removed ...string) erro
 	}
 
 	return err
+}
+
+// Untag takes the tag [Open] from some files. Like [Index.Change], it needs the lock of the writers.
+func (x *Index) Untag(names map[string]bool) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+
+	x.check()
+
+	if x.seal == nil || len(names) == 0 || !x.readBucket(openBucket) {
+		return // The next lookup builds the index.
+	}
+
+	open := strings.Fields(strings.Join(x.buckets[openBucket][Open], " "))
+	x.buckets[openBucket] = bucket{Open: slices.DeleteFunc(open, func(name string) bool { return names[name] })}
+
+	if !x.isInMemory && (x.writeBucket(openBucket) != nil || (x.changes == 0 && x.reseal() != nil)) {
+		x.seal = nil
+	}
 }
 
 // check notices the changes of other programs.

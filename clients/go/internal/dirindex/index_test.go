@@ -84,6 +84,24 @@ func TestANewProcessReadsNoFile(t *testing.T) {
 	}
 }
 
+func TestAFileLeavesTheOpenOnes(t *testing.T) {
+	f := newFolder(t)
+	x := f.open()
+	f.wantFound(x, Open)
+	f.add(x, "a", Open)
+	f.add(x, "b", Open)
+	x.Untag(map[string]bool{"a": true})
+	f.add(x, "c", Open)
+
+	f.reads = 0
+	f.wantFound(x, Open, "b", "c")
+	f.wantFound(f.open(), Open, "b", "c")
+
+	if f.reads != 0 {
+		t.Errorf("got %d files read, want 0", f.reads)
+	}
+}
+
 // The lives have no pauses, so most writes fall into the tick of the seal before them.
 func TestNoMishapHidesAFile(t *testing.T) {
 	for seed := range uint64(10) {
@@ -94,7 +112,7 @@ func TestNoMishapHidesAFile(t *testing.T) {
 
 		for step := range 60 {
 			name := strconv.Itoa(random.IntN(20))
-			tag := []string{Active, "red", "purple", "green"}[random.IntN(4)]
+			tag := []string{Active, "red", "purple", Open}[random.IntN(4)]
 			path := x.path([]string{sealFile, strconv.Itoa(bucketOf(tag))}[random.IntN(2)])
 
 			switch random.IntN(8) {

@@ -17,7 +17,7 @@ import (
 )
 
 // sealFile is the name of the seal. The number must change with the format and with the tags.
-const sealFile = "seal-1"
+const sealFile = "seal-2"
 
 // A stamp has the times of a directory, in Unix nanoseconds.
 type stamp struct {

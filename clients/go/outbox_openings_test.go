@@ -1,0 +1,124 @@
+package client
+
+import (
+	"context"
+	"fmt"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+// sendAndWait sends a draft without a reference a minute after the last, and waits for it for a while.
+func (p *payer) sendAndWait(draft func() intent.Intent) {
+	time.Sleep(time.Minute) // The time is virtual.
+	p.now = time.Now()
+
+	if sent := p.send(p.unnamed(draft())); sent.State == Pending && p.states[*sent.ID] != Pending {
+		ctx, cancel := context.WithTimeout(p.t.Context(), time.Second)
+		defer cancel()
+
+		p.box.node.AwaitProven(ctx, p.file, *sent.ID, Settled, nil)
+	}
+}
+
+func TestNoLieMovesAnOpeningABuyOrAnIssueToAnotherNonce(t *testing.T) {
+	for name, lie := range lies() {
+		for _, kind := range []intent.Kind{intent.Session, intent.Buy, intent.Issue} {
+			t.Run(fmt.Sprint(name, "/", kind), func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
+					p := newPayer(t)
+					l := lie
+
+					for range 3 {
+						l.inFrontOf(p)
+						p.sendAndWait(func() intent.Intent { return p.draftOf(kind) })
+					}
+
+					if len(l.seen) == 0 || l.top != 1 {
+						t.Errorf("got %d intents with nonces up to %d, want some with the nonce 1", len(l.seen), l.top)
+					}
+				})
+			})
+		}
+	}
+}
+
+func (p *payer) draftOf(kind intent.Kind) intent.Intent {
+	i := p.approval(intent.Key{7})
+	base := intent.Intent{Network: i.Network, Kind: kind, From: i.From, Created: i.Created, Expires: i.Expires}
+
+	switch kind {
+	case intent.Buy:
+		base.Ask = &intent.ID{1}
+		base.Mint = i.Mint
+		base.Amount = 1
+	case intent.Issue:
+		base.Item = "cup"
+	case intent.Revoke:
+		base.To = i.To
+	default:
+		return i
+	}
+
+	return base
+}
+
+func TestAnEqualOpeningIsANewOneOnlyAfterASuccess(t *testing.T) {
+	open := func(p *payer) Sent { return p.send(p.unnamed(p.draftOf(intent.Session))) }
+	refused := func(p *payer) Sent {
+		p.refuse = intent.PoolFull
+		defer func() { p.refuse = "" }()
+
+		return open(p)
+	}
+
+	for name, c := range map[string]struct {
+		first   func(*payer) Sent
+		wantNew bool
+	}{
+		"taken":   {first: open, wantNew: true},
+		"refused": {first: refused},
+		"dropped during the wait": {first: func(p *payer) Sent {
+			sent := open(p)
+			p.set(sent.Signed, Dropped)
+			p.box.node.AwaitSession(t.Context(), p.file, *sent.ID, nil)
+
+			return sent
+		}},
+		"refused, and then revoked": {wantNew: true, first: func(p *payer) Sent {
+			sent := refused(p)
+			p.send(p.unnamed(p.draftOf(intent.Revoke)))
+
+			return sent
+		}},
+	} {
+		p := newPayer(t)
+		first := c.first(p)
+		p.set(first.Signed, Settled) // The node has kept it, and the session is spent.
+		p.restart()
+
+		got := open(p)
+		if isNew := got.Signed.Nonce != first.Signed.Nonce; isNew != c.wantNew || got.Resumed == isNew || got.Err != nil {
+			t.Errorf("%s: got %+v, want a new opening: %t", name, got, c.wantNew)
+		}
+
+		if got := open(p); got.Resumed || got.State != Pending {
+			t.Errorf("%s, and then a success: got %+v, want a new opening", name, got)
+		}
+	}
+}
+
+func TestARefusedOpeningTakesAnotherNonceOnceAReceiptShowsThatItsOwnIsUsed(t *testing.T) {
+	p := newPayer(t)
+	p.refuse = intent.PoolFull
+	p.send(p.unnamed(p.draftOf(intent.Session)))
+
+	p.refuse = ""
+	p.set(p.signedElsewhere(func(*intent.Intent) {}), Settled)
+
+	if got := p.send(p.unnamed(p.draftOf(intent.Session))); got.State != Pending || got.Signed.Nonce != 2 {
+		t.Errorf("got %+v, want it pending with the nonce 2", got)
+	}
+}
