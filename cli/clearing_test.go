@@ -240,7 +240,7 @@ func (n *payingNetwork) testRenewal(t *testing.T) {
 	pool, err := chainrpc.New(t.Context(), chainrpc.Config{Endpoints: n.file.RPC, Genesis: solana.Hash(n.file.Cluster)})
 	n.good(err)
 	defer pool.Close()
-	box, err := n.node.OpenOutbox(t.TempDir())
+	box, err := n.node.OpenOutboxWith(t.TempDir(), client.OutboxOptions{Exempt: true})
 	n.good(err)
 	defer box.Close()
 	sheet, err := payout.Read(strings.NewReader(creditor.String()+",2,renewed"), net, "TUSD")

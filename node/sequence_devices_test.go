@@ -146,7 +146,7 @@ func newGoDevice(t *testing.T, cfg deviceConfig) device {
 func (d *goDevice) start() (err error) {
 	d.node, err = client.New(d.Node)
 	if err == nil {
-		d.box, err = d.node.OpenOutbox(d.dir)
+		d.box, err = d.node.OpenOutboxWith(d.dir, client.OutboxOptions{Exempt: true}) // The devices share a key.
 	}
 
 	return err

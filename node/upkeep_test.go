@@ -302,7 +302,7 @@ func TestAnOutboxSignsOnlyWhatItsCallerHasAllowed(t *testing.T) {
 	needs.Time(t)
 
 	inVirtualTime(t, "plain", func(s *sequence) {
-		box, err := s.readers[0].OpenOutbox(s.t.TempDir())
+		box, err := s.readers[0].OpenOutboxWith(s.t.TempDir(), client.OutboxOptions{Exempt: true})
 		s.check(err)
 
 		defer box.Close()

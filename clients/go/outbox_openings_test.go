@@ -55,7 +55,8 @@ func (p *payer) draftOf(kind intent.Kind) intent.Intent {
 		base.Mint = i.Mint
 		base.Amount = 1
 	case intent.Issue:
-		base.Item = "cup"
+		base.To = &i.From
+		base.Item = i.From.String() + "/cup"
 	case intent.Revoke:
 		base.To = i.To
 	default:

@@ -37,7 +37,6 @@ func (p *payer) seller() *Owner {
 func (p *payer) cupFor(price uint64, buyer *intent.Key) intent.Intent {
 	ask := p.draftOf(intent.Issue)
 	ask.Kind = intent.Ask
-	ask.Item = ask.From.String() + "/cup"
 	ask.Mint = &p.net.Mints[0].Mint
 	ask.Amount = price
 	ask.To = buyer

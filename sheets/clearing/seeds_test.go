@@ -253,7 +253,7 @@ func (e *economy) prune(*firm) {
 
 		for _, f := range e.firms {
 			s := e.sources(home, f.address, func(*http.Request) {})
-			outbox := must(s.Node.OpenOutbox(s.Dir))
+			outbox := openHomeOutbox(s.Node, s.Dir)
 			must(s.Account(e.t.Context(), nil, time.Second))
 			outbox.Close()
 		}
@@ -495,7 +495,7 @@ func (e *economy) pay(ctx context.Context, f *firm, home string, between func(*h
 	sheet := must(payout.ReadMapped(strings.NewReader(f.sheet), s.Network, "USDC", openitems.Options{}, nil))
 
 	p := &payout.Payout{
-		Sheet: sheet, Network: s.Network, Node: s.Node, Outbox: must(s.Node.OpenOutbox(s.Dir)), Chain: e.vault,
+		Sheet: sheet, Network: s.Network, Node: s.Node, Outbox: openHomeOutbox(s.Node, s.Dir), Chain: e.vault,
 		Dir: s.Dir, Rounds: s.Rounds, Key: solana.PrivateKey(f.key), Allow: payout.Allow{OffCurve: true},
 		Wait:    &payout.Wait{Deadline: time.Now().Add(pick(e, 5*time.Minute, time.Hour)), Reason: func(error) {}},
 		Timeout: time.Minute, Now: time.Now, Progress: func(string, int, int) {}, Save: func() error { return nil },

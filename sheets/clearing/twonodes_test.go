@@ -34,7 +34,7 @@ func (m mishap) wantRow(want payout.State, lie func(*client.Happening), first, s
 	sheet := must(payout.ReadMapped(strings.NewReader(m.firm.sheet), s.Network, "USDC", openitems.Options{}, nil))
 
 	p := &payout.Payout{
-		Sheet: sheet, Network: s.Network, Node: node, Outbox: must(node.OpenOutbox(s.Dir)), Chain: m.vault, Dir: s.Dir,
+		Sheet: sheet, Network: s.Network, Node: node, Outbox: openHomeOutbox(node, s.Dir), Chain: m.vault, Dir: s.Dir,
 		Rounds: s.Rounds, Key: solana.PrivateKey(m.firm.key), Allow: payout.Allow{OffCurve: true}, Now: time.Now,
 	}
 	defer p.Outbox.Close()
@@ -59,4 +59,9 @@ func TestAReceiptDecidesBetweenTwoNodes(t *testing.T) {
 			x.Amount = new(uint64(20 * unit))
 		}, "honest", "liar")
 	})
+}
+
+// openHomeOutbox opens an outbox as the commands do.
+func openHomeOutbox(node *client.Client, dir string) *client.Outbox {
+	return must(node.OpenOutboxWith(dir, client.OutboxOptions{Exempt: true}))
 }
