@@ -25,6 +25,7 @@ func (n *node) read(r *http.Request) any {
 	case path[0] == "status":
 		return map[string]any{
 			"synced": true, "generation": n.sees().generation, "chain": map[string]int64{"time": n.sees().ticked},
+			"height": n.sees().opening.SettledHeight(),
 		}
 	case r.URL.Path == "/api/vault/events":
 		return n.events(must(strconv.ParseUint(r.FormValue("after"), 10, 64)))
@@ -79,7 +80,6 @@ func (n *node) admit(s *intent.Signed) client.Result {
 			n.taken++
 		}
 
-		n.hasRace = n.hasRace || (n.isPrevious && n.refusal(s) != nil)
 		n.sees().add(id, s)
 		n.add(id, s)
 

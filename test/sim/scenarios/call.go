@@ -47,6 +47,9 @@ type Call struct {
 	Renew bool
 	// PayAgain makes a command pay although the history may hide an equal payment.
 	PayAgain bool
+	// After and IsExempt are the options of the library's outbox.
+	After    string
+	IsExempt bool
 	// OtherRows has the references of the further rows of a payout, which equal the first.
 	OtherRows []string
 	// IsHasty makes a command return without a wait.
@@ -99,4 +102,6 @@ type Cast struct {
 	MakesReferences bool
 	// MarksSettled is set if the programs remember a reference as paid once their wait has seen it settled.
 	MarksSettled bool
+	// ChecksNewOutbox is set if the current program stops when its outbox is lost.
+	ChecksNewOutbox bool
 }

@@ -3,7 +3,8 @@
 // The network is the real ledger behind imitated nodes. Between the user's calls and within them, any node can go down,
 // become slow, lose answers or lag. Nodes also prune, and the first one may lie or forge receipts. Hours pass, funds
 // run out, heights are undone, members change, sessions end and their nonces are forgotten, and the wallet's devices
-// pay and list. Each call is a new run of the program, possibly as the last release, and may be killed.
+// pay and list. Each call is a new run of the program, possibly as the last release, and may be killed. The
+// library's outbox can be lost between two calls.
 //
 // The settled intents decide:
 //
@@ -16,6 +17,7 @@
 //  4. A paid reference stays paid when all nodes prune, and the next equal prize is a payment of its own.
 //  5. A second machine signs no refund and no row again at a node that marks its histories.
 //  6. When a payment leaves, its record is on disk, without the note of an earlier refusal.
+//  7. A paid job that runs again with an empty outbox stops.
 //
 // docs/simulation.md has the commands.
 package scenarios

@@ -61,11 +61,8 @@ type life struct {
 
 	// names counts the references that the user has made.
 	names int
-	// hasRunPrevious reports whether the last release has made a call for the wish, and beganUnnamed whether it has done
-	// so without a reference.
-	hasRunPrevious, beganUnnamed bool
-	// paidReference is that of an earlier prize for which the last release has made a call, or empty.
-	paidReference string
+	// isPaidByLostOutbox reports whether the user has found the wish in the history, after a new outbox has stopped.
+	isPaidByLostOutbox bool
 	// hasGivenUp reports whether the user has given the wish up after a refusal.
 	hasGivenUp bool
 
@@ -73,6 +70,8 @@ type life struct {
 	unpaid *view
 
 	hasPruned, hasListed, hasListedElsewhere, hasForgottenNonces, hasReportedEnd, hasAskedPayee bool
+
+	hasReplacedKey, hasLostOutbox bool
 }
 
 func newLife(t *testing.T, cast Cast, seed uint64, wish Wish) *life {
@@ -85,7 +84,7 @@ func newLife(t *testing.T, cast Cast, seed uint64, wish Wish) *life {
 
 	l.hasLiar = l.oneIn(2) && wish != Offer // Nothing proves that an ask is open.
 	nonceMemory := []time.Duration{longSession, 30 * 24 * time.Hour}[seed%2]
-	l.world = newWorld(t, cast.Previous != nil, nonceMemory, map[intent.Key]uint64{
+	l.world = newWorld(t, nonceMemory, map[intent.Key]uint64{
 		public(l.wallet): 50 * unit, public(l.payee): 50 * unit, public(l.bank): 10_000 * unit,
 	})
 
@@ -144,6 +143,7 @@ func (l *life) run() {
 	l.calmDown()
 	l.finish()
 	l.goOn()
+	l.repeatAfterLoss()
 
 	l.release()
 	l.expectPaid("in the end")
@@ -192,6 +192,8 @@ func (l *life) begin() {
 	}
 
 	l.unpaid = l.clone()
+	l.call.IsExempt = l.wish == Wage // The command payout opens the outbox of a home.
+	l.acceptPast()
 }
 
 // newReference returns the reference of another prize or offer. A command makes its own.
@@ -272,10 +274,6 @@ func (l *life) goOn() {
 	case Prize:
 		l.expectPaid("before the next one")
 
-		if l.hasRunPrevious {
-			l.paidReference = l.call.Reference
-		}
-
 		l.owed++
 		l.last = Outcome{}
 		l.call.Wish = l.wish
@@ -293,7 +291,9 @@ func (l *life) goOn() {
 
 		l.pass(time.Hour)
 
-		if got := l.runProgram(l.Current, l.call); got.End != Paid && !l.hasAskedPayee {
+		if got := l.runProgram(l.Current, l.call); l.isPaidByLostOutbox {
+			l.expectStop(got)
+		} else if got.End != Paid && !l.hasAskedPayee {
 			l.t.Errorf("forgotten: got %q after a pruning, want it paid", got.Text)
 		}
 	}
@@ -348,11 +348,12 @@ func (l *life) checkOffer() {
 	if l.hasListed { // The home's next payment finishes a move that a mishap has interrupted.
 		c := l.aside(Prize)
 		c.To = public(l.bank)
+		c.IsExempt = true // The wallet's key has also paid from another device.
 		l.runProgram(l.Current, c)
 	}
 
 	open := l.where(func(e entry) bool { return e.isPooled() && e.Signed.Kind == intent.Ask && e.Signed.Memo == "" })
-	mustStay := l.wish == Offer || (l.hasListed && !l.hasLiar && !l.hasRace && !l.hasListedElsewhere && !l.hasReportedEnd)
+	mustStay := l.wish == Offer || (l.hasListed && !l.hasLiar && !l.hasListedElsewhere && !l.hasReportedEnd)
 
 	if len(open) > 1 || (mustStay && len(open) == 0) {
 		l.t.Errorf("wrong offers: got %d of this home, want 1", len(open))

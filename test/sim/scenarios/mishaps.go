@@ -51,8 +51,12 @@ func (l *life) drawMishap() {
 	// docs/spec/answers.md lists what a liar gains from a second session key.
 	if l.hasLiar {
 		choices = append(choices, l.release, l.release, l.release)
-	} else if l.wish == Job {
+	} else if l.wish == Job && !l.hasLostOutbox {
 		choices = append(choices, l.replaceKey, l.replaceKey)
+	}
+
+	if l.mayLoseOutbox() {
+		choices = append(choices, l.loseOutbox, l.loseOutbox, l.loseOutbox)
 	}
 
 	pick(l, choices...)()
@@ -66,13 +70,10 @@ func (l *life) pass(d time.Duration) {
 	}
 }
 
-// waitForHours lets payments expire. The last release keeps a refused payment without a reference only until then, so
-// a liar could have settled that.
+// waitForHours lets payments expire.
 func (l *life) waitForHours() {
-	if !l.beganUnnamed || !l.hasLiar {
-		l.t.Log("an hour passes")
-		l.pass(time.Hour)
-	}
+	l.t.Log("an hour passes")
+	l.pass(time.Hour)
 }
 
 // signElsewhere signs an intent without the user's outbox.
@@ -225,6 +226,7 @@ func (l *life) replaceKey() {
 		return b.Revoke(l.net, public(l.call.Key).String())
 	})
 
+	l.hasReplacedKey = true
 	l.call.Key = l.sessionKeys[1]
 	l.openSession()
 }

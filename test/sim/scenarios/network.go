@@ -119,9 +119,6 @@ type world struct {
 	// heard has all that any node was given, and taken counts the payments that honest nodes have admitted.
 	heard []*intent.Signed
 	taken int
-	// isPrevious is set while the last release runs. hasRace reports whether a lagging node has then admitted what the
-	// others refuse, such as a second use of a nonce: that release does not send an ask with a reference ahead.
-	isPrevious, hasRace bool
 }
 
 // callState is what the nodes know of the running call. It is zero between calls.
@@ -134,12 +131,8 @@ type callState struct {
 }
 
 // newWorld returns a network that remembers the nonces of a session key for nonceMemory after its last session.
-func newWorld(t *testing.T, hasLastRelease bool, nonceMemory time.Duration, funds map[intent.Key]uint64) *world {
+func newWorld(t *testing.T, nonceMemory time.Duration, funds map[intent.Key]uint64) *world {
 	file, members := consensustest.NewNetwork(t, 1, func(f *network.File) {
-		if hasLastRelease {
-			f.Version = 2 // The last release reads no other.
-		}
-
 		f.FeeBps = 10
 		f.MaxAge.Session = int64(nonceMemory.Seconds())
 		f.MaxAge.Ask = min(f.MaxAge.Ask, f.MaxAge.Session)

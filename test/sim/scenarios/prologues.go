@@ -17,8 +17,8 @@ func (l *life) drawPrologue() {
 		l.outlastNonces()
 	case l.wish == Job && l.oneIn(3):
 		l.recheckBeforeNewKey()
-	case l.wish == Prize && l.Previous != nil && l.oneIn(2):
-		l.beginUnnamed()
+	case l.mayLoseOutbox() && l.oneIn(3):
+		l.loseOutboxAfterKill()
 	case keepsReceipt && l.hasLiar && !l.MarksSettled && l.oneIn(4):
 		l.undoAfterReceipt()
 	}
@@ -89,21 +89,10 @@ func (l *life) undoAfterReceipt() {
 	l.prune()
 }
 
-// beginUnnamed lets the last release make the first call for a prize, without a reference. The program is then
-// upgraded.
-func (l *life) beginUnnamed() {
-	c := l.call
-	c.Reference = ""
-
-	l.t.Log("as the previous release, without a reference")
-	l.beganUnnamed = true
-	l.drawMoods()
-	l.makeCall(l.Previous, c)
-
-	if l.last.End == Waiting { // A node has taken it, so its program finishes the wait.
-		l.calmDown()
-		l.makeCall(l.Previous, l.callFor(Wait, l.last.ID))
-	}
+// loseOutboxAfterKill kills the first call while its payment leaves, and deletes its outbox.
+func (l *life) loseOutboxAfterKill() {
+	l.makeCall(l.killedAt(&interruption{onlySubmissions: true}), l.call)
+	l.loseOutbox()
 }
 
 // recheckBeforeNewKey lets a repeat find a job settled. A node then denies that payment, the program rechecks it, and

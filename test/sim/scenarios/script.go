@@ -23,6 +23,7 @@ func Follow(t *testing.T, program Program, wish Wish, script func(*Script)) {
 		l := newLife(t, Cast{Current: program}, 1, wish)
 		l.call.Nodes = []string{l.archive.address}
 		l.call.Reference = "rent"
+		l.call.IsExempt = true // A script also pays from another device.
 
 		l.mu.Lock()
 		defer l.mu.Unlock()

@@ -112,15 +112,9 @@ func (l *life) callAmongMishaps() {
 		c.Nodes = []string{pick(l, c.Nodes...)}
 	}
 
-	// The last release continues only a payment whose reference the user has, and its ask command takes none.
-	isNamed := c.Wish == Refund || (c.Reference != "" && !l.beganUnnamed && (c.Wish != Offer || !l.MakesReferences))
-	if l.oneIn(4) && l.Previous != nil && isNamed {
+	if l.oneIn(4) && l.Previous != nil {
 		l.t.Log("as the previous release")
-
-		l.hasRunPrevious = true
-		l.isPrevious = true
 		l.makeCall(l.Previous, c)
-		l.isPrevious = false
 
 		return
 	}
@@ -132,7 +126,7 @@ func (l *life) callAmongMishaps() {
 
 	l.makeCall(l.drawInterruption(), c)
 
-	if l.mayGiveUp(isFirst) && l.oneIn(2) {
+	if l.mayGiveUp() && l.oneIn(2) {
 		l.t.Log("the user gives up")
 
 		l.hasGivenUp = true
@@ -140,12 +134,11 @@ func (l *life) callAmongMishaps() {
 	}
 }
 
-// mayGiveUp reports whether the last call was refused, and only a restart could still pay the wish. The last release
-// resumes each reference that it has sent itself, and that of a session key if it may have left.
-func (l *life) mayGiveUp(isFirst bool) bool {
-	isKept := l.wish == Prize || l.wish == Invoice || (l.wish == Job && (isFirst || l.Previous == nil))
+// mayGiveUp reports whether the last call was refused, and only a restart could still pay the wish.
+func (l *life) mayGiveUp() bool {
+	isKept := l.wish == Prize || l.wish == Invoice || l.wish == Job
 
-	return isKept && l.last.End == Refused && !l.hasLiar && l.taken == 0 && !l.hasRunPrevious
+	return isKept && l.last.End == Refused && !l.hasLiar && l.taken == 0
 }
 
 // makeCall makes a call for the user's wish, checks its outcome, and follows the advice that costs nothing.
@@ -164,16 +157,11 @@ func (l *life) makeCall(program Program, c Call) {
 	l.call.Renew = l.call.Renew || advisesRenewal.MatchString(l.last.Text)
 	l.call.Wish = l.wish
 
-	named := advisesReference.FindStringSubmatch(l.last.Text)
-
-	switch {
-	case named == nil:
-	case named[1] == l.paidReference: // The last release has finished that one, and knows nothing of the command's note.
-		l.names++
-		l.call.Reference = fmt.Sprint("order ", l.names)
-	default:
+	if named := advisesReference.FindStringSubmatch(l.last.Text); named != nil {
 		l.call.Reference = named[1]
 	}
+
+	l.followAfter()
 }
 
 // followFurther follows the advice that takes more than a flag.

@@ -55,7 +55,9 @@ func Library(ctx context.Context, c scenarios.Call) scenarios.Outcome {
 	reports := ""
 	upkeep := client.Upkeep{File: r.file, Sign: r.sign, Report: func(d client.Displaced) { reports += "; " + d.String() }}
 
-	r.box = must(r.node.OpenOutbox(c.Outbox)).WithUpkeep(upkeep)
+	box, err := r.node.OpenOutboxWith(c.Outbox, client.OutboxOptions{After: c.After, Exempt: c.IsExempt})
+
+	r.box = must(box, err).WithUpkeep(upkeep)
 	defer r.box.Close()
 
 	got := r.perform(ctx)

@@ -8,6 +8,8 @@ import (
 )
 
 func TestLives(t *testing.T) {
-	cast := scenarios.Cast{Wishes: Wishes(), Current: Library, Resumers: []scenarios.Program{Library}}
+	cast := scenarios.Cast{
+		Wishes: Wishes(), Current: Library, Resumers: []scenarios.Program{Library}, ChecksNewOutbox: true,
+	}
 	testseed.Each(t, 1, 120, cast.Live)
 }

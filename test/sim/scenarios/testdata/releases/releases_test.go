@@ -15,7 +15,7 @@ import (
 func TestLibrary(t *testing.T) {
 	live(t, scenarios.Cast{
 		Wishes: programs.Wishes(), Current: programs.Library, Previous: previous.Library,
-		Resumers: []scenarios.Program{previous.Library, programs.Library},
+		Resumers: []scenarios.Program{previous.Library, programs.Library}, ChecksNewOutbox: true,
 	})
 }
 
