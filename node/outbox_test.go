@@ -6,6 +6,7 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"slices"
 	"sync/atomic"
 	"testing"
 
@@ -80,8 +81,18 @@ func TestAnOutboxPaysOnce(t *testing.T) {
 
 	ids := []intent.ID{*again.ID, *second.ID}
 	c.settled(ids)
-	if list, err := box.Resume(t.Context()); err != nil || len(list) != 2 || *list[0].ID != ids[0] || list[0].Code != "" || *list[1].ID != ids[1] {
-		t.Errorf("sending all again: got %+v, %v, want the same two, known to the node", list, err)
+
+	// The first is left out if its repeat has seen it settled.
+	want := ids
+	if again.State == client.Settled {
+		want = ids[1:]
+	}
+
+	list, err := box.Resume(t.Context())
+	isKnown := func(r client.Result, id intent.ID) bool { return *r.ID == id && r.Code == "" }
+
+	if err != nil || !slices.EqualFunc(list, want, isKnown) {
+		t.Errorf("a restart: got %+v, %v, want %v, known to the node", list, err, want)
 	}
 	c.wait("the payee has both payments", func() bool {
 		w, err := cl.Wallet(t.Context(), b.Public)

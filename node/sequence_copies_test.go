@@ -29,12 +29,14 @@ func TestTheRetryOfALostOpeningReportsItsSession(t *testing.T) {
 	inVirtualTime(t, "plain", func(s *sequence) {
 		open := order{Do: "open", Amount: sessionLimit}
 
-		s.losing.Store(true)
+		// The client repeats a request that fails on a reused connection, so every answer is lost.
+		s.meddle.Store(new(func(*intent.Signed) { s.losing.Store(true) }))
 
 		if r := s.devices[loner][0](open); r.Error == "" {
 			s.t.Fatalf("got %v, want a lost answer", r)
 		}
 
+		s.meddle.Store(nil)
 		s.spend(loner)
 		s.settles(loner, open)
 	})

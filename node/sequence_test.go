@@ -70,6 +70,8 @@ type sequence struct {
 	submitted sync.Map
 	// lies has, by path, the JSON that clients get in place of a node's answer.
 	lies sync.Map
+	// hidesAsks makes the nodes list no ask of a wallet for an item, until the next submission.
+	hidesAsks atomic.Bool
 	// meddle runs before a submitted intent reaches its node.
 	meddle atomic.Pointer[func(*intent.Signed)]
 	// interruption is set until a request of the current call has been held back.
@@ -131,10 +133,10 @@ func sequenceOn(t *testing.T, c *cluster, newDevice deviceMaker) *sequence {
 		wallet := s.wallet(user, 1_000_000)
 
 		for _, node := range nodes {
-			s.devices[user] = append(s.devices[user], newDevice(t, deviceConfig{
+			s.devices[user] = append(s.devices[user], s.withSeveralPrices(newDevice(t, deviceConfig{
 				File: s.file, Node: s.line(node % len(s.nodes)), Shop: s.shop, Item: s.item, memory: s.memory,
 				Wallet: wallet.Key, Key: seedKey("session", user),
-			}))
+			})))
 		}
 	}
 
@@ -178,6 +180,10 @@ func (s *sequence) line(node int) string {
 			w.Header().Set("Content-Type", "application/json")
 			fmt.Fprint(w, lie)
 
+			return
+		}
+
+		if s.hideAsks(w, r, list) {
 			return
 		}
 

@@ -15,10 +15,10 @@ func (s *sequence) secondDevice() device {
 	}
 
 	if strings.HasSuffix(t.Name(), "/js") {
-		return newJSDevice(t, cfg)
+		return s.withSeveralPrices(newJSDevice(t, cfg))
 	}
 
-	return newGoDevice(t, cfg)
+	return s.withSeveralPrices(newGoDevice(t, cfg))
 }
 
 func TestAnotherDeviceEndsAnAskThatIsMoved(t *testing.T) {
