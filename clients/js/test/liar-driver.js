@@ -54,6 +54,12 @@ async function call () {
       const { sale, skipped } = await client.closeLot({ signer, lot, bids }, { signal });
       return sale ? { end: 'paid' } : { end: 'failed', text: skipped.map(({ reason }) => reason).join() };
     }
+    case 'open-session':
+      return wait(await client.openSession({ signer, key: to, mint: 'TUSD', maxVolume: amount, actions: ['pay'] }, { signal }));
+    case 'buy':
+      return wait(await client.buy({ signer, ask: id }, { signal }));
+    case 'issue':
+      return wait(await client.issue({ signer, item: 'cup' }, { signal }));
     case 'reprice':
       await client.changePrice({ signer, ask: id, amount: '2' }, { signal });
       return { end: 'offered' };

@@ -49,6 +49,15 @@ def main() -> None:
             wait(call["id"])
         case "refund":
             wait(client.refund(key, call["id"]).id)
+        case "open-session":
+            mint = client.network.mint("TUSD").mint
+            terms = {"to": call["to"], "mint": mint, "max_volume": 1_000_000, "actions": ["pay"]}
+            wait(client.submit(client.sign(key, {"kind": "session", "from": key.address, **terms}))[0])
+        case "buy":
+            wait(client.submit(client.buy(key, call["id"]))[0])
+        case "issue":
+            issue = {"kind": "issue", "from": key.address, "to": key.address, "item": f"{key.address}/cup"}
+            wait(client.submit(client.sign(key, issue))[0])
         case "reprice":
             client.change_price(key, call["id"], "2")
             end("offered")

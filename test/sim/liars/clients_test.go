@@ -25,7 +25,7 @@ type call struct {
 	To        string   `json:"to"`
 	Amount    string   `json:"amount"`
 	Reference string   `json:"reference,omitempty"`
-	ID        string   `json:"id,omitempty"` // ID is the order to refund, or the ask to reprice.
+	ID        string   `json:"id,omitempty"` // ID is the order to refund, or the ask to reprice or buy.
 	Lot       string   `json:"lot,omitempty"`
 	Bids      []string `json:"bids,omitempty"`
 	Renew     bool     `json:"renew,omitempty"`
@@ -207,6 +207,11 @@ func (s *story) sendWithGo(ctx context.Context, box *client.Outbox, c call) clie
 		check(s.t, err)
 
 		return box.Owner(s.file, sign).ChangePrice(ctx, id, *ask)
+	case "open-session", "buy", "issue":
+		unnamed, err := s.draftUnnamed(builder(1), c)
+		check(s.t, err)
+
+		return box.Owner(s.file, sign).Send(ctx, *unnamed)
 	default:
 		pay := func(nonce uint64) (*intent.Intent, error) { return builder(nonce).Pay(s.net, c.Amount, "TUSD", c.To) }
 		wish := client.Wish{Reference: c.Reference, Wallet: s.address, Signer: s.address, Draft: pay, Sign: sign}

@@ -11,6 +11,8 @@
 //  2. If the client calls it paid, it has moved before the liar's last submission.
 //  3. If the wallet can reach the other three members, it has moved by then too, and the last call succeeds.
 //
+// Fixed stories also let a library open a session, buy and issue at a sole liar. All repeats must keep one nonce.
+//
 // A seed determines the plot, but not the timing. docs/simulation.md has the commands, and the exceptions
 // to the third promise.
 package liars

@@ -37,6 +37,9 @@ type liar struct {
 	hasHung atomic.Bool
 
 	bestBidder intent.Key
+	// letsFirstPaymentPass keeps its histories true until the first submission. A new outbox would otherwise stop at its
+	// sole node, and the liar would get no signature.
+	letsFirstPaymentPass bool
 
 	// claimedTwin reports whether it has said that another device has made the same payment.
 	claimedTwin atomic.Bool
@@ -135,6 +138,8 @@ func (l *liar) makeUp(path string, query url.Values, submitted []*intent.Signed)
 		a = l.status(id)
 	case path == "/api/user/nonce":
 		a = l.nonce(l.ask(target))
+	case strings.HasSuffix(path, "/history") && l.letsFirstPaymentPass && l.submissions == 0:
+		return l.ask(target)
 	case strings.HasSuffix(path, "/history"):
 		query.Del("after")
 		a = l.history(l.ask(path + "?" + query.Encode()))

@@ -130,6 +130,7 @@ func newStory(t *testing.T, w *world, p plot, payer *wallet) *story {
 	s.liar = &liar{
 		world: w, lies: p.lies, decoys: payer.decoys, note: s.note, bestBidder: publicOf(p.bidders()[0]),
 		random: rand.New(rand.NewPCG(p.seed, 0)), frozen: map[string][]byte{},
+		letsFirstPaymentPass: p.client != "cli" && p.wish != "refund" && (p.isAlone || p.takesOneNode()),
 	}
 
 	s.fronts = s.openFronts()
@@ -160,6 +161,12 @@ func (s *story) run() {
 	last := s.act(s.firstCall())
 	if s.wish == "lot" {
 		s.checkSale(last)
+
+		return
+	}
+
+	if kind, isUnnamed := unnamedKinds()[s.wish]; isUnnamed {
+		s.checkOneNonce(kind)
 
 		return
 	}
@@ -212,7 +219,9 @@ func (s *story) firstCall() call {
 	))
 
 	switch s.wish {
-	case "pay":
+	case "pay", "open-session", "issue":
+	case "buy":
+		c.ID = s.offerGem()
 	case "lot":
 		c.Lot, c.Bids = s.openLot(c.Home)
 	case "refund":

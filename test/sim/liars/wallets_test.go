@@ -48,7 +48,7 @@ func (w *world) newWallets(t *testing.T, plots []plot) []*wallet {
 		wallets = append(wallets, &wallet{key: key, address: publicOf(key)})
 		sheet = append(sheet, fmt.Sprintf("%s,4,TUSD,funds %d", publicOf(key), k))
 
-		if p.wish == "reprice" {
+		if p.wish == "reprice" || p.wish == "buy" {
 			sheet = append(sheet, fmt.Sprintf("%s,1,GEM,gems %d", publicOf(key), k))
 		}
 
