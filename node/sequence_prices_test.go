@@ -30,7 +30,9 @@ func (s *sequence) hideAsks(w http.ResponseWriter, r *http.Request, submitted []
 	}
 
 	query := r.URL.Query()
-	if !s.hidesAsks.Load() || r.URL.Path != "/api/asks" || !query.Has("from") || !query.Has("item") || query.Has("show") {
+	isForOwnPrices := r.URL.Path == "/api/asks" && query.Has("from") && query.Has("item") && !query.Has("show")
+
+	if !s.hidesAsks.Load() || !isForOwnPrices {
 		return false
 	}
 

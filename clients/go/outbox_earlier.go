@@ -3,6 +3,7 @@ package client
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/url"
 	"path/filepath"
@@ -32,7 +33,8 @@ type EarlierPaymentsError struct {
 	Key intent.Key
 	// Payment is the newest payment of the key that the outbox lacks. It is nil if the history is incomplete.
 	Payment *intent.ID
-	// After is the value of [OutboxOptions.After] that accepts the payments so far. It is empty while Payment has no height.
+	// After is the value of [OutboxOptions.After] that accepts the payments so far. It is empty while Payment has
+	// no height.
 	After string
 	// Outbox is the absolute path of the directory.
 	Outbox string
@@ -102,7 +104,7 @@ func (c *call) searchEarlier(ctx context.Context, key signingKey) error {
 	if s.net == nil {
 		f := c.node.fileOf(ctx, key.network)
 		if f == nil {
-			return cmp.Or(ctx.Err(), fmt.Errorf("%w: it does not serve the file of the network %s", ErrNoNode, key.network))
+			return cmp.Or(ctx.Err(), fmt.Errorf("%w: it lacks the file of the network %s", ErrNoNode, key.network))
 		}
 
 		s.net = f.Intents()
@@ -117,7 +119,7 @@ func (c *call) searchEarlier(ctx context.Context, key signingKey) error {
 		return found[0]
 	}
 
-	if _, isDoubt := err.(*EarlierPaymentsError); err == nil || isDoubt { //nolint:errorlint // It is not wrapped.
+	if err == nil || errors.Is(err, ErrEarlierPayments) {
 		return err
 	}
 
@@ -158,7 +160,8 @@ func (s earlierSearch) at(ctx context.Context, node *Client) (found []*EarlierPa
 
 		if s.accepted > status.Height {
 			return nil, cmp.Or(behind, usererr.Input.Errorf(
-				"the option After is above the node's last height, %d; pass the text that the error has named", status.Height))
+				"the option After is above the node's last height, %d; pass the text that the error has named",
+				status.Height))
 		}
 
 		if last := page.lastMissing(); last > s.accepted {
@@ -251,7 +254,8 @@ func (s earlierSearch) isStored(id intent.ID, nonce uint64) (bool, error) {
 
 	for _, file := range slices.Concat(open, settled) {
 		for _, dir := range []string{o.dir, filepath.Join(o.dir, settledDir)} { // A record can move meanwhile.
-			if r, _ := readFile(dir, file); r != nil && slices.ContainsFunc(r.attempts, hasID) { // A damaged one is missing.
+			r, _ := readFile(dir, file) // A damaged record counts as missing.
+			if r != nil && slices.ContainsFunc(r.attempts, hasID) {
 				return true, nil
 			}
 		}

@@ -218,8 +218,9 @@ func TestTheVectorsOfANewOutbox(t *testing.T) {
 			isKnown, _ := n.box.knowsKey(n.signingKey())
 			stored, _, _ := n.box.Lookup("rent", nil)
 
-			if got, want := [3]bool{isKnown, stored != nil, len(n.known) > known}, err == nil; got != [3]bool{want, want, want} {
-				t.Errorf("got marked, stored and sent %v, want %t", got, want)
+			goesOn := err == nil
+			if got := [3]bool{isKnown, stored != nil, len(n.known) > known}; got != [3]bool{goesOn, goesOn, goesOn} {
+				t.Errorf("got marked, stored and sent %v, want %t", got, goesOn)
 			}
 
 			if want := row.Want.Searches; want != nil && (n.searches > 0) != *want {

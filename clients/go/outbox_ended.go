@@ -50,7 +50,8 @@ func (o *Outbox) readOpen() ([]*record, damage, error) {
 	return records, damaged, nil
 }
 
-// endByKeptReceipts ends the references whose valid receipts a wait has kept since their last calls. It returns the others.
+// endByKeptReceipts ends the references whose valid receipts a wait has kept since their last calls. It returns the
+// others.
 func (c *call) endByKeptReceipts(ctx context.Context, records []*record) (open []*record) {
 	files := map[intent.Hash]*network.File{}
 

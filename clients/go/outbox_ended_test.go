@@ -41,7 +41,9 @@ func TestARestartDoesNotWorkOnEndedReferences(t *testing.T) {
 	}
 
 	for name, end := range map[string]func(*payer){
-		"a wait has seen it settled":    func(p *payer) { p.box.node.AwaitProven(t.Context(), p.file, *settle(p).ID, Settled, nil) },
+		"a wait has seen it settled": func(p *payer) {
+			p.box.node.AwaitProven(t.Context(), p.file, *settle(p).ID, Settled, nil)
+		},
 		"a restart has seen it settled": func(p *payer) { settle(p); p.resumeAndCount() },
 		"Submit has seen it settled":    func(p *payer) { settle(p); p.submit("rent") },
 		"it is refused":                 func(p *payer) { p.refuse = intent.NoEntry; p.pay("rent") },

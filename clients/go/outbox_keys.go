@@ -1,7 +1,6 @@
 package client
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -74,13 +73,11 @@ func (o *Outbox) exemptNetworks() ([]string, error) {
 	used := map[string]bool{}
 
 	err = o.Each(func(s *intent.Signed, _ bool) { used[s.Network.String()] = true })
-	unnamed, _, unreadable := o.readAll() // A damaged record shows no network.
-
-	if err := cmp.Or(unreadable, err); err != nil && !errors.Is(err, errDamaged) {
+	if err != nil && !errors.Is(err, errDamaged) { // A damaged record shows no network.
 		return nil, err
 	}
 
-	for _, r := range unnamed {
+	for _, r := range o.unnamed {
 		used[r.last().Network.String()] = true
 	}
 

@@ -304,7 +304,8 @@ func TestOnlyTheEndOfASessionPassesARefusedReferenceToAnotherKey(t *testing.T) {
 		p.refuse = ""
 		p.restart()
 
-		if got := p.payWithKey(2); errors.Is(got.Err, ErrReferenceConflict) == wantPassed || (len(p.known) > 0) != wantPassed {
+		got := p.payWithKey(2)
+		if errors.Is(got.Err, ErrReferenceConflict) == wantPassed || (len(p.known) > 0) != wantPassed {
 			t.Errorf("after %s: got %+v, want it paid by the second key: %t", code, got, wantPassed)
 		}
 	}

@@ -53,8 +53,8 @@ func (c *call) continueOpenings(ctx context.Context) {
 	}
 }
 
-// claimEqualOpening takes the newest unexpired record with the terms of a draft, or returns nil. hasFailed reports whether
-// its caller has not been told of a success, and has not revoked the key since.
+// claimEqualOpening takes the newest unexpired record with the terms of a draft, or returns nil. hasFailed reports
+// whether its caller has not been told of a success, and has not revoked the key since.
 func (c *call) claimEqualOpening(ctx context.Context, draft *intent.Intent) (r *record, hasFailed bool, _ error) {
 	for {
 		c.mu.Lock()

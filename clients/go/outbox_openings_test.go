@@ -101,7 +101,9 @@ func TestAnEqualOpeningIsANewOneOnlyAfterASuccess(t *testing.T) {
 		p.restart()
 
 		got := open(p)
-		if isNew := got.Signed.Nonce != first.Signed.Nonce; isNew != c.wantNew || got.Resumed == isNew || got.Err != nil {
+		isNew := got.Signed.Nonce != first.Signed.Nonce
+
+		if isNew != c.wantNew || got.Resumed == isNew || got.Err != nil {
 			t.Errorf("%s: got %+v, want a new opening: %t", name, got, c.wantNew)
 		}
 

@@ -14,8 +14,8 @@ import (
 // instead. Nothing is signed.
 var ErrCheaperAsk = usererr.Input.Errorf("a cheaper ask for this item stays open")
 
-// checkCheaper returns [ErrCheaperAsk] for a new ask that an open one of its wallet undercuts. replaced is the ask whose
-// price it changes, or nil. A reference that is stored goes on, since its ask may be open already.
+// checkCheaper returns [ErrCheaperAsk] for a new ask that an open one of its wallet undercuts. replaced is the ask
+// whose price it changes, or nil. A reference that is stored goes on, since its ask may be open already.
 func (o *Owner) checkCheaper(ctx context.Context, reference string, ask, replaced *intent.Intent) error {
 	if o.box == nil || ask.Quantity != 0 || ask.Mint == nil {
 		return nil

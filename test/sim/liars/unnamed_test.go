@@ -35,7 +35,8 @@ func TestALibraryKeepsTheNonceOfAnOpeningABuyAndAnIssue(t *testing.T) {
 				told.history = "hidden"
 
 				if name != "cli" {
-					plots = append(plots, plot{seed: uint64(len(plots)), client: name, wish: wish, isAlone: true, lies: told})
+					seed := uint64(len(plots))
+					plots = append(plots, plot{seed: seed, client: name, wish: wish, isAlone: true, lies: told})
 				}
 			}
 		}
