@@ -1,4 +1,5 @@
 // The rows of bench.mjs that compare a payment beside 100,000 stored references with one beside 100.
+// A tenth of the references is refused.
 import { join } from 'node:path'
 
 import { clients, payInProcess, prepare, python, run } from './bench-clients.mjs'
@@ -59,6 +60,9 @@ const withRestarts = (client, storeOf, fill) => async (stage) => {
 /** @param {Median} median */
 const restartText = (median) => `as the first of its process, ${comparisonText(median, 'restart')}`
 
+/** @param {Median} median */
+const resumeText = (median) => `with a start and \`Resume\`, ${comparisonText(median, 'restart')}`
+
 /**
  * @param {string} paradox The binary that is measured.
  * @param {(home: string, flags: unknown[], use: () => Promise<Times>) => Promise<Times>} whileUp
@@ -75,7 +79,7 @@ export function referenceRows (paradox, whileUp, goBenchmark) {
 
   /** @type {{ client: string, title: string, payeeCount: number, pay: typeof inPython, more: (median: Median) => string[] }[]} */
   const rows = [
-    { client: 'go', title: 'Go', payeeCount: goTurns, pay: inGo('ReferencesOfAClient'), more: (median) => [restartText(median), buildingText(median)] },
+    { client: 'go', title: 'Go', payeeCount: goTurns, pay: inGo('ReferencesOfAClient'), more: (median) => [resumeText(median), buildingText(median)] },
     { client: 'js', title: 'JavaScript', payeeCount: 1, pay: inJavaScript, more: (median) => (process.env.PARADOX_TEST_POOLER ? [] : [restartText(median)]) },
     { client: 'python', title: 'Python', payeeCount: 1, pay: inPython, more: (median) => [restartText(median)] },
     {

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/clients/go/draft"
+	"github.com/phantom-paradox/paradox/clients/go/internal/outboxstate"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -78,7 +79,7 @@ func (v *veteran) sign(nonce uint64) (*intent.Signed, error) {
 }
 
 // fill writes yesterday's records into some folders of the outbox in turn. Each has a memo and a nonce of its own, and
-// nothing reads its signature.
+// nothing reads its signature. A tenth of them is refused, and a restart has seen the others settled.
 func (v *veteran) fill(folders ...string) {
 	s, err := v.sign(1)
 	v.must(err, os.MkdirAll(filepath.Join(v.outbox, settledDir), 0o700))
@@ -89,7 +90,21 @@ func (v *veteran) fill(folders ...string) {
 
 	for ; s.Nonce <= uint64(v.references); s.Nonce++ {
 		s.Memo = fmt.Sprint("OLD-", s.Nonce)
-		path := filepath.Join(v.outbox, folders[s.Nonce%uint64(len(folders))], nameOf(s.Memo)+keptSuffix)
+		name := nameOf(s.Memo)
+		folder := folders[s.Nonce%uint64(len(folders))]
+		end := mark{Stage: outboxstate.Taken, Sig: s.Sig[:], End: Settled}
+
+		if s.Nonce%10 == 0 {
+			folder = "."
+			end = mark{Stage: outboxstate.Refused, Sig: s.Sig[:]}
+
+			v.must(os.WriteFile(filepath.Join(v.outbox, name+refusedSuffix), nil, 0o600))
+		}
+
+		path := filepath.Join(v.outbox, folder, name+keptSuffix)
+		text, err := json.Marshal(end)
+
+		v.must(err, writeUnflushed(filepath.Join(v.outbox, markFile(name)), text))
 		v.must(os.WriteFile(path, s.Encode(), 0o600), os.Chtimes(path, yesterday, yesterday))
 	}
 }
@@ -125,7 +140,8 @@ func comparePayments(b *testing.B, name string, who int, pay func(side, turn int
 	}
 }
 
-// BenchmarkReferencesOfAClient pays with Submit, which leaves settled references among the others.
+// BenchmarkReferencesOfAClient pays with Submit, which leaves settled references among the others. Each restart
+// calls Resume.
 func BenchmarkReferencesOfAClient(b *testing.B) {
 	payers := []*veteran{newVeteran(b, "go", 100), newVeteran(b, "go", 100_000)}
 	boxes := make([]*Outbox, len(payers))
@@ -165,12 +181,17 @@ func BenchmarkReferencesOfAClient(b *testing.B) {
 	comparePayments(b, "same", syscall.RUSAGE_SELF, pay)
 	comparePayments(b, "restart", syscall.RUSAGE_SELF, func(side, turn int) {
 		restart(side)
+
+		if open, err := boxes[side].Resume(b.Context()); len(open) > 0 || err != nil {
+			b.Fatalf("got %d open references, %v, want none", len(open), err)
+		}
+
 		pay(side, turn)
 	})
 }
 
 // BenchmarkReferencesOfTheCommand pays the payee of all stored references, and then a new payee in each turn.
-// Half of the references are settled, and the others only confirmed.
+// Half of the references are in the directory of the settled ones.
 func BenchmarkReferencesOfTheCommand(b *testing.B) {
 	payers := []*veteran{newVeteran(b, "pay", 100), newVeteran(b, "pay", 100_000)}
 	for _, v := range payers {
