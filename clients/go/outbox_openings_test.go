@@ -13,6 +13,7 @@ import (
 // sendAndWait sends a draft without a reference a minute after the last, and waits for it for a while.
 func (p *payer) sendAndWait(draft func() intent.Intent) {
 	time.Sleep(time.Minute) // The time is virtual.
+
 	p.now = time.Now()
 
 	if sent := p.send(p.unnamed(draft())); sent.State == Pending && p.states[*sent.ID] != Pending {
