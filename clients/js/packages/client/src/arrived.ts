@@ -3,6 +3,7 @@ import { intentId, parseIntentText } from '@phantom-paradox/core';
 import type { Intent, Key, RevokeIntent, SessionIntent } from '@phantom-paradox/core';
 
 import type { Inquiry } from './bidstatus.js';
+import { isFailedOpening } from './openings.js';
 import type { SentIntent } from './plan.js';
 import { inStage, isUnfinished } from './records.js';
 import { fetchPendingSessions, fetchSessions } from './sessions.js';
@@ -54,7 +55,7 @@ export function findArrived(inquiry: Inquiry, draft: Change): Promise<SentIntent
 
 /**
  * Keeps a restart from sending the lost calls that a later change of a key has replaced, since they could undo what
- * follows it. A revoke replaces them all, and an opening those of its mint.
+ * follows it. A revoke replaces them all, and an opening those of its mint. No later call repeats a failed opening among them.
  */
 export async function closeEarlier({ settings }: Inquiry, key: Key, { id, signed, state }: SentIntent): Promise<void> {
   const { network, store, turns } = settings;
@@ -62,7 +63,7 @@ export async function closeEarlier({ settings }: Inquiry, key: Key, { id, signed
     (old.kind === 'session' || old.kind === 'revoke') && old.from === signed.from && old.to === key &&
     old.created <= signed.created && (signed.kind !== 'session' || (old.kind === 'session' && old.mint === signed.mint));
 
-  for (const record of state === 'dropped' ? [] : (await store.active()).filter(isUnfinished)) {
+  for (const record of state === 'dropped' ? [] : (await store.active()).filter((r) => isUnfinished(r) || isFailedOpening(r))) {
     if (record.id !== id && !turns.active.has(record.reference) && isReplaced(parseIntentText(network, record.text))) {
       await store.set(inStage(record, 'taken'));
     }

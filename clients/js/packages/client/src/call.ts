@@ -11,6 +11,7 @@ import { duplicateOf, withDuplicate } from './duplicates.js';
 import { keepNonceOf } from './holds.js';
 import { secretName } from './names.js';
 import type { Nonces } from './nonces.js';
+import { asFailedOpening, isFailedOpening } from './openings.js';
 import type { OutboxRecord, OutboxStore } from './outbox.js';
 import { decide } from './outboxstate.js';
 import type { Action, Event, Fate, Report } from './outboxstate.js';
@@ -64,6 +65,7 @@ export class Call {
   private found: Finding | undefined;
   private prepared: Outcome | undefined;
   private hasWaited = false;
+  private repeatsOpening = false;
   private hasTakenNonce = false;
   // The id that the store had when this call last read or wrote the record.
   private storedId: string | undefined;
@@ -100,7 +102,8 @@ export class Call {
   /** Continues a stored wish. One without a reference of its caller stays unfinished until a node has it. */
   async repeat(kept: OutboxRecord): Outcome {
     const plan = this.plan!;
-    this.load({ ...kept, named: kept.named || !isUnfinished(kept) });
+    this.repeatsOpening = plan.reference === undefined && isFailedOpening(kept);
+    this.load({ ...kept, named: kept.named || (!this.repeatsOpening && !isUnfinished(kept)) });
     if (!isOf(this.network, kept, plan)) {
       return this.takeOver();
     }
@@ -211,7 +214,7 @@ export class Call {
     if (this.plan?.kind === 'session' && doubt === undefined) {
       await this.prepare(); // It throws if another approval has given the key a session.
     }
-    if (survey?.hasExpired) {
+    if (survey?.hasExpired || (this.repeatsOpening && survey !== undefined)) { // The repeat of an opening gets its whole lifetime.
       return doubt === undefined ? this.on({ hint: 'expired' }, survey.expiry()) : (await this.seek()) ?? Promise.reject(doubt);
     }
 
@@ -308,7 +311,7 @@ export class Call {
     };
     const draft = await (plan.nonce === undefined
       ? this.parts.nonces.take(plan.from, plan.signer.address, reserve, inquiry.signal, plan)
-      : reserve(plan.nonce));
+      : this.parts.nonces.admit(plan, inquiry.signal).then(() => reserve(plan.nonce!)));
     this.hasTakenNonce = true;
 
     if (!isSigned(this.record)) {
@@ -405,9 +408,7 @@ export class Call {
       async ({ foreign, ...taken }) => {
         this.parts.nonces.note(signed, this.record.named);
         await this.spread(signed, taken);
-        const isForeign = foreign && decide(this.fate, { hint: 'foreign' }).stage === 'foreign' &&
-          (await this.parts.sender.isForeign(signed, this.record, taken.node, this.inquiry.signal));
-        return this.on(isForeign ? { hint: 'foreign' } : hintOfState(taken.state), { ...taken, signed, resumed });
+        return this.on(foreign && this.fate.stage === 'new' ? { hint: 'foreign' } : hintOfState(taken.state), { ...taken, signed, resumed });
       },
       (error: unknown) => this.onFailure(error),
     );
@@ -475,9 +476,13 @@ export class Call {
 
     // A generated reference is needed only by the caller whose error names it.
     const isNeeded = record.named || this.plan === undefined || this.plan.reference !== undefined || report === 'report_uncertain';
-    const kept = staysUnfinished ? this.record : { ...record, named: record.named || (isNeeded && record.known) };
+    const keepsOpening = this.plan?.kind === 'session' && !record.named && !isSuccess && (this.repeatsOpening || !isNeeded);
+    const ended = keepsOpening
+      ? asFailedOpening(record, this.inquiry.settings.clock.now())
+      : { ...record, named: record.named || (isNeeded && record.known) };
+    const kept = staysUnfinished ? this.record : ended;
     await (!isNeeded && isSuccess && keepNonceOf(this.inquiry.settings, record));
-    await (isNeeded ? this.keep(kept, isSuccess) : this.store.delete(reference)).catch((cause: unknown) => {
+    await (isNeeded || keepsOpening ? this.keep(kept, isSuccess) : this.store.delete(reference)).catch((cause: unknown) => {
       if (!isOvertaken(cause)) {
         throw uncertainError(record, new Error(`the store failed: ${String(cause)}`, { cause }));
       }

@@ -57,6 +57,12 @@ export async function writeDurably(path: string, data: string | Uint8Array, { ex
   }
 
   // Windows flushes only what is open for writing, and the flush of a file includes its metadata.
-  const holder = onWindows() ? await whenFree(() => openSync(path, 'r+')) : openSync(dirname(path), 'r');
-  await flush(holder);
+  await (onWindows() ? flush(await whenFree(() => openSync(path, 'r+'))) : syncDirectory(dirname(path)));
+}
+
+/** Makes the changes to a directory's names durable. Windows cannot flush a directory. */
+export async function syncDirectory(path: string): Promise<void> {
+  if (!onWindows()) {
+    await flush(openSync(path, 'r'));
+  }
 }

@@ -1,5 +1,4 @@
-// Finds records by tags, so that a payment does not read all paid references. The records stay where every release looks
-// for them. A file store keeps its tags in dirindex/.
+// Finds records by tags, so that a payment does not read the references that have ended. A file store keeps the tags on disk.
 import { signingKey } from '@phantom-paradox/core';
 import type { Intent } from '@phantom-paradox/core';
 
@@ -9,7 +8,7 @@ import type { OutboxRecord, OutboxStore } from './outbox.js';
 export type Find = (tags: readonly string[]) => Promise<OutboxRecord[]>;
 
 // It is the same in all copies of this package, and its number must change with the tags.
-const lookup: unique symbol = Symbol.for('paradox.lookup.1');
+const lookup: unique symbol = Symbol.for('paradox.lookup.2');
 
 type List = OutboxStore['list'] & { readonly [lookup]?: { readonly list: List; readonly find: Find } };
 
@@ -19,7 +18,7 @@ export const withFind = (list: List, find: Find): OutboxStore['list'] => Object.
 /** Returns the `find` of a `list`. A user's wrapper has none, and so is never bypassed. */
 export const findOf = (list: List): Find | undefined => (list[lookup]?.list === list ? list[lookup].find : undefined);
 
-/** The tag of every record but a reference that a node has had. */
+/** The tag of every record but a reference that a node has had or refused. No restart sends those, and no sweep deletes them. */
 export const activeTag = 'active';
 
 // Short tags save memory. Two keys that begin alike only cost a read.
@@ -32,34 +31,19 @@ export const nonceTag = (from: string, signer: string, nonce: bigint | string): 
 export const nonceTagOf = (intent: Intent): string => nonceTag(intent.from, signingKey(intent), intent.nonce);
 
 /** Returns the tags of a record, which may be damaged: its ids, the prefix of a refund's memo, and its nonce or `activeTag`. */
-export function tagsOf({ reference, named, known, sig, id, text, earlier }: OutboxRecord): string[] {
+export function tagsOf({ reference, named, known, refused, sig, id, text, earlier }: OutboxRecord): string[] {
   const [from, signer = from, nonce] = [/^from: (\w+)$/m, /^signer: (\w+)$/m, /^nonce: (\d+)$/m].map((line) => line.exec(text)?.[1]);
-  const isSent = named && known && sig && from && signer && nonce;
+  const isAnswered = known || (refused && String(reference).trim() !== ''); // A blank reference is none.
+  const hasEnded = named && isAnswered && sig && from && signer && nonce;
   const refund = /^refund \w{40}/.exec(reference) ?? [];
   const ids = new Set([id, ...(earlier ?? []).map((attempt) => attempt.id)]);
-  return [...ids, ...refund, isSent ? nonceTag(from, signer, nonce) : activeTag];
+  return [...ids, ...refund, hasEnded ? nonceTag(from, signer, nonce) : activeTag];
 }
 
 /** Returns the records that have any of some tags. */
 export function withTags(records: readonly OutboxRecord[], tags: readonly string[]): OutboxRecord[] {
   let wanted: Set<string> | undefined; // Most lookups have a thousand tags, and no record.
   return records.filter((record) => tagsOf(record).some((tag) => (wanted ??= new Set(tags)).has(tag)));
-}
-
-/** The records of a store, by the names under which it keeps them. */
-export interface Source {
-  names(): Promise<string[]>;
-  read(name: string): Promise<OutboxRecord | undefined>;
-}
-
-// How many records are read at once. A process may have only 256 files open.
-const maxReads = 32;
-
-/** Yields the records of some names, and nothing for one that is gone. */
-export async function* readEach(source: Source, names: string[]): AsyncGenerator<readonly [string, OutboxRecord | undefined]> {
-  for (let first = 0; first < names.length; first += maxReads) {
-    yield* await Promise.all(names.slice(first, first + maxReads).map(async (name) => [name, await source.read(name)] as const));
-  }
 }
 
 /** A TagIndex has the tags of the records of a store in memory. */

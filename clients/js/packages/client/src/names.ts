@@ -22,7 +22,7 @@ export const contentReference = (kind: string, wish: string): string =>
 export const secretName = (): string => random(nameLength);
 
 /** Returns the name that all outboxes give to a reference. */
-export const plainName = (reference: string): string => reference && digestOf(reference).slice(0, nameLength);
+const plainName = (reference: string): string => reference && digestOf(reference).slice(0, nameLength);
 
 /** Returns the name under which every worker sends a record. */
 export const nameOf = ({ name, reference }: OutboxRecord): string => name ?? plainName(reference);

@@ -1,11 +1,13 @@
 // The one check of a new price against those that stay in force beside it.
 import { formatDecimal, mintOf } from '@phantom-paradox/core';
-import type { Key } from '@phantom-paradox/core';
+import type { AskIntent, Key } from '@phantom-paradox/core';
 
+import { wrongArgument } from './arguments.js';
 import { fetchAsks } from './asks.js';
 import { readBid, readLot } from './bidlinks.js';
 import type { Bid } from './bidlinks.js';
 import type { Inquiry } from './bidstatus.js';
+import { announcesMove } from './moved.js';
 import type { Price, StandingPrice } from './notices.js';
 import { storedLinks } from './outbox.js';
 
@@ -61,9 +63,32 @@ export async function standingPrices(q: Inquiry, wallet: Key, next: Price, known
   return [...found.values()];
 }
 
-/** Reports the standing prices to `onNotice`, and returns them. The caller's next request reports a node that does not answer. */
+/** Finds the standing prices, and warns of them. The caller's next request reports a node that does not answer. */
 export async function warnOfStanding(q: Inquiry, wallet: Key, next: Price, known?: readonly Bid[]): Promise<StandingPrice[]> {
-  const standing = await standingPrices(q, wallet, next, known).catch(() => []);
+  return warnOfPrices(q, await standingPrices(q, wallet, next, known).catch(() => []));
+}
+
+/**
+ * Throws if the buyer of a new ask could take a cheaper one that stays open, and else returns the standing prices. An ask
+ * stays open unless it is the `replaced` one, or is being cancelled.
+ */
+export async function refuseUndercut(q: Inquiry, ask: AskIntent, replaced?: (old: AskIntent) => boolean): Promise<StandingPrice[]> {
+  const standing = (await standingPrices(q, ask.from, ask)).filter((s) => s.ask === undefined || !replaced?.(s.ask));
+  for (const { id, ask: old } of standing) {
+    if (old === undefined || (old.to !== undefined && old.to !== ask.to)) {
+      continue;
+    }
+
+    const { holder } = await q.holder(old);
+    if (holder?.kind !== 'cancel' || announcesMove(q.settings.network, holder)) {
+      throw wrongArgument('amount', `the cheaper ask ${id} for the item stays open, and a buyer could take that; use changePrice, or cancel it first`);
+    }
+  }
+  return standing;
+}
+
+/** Reports standing prices to `onNotice`, and returns them. */
+export function warnOfPrices(q: Inquiry, standing: StandingPrice[]): StandingPrice[] {
   if (standing.length > 0) {
     q.settings.onWarning({ node: '', error: new Error(standing.map((s) => s.warning).join('; ')), standing });
   }

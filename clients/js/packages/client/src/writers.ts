@@ -1,7 +1,7 @@
 // Keeps a process off the directory of a file store while another one uses it that does not share its locks. The file
-// `writer` names the process that uses the directory, and that process touches the file each second.
+// `claim` names the process that uses the directory, and that process touches the file each second.
 import { readFileSync } from 'node:fs';
-import { mkdir, stat, utimes } from 'node:fs/promises';
+import { stat, utimes } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { threadId } from 'node:worker_threads';
@@ -17,12 +17,13 @@ const heartbeat = 1_000;
 const lease = 5_000;
 const pollInterval = 100;
 
-interface Writer {
+/** The process that a claim names. */
+export interface Writer {
   /** The process and its host, in words. */
   readonly title: string;
   readonly pid: number;
   readonly host: string | undefined;
-  /** It is the same for processes that share locks. The file of 0.10.0 has none. */
+  /** It is the same for processes that share locks. A process without locks has none. */
   readonly scope: string | undefined;
 }
 
@@ -41,6 +42,35 @@ function hasEnded({ pid, host, scope }: Writer): boolean {
   }
 }
 
+/** Returns the process that a claim's file names. Each write reads it, and the thread pool would cost ten times as much. */
+export function readWriter(path: string): Writer | undefined {
+  try {
+    const text = readFileSync(path, 'utf8');
+    return text ? parseWriter(text) : undefined;
+  } catch (error) {
+    return unlessMissing(error as NodeJS.ErrnoException);
+  }
+}
+
+/** Reports whether the process of a claim still runs. It watches the file until that changes, or until its lease is over. */
+export async function isAlive(path: string, writer: Writer): Promise<boolean> {
+  const touchedAt = async (): Promise<number | undefined> => {
+    const stats = await stat(path).catch(unlessMissing);
+    return stats?.isFile() ? stats.mtimeMs : undefined;
+  };
+  const first = await touchedAt() ?? 0;
+
+  // The clock of another host can differ, so only the age of a file that is far older counts.
+  const wait = hasEnded(writer) || Date.now() - first > 12 * lease ? 0 : lease;
+  for (let waited = 0; waited < wait; waited += pollInterval) {
+    await systemClock.sleep(pollInterval);
+    if ((await touchedAt() ?? first) !== first) {
+      return true;
+    }
+  }
+  return false;
+}
+
 /** A WriterClaim is the claim of this process on one directory. */
 export class WriterClaim {
   private readonly path: string;
@@ -51,9 +81,8 @@ export class WriterClaim {
   /** Set for good once another process has taken over, because running calls have not seen its records. */
   private loss: Error | undefined;
 
-  /** `change` runs the task that replaces a file of the directory. */
-  constructor(private readonly directory: string, private readonly change: (name: string, task: () => Promise<void>) => Promise<void>) {
-    this.path = join(directory, 'writer');
+  constructor(private readonly directory: string) {
+    this.path = join(directory, 'claim');
   }
 
   /** Claims the directory, or confirms the claim. It throws if a process with other locks uses the directory. */
@@ -64,40 +93,26 @@ export class WriterClaim {
     return this.checking;
   }
 
-  /** Reports whether the directory's file names this process at this moment. */
-  isHeld(): boolean {
-    return this.isOwn(parseWriter(readFileSync(this.path, 'utf8')));
-  }
-
   private async claim(): Promise<void> {
     if (this.loss !== undefined) {
       throw this.loss;
     }
 
-    const last = await this.read();
-    if (last !== undefined && !this.sharesLocks(last)) {
+    const renew = (): Promise<void> => this.touch().catch(() => undefined);
+    const last = readWriter(this.path);
+    if (last !== undefined && !this.isOwn(last)) {
       this.loss = this.timer && this.busyError(last);
-      if (this.loss !== undefined || (!hasEnded(last) && await this.isTouched())) {
+      if (this.loss !== undefined || (await isAlive(this.path, last))) {
         throw this.busyError(last);
       }
     }
 
     if (last === undefined || !this.isOwn(last)) {
-      await mkdir(this.directory, { recursive: true, mode: 0o700 });
-      await this.change('writer', () => writeDurably(this.path, this.scope === undefined ? this.title : `${this.title}\n${this.scope}`));
+      await writeDurably(this.path, this.scope === undefined ? this.title : `${this.title}\n${this.scope}`);
     } else if (this.timer === undefined) {
-      await this.touch();
+      await renew();
     }
-    this.timer ??= setInterval(() => void this.touch(), heartbeat).unref();
-  }
-
-  private async read(): Promise<Writer | undefined> {
-    try {
-      const text = readFileSync(this.path, 'utf8'); // Each write reads it, and the thread pool would cost ten times as much.
-      return text ? parseWriter(text) : undefined;
-    } catch (error) {
-      return unlessMissing(error as NodeJS.ErrnoException);
-    }
+    this.timer ??= setInterval(() => void renew(), heartbeat).unref();
   }
 
   /** Reports whether the file stands for this process, or for one with the same locks. */
@@ -105,31 +120,11 @@ export class WriterClaim {
     return scope === this.scope && (scope !== undefined || title === this.title);
   }
 
-  private sharesLocks(other: Writer): boolean {
-    return this.isOwn(other) || (this.scope !== undefined && other.scope === undefined && other.host === hostname());
-  }
-
-  /** Watches the file until it changes, or until its lease is over. */
-  private async isTouched(): Promise<boolean> {
-    const touchedAt = async (): Promise<number> => (await stat(this.path).catch(unlessMissing))?.mtimeMs ?? 0;
-    const first = await touchedAt();
-
-    // The clock of another host can differ, so only the age of a file that is far older counts.
-    const wait = Date.now() - first > 12 * lease ? 0 : lease;
-    for (let waited = 0; waited < wait; waited += pollInterval) {
-      await systemClock.sleep(pollInterval);
-      if ((await touchedAt()) !== first) {
-        return true;
-      }
-    }
-    return false;
-  }
-
   /** Renews the lease. After a failure it runs out, and `check` finds the process that has taken over. */
   private async touch(): Promise<void> {
-    const last = await this.read().catch(() => undefined);
-    if (last !== undefined && this.sharesLocks(last)) {
-      await utimes(this.path, new Date(), new Date()).catch(() => undefined);
+    const last = readWriter(this.path);
+    if (last !== undefined && this.isOwn(last)) {
+      await utimes(this.path, new Date(), new Date());
     }
   }
 

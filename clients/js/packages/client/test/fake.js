@@ -84,7 +84,7 @@ export class FakeNode {
     const route = url.pathname.split('/').filter((p) => p !== '');
     switch (`${route[0]}/${route[1]}`) {
       case 'api/network': return this.network();
-      case 'api/status': return json({ time: Math.floor(this.clock.now() / 1000) + this.offset, generation: this.generation });
+      case 'api/status': return json({ time: Math.floor(this.clock.now() / 1000) + this.offset, generation: this.generation, height: this.height });
       case 'api/user': return this.nonce(url.searchParams);
       case 'api/intents':
         if (route[3] === 'events') return this.follow(route[2], init.signal);

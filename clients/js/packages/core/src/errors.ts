@@ -81,6 +81,19 @@ export interface ParadoxErrorContexts {
   [codes.PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED]: { reference: string; id: string; expires: bigint };
   /** The generated reference and the id of the stored intent. */
   [codes.PARADOX_ERROR__CLIENT__UNFINISHED]: { reference: string; id: string };
+  [codes.PARADOX_ERROR__CLIENT__EARLIER_PAYMENTS]: {
+    wallet: string;
+    signer: string;
+    /** The outbox's absolute path, or its name in PostgreSQL. */
+    outbox: string;
+    /** The key has made the payment `id`, which may still be `open`, or its history was `deleted` or has `too_many` rows. */
+    reason: 'paid' | 'open' | 'deleted' | 'too_many';
+    id?: string;
+    /** The value of the store's option `after` that accepts it. An open payment has none. */
+    after?: string;
+    detail: string;
+    remedy: string;
+  };
   [codes.PARADOX_ERROR__CLIENT__INVALID_REQUEST]: { detail: string };
   [codes.PARADOX_ERROR__CLIENT__INVALID_WEBHOOK]: { detail: string };
   [codes.PARADOX_ERROR__CLIENT__NOT_REFUNDABLE]: { id: string; detail: string };
@@ -154,6 +167,7 @@ const messages: { readonly [C in ParadoxErrorCode]: string } = {
   2014: 'the transaction {signature} failed: {detail}; nothing was moved',
   2015: 'the transaction {signature} may have been sent, and the chain does not show it yet; look at the balance in two minutes, before you try again',
   2016: 'the store has the equal intent {id}, which was made without a reference and may settle or have settled, so nothing is signed; to continue it, call pay or ask with its terms and reference: "{reference}"; to make this one in addition, first call forget("{reference}")',
+  2017: 'the key {signer} {detail}, and the outbox {outbox} is new to that key, so it could pay a job again and signs nothing; use the outbox that has paid, or {remedy}',
   2020: 'the payment request is not valid: {detail}',
   2021: 'the webhook call is not valid: {detail}',
   2022: 'the payment {id} cannot be refunded: {detail}',

@@ -1,5 +1,7 @@
 // The entry point @phantom-paradox/client/postgres. It imports no driver, and nothing of Node.js.
 import { wrong } from '../config.js';
+import { parseAfter } from '../marks.js';
+import type { NewOutboxOptions } from '../marks.js';
 import { openShared } from '../shared.js';
 import type { SharedStore } from '../shared.js';
 import { Database } from './database.js';
@@ -22,8 +24,9 @@ export interface PostgresStore extends SharedStore {
 }
 
 /** Returns an outbox in a database that has the `schema`. It runs no statement before its first use. */
-export function createPostgresStore(connection: PostgresConnection, options: PostgresOptions = {}): PostgresStore {
+export function createPostgresStore(connection: PostgresConnection, options: PostgresOptions & NewOutboxOptions = {}): PostgresStore {
   const database = new Database(connection, options);
+  const marks = { place: `"${database.name}" in PostgreSQL`, after: parseAfter(options.after) };
 
   // A wrapper around these methods would let two workers overwrite each other.
   const refuse = (): Promise<never> =>
@@ -34,7 +37,7 @@ export function createPostgresStore(connection: PostgresConnection, options: Pos
     set: refuse,
     delete: refuse,
     list: refuse,
-    [openShared]: (network, clock) => new PostgresOutbox(database, network, clock),
+    [openShared]: (network, clock) => new PostgresOutbox(database, network, clock, marks),
     prune: (age) => prune(database, age?.days),
   };
 }
