@@ -107,7 +107,7 @@ sim-lives: sim-lives-js page-lives
 
 sim-lives-js: js-build ## drawn lives of a JavaScript program in virtual time, with restarts as the last release (SEEDS=200)
 	.ci/js-releases "$$PWD/bin/js-release"
-	RELEASE=bin/js-release/client.mjs $(call seeds,200) node --test --test-reporter=spec clients/js/packages/client/test/lives.test.js clients/js/packages/client/test/deployment.test.js
+	RELEASE=bin/js-release/client.mjs $(call seeds,200) node --test --test-reporter=spec clients/js/packages/client/test/lives.test.js clients/js/packages/client/test/fence.test.js
 
 page-lives: build js-build $(CHROMIUM) ## drawn lives at the wallet page in Chromium
 	CHROMIUM=$(CHROMIUM) node --test --test-reporter=spec clients/js/test/lives/page.test.js

@@ -28,7 +28,11 @@ export async function keepNonceOf({ network, store, shared }: Settings, record: 
 
   const intent = parseIntentText(network, attempt.text);
   const slot = (intent.nonce + BigInt(signingKey(intent).charCodeAt(1))) % maxHolds;
-  const hold = { reference: `paradox hold ${slot}`, wish: 'hold', named: false, known: true, ...attempt };
+
+  // If a node calls an opening dropped, its repeat must know each signature's receipt as its own.
+  const { earlier, omitted } = record;
+  const past = intent.kind === 'session' && { ...(earlier && { earlier }), ...(omitted && { omitted }) };
+  const hold = { reference: `paradox hold ${slot}`, wish: 'hold', named: false, known: true, ...attempt, ...past };
   try {
     // The reference of a cancelled intent holds the nonce already.
     const isHeld = intent.kind === 'cancel' && (await store.active([nonceTagOf(intent)]))

@@ -359,6 +359,14 @@ const notFinal: { readonly [code: string]: string } = {
   session_expired: 'The session is over, but it may still settle: wait until it is dropped, and then repeat the same call.',
 };
 
+/** The sentences for a drop where those above would advise a further intent. The node can have kept this one, and let it settle. */
+const unproven: { readonly [code: string]: string } = {
+  ask_taken: "The node says that the offer is taken: check the wallet's history before you buy another.",
+  item_exists: 'The node says that there is such an item already: check that it is not yours before you choose another name.',
+  too_large: 'The node says that the issuer has as many items as the network allows (max_items): check that this is not among them.',
+  session_exists: 'The node says that the key has a session for this mint already, which may be this one: repeat the same call, which opens at most one.',
+};
+
 /** Why an offer waits between a cancel and its successor. */
 export const movingDetail = 'its seller is moving it to a new nonce, and it can be bought again after that';
 
@@ -401,6 +409,6 @@ function describeState(status: IntentStatus, network?: Network): string {
     case 'settled':
       return `It is settled: height ${status.accepted.height} is final on chain.`;
     case 'dropped':
-      return sentences[status.why.code] ?? `It was dropped: ${status.why.code}. ${status.why.detail}`.trim();
+      return unproven[status.why.code] ?? sentences[status.why.code] ?? `It was dropped: ${status.why.code}. ${status.why.detail}`.trim();
   }
 }

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 
 import { createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
 
-import { fakeClock, fakeNodes, file, mint, named, signerOf } from './fake.js';
+import { fakeClock, fakeNodes, file, json, mint, named, problem, signerOf } from './fake.js';
 
 const [ann, ben] = [signerOf('alice'), signerOf('bob')];
 const price = { signer: ann, mint: mint.symbol, amount: '5' };
@@ -73,24 +73,38 @@ test('a wish may have members of the program that do not change the intent', asy
 
 test('a member that resembles an optional one is ignored with a notice', async () => {
   const { client, notices } = setup();
-  const carol = signerOf('carol').address;
   const wishes = { pay: { ...price, to: ben.address }, ask: { ...price, item: 'axe' }, issue: { signer: ann, item: 'axe' } };
   const terms = ({ signed }) => [signed.from, signed.to, signed.memo, signed.expires - signed.created];
 
   for (const [kind, own, meant] of [
     ['pay', { expiresAt: new Date() }, 'lifetime'],
     ['pay', { ttl: 5 }, 'lifetime'],
-    ['pay', { wallet: carol }, 'from'],
     ['pay', { memos: ['a'] }, 'memo'],
-    ['ask', { buyer: carol }, 'to'],
     ['ask', { expires: 1_800_000_060 }, 'lifetime'],
     ['issue', { life: 50 }, 'lifetime'],
-    ['issue', { owner: carol }, 'to'],
   ]) {
     const want = terms(await client[kind](named(wishes[kind])));
     assert.deepEqual(terms(await client[kind](named({ ...own, ...wishes[kind] }))), want);
     assert.match(notices.splice(0).join(), new RegExp(`use ${meant}`));
   }
+});
+
+test('a member that resembles to or from is an error', async () => {
+  const { client, node } = setup();
+  const carol = signerOf('carol').address;
+  const axe = { ...price, item: 'axe' };
+
+  for (const [call, meant] of [
+    [() => client.ask(named({ ...axe, buyer: carol })), 'use to'],
+    [() => client.ask(named({ ...axe, To: carol })), 'use to'],
+    [() => client.ask(named(axe), { to: carol }), 'first argument'],
+    [() => client.issue({ signer: ann, item: 'axe', owner: carol }), 'use to'],
+    [() => client.pay(named({ ...price, to: ben.address, wallet: carol })), 'use from'],
+    [() => client.charge(named({ ...price, to: ben.address, form: carol })), 'use from'],
+  ]) {
+    await assert.rejects(call, new RegExp(meant));
+  }
+  assert.equal(node.intents.size, 0);
 });
 
 test('warnings go to the console if there is no onNotice', async (t) => {
@@ -99,15 +113,53 @@ test('warnings go to the console if there is no onNotice', async (t) => {
   const nodes = fakeNodes(['a'], clock);
   const client = createParadoxClient({ nodes: nodes.addresses, network: file, store: createMemoryStore(), fetch: nodes.fetch, clock });
 
-  await client.ask(named({ ...price, item: 'axe', amount: '1', buyer: ben.address }));
+  await client.ask(named({ ...price, item: 'axe', amount: '1', to: ben.address, ttl: 5 }));
   await client.ask(named({ ...price, item: 'axe' }));
-  assert.match(mock.calls.map((call) => call.arguments[0]).join(), /use to.*a cheaper ask/s);
+  assert.match(mock.calls.map((call) => call.arguments[0]).join(), /use lifetime.*a cheaper ask/s);
 });
 
-test('an ask warns of a cheaper one that stays open', async () => {
-  const { client, notices } = setup();
-  await client.ask(named({ ...price, item: 'axe', amount: '9' }));
+test('an ask stops if its buyer could take a cheaper one that stays open', async () => {
+  const carol = signerOf('carol').address;
+  for (const [oldBuyer, newBuyer, stops] of [
+    [undefined, undefined, true], [undefined, carol, true], [carol, carol, true], [carol, undefined, false], [carol, ben.address, false],
+  ]) {
+    const { client, node, notices } = setup();
+    await client.ask(named({ ...price, item: 'axe', amount: '9' }));
+    const cheap = await client.ask(named({ ...price, item: 'axe', amount: '1', to: oldBuyer }));
+    const asking = client.ask(named({ ...price, item: 'axe', to: newBuyer }));
+
+    if (stops) {
+      await assert.rejects(asking, new RegExp(`${cheap.id} .* changePrice`));
+      assert.equal(node.intents.size, 2);
+    } else {
+      assert.deepEqual([(await asking).cheaper.map((o) => o.id), notices.length], [[cheap.id], 1]);
+    }
+  }
+});
+
+test('the repeat of a stored ask goes on beside a cheaper one', async () => {
+  const { client } = setup();
+  const wish = named({ ...price, item: 'axe' });
+  const { id } = await client.ask(wish);
+  await client.ask(named({ ...price, item: 'axe', amount: '1' }));
+  assert.equal((await client.ask(wish)).id, id);
+});
+
+test('an ask that is being cancelled stops no other, and a list that cannot be read does', async () => {
+  const { client, node } = setup();
+  const cancel = await client.cancel({ signer: ann, intent: await client.ask(named({ ...price, item: 'axe', amount: '1' })) });
+  node.wallet = (wallet) => json({ wallet, pending: [cancel.id] });
+  await client.ask(named({ ...price, item: 'axe' }));
+
+  const handle = node.handle.bind(node);
+  node.handle = (path, init) => (path.startsWith('/api/asks') ? problem(500, 'internal') : handle(path, init));
+  await assert.rejects(client.ask(named({ ...price, item: 'axe', amount: '9' })), /500/);
+});
+
+test('a new price that another ask undercuts does not cost the old ask', async () => {
+  const { client, node } = setup();
+  const ask = await client.ask(named({ ...price, item: 'axe' }));
   const cheap = await client.ask(named({ ...price, item: 'axe', amount: '1' }));
-  const { cheaper } = await client.ask(named({ ...price, item: 'axe' }));
-  assert.deepEqual([cheaper.map((o) => o.id), notices.length], [[cheap.id], 1]);
+  await assert.rejects(client.changePrice({ signer: ann, ask, amount: '9' }), new RegExp(cheap.id));
+  assert.equal(node.intents.size, 2);
 });

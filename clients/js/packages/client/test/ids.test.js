@@ -43,3 +43,42 @@ test('a web store in which 0.10.0 has left a number goes on paying', async () =>
   for (const reference of [8, 7]) await device(store).pay({ ...payment, reference });
   assert.equal(paid(alice), 10n);
 });
+
+const rounded = JSON.parse('1326512348761620481');
+const inexact = {
+  'a number above 2^53': rounded,
+  'a fraction': 0.1 + 0.2,
+  'a date': new Date(0),
+  'a buffer': Buffer.from([0xff, 0x01]),
+  'an object that stands for a number': { toString: () => 'noon', valueOf: () => 1.5 },
+};
+
+for (const [name, reference] of Object.entries(inexact)) {
+  test(`${name} is no reference`, async () => {
+    const { client, device, paid } = world(0);
+    const order = await device().pay({ ...payment, signer: signerOf('bob'), to: alice.address, reference: 'order' });
+
+    for (const call of [
+      () => client.pay({ ...payment, reference }),
+      () => client.charge({ ...payment, reference }),
+      () => client.ask({ ...payment, item: 'axe', reference }),
+      () => client.refund(order, { signer: alice, amount: 1n, reference }),
+      () => client.forget(reference),
+    ]) {
+      await assert.rejects(call, /a safe integer.*has not paid; check that the order is unpaid/);
+    }
+    assert.throws(() => client.requestPayment({ to: alice.address, mint: mint.mint, reference }), /a safe integer/);
+    assert.equal(paid(alice), 0n);
+  });
+}
+
+test('the error of a refused reference says whether its printed text is paid', async () => {
+  const { client, liar } = world(0);
+  const text = String(rounded);
+  const { id } = await client.pay({ ...payment, reference: text });
+  await assert.rejects(client.pay({ ...payment, reference: rounded }), new RegExp(`"${text}", which is paid by ${id}.*checked is unpaid \\(`));
+
+  liar.lie = { status: 502 };
+  await assert.rejects(client.charge({ ...payment, reference: text }));
+  await assert.rejects(client.charge({ ...payment, reference: rounded }), /which may be paid by/);
+});

@@ -35,6 +35,14 @@ class Ledger extends FakeNode {
 
   submit (list) { return json({ results: list.map((intent) => this.admit(intent)) }); }
 
+  handle (path, init) {
+    const [, key] = /wallets\/(\w+)\/history\?kind=pay&direction=out/.exec(path) ?? [];
+    if (key === undefined) return super.handle(path, init);
+
+    this.requests.push(path);
+    return this.wallet(key, new Map([...this.intents].filter(([, { kind }]) => kind !== 'pay')));
+  }
+
   nonce (query) {
     const wallet = query.get('wallet');
     const slot = (k) => `${wallet} ${query.get('signer') ?? wallet} ${k + 1}`;
@@ -47,7 +55,7 @@ class Ledger extends FakeNode {
   async wallet (key, hidden = new Map()) {
     const rows = (state) => [...this.intents]
       .filter(([id, { from }]) => from === key && this.states.get(id).state === state && !hidden.has(id))
-      .map(([id, { memo, signer }]) => ({ id, memo, signer }));
+      .map(([id, { memo, signer }]) => ({ id, memo, signer, state, height: this.states.get(id).accepted?.height }));
     const lists = { history: rows('settled'), unsettled: rows('pending'), pending: rows('pending').map(({ id }) => id) };
     return json({ ...await super.wallet(key).json(), ...lists });
   }

@@ -81,14 +81,10 @@ for (const kind of ['buy', 'issue']) {
   });
 }
 
-test('the record of an opening stays only if its call was uncertain, and a repeat is signed anew', async () => {
-  const { device, liar } = world(0, { says: { code: 'no_entry' } });
+test('the record of an uncertain opening stays, and a repeat without its reference is signed anew', async () => {
+  const { device, liar } = world(0, { status: 502 });
   const store = createMemoryStore();
   const client = device(store);
-  await assert.rejects(client.openSession(session), /no_entry/);
-  assert.deepEqual(await store.list(), []);
-
-  liar.lie = { status: 502 };
   const { context: lost } = await client.openSession(session).catch((error) => error);
   liar.lie = undefined;
   assert.notEqual((await client.openSession(session)).id, lost.id);

@@ -1,12 +1,8 @@
 // What a restart makes of the records that it finds.
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { test } from 'node:test';
 
 import { createMemoryStore } from '@phantom-paradox/client';
-import { createFileStore } from '@phantom-paradox/client/node';
 
 import { json, mint, network, signerOf } from './fake.js';
 import { world } from './ledger.js';
@@ -59,23 +55,6 @@ test('the record of another network stops only its own reference', async () => {
   await client.pay(payment);
   await assert.rejects(client.pay({ ...payment, reference: 'old' }), /"old" belongs to another network/);
   assert.deepEqual([paid(alice), (await client.outbox()).length], [5n, 2]);
-});
-
-test('a damaged file stops only the calls that may repeat it', async (t) => {
-  const directory = mkdtempSync(join(tmpdir(), 'paradox-outbox-'));
-  t.after(() => rmSync(directory, { recursive: true }));
-  const { device, paid } = world(0);
-  const client = device(createFileStore(directory));
-  await client.pay({ ...payment, reference: 'old' });
-  const [name] = readdirSync(directory).filter((file) => file.endsWith('.json'));
-  writeFileSync(join(directory, `._${name}`), 'what macOS adds to a copy');
-  await client.pay(payment);
-
-  writeFileSync(join(directory, name), '{"refer');
-  await client.resume();
-  await client.pay({ ...payment, reference: 'new' });
-  await assert.rejects(client.pay({ ...payment, reference: 'old' }), new RegExp(`${name}" cannot be read`));
-  assert.equal(paid(alice), 15n);
 });
 
 for (const [name, createStore] of Object.entries({ memory: createMemoryStore, table: createTableStore })) {

@@ -81,12 +81,12 @@ test("a node still catches another outbox's equal intent", async () => {
   assert.equal(paid(alice), 5n);
 });
 
-test('a payment is not foreign if a worker that sends the plain name has come first', async () => {
+test('a node that calls a payment foreign does not get its plain name', async () => {
   const { device, ledger } = world(0);
-  const { fetch } = namingNode(ledger);
-  const overtaken = async (url, init) => {
-    if (init.method === 'POST') await fetch(url, { ...init, headers: { 'content-type': `wishes=${plainName}` } });
-    return fetch(url, init);
-  };
-  assert.equal((await device(undefined, { fetch: overtaken }).pay(payment)).state, 'settled');
+  const { fetch, names } = namingNode(ledger);
+  ledger.submit = () => json({ results: [{ state: 'pending', foreign: true }] });
+  const lying = (url, init) => fetch(url, init).then((answer) => (init.method === 'POST' ? ledger.submit() : answer));
+
+  await assert.rejects(device(undefined, { fetch: lying }).pay(payment), /another process with this key/);
+  assert.deepEqual([names.length, names.includes(plainName)], [1, false]);
 });

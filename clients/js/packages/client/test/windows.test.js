@@ -1,4 +1,4 @@
-// The file store under two rules of Windows. FlushFileBuffers needs a handle with GENERIC_WRITE, and MoveFileEx does not
+// A durable file under two rules of Windows. FlushFileBuffers needs a handle with GENERIC_WRITE, and MoveFileEx does not
 // replace an open file. Node reports both as EPERM.
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { createFileStore } from '../dist/node.js';
+import { writeDurably } from '../dist/files.js';
 
 test('on Windows a record outwaits a reader, and is flushed under its name', async (t) => {
   const directory = fs.mkdtempSync(join(tmpdir(), 'paradox-'));
@@ -29,9 +29,8 @@ test('on Windows a record outwaits a reader, and is flushed under its name', asy
   syncBuiltinESMExports();
   Object.defineProperty(process, 'platform', { value: 'win32' });
 
-  const store = createFileStore(directory);
-  await store.set({ reference: 'order 1' });
+  await writeDurably(join(directory, 'record'), 'order 1');
 
-  assert.deepEqual(await store.list(), [{ reference: 'order 1' }]);
+  assert.equal(fs.readFileSync(join(directory, 'record'), 'utf8'), 'order 1');
   assert.deepEqual(flushed, ['the draft', ...fs.readdirSync(directory).map((name) => join(directory, name))]);
 });

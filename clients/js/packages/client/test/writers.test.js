@@ -52,7 +52,7 @@ test('a reload whose processes overlap fails, and one that stops the old process
 });
 
 test('a second container signs nothing while the first lives, and takes over once that has gone', async (t) => {
-  const path = join(newDirectory(t), 'writer');
+  const path = join(newDirectory(t), 'claim');
   const { device, paid } = world(0);
   const client = device(createFileStore(join(path, '..')));
   writeFileSync(path, container);
@@ -67,7 +67,7 @@ test('a second container signs nothing while the first lives, and takes over onc
 });
 
 test('a process that has lost its directory to another signs nothing more', async (t) => {
-  const path = join(newDirectory(t), 'writer');
+  const path = join(newDirectory(t), 'claim');
   const { device, paid } = world(0);
   const client = device(createFileStore(join(path, '..')));
   await client.pay(prize('rent'));

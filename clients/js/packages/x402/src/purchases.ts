@@ -1,7 +1,7 @@
 // The records of the calls that have a reference (docs/spec/x402.md). Each is written once, so processes need no lock to agree on them.
 import { createHash } from 'node:crypto';
 
-import { configError } from '@phantom-paradox/client/internal';
+import { configError, isExactReference } from '@phantom-paradox/client/internal';
 import type { IntentId, Key } from '@phantom-paradox/core';
 
 import { isBaseUnits } from './bills.js';
@@ -59,6 +59,17 @@ export function checkReference(reference: unknown): string {
     throw new PaymentError('invalid_reference', 'a reference must have 1 to 256 printable ASCII characters, and no space at either end');
   }
   return reference;
+}
+
+/** Throws for a header whose value would lose a part on its way into a request, which keeps only the text. */
+export function checkReferenceIn(headers: RequestInit['headers']): void {
+  const entries: unknown[][] = Array.isArray(headers) ? headers : Object.entries(headers ?? {});
+  for (const [name, value] of entries) {
+    if (String(name).toLowerCase() === referenceHeader.toLowerCase() && (value === undefined || value === null || !isExactReference(value))) {
+      const check = `purchase("${String(value)}") shows whether its printed text is paid; pass an exact id only for an order that is unpaid`;
+      throw new PaymentError('invalid_reference', `a reference must be a text, a safe integer, a bigint or a database's id; ${check}`);
+    }
+  }
 }
 
 /** An Attempt is one try to pay a reference. The next one can begin only after this one has ended unpaid. */

@@ -45,6 +45,7 @@ class Node extends FakeNode {
     if (this.delay > 0) await this.clock.sleep(this.delay, init.signal);
     if (this.loses === 'all') throw new TypeError('connection refused');
     this.world.catchUp();
+    this.height = this.view.height;
     if (path.startsWith('/api/vault/events')) return json({ events: this.vaultEvents });
     if (path === '/api/status' && this.stale) {
       const status = await (await super.handle(path, init)).json();
@@ -111,9 +112,18 @@ class Node extends FakeNode {
     const received = this.view.having('settled')
       .filter((entry) => entry.intent.to === pathname.split('/')[3] && this.holds(entry))
       .map(({ id, state, intent: { kind, memo } }) => ({ id, state, kind, memo, direction: 'in' }));
-    const page = searchParams.get('direction') === 'in' ? json({ history: received.reverse(), ...this.gap }) : await super.handle(path, init);
+    const lists = { in: () => json({ history: received.reverse(), ...this.gap }), out: () => this.payments(pathname.split('/')[3]) };
+    const page = (searchParams.get('kind') === 'pay' && lists[searchParams.get('direction')]?.()) || await super.handle(path, init);
     if (this.isBehind) page.headers.set('Paradox-Behind', 'true');
     return page;
+  }
+
+  /** Answers for the outgoing payments of a wallet, the newest first. */
+  payments (key) {
+    const rows = (...states) => this.view.having(...states)
+      .filter((entry) => entry.intent.kind === 'pay' && entry.intent.from === key && this.holds(entry))
+      .map(({ id, state, height, intent: { memo, signer } }) => ({ id, state, height, memo, signer }));
+    return json({ history: rows('settled').sort((a, b) => b.height - a.height), unsettled: rows('pending', 'accepted'), ...this.gap });
   }
 
   /** Answers for a wallet and for its history. */
