@@ -69,7 +69,11 @@ async function newTrader ({ net, client, browser, faults }, name) {
   return trader;
 }
 
-async function issueAndOffer ({ client, ann }) {
+async function issueAndOffer ({ net, client, ann }) {
+  // A client refuses an ask beside a cheaper one, unless its node does not list that yet.
+  const fetch = async (url, init) => (url.includes('/api/asks') ? Response.json({ asks: [] }) : globalThis.fetch(url, init));
+  const unaware = createParadoxClient({ nodes: net.nodes, network: net.file, store: createMemoryStore(), fetch });
+
   await ann.tab('Market');
   await ann.page.fill('#issue input', '<b>my sword');
   await ann.press('Issue');
@@ -93,13 +97,13 @@ async function issueAndOffer ({ client, ann }) {
 
   // The list shows the lowest price, and its Cancel ends all.
   const item = `${ann.signer.address}/Sword`;
-  await client.ask({ signer: ann.signer, item, mint: 'TUSD', amount: '9', reference: crypto.randomUUID() });
+  await unaware.ask({ signer: ann.signer, item, mint: 'TUSD', amount: '9', reference: crypto.randomUUID() });
   await ann.sees('#intents li', '9 TUSD');
   await ann.press('Cancel', ann.row('#own li', 'for sale for 7 TUSD'));
   await ann.press('Sell', ann.row('#own li', 'Sword'));
 
   // A new offer first cancels a cheaper one. If it gets no further, the page must not say that nothing was sent.
-  for (const amount of ['1.2', '1.3']) await client.ask({ signer: ann.signer, item, mint: 'TUSD', amount, reference: crypto.randomUUID() });
+  for (const amount of ['1.2', '1.3']) await unaware.ask({ signer: ann.signer, item, mint: 'TUSD', amount, reference: crypto.randomUUID() });
   await ann.page.fill('#sell [name=amount]', '2');
   await ann.answersPrompt(3, 'the device is locked');
   await ann.press('Offer');
@@ -107,7 +111,7 @@ async function issueAndOffer ({ client, ann }) {
     await ann.sees('#notice', part);
   }
 
-  await client.ask({ signer: ann.signer, item, mint: 'TUSD', amount: '1.4', reference: crypto.randomUUID() });
+  await unaware.ask({ signer: ann.signer, item, mint: 'TUSD', amount: '1.4', reference: crypto.randomUUID() });
   await ann.answersPrompt(2, 'never');
   await ann.press('Offer');
   await ann.page.waitForFunction(() => window.prompted);
@@ -116,7 +120,7 @@ async function issueAndOffer ({ client, ann }) {
 
   // One button cancels two offers, and the person declines the second.
   for (const amount of ['11', '12']) {
-    await client.ask({ signer: ann.signer, item, mint: 'TUSD', amount, reference: crypto.randomUUID() });
+    await unaware.ask({ signer: ann.signer, item, mint: 'TUSD', amount, reference: crypto.randomUUID() });
     await ann.sees('#intents li', `${amount} TUSD`);
   }
   await ann.answersPrompt(2, 'the user said no');
@@ -125,7 +129,7 @@ async function issueAndOffer ({ client, ann }) {
   await ann.press('Cancel', ann.row('#own li', 'for sale for 12 TUSD'));
   await ann.press('Sell', ann.row('#own li', 'Sword'));
 
-  await client.ask({ signer: ann.signer, item, mint: 'TUSD', amount: '1.5', reference: crypto.randomUUID() });
+  await unaware.ask({ signer: ann.signer, item, mint: 'TUSD', amount: '1.5', reference: crypto.randomUUID() });
   await ann.page.fill('#sell [name=amount]', '2');
   await ann.sees('#sell', 'This replaces your offer for 1.5 TUSD');
   await ann.press('Offer');

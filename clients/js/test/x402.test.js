@@ -906,11 +906,11 @@ describe('prices by use', () => {
 
   test('a paid answer is returned in the turn in which its record is deleted', async () => {
     const { url } = await shop();
-    const directory = join(net.directory, 'turns');
-    const payer = paying(carol, { store: createFileStore(directory) });
+    const store = createFileStore(join(net.directory, 'turns'));
+    const payer = paying(carol, { store });
     let [isReturned, isLost] = [false, false];
-    (function watch () {
-      isLost ||= !isReturned && payer.seen.length > 0 && !readdirSync(directory).some((name) => name.endsWith('.json'));
+    (async function watch () {
+      isLost ||= !isReturned && payer.seen.length > 0 && (await store.list()).length === 0;
       if (!isReturned) setImmediate(watch);
     })();
     await payer.fetch(url).finally(() => { isReturned = true; });

@@ -1,5 +1,4 @@
-// Keeps the outbox small. The client reads all of it once per process, and keeps a reference until
-// it is told to forget it.
+// Keeps the outbox small. The client keeps a reference until it is told to forget it.
 import { parseIntentText } from '@phantom-paradox/core';
 
 import { client, outbox, token } from './network.js';

@@ -33,8 +33,10 @@ for (const WINDOW of ['20s', '0']) {
     await ann.buy((await game.client.asks({ item: `${game.config.studio}/arrow-2` }))[0]);
     await seesShelf(game, [...arrows(3, 10, 0.1), 'sword-1 4']);
 
+    // The shelf cancels the cheaper offers first, since the client would refuse the new ones beside them.
     writeStock(game, 'arrow-,5,0.2');
     await seesShelf(game, arrows(3, 5, 0.2));
+    assert.doesNotMatch(game.output(), /cheaper ask/);
     writeStock(game, 'arrow-,5,', 'sword-,2,4');
     await seesShelf(game, ['sword-1 4', 'sword-2 4']);
   });
