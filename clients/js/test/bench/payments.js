@@ -17,9 +17,10 @@ const network = await readNetworkFile(join(home, 'network.json'));
 const signer = await readKeypairFile(join(home, key));
 const client = createParadoxClient({ nodes: [node], network, store: createFileStore(join(home, store)), answerTimeout: 60_000 });
 
-/** Returns the mean time of some payments. */
-async function pay (/** @type {number} */ times) {
+/** Returns the mean time of some payments. That of a start includes its `resume`. */
+async function pay (/** @type {number} */ times, isStart = false) {
   const before = process.cpuUsage();
+  await (isStart && client.resume());
   for (let k = 0; k < times; k++) {
     await client.waitFor(await client.pay({ signer, to, mint: 'TUSD', amount: '0.01', reference: randomUUID() }), 'settled');
   }
@@ -27,6 +28,6 @@ async function pay (/** @type {number} */ times) {
   return (user + system) / 1000 / Math.max(1, times);
 }
 
-const first = await pay(1);
+const first = await pay(1, true);
 await pay(Math.min(warmUps, Number(count)));
 console.log(JSON.stringify([first, await pay(Number(count))]));

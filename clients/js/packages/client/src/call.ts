@@ -65,7 +65,8 @@ export class Call {
   private found: Finding | undefined;
   private prepared: Outcome | undefined;
   private hasWaited = false;
-  private repeatsOpening = false;
+  // How the last call of an opening has ended that this one repeats without a reference.
+  private opening: 'failed' | 'uncertain' | undefined;
   private hasTakenNonce = false;
   // The id that the store had when this call last read or wrote the record.
   private storedId: string | undefined;
@@ -102,8 +103,10 @@ export class Call {
   /** Continues a stored wish. One without a reference of its caller stays unfinished until a node has it. */
   async repeat(kept: OutboxRecord): Outcome {
     const plan = this.plan!;
-    this.repeatsOpening = plan.reference === undefined && isFailedOpening(kept);
-    this.load({ ...kept, named: kept.named || (!this.repeatsOpening && !isUnfinished(kept)) });
+    if (plan.kind === 'session' && plan.reference === undefined) {
+      this.opening = isFailedOpening(kept) ? 'failed' : 'uncertain';
+    }
+    this.load({ ...kept, named: kept.named || (this.opening === undefined && !isUnfinished(kept)) });
     if (!isOf(this.network, kept, plan)) {
       return this.takeOver();
     }
@@ -214,7 +217,7 @@ export class Call {
     if (this.plan?.kind === 'session' && doubt === undefined) {
       await this.prepare(); // It throws if another approval has given the key a session.
     }
-    if (survey?.hasExpired || (this.repeatsOpening && survey !== undefined)) { // The repeat of an opening gets its whole lifetime.
+    if (survey?.hasExpired || (this.opening && survey)) { // The repeat of an opening gets its whole lifetime.
       return doubt === undefined ? this.on({ hint: 'expired' }, survey.expiry()) : (await this.seek()) ?? Promise.reject(doubt);
     }
 
@@ -476,13 +479,16 @@ export class Call {
 
     // A generated reference is needed only by the caller whose error names it.
     const isNeeded = record.named || this.plan === undefined || this.plan.reference !== undefined || report === 'report_uncertain';
-    const keepsOpening = this.plan?.kind === 'session' && !record.named && !isSuccess && (this.repeatsOpening || !isNeeded);
-    const ended = keepsOpening
+
+    // An opening stays for the repeat of a failure, and for the caller whom an earlier error has given its reference.
+    const isFailed = this.plan?.kind === 'session' && !record.named && !isSuccess && (this.opening === 'failed' || !isNeeded);
+    const stays = isNeeded || isFailed || this.opening === 'uncertain';
+    const ended = isFailed
       ? asFailedOpening(record, this.inquiry.settings.clock.now())
       : { ...record, named: record.named || (isNeeded && record.known) };
     const kept = staysUnfinished ? this.record : ended;
-    await (!isNeeded && isSuccess && keepNonceOf(this.inquiry.settings, record));
-    await (isNeeded || keepsOpening ? this.keep(kept, isSuccess) : this.store.delete(reference)).catch((cause: unknown) => {
+    await (!stays && isSuccess && keepNonceOf(this.inquiry.settings, record));
+    await (stays ? this.keep(kept, isSuccess) : this.store.delete(reference)).catch((cause: unknown) => {
       if (!isOvertaken(cause)) {
         throw uncertainError(record, new Error(`the store failed: ${String(cause)}`, { cause }));
       }

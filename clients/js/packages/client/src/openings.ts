@@ -1,14 +1,15 @@
 // A refusal or a drop is a node's word, and that node may hold the session's key. If the repeat of an opening took another
 // nonce, the node could spend one budget after the other. So an opening without a reference keeps its record after a failure.
 import { intentId, parseIntentText } from '@phantom-paradox/core';
-import type { Intent, IntentId } from '@phantom-paradox/core';
+import type { IntentId } from '@phantom-paradox/core';
 
+import type { Inquiry } from './bidstatus.js';
 import type { Settings } from './config.js';
 import { isHold } from './holds.js';
 import { randomReference } from './names.js';
 import type { Outbox, OutboxRecord } from './outbox.js';
 import type { WishPlan } from './plan.js';
-import { hasLapsed, inStage } from './records.js';
+import { hasLapsed, inStage, isUnfinished } from './records.js';
 
 // For how many seconds after its failure the record stays at least, also if its session is shorter.
 const repeatTime = 3600;
@@ -21,22 +22,38 @@ export const isFailedOpening = (record: OutboxRecord): boolean =>
 export const asFailedOpening = (record: OutboxRecord, now: number): OutboxRecord =>
   ({ ...inStage(record, 'refused'), retryUntil: Math.floor(now / 1000) + repeatTime });
 
-/** Returns the reference of the failed opening that a plan repeats. */
-export async function findFailedOpening({ network, store, clock }: Settings, plan: WishPlan): Promise<string | undefined> {
+/**
+ * Returns the reference of the stored opening that a plan repeats: a failed one, or an uncertain one that no node shows.
+ * arrived.ts finds an uncertain one that a node has.
+ */
+export async function findRepeatedOpening(inquiry: Inquiry, plan: WishPlan): Promise<string | undefined> {
+  const { network, store, clock } = inquiry.settings;
   const now = BigInt(Math.floor(clock.now() / 1000));
-  const isRepeated = (record: OutboxRecord, intent: Intent): boolean =>
-    !hasLapsed(record, intent, now) && intentId(network, plan.build(intent.nonce, intent.created)) === record.id;
-  return (await store.active()).filter(isFailedOpening).find((record) => isRepeated(record, parseIntentText(network, record.text)))?.reference;
+  const isEqual = (record: OutboxRecord): boolean => {
+    const intent = parseIntentText(network, record.text);
+    return !hasLapsed(record, intent, now) && intentId(network, plan.build(intent.nonce, intent.created)) === record.id;
+  };
+  const isMissing = async ({ id }: OutboxRecord): Promise<boolean> => ['unknown', 'dropped'].includes((await inquiry.status(id)).state);
+
+  for (const record of (await store.active()).filter((r) => !r.named && (isFailedOpening(r) || isUnfinished(r)) && isEqual(r))) {
+    if (isFailedOpening(record) || (await isMissing(record).catch(() => true))) {
+      return record.reference;
+    }
+  }
+  return undefined;
 }
 
-/** Stores an opening again that a node has taken, and now calls dropped. `reported` is its record, if this client has sent it. */
+/** Stores an opening as failed that a node has taken, and now calls dropped. `reported` is its record, if this client has sent it. */
 export async function keepDroppedOpening(settings: Settings, store: Outbox, id: IntentId, reported: OutboxRecord | undefined): Promise<void> {
   const stored = (await store.active([id])).filter((record) => record.id === id);
-  const sent = reported ?? stored.find(isHold);
-  if (sent === undefined || sent.named || !stored.every(isHold) || parseIntentText(settings.network, sent.text).kind !== 'session') {
+  const kept = stored.find((record) => !isHold(record));
+  const sent = kept ?? reported ?? stored[0];
+  if (sent === undefined || sent.named || settings.turns.active.has(sent.reference) || (kept !== undefined && isFailedOpening(kept))) {
     return;
   }
 
-  const { revision: _, ...record } = isHold(sent) ? { ...sent, reference: randomReference(), wish: 'session []' } : sent;
-  await store.set(asFailedOpening(record, settings.clock.now()));
+  if (parseIntentText(settings.network, sent.text).kind === 'session') {
+    const { revision: _, ...deleted } = isHold(sent) ? { ...sent, reference: randomReference(), wish: 'session []' } : sent;
+    await store.set(asFailedOpening(kept ?? deleted, settings.clock.now()));
+  }
 }

@@ -15,6 +15,7 @@ const dropped = { state: 'dropped', dropped: { code: 'expired' } };
 const lies = {
   refused: { says: { code: 'too_many_sessions' } },
   'in use': { says: { code: 'nonce_used' } },
+  'too much for the pool': { says: { code: 'pool_full' } },
   'dropped at once': { says: { state: 'dropped' }, shows: dropped },
   'dropped later': { says: { state: 'pending' }, shows: dropped },
   'dropped without its intent': { says: { state: 'pending' }, shows: dropped, omitsIntent: true },

@@ -81,15 +81,16 @@ for (const kind of ['buy', 'issue']) {
   });
 }
 
-test('the record of an uncertain opening stays, and a repeat without its reference is signed anew', async () => {
+test('the record of an uncertain opening stays, and a repeat without its reference keeps its nonce', async () => {
   const { device, liar } = world(0, { status: 502 });
   const store = createMemoryStore();
   const client = device(store);
   const { context: lost } = await client.openSession(session).catch((error) => error);
   liar.lie = undefined;
-  assert.notEqual((await client.openSession(session)).id, lost.id);
+  const { id, signed } = await client.openSession(session);
+  assert.equal(signed.nonce, 1n);
   assert.deepEqual((await store.list()).filter(({ wish }) => wish !== 'hold').map(({ reference }) => reference), [lost.reference]);
-  assert.equal((await client.openSession({ ...session, reference: lost.reference })).id, lost.id);
+  assert.equal((await client.openSession({ ...session, reference: lost.reference })).id, id);
 });
 
 for (const call of ['openSession', 'revokeSession']) {
