@@ -1,15 +1,16 @@
 // The game continues in a directory that the game of an earlier release has left. It needs the history.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 
-import { createFileStore, readKeypairFile } from '@phantom-paradox/client/node';
+import { readKeypairFile } from '@phantom-paradox/client/node';
 import { buildSync } from 'esbuild';
 
+import { fileName } from '../../packages/client/test/directory.js';
 import { binary, deadline } from '../network.js';
 import { afterSeat, beat, botOf, playMatch, startScript } from './bots.js';
 import { seesShelf, shelfOf, writeStock } from './shelves.js';
@@ -75,7 +76,8 @@ test(
     await beat(ann, ben);
 
     const pot = game.state().debts.at(-1);
-    await until(async () => (await createFileStore(join(game.data, 'outbox')).get(pot.id))?.sig);
+    const path = join(game.data, 'outbox', fileName(pot.id)); // A file store would shut that release out.
+    await until(() => existsSync(path) && JSON.parse(readFileSync(path, 'utf8')).sig);
     const before = await ann.view();
     await game.stop();
     game = await startGame(`node "${startScript}"`, directory, { ...settings, PORT: game.env.PORT });

@@ -3,9 +3,8 @@ import { intentId, parseIntentText } from '@phantom-paradox/core';
 import type { Intent, Key, RevokeIntent, SessionIntent } from '@phantom-paradox/core';
 
 import type { Inquiry } from './bidstatus.js';
-import { isFailedOpening } from './openings.js';
 import type { SentIntent } from './plan.js';
-import { inStage, isUnfinished } from './records.js';
+import { inStage, isFailedOpening, isUnfinished } from './records.js';
 import { fetchPendingSessions, fetchSessions } from './sessions.js';
 import { throwIfAborted } from './signals.js';
 import { isStalled } from './status.js';

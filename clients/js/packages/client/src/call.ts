@@ -11,7 +11,7 @@ import { duplicateOf, withDuplicate } from './duplicates.js';
 import { keepNonceOf } from './holds.js';
 import { secretName } from './names.js';
 import type { Nonces } from './nonces.js';
-import { asFailedOpening, isFailedOpening } from './openings.js';
+import { asFailedOpening } from './openings.js';
 import type { OutboxRecord, OutboxStore } from './outbox.js';
 import { decide } from './outboxstate.js';
 import type { Action, Event, Fate, Report } from './outboxstate.js';
@@ -20,7 +20,9 @@ import type { SentIntent, WishPlan } from './plan.js';
 import { Search, ownProof } from './proofs.js';
 import type { Finding } from './proofs.js';
 import { withoutUndone } from './receipts.js';
-import { attemptOf, attemptsOf, canDouble, draftOf, fateOf, inStage, isSigned, isUnfinished, signaturesOf, signedOf, withAttempt } from './records.js';
+import {
+  attemptOf, attemptsOf, canDouble, draftOf, fateOf, inStage, isFailedOpening, isSigned, isUnfinished, signaturesOf, signedOf, withAttempt,
+} from './records.js';
 import { advisesRenewal, hintOfRefusal, hintOfState, isSilence, isVerdict, outcomeOf, refusalIn, uncertainError } from './reports.js';
 import type { Word } from './reports.js';
 import type { Sender } from './sender.js';

@@ -9,14 +9,10 @@ import { isHold } from './holds.js';
 import { randomReference } from './names.js';
 import type { Outbox, OutboxRecord } from './outbox.js';
 import type { WishPlan } from './plan.js';
-import { hasLapsed, inStage, isUnfinished } from './records.js';
+import { hasLapsed, inStage, isFailedOpening, isUnfinished } from './records.js';
 
 // For how many seconds after its failure the record stays at least, also if its session is shorter.
 const repeatTime = 3600;
-
-/** Reports whether a record is an opening without a reference whose caller was told of a failure. */
-export const isFailedOpening = (record: OutboxRecord): boolean =>
-  !record.named && (record.failed === true || record.refused === true) && record.wish.startsWith('session ');
 
 /** Returns the record of an opening as it is stored after a failure. `now` is in milliseconds. */
 export const asFailedOpening = (record: OutboxRecord, now: number): OutboxRecord =>
@@ -53,7 +49,8 @@ export async function keepDroppedOpening(settings: Settings, store: Outbox, id: 
   }
 
   if (parseIntentText(settings.network, sent.text).kind === 'session') {
-    const { revision: _, ...deleted } = isHold(sent) ? { ...sent, reference: randomReference(), wish: 'session []' } : sent;
+    const deleted = { ...sent, ...(isHold(sent) && { reference: randomReference(), wish: 'session []' }) };
+    delete deleted.revision; // A shared store inserts it anew.
     await store.set(asFailedOpening(kept ?? deleted, settings.clock.now()));
   }
 }

@@ -1,6 +1,7 @@
 // A reference is a text or an exact integer. Any other value can print like another, and two orders would then share a payment.
-import { isExactReference, wrongArgument } from './arguments.js';
+import { wrongArgument } from './arguments.js';
 import type { Inquiry } from './bidstatus.js';
+import { isExactReference } from './names.js';
 import { isSigned } from './records.js';
 import { throwIfAborted } from './signals.js';
 import { statusesOf } from './survey.js';

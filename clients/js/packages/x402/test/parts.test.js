@@ -189,3 +189,11 @@ test('both sides refuse a network without a window, and the payer a missing stor
   }
   await assert.rejects(payer.scheme.createPaymentPayload(2, offer), { code: 'missing_fetch' });
 });
+
+test("the payer's fetch refuses a reference that its header would round", async () => {
+  const payer = createPayer({ nodes: ['http://127.0.0.1:1'], fetch: () => assert.fail('a request has left'), signer, network: file, store: createMemoryStore() });
+  const id = JSON.parse('1326512348761620481');
+  for (const headers of [{ 'Paradox-Reference': id }, [['paradox-reference', id]], { 'Paradox-Reference': undefined }]) {
+    await assert.rejects(payer.fetch('http://127.0.0.1:1/report', { headers }), /a safe integer.*whether its printed text is paid/);
+  }
+});

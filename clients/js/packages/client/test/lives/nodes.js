@@ -112,27 +112,19 @@ class Node extends FakeNode {
     const received = this.view.having('settled')
       .filter((entry) => entry.intent.to === pathname.split('/')[3] && this.holds(entry))
       .map(({ id, state, intent: { kind, memo } }) => ({ id, state, kind, memo, direction: 'in' }));
-    const lists = { in: () => json({ history: received.reverse(), ...this.gap }), out: () => this.payments(pathname.split('/')[3]) };
+    const lists = { in: () => json({ history: received.reverse(), ...this.gap }), out: () => this.wallet(pathname.split('/')[3], 'pay') };
     const page = (searchParams.get('kind') === 'pay' && lists[searchParams.get('direction')]?.()) || await super.handle(path, init);
     if (this.isBehind) page.headers.set('Paradox-Behind', 'true');
     return page;
   }
 
-  /** Answers for the outgoing payments of a wallet, the newest first. */
-  payments (key) {
+  /** Answers for a wallet and for its history, which has the newest first. `kind` selects intents. */
+  async wallet (key, kind) {
     const rows = (...states) => this.view.having(...states)
-      .filter((entry) => entry.intent.kind === 'pay' && entry.intent.from === key && this.holds(entry))
-      .map(({ id, state, height, intent: { memo, signer } }) => ({ id, state, height, memo, signer }));
-    return json({ history: rows('settled').sort((a, b) => b.height - a.height), unsettled: rows('pending', 'accepted'), ...this.gap });
-  }
-
-  /** Answers for a wallet and for its history. */
-  async wallet (key) {
-    const rows = (...states) => this.view.having(...states)
-      .filter((entry) => entry.intent.from === key && this.holds(entry))
-      .map(({ id, intent: { memo, signer, nonce } }) => ({ id, memo, signer, nonce: `${nonce}` }));
+      .filter((entry) => entry.intent.from === key && (kind ?? entry.intent.kind) === entry.intent.kind && this.holds(entry))
+      .map(({ id, state, height, intent: { memo, signer, nonce } }) => ({ id, state, height, memo, signer, nonce: `${nonce}` }));
     const unsettled = rows('pending', 'accepted');
-    const lists = { history: rows('settled'), unsettled, pending: unsettled.map(({ id }) => id) };
+    const lists = { history: rows('settled').sort((a, b) => b.height - a.height), unsettled, pending: unsettled.map(({ id }) => id) };
     return json({ ...await super.wallet(key).json(), ...lists, ...this.gap });
   }
 }
