@@ -113,7 +113,7 @@ class Node extends FakeNode {
       .filter((entry) => entry.intent.to === pathname.split('/')[3] && this.holds(entry))
       .map(({ id, state, intent: { kind, memo } }) => ({ id, state, kind, memo, direction: 'in' }));
     const lists = { in: () => json({ history: received.reverse(), ...this.gap }), out: () => this.wallet(pathname.split('/')[3], 'pay') };
-    const page = (searchParams.get('kind') === 'pay' && lists[searchParams.get('direction')]?.()) || await super.handle(path, init);
+    const page = await ((searchParams.get('kind') === 'pay' && lists[searchParams.get('direction')]?.()) || super.handle(path, init));
     if (this.isBehind) page.headers.set('Paradox-Behind', 'true');
     return page;
   }
