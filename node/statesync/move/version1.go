@@ -12,8 +12,8 @@ import (
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
 	"github.com/phantom-paradox/paradox/node/records"
+	"github.com/phantom-paradox/paradox/node/statesync/move/unsettled"
 	"github.com/phantom-paradox/paradox/node/statesync/snapshot"
-	"github.com/phantom-paradox/paradox/node/statesync/unsettled"
 )
 
 // In a file of version 1, the keys are followed by the frames of the vote log and the unsettled height, and a snapshot.
