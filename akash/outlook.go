@@ -17,6 +17,10 @@ import (
 // 24 hours (console: AUTO_TOP_UP_LOOK_AHEAD_WINDOW_IN_H), so below this the refill has failed.
 const leastHours = 20
 
+// firstRefill is the age by which the Console has refilled a lease. A new one gets only $0.50 or the price of four
+// hours, whichever is more, until the hourly refill (akash-network/console#4225).
+const firstRefill = 3 * time.Hour
+
 // withdrawalHours is how long a provider usually leaves what it has earned in the deployment's funds.
 const withdrawalHours = 24
 
@@ -58,7 +62,9 @@ func (c *Console) Outlook(ctx context.Context, lot *DeploymentInfo, now time.Tim
 	o.add("what the provider has yet to withdraw", err)
 	o.add("the provider's notice", lot.CheckReclaiming())
 	o.add("since when the provider is offline", c.checkProvider(ctx, lease.ID.Provider, now))
-	o.add("the funds", checkFunds(funds-o.Owed, price))
+	if left := funds - o.Owed; left <= 0 || !lease.awaitsFirstRefill(lot.settledAt+blocks, err) {
+		o.add("the funds", checkFunds(left, price))
+	}
 	o.add("the runtime limit", c.checkRuntimeLimit(ctx, lease.ID.DSeq, now))
 	o.add("whether the account is on trial", c.checkTrial(ctx))
 
@@ -102,6 +108,17 @@ func (l *DeploymentInfo) funds(denom string) (sum float64) {
 
 // hourlyCost returns what a price per block adds up to in an hour.
 func hourlyCost(price float64) float64 { return price * time.Hour.Seconds() / secondsPerBlock }
+
+// awaitsFirstRefill reports whether a lease is younger than firstRefill at a height. If the Console has failed to tell
+// the height, that is too low. The caller reports an outage, and after any other failure no lease counts as new.
+func (l *Lease) awaitsFirstRefill(height int64, failure error) bool {
+	created, err := l.CreatedAt.Int64()
+	if err != nil || (failure != nil && !errors.Is(failure, ErrUnreachable)) {
+		return false
+	}
+
+	return float64(height-created)*secondsPerBlock < firstRefill.Seconds()
+}
 
 // checkFunds returns ErrEnding if the funds that are left do not pay a price per block for leastHours.
 func checkFunds(left, price float64) error {

@@ -91,6 +91,9 @@ type Lease struct {
 	Reason string       `json:"reason"`
 	Status *LeaseStatus `json:"status"` // nil: the provider was not asked, or did not say
 
+	// CreatedAt is the height at which the lease began.
+	CreatedAt json.Number `json:"created_at,omitempty"`
+
 	// Reclamation is nil without a negotiated window, and where the API leaves it out.
 	Reclamation *struct {
 		Deadline json.Number `json:"deadline"` // unix seconds, as text; 0: the provider has not begun

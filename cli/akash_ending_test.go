@@ -107,6 +107,23 @@ func TestAkashStatusFailsBeforeALeaseEnds(t *testing.T) {
 	s.expect(0, "could not check whether the account is on trial", "akash", "status")
 }
 
+func TestANewLeaseMayWaitForItsFirstRefill(t *testing.T) {
+	s, server := quickTenant(t)
+	s.expect(0, "runs", deployArgs("--yes")...)
+
+	for age, code := range map[time.Duration]int{time.Minute: 0, 179 * time.Minute: 0, 181 * time.Minute: 4} {
+		server.Change(func(all []*akashtest.Deployment) {
+			all[0].LeaseAge = age
+			all[0].Unsettled = age
+			all[0].Runway = 4*time.Hour - age
+		})
+		s.expect(code, "", "akash", "status")
+	}
+
+	server.On(http.MethodGet, "/v1/blocks", outage()...)
+	s.expect(exitUnreachable, "cannot tell whether the funds last", "akash", "status")
+}
+
 func TestAkashNamesWhatKeepsProvidersFromBidding(t *testing.T) {
 	s, server := quickTenant(t)
 	server.SetTraits(practice.Cheap, practice.Traits{NoAddresses: true})

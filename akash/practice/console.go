@@ -62,6 +62,7 @@ type Deployment struct {
 
 	Runway      time.Duration // Runway is how long the funds last; 0 while the account refills them.
 	Unsettled   time.Duration // Unsettled is the time since the provider has last withdrawn.
+	LeaseAge    time.Duration // LeaseAge is the time since the lease began; 0 for a lease of many weeks.
 	RuntimeEnds time.Time     // RuntimeEnds is when a runtime limit is reached; zero without one.
 	PortChanges int           // PortChanges counts how often the provider has forwarded other ports.
 	Foreign     bool          // Foreign is set if OtherKey has made the deployment.
@@ -466,6 +467,9 @@ func (c *Console) shape(d *Deployment, detail bool) map[string]any {
 	if d.Lease != "" {
 		price := map[string]any{"denom": d.price.Denom, "amount": d.price.Amount}
 		l := map[string]any{"id": c.id(d.DSeq, d.Lease), "state": d.LeaseState, "price": price, "created_at": "92", "closed_on": ""}
+		if d.LeaseAge > 0 {
+			l["created_at"] = strconv.Itoa(height - int(d.LeaseAge/blockTime))
+		}
 		if d.LeaseState == "closed" {
 			l["reason"] = cmp.Or(d.reason, "lease_closed_provider")
 		}
