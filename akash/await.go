@@ -208,7 +208,7 @@ func (d *Deployer) prepareRestart(ctx context.Context, s *State, lot *Deployment
 // checkRestart surveys the node that an update would replace, and calls CheckMember where it applies.
 func (d *Deployer) checkRestart(ctx context.Context, s *State, lot *DeploymentInfo) (Survey, error) {
 	h := d.Console.Health(ctx, s, lot)
-	node := d.Console.Survey(ctx, s, lot, h)
+	node := d.Console.Survey(ctx, lot, h)
 
 	name, next, err := (&State{SDL: d.SDL}).service()
 	if err != nil || d.CheckMember == nil {

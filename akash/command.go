@@ -2,6 +2,7 @@ package akash
 
 import (
 	"context"
+	"errors"
 	"io"
 	"slices"
 )
@@ -30,18 +31,26 @@ func (c *Container) Run(ctx context.Context, cmd Command) error {
 
 // HasNode reports whether a home has a lease that runs one node, and not a testnet. It asks nobody.
 func HasNode(home string) bool {
-	s, err := LoadState(home)
-	if err != nil || s.Stage != stageLeased {
-		return false
-	}
+	_, isNode, _ := NodeOf(home) // A record that cannot be read shows no node.
 
-	_, svc, err := s.service()
-
-	return err == nil && !svc.RunsTestnet()
+	return isNode
 }
 
-// BackupCheaply is Backup of one node with a random passphrase, which needs no memory-hard key derivation. An image
-// before 0.11.0 refuses it with an [ExitError] of code 2.
+// NodeOf returns the service of a home's deployment, as the operator's file has it, if HasNode is true.
+func NodeOf(home string) (svc Service, isNode bool, _ error) {
+	s, err := LoadState(home)
+	if errors.Is(err, ErrNoDeployment) || (err == nil && s.Stage != stageLeased) {
+		return svc, false, nil
+	}
+
+	if err == nil {
+		_, svc, err = s.service()
+	}
+
+	return svc, err == nil && !svc.RunsTestnet(), err
+}
+
+// BackupCheaply is Backup of one node with a random passphrase, which needs no memory-hard key derivation.
 func (c *Container) BackupCheaply(ctx context.Context, randomPassphrase string, w io.Writer) error {
 	return c.fetch(ctx, randomPassphrase, w, maxBackup, "keys", "backup", "--random-seal")
 }

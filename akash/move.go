@@ -3,22 +3,18 @@ package akash
 import (
 	"bytes"
 	"context"
-	"errors"
-	"fmt"
 	"io"
 	"strings"
 )
 
-const (
-	// maxRoomAnswer bounds the answer of a dry run, which has two numbers.
-	maxRoomAnswer = 4 << 10
-	// exitUsage is the exit code of a command that does not know a flag.
-	exitUsage = 2
-)
+// maxRoomAnswer bounds the answer of a dry run, which has two numbers and the names of a few settings.
+const maxRoomAnswer = 4 << 10
 
 // A Move has the options of MoveOut and MoveIn.
 type Move struct {
 	WithoutHistory bool
+	// WithoutDuties is for MoveIn alone.
+	WithoutDuties bool
 	// Bytes is about the size of the file that MoveOut gets, or 0 if that is not known.
 	Bytes int64
 }
@@ -34,7 +30,11 @@ func (c *Container) With(m Move) *Container {
 // words returns the command line of a move in the container.
 func (m Move) words(words ...string) []string {
 	if m.WithoutHistory {
-		return append(words, "--without-history")
+		words = append(words, "--without-history")
+	}
+
+	if m.WithoutDuties {
+		words = append(words, "--without-duties")
 	}
 
 	return words
@@ -59,10 +59,6 @@ func (c *Container) MoveRoom(ctx context.Context) ([]byte, error) {
 		Words: []string{"move", "out", "-", "--dry-run", "--json"},
 		In:    strings.NewReader(""), Out: &answer, Notes: io.Discard, MaxOut: maxRoomAnswer,
 	})
-	if exit, ok := errors.AsType[*ExitError](err); ok && exit.Code == exitUsage {
-		return nil, fmt.Errorf("%w; nothing has changed; if the node runs an older release, which would leave its "+
-			"history behind, upgrade it first", err)
-	}
 
 	return answer.Bytes(), err
 }

@@ -3,8 +3,6 @@ package akash
 import (
 	"context"
 	"encoding/json"
-
-	"go.yaml.in/yaml/v4"
 )
 
 // A Role is a deployed node's part in its committee, as the node reports it at its ingress.
@@ -32,12 +30,10 @@ type Survey struct {
 	Peer string
 	// Works is set if the node is healthy or degraded.
 	Works bool
-	// FitsBackup is set if the container has the memory for a backup with a person's passphrase.
-	FitsBackup bool
 }
 
 // Survey asks the node of a deployment about itself. h is the node's health.
-func (c *Console) Survey(ctx context.Context, s *State, info *DeploymentInfo, h *Health) Survey {
+func (c *Console) Survey(ctx context.Context, info *DeploymentInfo, h *Health) Survey {
 	if info.ActiveLease() == nil {
 		return Survey{Role: NoKeys}
 	}
@@ -46,7 +42,7 @@ func (c *Console) Survey(ctx context.Context, s *State, info *DeploymentInfo, h 
 
 	c.askJSON(ctx, h, "/api/peers", &peers)
 
-	return Survey{Role: c.role(ctx, h), Peer: peers.ID, Works: h.Works(), FitsBackup: fitsBackup(s, info)}
+	return Survey{Role: c.role(ctx, h), Peer: peers.ID, Works: h.Works()}
 }
 
 // SurveyRecorded is Survey for a deployment with a lease that has not been read. If the Console does not show it, the
@@ -57,7 +53,7 @@ func (c *Console) SurveyRecorded(ctx context.Context, s *State) Survey {
 		info = &DeploymentInfo{Leases: []Lease{{ID: *s.Lease, State: stateActive}}}
 	}
 
-	return c.Survey(ctx, s, info, c.Health(ctx, s, info))
+	return c.Survey(ctx, info, c.Health(ctx, s, info))
 }
 
 func (c *Console) role(ctx context.Context, h *Health) Role {
@@ -85,17 +81,4 @@ func (c *Console) askJSON(ctx context.Context, h *Health, path string, out any) 
 	if _, body, err := c.getFromNode(ctx, h.URLs[0]+path); err == nil {
 		_ = json.Unmarshal(body, out) // An ingress answers in HTML for a node that is down.
 	}
-}
-
-// fitsBackup reports whether a lease has backupMemory. The file of a home that has taken the lease up may name more
-// than the lease has, so the Console's copy counts too.
-func fitsBackup(s *State, info *DeploymentInfo) bool {
-	var leased SDL
-	if info.Stored != nil && yaml.Unmarshal([]byte(info.Stored.SDL), &leased) == nil && leased.MemoryWarnings() != nil {
-		return false
-	}
-
-	recorded, err := Parse([]byte(s.SDL))
-
-	return err == nil && recorded.MemoryWarnings() == nil
 }

@@ -51,8 +51,16 @@ type ExitError struct {
 }
 
 func (e *ExitError) Error() string {
-	return fmt.Sprintf("the command in the node's container ended with exit code %d: %s", e.Code, e.Stderr)
+	text := fmt.Sprintf("the command in the node's container ended with exit code %d: %s", e.Code, e.Stderr)
+	if e.IsOlderImage() {
+		text += "; the node's image is of an older release than this command, so upgrade it first (docs/akash.md)"
+	}
+
+	return text
 }
+
+// IsOlderImage reports whether the container does not know a flag that this release has passed to it.
+func (e *ExitError) IsOlderImage() bool { return strings.Contains(e.Stderr, "unknown flag") }
 
 // shell runs a command in a lease's container. The provider never passes on the end of the input, so
 // the command must know by itself when it has read enough. Keys and their passphrase go through here,

@@ -30,7 +30,7 @@ type leasedNode struct {
 	mu       sync.Mutex
 	voting   string // voting is the node's role; "" if it does not answer.
 	peer     string
-	oldImage bool // oldImage is set if the container lacks --random-seal.
+	oldImage bool // oldImage is set if the container lacks --random-seal, and the flags of a move.
 	noShell  bool
 	noMove   bool     // noMove is set if the shell fails for a move, but not for its dry run.
 	backups  []string // backups has the command lines that have sealed the keys.
@@ -121,8 +121,8 @@ func (n *leasedNode) serveShell(w http.ResponseWriter, r *http.Request) {
 		_ = os.WriteFile(words[at], frame[min(1, len(frame)):], 0o600)
 	}
 
-	if at := slices.Index(words, "--random-seal"); at >= 0 && n.oldImage {
-		words[at] = "--unknown"
+	if n.oldImage && (slices.Contains(words, "--random-seal") || words[0] == "move") {
+		words = append(words, "--unknown")
 	}
 
 	code, out, said := n.container.run(words...)
@@ -215,7 +215,7 @@ func TestANodeAsksForASeatOnlyWithACopy(t *testing.T) {
 	for _, line := range []string{"network join --name vera", "testnet ask vera", "akash ask vera"} {
 		n := newLeasedNode(t, "--memory=512Mi")
 		n.set(func() { n.oldImage = true })
-		n.expect(exitUnhealthy, "has not asked for a seat", strings.Fields(line)...)
+		n.expect(exitFailed, "has not asked for a seat", strings.Fields(line)...)
 		n.wantBackups(0)
 
 		n.set(func() { n.oldImage = false })
@@ -228,14 +228,27 @@ func TestANodeAsksForASeatOnlyWithACopy(t *testing.T) {
 	}
 }
 
-func TestAnOldImageWithEnoughMemoryGivesACopy(t *testing.T) {
+func TestANodeWithAnOldImageIsNotUpdatedWithoutItsKeys(t *testing.T) {
 	n := newLeasedNode(t)
-	n.set(func() {
-		n.voting = "voting"
-		n.oldImage = true
-	})
-	n.expect(exitOK, "", n.update()...)
-	n.wantCopy()
+	must(t, os.WriteFile(filepath.Join(n.home, "pass"), []byte("some words\n"), 0o600))
+
+	for _, role := range []string{"", "voting"} { // A node that does not answer may be a member too.
+		n.set(func() {
+			n.voting = role
+			n.oldImage = true
+		})
+		n.expect(exitUnhealthy, "image is too old", n.update()...)
+		n.expect(exitUnhealthy, "image is too old", "akash", "close", "--yes")
+	}
+
+	n.expect(exitFailed, "upgrade it first", n.words("akash move out ./node.move --seal ./pass --yes")...)
+
+	if got := n.server.Deployments()[0]; got.Updates != 1 || got.State != "active" {
+		t.Errorf("got %+v, want an active deployment with only its first update", got)
+	}
+
+	n.expect(exitOK, "has the keys", n.words("akash backup ./backup.txt --seal ./pass")...)
+	n.expect(exitOK, "runs", n.update("--without-copy")...)
 }
 
 func TestWithoutACopyOnlyABrokenNodeIsUpdatedOrClosedUnasked(t *testing.T) {

@@ -387,7 +387,7 @@ func (c akashCloseCmd) keepKeys(
 
 	node := keeper.Console.SurveyRecorded(ctx, s)
 
-	kept, warning, err := keeper.BeforeRisk(ctx, node, node.Role.IsMember() && !c.WithoutCopy)
+	kept, warning, err := keeper.BeforeRisk(ctx, node, node.Role.IsMember(), c.WithoutCopy)
 	if warning != "" {
 		warnings = []string{warning}
 	}

@@ -30,13 +30,7 @@ const (
 	copyWait = 3 * time.Minute
 	// maxAnswer bounds the output of such a command, which has a few lines.
 	maxAnswer = 64 << 10
-	// exitUsage is the exit code of a command with an unknown flag.
-	exitUsage = 2
 )
-
-// errNoMemory means that a copy could make the provider kill the container.
-var errNoMemory = usererr.Check.Errorf("the node's image needs 257 MiB for that, and its container has less than " +
-	"768Mi; an image of this release needs no extra memory")
 
 // A Keeper keeps the copy of one home. It does nothing for a home without a lease, or with a whole testnet.
 type Keeper struct {
@@ -64,15 +58,19 @@ func (k Keeper) BeforeRequest(ctx context.Context) error {
 	return nil
 }
 
-// BeforeRisk copies the keys of a node that may be a member, before a step that can lose them. A failure is an error
-// if required is set, and otherwise a warning.
-func (k Keeper) BeforeRisk(ctx context.Context, node akash.Survey, required bool) (*Copy, string, error) {
+// BeforeRisk copies the keys of a node that may be a member, before a step that can lose them. Unless the operator goes
+// on withoutCopy, a failure is an error if the node isSound, or if only its image is too old. Otherwise it is a warning.
+func (k Keeper) BeforeRisk(ctx context.Context, node akash.Survey, isSound, withoutCopy bool) (*Copy, string, error) {
 	kept, err := k.keep(ctx, node, node.Role.MayBeMember())
+	exit, hasExited := errors.AsType[*akash.ExitError](err)
 
 	switch {
 	case err == nil:
 		return kept, "", nil
-	case required, ctx.Err() != nil:
+	case hasExited && exit.IsOlderImage() && !withoutCopy:
+		return nil, "", usererr.Check.Errorf("the node's image is too old to copy its keys into this home. Nothing has " +
+			"changed: save them with `paradox akash backup`, and then pass --without-copy")
+	case isSound && !withoutCopy, ctx.Err() != nil:
 		return nil, "", fmt.Errorf("%w. Nothing has changed: run this again, or pass --without-copy if you have a "+
 			"backup or accept the loss of the keys", err)
 	}
@@ -82,7 +80,7 @@ func (k Keeper) BeforeRisk(ctx context.Context, node akash.Survey, required bool
 
 // Refresh copies the keys of a member that answers, and returns the home's copy, or nil.
 func (k Keeper) Refresh(ctx context.Context, r *akash.Result) (*Copy, error) {
-	node := k.Console.Survey(ctx, r.State, r.Deployment, r.Health)
+	node := k.Console.Survey(ctx, r.Deployment, r.Health)
 	if node.Role == akash.Unknown {
 		return filesOf(k.Home, r.State.DSeq).copyOf(""), nil
 	}
@@ -174,7 +172,7 @@ func (k Keeper) fetch(ctx context.Context, container *akash.Container, node akas
 		return err
 	}
 
-	sealed, err := backup(ctx, container, passphrase, node.FitsBackup)
+	sealed, err := backup(ctx, container, passphrase)
 	if err != nil {
 		return err
 	}
@@ -189,21 +187,10 @@ func (k Keeper) fetch(ctx context.Context, container *akash.Container, node akas
 }
 
 // backup returns the node's sealed keys, which it has checked to open.
-func backup(ctx context.Context, container *akash.Container, passphrase string, fits bool) ([]byte, error) {
+func backup(ctx context.Context, container *akash.Container, passphrase string) ([]byte, error) {
 	var sealed bytes.Buffer
 
-	err := container.BackupCheaply(ctx, passphrase, &sealed)
-	if exit, ok := errors.AsType[*akash.ExitError](err); ok && exit.Code == exitUsage {
-		if !fits {
-			return nil, errNoMemory
-		}
-
-		sealed.Reset()
-
-		err = container.Backup(ctx, passphrase, &sealed)
-	}
-
-	if err != nil {
+	if err := container.BackupCheaply(ctx, passphrase, &sealed); err != nil {
 		return nil, err
 	}
 
