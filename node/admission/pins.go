@@ -36,8 +36,8 @@ type BundlePins struct {
 }
 
 // NewBundlePins returns the pins of a pool's bundles, and makes them agree with the pool. A crash can leave bundles without pooled intents pinned.
-// Those are deleted too: after a loss of power their blocks can be damaged, and a stored block is not fetched again. An older release does not
-// read gossip pages, and leaves their bundles unpinned.
+// Those are deleted too: after a loss of power their blocks can be damaged, and a stored block is not fetched again.
+// Bundles of pooled intents that have no pin get one.
 func NewBundlePins(ctx context.Context, pool *mempool.Pool, blocks Blocks) (*BundlePins, error) {
 	pinned, left := map[ledger.CID]bool{}, []ledger.CID{}
 	err := blocks.Pins(PinOwner, func(c ledger.CID) bool {

@@ -61,6 +61,7 @@ type Config struct {
 
 	Engine            Engine
 	Retire            func(context.Context) error // ends this node's votes for good
+	IsRetired         func() bool                 // IsRetired is true from before Retire returns.
 	HeightEvents      *events.Bus[consensus.HeightEvent]
 	Events            *events.Bus[wire.Event] // where the backend publishes the API's events
 	Vault             Vault

@@ -134,10 +134,6 @@ func (rd *Reader) noteStored(ctx context.Context, err error) {
 
 // Submit passes intents to admission.
 func (rd *Reader) Submit(ctx context.Context, list []*intent.Signed) ([]outcome.Verdict, error) {
-	if s := rd.Engine.Status(); s != nil && s.Moved { // Its pool has left, so nobody would settle them.
-		return nil, fmt.Errorf("%w: it has moved to another home", wire.ErrNotReady)
-	}
-
 	verdicts, err := rd.Admitter.Submit(ctx, list)
 	rd.noteStored(ctx, err)
 	switch {
