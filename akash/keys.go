@@ -139,11 +139,8 @@ func (c *Container) MoveIn(ctx context.Context, passphrase string, file io.Reade
 	}
 
 	keys := sealedKeys(head)
-	switch {
-	case keys == nil:
+	if keys == nil {
 		return fmt.Errorf("reading the file: %w", ErrNoKeys)
-	case len(keys) == len(head): // The node would wait for a state to follow.
-		return c.Restore(ctx, passphrase, bytes.NewReader(keys))
 	}
 
 	in := io.MultiReader(strings.NewReader(passphrase+"\n"), bytes.NewReader(head), file)

@@ -74,6 +74,12 @@ func (n Node) SDL() *SDL {
 	return s
 }
 
+// IsUsualVariable reports whether an entry of a service's variables is one that a rendered file gets by itself, or that
+// names the addresses of one lease. Such an entry is no setting of the operator's.
+func IsUsualVariable(entry string) bool {
+	return slices.Contains(Node{}.environment(), entry) || strings.HasPrefix(entry, AnnounceEnv+"=")
+}
+
 // environment returns the variables of the container: those of every node, unless n.Env sets them,
 // and then n.Env.
 func (n Node) environment() []string {

@@ -59,6 +59,7 @@ func TestAkashChecksTheFileThatItReceives(t *testing.T) {
 		"a damaged backup":   {"backup", withoutALine(backup), l.pass, false},
 		"another passphrase": {"backup", string(backup), other, false},
 		"a move":             {"move out --yes", string(moved), l.pass, true},
+		"only the keys":      {"move out --yes", string(backup), l.pass, false},
 		"damaged keys":       {"move out --yes", withoutALine(moved), l.pass, false},
 		"a cut vote log":     {"move out --yes", string(moved[:len(backup)+25]), l.pass, false},
 		"a cut end":          {"move out --yes", string(moved[:len(moved)-3]), l.pass, false},

@@ -66,7 +66,7 @@ func TestTheAkashPage(t *testing.T) {
 	)
 
 	env := []string{"NET=" + home, "NODE=" + joining[1], "HASH=" + joining[2]}
-	api := page{"akash.md", "practice", env, 10, []string{
+	api := page{"akash.md", "practice", env, 11, []string{
 		"holds what a node needs", "$2.96 a month", "nothing has changed", "Leased from " + practice.Cheap,
 		"Deployment 1001 runs.", "healthy, height", `"level":"INFO"`, "is settled",
 		"backup.txt has the keys of deployment 1001", "The keys of", "Gives deployment 1001 the file as it is now",

@@ -178,7 +178,11 @@ rm() { echo "ran rm" >&2; }
 	list := blocks(string(text))
 	move := list[slices.IndexFunc(list, func(b block) bool { return strings.Contains(b.commands, "akash move out") })]
 
-	for _, step := range []string{"sdl", "deploy", "move out", "move in", "close"} {
+	if strings.Contains(move.commands, "akash close") {
+		t.Errorf("got\n%s\nwant the old lease to stay until the reader has checked the history", move.commands)
+	}
+
+	for _, step := range []string{"sdl", "deploy", "move out", "move in"} {
 		cmd := exec.Command("sh", "-c", stubs+move.commands)
 		cmd.Dir = t.TempDir()
 		cmd.Env = []string{"FAILS=akash " + step}

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/node/records"
+	"github.com/phantom-paradox/paradox/node/statesync/movefile"
 )
 
 // A leaver is a shell with the files of a node that has moved out.
@@ -36,17 +37,38 @@ func TestKeysWithoutAVoteLogDoNotInheritAWaiver(t *testing.T) {
 	t.Parallel()
 
 	l := newLeaver(t)
-	for _, command := range [][]string{{"keys", "restore"}, {"move", "in"}} {
-		home := filepath.Join(l.home, command[0])
-		l.expect(exitOK, "", "move", "in", l.moved, "--home", home, "--passphrase-file", l.pass)
-		must(t, os.RemoveAll(filepath.Join(home, "keys"))) // It was killed before its last step.
+	home := filepath.Join(l.home, "new")
+	l.expect(exitOK, "", "move", "in", l.moved, "--home", home, "--passphrase-file", l.pass)
+	must(t, os.RemoveAll(filepath.Join(home, "keys"))) // It was killed before its last step.
 
-		l.expect(exitOK, "", append(command, l.backup, "--home", home, "--passphrase-file", l.pass)...)
-		_, loss, err := records.Silence(filepath.Join(home, "data"))
-		if err != nil || loss.Reason == "" || loss.Waiver != records.NoWaiver {
-			t.Errorf("%s: got the loss %+v, %v, want one without a waiver", command, loss, err)
+	l.expect(exitOK, "", "keys", "restore", l.backup, "--home", home, "--passphrase-file", l.pass)
+	_, loss, err := records.Silence(filepath.Join(home, "data"))
+	if err != nil || loss.Reason == "" || loss.Waiver != records.NoWaiver {
+		t.Errorf("got the loss %+v, %v, want one without a waiver", loss, err)
+	}
+}
+
+func TestWhatAKilledMoveOutLeavesIsNoMove(t *testing.T) {
+	t.Parallel()
+
+	l := newLeaver(t)
+	whole, err := os.ReadFile(l.moved)
+	must(t, err)
+
+	const advice = "run `paradox move out` again"
+
+	keysEnd := bytes.Index(whole, []byte(movefile.Magic))
+	for _, end := range []int{0, 5, keysEnd + 5, len(whole) - 1, keysEnd} {
+		must(t, os.WriteFile(filepath.Join(l.home, "cut"), whole[:end], 0o600))
+
+		l.in = string(whole[:end])
+		for _, line := range []string{"move in ./cut", "move in - --without-history", "akash move in ./cut"} {
+			l.expect(exitUsage, advice, l.words("%s --home ./new --passphrase-file ./pass", line)...)
 		}
 	}
+
+	l.expect(exitOK, "The keys of", l.words("move in ./node.move --home ./new --passphrase-file ./pass")...)
+	l.expect(exitOK, "The keys of", l.words("keys restore ./cut --home ./last-resort --passphrase-file ./pass")...)
 }
 
 // A copyingWriter copies a home when a command reports its result. The copy is what a kill then leaves.

@@ -56,7 +56,7 @@ func TestMoveOutRetiresNoNodeWhoseFileCannotBeWritten(t *testing.T) {
 	s.expect(exitOK, `"volume_bytes":`, s.words(out, "./node.move", "--dry-run --json")...)
 	s.expect(exitUsage, "delete it if an interrupted move", s.words(out, "./pass", "")...)
 
-	err := leavingFlags{}.checkTarget(filepath.Join(s.home, "node.move"), move.Room{File: 1 << 60})
+	err := leavingFlags{}.checkTarget(filepath.Join(s.home, "node.move"), move.Needs{File: 1 << 60})
 	if err == nil || !strings.Contains(err.Error(), "--without-history") {
 		t.Errorf("a file that is too large: got %v, want an error with the offer", err)
 	}

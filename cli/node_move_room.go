@@ -18,16 +18,23 @@ import (
 // leavingFlags are the flags that `move out` and `akash move out` share.
 type leavingFlags struct {
 	WithoutHistory bool `help:"Write only the keys, the votes, the state and the webhook's progress."`
-	DryRun         bool `help:"Only show how much room the move needs."`
+	DryRun         bool `help:"Only show how much room and which settings the move needs."`
+
+	To string `help:"The new home, or the one that has deployed it; stop if it lacks a setting." placeholder:"DIR"`
 }
 
 // arrivingFlags are the flags that `move in` and `akash move in` share.
 type arrivingFlags struct {
 	WithoutHistory bool `help:"Take only the keys, the votes, the state and the webhook's progress."`
+	WithoutDuties  bool `help:"Go on although this home lacks a setting of the old one, such as webhook.url."`
 }
 
-// describe says how much room a move needs.
-func (f leavingFlags) describe(w io.Writer, room move.Room) {
+// describe says how much room and which settings a move needs.
+func (f leavingFlags) describe(w io.Writer, room move.Needs) {
+	if len(room.Duties) > 0 {
+		fmt.Fprintf(w, "The new home needs these settings, whose values do not move: %s.\n", room.Duties)
+	}
+
 	if f.WithoutHistory {
 		fmt.Fprintln(w, "The history stays behind: the new home serves no earlier receipt.")
 
@@ -38,8 +45,20 @@ func (f leavingFlags) describe(w io.Writer, room move.Room) {
 		humanize.IBytes(room.File), humanize.IBytes(room.Volume))
 }
 
+// adviseOnData says when the data of the old node may go. what names that data.
+func (f leavingFlags) adviseOnData(w io.Writer, what string) {
+	if f.WithoutHistory {
+		fmt.Fprintf(w, "The file has no history, so keep %s until another node or an export has that.\n", what)
+
+		return
+	}
+
+	fmt.Fprintf(w, "Keep %s until the new node serves the history: try `paradox receipt verify` there with an old "+
+		"payment.\n", what)
+}
+
 // fileBytes returns about the size of the file, or 0 if that is not known.
-func (f leavingFlags) fileBytes(room move.Room) int64 {
+func (f leavingFlags) fileBytes(room move.Needs) int64 {
 	if f.WithoutHistory {
 		return 0
 	}
@@ -48,7 +67,7 @@ func (f leavingFlags) fileBytes(room move.Room) int64 {
 }
 
 // checkTarget returns an error if the file cannot be written, while the node still votes.
-func (f leavingFlags) checkTarget(path string, room move.Room) error {
+func (f leavingFlags) checkTarget(path string, room move.Needs) error {
 	if _, err := os.Lstat(path); err == nil {
 		return badInput("%s exists; name another file, or delete it if an interrupted move has left it", path)
 	}

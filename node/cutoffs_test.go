@@ -133,7 +133,7 @@ func TestAMoveCarriesTheCutoffs(t *testing.T) {
 			r.halt(0)
 			r.must(errors.Join(move.Check(bytes.NewReader(file.Bytes()), pass), os.RemoveAll(home.Home)))
 
-			_, _, err := move.InWithoutHistory(home, r.file, &file, pass)
+			_, _, err := move.Options{WithoutHistory: true}.In(home, r.file, &file, pass)
 			r.must(errors.Join(err, r.startConfig(0, r.config(0, false))))
 
 			if r.isMissingCutoffs() {

@@ -13,6 +13,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/config"
+	"github.com/phantom-paradox/paradox/node/statesync/duties"
 	"github.com/phantom-paradox/paradox/node/statesync/move"
 	"github.com/phantom-paradox/paradox/node/statesync/snapshot"
 	"github.com/phantom-paradox/paradox/storage"
@@ -90,6 +91,33 @@ func TestARetiredNodeLeavesItsPeersAndTakesNoIntents(t *testing.T) {
 	_, err := c.nodes[1].backend.Submit(t.Context(), []*intent.Signed{c.pay(a, b, 10)})
 	if !errors.Is(err, wire.ErrNotReady) {
 		t.Errorf("got %v, want %v", err, wire.ErrNotReady)
+	}
+}
+
+func TestAMoveKnowsTheDutiesThatOnlyTheNodeWasGiven(t *testing.T) {
+	c := newCluster(t, 1)
+
+	cfg := c.config(0, true)
+	cfg.Settings.Committee.RemoveAfter = "168h"
+
+	if err := c.startConfig(0, cfg); err != nil {
+		t.Fatal(err)
+	}
+
+	old := c.homeOf(0)
+
+	for _, state := range []string{"running", "stopped"} {
+		var file bytes.Buffer
+		if err := move.Out(t.Context(), old, c.file, quickSealing, &file); err != nil {
+			t.Fatal(err)
+		}
+
+		_, _, err := move.In(&config.Config{Home: t.TempDir()}, c.file, &file, someWords)
+		if !errors.Is(err, duties.ErrLacking) {
+			t.Errorf("%s: got %v, want %v", state, err, duties.ErrLacking)
+		}
+
+		c.halt(0)
 	}
 }
 

@@ -44,10 +44,7 @@ func (c *cluster) moveHome(i int, stopped, withHistory bool) {
 	cfg := c.config(i, false)
 	cfg.Settings.Home = filepath.Join(c.t.TempDir(), "volume")
 	pass := func(string) (string, error) { return "some words", nil }
-	in := move.In
-	if !withHistory {
-		in = move.InWithoutHistory
-	}
+	in := move.Options{WithoutHistory: !withHistory}.In
 	if _, _, err := in(cfg.Settings, c.file, &file, pass); err != nil {
 		c.t.Fatal(err)
 	}

@@ -183,3 +183,8 @@ func textOf(v any) string {
 	}
 	return fmt.Sprint(v)
 }
+
+// Copy sets the field in one configuration to its value in another.
+func (f *Field) Copy(to, from *Config) {
+	reflect.ValueOf(to).Elem().FieldByIndex(f.index).Set(reflect.ValueOf(from).Elem().FieldByIndex(f.index))
+}

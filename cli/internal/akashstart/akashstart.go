@@ -53,18 +53,50 @@ func Check(ctx context.Context, s *akash.SDL, parse RunParser, rented bool) (war
 	return warnings, nil
 }
 
+// argumentsOf returns the arguments that paradox gets in a service.
+func argumentsOf(svc akash.Service) ([]string, error) {
+	// As in Kubernetes, a command replaces both the image's entry point and its arguments.
+	switch {
+	case len(svc.Command) > 0 && path.Base(svc.Command[0]) != "paradox":
+		return nil, fmt.Errorf("command: is %q; the image has only /paradox", svc.Command[0])
+	case len(svc.Command) > 0:
+		return slices.Concat(svc.Command[1:], svc.Args), nil
+	case len(svc.Args) == 0:
+		return []string{"run", "--init"}, nil
+	}
+
+	return svc.Args, nil
+}
+
+// OwnSettings returns the settings that the operator has given to a service. A secret has its reference as its value,
+// so the result is not validated.
+func OwnSettings(svc akash.Service, parse RunParser) (*config.Loaded, error) {
+	args, err := argumentsOf(svc)
+	if err != nil {
+		return nil, err
+	}
+
+	flags, _, err := parse(args)
+	if err != nil {
+		return nil, fmt.Errorf("args: %w", err)
+	}
+
+	env := slices.DeleteFunc(slices.Clone(svc.Env), akash.IsUsualVariable)
+
+	c, err := config.LoadWithoutFile(config.Sources{Flags: flags, Environ: env}, nil)
+	if c == nil {
+		return nil, err
+	}
+
+	return c, nil
+}
+
 // settingsOf runs a service's arguments and variables through the node's own parser. Variables that
 // refer to secrets have no value here; their names are returned.
 func settingsOf(svc akash.Service, parse RunParser) (c *config.Loaded, secrets []string, err error) {
-	// As in Kubernetes, a command replaces both the image's entry point and its arguments.
-	args := svc.Args
-	switch {
-	case len(svc.Command) > 0 && path.Base(svc.Command[0]) != "paradox":
-		return nil, nil, fmt.Errorf("command: is %q; the image has only /paradox", svc.Command[0])
-	case len(svc.Command) > 0:
-		args = slices.Concat(svc.Command[1:], args)
-	case len(args) == 0:
-		args = []string{"run", "--init"}
+	args, err := argumentsOf(svc)
+	if err != nil {
+		return nil, nil, err
 	}
 
 	flags, getsKeys, err := parse(args)

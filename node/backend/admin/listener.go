@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/phantom-paradox/paradox/node/statesync/cutoffs"
+	"github.com/phantom-paradox/paradox/node/statesync/duties"
 	"github.com/phantom-paradox/paradox/node/statesync/homeproof"
 	"github.com/phantom-paradox/paradox/node/statesync/movefile"
 	"github.com/phantom-paradox/paradox/wire"
@@ -32,7 +33,7 @@ func (op *Operator) AdminHandler() http.Handler {
 	mux.HandleFunc("/debug/pprof/trace", pprof.Trace)
 	mux.HandleFunc("GET /snapshot", op.fromHome(op.serveSnapshot))
 	mux.HandleFunc("POST /history", op.serveHistory)
-	mux.HandleFunc("POST /move/retire", op.fromHome(op.serveRetire))
+	mux.HandleFunc("POST "+movefile.RetireRoute, op.fromHome(op.serveRetire))
 	mux.HandleFunc("GET /move", op.fromHome(op.serveMove))
 	mux.HandleFunc("GET /cutoffs", op.fromHome(op.serveCutoffs))
 	mux.Handle("/metrics", promhttp.HandlerFor(op.Metrics.Registry, promhttp.HandlerOpts{}))
@@ -99,7 +100,7 @@ func (op *Operator) serveSnapshot(w http.ResponseWriter, r *http.Request) {
 
 // serveMove writes what follows the keys in the move file of a retired node.
 func (op *Operator) serveMove(w http.ResponseWriter, r *http.Request) {
-	home := movefile.Home{Dir: op.Settings.Home, Store: op.Store, File: op.File}
+	home := movefile.Home{Settings: op.Settings, Duties: duties.Of(op.Settings), Store: op.Store, File: op.File}
 	withHistory := !r.URL.Query().Has(movefile.WithoutHistory)
 
 	op.serveStream(w, r, func(out io.Writer) error { return home.Write(out, withHistory) })

@@ -20,7 +20,27 @@ func Check(r io.Reader, pass keys.Passphrase) error {
 		return err
 	}
 
-	if isVersion1(in) {
+	return checkBody(in)
+}
+
+// CheckLength is Check without the passphrase, so it does not open the keys.
+func CheckLength(r io.Reader) error {
+	in := bufio.NewReader(r)
+	if _, err := ReadKeys(in); err != nil {
+		return err
+	}
+
+	return checkBody(in)
+}
+
+// checkBody reads what follows the keys.
+func checkBody(in *bufio.Reader) error {
+	isOld, err := isVersion1(in)
+	if err != nil {
+		return err
+	}
+
+	if isOld {
 		return checkVersion1(in)
 	}
 
@@ -29,9 +49,10 @@ func Check(r io.Reader, pass keys.Passphrase) error {
 		return err
 	}
 
-	skip := func([]byte) error { return nil }
 	if err := body.Essentials(skip); err != nil {
 		return err
 	}
 	return body.History(skip)
 }
+
+func skip([]byte) error { return nil }

@@ -39,7 +39,7 @@ func words(string) (string, error) { return "some words", nil }
 var quickSealing = Sealing{Passphrase: "some words", Work: 4}
 
 func newHome(tb testing.TB) *config.Config {
-	return &config.Config{Home: filepath.Join(tb.TempDir(), "home")}
+	return &config.Config{Home: filepath.Join(tb.TempDir(), "home"), Webhook: config.Webhook{URL: "https://shop.example"}}
 }
 
 // oldHome returns a home with keys, a webhook's progress, and a history of about that many bytes. Half of them are in
@@ -111,7 +111,7 @@ func TestAHistoryThatDoesNotFitCanStayBehind(t *testing.T) {
 	file, f := fileOfHome(t, 1<<20)
 	home := newHome(t)
 
-	huge := withBytes(t, file, 1<<60)
+	huge := withHeader(t, file, func(h *movefile.Header) { h.Bytes = 1 << 60 })
 
 	_, _, err := In(home, f, bytes.NewReader(huge), words)
 	if !errors.Is(err, ErrNoRoom) || !strings.Contains(err.Error(), "--without-history") {
@@ -122,7 +122,7 @@ func TestAHistoryThatDoesNotFitCanStayBehind(t *testing.T) {
 		t.Errorf("got %q, want neither keys nor data", left)
 	}
 
-	_, _, err = InWithoutHistory(home, f, bytes.NewReader(huge), words)
+	_, _, err = Options{WithoutHistory: true}.In(home, f, bytes.NewReader(huge), words)
 	sure(0, err)
 	wantArrived(t, home, false)
 }
@@ -174,8 +174,8 @@ func TestAFileOfAnotherNetworkIsRefused(t *testing.T) {
 	}
 }
 
-// withBytes returns a file whose header states another size of the database.
-func withBytes(t *testing.T, file []byte, size uint64) []byte {
+// withHeader returns a file with a changed header.
+func withHeader(t *testing.T, file []byte, change func(*movefile.Header)) []byte {
 	t.Helper()
 
 	sealed, chunks, _ := bytes.Cut(file, []byte(movefile.Magic))
@@ -189,7 +189,7 @@ func withBytes(t *testing.T, file []byte, size uint64) []byte {
 			var header movefile.Header
 
 			sure(0, cbor.Unmarshal(content, &header))
-			header.Bytes = size
+			change(&header)
 			content = sure(cbor.Marshal(header))
 		}
 

@@ -1,5 +1,6 @@
 // Package move takes a node from one home to another, for instance when its provider takes the machine back. Its file
-// has the keys, sealed with a passphrase, the vote log, the webhook's progress and the database (docs/spec/move.md).
+// has the keys, sealed with a passphrase, the vote log, the webhook's progress and the database, and it names the
+// settings that the new home needs (docs/spec/move.md).
 //
 // The old home votes no more before the keys leave it. The new one is silent for a height if the other
 // members can decide without it, since the file may have been taken in before; otherwise it relies on the log.
@@ -17,6 +18,7 @@ import (
 	"filippo.io/age/armor"
 
 	"github.com/phantom-paradox/paradox/internal/httpclient"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
@@ -89,22 +91,35 @@ func parseRefusal(body []byte) error {
 	return errors.New(text)
 }
 
+// Incomplete returns the error of input that ends before its state begins, for a reason such as "it is empty".
+func Incomplete(reason error) error {
+	return usererr.Mark(keys.ErrDamaged, fmt.Errorf("the file is not a whole move: %w; run `paradox move out` again in "+
+		"the old home. Only if that home is gone, use `paradox keys restore`, which brings the keys but no state, "+
+		"history, votes, waiting intents or webhook's progress", reason))
+}
+
 // ReadKeys reads the sealed keys with which a file begins, up to their last line. No two files have the same.
 func ReadKeys(in *bufio.Reader) ([]byte, error) {
 	var text []byte
-	for len(text) < maxKeys && !bytes.HasSuffix(text, []byte(armor.Footer+"\n")) {
+	for !bytes.HasSuffix(text, []byte(armor.Footer+"\n")) {
 		line, err := in.ReadSlice('\n')
-		text = append(text, line...)
-		if err != nil {
-			return nil, fmt.Errorf("%w: it does not begin with keys, as `paradox move out` writes them", keys.ErrDamaged)
+		if text = append(text, line...); err != nil || len(text) > maxKeys {
+			return nil, Incomplete(errors.New("it does not begin with sealed keys"))
 		}
 	}
 	return text, nil
 }
 
-// isVersion1 reports whether what follows the keys is of version 1, whose reader also reports a failure to read.
-func isVersion1(in *bufio.Reader) bool {
-	next, _ := in.Peek(len(movefile.Magic))
+// isVersion1 reports whether what follows the keys is of version 1. Keys alone are what a killed Out leaves.
+func isVersion1(in *bufio.Reader) (bool, error) {
+	next, err := in.Peek(len(movefile.Magic))
 
-	return string(next) != movefile.Magic
+	switch {
+	case errors.Is(err, io.EOF):
+		return false, Incomplete(errors.New("it has only the keys"))
+	case err != nil:
+		return false, Incomplete(fmt.Errorf("only the keys have arrived: %w", err))
+	}
+
+	return string(next) != movefile.Magic, nil
 }

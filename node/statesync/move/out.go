@@ -12,6 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/history/retention"
 	"github.com/phantom-paradox/paradox/node/keys"
 	"github.com/phantom-paradox/paradox/node/records"
+	"github.com/phantom-paradox/paradox/node/statesync/duties"
 	"github.com/phantom-paradox/paradox/node/statesync/movefile"
 	"github.com/phantom-paradox/paradox/storage"
 )
@@ -23,19 +24,30 @@ type Sealing struct {
 	Work       int             // Work is the scrypt work factor: keys.SealWork outside tests.
 }
 
-// Room is the space that a move with the history needs, in bytes.
-type Room struct {
+// Needs are what a move needs elsewhere. The sizes are in bytes, and include the history.
+type Needs struct {
 	// File is about the size of the file.
 	File uint64 `json:"file_bytes"`
 	// Volume is the free space that the new home needs to keep the whole history.
 	Volume uint64 `json:"volume_bytes"`
+	// Duties are the settings that the new home needs.
+	Duties duties.List `json:"duties"`
 }
 
-// Measure returns the room that the move of a home needs. It changes nothing, and the node may run.
-func Measure(c *config.Config) (Room, error) {
+// Measure returns what the move of a home needs. It changes nothing, and the node may run.
+func Measure(c *config.Config) (Needs, error) {
+	if err := checkLinks(c); err != nil {
+		return Needs{}, err
+	}
+
+	had, err := duties.OfHome(c)
+	if err != nil {
+		return Needs{}, err
+	}
+
 	size, err := storage.DiskBytes(c.DataDir())
 
-	return Room{File: size, Volume: retention.RoomFor(size)}, err
+	return Needs{File: size, Volume: retention.RoomFor(size), Duties: had}, err
 }
 
 // Out ends the votes of a home's node for good, and writes its keys and its whole database. The node may run.
@@ -44,7 +56,7 @@ func Out(ctx context.Context, c *config.Config, f *network.File, s Sealing, w io
 	return departure{home: c, file: f, withHistory: true}.leave(ctx, s, w)
 }
 
-// OutWithoutHistory is Out for a file that has only what InWithoutHistory takes.
+// OutWithoutHistory is Out for a file that has only what a node needs to continue.
 func OutWithoutHistory(ctx context.Context, c *config.Config, f *network.File, s Sealing, w io.Writer) error {
 	return departure{home: c, file: f}.leave(ctx, s, w)
 }
@@ -57,6 +69,11 @@ type departure struct {
 }
 
 func (d departure) leave(ctx context.Context, s Sealing, w io.Writer) error {
+	needs, err := Measure(d.home)
+	if err != nil {
+		return err
+	}
+
 	sealed, err := keys.Backup(d.home.KeyDir(), s.Ask, s.Passphrase, s.Work)
 	if err != nil {
 		return err
@@ -67,7 +84,7 @@ func (d departure) leave(ctx context.Context, s Sealing, w io.Writer) error {
 	}
 
 	if errors.Is(err, storage.ErrLocked) {
-		err = ask(ctx, d.home, http.MethodPost, "/move/retire", io.Discard)
+		err = ask(ctx, d.home, http.MethodPost, movefile.RetireRoute, io.Discard)
 	}
 
 	if err != nil {
@@ -75,7 +92,7 @@ func (d departure) leave(ctx context.Context, s Sealing, w io.Writer) error {
 	}
 
 	if _, err = w.Write(sealed); err == nil {
-		err = d.writeBody(ctx, w)
+		err = d.writeBody(ctx, needs.Duties, w)
 	}
 
 	if err != nil {
@@ -86,10 +103,10 @@ func (d departure) leave(ctx context.Context, s Sealing, w io.Writer) error {
 }
 
 // writeBody writes what follows the keys: from the data directory or, while the node runs, from its listener.
-func (d departure) writeBody(ctx context.Context, w io.Writer) error {
+func (d departure) writeBody(ctx context.Context, had duties.List, w io.Writer) error {
 	store, err := storage.OpenToExport(d.home.DataDir())
 	if err == nil {
-		home := movefile.Home{Dir: d.home.Home, Store: store, File: d.file}
+		home := movefile.Home{Settings: d.home, Duties: had, Store: store, File: d.file}
 
 		return errors.Join(home.Write(w, d.withHistory), store.Close())
 	}

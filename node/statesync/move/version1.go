@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 
 	"github.com/phantom-paradox/paradox/network"
@@ -20,7 +19,7 @@ import (
 const (
 	votesMagic  = "paradox/votes/1\n"
 	heightMagic = "paradox/open/1\n"
-	// noState stands in place of the snapshot if nothing was settled. A file may also end with the keys.
+	// noState stands in place of the snapshot if nothing was settled.
 	noState = "paradox/no-state\n"
 
 	// maxVotes bounds the vote log. It has the votes of one height, at most 40 kB for each view.
@@ -47,6 +46,16 @@ func readHeight(in *bufio.Reader) (*unsettled.Height, error) {
 	return h, nil
 }
 
+// isSnapshotNext reports whether a snapshot follows, and not noState. A whole file has one of the two.
+func isSnapshotNext(in *bufio.Reader) (bool, error) {
+	next, err := in.Peek(len(noState)) // A snapshot is longer.
+	if err != nil {
+		return false, Incomplete(fmt.Errorf("reading its state: %w", err))
+	}
+
+	return string(next) != noState, nil
+}
+
 // inVersion1 is In for the rest of a file of version 1.
 func inVersion1(
 	c *config.Config, f *network.File, in *bufio.Reader, sealed []byte, pass keys.Passphrase,
@@ -61,14 +70,14 @@ func inVersion1(
 		return nil, nil, err
 	}
 
-	next, err := in.Peek(len(noState)) // A snapshot is longer.
-	if err != nil && !errors.Is(err, io.EOF) {
-		return nil, nil, fmt.Errorf("reading the state: %w", err)
+	hasState, err := isSnapshotNext(in)
+	if err != nil {
+		return nil, nil, err
 	}
 
 	var state *os.File
 
-	if len(next) > 0 && string(next) != noState {
+	if hasState {
 		var discard func()
 		if state, discard, err = spoolState(c, f, in); err != nil {
 			return nil, nil, err
@@ -117,17 +126,12 @@ func checkVersion1(in *bufio.Reader) error {
 		}
 	}
 
-	height, err := readHeight(in)
-	if err != nil {
+	if _, err := readHeight(in); err != nil {
 		return err
 	}
 
-	// The snapshot's reader reports a failure to read. A release without frames may end with the keys.
-	next, err := in.Peek(len(noState))
-	hasEnded := len(next) == 0 && errors.Is(err, io.EOF)
-
-	if string(next) == noState || (hasEnded && votes == nil && height == nil) {
-		return nil
+	if hasState, err := isSnapshotNext(in); err != nil || !hasState {
+		return err
 	}
 
 	return snapshot.Check(in)

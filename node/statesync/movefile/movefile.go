@@ -8,14 +8,21 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
+	"path/filepath"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
+	"github.com/phantom-paradox/paradox/node/statesync/duties"
 	"github.com/phantom-paradox/paradox/storage"
 )
 
 // Magic follows the keys. It is no longer than anything that does in version 1, so a reader can wait for it.
 const Magic = "paradox/move/2\n"
+
+// RetireRoute is the path at which the operator's listener retires its node. The number keeps a command from retiring a
+// running node of a release that can still acknowledge an intent after its file is written.
+const RetireRoute = "/move/retire/2"
 
 // WithoutHistory is the query with which the operator's listener leaves the history out.
 const WithoutHistory = "without-history"
@@ -46,7 +53,27 @@ type Header struct {
 	Votes []byte `cbor:"votes,omitempty"`
 	// Webhook has the webhook's files by their names.
 	Webhook map[string][]byte `cbor:"webhook,omitempty"`
+	// Catalogues is the content of the file at CataloguePath. The new node fetches the catalogues themselves again.
+	Catalogues []byte `cbor:"catalogues,omitempty"`
+	// Duties is nil in a file of a release that did not list them.
+	Duties duties.List `cbor:"duties"`
 }
+
+// ShownDuties returns the listed duties or, without a list, those that the webhook's files show.
+func (h *Header) ShownDuties() duties.List {
+	if h.Duties != nil {
+		return h.Duties
+	}
+
+	return duties.ShownByFiles(func(name string) bool {
+		_, isCarried := h.Webhook[name]
+
+		return isCarried
+	})
+}
+
+// CataloguePath returns the file in which a node notes the editions of its catalogues, and the cards that have changed.
+func CataloguePath(c *config.Config) string { return filepath.Join(c.CatalogueDir(), "state.json") }
 
 // A checksum is the CRC-32C of all chunks so far, without their checksums. So it also shows a missing chunk.
 type checksum uint32
@@ -98,5 +125,5 @@ func readError(err error) error {
 		return damaged("it is cut short")
 	}
 
-	return fmt.Errorf("reading the file: %w", err)
+	return fmt.Errorf("reading the file: %w; send the whole file again", err)
 }

@@ -14,7 +14,9 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/admission"
 	"github.com/phantom-paradox/paradox/node/batch"
+	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/records"
+	"github.com/phantom-paradox/paradox/node/statesync/duties"
 	"github.com/phantom-paradox/paradox/node/statesync/snapshot"
 	"github.com/phantom-paradox/paradox/node/webhook"
 	"github.com/phantom-paradox/paradox/storage"
@@ -22,9 +24,10 @@ import (
 
 // A Home is that of a retired node, which may run.
 type Home struct {
-	Dir   string
-	Store *storage.Store
-	File  *network.File
+	Settings *config.Config
+	Duties   duties.List
+	Store    *storage.Store
+	File     *network.File
 }
 
 // Write writes the home, with its database as of one moment.
@@ -89,15 +92,21 @@ func (h Home) header(withHistory bool) ([]byte, error) {
 
 	header := Header{
 		Network: h.File.Hash(), HasHistory: withHistory, Bytes: size, Votes: votes, Webhook: map[string][]byte{},
+		Duties: h.Duties,
 	}
 
 	for _, name := range webhook.HomeFiles() {
-		text, err := bounded.ReadFile(filepath.Join(h.Dir, name), maxChunk)
+		text, err := bounded.ReadFile(filepath.Join(h.Settings.Home, name), maxChunk)
 		if err == nil {
 			header.Webhook[name] = text
 		} else if !errors.Is(err, fs.ErrNotExist) {
 			return nil, fmt.Errorf("reading the webhook's progress: %w", err)
 		}
+	}
+
+	header.Catalogues, err = bounded.ReadFile(CataloguePath(h.Settings), maxChunk)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("reading the notes on catalogues: %w", err)
 	}
 
 	return cbor.Marshal(header)
@@ -126,8 +135,16 @@ func (h Home) essentialKeys(moment *storage.Snapshot) (storage.Keys, error) {
 		return nil, err
 	}
 
-	return slices.Concat(storage.SchemaKeys(), state, book, blocks, storage.BucketKeys(poolBucket)), nil
+	return slices.Concat(
+		storage.SchemaKeys(), state, book, blocks,
+		storage.BucketKeys(poolBucket), storage.BucketKeys(approvalBucket), storage.BucketKeys(successorBucket),
+	), nil
 }
 
-// poolBucket has the intents that wait. Its name is part of the format of a data directory.
-const poolBucket = "pool"
+// These buckets have what a node has acknowledged, and what no height has yet: the intents that wait, the approvals of
+// changes, and the statements on a successor. Their names are part of the format of a data directory.
+const (
+	poolBucket      = "pool"
+	approvalBucket  = "council"
+	successorBucket = "successor"
+)
