@@ -124,7 +124,8 @@ func (c *Container) Restore(ctx context.Context, passphrase string, backup io.Re
 	}
 
 	in := io.MultiReader(bytes.NewReader(text), passphraseLines(passphrase))
-	return c.give(ctx, passphrase, text, in, "keys", "restore", "-", "--passphrase-file", "/dev/stdin")
+	_, err = c.give(ctx, passphrase, text, in, "keys", "restore", "-", "--passphrase-file", "/dev/stdin")
+	return err
 }
 
 // MoveIn gives what MoveOut or `paradox move out` has written to a node that waits for keys.
@@ -144,19 +145,30 @@ func (c *Container) MoveIn(ctx context.Context, passphrase string, file io.Reade
 	}
 
 	in := io.MultiReader(strings.NewReader(passphrase+"\n"), bytes.NewReader(head), file)
-	return c.give(ctx, passphrase, keys, in, c.move.words("move", "in", "-")...)
-}
-
-// give runs a command that stores the sealed keys in its input. It also succeeds if the node has these very
-// keys already, as it does when only the result of an earlier attempt was lost. Keys are stored last, so
-// that attempt was complete.
-func (c *Container) give(ctx context.Context, passphrase string, keys []byte, in io.Reader, args ...string) error {
-	err := c.run(ctx, in, io.Discard, args...)
-	exit, exited := errors.AsType[*ExitError](err)
-	if err == nil || exited && exit.Code != exitInUse || ctx.Err() != nil {
+	hadKeys, err := c.give(ctx, passphrase, keys, in, c.move.words("move", "in", "-")...)
+	if err != nil || !hadKeys {
 		return err
 	}
 
+	return c.checkSource(ctx, keys)
+}
+
+// give runs a command that stores the sealed keys in its input. It also succeeds, with hadKeys, if the node has these
+// very keys already, as it does when only the result of an earlier attempt was lost.
+func (c *Container) give(
+	ctx context.Context, passphrase string, keys []byte, in io.Reader, args ...string,
+) (hadKeys bool, _ error) {
+	err := c.run(ctx, in, io.Discard, args...)
+	if exit, exited := errors.AsType[*ExitError](err); err == nil || exited && exit.Code != exitInUse || ctx.Err() != nil {
+		return false, err
+	}
+
+	return true, c.compareKeys(ctx, passphrase, keys, err)
+}
+
+// compareKeys returns nil if the node has some sealed keys, and otherwise explains the failure to store them.
+func (c *Container) compareKeys(ctx context.Context, passphrase string, keys []byte, err error) error {
+	_, exited := errors.AsType[*ExitError](err)
 	has, unknown := c.presentKeys(ctx, passphrase)
 	sent := unseal(keys, passphrase)
 	held := unseal(has, passphrase)

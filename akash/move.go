@@ -3,8 +3,13 @@ package akash
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
 	"io"
 	"strings"
+
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // maxRoomAnswer bounds the answer of a dry run, which has two numbers and the names of a few settings.
@@ -61,4 +66,21 @@ func (c *Container) MoveRoom(ctx context.Context) ([]byte, error) {
 	})
 
 	return answer.Bytes(), err
+}
+
+// checkSource returns an error unless the file that begins with some sealed keys has brought the node. Equal keys do
+// not show that: the node may have them from a backup, or be the one that has written the file.
+func (c *Container) checkSource(ctx context.Context, keys []byte) error {
+	answer, err := c.MoveRoom(ctx)
+	if err != nil {
+		return fmt.Errorf("asking the node where its keys are from: %w; keep both leases, and run this again", err)
+	}
+
+	var node struct{ Source string }
+	if json.Unmarshal(answer, &node) == nil && node.Source == fmt.Sprintf("%x", sha256.Sum256(keys)) {
+		return nil
+	}
+
+	return usererr.InUse.Errorf("the node has these keys, but not from this file, so it has taken none of the state; "+
+		"pass --home with a home whose node waits for keys, and make sure that deployment %s does not vote", c.DSeq())
 }

@@ -2,6 +2,7 @@ package akash
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
@@ -191,9 +192,11 @@ func TestKeysThatTheNodeHasAlreadyCountAsGiven(t *testing.T) {
 
 	const done = `f{"exit_code":0}`
 	refused := []string{"ea key is there already", `f{"exit_code":5}`}
+	source := fmt.Sprintf(`d{"source":"%x"}`, sha256.Sum256(sealed.Bytes()))
 
 	for says, turns := range map[string][][]string{
-		"<nil>":                {refused, {"g"}, {`f{"exit_code":2}`}, {"d" + sealed.String(), done}},
+		"<nil>":                {refused, {"g"}, {`f{"exit_code":2}`}, {"d" + sealed.String(), done}, {source, done}},
+		"not from this file":   {refused, {"d" + sealed.String(), done}, {`d{"source":"other"}`, done}},
 		"run this again":       {refused, {"g"}},
 		"--await-keys":         {refused, {"d" + sealedText(t, "others").String(), done}},
 		"backup does not open": {refused, {"d" + someKeys, done}},

@@ -110,6 +110,7 @@ func TestADeployedNodeKeepsItsWebhookOrDoesNotMove(t *testing.T) {
 
 	deploysNew("--secrets --home ./cloud")
 	o.gets(exitOK, "until the new node serves the history", out)
+	o.gets(exitInUse, "not from this file", "akash move in ./node.move --home ./cloud --passphrase-file ./pass")
 	o.does("akash move in ./node.move --home ./new --passphrase-file ./pass")
 	o.does("akash close --home ./cloud --yes")
 	isTold("order-3")

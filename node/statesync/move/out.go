@@ -32,6 +32,8 @@ type Needs struct {
 	Volume uint64 `json:"volume_bytes"`
 	// Duties are the settings that the new home needs.
 	Duties duties.List `json:"duties"`
+	// Source identifies the file that has brought the node to this home, if one has.
+	Source string `json:"source,omitempty"`
 }
 
 // Measure returns what the move of a home needs. It changes nothing, and the node may run.
@@ -47,7 +49,7 @@ func Measure(c *config.Config) (Needs, error) {
 
 	size, err := storage.DiskBytes(c.DataDir())
 
-	return Needs{File: size, Volume: retention.RoomFor(size), Duties: had}, err
+	return Needs{File: size, Volume: retention.RoomFor(size), Duties: had, Source: sourceOf(c)}, err
 }
 
 // Out ends the votes of a home's node for good, and writes its keys and its whole database. The node may run.

@@ -107,7 +107,11 @@ func inVersion1(
 			}
 		}
 
-		return importVotes(c, votes)
+		if err := importVotes(c, votes); err != nil {
+			return err
+		}
+
+		return noteSource(c, sealed)
 	})
 
 	return k, info, err
