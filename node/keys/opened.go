@@ -1,12 +1,5 @@
 package keys
 
-import (
-	"os"
-	"path/filepath"
-
-	"github.com/phantom-paradox/paradox/internal/usererr"
-)
-
 // An Opened is a backup whose passphrase was right. It is for a caller with long work to do before it stores the keys.
 type Opened struct {
 	files map[string]string // files has the texts of the key files by their names.
@@ -22,19 +15,11 @@ func Open(backup []byte, ask Passphrase) (*Opened, error) {
 	return &Opened{files: all}, nil
 }
 
-// RestoreAfter calls prepare, and then writes the keys to a home that has none, in one step. If dir is a link, it stays,
-// and the keys go to its target, which must exist.
+// RestoreAfter calls prepare, and then writes the keys to a home that has none, in one step.
 func (o *Opened) RestoreAfter(dir string, prepare func() error) (k *Keys, err error) {
-	target := dir
-	if named, notLink := os.Readlink(filepath.Clean(dir)); notLink == nil {
-		if target, err = filepath.EvalSymlinks(dir); err != nil {
-			return nil, usererr.Input.Errorf("%s is a link to %s, which cannot be reached: %w", dir, named, err)
-		}
-	}
-
 	err = exclusively(dir, func() (err error) {
 		if err = prepare(); err == nil {
-			k, err = replace(target, o.files)
+			k, err = replace(dir, o.files)
 		}
 
 		return err
