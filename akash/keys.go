@@ -159,7 +159,8 @@ func (c *Container) give(
 	ctx context.Context, passphrase string, keys []byte, in io.Reader, args ...string,
 ) (hadKeys bool, _ error) {
 	err := c.run(ctx, in, io.Discard, args...)
-	if exit, exited := errors.AsType[*ExitError](err); err == nil || exited && exit.Code != exitInUse || ctx.Err() != nil {
+	exit, exited := errors.AsType[*ExitError](err)
+	if err == nil || (exited && exit.Code != exitInUse) || ctx.Err() != nil {
 		return false, err
 	}
 

@@ -47,8 +47,9 @@ func TestTheFileOfAWaitingNodeHasTheSettingsOfTheDeployment(t *testing.T) {
 	usual := s.env
 
 	s.env = append(slices.Clone(usual), someWebhookSecret)
-	file := s.writeSDL("--no-ip", "--secrets", "--history-archive", "--api-rate=50", "--webhook-url=https://shop.example",
-		"--webhook-wallets=11111111111111111111111111111112", "--p2p-announce=/ip4/192.0.2.1/tcp/1")
+	file := s.writeSDL("--no-ip", "--secrets", "--history-archive", "--api-rate=50",
+		"--webhook-url=https://shop.example", "--webhook-wallets=11111111111111111111111111111112",
+		"--p2p-announce=/ip4/192.0.2.1/tcp/1")
 	s.expect(exitOK, "runs", "akash", "deploy", file, "--window=1ns", "--wait=1ns", "--yes")
 
 	s.env = usual

@@ -59,7 +59,8 @@ func (k Keeper) BeforeRequest(ctx context.Context) error {
 }
 
 // BeforeRisk copies the keys of a node that may be a member, before a step that can lose them. Unless the operator goes
-// on withoutCopy, a failure is an error if the node isSound, or if only its image is too old. Otherwise it is a warning.
+// on withoutCopy, a failure is an error if the node isSound, or if only its image is too old. Otherwise it is a
+// warning.
 func (k Keeper) BeforeRisk(ctx context.Context, node akash.Survey, isSound, withoutCopy bool) (*Copy, string, error) {
 	kept, err := k.keep(ctx, node, node.Role.MayBeMember())
 	exit, hasExited := errors.AsType[*akash.ExitError](err)
@@ -68,8 +69,8 @@ func (k Keeper) BeforeRisk(ctx context.Context, node akash.Survey, isSound, with
 	case err == nil:
 		return kept, "", nil
 	case hasExited && exit.IsOlderImage() && !withoutCopy:
-		return nil, "", usererr.Check.Errorf("the node's image is too old to copy its keys into this home. Nothing has " +
-			"changed: save them with `paradox akash backup`, and then pass --without-copy")
+		return nil, "", usererr.Check.Errorf("the node's image is too old to copy its keys into this home. " +
+			"Nothing has changed: save them with `paradox akash backup`, and then pass --without-copy")
 	case isSound && !withoutCopy, ctx.Err() != nil:
 		return nil, "", fmt.Errorf("%w. Nothing has changed: run this again, or pass --without-copy if you have a "+
 			"backup or accept the loss of the keys", err)

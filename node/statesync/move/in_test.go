@@ -39,7 +39,9 @@ func words(string) (string, error) { return "some words", nil }
 var quickSealing = Sealing{Passphrase: "some words", Work: 4}
 
 func newHome(tb testing.TB) *config.Config {
-	return &config.Config{Home: filepath.Join(tb.TempDir(), "home"), Webhook: config.Webhook{URL: "https://shop.example"}}
+	hook := config.Webhook{URL: "https://shop.example"}
+
+	return &config.Config{Home: filepath.Join(tb.TempDir(), "home"), Webhook: hook}
 }
 
 // oldHome returns a home with keys, a webhook's progress, and a history of about that many bytes. Half of them are in

@@ -64,7 +64,8 @@ func TestNoPrefixOfAFileMovesIn(t *testing.T) {
 
 			_, _, err := options.In(home, s.network, cut, words)
 			if left := sure(filepath.Glob(filepath.Join(home.Home, "*", "*"))); err == nil || len(left) > 0 {
-				t.Fatalf("%s, %d of %d bytes: got %v and %q, want an error and an empty home", name, end, len(s.file), err, left)
+				t.Fatalf("%s, %d of %d bytes: got %v and %q, want an error and an empty home",
+					name, end, len(s.file), err, left)
 			}
 		}
 

@@ -17,9 +17,11 @@ const sourceName = "MOVED-FROM"
 
 // noteSource is the last step before the keys are stored.
 func noteSource(c *config.Config, sealed []byte) error {
+	source := fmt.Appendf(nil, "%x", sha256.Sum256(sealed))
+
 	err := os.MkdirAll(c.DataDir(), 0o700)
 	if err == nil {
-		err = atomicfile.Write(filepath.Join(c.DataDir(), sourceName), fmt.Appendf(nil, "%x", sha256.Sum256(sealed)), 0o600)
+		err = atomicfile.Write(filepath.Join(c.DataDir(), sourceName), source, 0o600)
 	}
 
 	if err != nil {
