@@ -49,6 +49,7 @@ func TestASoleMemberMovesUnderLoad(t *testing.T) {
 	w := &world{home: t.TempDir()}
 	m := newMover(t, w)
 	p := newPayers(t, w, m.dice)
+	p.every = 2 * payEvery // The load goes on while passphrases are opened, and all of it is checked in the end.
 	stop := p.run(t, m.dice)
 
 	for n := range moveCount {
@@ -74,9 +75,10 @@ func TestASoleMemberMovesUnderLoad(t *testing.T) {
 		t.Error(odd)
 	}
 
+	// The batches show the fate of all intents at once. Asking for each one would take minutes.
 	eventually(t, endWait, func(ctx context.Context) string {
-		if n := p.kept(ctx, t); n > 0 {
-			return fmt.Sprintf("%d of %d acknowledged intents are not settled; %s", n, len(p.acks), p.last)
+		if s, err := status(ctx, w.clients[0]); err != nil || s.Pool > 0 {
+			return fmt.Sprintf("got %+v, %v, want an empty pool", s, err)
 		}
 
 		return ""
@@ -87,7 +89,7 @@ func TestASoleMemberMovesUnderLoad(t *testing.T) {
 
 	for _, a := range p.acks {
 		if _, isInBatch := settled[a.id]; !isInBatch {
-			t.Errorf("%s: got no batch with it, want one", a.id)
+			t.Errorf("acknowledged intent %s: got no settled batch with it, want one", a.id)
 		}
 	}
 
