@@ -37,7 +37,9 @@ func scriptedInTurn(t *testing.T, turns ...[]string) (*world, *Container, *atomi
 		}
 		defer conn.Close()
 
-		_, _, _ = conn.ReadMessage() // The passphrase.
+		if !strings.Contains(r.URL.RawQuery, "--dry-run") {
+			_, _, _ = conn.ReadMessage() // The passphrase.
+		}
 		for _, f := range frames {
 			_ = conn.WriteMessage(websocket.BinaryMessage, []byte(f)) // The client may have had enough.
 		}
