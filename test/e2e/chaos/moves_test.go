@@ -55,13 +55,18 @@ func TestASoleMemberMovesUnderLoad(t *testing.T) {
 	for n := range moveCount {
 		enough := p.count() + acksPerHome
 
-		eventually(t, upWait, func(context.Context) string {
+		eventually(t, upWait, func(ctx context.Context) string {
 			if !m.node.running() {
 				t.Fatalf("before move %d: got a node that has exited with %d, want it to run", n+1, m.node.code)
 			}
 
 			if got := p.count(); got < enough {
 				return fmt.Sprintf("before move %d: got %d acknowledgements, want %d", n+1, got, enough)
+			}
+
+			// A member that has moved votes once a height has settled. Without that, the payers run out of nonces.
+			if s, err := status(ctx, w.clients[0]); err != nil || s.Voting != "voting" {
+				return fmt.Sprintf("before move %d: got %+v, %v, want a member that votes", n+1, s, err)
 			}
 
 			return ""
