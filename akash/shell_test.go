@@ -2,6 +2,7 @@ package akash
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
@@ -36,7 +37,9 @@ func scriptedInTurn(t *testing.T, turns ...[]string) (*world, *Container, *atomi
 		}
 		defer conn.Close()
 
-		_, _, _ = conn.ReadMessage() // The passphrase.
+		if !strings.Contains(r.URL.RawQuery, "--dry-run") {
+			_, _, _ = conn.ReadMessage() // The passphrase.
+		}
 		for _, f := range frames {
 			_ = conn.WriteMessage(websocket.BinaryMessage, []byte(f)) // The client may have had enough.
 		}
@@ -191,9 +194,11 @@ func TestKeysThatTheNodeHasAlreadyCountAsGiven(t *testing.T) {
 
 	const done = `f{"exit_code":0}`
 	refused := []string{"ea key is there already", `f{"exit_code":5}`}
+	source := fmt.Sprintf(`d{"source":"%x"}`, sha256.Sum256(sealed.Bytes()))
 
 	for says, turns := range map[string][][]string{
-		"<nil>":                {refused, {"g"}, {`f{"exit_code":2}`}, {"d" + sealed.String(), done}},
+		"<nil>":                {refused, {"g"}, {`f{"exit_code":2}`}, {"d" + sealed.String(), done}, {source, done}},
+		"not from this file":   {refused, {"d" + sealed.String(), done}, {`d{"source":"other"}`, done}},
 		"run this again":       {refused, {"g"}},
 		"--await-keys":         {refused, {"d" + sealedText(t, "others").String(), done}},
 		"backup does not open": {refused, {"d" + someKeys, done}},
