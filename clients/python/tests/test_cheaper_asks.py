@@ -67,3 +67,11 @@ class CheaperAsks(unittest.TestCase):
         self.client.submit(self.ask("15"))
         self.assertRaisesRegex(IntentError, "change_price", self.client.change_price, WALLET, raised, "30")
         self.assertEqual(self.world.offers(AXE), 2)
+
+    def test_change_price_stops_at_a_twin_of_the_ask_that_it_replaces(self) -> None:
+        for buyer in PLAYER.address, None:
+            with self.subTest(buyer=buyer):
+                self.doCleanups()
+                self.setUp()
+                replaced, public = self.client.submit([self.ask("9", buyer), self.ask("9")])
+                self.assertRaisesRegex(IntentError, public, self.client.change_price, WALLET, replaced, "20")
