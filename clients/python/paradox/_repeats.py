@@ -44,9 +44,7 @@ def continued_opening(client: Sender, key: Keypair, draft: Intent) -> Intent | N
         if user and (own := next((i for i in record.attempts if i["sig"] == user["sig"]), None)):
             return own
         if proof is None:
-            signed = _under_its_nonce(client, key, record, draft)
-            outbox._doubt_opening(client._id(signed))
-            return signed
+            return _under_its_nonce(client, key, record, draft)
 
     outbox.forget(record.reference)
     return None

@@ -75,6 +75,19 @@ class Repeats(WithAStore):
                         third = sign(self.start())
                     self.assertEqual([signed["nonce"] for signed in (first, second, third)], [1, 1, 1])
 
+    def test_a_kill_while_a_refused_opening_is_sent_again_keeps_its_nonce(self) -> None:
+        self.fail_with(self.refusing(), self.open)
+        client = self.start()
+        again = self.open(client)
+
+        # A killed process stores nothing after its request has left.
+        with (
+            mock.patch.object(self.node, "post", side_effect=SystemExit),
+            mock.patch.object(client.outbox, "_doubt_opening"),
+        ):
+            self.assertRaises(SystemExit, client.submit, again)
+        self.assertEqual(self.open()["nonce"], 1)
+
     def test_a_dropped_issue_is_signed_again_under_its_nonce(self) -> None:
         client = self.start()
         first = client.sign(WALLET, ISSUE)
