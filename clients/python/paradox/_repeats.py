@@ -51,9 +51,11 @@ def continued_opening(client: Sender, key: Keypair, draft: Intent) -> Intent | N
 
 
 def end_openings(client: Sender, revoke: Intent) -> None:
-    """Makes the next opening for a revoked key a new one."""
+    """Makes the next opening for a key a new one, once a node has taken a later revoke."""
     for record in client.outbox._with_prefix(_openings_of(revoke)):
-        if _is_in_doubt(client, record):
+        first = record.attempts[0]
+        is_earlier = (first["created"], first["nonce"]) < (revoke["created"], revoke["nonce"])
+        if is_earlier and _is_in_doubt(client, record):
             client.outbox.forget(record.reference)
 
 

@@ -52,6 +52,11 @@ class Repeats(WithAStore):
     def open(self, client: Any = None, lifetime: int | None = None) -> Intent:
         return (client or self.start()).sign(WALLET, SESSION, lifetime)
 
+    def revoke(self) -> Intent:
+        client = self.start()
+        client.submit(signed := client.sign(WALLET, REVOKE))
+        return signed
+
     def settle(self, signed: Intent) -> None:
         """Lets the node use a signature that it has kept."""
         self.node.admit(signed)
@@ -129,8 +134,20 @@ class Repeats(WithAStore):
         self.assertEqual(self.open()["nonce"], 2)
 
     def test_a_revoke_or_its_expiry_ends_the_doubt(self) -> None:
-        for end in lambda: self.start().sign(WALLET, REVOKE), lambda: self.world.sleep(HOUR):
+        for end in self.revoke, lambda: self.world.sleep(HOUR):
             self.setUp()
             self.settle(self.fail_with(self.refusing(), self.open))
             end()
             self.assertGreater(self.open()["nonce"], 1)
+
+    def test_a_refused_revoke_does_not_end_the_doubt(self) -> None:
+        self.fail_with(self.refusing(), self.open)
+        with self.refusing():
+            self.assertRaises(IntentError, self.revoke)
+        self.assertEqual(self.open()["nonce"], 1)
+
+    def test_the_repeat_of_an_earlier_revoke_does_not_end_the_doubt(self) -> None:
+        revoke = self.revoke()
+        refused = self.fail_with(self.refusing(), self.open)
+        self.start().submit(revoke)
+        self.assertEqual(self.open()["nonce"], refused["nonce"])
