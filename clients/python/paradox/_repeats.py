@@ -44,18 +44,18 @@ def continued_opening(client: Sender, key: Keypair, draft: Intent) -> Intent | N
         if user and (own := next((i for i in record.attempts if i["sig"] == user["sig"]), None)):
             return own
         if proof is None:
-            signed = _under_its_nonce(client, key, record, draft)
-            outbox._doubt_opening(client._id(signed))
-            return signed
+            return _under_its_nonce(client, key, record, draft)
 
     outbox.forget(record.reference)
     return None
 
 
 def end_openings(client: Sender, revoke: Intent) -> None:
-    """Makes the next opening for a revoked key a new one."""
+    """Makes the next opening for a key a new one, once a node has taken a later revoke."""
     for record in client.outbox._with_prefix(_openings_of(revoke)):
-        if _is_in_doubt(client, record):
+        first = record.attempts[0]
+        is_earlier = (first["created"], first["nonce"]) < (revoke["created"], revoke["nonce"])
+        if is_earlier and _is_in_doubt(client, record):
             client.outbox.forget(record.reference)
 
 

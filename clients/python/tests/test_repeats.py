@@ -52,6 +52,11 @@ class Repeats(WithAStore):
     def open(self, client: Any = None, lifetime: int | None = None) -> Intent:
         return (client or self.start()).sign(WALLET, SESSION, lifetime)
 
+    def revoke(self) -> Intent:
+        client = self.start()
+        client.submit(signed := client.sign(WALLET, REVOKE))
+        return signed
+
     def settle(self, signed: Intent) -> None:
         """Lets the node use a signature that it has kept."""
         self.node.admit(signed)
@@ -74,6 +79,19 @@ class Repeats(WithAStore):
                     with self.offering(7):
                         third = sign(self.start())
                     self.assertEqual([signed["nonce"] for signed in (first, second, third)], [1, 1, 1])
+
+    def test_a_kill_while_a_refused_opening_is_sent_again_keeps_its_nonce(self) -> None:
+        self.fail_with(self.refusing(), self.open)
+        client = self.start()
+        again = self.open(client)
+
+        # A killed process stores nothing after its request has left.
+        with (
+            mock.patch.object(self.node, "post", side_effect=SystemExit),
+            mock.patch.object(client.outbox, "_doubt_opening"),
+        ):
+            self.assertRaises(SystemExit, client.submit, again)
+        self.assertEqual(self.open()["nonce"], 1)
 
     def test_a_dropped_issue_is_signed_again_under_its_nonce(self) -> None:
         client = self.start()
@@ -116,8 +134,20 @@ class Repeats(WithAStore):
         self.assertEqual(self.open()["nonce"], 2)
 
     def test_a_revoke_or_its_expiry_ends_the_doubt(self) -> None:
-        for end in lambda: self.start().sign(WALLET, REVOKE), lambda: self.world.sleep(HOUR):
+        for end in self.revoke, lambda: self.world.sleep(HOUR):
             self.setUp()
             self.settle(self.fail_with(self.refusing(), self.open))
             end()
             self.assertGreater(self.open()["nonce"], 1)
+
+    def test_a_refused_revoke_does_not_end_the_doubt(self) -> None:
+        self.fail_with(self.refusing(), self.open)
+        with self.refusing():
+            self.assertRaises(IntentError, self.revoke)
+        self.assertEqual(self.open()["nonce"], 1)
+
+    def test_the_repeat_of_an_earlier_revoke_does_not_end_the_doubt(self) -> None:
+        revoke = self.revoke()
+        refused = self.fail_with(self.refusing(), self.open)
+        self.start().submit(revoke)
+        self.assertEqual(self.open()["nonce"], refused["nonce"])
