@@ -186,7 +186,9 @@ func (s *Store) commit(ops []op) error {
 			return err
 		}
 	}
-	if err := txn.Commit(); err != nil {
+	if err := txn.Commit(); isShortage(err) { // Badger could not begin a value log, and has changed no key.
+		return cannotGrow(err)
+	} else if err != nil {
 		return err
 	}
 	s.traffic.wrote(ops)

@@ -59,7 +59,10 @@ func (s *Store) Damage() []string {
 func Check(ctx context.Context, dir string) (damage []string, err error) {
 	path := filepath.Join(dir, dbName)
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
+		return nil, checkLinks(dir)
+	}
+	if isBeingReplaced(path) {
+		return []string{"its replacement by another one is unfinished, which costs no data"}, nil
 	}
 	if isLocked(dir) {
 		return checkLiveTables(ctx, path)

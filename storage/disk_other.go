@@ -13,3 +13,7 @@ func FreeBytes(string) (uint64, error) { return math.MaxUint64, nil }
 func allocated(info os.FileInfo) uint64 { return uint64(info.Size()) }
 
 func volumeBytes(string) uint64 { return math.MaxUint64 }
+
+func freeFiles(string) uint64 { return math.MaxUint64 }
+
+func isOnOtherVolume(_, _ string) bool { return false }

@@ -34,3 +34,18 @@ func volumeBytes(dir string) uint64 {
 	}
 	return st.Blocks * uint64(st.Bsize)
 }
+
+// freeFiles returns the free inodes of the file system of dir, or the largest number if it does not count them.
+func freeFiles(dir string) uint64 {
+	var st syscall.Statfs_t
+	if err := syscall.Statfs(dir, &st); err != nil || st.Files == 0 {
+		return math.MaxUint64
+	}
+	return uint64(max(st.Ffree, 0)) //nolint:unconvert // Ffree is signed on other systems
+}
+
+// isOnOtherVolume reports whether two paths exist, and are on different file systems.
+func isOnOtherVolume(a, b string) bool {
+	var first, second syscall.Stat_t
+	return syscall.Stat(a, &first) == nil && syscall.Stat(b, &second) == nil && first.Dev != second.Dev
+}

@@ -40,3 +40,7 @@ func measureVolume(dir string) (free, total uint64, err error) {
 
 	return free, total, err
 }
+
+func freeFiles(string) uint64 { return math.MaxUint64 }
+
+func isOnOtherVolume(_, _ string) bool { return false }

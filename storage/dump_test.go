@@ -125,7 +125,7 @@ func TestALoadNeedsRoomForOneCopy(t *testing.T) {
 			return 0
 		}
 
-		for _, work := range sure(filepath.Glob(filepath.Join(dir, incomingPrefix+"*", "new"))) {
+		for _, work := range sure(filepath.Glob(filepath.Join(dir, workPrefix+"*", "new"))) {
 			bytes += sure(DiskBytes(work))
 		}
 

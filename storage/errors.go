@@ -10,6 +10,7 @@ import (
 	"github.com/dgraph-io/badger/v4"
 
 	"github.com/phantom-paradox/paradox/internal/platform"
+	"github.com/phantom-paradox/paradox/internal/symlink"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
@@ -35,7 +36,8 @@ func explainOpenError(path string, err error) error {
 
 	text := err.Error()
 	switch {
-	case errors.Is(err, ErrLocked), errors.Is(err, ErrPermission), errors.Is(err, ErrDiskFull):
+	case errors.Is(err, ErrLocked), errors.Is(err, ErrPermission), errors.Is(err, ErrDiskFull),
+		errors.Is(err, symlink.ErrDangling):
 		return err
 	case strings.Contains(text, "Cannot acquire directory lock"), strings.Contains(text, "Cannot create lock file"):
 		return fmt.Errorf("open %s: %w; stop that process, or give this node a directory of its own (%w)", path, ErrLocked, err)

@@ -20,7 +20,7 @@ const scratchMinFree = 4 * memTableSize
 // lockWithSpace locks a directory whose volume takes at least the writes that free space. If it does not, the tables
 // that an interrupted compaction has left are deleted first.
 func lockWithSpace(dir string, room *freeSpace) (*dirLock, error) {
-	lock, err := lockDir(dir)
+	lock, err := lockStore(dir)
 	if err != nil {
 		return nil, err
 	}
@@ -69,9 +69,12 @@ func OpenToExport(dir string) (*Store, error) { return openToExport(dir, Options
 func openToExport(dir string, o Options) (*Store, error) {
 	o = o.withDefaults(dir)
 
-	free, err := o.free(dir)
-	if err == nil && free < o.MinFree+scratchMinFree { // Open takes some space, and Close needs MinFree.
-		if s, err := openCopy(dir); err == nil || free < o.MinFree {
+	free, err := o.free(VolumeDir(dir))
+	files := o.files(VolumeDir(dir))
+
+	// Open takes some space, and Close needs what must stay free.
+	if err == nil && (free < o.MinFree+scratchMinFree || files < 2*minFreeFiles) {
+		if s, err := openCopy(dir); err == nil || free < o.MinFree || files < minFreeFiles {
 			return s, err
 		}
 	}
@@ -81,7 +84,7 @@ func openToExport(dir string, o Options) (*Store, error) {
 
 // openCopy locks a store, and opens a scratch copy of it.
 func openCopy(dir string) (*Store, error) {
-	lock, err := lockDir(dir)
+	lock, err := lockStore(dir)
 	if err != nil {
 		return nil, explainOpenError(dir, err)
 	}
@@ -117,13 +120,21 @@ func openScratch(path string) (s *Store, err error) {
 		return nil, err
 	}
 
+	return openLinkedCopy(path, Options{})
+}
+
+// openLinkedCopy is openScratch for a database that needs no repair.
+func openLinkedCopy(path string, o Options) (s *Store, err error) {
+	o.MinFree = memTableSize
+	o.isScratch = true
+
 	scratch, err := makeScratchDir()
 	if err != nil {
 		return nil, err
 	}
 
 	if err = linkDatabase(path, filepath.Join(scratch, dbName)); err == nil {
-		s, err = Open(scratch, Options{MinFree: memTableSize, isScratch: true})
+		s, err = Open(scratch, o)
 	}
 
 	if err != nil {
@@ -133,10 +144,17 @@ func openScratch(path string) (s *Store, err error) {
 	return s, nil
 }
 
+// closeScratch closes and deletes a scratch copy.
+func (s *Store) closeScratch() error {
+	s.cancel()
+
+	return errors.Join(s.ds.Close(), s.lock.release(), os.RemoveAll(s.dir))
+}
+
 // makeScratchDir makes a private directory. The temporary one is often on the full volume, and Linux has one in memory.
 func makeScratchDir() (string, error) {
 	for _, parent := range []string{os.TempDir(), "/dev/shm"} {
-		if free, err := FreeBytes(parent); err != nil || free < scratchMinFree {
+		if free, err := FreeBytes(parent); err != nil || free < scratchMinFree || freeFiles(parent) < 2*minFreeFiles {
 			continue
 		}
 
@@ -157,12 +175,12 @@ func linkDatabase(from, to string) error {
 		return err
 	}
 
-	files, err := os.ReadDir(from)
+	files, err := databaseFiles(from)
 	err = errors.Join(err, os.Mkdir(to, 0o700))
 
-	for _, f := range files {
+	for _, name := range files {
 		if err == nil {
-			err = linkFile(filepath.Join(from, f.Name()), filepath.Join(to, f.Name()))
+			err = linkFile(filepath.Join(from, name), filepath.Join(to, name))
 		}
 	}
 

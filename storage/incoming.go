@@ -3,25 +3,17 @@ package storage
 import (
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
-
-	"github.com/phantom-paradox/paradox/internal/platform"
 )
 
-// incomingPrefix begins the name of a directory, within a store's, that has a lock and an Incoming database.
-const incomingPrefix = "incoming-"
-
-// An Incoming is a store that is filled from a dump, to replace the database of a directory. It lies within that
-// directory, so it needs no other volume. If its process is killed, the next Open or Receive deletes it.
+// An Incoming is a store that is filled from a dump, to replace the database of a directory. It lies on the volume of
+// that database. If its process is killed, the next Open or Receive deletes it.
 type Incoming struct {
 	*Store
+	workDir
 
-	target string   // target is the directory whose database it replaces.
-	work   string   // work has the store, and in the end the replaced database.
-	claim  *dirLock // claim is the lock of work.
+	target string // target is the directory whose database it replaces.
 }
 
 // Receive makes an empty Incoming for a directory, which may have others. The caller must call Discard.
@@ -32,19 +24,14 @@ func Receive(dir string, o Options) (*Incoming, error) {
 
 	removeAbandoned(dir)
 
-	work, err := os.MkdirTemp(dir, incomingPrefix)
+	work, err := makeWorkDir(dir)
 	if err != nil {
 		return nil, explainOpenError(dir, err)
 	}
 
-	claim, err := lockDir(work)
-	if err != nil {
-		return nil, errors.Join(explainOpenError(dir, err), os.RemoveAll(work))
-	}
+	in := &Incoming{workDir: work, target: dir}
 
-	in := &Incoming{target: dir, work: work, claim: claim}
-
-	in.Store, err = Open(filepath.Join(work, "new"), o)
+	in.Store, err = Open(work.content(), o)
 	if err == nil {
 		err = in.commitSmall([]op{{key: schemaKey(thinnableName)}}) // The dump has it, unless its store is older.
 	}
@@ -54,19 +41,6 @@ func Receive(dir string, o Options) (*Incoming, error) {
 	}
 
 	return in, nil
-}
-
-// removeAbandoned deletes the incoming databases of a directory whose processes have ended, and counts the others.
-func removeAbandoned(dir string) (live int) {
-	entries, _ := os.ReadDir(dir) // Opening the store reports that error.
-
-	for _, entry := range entries {
-		if strings.HasPrefix(entry.Name(), incomingPrefix) && errors.Is(Remove(filepath.Join(dir, entry.Name())), ErrLocked) {
-			live++
-		}
-	}
-
-	return live
 }
 
 // HasRivals reports whether another Incoming for the same directory is open.
@@ -95,7 +69,7 @@ func (in *Incoming) Load(record []byte) error {
 }
 
 // Install closes the store, and puts its database in the place of the directory's. Of that database only the keys in
-// keep remain. If the process is killed meanwhile, the directory has one of the two databases, or none.
+// keep remain. If the process is killed meanwhile, the directory has one of the two databases.
 func (in *Incoming) Install(keep Keys) error {
 	if err := in.takeOver(keep); err != nil {
 		return err
@@ -105,25 +79,19 @@ func (in *Incoming) Install(keep Keys) error {
 		return err
 	}
 
-	lock, err := lockDir(in.target)
+	lock, err := lockStore(in.target)
 	if err != nil {
 		return explainOpenError(in.target, err)
 	}
 
-	path := filepath.Join(in.target, dbName)
-
-	err = os.Rename(path, filepath.Join(in.work, "replaced"))
-	if err == nil || errors.Is(err, fs.ErrNotExist) {
-		err = os.Rename(filepath.Join(in.dir, dbName), path)
-	}
-
-	return errors.Join(err, platform.SyncDir(in.target), lock.release())
+	return errors.Join(replaceDatabase(filepath.Join(in.target, dbName), filepath.Join(in.dir, dbName)), lock.release())
 }
 
 // takeOver copies keys from the database that is to be replaced, if there is one.
 func (in *Incoming) takeOver(keys Keys) (err error) {
-	if _, err := os.Stat(filepath.Join(in.target, dbName)); errors.Is(err, fs.ErrNotExist) {
-		return nil
+	path := filepath.Join(in.target, dbName)
+	if files, err := databaseFiles(path); err != nil || (len(files) == 0 && !isBeingReplaced(path)) {
+		return err
 	}
 
 	old, err := Open(in.target, Options{})
@@ -142,13 +110,13 @@ func (in *Incoming) takeOver(keys Keys) (err error) {
 	return moment.Dump(keys, nil, in.Load)
 }
 
-// Discard deletes the store or, after Install, the database that it has replaced.
+// Discard deletes the store, unless Install has put it in place.
 func (in *Incoming) Discard() error {
 	if in.Store != nil {
 		_ = in.Close() // Its content no longer matters.
 	}
 
-	err := errors.Join(in.claim.release(), os.RemoveAll(in.work))
+	err := in.remove()
 
 	if info, unknown := os.Lstat(in.target); unknown == nil && info.IsDir() { // A link to another volume stays.
 		_ = os.Remove(in.target) // It goes only if it is empty.

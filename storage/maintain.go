@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/dgraph-io/badger/v4"
@@ -35,47 +34,6 @@ const (
 	flushWait          = 10 * time.Second // for a table of up to 8 MB
 	spaceCheckInterval = 15 * time.Second // between measurements for the log and the usage; every write measures by itself
 )
-
-// freeSpace tracks whether the disk can take more.
-type freeSpace struct {
-	dir  string
-	min  uint64
-	free func(string) (uint64, error)
-
-	mu       sync.Mutex
-	lastFree uint64 // free bytes when last measured
-}
-
-func (r *freeSpace) measure() error {
-	free, err := r.free(r.dir)
-	if err != nil {
-		return err
-	}
-	r.mu.Lock()
-	r.lastFree = free
-	r.mu.Unlock()
-	return r.check()
-}
-
-func (r *freeSpace) check() error {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.lastFree < r.min {
-		return fmt.Errorf("%w: %d MB are free on the volume of %s and %d MB must stay free; nothing that was acknowledged is lost; free some space", ErrDiskFull, r.lastFree>>20, r.dir, r.min>>20)
-	}
-	return nil
-}
-
-// freeable reports whether err is that of a disk which is full for most writes, and still takes those that free space.
-func (r *freeSpace) freeable(err error) bool {
-	return errors.Is(err, ErrDiskFull) && r.available() >= r.min/2
-}
-
-func (r *freeSpace) available() uint64 {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.lastFree
-}
 
 // maintain collects garbage in the value log, watches free space and checks the tables until Close, which ends ctx.
 func (s *Store) maintain(ctx context.Context) {
@@ -193,11 +151,8 @@ func (s *Store) Compact() error {
 
 // flatten moves all tables to the last level.
 func (s *Store) flatten() error {
-	switch {
-	case s.opts.isScratch:
+	if s.opts.isScratch {
 		return nil
-	case s.ds.compactor == nil:
-		return s.db.Flatten(1)
 	}
 
 	err := s.ds.compactor.Flatten(s.stop)
@@ -249,7 +204,7 @@ func (s *Store) flushTree() error {
 }
 
 // Spare returns the bytes that can be written before the store refuses writes, as measured at the last write.
-func (s *Store) Spare() uint64 { return max(s.space.available(), s.opts.MinFree) - s.opts.MinFree }
+func (s *Store) Spare() uint64 { return s.space.spare() }
 
 // Usage is the store's use of the disk.
 type Usage struct {
@@ -283,23 +238,18 @@ func DiskBytes(dir string) (uint64, error) {
 
 // addFiles adds the files of a directory's database to u.
 func addFiles(u Usage, dir string) (Usage, error) {
-	err := filepath.WalkDir(filepath.Join(dir, dbName), func(path string, d fs.DirEntry, err error) error {
-		if errors.Is(err, fs.ErrNotExist) || (err == nil && d.IsDir()) {
-			return nil // compaction removes files during the walk
-		}
-		if err != nil {
-			return err
-		}
+	path := filepath.Join(dir, dbName)
 
-		info, err := d.Info()
+	err := eachDatabaseFile(path, func(name string) error {
+		info, err := os.Stat(filepath.Join(path, name))
 		if errors.Is(err, fs.ErrNotExist) {
-			return nil
+			return nil // compaction removes files meanwhile
 		}
 		if err != nil {
 			return err
 		}
 
-		if strings.HasSuffix(path, ".vlog") {
+		if strings.HasSuffix(name, ".vlog") {
 			u.Values += allocated(info)
 		} else {
 			u.Tree += allocated(info)
@@ -307,7 +257,7 @@ func addFiles(u Usage, dir string) (Usage, error) {
 
 		return nil
 	})
-	if err != nil {
+	if err := errors.Join(err, checkLinks(dir)); err != nil {
 		return Usage{}, fmt.Errorf("measure %s: %w", dir, err)
 	}
 

@@ -24,8 +24,9 @@ func (r Reader) Scan(bucket string, keys Range, fn func(key, value []byte) bool)
 // content of its logs into tables, as it does at any start. The errors are those of Open.
 func Peek(dir string, read func(Reader) error) (err error) {
 	path := filepath.Join(dir, dbName)
-	if _, err := os.Stat(filepath.Join(path, badger.ManifestFilename)); errors.Is(err, fs.ErrNotExist) {
-		return nil
+	_, err = os.Stat(filepath.Join(path, badger.ManifestFilename))
+	if errors.Is(err, fs.ErrNotExist) && !isBeingReplaced(path) {
+		return checkLinks(dir)
 	}
 
 	db, err := peekReadOnly(dir)
@@ -65,7 +66,7 @@ func (s *Store) Peek(read func(Reader) error) error {
 
 // peekReadOnly returns nil if only openRecovering can open the database, or report why it cannot.
 func peekReadOnly(dir string) (db *badger.DB, err error) {
-	if isLocked(dir) {
+	if isLocked(dir) || isBeingReplaced(filepath.Join(dir, dbName)) {
 		return nil, nil //nolint:nilnil // its files are changing
 	}
 	e, err := examine(context.Background(), filepath.Join(dir, dbName))
@@ -102,12 +103,11 @@ func (e *examination) openReadOnly(locked bool) (db *badger.DB) {
 // openRecovering locks dir and opens its database as Open does, but does not start a store on it.
 func openRecovering(dir string) (*database, *dirLock, error) {
 	o := Options{}.withDefaults(dir)
-	room := &freeSpace{dir: dir, min: o.MinFree, free: o.free}
-	lock, err := lockWithSpace(dir, room)
+	lock, err := lockWithSpace(dir, newFreeSpace(dir, o))
 	if err != nil {
 		return nil, nil, err
 	}
-	ds, err := openBadger(filepath.Join(dir, dbName), o, func(string) {})
+	ds, err := openBadger(filepath.Join(dir, dbName), o, nil, func(string) {})
 	if err != nil {
 		return nil, nil, errors.Join(err, lock.release())
 	}

@@ -14,11 +14,14 @@ func (s *Store) CheckRoom() error { return s.space.measure() }
 // CanOpen reports whether the volume of a directory has the free space that Open needs with the default options.
 // If that cannot be measured, it reports true, and Open names the cause.
 func CanOpen(dir string) bool {
-	room := &freeSpace{dir: dir, min: MinFreeOn(dir), free: FreeBytes}
+	room := newFreeSpace(dir, Options{}.withDefaults(dir))
 	err := room.measure()
 
 	return !errors.Is(err, ErrDiskFull) || room.freeable(err)
 }
+
+// CheckVolume returns ErrDiskFull if a store in a directory would refuse writes with the default options.
+func CheckVolume(dir string) error { return newFreeSpace(dir, Options{}.withDefaults(dir)).measure() }
 
 // admitWrite is CheckRoom for a write, which has more rights before Options.Started.
 func (s *Store) admitWrite() error {

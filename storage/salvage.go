@@ -17,15 +17,21 @@ import (
 // Salvage calls read with what is left of a store that Open refuses as damaged, and leaves its files as they are. Keys
 // can be absent, old or wrong there, and large values cannot be read. So it is only for data that a digest proves.
 func Salvage(dir string, read func(*Store) error) (err error) {
-	lock, err := lockDir(dir)
+	lock, err := lockStore(dir)
 	if err != nil {
 		return explainOpenError(dir, err)
 	}
 	defer func() { err = errors.Join(err, lock.release()) }()
 
-	scratch := filepath.Join(dir, "salvage")
-	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
+	removeAbandoned(dir)
 
+	work, err := makeWorkDir(dir)
+	if err != nil {
+		return explainOpenError(dir, err)
+	}
+	defer func() { err = errors.Join(err, work.remove()) }()
+
+	scratch := work.content()
 	if err := linkRemains(filepath.Join(dir, dbName), scratch); err != nil {
 		return fmt.Errorf("collect what is left of %s: %w", dir, err)
 	}
@@ -49,7 +55,7 @@ func Salvage(dir string, read func(*Store) error) (err error) {
 
 	o := Options{}.withDefaults(dir)
 	return read(&Store{
-		dir: dir, opts: o, log: o.Logger, db: db, jobs: new(jobs.Board), space: &freeSpace{dir: dir, free: o.free},
+		dir: dir, opts: o, log: o.Logger, db: db, jobs: new(jobs.Board), space: &freeSpace{dir: scratch, free: o.free},
 		flushes: groupcommit.New(func([]struct{}) error { return nil }),
 	})
 }
@@ -57,7 +63,7 @@ func Salvage(dir string, read func(*Store) error) (err error) {
 // linkRemains makes a database of the tables and write-ahead logs of another that Badger can open. It needs no
 // manifest, because the newest version of a key wins in whichever table it is.
 func linkRemains(from, to string) error {
-	if err := errors.Join(os.RemoveAll(to), os.Mkdir(to, 0o700)); err != nil {
+	if err := os.Mkdir(to, 0o700); err != nil {
 		return err
 	}
 

@@ -39,7 +39,7 @@ func (s *Store) Bucket(name string, migrations ...Migration) (*Bucket, error) {
 	}
 
 	switch {
-	case have == want:
+	case have == want, s.isInspected && have < want:
 		return b, nil
 	case have == 0:
 		batch := s.Batch()

@@ -90,7 +90,7 @@ func (s *Store) MaxValue() int {
 }
 
 // MinFreeOn returns the bytes that a store in dir leaves free by default.
-func MinFreeOn(dir string) uint64 { return minFree(volumeBytes(dir)) }
+func MinFreeOn(dir string) uint64 { return minFree(volumeBytes(VolumeDir(dir))) }
 
 func minFree(volume uint64) uint64 {
 	if volume < smallVolume {

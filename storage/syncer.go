@@ -89,7 +89,8 @@ func (l *logFlusher) flushOthers() error {
 	for _, kind := range []string{".mem", ".vlog"} {
 		var names []string
 		for _, f := range files {
-			if filepath.Ext(f.Name()) == kind && !strings.HasSuffix(f.Name(), waitingSuffix) {
+			if filepath.Ext(f.Name()) == kind && databaseFile.MatchString(f.Name()) &&
+				!strings.HasSuffix(f.Name(), waitingSuffix) {
 				names = append(names, filepath.Join(l.dir, f.Name()))
 			}
 		}
@@ -122,7 +123,7 @@ func (l *logFlusher) flushLog(name string, first bool) error {
 	if err := l.sync(name); err != nil || !first {
 		return err
 	}
-	if err := os.WriteFile(name+flushedMark, nil, 0o600); err != nil {
+	if err := os.WriteFile(name+flushedMark, nil, 0o600); err != nil && !isShortage(err) { // the log itself is safe
 		return fmt.Errorf("mark a flushed log: %w", err)
 	}
 	return nil
@@ -162,10 +163,10 @@ func unmarkWriteAheadLogs(dir string) error {
 	return syncFile(dir)
 }
 
-// endingWith returns the paths of the files whose names have a suffix. filepath.Glob would take the brackets in a
-// user's directory for a pattern.
+// endingWith returns the paths of a database's own files whose names have a suffix.
 func endingWith(dir, suffix string) ([]string, error) {
-	names, err := fs.Glob(os.DirFS(dir), "*"+suffix)
+	names, err := databaseFiles(dir)
+	names = slices.DeleteFunc(names, func(name string) bool { return !strings.HasSuffix(name, suffix) })
 	for i, name := range names {
 		names[i] = filepath.Join(dir, name)
 	}

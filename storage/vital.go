@@ -64,26 +64,26 @@ func (b *Bucket) GetVital(key []byte) ([]byte, error) {
 
 // vitalWrites returns the writes that wait in a database's directory, by the paths of their files.
 func vitalWrites(dir string) (map[string]op, error) {
-	files, err := os.ReadDir(dir)
+	names, err := databaseFiles(dir)
 	if err != nil {
-		return nil, fmt.Errorf("list the files of the database: %w", err)
+		return nil, err
 	}
 
 	writes := map[string]op{}
 
-	for _, f := range files {
-		escaped, ok := strings.CutSuffix(strings.TrimSuffix(f.Name(), ".mem"), admittedSuffix)
+	for _, name := range names {
+		escaped, ok := strings.CutSuffix(strings.TrimSuffix(name, ".mem"), admittedSuffix)
 		if !ok {
 			continue
 		}
 
 		pairs, err := url.ParseQuery(escaped)
 		if err != nil {
-			return nil, fmt.Errorf("%w: the name of %s: %w", ErrCorrupted, f.Name(), err)
+			return nil, fmt.Errorf("%w: the name of %s: %w", ErrCorrupted, name, err)
 		}
 
 		for key := range pairs {
-			writes[filepath.Join(dir, f.Name())] = op{key: []byte(key), value: []byte(pairs.Get(key))}
+			writes[filepath.Join(dir, name)] = op{key: []byte(key), value: []byte(pairs.Get(key))}
 		}
 	}
 

@@ -1,12 +1,14 @@
-// Package compaction runs Badger's compactions so that none can fill the volume.
+// Package compaction compacts a Badger database so that a failure loses nothing, and the volume does not fill.
 //
-// Badger merges a table with all tables of the next level between its first and last key, and deletes those only when
-// it has written their copies. A node appends to a few prefixes, so one small table can lie above most of the database.
-// A table is written through a mapping, so a full volume ends the process with SIGBUS.
+// Badger 4.9.6 ignores the error of a table that its compaction cannot create, and deletes the inputs all the same. So
+// none of its compactions may run: not its workers, Flatten, DropPrefix, DropAll or CompactL0OnClose.
 //
-// A Compactor takes the place of Badger's workers. It splits such tables first, runs one compaction at a time, and
-// starts none that may not fit. The merging, its order and the files remain Badger's. docs/decisions/0058-thinning.md
-// has the alternatives.
+// A merge rewrites all tables of the next level between a table's first and last key, and deletes those only when it
+// has written their copies. A node appends to a few prefixes, so one small table can lie above most of the database.
+// A Compactor therefore splits such tables first, runs one merge at a time, and starts none that may not fit.
+//
+// The format of the files and the target sizes of the levels remain Badger's. Decisions 0058 and 0074 in docs/decisions
+// have the alternatives.
 package compaction
 
 import (
@@ -17,11 +19,13 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/dgraph-io/badger/v4"
 
 	"github.com/phantom-paradox/paradox/internal/backoff"
+	"github.com/phantom-paradox/paradox/internal/jobs"
 )
 
 const (
@@ -33,20 +37,28 @@ const (
 	poll = 50 * time.Millisecond
 	// longPause follows a failure. It also precedes the first compaction, which a short command thus does not wait for.
 	longPause = time.Second
+
+	job = "compacting the database"
 )
 
-// ErrNoSpace means that a compaction was not started, because it may not fit.
-var ErrNoSpace = errors.New("a compaction needs more free space")
+var (
+	// ErrNoSpace means that a compaction was not started, because it may not fit.
+	ErrNoSpace = errors.New("a compaction needs more free space")
+	// ErrManifest means that the list of tables could not be changed. Nothing is lost, but only the next start can go on.
+	ErrManifest = errors.New("the manifest cannot be written")
+)
 
 // Config has the parts that a Compactor works with.
 type Config struct {
-	// DB is open with no compactors of its own, and neither compresses nor encrypts.
+	// DB is open with no compactors of its own, keeps one version, and neither compresses nor encrypts.
 	DB *badger.DB
 	// Free measures the free bytes of the volume.
 	Free func() (uint64, error)
 	// MinFree is the free space below which the owner refuses writes. Compactions avoid it as long as they can.
 	MinFree uint64
 	Logger  *slog.Logger
+	// Jobs gets the failures other than a lack of space. It may be nil.
+	Jobs *jobs.Board
 }
 
 // A Compactor compacts one database. It is safe for concurrent use.
@@ -55,14 +67,17 @@ type Compactor struct {
 	cancel context.CancelFunc
 	done   sync.WaitGroup
 
+	// failure is the error of the latest step, or nil. An ErrManifest stays.
+	failure atomic.Pointer[error]
+
 	mu   sync.Mutex // mu guards tree.
 	tree tree
 }
 
-// Start compacts in the background until Stop. The caller has checked Supported.
+// Start compacts in the background until Stop. The caller has called CheckVersion.
 func Start(cfg Config) *Compactor {
 	ctx, cancel := context.WithCancel(context.Background())
-	c := &Compactor{cfg: cfg, cancel: cancel, tree: tree{db: cfg.DB}}
+	c := &Compactor{cfg: cfg, cancel: cancel, tree: tree{db: cfg.DB, write: writeDurably}}
 	c.done.Go(func() { c.run(ctx) })
 
 	return c
@@ -74,6 +89,25 @@ func (c *Compactor) Stop() {
 	c.done.Wait()
 }
 
+// Obstacle returns an error while writes must be refused: the manifest has failed, or compactions fail and level 0 is
+// so full that a write would wait for them.
+func (c *Compactor) Obstacle() error {
+	err := c.lastFailure()
+	if err == nil || errors.Is(err, ErrManifest) || len(c.tree.tables(0)) >= c.cfg.DB.Opts().NumLevelZeroTablesStall {
+		return err
+	}
+
+	return nil
+}
+
+func (c *Compactor) lastFailure() error {
+	if err := c.failure.Load(); err != nil {
+		return *err
+	}
+
+	return nil
+}
+
 func (c *Compactor) run(ctx context.Context) {
 	var last error
 
@@ -81,6 +115,12 @@ func (c *Compactor) run(ctx context.Context) {
 		err := c.catchUp(ctx)
 		if err != nil && last == nil {
 			c.cfg.Logger.Warn("the database cannot be compacted; this is tried again", "error", err)
+		}
+
+		if errors.Is(err, ErrNoSpace) {
+			_ = c.cfg.Jobs.Report(job, nil)
+		} else {
+			_ = c.cfg.Jobs.Report(job, err)
 		}
 
 		last = err
@@ -134,11 +174,21 @@ func (c *Compactor) Flatten(stop <-chan struct{}) error {
 	return nil
 }
 
-// step runs one compaction that helps to empty a level.
+// step runs one merge or split that helps to empty a level.
 func (c *Compactor) step(level int) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
+	err := c.lastFailure()
+	if !errors.Is(err, ErrManifest) {
+		err = c.relieve(level)
+		c.failure.Store(&err)
+	}
+
+	return err
+}
+
+func (c *Compactor) relieve(level int) error {
 	levels := c.cfg.DB.Levels()
 
 	switch {
@@ -150,10 +200,11 @@ func (c *Compactor) step(level int) error {
 
 	base := levels[slices.IndexFunc(levels, func(l badger.LevelInfo) bool { return l.IsBaseLevel })]
 	canMakeRoom := base.NumTables > 0 && base.Level < len(levels)-1
+	next := c.tree.plan(0, base.Level)
 
-	switch err := c.require(uint64(levels[0].Size + base.Size)); {
+	switch err := c.require(sizeOf(next.inputs()...)); {
 	case err == nil:
-		return c.tree.compact(0)
+		return c.tree.merge(next)
 	case canMakeRoom: // Writes wait for level 0, which needs less space above an empty level.
 		return c.lower(base.Level)
 	default:
@@ -161,51 +212,30 @@ func (c *Compactor) step(level int) error {
 	}
 }
 
-// lower merges one table into the next level. Badger chooses it, so all tables of the level must be narrow enough.
+// lower merges the oldest table of a level into the next one. It splits the table instead if that would take more than
+// half of the spare space, or maxSpan.
 func (c *Compactor) lower(level int) error {
-	next := c.tree.tables(level + 1)
-	if err := c.narrow(level); err != nil {
-		return fmt.Errorf("splitting a table of level %d: %w", level, err)
-	}
-
-	need := uint64(0)
-	for _, t := range c.tree.tables(level) {
-		need = max(need, sizeOf(t)+sizeOf(under(t, next)...))
-	}
-
-	if err := c.require(need); err != nil {
-		return err
-	}
-
-	return c.tree.compact(level)
-}
-
-// narrow splits the tables of a level whose compaction would take more than half of the spare space, or maxSpan.
-func (c *Compactor) narrow(level int) error {
 	free, err := c.cfg.Free()
 	if err != nil {
 		return err
 	}
 
 	span := min(max((free-min(free, c.cfg.MinFree))/2, minSpan), maxSpan)
-	next := c.tree.tables(level + 1)
+	next := c.tree.plan(level, level+1)
 
-	for _, t := range c.tree.tables(level) {
-		below := under(t, next)
-		if boundary(below, span) == nil {
-			continue
-		}
-
-		if err := c.require(sizeOf(t)); err != nil {
+	if boundary(next.lower, span) != nil {
+		if err := c.require(sizeOf(next.upper...)); err != nil {
 			return err
 		}
 
-		if err := c.tree.split(level, t, below, span); err != nil {
-			return err
-		}
+		return c.tree.split(level, next.upper[0], next.lower, span)
 	}
 
-	return nil
+	if err := c.require(sizeOf(next.inputs()...)); err != nil {
+		return err
+	}
+
+	return c.tree.merge(next)
 }
 
 // require returns ErrNoSpace unless some bytes fit, beside a memtable that is flushed meanwhile and its successor.

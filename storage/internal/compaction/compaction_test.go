@@ -7,6 +7,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"os"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
@@ -25,7 +26,7 @@ const (
 
 // A fixture is a database, and the content that it must have.
 type fixture struct {
-	t    *testing.T
+	t    testing.TB
 	dir  string
 	db   *badger.DB
 	want map[string]string
@@ -124,7 +125,7 @@ func (f *fixture) checkContent() {
 
 func TestTheModuleHasTheKnownBadger(t *testing.T) {
 	module, err := os.ReadFile("../../../go.mod")
-	if want := badgerModule + " " + badgerVersion; !strings.Contains(string(module), want) || !Supported() {
+	if want := badgerModule + " " + badgerVersion; !strings.Contains(string(module), want) || CheckVersion() != nil {
 		t.Errorf("got another Badger (%v), want %s; compare badger.go with its source", err, want)
 	}
 }
@@ -169,4 +170,16 @@ func TestSplitTablesKeepValuesAndDeletions(t *testing.T) {
 
 	f.reopen()
 	f.checkContent()
+}
+
+func TestAnotherBadgerIsRefusedUnlessItIsReplaced(t *testing.T) {
+	later := &debug.Module{Path: badgerModule, Version: "v4.10.0"}
+	if err := checkModules([]*debug.Module{later}); err == nil || !strings.Contains(err.Error(), "go mod edit") {
+		t.Errorf("got %v, want an error with the remedy", err)
+	}
+
+	later.Replace = &debug.Module{Path: badgerModule, Version: badgerVersion}
+	if err := checkModules([]*debug.Module{later}); err != nil {
+		t.Errorf("after the remedy: got %v, want no error", err)
+	}
 }

@@ -1,0 +1,98 @@
+package storage
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dgraph-io/badger/v4/table"
+
+	"github.com/phantom-paradox/paradox/internal/needs"
+)
+
+// await returns when a condition holds that Badger's own timers bring about.
+func await(t *testing.T, what string, holds func() bool) {
+	t.Helper()
+
+	poll := time.Tick(flushPoll)
+
+	for late := time.After(time.Minute); !holds(); {
+		select {
+		case <-poll:
+		case <-late:
+			t.Fatalf("got no change, want that %s", what)
+		}
+	}
+}
+
+// fillMemTable writes until Badger has begun a second write-ahead log, and so flushes the first.
+func fillMemTable(t *testing.T, s *Store, b *Bucket) {
+	t.Helper()
+
+	for !exists(filepath.Join(s.dir, dbName, writeAheadLogName(2))) {
+		if err := b.Set([]byte("filler"), make([]byte, valueThreshold/2), Buffered); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func TestAFailingFlushRefusesWritesUntilItSucceeds(t *testing.T) {
+	needs.Time(t)
+	t.Parallel()
+
+	s := open(t, t.TempDir())
+	b := bucket(t, s, "a")
+	check(t, b.Set([]byte("key"), []byte("old"), Durable))
+
+	var taken []string
+
+	for number := range uint64(100) {
+		taken = append(taken, table.NewFilename(number, filepath.Join(s.dir, dbName)))
+		check(t, os.Mkdir(taken[number], 0o700))
+	}
+
+	fillMemTable(t, s, b)
+	await(t, "writes are refused", func() bool { return s.CheckRoom() != nil })
+
+	freeing := s.FreeingBatch()
+	freeing.Delete(b, []byte("key"))
+
+	if err := freeing.Commit(Durable); !IsFull(err) || !strings.Contains(err.Error(), ".sst") {
+		t.Errorf("got %v, want a pause that names the table", err)
+	}
+
+	wantValue(t, b.Get, "key", []byte("old"))
+
+	for _, path := range taken {
+		check(t, os.Remove(path))
+	}
+
+	await(t, "writes are taken", func() bool { return s.CheckRoom() == nil })
+	check(t, b.Set([]byte("key"), []byte("new"), Durable))
+}
+
+func TestAFlushThatFailsAtTheManifestStopsTheStore(t *testing.T) {
+	s := open(t, t.TempDir())
+	b := bucket(t, s, "a")
+
+	// Badger would flush for ever after a real failure, so the watch gets a database that has nothing to flush.
+	other := sure(Open(t.TempDir(), Options{}))
+	check(t, other.Close())
+	s.ds.flushes.db.Store(other.db)
+	s.db.Opts().Logger.Errorf(flushFailed, errors.New("write MANIFEST: input/output error"))
+
+	if err := b.Set([]byte("key"), nil, Durable); !errors.Is(err, ErrFailed) || IsFull(err) {
+		t.Errorf("got %v, want %v", err, ErrFailed)
+	}
+
+	s.ds.flushes.latest.Store(nil)
+}
+
+func TestBadgerCompactsNothingByItself(t *testing.T) {
+	if o := open(t, t.TempDir()).db.Opts(); o.NumCompactors != 0 || o.CompactL0OnClose || o.NumVersionsToKeep != 1 {
+		t.Errorf("got %+v, want no compactors, no compaction at the close, and one version", o)
+	}
+}
