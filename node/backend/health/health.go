@@ -376,7 +376,13 @@ func (hm *Monitor) DialSummary() string {
 }
 
 func (hm *Monitor) diskCheck() wire.Check {
+	refusal := hm.Store.CheckRoom()
 	u, err := hm.Store.Usage()
+	if refusal != nil && u.Free >= u.Min { // Something other than bytes is short.
+		return check("disk", wire.Unhealthy, refusal.Error(),
+			"Fix the cause that the error names (docs/runbooks/storage-failure.md).")
+	}
+
 	r := hm.Pruner.Report()
 	if err != nil || hm.Forecast == nil {
 		return spaceCheck(u, r, err)
@@ -385,7 +391,7 @@ func (hm *Monitor) diskCheck() wire.Check {
 }
 
 func spaceCheck(u storage.Usage, r retention.Report, err error) wire.Check {
-	const name, remedy = "disk", "Free some space on the volume of the home directory, or move it to a larger one."
+	const name, remedy = "disk", "Free some space on the volume of the database, or move it to a larger one."
 	used := u.Tree + u.Values
 	fits := r.Bytes > 0 && r.Bytes-min(used, r.Bytes)+u.Min < u.Free // also when it has grown to its bound
 	kept := fmt.Sprintf("heights from %d on are kept", r.First)
