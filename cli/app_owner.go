@@ -23,10 +23,14 @@ func (a *app) keepOwner() (handOver func()) {
 	}
 
 	home := ownership.Keep(c.Home)
-	data := ownership.Keep(c.DataDir()) // It can be a link to another volume.
+
+	// These can be links to other volumes.
+	data := ownership.Keep(c.DataDir())
+	database := ownership.Keep(filepath.Join(c.DataDir(), "db"))
+	keyDir := ownership.Keep(c.KeyDir())
 
 	return func() {
-		if err := errors.Join(data(), home()); err != nil {
+		if err := errors.Join(keyDir(), database(), data(), home()); err != nil {
 			a.note("warning: a new file in %s stays root's: %v\n", c.Home, err)
 		}
 	}

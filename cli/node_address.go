@@ -2,7 +2,6 @@ package cli
 
 import (
 	"net"
-	"os"
 	"path/filepath"
 
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
@@ -29,7 +28,7 @@ func overridesListen(c *config.Loaded) bool {
 // opened its data, so that a second process on the same home never gets this far.
 func publishAddress(c *config.Loaded, parts *node.Config) (withdraw func()) {
 	path := filepath.Join(c.Home, addressFile)
-	withdraw = func() { _ = os.Remove(path) } // There is usually none.
+	withdraw = func() { _ = atomicfile.Clear(path) } // There is usually none.
 
 	if !overridesListen(c) {
 		withdraw() // A node that was killed may have left one.

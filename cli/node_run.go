@@ -136,7 +136,7 @@ func newNodeWhenRoom(ctx context.Context, c *config.Loaded, parts node.Config) (
 
 		stop := answerProbes(ctx, c.API.Listen, standby.Reason{
 			Detail: "the disk is full; the node starts once there is room",
-			Remedy: "Free some space on the volume of the home directory, or enlarge it.",
+			Remedy: "Free some space on the volume of the database, or enlarge it.",
 		})
 		for backoff.Sleep(ctx, time.Second) == nil {
 			if storage.CanOpen(c.DataDir()) {
@@ -182,6 +182,10 @@ func quietLibraries(l *slog.Logger) {
 
 // waitForKeys waits until there are keys, which come all at once, or ctx ends.
 func waitForKeys(ctx context.Context, a *app, c *config.Config) (there bool, err error) {
+	if err := setup.CheckLinks(c); err != nil {
+		return false, err
+	}
+
 	dir := c.KeyDir()
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()

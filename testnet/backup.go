@@ -132,7 +132,10 @@ func restoreThrough(staging, home string, backup io.Reader, passphrase string) e
 
 	for _, e := range slices.DeleteFunc(entries, func(e fs.DirEntry) bool { return e.Name() == settingsFile }) {
 		to := filepath.Join(home, e.Name())
-		if err := cmp.Or(os.RemoveAll(to), os.Rename(filepath.Join(staging, e.Name()), to)); err != nil {
+		if err := removeUnfinished(to); err != nil {
+			return err
+		}
+		if err := os.Rename(filepath.Join(staging, e.Name()), to); err != nil {
 			return err
 		}
 	}

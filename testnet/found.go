@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/symlink"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/keys"
 )
@@ -40,10 +41,22 @@ func coins() []coin {
 // maxAge is how long intents may live: an hour, asks a week, sessions a month.
 func maxAge() intent.MaxAge { return intent.MaxAge{Default: 3600, Ask: 7 * 86400, Session: 30 * 86400} }
 
+// removeUnfinished deletes what an interrupted founding has left of a part of a home. A founding makes no link.
+func removeUnfinished(path string) error {
+	if symlink.Is(path) {
+		return &OptionError{
+			Flag: "--home", Problem: path + " is a link, in a home without a testnet",
+			Remedy: "take an empty directory, and link its parts afterwards",
+		}
+	}
+
+	return os.RemoveAll(path)
+}
+
 // prepare makes the directories and chooses names, keys and ports. It starts nothing.
 func prepare(ctx context.Context, home string, chain Chain, members, observers int) (*settings, error) {
 	for _, dir := range []string{chainDir, walletDir, nodeDir, clientDir, networkFile, logDir} {
-		if err := os.RemoveAll(filepath.Join(home, dir)); err != nil { // of a founding that was interrupted
+		if err := removeUnfinished(filepath.Join(home, dir)); err != nil {
 			return nil, fmt.Errorf("clearing an unfinished founding: %w", err)
 		}
 	}

@@ -13,17 +13,43 @@ import (
 	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/internal/filelock"
 	"github.com/phantom-paradox/paradox/internal/platform"
+	"github.com/phantom-paradox/paradox/internal/symlink"
 )
 
 // maxUpdate bounds a file that Update reads.
 const maxUpdate = 16 << 20
 
-// Write replaces a file's content durably. Writers of the same file must not overlap; Update keeps them apart.
-func Write(path string, data []byte, mode fs.FileMode) error { return write(path, data, mode, nil) }
+// linkedSuffix names the temporary file beside a link's target, where a ".new" file could be somebody else's.
+const linkedSuffix = ".paradox-new"
 
-// write is Write. If like is not nil, the file gets its owner, and mode whatever the umask is.
-func write(path string, data []byte, mode fs.FileMode, like fs.FileInfo) error {
-	beside := path + ".new"
+// Write replaces a file's content durably. Writers of the same file must not overlap; Update keeps them apart.
+//
+// A symbolic link stays, and its target changes, but keeps its mode and owner. A missing target is an error.
+func Write(path string, data []byte, mode fs.FileMode) error {
+	if !symlink.Is(path) {
+		return write(path, path+".new", data, mode, nil)
+	}
+
+	path, like, err := target(path)
+	if err != nil {
+		return err
+	}
+	return write(path, path+linkedSuffix, data, like.Mode().Perm(), like)
+}
+
+// Clear removes a file, if it exists. A symbolic link stays, and its target becomes empty.
+func Clear(path string) error {
+	if symlink.Is(path) {
+		return Write(path, nil, 0)
+	}
+	if err := os.Remove(path); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
+}
+
+// write is Write by way of the file beside. If like is not nil, the file gets its owner, and mode whatever the umask is.
+func write(path, beside string, data []byte, mode fs.FileMode, like fs.FileInfo) error {
 	err := writeSynced(beside, data, mode, like)
 	if err == nil {
 		err = platform.Rename(beside, path)
@@ -44,6 +70,11 @@ func write(path string, data []byte, mode fs.FileMode, like fs.FileInfo) error {
 // A symbolic link stays, and its target changes. The file keeps its mode and, where the process
 // can arrange that, its owner. A new file gets mode and the owner of its directory.
 func Update(path string, mode fs.FileMode, change func(old []byte) ([]byte, error)) error {
+	suffix := ".new"
+	if symlink.Is(path) {
+		suffix = linkedSuffix
+	}
+
 	path, like, err := target(path)
 	if err != nil {
 		return err
@@ -69,7 +100,7 @@ func Update(path string, mode fs.FileMode, change func(old []byte) ([]byte, erro
 	if err != nil {
 		return err
 	}
-	return write(path, data, mode, like)
+	return write(path, path+suffix, data, mode, like)
 }
 
 // target returns the file behind any symbolic link, and what describes it, or its directory if it
@@ -80,8 +111,11 @@ func target(path string) (string, fs.FileInfo, error) {
 	case errors.Is(err, fs.ErrNotExist):
 		info, err = os.Stat(filepath.Dir(path))
 	case err == nil && info.Mode()&fs.ModeSymlink != 0:
-		if path, err = filepath.EvalSymlinks(path); err == nil {
+		if path, err = symlink.Follow(path); err == nil {
 			info, err = os.Stat(path)
+		}
+		if err == nil && !info.Mode().IsRegular() {
+			err = fmt.Errorf("a link leads to %s, which is not a regular file", path)
 		}
 	}
 	return path, info, err

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"os"
 	"path/filepath"
 	"time"
 
@@ -41,7 +40,7 @@ func (c Client) Resume(ctx context.Context, seen Silence) error {
 	if err := atomicfile.Update(path, 0o600, func([]byte) ([]byte, error) { return []byte(token), nil }); err != nil {
 		return err
 	}
-	defer os.Remove(path)
+	defer atomicfile.Clear(path) //nolint:errcheck // the next request replaces the token
 
 	body, _ := json.Marshal(request{Token: token, Seen: seen}) // It cannot fail.
 	if _, err := c.ask(ctx, http.MethodPost, body); err != nil {

@@ -15,6 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/internal/container"
 	"github.com/phantom-paradox/paradox/internal/plainerr"
+	"github.com/phantom-paradox/paradox/internal/symlink"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
@@ -46,6 +47,10 @@ const fileName = "config.toml"
 
 // Load reads defaults, config.toml, the environment and flags, each of which overrides the one before, and validates the result.
 func Load(s Sources) (*Loaded, error) {
+	if err := symlink.Check(s.file()); err != nil { // The defaults are not what its operator has chosen.
+		return nil, err
+	}
+
 	text, err := bounded.ReadFile(s.file(), maxFile)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, unreadableFile(s.file(), err)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/phantom-paradox/paradox/internal/usererr"
 )
@@ -68,7 +69,8 @@ func CheckBackup(backup []byte, ask Passphrase) error {
 	return err
 }
 
-// Restored returns the keys in dir if a restore of this backup has put them there, and otherwise ErrExists.
+// Restored returns the keys in dir if a restore of this backup has put them there, and otherwise ErrExists. It
+// writes those that an interrupted restore has left out.
 func Restored(dir string, backup []byte, ask Passphrase) (*Keys, error) {
 	all, err := openBackup(backup, ask, maxWork)
 	if err != nil {
@@ -77,14 +79,26 @@ func Restored(dir string, backup []byte, ask Passphrase) (*Keys, error) {
 
 	for _, name := range files() {
 		text, err := read(filepath.Join(dir, name))
-		if err != nil {
+		if err != nil && !errors.Is(err, ErrMissing) {
 			return nil, err
 		}
-		if string(text) != all[name] {
+		if len(text) > 0 && string(text) != all[name] {
 			return nil, fmt.Errorf("%s: %w, and they are not the backup's: take another home", dir, ErrExists)
 		}
 	}
+
+	if !slices.ContainsFunc(files(), func(name string) bool { return exists(filepath.Join(dir, name)) }) {
+		return nil, fmt.Errorf("%s: %w, and they are not the backup's: take another home", dir, ErrExists)
+	}
+	if err := writeMissing(dir, all); err != nil {
+		return nil, err
+	}
 	return Load(dir, nil)
+}
+
+func exists(path string) bool {
+	_, err := os.Lstat(path)
+	return err == nil
 }
 
 // openBackup returns the key files in a backup, by their names.
@@ -115,6 +129,10 @@ func openBackup(backup []byte, ask Passphrase, work int) (map[string]string, err
 
 // replace writes key files beside dir, by their names, and then puts them in its place.
 func replace(dir string, all map[string]string) (*Keys, error) {
+	if !vacate(dir) {
+		return fillInPlace(dir, all)
+	}
+
 	beside := filepath.Clean(dir) + ".restored"
 	if err := os.RemoveAll(beside); err != nil {
 		return nil, err

@@ -10,6 +10,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/internal/platform"
+	"github.com/phantom-paradox/paradox/internal/symlink"
 )
 
 // private returns an error if users other than the owner can access a path.
@@ -17,6 +18,9 @@ import (
 func private(path string, want fs.FileMode) error {
 	info, err := os.Stat(path)
 	if errors.Is(err, fs.ErrNotExist) {
+		if err := symlink.Check(path); err != nil {
+			return err
+		}
 		return fmt.Errorf("%s: %w; restore it from your backup, or make a home with new keys: "+
 			"paradox init --home DIR --network FILE", path, ErrMissing)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/internal/filelock"
 	"github.com/phantom-paradox/paradox/internal/platform"
+	"github.com/phantom-paradox/paradox/internal/symlink"
 )
 
 // stagedSuffix names the directory, beside the key directory, of new keys that no node has used yet.
@@ -52,17 +53,20 @@ func vacate(dir string) bool {
 	return errors.Is(err, fs.ErrNotExist) || err == nil && info.IsDir() && os.Remove(dir) == nil
 }
 
-// refuseKeys returns ErrExists if dir is not empty.
+// refuseKeys returns ErrExists if dir is not empty, and another error if it is a link without a target.
 func refuseKeys(dir string) error {
 	if entries, err := os.ReadDir(dir); err == nil && len(entries) > 0 {
 		return fmt.Errorf("%s: %w; a key that has voted must not be replaced: take another home", dir, ErrExists)
 	}
-	return nil
+	return symlink.Check(dir)
 }
 
 // exclusively calls fill if dir is empty, and keeps other processes from filling it meanwhile.
 func exclusively(dir string, fill func() error) (err error) {
 	path := filepath.Clean(dir) + ".lock"
+	if err := symlink.Check(dir, path); err != nil {
+		return err
+	}
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return fmt.Errorf("making the directory: %w", err)
 	}

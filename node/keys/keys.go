@@ -20,6 +20,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/symlink"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/leader"
 	"github.com/phantom-paradox/paradox/network"
@@ -88,6 +89,9 @@ func PeerID(member intent.Key) (peer.ID, error) {
 
 // Create makes the key directory and new keys in it. It returns ErrExists instead of overwriting a key.
 func Create(dir string) (*Keys, error) {
+	if err := symlink.Check(dir); err != nil {
+		return nil, err
+	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("making the directory: %w", err)
 	}

@@ -98,6 +98,9 @@ func BindNetwork(store *storage.Store, hash intent.Hash) error {
 	return nil
 }
 
+// Unbind undoes BindNetwork, for a data directory whose database is about to be emptied.
+func Unbind(dir string) error { return atomicfile.Clear(filepath.Join(dir, networkMark)) }
+
 // IsBound reports whether BindNetwork has named the network of a store.
 func IsBound(store *storage.Store) bool { return IsBoundDir(store.Dir()) }
 

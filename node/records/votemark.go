@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/internal/symlink"
 )
 
 // MarkFile is the name of the vote mark. It lies beside the data directory, in the node's home.
@@ -41,6 +42,10 @@ func markPath(dir string) string { return filepath.Join(filepath.Dir(filepath.Cl
 // openMark opens the mark of a data directory, and returns how many votes it counts. If there is none, or it cannot be read as one, it
 // makes an empty one and returns errNoMark as well.
 func openMark(dir string) (*voteMark, uint64, error) {
+	if err := symlink.Check(markPath(dir)); err != nil { // Opening would create the target.
+		return nil, 0, fmt.Errorf("opening the vote mark: %w", err)
+	}
+
 	f, err := os.OpenFile(markPath(dir), os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
 		return nil, 0, fmt.Errorf("opening the vote mark: %w", err)

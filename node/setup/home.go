@@ -10,10 +10,14 @@ import (
 	"github.com/phantom-paradox/paradox/node/records"
 )
 
-// CheckHome refuses a home of version 1, and one whose data belongs to another network than its network
-// file. It is for jobs that open the database and need no network file, so it accepts a home without a
+// CheckHome refuses a home of version 1, one with a broken link, and one whose data belongs to another network than its
+// network file. It is for jobs that open the database and need no network file, so it accepts a home without a
 // valid one.
 func CheckHome(c *config.Config) error {
+	if err := CheckLinks(c); err != nil {
+		return err
+	}
+
 	var f *network.File
 	if b, err := bounded.ReadFile(c.NetworkFile(), network.MaxFileBytes); err == nil {
 		if f, err = network.Parse(userfile.StoredJSON(b)); errors.Is(err, network.ErrVersion1) {

@@ -6,6 +6,7 @@
 package setup
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -21,6 +22,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/attempt"
 	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/internal/platform"
+	"github.com/phantom-paradox/paradox/internal/symlink"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/network"
@@ -70,6 +72,9 @@ func InitWith(c *config.Config, networkFile []byte, bootstrap []string, settings
 		return nil, err
 	}
 
+	if err := CheckLinks(c); err != nil {
+		return nil, err
+	}
 	if err := makeHome(c.Home); err != nil {
 		return nil, err
 	}
@@ -159,6 +164,9 @@ func furnish(c *config.Config, f *network.File, withKeys bool, configure func() 
 		return nil
 	}
 
+	if err := CheckLinks(c); err != nil {
+		return pub, err
+	}
 	if err := makeHome(c.Home); err != nil {
 		return pub, err
 	}
@@ -236,7 +244,7 @@ func tomlOf(bootstrap []string) string {
 // NodeConfig returns the configuration of the node in a home. It calls ask for the passphrase of sealed keys.
 func NodeConfig(c *config.Config, version string, log io.Writer, ask keys.Passphrase) (node.Config, error) {
 	out := node.Config{Settings: c, Version: version}
-	if err := private(c.Home); err != nil {
+	if err := cmp.Or(CheckLinks(c), private(c.Home)); err != nil {
 		return out, err
 	}
 	var err error
@@ -273,6 +281,10 @@ func tighten(home string) error {
 
 // LoadNetwork reads the network file of a home. It refuses one that is not that of the home's data.
 func LoadNetwork(c *config.Config) (*network.File, error) {
+	if err := symlink.Check(c.NetworkFile()); err != nil {
+		return nil, fmt.Errorf("network: %w", err)
+	}
+
 	b, err := bounded.ReadFile(c.NetworkFile(), network.MaxFileBytes)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("network: %w; `paradox init --network FILE` makes a home of a network file", err)

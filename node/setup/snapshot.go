@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 
+	"github.com/phantom-paradox/paradox/internal/symlink"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/history/archive"
@@ -19,6 +20,9 @@ import (
 func ExportSnapshot(ctx context.Context, c *config.Config, w io.Writer) error {
 	f, err := LoadNetwork(c)
 	if err != nil {
+		return err
+	}
+	if err := symlink.Check(c.DataDir()); err != nil {
 		return err
 	}
 	if _, err := os.Stat(c.DataDir()); err != nil {

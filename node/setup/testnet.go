@@ -211,13 +211,31 @@ func startOver(parts node.Config, restored string) error {
 			return records.ErrMoved // Without its data, the key would vote from two homes.
 		}
 
-		undone := c.DataDir() + undoneSuffix
-		mark := filepath.Join(c.Home, records.MarkFile)
-		if err := cmp.Or(os.RemoveAll(undone), os.RemoveAll(mark), os.Rename(c.DataDir(), undone)); err != nil {
+		undone, err := setDataAside(c)
+		if err != nil {
 			return err
 		}
 
 		parts.Logger.Warn("the testnet has been restored from a backup, so this node starts over", "old_data", undone)
 	}
 	return atomicfile.Write(filepath.Join(c.Home, restoredFile), []byte(restored), 0o600)
+}
+
+// setDataAside leaves a home without data and without a count of its votes, and returns where the old data is.
+func setDataAside(c *config.Config) (undone string, err error) {
+	if err := atomicfile.Clear(filepath.Join(c.Home, records.MarkFile)); err != nil {
+		return "", err
+	}
+
+	if storage.IsLinked(c.DataDir()) {
+		if err := records.Unbind(c.DataDir()); err != nil {
+			return "", err
+		}
+
+		return storage.SetAside(c.DataDir())
+	}
+
+	undone = c.DataDir() + undoneSuffix
+
+	return undone, cmp.Or(os.RemoveAll(undone), os.Rename(c.DataDir(), undone))
 }

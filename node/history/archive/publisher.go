@@ -183,7 +183,7 @@ var errLowSpace = errors.New("too little disk space for a snapshot")
 
 func (p *Publisher) checkSpace() error {
 	dir := p.cfg.Store.Dir()
-	free, err := p.free(dir)
+	free, err := p.free(storage.VolumeDir(dir))
 	if err != nil {
 		return err
 	}

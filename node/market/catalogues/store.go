@@ -9,10 +9,12 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/internal/catalogue"
+	"github.com/phantom-paradox/paradox/internal/symlink"
 )
 
 // A store is the folder with one site's files, which are named by their CIDs.
@@ -60,9 +62,12 @@ func (s store) hasAll(files map[catalogue.CID]bool) bool {
 // keepOnly deletes all other files, including those that a kill has left half written.
 func (s store) keepOnly(files map[catalogue.CID]bool) error {
 	return removeEntries(string(s), func(name string) bool {
-		c, err := catalogue.ParseCID(name)
+		c, err := catalogue.ParseCID(strings.TrimSuffix(name, ".new"))
+		if err != nil {
+			return !symlink.Is(string(s)) // A link can lead to other programs' files.
+		}
 
-		return err != nil || !files[c]
+		return !files[c] || strings.HasSuffix(name, ".new")
 	})
 }
 
