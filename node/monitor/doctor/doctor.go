@@ -67,6 +67,10 @@ type visit struct {
 	file   *network.File // nil: it cannot be read
 	keys   *keys.Keys    // nil: they cannot be read
 	status *client.Status
+
+	// Each of these is set by one of the slow checks, and read after all have ended.
+	isStateless bool   // isStateless is set if a node has run here, and its database has no settled height.
+	vaultHeight uint64 // vaultHeight is 0 if it is not known.
 }
 
 // Examine checks a home. The findings are in the order in which a person should read them: an earlier problem may be the cause of later ones.
@@ -94,7 +98,7 @@ func Examine(ctx context.Context, c *config.Config, version string, ask keys.Pas
 		out = append(out, list...)
 	}
 
-	return out, err
+	return v.compareWithVault(out), err
 }
 
 // Worst returns the worst status of a list.
@@ -112,7 +116,10 @@ func (v *visit) home() Finding {
 	const name = "home"
 	info, err := os.Stat(v.c.Home)
 	foreign := setup.CheckOwner(v.c)
+	broken := setup.CheckLinks(v.c)
 	switch {
+	case broken != nil:
+		return fail(name, "", "%w", broken)
 	case err != nil:
 		return fail(name, "Make one: paradox init --home "+v.c.Home+" --network FILE.", "%w", err)
 	case !info.IsDir():

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net"
 	"os"
-	"path/filepath"
 	"time"
 
 	"github.com/dustin/go-humanize"
@@ -43,22 +42,17 @@ func (v *visit) clock(ctx context.Context) []Finding {
 const diskWant = 4 << 30
 
 func (v *visit) disk(context.Context) []Finding {
-	const name, remedy = "disk", "Make room on the volume of the home directory, or move it to a larger one."
-	dir := v.c.Home
-	for {
-		if _, err := os.Stat(dir); err == nil || dir == filepath.Dir(dir) {
-			break
-		}
-		dir = filepath.Dir(dir) // the nearest existing directory: the home would be on the same volume
-	}
-
-	reserve := storage.MinFreeOn(dir)
-	free, err := storage.FreeBytes(dir)
+	const name, remedy = "disk", "Make room on the volume of the database, or move it to a larger one."
+	reserve := storage.MinFreeOn(v.c.DataDir())
+	free, err := storage.FreeBytes(storage.VolumeDir(v.c.DataDir()))
+	refusal := storage.CheckVolume(v.c.DataDir())
 	switch {
 	case err != nil:
 		return []Finding{warn(name, "", "%w", err)}
 	case free < reserve:
 		return []Finding{fail(name, remedy, "%d MB free; below %d MB nothing is written", free>>20, reserve>>20)}
+	case refusal != nil:
+		return []Finding{fail(name, remedy, "%w", refusal)}
 	case v.status != nil && v.status.History.Bound > 0:
 		return []Finding{history(name, remedy, free, reserve, &v.status.History)}
 	case free < diskWant:

@@ -169,6 +169,7 @@ func (v *visit) chainAt(ctx context.Context, address string) (found []Finding, s
 		const remedy = "Wait until the founders have opened it; or chain.rpc names another cluster than they use."
 		return []Finding{fail(name, remedy, "the network has no vault on this cluster yet")}, false
 	}
+	v.vaultHeight = got.Height
 	out := []Finding{ok(name, "vault at height %d, event %d", got.Height, got.EventNumber)}
 	return append(append(out, v.feePayer(ctx, c, got.Members)...), v.mints(ctx, c)...), true
 }
