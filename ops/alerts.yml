@@ -129,7 +129,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }}: {{ $value | humanize1024 }}B free, now or within a day'
-          description: 'The volume of the home directory is nearly full, or will be within a day. Below `paradox_disk_least_bytes` the node writes nothing.'
+          description: 'The volume of the database is nearly full, or will be within a day. Below `paradox_disk_least_bytes` the node writes nothing.'
           runbook_url: https://github.com/phantom-paradox/paradox/blob/main/docs/runbooks/disk-low.md
       - alert: ParadoxWebhook
         expr: 'paradox_webhook_failing_seconds > 600 or paradox_webhook_missed_heights > 0'

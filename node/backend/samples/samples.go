@@ -141,7 +141,7 @@ func newSamples(in *Config) *samples {
 		health:   desc("health", "What the node thinks of itself, by check: 0 healthy, 1 degraded, 2 unhealthy.", "check"),
 		endpoint: desc("rpc_endpoint_usable", "1 where a Solana endpoint answers and does not lag; 1 is the first of chain.rpc.", "endpoint"),
 		liar:     desc("rpc_endpoint_contradicted", "1 while other Solana endpoints contradict this one, and it is not believed; 1 is the first of chain.rpc.", "endpoint"),
-		free:     desc("disk_free_bytes", "Free bytes of the volume of the home directory."),
+		free:     desc("disk_free_bytes", "Free bytes of the volume of the database."),
 		least:    desc("disk_least_bytes", "Free bytes below which the node writes nothing."),
 		used:     desc("disk_used_bytes", "Bytes of the node's database."),
 
