@@ -12,8 +12,8 @@ import (
 	"github.com/phantom-paradox/paradox/storage"
 )
 
-// loseState deletes those entries of a stopped node's state that isLost selects, by their number from the end.
-func loseState(t *testing.T, data string, isLost func(fromEnd int) bool) {
+// loseState deletes the keys of a stopped node's state that have a prefix.
+func loseState(t *testing.T, data string, prefix []byte) {
 	t.Helper()
 
 	store, err := storage.Open(data, storage.Options{})
@@ -23,14 +23,9 @@ func loseState(t *testing.T, data string, isLost func(fromEnd int) bool) {
 	must(t, err)
 
 	batch := store.Batch()
-	fromEnd := 0
 
-	must(t, states.Scan(storage.Range{Reverse: true}, func(key, _ []byte) bool {
-		if isLost(fromEnd) {
-			batch.Delete(states, key)
-		}
-
-		fromEnd++
+	must(t, states.Scan(storage.Range{Prefix: prefix}, func(key, _ []byte) bool {
+		batch.Delete(states, key)
 
 		return true
 	}))
@@ -48,13 +43,15 @@ func TestTheDoctorFindsThatADatabaseLacksItsState(t *testing.T) {
 		t.Fatalf("got %v, want a testnet:\n%s", err, said)
 	}
 
+	const balances = 3 // It is the first byte of their keys.
+
 	s := newShell(t)
 	s.env = []string{"PARADOX_CLOCK_NTP=,", "PARADOX_P2P_PUBLIC=false"}
 
 	for want, harm := range map[string]func(data string){
 		"matches its certificate": func(string) {},
-		"it lacks its state":      func(data string) { loseState(t, data, func(n int) bool { return n == 0 }) },
-		"and no balances":         func(data string) { loseState(t, data, func(int) bool { return true }) },
+		"do not sum to":           func(data string) { loseState(t, data, []byte{balances}) },
+		"and no balances":         func(data string) { loseState(t, data, nil) },
 		"its database is gone":    func(data string) { must(t, os.RemoveAll(filepath.Join(data, "db"))) },
 	} {
 		home := filepath.Join(t.TempDir(), "home")

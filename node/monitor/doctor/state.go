@@ -1,11 +1,9 @@
 package doctor
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"io"
 
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
@@ -17,15 +15,15 @@ import (
 // errStateLost means that a database has sound files, but not the state that they should hold.
 var errStateLost = errors.New("it lacks its state")
 
-// stateHeight returns the height of the state in a stopped node's database, after it has checked every entry against
+// stateHeight returns the height of the state in a stopped node's database, after it has checked every element against
 // the digest in the height's certificate. It is 0 if the database has no state yet.
 func stateHeight(ctx context.Context, dir string, f *network.File) (height uint64, err error) {
 	err = storage.Inspect(ctx, dir, func(store *storage.Store) (err error) {
-		if height, err = checkState(ctx, store, f); err != nil && ctx.Err() == nil {
+		if height, err = checkState(store, f); err != nil {
 			return fmt.Errorf("%w: %w", errStateLost, err)
 		}
 
-		return cmp.Or(err, ctx.Err())
+		return nil
 	})
 
 	switch {
@@ -40,27 +38,12 @@ func stateHeight(ctx context.Context, dir string, f *network.File) (height uint6
 	return height, err
 }
 
-func checkState(ctx context.Context, store *storage.Store, f *network.File) (uint64, error) {
-	written, out := io.Pipe()
-	checked := make(chan error, 1)
-
-	defer context.AfterFunc(ctx, func() { out.CloseWithError(ctx.Err()) })()
-
-	go func() {
-		err := snapshot.Check(written)
-		_, _ = io.Copy(io.Discard, written) // A pipe fails only when its writer closes it.
-
-		checked <- err
-	}()
-
-	info, err := snapshot.Export(store, f, out)
-	out.CloseWithError(err)
-
-	switch damage := <-checked; {
-	case errors.Is(err, snapshot.ErrNothingSettled):
+func checkState(store *storage.Store, f *network.File) (uint64, error) {
+	info, err := snapshot.Verify(store, f)
+	if errors.Is(err, snapshot.ErrNothingSettled) {
 		return 0, checkNothingSettled(store)
-	case err != nil || damage != nil:
-		return 0, cmp.Or(err, damage)
+	} else if err != nil {
+		return 0, err
 	}
 
 	return info.Height, nil
