@@ -64,6 +64,12 @@ type tree struct {
 	db *badger.DB
 	// write fills the file of a new table, and flushes it.
 	write func(f *os.File, data []byte) error
+	// buffers has the *[]byte in which tables wait to be written.
+	buffers *sync.Pool
+}
+
+func newTree(db *badger.DB) tree {
+	return tree{db: db, write: writeDurably, buffers: &sync.Pool{New: func() any { return new([]byte) }}}
 }
 
 func (t tree) part(name string) reflect.Value { return reflect.ValueOf(t.db).Elem().FieldByName(name) }

@@ -77,7 +77,7 @@ type Compactor struct {
 // Start compacts in the background until Stop. The caller has called CheckVersion.
 func Start(cfg Config) *Compactor {
 	ctx, cancel := context.WithCancel(context.Background())
-	c := &Compactor{cfg: cfg, cancel: cancel, tree: tree{db: cfg.DB, write: writeDurably}}
+	c := &Compactor{cfg: cfg, cancel: cancel, tree: newTree(cfg.DB)}
 	c.done.Go(func() { c.run(ctx) })
 
 	return c

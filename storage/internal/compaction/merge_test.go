@@ -79,7 +79,7 @@ func openTree(t testing.TB, o badger.Options) tree {
 	must(t, err)
 	t.Cleanup(func() { must(t, db.Close()) })
 
-	return tree{db: db, write: writeDurably}
+	return newTree(db)
 }
 
 // drawTables writes versions and deletions to some tables of level 0, and returns the newest version.
@@ -315,7 +315,7 @@ func TestAnOpenReaderKeepsItsValuesThroughAMerge(t *testing.T) {
 		f.set(n, strings.Repeat("x", valueBytes))
 	}
 
-	f.must(mergeByUs(tree{db: f.db, write: writeDurably}, 0))
+	f.must(mergeByUs(newTree(f.db), 0))
 	f.checkContent()
 
 	if got := seenBy(t, reader); !maps.Equal(got, want) {

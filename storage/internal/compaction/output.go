@@ -25,7 +25,7 @@ type output struct {
 	builder *table.Builder // builder is nil between two tables.
 	entries int            // entries counts those of builder.
 
-	buffers chan []byte // buffers has one for each table that may begin to be written.
+	slots   chan struct{} // slots has an element for each table that is being written.
 	writing sync.WaitGroup
 
 	mu      sync.Mutex // mu guards the fields below.
@@ -35,16 +35,11 @@ type output struct {
 
 func newOutput(t tree, level int) *output {
 	o := t.db.Opts()
-	out := &output{tree: t, buffers: make(chan []byte, maxWriting), options: table.Options{
+
+	return &output{tree: t, slots: make(chan struct{}, maxWriting), options: table.Options{
 		TableSize: uint64(t.db.Levels()[level].TargetFileSize), BlockSize: o.BlockSize,
 		BloomFalsePositive: o.BloomFalsePositive, AllocPool: t.allocators(),
 	}}
-
-	for range maxWriting {
-		out.buffers <- nil
-	}
-
-	return out
 }
 
 // add appends an entry to the current table, or begins one with it.
@@ -63,9 +58,12 @@ func (o *output) isFull() bool { return o.builder != nil && o.builder.ReachedCap
 // endTable begins to write the current table, if there is one. It returns the error of an earlier table.
 func (o *output) endTable() error {
 	if o.builder != nil {
+		o.slots <- struct{}{}
+
 		built := o.builder.Done()
-		data := slices.Grow(<-o.buffers, built.Size)[:built.Size]
-		built.Copy(data)
+		data, _ := o.tree.buffers.Get().(*[]byte)
+		*data = slices.Grow((*data)[:0], built.Size)[:built.Size]
+		built.Copy(*data)
 		o.builder.Close()
 
 		o.builder = nil
@@ -73,8 +71,9 @@ func (o *output) endTable() error {
 		path := o.tree.newTablePath()
 
 		o.writing.Go(func() {
-			o.note(o.create(path, data))
-			o.buffers <- data[:0]
+			o.note(o.create(path, *data))
+			o.tree.buffers.Put(data)
+			<-o.slots
 		})
 	}
 
