@@ -28,8 +28,9 @@ const (
 const asideName = "paradox-undone"
 
 // databaseFile matches the names of all files that Badger and the store make in a database's directory.
-var databaseFile = regexp.MustCompile(`^(\d{6,}\.(sst|vlog(\.flushed)?)|\d{5,}\.mem(\.flushed)?|[^=]+=[^=]*\.vital(\.mem)?|` +
-	`MANIFEST(-REWRITE|\.last\.flushed(\.new)?)?|(REWRITE-)?KEYREGISTRY|DISCARD|LOCK|` + probeName + `)$`)
+var databaseFile = regexp.MustCompile(`^(\d{6,}\.(sst|vlog(\.flushed)?)|\d{5,}\.mem(\.flushed)?|` +
+	`[^=]+=[^=]*\.vital(\.mem)?|MANIFEST(-REWRITE|\.last\.flushed(\.new)?)?|` +
+	`(REWRITE-)?KEYREGISTRY|DISCARD|LOCK|` + probeName + `)$`)
 
 // databaseFiles returns the names of a database's own files. A directory that does not exist has none.
 func databaseFiles(path string) (names []string, err error) {
@@ -68,7 +69,7 @@ func checkLinks(dir string) error {
 	return symlink.Check(filepath.Join(dir, dbName), filepath.Join(dir, lockName))
 }
 
-// lockStore locks the directory of a store, and completes the replacement of its database if a kill has interrupted one.
+// lockStore locks the directory of a store, and completes an interrupted replacement of its database.
 func lockStore(dir string) (*dirLock, error) {
 	if err := checkLinks(dir); err != nil {
 		return nil, err
@@ -240,6 +241,6 @@ func isWorkDir(path string) bool {
 	entries, err := os.ReadDir(path)
 
 	return err == nil && !slices.ContainsFunc(entries, func(e fs.DirEntry) bool {
-		return e.Name() != lockName && !(e.IsDir() && (e.Name() == "new" || e.Name() == "replaced"))
+		return e.Name() != lockName && e.Name() != "new" && e.Name() != "replaced" // Releases up to 0.11.0 made the last.
 	})
 }

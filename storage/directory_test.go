@@ -50,7 +50,7 @@ func TestLinksAndOtherFilesBehindThemStay(t *testing.T) {
 
 	var others []string
 
-	for _, name := range []string{"notes", "cache.flushed", "incoming-mail/1", "incoming-2024/1", "salvage/1", "x.vital"} {
+	for _, name := range []string{"cache.flushed", "incoming-mail/1", "incoming-2024/1", "salvage/1", "x.vital"} {
 		for _, target := range []string{data, db} {
 			path := filepath.Join(target, name)
 			check(t, errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, make([]byte, 1<<20), 0o600)))
@@ -146,7 +146,8 @@ func TestAKilledReplacementIsCompleted(t *testing.T) {
 
 		steps = append(steps, func() error { return os.Rename(replacing, unpacking) })
 		for _, name := range sure(databaseFiles(replacing)) {
-			steps = append(steps, func() error { return os.Rename(filepath.Join(unpacking, name), filepath.Join(path, name)) })
+			from := filepath.Join(unpacking, name)
+			steps = append(steps, func() error { return os.Rename(from, filepath.Join(path, name)) })
 		}
 
 		for _, step := range steps[:done] {

@@ -118,6 +118,7 @@ func (r *freeSpace) spare() uint64 {
 // itself. It compares texts, because Badger does not wrap errors.
 func isShortage(err error) bool {
 	causes := []error{platform.ErrDiskFull, syscall.EDQUOT, syscall.EMFILE, syscall.ENFILE}
+	isNamed := func(cause error) bool { return strings.Contains(err.Error(), cause.Error()) }
 
-	return err != nil && slices.ContainsFunc(causes, func(c error) bool { return strings.Contains(err.Error(), c.Error()) })
+	return err != nil && slices.ContainsFunc(causes, isNamed)
 }

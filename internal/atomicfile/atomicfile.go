@@ -48,7 +48,8 @@ func Clear(path string) error {
 	return nil
 }
 
-// write is Write by way of the file beside. If like is not nil, the file gets its owner, and mode whatever the umask is.
+// write is Write by way of the file beside. If like is not nil, the file gets its owner, and mode
+// whatever the umask is.
 func write(path, beside string, data []byte, mode fs.FileMode, like fs.FileInfo) error {
 	err := writeSynced(beside, data, mode, like)
 	if err == nil {

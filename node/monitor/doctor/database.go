@@ -13,8 +13,8 @@ import (
 
 const (
 	databaseName    = "database"
-	lostStateRemedy = "Move the data directory away and keep it. The node then takes the state from another node, or from " +
-		"`paradox snapshot import FILE` (docs/runbooks/storage-failure.md)."
+	lostStateRemedy = "Move the data directory away and keep it. The node then takes the state from another node, " +
+		"or from `paradox snapshot import FILE` (docs/runbooks/storage-failure.md)."
 )
 
 // database reads the home's database, and checks its checksums and its state. A running node reports the rest of its
@@ -33,7 +33,7 @@ func (v *visit) database(ctx context.Context) []Finding {
 	case ctx.Err() != nil && errors.Is(err, ctx.Err()):
 		return []Finding{warn(name, "Run the doctor with a longer --timeout.", "there was no time to read all of it")}
 	case errors.Is(err, storage.ErrLocked):
-		return []Finding{ok(name, "no damage was found in its tables; its state is checked only while the node is stopped")}
+		return []Finding{ok(name, "no damage was found in its tables; stop the node to check its state too")}
 	case errors.Is(err, symlink.ErrDangling):
 		return []Finding{fail(name, "", "%w", err)}
 	case errors.Is(err, snapshot.ErrHalfImported):

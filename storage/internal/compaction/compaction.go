@@ -44,7 +44,7 @@ const (
 var (
 	// ErrNoSpace means that a compaction was not started, because it may not fit.
 	ErrNoSpace = errors.New("a compaction needs more free space")
-	// ErrManifest means that the list of tables could not be changed. Nothing is lost, but only the next start can go on.
+	// ErrManifest means that the list of tables could not be changed. Only the next start can go on.
 	ErrManifest = errors.New("the manifest cannot be written")
 )
 
