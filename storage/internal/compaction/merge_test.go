@@ -266,7 +266,8 @@ func compareMerge(t *testing.T, dir string, random *rand.Rand, horizon uint64) {
 		}
 	}
 
-	if got, want := ours.deadBytes(), theirs.deadBytes(); !slices.Equal(got, want) {
+	want := theirs.deadBytes()
+	if got := ours.deadBytes(); !slices.Equal(got, want) {
 		t.Fatalf("got the dead bytes %v, want Badger's %v", got, want)
 	}
 

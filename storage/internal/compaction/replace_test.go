@@ -144,7 +144,8 @@ func TestATableThatCannotBeWrittenLosesNothing(t *testing.T) {
 				t.Fatalf("%s: got %v, want %v", when, err, cause)
 			}
 
-			if got, listed := tableFiles(t, tr.db.Opts().Dir), len(tr.db.Tables()); got != listed {
+			listed := len(tr.db.Tables())
+			if got := tableFiles(t, tr.db.Opts().Dir); got != listed {
 				t.Fatalf("%s: got %d files, want the %d listed tables", when, got, listed)
 			}
 
