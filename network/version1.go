@@ -57,6 +57,9 @@ func (f *File) validateVersion1(draft bool) error {
 	if f.Gap != 0 {
 		return later("gap")
 	}
+	if f.Amendments != nil {
+		return later("amendments")
+	}
 	if f.Params.SettlerBps != 0 {
 		return later("params.settler_bps")
 	}

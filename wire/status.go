@@ -49,6 +49,8 @@ type Status struct {
 	StateDigest Digest `json:"state_digest"`
 	Started     int64  `json:"started"`
 	Time        int64  `json:"time"`
+
+	PendingAmendments []PendingAmendment `json:"pending_amendments,omitempty"`
 }
 
 // StatusJoin has the ways to join the network that the node's operator offers.

@@ -19,7 +19,7 @@ func (s *Server) registerCommittee(o operations) {
 	get(o, "/api/evidence", "getEvidence", "node", "",
 		func(ctx context.Context, _ *none) (*wire.EvidenceList, error) { return s.backend.Evidence(ctx) })
 	postSigned(o, "/api/members/approvals", "approveChange", Backend.Approve,
-		"an approval in canonical dag-cbor, as paradox network admit and remove make it")
+		"an approval in canonical dag-cbor, as paradox network admit, remove and amend make it")
 	postSigned(o, "/api/successor/statements", "nameSuccessor", Backend.NameSuccessor,
 		"a statement in canonical dag-cbor, as paradox network successor makes it")
 }

@@ -150,7 +150,7 @@ operations:
   getEvidence:
     summary: List the proofs that members contradicted themselves
   approveChange:
-    summary: Submit an operator's approval of a change of members
+    summary: Submit an operator's approval of a change of members or of an amendment
     description: The member's key signs the approval, so anyone can submit it.
   nameSuccessor:
     summary: Submit an operator's statement that names the successor network
@@ -227,8 +227,27 @@ schemas:
     key: The member's voting key.
     name: The member's name.
     since: When it missed the first call, in unix seconds.
+  Adoption:
+    height: The height that adopted the amendment. The new rules hold from the next one on.
+    max_batch_bytes: &new_max_batch_bytes The new limit on the size of a batch, in bytes.
+    max_intents: &new_max_intents The new limit on the intents of a batch.
+    max_items: &new_max_items The new limit on the items of one issuer.
+    max_wallets: &new_max_wallets The new limit on the balances that a height changes.
+    mint: &new_mint The mint that is added.
+    settler_bps: &new_settler_bps The settlers' new share of the fees, in hundredths of a percent.
+    time: The time of that height's header, in unix seconds.
+    version: &new_version The new version of the rules.
+  Amendment:
+    max_batch_bytes: *new_max_batch_bytes
+    max_intents: *new_max_intents
+    max_items: *new_max_items
+    max_wallets: *new_max_wallets
+    mint: *new_mint
+    settler_bps: *new_settler_bps
+    version: *new_version
   Approved:
-    changes: All pending changes.
+    changes: All pending changes of members.
+    pending_amendments: &pending_amendments The amendments that operators have approved and the committee has not adopted.
   Asks:
     asks: A page of the open asks.
     next: The cursor of the next page, omitted on the last.
@@ -533,10 +552,11 @@ schemas:
     symbol: The name by which intents show the mint.
     token_2022: Whether the mint belongs to Token-2022 instead of the classic Token program.
   Network:
+    amendments: The amendments that the network has adopted, oldest first. `mints` and `parameters` include their effects.
     bootstrap: The multiaddrs of the peers to dial first, including this node's and, with `p2p.wallets`, its connected members'.
     chain: The network's vault on Solana.
     changes: &changes The changes of members that operators have approved and the committee has not decided.
-    epoch: The number of changes of members so far.
+    epoch: The number of changes of members and adopted amendments so far.
     fee_bps: The fee on top of a payment, in hundredths of a percent of its amount. The fee is rounded down to base units.
     fee_owner: The wallet that receives the fees.
     hash: The hash of the network file, in base58. It identifies the network, and every intent signs it.
@@ -546,6 +566,7 @@ schemas:
     mints: The tokens in which the network pays.
     name: The network's name. Anyone can found a network with the same name.
     parameters: The parameters of the rounds, from the network file.
+    pending_amendments: *pending_amendments
     roll: Who is absent. Observers leave it out.
     successor: &successor The network to which wallets should move.
     threshold: *threshold
@@ -629,6 +650,16 @@ schemas:
     free: The number of intents that no unsettled height has accepted.
     intents: The number of pooled intents.
     oldest: When the oldest waiting intent arrived, in unix seconds.
+  PendingAmendment:
+    amendment: What changes. A field that is omitted stays as it is.
+    approved: The names of the members whose operators have approved the amendment.
+    epoch: The epoch whose rules it changes. The approvals lapse with that epoch.
+    expires: When the first of the approvals lapses, in unix seconds.
+    id: The digest that identifies the amendment as a change, in hex.
+    own: Whether this node's operator has approved the amendment.
+    threshold: *threshold
+    waits_for: The names of the missing members without which the amendment cannot be adopted.
+    weight: The total weight of the approving members.
   PendingSession:
     actions: The kinds of intent that the key can sign.
     expires: When the session ends, in unix seconds.
@@ -821,6 +852,7 @@ schemas:
   Status:
     chain: The node's view of the vault.
     changes: *changes
+    pending_amendments: *pending_amendments
     deciding: The height that is being decided or waits to be settled.
     epoch: The number of changes of members so far.
     generation: The vault's generation. When a forced withdrawal or a rollback raises it, what was decided and not settled is undone.

@@ -2,6 +2,7 @@ package batch
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"runtime"
 	"time"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/network"
 )
 
 // fetchTimeout bounds the fetch of a batch. It is longer than any view, so a fetch never ends a round before its view does.
@@ -24,7 +26,10 @@ func (x *Executor) fetch(ctx context.Context, h *ledger.Header, previous ledger.
 		return nil, nil, 0, fmt.Errorf("fetching batch %s: %w", h.Batch, err)
 	}
 	root, err := ledger.ParseBatchRoot(data[0])
-	if err != nil {
+	switch {
+	case errors.Is(err, network.ErrLaterRules): // The batch may well be valid.
+		return nil, nil, 0, fmt.Errorf("batch %s: %w", h.Batch, err)
+	case err != nil:
 		return nil, nil, 0, fmt.Errorf("%w: batch %s: %w", ErrInvalid, h.Batch, err)
 	}
 

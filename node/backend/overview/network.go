@@ -30,11 +30,13 @@ func (rp *Reporter) Network(context.Context) (*wire.Network, error) {
 		addresses = append(addresses, rp.Host.MemberAddrs()...)
 	}
 
+	changes, amendments := rp.pending()
 	return &wire.Network{Name: file.Name, Hash: rp.Net.Hash, Mints: append([]intent.Mint{}, file.Mints...),
 		FeeBps: file.FeeBps, FeeOwner: file.FeeOwner,
 		MaxAge: file.MaxAge, Members: view.Members(members), Threshold: network.Threshold(members), Epoch: s.Epoch,
 		Epochs:  append([]wire.Epoch{}, epochs...),
-		Changes: rp.changes(), Successor: rp.successor(), Time: file.Time, Roll: rp.roll(),
+		Changes: changes, Successor: rp.successor(), Time: file.Time, Roll: rp.roll(),
+		Amendments: file.Amendments, PendingAmendments: amendments,
 		Parameters: wire.Parameters{MinIntents: p.MinIntents, MaxIntents: p.MaxIntents, MaxBatchBytes: p.MaxBatchBytes,
 			Tick: p.Tick, MaxWait: p.MaxWait,
 			BundleAge: p.BundleAge, ViewTimeout: p.ViewTimeout, ViewTimeoutMax: p.ViewTimeoutMax, TakeoverDelay: p.TakeoverDelay,

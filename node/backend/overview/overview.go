@@ -77,7 +77,8 @@ func (rp *Reporter) Status(context.Context) (*wire.Status, error) {
 	} else if was := rp.Removed(); was != "" && out.Why == "" {
 		out.Why = was
 	}
-	out.Changes, out.Successor, out.Settling = rp.changes(), rp.successor(), rp.Settling()
+	out.Changes, out.PendingAmendments = rp.pending()
+	out.Successor, out.Settling = rp.successor(), rp.Settling()
 	out.Window = view.Window(s.Union)
 	if rp.File.Params.Slice != 0 {
 		latest, _ := rp.Records.LatestVoid() // health reports a failure

@@ -8,7 +8,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 )
 
-// An Approval is an operator's consent to a change of an epoch's members. A later approval of the same change by the same member replaces it. One
+// An Approval is an operator's consent to a change of an epoch's members or rules. A later approval of the same change by the same member replaces it. One
 // with Expires = Made revokes it.
 type Approval struct {
 	Epoch   uint32
@@ -20,7 +20,7 @@ type Approval struct {
 }
 
 const (
-	// MaxBytes bounds an encoded approval: the longest has about 400 bytes.
+	// MaxBytes bounds an encoded approval: the longest holds an amendment of network.MaxAmendmentBytes.
 	MaxBytes = 512
 	// MaxLife is the longest lifetime of an approval in seconds. After a month operators have to confirm it.
 	MaxLife = 30 * 24 * 3600

@@ -130,7 +130,7 @@ func TestAQuorumThatTheOwnOperatorIsOf(t *testing.T) {
 	}
 	take(t, c, com, all[3].approves(change, 0, now, now+100))
 	c = open(t, all[3], d) // again, from disk
-	if next, waits := c.Next(com, now); !slices.Equal(next, want) || !waits {
+	if next, waits := c.Next(com, now); next == nil || !slices.Equal(next.Members, want) || !waits {
 		t.Fatalf("got next members %+v, want the change's", next)
 	}
 	if !c.Approves(com, want, now) || c.Approves(com, want[:4], now) || c.Approves(com, com.Members[:3], now) {
@@ -157,7 +157,7 @@ func TestWeightsCount(t *testing.T) {
 	com.Members[0].Weight = 7 // of 10: more than two thirds
 	c := open(t, all[0], &memDisk{})
 	take(t, c, com, all[0].approves(remove(all[1]), 0, now, now+100))
-	if next, _ := c.Next(com, now); len(next) != 3 {
+	if next, _ := c.Next(com, now); next == nil || len(next.Members) != 3 {
 		t.Fatalf("got next members %+v, want the change's", next)
 	}
 }

@@ -55,6 +55,8 @@ type SyncerConfig struct {
 	// Committee returns the committee of the epoch as this node sees it; ok is false before it has read the vault, and the
 	// members are then those of the network file.
 	Committee func() (c Committee, ok bool)
+	// CheckRules returns why this node could not start under the rules that its own operator approves. It may be nil.
+	CheckRules func(*network.File) error
 	// Changed is notified of every new approval: a round may start because of it.
 	Changed notify.Notifier
 	Clock   func() time.Time
@@ -95,16 +97,41 @@ func (x *Syncer) Add(a *Approval) error {
 	if !ok {
 		return ErrNotReady
 	}
+	if err := x.checkOwn(a, now); err != nil {
+		return err
+	}
 	if err := x.Approvals.Add(a, now, x.Clock().Unix()); err != nil {
 		return err
 	}
-	what := "an operator approved a change of the members"
+
+	subject := "a change of the members"
+	if a.Change.Amend != nil {
+		subject = "an amendment"
+	}
+	what := "an operator approved " + subject
 	if a.Made == a.Expires {
-		what = "an operator took back the approval of a change of the members"
+		what = "an operator took back the approval of " + subject
 	}
 	x.Logger.Info(what, "of", a.From, "epoch", a.Epoch, "change", a.Change.ID().Hex()[:16], "expires", a.Expires)
 	x.exchange.Fresh.Notify()
 	x.Changed.Notify()
+	return nil
+}
+
+// checkOwn refuses this member's approval of rules under which its node could not start, by whichever way the approval
+// has come. All members restart at once after an adoption.
+func (x *Syncer) checkOwn(a *Approval, now Committee) error {
+	if a.From != x.Self || a.Change.Amend == nil || a.Made == a.Expires || a.Epoch != now.Epoch || x.CheckRules == nil {
+		return nil
+	}
+
+	rules, err := now.Rules.Preview(a.Change.Amend)
+	if err != nil {
+		return fmt.Errorf("%w: %w", ErrImpossible, err)
+	}
+	if err := x.CheckRules(rules); err != nil {
+		return fmt.Errorf("%w: this node could not start under the new rules: %w", ErrImpossible, err)
+	}
 	return nil
 }
 
@@ -131,6 +158,9 @@ func (x *Syncer) receive(data []byte) error {
 
 	for _, b := range in.Approvals {
 		a, err := Parse(b)
+		if errors.Is(err, network.ErrLaterRules) { // The peer runs a later release.
+			continue
+		}
 		if err != nil {
 			return err
 		}

@@ -77,7 +77,7 @@ func isDeciding(s *consensus.Status, height ledger.Instance) bool {
 //
 // A candidate with one link is seen by one member only, which cannot change the view alone. So a node joins a round
 // that another member has begun, without proposing the change, until that member has had its turn to lead.
-func (b *Board) Next(now membership.Committee, clock int64) (members []network.Member, waits bool) {
+func (b *Board) Next(now membership.Committee, clock int64) (next *membership.PendingChange, waits bool) {
 	verdict := b.findings().verdict
 	joined := b.hasJoined(len(now.Members))
 
@@ -92,7 +92,7 @@ func (b *Board) Next(now membership.Committee, clock int64) (members []network.M
 		}
 
 		if c.Own != nil {
-			return c.Members, true
+			return &c, true
 		}
 
 		waits = true
