@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"log"
 	"log/slog"
-	"net"
 	"os"
 	"sync"
 	"time"
@@ -212,17 +211,5 @@ func waitForKeys(ctx context.Context, a *app, c *config.Config) (there bool, err
 
 // answerProbes answers in the place of a node that waits for its keys, until stop is called.
 func answerProbes(ctx context.Context, address string, why standby.Reason) (stop func()) {
-	if address == "" {
-		return func() {}
-	}
-	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", address)
-	if err != nil {
-		return func() {} // The node reports it when it starts.
-	}
-
-	stopServing := standby.Serve(listener, standby.Handler(func() standby.Reason { return why }))
-	return func() {
-		stopServing()
-		_ = listener.Close() // The node reports a port that stays in use.
-	}
+	return standby.Listen(ctx, address, standby.Handler(func() standby.Reason { return why }))
 }

@@ -32,7 +32,30 @@ const (
 	longestCheckPause = 15 * time.Second
 )
 
-// openEndpoints connects the Solana endpoints, and makes sure that they show the network's cluster and program.
+// openChain connects the Solana endpoints, or returns nil in tests with a vault in memory. It makes sure that they are
+// enough for a member, and show the network's cluster and program. A restart checks nothing: the node has run with
+// these endpoints, and no amendment concerns them.
+func openChain(ctx context.Context, g resources) (_ *rpc.Pool, err error) {
+	isFirst := g.handover == nil
+	if isFirst {
+		if err := g.refuseOneProvider(g.cfg.Settings); err != nil {
+			return nil, err
+		}
+	}
+	if g.cfg.vault != nil {
+		return nil, nil
+	}
+
+	if g.rpc, err = openEndpoints(ctx, g); err != nil {
+		return nil, fmt.Errorf("chain: %w", err)
+	}
+	if isFirst {
+		err = g.refuseOneProviderLeft()
+	}
+	return g.rpc, err
+}
+
+// openEndpoints makes the pool of endpoints, and at the first start checks what they show.
 func openEndpoints(ctx context.Context, g resources) (*rpc.Pool, error) {
 	urls := endpointsOf(g.cfg)
 	if len(urls) == 0 {
@@ -49,6 +72,9 @@ func openEndpoints(ctx context.Context, g resources) (*rpc.Pool, error) {
 	g.life.closer(g.rpc.Close)
 	g.life.task(g.rpc.Run)
 
+	if g.handover != nil {
+		return g.rpc, nil
+	}
 	if records.IsBound(g.store) {
 		return g.rpc, g.recheckEndpoints(ctx)
 	}

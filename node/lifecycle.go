@@ -18,6 +18,7 @@ type lifecycle struct {
 	reporter *errorreport.Reporter // of panics; nil: they are not reported
 	tasks    []func(ctx context.Context) error
 	closers  []func() error // in order of construction
+	lasting  []func() error // likewise, of the parts that outlast a restart; they close after all others
 }
 
 // task adds functions that run until the node's context ends.
@@ -43,13 +44,18 @@ func (l *lifecycle) run(ctx context.Context) error {
 	return g.Wait()
 }
 
-// close calls the closers in the reverse order of construction, once.
-func (l *lifecycle) close() error {
+// close closes all parts in the reverse order of construction, once.
+func (l *lifecycle) close() error { return errors.Join(l.closeParts(), closeAll(&l.lasting)) }
+
+// closeParts is close without the parts that outlast a restart.
+func (l *lifecycle) closeParts() error { return closeAll(&l.closers) }
+
+func closeAll(closers *[]func() error) error {
 	var errs []error
-	for _, c := range slices.Backward(l.closers) {
+	for _, c := range slices.Backward(*closers) {
 		errs = append(errs, c())
 	}
-	l.closers = nil
+	*closers = nil
 	return errors.Join(errs...)
 }
 

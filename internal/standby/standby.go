@@ -3,6 +3,7 @@
 package standby
 
 import (
+	"context"
 	"encoding/json"
 	"net"
 	"net/http"
@@ -73,6 +74,24 @@ func Serve(listener net.Listener, h http.Handler) (stop func()) {
 		_ = server.Close() // A probe that is cut off is repeated.
 		<-done
 		_ = port.SetDeadline(time.Time{}) // If this fails, so does the next Accept.
+	}
+}
+
+// Listen serves an address until stop is called, and then frees it. It serves nothing if the address is empty or in
+// use, which the node reports when it starts.
+func Listen(ctx context.Context, address string, h http.Handler) (stop func()) {
+	if address == "" {
+		return func() {}
+	}
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", address)
+	if err != nil {
+		return func() {}
+	}
+
+	stopServing := Serve(listener, h)
+	return func() {
+		stopServing()
+		_ = listener.Close() // The node reports a port that stays in use.
 	}
 }
 

@@ -210,7 +210,8 @@ func (c *Config) CheckNetwork(f *network.File) error {
 		check("expect.min_intents", "MIN_INTENTS_PER_BATCH", strconv.Itoa(e.MinIntents), strconv.Itoa(f.Params.MinIntents))
 	}
 	if e.MaxIntents != 0 {
-		check("expect.max_intents", "MAX_INTENTS_PER_BATCH", strconv.Itoa(e.MaxIntents), strconv.Itoa(f.Params.MaxIntents))
+		founded := f.Founding().Params.MaxIntents // An amendment must not keep a node from starting.
+		check("expect.max_intents", "MAX_INTENTS_PER_BATCH", strconv.Itoa(e.MaxIntents), strconv.Itoa(founded))
 	}
 
 	if e.BatchWindow != 0 {

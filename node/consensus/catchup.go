@@ -9,6 +9,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/failurelog"
 	"github.com/phantom-paradox/paradox/leader"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/batch"
 	"github.com/phantom-paradox/paradox/node/consensus/height"
 	"github.com/phantom-paradox/paradox/node/statesync/snapshot"
@@ -28,6 +29,8 @@ type catchUp struct {
 	misses int
 	// unexecutable is the newest settled height that this node has found invalid, or 0.
 	unexecutable uint64
+	// ofLaterRules is the newest settled height whose amendment this release cannot read, or 0.
+	ofLaterRules uint64
 	// certificates has headers above the settled height only, each of which the vault shows.
 	certificates map[uint64]*ledger.Certificate
 	prefetcher   batch.Prefetcher
@@ -67,6 +70,8 @@ type progress struct {
 	doing   string
 	err     error
 	differs bool
+	// isOfLaterRules is set if the settled batch itself says so. A peer's state proves nothing of the kind.
+	isOfLaterRules bool
 
 	// state comes with the certificates of skipped heights that have a commit of this key.
 	state *snapshot.Staged
@@ -100,7 +105,7 @@ func (c *catchUp) plan(ctx context.Context, base settledState, shown *ledger.Eve
 		d, found, err := c.replay(ctx, base, shown, known)
 		return progress{
 			doing: "cannot catch up yet; it is tried again", err: err, differs: errors.Is(err, batch.ErrInvalid),
-			decision: d, found: found,
+			isOfLaterRules: errors.Is(err, network.ErrLaterRules), decision: d, found: found,
 		}
 	}
 
@@ -151,6 +156,9 @@ func (c *catchUp) end(ctx context.Context, at uint64, p progress) {
 
 	if p.differs {
 		c.unexecutable = at
+	}
+	if p.isOfLaterRules {
+		c.ofLaterRules = at
 	}
 	c.after = c.Clock().Add(retryCatchUp)
 	if level, news := c.failures.Record(c.Clock(), fmt.Sprint(p.doing, at)); news {

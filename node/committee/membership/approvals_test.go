@@ -281,7 +281,7 @@ type vector struct {
 func vectors(t testing.TB) []vector {
 	all, _ := people(t, 2)
 	out := []vector{}
-	for name, c := range map[string]Change{"admit": admit(someone(t, 9)), "remove": remove(all[1])} {
+	for name, c := range map[string]Change{"admit": admit(someone(t, 9)), "remove": remove(all[1]), "amend": amend(2048)} {
 		a := all[0].approves(c, 3, now, now+604800)
 		id := c.ID()
 		v := vector{Name: name, Change: hex.EncodeToString(c.encode()), ChangeID: id.Hex(), Approval: hex.EncodeToString(a.Encode()), Signed: hex.EncodeToString(a.signed(testNet))}

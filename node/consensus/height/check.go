@@ -7,6 +7,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/agreement"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus/verdict"
 )
 
@@ -162,6 +163,9 @@ func (r *round) reject(c *check, err error) {
 // A result that differs is for a person to judge, and ends the voting. It too is tried again, since the
 // fault may be in what was read.
 func (r *round) postpone(c *check, err error) {
+	if errors.Is(err, network.ErrLaterRules) { // It needs an upgrade, and no judgement.
+		r.stuck = err
+	}
 	if errors.Is(err, verdict.ErrInvalid) {
 		r.stuck = err
 		r.agreement.Silence()

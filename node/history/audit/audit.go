@@ -54,16 +54,19 @@ var (
 	ErrNoSuchBatch = errors.New("no settled height has this batch")
 	// ErrNoProgress means that an audit had to give up: no peer and no RPC endpoint helped it to go on.
 	ErrNoProgress = usererr.Unreachable.Errorf("no peer helped to go on")
+	// ErrStopped means that the auditor's node has stopped before the audit was done.
+	ErrStopped = errors.New("the auditing node stopped")
 )
 
 // poll is how often an auditor looks how far re-execution is.
 const poll = 100 * time.Millisecond
 
-// An Auditor looks for a batch among the heights that a node re-executes. Only Patience and Gateways are optional.
+// An Auditor looks for a batch among the heights that a node re-executes. Only Patience, Seen and Gateways are optional.
 type Auditor struct {
 	Batch    ledger.CID
 	Patience time.Duration       // after which an audit that reaches no further height ends with ErrNoProgress; 0: never
 	Progress func(height uint64) // called for every height reached
+	Seen     uint64              // the last height that was looked at; Run begins after it, and raises it
 
 	// The node that re-executes.
 	File     *network.File
@@ -88,32 +91,40 @@ func (a *Auditor) Run(ctx context.Context, stopped <-chan struct{}) (*Report, er
 
 	ticker := time.NewTicker(poll)
 	defer ticker.Stop()
-	for seen := uint64(0); ; {
+	for {
 		select {
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		case <-stuck:
 			return nil, a.noProgress(ctx)
 		case <-stopped:
-			return nil, errors.New("the auditing node stopped")
+			return nil, ErrStopped
 		case <-ticker.C:
 		}
 
 		s := a.Status.Status()
-		for seen < s.Height {
-			seen++
+		for a.Seen < s.Height {
+			a.Seen++
 			if a.Patience > 0 {
 				patience.Reset(a.Patience)
 			}
-			a.Progress(seen)
-			if report, err := a.report(seen); report != nil || err != nil {
+			a.Progress(a.Seen)
+			if report, err := a.report(a.Seen); report != nil || err != nil {
 				return report, err
 			}
 		}
-		if s.Synced && s.Height == seen && s.Opening.Cut().Number == s.Events {
-			return nil, fmt.Errorf("%w: %s is not among the %d that the vault shows", ErrNoSuchBatch, a.Batch, seen)
+		if s.LaterRules {
+			return nil, laterRulesError(s.Height + 1)
+		}
+		if s.Synced && s.Height == a.Seen && s.Opening.Cut().Number == s.Events {
+			return nil, fmt.Errorf("%w: %s is not among the %d that the vault shows", ErrNoSuchBatch, a.Batch, a.Seen)
 		}
 	}
+}
+
+// laterRulesError is the error of an audit that cannot read the amendment of a settled height. That is no finding.
+func laterRulesError(height uint64) error {
+	return fmt.Errorf("%w at height %d; audit it with that release", network.ErrLaterRules, height)
 }
 
 // noProgress returns the error of an audit that got no further, with what an operator can check.

@@ -13,6 +13,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/storage"
 )
 
@@ -113,7 +114,9 @@ func (x *Export) CheckBlocks() error {
 	}
 
 	root, err := ledger.ParseBatchRoot(block)
-	if err != nil {
+	if errors.Is(err, network.ErrLaterRules) { // An adopting batch has no bundles.
+		return nil
+	} else if err != nil {
 		return badExport(x.file.Name(), "%w", err)
 	}
 

@@ -159,7 +159,7 @@ func OpenState(store *storage.Store) (*storage.Bucket, *records.Store, error) {
 		return nil, nil, err
 	}
 
-	states, err := store.Bucket(cmp.Or(name, stateBucket))
+	states, err := openStates(store, cmp.Or(name, stateBucket))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -218,7 +218,9 @@ func fill(store *storage.Store, states *storage.Bucket, recs *records.Store, f *
 	if err != nil {
 		return nil, err
 	}
-	return &s.Info, recs.FinishImport(s.epochs, s.cert, states.Name())
+	s.store = store
+	s.states = states
+	return &s.Info, s.finish(recs)
 }
 
 // A Stream is an input that may stay open after the snapshot, such as a shell into a container. An
@@ -268,7 +270,7 @@ func read(f *network.File, r io.Reader, to ledger.WritableStore) (*Staged, error
 	if err != nil {
 		return nil, err
 	}
-	return &Staged{Info: *newInfo(f, h, cert, count.n), epochs: epochs, cert: cert}, nil
+	return &Staged{Info: *newInfo(f, h, cert, count.n), file: f, epochs: epochs, cert: cert}, nil
 }
 
 // clearState empties a state's bucket. It is done in steps, since a state can be larger than the memory for one write.

@@ -65,7 +65,7 @@ func StateKeys(store *storage.Store, moment *storage.Snapshot, f *network.File) 
 		return nil, 0, err
 	}
 
-	states, err := store.Bucket(cmp.Or(name, stateBucket))
+	states, err := openStates(store, cmp.Or(name, stateBucket))
 	if err != nil {
 		return nil, 0, err
 	}
