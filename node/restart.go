@@ -170,7 +170,11 @@ func (c *core) listening() config.P2P {
 // checkRules returns why this member could not start, or not hold a batch, under other rules.
 func (g resources) checkRules(rules *network.File) error {
 	settings := g.cfg.Settings
-	if err := errors.Join(settings.CheckNetwork(rules), settings.EndpointRisk(rules), g.store.CheckRoom()); err != nil {
+	if risk := settings.EndpointRisk(rules); risk != nil {
+		return risk
+	}
+
+	if err := errors.Join(settings.CheckNetwork(rules), g.store.CheckRoom()); err != nil {
 		return err
 	}
 
