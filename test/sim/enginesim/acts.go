@@ -46,6 +46,8 @@ func (w *world) perform(a Act) {
 		w.nodes[a.Who].view.stale.extend(w.now + a.For)
 	case Admit, Remove:
 		w.approve(a)
+	case Amend:
+		w.approveAmendment(a)
 	case Halt, SlowFinality, SlowClock, Crowd, Unpaid:
 		w.cluster.faults[a.Kind] = max(w.cluster.faults[a.Kind], w.now+a.For)
 	default:

@@ -36,6 +36,8 @@
 //   - It objects to confirmations while a request is old (books.go), and keeps the bundles of a slice until it knows
 //     whether that is void (voids.go).
 //   - A full disk only pauses its engine, which then shows that it does not vote (fulldisk.go).
+//   - A header repeats the members only to adopt an approved amendment, and a node runs with exactly those that the
+//     vault has settled (amendments.go).
 //   - It passes on evidence only against a member that has contradicted itself.
 //
 // A run also fails if the vault refuses a decided height, if a filter rejects an honest message or accepts an altered

@@ -7,6 +7,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/leader"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/batch"
 )
 
@@ -111,6 +112,9 @@ func (f *forgery) slice(candidates []ledger.Candidate) []body {
 
 func (f *forgery) header(candidates []ledger.Candidate) []body {
 	if f.union == nil || len(f.union.Intents()) == 0 {
+		if f.w.scenario.amends() && f.w.oneIn(2) {
+			return f.falseAdoption(candidates)
+		}
 		return f.freeHeader(candidates, f.time(0))
 	}
 	if f.lies(OmitUnion) {
@@ -166,7 +170,7 @@ func (f *forgery) theft() ledger.Candidate {
 	payment.Nonce = ledger.NonceWindow/2 + uint64(len(u.orders)) // one that the victim will not use
 
 	o := optional(u.sign(victim, payment))
-	if f.w.net.Cofactored || o.number%2 == 0 {
+	if f.opening.File().Version > network.StrictVersion || o.number%2 == 0 {
 		o.Sig[0]++
 	} else {
 		u.craft(victim.keyPair, o.Signed) // The strict rule refuses it, although the key has made it.

@@ -72,6 +72,7 @@ func Generate(seed uint64, members int) Scenario {
 	g.players()
 	g.improvisers()
 	g.fullDisks()
+	g.s.drawAmendments(amendingShare)
 
 	slices.SortStableFunc(g.s.Acts, func(a, b Act) int { return cmp.Compare(a.At, b.At) })
 	return g.s

@@ -10,6 +10,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/committee/membership"
 )
 
 // syncEvery is how often nodes get the bundles and approvals that gossip has not brought.
@@ -99,7 +100,9 @@ func (l *links) sync() {
 
 		peers := n.peers()
 		for _, peer := range append(peers, n) {
-			p.takeApproval(peer)
+			for _, a := range slices.Concat([]*membership.Approval{peer.approval}, peer.amendments) {
+				p.takeApproval(a)
+			}
 		}
 		if len(peers) == 0 {
 			continue
@@ -113,14 +116,14 @@ func (l *links) sync() {
 	}
 }
 
-// takeApproval adds the approval of a node's operator, as membership.Syncer does.
-func (p *process) takeApproval(of *node) {
-	if of.approval == nil || p.status().Epoch != of.approval.Epoch {
+// takeApproval adds an operator's approval, which can be nil, as membership.Syncer does.
+func (p *process) takeApproval(a *membership.Approval) {
+	if a == nil || p.status().Epoch != a.Epoch {
 		return
 	}
 
 	p.later(p.w.links.delay(), func() {
-		if now, ok := p.status().Committee(p.File); ok && p.approvals.Add(of.approval, now, p.clock().Unix()) == nil {
+		if now, ok := p.status().Committee(p.File); ok && p.approvals.Add(a, now, p.clock().Unix()) == nil {
 			p.Wake.Notify()
 		}
 	})

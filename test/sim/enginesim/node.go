@@ -35,6 +35,8 @@ type node struct {
 	settler *settler
 	// approval is its operator's consent to a change of the members, or nil.
 	approval *membership.Approval
+	// amendments are its operator's approvals of amendments.
+	amendments []*membership.Approval
 	// backup is the copy that OldDisk and OldHome restore.
 	backup backup
 	// badReads and badWrites last while operations of the disk can fail. hadBadDisk is set once one has.

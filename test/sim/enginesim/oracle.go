@@ -8,6 +8,7 @@ import (
 	"github.com/phantom-paradox/paradox/agreement"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/outcome"
 )
@@ -42,10 +43,13 @@ type decision struct {
 	orders []*order
 	// event is the number of the vault's event that has settled it, or 0.
 	event uint64
+	// amendment is what it adopts, or nil.
+	amendment *network.Amendment
 }
 
 // observed is what the oracle has last seen of a process.
 type observed struct {
+	state  *ledger.State
 	union  *ledger.Union
 	pooled []*order
 	// revokes has those that it could propose when the worker ran whose result it is taking.
@@ -107,6 +111,7 @@ func (c *oracle) observe(p *process) {
 	}
 
 	p.seen.union, p.seen.silent = s.Union, s.Voting == consensus.Silent
+	c.checkRules(p, s)
 	c.checkPause(p, s)
 	c.readAnswers(p)
 	c.checkSilence(p)
@@ -153,6 +158,7 @@ func (c *oracle) decide(p *process, e consensus.HeightEvent) {
 	c.checkTime(describe(e.Header.Instance), e.Header.Time)
 	c.checkChunks(e.Header, len(e.Round.Chunks))
 	c.w.note("%s has %v", describe(e.Header.Instance), c.decided[digest].orders)
+	c.checkAdoption(p, c.decided[digest])
 	c.decidedSessions(c.decided[digest])
 	if e.Round.Certificate.View > 0 {
 		c.w.reach(LaterView)
@@ -220,6 +226,7 @@ func (c *oracle) settle(d *decision) {
 		c.checkConfirmation(x)
 	}
 	c.count(d)
+	c.countAdoption(d)
 }
 
 // count notes the situations that a settled height shows.
@@ -236,7 +243,7 @@ func (c *oracle) count(d *decision) {
 		EmptyHeight:      len(d.orders) == 0,
 		FullHeight:       len(d.orders) >= c.w.scenario.MaxIntents*7/8,
 		FallBack:         c.w.scenario.Window > 0 && len(d.orders) > 0 && !slices.ContainsFunc(c.confirmations, confirmed),
-		NewMembers:       d.Members != nil,
+		NewMembers:       d.Members != nil && d.amendment == nil,
 		SettledAfterVoid: slices.ContainsFunc(c.confirmations, wasVoid),
 		SessionPayment:   has(func(o *order) bool { return o.Signer != nil }),
 		Revocation:       ofKind(intent.Revoke),

@@ -70,7 +70,7 @@ func newProcess(n *node) *process {
 	p := &process{node: n, alarm: noAlarm, blocks: openBlocks(n, store), restored: n.disk.present}
 	p.votes = sure(records.OpenVoteLogOn(store, n.key.public, n.mark))
 	p.Config = consensus.Config{
-		File: w.file, Network: w.net.Hash, Self: n.key.public, Prover: n.vrf,
+		File: sure(snapshot.Settled(store, w.file)).File(), Network: w.net.Hash, Self: n.key.public, Prover: n.vrf,
 		Clock: p.clock, Guard: n.newGuard(), Logger: n.logger(), Metrics: w.metrics.Consensus, Verify: w.links.verify,
 		Store: store, VoteLog: p.votes, Blocks: p.blocks, StateMemory: n.stateMemory(),
 		Vault: n.view, Settler: n.settler, PinRemotely: func(uint64, ledger.CID) {},
@@ -110,12 +110,18 @@ func newProcess(n *node) *process {
 // openIntake makes the pool, the admitter, the approvals and the executor.
 func (p *process) openIntake() {
 	w := p.w
+	net, verifier := w.net, w.verifier
+	if p.File != w.file {
+		net = p.File.Intents()
+		verifier = intent.NewVerifier(net, 1024)
+	}
+
 	readBundle := func(c ledger.CID) ([]byte, error) { return p.blocks.Get(w.ctx, c) }
 	p.PoolDisk = sure(mempool.OpenDisk(mempool.DiskConfig{Store: p.Store, ReadBundle: readBundle, Logger: p.Logger}))
-	p.Pool = sure(mempool.New(w.net, p.PoolDisk, admission.ClosedGate{}))
+	p.Pool = sure(mempool.New(net, p.PoolDisk, admission.ClosedGate{}))
 	p.Pins = sure(admission.NewBundlePins(w.ctx, p.Pool, p.blocks))
 	p.admitter = admission.New(admission.Config{
-		Network: w.net, Verifier: w.verifier, Pool: p.Pool, Outcomes: p.Records, Ready: p.Status.Ready,
+		Network: net, Verifier: verifier, Pool: p.Pool, Outcomes: p.Records, Ready: p.Status.Ready,
 		Added: []notify.Notifier{p.Wake}, Metrics: w.metrics.Admission, Clock: p.clock, Witness: p.Guard.Witness,
 		Window: admission.Window{Length: w.scenario.Window, Union: func() *ledger.Union { return p.status().Union }},
 	})
@@ -125,7 +131,7 @@ func (p *process) openIntake() {
 
 	p.approvals = sure(membership.New(w.net.Hash, p.Self, sure(membership.OpenDisk(p.Store)), p.connected))
 	p.Executor = batch.New(batch.Config{
-		File: w.file, Pool: p.Pool, Verifier: w.verifier, Blocks: p.blocks, Approvals: p.approvals, Cutoffs: p.Records,
+		File: p.File, Pool: p.Pool, Verifier: verifier, Blocks: p.blocks, Approvals: p.approvals, Cutoffs: p.Records,
 		Metrics: w.metrics.Batch, Clock: p.clock, Random: rand.NewChaCha8(seed), Serial: true,
 	})
 }
@@ -162,6 +168,8 @@ func (p *process) step(input func()) {
 		p.node.crash(*p.crash)
 	case p.disk.flushFailed || (p.engine.Err() != nil && p.disk.hasFailed()):
 		p.exit()
+	case p.isAmended():
+		p.restart()
 	case p.engine.Err() != nil:
 		p.w.fail("%v has stopped: %v", p.node, p.engine.Err())
 	default:

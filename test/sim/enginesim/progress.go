@@ -71,6 +71,10 @@ func (c *oracle) unfinished() string {
 		return "a transaction waits"
 	}
 
+	if len(w.approved(c.epoch())) > 0 {
+		return "an amendment is approved and not adopted"
+	}
+
 	entries := w.cluster.entries()
 	for _, o := range w.wallets.orders {
 		if c.mustSettle(o, entries) {

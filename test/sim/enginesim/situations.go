@@ -51,7 +51,7 @@ func Situations() []string {
 		ForcedWithdrawal, DroppedHeight, UndoneHeight, Void, VoidAfterCrash, SettledAfterVoid, DroppedIntent,
 		SessionPayment, Revocation, Cancellation, Sale, CrashWithinStep, Silence, Rejoin, CatchUp, FetchedSlice,
 		Evidence, StoppedByDisk, OnCue, RejoinWithLock, OldHomeNoticed, Pruned, NewerState, Replayed,
-		ForgedEvidence, FullOfPages, RoomAgain,
+		ForgedEvidence, FullOfPages, RoomAgain, Adoption,
 	}
 	all = append(all, sessionSituations()...)
 
@@ -64,7 +64,7 @@ func Situations() []string {
 		Request, Crash, PowerCut, LoseMark, LoseDisk, Partition, Outage, Loss, Blind, Stale, Admit, Remove,
 		Halt, SlowFinality, SlowClock, Crowd, Unpaid,
 		Meddle, FailReads, FailWrites, StepClock, LeapClock, BackUp, OldDisk, OldHome, LoseSlices, Resume, Move,
-		Improvise, Overload, FillDisk, CrowdDisk,
+		Improvise, Overload, FillDisk, CrowdDisk, Amend,
 	} {
 		all = append(all, string(kind))
 	}
