@@ -265,6 +265,12 @@ func TestAMemberApprovesOnlyRulesUnderWhichItCouldStart(t *testing.T) {
 		if _, err := c.nodes[0].backend.Approve(t.Context(), a.Encode()); !errors.Is(err, want) {
 			t.Errorf("the approval of member %d: got %v, want %v", i, err, want)
 		}
+
+		a.Expires++
+
+		if _, err := c.nodes[0].backend.Approve(t.Context(), a.Encode()); strings.Contains(fmt.Sprint(err), "expect") {
+			t.Errorf("an altered approval of member %d: got %v, want nothing about the settings", i, err)
+		}
 	}
 }
 

@@ -125,6 +125,10 @@ func (x *Syncer) checkOwn(a *Approval, now Committee) error {
 		return nil
 	}
 
+	if err := a.Verify(x.Approvals.net); err != nil { // A stranger must not learn of this node's settings.
+		return err
+	}
+
 	rules, err := now.Rules.Preview(a.Change.Amend)
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrImpossible, err)
