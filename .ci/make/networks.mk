@@ -30,7 +30,7 @@ akash-life: js-build $(CHROMIUM) ## the last commit through make push to a node 
 
 soak: ## four members under mixed load, with kills, full disks, lagging endpoints and slow clients (DURATION=10m, SEED; Linux; needs root or user namespaces)
 	SOAK_DURATION=$(DURATION) $(GO) test -tags soak -count 1 -timeout 0 -exec 'unshare --map-root-user --mount' \
-	  -run '^(TestSoak|TestAHaltIsKeptOnAVolumeWithoutAFreeByte)$$' -v ./test/e2e/chaos
+	  -run '^(TestSoak|TestAHaltIsKeptOnAVolumeWithoutAFreeByte|TestAdoptionsOutlastFaultsAtTheRestart)$$' -v ./test/e2e/chaos
 
 volume: ## a million payments on a volume of 200 MiB, with the disk and memory that they take (Linux; needs root or user namespaces)
 	$(GO) test -c -o bin/node.test ./node
