@@ -105,7 +105,8 @@ func TestOnlyTheStateDecidesTheRules(t *testing.T) {
 		s, err := Load(claimed, w.store)
 		w.must(err)
 
-		if got, want := s.File().JSON(), w.state.File().JSON(); !bytes.Equal(got, want) || s.File().Params.SettlerBps != 0 {
+		want := w.state.File().JSON()
+		if got := s.File().JSON(); !bytes.Equal(got, want) || s.File().Params.SettlerBps != 0 {
 			t.Errorf("height %d: got the rules %s, want %s", s.Height(), got, want)
 		}
 	}

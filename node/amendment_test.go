@@ -161,7 +161,9 @@ func TestACommitteeAdoptsLimitsAndAMint(t *testing.T) {
 				c.start(i)
 			}
 
-			payer, payee := c.wallet(0, 1_000_000), c.wallet(1, 0)
+			payer := c.wallet(0, 1_000_000)
+			payee := c.wallet(1, 0)
+
 			c.seen()
 
 			before := c.take(0, c.pay(payer, payee, 1000))
@@ -225,7 +227,9 @@ func TestAWaitingAmendmentHasItsOwnListAndCanBeWithdrawn(t *testing.T) {
 	}
 
 	now := time.Now().Unix()
-	withdrawal := membership.Sign(c.keys[0].Member, c.net.Hash, membership.Approval{Change: change, Made: now, Expires: now})
+	withdrawal := membership.Sign(c.keys[0].Member, c.net.Hash, membership.Approval{
+		Change: change, Made: now, Expires: now,
+	})
 
 	answer, err := c.nodes[0].backend.Approve(t.Context(), withdrawal.Encode())
 	if err != nil || len(answer.PendingAmendments) != 0 {
@@ -294,7 +298,9 @@ func TestTheStartAfterAnAdoptionNeverGivesUp(t *testing.T) {
 	}
 	c.start(0)
 
-	payer, payee := c.wallet(0, 1_000_000), c.wallet(1, 0)
+	payer := c.wallet(0, 1_000_000)
+	payee := c.wallet(1, 0)
+
 	c.seen()
 
 	urls := c.urls()

@@ -50,7 +50,8 @@ func TestOnlyTheOwnOperatorsAmendmentIsApproved(t *testing.T) {
 
 	take(t, c, com, all[0].approves(amend(2048), 0, now, now+100))
 
-	if next, _ := c.Next(com, now); next == nil || next.Change.Amend.MaxItems != 2048 || !slices.Equal(next.Members, com.Members) {
+	next, _ := c.Next(com, now)
+	if next == nil || next.Change.Amend.MaxItems != 2048 || !slices.Equal(next.Members, com.Members) {
 		t.Errorf("got %+v, want the quorum's amendment with the same members", next)
 	}
 }

@@ -70,8 +70,9 @@ func TestDrawnVotesBeginARoundOnlyForAWantedChange(t *testing.T) {
 		insists := m.Kind == agreement.RoundChange && m.Attempt > 0 && m.View > view && m.Instance == opening.Instance()
 		want := insists && clock < approvalsExpire && int(view) < joinedTurns*len(file.Members)
 
-		if members, got := b.Next(membership.Committee{Members: file.Members}, clock); got != want || members != nil {
-			t.Fatalf("seed %d: got a round: %t, with %d members, want a round: %t, and no change", seed, got, len(members), want)
+		if next, got := b.Next(membership.Committee{Members: file.Members}, clock); got != want || next != nil {
+			t.Fatalf("seed %d: got a round: %t, with the change %+v, want a round: %t, and no change",
+				seed, got, next, want)
 		}
 	}
 }

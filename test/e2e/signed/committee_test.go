@@ -11,6 +11,15 @@ import (
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
 )
 
+// fullAmendment returns an amendment that has every field.
+func fullAmendment() *network.Amendment {
+	return &network.Amendment{
+		Version: network.Version, MaxIntents: 20_000, MaxBatchBytes: 8 << 20, MaxWallets: 4000,
+		MaxItems: 2048, SettlerBps: 100,
+		Mint: &intent.Mint{Mint: intent.Key{1}, Symbol: "EURC", Decimals: 6, Token2022: true, Accepts: []string{"pausable"}},
+	}
+}
+
 // committeeForms returns what founders, operators and candidates sign.
 func committeeForms(t *testing.T) []form {
 	c := newCommittee(t)
@@ -21,6 +30,7 @@ func committeeForms(t *testing.T) []form {
 	var approvals [][]byte
 
 	changes := []membership.Change{*must(request.AdmissionChange(c.net, 1)), {Remove: &c.file.Members[1].Key}}
+	changes = append(changes, membership.Change{Amend: fullAmendment()})
 	for _, change := range changes {
 		approval := membership.Approval{Change: change, Made: founded, Expires: founded + 60}
 		approvals = append(approvals, membership.Sign(operator, c.net, approval).Encode())
@@ -32,7 +42,7 @@ func committeeForms(t *testing.T) []form {
 		succession.Sign(operator, c.net, succession.Statement{Made: founded}).Encode(),
 	}
 
-	packages := []string{"node/committee/membership", "node/committee/succession"}
+	packages := []string{"node/committee/membership", "node/committee/succession", "network"}
 	return append(c.foundingForms(t),
 		form{name: "an approval", codec: asCBOR, packages: packages, samples: approvals,
 			read: func(_, data []byte) (any, error) {

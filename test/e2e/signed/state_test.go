@@ -26,6 +26,7 @@ func stateForms(t *testing.T) []form {
 
 	c := newCommittee(t)
 	batch := unhex(vector[struct{ Root string }](t, "docs/spec/vectors/batch.json").Root)
+	adoption := &ledger.BatchRoot{Network: c.net, Height: 1, Amendment: fullAmendment()}
 	file := c.file.JSON()
 	return []form{
 		{name: "an event", codec: asBytes, samples: events, hashed: true, file: file,
@@ -44,7 +45,8 @@ func stateForms(t *testing.T) []form {
 			return map[string]any{"Hash": ledger.SettlementHead(chunk.Encode(), intent.Hash{}), "Chunk": chunk}, nil
 		}},
 		{
-			name: "a batch", codec: asCBOR, packages: []string{"ledger"}, samples: [][]byte{batch}, hashed: true, file: file,
+			name: "a batch", codec: asCBOR, packages: []string{"ledger", "network"}, hashed: true, file: file,
+			samples: [][]byte{batch, adoption.Encode()},
 			read: func(_, data []byte) (any, error) {
 				root, err := ledger.ParseBatchRoot(data)
 				if err != nil {

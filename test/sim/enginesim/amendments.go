@@ -227,7 +227,8 @@ func (c *oracle) checkRules(p *process, s *consensus.Status) {
 // falseAdoption returns a header that repeats the members, and is wrong about its amendment. The ledger computes all
 // that it can of it.
 func (f *forgery) falseAdoption(candidates []ledger.Candidate) []body {
-	op, height := f.opening, f.turn.inst.Height
+	op := f.opening
+	height := f.turn.inst.Height
 	output, proof, err := f.vrf.Prove(leader.Alpha(f.Network, height, op.Seed()))
 	must(err)
 
