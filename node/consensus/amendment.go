@@ -13,17 +13,11 @@ import (
 // ErrAmended ends an engine whose settled state has other rules than its file. Its node starts again with those.
 var ErrAmended = errors.New("the network has adopted an amendment")
 
-// endIfAmended ends the loop, and reports true, if the settled state has other rules than the engine's parts. So no
-// height is begun or executed under old rules.
-func (e *Engine) endIfAmended() bool {
+// hasRulesOf reports whether the state has the same amendments as a file.
+func (s *settledState) hasRulesOf(file *network.File) bool {
 	isSame := func(a, b network.Adoption) bool { return reflect.DeepEqual(a, b) }
-	if slices.EqualFunc(e.settled.File().Amendments, e.File.Amendments, isSame) {
-		return false
-	}
 
-	e.failed = ErrAmended
-
-	return true
+	return slices.EqualFunc(s.File().Amendments, file.Amendments, isSame)
 }
 
 // endHaltAtAdoption ends the halt of a release that could not execute an adoption. This one has executed that height,
