@@ -8,8 +8,8 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 )
 
-// An Approval is an operator's consent to a change of an epoch's members or rules. A later approval of the same change by the same member replaces it. One
-// with Expires = Made revokes it.
+// An Approval is an operator's consent to a change of an epoch's members or rules. A later approval of the same
+// change by the same member replaces it. One with Expires = Made revokes it.
 type Approval struct {
 	Epoch   uint32
 	Change  Change

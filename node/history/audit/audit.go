@@ -61,7 +61,8 @@ var (
 // poll is how often an auditor looks how far re-execution is.
 const poll = 100 * time.Millisecond
 
-// An Auditor looks for a batch among the heights that a node re-executes. Only Patience, Seen and Gateways are optional.
+// An Auditor looks for a batch among the heights that a node re-executes. Only Patience, Seen and Gateways are
+// optional.
 type Auditor struct {
 	Batch    ledger.CID
 	Patience time.Duration       // after which an audit that reaches no further height ends with ErrNoProgress; 0: never
