@@ -65,7 +65,7 @@ func (a *app) runsHere(ctx context.Context, command deployable, c *config.Loaded
 		hasAccount := c.Akash.Key != "" || c.Akash.KeyFile != ""
 
 		return a.servingNode() != "" || (c.RemoteNode != "" && !hasAccount) || a.ownNodeAnswers(ctx)
-	case networkAdmitCmd, networkRemoveCmd, networkSuccessorCmd:
+	case networkAdmitCmd, networkRemoveCmd, networkAmendCmd, networkSuccessorCmd:
 		return hasKeys && (a.ownNodeAnswers(ctx) || (mayHaveRun(c) && !hasMoved(ctx, c)))
 	case resumeCmd:
 		return hasKeys && !hasMoved(ctx, c)

@@ -115,6 +115,8 @@ func TestAMemberOnAkashIsOperatedFromItsHome(t *testing.T) {
 		{exitUsage, "on Akash: hash", "network join --name cloud --network ./net.json"},
 		{exitOK, "cli-test succeeds", "network successor ./net.json --url https://example.org/next.json"},
 		{exitUsage, `"message":"deployment 1001 on Akash: `, "network remove --json -- --nobody"},
+		{exitOK, "max_items from 1024 to 2000", "network amend --max-items 2000 --without member1 --dry-run"},
+		{exitUnhealthy, "not of a token program", "network amend --mint EUR:" + shop + ":6"},
 		{exitOK, "vera (weight 3)", "network admit ./request --weight 3 --for 1h"},
 	} {
 		o.gets(c.code, c.says, "%s", c.line)

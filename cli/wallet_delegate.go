@@ -136,6 +136,10 @@ func (d walletDelegateCmd) printInstruction(ctx context.Context, t *vaultClient)
 		return err
 	}
 
+	if err := t.checkAdded(ctx, m); err != nil {
+		return err
+	}
+
 	acc, err := t.wallet.Account(ctx, owner, m.Mint)
 	if err != nil {
 		return err

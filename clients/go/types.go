@@ -168,6 +168,8 @@ type Status struct {
 	Join *StatusJoin `json:"join,omitempty"`
 	// Changes are changes of the members that operators have approved and the committee has not decided.
 	Changes []MemberChange `json:"changes,omitempty"`
+	// PendingAmendments are the amendments that operators have approved and the committee has not adopted.
+	PendingAmendments []PendingAmendment `json:"pending_amendments,omitempty"`
 	// Successor is the network to which wallets should move; nil if none is announced.
 	Successor *Successor `json:"successor,omitempty"`
 	// Window is nil on a network without one.
@@ -259,6 +261,19 @@ type Network struct {
 	Successor *Successor     `json:"successor,omitempty"`
 	// Roll says who is absent. It is nil unless the node is a member.
 	Roll *wire.Roll `json:"roll,omitempty"`
+	// Amendments are the adopted amendments, oldest first. Nothing proves them.
+	Amendments []network.Adoption `json:"amendments,omitempty"`
+	// PendingAmendments wait for approvals.
+	PendingAmendments []PendingAmendment `json:"pending_amendments,omitempty"`
+}
+
+// PendingAmendment is an amendment that at least one operator has approved.
+type PendingAmendment = wire.PendingAmendment
+
+// Approved has everything that waits for approvals, after a node has recorded one.
+type Approved struct {
+	Changes           []MemberChange     `json:"changes"`
+	PendingAmendments []PendingAmendment `json:"pending_amendments,omitempty"`
 }
 
 // Evidence is two votes of one member that an honest member never casts together.

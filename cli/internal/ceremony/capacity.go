@@ -35,13 +35,19 @@ func (o *Options) applyMaxWallets(f *network.File) error {
 
 	f.Params.MaxWallets = cmp.Or(o.MaxWallets, f.Params.MaxWallets)
 
+	return CheckDropTime(f, "give")
+}
+
+// CheckDropTime returns an error if a file's largest height may not settle within its drop time. remedy begins the
+// advice to choose a longer one.
+func CheckDropTime(f *network.File, remedy string) error {
 	onModel := f.CodeHash == intent.Hash(model.CodeHash())
 	if f.Params.MaxWallets <= network.MaxWallets || f.DropTime >= largeDropTime || onModel {
 		return nil
 	}
 	return fmt.Errorf("a height of %d balances may not settle within the drop time of %s; "+
-		"give a --drop-time of at least %s, or --max-wallets %d",
-		f.Params.MaxWallets, timetext.Seconds(f.DropTime), timetext.Seconds(largeDropTime), network.MaxWallets)
+		"%s a --drop-time of at least %s, or --max-wallets %d",
+		f.Params.MaxWallets, timetext.Seconds(f.DropTime), remedy, timetext.Seconds(largeDropTime), network.MaxWallets)
 }
 
 // paymentBytes is about the size of a payment without a memo, in a batch.

@@ -1,0 +1,68 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"slices"
+
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/sanitize"
+	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/committee/rulechange"
+)
+
+// printRules prints the old and new values of one amendment.
+func printRules(w io.Writer, rows []rulechange.Row) {
+	for _, row := range rows {
+		fmt.Fprintf(w, "  %s\n", row)
+	}
+}
+
+// printAccepted prints what the accepted extensions of a mint let its issuer do. The mint may be nil.
+func printAccepted(w io.Writer, m *intent.Mint) {
+	if m == nil {
+		return
+	}
+
+	for _, extension := range m.Accepts {
+		fmt.Fprintf(w, "    %s: %s\n", extension, network.Meaning(extension))
+	}
+}
+
+// printUpgrades says who must upgrade before an amendment is adopted.
+func printUpgrades(w io.Writer, rows []rulechange.Row) {
+	fmt.Fprintln(w, "\nAn adoption cannot be taken back. Every node and auditor must have upgraded, "+
+		"or it stops at that height.")
+
+	if slices.ContainsFunc(rows, func(row rulechange.Row) bool { return row.ReachesPrograms }) {
+		fmt.Fprintln(w, "Programs that are paid should upgrade their clients first, "+
+			"or a payment under the new rules can stop them.")
+	}
+}
+
+// printSteps prints adopted amendments, with the values that they have replaced.
+func printSteps(w io.Writer, steps []rulechange.Step) {
+	for _, step := range steps {
+		fmt.Fprintf(w, "adopted in height %d, %s\n", step.Height, formatMoment(step.Time))
+		printRules(w, step.Rows)
+	}
+}
+
+// printAdopted lists the amendments that a node reports as adopted.
+func printAdopted(w io.Writer, list []network.Adoption) {
+	for _, adopted := range list {
+		fmt.Fprintf(w, "amended       in height %d, %s: %s\n",
+			adopted.Height, formatMoment(adopted.Time), sanitize.Line(rulechange.Summary(adopted.Amendment)))
+	}
+}
+
+// printPendingAmendments is printChanges for amendments.
+func printPendingAmendments(w io.Writer, list []client.PendingAmendment, votes bool) {
+	for _, p := range list {
+		printWaiting(w, "amend "+sanitize.Line(rulechange.Summary(p.Amendment)), client.MemberChange{
+			Approved: p.Approved, Weight: p.Weight, Threshold: p.Threshold, Own: p.Own, Expires: p.Expires,
+			WaitsFor: p.WaitsFor,
+		}, votes)
+	}
+}
