@@ -39,6 +39,8 @@ func (s *Site) membersPage(ctx context.Context, _ *http.Request, l *leaf) error 
 	l.Raw = "/api/network"
 	l.Members = l.network.Members
 	l.Changes = l.network.Changes
+	l.Amendments = l.network.Amendments
+	l.PendingAmendments = l.network.PendingAmendments
 	l.Evidence = list.Evidence
 	l.Live = true
 

@@ -16,6 +16,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/catalogue"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
+	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/api/param"
 	"github.com/phantom-paradox/paradox/node/api/problem"
 	"github.com/phantom-paradox/paradox/node/api/reference"
@@ -62,6 +63,9 @@ type leaf struct {
 	Online   map[string]bool // Online has the names of this node and the members that it is connected to.
 	Changes  []wire.Change
 	Evidence []wire.Evidence
+
+	Amendments        []network.Adoption
+	PendingAmendments []wire.PendingAmendment
 
 	Round     *wire.Round
 	Previous  uint64 // height; 0: none

@@ -25,6 +25,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/catalogue"
 	"github.com/phantom-paradox/paradox/node/api/problem"
 	"github.com/phantom-paradox/paradox/node/api/reference"
+	"github.com/phantom-paradox/paradox/node/committee/rulechange"
 	"github.com/phantom-paradox/paradox/node/market/listings"
 	"github.com/phantom-paradox/paradox/wire"
 )
@@ -89,7 +90,7 @@ type Site struct {
 // New parses the templates and reads the assets.
 func New(c Config) (*Site, error) {
 	funcs := template.FuncMap{"when": when, "plain": plain, "seconds": seconds, "ends": short, "count": countOf,
-		"abridged": abridged, "prose": prose, "sentence": sentence}
+		"abridged": abridged, "prose": prose, "sentence": sentence, "amended": rulechange.Summary}
 	templates, err := template.New("index.html").Funcs(funcs).ParseFS(c.Files, "web/*.html")
 	if err != nil {
 		return nil, err
