@@ -32,6 +32,7 @@ type testnetCmd struct {
 	Ask   testnetAskCmd   `cmd:"" help:"Ask a public testnet to make your node a member."`
 	Admit testnetAdmitCmd `cmd:"" help:"Make a friend's node a member of your public testnet."`
 
+	Amend   testnetAmendCmd   `cmd:"" help:"Raise a limit of your testnet, or add a mint."`
 	Remove  testnetRemoveCmd  `cmd:"" help:"Take a friend's node out of your testnet's committee."`
 	Backup  testnetBackupCmd  `cmd:"" help:"Write a whole testnet to a file, sealed with a passphrase."`
 	Restore testnetRestoreCmd `cmd:"" help:"Fill a new home with a testnet's backup."`

@@ -61,7 +61,7 @@ func (t testnetAskCmd) Run(ctx context.Context, a *app, c *config.Loaded) error 
 	})
 }
 
-// hostFlags are the flags of the commands that change a testnet's committee.
+// hostFlags are the flags of the commands that change a testnet's committee or rules.
 type hostFlags struct {
 	Home    string        `help:"Directory of the testnet, or the home that has deployed it on Akash." placeholder:"DIR"`
 	Timeout time.Duration `default:"2m" help:"Time limit for the command."`

@@ -184,7 +184,9 @@ paradox akash deploy testnet.yaml --window 1ns --yes`)
 	host.types(`paradox akash remove bob
 paradox akash sdl --testnet --window 7s > window.yaml
 paradox akash deploy window.yaml --dry-run || echo dry run $?
-paradox akash deploy window.yaml --yes || echo update $?`)
+paradox akash deploy window.yaml --yes || echo update $?
+paradox testnet amend --test-mint EURC --max-items 2000`)
+	host.hasSaid("max_items from 1024 to 2000", "mint EURC at")
 	host.hasSaid("bob is one of 5 members", "the testnet has 4 members", "founded without one", "dry run 2", "update 2")
 	if strings.Contains(host.said.String(), "other addresses") {
 		t.Errorf("got\n%s\nwant no warning of the addresses", host.said.String())

@@ -117,6 +117,14 @@ func Fund(ctx context.Context, home string, to intent.Key) (*Gift, error) {
 		return nil, fmt.Errorf("giving lamports: %w", err)
 	}
 	for _, m := range f.Mints {
+		authority, _, err := b.client.MintAuthority(ctx, m.Mint)
+		if err != nil {
+			return nil, fmt.Errorf("giving %s: %w", m.Symbol, err)
+		}
+		if authority != b.payer.PublicKey() { // An amendment can add anyone's mint.
+			continue
+		}
+
 		units := uint64(giftUnits)
 		for range m.Decimals {
 			units *= 10

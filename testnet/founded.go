@@ -18,6 +18,7 @@ func (o *Options) checkFounded(s *settings, f *network.File, remedy string) erro
 
 	const but = "%v, but this testnet was founded "
 
+	f = f.Founding() // The line that has founded a testnet continues it after any amendment.
 	p := f.Params
 	observers := len(s.Nodes) - s.members()
 

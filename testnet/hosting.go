@@ -175,7 +175,7 @@ func (r *running) publicEnvironment(n int) []string {
 	}
 }
 
-// publicFile returns the handler of the network file with the public addresses.
+// publicFile returns the handler of the network file with the public addresses and the current amendments.
 func (r *running) publicFile() (http.HandlerFunc, error) {
 	file := *r.file
 	file.RPC = []string{r.gateway.url + rpcPath}
@@ -193,13 +193,19 @@ func (r *running) publicFile() (http.HandlerFunc, error) {
 		return nil, fmt.Errorf("--public: %w", err)
 	}
 
-	text := file.JSON()
+	node := r.settings.Nodes[0].API
 	restored := r.settings.Restored.ID
-	return func(w http.ResponseWriter, _ *http.Request) {
+	return func(w http.ResponseWriter, request *http.Request) {
+		amended, err := r.amendedFor(request, node, &file)
+		if err != nil {
+			http.Error(w, "the testnet's network file cannot be read", http.StatusServiceUnavailable)
+			return
+		}
+
 		w.Header().Set("Content-Type", "application/json")
 		w.Header().Set("Access-Control-Allow-Origin", "*")
 		w.Header().Set(setup.RestoredHeader, restored)
-		_, _ = w.Write(text) // The client has gone if this fails.
+		_, _ = w.Write(amended.JSON()) // The client has gone if this fails.
 	}, nil
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
+	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/testnet/faucet"
 )
 
@@ -38,6 +39,7 @@ func (r *running) startFaucet(ctx context.Context) (*testMoney, error) {
 	f, err := faucet.Open(ctx, r.limitFaucet(faucet.Config{
 		Network: r.file, Key: r.bank.payer, RPC: cluster, Airdrops: cluster, Lamports: giftLamports, Units: giftUnits,
 		Every: giftPause, State: filepath.Join(r.home, faucetFile), Now: r.o.Now,
+		Reload: func() (*network.File, error) { return loadNetwork(r.home) },
 	}))
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("opening the faucet: %w", err), cluster.Close())

@@ -408,6 +408,8 @@ func (r *running) load() (err error) {
 		return err
 	}
 
+	r.file = r.file.Founding() // The launcher's own wallets have entries only in the founders' mints.
+
 	wallets, err := loadWallets(r.home)
 	if err != nil {
 		return err

@@ -23,8 +23,8 @@ func (f *Faucet) checkDeposit(ctx context.Context, a *ask) (intent.Key, error) {
 		return intent.Key{}, &Refusal{Status: http.StatusBadRequest, Code: CodeBad, Detail: err.Error()}
 	}
 
-	for _, m := range f.cfg.Network.Mints {
-		if m.Symbol == a.Deposit && f.named[m.Symbol] != "" {
+	for _, m := range f.stock.Load().file.Mints {
+		if m.Symbol == a.Deposit && f.stock.Load().named[m.Symbol] != "" {
 			return m.Mint, nil
 		}
 	}
@@ -37,12 +37,14 @@ func (f *Faucet) checkDeposit(ctx context.Context, a *ask) (intent.Key, error) {
 // payIntoVault sends the tokens of a gift, and deposits those of one mint. The opening of the entry is not recorded,
 // because the chain shows whether it is needed.
 func (f *Faucet) payIntoVault(ctx context.Context, r *record, lamports uint64, mint intent.Key) error {
-	entries, err := f.opener.OpenEntries(ctx, f.cfg.Key, mint, []intent.Key{r.Wallet})
+	entries, err := f.stock.Load().opener.OpenEntries(ctx, f.cfg.Key, mint, []intent.Key{r.Wallet})
 	if err != nil {
 		return f.refuse(ctx, err)
 	}
 
 	return f.part(ctx, &r.Tokens, f.cfg.RPC, func(c *wallet.Client) error {
-		return c.GiveInto(ctx, f.cfg.Key, solana.PublicKey(r.Wallet), lamports, f.tokens, mint, entries[r.Wallet])
+		tokens := f.stock.Load().tokens
+
+		return c.GiveInto(ctx, f.cfg.Key, solana.PublicKey(r.Wallet), lamports, tokens, mint, entries[r.Wallet])
 	})
 }

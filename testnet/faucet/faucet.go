@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"net/netip"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/gagliardetto/solana-go"
@@ -42,6 +43,8 @@ type Config struct {
 
 	// Proxies are the reverse proxies and nodes whose X-Forwarded-For header names the client.
 	Proxies []netip.Prefix
+	// Reload reads the network file again, so that the faucet gives a mint that an amendment has added. It may be nil.
+	Reload func() (*network.File, error)
 }
 
 // queue bounds how many requests wait for the current gift. A gift takes seconds, and clients that wait for minutes ask again.
@@ -49,13 +52,8 @@ const queue = 16
 
 // A Faucet gives one gift at a time. It is safe for concurrent use.
 type Faucet struct {
-	cfg    Config
-	tokens []wallet.Tokens
-	named  map[string]string // symbol -> how many in its own unit
-	skips  []string
-
-	// opener opens all entries, because it remembers an opening that a lagging endpoint does not show yet.
-	opener *wallet.Client
+	cfg   Config
+	stock atomic.Pointer[stock] // stock is replaced only under mu.
 
 	waiting chan struct{} // a place each for those who wait
 	mu      sync.Mutex
@@ -106,50 +104,23 @@ func Open(ctx context.Context, cfg Config) (*Faucet, error) {
 	if explorer.Mainnet(cfg.Network.Cluster) {
 		return nil, ErrMainnet
 	}
-	f := &Faucet{cfg: cfg, named: map[string]string{}, waiting: make(chan struct{}, queue)}
-	f.opener = f.client(cfg.RPC, nil)
 
-	if err := f.mints(ctx); err != nil {
+	s, err := newStock(ctx, &cfg, cfg.Network)
+	if err != nil {
 		return nil, err
 	}
-	if len(f.tokens) == 0 && cfg.Lamports == 0 {
-		return nil, fmt.Errorf("%w: no SOL, and of the mints: %v", ErrNothing, f.skips)
+	if len(s.tokens) == 0 && cfg.Lamports == 0 {
+		return nil, fmt.Errorf("%w: no SOL, and of the mints: %v", ErrNothing, s.skips)
 	}
-	var err error
+
+	f := &Faucet{cfg: cfg, waiting: make(chan struct{}, queue)}
+	f.stock.Store(s)
 	f.gifts, err = openGiftLog(cfg.State, cfg.Network.Hash())
 	return f, err
 }
 
 // Close unlocks and closes the gift log.
 func (f *Faucet) Close() error { return f.gifts.close() }
-
-// mints returns the mints whose authority is the faucet's key.
-func (f *Faucet) mints(ctx context.Context) error {
-	if f.cfg.Units == 0 {
-		return nil
-	}
-	c := f.client(f.cfg.RPC, nil)
-	for _, m := range f.cfg.Network.Mints {
-		k, ok, err := c.MintAuthority(ctx, m.Mint)
-		if err != nil {
-			return err
-		}
-
-		base, fits := baseUnits(f.cfg.Units, m.Decimals)
-		switch {
-		case !ok || k != f.cfg.Key.PublicKey():
-			f.skips = append(f.skips, m.Symbol+": the faucet's key is not its mint authority")
-		case len(f.tokens) == wallet.MaxGiveMints:
-			f.skips = append(f.skips, fmt.Sprintf("%s: one gift has room for %d mints", m.Symbol, wallet.MaxGiveMints))
-		case !fits:
-			f.skips = append(f.skips, m.Symbol+": so many units of it do not fit 64 bits")
-		default:
-			f.tokens = append(f.tokens, wallet.Tokens{Mint: m.Mint, Amount: base})
-			f.named[m.Symbol] = fmt.Sprint(f.cfg.Units)
-		}
-	}
-	return nil
-}
 
 func baseUnits(units uint64, decimals uint8) (uint64, bool) {
 	for range decimals {
@@ -173,11 +144,16 @@ type Offer struct {
 
 // Offer returns the description of a gift.
 func (f *Faucet) Offer() Offer {
-	return Offer{f.cfg.Network.Name, f.cfg.Network.Hash(), f.cfg.Lamports, f.named, int64(f.cfg.Every / time.Second), f.skips}
+	s := f.stock.Load()
+
+	return Offer{
+		Network: s.file.Name, Hash: s.file.Hash(), Lamports: f.cfg.Lamports, Tokens: s.named,
+		EverySeconds: int64(f.cfg.Every / time.Second), Skipped: s.skips,
+	}
 }
 
 func (f *Faucet) client(over chain.Client, sent func(solana.Signature)) *wallet.Client {
-	return wallet.New(wallet.Config{RPC: over, Addresses: chain.Addresses(f.cfg.Network), Sent: sent})
+	return wallet.New(wallet.Config{RPC: over, Addresses: chain.Addresses(f.stock.Load().file), Sent: sent})
 }
 
 // Give sends a gift to a wallet. from is the client's address, empty for the operator. A repeated request of a wallet returns the same gift. The
@@ -194,6 +170,9 @@ func (f *Faucet) give(ctx context.Context, a *ask, from string) (*Gift, error) {
 		return nil, &Refusal{http.StatusServiceUnavailable, CodeBusy, "too many ask at once", 10 * time.Second}
 	}
 
+	if err := f.restock(ctx); err != nil {
+		return nil, err
+	}
 	if err := f.client(f.cfg.RPC, nil).CheckNotLost(ctx, a.Wallet); wallet.LosesFunds(err) {
 		return nil, &Refusal{Status: http.StatusBadRequest, Code: CodeBad, Detail: err.Error()}
 	}
@@ -249,7 +228,7 @@ func (f *Faucet) admit(to intent.Key, from, request string, now time.Time) (*rec
 	if f.cfg.Airdrops == nil || f.cfg.Lamports == 0 {
 		r.SOL.State = none
 	}
-	if len(f.tokens) == 0 && (f.cfg.Airdrops != nil || f.cfg.Lamports == 0) {
+	if len(f.stock.Load().tokens) == 0 && (f.cfg.Airdrops != nil || f.cfg.Lamports == 0) {
 		r.Tokens.State = none
 	}
 	return r, nil
@@ -260,7 +239,7 @@ func (f *Faucet) left(r *record, now time.Time) time.Duration {
 }
 
 func (f *Faucet) gift(r *record) *Gift {
-	g := &Gift{Wallet: r.Wallet, Lamports: f.cfg.Lamports, Tokens: f.named, Transactions: []string{}}
+	g := &Gift{Wallet: r.Wallet, Lamports: f.cfg.Lamports, Tokens: f.stock.Load().named, Transactions: []string{}}
 	g.Deposited = r.Deposit
 	for _, p := range []*part{&r.SOL, &r.Tokens} {
 		if p.State == done && p.Signature != "" {
@@ -290,7 +269,7 @@ func (f *Faucet) pay(ctx context.Context, r *record, symbol string, mint intent.
 		return f.payIntoVault(ctx, r, own, mint)
 	}
 	return f.part(ctx, &r.Tokens, f.cfg.RPC, func(c *wallet.Client) error {
-		return c.Give(ctx, f.cfg.Key, solana.PublicKey(r.Wallet), own, f.tokens)
+		return c.Give(ctx, f.cfg.Key, solana.PublicKey(r.Wallet), own, f.stock.Load().tokens)
 	})
 }
 
@@ -395,7 +374,7 @@ func solText(lamports uint64) string {
 // need returns the most lamports that a gift costs the key: a token account per mint, a fee, and the lamports of the gift if the key gives them
 // itself.
 func (f *Faucet) need(ctx context.Context) (uint64, error) {
-	n, err := f.client(f.cfg.RPC, nil).GiveCost(ctx, len(f.tokens))
+	n, err := f.client(f.cfg.RPC, nil).GiveCost(ctx, len(f.stock.Load().tokens))
 	if f.cfg.Airdrops == nil {
 		n += f.cfg.Lamports
 	}

@@ -81,6 +81,7 @@ func (f *Faucet) Handler(ctx context.Context) http.Handler {
 		case r.URL.Path != "/":
 			problem(w, &Refusal{Status: http.StatusNotFound, Code: "not_found", Detail: "GET / describes a gift, POST / gives one"})
 		case r.Method == http.MethodGet:
+			_ = f.restock(r.Context()) // The last offer stays, and a request for a gift reports the failure.
 			answer(w, http.StatusOK, "application/json", f.Offer())
 		case r.Method == http.MethodPost:
 			f.post(ctx, w, r)

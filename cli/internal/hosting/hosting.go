@@ -1,5 +1,5 @@
-// Package hosting changes the committee of a testnet with the keys of the members that its host runs. It keeps
-// those members a quorum, so that friends who leave stop nothing.
+// Package hosting changes the committee and the rules of a testnet with the keys of the members that its host runs.
+// It keeps those members a quorum, so that friends who leave stop nothing.
 package hosting
 
 import (
@@ -203,6 +203,13 @@ func (h *Host) Remove(ctx context.Context, member string) error {
 
 // change has all of the host's members approve a change, and waits until it has changed the weight of a key.
 func (h *Host) change(ctx context.Context, c *membership.Change, key intent.Key) error {
+	return h.approveAndWait(ctx, c, func() bool { return h.hasChanged(ctx, key) })
+}
+
+// approveAndWait has all of the host's members approve a change, and polls isMade.
+func (h *Host) approveAndWait(ctx context.Context, c *membership.Change, isMade func() bool) error {
+	approved := 0
+
 	for _, n := range h.own {
 		member, err := approval.NewApprover(h.Network, n.key)
 		if err != nil {
@@ -214,27 +221,31 @@ func (h *Host) change(ctx context.Context, c *membership.Change, key intent.Key)
 			return usererr.Input.Wrap(err)
 		}
 
-		// A quorum of the earlier approvals may have made the change already.
+		// A quorum of the earlier approvals may have made the change already, and an adoption restarts the node.
 		_, err = h.node.Approve(ctx, membership.Sign(n.keys.Member, h.Network.Hash, *unsigned).Encode())
+		if err != nil && approved > int(h.Network.Threshold) {
+			break
+		}
+
 		if err != nil {
-			if h.hasChanged(ctx, key) {
+			if isMade() {
 				return nil
 			}
 			return err
 		}
+
+		approved += h.Weight(n.key)
 	}
 
 	for backoff.Sleep(ctx, poll) == nil {
-		if h.hasChanged(ctx, key) {
+		if isMade() {
 			return nil
 		}
 	}
 
-	for _, held := range h.Network.Changes {
-		if held.ID == c.ID().Hex() && len(held.WaitsFor) > 0 {
-			return fmt.Errorf("the change is approved, and waits for %s, without whom there would be no quorum; "+
-				"it is made once they run: %w", strings.Join(held.WaitsFor, ", "), ctx.Err())
-		}
+	if _, missing := approval.Pending(h.Network, c); len(missing) > 0 {
+		return fmt.Errorf("the change is approved, and waits for %s, without whom there would be no quorum; "+
+			"it is made once they run: %w", strings.Join(missing, ", "), ctx.Err())
 	}
 	return fmt.Errorf("the testnet's members have approved a change that has not settled; `paradox network members "+
 		"--home %s` shows what it waits for, and the same command continues: %w", h.own[0].home, ctx.Err())
@@ -243,8 +254,14 @@ func (h *Host) change(ctx context.Context, c *membership.Change, key intent.Key)
 // hasChanged reads the network again, and reports whether a key has another weight than before.
 func (h *Host) hasChanged(ctx context.Context, key intent.Key) bool {
 	before := h.Weight(key)
+	h.refresh(ctx)
+
+	return h.Weight(key) != before
+}
+
+// refresh reads the network again. If the node does not answer, the last answer stays.
+func (h *Host) refresh(ctx context.Context) {
 	if latest, err := h.node.Network(ctx); err == nil {
 		h.Network = latest
 	}
-	return h.Weight(key) != before
 }
