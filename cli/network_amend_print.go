@@ -5,6 +5,7 @@ import (
 	"io"
 	"slices"
 
+	"github.com/phantom-paradox/paradox/cli/internal/ceremony"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
@@ -38,6 +39,13 @@ func printUpgrades(w io.Writer, rows []rulechange.Row) {
 	if slices.ContainsFunc(rows, func(row rulechange.Row) bool { return row.ReachesPrograms }) {
 		fmt.Fprintln(w, "Programs that are paid should upgrade their clients first, "+
 			"or a payment under the new rules can stop them.")
+	}
+}
+
+// warnOfAmendedCapacity names the limits that keep a height below the max_wallets that an amendment sets.
+func warnOfAmendedCapacity(a *app, after *network.File, amendment *network.Amendment) {
+	if warning := ceremony.CapacityWarning(after.Params); warning != "" && amendment.MaxWallets != 0 {
+		a.note("warning: %s\n", warning)
 	}
 }
 

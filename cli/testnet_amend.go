@@ -54,6 +54,8 @@ func (t testnetAmendCmd) Run(ctx context.Context, a *app) error {
 			return err
 		}
 
+		warnOfAmendedCapacity(a, f, amendment)
+
 		steps := rulechange.History(f)
 
 		return a.print(map[string]any{"amendments": steps}, func(w io.Writer) {
