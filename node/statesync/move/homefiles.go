@@ -1,9 +1,7 @@
 package move
 
 import (
-	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 
@@ -28,7 +26,7 @@ func importFiles(c *config.Config, header *movefile.Header) error {
 
 	err := os.MkdirAll(c.CatalogueDir(), 0o700)
 	if err == nil {
-		err = replaceFile(movefile.CataloguePath(c), header.Catalogues, true)
+		err = atomicfile.Write(movefile.CataloguePath(c), header.Catalogues, 0o600)
 	}
 
 	if err != nil {
@@ -38,21 +36,11 @@ func importFiles(c *config.Config, header *movefile.Header) error {
 	return nil
 }
 
-// replaceFile writes a file, or removes one that the old home did not have. The target of a link is emptied instead,
-// since a link must keep its target.
+// replaceFile writes a file, or clears one that the old home did not have.
 func replaceFile(path string, text []byte, isCarried bool) error {
-	target, isLink, err := follow(path)
-	if err != nil {
-		return err
+	if !isCarried {
+		return atomicfile.Clear(path)
 	}
 
-	if isCarried || isLink {
-		return atomicfile.Write(target, text, 0o600)
-	}
-
-	if err := os.Remove(path); !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-
-	return nil
+	return atomicfile.Write(path, text, 0o600)
 }

@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/internal/symlink"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/records"
 )
@@ -83,7 +83,7 @@ func TestALinkWithoutATargetStopsAMove(t *testing.T) {
 
 		_, _, errIn := In(home, f, bytes.NewReader(file), words)
 		for i, err := range []error{Out(t.Context(), old, f, quickSealing, new(bytes.Buffer)), errIn} {
-			if _, missing := os.Lstat(targets[i]); !errors.Is(err, usererr.Input) || missing == nil {
+			if _, missing := os.Lstat(targets[i]); !errors.Is(err, symlink.ErrDangling) || missing == nil {
 				t.Errorf("%s: got %v and a target: %t, want a refusal and none", name, err, missing == nil)
 			}
 		}
