@@ -333,7 +333,9 @@ func movedTestnet(ctx context.Context, c *config.Config, kept *network.File) (So
 	if slices.Equal(s.File.RPC, kept.RPC) && !slices.ContainsFunc(s.File.Bootstrap, isNew) && c.RemoteNode != "" {
 		return Source{}, nil
 	}
-	return s, nil
+
+	s.File, err = s.File.Founding().Amended(kept.Amendments...) // Only `network update` adds amendments.
+	return s, err
 }
 
 // CheckEndpoints asks the Solana endpoints that a node would use for their cluster, as its start
