@@ -112,7 +112,7 @@ func (f files) passphrase() (string, error) {
 		}
 
 		// A copy that has lost its passphrase must not count as complete with the new one.
-		if err := remove(f.path(peerSuffix)); err != nil {
+		if err := atomicfile.Clear(f.path(peerSuffix)); err != nil {
 			return err
 		}
 
@@ -128,12 +128,12 @@ func (f files) passphrase() (string, error) {
 // store writes a copy. An earlier one stays under another name, since it may be the only one of other keys.
 func (f files) store(sealed []byte, peer string) error {
 	return f.locked(func() error {
-		if err := remove(f.path(peerSuffix)); err != nil {
+		if err := atomicfile.Clear(f.path(peerSuffix)); err != nil {
 			return err
 		}
 
 		aside := fmt.Sprintf("-%.4x%s", sha256.Sum256(sealed), keysSuffix)
-		if err := os.Rename(f.path(keysSuffix), f.path(aside)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := copyFile(f.path(keysSuffix), f.path(aside)); err != nil {
 			return err
 		}
 
@@ -155,7 +155,7 @@ func (f files) forgetEarlierMove() error {
 		return nil
 	}
 
-	return remove(record)
+	return atomicfile.Clear(record)
 }
 
 // setMoved records whether the deployment's node has moved. A move marks every copy of its keys in the home. The
@@ -172,7 +172,7 @@ func (f files) setMoved(moved bool) error {
 				return err
 			}
 
-			return remove(record)
+			return atomicfile.Clear(record)
 		}
 
 		entries, err := os.ReadDir(f.home)
@@ -203,11 +203,14 @@ func (f files) mark(moved bool) error {
 	return write(f.path(keysSuffix), sealed)
 }
 
-// remove removes a file that may not exist.
-func remove(path string) error {
-	if err := os.Remove(path); !errors.Is(err, fs.ErrNotExist) {
+// copyFile copies a file that may not exist. A rename would take a link away from its place.
+func copyFile(from, to string) error {
+	text, err := bounded.ReadFile(from, maxFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	} else if err != nil {
 		return err
 	}
 
-	return nil
+	return write(to, string(bytes.TrimSpace(text)))
 }
