@@ -59,7 +59,7 @@ sim-lives-py: clients/python/.venv/made $(INITDB) $(PGBOUNCER) ## drawn lives of
 
 .PHONY: sim-lives sim-lives-go
 sim-lives: sim-lives-go ## payments among ordinary mishaps, in virtual time, for all clients
-sim-lives-go: ## those of the Go client and the commands, with the last two releases: SEEDS=2000
+sim-lives-go: ## those of the Go client and the commands, also as the last release: SEEDS=2000
 	$(call seeds,2000) GO=$(GO) .ci/lives -timeout 0
 
 sim-rpc: ## a pool of RPC endpoints that fail: SEEDS=1000

@@ -154,7 +154,7 @@ type Akash struct {
 type Expect struct {
 	ProgramID   string `koanf:"program_id" legacy:"PROGRAM_ID" help:"The vault program the operator expects the network to name."`
 	MinIntents  int    `koanf:"min_intents" legacy:"MIN_INTENTS_PER_BATCH" help:"The min_intents the operator expects the network to have."`
-	MaxIntents  int    `koanf:"max_intents" legacy:"MAX_INTENTS_PER_BATCH" help:"The max_intents the operator expects the network to have."`
+	MaxIntents  int    `koanf:"max_intents" legacy:"MAX_INTENTS_PER_BATCH" help:"The max_intents with which the operator expects the network to have been founded."`
 	BatchWindow int    `koanf:"batch_window" legacy:"BATCH_WINDOW_SECONDS" help:"The tick, in seconds, the operator expects the network to have."`
 }
 
