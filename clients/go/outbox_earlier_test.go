@@ -359,3 +359,28 @@ func FuzzAfter(f *testing.F) {
 		}
 	})
 }
+
+func TestWhatAnEmptiedOutboxHasInMemoryDoesNotExemptIt(t *testing.T) {
+	p := newPayer(t)
+	p.set(p.send(p.unnamed(p.draftOf(intent.Session))).Signed, Dropped)
+	p.payAndLoseOutbox()
+
+	if got := p.pay("rent"); !errors.Is(got.Err, ErrEarlierPayments) {
+		t.Errorf("got %v, want %v", got.Err, ErrEarlierPayments)
+	}
+}
+
+func TestTheMoveOfAnAskDoesNotExemptANewOutbox(t *testing.T) {
+	p := newPayer(t)
+	p.set(p.signedElsewhere(func(*intent.Intent) {}), Pending)
+	p.box.load()
+
+	// With a full window, upkeep stores such a record before the first payment has a nonce.
+	if err := p.box.holdNonceOf(p.signedElsewhere(func(i *intent.Intent) { i.Nonce = 9 })); err != nil {
+		t.Fatal(err)
+	}
+
+	if got := p.pay("rent"); !errors.Is(got.Err, ErrEarlierPayments) {
+		t.Errorf("got %v, want %v", got.Err, ErrEarlierPayments)
+	}
+}

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -10,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/phantom-paradox/paradox/clients/go/internal/dirindex"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
 )
@@ -77,7 +79,15 @@ func (o *Outbox) exemptNetworks() ([]string, error) {
 		return nil, err
 	}
 
-	for _, r := range o.unnamed {
+	// Only files count, since the records in memory outlast a directory that is emptied.
+	files, findErr := o.findFiles(dirindex.Active)
+	unnamed, _, readErr := o.readFiles(files)
+
+	if err := cmp.Or(findErr, readErr); err != nil {
+		return nil, err
+	}
+
+	for _, r := range unnamed {
 		used[r.last().Network.String()] = true
 	}
 

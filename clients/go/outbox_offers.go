@@ -374,5 +374,9 @@ func (o *Outbox) holdNonceOf(s *intent.Signed) error {
 	o.hold(r, true)
 	o.indexUnnamed(r)
 
+	if _, err := o.exemptNetworks(); err != nil { // The record would otherwise pass for one of an earlier release.
+		return err
+	}
+
 	return o.write(r)
 }
