@@ -128,7 +128,7 @@ func (c *call) hasRun(ctx context.Context, r *record) bool {
 }
 
 // noteContinued stores that a caller has been told of the success of an opening, without a call of the outbox.
-func (o *Outbox) noteContinued(s *intent.Signed) {
+func (o *Outbox) noteContinued(n *intent.Network, s *intent.Signed) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 
@@ -137,6 +137,7 @@ func (o *Outbox) noteContinued(s *intent.Signed) {
 	for _, r := range o.unnamed {
 		if r.isOpening() && r.has(s) && o.busy[r.name] == nil {
 			_ = o.storeUnnamed(r, outboxstate.Taken)
+			o.expectReceipt(n, r)
 		}
 	}
 }

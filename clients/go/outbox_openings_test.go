@@ -3,6 +3,8 @@ package client
 import (
 	"context"
 	"fmt"
+	"net/http"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -124,5 +126,55 @@ func TestARefusedOpeningTakesAnotherNonceOnceAReceiptShowsThatItsOwnIsUsed(t *te
 
 	if got := p.send(p.unnamed(p.draftOf(intent.Session))); got.State != Pending || got.Signed.Nonce != 2 {
 		t.Errorf("got %+v, want it pending with the nonce 2", got)
+	}
+}
+
+func TestAnOpeningThatANodeCallsForeignKeepsItsNonce(t *testing.T) {
+	p := newPayer(t)
+	l := liar{says: Result{State: Pending, Foreign: true}}
+
+	for range 2 {
+		l.inFrontOf(p)
+		p.send(p.unnamed(p.draftOf(intent.Session)))
+	}
+
+	if l.top != 1 {
+		t.Errorf("got nonces up to %d, want 1", l.top)
+	}
+}
+
+func TestAnOpeningThatIsDroppedAfterARestartKeepsItsNonce(t *testing.T) {
+	for name, goOn := range map[string]func(*payer, Sent){
+		"Resume": func(p *payer, _ Sent) { p.box.Resume(t.Context()) },
+		"an owner": func(p *payer, first Sent) {
+			p.set(first.Signed, Pending)
+			p.box.node = clientOf(t, func(w http.ResponseWriter, r *http.Request) {
+				if !strings.HasPrefix(r.URL.Path, "/api/wallets/") {
+					p.serve(w, r)
+					return
+				}
+
+				fmt.Fprintf(w, `{"pending_sessions": [{"id": %q, "key": %q}]}`, idOf(p.net, &first.Signed.Intent), first.Signed.To)
+			})
+
+			if got := p.box.Owner(p.file, p.wish("", "").Sign).Send(t.Context(), first.Signed.Intent); !got.Resumed {
+				t.Fatalf("got %+v, want the pending opening", got)
+			}
+		},
+	} {
+		p := newPayer(t)
+		p.lose = true
+		first := p.send(p.unnamed(p.draftOf(intent.Session)))
+
+		p.restart()
+		goOn(p, first)
+
+		p.set(first.Signed, Dropped)
+		p.box.node.AwaitSession(t.Context(), p.file, idOf(p.net, &first.Signed.Intent), nil)
+		p.set(first.Signed, Settled) // The node has kept it, and the session is spent.
+
+		if got := p.send(p.unnamed(p.draftOf(intent.Session))); got.Signed.Nonce != first.Signed.Nonce {
+			t.Errorf("continued by %s: got the nonce %d, want %d", name, got.Signed.Nonce, first.Signed.Nonce)
+		}
 	}
 }

@@ -193,6 +193,8 @@ func (c *call) lookUp(ctx context.Context, id *intent.ID) (Result, error) {
 func (o *Outbox) resumedResult(ctx context.Context, r *record, sent *intent.Signed, result Result) Result {
 	if result.ID != nil && r.suffix == keptSuffix {
 		o.node.receiptPaths.put(*result.ID, o.receiptPath(r.name))
+	} else if result.ID != nil && r.isOpening() {
+		o.node.dropPaths.put(*result.ID, o.dropPath(r.name))
 	}
 
 	if result.Code != "" {

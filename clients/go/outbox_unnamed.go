@@ -157,7 +157,7 @@ func (o *Outbox) storeUnnamed(r *record, stage outboxstate.Stage) error {
 	case stage == outboxstate.Taken, stage == outboxstate.Paid:
 		r.stage = outboxstate.Taken
 		return errors.Join(o.setNote(r, ""), o.renameUnnamed(r, sentSuffix))
-	case isRefusal(stage) && r.isOpening():
+	case r.isOpening() && (isRefusal(stage) || stage == outboxstate.Foreign):
 		r.stage = outboxstate.Refused
 		return o.setNote(r, failedSuffix)
 	}

@@ -90,7 +90,7 @@ func (o *Owner) SendAs(ctx context.Context, reference string, draft intent.Inten
 	case draft.Kind == intent.Session:
 		sent := o.open(ctx, draft)
 		if o.box != nil && sent.Resumed && sent.Err == nil && isLive(sent.Result) {
-			o.box.noteContinued(sent.Signed)
+			o.box.noteContinued(o.File.Intents(), sent.Signed)
 		}
 
 		return sent
