@@ -4,6 +4,7 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
 )
@@ -17,7 +18,13 @@ func TestAReferenceOfAnotherNetworkStops(t *testing.T) {
 		},
 		"it has paid nothing there": func(p *payer, sent Sent) {
 			p.set(sent.Signed, Dropped)
-			p.set(p.signedElsewhere(func(*intent.Intent) {}), Settled)
+			p.set(p.signedElsewhere(func(i *intent.Intent) { i.Amount += 7 }), Settled)
+			p.pay("rent")
+		},
+		"the equal payment": func(p *payer, sent Sent) {
+			p.set(sent.Signed, Dropped)
+			p.now = p.now.Add(time.Second)
+			p.payRentElsewhere(Settled)
 			p.pay("rent")
 		},
 	} {
