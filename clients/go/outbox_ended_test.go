@@ -8,9 +8,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/phantom-paradox/paradox/clients/go/internal/dirindex"
+	"github.com/phantom-paradox/paradox/clients/go/internal/outboxstate"
 	"github.com/phantom-paradox/paradox/intent"
 )
 
@@ -125,5 +127,51 @@ func TestAFalseReceiptEndsNoReference(t *testing.T) {
 
 	if got, _ := p.resumeAndCount(); len(got) != 1 || got[0].State != Pending {
 		t.Errorf("got %+v, want it pending", got)
+	}
+}
+
+func TestARestartListsAReferenceThatIsUndone(t *testing.T) {
+	for _, restarts := range []int{0, 1} {
+		synctest.Test(t, func(t *testing.T) {
+			p := newPayer(t)
+			sent := p.pay("rent")
+			p.set(sent.Signed, Settled)
+			p.box.node.AwaitProven(t.Context(), p.file, *sent.ID, Settled, nil)
+
+			for range restarts {
+				p.resumeAndCount()
+			}
+
+			p.box.MarkSettled("rent", sent.Signed)
+			os.Chtimes(filepath.Join(p.dir, markFile(nameOf("rent"))), time.Now(), time.Now()) // The time is virtual.
+			p.undo("rent")
+			p.recheckAt("rent", "well")
+
+			if got, _ := p.resumeAndCount(); len(got) != 1 || got[0].Code != NotResumed {
+				t.Errorf("after %d restarts: got %+v, want the code %s", restarts, got, NotResumed)
+			}
+		})
+	}
+}
+
+func TestAReferenceIsOnTheListBeforeItsMarkOpensItAgain(t *testing.T) {
+	p := newPayer(t)
+	p.set(p.pay("rent").Signed, Settled)
+	p.resumeAndCount()
+	p.resumeAndCount()
+
+	r, _ := p.box.find("rent")
+	r.attempts = nil // The writing of the mark panics, which stands for a kill.
+
+	func() {
+		defer func() { _ = recover() }()
+
+		p.box.writeMark(r, outboxstate.Uncertain)
+	}()
+
+	p.restart()
+
+	if got, err := p.box.findFiles(dirindex.Open); len(got) != 1 {
+		t.Errorf("got the open files %v, %v, want one", got, err)
 	}
 }

@@ -110,8 +110,9 @@ func (o *Outbox) writeMark(r *record, stage outboxstate.Stage) error {
 		next.Stage = outboxstate.Uncertain
 	}
 
+	// The tag comes first. A new mark does not break the index's seal, so after a kill nothing would add the tag.
 	if r.mark.hasEnded() && !next.hasEnded() {
-		return o.indexes.open.Change(func() error { return o.replaceMark(r, next) }, r.reopened())
+		_ = o.indexes.open.Change(func() error { return nil }, r.reopened()) // It returns only the task's error.
 	}
 
 	return o.replaceMark(r, next)

@@ -39,8 +39,11 @@ func (o *Outbox) Recheck(ctx context.Context, n *intent.Network, reference strin
 	o.mu.Lock()
 	defer o.mu.Unlock()
 
-	// The mark keeps another session key from taking the reference over on a node's word.
-	if err = writeUnflushed(o.spentPath(r.last()), nil); err == nil {
+	reopened := r.mark // A restart does not rely on a receipt that is older than the mark.
+	reopened.End = ""
+
+	// The empty file keeps another session key from taking the reference over on a node's word.
+	if err = errors.Join(writeUnflushed(o.spentPath(r.last()), nil), o.replaceMark(r, reopened)); err == nil {
 		name := r.name + keptSuffix
 		rename := func() error {
 			return platform.Rename(filepath.Join(o.dir, settledDir, name), filepath.Join(o.dir, name))
@@ -55,8 +58,12 @@ func (o *Outbox) Recheck(ctx context.Context, n *intent.Network, reference strin
 	return nil
 }
 
-// wasSettled reports whether a record has ever been marked as settled.
+// wasSettled reports whether a record has ever been marked as settled, or has a kept receipt.
 func (o *Outbox) wasSettled(r *record) bool {
+	if _, err := os.Stat(o.receiptPath(r.name)); err == nil && r.note != lostSuffix {
+		return true
+	}
+
 	return r.stage == outboxstate.Paid || slices.ContainsFunc(r.attempts, func(s *intent.Signed) bool {
 		_, err := os.Stat(o.spentPath(s))
 		return err == nil

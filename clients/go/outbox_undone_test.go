@@ -195,3 +195,23 @@ func TestNoOtherKeyTakesOverWhatARepeatHasSeenSettled(t *testing.T) {
 		}
 	})
 }
+
+func TestNoOtherKeyTakesOverWhatAWaitHasSeenSettled(t *testing.T) {
+	p := newPayer(t)
+	member := p.key
+	sent := p.payWithKey(1)
+
+	p.key = member
+	p.set(sent.Signed, Settled)
+
+	if _, err := p.box.node.AwaitProven(t.Context(), p.file, *sent.ID, Settled, nil); err != nil {
+		t.Fatal(err)
+	}
+
+	p.set(sent.Signed, Dropped)
+	clear(p.nonces)
+
+	if got := p.payWithKey(2); !errors.Is(got.Err, ErrReferenceConflict) || len(p.known) != 1 {
+		t.Errorf("got %v and %d intents, want %v and 1", got.Err, len(p.known), ErrReferenceConflict)
+	}
+}
