@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -149,7 +148,7 @@ func TestAnOpeningThatIsDroppedAfterARestartKeepsItsNonce(t *testing.T) {
 		"an owner": func(p *payer, first Sent) {
 			p.set(first.Signed, Pending)
 			p.box.node = clientOf(t, func(w http.ResponseWriter, r *http.Request) {
-				if !strings.HasPrefix(r.URL.Path, "/api/wallets/") {
+				if r.URL.Path != "/api/wallets/"+first.Signed.From.String() {
 					p.serve(w, r)
 					return
 				}
