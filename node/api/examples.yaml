@@ -4,7 +4,7 @@ approveChange:
         POST /api/members/approvals
         Content-Type: application/cbor
 
-        (191 bytes, here in hex) a6637369675840ce9d6e6d7b992bd31ab26b7b0079500b94bd68927c11a45e01b3f370203947c95aec7c4bc27d38bffece70ee48a86b86d4e53073d2975c454cf3e5d6771759076466726f6d5820b0475e0a2601c0cecc169db67523f4a39efda04f225026b511afc6765fc2a246646d6164651a6b2fb1566565706f636800666368616e6765582aa16672656d6f766558204752d866acdd6bb9e73e34458cd8ef517cef244d0e5f2dc07fc5d998f3d8f64967657870697265731a6b2fbf66
+        (191 bytes, here in hex) a66373696758405a5840b40cba002373d70eaaaeb1f8e97a8dd7b8626f5f52ddb3a654aac62a36725f6e0502f95723b2cb202b745ba7e2dfadc4e96aa576a3e3297890a23b4c086466726f6d58205aa08ba808c183f82305e1c4a66c3995564d2caf34e79b855d50455bc29435c9646d6164651a6b411e8e6565706f636800666368616e6765582aa16672656d6f76655820fd1fdb0f746c5b1db2b70bf4bc1462fc74ba590a999bea35964cb00ac1b2145567657870697265731a6b412c9e
     answer: |
         202 Accepted
         Content-Type: application/json
@@ -12,11 +12,11 @@ approveChange:
         {
           "changes": [
             {
-              "id": "80b5484607ee636741bfbf2af2f8597633f9f6afa6ca88492427a9b5fdabecbf",
+              "id": "6959e66464170141576a817691f7992f41257d845529fe44d05b99b3ed3f4122",
               "action": "remove",
               "member": {
                 "name": "m3",
-                "key": "5oRDVU9Y41n2oyNcBzZ3QdDDb6hBsotcgfaRUjL68uHJ",
+                "key": "J36KcSaajzKwwr8xkPMjN2Mn79MpBgF1U9UbohokQQEY",
                 "vrf": "020083bbb755bdcdb3bde9f89f6b3cd7b4c8cb708e6c3918f6560d5d8ef54af93a",
                 "weight": 1
               },
@@ -27,7 +27,7 @@ approveChange:
               "weight": 1,
               "threshold": 2,
               "own": true,
-              "expires": 1798291302
+              "expires": 1799433374
             }
           ]
         }
@@ -51,8 +51,8 @@ askFaucet:
             "USDC": "100"
           },
           "transactions": [
-            "4b56RmxjSkfy4RJTVtJ5TdY18yZes9bFSj6AjzZy2hcJURaiQJHQeZ1vfF2Lty4cSC7DzwN2sZhQ8F3t98sdgxJM",
-            "2daQoUofj8WJSjwrZsqzgHuzAgDaJBEmFDtfbcsxxaMqNPrGb2xtYRX1FH7SL7wy1NpR3r3wmUracr4vCM7EfqUo"
+            "5fvB8MC1ngGLqMsFdtx3fxNohr6HsqvUMcRhceRMn7AotAdnuLcni8rxFpaa1mgzGvK42tPGnEe3MetFqsVCfePv",
+            "sgvBZr64LangHufjPMm2JYeRiuvewNDv27wbfX1xTLLZg1gUncmJAtkWMorpCGRahwWLLKSqa4LHyPgQ8wKPs2o"
           ],
           "again": false
         }
@@ -75,7 +75,7 @@ createSessionKey:
 
         {
           "v": 1,
-          "network": "cluster-test 3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP",
+          "network": "cluster-test 2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA",
           "kind": "session",
           "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
           "to": "4Q3ga6gpqUGNvtzAFmN1kTHBfzDET1HjyY5BaM9SnjWL",
@@ -85,9 +85,9 @@ createSessionKey:
             "pay"
           ],
           "nonce": "2",
-          "created": 1798287701,
-          "expires": 1798288301,
-          "sig": "5SRdkejhsKoYxxYaVDJJTm8ScYrMe2NRNSr4hbT5TSXoRbwrYRDxMKFsGgDA4JGMvogNULbp4m7tFixJXEXLEKn"
+          "created": 1799429774,
+          "expires": 1799430374,
+          "sig": "4qMu8wvBTd7JkHUjLFoH114Mv73dnfFuG7fsFTZyfuc75pSFjzqDcfxWhKFJxPZQc1CKaVyXph1jqy9rL3qLHZbb"
         }
     answer: |
         202 Accepted
@@ -96,7 +96,7 @@ createSessionKey:
         {
           "results": [
             {
-              "id": "bafkreie6u4b7ayhdwi5oy4vgjbwylqlmyonixaoxd4aonaedeujanxzyfa",
+              "id": "bafkreidbpbpkwrfjs4y4pncdndey5updrapefh6djp6hoppdwq2wdxctdq",
               "state": "pending"
             }
           ]
@@ -108,7 +108,7 @@ dial:
         Content-Type: application/json
 
         {
-          "address": "/ip4/127.0.0.1/tcp/37041/p2p/12D3KooWPHofa4dDeZndetqtjRgZMiNydAvjzYCZh1h3qhMdpdgG"
+          "address": "/ip4/127.0.0.1/tcp/35045/p2p/12D3KooWH64Y22LAE4xnCLFDqBKwm3CX1GLF7ToSTDQibCPRGE87"
         }
     answer: |
         200 OK
@@ -134,20 +134,20 @@ draftVaultTransaction:
 
         {
           "move": "deposit",
-          "transaction": "AQAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAABAAUKPShwLTK29AJ+Rhno9RSmJUXoq0Yp9ASOg1uT5VFUdQdvx5d8jMpbkiauDlvjgKaRMQqR94ChqEBWFEsNNx9xjp3UEBWfp/LqxPun4mZ7xcDgWLJQDgfl9vT8MX/ELMd6rHhoTEYTFsb1xSk13CJNHn7DoEsEycB0n81nqXLh0zvARH7rNHyxLAUcoVuTAwKJ7eWSANqi2pG8Xb4DJrxizQMGRm/lIRcy/+ytunLDm+e8jOW7xfcSayxDmzpAAAAABckOvSIRWJZgn+m1lVKgy7g8jaqXYqpUjYJCg4AAAAAG3fbh12Whk9nL4UbO63msHLSF7V9bN5E6jPWFfv8AqXwKL224Wypkp78d7yd/nnYT6n+u1QMeYiuPZ4i96l4+8Si3XOFwnMHxjw1dk9fUuHVM8IJiNZ+O3httQLQQ9G/rMUZDOdW2wdsH8M3uKZQYM9xn15YwgV0qD0rwyZTa7AIFAAUCwCcJAAYIAAQIAQIDCQcNAwEAAABAS0wAAAAAAA==",
+          "transaction": "AQAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAABAAUKPShwLTK29AJ+Rhno9RSmJUXoq0Yp9ASOg1uT5VFUdQdEoqBuyn5qsR7zcQ1v1o6uQLrek1ecFGvpqaZe6ITlMWzPPUlpwxI9UadLykhWPIdQJXe1U/oO2qd/pTDxKXd7dxuR8uMBxaVN1ySkOuGiI9FgJgu0RXVLlldOhrgfynyd1BAVn6fy6sT7p+Jme8XA4FiyUA4H5fb0/DF/xCzHegMGRm/lIRcy/+ytunLDm+e8jOW7xfcSayxDmzpAAAAABckOvSIRWJZgn+m1lVKgy7g8jaqXYqpUjYJCg4AAAAAG3fbh12Whk9nL4UbO63msHLSF7V9bN5E6jPWFfv8AqWu3pbms7rJGrXhuhlWDiCUERh6WEZR/OVgkj1d6zOim8Si3XOFwnMHxjw1dk9fUuHVM8IJiNZ+O3httQLQQ9G9MZQeOEUC7y73s9hwCXO0PqVY1jXxeUcZsmjwlPBPJGAIFAAUCwCcJAAYIAAIIAwQBCQcNAwEAAABAS0wAAAAAAA==",
           "entry": 1,
           "cost": "10000",
-          "last_valid_height": 382
+          "last_valid_height": 310
         }
 followIntent:
     request: |
-        GET /api/intents/bafkreibhrsq4dioma6mbiue7fvb5rwvo7wsb7zq5scw6d37g7sjbqa2fci/events
+        GET /api/intents/bafkreibjwdxq34ix63cp3vr4o2bv5buejluxkoac6wa7c7tx2lfub5xxam/events
     answer: |
         200 OK
         Content-Type: text/event-stream
 
         event: status
-        data: {"id":"bafkreibhrsq4dioma6mbiue7fvb5rwvo7wsb7zq5scw6d37g7sjbqa2fci","state":"settled","intent":{"v":1,"network":"cluster-test 3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP","kind":"pay","from":"57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr","to":"3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT","mint":"HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz","amount":"250000","fee":"250","nonce":"1","created":1798287701,"expires":1798288301,"memo":"order 1042","sig":"3C4m41En4b5621n1Gz4mKe21ZqdZfTPZRj8t6uHBbqmnkGbLsc2gmK7kGrevS4nGqRWH3G34Fp4j9MKxYQ5SzW4C"},"received":1798287701,"accepted":{"height":1,"view":0,"time":1798287701,"batch":"bafyreif266uer2sbggsaqwn4nvipgrlb36gowgyodhk7ajpwykcaf6735i","proof":{"id":"bafkreibhrsq4dioma6mbiue7fvb5rwvo7wsb7zq5scw6d37g7sjbqa2fci","height":1,"leaf":"01278ca1c1a1cc079814509f2d43d8daaefda41fe61d90ade1efe6fc9218034512","index":0,"size":4,"path":["af5e22ca8f650679f69f72158e102db89fdce9fc61217390f32310e85de1ddc8","8f31de8e6506bdcfefc8a20d7455217f6140fe97d698ff68c6f4ff55db01dc84"],"outcome_root":"b8913c5cf27ed8ddd203046ad01331b2117fc69463220c583100286c6c7ea746","header":{"network":"3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP","epoch":0,"height":1,"generation":0,"time":1798287701,"view":0,"leader":"Cs7sbuZFxs2dSNd8UW6bcxmBDHta9jVEUpRjsY9gCJus","vrf_output":"2f70c831655063f76b74fa10253d4c1f466cefdce35f6bba9e13af3ec08dde87","vrf_proof":"03276173af50ba3ac998de3124ca3cf72417feebff4b91c2a37cf10dac3a3fb22dc95c241d15bbec0e79a6cf9e6bd99802ef6ee9fb9ccc8e4f6d31effd6c9f7c8fea8878737dc401d9b909d92d6127b901","previous":"26e14d23e562450793da10b5e22655851322d741ff54dc9f01c21a454e8eead6","batch":"bafyreif266uer2sbggsaqwn4nvipgrlb36gowgyodhk7ajpwykcaf6735i","count":1,"bytes":437,"outcome_root":"b8913c5cf27ed8ddd203046ad01331b2117fc69463220c583100286c6c7ea746","state_digest":"e4c7f08951417fd48e177245bb7c3b4be76e21ba02e0a2e1a102ccf564d1f908","cut_number":"7","cut_hash":"5c2d4b361a4bf0c9f713b4f9223a5f082780a8bc23d04900b5d8d419649182f0","settlement_head":"5fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50","digest":"98a99706d95848ad93326a10ca8a58ba4897735934d6a1320d201ff6324b56d2"},"header_body":"b36176016474696d651a6b2fb155647669657700656261746368d82a58250001711220baf7a848ea4131a40859bc6d50f34561df8ceb1b0e19d5f025f6c28402fbfbea6562797465731901b565636f756e74016565706f6368006668656967687401666c65616465725820b0475e0a2601c0cecc169db67523f4a39efda04f225026b511afc6765fc2a246676e6574776f726b582026e14d23e562450793da10b5e22655851322d741ff54dc9f01c21a454e8eead6686375745f6861736858205c2d4b361a4bf0c9f713b4f9223a5f082780a8bc23d04900b5d8d419649182f06870726576696f7573582026e14d23e562450793da10b5e22655851322d741ff54dc9f01c21a454e8eead6697672665f70726f6f66585103276173af50ba3ac998de3124ca3cf72417feebff4b91c2a37cf10dac3a3fb22dc95c241d15bbec0e79a6cf9e6bd99802ef6ee9fb9ccc8e4f6d31effd6c9f7c8fea8878737dc401d9b909d92d6127b9016a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f757470757458202f70c831655063f76b74fa10253d4c1f466cefdce35f6bba9e13af3ec08dde876c6f7574636f6d655f726f6f745820b8913c5cf27ed8ddd203046ad01331b2117fc69463220c583100286c6c7ea7466c73746174655f6469676573745820e4c7f08951417fd48e177245bb7c3b4be76e21ba02e0a2e1a102ccf564d1f9086f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50","certificate":{"view":0,"signatures":[{"member":"Cs7sbuZFxs2dSNd8UW6bcxmBDHta9jVEUpRjsY9gCJus","sig":"42MoEg3cGeaqhEjigriubCWpYprZBYrz9m5kHSVQkdqCa9N1CxjxJzcvKwnwreBWiPecMbQmBm24jEE66v1Hswbs"}]}}},"settled":{"transactions":["2LzunmRbQnpx4CxxvuHqetWGvvffGWMB4gan3aDEsfNRMwfxaay1K8QGXmGbc2nzPQzaWhYCCE4fwoSeLWP6tBNF"],"slot":168,"time":1798287701},"progress":{"step":"final","height":1,"chunks":2,"applied":2}}
+        data: {"id":"bafkreibjwdxq34ix63cp3vr4o2bv5buejluxkoac6wa7c7tx2lfub5xxam","state":"settled","intent":{"v":1,"network":"cluster-test 2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA","kind":"pay","from":"57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr","to":"3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT","mint":"HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz","amount":"250000","fee":"250","nonce":"1","created":1799429774,"expires":1799430374,"memo":"order 1042","sig":"3tMvZkjM9xwW14zd2iA8ZorGPWeyZm5ie2hodGxpbV8UDNTnxgpGxeyxrDQUR58chh8Vr4zQ34puVEyNA89kdkR3"},"received":1799429774,"accepted":{"height":1,"view":0,"time":1799429774,"batch":"bafyreidun6ewtpwus23u7m5vvtm4r6ltniclmj7dwns3srupjmg5vq4zgq","proof":{"id":"bafkreibjwdxq34ix63cp3vr4o2bv5buejluxkoac6wa7c7tx2lfub5xxam","height":1,"leaf":"0129b0ef0df117f6c4fdd63c76835e86844ae9753802f581f17e77d2cb40f6f703","index":0,"size":4,"path":["af5e22ca8f650679f69f72158e102db89fdce9fc61217390f32310e85de1ddc8","8f31de8e6506bdcfefc8a20d7455217f6140fe97d698ff68c6f4ff55db01dc84"],"outcome_root":"81ba29f6677ad4e9838e12eb49fba3392dc6d1b4c79ddce54e9c08c9dbc05451","header":{"network":"2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA","epoch":0,"height":1,"generation":0,"time":1799429774,"view":0,"leader":"BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND","vrf_output":"0367fc8de2572820272f97001e15f0240c5dd985ae812a4348ce79f90c63e0aa","vrf_proof":"026f34b63f8a45a25c6d7a435d776cfbe9f1ee1da1cf59c29ec9f830d185cf0867f904ff5ad55b30485542239d79ac5a22a9f800ad687992f9b1e6b4102ba3cd00055c642e6494268569a21345b37bcd94","previous":"1ceb053fdc9e6d97b56a98cde3d560e9066bd3db5bf103f28f7049129db9e6a5","batch":"bafyreidun6ewtpwus23u7m5vvtm4r6ltniclmj7dwns3srupjmg5vq4zgq","count":1,"bytes":437,"outcome_root":"81ba29f6677ad4e9838e12eb49fba3392dc6d1b4c79ddce54e9c08c9dbc05451","state_digest":"82f2f332c17fe04e048fbc269be3ea19ac7f0129a72cb9b860abc307d5bee180","cut_number":"7","cut_hash":"4dce2ca1ebc6b1e9fba41a93a5687aac86e94e05ae18c02e65cde6e91e18f815","settlement_head":"5fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50","digest":"3f42252a3ac311d97fd7820f549da3b44756efffdbfae96e27b916390a34de27"},"header_body":"b36176016474696d651a6b411e8e647669657700656261746368d82a58250001711220746f8969bed496b74fb3b5acd9c8f9736a04b627e3b365b9468f4b0ddac399346562797465731901b565636f756e74016565706f6368006668656967687401666c6561646572582099c6ff723b28fa53705c1bb55f7551d1277c1dbd8b117adb1c69a770eb5e53e2676e6574776f726b58201ceb053fdc9e6d97b56a98cde3d560e9066bd3db5bf103f28f7049129db9e6a5686375745f6861736858204dce2ca1ebc6b1e9fba41a93a5687aac86e94e05ae18c02e65cde6e91e18f8156870726576696f757358201ceb053fdc9e6d97b56a98cde3d560e9066bd3db5bf103f28f7049129db9e6a5697672665f70726f6f665851026f34b63f8a45a25c6d7a435d776cfbe9f1ee1da1cf59c29ec9f830d185cf0867f904ff5ad55b30485542239d79ac5a22a9f800ad687992f9b1e6b4102ba3cd00055c642e6494268569a21345b37bcd946a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f757470757458200367fc8de2572820272f97001e15f0240c5dd985ae812a4348ce79f90c63e0aa6c6f7574636f6d655f726f6f74582081ba29f6677ad4e9838e12eb49fba3392dc6d1b4c79ddce54e9c08c9dbc054516c73746174655f646967657374582082f2f332c17fe04e048fbc269be3ea19ac7f0129a72cb9b860abc307d5bee1806f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50","certificate":{"view":0,"signatures":[{"member":"BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND","sig":"4MRgJh4FYwbNJiufVPLan1tqnpM276Q6jpR78r4cq1yUSYUpz2sAxXb7csuSxkLit4r6f83kvSs28X17pEX6Gkba"}]}}},"settled":{"transactions":["4Kt1m2TeRW6FyN9bQKS8jAmdQ3Ehn32Mn5xNgWTa5GvoTwFP3qvE2zzVv6zxZkXv4mL3d6hHnZHdVyUT1Mu7zbVY"],"slot":103,"time":1799429774},"progress":{"step":"final","height":1,"chunks":2,"applied":2}}
 getActivity:
     request: |
         GET /api/activity
@@ -172,7 +172,7 @@ getActivity:
           "heights": [
             {
               "height": 1,
-              "time": 1798287701,
+              "time": 1799429774,
               "intents": 1,
               "gross": {
                 "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz": "250000"
@@ -180,27 +180,27 @@ getActivity:
               "net": {
                 "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz": "250250"
               },
-              "decided_ms": 134,
-              "final_ms": 67
+              "decided_ms": 102,
+              "final_ms": 25
             }
           ]
         }
 getBatch:
     request: |
-        GET /api/batches/bafyreif266uer2sbggsaqwn4nvipgrlb36gowgyodhk7ajpwykcaf6735i
+        GET /api/batches/bafyreidun6ewtpwus23u7m5vvtm4r6ltniclmj7dwns3srupjmg5vq4zgq
     answer: |
         200 OK
         Content-Type: application/json
 
         {
-          "cid": "bafyreif266uer2sbggsaqwn4nvipgrlb36gowgyodhk7ajpwykcaf6735i",
-          "network": "3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP",
+          "cid": "bafyreidun6ewtpwus23u7m5vvtm4r6ltniclmj7dwns3srupjmg5vq4zgq",
+          "network": "2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA",
           "height": 1,
           "previous": null,
           "count": 1,
           "bundles": [
             {
-              "cid": "bafyreigjljuq7n3vpgcsbj25qg4pzqfgf7qqrsip23jwook7y5vlr5fqd4",
+              "cid": "bafyreihmo3lodymnt2fmd57pjx3ao7d5iezphvu63eij7teaegeqaeubme",
               "taken": [
                 0
               ]
@@ -208,10 +208,10 @@ getBatch:
           ],
           "intents": [
             {
-              "id": "bafkreibhrsq4dioma6mbiue7fvb5rwvo7wsb7zq5scw6d37g7sjbqa2fci",
+              "id": "bafkreibjwdxq34ix63cp3vr4o2bv5buejluxkoac6wa7c7tx2lfub5xxam",
               "intent": {
                 "v": 1,
-                "network": "cluster-test 3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP",
+                "network": "cluster-test 2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA",
                 "kind": "pay",
                 "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
                 "to": "3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT",
@@ -219,22 +219,22 @@ getBatch:
                 "amount": "250000",
                 "fee": "250",
                 "nonce": "1",
-                "created": 1798287701,
-                "expires": 1798288301,
+                "created": 1799429774,
+                "expires": 1799430374,
                 "memo": "order 1042",
-                "sig": "3C4m41En4b5621n1Gz4mKe21ZqdZfTPZRj8t6uHBbqmnkGbLsc2gmK7kGrevS4nGqRWH3G34Fp4j9MKxYQ5SzW4C"
+                "sig": "3tMvZkjM9xwW14zd2iA8ZorGPWeyZm5ie2hodGxpbV8UDNTnxgpGxeyxrDQUR58chh8Vr4zQ34puVEyNA89kdkR3"
               }
             }
           ]
         }
 getBlock:
     request: |
-        GET /ipfs/bafyreihk3h5lh4ttqmqhhoihnlv2woe45a4tk4ektb6vq4enkrfmisy5wm?format=raw
+        GET /ipfs/bafyreidun6ewtpwus23u7m5vvtm4r6ltniclmj7dwns3srupjmg5vq4zgq?format=raw
     answer: |
         200 OK
         Content-Type: application/vnd.ipld.raw
 
-        (130 bytes, here in hex) a561760166686569676874016762756e646c657381a26574616b656e41016662756e646c65d82a58250001711220372c6058f17d8253fea83b1e337e72936f2e9ead868e52312eb7a43e043583ae676e6574776f726b5820eac1f568a8b7d0f976b2a37a2602cdf8b5138bcf923602d5e769e2100bf2a3566870726576696f7573f6
+        (130 bytes, here in hex) a561760166686569676874016762756e646c657381a26574616b656e41016662756e646c65d82a58250001711220ec76d6e1e18d9e8ac1f7ef4df6077c7d4132f3d69ed9109fcc80218900128161676e6574776f726b58201ceb053fdc9e6d97b56a98cde3d560e9066bd3db5bf103f28f7049129db9e6a56870726576696f7573f6
 getCards:
     request: |
         GET /api/cards?item=57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr/ticket-7
@@ -248,26 +248,26 @@ getCards:
             {
               "item": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr/ticket-7",
               "card": {
-                "cid": "bafkreif4bjnv6ly4enf2wrugzq6obpf7c3yi6lh37hchnf6vl6imxkkowi",
+                "cid": "bafkreiddr4tzq5gt7qf4sw2t7se74t4v5xg2dsch26l5ojvhunqnwai7be",
                 "key": "ticket-",
                 "studio": "Studio",
                 "name": "Ticket",
                 "terms": "Admits one player.",
-                "picture": "bafkreig5fvb6nkvu7gaqlb56qphxx2n2exjwugjbgpt3z3thboteacf5nu"
+                "picture": "bafkreigwo24v5kf46frd5gcfc4d3lem7ncxqqpqgtlsyvukmx3zadf2juq"
               }
             }
           ]
         }
 getCatalogueFile:
     request: |
-        GET /api/catalogues/files/bafkreif4bjnv6ly4enf2wrugzq6obpf7c3yi6lh37hchnf6vl6imxkkowi
+        GET /api/catalogues/files/bafkreiddr4tzq5gt7qf4sw2t7se74t4v5xg2dsch26l5ojvhunqnwai7be
     answer: |
         200 OK
         Content-Type: application/json
 
         {
           "name": "Ticket",
-          "image": "ipfs://bafkreig5fvb6nkvu7gaqlb56qphxx2n2exjwugjbgpt3z3thboteacf5nu",
+          "image": "ipfs://bafkreigwo24v5kf46frd5gcfc4d3lem7ncxqqpqgtlsyvukmx3zadf2juq",
           "terms": "Admits one player."
         }
 getChunks:
@@ -278,7 +278,7 @@ getChunks:
         Content-Type: application/json
 
         {
-          "certificate": "a461760164626f647959023db36176016474696d651a6b2fb155647669657700656261746368d82a58250001711220baf7a848ea4131a40859bc6d50f34561df8ceb1b0e19d5f025f6c28402fbfbea6562797465731901b565636f756e74016565706f6368006668656967687401666c65616465725820b0475e0a2601c0cecc169db67523f4a39efda04f225026b511afc6765fc2a246676e6574776f726b582026e14d23e562450793da10b5e22655851322d741ff54dc9f01c21a454e8eead6686375745f6861736858205c2d4b361a4bf0c9f713b4f9223a5f082780a8bc23d04900b5d8d419649182f06870726576696f7573582026e14d23e562450793da10b5e22655851322d741ff54dc9f01c21a454e8eead6697672665f70726f6f66585103276173af50ba3ac998de3124ca3cf72417feebff4b91c2a37cf10dac3a3fb22dc95c241d15bbec0e79a6cf9e6bd99802ef6ee9fb9ccc8e4f6d31effd6c9f7c8fea8878737dc401d9b909d92d6127b9016a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f757470757458202f70c831655063f76b74fa10253d4c1f466cefdce35f6bba9e13af3ec08dde876c6f7574636f6d655f726f6f745820b8913c5cf27ed8ddd203046ad01331b2117fc69463220c583100286c6c7ea7466c73746174655f6469676573745820e4c7f08951417fd48e177245bb7c3b4be76e21ba02e0a2e1a102ccf564d1f9086f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af506476696577006a7369676e61747572657381a26373696758409738fabce06926c58277737463222cbc8a13691453caecaa4cd350eddda4fc06bc433c3e455040016ce79a3dcdd06f010fbd3b3c6696c7ab5902d29034e3c50e666d656d6265725820b0475e0a2601c0cecc169db67523f4a39efda04f225026b511afc6765fc2a246",
+          "certificate": "a461760164626f647959023db36176016474696d651a6b411e8e647669657700656261746368d82a58250001711220746f8969bed496b74fb3b5acd9c8f9736a04b627e3b365b9468f4b0ddac399346562797465731901b565636f756e74016565706f6368006668656967687401666c6561646572582099c6ff723b28fa53705c1bb55f7551d1277c1dbd8b117adb1c69a770eb5e53e2676e6574776f726b58201ceb053fdc9e6d97b56a98cde3d560e9066bd3db5bf103f28f7049129db9e6a5686375745f6861736858204dce2ca1ebc6b1e9fba41a93a5687aac86e94e05ae18c02e65cde6e91e18f8156870726576696f757358201ceb053fdc9e6d97b56a98cde3d560e9066bd3db5bf103f28f7049129db9e6a5697672665f70726f6f665851026f34b63f8a45a25c6d7a435d776cfbe9f1ee1da1cf59c29ec9f830d185cf0867f904ff5ad55b30485542239d79ac5a22a9f800ad687992f9b1e6b4102ba3cd00055c642e6494268569a21345b37bcd946a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f757470757458200367fc8de2572820272f97001e15f0240c5dd985ae812a4348ce79f90c63e0aa6c6f7574636f6d655f726f6f74582081ba29f6677ad4e9838e12eb49fba3392dc6d1b4c79ddce54e9c08c9dbc054516c73746174655f646967657374582082f2f332c17fe04e048fbc269be3ea19ac7f0129a72cb9b860abc307d5bee1806f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af506476696577006a7369676e61747572657381a2637369675840a7aa475ac94650f8d0aee8a1c1f3ca8515e6003270af8fc2c3e767eb7b67a402a4d7bf68951bd764b6413dc41e711d62d068eba8790bf210c7dfac06cde4f409666d656d626572582099c6ff723b28fa53705c1bb55f7551d1277c1dbd8b117adb1c69a770eb5e53e2",
           "chunks": [
             "00f128b75ce1709cc1f18f0d5d93d7d4b8754cf08262359f8ede1b6d40b410f46f018aa30f",
             "01f128b75ce1709cc1f18f0d5d93d7d4b8754cf08262359f8ede1b6d40b410f46f00fa010290a10f"
@@ -294,7 +294,7 @@ getEvidence:
         {
           "evidence": [
             {
-              "member": "5oRDVU9Y41n2oyNcBzZ3QdDDb6hBsotcgfaRUjL68uHJ",
+              "member": "J36KcSaajzKwwr8xkPMjN2Mn79MpBgF1U9UbohokQQEY",
               "name": "m3",
               "height": 1,
               "epoch": 0,
@@ -304,16 +304,16 @@ getEvidence:
                   "kind": "prepare",
                   "view": 9,
                   "digest": "0200000000000000000000000000000000000000000000000000000000000000",
-                  "sig": "2e6Tjh1kueWNHbce6F9zKrLS41oY2QjTiF9ThHGropUGxTJG3ofmTeLEeLMyiDouYAiNtQB5ici7XCZw8QZHCg7x"
+                  "sig": "4WkReKJXktxEWRrirdbDsNYzAWxuxR86BFti93rJgpNjJt57Qg71fkTAA42aditQ4j5uAPYSHgJG53xA8GPDMuHq"
                 },
                 {
                   "kind": "prepare",
                   "view": 9,
                   "digest": "0100000000000000000000000000000000000000000000000000000000000000",
-                  "sig": "5afxa3iCTZnFcC9TRnfDdw2auKYnF9mKBwzrVTHfNUsEUcEdhg9iQGNCyrCASwy3tQgcpiZx3ZPXY68ZPiNQirgU"
+                  "sig": "5Sd2CkTfd5XBtWZw8xUT33QCCk5mGxFVryJt5Z7H8kJGcyYE5mA9D9RyYzk2gASDHsqQm2BwFrtScA6E69fgRtsW"
                 }
               ],
-              "proof": "a2616158bea863736967584052016e4bff54385f1ec36672a2fd5d9e2e97c1bfc7453bb7a2b88ef6379e0ceb65d71d00a1550fab9089c8af1ed1a6c9e84c686f78b053b1086affefd7f492076466726f6d58204752d866acdd6bb9e73e34458cd8ef517cef244d0e5f2dc07fc5d998f3d8f649646b696e64026476696577096565706f636800666469676573745820020000000000000000000000000000000000000000000000000000000000000066686569676874016a67656e65726174696f6e00616258bea8637369675840e51aed35ad92b04a49d733e3dbe2c4a3eb952c8c33239ef8629de65af72a56f90c1872d90e6e3a643a7fd773ca57e4ea948fe10fe488b5c412670453b329790d6466726f6d58204752d866acdd6bb9e73e34458cd8ef517cef244d0e5f2dc07fc5d998f3d8f649646b696e64026476696577096565706f636800666469676573745820010000000000000000000000000000000000000000000000000000000000000066686569676874016a67656e65726174696f6e00"
+              "proof": "a2616158bea8637369675840afb484a5f1dbce59778ccf8a116afa7e36ad1e7bb19b89dc28ac26a36b0f3eabf1d729350492710a9555b72eadc03803219454c333bc82a282ea23b8797ff1006466726f6d5820fd1fdb0f746c5b1db2b70bf4bc1462fc74ba590a999bea35964cb00ac1b21455646b696e64026476696577096565706f636800666469676573745820020000000000000000000000000000000000000000000000000000000000000066686569676874016a67656e65726174696f6e00616258bea8637369675840de29a0f152eb7610500dcb12d76f0c53ad4c0831581a16f29b2542ce2cdf8ea6947c62165593f5ea78c439d27c79fe1f27deaf3a974b433b773753f744f9720d6466726f6d5820fd1fdb0f746c5b1db2b70bf4bc1462fc74ba590a999bea35964cb00ac1b21455646b696e64026476696577096565706f636800666469676573745820010000000000000000000000000000000000000000000000000000000000000066686569676874016a67656e65726174696f6e00"
             }
           ]
         }
@@ -326,7 +326,7 @@ getFaucet:
 
         {
           "network": "cluster-test",
-          "network_hash": "3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP",
+          "network_hash": "2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA",
           "lamports": "1000000000",
           "tokens": {
             "USDC": "100"
@@ -345,8 +345,8 @@ getHistory:
             {
               "type": "intent",
               "state": "settled",
-              "time": 1798287701,
-              "id": "bafkreibhrsq4dioma6mbiue7fvb5rwvo7wsb7zq5scw6d37g7sjbqa2fci",
+              "time": 1799429774,
+              "id": "bafkreibjwdxq34ix63cp3vr4o2bv5buejluxkoac6wa7c7tx2lfub5xxam",
               "kind": "pay",
               "height": 1,
               "direction": "out",
@@ -356,13 +356,14 @@ getHistory:
               "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
               "amount": "250000",
               "balance": "749750",
-              "slot": 168,
-              "transaction": "2LzunmRbQnpx4CxxvuHqetWGvvffGWMB4gan3aDEsfNRMwfxaay1K8QGXmGbc2nzPQzaWhYCCE4fwoSeLWP6tBNF"
+              "slot": 103,
+              "transaction": "4Kt1m2TeRW6FyN9bQKS8jAmdQ3Ehn32Mn5xNgWTa5GvoTwFP3qvE2zzVv6zxZkXv4mL3d6hHnZHdVyUT1Mu7zbVY",
+              "nonce": "1"
             },
             {
               "type": "event",
               "state": "settled",
-              "time": 1798287700,
+              "time": 1799429773,
               "height": 1,
               "direction": "in",
               "event": "deposit",
@@ -371,25 +372,25 @@ getHistory:
               "entry": 1,
               "amount": "1000000",
               "balance": "1000000",
-              "slot": 86,
-              "transaction": "6PHKRH25LxK61JkzXq8CkUzs7Xpbm1hRPBzWdsGgVArpVyypki5fNs57z8n4cKCiq34gpbhb1Uh6vEDd3TpL7sr"
+              "slot": 81,
+              "transaction": "3PgvqdPd76Er2QhrjuxqwzJCAbrekMAHHf8EdrUKeqsC4DBbnxKeNGmZNdxzWvaaos631kWAD5GQwnhKLsoNG6uk"
             }
           ],
           "next": "3"
         }
 getIntent:
     request: |
-        GET /api/intents/bafkreibhrsq4dioma6mbiue7fvb5rwvo7wsb7zq5scw6d37g7sjbqa2fci
+        GET /api/intents/bafkreibjwdxq34ix63cp3vr4o2bv5buejluxkoac6wa7c7tx2lfub5xxam
     answer: |
         200 OK
         Content-Type: application/json
 
         {
-          "id": "bafkreibhrsq4dioma6mbiue7fvb5rwvo7wsb7zq5scw6d37g7sjbqa2fci",
+          "id": "bafkreibjwdxq34ix63cp3vr4o2bv5buejluxkoac6wa7c7tx2lfub5xxam",
           "state": "settled",
           "intent": {
             "v": 1,
-            "network": "cluster-test 3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP",
+            "network": "cluster-test 2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA",
             "kind": "pay",
             "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
             "to": "3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT",
@@ -397,56 +398,56 @@ getIntent:
             "amount": "250000",
             "fee": "250",
             "nonce": "1",
-            "created": 1798287701,
-            "expires": 1798288301,
+            "created": 1799429774,
+            "expires": 1799430374,
             "memo": "order 1042",
-            "sig": "3C4m41En4b5621n1Gz4mKe21ZqdZfTPZRj8t6uHBbqmnkGbLsc2gmK7kGrevS4nGqRWH3G34Fp4j9MKxYQ5SzW4C"
+            "sig": "3tMvZkjM9xwW14zd2iA8ZorGPWeyZm5ie2hodGxpbV8UDNTnxgpGxeyxrDQUR58chh8Vr4zQ34puVEyNA89kdkR3"
           },
-          "received": 1798287701,
+          "received": 1799429774,
           "accepted": {
             "height": 1,
             "view": 0,
-            "time": 1798287701,
-            "batch": "bafyreif266uer2sbggsaqwn4nvipgrlb36gowgyodhk7ajpwykcaf6735i",
+            "time": 1799429774,
+            "batch": "bafyreidun6ewtpwus23u7m5vvtm4r6ltniclmj7dwns3srupjmg5vq4zgq",
             "proof": {
-              "id": "bafkreibhrsq4dioma6mbiue7fvb5rwvo7wsb7zq5scw6d37g7sjbqa2fci",
+              "id": "bafkreibjwdxq34ix63cp3vr4o2bv5buejluxkoac6wa7c7tx2lfub5xxam",
               "height": 1,
-              "leaf": "01278ca1c1a1cc079814509f2d43d8daaefda41fe61d90ade1efe6fc9218034512",
+              "leaf": "0129b0ef0df117f6c4fdd63c76835e86844ae9753802f581f17e77d2cb40f6f703",
               "index": 0,
               "size": 4,
               "path": [
                 "af5e22ca8f650679f69f72158e102db89fdce9fc61217390f32310e85de1ddc8",
                 "8f31de8e6506bdcfefc8a20d7455217f6140fe97d698ff68c6f4ff55db01dc84"
               ],
-              "outcome_root": "b8913c5cf27ed8ddd203046ad01331b2117fc69463220c583100286c6c7ea746",
+              "outcome_root": "81ba29f6677ad4e9838e12eb49fba3392dc6d1b4c79ddce54e9c08c9dbc05451",
               "header": {
-                "network": "3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP",
+                "network": "2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA",
                 "epoch": 0,
                 "height": 1,
                 "generation": 0,
-                "time": 1798287701,
+                "time": 1799429774,
                 "view": 0,
-                "leader": "Cs7sbuZFxs2dSNd8UW6bcxmBDHta9jVEUpRjsY9gCJus",
-                "vrf_output": "2f70c831655063f76b74fa10253d4c1f466cefdce35f6bba9e13af3ec08dde87",
-                "vrf_proof": "03276173af50ba3ac998de3124ca3cf72417feebff4b91c2a37cf10dac3a3fb22dc95c241d15bbec0e79a6cf9e6bd99802ef6ee9fb9ccc8e4f6d31effd6c9f7c8fea8878737dc401d9b909d92d6127b901",
-                "previous": "26e14d23e562450793da10b5e22655851322d741ff54dc9f01c21a454e8eead6",
-                "batch": "bafyreif266uer2sbggsaqwn4nvipgrlb36gowgyodhk7ajpwykcaf6735i",
+                "leader": "BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND",
+                "vrf_output": "0367fc8de2572820272f97001e15f0240c5dd985ae812a4348ce79f90c63e0aa",
+                "vrf_proof": "026f34b63f8a45a25c6d7a435d776cfbe9f1ee1da1cf59c29ec9f830d185cf0867f904ff5ad55b30485542239d79ac5a22a9f800ad687992f9b1e6b4102ba3cd00055c642e6494268569a21345b37bcd94",
+                "previous": "1ceb053fdc9e6d97b56a98cde3d560e9066bd3db5bf103f28f7049129db9e6a5",
+                "batch": "bafyreidun6ewtpwus23u7m5vvtm4r6ltniclmj7dwns3srupjmg5vq4zgq",
                 "count": 1,
                 "bytes": 437,
-                "outcome_root": "b8913c5cf27ed8ddd203046ad01331b2117fc69463220c583100286c6c7ea746",
-                "state_digest": "e4c7f08951417fd48e177245bb7c3b4be76e21ba02e0a2e1a102ccf564d1f908",
+                "outcome_root": "81ba29f6677ad4e9838e12eb49fba3392dc6d1b4c79ddce54e9c08c9dbc05451",
+                "state_digest": "82f2f332c17fe04e048fbc269be3ea19ac7f0129a72cb9b860abc307d5bee180",
                 "cut_number": "7",
-                "cut_hash": "5c2d4b361a4bf0c9f713b4f9223a5f082780a8bc23d04900b5d8d419649182f0",
+                "cut_hash": "4dce2ca1ebc6b1e9fba41a93a5687aac86e94e05ae18c02e65cde6e91e18f815",
                 "settlement_head": "5fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
-                "digest": "98a99706d95848ad93326a10ca8a58ba4897735934d6a1320d201ff6324b56d2"
+                "digest": "3f42252a3ac311d97fd7820f549da3b44756efffdbfae96e27b916390a34de27"
               },
-              "header_body": "b36176016474696d651a6b2fb155647669657700656261746368d82a58250001711220baf7a848ea4131a40859bc6d50f34561df8ceb1b0e19d5f025f6c28402fbfbea6562797465731901b565636f756e74016565706f6368006668656967687401666c65616465725820b0475e0a2601c0cecc169db67523f4a39efda04f225026b511afc6765fc2a246676e6574776f726b582026e14d23e562450793da10b5e22655851322d741ff54dc9f01c21a454e8eead6686375745f6861736858205c2d4b361a4bf0c9f713b4f9223a5f082780a8bc23d04900b5d8d419649182f06870726576696f7573582026e14d23e562450793da10b5e22655851322d741ff54dc9f01c21a454e8eead6697672665f70726f6f66585103276173af50ba3ac998de3124ca3cf72417feebff4b91c2a37cf10dac3a3fb22dc95c241d15bbec0e79a6cf9e6bd99802ef6ee9fb9ccc8e4f6d31effd6c9f7c8fea8878737dc401d9b909d92d6127b9016a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f757470757458202f70c831655063f76b74fa10253d4c1f466cefdce35f6bba9e13af3ec08dde876c6f7574636f6d655f726f6f745820b8913c5cf27ed8ddd203046ad01331b2117fc69463220c583100286c6c7ea7466c73746174655f6469676573745820e4c7f08951417fd48e177245bb7c3b4be76e21ba02e0a2e1a102ccf564d1f9086f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
+              "header_body": "b36176016474696d651a6b411e8e647669657700656261746368d82a58250001711220746f8969bed496b74fb3b5acd9c8f9736a04b627e3b365b9468f4b0ddac399346562797465731901b565636f756e74016565706f6368006668656967687401666c6561646572582099c6ff723b28fa53705c1bb55f7551d1277c1dbd8b117adb1c69a770eb5e53e2676e6574776f726b58201ceb053fdc9e6d97b56a98cde3d560e9066bd3db5bf103f28f7049129db9e6a5686375745f6861736858204dce2ca1ebc6b1e9fba41a93a5687aac86e94e05ae18c02e65cde6e91e18f8156870726576696f757358201ceb053fdc9e6d97b56a98cde3d560e9066bd3db5bf103f28f7049129db9e6a5697672665f70726f6f665851026f34b63f8a45a25c6d7a435d776cfbe9f1ee1da1cf59c29ec9f830d185cf0867f904ff5ad55b30485542239d79ac5a22a9f800ad687992f9b1e6b4102ba3cd00055c642e6494268569a21345b37bcd946a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f757470757458200367fc8de2572820272f97001e15f0240c5dd985ae812a4348ce79f90c63e0aa6c6f7574636f6d655f726f6f74582081ba29f6677ad4e9838e12eb49fba3392dc6d1b4c79ddce54e9c08c9dbc054516c73746174655f646967657374582082f2f332c17fe04e048fbc269be3ea19ac7f0129a72cb9b860abc307d5bee1806f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
               "certificate": {
                 "view": 0,
                 "signatures": [
                   {
-                    "member": "Cs7sbuZFxs2dSNd8UW6bcxmBDHta9jVEUpRjsY9gCJus",
-                    "sig": "42MoEg3cGeaqhEjigriubCWpYprZBYrz9m5kHSVQkdqCa9N1CxjxJzcvKwnwreBWiPecMbQmBm24jEE66v1Hswbs"
+                    "member": "BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND",
+                    "sig": "4MRgJh4FYwbNJiufVPLan1tqnpM276Q6jpR78r4cq1yUSYUpz2sAxXb7csuSxkLit4r6f83kvSs28X17pEX6Gkba"
                   }
                 ]
               }
@@ -454,10 +455,10 @@ getIntent:
           },
           "settled": {
             "transactions": [
-              "2LzunmRbQnpx4CxxvuHqetWGvvffGWMB4gan3aDEsfNRMwfxaay1K8QGXmGbc2nzPQzaWhYCCE4fwoSeLWP6tBNF"
+              "4Kt1m2TeRW6FyN9bQKS8jAmdQ3Ehn32Mn5xNgWTa5GvoTwFP3qvE2zzVv6zxZkXv4mL3d6hHnZHdVyUT1Mu7zbVY"
             ],
-            "slot": 168,
-            "time": 1798287701
+            "slot": 103,
+            "time": 1799429774
           },
           "progress": {
             "step": "final",
@@ -482,8 +483,8 @@ getItem:
             {
               "height": 2,
               "owner": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
-              "time": 1798287701,
-              "id": "bafkreibholhbncetlhk2rc3tspal4elerzfeu2txq3vsxk5bbwtjoxbmuy",
+              "time": 1799429774,
+              "id": "bafkreifnihmqiahpfgtckbjsurmwmg7jany5v33n6cw5s2zyh4otbrxkiu",
               "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr"
             }
           ]
@@ -504,8 +505,8 @@ getItemOf:
             {
               "height": 2,
               "owner": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
-              "time": 1798287701,
-              "id": "bafkreibholhbncetlhk2rc3tspal4elerzfeu2txq3vsxk5bbwtjoxbmuy",
+              "time": 1799429774,
+              "id": "bafkreifnihmqiahpfgtckbjsurmwmg7jany5v33n6cw5s2zyh4otbrxkiu",
               "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr"
             }
           ]
@@ -519,7 +520,7 @@ getNetwork:
 
         {
           "name": "cluster-test",
-          "hash": "3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP",
+          "hash": "2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA",
           "mints": [
             {
               "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
@@ -537,7 +538,7 @@ getNetwork:
           "members": [
             {
               "name": "m0",
-              "key": "Cs7sbuZFxs2dSNd8UW6bcxmBDHta9jVEUpRjsY9gCJus",
+              "key": "BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND",
               "vrf": "021b436a9461794a769946a2fa1a242e1163b3b19e81d30fad826fc5f561ec7744",
               "weight": 1
             }
@@ -545,7 +546,7 @@ getNetwork:
           "threshold": 0,
           "epoch": 0,
           "epochs": [],
-          "time": 1798287690,
+          "time": 1799429763,
           "parameters": {
             "min_intents": 1,
             "max_intents": 10000,
@@ -561,17 +562,22 @@ getNetwork:
             "max_items": 1024
           },
           "chain": {
-            "cluster": "5PpL7j5i2i44nPraavM76gj2bTq1KGaLf145RCnviSKc",
+            "cluster": "847sXiegBFKsop5v6W1k1gwZhP1FhA5q4tMBCgJ384Ts",
             "program_id": "ParadoxVau1t1111111111111111111111111111111",
             "code_hash": "6M9YPZR9ij1ApYdGFY1dPhJnkGVSwjPjMsLrzw5Hinnr",
-            "vault": "DwXreXNm2Qbm7wdF3BkH4nVhzDLiKXcxv4VvuqfLx7eC",
+            "vault": "8KkKGSgWxYXBvB9PtfZYox7JXbG34zvRZpkQdDrxgEeW",
             "withdraw_delay": 2,
             "drop_time": 2,
             "gap": 2
           },
           "bootstrap": [
-            "/ip4/127.0.0.1/tcp/41707/p2p/12D3KooWMgV3M38y9mJ7rG8Z76qwPkr1hcwDBRZiSQnmFXJa6Fdo"
-          ]
+            "/ip4/127.0.0.1/tcp/44851/p2p/12D3KooWLAeYM4esp9zeKwy8m6AfRscTeWWFQy9VBAJkpx99Ho69"
+          ],
+          "roll": {
+            "absent": [],
+            "quorum": true,
+            "margin": 0
+          }
         }
 getNonce:
     request: |
@@ -585,7 +591,7 @@ getNonce:
           "signer": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
           "next": "1",
           "floor": "0",
-          "sign_in": "127.0.0.1:39105 wants you to sign in with your Solana account:\n57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr\n\nOperate this node of the Paradox network cluster-test. It moves no funds.\n\nURI: http://127.0.0.1:39105\nVersion: 1\nNonce: 92562044aa61a0585ce064375764eba1dccf2b3c360e0b4c\nIssued At: 2026-12-26T12:21:41Z\nExpiration Time: 2026-12-26T12:26:41Z"
+          "sign_in": "127.0.0.1:42287 wants you to sign in with your Solana account:\n57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr\n\nOperate this node of the Paradox network cluster-test. It moves no funds.\n\nURI: http://127.0.0.1:42287\nVersion: 1\nNonce: 749aeb6d2bc0e38f7e76ed8c4bf9376a5577692c8317b0f3\nIssued At: 2027-01-08T17:36:14Z\nExpiration Time: 2027-01-08T17:41:14Z"
         }
 getPicture:
     request: |
@@ -597,50 +603,50 @@ getPicture:
         <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 1200 764" width="1200" height="764" font-family="Inter,'Segoe UI',Helvetica,Arial,'DejaVu Sans',sans-serif" role="img" aria-label="0.25025 USDC owed, fees included, 0.25025 USDC net, saving 0.0 %">…</svg>
 getProof:
     request: |
-        GET /api/rounds/1/proof/bafkreibhrsq4dioma6mbiue7fvb5rwvo7wsb7zq5scw6d37g7sjbqa2fci
+        GET /api/rounds/1/proof/bafkreibjwdxq34ix63cp3vr4o2bv5buejluxkoac6wa7c7tx2lfub5xxam
     answer: |
         200 OK
         Content-Type: application/json
 
         {
-          "id": "bafkreibhrsq4dioma6mbiue7fvb5rwvo7wsb7zq5scw6d37g7sjbqa2fci",
+          "id": "bafkreibjwdxq34ix63cp3vr4o2bv5buejluxkoac6wa7c7tx2lfub5xxam",
           "height": 1,
-          "leaf": "01278ca1c1a1cc079814509f2d43d8daaefda41fe61d90ade1efe6fc9218034512",
+          "leaf": "0129b0ef0df117f6c4fdd63c76835e86844ae9753802f581f17e77d2cb40f6f703",
           "index": 0,
           "size": 4,
           "path": [
             "af5e22ca8f650679f69f72158e102db89fdce9fc61217390f32310e85de1ddc8",
             "8f31de8e6506bdcfefc8a20d7455217f6140fe97d698ff68c6f4ff55db01dc84"
           ],
-          "outcome_root": "b8913c5cf27ed8ddd203046ad01331b2117fc69463220c583100286c6c7ea746",
+          "outcome_root": "81ba29f6677ad4e9838e12eb49fba3392dc6d1b4c79ddce54e9c08c9dbc05451",
           "header": {
-            "network": "3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP",
+            "network": "2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA",
             "epoch": 0,
             "height": 1,
             "generation": 0,
-            "time": 1798287701,
+            "time": 1799429774,
             "view": 0,
-            "leader": "Cs7sbuZFxs2dSNd8UW6bcxmBDHta9jVEUpRjsY9gCJus",
-            "vrf_output": "2f70c831655063f76b74fa10253d4c1f466cefdce35f6bba9e13af3ec08dde87",
-            "vrf_proof": "03276173af50ba3ac998de3124ca3cf72417feebff4b91c2a37cf10dac3a3fb22dc95c241d15bbec0e79a6cf9e6bd99802ef6ee9fb9ccc8e4f6d31effd6c9f7c8fea8878737dc401d9b909d92d6127b901",
-            "previous": "26e14d23e562450793da10b5e22655851322d741ff54dc9f01c21a454e8eead6",
-            "batch": "bafyreif266uer2sbggsaqwn4nvipgrlb36gowgyodhk7ajpwykcaf6735i",
+            "leader": "BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND",
+            "vrf_output": "0367fc8de2572820272f97001e15f0240c5dd985ae812a4348ce79f90c63e0aa",
+            "vrf_proof": "026f34b63f8a45a25c6d7a435d776cfbe9f1ee1da1cf59c29ec9f830d185cf0867f904ff5ad55b30485542239d79ac5a22a9f800ad687992f9b1e6b4102ba3cd00055c642e6494268569a21345b37bcd94",
+            "previous": "1ceb053fdc9e6d97b56a98cde3d560e9066bd3db5bf103f28f7049129db9e6a5",
+            "batch": "bafyreidun6ewtpwus23u7m5vvtm4r6ltniclmj7dwns3srupjmg5vq4zgq",
             "count": 1,
             "bytes": 437,
-            "outcome_root": "b8913c5cf27ed8ddd203046ad01331b2117fc69463220c583100286c6c7ea746",
-            "state_digest": "e4c7f08951417fd48e177245bb7c3b4be76e21ba02e0a2e1a102ccf564d1f908",
+            "outcome_root": "81ba29f6677ad4e9838e12eb49fba3392dc6d1b4c79ddce54e9c08c9dbc05451",
+            "state_digest": "82f2f332c17fe04e048fbc269be3ea19ac7f0129a72cb9b860abc307d5bee180",
             "cut_number": "7",
-            "cut_hash": "5c2d4b361a4bf0c9f713b4f9223a5f082780a8bc23d04900b5d8d419649182f0",
+            "cut_hash": "4dce2ca1ebc6b1e9fba41a93a5687aac86e94e05ae18c02e65cde6e91e18f815",
             "settlement_head": "5fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
-            "digest": "98a99706d95848ad93326a10ca8a58ba4897735934d6a1320d201ff6324b56d2"
+            "digest": "3f42252a3ac311d97fd7820f549da3b44756efffdbfae96e27b916390a34de27"
           },
-          "header_body": "b36176016474696d651a6b2fb155647669657700656261746368d82a58250001711220baf7a848ea4131a40859bc6d50f34561df8ceb1b0e19d5f025f6c28402fbfbea6562797465731901b565636f756e74016565706f6368006668656967687401666c65616465725820b0475e0a2601c0cecc169db67523f4a39efda04f225026b511afc6765fc2a246676e6574776f726b582026e14d23e562450793da10b5e22655851322d741ff54dc9f01c21a454e8eead6686375745f6861736858205c2d4b361a4bf0c9f713b4f9223a5f082780a8bc23d04900b5d8d419649182f06870726576696f7573582026e14d23e562450793da10b5e22655851322d741ff54dc9f01c21a454e8eead6697672665f70726f6f66585103276173af50ba3ac998de3124ca3cf72417feebff4b91c2a37cf10dac3a3fb22dc95c241d15bbec0e79a6cf9e6bd99802ef6ee9fb9ccc8e4f6d31effd6c9f7c8fea8878737dc401d9b909d92d6127b9016a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f757470757458202f70c831655063f76b74fa10253d4c1f466cefdce35f6bba9e13af3ec08dde876c6f7574636f6d655f726f6f745820b8913c5cf27ed8ddd203046ad01331b2117fc69463220c583100286c6c7ea7466c73746174655f6469676573745820e4c7f08951417fd48e177245bb7c3b4be76e21ba02e0a2e1a102ccf564d1f9086f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
+          "header_body": "b36176016474696d651a6b411e8e647669657700656261746368d82a58250001711220746f8969bed496b74fb3b5acd9c8f9736a04b627e3b365b9468f4b0ddac399346562797465731901b565636f756e74016565706f6368006668656967687401666c6561646572582099c6ff723b28fa53705c1bb55f7551d1277c1dbd8b117adb1c69a770eb5e53e2676e6574776f726b58201ceb053fdc9e6d97b56a98cde3d560e9066bd3db5bf103f28f7049129db9e6a5686375745f6861736858204dce2ca1ebc6b1e9fba41a93a5687aac86e94e05ae18c02e65cde6e91e18f8156870726576696f757358201ceb053fdc9e6d97b56a98cde3d560e9066bd3db5bf103f28f7049129db9e6a5697672665f70726f6f665851026f34b63f8a45a25c6d7a435d776cfbe9f1ee1da1cf59c29ec9f830d185cf0867f904ff5ad55b30485542239d79ac5a22a9f800ad687992f9b1e6b4102ba3cd00055c642e6494268569a21345b37bcd946a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f757470757458200367fc8de2572820272f97001e15f0240c5dd985ae812a4348ce79f90c63e0aa6c6f7574636f6d655f726f6f74582081ba29f6677ad4e9838e12eb49fba3392dc6d1b4c79ddce54e9c08c9dbc054516c73746174655f646967657374582082f2f332c17fe04e048fbc269be3ea19ac7f0129a72cb9b860abc307d5bee1806f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
           "certificate": {
             "view": 0,
             "signatures": [
               {
-                "member": "Cs7sbuZFxs2dSNd8UW6bcxmBDHta9jVEUpRjsY9gCJus",
-                "sig": "42MoEg3cGeaqhEjigriubCWpYprZBYrz9m5kHSVQkdqCa9N1CxjxJzcvKwnwreBWiPecMbQmBm24jEE66v1Hswbs"
+                "member": "BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND",
+                "sig": "4MRgJh4FYwbNJiufVPLan1tqnpM276Q6jpR78r4cq1yUSYUpz2sAxXb7csuSxkLit4r6f83kvSs28X17pEX6Gkba"
               }
             ]
           }
@@ -654,32 +660,32 @@ getRound:
 
         {
           "header": {
-            "network": "3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP",
+            "network": "2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA",
             "epoch": 0,
             "height": 1,
             "generation": 0,
-            "time": 1798287701,
+            "time": 1799429774,
             "view": 0,
-            "leader": "Cs7sbuZFxs2dSNd8UW6bcxmBDHta9jVEUpRjsY9gCJus",
-            "vrf_output": "2f70c831655063f76b74fa10253d4c1f466cefdce35f6bba9e13af3ec08dde87",
-            "vrf_proof": "03276173af50ba3ac998de3124ca3cf72417feebff4b91c2a37cf10dac3a3fb22dc95c241d15bbec0e79a6cf9e6bd99802ef6ee9fb9ccc8e4f6d31effd6c9f7c8fea8878737dc401d9b909d92d6127b901",
-            "previous": "26e14d23e562450793da10b5e22655851322d741ff54dc9f01c21a454e8eead6",
-            "batch": "bafyreif266uer2sbggsaqwn4nvipgrlb36gowgyodhk7ajpwykcaf6735i",
+            "leader": "BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND",
+            "vrf_output": "0367fc8de2572820272f97001e15f0240c5dd985ae812a4348ce79f90c63e0aa",
+            "vrf_proof": "026f34b63f8a45a25c6d7a435d776cfbe9f1ee1da1cf59c29ec9f830d185cf0867f904ff5ad55b30485542239d79ac5a22a9f800ad687992f9b1e6b4102ba3cd00055c642e6494268569a21345b37bcd94",
+            "previous": "1ceb053fdc9e6d97b56a98cde3d560e9066bd3db5bf103f28f7049129db9e6a5",
+            "batch": "bafyreidun6ewtpwus23u7m5vvtm4r6ltniclmj7dwns3srupjmg5vq4zgq",
             "count": 1,
             "bytes": 437,
-            "outcome_root": "b8913c5cf27ed8ddd203046ad01331b2117fc69463220c583100286c6c7ea746",
-            "state_digest": "e4c7f08951417fd48e177245bb7c3b4be76e21ba02e0a2e1a102ccf564d1f908",
+            "outcome_root": "81ba29f6677ad4e9838e12eb49fba3392dc6d1b4c79ddce54e9c08c9dbc05451",
+            "state_digest": "82f2f332c17fe04e048fbc269be3ea19ac7f0129a72cb9b860abc307d5bee180",
             "cut_number": "7",
-            "cut_hash": "5c2d4b361a4bf0c9f713b4f9223a5f082780a8bc23d04900b5d8d419649182f0",
+            "cut_hash": "4dce2ca1ebc6b1e9fba41a93a5687aac86e94e05ae18c02e65cde6e91e18f815",
             "settlement_head": "5fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
-            "digest": "98a99706d95848ad93326a10ca8a58ba4897735934d6a1320d201ff6324b56d2"
+            "digest": "3f42252a3ac311d97fd7820f549da3b44756efffdbfae96e27b916390a34de27"
           },
           "certificate": {
             "view": 0,
             "signatures": [
               {
-                "member": "Cs7sbuZFxs2dSNd8UW6bcxmBDHta9jVEUpRjsY9gCJus",
-                "sig": "42MoEg3cGeaqhEjigriubCWpYprZBYrz9m5kHSVQkdqCa9N1CxjxJzcvKwnwreBWiPecMbQmBm24jEE66v1Hswbs"
+                "member": "BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND",
+                "sig": "4MRgJh4FYwbNJiufVPLan1tqnpM276Q6jpR78r4cq1yUSYUpz2sAxXb7csuSxkLit4r6f83kvSs28X17pEX6Gkba"
               }
             ]
           },
@@ -698,15 +704,15 @@ getRound:
           "settlement": {
             "state": "settled",
             "transactions": [
-              "2LzunmRbQnpx4CxxvuHqetWGvvffGWMB4gan3aDEsfNRMwfxaay1K8QGXmGbc2nzPQzaWhYCCE4fwoSeLWP6tBNF"
+              "4Kt1m2TeRW6FyN9bQKS8jAmdQ3Ehn32Mn5xNgWTa5GvoTwFP3qvE2zzVv6zxZkXv4mL3d6hHnZHdVyUT1Mu7zbVY"
             ],
-            "slot": 168,
-            "time": 1798287701,
+            "slot": 103,
+            "time": 1799429774,
             "chunks": 2,
             "applied": 2,
-            "milliseconds": 67
+            "milliseconds": 25
           },
-          "decided": 1798287701
+          "decided": 1799429774
         }
 getSignIn:
     request: |
@@ -716,18 +722,18 @@ getSignIn:
         Content-Type: application/json
 
         {
-          "text": "127.0.0.1:39105 wants you to sign in with your Solana account:\nJ9hENpUWkM9cEygXyG3X9zqGS8YUxsaipTP6w7wtmUEX\n\nOperate this node of the Paradox network cluster-test. It moves no funds.\n\nURI: http://127.0.0.1:39105\nVersion: 1\nNonce: e23d3476de0c323a23a43c70009773a52155abb4f0b93177\nIssued At: 2026-12-26T12:21:42Z\nExpiration Time: 2026-12-26T12:26:42Z",
+          "text": "127.0.0.1:42287 wants you to sign in with your Solana account:\nJ9hENpUWkM9cEygXyG3X9zqGS8YUxsaipTP6w7wtmUEX\n\nOperate this node of the Paradox network cluster-test. It moves no funds.\n\nURI: http://127.0.0.1:42287\nVersion: 1\nNonce: 22c1d2942ab86fabda351016ea504b944124d816ba6a0b4a\nIssued At: 2027-01-08T17:36:14Z\nExpiration Time: 2027-01-08T17:41:14Z",
           "input": {
-            "domain": "127.0.0.1:39105",
+            "domain": "127.0.0.1:42287",
             "address": "J9hENpUWkM9cEygXyG3X9zqGS8YUxsaipTP6w7wtmUEX",
             "statement": "Operate this node of the Paradox network cluster-test. It moves no funds.",
-            "uri": "http://127.0.0.1:39105",
+            "uri": "http://127.0.0.1:42287",
             "version": "1",
-            "nonce": "e23d3476de0c323a23a43c70009773a52155abb4f0b93177",
-            "issuedAt": "2026-12-26T12:21:42Z",
-            "expirationTime": "2026-12-26T12:26:42Z"
+            "nonce": "22c1d2942ab86fabda351016ea504b944124d816ba6a0b4a",
+            "issuedAt": "2027-01-08T17:36:14Z",
+            "expirationTime": "2027-01-08T17:41:14Z"
           },
-          "expires": 1798288002
+          "expires": 1799430074
         }
 getStatement:
     request: |
@@ -739,8 +745,8 @@ getStatement:
         {
           "wallet": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
           "height": 1,
-          "time": 1798287701,
-          "batch": "bafyreif266uer2sbggsaqwn4nvipgrlb36gowgyodhk7ajpwykcaf6735i",
+          "time": 1799429774,
+          "batch": "bafyreidun6ewtpwus23u7m5vvtm4r6ltniclmj7dwns3srupjmg5vq4zgq",
           "balances": [
             {
               "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
@@ -759,7 +765,7 @@ getStatement:
           "given": [],
           "intents": [
             {
-              "id": "bafkreibhrsq4dioma6mbiue7fvb5rwvo7wsb7zq5scw6d37g7sjbqa2fci",
+              "id": "bafkreibjwdxq34ix63cp3vr4o2bv5buejluxkoac6wa7c7tx2lfub5xxam",
               "kind": "pay",
               "direction": "out",
               "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
@@ -786,15 +792,15 @@ getStats:
             "bytes": 308
           },
           "traffic": {
-            "bytes_in": "3894",
-            "bytes_out": "5778",
+            "bytes_in": "0",
+            "bytes_out": "0",
             "blocks_in": "0",
             "blocks_out": "3",
             "blocks_duplicate": "0"
           },
           "disk": {
             "used": "86016",
-            "free": "63064616960"
+            "free": "25171628032"
           },
           "totals": {
             "paradox_bundles_made_bytes_total": 1510,
@@ -807,7 +813,8 @@ getStats:
             "paradox_heights_signed_total": 3,
             "paradox_heights_undone_total": 0,
             "paradox_heights_unsigned_total": 0,
-            "paradox_http_requests_total": 35,
+            "paradox_http_evictions_total": 0,
+            "paradox_http_requests_total": 37,
             "paradox_intents_admitted_total": 5,
             "paradox_intents_dropped_total": 0,
             "paradox_ipfs_gateway_failures_total": 0,
@@ -837,7 +844,7 @@ getStatus:
         {
           "version": "test",
           "network": "cluster-test",
-          "network_hash": "3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP",
+          "network_hash": "2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA",
           "member": "m0",
           "voting": "voting",
           "height": 3,
@@ -845,7 +852,7 @@ getStatus:
           "epoch": 0,
           "generation": 0,
           "view": 0,
-          "leader": "Cs7sbuZFxs2dSNd8UW6bcxmBDHta9jVEUpRjsY9gCJus",
+          "leader": "BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND",
           "leader_name": "m0",
           "phase": "waiting",
           "pool": 1,
@@ -854,9 +861,9 @@ getStatus:
           "quorum": true,
           "chain": {
             "height": 3,
-            "slot": 231,
-            "time": 1798287702,
-            "events": "10"
+            "slot": 161,
+            "time": 1799429774,
+            "events": "11"
           },
           "history": {
             "first": 1,
@@ -868,14 +875,14 @@ getStatus:
           "settling": {
             "payer": "9FjA4JvG28qn2BjdzovxwnXSKqKFaH8tek6r9kcmTHEZ",
             "lamports": "100000000000",
-            "since": 1798287701,
+            "since": 1799429774,
             "heights": 0,
             "spent": "0",
             "earned": []
           },
-          "state_digest": "d2f43d2d28122fc0942b06c3bad200bb35e502e167aae4c714509707f0be2533",
-          "started": 1798287700,
-          "time": 1798287702
+          "state_digest": "05091851a81edcf2fc296ffc9c45c8d3df2d03606ceb5ac5da234f59278f56d0",
+          "started": 1799429774,
+          "time": 1799429774
         }
 getVaultItems:
     request: |
@@ -890,13 +897,13 @@ getVaultItems:
         }
 getVaultTransaction:
     request: |
-        GET /api/vault/transactions/4TuDgoitU7DLFiDYqEtZFA8FJKocu7qzGV7iZ1GNfzPFsV9feM635Uhw7hgDhvo3inmxqqXfNRvmdkmBbsF4MdBX
+        GET /api/vault/transactions/5Pr15CxUKNcU8vtnidiznkzyGvEK3fCbGUWw9dqPiwTVsfdTQJ33XuLsSnGmeBhL9GCorHK8wJVoNhkYSHm1hXsu
     answer: |
         200 OK
         Content-Type: application/json
 
         {
-          "signature": "4TuDgoitU7DLFiDYqEtZFA8FJKocu7qzGV7iZ1GNfzPFsV9feM635Uhw7hgDhvo3inmxqqXfNRvmdkmBbsF4MdBX",
+          "signature": "5Pr15CxUKNcU8vtnidiznkzyGvEK3fCbGUWw9dqPiwTVsfdTQJ33XuLsSnGmeBhL9GCorHK8wJVoNhkYSHm1hXsu",
           "state": "finalized"
         }
 getVaultWallet:
@@ -935,29 +942,29 @@ getVoid:
             "height": 1,
             "generation": 0,
             "cause": "generation",
-            "time": 1798287702,
+            "time": 1799429774,
             "intents": 1
           },
           "ids": [
-            "bafkreigv5hbp6jqxfq5je564hzkbsvaryk6wbftrzs6avrxamqe3ywqosi"
+            "bafkreifoa75zey3ty4ojscjoqr3sb4vihcdafq4ftawu4vplcdlwvn3mri"
           ],
           "slices": [
             {
-              "slice_body": "b0617601646c617374f464726f6f745820136cd026b35a2811b99803db1977c7a055ba143a1b8c929785f13969c65d41996474696d651a6b2fb2816476696577006562797465731901246565706f63680065736c696365016668656967687401666c65616465725820b0475e0a2601c0cecc169db67523f4a39efda04f225026b511afc6765fc2a2466762756e646c657381a26574616b656e41016662756e646c65d82a582500017112200195b706a05f68a4da694912bf3c576cbe08736efeec37603df91c5478eb57b8676e6574776f726b582017cbb8a475f7275156d661c5d8ea49c5bbdc63f69d309a3573300822b22259ac686375745f686173685820d2fd6eac2ee960acb8454bcf3e33e3ad9638caf62b2d06ceaf9f3bbadb1149ab6870726576696f7573582017cbb8a475f7275156d661c5d8ea49c5bbdc63f69d309a3573300822b22259ac6a6375745f6e756d626572046a67656e65726174696f6e00",
+              "slice_body": "b0617601646c617374f464726f6f7458209d4e299db2db8cfa40fff9152731067454a729189a16a5f559b425b2638c59f36474696d651a6b411fb96476696577006562797465731901246565706f63680065736c696365016668656967687401666c65616465725820fd1fdb0f746c5b1db2b70bf4bc1462fc74ba590a999bea35964cb00ac1b214556762756e646c657381a26574616b656e41016662756e646c65d82a58250001711220dd103e306621a31c2aa8948616c3b7ab925a464cabe1c46988cf7c36000d9c93676e6574776f726b58201e3decf6bb429ec99707c80434703e9d1b682c1a42b156c1c67b4793eedb37c4686375745f6861736858207460815ecfa97025ac0c1e08523cfa1cc510f3736a8a6366f2423db588a109e86870726576696f757358201e3decf6bb429ec99707c80434703e9d1b682c1a42b156c1c67b4793eedb37c46a6375745f6e756d626572046a67656e65726174696f6e00",
               "certificate": {
                 "view": 0,
                 "signatures": [
                   {
-                    "member": "Cs7sbuZFxs2dSNd8UW6bcxmBDHta9jVEUpRjsY9gCJus",
-                    "sig": "DPkQEJ6TtpGreh8tnXgrauxXSPTtvwymAFrHVBwrBoWcp7hKqB3d2P1yjeJbGQYcuzGEZNqsJJxSrfhfDPK23b5"
+                    "member": "76mgSo53UCmLDquXRsVdkMDiCcY9xeNGRcrn2SABnBng",
+                    "sig": "5PGkmN7VVmSyZvP8GMF5YryGw2Gnn5w1TzB6kCVZQpaWJu3YazBwY7qorDUQCU7e3NbxkfgHZDijpKKAdsyYEJEz"
                   },
                   {
-                    "member": "5LwHjvAqHVq296wi1jdBAHiUyhAninmcL4NxcXeSW7Kk",
-                    "sig": "5AXwp9KDWp8pQE5qGnQPC9fH1FwSJ5hFvCoiVyVzAfXsFPFLTDa9uFPxtJ5h68LUqywmMupPg33nGk5n35en4c8Z"
+                    "member": "DnDtfQLvSqCHDQ8aBRrKt49wgJSzVBgkn1EvjdMDEUwm",
+                    "sig": "258mkQF9fMNL1Xxi8aDTdDUFBxJnKG3vgbiPYBpCgi2Lhth3ayk8oTQSjhwkB3BYd8q2LXnhQ9KrifmVqoBjSyJ7"
                   },
                   {
-                    "member": "H31dbXJ4RnbpvR1rkNLn7b9a829iuf78fT11pr8dxoL5",
-                    "sig": "67c1YoAYxUGEPx2w9waioqW6JFc7wGycewgHuj4ejCTgLiYSpHGzWtwSmZuBcf18hWtLVXWRYs9gCmFEmwum2WJr"
+                    "member": "EDFVmfBfJzWBCPFJbmb9z7c4Ze8BEFyjaUMLgRtBN4uT",
+                    "sig": "4FSY6G6ijpvUwQSUVDzC2KGwMjfiVEqiBGhHooce8S3a15ue8Qec8A5Jqf8ZJeymGqeKGHun8hpXKbT3bjEAoW3W"
                   }
                 ]
               }
@@ -993,14 +1000,14 @@ getWallet:
               "symbol": "USDC",
               "max_volume": "500000",
               "used": "0",
-              "expires": 1798288301,
+              "expires": 1799430374,
               "actions": [
                 "pay"
               ]
             }
           ],
           "pending": [
-            "bafkreihjzp544mg5ad2xvbsqxwj7hc2265jauw7erfiiyk5pzsozfd7umm"
+            "bafkreiehusdyt3u6nsghcmqccsekg3elxmmw74m36pwgm7vmli5pbaniyi"
           ],
           "height": 2,
           "pending_sessions": [],
@@ -1019,7 +1026,7 @@ health:
             {
               "name": "chain",
               "status": "healthy",
-              "detail": "finalised slot 197, event 9; endpoint 1 answers (47520 calls a day)"
+              "detail": "finalised slot 161, event 11; endpoint 1 answers (99360 calls a day)"
             },
             {
               "name": "peers",
@@ -1034,12 +1041,12 @@ health:
             {
               "name": "disk",
               "status": "healthy",
-              "detail": "0 MB used, 60143 MB free, heights from 1 on are kept"
+              "detail": "0 MB used, 24005 MB free, heights from 1 on are kept; about 0 MB of certificates and events are never pruned; at the present pace the volume lasts over 10 years"
             },
             {
               "name": "descriptors",
               "status": "healthy",
-              "detail": "133 of 20000 are open"
+              "detail": "64 of 20000 are open"
             },
             {
               "name": "certificate",
@@ -1049,17 +1056,17 @@ health:
             {
               "name": "voting",
               "status": "healthy",
-              "detail": "height 3, view 0"
+              "detail": "height 4, view 0"
             },
             {
               "name": "rounds",
               "status": "healthy",
-              "detail": "height 3 is at view 0"
+              "detail": "height 4 is at view 0"
             },
             {
               "name": "sync",
               "status": "healthy",
-              "detail": "settled height 2"
+              "detail": "settled height 3"
             },
             {
               "name": "settler",
@@ -1099,7 +1106,12 @@ health:
             {
               "name": "webhook",
               "status": "healthy",
-              "detail": "the webhook is at height 0"
+              "detail": "the webhook is at height 0; its calls began at height 1"
+            },
+            {
+              "name": "committee",
+              "status": "healthy",
+              "detail": "no member is absent; one more failure can stop the network"
             }
           ]
         }
@@ -1113,19 +1125,19 @@ listAsks:
         {
           "asks": [
             {
-              "id": "bafkreihjzp544mg5ad2xvbsqxwj7hc2265jauw7erfiiyk5pzsozfd7umm",
+              "id": "bafkreiehusdyt3u6nsghcmqccsekg3elxmmw74m36pwgm7vmli5pbaniyi",
               "intent": {
                 "v": 1,
-                "network": "cluster-test 3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP",
+                "network": "cluster-test 2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA",
                 "kind": "ask",
                 "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
                 "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
                 "amount": "120000",
                 "item": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr/ticket-7",
                 "nonce": "4",
-                "created": 1798287702,
-                "expires": 1798288302,
-                "sig": "3b54nK1gyECx4VQckdaQEbPhDcs6UsR5a7i5ztmzh3Cgxo58ux2Cz9Sqwnqv62x9sfye9V6Q159zPigZmnK122Ao"
+                "created": 1799429774,
+                "expires": 1799430374,
+                "sig": "2sUgbAHJjsT8iZEcd5ho9SVSsVfrxvZEwdZdbJqo2bebHxZj7qa9H68eE1HsH9sPNf2pL6GiFWWXZ6h6cpoyCeMN"
               }
             }
           ]
@@ -1143,12 +1155,12 @@ listCatalogues:
               "name": "Studio",
               "signed": {
                 "version": 1,
-                "network": "2GBFENHg36Lbu31hG3o5nPwmr8uptp1KgpmvrivVP484",
+                "network": "2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA",
                 "issuer": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
                 "domain": "studio.example",
-                "index": "bafkreica7d6l2hkfytusdce3ns6ooh67h5dx2tr7zi73ve4d54gp5nhela",
-                "created": 1798884289,
-                "signature": "5diTKLqLRpFc8g71r4zcuPK1TuhFtYUXK42d6g8PNckDhXpzwtvP6TFGfwDXMr7A65x52nEsWetpKNUag5BBfGGv"
+                "index": "bafkreiadegq6wfldnk3nzg7gd6i6o67r265ntq2lr5zpld6w7tlmo47vsy",
+                "created": 1799429774,
+                "signature": "56SeTXvkF7C34YrLTeo5AAYPXA57PW9QHsrhC7uDsC7dqojPZfdohVFNv8eo9CdcNKrT2rNBc3LbAT5ameu1TQ9e"
               }
             }
           ]
@@ -1161,20 +1173,19 @@ listPeers:
         Content-Type: application/json
 
         {
-          "id": "12D3KooWMgV3M38y9mJ7rG8Z76qwPkr1hcwDBRZiSQnmFXJa6Fdo",
+          "id": "12D3KooWLAeYM4esp9zeKwy8m6AfRscTeWWFQy9VBAJkpx99Ho69",
           "addresses": [
-            "/ip4/127.0.0.1/tcp/41707/p2p/12D3KooWMgV3M38y9mJ7rG8Z76qwPkr1hcwDBRZiSQnmFXJa6Fdo"
+            "/ip4/127.0.0.1/tcp/44851/p2p/12D3KooWLAeYM4esp9zeKwy8m6AfRscTeWWFQy9VBAJkpx99Ho69"
           ],
           "peers": [
             {
-              "id": "12D3KooWPHofa4dDeZndetqtjRgZMiNydAvjzYCZh1h3qhMdpdgG",
-              "address": "/ip4/127.0.0.1/tcp/58994",
+              "id": "12D3KooWH64Y22LAE4xnCLFDqBKwm3CX1GLF7ToSTDQibCPRGE87",
+              "address": "/ip4/127.0.0.1/tcp/37106",
               "inbound": true,
               "agent": "paradox/test",
               "version": 1,
-              "latency_ms": 21.351,
               "score": 0,
-              "since": 1798287701,
+              "since": 1799429774,
               "versions": {
                 "min": 1,
                 "max": 1
@@ -1208,32 +1219,32 @@ listRounds:
           "rounds": [
             {
               "header": {
-                "network": "3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP",
+                "network": "2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA",
                 "epoch": 0,
                 "height": 1,
                 "generation": 0,
-                "time": 1798287701,
+                "time": 1799429774,
                 "view": 0,
-                "leader": "Cs7sbuZFxs2dSNd8UW6bcxmBDHta9jVEUpRjsY9gCJus",
-                "vrf_output": "2f70c831655063f76b74fa10253d4c1f466cefdce35f6bba9e13af3ec08dde87",
-                "vrf_proof": "03276173af50ba3ac998de3124ca3cf72417feebff4b91c2a37cf10dac3a3fb22dc95c241d15bbec0e79a6cf9e6bd99802ef6ee9fb9ccc8e4f6d31effd6c9f7c8fea8878737dc401d9b909d92d6127b901",
-                "previous": "26e14d23e562450793da10b5e22655851322d741ff54dc9f01c21a454e8eead6",
-                "batch": "bafyreif266uer2sbggsaqwn4nvipgrlb36gowgyodhk7ajpwykcaf6735i",
+                "leader": "BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND",
+                "vrf_output": "0367fc8de2572820272f97001e15f0240c5dd985ae812a4348ce79f90c63e0aa",
+                "vrf_proof": "026f34b63f8a45a25c6d7a435d776cfbe9f1ee1da1cf59c29ec9f830d185cf0867f904ff5ad55b30485542239d79ac5a22a9f800ad687992f9b1e6b4102ba3cd00055c642e6494268569a21345b37bcd94",
+                "previous": "1ceb053fdc9e6d97b56a98cde3d560e9066bd3db5bf103f28f7049129db9e6a5",
+                "batch": "bafyreidun6ewtpwus23u7m5vvtm4r6ltniclmj7dwns3srupjmg5vq4zgq",
                 "count": 1,
                 "bytes": 437,
-                "outcome_root": "b8913c5cf27ed8ddd203046ad01331b2117fc69463220c583100286c6c7ea746",
-                "state_digest": "e4c7f08951417fd48e177245bb7c3b4be76e21ba02e0a2e1a102ccf564d1f908",
+                "outcome_root": "81ba29f6677ad4e9838e12eb49fba3392dc6d1b4c79ddce54e9c08c9dbc05451",
+                "state_digest": "82f2f332c17fe04e048fbc269be3ea19ac7f0129a72cb9b860abc307d5bee180",
                 "cut_number": "7",
-                "cut_hash": "5c2d4b361a4bf0c9f713b4f9223a5f082780a8bc23d04900b5d8d419649182f0",
+                "cut_hash": "4dce2ca1ebc6b1e9fba41a93a5687aac86e94e05ae18c02e65cde6e91e18f815",
                 "settlement_head": "5fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
-                "digest": "98a99706d95848ad93326a10ca8a58ba4897735934d6a1320d201ff6324b56d2"
+                "digest": "3f42252a3ac311d97fd7820f549da3b44756efffdbfae96e27b916390a34de27"
               },
               "certificate": {
                 "view": 0,
                 "signatures": [
                   {
-                    "member": "Cs7sbuZFxs2dSNd8UW6bcxmBDHta9jVEUpRjsY9gCJus",
-                    "sig": "42MoEg3cGeaqhEjigriubCWpYprZBYrz9m5kHSVQkdqCa9N1CxjxJzcvKwnwreBWiPecMbQmBm24jEE66v1Hswbs"
+                    "member": "BMHNbw5AdFj9v4Ti8VRKf5XdABTcPH51DZwjSxzFPrND",
+                    "sig": "4MRgJh4FYwbNJiufVPLan1tqnpM276Q6jpR78r4cq1yUSYUpz2sAxXb7csuSxkLit4r6f83kvSs28X17pEX6Gkba"
                   }
                 ]
               },
@@ -1252,15 +1263,15 @@ listRounds:
               "settlement": {
                 "state": "settled",
                 "transactions": [
-                  "2LzunmRbQnpx4CxxvuHqetWGvvffGWMB4gan3aDEsfNRMwfxaay1K8QGXmGbc2nzPQzaWhYCCE4fwoSeLWP6tBNF"
+                  "4Kt1m2TeRW6FyN9bQKS8jAmdQ3Ehn32Mn5xNgWTa5GvoTwFP3qvE2zzVv6zxZkXv4mL3d6hHnZHdVyUT1Mu7zbVY"
                 ],
-                "slot": 168,
-                "time": 1798287701,
+                "slot": 103,
+                "time": 1799429774,
                 "chunks": 2,
                 "applied": 2,
-                "milliseconds": 67
+                "milliseconds": 25
               },
-              "decided": 1798287701
+              "decided": 1799429774
             }
           ]
         }
@@ -1276,19 +1287,19 @@ listVaultEvents:
             {
               "number": "5",
               "kind": "deposit",
-              "slot": 86,
-              "event": "025600000000000000f128b75ce1709cc1f18f0d5d93d7d4b8754cf08262359f8ede1b6d40b410f46f0100000040420f0000000000",
+              "slot": 81,
+              "event": "025100000000000000f128b75ce1709cc1f18f0d5d93d7d4b8754cf08262359f8ede1b6d40b410f46f0100000040420f0000000000",
               "transactions": [
-                "6PHKRH25LxK61JkzXq8CkUzs7Xpbm1hRPBzWdsGgVArpVyypki5fNs57z8n4cKCiq34gpbhb1Uh6vEDd3TpL7sr"
+                "3PgvqdPd76Er2QhrjuxqwzJCAbrekMAHHf8EdrUKeqsC4DBbnxKeNGmZNdxzWvaaos631kWAD5GQwnhKLsoNG6uk"
               ]
             },
             {
               "number": "6",
               "kind": "deposit",
-              "slot": 86,
-              "event": "025600000000000000f128b75ce1709cc1f18f0d5d93d7d4b8754cf08262359f8ede1b6d40b410f46f0200000040420f0000000000",
+              "slot": 81,
+              "event": "025100000000000000f128b75ce1709cc1f18f0d5d93d7d4b8754cf08262359f8ede1b6d40b410f46f0200000040420f0000000000",
               "transactions": [
-                "6PHKRH25LxK61JkzXq8CkUzs7Xpbm1hRPBzWdsGgVArpVyypki5fNs57z8n4cKCiq34gpbhb1Uh6vEDd3TpL7sr"
+                "3PgvqdPd76Er2QhrjuxqwzJCAbrekMAHHf8EdrUKeqsC4DBbnxKeNGmZNdxzWvaaos631kWAD5GQwnhKLsoNG6uk"
               ]
             }
           ],
@@ -1307,7 +1318,7 @@ listVoids:
               "height": 1,
               "generation": 0,
               "cause": "generation",
-              "time": 1798287702,
+              "time": 1799429774,
               "intents": 1
             }
           ]
@@ -1327,7 +1338,7 @@ nameSuccessor:
         POST /api/successor/statements
         Content-Type: application/cbor
 
-        (220 bytes, here in hex) a7637369675840aeacf951e9adc9b8144303e60e1f304ff8954d4c47f1b6fce3dc274db1654ffd98aa5e692922f4698f154104ac244b7fc7dac2fb48bef403669d4321ffba00036375726c782068747470733a2f2f6578616d706c652e6f72672f6e6574776f726b2e6a736f6e6466726f6d5820b0475e0a2601c0cecc169db67523f4a39efda04f225026b511afc6765fc2a24664686173685820dc7455d10ae9d2f1a52747204e01a0e4e3f58be35b90b0b43b5cbea95d12ad27646d6164651a6b2fb156646e616d65667365636f6e646573696e63651a6b2fb156
+        (220 bytes, here in hex) a763736967584029cb09706ba617e47f25bbe1874d38b48358014435f4d2899b8664d3d4daf7a79e4dbef4ee6ddb2205d0a7362d13df0171ec54b2a4ea6f6510c39357e9bfa1016375726c782068747470733a2f2f6578616d706c652e6f72672f6e6574776f726b2e6a736f6e6466726f6d58205aa08ba808c183f82305e1c4a66c3995564d2caf34e79b855d50455bc29435c964686173685820dc7455d10ae9d2f1a52747204e01a0e4e3f58be35b90b0b43b5cbea95d12ad27646d6164651a6b411e8e646e616d65667365636f6e646573696e63651a6b411e8e
     answer: |
         202 Accepted
         Content-Type: application/json
@@ -1355,14 +1366,14 @@ sendVaultTransaction:
         Content-Type: application/json
 
         {
-          "transaction": "Aa0/si2RX0li/9S2Ymar6Uq2iE3kY2sSDi7rgVjOxMyPg/1nWgTnbL/gPVnSMGLuaHTvTNO2tw0G6/0wgst5SAIBAAUKPShwLTK29AJ+Rhno9RSmJUXoq0Yp9ASOg1uT5VFUdQdvx5d8jMpbkiauDlvjgKaRMQqR94ChqEBWFEsNNx9xjp3UEBWfp/LqxPun4mZ7xcDgWLJQDgfl9vT8MX/ELMd6rHhoTEYTFsb1xSk13CJNHn7DoEsEycB0n81nqXLh0zvARH7rNHyxLAUcoVuTAwKJ7eWSANqi2pG8Xb4DJrxizQMGRm/lIRcy/+ytunLDm+e8jOW7xfcSayxDmzpAAAAABckOvSIRWJZgn+m1lVKgy7g8jaqXYqpUjYJCg4AAAAAG3fbh12Whk9nL4UbO63msHLSF7V9bN5E6jPWFfv8AqXwKL224Wypkp78d7yd/nnYT6n+u1QMeYiuPZ4i96l4+8Si3XOFwnMHxjw1dk9fUuHVM8IJiNZ+O3httQLQQ9G/rMUZDOdW2wdsH8M3uKZQYM9xn15YwgV0qD0rwyZTa7AIFAAUCwCcJAAYIAAQIAQIDCQcNAwEAAABAS0wAAAAAAA=="
+          "transaction": "AdvEvgGyEuFUYOiEW7us4A9gdMp8VSgj1v3oYaTwds8ATT/Im2xWGbdfYLnRvgfpFpC/TFj17DJUq5KMO42RcwABAAUKPShwLTK29AJ+Rhno9RSmJUXoq0Yp9ASOg1uT5VFUdQdEoqBuyn5qsR7zcQ1v1o6uQLrek1ecFGvpqaZe6ITlMWzPPUlpwxI9UadLykhWPIdQJXe1U/oO2qd/pTDxKXd7dxuR8uMBxaVN1ySkOuGiI9FgJgu0RXVLlldOhrgfynyd1BAVn6fy6sT7p+Jme8XA4FiyUA4H5fb0/DF/xCzHegMGRm/lIRcy/+ytunLDm+e8jOW7xfcSayxDmzpAAAAABckOvSIRWJZgn+m1lVKgy7g8jaqXYqpUjYJCg4AAAAAG3fbh12Whk9nL4UbO63msHLSF7V9bN5E6jPWFfv8AqWu3pbms7rJGrXhuhlWDiCUERh6WEZR/OVgkj1d6zOim8Si3XOFwnMHxjw1dk9fUuHVM8IJiNZ+O3httQLQQ9G9MZQeOEUC7y73s9hwCXO0PqVY1jXxeUcZsmjwlPBPJGAIFAAUCwCcJAAYIAAIIAwQBCQcNAwEAAABAS0wAAAAAAA=="
         }
     answer: |
         200 OK
         Content-Type: application/json
 
         {
-          "signature": "4TuDgoitU7DLFiDYqEtZFA8FJKocu7qzGV7iZ1GNfzPFsV9feM635Uhw7hgDhvo3inmxqqXfNRvmdkmBbsF4MdBX",
+          "signature": "5Pr15CxUKNcU8vtnidiznkzyGvEK3fCbGUWw9dqPiwTVsfdTQJ33XuLsSnGmeBhL9GCorHK8wJVoNhkYSHm1hXsu",
           "state": "unseen"
         }
 setHistory:
@@ -1405,8 +1416,8 @@ signIn:
 
         {
           "key": "J9hENpUWkM9cEygXyG3X9zqGS8YUxsaipTP6w7wtmUEX",
-          "text": "127.0.0.1:39105 wants you to sign in with your Solana account:\nJ9hENpUWkM9cEygXyG3X9zqGS8YUxsaipTP6w7wtmUEX\n\nOperate this node of the Paradox network cluster-test. It moves no funds.\n\nURI: http://127.0.0.1:39105\nVersion: 1\nNonce: e23d3476de0c323a23a43c70009773a52155abb4f0b93177\nIssued At: 2026-12-26T12:21:42Z\nExpiration Time: 2026-12-26T12:26:42Z",
-          "sig": "SEBFSR4kdRW9pfdMvLNPPvukrwrkkLPt1NuYBi2gbKGkiYQwuT5M8oZiDkMEBtrvwtSxtceysoFxcuYxGapN1zA"
+          "text": "127.0.0.1:42287 wants you to sign in with your Solana account:\nJ9hENpUWkM9cEygXyG3X9zqGS8YUxsaipTP6w7wtmUEX\n\nOperate this node of the Paradox network cluster-test. It moves no funds.\n\nURI: http://127.0.0.1:42287\nVersion: 1\nNonce: 22c1d2942ab86fabda351016ea504b944124d816ba6a0b4a\nIssued At: 2027-01-08T17:36:14Z\nExpiration Time: 2027-01-08T17:41:14Z",
+          "sig": "29q4RVQ6sP3nkG9ydXy3xdP3NjouV5x9L84BJ1xQ7d2sdg23ZUXpgjXHKgSGdYfbU2YAqMttA6cbv3kKkJpkTFvs"
         }
     answer: |
         200 OK
@@ -1414,7 +1425,7 @@ signIn:
 
         {
           "token": "TOKEN",
-          "expires": 1798291302
+          "expires": 1799433374
         }
 signOut:
     request: |
@@ -1435,7 +1446,7 @@ streamEvents:
         Content-Type: text/event-stream
 
         event: wallet
-        data: {"wallet":"3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT","state":"decided","height":3,"intents":[{"id":"bafkreievd7qs26hgf6mf6zza72xwqnvxvplmi3y5ovb6n4napk4zkkdcrm","kind":"pay","direction":"in","mint":"HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz","symbol":"USDC","amount":"10000","fee":"10","counterparty":"57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr"}]}
+        data: {"wallet":"3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT","state":"decided","height":3,"intents":[{"id":"bafkreigvwquiwz7536bwbrk5lvw6md2suvpcixrrmop3iibxjgllg2w72q","kind":"pay","direction":"in","mint":"HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz","symbol":"USDC","amount":"10000","fee":"10","counterparty":"57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr"}]}
 submitIntents:
     request: |
         POST /api/intents
@@ -1443,7 +1454,7 @@ submitIntents:
 
         {
           "v": 1,
-          "network": "cluster-test 3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP",
+          "network": "cluster-test 2wtGbTb1iAJzPwTrSUgbCeXCD68bL77DyBu3251LqjjA",
           "kind": "pay",
           "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
           "to": "3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT",
@@ -1451,10 +1462,10 @@ submitIntents:
           "amount": "250000",
           "fee": "250",
           "nonce": "1",
-          "created": 1798287701,
-          "expires": 1798288301,
+          "created": 1799429774,
+          "expires": 1799430374,
           "memo": "order 1042",
-          "sig": "3C4m41En4b5621n1Gz4mKe21ZqdZfTPZRj8t6uHBbqmnkGbLsc2gmK7kGrevS4nGqRWH3G34Fp4j9MKxYQ5SzW4C"
+          "sig": "3tMvZkjM9xwW14zd2iA8ZorGPWeyZm5ie2hodGxpbV8UDNTnxgpGxeyxrDQUR58chh8Vr4zQ34puVEyNA89kdkR3"
         }
     answer: |
         202 Accepted
@@ -1463,7 +1474,7 @@ submitIntents:
         {
           "results": [
             {
-              "id": "bafkreibhrsq4dioma6mbiue7fvb5rwvo7wsb7zq5scw6d37g7sjbqa2fci",
+              "id": "bafkreibjwdxq34ix63cp3vr4o2bv5buejluxkoac6wa7c7tx2lfub5xxam",
               "state": "pending"
             }
           ]
@@ -1472,20 +1483,20 @@ walletConfirmed:
     request: |
         POST /paradox
         webhook-id: confirmed-1-0-3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT-1-1
-        webhook-timestamp: 1798287702
-        webhook-signature: v1,wJFJnwLBS9HVfkMHfRwacPNMSmsxaj6nQ/yPzTOzWGA=
+        webhook-timestamp: 1799429774
+        webhook-signature: v1,rrF5LmhCE46WZ4t7dvXGukf1siVs7sVd+IPr8RkTJpw=
         Content-Type: application/json
 
         {
           "type": "wallet.confirmed",
-          "timestamp": "2026-12-26T12:21:42.085304493Z",
+          "timestamp": "2027-01-08T17:36:14.067302706Z",
           "data": {
             "wallet": "3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT",
             "state": "confirmed",
             "height": 1,
             "intents": [
               {
-                "id": "bafkreigv5hbp6jqxfq5je564hzkbsvaryk6wbftrzs6avrxamqe3ywqosi",
+                "id": "bafkreifoa75zey3ty4ojscjoqr3sb4vihcdafq4ftawu4vplcdlwvn3mri",
                 "kind": "pay",
                 "direction": "in",
                 "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
@@ -1503,20 +1514,20 @@ walletSettled:
     request: |
         POST /paradox
         webhook-id: settled-1-3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT
-        webhook-timestamp: 1798287702
-        webhook-signature: v1,OkKBb2PaR7EwA0soO+BH+Ip7bQ0m2a8HPOrFON3AiOI=
+        webhook-timestamp: 1799429775
+        webhook-signature: v1,refn5BLG2qaSSRM0mr+OmrDcEkD+uHuKzlHS6I93NWk=
         Content-Type: application/json
 
         {
           "type": "wallet.settled",
-          "timestamp": "2026-12-26T12:21:42.137466448Z",
+          "timestamp": "2027-01-08T17:36:15.031075984Z",
           "data": {
             "wallet": "3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT",
             "state": "settled",
             "height": 1,
             "intents": [
               {
-                "id": "bafkreibhrsq4dioma6mbiue7fvb5rwvo7wsb7zq5scw6d37g7sjbqa2fci",
+                "id": "bafkreibjwdxq34ix63cp3vr4o2bv5buejluxkoac6wa7c7tx2lfub5xxam",
                 "kind": "pay",
                 "direction": "in",
                 "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
@@ -1535,20 +1546,20 @@ walletVoided:
     request: |
         POST /paradox
         webhook-id: voided-1-0-3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT-1-1
-        webhook-timestamp: 1798287702
-        webhook-signature: v1,OaB2F+Bm5dRzoAc1zXEeTxbK4+FqMKjW/eMyeT+5Sfg=
+        webhook-timestamp: 1799429774
+        webhook-signature: v1,RWUxR/jQs0IADrS0zZT+CXYBb9v1QWmMsNDb4+uAWFQ=
         Content-Type: application/json
 
         {
           "type": "wallet.voided",
-          "timestamp": "2026-12-26T12:21:42.188388091Z",
+          "timestamp": "2027-01-08T17:36:14.16842214Z",
           "data": {
             "wallet": "3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT",
             "state": "voided",
             "height": 1,
             "intents": [
               {
-                "id": "bafkreigv5hbp6jqxfq5je564hzkbsvaryk6wbftrzs6avrxamqe3ywqosi",
+                "id": "bafkreifoa75zey3ty4ojscjoqr3sb4vihcdafq4ftawu4vplcdlwvn3mri",
                 "kind": "pay",
                 "direction": "in",
                 "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",

@@ -44,6 +44,7 @@ var PARADOX_ERROR__CLIENT__DROPPED = 2013;
 var PARADOX_ERROR__CLIENT__TRANSACTION_FAILED = 2014;
 var PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN = 2015;
 var PARADOX_ERROR__CLIENT__UNFINISHED = 2016;
+var PARADOX_ERROR__CLIENT__EARLIER_PAYMENTS = 2017;
 var PARADOX_ERROR__CLIENT__INVALID_REQUEST = 2020;
 var PARADOX_ERROR__CLIENT__INVALID_WEBHOOK = 2021;
 var PARADOX_ERROR__CLIENT__NOT_REFUNDABLE = 2022;
@@ -98,6 +99,7 @@ var messages = {
   2014: "the transaction {signature} failed: {detail}; nothing was moved",
   2015: "the transaction {signature} may have been sent, and the chain does not show it yet; look at the balance in two minutes, before you try again",
   2016: 'the store has the equal intent {id}, which was made without a reference and may settle or have settled, so nothing is signed; to continue it, call pay or ask with its terms and reference: "{reference}"; to make this one in addition, first call forget("{reference}")',
+  2017: "the key {signer} {detail}, and the outbox {outbox} is new to that key, so it could pay a job again and signs nothing; use the outbox that has paid, or {remedy}",
   2020: "the payment request is not valid: {detail}",
   2021: "the webhook call is not valid: {detail}",
   2022: "the payment {id} cannot be refunded: {detail}",
@@ -5398,6 +5400,24 @@ function moveFault(file, vault, { accounts, data }, { move, wallet: wallet2, min
   return void 0;
 }
 
+// packages/client/dist/names.js
+var nameLength = 12;
+var referenceLength = 32;
+var random = (digits) => encodeHex(crypto.getRandomValues(new Uint8Array(digits / 2)));
+var digestOf2 = (text3) => encodeHex(idDigest(textId(new TextEncoder().encode(text3))));
+function isExactReference(value) {
+  if (typeof value !== "object" || value === null) {
+    return value === void 0 || value === null || typeof value === "string" || typeof value === "bigint" || Number.isSafeInteger(value);
+  }
+  const plainText = Object.prototype.toString.call(value);
+  return plainText === "[object Object]" && String(value) !== plainText && typeof value.valueOf() !== "number";
+}
+var randomReference = () => random(referenceLength);
+var contentReference = (kind, wish) => `${kind} ${digestOf2(wish).slice(0, referenceLength)}`;
+var secretName = () => random(nameLength);
+var plainName = (reference) => reference && digestOf2(reference).slice(0, nameLength);
+var nameOf2 = ({ name, reference }) => name ?? plainName(reference);
+
 // packages/client/dist/committees.js
 var createdAhead = 30n;
 var hasProofs = /^\/api\/(intents[/?]|rounds\/\d+\/proof\/)/;
@@ -6585,6 +6605,12 @@ var notFinal = {
   unknown_session: "The key has no session now, but it may still settle: wait until it is dropped, and then repeat the same call.",
   session_expired: "The session is over, but it may still settle: wait until it is dropped, and then repeat the same call."
 };
+var unproven = {
+  ask_taken: "The node says that the offer is taken: check the wallet's history before you buy another.",
+  item_exists: "The node says that there is such an item already: check that it is not yours before you choose another name.",
+  too_large: "The node says that the issuer has as many items as the network allows (max_items): check that this is not among them.",
+  session_exists: "The node says that the key has a session for this mint already, which may be this one: repeat the same call, which opens at most one."
+};
 var movingDetail = "its seller is moving it to a new nonce, and it can be bought again after that";
 var keyIsStopped = "the key has a part in this height";
 function describeStatus(status, network) {
@@ -6617,7 +6643,7 @@ function describeState(status, network) {
     case "settled":
       return `It is settled: height ${status.accepted.height} is final on chain.`;
     case "dropped":
-      return sentences[status.why.code] ?? `It was dropped: ${status.why.code}. ${status.why.detail}`.trim();
+      return unproven[status.why.code] ?? sentences[status.why.code] ?? `It was dropped: ${status.why.code}. ${status.why.detail}`.trim();
   }
 }
 
@@ -6746,6 +6772,9 @@ function checkRequest(network, input) {
   const mint = mintOf(network, input.mint);
   if (isStored(network, input)) {
     throw invalid3(`it seems to have been stored as JSON; pass BigInt(amount) for base units, or "${amount}.0" for whole tokens`);
+  }
+  if (!isExactReference(reference)) {
+    throw invalid3(`the reference must be a text, a safe integer, a bigint or a database's id; a request that was made with this one has the memo "${reference}"`);
   }
   if (reference !== void 0 && !/^[!-~]([ -~]{0,62}[!-~])?$/.test(reference)) {
     throw invalid3("the reference must be 1 to 64 ASCII characters, without a space at either end");
@@ -6927,7 +6956,7 @@ function fits(meant, value, wish) {
   return /^\w{32,44}$/.test(key) && key !== membersOf(wish.signer).address && (meant !== "from" || key !== wish.to);
 }
 var guardsMoney = ["reference", "amount"];
-var lotTerms = ["step", "tries"];
+var neverGuessed = ["to", "from", "step", "tries"];
 function isMisspelled(name, meant) {
   const lower = name.toLowerCase();
   return isTypo(lower, meant) && lower.at(-1) === meant.at(-1) && name !== meant;
@@ -6958,11 +6987,11 @@ function checkWish(settings, wish, optional2, options) {
   for (const meant of optional2.filter((name) => given[name] === void 0)) {
     const guards = guardsMoney.includes(meant);
     for (const name of names.filter((n) => resembles(n, meant) && fits(meant, given[n], given))) {
-      const detail = `the call ignores it; use ${meant} if you meant that`;
-      report(wrongArgument(name, detail), guards && isMisspelled(name, meant) || lotTerms.includes(meant));
+      const detail = neverGuessed.includes(meant) ? `the call has no such member; use ${meant} if you meant that, and otherwise leave it out` : `the call ignores it; use ${meant} if you meant that`;
+      report(wrongArgument(name, detail), guards && isMisspelled(name, meant) || neverGuessed.includes(meant));
     }
     if (membersOf(options)[meant] !== void 0) {
-      report(wrongArgument(meant, "it belongs to the first argument"), guards || lotTerms.includes(meant));
+      report(wrongArgument(meant, "it belongs to the first argument"), guards || neverGuessed.includes(meant));
     }
   }
 }
@@ -7166,20 +7195,41 @@ function readBid(network, given) {
   });
 }
 
+// packages/client/dist/clock.js
+var systemClock = {
+  now: () => Date.now(),
+  sleep: (milliseconds2, signal) => new Promise((resolve, reject) => {
+    if (signal?.aborted) {
+      reject(reasonOf(signal));
+      return;
+    }
+    const stop = () => {
+      clearTimeout(timer);
+      reject(reasonOf(signal));
+    };
+    const timer = setTimeout(() => {
+      signal?.removeEventListener("abort", stop);
+      resolve();
+    }, milliseconds2);
+    signal?.addEventListener("abort", stop, { once: true });
+  })
+};
+
 // packages/client/dist/lookup.js
-var lookup = /* @__PURE__ */ Symbol.for("paradox.lookup.1");
+var lookup = /* @__PURE__ */ Symbol.for("paradox.lookup.2");
 var withFind = (list2, find) => Object.assign(list2, { [lookup]: { list: list2, find } });
 var findOf = (list2) => list2[lookup]?.list === list2 ? list2[lookup].find : void 0;
 var activeTag = "active";
 var keyPrefix = 8;
 var nonceTag = (from, signer, nonce) => [from.slice(0, keyPrefix), signer.slice(0, keyPrefix), nonce].join();
 var nonceTagOf = (intent) => nonceTag(intent.from, signingKey(intent), intent.nonce);
-function tagsOf({ reference, named, known, sig, id, text: text3, earlier }) {
+function tagsOf({ reference, named, known, refused: refused2, sig, id, text: text3, earlier }) {
   const [from, signer = from, nonce] = [/^from: (\w+)$/m, /^signer: (\w+)$/m, /^nonce: (\d+)$/m].map((line) => line.exec(text3)?.[1]);
-  const isSent = named && known && sig && from && signer && nonce;
+  const isAnswered = known || refused2 && String(reference).trim() !== "";
+  const hasEnded = named && isAnswered && sig && from && signer && nonce;
   const refund2 = /^refund \w{40}/.exec(reference) ?? [];
   const ids = /* @__PURE__ */ new Set([id, ...(earlier ?? []).map((attempt) => attempt.id)]);
-  return [...ids, ...refund2, isSent ? nonceTag(from, signer, nonce) : activeTag];
+  return [...ids, ...refund2, hasEnded ? nonceTag(from, signer, nonce) : activeTag];
 }
 function withTags(records, tags2) {
   let wanted;
@@ -7212,6 +7262,25 @@ function setOrDelete(lists, key, list2) {
   } else {
     lists.delete(key);
   }
+}
+
+// packages/client/dist/outbox.js
+function parseRecord(json2, where) {
+  const damaged = { reference: where, wish: "", named: false, known: false, id: "", text: "" };
+  try {
+    const record = JSON.parse(json2);
+    return record.reference === void 0 ? damaged : record;
+  } catch {
+    return damaged;
+  }
+}
+var networkIn = (text3) => /\nnetwork: \S+ (\w+)\n/.exec(text3)?.[1];
+function unusableError(reference, fault) {
+  const problem2 = fault === "alien" ? "belongs to another network, where it may be paid; forget the reference only if the wallet's history there shows that it is still owed" : "cannot be read; restore it, or forget it once the wallet's history shows whether it is paid";
+  return new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: "store", detail: `the outbox's record "${reference}" ${problem2}` });
+}
+async function storedLinks({ store }, prefix2) {
+  return (await store.active()).flatMap((r) => r.link !== void 0 && r.reference.startsWith(prefix2) ? [r.link] : []);
 }
 
 // packages/client/dist/records.js
@@ -7262,6 +7331,7 @@ var isListed = (r) => r.link === void 0 && r.wish !== "upkeep" && (r.named || !r
 var isNamed = (r) => r.named && String(r.reference).trim() !== "";
 var isSigned = (r) => r.sig !== void 0 || r.earlier !== void 0;
 var isUnfinished = (r) => !isNamed(r) && !r.known && !r.failed && isSigned(r);
+var isFailedOpening = (record) => !record.named && (record.failed === true || record.refused === true) && record.wish.startsWith("session ");
 function mayHideRefusal(record, nodeCount) {
   const mayBeRepeated = record.named || record.retryUntil !== void 0;
   return record.refused !== false && (mayBeRepeated || !record.cited && nodeCount > 1);
@@ -7302,39 +7372,130 @@ function signedOf(network, { text: text3, sig, form }) {
 }
 var signaturesOf = (network, record) => attemptsOf(record).map((attempt) => signedOf(network, attempt));
 
-// packages/client/dist/holds.js
-var maxHolds = 16n;
-var maxHoldTime = 3600n;
-var isHold = (record) => record.wish === "hold";
-var isEndedHold = (record, intent, now) => isHold(record) && now >= intent.created + maxHoldTime;
-async function keepNonceOf({ network, store, shared }, record) {
-  const attempt = attemptsOf(record).at(-1);
-  if (shared !== void 0 || attempt === void 0) {
-    return;
+// packages/client/dist/local.js
+function decode2(stored) {
+  const last = stored.earlier?.at(-1);
+  if (stored.sig !== void 0 || last === void 0 || last.id !== stored.id) {
+    return stored;
   }
-  const intent = parseIntentText(network, attempt.text);
-  const slot = (intent.nonce + BigInt(signingKey(intent).charCodeAt(1))) % maxHolds;
-  const hold = { reference: `paradox hold ${slot}`, wish: "hold", named: false, known: true, ...attempt };
-  try {
-    const isHeld2 = intent.kind === "cancel" && (await store.active([nonceTagOf(intent)])).some((other) => other.named && nonceTagOf(parseIntentText(network, other.text)) === nonceTagOf(intent));
-    await (isHeld2 || store.set(hold));
-  } catch {
-  }
+  const { earlier = [], ...record } = stored;
+  return { ...record, ...last, failed: !record.known, ...earlier.length > 1 && { earlier: earlier.slice(0, -1) } };
 }
-
-// packages/client/dist/lock.js
-var Lock = class {
-  tails = /* @__PURE__ */ new Map();
-  /** Runs a task after the earlier ones. If the signal is aborted before that, it throws at once, and the task never runs. */
-  async run(name, task, signal) {
-    const before = this.tails.get(name) ?? Promise.resolve();
-    const mine = abortable(before, signal).then(() => throwIfAborted2(signal) ?? task());
-    const forget = () => this.tails.get(name) === tail && this.tails.delete(name);
-    const tail = Promise.allSettled([before, mine]).then(forget);
-    this.tails.set(name, tail);
-    return mine;
+var LocalOutbox = class {
+  store;
+  network;
+  onWarning;
+  // The texts that the last listing has parsed. Parsing costs more than reading.
+  parsed = /* @__PURE__ */ new Set();
+  // The references of signatures, for a store that cannot find them itself.
+  references = /* @__PURE__ */ new Map();
+  hasListed = false;
+  hasWarned = false;
+  constructor(store, network, onWarning) {
+    this.store = store;
+    this.network = network;
+    this.onWarning = onWarning;
+  }
+  async get(reference) {
+    const stored = await this.store.get(reference);
+    const fault = stored && this.faultOf(stored);
+    if (stored && fault) {
+      throw unusableError(stored.reference, fault);
+    }
+    return stored && this.index(decode2(stored));
+  }
+  async set(record) {
+    await this.store.set(record);
+    this.index(record);
+  }
+  async delete(reference) {
+    await this.store.delete(reference);
+  }
+  async all() {
+    const known = [...this.references.keys()];
+    const stored = await this.store.list();
+    known.forEach((id) => this.references.delete(id));
+    this.hasListed = true;
+    return stored.map((record) => this.index(decode2(record)));
+  }
+  async list() {
+    return this.usable(await this.all());
+  }
+  async active(tags2 = [], isNeeded) {
+    const wanted = [activeTag].concat(tags2);
+    const found = (await this.find?.(wanted))?.map(decode2);
+    return this.usable(found ?? withTags(await this.all(), wanted), isNeeded);
+  }
+  async referenceOf(id) {
+    if (this.find !== void 0) {
+      return (await this.find([id])).find((record) => record.named && isSigned(record) && !this.faultOf(record))?.reference;
+    }
+    if (!this.hasListed && !this.references.has(id)) {
+      await this.all();
+    }
+    return this.references.get(id);
+  }
+  get isBuiltIn() {
+    return this.find !== void 0;
+  }
+  get find() {
+    return findOf(this.store.list);
+  }
+  usable(listed, isNeeded) {
+    const records = [];
+    for (const record of listed) {
+      const fault = this.faultOf(record);
+      if (fault === void 0) {
+        records.push(record);
+      } else if (fault === "damaged" && isNeeded?.(record)) {
+        throw unusableError(record.reference, fault);
+      } else if (fault === "damaged" && !this.hasWarned) {
+        this.hasWarned = true;
+        this.onWarning({ node: "", error: unusableError(record.reference, fault) });
+      }
+    }
+    this.parsed = new Set(records.map(({ text: text3 }) => text3));
+    return records;
+  }
+  index(record) {
+    for (const { id } of record.named && !this.find ? attemptsOf(record) : []) {
+      this.references.set(id, record.reference);
+    }
+    return record;
+  }
+  faultOf({ text: text3 }) {
+    try {
+      if (!this.parsed.has(text3)) {
+        parseIntentText(this.network, text3);
+      }
+      return void 0;
+    } catch {
+      return (networkIn(text3) ?? this.network.hash) === this.network.hash ? "damaged" : "alien";
+    }
   }
 };
+
+// packages/client/dist/marks.js
+var openMarks = /* @__PURE__ */ Symbol.for("paradox.marks");
+var shortHash = (network) => network.slice(0, 8);
+
+// packages/client/dist/memorystore.js
+function createMemoryStore() {
+  const records = /* @__PURE__ */ new Map();
+  const index = new TagIndex();
+  return {
+    get: async (reference) => records.get(reference),
+    set: async (record) => {
+      index.retag(record.reference, tagsOf(record));
+      records.set(record.reference, record);
+    },
+    delete: async (reference) => {
+      index.retag(reference, []);
+      records.delete(reference);
+    },
+    list: withFind(async () => [...records.values()], async (tags2) => index.find(tags2).map((reference) => records.get(reference)))
+  };
+}
 
 // packages/client/dist/unavailable.js
 function unavailableError(reason, cause) {
@@ -7368,6 +7529,392 @@ async function retrying(shared, task, signal) {
     }
   }
   throw unavailableError(`another tab or process has written first ${maxLocalTries} times`);
+}
+
+// packages/client/dist/lock.js
+var Lock = class {
+  tails = /* @__PURE__ */ new Map();
+  /** Runs a task after the earlier ones. If the signal is aborted before that, it throws at once, and the task never runs. */
+  async run(name, task, signal) {
+    const before = this.tails.get(name) ?? Promise.resolve();
+    const mine = abortable(before, signal).then(() => throwIfAborted2(signal) ?? task());
+    const forget = () => this.tails.get(name) === tail && this.tails.delete(name);
+    const tail = Promise.allSettled([before, mine]).then(forget);
+    this.tails.set(name, tail);
+    return mine;
+  }
+};
+
+// packages/client/dist/turns.js
+var place = /* @__PURE__ */ Symbol.for("paradox.place");
+var unguarded = { run: (_, task) => task(), claim: async () => true };
+var Turns = class {
+  guard;
+  wishes = new Lock();
+  refunds = new Lock();
+  charges = new Lock();
+  offers = new Lock();
+  /** The references that a call is working on. */
+  active = /* @__PURE__ */ new Set();
+  /** By key, the nonces below which upkeep is cancelling, so that no call may take them. */
+  withheld = /* @__PURE__ */ new Set();
+  /** By key and nonce, the sent intents that have no record. */
+  unstored = new Recent();
+  /** The references for which payments were drafted. */
+  drafted = new Recent();
+  /** How many clients have been made for the store. */
+  clients = 0;
+  /** How often a nonce has been stored or sent. */
+  uses = 0;
+  /** By key and nonce, the value of `uses` after its last use, or Infinity while a call is drafting. */
+  used = new Recent();
+  constructor(guard) {
+    this.guard = guard;
+  }
+  /** Notes that a nonce has been stored or sent, which earlier answers of nodes and listings of the store cannot show. */
+  use(slot, at = ++this.uses) {
+    this.used.delete(slot);
+    this.used.set(slot, at);
+  }
+  /** Reports whether a call is drafting with a nonce, or has used it since `uses` had a value. */
+  isUsedSince(slot, uses) {
+    return (this.used.get(slot) ?? 0) > uses;
+  }
+};
+function turnsOf(store, network) {
+  const global = globalThis;
+  const registry = global[/* @__PURE__ */ Symbol.for("paradox.turns.3")] ??= /* @__PURE__ */ new WeakMap();
+  const { within, name, guard = unguarded } = store[place] ?? { within: store, name: "", guard: void 0 };
+  const key = `${network.hash} ${name}`;
+  const byName2 = registry.get(within) ?? /* @__PURE__ */ new Map();
+  const turns = byName2.get(key) ?? new Turns(guard);
+  turns.clients++;
+  registry.set(within, byName2.set(key, turns));
+  return turns;
+}
+
+// packages/client/dist/config.js
+var mostNodes = 16;
+function wrong2(field2, detail) {
+  return new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: field2, detail });
+}
+function address(text3, place2) {
+  let url;
+  try {
+    url = new URL(text3);
+  } catch {
+    throw wrong2(`nodes[${place2}]`, "it is not an address of a node; use a URL such as http://127.0.0.1:8080");
+  }
+  if (url.protocol !== "http:" && url.protocol !== "https:" || url.username + url.password !== "" || url.search !== "" || url.hash !== "") {
+    throw wrong2(`nodes[${place2}]`, "it must be http or https, without user, query and fragment");
+  }
+  return url.href.replace(/\/+$/, "");
+}
+function byName(urls) {
+  const named = /* @__PURE__ */ new Map();
+  for (const url of urls) {
+    const { origin } = new URL(url);
+    const namesakes = [...named.keys()].filter((name) => name.startsWith(`${origin}/`)).length;
+    named.set(url === origin ? url : `${origin}/…${namesakes > 0 ? namesakes + 1 : ""}`, url);
+  }
+  return named;
+}
+function milliseconds(field2, value, otherwise) {
+  const n = value ?? otherwise;
+  if (!(n > 0 && Number.isFinite(n))) {
+    throw wrong2(field2, `${n} must be a number of milliseconds above zero`);
+  }
+  return n;
+}
+function walletPage({ nodes, urls, keyOfNode }) {
+  if (urls.get(nodes[0]) !== nodes[0]) {
+    const problem2 = "the first node's URL has a path, which may hold an access key, so no link is made from it";
+    throw wrong2("page", `${problem2}; name a public wallet page in the call: { ...rest, page: 'https://node.example/wallet' }`);
+  }
+  return keyOfNode === void 0 ? `${nodes[0]}/wallet` : "";
+}
+function demandStore({ hasStore }, maker = "createParadoxClient") {
+  if (!hasStore) {
+    const corrected = `${maker}({ ...config, store: createFileStore('outbox') })`;
+    const others = "in a page use createWebStore(localStorage), on several servers createPostgresStore(pool), and in a test createMemoryStore()";
+    throw wrong2("store", `without one a restart could pay twice, so nothing is signed; call ${corrected}; ${others}`);
+  }
+}
+function settle(config) {
+  const urls = byName([...new Set(config.nodes.map(address))]);
+  const nodes = [...urls.keys()];
+  if (nodes.length < 1 || nodes.length > mostNodes) {
+    throw wrong2("nodes", `name 1 to ${mostNodes} nodes`);
+  }
+  if (config.least !== void 0 && !(Number.isSafeInteger(config.least.epoch) && config.least.epoch >= 0)) {
+    throw wrong2("least", "its epoch must be a whole number from 0");
+  }
+  const file = typeof config.network === "string" ? parseNetworkFile(config.network) : config.network;
+  const network = networkOf(file);
+  const clock = config.clock ?? systemClock;
+  const shared = config.store?.[openShared]?.(network, clock);
+  const store = config.store ?? createMemoryStore();
+  const onWarning = config.onNotice ?? (({ error }) => console.warn(`paradox: ${error.message}`));
+  return {
+    nodes,
+    urls,
+    file,
+    network,
+    least: config.least,
+    store: shared ?? new LocalOutbox(store, network, onWarning),
+    hasStore: store === config.store,
+    shared,
+    marks: shared?.marks ?? store[openMarks]?.(network.hash),
+    turns: turnsOf(shared ?? store, network),
+    fetch: config.fetch ?? ((input, init) => globalThis.fetch(input, init)),
+    hasFetch: config.fetch !== void 0,
+    keyOfNode: config.keyOfNode,
+    nodesFor: config.nodesFor,
+    clock,
+    answerTimeout: milliseconds("answerTimeout", config.answerTimeout, 1e4),
+    streamTimeout: milliseconds("streamTimeout", config.streamTimeout, 45e3),
+    pollInterval: milliseconds("pollInterval", config.pollInterval, 500),
+    retryWait: milliseconds("retryWait", config.retryWait, 3e5),
+    correctClock: config.correctClock ?? false,
+    onWarning,
+    onNotice: config.onNotice ?? (() => void 0)
+  };
+}
+
+// packages/client/dist/reports.js
+var hints = /* @__PURE__ */ new Map([
+  ["session_volume", "session_over"],
+  ["session_expired", "session_over"],
+  ["unknown_session", "session_over"],
+  ["expired", "expired"],
+  ["nonce_used", "nonce_used"],
+  ["equivocation", "equivocation"]
+]);
+var hintOfRefusal = (code) => ({ hint: hints.get(code) ?? "refusal" });
+var hintOfState = (state) => ({ hint: { pending: "held", accepted: "settled", settled: "settled", dropped: "dropped" }[state] });
+var silences = [
+  PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED,
+  PARADOX_ERROR__CLIENT__NODE_PROBLEM,
+  PARADOX_ERROR__CLIENT__MALFORMED_ANSWER
+];
+var isSilence = (error) => isParadoxError(error) && silences.includes(error.code);
+var refusalIn = (value) => isParadoxError(value, PARADOX_ERROR__CLIENT__REFUSED) ? value.context : void 0;
+function isVerdict(error) {
+  if (error instanceof AggregateError) {
+    return error.errors.some(isVerdict);
+  }
+  const isAnswer = refusalIn(error) !== void 0 || isParadoxError(error, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE);
+  return isAnswer || isParadoxError(error) && isVerdict(error.cause);
+}
+var refusedError = (id, code, detail, node = "", field2 = "") => new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node, id, code, field: field2, detail, closing: false, unanimous: true });
+var noReceipt = "no receipt shows what has used the nonce (if that lasts, ask an archive, and forget the reference only if it is not paid)";
+function uncertainError({ id, reference }, cause) {
+  const refusal2 = refusalIn(cause);
+  const reason = refusal2 ? `it answers ${refusal2.code}, and ${noReceipt}` : cause.message;
+  const attempts = [{ node: refusal2?.node ?? "", reason }];
+  return new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts }, { cause });
+}
+var foreignDetail = "a node says that another process with this key has signed the same intent, which can settle; pay in addition only if you have made an equal payment elsewhere, and give each process a session key of its own";
+var advisesRenewal = (outcome, report) => isParadoxError(outcome, PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED) || refusalIn(outcome) !== void 0 && (report === "report_unpaid" || report === "report" && refusalIn(outcome).code === "equivocation");
+function outcomeOf(report, record, word, { cancel }) {
+  const refusal2 = refusalIn(word);
+  const node = word instanceof Error ? refusal2?.node : word.node;
+  const advice = record.named ? "call again with renew: 'unpaid'" : "call again";
+  switch (report) {
+    case "report_foreign":
+      return refusedError(record.id, "equivocation", foreignDetail, node);
+    case "report_pending":
+      return word instanceof Error ? word : { ...word, state: "pending" };
+    case "report_uncertain":
+      return refusal2 !== void 0 || isSilence(word) ? uncertainError(record, word) : word;
+    case "report_unpaid": {
+      const when = record.wish.startsWith("ask ") ? " after it has expired" : "";
+      const detail = `is that of another intent, so this one is not paid; to sign it anew, ${advice}${when}`;
+      const isDropped = !(word instanceof Error) && word.state === "dropped";
+      return isDropped ? word : refusedError(record.id, refusal2?.code ?? "nonce_used", detail, node, "nonce");
+    }
+    default: {
+      if (refusal2?.code !== "equivocation" || cancel) {
+        return word;
+      }
+      const detail = `${refusal2.detail.split(";")[0]}; ${advice}, and if that intent stays pending, cancel it first`;
+      return new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...refusal2, detail }, { cause: word.cause });
+    }
+  }
+}
+
+// packages/client/dist/histories.js
+var historyWait = 6;
+async function searchHistories(reader, searchAt, signal) {
+  const enough = new AbortController();
+  const ends2 = anySignal(enough.signal, signal);
+  let complete = 0;
+  const search2 = async (node) => {
+    if (await searchAt(node, ends2) || ++complete === 2) {
+      enough.abort();
+    }
+  };
+  const doubt = await searchInTurns(reader, search2, ends2).catch((error) => error);
+  const suffices = enough.signal.aborted;
+  enough.abort();
+  throwIfAborted2(signal);
+  if (doubt !== void 0 && !suffices) {
+    throw doubt;
+  }
+}
+async function searchInTurns({ settings, nodes, began }, search2, enough) {
+  const endsWithin = (turns, searching) => abortable(searching, timeoutSignal(Math.ceil(turns * settings.answerTimeout))).then(() => true, () => false);
+  const since = settings.clock.now();
+  const [preferred, ...others] = nodes.alive(began);
+  const searches = /* @__PURE__ */ new Map();
+  for (const node of [preferred, ...others]) {
+    if (!enough.aborted) {
+      searches.set(node, search2(node).catch((error) => error));
+      await endsWithin(1, searches.get(node));
+    }
+  }
+  let doubt;
+  let witness;
+  for (const [node, searching] of searches) {
+    witness = node;
+    doubt = await searching;
+    if (!isSilence(doubt) && nodes.order().includes(node)) {
+      break;
+    }
+  }
+  return doubt ?? (await endsWithin(historyWait, Promise.all(searches.values())) ? nodes.slowBeside(witness, since, enough) : slowError(others));
+}
+
+// packages/client/dist/earlier.js
+var maxRows = 1e3;
+var maxPages = 1e4;
+var causes2 = {
+  paid: (id) => `has made the payment ${id}`,
+  open: (id) => `has signed the unsettled payment ${id}`,
+  deleted: () => "may have paid in heights that the node has deleted",
+  too_many: () => `may have paid before the wallet's last ${maxRows} payments`
+};
+var EarlierPayments = class {
+  settings;
+  nodes;
+  marks;
+  wallet;
+  signer;
+  network;
+  constructor(settings, nodes, marks2, wallet2, signer) {
+    this.settings = settings;
+    this.nodes = nodes;
+    this.marks = marks2;
+    this.wallet = wallet2;
+    this.signer = signer;
+    this.network = shortHash(settings.network.hash);
+  }
+  /** Marks the key, unless it may have made a payment that the outbox lacks. Then it throws, and stores nothing. */
+  async check(signal) {
+    const { settings, nodes, marks: marks2, wallet: wallet2, signer } = this;
+    let proven2;
+    const searchAt = async (node, ends2) => {
+      const found = await this.search(node ?? "", ends2);
+      if (found === void 0) {
+        return false;
+      }
+      if (found.id === void 0 || !await this.isSignedByKey(found.id, ends2)) {
+        throw this.errorOf(found);
+      }
+      proven2 ??= this.errorOf(found);
+      return true;
+    };
+    const failure = await searchHistories({ settings, nodes, began: settings.clock.now() }, searchAt, signal).then(() => proven2, (error) => error);
+    if (failure === void 0) {
+      await marks2.mark(wallet2, signer);
+    } else if (signal?.aborted || !await marks2.knows(wallet2, signer)) {
+      throw failure;
+    }
+  }
+  /** Reads the wallet's outgoing payments at one node, the newest first. */
+  async search(only, signal) {
+    const { nodes, wallet: wallet2 } = this;
+    const height = await nodes.ask({ path: "/api/status", only, signal }, (a) => a.number("height"));
+    const { after } = this.marks;
+    const accepted = after?.network === this.network ? after.height : 0;
+    if (accepted > height) {
+      throw wrong2("after", `its height ${accepted} is above the node's last one, ${height}; pass the text that error 2017 has named`);
+    }
+    const query = new URLSearchParams({ kind: "pay", direction: "out" });
+    let behind;
+    let firstKept = 0;
+    let rows = 0;
+    let hasEnded = false;
+    for await (const page of pages(nodes, `/api/wallets/${wallet2}/history`, query, signal, { only, most: maxPages })) {
+      behind ??= page.isBehind ? behindError(page.node) : void 0;
+      firstKept = Math.max(firstKept, page.has("first") ? page.number("first") : 0);
+      const settled = page.objects("history");
+      const isAccepted = (row) => heightOf(row) <= accepted;
+      const counted2 = [...page.objects("unsettled"), ...settled].filter((row) => !isAccepted(row));
+      for (const row of counted2.slice(0, maxRows - rows)) {
+        if (await this.isMissing(row)) {
+          const last = row.raw("state") === "settled" && row.has("height") ? Math.max(height, heightOf(row)) : height;
+          return { reason: heightOf(row) > last ? "open" : "paid", id: row.id("id"), height: last };
+        }
+      }
+      rows += counted2.length;
+      hasEnded = page.textOr("next", "") === "" || settled.some(isAccepted);
+      if (hasEnded || rows > maxRows) {
+        break;
+      }
+    }
+    if (behind !== void 0) {
+      throw behind;
+    }
+    if (!hasEnded || rows > maxRows) {
+      return { reason: "too_many", height };
+    }
+    return firstKept > accepted + 1 ? { reason: "deleted", height } : void 0;
+  }
+  /** Reports whether a row is a payment of the key that the outbox lacks. */
+  async isMissing(row) {
+    const { store, shared } = this.settings;
+    if (row.textOr("signer", this.wallet) !== this.signer || row.raw("state") === "dropped") {
+      return false;
+    }
+    const id = row.id("id");
+    const isStored2 = await shared?.hasSigned(id) ?? (await store.active([id])).flatMap(attemptsOf).some((attempt) => attempt.id === id);
+    return !isStored2;
+  }
+  async isSignedByKey(id, signal) {
+    const { intent } = await fetchStatus(this.settings, this.nodes, id, signal).catch(() => ({ intent: void 0 }));
+    return intent?.kind === "pay" && intent.from === this.wallet && signingKey(intent) === this.signer;
+  }
+  errorOf({ reason, id, height }) {
+    const after = reason === "open" ? void 0 : `${height}@${this.network}`;
+    const remedy = after === void 0 ? "repeat this call once that payment has settled or is cancelled" : `compare your open jobs with the wallet's history, and then give this store the option after: '${after}'`;
+    const { wallet: wallet2, signer, marks: { place: outbox } } = this;
+    const context = { wallet: wallet2, signer, outbox, reason, ...id && { id }, ...after && { after }, detail: causes2[reason](id), remedy };
+    return new ParadoxError(PARADOX_ERROR__CLIENT__EARLIER_PAYMENTS, context);
+  }
+};
+var heightOf = (row) => row.has("height") && row.raw("state") !== "pending" ? row.number("height") : Infinity;
+
+// packages/client/dist/holds.js
+var maxHolds = 16n;
+var maxHoldTime = 3600n;
+var isHold = (record) => record.wish === "hold";
+var isEndedHold = (record, intent, now) => isHold(record) && now >= intent.created + maxHoldTime;
+async function keepNonceOf({ network, store, shared }, record) {
+  const attempt = attemptsOf(record).at(-1);
+  if (shared !== void 0 || attempt === void 0) {
+    return;
+  }
+  const intent = parseIntentText(network, attempt.text);
+  const slot = (intent.nonce + BigInt(signingKey(intent).charCodeAt(1))) % maxHolds;
+  const { earlier, omitted } = record;
+  const past = intent.kind === "session" && { ...earlier && { earlier }, ...omitted && { omitted } };
+  const hold = { reference: `paradox hold ${slot}`, wish: "hold", named: false, known: true, ...attempt, ...past };
+  try {
+    const isHeld2 = intent.kind === "cancel" && (await store.active([nonceTagOf(intent)])).some((other) => other.named && nonceTagOf(parseIntentText(network, other.text)) === nonceTagOf(intent));
+    await (isHeld2 || store.set(hold));
+  } catch {
+  }
 }
 
 // packages/client/dist/unnamed.js
@@ -7408,6 +7955,7 @@ function askNonces(nodes, from, signer, signal, first = "", only = "") {
   return nodes.ask({ path: pathOf(from, signer), first, only, signal }, (a) => readNonces(a, from));
 }
 var isFree = ({ floor, next, taken }, nonce) => next !== 0n && nonce >= next && nonce <= floor + nonceWindow && !taken.has(nonce);
+var isUnused = ({ floor, next, taken }) => floor === 0n && next === 1n && taken.size === 0;
 function freeIn(views, votes, most = Infinity) {
   for (const { floor, next } of [...views].sort((a, b) => Number(a.floor - b.floor))) {
     const free = [];
@@ -7439,7 +7987,7 @@ async function agreedNonces(nodes, from, signer, signal, doubted, most) {
       agreed2 = freeIn(views, votes);
     }
   }
-  return { floor: first.floor, free: [], ...agreed2, second };
+  return { floor: first.floor, free: [], ...agreed2, second, isUnused: isUnused(first) && isUnused(second ?? first) };
 }
 var Nonces = class {
   settings;
@@ -7450,6 +7998,8 @@ var Nonces = class {
   windows = /* @__PURE__ */ new Map();
   // The intents that this client has sent, by their nonces: a node that is behind would offer them again.
   sent = /* @__PURE__ */ new Map();
+  // By key and nonce, when the refused reference expires that was last seen to hold it. A lone call does not read those again.
+  refused = /* @__PURE__ */ new Map();
   calls = 0;
   /** `active` has the references that a call is working on. */
   constructor(settings, nodes, time, active = /* @__PURE__ */ new Set()) {
@@ -7473,6 +8023,7 @@ var Nonces = class {
       if (plan !== void 0) {
         refuseEqual(this.settings.network, window.unfinished, plan);
       }
+      await this.markKey(from, signer, window, plan, signal);
       let nonce = await this.reserve(name, window, plan);
       if (nonce === void 0 && window.isShort) {
         window = await this.read(from, signer, signal);
@@ -7489,6 +8040,24 @@ var Nonces = class {
       }
       return this.hold(name, window, nonce, keep);
     }, signal);
+  }
+  /** Does for an intent that brings its own nonce what `take` does before a key's first signature. */
+  async admit(plan, signal) {
+    const { from, signer: { address: address2 } } = plan;
+    if (plan.kind !== "cancel" && await this.settings.marks?.knows(from, address2) === false) {
+      const { isUnused: isUnused2 } = await agreedNonces(this.nodes, from, address2, signal, false, 1);
+      await this.markKey(from, address2, { isUnused: isUnused2, knowsKey: false }, plan, signal);
+    }
+  }
+  /** Marks a key that has used no nonce. Any other is marked by its first payment, which throws if it has paid without the outbox. */
+  async markKey(from, signer, window, plan, signal) {
+    const { marks: marks2 } = this.settings;
+    const isPayment = plan?.kind === "pay" && !plan.isRefund;
+    if (marks2 === void 0 || window.knowsKey || !(window.isUnused || isPayment)) {
+      return;
+    }
+    await (window.isUnused ? marks2.mark(from, signer) : new EarlierPayments(this.settings, this.nodes, marks2, from, signer).check(signal));
+    window.knowsKey = true;
   }
   /** Chooses a nonce, and keeps the store's other clients from it. One that another process has just chosen comes last. */
   async reserve(name, window, plan) {
@@ -7579,7 +8148,7 @@ var Nonces = class {
   }
   /** Lets the repeat of a wish sign anew, once a receipt shows that the wish to which it yields has used its nonce. */
   async markYielded(claims) {
-    for (const claim of claims.filter(({ hold }) => hold === "live" || hold === "used")) {
+    for (const claim of claims.filter(({ hold, record }) => (hold === "live" || hold === "used") && !record.yielded)) {
       const record = await this.settings.store.get(claim.record.reference);
       if (record !== void 0 && !this.active.has(record.reference)) {
         await this.settings.store.set({ ...record, yielded: true });
@@ -7615,11 +8184,14 @@ var Nonces = class {
     }
   }
   async read(from, signer, signal, doubted = false, most = Infinity) {
-    const { network, store, shared, turns: { uses } } = this.settings;
+    const { network, store, shared, marks: marks2, turns: { uses } } = this.settings;
     const { calls } = this;
     const past = await this.time.now(signal) - margin;
-    const { floor, free, second } = await agreedNonces(this.nodes, from, signer, signal, doubted, most);
-    const isShort = free.length === most;
+    const refused2 = this.refused.get(`${from} ${signer}`) ?? /* @__PURE__ */ new Map();
+    const { floor, free: offered, second, isUnused: isUnused2 } = await agreedNonces(this.nodes, from, signer, signal, doubted, most + refused2.size);
+    refused2.forEach((expires, nonce) => (nonce <= floor || expires < past) && refused2.delete(nonce));
+    const free = most === Infinity ? offered : shortlist(offered, refused2, most);
+    const isShort = free.length === most || free.length < offered.length;
     const isHasty = signal !== void 0 && second === void 0 && this.nodes.order().length > 1;
     const sent = this.sent.get(`${from} ${signer}`);
     sent?.forEach(({ expires }, nonce) => (nonce <= floor || expires < past) && sent.delete(nonce));
@@ -7628,10 +8200,12 @@ var Nonces = class {
     }
     const claims = /* @__PURE__ */ new Map();
     if (shared !== void 0) {
-      return { calls, uses, doubted, isHasty, isShort, floor, free, claims, unfinished: [], shared: await shared.window(from, signer, free, past + margin) };
+      const held = await shared.window(from, signer, free, past + margin);
+      return { calls, uses, doubted, isHasty, isShort, isUnused: isUnused2, knowsKey: held.knowsKey, floor, free, claims, unfinished: [], shared: held };
     }
     const keyTag = nonceTag(from, signer, "");
     const records = await store.active(free.map((nonce) => keyTag + nonce));
+    free.forEach((nonce) => refused2.delete(nonce));
     for (const record of records) {
       const intent = parseIntentText(network, record.text);
       if (isEndedHold(record, intent, past) || record.wish === "upkeep" && record.offer?.move === void 0 && intent.expires < past) {
@@ -7642,6 +8216,9 @@ var Nonces = class {
         const nonce = record.offer?.move?.text === record.text ? intent.nonce + nonceWindow : intent.nonce;
         const hold = intent.expires < past ? "spare" : holdOf(record, intent);
         claims.set(nonce, [...claims.get(nonce) ?? [], { record, hold }]);
+        if (hold === "live" && record.named && record.refused) {
+          this.refused.set(`${from} ${signer}`, refused2.set(nonce, intent.expires));
+        }
         if (intent.created >= past) {
           this.settings.turns.drafted.set(record.id, record.reference);
         }
@@ -7650,9 +8227,14 @@ var Nonces = class {
     const isSentElsewhere = (nonce) => !sent?.has(nonce) && (this.settings.turns.unstored.get(`${from} ${signer} ${nonce}`)?.expires ?? 0n) >= past;
     const unfinished = records.filter(isUnfinished);
     const left = this.settings.turns.unstored.size > 0 ? free.filter((nonce) => !isSentElsewhere(nonce)) : free;
-    return { calls, uses, doubted, isHasty, isShort, floor, free: left, claims, unfinished };
+    const knowsKey = await marks2?.knows(from, signer) ?? true;
+    return { calls, uses, doubted, isHasty, isShort, isUnused: isUnused2, knowsKey, floor, free: left, claims, unfinished };
   }
 };
+function shortlist(free, refused2, most) {
+  const first = free.find((nonce) => refused2.has(nonce));
+  return free.filter((nonce) => nonce === first || !refused2.has(nonce)).slice(0, most);
+}
 var needsNonce = ({ link, asks, offer }) => offer?.move !== void 0 || (link ?? asks ?? offer?.ended) === void 0;
 function holdOf(record, intent) {
   if (record.known && !isHold(record) && (record.sig === void 0 || intent.kind === "ask")) {
@@ -7661,7 +8243,7 @@ function holdOf(record, intent) {
   if (record.receipt) {
     return "used";
   }
-  return record.failed && !record.named ? "spare" : "live";
+  return record.failed && !record.named && !isFailedOpening(record) ? "spare" : "live";
 }
 
 // packages/client/dist/sessions.js
@@ -8061,288 +8643,6 @@ var Closing = class {
   }
 };
 
-// packages/client/dist/clock.js
-var systemClock = {
-  now: () => Date.now(),
-  sleep: (milliseconds2, signal) => new Promise((resolve, reject) => {
-    if (signal?.aborted) {
-      reject(reasonOf(signal));
-      return;
-    }
-    const stop = () => {
-      clearTimeout(timer);
-      reject(reasonOf(signal));
-    };
-    const timer = setTimeout(() => {
-      signal?.removeEventListener("abort", stop);
-      resolve();
-    }, milliseconds2);
-    signal?.addEventListener("abort", stop, { once: true });
-  })
-};
-
-// packages/client/dist/local.js
-function decode2(stored) {
-  const last = stored.earlier?.at(-1);
-  if (stored.sig !== void 0 || last === void 0 || last.id !== stored.id) {
-    return stored;
-  }
-  const { earlier = [], ...record } = stored;
-  return { ...record, ...last, failed: !record.known, ...earlier.length > 1 && { earlier: earlier.slice(0, -1) } };
-}
-var storeError = ({ reference }, problem2) => new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: "store", detail: `the outbox's record "${reference}" ${problem2}` });
-var problems = {
-  alien: "belongs to another network; give each network its own store, or forget the reference",
-  damaged: "cannot be read; restore it, or delete it once the wallet's history shows whether it is paid"
-};
-var LocalOutbox = class {
-  store;
-  network;
-  onWarning;
-  // The texts that the last listing has parsed. Parsing costs more than reading.
-  parsed = /* @__PURE__ */ new Set();
-  // The references of signatures, for a store that cannot find them itself.
-  references = /* @__PURE__ */ new Map();
-  hasListed = false;
-  hasWarned = false;
-  constructor(store, network, onWarning) {
-    this.store = store;
-    this.network = network;
-    this.onWarning = onWarning;
-  }
-  async get(reference) {
-    const stored = await this.store.get(reference);
-    const fault = stored && this.faultOf(stored);
-    if (stored && fault) {
-      throw storeError(stored, problems[fault]);
-    }
-    return stored && this.index(decode2(stored));
-  }
-  async set(record) {
-    await this.store.set(record);
-    this.index(record);
-  }
-  async delete(reference) {
-    await this.store.delete(reference);
-  }
-  async all() {
-    const known = [...this.references.keys()];
-    const stored = await this.store.list();
-    known.forEach((id) => this.references.delete(id));
-    this.hasListed = true;
-    return stored.map((record) => this.index(decode2(record)));
-  }
-  async list() {
-    return this.usable(await this.all());
-  }
-  async active(tags2 = [], isNeeded) {
-    const wanted = [activeTag].concat(tags2);
-    const found = (await this.find?.(wanted))?.map(decode2);
-    return this.usable(found ?? withTags(await this.all(), wanted), isNeeded);
-  }
-  async referenceOf(id) {
-    if (this.find !== void 0) {
-      return (await this.find([id])).find((record) => record.named && isSigned(record) && !this.faultOf(record))?.reference;
-    }
-    if (!this.hasListed && !this.references.has(id)) {
-      await this.all();
-    }
-    return this.references.get(id);
-  }
-  get isBuiltIn() {
-    return this.find !== void 0;
-  }
-  get find() {
-    return findOf(this.store.list);
-  }
-  usable(listed, isNeeded) {
-    const records = [];
-    for (const record of listed) {
-      const fault = this.faultOf(record);
-      if (fault === void 0) {
-        records.push(record);
-      } else if (fault === "damaged" && isNeeded?.(record)) {
-        throw storeError(record, problems.damaged);
-      } else if (fault === "damaged" && !this.hasWarned) {
-        this.hasWarned = true;
-        this.onWarning({ node: "", error: storeError(record, problems.damaged) });
-      }
-    }
-    this.parsed = new Set(records.map(({ text: text3 }) => text3));
-    return records;
-  }
-  index(record) {
-    for (const { id } of record.named && !this.find ? attemptsOf(record) : []) {
-      this.references.set(id, record.reference);
-    }
-    return record;
-  }
-  faultOf({ text: text3 }) {
-    try {
-      if (!this.parsed.has(text3)) {
-        parseIntentText(this.network, text3);
-      }
-      return void 0;
-    } catch {
-      const [, hash = this.network.hash] = /\nnetwork: \S+ (\w+)\n/.exec(text3) ?? [];
-      return hash === this.network.hash ? "damaged" : "alien";
-    }
-  }
-};
-
-// packages/client/dist/memorystore.js
-function createMemoryStore() {
-  const records = /* @__PURE__ */ new Map();
-  const index = new TagIndex();
-  return {
-    get: async (reference) => records.get(reference),
-    set: async (record) => {
-      index.retag(record.reference, tagsOf(record));
-      records.set(record.reference, record);
-    },
-    delete: async (reference) => {
-      index.retag(reference, []);
-      records.delete(reference);
-    },
-    list: withFind(async () => [...records.values()], async (tags2) => index.find(tags2).map((reference) => records.get(reference)))
-  };
-}
-
-// packages/client/dist/turns.js
-var place = /* @__PURE__ */ Symbol.for("paradox.place");
-var unguarded = { run: (_, task) => task(), claim: async () => true };
-var Turns = class {
-  guard;
-  wishes = new Lock();
-  refunds = new Lock();
-  charges = new Lock();
-  offers = new Lock();
-  /** The references that a call is working on. */
-  active = /* @__PURE__ */ new Set();
-  /** By key, the nonces below which upkeep is cancelling, so that no call may take them. */
-  withheld = /* @__PURE__ */ new Set();
-  /** By key and nonce, the sent intents that have no record. */
-  unstored = new Recent();
-  /** The references for which payments were drafted. */
-  drafted = new Recent();
-  /** How many clients have been made for the store. */
-  clients = 0;
-  /** How often a nonce has been stored or sent. */
-  uses = 0;
-  /** By key and nonce, the value of `uses` after its last use, or Infinity while a call is drafting. */
-  used = new Recent();
-  constructor(guard) {
-    this.guard = guard;
-  }
-  /** Notes that a nonce has been stored or sent, which earlier answers of nodes and listings of the store cannot show. */
-  use(slot, at = ++this.uses) {
-    this.used.delete(slot);
-    this.used.set(slot, at);
-  }
-  /** Reports whether a call is drafting with a nonce, or has used it since `uses` had a value. */
-  isUsedSince(slot, uses) {
-    return (this.used.get(slot) ?? 0) > uses;
-  }
-};
-function turnsOf(store, network) {
-  const global = globalThis;
-  const registry = global[/* @__PURE__ */ Symbol.for("paradox.turns.3")] ??= /* @__PURE__ */ new WeakMap();
-  const { within, name, guard = unguarded } = store[place] ?? { within: store, name: "", guard: void 0 };
-  const key = `${network.hash} ${name}`;
-  const byName2 = registry.get(within) ?? /* @__PURE__ */ new Map();
-  const turns = byName2.get(key) ?? new Turns(guard);
-  turns.clients++;
-  registry.set(within, byName2.set(key, turns));
-  return turns;
-}
-
-// packages/client/dist/config.js
-var mostNodes = 16;
-function wrong2(field2, detail) {
-  return new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: field2, detail });
-}
-function address(text3, place2) {
-  let url;
-  try {
-    url = new URL(text3);
-  } catch {
-    throw wrong2(`nodes[${place2}]`, "it is not an address of a node; use a URL such as http://127.0.0.1:8080");
-  }
-  if (url.protocol !== "http:" && url.protocol !== "https:" || url.username + url.password !== "" || url.search !== "" || url.hash !== "") {
-    throw wrong2(`nodes[${place2}]`, "it must be http or https, without user, query and fragment");
-  }
-  return url.href.replace(/\/+$/, "");
-}
-function byName(urls) {
-  const named = /* @__PURE__ */ new Map();
-  for (const url of urls) {
-    const { origin } = new URL(url);
-    const namesakes = [...named.keys()].filter((name) => name.startsWith(`${origin}/`)).length;
-    named.set(url === origin ? url : `${origin}/…${namesakes > 0 ? namesakes + 1 : ""}`, url);
-  }
-  return named;
-}
-function milliseconds(field2, value, otherwise) {
-  const n = value ?? otherwise;
-  if (!(n > 0 && Number.isFinite(n))) {
-    throw wrong2(field2, `${n} must be a number of milliseconds above zero`);
-  }
-  return n;
-}
-function walletPage({ nodes, urls, keyOfNode }) {
-  if (urls.get(nodes[0]) !== nodes[0]) {
-    const problem2 = "the first node's URL has a path, which may hold an access key, so no link is made from it";
-    throw wrong2("page", `${problem2}; name a public wallet page in the call: { ...rest, page: 'https://node.example/wallet' }`);
-  }
-  return keyOfNode === void 0 ? `${nodes[0]}/wallet` : "";
-}
-function demandStore({ hasStore }, maker = "createParadoxClient") {
-  if (!hasStore) {
-    const corrected = `${maker}({ ...config, store: createFileStore('outbox') })`;
-    const others = "in a page use createWebStore(localStorage), on several servers createPostgresStore(pool), and in a test createMemoryStore()";
-    throw wrong2("store", `without one a restart could pay twice, so nothing is signed; call ${corrected}; ${others}`);
-  }
-}
-function settle(config) {
-  const urls = byName([...new Set(config.nodes.map(address))]);
-  const nodes = [...urls.keys()];
-  if (nodes.length < 1 || nodes.length > mostNodes) {
-    throw wrong2("nodes", `name 1 to ${mostNodes} nodes`);
-  }
-  if (config.least !== void 0 && !(Number.isSafeInteger(config.least.epoch) && config.least.epoch >= 0)) {
-    throw wrong2("least", "its epoch must be a whole number from 0");
-  }
-  const file = typeof config.network === "string" ? parseNetworkFile(config.network) : config.network;
-  const network = networkOf(file);
-  const clock = config.clock ?? systemClock;
-  const shared = config.store?.[openShared]?.(network, clock);
-  const store = config.store ?? createMemoryStore();
-  const onWarning = config.onNotice ?? (({ error }) => console.warn(`paradox: ${error.message}`));
-  return {
-    nodes,
-    urls,
-    file,
-    network,
-    least: config.least,
-    store: shared ?? new LocalOutbox(store, network, onWarning),
-    hasStore: store === config.store,
-    shared,
-    turns: turnsOf(shared ?? store, network),
-    fetch: config.fetch ?? ((input, init) => globalThis.fetch(input, init)),
-    hasFetch: config.fetch !== void 0,
-    keyOfNode: config.keyOfNode,
-    nodesFor: config.nodesFor,
-    clock,
-    answerTimeout: milliseconds("answerTimeout", config.answerTimeout, 1e4),
-    streamTimeout: milliseconds("streamTimeout", config.streamTimeout, 45e3),
-    pollInterval: milliseconds("pollInterval", config.pollInterval, 500),
-    retryWait: milliseconds("retryWait", config.retryWait, 3e5),
-    correctClock: config.correctClock ?? false,
-    onWarning,
-    onNotice: config.onNotice ?? (() => void 0)
-  };
-}
-
 // packages/client/dist/findlinks.js
 var linkPattern = /(?:#(?:lot|bid):|(?:lot|bid):network=|&bid_nonce=)[\w=&./:-]*/g;
 var linkEnd = /^(?:lot:.*?&sig=[A-Za-z\d]+|bid:.*?&buys=[A-Za-z\d]+(?:\.[A-Za-z\d]{64,})*)/;
@@ -8368,20 +8668,6 @@ function linksIn(text3) {
 function onlyLink(text3, kind) {
   const [first, second] = new Set(linksIn(text3).filter((link) => link.includes(`#${kind}:`)));
   return first === void 0 || second !== void 0 ? text3 : first;
-}
-
-// packages/client/dist/outbox.js
-function parseRecord(json2, where) {
-  const damaged = { reference: where, wish: "", named: false, known: false, id: "", text: "" };
-  try {
-    const record = JSON.parse(json2);
-    return record.reference === void 0 ? damaged : record;
-  } catch {
-    return damaged;
-  }
-}
-async function storedLinks({ store }, prefix2) {
-  return (await store.active()).flatMap((r) => r.link !== void 0 && r.reference.startsWith(prefix2) ? [r.link] : []);
 }
 
 // packages/client/dist/blockers.js
@@ -8489,9 +8775,9 @@ async function hasSettled(nodes, { header: header2, receipt }, signal) {
 }
 
 // packages/client/dist/proofs.js
-var maxRows = 1200;
+var maxRows2 = 1200;
 var maxListed = 2e5;
-var maxPages = 1e5;
+var maxPages2 = 1e5;
 var firstReadingLimit = 3e4;
 var limitGrowth = 8;
 var receiptWait = 1e4;
@@ -8597,10 +8883,10 @@ var Search = class {
       return "ended";
     }
     const deadline = clock.now() + limit;
-    let left = maxRows;
+    let left = maxRows2;
     let listed = 0;
     let after = "";
-    for await (const page of pages(nodes, `/api/wallets/${from}/history`, new URLSearchParams(), signal, { first: node, most: maxPages })) {
+    for await (const page of pages(nodes, `/api/wallets/${from}/history`, new URLSearchParams(), signal, { first: node, most: maxPages2 })) {
       for (const list2 of ["unsettled", "history"]) {
         const ids = page.objects(list2).filter(mayHaveNonce).slice(0, left).map((row) => row.id("id"));
         yield* ids;
@@ -8654,6 +8940,83 @@ function idsIn(text3) {
   return text3.match(/bafkrei[a-z2-7]{52}/) ?? [];
 }
 
+// packages/client/dist/successors.js
+var successorOf = (ask) => ({ ...ask, nonce: ask.nonce + nonceWindow });
+var offerReference = (first) => `paradox offer ${first}`;
+async function fetchOffer(settings, nodes, id, signal, options = {}) {
+  const { network } = settings;
+  const { latest } = options;
+  const { successor: announced, ...own } = await fetchStatus(settings, nodes, latest ? intentId(network, latest) : id, signal, options);
+  let status = await recall(settings, nodes, own, signal, options.glance);
+  let expected = announced;
+  for (let ask = status.intent ?? latest; ask?.kind === "ask" && mayHaveMoved(status); ask = status.intent) {
+    const successor = intentId(network, successorOf(ask));
+    const next = await fetchStatus(settings, nodes, successor, signal, { ...options, share: void 0 });
+    if (next.state !== "unknown") {
+      status = next;
+      expected = next.successor;
+    } else if (expected === successor || await isPromised(settings, id, ask)) {
+      const why = { code: "deferred", detail: movingDetail };
+      return { id, node: status.node, ...status.intent && { intent: status.intent }, state: "pending", why, successor };
+    } else {
+      break;
+    }
+  }
+  return status.id === id ? status : { ...status, id, successor: status.id };
+}
+var mayHaveMoved = (s) => s.state === "unknown" || s.state === "dropped" && s.why.code !== "expired";
+async function isPromised({ store, shared, clock }, id, ask) {
+  const offer = shared ? void 0 : (await store.get(offerReference(id)))?.offer;
+  const isOpen = offer !== void 0 && offer.ended === void 0 && ask.expires + margin >= clock.now() / 1e3;
+  return isOpen && (offer.move !== void 0 || offer.nonces.includes(`${successorOf(ask).nonce}`));
+}
+var maxMovesApart = 64n;
+async function priceReference({ network, store }, ask) {
+  const referenceOf = (nonce) => `new price of ${intentId(network, { ...ask, nonce })}`;
+  for (let moves = 0n; ask.quantity !== void 0 && moves <= maxMovesApart; moves++) {
+    for (const nonce of [ask.nonce - moves * nonceWindow, ask.nonce + moves * nonceWindow]) {
+      if (nonce > 0n && await store.get(referenceOf(nonce)) !== void 0) {
+        return referenceOf(nonce);
+      }
+    }
+  }
+  return referenceOf(ask.nonce);
+}
+
+// packages/client/dist/moved.js
+var isFarBehind = ({ floor, next, taken }, nonce) => [next === 0n ? floor + nonceWindow : next - 1n, ...taken].some((used) => used > nonce + nonceWindow / 2n);
+var floorLag = 5e3;
+async function awaitFloor(q, ask, timeout2) {
+  const { clock } = q.settings;
+  for (const deadline = clock.now() + timeout2; ; await q.pause()) {
+    const nonces = await askNonces(q.nodes, ask.from, ask.from, q.signal);
+    if (nonces.floor >= ask.nonce || clock.now() >= deadline) {
+      return nonces;
+    }
+  }
+}
+function announcesMove(network, intent) {
+  if (intent?.kind !== "cancel") {
+    return false;
+  }
+  const { from, nonce, created, expires } = intent;
+  return expires + 1n === createCancelIntent(network, { from, nonce, created }).expires;
+}
+async function followMoves(q, ask) {
+  const nonces = await askNonces(q.nodes, ask.from, ask.from, q.signal);
+  const hasYielded = async () => ask.nonce <= nonces.floor && announcesMove(q.settings.network, (await new Search(q, [ask]).find())?.intent);
+  if (!isFarBehind(nonces, ask.nonce) && !await hasYielded()) {
+    return { latest: ask };
+  }
+  const next = successorOf(ask);
+  const { state } = await q.status(ask);
+  const canReturn = state === "dropped" && ask.expires + margin >= await q.now() && isFree(await awaitFloor(q, ask, floorLag), next.nonce);
+  if ((await q.status(next)).intent !== void 0) {
+    return followMoves(q, next);
+  }
+  return canReturn ? { latest: next, previous: ask } : { latest: ask, movable: state === "pending" };
+}
+
 // packages/client/dist/standing.js
 function conflict(next, old, shown) {
   const sameMint = old.mint === next.mint;
@@ -8699,7 +9062,22 @@ async function standingPrices(q, wallet2, next, known = []) {
   return [...found.values()];
 }
 async function warnOfStanding(q, wallet2, next, known) {
-  const standing2 = await standingPrices(q, wallet2, next, known).catch(() => []);
+  return warnOfPrices(q, await standingPrices(q, wallet2, next, known).catch(() => []));
+}
+async function refuseUndercut(q, ask, replaced) {
+  const standing2 = (await standingPrices(q, ask.from, ask)).filter((s) => s.ask === void 0 || !replaced?.(s.ask));
+  for (const { id, ask: old } of standing2) {
+    if (old === void 0 || old.to !== void 0 && old.to !== ask.to) {
+      continue;
+    }
+    const { holder } = await q.holder(old);
+    if (holder?.kind !== "cancel" || announcesMove(q.settings.network, holder)) {
+      throw wrongArgument("amount", `the cheaper ask ${id} for the item stays open, and a buyer could take that; use changePrice, or cancel it first`);
+    }
+  }
+  return standing2;
+}
+function warnOfPrices(q, standing2) {
   if (standing2.length > 0) {
     q.settings.onWarning({ node: "", error: new Error(standing2.map((s) => s.warning).join("; ")), standing: standing2 });
   }
@@ -8828,6 +9206,7 @@ var Bids = class {
   }
   /** Returns the nonces of a key. Unless they have room, it first removes what holds the oldest one. */
   async noncesAfterUpkeep(from, signer, hasRoom, q) {
+    await this.intents.admit(from, signer, { signal: q.signal });
     const read = () => q.nonces(from, signer.address);
     const nonces = await read();
     if (hasRoom(nonces)) {
@@ -9064,100 +9443,12 @@ function findArrived(inquiry, draft) {
 async function closeEarlier({ settings }, key, { id, signed, state }) {
   const { network, store, turns } = settings;
   const isReplaced = (old) => (old.kind === "session" || old.kind === "revoke") && old.from === signed.from && old.to === key && old.created <= signed.created && (signed.kind !== "session" || old.kind === "session" && old.mint === signed.mint);
-  for (const record of state === "dropped" ? [] : (await store.active()).filter(isUnfinished)) {
+  for (const record of state === "dropped" ? [] : (await store.active()).filter((r) => isUnfinished(r) || isFailedOpening(r))) {
     if (record.id !== id && !turns.active.has(record.reference) && isReplaced(parseIntentText(network, record.text))) {
       await store.set(inStage(record, "taken"));
     }
   }
 }
-
-// packages/client/dist/successors.js
-var successorOf = (ask) => ({ ...ask, nonce: ask.nonce + nonceWindow });
-var offerReference = (first) => `paradox offer ${first}`;
-async function fetchOffer(settings, nodes, id, signal, options = {}) {
-  const { network } = settings;
-  const { latest } = options;
-  const { successor: announced, ...own } = await fetchStatus(settings, nodes, latest ? intentId(network, latest) : id, signal, options);
-  let status = await recall(settings, nodes, own, signal, options.glance);
-  let expected = announced;
-  for (let ask = status.intent ?? latest; ask?.kind === "ask" && mayHaveMoved(status); ask = status.intent) {
-    const successor = intentId(network, successorOf(ask));
-    const next = await fetchStatus(settings, nodes, successor, signal, { ...options, share: void 0 });
-    if (next.state !== "unknown") {
-      status = next;
-      expected = next.successor;
-    } else if (expected === successor || await isPromised(settings, id, ask)) {
-      const why = { code: "deferred", detail: movingDetail };
-      return { id, node: status.node, ...status.intent && { intent: status.intent }, state: "pending", why, successor };
-    } else {
-      break;
-    }
-  }
-  return status.id === id ? status : { ...status, id, successor: status.id };
-}
-var mayHaveMoved = (s) => s.state === "unknown" || s.state === "dropped" && s.why.code !== "expired";
-async function isPromised({ store, shared, clock }, id, ask) {
-  const offer = shared ? void 0 : (await store.get(offerReference(id)))?.offer;
-  const isOpen = offer !== void 0 && offer.ended === void 0 && ask.expires + margin >= clock.now() / 1e3;
-  return isOpen && (offer.move !== void 0 || offer.nonces.includes(`${successorOf(ask).nonce}`));
-}
-var maxMovesApart = 64n;
-async function priceReference({ network, store }, ask) {
-  const referenceOf = (nonce) => `new price of ${intentId(network, { ...ask, nonce })}`;
-  for (let moves = 0n; ask.quantity !== void 0 && moves <= maxMovesApart; moves++) {
-    for (const nonce of [ask.nonce - moves * nonceWindow, ask.nonce + moves * nonceWindow]) {
-      if (nonce > 0n && await store.get(referenceOf(nonce)) !== void 0) {
-        return referenceOf(nonce);
-      }
-    }
-  }
-  return referenceOf(ask.nonce);
-}
-
-// packages/client/dist/moved.js
-var isFarBehind = ({ floor, next, taken }, nonce) => [next === 0n ? floor + nonceWindow : next - 1n, ...taken].some((used) => used > nonce + nonceWindow / 2n);
-var floorLag = 5e3;
-async function awaitFloor(q, ask, timeout2) {
-  const { clock } = q.settings;
-  for (const deadline = clock.now() + timeout2; ; await q.pause()) {
-    const nonces = await askNonces(q.nodes, ask.from, ask.from, q.signal);
-    if (nonces.floor >= ask.nonce || clock.now() >= deadline) {
-      return nonces;
-    }
-  }
-}
-function announcesMove(network, intent) {
-  if (intent?.kind !== "cancel") {
-    return false;
-  }
-  const { from, nonce, created, expires } = intent;
-  return expires + 1n === createCancelIntent(network, { from, nonce, created }).expires;
-}
-async function followMoves(q, ask) {
-  const nonces = await askNonces(q.nodes, ask.from, ask.from, q.signal);
-  const hasYielded = async () => ask.nonce <= nonces.floor && announcesMove(q.settings.network, (await new Search(q, [ask]).find())?.intent);
-  if (!isFarBehind(nonces, ask.nonce) && !await hasYielded()) {
-    return { latest: ask };
-  }
-  const next = successorOf(ask);
-  const { state } = await q.status(ask);
-  const canReturn = state === "dropped" && ask.expires + margin >= await q.now() && isFree(await awaitFloor(q, ask, floorLag), next.nonce);
-  if ((await q.status(next)).intent !== void 0) {
-    return followMoves(q, next);
-  }
-  return canReturn ? { latest: next, previous: ask } : { latest: ask, movable: state === "pending" };
-}
-
-// packages/client/dist/names.js
-var nameLength = 12;
-var referenceLength = 32;
-var random = (digits) => encodeHex(crypto.getRandomValues(new Uint8Array(digits / 2)));
-var digestOf2 = (text3) => encodeHex(idDigest(textId(new TextEncoder().encode(text3))));
-var randomReference = () => random(referenceLength);
-var contentReference = (kind, wish) => `${kind} ${digestOf2(wish).slice(0, referenceLength)}`;
-var secretName = () => random(nameLength);
-var plainName = (reference) => reference && digestOf2(reference).slice(0, nameLength);
-var nameOf2 = ({ name, reference }) => name ?? plainName(reference);
 
 // packages/client/dist/offers.js
 var cancelledByUser = "its user has cancelled it";
@@ -9535,66 +9826,19 @@ var Owner = class {
   }
 };
 
-// packages/client/dist/reports.js
-var hints = /* @__PURE__ */ new Map([
-  ["session_volume", "session_over"],
-  ["session_expired", "session_over"],
-  ["unknown_session", "session_over"],
-  ["expired", "expired"],
-  ["nonce_used", "nonce_used"],
-  ["equivocation", "equivocation"]
-]);
-var hintOfRefusal = (code) => ({ hint: hints.get(code) ?? "refusal" });
-var hintOfState = (state) => ({ hint: { pending: "held", accepted: "settled", settled: "settled", dropped: "dropped" }[state] });
-var silences = [
-  PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED,
-  PARADOX_ERROR__CLIENT__NODE_PROBLEM,
-  PARADOX_ERROR__CLIENT__MALFORMED_ANSWER
-];
-var isSilence = (error) => isParadoxError(error) && silences.includes(error.code);
-var refusalIn = (value) => isParadoxError(value, PARADOX_ERROR__CLIENT__REFUSED) ? value.context : void 0;
-function isVerdict(error) {
-  if (error instanceof AggregateError) {
-    return error.errors.some(isVerdict);
+// packages/client/dist/conflict.js
+function conflictError(network, reference, id, earlier, state, isOfOtherKey = false) {
+  const isOpen = isOfOtherKey && state !== "accepted" && state !== "settled";
+  const advice = isOpen ? `another key could pay twice, so open a new session for ${signingKey(earlier)}, and repeat the call with that key and renew: 'unpaid'` : "another reference would pay in addition to it, so pay only what is still owed";
+  const end = state === "dropped" && !isOpen ? "a node reports as dropped; pay in addition only if you have cancelled it, and the cancel has settled" : `${state === "unknown" ? "may be settled" : `is ${state}`}; ${advice}`;
+  const context = { reference, id, state, detail: `of the kind ${earlier.kind}, which ${end}` };
+  if (earlier.kind !== "pay") {
+    return new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, context);
   }
-  const isAnswer = refusalIn(error) !== void 0 || isParadoxError(error, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE);
-  return isAnswer || isParadoxError(error) && isVerdict(error.cause);
-}
-var refusedError = (id, code, detail, node = "", field2 = "") => new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node, id, code, field: field2, detail, closing: false, unanimous: true });
-var noReceipt = "no receipt shows what has used the nonce (if that lasts, ask an archive, and forget the reference only if it is not paid)";
-function uncertainError({ id, reference }, cause) {
-  const refusal2 = refusalIn(cause);
-  const reason = refusal2 ? `it answers ${refusal2.code}, and ${noReceipt}` : cause.message;
-  const attempts = [{ node: refusal2?.node ?? "", reason }];
-  return new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts }, { cause });
-}
-var foreignDetail = "a node says that another process with this key has signed the same intent, which can settle; pay in addition only if you have made an equal payment elsewhere, and give each process a session key of its own";
-var advisesRenewal = (outcome, report) => isParadoxError(outcome, PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED) || refusalIn(outcome) !== void 0 && (report === "report_unpaid" || report === "report" && refusalIn(outcome).code === "equivocation");
-function outcomeOf(report, record, word, { cancel }) {
-  const refusal2 = refusalIn(word);
-  const node = word instanceof Error ? refusal2?.node : word.node;
-  const advice = record.named ? "call again with renew: 'unpaid'" : "call again";
-  switch (report) {
-    case "report_foreign":
-      return refusedError(record.id, "equivocation", foreignDetail, node);
-    case "report_pending":
-      return word instanceof Error ? word : { ...word, state: "pending" };
-    case "report_uncertain":
-      return refusal2 !== void 0 || isSilence(word) ? uncertainError(record, word) : word;
-    case "report_unpaid": {
-      const when = record.wish.startsWith("ask ") ? " after it has expired" : "";
-      const detail = `is that of another intent, so this one is not paid; to sign it anew, ${advice}${when}`;
-      const isDropped = !(word instanceof Error) && word.state === "dropped";
-      return isDropped ? word : refusedError(record.id, refusal2?.code ?? "nonce_used", detail, node, "nonce");
-    }
-    default: {
-      if (refusal2?.code !== "equivocation" || cancel) {
-        return word;
-      }
-      const detail = `${refusal2.detail.split(";")[0]}; ${advice}, and if that intent stays pending, cancel it first`;
-      return new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...refusal2, detail }, { cause: word.cause });
-    }
-  }
+  const { to, mint, amount } = earlier;
+  const { decimals, symbol } = mintOf(network, mint);
+  const detail = `a payment of ${formatDecimal(amount, decimals)} ${symbol} to ${to}, which ${end}`;
+  return new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, { ...context, to, mint, amount, detail });
 }
 
 // packages/client/dist/sender.js
@@ -9614,18 +9858,6 @@ var Sender = class {
     throwIfAborted2(signal);
     const id = verifyIntent(this.settings.network, signed);
     return sendPatiently(this.settings, () => this.sendOnce(id, signed, record, signal), signal);
-  }
-  /**
-   * Reports whether a node that has called a record foreign has had it under another name than a worker of this store
-   * would give. A worker that cannot read the record's name sends the plain one, and can have come first.
-   */
-  async isForeign(signed, record, node, signal) {
-    const wish = plainName(record.reference);
-    if (wish === nameOf2(record)) {
-      return true;
-    }
-    const isOwn = (a) => ["pending", "accepted", "settled"].includes(a.text("state")) && a.raw("foreign") !== true;
-    return this.post([{ id: record.id, signed, wish }], isOwn, signal, node).then(([own]) => !own, () => true);
   }
   async sendOnce(id, signed, record, signal) {
     const taken = new Promise((resolve, reject) => this.queue.push({ id, signed, wish: record ? nameOf2(record) : "", signal, resolve, reject }));
@@ -9706,10 +9938,10 @@ var Sender = class {
     };
     return this.post([w], read, w.signal).then(([taken]) => taken, (error) => dropped ?? Promise.reject(error));
   }
-  post(list2, read, signal, only = "") {
+  post(list2, read, signal) {
     const body = encodeIntentList(list2.map((o) => o.signed));
     const contentType = `application/cbor${list2.some((o) => o.wish) ? `; wishes=${list2.map((o) => o.wish).join(".")}` : ""}`;
-    return this.nodes.ask({ path: "/api/intents", body, contentType, signal, only, accept: refusalStatuses }, (a) => {
+    return this.nodes.ask({ path: "/api/intents", body, contentType, signal, accept: refusalStatuses }, (a) => {
       const results = a.objects("results");
       if (results.length !== list2.length) {
         throw a.wrong("one result for each intent is wanted");
@@ -9791,11 +10023,161 @@ function sendingError(error, id, reference) {
   return new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts }, { cause: error });
 }
 
+// packages/client/dist/survey.js
+var ends = ["expired", "nonce_used", "nonce_out_of_window", "dropped"];
+function statusesOf({ settings, nodes, signal }, record, share = false, heard) {
+  return Promise.all(attemptsOf(record).map((attempt) => {
+    const signed = signedOf(settings.network, attempt);
+    const options = { expires: signed.expires, share: share && attempt.id === record.id ? signed : void 0, heard };
+    return fetchOffer(settings, nodes, attempt.id, signal, { ...options, latest: record.known ? signed : void 0 });
+  }));
+}
+function otherKeyEvent(statuses) {
+  const open = statuses.filter((s) => s.state !== "dropped");
+  const unended = open.every((s) => s.state === "unknown") ? "unknown" : "live";
+  return { call: "other_key", told: open.length === 0 ? "dropped" : unended };
+}
+async function conflictWith(inquiry, record, isOfOtherKey) {
+  const { network } = inquiry.settings;
+  const statuses = await statusesOf(inquiry, record).catch(() => []);
+  const [status] = ["settled", "accepted", "pending", "unknown", "dropped"].flatMap((state) => statuses.filter((s) => s.state === state));
+  const intent = status?.intent ?? parseIntentText(network, record.text);
+  return conflictError(network, record.reference, intentId(network, intent), intent, status?.state ?? "unknown", isOfOtherKey);
+}
+function doubtIn(statuses, { reference }) {
+  for (const status of statuses) {
+    if (status.state === "unknown" && status.first !== void 0) {
+      const doubt = `they may have settled ${status.id}: ask an archive, and forget the reference "${reference}" only if they have not.`;
+      return incompleteError(status.node, status, doubt);
+    }
+  }
+  return void 0;
+}
+function doubtOfAge(network, record, now) {
+  const { maxAge } = network;
+  const forgotten2 = now + BigInt(maxAge.default) - BigInt(Math.max(...Object.values(maxAge).map(Number)));
+  const [first] = signaturesOf(network, record);
+  if (first === void 0 || signingKey(first) === first.from || !canDouble(first) || first.created > forgotten2 || first.expires > now) {
+    return void 0;
+  }
+  const advice = `ask the payee or an archive, and forget the reference "${record.reference}" only if it is not paid`;
+  return uncertainError(record, new Error(`the network may have forgotten its session key's nonce, so it is never signed again (${advice})`));
+}
+var Survey = class _Survey {
+  inquiry;
+  record;
+  intent;
+  now;
+  statuses;
+  constructor(inquiry, record, intent, now, statuses) {
+    this.inquiry = inquiry;
+    this.record = record;
+    this.intent = intent;
+    this.now = now;
+    this.statuses = statuses;
+  }
+  /** Asks for the statuses, unless the answer to sending the only signature again says as much. */
+  static async of(inquiry, record, heard) {
+    const intent = parseIntentText(inquiry.settings.network, record.text);
+    const now = await inquiry.now();
+    const isLive = intent.expires > now;
+    const hasPast = record.known || record.stalled || record.earlier !== void 0 || !isLive;
+    const asks = hasPast || intent.kind === "revoke" || intent.kind === "session";
+    return new _Survey(inquiry, record, intent, now, asks ? await statusesOf(inquiry, record, isLive, heard) : []);
+  }
+  get hasExpired() {
+    return this.intent.expires <= this.now;
+  }
+  /** The status that has come furthest. No clock ends a pending intent, because a height under way may hold it. */
+  get known() {
+    const known = this.statuses.filter((s) => s.state !== "unknown").reverse();
+    return known.find(isTaken) ?? known.find((s) => s.state === "pending" || s.id === this.record.id && !this.hasExpired);
+  }
+  /** Whether leaders leave the wish out because an earlier session of its key had no room for it. */
+  get isLeftOver() {
+    const { known, intent } = this;
+    const why = known?.state === "pending" ? known.why : void 0;
+    return why?.stalled === true && why.code === "session_expired" && signingKey(intent) !== intent.from;
+  }
+  /** Returns the event of the repeated call. */
+  repeat(plan) {
+    return { call: "repeat", renews: this.renews(plan) };
+  }
+  /** Returns the error of an expired wish. */
+  expiry() {
+    const { record: { reference, id }, intent: { expires } } = this;
+    return new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED, { reference, id, expires });
+  }
+  /** Returns an error if the wish may have settled although no node shows that. */
+  async doubt() {
+    const { intent, inquiry } = this;
+    const aged = doubtOfAge(inquiry.settings.network, this.record, this.now);
+    const doubt = doubtIn(this.statuses, this.record);
+    if (aged !== void 0 || doubt === void 0) {
+      return aged;
+    }
+    if (signingKey(intent) === intent.from) {
+      const nonces = await askNonces(inquiry.nodes, intent.from, intent.from, inquiry.signal);
+      if (isFree(nonces, intent.nonce)) {
+        return void 0;
+      }
+      if (intent.nonce <= nonces.floor) {
+        return doubt;
+      }
+    }
+    return this.hasExpired && await this.isOutsideGaps() ? void 0 : doubt;
+  }
+  /** Submits the expired signatures. A node refuses one as `pruned` only if it lacks a height of its lifetime. */
+  async isOutsideGaps() {
+    const { settings, nodes, signal } = this.inquiry;
+    const doubted = this.statuses.filter((s) => s.state === "unknown").filter((s) => s.first !== void 0);
+    const signatures = signaturesOf(settings.network, this.record).filter((_, k) => doubted.some((s) => s === this.statuses[k]));
+    const question = { path: "/api/intents", body: encodeIntentList(signatures), signal, accept: refusalStatuses };
+    const told = await nodes.askAll(question, (a) => a.objects("results").filter((r) => ends.includes(r.raw("code") ?? r.raw("state"))).length === signatures.length);
+    const sure = told.filter(({ answer }) => answer).map(({ node }) => node);
+    const isUnanimous = sure.length === told.length && doubted.every(({ node }) => sure.includes(node));
+    return isUnanimous || sure.length >= Math.max(outvoting, told.length - 1);
+  }
+  renews({ kind, renew }) {
+    const isOver = this.intent.expires + margin <= this.now;
+    if (renew === "unpaid" && kind !== "ask" || isOver && renew) {
+      return allEnds;
+    }
+    if (this.record.yielded) {
+      return ["lost"];
+    }
+    return this.isLeftOver ? ["expired"] : [];
+  }
+};
+
+// packages/client/dist/references.js
+async function describeStored(inquiry, name) {
+  const record = await inquiry.settings.store.get(name);
+  if (record === void 0 || !isSigned(record)) {
+    return "which this outbox has not paid; check that the order is unpaid, and only then pass its exact id";
+  }
+  const statuses = await statusesOf(inquiry, record).catch(() => []);
+  throwIfAborted2(inquiry.signal);
+  const paid = statuses.find(({ state: state2 }) => state2 === "settled")?.id ?? record.receipt?.id;
+  const state = paid === void 0 ? `may be paid by ${record.id}` : `is paid by ${paid}`;
+  return `which ${state}; pass that text for the order that this is for, and an exact id only for an order that you have checked is unpaid`;
+}
+function refuseInexact(inquiry, value, storedAs = (text3) => text3) {
+  if (isExactReference(value)) {
+    return void 0;
+  }
+  const text3 = String(value);
+  return describeStored(inquiry, storedAs(text3)).then((stored) => {
+    const types2 = "it must be a text, a safe integer, a bigint or a database's id";
+    throw wrongArgument("reference", `${types2}; this one prints as "${text3.slice(0, 80)}", ${stored}`);
+  });
+}
+
 // packages/client/dist/mover.js
 var timeout = 12e4;
 var cancelsAtOnce = 48;
 var forgotten = ["pruned", "nonce_used", "expired"];
-var unproven = "the node cannot prove that the cancel has settled; look for a sale before you list it again";
+var unproven2 = "the node cannot prove that the cancel has settled; look for a sale before you list it again";
 var Mover = class {
   inquiry;
   wishes;
@@ -9926,7 +10308,7 @@ var Mover = class {
         return this.offers.change(reference, { move: void 0 });
       }
     }
-    await this.offers.change(reference, { ended: offer?.ended ?? unproven });
+    await this.offers.change(reference, { ended: offer?.ended ?? unproven2 });
     return this.conclude(reference, old, cancel);
   }
   /** Offers a cancelled intent again, reports the result, and forgets the cancel. */
@@ -10269,21 +10651,25 @@ var Intents = class {
     return sent;
   };
   pay = (w, options) => this.submit("pay", createPayIntent, w, options);
-  /** Returns a `pay` that runs a check once the nonce is chosen. */
-  payAfter = (check) => (w, options) => this.submit("pay", createPayIntent, w, options, { check });
+  /** Returns a `pay` for refunds, which runs a check once the nonce is chosen. */
+  payAfter = (check) => (w, options) => this.submit("pay", createPayIntent, w, options, { check, isRefund: true });
   issue = (w, options) => this.submit("issue", createIssueIntent, w, options);
   ask = (w, options) => this.offer(w, options);
   async offer(w, options, isDerived = false) {
     const issued = intentIn(w.item);
     let cheaper;
-    const findCheaper = async (ask) => {
-      const standing2 = ask.quantity === void 0 ? await warnOfStanding(this.inquiry(options), ask.from, ask) : [];
+    const findCheaper = async (ask, mayStop = false) => {
+      const inquiry = this.inquiry(options);
+      if (ask.quantity !== void 0) {
+        return [];
+      }
+      const standing2 = mayStop ? warnOfPrices(inquiry, await refuseUndercut(inquiry, ask)) : await warnOfStanding(inquiry, ask.from, ask);
       return standing2.flatMap((s) => s.ask ? [{ id: s.id, ask: s.ask }] : []);
     };
     let least = 0n;
     const prepare = async (owner, draft) => {
       const { quantity, created } = draft;
-      cheaper ??= await findCheaper(draft);
+      cheaper ??= await findCheaper(draft, !isDerived);
       const parted = BigInt(quantity === void 0 ? await owner.beforeAsk(draft).catch(() => 0) : 0);
       least = parted < created + maxAskDelay ? parted + 1n : 0n;
     };
@@ -10320,6 +10706,7 @@ var Intents = class {
     throw refusedError(id, "unknown_ask", `has moved, but no receipt shows that; unless you have tried to buy it before, buy ${successor}`, "", "ask");
   }
   cancel = async ({ intent, ...w }, options) => {
+    await refuseInexact(this.inquiry(options), w.reference);
     const old = await this.own("intent", intent, w.signer, options);
     const given = referenceIn(w);
     const cancel = async ({ from, nonce }) => {
@@ -10408,7 +10795,10 @@ var Intents = class {
     if (["item", "mint", "quantity", "to", "memo"].some((name) => name in w)) {
       throw wrongArgument("amount", "changePrice takes only signer, ask, amount and lifetime");
     }
-    createAskIntent(network, { ...terms, from: old.from, nonce: old.nonce, created: old.created });
+    const next = createAskIntent(network, { ...terms, from: old.from, nonce: old.nonce, created: old.created });
+    if (quantity === void 0 && await this.settings.store.get(await priceReference(this.settings, old)) === void 0) {
+      await refuseUndercut(this.inquiry(options), next, (other) => (other.nonce - old.nonce) % nonceWindow === 0n);
+    }
     const cancel = await this.withdraw(old, w.signer, options);
     const reference = await priceReference(this.settings, old);
     if (quantity !== void 0 && cancel?.signed.nonce !== old.nonce && await this.settings.store.get(reference) === void 0) {
@@ -10538,9 +10928,10 @@ var Intents = class {
       demandReference(kind, w);
       demandStore(this.settings);
     }
+    await refuseInexact(this.inquiry(options), w.reference);
     const { signer, reference, renew, nonce, from: wallet2, ...rest } = w;
     const from = parseKey(wallet2 ?? signer.address);
-    const { prepare, check, isDerived = false } = steps;
+    const { prepare, check, isDerived = false, isRefund = false } = steps;
     const wish = describe(kind, from, signer.address, nonce, rest);
     const send = () => this.wishes.submit({
       kind,
@@ -10549,6 +10940,7 @@ var Intents = class {
       nonce,
       check,
       wish,
+      isRefund,
       ...identify(kind, wish, { ...rest, reference, renew }, isDerived),
       build: (chosen, created, key = signer.address) => create(this.settings.network, { ...rest, from, signer: key, nonce: chosen, created }),
       release: nonce === void 0 ? (signatures) => this.release(signer, signatures, options) : void 0,
@@ -10565,6 +10957,10 @@ var Intents = class {
       await this.keeper(ask.from, signer, options).release(ask);
     }
   };
+  /** Marks a new key before it signs a lot or a bid, which choose their own nonces. */
+  admit(from, signer, options) {
+    return this.wishes.nonces.admit({ kind: "buy", from, signer }, options.signal);
+  }
   /** Returns the upkeep of a key for one call. */
   keeper(from, signer, options) {
     const name = `${from} ${signer.address}`;
@@ -10785,7 +11181,9 @@ async function charge(parts, wish, options) {
   demandStore(parts.settings);
   const { network, store, shared, turns } = parts.settings;
   const from = parseKey(wish.from ?? wish.signer.address);
-  const reference = `${from}: ${wish.reference}`;
+  const storedAs = (text3) => `${from}: ${text3}`;
+  await refuseInexact(new Inquiry(parts.settings, parts.nodes, parts.time, options?.signal), wish.reference, storedAs);
+  const reference = storedAs(wish.reference);
   const mint = mintOf(network, wish.mint);
   const amount = parseAmount(wish.amount, mint);
   const inTurn = async () => {
@@ -11267,25 +11665,9 @@ var Follower = class {
   }
 };
 
-// packages/client/dist/conflict.js
-function conflictError(network, reference, id, earlier, state, isOfOtherKey = false) {
-  const isOpen = isOfOtherKey && state !== "accepted" && state !== "settled";
-  const advice = isOpen ? `another key could pay twice, so open a new session for ${signingKey(earlier)}, and repeat the call with that key and renew: 'unpaid'` : "another reference would pay in addition to it, so pay only what is still owed";
-  const end = state === "dropped" && !isOpen ? "a node reports as dropped; pay in addition only if you have cancelled it, and the cancel has settled" : `${state === "unknown" ? "may be settled" : `is ${state}`}; ${advice}`;
-  const context = { reference, id, state, detail: `of the kind ${earlier.kind}, which ${end}` };
-  if (earlier.kind !== "pay") {
-    return new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, context);
-  }
-  const { to, mint, amount } = earlier;
-  const { decimals, symbol } = mintOf(network, mint);
-  const detail = `a payment of ${formatDecimal(amount, decimals)} ${symbol} to ${to}, which ${end}`;
-  return new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, { ...context, to, mint, amount, detail });
-}
-
 // packages/client/dist/refund.js
 var clockMargin2 = 300;
 var rivalWait = 3n;
-var historyWait = 6;
 var wholeMemo = (id) => `refund ${id.slice("bafkrei".length)}`;
 var stemOf = (id) => wholeMemo(id).slice(0, 47);
 function refundMemo(id, reference) {
@@ -11324,50 +11706,16 @@ async function findRefund(settings, nodes, payment, signal) {
 async function listedRefunds(r, paid, memo, signal) {
   const { settings, nodes } = r;
   const listed = /* @__PURE__ */ new Map();
-  const enough = new AbortController();
-  const ends2 = anySignal(enough.signal, signal);
-  let complete = 0;
-  const search2 = async (node) => {
-    for await (const found of findRefunds(settings, nodes, paid, ends2, { only: node })) {
+  await searchHistories(r, async (only, ends2) => {
+    for await (const found of findRefunds(settings, nodes, paid, ends2, { only })) {
       listed.set(found.id, found);
       if (found.reference === memo) {
-        return enough.abort();
+        return true;
       }
     }
-    if (++complete === 2) {
-      enough.abort();
-    }
-  };
-  const doubt = await searchInTurns(r, search2, ends2).catch((error) => error);
-  const suffices = enough.signal.aborted;
-  enough.abort();
-  throwIfAborted2(signal);
-  if (doubt !== void 0 && !suffices) {
-    throw doubt;
-  }
+    return false;
+  }, signal);
   return [...listed.values()];
-}
-async function searchInTurns({ settings, nodes, began }, search2, enough) {
-  const endsWithin = (turns, searching) => abortable(searching, timeoutSignal(Math.ceil(turns * settings.answerTimeout))).then(() => true, () => false);
-  const since = settings.clock.now();
-  const [preferred, ...others] = nodes.alive(began);
-  const searches = /* @__PURE__ */ new Map();
-  for (const node of [preferred, ...others]) {
-    if (!enough.aborted) {
-      searches.set(node, search2(node).catch((error) => error));
-      await endsWithin(1, searches.get(node));
-    }
-  }
-  let doubt;
-  let witness;
-  for (const [node, searching] of searches) {
-    witness = node;
-    doubt = await searching;
-    if (!isSilence(doubt) && nodes.order().includes(node)) {
-      break;
-    }
-  }
-  return doubt ?? (await endsWithin(historyWait, Promise.all(searches.values())) ? nodes.slowBeside(witness, since, enough) : slowError(others));
 }
 async function isUnderWay({ nodes, time }, other, signal) {
   return other.expires + margin >= await time.now(signal) && isFree(await askNonces(nodes, other.from, signingKey(other), signal), other.nonce);
@@ -11466,6 +11814,7 @@ async function refund(r, payment, options) {
   checkWish(settings, options, ["amount", "reference"]);
   demandStore(settings);
   const id = idOf(settings.network, payment);
+  await refuseInexact(new Inquiry(settings, nodes, r.time, options.signal), options.reference, (text3) => refundMemo(id, text3));
   const status = await fetchStatus(settings, nodes, id, options.signal, { final: true });
   const memo = refundMemo(id, `${options.reference ?? ""}`);
   const kept = status.state === "unknown" ? await keptRefund(r, memo, options) : void 0;
@@ -12215,6 +12564,38 @@ function withDuplicate(error, twin) {
   return Object.assign(error, { message: `${fact}; its nonce ${advice} (Paradox error ${error.code})` });
 }
 
+// packages/client/dist/openings.js
+var repeatTime = 3600;
+var asFailedOpening = (record, now) => ({ ...inStage(record, "refused"), retryUntil: Math.floor(now / 1e3) + repeatTime });
+async function findRepeatedOpening(inquiry, plan) {
+  const { network, store, clock } = inquiry.settings;
+  const now = BigInt(Math.floor(clock.now() / 1e3));
+  const isEqual3 = (record) => {
+    const intent = parseIntentText(network, record.text);
+    return !hasLapsed(record, intent, now) && intentId(network, plan.build(intent.nonce, intent.created)) === record.id;
+  };
+  const isMissing = async ({ id }) => ["unknown", "dropped"].includes((await inquiry.status(id)).state);
+  for (const record of (await store.active()).filter((r) => !r.named && (isFailedOpening(r) || isUnfinished(r)) && isEqual3(r))) {
+    if (isFailedOpening(record) || await isMissing(record).catch(() => true)) {
+      return record.reference;
+    }
+  }
+  return void 0;
+}
+async function keepDroppedOpening(settings, store, id, reported) {
+  const stored = (await store.active([id])).filter((record) => record.id === id);
+  const kept = stored.find((record) => !isHold(record));
+  const sent = kept ?? reported ?? stored[0];
+  if (sent === void 0 || sent.named || settings.turns.active.has(sent.reference) || kept !== void 0 && isFailedOpening(kept)) {
+    return;
+  }
+  if (parseIntentText(settings.network, sent.text).kind === "session") {
+    const deleted = { ...sent, ...isHold(sent) && { reference: randomReference(), wish: "session []" } };
+    delete deleted.revision;
+    await store.set(asFailedOpening(kept ?? deleted, settings.clock.now()));
+  }
+}
+
 // packages/client/dist/plan.js
 function isOf(network, record, plan) {
   const { nonce, created } = parseIntentText(network, record.text);
@@ -12242,133 +12623,6 @@ function uncount(shared, sent, signal) {
     return shared.write(next.sendings === 0 ? inStage(next, "barred") : next);
   }, signal);
 }
-
-// packages/client/dist/survey.js
-var ends = ["expired", "nonce_used", "nonce_out_of_window", "dropped"];
-function statusesOf({ settings, nodes, signal }, record, share = false, heard) {
-  return Promise.all(attemptsOf(record).map((attempt) => {
-    const signed = signedOf(settings.network, attempt);
-    const options = { expires: signed.expires, share: share && attempt.id === record.id ? signed : void 0, heard };
-    return fetchOffer(settings, nodes, attempt.id, signal, { ...options, latest: record.known ? signed : void 0 });
-  }));
-}
-function otherKeyEvent(statuses) {
-  const open = statuses.filter((s) => s.state !== "dropped");
-  const unended = open.every((s) => s.state === "unknown") ? "unknown" : "live";
-  return { call: "other_key", told: open.length === 0 ? "dropped" : unended };
-}
-async function conflictWith(inquiry, record, isOfOtherKey) {
-  const { network } = inquiry.settings;
-  const statuses = await statusesOf(inquiry, record).catch(() => []);
-  const [status] = ["settled", "accepted", "pending", "unknown", "dropped"].flatMap((state) => statuses.filter((s) => s.state === state));
-  const intent = status?.intent ?? parseIntentText(network, record.text);
-  return conflictError(network, record.reference, intentId(network, intent), intent, status?.state ?? "unknown", isOfOtherKey);
-}
-function doubtIn(statuses, { reference }) {
-  for (const status of statuses) {
-    if (status.state === "unknown" && status.first !== void 0) {
-      const doubt = `they may have settled ${status.id}: ask an archive, and forget the reference "${reference}" only if they have not.`;
-      return incompleteError(status.node, status, doubt);
-    }
-  }
-  return void 0;
-}
-function doubtOfAge(network, record, now) {
-  const { maxAge } = network;
-  const forgotten2 = now + BigInt(maxAge.default) - BigInt(Math.max(...Object.values(maxAge).map(Number)));
-  const [first] = signaturesOf(network, record);
-  if (first === void 0 || signingKey(first) === first.from || !canDouble(first) || first.created > forgotten2 || first.expires > now) {
-    return void 0;
-  }
-  const advice = `ask the payee or an archive, and forget the reference "${record.reference}" only if it is not paid`;
-  return uncertainError(record, new Error(`the network may have forgotten its session key's nonce, so it is never signed again (${advice})`));
-}
-var Survey = class _Survey {
-  inquiry;
-  record;
-  intent;
-  now;
-  statuses;
-  constructor(inquiry, record, intent, now, statuses) {
-    this.inquiry = inquiry;
-    this.record = record;
-    this.intent = intent;
-    this.now = now;
-    this.statuses = statuses;
-  }
-  /** Asks for the statuses, unless the answer to sending the only signature again says as much. */
-  static async of(inquiry, record, heard) {
-    const intent = parseIntentText(inquiry.settings.network, record.text);
-    const now = await inquiry.now();
-    const isLive = intent.expires > now;
-    const hasPast = record.known || record.stalled || record.earlier !== void 0 || !isLive;
-    const asks = hasPast || intent.kind === "revoke" || intent.kind === "session";
-    return new _Survey(inquiry, record, intent, now, asks ? await statusesOf(inquiry, record, isLive, heard) : []);
-  }
-  get hasExpired() {
-    return this.intent.expires <= this.now;
-  }
-  /** The status that has come furthest. No clock ends a pending intent, because a height under way may hold it. */
-  get known() {
-    const known = this.statuses.filter((s) => s.state !== "unknown").reverse();
-    return known.find(isTaken) ?? known.find((s) => s.state === "pending" || s.id === this.record.id && !this.hasExpired);
-  }
-  /** Whether leaders leave the wish out because an earlier session of its key had no room for it. */
-  get isLeftOver() {
-    const { known, intent } = this;
-    const why = known?.state === "pending" ? known.why : void 0;
-    return why?.stalled === true && why.code === "session_expired" && signingKey(intent) !== intent.from;
-  }
-  /** Returns the event of the repeated call. */
-  repeat(plan) {
-    return { call: "repeat", renews: this.renews(plan) };
-  }
-  /** Returns the error of an expired wish. */
-  expiry() {
-    const { record: { reference, id }, intent: { expires } } = this;
-    return new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED, { reference, id, expires });
-  }
-  /** Returns an error if the wish may have settled although no node shows that. */
-  async doubt() {
-    const { intent, inquiry } = this;
-    const aged = doubtOfAge(inquiry.settings.network, this.record, this.now);
-    const doubt = doubtIn(this.statuses, this.record);
-    if (aged !== void 0 || doubt === void 0) {
-      return aged;
-    }
-    if (signingKey(intent) === intent.from) {
-      const nonces = await askNonces(inquiry.nodes, intent.from, intent.from, inquiry.signal);
-      if (isFree(nonces, intent.nonce)) {
-        return void 0;
-      }
-      if (intent.nonce <= nonces.floor) {
-        return doubt;
-      }
-    }
-    return this.hasExpired && await this.isOutsideGaps() ? void 0 : doubt;
-  }
-  /** Submits the expired signatures. A node refuses one as `pruned` only if it lacks a height of its lifetime. */
-  async isOutsideGaps() {
-    const { settings, nodes, signal } = this.inquiry;
-    const doubted = this.statuses.filter((s) => s.state === "unknown").filter((s) => s.first !== void 0);
-    const signatures = signaturesOf(settings.network, this.record).filter((_, k) => doubted.some((s) => s === this.statuses[k]));
-    const question = { path: "/api/intents", body: encodeIntentList(signatures), signal, accept: refusalStatuses };
-    const told = await nodes.askAll(question, (a) => a.objects("results").filter((r) => ends.includes(r.raw("code") ?? r.raw("state"))).length === signatures.length);
-    const sure = told.filter(({ answer }) => answer).map(({ node }) => node);
-    const isUnanimous = sure.length === told.length && doubted.every(({ node }) => sure.includes(node));
-    return isUnanimous || sure.length >= Math.max(outvoting, told.length - 1);
-  }
-  renews({ kind, renew }) {
-    const isOver = this.intent.expires + margin <= this.now;
-    if (renew === "unpaid" && kind !== "ask" || isOver && renew) {
-      return allEnds;
-    }
-    if (this.record.yielded) {
-      return ["lost"];
-    }
-    return this.isLeftOver ? ["expired"] : [];
-  }
-};
 
 // packages/client/dist/witnesses.js
 var objections = ["pruned", "pending", "accepted", "settled"];
@@ -12449,6 +12703,8 @@ var Call = class {
   found;
   prepared;
   hasWaited = false;
+  // How the last call of an opening has ended that this one repeats without a reference.
+  opening;
   hasTakenNonce = false;
   // The id that the store had when this call last read or wrote the record.
   storedId;
@@ -12480,7 +12736,10 @@ var Call = class {
   /** Continues a stored wish. One without a reference of its caller stays unfinished until a node has it. */
   async repeat(kept) {
     const plan = this.plan;
-    this.load({ ...kept, named: kept.named || !isUnfinished(kept) });
+    if (plan.kind === "session" && plan.reference === void 0) {
+      this.opening = isFailedOpening(kept) ? "failed" : "uncertain";
+    }
+    this.load({ ...kept, named: kept.named || this.opening === void 0 && !isUnfinished(kept) });
     if (!isOf(this.network, kept, plan)) {
       return this.takeOver();
     }
@@ -12575,7 +12834,7 @@ var Call = class {
     if (this.plan?.kind === "session" && doubt === void 0) {
       await this.prepare();
     }
-    if (survey?.hasExpired) {
+    if (survey?.hasExpired || this.opening && survey) {
       return doubt === void 0 ? this.on({ hint: "expired" }, survey.expiry()) : await this.seek() ?? Promise.reject(doubt);
     }
     if (this.record.sig === void 0) {
@@ -12652,7 +12911,7 @@ var Call = class {
       await (signsAtOnce ? this.sign(draft2, record, { nonce: plan.nonce === void 0 }) : this.keep(record));
       return draft2;
     };
-    const draft = await (plan.nonce === void 0 ? this.parts.nonces.take(plan.from, plan.signer.address, reserve, inquiry.signal, plan) : reserve(plan.nonce));
+    const draft = await (plan.nonce === void 0 ? this.parts.nonces.take(plan.from, plan.signer.address, reserve, inquiry.signal, plan) : this.parts.nonces.admit(plan, inquiry.signal).then(() => reserve(plan.nonce)));
     this.hasTakenNonce = true;
     if (!isSigned(this.record)) {
       await this.sign(draft).catch(async (error) => {
@@ -12734,8 +12993,7 @@ var Call = class {
     return this.parts.sender.send(signed, this.inquiry.signal, this.record).then(async ({ foreign, ...taken }) => {
       this.parts.nonces.note(signed, this.record.named);
       await this.spread(signed, taken);
-      const isForeign = foreign && decide(this.fate, { hint: "foreign" }).stage === "foreign" && await this.parts.sender.isForeign(signed, this.record, taken.node, this.inquiry.signal);
-      return this.on(isForeign ? { hint: "foreign" } : hintOfState(taken.state), { ...taken, signed, resumed });
+      return this.on(foreign && this.fate.stage === "new" ? { hint: "foreign" } : hintOfState(taken.state), { ...taken, signed, resumed });
     }, (error) => this.onFailure(error));
   }
   /** Gives a repeated signature to the other nodes that have just denied it, since the one that took it may keep it to itself. */
@@ -12788,9 +13046,12 @@ var Call = class {
     const record = this.shared && fate.stage === "stalled" ? counted(marked, this.record, 0) : marked;
     const staysUnfinished = this.plan === void 0 && record.known && isUnfinished(this.record) && canDouble(this.intent);
     const isNeeded = record.named || this.plan === void 0 || this.plan.reference !== void 0 || report === "report_uncertain";
-    const kept = staysUnfinished ? this.record : { ...record, named: record.named || isNeeded && record.known };
-    await (!isNeeded && isSuccess && keepNonceOf(this.inquiry.settings, record));
-    await (isNeeded ? this.keep(kept, isSuccess) : this.store.delete(reference)).catch((cause) => {
+    const isFailed = this.plan?.kind === "session" && !record.named && !isSuccess && (this.opening === "failed" || !isNeeded);
+    const stays = isNeeded || isFailed || this.opening === "uncertain";
+    const ended = isFailed ? asFailedOpening(record, this.inquiry.settings.clock.now()) : { ...record, named: record.named || isNeeded && record.known };
+    const kept = staysUnfinished ? this.record : ended;
+    await (!stays && isSuccess && keepNonceOf(this.inquiry.settings, record));
+    await (stays ? this.keep(kept, isSuccess) : this.store.delete(reference)).catch((cause) => {
       if (!isOvertaken(cause)) {
         throw uncertainError(record, new Error(`the store failed: ${String(cause)}`, { cause }));
       }
@@ -12839,11 +13100,14 @@ var Wishes = class {
     const { store, shared } = this.settings;
     shared?.admit(plan.kind);
     this.nodes.turnTo(plan.from);
-    const reference = plan.reference ?? randomReference();
+    const isUnnamedOpening = plan.kind === "session" && plan.reference === void 0;
+    const repeated = isUnnamedOpening ? await findRepeatedOpening(this.inquiry(signal), plan) : void 0;
+    const reference = plan.reference ?? repeated ?? randomReference();
+    const current = repeated === void 0 ? plan : { ...plan, renew: "unpaid" };
     let settled;
     const attempt = async () => {
       const kept = await store.get(reference);
-      const call = new Call(this, this.inquiry(signal), reference, plan);
+      const call = new Call(this, this.inquiry(signal), reference, current);
       const sent2 = await (kept === void 0 ? call.begin() : call.repeat(kept));
       settled = call.settled;
       return sent2;
@@ -12949,11 +13213,14 @@ var Wishes = class {
   onReport(record) {
     attemptsOf(record).forEach(({ id }) => this.reported.set(id, record));
   }
-  /** Stores or removes the receipt of a status that the caller is shown, and frees the nonce of a dropped intent. */
+  /** Stores or removes the receipt of a status that the caller is shown, and frees the nonce of a dropped intent unless it is an opening. */
   async observe(status, glance) {
     const given = this.nodes.given.get(status.id);
     if (status.state === "dropped" && given !== void 0) {
       this.nonces.forget(given.signed);
+    }
+    if (status.state === "dropped" && ((given?.signed ?? status.intent)?.kind ?? "session") === "session") {
+      await glance.at((store) => keepDroppedOpening(this.settings, store, status.id, this.reported.get(status.id)));
     }
     if (status.state === "settled" || deniesReceipt(status)) {
       await glance.at((store) => this.updateReceipt(store, status));
@@ -13077,7 +13344,11 @@ function createParadoxClient(config) {
     sendAll: (list2, options) => wishes.sender.sendAll(list2.map(signedIn), options?.signal),
     resume: intents.resume,
     outbox: async () => (await (shared?.aside() ?? store).all()).filter(isListed),
-    forget: (given) => wishes.forget(String(typeof given === "object" ? given.reference ?? given : given)),
+    forget: async (given) => {
+      const reference = typeof given === "object" ? given.reference ?? given : given;
+      await refuseInexact(new Inquiry(settings, nodes, time, void 0), reference);
+      return wishes.forget(String(reference));
+    },
     deposit: (w, options) => vault.make("deposit", w, options?.signal),
     requestWithdrawal: (w, options) => vault.make("request", w, options?.signal),
     cancelWithdrawal: (w, options) => vault.make("cancel", w, options?.signal),
