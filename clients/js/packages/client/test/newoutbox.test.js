@@ -81,6 +81,13 @@ test('refunds, asks and cancels go on, and mark no used key', async (t) => {
   await assert.rejects(client.charge(prize('rent')), isNew);
 });
 
+test('a charge stops, and is not called unpaid for the balance that its own payment has lowered', async (t) => {
+  const { device } = world(0);
+  const stake = prize('stake', { amount: 600n }); // The node shows a balance of 500.
+  await device().pay({ ...stake, reference: `${alice.address}: stake` });
+  await assert.rejects(device(createFileStore(newDirectory(t))).charge(stake), isNew);
+});
+
 test('a wrapped file store keeps its marks', async (t) => {
   const { device } = world(0);
   await device().pay(prize('rent'));
