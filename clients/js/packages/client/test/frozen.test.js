@@ -6,6 +6,7 @@ import { createMemoryStore } from '@phantom-paradox/client';
 import { decodeIntentList } from '@phantom-paradox/core';
 
 import { mint, named, signerOf } from './fake.js';
+import { Volume } from './lives/loss.js';
 import { World } from './lives/nodes.js';
 import { inVirtualTime } from './lives/time.js';
 
@@ -59,6 +60,19 @@ story('beside a node that lags, a call without a signal waits for a slow spare',
   await lag(world);
   spare.delay = 5000;
   assert.equal((await world.client().pay(prize('rent'))).signed.nonce, 2n);
+});
+
+for (const [name, more] of Object.entries({ 'a free nonce': {}, 'its own nonce': { nonce: 2n } })) {
+  story(`beside a node that lags, a new outbox waits for a slow spare before it takes ${name}`, async ({ world, spare }) => {
+    await lag(world);
+    spare.delay = 5000;
+    await assert.rejects(world.client(new Volume().open()).pay(prize('phone', more), within(120)), { code: 2017 });
+  });
+}
+
+story('a new key gets its mark beside a frozen spare', async ({ world, spare }) => {
+  spare.delay = frozen;
+  assert.equal(await outcome(world.client(new Volume().open()).pay(prize('first'), within(20))), 'sent');
 });
 
 story('beside a node that lags, a call with a signal asks a spare that has restarted', async ({ world, clock, spare }) => {
