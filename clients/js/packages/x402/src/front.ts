@@ -9,7 +9,7 @@ import { longestTimeout } from './calls.js';
 import type { Calls } from './calls.js';
 import { Askers } from './delivery.js';
 import type { Link } from './link.js';
-import { checkReference, referenceHeader } from './purchases.js';
+import { referenceHeader, referenceOf } from './purchases.js';
 import type { Order, References } from './references.js';
 import { PaymentError, decodeHeader, encodeHeader, networkName, withoutLongEcho } from './wire.js';
 
@@ -118,7 +118,7 @@ export class Front {
   }
 
   private async fetchByReference(given: Request, payment: Partial<PaymentPayload> | undefined): Promise<Response> {
-    const reference = checkReference(given.headers.get(referenceHeader));
+    const reference = referenceOf(given);
     if (this.references === undefined) {
       throw withoutPurchases();
     }

@@ -66,10 +66,23 @@ export function checkReferenceIn(headers: RequestInit['headers']): void {
   const entries: unknown[][] = Array.isArray(headers) ? headers : Object.entries(headers ?? {});
   for (const [name, value] of entries) {
     if (String(name).toLowerCase() === referenceHeader.toLowerCase() && (value === undefined || value === null || !isExactReference(value))) {
-      const check = `purchase("${String(value)}") shows whether its printed text is paid; pass an exact id only for an order that is unpaid`;
-      throw new PaymentError('invalid_reference', `a reference must be a text, a safe integer, a bigint or a database's id; ${check}`);
+      throw inexactError(String(value));
     }
   }
+}
+
+/** Returns the reference of a request. Upstream's wrapper has already printed it, so only its text can show a missing or lost id. */
+export function referenceOf(request: Request): string {
+  const text = checkReference(request.headers.get(referenceHeader));
+  if (/^(undefined|null|NaN|\[object \w+\]|-?\d(\.\d+)?e\+\d+)$/.test(text)) {
+    throw inexactError(text);
+  }
+  return text;
+}
+
+function inexactError(text: string): PaymentError {
+  const check = `purchase("${text}") shows whether its printed text is paid; pass an exact id only for an order that is unpaid`;
+  return new PaymentError('invalid_reference', `a reference must be a text, a safe integer, a bigint or a database's id; ${check}`);
 }
 
 /** An Attempt is one try to pay a reference. The next one can begin only after this one has ended unpaid. */

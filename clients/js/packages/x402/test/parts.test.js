@@ -9,7 +9,8 @@ import { test } from 'node:test';
 import { ED25519_TORSION_SUBGROUP } from '@noble/curves/ed25519.js';
 import { createKeypairSigner, createPayIntent, intentId, intentToJson, isSmallOrder, keyFromBytes, networkOf, parseNetworkFile, signIntent } from '@phantom-paradox/core';
 import { createMemoryStore } from '@phantom-paradox/client';
-import { PaymentError, createMemorySellerStore, createPayer, createSeller, openSellerStore } from '@phantom-paradox/x402';
+import { PaymentError, createMemoryPurchaseStore, createMemorySellerStore, createPayer, createSeller, openSellerStore } from '@phantom-paradox/x402';
+import { wrapFetchWithPayment, x402Client } from '@x402/fetch';
 
 import { load, unhex } from '../../core/test/vectors.js';
 import { Funds } from '../dist/funds.js';
@@ -196,4 +197,15 @@ test("the payer's fetch refuses a reference that its header would round", async 
   for (const headers of [{ 'Paradox-Reference': id }, [['paradox-reference', id]], { 'Paradox-Reference': undefined }]) {
     await assert.rejects(payer.fetch('http://127.0.0.1:1/report', { headers }), /a safe integer.*whether its printed text is paid/);
   }
+});
+
+test("behind upstream's wrapper, the payer refuses what a header has made of a missing or lost id", async () => {
+  const stores = { store: createMemoryStore(), purchases: createMemoryPurchaseStore() };
+  const payer = createPayer({ nodes: ['http://127.0.0.1:1'], fetch: async () => new Response('free'), signer, network: file, ...stores });
+  const call = (id) => wrapFetchWithPayment(payer.fetch, new x402Client())('http://127.0.0.1:1/report', { headers: { 'Paradox-Reference': id } });
+
+  for (const id of [undefined, null, NaN, { id: 7 }, JSON.parse('1326512348761620481000001')]) {
+    await assert.rejects(call(id), /a safe integer.*whether its printed text is paid/, `want a refusal of ${id}`);
+  }
+  for (const id of [7, 'null 7', '1e21', '1326512348761620500']) assert.equal(await (await call(id)).text(), 'free');
 });
