@@ -30,6 +30,7 @@ import { counted, uncount } from './sendings.js';
 import { Overtaken, isOvertaken } from './shared.js';
 import type { Claims, SharedOutbox, Turn } from './shared.js';
 import { abortable, timeoutSignal } from './signals.js';
+import { isStalled } from './status.js';
 import type { IntentStatus } from './status.js';
 import { Survey, conflictWith, doubtIn, doubtOfAge, otherKeyEvent, statusesOf } from './survey.js';
 import type { KnownStatus } from './survey.js';
@@ -211,6 +212,12 @@ export class Call {
   /** Sends the stored signature, unless a node has one or it has expired. */
   private async send(): Outcome {
     const { survey } = this;
+    if (this.opening && survey?.known !== undefined && isStalled(survey.known)) {
+      // It can still settle, so only the receipt of its cancel gives the repeat another nonce.
+      await this.prepare();
+      await this.plan!.withdraw?.(this.intent);
+      return this.on({ hint: 'dropped' });
+    }
     if (survey?.known !== undefined) {
       return this.onStatus(survey.known, survey.isLeftOver);
     }

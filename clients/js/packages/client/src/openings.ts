@@ -39,7 +39,7 @@ export async function findRepeatedOpening(inquiry: Inquiry, plan: WishPlan): Pro
   return undefined;
 }
 
-/** Stores an opening as failed that a node has taken, and now calls dropped. `reported` is its record, if this client has sent it. */
+/** Stores an opening as failed that a node has taken, and now calls dropped or stalled. `reported` is its record, if this client has sent it. */
 export async function keepDroppedOpening(settings: Settings, store: Outbox, id: IntentId, reported: OutboxRecord | undefined): Promise<void> {
   const stored = (await store.active([id])).filter((record) => record.id === id);
   const kept = stored.find((record) => !isHold(record));

@@ -12,12 +12,14 @@ const [alice, bob, game] = ['alice', 'bob', 'game'].map(signerOf);
 const opening = { signer: alice, key: game, mint: mint.mint, maxVolume: 5n, actions: ['pay'] };
 
 const dropped = { state: 'dropped', dropped: { code: 'expired' } };
+const stalled = { state: 'pending', pending: { code: 'session_exists', stalled: true } };
 const lies = {
   refused: { says: { code: 'too_many_sessions' } },
   'in use': { says: { code: 'nonce_used' } },
   'too much for the pool': { says: { code: 'pool_full' } },
   'dropped at once': { says: { state: 'dropped' }, shows: dropped },
   'dropped later': { says: { state: 'pending' }, shows: dropped },
+  stalled: { says: { state: 'pending' }, shows: stalled },
   'dropped without its intent': { says: { state: 'pending' }, shows: dropped, omitsIntent: true },
 };
 const calls = {
@@ -73,6 +75,17 @@ test('an opening whose nonce another intent has used gets a new one', async () =
 
   await device().pay({ signer: alice, to: bob.address, mint: mint.mint, amount: 5n, reference: 'phone' });
   assert.equal((await client.openSession(opening)).signed.nonce, 2n);
+});
+
+test('the repeat of an opening that has really stalled cancels it, and then takes a new nonce', async () => {
+  const { client, ledger } = world(0);
+  ledger.rests = ({ kind, nonce }) => kind === 'session' && nonce === 1n;
+  const first = await client.openSession(opening);
+  ledger.states.set(first.id, stalled);
+  await assert.rejects(client.waitFor(first.id, 'settled'), /stays pending/);
+
+  const { signed } = await client.openSession(opening);
+  assert.deepEqual([ledger.states.get(first.id).state, signed.nonce, settledOf(ledger, 'session').length], ['dropped', 2n, 1]);
 });
 
 test('after a revoke, an equal opening is a new one', async () => {
