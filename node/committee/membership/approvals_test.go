@@ -130,7 +130,7 @@ func TestAQuorumThatTheOwnOperatorIsOf(t *testing.T) {
 	}
 	take(t, c, com, all[3].approves(change, 0, now, now+100))
 	c = open(t, all[3], d) // again, from disk
-	if next, waits := c.Next(com, now); !slices.Equal(next, want) || !waits {
+	if next, waits := c.Next(com, now); next == nil || !slices.Equal(next.Members, want) || !waits {
 		t.Fatalf("got next members %+v, want the change's", next)
 	}
 	if !c.Approves(com, want, now) || c.Approves(com, want[:4], now) || c.Approves(com, com.Members[:3], now) {
@@ -157,7 +157,7 @@ func TestWeightsCount(t *testing.T) {
 	com.Members[0].Weight = 7 // of 10: more than two thirds
 	c := open(t, all[0], &memDisk{})
 	take(t, c, com, all[0].approves(remove(all[1]), 0, now, now+100))
-	if next, _ := c.Next(com, now); len(next) != 3 {
+	if next, _ := c.Next(com, now); next == nil || len(next.Members) != 3 {
 		t.Fatalf("got next members %+v, want the change's", next)
 	}
 }
@@ -281,7 +281,7 @@ type vector struct {
 func vectors(t testing.TB) []vector {
 	all, _ := people(t, 2)
 	out := []vector{}
-	for name, c := range map[string]Change{"admit": admit(someone(t, 9)), "remove": remove(all[1])} {
+	for name, c := range map[string]Change{"admit": admit(someone(t, 9)), "remove": remove(all[1]), "amend": amend(2048)} {
 		a := all[0].approves(c, 3, now, now+604800)
 		id := c.ID()
 		v := vector{Name: name, Change: hex.EncodeToString(c.encode()), ChangeID: id.Hex(), Approval: hex.EncodeToString(a.Encode()), Signed: hex.EncodeToString(a.signed(testNet))}
