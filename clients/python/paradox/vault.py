@@ -13,7 +13,7 @@ from ._owner import Owner
 from .client import Client
 from .encoding import base58, unbase58
 from .errors import EncodingError, NodeError, TransactionError, TransactionUncertainError
-from .intent import base_units, deposited_item
+from .intent import Mint, base_units, deposited_item
 from .signature import Keypair, verify_signature
 
 # The amounts of the requests that begin to close an entry, and that make it receive-only.
@@ -56,7 +56,10 @@ class Vault:
 
     def deposit(self, mint: str, amount: str | None = None, *, item: bool = False) -> str:
         """Deposits from the wallet's token account. It opens the entry first if there is none."""
-        return self._make(self._move("deposit", mint, amount, item))
+        move = self._move("deposit", mint, amount, item)
+        if not item:
+            self._check_decimals(self._client.network.mint(mint))
+        return self._make(move)
 
     def request(self, mint: str, amount: str | None = None, *, item: bool = False) -> str:
         """Requests a withdrawal. It returns "" if that request stands already, and refuses to replace another."""
@@ -97,6 +100,20 @@ class Vault:
             mint, units = known.mint, 0 if amount is None else base_units(amount, known.decimals)
         payer = unbase58(self._sponsor.address, 32) if self._sponsor else self._key.public
         return Move(name, self._key.public, payer, unbase58(mint, 32), item, 0, units, self._max_priority_fee)
+
+    def _check_decimals(self, mint: Mint) -> None:
+        """Compares the decimals of an added mint, which the network's hash does not cover, with the node's.
+
+        The node drafts the deposit only if the mint's account has those."""
+        if any(founded["mint"] == mint.mint for founded in self._client.file.fields["mints"]):
+            return
+
+        told = self._client._ask("/api/network")
+        with reading_answer():
+            decimals = [m["decimals"] for m in told["mints"] if m["mint"] == mint.mint]
+        if decimals != [mint.decimals]:
+            cause = f"the node does not have the mint {mint.mint} with the network file's {mint.decimals} decimals"
+            raise TransactionError(f"nothing was deposited: {cause}; get the file again with `paradox network update`")
 
     def _make(self, move: Move) -> str:
         draft = self._draft(move)  # A node refuses to draft the deposit of an item that is in the vault.

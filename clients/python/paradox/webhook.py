@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from typing import Any, Protocol
 
 from . import encoding, intent
+from ._unreadable import lacks_mint
 from .errors import EncodingError, IntentError, WebhookError
 from .request import Request
 
@@ -49,12 +50,14 @@ class WebhookEvent:
 
     `id` is the same in each repetition. `type` is wallet.settled, wallet.confirmed, wallet.voided, or one of a newer
     node, which has no payments. `payments` are those to the wallet, without what it has paid, sold or earned as fees.
+    `unreadable` has the ids of further payments, in mints that the network file lacks; `paradox network update` adds those.
     """
 
     id: str
     type: str
     height: int
     payments: tuple[WebhookPayment, ...]
+    unreadable: tuple[str, ...] = ()
 
 
 def read_webhook(network: intent.Network, secret: str, headers: Headers, body: bytes | str) -> WebhookEvent:
@@ -76,9 +79,13 @@ def read_webhook(network: intent.Network, secret: str, headers: Headers, body: b
         data = message["data"]
         if type(data["height"]) is not int or data["height"] < 0:
             raise ValueError("its height is not a whole number")
-        received = (i for i in data["intents"] if (i["kind"], i["direction"]) == ("pay", "in"))
-        payments = tuple(_payment(network, data["wallet"], i) for i in received)
-        return WebhookEvent(call, message["type"], data["height"], payments)
+        received = [i for i in data["intents"] if (i["kind"], i["direction"]) == ("pay", "in")]
+        for i in received:
+            encoding.cid_digest(encoding.RAW, i["id"])
+
+        unreadable = tuple(i["id"] for i in received if lacks_mint(network, i["mint"]))
+        payments = tuple(_payment(network, data["wallet"], i) for i in received if not lacks_mint(network, i["mint"]))
+        return WebhookEvent(call, message["type"], data["height"], payments, unreadable)
     except (ValueError, KeyError, TypeError, EncodingError, IntentError) as error:
         raise WebhookError(f"webhook: the body is not that of a node of {network.name}: {error!r}") from error
 
@@ -109,7 +116,6 @@ def _payment(network: intent.Network, to: str, i: dict[str, Any]) -> WebhookPaym
         raise ValueError("an amount is not a number of base units")
     if not isinstance(i.get("memo"), str | None):
         raise TypeError("a memo is not a text")
-    encoding.cid_digest(encoding.RAW, i["id"])
     for wallet in (i["counterparty"], to):
         encoding.unbase58(wallet, 32)
 

@@ -69,6 +69,9 @@ class Intents(unittest.TestCase):
     def test_invalid(self):
         self.assertGreaterEqual(len(self.vectors["invalid"]), 53)
         for v in self.vectors["invalid"]:
+            if v["name"] == "cofactor needed":  # Only a node of version 2 refuses it.
+                intent.verify(self.network, intent.decode(bytes.fromhex(v["wire"])))
+                continue
             self.refuses(v, lambda v=v: intent.verify(self.network, intent.decode(bytes.fromhex(v["wire"]))))
 
     def test_specification(self):
@@ -117,24 +120,25 @@ class Intents(unittest.TestCase):
                 key, message, sig = (bytes.fromhex(c[f]) for f in ("public", "message", "sig"))
                 self.assertEqual(verify_signature(key, message, sig), c["strict"])
 
-    def test_crafted_payments_under_both_rules(self):
+    def test_crafted_payments_follow_the_cofactored_rule_on_every_network(self):
         tables = load("docs/spec/vectors/signatures.json")
         self.assertEqual([t["file"]["version"] for t in tables], [2, 3])
+        cofactored = {c["name"]: c["valid"] for c in tables[1]["cases"]}
         for table in tables:
             n = network.parse_network(json.dumps(table["file"])).network
             self.assertEqual(n.hash, table["hash"])
             for c in table["cases"]:
                 with self.subTest(c["name"], version=table["file"]["version"]):
                     signed = intent.decode(bytes.fromhex(c["wire"]))
-                    if c["valid"]:
+                    if cofactored[c["name"]]:
                         self.assertEqual(intent.verify(n, signed), intent.intent_id(n, signed))
                     else:
                         self.assertRaises(IntentError, intent.verify, n, signed)
 
-    def test_version_3_names_a_missing_library_at_once(self):
+    def test_a_missing_library_is_named_at_once(self):
         strict, cofactored = (json.dumps(t["file"]) for t in load("docs/spec/vectors/signatures.json"))
         with mock.patch.object(network, "find_spec", return_value=None):
-            self.assertFalse(network.parse_network(strict).network.cofactored)
+            self.assertRaisesRegex(ParadoxError, "pip install pycryptodome", network.parse_network, strict)
             self.assertRaisesRegex(ParadoxError, "pip install pycryptodome", network.parse_network, cofactored)
 
 

@@ -25,6 +25,7 @@ class Webhooks(unittest.TestCase):
             with self.subTest(call["why"]):
                 event = read(call)
                 self.assertEqual((event.type, event.payments), (call["type"], (WANT,) * call["payments"]))
+                self.assertEqual(event.unreadable, (WANT.id,) * call.get("unreadable", 0))
         for call in CALLS["invalid"]:
             with self.subTest(call["why"]):
                 self.assertRaises(WebhookError, read, call)
