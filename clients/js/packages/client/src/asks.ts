@@ -55,7 +55,7 @@ function readAsks(settings: Settings, page: Answer, filter: AskFilter): AskPage 
   const unreadable: IntentId[] = [];
   const asks = page.objects('asks').flatMap((a): OpenAsk[] => {
     const id = a.id('id');
-    const error = unreadableIn(a, id);
+    const error = unreadableIn(settings.network, a, id);
     if (error !== undefined) {
       unreadable.push(id);
       settings.onNotice({ node: a.node, error });

@@ -171,11 +171,11 @@ export class Link {
   }
 }
 
-/** Verifies a signature by the network's rule for intents, and returns it with the form in which it holds. */
-function verified(network: Network, key: Key, text: string, signature: string): Pick<SignedIntent, 'sig' | 'form'> {
+/** Verifies a signature by the rule for intents, and returns it with the form in which it holds. */
+function verified(key: Key, text: string, signature: string): Pick<SignedIntent, 'sig' | 'form'> {
   const sig = parseSignature(signature);
   const holds = (form?: 'offchain'): boolean =>
-    verifyIntentSignature(network, key, messageToSign(key, new TextEncoder().encode(text), form), signatureBytes(sig));
+    verifyIntentSignature(key, messageToSign(key, new TextEncoder().encode(text), form), signatureBytes(sig));
   if (holds()) {
     return { sig };
   }
@@ -198,7 +198,7 @@ export function readLot(network: Network, given: Linked): Lot {
     const link = linkOf(given);
     const parts = new Link(link, 'lot');
     const terms = parts.terms(network);
-    const { sig } = verified(network, terms.seller, lotText(network, terms), parts.text('sig'));
+    const { sig } = verified(terms.seller, lotText(network, terms), parts.text('sig'));
     demand(terms.opened < terms.ends, 'a lot must end after it opens');
     demand(parts.data === lotData(network, terms, sig), 'the link was altered');
     return { ...terms, link, id: termsId(network, terms) };
@@ -225,7 +225,7 @@ export function readBid(network: Network, given: Linked): Bid {
     demand(sigs.length === terms.tries, 'the link needs one signature for each try; copy all of it');
     const buys = sigs.map((sig, attempt) => {
       const buy = buyOf(network, terms, offer, attempt);
-      return { ...buy, ...verified(network, offer.signer, intentText(network, buy), sig) };
+      return { ...buy, ...verified(offer.signer, intentText(network, buy), sig) };
     });
     demand(parts.data === head + offerData(offer, buys.map((b) => b.sig)), 'the link was altered');
 

@@ -99,14 +99,14 @@ export interface LookOptions {
 
 /**
  * Asks the nodes about an intent. The first answer counts if it has a proof, or if the intent just waits. Otherwise all nodes are asked.
- * It throws UNREADABLE if a node shows the intent in a later format, and none shows it in a known one.
+ * It throws UNREADABLE if a node shows the intent in a later format or an unknown mint, and none shows a readable one.
  */
 export async function fetchStatus(settings: Settings, nodes: Nodes, id: IntentId, signal?: AbortSignal, options: LookOptions = {}): Promise<IntentStatus> {
   const { wait, members } = options;
   const question = { path: `/api/intents/${id}${wait ? '?wait=confirmed' : members ? '?members=true' : ''}`, signal, accept: [404] };
   let unreadable: Unreadable | undefined;
   const read = async (a: Answer): Promise<IntentStatus> => {
-    unreadable ??= unreadableIn(a, id);
+    unreadable ??= unreadableIn(settings.network, a, id);
     const told = await readStatus(settings, nodes, a, id, signal);
     options.heard?.push(told);
     return told;
@@ -242,7 +242,7 @@ function readIntent(settings: Settings, nodes: Nodes, a: Answer, id: IntentId): 
 
 /** Reads an intent from a node's JSON and checks its signature and its id. */
 export function provenIntent(settings: Settings, a: Answer, json: string, id: IntentId): SignedIntent {
-  const unreadable = unreadableIn(a, id);
+  const unreadable = unreadableIn(settings.network, a, id);
   if (unreadable !== undefined) {
     throw unreadable;
   }

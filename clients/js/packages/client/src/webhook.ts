@@ -5,6 +5,7 @@ import type { IntentId, Key, Network } from '@phantom-paradox/core';
 import { Answer } from './json.js';
 import { checkRequest } from './request.js';
 import type { RequestInput } from './request.js';
+import { lacksMint } from './unreadable.js';
 
 // How far the time of a call may be from the clock, in milliseconds. It bounds replays.
 const tolerance = 300_000;
@@ -43,6 +44,8 @@ export interface WebhookEvent {
   readonly height: number;
   /** The payments to the wallet. What it has paid, sold or earned as fees is left out. */
   readonly payments: readonly WebhookPayment[];
+  /** The ids of further payments, in mints that the network file lacks. `paradox network update` gets those. */
+  readonly unreadable?: readonly IntentId[];
 }
 
 const invalid = (detail: string, cause?: unknown): Error =>
@@ -139,8 +142,10 @@ export async function readWebhook(network: Network, call: WebhookCall, now: numb
 
     const data = message.object('data');
     const received = data.objects('intents').filter((i) => i.text('kind') === 'pay' && i.text('direction') === 'in');
-    const payments = received.map((i) => readPayment(network, data.key('wallet'), i));
-    return { id, type, height: data.number('height'), payments };
+    const isUnknown = (i: Answer): boolean => lacksMint(network, i.raw('mint'));
+    const payments = received.filter((i) => !isUnknown(i)).map((i) => readPayment(network, data.key('wallet'), i));
+    const unreadable = received.filter(isUnknown).map((i) => i.id('id'));
+    return { id, type, height: data.number('height'), payments, ...(unreadable.length > 0 && { unreadable }) };
   } catch (error) {
     throw invalid(isParadoxError(error) ? error.message : 'its body is not JSON', error);
   }

@@ -105,7 +105,7 @@ export interface ParadoxErrorContexts {
     archives: readonly string[];
     detail: string;
   };
-  [codes.PARADOX_ERROR__CLIENT__UNREADABLE]: { node: string; id: string; version: number };
+  [codes.PARADOX_ERROR__CLIENT__UNREADABLE]: { node: string; id: string; version: number; mint?: string; detail: string };
   [codes.PARADOX_ERROR__CLIENT__NODES_DISAGREE]: { what: string; answers: readonly { node: string; answer: string }[] };
   [codes.PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL]: { wallet: string; signer: string };
   [codes.PARADOX_ERROR__CLIENT__DROPPED]: { id: string; code: RefusalCode; detail: string };
@@ -133,7 +133,7 @@ const messages: { readonly [C in ParadoxErrorCode]: string } = {
   1006: 'reading {what}: it is not canonical dag-cbor of the wanted shape: {detail}',
   1007: '"{text}" is not the CID of a batch or bundle; CIDv1, dag-cbor, sha2-256 in base32 is wanted',
   1100: 'network file: {field} {problem}; {remedy}',
-  1101: '"{mint}" is not a mint of {network}; it has {known}',
+  1101: '"{mint}" is not a mint of {network}; it has {known}; `paradox network update` gets added mints',
   1200: 'the intent is invalid: {code}: {field}: {detail}',
   1201: '"{amount}" is not an amount: {detail}',
   1202: 'the {kind} cannot live {seconds} s; 1 to {longest} s are allowed',
@@ -172,7 +172,7 @@ const messages: { readonly [C in ParadoxErrorCode]: string } = {
   2021: 'the webhook call is not valid: {detail}',
   2022: 'the payment {id} cannot be refunded: {detail}',
   2030: 'the node {node} lacks heights before {first}: {detail}',
-  2031: 'the node {node} shows the intent {id} in version {version}, which this client cannot read; upgrade the client',
+  2031: 'the node {node} shows the intent {id} in {detail}',
   2040: 'the transaction {signature} expired before it landed, and nothing was moved; try again, and sign within 30 seconds',
   2050: 'the bid or the lot cannot be used: {detail}',
   2060: 'the wallet {wallet} cannot pay: {detail}',

@@ -3,7 +3,6 @@ import { sha512 } from '@noble/hashes/sha2.js';
 
 import { compareBytes, concatBytes, keyBytes, readLittleEndian } from './bytes.js';
 import { holdsInNode, holdsInWebCrypto } from './platform.js';
-import type { Network } from './types.js';
 
 type Point = InstanceType<typeof ed25519.Point>;
 
@@ -65,14 +64,15 @@ function holdsStrictly(publicKey: Uint8Array, message: Uint8Array, signature: Ui
 }
 
 /**
- * Reports whether a signature holds by a network's rule for intents. The cofactored rule multiplies the equation by 8, so it
- * accepts every signature that anyone can make under the strict rule, and some crafted ones besides.
+ * Reports whether a signature holds by the cofactored rule, which multiplies the equation by 8. That
+ * accepts every signature that anyone can make under the strict rule, and some crafted ones besides. Clients use it
+ * for the intents of every network, since an amendment may have adopted it, and only a receipt decides.
  */
-export function verifyIntentSignature(network: Network, key: string, message: Uint8Array, signature: Uint8Array): boolean {
+export function verifyIntentSignature(key: string, message: Uint8Array, signature: Uint8Array): boolean {
   if (verifySignature(key, message, signature)) {
     return true;
   }
-  if (network.cofactored !== true || signature.length !== 64 || decodePoint(signature.subarray(0, 32))?.isSmallOrder()) {
+  if (signature.length !== 64 || decodePoint(signature.subarray(0, 32))?.isSmallOrder()) {
     return false;
   }
   // Without ZIP 215, the library checks all of the rule except the order of R.

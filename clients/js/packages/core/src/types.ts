@@ -159,8 +159,6 @@ export interface Network {
   readonly maxAge: { readonly default: bigint; readonly ask: bigint; readonly session: bigint };
   /** The default life of a payment in seconds, on a network with a window. Otherwise it is half an hour. */
   readonly lifetime?: number;
-  /** Set if intents are verified by the cofactored rule, and not the strict one (docs/spec/intent.md). */
-  readonly cofactored?: boolean;
 }
 
 /** A member of a committee. */

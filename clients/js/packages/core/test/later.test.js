@@ -40,3 +40,11 @@ test('a later format is unreadable and not false, unless its certificate is', ()
     assert.throws(() => verifyProof(file, data), want);
   }
 });
+
+test('a mint that the file lacks is unreadable and not false', () => {
+  const older = { ...file, founding: file, mints: [] };
+  const answer = Buffer.from(caseOf('the answer of a node, with the intent').text);
+  for (const data of [unhex(caseOf('a batch').hex), answer]) {
+    assert.throws(() => verifyProof(older, data), { code: PARADOX_ERROR__PROOF__UNREADABLE, message: /network update/ });
+  }
+});

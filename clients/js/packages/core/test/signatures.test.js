@@ -6,14 +6,17 @@ import { PARADOX_ERROR__INTENT__INVALID, decodeIntent, intentId, isParadoxError,
 
 import { load, unhex } from './vectors.js';
 
-for (const { file, hash, cases } of load('docs/spec/vectors/signatures.json')) {
-  test(`crafted payments have the verdicts of version ${file.version}`, () => {
+const tables = load('docs/spec/vectors/signatures.json');
+const cofactored = new Map(tables[1].cases.map(({ name, valid }) => [name, valid]));
+
+for (const { file, hash, cases } of tables) {
+  test(`crafted payments follow the cofactored rule in version ${file.version}`, () => {
     const network = networkOf(parseNetworkFile(JSON.stringify(file)));
     assert.equal(network.hash, hash);
 
-    for (const { name, wire, valid } of cases) {
+    for (const { name, wire } of cases) {
       const signed = decodeIntent(unhex(wire));
-      if (valid) {
+      if (cofactored.get(name)) {
         assert.equal(verifyIntent(network, signed), intentId(network, signed), name);
       } else {
         assert.throws(() => verifyIntent(network, signed), (error) => isParadoxError(error, PARADOX_ERROR__INTENT__INVALID), name);

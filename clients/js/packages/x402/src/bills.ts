@@ -33,7 +33,7 @@ export function readFinal(network: Network, ceiling: Payment, due: string, verif
   if (sig !== undefined) {
     const intent = { ...finalOf(network, ceiling, due), sig, ...(form && { form }) };
     const text = intentTextBytes(network, intent);
-    if (isSignedOver(network, intent, text, verify)) {
+    if (isSignedOver(intent, text, verify)) {
       return { id: textId(text), intent };
     }
   }

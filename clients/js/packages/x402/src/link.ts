@@ -1,7 +1,7 @@
 // What both sides ask of the nodes. Only a proof makes an intent count.
 import type { IntentStatus, ParadoxClientConfig } from '@phantom-paradox/client';
 import { NetworkTime, Nodes, configError, exchangeNatively, fetchStatus, isStalled, readConfirmed, readResult, sendPatiently, sendingError, settle } from '@phantom-paradox/client/internal';
-import type { Answer, Settings } from '@phantom-paradox/client/internal';
+import type { Answer, Settings, Submitted } from '@phantom-paradox/client/internal';
 import { PARADOX_ERROR__CLIENT__REFUSED, ParadoxError, encodeIntentList, isParadoxError } from '@phantom-paradox/core';
 import type { IntentId, Key, RefusalCode, SignedIntent, Slice } from '@phantom-paradox/core';
 
@@ -74,8 +74,9 @@ export class Link {
       path: '/api/intents?wait=confirmed', body: encodeIntentList([intent]), accept: [400, 409, 413, 422, 429], signal,
       ...(attempt > 0 && { first: nodes[attempt % nodes.length]! }),
     };
+    const sent = { network: this.settings.network, id, signed: intent };
     let failure: Error | undefined;
-    const send = (): Promise<Proven | undefined> => this.nodes.ask(question, (a) => this.read(admitted(a, id), id, signal))
+    const send = (): Promise<Proven | undefined> => this.nodes.ask(question, (a) => this.read(admitted(a, sent), id, signal))
       .catch((error: unknown) => Promise.reject(sendingError(error, id, id)));
     const confirmed = await sendPatiently(this.settings, send, signal).catch((error: Error) => void (failure = error));
     if (confirmed !== undefined) {
@@ -131,9 +132,10 @@ export class Link {
 }
 
 /** Returns the result of a submitted intent, and throws a refusal, after which the next node is asked. */
-function admitted(a: Answer, id: IntentId): Answer {
+function admitted(a: Answer, sent: Submitted): Answer {
+  const { id } = sent;
   const [result = a] = a.objects('results');
-  if (readResult(result, id).state === 'dropped') {
+  if (readResult(result, sent).state === 'dropped') {
     const refusal = { code: result.textOr('code', 'dropped') as RefusalCode, field: '', detail: result.textOr('detail', 'the node has dropped the intent') };
     throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...refusal, node: a.node, id, closing: false, unanimous: false });
   }

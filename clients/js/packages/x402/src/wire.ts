@@ -109,15 +109,15 @@ export function readPayment(network: Network, realm: string, payload: unknown, v
   }
 
   const text = intentTextBytes(network, intent);
-  if (!isSignedOver(network, intent, text, verify)) {
+  if (!isSignedOver(intent, text, verify)) {
     throw new PaymentError('bad_signature', `the signature is not that of ${signingKey(intent)} over the intent`);
   }
   return { id: textId(text), intent, ...(final !== undefined && { final }) };
 }
 
-/** Reports whether the network accepts the signature of an intent with this text. */
-export function isSignedOver(network: Network, intent: SignedIntent, text: Uint8Array, verify = verifyNatively): boolean {
+/** Reports whether the signature of an intent with this text holds by the cofactored rule. */
+export function isSignedOver(intent: SignedIntent, text: Uint8Array, verify = verifyNatively): boolean {
   const key = signingKey(intent);
   const signed = [key, messageToSign(key, text, intent.form), signatureBytes(intent.sig)] as const;
-  return verify(...signed) || (Boolean(network.cofactored) && verifyIntentSignature(network, ...signed));
+  return verify(...signed) || verifyIntentSignature(...signed);
 }

@@ -19,7 +19,7 @@ export function verifyIntent(network: Network, signed: SignedIntent): IntentId {
   checkIntent(network, signed);
   const text = intentTextBytes(network, signed);
   const key = signingKey(signed);
-  if (!verifyIntentSignature(network, key, messageToSign(key, text, signed.form), signatureBytes(signed.sig))) {
+  if (!verifyIntentSignature(key, messageToSign(key, text, signed.form), signatureBytes(signed.sig))) {
     throw refused('bad_signature', 'sig', `is not ${key}'s over the ${signed.form === 'offchain' ? 'off-chain message (v 3) that holds the ' : ''}text of this intent`);
   }
   return textId(text);

@@ -1,6 +1,8 @@
+import { amendmentFields, decodeAmendment } from '../amendment.js';
 import { compareBytes, hashFromBytes, keyBytes } from '../bytes.js';
 import { CborFault, Link, encodeCbor } from '../cbor.js';
 import { linkCid, parseCid } from '../cid.js';
+import type { Amendment } from '../networkfile.js';
 import { readRecord } from '../record.js';
 import type { Hash } from '../types.js';
 
@@ -23,6 +25,8 @@ export interface BatchRoot {
   readonly previous?: string | undefined;
   /** Strictly ascending by the CID's bytes. */
   readonly bundles: readonly TakenBundle[];
+  /** What an adopting height changes. Such a root has no bundles. */
+  readonly amendment?: Amendment;
 }
 
 /** The canonical dag-cbor of a batch root. */
@@ -33,6 +37,7 @@ export function encodeBatchRoot(root: BatchRoot): Uint8Array {
     height: root.height,
     previous: root.previous === undefined ? null : new Link(parseCid(root.previous)),
     bundles: root.bundles.map((b) => ({ bundle: new Link(parseCid(b.bundle)), taken: bitmap(b.taken) })),
+    amendment: root.amendment && amendmentFields(root.amendment),
   });
 }
 
@@ -64,7 +69,13 @@ export function decodeBatchRoot(block: Uint8Array): BatchRoot {
       last = cid;
       return { bundle, taken };
     });
-    return { network, height, previous: previous === null ? undefined : linkCid(previous), bundles };
+    const root = { network, height, previous: previous === null ? undefined : linkCid(previous), bundles };
+
+    const amendment = r.optional('amendment');
+    if (amendment !== undefined && bundles.length > 0) {
+      throw new CborFault('a root with an amendment takes no intents');
+    }
+    return amendment === undefined ? root : { ...root, amendment: decodeAmendment(amendment) };
   });
 }
 

@@ -1,15 +1,18 @@
+import { isLaterAmendment } from '../amendment.js';
 import { compareBytes } from '../bytes.js';
 import { CborReader } from '../cbor.js';
 import { decodeCertificate } from '../certificate.js';
 import type { Certificate } from '../certificate.js';
 import { parseCid } from '../cid.js';
+import { PARADOX_ERROR__INTENT__INVALID } from '../codes.js';
+import { isParadoxError } from '../errors.js';
 import { decodeHeader } from '../header.js';
 import type { Header } from '../header.js';
 import { intentId } from '../intent/text.js';
 import { verifyIntent } from '../intent/verify.js';
 import { decodeIntentList, encodeIntent, maxListBytes } from '../intent/wire.js';
-import { decodeBatchRoot } from '../ledger/batch.js';
-import type { TakenBundle } from '../ledger/batch.js';
+import { decodeBatchRoot, maxBatchRootBytes } from '../ledger/batch.js';
+import type { BatchRoot, TakenBundle } from '../ledger/batch.js';
 import { networkOf } from '../network.js';
 import type { NetworkFile } from '../network.js';
 import type { IntentId, Network, SignedIntent } from '../types.js';
@@ -26,8 +29,19 @@ export const reading: ProofProgress = { checked: 0, intents: 0 };
 // The highest `v` of an intent that this release reads.
 const newestVersion = 3;
 
-/** A LaterFormat is the error for an intent that only a later release can read. */
+/** A LaterFormat is the error for what only a later release can read. */
 export class LaterFormat extends Error {}
+
+/** The reason why an intent of a later format cannot be checked. */
+export const laterFormat = 'it has an intent of a later format, which only an upgrade can read';
+
+/** Returns why a check cannot go on, if its error may only mean that the client or its network file is out of date. */
+export function outdatedBy(error: unknown): string | undefined {
+  if (isParadoxError(error, PARADOX_ERROR__INTENT__INVALID) && error.context.code === 'unknown_mint') {
+    return `the mint ${error.context.detail}`;
+  }
+  return error instanceof LaterFormat ? error.message : undefined;
+}
 
 /** Reports whether the `v` of an intent is that of a later format. */
 export const isLaterVersion = (v: unknown): boolean => (typeof v === 'bigint' || Number.isInteger(v)) && Number(v) > newestVersion;
@@ -53,8 +67,24 @@ function readBundle(block: Uint8Array): SignedIntent[] {
   try {
     return decodeIntentList(block);
   } catch (error) {
-    throw block.length <= maxListBytes && hasLaterFormat(block) ? new LaterFormat() : error;
+    throw block.length <= maxListBytes && hasLaterFormat(block) ? new LaterFormat(laterFormat) : error;
   }
+}
+
+function hasLaterRules(root: Uint8Array): boolean {
+  try {
+    const fields = new CborReader(root).value();
+    return fields instanceof Map && isLaterAmendment(fields.get('amendment'));
+  } catch {
+    return false; // The caller has the error of a malformed root.
+  }
+}
+
+function readRoot(block: Uint8Array): BatchRoot {
+  if (block.length <= maxBatchRootBytes && hasLaterRules(block)) {
+    throw new LaterFormat('it adopts rules of a later release, which only an upgrade can read');
+  }
+  return decodeBatchRoot(block);
 }
 
 /** Reads a bundle and gives the intents that the batch takes from it, by their ids. */
@@ -83,7 +113,7 @@ export function* verifyBatch(file: NetworkFile, car: Car): Generator<ProofProgre
   if (block === undefined) {
     throw new Error(`the root block ${car.root} is missing`);
   }
-  const root = decodeBatchRoot(block);
+  const root = readRoot(block);
   if (root.network !== network.hash) {
     throw new Error(`it is of network ${root.network}`);
   }
@@ -99,7 +129,8 @@ export function* verifyBatch(file: NetworkFile, car: Car): Generator<ProofProgre
       size += encodeIntent(signed).length;
     }
     if (all.size > file.params.max_intents || size > file.params.max_batch_bytes) {
-      throw new Error(`it has more than ${file.params.max_intents} intents or ${file.params.max_batch_bytes} bytes`);
+      const cause = `it has more than ${file.params.max_intents} intents or ${file.params.max_batch_bytes} bytes`;
+      throw new Error(`${cause}; \`paradox network update\` gets raised limits`);
     }
     yield reading;
   }

@@ -16,7 +16,7 @@ import type { NetworkFile } from '../network.js';
 import { parseReceipt, verifyReceipt } from '../receipt.js';
 import type { Receipt } from '../receipt.js';
 import type { Hash, IntentId, Member } from '../types.js';
-import { LaterFormat, findDecision, isLaterVersion, reading, verifyBatch } from './archive.js';
+import { findDecision, isLaterVersion, laterFormat, outdatedBy, reading, verifyBatch } from './archive.js';
 import type { Decision, ProofProgress } from './archive.js';
 import { readCar } from './car.js';
 
@@ -56,8 +56,6 @@ export interface ProofReport {
 function unreadable(detail: string): Error {
   return new ParadoxError(PARADOX_ERROR__PROOF__UNREADABLE, { detail });
 }
-
-const laterFormat = 'it has an intent of a later format, which only an upgrade can read';
 
 /** What an error tells, without its number: for a message that quotes it. */
 function reasonOf(error: unknown): string {
@@ -147,7 +145,8 @@ function provenText(file: NetworkFile, id: IntentId, value: unknown): string {
     actual = verifyIntent(network, signed);
     text = intentText(network, signed);
   } catch (cause) {
-    throw invalid('the intent beside the receipt', cause);
+    const outdated = outdatedBy(cause);
+    throw outdated === undefined ? invalid('the intent beside the receipt', cause) : unreadable(outdated);
   }
   if (actual !== id) {
     throw invalid(`the intent beside the receipt is another one: ${actual}`);
@@ -201,7 +200,8 @@ function* verifyArchive(file: NetworkFile, data: Uint8Array): Generator<ProofPro
   try {
     batch = yield* verifyBatch(file, car);
   } catch (cause) {
-    if (!(cause instanceof LaterFormat)) {
+    const outdated = outdatedBy(cause);
+    if (outdated === undefined) {
       throw invalid('the batch does not hold', cause);
     }
 
@@ -210,7 +210,7 @@ function* verifyArchive(file: NetworkFile, data: Uint8Array): Generator<ProofPro
     if (decision !== undefined) {
       decided(file, decision);
     }
-    throw unreadable(laterFormat);
+    throw unreadable(outdated);
   }
 
   const whole = `the batch is whole: ${batch.intents} ${batch.intents === 1 ? 'intent' : 'intents'}, with valid signatures`;
