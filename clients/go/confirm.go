@@ -38,7 +38,7 @@ func (s *IntentStatus) confirmedSlice(
 	f *network.File, k *committees, least ledger.Committee, now time.Time,
 ) (*ledger.Confirmation, *ledger.Slice, error) {
 	s = s.Latest()
-	if err := s.CheckReadable(); err != nil {
+	if err := s.CheckReadableBy(f.Intents()); err != nil {
 		return nil, nil, err
 	}
 

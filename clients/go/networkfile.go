@@ -15,22 +15,33 @@ func (c *Client) rememberFile(n *intent.Network) {
 	}
 
 	if f, ok := n.File.(*network.File); ok {
-		c.files.LoadOrStore(n.Hash, f)
+		c.files.Store(n.Hash, f)
 	}
 }
 
-// fileOf returns the network file with a hash, or nil. Any node can supply it, since the hash covers all of it.
+// fileOf returns a network file with a hash, or nil. Any node can supply it, so its amendments may be missing or false.
 func (c *Client) fileOf(ctx context.Context, hash intent.Hash) *network.File {
-	if known, ok := c.files.Load(hash); ok {
-		return known.(*network.File)
+	return c.findFile(ctx, hash, func(f *network.File) bool { return f.Hash() == hash })
+}
+
+// fileFor returns a network file that gives an intent its true id, or nil.
+func (c *Client) fileFor(ctx context.Context, s *intent.Signed) *network.File {
+	return c.findFile(ctx, s.Network, func(f *network.File) bool { return givesText(f, s) })
+}
+
+// findFile returns a file that fits, or nil. It asks the nodes only if the client has none.
+func (c *Client) findFile(ctx context.Context, hash intent.Hash, fits func(*network.File) bool) *network.File {
+	known, _ := c.files.Load(hash)
+	if f, ok := known.(*network.File); ok && fits(f) {
+		return f
 	}
 
-	if peers, ok := c.http.Transport.(PeerTransport); ok && peers.Network().Hash() == hash {
+	if peers, ok := c.http.Transport.(PeerTransport); ok && fits(peers.Network()) {
 		c.files.Store(hash, peers.Network())
 		return peers.Network()
 	}
 
-	return c.fetchFile(ctx, func(f *network.File) bool { return f.Hash() == hash })
+	return c.fetchFile(ctx, fits)
 }
 
 // fileOfStatus returns the network file that the id of a status covers, or nil.
@@ -74,12 +85,12 @@ func (c *Client) networkOf(ctx context.Context, s *intent.Signed) *intent.Networ
 
 // findNetwork is networkOf, with the error of its last request.
 func (c *Client) findNetwork(ctx context.Context, s *intent.Signed) (*intent.Network, error) {
-	if f := c.fileOf(ctx, s.Network); f != nil {
+	if f := c.fileFor(ctx, s); f != nil {
 		return f.Intents(), nil
 	}
 
 	n, err := get[intent.Network](ctx, c, "/api/network")
-	if err != nil || s.Verify(n) != nil {
+	if err != nil || s.Verify(cofactored(n)) != nil {
 		return nil, err
 	}
 

@@ -183,12 +183,16 @@ func (c *Client) withReceipt(ctx context.Context, check goalCheck) goalCheck {
 
 // signedIntent returns the intent of a status, if it has the status's id and a valid signature.
 func (s *IntentStatus) signedIntent(n *intent.Network) (*intent.Signed, error) {
+	if err := s.CheckReadableBy(n); err != nil {
+		return nil, err
+	}
+
 	signed, err := intent.ParseJSON(s.Intent, n)
 	if err != nil {
 		return nil, s.unproven(err)
 	}
 
-	if got, err := signed.ID(n); err != nil || got != s.Latest().ID || signed.Verify(n) != nil {
+	if got, err := signed.ID(n); err != nil || got != s.Latest().ID || signed.Verify(cofactored(n)) != nil {
 		return nil, s.unproven(errors.New("the answer has another intent, or a false signature"))
 	}
 

@@ -52,16 +52,16 @@ func (o *Outbox) readOpen() ([]*record, damage, error) {
 
 // endByKeptReceipts ends the references whose valid receipts a wait has kept since their last calls. It returns the others.
 func (c *call) endByKeptReceipts(ctx context.Context, records []*record) (open []*record) {
-	files := map[intent.Hash]*network.File{}
+	files := map[mintUse]*network.File{}
 
 	for _, r := range records {
 		if c.hasNewReceipt(r) {
-			hash := r.last().Network
-			if _, isAsked := files[hash]; !isAsked {
-				files[hash] = c.node.fileOf(ctx, hash)
+			use := mintUseOf(&r.last().Intent)
+			if _, isAsked := files[use]; !isAsked {
+				files[use] = c.node.fileFor(ctx, r.last())
 			}
 
-			if files[hash] != nil && c.hasValidReceipt(ctx, files[hash], r) {
+			if files[use] != nil && c.hasValidReceipt(ctx, files[use], r) {
 				c.end(r, Settled)
 				continue
 			}

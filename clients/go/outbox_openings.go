@@ -112,7 +112,7 @@ func (o *Outbox) findEqualOpening(draft *intent.Intent) (newest *record, hasFail
 // hasRun reports whether an opening that its caller takes for done needs no further care: a node has it, a quorum has
 // certified the user of its nonce, or the node has deleted the heights that would show it.
 func (c *call) hasRun(ctx context.Context, r *record) bool {
-	f := c.node.fileOf(ctx, r.last().Network)
+	f := c.node.fileFor(ctx, r.last())
 	if f == nil {
 		return true
 	}

@@ -147,18 +147,18 @@ func (c *call) storeResumed(r *record, stage outboxstate.Stage) error {
 
 // lookUpAll adds what the node says of the attempts of some records, without sending them.
 func (c *call) lookUpAll(ctx context.Context, records []*record, answers map[*record][]Result) error {
-	networks := map[intent.Hash]*intent.Network{}
+	networks := map[mintUse]*intent.Network{}
 
 	for _, r := range records {
-		hash := r.last().Network
-		if _, isAsked := networks[hash]; !isAsked {
-			networks[hash] = c.node.networkOf(ctx, r.last())
+		use := mintUseOf(&r.last().Intent)
+		if _, isAsked := networks[use]; !isAsked {
+			networks[use] = c.node.networkOf(ctx, r.last())
 		}
 
 		var results []Result
 
 		for _, s := range r.newestFirst() {
-			result, err := c.lookUp(ctx, computedID(networks[hash], s))
+			result, err := c.lookUp(ctx, computedID(networks[use], s))
 			if err != nil {
 				return err
 			}

@@ -57,12 +57,13 @@ func (c *Client) Prove(ctx context.Context, n *intent.Network, ids []intent.ID) 
 
 // proveResults gives the results of a list their true ids, and makes those pending whose states lack a receipt.
 func (c *Client) proveResults(ctx context.Context, list []*intent.Signed, results []Result) {
-	byNetwork := map[intent.Hash][]int{}
+	byMints := map[mintUse][]int{}
 	for k, s := range list {
-		byNetwork[s.Network] = append(byNetwork[s.Network], k)
+		use := mintUseOf(&s.Intent)
+		byMints[use] = append(byMints[use], k)
 	}
 
-	for _, places := range byNetwork {
+	for _, places := range byMints {
 		n := c.networkOf(ctx, list[places[0]])
 		claims := map[int]intent.ID{}
 

@@ -166,7 +166,7 @@ func (o *Outbox) resultOfOffer(ctx context.Context, ask *intent.Signed, r Result
 		return r, false
 	}
 
-	f := o.node.fileOf(ctx, ask.Network)
+	f := o.node.fileFor(ctx, ask)
 	if f == nil {
 		return r, false
 	}

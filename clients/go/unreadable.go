@@ -8,8 +8,8 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 )
 
-// ErrUnreadable means that a node shows an intent in a later format than this release knows. The node need not be at
-// fault, and nothing about the intent is proven.
+// ErrUnreadable means that a node shows an intent in a later format than this release knows, or in a mint that
+// the network file lacks. The node need not be at fault, and nothing about the intent is proven.
 var ErrUnreadable = errors.New("the intent has a later format than this client can read; upgrade the client")
 
 // newestVersion is the highest v of an intent that this release reads.

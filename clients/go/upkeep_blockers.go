@@ -46,12 +46,12 @@ func (o *Owner) verifiedAsks(ctx context.Context, filter url.Values) (asks []*in
 		}
 
 		for _, listed := range page.Asks {
-			if status := (IntentStatus{ID: listed.ID, Intent: listed.Intent}); status.CheckReadable() != nil {
+			if status := (IntentStatus{ID: listed.ID, Intent: listed.Intent}); status.CheckReadableBy(n) != nil {
 				continue
 			}
 
 			ask, err := intent.ParseJSON(listed.Intent, n)
-			if err != nil || ask.Kind != intent.Ask || ask.Verify(n) != nil {
+			if err != nil || ask.Kind != intent.Ask || ask.Verify(cofactored(n)) != nil {
 				return nil, fmt.Errorf("%w: %s is not a signed ask", ErrUnproven, listed.ID)
 			}
 

@@ -25,7 +25,7 @@ func (s *IntentStatus) receipt(
 	f *network.File, k *committees, least ledger.Committee,
 ) (*ledger.Receipt, *ledger.Header, error) {
 	s = s.Latest()
-	if err := s.CheckReadable(); err != nil {
+	if err := s.CheckReadableBy(f.Intents()); err != nil {
 		return nil, nil, err
 	}
 	if s.Accepted == nil || len(s.Accepted.Proof) == 0 {

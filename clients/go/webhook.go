@@ -41,6 +41,8 @@ type WebhookEvent struct {
 	Height uint64
 	// Payments are those to the wallet. What it has paid, sold or earned as fees is left out.
 	Payments []WebhookPayment
+	// Unreadable has further payments, in mints that the network file lacks. `paradox network update` gets those.
+	Unreadable []intent.ID
 }
 
 // A WebhookPayment is a payment in a [WebhookEvent].
@@ -128,7 +130,8 @@ func parseWebhook(n *intent.Network, body []byte) (*WebhookEvent, error) {
 			return nil, fmt.Errorf("the payment %s lacks its payer, mint or amount", i.ID)
 		}
 		if _, ok := n.MintOf(*i.Mint); !ok {
-			return nil, fmt.Errorf("%s is not a mint of %s", i.Mint, n.Name)
+			e.Unreadable = append(e.Unreadable, i.ID)
+			continue
 		}
 
 		e.Payments = append(e.Payments, WebhookPayment{

@@ -19,6 +19,7 @@ type webhookCall struct {
 	Secret          *string
 	Headers         map[string]string
 	Payments        int
+	Unreadable      int
 }
 
 type webhookCalls struct {
@@ -57,6 +58,8 @@ func TestWebhookCalls(t *testing.T) {
 			e, err := read(c)
 			if err != nil || e.Type != c.Type || len(e.Payments) != c.Payments || c.Payments > 0 && e.Payments[0] != want {
 				t.Errorf("%s: got %+v, %v, want %s with %d of %+v", c.Why, e, err, c.Type, c.Payments, want)
+			} else if len(e.Unreadable) != c.Unreadable {
+				t.Errorf("%s: got the unreadable payments %v, want %d", c.Why, e.Unreadable, c.Unreadable)
 			}
 		}
 		for _, c := range v.Invalid {

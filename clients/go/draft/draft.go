@@ -33,7 +33,8 @@ func Mint(n *intent.Network, text string) (intent.Mint, error) {
 		}
 		symbols = append(symbols, m.Symbol)
 	}
-	return intent.Mint{}, invalid("%q is not a mint of %s; it has %s", text, n.Name, strings.Join(symbols, ", "))
+	return intent.Mint{}, invalid("%q is not a mint of %s; it has %s; `paradox network update` gets added mints",
+		text, n.Name, strings.Join(symbols, ", "))
 }
 
 // Amount converts an amount in a mint's own unit, such as 1.5, to base units. It never rounds.

@@ -344,6 +344,10 @@ func (dr *Drafter) draftOpen(ctx context.Context, m *wire.VaultMove, owner inten
 func (dr *Drafter) draftDeposit(
 	ctx context.Context, m *wire.VaultMove, number uint32, open bool,
 ) (*wire.VaultDraft, error) {
+	if err := dr.checkDecimals(ctx, m.Mint); err != nil {
+		return nil, err
+	}
+
 	tokens, err := dr.wallets.TokenBalance(ctx, solana.PublicKey(m.Wallet), m.Mint)
 	if err != nil {
 		return nil, dr.chainError(err)
