@@ -13,6 +13,7 @@ import (
 // sendAndWait sends a draft without a reference a minute after the last, and waits for it for a while.
 func (p *payer) sendAndWait(draft func() intent.Intent) {
 	time.Sleep(time.Minute) // The time is virtual.
+
 	p.now = time.Now()
 
 	if sent := p.send(p.unnamed(draft())); sent.State == Pending && p.states[*sent.ID] != Pending {
@@ -101,7 +102,9 @@ func TestAnEqualOpeningIsANewOneOnlyAfterASuccess(t *testing.T) {
 		p.restart()
 
 		got := open(p)
-		if isNew := got.Signed.Nonce != first.Signed.Nonce; isNew != c.wantNew || got.Resumed == isNew || got.Err != nil {
+		isNew := got.Signed.Nonce != first.Signed.Nonce
+
+		if isNew != c.wantNew || got.Resumed == isNew || got.Err != nil {
 			t.Errorf("%s: got %+v, want a new opening: %t", name, got, c.wantNew)
 		}
 
