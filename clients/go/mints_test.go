@@ -52,7 +52,8 @@ func TestAPaymentInAnAddedMintIsNeitherProvenNorUnpaid(t *testing.T) {
 	_, signed := p.status(id).signedIntent(founders.Intents())
 
 	for call, err := range map[string]error{"finding": found, "proving": proven, "reading": signed} {
-		if !errors.Is(err, ErrUnreadable) || errors.Is(err, ErrUnproven) || !strings.Contains(fmt.Sprint(err), "update") {
+		hasRemedy := strings.Contains(fmt.Sprint(err), "paradox network update")
+		if !errors.Is(err, ErrUnreadable) || errors.Is(err, ErrUnproven) || !hasRemedy {
 			t.Errorf("%s it: got %v, want it unreadable, with the remedy", call, err)
 		}
 	}

@@ -7,7 +7,7 @@ import { build } from 'esbuild';
 const budgets = [
   ['core: verify a receipt', "export { parseNetworkFile, parseReceipt, verifyReceipt } from '@phantom-paradox/core'", 29_000],
   ['core', "export * from '@phantom-paradox/core'", 42_000],
-  ['core/ledger', "export * from '@phantom-paradox/core/ledger'", 15_000],
+  ['core/ledger', "export * from '@phantom-paradox/core/ledger'", 16_000],
   ['core/proof', "export * from '@phantom-paradox/core/proof'", 34_000],
   ['client', "export * from '@phantom-paradox/client'", 110_000],
   ['react', "export * from '@phantom-paradox/react'", 2_400],

@@ -50,7 +50,8 @@ class WebhookEvent:
 
     `id` is the same in each repetition. `type` is wallet.settled, wallet.confirmed, wallet.voided, or one of a newer
     node, which has no payments. `payments` are those to the wallet, without what it has paid, sold or earned as fees.
-    `unreadable` has the ids of further payments, in mints that the network file lacks; `paradox network update` adds those.
+    `unreadable` has the ids of further payments, in mints that the network file lacks.
+    `paradox network update` gets those.
     """
 
     id: str

@@ -5,13 +5,12 @@ import re
 import unittest
 from typing import Any
 
-from test_committees import CASES, FILE, V
-from test_vectors import load
-
 from paradox import Client, Keypair, Outbox, TransactionError, UnreadableError, Vault, parse_network
 from paradox.errors import EncodingError, IntentError
 from paradox.intent import Mint
 from paradox.network import NetworkFile
+from test_committees import CASES, FILE, V
+from test_vectors import load
 
 VECTORS = load("docs/spec/vectors/amendments.json")
 ADDED = VECTORS["adoptions"][1]["amendment"]["mint"]

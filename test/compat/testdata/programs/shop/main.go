@@ -39,7 +39,8 @@ func main() {
 			mint = must(draft.Mint(file.Intents(), "TUSD"))
 		}
 
-		p, err := node.FindPayment(ctx, file, &client.Request{To: job.To, Mint: mint.Mint, Amount: 1, Reference: reference})
+		request := &client.Request{To: job.To, Mint: mint.Mint, Amount: 1, Reference: reference}
+		p, err := node.FindPayment(ctx, file, request)
 		seen = append(seen, outcome(map[bool]string{true: "paid", false: "unpaid"}[p != nil], err))
 	}
 
