@@ -65,7 +65,7 @@ var messages = {
   1006: "reading {what}: it is not canonical dag-cbor of the wanted shape: {detail}",
   1007: '"{text}" is not the CID of a batch or bundle; CIDv1, dag-cbor, sha2-256 in base32 is wanted',
   1100: "network file: {field} {problem}; {remedy}",
-  1101: '"{mint}" is not a mint of {network}; it has {known}',
+  1101: '"{mint}" is not a mint of {network}; it has {known}; `paradox network update` gets added mints',
   1200: "the intent is invalid: {code}: {field}: {detail}",
   1201: '"{amount}" is not an amount: {detail}',
   1202: "the {kind} cannot live {seconds} s; 1 to {longest} s are allowed",
@@ -104,7 +104,7 @@ var messages = {
   2021: "the webhook call is not valid: {detail}",
   2022: "the payment {id} cannot be refunded: {detail}",
   2030: "the node {node} lacks heights before {first}: {detail}",
-  2031: "the node {node} shows the intent {id} in version {version}, which this client cannot read; upgrade the client",
+  2031: "the node {node} shows the intent {id} in {detail}",
   2040: "the transaction {signature} expired before it landed, and nothing was moved; try again, and sign within 30 seconds",
   2050: "the bid or the lot cannot be used: {detail}",
   2060: "the wallet {wallet} cannot pay: {detail}",
@@ -2932,11 +2932,11 @@ function holdsStrictly(publicKey, message, signature) {
   const expected = ed25519.Point.BASE.multiplyUnsafe(s).subtract(a.multiplyUnsafe(k));
   return compareBytes(expected.toBytes(), r) === 0 && !expected.isSmallOrder();
 }
-function verifyIntentSignature(network, key, message, signature) {
+function verifyIntentSignature(key, message, signature) {
   if (verifySignature(key, message, signature)) {
     return true;
   }
-  if (network.cofactored !== true || signature.length !== 64 || decodePoint(signature.subarray(0, 32))?.isSmallOrder()) {
+  if (signature.length !== 64 || decodePoint(signature.subarray(0, 32))?.isSmallOrder()) {
     return false;
   }
   return ed25519.verify(signature, message, keyBytes(key), { zip215: false });
@@ -3127,6 +3127,296 @@ function decodeUtf8(bytes) {
     throw new CborFault("has a text that is not UTF-8");
   }
 }
+
+// packages/core/dist/networkfile.js
+var paramBounds = {
+  min_intents: [1, 1e5],
+  max_intents: [1, 1e5],
+  max_batch_bytes: [4 << 10, 32 << 20],
+  tick_ms: [1, 36e5],
+  max_wait_ms: [1, 36e5],
+  bundle_age_ms: [0, 36e5],
+  view_timeout_ms: [1, 36e5],
+  view_timeout_max_ms: [1, 36e5],
+  takeover_delay_ms: [1, 36e5],
+  cut_margin_slots: [0, 1e3],
+  max_wallets: [2, 6e4],
+  max_items: [1, 1 << 20]
+};
+var amendedLimits = ["max_intents", "max_batch_bytes", "max_wallets", "max_items", "settler_bps"];
+
+// packages/core/dist/intent/fields.js
+var wireFields = [
+  "v",
+  "to",
+  "ask",
+  "fee",
+  "sig",
+  "from",
+  "item",
+  "kind",
+  "memo",
+  "mint",
+  "nonce",
+  "amount",
+  "signer",
+  "actions",
+  "created",
+  "expires",
+  "network",
+  "quantity",
+  "max_volume"
+];
+var textFields = [
+  "network",
+  "kind",
+  "from",
+  "signer",
+  "to",
+  "mint",
+  "amount",
+  "fee",
+  "item",
+  "quantity",
+  "ask",
+  "max_volume",
+  "actions",
+  "nonce",
+  "created",
+  "expires",
+  "memo"
+];
+var maxInteger = (1n << 63n) - 1n;
+function refused(code, field2, detail) {
+  return new ParadoxError(PARADOX_ERROR__INTENT__INVALID, { code, field: field2, detail });
+}
+function malformed(field2, detail) {
+  return refused("bad_encoding", field2, detail);
+}
+var common = ["v", "sig", "from", "kind", "nonce", "created", "expires", "network"];
+var kinds = {
+  pay: { must: ["to", "mint", "amount"], may: ["signer", "fee", "memo"] },
+  ask: { must: ["mint", "amount", "item"], may: ["to", "quantity", "memo"] },
+  buy: { must: ["mint", "amount", "ask"], may: ["signer", "fee"] },
+  cancel: { must: [], may: ["signer"] },
+  session: { must: ["to", "mint", "max_volume", "actions"], may: [] },
+  revoke: { must: ["to"], may: [] },
+  issue: { must: ["to", "item"], may: [] }
+};
+function isFungible(item) {
+  return item !== void 0 && item !== "" && !item.includes("/");
+}
+function presentFields(i) {
+  const have = new Set(common);
+  for (const f of kindFields(i.kind)?.must ?? []) {
+    if (f === "amount" || f === "max_volume") {
+      have.add(f);
+    }
+  }
+  const put = (f, value) => {
+    if (value !== void 0 && value !== "" && value !== 0n) {
+      have.add(f);
+    }
+  };
+  put("to", i.to);
+  put("ask", i.ask);
+  put("fee", i.fee);
+  put("item", i.item);
+  put("memo", i.memo);
+  put("mint", i.mint);
+  put("amount", i.amount);
+  put("signer", i.signer);
+  put("actions", i.actions?.length ? i.actions : void 0);
+  put("quantity", i.quantity);
+  put("max_volume", i.maxVolume);
+  if (i.kind === "ask" && isFungible(i.item)) {
+    have.add("quantity");
+  }
+  return have;
+}
+function kindFields(kind) {
+  return Object.hasOwn(kinds, kind) ? kinds[kind] : void 0;
+}
+function checkFields(kind, have, item) {
+  const of = kindFields(kind);
+  if (of === void 0) {
+    throw malformed("kind", "is none of pay, ask, buy, cancel, session, revoke, issue");
+  }
+  const must = /* @__PURE__ */ new Set([...common, ...of.must]);
+  const missing = wireFields.find((f) => must.has(f) && !have.has(f));
+  if (missing !== void 0) {
+    throw malformed(missing, `is missing; every ${kind} must have it`);
+  }
+  const foreign = wireFields.find((f) => have.has(f) && !must.has(f) && !of.may.includes(f));
+  if (foreign !== void 0) {
+    throw malformed(foreign, `is not a field of any ${kind}; leave it out`);
+  }
+  if (kind !== "ask") {
+    return;
+  }
+  if (isFungible(item) && !have.has("quantity")) {
+    throw malformed("quantity", "is missing; an ask for a mint must have it");
+  }
+  if (!isFungible(item) && have.has("quantity")) {
+    throw malformed("quantity", "is not a field of an ask for an item; leave it out");
+  }
+}
+
+// packages/core/dist/record.js
+var RecordReader = class _RecordReader {
+  fields;
+  constructor(value) {
+    if (!(value instanceof Map)) {
+      throw new CborFault("must be a map");
+    }
+    this.fields = new Map(value);
+  }
+  optional(name) {
+    const value = this.fields.get(name);
+    this.fields.delete(name);
+    return value;
+  }
+  take(name) {
+    const value = this.optional(name);
+    if (value === void 0) {
+      throw new CborFault(`${name} is missing`);
+    }
+    return value;
+  }
+  uint(name, most) {
+    const value = this.take(name);
+    if (typeof value !== "bigint" || value > BigInt(most)) {
+      throw new CborFault(`${name} must be an integer of at most ${most}`);
+    }
+    return Number(value);
+  }
+  u32(name) {
+    return this.uint(name, 4294967295);
+  }
+  /** Takes an integer of at most 2^63−1. */
+  integer(name) {
+    const value = this.take(name);
+    if (typeof value !== "bigint" || value > maxInteger) {
+      throw new CborFault(`${name} must be an integer of at most 2^63-1`);
+    }
+    return value;
+  }
+  positive(name) {
+    const value = this.integer(name);
+    if (value === 0n) {
+      throw new CborFault(`${name} must be at least 1`);
+    }
+    return value;
+  }
+  bytesUpTo(name, most) {
+    const value = this.take(name);
+    if (!(value instanceof Uint8Array) || value.length > most) {
+      throw new CborFault(`${name} must be at most ${most} bytes`);
+    }
+    return value;
+  }
+  bytes(name, size) {
+    const value = this.bytesUpTo(name, size);
+    if (value.length !== size) {
+      throw new CborFault(`${name} must be ${size} bytes`);
+    }
+    return value;
+  }
+  text(name, longest) {
+    const value = this.take(name);
+    if (typeof value !== "string" || utf8Bytes(value).length > longest) {
+      throw new CborFault(`${name} must be text of at most ${longest} bytes`);
+    }
+    return value;
+  }
+  list(name) {
+    const value = this.take(name);
+    if (!Array.isArray(value)) {
+      throw new CborFault(`${name} must be a list`);
+    }
+    return value;
+  }
+  nested(name, value) {
+    if (!(value instanceof Map)) {
+      throw new CborFault(`${name} must hold maps`);
+    }
+    return new _RecordReader(value);
+  }
+  version() {
+    if (this.take("v") !== 1n) {
+      throw new CborFault("v must be 1");
+    }
+  }
+  end() {
+    const [unknown] = this.fields.keys();
+    if (unknown !== void 0) {
+      throw new CborFault(`${unknown} is not a field`);
+    }
+  }
+};
+function readRecord(what, bytes, longest, read) {
+  try {
+    if (bytes.length > longest) {
+      throw new CborFault(`it has ${bytes.length} bytes, at most ${longest} are allowed`);
+    }
+    const reader = new CborReader(bytes);
+    const record = new RecordReader(reader.value());
+    if (!reader.done) {
+      throw new CborFault("bytes follow it");
+    }
+    const out = read(record);
+    record.end();
+    return out;
+  } catch (error) {
+    throw error instanceof CborFault ? new ParadoxError(PARADOX_ERROR__ENCODING__INVALID_CBOR, { what, detail: error.message }) : error;
+  }
+}
+
+// packages/core/dist/amendment.js
+var numbers = ["version", ...amendedLimits];
+var newestVersion = 3;
+function mintFields({ mint, symbol, decimals, token2022, accepts }) {
+  return { mint: keyBytes(mint), symbol, decimals, token_2022: token2022 && 1, accepts };
+}
+function amendmentFields({ mint, ...rest }) {
+  return { ...rest, mint: mint && mintFields(mint) };
+}
+function isLaterAmendment(value) {
+  if (!(value instanceof Map)) {
+    return false;
+  }
+  const known = ["mint", ...numbers];
+  return [...value.keys()].some((key) => !known.includes(key)) || Number(value.get("version")) > newestVersion;
+}
+function decodeAmendment(value) {
+  if (isLaterAmendment(value)) {
+    throw new CborFault("the network has adopted rules of a later release; upgrade the client");
+  }
+  const r = new RecordReader(value);
+  const present = numbers.filter((name) => value.has(name));
+  const mint = r.optional("mint");
+  if (mint === void 0 && present.length === 0) {
+    throw new CborFault("the amendment changes nothing");
+  }
+  const raised = Object.fromEntries(present.map((name) => [name, Number(r.positive(name))]));
+  return { ...raised, ...mint !== void 0 && { mint: decodeMint(r.nested("mint", mint)) } };
+}
+function decodeMint(r) {
+  const mint = keyFromBytes(r.bytes("mint", 32));
+  const symbol = r.text("symbol", 10);
+  const decimals = r.uint("decimals", 255);
+  const program = r.optional("token_2022");
+  const accepts = r.optional("accepts");
+  r.end();
+  if (program !== void 0 && program !== 1n) {
+    throw new CborFault("token_2022 must be 1");
+  }
+  if (accepts !== void 0 && !isNames(accepts)) {
+    throw new CborFault("accepts must be a list of names");
+  }
+  return { mint, symbol, decimals, ...program && { token2022: true }, ...accepts && { accepts } };
+}
+var isNames = (value) => Array.isArray(value) && value.length > 0 && value.every((name) => typeof name === "string");
 
 // packages/core/dist/founding.js
 function foundingMarks(f) {
@@ -3337,25 +3627,14 @@ function mayBeJson(bytes) {
   return !bytes.subarray(1, 4).includes(cborMap) && bytes.subarray(0, 4096).includes("{".charCodeAt(0));
 }
 
-// packages/core/dist/networkfile.js
-var paramBounds = {
-  min_intents: [1, 1e5],
-  max_intents: [1, 1e5],
-  max_batch_bytes: [4 << 10, 32 << 20],
-  tick_ms: [1, 36e5],
-  max_wait_ms: [1, 36e5],
-  bundle_age_ms: [0, 36e5],
-  view_timeout_ms: [1, 36e5],
-  view_timeout_max_ms: [1, 36e5],
-  takeover_delay_ms: [1, 36e5],
-  cut_margin_slots: [0, 1e3],
-  max_wallets: [2, 6e4],
-  max_items: [1, 1 << 20]
-};
-
 // packages/core/dist/network.js
 var maxNetworkFileBytes = 256 << 10;
 var maxMembers = 21;
+var maxMints = 64;
+var maxAmendments = 255;
+var maxAmendmentBytes = 340;
+var maxTime = 253402300799;
+var refetch = "fetch the file again from a node";
 function invalid(field2, problem2, remedy) {
   return new ParadoxError(PARADOX_ERROR__NETWORK__INVALID_FILE, { field: field2, problem: problem2, remedy });
 }
@@ -3461,8 +3740,8 @@ function readFile(s) {
     gap: s.integer("gap", 1, 1e3),
     feeBps: s.integer("fee_bps", 0, 1e4),
     maxAge: readMaxAge(new Section(s.take("max_age"), "max_age")),
-    time: s.integer("time", 1, 253402300799),
-    mints: readMints(s.list("mints", 1, 64)),
+    time: s.integer("time", 1, maxTime),
+    mints: readMints(s.list("mints", 1, maxMints)),
     params: readParams(new Section(s.take("params"), "params")),
     bootstrap: readAddresses(s, "bootstrap", /^(?=\/[\x21-\x7e]*$)(.*\/p2p\/|\/dnsaddr\/[^/]+$)/),
     rpc: readAddresses(s, "rpc", /^https?:\/\/[\x21-\x7e]*$/)
@@ -3474,8 +3753,9 @@ function readFile(s) {
       throw invalid("signatures", fault, "use the file that all founders signed");
     }
   }
+  const amendments = s.has("amendments") ? s.list("amendments", 1, maxAmendments) : [];
   s.end();
-  return file;
+  return amendments.reduce(adopt, file);
 }
 function readSignatures(list2) {
   return list2.map((value, k) => {
@@ -3547,26 +3827,54 @@ function readProgram(s) {
   }
   return { ...token2022 && { token2022 }, ...accepts.length > 0 && { accepts } };
 }
-function readMints(list2) {
-  const mints = [];
-  list2.forEach((value, k) => {
-    const s = new Section(value, `mints[${k}]`);
-    const mint = {
-      mint: s.digest("mint"),
-      symbol: s.text("symbol", /^[A-Za-z0-9]{1,10}$/, "use 1-10 of A-Z a-z 0-9"),
-      decimals: s.integer("decimals", 0, 18),
-      ...readProgram(s)
-    };
-    s.end();
-    for (const [j, other] of mints.entries()) {
-      const same = ["mint", "symbol"].find((f) => other[f] === mint[f]);
-      if (same !== void 0) {
-        throw invalid(s.name(same), `is also that of mints[${j}]`, "name each mint once");
-      }
+function withMint(mints, s) {
+  const mint = {
+    mint: s.digest("mint"),
+    symbol: s.text("symbol", /^[A-Za-z0-9]{1,10}$/, "use 1-10 of A-Z a-z 0-9"),
+    decimals: s.integer("decimals", 0, 18),
+    ...readProgram(s)
+  };
+  s.end();
+  for (const [j, other] of mints.entries()) {
+    const same = ["mint", "symbol"].find((f) => other[f] === mint[f]);
+    if (same !== void 0) {
+      throw invalid(s.name(same), `is also that of mints[${j}]`, "name each mint once");
     }
-    mints.push(mint);
-  });
-  return mints;
+  }
+  return [...mints, mint];
+}
+function readMints(list2) {
+  return list2.reduce((mints, value, k) => withMint(mints, new Section(value, `mints[${k}]`)), []);
+}
+function adopt(file, value, k) {
+  const at = `amendments[${k}]`;
+  const s = new Section(value, at);
+  const { amendments = [], founding = { version: file.version, mints: file.mints, params: file.params } } = file;
+  const last = amendments.at(-1) ?? { height: 0, time: file.time };
+  const height = s.integer("height", last.height + 1, Number.MAX_SAFE_INTEGER);
+  const time = s.integer("time", last.time, maxTime);
+  const raised = (name, now, most) => {
+    const next = s.integer(name, 0, most);
+    if (next !== 0 && next <= now) {
+      throw invalid(s.name(name), `is ${next}, and the network has ${now}`, refetch);
+    }
+    return next === 0 ? [] : [[name, next]];
+  };
+  const bounds = { ...paramBounds, settler_bps: [0, 1e4] };
+  const limits = Object.fromEntries(amendedLimits.flatMap((p) => raised(p, file.params[p] ?? 0, bounds[p][1])));
+  const version = Object.fromEntries(raised("version", file.version, 3));
+  const added = s.has("mint") ? withMint(file.mints, new Section(s.take("mint"), s.name("mint"))) : void 0;
+  s.end();
+  const amendment = { ...version, ...limits, ...added && { mint: added.at(-1) } };
+  const mints = added ?? file.mints;
+  if (Object.keys(amendment).length === 0) {
+    throw invalid(at, "changes nothing", refetch);
+  }
+  if (mints.length > maxMints || encodeCbor(amendmentFields(amendment)).length > maxAmendmentBytes) {
+    throw invalid(at, `exceeds ${maxMints} mints or ${maxAmendmentBytes} bytes`, refetch);
+  }
+  const params = { ...file.params, ...limits };
+  return { ...file, ...version, mints, params, founding, amendments: [...amendments, { height, time, ...amendment }] };
 }
 function readParams(s) {
   const params = Object.fromEntries(Object.entries(paramBounds).map(([name, [least, most]]) => [name, s.integer(name, least, most)]));
@@ -3612,12 +3920,13 @@ function quorumThreshold(members) {
   return Math.floor(2 * totalWeight(members) / 3);
 }
 function networkRest(file) {
+  const { version, mints, params } = file.founding ?? file;
   return encodeCbor({
-    v: file.version,
+    v: version,
     name: file.name,
     time: file.time,
-    mints: file.mints.map((m) => ({ mint: keyBytes(m.mint), symbol: m.symbol, decimals: m.decimals, token_2022: m.token2022 && 1, accepts: m.accepts })),
-    params: file.params,
+    mints: mints.map(mintFields),
+    params,
     cluster: keyBytes(file.cluster),
     fee_bps: file.feeBps,
     max_age: file.maxAge,
@@ -3635,127 +3944,9 @@ function networkOf(file) {
     mints: file.mints,
     feeBps: BigInt(file.feeBps),
     maxAge: { default: BigInt(file.maxAge.default), ask: BigInt(file.maxAge.ask), session: BigInt(file.maxAge.session) },
-    ...file.version === 3 && { cofactored: true },
     // A payment should outlast the delays after which the vault can void its confirmation.
     ...file.params.slice_ms !== void 0 && { lifetime: Math.min(Math.max(file.dropTime, file.withdrawDelay) + 1800, file.maxAge.default) }
   };
-}
-
-// packages/core/dist/intent/fields.js
-var wireFields = [
-  "v",
-  "to",
-  "ask",
-  "fee",
-  "sig",
-  "from",
-  "item",
-  "kind",
-  "memo",
-  "mint",
-  "nonce",
-  "amount",
-  "signer",
-  "actions",
-  "created",
-  "expires",
-  "network",
-  "quantity",
-  "max_volume"
-];
-var textFields = [
-  "network",
-  "kind",
-  "from",
-  "signer",
-  "to",
-  "mint",
-  "amount",
-  "fee",
-  "item",
-  "quantity",
-  "ask",
-  "max_volume",
-  "actions",
-  "nonce",
-  "created",
-  "expires",
-  "memo"
-];
-var maxInteger = (1n << 63n) - 1n;
-function refused(code, field2, detail) {
-  return new ParadoxError(PARADOX_ERROR__INTENT__INVALID, { code, field: field2, detail });
-}
-function malformed(field2, detail) {
-  return refused("bad_encoding", field2, detail);
-}
-var common = ["v", "sig", "from", "kind", "nonce", "created", "expires", "network"];
-var kinds = {
-  pay: { must: ["to", "mint", "amount"], may: ["signer", "fee", "memo"] },
-  ask: { must: ["mint", "amount", "item"], may: ["to", "quantity", "memo"] },
-  buy: { must: ["mint", "amount", "ask"], may: ["signer", "fee"] },
-  cancel: { must: [], may: ["signer"] },
-  session: { must: ["to", "mint", "max_volume", "actions"], may: [] },
-  revoke: { must: ["to"], may: [] },
-  issue: { must: ["to", "item"], may: [] }
-};
-function isFungible(item) {
-  return item !== void 0 && item !== "" && !item.includes("/");
-}
-function presentFields(i) {
-  const have = new Set(common);
-  for (const f of kindFields(i.kind)?.must ?? []) {
-    if (f === "amount" || f === "max_volume") {
-      have.add(f);
-    }
-  }
-  const put = (f, value) => {
-    if (value !== void 0 && value !== "" && value !== 0n) {
-      have.add(f);
-    }
-  };
-  put("to", i.to);
-  put("ask", i.ask);
-  put("fee", i.fee);
-  put("item", i.item);
-  put("memo", i.memo);
-  put("mint", i.mint);
-  put("amount", i.amount);
-  put("signer", i.signer);
-  put("actions", i.actions?.length ? i.actions : void 0);
-  put("quantity", i.quantity);
-  put("max_volume", i.maxVolume);
-  if (i.kind === "ask" && isFungible(i.item)) {
-    have.add("quantity");
-  }
-  return have;
-}
-function kindFields(kind) {
-  return Object.hasOwn(kinds, kind) ? kinds[kind] : void 0;
-}
-function checkFields(kind, have, item) {
-  const of = kindFields(kind);
-  if (of === void 0) {
-    throw malformed("kind", "is none of pay, ask, buy, cancel, session, revoke, issue");
-  }
-  const must = /* @__PURE__ */ new Set([...common, ...of.must]);
-  const missing = wireFields.find((f) => must.has(f) && !have.has(f));
-  if (missing !== void 0) {
-    throw malformed(missing, `is missing; every ${kind} must have it`);
-  }
-  const foreign = wireFields.find((f) => have.has(f) && !must.has(f) && !of.may.includes(f));
-  if (foreign !== void 0) {
-    throw malformed(foreign, `is not a field of any ${kind}; leave it out`);
-  }
-  if (kind !== "ask") {
-    return;
-  }
-  if (isFungible(item) && !have.has("quantity")) {
-    throw malformed("quantity", "is missing; an ask for a mint must have it");
-  }
-  if (!isFungible(item) && have.has("quantity")) {
-    throw malformed("quantity", "is not a field of an ask for an item; leave it out");
-  }
 }
 
 // packages/core/dist/intent/check.js
@@ -3809,7 +4000,7 @@ function checkTypes(i) {
       throw malformed(field2, "must be base58 of 32 bytes");
     }
   }
-  const numbers = [
+  const numbers2 = [
     ["amount", i.amount ?? 0n],
     ["fee", i.fee ?? 0n],
     ["quantity", i.quantity ?? 0n],
@@ -3818,7 +4009,7 @@ function checkTypes(i) {
     ["created", i.created],
     ["expires", i.expires]
   ];
-  for (const [field2, value] of numbers) {
+  for (const [field2, value] of numbers2) {
     if (typeof value !== "bigint") {
       throw malformed(field2, "must be a bigint");
     }
@@ -3876,7 +4067,7 @@ function intentMints(network, i) {
   const known = (key, field2) => {
     const mint2 = network.mints.find((m) => m.mint === key);
     if (mint2 === void 0) {
-      throw refused("unknown_mint", field2, `${key} is not in the network file`);
+      throw refused("unknown_mint", field2, `${key} is not in the network file; \`paradox network update\` gets added mints`);
     }
     return mint2;
   };
@@ -4536,7 +4727,7 @@ function verifyIntent(network, signed) {
   checkIntent(network, signed);
   const text3 = intentTextBytes(network, signed);
   const key = signingKey(signed);
-  if (!verifyIntentSignature(network, key, messageToSign(key, text3, signed.form), signatureBytes(signed.sig))) {
+  if (!verifyIntentSignature(key, messageToSign(key, text3, signed.form), signatureBytes(signed.sig))) {
     throw refused("bad_signature", "sig", `is not ${key}'s over the ${signed.form === "offchain" ? "off-chain message (v 3) that holds the " : ""}text of this intent`);
   }
   return textId(text3);
@@ -4709,116 +4900,6 @@ function linkCid(value) {
     throw new CborFault("must be a link to a dag-cbor block by its SHA-256");
   }
   return `b${encodeBase32(value.cid)}`;
-}
-
-// packages/core/dist/record.js
-var RecordReader = class _RecordReader {
-  fields;
-  constructor(value) {
-    if (!(value instanceof Map)) {
-      throw new CborFault("must be a map");
-    }
-    this.fields = new Map(value);
-  }
-  optional(name) {
-    const value = this.fields.get(name);
-    this.fields.delete(name);
-    return value;
-  }
-  take(name) {
-    const value = this.optional(name);
-    if (value === void 0) {
-      throw new CborFault(`${name} is missing`);
-    }
-    return value;
-  }
-  uint(name, most) {
-    const value = this.take(name);
-    if (typeof value !== "bigint" || value > BigInt(most)) {
-      throw new CborFault(`${name} must be an integer of at most ${most}`);
-    }
-    return Number(value);
-  }
-  u32(name) {
-    return this.uint(name, 4294967295);
-  }
-  /** Takes an integer of at most 2^63−1. */
-  integer(name) {
-    const value = this.take(name);
-    if (typeof value !== "bigint" || value > maxInteger) {
-      throw new CborFault(`${name} must be an integer of at most 2^63-1`);
-    }
-    return value;
-  }
-  positive(name) {
-    const value = this.integer(name);
-    if (value === 0n) {
-      throw new CborFault(`${name} must be at least 1`);
-    }
-    return value;
-  }
-  bytesUpTo(name, most) {
-    const value = this.take(name);
-    if (!(value instanceof Uint8Array) || value.length > most) {
-      throw new CborFault(`${name} must be at most ${most} bytes`);
-    }
-    return value;
-  }
-  bytes(name, size) {
-    const value = this.bytesUpTo(name, size);
-    if (value.length !== size) {
-      throw new CborFault(`${name} must be ${size} bytes`);
-    }
-    return value;
-  }
-  text(name, longest) {
-    const value = this.take(name);
-    if (typeof value !== "string" || utf8Bytes(value).length > longest) {
-      throw new CborFault(`${name} must be text of at most ${longest} bytes`);
-    }
-    return value;
-  }
-  list(name) {
-    const value = this.take(name);
-    if (!Array.isArray(value)) {
-      throw new CborFault(`${name} must be a list`);
-    }
-    return value;
-  }
-  nested(name, value) {
-    if (!(value instanceof Map)) {
-      throw new CborFault(`${name} must hold maps`);
-    }
-    return new _RecordReader(value);
-  }
-  version() {
-    if (this.take("v") !== 1n) {
-      throw new CborFault("v must be 1");
-    }
-  }
-  end() {
-    const [unknown] = this.fields.keys();
-    if (unknown !== void 0) {
-      throw new CborFault(`${unknown} is not a field`);
-    }
-  }
-};
-function readRecord(what, bytes, longest, read) {
-  try {
-    if (bytes.length > longest) {
-      throw new CborFault(`it has ${bytes.length} bytes, at most ${longest} are allowed`);
-    }
-    const reader = new CborReader(bytes);
-    const record = new RecordReader(reader.value());
-    if (!reader.done) {
-      throw new CborFault("bytes follow it");
-    }
-    const out = read(record);
-    record.end();
-    return out;
-  } catch (error) {
-    throw error instanceof CborFault ? new ParadoxError(PARADOX_ERROR__ENCODING__INVALID_CBOR, { what, detail: error.message }) : error;
-  }
 }
 
 // packages/core/dist/header.js
@@ -5794,14 +5875,29 @@ function abortable(promise, signal) {
 }
 
 // packages/client/dist/unreadable.js
-var newestVersion = 3;
+var newestVersion2 = 3;
 var isUnreadable = (error) => isParadoxError(error, PARADOX_ERROR__CLIENT__UNREADABLE);
-function unreadableIn(a, id) {
-  const { v: version } = Object(a.raw("intent"));
-  if (typeof version !== "number" || !Number.isInteger(version) || version <= newestVersion) {
+function lacksMint(network, value) {
+  const isAddress = typeof value === "string" && /^[1-9A-HJ-NP-Za-km-z]{32,44}$/.test(value);
+  return isAddress && !network.mints.some(({ mint }) => mint === value);
+}
+function unreadableIn(network, a, id) {
+  const shown = Object(a.raw("intent"));
+  const { v: version = 1 } = shown;
+  if (typeof version !== "number" || !Number.isInteger(version)) {
     return void 0;
   }
-  return new ParadoxError(PARADOX_ERROR__CLIENT__UNREADABLE, { node: a.node, id, version });
+  const context = { node: a.node, id, version };
+  if (version > newestVersion2) {
+    const detail2 = `version ${version}, which this client cannot read; upgrade the client`;
+    return new ParadoxError(PARADOX_ERROR__CLIENT__UNREADABLE, { ...context, detail: detail2 });
+  }
+  const mint = [shown.mint, shown.item].find((value) => lacksMint(network, value));
+  if (typeof mint !== "string" || shown.network !== `${network.name} ${network.hash}`) {
+    return void 0;
+  }
+  const detail = `the mint ${mint}, which is not in the network file; get a newer file with \`paradox network update\``;
+  return new ParadoxError(PARADOX_ERROR__CLIENT__UNREADABLE, { ...context, mint, detail });
 }
 function keepUnreadable(error) {
   if (!isUnreadable(error)) {
@@ -6230,13 +6326,11 @@ function problem(node, response, value) {
 }
 function sameNetwork(settings, a) {
   const { network } = settings;
-  const mints = (list2) => list2.map((m) => `${m.mint} ${m.symbol} ${m.decimals}`).join(", ");
   const age = a.object("max_age");
   const pairs = [
     ["name", network.name, a.text("name")],
     ["hash", network.hash, a.text("hash")],
     ["fee_bps", `${network.feeBps}`, `${a.number("fee_bps")}`],
-    ["mints", mints(network.mints), mints(a.objects("mints").map((m) => ({ mint: m.text("mint"), symbol: m.text("symbol"), decimals: m.number("decimals") })))],
     ["max_age", `${network.maxAge.default} ${network.maxAge.ask} ${network.maxAge.session}`, `${age.number("default")} ${age.number("ask")} ${age.number("session")}`]
   ];
   for (const [field2, expected, actual] of pairs) {
@@ -6392,7 +6486,7 @@ async function fetchStatus(settings, nodes, id, signal, options = {}) {
   const question = { path: `/api/intents/${id}${wait ? "?wait=confirmed" : members ? "?members=true" : ""}`, signal, accept: [404] };
   let unreadable3;
   const read = async (a) => {
-    unreadable3 ??= unreadableIn(a, id);
+    unreadable3 ??= unreadableIn(settings.network, a, id);
     const told = await readStatus(settings, nodes, a, id, signal);
     options.heard?.push(told);
     return told;
@@ -6501,7 +6595,7 @@ function readIntent2(settings, nodes, a, id) {
   return { intent: { ...intent, ..."actions" in intent && { actions: [...intent.actions] } } };
 }
 function provenIntent(settings, a, json2, id) {
-  const unreadable3 = unreadableIn(a, id);
+  const unreadable3 = unreadableIn(settings.network, a, id);
   if (unreadable3 !== void 0) {
     throw unreadable3;
   }
@@ -6665,7 +6759,8 @@ async function* searchPayments(settings, nodes, filter, unsettled, signal, lookU
   }
   const doubt = "they may have further payments: ask an archive, or search with `since`.";
   const yielded = /* @__PURE__ */ new Set();
-  const wanted = (h) => h.textOr("kind", "") === "pay" && h.textOr("direction", "") === "in" && (filter.memo === void 0 || h.textOr("memo", "") === filter.memo) && !(h.has("amount") && h.amount("amount") < least);
+  const isOfOtherMint = (h) => mint !== void 0 && filter.memo === void 0 && lacksMint(settings.network, h.raw("mint"));
+  const wanted = (h) => h.textOr("kind", "") === "pay" && h.textOr("direction", "") === "in" && (filter.memo === void 0 || h.textOr("memo", "") === filter.memo) && !(h.has("amount") && h.amount("amount") < least) && !isOfOtherMint(h);
   const deniesOne = () => filter.memo !== void 0 && yielded.size === 0;
   const search2 = { wallet: filter.to, query, unsettled, wanted, doubt, isLookUp: lookUp !== void 0, deniesOne };
   for await (const status of searchHistory(settings, nodes, search2, signal)) {
@@ -7008,7 +7103,7 @@ function readAsks(settings, page, filter) {
   const unreadable3 = [];
   const asks = page.objects("asks").flatMap((a) => {
     const id = a.id("id");
-    const error = unreadableIn(a, id);
+    const error = unreadableIn(settings.network, a, id);
     if (error !== void 0) {
       unreadable3.push(id);
       settings.onNotice({ node: a.node, error });
@@ -7041,7 +7136,7 @@ var memoPrefix = "paradox bid ";
 var maxTries = 8;
 var maxLinkLength = 4096;
 var maxInteger2 = 2n ** 63n - 1n;
-var maxTime = 253402300799n;
+var maxTime2 = 253402300799n;
 var termNames = ["seller", "item", "mint", "least", "step", "opened", "ends", "expires", "nonce", "tries"];
 var bidError = (detail) => new ParadoxError(PARADOX_ERROR__CLIENT__BID, { detail });
 function demand(holds2, detail) {
@@ -7060,7 +7155,7 @@ function checkTerms({ maxAge }, t) {
   demand(splitItem(t.item) !== void 0, "the item must be ISSUER/NAME");
   demand(Number.isInteger(t.tries) && t.tries >= 1 && t.tries <= maxTries, `tries must be 1 to ${maxTries}`);
   demand(t.nonce + BigInt(t.tries) <= maxInteger2, "the nonce is too large");
-  demand(t.opened <= t.ends && t.ends < t.expires && t.expires <= maxTime, "the times are out of order");
+  demand(t.opened <= t.ends && t.ends < t.expires && t.expires <= maxTime2, "the times are out of order");
   demand(t.expires - t.ends <= maxAge.default, `a bid can last at most ${maxAge.default} seconds on this network`);
   demand(t.expires - t.opened <= maxAge.ask, `a lot and its closing can last at most ${maxAge.ask} seconds on this network`);
 }
@@ -7140,9 +7235,9 @@ var Link2 = class {
     return terms;
   }
 };
-function verified(network, key, text3, signature) {
+function verified(key, text3, signature) {
   const sig = parseSignature(signature);
-  const holds2 = (form) => verifyIntentSignature(network, key, messageToSign(key, new TextEncoder().encode(text3), form), signatureBytes(sig));
+  const holds2 = (form) => verifyIntentSignature(key, messageToSign(key, new TextEncoder().encode(text3), form), signatureBytes(sig));
   if (holds2()) {
     return { sig };
   }
@@ -7161,7 +7256,7 @@ function readLot(network, given) {
     const link = linkOf(given);
     const parts = new Link2(link, "lot");
     const terms = parts.terms(network);
-    const { sig } = verified(network, terms.seller, lotText(network, terms), parts.text("sig"));
+    const { sig } = verified(terms.seller, lotText(network, terms), parts.text("sig"));
     demand(terms.opened < terms.ends, "a lot must end after it opens");
     demand(parts.data === lotData(network, terms, sig), "the link was altered");
     return { ...terms, link, id: termsId(network, terms) };
@@ -7187,7 +7282,7 @@ function readBid(network, given) {
     demand(sigs.length === terms.tries, "the link needs one signature for each try; copy all of it");
     const buys = sigs.map((sig, attempt) => {
       const buy = buyOf(network, terms, offer, attempt);
-      return { ...buy, ...verified(network, offer.signer, intentText(network, buy), sig) };
+      return { ...buy, ...verified(offer.signer, intentText(network, buy), sig) };
     });
     demand(parts.data === head + offerData(offer, buys.map((b) => b.sig)), "the link was altered");
     const { seller, item, mint, expires } = terms;
@@ -7973,10 +8068,9 @@ function freeIn(views, votes, most = Infinity) {
 function freeWithoutOne(views) {
   return views.flatMap((left) => freeIn(views.filter((view) => view !== left), views.length - 1) ?? []).sort((a, b) => b.free.length - a.free.length)[0];
 }
-async function agreedNonces(nodes, from, signer, signal, doubted, most) {
+async function agreedNonces(nodes, from, signer, signal, doubted, most, isBrief = signal !== void 0) {
   const question = { path: pathOf(from, signer), signal };
   const read = (a) => ({ ...readNonces(a, from), node: a.node });
-  const isBrief = signal !== void 0;
   const [first, other] = await Promise.all([nodes.ask(question, read), nodes.secondOpinion(question, read, isBrief)]);
   const second = other?.node === first.node ? await nodes.secondOpinion({ ...question, first: first.node }, read, isBrief) : other;
   let agreed2 = second === void 0 ? freeIn([first], 1, most) : freeIn([first, second], 2, most);
@@ -8023,7 +8117,7 @@ var Nonces = class {
       if (plan !== void 0) {
         refuseEqual(this.settings.network, window.unfinished, plan);
       }
-      await this.markKey(from, signer, window, plan, signal);
+      await (window.isHasty && window.isUnused ? this.admitKey(from, signer, plan, signal) : this.markKey(from, signer, window, plan, signal));
       let nonce = await this.reserve(name, window, plan);
       if (nonce === void 0 && window.isShort) {
         window = await this.read(from, signer, signal);
@@ -8043,10 +8137,15 @@ var Nonces = class {
   }
   /** Does for an intent that brings its own nonce what `take` does before a key's first signature. */
   async admit(plan, signal) {
-    const { from, signer: { address: address2 } } = plan;
-    if (plan.kind !== "cancel" && await this.settings.marks?.knows(from, address2) === false) {
-      const { isUnused: isUnused2 } = await agreedNonces(this.nodes, from, address2, signal, false, 1);
-      await this.markKey(from, address2, { isUnused: isUnused2, knowsKey: false }, plan, signal);
+    if (plan.kind !== "cancel") {
+      await this.admitKey(plan.from, plan.signer.address, plan, signal);
+    }
+  }
+  /** Reads the nonces of an unmarked key for `markKey`. It waits for a second node even if the call has a time limit. */
+  async admitKey(from, signer, plan, signal) {
+    if (await this.settings.marks?.knows(from, signer) === false) {
+      const { isUnused: isUnused2 } = await agreedNonces(this.nodes, from, signer, signal, false, 1, false);
+      await this.markKey(from, signer, { isUnused: isUnused2, knowsKey: false }, plan, signal);
     }
   }
   /** Marks a key that has used no nonce. Any other is marked by its first payment, which throws if it has paid without the outbox. */
@@ -9918,7 +10017,7 @@ var Sender = class {
     const leave = () => void (group.every((w) => w.signal?.aborted) && stop.abort());
     group.forEach((w) => w.signal?.addEventListener("abort", leave));
     try {
-      const read = (a, id) => a.has("state") && a.raw("state") !== "dropped" ? readOne(a, id) : void 0;
+      const read = (a, sent) => a.has("state") && a.raw("state") !== "dropped" ? readOne(a, sent) : void 0;
       const taken = await this.post(group, read, stop.signal);
       group.forEach((w, n) => w.resolve(taken[n] ?? this.sendAlone(w)));
     } finally {
@@ -9928,13 +10027,13 @@ var Sender = class {
   /** Asks the other nodes about a refusal or a drop too: a node that is behind does not know a deposit or a session yet. */
   async sendAlone(w) {
     let dropped;
-    const read = (a, id) => {
-      const taken = readOne(a, id);
+    const read = (a, sent) => {
+      const taken = readOne(a, sent);
       if (taken.state !== "dropped") {
         return taken;
       }
       dropped ??= taken;
-      throw refusedError(id, "undone", "it is dropped", a.node);
+      throw refusedError(sent.id, "undone", "it is dropped", a.node);
     };
     return this.post([w], read, w.signal).then(([taken]) => taken, (error) => dropped ?? Promise.reject(error));
   }
@@ -9946,7 +10045,7 @@ var Sender = class {
       if (results.length !== list2.length) {
         throw a.wrong("one result for each intent is wanted");
       }
-      return results.map((result, n) => read(result, list2[n].id));
+      return results.map((result, n) => read(result, { ...list2[n], network: this.settings.network }));
     });
   }
 };
@@ -9972,10 +10071,22 @@ async function sendPatiently(settings, send, signal) {
 }
 var states = ["pending", "accepted", "settled", "dropped"];
 var ofOneNode = ["rate_limited", "pool_full"];
-var decidedHere = ["wrong_network", "unknown_mint", "too_long_lived", "bad_amount", "bad_fee", "bad_signature"];
-function readListed2(result, id) {
+var decidedHere = ["wrong_network", "too_long_lived", "bad_amount", "bad_fee"];
+function isStrictlySigned({ network, signed }) {
+  const key = signingKey(signed);
+  const message = messageToSign(key, intentTextBytes(network, signed), signed.form);
+  return verifySignature(key, message, signatureBytes(signed.sig));
+}
+function isFalseRefusal(sent, code, field2) {
+  if (code === "bad_signature") {
+    return isStrictlySigned(sent);
+  }
+  return decidedHere.includes(code) || code === "too_large" && field2 !== "item";
+}
+function readListed2(result, sent) {
+  const { id } = sent;
   try {
-    return { id, state: readOne(result, id).state };
+    return { id, state: readOne(result, sent).state };
   } catch (error) {
     if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
       throw error;
@@ -9984,7 +10095,8 @@ function readListed2(result, id) {
     return { id, refused: { code, field: field2, detail } };
   }
 }
-function readOne(a, id) {
+function readOne(a, sent) {
+  const { id } = sent;
   const lie2 = (detail2) => new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `the intent ${id}`, detail: detail2 });
   if (a.has("id") && a.text("id") !== id) {
     throw lie2(`it calls it ${a.text("id").slice(0, 80)}`);
@@ -9998,7 +10110,7 @@ function readOne(a, id) {
   }
   const code = a.text("code");
   const [field2, detail] = [a.textOr("field", ""), a.textOr("detail", "")];
-  if (decidedHere.includes(code) || code === "too_large" && field2 !== "item") {
+  if (isFalseRefusal(sent, code, field2)) {
     throw lie2(`it refuses it as ${code}, and it is not: ${detail}`);
   }
   if (ofOneNode.includes(code)) {
@@ -10943,6 +11055,7 @@ var Intents = class {
       isRefund,
       ...identify(kind, wish, { ...rest, reference, renew }, isDerived),
       build: (chosen, created, key = signer.address) => create(this.settings.network, { ...rest, from, signer: key, nonce: chosen, created }),
+      withdraw: (intent) => this.owner(signer, options).cancelAll([{ intent }]),
       release: nonce === void 0 ? (signatures) => this.release(signer, signatures, options) : void 0,
       prepare: prepare && from === signer.address ? (draft) => prepare(this.owner(signer, options), draft) : void 0
     }, options?.signal);
@@ -11189,6 +11302,9 @@ async function charge(parts, wish, options) {
   const inTurn = async () => {
     if (await store.get(reference) === void 0) {
       const missing = await shortfall(parts, from, mint, amount + feeOf(network, amount), options);
+      if (missing > 0n) {
+        await parts.wishes.nonces.admit({ kind: "pay", from, signer: wish.signer }, options?.signal);
+      }
       if (missing > 0n && await shared?.get(reference) === void 0) {
         return { reference, paid: false, why: { code: "uncovered", detail: `the balance lacks ${amountText(missing, mint)}` } };
       }
@@ -11521,7 +11637,7 @@ var Follower = class {
       reported = status.void ?? reported;
       confirmed = status.confirmed ?? (voided ? void 0 : confirmed);
       const ended = status.state === "settled" || status.state === "dropped";
-      await (ended && this.outbox.observe(status, new Glance(this.settings, options.signal)));
+      await ((ended || isStalled(status)) && this.outbox.observe(status, new Glance(this.settings, options.signal)));
       if (now !== last) {
         last = now;
         yield voided ? { ...status, voided } : status;
@@ -11903,6 +12019,21 @@ function refusesCluster(signer, network) {
   return isMainnetOnly(signer) && chainOf(network) === "solana:localnet";
 }
 
+// packages/client/dist/decimals.js
+async function checkDecimals(file, nodes, mint, signal) {
+  const added = file.amendments?.find((a) => a.mint?.mint === mint)?.mint;
+  if (added === void 0) {
+    return;
+  }
+  const read = (a) => a.objects("mints").filter((m) => m.text("mint") === mint).map((m) => m.number("decimals"));
+  const told = (await nodes.askAll({ path: "/api/network", signal }, read)).flatMap(({ answer }) => answer);
+  if (told.length === 0 || told.some((decimals) => decimals !== added.decimals)) {
+    const cause = `the nodes do not confirm the mint ${mint} with the file's ${added.decimals} decimals`;
+    const detail = `${cause}; get the file again with \`paradox network update\``;
+    throw new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: "network", detail });
+  }
+}
+
 // packages/client/dist/relay.js
 var patience2 = 9e4;
 var resendEvery = 2e3;
@@ -12211,6 +12342,9 @@ var Vault = class {
   /** Returns the next transaction of a move, or nothing for a request that stands already. */
   async next(expected, signal, staleFor = 0) {
     const { move, item } = expected;
+    if (move === "deposit" && !item) {
+      await checkDecimals(this.settings.file, this.nodes, expected.mint, signal);
+    }
     const made = await this.draft(expected, signal);
     if (move === "request" && made.requested === (made.amount ?? 1n)) {
       return void 0;
@@ -12532,8 +12666,10 @@ async function readWebhook(network, call, now) {
     }
     const data = message.object("data");
     const received = data.objects("intents").filter((i) => i.text("kind") === "pay" && i.text("direction") === "in");
-    const payments = received.map((i) => readPayment(network, data.key("wallet"), i));
-    return { id, type, height: data.number("height"), payments };
+    const isUnknown = (i) => lacksMint(network, i.raw("mint"));
+    const payments = received.filter((i) => !isUnknown(i)).map((i) => readPayment(network, data.key("wallet"), i));
+    const unreadable3 = received.filter(isUnknown).map((i) => i.id("id"));
+    return { id, type, height: data.number("height"), payments, ...unreadable3.length > 0 && { unreadable: unreadable3 } };
   } catch (error) {
     throw invalid4(isParadoxError(error) ? error.message : "its body is not JSON", error);
   }
@@ -12827,6 +12963,11 @@ var Call = class {
   /** Sends the stored signature, unless a node has one or it has expired. */
   async send() {
     const { survey } = this;
+    if (this.opening && survey?.known !== void 0 && isStalled(survey.known)) {
+      await this.prepare();
+      await this.plan.withdraw?.(this.intent);
+      return this.on({ hint: "dropped" });
+    }
     if (survey?.known !== void 0) {
       return this.onStatus(survey.known, survey.isLeftOver);
     }
@@ -13219,7 +13360,7 @@ var Wishes = class {
     if (status.state === "dropped" && given !== void 0) {
       this.nonces.forget(given.signed);
     }
-    if (status.state === "dropped" && ((given?.signed ?? status.intent)?.kind ?? "session") === "session") {
+    if ((status.state === "dropped" || isStalled(status)) && ((given?.signed ?? status.intent)?.kind ?? "session") === "session") {
       await glance.at((store) => keepDroppedOpening(this.settings, store, status.id, this.reported.get(status.id)));
     }
     if (status.state === "settled" || deniesReceipt(status)) {
@@ -13359,7 +13500,10 @@ function createParadoxClient(config) {
     hasEntry: (key, mint, options) => vault.hasEntry(parseKey(key), mint, options?.signal),
     openEntry: (w, options) => vault.open(w, options?.signal),
     openEntryCost: (w, options) => vault.openingCost(w, options?.signal),
-    vaultWallet: (key, options) => fetchVaultWallet(nodes, parseKey(key), options?.signal),
+    vaultWallet: async (key, options) => {
+      const funds = await fetchVaultWallet(nodes, parseKey(key), options?.signal);
+      return { ...funds, mints: funds.mints.filter(({ mint }) => !lacksMint(settings.network, mint)) };
+    },
     vaultItems: (key, options) => fetchVaultItems(nodes, parseKey(key), options?.signal),
     status: (id, options) => show2(watch(id), options ?? {}),
     follow: (id, options) => follower.follow(watch(id), options ?? {}),
@@ -13393,7 +13537,7 @@ function readWallet(settings, a, key) {
   return {
     wallet: key,
     height: a.number("height"),
-    entries: a.objects("entries").map((e) => {
+    entries: a.objects("entries").filter((e) => !lacksMint(settings.network, e.text("mint"))).map((e) => {
       const mint = settings.network.mints.find((m) => m.mint === e.text("mint"));
       if (mint === void 0) {
         throw a.wrong(`${e.text("mint")} is not a mint of the network`);
@@ -13720,7 +13864,12 @@ function decodeBatchRoot(block) {
       last = cid;
       return { bundle, taken };
     });
-    return { network, height, previous: previous === null ? void 0 : linkCid(previous), bundles };
+    const root = { network, height, previous: previous === null ? void 0 : linkCid(previous), bundles };
+    const amendment = r.optional("amendment");
+    if (amendment !== void 0 && bundles.length > 0) {
+      throw new CborFault("a root with an amendment takes no intents");
+    }
+    return amendment === void 0 ? root : { ...root, amendment: decodeAmendment(amendment) };
   });
 }
 function places(bits) {
@@ -13732,10 +13881,17 @@ function places(bits) {
 
 // packages/core/dist/proof/archive.js
 var reading2 = { checked: 0, intents: 0 };
-var newestVersion2 = 3;
+var newestVersion3 = 3;
 var LaterFormat = class extends Error {
 };
-var isLaterVersion = (v) => (typeof v === "bigint" || Number.isInteger(v)) && Number(v) > newestVersion2;
+var laterFormat = "it has an intent of a later format, which only an upgrade can read";
+function outdatedBy(error) {
+  if (isParadoxError(error, PARADOX_ERROR__INTENT__INVALID) && error.context.code === "unknown_mint") {
+    return `the mint ${error.context.detail}`;
+  }
+  return error instanceof LaterFormat ? error.message : void 0;
+}
+var isLaterVersion = (v) => (typeof v === "bigint" || Number.isInteger(v)) && Number(v) > newestVersion3;
 function hasLaterFormat(bundle) {
   const reader = new CborReader(bundle);
   try {
@@ -13754,8 +13910,22 @@ function readBundle(block) {
   try {
     return decodeIntentList(block);
   } catch (error) {
-    throw block.length <= maxListBytes && hasLaterFormat(block) ? new LaterFormat() : error;
+    throw block.length <= maxListBytes && hasLaterFormat(block) ? new LaterFormat(laterFormat) : error;
   }
+}
+function hasLaterRules(root) {
+  try {
+    const fields = new CborReader(root).value();
+    return fields instanceof Map && isLaterAmendment(fields.get("amendment"));
+  } catch {
+    return false;
+  }
+}
+function readRoot(block) {
+  if (block.length <= maxBatchRootBytes && hasLaterRules(block)) {
+    throw new LaterFormat("it adopts rules of a later release, which only an upgrade can read");
+  }
+  return decodeBatchRoot(block);
 }
 function takeIntents(network, car, { bundle, taken }) {
   const block = car.blocks.get(bundle);
@@ -13777,7 +13947,7 @@ function* verifyBatch(file, car) {
   if (block === void 0) {
     throw new Error(`the root block ${car.root} is missing`);
   }
-  const root = decodeBatchRoot(block);
+  const root = readRoot(block);
   if (root.network !== network.hash) {
     throw new Error(`it is of network ${root.network}`);
   }
@@ -13792,7 +13962,8 @@ function* verifyBatch(file, car) {
       size += encodeIntent(signed).length;
     }
     if (all.size > file.params.max_intents || size > file.params.max_batch_bytes) {
-      throw new Error(`it has more than ${file.params.max_intents} intents or ${file.params.max_batch_bytes} bytes`);
+      const cause = `it has more than ${file.params.max_intents} intents or ${file.params.max_batch_bytes} bytes`;
+      throw new Error(`${cause}; \`paradox network update\` gets raised limits`);
     }
     yield reading2;
   }
@@ -13872,7 +14043,7 @@ var Sections = class {
     throw unreadable(`${what} has no length, or one of more than ${most} bytes`);
   }
 };
-function readRoot(header2) {
+function readRoot2(header2) {
   try {
     return readRecord("header", header2, maxCarHeaderBytes, (r) => {
       if (r.uint("version", 1) !== 1) {
@@ -13886,7 +14057,7 @@ function readRoot(header2) {
 }
 function* readCar(bytes) {
   const sections = new Sections(bytes);
-  const root = readRoot(sections.take("its header", maxCarHeaderBytes));
+  const root = readRoot2(sections.take("its header", maxCarHeaderBytes));
   const blocks = /* @__PURE__ */ new Map();
   for (let n = 0; !sections.done; n++) {
     if (n === maxBlocks) {
@@ -13910,7 +14081,6 @@ var maxReceiptBytes = 16 << 20;
 function unreadable2(detail) {
   return new ParadoxError(PARADOX_ERROR__PROOF__UNREADABLE, { detail });
 }
-var laterFormat = "it has an intent of a later format, which only an upgrade can read";
 function reasonOf2(error) {
   if (isParadoxError(error)) {
     return getErrorMessage(error.code, error.context);
@@ -13979,7 +14149,8 @@ function provenText(file, id, value) {
     actual = verifyIntent(network, signed);
     text3 = intentText(network, signed);
   } catch (cause) {
-    throw invalid5("the intent beside the receipt", cause);
+    const outdated = outdatedBy(cause);
+    throw outdated === void 0 ? invalid5("the intent beside the receipt", cause) : unreadable2(outdated);
   }
   if (actual !== id) {
     throw invalid5(`the intent beside the receipt is another one: ${actual}`);
@@ -14028,14 +14199,15 @@ function* verifyArchive(file, data) {
   try {
     batch = yield* verifyBatch(file, car);
   } catch (cause) {
-    if (!(cause instanceof LaterFormat)) {
+    const outdated = outdatedBy(cause);
+    if (outdated === void 0) {
       throw invalid5("the batch does not hold", cause);
     }
     const decision2 = yield* findDecision(car);
     if (decision2 !== void 0) {
       decided(file, decision2);
     }
-    throw unreadable2(laterFormat);
+    throw unreadable2(outdated);
   }
   const whole2 = `the batch is whole: ${batch.intents} ${batch.intents === 1 ? "intent" : "intents"}, with valid signatures`;
   const decision = yield* findDecision(car);
