@@ -112,7 +112,8 @@ func (f *fixture) openMovedMember(t *testing.T, current tree) {
 	must(t, err)
 
 	address := fmt.Sprint("127.0.0.1:", ports[0])
-	node := start(t, current, f.dir, "run --home "+movedMember+" --api-listen "+address+" --p2p-listen /ip4/127.0.0.1/tcp/0")
+	line := "run --home " + movedMember + " --api-listen " + address + " --p2p-listen /ip4/127.0.0.1/tcp/0"
+	node := start(t, current, f.dir, line)
 	node.api = "http://" + address
 
 	node.await(t, "/api/intents/"+f.Webhook.Delivered, settled)

@@ -103,7 +103,8 @@ func TestASilentNameServerHidesNoNode(t *testing.T) {
 	address := nodeAtName(t, "ws", 0)
 	_, id, _ := strings.Cut(address, "/p2p/")
 	record := []string{"dnsaddr=" + address}
-	server := &slowServer{madns.MockResolver{TXT: map[string][]string{"_dnsaddr.seeds.invalid": record, "_dnsaddr.late.invalid": record}}}
+	records := map[string][]string{"_dnsaddr.seeds.invalid": record, "_dnsaddr.late.invalid": record}
+	server := &slowServer{madns.MockResolver{TXT: records}}
 
 	resolver, err := madns.NewResolver(madns.WithDefaultResolver(server))
 	check(t, err)

@@ -24,7 +24,7 @@ const (
 	// maxRecord bounds that file, which has at most a few hundred bytes.
 	maxRecord = 4 << 10
 
-	// The names of these buckets are part of the format of a data directory.
+	// pinsBucket and publishedBucket are part of the format of a data directory.
 	pinsBucket      = "pinning"
 	publishedBucket = "published"
 )

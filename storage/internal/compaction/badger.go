@@ -25,7 +25,8 @@ const (
 	badgerModule  = "github.com/dgraph-io/badger/v4"
 	badgerVersion = "v4.9.6"
 
-	// The bits of an entry's Meta. The store sets no others that matter to a merge, and no expiry.
+	// isDeletion and isPointer are bits of an entry's Meta. The store sets no others that matter to a merge, and
+	// no expiry.
 	isDeletion byte = 1 << 0
 	isPointer  byte = 1 << 1
 )

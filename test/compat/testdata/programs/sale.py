@@ -24,8 +24,10 @@ if job["clock"]:
 
 client = Client(job["node"], read_network(job["network"]))
 seller = Seller(client, job["to"], job["store"] + "/sales")
-server = x402ResourceServer(seller.facilitator).register(seller.network, seller.scheme).register(seller.network, seller.upto)
-accepts = PaymentOption(scheme="upto" if job["metered"] else "exact", network=seller.network, pay_to=job["to"], price="0.5 TUSD")
+server = x402ResourceServer(seller.facilitator).register(seller.network, seller.scheme)
+server.register(seller.network, seller.upto)
+scheme = "upto" if job["metered"] else "exact"
+accepts = PaymentOption(scheme=scheme, network=seller.network, pay_to=job["to"], price="0.5 TUSD")
 
 app = FastAPI()
 seller.protect(app, {"GET /weather": RouteConfig(accepts=accepts)}, server)
@@ -55,7 +57,8 @@ async def main():
             print(charged)
 
     schemes = x402Client().register(payer.network, payer.scheme).register(payer.network, payer.upto)
-    async with httpx.AsyncClient(transport=x402AsyncTransport(schemes, payer.transport(Crashing(app))), timeout=60) as paying:
+    paid = x402AsyncTransport(schemes, payer.transport(Crashing(app)))
+    async with httpx.AsyncClient(transport=paid, timeout=60) as paying:
         headers = {"Paradox-Reference": reference} if reference else {}
         print((await paying.get("http://seller.test/weather", headers=headers)).json())
 
