@@ -137,14 +137,16 @@ func (h Home) essentialKeys(moment *storage.Snapshot) (storage.Keys, error) {
 
 	return slices.Concat(
 		storage.SchemaKeys(), state, book, blocks,
-		storage.BucketKeys(poolBucket), storage.BucketKeys(approvalBucket), storage.BucketKeys(successorBucket),
+		storage.BucketKeys(poolBucket), storage.BucketKeys(approvalBucket), storage.BucketKeys(amendmentBucket),
+		storage.BucketKeys(successorBucket),
 	), nil
 }
 
 // These buckets have what a node has acknowledged, and what no height has yet: the intents that wait, the approvals of
-// changes, and the statements on a successor. Their names are part of the format of a data directory.
+// changes and of amendments, and the statements on a successor. Their names are part of the format of a data directory.
 const (
 	poolBucket      = "pool"
 	approvalBucket  = "council"
+	amendmentBucket = "amendments"
 	successorBucket = "successor"
 )
