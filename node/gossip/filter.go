@@ -159,6 +159,8 @@ func (f *RoundFilter) valid(m *agreement.Message) p2p.ValidationResult {
 		return p2p.Ignore
 	case order > 0 && m.Instance.Epoch != f.inst.Epoch && (m.Changes != nil || m.Prepared != nil):
 		return p2p.Ignore // of members who are not known here
+	case order > 0 && m.Instance.Epoch != f.inst.Epoch && f.exceedsBatch(m):
+		return p2p.Ignore // an amendment may have raised the limit
 	case order > 0:
 		check = f.checker(m.Instance, nil)
 	}
@@ -171,6 +173,13 @@ func (f *RoundFilter) valid(m *agreement.Message) p2p.ValidationResult {
 	default:
 		return p2p.Reject
 	}
+}
+
+// exceedsBatch reports whether a message names a larger batch than this node's rules allow.
+func (f *RoundFilter) exceedsBatch(m *agreement.Message) bool {
+	h, err := consensus.ParserOf(m.Instance)(m.Body)
+
+	return err == nil && h.Bytes > f.MaxBatchBytes
 }
 
 func (f *RoundFilter) sender(key intent.Key) *sender {

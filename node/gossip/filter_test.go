@@ -392,3 +392,19 @@ func (c *filtered) reasons() {
 	}
 
 }
+
+// An amendment may have raised max_batch_bytes in an epoch that this node has not reached.
+func TestTheFilterDoesNotPunishALargerBatchOfALaterEpoch(t *testing.T) {
+	for epoch, want := range []p2p.ValidationResult{p2p.Reject, p2p.Ignore} {
+		f := newFiltered(t)
+		h := ledger.Header{
+			Network: f.file.Hash(), Instance: ledger.Instance{Epoch: uint32(epoch), Height: 2}, Time: f.file.Time,
+			Leader: f.file.Members[0].Key, VRFProof: make([]byte, 81),
+			Batch: ledger.BlockCID(nil), Bytes: f.filter.MaxBatchBytes + 1,
+		}
+
+		proposal := f.vote(f.keys[0], agreement.Vote{Kind: agreement.Propose, Instance: h.Instance, Digest: h.Digest()})
+		proposal.Body = h.Body()
+		f.expect(fmt.Sprint("a larger batch in epoch ", epoch), f.envelope(0, proposal), want)
+	}
+}
