@@ -152,11 +152,10 @@ type Akash struct {
 // Expect holds consensus values that the replaced service read from its environment. The network file decides them here;
 // a node refuses to start where one of these contradicts it. Zero means not set.
 type Expect struct {
-	ProgramID  string `koanf:"program_id" legacy:"PROGRAM_ID" help:"The vault program the operator expects the network to name."`
-	MinIntents int    `koanf:"min_intents" legacy:"MIN_INTENTS_PER_BATCH" help:"The min_intents the operator expects the network to have."`
-	//nolint:lll // A tag cannot be wrapped.
-	MaxIntents  int `koanf:"max_intents" legacy:"MAX_INTENTS_PER_BATCH" help:"The max_intents with which the operator expects the network to have been founded."`
-	BatchWindow int `koanf:"batch_window" legacy:"BATCH_WINDOW_SECONDS" help:"The tick, in seconds, the operator expects the network to have."`
+	ProgramID   string `koanf:"program_id" legacy:"PROGRAM_ID" help:"The vault program the operator expects the network to name."`
+	MinIntents  int    `koanf:"min_intents" legacy:"MIN_INTENTS_PER_BATCH" help:"The min_intents the operator expects the network to have."`
+	MaxIntents  int    `koanf:"max_intents" legacy:"MAX_INTENTS_PER_BATCH" help:"The max_intents with which the operator expects the network to have been founded."` //nolint:lll // A tag cannot be wrapped.
+	BatchWindow int    `koanf:"batch_window" legacy:"BATCH_WINDOW_SECONDS" help:"The tick, in seconds, the operator expects the network to have."`
 }
 
 // NetworkFile returns the path of the network file. One that was fetched is in the home.
