@@ -119,7 +119,7 @@ func (s *Store) rewriteValueLog() error {
 
 	txn := s.db.NewTransaction(false)
 	iterator := txn.NewIterator(badger.IteratorOptions{})
-	err := s.db.RunValueLogGC(gcDiscard)
+	err := s.ds.compactor.CollectValueLog(gcDiscard)
 	if err == nil {
 		if err := s.flush(); err != nil {
 			return err // the iterator stays open, and the log with it: the store has stopped

@@ -14,13 +14,15 @@ import (
 
 	"github.com/dgraph-io/badger/v4"
 	"github.com/dgraph-io/badger/v4/pb"
+	"github.com/dgraph-io/badger/v4/skl"
 	"github.com/dgraph-io/badger/v4/table"
 	"github.com/dgraph-io/badger/v4/y"
 	"github.com/dgraph-io/ristretto/v2/z"
 )
 
 // Badger has no interface for changing its levels. This file has all that the package uses of its private parts, from
-// db.go, levels.go, level_handler.go, manifest.go, txn.go and value.go. Compare them before you change badgerVersion.
+// db.go, levels.go, level_handler.go, manifest.go, memtable.go, txn.go and value.go. Compare them before you change
+// badgerVersion.
 const (
 	badgerModule  = "github.com/dgraph-io/badger/v4"
 	badgerVersion = "v4.9.6"
@@ -66,6 +68,8 @@ type tree struct {
 	write func(f *os.File, data []byte) error
 	// buffers has the *[]byte in which tables wait to be written.
 	buffers *sync.Pool
+	// isCollecting is set while values may be on their way from a value log to a memtable.
+	isCollecting bool
 }
 
 func newTree(db *badger.DB) tree {
@@ -98,6 +102,25 @@ func (t tree) tables(level int) []*table.Table {
 	defer mu.RUnlock()
 
 	return slices.Clone(*field[[]*table.Table](t.level(level), "tables"))
+}
+
+// memtables returns an iterator for each memtable, the oldest first. Each keeps its log until it is closed.
+func (t tree) memtables() []y.Iterator {
+	mu := field[sync.RWMutex](reflect.ValueOf(t.db), "lock")
+
+	mu.RLock()
+	defer mu.RUnlock()
+
+	open := func(memtable reflect.Value) y.Iterator {
+		return (*field[*skl.Skiplist](memtable, "sl")).NewUniIterator(false)
+	}
+
+	var all []y.Iterator
+	for _, full := range t.part("imm").Seq2() {
+		all = append(all, open(full))
+	}
+
+	return append(all, open(t.part("mt")))
 }
 
 // newTablePath reserves the number of a table.

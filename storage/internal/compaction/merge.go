@@ -35,11 +35,16 @@ func (t tree) plan(from, to int) change {
 
 // merge writes the entries of a change's tables to the lower level, without those that no reader can see.
 func (t tree) merge(c change) error {
-	s := sieve{horizon: t.horizon(), dead: map[uint32]int64{}}
+	s := sieve{horizon: t.horizon(), keepsDeletions: t.isCollecting, dead: map[uint32]int64{}}
 
 	keys := rangeOf(c.inputs()...)
 	for level := c.to + 1; level < t.db.Opts().MaxLevels; level++ {
-		s.hasDeeper = s.hasDeeper || len(keys.among(t.tables(level))) > 0
+		s.keepsDeletions = s.keepsDeletions || len(keys.among(t.tables(level))) > 0
+	}
+
+	if !s.keepsDeletions {
+		s.above = t.overhangOf(c)
+		defer s.above.Close()
 	}
 
 	if err := t.replace(c, func(out *output) error { return s.pour(c, out, t.tables(c.to+1)) }); err != nil {
@@ -58,8 +63,10 @@ func (t tree) merge(c change) error {
 type sieve struct {
 	// horizon is a version that every reader sees. Of a key's versions up to it, only the newest can be read.
 	horizon uint64
-	// hasDeeper is set if a deeper level may have the same keys. A deletion must then stay, to hide them.
-	hasDeeper bool
+	// keepsDeletions is set if a deeper level or a running collection may have the same keys, which must stay hidden.
+	keepsDeletions bool
+	// above has the values that a collection has moved, whose deletions must stay too. It is unset if all stay.
+	above overhang
 	// dead counts the bytes of the dropped values by their value log.
 	dead map[uint32]int64
 }
@@ -98,7 +105,7 @@ func (s sieve) pourVersions(it y.Iterator, key []byte, out *output) {
 	for isHidden := false; it.Valid() && y.SameKey(it.Key(), key); it.Next() {
 		v := it.Value()
 		isSeenByAll := y.ParseTs(it.Key()) <= s.horizon
-		isNeedless := isSeenByAll && v.Meta&isDeletion != 0 && !s.hasDeeper
+		isNeedless := isSeenByAll && v.Meta&isDeletion != 0 && !s.keepsDeletions && !s.above.hasOlder(it.Key())
 
 		if !isHidden && !isNeedless {
 			out.add(it.Key(), v)
