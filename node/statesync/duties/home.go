@@ -29,23 +29,24 @@ const (
 	publishedBucket = "published"
 )
 
-func recordPath(c *config.Config) string { return filepath.Join(c.DataDir(), recordName) }
+// RecordPath returns the file in which a node notes its duties.
+func RecordPath(c *config.Config) string { return filepath.Join(c.DataDir(), recordName) }
 
 // Record notes the duties with which a node starts. Other commands see neither its flags nor its environment.
 func Record(c *config.Config) error {
 	text := []byte(strings.Join(Of(c), "\n") + "\n")
 
-	if old, err := bounded.ReadFile(recordPath(c), maxRecord); err == nil && bytes.Equal(old, text) {
+	if old, err := bounded.ReadFile(RecordPath(c), maxRecord); err == nil && bytes.Equal(old, text) {
 		return nil
 	}
 
-	return atomicfile.Write(recordPath(c), text, 0o600)
+	return atomicfile.Write(RecordPath(c), text, 0o600)
 }
 
 // OfHome returns the duties of a home's settings and those of its node's last start. The node may run.
 // If no start is recorded, the home's content shows them instead.
 func OfHome(c *config.Config) (List, error) {
-	text, err := bounded.ReadFile(recordPath(c), maxRecord)
+	text, err := bounded.ReadFile(RecordPath(c), maxRecord)
 	if err == nil {
 		return Of(c).With(strings.Fields(string(text))), nil
 	}

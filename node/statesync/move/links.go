@@ -6,6 +6,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/symlink"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/records"
+	"github.com/phantom-paradox/paradox/node/statesync/duties"
 	"github.com/phantom-paradox/paradox/node/statesync/movefile"
 	"github.com/phantom-paradox/paradox/node/webhook"
 )
@@ -15,7 +16,7 @@ import (
 func checkLinks(c *config.Config) error {
 	paths := []string{
 		c.Home, c.KeyDir(), c.DataDir(), filepath.Join(c.DataDir(), "db"), filepath.Join(c.Home, records.MarkFile),
-		c.CatalogueDir(), movefile.CataloguePath(c),
+		c.CatalogueDir(), movefile.CataloguePath(c), duties.RecordPath(c), filepath.Join(c.DataDir(), sourceName),
 	}
 	for _, name := range webhook.HomeFiles() {
 		paths = append(paths, filepath.Join(c.Home, name))

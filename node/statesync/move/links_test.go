@@ -75,7 +75,7 @@ func TestAMoveFollowsTheLinksOfBothHomes(t *testing.T) {
 func TestALinkWithoutATargetStopsAMove(t *testing.T) {
 	file, f := fileOfHome(t, 0)
 
-	for _, name := range []string{"data", "data/db", "keys", "webhook", "catalogues"} {
+	for _, name := range []string{"data", "data/db", "data/DUTIES", "data/MOVED-FROM", "keys", "webhook", "catalogues"} {
 		old, _ := oldHome(t, 0)
 		home := newHome(t)
 		targets := []string{link(t, old, name), link(t, home, name)}
