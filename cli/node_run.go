@@ -18,6 +18,7 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node"
 	"github.com/phantom-paradox/paradox/node/config"
+	"github.com/phantom-paradox/paradox/node/keys"
 	"github.com/phantom-paradox/paradox/node/setup"
 	"github.com/phantom-paradox/paradox/storage"
 )
@@ -191,7 +192,7 @@ func waitForKeys(ctx context.Context, a *app, c *config.Config) (there bool, err
 
 	for said := false; ; said = true {
 		entries, err := os.ReadDir(dir)
-		if err == nil && len(entries) > 0 {
+		if err == nil && len(entries) > 0 && !keys.AreArriving(dir) {
 			return true, nil
 		}
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/phantom-paradox/paradox/internal/platform"
 )
@@ -53,4 +54,13 @@ func writeMissing(dir string, all map[string]string) error {
 	}
 
 	return platform.SyncDir(dir)
+}
+
+// AreArriving reports whether a restore has begun to fill a directory in place, and a key is still missing.
+func AreArriving(dir string) bool {
+	return exists(filepath.Clean(dir)+lockSuffix) && slices.ContainsFunc(files(), func(name string) bool {
+		info, err := os.Stat(filepath.Join(dir, name))
+
+		return err != nil || info.Size() == 0
+	})
 }

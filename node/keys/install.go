@@ -15,6 +15,9 @@ import (
 // stagedSuffix names the directory, beside the key directory, of new keys that no node has used yet.
 const stagedSuffix = ".new"
 
+// lockSuffix names the file, beside the key directory, that a process locks while it puts keys there.
+const lockSuffix = ".lock"
+
 // Install is Create for a home. It calls prepare with the new keys, and they appear in dir in one step
 // when it has succeeded. After a failure or a crash, the next call goes on with the same keys if
 // prepare may have seen them, so prepare must be repeatable.
@@ -63,7 +66,7 @@ func refuseKeys(dir string) error {
 
 // exclusively calls fill if dir is empty, and keeps other processes from filling it meanwhile.
 func exclusively(dir string, fill func() error) (err error) {
-	path := filepath.Clean(dir) + ".lock"
+	path := filepath.Clean(dir) + lockSuffix
 	if err := symlink.Check(dir, path); err != nil {
 		return err
 	}
