@@ -11,21 +11,21 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 )
 
-// A node can keep an opening that it calls refused or dropped, and renew the key with it once a second one is spent. So
-// an opening without a reference keeps its record until it expires, and an equal call is signed under the same nonce
-// (docs/spec/wishes.md). The ending of the record shows whether its caller was told of a success.
+// A node can keep an opening that it calls refused, dropped or stalled, and renew the key with it once a second one is
+// spent. So an opening without a reference keeps its record until it expires, and an equal call is signed under the
+// same nonce (docs/spec/wishes.md). The ending of the record shows whether its caller was told of a success.
 
 // isOpening reports whether a record is that of an opening without a reference.
 func (r *record) isOpening() bool { return r.suffix != keptSuffix && r.last().Kind == intent.Session }
 
-// dropPath returns the empty file which shows that a wait has reported an opening as dropped.
+// dropPath returns the empty file which shows that a wait has reported an opening as dropped or stalled.
 func (o *Outbox) dropPath(name string) string {
 	return filepath.Join(o.dir, receiptsDir, name+".dropped")
 }
 
-// noteDrop stores that a wait reports an outbox's opening as dropped. If that fails, a repeat asks the nodes.
+// noteDrop stores that a wait reports an opening as dropped or stalled. If that fails, a repeat asks the nodes.
 func (c *Client) noteDrop(s *IntentStatus) {
-	if path := c.dropPaths.get(s.ID); path != "" && s.State == Dropped {
+	if path := c.dropPaths.get(s.ID); path != "" && (s.State == Dropped || s.Stalled()) {
 		_ = writeUnflushed(path, nil)
 	}
 }
@@ -54,7 +54,7 @@ func (c *call) continueOpenings(ctx context.Context) {
 }
 
 // claimEqualOpening takes the newest unexpired record with the terms of a draft, or returns nil. hasFailed reports
-// whether its caller has not been told of a success, and has not revoked the key since.
+// whether its caller has not been told of a success, and no node has taken a revoke of the key since.
 func (c *call) claimEqualOpening(ctx context.Context, draft *intent.Intent) (r *record, hasFailed bool, _ error) {
 	for {
 		c.mu.Lock()
@@ -104,7 +104,9 @@ func (o *Outbox) findEqualOpening(draft *intent.Intent) (newest *record, hasFail
 	}
 
 	_, err := os.Stat(o.dropPath(newest.name))
-	isRevoked := slices.ContainsFunc(revokes, func(r *record) bool { return !r.written.Before(newest.written) })
+	isRevoked := slices.ContainsFunc(revokes, func(r *record) bool {
+		return r.suffix == sentSuffix && !r.written.Before(newest.written)
+	})
 
 	return newest, !isRevoked && (newest.suffix == openSuffix || err == nil)
 }

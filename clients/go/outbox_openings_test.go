@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"testing"
@@ -89,6 +90,41 @@ func TestAnEqualOpeningIsANewOneOnlyAfterASuccess(t *testing.T) {
 			p.box.node.AwaitSession(t.Context(), p.file, *sent.ID, nil)
 
 			return sent
+		}},
+		"stalled during the wait": {first: func(p *payer) Sent {
+			sent := open(p)
+			p.box.node = p.box.node.WithTransport(inMemory(func(w http.ResponseWriter, _ *http.Request) {
+				fmt.Fprintf(w, `{"id": %q, "state": "pending", "pending": {"code": "superseded", "stalled": true}}`, sent.ID)
+			}))
+
+			if _, err := p.box.node.AwaitSession(t.Context(), p.file, *sent.ID, nil); !errors.Is(err, ErrStalled) {
+				t.Errorf("got %v, want %v", err, ErrStalled)
+			}
+
+			return sent
+		}},
+		"refused, and so is its revoke": {first: func(p *payer) Sent {
+			sent := refused(p)
+			p.refuse = intent.PoolFull
+			p.send(p.unnamed(p.draftOf(intent.Revoke)))
+			p.refuse = ""
+
+			return sent
+		}},
+		"refused, and its revoke has no answer": {first: func(p *payer) Sent {
+			sent := refused(p)
+			p.lose = true
+			p.send(p.unnamed(p.draftOf(intent.Revoke)))
+			p.lose = false
+
+			return sent
+		}},
+		"refused, and its repeat has no answer": {first: func(p *payer) Sent {
+			refused(p)
+			p.lose = true
+			defer func() { p.lose = false }()
+
+			return open(p)
 		}},
 		"refused, and then revoked": {wantNew: true, first: func(p *payer) Sent {
 			sent := refused(p)
