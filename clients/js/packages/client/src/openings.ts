@@ -3,7 +3,6 @@
 import { intentId, parseIntentText } from '@phantom-paradox/core';
 import type { IntentId } from '@phantom-paradox/core';
 
-import type { Inquiry } from './bidstatus.js';
 import type { Settings } from './config.js';
 import { isHold } from './holds.js';
 import { randomReference } from './names.js';
@@ -18,25 +17,16 @@ const repeatTime = 3600;
 export const asFailedOpening = (record: OutboxRecord, now: number): OutboxRecord =>
   ({ ...inStage(record, 'refused'), retryUntil: Math.floor(now / 1000) + repeatTime });
 
-/**
- * Returns the reference of the stored opening that a plan repeats: a failed one, or an uncertain one that no node shows.
- * arrived.ts finds an uncertain one that a node has.
- */
-export async function findRepeatedOpening(inquiry: Inquiry, plan: WishPlan): Promise<string | undefined> {
-  const { network, store, clock } = inquiry.settings;
+/** Returns the reference of the stored opening that a plan repeats: a failed or an uncertain one, whatever a node says of it. */
+export async function findRepeatedOpening(settings: Settings, plan: WishPlan): Promise<string | undefined> {
+  const { network, store, clock } = settings;
   const now = BigInt(Math.floor(clock.now() / 1000));
   const isEqual = (record: OutboxRecord): boolean => {
     const intent = parseIntentText(network, record.text);
     return !hasLapsed(record, intent, now) && intentId(network, plan.build(intent.nonce, intent.created)) === record.id;
   };
-  const isMissing = async ({ id }: OutboxRecord): Promise<boolean> => ['unknown', 'dropped'].includes((await inquiry.status(id)).state);
 
-  for (const record of (await store.active()).filter((r) => !r.named && (isFailedOpening(r) || isUnfinished(r)) && isEqual(r))) {
-    if (isFailedOpening(record) || (await isMissing(record).catch(() => true))) {
-      return record.reference;
-    }
-  }
-  return undefined;
+  return (await store.active()).find((r) => !r.named && (isFailedOpening(r) || isUnfinished(r)) && isEqual(r))?.reference;
 }
 
 /** Stores an opening as failed that a node has taken, and now calls dropped or stalled. `reported` is its record, if this client has sent it. */

@@ -88,6 +88,37 @@ test('the repeat of an opening that has really stalled cancels it, and then take
   assert.deepEqual([ledger.states.get(first.id).state, signed.nonce, settledOf(ledger, 'session').length], ['dropped', 2n, 1]);
 });
 
+for (const name of ['stalled', 'dropped later', 'settled']) {
+  test(`a kill while a refused opening is sent again keeps its nonce (${name})`, async () => {
+    const { device, liar, ledger, clock } = world(0, lies.refused);
+    const store = createMemoryStore();
+    await assert.rejects(device({ ...store }).openSession(opening));
+
+    // A killed process stores nothing after its request has left.
+    let isKilled = false;
+    const alive = (write) => (...args) => (isKilled ? Promise.reject(new Error('killed')) : write(...args));
+    liar.lie = { get says() { isKilled = true; return { state: 'pending' }; } };
+    await device({ ...store, set: alive(store.set), delete: alive(store.delete) }).openSession(opening).catch(() => {});
+
+    liar.lie = lies[name];
+    ledger.submit(name === 'settled' ? [...liar.intents.values()].slice(-1) : []);
+    liar.floor++;
+    clock.time += 2000;
+    await device({ ...store }).openSession(opening).catch(() => {});
+    assert.deepEqual(new Set([...liar.intents.values(), ...ledger.intents.values()].map(({ nonce }) => nonce)), new Set([1n]));
+  });
+}
+
+test('an opening without an answer keeps its nonce if the node calls it stalled', async () => {
+  const { client, liar } = world(0, { status: 500 });
+  await assert.rejects(client.openSession(opening));
+
+  liar.lie = lies.stalled;
+  liar.floor++;
+  await client.openSession(opening).catch(() => {});
+  assert.deepEqual(new Set([...liar.intents.values()].map(({ nonce }) => nonce)), new Set([1n]));
+});
+
 test('after a revoke, an equal opening is a new one', async () => {
   const { client, liar, ledger } = world(0, { ...lies.refused, forwards: true });
   await assert.rejects(client.openSession(opening));
