@@ -4,14 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 )
 
 // checkCheaper returns an error if a buyer of a new ask for a unique item could take a cheaper one of the same wallet
-// instead. It ignores the ask that the command replaces.
-func (k *intentSubmitter) checkCheaper(ctx context.Context, ask *intent.Intent) error {
+// instead. It ignores the ask that the command replaces, and those whose nonces the intents beside it use.
+func (k *intentSubmitter) checkCheaper(ctx context.Context, ask *intent.Intent, beside ...*intent.Signed) error {
 	if ask.Kind != intent.Ask || ask.Quantity != 0 {
 		return nil
 	}
@@ -30,13 +31,33 @@ func (k *intentSubmitter) checkCheaper(ctx context.Context, ask *intent.Intent) 
 			return fmt.Errorf("reading your cheaper ask %s: %w", s.ID, err)
 		}
 
-		if old == nil || k.withdraws(old) {
+		hasItsNonce := func(i *intent.Signed) bool {
+			return i.From == old.From && i.SigningKey() == old.SigningKey() && i.Nonce == old.Nonce
+		}
+		if old == nil || k.withdraws(old) || slices.ContainsFunc(beside, hasItsNonce) {
 			continue
 		}
 
 		if old.To == nil || (ask.To != nil && *ask.To == *old.To) {
 			return badInput("%s, so a buyer could take that; change its price with paradox intent reprice %s PRICE, "+
 				"or cancel it first", s.Warning, s.ID)
+		}
+	}
+
+	return nil
+}
+
+// checkCheaperOfList is checkCheaper for the asks of a list that the node does not have yet.
+func (k *intentSubmitter) checkCheaperOfList(ctx context.Context, list []*intent.Signed) error {
+	for _, s := range list {
+		err := k.checkCheaper(ctx, &s.Intent, list...)
+		if err == nil {
+			continue
+		}
+
+		id, _ := s.ID(k.net) // It was signed over its text.
+		if _, unknown := k.node.Intent(ctx, id); unknown != nil {
+			return err
 		}
 	}
 

@@ -22,6 +22,11 @@ func TestAnAskStopsAtACheaperOne(t *testing.T) {
 
 		return made.ID
 	}
+	offline := func(args ...string) string {
+		signed, _ := n.outputs(append(args, "--offline")...)
+
+		return signed
+	}
 	stops := func(at string, args ...string) {
 		n.says(t, 2, []string{"cheaper ask " + at, "paradox intent reprice " + at}, args...)
 	}
@@ -38,12 +43,22 @@ func TestAnAskStopsAtACheaperOne(t *testing.T) {
 	stops(cheap, ask("15")...)
 	stops(cheap, ask("15", stranger)...)
 	stops(cheap, ask("15", "--nonce=50")...)
+	stops(cheap, "intent", "send", "-y", n.write("dearer.json", "%s", offline(ask("15", "--nonce=50")...)))
 	n.says(t, 0, []string{"is not a second ask"}, ask("20", "--reference=dear")...)
 
 	// A change of price stops before it cancels.
 	stops(cheap, "intent", "reprice", dear, "25", "-y")
 	n.says(t, 0, []string{"is pending"}, "intent", "show", dear)
 	n.must("intent", "reprice", cheap, "12", "-y")
+
+	// A file can be sent again, and can cancel the cheaper ask itself.
+	first := n.write("first.json", "%s", offline(ask("8", "--nonce=51")...))
+	n.must("intent", "send", "-y", first)
+	n.must(ask("7", "--nonce=52")...)
+	n.must("intent", "send", "-y", first)
+
+	cancel := offline("intent", "cancel", "--nonce=52", "-y")
+	n.must("intent", "send", "-y", n.write("both.json", "%s%s", cancel, offline(ask("7.5", "--nonce=53")...)))
 }
 
 func TestAReferenceStopsAtASimilarMemo(t *testing.T) {

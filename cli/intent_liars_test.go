@@ -124,6 +124,7 @@ func TestCommandsAtALyingNode(t *testing.T) {
 	run("an opening with other terms takes the same nonce", n.testCorrectedOpening)
 	run("an opening goes on once another intent has its nonce", n.testLostOpening)
 	run("a revoke ends an unfinished opening", n.testRevokedOpening)
+	run("no advice repeats an opening that the home has forgotten", n.testForgottenOpening)
 	run("a buy and an issue keep their nonces", n.testKeptBuyAndIssue)
 	run("no advice signs under another nonce", n.testAdviceAfterALie)
 }
@@ -183,12 +184,52 @@ func (n *payingNetwork) testRevokedOpening(t *testing.T) {
 	liar := n.keeper(drop)
 
 	n.says(t, 4, []string{"keeps its nonce"}, game.opens("5", key, "--node", liar.address, "--wait=")...)
+	n.says(t, 1, []string{"refused"}, "session", "revoke", game.address, key, "-y", "--node", n.keeper(refusal).address)
+	n.says(t, 4, []string{"keeps its nonce"}, game.opens("5", key, "--node", liar.address, "--wait=")...)
+	liar.wantOneNonce(t)
+
 	n.release(liar)
 	n.must("session", "revoke", game.address, key, "-y", "--wait=settled")
 	n.must(game.opens("5", key, "--wait=settled")...)
 
 	if got := game.listed(); got.MaxVolume != 5e6 {
 		t.Errorf("got the session %+v, want a new one of 5 TUSD", got)
+	}
+}
+
+func (n *payingNetwork) testForgottenOpening(t *testing.T) {
+	game, key := n.payer("forgotten")
+	liar := n.keeper(`"state":"pending"`)
+
+	n.must(game.opens("5", key, "--node", liar.address, "--wait=")...)
+	n.says(t, 1, []string{"if you have sent an opening"}, game.pays("1")...)
+
+	opening := liar.intents()[0]
+	id, _ := opening.ID(n.file.Intents())
+	text, _ := opening.JSON(n.file.Intents())
+	showing := func(state string) string {
+		isAsked := func(r *http.Request) bool { return strings.Contains(r.URL.Path, "/api/intents/"+id.String()) }
+
+		return "--node=" + n.proxyOf(isAsked, func(w http.ResponseWriter, _ *http.Request, _ http.Handler) {
+			fmt.Fprintf(w, `{"id":%q,"intent":%s,%s}`, id, text, state)
+		})
+	}
+
+	for state, want := range map[string]string{
+		`"state":"dropped","dropped":{"code":"session_volume"}`:            fmt.Sprint("only with --nonce ", opening.Nonce),
+		`"state":"pending","pending":{"code":"superseded","stalled":true}`: "only once paradox intent cancel " + id.String(),
+	} {
+		for _, wait := range []string{"--wait=", "--wait=settled"} {
+			out, said := n.outputs("intent", "show", id.String(), wait, showing(state))
+			if !strings.Contains(said, want) || strings.Contains(out+said, "open it again") {
+				t.Errorf("%s, %s: got %q and %q, want only the advice %q", state, wait, out, said, want)
+			}
+		}
+	}
+
+	_, said := n.outputs(game.opens("5", key, "--node", n.keeper(`"code":"session_volume"`).address, "--wait=")...)
+	if !strings.Contains(said, "keeps its nonce") || strings.Contains(said, "open it again") {
+		t.Errorf("got %q, want only the advice to repeat the command", said)
 	}
 }
 

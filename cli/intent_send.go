@@ -43,6 +43,10 @@ func (s intentSendCmd) Run(ctx context.Context, a *app) error {
 		}
 	}
 
+	if err := k.checkCheaperOfList(ctx, list); err != nil {
+		return k.explainUnreachable(err)
+	}
+
 	if a.hasReader(s.Yes) {
 		k.readAsks(ctx, list)
 	}
@@ -131,7 +135,16 @@ func (s intentShowCmd) Run(ctx context.Context, a *app) error {
 		return k.explainUnreachable(explainUnproven(err))
 	}
 
-	h := submitResult{ID: id}
+	shown, unread := k.verifyIntent(st, id)
+	if unread != nil { // It may be an opening, for which the remedy of a node's code could count twice.
+		k.wayOn = func() string { return "it may count all the same, so sign it again only with the same --nonce" }
+	}
+
+	if errors.Is(unread, client.ErrUnreadable) {
+		a.note("Its text is left out: %v.\n", unread)
+	}
+
+	h := submitResult{ID: id, opening: asOpening(shown)}
 	k.setStatus(ctx, &h, st)
 	var failed error
 	if s.Wait != "" {
@@ -146,6 +159,10 @@ func (s intentShowCmd) Run(ctx context.Context, a *app) error {
 		if !a.json {
 			fmt.Fprintf(a.out, "%s\n\n%s\n", h.Text, validity(&i.Intent))
 		}
+	}
+
+	if h.opening != nil && s.Wait == "" && (st.State == client.Dropped || st.Stalled()) {
+		defer a.note("That is the node's word: %s.\n", h.adviceForOpening())
 	}
 
 	return errors.Join(k.print([]submitResult{h}), failed)

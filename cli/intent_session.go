@@ -67,6 +67,30 @@ func (k *intentSubmitter) awaitSubmitted(
 	return err
 }
 
+// asOpening returns an intent if it opens a session, and otherwise nil.
+func asOpening(s *intent.Signed) *intent.Intent {
+	if s == nil || s.Kind != intent.Session {
+		return nil
+	}
+
+	return &s.Intent
+}
+
+// adviceForOpening returns the safe way on after a node has called an opening dropped or stalled, or "" for another
+// intent. The node can still use it, and the home may have forgotten its nonce.
+func (h *submitResult) adviceForOpening() string {
+	const doubt = "it may count all the same, so open the session again only "
+
+	switch {
+	case h.opening == nil:
+		return ""
+	case h.State == client.Dropped:
+		return fmt.Sprintf(doubt+"with --nonce %d", h.opening.Nonce)
+	}
+
+	return fmt.Sprintf(doubt+"once paradox intent cancel %s --wait settled has succeeded", h.ID)
+}
+
 type sessionRevokeCmd struct {
 	Whose     string `arg:"" name:"session-key" help:"The session key's address."`
 	signFlags `embed:""`

@@ -75,6 +75,9 @@ func cofactored(n *intent.Network) *intent.Network {
 	return &out
 }
 
+// VerifySignature checks an intent's signature as a reader does, whose network file may lack the latest amendments.
+func VerifySignature(n *intent.Network, s *intent.Signed) error { return s.Verify(cofactored(n)) }
+
 // givesText reports whether a file is proven to give an intent its true text. The hash covers the founders' mints, and
 // the intent's signature the symbol and the decimals of an added one.
 func givesText(f *network.File, s *intent.Signed) bool {

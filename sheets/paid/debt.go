@@ -224,7 +224,7 @@ func (p Payment) Describe(n *intent.Network) string {
 	}
 
 	m, isKnown := n.MintOf(p.Mint)
-	if !isKnown { // Only another network has other mints.
+	if !isKnown { // Another network or an amendment has it.
 		m.Symbol = "base units of " + p.Mint.String()
 	}
 

@@ -47,7 +47,9 @@ func (nodes distantNodes) RoundTrip(r *http.Request) (*http.Response, error) {
 func (nodes distantNodes) sources(t *testing.T, first string, others ...string) Sources {
 	c, _ := client.New(first, others...)
 
-	return Sources{Node: c.WithTransport(nodes), Network: new(intent.Network), Dir: t.TempDir(), Now: time.Now}
+	n := &intent.Network{Mints: []intent.Mint{{}}}
+
+	return Sources{Node: c.WithTransport(nodes), Network: n, Dir: t.TempDir(), Now: time.Now}
 }
 
 func TestEndlessPagesOfOneNodeHoldUpNoReading(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/sheets/paid"
 )
 
@@ -73,12 +74,24 @@ func (f *Facts) prove(ctx context.Context, payments []*paid.Payment) (holds map[
 
 // unprovenError returns the error for a listed payment without a receipt.
 func (f *Facts) unprovenError(id intent.ID) error {
+	if p := f.Payment(id); p != nil && f.lacksMintOf(p) {
+		return usererr.Mark(client.ErrUnreadable, fmt.Errorf("%s is listed as a payment in the mint %s, which is not "+
+			"in the network file; if the network has added it, run paradox network update", id, p.Mint))
+	}
+
 	advice := "run again, or ask another node with --node"
 	if f.lastMissing > 0 {
 		advice += "; if the nodes have deleted its height, only an archive has the receipt"
 	}
 
 	return fmt.Errorf("%s is listed as a settled payment, but %w; %s", id, client.ErrUnproven, advice)
+}
+
+// lacksMintOf reports whether the network file lacks the mint of a payment, whose receipt cannot be checked then.
+func (f *Facts) lacksMintOf(p *paid.Payment) bool {
+	_, isListed := f.Network.MintOf(p.Mint)
+
+	return !isListed
 }
 
 func hasSameTerms(a, b *paid.Payment) bool { return a.Transfer == b.Transfer && a.Memo == b.Memo }
@@ -96,7 +109,7 @@ func (f *Facts) isSigned(ctx context.Context, id intent.ID) bool {
 
 	s, err := intent.ParseJSON(status.Intent, f.Network)
 
-	return err == nil && s.Verify(f.Network) == nil && f.hasListedTerms(id, s)
+	return err == nil && client.VerifySignature(f.Network, s) == nil && f.hasListedTerms(id, s)
 }
 
 func (f *Facts) hasListedTerms(id intent.ID, s *intent.Signed) bool {
@@ -128,6 +141,9 @@ func (f *Facts) vouchFor(ctx context.Context, m *memory, added []*paid.Payment) 
 	added = slices.DeleteFunc(added, func(p *paid.Payment) bool { return p.Memo == "" && !m.Unproven[p.ID.String()] })
 	slices.SortFunc(added, func(a, b *paid.Payment) int { return cmp.Compare(b.Height, a.Height) })
 
+	// A payment in an added mint stays unproven, but casts no doubt on the others.
+	unreadable := slices.DeleteFunc(slices.Clone(added), func(p *paid.Payment) bool { return !f.lacksMintOf(p) })
+	added = slices.DeleteFunc(added, f.lacksMintOf)
 	checked := min(len(added), maxVouched)
 
 	holds, unproven := f.prove(ctx, added[:checked])
@@ -147,6 +163,10 @@ func (f *Facts) vouchFor(ctx context.Context, m *memory, added []*paid.Payment) 
 
 	for _, p := range added[checked:] {
 		holds[p.ID.String()] = unproven == nil
+	}
+
+	for _, p := range unreadable {
+		holds[p.ID.String()] = false
 	}
 
 	m.noteProven(f, holds)

@@ -2,6 +2,8 @@ package paymenthistory
 
 import (
 	"errors"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -63,6 +65,38 @@ func TestAReceiptReplacesAFalseVersionOfAPaymentThatIsListedAsPending(t *testing
 	if got := m.Payments[0]; got.Memo != "INV-1" || got.State != client.Settled {
 		t.Errorf("got %q %s, want INV-1 settled", got.Memo, got.State)
 	}
+}
+
+func TestAPaymentInAnAddedMintNeedsAnUpdateAndCastsNoDoubt(t *testing.T) {
+	added := paid.Payment{ID: intent.ID{1}, Mint: intent.Key{42}, State: client.Settled, Height: 999, Memo: "INV-1"}
+	all := []paid.Payment{added}
+
+	for k := range maxVouched {
+		all = append(all, paid.Payment{ID: intent.ID{2, byte(k)}, State: client.Settled, Height: uint64(k), Memo: "INV-2"})
+	}
+
+	synctest.Test(t, func(t *testing.T) {
+		f := listing(all...)
+		f.Sources = distantNodes{"honest": {}}.sources(t, "honest")
+
+		err := f.Prove(t.Context(), []*paid.Payment{&added})
+		if !errors.Is(err, client.ErrUnreadable) || !strings.Contains(err.Error(), "paradox network update") {
+			t.Errorf("got %v, want it unreadable, with the remedy", err)
+		}
+
+		for id := range f.listed {
+			f.remembered[id] = id != added.ID // These need no receipt.
+		}
+
+		m := new(memory)
+		if err := f.vouchFor(t.Context(), m, slices.Collect(maps.Values(f.listed))); err != nil {
+			t.Fatal(err)
+		}
+
+		if len(m.Unproven) != 1 || !m.Unproven[added.ID.String()] {
+			t.Errorf("got the unproven payments %v, want only %s", m.Unproven, added.ID)
+		}
+	})
 }
 
 // All ordinary nodes may have deleted the receipt, and then no other one of them helps.

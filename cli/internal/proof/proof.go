@@ -143,13 +143,13 @@ func (p *Report) addIntent(n *intent.Network, raw json.RawMessage) error {
 		p.LeaveOpen("what the intent says: a receipt has only its hash; `paradox intent show` prints its text")
 		return nil
 	}
-	if err := (&client.IntentStatus{ID: *p.ID, Intent: raw}).CheckReadable(); err != nil {
+	if err := (&client.IntentStatus{ID: *p.ID, Intent: raw}).CheckReadableBy(n); err != nil {
 		return err
 	}
 
 	s, err := intent.ParseJSON(raw, n)
 	if err == nil {
-		err = s.Verify(n)
+		err = client.VerifySignature(n, s)
 	}
 	if err != nil {
 		return fmt.Errorf("%w: the intent beside the receipt: %w", usererr.Check, err)
@@ -181,7 +181,11 @@ func verifyCAR(f *network.File, data []byte) (*Report, error) {
 	archive.Root = ledger.CID(roots[0].KeyString())
 	height, intents, err := archive.Intents(f)
 	if intent.IsLaterVersion(err) {
-		return nil, unreadable(f, &archive)
+		return nil, unreadable(f, &archive, client.ErrUnreadable)
+	}
+	if mayNeedAmendment(f, &archive, err) {
+		return nil, unreadable(f, &archive, usererr.Mark(client.ErrUnreadable, fmt.Errorf(
+			"%w; if the network has amended its rules, run `paradox network update`", err)))
 	}
 	if err != nil {
 		return nil, invalid("batch", err)
@@ -210,16 +214,26 @@ func verifyCAR(f *network.File, data []byte) (*Report, error) {
 	return report, nil
 }
 
-// unreadable returns the error for a batch with an intent of a later format. Such a format keeps that of the
-// certificate, so a forged one is still recognised.
-func unreadable(f *network.File, archive *ledger.BatchExport) error {
+// mayNeedAmendment reports whether a certified batch has failed for a mint or a signature that an amendment can allow.
+func mayNeedAmendment(f *network.File, archive *ledger.BatchExport, err error) bool {
+	e, ok := errors.AsType[*intent.Error](err)
+	if !ok || archive.Decision() == nil {
+		return false
+	}
+
+	return e.Code == intent.UnknownMint || (e.Code == intent.BadSignature && f.Version == network.StrictVersion)
+}
+
+// unreadable returns the error for a batch with an intent of a later format or of later rules. Those keep the format
+// of the certificate, so a forged one is still recognised.
+func unreadable(f *network.File, archive *ledger.BatchExport, cause error) error {
 	if d := archive.Decision(); d != nil {
 		if _, _, err := d.Epochs.VerifyLast(f, &d.Certificate); err != nil {
 			return invalid("certificate", err)
 		}
 	}
 
-	return fmt.Errorf("reading an intent of batch %s: %w", archive.Root, client.ErrUnreadable)
+	return fmt.Errorf("reading an intent of batch %s: %w", archive.Root, cause)
 }
 
 // decided checks a certificate and adds its header and signers.
