@@ -88,6 +88,12 @@ func (b walletBalanceCmd) askPeers(ctx context.Context, a *app) error {
 		return k.explainUnreachable(err)
 	}
 
+	for _, e := range wallet.Entries {
+		if _, isListed := k.net.MintOf(e.Mint); !isListed && e.Balance > 0 {
+			defer a.warnOfUnlisted(unlistedMoney(e.Mint, e.Balance))
+		}
+	}
+
 	answer := map[string]any{"wallet": who, "height": wallet.Height, "mints": wallet.Entries, "unverified": true}
 
 	return a.print(answer, func(w io.Writer) {

@@ -84,12 +84,21 @@ sed 's/"decimals": 6/"decimals": 7/;' $PARADOX_HOME/network.json | sed '0,/"deci
 paradox deposit 5 EURC --yes --network false.json || echo false decimals $?
 paradox deposit 7 EURC --yes
 paradox wallet open $(paradox wallet address --key bob.json) EURC --yes
-paradox pay 2 EURC $(paradox wallet address --key bob.json) --wait settled --yes
-paradox balance --network founded.json
+paradox pay 2 EURC $(paradox wallet address --key bob.json) --memo A-1 --wait settled --yes --json > paid.json
+paradox intent show $(grep -o 'bafkrei[a-z0-9]*' paid.json | head -1) --network founded.json || echo shown $?
+paradox receipt verify paid.json --network founded.json || echo verified $?
+paradox pay 3 TUSD $(paradox wallet address --key bob.json) --reference B-2 --wait settled --yes --network founded.json
+echo "$(paradox wallet address --key bob.json),0.5,C-3" > rows.csv
+paradox payout rows.csv --mint TUSD --yes --network founded.json
+paradox asks --network founded.json
+paradox balance --key bob.json --network founded.json 2>&1 | sed 's/^/balance: /'
+paradox withdraw TUSD --key bob.json --yes --network founded.json 2>&1 | sed 's/^/withdraw: /' || true
 paradox vault status --network founded.json
 paradox history --network founded.json
 paradox network members --network founded.json`)
-	friend.hasSaid("1000 EURC", "run paradox network update", "unknown 2", "false decimals 4", "deposited 7 EURC")
+	friend.hasSaid("1000 EURC", "run paradox network update", "unknown 2", "false decimals 4", "deposited 7 EURC",
+		"run `paradox network update`", "shown 1", "verified 1", "balance: warning: this leaves out 2000000 base units",
+		"withdraw: warning: this leaves out 2000000 base units")
 
 	late := newFriend(t)
 	late.types(strings.Replace(joinLines.FindStringSubmatch(launcher.said.String())[1], "run --init", "init", 1) +

@@ -81,6 +81,8 @@ func (b walletBalanceCmd) Run(ctx context.Context, a *app) error {
 		if err != nil {
 			return err
 		}
+		defer a.warnOfUnlisted(t.findUnlisted(ctx, who)...)
+
 		return a.print(has, func(w io.Writer) {
 			has.text(w, t)
 			b.mentionSuccessor(ctx, w, t, who)

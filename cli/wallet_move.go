@@ -57,6 +57,7 @@ func (c walletMoveCmd) Run(ctx context.Context, a *app) error {
 		if err != nil {
 			return err
 		}
+		m.Report.Stays = append(m.Report.Stays, t.findUnlisted(ctx, t.address())...)
 		if err := c.planSessions(ctx, t, m); err != nil {
 			return err
 		}
