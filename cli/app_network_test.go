@@ -46,12 +46,18 @@ func TestEveryCommandTakesTheNetworkAlike(t *testing.T) {
 
 	file := s.networkFile()
 	server := serveTexts(t, map[string]string{"/network.json": string(s.someNetwork().JSON())})
-	aboutOneNode := []string{"status", "health", "peers", "network admit", "network remove", "network successor"}
+	aboutOneNode := []string{
+		"status", "health", "peers", "network admit", "network remove", "network amend", "network successor",
+	}
 	runsNodes := []string{"init", "run", "doctor", "config show", "akash sdl", "bench load"}
 
 	for _, n := range k.Model.Leaves(false) {
 		needsNetwork := takesFlag(n, "node") || takesFlag(n, "network") || n.Path() == "wallet fund"
 		if !needsNetwork || slices.Contains(aboutOneNode, n.Path()) || slices.Contains(runsNodes, n.Path()) {
+			continue
+		}
+
+		if n.Path() == "network update" { // Its --network is the file that it rewrites.
 			continue
 		}
 

@@ -12703,20 +12703,14 @@ function withDuplicate(error, twin) {
 // packages/client/dist/openings.js
 var repeatTime = 3600;
 var asFailedOpening = (record, now) => ({ ...inStage(record, "refused"), retryUntil: Math.floor(now / 1e3) + repeatTime });
-async function findRepeatedOpening(inquiry, plan) {
-  const { network, store, clock } = inquiry.settings;
+async function findRepeatedOpening(settings, plan) {
+  const { network, store, clock } = settings;
   const now = BigInt(Math.floor(clock.now() / 1e3));
   const isEqual3 = (record) => {
     const intent = parseIntentText(network, record.text);
     return !hasLapsed(record, intent, now) && intentId(network, plan.build(intent.nonce, intent.created)) === record.id;
   };
-  const isMissing = async ({ id }) => ["unknown", "dropped"].includes((await inquiry.status(id)).state);
-  for (const record of (await store.active()).filter((r) => !r.named && (isFailedOpening(r) || isUnfinished(r)) && isEqual3(r))) {
-    if (isFailedOpening(record) || await isMissing(record).catch(() => true)) {
-      return record.reference;
-    }
-  }
-  return void 0;
+  return (await store.active()).find((r) => !r.named && (isFailedOpening(r) || isUnfinished(r)) && isEqual3(r))?.reference;
 }
 async function keepDroppedOpening(settings, store, id, reported) {
   const stored = (await store.active([id])).filter((record) => record.id === id);
@@ -13242,7 +13236,7 @@ var Wishes = class {
     shared?.admit(plan.kind);
     this.nodes.turnTo(plan.from);
     const isUnnamedOpening = plan.kind === "session" && plan.reference === void 0;
-    const repeated = isUnnamedOpening ? await findRepeatedOpening(this.inquiry(signal), plan) : void 0;
+    const repeated = isUnnamedOpening ? await findRepeatedOpening(this.settings, plan) : void 0;
     const reference = plan.reference ?? repeated ?? randomReference();
     const current = repeated === void 0 ? plan : { ...plan, renew: "unpaid" };
     let settled;
