@@ -169,8 +169,8 @@ func TestAKillAtAnyTableLosesNothing(t *testing.T) {
 		return
 	}
 
+	// It is not parallel, because a forked child holds the other tests' directory locks until it has started.
 	needs.Time(t)
-	t.Parallel()
 
 	dir, want := layered(t)
 
