@@ -330,10 +330,13 @@ func (r *trial) run() {
 		r.t.Error(err)
 		return
 	}
-	for _, nonce := range r.Used {
-		said := r.cli(r.node.Address(), r.treasury, scenarioPayment{Amount: 1}, "--nonce", strconv.FormatUint(nonce, 10))
-		if said != "paid" {
-			r.t.Errorf("%s: using nonce %d: got %s, want paid", r.name, nonce, said)
+	for _, used := range r.Used { // They are issues, since a new outbox stops if its key has paid.
+		nonce := strconv.FormatUint(used, 10)
+		issue := r.command("intent", "issue", "item-"+nonce, "--nonce", nonce, "--key", filepath.Join(r.own, "key.json"),
+			"--wait=settled", "--yes")
+
+		if out, err := issue.CombinedOutput(); err != nil {
+			r.t.Errorf("%s: using nonce %s: got %v, want a settled issue\n%s", r.name, nonce, err, out)
 		}
 	}
 
