@@ -57,7 +57,7 @@ async function call () {
     case 'open-session':
       return wait(await client.openSession({ signer, key: to, mint: 'TUSD', maxVolume: amount, actions: ['pay'] }, { signal }));
     case 'buy':
-      return wait(await client.buy({ signer, ask: id }, { signal }));
+      return wait(await client.buy({ signer, ask: id, mint: 'TUSD', amount }, { signal }));
     case 'issue':
       return wait(await client.issue({ signer, item: 'cup' }, { signal }));
     case 'reprice':
