@@ -148,6 +148,8 @@ func TestAnIdleConnectionGoesBeforeAnOlderTransfer(t *testing.T) {
 				t.Fatalf("%s: a visitor got %d, want 200", name, got)
 			}
 
+			<-time.After(time.Millisecond) // The visitor is idle from the end of its answer.
+
 			s.send("")
 			<-time.After(idleGrace)
 
