@@ -45,7 +45,7 @@ func (t tree) overhangOf(c change) overhang {
 		}
 	}
 
-	o := overhang{table.NewMergeIterator(all, false)}
+	o := overhang{Iterator: table.NewMergeIterator(all, false)}
 	o.Rewind()
 
 	return o
