@@ -56,6 +56,7 @@ EXEMPT = {
     # The readers above call these.
     "decode_cbor", "parse_header", "parse_strict", "verify_certificate", "verify_cofactored", "verify_signature",
     "parse_request",  # A link is not signed.
+    "parse_after",  # It reads an option of the outbox.
 }  # fmt: skip
 
 

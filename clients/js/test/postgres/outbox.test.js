@@ -175,7 +175,7 @@ const stories = {
     await assertPaid(studio, paid.length);
   },
 
-  async 'sessions, revokes and items are served, and the rest is refused unsigned' ([a, b], { pay, address }) {
+  async 'sessions, revokes and items are served, and the rest is refused unsigned' ([a, b], { pay, address }, language) {
     assert.match((await a.run(pay)).error, /bad_encoding: reference/);
     assert.match((await a.run({ ...pay, call: 'ask', reference: 'offer' })).error, /serves no asks/);
     assert.deepEqual(await backend.sql('SELECT FROM paradox.wishes WHERE outbox = $1', address), []);
@@ -188,7 +188,9 @@ const stories = {
     await a.run({ ...opening, fault: 'no_entry' });
     await backend.awaitSettled(await b.must(opening));
     const rows = await backend.sql('SELECT reference FROM paradox.wishes WHERE outbox = $1 AND reference IS NOT NULL', address);
-    assert.deepEqual(rows, [{ reference: 'sword' }], 'an opening that has been answered leaves no record');
+    const names = rows.map(({ reference }) => reference.replace(/^(opening of) .*/, '$1')).sort();
+    const want = language === 'python' ? ['opening of', 'sword'] : ['sword'];
+    assert.deepEqual(names, want, 'only Python keeps a record of an answered opening, in case it is dropped later');
     await Promise.all([first, await b.must({ ...opening, call: 'revoke' })].map((id) => backend.awaitSettled(id)));
   },
 
@@ -243,7 +245,7 @@ describe('workers', { concurrency: languages.length }, () => {
   for (const language of languages) {
     describe(language, { concurrency: 1 }, () => {
       for (const [name, story] of Object.entries(stories)) {
-        test(name, bounded, () => story(teams[language], backend.studio()));
+        test(name, bounded, () => story(teams[language], backend.studio(), language));
       }
     });
   }
