@@ -69,9 +69,10 @@ func (c *call) claimEqualOpening(ctx context.Context, draft *intent.Intent) (r *
 
 		c.mu.Unlock()
 
-		if other == nil {
+		switch other {
+		case nil:
 			return r, hasFailed, nil
-		} else if other == c.done { // The list has the opening twice.
+		case c.done: // The list has the opening twice.
 			return nil, false, nil
 		}
 

@@ -116,18 +116,18 @@ func TestATableThatCannotBeWrittenLosesNothing(t *testing.T) {
 
 	dir, want := layered(t)
 
-	faults := map[string]func(tr *tree, n int64) (cause error, end func()){
-		"half of it is written": func(tr *tree, n int64) (error, func()) {
+	faults := map[string]func(tr *tree, n int64) (end func(), cause error){
+		"half of it is written": func(tr *tree, n int64) (func(), error) {
 			tr.write = interruptAt(n, func() error { return errDisk })
 
-			return errDisk, func() {}
+			return func() {}, errDisk
 		},
-		"it cannot be created": func(tr *tree, n int64) (error, func()) {
+		"it cannot be created": func(tr *tree, n int64) (func(), error) {
 			last, _ := table.ParseFileID(tr.newTablePath())
 			taken := table.NewFilename(last+uint64(n), tr.db.Opts().Dir)
 			must(t, os.WriteFile(taken, nil, 0o600))
 
-			return os.ErrExist, func() { must(t, os.Remove(taken)) }
+			return func() { must(t, os.Remove(taken)) }, os.ErrExist
 		},
 	}
 
@@ -135,7 +135,7 @@ func TestATableThatCannotBeWrittenLosesNothing(t *testing.T) {
 		for n := int64(1); ; n++ {
 			when := fmt.Sprintf("table %d, %s", n, name)
 			tr := openTree(t, tinyOptions(copyOf(t, dir)))
-			cause, end := fault(&tr, n)
+			end, cause := fault(&tr, n)
 			err := splitAndFlatten(tr)
 
 			if end(); err == nil && n > fewestTables {
