@@ -83,10 +83,24 @@ func (s *sequence) approve(user, times int, volume uint64) (sent []reply) {
 
 func (s *sequence) open(user, times int) {
 	opened := false
+
+	var stalled *reply
+
 	for _, r := range s.approve(user, times, sessionLimit) {
 		// A session whose answer was lost can settle before the repeat. Later steps pay with it.
 		hasSettled := r.isRepeat && r.Code == intent.SessionExists
-		opened = s.await(r, "usable").ok() || hasSettled || opened
+		end := s.await(r, "usable")
+		opened = end.ok() || hasSettled || opened
+
+		if r.ok() && end.Code == intent.SessionExists {
+			stalled = &r
+		}
+	}
+
+	// An outbox repeats an opening that has stalled until it is cancelled (docs/spec/wishes.md).
+	if !opened && s.model.left[user] == 0 && stalled != nil {
+		s.settles(user, order{Do: "cancel", ID: stalled.ID})
+		opened = s.await(s.approve(user, 1, sessionLimit)[0], "usable").ok()
 	}
 
 	if !opened && s.model.left[user] == 0 {
