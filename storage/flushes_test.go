@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"bytes"
 	"errors"
 	"os"
 	"path/filepath"
@@ -12,6 +13,14 @@ import (
 
 	"github.com/phantom-paradox/paradox/internal/needs"
 )
+
+func wantValue(t *testing.T, get func([]byte) ([]byte, error), key string, want []byte) {
+	t.Helper()
+
+	if got, err := get([]byte(key)); err != nil || !bytes.Equal(got, want) {
+		t.Errorf("%s: got %.20q, %v; want %.20q", key, got, err, want)
+	}
+}
 
 // await returns when a condition holds that Badger's own timers bring about.
 func await(t *testing.T, what string, holds func() bool) {

@@ -15,14 +15,6 @@ import (
 
 func noFreeByte(string) (uint64, error) { return 0, nil }
 
-func wantValue(t *testing.T, get func([]byte) ([]byte, error), key string, want []byte) {
-	t.Helper()
-
-	if got, err := get([]byte(key)); err != nil || !bytes.Equal(got, want) {
-		t.Errorf("%s: got %.20q, %v; want %.20q", key, got, err, want)
-	}
-}
-
 // killedStore returns the directory of a store that has "old" in a table, and "new" only in its logs.
 func killedStore(t *testing.T, value []byte) string {
 	t.Helper()
