@@ -29,7 +29,7 @@ type arrivingFlags struct {
 	WithoutDuties  bool `help:"Go on although this home lacks a setting of the old one, such as webhook.url."`
 }
 
-// describe says how much room and which settings a move needs.
+// describe reports the disk space and the settings that a move needs.
 func (f leavingFlags) describe(w io.Writer, room move.Needs) {
 	if len(room.Duties) > 0 {
 		fmt.Fprintf(w, "The new home needs these settings, whose values do not move: %s.\n", room.Duties)

@@ -39,7 +39,7 @@ type EarlierPaymentsError struct {
 	// Outbox is the absolute path of the directory.
 	Outbox string
 
-	// doubt says why the history is incomplete.
+	// doubt is the reason why the history is incomplete.
 	doubt string
 }
 
