@@ -88,7 +88,7 @@ func SplitList(b []byte) ([][]byte, error) {
 	return parts, nil
 }
 
-// maxDepth bounds the nesting that SplitList follows. An intent is a map that contains one list.
+// maxDepth bounds the nesting that SplitList follows. An intent is a map that contains lists.
 const maxDepth = 4
 
 // skip skips one item of any type that dag-cbor has.

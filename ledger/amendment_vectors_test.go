@@ -77,7 +77,7 @@ func adoptionVectors(t *testing.T, f *network.File) (out []adoptionVector) {
 	for i, a := range []network.Amendment{
 		{MaxIntents: 50_000, MaxBatchBytes: 16 << 20, MaxWallets: 6_000, MaxItems: 4_096, SettlerBps: 2_500},
 		{Mint: &intent.Mint{Mint: keyOf("mint", 2), Symbol: "EURC", Decimals: 6}},
-		{Version: network.Version},
+		{Version: network.CofactoredVersion},
 		{MaxIntents: 60_000, Mint: &intent.Mint{
 			Mint: keyOf("mint", 3), Symbol: "PTS", Token2022: true, Accepts: []string{"transfer-fee", "permanent-delegate"},
 		}},
@@ -130,7 +130,7 @@ func refusedAdoptions(t *testing.T, f *network.File) (out []refusedAdoption) {
 		{"a setting that never changes", one(`"withdraw_delay": 60`), "[0].withdraw_delay"},
 		{"the same version", one(`"version": 2`), "[0].version"},
 		{"a lower version", one(`"version": 3`) + "," + at(6, 0, `"version": 2`), "[1].version"},
-		{"an unknown version", one(`"version": 4`), "[0].version"},
+		{"an unknown version", one(`"version": 5`), "[0].version"},
 		{"the same limit", one(`"max_intents": 10000`), "[0].max_intents"},
 		{"fewer intents", one(`"max_intents": 9999`), "[0].max_intents"},
 		{"fewer bytes", one(`"max_batch_bytes": 4096`), "[0].max_batch_bytes"},

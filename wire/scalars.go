@@ -129,7 +129,7 @@ func intentSchema() *huma.Schema {
 	return &huma.Schema{Type: huma.TypeObject, Description: "A signed intent", AdditionalProperties: false,
 		Required: []string{"network", "kind", "from", "nonce", "created", "expires", "sig"},
 		Properties: map[string]*huma.Schema{
-			"v":          {Type: huma.TypeInteger, Enum: []any{1, 3}},
+			"v":          {Type: huma.TypeInteger, Enum: []any{1, 3, 4, 5}},
 			"network":    text("^[a-z0-9-]{3,32} [1-9A-HJ-NP-Za-km-z]{32,44}$"),
 			"kind":       {Type: huma.TypeString, Enum: kinds},
 			"from":       key(),
@@ -149,5 +149,10 @@ func intentSchema() *huma.Schema {
 			"expires": seconds(),
 			"memo":    {Type: huma.TypeString},
 			"sig":     text(""),
+
+			"period":   {Type: huma.TypeString, Enum: []any{"minute", "hour", "day", "week", "month"}},
+			"payees":   {Type: huma.TypeArray, Items: key(), MinItems: new(1), MaxItems: new(intent.MaxPayees)},
+			"ends":     seconds(),
+			"replaces": number(),
 		}}
 }

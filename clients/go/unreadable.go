@@ -12,9 +12,6 @@ import (
 // the network file lacks. The node need not be at fault, and nothing about the intent is proven.
 var ErrUnreadable = errors.New("the intent has a later format than this client can read; upgrade the client")
 
-// newestVersion is the highest v of an intent that this release reads.
-const newestVersion = 3
-
 // CheckReadable returns [ErrUnreadable] if the status has an intent of a later format.
 func (s *IntentStatus) CheckReadable() error { return checkReadable(s.ID, s.Intent) }
 
@@ -24,7 +21,7 @@ func checkReadable(id intent.ID, text json.RawMessage) error {
 		Version uint64 `json:"v"`
 	}
 
-	if json.Unmarshal(text, &format) == nil && format.Version > newestVersion {
+	if json.Unmarshal(text, &format) == nil && format.Version > intent.NewestVersion {
 		return fmt.Errorf("%s, of version %d: %w", id, format.Version, ErrUnreadable)
 	}
 

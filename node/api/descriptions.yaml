@@ -484,6 +484,7 @@ schemas:
     amount: The amount in base units.
     ask: The id of the ask that is bought.
     created: When the intent becomes valid, in unix seconds.
+    ends: When a standing session ends, in unix seconds. A session with this field is standing (docs/spec/standing.md).
     expires: When the intent expires, in unix seconds.
     fee: The fee in base units, omitted if zero.
     from: The wallet whose funds or items move.
@@ -494,11 +495,14 @@ schemas:
     mint: One of the network's mints.
     network: The network's name and base58 hash.
     nonce: A number that is unique per wallet and signing key.
+    payees: The only wallets that a standing session can pay, sorted as bytes. Without it, the key can pay anyone.
+    period: How often a standing session's limit renews. Without it, the limit is a total.
     quantity: The base units that a fungible ask offers.
+    replaces: The nonce of the standing session whose terms this one replaces.
     sig: The Ed25519 signature, in base58 or standard padded base64.
     signer: The session key that signs, omitted if `from` signs.
     to: The payee, the only allowed buyer, the session key or the first owner.
-    v: What the signature covers. 1, the default, is the text; 3 is Solana's off-chain message around it.
+    v: What the signature covers. 1, the default, is the text; 3 is Solana's off-chain message around it. A standing session has 4 and 5 for these.
   IntentStatus:
     accepted: The height that accepted the intent, revocable until it is settled.
     confirmed: The proof that a quorum has confirmed the intent, until it is settled.
@@ -669,6 +673,20 @@ schemas:
     mint: The mint in which the key can spend.
     signs: True if the session is confirmed and signs already, so that `sessions` has it too.
     symbol: The mint's symbol.
+  PendingStandingSession:
+    actions: The kinds of intent that the key can sign, which always include `cancel`.
+    created: When the intent becomes valid, in unix seconds. The periods of a first opening count from it.
+    expires: When the session ends, in unix seconds.
+    id: The intent's id.
+    key: The key that is to sign for the wallet.
+    max_volume: The most that the key can spend in a period, or in all without one, in base units.
+    mint: The mint in which the key can spend.
+    nonce: The intent's nonce.
+    payees: The only wallets that the key can pay. It is omitted if the key can pay anyone.
+    period: How often the limit renews. It is omitted if the limit is a total.
+    replaces: The nonce of the session whose terms it replaces. It is omitted in a first opening.
+    signs: True if the session is confirmed and signs already, so that `standing_sessions` has it too.
+    symbol: The mint's symbol.
   Problem:
     archives: *archives
     code: A stable code, listed under Codes in /api.md.
@@ -810,6 +828,23 @@ schemas:
     members: The names of the members whose operators have made the same statement.
     threshold: The weight that must be exceeded to announce the successor.
     weight: The total weight of those members.
+  StandingSession:
+    actions: The kinds of intent that the key can sign, which always include `cancel`.
+    bids_after: When an earlier session of the key ended, in unix seconds. Only bids that were signed later count.
+    confirmed: True if the session is confirmed and not yet settled, as in `sessions`. New terms are listed once they are settled.
+    confirmed_used: With a window, `used` after all confirmed intents.
+    expires: When the session ends, in unix seconds.
+    key: The key that can sign for the wallet.
+    max_volume: The most that the key can spend in a period, or in all without one, in base units.
+    mint: The mint in which the key can spend.
+    nonce: The nonce of the intent that has set the terms. A replacement names it in `replaces`.
+    payees: The only wallets that the key can pay. It is omitted if the key can pay anyone.
+    period: How often the limit renews. It is omitted if the limit is a total.
+    renews: When the current period is over, in unix seconds. The session can end before that. It is omitted without a period.
+    revoke: Set while the wallet's revoke of the key is `pending` or `confirmed`. The session leaves the list when the revoke settles.
+    start: When the first period began, in unix seconds.
+    symbol: The mint's symbol.
+    used: What the key has spent in settled heights of the current period, in base units. It can exceed a limit that was lowered.
   Statement:
     balances: One line per mint in which the wallet has an entry, in the order of the network file.
     batch: *batch
@@ -1021,8 +1056,10 @@ schemas:
     next: The cursor of the next page of items.
     pending: The ids of up to 200 of the wallet's unsettled intents, including accepted ones, and cancelled asks whose successors are expected.
     pending_revokes: The ids of the wallet's unsettled revokes.
-    pending_sessions: The wallet's unsettled intents that open sessions.
-    sessions: The keys that can sign for the wallet, with their limits.
+    pending_sessions: The wallet's unsettled intents that open sessions, except standing ones.
+    pending_standing_sessions: The wallet's unsettled intents that open or replace standing sessions. It is omitted if there are none.
+    sessions: The keys that can sign for the wallet, with their limits, except those of standing sessions.
+    standing_sessions: The wallet's standing sessions. It is omitted if there are none. The limit of 16 sessions counts both lists.
     wallet: The wallet's key.
   WalletEvent:
     height: The height that the event is about.
