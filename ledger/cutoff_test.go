@@ -286,7 +286,7 @@ func TestAPaymentBeyondTheConfirmedVolumeStaysOut(t *testing.T) {
 	g.takes(first)
 
 	for b, want := range map[BatchIntent]intent.Code{first: "", over: intent.SessionVolume, rest: ""} {
-		k.wantCode(g.union.AdmitVolume(k.opening(), &b.Signed.Intent), want)
+		k.wantCode(g.union.AdmitVolume(k.opening(), &b.Signed.Intent, k.state.Time()), want)
 		k.wantStalled(g.union, b, want)
 	}
 

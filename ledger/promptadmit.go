@@ -43,7 +43,7 @@ func (o *Opening) Anticipating(i *intent.Intent, pending []*intent.Intent) *Open
 	sessions := slices.Clone(o.under.prompt[at])
 
 	for _, s := range pending {
-		sessions = append(sessions, sessionOf(s))
+		sessions = append(sessions, SessionOf(s))
 	}
 
 	return o.withSessions(promptSessions{at: sessions})

@@ -49,16 +49,17 @@ func (s *selector) pending(n int, w *waits) Skipped {
 	return p
 }
 
-// recheckAt returns the next time at which a candidate, its ask or its session begins or ends, or 0. An ask matters only to its buys.
+// recheckAt returns the next time at which a candidate, its ask, its session or a period of that begins or ends,
+// or 0. An ask matters only to its buys.
 func (s *selector) recheckAt(n int) (next int64) {
 	i := s.intents[n]
 	if i.Kind == intent.Ask {
 		return 0
 	}
 
-	times := append(make([]int64, 0, 5), i.Created, i.Expires)
+	times := append(make([]int64, 0, 6), i.Created, i.Expires)
 	if session := s.lookups[n].session; session >= 0 {
-		times = append(times, s.sessions[session].Expires)
+		times = append(times, s.sessions[session].Expires, s.sessions[session].At(s.now).Renews)
 	}
 	if until := s.params.CutoffsMissingUntil; until != 0 && s.apart[n] && s.mayBeSupersededBy(int32(n), until) {
 		times = append(times, s.now+unjudgedRecheck)

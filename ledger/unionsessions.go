@@ -9,7 +9,7 @@ import (
 )
 
 // Sessions returns the sessions of a wallet that the union opens and that can sign in its height, sorted by key and
-// mint. [Union.Used] returns what they have spent. Callers must not change their actions.
+// mint. [Union.Spent] returns what they have spent. Callers must not change their actions.
 func (u *Union) Sessions(wallet intent.Key) []Session {
 	if !u.effects.opening[wallet] {
 		return nil

@@ -15,15 +15,15 @@ type outlookGate struct {
 }
 
 // AdmitSubmitted refuses a move beyond its session's confirmed volume, and the buy of a superseded ask.
-func (g outlookGate) AdmitSubmitted(i *intent.Intent) error {
-	if err := g.windowGate.AdmitSubmitted(i); err != nil || (i.Signer == nil && i.Kind != intent.Buy) {
+func (g outlookGate) AdmitSubmitted(i *intent.Intent, now int64) error {
+	if err := g.windowGate.AdmitSubmitted(i, now); err != nil || (i.Signer == nil && i.Kind != intent.Buy) {
 		return err
 	}
 
 	s := g.status.Status()
 	op := cmp.Or(s.Opening, g.Opening)
 
-	if err := s.Union.AdmitVolume(op, i); err != nil || i.Kind != intent.Buy {
+	if err := s.Union.AdmitVolume(op, i, now); err != nil || i.Kind != intent.Buy {
 		return err
 	}
 

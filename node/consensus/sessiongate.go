@@ -24,7 +24,7 @@ func (g windowGate) Admit(i *intent.Intent, now int64, asks ledger.AskLookup) er
 
 // AdmitSubmitted refuses the intents of a key that has no settled or confirmed session, and the revoke of a key that
 // has no pooled one either.
-func (g windowGate) AdmitSubmitted(i *intent.Intent) error {
+func (g windowGate) AdmitSubmitted(i *intent.Intent, _ int64) error {
 	key, ok := g.promptKey(i)
 	if !ok || (i.Kind == intent.Revoke && len(g.pool.PendingSessions(i.From, key)) > 0) {
 		return nil

@@ -123,7 +123,7 @@ func TestAGateOfAMergedHeightStillAdmitsTheRevoke(t *testing.T) {
 
 	old := windowGate{gate{before}, s.Status, s.Pool}
 	for _, i := range []*intent.Intent{&p.payment.Intent, &p.revoke.Intent} {
-		s.must(old.AdmitSubmitted(i))
+		s.must(old.AdmitSubmitted(i, i.Created))
 		s.must(old.Admit(i, time.Now().Unix(), nil))
 	}
 }

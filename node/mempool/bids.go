@@ -18,7 +18,7 @@ func (p *Pool) isBid(e *Entry) bool {
 // free, as before its submission, and the next intent with that nonce takes its place. The caller holds p.mu.
 func (p *Pool) isFailedBid(e *Entry) bool {
 	hasEnded := e.Code == intent.AskTaken || e.Code == intent.NotTheOwner || e.outlivesSession()
-	isUncovered := e.Code == intent.Uncovered || e.Code == intent.SessionVolume
+	isUncovered := e.Code == intent.Uncovered || e.Code.IsOverLimit()
 
 	return (hasEnded || isUncovered) && e.ReservedBy == 0 && p.isBid(e)
 }

@@ -10,13 +10,14 @@ import (
 // A submissionGate is a Gate that admits less from wallets than from peers.
 type submissionGate interface {
 	// AdmitSubmitted makes the checks that only a wallet's submission needs. They come before the signature.
-	AdmitSubmitted(i *intent.Intent) error
+	AdmitSubmitted(i *intent.Intent, now int64) error
 }
 
 // CheckSubmitted returns the gate's refusal of an intent that a wallet submits, although a peer could gossip it.
-func (p *Pool) CheckSubmitted(s *intent.Signed) error {
+// now is in unix milliseconds.
+func (p *Pool) CheckSubmitted(s *intent.Signed, now int64) error {
 	if g, ok := p.gate.Load().Gate.(submissionGate); ok {
-		return g.AdmitSubmitted(&s.Intent)
+		return g.AdmitSubmitted(&s.Intent, now/1000)
 	}
 
 	return nil
@@ -119,7 +120,7 @@ func (e *Entry) yieldsTo(s *intent.Signed) bool {
 // isRenewedBy reports whether an intent is a later signature of the entry's move, whose session had no room for it.
 // Both have one nonce, so at most one of them settles.
 func (e *Entry) isRenewedBy(s *intent.Signed) bool {
-	stalled := e.Code == intent.SessionVolume || e.Code == intent.SessionExpired || e.Code == intent.UnknownSession
+	stalled := e.Code.IsOverLimit() || e.Code == intent.SessionExpired || e.Code == intent.UnknownSession
 	if !stalled || s.Signer == nil || s.Created <= e.Signed.Created {
 		return false
 	}

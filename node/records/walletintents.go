@@ -15,7 +15,7 @@ import (
 
 const walletIntentSize = 4 + len(intent.ID{})
 
-// WalletIntents collects the accepted intents of a height by the wallets that signed them or are paid by them.
+// WalletIntents collects the accepted intents of a height by the wallets that signed them or that they name.
 type WalletIntents map[intent.Key][]byte
 
 // Add adds an intent to a wallet's history. The indexes of a wallet's intents come in no particular order.

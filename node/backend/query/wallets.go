@@ -40,9 +40,8 @@ func (rd *Reader) Wallet(_ context.Context, key intent.Key, p wire.Page) (*wire.
 
 		pending := rd.unsettledOf(key, s)
 
-		out.PendingSessions, out.PendingRevokes = rd.sessionChanges(s.Union, pending)
-		out.Sessions, err = rd.sessions(v, s.Union, key, pending)
-		if err != nil {
+		rd.addSessionChanges(out, s.Union, pending)
+		if err := rd.addSessions(out, v, s.Union, pending); err != nil {
 			return nil, err
 		}
 
