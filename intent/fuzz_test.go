@@ -12,6 +12,15 @@ func seedWires(f *testing.F, wrap func([]byte) []byte) *vectors {
 	for _, c := range append(append([]vector{}, v.Valid...), v.Invalid...) {
 		f.Add(wrap(c.wire(f)))
 	}
+
+	standing := loadStandingVectors(f)
+	for _, c := range standing.Valid {
+		f.Add(wrap(unhex(f, c.Plain.Wire)))
+		f.Add(wrap(unhex(f, c.Offchain.Wire)))
+	}
+	for _, c := range standing.Wire {
+		f.Add(wrap(unhex(f, c.Wire)))
+	}
 	return v
 }
 
@@ -75,6 +84,9 @@ func FuzzParseJSON(f *testing.F) {
 	v := loadVectors(f)
 	for _, c := range v.Valid {
 		f.Add([]byte(c.JSON))
+	}
+	for _, c := range loadStandingVectors(f).Valid {
+		f.Add([]byte(c.Plain.JSON))
 	}
 	for _, s := range []string{`{}`, `[]`, `null`, `{"v":1,"v":1}`, `{"amount":"-1"}`, `{"Amount":"1"}`, `{"actions":[["buy"]]}`, `{"v":1}{}`} {
 		f.Add([]byte(s))

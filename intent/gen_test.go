@@ -49,6 +49,9 @@ func draw(t *rapid.T, n *Network, kind Kind) (Intent, ed25519.PrivateKey) {
 	}
 	d.money(t, n)
 	d.things(t, n)
+	if kind == Session && rapid.Bool().Draw(t, "standing") {
+		d.standing(t, n)
+	}
 	if (kind == Pay || kind == Ask) && rapid.Bool().Draw(t, "with memo") {
 		d.Memo = rapid.StringMatching(`[!-~]|[!-~][ -~]{0,62}[!-~]`).Draw(t, "memo")
 	}
@@ -75,6 +78,22 @@ func (d *drawn) money(t *rapid.T, n *Network) {
 		d.Amount = amount
 	default:
 		d.Amount, d.Fee = amount, Fee(amount, n.FeeBps)
+	}
+}
+
+// standing turns a session into a standing one.
+func (d *drawn) standing(t *rapid.T, n *Network) {
+	periods := Periods()
+
+	d.Created = rapid.Int64Range(1, lastDate-MaxStandingLife).Draw(t, "start")
+	d.Expires = d.Created + rapid.Int64Range(1, n.MaxAge.Default).Draw(t, "age of the signature")
+	d.Ends = rapid.Int64Range(d.Expires, d.Created+MaxStandingLife).Draw(t, "ends")
+	d.Period = rapid.SampledFrom(periods[:]).Draw(t, "period")
+	d.Replaces = rapid.Uint64Range(0, d.Nonce-1).Draw(t, "replaces")
+	d.Actions = rapid.SampledFrom([][]Action{{"buy"}, {"pay"}, {"buy", "pay"}}).Draw(t, "standing actions")
+
+	if count := rapid.IntRange(0, MaxPayees).Draw(t, "payees"); count > 0 && d.Actions[0] == "pay" {
+		d.Payees = somePayees(count)
 	}
 }
 

@@ -144,6 +144,9 @@ func FuzzCheckElement(f *testing.F) {
 	for k, v := range dump(f, w.store) {
 		f.Add([]byte(k), []byte(v))
 	}
+	standing := SessionOf(&w.budget(alice, bob, 10, intent.Month, 0, carol).Signed.Intent)
+	f.Add(sessionKey(alice, bob, standing.Mint), standing.encode())
+
 	f.Fuzz(func(t *testing.T, key, value []byte) {
 		if len(key) == 0 || checkElement(key, value) != nil {
 			return
