@@ -120,3 +120,17 @@ func TestAHistorySaysWhatItLeavesOut(t *testing.T) {
 		}
 	}
 }
+
+func TestAHistoryNamesTheSessionKeyThatSigned(t *testing.T) {
+	agent := intent.Key{7}
+	list := []client.Happening{{State: client.Settled, Kind: "pay", Signer: &agent}, {State: client.Settled, Kind: "pay"}}
+
+	var out strings.Builder
+
+	historyTable(&out, intent.Key{1}, list, nil, contacts{"agent": agent})
+
+	want := "  signer  agent " + agent.String() + "\n"
+	if got := out.String(); !strings.Contains(got, want) || strings.Count(got, "signer") != 1 {
+		t.Errorf("got %s, want %q below the first payment alone", got, want)
+	}
+}

@@ -92,7 +92,7 @@ func linkOf(name, value string) string {
 	switch {
 	case name == "ask":
 		return "/intent/" + value
-	case slices.Contains([]string{"from", "to"}, name):
+	case slices.Contains([]string{"from", "to", "signer"}, name):
 		return "/wallet/" + value
 	}
 

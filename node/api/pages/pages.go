@@ -73,6 +73,7 @@ type leaf struct {
 	Flows     []flow
 	Intents   []listed
 	Wallet    *wire.Wallet
+	SignsFor  []intent.Key // SignsFor has the wallets that have opened a session for an address without an entry.
 	History   []wire.Happening
 	Unsettled []wire.Happening
 	Voided    []wire.Happening

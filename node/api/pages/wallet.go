@@ -5,6 +5,7 @@ import (
 	"context"
 	"net/http"
 	"net/url"
+	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/counted"
@@ -50,7 +51,32 @@ func (s *Site) walletPage(ctx context.Context, r *http.Request, l *leaf) error {
 		}
 	}
 
+	if len(l.Wallet.Entries) == 0 {
+		if l.SignsFor, err = s.signsFor(ctx, key); err != nil {
+			return err
+		}
+	}
+
 	return s.foldOffers(ctx, l)
+}
+
+// signsFor returns the wallets that have opened the newest sessions for a key.
+func (s *Site) signsFor(ctx context.Context, key intent.Key) ([]intent.Key, error) {
+	sessions, err := s.Source.History(ctx, key, wire.HistoryFilter{Kind: string(intent.Session)},
+		wire.Page{Limit: pageIntents})
+	if err != nil {
+		return nil, err
+	}
+
+	var wallets []intent.Key
+
+	for _, x := range slices.Concat(sessions.Unsettled, sessions.History) {
+		if x.Kind == intent.Session && x.Counterparty != nil && !slices.Contains(wallets, *x.Counterparty) {
+			wallets = append(wallets, *x.Counterparty)
+		}
+	}
+
+	return wallets, nil
 }
 
 // Holdings returns the wallet's items, with a note for those whose sale or purchase has not settled.
