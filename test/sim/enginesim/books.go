@@ -14,6 +14,8 @@ type books struct {
 	items    map[string]intent.Key
 	balances map[intent.Key]uint64
 	requests []withdrawalRequest
+	// delegations has the vault's events that open or end sessions.
+	delegations []ledger.Event
 }
 
 // A withdrawalRequest is the number of such an event, and the cluster's time then, in unix seconds.
@@ -37,6 +39,8 @@ func (b *books) enter(e *ledger.Event, now int64) {
 		b.balances[b.owners[e.Entry]] -= e.Amount
 	case ledger.EventRequest:
 		b.requests = append(b.requests, withdrawalRequest{event: e.Number, time: now})
+	case ledger.EventDelegated:
+		b.delegations = append(b.delegations, *e)
 	default:
 	}
 }
@@ -108,7 +112,7 @@ func (c *oracle) checkVolumes(p *process) {
 		list, _ := p.status().State.Sessions(x.public) // A disk that fails shows none.
 
 		for _, got := range list {
-			if want := c.sessions[got.Key]; want == nil || got.Max-got.Used != want.left {
+			if want := c.sessions[got.Key]; want == nil || got.Left(p.status().State.Time()) != want.left {
 				c.w.fail("%v has the session %+v, and the intents leave %+v", p.node, got, want)
 			}
 		}

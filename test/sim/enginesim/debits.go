@@ -49,5 +49,9 @@ func (c *oracle) checkSigners(d *decision) {
 	}
 
 	c.countSessions(d)
-	c.sessions = c.sessionsAfter(describe(d.Instance), d.orders, d.Time)
+
+	next := c.sessionsAfter(describe(d.Instance), d.orders, d.Cut.Number, d.Time)
+	c.countBudget(d, next)
+	c.sessions = next
+	c.sessionsCut = d.Cut.Number
 }

@@ -9,7 +9,8 @@
 //
 // [Generate] draws a [Scenario]: a network, its liars ([Lie]), and acts of wallets, nodes and Solana ([ActKind]). A
 // fault begins at a random time, or just before a chosen vote is sent. Two seeds in three also have a plot (plots.go).
-// Wallets follow short stories, or draw each intent freely (improvisers.go).
+// Wallets follow short stories, or draw each intent freely (improvisers.go). [GenerateBudgeting] adds a standing
+// session with its replacements, revokes and delegations (budgets.go).
 //
 // Further traffic heals a node that has wrongly gone to sleep. So in half of the seeds wallets never submit an
 // acknowledged intent again, and in half nothing is submitted after the last fault until all has settled.
@@ -30,9 +31,9 @@
 //     intents of each slice that the node confirms or replays (promises.go).
 //   - It executes a decision within about two seconds of having the events and the blocks (recovery.go), and offers
 //     each covered payment to its selections (progress.go).
-//   - A key's intents keep the volume, time and actions of its session (sessions.go). A node admits the revoke of any
-//     session that it knows, a leader then takes only cancels from the key, and a void returns sessions to the pool
-//     (sessionpromises.go).
+//   - A key's intents keep the volume, time and actions of its session (sessions.go), and the payees and the limit of
+//     each period of a standing one (standing.go). A node admits the revoke of any session that it knows, a leader
+//     then takes only cancels from the key, and a void returns sessions to the pool (sessionpromises.go).
 //   - It objects to confirmations while a request is old (books.go), and keeps the bundles of a slice until it knows
 //     whether that is void (voids.go).
 //   - A full disk only pauses its engine, which then shows that it does not vote (fulldisk.go).

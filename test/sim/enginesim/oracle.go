@@ -29,6 +29,8 @@ type oracle struct {
 	generations []generationEnd
 	sessions    sessions
 	books       books
+	// sessionsCut is the number of the last event that the sessions count.
+	sessionsCut uint64
 
 	// probes counts the payments that have tried the recovered network, and probedAt is when the last was made.
 	probes   int

@@ -38,7 +38,7 @@ func (c *oracle) confirmedSessions(p *process, u *ledger.Union) {
 			orders = append(orders, c.w.wallets.byID[b.ID])
 		}
 
-		c.sessionsAfter("the union with "+describe(s.Instance), orders, s.Time)
+		c.sessionsAfter("the union with "+describe(s.Instance), orders, s.Cut.Number, s.Time)
 	}
 
 	for _, o := range c.ordersOf(u.AddedIDs()) {
@@ -54,7 +54,7 @@ func (c *oracle) confirmedSessions(p *process, u *ledger.Union) {
 // have the first payments of its sessions.
 func (c *oracle) decidedSessions(d *decision) {
 	if c.isNext(d.Height) {
-		c.sessionsAfter(describe(d.Instance), d.orders, d.Time)
+		c.sessionsAfter(describe(d.Instance), d.orders, d.Cut.Number, d.Time)
 	}
 
 	if !c.w.scenario.Calm {
@@ -92,7 +92,7 @@ func (c *oracle) checkRefusal(p *process, o *order, refusal *intent.Error) {
 
 	c.w.reach(RefusedRevoke)
 
-	if c.knowsSession(p, o.From, *o.To) {
+	if c.knowsSession(p, o.From, *o.To) && !c.isDelegated(*o.To) {
 		c.w.fail("%v refuses %v, and knows of a session with which the key can spend", p.node, o)
 	}
 }

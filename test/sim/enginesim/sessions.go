@@ -13,6 +13,8 @@ type session struct {
 	left    uint64
 	expires int64
 	actions []intent.Action
+
+	standing
 }
 
 // sessions are those of one state, by key. The simulator has one mint.
@@ -20,12 +22,19 @@ type sessions map[intent.Key]*session
 
 // permits reports whether the session covers an intent at a time, in unix seconds. The nil session covers none.
 func (s *session) permits(o *order, at int64) bool {
-	return s != nil && s.owner == o.From && at < s.expires && o.spends() <= s.left &&
+	return s != nil && s.owner == o.From && at < s.expires && o.spends() <= s.left && s.pays(o) &&
 		slices.Contains(s.actions, intent.Action(o.Kind))
 }
 
 func sessionOf(o *order) *session {
-	return &session{owner: o.From, left: o.MaxVolume, expires: o.Expires, actions: o.Actions}
+	s := &session{owner: o.From, left: o.MaxVolume, expires: o.Expires, actions: o.Actions}
+	if o.Ends != 0 {
+		s.expires = o.Ends
+		s.actions = append(slices.Clone(o.Actions), "cancel")
+		s.standing = standing{terms: o, start: o.Created}
+	}
+
+	return s
 }
 
 // opensFirst reports whether an intent opens a session for a key that has none in the settled state.
@@ -38,18 +47,31 @@ func (c *oracle) opensKey(orders []*order, key intent.Key) bool {
 	return slices.ContainsFunc(orders, func(o *order) bool { return c.opensFirst(o) && *o.To == key })
 }
 
-// sessionsAfter returns the sessions after intents of the next height, at its time. It checks that a session permits
-// what each key signs, and that no key is revoked together with its first session.
-func (c *oracle) sessionsAfter(where string, orders []*order, at int64) sessions {
-	next := c.signingSessions(orders)
+// sessionsAfter returns the sessions after intents of the next height, at its cut and its time. It checks that a
+// session permits what each key signs, and that no key is revoked together with its first session.
+func (c *oracle) sessionsAfter(where string, orders []*order, cut uint64, at int64) sessions {
+	before := c.sessionsAt(cut, at)
+	isFirst := func(o *order) bool { return o.Kind == intent.Session && o.Replaces == 0 && before[*o.To] == nil }
+	isPrompt := func(o *order) bool { return c.w.scenario.PromptSessions && isFirst(o) }
+
+	next := c.sessionsAt(cut, at)
 
 	for _, o := range orders {
+		if isPrompt(o) {
+			next[*o.To] = c.opened(where, o, nil, next[*o.To], at)
+		}
+	}
+
+	for _, o := range orders {
+		opensItsKey := func(s *order) bool { return isFirst(s) && s.opens(*o.To) }
+
 		switch {
-		case o.Kind == intent.Revoke && c.opensKey(orders, *o.To):
+		case o.Kind == intent.Revoke && slices.ContainsFunc(orders, opensItsKey):
 			c.w.fail("%s has %v, and the first session of its key", where, o)
 		case o.Signer == nil:
 		case next[*o.Signer].permits(o, at):
 			next[*o.Signer].left -= o.spends()
+			next[*o.Signer].spent += o.spends()
 		default:
 			c.w.fail("%s has %v, which no live session permits", where, o)
 		}
@@ -62,33 +84,15 @@ func (c *oracle) sessionsAfter(where string, orders []*order, at int64) sessions
 	}
 
 	for _, o := range orders {
-		if o.Kind == intent.Session && !c.isPrompt(o) {
-			next[*o.To] = sessionOf(o)
+		if o.Kind == intent.Session && !isPrompt(o) {
+			next[*o.To] = c.opened(where, o, before[*o.To], next[*o.To], at)
 		}
 	}
 
+	c.checkVersion(where, orders)
 	maps.DeleteFunc(next, func(_ intent.Key, s *session) bool { return s.expires <= at })
 
 	return next
-}
-
-// isPrompt reports whether an intent of the next height opens a session that signs in it.
-func (c *oracle) isPrompt(o *order) bool { return c.w.scenario.PromptSessions && c.opensFirst(o) }
-
-// signingSessions returns copies of the sessions that sign in the next height if that has some intents.
-func (c *oracle) signingSessions(orders []*order) sessions {
-	out := sessions{}
-	for key, s := range c.sessions {
-		out[key] = new(*s)
-	}
-
-	for _, o := range orders {
-		if c.isPrompt(o) {
-			out[*o.To] = sessionOf(o)
-		}
-	}
-
-	return out
 }
 
 // countSessions notes the situations of sessions that a height shows, before it changes them.

@@ -82,6 +82,8 @@ type wallets struct {
 	all    []*wallet
 	orders []*order
 	byID   map[intent.ID]*order
+	// budget is nil until the first act with a standing session.
+	budget *budget
 }
 
 func newWallets(w *world) *wallets {
@@ -134,6 +136,8 @@ func (u *wallets) perform(a Act) {
 		u.play(a.Kind, x, other)
 	case Improvise:
 		u.improvise(a.Who)
+	case UseBudget:
+		u.useBudget()
 	case Issue:
 		x.item = fmt.Sprintf("%s/item-%d", x.public, len(u.orders))
 		u.submit(u.sign(x, intent.Intent{Kind: intent.Issue, To: &x.public, Item: x.item}))

@@ -210,6 +210,9 @@ func (w *world) networkFile() *network.File {
 	if s.PromptSessions {
 		f.Params.PromptSessions = 1
 	}
+	if s.Standing {
+		f.Version = network.StandingVersion
+	}
 	return f
 }
 
