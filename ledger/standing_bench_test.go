@@ -4,8 +4,10 @@ import (
 	"crypto/ed25519"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
@@ -21,7 +23,7 @@ func benchKey(kind string, n int) (ed25519.PrivateKey, intent.Key) {
 // signedPayments returns a world and full bundles of payments, of which each wallet makes so many. They are signed by
 // its own key, or under an ordinary or a standing session with all payees.
 func signedPayments(b *testing.B, signer string, each int) (w *world, bundles [][]byte) {
-	const count = 8 * intent.MaxListLen
+	const count = 2 * intent.MaxListLen
 
 	f := testFile()
 	f.Version = network.StandingVersion
@@ -106,21 +108,35 @@ func (w *world) processAsMember(o *Opening, bundles [][]byte) int {
 	return len(in.Intents)
 }
 
-// BenchmarkPaymentBySigner measures a member's work for a payment, without the disk and the network.
+// BenchmarkPaymentBySigner measures a member's work for a payment, without the disk and the network. The signers take
+// turns, and the fastest turn of each counts, so that a busy machine does not distort their ratios.
 func BenchmarkPaymentBySigner(b *testing.B) {
+	signers := []string{"wallet", "session", "standing"}
+
 	for _, each := range []int{1, 16} {
-		for _, signer := range []string{"wallet", "session", "standing"} {
-			b.Run(fmt.Sprintf("%d per wallet/%s", each, signer), func(b *testing.B) {
+		b.Run(fmt.Sprint(each, " per wallet"), func(b *testing.B) {
+			var turns []func() int
+
+			for _, signer := range signers {
 				w, bundles := signedPayments(b, signer, each)
 				o := w.opening()
-				count := 0
 
-				for b.Loop() {
-					count += w.processAsMember(o, bundles)
+				turns = append(turns, func() int { return w.processAsMember(o, bundles) })
+			}
+
+			fastest := slices.Repeat([]float64{math.Inf(1)}, len(signers))
+
+			for b.Loop() {
+				for k, turn := range turns {
+					began := time.Now()
+					count := turn()
+					fastest[k] = min(fastest[k], float64(time.Since(began))/float64(count))
 				}
+			}
 
-				b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(count), "ns/intent")
-			})
-		}
+			for k, signer := range signers {
+				b.ReportMetric(fastest[k], "ns/"+signer)
+			}
+		})
 	}
 }

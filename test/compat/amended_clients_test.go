@@ -75,10 +75,11 @@ type amending struct {
 	jobs int
 }
 
-func startAmending(t *testing.T, clients tree) *amending {
+func startAmending(t *testing.T, clients tree, flags ...string) *amending {
 	current := checkout(t)
 	a := &amending{fixture: &fixture{dir: t.TempDir()}, clients: clients}
-	a.net = startNetwork(t, current, a.dir, "--members 2 --observers 1 --intents 0 --network-version 2")
+	flags = append(flags, "--members 2 --observers 1 --intents 0 --network-version 2")
+	a.net = startNetwork(t, current, a.dir, strings.Join(flags, " "))
 	a.rules = a.network(t)
 
 	for _, name := range []string{"payee", "net/you/wallet", goLanguage, javaScript, python} {
