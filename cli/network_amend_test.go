@@ -183,7 +183,7 @@ func TestAnAmendmentThatDoesNotFitIsNotSigned(t *testing.T) {
 		"--max-items 2500":                  "max_items is 2500, and the network has 3000",
 		"--max-items 2000":                  "adopted this amendment already, in height 10",
 		"--max-wallets=-1":                  "can only raise it",
-		"--network-version 4":               "version is 4",
+		"--network-version 5":               "version is 5",
 		"--max-wallets 3001":                "may not settle within the drop time",
 		"--mint EUR":                        "is not SYMBOL:MINT:DECIMALS",
 		"--mint EUR:" + mint + ":6":         "the amendment's mint.",

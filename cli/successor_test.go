@@ -88,7 +88,7 @@ func (p *person) announces(next string, members ...string) {
 }
 
 // TestAWalletMovesWhileBothNetworksRun: a committee announces its successor, and a wallet with money of two mints, an item and a session moves. The command is killed in the middle and repeated. The
-// session's key then pays in the successor. The old network is of version 2, and its successor of version 3.
+// session's key then pays in the successor. The old network is of version 2, and its successor of the latest.
 func TestAWalletMovesWhileBothNetworksRun(t *testing.T) {
 	t.Parallel()
 

@@ -18,7 +18,7 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
-// dialLater returns a client to which the first node shows some intents in version 4.
+// dialLater returns a client to which the first node shows some intents in version 6.
 func (c *cluster) dialLater(ids ...intent.ID) *client.Client {
 	node := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: c.nodes[0].api.Addr().String()})
 	node.Transport = &http.Transport{DisableKeepAlives: true}
@@ -32,7 +32,7 @@ func (c *cluster) dialLater(ids ...intent.ID) *client.Client {
 		body := answer.Body.Bytes()
 		for _, id := range ids {
 			version := regexp.MustCompile(`(?s)(` + id.String() + `.*?)"v": ?1`)
-			body = version.ReplaceAll(body, []byte(`$1"royalty":{},"v":4`))
+			body = version.ReplaceAll(body, []byte(`$1"royalty":{},"v":6`))
 		}
 
 		w.WriteHeader(answer.Code)

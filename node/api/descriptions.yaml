@@ -394,7 +394,7 @@ schemas:
     amount: The event's amount, the limit that `delegate` sets, or what the intent's payee receives, in base units. A request of 18446744073709551615 asks for everything, and precedes the closing of the entry.
     balance: The wallet's balance of the mint after the intent's height, whose intents all take effect at once, in base units. For an event, the balance at the opening of the height that counted it.
     confirmed: Whether a quorum has confirmed the pending intent. Its status has the proof.
-    counterparty: The wallet that pays or is paid. For `delegate`, the key that may act.
+    counterparty: The wallet that pays or is paid. For `delegate`, the key that may act. In the history of a session key, the wallet that has signed a session or a revoke for it.
     direction: "`out` if the wallet pays or withdraws; `in` if it is paid, deposits or is issued an item; `none` if nothing of the wallet's moves."
     due: The first height that can count a final event which no settled height has counted. That height begins when the network has an intent to settle, and its intents can spend a deposit.
     entry: The number of the event's entry.

@@ -100,6 +100,13 @@ func intentForms(t *testing.T) []form {
 		t.Fatal(err)
 	}
 
+	standing := vector[struct {
+		Valid []struct{ Plain struct{ Wire string } }
+	}](t, "docs/spec/vectors/standing.json")
+	for _, sample := range standing.Valid {
+		v.Valid = append(v.Valid, sample.Plain)
+	}
+
 	var wires, texts [][]byte
 	var list []*intent.Signed
 
