@@ -832,7 +832,7 @@ schemas:
     actions: The kinds of intent that the key can sign, which always include `cancel`.
     bids_after: When an earlier session of the key ended, in unix seconds. Only bids that were signed later count.
     confirmed: True if the session is confirmed and not yet settled, as in `sessions`. New terms are listed once they are settled.
-    confirmed_used: With a window, `used` after all confirmed intents.
+    confirmed_used: With a window, what the key has spent in the current period after all confirmed intents, in base units.
     expires: When the session ends, in unix seconds.
     key: The key that can sign for the wallet.
     max_volume: The most that the key can spend in a period, or in all without one, in base units.

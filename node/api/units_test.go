@@ -11,7 +11,7 @@ import (
 func TestEveryAmountSaysItsUnit(t *testing.T) {
 	s, _ := serve(t, newFake(t), 0)
 	unit := regexp.MustCompile(`base units|lamports|bytes`)
-	count := regexp.MustCompile(`^(Nonce\..*|Traffic\..*|.*\.(number|cut_number|events|nonce))$`)
+	count := regexp.MustCompile(`^(Nonce\..*|Traffic\..*|.*\.(number|cut_number|events|nonce|replaces))$`)
 
 	for name, schema := range s.OpenAPI().Components.Schemas.Map() {
 		for field, p := range schema.Properties {
