@@ -72,6 +72,8 @@ func (h Hint) apply(r Record) (Record, []Action) {
 		return r.in(Stalled).then(Report)
 	case SaysExpired:
 		return r.afterExpired()
+	case SaysWrongFee:
+		return r.afterWrongFee()
 	case SaysDropped:
 		return r.afterDropped()
 	case SaysLeftOver:
@@ -113,6 +115,14 @@ func (r Record) afterExpired() (Record, []Action) {
 	}
 
 	return r.then(ReportUncertain)
+}
+
+func (r Record) afterWrongFee() (Record, []Action) {
+	if r.Renews.Fee {
+		return r.refused().renewed().then(Renew)
+	}
+
+	return r.reportedAsRefused().then(Report)
 }
 
 func (r Record) afterDropped() (Record, []Action) {

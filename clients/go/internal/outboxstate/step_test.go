@@ -31,7 +31,7 @@ type row struct {
 
 func renewalsOf(ends []string) Renewals {
 	has := func(end string) bool { return slices.Contains(ends, end) }
-	return Renewals{Expired: has("expired"), Dropped: has("dropped"), Lost: has("lost")}
+	return Renewals{Expired: has("expired"), Dropped: has("dropped"), Lost: has("lost"), Fee: has("fee")}
 }
 
 func (r row) event() Event {

@@ -1,4 +1,4 @@
-// Package outboxstate decides the fate of a wish: an intent that a caller wants, apart from its nonce and times.
+// Package outboxstate decides the fate of a wish: an intent that a caller wants, apart from its nonce, times and fee.
 //
 // It has one rule: a wish keeps its nonce until a receipt shows who used it. [Step] is pure. An outbox gives it each
 // call, each [Hint] of a node and each verified [Proof], stores the next record, and performs the actions.
@@ -19,6 +19,8 @@ type Record struct {
 type Renewals struct {
 	// Expired and Dropped allow one more signature under the same nonce.
 	Expired, Dropped bool
+	// Fee allows one more under the same nonce, after a refusal of the fee. The caller's file then has another fee.
+	Fee bool
 	// Lost allows one under a new nonce, after a proof.
 	Lost bool
 }
@@ -79,6 +81,7 @@ const (
 	SaysRefused      Hint = "refusal"
 	SaysSessionOver  Hint = "session_over"
 	SaysExpired      Hint = "expired"
+	SaysWrongFee     Hint = "wrong_fee"
 	SaysNonceUsed    Hint = "nonce_used"
 	SaysEquivocation Hint = "equivocation"
 	SaysDropped      Hint = "dropped"
