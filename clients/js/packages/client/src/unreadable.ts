@@ -1,12 +1,9 @@
 // An intent of a later format is unreadable, and so is one in a mint that the network file lacks. Its node need not be
 // at fault, and nothing about it is proven.
-import { PARADOX_ERROR__CLIENT__UNREADABLE, ParadoxError, isParadoxError } from '@phantom-paradox/core';
+import { PARADOX_ERROR__CLIENT__UNREADABLE, ParadoxError, isParadoxError, newestIntentVersion } from '@phantom-paradox/core';
 import type { IntentId, Network } from '@phantom-paradox/core';
 
 import type { Answer } from './json.js';
-
-// The highest `v` of an intent that this release reads.
-const newestVersion = 3;
 
 /** The error for an unreadable intent. */
 export type Unreadable = ParadoxError<typeof PARADOX_ERROR__CLIENT__UNREADABLE>;
@@ -30,7 +27,7 @@ export function unreadableIn(network: Network, a: Answer, id: IntentId): Unreada
   }
 
   const context = { node: a.node, id, version };
-  if (version > newestVersion) {
+  if (version > newestIntentVersion) {
     const detail = `version ${version}, which this client cannot read; upgrade the client`;
     return new ParadoxError(PARADOX_ERROR__CLIENT__UNREADABLE, { ...context, detail });
   }

@@ -2,13 +2,12 @@
 import { keyBytes, keyFromBytes } from './bytes.js';
 import { CborFault } from './cbor.js';
 import type { CborInput, CborValue } from './cbor.js';
-import { amendedLimits } from './networkfile.js';
+import { amendedLimits, newestVersion } from './networkfile.js';
 import type { Amendment } from './networkfile.js';
 import { RecordReader } from './record.js';
 import type { Mint } from './types.js';
 
 const numbers = ['version', ...amendedLimits] as const;
-const newestVersion = 3;
 
 /** Returns a mint as dag-cbor has it. */
 export function mintFields({ mint, symbol, decimals, token2022, accepts }: Mint): CborInput {

@@ -13,6 +13,9 @@ export type Signature = Branded<string, 'signature'>;
 /** What a session may do. */
 export type Action = 'buy' | 'cancel' | 'pay';
 
+/** How often the limit of a standing session renews. */
+export type Period = 'minute' | 'hour' | 'day' | 'week' | 'month';
+
 /** The kinds of intents. */
 export type IntentKind = 'pay' | 'ask' | 'buy' | 'cancel' | 'session' | 'revoke' | 'issue';
 
@@ -31,6 +34,7 @@ export type RefusalCode =
   | 'unknown_session'
   | 'session_expired'
   | 'session_volume'
+  | 'over_budget'
   | 'action_not_allowed'
   | 'too_many_sessions'
   | 'session_exists'
@@ -103,7 +107,7 @@ export interface CancelIntent extends IntentBase {
   readonly signer?: Key;
 }
 
-/** Lets the key `to` spend up to `maxVolume` of `mint`, fees included. */
+/** Lets the key `to` spend up to `maxVolume` of `mint`, fees included. With `ends`, it is a standing session. */
 export interface SessionIntent extends IntentBase {
   readonly kind: 'session';
   readonly to: Key;
@@ -111,6 +115,14 @@ export interface SessionIntent extends IntentBase {
   readonly maxVolume: bigint;
   /** Sorted, each once. */
   readonly actions: readonly Action[];
+  /** The end of a standing session, in unix seconds. Its `expires` bounds only the use of its signature. */
+  readonly ends?: bigint;
+  /** Without it, `maxVolume` is a total. */
+  readonly period?: Period;
+  /** Sorted as bytes. Without them, the key can pay anyone. */
+  readonly payees?: readonly Key[];
+  /** The nonce of the standing session that this one replaces. */
+  readonly replaces?: bigint;
 }
 
 /** Ends all sessions of the key `to`. */

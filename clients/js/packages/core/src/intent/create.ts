@@ -2,11 +2,13 @@ import { parseIntentId, parseKey } from '../bytes.js';
 import { PARADOX_ERROR__INTENT__INVALID_AMOUNT, PARADOX_ERROR__INTENT__INVALID_LIFETIME, PARADOX_ERROR__NETWORK__UNKNOWN_MINT } from '../codes.js';
 import { ParadoxError } from '../errors.js';
 import type {
-  Action, AskIntent, BuyIntent, CancelIntent, Intent, IntentKind, IssueIntent, Key, Mint, Network, PayIntent, RevokeIntent, SessionIntent,
+  Action, AskIntent, BuyIntent, CancelIntent, Intent, IntentKind, IssueIntent, Key, Mint, Network, PayIntent, Period, RevokeIntent,
+  SessionIntent,
 } from '../types.js';
 import { checkIntent, feeOf, findMint } from './check.js';
-import { maxInteger } from './fields.js';
+import { malformed, maxInteger, standingFields } from './fields.js';
 import type { Fields } from './fields.js';
+import { sortPayees } from './standing.js';
 import { compact, formatAmount } from './text.js';
 
 /** An amount: a bigint is base units, a string is in the mint's own unit, such as `'1.5'`. */
@@ -62,9 +64,9 @@ const shortLife = 30 * 60;
 const askLife = 24 * 3600;
 const sessionLife = 7 * 24 * 3600;
 
-function lifetimeOf(network: Network, kind: IntentKind, wanted: number | undefined): bigint {
+function lifetimeOf(network: Network, kind: IntentKind, wanted: number | undefined, isStanding: boolean): bigint {
   const [usual, longest] =
-    kind === 'ask' ? [askLife, Number(network.maxAge.ask)] : kind === 'session' ? [sessionLife, Number(network.maxAge.session)] : [network.lifetime ?? shortLife, Number(network.maxAge.default)];
+    kind === 'ask' ? [askLife, Number(network.maxAge.ask)] : kind === 'session' && !isStanding ? [sessionLife, Number(network.maxAge.session)] : [network.lifetime ?? shortLife, Number(network.maxAge.default)];
   const seconds = wanted ?? Math.min(usual, longest);
   if (!Number.isInteger(seconds) || seconds < 1 || seconds > longest) {
     throw new ParadoxError(PARADOX_ERROR__INTENT__INVALID_LIFETIME, { kind, seconds, longest });
@@ -81,7 +83,7 @@ function finish<I extends Intent>(network: Network, frame: IntentFrame, wish: Wi
     from: parseKey(frame.from),
     nonce: frame.nonce,
     created: frame.created,
-    expires: frame.created + lifetimeOf(network, wish.kind, frame.lifetime),
+    expires: frame.created + lifetimeOf(network, wish.kind, frame.lifetime, wish.ends !== undefined),
   });
   checkIntent(network, intent);
   return intent as I;
@@ -198,6 +200,11 @@ export interface SessionInput extends IntentFrame {
 
 /** Makes a session: a key that may spend up to a volume of a mint, and can never withdraw. */
 export function createSessionIntent(network: Network, input: SessionInput): SessionIntent {
+  const term = standingFields.find((name) => (input as Partial<BudgetInput>)[name] !== undefined);
+  if (term !== undefined) {
+    throw malformed(term, 'is a term of a standing session, and this one would not have it; use setBudget');
+  }
+
   const mint = mintOf(network, input.mint);
   return finish(network, input, {
     kind: 'session',
@@ -205,6 +212,42 @@ export function createSessionIntent(network: Network, input: SessionInput): Sess
     mint: mint.mint,
     maxVolume: parseAmount(input.maxVolume, mint),
     actions: [...new Set(input.actions)].sort(),
+  });
+}
+
+/** What a standing session needs. `maxVolume` is the limit of each period, and `lifetime` bounds only the use of the signature. */
+export interface BudgetInput extends SessionInput {
+  /** 1 to 8 wallets, or `'anyone'`. */
+  readonly payees: readonly string[] | 'anyone';
+  /** Without it, the limit is a total. */
+  readonly period?: Period | undefined;
+  /** Unix seconds, at most 366 days after `created`. */
+  readonly ends: bigint;
+  /** The nonce of the standing session that this one replaces. */
+  readonly replaces?: bigint | undefined;
+}
+
+/** Makes a standing session: a key that may spend up to a limit in each period. It can always cancel. */
+export function createBudgetIntent(network: Network, input: BudgetInput): SessionIntent {
+  const { payees, period, ends, replaces } = input;
+  if (payees !== 'anyone' && !Array.isArray(payees)) {
+    throw malformed('payees', "must be a list of 1 to 8 wallets, or 'anyone'");
+  }
+  if (ends === undefined) {
+    throw malformed('ends', 'is missing; a standing session must have it');
+  }
+
+  const mint = mintOf(network, input.mint);
+  return finish(network, input, {
+    kind: 'session',
+    to: parseKey(input.key),
+    mint: mint.mint,
+    maxVolume: parseAmount(input.maxVolume, mint),
+    actions: [...new Set(input.actions)].filter((action) => action !== 'cancel').sort(),
+    payees: payees === 'anyone' ? undefined : sortPayees(payees.map((payee: string) => parseKey(payee))),
+    period,
+    ends,
+    replaces,
   });
 }
 

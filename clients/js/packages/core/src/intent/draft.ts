@@ -1,11 +1,12 @@
-import type { Action, Hash, IntentId, Key, RefusalCode, SignatureForm, SignedIntent, Signature } from '../types.js';
+import type { Action, Hash, IntentId, Key, Period, RefusalCode, SignatureForm, SignedIntent, Signature } from '../types.js';
 import type { ParadoxError } from '../errors.js';
 import { checkShape } from './check.js';
-import { checkFields, malformed, refused } from './fields.js';
+import { checkFields, malformed, presentFields, refused, standingFields } from './fields.js';
 import type { Field, Fields } from './fields.js';
+import { versionOf } from './form.js';
 import { compact } from './text.js';
 
-const numberFields = { amount: 'amount', quantity: 'quantity', max_volume: 'maxVolume', fee: 'fee', nonce: 'nonce' } as const;
+const numberFields = { amount: 'amount', quantity: 'quantity', max_volume: 'maxVolume', fee: 'fee', nonce: 'nonce', replaces: 'replaces' } as const;
 const numberCodes: { readonly [name: string]: RefusalCode } = { amount: 'bad_amount', quantity: 'bad_amount', max_volume: 'bad_amount', fee: 'bad_fee', nonce: 'bad_encoding' };
 
 /** A Draft is an intent being read, from the wire or from JSON. */
@@ -24,6 +25,10 @@ export class Draft implements Fields {
   ask?: IntentId;
   maxVolume?: bigint;
   actions?: Action[];
+  ends?: bigint;
+  period?: Period;
+  payees?: Key[];
+  replaces?: bigint;
   nonce = 0n;
   created = 0n;
   expires = 0n;
@@ -33,13 +38,16 @@ export class Draft implements Fields {
 
   // A number that no field can hold; it counts only when the rest is well-formed.
   private late: ParadoxError | undefined;
+  // JSON can leave it out.
+  private v: number | undefined;
 
   /** Reads the wire version, which determines the bytes that the signature covers. */
   version(text: string): void {
-    if (text !== '1' && text !== '3') {
-      throw malformed('v', 'must be the number 1 or 3');
+    if (!['1', '3', '4', '5'].includes(text)) {
+      throw malformed('v', 'must be the number 1, 3, 4 or 5');
     }
-    if (text === '3') {
+    this.v = Number(text);
+    if (text === '3' || text === '5') {
       this.form = 'offchain';
     }
   }
@@ -61,14 +69,21 @@ export class Draft implements Fields {
     if (this.have.has('actions') && this.actions?.length === 0) {
       throw malformed('actions', 'is empty; a session may do at least one of buy, cancel, pay');
     }
+    const empty = standingFields.find((field) => this.have.has(field) && !presentFields(this).has(field));
+    if (empty !== undefined) {
+      throw malformed(empty, 'is empty or zero; leave it out');
+    }
     checkShape(this);
+    if (this.v !== undefined && this.v !== versionOf(this)) {
+      throw malformed('v', 'must be 4 or 5 in a session with ends, and otherwise 1 or 3');
+    }
     if (this.late !== undefined) {
       throw this.late;
     }
     if (this.have.has('fee') && this.fee === 0n) {
       throw refused('bad_fee', 'fee', 'is zero; leave it out');
     }
-    const { have, late, sig, ...fields } = this;
+    const { have, late, v, sig, ...fields } = this;
     return { ...compact(fields as Fields), sig };
   }
 }

@@ -1,18 +1,21 @@
-import type { Action, Hash, IntentId, IntentKind, Key, RefusalCode } from '../types.js';
+import type { Action, Hash, IntentId, IntentKind, Key, Period, RefusalCode } from '../types.js';
 import { PARADOX_ERROR__INTENT__INVALID } from '../codes.js';
 import { ParadoxError } from '../errors.js';
 
 /** The fields of the wire, in its canonical order: shorter names first, then as bytes. */
 export const wireFields = [
-  'v', 'to', 'ask', 'fee', 'sig', 'from', 'item', 'kind', 'memo', 'mint', 'nonce', 'amount', 'signer', 'actions', 'created',
-  'expires', 'network', 'quantity', 'max_volume',
+  'v', 'to', 'ask', 'fee', 'sig', 'ends', 'from', 'item', 'kind', 'memo', 'mint', 'nonce', 'amount', 'payees', 'period', 'signer',
+  'actions', 'created', 'expires', 'network', 'quantity', 'replaces', 'max_volume',
 ] as const;
 
 /** The fields of the text, in its order. */
 export const textFields = [
-  'network', 'kind', 'from', 'signer', 'to', 'mint', 'amount', 'fee', 'item', 'quantity', 'ask', 'max_volume', 'actions', 'nonce',
-  'created', 'expires', 'memo',
+  'network', 'kind', 'from', 'signer', 'to', 'mint', 'amount', 'fee', 'item', 'quantity', 'ask', 'max_volume', 'period', 'payees',
+  'ends', 'replaces', 'actions', 'nonce', 'created', 'expires', 'memo',
 ] as const;
+
+/** The fields that only a standing session has, in the order of the wire. */
+export const standingFields = ['ends', 'payees', 'period', 'replaces'] as const;
 
 export type Field = (typeof wireFields)[number];
 
@@ -31,6 +34,10 @@ export interface Fields {
   ask?: IntentId | undefined;
   maxVolume?: bigint | undefined;
   actions?: readonly Action[] | undefined;
+  ends?: bigint | undefined;
+  period?: Period | undefined;
+  payees?: readonly Key[] | undefined;
+  replaces?: bigint | undefined;
   nonce: bigint;
   created: bigint;
   expires: bigint;
@@ -57,7 +64,7 @@ const kinds: { readonly [K in IntentKind]: { readonly must: readonly Field[]; re
   ask: { must: ['mint', 'amount', 'item'], may: ['to', 'quantity', 'memo'] },
   buy: { must: ['mint', 'amount', 'ask'], may: ['signer', 'fee'] },
   cancel: { must: [], may: ['signer'] },
-  session: { must: ['to', 'mint', 'max_volume', 'actions'], may: [] },
+  session: { must: ['to', 'mint', 'max_volume', 'actions'], may: standingFields },
   revoke: { must: ['to'], may: [] },
   issue: { must: ['to', 'item'], may: [] },
 };
@@ -94,6 +101,10 @@ export function presentFields(i: Fields): Set<Field> {
   put('actions', i.actions?.length ? i.actions : undefined);
   put('quantity', i.quantity);
   put('max_volume', i.maxVolume);
+  put('ends', i.ends);
+  put('period', i.period);
+  put('payees', i.payees?.length ? i.payees : undefined);
+  put('replaces', i.replaces);
   if (i.kind === 'ask' && isFungible(i.item)) {
     have.add('quantity');
   }

@@ -12,7 +12,11 @@ export function messageToSign(key: Key, text: Uint8Array, form: SignatureForm | 
   return form === 'offchain' ? concatBytes(preamble, keyBytes(key), text) : text;
 }
 
-/** The version of the wire that stands for a form. */
-export function versionOf(form: SignatureForm | undefined): number {
-  return form === 'offchain' ? 3 : 1;
+/** The highest `v` of an intent that this release reads. */
+export const newestIntentVersion = 5;
+
+/** Returns the `v` of an intent. It stands for the form, and for whether the intent is a standing session. */
+export function versionOf({ form, ends }: { readonly form?: SignatureForm; readonly ends?: bigint; readonly nonce: bigint }): number {
+  const [plain, offchain] = ends === undefined ? [1, 3] as const : [4, 5] as const;
+  return form === 'offchain' ? offchain : plain;
 }

@@ -2,7 +2,7 @@ import { parseHash, parseIntentId, parseSignature, utf8Bytes } from '../bytes.js
 import { isParadoxError } from '../errors.js';
 import { JsonFault, JsonNumber, JsonObject, readJson } from '../json.js';
 import type { JsonValue } from '../json.js';
-import type { Action, Key, Network, SignedIntent } from '../types.js';
+import type { Action, Key, Network, Period, SignedIntent } from '../types.js';
 import { checkShape, intentMints, isAction, isKey } from './check.js';
 import { Draft } from './draft.js';
 import { versionOf } from './form.js';
@@ -20,7 +20,7 @@ export function intentToJson(network: Network, signed: SignedIntent): string {
   checkShape(i);
   intentMints(network, i);
   const have = presentFields(i);
-  const members = [`"v":${versionOf(signed.form)}`];
+  const members = [`"v":${versionOf(signed)}`];
   for (const field of textFields) {
     if (have.has(field)) {
       members.push(`"${field}":${jsonValue(network, i, field)}`);
@@ -36,9 +36,11 @@ function jsonValue(network: Network, i: Fields, field: (typeof textFields)[numbe
       return `"${network.name} ${i.network}"`;
     case 'created':
     case 'expires':
-      return `${i[field]}`;
+    case 'ends':
+      return `${i[field]!}`;
     case 'actions':
-      return JSON.stringify(i.actions);
+    case 'payees':
+      return JSON.stringify(i[field]);
     case 'max_volume':
       return `"${i.maxVolume ?? 0n}"`;
     case 'amount':
@@ -102,7 +104,14 @@ function readField(draft: Draft, field: Field, value: JsonValue): string | undef
       return undefined;
     case 'created':
     case 'expires':
+    case 'ends':
       draft[field] = seconds(field, value);
+      return undefined;
+    case 'payees':
+      if (!Array.isArray(value) || !value.every(isKey)) {
+        throw malformed(field, 'must be a list of keys');
+      }
+      draft.payees = value as Key[];
       return undefined;
     case 'actions':
       draft.actions = readActions(value);
@@ -143,6 +152,9 @@ function readText(draft: Draft, field: Field, text: string): string | undefined 
     case 'kind':
     case 'memo':
       draft[field] = text;
+      return undefined;
+    case 'period':
+      draft.period = text as Period;
       return undefined;
     case 'item':
       if (text === '') {

@@ -2,10 +2,11 @@ import { idFromDigest, utf8Bytes } from '../bytes.js';
 import { PARADOX_ERROR__INTENT__MALFORMED_TEXT } from '../codes.js';
 import { ParadoxError } from '../errors.js';
 import { sha256 } from '../platform.js';
-import type { Action, Hash, Intent, IntentId, Key, Mint, Network } from '../types.js';
+import type { Action, Hash, Intent, IntentId, Key, Mint, Network, Period } from '../types.js';
 import { checkShape, intentMints } from './check.js';
 import { presentFields, textFields } from './fields.js';
 import type { Fields } from './fields.js';
+import { standingLines } from './standing.js';
 
 const firstLine = 'Paradox intent v1';
 
@@ -31,9 +32,11 @@ export function intentText(network: Network, intent: Intent): string {
   const { mint, unit } = intentMints(network, i);
   const have = presentFields(i);
   const lines = [firstLine];
+  const limit = i.ends === undefined ? undefined : `${formatDecimal(i.maxVolume ?? 0n, mint!.decimals)} ${mint!.symbol}`;
   for (const field of textFields) {
     if (have.has(field)) {
-      lines.push(`${field}: ${valueOf(network, i, field, mint, unit)}`);
+      const line = `${field}: ${valueOf(network, i, field, mint, unit)}`;
+      lines.push(...(limit === undefined ? [line] : standingLines(i, field, line, limit)));
     }
   }
   return lines.join('\n');
@@ -51,7 +54,8 @@ function valueOf(network: Network, i: Fields, field: (typeof textFields)[number]
     case 'quantity':
       return formatAmount(i.quantity ?? 0n, unit!);
     case 'actions':
-      return i.actions!.join(' ');
+    case 'payees':
+      return i[field]!.join(' ');
     default:
       return `${i[field]!}`;
   }
@@ -83,15 +87,20 @@ export function parseIntentText(network: Network, text: string): Intent {
     throw wrong(1, `"${firstLine}" is wanted`);
   }
   const found = new Map<string, string>();
+  const payees: Key[] = [];
   for (let k = 1; k < lines.length; k++) {
     const [, name = '', value = ''] = /^([a-z_]+): (.+)$/.exec(lines[k]!) ?? [];
-    if (!(textFields as readonly string[]).includes(name) || found.has(name)) {
+    if (name === 'payee') {
+      payees.push(...(value === 'anyone' ? [] : [value as Key]));
+      continue;
+    }
+    if ((name !== 'summary' && !(textFields as readonly string[]).includes(name)) || found.has(name)) {
       throw wrong(k + 1, 'a field that intents have, once, and its value are wanted');
     }
     found.set(name, value);
   }
 
-  const intent = fromLines(found);
+  const intent = fromLines(found, payees);
   const again = intentText(network, intent).split('\n');
   const at = Array.from({ length: Math.max(lines.length, again.length) }, (_, k) => k).find((k) => lines[k] !== again[k]);
   if (at !== undefined) {
@@ -100,10 +109,10 @@ export function parseIntentText(network: Network, text: string): Intent {
   return intent;
 }
 
-function fromLines(found: ReadonlyMap<string, string>): Intent {
+function fromLines(found: ReadonlyMap<string, string>, payees: readonly Key[]): Intent {
   // What is not a number here renders differently, and is refused by that.
   const number = (name: string): bigint | undefined => {
-    const digits = /^(0|[1-9][0-9]{0,19})(?: \(.*\))?$/.exec(found.get(name) ?? '')?.[1];
+    const digits = /^(0|[1-9][0-9]{0,19})(?:[ ,]|$)/.exec(found.get(name) ?? '')?.[1];
     return digits === undefined ? undefined : BigInt(digits);
   };
   const fields: Fields = {
@@ -120,6 +129,10 @@ function fromLines(found: ReadonlyMap<string, string>): Intent {
     ask: found.get('ask') as IntentId | undefined,
     maxVolume: number('max_volume'),
     actions: found.get('actions')?.split(' ') as Action[] | undefined,
+    ends: number('ends'),
+    period: / each (\w+),/.exec(found.get('max_volume') ?? '')?.[1] as Period | undefined,
+    payees: payees.length === 0 ? undefined : payees,
+    replaces: number('replaces'),
     nonce: number('nonce') ?? 0n,
     created: number('created') ?? 0n,
     expires: number('expires') ?? 0n,

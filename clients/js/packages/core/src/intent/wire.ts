@@ -4,11 +4,12 @@ import type { CborInput } from '../cbor.js';
 import { isParadoxError } from '../errors.js';
 import { PARADOX_ERROR__INTENT__INVALID } from '../codes.js';
 import { concatBytes } from '../bytes.js';
-import type { Action, SignedIntent } from '../types.js';
+import type { Action, Key, Period, SignedIntent } from '../types.js';
 import { Draft } from './draft.js';
 import { versionOf } from './form.js';
 import { malformed, maxInteger, presentFields, refused, wireFields } from './fields.js';
 import type { Field, Fields } from './fields.js';
+import { maxPayees } from './standing.js';
 
 /** The longest wire form of an intent, in bytes. */
 export const maxIntentBytes = 1024;
@@ -30,7 +31,7 @@ export function encodeIntent(signed: SignedIntent): Uint8Array {
 function wireValue(i: Fields, field: Field, signed: SignedIntent): CborInput {
   switch (field) {
     case 'v':
-      return versionOf(signed.form);
+      return versionOf(signed);
     case 'sig':
       return signatureBytes(signed.sig);
     case 'ask':
@@ -41,6 +42,8 @@ function wireValue(i: Fields, field: Field, signed: SignedIntent): CborInput {
     case 'mint':
     case 'network':
       return keyBytes(i[field]!);
+    case 'payees':
+      return i.payees!.map(keyBytes);
     case 'max_volume':
       return i.maxVolume ?? 0n;
     case 'amount':
@@ -163,7 +166,14 @@ function readField(reader: CborReader, draft: Draft, field: Field): void {
       return;
     case 'created':
     case 'expires':
+    case 'ends':
       draft[field] = seconds(reader);
+      return;
+    case 'period':
+      draft.period = text(reader, 6) as Period;
+      return;
+    case 'payees':
+      draft.payees = payees(reader);
       return;
     case 'kind':
       draft.kind = text(reader, 7);
@@ -212,6 +222,14 @@ function seconds(reader: CborReader): bigint {
     throw new CborFault('must be 1 to 2^63-1, in unix seconds');
   }
   return n;
+}
+
+function payees(reader: CborReader): Key[] {
+  const n = reader.expect(cborMajor.list, 'a list');
+  if (n > maxPayees) {
+    throw new CborFault(`must be 1 to ${maxPayees} keys`);
+  }
+  return Array.from({ length: Number(n) }, () => keyFromBytes(fixed(reader, 32)));
 }
 
 function actions(reader: CborReader): Action[] {

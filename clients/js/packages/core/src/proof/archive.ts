@@ -8,6 +8,7 @@ import { PARADOX_ERROR__INTENT__INVALID } from '../codes.js';
 import { isParadoxError } from '../errors.js';
 import { decodeHeader } from '../header.js';
 import type { Header } from '../header.js';
+import { newestIntentVersion } from '../intent/form.js';
 import { intentId } from '../intent/text.js';
 import { verifyIntent } from '../intent/verify.js';
 import { decodeIntentList, encodeIntent, maxListBytes } from '../intent/wire.js';
@@ -26,9 +27,6 @@ export interface ProofProgress {
 
 export const reading: ProofProgress = { checked: 0, intents: 0 };
 
-// The highest `v` of an intent that this release reads.
-const newestVersion = 3;
-
 /** A LaterFormat is the error for what only a later release can read. */
 export class LaterFormat extends Error {}
 
@@ -44,7 +42,7 @@ export function outdatedBy(error: unknown): string | undefined {
 }
 
 /** Reports whether the `v` of an intent is that of a later format. */
-export const isLaterVersion = (v: unknown): boolean => (typeof v === 'bigint' || Number.isInteger(v)) && Number(v) > newestVersion;
+export const isLaterVersion = (v: unknown): boolean => (typeof v === 'bigint' || Number.isInteger(v)) && Number(v) > newestIntentVersion;
 
 /** Reports whether a bundle has an intent of a later format. Only `v`, the first field, counts, since any other can change. */
 function hasLaterFormat(bundle: Uint8Array): boolean {
