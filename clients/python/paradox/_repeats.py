@@ -10,6 +10,7 @@ from ._moved import look_up
 from ._nonces import slot_of
 from ._proofs import PATIENCE, seek_with_user, user_of
 from ._sender import Sender
+from .errors import IntentError
 from .intent import Intent
 from .outbox import OPENING, Record
 from .signature import Keypair
@@ -78,12 +79,21 @@ def continued_trade(client: Sender, key: Keypair, record: Record, draft: Intent)
         status = client._status(id, answer)
         if status.state != "dropped":
             return None if status.stalled else last
-    elif last["expires"] > time.time() and _is_free(client, last):
+    elif last["expires"] > time.time() and _is_free(client, last) and not _has_ended_rate(client, last):
         return last
 
     if user := user_of(client, last):
         return next((i for i in record.attempts if i["sig"] == user["sig"]), None)
     return _under_its_nonce(client, key, record, draft) if last["expires"] > time.time() else None
+
+
+def _has_ended_rate(client: Sender, signed: Intent) -> bool:
+    """Reports whether the network file shows that nodes refuse an intent as `fee_raised`."""
+    try:
+        intent.check_fee(client.network, signed)
+    except IntentError as error:
+        return error.code == "fee_raised"
+    return False
 
 
 def _is_free(client: Sender, signed: Intent) -> bool:
@@ -92,11 +102,12 @@ def _is_free(client: Sender, signed: Intent) -> bool:
 
 
 def _under_its_nonce(client: Sender, key: Keypair, record: Record, draft: Intent) -> Intent:
-    """Signs a wish again with the times of a draft. If the node calls its nonce used, a new signature would only
-    prolong the doubt, so it returns the last one."""
+    """Signs a wish again with the fee and the times of a draft. If the node calls its nonce used, a new signature
+    would only prolong the doubt, so it returns the last one."""
     last = record.attempts[-1]
-    if draft["created"] <= last["created"] or not _is_free(client, last):
+    is_same = draft["created"] <= last["created"] and draft.get("fee") == last.get("fee")
+    if is_same or not _is_free(client, last):
         return last
 
-    signed = intent.sign(client.network, key, {**last, "created": draft["created"], "expires": draft["expires"]})
+    signed = intent.sign(client.network, key, {**draft, "nonce": last["nonce"]})
     return client.outbox.renew(client.network, record, signed).attempts[-1]

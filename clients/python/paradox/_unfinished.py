@@ -68,7 +68,8 @@ def check_equal(db: sqlite3.Connection, draft: Intent, reference: str, nonces: N
 
 def reopen(db: sqlite3.Connection, heir: str) -> None:
     """Makes a replaced payment uncertain, given the equal one that has lost their nonce."""
-    same = "(key, nonce, wish) = (SELECT key, nonce, wish FROM attempts WHERE id = ?)"
+    place = "key, nonce, json_remove(wish, '$.fee')"  # Releases up to 0.11.0 have stored the fee in a wish.
+    same = f"({place}) = (SELECT {place} FROM attempts WHERE id = ?)"
     db.execute(f"UPDATE attempts SET state = 'open' WHERE {_REPLACED} AND {same}", (heir,))
 
 

@@ -1,6 +1,5 @@
 """The seller's rules: one payment buys one run of the handler, and an answer is stored before its payment is sent."""
 
-import contextlib
 import json
 import time
 from dataclasses import dataclass, replace
@@ -17,7 +16,7 @@ from ._link import Link, is_proven, is_taken
 from ._outcomes import Bill
 from ._store import SellerStore
 from ._voids import VoidWatch
-from ._wire import MAX_ANSWER_BYTES, Payment, PaymentError, final_of
+from ._wire import MAX_ANSWER_BYTES, Payment, PaymentError, read_final
 
 # In seconds: how long a payee's entry is believed, and how far nodes let a signer's clock be ahead.
 _ENTRY_HOLDS = 60
@@ -128,7 +127,8 @@ class Sales:
         if due == 0:
             return None
 
-        final = self._read_final(order, due)
+        if (final := read_final(self._link.network, order, due, order.final)) is None:
+            raise Bill(order.id, due)
         try:
             return await self._submit(order, final)
         except PaymentError as error:
@@ -138,15 +138,6 @@ class Sales:
         await self._books.enter(order, order.method, order.url)
         self._watch.add(order, proof)
         return order
-
-    def _read_final(self, order: Order, due: int) -> Payment:
-        network = self._link.network
-        with contextlib.suppress(IntentError):
-            if isinstance(order.final, str):
-                text = intent.to_json(network, final_of(network, order, due) | {"sig": order.final})
-                signed = intent.from_json(network, text)
-                return Payment(intent.verify(network, signed), signed)
-        raise Bill(order.id, due)
 
     async def _submit(self, order: Order, payment: Payment) -> Payment:
         await self._books.enter(payment, order.method, order.url)
@@ -182,6 +173,10 @@ class Sales:
             raise PaymentError("expired", f"the intent must live for at least {self._link.window + 2} more seconds")
         if i["created"] > now + _CLOCK_TOLERANCE:
             raise PaymentError("not_yet_valid", "the intent is created in the future; check the clock")
+        try:
+            intent.check_fee(self._link.network, i)
+        except IntentError as error:
+            raise PaymentError(error.code, f"by the seller's network file, the fee {error.detail}") from error
 
         self._entries = {entry: until for entry, until in self._entries.items() if until > now}
         if (offer.pay_to, offer.asset) not in self._entries:

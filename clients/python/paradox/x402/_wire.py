@@ -1,6 +1,7 @@
 """The format of a payment (docs/spec/x402.md)."""
 
 import base64
+import contextlib
 import hashlib
 import json
 import re
@@ -86,10 +87,32 @@ def final_memo(ceiling: Payment) -> str:
     return memo_of("bill", ceiling.id)
 
 
-def final_of(network: intent.Network, ceiling: Payment, amount: int) -> intent.Intent:
-    """Returns the unsigned payment that replaces a ceiling. The network takes only one, because they share a nonce."""
+def final_of(network: intent.Network, ceiling: Payment, amount: int) -> intent.Intent | None:
+    """Returns the unsigned payment that replaces a ceiling, or None if the file has no valid rate for the ceiling.
+
+    Several rates can give the ceiling's fee. It takes the oldest, which a seller with an older file knows too."""
+    i = ceiling.intent
+    fitting = (bps for bps in network.rates(i["expires"]) if intent.fee_at(bps, i["amount"]) == i.get("fee", 0))
+    return next((_final_at(bps, ceiling, amount) for bps in fitting), None)
+
+
+def read_final(network: intent.Network, ceiling: Payment, amount: int, signature: object) -> Payment | None:
+    """Returns the final payment that a signature is for, or None.
+
+    It needs no rate of the file. Those that give the ceiling's fee give at most two fees for a lower amount."""
+    most, fee = ceiling.intent["amount"], ceiling.intent.get("fee", 0)
+    for bps in {-(-fee * 10_000 // most), ((fee + 1) * 10_000 - 1) // most} if isinstance(signature, str) else ():
+        with contextlib.suppress(IntentError):
+            text = intent.to_json(network, _final_at(bps, ceiling, amount) | {"sig": signature})
+            signed = intent.from_json(network, text)
+            return Payment(intent.verify(network, signed), signed)
+    return None
+
+
+def _final_at(bps: int, ceiling: Payment, amount: int) -> intent.Intent:
+    """The network takes only one of a ceiling and its final payment, because they share a nonce."""
     terms = {name: value for name, value in ceiling.intent.items() if name not in ("fee", "sig")}
-    fee = network.fee(amount)
+    fee = intent.fee_at(bps, amount)
     return terms | {"amount": amount, "memo": final_memo(ceiling)} | ({"fee": fee} if fee else {})
 
 
