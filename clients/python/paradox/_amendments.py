@@ -13,7 +13,7 @@ _MAX_DECIMALS = 18
 _MAX_TIME = 253_402_300_799
 # The numbers that an amendment can raise, with their greatest values.
 _GREATEST = {
-    "version": 3,
+    "version": 4,
     "max_intents": 100_000,
     "max_batch_bytes": 32 << 20,
     "max_wallets": 60_000,

@@ -20,6 +20,7 @@ _ADDRESS = f"{_BASE58}{{32,44}}"
 _NETWORK = re.compile(rf"(\S+ )?{_ADDRESS}")  # as an intent names it: a hash, or a name and a hash
 _MIN_UNIX_TIME = 1_000_000_000  # in 2001; a smaller number is a duration, a year or a date
 
+_SET_BUDGET = "leave it out, or call set_budget for a period, payees or an end"
 _OUTBOXES = 'Outbox("outbox.db") keeps references in a file, and Outbox(":memory:") until the process ends'
 NO_PATH = f"is missing; {_OUTBOXES}"
 NO_OUTBOX = (
@@ -92,8 +93,8 @@ def _is_alike(name: str, *meant: str) -> bool:
 
 
 def checked_wish(wish: Intent, network: str, signer: str) -> Intent:
-    """Returns a wish without the fields that are None. It refuses a field that resembles `to` or `from`, and warns of
-    another ignored one that looks like a mistake.
+    """Returns a wish without the fields that are None. It refuses a field that resembles `to` or `from` and any unknown
+    term of a session, and warns of another ignored field that looks like a mistake. A session gets the action `cancel`.
 
     A wish may be a copy of a signed intent, whose nonce and signer are then replaced, except in a cancel.
     """
@@ -102,6 +103,8 @@ def checked_wish(wish: Intent, network: str, signer: str) -> Intent:
         is_unknown = name not in (*_TEXTS, *_NUMBERS, *_OTHERS)
         if is_unknown and isinstance(name, str) and (meant := _party_meant(name, fields)):
             raise _malformed(name, f"is not a field of an intent; write {meant}, or leave it out")
+        if is_unknown and fields.get("kind") == "session":  # It may be meant as a limit on the key.
+            raise _malformed(str(name), f"is not a term of a session; {_SET_BUDGET}")
         if is_unknown and _is_misnamed(str(name), fields):
             _warn_ignored(str(name), "docs/spec/intent.md lists the fields of an intent")
         if name in _NUMBERS and value:
@@ -115,6 +118,10 @@ def checked_wish(wish: Intent, network: str, signer: str) -> Intent:
     given = fields.get("network")
     if isinstance(given, str) and _NETWORK.fullmatch(given) and network not in given:
         raise IntentError("wrong_network", "network", f"is {fields['network']}; this client's is {network}")
+
+    actions = fields.get("actions")
+    if fields["kind"] == "session" and actions and all(isinstance(action, str) for action in actions):
+        fields["actions"] = sorted({*actions, "cancel"})  # A key can cancel only its own intents.
 
     if fields["kind"] == "cancel":
         if "nonce" not in fields:

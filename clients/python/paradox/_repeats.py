@@ -13,6 +13,7 @@ from ._sender import Sender
 from .errors import IntentError
 from .intent import Intent
 from .outbox import OPENING, Record
+from .sessions import has_same_end, terms_of
 from .signature import Keypair
 
 
@@ -26,8 +27,12 @@ def _openings_of(i: Intent) -> str:
 
 
 def opening_reference(draft: Intent) -> str:
-    """Returns the reference that all equal openings have, whatever their times."""
-    return _openings_of(draft) + _digest(draft["mint"], draft["max_volume"], *sorted(draft["actions"]))
+    """Returns the reference of a new opening."""
+    return _openings_of(draft) + _digest(*terms_of(draft), *filter(None, [draft.get("ends")]))
+
+
+def _is_repeat(first: Intent, draft: Intent) -> bool:
+    return terms_of(first) == terms_of(draft) and (not draft.get("ends") or has_same_end(first, draft))
 
 
 def continued_opening(client: Sender, key: Keypair, draft: Intent) -> Intent | None:
@@ -36,18 +41,18 @@ def continued_opening(client: Sender, key: Keypair, draft: Intent) -> Intent | N
     Each opening grants its whole limit, and a node can use one that it has refused. So after a failure, only the
     receipt of another intent moves an equal opening to another nonce."""
     outbox = client.outbox
-    record = next(iter(outbox._with_prefix(opening_reference(draft))), None)
-    if record is None:
-        return None
+    for record in outbox._with_prefix(_openings_of(draft)):
+        if not any(_is_repeat(attempt, draft) for attempt in record.attempts):
+            continue
 
-    if _is_in_doubt(client, record):
-        proof, user = seek_with_user(client, record.attempts[-1], patience=PATIENCE)
-        if user and (own := next((i for i in record.attempts if i["sig"] == user["sig"]), None)):
-            return own
-        if proof is None:
-            return _under_its_nonce(client, key, record, draft)
+        if _is_in_doubt(client, record):
+            proof, user = seek_with_user(client, record.attempts[-1], patience=PATIENCE)
+            if user and (own := next((i for i in record.attempts if i["sig"] == user["sig"]), None)):
+                return own
+            if proof is None:
+                return _under_its_nonce(client, key, record, draft)
 
-    outbox.forget(record.reference)
+        outbox.forget(record.reference)
     return None
 
 
@@ -109,5 +114,6 @@ def _under_its_nonce(client: Sender, key: Keypair, record: Record, draft: Intent
     if is_same or not _is_free(client, last):
         return last
 
-    signed = intent.sign(client.network, key, {**draft, "nonce": last["nonce"]})
+    kept = {name: value for name, value in last.items() if name != "fee"}
+    signed = intent.sign(client.network, key, kept | draft)
     return client.outbox.renew(client.network, record, signed).attempts[-1]

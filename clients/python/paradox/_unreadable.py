@@ -7,9 +7,8 @@ from collections.abc import Iterator
 from typing import Any
 
 from .errors import UnreadableError
-from .intent import Network
+from .intent import NEWEST_VERSION, Network
 
-_NEWEST_VERSION = 3
 _ADDRESS = re.compile("[1-9A-HJ-NP-Za-km-z]{32,44}")
 
 
@@ -23,7 +22,7 @@ def check_readable(network: Network, id: str, answer: dict[str, Any]) -> None:
     shown = answer.get("intent")
     if not isinstance(shown, dict) or not isinstance(version := shown.get("v", 1), int):
         return
-    if version > _NEWEST_VERSION:
+    if version > NEWEST_VERSION:
         raise UnreadableError(id, version)
 
     for mint in (shown.get("mint"), shown.get("item")):  # The item of an ask can be a mint.

@@ -1,8 +1,10 @@
 """Sessions as a node lists them, and the patience with a node that has not yet decided the slice of one."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from operator import index
 from typing import Any
 
+from ._periods import Period
 from .intent import Intent
 from .network import NetworkFile
 
@@ -16,6 +18,9 @@ class Session:
 
     Volumes are in base units, and with a window `used` counts confirmed intents. `confirmed` is true if the session
     signs although it is not settled yet. `revoke` is "pending" or "confirmed" while a revoke of the key is not settled.
+
+    A standing session has the `nonce` of its terms, and `expires` is its end. Its periods count from `start`, and
+    `used` belongs to the one that ends at `renews`. Without `payees` it can pay anyone.
     """
 
     key: str
@@ -26,15 +31,69 @@ class Session:
     actions: tuple[str, ...]
     confirmed: bool
     revoke: str
+    nonce: int | None = None
+    period: Period | None = None
+    payees: tuple[str, ...] = ()
+    start: int | None = None
+    renews: int | None = None
+
+    @property
+    def is_standing(self) -> bool:
+        """Reports whether `set_budget` can change the session."""
+        return self.nonce is not None
+
+    @property
+    def left(self) -> int:
+        """Returns what the key can still spend, in this period if it has one. `used` can exceed a lowered limit."""
+        return max(0, self.max_volume - self.used)
+
+    @property
+    def is_used_up(self) -> bool:
+        """Reports whether the session is over for lack of volume. A standing one never is."""
+        return not self.is_standing and self.left == 0
+
+    def may_pay(self, payee: str) -> bool:
+        """Reports whether the session's payees include a wallet."""
+        return not self.payees or payee in self.payees
 
     def is_of(self, i: Intent) -> bool:
         """Reports whether this is the session that an intent opens."""
-        opened = (i.get("to"), i.get("mint"), i.get("max_volume"), i["expires"])
-        return opened == (self.key, self.mint, self.max_volume, self.expires)
+        opened = (i.get("to"), i.get("mint"), i.get("max_volume"), i.get("ends") or i["expires"])
+        nonce = i["nonce"] if i.get("ends") else None
+        return opened == (self.key, self.mint, self.max_volume, self.expires) and nonce == self.nonce
 
 
-def read_session(s: dict[str, Any]) -> Session:
-    """Reads a session of the answer about a wallet."""
+def read_sessions(wallet: dict[str, Any]) -> list[Session]:
+    """Reads the sessions of both kinds in the answer about a wallet."""
+    return [*map(_read_session, wallet["sessions"]), *map(_read_standing, wallet.get("standing_sessions", ()))]
+
+
+def pending_of(wallet: dict[str, Any]) -> list[dict[str, Any]]:
+    """Returns the unsettled openings and replacements in the answer about a wallet."""
+    return [*wallet["pending_sessions"], *wallet.get("pending_standing_sessions", ())]
+
+
+def terms_of(i: Intent) -> tuple[object, ...]:
+    """Returns what an opening grants, apart from its times. Releases differ in whether they add `cancel`."""
+    actions = sorted({*i.get("actions", ())} - {"cancel"})
+    standing = [i.get("period"), i.get("replaces"), *i.get("payees", ())] if i.get("ends") else []
+    return i.get("mint"), i.get("max_volume"), *actions, *standing
+
+
+def has_same_end(first: Intent, again: Intent) -> bool:
+    """Reports whether two openings of one kind ask for the same life, or two standing ones for the same end."""
+    if not first.get("ends"):
+        return bool(first["expires"] - first["created"] == again["expires"] - again["created"])
+    return again["ends"] - first["ends"] in (0, again["created"] - first["created"])
+
+
+def _read_standing(s: dict[str, Any]) -> Session:
+    times = {"start": index(s["start"]), "renews": index(s["renews"]) if "renews" in s else None}
+    terms = {"nonce": int(s["nonce"]), "period": s.get("period"), "payees": tuple(s.get("payees", ()))}
+    return replace(_read_session(s), **terms, **times)
+
+
+def _read_session(s: dict[str, Any]) -> Session:
     used = int(s.get("confirmed_used", s["used"]))
     marks = s.get("confirmed") is True, s.get("revoke", "")
     return Session(s["key"], s["mint"], int(s["max_volume"]), used, s["expires"], tuple(s["actions"]), *marks)

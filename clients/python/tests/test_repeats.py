@@ -107,9 +107,9 @@ class Repeats(WithAStore):
         with self.refusing():
             self.assertRaisesRegex(IntentError, "repeat only the same call", client.submit, self.open(client))
 
-    def test_a_repeated_opening_has_the_times_and_not_the_data_of_its_call(self) -> None:
+    def test_a_repeated_opening_has_the_times_of_its_call(self) -> None:
         self.fail_with(self.refusing(), self.open)
-        again = self.start().sign(WALLET, SESSION | {"request": 2}, HOUR)
+        again = self.start().sign(WALLET, SESSION, HOUR)
         self.assertEqual((again["nonce"], again["expires"]), (1, self.world.now + HOUR))
 
     def test_a_refused_opening_that_has_settled_is_returned_until_its_caller_has_seen_that(self) -> None:

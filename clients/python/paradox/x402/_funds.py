@@ -9,7 +9,8 @@ from typing import Any
 
 from .. import intent
 from .._node import BAD_ANSWER
-from ..sessions import Session, has_prompt_sessions, lag_pauses, read_session
+from .._periods import date_of
+from ..sessions import Session, has_prompt_sessions, lag_pauses, read_sessions
 from ._link import Link, is_proven, is_taken, signing_key
 from ._wire import PaymentError
 
@@ -33,7 +34,7 @@ def _cost(holds: Iterable[Hold]) -> int:
 
 def _session_of(i: intent.Intent, wallet: dict[str, Any]) -> Session | None:
     wanted = i["signer"], i["mint"]
-    return next((read_session(s) for s in wallet["sessions"] if (s["key"], s["mint"]) == wanted), None)
+    return next((s for s in read_sessions(wallet) if (s.key, s.mint) == wanted), None)
 
 
 class Funds:
@@ -143,11 +144,15 @@ class Funds:
                 return PaymentError("unknown_session", f"{payer} has revoked {key}")
             if not self._actions <= set(session.actions):
                 return PaymentError("action_not_allowed", f"the session must allow {', '.join(sorted(self._actions))}")
+            if not session.may_pay(hold.intent["to"]):
+                return PaymentError("action_not_allowed", f"{hold.intent['to']} is not a payee of the session")
             if session.expires <= time.time() + self._link.window:
                 return PaymentError("session_expired", "the session ends within the window; open another one")
-            rest = session.max_volume - session.used - _cost(h for h in others if signing_key(h.intent) == key)
+            rest = max(0, session.left - _cost(h for h in others if signing_key(h.intent) == key))
             if cost > rest:
-                return PaymentError("session_volume", f"the payment takes {cost} base units; the session has {rest}")
+                code = "over_budget" if session.is_standing else "session_volume"
+                until = f" until {date_of(session.renews):%Y-%m-%d %H:%M:%S} UTC" if session.renews else ""
+                return PaymentError(code, f"the payment takes {cost} base units; the session has {rest}{until}")
 
         free = int(entry.get("confirmed", entry["spendable"])) - _cost(others)
         if cost > free:
