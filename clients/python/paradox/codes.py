@@ -16,6 +16,7 @@ RefusalCode = Literal[
     "unknown_session",
     "session_expired",
     "session_volume",
+    "over_budget",
     "action_not_allowed",
     "too_many_sessions",
     "session_exists",

@@ -26,6 +26,12 @@ def network_of(n):
     return intent.Network(n["name"], n["hash"], mints, n["fee_bps"], n["max_age"])
 
 
+def admit(network, signed):
+    """Makes a node's checks. `verify` alone takes any rate of the fee."""
+    intent.check(network, signed)
+    intent.verify(network, signed)
+
+
 def members_of_state():
     """Returns the founding members of the ledger's vectors, which stand in the state."""
     [value] = [bytes.fromhex(e["value"]) for e in load("docs/spec/vectors/state.json")["elements"] if e["key"] == "02"]
@@ -72,13 +78,13 @@ class Intents(unittest.TestCase):
             if v["name"] == "cofactor needed":  # Only a node of version 2 refuses it.
                 intent.verify(self.network, intent.decode(bytes.fromhex(v["wire"])))
                 continue
-            self.refuses(v, lambda v=v: intent.verify(self.network, intent.decode(bytes.fromhex(v["wire"]))))
+            self.refuses(v, lambda v=v: admit(self.network, intent.decode(bytes.fromhex(v["wire"]))))
 
     def test_specification(self):
         spec = load("docs/spec/vectors/intent.json")
         net = network_of(spec["network"])
         for v in spec["wire"]:
-            self.refuses({"field": "", **v}, lambda v=v: intent.verify(net, intent.decode(bytes.fromhex(v["wire"]))))
+            self.refuses({"field": "", **v}, lambda v=v: admit(net, intent.decode(bytes.fromhex(v["wire"]))))
         signed = [intent.decode(bytes.fromhex(v["wire"])) for v in self.vectors["valid"]]
         self.assertEqual(intent.encode_list(signed).hex(), spec["list"])
         self.assertEqual(intent.decode_list(bytes.fromhex(spec["list"])), signed)
