@@ -30,7 +30,8 @@ func TestAPeriodHasItsFirstSecondAndNotTheNextOnes(t *testing.T) {
 		p := rapid.SampledFrom([]Period{Minute, Hour, Day, Week, Month}).Draw(t, "period")
 		start := rapid.Int64Range(1, lastDate/2).Draw(t, "start")
 		n := rapid.Int64Range(0, 500).Draw(t, "number")
-		begin, end := p.Boundary(start, n), p.Boundary(start, n+1)
+		begin := p.Boundary(start, n)
+		end := p.Boundary(start, n+1)
 
 		for _, at := range []int64{begin, rapid.Int64Range(begin, end-1).Draw(t, "at"), end - 1} {
 			got := []int64{p.Index(start, at), p.Begin(start, at), p.End(start, at)}
@@ -44,7 +45,10 @@ func TestAPeriodHasItsFirstSecondAndNotTheNextOnes(t *testing.T) {
 func TestATotalHasOnePeriodWithoutAnEnd(t *testing.T) {
 	var total Period
 
-	if begin, end := total.Begin(5, 1<<30), total.End(5, 1<<30); begin != 5 || end != 0 {
+	begin := total.Begin(5, 1<<30)
+	end := total.End(5, 1<<30)
+
+	if begin != 5 || end != 0 {
 		t.Errorf("got a period from %d to %d, want one from 5 to 0", begin, end)
 	}
 }

@@ -82,17 +82,38 @@ func validStanding(t *testing.T, v *vectors) (out []standingVector) {
 		change func(*Intent)
 	}{
 		{"a month, one payee", func(*Intent) {}},
-		{"a total, anyone", func(i *Intent) { i.Period, i.Payees, i.Actions = "", nil, []Action{"buy", "pay"} }},
-		{"a total, one payee, ending with the signature", func(i *Intent) { i.Period, i.Ends = "", i.Expires }},
-		{"a minute, anyone, buying", func(i *Intent) { i.Period, i.Payees, i.Actions = Minute, nil, []Action{"buy"} }},
-		{"an hour, a replacement", func(i *Intent) { i.Period, i.Replaces = Hour, 1 }},
+		{"a total, anyone", func(i *Intent) {
+			i.Period = ""
+			i.Payees = nil
+			i.Actions = []Action{"buy", "pay"}
+		}},
+		{"a total, one payee, ending with the signature", func(i *Intent) {
+			i.Period = ""
+			i.Ends = i.Expires
+		}},
+		{"a minute, anyone, buying", func(i *Intent) {
+			i.Period = Minute
+			i.Payees = nil
+			i.Actions = []Action{"buy"}
+		}},
+		{"an hour, a replacement", func(i *Intent) {
+			i.Period = Hour
+			i.Replaces = 1
+		}},
 		{"a week, the longest lives", func(i *Intent) {
-			i.Period, i.Expires, i.Ends = Week, i.Created+3600, i.Created+MaxStandingLife
+			i.Period = Week
+			i.Expires = i.Created + 3600
+			i.Ends = i.Created + MaxStandingLife
 		}},
 		{"a day, eight payees, the largest numbers", func(i *Intent) {
-			i.Period, i.Payees = Day, somePayees(MaxPayees)
-			i.MaxVolume, i.Nonce, i.Replaces = MaxInt, MaxInt, MaxInt-1
-			i.Created, i.Expires, i.Ends = lastDate-2, lastDate-1, lastDate
+			i.Period = Day
+			i.Payees = somePayees(MaxPayees)
+			i.MaxVolume = MaxInt
+			i.Nonce = MaxInt
+			i.Replaces = MaxInt - 1
+			i.Created = lastDate - 2
+			i.Expires = lastDate - 1
+			i.Ends = lastDate
 		}},
 	} {
 		i, key := standingSample(t, v)
@@ -142,14 +163,32 @@ func refusedStandingWires(t *testing.T, v *vectors) (out []refusal) {
 		add(name, BadEncoding, field, bytes.Replace(changed(change), []byte(old), []byte(next), 1))
 	}
 	same := func(*Intent) {}
-	ordinary := func(i *Intent) { i.Ends, i.Period, i.Payees = 0, "", nil }
+	ordinary := func(i *Intent) {
+		i.Ends = 0
+		i.Period = ""
+		i.Payees = nil
+	}
 
-	malformed("a period without ends", "ends", func(i *Intent) { i.Ends, i.Payees = 0, nil })
-	malformed("payees without ends", "ends", func(i *Intent) { i.Ends, i.Period = 0, "" })
-	malformed("replaces without ends", "ends", func(i *Intent) { ordinary(i); i.Replaces = 1 })
+	malformed("a period without ends", "ends", func(i *Intent) {
+		i.Ends = 0
+		i.Payees = nil
+	})
+	malformed("payees without ends", "ends", func(i *Intent) {
+		i.Ends = 0
+		i.Period = ""
+	})
+	malformed("replaces without ends", "ends", func(i *Intent) {
+		ordinary(i)
+		i.Replaces = 1
+	})
 	malformed("ends before expires", "ends", func(i *Intent) { i.Ends = i.Expires - 1 })
 	malformed("ends after the year 9999", "ends", func(i *Intent) { i.Ends = lastDate + 1 })
-	malformed("ends in a revoke", "ends", func(i *Intent) { i.Kind, i.Mint, i.MaxVolume, i.Actions = Revoke, nil, 0, nil })
+	malformed("ends in a revoke", "ends", func(i *Intent) {
+		i.Kind = Revoke
+		i.Mint = nil
+		i.MaxVolume = 0
+		i.Actions = nil
+	})
 	malformed("an unknown period", "period", func(i *Intent) { i.Period = "year" })
 	malformed("it replaces itself", "replaces", func(i *Intent) { i.Replaces = i.Nonce })
 	malformed("replaces 2^63", "replaces", func(i *Intent) { i.Replaces = MaxInt + 1 })
@@ -157,12 +196,18 @@ func refusedStandingWires(t *testing.T, v *vectors) (out []refusal) {
 	malformed("buy with payees", "actions", func(i *Intent) { i.Actions = []Action{"buy", "pay"} })
 	malformed("nine payees", "payees", func(i *Intent) { i.Payees = somePayees(MaxPayees + 1) })
 	malformed("a payee twice", "payees", func(i *Intent) { i.Payees = slices.Repeat(i.Payees, 2) })
-	malformed("payees out of order", "payees", func(i *Intent) { i.Payees = somePayees(2); slices.Reverse(i.Payees) })
+	malformed("payees out of order", "payees", func(i *Intent) {
+		i.Payees = somePayees(2)
+		slices.Reverse(i.Payees)
+	})
 
 	edited("no payees", "payees", "\x81\x58\x20"+string(somePayees(1)[0][:]), "\x80", same)
 	edited("an empty period", "period", "\x65month", "\x60", same)
 	edited("replaces 0", "replaces", "replaces\x01", "replaces\x00", func(i *Intent) { i.Replaces = 1 })
-	edited("ends 0", "ends", "ends\x01", "ends\x00", func(i *Intent) { ordinary(i); i.Ends = 1 })
+	edited("ends 0", "ends", "ends\x01", "ends\x00", func(i *Intent) {
+		ordinary(i)
+		i.Ends = 1
+	})
 	edited("v 1 with ends", "v", "\x61v\x04", "\x61v\x01", same)
 	edited("v 3 with ends", "v", "\x61v\x04", "\x61v\x03", same)
 	edited("v 4 without ends", "v", "\x61v\x01", "\x61v\x04", ordinary)

@@ -192,8 +192,8 @@ func (p *standingPlay) height(books *standingBooks, isPrompt bool) {
 
 	s := p.wantSessions(p.owner, 1)[0]
 	for _, at := range []int64{in.Time, in.Time + 30} {
-		if got, want := s.Left(at), books.left(at); got != want {
-			p.t.Fatalf("at %d the session %+v has %d left, want %d", at, s, got, want)
+		if want := books.left(at); s.Left(at) != want {
+			p.t.Fatalf("at %d the session %+v has %d left, want %d", at, s, s.Left(at), want)
 		}
 	}
 }

@@ -173,7 +173,8 @@ func TestEachPeriodSettlesExactlyItsLimit(t *testing.T) {
 	withVirtualBudget(t, func(u *budgetUser) {
 		u.open(0)
 
-		if got, want := u.payWithoutPause(3), map[int64]int{0: 10, 1: 10, 2: 10}; !maps.Equal(got, want) {
+		want := map[int64]int{0: 10, 1: 10, 2: 10}
+		if got := u.payWithoutPause(3); !maps.Equal(got, want) {
 			u.t.Errorf("payments by period: got %v, want %v", got, want)
 		}
 	})

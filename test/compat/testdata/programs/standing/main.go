@@ -45,10 +45,12 @@ func main() {
 		return
 	}
 
-	result := must(outbox.Submit(context.Background(), "plain", b.From, b.Signer, func(nonce uint64) (*intent.Signed, error) {
+	sign := func(nonce uint64) (*intent.Signed, error) {
 		b.Nonce = nonce
 		return intent.Sign(key[:], net, *must(b.Pay(net, job.Amount, "TUSD", job.To)))
-	}))
+	}
+
+	result := must(outbox.Submit(context.Background(), "plain", b.From, b.Signer, sign))
 	fmt.Println(cmp.Or(string(result.Code), "pays"))
 }
 
