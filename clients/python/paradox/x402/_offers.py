@@ -10,6 +10,11 @@ from x402.schemas import AssetAmount, PaymentRequirements, Price, SupportedKind
 from .. import intent
 from ._wire import base_units_of
 
+_NO_PRICE = (
+    "a handler under upto has named no price, so its answer is not sold; "
+    "name one on every path, or 100% for the ceiling"
+)
+
 
 class Offers:
     """Reads prices, and names the seller's store in each offer."""
@@ -52,8 +57,10 @@ class Offers:
         return self._network.mint(asset).decimals
 
     def resolve(self, named: object, offer: PaymentRequirements) -> int:
-        """Returns in base units the price that a handler has named, or the offer's amount for None."""
+        """Returns in base units the price that a handler has named. Only under `exact` may that be None."""
         ceiling = int(offer.amount)
+        if named is None and offer.scheme == "upto":
+            raise ValueError(_NO_PRICE)
         if named is None:
             return ceiling
 

@@ -5,7 +5,7 @@ import type { Network } from '@phantom-paradox/core';
 import type { FacilitatorClient, HTTPTransportContext } from '@x402/core/server';
 import type { PaymentPayload, PaymentRequirements, SchemeNetworkServer, SettleResponse } from '@x402/core/types';
 
-import { dollarDecimals, parsePrice } from './amounts.js';
+import { dollarDecimals, noPrice, parsePrice } from './amounts.js';
 import { privateHeaders } from './caching.js';
 import { correctStatus, responseOf } from './express.js';
 import { answeredStatus, holdAnswer } from './held.js';
@@ -192,6 +192,10 @@ export class Adapter {
     }
 
     if (!visit.kept) {
+      if (offer.scheme === 'upto' && !namesPrice(visit.transport)) {
+        throw this.sales.fault(noPrice);
+      }
+
       const answer = answerOf(visit);
       if (goesOn(answer.headers)) {
         this.link.warn(inProxy);
@@ -251,8 +255,18 @@ export class Adapter {
 
 /** Reports whether an error before the settlement is about the handler's price. The abort of a program's hook has an `errorReason`. */
 function isPriceError(error: unknown, transport: unknown): error is Error {
+  return error instanceof Error && !('errorReason' in error) && namesPrice(transport);
+}
+
+/** Reports whether the handler has named a price. Upstream takes the ceiling if the header is missing, is not JSON or has no amount. */
+function namesPrice(transport: unknown): boolean {
   const { responseHeaders = {} } = (transport ?? {}) as Partial<HTTPTransportContext>;
-  return error instanceof Error && !('errorReason' in error) && Object.keys(responseHeaders).some((name) => /^settlement-overrides$/i.test(name));
+  const [, overrides = ''] = Object.entries(responseHeaders).find(([name]) => /^settlement-overrides$/i.test(name)) ?? [];
+  try {
+    return 'amount' in JSON.parse(overrides);
+  } catch {
+    return false;
+  }
 }
 
 /** Returns the handler's answer. Upstream does not pass its status, which only Express and the wrappers show. */

@@ -4,6 +4,8 @@ import { mintOf, parseAmount } from '@phantom-paradox/core';
 import type { Network } from '@phantom-paradox/core';
 import type { AssetAmount, Price } from '@x402/core/types';
 
+export const noPrice = 'a handler under upto has named no price, so its answer is not sold; name one on every path, or 100% for the ceiling';
+
 /** Reads the price of a route or a tool. `dollar` is the mint of prices such as `$0.01`. */
 export function parsePrice(network: Network, price: Price, dollar: string | undefined): AssetAmount {
   if (typeof price === 'object') {
