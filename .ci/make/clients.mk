@@ -63,9 +63,17 @@ python: build clients/python/.venv/made ## the Python package in clients/python:
 	PYTHONPATH="$$PWD/clients/python" PYTHONDONTWRITEBYTECODE=1 PATH="$$PWD/clients/python/.venv/bin:$$PATH" SIGNED_CLIENT=python $(SIGNED)
 	PYTHONPATH="$$PWD/clients/python" PYTHONDONTWRITEBYTECODE=1 PATH="$$PWD/clients/python/.venv/bin:$$PATH" REFUSAL_CLIENT=python $(REFUSALS)
 
-x402: build js-build clients/python/.venv/made $(NEXT)/node_modules/.package-lock.json ## the tables of x402 scenarios for all adapters, with a real Next server (PAIRS=pattern to choose), and CALLS=2000 calls with kills (SEED=1)
+OLDEST = clients/python/.venv/oldest
+
+$(OLDEST)/made: clients/python/requirements-oldest.txt clients/python/.venv/made
+	rm -rf $(@D)
+	clients/python/.venv/bin/python -m pip install --quiet --disable-pip-version-check --no-deps --target $(@D) --requirement $<
+	touch $@
+
+x402: build js-build $(OLDEST)/made $(NEXT)/node_modules/.package-lock.json ## the tables of x402 scenarios for all adapters, with a real Next server (PAIRS=pattern to choose), and CALLS=2000 calls with kills (SEED=1)
 	NEXT_TELEMETRY_DISABLED=1 node $(NEXT)/node_modules/next/dist/bin/next build $(NEXT)
 	node --test --test-reporter=spec --test-concurrency=1 $(addprefix clients/js/test/x402/,table.js metered.js kills.js)
+	PYTHONPATH=clients/python:$(OLDEST) clients/python/.venv/bin/python -B -m unittest discover --start-directory clients/python/tests --pattern 'test_x402*.py'
 
 frameworks: build js-packages $(CHROMIUM) $(INITDB) $(PGBOUNCER) ## the packed clients in Next.js, Express and gunicorn, with each job delivered twice (PACKAGES_FROM=another checkout)
 	CHROMIUM=$(CHROMIUM) .ci/postgres node --test --test-reporter=spec --test-concurrency=1 clients/js/test/frameworks/*.test.js

@@ -12,7 +12,10 @@ import { after, before, describe, test as unbounded } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
+import { Client } from '@modelcontextprotocol/client';
+import { McpServer as McpServer1 } from '@modelcontextprotocol/sdk/server/mcp.js';
 import { CallToolResultSchema } from '@modelcontextprotocol/sdk/types.js';
+import { InMemoryTransport, McpServer } from '@modelcontextprotocol/server';
 import { createMemoryStore, createParadoxClient, systemClock } from '@phantom-paradox/client';
 import { createFileStore } from '@phantom-paradox/client/node';
 import { createKeypairSigner, createPayIntent, intentFromJson, intentId, intentToJson, signIntent } from '@phantom-paradox/core';
@@ -25,6 +28,8 @@ import axios from 'axios';
 import express from 'express';
 import { Hono } from 'hono';
 import { stream } from 'hono/streaming';
+import { McpServer as OtherCopy } from 'mcp-server-oldest';
+import { z } from 'zod';
 
 import { binary, deadline, launch, startNetwork } from './network.js';
 import { assertFails, assertPrivate, assertSame, onHead, routerOf, soldPaths, unsoldPaths } from './x402/handlers.js';
@@ -330,11 +335,40 @@ describe('the seller', () => {
       const app = new Hono().use(seller.hono(honoMiddleware(routes, server))).onError((error, c) => c.text('failed', 500))
         .get('/', (c) => stream(c, write, async () => { c.res = c.text('failed', 500); }));
 
-      const response = await app.request(url, { headers: { 'payment-signature': encode(await payment(url)) }, signal: connection.signal });
+      const headers = { 'payment-signature': encode(await payment(url)) };
+      const response = await app.request(url, { headers, signal: connection.signal });
       const got = [response.status, response.headers.has('payment-response'), await response.text()];
       assert.deepEqual(got, status === 200 ? [200, true, 'goods'] : [500, false, 'failed']);
+      if (connection.signal.aborted) assert.match(await (await app.request(url, { headers })).text(), /has failed; nothing is charged/);
     });
   }
+
+  test('on Express, a repeat learns that a stream has stopped because its payer has left', async () => {
+    const [connection, store, stored] = [new AbortController(), createMemorySellerStore(), Promise.withResolvers()];
+    const add = (name, bytes) => store.add(name, bytes).finally(() => name.endsWith('.bill') && stored.resolve());
+    const handler = (request, response) => {
+      response.once('close', () => response.end()).write('goods');
+      connection.abort();
+    };
+    const { url } = await shop({ store: { ...store, add }, handler });
+    const p = await payment(url);
+    const headers = { 'payment-signature': encode(p) };
+    await assert.rejects(fetch(url, { headers, signal: connection.signal }));
+    await stored.promise;
+
+    const again = await fetch(url, { headers });
+    assert.deepEqual([again.status, await again.text(), (await client.status(idOf(p))).state], [500, 'the run of this payment has failed; nothing is charged', 'unknown']);
+  });
+
+  test('under upto, overrides without an amount sell nothing, and the warning names 100%', async (t) => {
+    const warn = t.mock.method(console, 'warn', () => {});
+    const { url } = await shop({ handler: ({ query }, response) => response.set(query).json('goods') });
+    for (const query of ['', '?settlement-overrides={}', '?settlement-overrides=400']) {
+      const got = await paying(carol).fetch(`${url}/upto/a${query}`);
+      assert.deepEqual([got.status, (await got.text()).includes('goods')], [503, false], query);
+    }
+    assert.match(warningsOf(warn), /has named no price.*100%/);
+  });
 
   test('sends a clean refusal after a handler has answered and failed', async (t) => {
     const logged = t.mock.method(console, 'error', () => {});
@@ -958,6 +992,68 @@ describe('tools', () => {
     }
     await assertSpent(...payments.slice(1));
   });
+
+  /** Sells one tool in a server of the SDK, and returns a function that buys it. */
+  async function registered (Server, config, terms, handler) {
+    const booked = [];
+    const { seller } = await shop({ onSale: (sale) => booked.push(sale) });
+    const [server, mcp] = [new Server({ name: 'shop', version: '1' }), new Client({ name: 'payer', version: '1' })];
+    server.registerTool('ask', config, seller.tool({ name: 'ask', price: '0.001 TUSD', ...terms }, handler));
+    const [near, far] = InMemoryTransport.createLinkedPair();
+    await Promise.all([server.connect(far), mcp.connect(near)]);
+
+    const { payer, fetch: paid } = paying(carol);
+    return { server, booked, call: () => payer.tools('shop', mcp, paid)({ name: 'ask' }) };
+  }
+
+  /** Buys a tool that returns these values as its structured content, and lists for each whether it was sold. */
+  async function soldOf (Server, config, terms, values) {
+    const [queue, sold] = [[...values], []];
+    const { booked, call } = await registered(Server, config, terms, () => ({ content: [], structuredContent: queue.shift() }));
+    for (const value of values) {
+      const before = booked.length;
+      const { isError = false } = await call();
+      assert.equal(booked.length - before, isError ? 0 : 1, `want a charge for ${JSON.stringify(value)} only with an answer`);
+      sold.push(!isError);
+    }
+    return sold;
+  }
+
+  const outputSchema = z.object({ moons: z.number() });
+  const { McpServer: CommonServer } = createRequire(import.meta.url)('@modelcontextprotocol/server');
+  for (const [name, Server] of Object.entries({ 'version 1': McpServer1, 'version 2': McpServer, CommonJS: CommonServer })) {
+    test(`in ${name} of the SDK, a result that does not fit the registered schema costs nothing`, async () => {
+      assert.deepEqual(await soldOf(Server, { outputSchema }, {}, [undefined, { moons: NaN }, { moons: 2 }]), [false, false, true]);
+    });
+  }
+
+  test('a copy of the SDK that cannot be imported takes the schema from the terms, and warns without one', async (t) => {
+    const warn = t.mock.method(console, 'warn', () => {});
+    assert.deepEqual([await soldOf(OtherCopy, { outputSchema }, { outputSchema }, [undefined, { moons: 2 }]), warningsOf(warn)], [[false, true], '']);
+    assert.deepEqual(await soldOf(OtherCopy, {}, {}, [{}]), [true]);
+    assert.match(warningsOf(warn), /pass it to seller.tool as outputSchema/);
+  });
+
+  test('structured content is any JSON value in version 2 of the SDK, and an object in version 1', async () => {
+    assert.deepEqual(await soldOf(McpServer, {}, {}, [[1], 0, null]), [true, true, true]);
+    const list = { outputSchema: z.array(z.number()) };
+    assert.deepEqual(await soldOf(McpServer, list, list, [[1], ['a']]), [true, false]);
+    assert.deepEqual(await soldOf(McpServer1, {}, {}, [[1], null, new Date(0)]), [false, false, false]);
+  });
+
+  for (const [name, Server] of Object.entries({ 'version 1': McpServer1, 'version 2': McpServer })) {
+    test(`in ${name} of the SDK, a run that reports progress outlives its connection`, async () => {
+      const ended = Promise.withResolvers();
+      const { server, call } = await registered(Server, {}, {}, async (context) => {
+        const { signal, sendNotification, notify = sendNotification } = context.mcpReq ?? context;
+        await server.close();
+        ended.resolve(notify({ method: 'notifications/progress', params: { progressToken: 1, progress: 1 } }).then(() => signal.aborted));
+        return { isError: true, content: [] };
+      });
+      await assert.rejects(call());
+      assert.equal(await ended.promise, false);
+    });
+  }
 
   test("upstream's own wrappers are refused with the names of ours", async () => {
     const { seller, url } = await shop();

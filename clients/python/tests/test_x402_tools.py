@@ -1,5 +1,6 @@
 """Paid tools with the official MCP SDK, on a real network."""
 
+import asyncio
 import contextlib
 import functools
 import json
@@ -8,6 +9,7 @@ import sys
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Annotated, Any
+from unittest import mock
 
 import httpx
 import mcp
@@ -123,13 +125,13 @@ class Tools(Market):
             for price in ("fail", "throw", "misfit", "ask"):
                 with self.subTest(price):
                     self.assertTrue((await call_tool("write", {"price": price})).is_error)
-            for price in ("10001", -5, 1.5, True):
+            for price in ("10001", -5, 1.5, True, None):
                 with self.subTest(price), self.assertLogs("paradox.x402", "ERROR"):
                     got = await call_tool("write", {"price": price})
                     self.assertEqual(got.structured_content["error"], "unexpected_error")
                     self.assertNotIn("goods", got.model_dump_json())
             self.assertTrue((await call_tool("unknown")).is_error)
-            self.assertEqual((await call_tool("write", {"price": 0})).structured_content, {"goods": "goods 9"})
+            self.assertEqual((await call_tool("write", {"price": 0})).structured_content, {"goods": "goods 10"})
         self.assertEqual(self.books, [])
         self.check_charge(before)
 
@@ -154,6 +156,63 @@ class Tools(Market):
                 with self.subTest(name):
                     self.assertEqual((await call_tool("give", {"name": name})).is_error, name not in ("image", "dict"))
         self.check_charge(before, PRICE, PRICE)
+
+    async def test_structured_content_is_any_json_value(self) -> None:
+        @self.server.tool(structured_output=False)
+        @self.seller.tool("0.001 TUSD")
+        def give(value: Any) -> Any:
+            return CallToolResult(content=[], structured_content=value)
+
+        before, values = self.funds(), [[1, None], 0, "text"]
+        async with self.connect() as call_tool:
+            got = [(await call_tool("give", {"value": value})).structured_content for value in values]
+        self.assertEqual(got, values)
+        self.check_charge(before, PRICE, PRICE, PRICE)
+
+    async def test_a_run_outlives_its_connection_and_ends_with_an_answer(self) -> None:
+        began, left = asyncio.Event(), asyncio.Event()
+
+        async def watch(scope: Any, receive: Any, send: Any) -> None:
+            try:
+                await app(scope, receive, send)
+            finally:
+                if began.is_set():
+                    left.set()
+
+        @self.server.tool()
+        @self.seller.tool("0.001 TUSD")
+        async def slow(fails: bool, ctx: Context) -> str:
+            began.set()
+            await left.wait()
+            await ctx.report_progress(1)
+            return str(1 // (not fails))
+
+        async def leave(name: str, arguments: Any, meta: Any) -> Any:
+            """Drops the connection of a paid call, and repeats that call until its run has ended."""
+            if "x402/payment" in meta and not began.is_set():
+                first = asyncio.create_task(client.call_tool(name, arguments, meta=meta, progress_callback=progress))
+                await began.wait()
+                first.cancel()
+                await left.wait()
+            async with asyncio.timeout(30):
+                while "duplicate_payment" in repr(result := await client.call_tool(name, arguments, meta=meta)):
+                    pass
+            return result
+
+        app, progress, before = self.server.streamable_http_app(), mock.AsyncMock(), self.funds()
+        async with mcp.Client(await self.serve(watch) + "/mcp") as client:
+            call_tool = self.payer.tools("shop", SimpleNamespace(call_tool=leave), self.paying)
+            self.assertEqual((await call_tool("slow", {"fails": False})).content[0].text, "1")
+            began.clear()
+            left.clear()
+            with self.assertLogs("paradox.x402", "ERROR"):
+                got = await call_tool("slow", {"fails": True})
+        self.assertEqual(got.content[0].text, "the run of this payment has failed; nothing is charged")
+        self.check_charge(before, PRICE)
+
+    async def test_a_tool_without_version_2_of_the_sdk_fails_at_its_start(self) -> None:
+        with mock.patch.dict(sys.modules, {"mcp.server.mcpserver": None}), self.assertRaisesRegex(ImportError, "mcp>=2"):
+            self.seller.tool("0.001 TUSD")(self.goods)
 
     async def test_an_offer_is_read_from_the_text_and_a_lost_answer_comes_again(self) -> None:
         def change(result: Any) -> Any:
@@ -205,7 +264,8 @@ class Tools(Market):
         self.submit(self.client.cancel(self.key, signed[-1]))
 
         self.assertEqual((json.loads(bought.content[0].text), bought.is_error), ({"goods": "goods 1"}, False))
-        self.assertEqual((billed.payment_response.error_reason, billed.payment_response.amount), ("payment_due", "5"))
+        bill = billed.raw_result.meta[OUTCOME]
+        self.assertEqual((billed.is_error, bill["errorReason"], bill["amount"]), (True, "payment_due", "5"))
         self.check_charge(before, PRICE)
 
     def upstream(self, scheme: Any) -> x402MCPSession:

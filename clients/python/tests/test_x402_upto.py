@@ -45,7 +45,7 @@ class Books(Market):
 
 class Prices(Market):
     async def test_the_named_price_is_charged_and_booked(self) -> None:
-        prices = {"0": 0, "1": 1, "9999": 9999, "10000": CEILING, None: CEILING, "12.5%": 1250, "$0.002": 2000}
+        prices = {"0": 0, "1": 1, "9999": 9999, "10000": CEILING, "100%": CEILING, "12.5%": 1250, "$0.002": 2000}
         for named, price in prices.items():
             with self.subTest(named):
                 before, runs = self.funds(), self.runs
@@ -66,6 +66,14 @@ class Prices(Market):
                 got = await self.buy(named)
                 self.assertEqual((got.status_code, outcome_of(got)["errorReason"]), (503, "unexpected_error"))
                 self.assertNotIn("goods", got.text)
+        self.check_charge(before)
+
+    async def test_an_answer_without_a_price_is_not_sold(self) -> None:
+        before = self.funds()
+        with self.assertLogs("paradox.x402", "ERROR") as logged:
+            got = await self.buy(None)
+        self.assertEqual((got.status_code, "goods" in got.text), (503, False))
+        self.assertRegex(logged.output[0], "has named no price.*100%")
         self.check_charge(before)
 
     async def test_upto_needs_the_sellers_middleware_and_cannot_be_upfront(self) -> None:

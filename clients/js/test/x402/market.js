@@ -36,7 +36,7 @@ export function describeMarket (pairs, { members, isWanted = () => true }) {
 
     for (const [k, pair] of pairs.entries()) {
       const over = pair.seller.endsWith('tools') ? mcp : http;
-      describe(`${pair.payer} pays ${pair.seller} over ${over.name}`, { concurrency: 1 }, () => {
+      describe(`${pair.name ?? `${pair.payer} pays ${pair.seller}`} over ${over.name}`, { concurrency: 1 }, () => {
         let stage;
         before(async () => { stage = await openStage(net, till, pair, `payer${k}`); }, bounded);
         after(() => stage?.close(), bounded);

@@ -48,11 +48,11 @@ const call = await callers[process.argv[2]]();
 
 /** Connects the official SDK's client to a URL, or to a command that it starts. */
 async function connect ({ url, command, env }) {
-  const sdk = (name) => import(`@modelcontextprotocol/sdk/client/${name}.js`);
+  const sdk = await (await import('./sdk.js')).loadSdk('client');
   const transport = url === undefined
-    ? new (await sdk('stdio')).StdioClientTransport({ command: command[0], args: command.slice(1), env: { ...process.env, ...env } })
-    : new (await sdk('streamableHttp')).StreamableHTTPClientTransport(new URL(url));
-  const mcp = new (await sdk('index')).Client({ name: 'payer', version: '1' });
+    ? new sdk.StdioClientTransport({ command: command[0], args: command.slice(1), env: { ...process.env, ...env } })
+    : new sdk.StreamableHTTPClientTransport(new URL(url));
+  const mcp = new sdk.Client({ name: 'payer', version: '1' }, { versionNegotiation: { mode: 'auto' } });
   await mcp.connect(transport);
   await mcp.listTools(); // From here on, its callTool would check results against the output schemas.
   return mcp;

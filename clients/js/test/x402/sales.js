@@ -56,9 +56,20 @@ function duplicateSeen (stage, over) {
   });
 }
 
+/** Kills the payer during a run, and closes its connection to the seller. The run goes on once the payer has started again. */
+async function leaveRun (stage, over, details) {
+  const [run, connection] = [holdRun(stage), new AbortController()];
+  stage.relay = (pass, count) => pass(count === 1 ? { signal: connection.signal } : {});
+  const [killed] = [assert.rejects(over.buy(stage, details)), await run.held];
+  await stage.kill('payer');
+  connection.abort();
+  await Promise.all([killed, stage.start('payer')]);
+  run.open();
+}
+
 const prices = [
-  ...[['2500', 2500], ['1', 1], ['9999', 9999], ['10000', 10_000], [undefined, 10_000], ['12.5%', 1250], ['$0.002', 2000]].map(([price, amount]) => ({
-    name: `the price ${price ?? 'that no handler names'} costs ${amount}`, price, runs: 1, charged: [amount],
+  ...[['2500', 2500], ['1', 1], ['9999', 9999], ['10000', 10_000], ['100%', 10_000], ['12.5%', 1250], ['$0.002', 2000]].map(([price, amount]) => ({
+    name: `the price ${price} costs ${amount}`, price, runs: 1, charged: [amount],
     play: async (stage, over) => {
       assertBought(stage, await over.buy(stage), amount);
       assert.equal(stage.payments.length, amount === 10_000 ? 1 : 2);
@@ -75,8 +86,8 @@ const prices = [
       await assertCancelled(stage);
     },
   },
-  ...['10001', '-1', '1e3'].map((price) => ({
-    name: `the price ${price} sells nothing`, price, runs: 1, charged: [],
+  ...['10001', '-1', '1e3', undefined].map((price) => ({
+    name: `the price ${price ?? 'that no handler names'} sells nothing`, price, runs: 1, charged: [],
     play: async (stage, over) => assertUnsold(stage, await over.buy(stage), 'unexpected_error'),
   })),
   { name: 'a fixed price is booked', price: undefined, runs: 1, charged: [1000], play: async (stage, over) => assertBought(stage, await over.buy(stage, { scheme: 'exact' }), 1000) },
@@ -269,6 +280,13 @@ const references = [
       await stage.kill('payer2');
     },
   },
+  {
+    name: 'a payer that is killed during the run gets the answer by its reference', runs: 1, charged: [2500],
+    play: async (stage, over, reference) => {
+      await leaveRun(stage, over, { reference });
+      assertBought(stage, await over.buy(stage, { reference }), 2500);
+    },
+  },
   ...['bill', 'answer'].map((message, k) => ({
     name: `a payer that is killed before its ${message} arrives gets the answer by its reference`, runs: 1, charged: [2500], slow: k === 1,
     play: async (stage, over, reference) => {
@@ -290,6 +308,13 @@ const tools = [
       await assertUnsold(stage, got, undefined);
     },
   })),
+  {
+    name: 'a repeat does not wait for a run that has failed after its payer was killed', runs: 2, charged: [], slow: true,
+    play: async (stage, over, reference) => {
+      await leaveRun(stage, over, { reference, question: 'throw' });
+      await assertUnsold(stage, await mcp.buy(stage, { reference, question: 'throw' }), undefined);
+    },
+  },
   {
     name: 'an unknown tool costs nothing', runs: 0, charged: [],
     play: async (stage) => assert.deepEqual([(await mcp.buy(stage, { scheme: 'unknown' })).goods, stage.payments], [undefined, []]),

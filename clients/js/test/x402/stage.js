@@ -14,6 +14,9 @@ import { launch } from '../network.js';
 const path = (name) => fileURLToPath(new URL(name, import.meta.url));
 const python = (name) => [path('../../../python/.venv/bin/python'), '-B', path(`../../../python/tests/${name}.py`)];
 
+/** The variables that give Python the oldest versions of its SDKs, which `make x402` installs. */
+export const oldestPython = { PYTHONPATH: `${path('../../../python')}:${path('../../../python/.venv/oldest')}` };
+
 export const commands = {
   express: [process.execPath, path('express.js')],
   hono: [process.execPath, path('hono.js')],
@@ -31,8 +34,8 @@ export const commands = {
 const answerTimeout = 6000;
 
 /** Passes a request on, and returns all of the response. It rejects if the connection breaks. */
-async function forward (origin, { method, url, headers, body }) {
-  const [response] = await once(send(origin, { path: url, method, headers, agent: false }).end(body), 'response');
+async function forward (origin, { method, url, headers, body, signal }) {
+  const [response] = await once(send(origin, { path: url, method, headers, signal, agent: false }).end(body), 'response');
   return { status: response.statusCode, headers: response.headers, body: await buffer(response) };
 }
 

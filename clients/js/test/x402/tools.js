@@ -1,41 +1,48 @@
 // The table's seller of MCP tools, on the official SDK: over Streamable HTTP, or with the argument `stdio` over that. clients/python has its twin.
-import { createServer } from 'node:http';
-
-import { McpServer } from '@modelcontextprotocol/sdk/server/mcp.js';
-import { StdioServerTransport } from '@modelcontextprotocol/sdk/server/stdio.js';
-import { StreamableHTTPServerTransport } from '@modelcontextprotocol/sdk/server/streamableHttp.js';
+import { serve } from '@hono/node-server';
 import { openPostgresSellerStore } from '@phantom-paradox/x402';
 import { z } from 'zod';
 
+import { loadSdk } from './sdk.js';
 import { maxTimeoutSeconds, openSeller, work } from './shop.js';
 
+const sdk = await loadSdk('server');
 const pool = process.env.STORE.startsWith('postgresql:') ? (await import('../postgres/pool.js')).openPool() : undefined;
 const seller = await openSeller(pool && await openPostgresSellerStore(pool));
-const schemas = { inputSchema: { question: z.string() }, outputSchema: { goods: z.string() } };
+const schemas = { inputSchema: z.object({ question: z.string() }), outputSchema: z.object({ goods: z.string() }) };
 
-async function answer (name, question) {
+async function answer (name, question, context) {
   const { goods, price } = await work(`/${name}`);
+  (context.mcpReq ?? context).signal.throwIfAborted();
   if (question === 'throw') throw new Error('the handler fails, as the test wants');
   if (question === 'fail') return { isError: true, content: [{ type: 'text', text: 'the handler fails, as the test wants' }] };
   return { content: [{ type: 'text', text: goods }], structuredContent: { goods: question === 'misfit' ? 7 : goods }, _meta: { 'paradox/amount': price } };
 }
 
 const handlers = Object.entries({ exact: '0.001 TUSD', upto: '0.01 TUSD' }).map(([name, price]) =>
-  [name, seller.tool({ name, price, scheme: name, maxTimeoutSeconds, outputSchema: schemas.outputSchema }, ({ question }) => answer(name, question))]);
+  [name, seller.tool({ name, price, scheme: name, maxTimeoutSeconds }, ({ question }, context) => answer(name, question, context))]);
 
-async function serve (transport) {
-  const server = new McpServer({ name: 'shop', version: '1' });
+function open () {
+  const server = new sdk.McpServer({ name: 'shop', version: '1' });
   handlers.forEach(([name, handler]) => server.registerTool(name, schemas, handler));
-  await server.connect(transport);
-  return transport;
+  return server;
+}
+
+// Both revisions keep no session and answer with JSON, so that the gateway can read and change each message.
+const current = sdk.createMcpHandler?.(open, { legacy: 'reject' });
+
+async function respond (request) {
+  if (request.method !== 'POST') return new Response(null, { status: 405 });
+  if (current !== undefined && !await sdk.isLegacyRequest(request)) return current.fetch(request);
+
+  const transport = new sdk.WebStandardStreamableHTTPServerTransport({ enableJsonResponse: true });
+  await open().connect(transport);
+  return transport.handleRequest(request);
 }
 
 if (process.argv[2] === 'stdio') {
-  await serve(new StdioServerTransport());
+  await (sdk.serveStdio?.(open) ?? open().connect(new sdk.StdioServerTransport()));
 } else {
-  // It keeps no session and answers with JSON, so that the gateway can read and change each message.
-  const listener = createServer({ keepAliveTimeout: 0 }, async (request, response) => {
-    if (request.method !== 'POST') return void response.writeHead(405).end();
-    await (await serve(new StreamableHTTPServerTransport({ enableJsonResponse: true }))).handleRequest(request, response);
-  }).listen(0, '127.0.0.1', () => console.log(`http://127.0.0.1:${listener.address().port} Ready`));
+  const options = { fetch: respond, port: 0, hostname: '127.0.0.1', overrideGlobalObjects: false, serverOptions: { keepAliveTimeout: 0 } };
+  serve(options, ({ port }) => console.log(`http://127.0.0.1:${port} Ready`));
 }

@@ -1,6 +1,8 @@
 """Reads requests and answers of ASGI. Upstream's middleware shows neither body to a facilitator."""
 
+import asyncio
 import re
+import time
 from collections import deque
 from collections.abc import Callable
 
@@ -71,13 +73,37 @@ def _named_price(overrides: str | None) -> object:
     return str(decode_object(overrides).get("amount", overrides))
 
 
+def _hide_disconnect(receive: Receive, answered: asyncio.Event, seconds: float) -> Receive:
+    """Returns a `receive` that shows no disconnect between the end of the request and the end of its answer.
+
+    Starlette stops a stream at a disconnect, while the payer's repeat waits for that answer. After `seconds`, it raises.
+    """
+    deadline = time.monotonic() + seconds
+    is_uploaded = False
+
+    async def patiently() -> Message:
+        nonlocal is_uploaded
+        message = await receive()
+        if message["type"] == "http.request":
+            is_uploaded = not message.get("more_body")
+        elif is_uploaded and not answered.is_set():
+            if (left := deadline - time.monotonic()) <= 0:
+                raise TimeoutError(f"the payer has left, and the handler has not answered within {seconds} s")
+            await asyncio.wait_for(answered.wait(), left)
+        return message
+
+    return patiently
+
+
 async def run_whole(
-    app: ASGIApp, scope: Scope, receive: Receive, send: Send, see: Callable[[Answer, object], None]
+    app: ASGIApp, scope: Scope, receive: Receive, send: Send, see: Callable[[Answer, object], bool], seconds: float
 ) -> None:
     """Runs a handler, and passes its answer on only when it is whole. Upstream would sell a stream that breaks off.
 
-    `see` gets the answer first, with the price that the handler has named.
+    `see` gets the answer first, with the price that the handler has named, and reports whether that price is valid.
+    The run outlives its payer for up to `seconds` from its start.
     """
+    answered = asyncio.Event()
     start: Message = {}
     body = bytearray()
     answer: Answer | None = None
@@ -99,8 +125,11 @@ async def run_whole(
             headers = {name: ", ".join(sent.getlist(name)) for name in sent if not _LOCAL.fullmatch(name)}
             price = _named_price(headers.pop(_OVERRIDES, None))
             answer = Answer(start["status"], headers, bytes(body))
-            see(answer, price)
+            if not see(answer, price):  # Upstream would reject it with an error of its own, before the facilitator.
+                start["headers"] = [header for header in sent.raw if header[0] != _OVERRIDES.encode()]
             await send(start)
             await send({"type": "http.response.body", "body": answer.body})
+            answered.set()
 
-    await app({**scope, "extensions": {}}, receive, collect)  # With extensions, a file could leave by its path.
+    # With extensions, a file could leave by its path.
+    await app({**scope, "extensions": {}}, _hide_disconnect(receive, answered, seconds), collect)

@@ -36,10 +36,6 @@ class Visit:
     outage: bool = False
     headers: list[tuple[bytes, bytes]] = field(default_factory=list)  # as the handler has sent them
 
-    def note_answer(self, answer: Answer, price: object) -> None:
-        """Takes the result of the run."""
-        self.answer, self.price = answer, price
-
 
 class Facilitator:
     """Decides on the order that the seller's middleware has read."""
@@ -80,6 +76,15 @@ class Facilitator:
         # Upstream settles a second time after settlement_pending, so a success ends the outage.
         visit.outage = isinstance(end, PaymentError) and end.code in OUTAGES
         return SettleResponse.model_validate(outcome_of(self._network, visit.order, end))
+
+    def note_answer(self, visit: Visit, offer: PaymentRequirements, answer: Answer, price: object) -> bool:
+        """Takes the result of a run, and reports whether `settle` will accept its price."""
+        visit.answer, visit.price = answer, price
+        try:
+            self._offers.resolve(price, offer)
+        except ValueError:
+            return False
+        return True
 
     def check_realm(self, realm: object) -> None:
         """Refuses a payment for another store, and warns of the first."""

@@ -14,7 +14,7 @@ import { failureOf, isOutage, reasonOf, refusalOf, successOf } from './outcomes.
 import { isUnguarded } from './routing.js';
 import { badPrice, checkTerms, duplicate, goesOn } from './sales.js';
 import type { Digests, Kept, KeptAnswer, Sale, Sales } from './sales.js';
-import { correctHonoStatus, statusOf } from './web.js';
+import { correctHonoStatus, isAborted, statusOf } from './web.js';
 import type { Passage, Wrappers } from './web.js';
 import { PaymentError, decodeHeader, encodeHeader, maxHeaderBytes, networkName } from './wire.js';
 import type { Payment } from './wire.js';
@@ -38,6 +38,8 @@ const otherCore = 'the middleware has its own copy of @x402/core, so HEAD and ot
 const inProxy = "Next's proxy is paid before the route runs, so a failed or lost answer is charged; sell in the route, with seller.next(withX402)";
 const uptoUnwrapped = 'upto needs seller.middleware, seller.hono or seller.next, which send the answer after its bill';
 const uptoUpfront = 'upto cannot be paid upfront, because its price is known only after the handler';
+
+const failedRun = { status: 500, headers: { 'content-type': 'text/plain' }, body: Buffer.from('the run of this payment has failed; nothing is charged') };
 
 const schemes = ['exact', 'upto'] as const;
 
@@ -95,6 +97,11 @@ export class Adapter {
         onVerifiedPaymentCanceled: async ({ paymentPayload, reason, error, transportContext }) => {
           const visit = this.visit(paymentPayload);
           visit.sale?.release?.();
+
+          // A payer that has left, as during a stream, misses the failure. Its repeat would wait for an answer until the payment expires.
+          if (visit.passage?.flow === 'authorization' && !visit.kept && hasLeft(visit.transport!)) {
+            await this.sales.keep(visit.sale!, failedRun, '0').catch((cause: unknown) => this.link.notice(cause));
+          }
 
           // Upstream rejects some prices before it calls any hook or the facilitator, and sends its error's message as the reason.
           if (reason === 'settlement_preflight_failed' && visit.upfront === undefined && isPriceError(error, transportContext)) {
@@ -252,6 +259,9 @@ export class Adapter {
     return refusal;
   }
 }
+
+/** Reports whether the payer's connection has closed. */
+const hasLeft = (transport: HTTPTransportContext): boolean => responseOf(transport)?.req.socket.destroyed ?? isAborted(transport.request.adapter);
 
 /** Reports whether an error before the settlement is about the handler's price. The abort of a program's hook has an `errorReason`. */
 function isPriceError(error: unknown, transport: unknown): error is Error {

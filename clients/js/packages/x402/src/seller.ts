@@ -15,6 +15,7 @@ import { guardAllCopies, guardRoutes } from './routing.js';
 import { Sales, digestsOf } from './sales.js';
 import type { BookedSale, KeptAnswer, PaidRequest } from './sales.js';
 import type { SellerStore } from './store.js';
+import { watchMcpServers } from './toolsdk.js';
 import { sellTool } from './toolseller.js';
 import type { ToolTerms } from './toolseller.js';
 import type { ToolError, ToolResult } from './toolwire.js';
@@ -73,7 +74,7 @@ const sweepEvery = 60_000;
 
 /** Makes a seller. It fails unless the network has a window and the payee has an entry. */
 export async function createSeller({ payTo, store, dollar, onSale, onVoid = warnOfVoid, httpServer, ...config }: SellerConfig): Promise<Seller> {
-  await guardAllCopies();
+  await Promise.all([guardAllCopies(), watchMcpServers()]);
   if (httpServer !== undefined) {
     guardRoutes(httpServer);
   }

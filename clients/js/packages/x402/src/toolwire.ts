@@ -6,18 +6,19 @@ export const paymentKey = 'x402/payment';
 export const outcomeKey = 'x402/payment-response';
 export const amountKey = 'paradox/amount';
 
-/** The parameters of `tools/call`. */
-export interface ToolCall {
+/** The parameters of `tools/call`. Version 2 of the SDK would not take an interface as its `params`. */
+export type ToolCall = {
   readonly name: string;
   readonly arguments?: Record<string, unknown> | undefined;
   readonly _meta?: Record<string, unknown> | undefined;
-}
+};
 
 /** The result of `tools/call`. */
 export interface ToolResult {
   readonly [field: string]: unknown;
   readonly content?: readonly unknown[] | undefined;
-  readonly structuredContent?: Record<string, unknown> | undefined;
+  /** Any JSON value. The revisions of MCP before 2026-07-28 have only objects. */
+  readonly structuredContent?: unknown;
   readonly isError?: boolean | undefined;
   readonly _meta?: Record<string, unknown> | undefined;
 }
@@ -63,8 +64,8 @@ function isContent(block: unknown): boolean {
 
 /** Reports whether a value has the form of a result. It checks no optional field of a block. */
 export function isResult(value: unknown): boolean {
-  const { content = [], structuredContent = {} } = Object(value) as Record<string, unknown>;
-  return isObject(value) && Array.isArray(content) && content.every(isContent) && isObject(structuredContent);
+  const { content = [] } = Object(value) as Record<string, unknown>;
+  return isObject(value) && Array.isArray(content) && content.every(isContent);
 }
 
 /** Reports whether a result is no answer: an error, or a request for more input. */

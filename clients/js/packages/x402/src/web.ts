@@ -46,6 +46,12 @@ const bodiless = [204, 205, 304];
 
 export const statusOf = ({ outage }: Passage, status: number): number => (outage && status === 402 ? 503 : status);
 
+/** Reports whether a request of Hono or Next is aborted. */
+export function isAborted({ c, req }: Hidden): boolean {
+  const request = c?.req.raw ?? req;
+  return isRequest(request) && request.signal.aborted;
+}
+
 /** Corrects the status of a refusal before the handler, for a program that lacks the wrapper. */
 export function correctHonoStatus({ c }: Hidden, passage: Passage): void {
   if (c !== undefined && passage.flow === undefined) {
