@@ -210,9 +210,11 @@ class Tools(Market):
         self.assertEqual(got.content[0].text, "the run of this payment has failed; nothing is charged")
         self.check_charge(before, PRICE)
 
-    async def test_a_tool_without_version_2_of_the_sdk_fails_at_its_start(self) -> None:
-        with mock.patch.dict(sys.modules, {"mcp.server.mcpserver": None}), self.assertRaisesRegex(ImportError, "mcp>=2"):
-            self.seller.tool("0.001 TUSD")(self.goods)
+    async def test_a_tool_on_an_sdk_before_2_4_fails_at_its_start(self) -> None:
+        for module in (None, SimpleNamespace(Tool=object)):
+            replaced = mock.patch.dict(sys.modules, {"mcp.server.mcpserver.tools.base": module})
+            with replaced, self.assertRaisesRegex(ImportError, r"pip install 'mcp>=2\.4"):
+                self.seller.tool("0.001 TUSD")(self.goods)
 
     async def test_an_offer_is_read_from_the_text_and_a_lost_answer_comes_again(self) -> None:
         def change(result: Any) -> Any:
