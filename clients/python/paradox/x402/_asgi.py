@@ -76,7 +76,7 @@ def _named_price(overrides: str | None) -> object:
 def _hide_disconnect(receive: Receive, answered: asyncio.Event, seconds: float) -> Receive:
     """Returns a `receive` that shows no disconnect between the end of the request and the end of its answer.
 
-    Starlette stops a stream at a disconnect, while the payer's repeat waits for that answer. After `seconds`, it raises.
+    Starlette stops a stream at a disconnect, while a repeat waits for that answer. After `seconds`, it raises.
     """
     deadline = time.monotonic() + seconds
     is_uploaded = False

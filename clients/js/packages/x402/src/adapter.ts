@@ -260,8 +260,14 @@ export class Adapter {
   }
 }
 
-/** Reports whether the payer's connection has closed. */
-const hasLeft = (transport: HTTPTransportContext): boolean => responseOf(transport)?.req.socket.destroyed ?? isAborted(transport.request.adapter);
+/** Reports whether the payer has closed or reset its connection. */
+function hasLeft(transport: HTTPTransportContext): boolean {
+  const socket = responseOf(transport)?.req.socket;
+  if (socket === undefined) {
+    return isAborted(transport.request.adapter);
+  }
+  return socket.readableEnded || /^(ECONNRESET|EPIPE)$/.test((socket.errored as NodeJS.ErrnoException | null)?.code ?? '');
+}
 
 /** Reports whether an error before the settlement is about the handler's price. The abort of a program's hook has an `errorReason`. */
 function isPriceError(error: unknown, transport: unknown): error is Error {
