@@ -60,7 +60,6 @@ func flagRanges() []flagRange {
 		{"bench", named("losses max-moves signature price units rent-per-byte sol"), 0, many, byParser},
 		{"bench", named("interval"), 0.001, many, byParser},
 
-		{"network", named("fee-bps"), 0, network.MaxFeeBps, byCommand},
 		{"network", named("gap"), 0, network.MaxGap, byCommand},
 		{"network", named("cut-margin"), 0, network.MaxCutMargin, byCommand},
 		{"network", named("tick"), 0, network.MaxMillis / 1000, byParser},
@@ -84,7 +83,8 @@ func flagRanges() []flagRange {
 		{"", named("members"), 1, network.MaxMembers, byCommand},
 		{"", named("min-intents max-intents"), 0, network.MaxIntents, byParser},
 		{"", named("max-batch-bytes"), network.MinBatchBytes, network.MaxBatchBytes, byCommand},
-		{"", named("settler-share"), 0, network.MaxFeeBps, byCommand},
+		{"", named("fee-bps settler-share"), 0, network.MaxFeeBps, byCommand},
+		{"", named("notice"), 1, ages, wholeSeconds},
 		{"", named("max-items"), 1, network.MaxItems, byCommand},
 		{"", named("network-version"), network.StrictVersion, network.Version, byCommand},
 		{"", named("max-wallets"), 2, network.MaxWalletsLimit, byCommand},

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"strings"
 	"testing"
@@ -35,6 +36,22 @@ type adoptionVector struct {
 	Version   int               `json:"version"`
 	Mints     []intent.Mint     `json:"mints"`
 	Params    network.Params    `json:"params"`
+	FeeBps    uint64            `json:"fee_bps"`
+	Rates     []rateVector      `json:"earlier_rates,omitempty"`
+}
+
+// A rateVector is an earlier rate, with its end if it has one.
+type rateVector struct {
+	Bps  uint64 `json:"bps"`
+	Ends int64  `json:"ends,omitempty"`
+}
+
+func rateVectors(f *network.File) (out []rateVector) {
+	for _, rate := range f.Intents().EarlierFees {
+		out = append(out, rateVector{Bps: rate.Bps, Ends: rate.Until % math.MaxInt64})
+	}
+
+	return out
 }
 
 // A refusedAdoption is a list that makes the founders' file invalid.
@@ -81,6 +98,9 @@ func adoptionVectors(t *testing.T, f *network.File) (out []adoptionVector) {
 		{MaxIntents: 60_000, Mint: &intent.Mint{
 			Mint: keyOf("mint", 3), Symbol: "PTS", Token2022: true, Accepts: []string{"transfer-fee", "permanent-delegate"},
 		}},
+		{FeeBps: new(uint64(0))},
+		{FeeBps: new(uint64(5)), Notice: f.LeastNotice()},
+		{FeeBps: new(uint64(network.MaxAmendedFeeBps)), Notice: 604_800},
 	} {
 		adoption := network.Adoption{Height: uint64(100 * (i + 1)), Time: f.Time + int64(3600*(i+1)), Amendment: a}
 
@@ -102,7 +122,7 @@ func adoptionVectors(t *testing.T, f *network.File) (out []adoptionVector) {
 			Amendment: a, Bytes: hex.EncodeToString(a.Encode()),
 			Root: hex.EncodeToString(root.Encode()), RootCID: root.CID().String(),
 			Key: hex.EncodeToString(adoptionKey(uint8(i + 1))), Value: hex.EncodeToString(encodeAdoption(&adoption)),
-			File: f.JSON(), Version: f.Version, Mints: f.Mints, Params: f.Params,
+			File: f.JSON(), Version: f.Version, Mints: f.Mints, Params: f.Params, FeeBps: f.FeeBps, Rates: rateVectors(f),
 		})
 	}
 
@@ -125,8 +145,13 @@ func refusedAdoptions(t *testing.T, f *network.File) (out []refusedAdoption) {
 	for _, c := range [][3]string{
 		{"an empty list", "", ""},
 		{"no change", fmt.Sprintf(`{"height": 5, "time": %d}`, f.Time), "[0]"},
-		{"a fee", one(`"fee_bps": 5`), "[0].fee_bps"},
-		{"a notice", one(`"max_items": 2048, "notice": 604800`), "[0].notice"},
+		{"the same fee", one(fmt.Sprint(`"fee_bps": `, f.FeeBps)), "[0].fee_bps"},
+		{"a fee above its bound", one(`"fee_bps": 101, "notice": 604800`), "[0].fee_bps"},
+		{"a raise without a notice", one(`"fee_bps": 30`), "[0].notice"},
+		{"a short notice", one(fmt.Sprint(`"fee_bps": 30, "notice": `, f.LeastNotice()-1)), "[0].notice"},
+		{"a long notice", one(fmt.Sprint(`"fee_bps": 30, "notice": `, f.LeastNotice()+network.MaxLife+1)), "[0].notice"},
+		{"a notice of a lower fee", one(`"fee_bps": 5, "notice": 604800`), "[0].notice"},
+		{"a notice without a fee", one(`"max_items": 2048, "notice": 604800`), "[0].notice"},
 		{"a setting that never changes", one(`"withdraw_delay": 60`), "[0].withdraw_delay"},
 		{"the same version", one(`"version": 2`), "[0].version"},
 		{"a lower version", one(`"version": 3`) + "," + at(6, 0, `"version": 2`), "[1].version"},

@@ -20,13 +20,16 @@ type wireAmendment struct {
 	MaxWallets    int   `cbor:"max_wallets,omitempty"`
 	MaxItems      int   `cbor:"max_items,omitempty"`
 	SettlerBps    int64 `cbor:"settler_bps,omitempty"`
+
+	FeeBps *uint64 `cbor:"fee_bps,omitempty"`
+	Notice int64   `cbor:"notice,omitempty"`
 }
 
 // Encode returns the canonical dag-cbor of the amendment, without a height or a time.
 func (a *Amendment) Encode() []byte {
 	w := wireAmendment{
 		Version: a.Version, MaxIntents: a.MaxIntents, MaxBatchBytes: a.MaxBatchBytes, MaxWallets: a.MaxWallets,
-		MaxItems: a.MaxItems, SettlerBps: a.SettlerBps,
+		MaxItems: a.MaxItems, SettlerBps: a.SettlerBps, FeeBps: a.FeeBps, Notice: a.Notice,
 	}
 	if a.Mint != nil {
 		w.Mint = new(newRestMint(a.Mint))
@@ -56,7 +59,7 @@ func ParseAmendment(b []byte) (*Amendment, error) {
 
 	a := &Amendment{
 		Version: w.Version, MaxIntents: w.MaxIntents, MaxBatchBytes: w.MaxBatchBytes, MaxWallets: w.MaxWallets,
-		MaxItems: w.MaxItems, SettlerBps: w.SettlerBps,
+		MaxItems: w.MaxItems, SettlerBps: w.SettlerBps, FeeBps: w.FeeBps, Notice: w.Notice,
 	}
 
 	if m := w.Mint; m != nil {

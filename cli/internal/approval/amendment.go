@@ -24,6 +24,16 @@ func Rules(ctx context.Context, node *client.Client) (*network.File, error) {
 	return setup.Fetch(ctx, &config.Config{Network: node.Address() + "/network.json"})
 }
 
+// defaultNotice is how long the old rate stays valid after a raise, in seconds, unless the network needs more.
+const defaultNotice = 7 * 24 * 3600
+
+// FillNotice gives an amendment that raises the fee the default notice, unless it has one.
+func FillNotice(rules *network.File, a *network.Amendment) {
+	if a.Notice == 0 && a.FeeBps != nil && *a.FeeBps > rules.FeeBps {
+		a.Notice = max(defaultNotice, rules.LeastNotice())
+	}
+}
+
 // Preview returns the rules after an amendment, or the reason why a founding or the committee would refuse them.
 func Preview(rules *network.File, a *network.Amendment) (*network.File, error) {
 	if adopted := rulechange.Find(rules.Amendments, a); adopted != nil {

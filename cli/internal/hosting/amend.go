@@ -44,6 +44,8 @@ func (h *Host) prepare(ctx context.Context, a *network.Amendment, release string
 		return err
 	}
 
+	approval.FillNotice(rules, a)
+
 	after, err := approval.Preview(rules, a)
 	if err != nil {
 		return err

@@ -132,7 +132,7 @@ func (rd *Reader) explainPruned(list []*intent.Signed, verdicts []outcome.Verdic
 func (rd *Reader) maySettle(gaps records.Gaps, i *intent.Intent, refusal intent.Code) (records.Gaps, error) {
 	switch refusal {
 	case intent.BadEncoding, intent.TooLarge, intent.WrongNetwork, intent.UnknownMint, intent.TooLongLived,
-		intent.BadAmount, intent.BadFee, intent.BadSignature, intent.SelfTrade:
+		intent.BadAmount, intent.BadFee, intent.FeeRaised, intent.BadSignature, intent.SelfTrade:
 		return nil, nil // no height can have taken it
 	}
 	if i.Kind == intent.Cancel {

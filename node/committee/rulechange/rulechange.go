@@ -74,11 +74,44 @@ func Rows(before *network.File, a *network.Amendment) []Row {
 		rows = append(rows, row)
 	}
 
+	rows = append(rows, feeRows(before, a)...)
+
 	if a.Mint != nil {
 		rows = append(rows, mintRow(a.Mint))
 	}
 
 	return rows
+}
+
+func feeRows(before *network.File, a *network.Amendment) (rows []Row) {
+	if a.FeeBps != nil {
+		row := Row{Name: "fee_bps", New: fmt.Sprint(*a.FeeBps), Flag: fmt.Sprint("--fee-bps=", *a.FeeBps), ReachesPrograms: true}
+		if before != nil {
+			row.Old = fmt.Sprint(before.FeeBps)
+		}
+
+		rows = append(rows, row)
+	}
+
+	if a.Notice != 0 {
+		rows = append(rows, Row{Name: "notice", New: duration(a.Notice), Flag: fmt.Sprintf("--notice=%ds", a.Notice)})
+	}
+
+	return rows
+}
+
+// duration returns a time in the largest unit that divides it.
+func duration(seconds int64) string {
+	for _, unit := range []struct {
+		name    string
+		seconds int64
+	}{{"day", 24 * 3600}, {"hour", 3600}, {"minute", 60}} {
+		if seconds%unit.seconds == 0 {
+			return plural.Count(int(seconds/unit.seconds), unit.name)
+		}
+	}
+
+	return plural.Count(int(seconds), "second")
 }
 
 func mintRow(m *intent.Mint) Row {
@@ -124,14 +157,22 @@ func Flags(a *network.Amendment) []string {
 // Equal reports whether two amendments change the same settings to the same values.
 func Equal(a, b *network.Amendment) bool { return bytes.Equal(a.Encode(), b.Encode()) }
 
-// Find returns the adoption of an amendment in a list, or nil.
+// Find returns the adoption of an amendment in a list, with any notice, or nil. An adoption whose fee a later one has
+// replaced does not count, since a network can return to a rate.
 func Find(list []network.Adoption, a *network.Amendment) *network.Adoption {
-	i := slices.IndexFunc(list, func(adopted network.Adoption) bool { return Equal(&adopted.Amendment, a) })
-	if i < 0 {
-		return nil
+	for i, adopted := range slices.Backward(list) {
+		adopted.Notice = a.Notice
+
+		if Equal(&adopted.Amendment, a) {
+			return &list[i]
+		}
+
+		if a.FeeBps != nil && adopted.FeeBps != nil {
+			break
+		}
 	}
 
-	return &list[i]
+	return nil
 }
 
 // A Step is an adopted amendment with the values that it has replaced.
