@@ -38,7 +38,8 @@ type mark struct {
 // newMark returns the mark of a job's first signature. Anyone could test a guess against the hash of a reference, so
 // the name is random, unless the reference is public or other outboxes must send the same name.
 func newMark(j *job, s *intent.Signed) mark {
-	if j.Reference == s.Memo || j.WarnOfRival || j.Contested || j.Reference == referenceByContent(s.Intent) {
+	isPublic := j.Reference == s.Memo || j.Reference == referenceByContent(withoutFee(s.Intent))
+	if isPublic || j.WarnOfRival || j.Contested {
 		return mark{}
 	}
 

@@ -39,15 +39,45 @@ func (o *Outbox) newJob(w Wish) *job {
 		j.Reference = ""
 		j.opening = new(*draft)
 	default:
-		j.Reference = referenceByContent(*draft)
+		j.Reference, j.Err = o.nameByContent(*draft)
 		j.RenewUnpaid = j.Reference != ""
 	}
 
 	return j
 }
 
-// referenceByContent returns the reference of a buy or an issue, and "" for other kinds. The network takes one buy of
-// an ask and one issue of an item.
+// nameByContent returns the reference of a buy or an issue, and "" for other kinds. It leaves out the fee, unless the
+// outbox has the buy from 0.11.0, whose names include it. The caller holds o.mu.
+func (o *Outbox) nameByContent(draft intent.Intent) (string, error) {
+	if draft.Kind != intent.Buy || draft.Ask == nil {
+		return referenceByContent(draft), nil
+	}
+
+	if err := o.load(); err != nil {
+		return "", err
+	}
+
+	for _, r := range o.unnamed {
+		first := r.attempts[0].Intent
+		if first.Kind != intent.Buy || *first.Ask != *draft.Ask || !sameWish(first, draft) {
+			continue
+		}
+
+		if stored := referenceByContent(first); r.name == nameOf(stored) {
+			return stored, nil
+		}
+	}
+
+	return referenceByContent(withoutFee(draft)), nil
+}
+
+func withoutFee(i intent.Intent) intent.Intent {
+	i.Fee = 0
+	return i
+}
+
+// referenceByContent returns a name for all of a buy or an issue but its nonce and times, and "" for other kinds. The
+// network takes one buy of an ask and one issue of an item.
 func referenceByContent(i intent.Intent) string {
 	if i.Kind != intent.Buy && i.Kind != intent.Issue {
 		return ""
@@ -60,8 +90,10 @@ func referenceByContent(i intent.Intent) string {
 	return fmt.Sprint(i.Kind, " ", nameOf(string((&intent.Signed{Intent: i}).Encode())))
 }
 
-// isNamedByContent reports whether a record's reference is that of referenceByContent.
+// isNamedByContent reports whether a record's reference is one of [Outbox.nameByContent].
 func (r *record) isNamedByContent() bool {
-	reference := referenceByContent(r.last().Intent)
-	return reference != "" && r.name == nameOf(reference)
+	first := r.attempts[0].Intent
+	reference := referenceByContent(withoutFee(first))
+
+	return reference != "" && (r.name == nameOf(reference) || r.name == nameOf(referenceByContent(first)))
 }

@@ -33,6 +33,15 @@ func (d *Debt) isDone() bool { return d.Verdict.Own != nil && d.Verdict.Own.Stat
 // isLeft reports whether the round has a payment for the debt that is not settled.
 func (d *Debt) isLeft() bool { return d.Pays > 0 && !d.isDone() }
 
+// fee returns the fee of the debt's payment. One that a node lists may be of an earlier rate.
+func (d *Debt) fee(n *intent.Network) uint64 {
+	if own := d.Verdict.Own; own != nil && own.Amount == d.Pays && own.Fee != nil {
+		return *own.Fee
+	}
+
+	return intent.Fee(d.Pays, n.FeeBps)
+}
+
 // StaysOpen returns what is still owed once the round has settled.
 func (d *Debt) StaysOpen() uint64 { return d.due() - min(d.Pays, d.due()) }
 
@@ -85,7 +94,7 @@ func (r *Round) Positions(v *View) []*Position {
 		}
 		if d.isLeft() {
 			debtor.Owes += d.Pays
-			debtor.Fees += intent.Fee(d.Pays, r.net.FeeBps)
+			debtor.Fees += d.fee(r.net)
 			creditor.Owed += d.Pays
 		}
 	}

@@ -107,7 +107,7 @@ func (r *Round) Statements(positions []*Position, node string, name Names) map[i
 	for _, d := range slices.Concat(r.Debts, r.cancelled, r.leftOut()) {
 		r.addLine(&of(d.Debtor, d.Mint).Payable, d, d.Creditor, node, name)
 		r.addLine(&of(d.Creditor, d.Mint).Receivable, d, d.Debtor, node, name)
-		fees[[2]intent.Key{d.Debtor, d.Mint}] += intent.Fee(d.Pays, r.net.FeeBps)
+		fees[[2]intent.Key{d.Debtor, d.Mint}] += d.fee(r.net)
 	}
 
 	for _, p := range positions {

@@ -33,10 +33,9 @@ func Find(others []Network, wallet intent.Key, reference string) (found *Record,
 	return found, nil
 }
 
-// AreEqual is [client.AreEqual] for intents of different networks, whose fees can differ too.
+// AreEqual is [client.AreEqual] for intents of different networks.
 func AreEqual(a, b intent.Intent) bool {
 	a.Network = b.Network
-	a.Fee = b.Fee
 
 	return client.AreEqual(a, b)
 }

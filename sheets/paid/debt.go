@@ -37,6 +37,8 @@ type Payment struct {
 	Time   int64        `json:"time"`   // Time is in Unix seconds.
 	// IsBySession reports whether the node has listed the payment as a session key's, which has nonces of its own.
 	IsBySession bool `json:"by_session,omitempty"`
+	// Fee is the fee that the node lists, in base units, or nil if that is not known.
+	Fee *uint64 `json:"-"`
 
 	// Network names the other network of the home in which the payment was made, or is empty.
 	Network string `json:"-"`

@@ -1,6 +1,7 @@
 package paymenthistory
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -228,6 +229,7 @@ func (f *Facts) list(entries []client.Happening) (isForeign bool) {
 			f.listed[*x.ID] = &paid.Payment{
 				ID: *x.ID, Transfer: paid.Transfer{To: *x.Counterparty, Mint: *x.Mint, Amount: *x.Amount},
 				Memo: x.Memo, State: x.State, Time: x.Time, Height: x.Height, IsBySession: x.Signer != nil,
+				Fee: cmp.Or(x.Fee, new(uint64)),
 			}
 			f.correctByOutbox(*x.ID)
 		}

@@ -46,9 +46,27 @@ func (p *Payout) recall(ctx context.Context) error {
 			r.State, r.ID = Paid, &e.ID
 		default:
 			r.State, r.ID = Pending, &e.ID
+			r.noteFee(p, signed)
 		}
 	}
 	return nil
+}
+
+// noteFee notes the fee of a row's stored payment, unless a run would have to sign that again.
+func (r *Row) noteFee(p *Payout, signed *intent.Signed) {
+	r.signedFee = nil
+	if p.Now().Unix() < signed.Expires && signed.Check(p.Network) == nil {
+		r.signedFee = &signed.Fee
+	}
+}
+
+// fee returns the fee of a due row. A pending one may be of an earlier rate.
+func (r *Row) fee(n *intent.Network) uint64 {
+	if r.State == Pending && r.signedFee != nil {
+		return *r.signedFee
+	}
+
+	return intent.Fee(r.Amount, n.FeeBps)
 }
 
 // draftOf returns the payment of a row, or nil if the row is invalid, as which it marks it.

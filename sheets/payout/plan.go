@@ -275,7 +275,7 @@ func (p *Payout) planMint(ctx context.Context, plan *Plan, m intent.Mint, rows [
 	}
 	for _, r := range slices.DeleteFunc(rows, func(r *Row) bool { return r.State == Invalid }) {
 		plan.Due = append(plan.Due, r)
-		t.Rows, t.Amount, t.Fees = t.Rows+1, t.Amount+r.Amount, t.Fees+intent.Fee(r.Amount, p.Network.FeeBps)
+		t.Rows, t.Amount, t.Fees = t.Rows+1, t.Amount+r.Amount, t.Fees+r.fee(p.Network)
 		if t.Amount > math.MaxInt64 {
 			return usererr.Input.Errorf("the amounts up to line %d are more %s than a wallet can hold", r.Line, m.Symbol)
 		}

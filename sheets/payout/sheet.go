@@ -78,6 +78,8 @@ type Row struct {
 	// Network names the other network of the home in which the row was paid, or is empty.
 	Network string `json:"network,omitempty"`
 
+	// signedFee is the fee of the row's stored payment if that is still valid, and otherwise nil.
+	signedFee *uint64
 	// debtor is the wallet that the file expects to pay the row, or nil.
 	debtor *intent.Key
 	// number is the invoice's number in a column that is not published, or empty.
