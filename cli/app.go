@@ -65,6 +65,7 @@ type cli struct {
 	Payout   payoutCmd   `cmd:"" group:"Money:" help:"Pay the rows of a spreadsheet, each exactly once."`
 	Clearing clearingCmd `cmd:"" group:"Money:" help:"Clear debts between parties, with deposits of the net only."`
 	Session  sessionCmd  `cmd:"" group:"Money:" help:"Let other keys spend for a wallet, within limits."`
+	Budget   budgetCmd   `cmd:"" group:"Money:" help:"Give keys limits that renew, for listed payees."`
 	Bid      bidCmd      `cmd:"" group:"Money:" help:"Bid on an item or a lot, and accept a bid."`
 	Auction  auctionCmd  `cmd:"" group:"Money:" help:"Sell an item to the best bid."`
 	Contacts contactsCmd `cmd:"" group:"Money:" help:"Give names to wallets."`

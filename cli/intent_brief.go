@@ -5,6 +5,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/phantom-paradox/paradox/cli/internal/budgets"
 	"github.com/phantom-paradox/paradox/intent"
 )
 
@@ -31,7 +32,13 @@ func (k *intentSubmitter) show(w io.Writer, text string, i *intent.Intent) {
 	}
 
 	line("network", k.net.Name)
-	line("expires", formatMoment(i.Expires))
+
+	if i.IsStanding() {
+		line("ends", formatMoment(i.Ends)+", or when you revoke the key")
+	} else {
+		line("expires", formatMoment(i.Expires))
+	}
+
 	fmt.Fprintln(w, "--verbose shows the exact text that is signed.")
 }
 
@@ -58,16 +65,29 @@ func briefFields(n *intent.Network, i *intent.Intent) [][2]string {
 		what = fmt.Sprintf("the intent with nonce %d", i.Nonce)
 	}
 
-	var actions []string
-	for _, action := range i.Actions {
-		actions = append(actions, string(action))
+	limit := money(i.MaxVolume)
+	payees := ""
+
+	if i.IsStanding() {
+		m, _ := n.MintOf(*i.Mint) // as above
+		limit = budgets.Limit(i.MaxVolume, m, i.Period)
+		payees = budgets.Payees(i.Payees, ", ")
 	}
 
 	return [][2]string{
 		{string(i.Kind), what}, {"item", item}, {"ask", textOf(i.Ask)}, {"to", textOf(i.To)}, {"fee", money(i.Fee)},
-		{"limit", money(i.MaxVolume)}, {"actions", strings.Join(actions, ", ")}, {"memo", i.Memo},
+		{"limit", limit}, {"payees", payees}, {"actions", joinActions(i.Actions)}, {"memo", i.Memo},
 		{"from", i.From.String()}, {"signer", textOf(i.Signer)},
 	}
+}
+
+func joinActions(actions []intent.Action) string {
+	names := make([]string, len(actions))
+	for k, action := range actions {
+		names[k] = string(action)
+	}
+
+	return strings.Join(names, ", ")
 }
 
 // textOf returns the text of an optional value, or "" if it is absent.

@@ -10,9 +10,11 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/phantom-paradox/paradox/cli/internal/budgets"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
@@ -20,13 +22,14 @@ type sessionOpenCmd struct {
 	Whose     string   `arg:"" name:"session-key" help:"The address of the key that may spend."`
 	Volume    string   `arg:"" help:"The spending limit, fees included, in the mint's own unit."`
 	Mint      string   `arg:"" help:"The mint's symbol or key."`
-	Action    []string `required:"" help:"Allow pay, buy or cancel; repeat for several." placeholder:"ACTION"`
+	Action    []string `required:"" help:"Allow pay or buy; repeat for both. The key can always cancel." placeholder:"ACTION"`
 	signFlags `embed:""`
 }
 
 func (sessionOpenCmd) Help() string {
 	return `The key signs for the wallet: paradox pay … --from WALLET --key FILE. It can never withdraw, offer,
 issue or open sessions, and spends no more than the volume until the session expires (--life) or is revoked.
+paradox budget set gives a limit that renews, and names the payees.
 
 The key can sign once the session is settled. On a network with prompt_sessions, --wait confirmed is enough: it ends
 at the confirmation, or at the settlement if the session replaces one of the same key and mint.
@@ -139,12 +142,23 @@ func (s sessionListCmd) Run(ctx context.Context, a *app) error {
 	pending := append([]client.PendingSession{}, w.PendingSessions...)
 	pending = slices.DeleteFunc(pending, func(p client.PendingSession) bool { return p.Signs })
 
-	shown := map[string]any{"wallet": who, "sessions": list, "pending_sessions": pending, "height": w.Height}
+	standing := append([]client.StandingSession{}, w.StandingSessions...)
+	changes := append([]client.PendingStandingSession{}, w.PendingStandingSessions...)
+	changes = slices.DeleteFunc(changes, func(p client.PendingStandingSession) bool { return p.Signs })
+
+	shown := map[string]any{
+		"wallet": who, "sessions": list, "pending_sessions": pending, "standing_sessions": standing,
+		"pending_standing_sessions": changes, "height": w.Height,
+	}
 	return a.print(shown, func(out io.Writer) {
+		defer printBudgets(out, k.net, standing, changes)
 		defer printPendingSessions(out, k.net, pending)
 
-		if len(list) == 0 {
+		if len(list)+len(standing) == 0 {
 			fmt.Fprintf(out, "%s has no sessions that can sign\n", who)
+		}
+
+		if len(list) == 0 {
 			return
 		}
 
@@ -164,7 +178,7 @@ func (s sessionListCmd) Run(ctx context.Context, a *app) error {
 			until := time.Unix(x.Expires, 0).UTC().Format("2006-01-02 15:04:05")
 			used := formatAmount(*cmp.Or(x.ConfirmedUsed, &x.Used), m)
 			fmt.Fprintf(tw, "%s\t%s\t%s\t%s\t%s%s\n",
-				x.Key, used, formatAmount(x.MaxVolume, m), strings.Join(may, " "), until, sessionRemark(x))
+				x.Key, used, formatAmount(x.MaxVolume, m), strings.Join(may, " "), until, sessionRemark(x.Revoke, x.Confirmed))
 		}
 
 		tw.Flush()
@@ -178,14 +192,33 @@ func printPendingSessions(out io.Writer, n *intent.Network, list []client.Pendin
 	}
 }
 
+// printBudgets prints standing sessions, and the changes that have not settled.
+func printBudgets(
+	out io.Writer, n *intent.Network, list []client.StandingSession, changes []client.PendingStandingSession,
+) {
+	for k := range list {
+		s := &list[k]
+		m, _ := n.MintOf(s.Mint) // A mint that the file lacks is shown in base units.
+
+		fmt.Fprintf(out, "budget of %s%s\n  %s\n", s.Key, sessionRemark(s.Revoke, s.Confirmed), budgets.Describe(s, m))
+		fmt.Fprintf(out, "  may %s, until %s\n  payees: %s\n",
+			sanitize.Line(joinActions(s.Actions)), formatMoment(s.Expires), budgets.Payees(s.Payees, ", "))
+	}
+
+	for _, p := range changes {
+		m, _ := n.MintOf(p.Mint)
+		fmt.Fprintf(out, "%s  %s  pending as %s\n", p.Key, budgets.Limit(uint64(p.MaxVolume), m, p.Period), p.ID)
+	}
+}
+
 // sessionRemark returns what is not settled about a session, as the end of its line.
-func sessionRemark(s client.Session) string {
+func sessionRemark(revoke wire.RevokeState, isConfirmed bool) string {
 	switch {
-	case s.Revoke == wire.RevokeConfirmed:
+	case revoke == wire.RevokeConfirmed:
 		return "  revoked, not settled yet"
-	case s.Revoke != "":
+	case revoke != "":
 		return "  its revoke is pending"
-	case s.Confirmed:
+	case isConfirmed:
 		return "  confirmed, not settled yet"
 	}
 	return ""

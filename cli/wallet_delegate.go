@@ -13,6 +13,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/wallet"
+	"github.com/phantom-paradox/paradox/cli/internal/budgets"
 	"github.com/phantom-paradox/paradox/cli/internal/holder"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
@@ -25,16 +26,17 @@ type walletDelegateCmd struct {
 	Whose            string          `arg:"" name:"session-key" help:"The address of the key that may spend."`
 	Volume           string          `arg:"" help:"The spending limit in the mint's unit, fees included; 0 revokes."`
 	Mint             string          `arg:"" help:"The mint's symbol or key."`
-	Action           []intent.Action `enum:"pay,buy,cancel" default:"pay" help:"What it may do: pay, buy, cancel; once for each." placeholder:"ACTION"`
+	Action           []intent.Action `enum:"pay,buy,cancel" default:"pay" help:"What it may do: pay or buy, once for each. It can always cancel." placeholder:"ACTION"`
 	Life             time.Duration   `default:"720h" help:"How long the permission lasts."`
 	For              string          `help:"An address of a program, such as a multisig: print the instruction for that program's own tools, and send nothing." placeholder:"ADDRESS"`
+	Node             string          `help:"A node to ask whether the key has a budget." placeholder:"URL"`
 	transactionFlags `embed:""`
 }
 
 func (walletDelegateCmd) Help() string {
 	return `It does what paradox session open does, by a transaction with the vault instead of a signed text. So a wallet that is an address of a program
 and cannot sign a text (a multisig, a passkey wallet, a treasury) can let a key pay for it. The key signs for the wallet as with a session:
-paradox pay … --from WALLET --key FILE. It replaces what the key was permitted before in this mint.`
+paradox pay … --from WALLET --key FILE. It replaces what the key was permitted before in this mint, also a budget with its payees.`
 }
 
 func (d walletDelegateCmd) Run(ctx context.Context, a *app) error {
@@ -50,6 +52,8 @@ func (d walletDelegateCmd) Run(ctx context.Context, a *app) error {
 		if err != nil {
 			return err
 		}
+
+		d.warnOfBudget(ctx, t, x, m)
 
 		cost := t.wallet.Fees(ctx)
 		err = t.approve(ctx, d.Yes, cost, func(w io.Writer) {
@@ -89,7 +93,35 @@ func (d walletDelegateCmd) delegation(ctx context.Context, t *vaultClient, owner
 	if err != nil {
 		return ledger.Delegation{}, err
 	}
-	return ledger.Delegation{Key: key, Actions: ledger.ActionBits(d.Action), Volume: volume, End: uint64(t.a.now().Add(d.Life).Unix())}, nil
+
+	actions := ledger.ActionBits(draft.WithCancel(d.Action))
+
+	return ledger.Delegation{Key: key, Actions: actions, Volume: volume, End: uint64(t.a.now().Add(d.Life).Unix())}, nil
+}
+
+// warnOfBudget warns if a delegation would replace a budget. The command needs no node, so a failure prints nothing.
+func (d *walletDelegateCmd) warnOfBudget(ctx context.Context, t *vaultClient, x ledger.Delegation, m intent.Mint) {
+	node, err := nodeAddress{Home: d.Home, Node: d.Node}.connect(ctx, t.a)
+	if err != nil {
+		return
+	}
+	defer node.Close()
+
+	ctx, cancel := context.WithTimeout(ctx, successorWait)
+	defer cancel()
+
+	has, err := node.Wallet(ctx, t.address())
+	if err != nil || x.Actions == 0 {
+		return
+	}
+
+	for _, s := range has.StandingSessions {
+		if s.Key == x.Key && s.Mint == m.Mint {
+			t.a.note("warning: this ends the key's budget of %s for %s, and the key can then pay anyone; "+
+				"paradox budget set changes a budget\n",
+				budgets.Limit(uint64(s.MaxVolume), m, s.Period), budgets.Payees(s.Payees, ", "))
+		}
+	}
 }
 
 func describeDelegation(f *network.File, d ledger.Delegation, m intent.Mint) string {

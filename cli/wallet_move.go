@@ -30,7 +30,8 @@ the money is in one of the two vaults. The command can be stopped and repeated a
 free slot does the money pass through the wallet's token account, where a stop can leave it.
 
 With --to it needs an RPC endpoint and the two network files, but no node. Only nodes know sessions. Because a node
-could name a stranger's key, no session continues without --session.
+could name a stranger's key, no session continues without --session. No budget does: the command lists each one, with
+the paradox budget set that makes it anew.
 
 The home records the move, also if nothing is left to move. Its commands then stop before they deposit or pay in the old
 network, and paradox init takes it to the successor.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/network"
 )
 
 const (
@@ -194,13 +195,15 @@ func (t *Trader) isNonceFree(ctx context.Context, wallet, signer intent.Key, non
 	return err == nil && freeForBids(w, nonce, 1) == 1, err
 }
 
-// window returns the network's window in seconds, or 0. A height's time is that far ahead.
-func (t *Trader) window() int64 {
-	if t.File.Params.Slice == 0 {
+func (t *Trader) window() int64 { return windowOf(t.File) }
+
+// windowOf returns a network's window in seconds, or 0. A height's time is that far ahead.
+func windowOf(f *network.File) int64 {
+	if f.Params.Slice == 0 {
 		return 0
 	}
 
-	return (t.File.Params.MaxWait + 999) / 1000
+	return (f.Params.MaxWait + 999) / 1000
 }
 
 // itemOwner returns an item's owner after all that is confirmed, and the time of the height in which that wallet last
@@ -301,13 +304,14 @@ func (t *Trader) checkSession(w *Wallet, b *Bid, cost uint64) error {
 		return nil
 	}
 
-	sale := max(time.Now().Unix(), b.Lot.Ends) + t.window() + 2
+	closing := max(time.Now().Unix(), b.Lot.Ends)
+	sale := closing + t.window() + 2
 
-	for _, s := range w.Sessions {
+	for _, s := range w.allSessions() {
 		switch {
 		case s.Key != b.Signer || s.Mint != b.Lot.Mint:
 		case s.Revoke != "" || !slices.Contains(s.Actions, "buy") || s.Expires <= sale:
-		case s.MaxVolume-*cmp.Or(s.ConfirmedUsed, &s.Used) < cost:
+		case s.leftAt(closing) < cost:
 			return obstacle("price and fee exceed what the session has left")
 		case b.Placed <= s.BidsAfter:
 			return obstacle("it was signed under an earlier session of the key")

@@ -94,7 +94,7 @@ func (o *Outbox) findEqualOpening(draft *intent.Intent) (newest *record, hasFail
 		switch {
 		case last.Kind == intent.Revoke && signingKeyOf(&last.Intent) == signingKeyOf(draft) && *last.To == *draft.To:
 			revokes = append(revokes, r)
-		case !r.isOpening() || !sameWish(last.Intent, *draft) || !mayStillSettle(last.Expires):
+		case !r.isOpening() || !sameTerms(last.Intent, *draft) || !mayStillSettle(last.Expires):
 		case newest == nil || r.written.After(newest.written):
 			newest = r
 		}

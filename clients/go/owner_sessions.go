@@ -7,20 +7,23 @@ import (
 	"slices"
 	"time"
 
+	drafts "github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
 // A keyState has a wallet's sessions, and its unsettled intents about one key.
 type keyState struct {
-	listed         []Session
+	listed         []listedSession
 	opens, revokes []shown
+	// budgeted has the keys that are about to get a standing session.
+	budgeted []intent.Key
 	// unreadable is set if an intent of a later format may be missing from opens or revokes.
 	unreadable error
 }
 
 func (k *keyState) lists(key intent.Key) bool {
-	return slices.ContainsFunc(k.listed, func(s Session) bool { return s.Key == key })
+	return slices.ContainsFunc(k.listed, func(s listedSession) bool { return s.Key == key })
 }
 
 // readKey returns the state of the key that a session or a revoke names.
@@ -37,6 +40,16 @@ func (o *Owner) readKey(ctx context.Context, draft *intent.Intent) (*keyState, e
 		}
 	}
 
+	var budgeted []intent.Key
+
+	for _, s := range w.PendingStandingSessions {
+		budgeted = append(budgeted, s.Key)
+
+		if s.Key == *draft.To {
+			ids = append(ids, s.ID)
+		}
+	}
+
 	list, err := o.showOwn(ctx, draft.From, ids)
 	if err != nil && !errors.Is(err, ErrUnreadable) {
 		return nil, err
@@ -47,7 +60,8 @@ func (o *Owner) readKey(ctx context.Context, draft *intent.Intent) (*keyState, e
 	}
 
 	return &keyState{
-		listed: w.Sessions, opens: ofKind(intent.Session), revokes: ofKind(intent.Revoke), unreadable: err,
+		listed: w.allSessions(), opens: ofKind(intent.Session), revokes: ofKind(intent.Revoke), budgeted: budgeted,
+		unreadable: err,
 	}, nil
 }
 
@@ -56,6 +70,10 @@ func only[T any](list []T, keep func(T) bool) []T {
 }
 
 func (o *Owner) open(ctx context.Context, draft intent.Intent) Sent {
+	if !draft.IsStanding() {
+		draft.Actions = drafts.WithCancel(draft.Actions)
+	}
+
 	k, err := o.readKey(ctx, &draft)
 	if err != nil {
 		return Sent{Err: fmt.Errorf("reading the wallet's sessions: %w", err)}
@@ -68,6 +86,10 @@ func (o *Owner) open(ctx context.Context, draft intent.Intent) Sent {
 
 	if at := slices.IndexFunc(k.opens, func(s shown) bool { return k.isRepeated(s, &draft) }); at >= 0 {
 		return k.opens[at].asResumed()
+	}
+
+	if draft.Replaces != 0 { // It needs no room, and is valid only for the session that it names.
+		return o.Submit(ctx, "", draft)
 	}
 
 	if k.hasLiveSession(&draft) {
@@ -121,14 +143,19 @@ func (o *Owner) afterThisSecond(ctx context.Context, draft intent.Intent) intent
 
 	draft.Created++
 	draft.Expires++
+
+	if draft.IsStanding() {
+		draft.Ends++
+	}
+
 	pause(ctx, time.Until(time.Unix(draft.Created, 0)))
 
 	return draft
 }
 
-// hasLiveSession reports whether a node is sure to refuse a session, because its key has one with volume left.
+// hasLiveSession reports whether a node is sure to refuse a session, because its key has one that is not used up.
 func (k *keyState) hasLiveSession(draft *intent.Intent) bool {
-	return slices.ContainsFunc(k.listed, func(s Session) bool {
+	return slices.ContainsFunc(k.listed, func(s listedSession) bool {
 		isEnding := s.isSpent() || s.Revoke != "" || s.Expires <= draft.Created+clockTolerance
 		return s.Key == *draft.To && s.Mint == *draft.Mint && !s.Confirmed && !isEnding
 	})
@@ -142,7 +169,7 @@ func (o *Owner) findArrived(ctx context.Context, draft *intent.Intent, serves fu
 	}
 
 	for _, signed := range o.Unanswered() {
-		if !sameWish(signed.Intent, *draft) {
+		if !sameTerms(signed.Intent, *draft) {
 			continue
 		}
 
@@ -165,8 +192,8 @@ func (o *Owner) findArrived(ctx context.Context, draft *intent.Intent, serves fu
 // session of a call that has had no answer.
 func (o *Owner) besideSession(ctx context.Context, k *keyState, draft intent.Intent) Sent {
 	isListed := func(opening shown) bool {
-		return slices.ContainsFunc(k.listed, func(s Session) bool {
-			return s.Key == *draft.To && s.Mint == *draft.Mint && s.Expires == opening.signed.Expires
+		return slices.ContainsFunc(k.listed, func(s listedSession) bool {
+			return s.Key == *draft.To && s.Mint == *draft.Mint && s.Expires == opening.signed.SessionEnd()
 		})
 	}
 
@@ -227,24 +254,21 @@ func (s shown) asResumed() Sent {
 	return Sent{Result: Result{ID: &s.ID, State: s.State, Resumed: true}, Signed: s.signed, Resumed: true}
 }
 
-func (s Session) isSpent() bool {
-	return s.Used == s.MaxVolume || (s.ConfirmedUsed != nil && *s.ConfirmedUsed == s.MaxVolume)
-}
-
 // isRepeated reports whether an unsettled session has a draft's terms, and can still serve for it.
 func (k *keyState) isRepeated(first shown, draft *intent.Intent) bool {
 	i := first.signed
-	spent := func(s Session) bool { return s.Key == *i.To && s.Mint == *i.Mint && s.Confirmed && s.isSpent() }
+	spent := func(s listedSession) bool { return s.Key == *i.To && s.Mint == *i.Mint && s.Confirmed && s.isSpent() }
 	revokes := func(r shown) bool { return !r.Stalled() && r.signed.Created >= i.Created }
 	over := first.Stalled() || i.Expires <= draft.Created || slices.ContainsFunc(k.revokes, revokes) ||
 		(first.isHeld() && slices.ContainsFunc(k.listed, spent))
 
-	return !over && sameWish(i.Intent, *draft) && i.Expires-i.Created == draft.Expires-draft.Created
+	return !over && sameTerms(i.Intent, *draft) && endsAlike(&i.Intent, draft)
 }
 
-// spentKey returns a key that has used up all of its sessions, if a draft needs the place of one.
+// spentKey returns a key that has used up all of its sessions, if a draft needs the place of one. It is never a key
+// with a standing session in any mint.
 func (k *keyState) spentKey(draft *intent.Intent) (key intent.Key, ok bool) {
-	others := only(k.listed, func(s Session) bool {
+	others := only(k.listed, func(s listedSession) bool {
 		return s.Expires > draft.Created && (s.Key != *draft.To || s.Mint != *draft.Mint)
 	})
 	if len(others) < ledger.MaxSessions {
@@ -252,8 +276,8 @@ func (k *keyState) spentKey(draft *intent.Intent) (key intent.Key, ok bool) {
 	}
 
 	for _, s := range others {
-		inUse := func(x Session) bool { return x.Key == s.Key && !x.isSpent() }
-		if s.Key != *draft.To && !slices.ContainsFunc(others, inUse) {
+		inUse := func(x listedSession) bool { return x.Key == s.Key && !x.isSpent() }
+		if s.Key != *draft.To && !slices.ContainsFunc(others, inUse) && !slices.Contains(k.budgeted, s.Key) {
 			return s.Key, true
 		}
 	}

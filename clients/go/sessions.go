@@ -43,15 +43,15 @@ func (c *Client) AwaitSession(
 // listsAsConfirmed reports whether the node lists the session that an intent opens as one that signs before it settles.
 func (c *Client) listsAsConfirmed(ctx context.Context, f *network.File, s *IntentStatus) bool {
 	i, err := intent.ParseJSON(s.Intent, f.Intents())
-	if err != nil || i.Kind != intent.Session {
+	if err != nil || i.Kind != intent.Session || i.Replaces != 0 {
 		return false
 	}
 
 	w, err := c.Wallet(ctx, i.From)
 
-	return err == nil && slices.ContainsFunc(w.Sessions, func(x Session) bool {
+	return err == nil && slices.ContainsFunc(w.allSessions(), func(x listedSession) bool {
 		return x.Confirmed && x.Key == *i.To && x.Mint == *i.Mint &&
-			x.MaxVolume == i.MaxVolume && x.Expires == i.Expires
+			x.MaxVolume == i.MaxVolume && x.Expires == i.SessionEnd()
 	})
 }
 

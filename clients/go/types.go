@@ -89,7 +89,7 @@ type Wallet struct {
 	Wallet  intent.Key `json:"wallet"`
 	Entries []Account  `json:"entries"`
 	Items   []string   `json:"items"`
-	// Sessions are the live ones.
+	// Sessions are the live ordinary ones.
 	Sessions []Session `json:"sessions"`
 	// Pending are the intents of the wallet that are not decided, at most 200.
 	Pending []intent.ID `json:"pending"`
@@ -97,6 +97,9 @@ type Wallet struct {
 
 	// PendingSessions are the unsettled intents that open sessions.
 	PendingSessions []PendingSession `json:"pending_sessions,omitzero"`
+	// StandingSessions are the live budgets, and PendingStandingSessions the unsettled intents that open or change one.
+	StandingSessions        []StandingSession        `json:"standing_sessions,omitempty"`
+	PendingStandingSessions []PendingStandingSession `json:"pending_standing_sessions,omitempty"`
 	// PendingRevokes are the unsettled revokes.
 	PendingRevokes []intent.ID `json:"pending_revokes,omitempty"`
 	// ConfirmedItems is Items after all confirmed sales and purchases. It is nil in a network without a window.
@@ -107,6 +110,12 @@ type Wallet struct {
 
 // PendingSession is an intent that opens a session and has not settled.
 type PendingSession = wire.PendingSession
+
+// StandingSession is a session whose limit can renew, as [Owner.SetBudget] opens it.
+type StandingSession = wire.StandingSession
+
+// PendingStandingSession is an intent that opens or changes a standing session and has not settled.
+type PendingStandingSession = wire.PendingStandingSession
 
 // Session lets a key spend for a wallet.
 type Session struct {

@@ -49,7 +49,7 @@ func (s *sending) submitOpening(ctx context.Context, box *client.Outbox, wish cl
 	isEqual := stored != nil && client.AreEqual(stored.Intent, s.intent)
 
 	// The outbox compares no times, so it would send the stored lifetime.
-	if isEqual && (lifetimeOf(&stored.Intent)-lifetimeOf(&s.intent)).Abs() > time.Second {
+	if isEqual && !stored.IsStanding() && (lifetimeOf(&stored.Intent)-lifetimeOf(&s.intent)).Abs() > time.Second {
 		return client.Sent{Err: usererr.Input.Errorf("an equal opening with another lifetime has not succeeded, "+
 			"and may count all the same; continue it with --life %s", lifetimeOf(&stored.Intent))}
 	}
@@ -58,7 +58,9 @@ func (s *sending) submitOpening(ctx context.Context, box *client.Outbox, wish cl
 	wish.Corrects = true
 	sent := box.SubmitAll(ctx, n, []client.Wish{wish})[0]
 
-	if sent.Lost && !isEqual { // The outbox gives a correction no new nonce.
+	// The outbox gives a correction no new nonce. A replacement needs none of the earlier opening, since it adds nothing to
+	// what the key may spend.
+	if !isEqual && (sent.Lost || (s.intent.Replaces != 0 && hasSettledOther(sent))) {
 		if err := box.Forget(wish.Reference); err != nil {
 			return client.Sent{Err: err}
 		}
@@ -71,11 +73,17 @@ func (s *sending) submitOpening(ctx context.Context, box *client.Outbox, wish cl
 	switch {
 	case isSettled && errors.Is(sent.Err, client.ErrReferenceConflict):
 		return endOpening(box, wish.Reference, "with other terms")
-	case isSettled && stored != nil && sent.Err == nil && sent.Signed.Expires <= s.payer.Now().Unix():
+	case isSettled && stored != nil && sent.Err == nil && sent.Signed.SessionEnd() <= s.payer.Now().Unix():
 		return endOpening(box, wish.Reference, "and its session has expired")
 	}
 
 	return sent
+}
+
+// hasSettledOther reports whether the stored opening of a reference has settled in place of a correction.
+func hasSettledOther(sent client.Sent) bool {
+	e, ok := errors.AsType[*client.ConflictError](sent.Err)
+	return ok && e.State == client.Settled
 }
 
 func lifetimeOf(i *intent.Intent) time.Duration {

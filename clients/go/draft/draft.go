@@ -211,7 +211,7 @@ func (f *Builder) Issue(n *intent.Network, name, to string) (*intent.Intent, err
 	return f.finish(n, intent.Intent{Kind: intent.Issue, To: &owner, Item: ItemName(f.From, name)})
 }
 
-// Session builds a session, which permits a key to spend up to a volume of a mint.
+// Session builds a session, which permits a key to spend up to a volume of a mint. The key can also cancel.
 func (f *Builder) Session(n *intent.Network, key, volume, mint string, actions []string) (*intent.Intent, error) {
 	m, base, err := priced(n, volume, mint)
 	if err != nil {
@@ -222,11 +222,21 @@ func (f *Builder) Session(n *intent.Network, key, volume, mint string, actions [
 		return nil, invalid("the session key: %v", err)
 	}
 	i := intent.Intent{Kind: intent.Session, To: &k, Mint: &m.Mint, MaxVolume: base}
-	slices.Sort(actions)
-	for _, a := range slices.Compact(actions) {
+	for _, a := range actions {
 		i.Actions = append(i.Actions, intent.Action(a))
 	}
+	i.Actions = WithCancel(i.Actions)
 	return f.finish(n, i)
+}
+
+// WithCancel returns the actions of an ordinary session in their order, with cancel unless there are none. A key can
+// cancel only its own intents, and without that action one of them could hold its nonce until it expires.
+func WithCancel(actions []intent.Action) []intent.Action {
+	if len(actions) == 0 {
+		return nil
+	}
+
+	return slices.Compact(slices.Sorted(slices.Values(append(slices.Clone(actions), "cancel"))))
 }
 
 // Revoke builds a revoke of all sessions of a key.
