@@ -19,6 +19,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 func (s *siege) plan(from, to *holder.Holder) *holder.Move {
@@ -162,7 +163,13 @@ func TestOnlyNamedSessionsContinueWithWhatIsLeftOfThem(t *testing.T) {
 		Items:    []string{s.Address().String() + "/sword", ledger.DepositedItem(s.mint.Mint)},
 	}
 
-	for _, unknown := range []intent.Key{s.Address(), overdrawn.Key, unsettled.Key} {
+	// A budget stays also when it is spent, and also when it is named.
+	budget := client.StandingSession{Renews: 1_900_000_000}
+	budget.Session = wire.Session{Key: intent.Key{9}, Mint: phone.Mint, MaxVolume: 5, Used: 5, Expires: 2_000_000_000}
+	budget.StandingTerms = wire.StandingTerms{Period: intent.Month, Payees: []intent.Key{{8}}}
+	has.StandingSessions = append(has.StandingSessions, budget)
+
+	for _, unknown := range []intent.Key{s.Address(), overdrawn.Key, unsettled.Key, budget.Key} {
 		err := s.plan(s.Holder, next).PlanSessions(has, []intent.Key{phone.Key, unknown})
 		wantError(t, err, usererr.Input, "lists no session of this key")
 	}
@@ -170,7 +177,7 @@ func TestOnlyNamedSessionsContinueWithWhatIsLeftOfThem(t *testing.T) {
 	m := s.plan(s.Holder, next)
 	must(t, m.PlanSessions(has, []intent.Key{phone.Key}))
 	wantStays(t, m, "sword: it exists in first only", "session "+forged.Key.String(),
-		"paradox session revoke "+unsettled.Key.String())
+		"paradox session revoke "+unsettled.Key.String(), "--per month --to "+intent.Key{8}.String())
 	s.run(m)
 	must(t, s.cluster.Advance(4)) // The history has what is finalised.
 

@@ -1,0 +1,217 @@
+package client
+
+import (
+	"encoding/json"
+	"errors"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/wire"
+)
+
+func (p *payer) budget() Budget {
+	return Budget{
+		Wallet: intent.Key(p.key[32:]), Key: intent.Key{7}, Mint: p.net.Mints[0].Mint, Limit: 10, Period: intent.Month,
+		Payees: []intent.Key{{9}, {8}},
+	}
+}
+
+// list makes the node show a wallet.
+func (p *payer) list(wallet *Wallet) *Owner {
+	p.box.node = clientOf(p.t, func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/api/wallets/"+intent.Key(p.key[32:]).String() {
+			json.NewEncoder(w).Encode(wallet)
+		} else {
+			p.serve(w, r)
+		}
+	})
+
+	return p.box.Owner(p.file, p.wish("", "").Sign)
+}
+
+// spentBudget returns a session that has nothing left in its period.
+func (p *payer) spentBudget(key, mint intent.Key) StandingSession {
+	return StandingSession{
+		Session:       wire.Session{Key: key, Mint: mint, MaxVolume: 5, Used: 5, Expires: p.now.Unix() + 9000},
+		StandingTerms: wire.StandingTerms{Nonce: 40, Period: intent.Month}, Start: p.now.Unix() - 9000,
+	}
+}
+
+func TestABudgetEndsWithAWholePeriod(t *testing.T) {
+	p := newPayer(t)
+	date := func(year int, month time.Month, day int) int64 {
+		return time.Date(year, month, day, 12, 0, 0, 0, time.UTC).Unix()
+	}
+	now := date(2027, 1, 31)
+
+	for name, c := range map[string]struct {
+		period   intent.Period
+		life     time.Duration
+		replaced *StandingSession
+		want     int64
+	}{
+		"months":               {period: intent.Month, want: date(2028, 1, 31)},
+		"weeks":                {period: intent.Week, want: date(2028, 1, 30)},
+		"a total":              {want: date(2028, 2, 1)},
+		"a given life":         {period: intent.Month, life: 48 * time.Hour, want: date(2027, 2, 2)},
+		"a very short life":    {life: time.Minute, want: now + 60},
+		"a replacement":        {period: intent.Month, replaced: &StandingSession{Start: date(2026, 5, 9)}, want: date(2028, 1, 9)},
+		"a start that is lied": {period: intent.Month, replaced: &StandingSession{Start: 1 << 60}, want: date(2028, 1, 31)},
+	} {
+		b := p.budget()
+		b.Period = c.period
+		b.Life = c.life
+
+		got, err := b.Draft(p.file, time.Unix(now, 0), c.replaced)
+		if err != nil || got.Ends != c.want || got.Expires != min(now+600, c.want) {
+			t.Errorf("%s: got %+v, %v, want the end %d and a signature of ten minutes", name, got, err, c.want)
+		}
+	}
+}
+
+func TestABudgetNamesItsPayeesOrAnyone(t *testing.T) {
+	p := newPayer(t)
+
+	for name, change := range map[string]func(*Budget){
+		"neither": func(b *Budget) { b.Payees = nil },
+		"both":    func(b *Budget) { b.AnyPayee = true },
+	} {
+		b := p.budget()
+		change(&b)
+
+		if got := p.list(new(Wallet)).SetBudget(t.Context(), b); got.Err == nil || got.Signed != nil {
+			t.Errorf("%s: got %+v, want an error and no signature", name, got)
+		}
+	}
+}
+
+func TestAReplacementTakesOnlyTheNonceFromTheNode(t *testing.T) {
+	p := newPayer(t)
+	b := p.budget()
+	old := p.spentBudget(b.Key, b.Mint)
+	old.Actions = []intent.Action{"buy", "cancel", "pay"}
+
+	got := p.list(&Wallet{StandingSessions: []StandingSession{old}}).SetBudget(t.Context(), b)
+	if got.Err != nil || got.State != Pending {
+		t.Fatalf("got %+v, want it pending", got)
+	}
+
+	s := got.Signed
+	if s.Replaces != 40 || s.MaxVolume != 10 || !slices.Equal(s.Payees, []intent.Key{{8}, {9}}) ||
+		!slices.Equal(s.Actions, []intent.Action{"pay"}) {
+		t.Errorf("got %+v, want the caller's terms in place of those with nonce 40", s.Intent)
+	}
+}
+
+func TestARefusedBudgetKeepsItsNonce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newPayer(t)
+		owner := p.list(new(Wallet))
+
+		p.lose = true
+		first := owner.SetBudget(t.Context(), p.budget())
+
+		pause(t.Context(), time.Minute)
+
+		again := owner.SetBudget(t.Context(), p.budget())
+		if !errors.Is(first.Err, ErrUncertain) || again.Err != nil || again.Signed.Nonce != first.Signed.Nonce {
+			t.Errorf("got %+v and then %+v, want both under one nonce", first, again)
+		}
+	})
+}
+
+func TestNoOpeningRevokesOrReplacesABudget(t *testing.T) {
+	for name, keep := range map[string]func(p *payer, w *Wallet, key intent.Key){
+		"a spent budget": func(p *payer, w *Wallet, key intent.Key) {
+			w.StandingSessions = append(w.StandingSessions, p.spentBudget(key, p.net.Mints[0].Mint))
+		},
+		"a budget beside a spent session": func(p *payer, w *Wallet, key intent.Key) {
+			w.StandingSessions = append(w.StandingSessions, p.spentBudget(key, intent.Key{1}))
+			w.Sessions = append(w.Sessions, Session{Key: key, Expires: p.now.Unix() + 9000})
+		},
+		"a pending budget beside a spent session": func(p *payer, w *Wallet, key intent.Key) {
+			w.PendingStandingSessions = append(w.PendingStandingSessions,
+				PendingStandingSession{PendingSession: PendingSession{Key: key}})
+			w.Sessions = append(w.Sessions, Session{Key: key, Expires: p.now.Unix() + 9000})
+		},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			p := newPayer(t)
+			wallet := new(Wallet)
+
+			for k := range ledger.MaxSessions {
+				keep(p, wallet, intent.Key{1, byte(k)})
+			}
+
+			p.refuse = intent.TooManySessions
+
+			got := p.list(wallet).Send(t.Context(), p.approval(intent.Key{7}))
+			if got.Err != nil || got.Signed.Kind != intent.Session {
+				t.Errorf("%s: got %+v, want the refusal of the opening, and no revoke", name, got)
+			}
+		})
+	}
+
+	p := newPayer(t)
+	wallet := &Wallet{StandingSessions: []StandingSession{p.spentBudget(intent.Key{7}, p.net.Mints[0].Mint)}}
+
+	if got := p.list(wallet).Send(t.Context(), p.approval(intent.Key{7})); got.Code != intent.SessionExists || len(p.known) > 0 {
+		t.Errorf("for the budget's own key: got %+v, want a refusal without a submission", got)
+	}
+}
+
+func TestAnOpeningGetsCancelAndContinuesOneWithout(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newPayer(t)
+		owner := p.list(new(Wallet))
+
+		p.lose = true
+		first := owner.Submit(t.Context(), "", p.approval(intent.Key{7}))
+
+		again := owner.Send(t.Context(), p.approval(intent.Key{7}))
+		if again.Err != nil || again.Signed.Nonce != first.Signed.Nonce || !slices.Contains(again.Signed.Actions, "cancel") {
+			t.Errorf("got %+v, want it with cancel under the nonce %d", again, first.Signed.Nonce)
+		}
+	})
+}
+
+func TestAPaymentAboveTheBudgetGoesToNoOtherKey(t *testing.T) {
+	p := newPayer(t)
+	p.refuse = intent.OverBudget
+	refused := p.payWithKey(1)
+
+	p.refuse = ""
+	p.restart()
+
+	if got := p.payWithKey(2); !errors.Is(got.Err, ErrReferenceConflict) || len(p.known) > 0 {
+		t.Errorf("another key: got %+v, want %v", got, ErrReferenceConflict)
+	}
+
+	if got := p.payWithKey(1); got.State != Pending || got.Signed.Sig != refused.Signed.Sig {
+		t.Errorf("after the renewal: got %+v, want the first signature pending", got)
+	}
+}
+
+func TestABidCountsWhatABudgetHasLeftAtTheSale(t *testing.T) {
+	p := newPayer(t)
+	now := p.now.Unix()
+	bid := &Bid{Signer: intent.Key{7}, Placed: now, Lot: Lot{Ends: now + 600}}
+
+	for renews, isCovered := range map[int64]bool{0: false, now + 601: false, now + 600: true} {
+		s := p.spentBudget(bid.Signer, bid.Lot.Mint)
+		s.Actions = []intent.Action{"buy"}
+		s.Used = 6 // The limit was lowered.
+		s.Renews = renews
+
+		err := (&Trader{File: p.file}).checkSession(&Wallet{StandingSessions: []StandingSession{s}}, bid, 5)
+		if (err == nil) != isCovered || (err != nil && !strings.Contains(err.Error(), "has left")) {
+			t.Errorf("with the renewal %d: got %v, want it covered: %t", renews, err, isCovered)
+		}
+	}
+}
