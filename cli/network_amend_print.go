@@ -40,6 +40,11 @@ func printUpgrades(w io.Writer, rows []rulechange.Row) {
 		fmt.Fprintln(w, "Programs that are paid should upgrade their clients first, "+
 			"or a payment under the new rules can stop them.")
 	}
+
+	if slices.ContainsFunc(rows, func(row rulechange.Row) bool { return row.Name == "version" && row.New != "3" }) {
+		fmt.Fprintln(w, "Clients of 0.11.0 do not see standing sessions. "+
+			"Their x402 payers sign nothing with such a key, and their x402 sellers refuse its payments.")
+	}
 }
 
 // warnOfAmendedCapacity names the limits that keep a height below the max_wallets that an amendment sets.

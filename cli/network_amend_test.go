@@ -168,6 +168,28 @@ func TestOperatorsApproveAndWithdrawAnAmendment(t *testing.T) {
 	}
 }
 
+func TestAFeeCanReturnToARateAndARaiseGetsANotice(t *testing.T) {
+	t.Parallel()
+
+	s := newShell(t)
+	n := newAmendingNode(t, s)
+	n.adopt(t, network.Amendment{FeeBps: new(uint64(0))}, network.Amendment{FeeBps: new(uint64(20)), Notice: 604_800})
+
+	s.expect(0, "fee_bps from 20 to 0\n", n.line("network amend --fee-bps 0 --dry-run")...)
+	s.expect(0, "fee_bps from 20 to 30\n  notice 7 days", n.line("network amend --fee-bps 30 --dry-run")...)
+	s.expect(0, "amend --fee-bps=30 --notice=172800s\n", n.line("network amend --fee-bps 30 --notice 48h")...)
+	s.expect(0, "do not see standing sessions", n.line("network amend --network-version 4 --dry-run")...)
+
+	for flags, want := range map[string]string{
+		"--fee-bps 20":             "adopted this amendment already, in height 20",
+		"--fee-bps 101":            "sets at most 100",
+		"--fee-bps 30 --notice 1m": "a higher fee needs",
+		"--fee-bps 5 --notice 48h": "the fee does not rise",
+	} {
+		s.expect(2, want, n.line("network amend "+flags)...)
+	}
+}
+
 func TestAnAmendmentThatDoesNotFitIsNotSigned(t *testing.T) {
 	t.Parallel()
 

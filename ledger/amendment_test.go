@@ -51,6 +51,33 @@ func (w *world) adopt(a network.Amendment) *Certificate {
 	return certify(h, 0, 0, 0, 1, 2)
 }
 
+func TestAPooledPaymentThatOutlastsANoticeIsNotTaken(t *testing.T) {
+	w := newWorld(t, testFile())
+	w.deposit(w.file.Mints[0].Mint, w.open(alice, w.file.Mints[0].Mint), 1e9)
+	w.open(bob, w.file.Mints[0].Mint)
+
+	notice := w.file.LeastNotice()
+	payUntil := func(expires int64) BatchIntent {
+		return w.intent(intent.Intent{
+			Kind: intent.Pay, From: alice, To: &bob, Mint: &w.file.Mints[0].Mint, Amount: 1e6,
+			Nonce: 1, Created: expires - 100, Expires: expires,
+		})
+	}
+
+	ends := w.input().Time + notice
+	last, late := payUntil(ends), payUntil(ends+1)
+	w.adopt(network.Amendment{FeeBps: new(w.file.FeeBps + 1), Notice: notice})
+
+	for want, b := range map[bool]BatchIntent{true: last, false: late} {
+		in := w.input(b)
+		in.Time = ends - 10
+
+		if _, err := w.opening().Execute(in); (err == nil) != want {
+			t.Errorf("a payment until %d, at a rate until %d: got %v, want valid: %t", b.Signed.Expires, ends, err, want)
+		}
+	}
+}
+
 func TestAnAmendmentNeedsAHeightOfItsOwn(t *testing.T) {
 	w := funded(t)
 

@@ -173,8 +173,9 @@ func TestACommitteeAdoptsLimitsAndAMint(t *testing.T) {
 			c.nodes[0].pruner.SetLimits(kept)
 			c.adopt(network.Amendment{Version: network.Version, MaxWallets: 4000, SettlerBps: 5000})
 
-			f := c.adopt(network.Amendment{Mint: euro()})
-			after := c.take(3, c.payInEuro(payer, payee))
+			atOldRate := c.pay(payer, payee, 100_000)
+			f := c.adopt(network.Amendment{Mint: euro(), FeeBps: new(uint64(30)), Notice: c.file.LeastNotice()})
+			after := c.take(3, atOldRate, c.pay(payer, payee, 100_000), c.payInEuro(payer, payee))
 			c.settled(after)
 
 			for _, id := range append(before, after...) {

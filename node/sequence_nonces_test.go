@@ -2,9 +2,11 @@ package node
 
 import (
 	"slices"
+	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/mempool"
 )
 
 // lastEighth is how many nonces a key has left when its intents begin to close heights early.
@@ -13,6 +15,15 @@ const lastEighth = ledger.NonceWindow / 8
 // useNonces settles payments of a user, without a client, until only so many nonces of its window are free.
 func (s *sequence) useNonces(user, left int) {
 	s.settle()
+
+	// A device may have sent an ask to the other node, and the first one names the free nonces.
+	s.wait("the first node has the user's asks", func() bool {
+		return !slices.ContainsFunc(s.lastNode().pool.All(), func(e mempool.Entry) bool {
+			isOpen := e.Signed.Kind == intent.Ask && e.Signed.Expires > time.Now().Unix()
+
+			return isOpen && e.Signed.From == publicOf(walletKey(user)) && !s.nodes[0].pool.Known(e.ID)
+		})
+	})
 
 	key := walletKey(user)
 	_, free := s.nonces(user, key)

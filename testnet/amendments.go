@@ -102,6 +102,34 @@ func StoreAmendments(home string, list []network.Adoption) (*network.File, error
 	return f, nil
 }
 
+// feeLag is how long generated traffic keeps a replaced rate, so that every node has restarted with the new one. Every
+// notice is longer.
+const feeLag = 30 * time.Second
+
+// feeFollower returns a function that gives n the fee of a testnet's file. It reads that file at most once per feeLag.
+func feeFollower(home string, n *intent.Network, now func() time.Time) func() {
+	var read time.Time
+
+	return func() {
+		if now().Sub(read) < feeLag {
+			return
+		}
+
+		read = now()
+
+		f, err := loadNetwork(home)
+		if err != nil {
+			return // The known rate is tried until the next read.
+		}
+
+		for _, a := range f.Amendments {
+			if a.FeeBps != nil && read.Sub(time.Unix(a.Time, 0)) >= feeLag {
+				n.FeeBps = *a.FeeBps
+			}
+		}
+	}
+}
+
 // amendedFor returns the founders' file with the amendments of a node, or with those of the testnet's own file while
 // that node does not answer.
 func (r *running) amendedFor(request *http.Request, node string, founded *network.File) (*network.File, error) {

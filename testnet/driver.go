@@ -50,6 +50,8 @@ type driver struct {
 	now     func() time.Time
 	say     func(format string, args ...any)
 	lines   *lineReport // of an intents file's lines; nil: there is none
+	// followFee gives net the network's current fee. It may be nil.
+	followFee func()
 
 	jobs      map[int]*job
 	waiting   []*job // drawn, not handed in
@@ -67,6 +69,9 @@ func (d *driver) step(ctx context.Context) (more bool, err error) {
 	if d.jobs == nil {
 		d.jobs, d.began = map[int]*job{}, d.now()
 		d.seen, d.asked = make([]client.Status, len(d.nodes)), make([]time.Time, len(d.nodes))
+	}
+	if d.followFee != nil {
+		d.followFee()
 	}
 	d.draw()
 	if err := d.send(ctx); err != nil {

@@ -150,6 +150,9 @@ func (r *running) driver(ctx context.Context) (*driver, func(), error) {
 		},
 	}
 
+	d.followFee = feeFollower(r.home, n, r.o.Now)
+	d.followFee()
+
 	cfg, err := r.trafficConfig(ctx, n)
 	if err != nil {
 		return nil, nothing, err

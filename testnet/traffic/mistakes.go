@@ -17,7 +17,7 @@ func invalidCases() []invalidCase {
 		{intent.BadSignature, func(_ *Generator, s *Step) { s.Forge = true }},
 		{intent.WrongNetwork, func(_ *Generator, s *Step) { s.Intent.Network = intent.Hash{1} }},
 		{intent.SelfTrade, func(_ *Generator, s *Step) { from := s.Intent.From; s.Intent.To = &from }},
-		{intent.BadFee, func(_ *Generator, s *Step) { s.Intent.Fee++ }},
+		{intent.BadFee, func(_ *Generator, s *Step) { s.Intent.Fee = s.Intent.Amount + 1 }}, // No rate gives that.
 		{intent.TooLongLived, func(g *Generator, s *Step) { s.Life = g.cfg.Network.MaxAge.Default + 1 }},
 		{intent.Expired, func(_ *Generator, s *Step) { s.Age, s.Life = 600, 300 }},
 		{intent.NotYetValid, func(_ *Generator, s *Step) { s.Age = -600 }},

@@ -84,7 +84,7 @@ func (w *world) approveAmendment(a Act) {
 		MaxIntents: 2 * rules.Params.MaxIntents, Mint: &intent.Mint{Mint: address(name), Symbol: name},
 	}
 	if a.Who == 1 {
-		amendment = &network.Amendment{MaxItems: rules.Params.MaxItems + 1}
+		amendment = &network.Amendment{MaxItems: rules.Params.MaxItems + 1, FeeBps: new(rules.FeeBps - 1)}
 		if rules.Version < network.Version {
 			amendment.Version = network.Version
 		}
