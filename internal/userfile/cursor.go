@@ -140,7 +140,7 @@ func syntaxProblem(e *jsontext.SyntacticError, before, rest []byte, followsValue
 	case isCopied(line):
 		return copiedProblem(line)
 	case r == 0, r == escape, r == utf8.RuneError && size == 1:
-		return checkText(rest[:size], textNotUTF8).Problem
+		return checkText(rest[:size]).Problem
 
 	case strings.ContainsRune(typographicQuotes, r), bytes.ContainsAny(before, typographicQuotes[:len("“”„")]):
 		return `a typographic quote stands where JSON needs a plain one; write "`

@@ -142,7 +142,10 @@ func (r *Reader) Next() (Item, error) {
 			r.takeHeader()
 		}
 
-		err = cmp.Or(r.options.checkGuessed(r.header, r.Header()), r.options.checkGuessed(row.Line, r.Cells()))
+		err = cmp.Or(
+			r.options.checkGuessed(r.header, r.Header()), r.options.checkGuessed(row.Line, r.Cells()),
+			r.CheckLetters(r.needsLetters),
+		)
 		if err != nil {
 			return Item{}, err
 		}
@@ -154,6 +157,14 @@ func (r *Reader) Next() (Item, error) {
 			return item, nil
 		}
 	}
+}
+
+// needsLetters reports whether a cell of the latest row is checked. In a row that lacks a party, any cell can be the
+// label of a total or a heading.
+func (r *Reader) needsLetters(k int) bool {
+	lacksParty := slices.ContainsFunc(r.parties, func(i int) bool { return r.cell(r.Index(i)) == "" })
+
+	return lacksParty || k >= len(r.uses) || r.uses[k] != unused
 }
 
 // finish makes the checks that need the whole list.
