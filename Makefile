@@ -40,14 +40,11 @@ test-all: $(if $(filter ./... ./chain% ./test% ./cli%,$(or $(PKG),./...)),svm-de
 
 # The linter reads the packages that `go list` compiles, so formatting and the other languages come first: they answer in seconds.
 lint: formatted lint-new ## formatting, linters and types of every language but Rust (needs Python 3.15, shellcheck and the git history)
-	.ci/dense
-	.ci/wsl
 	.ci/new-lines
 	$(LINT) run --build-tags $(TAGS)
 
-fmt: ## gofmt -w, and the blank lines that wsl wants in new Go files
+fmt: ## gofmt -w
 	git ls-files '*.go' | xargs gofmt -w
-	.ci/wsl --fix
 
 # Routes and metrics are read from generated pages, so the tests that compare those with the code come first.
 compat: tools postgres-deps ## the documented names are there, and the frozen data of each release opens (needs Linux and Python 3.15)

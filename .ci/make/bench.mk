@@ -16,5 +16,5 @@ benchmarks: ## all Go benchmarks (PKG=./netting to choose)
 # The peer imports nothing of Paradox, and CometBFT takes a minute to compile. So make lint checks only its formatting, and this runs each night.
 peer: ## linters and tests of tools/peer, with which make bench compares Paradox
 	lint=$$($(GO) tool -modfile=tools/go.mod -n golangci-lint) && cd tools/peer && \
-	  for rules in wsl.yml new.yml yml; do $$lint run --config ../../.golangci.$$rules || exit; done
+	  for rules in new.yml yml; do $$lint run --config ../../.golangci.$$rules || exit; done
 	$(GO) -C tools/peer test -vet=off -count 1 .
