@@ -450,7 +450,7 @@ func (c *cluster) settleRootInstead(root []byte, payment *intent.Signed) {
 	c.vault.Settle(settle.Job{Header: h, Certificate: cert})
 }
 
-func TestGossipDoesNotPunishAPeerThatHasAdoptedAMint(t *testing.T) {
+func TestGossipDoesNotPunishAPeerThatHasOtherRules(t *testing.T) {
 	c, payer, payee := started(t, 1, 0)
 
 	ahead, err := c.file.Preview(&network.Amendment{Mint: euro()})
@@ -460,12 +460,14 @@ func TestGossipDoesNotPunishAPeerThatHasAdoptedAMint(t *testing.T) {
 
 	c.net = ahead.Intents()
 	inEuro := c.payInEuro(payer, payee)
-	wrongFee := c.pay(payer, payee, 1000)
-	wrongFee.Fee++
+	otherFee := c.pay(payer, payee, 1000)
+	otherFee.Fee++
+	toItself := c.pay(payer, payee, 1000)
+	toItself.To = &toItself.From
 
 	for want, list := range map[error][]*intent.Signed{
-		admission.ErrIgnored:  {c.pay(payer, payee, 1000), inEuro},
-		admission.ErrRejected: {inEuro, wrongFee},
+		admission.ErrIgnored:  {c.pay(payer, payee, 1000), inEuro, otherFee},
+		admission.ErrRejected: {inEuro, toItself},
 	} {
 		if _, err := c.nodes[0].admitter.CheckBundle(t.Context(), intent.EncodeList(list)); !errors.Is(err, want) {
 			t.Errorf("got %v, want %v", err, want)
