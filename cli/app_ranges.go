@@ -84,7 +84,7 @@ func flagRanges() []flagRange {
 		{"", named("min-intents max-intents"), 0, network.MaxIntents, byParser},
 		{"", named("max-batch-bytes"), network.MinBatchBytes, network.MaxBatchBytes, byCommand},
 		{"", named("fee-bps settler-share"), 0, network.MaxFeeBps, byCommand},
-		{"", named("notice"), 1, ages, wholeSeconds},
+		{"", named("notice"), 0, ages, wholeSeconds},
 		{"", named("max-items"), 1, network.MaxItems, byCommand},
 		{"", named("network-version"), network.StrictVersion, network.Version, byCommand},
 		{"", named("max-wallets"), 2, network.MaxWalletsLimit, byCommand},
