@@ -1,8 +1,9 @@
 // An opening or a revoke without a reference is signed anew at each call, unless one whose answer was lost is in effect.
-import { intentId, parseIntentText } from '@phantom-paradox/core';
+import { parseIntentText } from '@phantom-paradox/core';
 import type { Intent, Key, RevokeIntent, SessionIntent } from '@phantom-paradox/core';
 
 import type { Inquiry } from './bidstatus.js';
+import { isSameWish } from './plan.js';
 import type { SentIntent } from './plan.js';
 import { inStage, isFailedOpening, isUnfinished } from './records.js';
 import { fetchPendingSessions, fetchSessions } from './sessions.js';
@@ -29,8 +30,9 @@ async function search(inquiry: Inquiry, draft: Change): Promise<SentIntent | und
     ({ ...draft, nonce, created, expires: created + draft.expires - draft.created });
 
   for (const { id, reference, text } of (await store.active()).filter(isUnfinished)) {
-    const change = like(parseIntentText(network, text));
-    if (intentId(network, change) !== id) {
+    const stored = parseIntentText(network, text);
+    const change = like(stored);
+    if (!isSameWish(network, change, stored)) {
       continue;
     }
 

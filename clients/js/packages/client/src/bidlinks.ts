@@ -1,7 +1,7 @@
 // Lots and bids as links, and the intents that they stand for (docs/spec/bids.md).
 import {
-  PARADOX_ERROR__CLIENT__BID, ParadoxError, createAskIntent, createBuyIntent, formatAmount, formatDecimal, intentId, intentText,
-  messageToSign, mintOf, parseKey, parseSignature, signatureBytes, splitItem, textId, verifyIntentSignature,
+  PARADOX_ERROR__CLIENT__BID, ParadoxError, createAskIntent, createBuyIntent, feeAt, formatAmount, formatDecimal, intentId, intentText,
+  messageToSign, mintOf, parseKey, parseSignature, ratesOf, signatureBytes, splitItem, textId, verifyIntentSignature, withFee,
 } from '@phantom-paradox/core';
 import type { AskIntent, BuyIntent, IntentId, Key, Network, SignedIntent } from '@phantom-paradox/core';
 
@@ -171,16 +171,27 @@ export class Link {
   }
 }
 
-/** Verifies a signature by the rule for intents, and returns it with the form in which it holds. */
-function verified(key: Key, text: string, signature: string): Pick<SignedIntent, 'sig' | 'form'> {
+/** Verifies a signature by the rule for intents, and returns it with the form in which it holds, if it does. */
+function verified(key: Key, text: string, signature: string): Pick<SignedIntent, 'sig' | 'form'> | undefined {
   const sig = parseSignature(signature);
   const holds = (form?: 'offchain'): boolean =>
     verifyIntentSignature(key, messageToSign(key, new TextEncoder().encode(text), form), signatureBytes(sig));
   if (holds()) {
     return { sig };
   }
-  demand(holds('offchain'), `${key} has not signed what the link says`);
-  return { sig, form: 'offchain' };
+  return holds('offchain') ? { sig, form: 'offchain' } : undefined;
+}
+
+/** Returns a buy with the fee that its signature is for. A link does not carry the fee, so each rate of the file is tried. */
+function signedBuy(network: Network, buy: BuyIntent, signer: Key, signature: string): SignedIntent<BuyIntent> {
+  for (const fee of new Set(ratesOf(network).map(({ bps }) => feeAt(bps, buy.amount)).reverse())) {
+    const tried = withFee(buy, fee);
+    const signed = verified(signer, intentText(network, tried), signature);
+    if (signed !== undefined) {
+      return { ...tried, ...signed };
+    }
+  }
+  throw bidError(`${signer} has not signed what the link says; if the network has changed its fee, run \`paradox network update\``);
 }
 
 /** Gives all faults of a link one error number. */
@@ -198,7 +209,8 @@ export function readLot(network: Network, given: Linked): Lot {
     const link = linkOf(given);
     const parts = new Link(link, 'lot');
     const terms = parts.terms(network);
-    const { sig } = verified(terms.seller, lotText(network, terms), parts.text('sig'));
+    const sig = verified(terms.seller, lotText(network, terms), parts.text('sig'))?.sig;
+    demand(sig !== undefined, `${terms.seller} has not signed what the link says`);
     demand(terms.opened < terms.ends, 'a lot must end after it opens');
     demand(parts.data === lotData(network, terms, sig), 'the link was altered');
     return { ...terms, link, id: termsId(network, terms) };
@@ -223,10 +235,7 @@ export function readBid(network: Network, given: Linked): Bid {
 
     const sigs = parts.text('buys').split('.');
     demand(sigs.length === terms.tries, 'the link needs one signature for each try; copy all of it');
-    const buys = sigs.map((sig, attempt) => {
-      const buy = buyOf(network, terms, offer, attempt);
-      return { ...buy, ...verified(offer.signer, intentText(network, buy), sig) };
-    });
+    const buys = sigs.map((sig, attempt) => signedBuy(network, buyOf(network, terms, offer, attempt), offer.signer, sig));
     demand(parts.data === head + offerData(offer, buys.map((b) => b.sig)), 'the link was altered');
 
     const { seller, item, mint, expires } = terms;

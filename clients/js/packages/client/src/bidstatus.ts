@@ -1,5 +1,5 @@
 // What the nodes know that bears on a lot or a bid. Only a sale is proven; the rest is their word.
-import { feeOf, intentId, parseIntentId, signingKey, splitItem } from '@phantom-paradox/core';
+import { feeOf, fittingRates, intentId, parseIntentId, signingKey, splitItem } from '@phantom-paradox/core';
 import type { Intent, IntentId, Key } from '@phantom-paradox/core';
 
 import { askOf, demand } from './bidlinks.js';
@@ -7,7 +7,7 @@ import type { Bid, Offer, Terms } from './bidlinks.js';
 import type { Settings } from './config.js';
 import type { Nodes } from './nodes.js';
 import { askNonces, nonceWindow } from './nonces.js';
-import { readSession } from './sessions.js';
+import { listedSessions, readSession } from './sessions.js';
 import type { Session } from './sessions.js';
 import { fetchStatus, isStalled } from './status.js';
 import type { IntentStatus, LookOptions } from './status.js';
@@ -189,8 +189,14 @@ export class Inquiry {
   }
 
   /** Returns the reason why a bidder cannot pay, if there is one. */
-  async bidderObstacle(t: Terms, offer: Offer): Promise<BidStatus | undefined> {
-    const cost = offer.amount + feeOf(this.settings.network, offer.amount);
+  async bidderObstacle(t: Terms, offer: Offer & Partial<Pick<Bid, 'buys'>>): Promise<BidStatus | undefined> {
+    const { network } = this.settings;
+    const buy = offer.buys?.[0];
+    if (buy !== undefined && fittingRates(network, buy)[0]?.valid === false) {
+      return over('its fee has a rate that the network has ended; the bidder must run `paradox network update`, and bid again');
+    }
+
+    const cost = offer.amount + (buy === undefined ? feeOf(network, offer.amount) : (buy.fee ?? 0n));
     const { funds = 0n, sessions } = await this.account(offer.bidder, t.mint);
 
     if (offer.signer !== offer.bidder) {
@@ -252,7 +258,7 @@ export class Inquiry {
   private account(wallet: Key, mint: Key): Promise<{ funds: bigint | undefined; sessions: (Session & { bidsAfter: number })[] }> {
     return this.nodes.ask({ path: `/api/wallets/${wallet}?limit=1`, only: this.witness, signal: this.signal }, (a) => {
       const entry = a.objects('entries').find((e) => e.key('mint') === mint);
-      const sessions = a.objects('sessions').map((s) => ({ ...readSession(s), bidsAfter: s.has('bids_after') ? s.number('bids_after') : 0 }));
+      const sessions = listedSessions(a).map((s) => ({ ...readSession(s), bidsAfter: s.has('bids_after') ? s.number('bids_after') : 0 }));
       return { funds: entry?.amount(entry.has('confirmed') ? 'confirmed' : 'spendable'), sessions };
     });
   }

@@ -1,6 +1,6 @@
 // Performs the actions of the rule for one call. Only `decide` chooses when a wish is signed again.
 import {
-  PARADOX_ERROR__CLIENT__REFUSED, PARADOX_ERROR__CLIENT__UNCERTAIN, ParadoxError, intentId,
+  PARADOX_ERROR__CLIENT__REFUSED, PARADOX_ERROR__CLIENT__UNCERTAIN, ParadoxError,
   isKeypairSigner, isParadoxError, parseIntentText, signIntent, signingKey,
 } from '@phantom-paradox/core';
 import type { Intent, Network, SignedIntent } from '@phantom-paradox/core';
@@ -15,7 +15,7 @@ import { asFailedOpening } from './openings.js';
 import type { OutboxRecord, OutboxStore } from './outbox.js';
 import { decide } from './outboxstate.js';
 import type { Action, Event, Fate, Report } from './outboxstate.js';
-import { isOf } from './plan.js';
+import { isOf, isSameWish } from './plan.js';
 import type { SentIntent, WishPlan } from './plan.js';
 import { Search, ownProof } from './proofs.js';
 import type { Finding } from './proofs.js';
@@ -148,7 +148,7 @@ export class Call {
     const { intent } = this;
     const key = signingKey(intent);
     return key !== intent.from && key !== this.plan!.signer.address &&
-      intentId(this.network, this.plan!.build(intent.nonce, intent.created, key)) === this.record.id;
+      isSameWish(this.network, this.plan!.build(intent.nonce, intent.created, key), intent);
   }
 
   /** Handles a reference whose record is not of the plan. */

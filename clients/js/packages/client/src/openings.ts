@@ -1,12 +1,13 @@
 // A refusal or a drop is a node's word, and that node may hold the session's key. If the repeat of an opening took another
 // nonce, the node could spend one budget after the other. So an opening without a reference keeps its record after a failure.
-import { intentId, parseIntentText } from '@phantom-paradox/core';
+import { parseIntentText } from '@phantom-paradox/core';
 import type { IntentId } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
 import { isHold } from './holds.js';
 import { randomReference } from './names.js';
 import type { Outbox, OutboxRecord } from './outbox.js';
+import { isSameWish } from './plan.js';
 import type { WishPlan } from './plan.js';
 import { hasLapsed, inStage, isFailedOpening, isUnfinished } from './records.js';
 
@@ -23,7 +24,7 @@ export async function findRepeatedOpening(settings: Settings, plan: WishPlan): P
   const now = BigInt(Math.floor(clock.now() / 1000));
   const isEqual = (record: OutboxRecord): boolean => {
     const intent = parseIntentText(network, record.text);
-    return !hasLapsed(record, intent, now) && intentId(network, plan.build(intent.nonce, intent.created)) === record.id;
+    return !hasLapsed(record, intent, now) && isSameWish(network, plan.build(intent.nonce, intent.created), intent);
   };
 
   return (await store.active()).find((r) => !r.named && (isFailedOpening(r) || isUnfinished(r)) && isEqual(r))?.reference;

@@ -4,8 +4,9 @@
 export type Stage = 'new' | 'uncertain' | 'refused' | 'stalled' | 'barred' | 'taken' | 'foreign' | 'paid' | 'lost';
 
 /** An end of a signature after which a call may sign again. */
-export type End = 'expired' | 'dropped' | 'lost';
+export type End = 'expired' | 'dropped' | 'lost' | 'fee';
 
+/** The ends that a caller can ask to renew. A call renews `fee` whenever its file has another one. */
 export const allEnds: readonly End[] = ['expired', 'dropped', 'lost'];
 
 /** All that the rule knows of a wish. */
@@ -30,7 +31,7 @@ interface OtherKey {
 export interface Hint {
   readonly hint:
     | 'unsent' | 'silence' | 'held' | 'settled' | 'session_over' | 'expired' | 'nonce_used' | 'equivocation'
-    | 'refusal' | 'dropped' | 'stalled' | 'foreign' | 'left_over' | 'unanswered';
+    | 'refusal' | 'dropped' | 'stalled' | 'foreign' | 'left_over' | 'unanswered' | 'wrong_fee';
 }
 
 declare const verified: unique symbol;
@@ -128,6 +129,8 @@ function afterHint({ stage, renews, cancel }: Fate, { hint }: Hint): Change {
       return { stage: 'taken', actions: ['seek', 'report_pending'] };
     case 'refusal':
       return { stage: withheld, actions: ['report'] };
+    case 'wrong_fee':
+      return renews.includes('fee') ? { ...renewal, stage: refused } : { stage: withheld, actions: ['report'] };
     case 'session_over':
       if (mayHaveArrived) {
         return { stage: 'stalled', actions: ['report'] };

@@ -8,7 +8,7 @@ import type { Settings } from './config.js';
 import type { Follower } from './follow.js';
 import type { Nodes } from './nodes.js';
 import { askNonces } from './nonces.js';
-import { readSession } from './sessions.js';
+import { isSpent, listedSessions, readSession, unsettledSessions } from './sessions.js';
 import type { Session } from './sessions.js';
 import { throwIfAborted } from './signals.js';
 import { fetchStatus, isStalled } from './status.js';
@@ -37,6 +37,8 @@ type Change = IntentStatus & { readonly state: 'pending' | 'accepted'; readonly 
 /** The sessions of a wallet, and its unsettled sessions and revokes of one key. */
 interface Changes {
   readonly listed: Session[];
+  /** The unsettled sessions of all keys. */
+  readonly unsettled: { readonly key: Key; readonly isStanding: boolean }[];
   readonly opens: Change[];
   readonly revokes: Change[];
   /** Set if an intent of a later format is left out. */
@@ -49,11 +51,12 @@ const isHeld = (s: IntentStatus): boolean => s.state === 'accepted' || s.confirm
 export const isTooLate = (error: unknown): boolean =>
   isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && ['nonce_used', 'equivocation'].includes(error.context.code);
 
-const termsOf = (i: SessionIntent): string => [i.mint, i.maxVolume, i.expires - i.created, ...i.actions].join();
+const termsOf = (i: SessionIntent): string =>
+  [i.mint, i.maxVolume, i.expires - i.created, i.actions.filter((a) => a !== 'cancel'), i.ends && i.ends - i.created, i.period, i.payees, i.replaces].join(';');
 
 /** Reports whether a listed session makes its node refuse another, even if the clocks differ. */
 const excludes = (s: Session, draft: SessionIntent): boolean =>
-  s.key === draft.to && s.mint === draft.mint && !s.confirmed && !s.revoke && s.used < s.maxVolume && s.expires > draft.created + clockTolerance;
+  s.key === draft.to && s.mint === draft.mint && !s.confirmed && !s.revoke && !isSpent(s) && s.expires > draft.created + clockTolerance;
 
 /** An Owner acts for one call of a wallet's own key. */
 export class Owner {
@@ -65,16 +68,16 @@ export class Owner {
 
   /** Returns the unsettled opening that a draft repeats. Without one, it makes room for the session. */
   async beforeSession(draft: SessionIntent): Promise<SentIntent | undefined> {
-    const { listed, opens, revokes } = await this.changes(draft.to);
+    const { listed, unsettled, opens, revokes } = await this.changes(draft.to);
     const live = listed.filter((s) => s.expires > draft.created);
     const current = live.find((s) => s.key === draft.to && s.mint === draft.mint);
 
     // A second revoke that has found no session would end the new one.
     await this.cancelAll(revokes.filter(isStalled));
 
-    const isSpent = (s: Change): boolean => isHeld(s) && current?.confirmed === true && current.used === current.maxVolume;
+    const hasRunOut = (s: Change): boolean => isHeld(s) && current?.confirmed === true && isSpent(current);
     const isRevoked = (s: Change): boolean => revokes.some((r) => !isStalled(r) && r.intent.created >= s.intent.created);
-    const isOver = (s: Change): boolean => isStalled(s) || s.intent.expires <= draft.created || isSpent(s) || isRevoked(s);
+    const isOver = (s: Change): boolean => isStalled(s) || s.intent.expires <= draft.created || hasRunOut(s) || isRevoked(s);
     const first = opens.find((s) => termsOf(s.intent as SessionIntent) === termsOf(draft) && !isOver(s));
     if (first !== undefined) {
       return { id: first.id, signed: first.intent, reference: '', node: first.node, state: first.state, resumed: true };
@@ -84,7 +87,9 @@ export class Owner {
       await this.withhold(draft);
     }
 
-    const spent = live.find(({ key }) => key !== draft.to && live.every((s) => s.key !== key || s.used === s.maxVolume));
+    // A revoke ends all sessions of its key, and cancels the pending ones.
+    const isIdle = (key: Key): boolean => live.every((s) => s.key !== key || isSpent(s)) && !unsettled.some((s) => s.key === key && s.isStanding);
+    const spent = live.find(({ key }) => key !== draft.to && isIdle(key));
     const makesRoom = current === undefined && live.length >= maxSessions && spent !== undefined;
     if (makesRoom) {
       await this.settles((await this.parts.revoke(spent.key)).id);
@@ -109,7 +114,7 @@ export class Owner {
 
   /** Throws the refusal of a second session if every node would. A node could keep its signature, and renew the key with it later. */
   private async withhold(draft: SessionIntent): Promise<void> {
-    const answers = await this.parts.nodes.askAll({ path: `/api/wallets/${this.signer.address}?limit=1`, signal: this.signal }, (a) => a.objects('sessions').map(readSession));
+    const answers = await this.parts.nodes.askAll({ path: `/api/wallets/${this.signer.address}?limit=1`, signal: this.signal }, (a) => listedSessions(a).map(readSession));
     if (answers.every(({ answer }) => answer.some((s) => excludes(s, draft)))) {
       const id = intentId(this.parts.settings.network, draft);
       const detail = `key ${draft.to} has a session in this mint; revoke it first`;
@@ -195,11 +200,13 @@ export class Owner {
   }
 
   /** Returns the wallet's sessions, and its unsettled sessions and revokes of a key. */
-  private async changes(key: Key): Promise<Changes> {
-    const { listed, ids } = await this.parts.nodes.ask({ path: `/api/wallets/${this.signer.address}?limit=1`, signal: this.signal }, (a) => ({
-      listed: a.objects('sessions').map(readSession),
-      ids: [...a.objects('pending_sessions').filter((s) => s.key('key') === key).map((s) => s.text('id')), ...a.texts('pending_revokes')],
+  async changes(key: Key): Promise<Changes> {
+    const { listed, unsettled, revoking } = await this.parts.nodes.ask({ path: `/api/wallets/${this.signer.address}?limit=1`, signal: this.signal }, (a) => ({
+      listed: listedSessions(a).map(readSession),
+      unsettled: unsettledSessions(a).map((s) => ({ id: s.text('id'), key: s.key('key'), isStanding: s.has('nonce') })),
+      revoking: a.texts('pending_revokes'),
     }));
+    const ids = [...unsettled.filter((s) => s.key === key).map((s) => s.id), ...revoking];
 
     const found = { session: [] as Change[], revoke: [] as Change[] };
     let unreadable: Error | undefined;
@@ -215,7 +222,7 @@ export class Owner {
         found[i.kind].push((state === 'settled' ? { ...status, state: 'accepted' } : status) as Change); // the list is from before its height
       }
     }
-    return { listed, opens: found.session, revokes: found.revoke, unreadable };
+    return { listed, unsettled, opens: found.session, revokes: found.revoke, unreadable };
   }
 
   /** Cancels intents, and returns the last cancel. It skips those that have ended or are being cancelled. */

@@ -16,6 +16,7 @@ export type Word = Omit<SentIntent, 'reference'> | Error;
 const hints = new Map<string, Hint['hint']>([
   ['session_volume', 'session_over'], ['session_expired', 'session_over'], ['unknown_session', 'session_over'],
   ['expired', 'expired'], ['nonce_used', 'nonce_used'], ['equivocation', 'equivocation'],
+  ['fee_raised', 'wrong_fee'], ['bad_fee', 'wrong_fee'],
 ]);
 
 export const hintOfRefusal = (code: string): Hint => ({ hint: hints.get(code) ?? 'refusal' });

@@ -348,6 +348,8 @@ const sentences: { readonly [code: string]: string } = {
   unknown_session: 'The key has no session: open one, and repeat the same call.',
   session_expired: 'The session is over: open another one, and repeat the same call.',
   session_volume: 'It is more than the session may still spend: open one with a larger volume.',
+  over_budget: 'It is more than the budget has left: it waits for the renewal or a raise until it expires.',
+  fee_raised: 'The network has raised its fee: run `paradox network update`, and repeat the same call.',
   session_exists: 'The key has a session for this mint already: end that one first.',
   too_many_sessions: 'The wallet has as many sessions as it can have: end one first.',
 };

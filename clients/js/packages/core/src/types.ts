@@ -41,6 +41,7 @@ export type RefusalCode =
   | 'self_trade'
   | 'bad_amount'
   | 'bad_fee'
+  | 'fee_raised'
   | 'unknown_mint'
   | 'unknown_ask'
   | 'ask_taken'
@@ -161,12 +162,21 @@ export interface Mint {
   readonly accepts?: readonly string[];
 }
 
+/** A rate of the fee, in basis points. It is valid for intents that expire no later than `ends`, in unix seconds. */
+export interface FeeRate {
+  readonly bps: bigint;
+  readonly ends?: bigint;
+}
+
 /** What intents need of the network file. */
 export interface Network {
   readonly name: string;
   readonly hash: Hash;
   readonly mints: readonly Mint[];
+  /** The current rate of the fee. */
   readonly feeBps: bigint;
+  /** All rates from the founders' to the current one. Absent where no amendment has changed the fee. */
+  readonly rates?: readonly FeeRate[];
   /** The longest life of an intent, in seconds. */
   readonly maxAge: { readonly default: bigint; readonly ask: bigint; readonly session: bigint };
   /** The default life of a payment in seconds, on a network with a window. Otherwise it is half an hour. */

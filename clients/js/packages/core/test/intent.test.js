@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import {
-  PARADOX_ERROR__INTENT__INVALID, createKeypairSigner, decodeIntent, decodeIntentList, encodeHex, encodeIntent, encodeIntentList, intentFromJson, intentId,
+  PARADOX_ERROR__INTENT__INVALID, checkIntent, createKeypairSigner, decodeIntent, decodeIntentList, encodeHex, encodeIntent, encodeIntentList, intentFromJson, intentId,
   intentText, intentToJson, isParadoxError, keyFromBytes, parseIntentText, signIntent, signingKey, verifyIntent, verifySignature,
 } from '@phantom-paradox/core';
 
@@ -14,7 +14,10 @@ const network = networkOfVectors(vectors.network);
 const spec = load('docs/spec/vectors/intent.json');
 
 /** Everything that can be told of wire bytes without state. */
-const judge = (wire, n) => verifyIntent(n, decodeIntent(wire));
+const judge = (wire, n) => {
+  checkIntent(n, decodeIntent(wire));
+  return verifyIntent(n, decodeIntent(wire));
+};
 
 const refuses = (code, field) => (error) => {
   assert.ok(isParadoxError(error, PARADOX_ERROR__INTENT__INVALID), `want error ${PARADOX_ERROR__INTENT__INVALID}, got ${error?.stack}`);

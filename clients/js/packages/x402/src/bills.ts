@@ -1,5 +1,5 @@
 // The bill of `upto`, and the final payment that takes the place of a ceiling (docs/spec/x402.md).
-import { createPayIntent, intentTextBytes, parseSignature, signingKey, textId } from '@phantom-paradox/core';
+import { feeAt, fittingRates, intentTextBytes, parseSignature, textId, withFee } from '@phantom-paradox/core';
 import type { IntentId, Network, PayIntent } from '@phantom-paradox/core';
 
 import type { verifyNatively } from './signature.js';
@@ -19,19 +19,24 @@ export const isBaseUnits = (value: unknown): value is string => typeof value ===
 /** Returns the memo of a ceiling's final payment. No realm is `bill`, so that payment can buy nothing else. */
 export const finalMemoOf = (ceiling: IntentId): string => memoOf('bill', ceiling);
 
-/** Returns the final payment of a bill. It has the ceiling's nonce, so the network takes at most one of the two. */
-export function finalOf(network: Network, ceiling: { readonly id: IntentId; readonly intent: PayIntent }, due: string): PayIntent {
-  const { from, to, mint, nonce, created, expires } = ceiling.intent;
-  const frame = { from, signer: signingKey(ceiling.intent), nonce, created, lifetime: Number(expires - created) };
-  return createPayIntent(network, { ...frame, to, mint, amount: BigInt(due), memo: finalMemoOf(ceiling.id) });
+/**
+ * Returns the final payments that a bill can have. Each has the ceiling's nonce, so the network takes at most one. The fee has the ceiling's
+ * rate, and several rates can give one fee. A payer signs the first, whose rate a seller with an older file knows too.
+ */
+export function finalsOf(network: Network, ceiling: { readonly id: IntentId; readonly intent: PayIntent }, due: string): PayIntent[] {
+  const amount = BigInt(due);
+  const { kind, from, signer, to, mint, nonce, created, expires } = ceiling.intent;
+  const final = { kind, network: network.hash, from, ...(signer && { signer }), to, mint, amount, nonce, created, expires, memo: finalMemoOf(ceiling.id) };
+  const fees = new Set(fittingRates(network, ceiling.intent).map(({ bps }) => feeAt(bps, amount)));
+  return [...fees].map((fee) => withFee(final, fee));
 }
 
 /** Returns the signed final payment that has come with a ceiling, or throws the bill. */
 export function readFinal(network: Network, ceiling: Payment, due: string, verify?: typeof verifyNatively): Payment {
   const { form } = ceiling.intent;
   const sig = signatureIn(ceiling.final);
-  if (sig !== undefined) {
-    const intent = { ...finalOf(network, ceiling, due), sig, ...(form && { form }) };
+  for (const final of sig === undefined ? [] : finalsOf(network, ceiling, due)) {
+    const intent = { ...final, sig: sig!, ...(form && { form }) };
     const text = intentTextBytes(network, intent);
     if (isSignedOver(intent, text, verify)) {
       return { id: textId(text), intent };

@@ -1,5 +1,5 @@
 // Keeps the open payments of a wallet within its confirmed funds and its session's limit.
-import { outlastLag, readSession } from '@phantom-paradox/client/internal';
+import { listedSessions, outlastLag, readSession } from '@phantom-paradox/client/internal';
 import type { Session } from '@phantom-paradox/client/internal';
 import type { Action, IntentId, Key } from '@phantom-paradox/core';
 
@@ -11,6 +11,7 @@ import { PaymentError } from './wire.js';
 export interface Charge {
   readonly from: Key;
   readonly signer: Key;
+  readonly to: Key;
   readonly mint: Key;
   /** Amount and fee, in base units. */
   readonly cost: bigint;
@@ -33,6 +34,14 @@ interface Reading {
 
 // How many charges may wait at once for a session that the node lacks. Each costs five requests, and a stranger can send any number.
 const mostLagging = 8;
+
+/** Returns the refusal of a payment that exceeds what its session has left. */
+function exhausted({ standing, expires }: Session, cost: bigint, rest: bigint): PaymentError {
+  const detail = `the payment takes ${cost} base units, and the session has ${rest} left`;
+  const renews = standing?.renews ?? Infinity;
+  const renewal = renews < expires ? `; it renews at ${new Date(renews * 1000).toISOString().replace('.000', '')}` : '';
+  return new PaymentError(standing === undefined ? 'session_volume' : 'over_budget', detail + renewal);
+}
 
 /** Funds reserves payments. It believes one node, because a wrong answer costs only a refusal or a run of the handler. */
 export class Funds {
@@ -91,13 +100,13 @@ export class Funds {
   read(wallet: Key, mint: Key, signer: Key = wallet): Promise<Reading> {
     return this.link.nodes.ask({ path: `/api/wallets/${wallet}?limit=1` }, (a) => {
       const entry = a.objects('entries').find((e) => e.text('mint') === mint);
-      const session = a.objects('sessions').find((s) => s.text('key') === signer && s.text('mint') === mint);
+      const session = listedSessions(a).find((s) => s.text('key') === signer && s.text('mint') === mint);
       return { funds: entry?.amount(entry.has('confirmed') ? 'confirmed' : 'spendable'), session: session && readSession(session) };
     });
   }
 
   /** Reports whether a node says that a key has no session left. */
-  async isRevoked(key: Pick<Charge, 'from' | 'signer' | 'mint'>): Promise<boolean> {
+  async isRevoked(key: Omit<Charge, 'cost'>): Promise<boolean> {
     const charge = { ...key, cost: 0n };
     return key.signer !== key.from && this.shortage(charge, await this.readFor(charge), [])?.code === 'unknown_session';
   }
@@ -153,7 +162,7 @@ export class Funds {
     return review;
   }
 
-  private shortage({ from, signer, cost }: Charge, { funds, session }: Reading, open: readonly Hold[]): PaymentError | undefined {
+  private shortage({ from, signer, to, cost }: Charge, { funds, session }: Reading, open: readonly Hold[]): PaymentError | undefined {
     const sum = (holds: readonly Hold[]): bigint => holds.reduce((total, h) => total + h.charge.cost, 0n);
     if (funds === undefined) {
       return new PaymentError('no_entry', `${from} has no entry for this mint; deposit first`);
@@ -171,12 +180,15 @@ export class Funds {
       if (!this.actions.every((action) => session.actions.includes(action))) {
         return new PaymentError('action_not_allowed', `the session must allow ${this.actions.join(' and ')}`);
       }
+      if (session.standing?.payees.length && !session.standing.payees.includes(to)) {
+        return new PaymentError('action_not_allowed', `${to} is not among the payees of the key's budget`);
+      }
       if (session.expires <= this.link.settings.clock.now() / 1000 + this.link.window) {
         return new PaymentError('session_expired', 'the session ends within the window; open another one');
       }
       const rest = session.maxVolume - session.used - sum(open.filter((h) => h.charge.signer === signer));
       if (cost > rest) {
-        return new PaymentError('session_volume', `the payment takes ${cost} base units, and the session has ${rest} left`);
+        return exhausted(session, cost, rest > 0n ? rest : 0n);
       }
     }
 

@@ -2,7 +2,8 @@
 import { createHash } from 'node:crypto';
 
 import {
-  checkIntent, intentFromJson, intentTextBytes, isParadoxError, messageToSign, signatureBytes, signingKey, textId, verifyIntentSignature,
+  checkIntentAtAnyRate, intentFromJson, intentTextBytes, isParadoxError, messageToSign, signatureBytes, signingKey, textId,
+  verifyIntentSignature,
 } from '@phantom-paradox/core';
 import type { IntentId, Network, PayIntent, SignedIntent } from '@phantom-paradox/core';
 import type { PaymentPayload } from '@x402/core/types';
@@ -86,7 +87,7 @@ export function withoutLongEcho(header: string): string {
   return encodeHeader({ ...payment, resource, extensions });
 }
 
-/** Checks all of a payload that needs neither an offer nor a node. */
+/** Checks all of a payload that needs neither an offer nor a node, except the rate of its fee. */
 export function readPayment(network: Network, realm: string, payload: unknown, verify = verifyNatively): Payment {
   const { intent: json, secret, final } = Object(payload) as Record<string, unknown>;
   if (!isBytes(secret, 32)) {
@@ -96,7 +97,7 @@ export function readPayment(network: Network, realm: string, payload: unknown, v
   let intent: SignedIntent;
   try {
     intent = intentFromJson(network, JSON.stringify(json ?? null));
-    checkIntent(network, intent);
+    checkIntentAtAnyRate(network, intent);
   } catch (error) {
     const code = isParadoxError(error) && 'code' in error.context ? String(error.context.code) : 'invalid_payload';
     throw new PaymentError(code, `payload.intent: ${(error as Error).message.slice(0, 300)}`);

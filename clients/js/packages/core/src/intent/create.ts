@@ -5,7 +5,8 @@ import type {
   Action, AskIntent, BuyIntent, CancelIntent, Intent, IntentKind, IssueIntent, Key, Mint, Network, PayIntent, Period, RevokeIntent,
   SessionIntent,
 } from '../types.js';
-import { checkIntent, feeOf, findMint } from './check.js';
+import { checkIntent, findMint } from './check.js';
+import { feeOf } from './fee.js';
 import { malformed, maxInteger, standingFields } from './fields.js';
 import type { Fields } from './fields.js';
 import { sortPayees } from './standing.js';

@@ -1,7 +1,7 @@
 import { signatureBytes } from '../bytes.js';
 import { verifyIntentSignature } from '../signature.js';
 import type { Intent, IntentId, Key, Network, SignedIntent } from '../types.js';
-import { checkIntent } from './check.js';
+import { checkIntentAtAnyRate } from './check.js';
 import { refused } from './fields.js';
 import { messageToSign } from './form.js';
 import { intentTextBytes, textId } from './text.js';
@@ -12,11 +12,12 @@ export function signingKey(intent: Intent): Key {
 }
 
 /**
- * Checks everything about a signed intent that needs no state: form, network, amounts and fee, and the signature over the text.
+ * Checks everything about a signed intent that needs no state: form, network, amounts, and the signature over the text.
+ * It does not check the rate of the fee, since a receipt decides.
  * The result is the intent's id. Throws PARADOX_ERROR__INTENT__INVALID with the stable code.
  */
 export function verifyIntent(network: Network, signed: SignedIntent): IntentId {
-  checkIntent(network, signed);
+  checkIntentAtAnyRate(network, signed);
   const text = intentTextBytes(network, signed);
   const key = signingKey(signed);
   if (!verifyIntentSignature(key, messageToSign(key, text, signed.form), signatureBytes(signed.sig))) {
