@@ -7,7 +7,7 @@ import type { Settings } from './config.js';
 import { isHold } from './holds.js';
 import { randomReference } from './names.js';
 import type { Outbox, OutboxRecord } from './outbox.js';
-import { isSameWish } from './plan.js';
+import { isBuiltBy } from './plan.js';
 import type { WishPlan } from './plan.js';
 import { hasLapsed, inStage, isFailedOpening, isUnfinished } from './records.js';
 
@@ -24,7 +24,7 @@ export async function findRepeatedOpening(settings: Settings, plan: WishPlan): P
   const now = BigInt(Math.floor(clock.now() / 1000));
   const isEqual = (record: OutboxRecord): boolean => {
     const intent = parseIntentText(network, record.text);
-    return !hasLapsed(record, intent, now) && isSameWish(network, plan.build(intent.nonce, intent.created), intent);
+    return !hasLapsed(record, intent, now) && isBuiltBy(network, intent, plan.build);
   };
 
   return (await store.active()).find((r) => !r.named && (isFailedOpening(r) || isUnfinished(r)) && isEqual(r))?.reference;

@@ -306,10 +306,10 @@ test('a node that finds a fault which is not there lies', async () => {
 
 test('a node of another network is named and not used', async () => {
   const { make, client, nodes, notices } = setup();
-  nodes.one.network = () => json({ name: network.name, hash: network.hash, fee_bps: 0, mints: file.mints, max_age: file.maxAge });
+  nodes.one.network = () => json({ name: network.name, hash: network.hash, mints: file.mints, max_age: { ...file.maxAge, ask: 1 } });
   await client.pay(named(payment));
   assert.equal(nodes.one.intents.size, 0);
-  assert.ok(notices.some((n) => core.isParadoxError(n.error, core.PARADOX_ERROR__CLIENT__WRONG_NETWORK) && n.error.context.field === 'fee_bps'));
+  assert.ok(notices.some((n) => core.isParadoxError(n.error, core.PARADOX_ERROR__CLIENT__WRONG_NETWORK) && n.error.context.field === 'max_age'));
   await assert.rejects(make({ nodes: ['http://one.test'] }).pay(named(payment)), fails(core.PARADOX_ERROR__CLIENT__WRONG_NETWORK, (c) => assert.equal(c.node, 'http://one.test')));
 });
 

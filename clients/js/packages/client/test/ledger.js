@@ -8,7 +8,7 @@ const idOf = (intent) => intentId(network, intent);
 const slotOf = (intent) => `${intent.from} ${signingKey(intent)} ${intent.nonce}`;
 
 /** An honest node. It settles an intent at once, unless `rests` holds for it. */
-class Ledger extends FakeNode {
+export class Ledger extends FakeNode {
   holders = new Map();
   rests = (intent) => intent.kind === 'ask';
 
