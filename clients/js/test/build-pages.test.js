@@ -24,6 +24,7 @@ const followed = {
     assert.equal(said.match(/match 1 is paid/g)?.length, 2, said);
     assert.match(said, /match 2 is not paid: session_volume/, said);
     assert.match(said, /match 3 is not paid: unknown_session/, said);
+    assert.match(said, /the game may spend 5 TUSD a day[^]*match 4 is paid[^]*match 5 is not paid: over_budget[^]*match 5 is paid/, said);
   },
   'selling.md': (said) => {
     assert.match(said, /ticket-7 costs 3 TUSD/, said);
@@ -53,7 +54,7 @@ const followed = {
 };
 
 test('each page of docs/build is followed', () => {
-  assert.deepEqual(readdirSync(pages).sort(), [...Object.keys(followed), 'agents.md', 'game.md', 'servers.md', 'studio.md', 'x402.md'].sort());
+  assert.deepEqual(readdirSync(pages).sort(), [...Object.keys(followed), 'agents.md', 'game.md', 'servers.md', 'studio.md', 'subscriptions.md', 'x402.md'].sort());
 });
 
 test('a page names each file that the reader has to save', () => {
@@ -71,6 +72,19 @@ test('a page names each file that the reader has to save', () => {
 for (const [page, check] of Object.entries(followed)) {
   test(`docs/build/${page}`, bounded, async () => { await check(await follow(page)); });
 }
+
+test('docs/build/subscriptions.md, from an empty folder', bounded, async () => {
+  for (const { stop } of running.splice(0)) await stop();
+  const cwd = join(directory, 'subscriptions');
+  mkdirSync(cwd);
+  writeFileSync(join(cwd, 'package.json'), '{}'); // or npm installs into the directory above
+  const said = await follow('subscriptions.md', cwd);
+
+  const periods = new Set(said.match(/^paid until .*/gm)).size;
+  assert.match(said, /wallet#subscribe:.*\nwaiting\n[^]*\nended\n/, said);
+  assert.ok(periods >= 2, `got ${periods} paid periods, want a renewal:\n${said}`);
+  assert.match(said, new RegExp(`\\b${100 + 10 * periods} TUSD`), said);
+});
 
 test('docs/build/shop.md and x402.md on a network with a window', bounded, async () => {
   for (const { stop } of running.splice(0)) await stop(); // the shop's node has fixed ports

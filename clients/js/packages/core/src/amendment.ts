@@ -7,7 +7,7 @@ import type { Amendment } from './networkfile.js';
 import { RecordReader } from './record.js';
 import type { Mint } from './types.js';
 
-const numbers = ['version', ...amendedLimits] as const;
+const numbers = ['version', 'notice', ...amendedLimits] as const;
 
 /** Returns a mint as dag-cbor has it. */
 export function mintFields({ mint, symbol, decimals, token2022, accepts }: Mint): CborInput {
@@ -24,7 +24,7 @@ export function isLaterAmendment(value: CborValue | undefined): boolean {
   if (!(value instanceof Map)) {
     return false;
   }
-  const known: readonly string[] = ['mint', ...numbers];
+  const known: readonly string[] = ['mint', 'fee_bps', ...numbers];
   return [...value.keys()].some((key) => !known.includes(key)) || Number(value.get('version')) > newestVersion;
 }
 
@@ -37,12 +37,13 @@ export function decodeAmendment(value: CborValue): Amendment {
   const r = new RecordReader(value);
   const present = numbers.filter((name) => (value as Map<string, CborValue>).has(name));
   const mint = r.optional('mint');
-  if (mint === undefined && present.length === 0) {
+  const hasFee = (value as Map<string, CborValue>).has('fee_bps');
+  if (mint === undefined && !hasFee && present.length === 0) {
     throw new CborFault('the amendment changes nothing');
   }
 
   const raised = Object.fromEntries(present.map((name) => [name, Number(r.positive(name))]));
-  return { ...raised, ...(mint !== undefined && { mint: decodeMint(r.nested('mint', mint)) }) };
+  return { ...raised, ...(hasFee && { fee_bps: r.uint('fee_bps', 10_000) }), ...(mint !== undefined && { mint: decodeMint(r.nested('mint', mint)) }) };
 }
 
 function decodeMint(r: RecordReader): Mint {

@@ -19,7 +19,7 @@ const maxDays = 36_500;
 
 /** An outbox that any number of processes share. Pass it as the `store` of a client or an x402 payer. */
 export interface PostgresStore extends SharedStore {
-  /** Deletes what expired and was last written more than `days` ago, and counts it. A deleted reference pays again. */
+  /** Deletes what expired and was last written more than `days` ago, and counts it. A deleted reference pays again. It spares the payments of subscriptions. */
   prune(age: { readonly days: number }): Promise<number>;
 }
 
