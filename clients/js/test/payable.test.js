@@ -7,6 +7,7 @@ import { PARADOX_ERROR__CLIENT__CANNOT_PAY, PARADOX_ERROR__CLIENT__UNCERTAIN, cr
 
 import { until } from './game/stage.js';
 import { deadline, startNetwork } from './network.js';
+import { openWithoutCancel } from './openings.js';
 
 const mint = 'TUSD';
 let seed = 0;
@@ -149,15 +150,17 @@ for (const flags of [['--window', '1s', '--prompt-sessions'], []]) {
     });
 
     test('a charge that its key cannot cancel ends with the reason, and is paid once when it is covered', async () => {
-      const player = await newPlayer({ session: { key, maxVolume: '9', actions: ['pay'] } });
+      const [player, signer] = [await newPlayer(), newKey()];
+      await openWithoutCancel(client, player, { key: signer.address, mint, maxVolume: '9' });
+      const match = { ...stake(player, 'match 1'), signer };
       const slow = intercepted(async (send) => {
         await client.waitFor(await client.pay({ signer: player, to: studio.address, mint, amount: '4.5', reference: player.address }), 'settled');
         return send();
       });
-      await assert.rejects(slow.charge(stake(player, 'match 1')), /uncovered.*stays pending/);
+      await assert.rejects(slow.charge(match), /uncovered.*stays pending/);
       await client.waitFor(await give(player, '2'), 'settled');
       await until(async () => (await client.wallet(player.address)).pending.length === 0);
-      assert.deepEqual([(await slow.charge(stake(player, 'match 1'))).paid, await funds(player)], [true, 1_494_500n]);
+      assert.deepEqual([(await slow.charge(match)).paid, await funds(player)], [true, 1_494_500n]);
     });
 
     test('a charge that is reported as unpaid is not resumed', async () => {

@@ -27,6 +27,7 @@ import { Hono } from 'hono';
 import { stream } from 'hono/streaming';
 
 import { binary, deadline, launch, startNetwork } from './network.js';
+import { openWithoutCancel } from './openings.js';
 import { assertFails, assertPrivate, assertSame, onHead, routerOf, soldPaths, unsoldPaths } from './x402/handlers.js';
 
 const window = 2;
@@ -826,9 +827,9 @@ describe('the payer', () => {
   test('buys 20 of 30 with a session that has room for 20', async () => {
     const { url, runs } = await shop();
     const from = carol.signer.address;
-    for (const [key, actions] of [[stranger(3), ['cancel', 'pay']], [stranger(4), ['pay']]]) {
-      await client.waitFor((await client.openSession({ signer: carol.signer, key: key.address, mint: 'TUSD', maxVolume: 20_020n, actions })).id, 'settled');
-    }
+    const terms = { mint: 'TUSD', maxVolume: 20_020n };
+    await client.waitFor(await client.openSession({ signer: carol.signer, key: stranger(3), ...terms, actions: ['pay'] }), 'settled');
+    await openWithoutCancel(client, carol.signer, { key: stranger(4).address, ...terms });
     await assert.rejects(paying({ signer: stranger(4) }, { from }).fetch(url), /must allow pay and cancel/);
 
     const payer = paying({ signer: stranger(3) }, { from });
