@@ -6,7 +6,7 @@ import { createMemoryStore, parseSubscriptionLink, subscriptionBudget, subscript
 import { createSubscriptions } from '@phantom-paradox/client/subscriptions';
 import * as core from '@phantom-paradox/core';
 
-import { load } from '../../core/test/vectors.js';
+import { load, unhex } from '../../core/test/vectors.js';
 import { memoOf, nextPaidTime } from '../dist/subscriptions/payments.js';
 import { mint, network, signerOf } from './fake.js';
 import { fileAt, standingWorld } from './standing.js';
@@ -26,6 +26,7 @@ function setup() {
   const linkOf = (terms = plan) => parseSubscriptionLink(network, workers[0].create('customer 7', terms));
   return {
     ...world,
+    store,
     worker,
     linkOf,
     approve: (terms, signer = customer) => page.setBudget({ signer, ...subscriptionBudget(linkOf(terms)) }),
@@ -100,7 +101,8 @@ test('a page tells a subscription from another budget for one payee', async () =
 });
 
 test('each period is paid once, a missed one is lost, and a revoke ends it after the paid time', async () => {
-  const { approve, charge, revoke, moveTo, books, ledger } = setup();
+  const { approve, charge, revoke, moveTo, books, ledger, client, linkOf } = setup();
+  await client.setBudget({ signer: shop, ...subscriptionBudget(linkOf()), payees: 'anyone' });
   assert.equal(await charge(), 'waiting approval');
   await approve();
   await approve(plan, stranger);
@@ -213,6 +215,25 @@ test('a node that denies a settled payment and its spending cannot get the time 
   ledger.sessions[0].used = 0n;
   clock.time += 86_400_000;
   assert.deepEqual([await charge(), books()], ['waiting payment', ['10 01-01 02-01']]);
+});
+
+test('a payment that loses its nonce during a repeat gets no other, since a worker may have signed the next number', async () => {
+  const { approve, worker, charge, ledger, store, linkOf } = setup();
+  await approve();
+  ledger.outage = 'before';
+  await assert.rejects(worker().charge('customer 7', plan));
+
+  // The outbox would sign a wish anew that has yielded its nonce.
+  const [first, second] = [1, 2].map((number) => `subscription ${linkOf().key} ${number}`);
+  await store.set({ ...await store.get(first), yielded: true });
+  const key = core.createKeypairSigner(unhex(vectors.keys[0].seed));
+  const frame = { from: customer.address, signer: key.address, nonce: 1n, created: BigInt(ledger.now) };
+  const cancel = await core.signIntent(network, key, core.createCancelIntent(network, frame));
+  const submit = ledger.submit.bind(ledger);
+  Object.assign(ledger, { outage: undefined, submit: (list) => ledger.admit(cancel) && submit(list) });
+
+  assert.match(await charge(), /^paid/);
+  assert.deepEqual(ledger.settled('pay').map((intent) => core.intentId(network, intent)), [(await store.get(second))?.id]);
 });
 
 test('an outbox that lacks the payment of a period does not pay it, even if the limit allows that', async () => {
