@@ -1,4 +1,4 @@
-// Budgets and subscriptions on a real network. No test waits for a whole period: an opening is dated back, so that its first one ends soon.
+// Budgets, subscriptions and a raised fee on a real network. No test waits for a whole period: an opening is dated back, so that its first one ends soon.
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 
@@ -50,10 +50,10 @@ async function openLate(signer, terms, seconds) {
 }
 
 /** Returns a function that calls a tool for 0.001 TUSD with a key, and the number of the tool's runs. */
-function toolFor(owner, signer) {
+function toolFor(owner, signer, { network = net.file, at = seller } = {}) {
   const counts = { runs: 0 };
-  const tool = seller.tool({ name: 'ask', price: '0.001 TUSD' }, () => ({ content: [{ type: 'text', text: `${++counts.runs}` }] }));
-  const payer = createPayer({ ...config, signer, from: owner.address, store: createMemoryStore(), dollars: ['TUSD'] });
+  const tool = at.tool({ name: 'ask', price: '0.001 TUSD' }, () => ({ content: [{ type: 'text', text: `${++counts.runs}` }] }));
+  const payer = createPayer({ ...config, network, signer, from: owner.address, store: createMemoryStore(), dollars: ['TUSD'] });
   const paying = wrapFetchWithPayment(payer.fetch, new x402Client().register(payer.network, payer.scheme));
   const callTool = payer.tools('shop', { request: ({ params: { _meta } }) => tool({ _meta }) }, paying);
   return { counts, call: () => callTool({ name: 'ask' }) };
@@ -130,4 +130,31 @@ describe('budgets', { concurrency: true }, () => {
     assert.deepEqual([await charge(plan), (await client.sessions(signer.address))[0].used], [paid.slice(0, 1), 0n]);
     assert.equal(paid.length, 1);
   });
+});
+
+test('after a raise of the fee, both files pay, and the old one counts a payment at the new fee', bounded, async (t) => {
+  const signer = await fundedWallet('stranger');
+  const store = createMemoryStore();
+  const wish = { signer, to: till, mint: 'TUSD', amount: '1', reference: 'before' };
+  const first = await client.waitFor(await createParadoxClient({ ...config, store }).pay(wish), 'settled');
+
+  await net.paradox('testnet', 'amend', '--home', net.home, '--fee-bps', '30', '--yes');
+  let network;
+  await until(async () => {
+    network = await fetch(`${net.nodes[0]}/network.json`).then(async (answer) => core.parseNetworkFile(await answer.text())).catch(() => undefined);
+    return network?.feeBps === 30;
+  });
+
+  const updated = createParadoxClient({ ...config, network, store });
+  assert.equal((await updated.pay({ ...wish, amount: 1_000_000n })).id, first.id);
+  const { id } = await updated.pay({ ...wish, memo: 'order 7', reference: 'after' });
+  const found = await client.waitForPayment({ to: till, mint: 'TUSD', amount: '1', reference: 'order 7' });
+  assert.deepEqual([found.id, found.intent.fee, client.nodes()[0].banned], [id, 3000n, false]);
+
+  const updatedSeller = await createSeller({ ...config, network, payTo: till, store: createMemorySellerStore() });
+  t.after(() => updatedSeller.close());
+  const [oldPayer, newPayer] = [toolFor(signer, signer, { at: updatedSeller }), toolFor(signer, signer, { network })];
+  assert.ok(!(await oldPayer.call()).isError);
+  assert.match(await newPayer.call().then(JSON.stringify, String), /bad_fee.*network update/);
+  assert.deepEqual([oldPayer.counts.runs, newPayer.counts.runs], [1, 0]);
 });

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { PARADOX_ERROR__NETWORK__INVALID_FILE, networkOf, parseNetworkFile } from '@phantom-paradox/core';
+import { PARADOX_ERROR__NETWORK__INVALID_FILE, networkOf, parseNetworkFile, ratesOf } from '@phantom-paradox/core';
 import { blockCid, decodeBatchRoot, encodeBatchRoot } from '@phantom-paradox/core/ledger';
 
 import { load, unhex } from './vectors.js';
@@ -13,11 +13,13 @@ const vectors = load('docs/spec/vectors/amendments.json');
 const renamed = (value) => JSON.parse(JSON.stringify(value).replaceAll('token_2022', 'token2022'));
 
 test('each adoption keeps the hash and gives its rules', () => {
-  for (const { file: text, version, mints, params } of vectors.adoptions) {
+  for (const { file: text, version, mints, params, fee_bps: bps, earlier_rates: earlier = [] } of vectors.adoptions) {
     const file = parseNetworkFile(JSON.stringify(text));
     const network = networkOf(file);
     assert.deepEqual([network.hash, network.mints], [vectors.hash, renamed(mints)]);
     assert.deepEqual([file.version, file.mints, file.params], [version, renamed(mints), params]);
+    const rates = [...earlier, { bps }].map((rate) => ({ bps: BigInt(rate.bps), ...(rate.ends && { ends: BigInt(rate.ends) }) }));
+    assert.deepEqual([file.feeBps, network.feeBps, ratesOf(network)], [bps, BigInt(bps), rates]);
     assert.deepEqual(file.amendments, renamed(text.amendments));
   }
 });
