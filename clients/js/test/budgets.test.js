@@ -138,7 +138,7 @@ test('after a raise of the fee, both files pay, and the old one counts a payment
   const wish = { signer, to: till, mint: 'TUSD', amount: '1', reference: 'before' };
   const first = await client.waitFor(await createParadoxClient({ ...config, store }).pay(wish), 'settled');
 
-  await net.paradox('testnet', 'amend', '--home', net.home, '--fee-bps', '30', '--yes');
+  await net.paradox('testnet', 'amend', '--home', net.home, '--fee-bps', '30', '--notice', '168h');
   let network;
   await until(async () => {
     network = await fetch(`${net.nodes[0]}/network.json`).then(async (answer) => core.parseNetworkFile(await answer.text())).catch(() => undefined);
