@@ -44,6 +44,13 @@ type Owner struct {
 type Volume struct {
 	Mint       intent.Key
 	Gross, Net netting.Int128
+	// Owed is Gross with the fees and the tokens that were sold. It is zero in records of 0.11.0 and before.
+	Owed netting.Int128
+}
+
+// Netted returns what was owed and what moved, or false if the record does not say.
+func (v *Volume) Netted() (netting.Netted, bool) {
+	return netting.Netted{Owed: v.Owed, Moved: v.Net}, v.Owed.Sign() > 0
 }
 
 // An Outcome is what a batch does. Its lists are sorted like their leaves (docs/spec/batch.md).
@@ -53,6 +60,7 @@ type Outcome struct {
 	Owners   []Owner
 	Volumes  []Volume
 	Legs     int // transfers that the moves make
+	Payments int `cbor:",omitempty"` // Payments counts the pays and buys. It is zero in records of 0.11.0 and before.
 }
 
 // leaves returns the data of the outcome tree's leaves, in order: accepted ids, deltas, owners.

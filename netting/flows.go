@@ -2,7 +2,7 @@ package netting
 
 import (
 	"cmp"
-	"math/big"
+	"fmt"
 	"slices"
 	"strings"
 )
@@ -160,20 +160,14 @@ func (f *Flows) Net() Int128 {
 	return sum
 }
 
+// Netted returns what the flows owe, and what has to move.
+func (f *Flows) Netted() Netted { return Netted{Owed: f.Gross, Moved: f.Net()} }
+
 // Saving is 1 - net/gross with six decimals, rounded down; 0 of nothing.
 func (f *Flows) Saving() string {
 	const million = 1_000_000
-	if f.Gross == (Int128{}) {
-		return "0.000000"
-	}
-	saved := f.Gross.Sub(f.Net()).Big()
-	saved.Mul(saved, big.NewInt(million)).Quo(saved, f.Gross.Big())
-	digits := saved.Int64() + million // 1 in front keeps the zeros
-	text := FromUint64(uint64(digits)).String()
-	if digits >= 2*million {
-		return "1." + text[1:]
-	}
-	return "0." + text[1:]
+	parts := f.Netted().savedOf(million)
+	return fmt.Sprintf("%d.%06d", parts/million, parts%million)
 }
 
 // A Transfer is a payment that settles a part of two net positions.

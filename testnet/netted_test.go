@@ -2,12 +2,14 @@ package testnet
 
 import (
 	"bytes"
+	"encoding/json"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 	"unicode/utf8"
 
+	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 )
 
@@ -22,8 +24,8 @@ func TestRowsOfHeightsAreAligned(t *testing.T) {
 	if n := utf8.RuneCountInString(large); n > 80 {
 		t.Errorf("a row has %d columns, want at most 80", n)
 	}
-	if !strings.Contains(large, "█████████░ 90% saved") || strings.Contains(small, "saved") {
-		t.Errorf("got\n%s\n%s\nwant 90%% saved, and no claim where nothing was", large, small)
+	if !strings.Contains(large, "█████████░ 90% fewer") || strings.Contains(small, "fewer") {
+		t.Errorf("got\n%s\n%s\nwant 90%% fewer, and no claim where nothing was", large, small)
 	}
 }
 
@@ -41,13 +43,18 @@ func TestTheSumInWords(t *testing.T) {
 
 func TestTheSumOfTheMoney(t *testing.T) {
 	usd, gem := intent.Mint{Mint: intent.Key{1}, Symbol: "TUSD", Decimals: 6}, intent.Mint{Mint: intent.Key{2}, Symbol: "GEM"}
-	v := volumes{}
+	r := &rounds{volumes: volumes{}, say: t.Logf}
 	for range 2 {
-		v.add(map[string]string{usd.Mint.String(): "5000000"}, map[string]string{usd.Mint.String(): "250000"})
+		var round client.Round
+		answer := `{"outcome":{"netted":[{"mint":"` + usd.Mint.String() + `","owed":"5005000","moved":"255000"}]}}`
+		if err := json.Unmarshal([]byte(answer), &round); err != nil {
+			t.Fatal(err)
+		}
+		r.add(&round)
 	}
 
-	want := []string{"10 TUSD owed, 0.5 TUSD moved"}
-	if got := v.texts([]intent.Mint{usd, gem}); !slices.Equal(got, want) {
+	want := []string{"10.01 TUSD owed, 0.51 TUSD moved, 9.5 TUSD saved (94.9%)"}
+	if got := r.volumes.texts([]intent.Mint{usd, gem}); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

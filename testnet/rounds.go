@@ -94,7 +94,9 @@ func (r *rounds) add(round *client.Round) {
 	r.txs += len(round.Settlement.Transactions)
 	r.legs += round.Outcome.Legs
 	r.changes += round.Outcome.Changes
-	r.volumes.add(round.Outcome.Gross, round.Outcome.Net)
+	for _, m := range round.Outcome.Netted {
+		r.volumes[m.Mint] = r.volumes[m.Mint].Add(m.Netted)
+	}
 	r.batches = append(r.batches, round.Header.Batch)
 	took := ""
 	if t, ok := r.since[h]; ok {

@@ -3,6 +3,7 @@ package wire
 import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/lifecycle"
+	"github.com/phantom-paradox/paradox/netting"
 )
 
 // Rounds is a page of heights, newest first.
@@ -65,6 +66,9 @@ type Outcome struct {
 	Items    int               `json:"items"`
 	Gross    map[string]string `json:"gross"`
 	Net      map[string]string `json:"net"`
+
+	Payments int      `json:"payments,omitempty"`
+	Netted   []Netted `json:"netted,omitempty"`
 }
 
 // Settlement is the progress of a height on chain.
@@ -89,6 +93,7 @@ func (s *Settlement) Final() bool {
 // Proof is the Merkle proof that connects an accepted intent with a certified header.
 type Proof struct {
 	ID          intent.ID   `json:"id"`
+	Intent      IntentJSON  `json:"intent,omitempty"`
 	Height      uint64      `json:"height"`
 	Leaf        Hex         `json:"leaf"`
 	Index       uint64      `json:"index"`
@@ -137,7 +142,8 @@ type Activity struct {
 	Mints   []Saving        `json:"mints"`
 	Heights []ActivityPoint `json:"heights"`
 
-	Confirmed int64 `json:"confirmed_ms,omitempty"`
+	Confirmed int64    `json:"confirmed_ms,omitempty"`
+	Savings   *Savings `json:"savings,omitempty"`
 }
 
 // Saving compares the gross and net volume of a mint.
@@ -148,16 +154,26 @@ type Saving struct {
 	Net    Sum        `json:"net"`
 }
 
-// Unmoved returns how much of the money did not have to move.
-func (s Saving) Unmoved() Sum { return Sum(s.Gross.int128().Sub(s.Net.int128())) }
+// Savings are the sums over the heights whose savings a node has counted.
+type Savings struct {
+	Since   uint64   `json:"since"`
+	Heights uint64   `json:"heights"`
+	Mints   []Netted `json:"mints"`
+}
 
-// Share returns the same as a percentage, rounded down.
-func (s Saving) Share() int {
-	gross := s.Gross.int128().Float()
-	if gross == 0 {
-		return 0
-	}
-	return int(100 * max(0, 1-s.Net.int128().Float()/gross))
+// Netted is what netting did in one mint. Its amounts are base units.
+type Netted struct {
+	Mint    intent.Key `json:"mint"`
+	Owed    string     `json:"owed"`
+	Moved   string     `json:"moved"`
+	Saved   string     `json:"saved"`
+	Percent string     `json:"percent"`
+}
+
+// NewNetted returns the figures of a mint as the API has them.
+func NewNetted(mint intent.Key, n netting.Netted) Netted {
+	return Netted{Mint: mint, Owed: n.Owed.String(), Moved: n.Moved.String(), Saved: n.Saved().String(),
+		Percent: n.Percent()}
 }
 
 // ActivityPoint is a settled height as a point of a chart.
@@ -169,4 +185,5 @@ type ActivityPoint struct {
 	Net     map[string]string `json:"net"`
 	Decided int64             `json:"decided_ms,omitempty"`
 	Final   int64             `json:"final_ms,omitempty"`
+	Netted  []Netted          `json:"netted,omitempty"`
 }

@@ -42,8 +42,6 @@ func (n Sum) MarshalText() ([]byte, error) { return netting.Int128(n).Append(nil
 // String returns the sum in decimal.
 func (n Sum) String() string { return netting.Int128(n).String() }
 
-func (n Sum) int128() netting.Int128 { return netting.Int128(n) }
-
 // Zero reports whether the sum is 0.
 func (n Sum) Zero() bool { return n == Sum{} }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/lifecycle"
+	"github.com/phantom-paradox/paradox/netting"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/wire"
 )
@@ -329,8 +330,14 @@ type Round struct {
 		Legs     int `json:"legs"`    // transfers that the accepted intents make
 		Changes  int `json:"changes"` // balance changes that settle them
 
-		Gross map[string]string `json:"gross"` // by mint, in base units: what the accepted intents owe
+		Gross map[string]string `json:"gross"` // by mint, in base units: the intents' amounts, without fees
 		Net   map[string]string `json:"net"`   // by mint, in base units: what moves after netting
+
+		// Netted has for each mint what was owed and what moved, fees and sold tokens included.
+		Netted []struct {
+			Mint intent.Key `json:"mint"`
+			netting.Netted
+		} `json:"netted"`
 	} `json:"outcome"`
 	Settlement struct {
 		State        Stage    `json:"state"`

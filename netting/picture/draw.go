@@ -27,24 +27,14 @@ func (d *drawing) open() {
 }
 
 func (d *drawing) summary() string {
-	return fmt.Sprintf("%s owed, fees included, %s net, saving %s", d.amount(d.flows.Gross), d.amount(d.flows.Net()), d.saving())
+	n := d.netted
+
+	return fmt.Sprintf("%s owed, %s moved, %s saved (%s %%)",
+		d.amount(n.Owed), d.amount(n.Moved), d.amount(n.Saved()), n.Percent())
 }
 
 func (d *drawing) amount(v netting.Int128) string {
 	return strings.TrimSpace(Group(v, d.labels.Decimals) + " " + d.labels.Unit)
-}
-
-// saving is a percentage with one decimal that never rounds up to 100.
-func (d *drawing) saving() string {
-	gross := d.flows.Gross.Float()
-	if gross == 0 {
-		return "0 %"
-	}
-	if d.flows.Net() == (netting.Int128{}) {
-		return "100 %"
-	}
-	percent := math.Floor((1-d.flows.Net().Float()/gross)*1000) / 10
-	return fmt.Sprintf("%.1f %%", math.Max(percent, 0))
 }
 
 func (d *drawing) write(x, y float64, size float64, colour tone, anchor, weight, s string) {
@@ -67,14 +57,14 @@ func (d *drawing) headline() {
 	if d.labels.Narrow {
 		caption = d.at(118) // there is no room beside the number of payments
 	}
-	switch saving := d.saving(); {
+	switch {
 	case d.flows.Gross.Sign() == 0:
 		d.write(d.width-d.margin, caption, 15, faint(), "end", "400", "nothing was owed")
-	case saving == "0 %" || saving == "0.0 %":
+	case d.netted.Saved().Sign() == 0:
 		d.write(d.width-d.margin, caption, 15, faint(), "end", "400", "nothing cancels: all of it moves")
 	default:
-		d.write(d.width-d.margin, d.at(76), 46, saved(), "end", "700", saving)
-		d.write(d.width-d.margin, caption, 15, faint(), "end", "400", "of the money need not move")
+		d.write(d.width-d.margin, d.at(76), 46, saved(), "end", "700", d.netted.Percent()+" %")
+		d.write(d.width-d.margin, caption, 15, faint(), "end", "400", d.amount(d.netted.Saved())+" need not move")
 	}
 }
 
@@ -95,29 +85,29 @@ func (d *drawing) subtitle() string {
 // comparison is the saving as two bars of one scale.
 func (d *drawing) comparison() {
 	k := d.text
-	left, right, top, thick := d.margin+52*k, d.width-d.margin, d.at(126), 16*k
+	left, right, top, thick := d.margin+60*k, d.width-d.margin, d.at(126), 16*k
 	if d.labels.Narrow {
 		top = d.at(134)
 	}
 	gross, full := d.flows.Gross.Float(), right-left
 	net := 0.0
 	if gross > 0 {
-		net = full * d.flows.Net().Float() / gross
+		net = full * d.netted.Moved.Float() / gross
 	}
-	if d.flows.Net().Sign() > 0 {
+	if d.netted.Moved.Sign() > 0 {
 		net = math.Max(net, 1)
 	}
 
 	d.write(d.margin, top+13*k, 14, ink(), "start", "600", "owed")
 	d.printf(`<rect x="%g" y="%g" width="%.1f" height="%g" rx="3" %s/>`+"\n", left, top, full, thick, owed().fill())
 	d.write(right-8, top+12.5*k, 12.5, ink(), "end", "600", d.amount(d.flows.Gross))
-	d.write(d.margin, top+37*k, 14, saved(), "start", "600", "net")
+	d.write(d.margin, top+37*k, 14, saved(), "start", "600", "moved")
 	d.printf(`<rect x="%g" y="%g" width="%.1f" height="%g" rx="3" %s/>`+"\n", left, top+24*k, net, thick, saved().fill())
 	if net > full*0.6 {
-		d.write(left+net-8, top+36.5*k, 12.5, paper(), "end", "600", d.amount(d.flows.Net()))
+		d.write(left+net-8, top+36.5*k, 12.5, paper(), "end", "600", d.amount(d.netted.Moved))
 		return
 	}
-	d.write(left+net+8, top+36.5*k, 12.5, saved(), "start", "600", d.amount(d.flows.Net()))
+	d.write(left+net+8, top+36.5*k, 12.5, saved(), "start", "600", d.amount(d.netted.Moved))
 }
 
 // A side is one column of bars: where each node's bar begins, and how much of it ribbons have used.
@@ -155,12 +145,22 @@ func (d *drawing) gross() {
 		return
 	}
 	left, right := d.stack(outOf, d.grossHeight), d.stack(inOf, d.grossHeight)
+	marked := ""
 	for i := range d.nodes {
 		for j := range d.nodes {
-			if d.between[i][j] > 0 {
-				d.ribbon(i, j, d.between[i][j], &left, &right, d.grossLeft, d.grossRight)
+			if d.between[i][j] <= 0 {
+				continue
+			}
+
+			path := d.ribbon(i, j, d.between[i][j], &left, &right, d.grossLeft, d.grossRight)
+			if d.labels.Payer != "" && d.nodes[i].wallet == d.labels.Payer && d.nodes[j].wallet == d.labels.Payee {
+				marked = path
 			}
 		}
+	}
+	if marked != "" { // The outline comes last, so that no ribbon covers it.
+		d.printf(`<path data-marked="" d="%s" %s stroke-width="2.5"><title>the marked payment</title></path>`+"\n",
+			marked, ink().stroke())
 	}
 	d.column(&left, outOf, func(n *node) netting.Int128 { return n.grossOut }, d.grossLeft, true)
 	d.column(&right, inOf, func(n *node) netting.Int128 { return n.grossIn }, d.grossRight, false)
@@ -168,7 +168,7 @@ func (d *drawing) gross() {
 
 // net draws the net result: the wallets that pay in the end, and those that receive.
 func (d *drawing) net() {
-	middle, net := (d.netLeft+d.netRight)/2, d.flows.Net()
+	middle, net := (d.netLeft+d.netRight)/2, d.netted.Moved
 	d.printf(`<g transform="translate(0 %g)">`+"\n", d.netDrop)
 	defer d.printf("</g>\n")
 	d.panelTitle(d.netLeft-bar, d.netRight+bar, "What is left to pay", d.amount(net), saved())
@@ -251,8 +251,8 @@ func (d *drawing) label(n *node, x, y float64, anchor, amount string) {
 		x, y, 13*d.text, ink().fill(), anchor, escape(n.label), faint().fill(), 12*d.text, escape(amount))
 }
 
-// ribbon is one flow, in the payer's colour.
-func (d *drawing) ribbon(i, j int, amount float64, from, to *side, left, right float64) {
+// ribbon draws one flow in the payer's colour, and returns its path.
+func (d *drawing) ribbon(i, j int, amount float64, from, to *side, left, right float64) string {
 	h := amount * d.scale
 	y0, y1 := from.top[i]+from.used[i], to.top[j]+to.used[j]
 	from.used[i] += h
@@ -262,10 +262,12 @@ func (d *drawing) ribbon(i, j int, amount float64, from, to *side, left, right f
 		opacity = math.Max(0.5*h/0.4, 0.12) // thinner than a line can be: paler instead
 	}
 	bend := (right - left) * 0.45
-	d.printf(`<path d="M%g %.2fC%g %.2f %g %.2f %g %.2fv%.2fC%g %.2f %g %.2f %g %.2fz" fill="%s" fill-opacity="%.2f"><title>%s</title></path>`+"\n",
+	path := fmt.Sprintf("M%g %.2fC%g %.2f %g %.2f %g %.2fv%.2fC%g %.2f %g %.2f %g %.2fz",
 		left, y0, left+bend, y0, right-bend, y1, right, y1, drawn,
-		right-bend, y1+drawn, left+bend, y0+drawn, left, y0+drawn, d.nodes[i].colour, opacity,
-		escape(d.nodes[i].label+" to "+d.nodes[j].label))
+		right-bend, y1+drawn, left+bend, y0+drawn, left, y0+drawn)
+	d.printf(`<path d="%s" fill="%s" fill-opacity="%.2f"><title>%s</title></path>`+"\n",
+		path, d.nodes[i].colour, opacity, escape(d.nodes[i].label+" to "+d.nodes[j].label))
+	return path
 }
 
 func plural(n int, what string) string {

@@ -7,6 +7,7 @@ package picture
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/phantom-paradox/paradox/netting"
@@ -26,6 +27,12 @@ type Labels struct {
 	NoFees   bool                       // the flows are debts, without the fees for paying them
 	Narrow   bool                       // for a phone: the payments above what is left to pay
 	Embedded bool                       // part of an HTML page whose style sheet has the colours of dark mode
+
+	// Moved is what a settlement moved, if that is known. It can differ from the flows' net by the settlers' part of
+	// the fees.
+	Moved *netting.Int128
+	// Payer and Payee are the wallets of a payment to mark. Both are drawn by name, however small they are.
+	Payer, Payee string
 }
 
 // A layout is the page, in pixels.
@@ -108,7 +115,10 @@ func SVG(f *netting.Flows, l Labels) []byte {
 		l.Name = shorten
 	}
 
-	d := &drawing{layout: wide(), flows: f, labels: l}
+	d := &drawing{layout: wide(), flows: f, netted: f.Netted(), labels: l}
+	if l.Moved != nil {
+		d.netted.Moved = *l.Moved
+	}
 	if l.Narrow {
 		d.layout = narrow()
 	}
@@ -134,6 +144,7 @@ type drawing struct {
 	layout
 	b       strings.Builder
 	flows   *netting.Flows
+	netted  netting.Netted
 	labels  Labels
 	nodes   []node
 	between [][]float64 // amounts from node to node
@@ -144,6 +155,7 @@ type drawing struct {
 
 // A node is a named wallet, or all others.
 type node struct {
+	wallet        string // wallet is empty for the others.
 	label, colour string
 	link          string // address of the wallet's page; "" if there is none
 	wallets       int
@@ -157,15 +169,22 @@ type node struct {
 
 func (d *drawing) printf(format string, args ...any) { fmt.Fprintf(&d.b, format, args...) }
 
-// choose names the wallets with the largest turnover and sums up the others.
+// choose names the marked wallets and those with the largest turnover, and sums up the others.
 func (d *drawing) choose() {
 	positions := d.flows.Positions()
+	for _, marked := range []string{d.labels.Payee, d.labels.Payer} {
+		if at := slices.IndexFunc(positions, func(p netting.Position) bool { return p.Wallet == marked }); at > 0 {
+			slices.Reverse(positions[:at]) // Two reversals move it to the front.
+			slices.Reverse(positions[:at+1])
+		}
+	}
+
 	named := len(positions)
 	if named > MaxNamed {
 		named = MaxNamed - 1
 	}
 	for i, p := range positions[:named] {
-		n := node{label: d.labels.Name(p.Wallet), colour: palette()[i]}
+		n := node{wallet: p.Wallet, label: d.labels.Name(p.Wallet), colour: palette()[i]}
 		if p.Wallet == d.flows.FeeAccount {
 			n.label = "fee account"
 		}

@@ -178,3 +178,20 @@ func TestNothingSavedIsNotPraised(t *testing.T) {
 		}
 	}
 }
+
+func TestASmallPaymentIsMarkedAmongMany(t *testing.T) {
+	f := netting.NewFlows("USDC", true)
+	for i := range 500 {
+		f.Add(fmt.Sprint("w", i), fmt.Sprint("w", (i+1)%500), 1_000_000)
+	}
+
+	f.Add("Alice", "Bob", 1)
+
+	for labels, want := range map[*Labels]int{{}: 0, {Payer: "Alice", Payee: "Bob"}: 1} {
+		svg := string(SVG(f, *labels))
+		if named, marked := strings.Count(svg, "Alice to Bob"), strings.Count(svg, "data-marked"); named != want ||
+			marked != want {
+			t.Errorf("payer %q: got %d named and %d marked ribbons, want %d", labels.Payer, named, marked, want)
+		}
+	}
+}

@@ -213,6 +213,7 @@ schemas:
     intents: The number of settled intents.
     legs: &legs The number of transfers that the intents make.
     mints: The volume before and after netting, by mint.
+    savings: What was owed, moved and saved in total. It is omitted until the node has counted a height.
     since: The first height that is counted.
   ActivityPoint:
     decided_ms: How long the height's intents waited at this node for the decision, in milliseconds. It is the average of a sample without asks, or 0 if none of the sample was here before the decision.
@@ -221,6 +222,7 @@ schemas:
     height: The settled height.
     intents: The number of intents that the height accepted.
     net: &net The volume after netting, with fees, in base units by mint.
+    netted: &netted What was owed, moved and saved, by mint. It is omitted if the height has no payment, or if the node's record of it lacks these figures.
     time: *time
   Absence:
     answers: Whether its node answers, although it does not vote.
@@ -394,7 +396,7 @@ schemas:
     amount: The event's amount, the limit that `delegate` sets, or what the intent's payee receives, in base units. A request of 18446744073709551615 asks for everything, and precedes the closing of the entry.
     balance: The wallet's balance of the mint after the intent's height, whose intents all take effect at once, in base units. For an event, the balance at the opening of the height that counted it.
     confirmed: Whether a quorum has confirmed the pending intent. Its status has the proof.
-    counterparty: The wallet that pays or is paid. For `delegate`, the key that may act.
+    counterparty: The wallet that pays or is paid. For `delegate`, the key that may act. For a `session` in the history of its key, the wallet that has opened it.
     direction: "`out` if the wallet pays or withdraws; `in` if it is paid, deposits or is issued an item; `none` if nothing of the wallet's moves."
     due: The first height that can count a final event which no settled height has counted. That height begins when the network has an intent to settle, and its intents can spend a deposit.
     entry: The number of the event's entry.
@@ -586,6 +588,12 @@ schemas:
     signer: "The key that the nonces are for: the wallet or one of its session keys."
     taken: One digit per nonce from `next` on, 1 if it is used or pending and otherwise 0. Later nonces are free.
     wallet: The wallet's key.
+  Netted:
+    mint: The mint's key.
+    moved: The sum of the balances' increases, in base units.
+    owed: The sum of all payments, prices, fees and sold tokens, in base units.
+    percent: '`saved` in percent of `owed`, as a text for people: rounded down to one decimal, or `<0.1`.'
+    saved: "`owed` less `moved`, in base units. It is never negative."
   OpenAsk:
     id: The ask's id, which a buyer names in `ask`.
     intent: The signed ask.
@@ -597,6 +605,8 @@ schemas:
     items: The number of items that change hands.
     legs: *legs
     net: *net
+    netted: *netted
+    payments: The number of accepted pays and buys. It is omitted when `netted` is.
   Parameters:
     bundle_age_ms: How long a leader holds a bundle of intents before it proposes them, in milliseconds.
     cut_margin_slots: The age in slots below which a leader leaves vault events to a later proposal.
@@ -699,6 +709,7 @@ schemas:
     height: The height that accepted the intent.
     id: The intent's id, which is the CID of its signed text.
     index: The position of the leaf in the tree, counted from 0.
+    intent: The signed intent, which shows who paid whom how much. Only `GET /api/rounds/{height}/proof/{id}` adds it, if the node has it.
     leaf: The leaf's data in hex, which is the byte 01 and the digest of the intent's id.
     outcome_root: The root to which the path leads. It must equal that of the header.
     path: The audit path (RFC 6962, SHA-256).
@@ -747,6 +758,10 @@ schemas:
     mint: The mint's key.
     net: The volume after netting, with fees, in base units.
     symbol: The mint's symbol.
+  Savings:
+    heights: The number of heights that are counted. Those that the node has skipped with a snapshot are not.
+    mints: The sums by mint. They never shrink.
+    since: The first height that is counted.
   Session:
     actions: The kinds of intent that the key can sign.
     bids_after: When an earlier session of the key ended, in unix seconds. Only bids that were signed later count.

@@ -385,7 +385,9 @@ func sampleCertificate() wire.Certificate {
 func sampleRound() *wire.Round {
 	return &wire.Round{Header: sampleHeader(), Certificate: sampleCertificate(),
 		Outcome: wire.Outcome{Accepted: 17, Legs: 20, Changes: 5, Items: 1,
-			Gross: map[string]string{testMint.String(): "170"}, Net: map[string]string{testMint.String(): "40"}},
+			Gross: map[string]string{testMint.String(): "170"}, Net: map[string]string{testMint.String(): "40"},
+			Payments: 2, Netted: []wire.Netted{
+				wire.NewNetted(testMint, netting.Netted{Owed: netting.FromUint64(171), Moved: netting.FromUint64(40)})}},
 		Settlement: wire.Settlement{State: "settled", Transactions: []string{"5sig"}, Slot: 99, Chunks: 2, Applied: 2,
 			Milliseconds: 900}, Decided: testTime + 3}
 }

@@ -1,72 +1,116 @@
 package pages
 
 import (
+	"fmt"
 	"math/big"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
-// A saving compares what was owed in a mint with what had to move. Its amounts are rounded.
+// A saving has the figures of a mint in its own unit.
 type saving struct {
-	Mint          intent.Key
-	Symbol        string
-	Owed, Unmoved string
-	Share         int64 // Share is Unmoved in percent of Owed, rounded down.
+	Mint                        intent.Key
+	Symbol                      string
+	Owed, Moved, Saved, Percent string
 }
 
-// NettedIn returns the savings of one height.
-func (l *leaf) NettedIn(o wire.Outcome) []saving {
-	var out []saving
-	for _, m := range l.network.Mints {
-		if s, ok := savingOf(m, o.Gross[m.Mint.String()], o.Net[m.Mint.String()]); ok {
-			out = append(out, s)
-		}
+// savings formats figures with a function that takes base units and a mint's decimals.
+func (l *leaf) savings(list []wire.Netted, format func(string, uint8) string) []saving {
+	out := make([]saving, len(list))
+
+	for i, n := range list {
+		m := l.mint(n.Mint)
+		out[i] = saving{Mint: n.Mint, Symbol: m.Symbol, Owed: format(n.Owed, m.Decimals),
+			Moved: format(n.Moved, m.Decimals), Saved: format(n.Saved, m.Decimals), Percent: n.Percent}
 	}
+
 	return out
 }
 
-// NettedSince returns the savings of all heights that the node has counted.
-func (l *leaf) NettedSince(a *wire.Activity) []saving {
-	var out []saving
-	for _, m := range a.Mints {
-		if s, ok := savingOf(l.mint(m.Mint), m.Gross.String(), m.Net.String()); ok {
-			out = append(out, s)
-		}
+// NettedIn returns the exact figures of one height.
+func (l *leaf) NettedIn(o wire.Outcome) []saving { return l.savings(o.Netted, inUnits) }
+
+// Totals returns the rounded figures of all heights that the node has counted.
+func (l *leaf) Totals() []saving {
+	if l.Activity == nil || l.Activity.Savings == nil {
+		return nil
 	}
-	return out
+
+	return l.savings(l.Activity.Savings.Mints, rounded)
 }
 
 // IsNothing reports whether all that was owed had to move.
-func (s saving) IsNothing() bool { return s.Unmoved == "0" }
+func (s saving) IsNothing() bool { return s.Saved == "0" }
 
 // HasSaved reports whether netting has saved anything in the heights that the node has counted.
-func (l *leaf) HasSaved(a *wire.Activity) bool {
-	return a != nil && slices.ContainsFunc(l.NettedSince(a), func(s saving) bool { return !s.IsNothing() })
+func (l *leaf) HasSaved() bool {
+	return slices.ContainsFunc(l.Totals(), func(s saving) bool { return !s.IsNothing() })
 }
 
-// savingOf takes volumes in base units, and returns false if nothing was owed. The net includes the
-// fees, so it exceeds the gross where nothing nets.
-func savingOf(m intent.Mint, grossText, netText string) (saving, bool) {
-	gross, hasGross := new(big.Int).SetString(grossText, 10)
-	net, hasNet := new(big.Int).SetString(netText, 10)
-	if !hasGross || !hasNet || gross.Sign() <= 0 {
-		return saving{}, false
+// CountsAllHeights reports whether the totals leave out no height of the network.
+func (l *leaf) CountsAllHeights() bool {
+	a := l.Activity
+
+	return a == nil || a.Height == 0 || (a.Savings != nil && a.Savings.Heights == a.Height)
+}
+
+// Trend returns the points of a line in a box of 240 by 40: the percentage saved of a mint in the last heights.
+func (l *leaf) Trend(mint intent.Key) string {
+	var points []string
+
+	for i, height := range l.Activity.Heights {
+		for _, n := range height.Netted {
+			if percent, err := strconv.ParseFloat(strings.TrimPrefix(n.Percent, "<"), 64); err == nil && n.Mint == mint {
+				points = append(points, fmt.Sprintf("%d,%.1f", 240*i/max(1, len(l.Activity.Heights)-1), 38-0.36*percent))
+			}
+		}
 	}
 
-	unmoved := new(big.Int)
-	if gross.Cmp(net) > 0 {
-		unmoved.Sub(gross, net)
+	return strings.Join(points, " ")
+}
+
+// A speed is a time that a visitor gets even when nothing nets, and what it measures.
+type speed struct{ Time, What string }
+
+// Speed returns how soon a payment is confirmed or else decided, or nil if the node has not seen one.
+func (l *leaf) Speed() *speed {
+	if l.Activity == nil {
+		return nil
 	}
-	share := new(big.Int).Mul(unmoved, big.NewInt(100))
-	share.Quo(share, gross)
-	return saving{m.Mint, m.Symbol, rounded(gross, m.Decimals), rounded(unmoved, m.Decimals), share.Int64()}, true
+
+	if ms := l.Activity.Confirmed; ms > 0 {
+		return &speed{Time: duration(ms), What: "to confirm a payment (median)"}
+	}
+
+	for _, p := range slices.Backward(l.Activity.Heights) {
+		if p.Decided > 0 {
+			return &speed{Time: duration(p.Decided), What: fmt.Sprint("for the committee to decide height ", p.Height)}
+		}
+	}
+
+	return nil
+}
+
+func duration(ms int64) string {
+	if ms < 950 {
+		return fmt.Sprint(ms, " ms")
+	}
+
+	return seconds(ms)
 }
 
 // rounded formats base units for a glance: millions and above by name, whole units from 1,000 on, two
 // decimals from 1 on, and two significant digits below that, so that no amount reads as zero.
-func rounded(n *big.Int, decimals uint8) string {
+func rounded(text string, decimals uint8) string {
+	n, ok := new(big.Int).SetString(text, 10)
+	if !ok {
+		return text
+	}
+
 	digits, name := len(n.String()), ""
 	if groups := min((digits-int(decimals)-1)/3, 4); groups >= 2 {
 		decimals += uint8(3 * groups)

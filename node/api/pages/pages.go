@@ -5,8 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"html/template"
-	"maps"
 	"math/big"
 	"net/http"
 	"slices"
@@ -71,6 +69,7 @@ type leaf struct {
 	Previous  uint64 // height; 0: none
 	Following uint64 // height; 0: none yet
 	Flows     []flow
+	Marked    *listed // Marked is the intent that the address of a height's page names.
 	Intents   []listed
 	Wallet    *wire.Wallet
 	SignsFor  []intent.Key // SignsFor has the wallets that have opened a session for an address without an entry.
@@ -88,21 +87,6 @@ type leaf struct {
 	Why       string
 	Steps     []step
 	Reference *reference.Reference
-}
-
-// flow is a round's volume in a mint, with its drawing for wide and for narrow screens.
-type flow struct {
-	Symbol, Net  string
-	Wide, Narrow template.HTML
-}
-
-// listed is an intent in a list.
-type listed struct {
-	ID   intent.ID
-	Kind string
-	From intent.Key
-	To   *intent.Key
-	What string
 }
 
 // field is one line of an intent; Link is the page of its value, or empty.
@@ -281,98 +265,10 @@ func (s *Site) writePage(w http.ResponseWriter, r *http.Request, status int, nam
 	_, _ = w.Write(rebase(b.Bytes(), Root(r))) // the client has gone if this fails
 }
 
-func (s *Site) roundPage(ctx context.Context, r *http.Request, l *leaf) error {
-	height, err := param.Height(r.PathValue("height"))
-	if err != nil {
-		return err
-	}
-	if l.Round, err = s.Source.Round(ctx, height); err != nil {
-		return err
-	}
-
-	l.Title, l.Raw = fmt.Sprintf("Height %d", height), fmt.Sprintf("/api/rounds/%d", height)
-	l.Again = !l.Round.Settlement.Final()
-	l.Live = l.Again
-	l.Time = s.timeOf(ctx, height, l.Round.Header.Time)
-
-	l.Flows = s.flows(ctx, l, height)
-	l.Previous = height - 1
-	if status, err := s.Source.Status(ctx); err == nil && status.Height > height {
-		l.Following = height + 1
-	}
-
-	batch, err := s.Source.Batch(ctx, l.Round.Header.Batch, wire.Page{Limit: pageIntents, After: cursor(r)})
-	if err != nil {
-		return nil //nolint:nilerr // a node from a snapshot has the round and not its batch; the page says so
-	}
-
-	l.Next = batch.Next
-	for _, i := range batch.Intents {
-		l.Intents = append(l.Intents, l.list(i))
-	}
-
-	return nil
-}
-
-// flows returns what a round moves of each mint, with its drawings where this node has the batch.
-func (s *Site) flows(ctx context.Context, l *leaf, height uint64) []flow {
-	var out []flow
-	for _, text := range slices.Sorted(maps.Keys(l.Round.Outcome.Gross)) {
-		key, err := intent.ParseKey(text)
-		if err != nil {
-			continue
-		}
-
-		f := flow{Symbol: l.mint(key).Symbol, Net: l.Amount(key, l.Round.Outcome.Net[text])}
-		for _, p := range []struct {
-			to     *template.HTML
-			narrow bool
-		}{{&f.Wide, false}, {&f.Narrow, true}} {
-			svg, err := s.Source.Picture(ctx, height, key, wire.PictureStyle{Narrow: p.narrow, Embedded: true})
-			if err != nil {
-				continue // a node from a snapshot has the round and not its batch
-			}
-			*p.to = template.HTML(svg) //nolint:gosec // the drawing escapes the names that it shows
-		}
-
-		out = append(out, f)
-	}
-
-	return out
-}
-
 // cursor is the position from which a list continues.
 func cursor(r *http.Request) string {
 	after := r.URL.Query().Get("after")
 	return after[:min(len(after), param.MaxCursor)]
-}
-
-// list makes a line of an intent.
-func (l *leaf) list(i wire.BatchIntent) listed {
-	out := listed{ID: i.ID}
-	var f struct {
-		Kind         string
-		From         intent.Key
-		To, Mint     *intent.Key
-		Amount, Item string
-	}
-
-	if json.Unmarshal(i.Intent, &f) != nil {
-		return out
-	}
-
-	out.Kind, out.From, out.To = f.Kind, f.From, f.To
-	switch {
-	case f.Mint != nil && f.Amount != "":
-		out.What = l.Amount(f.Mint, f.Amount) + " " + l.mint(*f.Mint).Symbol
-	case f.Item != "":
-		_, name, found := strings.Cut(f.Item, "/")
-		if out.What = f.Item; found {
-			out.What = name
-		}
-	}
-
-	return out
 }
 
 func (s *Site) statementPage(ctx context.Context, r *http.Request, l *leaf) error {

@@ -15,7 +15,6 @@ import (
 	"log/slog"
 	"net/http"
 	"path"
-	"strconv"
 	"strings"
 	"time"
 
@@ -168,11 +167,12 @@ const pageTime = 3 * time.Second
 func when(seconds int64) string { return time.Unix(seconds, 0).UTC().Format("2006-01-02 15:04:05 UTC") }
 
 // countOf returns a number with its noun, in the plural unless n is 1.
-func countOf(n uint64, singular string) string {
-	if n == 1 {
+func countOf(n any, singular string) string {
+	digits := fmt.Sprint(n)
+	if digits == "1" {
 		return "1 " + singular
 	}
-	return inUnits(strconv.FormatUint(n, 10), 0) + " " + singular + "s"
+	return inUnits(digits, 0) + " " + singular + "s"
 }
 
 // short shows the ends of a long name.

@@ -1,5 +1,6 @@
 // The parts of the pages Status and Heights that a script draws from the event stream. page.js follows the rest of
 // Status. Everything that the network says becomes a text node, never markup.
+import { savedText, several, units } from "./figures.js";
 import { newestPayments, showJoin } from "./front.js";
 import { NotLive, answerTimeout, follow } from "./live.js";
 import { showNetting } from "./netting.js";
@@ -65,12 +66,10 @@ import { shareStream } from "./stream.js";
 
   // netted shows, for each mint of a height, how much of what was owed did not have to move.
   function netted(o) {
-    const owed = [...mints.values()].filter((m) => number(o.gross?.[m.mint]) > 0n);
-    if (!owed.length) return ["no money"];
-    return owed.map((m) => {
-      const gross = number(o.gross[m.mint]), part = share(gross, number(o.net[m.mint]));
-      const bar = draw("svg", { class: "bar", viewBox: "0 0 100 7", preserveAspectRatio: "none", "aria-hidden": "true" }, draw("rect", { width: part, height: 7 }));
-      return make("div", "netting", make("span", "", part + " % of " + rounded(gross, m.decimals) + " " + m.symbol), bar);
+    if (!o.netted) return [Object.keys(o.gross ?? {}).length ? "not recorded" : "no money"];
+    return o.netted.map((n) => {
+      const bar = draw("svg", { class: "bar", viewBox: "0 0 100 7", preserveAspectRatio: "none", "aria-hidden": "true" }, draw("rect", { width: Number(n.percent) || 0, height: 7 }));
+      return make("div", "netting", make("span", "", savedText(n, mints.get(n.mint))), bar);
     });
   }
 
@@ -109,7 +108,7 @@ import { shareStream } from "./stream.js";
 
   function paymentRow({ id, intent, time }) {
     const mint = mints.get(intent.mint);
-    const link = make("a", "", units(number(intent.amount), mint?.decimals || 0) + " " + (mint?.symbol ?? ""));
+    const link = make("a", "", units(intent.amount, mint?.decimals) + " " + (mint?.symbol ?? ""));
     link.href = "intent/" + encodeURIComponent(id);
     const parties = make("span", "mono", walletLink(intent.from), " → ", walletLink(intent.to));
     const when = make("span", "soft", ago(time));
@@ -124,7 +123,7 @@ import { shareStream } from "./stream.js";
     await new Promise((resume) => setTimeout(resume, Math.max(0, listing + 2000 - Date.now())));
     listing = Date.now();
     const newest = [...rounds.values()].sort((a, b) => b.header.height - a.header.height);
-    showNetting(newest, [...mints.keys()]);
+    showNetting(newest, mints);
     const payments = await newestPayments(newest, ask);
     list(at("payments"), payments.length ? payments.map(paymentRow) : [make("li", "empty", "The last heights have no payment.")]);
   });
@@ -145,26 +144,6 @@ import { shareStream } from "./stream.js";
     showRounds(e.height);
     soon();
   }
-
-  // units writes base units as a decimal number of whole units, with narrow spaces between thousands.
-  const units = (text, decimals) => {
-    const digits = String(text).padStart(decimals + 1, "0");
-    const whole = digits.slice(0, digits.length - decimals).replace(/\B(?=(\d{3})+$)/g, "\u202f");
-    const part = digits.slice(digits.length - decimals).replace(/0+$/, "");
-    return part && decimals ? whole + "." + part : whole;
-  };
-  // rounded is units for a glance. It follows the function of that name in node/api/pages/netted.go.
-  const rounded = (n, decimals) => {
-    const digits = String(n).length;
-    const groups = Math.min(Math.floor((digits - decimals - 1) / 3), 4);
-    const name = [" million", " billion", " trillion"][groups - 2] ?? "";
-    if (name) decimals += 3 * groups;
-    const step = 10n ** BigInt(digits - decimals > 3 ? decimals : Math.max(0, Math.min(decimals, digits) - 2));
-    return units(((n + step / 2n) / step) * step, decimals) + name;
-  };
-  const several = (n, noun) => units(n, 0) + " " + noun + (Number(n) === 1 ? "" : "s");
-  const number = (text) => (/^\d+$/.test(text) ? BigInt(text) : 0n);
-  const share = (gross, net) => (gross > 0n ? Math.max(0, Math.floor(Number(((gross - net) * 1000n) / gross) / 10)) : 0);
 
   // line draws a series as a small chart; what is not known leaves a gap in time, not a zero.
   function line(values, says) {
@@ -197,34 +176,8 @@ import { shareStream } from "./stream.js";
     return keyed("rate", make("div", "tile", make("h3", "", title), mean, line(rates.series, title), more));
   }
 
-  function savingRow(m, heights) {
-    const gross = number(m.gross), net = number(m.net), decimals = mints.get(m.mint)?.decimals || 0;
-    if (gross <= net) return figureRow(m.mint, rounded(gross, decimals), m.symbol + " paid, and all of it had to move");
-
-    const over = heights.map((p) => (p.gross[m.mint] ? share(number(p.gross[m.mint]), number(p.net[m.mint])) : null));
-    const text = "of " + rounded(gross, decimals) + " " + m.symbol + " owed: " + rounded(gross - net, decimals) + " never moved";
-    return figureRow(m.mint, (share(gross, net) || "<1") + " %", text, line(over, "share of " + plain(m.symbol) + " that did not move, over the last heights"));
-  }
-
-  const figureRow = (key, figure, text, ...more) => keyed(key, make("li", "", make("b", "big", figure), make("span", "", text), ...more));
-
-  // speedRows has what a visitor gets even when nothing nets.
-  function speedRows(a) {
-    if (a.confirmed_ms) return [figureRow("speed", seconds(a.confirmed_ms), "to confirm a payment (median)")];
-    const last = a.heights.findLast((p) => p.decided_ms);
-    return last ? [figureRow("speed", seconds(last.decided_ms), "for the committee to decide height " + last.height)] : [];
-  }
-
   function showActivity(a) {
-    if (!Array.isArray(a.mints) || !Array.isArray(a.heights)) return;
-    const moved = a.mints.filter((m) => number(m.gross) > 0n);
-    const hasSaved = moved.some((m) => number(m.gross) > number(m.net));
-    const rows = [...(hasSaved ? [] : speedRows(a)), ...moved.map((m) => savingRow(m, a.heights))];
-    if (rows.length) list(at("savings"), rows);
-    say("saved-title", hasSaved ? "Money that did not have to move" : "Payments so far");
-    at("saved-why").hidden = hasSaved;
-    if (a.legs) say("saved-more", "This counts " + several(a.intents, "intent") + " since height " + a.since + ".");
-
+    if (!Array.isArray(a.heights)) return;
     const time = (field) => a.heights.map((p) => p[field] || null);
     const final = a.heights.map((p) => (p.decided_ms && p.final_ms ? p.decided_ms + p.final_ms : null));
     // Without a window, the decision of a height is what confirms its payments.
@@ -255,7 +208,8 @@ import { shareStream } from "./stream.js";
   let listed = -1; // what opened was when the list was last asked for
   const update = follow(async () => {
     showStatus(await ask("/api/status"));
-    if (!streaming() || listed !== opened) {
+    const hasNewMint = [...rounds.values()].some((r) => r.outcome.netted?.some((n) => !mints.has(n.mint)));
+    if (!streaming() || listed !== opened || hasNewMint) {
       const [mine, stream] = [++asked, opened];
       const [network, newest] = await Promise.all([ask("/api/network"), ask("/api/rounds?limit=" + shown)]);
       for (const m of network.members || []) names.set(m.key, m.name);

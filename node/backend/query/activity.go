@@ -38,6 +38,13 @@ func (rd *Reader) Activity(ctx context.Context) (*wire.Activity, error) {
 			wire.Saving{Mint: v.Mint, Symbol: m.Symbol, Gross: wire.Sum(v.Gross), Net: wire.Sum(v.Net)})
 	}
 
+	if s := t.Savings; s.Heights > 0 {
+		out.Savings = &wire.Savings{Since: s.Since, Heights: s.Heights, Mints: []wire.Netted{}}
+		for _, m := range s.Mints {
+			out.Savings.Mints = append(out.Savings.Mints, wire.NewNetted(m.Mint, m.Netted))
+		}
+	}
+
 	c := &rd.activity
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -70,7 +77,7 @@ func (rd *Reader) activityPoint(ctx context.Context, height uint64) (wire.Activi
 		return wire.ActivityPoint{}, err
 	}
 	p := wire.ActivityPoint{Height: height, Time: r.Header.Time, Intents: r.Outcome.Accepted, Gross: r.Outcome.Gross,
-		Net: r.Outcome.Net, Final: r.Settlement.Milliseconds}
+		Net: r.Outcome.Net, Final: r.Settlement.Milliseconds, Netted: r.Outcome.Netted}
 	k, err := rd.round(height)
 	if err != nil {
 		return p, err

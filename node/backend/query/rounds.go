@@ -191,10 +191,13 @@ func (rd *Reader) roundView(h *ledger.Header, rec *records.Round) *wire.Round {
 	o := &rec.Outcome
 	out := &wire.Round{Header: headerView(h), Certificate: view.Certificate(&rec.Certificate), Decided: rec.Decided / 1000,
 		Outcome: wire.Outcome{Accepted: len(o.Accepted), Legs: o.Legs, Changes: len(o.Deltas), Items: len(o.Owners),
-			Gross: map[string]string{}, Net: map[string]string{}},
+			Gross: map[string]string{}, Net: map[string]string{}, Payments: o.Payments},
 		Settlement: rd.settlementView(h, rec)}
 	for _, v := range o.Volumes {
 		out.Outcome.Gross[v.Mint.String()], out.Outcome.Net[v.Mint.String()] = v.Gross.String(), v.Net.String()
+		if netted, ok := v.Netted(); ok {
+			out.Outcome.Netted = append(out.Outcome.Netted, wire.NewNetted(v.Mint, netted))
+		}
 	}
 	return out
 }
@@ -237,13 +240,26 @@ func headerView(h *ledger.Header) wire.Header {
 		SettlementHead: wire.Digest(h.SettlementHead), Members: view.Members(h.Members), Digest: wire.Digest(h.Digest())}
 }
 
-// Proof returns the Merkle proof that a height accepted an intent.
-func (rd *Reader) Proof(_ context.Context, height uint64, id intent.ID) (*wire.Proof, error) {
+// Proof returns the Merkle proof that a height accepted an intent, with the intent if this node can read it.
+func (rd *Reader) Proof(ctx context.Context, height uint64, id intent.ID) (*wire.Proof, error) {
 	k, err := rd.round(height)
 	if err != nil {
 		return nil, err
 	}
-	return rd.proofOf(k, id)
+	proof, err := rd.proofOf(k, id)
+	if err != nil {
+		return nil, err
+	}
+
+	var signed *intent.Signed
+	if e, ok := rd.Pool.Get(id); ok { // An intent is recorded before it leaves the pool.
+		signed = e.Signed
+	} else if signed = rd.recorded().find(ctx, id); signed == nil {
+		return proof, nil
+	}
+
+	proof.Intent, err = signed.JSON(rd.Net)
+	return proof, err
 }
 
 func (rd *Reader) proofOf(k *kept, id intent.ID) (*wire.Proof, error) {
