@@ -61,7 +61,7 @@ type jsonConfirmation struct {
 	Height      uint64          `json:"height"`
 	Slice       uint32          `json:"slice"`
 	Time        int64           `json:"time"`
-	Index       uint64          `json:"index"`
+	Index       *uint64         `json:"index"`
 	Size        uint64          `json:"size"`
 	Path        []string        `json:"path"`
 	SliceBody   string          `json:"slice_body"`
@@ -82,7 +82,7 @@ func (c *Confirmation) MarshalJSON() ([]byte, error) {
 
 	return json.Marshal(jsonConfirmation{
 		ID: c.ID, Height: s.Height, Slice: s.Slice, Time: s.Time,
-		Index: c.Proof.Index, Size: c.Proof.Size, Path: pathToJSON(c.Proof.Path),
+		Index: &c.Proof.Index, Size: c.Proof.Size, Path: pathToJSON(c.Proof.Path),
 		SliceBody: hex.EncodeToString(c.Certificate.Body), Certificate: c.Certificate.toJSON(), Epochs: epochs,
 	})
 }
@@ -91,13 +91,13 @@ func (c *Confirmation) MarshalJSON() ([]byte, error) {
 // members of an epoch differ from the signed bodies.
 func (c *Confirmation) UnmarshalJSON(b []byte) error {
 	var in jsonConfirmation
-	err := json.Unmarshal(b, &in)
+	err := unmarshalProof(b, &in)
 	if err != nil {
-		return fmt.Errorf("%w: %w", ErrEncoding, err)
+		return err
 	}
 
-	*c = Confirmation{ID: in.ID, Proof: Proof{Leaf: AcceptedLeaf(in.ID), Index: in.Index, Size: in.Size}}
-	if c.Proof.Path, err = pathFromJSON(in.Path); err != nil {
+	*c = Confirmation{ID: in.ID}
+	if c.Proof, err = proofFromJSON(AcceptedLeaf(in.ID), in.Index, in.Size, in.Path); err != nil {
 		return err
 	}
 	if c.Certificate, err = in.Certificate.certificate("slice_body", in.SliceBody); err != nil {

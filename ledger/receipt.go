@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"encoding/hex"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"fmt"
 	"strconv"
 
@@ -81,7 +83,7 @@ type jsonReceipt struct {
 	ID          intent.ID       `json:"id"`
 	Height      uint64          `json:"height"`
 	Leaf        string          `json:"leaf"`
-	Index       uint64          `json:"index"`
+	Index       *uint64         `json:"index"`
 	Size        uint64          `json:"size"`
 	Path        []string        `json:"path"`
 	OutcomeRoot string          `json:"outcome_root"`
@@ -92,7 +94,7 @@ type jsonReceipt struct {
 }
 
 type jsonCertificate struct {
-	View       uint32          `json:"view"`
+	View       *uint32         `json:"view"`
 	Signatures []jsonSignature `json:"signatures"`
 }
 
@@ -102,13 +104,13 @@ type jsonSignature struct {
 }
 
 type jsonEpoch struct {
-	Members     []network.Member `json:"members"` // a copy for readers; the header body is authoritative
-	HeaderBody  string           `json:"header_body"`
-	Certificate jsonCertificate  `json:"certificate"`
+	Members     any             `json:"members"` // a copy for readers; the header body is authoritative
+	HeaderBody  string          `json:"header_body"`
+	Certificate jsonCertificate `json:"certificate"`
 }
 
 func (c *Certificate) toJSON() jsonCertificate {
-	out := jsonCertificate{View: c.View, Signatures: []jsonSignature{}}
+	out := jsonCertificate{View: &c.View, Signatures: []jsonSignature{}}
 	for _, s := range c.Signatures {
 		out.Signatures = append(out.Signatures, jsonSignature(s))
 	}
@@ -116,7 +118,12 @@ func (c *Certificate) toJSON() jsonCertificate {
 }
 
 func (j *jsonCertificate) certificate(field, body string) (Certificate, error) {
-	c := Certificate{View: j.View}
+	var c Certificate
+	if j.View != nil {
+		c.View = *j.View
+	} else if body != "" { // Without a body it is no proof at all, which its check reports.
+		return c, fmt.Errorf("%w: the certificate of %s has no view", ErrEncoding, field)
+	}
 	for _, s := range j.Signatures {
 		c.Signatures = append(c.Signatures, MemberSignature(s))
 	}
@@ -143,7 +150,7 @@ func (r *Receipt) MarshalJSON() ([]byte, error) {
 	}
 
 	return json.Marshal(jsonReceipt{
-		ID: r.ID, Height: h.Height, Leaf: hex.EncodeToString(r.Proof.Leaf), Index: r.Proof.Index, Size: r.Proof.Size,
+		ID: r.ID, Height: h.Height, Leaf: hex.EncodeToString(r.Proof.Leaf), Index: &r.Proof.Index, Size: r.Proof.Size,
 		Path: pathToJSON(r.Proof.Path), OutcomeRoot: h.OutcomeRoot.Hex(), Header: header,
 		HeaderBody: hex.EncodeToString(r.Certificate.Body), Certificate: r.Certificate.toJSON(), Epochs: epochs,
 	})
@@ -153,16 +160,16 @@ func (r *Receipt) MarshalJSON() ([]byte, error) {
 // contains (height, header, outcome root, members) differs from that body.
 func (r *Receipt) UnmarshalJSON(b []byte) error {
 	var in jsonReceipt
-	if err := json.Unmarshal(b, &in); err != nil {
-		return fmt.Errorf("%w: %w", ErrEncoding, err)
+	if err := unmarshalProof(b, &in); err != nil {
+		return err
 	}
 	leaf, err := hex.DecodeString(in.Leaf)
 	if err != nil {
 		return fmt.Errorf("%w: leaf: %w", ErrEncoding, err)
 	}
 
-	*r = Receipt{ID: in.ID, Proof: Proof{Leaf: leaf, Index: in.Index, Size: in.Size}}
-	if r.Proof.Path, err = pathFromJSON(in.Path); err != nil {
+	*r = Receipt{ID: in.ID}
+	if r.Proof, err = proofFromJSON(leaf, in.Index, in.Size, in.Path); err != nil {
 		return err
 	}
 	if r.Certificate, err = in.Certificate.certificate("header_body", in.HeaderBody); err != nil {
@@ -183,15 +190,37 @@ func pathToJSON(path []intent.Hash) []string {
 	return out
 }
 
-func pathFromJSON(in []string) (path []intent.Hash, err error) {
-	for _, text := range in {
+// unmarshalProof reads JSON as verifiers in other languages do: the case of a name counts, and no name occurs twice.
+func unmarshalProof(b []byte, v any) error {
+	err := jsonv2.Unmarshal(b, v,
+		json.DefaultOptionsV1(), jsonv2.MatchCaseInsensitiveNames(false), jsontext.AllowDuplicateNames(false))
+	if err != nil {
+		return fmt.Errorf("%w: %w", ErrEncoding, err)
+	}
+
+	return nil
+}
+
+// maxProofSize is the largest number that JavaScript reads exactly.
+const maxProofSize = 1<<53 - 1
+
+func proofFromJSON(leaf []byte, index *uint64, size uint64, path []string) (Proof, error) {
+	switch {
+	case size == 0: // It is no proof at all, which its check reports.
+		return Proof{Leaf: leaf}, nil
+	case index == nil || path == nil || size > maxProofSize:
+		return Proof{}, fmt.Errorf("%w: a proof needs an index, a path, and a size below 2^53", ErrEncoding)
+	}
+
+	p := Proof{Leaf: leaf, Index: *index, Size: size}
+	for _, text := range path {
 		h, err := intent.ParseHex(text)
 		if err != nil {
-			return nil, fmt.Errorf("%w: path: %w", ErrEncoding, err)
+			return Proof{}, fmt.Errorf("%w: path: %w", ErrEncoding, err)
 		}
-		path = append(path, h)
+		p.Path = append(p.Path, h)
 	}
-	return path, nil
+	return p, nil
 }
 
 func (e Epochs) toJSON() (out []jsonEpoch, err error) {

@@ -1,7 +1,6 @@
 package proof
 
 import (
-	"encoding/json"
 	"fmt"
 	"time"
 
@@ -10,51 +9,18 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 )
 
-// confirmationIn returns the confirmation that a file is or has, or nil. A receipt beside it proves
-// more, and is checked in its place.
-func confirmationIn(data []byte) (confirmation, signed json.RawMessage) {
-	fields := fieldsOf(data)
-
-	switch {
-	case fields["accepted"] != nil:
-		return nil, nil
-	case fields["slice_body"] != nil:
-		return data, fields["intent"]
-	}
-
-	return fields["confirmed"], fields["intent"]
-}
-
-// verifyConfirmation checks the confirmation of a file, and the intent beside it if there is one.
-func verifyConfirmation(f *network.File, file, confirmation, signed json.RawMessage) (*Report, error) {
-	var c ledger.Confirmation
-	if err := decode("confirmation", confirmation, &c); err != nil {
-		return nil, err
-	}
-	s, err := c.Verify(f)
-	if err != nil {
-		return nil, invalid("confirmation", err)
-	}
+// confirmed adds what a verified confirmation proves.
+func (p *Report) confirmed(f *network.File, c *ledger.Confirmation, s *ledger.Slice) error {
 	members, _, err := c.Epochs.Members(f)
 	if err != nil {
-		return nil, invalid("confirmation", err)
+		return invalid("confirmation", err)
 	}
 
-	p := &Report{ID: &c.ID, Network: s.Network, Height: s.Height, Slice: s.Slice, Until: s.Until(f)}
+	p.Network, p.Height, p.Slice, p.Until = s.Network, s.Height, s.Slice, s.Until(f)
 	p.Epoch, p.epochs, p.slice = s.Epoch, c.Epochs, s
 	p.signedBy(&c.Certificate, members)
 	p.prove("the committee confirmed this intent in slice %d of height %d", s.Slice, s.Height)
-
-	var proved any = &c
-	if len(confirmation) < len(file) {
-		proved = map[string]any{"id": c.ID, "confirmed": &c}
-	}
-
-	if err := p.compareFile(file, proved); err != nil {
-		return nil, err
-	}
-
-	return p, p.addIntent(f.Intents(), signed)
+	return nil
 }
 
 // CheckAhead refuses a confirmation whose time is too far ahead of now.

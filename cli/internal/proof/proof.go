@@ -16,7 +16,9 @@ import (
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/clients/go/receipts"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/jsoncopy"
 	"github.com/phantom-paradox/paradox/internal/plural"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -79,89 +81,53 @@ func Verify(f *network.File, data []byte) (*Report, error) {
 	if !isJSON(data) {
 		return verifyCAR(f, data)
 	}
-	data, err := strictJSON(data)
+
+	proven, err := receipts.VerifyAtAnyTime(f, data)
+	if e, ok := errors.AsType[*receipts.InvalidError](err); ok {
+		return nil, invalid(e.What, e.Cause)
+	}
 	if err != nil {
-		return nil, usererr.Input.Errorf("it is not a receipt: %w", err)
-	}
-
-	if confirmation, signed := confirmationIn(data); confirmation != nil {
-		return verifyConfirmation(f, data, confirmation, signed)
-	}
-
-	return verifyReceipt(f, data)
-}
-
-// verifyReceipt checks a file that is a receipt, or an intent's status with one.
-func verifyReceipt(f *network.File, file []byte) (*Report, error) {
-	data := file
-
-	fields := fieldsOf(file)
-
-	accepted := fieldsOf(fields["accepted"])
-	if accepted != nil {
-		if data = accepted["proof"]; len(data) == 0 {
-			return nil, usererr.Input.Errorf("it names a height and has no proof; " +
-				"`paradox receipt verify ID` asks a node for it")
-		}
-	}
-
-	var r ledger.Receipt
-	if err := decode("receipt", data, &r); err != nil {
-		return nil, err
-	}
-	if len(r.Certificate.Body) == 0 {
-		return nil, usererr.Input.Errorf("it is not a receipt: it has no header; " +
-			"paradox intent show ID --json prints one once the intent is accepted")
-	}
-	if _, err := r.Verify(f); err != nil {
-		return nil, invalid("receipt", err)
-	}
-
-	report := &Report{ID: &r.ID, receipt: data}
-	if err := report.decided(f, &ledger.Decision{Certificate: r.Certificate, Epochs: r.Epochs}); err != nil {
-		return nil, err
-	}
-	report.prove("the committee accepted this intent in height %d", report.Height)
-
-	var proved any = &r
-	if accepted != nil {
-		proved = map[string]any{"id": r.ID, "accepted": map[string]any{
-			"height": report.Height, "view": r.Certificate.View, "time": report.Time, "batch": report.Batch, "proof": &r,
-		}}
-	}
-
-	if err := report.compareFile(file, proved); err != nil {
 		return nil, err
 	}
 
-	return report, report.addIntent(f.Intents(), fields["intent"])
-}
+	p := &Report{ID: &proven.ID, Uncovered: proven.Uncovered, Signed: proven.Intent}
+	if proven.Receipt != nil {
+		err = p.accepted(f, proven.Receipt)
+	} else {
+		err = p.confirmed(f, proven.Confirmation, proven.Slice)
+	}
+	if err != nil {
+		return nil, err
+	}
 
-// addIntent adds what the intent says, if the file has it. A receipt alone contains only the hash of it.
-func (p *Report) addIntent(n *intent.Network, raw json.RawMessage) error {
-	if len(raw) == 0 {
+	if p.Signed == nil {
 		p.LeaveOpen("what the intent says: a receipt has only its hash; `paradox intent show` prints its text")
-		return nil
+		return p, nil
 	}
-	if err := (&client.IntentStatus{ID: *p.ID, Intent: raw}).CheckReadableBy(n); err != nil {
+
+	p.prove("the intent is signed by its wallet, or by a key that the wallet let sign")
+	p.Intent, err = p.Signed.Text(f.Intents())
+	return p, err
+}
+
+// accepted adds what a verified receipt proves.
+func (p *Report) accepted(f *network.File, r *ledger.Receipt) (err error) {
+	if err := p.decided(f, &ledger.Decision{Certificate: r.Certificate, Epochs: r.Epochs}); err != nil {
 		return err
 	}
 
-	s, err := intent.ParseJSON(raw, n)
-	if err == nil {
-		err = client.VerifySignature(n, s)
-	}
-	if err != nil {
-		return fmt.Errorf("%w: the intent beside the receipt: %w", usererr.Check, err)
-	}
-	if id, err := s.ID(n); err != nil || id != *p.ID {
-		return fmt.Errorf("%w: the intent beside the receipt is another one: %s", usererr.Check, id)
+	p.prove("the committee accepted this intent in height %d", p.Height)
+	p.receipt, err = json.Marshal(r)
+	return err
+}
+
+// Limits returns all that a reader must not take as proved: the uncovered fields, and then NotProved.
+func (p *Report) Limits() []string {
+	if len(p.Uncovered) == 0 {
+		return p.NotProved
 	}
 
-	p.Signed = s
-	p.Intent, err = s.Text(n)
-	p.prove("the intent is signed by its wallet, or by a key that the wallet let sign")
-	return err
+	return append([]string{jsoncopy.Phrase(p.Uncovered) + ", which this check does not cover"}, p.NotProved...)
 }
 
 func verifyCAR(f *network.File, data []byte) (*Report, error) {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/phantom-paradox/paradox/clients/go/receipts"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -50,12 +51,12 @@ func TestAReceiptIsReadAsPeopleSaveIt(t *testing.T) {
 func TestAnOversizedOrBrokenReceiptIsRefused(t *testing.T) {
 	f, _ := savedReceipt(t)
 	for text, want := range map[string]string{
-		`{"epochs":[` + strings.Repeat("{},", maxReceiptValues) + "{}]}": "too many values",
-		`{"header":` + strings.Repeat("[", 100_000):                      "nested too deep",
-		"{" + strings.Repeat(" ", maxReceiptBytes) + "}":                 "the limit is 16 MiB",
-		"$ paradox intent show ID --json\n{}":                            "line 1, column 1: this line is a shell prompt",
-		"{\n\"id\": 1,\n}":                                               "line 2, column 8",
-		`{"certificate":{"view":"x"}}`:                                   "certificate.view: this JSON string does not fit",
+		`{"epochs":[` + strings.Repeat("{},", 200_000) + "{}]}": "too many values",
+		`{"header":` + strings.Repeat("[", 100_000):             "nested too deep",
+		"{" + strings.Repeat(" ", receipts.MaxBytes) + "}":      "the limit is 16 MiB",
+		"$ paradox intent show ID --json\n{}":                   "line 1, column 1: this line is a shell prompt",
+		"{\n\"id\": 1,\n}":                                      "line 2, column 8",
+		`{"certificate":{"view":"x"}}`:                          "certificate.view: this JSON string does not fit",
 	} {
 		data, err := Read(strings.NewReader(text))
 		if err == nil {
@@ -70,7 +71,7 @@ func TestAnOversizedOrBrokenReceiptIsRefused(t *testing.T) {
 
 func TestOnlyABatchMayBeLargerThanAReceipt(t *testing.T) {
 	for head, fits := range map[string]bool{"\x3a\xa2": true, "{ ": false} {
-		text := head + strings.Repeat(" ", maxReceiptBytes)
+		text := head + strings.Repeat(" ", receipts.MaxBytes)
 		for _, r := range []io.Reader{strings.NewReader(text), io.MultiReader(strings.NewReader(text))} {
 			if data, err := Read(r); (err == nil && string(data) == text) != fits {
 				t.Errorf("%q: got %d bytes, %v, want it read: %t", head, len(data), err, fits)

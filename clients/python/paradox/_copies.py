@@ -24,5 +24,5 @@ def _differing(path: str, given: object, signed: object) -> Iterator[str]:
     elif isinstance(signed, list) and isinstance(given, list | tuple) and len(given) == len(signed):
         for k, value in enumerate(signed):
             yield from _differing(f"{path}[{k}]", given[k], value)
-    elif isinstance(given, bool) or given != signed:  # True equals 1, and is not a number.
+    elif isinstance(given, bool | float) or given != signed:  # True and 1.0 equal 1, and are not what was signed.
         yield path

@@ -9,7 +9,7 @@ from . import encoding as enc
 from ._copies import check_copies
 from .errors import EncodingError, ProofError
 from .network import NetworkFile
-from .receipt import Committee, _check_commits, _check_least, _epochs, _little, merkle_path
+from .receipt import Committee, _changes_in, _check_commits, _check_least, _epochs, _little, _path_in, merkle_path
 
 _MAX_BODY = 8 << 10
 # The seconds by which a verifier's clock may be behind the members'.
@@ -58,8 +58,8 @@ def _verify_confirmation(
         raise ProofError("the network has no window, so it confirms nothing")
 
     try:
-        members, epoch = _epochs(file, confirmation.get("epochs") or [], known)
-        _check_least(file, confirmation.get("epochs") or [], least)
+        members, epoch = _epochs(file, _changes_in(confirmation), known)
+        _check_least(file, _changes_in(confirmation), least)
         body = enc.unhex(confirmation["slice_body"])
         f = _parse_slice(body)
         if enc.base58(f["network"]) != file.hash or f["epoch"] != epoch:
@@ -71,8 +71,7 @@ def _verify_confirmation(
         _check_commits(members, confirmation["certificate"], f["view"], lambda view: vote + _little(view, 4) + digest)
 
         leaf = b"\x01" + enc.cid_digest(enc.RAW, confirmation["id"])
-        path = [enc.unhex(p, 32) for p in confirmation["path"]]
-        if merkle_path(leaf, confirmation["index"], confirmation["size"], path) != f["root"]:
+        if merkle_path(leaf, confirmation["index"], confirmation["size"], _path_in(confirmation)) != f["root"]:
             raise ProofError("the path does not lead to the slice")
         check_copies(confirmation, {name: f[name] for name in ("height", "slice", "time")})
     except (KeyError, TypeError, AttributeError) as error:

@@ -103,7 +103,7 @@ def verify_certificate(network: str, members: tuple[Member, ...], body: bytes, c
 def _check_commits(members: tuple[Member, ...], certificate: dict[str, Any], proposed: int, commit: Callable[[int], bytes]) -> None:
     """Checks that a quorum has signed the commit of the certificate's view, for a body that was first proposed in the view `proposed`."""
     view = certificate["view"]
-    if not isinstance(view, int) or not proposed <= view < 2**32:
+    if type(view) is not int or not proposed <= view < 2**32:
         raise ProofError(f"committed at view {view}, first proposed at {proposed}")
 
     vote, places, weight, last = commit(view), {m.key: k for k, m in enumerate(members)}, 0, -1
@@ -127,21 +127,34 @@ def verify_receipt(file: NetworkFile, receipt: dict[str, Any], *, least: Committ
 
 def _verify_receipt(file: NetworkFile, receipt: dict[str, Any], least: Committee | None, known: Sequence[dict[str, Any]]) -> Header:
     try:
-        members, epoch = _epochs(file, receipt.get("epochs") or [], known)
-        _check_least(file, receipt.get("epochs") or [], least)
+        members, epoch = _epochs(file, _changes_in(receipt), known)
+        _check_least(file, _changes_in(receipt), least)
         header = verify_certificate(file.hash, members, enc.unhex(receipt["header_body"]), receipt["certificate"])
         if header.epoch != epoch:
             raise ProofError(f"the header is of epoch {header.epoch}, and the receipt leads to {epoch}")
         leaf = enc.unhex(receipt["leaf"])
         if leaf != b"\x01" + enc.cid_digest(enc.RAW, receipt["id"]):
             raise ProofError("the leaf is not that of the intent")
-        if merkle_path(leaf, receipt["index"], receipt["size"], [enc.unhex(p, 32) for p in receipt["path"]]) != header.outcome_root:
+        if merkle_path(leaf, receipt["index"], receipt["size"], _path_in(receipt)) != header.outcome_root:
             raise ProofError("the path does not lead to the header")
         copies = _readable(header)
         check_copies(receipt, {"height": header.height, "outcome_root": copies["outcome_root"], "header": copies})
     except (KeyError, TypeError, AttributeError) as error:
         raise ProofError(f"the receipt has another form: {error!r}") from error
     return header
+
+
+def _changes_in(proof: dict[str, Any]) -> list[dict[str, Any]]:
+    epochs = proof.get("epochs")
+    if not isinstance(epochs, list | tuple | None):
+        raise ProofError("epochs must be a list")
+    return list(epochs or ())
+
+
+def _path_in(proof: dict[str, Any]) -> list[bytes]:
+    if not isinstance(proof["path"], list | tuple):
+        raise ProofError("path must be a list")
+    return [enc.unhex(p, 32) for p in proof["path"]]
 
 
 def _readable(header: Header) -> dict[str, Any]:
@@ -164,7 +177,7 @@ def _parse_change(body: str) -> Header:
 
 
 def _is_same(change: dict[str, Any], known: dict[str, Any]) -> bool:
-    return change == known and isinstance(change["certificate"]["view"], int)  # 0.0 equals 0, and is not a view
+    return change == known and type(change["certificate"]["view"]) is int  # 0.0 and False equal 0, and are no view
 
 
 def _epochs(file: NetworkFile, epochs: list[dict[str, Any]], known: Sequence[dict[str, Any]] = ()) -> tuple[tuple[Member, ...], int]:
@@ -197,7 +210,7 @@ def _check_least(file: NetworkFile, epochs: list[dict[str, Any]], least: Committ
 
 def merkle_path(leaf: bytes, index: int, size: int, path: list[bytes]) -> bytes:
     """Returns the root to which a path of RFC 6962 leads."""
-    if not 0 <= index < size:
+    if type(index) is not int or type(size) is not int or not 0 <= index < size < 2**53:
         raise ProofError(f"leaf {index} of {size}")
     node, last, rest = hashlib.sha256(b"\0" + leaf).digest(), size - 1, list(path)
     while last > 0:

@@ -19,7 +19,7 @@ function trust(text, origin) {
 
 // run works in slices, so that a large or hostile file never stops the page.
 async function run(data, signal) {
-  const steps = proofSteps(network, data);
+  const steps = proofSteps(network, data, { now: BigInt(Math.floor(Date.now() / 1000)) });
   for (let until = performance.now() + slice; ;) {
     const { done, value } = steps.next();
     if (done) return value;
@@ -41,7 +41,11 @@ function explain(error) {
   let cause = error;
   while (cause.cause) cause = cause.cause;
 
-  const textOf = (/** @type {any} */ e) => `${e.context?.detail ?? e.message}`.replace(/ \(Paradox error \d+\)$/, "");
+  // The detail of a field's fault continues a sentence that begins with the field.
+  const textOf = (/** @type {any} */ e) => {
+    const text = `${e.context?.detail ?? e.message}`.replace(/ \(Paradox error \d+\)$/, "");
+    return e.context?.field ? `the field “${e.context.field}” ${text}` : text;
+  };
   const [what, ...rest] = textOf(error).split(": ");
   const why = cause === error ? rest.join(": ") : textOf(cause);
   const problem = what.endsWith("beside the receipt") ? `${what} does not hold` : what;
@@ -60,22 +64,48 @@ function list(title, id, lines) {
   return make("section", "", make("h2", "", title), items);
 }
 
+/**
+ * Returns a section with those of some terms that have a value.
+ * @param {string} title
+ * @param {any[][]} facts
+ */
+function table(title, facts) {
+  const rows = facts.filter(([, value]) => value !== undefined).flatMap(([term, value]) => [make("dt", "", term), make("dd", "", value)]);
+  return make("section", "", make("h2", "", title), make("dl", "", ...rows));
+}
+
+/**
+ * Returns a section that says who paid whom how much, or none for an intent that pays nothing.
+ * @param {string | undefined} text is what the wallet signed.
+ */
+function payment(text = "") {
+  const lines = Object.fromEntries(text.split("\n").map((line) => line.split(/: (.*)/)));
+  if (!["pay", "buy"].includes(lines.kind)) return [];
+
+  const inUnits = (/** @type {string | undefined} */ line) => line?.replace(/^\d+ \((.*)\)$/, "$1");
+  const section = table("The payment", [
+    ["Payer", lines.from], ["Payee", lines.to ?? `the seller of the offer ${lines.ask}`], ["Amount", inUnits(lines.amount)],
+    ["Fee", inUnits(lines.fee)], ["Memo", lines.memo], ["Session key", lines.signer],
+  ]);
+  return [Object.assign(section, { id: "payment" })];
+}
+
 function showReport(name, report) {
   const { signers } = report;
   const link = (/** @type {string} */ page, /** @type {unknown} */ key) =>
     report.network === own ? Object.assign(make("a", "", `${key}`), { href: `${page}/${key}` }) : `${key}`;
   const dated = report.time === undefined ? "" : `, dated ${when(report.time)}`;
   const height = make("span", "", link("round", report.height), dated);
-  const facts = [["Intent", report.id && link("intent", report.id)], ["Batch", report.batch], ["Height", height]];
+  const facts = [["Intent", report.id && link("intent", report.id)], ["Batch", report.batch || undefined], ["Height", height]];
   if (signers.length > 0) facts.push(["Signed by", `${signers.map((m) => m.name).join(", ")}: weight ${report.weight} of ${report.totalWeight}`]);
-  const rows = facts.filter(([, value]) => value !== undefined).flatMap(([term, value]) => [make("dt", "", term), make("dd", "", value)]);
-  const found = make("section", "", make("h2", "", "What the file has"), make("dl", "", ...rows));
+  if (report.until !== undefined) facts.push(["Counts until", when(report.until)]);
+  const found = table("What the file has", facts);
   if (report.intent !== undefined) found.append(make("pre", "mono", report.intent));
 
-  const [mood, verdict] = signers.length > 0 ? ["healthy", "The committee accepted it"] : ["degraded", "It has no certificate of the committee, so it proves only that its intents are signed"];
+  const [mood, verdict] = signers.length > 0 ? ["healthy", `The committee ${report.slice ? "confirmed" : "accepted"} it`] : ["degraded", "It has no certificate of the committee, so it proves only that its intents are signed"];
   const extra = report.uncovered ? `. The verdict does not cover ${report.notProved[0].split(", which")[0]}.` : "";
   const lists = [list("Proved", "proved", report.proved), list("Not proved", "not-proved", report.notProved)];
-  show(mood, verdict, name + extra, ...lists, found);
+  show(mood, verdict, name + extra, ...payment(report.intent), ...lists, found);
 }
 
 /** @param {{ name: string, bytes: Promise<ArrayBuffer> }} file */

@@ -5,6 +5,7 @@ import { CborFault } from './cbor.js';
 import { checkCommits, checkLeast, verifyEpochs } from './certificate.js';
 import type { LeastCommittee } from './certificate.js';
 import { PARADOX_ERROR__CERTIFICATE__INVALID, PARADOX_ERROR__RECEIPT__INVALID_PROOF } from './codes.js';
+import type { Fields } from './copies.js';
 import type { EpochVerifier } from './epochs.js';
 import { ParadoxError } from './errors.js';
 import { commitMessage } from './header.js';
@@ -56,10 +57,13 @@ export interface ConfirmationOptions {
 
 /** Reads the Confirmation object of the HTTP API. It throws if a readable field differs from the signed one. */
 export function parseConfirmation(value: unknown): Confirmation {
-  return parseProof(value, 'slice_body', (body) => {
-    const { height, number, time } = decodeSlice(body);
-    return { height: Number(height), slice: number, time: Number(time) };
-  });
+  return parseProof(value, 'slice_body', sliceCopies);
+}
+
+/** Returns the copies of a slice that a confirmation has. */
+export function sliceCopies(body: Uint8Array): Fields {
+  const { height, number, time } = decodeSlice(body);
+  return { height: Number(height), slice: number, time: Number(time), slice_body: null };
 }
 
 /** Checks a confirmation with the network file alone, and returns its slice. The caller compares `until` with the clock. */

@@ -52,5 +52,5 @@ export function jsonText(source: string | Uint8Array): string {
 /** Reports whether a file is meant as a JSON object, even in a form that {@link jsonText} refuses. A CAR is not. */
 export function mayBeJson(bytes: Uint8Array): boolean {
   const cborMap = 0xa2; // It follows the length with which a CAR begins.
-  return !bytes.subarray(1, 4).includes(cborMap) && bytes.subarray(0, 4096).includes('{'.charCodeAt(0));
+  return !bytes.subarray(1, 3).includes(cborMap) && bytes.includes('{'.charCodeAt(0));
 }

@@ -40,7 +40,7 @@ class JsonReader {
     if (depth === 0) {
       throw this.fault('it is nested too deep');
     }
-    if (++this.values > mostValues) {
+    if (this.values++ > mostValues) {
       throw this.fault('there are too many values');
     }
     this.space();

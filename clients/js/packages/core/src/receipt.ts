@@ -160,7 +160,11 @@ function parseCertificate(holder: Json, body: string): Certificate {
     view: whole(c['view'], 'view', 0xffff_ffff),
     signatures: list(c['signatures'], 'signatures', maxMembers).map((v) => {
       const s = object(v, 'signature');
-      return { member: parseKey(text(s['member'], 'member')), sig: parseSignature(text(s['sig'], 'sig')) };
+      const sig = parseSignature(text(s['sig'], 'sig'));
+      if (sig !== s['sig']) {
+        throw wrong('sig must be base58');
+      }
+      return { member: parseKey(text(s['member'], 'member')), sig };
     }),
   };
 }

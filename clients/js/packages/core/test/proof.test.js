@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { PARADOX_ERROR__PROOF__INVALID, PARADOX_ERROR__PROOF__UNREADABLE, isParadoxError, parseNetworkFile } from '@phantom-paradox/core';
 import { maxProofBytes, proofSteps, verifyProof } from '@phantom-paradox/core/proof';
 
+import { fieldCases, textCases } from './verdictfiles.js';
 import { load, unhex } from './vectors.js';
 
 const { network, cases } = load('docs/spec/vectors/proofs.json');
@@ -36,6 +37,25 @@ test('proofs.json: the same reports and refusals as the command', async (t) => {
       });
     });
   }
+});
+
+test('verdicts.json: the same verdicts as the command', () => {
+  const networks = new Map();
+  const wrong = [...textCases, ...fieldCases].filter(({ network, now, file, valid }) => {
+    try {
+      verifyProof(networks.getOrInsertComputed(network, parseNetworkFile), file, { now: BigInt(now) });
+      return !valid;
+    } catch (error) {
+      assert.ok(refuses(error), error.stack);
+      return valid;
+    }
+  });
+  assert.deepEqual(wrong.map(({ name, valid }) => `${name}: want valid: ${valid}`), []);
+});
+
+test('a confirmation does not pass for a receipt', () => {
+  const { network, file } = textCases.find(({ name }) => name === 'a confirmation in its last second');
+  assert.throws(() => verifyProof(parseNetworkFile(network), file), /it is a confirmation/);
 });
 
 test('no byte of a batch can change unnoticed, and no end is taken for another', () => {

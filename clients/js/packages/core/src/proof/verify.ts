@@ -1,12 +1,15 @@
 import { encodeHex } from '../bytes.js';
-import { verifyDecision } from '../certificate.js';
+import { verifyDecision, verifyEpochs } from '../certificate.js';
+import type { Certificate } from '../certificate.js';
 import {
   PARADOX_ERROR__PROOF__INVALID, PARADOX_ERROR__PROOF__UNREADABLE, PARADOX_ERROR__RECEIPT__INVALID_PROOF,
 } from '../codes.js';
+import { parseConfirmation, sliceCopies, verifyConfirmation } from '../confirmation.js';
+import type { Slice } from '../confirmation.js';
+import type { Fields } from '../copies.js';
 import { compareCopies, fieldPhrase, headerCopies, sharedFields } from '../copies.js';
 import { ParadoxError, getErrorMessage, isParadoxError } from '../errors.js';
-import { jsonText, mayBeJson } from '../filetext.js';
-import { readJson } from '../json.js';
+import { mayBeJson } from '../filetext.js';
 import { headerDigest } from '../header.js';
 import { intentFromJson } from '../intent/json.js';
 import { intentText } from '../intent/text.js';
@@ -19,6 +22,7 @@ import type { Hash, IntentId, Member } from '../types.js';
 import { findDecision, isLaterVersion, laterFormat, outdatedBy, reading, verifyBatch } from './archive.js';
 import type { Decision, ProofProgress } from './archive.js';
 import { readCar } from './car.js';
+import { readProofJson } from './text.js';
 
 export type { ProofProgress } from './archive.js';
 
@@ -32,7 +36,12 @@ export interface ProofReport {
   readonly id?: IntentId;
   /** The text that its wallet signed, where the file has the intent too. */
   readonly intent?: string;
+  /** The batch's CID. It is empty for a confirmation. */
   readonly batch: string;
+  /** The number of a confirmation's slice. */
+  readonly slice?: number;
+  /** A confirmation counts before this time, in unix seconds. */
+  readonly until?: bigint;
   /** How many intents an exported batch has. */
   readonly intents?: number;
   readonly network: Hash;
@@ -51,6 +60,12 @@ export interface ProofReport {
   readonly notProved: readonly string[];
   /** The paths of the file's fields that the check does not cover, if it has any. `notProved` names them too. */
   readonly uncovered?: readonly string[];
+}
+
+/** What a verifier knows besides the network file. */
+export interface ProofOptions {
+  /** The time in unix seconds. With it, a confirmation that counts at that time passes too. */
+  readonly now?: bigint;
 }
 
 function unreadable(detail: string): Error {
@@ -72,10 +87,14 @@ function invalid(detail: string, cause?: unknown): Error {
 /** The part of a report that a certificate proves. */
 type Decided = Required<Pick<ProofReport, 'batch' | 'epoch' | 'network' | 'height' | 'time' | 'headerDigest' | 'signers' | 'weight' | 'totalWeight'>>;
 
+function signedBy(certificate: Certificate, members: readonly Member[]): Pick<ProofReport, 'signers' | 'weight' | 'totalWeight'> {
+  const signers = members.filter((m) => certificate.signatures.some((s) => s.member === m.key));
+  return { signers, weight: totalWeight(signers), totalWeight: totalWeight(members) };
+}
+
 function decided(file: NetworkFile, { certificate, epochs }: Decision): Decided {
   try {
     const { header, members } = verifyDecision(file, epochs, certificate);
-    const signers = members.filter((m) => certificate.signatures.some((s) => s.member === m.key));
     return {
       batch: header.batch,
       network: header.network,
@@ -83,9 +102,7 @@ function decided(file: NetworkFile, { certificate, epochs }: Decision): Decided 
       height: header.height,
       time: header.time,
       headerDigest: encodeHex(headerDigest(certificate.body)),
-      signers,
-      weight: totalWeight(signers),
-      totalWeight: totalWeight(members),
+      ...signedBy(certificate, members),
     };
   } catch (cause) {
     throw invalid('the certificate does not hold', cause);
@@ -94,40 +111,30 @@ function decided(file: NetworkFile, { certificate, epochs }: Decision): Decided 
 
 const notFinal = (height: bigint): string => `that height ${height} is final on chain: only the vault on Solana shows it; \`paradox receipt verify --rpc URL\` asks an endpoint`;
 
-/** A file's JSON and what it has. `isAnswer` is set for a node's answer about an intent. */
-interface ReceiptFile {
-  readonly value: unknown;
-  readonly isAnswer: boolean;
-  readonly receipt: Receipt;
-  readonly intent: unknown;
-}
+const objectOf = (value: unknown): Fields | undefined =>
+  typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Fields) : undefined;
 
-/** Reads a receipt, or a node's answer about an intent, which has the receipt and the intent. */
-function readReceipt(data: Uint8Array): ReceiptFile {
+/** Reads the fields of a receipt or a confirmation, or of a node's answer with one. */
+function readFields(data: Uint8Array): Fields {
   if (data.length > maxReceiptBytes) {
     throw unreadable(`it is larger than ${maxReceiptBytes >> 20} MiB, which no receipt is`);
   }
-  let value: unknown;
   try {
-    const text = jsonText(data);
-    readJson(text); // It has bounds, and its errors have a place.
-    value = JSON.parse(text);
+    return objectOf(readProofJson(data)) ?? {};
   } catch (cause) {
     throw unreadable(`it is not a receipt: ${reasonOf(cause)}`);
   }
-  const status = value as { readonly intent?: unknown; readonly accepted?: { readonly proof?: unknown } | null };
-  const answer = typeof status.accepted === 'object' && status.accepted !== null ? status.accepted : undefined;
-  if (answer !== undefined && answer.proof === undefined) {
-    throw unreadable('it names a height and has no proof');
-  }
+}
+
+/** Reads a receipt or a confirmation. An altered one is invalid, and one with any other fault unreadable. */
+function parsed(what: string, parse: (value: unknown) => Receipt, value: unknown): Receipt {
   try {
-    const receipt = parseReceipt(answer === undefined ? value : answer.proof);
-    return { value, isAnswer: answer !== undefined, receipt, intent: status.intent };
+    return parse(value);
   } catch (cause) {
     if (isParadoxError(cause, PARADOX_ERROR__RECEIPT__INVALID_PROOF)) {
-      throw invalid(`the receipt does not hold: ${cause.context.detail}`);
+      throw invalid(`the ${what} does not hold: ${cause.context.detail}`);
     }
-    throw unreadable(`it is not a receipt: ${reasonOf(cause)}`);
+    throw unreadable(`it is not a ${what}: ${reasonOf(cause)}`);
   }
 }
 
@@ -154,39 +161,96 @@ function provenText(file: NetworkFile, id: IntentId, value: unknown): string {
   return text;
 }
 
-/** Compares a whole file with what it proves, and returns the fields that no signature covers. */
-function compareFile({ value, isAnswer, receipt }: ReceiptFile, { height, time, batch }: Decided): string[] {
-  const proof = { ...sharedFields(receipt), ...headerCopies(receipt.certificate.body) };
-  const accepted = { height: Number(height), view: receipt.certificate.view, time: Number(time), batch, proof };
-  const signed = isAnswer ? { id: receipt.id, accepted } : proof;
-
-  const { differing, extra } = compareCopies(value, { ...signed, intent: null }); // provenText checks the intent.
-  if (differing.length > 0) {
-    throw invalid(`the answer beside the receipt: what was signed differs from ${fieldPhrase(differing)}`);
-  }
-  return extra;
+/** What a proof shows by itself. `signed` has the fields of its file as the signatures give them. */
+interface Verified {
+  readonly report: ProofReport & { readonly id: IntentId };
+  readonly signed: Fields;
 }
 
-function verifyReceiptFile(file: NetworkFile, data: Uint8Array): ProofReport {
-  const found = readReceipt(data);
-  const { receipt, intent } = found;
+function acceptance(file: NetworkFile, value: unknown, isInAnswer: boolean): Verified {
+  const receipt = parsed('receipt', parseReceipt, value);
   try {
     verifyReceipt(file, receipt);
   } catch (cause) {
     throw invalid('the receipt does not hold', cause);
   }
+
+  const { id, certificate } = receipt;
   const decision = decided(file, receipt);
-  const uncovered = compareFile(found, decision);
-  const report = { id: receipt.id, ...decision, ...(uncovered.length > 0 && { uncovered }) };
-  const open = uncovered.length > 0 ? [`${fieldPhrase(uncovered)}, which this check does not cover`] : [];
-  const accepted = `the committee accepted this intent in height ${report.height}`;
-  if (intent === undefined) {
-    const unknown = 'what the intent says: a receipt has only its hash; `paradox intent show` prints its text';
-    return { ...report, proved: [accepted], notProved: [...open, unknown, notFinal(report.height)] };
+  const { height, time, batch } = decision;
+  const proof = { ...sharedFields(receipt), ...headerCopies(certificate.body) };
+  const accepted = { height: Number(height), view: certificate.view, time: Number(time), batch, proof };
+  return {
+    report: { id, ...decision, proved: [`the committee accepted this intent in height ${height}`], notProved: [notFinal(height)] },
+    signed: isInAnswer ? { id, accepted } : proof,
+  };
+}
+
+function confirmation(file: NetworkFile, value: unknown, isInAnswer: boolean, now: bigint | undefined): Verified {
+  const confirmed = parsed('confirmation', parseConfirmation, value);
+  if (now === undefined) {
+    throw unreadable('it is a confirmation, which counts only for a while; pass the time as `now`, or ask a node for the receipt');
   }
-  const signed = 'the intent is signed by its wallet, or by a key that the wallet let sign';
-  const text = provenText(file, receipt.id, intent);
-  return { ...report, intent: text, proved: [accepted, signed], notProved: [...open, notFinal(report.height)] };
+
+  let slice: Slice;
+  try {
+    slice = verifyConfirmation(file, confirmed, { now });
+  } catch (cause) {
+    throw invalid('the confirmation does not hold', cause);
+  }
+  if (now >= slice.until) {
+    throw invalid('the confirmation no longer counts: ask a node for the receipt');
+  }
+
+  const { id, certificate, epochs } = confirmed;
+  const { epoch, height, number, until } = slice;
+  const proof = { ...sharedFields(confirmed), ...sliceCopies(certificate.body) };
+  const report = {
+    id, batch: '', network: networkHash(file), epoch, height, slice: number, until,
+    ...signedBy(certificate, verifyEpochs(file, epochs).members),
+    proved: [`the committee confirmed this intent in slice ${number} of height ${height}`],
+    notProved: [
+      `that the members of epoch ${epoch} have not been replaced: \`paradox vault status\` shows the current ones`,
+      `that height ${height} is final: ask for the receipt once it is due`,
+    ],
+  };
+  return { report, signed: isInAnswer ? { id, confirmed: proof } : proof };
+}
+
+/** Checks the proof in a file. A receipt proves more than a confirmation beside it, and is checked in its place. */
+function verifyProofIn(file: NetworkFile, fields: Fields, now: bigint | undefined): Verified {
+  const accepted = objectOf(fields['accepted']);
+  if (accepted !== undefined) {
+    if ((accepted['proof'] ?? null) === null) {
+      throw unreadable('it names a height and has no proof');
+    }
+    return acceptance(file, accepted['proof'], true);
+  }
+  if ((fields['slice_body'] ?? null) !== null) {
+    return confirmation(file, fields, false, now);
+  }
+  return objectOf(fields['confirmed']) ? confirmation(file, fields['confirmed'], true, now) : acceptance(file, fields, false);
+}
+
+function verifyJsonFile(file: NetworkFile, data: Uint8Array, now: bigint | undefined): ProofReport {
+  const fields = readFields(data);
+  const { report, signed } = verifyProofIn(file, fields, now);
+
+  const { differing, extra } = compareCopies(fields, { ...signed, intent: null }); // provenText checks the intent.
+  if (differing.length > 0) {
+    throw invalid(`the answer beside the receipt: what was signed differs from ${fieldPhrase(differing)}`);
+  }
+
+  const covered = { ...report, ...(extra.length > 0 && { uncovered: extra }) };
+  const open = extra.length > 0 ? [`${fieldPhrase(extra)}, which this check does not cover`] : [];
+  if ((fields['intent'] ?? null) === null) {
+    const unknown = 'what the intent says: a receipt has only its hash; `paradox intent show` prints its text';
+    return { ...covered, notProved: [...open, unknown, ...report.notProved] };
+  }
+
+  const isSigned = 'the intent is signed by its wallet, or by a key that the wallet let sign';
+  const intent = provenText(file, report.id, fields['intent']);
+  return { ...covered, intent, proved: [...report.proved, isSigned], notProved: [...open, ...report.notProved] };
 }
 
 function* verifyArchive(file: NetworkFile, data: Uint8Array): Generator<ProofProgress, ProofReport, void> {
@@ -234,16 +298,16 @@ function* verifyArchive(file: NetworkFile, data: Uint8Array): Generator<ProofPro
  * tells what is proved, by whom, and what is not. Throws PARADOX_ERROR__PROOF__UNREADABLE for any other file, and
  * PARADOX_ERROR__PROOF__INVALID where the proof does not hold.
  */
-export function* proofSteps(file: NetworkFile, data: Uint8Array): Generator<ProofProgress, ProofReport, void> {
+export function* proofSteps(file: NetworkFile, data: Uint8Array, { now }: ProofOptions = {}): Generator<ProofProgress, ProofReport, void> {
   if (data.length > maxProofBytes) {
     throw unreadable(`it is larger than ${maxProofBytes >> 20} MiB, which no receipt or batch is`);
   }
-  return mayBeJson(data) ? verifyReceiptFile(file, data) : yield* verifyArchive(file, data);
+  return mayBeJson(data) ? verifyJsonFile(file, data, now) : yield* verifyArchive(file, data);
 }
 
 /** Checks a file as {@link proofSteps} does, without a pause. */
-export function verifyProof(file: NetworkFile, data: Uint8Array): ProofReport {
-  const steps = proofSteps(file, data);
+export function verifyProof(file: NetworkFile, data: Uint8Array, options: ProofOptions = {}): ProofReport {
+  const steps = proofSteps(file, data, options);
   for (;;) {
     const next = steps.next();
     if (next.done === true) {
