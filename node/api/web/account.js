@@ -3,7 +3,7 @@ import { copies, short } from "./controls.js";
 import { at } from "./dom.js";
 import { leadToNode } from "./links.js";
 import { client, sol } from "./network.js";
-import { explainRefusal, followNode, quiet } from "./notice.js";
+import { explainRefusal, followNode, noteAnswer, quiet } from "./notice.js";
 import { PARADOX_ERROR__SIGNER__REFUSED, isParadoxError } from "./paradox.js";
 import { isOpen } from "./storage.js";
 
@@ -66,6 +66,7 @@ export async function readState() {
   const read = await client.wallet(address);
   if (signer?.address !== address) throw new Error("Another account is connected now. Check it, and try again.");
 
+  noteAnswer();
   const before = state;
   state = read;
   for (const listener of stateListeners) listener(before);

@@ -2,6 +2,7 @@
 import { canTransact, onAccount, onState, refresh, signer, signsIntents, state } from "./account.js";
 import { showRows } from "./controls.js";
 import { at, make } from "./dom.js";
+import { countsAsReceiveOnly } from "./entry.js";
 import { mintNamed, money, node } from "./network.js";
 import { formatDecimal } from "./paradox.js";
 import { poll } from "./poll.js";
@@ -9,8 +10,6 @@ import { describeUnfinished, funds, onVault } from "./vault.js";
 
 /** @import { Entry } from "./paradox.js" */
 
-/** The amount of the request that makes an entry receive-only. */
-const standing = 2n ** 63n - 1n;
 /** The pause between two polls of a node that is not synced, and the time limit of each, in milliseconds. */
 const pause = 5000;
 
@@ -33,11 +32,16 @@ function drawTile(mint, amount, more) {
 function drawCounted({ mint, balance, requested, spendable, confirmed = spendable }) {
   // The node counts a withdrawal once it is finalised, but the page shows it outside the vault once it is confirmed.
   const holds = onChain().find((entry) => entry.mint === mint)?.holds ?? balance;
-  if (requested > 0n && holds < balance) return drawTile(mint, holds, requested === standing ? "receive-only" : "");
+  const isLeaving = requested > 0n && holds < balance;
+  if (countsAsReceiveOnly(mint)) {
+    const coming = confirmed > 0n ? `; another ${money(confirmed, mint)} is confirmed` : "";
+    return drawTile(mint, isLeaving ? holds : balance, `receive-only${coming}`);
+  }
+  if (isLeaving) return drawTile(mint, holds, "");
 
   const after = confirmed === spendable ? "" : ", after confirmed payments";
   const free = confirmed === balance ? "" : `${money(confirmed, mint)} can be spent now${after}`;
-  return drawTile(mint, balance, requested === standing ? "receive-only" : free);
+  return drawTile(mint, balance, free);
 }
 
 /** Returns the line below the balances, which says why they are missing or may be wrong. */

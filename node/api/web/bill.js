@@ -3,12 +3,16 @@ import { drawCode, short, showRows } from "./controls.js";
 import { at, make, plain } from "./dom.js";
 import { leadToNode } from "./links.js";
 import { client, mintNamed, money } from "./network.js";
+import { refundedOf } from "./refunds.js";
 import { dateOf } from "./time.js";
 
-/** @import { ConfirmedPayment, PaymentRequest } from "./paradox.js" */
+/** @import { PaymentRequest } from "./paradox.js" */
 
 /** The longest link that a QR code holds, in bytes. */
 const longestCode = 2953;
+
+/** The most characters of a label that fit beside the account on a phone. */
+const longestBeside = 24;
 
 /** @param {string | undefined} address */
 function drawReturn(address) {
@@ -30,6 +34,7 @@ function drawReturn(address) {
 function drawLabel(label, to) {
   const name = plain(label).trim();
   at("checkout-label").textContent = name;
+  at("checkout-label").classList.toggle("long", name.length > longestBeside);
   at(name ? "checkout-folded" : "checkout-facts").prepend(at("checkout-payee"));
   at("checkout-summary").textContent = name ? `To ${short(to)}, and details` : "Details";
 }
@@ -55,7 +60,7 @@ export function drawBill({ to, mint, amount, reference, label = "", returnUrl })
 /**
  * Shows what the request is for and until when it can be paid, or the receipt of its payment.
  * @param {PaymentRequest} request
- * @param {ConfirmedPayment | undefined} payment
+ * @param {import("./refunds.js").ListedPayment | undefined} payment
  */
 export function drawDetails({ message, expires }, payment) {
   /** @type {[string, string, string?][]} */
@@ -72,6 +77,8 @@ export function drawDetails({ message, expires }, payment) {
       ["Network fee", money(fee, mint)],
       ["Date", dateOf(created)],
     );
+    const { settled } = refundedOf(payment);
+    if (settled > 0n) facts.push(["Refunded", money(settled, mint)]);
     keys.push(["Paid by", payment.from, "mono"], ["Receipt", payment.id, "mono"]);
   } else if (expires) {
     facts.push(["Pay by", dateOf(+expires / 1000)]);

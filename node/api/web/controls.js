@@ -1,5 +1,5 @@
 // The elements that the parts of the wallet page share.
-import { at, make } from "./dom.js";
+import { at, make, plain } from "./dom.js";
 import { encode } from "./paradox.js";
 import { changeSteadily } from "./steady.js";
 
@@ -11,6 +11,21 @@ const copiedTime = 2000;
  * @param {string} name
  */
 export const short = (name) => (name.length <= 12 ? name : `${name.slice(0, 6)}…${name.slice(-4)}`);
+
+/**
+ * Returns a text as nodes in which each shortened name stays on one line. A browser would break it after the dots.
+ * @param {string} text
+ */
+const unbroken = (text) => text.split(/(\w{6}…\w{4})/).map((part, index) => (index % 2 ? make("bdi", "ends", part) : part));
+
+/**
+ * Shows a text in an element. An unchanged one stays, so that a screen reader does not repeat it.
+ * @param {HTMLElement} element
+ * @param {string} text
+ */
+export function say(element, text) {
+  if (element.textContent !== plain(text)) element.replaceChildren(...unbroken(plain(text)));
+}
 
 /** @param {string} id */
 export const formAt = (id) => /** @type {HTMLFormElement} */ (at(id));
@@ -109,6 +124,9 @@ export function showRows(list, rows, empty) {
     const kept = old.get(text);
     old.delete(text);
     markup.set(row, text);
+    for (const line of kept ? [] : row.querySelectorAll("b, p, span")) {
+      for (const part of [...line.childNodes]) if (part instanceof Text) part.replaceWith(...unbroken(part.data));
+    }
     return kept ?? row;
   });
 

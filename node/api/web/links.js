@@ -2,6 +2,9 @@
 // people pass on is made only from a URL that has neither.
 import { make } from "./dom.js";
 
+/** What the page says when a press has found no node. */
+export const noAnswer = "The node did not answer. Check your connection, and try again.";
+
 /** How long the node has to name its wallet page, in milliseconds. */
 const answerTime = 10_000;
 
@@ -29,7 +32,7 @@ export async function readPublicPage() {
   const status = await fetch("api/status", { signal: AbortSignal.timeout(answerTime) })
     .then((answer) => (answer.ok ? answer.json() : undefined))
     .catch(() => undefined);
-  if (status === undefined) throw new Error("The node did not answer. Check your connection, and try again.");
+  if (status === undefined) throw new Error(noAnswer);
 
   const [page] = /^https?:\/\/[^#\s]+/.exec(status.join?.wallet ?? "") ?? [];
   if (page === undefined) {

@@ -10,6 +10,7 @@ import { mintNamed, money } from "./network.js";
  * @property {Move} name
  * @property {Subject} subject
  * @property {import("./paradox.js").VaultFunds} [held] is what the chain showed of the subject's mint before the move.
+ * @property {string} note follows both texts.
  * @property {boolean} [paysOut] is set if the transaction is a withdrawal. A new request first withdraws what an
  *   earlier one protects (docs/spec/vault.md).
  */
@@ -40,9 +41,14 @@ function describeSecondRequest(amount, earlier, mint, paysOut) {
 /**
  * Returns what a move shows while it is under way, and when it is done.
  * @param {Plan} plan
+ */
+export const describeMove = (plan) => textsOf(plan).map((text) => `${text} ${plan.note}`.trim());
+
+/**
+ * @param {Plan} plan
  * @returns {string[]}
  */
-export function describeMove({ name, subject, held, paysOut = false }) {
+function textsOf({ name, subject, held, paysOut = false }) {
   const earlier = held?.withdrawal?.amount ?? 0n;
   const isItem = "item" in subject;
   if (!isItem && name === "requestWithdrawal" && earlier > 0n) {

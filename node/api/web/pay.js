@@ -12,8 +12,9 @@ import {
   signsIntents,
 } from "./account.js";
 import { onActivity, submit } from "./activity.js";
-import { buttonAt, clearLater, field, formAt, short } from "./controls.js";
+import { buttonAt, clearLater, field, formAt, say, short } from "./controls.js";
 import { at } from "./dom.js";
+import { describeReceiveOnly, refuseReceiveOnly } from "./entry.js";
 import { Filling } from "./filling.js";
 import { readAddress, readAmount, readNote } from "./input.js";
 import { client, mintNamed, money, sol, store } from "./network.js";
@@ -28,6 +29,7 @@ import {
   parseKey,
 } from "./paradox.js";
 import { quote, showQuote } from "./quote.js";
+import { namedBy, refundMemo } from "./refundmemo.js";
 import { isSigned } from "./storage.js";
 import { funds } from "./vault.js";
 
@@ -59,7 +61,7 @@ export const dismiss = () => {
  */
 function confirm(below, question, answer, task) {
   const agree = buttonAt("entry-open");
-  at("entry-text").textContent = question;
+  say(at("entry-text"), question);
   agree.textContent = answer;
   agree.onclick = () => attempt(agree, task);
   at("entry-forget").hidden = true;
@@ -141,9 +143,6 @@ async function whenOpen(below, { signer: payer, to, mint }, pay) {
   });
 }
 
-/** The memo of a refund, which names its payment (docs/spec/request.md). */
-const refundMemo = /^refund ([a-z2-7]{52})$/;
-
 /**
  * Fills in the form with the refund of what is left of a payment, and shows it. The person can lower the amount.
  * @param {import("./paradox.js").ConfirmedPayment} payment
@@ -153,7 +152,7 @@ const refundMemo = /^refund ([a-z2-7]{52})$/;
  */
 export function fillRefund({ id, from, intent }, earlier, left) {
   const { symbol, decimals } = mintNamed(intent.mint);
-  const memo = `refund ${id.slice("bafkrei".length)}`;
+  const memo = refundMemo(id);
   const refunds = [id, ...earlier.map((refund) => refund.id).sort()].join(" ");
   const values = { to: from, mint: symbol, amount: formatDecimal(left, decimals), memo, refunds };
 
@@ -171,10 +170,10 @@ export function fillRefund({ id, from, intent }, earlier, left) {
  * @param {{ signal: AbortSignal }} options
  */
 async function payOrRefund(payment, reference, options) {
-  const [, digest] = refundMemo.exec(payment.memo ?? "") ?? [];
-  if (digest === undefined) return filling.send(reference, (terms) => client.pay({ ...payment, ...terms }, options));
+  const named = namedBy(payment.memo);
+  if (!named?.isWhole) return filling.send(reference, (terms) => client.pay({ ...payment, ...terms }, options));
 
-  const { id, intent } = await client.status(`bafkrei${digest}`, options);
+  const { id, intent } = await client.status(named.id, options);
   const { signer: payer, to, mint, amount } = payment;
   if (intent?.kind !== "pay" || intent.from !== to || intent.to !== payer.address || intent.mint !== mint) {
     throw new Error("A refund goes back to its payer, in the same token. Change the note to make another payment.");
@@ -257,9 +256,13 @@ async function pay() {
   }
 
   // The balance may be short only because this very payment has left it.
-  const record = await store.get(reference);
-  const send = () => whenPayable(form, payment, () => sendPayment(payment, reference, clear));
-  if ((record && isSigned(record)) || !quote(payment.amount, mint).warning) {
+  const record = await store.get(namedBy(payment.memo)?.isWhole ? `${payment.memo}` : reference);
+  const isRepeat = record !== undefined && isSigned(record);
+  const send = () => {
+    if (!isRepeat) refuseReceiveOnly(mint);
+    return whenPayable(form, payment, () => sendPayment(payment, reference, clear));
+  };
+  if (isRepeat || describeReceiveOnly(mint) || !quote(payment.amount, mint).warning) {
     await send();
     return;
   }

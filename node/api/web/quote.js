@@ -4,6 +4,7 @@ import { unsettled } from "./activity.js";
 import { isBehind } from "./balances.js";
 import { showRows } from "./controls.js";
 import { make } from "./dom.js";
+import { describeReceiveOnly, describeRequest } from "./entry.js";
 import { client, mintNamed, money } from "./network.js";
 import { feeOf } from "./paradox.js";
 
@@ -21,6 +22,23 @@ export function promisedOf(mint) {
 }
 
 /**
+ * Returns why a balance does not cover a total, or "".
+ * @param {bigint} total
+ * @param {bigint} balance
+ * @param {string} mint
+ */
+function describeLack(total, balance, mint) {
+  const [promised, request] = [promisedOf(mint), describeRequest(mint)];
+  if (total + promised <= balance) return "";
+
+  if (total > balance) return `Your balance is ${money(total - balance, mint)} short.${request && ` It is lower because ${request}.`}`;
+  return (
+    `Earlier payments that are still waiting need ${money(promised, mint)}, so your balance does not ` +
+    `cover this one. You can cancel them under Activity.${request && ` Also, ${request}.`}`
+  );
+}
+
+/**
  * Returns the fee and the total of a payment, and a warning if the connected account cannot cover it.
  * @param {bigint} amount
  * @param {string} name is the symbol or the key of the mint.
@@ -32,16 +50,7 @@ export function quote(amount, name) {
   const held = state?.entries.find((entry) => entry.mint === mint);
   const balance = state && (held?.confirmed ?? held?.spendable ?? 0n);
 
-  const promised = promisedOf(mint);
-
-  let warning = "";
-  if (balance !== undefined && amount > 0n && total > balance) {
-    warning = `Your balance is ${money(total - balance, mint)} short.`;
-  } else if (balance !== undefined && amount > 0n && total + promised > balance) {
-    warning =
-      `Earlier payments that are still waiting need ${money(promised, mint)}, so your balance does not ` +
-      "cover this one. You can cancel them under Activity.";
-  }
+  const warning = amount > 0n && balance !== undefined ? describeReceiveOnly(mint) || describeLack(total, balance, mint) : "";
   return { mint, amount, fee, total, balance, warning };
 }
 

@@ -1,12 +1,13 @@
 // Payments to the account: each is announced when it arrives, and listed with a way to refund it.
 import { onAccount, onState, signer, state } from "./account.js";
-import { addReceived } from "./activity.js";
+import { addSettled, onSettled } from "./activity.js";
 import { short, showRows } from "./controls.js";
 import { at, make } from "./dom.js";
 import { client, money } from "./network.js";
 import { explain, report } from "./notice.js";
 import { PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, PARADOX_ERROR__CLIENT__UNREADABLE, isParadoxError } from "./paradox.js";
 import { poll } from "./poll.js";
+import { describeMemo, isRefund, recogniseRefund } from "./refundmemo.js";
 import { drawPayment, withRefunds } from "./refunds.js";
 
 /** @import { Payment } from "./paradox.js" */
@@ -29,21 +30,14 @@ let known;
 /** When the last search for new payments began. A hidden tab does not search. */
 let lastSearch = 0;
 
-/** @type {((payments: Payment[]) => void)[]} */
-const listeners = [];
-
-/**
- * Calls a function whenever payments to the account have settled.
- * @param {(payments: Payment[]) => void} listener
- */
-export const onReceived = (listener) => listeners.push(listener);
-
 /**
  * Draws payments, and marks those that share a reference, since they may pay one request.
  * @param {import("./refunds.js").ListedPayment[]} payments
  */
 const drawPayments = (payments) =>
   payments.map((payment) => {
+    if (isRefund(payment.intent)) return drawPayment(payment, describeMemo(payment.intent));
+
     const { memo } = payment.intent;
     const count = payments.filter(({ intent }) => intent.memo === memo).length;
     const mark = count > 1 ? ` (one of ${count} payments with this reference)` : "";
@@ -71,6 +65,7 @@ const list = poll(
     const rows = [];
     try {
       for await (const payment of client.payments({ to, ...(memo && { memo }) })) {
+        await recogniseRefund(payment.intent);
         if (payments.push(await withRefunds({ ...payment, state: "settled" })) === listed) break;
       }
     } catch (error) {
@@ -108,16 +103,14 @@ const announce = poll(async () => {
 
   known = Math.max(height, fresh[0]?.accepted.height ?? 0);
   lastSearch = begun;
-  addReceived(fresh);
+  await addSettled(fresh);
 
   const news = fresh.filter(({ accepted }) => accepted.height > (before ?? height));
-  if (news.length === 0) return undefined;
+  if (news.length === 0 || signer?.address !== to) return undefined;
   const [{ from, intent }] = news;
   const more = news.length > 1 ? ", and more: see Activity" : "";
-  const note = intent.memo ? ` for “${intent.memo}”` : "";
+  const note = intent.memo ? `${isRefund(intent) ? "." : " for"} ${describeMemo(intent)}` : "";
   report(`Received ${money(intent.amount, intent.mint)} from ${short(from)}${note}${more}.`);
-  list();
-  for (const listener of listeners) listener(news);
   return undefined;
 });
 
@@ -134,4 +127,5 @@ export function startReceived() {
     list();
   });
   onState(announce);
+  onSettled((intents) => intents.length > 0 && list());
 }

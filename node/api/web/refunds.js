@@ -5,6 +5,7 @@ import { make } from "./dom.js";
 import { nodeLink } from "./links.js";
 import { client, money } from "./network.js";
 import { fillRefund } from "./pay.js";
+import { isRefund } from "./refundmemo.js";
 
 /** @import { ConfirmedPayment, Refund } from "./paradox.js" */
 
@@ -13,19 +14,38 @@ import { fillRefund } from "./pay.js";
 /** The refunds of the payments that are refunded in full and for good, by their ids. @type {Map<string, Refund[]>} */
 const refunded = new Map();
 
-/** @param {ListedPayment} payment @param {Refund[]} refunds */
-const leftAfter = ({ intent }, refunds) => refunds.reduce((rest, { signed }) => rest - signed.amount, intent.amount);
-
 /**
  * Reports whether settled refunds have returned all of a payment.
  * @param {ListedPayment} payment
  */
-export const isRefunded = (payment) =>
-  leftAfter(payment, payment.refunds?.filter(({ state }) => state === "settled") ?? []) <= 0n;
+export const isRefunded = (payment) => refundedOf(payment).settled >= payment.intent.amount;
+
+/**
+ * Returns what a payment's refunds have returned, and what they are about to return, in base units.
+ * @param {ListedPayment} payment
+ */
+export function refundedOf({ refunds = [] }) {
+  const sums = { settled: 0n, underWay: 0n };
+  for (const { state, signed } of refunds) sums[state === "settled" ? "settled" : "underWay"] += signed.amount;
+  return sums;
+}
+
+/**
+ * Returns the sentences about a payment's refunds, or "".
+ * @param {ListedPayment} payment
+ */
+export function describeRefunds(payment) {
+  const { amount, mint } = payment.intent;
+  const { settled, underWay } = refundedOf(payment);
+
+  /** @param {bigint} part @param {string} verb */
+  const sentence = (part, verb) => (part === 0n ? "" : `${part >= amount ? "All" : money(part, mint)} of it ${verb} refunded.`);
+  return `${sentence(settled, "has been")} ${sentence(underWay, "is being")}`.trim();
+}
 
 /**
  * Returns a payment with its refunds, if it is settled. Where the node cannot tell, the attempt to refund it says so.
- * @param {ConfirmedPayment} payment
+ * @param {ListedPayment} payment
  * @returns {Promise<ListedPayment>}
  */
 export async function withRefunds(payment) {
@@ -38,7 +58,8 @@ export async function withRefunds(payment) {
   try {
     for await (const refund of client.refunds({ ...payment, accepted })) refunds.push(refund);
   } catch {
-    // Those that were found are shown.
+    // Those that were found, now or before, are shown.
+    refunds.push(...(payment.refunds ?? []).filter((known) => refunds.every((found) => found.id !== known.id)));
   }
 
   const listed = { ...payment, refunds };
@@ -59,8 +80,9 @@ export function drawPayment(payment, note) {
     const part = signed.amount < intent.amount ? ` ${money(signed.amount, intent.mint)}` : "";
     return nodeLink(`${state === "settled" ? "Refunded" : "Refunding"}${part}`, `intent/${refund}`, "good");
   });
-  const left = leftAfter(payment, refunds ?? []);
-  if (refunds && left > 0n && intent.to === signer?.address) {
+  const { settled, underWay } = refundedOf(payment);
+  const left = intent.amount - settled - underWay;
+  if (refunds && left > 0n && intent.to === signer?.address && !isRefund(intent)) {
     actions.push(button("Refund", () => fillRefund(payment, refunds, left)));
   }
 

@@ -2,6 +2,7 @@
 import { canTransact, connected, onAccount, onState, state } from "./account.js";
 import { buttonAt, field, formAt } from "./controls.js";
 import { at } from "./dom.js";
+import { isClosing } from "./entry.js";
 import { FieldError, readAmount, readNote } from "./input.js";
 import { readPublicPage } from "./links.js";
 import { client, mintNamed } from "./network.js";
@@ -13,8 +14,6 @@ import { openOwnEntry } from "./vault.js";
 
 /** How long before the request a payment may be dated, in milliseconds: the clocks of nodes differ. */
 const clockMargin = 60_000;
-/** The amount of the request that closes an entry. */
-const everything = 2n ** 64n - 1n;
 
 const form = formAt("request");
 
@@ -78,7 +77,7 @@ function drawEntry() {
     : `You have no entry for ${symbol} in the vault, so you cannot be paid in it yet. Open one, which costs a ` +
       "little SOL. Otherwise your payer must open it for you.";
 
-  at("request-entry").hidden = state === undefined || (entry !== undefined && entry.requested !== everything);
+  at("request-entry").hidden = state === undefined || (entry !== undefined && !isClosing(mint));
   at("request-entry-open").hidden = entry !== undefined || !canTransact();
   if (at("request-entry-text").textContent !== text) at("request-entry-text").textContent = text;
 }

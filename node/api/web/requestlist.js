@@ -1,11 +1,13 @@
 // The account's requests and how far each is paid: the one whose link is shown, and the list of all.
 import { onAccount, signer } from "./account.js";
-import { button, copies, drawCode, short, showRows } from "./controls.js";
+import { onSettled, unsettled } from "./activity.js";
+import { button, copies, drawCode, say, short, showRows } from "./controls.js";
 import { at, make } from "./dom.js";
 import { money } from "./network.js";
 import { followNode, report, warn } from "./notice.js";
-import { onReceived } from "./received.js";
-import { cannotTell, describeRepeats, drawRepeats, isOverpaid, searchPayments } from "./requestpayments.js";
+import { mayRefund } from "./refundmemo.js";
+import { describeRefunds, isRefunded, refundedOf } from "./refunds.js";
+import { cannotTell, describeRepeats, drawRepeats, isAllRefunded, isOverpaid, searchPayments } from "./requestpayments.js";
 import { amendRequest, keptRequests } from "./requeststore.js";
 
 /** @import { Kept } from "./requeststore.js" */
@@ -45,9 +47,14 @@ function describeState(kept) {
   const { payments, isPartial, wasUndone } = status;
   if (payments.length > 1) return describeRepeats(payments);
   if (payments.length === 1) {
-    const [{ state, intent, from }] = payments;
+    const [payment] = payments;
+    const { state, intent, from } = payment;
+    const amount = money(intent.amount, intent.mint);
+    if (isRefunded(payment)) return `Refunded: ${amount} to ${short(from)}`;
+
+    const refunds = describeRefunds(payment);
     const word = { confirmed: "Confirmed", accepted: "Accepted", settled: "Paid" }[state];
-    return `${word}: ${money(intent.amount, intent.mint)} from ${short(from)}`;
+    return `${word}: ${amount} from ${short(from)}${refunds && `. ${refunds}`}`;
   }
 
   if (wasUndone) return "The payment is pending again. Wait until it is confirmed or settled.";
@@ -67,7 +74,7 @@ function remove(kept) {
 function drawRequest(kept) {
   const { link, request } = kept;
   const payments = paymentsOf(link);
-  const mood = isOverpaid(payments) ? "overpaid" : payments.length > 0 ? "good" : "soft";
+  const mood = isOverpaid(payments) ? "overpaid" : payments.length > 0 && !isAllRefunded(payments) ? "good" : "soft";
   const title = make("b", "", `${amountOf(kept)} for “${request.reference}”`);
 
   const row = make("li", "", make("div", "", title, make("span", mood, describeState(kept))));
@@ -86,9 +93,10 @@ function draw() {
   at("requested").hidden = kept === undefined;
   if (kept === undefined) return;
 
-  const [payments, text] = [paymentsOf(shown), describeState(kept)];
-  at("requested").className = isOverpaid(payments) ? "paid overpaid" : payments.length > 0 ? "paid" : "";
-  if (at("request-state").textContent !== text) at("request-state").textContent = text;
+  const payments = paymentsOf(shown);
+  const mood = isOverpaid(payments) ? "overpaid" : isAllRefunded(payments) ? "refunded" : "";
+  at("requested").className = payments.length > 0 ? `paid ${mood}`.trim() : "";
+  say(at("request-state"), describeState(kept));
 }
 
 /** @param {Kept} kept */
@@ -106,14 +114,19 @@ async function update(kept) {
   }
 }
 
+/** @param {import("./refunds.js").ListedPayment} payment */
+const isBeingRefunded = (payment) =>
+  refundedOf(payment).underWay > 0n || unsettled().some(({ intent }) => mayRefund(intent, payment.id));
+
 /**
- * Returns when the node is next asked about a request. One that is paid once is asked about when a payment arrives.
+ * Returns when the node is next asked about a request. One that is paid once rests until a payment or a refund comes.
  * @param {Kept} kept
  */
 function dueTime({ link, wasPaid }) {
   const time = statuses.get(link)?.time ?? 0;
   if (time === 0) return 0;
-  if (at("receive").hidden || (wasPaid && link !== shown)) return Infinity;
+  const rests = wasPaid && link !== shown && !paymentsOf(link).some(isBeingRefunded);
+  if (at("receive").hidden || rests) return Infinity;
   return link === shown ? 1 : time + listPause;
 }
 
@@ -159,10 +172,13 @@ export function startRequestList() {
     choose(listed().find(({ wasPaid }) => !wasPaid)?.link);
     look();
   });
-  onReceived((payments) => {
+  onSettled((intents) => {
     for (const { link, request } of listed()) {
       const status = statuses.get(link);
-      if (status && payments.some(({ intent }) => intent.memo === request.reference)) status.time = 0;
+      for (const { intent } of intents) {
+        const pays = intent.kind === "pay" && intent.memo === request.reference;
+        if (status && (pays || status.payments.some(({ id }) => mayRefund(intent, id)))) status.time = 0;
+      }
     }
     look();
   });

@@ -1,10 +1,10 @@
 // All payments of a request. The client looks for one, but two wallets can pay one link at the same moment, and the
 // network takes both.
 import { signer } from "./account.js";
-import { answerTimeout } from "./live.js";
-import { client, node } from "./network.js";
+import { listHistory } from "./history.js";
+import { client } from "./network.js";
 import { PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, PARADOX_ERROR__CLIENT__UNREADABLE, isParadoxError } from "./paradox.js";
-import { drawPayment, isRefunded, withRefunds } from "./refunds.js";
+import { describeRefunds, drawPayment, isRefunded, withRefunds } from "./refunds.js";
 
 /** @import { ConfirmedPayment, IntentStatus, PaymentRequest } from "./paradox.js" */
 /** @import { ListedPayment } from "./refunds.js" */
@@ -44,13 +44,8 @@ export function paymentOf(status) {
 async function unsettledPayments(to, memo) {
   if (!client.file.params.slice_ms) return [];
 
-  const query = new URLSearchParams({ kind: "pay", direction: "in", memo, limit: "1" });
-  const init = { cache: /** @type {const} */ ("no-store"), signal: AbortSignal.timeout(answerTimeout) };
-  /** @type {{ unsettled?: { id: string }[] }} */
-  const { unsettled = [] } = await fetch(`${node}/api/wallets/${to}/history?${query}`, init)
-    .then((answer) => answer.json())
-    .catch(() => ({}));
-  const statuses = await Promise.all(unsettled.slice(0, mostVerified).map(({ id }) => client.status(id)));
+  const { unsettled = [] } = (await listHistory(to, { kind: "pay", direction: "in", memo, limit: "1" })) ?? {};
+  const statuses = await Promise.all(unsettled.slice(0, mostVerified).flatMap(({ id }) => (id ? client.status(id) : [])));
   return statuses.flatMap((status) => paymentOf(status) ?? []);
 }
 
@@ -73,7 +68,7 @@ async function* candidatesOf({ to, mint, reference: memo = "", since }) {
 const heightOf = ({ accepted }) => accepted?.height ?? Number.MAX_SAFE_INTEGER;
 
 /**
- * Finds the payments of a request. If there are several, they come with their refunds.
+ * Finds the payments of a request. They come with their refunds.
  * @param {PaymentRequest} request
  * @param {ConfirmedPayment[]} known are part of the result. Of two with one id, the later one counts.
  * @returns {Promise<Search>}
@@ -81,7 +76,7 @@ const heightOf = ({ accepted }) => accepted?.height ?? Number.MAX_SAFE_INTEGER;
 export async function searchPayments(request, known) {
   const { to, mint, amount = 1n, reference } = request;
   const found = new Map(known.map((payment) => [payment.id, payment]));
-  if (reference === undefined) return { payments: [...found.values()], isPartial: false };
+  if (reference === undefined) return { payments: await Promise.all([...found.values()].map(withRefunds)), isPartial: false };
 
   let isPartial = false;
   try {
@@ -99,7 +94,7 @@ export async function searchPayments(request, known) {
   }
 
   const payments = [...found.values()].sort((a, b) => heightOf(a) - heightOf(b) || (a.id < b.id ? -1 : 1));
-  return { payments: payments.length > 1 ? await Promise.all(payments.map(withRefunds)) : payments, isPartial };
+  return { payments: await Promise.all(payments.map(withRefunds)), isPartial };
 }
 
 /**
@@ -109,6 +104,12 @@ export async function searchPayments(request, known) {
 export const isOverpaid = (payments) => payments.filter((payment) => !isRefunded(payment)).length > 1;
 
 /**
+ * Reports whether a request has payments, and the payee has returned all of them.
+ * @param {ListedPayment[]} payments
+ */
+export const isAllRefunded = (payments) => payments.length > 0 && payments.every(isRefunded);
+
+/**
  * Returns the sentences about a request that has several payments, or "".
  * @param {ListedPayment[]} payments
  */
@@ -116,7 +117,12 @@ export function describeRepeats(payments) {
   if (payments.length < 2) return "";
 
   const fact = `This request was paid ${payments.length === 2 ? "twice" : `${payments.length} times`}.`;
-  if (!isOverpaid(payments)) return `${fact} What was too much has been refunded.`;
+  const [kept] = payments.filter((payment) => !isRefunded(payment));
+  if (kept === undefined) return `${fact} ${payments.length === 2 ? "Both" : "All"} payments have been refunded.`;
+  if (!isOverpaid(payments)) {
+    const more = describeRefunds(kept);
+    return `${fact} What was too much has been refunded.${more && ` One payment is left. ${more}`}`;
+  }
   const who = payments[0].intent.to === signer?.address ? "Refund" : "Ask the payee to refund";
   return `${fact} ${who} ${payments.length === 2 ? "one of the payments" : "all payments but one"}.`;
 }

@@ -4,6 +4,7 @@ import { submit } from "./activity.js";
 import { onCards } from "./cards.js";
 import { button, clearLater, field, formAt, showRows } from "./controls.js";
 import { at, plain } from "./dom.js";
+import { refuseReceiveOnly } from "./entry.js";
 import { Filling } from "./filling.js";
 import { FieldError, readAmount } from "./input.js";
 import { menuText } from "./labels.js";
@@ -81,6 +82,7 @@ function closePriceForm() {
 /** @param {string} id @param {AskIntent} ask */
 async function changePrice(id, ask) {
   const wish = { signer: connected(), ask: id, amount: readAmount(priceForm, mintNamed(ask.mint)) };
+  if (ask.quantity !== undefined) refuseReceiveOnly(ask.item); // The new offer would sell tokens out of that entry.
   const [shown, typed] = [priceForm.onsubmit, field(priceForm, "amount").value];
 
   /** @param {{ signal: AbortSignal }} options */

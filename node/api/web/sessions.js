@@ -15,11 +15,19 @@ const usualDays = 7;
 const end = (key) =>
   submit((options) => client.revokeSession({ signer: connected(), key }, options), `End the sessions of ${short(key)}`);
 
-/** @param {{ key: string, expires: number }} session @param {string} text */
-function drawSession({ key, expires }, text) {
+/**
+ * @param {{ key: string, expires: number }} session
+ * @param {string} text
+ * @param {{ key: string, mint: string }[]} all are the account's sessions. A revoke ends all that have its key.
+ */
+function drawSession({ key, expires }, text, all) {
   const expiry = make("span", "soft", `${expires * 1000 > Date.now() ? "ends" : "ended"} on ${dateOf(expires)}`);
   const what = make("div", "", make("b", "", short(key)), make("span", "soft", text), expiry);
-  const action = button("Revoke", (pressed) => attempt(pressed, () => end(key)));
+  const tokens = [...new Set(all.filter((other) => other.key === key).map(({ mint }) => mintNamed(mint).symbol))];
+  if (tokens.length > 1) what.append(make("span", "soft", `Revoking ends this key's sessions in ${tokens.join(" and ")} together.`));
+
+  const label = tokens.length === 1 ? "Revoke" : tokens.length === 2 ? "Revoke both" : `Revoke all ${tokens.length}`;
+  const action = button(label, (pressed) => attempt(pressed, () => end(key)));
   what.title = key;
   return make("li", "", what, action);
 }
@@ -30,12 +38,13 @@ const look = followNode(async () => {
   const [live, pending] = await Promise.all([client.sessions(address), client.pendingSessions(address)]);
   if (account?.address !== address) return undefined;
 
+  const all = [...live, ...pending];
   const rows = [
     ...live.map((session) => {
       const { mint, used, maxVolume, revoke } = session;
-      return drawSession(session, `has spent ${money(used, mint)} of ${money(maxVolume, mint)}${revoke && "; is being revoked"}`);
+      return drawSession(session, `has spent ${money(used, mint)} of ${money(maxVolume, mint)}${revoke && "; is being revoked"}`, all);
     }),
-    ...pending.map((session) => drawSession(session, `pending, for ${money(session.maxVolume, session.mint)}`)),
+    ...pending.map((session) => drawSession(session, `pending, for ${money(session.maxVolume, session.mint)}`, all)),
   ];
   showRows(at("keys"), rows, "No other key can spend for you.");
   return undefined;
@@ -58,7 +67,7 @@ export function startSessions() {
     const key = readAddress(open, "key", signer.address);
     const session = { signer, key, mint: mint.mint, maxVolume: readAmount(open, mint, "maxVolume") };
     const lifetime = Number(field(open, "lifetime").value);
-    await submit((options) => client.openSession({ ...session, lifetime, actions: ["buy", "pay"] }, options));
+    await submit((options) => client.openSession({ ...session, lifetime, actions: ["buy", "cancel", "pay"] }, options));
   });
 
   const revoke = formAt("revoke");

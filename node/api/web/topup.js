@@ -2,6 +2,7 @@
 import { canTransact, connected, readState, showFee, showStep, signTransaction, signsIntents, state } from "./account.js";
 import { readUnsettled } from "./activity.js";
 import { explainUnderWay, isFresh, isUnderWay, lifetime, noteKey, readNote, whereDepositIs, writeNote } from "./depositnote.js";
+import { describeReceiveOnly } from "./entry.js";
 import { client, money, recordListeners, sol } from "./network.js";
 import {
   PARADOX_ERROR__CLIENT__NODE_PROBLEM,
@@ -68,7 +69,7 @@ export function topUpOf({ name, amount, mint }) {
   const { total, balance } = quote(amount, mint);
   const held = heldOf(mint);
   if (!navigator.locks || !canTransact() || !signsIntents || !funds?.lamports) return 0n;
-  if (refusesCluster(connected(), client)) return 0n;
+  if (refusesCluster(connected(), client) || describeReceiveOnly(mint)) return 0n;
   if (held === undefined || balance === undefined || total <= balance) return 0n;
   if (held.withdrawal || promisedOf(mint) > 0n) return 0n; // A withdrawal or earlier payments would consume it.
 

@@ -85,8 +85,9 @@ export const refreshVault = poll(
  * Has a transaction with the vault signed and sent.
  * @param {Move} name
  * @param {Subject} subject
+ * @param {string} [note] is said after the move's own texts, before it is signed and when it is done.
  */
-export async function move(name, subject) {
+export async function move(name, subject, note = "") {
   const wrap = "mint" in subject && subject.mint === wrappedSol && (name === "deposit" || name === "withdraw");
   const wallet = connected();
 
@@ -96,7 +97,7 @@ export async function move(name, subject) {
   if (lamports === 0n) throw new Error(withoutSol);
 
   /** @type {Plan} */
-  const plan = { name, subject, held: mints.find(({ mint }) => "mint" in subject && mint === subject.mint) };
+  const plan = { name, subject, note, held: mints.find(({ mint }) => "mint" in subject && mint === subject.mint) };
 
   /** @param {VaultCost} draft */
   const onDraft = (draft) => {

@@ -23,6 +23,7 @@ import { startReceived } from "./received.js";
 import { startRequest } from "./request.js";
 import { startSell } from "./sell.js";
 import { startSessions } from "./sessions.js";
+import { startSpent } from "./spent.js";
 import { watchPointer } from "./steady.js";
 import { startVault } from "./vault.js";
 import { startWalletApps } from "./walletapps.js";
@@ -45,6 +46,7 @@ async function start() {
   startPay();
   startRequest();
   startReceived();
+  startSpent();
   startMarket();
   startSell();
   startBids();
