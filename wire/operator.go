@@ -24,6 +24,8 @@ type SignIn struct {
 type SignedIn struct {
 	Token   string `json:"token"`
 	Expires int64  `json:"expires"`
+
+	LogLevel string `json:"log_level,omitempty"`
 }
 
 // LogLevel is the level from which messages are logged.

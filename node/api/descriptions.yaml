@@ -838,6 +838,7 @@ schemas:
     version: The version of the format, which is 1.
   SignedIn:
     expires: When the token expires, in unix seconds.
+    log_level: The least severe level that the node logs now.
     token: The bearer token for the Authorization header.
   Stated:
     members: The names of the members whose operators have made the same statement.

@@ -33,6 +33,8 @@ const (
 
 // An AdminBackend is a Backend whose operator can change the running node. Without it the API has no operator calls.
 type AdminBackend interface {
+	// CurrentLogLevel returns the log level as SetLogLevel takes it, or "" if it is fixed.
+	CurrentLogLevel() string
 	// SetLogLevel changes the log level until the next start: debug, info, warn or error.
 	SetLogLevel(level string) error
 	// Dial connects to a peer by its whole multiaddr.
@@ -221,5 +223,5 @@ func (s *Server) signIn(ctx context.Context, in *wire.SignIn) (*wire.SignedIn, e
 	}
 	token, until := s.operators.tokens.Grant()
 	s.log.Info("an operator signed in", "key", in.Key)
-	return &wire.SignedIn{Token: token, Expires: until.Unix()}, nil
+	return &wire.SignedIn{Token: token, Expires: until.Unix(), LogLevel: s.operators.node.CurrentLogLevel()}, nil
 }

@@ -34,6 +34,7 @@ func (o *operated) note(what string) error {
 	return o.changed
 }
 
+func (o *operated) CurrentLogLevel() string                      { return "info" }
 func (o *operated) SetLogLevel(level string) error               { return o.note("level " + level) }
 func (o *operated) SetHistory(l wire.HistoryLimits) error        { return o.note("history " + l.Size) }
 func (o *operated) Dial(_ context.Context, address string) error { return o.note("dial " + address) }

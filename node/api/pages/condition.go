@@ -104,6 +104,10 @@ func (l *leaf) Condition() condition {
 		findings = append(findings, findingOf(c))
 	}
 
+	if l.Attendance.isAtRisk() {
+		findings = append(findings, finding{outlook: paymentsWork}) // The banner has the attendance's warning.
+	}
+
 	if len(findings) == 0 {
 		return condition{Mood: l.Health.Status, Verdict: string(l.Health.Status)}
 	}
@@ -120,7 +124,9 @@ func (l *leaf) Condition() condition {
 
 // HasQuorum reports whether neither the node's links nor its roll call lack a quorum.
 func (l *leaf) HasQuorum() bool {
-	return (l.Status == nil || l.Status.Quorum) && (l.Roll() == nil || l.Roll().Quorum)
+	roll := l.network.Roll
+
+	return (l.Status == nil || l.Status.Quorum) && (roll == nil || roll.Quorum)
 }
 
 // Failing returns the checks that are not healthy, the unhealthy ones first.

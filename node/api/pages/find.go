@@ -3,9 +3,11 @@ package pages
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"net/url"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -43,6 +45,48 @@ func explainMiss(q string) (problem, remedy string) {
 			"A height is a number; an intent begins with bafkrei, a batch with bafyrei; an item is ISSUER/NAME."
 }
 
+func isNumber(text string) bool { return text != "" && strings.Trim(text, "0123456789") == "" }
+
+// rangeOfHeights says which heights there are.
+func (s *Site) rangeOfHeights(ctx context.Context) string {
+	status, err := s.Source.Status(ctx)
+	if err != nil || status.Height == 0 {
+		return "Heights are numbered from 1."
+	}
+
+	return "Heights are numbered from 1, and the newest is " + strconv.FormatUint(status.Height, 10) + "."
+}
+
+// A knownKey is an address that the network file gives another meaning than that of a wallet.
+type knownKey struct{ Title, What, Link, LinkText string }
+
+// knownKeyOf returns what an address is, or nil.
+func (l *leaf) knownKeyOf(key intent.Key) *knownKey {
+	n := l.network
+
+	if at := slices.IndexFunc(n.Mints, func(m intent.Mint) bool { return m.Mint == key }); at >= 0 {
+		m := n.Mints[at]
+
+		return &knownKey{Title: "Mint " + m.Symbol, Link: "/market?mint=" + key.String(), LinkText: "Offers in " + m.Symbol,
+			What: fmt.Sprintf("the mint of %s, a token with %d decimals", m.Symbol, m.Decimals)}
+	}
+
+	if at := slices.IndexFunc(n.Members, func(m wire.Member) bool { return m.Key == key }); at >= 0 {
+		name := n.Members[at].Name
+
+		return &knownKey{Title: "Member " + name, What: "the voting key of the member " + name, Link: "/members",
+			LinkText: "The members"}
+	}
+
+	what := map[intent.Key]string{intent.Key(n.Hash): "the hash of this network",
+		n.Chain.Vault: "the account of this network's vault", n.Chain.ProgramID: "the vault's program"}[key]
+	if what == "" {
+		return nil
+	}
+
+	return &knownKey{Title: "This network", What: what, Link: "/", LinkText: "Its status"}
+}
+
 // subjectOf returns what the page of a request is about, and the text by which the search finds it.
 func subjectOf(r *http.Request) (what, sought string) {
 	switch value := r.PathValue; {
@@ -76,7 +120,9 @@ func (s *Site) find(w http.ResponseWriter, r *http.Request) {
 	status := http.StatusBadRequest
 	l.Sought = q[:min(len(q), maxSought)]
 	l.Problem, l.Remedy = explainMiss(l.Sought)
-	if _, err := intent.ParseSignature(q); err == nil {
+	if isNumber(strings.TrimPrefix(l.Sought, "#")) {
+		l.Problem, l.Remedy = "this node knows no height “"+l.Sought+"”", s.rangeOfHeights(ctx)
+	} else if _, err := intent.ParseSignature(q); err == nil {
 		status = http.StatusNotFound
 		l.Problem = "this node knows no settlement with that transaction"
 		l.Remedy = "It may not be final yet, or the node may still be indexing."

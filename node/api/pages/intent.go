@@ -45,6 +45,35 @@ func (s *Site) purchaseOf(ctx context.Context, l *leaf) *purchase {
 	return &purchase{Seller: ask.From, Label: l.Label(ask.Item)}
 }
 
+// A grant is what a standing session allows. Its intent's field expires bounds only the signature.
+type grant struct {
+	Wallet, Key    intent.Key
+	Payees         []intent.Key
+	Period         intent.Period
+	Limit, Renewal string
+	Ends           int64
+}
+
+// grantOf returns what an intent allows, or nil if it is not a standing session.
+func (s *Site) grantOf(l *leaf) *grant {
+	i, err := intent.ParseJSON(l.Intent.Intent, s.Network)
+	if err != nil || !i.IsStanding() {
+		return nil
+	}
+
+	g := &grant{Wallet: i.From, Key: *i.To, Payees: i.Payees, Period: i.Period, Ends: i.Ends,
+		Limit: l.Amount(i.Mint, i.MaxVolume) + " " + l.Symbol(i.Mint)}
+
+	switch {
+	case i.Replaces != 0:
+		g.Renewal = "as under the terms that it replaces; what the key has spent still counts"
+	case i.Period != "":
+		g.Renewal = fmt.Sprintf("each %s, counted from %s; what is not spent lapses", i.Period, when(i.Created))
+	}
+
+	return g
+}
+
 // explain returns the colour of an intent's state, and the sentences that go with it.
 func (l *leaf) explain(i *wire.IntentStatus) (wire.HealthState, string) {
 	mood := wire.Degraded
@@ -92,7 +121,7 @@ func linkOf(name, value string) string {
 	switch {
 	case name == "ask":
 		return "/intent/" + value
-	case slices.Contains([]string{"from", "to", "signer"}, name):
+	case slices.Contains([]string{"from", "to", "signer", "payees"}, name):
 		return "/wallet/" + value
 	}
 

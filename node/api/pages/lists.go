@@ -49,25 +49,8 @@ func (s *Site) membersPage(ctx context.Context, _ *http.Request, l *leaf) error 
 		return err
 	}
 
-	l.Online, err = s.online(ctx, l.Status)
-	return err
-}
-
-// allPeers is more than the connections that a node keeps.
-const allPeers = 1 << 16
-
-// online returns the names of the members that this node is, or is connected to.
-func (s *Site) online(ctx context.Context, status *wire.Status) (map[string]bool, error) {
-	peers, err := s.Source.Peers(ctx, wire.Page{Limit: allPeers})
-	if err != nil {
-		return nil, err
-	}
-
-	names := map[string]bool{status.Member: true}
-	for _, p := range peers.Peers {
-		names[p.Member] = true
-	}
-	return names, nil
+	l.Attendance = s.attendanceOf(ctx, l)
+	return nil
 }
 
 // receiptPage has no content of the node's: the browser checks what it is given.
@@ -86,21 +69,6 @@ func (l *leaf) Total() (sum uint32) {
 
 // Threshold returns the weight that a quorum exceeds.
 func (l *leaf) Threshold() uint32 { return l.network.Threshold }
-
-// Roll returns who is absent, or nil if this node calls no roll.
-func (l *leaf) Roll() *wire.Roll { return l.network.Roll }
-
-// Absence returns the absence of the member with a name, or nil.
-func (l *leaf) Absence(name string) *wire.Absence {
-	if roll := l.Roll(); roll != nil {
-		for _, a := range roll.Absent {
-			if a.Name == name {
-				return &a
-			}
-		}
-	}
-	return nil
-}
 
 // Wanted reports whether a request comes from a person's browser rather than from a program.
 func Wanted(r *http.Request) bool {
@@ -165,6 +133,7 @@ func (s *Site) Health(w http.ResponseWriter, r *http.Request) {
 	l.Stats = orNil(s.Source.Stats(ctx))
 	l.Peers = orNil(s.Source.Peers(ctx, wire.Page{Limit: listedPeers}))
 	l.network = cmp.Or(orNil(s.Source.Network(ctx)), l.network)
+	l.Attendance = s.attendanceOf(ctx, l)
 
 	status := http.StatusOK
 	if h.Status == wire.Unhealthy {

@@ -3,7 +3,6 @@ package pages
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"fmt"
 	"math/big"
 	"net/http"
@@ -58,10 +57,10 @@ type leaf struct {
 	Search   search
 	Item     *wire.Item
 	Members  []wire.Member
-	Online   map[string]bool // Online has the names of this node and the members that it is connected to.
 	Changes  []wire.Change
 	Evidence []wire.Evidence
 
+	Attendance        *attendance
 	Amendments        []network.Adoption
 	PendingAmendments []wire.PendingAmendment
 
@@ -72,6 +71,7 @@ type leaf struct {
 	Marked    *listed // Marked is the intent that the address of a height's page names.
 	Intents   []listed
 	Wallet    *wire.Wallet
+	Known     *knownKey    // Known is set for an address without an entry that is something else than a wallet.
 	SignsFor  []intent.Key // SignsFor has the wallets that have opened a session for an address without an entry.
 	History   []wire.Happening
 	Unsettled []wire.Happening
@@ -82,16 +82,12 @@ type leaf struct {
 	Intent    *wire.IntentStatus
 	Fields    []field
 	Purchase  *purchase
+	Grant     *grant
 	Time      int64 // Time is that of the page's height, by [Site.timeOf].
 	Mood      wire.HealthState
 	Why       string
 	Steps     []step
 	Reference *reference.Reference
-}
-
-// field is one line of an intent; Link is the page of its value, or empty.
-type field struct {
-	Name, Value, Link string
 }
 
 // plain is text from the network that is shown in one line.
@@ -238,6 +234,9 @@ func (s *Site) Problem(w http.ResponseWriter, r *http.Request, err error) {
 
 	switch {
 	case sought == "":
+	case what == "height" && isNumber(sought) && (p.Detail == unknown || p.Field == "height"):
+		l.Problem, l.Remedy = "this node knows no height “"+sought+"”", s.rangeOfHeights(r.Context())
+		l.Live = p.Status == http.StatusNotFound
 	case p.Status == http.StatusNotFound && p.Detail == unknown:
 		l.Problem, l.Live = "this node knows no "+what+" “"+sought+"”", true
 	case p.Field == "id" || p.Field == "key":
@@ -305,73 +304,13 @@ func (s *Site) intentPage(ctx context.Context, r *http.Request, l *leaf) error {
 	l.Live = l.Again
 	l.Mood, l.Why = l.explain(l.Intent)
 	l.Purchase = s.purchaseOf(ctx, l)
+	l.Grant = s.grantOf(l)
 
 	if a := l.Intent.Accepted; a != nil {
 		l.Time = s.timeOf(ctx, a.Height, a.Time)
 	}
 
 	return nil
-}
-
-// A fieldForm is how a page shows the value of a field.
-type fieldForm uint8
-
-const (
-	asText    fieldForm = iota
-	asAmount            // in the units of the intent's mint
-	asSeconds           // as a time
-)
-
-// A shownField is a field of an intent, by its name in the JSON.
-type shownField struct {
-	name string
-	form fieldForm
-}
-
-// shownFields are the fields of an intent in the order of the spec.
-func shownFields() []shownField {
-	return []shownField{{"kind", asText}, {"from", asText}, {"signer", asText}, {"to", asText}, {"amount", asAmount},
-		{"fee", asAmount}, {"mint", asText},
-		{"item", asText}, {"quantity", asText}, {"ask", asText}, {"max_volume", asAmount}, {"actions", asText}, {"nonce", asText},
-		{"created", asSeconds}, {"expires", asSeconds}, {"memo", asText}}
-}
-
-// fields are an intent's own, as the page shows them.
-func (l *leaf) fields(raw wire.IntentJSON) []field {
-	var all map[string]any
-	dec := json.NewDecoder(bytes.NewReader(raw))
-	dec.UseNumber()
-	if dec.Decode(&all) != nil {
-		return nil
-	}
-
-	var mint *intent.Key
-	if text, ok := all["mint"].(string); ok {
-		if key, err := intent.ParseKey(text); err == nil {
-			mint = &key
-		}
-	}
-
-	var out []field
-	for _, shown := range shownFields() {
-		v, ok := all[shown.name]
-		if !ok {
-			continue
-		}
-
-		f := field{Name: shown.name, Value: fmt.Sprint(v), Link: linkOf(shown.name, fmt.Sprint(v))}
-		switch {
-		case shown.form == asAmount && mint != nil:
-			f.Value = l.Amount(mint, v) + " " + l.Symbol(mint)
-		case shown.form == asSeconds:
-			if n, err := strconv.ParseInt(f.Value, 10, 64); err == nil {
-				f.Value = when(n)
-			}
-		}
-		out = append(out, f)
-	}
-
-	return out
 }
 
 // A step is a part of the progress line of a page; its state is done or open.

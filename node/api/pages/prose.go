@@ -28,3 +28,13 @@ func sentence(text string) string {
 
 	return string(unicode.ToUpper(first)) + strings.TrimSuffix(text[size:], ".") + "."
 }
+
+// shortened matches an address that [abridged] has shortened.
+var shortened = regexp.MustCompile(`\w{6}…\w{4}`)
+
+// unbroken returns a text as HTML in which no shortened address is broken across lines.
+func unbroken(text string) template.HTML {
+	marked := shortened.ReplaceAllString(template.HTMLEscapeString(text), `<span class="unbroken">$0</span>`)
+
+	return template.HTML(marked) //nolint:gosec // It is escaped.
+}

@@ -89,7 +89,8 @@ type Site struct {
 // New parses the templates and reads the assets.
 func New(c Config) (*Site, error) {
 	funcs := template.FuncMap{"when": when, "plain": plain, "seconds": seconds, "ends": short, "count": countOf,
-		"abridged": abridged, "prose": prose, "sentence": sentence, "amended": rulechange.Summary}
+		"abridged": abridged, "prose": prose, "sentence": sentence, "amended": rulechange.Summary,
+		"unbroken": unbroken, "hasPrefix": strings.HasPrefix}
 	templates, err := template.New("index.html").Funcs(funcs).ParseFS(c.Files, "web/*.html")
 	if err != nil {
 		return nil, err
@@ -220,6 +221,7 @@ func (s *Site) showPage(w http.ResponseWriter, r *http.Request) {
 	l.Health = orNil(s.Source.Health(ctx))
 	l.Activity = orNil(s.Source.Activity(ctx))
 	l.network = cmp.Or(orNil(s.Source.Network(ctx)), l.network)
+	l.Attendance = s.attendanceOf(ctx, l)
 
 	s.writePage(w, r, http.StatusOK, "index.html", l)
 }

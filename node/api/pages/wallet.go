@@ -52,6 +52,11 @@ func (s *Site) walletPage(ctx context.Context, r *http.Request, l *leaf) error {
 	}
 
 	if len(l.Wallet.Entries) == 0 {
+		if known := l.knownKeyOf(key); known != nil && len(l.History)+len(l.Unsettled) == 0 {
+			l.Known, l.Title, l.Live = known, known.Title, false
+			return nil
+		}
+
 		if l.SignsFor, err = s.signsFor(ctx, key); err != nil {
 			return err
 		}
@@ -121,6 +126,9 @@ func (l *leaf) CSV() string {
 	q.Set("all", "true")
 	return l.Raw + "/history?" + q.Encode()
 }
+
+// Used returns what a session has spent, confirmed payments included.
+func (l *leaf) Used(s wire.Session) string { return l.Amount(s.Mint, cmp.Or(s.ConfirmedUsed, &s.Used)) }
 
 // ReceiveOnly reports whether an entry can only be paid.
 func (l *leaf) ReceiveOnly(e wire.Entry) bool { return e.Requested == ledger.ReceiveOnly }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"strings"
 
 	"github.com/phantom-paradox/paradox/node/backend/view"
 	"github.com/phantom-paradox/paradox/node/config"
@@ -36,6 +37,14 @@ type Operator struct {
 
 // New returns an Operator.
 func New(c Config) *Operator { return &Operator{Config: c} }
+
+// CurrentLogLevel returns the log level as SetLogLevel takes it, or "" if it is fixed.
+func (op *Operator) CurrentLogLevel() string {
+	if op.LogLevel == nil {
+		return ""
+	}
+	return strings.ToLower(op.LogLevel.Level().String())
+}
 
 // SetLogLevel changes the log level until the next start.
 func (op *Operator) SetLogLevel(level string) error {
@@ -70,6 +79,7 @@ func (op *Operator) SetHistory(in wire.HistoryLimits) error {
 
 // Dial connects to a peer.
 func (op *Operator) Dial(ctx context.Context, address string) error {
+	address = strings.TrimSpace(address)
 	if err := op.Host.Dial(ctx, address); err != nil {
 		return fmt.Errorf("%w: %w", wire.ErrBadValue, err)
 	}

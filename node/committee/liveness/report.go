@@ -52,6 +52,10 @@ func (r *Roll) Report() *Report {
 	return out.Within(func(intent.Key) bool { return true })
 }
 
+// Unchecked returns the report of a node that calls no roll, for which every member is present. It is for
+// [Report.Within].
+func Unchecked(members []network.Member) *Report { return &Report{members: members, present: members} }
+
 // Within returns a copy of the report whose quorum and margin count only the linked members. It returns nil for nil.
 func (r *Report) Within(isLinked func(intent.Key) bool) *Report {
 	if r == nil {

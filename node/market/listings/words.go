@@ -3,16 +3,27 @@ package listings
 import (
 	"slices"
 	"strings"
+	"unicode"
 
 	"golang.org/x/text/cases"
 	"golang.org/x/text/unicode/norm"
 )
 
-// fold removes the differences that a search ignores: case, width and accents.
+// fold removes the differences that a search ignores: case, width, accents, apostrophes, and the typographic forms
+// of quotes and dashes, which phones put in as one types.
 func fold(text string) string {
+	text = strings.ReplaceAll(text, "\u00b4", "") // This accent stands for an apostrophe, and would become a space.
+
 	return strings.Map(func(r rune) rune {
-		if '\u0300' <= r && r <= '\u036f' { // The marks of other blocks, such as Devanagari's vowels, are not accents.
+		switch {
+		case '\u0300' <= r && r <= '\u036f': // The marks of other blocks, such as Devanagari's vowels, are not accents.
 			return -1
+		case strings.ContainsRune("'`\u2018\u2019\u02bc", r):
+			return -1
+		case strings.ContainsRune("\u201c\u201d\u201e", r):
+			return '"'
+		case unicode.Is(unicode.Pd, r):
+			return '-'
 		}
 
 		return r

@@ -34,6 +34,12 @@ const checkedAt = new WeakMap();
  */
 const bidding = new Set();
 
+/**
+ * The auctions whose seller has taken a bid, until that sale has settled or failed.
+ * @type {WeakSet<Auction>}
+ */
+const beingSold = new WeakSet();
+
 /** @param {Bid} bid */
 function canWin(bid) {
   return !bid.obstacle;
@@ -62,6 +68,7 @@ export function auctionsView() {
     ...auction,
     bids: auction.bids.filter(canWin),
     expires: expiryOf(auction),
+    isBeingSold: beingSold.has(auction),
   }));
 }
 
@@ -122,10 +129,15 @@ export async function list(wallet, { link }) {
  * @param {string} wallet
  * @param {{ id: string }} request
  */
-export function endAuction(wallet, { id }) {
+export async function endAuction(wallet, { id }) {
   const auction = state.auctions.find((candidate) => candidate.id === id);
   if (!auction) throw new Error('The auction is over already.');
   if (auction.seller !== wallet) throw new Error('Only its seller can end an auction.');
+
+  const statuses = await Promise.all(auction.bids.map((bid) => client.bidStatus(bid.link)));
+  if (statuses.some((status) => ['closing', 'won'].includes(status.state))) {
+    throw new Error('The cup is being sold already.');
+  }
 
   auction.delisted = true;
   if (auction.bids.length === 0) remove(auction);
@@ -230,6 +242,7 @@ async function review(auction, options) {
 
   const owner = await newOwnerOf(auction);
   if (owner) {
+    beingSold.add(auction);
     await closeSold(auction, owner, options);
     return;
   }
@@ -243,6 +256,9 @@ async function review(auction, options) {
       removeSold(auction, bid);
       return;
     }
+
+    if (status.state === 'closing') beingSold.add(auction);
+    else if (!hasBest) beingSold.delete(auction);
 
     const obstacle = ['open', 'closing'].includes(status.state) ? undefined : status.state;
     if (obstacle !== bid.obstacle) {

@@ -90,7 +90,7 @@ export async function gift(wallet) {
   const unpaid = [...new Set([...earlier, ...state.debts])].filter((debt) => !paid.includes(debt));
 
   const id = `gift ${wallet}`;
-  if (state.debts.some((debt) => debt.id === id)) return;
+  if (unpaid.some((debt) => debt.id === id)) return; // Once it is confirmed, it may be spent.
 
   const amount = parseAmount(giftAmount, token);
   const isEligible = !state.gifted.includes(wallet) && state.gifted.length < maxGifts;

@@ -16,11 +16,21 @@ import { config, signIn, storagePrefix } from './wallet.js';
 
 const pollMs = 500;
 const offersPollMs = 3000;
+const saleTimeoutMs = 300_000;
 
 // A node reads Solana ten times a second for all its clients, and cashing out needs some of that.
 // So a player's own tokens are read only when the balance changes, or after this time.
 const tokensMaxAgeMs = 60_000;
 const tokensRetryMs = 5000;
+
+// Solana needs about this time for the transactions of a settlement or of a withdrawal.
+const chainSeconds = 30;
+
+/**
+ * The most settlements that are still to come when a step begins.
+ * @type {Partial<Record<Step, number>>}
+ */
+const settlementsLeft = { awaitSettlement: 2, requestWithdrawal: 1, awaitWithdrawal: 1 };
 
 /** @type {Record<Step, string>} */
 const stepTexts = {
@@ -68,6 +78,12 @@ let unbought;
  */
 let order = [];
 
+/**
+ * The auctions that this page is selling. The server learns of a sale only a moment later.
+ * @type {Set<string>}
+ */
+const selling = new Set();
+
 /** The server's message that the page shows. */
 let shownNews = '';
 
@@ -104,7 +120,17 @@ function onStep(step) {
       'This needs a deposit from your own account. Check the button, and press again.',
     );
   }
-  showStatus(stepTexts[step]);
+
+  const count = settlementsLeft[step];
+  const estimate = count ? ` Cashing out takes up to about ${durationOf(count)}.` : '';
+  showStatus(stepTexts[step] + estimate);
+}
+
+/** @param {number} settlements each of which can wait for a whole window */
+function durationOf(settlements) {
+  const seconds = settlements * (player.client.file.params.max_wait_ms / 1000 + chainSeconds);
+  if (seconds < 100) return `${10 * Math.ceil(seconds / 10)} seconds`;
+  return `${Math.ceil(seconds / 60)} minutes`;
 }
 
 /**
@@ -329,12 +355,16 @@ function auctionRow(auction) {
     ? `${whose} bid: ${money(best.amount)}`
     : `No bids, starting at ${money(auction.next)}`;
 
+  if (selling.has(auction.id) || auction.isBeingSold) {
+    return cupRow(auction.item, 'It is being sold, with the next settlement…', '');
+  }
+
   if (Date.now() > auction.ends) {
     if (!best) return cupRow(auction.item, 'Ended without a bid that can win. Closing…', '');
     if (!isSeller) return cupRow(auction.item, `${price}, ended. It waits for the seller.`, '');
 
     const label = `Sell for ${money(best.amount)}`;
-    const sell = button(label, () => untilShown(player.sell(auction)), { value: best.link });
+    const sell = button(label, () => untilShown(sellCup(auction)), { value: best.link });
     const decline = endButton('Decline', auction);
     return cupRow(auction.item, `${price}, ended. Press Sell to take it.`, sell, decline);
   }
@@ -349,6 +379,16 @@ function auctionRow(auction) {
   const bid = (deposit) => untilShown(player.bid(auction, deposit));
   const raise = spendButton('Bid', auction.next, bid, { value: auction.id });
   return cupRow(auction.item, `${price}, until ${end}`, isLeading ? '' : raise);
+}
+
+/** @param {Auction} auction */
+async function sellCup(auction) {
+  const sale = await player.sell(auction);
+  selling.add(auction.id);
+
+  // A sale that fails gives the buttons back.
+  const signal = AbortSignal.timeout(saleTimeoutMs);
+  player.client.waitFor(sale.id, 'settled', { signal }).catch(() => selling.delete(auction.id));
 }
 
 /**

@@ -178,6 +178,7 @@ export class Player {
     const wish = { signer: this.signer, lot: link, bids: [bids[0].link] };
     const { sale, skipped } = await this.client.closeLot(wish);
     if (!sale) throw new Error(`The bid has failed: ${skipped[0].reason}.`);
+    return sale;
   }
 
   /**
@@ -279,7 +280,7 @@ export class Player {
       amount,
       feePayer,
       topUp,
-      fund: isGiftEnough ? () => this.post('gift') : undefined,
+      fund: isGiftEnough ? () => this.#askForGift(total) : undefined,
       onStep: this.onStep,
       ...(key && {
         session: {
@@ -294,6 +295,18 @@ export class Player {
     const signal = AbortSignal.timeout(prepareTimeoutMs);
     const steps = await this.client.ensureCanPay(wish, { signal });
     if (steps.includes('openSession')) this.#hasRenewed = true;
+  }
+
+  /**
+   * Asks for the starting balance. It is refused also if it has arrived since the balance was read.
+   * @param {bigint} total is what the player needs.
+   */
+  async #askForGift(total) {
+    try {
+      await this.post('gift');
+    } catch (error) {
+      if ((await this.balance()).funds < total) throw error;
+    }
   }
 
   /** Frees keys for later renewals. The newest session stays, and so do those with a bid. */

@@ -80,7 +80,7 @@ test('no byte of a batch can change unnoticed, and no end is taken for another',
 
 test('what is too large is refused before it is read', () => {
   assert.throws(() => verifyProof(file, new Uint8Array(maxProofBytes + 1)), /larger than 64 MiB/);
-  assert.throws(() => verifyProof(file, new TextEncoder().encode(JSON.stringify({ leaf: '0'.repeat(1 << 20), id: JSON.parse(cases[0].text).id }))), /at most 256 bytes/);
+  assert.throws(() => verifyProof(file, new TextEncoder().encode(JSON.stringify({ leaf: '0'.repeat(1 << 15), id: JSON.parse(cases[0].text).id }))), /at most 256 bytes/);
 });
 
 test('a check pauses after each signature, and tells how far it is', () => {
