@@ -372,7 +372,9 @@ func (p *play) modelled(o *Opening, in *Input, res *Result) {
 	for _, b := range in.Intents {
 		asks[b.ID] = b.Signed
 	}
+	owed := make(map[intent.Key]uint64)
 	move := func(from, to, mint intent.Key, n uint64) {
+		owed[mint] += n
 		change[place{from, mint}] -= int64(n)
 		change[place{to, mint}] += int64(n)
 	}
@@ -394,6 +396,16 @@ func (p *play) modelled(o *Opening, in *Input, res *Result) {
 			move(ask.From, i.From, mint, ask.Quantity)
 		} else {
 			owners[ask.Item] = i.From
+		}
+	}
+
+	for _, m := range p.file.Mints {
+		var got netting.Netted
+		if at := slices.IndexFunc(res.Volumes, func(v Volume) bool { return v.Mint == m.Mint }); at >= 0 {
+			got, _ = res.Volumes[at].Netted()
+		}
+		if got.Owed != netting.FromUint64(owed[m.Mint]) || got.Saved().Sign() < 0 {
+			p.t.Fatalf("%s: got %+v, want %d owed, and no more moved", m.Symbol, got, owed[m.Mint])
 		}
 	}
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/phantom-paradox/paradox/netting"
 )
@@ -50,7 +51,10 @@ func (d *drawing) headline() {
 	if title == "" {
 		title = "Netting"
 	}
-	d.write(d.margin, d.at(68), 28, ink(), "start", "600", title)
+	const letter, percentage = 0.65, 190 // the widths of a bold letter of size 1, and of the figure beside the title
+	room := (d.width-2*d.margin)/d.text - percentage
+	size := math.Floor(min(28, room/(letter*float64(utf8.RuneCountInString(title)))))
+	d.write(d.margin, d.at(68), size, ink(), "start", "600", title)
 	d.write(d.margin, d.at(96), 15, faint(), "start", "400", d.subtitle())
 
 	caption := d.at(98)

@@ -75,7 +75,7 @@ const rows = (page) => page.evaluate(() => [...document.querySelectorAll('#round
 async function servedNetting (height) {
   const text = await (await fetch(`${address}/rounds?after=${height + 1}`, { signal: AbortSignal.timeout(deadline) })).text()
   const row = new RegExp(`<tr data-key="${height}">.*`).exec(text)[0]
-  return [...row.matchAll(/class="netting"><span>(.*?)</g)].map((m) => m[1]).join('\n') || 'no money'
+  return [...row.matchAll(/class="netting"><span>(.*?)</g)].map((m) => m[1].replace('&lt;', '<')).join('\n') || 'no money'
 }
 
 const heightAbove = (page, height) => page.waitForFunction((h) => Number(document.querySelector('#height, #rounds a')?.textContent) > h, height)
@@ -610,7 +610,7 @@ test('without scripts the page shows the node too', bounded, async (t) => {
   await page.goto(address + '/rounds')
   const [row] = await rows(page)
   assert.ok(row.height >= before.height)
-  assert.match(row.netting, /^(\d+ % of \d.* \w+|no money)/)
+  assert.match(row.netting, /^(\d.* of \d.* \w+ \(<?[\d.]+ %\)|no money)/)
   assert.ok((await api('/api/network')).members.some((m) => m.name === row.leader), row.leader)
   assert.match(row.settlement, /^(waiting|certifying|applying|settled)/)
   await picture(page, 'no-scripts')

@@ -195,6 +195,11 @@ browserTest('the open pages follow a member\'s end, the loss of the quorum, and 
     world.shutDown('member4');
     await Promise.all([online(own.members, 3), online(other.members, 3)]);
     assert.equal(await own.members.page.innerText('#margin'), 'One more failure can stop the network.');
+    for (const { front, health, members } of [own, other]) {
+      const warning = /payments still work[^]*member4\. One more failure can stop the network\./;
+      for (const tab of [front, health]) await tab.sees('#banner.degraded', warning);
+      await members.sees('#margin', 'One more failure can stop the network.');
+    }
     await own.health.sees('[data-key=committee]', /no link to member4; one more failure can stop the network/);
   });
 

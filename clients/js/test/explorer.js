@@ -46,9 +46,12 @@ async function openTab (browser, address, faults) {
   };
 }
 
-/** Starts four members, an observer and the browser. */
-export async function startExplorer () {
-  const net = await startNetwork();
+/**
+ * Starts a network, by default of four members and an observer, and the browser.
+ * @param {string[]} [flags] are those of `testnet up`.
+ */
+export async function startExplorer (flags) {
+  const net = await startNetwork(flags);
   const args = ['--disable-gpu', '--no-first-run', '--disable-background-networking', '--no-proxy-server'];
   const executablePath = process.env.CHROMIUM ?? '/usr/bin/chromium';
   const browser = await chromium.launch({ executablePath, timeout: deadline, args }).catch(async (error) => {

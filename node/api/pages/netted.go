@@ -59,6 +59,7 @@ func (l *leaf) CountsAllHeights() bool {
 }
 
 // Trend returns the points of a line in a box of 240 by 40: the percentage saved of a mint in the last heights.
+// It is empty if there are too few.
 func (l *leaf) Trend(mint intent.Key) string {
 	var points []string
 
@@ -68,6 +69,10 @@ func (l *leaf) Trend(mint intent.Key) string {
 				points = append(points, fmt.Sprintf("%d,%.1f", 240*i/max(1, len(l.Activity.Heights)-1), 38-0.36*percent))
 			}
 		}
+	}
+
+	if len(points) < 2 {
+		return ""
 	}
 
 	return strings.Join(points, " ")
