@@ -34,12 +34,6 @@ const checkedAt = new WeakMap();
  */
 const bidding = new Set();
 
-/**
- * The auctions whose seller has taken a bid, until that sale has settled or failed.
- * @type {WeakSet<Auction>}
- */
-const beingSold = new WeakSet();
-
 /** @param {Bid} bid */
 function canWin(bid) {
   return !bid.obstacle;
@@ -68,7 +62,6 @@ export function auctionsView() {
     ...auction,
     bids: auction.bids.filter(canWin),
     expires: expiryOf(auction),
-    isBeingSold: beingSold.has(auction),
   }));
 }
 
@@ -242,7 +235,6 @@ async function review(auction, options) {
 
   const owner = await newOwnerOf(auction);
   if (owner) {
-    beingSold.add(auction);
     await closeSold(auction, owner, options);
     return;
   }
@@ -256,9 +248,6 @@ async function review(auction, options) {
       removeSold(auction, bid);
       return;
     }
-
-    if (status.state === 'closing') beingSold.add(auction);
-    else if (!hasBest) beingSold.delete(auction);
 
     const obstacle = ['open', 'closing'].includes(status.state) ? undefined : status.state;
     if (obstacle !== bid.obstacle) {

@@ -44,13 +44,18 @@ test('the game says what has happened to money and cups', { timeout: 5 * deadlin
     const auction = await until(async () => (await ben.view()).auctions[0]);
     await ben.bid(auction);
 
-    await press(ann, 'Sell for');
-    const row = ann.locator('#cups li', { hasText: 'victor-' });
-    await row.getByText('being sold').waitFor();
-    assert.equal(await row.getByRole('button').count(), 0);
+    await sees(ann, 'Press Sell to take it.');
 
-    await ann.reload();
-    await row.getByText('being sold').waitFor();
+    // The page keeps getting the view from before the sale, as from a server that is slow to learn of it.
+    const earlier = await (await ann.waitForResponse('**/view')).json();
+    await ann.route('**/view', (route) => route.fulfill({ json: earlier }));
+    await press(ann, 'Sell for');
+    await until(async () => (await ben.cups()).includes(auction.item));
+    await sees(ann, 'It is being sold');
+    assert.equal(await ann.locator('#cups li', { hasText: 'victor-' }).getByRole('button').count(), 0);
+
+    await ann.unroute('**/view');
+    await ann.locator('#cups li', { hasText: 'victor-' }).waitFor({ state: 'detached' });
   });
 
   await t.test('cashing out says how long it takes', async () => {

@@ -16,7 +16,6 @@ import { config, signIn, storagePrefix } from './wallet.js';
 
 const pollMs = 500;
 const offersPollMs = 3000;
-const saleTimeoutMs = 300_000;
 
 // A node reads Solana ten times a second for all its clients, and cashing out needs some of that.
 // So a player's own tokens are read only when the balance changes, or after this time.
@@ -355,9 +354,7 @@ function auctionRow(auction) {
     ? `${whose} bid: ${money(best.amount)}`
     : `No bids, starting at ${money(auction.next)}`;
 
-  if (selling.has(auction.id) || auction.isBeingSold) {
-    return cupRow(auction.item, 'It is being sold, with the next settlement…', '');
-  }
+  if (selling.has(auction.id)) return cupRow(auction.item, 'It is being sold…', '');
 
   if (Date.now() > auction.ends) {
     if (!best) return cupRow(auction.item, 'Ended without a bid that can win. Closing…', '');
@@ -383,12 +380,13 @@ function auctionRow(auction) {
 
 /** @param {Auction} auction */
 async function sellCup(auction) {
-  const sale = await player.sell(auction);
   selling.add(auction.id);
-
-  // A sale that fails gives the buttons back.
-  const signal = AbortSignal.timeout(saleTimeoutMs);
-  player.client.waitFor(sale.id, 'settled', { signal }).catch(() => selling.delete(auction.id));
+  try {
+    await player.sell(auction);
+  } catch (error) {
+    selling.delete(auction.id);
+    throw error;
+  }
 }
 
 /**

@@ -178,7 +178,6 @@ export class Player {
     const wish = { signer: this.signer, lot: link, bids: [bids[0].link] };
     const { sale, skipped } = await this.client.closeLot(wish);
     if (!sale) throw new Error(`The bid has failed: ${skipped[0].reason}.`);
-    return sale;
   }
 
   /**
