@@ -85,7 +85,8 @@ def _read(data: bytes) -> dict[str, Any]:
         text = data.decode("utf-16" if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)) else "utf-8-sig")
         value = json.loads(text, object_pairs_hook=_once, parse_int=_number, parse_constant=_constant)
     except json.JSONDecodeError as error:
-        raise EncodingError(f"it is not a receipt: line {error.lineno}, column {error.colno}: {_cause(error)}") from None
+        place = f"line {error.lineno}, column {error.colno}"
+        raise EncodingError(f"it is not a receipt: {place}: {_cause(error)}") from None
     except UnicodeDecodeError:
         raise EncodingError("it is not a receipt: this is not UTF-8 text; save the file as UTF-8") from None
     except RecursionError:

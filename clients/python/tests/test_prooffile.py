@@ -42,7 +42,8 @@ class Verdicts(unittest.TestCase):
             fill = v.get("fill", "") * v.get("times", 0)
             text = SAMPLES[v["sample"]]["text"].replace(v.get("replace", ""), v.get("with", "").replace("@", fill), 1)
             encoding = f"utf-16-{v['wide']}" if "wide" in v else "latin-1"
-            data = v.get("before", "").replace("@", fill).encode("latin-1") + (text + v.get("after", "")).encode(encoding)
+            before = v.get("before", "").replace("@", fill).encode("latin-1")
+            data = before + (text + v.get("after", "")).encode(encoding)
 
             with self.subTest(v["name"]):
                 self.assertEqual(is_valid(v["sample"], data, v.get("later", 0)), v["valid"])

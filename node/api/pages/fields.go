@@ -52,7 +52,7 @@ func (l *leaf) fields(raw wire.IntentJSON) []field {
 	return out
 }
 
-// readable returns the text of an intent's field with amounts in their units, mints by their symbols, and times as dates.
+// readable returns a field's text with amounts in their units, mints by their symbols, and times as dates.
 func (l *leaf) readable(all map[string]any, name, text string) string {
 	unit := map[string]string{"amount": "mint", "fee": "mint", "max_volume": "mint", "quantity": "item"}[name]
 	if mint, err := intent.ParseKey(fmt.Sprint(all[unit])); err == nil {
