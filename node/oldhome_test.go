@@ -241,7 +241,7 @@ func (h *oldHome) settle(list ...*intent.Signed) {
 func (h *oldHome) record(tx *storage.Batch, p *batch.Proposal) {
 	height := p.Header.Height
 	refs := p.BundleRefs()
-	payees := batch.Payees(p.Intents)
+	payees := batch.Named(p.Intents)
 	histories := records.WalletIntents{}
 
 	for leaf, i := range p.LeafOrder() {
