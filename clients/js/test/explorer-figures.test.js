@@ -319,6 +319,20 @@ browserTest('an ask for tokens names them, and a phone breaks no short address',
   }
 });
 
+browserTest('the front page and Members say when the old rate of a raised fee ends', async () => {
+  const [front, members] = [await world.open(node), await world.open(`${node}/members`)];
+  assert.equal(await front.page.locator('#fee-notice').count(), 0);
+
+  await world.net.paradox('testnet', 'amend', '--home', world.net.home, '--fee-bps', '25', '--notice', '48h');
+  const { time } = await poll(async () => (await api('/api/network').catch(() => ({}))).amendments?.at(-1));
+  const end = new Date(1000 * (time + 48 * 3600)).toISOString().replace('T', ' ').replace('.000Z', ' UTC');
+  for (const { sees, isReadable } of [front, members]) {
+    await sees('#fee-notice', new RegExp(`risen to 0\\.25 %\\s+The old rate of 0\\.1 % ends at ${end}`));
+    await isReadable('fee-notice');
+  }
+  await members.sees('#amendments', 'fee_bps 25; notice 2 days');
+});
+
 /** Ends the node, and waits until the testnet has started it again. */
 async function restart () {
   const { started } = await api('/api/status');

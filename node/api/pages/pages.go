@@ -60,6 +60,8 @@ type leaf struct {
 	Changes  []wire.Change
 	Evidence []wire.Evidence
 
+	FeeBps            uint64
+	EndingFees        []intent.EarlierFee // EndingFees are the lower rates whose notice runs.
 	Attendance        *attendance
 	Amendments        []network.Adoption
 	PendingAmendments []wire.PendingAmendment
@@ -217,7 +219,8 @@ func (s *Site) leaf(name string, fill func(ctx context.Context, r *http.Request,
 
 func (s *Site) newLeaf() *leaf {
 	return &leaf{Name: s.Network.Name, Version: s.Version, Title: "Not here",
-		network: &wire.Network{Mints: s.Network.Mints}, explorer: s.Explorer, catalogues: s.Catalogues()}
+		network: &wire.Network{Mints: s.Network.Mints}, explorer: s.Explorer, catalogues: s.Catalogues(),
+		FeeBps: s.Network.FeeBps, EndingFees: s.runningNotices()}
 }
 
 // Problem answers with a page that names the problem and what to do.

@@ -90,7 +90,7 @@ type Site struct {
 func New(c Config) (*Site, error) {
 	funcs := template.FuncMap{"when": when, "plain": plain, "seconds": seconds, "ends": short, "count": countOf,
 		"abridged": abridged, "prose": prose, "sentence": sentence, "amended": rulechange.Summary,
-		"unbroken": unbroken, "hasPrefix": strings.HasPrefix}
+		"unbroken": unbroken, "percent": percentOf, "hasPrefix": strings.HasPrefix}
 	templates, err := template.New("index.html").Funcs(funcs).ParseFS(c.Files, "web/*.html")
 	if err != nil {
 		return nil, err
