@@ -213,6 +213,7 @@ schemas:
     intents: The number of settled intents.
     legs: &legs The number of transfers that the intents make.
     mints: The volume before and after netting, by mint.
+    savings: What was owed, moved and saved in total. It is omitted until the node has counted a height.
     since: The first height that is counted.
   ActivityPoint:
     decided_ms: How long the height's intents waited at this node for the decision, in milliseconds. It is the average of a sample without asks, or 0 if none of the sample was here before the decision.
@@ -221,6 +222,7 @@ schemas:
     height: The settled height.
     intents: The number of intents that the height accepted.
     net: &net The volume after netting, with fees, in base units by mint.
+    netted: &netted What was owed, moved and saved, by mint. It is omitted if the height has no payment, or if the node's record of it lacks these figures.
     time: *time
   Absence:
     answers: Whether its node answers, although it does not vote.
@@ -590,6 +592,12 @@ schemas:
     signer: "The key that the nonces are for: the wallet or one of its session keys."
     taken: One digit per nonce from `next` on, 1 if it is used or pending and otherwise 0. Later nonces are free.
     wallet: The wallet's key.
+  Netted:
+    mint: The mint's key.
+    moved: The sum of the balances' increases, in base units.
+    owed: The sum of all payments, prices, fees and sold tokens, in base units.
+    percent: '`saved` in percent of `owed`, as a text for people: rounded down to one decimal, or `<0.1`.'
+    saved: "`owed` less `moved`, in base units. It is never negative."
   OpenAsk:
     id: The ask's id, which a buyer names in `ask`.
     intent: The signed ask.
@@ -601,6 +609,8 @@ schemas:
     items: The number of items that change hands.
     legs: *legs
     net: *net
+    netted: *netted
+    payments: The number of accepted pays and buys. It is omitted when `netted` is.
   Parameters:
     bundle_age_ms: How long a leader holds a bundle of intents before it proposes them, in milliseconds.
     cut_margin_slots: The age in slots below which a leader leaves vault events to a later proposal.
@@ -717,6 +727,7 @@ schemas:
     height: The height that accepted the intent.
     id: The intent's id, which is the CID of its signed text.
     index: The position of the leaf in the tree, counted from 0.
+    intent: The signed intent, which shows who paid whom how much. Only `GET /api/rounds/{height}/proof/{id}` adds it, if the node has it.
     leaf: The leaf's data in hex, which is the byte 01 and the digest of the intent's id.
     outcome_root: The root to which the path leads. It must equal that of the header.
     path: The audit path (RFC 6962, SHA-256).
@@ -765,6 +776,10 @@ schemas:
     mint: The mint's key.
     net: The volume after netting, with fees, in base units.
     symbol: The mint's symbol.
+  Savings:
+    heights: The number of heights that are counted. Those that the node has skipped with a snapshot are not.
+    mints: The sums by mint. They never shrink.
+    since: The first height that is counted.
   Session:
     actions: The kinds of intent that the key can sign.
     bids_after: When an earlier session of the key ended, in unix seconds. Only bids that were signed later count.
@@ -823,6 +838,7 @@ schemas:
     version: The version of the format, which is 1.
   SignedIn:
     expires: When the token expires, in unix seconds.
+    log_level: The least severe level that the node logs now.
     token: The bearer token for the Authorization header.
   Stated:
     members: The names of the members whose operators have made the same statement.

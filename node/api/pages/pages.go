@@ -3,10 +3,7 @@ package pages
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"fmt"
-	"html/template"
-	"maps"
 	"math/big"
 	"net/http"
 	"slices"
@@ -60,10 +57,12 @@ type leaf struct {
 	Search   search
 	Item     *wire.Item
 	Members  []wire.Member
-	Online   map[string]bool // Online has the names of this node and the members that it is connected to.
 	Changes  []wire.Change
 	Evidence []wire.Evidence
 
+	FeeBps            uint64
+	EndingFees        []intent.EarlierFee // EndingFees are the lower rates whose notice runs.
+	Attendance        *attendance
 	Amendments        []network.Adoption
 	PendingAmendments []wire.PendingAmendment
 
@@ -71,8 +70,10 @@ type leaf struct {
 	Previous  uint64 // height; 0: none
 	Following uint64 // height; 0: none yet
 	Flows     []flow
+	Marked    *listed // Marked is the intent that the address of a height's page names.
 	Intents   []listed
 	Wallet    *wire.Wallet
+	Known     *knownKey    // Known is set for an address without an entry that is something else than a wallet.
 	SignsFor  []intent.Key // SignsFor has the wallets that have opened a session for an address without an entry.
 	History   []wire.Happening
 	Unsettled []wire.Happening
@@ -83,31 +84,12 @@ type leaf struct {
 	Intent    *wire.IntentStatus
 	Fields    []field
 	Purchase  *purchase
+	Grant     *grant
 	Time      int64 // Time is that of the page's height, by [Site.timeOf].
 	Mood      wire.HealthState
 	Why       string
 	Steps     []step
 	Reference *reference.Reference
-}
-
-// flow is a round's volume in a mint, with its drawing for wide and for narrow screens.
-type flow struct {
-	Symbol, Net  string
-	Wide, Narrow template.HTML
-}
-
-// listed is an intent in a list.
-type listed struct {
-	ID   intent.ID
-	Kind string
-	From intent.Key
-	To   *intent.Key
-	What string
-}
-
-// field is one line of an intent; Link is the page of its value, or empty.
-type field struct {
-	Name, Value, Link string
 }
 
 // plain is text from the network that is shown in one line.
@@ -237,7 +219,8 @@ func (s *Site) leaf(name string, fill func(ctx context.Context, r *http.Request,
 
 func (s *Site) newLeaf() *leaf {
 	return &leaf{Name: s.Network.Name, Version: s.Version, Title: "Not here",
-		network: &wire.Network{Mints: s.Network.Mints}, explorer: s.Explorer, catalogues: s.Catalogues()}
+		network: &wire.Network{Mints: s.Network.Mints}, explorer: s.Explorer, catalogues: s.Catalogues(),
+		FeeBps: s.Network.FeeBps, EndingFees: s.runningNotices()}
 }
 
 // Problem answers with a page that names the problem and what to do.
@@ -254,6 +237,9 @@ func (s *Site) Problem(w http.ResponseWriter, r *http.Request, err error) {
 
 	switch {
 	case sought == "":
+	case what == "height" && isNumber(sought) && (p.Detail == unknown || p.Field == "height"):
+		l.Problem, l.Remedy = "this node knows no height “"+sought+"”", s.rangeOfHeights(r.Context())
+		l.Live = p.Status == http.StatusNotFound
 	case p.Status == http.StatusNotFound && p.Detail == unknown:
 		l.Problem, l.Live = "this node knows no "+what+" “"+sought+"”", true
 	case p.Field == "id" || p.Field == "key":
@@ -281,98 +267,10 @@ func (s *Site) writePage(w http.ResponseWriter, r *http.Request, status int, nam
 	_, _ = w.Write(rebase(b.Bytes(), Root(r))) // the client has gone if this fails
 }
 
-func (s *Site) roundPage(ctx context.Context, r *http.Request, l *leaf) error {
-	height, err := param.Height(r.PathValue("height"))
-	if err != nil {
-		return err
-	}
-	if l.Round, err = s.Source.Round(ctx, height); err != nil {
-		return err
-	}
-
-	l.Title, l.Raw = fmt.Sprintf("Height %d", height), fmt.Sprintf("/api/rounds/%d", height)
-	l.Again = !l.Round.Settlement.Final()
-	l.Live = l.Again
-	l.Time = s.timeOf(ctx, height, l.Round.Header.Time)
-
-	l.Flows = s.flows(ctx, l, height)
-	l.Previous = height - 1
-	if status, err := s.Source.Status(ctx); err == nil && status.Height > height {
-		l.Following = height + 1
-	}
-
-	batch, err := s.Source.Batch(ctx, l.Round.Header.Batch, wire.Page{Limit: pageIntents, After: cursor(r)})
-	if err != nil {
-		return nil //nolint:nilerr // a node from a snapshot has the round and not its batch; the page says so
-	}
-
-	l.Next = batch.Next
-	for _, i := range batch.Intents {
-		l.Intents = append(l.Intents, l.list(i))
-	}
-
-	return nil
-}
-
-// flows returns what a round moves of each mint, with its drawings where this node has the batch.
-func (s *Site) flows(ctx context.Context, l *leaf, height uint64) []flow {
-	var out []flow
-	for _, text := range slices.Sorted(maps.Keys(l.Round.Outcome.Gross)) {
-		key, err := intent.ParseKey(text)
-		if err != nil {
-			continue
-		}
-
-		f := flow{Symbol: l.mint(key).Symbol, Net: l.Amount(key, l.Round.Outcome.Net[text])}
-		for _, p := range []struct {
-			to     *template.HTML
-			narrow bool
-		}{{&f.Wide, false}, {&f.Narrow, true}} {
-			svg, err := s.Source.Picture(ctx, height, key, wire.PictureStyle{Narrow: p.narrow, Embedded: true})
-			if err != nil {
-				continue // a node from a snapshot has the round and not its batch
-			}
-			*p.to = template.HTML(svg) //nolint:gosec // the drawing escapes the names that it shows
-		}
-
-		out = append(out, f)
-	}
-
-	return out
-}
-
 // cursor is the position from which a list continues.
 func cursor(r *http.Request) string {
 	after := r.URL.Query().Get("after")
 	return after[:min(len(after), param.MaxCursor)]
-}
-
-// list makes a line of an intent.
-func (l *leaf) list(i wire.BatchIntent) listed {
-	out := listed{ID: i.ID}
-	var f struct {
-		Kind         string
-		From         intent.Key
-		To, Mint     *intent.Key
-		Amount, Item string
-	}
-
-	if json.Unmarshal(i.Intent, &f) != nil {
-		return out
-	}
-
-	out.Kind, out.From, out.To = f.Kind, f.From, f.To
-	switch {
-	case f.Mint != nil && f.Amount != "":
-		out.What = l.Amount(f.Mint, f.Amount) + " " + l.mint(*f.Mint).Symbol
-	case f.Item != "":
-		_, name, found := strings.Cut(f.Item, "/")
-		if out.What = f.Item; found {
-			out.What = name
-		}
-	}
-
-	return out
 }
 
 func (s *Site) statementPage(ctx context.Context, r *http.Request, l *leaf) error {
@@ -409,73 +307,13 @@ func (s *Site) intentPage(ctx context.Context, r *http.Request, l *leaf) error {
 	l.Live = l.Again
 	l.Mood, l.Why = l.explain(l.Intent)
 	l.Purchase = s.purchaseOf(ctx, l)
+	l.Grant = s.grantOf(l)
 
 	if a := l.Intent.Accepted; a != nil {
 		l.Time = s.timeOf(ctx, a.Height, a.Time)
 	}
 
 	return nil
-}
-
-// A fieldForm is how a page shows the value of a field.
-type fieldForm uint8
-
-const (
-	asText    fieldForm = iota
-	asAmount            // in the units of the intent's mint
-	asSeconds           // as a time
-)
-
-// A shownField is a field of an intent, by its name in the JSON.
-type shownField struct {
-	name string
-	form fieldForm
-}
-
-// shownFields are the fields of an intent in the order of the spec.
-func shownFields() []shownField {
-	return []shownField{{"kind", asText}, {"from", asText}, {"signer", asText}, {"to", asText}, {"amount", asAmount},
-		{"fee", asAmount}, {"mint", asText},
-		{"item", asText}, {"quantity", asText}, {"ask", asText}, {"max_volume", asAmount}, {"actions", asText}, {"nonce", asText},
-		{"created", asSeconds}, {"expires", asSeconds}, {"memo", asText}}
-}
-
-// fields are an intent's own, as the page shows them.
-func (l *leaf) fields(raw wire.IntentJSON) []field {
-	var all map[string]any
-	dec := json.NewDecoder(bytes.NewReader(raw))
-	dec.UseNumber()
-	if dec.Decode(&all) != nil {
-		return nil
-	}
-
-	var mint *intent.Key
-	if text, ok := all["mint"].(string); ok {
-		if key, err := intent.ParseKey(text); err == nil {
-			mint = &key
-		}
-	}
-
-	var out []field
-	for _, shown := range shownFields() {
-		v, ok := all[shown.name]
-		if !ok {
-			continue
-		}
-
-		f := field{Name: shown.name, Value: fmt.Sprint(v), Link: linkOf(shown.name, fmt.Sprint(v))}
-		switch {
-		case shown.form == asAmount && mint != nil:
-			f.Value = l.Amount(mint, v) + " " + l.Symbol(mint)
-		case shown.form == asSeconds:
-			if n, err := strconv.ParseInt(f.Value, 10, 64); err == nil {
-				f.Value = when(n)
-			}
-		}
-		out = append(out, f)
-	}
-
-	return out
 }
 
 // A step is a part of the progress line of a page; its state is done or open.

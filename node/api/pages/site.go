@@ -15,7 +15,6 @@ import (
 	"log/slog"
 	"net/http"
 	"path"
-	"strconv"
 	"strings"
 	"time"
 
@@ -90,7 +89,8 @@ type Site struct {
 // New parses the templates and reads the assets.
 func New(c Config) (*Site, error) {
 	funcs := template.FuncMap{"when": when, "plain": plain, "seconds": seconds, "ends": short, "count": countOf,
-		"abridged": abridged, "prose": prose, "sentence": sentence, "amended": rulechange.Summary}
+		"abridged": abridged, "prose": prose, "sentence": sentence, "amended": rulechange.Summary,
+		"unbroken": unbroken, "percent": percentOf, "hasPrefix": strings.HasPrefix}
 	templates, err := template.New("index.html").Funcs(funcs).ParseFS(c.Files, "web/*.html")
 	if err != nil {
 		return nil, err
@@ -168,11 +168,12 @@ const pageTime = 3 * time.Second
 func when(seconds int64) string { return time.Unix(seconds, 0).UTC().Format("2006-01-02 15:04:05 UTC") }
 
 // countOf returns a number with its noun, in the plural unless n is 1.
-func countOf(n uint64, singular string) string {
-	if n == 1 {
+func countOf(n any, singular string) string {
+	digits := fmt.Sprint(n)
+	if digits == "1" {
 		return "1 " + singular
 	}
-	return inUnits(strconv.FormatUint(n, 10), 0) + " " + singular + "s"
+	return inUnits(digits, 0) + " " + singular + "s"
 }
 
 // short shows the ends of a long name.
@@ -220,6 +221,7 @@ func (s *Site) showPage(w http.ResponseWriter, r *http.Request) {
 	l.Health = orNil(s.Source.Health(ctx))
 	l.Activity = orNil(s.Source.Activity(ctx))
 	l.network = cmp.Or(orNil(s.Source.Network(ctx)), l.network)
+	l.Attendance = s.attendanceOf(ctx, l)
 
 	s.writePage(w, r, http.StatusOK, "index.html", l)
 }

@@ -122,10 +122,15 @@ export async function list(wallet, { link }) {
  * @param {string} wallet
  * @param {{ id: string }} request
  */
-export function endAuction(wallet, { id }) {
+export async function endAuction(wallet, { id }) {
   const auction = state.auctions.find((candidate) => candidate.id === id);
   if (!auction) throw new Error('The auction is over already.');
   if (auction.seller !== wallet) throw new Error('Only its seller can end an auction.');
+
+  const statuses = await Promise.all(auction.bids.map((bid) => client.bidStatus(bid.link)));
+  if (statuses.some((status) => ['closing', 'won'].includes(status.state))) {
+    throw new Error('The cup is being sold already.');
+  }
 
   auction.delisted = true;
   if (auction.bids.length === 0) remove(auction);
