@@ -65,9 +65,10 @@ func (o *Owner) Send(ctx context.Context, draft intent.Intent) Sent { return o.S
 // SendAs submits a draft. Only a cancel keeps its nonce. reference is the [Wish.Reference] of a payment or an ask, and
 // other kinds ignore it.
 //
-//   - A session gets the action cancel, and continues an equal one that has not settled. If the wallet has all of its
-//     sessions, Send first revokes a key that has spent everything and has no budget, and waits for that. A session
-//     that a node would refuse as [intent.SessionExists] gets that refusal without being submitted.
+//   - A session gets the action cancel, and continues an equal one that has not settled. Send first cancels an equal
+//     one that has stalled. If the wallet has all of its sessions, it revokes a key that has spent everything and has
+//     no budget. It waits for both. A session that a node would refuse as [intent.SessionExists] gets that refusal
+//     without being submitted.
 //   - A revoke cancels the key's pending sessions. If the key has no others, Send can wait for their end, and return
 //     the last cancel in place of a revoke.
 //   - A cancel of an ask that this outbox has moved cancels its successor. [Owner.CancelAsk] serves any device.

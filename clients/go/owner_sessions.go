@@ -96,6 +96,11 @@ func (o *Owner) open(ctx context.Context, draft intent.Intent) Sent {
 		return o.besideSession(ctx, k, draft)
 	}
 
+	stalled := k.stalledTwins(&draft)
+	if err := o.cancelStalled(ctx, &draft, stalled); err != nil {
+		return Sent{Err: err}
+	}
+
 	key, needsRoom := k.spentKey(&draft)
 	if needsRoom {
 		revoke := o.beside(&draft, intent.Revoke)
@@ -112,11 +117,38 @@ func (o *Owner) open(ctx context.Context, draft intent.Intent) Sent {
 	}
 
 	dated := o.afterThisSecond(ctx, draft)
-	if needsRoom || dated.Created != draft.Created {
+	if needsRoom || len(stalled) > 0 || dated.Created != draft.Created {
 		return o.submitAfterWait(ctx, dated)
 	}
 
 	return o.Submit(ctx, "", draft)
+}
+
+// stalledTwins returns the stalled openings with a draft's terms, unless its key has a session that it can still use.
+func (k *keyState) stalledTwins(draft *intent.Intent) []shown {
+	isUsable := func(s listedSession) bool {
+		return s.Key == *draft.To && s.Mint == *draft.Mint && !s.isSpent() && s.Revoke == ""
+	}
+	if slices.ContainsFunc(k.listed, isUsable) {
+		return nil
+	}
+
+	return only(k.opens, func(s shown) bool { return s.Stalled() && sameTerms(s.signed.Intent, *draft) })
+}
+
+// cancelStalled cancels openings, and waits for that. The outbox keeps their nonce for the draft until a receipt
+// shows that a cancel has used it, so a false report of a stall cannot open two sessions.
+func (o *Owner) cancelStalled(ctx context.Context, draft *intent.Intent, openings []shown) error {
+	last, err := o.cancel(ctx, draft, openings...)
+	if last == nil {
+		return err
+	}
+
+	if _, err := o.settles(ctx, *last.ID); err != nil {
+		return fmt.Errorf("waiting for the cancel of a stalled opening: %w", err)
+	}
+
+	return nil
 }
 
 // submitAfterWait submits an opening, unless another approval has given its key a session meanwhile.

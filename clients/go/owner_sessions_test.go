@@ -2,7 +2,10 @@ package client
 
 import (
 	"encoding/json"
+	"errors"
+	"io"
 	"net/http"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -109,5 +112,63 @@ func TestAnExpiredOpeningIsNotContinued(t *testing.T) {
 		if got := new(keyState).isRepeated(first, &draft); got != want {
 			t.Errorf("after %d s: got continued %t, want %t", later, got, want)
 		}
+	}
+}
+
+// stall makes the node report an opening as stalled until it gets a cancel. Then the winner settles.
+func (p *payer) stall(opening Sent, winner intent.Kind) {
+	p.box.node = p.box.node.WithTransport(inMemory(func(w http.ResponseWriter, r *http.Request) {
+		isPending := p.states[*opening.ID] == Pending
+
+		switch {
+		case r.URL.Path == "/api/wallets/"+opening.Signed.From.String():
+			var wallet Wallet
+			if isPending {
+				wallet.PendingSessions = []PendingSession{{ID: *opening.ID, Key: *opening.Signed.To}}
+			}
+
+			json.NewEncoder(w).Encode(wallet)
+		case isPending && r.URL.Path == "/api/intents/"+opening.ID.String():
+			status := p.status(*opening.ID)
+			status.Pending = &Reason{Code: intent.SessionExists, Stalled: true}
+			json.NewEncoder(w).Encode(status)
+		case isPending && r.Method == http.MethodPost:
+			body, _ := io.ReadAll(r.Body)
+			list, _ := intent.DecodeList(body)
+
+			if list[0].Kind == intent.Cancel {
+				first, second := opening.Signed, list[0]
+				if winner == intent.Session {
+					first, second = second, first
+				}
+
+				p.set(first, Dropped)
+				p.set(second, Settled)
+			}
+
+			json.NewEncoder(w).Encode(map[string]any{"results": slices.Repeat([]Result{{State: Pending}}, len(list))})
+		default:
+			p.serve(w, r)
+		}
+	}))
+}
+
+func TestTheRepeatOfAStalledOpeningCancelsIt(t *testing.T) {
+	for winner, wantNonce := range map[intent.Kind]uint64{intent.Cancel: 2, intent.Session: 1} {
+		synctest.Test(t, func(t *testing.T) {
+			p := newPayer(t)
+			draft := p.approval(intent.Key{7})
+			first := p.list(new(Wallet)).Send(t.Context(), draft)
+			p.stall(first, winner)
+
+			if _, err := p.box.node.AwaitSession(t.Context(), p.file, *first.ID, nil); !errors.Is(err, ErrStalled) {
+				t.Fatalf("got %v, want %v", err, ErrStalled)
+			}
+
+			got := p.box.Owner(p.file, p.wish("", "").Sign).Send(t.Context(), draft)
+			if got.Err != nil || !isLive(got.Result) || got.Signed.Nonce != wantNonce {
+				t.Errorf("if the %s settles: got %+v, want an opening with the nonce %d", winner, got, wantNonce)
+			}
+		})
 	}
 }
