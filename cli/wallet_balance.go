@@ -19,7 +19,7 @@ import (
 
 type walletBalanceCmd struct {
 	Address    string `arg:"" optional:"" help:"The wallet's address; default: your own."`
-	Node       string `help:"A node to ask for a successor; peers asks them for the balance." placeholder:"URL"`
+	Node       string `help:"A node to ask for a successor and a raised fee; peers asks them for the balance." placeholder:"URL"`
 	vaultFlags `embed:""`
 	keyFlags   `embed:""`
 }
@@ -85,6 +85,7 @@ func (b walletBalanceCmd) Run(ctx context.Context, a *app) error {
 
 		return a.print(has, func(w io.Writer) {
 			has.text(w, t)
+			b.mentionRaisedFee(ctx, w, t, has.Time)
 			b.mentionSuccessor(ctx, w, t, who)
 		})
 	})

@@ -277,12 +277,16 @@ func (t *Trader) checkSeller(ctx context.Context, l *Lot) error {
 
 // checkBidder returns an [*ObstacleError] if the bidder cannot pay.
 func (t *Trader) checkBidder(ctx context.Context, b *Bid) error {
+	cost, err := b.cost(t.File.Intents())
+	if err != nil {
+		return err
+	}
+
 	w, err := t.Node.Wallet(ctx, b.Bidder)
 	if err != nil {
 		return err
 	}
 
-	cost := b.Amount + intent.Fee(b.Amount, t.File.Intents().FeeBps)
 	if err := t.checkSession(w, b, cost); err != nil {
 		return err
 	}
@@ -297,6 +301,21 @@ func (t *Trader) checkBidder(ctx context.Context, b *Bid) error {
 	}
 
 	return nil
+}
+
+// cost returns a bid's price with its fee, or an [*ObstacleError] if the network no longer takes that fee.
+func (b *Bid) cost(n *intent.Network) (uint64, error) {
+	if len(b.Buys) == 0 { // It is about to be signed.
+		return b.Amount + intent.Fee(b.Amount, n.FeeBps), nil
+	}
+
+	buy := b.Buys[0]
+	if e, ok := errors.AsType[*intent.Error](buy.Check(n)); ok && e.Code == intent.FeeRaised {
+		return 0, obstacle("its fee is of a rate that ends before the bid expires; " +
+			"the bidder must run `paradox network update`, and bid again")
+	}
+
+	return b.Amount + buy.Fee, nil
 }
 
 func (t *Trader) checkSession(w *Wallet, b *Bid, cost uint64) error {

@@ -28,6 +28,8 @@ type mishaps struct {
 
 	random    *rand.Rand
 	reference string
+	// lies are the codes of which the first node draws one.
+	lies []intent.Code
 	// hasRival reports whether another intent has the first nonce, in a height that will be undone.
 	hasRival bool
 
@@ -46,6 +48,7 @@ func newMishaps(t *testing.T, seed uint64) *mishaps {
 	c, _ := New("liar", []string{"b", "c"}[:m.random.IntN(3)]...)
 	m.box, _ = c.WithTransport(inMemory(m.answer)).OpenOutbox(m.dir)
 	m.reference = "order"
+	m.lies = []intent.Code{intent.Expired, intent.NonceUsed, intent.Equivocation}
 
 	return m
 }
@@ -117,7 +120,7 @@ func (m *mishaps) answer(w http.ResponseWriter, r *http.Request) {
 	m.heard = append(m.heard, list...)
 
 	isLiar := r.URL.Host == "liar"
-	lie := []intent.Code{intent.Expired, intent.NonceUsed, intent.Equivocation}[m.random.IntN(3)]
+	lie := m.lies[m.random.IntN(len(m.lies))]
 	results := make([]Result, len(list))
 
 	for k, s := range list {

@@ -50,6 +50,7 @@ func lies() map[string]liar {
 
 	for _, code := range []intent.Code{
 		intent.PoolFull, intent.NonceUsed, intent.Equivocation, intent.Expired, intent.Pruned, intent.SessionVolume,
+		intent.FeeRaised, intent.OverBudget,
 	} {
 		all[string(code)] = liar{says: Result{Code: code}}
 	}

@@ -39,6 +39,8 @@ type payer struct {
 	states map[intent.ID]State
 	nonces map[uint64]State
 	refuse intent.Code
+	// rules are those by which the node checks the fee, or nil.
+	rules  *intent.Network
 	other  bool    // results name another intent
 	absent Problem // the answer about an unknown intent
 
@@ -145,6 +147,9 @@ func (p *payer) admit(s *intent.Signed) Result {
 	case p.states[id] != "":
 	case p.refuse != "":
 		r.Code = p.refuse
+	case p.rules != nil && s.Check(p.rules) != nil:
+		refusal, _ := errors.AsType[*intent.Error](s.Check(p.rules))
+		r.Code = refusal.Code
 	case s.Expires <= p.now.Unix():
 		r.Code = intent.Expired
 	case p.nonces[s.Nonce] == Settled:

@@ -390,6 +390,10 @@ func (r *run) note(row *Row, sent client.Sent) error {
 			return nil
 		}
 		r.postpone(row, refusal)
+
+		if sent.Code == intent.FeeRaised && !r.isOverdue() { // No wait helps. A run with the new file signs the rows again.
+			return fmt.Errorf("line %d: %w; run paradox network update", row.Line, refusal)
+		}
 	default:
 		if r.signed = append(r.signed, row); sent.Pending != nil {
 			row.Detail = fmt.Sprintf("it waits as %s: %s", sent.Pending.Code, sent.Pending.Detail)
