@@ -21,7 +21,8 @@ func TestCommandsAcrossARaisedFee(t *testing.T) {
 	f := raisedFee{payingNetwork: n, amended: filepath.Join(n.dir, "amended.json")}
 	n.good(os.WriteFile(f.amended, n.file.JSON(), 0o600))
 
-	n.must("network", "amend", "--home", filepath.Join(filepath.Dir(n.home), "nodes", "member1"), "--fee-bps=30")
+	n.must("network", "amend", "--home", filepath.Join(filepath.Dir(n.home), "nodes", "member1"),
+		"--fee-bps=30", "--notice=7d")
 	n.await("the adoption", func() bool {
 		net, err := n.node.Network(t.Context())
 		return err == nil && len(net.Amendments) == 1
